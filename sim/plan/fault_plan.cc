@@ -30,6 +30,7 @@ class FaultPlacer {
     StrikeLeaseChanges();
     StrikeAfterLapses();
     PlaceSlews();
+    if (settings_.service) PlaceService();
     std::stable_sort(plan_.mutable_fault()->pointer_begin(), plan_.mutable_fault()->pointer_end(),
                      [](const v1::Fault* a, const v1::Fault* b) { return a->at_ns() < b->at_ns(); });
   }
@@ -190,6 +191,28 @@ class FaultPlacer {
       const Time at = dice.In(std::min<Time>(kCalm, plan_.duration_ns()), plan_.duration_ns());
       Add(v1::Fault::STOP_CLIENT, at).add_process(Client(dice));
     }
+  }
+
+  // A service is split in two, and one side may lose the cell as well: there it goes on among those who know no better. And
+  // processes with neighbouring numbers die together, as those of one machine do.
+  void PlaceService() {
+    const Duration lease = plan_.knobs().lease_ns() > 0 ? plan_.knobs().lease_ns() : 12 * kSecond;
+    Family(4 * settings_.client_cut_every, [&](Dice& dice, Time at) {
+      std::vector<std::string> some;
+      std::vector<std::string> others;
+      for (uint32_t i = 1; i <= plan_.clients(); ++i) (dice.Hit(350'000) ? some : others).push_back(absl::StrCat("c", i));
+      if (some.empty() || others.empty()) return;
+      if (dice.Hit(500'000)) others.emplace_back("r*");
+      const Duration length = Length(dice, {lease / 2, 4 * lease});
+      Cut(at, length, some, others, dice.Hit(700'000));
+    });
+    Family(2 * settings_.client_crash_every, [&](Dice& dice, Time at) {
+      const int64_t first = dice.In(1, plan_.clients());
+      const int64_t last = std::min<int64_t>(plan_.clients(), first + dice.In(1, 4));
+      v1::Fault& fault = Add(v1::Fault::CRASH_PROCESS, at);
+      for (int64_t i = first; i <= last; ++i) fault.add_process(absl::StrCat("c", i));
+      fault.set_for_ns(Length(dice, settings_.down));
+    });
   }
 
   // Strikes one master after the other some time into its reign: it crashes, stalls, or loses its peers.

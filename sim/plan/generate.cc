@@ -398,7 +398,8 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   if (options.clocks_lie && !plan.clocks_lie()) LetClocksLie(lies, settings, plan);
   SetFixed(options, plan);
   if (options.replicas) settings.newcomers = 0;
-  if (options.service != 0) settings.clients_stopped = 0;  // nothing could be expected of a service without its processes
+  settings.service = options.service != 0;
+  if (settings.service) settings.clients_stopped = 0;  // nothing could be expected of a service without its processes
   AddNewcomers(settings, plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   AddClocks(settings, plan);

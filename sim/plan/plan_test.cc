@@ -77,6 +77,25 @@ TEST(MakePlanTest, WhatTheUserFixedStays) {
   }
 }
 
+TEST(MakePlanTest, OnlyProcessesOfAServiceAreCutFromEachOtherAndDieWithTheirNeighbours) {
+  for (const uint32_t service : {0u, 8u}) {
+    PlanOptions options;
+    options.service = service;
+    int splits = 0;
+    int deaths = 0;
+    for (uint64_t seed = 0; seed < 40; ++seed) {
+      const v1::Plan plan = MakePlan(seed, options).value();
+      for (const v1::Fault& fault : plan.fault()) {
+        if (fault.has_on()) continue;
+        splits += fault.kind() == v1::Fault::CUT && fault.from(0)[0] == 'c' && fault.to(0)[0] == 'c';
+        deaths += fault.kind() == v1::Fault::CRASH_PROCESS && fault.process_size() > 1 && fault.process(0)[0] == 'c';
+      }
+    }
+    EXPECT_EQ(splits > 0, service != 0);
+    EXPECT_EQ(deaths > 0, service != 0);
+  }
+}
+
 TEST(MakePlanTest, TheSwarmSwitchesFamiliesOnAndOff) {
   std::set<v1::Fault::Kind> seen;
   int quiet_of_crashes = 0;

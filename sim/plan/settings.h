@@ -58,6 +58,7 @@ struct Settings {
   Duration client_pause_every = 0;
   Duration client_crash_every = 0;
   uint32_t clients_stopped = 0;
+  bool service = false;             // the clients are processes of a service, which also talk to each other
   Duration crowd_leaves_every = 0;  // most clients die at once and come back some leases later
   // ---- state-triggered
   uint32_t masters_struck = 0;     // so many masters in a row are struck some time into their reign
