@@ -129,7 +129,7 @@ void SimulatedApplication::Stopped() {
 void SimulatedApplication::Due(uint32_t operation) {
   // The same whatever else is in the plan.
   const uint64_t what = FoldHash(static_cast<uint64_t>(operations_[operation]->at_ns()), number_);
-  Run([&] { process_->Asked(what); });
+  Wake(now_, [this, what] { process_->Asked(what); });  // like an alarm, it waits while the process is paused
 }
 
 void SimulatedApplication::Heard(uint32_t from, const std::string& text) {

@@ -125,6 +125,14 @@ TEST_F(SimulationTest, AProcessThatDiesIsMadeAnewAndForgetsWhatItWaitedFor) {
                                              "1 has lived for two seconds", "1 goes", "2 goes"}));
 }
 
+TEST_F(SimulationTest, APausedProcessIsAskedWhenItGoesOn) {
+  Run([](SimulatedHost&, ScriptedProcess&) {},
+      "fault { kind: PAUSE process: \"c1\" at_ns: 1000000000 for_ns: 2000000000 }"
+      "operation { kind: ASK client: \"c1\" at_ns: 1500000000 }"
+      "operation { kind: ASK client: \"c2\" at_ns: 2000000000 }");
+  EXPECT_EQ(said_, (std::vector<std::string>{"2 is asked", "1 is asked", "1 goes", "2 goes"}));
+}
+
 TEST_F(SimulationTest, AFollowerEndsWithWhatWasWrittenLast) {
   std::optional<Subscription> subscription;
   std::string latest;

@@ -1,4 +1,4 @@
-// A document that processes write in turn, under a lock, and a real mistake: see docs/simulator.md, "Test your own service".
+// A document that processes write in turn, under a lock, and a real mistake: see docs/own-service.md.
 #include <memory>
 #include <optional>
 #include <string>
@@ -37,19 +37,15 @@ class Writer : public bramah::SimulatedProcess {
  private:
   void Edit() {
     session_->AcquireAsync("/ls/local/document").Then([this](absl::StatusOr<bramah::Lock> lock) {
-      if (!lock.ok()) return;
-      lock_ = *std::move(lock);
-      host_.After(absl::Milliseconds(100), [this] { Write(); });  // it takes a while to find the words
+      if (!lock.ok() || !lock->held()) return;
+      // It takes a while to find the words, though less than a lease, unless the process is paused.
+      const auto kept = std::make_shared<bramah::Lock>(*std::move(lock));
+      host_.After(absl::Milliseconds(500), [this, kept] { host_.Send(kStore, std::to_string(kept->fence())); });
     });
-  }
-  void Write() {
-    if (lock_.has_value() && lock_->held()) host_.Send(kStore, std::to_string(lock_->fence()));
-    lock_.reset();
   }
 
   bramah::SimulatedHost& host_;
   std::optional<bramah::Session> session_;
-  std::optional<bramah::Lock> lock_;
 };
 
 int main(int argc, char** argv) {
@@ -57,5 +53,5 @@ int main(int argc, char** argv) {
     if (host.number() == kStore) return std::make_unique<Store>(host);
     return std::make_unique<Writer>(host);
   };
-  return bramah::Simulate(argc, argv, {.processes = 3, .start = start});
+  return bramah::Simulate(argc, argv, {.processes = 3, .start = start, .every = absl::Milliseconds(300)});
 }
