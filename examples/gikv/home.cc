@@ -4,6 +4,8 @@
 #include <memory>
 #include <utility>
 
+#include "ring.h"
+
 namespace gikv {
 namespace {
 
@@ -39,13 +41,24 @@ void Home::End() {
   Forget({questions_.begin(), questions_.end()});
   settled_.clear();
   wishes_.clear();
+  searches_.clear();
   keys_.clear();
   next_key_ = 0;
   moving_ = 0;
 }
 
+// A search may be waiting for workers that have left, and will never answer.
 void Home::Update(const Ring& ring) {
-  if (ring.number() == ring_.number()) ring_ = ring;
+  if (ring.number() != ring_.number()) return;
+  ring_ = ring;
+  std::vector<std::string> keys;
+  for (const auto& [key, search] : searches_) keys.push_back(key);
+  for (const std::string& key : keys) Conclude(key);
+}
+
+bool Home::GoesOn() {
+  if (!ended() && !holds_()) End();
+  return !ended();
 }
 
 std::function<void()> Home::InThisTurn(std::function<void()> work) const {
@@ -73,7 +86,7 @@ void Home::Forget(const std::vector<uint64_t>& questions) {
 // ---------------------------------------------------------------------------------------------------------------- users
 
 void Home::Ask(Message::Kind kind, const Record& record, const std::string& asker, std::function<void(const Record&)> told) {
-  if (holds_ == nullptr || !holds_() || placement_.Home(record.key()) != worker_) return;  // others know better, and will be asked
+  if (!GoesOn() || placement_.Home(record.key()) != worker_) return;  // others know better, and will be asked
   if (kind == Message::PUT && record.version().ring() == 0) {
     Record next = record;
     next.mutable_version()->set_ring(ring_.number());
@@ -102,32 +115,39 @@ void Home::Done(const std::string& key) {
   std::deque<Wish>& wishes = wishes_[key];
   const Wish wish = std::move(wishes.front());
   wishes.pop_front();
-  if (!holds_()) return End();
+  if (!GoesOn()) return;
   wish.told(records_.Find(key));
-  Next(key);
+  if (!ended()) Next(key);  // who was told may have asked again, and found the lock gone
 }
 
 // ---------------------------------------------------------------------------------------------------------------- other workers
 
-// Of the workers that may know the latest record so many surely do: if that is one more than are silent, somebody tells.
 void Home::Find(const std::string& key) {
-  std::set<int> others(ring_.workers().begin(), ring_.workers().end());
-  others.insert(ring_.leaving().begin(), ring_.leaving().end());
-  others.erase(worker_);
-  const auto search = std::make_shared<Search>();
-  search->newest = records_.Find(key);
-  search->answers_left = static_cast<int>(others.size()) - (ring_.copies() - 1);
-  if (search->answers_left <= 0) return Found(search->newest);
-  for (const int other : others) {
-    search->questions.push_back(AskWorker(other, MessageOf(Message::FETCH, RecordOf(key)), [this, search](const Message& answer) {
-      for (const Record& record : answer.records()) {
-        if (search->newest.version() < record.version()) search->newest = record;
-      }
-      if (--search->answers_left > 0) return;
-      Forget(search->questions);
-      Found(search->newest);
-    }));
+  Search& search = searches_[key] = {.heard = {worker_}, .newest = records_.Find(key), .questions = {}};
+  if (KnowEverything(ring_, search.heard)) return Conclude(key);
+  for (const int other : SourcesOf(ring_)) {
+    if (other == worker_) continue;
+    const auto fetched = [this, key, other](const Message& answer) { Fetched(key, other, answer); };
+    search.questions.push_back(AskWorker(other, MessageOf(Message::FETCH, RecordOf(key)), fetched));
   }
+}
+
+void Home::Fetched(const std::string& key, int worker, const Message& answer) {
+  Search& search = searches_.at(key);
+  search.heard.insert(worker);
+  for (const Record& record : answer.records()) {
+    if (record.key() == key && search.newest.version() < record.version()) search.newest = record;
+  }
+  Conclude(key);
+}
+
+void Home::Conclude(const std::string& key) {
+  const auto found = searches_.find(key);
+  if (found == searches_.end() || !KnowEverything(ring_, found->second.heard)) return;
+  const Search search = std::move(found->second);
+  searches_.erase(found);
+  Forget(search.questions);
+  Found(search.newest);
 }
 
 void Home::Found(const Record& newest) {
@@ -152,10 +172,10 @@ void Home::Write(const Record& record, const std::function<void()>& done) {
 }
 
 void Home::Store(const Message& question) {
-  if (holds_ == nullptr || !holds_() || question.ring() != ring_.number()) return;
+  if (!GoesOn() || question.ring() != ring_.number()) return;
   const std::vector<Record> records(question.records().begin(), question.records().end());
   replicator_.Keep(records, InThisTurn([this, question] {
-    if (holds_()) process_.Answer(question);
+    if (GoesOn()) process_.Answer(question);
   }));
 }
 

@@ -49,10 +49,12 @@ class Home {
     std::function<void(const Record&)> told;
   };
   struct Search {
-    int answers_left = 0;
+    std::set<int> heard;  // workers
     Record newest;
     std::vector<uint64_t> questions;
   };
+  // Whether this process still may answer. If not, this ends.
+  bool GoesOn();
   uint64_t AskWorker(int worker, Message question, Process::Answered answered);
   // `work`, unless this has ended by then.
   std::function<void()> InThisTurn(std::function<void()> work) const;
@@ -60,6 +62,9 @@ class Home {
   void Next(const std::string& key);
   void Done(const std::string& key);
   void Find(const std::string& key);
+  void Fetched(const std::string& key, int worker, const Message& answer);
+  // Ends the search for the key, if enough workers have been heard.
+  void Conclude(const std::string& key);
   void Found(const Record& newest);
   void Write(const Record& record, const std::function<void()>& done);
   void MoveKeys();
@@ -77,6 +82,7 @@ class Home {
   uint64_t versions_ = 0;                           // given out
   std::set<std::string> settled_;                   // keys whose latest record is surely here and at the other worker
   std::map<std::string, std::deque<Wish>> wishes_;  // the first of each key is under way
+  std::map<std::string, Search> searches_;          // for the latest records of keys
   std::set<uint64_t> questions_;                    // to other workers
   std::vector<std::string> keys_;                   // that were here when it began
   size_t next_key_ = 0;                             // of these, to be brought where it belongs

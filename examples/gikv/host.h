@@ -10,6 +10,8 @@
 
 namespace gikv {
 
+inline constexpr int kStores = 3;  // of a worker: a primary and two backups
+
 class Host {
  public:
   virtual ~Host() = default;
@@ -26,7 +28,7 @@ class Host {
 
   // For who wants to know what happened.
   virtual void Tell(const std::string& what) = 0;
-  // Sees to it that three processes run that keep the records of this worker.
+  // Sees to it that kStores processes run that keep the records of this worker.
   virtual void KeepRunning(int worker) = 0;
   // This process has nothing more to do.
   virtual void Exit() = 0;

@@ -6,7 +6,9 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <csignal>
 #include <cstdlib>
+#include <filesystem>
 #include <iostream>
 #include <memory>
 #include <utility>
@@ -15,11 +17,6 @@
 #include "absl/strings/str_cat.h"
 
 namespace gikv {
-namespace {
-
-constexpr size_t kStores = 3;  // of a worker
-
-}  // namespace
 
 pid_t StartProgram(const std::vector<std::string>& arguments, int lifeline) {
   std::vector<char*> words;
@@ -32,6 +29,11 @@ pid_t StartProgram(const std::vector<std::string>& arguments, int lifeline) {
   const int failed = posix_spawn(&pid, "/proc/self/exe", &actions, nullptr, words.data(), environ);
   posix_spawn_file_actions_destroy(&actions);
   return failed == 0 ? pid : 0;
+}
+
+bool KillProgram(pid_t pid) {
+  std::error_code gone;
+  return std::filesystem::equivalent(absl::StrCat("/proc/", pid, "/exe"), "/proc/self/exe", gone) && kill(pid, SIGKILL) == 0;
 }
 
 Machine::Machine()
@@ -91,7 +93,7 @@ void Machine::KeepRunning(int worker) {
   while (waitpid(-1, nullptr, WNOHANG) > 0) {
   }
   std::erase_if(stores_, [](pid_t store) { return kill(store, 0) != 0; });
-  while (stores_.size() < kStores) {
+  while (std::ssize(stores_) < kStores) {
     const pid_t store = StartProgram({"gikv", "store", std::to_string(worker)}, STDIN_FILENO);
     if (store == 0) return;
     stores_.push_back(store);

@@ -19,6 +19,8 @@ namespace gikv {
 // Starts another process of this program, which ends with the prompt that all of them come from. Returns its pid; 0: it did not
 // start.
 pid_t StartProgram(const std::vector<std::string>& arguments, int lifeline);
+// Sends SIGKILL to a process of this program. False: it is none; the pid of a dead one may belong to anybody by now.
+bool KillProgram(pid_t pid);
 
 class Machine : public Host {
  public:

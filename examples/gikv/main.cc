@@ -2,8 +2,10 @@
 #include <editline/readline.h>
 #include <unistd.h>
 
+#include <clocale>
 #include <cstdlib>
 #include <iostream>
+#include <optional>
 #include <string>
 
 #include "CLI/App.hpp"
@@ -25,17 +27,26 @@ void Run(const Arguments&... arguments) {
   machine.Run(role);
 }
 
+// Nothing: the input has ended. What comes from a file or a pipe is taken byte for byte.
+std::optional<std::string> ReadLine() {
+  std::string line;
+  if (isatty(STDIN_FILENO) == 0) return std::getline(std::cin, line) ? std::optional(line) : std::nullopt;
+  char* const read = readline("gikv> ");
+  if (read == nullptr) return std::nullopt;
+  line = read;
+  std::free(read);
+  if (!line.empty()) add_history(line.c_str());
+  return line;
+}
+
 void Converse() {
+  // In the locale "C" the line editor drops every letter beyond ASCII.
+  const char* const locale = std::setlocale(LC_CTYPE, "");
+  if (locale == nullptr || std::string(locale) == "C") std::setlocale(LC_CTYPE, "C.UTF-8");
   std::cout << "GIKV keeps keys and values. Its cell is $BRAMAH_ENDPOINTS; help shows what it can do." << std::endl;
   gikv::Prompt prompt;
-  for (bool more = true; more;) {
-    char* const read = readline("gikv> ");
-    if (read == nullptr) return;
-    const std::string line = read;
-    std::free(read);
-    if (!line.empty()) add_history(line.c_str());
-    more = prompt.Do(line);
-  }
+  std::optional<std::string> line = ReadLine();
+  while (line.has_value() && prompt.Do(*line)) line = ReadLine();
 }
 
 }  // namespace

@@ -3,19 +3,9 @@
 #include <algorithm>
 
 #include "bramah/recipes.h"
+#include "ring.h"
 
 namespace gikv {
-namespace {
-
-std::set<int> SourcesOf(const Ring& ring) {
-  std::set<int> sources(ring.workers().begin(), ring.workers().end());
-  sources.insert(ring.leaving().begin(), ring.leaving().end());
-  return sources;
-}
-
-int CopiesOn(const Ring& ring) { return std::min(2, ring.workers().size()); }
-
-}  // namespace
 
 void Master::Opened() {
   process_.reset();
@@ -65,7 +55,7 @@ void Master::Look() {
   wanted_ = present;
   if (!as_before || present.empty()) return;
   if (!std::equal(present.begin(), present.end(), ring.workers().begin(), ring.workers().end())) return ChangeRing();
-  if (!ring.leaving().empty() || ring.copies() != CopiesOn(ring)) return AskWhoHasSettled();
+  if (!IsSettled(ring)) return AskWhoHasSettled();
   Clean();
 }
 
@@ -98,14 +88,7 @@ void Master::ChangeRing() {
     const auto lock = std::make_shared<bramah::Lock>(*std::move(acquired));
     Then(session().ReadAsync(kRoot + "/Ring"), [this, lock](const absl::StatusOr<bramah::File>& file) {
       if (!file.ok()) return static_cast<void>(changes_ = false);
-      const Ring ring = FromFile<Ring>(file->contents);
-      std::set<int> leaving = SourcesOf(ring);
-      Ring next;
-      next.set_number(ring.number() + 1);
-      next.mutable_workers()->Add(wanted_.begin(), wanted_.end());
-      for (const int worker : wanted_) leaving.erase(worker);
-      next.mutable_leaving()->Add(leaving.begin(), leaving.end());
-      next.set_copies(ring.number() == 0 ? CopiesOn(next) : std::min(ring.copies(), CopiesOn(next)));
+      const Ring next = WithWorkers(FromFile<Ring>(file->contents), wanted_);
       host().Tell("begins ring " + ToFile(next));
       Then(lock->WriteAsync(ToFile(next)), [this, lock](const absl::Status&) { changes_ = false; });
     });
@@ -126,9 +109,7 @@ void Master::AskWhoHasSettled() {
       questions_.insert(Ask(question, primary, [this, worker](const Message&) { settled_.insert(worker); }));
     }
   }
-  // What a worker knows that is silent, another one knows too, if there are two copies.
-  const size_t silent = SourcesOf(ring).size() - settled_.size();
-  if (silent <= static_cast<size_t>(ring.copies() - 1)) Relax();
+  if (KnowEverything(ring, settled_)) Relax();
 }
 
 void Master::ForgetWhoHasSettled() {
@@ -142,10 +123,8 @@ void Master::ForgetWhoHasSettled() {
 void Master::Relax() {
   changes_ = true;
   ForgetWhoHasSettled();
-  Ring next = map_.ring();
-  next.clear_leaving();
-  next.set_copies(CopiesOn(next));
-  host().Tell("has nobody leave ring " + ToFile(next));
+  const Ring next = Settled(map_.ring());
+  host().Tell("has settled ring " + ToFile(next));
   Then(session().WriteAsync(kRoot + "/Ring", ToFile(next), {.generation = map_.ring_generation()}),
        [this](const absl::StatusOr<uint64_t>&) { changes_ = false; });
 }

@@ -1,47 +1,65 @@
 #!/usr/bin/env bash
-# The prompt on real processes, beside a cell of one replica: what is put is there again after the death of a primary, and whatever is
-# mistyped costs one line.
-set -euo pipefail
-bramah=$PWD/$1 gikv=$PWD/$2
-cd "$TEST_TMPDIR"
+# The prompt on real processes, beside a cell of one replica: what is put stays and what is deleted stays away whoever dies, and
+# whatever is mistyped costs one line.
+source examples/gikv/testing/prompt.sh
+start_cell 1
+open_prompt
+say 'get a' '^nothing runs yet; start does that'
 
-check() { # WHAT FILE LINE...: each line is in the file, in this order
-  local what=$1 file=$2 line at=0 next
-  shift 2
-  for line in "$@"; do
-    next=$(tail -n +$((at + 1)) "$file" | grep -nE -m 1 -- "$line" | cut -d: -f1) || { echo "$what: no line '$line' after line $at of"; cat "$file"; exit 1; }
-    at=$((at + next))
+echo "== of two prompts that start at once, one does"
+mkfifo other_typed other_shown
+gikv < other_typed > other_shown &
+exec 6> other_typed 7< other_shown
+read -r <&7
+echo 'start 2' >&6
+say 'start 2'
+read -r other <&7
+case $other in
+  '2 workers serve after'*) hear '^GIKV runs already' ;;
+  'GIKV runs already'*) hear '^2 workers serve after' ;;
+  *) echo "the other prompt says: $other"; exit 1 ;;
+esac
+say ls '^master +127' '^slave' '^slave' '^worker 1 +primary .*, 2 backups' '^worker 2 +primary .*, 2 backups'
+
+echo "== bad input"
+say fly "^there is no command 'fly'; help shows them all"
+say get '^get takes a key'
+say "get $(printf '%070000d' 0)" '^key and value have more than 32000 bytes'
+say 'start 2 3' '^start takes a number'
+say 'kill -v 7' "^there is no worker '7' on the ring, only 1, 2"
+say 'kill -m 1' '^kill takes -m, or'
+say add '^add -m adds a master, add -v a worker'
+say 'forget 1' '^only a worker that leaves and has no primary'
+
+echo "== text stays text"
+say 'put 鍵 grüß'
+say 'get 鍵' '^grüß$'
+
+echo "== deaths"
+keys_are_as_written() {
+  for key in {1..8}; do
+    say "get a$key" '^hello, world$'
+    say "get b$key" "^nothing is stored as 'b$key'"
   done
 }
-
-BRAMAH_ENDPOINTS=127.0.0.1:1 "$gikv" <<< $'start\nfly\nexit' > away
-check "a cell that is away" away 'no master answered at 127.0.0.1:1' "there is no command 'fly'; help shows them all"
-
-exec 3< <(exec "$bramah" cell up -n 1 --dir cell 2> log)
-cell=$!
-trap 'kill "$cell"' EXIT
-while read -r line <&3; do
-  if [[ $line == export\ BRAMAH_ENDPOINTS=* ]]; then break; fi
+for key in {1..8}; do
+  say " put  a$key"$'\thello, world '
+  say "put b$key 2"
+  say "delete b$key"
 done
-eval "$line"
-"$gikv" > said <<'END'
-get a
-start 2
-start
- put  a	hello, world 
-put b 2
-delete b
-kill -p 1
-get a
-get b
-get
-kill -v 7
-add
-kill -v 1
-kill -v 2
-get a
-exit
-END
-check "the conversation" said 'nothing runs yet; start does that' '^2 workers serve after' 'GIKV runs already' 'was killed; .* is the primary after' \
-  '^hello, world$' "nothing is stored as 'b'" 'get takes a key' "there is no worker '7' on the ring, only 1, 2" 'add -m adds a master, add -v a worker' \
-  'worker 1 is gone, and the others have its records' 'this is the last worker' '^hello, world$'
+say 'kill -p 1' 'was killed; .* is the primary after'
+keys_are_as_written
+say 'kill -m' 'was killed; .* is the master after'
+say 'add -m' '^another master is there'
+say 'add -v' '^worker 3 is on the ring'
+keys_are_as_written
+say 'kill -v 1' '^worker 1 is gone, and the others have its records'
+kill_worker 2
+keys_are_as_written
+say 'kill -v 3' '^this is the last worker'
+
+echo "== a cell that is away"
+stop_cell
+say 'get a1' '^the cell does not answer'
+say fly "^there is no command 'fly'"
+gikv <<< $'start\nfly\nexit' | tail -n +2 | paste -s | grep "no master answered at .*there is no command 'fly'"

@@ -8,7 +8,7 @@
 #include <thread>
 #include <vector>
 
-#include "bramah/client.h"
+#include "cluster.h"
 #include "gikv.pb.h"
 #include "machine.h"
 #include "user.h"
@@ -27,37 +27,24 @@ class Prompt {
   using Words = std::vector<std::string>;
   static const std::vector<Command>& Commands();
 
-  // Each returns one line about what is wrong, or OK.
-  absl::Status Help(const Words& words);
-  absl::Status Begin(const Words& words);
-  absl::Status List(const Words& words);
-  absl::Status Add(const Words& words);
-  absl::Status Kill(const Words& words);
-  absl::Status KillMaster();
-  absl::Status KillPrimary(int worker);
-  absl::Status KillViewServer(int worker);
-  absl::Status ForgetWorker(const Words& words);
-  absl::Status Get(const Words& words);
-  absl::Status Put(const Words& words);
-  absl::Status Delete(const Words& words);
-  absl::Status Bench(const Words& words);
+  Report Help(const Words& words);
+  Report Begin(const Words& words);
+  Report List(const Words& words);
+  Report Add(const Words& words);
+  Report Kill(const Words& words);
+  Report ForgetWorker(const Words& words);
+  Report Get(const Words& words);
+  Report Put(const Words& words);
+  Report Delete(const Words& words);
+  Report Bench(const Words& words);
 
-  absl::Status Connect();
-  absl::Status Clear();
-  absl::Status Launch(const std::string& role);
-  absl::StatusOr<Ring> ReadRing();
-  absl::StatusOr<int> WorkerOf(const std::string& word);
-  // Sends SIGKILL to the process that wrote this file of the cell; returns its name.
-  absl::StatusOr<std::string> KillWriter(const std::string& path);
-  // Shows that time passes until `done`, and returns how much has.
-  absl::StatusOr<absl::Duration> WaitFor(const std::string& what, const std::function<bool()>& done);
-  // Lets the user ask, and waits for what he is told.
-  absl::StatusOr<Record> Ask(const std::function<void(User::Told)>& question);
-  double Rate(bool writes, absl::Duration length);
+  // Lets the user ask about so many bytes of key and value, and waits for what he is told.
+  absl::StatusOr<Record> Ask(size_t bytes, const std::function<void(User::Told)>& question);
+  Report Write(const std::string& key, const std::optional<std::string>& value);
+  // One line of `bench`.
+  std::string Measure(bool writes, absl::Duration length);
 
-  int lifeline_ = -1;  // whoever reads from this hears when this process is gone
-  int end_ = -1;       // the other end
-  std::optional<bramah::Session> session_;
+  Cluster cluster_;
   Machine machine_;
   User user_{machine_};
   std::thread thread_;  // of these two

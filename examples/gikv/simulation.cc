@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "master.h"
+#include "ring.h"
 #include "store.h"
 #include "user.h"
 #include "view_server.h"
@@ -23,7 +24,6 @@ namespace {
 constexpr int kUsers = 3;
 constexpr int kMasters = 2;
 constexpr int kWorkers = 3;
-constexpr int kStores = 3;  // of each
 constexpr int kFirstViewServer = kUsers + kMasters + 1;
 constexpr int kFirstStore = kFirstViewServer + kWorkers;
 constexpr int kMachines = kFirstStore + kWorkers * kStores - 1;
@@ -133,13 +133,11 @@ class Machine : public bramah::SimulatedProcess, public Host {
       if (master == nullptr || master->map().ring().number() == 0) continue;
       const Ring& ring = master->map().ring();
       int lost = 0;
-      for (const auto& workers : {ring.workers(), ring.leaving()}) {
-        for (const int worker : workers) {
-          const View& view = master->map().ViewOf(worker);
-          lost += std::all_of(view.members().begin(), view.members().end(), dead) ? 1 : 0;
-        }
+      for (const int worker : SourcesOf(ring)) {
+        const View& view = master->map().ViewOf(worker);
+        if (!std::all_of(view.members().begin(), view.members().end(), dead)) continue;
+        if (++lost == 2 || std::count(ring.sole().begin(), ring.sole().end(), worker) > 0) return true;
       }
-      if (lost >= ring.copies()) return true;
     }
     return false;
   }

@@ -2,26 +2,23 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "bramah/recipes.h"
+#include "ring.h"
 
 namespace gikv {
 namespace {
 
 constexpr int kLooksInVain = 25;  // five seconds
 
-template <class Numbers>
-bool Contains(const Numbers& numbers, const typename Numbers::value_type& value) {
-  return std::find(numbers.begin(), numbers.end(), value) != numbers.end();
-}
-
 }  // namespace
 
 // What is kept is kept, whatever becomes of the session.
 void Store::Opened() {
   member_.reset();
-  competes_ = false;
+  competes_ = removed_ = false;
   StepDown();
   map_.Follow();
   Join();
@@ -45,14 +42,17 @@ void Store::FollowBackups() {
     }
     replicator_.Meet(names);
     if (!member_.has_value() || names.contains(name())) return;
-    member_.reset();  // the master has begun to clean up after the worker, whose view server was away for a moment
-    Join();
+    member_.reset();
+    removed_ = true;
   };
   backups_ = session().FollowDirectory(FileOf("Backup"), Following<Entries>(meet));
 }
 
 void Store::Look() {
-  if (member_.has_value()) Compete();
+  // Both make files, which would stay for ever if the master is cleaning up after the worker.
+  const bool needed = IsNeeded();
+  if (needed && std::exchange(removed_, false)) Join();
+  if (needed && member_.has_value()) Compete();
   const bool certain = session().state() == bramah::SessionState::kActive;
   if (certain && primary_.has_value() && !primary_->held()) StepDown();
   if (ring_lock_.has_value() && (ring_wanted_ || (certain && !ring_lock_->held()))) {
@@ -62,18 +62,24 @@ void Store::Look() {
   replicator_.Look();
   home_.Update(map_.ring());
   if (serves() && home_.ended()) BeginHome();
-  const Ring& ring = map_.ring();
-  const bool known = map_.HasViewServer(worker_) || Contains(ring.workers(), worker_) || Contains(ring.leaving(), worker_);
-  looks_in_vain_ = known ? 0 : looks_in_vain_ + 1;
+  looks_in_vain_ = needed ? 0 : looks_in_vain_ + 1;
   if (looks_in_vain_ > kLooksInVain) host().Exit();
+}
+
+// Without a view server, only to hand over the records. An empty view may just not have been heard of yet.
+bool Store::IsNeeded() const {
+  return map_.HasViewServer(worker_) || (SourcesOf(map_.ring()).contains(worker_) && MayLead(map_.ViewOf(worker_)));
 }
 
 // ---------------------------------------------------------------------------------------------------------------- the primary
 
 // Only who has everything can follow a primary. Of a worker that never had one, anybody can be the first.
+bool Store::MayLead(const View& view) const {
+  return view.members().empty() || std::count(view.members().begin(), view.members().end(), name()) > 0;
+}
+
 void Store::Compete() {
-  const View& view = map_.ViewOf(worker_);
-  if (competes_ || primary_.has_value() || !(view.members().empty() || Contains(view.members(), name()))) return;
+  if (competes_ || primary_.has_value() || !MayLead(map_.ViewOf(worker_))) return;
   competes_ = true;
   Then(session().AcquireAsync(FileOf("Primary"), {.timeout = absl::InfiniteDuration()}), [this](absl::StatusOr<bramah::Lock> acquired) {
     competes_ = false;
@@ -86,7 +92,7 @@ void Store::Compete() {
 // Much may have happened while it waited.
 void Store::Lead(const std::shared_ptr<bramah::Lock>& lock, const absl::StatusOr<bramah::File>& file) {
   const View view = file.ok() ? FromFile<View>(file->contents) : View();
-  if (!file.ok() || !(view.members().empty() || Contains(view.members(), name()))) return;
+  if (!file.ok() || !MayLead(view)) return;
   primary_ = std::move(*lock);
   host().Tell(absl::StrCat("is the primary of worker ", worker_, " after view ", view.number()));
   replicator_.Lead(*primary_, view, [this] { OpenRing(); });

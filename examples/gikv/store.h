@@ -31,6 +31,8 @@ class Store : public Process {
   std::string FileOf(const std::string& name) const { return DirectoryOf(worker_) + "/" + name; }
   void Join();
   void FollowBackups();
+  bool IsNeeded() const;
+  bool MayLead(const View& view) const;
   void Compete();
   void Lead(const std::shared_ptr<bramah::Lock>& lock, const absl::StatusOr<bramah::File>& file);
   void StepDown();
@@ -49,6 +51,7 @@ class Store : public Process {
   Home home_{*this, map_, records_, replicator_, worker_};
 
   std::optional<bramah::Handle> member_;  // of the worker, for all to see
+  bool removed_ = false;                  // that file, by the master; the view server may have been away just for a moment
   std::optional<bramah::Subscription> backups_;
   bool competes_ = false;
   std::optional<bramah::Lock> primary_;  // and surely has everything
@@ -58,7 +61,7 @@ class Store : public Process {
   bool ring_wanted_ = false;  // by who changes it
   Ring ring_;                 // as it was read under the lock
   uint64_t turn_ = 0;         // rises whenever a lock is given up: what was asked under it does not count any more
-  int looks_in_vain_ = 0;     // since the worker was last known to the cell
+  int looks_in_vain_ = 0;     // since it was last needed
 };
 
 }  // namespace gikv

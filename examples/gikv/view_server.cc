@@ -45,6 +45,7 @@ void ViewServer::Join() {
 void ViewServer::OpenView() {
   const bramah::OpenOptions options{.create = bramah::Create::kIfMissing};
   Then(bramah::Handle::OpenAsync(session(), DirectoryOf(worker_) + "/Primary", options), [this](absl::StatusOr<bramah::Handle> file) {
+    if (absl::IsNotFound(file.status())) return Open();  // the master has cleaned up after the worker meanwhile
     if (!file.ok()) return Later([this] { OpenView(); });
     view_ = *std::move(file);
     looks_without_primary_ = 0;
