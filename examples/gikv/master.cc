@@ -6,6 +6,11 @@
 #include "ring.h"
 
 namespace gikv {
+namespace {
+
+constexpr int kLooksBetweenPolls = 10;  // two seconds, for what is work for the whole cell
+
+}  // namespace
 
 void Master::Opened() {
   process_.reset();
@@ -49,14 +54,21 @@ void Master::Look() {
     });
   }
   if (changes_) return;
-  const std::vector<int> present = Present();
+  const bool polls = ++looks_ % kLooksBetweenPolls == 0;
+  std::vector<int> wanted = Present();
+  if (wanted.empty()) {
+    if (polls) AskWhoHasAPrimary();
+    wanted = Survivors();
+  } else {
+    without_primary_.clear();
+  }
   const Ring& ring = map_.ring();
-  const bool as_before = present == wanted_;  // several may come or go at a time
-  wanted_ = present;
-  if (!as_before || present.empty()) return;
-  if (!std::equal(present.begin(), present.end(), ring.workers().begin(), ring.workers().end())) return ChangeRing();
+  const bool as_before = wanted == wanted_;  // several may come or go at a time
+  wanted_ = wanted;
+  if (!as_before || wanted.empty()) return;
+  if (!std::equal(wanted.begin(), wanted.end(), ring.workers().begin(), ring.workers().end())) return ChangeRing();
   if (!IsSettled(ring)) return AskWhoHasSettled();
-  Clean();
+  if (polls) Clean();
 }
 
 // ---------------------------------------------------------------------------------------------------------------- questions of users
@@ -78,6 +90,25 @@ std::vector<int> Master::Present() const {
     if (map_.HasViewServer(worker) && !map_.PrimaryOf(worker).empty()) present.push_back(worker);
   }
   return present;
+}
+
+// If no worker is present, those on the ring go on serving. When one of them cannot, all who can take its place.
+std::vector<int> Master::Survivors() const {
+  const auto& workers = map_.ring().workers();
+  const auto dead = [this](int worker) { return without_primary_.contains(worker); };
+  if (std::none_of(workers.begin(), workers.end(), dead)) return {workers.begin(), workers.end()};
+  std::set<int> survivors = SourcesOf(map_.ring());
+  std::erase_if(survivors, dead);
+  return {survivors.begin(), survivors.end()};
+}
+
+void Master::AskWhoHasAPrimary() {
+  for (const int worker : SourcesOf(map_.ring())) {
+    Then(session().GetStatAsync(DirectoryOf(worker) + "/Primary"), [this, worker](const absl::StatusOr<bramah::Stat>& stat) {
+      without_primary_.erase(worker);
+      if (stat.ok() ? stat->lock_holders == 0 : absl::IsNotFound(stat.status())) without_primary_.insert(worker);
+    });
+  }
 }
 
 // Who has the lock of the ring alone knows that nobody serves meanwhile. Two masters could not do harm.
@@ -132,10 +163,27 @@ void Master::Relax() {
 // What workers leave behind that have left the ring. Who has no primary yet is about to begin.
 void Master::Clean() {
   for (const int worker : map_.workers()) {
-    if (map_.HasViewServer(worker) || map_.PrimaryOf(worker).empty()) continue;
+    if (map_.HasViewServer(worker) || map_.PrimaryOf(worker).empty() || SourcesOf(map_.ring()).contains(worker)) continue;
     changes_ = true;
-    return Then(bramah::RemoveTreeAsync(session(), DirectoryOf(worker)), [this](const absl::StatusOr<uint64_t>&) { changes_ = false; });
+    return Then(session().AcquireAsync(DirectoryOf(worker) + "/Primary", {.timeout = absl::ZeroDuration()}),
+                [this, worker](absl::StatusOr<bramah::Lock> lock) {
+      if (!lock.ok()) return static_cast<void>(changes_ = false);
+      Remove(worker, std::make_shared<bramah::Lock>(*std::move(lock)));
+    });
   }
+}
+
+// Without its view a worker would count views from 1 again, and give out versions twice. So it must not have served in the present
+// ring: the map may be behind, but the file is not, and nobody begins to serve while the master has the lock of the primary.
+void Master::Remove(int worker, const std::shared_ptr<bramah::Lock>& primary) {
+  Then(session().ReadAsync(kRoot + "/Ring"), [this, worker, primary](const absl::StatusOr<bramah::File>& file) {
+    if (!file.ok() || SourcesOf(FromFile<Ring>(file->contents)).contains(worker)) return static_cast<void>(changes_ = false);
+    Then(bramah::RemoveTreeAsync(session(), DirectoryOf(worker)), [this, primary](const absl::StatusOr<uint64_t>& removed) {
+      changes_ = false;
+      // A removal without an answer may yet happen, but not after the end of its session.
+      if (absl::IsDeadlineExceeded(removed.status()) || absl::IsUnavailable(removed.status())) Open();
+    });
+  });
 }
 
 }  // namespace gikv

@@ -31,11 +31,14 @@ class Master : public Process {
   void Join(const std::string& group, std::optional<bramah::Handle> Master::*member);
   void Compete();
   std::vector<int> Present() const;
+  std::vector<int> Survivors() const;
+  void AskWhoHasAPrimary();
   void ChangeRing();
   void AskWhoHasSettled();
   void ForgetWhoHasSettled();
   void Relax();
   void Clean();
+  void Remove(int worker, const std::shared_ptr<bramah::Lock>& primary);
 
   CellMap map_{*this};
   std::optional<bramah::Handle> process_;  // where users find it
@@ -47,6 +50,9 @@ class Master : public Process {
   uint64_t asked_ring_ = 0;       // who of this ring has settled?
   std::set<uint64_t> questions_;  // about that
   std::set<int> settled_;         // workers
+  // Workers; known only while none is present.
+  std::set<int> without_primary_;
+  uint64_t looks_ = 0;
 };
 
 }  // namespace gikv

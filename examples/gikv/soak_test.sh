@@ -28,5 +28,5 @@ rm loaded
 wait "$load"
 grep 'per second' load
 if grep 'no answer' load; then exit 1; fi
-echo "in the cell: $(workers_in_cell)"
-[ "$(workers_in_cell)" = 10/ ]
+echo "waiting for the master to clean up"
+until [ "$(workers_in_cell)" = 10/ ]; do gikv <<< 'bench 1' > /dev/null; done
