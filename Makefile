@@ -2,44 +2,47 @@
 .PHONY: help setup build install deb demo test test-all fuzz mutants bench bench-core bench-peers features sizes
 
 help:
-	@echo 'make demo                  a two-minute tour: simulate, catch a planted bug, run a real cell'
-	@echo 'make test                  tests, README blocks, two mutants, fuzzing, four builds that must agree on every trace hash'
-	@echo 'make test-all              and a build that demands that every include is a declared dependency'
-	@echo 'make build                 the optimised binary: bin/bramah'
-	@echo 'make install               the program and the C++ library, for use below PREFIX (/usr/local); DESTDIR is honoured'
-	@echo 'make deb                   Debian packages of both: bin/*.deb'
-	@echo 'make fuzz                  a minute of made-up bytes for everything that reads those of others'
-	@echo 'make mutants [IDS="..."]   plant each bug of testdata/mutants and hunt it; UNIT=1 adds the unit tests'
-	@echo 'make bench                 speed of the simulator on testdata/plans/bench.plan'
-	@echo 'make bench-core            speed and memory of the core: commands, sessions, nodes, KeepAlives, a cached write'
-	@echo 'make bench-peers           Bramah beside etcd, ZooKeeper and the fastest that this machine could do: a table and a plot'
-	@echo 'make features              what of the Chubby paper is built, each row with the tests that show it'
-	@echo 'make sizes                 files and functions that deserve a second look'
-	@echo 'make setup                 install the Debian packages that are missing (tools/*packages.txt)'
+	@echo 'make demo                  build, then a short tour: simulate, catch a planted bug, run a real cell'
+	@echo 'make build [BOLT=1]        build bin/bramah; BOLT=1 also optimises its code layout after linking'
+	@echo 'make test                  all tests, the commands in the manual, the demo, the cited rules'
+	@echo '.ci/run                    make test, then lint, sanitizers, trace hashes across compilers, mutants, fuzzing'
+	@echo 'make test-all              all of that, plus packages, another workspace, soak tests, BOLT, each file compiled alone'
+	@echo 'make install               install the program and the C++ library under PREFIX (/usr/local); honours DESTDIR'
+	@echo 'make deb                   build Debian packages of both: bin/*.deb'
+	@echo 'make fuzz                  run each fuzz target for one minute, one target per core'
+	@echo 'make mutants [IDS="..."]   check that each bug in testdata/mutants is caught; UNIT=1 also runs the unit tests'
+	@echo 'make bench                 measure the simulator on testdata/plans/bench.plan'
+	@echo 'make bench-core            measure throughput and memory of the core'
+	@echo 'make bench-peers           compare throughput and latency with etcd and ZooKeeper: a table and a plot'
+	@echo 'make features              list the implemented features of the Chubby paper, each with its tests'
+	@echo 'make sizes                 list the largest files and functions'
+	@echo 'make setup                 install the Debian packages that the build and the tests need'
+
+BUILD_PACKAGES = tools/packages.txt $(if $(filter 1,$(BOLT)),tools/bolt_packages.txt)
 
 setup:
 	@tools/setup
 
-build: setup
+build:
+	@tools/setup $(BUILD_PACKAGES)
 	@tools/build
 
 install:
 	@packaging/install
 
-deb: setup
-	@tools/setup packaging/packages.txt
+deb:
+	@tools/setup $(BUILD_PACKAGES) packaging/packages.txt
 	@packaging/deb
 
-demo:
-	@tools/setup tools/packages.txt
-	@if [ -e bazel-bin/cli/bramah ]; then tools/build; else tools/build --quick; fi
+demo: build
 	@tools/demo
 
 test: setup
 	@tools/test
 
 test-all: setup
-	@ALL=1 tools/test
+	@tools/setup tools/bolt_packages.txt packaging/packages.txt
+	@tools/test all
 
 fuzz: setup
 	@tools/fuzz/run 60

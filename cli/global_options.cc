@@ -10,10 +10,10 @@
 #include <string_view>
 #include <utility>
 
-#include "cli/edit_distance.h"
-#include "cli/text.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/base/edit_distance.h"
 #include "core/api/path.h"
-#include "net_real/endpoint.h"
+#include "net_real/base/endpoint.h"
 
 namespace bramah::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/context.h"
+#include "bramah/internal/command_line/context.h"
 
 namespace bramah::cli {
 

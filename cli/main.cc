@@ -13,10 +13,20 @@
 #include "CLI/App.hpp"
 #include "CLI/Config.hpp"
 #include "CLI/Formatter.hpp"
-#include "cli/context.h"
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/admin/verbs.h"
+#include "cli/bench/verbs.h"
+#include "cli/cert/verbs.h"
+#include "cli/data/verbs.h"
+#include "cli/files/verbs.h"
 #include "cli/global_options.h"
+#include "cli/local_cell/verbs.h"
+#include "cli/lock/verbs.h"
 #include "cli/misuse.h"
-#include "cli/text.h"
+#include "cli/server/verbs.h"
+#include "cli/sim/verbs.h"
+#include "cli/verbs.h"
 
 // Read by jemalloc, if that is linked: a simulated run is all over its memory, so that huge pages are worth a few per cent.
 extern "C" {

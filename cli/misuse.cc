@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "cli/shell_word.h"
+#include "bramah/internal/command_line/shell_word.h"
 
 namespace bramah::cli {
 namespace {

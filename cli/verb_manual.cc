@@ -6,9 +6,10 @@
 #include <string>
 #include <system_error>
 
-#include "cli/context.h"
+#include "bramah/internal/command_line/context.h"
+#include "cli/base/whole_file.h"
 #include "cli/manual.h"
-#include "cli/whole_file.h"
+#include "cli/verbs.h"
 
 namespace bramah::cli {
 namespace {

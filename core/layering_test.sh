@@ -33,6 +33,7 @@ strangers() {
     $2 == "->" {
       gsub(/"/, "")
       if ($1 !~ /^\/\/core\//) next
+      if ($3 == "//tools/cc:alone") next  # a build setting, not code
       if ($3 ~ /^(@debian\/\/:(absl|xxhash)|@com_google_protobuf\/\/.*)$/) next
       if (!((package($1), package($3)) in allowed)) print $1, $2, $3
     }' "$1"

@@ -13,7 +13,7 @@
 #include "core/api/event.h"
 #include "core/base/time.h"
 #include "core/client/client.h"
-#include "net_real/tls_directory.h"
+#include "net_real/tls/tls_directory.h"
 
 namespace bramah::net_real {
 

@@ -4,9 +4,9 @@
 
 #include "asio/ip/tcp.hpp"
 #include "gtest/gtest.h"
+#include "net_real/base/clock.h"
 #include "net_real/client.h"
-#include "net_real/clock.h"
-#include "net_real/status.h"
+#include "net_real/query/status.h"
 #include "net_real/testing/crowd.h"
 #include "net_real/testing/real_cell.h"
 #include "net_real/testing/test_deadline.h"

@@ -16,8 +16,8 @@
 #include "asio/ip/tcp.hpp"
 #include "core/api/effects.h"
 #include "core/api/step.h"
-#include "net_real/clock.h"
-#include "net_real/links.h"
+#include "net_real/base/clock.h"
+#include "net_real/transport/links.h"
 
 namespace bramah::net_real {
 

@@ -9,8 +9,8 @@
 
 #include "asio/io_context.hpp"
 #include "core/base/time.h"
-#include "net_real/failure.h"
-#include "net_real/replica_metrics.h"
+#include "net_real/base/failure.h"
+#include "net_real/metrics/replica_metrics.h"
 #include "net_real/server_options.h"
 
 namespace bramah::net_real {

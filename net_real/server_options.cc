@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/api/path.h"
-#include "net_real/endpoint.h"
+#include "net_real/base/endpoint.h"
 
 namespace bramah::net_real {
 namespace {

@@ -14,9 +14,9 @@
 #include "core/api/files.h"
 #include "core/base/time.h"
 #include "core/wire/wire.pb.h"
-#include "net_real/failure.h"
-#include "net_real/file_batch.h"
-#include "net_real/limits.h"
+#include "net_real/base/failure.h"
+#include "net_real/base/limits.h"
+#include "net_real/disk/file_batch.h"
 
 namespace bramah::net_real {
 

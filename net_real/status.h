@@ -1,32 +1,7 @@
-// Asking replicas how they are, each by itself: a status must not depend on a cell that works.
+// Forwarding header for programs written against releases before 0.3.
 #ifndef BRAMAH_NET_REAL_STATUS_H_
 #define BRAMAH_NET_REAL_STATUS_H_
 
-#include <cstdint>
-#include <memory>
-#include <string>
-#include <vector>
-
-#include "core/base/time.h"
-#include "core/wire/wire.pb.h"
-#include "net_real/tls_directory.h"
-
-namespace bramah::net_real {
-
-struct ReplicaStatus {
-  std::string endpoint;
-  bool reachable = false;  // answered in time; otherwise the rest is unset
-  uint64_t process_id = 0;
-  std::string cell;
-  v1::StatusReply reply;
-  std::string refusal;  // why it did not answer, if it said so: cause, "; " and what to do
-};
-
-// One answer per endpoint, in their order. Blocks until all have answered or failed, at most `timeout`.
-// `tls` says who asks; null: nothing is encrypted.
-std::vector<ReplicaStatus> AskStatus(const std::vector<std::string>& endpoints, Duration timeout,
-                                     std::shared_ptr<TlsDirectory> tls = nullptr);
-
-}  // namespace bramah::net_real
+#include "net_real/query/status.h"  // IWYU pragma: export
 
 #endif  // BRAMAH_NET_REAL_STATUS_H_

@@ -17,13 +17,13 @@
 #include "asio/read.hpp"
 #include "asio/write.hpp"
 #include "gtest/gtest.h"
+#include "net_real/base/endpoint.h"
 #include "net_real/client.h"
-#include "net_real/endpoint.h"
-#include "net_real/status.h"
+#include "net_real/query/status.h"
 #include "net_real/testing/authority.h"
 #include "net_real/testing/real_cell.h"
-#include "net_real/tls_directory.h"
-#include "net_real/tls_filter.h"
+#include "net_real/tls/tls_directory.h"
+#include "net_real/tls/tls_filter.h"
 
 namespace bramah::net_real {
 namespace {

@@ -1,15 +1,5 @@
 """One archive of all that a library consists of, for programs that Bazel does not build."""
 
-# Such a program may be a shared object, which takes only code that can lie anywhere.
-def _anywhere_impl(settings, _attr):
-    return {"//command_line_option:copt": settings["//command_line_option:copt"] + ["-fPIC"]}
-
-_anywhere = transition(
-    implementation = _anywhere_impl,
-    inputs = ["//command_line_option:copt"],
-    outputs = ["//command_line_option:copt"],
-)
-
 def _static_library_impl(ctx):
     linked = depset(transitive = [dep[CcInfo].linking_context.linker_inputs for dep in ctx.attr.deps])
     archives = [library.static_library for part in linked.to_list() for library in part.libraries]
@@ -23,8 +13,5 @@ def _static_library_impl(ctx):
 # lib<name>.a: what is compiled here of `deps` and all below. What Debian has is not in it: whoever links it names that too.
 static_library = rule(
     implementation = _static_library_impl,
-    attrs = {
-        "deps": attr.label_list(providers = [CcInfo], cfg = _anywhere),
-        "_allowlist_function_transition": attr.label(default = "@bazel_tools//tools/allowlists/function_transition_allowlist"),
-    },
+    attrs = {"deps": attr.label_list(providers = [CcInfo])},
 )

@@ -10,7 +10,7 @@
 #include <cerrno>
 #include <system_error>
 
-#include "cli/descendants.h"
+#include "cli/process/descendants.h"
 
 namespace bramah::cli {
 

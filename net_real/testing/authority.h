@@ -5,10 +5,10 @@
 #include <chrono>
 #include <string>
 
-#include "net_real/new_certificate.h"
-#include "net_real/openssl_ptr.h"
-#include "net_real/pem.h"
-#include "net_real/tls_name.h"
+#include "net_real/tls/new_certificate.h"
+#include "net_real/tls/openssl_ptr.h"
+#include "net_real/tls/pem.h"
+#include "net_real/tls/tls_name.h"
 
 namespace bramah::net_real {
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "asio/io_context.hpp"
-#include "net_real/handshakes.h"
-#include "net_real/tls_directory.h"
+#include "net_real/tls/tls_directory.h"
+#include "net_real/transport/handshakes.h"
 
 namespace bramah::net_real {
 

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "net_real/endpoint.h"
-#include "net_real/limits.h"
+#include "net_real/base/endpoint.h"
+#include "net_real/base/limits.h"
 #include "net_real/testing/crowd.h"
-#include "net_real/tls_directory.h"
+#include "net_real/tls/tls_directory.h"
 
 namespace bramah::net_real {
 namespace {

@@ -16,9 +16,9 @@
 #include "asio/io_context.hpp"
 #include "asio/ip/tcp.hpp"
 #include "gtest/gtest.h"
-#include "net_real/clock.h"
+#include "net_real/base/clock.h"
+#include "net_real/query/status.h"
 #include "net_real/server.h"
-#include "net_real/status.h"
 #include "net_real/testing/test_deadline.h"
 
 namespace bramah::net_real {

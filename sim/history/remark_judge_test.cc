@@ -63,9 +63,9 @@ TEST(PrecedenceTest, FindsACircleAndTwoWhoSayIt) {
 constexpr uint64_t kInstance = 5;
 
 // Draws that follow one another.
-class Dice {
+class RemarkDice {
  public:
-  explicit Dice(uint64_t seed) : seed_(seed) {}
+  explicit RemarkDice(uint64_t seed) : seed_(seed) {}
   uint64_t Roll(uint64_t sides) {
     const uint64_t draw = Draw(seed_, 3, 4, ++ordinal_);
     return Below(draw, sides);
@@ -202,7 +202,7 @@ class Search {
 };
 
 // What a correct cell does to the lock for a call drawn.
-void DrawLockCall(Dice& dice, uint64_t position, Node& node, Remark& remark) {
+void DrawLockCall(RemarkDice& dice, uint64_t position, Node& node, Remark& remark) {
   LockRemark& lock = remark.lock;
   lock.generation = node.lock;
   lock.mode = node.mode;
@@ -230,7 +230,7 @@ void DrawLockCall(Dice& dice, uint64_t position, Node& node, Remark& remark) {
   }
 }
 
-void DrawCall(Dice& dice, uint64_t position, Node& node, Remark& remark) {
+void DrawCall(RemarkDice& dice, uint64_t position, Node& node, Remark& remark) {
   const uint64_t what = dice.Roll(6);
   if (what == 0) {
     remark.acl.set = true;
@@ -253,7 +253,7 @@ void Withhold(Remark& remark) {
 
 // What a correct cell answers to random calls that overlap; some outcomes are withheld, and some answers are falsified.
 Calls MakeCalls(uint64_t seed) {
-  Dice dice(seed);
+  RemarkDice dice(seed);
   Calls calls;
   Node node;
   const uint64_t count = 3 + dice.Roll(5);

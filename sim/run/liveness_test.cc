@@ -18,7 +18,7 @@
 namespace bramah::sim {
 namespace {
 
-constexpr char kCell[] = R"(
+constexpr char kLivenessCell[] = R"(
   version: 1 seed: 1 duration_ns: 60000000000 replicas: 3 clients: 1
   network { delay_min_ns: 100000 delay_max_ns: 1000000 }
   disk { write_min_ns: 10000 write_max_ns: 50000 sync_min_ns: 100000 sync_max_ns: 1000000 }
@@ -47,7 +47,7 @@ class Deaf : public ServerNode {
 class LivenessTest : public testing::Test, public Observer {
  protected:
   void Run(Time until, Hears hears, void (*change)(v1::Plan&) = nullptr) {
-    plan_ = *ParsePlan(kCell);
+    plan_ = *ParsePlan(kLivenessCell);
     if (change != nullptr) change(plan_);
     hears_ = std::move(hears);
     for (uint32_t id = 1; id <= plan_.replicas(); ++id) configs_.push_back(MakeServerConfig(plan_, ReplicaId(id)));

@@ -30,12 +30,12 @@ TEST_P(KeptSeed, IsClean) {
   for (const Violation& violation : result.violations) ADD_FAILURE() << violation.checker << ": " << violation.message;
 }
 
-std::string NameOf(const testing::TestParamInfo<const char*>& info) {
+std::string NameOfPlan(const testing::TestParamInfo<const char*>& info) {
   std::string path = info.param;
   path = path.substr(path.rfind('/') + 1);
   return path.substr(0, path.find('.'));
 }
-INSTANTIATE_TEST_SUITE_P(Testdata, KeptSeed, testing::ValuesIn(kSeeds), NameOf);
+INSTANTIATE_TEST_SUITE_P(Testdata, KeptSeed, testing::ValuesIn(kSeeds), NameOfPlan);
 
 }  // namespace
 }  // namespace bramah::sim

@@ -5,9 +5,9 @@
 #include <string>
 
 #include "core/base/check.h"
-#include "net_real/certificate.h"
-#include "net_real/pem.h"
-#include "net_real/tls_name.h"
+#include "net_real/tls/certificate.h"
+#include "net_real/tls/pem.h"
+#include "net_real/tls/tls_name.h"
 #include "tools/fuzz/targets.h"
 
 namespace bramah::fuzz {

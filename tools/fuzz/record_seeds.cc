@@ -18,8 +18,8 @@
 #include "core/client/testing/client_harness.h"
 #include "core/entry/entry.h"
 #include "core/replica/testing/lone_server.h"
-#include "net_real/new_certificate.h"
-#include "net_real/pem.h"
+#include "net_real/tls/new_certificate.h"
+#include "net_real/tls/pem.h"
 #include "sim/plan/plan.h"
 #include "tools/fuzz/messages.h"
 

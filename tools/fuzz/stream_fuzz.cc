@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "core/base/check.h"
-#include "net_real/frame_reader.h"
+#include "net_real/transport/frame_reader.h"
 #include "tools/fuzz/frame_bytes.h"
 #include "tools/fuzz/input.h"
 #include "tools/fuzz/targets.h"

@@ -5,10 +5,10 @@
 #include <string>
 
 #include "core/base/check.h"
-#include "net_real/new_certificate.h"
-#include "net_real/pem.h"
-#include "net_real/tls_context.h"
-#include "net_real/tls_filter.h"
+#include "net_real/tls/new_certificate.h"
+#include "net_real/tls/pem.h"
+#include "net_real/tls/tls_context.h"
+#include "net_real/tls/tls_filter.h"
 #include "tools/fuzz/input.h"
 #include "tools/fuzz/targets.h"
 

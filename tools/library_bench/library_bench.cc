@@ -12,8 +12,8 @@
 #include "bramah/client.h"
 #include "bramah/handle.h"
 #include "core/wire/wire.pb.h"
+#include "net_real/base/clock.h"
 #include "net_real/client.h"
-#include "net_real/clock.h"
 
 namespace bramah {
 namespace {

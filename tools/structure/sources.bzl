@@ -3,6 +3,8 @@
 An aspect walks the dependencies, so a new package is covered without being named anywhere.
 """
 
+load("//tools/cc:defs.bzl", "write_unit")
+
 _Product = provider(fields = ["sources", "archives"])
 
 def _in_folders(label, folders):
@@ -29,7 +31,7 @@ def _product_impl(target, ctx):
     sources = []
     archives = []
     mine = _in_folders(target.label, ["core", "sim", "net_real", "bramah", "cli", "tools"])
-    for name in ("srcs", "hdrs"):
+    for name in ("srcs", "hdrs", "textual_hdrs"):
         if mine and hasattr(ctx.rule.attr, name):
             for source in getattr(ctx.rule.attr, name):
                 sources += [f for f in source.files.to_list() if f.is_source]
@@ -56,7 +58,7 @@ def _archives_impl(ctx):
 
 _attrs = {
     "deps": attr.label_list(aspects = [_product]),
-    "folders": attr.string_list(doc = "top-level folders to keep"),
+    "folders": attr.string_list(doc = "folders to keep, with their subfolders"),
 }
 
 # The source files, headers and protos below `deps` that lie in `folders`.
@@ -65,12 +67,12 @@ sources_below = rule(implementation = _sources_impl, attrs = _attrs)
 # The static libraries below `deps` that are made in `folders`.
 archives_below = rule(implementation = _archives_impl, attrs = _attrs)
 
-def _unity_impl(ctx):
-    files = depset(transitive = [dep[_Product].sources for dep in ctx.attr.deps]).to_list()
-    sources = sorted([f.short_path for f in files if f.extension == "cc" and _in_folders(f.owner, ctx.attr.folders)])
-    out = ctx.actions.declare_file(ctx.label.name + ".cc")
-    ctx.actions.write(out, "".join(["#include \"%s\"\n" % path for path in sources]))
-    return [DefaultInfo(files = depset([out]))]
+def _sources_of(targets):
+    return depset(transitive = [target[_Product].sources for target in targets]).to_list()
 
-# One source file that includes all .cc files below `deps` that lie in `folders`.
-unity_source = rule(implementation = _unity_impl, attrs = _attrs)
+def _unity_impl(ctx):
+    excluded = {f: True for f in _sources_of(ctx.attr.without)}
+    return write_unit(ctx, [f for f in _sources_of(ctx.attr.deps) if f not in excluded and _in_folders(f.owner, ctx.attr.folders)])
+
+# One source file that includes all .cc files below `deps` that lie in `folders`, except those below `without`.
+unity_source = rule(implementation = _unity_impl, attrs = dict(_attrs, without = attr.label_list(aspects = [_product])))

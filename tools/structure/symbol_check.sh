@@ -25,9 +25,9 @@ undefined() {
 # Exceptions, each with a reason.
 allowed_in() {
   case "$1 $2" in
-    check.*' fprintf' | check.*' __fprintf_chk' | check.*' fwrite' | check.*' stderr') return 0 ;;  # a failed check says so and aborts
-    hash.*' __cpu_model') return 0 ;;  # chooses between two ways to compute the same CRC32C
-    payload.*' __once_proxy' | payload.*' pthread_once') return 0 ;;  # descriptors of Protocol Buffers find their types at first use
+    base.*' fprintf' | base.*' __fprintf_chk' | base.*' fwrite' | base.*' stderr') return 0 ;;  # a failed check says so and aborts
+    base.*' __cpu_model') return 0 ;;  # chooses between two ways to compute the same CRC32C
+    wire.*' __once_proxy' | wire.*' pthread_once') return 0 ;;  # descriptors of Protocol Buffers find their types at first use
   esac
   return 1
 }

@@ -1,40 +1,78 @@
 #!/usr/bin/env bash
-# What Bazel says of all tests is what tools/test counts, also of those that it never came to.
+# tools/test counts and names what passed, failed and was skipped, also in the background and in packages that Bazel never loaded.
 set -euo pipefail
 
 fail() { echo "$*"; exit 1; }
 
-# counted STATUS SUMMARY: what tools/test makes of a Bazel that prints standard input and ends with STATUS.
-counted() {
-  local said status=0
-  { echo '#!/bin/sh'; echo "cat <<'END'"; cat; echo END; echo "exit $1"; } > "$TEST_TMPDIR/bazel"
-  chmod +x "$TEST_TMPDIR/bazel"
-  said=$(BAZEL=$TEST_TMPDIR/bazel TMPDIR=$TEST_TMPDIR tools/test bazel 2>&1) || status=$?
-  [ "$(tail -n 1 <<< "$said")" = "$2" ] || fail "expected '$2' after exit $1: $said"
-  [[ $2 == *' 0 failed' ]] && [ "$status" -eq 0 ] && return
-  [[ $2 != *' 0 failed' ]] && [ "$status" -ne 0 ] || fail "exit $status after: $said"
+mkdir -p "$TEST_TMPDIR/checkout/tools"
+cp -L tools/{checks.sh,lib.sh,test} "$TEST_TMPDIR/checkout/tools"
+cd "$TEST_TMPDIR/checkout"
+
+# stub FILE STATUS: a program that prints standard input and ends with STATUS.
+stub() {
+  { echo '#!/bin/sh'; echo "cat <<'END'"; cat; echo END; echo "exit $2"; } > "$1"
+  chmod +x "$1"
 }
 
-counted 0 "2 passed, 0 failed" << 'END'
+# counts SUMMARY STAGE...: the last line of tools/test, and an exit code that agrees with it.
+counts() {
+  local status=0 expected=1
+  said=$(BAZEL=$PWD/bazel TMPDIR=$TEST_TMPDIR tools/test "${@:2}" 2>&1) || status=$?
+  [[ $1 != *' 0 failed'* ]] || expected=0
+  [ "$status $(tail -n 1 <<< "$said")" = "$expected $1" ] || fail "expected '$1', got exit $status after: $said"
+}
+
+shows() { grep -qE -- "$1" <<< "$said" || fail "expected '$1' in: $said"; }
+
+# Each target counts, and so does the run of Bazel as a whole.
+stub bazel 0 << 'END'
 //core/base:bytes_test                                          (cached) PASSED in 0.1s
 //core/base:hash_test                                                    PASSED in 0.1s
-Executed 1 out of 2 tests: 2 tests pass.
 END
+counts "3 passed, 0 failed, 0 skipped" bazel
+shows '^bazel +[0-9]+ s$'
 
-counted 3 "1 passed, 1 failed" << 'END'
+mkdir -p bazel-testlogs/core/base/hash_test
+cat > bazel-testlogs/core/base/hash_test/test.log << 'END'
+[ RUN      ] Hash.NeedsRoot
+./core/base/hash_test.cc:9: Skipped
+run the test as root
+[  SKIPPED ] Hash.NeedsRoot (0 ms)
+[  SKIPPED ] 1 test, listed below:
+[  SKIPPED ] Hash.NeedsRoot
+END
+counts "3 passed, 0 failed, 1 skipped" bazel
+shows '^skipped: //core/base:hash_test Hash.NeedsRoot: run the test as root$'
+rm -r bazel-testlogs
+
+# The cause of a failure is not lost among the lines of progress that follow it.
+{ echo 'hash_test.cc:7: Failure'; seq -f '[%g / 999] Compiling' 500; cat; } << 'END' | stub bazel 3
 //core/base:bytes_test                                          (cached) PASSED in 0.1s
 //core/base:hash_test                                                    FAILED in 0.1s
-Executed 1 out of 2 tests: 1 test passes and 1 fails locally.
 END
+counts "1 passed, 2 failed, 0 skipped" bazel
+shows 'hash_test.cc:7: Failure'
+shows '^failed: .*bazel test //core/base:hash_test$'
 
 # A BUILD file that does not load: its tests are not even named.
-counted 1 "1 passed, 1 failed" << 'END'
-ERROR: /src/core/lock/BUILD.bazel:7:1: syntax error at 'newline': expected expression
+stub bazel 1 << 'END'
 ERROR: package contains errors: core/lock
-WARNING: Target pattern parsing failed.
 //core/base:bytes_test                                          (cached) PASSED in 0.1s
-Executed 0 out of 1 test: 1 test passes.
 END
+counts "1 passed, 1 failed, 0 skipped" bazel
 
 # Nothing came of it, and nothing says why.
-counted 37 "0 passed, 1 failed" < /dev/null
+stub bazel 37 < /dev/null
+counts "0 passed, 1 failed, 0 skipped" bazel
+
+# Checks in the background.
+stub tools/rules 0 < /dev/null
+stub tools/features 1 <<< 'a row has no test'
+counts "1 passed, 1 failed, 0 skipped" features rules
+shows 'a row has no test'
+printf '%s\n' '#!/bin/sh' 'kill -KILL $PPID' > tools/features
+counts "1 passed, 1 failed, 0 skipped" features rules
+
+# A program that does not build is built once, and nothing runs with an older one.
+stub tools/build 1 < /dev/null
+counts "0 passed, 1 failed, 0 skipped" readme demo

@@ -1,0 +1,36 @@
+#include "bramah/internal/client/asking.h"
+
+#include <optional>
+
+#include "absl/strings/str_cat.h"
+#include "bramah/internal/client/outcome_status.h"
+#include "core/api/path.h"
+
+namespace bramah {
+Duration DurationOf(absl::Duration duration) {
+  return duration == absl::InfiniteDuration() ? kNever : absl::ToInt64Nanoseconds(duration);
+}
+
+v1::Command CommandOf(v1::CommandKind kind, uint64_t handle) {
+  v1::Command command;
+  command.set_kind(kind);
+  command.set_handle(handle);
+  return command;
+}
+
+absl::Status Prepare(const std::shared_ptr<SessionLink>& link, std::string_view name, v1::Command* command) {
+  return link == nullptr ? NothingLeft() : PathWithin(name, command);
+}
+
+absl::Status PathWithin(std::string_view name, v1::Command* command) {
+  const std::optional<GlobalName> target = ParseGlobalName(name);
+  if (!target.has_value()) return StatusOf(FaultOfGlobalName(name), absl::StrCat("'", std::string(name), "'"));
+  command->set_path(target->path);
+  return absl::OkStatus();
+}
+
+absl::Status NothingLeft() {
+  return absl::FailedPreconditionError("this object was moved away or closed; use the one that took its place, or make another");
+}
+
+}  // namespace bramah

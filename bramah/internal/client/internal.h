@@ -1,0 +1,22 @@
+// Internal: how the parts of the library get at what the objects of programs stand for.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_INTERNAL_H_
+#define BRAMAH_BRAMAH_INTERNAL_CLIENT_INTERNAL_H_
+
+#include <memory>
+#include <utility>
+
+#include "bramah/client.h"
+#include "bramah/handle.h"
+#include "bramah/internal/client/session_link.h"
+
+namespace bramah {
+
+struct Internal {
+  static const std::shared_ptr<SessionLink>& LinkOf(const Session& session) { return session.link_; }
+  static Handle MakeHandle(std::shared_ptr<OpenHandle> open, bool created) { return Handle(std::move(open), created); }
+  static Lock MakeLock(std::shared_ptr<Holding> holding) { return Lock(std::move(holding)); }
+};
+
+}  // namespace bramah
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_INTERNAL_H_

@@ -1,0 +1,65 @@
+// Loop: where the sessions of a process live: one thread, its clock, and its connections to cells.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_LOOP_H_
+#define BRAMAH_BRAMAH_INTERNAL_CLIENT_LOOP_H_
+
+#include <functional>
+#include <memory>
+#include <utility>
+
+#include "core/base/time.h"
+#include "core/client/client.h"
+#include "core/wire/wire.pb.h"
+#include "net_real/client.h"
+
+namespace bramah {
+
+class Loop {
+ public:
+  // Of this process: the library's own, whose thread begins with the first session and ends with the last; whoever holds it last may be
+  // on any thread. Where a simulated process runs: its own.
+  static std::shared_ptr<Loop> Get();
+  // Instead of the library's own, as long as it lives and on this thread only.
+  class Instead {
+   public:
+    explicit Instead(std::shared_ptr<Loop> loop);
+    Instead(const Instead&) = delete;
+    ~Instead();
+
+   private:
+    std::shared_ptr<Loop> former_;
+  };
+
+  Loop() = default;
+  Loop(const Loop&) = delete;
+  virtual ~Loop() = default;
+
+  // ---- any thread
+  virtual void Post(std::function<void()> work) = 0;
+  // The same, but who is on its thread need not wait for his turn.
+  virtual void Do(std::function<void()> work) { Post(std::move(work)); }
+  virtual Time Now() const = 0;
+  // The program has so many more sessions in its hands. When it ends while there are none, the thread ends first: it may still wait
+  // for a cell that does not answer.
+  virtual void Count(int sessions) = 0;
+
+  // ---- on its thread
+  class Alarm {
+   public:
+    virtual ~Alarm() = default;
+    // Calls `work` at `at`, instead of what it was set to before.
+    virtual void Set(Time at, std::function<void()> work) = 0;
+    virtual void Cancel() = 0;
+  };
+  virtual std::unique_ptr<Alarm> MakeAlarm() = 0;
+  class Client {
+   public:
+    virtual ~Client() = default;
+    virtual void Start(const v1::Command& command, std::function<void(const v1::Outcome&)> answer) = 0;
+    virtual const client::ClientView& view() const = 0;
+  };
+  virtual std::unique_ptr<Client> MakeClient(net_real::ClientOptions options) = 0;
+};
+
+}  // namespace bramah
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_LOOP_H_

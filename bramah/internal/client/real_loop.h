@@ -1,0 +1,45 @@
+// The library's own thread.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_REAL_LOOP_H_
+#define BRAMAH_BRAMAH_INTERNAL_CLIENT_REAL_LOOP_H_
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <thread>
+#include <utility>
+
+#include "asio/executor_work_guard.hpp"
+#include "asio/io_context.hpp"
+#include "bramah/internal/client/loop.h"
+
+namespace bramah {
+
+class RealLoop : public Loop {
+ public:
+  static std::shared_ptr<Loop> Get();
+  // Whether this is its thread.
+  static bool IsHere();
+
+  void Post(std::function<void()> work) override;
+  void Do(std::function<void()> work) override { IsHere() ? work() : Post(std::move(work)); }
+  Time Now() const override;
+  void Count(int sessions) override { sessions_ += sessions; }
+  std::unique_ptr<Alarm> MakeAlarm() override;
+  std::unique_ptr<Client> MakeClient(net_real::ClientOptions options) override;
+
+ private:
+  class Living;
+
+  RealLoop();
+  ~RealLoop() override;
+  static void Delete(RealLoop* loop);
+
+  std::atomic<int> sessions_ = 0;
+  asio::io_context io_{1};
+  asio::executor_work_guard<asio::io_context::executor_type> guard_;
+  std::thread thread_;
+};
+
+}  // namespace bramah
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_REAL_LOOP_H_

@@ -1,0 +1,66 @@
+#include "bramah/internal/command_line/context.h"
+
+#include <cstdio>
+#include <cstdlib>
+#include <utility>
+
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+
+namespace bramah::cli {
+namespace {
+
+void PrintLine(const Context& context, const std::string& kind, const std::string& code, const std::string& cause,
+               const std::string& remedy) {
+  std::string line = "bramah: " + code + ": " + OneLine(cause) + "; " + OneLine(remedy);
+  if (context.json) line = JsonText({{kind, {{"code", code}, {"message", OneLine(cause)}, {"remedy", OneLine(remedy)}}}});
+  std::fflush(stdout);
+  std::fprintf(stderr, "%s\n", line.c_str());
+}
+
+}  // namespace
+
+int Report(const Context& context, const Failure& failure) {
+  const bool nameless = failure.code == "permission_denied" && context.principal.empty();
+  PrintLine(context, "error", failure.code, failure.cause,
+            nameless ? "say who you are with --principal, for no login name is known for this user" : failure.remedy);
+  return failure.exit_code;
+}
+
+void Warn(const Context& context, const std::string& cause, const std::string& remedy) {
+  PrintLine(context, "warning", "warning", cause, remedy);
+}
+
+std::optional<Failure> OpenTls(Context& context) {
+  if (context.tls_directory.empty()) {
+    unsetenv("BRAMAH_TLS");  // which an empty --tls takes back, for the library and for what this process starts
+    return std::nullopt;
+  }
+  auto tls = std::make_shared<net_real::TlsDirectory>();
+  if (auto failure = tls->Open(context.tls_directory, {})) return failure;
+  const std::string& proven = tls->current().self.principal;
+  if (context.principal_given && context.principal != proven) {
+    return UsageFailure("the principal '" + context.principal + "' is not the one of the certificate, '" + proven + "'",
+                        "leave out --principal and BRAMAH_PRINCIPAL, or name another directory by --tls");
+  }
+  context.principal = proven;
+  context.tls = std::move(tls);
+  return std::nullopt;
+}
+
+Failure UsageFailure(std::string cause, std::string remedy) {
+  return {net_real::kExitUsage, "usage", std::move(cause), std::move(remedy)};
+}
+
+CLI::Option* AddDuration(CLI::App& app, const std::string& name, Duration* value, const std::string& help,
+                         bool may_be_zero) {
+  const auto set = [name, value, may_be_zero](const std::string& text) {
+    const std::optional<Duration> parsed = ParseDuration(text);
+    const bool none = may_be_zero && (text == "0" || text == "0s");
+    if (!parsed.has_value() && !none) throw CLI::ValidationError(name, "'" + text + "' is no duration such as 500ms, 5s or 1m");
+    *value = none ? 0 : *parsed;
+  };
+  return app.add_option_function<std::string>(name, set, help)->type_name("DURATION")->default_str(FormatDuration(*value));
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,52 @@
+// What every verb shares: global options, how failures are told, how a verb is added.
+#ifndef BRAMAH_BRAMAH_INTERNAL_COMMAND_LINE_CONTEXT_H_
+#define BRAMAH_BRAMAH_INTERNAL_COMMAND_LINE_CONTEXT_H_
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "CLI/App.hpp"
+#include "core/base/time.h"
+#include "net_real/base/failure.h"
+#include "net_real/tls/tls_directory.h"
+
+namespace bramah::cli {
+
+using net_real::Failure;
+
+struct Context {
+  std::vector<std::string> endpoints;
+  Duration timeout = 10 * kSecond;
+  bool timeout_given = false;
+  bool json = false;
+  std::string principal;  // who the user is, for ACLs
+  bool principal_given = false;
+  std::string tls_directory;  // of the certificate that proves it; empty: nothing is encrypted
+  std::shared_ptr<net_real::TlsDirectory> tls;  // the same, opened; see OpenTls
+  // What followed `--`, for the verbs that run a command.
+  std::vector<std::string> command;
+  // Set by the verb that was chosen; returns the exit code.
+  std::function<int()> run;
+};
+
+// Prints the one error line `bramah: CODE: cause; remedy`, or its JSON form, to stderr and returns the exit code.
+int Report(const Context& context, const Failure& failure);
+
+// Prints what the user should know although the command goes on: `bramah: warning: cause; remedy`, or {"warning":{...}} as JSON.
+void Warn(const Context& context, const std::string& cause, const std::string& remedy);
+
+// Reads the certificate that --tls or BRAMAH_TLS names, if one does. Its principal is who the user is. For verbs that connect to a cell.
+std::optional<Failure> OpenTls(Context& context);
+
+Failure UsageFailure(std::string cause, std::string remedy);
+
+// An option that takes a duration; a bad one is a usage error that names the option.
+CLI::Option* AddDuration(CLI::App& app, const std::string& name, Duration* value, const std::string& help,
+                         bool may_be_zero = false);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_COMMAND_LINE_CONTEXT_H_

@@ -1,0 +1,57 @@
+#include "bramah/internal/command_line/input.h"
+
+#include <stdlib.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "gtest/gtest.h"
+
+namespace bramah::cli {
+namespace {
+
+using namespace std::string_literals;
+
+std::string Decoded(std::string text) {
+  const auto failure = DecodeText("x.txt", &text);
+  return failure.has_value() ? failure->code + ": " + failure->cause : text;
+}
+
+TEST(InputTest, ReadsTextAsEditorsSaveIt) {
+  EXPECT_EQ(Decoded("put \xc3\xa9\r\n"), "put \xc3\xa9\r\n");
+  EXPECT_EQ(Decoded("\xef\xbb\xbfput"), "put");
+  EXPECT_EQ(Decoded("\xff\xfe"
+                    "a\0\xe9\0\x3d\xd8\x12\xdd"s),
+            "a\xc3\xa9\xf0\x9f\x94\x92");
+  EXPECT_EQ(Decoded("\xfe\xff\0a\0\xe9\xd8\x3d\xdd\x12"s), "a\xc3\xa9\xf0\x9f\x94\x92");
+  EXPECT_EQ(Decoded("a\0b\0"s), "ab");
+  EXPECT_EQ(Decoded("\0a\0b"s), "ab");
+  for (const std::string& text : {""s, "a"s, "caf\xe9"s, "ab\0c"s}) EXPECT_EQ(Decoded(text), text);
+}
+
+TEST(InputTest, SaysThatAnEncodingIsNotKnown) {
+  const std::string refusal = "bad_encoding: x.txt begins like UTF-16 or UTF-32, but is no such text";
+  for (const std::string& text : {"\xff\xfe"
+                                  "a"s,
+                                  "\xff\xfe\x3d\xd8"s, "\xff\xfe\0\0a\0\0\0"s, "a\0b"s,
+                                  "\0"s
+                                  "a\0"s})
+    EXPECT_EQ(Decoded(text), refusal);
+}
+
+TEST(InputTest, AFileThatIsTooLargeIsNotCut) {
+  std::string path = testing::TempDir() + "/input-XXXXXX";
+  const int fd = mkstemp(path.data());
+  ASSERT_GE(fd, 0);
+  std::ofstream(path) << "12345";
+  std::string text;
+  EXPECT_FALSE(ReadTextFile(path, 5, &text).has_value());
+  EXPECT_EQ(text, "12345");
+  const auto failure = ReadTextFile(path, 4, &text);
+  ASSERT_TRUE(failure.has_value());
+  EXPECT_EQ(failure->code, "too_large");
+  std::filesystem::remove(path);
+}
+
+}  // namespace
+}  // namespace bramah::cli

@@ -1,0 +1,146 @@
+#include "bramah/internal/simulation/sim_common.h"
+
+#include <algorithm>
+
+#include "bramah/internal/command_line/input.h"
+#include "bramah/internal/command_line/shell_word.h"
+#include "bramah/internal/command_line/text.h"
+#include "sim/check/checker_ids.h"
+
+namespace bramah::cli {
+namespace {
+
+constexpr size_t kPlanBytesMax = 256 << 20;  // a day of a large cell is a few MB
+
+bool IsSeed(const std::string& text) {
+  return text.starts_with("0x") || text.starts_with("0X") || text.find_first_not_of("0123456789") == std::string::npos;
+}
+
+std::string IgnoreFlag(const SimArgs& args) {
+  std::string flag;
+  for (const std::string& id : args.ignored) flag += (flag.empty() ? " --ignore " : ",") + id;
+  return flag;
+}
+
+}  // namespace
+
+void AddPlanFlags(CLI::App& verb, SimArgs& args) {
+  verb.add_option("--replicas", args.replicas, "Number of replicas; else 3 or 5, drawn from the seed")
+      ->check(CLI::Range(1, 15))
+      ->type_name("N");
+  verb.add_option("--clients", args.clients, "Number of clients; else 1 to 20, drawn from the seed")
+      ->check(CLI::Range(1, 1000))
+      ->type_name("N");
+  verb.add_option("--reads", args.reads, "What a master needs to answer reads; else drawn from the seed")
+      ->check(CLI::IsMember({"lease", "quorum"}))
+      ->type_name("lease|quorum");
+  verb.add_option("--clocks", args.clocks, "Clocks beyond their bound, whatever the profile; what needs it is not checked")
+      ->check(CLI::IsMember({"lie"}))
+      ->type_name("lie");
+  verb.add_option("--durability", args.durability, "When the cell syncs its logs; always, unless the profile draws it")
+      ->check(CLI::IsMember({"always", "everysec", "no"}))
+      ->type_name("always|everysec|no");
+  verb.add_flag("--held-to-always", args.options.held_to_always, "Judge such a cell by what --durability always promises");
+  AddDuration(verb, "--duration", &args.options.duration, "Simulated time before faults are lifted");
+  verb.add_option("--profile", args.options.profile, "Mix of faults and load, see below")->type_name("P");
+  verb.footer("Profiles:\n" + sim::DescribeProfiles());
+}
+
+void AddIgnoreFlag(CLI::App& verb, SimArgs& args) {
+  const auto refusal = [](const std::string& id) -> std::string {
+    if (!sim::IsChecker(id)) return "no checker is called '" + id + "'; see 'bramah sim checkers'";
+    return sim::MayBeIgnored(id) ? "" : "no run goes on after " + id + "; ignore another";
+  };
+  verb.add_option("--ignore", args.ignored, "Checkers whose reports do not count: would another have noticed?")
+      ->check(refusal)
+      ->delimiter(',')
+      ->type_name("CHECKER,...");
+}
+
+sim::PlanOptions OptionsOf(const SimArgs& args) {
+  sim::PlanOptions options = args.options;
+  if (args.replicas != 0) options.replicas = args.replicas;
+  if (args.clients != 0) options.clients = args.clients;
+  if (!args.reads.empty()) options.quorum_reads = args.reads == "quorum";
+  options.clocks_lie = args.clocks == "lie";
+  if (args.durability == "always") options.durability = v1::Knobs::ALWAYS;
+  if (args.durability == "everysec") options.durability = v1::Knobs::EVERY_SECOND;
+  if (args.durability == "no") options.durability = v1::Knobs::NO;
+  return options;
+}
+
+std::optional<Failure> LoadPlan(const SimArgs& args, v1::Plan* plan) {
+  if (IsSeed(args.subject)) {
+    const std::optional<uint64_t> seed = ParseNumber(args.subject);
+    if (!seed.has_value())
+      return UsageFailure("'" + args.subject + "' is no 64-bit seed", "pass a decimal or 0x number, or a plan file");
+    absl::StatusOr<v1::Plan> made = sim::MakePlan(*seed, OptionsOf(args));
+    if (!made.ok()) return UsageFailure(std::string(made.status().message()), "see 'bramah sim plan --help'");
+    *plan = *std::move(made);
+    return std::nullopt;
+  }
+  std::string text;
+  if (auto failure = ReadTextFile(args.subject, kPlanBytesMax, &text)) {
+    if (failure->exit_code != net_real::kExitIo) return failure;
+    constexpr std::string_view kBegin = "cannot read ";
+    if (failure->cause.starts_with(kBegin))
+      failure->cause.insert(kBegin.size(), "plan ");  // else a mistyped seed seems to be a file
+    failure->remedy = "pass a seed or an existing plan file";
+    return failure;
+  }
+  // Else the first comment would never end. Strings in plans have escapes for what this changes.
+  if (text.find('\n') == std::string::npos) std::replace(text.begin(), text.end(), '\r', '\n');
+  absl::StatusOr<v1::Plan> parsed = sim::ParsePlan(text);
+  if (!parsed.ok()) {
+    return Failure{net_real::kExitBadData, "bad_plan", args.subject + ": " + std::string(parsed.status().message()),
+                   "repair the plan; 'bramah sim plan SEED' prints a good one"};
+  }
+  *plan = *std::move(parsed);
+  return std::nullopt;
+}
+
+const char* VerdictName(sim::Verdict verdict) {
+  switch (verdict) {
+    case sim::Verdict::kOk: return "ok";
+    case sim::Verdict::kViolation: return "violation";
+    case sim::Verdict::kInconclusive: return "inconclusive";
+  }
+  return "inconclusive";
+}
+
+std::string ReproLine(uint64_t seed, const SimArgs& args) {
+  std::string line = args.program + " replay " + std::to_string(seed) + " --duration " + FormatDuration(args.options.duration);
+  if (args.replicas != 0) line += " --replicas " + std::to_string(args.replicas);
+  if (args.clients != 0) line += " --clients " + std::to_string(args.clients);
+  if (!args.reads.empty()) line += " --reads " + args.reads;
+  if (!args.clocks.empty()) line += " --clocks " + args.clocks;
+  if (!args.durability.empty()) line += " --durability " + args.durability;
+  if (args.options.held_to_always) line += " --held-to-always";
+  if (!args.options.profile.empty()) line += " --profile " + Quoted(args.options.profile);
+  return line + IgnoreFlag(args);
+}
+
+std::string ReproLine(const SimArgs& args) {
+  if (IsSeed(args.subject)) return ReproLine(ParseNumber(args.subject).value_or(0), args);
+  return ReplayLine(args.program, args.subject) + IgnoreFlag(args);
+}
+
+std::string ReplayLine(const std::string& program, const std::string& file) {
+  const bool needs_folder = IsSeed(file) || file.starts_with("-");
+  return program + " replay " + Quoted(needs_folder ? "./" + file : file);
+}
+
+nlohmann::ordered_json ViolationJson(const sim::Violation& violation, uint64_t seed, const std::string& repro) {
+  return {{"seed", seed},
+          {"seed_text", std::to_string(seed)},
+          {"checker", violation.checker},
+          {"at", FormatDuration(violation.at)},
+          {"at_ns", violation.at},
+          {"message", violation.message},
+          {"repro", repro}};
+}
+
+double Seconds(Duration duration) { return static_cast<double>(duration) / 1e9; }
+double Ratio(double a, double b) { return b > 0 ? a / b : 0; }
+
+}  // namespace bramah::cli

@@ -1,0 +1,18 @@
+// The sessions of a cell, asked page by page.
+#ifndef BRAMAH_CLI_ADMIN_SESSION_LIST_H_
+#define BRAMAH_CLI_ADMIN_SESSION_LIST_H_
+
+#include <functional>
+#include <optional>
+
+#include "cli/client/session.h"
+#include "core/wire/wire.pb.h"
+
+namespace bramah::cli {
+
+// Calls `visit` with every session but this command's own. REQUIRES: `session` is open.
+std::optional<Failure> ForEachSession(CellSession& session, const std::function<void(const v1::SessionState&)>& visit);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_ADMIN_SESSION_LIST_H_

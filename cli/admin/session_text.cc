@@ -1,0 +1,65 @@
+#include "cli/admin/session_text.h"
+
+#include <cstdio>
+
+#include "bramah/internal/command_line/text.h"
+#include "core/base/time.h"
+
+namespace bramah::cli {
+namespace {
+
+constexpr char kColumns[] = "%-16s %-12s %-21s %-8s %-6s %-7s %-5s %-6s %s";
+
+// To a tenth of a second, which is all that anybody wants to know.
+std::string Tenths(Duration duration) {
+  char text[32];
+  std::snprintf(text, sizeof(text), "%lld.%llds", static_cast<long long>(duration / kSecond),
+                static_cast<long long>(duration % kSecond / (100 * kMillisecond)));
+  return text;
+}
+
+std::string RemarkOn(const v1::SessionState& state) {
+  if (state.holds_up_ns() > 0) return "holds up a write for " + Tenths(state.holds_up_ns());
+  if (state.ending()) return "ends";
+  if (state.waits() > 0) return "waits for " + std::to_string(state.waits()) + (state.waits() == 1 ? " lock" : " locks");
+  if (state.older_locks() > 0) return "holds " + std::to_string(state.older_locks()) + " from before 'cell new-secret'";
+  return state.address().empty() ? "not heard of yet" : "";
+}
+
+}  // namespace
+
+std::string SessionHeading() {
+  char line[160];
+  std::snprintf(line, sizeof(line), kColumns, "SESSION", "PRINCIPAL", "ADDRESS", "PID", "LEASE", "HANDLES", "LOCKS", "CACHED", "STATE");
+  return line;
+}
+
+std::string SessionLine(const v1::SessionState& state) {
+  const std::string principal = Escaped(state.principal());
+  const std::string remark = RemarkOn(state);
+  std::string line(200 + principal.size() + state.address().size() + remark.size(), '\0');
+  const int size = std::snprintf(line.data(), line.size(), kColumns, Hex16(state.session()).c_str(), principal.c_str(),
+                                 Escaped(state.address()).c_str(), std::to_string(state.process_id()).c_str(),
+                                 Tenths(state.lease_ns()).c_str(), std::to_string(state.handles()).c_str(),
+                                 std::to_string(state.locks()).c_str(), std::to_string(state.cached()).c_str(), remark.c_str());
+  line.resize(static_cast<size_t>(size));
+  line.erase(line.find_last_not_of(' ') + 1);
+  return line;
+}
+
+nlohmann::ordered_json JsonOfSession(const v1::SessionState& state) {
+  return {{"session", Hex16(state.session())},
+          {"principal", state.principal()},
+          {"address", state.address()},
+          {"pid", state.process_id()},
+          {"lease_ms", state.lease_ns() / kMillisecond},
+          {"handles", state.handles()},
+          {"locks", state.locks()},
+          {"older_locks", state.older_locks()},
+          {"waits_for_locks", state.waits()},
+          {"cached", state.cached()},
+          {"holds_up_ms", state.holds_up_ns() / kMillisecond},
+          {"ending", state.ending()}};
+}
+
+}  // namespace bramah::cli

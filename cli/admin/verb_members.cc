@@ -1,0 +1,221 @@
+// bramah members: who belongs to the cell, and changes of that.
+#include <algorithm>
+#include <cstdint>
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/admin/member_change.h"
+#include "cli/admin/verbs.h"
+#include "cli/client/cell_status.h"
+#include "cli/client/seat.h"
+#include "cli/client/session.h"
+#include "core/wire/wire.pb.h"
+#include "net_real/base/clock.h"
+#include "net_real/query/status.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+constexpr Duration kLookAgainAfter = 100 * kMillisecond;
+
+// In whole seconds.
+std::string Rounded(Duration duration) { return FormatDuration(duration / kSecond * kSecond); }
+
+std::string StateOf(const v1::MemberState& state) {
+  if (state.leads()) return "master";
+  if (state.unheard() && state.silent_ns() > kSilenceTold) return "never answered in " + Rounded(state.silent_ns());
+  if (state.silent_ns() > kSilenceTold) return "silent for " + Rounded(state.silent_ns());
+  return state.reached() ? "reached" : "not reached";
+}
+
+// Both lists are in the same order.
+template <class Visit>
+void ForEachMember(const v1::Outcome& cell, const Visit& visit) {
+  for (int i = 0; i < std::min(cell.members_size(), cell.configuration().members_size()); ++i) {
+    visit(cell.configuration().members(i), cell.members(i));
+  }
+}
+
+void Print(const Context& context, const v1::Outcome& cell) {
+  if (context.json) {
+    ordered_json members = ordered_json::array();
+    ForEachMember(cell, [&](const v1::Member& member, const v1::MemberState& state) {
+      members.push_back({{"id", member.id()},
+                         {"endpoint", member.endpoint()},
+                         {"seat", SeatOf(member)},
+                         {"master", state.leads()},
+                         {"reached", state.reached()},
+                         {"behind", state.behind()},
+                         {"silent_ms", state.silent_ns() / kMillisecond},
+                         {"ever_heard", state.leads() || !state.unheard()}});
+    });
+    const ordered_json whole = {{"members", members}};
+    std::printf("%s\n", JsonText(whole, 2).c_str());
+    return;
+  }
+  std::printf("%-4s %-22s %-8s %-8s %s\n", "ID", "ENDPOINT", "SEAT", "BEHIND", "STATE");
+  ForEachMember(cell, [](const v1::Member& member, const v1::MemberState& state) {
+    std::printf("%-4u %-22s %-8s %-8llu %s\n", member.id(), Escaped(member.endpoint()).c_str(), SeatOf(member),
+                static_cast<unsigned long long>(state.behind()), StateOf(state).c_str());
+  });
+}
+
+// "4=host:port"
+v1::Member ParseMember(const std::string& text) {
+  const size_t equals = text.find('=');
+  const std::optional<uint64_t> id = ParseNumber(std::string_view(text).substr(0, equals));
+  if (equals == std::string::npos || !id.has_value() || *id == 0 || *id > UINT32_MAX || equals + 1 == text.size()) {
+    throw CLI::ValidationError("MEMBER", "'" + text + "' is not ID=host:port");
+  }
+  v1::Member member;
+  member.set_id(static_cast<uint32_t>(*id));
+  member.set_endpoint(text.substr(equals + 1));
+  return member;
+}
+
+// A member that never answers would be a learner for ever, or lost, so a typing error is found before anything is changed.
+std::optional<Failure> CheckNewcomer(const Context& context, const v1::Member& newcomer) {
+  const Duration patience = std::min(context.timeout, kStatusPatience);
+  const net_real::ReplicaStatus found = net_real::AskStatus({newcomer.endpoint()}, patience, context.tls).front();
+  const std::string where = Escaped(newcomer.endpoint());
+  if (!found.reachable) {
+    return Failure{net_real::kExitUnavailable, "unreachable", MemberName(newcomer.id()) + " does not answer at " + where,
+                   "start it there first: bramah server --id " + std::to_string(newcomer.id()) + " --listen " + where + " ..."};
+  }
+  if (found.reply.member() != newcomer.id()) {
+    return Failure{net_real::kExitConfig, "other_replica", "at " + where + " answers " + MemberName(found.reply.member()),
+                   "name the endpoint of " + MemberName(newcomer.id())};
+  }
+  const CellStatus cell = AskCell(context.endpoints, patience, context.tls);
+  if (!cell.cell.empty() && found.cell != cell.cell) {
+    return Failure{net_real::kExitConfig, "other_cell",
+                   MemberName(newcomer.id()) + " was started for the cell '" + Escaped(found.cell) + "', not for '" +
+                       Escaped(cell.cell) + "'",
+                   "start it with --cell " + Escaped(cell.cell)};
+  }
+  if (cell.cell_id != 0 && found.reply.cell_id() != 0 && found.reply.cell_id() != cell.cell_id) {
+    return Failure{net_real::kExitConfig, "other_cell", MemberName(newcomer.id()) + " at " + where + " belongs to another cell of that name",
+                   "name a replica of this cell, or start a new one on an empty directory"};
+  }
+  return std::nullopt;
+}
+
+int RunList(const Context& context) {
+  CellSession session(context, "local");
+  if (auto failure = session.Open()) return Report(context, *failure);
+  v1::Outcome cell;
+  if (auto failure = ReadMembers(session, &cell)) return Report(context, *failure);
+  Print(context, cell);
+  return net_real::kExitOk;
+}
+
+int RunChange(const Context& context, const v1::MemberChange& change) {
+  CellSession session(context, "local");
+  if (auto failure = session.Open()) return Report(context, *failure);
+  if (change.has_joins() || change.has_moves()) {
+    const v1::Member& found = change.has_joins() ? change.joins() : change.moves();
+    if (auto failure = CheckNewcomer(context, found)) return Report(context, *failure);
+  }
+  if (auto failure = AskForChange(context, session, change)) return Report(context, *failure);
+  if (auto failure = FollowChange(context, session, change)) return Report(context, *failure);
+  if (context.json) return RunList(context);
+  if (change.has_joins()) std::printf("%s votes\n", MemberName(change.joins().id()).c_str());
+  if (change.has_moves()) {
+    std::printf("%s is at %s\n", MemberName(change.moves().id()).c_str(), Escaped(change.moves().endpoint()).c_str());
+  }
+  if (change.leaves() != 0) std::printf("%s has left: stop it, and remove its directory\n", MemberName(change.leaves()).c_str());
+  return net_real::kExitOk;
+}
+
+uint32_t MasterIn(const v1::Outcome& cell) {
+  for (const v1::MemberState& state : cell.members()) {
+    if (state.leads()) return state.id();
+  }
+  return 0;
+}
+
+// `successor`: 0: whoever is ready first.
+int RunTransfer(const Context& context, uint32_t successor) {
+  CellSession session(context, "local");
+  if (auto failure = session.Open()) return Report(context, *failure);
+  v1::Outcome cell;
+  if (auto failure = ReadMembers(session, &cell)) return Report(context, *failure);
+  const uint32_t before = MasterIn(cell);
+  if (successor != before) {
+    v1::Command command;
+    command.set_kind(v1::HAND_OVER);
+    command.set_successor(successor);
+    const v1::Outcome outcome = session.client().Call(command, context.timeout);
+    if (outcome.code() == v1::NOT_FOUND || outcome.code() == v1::QUORUM_AT_RISK) {
+      const std::string who = successor == 0 ? "no other replica can" : MemberName(successor) + " cannot";
+      return Report(context, {net_real::kExitConflict, "no_successor", who + " take over now", "see 'bramah members list'"});
+    }
+    if (outcome.code() != v1::OK) return Report(context, FailureOfOutcome(outcome, "the master"));
+  }
+  const auto is_done = [&] { return successor == 0 ? MasterIn(cell) != before : MasterIn(cell) == successor; };
+  while (!is_done()) {
+    if (net_real::Now() > session.deadline()) {
+      return Report(context, {net_real::kExitConflict, "not_done", MemberName(MasterIn(cell)) + " is master still",
+                              "see 'bramah members list', and start the command again"});
+    }
+    session.client().RunUntil([] { return false; }, net_real::Now() + kLookAgainAfter);
+    if (auto failure = ReadMembers(session, &cell)) return Report(context, *failure);
+  }
+  if (context.json) return RunList(context);
+  std::printf("%s is master\n", MemberName(MasterIn(cell)).c_str());
+  return net_real::kExitOk;
+}
+
+// A verb whose arguments are `leaves` and `joins`, of which either may be null.
+void AddChange(CLI::App& group, Context& context, const char* name, const char* help, bool leaves, bool joins) {
+  CLI::App* verb = group.add_subcommand(name, help);
+  auto change = std::make_shared<v1::MemberChange>();
+  if (leaves) {
+    verb->add_option_function<uint32_t>("ID", [change](const uint32_t& id) { change->set_leaves(id); }, "Number of the replica that leaves")
+        ->required()
+        ->check(CLI::PositiveNumber)
+        ->type_name("N");
+  }
+  if (joins) {
+    verb->add_option_function<std::string>(
+            "MEMBER", [change](const std::string& text) { *change->mutable_joins() = ParseMember(text); },
+            "The new replica: a number greater than any before, and where it listens")
+        ->required()
+        ->type_name("ID=HOST:PORT");
+  }
+  verb->callback([change, &context] { context.run = [change, &context] { return RunChange(context, *change); }; });
+}
+
+}  // namespace
+
+void AddMembersVerbs(CLI::App& app, Context& context) {
+  CLI::App* group = app.add_subcommand("members", "The replicas that make up the cell");
+  group->require_subcommand(1);
+  CLI::App* list = group->add_subcommand("list", "Show them as the master sees them");
+  list->callback([&context] { context.run = [&context] { return RunList(context); }; });
+  AddChange(*group, context, "add", "Let a new replica join; it votes as soon as it has caught up", false, true);
+  AddChange(*group, context, "remove", "Let a replica leave, running or lost", true, false);
+  AddChange(*group, context, "replace", "Let a new replica take the place of another, running or lost", true, true);
+  CLI::App* move = group->add_subcommand("move", "Tell the cell that a replica is at another endpoint, where it runs already");
+  auto moved = std::make_shared<v1::MemberChange>();
+  move->add_option_function<std::string>(
+          "MEMBER", [moved](const std::string& text) { *moved->mutable_moves() = ParseMember(text); }, "Its number, and where it listens now")
+      ->required()
+      ->type_name("ID=HOST:PORT");
+  move->callback([moved, &context] { context.run = [moved, &context] { return RunChange(context, *moved); }; });
+  CLI::App* transfer = group->add_subcommand("transfer", "Have another replica be master, without the pause of an election");
+  auto successor = std::make_shared<uint32_t>(0);
+  transfer->add_option("ID", *successor, "Number of the next master; whoever is ready first unless given")->type_name("N");
+  transfer->callback([successor, &context] { context.run = [successor, &context] { return RunTransfer(context, *successor); }; });
+}
+
+}  // namespace bramah::cli

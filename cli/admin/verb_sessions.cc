@@ -1,0 +1,92 @@
+// bramah sessions: who uses the cell, who holds up others, and the end of a session that nobody looks after.
+#include <charconv>
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/admin/session_list.h"
+#include "cli/admin/session_text.h"
+#include "cli/admin/verbs.h"
+#include "cli/client/session.h"
+#include "core/wire/wire.pb.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+// As the other commands write it.
+std::optional<uint64_t> ParseSessionId(const std::string& text) {
+  uint64_t id = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id, 16);
+  const bool whole = error == std::errc() && end == text.data() + text.size();
+  return whole && id != 0 ? std::optional(id) : std::nullopt;
+}
+
+int RunSessions(const Context& context, bool only_waited_for) {
+  CellSession session(context, "local");
+  if (auto failure = session.Open()) return Report(context, *failure);
+  ordered_json list = ordered_json::array();
+  if (!context.json) std::printf("%s\n", SessionHeading().c_str());
+  const auto show = [&](const v1::SessionState& state) {
+    if (only_waited_for && state.holds_up_ns() == 0) return;
+    if (context.json) {
+      list.push_back(JsonOfSession(state));
+    } else {
+      std::printf("%s\n", SessionLine(state).c_str());
+    }
+  };
+  if (auto failure = ForEachSession(session, show)) return Report(context, *failure);
+  if (context.json) std::printf("%s\n", JsonText(ordered_json{{"sessions", list}}, 2).c_str());
+  return net_real::kExitOk;
+}
+
+int RunEnd(const Context& context, const std::string& text) {
+  const std::optional<uint64_t> id = ParseSessionId(text);
+  if (!id.has_value()) return Report(context, UsageFailure("'" + text + "' is no session", "name one as 'bramah sessions list' shows it"));
+  CellSession session(context, "local");
+  if (auto failure = session.Open()) return Report(context, *failure);
+  v1::Command question;
+  question.set_kind(v1::GET_SESSIONS);
+  question.set_other(*id - 1);
+  v1::Outcome found;
+  if (auto failure = session.Call(question, "session " + text, &found)) return Report(context, *failure);
+  const bool known = found.sessions_size() > 0 && found.sessions(0).session() == *id;
+  v1::Command end;
+  end.set_kind(v1::EVICT_SESSION);
+  end.set_other(*id);
+  const v1::Outcome outcome = session.client().Call(end, context.timeout);
+  if (!known || outcome.code() == v1::NOT_FOUND) {
+    return Report(context, {net_real::kExitConflict, "not_found", "there is no session " + Hex16(*id), "see 'bramah sessions list'"});
+  }
+  if (outcome.code() != v1::OK) return Report(context, FailureOfOutcome(outcome, "session " + Hex16(*id)));
+  const Duration left = (found.sessions(0).lease_ns() / kSecond + 1) * kSecond;
+  if (context.json) {
+    std::printf("%s\n", JsonText(ordered_json{{"session", Hex16(*id)}, {"ends_within_ms", left / kMillisecond}}).c_str());
+  } else {
+    std::printf("session %s ends within %s; its client is told\n", Hex16(*id).c_str(), FormatDuration(left).c_str());
+  }
+  return net_real::kExitOk;
+}
+
+}  // namespace
+
+void AddSessionsVerbs(CLI::App& app, Context& context) {
+  CLI::App* group = app.add_subcommand("sessions", "Who uses the cell: list sessions, end one");
+  group->require_subcommand(1);
+  CLI::App* list = group->add_subcommand("list", "Show every session with what it has");
+  auto only = std::make_shared<bool>(false);
+  list->add_flag("--holding-up", *only, "Only those that keep a write of somebody else waiting");
+  list->callback([only, &context] { context.run = [only, &context] { return RunSessions(context, *only); }; });
+  CLI::App* end = group->add_subcommand("end", "End a session; its client may rely on it for the rest of its lease");
+  auto id = std::make_shared<std::string>();
+  end->add_option("SESSION", *id, "As 'bramah sessions list' shows it")->required()->type_name("ID");
+  end->callback([id, &context] { context.run = [id, &context] { return RunEnd(context, *id); }; });
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,214 @@
+// bramah status: every replica's own view, and what follows from it.
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <string>
+#include <vector>
+
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/admin/session_text.h"
+#include "cli/admin/verbs.h"
+#include "cli/cert/tls_text.h"
+#include "cli/client/cell_status.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+// What its limits have met; empty objects from replicas that do not tell.
+ordered_json JsonOfLimits(const v1::StatusReply& reply) {
+  ordered_json limits = ordered_json::object();
+  for (const v1::Counter& counter : reply.counters()) {
+    limits[counter.name()] = {{"value", counter.value()}};
+    if (counter.limit() != 0) limits[counter.name()]["limit"] = counter.limit();
+  }
+  return limits;
+}
+
+ordered_json JsonOfBusiest(const v1::StatusReply& reply) {
+  ordered_json busiest = ordered_json::array();
+  for (const v1::PrincipalLoad& load : reply.busiest()) {
+    busiest.push_back(
+        {{"principal", load.principal()}, {"requests_per_second", load.requests()}, {"slowed_per_second", load.slowed()}});
+  }
+  return busiest;
+}
+
+// The limits of a replica that were met; empty if none was.
+std::string LimitsMet(const v1::StatusReply& reply) {
+  std::string text;
+  const auto add = [&text](const std::string& what) { text += (text.empty() ? "" : "; ") + what; };
+  for (const v1::Counter& counter : reply.counters()) {
+    const std::string value = std::to_string(counter.value());
+    if (counter.limit() != 0 && counter.value() >= counter.limit()) {
+      add(value + " of " + std::to_string(counter.limit()) + " " + Escaped(counter.name()));
+    } else if (counter.name().starts_with("refused_") && counter.value() > 0) {
+      add(value + " " + Escaped(counter.name()));
+    }
+  }
+  for (const v1::PrincipalLoad& load : reply.busiest()) {
+    if (load.slowed() > 0) add(std::to_string(load.slowed()) + " requests a second of '" + Escaped(load.principal()) + "' wait");
+  }
+  return text;
+}
+
+// What the master says of that member; null: there is none, or it does not say.
+const v1::MemberState* SeenByMaster(const CellStatus& status, uint32_t member) {
+  for (const net_real::ReplicaStatus& replica : status.replicas) {
+    if (!replica.reachable || replica.reply.member() != status.master) continue;
+    for (const v1::MemberState& state : replica.reply.members()) {
+      if (state.id() == member) return &state;
+    }
+  }
+  return nullptr;
+}
+
+// The recovering master's own answer; null: there is none.
+const v1::StatusReply* Recovering(const CellStatus& status) {
+  for (const net_real::ReplicaStatus& replica : status.replicas) {
+    const bool recovers = replica.reachable && replica.reply.member() == status.master && replica.reply.opens_ns() > 0;
+    if (recovers && status.phase == "recovering") return &replica.reply;
+  }
+  return nullptr;
+}
+
+ordered_json JsonOfRecovery(const CellStatus& status) {
+  const v1::StatusReply* const master = Recovering(status);
+  if (master == nullptr) return nullptr;
+  ordered_json sessions = ordered_json::array();
+  for (const v1::SessionState& state : master->awaited()) sessions.push_back(JsonOfSession(state));
+  return {{"serves_within_ms", master->opens_ns() / kMillisecond}, {"waits_for", master->awaited_count()}, {"sessions", sessions}};
+}
+
+ordered_json JsonOf(const CellStatus& status) {
+  ordered_json replicas = ordered_json::array();
+  for (const net_real::ReplicaStatus& replica : status.replicas) {
+    replicas.push_back({{"id", replica.reply.member()},
+                        {"endpoint", replica.endpoint},
+                        {"pid", replica.process_id},
+                        {"role", replica.reachable ? replica.reply.role() : "unknown"},
+                        {"term", replica.reply.term()},
+                        {"commit_index", replica.reply.commit_index()},
+                        {"applied_index", replica.reply.applied_index()},
+                        {"reachable", replica.reachable},
+                        {"refusal", replica.refusal},
+                        {"lacks_room", replica.reply.lacks_room()},
+                        {"limits", JsonOfLimits(replica.reply)},
+                        {"busiest", JsonOfBusiest(replica.reply)}});
+    const v1::MemberState* const seen = replica.reachable ? SeenByMaster(status, replica.reply.member()) : nullptr;
+    replicas.back()["behind"] = seen == nullptr ? ordered_json() : ordered_json(seen->behind());
+    replicas.back()["silent_ms"] = seen == nullptr ? ordered_json() : ordered_json(seen->silent_ns() / kMillisecond);
+    replicas.back()["tls"] = JsonOfTls(replica.reply, std::chrono::system_clock::now());
+  }
+  return {{"cell", status.cell},     {"cell_id", status.cell_id == 0 ? ordered_json() : ordered_json(Hex16(status.cell_id))},
+          {"master", status.master}, {"phase", status.phase},
+          {"epoch", status.epoch},   {"lease_max_ns", status.lease_max},
+          {"recovery", JsonOfRecovery(status)},
+          {"replicas", replicas}};
+}
+
+void PrintRecovery(const CellStatus& status) {
+  const v1::StatusReply* const master = Recovering(status);
+  if (master == nullptr) return;
+  const std::string patience = FormatDuration((master->opens_ns() / kSecond + 1) * kSecond);
+  if (master->awaited_count() == 0) {
+    std::printf("master %u serves within %s: leases of the cell that this one was restored from may last\n", status.master, patience.c_str());
+    return;
+  }
+  std::printf("master %u serves within %s: it waits for %llu sessions of clients that may answer from their caches\n%s\n", status.master,
+              patience.c_str(), static_cast<unsigned long long>(master->awaited_count()), SessionHeading().c_str());
+  for (const v1::SessionState& state : master->awaited()) std::printf("%s\n", SessionLine(state).c_str());
+}
+
+// Members that the master misses, also those at none of the endpoints that were asked.
+void PrintMissed(const CellStatus& status) {
+  for (const net_real::ReplicaStatus& replica : status.replicas) {
+    if (!replica.reachable || replica.reply.member() != status.master) continue;
+    for (const v1::MemberState& state : replica.reply.members()) {
+      if (state.leads() || state.silent_ns() <= kSilenceTold) continue;
+      const std::string silence = FormatDuration(state.silent_ns() / kSecond * kSecond);
+      std::printf("replica %u: %s the master for %s; see 'bramah members list'\n", state.id(),
+                  state.unheard() ? "has never answered" : "has not answered", silence.c_str());
+    }
+  }
+}
+
+// What somebody has to do soon about certificates; nothing where there are none.
+void PrintTls(const CellStatus& status) {
+  constexpr int64_t kSoonDays = 30;
+  const auto now = std::chrono::system_clock::now();
+  for (const net_real::ReplicaStatus& replica : status.replicas) {
+    if (!replica.reply.has_tls()) continue;
+    const v1::TlsState& tls = replica.reply.tls();
+    if (DaysLeft(tls.end_s(), now) < kSoonDays)
+      std::printf("replica %u: its certificate %s; renew it\n", replica.reply.member(), EndText(tls.end_s(), now).c_str());
+    if (!tls.problem().empty())
+      std::printf("replica %u: does not use its new files: %s\n", replica.reply.member(), OneLine(tls.problem()).c_str());
+  }
+  const std::vector<v1::PlaintextPeer> peers = PlaintextPeers(status.replicas);
+  if (!peers.empty()) std::printf("connections without TLS: %s; see 'bramah cert check'\n", PlaintextText(peers).c_str());
+}
+
+void PrintText(const CellStatus& status) {
+  const std::string master = status.master == 0 ? "none" : std::to_string(status.master);
+  const std::string id = status.cell_id == 0 ? "" : ", id " + Hex16(status.cell_id);
+  std::printf("cell %s: master %s, phase %s, epoch %llu, leases up to %lld ms%s\n",
+              status.cell.empty() ? "?" : Escaped(status.cell).c_str(), master.c_str(), Escaped(status.phase).c_str(),
+              static_cast<unsigned long long>(status.epoch), static_cast<long long>(status.lease_max / kMillisecond), id.c_str());
+  std::printf("%-4s %-22s %-8s %-10s %-6s %-8s %s\n", "ID", "ENDPOINT", "PID", "ROLE", "TERM", "COMMIT", "APPLIED");
+  for (const net_real::ReplicaStatus& replica : status.replicas) {
+    const std::string endpoint = Escaped(replica.endpoint);
+    if (!replica.reachable) {
+      std::printf("%-4s %-22s %s\n", "?", endpoint.c_str(),
+                  replica.refusal.empty() ? "unreachable" : ("refuses: " + Escaped(replica.refusal)).c_str());
+      continue;
+    }
+    std::printf("%-4u %-22s %-8llu %-10s %-6llu %-8llu %llu\n", replica.reply.member(), endpoint.c_str(),
+                static_cast<unsigned long long>(replica.process_id), Escaped(replica.reply.role()).c_str(),
+                static_cast<unsigned long long>(replica.reply.term()),
+                static_cast<unsigned long long>(replica.reply.commit_index()),
+                static_cast<unsigned long long>(replica.reply.applied_index()));
+  }
+  PrintRecovery(status);
+  PrintMissed(status);
+  for (const net_real::ReplicaStatus& replica : status.replicas) {
+    if (replica.reply.lacks_room()) std::printf("replica %u: waits for room on its disk\n", replica.reply.member());
+    const std::string met = LimitsMet(replica.reply);
+    if (!met.empty()) std::printf("replica %u: %s\n", replica.reply.member(), met.c_str());
+  }
+  PrintTls(status);
+}
+
+int RunStatus(const Context& context) {
+  if (context.endpoints.empty()) {
+    return Report(context, {net_real::kExitConfig, "no_endpoints", "no endpoints of a cell are known",
+                            "pass --endpoints host:port,... or set BRAMAH_ENDPOINTS as 'bramah cell up' prints it"});
+  }
+  const CellStatus status = AskCell(context.endpoints, std::min(context.timeout, kStatusPatience), context.tls);
+  if (const auto failure = FindMixture(status.replicas)) return Report(context, *failure);
+  if (context.json) {
+    std::printf("%s\n", JsonText(JsonOf(status), 2).c_str());
+  } else {
+    PrintText(status);
+  }
+  const bool any =
+      std::any_of(status.replicas.begin(), status.replicas.end(), [](const auto& replica) { return replica.reachable; });
+  if (status.phase == "serving") return net_real::kExitOk;
+  return Report(
+      context,
+      {net_real::kExitUnavailable, any ? "no_master" : "unavailable", any ? "no replica serves as master" : "no replica answered",
+       any ? "wait for an election, or start replicas until a majority runs" : "check --endpoints and that the replicas run"});
+}
+
+}  // namespace
+
+void AddStatusVerb(CLI::App& app, Context& context) {
+  CLI::App* verb = app.add_subcommand("status", "Show every replica's view of itself; exit 69 if no master serves");
+  verb->callback([&context] { context.run = [&context] { return RunStatus(context); }; });
+}
+
+}  // namespace bramah::cli

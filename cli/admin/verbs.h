@@ -1,0 +1,17 @@
+// `status`, `members`, `sessions` and `cell new-secret`: administration of a running cell.
+#ifndef BRAMAH_CLI_ADMIN_VERBS_H_
+#define BRAMAH_CLI_ADMIN_VERBS_H_
+
+#include "bramah/internal/command_line/context.h"
+
+namespace bramah::cli {
+
+// Each adds its subcommands to the first argument, which `context` must outlive.
+void AddCellSecretVerb(CLI::App& cell, Context& context);
+void AddStatusVerb(CLI::App& app, Context& context);
+void AddMembersVerbs(CLI::App& app, Context& context);
+void AddSessionsVerbs(CLI::App& app, Context& context);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_ADMIN_VERBS_H_

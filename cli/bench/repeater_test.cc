@@ -1,0 +1,130 @@
+#include "cli/bench/repeater.h"
+
+#include <vector>
+
+#include "asio/post.hpp"
+#include "gtest/gtest.h"
+#include "net_real/base/clock.h"
+
+namespace bramah::cli {
+namespace {
+
+class RepeaterTest : public testing::Test {
+ protected:
+  static net_real::ClientOptions Nowhere() {
+    net_real::ClientOptions options;
+    options.endpoints = {"127.0.0.1:1"};  // never dialled, for nobody asks for a session
+    return options;
+  }
+
+  // Ends an operation from the loop.
+  void Answer(const Repeater::End& end, v1::Code code = v1::OK) {
+    asio::post(client_.io(), [end, code] {
+      v1::Outcome outcome;
+      outcome.set_code(code);
+      end(outcome);
+    });
+  }
+
+  net_real::RealClient client_{Nowhere()};
+  Measurement measurement_;
+};
+
+TEST_F(RepeaterTest, EveryLaneHasOneOperationAtATimeUntilNoneIsLeft) {
+  Repeater repeater(client_, kSecond);
+  std::vector<int> begun(3);
+  int left = 10;
+  const auto begin = [&](size_t lane, const Repeater::End& end) {
+    if (left == 0) return false;
+    --left;
+    ++begun[lane];
+    Answer(end);
+    return true;
+  };
+  EXPECT_EQ(repeater.Run(3, kNever, begin, &measurement_), Repeater::Result::kDone);
+  EXPECT_EQ(begun, (std::vector<int>{4, 3, 3}));
+  EXPECT_EQ(measurement_.latencies.count(), 10u);
+  EXPECT_EQ(measurement_.errors, 0u);
+  EXPECT_GE(measurement_.elapsed, measurement_.latencies.longest());
+}
+
+TEST_F(RepeaterTest, EveryLaneMeasuresOneOperationHoweverShortTheTimeIs) {
+  Repeater repeater(client_, kSecond);
+  const auto begin = [this](size_t, const Repeater::End& end) {
+    Answer(end);
+    return true;
+  };
+  EXPECT_EQ(repeater.Run(3, net_real::Now(), begin, &measurement_), Repeater::Result::kDone);
+  EXPECT_EQ(measurement_.latencies.count(), 3u);
+}
+
+TEST_F(RepeaterTest, ARefusalIsCountedAndEndsItsLaneOnly) {
+  Repeater repeater(client_, kSecond);
+  int left = 5;
+  const auto begin = [&](size_t lane, const Repeater::End& end) {
+    if (lane == 1 && left == 0) return false;
+    if (lane == 1) --left;
+    Answer(end, lane == 0 ? v1::CELL_FULL : v1::OK);
+    return true;
+  };
+  EXPECT_EQ(repeater.Run(2, kNever, begin, &measurement_), Repeater::Result::kDone);
+  EXPECT_EQ(measurement_.errors, 1u);
+  EXPECT_EQ(measurement_.refusal->code(), v1::CELL_FULL);
+  EXPECT_EQ(measurement_.latencies.count(), 5u);
+}
+
+TEST_F(RepeaterTest, AnOperationEndsOnce) {
+  Repeater repeater(client_, kSecond);
+  int left = 3;
+  const auto begin = [&](size_t, const Repeater::End& end) {
+    if (left-- == 0) return false;
+    for (int i = 0; i < 5; ++i) Answer(end, i == 0 ? v1::OK : v1::SESSION_EXPIRED);
+    return true;
+  };
+  EXPECT_EQ(repeater.Run(1, kNever, begin, &measurement_), Repeater::Result::kDone);
+  EXPECT_EQ(measurement_.latencies.count(), 3u);
+  EXPECT_EQ(measurement_.errors, 0u);
+}
+
+TEST_F(RepeaterTest, WhatIsNeverAnsweredIsAnErrorAndNotWaitedFor) {
+  Repeater repeater(client_, /*patience=*/0);
+  Repeater::End late;
+  const auto begin = [&](size_t, const Repeater::End& end) { return late = end, true; };
+  EXPECT_EQ(repeater.Run(2, kNever, begin, &measurement_), Repeater::Result::kSilent);
+  EXPECT_EQ(measurement_.errors, 2u);
+  EXPECT_EQ(measurement_.elapsed, 0) << "the silence is no part of it";
+  late(v1::Outcome());
+  EXPECT_EQ(measurement_.latencies.count(), 0u) << "it came when nobody waited any more";
+}
+
+TEST_F(RepeaterTest, StopEndsThisRunAndEveryLaterOne) {
+  Repeater repeater(client_, kSecond);
+  int begun = 0;
+  const auto begin = [&](size_t, const Repeater::End& end) {
+    if (++begun == 100) repeater.Stop();
+    Answer(end);
+    return true;
+  };
+  EXPECT_EQ(repeater.Run(1, kNever, begin, &measurement_), Repeater::Result::kStopped);
+  EXPECT_EQ(repeater.Run(1, kNever, begin, &measurement_), Repeater::Result::kStopped);
+  EXPECT_EQ(begun, 100);
+  EXPECT_EQ(measurement_.errors, 0u);
+}
+
+TEST_F(RepeaterTest, WhenAnOperationEndedMayBeToldLater) {
+  Repeater repeater(client_, kSecond);
+  const Time start = net_real::Now();
+  Time ended = 0;
+  const auto begin = [&](size_t, const Repeater::End& end) {
+    if (ended != 0) return false;
+    ended = net_real::Now();
+    asio::post(client_.io(), [&ended, end] { end(v1::Outcome(), ended); });
+    return true;
+  };
+  EXPECT_EQ(repeater.Run(1, kNever, begin, &measurement_), Repeater::Result::kDone);
+  EXPECT_LE(measurement_.latencies.longest(), ended - start);
+  EXPECT_LE(measurement_.elapsed, ended - start);
+}
+
+}  // namespace
+}  // namespace bramah::cli

@@ -1,0 +1,214 @@
+// bramah bench: how fast a cell is, for an operator who wants to know that of his own.
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "asio/io_context.hpp"
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/bench/repeater.h"
+#include "cli/bench/verbs.h"
+#include "cli/bench/workloads.h"
+#include "cli/client/session.h"
+#include "cli/process/loop.h"
+#include "core/api/path.h"
+#include "net_real/base/clock.h"
+#include "net_real/base/limits.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+constexpr Duration kProgressPeriod = 200 * kMillisecond;
+constexpr size_t kOtherDescriptors = 256;  // for what is no session, and for those that look for the master
+constexpr size_t kBytesMax = 64 << 20;     // of all files: others need room in the cell, too
+
+struct BenchArgs {
+  std::vector<std::string> workloads;  // none: the usual ones
+  std::string below = "/ls/local";
+  LoadOptions load;
+};
+
+double PerSecond(const Measurement& measurement) {
+  if (measurement.elapsed <= 0) return 0;
+  return static_cast<double>(measurement.latencies.count()) * kSecond / static_cast<double>(measurement.elapsed);
+}
+
+// Tells what was measured: as text at once, as JSON when all is done.
+class BenchPrinter {
+ public:
+  BenchPrinter(bool json, const std::string& cell, const LoadOptions& load) : as_json_(json) {
+    json_ = {{"cell", cell},
+             {"in_flight", load.in_flight},
+             {"sessions", load.sessions},
+             {"files", load.files},
+             {"content_length", load.content_length},
+             {"workloads", ordered_json::array()}};
+    if (as_json_) return;
+    std::printf("cell %s: in flight %zu, sessions %zu, files %zu, size %zu\n", Escaped(cell).c_str(), load.in_flight,
+                load.sessions, load.files, load.content_length);
+    std::printf("%-12s %7s %10s %10s %8s %8s %10s %6s\n", "WORKLOAD", "SECONDS", "OPERATIONS", "PER SECOND", "P50 MS", "P99 MS",
+                "LONGEST MS", "ERRORS");
+    std::fflush(stdout);
+  }
+
+  void Add(const char* workload, const Measurement& measurement) {
+    const Latencies& latencies = measurement.latencies;
+    json_["workloads"].push_back({{"workload", workload},
+                                  {"operations", latencies.count()},
+                                  {"elapsed_ns", measurement.elapsed},
+                                  {"operations_per_second", PerSecond(measurement)},
+                                  {"p50_ns", latencies.Percentile(50)},
+                                  {"p99_ns", latencies.Percentile(99)},
+                                  {"longest_ns", latencies.longest()},
+                                  {"errors", measurement.errors}});
+    if (as_json_) return;
+    const auto in = [](Duration unit, Duration duration) { return static_cast<double>(duration) / static_cast<double>(unit); };
+    std::printf("%-12s %7.1f %10llu %10.0f %8.3f %8.3f %10.3f %6llu\n", workload, in(kSecond, measurement.elapsed),
+                static_cast<unsigned long long>(latencies.count()), PerSecond(measurement),
+                in(kMillisecond, latencies.Percentile(50)), in(kMillisecond, latencies.Percentile(99)),
+                in(kMillisecond, latencies.longest()), static_cast<unsigned long long>(measurement.errors));
+    std::fflush(stdout);
+  }
+
+  void Finish() const {
+    if (as_json_) std::printf("%s\n", JsonText(json_, 2).c_str());
+  }
+
+ private:
+  const bool as_json_;
+  ordered_json json_;
+};
+
+// Says at a terminal how far a workload is, for as long as this object lives.
+class BenchProgress {
+ public:
+  BenchProgress(asio::io_context& io, const char* workload, const Measurement& measurement) {
+    if (isatty(STDERR_FILENO) == 0) return;
+    ticker_.emplace(io, kProgressPeriod, [workload, &measurement] {
+      std::fprintf(stderr, "\r%s: %llu operations ", workload, static_cast<unsigned long long>(measurement.latencies.count()));
+    });
+  }
+  ~BenchProgress() {
+    if (ticker_.has_value()) std::fprintf(stderr, "\r\033[K");
+  }
+
+ private:
+  std::optional<Ticker> ticker_;
+};
+
+std::vector<const Workload*> Chosen(const BenchArgs& args) {
+  std::vector<const Workload*> chosen;
+  for (const Workload& workload : Workloads()) {
+    const bool named = std::count(args.workloads.begin(), args.workloads.end(), workload.name) > 0;
+    if (args.workloads.empty() ? workload.usual : named) chosen.push_back(&workload);
+  }
+  return chosen;
+}
+
+// Whether there is room for all that is asked for: in the cell, and for the connection that each session has.
+std::optional<Failure> MakeRoom(const BenchArgs& args) {
+  if (args.load.files * args.load.content_length > kBytesMax) {
+    return UsageFailure("the files would have " + std::to_string(args.load.files * args.load.content_length) + " bytes, of " +
+                            std::to_string(kBytesMax) + " allowed",
+                        "lower --files or --size");
+  }
+  const bool idle = std::count(args.workloads.begin(), args.workloads.end(), "sessions") > 0;
+  const size_t sessions = std::max(args.load.sessions, idle ? args.load.idle_sessions : 0);
+  const size_t most = net_real::RaiseDescriptorLimit();
+  if (sessions + kOtherDescriptors <= most) return std::nullopt;
+  return Failure{net_real::kExitConfig, "few_descriptors",
+                 std::to_string(sessions) + " sessions do not fit: this process may open " + std::to_string(most) + " files",
+                 "ask for fewer, or raise the limit (ulimit -Hn)"};
+}
+
+// A directory of our own, which goes with the session, and with all that is made in it.
+std::optional<Failure> MakeDirectory(CellSession& session, const BenchArgs& args, const GlobalName& below, std::string* path) {
+  *path = (below.path == "/" ? "" : below.path) + "/bench-" + Hex16(net_real::EntropySeed());
+  v1::Command open;
+  open.set_kind(v1::OPEN);
+  open.set_path(*path);
+  open.set_open_flags(v1::OPEN_WRITE | v1::OPEN_MAY_CREATE | v1::OPEN_MUST_CREATE | v1::OPEN_DIRECTORY | v1::OPEN_EPHEMERAL);
+  v1::Outcome outcome;
+  return session.Call(open, args.below, &outcome);
+}
+
+int RunBench(const Context& context, const BenchArgs& args) {
+  GlobalName below;
+  if (auto failure = ParseTarget(args.below, &below)) return Report(context, *failure);
+  if (auto failure = MakeRoom(args)) return Report(context, *failure);
+  CellSession session(context, below.cell);
+  if (auto failure = session.Open()) return Report(context, *failure);
+  std::string directory;
+  if (auto failure = MakeDirectory(session, args, below, &directory)) return Report(context, *failure);
+  net_real::RealClient& client = session.client();
+  Repeater repeater(client, context.timeout);
+  int signal = 0;
+  const Signals signals(client.io(), {SIGINT, SIGTERM, SIGHUP}, [&](int number) {
+    signal = number;
+    repeater.Stop();
+  });
+  const LoadSite site{context, args.load, session, repeater, signal, directory};
+  BenchPrinter printer(context.json, client.peer_cell(), args.load);
+  std::optional<Interruption> early;
+  std::optional<Failure> refusal;
+  for (const Workload* workload : Chosen(args)) {
+    Measurement measurement;
+    {
+      const BenchProgress progress(client.io(), workload->name, measurement);
+      early = workload->run(site, &measurement);
+    }
+    if (measurement.latencies.count() + measurement.errors > 0) printer.Add(workload->name, measurement);
+    if (measurement.refusal.has_value() && !refusal.has_value())
+      refusal = FailureOfOutcome(*measurement.refusal, FormatGlobalName(below.cell, directory));
+    if (early.has_value()) break;
+  }
+  printer.Finish();
+  if (early.has_value()) return early->Tell(context);
+  return refusal.has_value() ? Report(context, *refusal) : net_real::kExitOk;
+}
+
+}  // namespace
+
+void AddBenchVerb(CLI::App& app, Context& context) {
+  CLI::App* verb = app.add_subcommand("bench", "Measure how fast a cell is, without touching what is in it");
+  auto args = std::make_shared<BenchArgs>();
+  std::vector<std::string> names;
+  std::string footer = "Workloads, and what one operation is:\n";
+  for (const Workload& workload : Workloads()) {
+    names.emplace_back(workload.name);
+    footer += "  " + names.back() + std::string(14 - names.back().size(), ' ') + workload.meaning + "\n";
+  }
+  const auto add_count = [&](const char* name, size_t* value, size_t least, size_t most, const char* help) {
+    verb->add_option(name, *value, help)->capture_default_str()->check(CLI::Range(least, most))->type_name("N");
+  };
+  LoadOptions& load = args->load;
+  verb->add_option("workload", args->workloads, "What to measure; all but 'sessions' unless told")
+      ->check(CLI::IsMember(names))
+      ->type_name("WORKLOAD");
+  AddDuration(*verb, "--duration", &load.duration, "How long each workload is measured");
+  add_count("--in-flight", &load.in_flight, 1, 512, "Operations at a time");
+  add_count("--sessions", &load.sessions, 1, 1'000, "Sessions that share them");
+  add_count("--files", &load.files, 1, 10'000, "Files that are written and read in turn");
+  add_count("--size", &load.content_length, 0, kContentBytesMax, "Bytes of each file");
+  add_count("--idle-sessions", &load.idle_sessions, 1, 100'000, "How many the workload 'sessions' opens");
+  verb->add_option("--below", args->below, "Where it makes a directory for its files")
+      ->capture_default_str()
+      ->type_name("PATH");
+  verb->footer(footer +
+               "\n"
+               "The files are ephemeral and lie in a directory of their own, bench-..., which goes when this command ends.\n"
+               "It gives up when nothing was answered for as long as --timeout.");
+  verb->callback([args, &context] { context.run = [args, &context] { return EndAsAsked(RunBench(context, *args)); }; });
+}
+
+}  // namespace bramah::cli

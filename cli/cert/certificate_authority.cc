@@ -1,0 +1,242 @@
+#include "cli/cert/certificate_authority.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <set>
+#include <sstream>
+#include <utility>
+#include <vector>
+
+#include "bramah/internal/command_line/input.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/base/whole_file.h"
+#include "cli/cert/certificate_text.h"
+#include "net_real/tls/certificate.h"
+#include "net_real/tls/new_certificate.h"
+#include "net_real/tls/pem.h"
+
+namespace bramah::cli {
+namespace {
+
+using net_real::Failure;
+using net_real::KeyPtr;
+using net_real::X509Ptr;
+using std::chrono::hours;
+
+constexpr size_t kPemBytesMax = 1 << 20;
+constexpr size_t kIssuedBytesMax = 64 << 20;        // half a million certificates
+constexpr auto kEarlier = std::chrono::minutes(5);  // clocks of those who look at a new certificate may be late
+constexpr mode_t kForAll = 0644;
+
+Failure NoRandomness() {
+  return {net_real::kExitInternal, "internal", "OpenSSL could not make a key or a certificate",
+          "see whether this machine has memory left"};
+}
+
+// There may be somebody's file behind an error, too.
+bool Exists(const std::string& path) {
+  struct stat status {};
+  return lstat(path.c_str(), &status) == 0 || errno != ENOENT;
+}
+
+std::optional<Failure> MakeDirectory(const std::string& path) {
+  if (mkdir(path.c_str(), 0700) == 0) return std::nullopt;
+  std::error_code ignored;
+  const int error = errno == EEXIST ? ENOTDIR : errno;
+  if (std::filesystem::is_directory(path, ignored)) return std::nullopt;
+  return Failure{net_real::kExitIo, "cannot_write", "cannot make " + Escaped(path) + ": " + std::strerror(error),
+                 "name a directory that you may make"};
+}
+
+}  // namespace
+
+std::optional<Failure> ReadCertificates(const std::string& path, std::vector<X509Ptr>* found) {
+  std::string text;
+  if (auto failure = ReadTextFile(path, kPemBytesMax, &text)) return failure;
+  net_real::PemCertificates read = net_real::CertificatesOf(text);
+  *found = std::move(read.found);
+  if (!read.whole) {
+    return Failure{net_real::kExitBadData, "damaged", "a certificate in " + Escaped(path) + " is damaged or cut off",
+                   "put back a copy of it"};
+  }
+  if (!found->empty()) return std::nullopt;
+  return Failure{net_real::kExitBadData, "no_certificate", Escaped(path) + " holds no certificate",
+                 "name a PEM file that has one, and not that of a key alone"};
+}
+
+namespace {
+
+// Whoever names a wrong directory would end the identity of somebody else.
+std::optional<Failure> CheckFormer(const std::string& path, const std::string& uri) {
+  std::vector<X509Ptr> former;
+  if (auto failure = ReadCertificates(path, &former)) return failure;
+  if (net_real::UrisOf(former[0].get()) == std::vector<std::string>{uri}) return std::nullopt;
+  return Failure{net_real::kExitDirectory, "exists", Escaped(path) + " is not the certificate of " + uri,
+                 "name another directory, or remove the file first"};
+}
+
+std::optional<Failure> CheckPlace(const CertificateOrder& order) {
+  const std::string self = order.directory + "/self.pem";
+  if (auto failure = MakeDirectory(order.directory)) return failure;
+  if (Exists(order.directory + "/ca.key")) {
+    return Failure{net_real::kExitDirectory, "exists",
+                   Escaped(order.directory) + " holds the key of a CA, which belongs beside no other", "name another directory"};
+  }
+  for (const std::string& path : {self, order.directory + "/ca.pem"}) {
+    if (!order.renew && Exists(path)) {
+      return Failure{net_real::kExitDirectory, "exists", Escaped(path) + " exists already",
+                     "name another directory, or replace it with --renew"};
+    }
+  }
+  return Exists(self) ? CheckFormer(self, net_real::UriOf(order.name)) : std::nullopt;
+}
+
+// While a cell goes from one CA to another, its members trust both.
+std::optional<Failure> Trust(X509* authority, const std::string& path) {
+  std::vector<X509Ptr> trusted;
+  if (Exists(path)) {
+    if (auto failure = ReadCertificates(path, &trusted)) return failure;
+  }
+  std::string text;
+  for (const X509Ptr& one : trusted) {
+    if (X509_cmp(one.get(), authority) == 0) return std::nullopt;
+    text += net_real::PemOf(one.get());
+  }
+  return WriteWholeFile(path, text + net_real::PemOf(authority), kForAll);
+}
+
+// The serial numbers that `issued` has for `uri`.
+std::optional<Failure> FindIssued(const std::string& path, const std::string& uri, std::vector<std::string>* serials) {
+  std::string text;
+  if (auto failure = ReadTextFile(path, kIssuedBytesMax, &text)) return failure;
+  std::istringstream lines(text);
+  std::string line;
+  for (size_t number = 1; std::getline(lines, line); ++number) {
+    std::istringstream words(line);
+    std::string serial;
+    std::string end;
+    std::string named;
+    if (!(words >> serial >> end >> named) || !net_real::ParseTlsName(named).has_value()) {
+      return Failure{net_real::kExitBadData, "damaged",
+                     "line " + std::to_string(number) + " of " + Escaped(path) + " is not a serial number, an end and a URI",
+                     "repair it: what it does not say cannot be revoked"};
+    }
+    if (named == uri) serials->push_back(serial);
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<Failure> CertificateAuthority::Make(const std::string& directory, const std::string& cell, TimePoint now) {
+  if (auto failure = MakeDirectory(directory)) return failure;
+  for (const char* name : {"/ca.pem", "/ca.key", "/issued", "/revoked"}) {
+    if (!Exists(directory + name)) continue;
+    return Failure{net_real::kExitDirectory, "exists", Escaped(directory + name) + " exists already", "name another directory"};
+  }
+  const KeyPtr key = net_real::NewKey();
+  const net_real::Validity validity{now - kEarlier, now + hours(24) * kAuthorityDays};
+  const X509Ptr certificate = key == nullptr ? nullptr : net_real::NewAuthority(cell, validity, key.get());
+  if (certificate == nullptr) return NoRandomness();
+  if (auto failure = WriteWholeFile(directory + "/ca.key", net_real::PemOf(key.get()))) return failure;
+  if (auto failure = WriteWholeFile(directory + "/issued", "", kForAll)) return failure;
+  return WriteWholeFile(directory + "/ca.pem", net_real::PemOf(certificate.get()), kForAll);
+}
+
+CertificateAuthority::~CertificateAuthority() {
+  if (lock_ >= 0) close(lock_);
+}
+
+std::optional<Failure> CertificateAuthority::Open(const std::string& directory) {
+  directory_ = directory;
+  if (!Exists(File("ca.pem"))) {
+    return Failure{net_real::kExitDirectory, "no_ca", Escaped(directory) + " holds no CA",
+                   "name the directory of one, or make one with 'bramah cert ca'"};
+  }
+  lock_ = open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (lock_ < 0 || flock(lock_, LOCK_EX) != 0) {
+    return Failure{net_real::kExitDirectory, "no_ca", "cannot use " + Escaped(directory) + ": " + std::strerror(errno),
+                   "name the directory of a CA"};
+  }
+  return Load();
+}
+
+std::optional<Failure> CertificateAuthority::Load() {
+  std::vector<X509Ptr> found;
+  if (auto failure = ReadCertificates(File("ca.pem"), &found)) return failure;
+  certificate_ = std::move(found[0]);
+  cell_ = net_real::CellOf(certificate_.get());
+  if (cell_.empty()) {
+    return Failure{net_real::kExitDirectory, "no_ca", Escaped(File("ca.pem")) + " is no CA of a cell",
+                   "name the directory that 'bramah cert ca' has made"};
+  }
+  std::string text;
+  if (auto failure = ReadTextFile(File("ca.key"), kPemBytesMax, &text)) return failure;
+  key_ = net_real::KeyOf(text);
+  if (key_ == nullptr) {
+    return Failure{net_real::kExitBadData, "damaged",
+                   Escaped(File("ca.key")) + " holds no key that can be read without a password", "put back a copy of it"};
+  }
+  if (EVP_PKEY_eq(X509_get0_pubkey(certificate_.get()), key_.get()) == 1) return std::nullopt;
+  return Failure{net_real::kExitDirectory, "wrong_key", Escaped(File("ca.key")) + " is not the key of ca.pem beside it",
+                 "put back the one that belongs to it"};
+}
+
+std::optional<Failure> CertificateAuthority::Note(const X509* made, const std::string& uri) const {
+  std::string text;
+  if (auto failure = ReadTextFile(File("issued"), kIssuedBytesMax, &text)) return failure;
+  if (!text.empty() && text.back() != '\n') text += '\n';
+  text += net_real::SerialOf(made) + " " + UtcText(net_real::EndOf(made)) + " " + uri + "\n";
+  return WriteWholeFile(File("issued"), text, kForAll);
+}
+
+std::optional<Failure> CertificateAuthority::Issue(const CertificateOrder& order, TimePoint now, X509Ptr* made) {
+  const TimePoint last = net_real::EndOf(certificate_.get()).value_or(TimePoint::min());
+  if (last < now) {
+    return Failure{net_real::kExitConfig, "expired", "the CA in " + Escaped(directory_) + " has ended",
+                   "make a new one in another directory"};
+  }
+  if (auto failure = CheckPlace(order)) return failure;
+  const KeyPtr key = net_real::NewKey();
+  const net_real::Validity validity{now - kEarlier, std::min(now + hours(24) * order.days, last)};
+  if (key != nullptr) *made = net_real::NewCertificate(order.name, validity, key.get(), certificate_.get(), key_.get());
+  if (*made == nullptr) return NoRandomness();
+  // First, for what is not noted cannot be revoked.
+  if (auto failure = Note(made->get(), net_real::UriOf(order.name))) return failure;
+  if (auto failure = Trust(certificate_.get(), order.directory + "/ca.pem")) return failure;
+  return WriteWholeFile(order.directory + "/self.pem", net_real::PemOf(key.get()) + net_real::PemOf(made->get()));
+}
+
+std::optional<Failure> CertificateAuthority::Revoke(const net_real::TlsName& name, Revocation* done) {
+  std::vector<std::string> serials;
+  const std::string uri = net_real::UriOf(name);
+  if (auto failure = FindIssued(File("issued"), uri, &serials)) return failure;
+  if (serials.empty()) {
+    return Failure{net_real::kExitUsage, "unknown_name", Escaped(directory_) + " has issued nothing to " + uri,
+                   "look for the name in " + Escaped(File("issued"))};
+  }
+  std::string text;
+  if (Exists(File("revoked"))) {
+    if (auto failure = ReadTextFile(File("revoked"), kIssuedBytesMax, &text)) return failure;
+  }
+  std::istringstream words(text);
+  std::set<std::string> revoked;
+  for (std::string word; words >> word;) revoked.insert(word);
+  if (!text.empty() && text.back() != '\n') text += '\n';
+  for (const std::string& serial : serials) {
+    if (!revoked.insert(serial).second) continue;
+    text += serial + "\n";
+    ++done->added;
+  }
+  done->serials = serials.size();
+  return done->added == 0 ? std::nullopt : WriteWholeFile(File("revoked"), text, kForAll);
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,267 @@
+#include "cli/cert/certificate_check.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "bramah/internal/command_line/text.h"
+#include "cli/cert/tls_text.h"
+
+namespace bramah::cli {
+namespace {
+
+using net_real::ReplicaStatus;
+using std::chrono::system_clock;
+
+constexpr int64_t kRenewalDays = 14;  // with less left a certificate has to be renewed before anything else
+constexpr size_t kDigestShown = 8;
+
+// "replica 1", "replicas 1, 2 and 5".
+std::string ReplicasText(const std::set<uint32_t>& ids) {
+  std::string text = ids.size() == 1 ? "replica " : "replicas ";
+  size_t left = ids.size();
+  for (const uint32_t id : ids) {
+    text += std::to_string(id);
+    if (--left > 0) text += left == 1 ? " and " : ", ";
+  }
+  return text;
+}
+
+class CertificateJudge {
+ public:
+  CertificateJudge(const std::vector<ReplicaStatus>& replicas, const net_real::TlsSetup* user, system_clock::time_point now)
+      : replicas_(replicas), user_(user), now_(now) {
+    for (const ReplicaStatus& replica : replicas_) {
+      if (!replica.reachable) continue;
+      asked_.insert(replica.reply.member());
+      if (replica.reply.has_tls()) states_.emplace(replica.reply.member(), &replica.reply.tls());
+    }
+  }
+
+  CertificateVerdict Judge() {
+    JudgeAnswers();
+    JudgeMissing();
+    JudgeEnds();
+    JudgeFiles();
+    JudgeAuthorities();
+    JudgeModes();
+    JudgePlaintext();
+    const bool blocked = std::any_of(faults_.begin(), faults_.end(), [](const CertificateFault& fault) { return fault.blocks; });
+    return {std::move(faults_), blocked ? "" : Next()};
+  }
+
+ private:
+  void Add(const char* code, std::string cause, std::string remedy, bool blocks = true) {
+    faults_.push_back({code, std::move(cause), std::move(remedy), blocks});
+  }
+
+  // `text` is "cause; remedy", as replicas say it.
+  void AddSaid(const char* code, const std::string& start, const std::string& text) {
+    const size_t end = text.find("; ");
+    Add(code, start + text.substr(0, end), end == std::string::npos ? "see its log" : text.substr(end + 2));
+  }
+
+  std::set<uint32_t> With(const std::function<bool(const v1::TlsState&)>& holds) const {
+    std::set<uint32_t> found;
+    for (const auto& [id, state] : states_) {
+      if (holds(*state)) found.insert(id);
+    }
+    return found;
+  }
+  std::set<uint32_t> InMode(const std::string& mode) const {
+    return With([&mode](const v1::TlsState& state) { return state.mode() == mode; });
+  }
+  std::string EachIn(const std::string& mode) const {
+    const std::set<uint32_t> ids = InMode(mode);
+    return ids.size() == states_.size() ? "every replica" : ReplicasText(ids);
+  }
+
+  void JudgeAnswers() {
+    for (const ReplicaStatus& replica : replicas_) {
+      if (replica.reachable) continue;
+      if (replica.refusal.empty()) {
+        Add("unreachable", replica.endpoint + " does not answer", "start that replica, or correct --endpoints");
+      } else {
+        AddSaid("refused", replica.endpoint + " cannot be asked: ", replica.refusal);
+      }
+    }
+    std::set<uint32_t> without;
+    for (const uint32_t id : asked_) {
+      if (!states_.contains(id)) without.insert(id);
+    }
+    if (without.empty()) return;
+    Add("no_certificate", ReplicasText(without) + " runs without --tls, or is of an earlier release",
+        "make it a certificate, write accept into the file mode beside that, and restart it with --tls, one replica at a time");
+  }
+
+  // The master knows all members, and the endpoints that were given may be fewer.
+  void JudgeMissing() {
+    std::set<uint32_t> missing;
+    size_t silent = 0;
+    for (const ReplicaStatus& replica : replicas_) {
+      silent += replica.reachable ? 0 : 1;
+      for (const v1::MemberState& member : replica.reply.members()) {
+        if (!asked_.contains(member.id())) missing.insert(member.id());
+      }
+    }
+    if (missing.size() <= silent) return;  // they are those that do not answer
+    Add("not_asked", "none of these endpoints is that of " + ReplicasText(missing),
+        "name every replica in --endpoints; see 'bramah members list'");
+  }
+
+  void JudgeEnds() {
+    for (const auto& [id, state] : states_) {
+      JudgeEnd(ReplicasText({id}) + "'s certificate ", state->end_s(),
+               "renew it: bramah cert replica CA --id " + std::to_string(id) + " --out DIR --renew");
+    }
+    if (user_ == nullptr) return;
+    const int64_t end = std::chrono::floor<std::chrono::seconds>(user_->self.end.time_since_epoch()).count();
+    JudgeEnd("your certificate ", end, "renew it: bramah cert principal CA NAME --out DIR --renew");
+  }
+
+  void JudgeEnd(const std::string& whose, int64_t end_s, const std::string& remedy) {
+    const int64_t days = DaysLeft(end_s, now_);
+    if (days < kRenewalDays) Add(days < 0 ? "ended" : "ends_soon", whose + EndText(end_s, now_), remedy);
+  }
+
+  void JudgeFiles() {
+    for (const auto& [id, state] : states_) {
+      if (!state->problem().empty())
+        AddSaid("files_not_used", ReplicasText({id}) + " does not use its new files: ", state->problem());
+    }
+  }
+
+  // ---- CAs
+
+  static bool Trusts(const v1::TlsState& state, const std::string& sha256) {
+    return std::any_of(state.trusted().begin(), state.trusted().end(), [&](const auto& ca) { return ca.sha256() == sha256; });
+  }
+
+  // All that somebody trusts, by sha256.
+  std::map<std::string, v1::TrustedAuthority> Authorities() const {
+    std::map<std::string, v1::TrustedAuthority> found;
+    for (const auto& [id, state] : states_) {
+      for (const v1::TrustedAuthority& authority : state->trusted()) found.emplace(authority.sha256(), authority);
+    }
+    if (user_ == nullptr) return found;
+    for (const net_real::TlsAuthority& authority : user_->trusted) {
+      if (authority.sha256 != user_->authority) continue;  // what else a user trusts is no matter of replicas
+      v1::TrustedAuthority& own = found[authority.sha256];
+      own.set_name(authority.name);
+      own.set_sha256(authority.sha256);
+    }
+    return found;
+  }
+
+  // Whose certificates come from it; empty: nobody's who is known here.
+  std::string OwnersOf(const std::string& sha256) const {
+    const std::set<uint32_t> ids = With([&sha256](const v1::TlsState& state) { return state.authority() == sha256; });
+    const bool users = user_ != nullptr && user_->authority == sha256;
+    if (ids.empty()) return users ? "your certificate comes" : "";
+    const std::string whose = (ids.size() == 1 ? "the certificate of " : "the certificates of ") + ReplicasText(ids);
+    if (users) return whose + " and yours come";
+    return whose + (ids.size() == 1 ? " comes" : " come");
+  }
+
+  void JudgeAuthorities() {
+    for (const auto& [sha256, authority] : Authorities()) {
+      const std::string name = "the CA " + NameOfAuthority(authority);
+      const std::set<uint32_t> without = With([&sha = sha256](const v1::TlsState& state) { return !Trusts(state, sha); });
+      const std::string owners = OwnersOf(sha256);
+      const std::string verb = without.size() == 1 ? " does not trust " : " do not trust ";
+      if (!without.empty() && !owners.empty()) {
+        Add("unknown_ca", ReplicasText(without) + verb + name + ", from which " + owners, "add that CA to the ca.pem there");
+      } else if (!without.empty()) {
+        Add("unknown_ca", ReplicasText(without) + verb + name + ", which others trust",
+            "add it to the ca.pem there, or take it out of all, if no certificate comes from it any more");
+      }
+      if (user_ == nullptr) continue;
+      const auto same = [&sha = sha256](const net_real::TlsAuthority& trusted) { return trusted.sha256 == sha; };
+      if (std::none_of(user_->trusted.begin(), user_->trusted.end(), same)) {
+        Add("unknown_ca", "your ca.pem does not name " + name + ", which replicas trust",
+            "add it to the ca.pem of every user before a replica gets a certificate from it");
+      }
+    }
+  }
+
+  // ---- from plaintext to TLS
+
+  void JudgeModes() {
+    std::map<std::string, std::set<uint32_t>> modes;
+    for (const auto& [id, state] : states_) modes[state->mode()].insert(id);
+    if (modes.size() < 2) return;
+    std::string text;
+    for (const auto& [mode, ids] : modes) text += (text.empty() ? "" : ", ") + mode + " (" + ReplicasText(ids) + ")";
+    if (modes.contains("accept") && modes.contains("require")) {
+      Add("modes_differ", "replicas with accept cannot dial those with require: " + text,
+          "write dial into the file mode of every replica");
+    } else {
+      Add("modes_differ", "replicas have different modes: " + text, "write one word into the file mode of every replica", false);
+    }
+  }
+
+  void JudgePlaintext() {
+    std::vector<v1::PlaintextPeer> replicas = PlaintextPeers(replicas_);
+    const auto is_replica = [](const v1::PlaintextPeer& peer) { return peer.member() != 0; };
+    const auto clients_begin = std::find_if_not(replicas.begin(), replicas.end(), is_replica);
+    const std::vector<v1::PlaintextPeer> clients(clients_begin, replicas.end());
+    replicas.erase(clients_begin, replicas.end());
+    const bool expected = !InMode("accept").empty();  // the next step is dial, and needs nothing of them
+    if (!replicas.empty()) {
+      Add("plaintext_replicas", "replicas connect without TLS: " + PlaintextText(replicas),
+          expected ? "that ends with the mode dial" : "wait until they have connected again", !expected);
+    }
+    if (!clients.empty()) {
+      Add("plaintext_clients", "clients connect without TLS: " + PlaintextText(clients),
+          "give them certificates, and start them with --tls or BRAMAH_TLS", !expected);
+    }
+  }
+
+  std::string Next() const {
+    if (!InMode("accept").empty())
+      return "all replicas can dial each other with TLS: write dial into the file mode of " + EachIn("accept");
+    if (!InMode("dial").empty()) {
+      return "nobody is connected without TLS: when programs that connect now and then have certificates, too, write "
+             "require into the file mode of " + EachIn("dial");
+    }
+    return NextOfAuthorities();
+  }
+
+  // All trust the same ones. The one that ends last is the new one.
+  std::string NextOfAuthorities() const {
+    const std::map<std::string, v1::TrustedAuthority> all = Authorities();
+    const auto by_end = [](const auto& a, const auto& b) { return a.second.end_s() < b.second.end_s(); };
+    const auto newest = std::max_element(all.begin(), all.end(), by_end);
+    if (all.size() < 2) return "nothing is left to do: all connections are encrypted";
+    const std::set<uint32_t> old = With([&](const v1::TlsState& state) { return state.authority() != newest->first; });
+    const std::string name = NameOfAuthority(newest->second);
+    if (!old.empty())
+      return "all replicas trust the new CA " + name + ": renew the certificates of " + ReplicasText(old) + " with it";
+    return "all replicas have certificates from the CA " + name +
+           ": when all users have, too, take the others out of every ca.pem";
+  }
+
+  const std::vector<ReplicaStatus>& replicas_;
+  const net_real::TlsSetup* const user_;
+  const system_clock::time_point now_;
+  std::set<uint32_t> asked_;                        // who has answered
+  std::map<uint32_t, const v1::TlsState*> states_;  // of those with a certificate
+  std::vector<CertificateFault> faults_;
+};
+
+}  // namespace
+
+std::string NameOfAuthority(const v1::TrustedAuthority& authority) {
+  return Escaped(authority.name()) + " (" + authority.sha256().substr(0, kDigestShown) + ")";
+}
+
+CertificateVerdict JudgeCertificates(const std::vector<ReplicaStatus>& replicas, const net_real::TlsSetup* user,
+                                     system_clock::time_point now) {
+  return CertificateJudge(replicas, user, now).Judge();
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,81 @@
+#include "cli/cert/certificate_text.h"
+
+#include <openssl/x509v3.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <ctime>
+#include <vector>
+
+#include "bramah/internal/command_line/text.h"
+#include "net_real/tls/certificate.h"
+#include "net_real/tls/openssl_ptr.h"
+#include "net_real/tls/tls_name.h"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+using std::chrono::system_clock;
+
+// One principal may have names in several cells.
+std::string KindOf(X509* certificate, const std::vector<std::string>& uris) {
+  if (X509_check_ca(certificate) == 1) return "ca";
+  const std::optional<net_real::TlsName> first = uris.empty() ? std::nullopt : net_real::ParseTlsName(uris[0]);
+  if (!first.has_value()) return "other";
+  if (first->replica != 0) return uris.size() == 1 ? "replica" : "other";
+  const bool one = std::all_of(uris.begin(), uris.end(), [&first](const std::string& uri) {
+    const std::optional<net_real::TlsName> name = net_real::ParseTlsName(uri);
+    return name.has_value() && name->replica == 0 && name->principal == first->principal;
+  });
+  return one ? "principal" : "other";
+}
+
+std::string IssuerOf(const X509* certificate) {
+  const net_real::BioPtr written(BIO_new(BIO_s_mem()));
+  X509_NAME_print_ex(written.get(), X509_get_issuer_name(certificate), 0, XN_FLAG_RFC2253);
+  char* start = nullptr;
+  const long size = BIO_get_mem_data(written.get(), &start);
+  return {start, static_cast<size_t>(size)};
+}
+
+}  // namespace
+
+std::string UtcText(std::optional<system_clock::time_point> time) {
+  if (!time.has_value()) return "unknown";
+  const std::time_t seconds = system_clock::to_time_t(*time);
+  std::tm parts{};
+  gmtime_r(&seconds, &parts);
+  char text[32];
+  return {text, std::strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%SZ", &parts)};
+}
+
+ordered_json JsonOfCertificate(X509* certificate, system_clock::time_point now) {
+  const std::vector<std::string> uris = net_real::UrisOf(certificate);
+  const std::optional<system_clock::time_point> end = net_real::EndOf(certificate);
+  ordered_json days;
+  if (end.has_value()) {
+    using std::chrono::seconds;  // in which the difference of any two points fits
+    const seconds left = std::chrono::floor<seconds>(*end) - std::chrono::floor<seconds>(now);
+    days = std::chrono::floor<std::chrono::days>(left).count();
+  }
+  return {{"kind", KindOf(certificate, uris)},
+          {"uris", uris},
+          {"issuer", IssuerOf(certificate)},
+          {"serial", net_real::SerialOf(certificate)},
+          {"begin", UtcText(net_real::BeginOf(certificate))},
+          {"end", UtcText(end)},
+          {"days_left", days},
+          {"expired", !end.has_value() || *end < now}};
+}
+
+std::string TextOfCertificate(const ordered_json& certificate) {
+  const auto word = [&certificate](const char* field) { return Escaped(certificate[field].get<std::string>()); };
+  std::string names;
+  for (const ordered_json& uri : certificate["uris"]) names += " " + Escaped(uri.get<std::string>());
+  const std::string left = certificate["expired"] == true ? "has ended" : "ends in " + certificate["days_left"].dump() + " days";
+  return word("kind") + (names.empty() ? " without a name" : names) + ", " + left + "\n  valid from " + word("begin") + " to " +
+         word("end") + ", serial " + word("serial") + ", issued by " + word("issuer");
+}
+
+}  // namespace bramah::cli

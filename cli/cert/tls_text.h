@@ -1,0 +1,32 @@
+// What people and programs are told of how a replica proves who it is.
+#ifndef BRAMAH_CLI_CERT_TLS_TEXT_H_
+#define BRAMAH_CLI_CERT_TLS_TEXT_H_
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/wire/wire.pb.h"
+#include "net_real/query/status.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+
+// Both take any number of seconds since 1970 that a replica may say. Whole days until then, negative ones if it is over.
+std::chrono::system_clock::time_point TimeOfSeconds(int64_t seconds);
+int64_t DaysLeft(int64_t end_s, std::chrono::system_clock::time_point now);
+// "ends in 12 days", "has ended".
+std::string EndText(int64_t end_s, std::chrono::system_clock::time_point now);
+
+// mode, end, days_left, trusted, problem and plaintext; null of a replica without a certificate.
+nlohmann::ordered_json JsonOfTls(const v1::StatusReply& reply, std::chrono::system_clock::time_point now);
+
+// Who is connected to any of these replicas without encryption: replicas first, then clients by what they call themselves.
+std::vector<v1::PlaintextPeer> PlaintextPeers(const std::vector<net_real::ReplicaStatus>& replicas);
+// With the number of their connections, "replica 2 (3), 'ann' (1)"; the first ten.
+std::string PlaintextText(const std::vector<v1::PlaintextPeer>& peers);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_CERT_TLS_TEXT_H_

@@ -1,0 +1,205 @@
+// bramah cert: certificates for the replicas and users of a cell, and a CA that issues them.
+#include <chrono>
+#include <cstdint>
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/shell_word.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/base/cell_name.h"
+#include "cli/cert/certificate_authority.h"
+#include "cli/cert/certificate_text.h"
+#include "cli/cert/verbs.h"
+#include "net_real/tls/tls_name.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+using std::chrono::system_clock;
+
+constexpr uint32_t kReplicaDays = 365;
+constexpr uint32_t kPrincipalDays = 90;
+
+struct CertArgs {
+  std::string directory;  // of the CA
+  std::string cell;
+  std::optional<uint32_t> replica;
+  std::string principal;
+  CertificateOrder order;
+  std::vector<std::string> files;
+};
+
+// Prints what is in `file` now.
+void PrintCertificate(const Context& context, const std::string& file, X509* certificate, const std::string& advice) {
+  ordered_json line = {{"file", file}};
+  line.update(JsonOfCertificate(certificate, system_clock::now()));
+  if (context.json) {
+    std::printf("%s\n", JsonText(line).c_str());
+  } else {
+    std::printf("%s: %s\n%s\n", Escaped(file).c_str(), TextOfCertificate(line).c_str(), advice.c_str());
+  }
+}
+
+int RunCa(const Context& context, const CertArgs& args) {
+  const std::string problem = ProblemOfCellName(args.cell);
+  if (!problem.empty()) return Report(context, UsageFailure("'" + args.cell + "' " + problem, "pass another --cell"));
+  if (auto failure = CertificateAuthority::Make(args.directory, args.cell, system_clock::now())) return Report(context, *failure);
+  CertificateAuthority authority;
+  if (auto failure = authority.Open(args.directory)) return Report(context, *failure);
+  PrintCertificate(
+      context, args.directory + "/ca.pem", authority.certificate(),
+      "Whoever has " + Escaped(args.directory) + "/ca.key can be anybody in this cell: keep it away from the replicas.");
+  return net_real::kExitOk;
+}
+
+// Who is meant, in the cell of the CA.
+std::optional<Failure> FindName(const CertArgs& args, const std::string& cell, net_real::TlsName* name) {
+  *name = {cell, args.replica.value_or(0), args.principal};
+  if (args.replica == 0u)
+    return UsageFailure("no replica has the number 0", "pass the number of one, as in 'bramah server --id'");
+  if (net_real::ParseTlsName(net_real::UriOf(*name)).has_value()) return std::nullopt;
+  return UsageFailure(
+      "'" + args.principal + "' is no name for a principal: 1 to 255 bytes of UTF-8 without blanks and control characters",
+      "pass another name");
+}
+
+// Opens the CA; users may have named it behind the principal.
+std::optional<Failure> OpenAuthority(const CertArgs& args, CertificateAuthority* authority) {
+  std::optional<Failure> failure = authority->Open(args.directory);
+  if (!failure.has_value() || failure->code != "no_ca" || args.principal.empty()) return failure;
+  if (CertificateAuthority().Open(args.principal).has_value()) return failure;
+  failure->remedy = "name the directory of the CA first: " + QuotedLine({args.principal, args.directory});
+  return failure;
+}
+
+int RunIssue(const Context& context, const CertArgs& args) {
+  CertificateOrder order = args.order;
+  if (order.days == 0 || order.days > kAuthorityDays) {
+    return Report(context,
+                  UsageFailure("--days " + std::to_string(order.days) + " is not from 1 to " + std::to_string(kAuthorityDays),
+                               "pass another number, or leave it out"));
+  }
+  CertificateAuthority authority;
+  if (auto failure = OpenAuthority(args, &authority)) return Report(context, *failure);
+  if (auto failure = FindName(args, authority.cell(), &order.name)) return Report(context, *failure);
+  net_real::X509Ptr made;
+  if (auto failure = authority.Issue(order, system_clock::now(), &made)) return Report(context, *failure);
+  PrintCertificate(context, order.directory + "/self.pem", made.get(), "The key is in that file: it is a secret of its owner.");
+  return net_real::kExitOk;
+}
+
+int RunRevoke(const Context& context, const CertArgs& args) {
+  if (args.replica.has_value() != args.principal.empty()) {
+    return Report(context, UsageFailure("one name is needed",
+                                        "write 'bramah cert revoke DIR NAME' or 'bramah cert revoke DIR --replica N'"));
+  }
+  CertificateAuthority authority;
+  if (auto failure = OpenAuthority(args, &authority)) return Report(context, *failure);
+  net_real::TlsName name;
+  if (auto failure = FindName(args, authority.cell(), &name)) return Report(context, *failure);
+  Revocation done;
+  if (auto failure = authority.Revoke(name, &done)) return Report(context, *failure);
+  const std::string file = args.directory + "/revoked";
+  if (context.json) {
+    const ordered_json line = {
+        {"file", file}, {"uri", net_real::UriOf(name)}, {"certificates", done.serials}, {"added", done.added}};
+    std::printf("%s\n", JsonText(line).c_str());
+  } else {
+    std::printf("%s has every certificate of %s: %zu, %zu of them new.\nCopy it to every replica, beside its self.pem.\n",
+                Escaped(file).c_str(), net_real::UriOf(name).c_str(), done.serials, done.added);
+  }
+  return net_real::kExitOk;
+}
+
+Failure Expired(const std::string& file, const ordered_json& certificate) {
+  return {net_real::kExitConfig, "expired",
+          "a certificate in " + Escaped(file) + " has ended: " + certificate["end"].get<std::string>(),
+          certificate["kind"] == "ca" ? "make a new CA, and let all trust it" : "issue a new one with --renew"};
+}
+
+int RunShow(const Context& context, const CertArgs& args) {
+  std::vector<Failure> failures;
+  ordered_json shown = ordered_json::array();
+  for (const std::string& file : args.files) {
+    std::vector<net_real::X509Ptr> found;
+    if (auto failure = ReadCertificates(file, &found)) failures.push_back(*failure);
+    for (const net_real::X509Ptr& certificate : found) {
+      ordered_json line = {{"file", file}};
+      line.update(JsonOfCertificate(certificate.get(), system_clock::now()));
+      if (line["expired"] == true) failures.push_back(Expired(file, line));
+      shown.push_back(std::move(line));
+    }
+  }
+  if (context.json) {
+    std::printf("%s\n", JsonText(ordered_json{{"certificates", shown}}, 2).c_str());
+  } else {
+    for (const ordered_json& line : shown) {
+      std::printf("%s: %s\n", Escaped(line["file"].get<std::string>()).c_str(), TextOfCertificate(line).c_str());
+    }
+  }
+  for (const Failure& failure : failures) Report(context, failure);
+  return failures.empty() ? net_real::kExitOk : failures[0].exit_code;
+}
+
+using ArgsPtr = std::shared_ptr<CertArgs>;
+
+CLI::App* AddVerb(CLI::App& group, Context& context, const char* name, const char* help, const ArgsPtr& args,
+                  int (*run)(const Context&, const CertArgs&)) {
+  CLI::App* verb = group.add_subcommand(name, help);
+  verb->callback([args, run, &context] { context.run = [args, run, &context] { return run(context, *args); }; });
+  return verb;
+}
+
+void AddAuthority(CLI::App& verb, const ArgsPtr& args) {
+  verb.add_option("DIR", args->directory, "Directory of the CA")->required()->type_name("DIR");
+}
+
+void AddOrder(CLI::App& verb, const ArgsPtr& args, uint32_t days) {
+  args->order.days = days;
+  verb.add_option("--out", args->order.directory, "Gets self.pem, which is key and certificate, and ca.pem; made if missing")
+      ->required()
+      ->type_name("DIR");
+  verb.add_option("--days", args->order.days, "How long it is valid, at most until the CA ends")
+      ->capture_default_str()
+      ->type_name("N");
+  verb.add_flag("--renew", args->order.renew, "Replace the files that are there, of the same name; other CAs in ca.pem stay");
+}
+
+}  // namespace
+
+void AddCertVerbs(CLI::App& app, Context& context) {
+  CLI::App* group = app.add_subcommand("cert", "Certificates for replicas and users of a cell, and a CA that issues them");
+  group->require_subcommand(1);
+  const auto add = [&](const char* name, const char* help, int (*run)(const Context&, const CertArgs&)) {
+    const auto args = std::make_shared<CertArgs>();
+    return std::pair(AddVerb(*group, context, name, help, args, run), args);
+  };
+  const auto [ca, made] = add("ca", "Make a CA for one cell, valid for ten years", RunCa);
+  AddAuthority(*ca, made);
+  ca->add_option("--cell", made->cell, "Name of the cell")->required()->type_name("NAME");
+  const auto [replica, server] = add("replica", "Issue the certificate of a replica", RunIssue);
+  AddAuthority(*replica, server);
+  replica->add_option("--id", server->replica, "The replica's number")->required()->type_name("N");
+  AddOrder(*replica, server, kReplicaDays);
+  const auto [principal, user] = add("principal", "Issue the certificate of a user or a program, for ACLs", RunIssue);
+  AddAuthority(*principal, user);
+  principal->add_option("NAME", user->principal, "As ACLs have it")->required()->type_name("NAME");
+  AddOrder(*principal, user, kPrincipalDays);
+  const auto [revoke, lost] = add("revoke", "Note all certificates of somebody as revoked", RunRevoke);
+  AddAuthority(*revoke, lost);
+  revoke->add_option("NAME", lost->principal, "A principal")->type_name("NAME");
+  revoke->add_option("--replica", lost->replica, "Instead: the number of a replica")->type_name("N");
+  const auto [show, shown] = add("show", "Show what is in PEM files; exit 78 if a certificate has ended", RunShow);
+  show->add_option("FILE", shown->files, "A PEM file, or - for standard input")->required()->type_name("PATH");
+  AddCertCheckVerb(*group, context);
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,99 @@
+// bramah cert check: whether the certificates of a cell are in order, and which step comes next.
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <string>
+#include <vector>
+
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/cert/certificate_check.h"
+#include "cli/cert/tls_text.h"
+#include "cli/cert/verbs.h"
+#include "cli/client/cell_status.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+using std::chrono::system_clock;
+
+void PrintCheck(const std::vector<net_real::ReplicaStatus>& replicas, const CertificateVerdict& verdict,
+                system_clock::time_point now) {
+  std::printf("%-4s %-22s %-8s %-18s %s\n", "ID", "ENDPOINT", "MODE", "CERTIFICATE", "TRUSTS");
+  for (const net_real::ReplicaStatus& replica : replicas) {
+    const std::string id = replica.reachable ? std::to_string(replica.reply.member()) : "?";
+    const v1::TlsState& tls = replica.reply.tls();
+    std::string trusted;
+    for (const v1::TrustedAuthority& authority : tls.trusted())
+      trusted += (trusted.empty() ? "" : ", ") + NameOfAuthority(authority);
+    const std::string end = replica.reply.has_tls() ? EndText(tls.end_s(), now) : replica.reachable ? "none" : "unknown";
+    std::printf("%-4s %-22s %-8s %-18s %s\n", id.c_str(), Escaped(replica.endpoint).c_str(),
+                tls.mode().empty() ? "-" : Escaped(tls.mode()).c_str(), end.c_str(),
+                trusted.empty() ? "-" : OneLine(trusted).c_str());
+  }
+  for (const CertificateFault& fault : verdict.faults)
+    std::printf("%s; %s\n", OneLine(fault.cause).c_str(), OneLine(fault.remedy).c_str());
+  if (!verdict.blocked()) std::printf("next: %s\n", OneLine(verdict.next).c_str());
+}
+
+void PrintCheckAsJson(const std::vector<net_real::ReplicaStatus>& replicas, const CertificateVerdict& verdict,
+                      system_clock::time_point now) {
+  ordered_json shown = ordered_json::array();
+  for (const net_real::ReplicaStatus& replica : replicas) {
+    shown.push_back({{"id", replica.reply.member()},
+                     {"endpoint", replica.endpoint},
+                     {"reachable", replica.reachable},
+                     {"refusal", replica.refusal},
+                     {"tls", JsonOfTls(replica.reply, now)}});
+  }
+  ordered_json faults = ordered_json::array();
+  for (const CertificateFault& fault : verdict.faults)
+    faults.push_back({{"code", fault.code}, {"cause", fault.cause}, {"remedy", fault.remedy}, {"blocks", fault.blocks}});
+  const ordered_json all = {
+      {"replicas", shown}, {"faults", faults}, {"next", verdict.blocked() ? ordered_json() : ordered_json(verdict.next)}};
+  std::printf("%s\n", JsonText(all, 2).c_str());
+}
+
+// What they say against the user helps more than that they cannot be asked.
+Failure NobodyAnswered(const std::vector<net_real::ReplicaStatus>& replicas) {
+  for (const net_real::ReplicaStatus& replica : replicas) {
+    if (replica.refusal.empty()) continue;
+    const size_t end = replica.refusal.find("; ");
+    return {net_real::kExitUnavailable, "unavailable", "no replica can be asked: " + replica.refusal.substr(0, end),
+            end == std::string::npos ? "see its log" : replica.refusal.substr(end + 2)};
+  }
+  return {net_real::kExitUnavailable, "unavailable", "no replica answered", "check --endpoints and that the replicas run"};
+}
+
+int RunCertCheck(Context& context) {
+  if (context.endpoints.empty()) {
+    return Report(context, {net_real::kExitConfig, "no_endpoints", "no endpoints of a cell are known",
+                            "pass --endpoints host:port,... or set BRAMAH_ENDPOINTS"});
+  }
+  if (const auto failure = OpenTls(context)) return Report(context, *failure);
+  const std::vector<net_real::ReplicaStatus> replicas =
+      AskCell(context.endpoints, std::min(context.timeout, kStatusPatience), context.tls).replicas;
+  if (const auto failure = FindMixture(replicas)) return Report(context, *failure);
+  if (std::none_of(replicas.begin(), replicas.end(), [](const auto& replica) { return replica.reachable; }))
+    return Report(context, NobodyAnswered(replicas));
+  const auto now = system_clock::now();
+  const CertificateVerdict verdict = JudgeCertificates(replicas, context.tls == nullptr ? nullptr : &context.tls->current(), now);
+  context.json ? PrintCheckAsJson(replicas, verdict, now) : PrintCheck(replicas, verdict, now);
+  if (!verdict.blocked()) return net_real::kExitOk;
+  return Report(context, {net_real::kExitConfig, "not_in_order", "the certificates of this cell are not in order",
+                          "do what is said of each fault, then check again"});
+}
+
+}  // namespace
+
+void AddCertCheckVerb(CLI::App& cert, Context& context) {
+  CLI::App* verb = cert.add_subcommand(
+      "check",
+      "Ask every replica of a cell about its certificate, and say what comes next; exit 78 if something has to be mended first");
+  verb->callback([&context] { context.run = [&context] { return RunCertCheck(context); }; });
+}
+
+}  // namespace bramah::cli

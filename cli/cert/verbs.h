@@ -1,0 +1,15 @@
+// `cert`: certificates.
+#ifndef BRAMAH_CLI_CERT_VERBS_H_
+#define BRAMAH_CLI_CERT_VERBS_H_
+
+#include "bramah/internal/command_line/context.h"
+
+namespace bramah::cli {
+
+// Each adds its subcommands to the first argument, which `context` must outlive.
+void AddCertVerbs(CLI::App& app, Context& context);
+void AddCertCheckVerb(CLI::App& cert, Context& context);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_CERT_VERBS_H_

@@ -1,0 +1,43 @@
+// The state of a cell, put together from what its replicas say of themselves.
+#ifndef BRAMAH_CLI_CLIENT_CELL_STATUS_H_
+#define BRAMAH_CLI_CLIENT_CELL_STATUS_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/time.h"
+#include "net_real/base/failure.h"
+#include "net_real/query/status.h"
+
+namespace bramah::cli {
+
+// Longer than a replica that lives ever takes; the rest are called unreachable.
+inline constexpr Duration kStatusPatience = 2 * kSecond;
+
+// A member that has not answered the master for so long is worth a word, and of no use.
+inline constexpr Duration kSilenceTold = 2 * kSecond;
+
+struct CellStatus {
+  std::string cell;                               // empty if nobody answered
+  uint64_t cell_id = 0;                           // tells cells of one name apart; 0: nobody who answered knows it
+  uint32_t master = 0;                            // 0: none
+  std::string phase = "none";                     // serving | recovering | none
+  uint64_t epoch = 0;                             // of the master
+  Duration lease_max = 0;                         // the longest lease that it grants
+  std::vector<net_real::ReplicaStatus> replicas;  // in the order of the endpoints
+};
+
+// The master is the replica with the highest epoch among those that say they serve, else among those that recover: an old master
+// that does not know yet must not win.
+CellStatus Summarize(std::vector<net_real::ReplicaStatus> replicas);
+// Why what the replicas say cannot be put together: they belong to several cells. Two cells of one name have two ids; who does
+// not know its id may belong to any cell of its name. Exit 78.
+std::optional<net_real::Failure> FindMixture(const std::vector<net_real::ReplicaStatus>& replicas);
+// `tls` says who asks; null: nothing is encrypted.
+CellStatus AskCell(const std::vector<std::string>& endpoints, Duration timeout, std::shared_ptr<net_real::TlsDirectory> tls);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_CLIENT_CELL_STATUS_H_

@@ -1,0 +1,112 @@
+#include "cli/client/library.h"
+
+#include <string_view>
+
+#include "bramah/explanation.h"
+#include "bramah/internal/client/outcome_status.h"
+#include "bramah/internal/command_line/text.h"
+
+namespace bramah::cli {
+namespace {
+
+using net_real::ExitCode;
+
+// Where the exit code tells more than the code of the status.
+constexpr struct {
+  std::string_view word;
+  ExitCode code;
+} kExitCodes[] = {{"too_large", net_real::kExitBadData},         {"not_a_number", net_real::kExitBadData},
+                  {"bad_sequencer", net_real::kExitBadData},     {"sequencer_invalid", net_real::kExitLockLost},
+                  {"session_expired", net_real::kExitUnavailable}, {"unavailable", net_real::kExitUnavailable},
+                  {"mixed_cells", net_real::kExitConfig},        {"no_endpoints", net_real::kExitConfig}};
+
+// What a program does by a call or an option of the library, and a user of the command line thus.
+constexpr struct {
+  std::string_view library;
+  const char* command_line;
+} kPhrases[] = {{"allow more time, or wait for ever", "raise --timeout, or leave it out to wait"},
+                {"allow more time", "raise --timeout"},
+                {"set `permits` to 1,", "leave out --permits,"},
+                {"set `permits` to", "say --permits"},
+                {"wait longer", "wait by leaving out --try"},
+                {"widen the bounds", "allow more by --min and --max"},
+                {"write it without creating it", "use 'put' to change it"},
+                {"or list it", "or use 'ls'"},
+                {"or say who you are", "or say who you are with --principal"},
+                {"that cell's endpoints", "that cell's --endpoints"},
+                {"name some, or set BRAMAH_ENDPOINTS",
+                 "pass --endpoints host:port,... or set BRAMAH_ENDPOINTS as 'bramah cell up' prints it"}};
+
+ExitCode ExitCodeOf(const absl::Status& status, const std::string& word) {
+  if (word.empty()) return net_real::kExitInternal;
+  for (const auto& known : kExitCodes) {
+    if (known.word == word) return known.code;
+  }
+  switch (status.code()) {
+    case absl::StatusCode::kInvalidArgument: return net_real::kExitUsage;
+    case absl::StatusCode::kPermissionDenied: return net_real::kExitPermission;
+    case absl::StatusCode::kUnavailable:
+    case absl::StatusCode::kUnimplemented: return net_real::kExitUnavailable;
+    case absl::StatusCode::kInternal: return net_real::kExitInternal;
+    default: return net_real::kExitConflict;
+  }
+}
+
+}  // namespace
+
+std::optional<Failure> ParseTarget(const std::string& text, GlobalName* target) {
+  const std::optional<GlobalName> parsed = ParseGlobalName(text);
+  if (!parsed.has_value()) {
+    const v1::Code fault = FaultOfGlobalName(text);
+    if (fault == v1::TOO_DEEP) return FailureOf(StatusOf(fault, "'" + text + "'"));
+    return Failure{net_real::kExitUsage, "bad_path", "'" + text + "' is no path",
+                   "write /ls/<cell>/name/name: names of 1 to 255 bytes, no empty name, '.' or '..'"};
+  }
+  *target = *parsed;
+  return std::nullopt;
+}
+
+Failure FailureOf(const absl::Status& status) {
+  Explanation parts = Explain(status);
+  for (const auto& phrase : kPhrases) {
+    const size_t at = parts.remedy.find(phrase.library);
+    if (at != std::string::npos) parts.remedy.replace(at, phrase.library.size(), phrase.command_line);
+  }
+  return {ExitCodeOf(status, parts.word), parts.word.empty() ? "internal" : parts.word, parts.cause, parts.remedy};
+}
+
+int Finish(const Context& context, const absl::Status& status) {
+  return status.ok() ? net_real::kExitOk : Report(context, FailureOf(status));
+}
+
+absl::Status CheckGlobals(const Context& context) {
+  if (context.endpoints.empty()) {
+    return StatusWith(absl::StatusCode::kInvalidArgument, "no_endpoints", "no endpoints of a cell are known",
+                      "name some, or set BRAMAH_ENDPOINTS");
+  }
+  if (!IsUtf8(context.principal)) {  // no server could read it
+    return StatusWith(absl::StatusCode::kInvalidArgument, "bad_principal",
+                      "the principal '" + Escaped(context.principal) + "' is not UTF-8",
+                      "write it in UTF-8: --principal or BRAMAH_PRINCIPAL");
+  }
+  return absl::OkStatus();
+}
+
+Options OptionsOf(const Context& context, const std::string& cell) {
+  const absl::Duration timeout = absl::Nanoseconds(context.timeout);
+  return {.endpoints = context.endpoints,
+          .principal = context.principal,
+          .tls = context.tls_directory,
+          .timeout = timeout,
+          .total_timeout = timeout,
+          .cell = cell};
+}
+
+absl::StatusOr<Session> OpenSession(const Context& context, const std::string& cell, bool only_stale) {
+  if (const absl::Status status = CheckGlobals(context); !status.ok()) return status;
+  Options options = OptionsOf(context, cell);
+  options.only_stale = only_stale;
+  return Session::Open(options);
+}
+
+}  // namespace bramah::cli

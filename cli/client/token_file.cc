@@ -1,0 +1,123 @@
+#include "cli/client/token_file.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <thread>
+
+#include "cli/process/process.h"
+
+namespace bramah::cli {
+namespace {
+
+using net_real::Failure;
+
+constexpr size_t kTokenBytesMax = 128;  // more than any token has
+constexpr int kFirstInherited = 64;     // below are those that shells and scripts use for files of their own
+constexpr Duration kRetryPeriod = 10 * kMillisecond;
+
+// The first process that has the file open; 0 if none can be seen.
+pid_t UserOf(const struct stat& file) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  for (fs::directory_iterator process("/proc", error); !error && process != fs::directory_iterator(); process.increment(error)) {
+    const pid_t pid = std::atoi(process->path().filename().c_str());
+    if (pid == 0 || pid == getpid()) continue;
+    std::error_code gone;
+    for (fs::directory_iterator fd(process->path() / "fd", gone); !gone && fd != fs::directory_iterator(); fd.increment(gone)) {
+      struct stat open;
+      if (stat(fd->path().c_str(), &open) == 0 && open.st_dev == file.st_dev && open.st_ino == file.st_ino) return pid;
+    }
+  }
+  return 0;
+}
+
+}  // namespace
+
+TokenFile::~TokenFile() {
+  if (fd_ >= 0) close(fd_);
+}
+
+std::optional<Failure> TokenFile::Unusable(const std::string& what, int error) const {
+  return Failure{net_real::kExitIo, "io", "cannot " + what + " the token file " + path_ + ": " + std::strerror(error),
+                 "name a file on a local disk that may be written"};
+}
+
+// A process that was killed a moment ago may still be ending.
+bool TokenFile::Lock(Duration patience) {
+  for (;; patience -= kRetryPeriod) {
+    if (flock(fd_, LOCK_EX | LOCK_NB) == 0) return true;
+    if (errno != EWOULDBLOCK || patience <= 0) return false;
+    std::this_thread::sleep_for(std::chrono::nanoseconds(kRetryPeriod));
+  }
+}
+
+// What a process starts gets the descriptor, and with it the lock: the same open file. At a number that is in nobody's way.
+void TokenFile::HandOn() {
+  const int inherited = fcntl(fd_, F_DUPFD, kFirstInherited);
+  if (inherited < 0) return;
+  close(fd_);
+  fd_ = inherited;
+}
+
+std::optional<Failure> TokenFile::Open(const std::string& path, Duration patience) {
+  path_ = path;
+  fd_ = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOCTTY | O_NONBLOCK, 0600);
+  if (fd_ < 0) return Unusable("open", errno);
+  struct stat status;
+  if (fstat(fd_, &status) != 0) return Unusable("look at", errno);
+  if (!S_ISREG(status.st_mode)) return Unusable("use as", EINVAL);
+  if (status.st_uid != geteuid()) {
+    return Failure{net_real::kExitPermission, "foreign_token", "the token file " + path + " belongs to another user",
+                   "name another file, or remove this one if nobody needs it"};
+  }
+  // Whoever reads the token can end the session that it names.
+  if ((status.st_mode & 077) != 0 && fchmod(fd_, 0600) != 0) return Unusable("keep others from", errno);
+  if (!Lock(patience)) {
+    if (errno != EWOULDBLOCK) return Unusable("lock", errno);
+    const pid_t user = UserOf(status);
+    return Failure{net_real::kExitConflict, "token_in_use",
+                   (user == 0 ? "a command that still runs" : NameOf(user)) + " uses the token file " + path,
+                   "wait until it has ended, with all that it has started, or name another file"};
+  }
+  HandOn();
+  std::string text(kTokenBytesMax, '\0');
+  const ssize_t bytes = pread(fd_, text.data(), text.size(), 0);
+  if (bytes < 0) return Unusable("read", errno);
+  text.resize(static_cast<size_t>(bytes));
+  if (text.empty()) return std::nullopt;
+  former_ = ParseToken(text);
+  if (former_.has_value()) return std::nullopt;
+  return Failure{net_real::kExitBadData, "bad_token", path + " does not hold the token of a session",
+                 "name another file, or remove this one: what its session held is then free when that has expired"};
+}
+
+Failure TokenFile::Refused() const {
+  return {net_real::kExitPermission, "takeover_refused", path_ + " holds the token of a session that is not this principal's",
+          "say who you are with --principal, or remove the file if it is of another cell"};
+}
+
+// Every token has the same length, so that a crash leaves one or the other. Synced before the session holds anything.
+std::optional<Failure> TokenFile::Keep(const SessionToken& token) {
+  const std::string text = FormatToken(token);
+  const ssize_t bytes = pwrite(fd_, text.data(), text.size(), 0);
+  if (bytes != static_cast<ssize_t>(text.size())) return Unusable("write", bytes < 0 ? errno : ENOSPC);
+  if (fdatasync(fd_) != 0) return Unusable("write", errno);
+  kept_ = true;
+  return std::nullopt;
+}
+
+// If this fails the session is named once more when it is gone, which does no harm. Unlocked by hand: what the command has left
+// running on purpose, a daemon for example, has the file open and is in nobody's way.
+void TokenFile::Clear() {
+  if (!kept_ || ftruncate(fd_, 0) != 0) return;
+  kept_ = false;
+  flock(fd_, LOCK_UN);
+}
+
+}  // namespace bramah::cli

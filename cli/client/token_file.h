@@ -1,0 +1,52 @@
+// TokenFile: the token of a command's session, for taking it over when the command is started again after it was killed.
+//
+// The file is locked (flock) for as long as this object lives. What this process starts inherits the open file and so the lock:
+// whoever gets it knows that the process which used the session is gone, and all that worked under it.
+#ifndef BRAMAH_CLI_CLIENT_TOKEN_FILE_H_
+#define BRAMAH_CLI_CLIENT_TOKEN_FILE_H_
+
+#include <optional>
+#include <string>
+
+#include "bramah/internal/client/session_token.h"
+#include "core/base/time.h"
+#include "net_real/base/failure.h"
+
+namespace bramah::cli {
+
+class TokenFile {
+ public:
+  static constexpr Duration kPatience = 1 * kSecond;  // so long a process that was killed may take to end
+
+  TokenFile() = default;
+  TokenFile(const TokenFile&) = delete;
+  TokenFile& operator=(const TokenFile&) = delete;
+  ~TokenFile();
+
+  // Locks the file, creating it if there is none, and reads it; nobody else may read it from now on. Exit 75 if a process still
+  // has it locked after `patience`, 65 if it holds something else, 77 if it is another user's, 74 if it cannot be used.
+  // REQUIRES: not open.
+  std::optional<net_real::Failure> Open(const std::string& path, Duration patience = kPatience);
+  // What the file held when it was opened: of a process that is gone.
+  const std::optional<SessionToken>& former() const { return former_; }
+  // What it means that the cell does not let this user end the session that the file names.
+  net_real::Failure Refused() const;
+  // From now on it holds `token`, on the disk.
+  std::optional<net_real::Failure> Keep(const SessionToken& token);
+  // The session that Keep named is over, and the file free. What others have left stays.
+  void Clear();
+
+ private:
+  bool Lock(Duration patience);
+  void HandOn();
+  std::optional<net_real::Failure> Unusable(const std::string& what, int error) const;
+
+  std::string path_;
+  int fd_ = -1;
+  bool kept_ = false;
+  std::optional<SessionToken> former_;
+};
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_CLIENT_TOKEN_FILE_H_

@@ -1,0 +1,14 @@
+// bramah snapshot restore: a new cell made of a backup.
+#ifndef BRAMAH_CLI_DATA_RESTORATION_H_
+#define BRAMAH_CLI_DATA_RESTORATION_H_
+
+#include "bramah/internal/command_line/context.h"
+
+namespace bramah::cli {
+
+// Adds the verb to those of `bramah snapshot`.
+void AddRestoreVerb(CLI::App& group, Context& context);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_DATA_RESTORATION_H_

@@ -1,0 +1,292 @@
+// bramah snapshot: backups of a cell, and a new cell made of one.
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/base/whole_file.h"
+#include "cli/client/cell_status.h"
+#include "cli/client/session.h"
+#include "cli/data/backup_file.h"
+#include "cli/data/restoration.h"
+#include "cli/data/verbs.h"
+#include "core/backup/backup.h"
+#include "core/cell/invariants.h"
+#include "net_real/base/clock.h"
+#include "net_real/disk/stored_files.h"
+#include "net_real/query/state_reader.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+// A replica that makes a large state ready says so all the time; one that is silent for so long is gone.
+constexpr Duration kReplicaPatience = 10 * kSecond;
+constexpr Duration kDownloadToldEvery = kSecond;
+constexpr size_t kShownMax = 1'000;  // differences, as text
+
+ordered_json JsonOfBackup(const backup::Backup& backup) {
+  ordered_json members = ordered_json::array();
+  for (const v1::Member& member : backup.configuration.members()) members.push_back({{"id", member.id()}, {"endpoint", member.endpoint()}});
+  return {{"cell", backup.cell.name()},
+          {"cell_id", Hex16(backup.cell.id())},
+          {"incarnation", backup.configuration.incarnation()},
+          {"index", backup.meta.index.value()},
+          {"term", backup.meta.term.value()},
+          {"replica", backup.from.value()},
+          {"nodes", backup.cell.node_count()},
+          {"sessions", backup.cell.session_count()},
+          {"digest", Hex16(backup.cell.digest())},
+          {"members", members}};
+}
+
+void PrintSummary(const Context& context, const std::string& file, const backup::Backup& backup) {
+  if (context.json) {
+    std::printf("%s\n", JsonText(JsonOfBackup(backup), 2).c_str());
+    return;
+  }
+  std::printf("%s: cell %s, id %s, incarnation %u\n", Escaped(file).c_str(), Escaped(backup.cell.name()).c_str(),
+              Hex16(backup.cell.id()).c_str(), backup.configuration.incarnation());
+  std::printf("after entry %llu of term %llu, from replica %u: %zu nodes, %zu sessions\n",
+              static_cast<unsigned long long>(backup.meta.index.value()), static_cast<unsigned long long>(backup.meta.term.value()),
+              backup.from.value(), backup.cell.node_count(), backup.cell.session_count());
+  for (const v1::Member& member : backup.configuration.members()) {
+    std::printf("member %u at %s\n", member.id(), Escaped(member.endpoint()).c_str());
+  }
+}
+
+// -------------------------------------------------------------------------------------------------------------- save
+
+// Writes what a replica gives out into a backup file.
+class Download {
+ public:
+  Download(const Context& context, WholeFile& file, std::string cell, ReplicaId from)
+      : context_(context), file_(file), cell_(std::move(cell)), from_(from) {}
+
+  std::optional<Failure> Take(const v1::SnapshotChunk& part) {
+    if (part.offset() == 0) {
+      if (auto failure = Begin(part)) return failure;
+    }
+    hasher_.Add(part.data());
+    if (auto failure = file_.Write(header_bytes_ + part.offset(), part.data())) return failure;
+    bytes_ = part.offset() + part.data().size();
+    Tell(part.total());
+    if (bytes_ < part.total() || hasher_.value() == part.checksum()) return std::nullopt;
+    return Failure{net_real::kExitBadData, "damaged", "what replica " + std::to_string(from_.value()) + " sent does not fit its checksum",
+                   "start the command again; if that does not help, have the memory of both machines tested"};
+  }
+
+  const v1::SnapshotChunk& first() const { return first_; }
+  uint64_t bytes() const { return header_bytes_ + bytes_; }
+
+ private:
+  std::optional<Failure> Begin(const v1::SnapshotChunk& part) {
+    first_ = part;
+    first_.clear_data();
+    hasher_ = Hasher64();
+    const std::string header = backup::HeaderOf(part, cell_, from_);
+    header_bytes_ = header.size();
+    if (auto failure = file_.Begin(header.size() + part.total())) return failure;
+    return file_.Write(0, header);
+  }
+
+  void Tell(uint64_t total) {
+    if (context_.json || net_real::Now() - told_at_ < kDownloadToldEvery) return;
+    told_at_ = net_real::Now();
+    std::fprintf(stderr, "%llu of %llu MiB\n", static_cast<unsigned long long>(bytes_ >> 20), static_cast<unsigned long long>(total >> 20));
+  }
+
+  const Context& context_;
+  WholeFile& file_;
+  const std::string cell_;
+  const ReplicaId from_;
+  v1::SnapshotChunk first_;
+  Hasher64 hasher_;
+  uint64_t header_bytes_ = 0;
+  uint64_t bytes_ = 0;
+  Time told_at_ = net_real::Now();
+};
+
+// Members may have come since the user wrote the endpoints down.
+std::vector<std::string> EndpointsOf(const Context& context, const v1::Outcome& members) {
+  std::vector<std::string> endpoints = context.endpoints;
+  for (const v1::Member& member : members.configuration().members()) {
+    const bool known = std::find(endpoints.begin(), endpoints.end(), member.endpoint()) != endpoints.end();
+    if (!known) endpoints.push_back(member.endpoint());
+  }
+  return endpoints;
+}
+
+// Who has left the cell, or is cut off from it, would never have what is asked for.
+bool KeepsUp(const v1::Outcome& members, uint32_t id) {
+  return std::any_of(members.members().begin(), members.members().end(), [id](const v1::MemberState& member) {
+    return member.id() == id && (member.leads() || member.silent_ns() <= kSilenceTold);
+  });
+}
+
+// Who costs the cell least: a follower, and of these the one that has applied most.
+const net_real::ReplicaStatus* ChooseSource(const CellStatus& status, const v1::Outcome& members) {
+  const net_real::ReplicaStatus* best = nullptr;
+  const auto worth = [&](const net_real::ReplicaStatus& replica) {
+    return std::make_pair(replica.reply.member() != status.master, replica.reply.applied_index());
+  };
+  for (const net_real::ReplicaStatus& replica : status.replicas) {
+    const bool fits = replica.reachable && KeepsUp(members, replica.reply.member());
+    if (fits && (best == nullptr || worth(replica) > worth(*best))) best = &replica;
+  }
+  return best;
+}
+
+int SaveCell(const Context& context, const std::string& path) {
+  CellSession session(context, "local");
+  if (auto failure = session.Open()) return Report(context, *failure);
+  v1::Command question;
+  question.set_kind(v1::GET_MEMBERS);
+  v1::Outcome now;  // everything that was acknowledged before is in the state after this entry
+  if (auto failure = session.Call(question, "the list of members", &now)) return Report(context, *failure);
+  const CellStatus status = AskCell(EndpointsOf(context, now), std::min(context.timeout, kStatusPatience), context.tls);
+  const net_real::ReplicaStatus* const source = ChooseSource(status, now);
+  if (source == nullptr) return Report(context, session.Unavailable());
+  WholeFile file;
+  if (auto failure = file.Open(path)) return Report(context, *failure);
+  Download download(context, file, status.cell, ReplicaId(source->reply.member()));
+  const Duration patience = std::max(context.timeout, kReplicaPatience);
+  const auto take = [&download](const v1::SnapshotChunk& part) { return download.Take(part); };
+  if (auto failure = net_real::ReadState(source->endpoint, now.applied_index(), patience, take, context.tls)) return Report(context, *failure);
+  if (auto failure = file.Finish()) return Report(context, *failure);
+  if (context.json) {
+    const ordered_json line = {{"file", path},
+                               {"cell", status.cell},
+                               {"index", download.first().last_index()},
+                               {"replica", source->reply.member()},
+                               {"bytes", download.bytes()}};
+    std::printf("%s\n", JsonText(line).c_str());
+  } else {
+    std::printf("%s: cell %s after entry %llu, %llu bytes from replica %u\n", Escaped(path).c_str(), Escaped(status.cell).c_str(),
+                static_cast<unsigned long long>(download.first().last_index()), static_cast<unsigned long long>(download.bytes()),
+                source->reply.member());
+  }
+  return net_real::kExitOk;
+}
+
+// What is left of a cell that lost its majority for ever.
+int SaveDirectory(const Context& context, const std::string& path, const std::string& directory) {
+  net_real::StoredFiles stored;
+  if (auto failure = net_real::ReadStoredFiles(directory, &stored)) return Report(context, *failure);
+  const storage::Inspection inspection = storage::Inspect(stored.files, stored.contents);
+  backup::Backup backup;
+  if (const auto problem = backup::OfReplica(inspection, backup)) {
+    const size_t remedy = problem->find("; ");
+    return Report(context, {net_real::kExitDirectory, "no_state", Escaped(directory) + " " + problem->substr(0, remedy),
+                            problem->substr(remedy + 2)});
+  }
+  for (const storage::Refusal& refusal : inspection.refusals) {
+    Warn(context, "damage was passed over: " + refusal.detail.substr(0, refusal.detail.find("; ")), "compare with another replica's directory");
+  }
+  Warn(context,
+       "this is what replica " + std::to_string(backup.from.value()) + " had stored, up to entry " +
+           std::to_string(backup.meta.index.value()) + " of term " + std::to_string(backup.meta.term.value()) +
+           "; what the others acknowledged without it is missing",
+       "take the replica with the highest term, and of these the one with the highest entry");
+  if (auto failure = WriteWholeFile(path, backup::Write(backup))) return Report(context, *failure);
+  PrintSummary(context, path, backup);
+  return net_real::kExitOk;
+}
+
+// -------------------------------------------------------------------------------------------------------------- look
+
+int RunInfo(const Context& context, const std::string& path) {
+  backup::Backup backup;
+  if (auto failure = ReadBackup(path, backup)) return Report(context, *failure);
+  PrintSummary(context, path, backup);
+  return net_real::kExitOk;
+}
+
+int RunVerify(const Context& context, const std::string& path) {
+  backup::Backup backup;
+  if (auto failure = ReadBackup(path, backup)) return Report(context, *failure);
+  const std::optional<std::string> violation = cell::CheckInvariants(backup.cell.View());
+  if (violation.has_value() || backup.cell.digest() != backup.cell.DigestSlow()) {
+    return Report(context, {net_real::kExitBadData, "inconsistent", Escaped(path) + " contradicts itself: " + violation.value_or("digest"),
+                            "keep it for whoever looks into it, and take another"});
+  }
+  if (context.json) {
+    std::printf("%s\n", JsonText(ordered_json{{"file", path}, {"good", true}}).c_str());
+  } else {
+    std::printf("%s is whole: %zu nodes\n", Escaped(path).c_str(), backup.cell.node_count());
+  }
+  return net_real::kExitOk;
+}
+
+const char* Word(backup::Difference::Kind kind) {
+  switch (kind) {
+    case backup::Difference::kOnlyInFirst: return "removed";
+    case backup::Difference::kOnlyInSecond: return "added";
+    case backup::Difference::kContents: return "contents";
+    case backup::Difference::kAcl: return "acl";
+    case backup::Difference::kKind: return "kind";
+  }
+  return "unknown";
+}
+
+int RunDiff(const Context& context, const std::string& first, const std::string& second) {
+  backup::Backup a;
+  backup::Backup b;
+  if (auto failure = ReadBackup(first, a)) return Report(context, *failure);
+  if (auto failure = ReadBackup(second, b)) return Report(context, *failure);
+  const std::vector<backup::Difference> differences = backup::Compare(a, b);
+  if (context.json) {
+    ordered_json list = ordered_json::array();
+    for (const backup::Difference& difference : differences) list.push_back({{"path", difference.path}, {"change", Word(difference.kind)}});
+    std::printf("%s\n", JsonText(ordered_json{{"differences", list}}, 2).c_str());
+    return net_real::kExitOk;
+  }
+  for (size_t i = 0; i < std::min(differences.size(), kShownMax); ++i) {
+    std::printf("%-8s %s\n", Word(differences[i].kind), Escaped(differences[i].path).c_str());
+  }
+  if (differences.size() > kShownMax) std::printf("and %zu more; all with --json\n", differences.size() - kShownMax);
+  if (differences.empty()) std::printf("both have the same nodes\n");
+  return net_real::kExitOk;
+}
+
+}  // namespace
+
+void AddSnapshotVerbs(CLI::App& app, Context& context) {
+  CLI::App* group = app.add_subcommand("snapshot", "Backups of a cell, and new cells made of them");
+  group->require_subcommand(1);
+  const auto add_file = [](CLI::App* verb, const char* name, const char* help) {
+    auto path = std::make_shared<std::string>();
+    verb->add_option(name, *path, help)->required()->type_name("PATH");
+    return path;
+  };
+  CLI::App* save = group->add_subcommand("save", "Write the state of a running cell, or of one replica that is stopped, into a file");
+  auto to = add_file(save, "FILE", "Where to; it is replaced when the new one is whole");
+  auto directory = std::make_shared<std::string>();
+  save->add_option("--dir", *directory, "Instead of a running cell: data directory of a replica of which no majority is left")
+      ->type_name("DIR");
+  save->callback([to, directory, &context] {
+    context.run = [to, directory, &context] { return directory->empty() ? SaveCell(context, *to) : SaveDirectory(context, *to, *directory); };
+  });
+  CLI::App* info = group->add_subcommand("info", "Show what a backup is of");
+  auto shown = add_file(info, "FILE", "A backup");
+  info->callback([shown, &context] { context.run = [shown, &context] { return RunInfo(context, *shown); }; });
+  CLI::App* verify = group->add_subcommand("verify", "Check that a backup is whole and makes sense");
+  auto checked = add_file(verify, "FILE", "A backup");
+  verify->callback([checked, &context] { context.run = [checked, &context] { return RunVerify(context, *checked); }; });
+  CLI::App* diff = group->add_subcommand("diff", "Show which nodes differ between two backups");
+  auto first = add_file(diff, "FIRST", "The earlier one");
+  auto second = add_file(diff, "SECOND", "The later one");
+  diff->callback([first, second, &context] { context.run = [first, second, &context] { return RunDiff(context, *first, *second); }; });
+  AddRestoreVerb(*group, context);
+}
+
+}  // namespace bramah::cli

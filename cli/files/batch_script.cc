@@ -1,0 +1,238 @@
+#include "cli/files/batch_script.h"
+
+#include <algorithm>
+#include <array>
+#include <sstream>
+#include <utility>
+
+#include "bramah/internal/command_line/shell_word.h"
+
+namespace bramah::cli {
+
+using net_real::Failure;
+
+const char* const kBatchGrammar =
+    "  if PATH exists | absent | generation N | is VALUE    every guard must be true\n"
+    "  put PATH VALUE        write a file that exists\n"
+    "  add PATH N            add to the number in a file that exists\n"
+    "  create PATH [VALUE]   make a file\n"
+    "  mkdir PATH            make a directory\n"
+    "  rm PATH               remove\n"
+    "  else                  what follows is done if a guard is false\n"
+    "Empty lines, and lines that begin with #, count for nothing.\n"
+    "\n"
+    "A PATH ends at the first blank; one with blanks in it stands in quotes, as in a shell: '/ls/local/my file', \"...\", or\n"
+    "$'...' with \\n and \\t. Nothing is expanded. A VALUE is the rest of the line as it is, quotes included: put /ls/local/a "
+    "\"x\"\n"
+    "writes three characters. Only behind a PATH in quotes a VALUE may stand in quotes, too, and is then what is in them; this\n"
+    "way a value can have several lines. What could be meant in two ways is refused: a backslash before a blank, a tab in a\n"
+    "PATH, or 'put /ls/local/my file new' while there is a file of the name 'my file'.\n"
+    "\n"
+    "Files may be UTF-8 or UTF-16, with line ends of any one kind.";
+
+namespace {
+
+Failure Malformed(uint64_t number, const std::string& what, const std::string& remedy = "see 'bramah batch --help'") {
+  return {net_real::kExitUsage, "bad_batch", "line " + std::to_string(number) + ": " + what, remedy};
+}
+
+// Blanks behind it are nothing that anybody wrote on purpose.
+std::optional<int64_t> NumberIn(std::string_view text) {
+  std::istringstream in{std::string(text.substr(0, text.find_last_not_of(" \t") + 1))};
+  int64_t number = 0;
+  return in >> number && in.eof() ? std::optional(number) : std::nullopt;
+}
+
+// The first word of `text`, which loses it and the blanks behind it.
+std::string_view TakeWord(std::string_view* text) {
+  const size_t end = std::min(text->find(' '), text->size());
+  const std::string_view word = text->substr(0, end);
+  text->remove_prefix(std::min(text->find_first_not_of(' ', end), text->size()));
+  return word;
+}
+
+// What looks like a blank and is none; empty if there is nothing of the kind.
+std::string FalseBlankIn(std::string_view word) {
+  struct Known {
+    std::string_view character;
+    const char* name;
+  };
+  constexpr std::array<Known, 7> kKnown = {{{"\t", "a tab"},
+                                            {"\r", "a carriage return"},
+                                            {"\xc2\xa0", "a no-break space"},
+                                            {"\xe2\x80\xaf", "a narrow no-break space"},
+                                            {"\xe2\x80\x8b", "a space of no width"},
+                                            {"\xe3\x80\x80", "an ideographic space"},
+                                            {"\xef\xbb\xbf", "a byte-order mark"}}};
+  for (const Known& known : kKnown) {
+    if (word.find(known.character) != std::string_view::npos) return known.name;
+  }
+  return "";
+}
+
+// `text` in lines, without their ends. Editors save either kind of line end, and the values must not show which.
+std::optional<Failure> SplitLines(std::string_view text, std::vector<std::string_view>* lines) {
+  const bool only_returns = text.find('\n') == std::string_view::npos;
+  if (only_returns && text.find('\r') < text.size() - 1)
+    return Malformed(1, "carriage returns without line feeds", "save the file with line ends as Unix or Windows have them");
+  std::optional<bool> windows;  // as of the first line that has ended
+  while (!text.empty()) {
+    const size_t end = std::min(text.find('\n'), text.size());
+    std::string_view line = text.substr(0, end);
+    const bool returns = line.ends_with('\r');
+    const bool ended = end < text.size();
+    if (ended && returns != windows.value_or(returns)) {
+      return Malformed(
+          lines->size() + 1, std::string("ends ") + (returns ? "with" : "without") + " a carriage return, unlike those before",
+          "save the file with one kind of line ends; a value that ends so is written $'...\\r', behind a PATH in quotes");
+    }
+    if (ended) windows = returns;
+    if (returns && windows.value_or(true)) line.remove_suffix(1);
+    lines->push_back(line);
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return std::nullopt;
+}
+
+// One line while it is read.
+class LineReader {
+ public:
+  LineReader(uint64_t number, std::string_view text) : rest_(text) { line_.number = number; }
+
+  std::string_view rest() const { return rest_; }
+  BatchLine TakeLine() { return std::move(line_); }
+
+  std::optional<Failure> ReadPath(std::string_view word) {
+    std::string path;
+    line_.quoted = BeginsQuoted(rest_);
+    if (line_.quoted) {
+      if (const std::string problem = TakeShellWord(&rest_, &path); !problem.empty()) return Malformed(line_.number, problem);
+    } else {
+      path = TakeWord(&rest_);
+      if (auto failure = CheckPlain(word, path)) return failure;
+    }
+    if (path.empty()) return Malformed(line_.number, "'" + std::string(word) + "' names no path");
+    const std::optional<GlobalName> target = ParseGlobalName(path);
+    if (target.has_value()) {
+      line_.target = *target;
+      return std::nullopt;
+    }
+    const std::string at = "line " + std::to_string(line_.number) + ": '" + path + "' ";
+    if (FaultOfGlobalName(path) == v1::TOO_DEEP)
+      return Failure{net_real::kExitUsage, "too_deep", at + "has more than 64 levels", "write a shorter path"};
+    return Failure{net_real::kExitUsage, "bad_path", at + "is no path",
+                   "write /ls/<cell>/name/name in UTF-8: names of 1 to 255 bytes, no empty name, '.' or '..'"};
+  }
+
+  std::optional<Failure> ReadGuard() {
+    v1::Command& guard = line_.part;
+    guard.set_kind(v1::GUARD);
+    const std::string_view what = TakeWord(&rest_);
+    if (what == "is") {
+      guard.set_equals(true);
+      return ReadValue(&guard);
+    }
+    if (what == "absent") guard.set_path(line_.target.path);
+    if ((what == "exists" || what == "absent") && rest_.empty()) return std::nullopt;
+    const std::optional<int64_t> number = NumberIn(rest_);
+    guard.set_compare(true);
+    guard.set_generation(static_cast<uint64_t>(number.value_or(0)));
+    return what == "generation" && number.value_or(-1) >= 0 ? std::nullopt : Unexpected("if");
+  }
+
+  std::optional<Failure> ReadChange(std::string_view word) {
+    v1::Command& change = line_.part;
+    if (word == "create" || word == "mkdir") {
+      change.set_kind(v1::CREATE);
+      change.set_path(line_.target.path);
+    }
+    if (word == "mkdir") change.set_open_flags(v1::OPEN_DIRECTORY);
+    if (word == "put") change.set_kind(v1::SET_CONTENTS);
+    if (word == "put" || word == "create") return ReadValue(&change);
+    if (word == "rm") change.set_kind(v1::DELETE);
+    if ((word == "rm" || word == "mkdir") && rest_.empty()) return std::nullopt;
+    const std::optional<int64_t> number = NumberIn(rest_);
+    change.set_kind(v1::ADD);
+    change.set_delta(number.value_or(0));
+    return word == "add" && number.has_value() ? std::nullopt : Unexpected(word);
+  }
+
+ private:
+  // Where a shell, or a person, would see another PATH than the one up to the first blank.
+  std::optional<Failure> CheckPlain(std::string_view word, std::string_view path) const {
+    for (const std::string_view part : {word, path}) {
+      if (const std::string found = FalseBlankIn(part); !found.empty())
+        return Malformed(line_.number, found + " in '" + std::string(part) + "'",
+                         "type a blank, or write a PATH that has it in quotes");
+    }
+    const std::string in_quotes = "write the whole PATH in quotes";
+    if (path.ends_with('\\') && !rest_.empty())
+      return Malformed(line_.number, "a backslash before a blank may belong to the name or not", in_quotes);
+    const std::string_view name = path.substr(std::min(path.rfind('/') + 1, path.size()));
+    const bool opens = name.starts_with('"') || name.starts_with('\'');
+    if (opens && !name.substr(1).ends_with(name[0]) && rest_.find(name[0]) != std::string_view::npos)
+      return Malformed(line_.number, "a quote within a PATH is part of the name, and this one seems to hold a blank together",
+                       in_quotes);
+    return std::nullopt;
+  }
+
+  std::optional<Failure> ReadValue(v1::Command* part) {
+    if (!line_.quoted || !BeginsQuoted(rest_)) {
+      part->set_contents(std::string(rest_));
+      return std::nullopt;
+    }
+    std::string value;
+    if (const std::string problem = TakeShellWord(&rest_, &value); !problem.empty()) return Malformed(line_.number, problem);
+    if (!rest_.empty()) return Malformed(line_.number, "something follows a VALUE in quotes", "write all of it in the quotes");
+    part->set_contents(value);
+    return std::nullopt;
+  }
+
+  std::optional<Failure> Unexpected(std::string_view word) const {
+    return Malformed(line_.number, "'" + std::string(word) + "' cannot be followed by that",
+                     "see 'bramah batch --help'; a PATH with blanks stands in quotes");
+  }
+
+  BatchLine line_;
+  std::string_view rest_;
+};
+
+}  // namespace
+
+std::optional<Failure> ParseBatch(std::string_view text, BatchScript* script) {
+  std::vector<std::string_view> lines;
+  if (auto failure = SplitLines(text, &lines)) return failure;
+  std::vector<BatchLine>* changes = &script->parts;
+  for (size_t i = 0; i < lines.size(); ++i) {
+    std::string_view line = lines[i];
+    line.remove_prefix(std::min(line.find_first_not_of(" \t"), line.size()));
+    if (line.empty() || line[0] == '#') continue;
+    const std::string_view word = TakeWord(&line);
+    if (word == "else" && line.empty() && changes == &script->parts) {
+      changes = &script->otherwise;
+      continue;
+    }
+    LineReader reader(i + 1, line);
+    if (auto failure = reader.ReadPath(word)) return failure;
+    const bool guard = word == "if";
+    if (guard && changes != &script->parts) return Malformed(i + 1, "a guard behind 'else'");
+    if (auto failure = guard ? reader.ReadGuard() : reader.ReadChange(word)) return failure;
+    (guard ? script->guards : *changes).push_back(reader.TakeLine());
+  }
+  if (!script->guards.empty() || !script->parts.empty()) return std::nullopt;
+  return Failure{net_real::kExitUsage, "bad_batch", "nothing is to be done", "see 'bramah batch --help'"};
+}
+
+std::vector<std::string> OtherPaths(const BatchLine& line) {
+  std::vector<std::string> paths;
+  if (line.quoted || line.part.kind() != v1::SET_CONTENTS || line.target.path == "/") return paths;
+  const std::string& value = line.part.contents();
+  for (size_t end = value.find(' '); end != std::string::npos; end = value.find(' ', end + 1)) {
+    const std::string path = line.target.path + " " + value.substr(0, end);
+    if (!IsCellPath(path)) break;  // a name that is too long does not become shorter
+    paths.push_back(path);
+  }
+  return paths;
+}
+
+}  // namespace bramah::cli

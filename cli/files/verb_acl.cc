@@ -1,0 +1,200 @@
+// bramah acl PATH: shows and sets who may do what with a node, and keeps people from locking themselves out.
+#include <cstdio>
+#include <map>
+#include <memory>
+#include <optional>
+#include <sstream>
+#include <string>
+#include <utility>
+
+#include "bramah/handle.h"
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/shell_word.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/client/library.h"
+#include "cli/files/verbs.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+struct AclArgs {
+  std::string path;
+  Acl acl;  // names; empty: as they are
+  std::optional<uint64_t> if_generation;
+  bool force = false;
+
+  bool sets() const { return !acl.read.empty() || !acl.write.empty() || !acl.change.empty(); }
+};
+
+// What an ACL means for the caller.
+enum class Standing {
+  kListed,
+  kOthers,   // it lists others only
+  kEmpty,    // its file lists nobody
+  kMissing,  // it has no file
+  kNobody,   // it is 'nobody', which never has one
+  kUnknown,  // the caller may not read it
+};
+
+// Looks at the lists that the names stand for. Borrows everything.
+class AclLooker {
+ public:
+  AclLooker(const Context& context, Session& session, const GlobalName& target, const AclArgs& args)
+      : context_(context), session_(session), target_(target), args_(args) {}
+
+  std::string ListName(const std::string& acl) const { return FormatGlobalName(target_.cell, "/acl/" + acl); }
+
+  Standing Look(const std::string& acl) {
+    if (acl == "everyone") return Standing::kListed;
+    if (acl == "nobody") return Standing::kNobody;
+    const absl::StatusOr<File> list = session_.Read(ListName(acl));
+    if (!list.ok()) return absl::IsNotFound(list.status()) ? Standing::kMissing : Standing::kUnknown;
+    std::istringstream names(list->contents);
+    bool any = false;
+    for (std::string name; names >> name; any = true) {
+      if (name == context_.principal) return Standing::kListed;
+    }
+    return any ? Standing::kOthers : Standing::kEmpty;
+  }
+
+  // Nobody would be left who may change the names, and the caller could not put anybody on that list.
+  bool LocksOut() {
+    const Standing standing = Look(args_.acl.change);
+    if (standing == Standing::kEmpty) return !MayWrite("/acl/" + args_.acl.change);
+    return standing == Standing::kNobody || (standing == Standing::kMissing && !MayMakeLists());
+  }
+
+  // What the caller should know of the names that were set.
+  void Tell() {
+    std::map<std::string, std::string> rights;  // by ACL
+    const auto add = [&rights](const std::string& acl, const std::string& right) {
+      if (!acl.empty()) rights[acl] += (rights[acl].empty() ? "" : " or ") + right;
+    };
+    add(args_.acl.read, "read");
+    add(args_.acl.write, "write");
+    add(args_.acl.change, "change the ACL of");
+    for (const auto& [acl, right] : rights) TellOf(acl, right, Look(acl));
+  }
+
+ private:
+  bool MayWrite(const std::string& path) { return Handle::Open(session_, FormatGlobalName(target_.cell, path)).ok(); }
+
+  bool IsThere(const std::string& path) {
+    return !absl::IsNotFound(Handle::Open(session_, FormatGlobalName(target_.cell, path), {.write = false}).status());
+  }
+
+  // Whether the caller could make a file in /acl afterwards, and that directory itself if there is none.
+  bool MayMakeLists() {
+    const std::string directory = IsThere("/acl") ? "/acl" : "/";
+    if (target_.path == directory && !args_.acl.write.empty()) return Look(args_.acl.write) == Standing::kListed;
+    return MayWrite(directory);
+  }
+
+  void TellOf(const std::string& acl, const std::string& right, Standing standing) {
+    const std::string list = ListName(acl);
+    const std::string name = FormatGlobalName(target_.cell, target_.path);
+    if (standing == Standing::kMissing || standing == Standing::kEmpty) {
+      const std::string make =
+          IsThere("/acl") ? "" : QuotedLine({"bramah", "create", "--dir", FormatGlobalName(target_.cell, "/acl")}) + " && ";
+      Warn(context_,
+           list + (standing == Standing::kMissing ? " does not exist" : " is empty") + ", so nobody may " + right + " " + name,
+           "list who may, separated by blanks: " + make + QuotedLine({"bramah", "put", list, context_.principal + " ..."}));
+    } else if (standing == Standing::kOthers && acl == args_.acl.change) {
+      Warn(context_,
+           "you may not change the ACL of " + name + " any more, for " + list + " does not list '" + context_.principal + "'",
+           "ask those whom it lists, or add yourself if you may write it");
+    }
+  }
+
+  const Context& context_;
+  Session& session_;
+  const GlobalName& target_;
+  const AclArgs& args_;
+};
+
+// An empty name is not known: no ACL is called so.
+void PrintJson(const std::string& path, uint64_t generation, const Acl& acl, bool readable) {
+  const auto known = [](const std::string& name) { return name.empty() ? ordered_json() : ordered_json(name); };
+  const ordered_json json = {{"path", path},
+                             {"acl_generation", generation},
+                             {"acl_read", known(acl.read)},
+                             {"acl_write", known(acl.write)},
+                             {"acl_change", known(acl.change)},
+                             {"readable", readable}};
+  std::printf("%s\n", JsonText(json, 2).c_str());
+}
+
+absl::Status Set(Session& session, const AclArgs& args, const std::string& name, uint64_t* generation) {
+  absl::StatusOr<Handle> node = Handle::Open(session, name, {.write = false, .change_acl = true});
+  return node.ok() ? node->SetAcl(args.acl, {.generation = args.if_generation}, generation) : node.status();
+}
+
+// `set`: the generation of names that were set. Who took the right to read from himself has done what he wanted.
+absl::Status Show(const Context& context, Session& session, const AclArgs& args, const std::string& name, uint64_t set) {
+  const absl::StatusOr<Stat> stat = session.GetStat(name);
+  const bool unreadable = args.sets() && absl::IsPermissionDenied(stat.status());
+  if (!stat.ok() && !unreadable) return stat.status();
+  if (context.json) {
+    unreadable ? PrintJson(args.path, set, args.acl, false) : PrintJson(args.path, stat->acl_generation, stat->acl, true);
+  } else if (unreadable) {
+    std::fprintf(stderr, "the names are set; %s may not read them any more\n", OneLine(context.principal).c_str());
+  } else {
+    std::printf("read %s\nwrite %s\nchange %s\ngeneration %llu\n", Escaped(stat->acl.read).c_str(),
+                Escaped(stat->acl.write).c_str(), Escaped(stat->acl.change).c_str(),
+                static_cast<unsigned long long>(stat->acl_generation));
+  }
+  return absl::OkStatus();
+}
+
+// Sets the names that are given, and shows all three.
+int RunAcl(const Context& context, const AclArgs& args) {
+  GlobalName target;
+  if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
+  for (const std::string* acl : {&args.acl.read, &args.acl.write, &args.acl.change}) {
+    if (IsUtf8(*acl)) continue;
+    return Report(context, UsageFailure("'" + Escaped(*acl) + "' is no name of an ACL: it is not UTF-8", "write it in UTF-8"));
+  }
+  absl::StatusOr<Session> session = OpenSession(context, target.cell);
+  if (!session.ok()) return Finish(context, session.status());
+  AclLooker looker(context, *session, target, args);
+  if (!args.acl.change.empty() && !args.force && looker.LocksOut()) {
+    const std::string& change = args.acl.change;
+    const std::string list = change == "nobody" ? "'nobody' means nobody" : looker.ListName(change) + " lists nobody";
+    return Report(context,
+                  {net_real::kExitConflict, "locked_out", "nobody could ever change the ACL of " + args.path + " again: " + list,
+                   "name an ACL that lists you, or add --force if that is what you want"});
+  }
+  const std::string name = FormatGlobalName(target.cell, target.path);
+  uint64_t generation = 0;
+  absl::Status status = args.sets() ? Set(*session, args, name, &generation) : absl::OkStatus();
+  if (status.ok()) status = Show(context, *session, args, name, generation);
+  if (status.ok()) looker.Tell();
+  return Finish(context, status);
+}
+
+}  // namespace
+
+void AddAclVerb(CLI::App& app, Context& context) {
+  CLI::App* verb = app.add_subcommand("acl", "Show or set the ACL names of a node");
+  auto args = std::make_shared<AclArgs>();
+  verb->add_option("path", args->path, "/ls/<cell>/...")->required()->type_name("PATH");
+  verb->add_option("--read", args->acl.read, "ACL of those who may read it")->type_name("NAME");
+  verb->add_option("--write", args->acl.write, "ACL of those who may write, lock and remove it, and make children")
+      ->type_name("NAME");
+  verb->add_option("--change", args->acl.change, "ACL of those who may set these names")->type_name("NAME");
+  verb->add_option("--if-generation", args->if_generation, "Only if the ACL generation is this one")->type_name("N");
+  verb->add_flag("--force", args->force, "Set --change although nobody could ever set these names again");
+  verb->footer(
+      "An ACL is the file /acl/NAME of the cell: principals, separated by blanks or line ends. 'everyone' and 'nobody' need no\n"
+      "file; a file that does not exist lists nobody, and you are warned. New nodes take the names of their directory. Rights "
+      "are\n"
+      "looked at when a node is opened, removed, or its ACL names are set. Exit 77: permission denied. 75: refused, for nobody\n"
+      "could undo it.");
+  verb->callback([args, &context] { context.run = [args, &context] { return RunAcl(context, *args); }; });
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,287 @@
+// ls, cat, put, create, rm, stat: one session, one or two calls.
+#include <unistd.h>
+
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "bramah/handle.h"
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/input.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/client/library.h"
+#include "cli/files/verbs.h"
+#include "cli/process/loop.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+struct FileArgs {
+  std::string path;
+  std::string contents;
+  bool has_contents = false;
+  std::optional<uint64_t> if_generation;
+  bool directory = false;
+  bool ephemeral = false;
+  bool owned = false;
+  bool both = false;
+  int64_t delta = 0;
+  std::optional<int64_t> min;
+  std::optional<int64_t> max;
+  bool stale = false;  // of any replica
+};
+
+// A verb's work in an open session; returns the exit code. `name` is the path as messages have it.
+using Work = int (*)(const Context&, const FileArgs&, const std::string& name, Session&);
+
+void Print(const ordered_json& json) { std::printf("%s\n", JsonText(json, 2).c_str()); }
+
+void SetBytes(ordered_json& json, const std::string& bytes) {
+  const bool text = IsUtf8(bytes);
+  json["encoding"] = text ? "utf-8" : "base64";
+  json["contents"] = text ? bytes : Base64(bytes);
+}
+
+// How a read is asked for, and of which entry the state was that any replica showed.
+struct Reading {
+  explicit Reading(const FileArgs& args) : options{.stale = args.stale, .as_of = &applied_index} {}
+  void Print(ordered_json json) const {
+    if (options.stale) json["applied_index"] = applied_index;
+    cli::Print(json);
+  }
+  uint64_t applied_index = 0;
+  const ReadOptions options;
+};
+
+int List(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
+  const Reading reading(args);
+  const absl::StatusOr<std::vector<Entry>> entries = session.List(name, reading.options);
+  if (!entries.ok()) return Finish(context, entries.status());
+  ordered_json children = ordered_json::array();
+  for (const Entry& child : *entries) {
+    if (!context.json) std::printf("%s%s\n", Escaped(child.name).c_str(), child.directory ? "/" : "");
+    children.push_back({{"name", child.name},
+                        {"directory", child.directory},
+                        {"ephemeral", child.ephemeral},
+                        {"content_length", child.size},
+                        {"content_generation", child.generation},
+                        {"instance", child.instance}});
+  }
+  if (context.json) reading.Print({{"path", args.path}, {"children", children}});
+  return net_real::kExitOk;
+}
+
+int Cat(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
+  const Reading reading(args);
+  const absl::StatusOr<File> file = session.Read(name, reading.options);
+  if (!file.ok()) return Finish(context, file.status());
+  if (!context.json) {
+    std::fwrite(file->contents.data(), 1, file->contents.size(), stdout);
+    return net_real::kExitOk;
+  }
+  ordered_json json = {{"path", args.path}, {"content_generation", file->generation}, {"checksum", Hex16(file->checksum)}};
+  SetBytes(json, file->contents);
+  reading.Print(json);
+  return net_real::kExitOk;
+}
+
+// With a generation there is nothing to create: a file that is gone has changed.
+int Put(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
+  const absl::StatusOr<uint64_t> written = session.Write(name, args.contents, {.generation = args.if_generation});
+  if (!written.ok()) return Finish(context, written.status());
+  if (context.json) Print({{"path", args.path}, {"created", *written == 1}, {"content_generation", *written}});
+  return net_real::kExitOk;
+}
+
+// Counts in a file: what is not there yet is 0.
+int AddNumber(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
+  uint64_t generation = 0;
+  const Bounds bounds{args.min.value_or(INT64_MIN), args.max.value_or(INT64_MAX)};
+  const absl::StatusOr<int64_t> sum = session.Add(name, args.delta, bounds, &generation);
+  if (!sum.ok()) return Finish(context, sum.status());
+  if (context.json) {
+    Print({{"path", args.path},
+           {"value", *sum},
+           {"value_text", std::to_string(*sum)},  // for programs that keep numbers as floating point
+           {"content_generation", generation}});
+  } else {
+    std::printf("%lld\n", static_cast<long long>(*sum));
+  }
+  return net_real::kExitOk;
+}
+
+int Create(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
+  const Lifetime lifetime = args.ephemeral ? Lifetime::kWhileOpen : args.owned ? Lifetime::kWithSession : Lifetime::kUntilRemoved;
+  const absl::StatusOr<Handle> made = Handle::Open(session, name, {.create = bramah::Create::kMust,
+                                                                   .directory = args.directory,
+                                                                   .both = args.both,
+                                                                   .lifetime = lifetime,
+                                                                   .contents = args.contents});
+  if (!made.ok()) return Finish(context, made.status());
+  if (context.json)
+    Print({{"path", args.path}, {"instance", made->instance()}, {"directory", args.directory}, {"ephemeral", args.ephemeral}});
+  if (lifetime == Lifetime::kUntilRemoved) return net_real::kExitOk;
+  if (!context.json) std::printf("%s exists until this command ends\n", Escaped(args.path).c_str());
+  std::fflush(stdout);
+  if (AwaitSignal([&session] { return session.state() == SessionState::kEnded; }) != 0) return net_real::kExitOk;
+  const std::string cause = "the session that owns " + args.path + " expired";
+  return Report(context, {net_real::kExitLockLost, "session_expired", cause, "start again"});
+}
+
+int Remove(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
+  const absl::Status removed = session.Remove(name);
+  if (removed.ok() && context.json) Print({{"path", args.path}, {"removed", true}});
+  return Finish(context, removed);
+}
+
+// What Chubby does not show of a node; programs may ask for it.
+void AddHidden(const bramah::Stat& stat, ordered_json& json) {
+  json["both"] = stat.both;
+  json["owner"] = Hex16(stat.owner);
+  json["content_changed"] = stat.written_at;
+  json["changed_at_ns"] = absl::ToUnixNanos(stat.changed);
+  json["children_changed"] = stat.children_changed_at;
+  json["children_made"] = stat.children_made;
+}
+
+int Stat(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
+  const Reading reading(args);
+  const absl::StatusOr<bramah::Stat> stat = session.GetStat(name, reading.options);
+  if (!stat.ok()) return Finish(context, stat.status());
+  ordered_json json = {{"path", args.path},
+                       {"directory", stat->directory},
+                       {"ephemeral", stat->ephemeral},
+                       {"instance", stat->instance},
+                       {"content_generation", stat->generation},
+                       {"content_length", stat->size},
+                       {"checksum", Hex16(stat->checksum)},
+                       {"child_count", stat->children},
+                       {"acl_generation", stat->acl_generation},
+                       {"acl_read", stat->acl.read},
+                       {"acl_write", stat->acl.write},
+                       {"acl_change", stat->acl.change},
+                       {"lock_mode", stat->lock_holders == 0 ? "free" : stat->lock_shared ? "shared" : "exclusive"},
+                       {"lock_generation", stat->fence},
+                       {"lock_permits", stat->permits},
+                       {"lock_holders", stat->lock_holders},
+                       {"lock_waiters", stat->lock_waiters}};
+  if (context.json) {
+    AddHidden(*stat, json);
+    reading.Print(json);
+    return net_real::kExitOk;
+  }
+  for (const auto& [key, value] : json.items()) {
+    const std::string text = value.is_string() ? Escaped(value.get<std::string>()) : value.dump();
+    std::printf("%-18s %s\n", key.c_str(), text.c_str());
+  }
+  return net_real::kExitOk;
+}
+
+// The contents of an ACL are text, whatever the editor made of it: with a byte-order mark its first name would be another.
+std::optional<Failure> TakeContents(const GlobalName& target, FileArgs& args) {
+  if (!args.has_contents || args.contents == "-") {
+    args.contents.clear();
+    if (auto failure = ReadInput(STDIN_FILENO, "standard input", kContentBytesMax, &args.contents)) return failure;
+    const bool lists_principals = target.path.starts_with("/acl/");
+    if (lists_principals && args.contents.size() <= kContentBytesMax) {
+      if (auto failure = DecodeText("standard input", &args.contents)) return failure;
+    }
+  }
+  if (args.contents.size() <= kContentBytesMax) return std::nullopt;
+  return Failure{net_real::kExitBadData, "too_large", "the contents are more than " + std::to_string(kContentBytesMax) + " bytes",
+                 "store less, or a reference to it"};
+}
+
+int RunVerb(const Context& context, const FileArgs& args, Work work) {
+  GlobalName target;
+  if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
+  absl::StatusOr<Session> session = OpenSession(context, target.cell, args.stale);
+  if (!session.ok()) return Finish(context, session.status());
+  return work(context, args, FormatGlobalName(target.cell, target.path), *session);
+}
+
+// Checks what can be checked before a cell is asked.
+int RunPut(const Context& context, FileArgs args) {
+  GlobalName target;
+  if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
+  if (auto failure = TakeContents(target, args)) return Report(context, *failure);
+  return RunVerb(context, args, Put);
+}
+
+int RunCreate(const Context& context, FileArgs args) {
+  if (args.directory && args.has_contents && !args.both)
+    return Report(context, UsageFailure("a directory has no contents", "leave out --dir or VALUE, or add --both"));
+  if (args.both && !args.directory) return Report(context, UsageFailure("--both without --dir is not offered", "add --dir"));
+  if (args.owned && (args.directory || args.ephemeral))
+    return Report(context, UsageFailure("--owned with --dir or --ephemeral is not offered", "leave out one of them"));
+  if (args.directory && args.ephemeral)
+    return Report(context, UsageFailure("--dir with --ephemeral is not offered", "leave out one of them"));
+  GlobalName target;
+  if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
+  if (args.has_contents) {
+    if (auto failure = TakeContents(target, args)) return Report(context, *failure);
+  }
+  return RunVerb(context, args, Create);
+}
+
+CLI::App* AddVerb(CLI::App& app, Context& context, const std::string& name, const std::string& help,
+                  std::shared_ptr<FileArgs> args, Work work) {
+  CLI::App* verb = app.add_subcommand(name, help);
+  verb->add_option("path", args->path, "/ls/<cell>/...")->required()->type_name("PATH");
+  verb->callback([args, work, &context] { context.run = [args, work, &context] { return RunVerb(context, *args, work); }; });
+  return verb;
+}
+
+void AddReadVerb(CLI::App& app, Context& context, const std::string& name, const std::string& help, Work work) {
+  const auto args = std::make_shared<FileArgs>();
+  CLI::App* const verb = AddVerb(app, context, name, help, args, work);
+  const auto set = [args](const std::string& mode) { args->stale = mode == "stale"; };
+  verb->add_option_function<std::string>("--read", set, "current, or stale: as any one replica has it, even without a majority")
+      ->check(CLI::IsMember({"current", "stale"}))
+      ->type_name("MODE")
+      ->default_str("current");
+}
+
+void AddContents(CLI::App& verb, const std::shared_ptr<FileArgs>& args, const std::string& help) {
+  const auto set = [args](const std::string& text) {
+    args->contents = text;
+    args->has_contents = true;
+  };
+  verb.add_option_function<std::string>("value", set, help)->type_name("VALUE");
+}
+
+}  // namespace
+
+void AddFileVerbs(CLI::App& app, Context& context) {
+  AddReadVerb(app, context, "ls", "List the children of a directory", List);
+  AddReadVerb(app, context, "cat", "Print the contents of a file", Cat);
+  auto add_args = std::make_shared<FileArgs>();
+  CLI::App* add = AddVerb(app, context, "add", "Add to the number in a file, and print it", add_args, AddNumber);
+  add->add_option("delta", add_args->delta, "What to add; after -- if it is negative")->required()->type_name("INTEGER");
+  add->add_option("--min", add_args->min, "Fail if the sum would be less")->type_name("INTEGER");
+  add->add_option("--max", add_args->max, "Fail if the sum would be more")->type_name("INTEGER");
+  auto put_args = std::make_shared<FileArgs>();
+  CLI::App* put = AddVerb(app, context, "put", "Set the contents of a file, creating it if needed", put_args, Put);
+  AddContents(*put, put_args, "Contents; standard input if absent or -");
+  put->add_option("--if-generation", put_args->if_generation, "Only if the content generation is this one")->type_name("N");
+  put->callback([put_args, &context] { context.run = [put_args, &context] { return RunPut(context, *put_args); }; });
+  auto create_args = std::make_shared<FileArgs>();
+  CLI::App* create = AddVerb(app, context, "create", "Create a file or directory; its parent must exist", create_args, Create);
+  AddContents(*create, create_args, "Initial contents; - for standard input");
+  create->add_flag("--dir", create_args->directory, "A directory");
+  create->add_flag("--ephemeral", create_args->ephemeral, "A file that goes when this command ends; it stays until a signal");
+  create->add_flag("--owned", create_args->owned, "A file that goes when this command's session ends; it stays until a signal");
+  create->add_flag("--both", create_args->both, "With --dir: a directory that has contents as well");
+  create->callback(
+      [create_args, &context] { context.run = [create_args, &context] { return RunCreate(context, *create_args); }; });
+  AddVerb(app, context, "rm", "Remove a file or an empty directory", std::make_shared<FileArgs>(), Remove);
+  AddReadVerb(app, context, "stat", "Show a node's numbers and its lock", Stat);
+}
+
+}  // namespace bramah::cli

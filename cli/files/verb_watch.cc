@@ -1,0 +1,111 @@
+// bramah watch PATH: prints what happens to a node, one line each, until it is removed or a signal comes.
+#include <cstdio>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "asio/io_context.hpp"
+#include "asio/post.hpp"
+#include "bramah/handle.h"
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "cli/client/library.h"
+#include "cli/files/verbs.h"
+#include "cli/process/loop.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+struct WatchArgs {
+  std::string path;
+  uint64_t count = 0;  // 0: no limit
+};
+
+constexpr uint32_t kOfTheNode = kContentsChanged | kChildrenChanged | kRemoved | kLockAcquired;
+constexpr uint32_t kOfTheSession = kMasterChanged | kEventsLost | kSessionEnded;
+
+const char* WordOf(Event event) {
+  switch (event) {
+    case kContentsChanged: return "contents";
+    case kChildrenChanged: return "children";
+    case kRemoved: return "removed";
+    case kLockAcquired: return "locked";
+    case kMasterChanged: return "failed_over";
+    default: return "events_lost";
+  }
+}
+
+// Prints events of the node, at most so many.
+class EventPrinter {
+ public:
+  EventPrinter(bool json, std::string path, uint64_t most) : json_(json), path_(std::move(path)), most_(most) {}
+
+  void Print(const char* word, uint64_t generation) {
+    if (json_) {
+      const ordered_json line = {{"event", word}, {"path", path_}, {"generation", generation}};
+      std::printf("%s\n", JsonText(line).c_str());
+    } else if (generation != 0) {
+      std::printf("%s generation %llu\n", word, static_cast<unsigned long long>(generation));
+    } else {
+      std::printf("%s\n", word);
+    }
+    std::fflush(stdout);
+  }
+  void On(const Happening& happening) {
+    if (done()) return;
+    expired_ = happening == kSessionEnded;
+    if (expired_) return;
+    Print(WordOf(happening), happening.generation);
+    if ((happening & kOfTheNode) != 0) ++printed_;
+    removed_ = happening == kRemoved;
+  }
+  bool expired() const { return expired_; }
+  bool done() const { return expired_ || removed_ || (most_ != 0 && printed_ >= most_); }
+
+ private:
+  const bool json_;
+  const std::string path_;
+  const uint64_t most_;  // events of the node; 0: no limit
+  uint64_t printed_ = 0;
+  bool removed_ = false;
+  bool expired_ = false;
+};
+
+int RunWatch(const Context& context, const WatchArgs& args) {
+  GlobalName target;
+  if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
+  EventPrinter printer(context.json, args.path, args.count);
+  asio::io_context io;  // where events wait until the first line is printed
+  absl::StatusOr<Session> session = OpenSession(context, target.cell);
+  if (!session.ok()) return Finish(context, session.status());
+  const auto tell = [&io, &printer](const Happening& happening) {
+    asio::post(io, [&printer, happening] { printer.On(happening); });
+  };
+  const absl::StatusOr<Handle> node = Handle::Open(*session, FormatGlobalName(target.cell, target.path),
+                                                   {.write = false, .events = kOfTheNode | kOfTheSession, .on_event = tell});
+  if (!node.ok()) return Finish(context, node.status());
+  printer.Print("watching", node->generation());
+  AwaitSignal([&printer] { return printer.done(); }, io);
+  if (!printer.expired()) return net_real::kExitOk;
+  return Report(context, {net_real::kExitUnavailable, "session_expired", "the cell was not reached within lease and grace period",
+                          "check the cell with 'bramah status', then start again; what happened meanwhile was not shown"});
+}
+
+}  // namespace
+
+void AddWatchVerb(CLI::App& app, Context& context) {
+  CLI::App* verb = app.add_subcommand("watch", "Print what happens to a node, until it is removed or a signal comes");
+  auto args = std::make_shared<WatchArgs>();
+  verb->add_option("path", args->path, "/ls/<cell>/...")->required()->type_name("PATH");
+  verb->add_option("--count", args->count, "End after so many events of the node")->type_name("N");
+  verb->footer(
+      "Lines: 'watching', then 'contents' (written), 'children' (of a directory: one was made, removed or written), 'locked',\n"
+      "'removed'; generations rise. Several changes may be shown as one. 'failed_over' and 'events_lost': contents, children\n"
+      "and removal are looked after, but an acquisition of the lock may have gone unseen.");
+  verb->callback([args, &context] { context.run = [args, &context] { return RunWatch(context, *args); }; });
+}
+
+}  // namespace bramah::cli

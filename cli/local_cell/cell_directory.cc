@@ -1,0 +1,249 @@
+#include "cli/local_cell/cell_directory.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <utility>
+
+#include "bramah/internal/command_line/input.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/local_cell/free_endpoints.h"
+#include "core/api/path.h"
+#include "net_real/base/endpoint.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using net_real::Failure;
+namespace fs = std::filesystem;
+
+constexpr uint32_t kDefaultReplicas = 5;
+constexpr size_t kReplicasMax = 15;
+constexpr size_t kCellPlanBytesMax = 64 << 10;  // 15 endpoints are far less
+
+Failure CannotWrite(const std::string& path, const std::string& why) {
+  return {net_real::kExitDirectory, "bad_directory", "cannot use " + path + ": " + why, "pass a --dir that this user may write"};
+}
+
+Failure CannotRead(const std::string& path, const std::string& why) {
+  return {net_real::kExitDirectory, "bad_directory", "cannot read " + path + ": " + why, "repair it, or pass another --dir"};
+}
+
+// Makes `text` the contents of a file that is not yet there under its final name. 0 or an errno.
+int WriteDurably(const std::string& path, const std::string& text) {
+  const int fd = open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+  if (fd < 0) return errno;
+  int error = 0;
+  for (size_t done = 0; done < text.size() && error == 0;) {
+    const ssize_t size = write(fd, text.data() + done, text.size() - done);
+    if (size >= 0) done += static_cast<size_t>(size);
+    if (size < 0 && errno != EINTR) error = errno;
+  }
+  if (error == 0 && fsync(fd) != 0) error = errno;
+  if (close(fd) != 0 && error == 0) error = errno;
+  return error;
+}
+
+// Makes names in the directory durable. 0 or an errno.
+int SyncDirectory(const std::string& path) {
+  const int fd = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (fd < 0) return errno;
+  const int error = fsync(fd) == 0 ? 0 : errno;
+  close(fd);
+  return error;
+}
+
+// Reads `endpoints`, a list, or `members`, an object. What is wrong with them; empty: nothing.
+std::string ParseMembers(const nlohmann::json& json, CellPlan* plan) {
+  plan->changed = json.is_object();
+  if (json.empty() || json.size() > kReplicasMax) return "a cell has 1 to 15 endpoints";
+  for (const auto& [key, endpoint] : json.items()) {
+    const std::string text = endpoint.is_string() ? endpoint.get<std::string>() : "";
+    if (!net_real::ParseEndpoint(text).has_value() || HasControls(text)) return "'" + text + "' is not host:port";
+    const std::optional<uint64_t> number = plan->changed ? ParseNumber(key) : plan->members.size() + 1;
+    if (number.value_or(0) == 0 || *number > UINT32_MAX) return "'" + key + "' is no number of a replica";
+    plan->members[static_cast<uint32_t>(*number)] = text;
+  }
+  return "";
+}
+
+// What is wrong with `text` as a plan; empty: it is in `plan`.
+std::string ParsePlan(const std::string& text, CellPlan* plan) {
+  const nlohmann::json json = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const bool changed = json.is_object() && json.contains("members") && json["members"].is_object();
+  const bool listed = changed || (json.is_object() && json.contains("endpoints") && json["endpoints"].is_array());
+  const bool shaped =
+      listed && json.contains("cell") && json["cell"].is_string() && json.value("served", nlohmann::json(false)).is_boolean();
+  if (!shaped) return "it is no JSON object with \"cell\", \"endpoints\" or \"members\", and \"served\"";
+  plan->name = json["cell"].get<std::string>();
+  plan->served = json.value("served", false);
+  // A cell that exists keeps its name, also one that no new cell would get.
+  if (!IsCellName(plan->name)) return "'" + plan->name + "' is no name for a cell";
+  return ParseMembers(changed ? json["members"] : json["endpoints"], plan);
+}
+
+}  // namespace
+
+std::vector<std::string> CellPlan::Endpoints() const {
+  std::vector<std::string> endpoints;
+  for (const auto& [id, endpoint] : members) endpoints.push_back(endpoint);
+  return endpoints;
+}
+
+CellDirectory::~CellDirectory() {
+  std::error_code ignored;
+  if (temporary_) fs::remove_all(path_, ignored);
+  if (lock_ >= 0) close(lock_);
+}
+
+std::optional<Failure> CellDirectory::Open(const std::string& path, const std::string& name, uint32_t replicas) {
+  std::error_code error;
+  if (path.empty()) {
+    const fs::path scratch = fs::temp_directory_path(error);
+    if (error) return CannotWrite("the directory for temporary files, $TMPDIR or /tmp", error.message());
+    std::string pattern = scratch.string() + "/bramah-cell-XXXXXX";
+    if (mkdtemp(pattern.data()) == nullptr) return CannotWrite(pattern, std::strerror(errno));
+    path_ = pattern;
+    temporary_ = true;
+    return Create(name, replicas);
+  }
+  path_ = path;
+  std::error_code made;
+  fs::create_directory(path_, made);
+  if (!fs::is_directory(path_, error)) return CannotWrite(path_, made ? made.message() : "it is no directory");
+  if (auto failure = Lock()) return failure;
+  const bool remembered = fs::exists(path_ + "/cell.json", error);
+  if (error) return CannotRead(path_ + "/cell.json", error.message());
+  if (remembered) return Load(name, replicas);
+  const bool empty = fs::is_empty(path_, error);
+  if (error) return CannotRead(path_, error.message());
+  if (!empty) {
+    return Failure{net_real::kExitDirectory, "foreign_directory", path_ + " has files but no cell.json",
+                   "pass an empty or new --dir"};
+  }
+  return Create(name, replicas);
+}
+
+std::optional<Failure> CellDirectory::Lock() {
+  lock_ = open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (lock_ < 0) return CannotWrite(path_, std::strerror(errno));
+  if (flock(lock_, LOCK_EX | LOCK_NB) == 0) return std::nullopt;
+  if (errno != EWOULDBLOCK) return CannotWrite(path_, std::strerror(errno));
+  return Failure{net_real::kExitDirectory, "directory_in_use", "another process runs the cell in " + path_,
+                 "stop that process, or pass another --dir"};
+}
+
+std::optional<Failure> CellDirectory::Create(const std::string& name, uint32_t replicas) {
+  plan_.name = name.empty() ? "demo" : name;
+  for (std::string& endpoint : FreeEndpoints(replicas == 0 ? kDefaultReplicas : replicas)) {
+    plan_.members[static_cast<uint32_t>(plan_.members.size() + 1)] = std::move(endpoint);
+  }
+  if (plan_.members.empty())
+    return Failure{net_real::kExitConfig, "no_ports", "no free loopback ports", "stop what uses them, or lower -n"};
+  return Save();
+}
+
+std::optional<Failure> CellDirectory::NoteServed() {
+  if (std::exchange(plan_.served, true)) return std::nullopt;
+  return Save();
+}
+
+std::optional<Failure> CellDirectory::AddMember(uint32_t id, const std::string& endpoint) {
+  CellPlan plan = plan_;
+  plan.members[id] = endpoint;
+  plan.served = true;  // no other cell can be joined
+  return Replace(std::move(plan));
+}
+
+std::optional<Failure> CellDirectory::RemoveMember(uint32_t id) {
+  CellPlan plan = plan_;
+  plan.members.erase(id);
+  if (auto failure = Replace(std::move(plan))) return failure;
+  std::error_code ignored;  // nobody looks at what may be left of it
+  fs::remove_all(ReplicaPath(id), ignored);
+  return std::nullopt;
+}
+
+std::optional<Failure> CellDirectory::Replace(CellPlan plan) {
+  plan.changed = true;
+  std::swap(plan_, plan);
+  std::optional<Failure> failure = Save();
+  if (failure.has_value()) plan_ = std::move(plan);
+  return failure;
+}
+
+std::string CellDirectory::FreeEndpoint() const {
+  const std::vector<std::string> taken = plan_.Endpoints();
+  for (const std::string& endpoint : FreeEndpoints(static_cast<uint32_t>(taken.size() + 1))) {
+    if (std::find(taken.begin(), taken.end(), endpoint) == taken.end()) return endpoint;
+  }
+  return "";
+}
+
+std::optional<Failure> CellDirectory::Save() const {
+  nlohmann::ordered_json json = {{"cell", plan_.name}};
+  if (plan_.changed) {
+    for (const auto& [id, endpoint] : plan_.members) json["members"][std::to_string(id)] = endpoint;
+  } else {
+    json["endpoints"] = plan_.Endpoints();
+  }
+  json["served"] = plan_.served;
+  const std::string path = path_ + "/cell.json";
+  int error = WriteDurably(path + ".tmp", JsonText(json, 2) + "\n");
+  if (error == 0 && rename((path + ".tmp").c_str(), path.c_str()) != 0) error = errno;
+  if (error == 0) error = SyncDirectory(path_);
+  if (error != 0) return CannotWrite(path, std::strerror(error));
+  return std::nullopt;
+}
+
+std::optional<Failure> CellDirectory::Load(const std::string& name, uint32_t replicas) {
+  std::string text;
+  if (const auto failure = ReadTextFile(path_ + "/cell.json", kCellPlanBytesMax, &text)) {
+    return Failure{net_real::kExitDirectory, "bad_directory", failure->cause, "repair it, or pass a new --dir"};
+  }
+  CellPlan plan;
+  if (const std::string problem = ParsePlan(text, &plan); !problem.empty()) return CannotRead(path_ + "/cell.json", problem);
+  if ((!name.empty() && name != plan.name) || (replicas != 0 && replicas != plan.members.size())) {
+    return Failure{net_real::kExitDirectory, "foreign_directory",
+                   path_ + " holds cell '" + plan.name + "' of " + std::to_string(plan.members.size()) + " replicas",
+                   "leave out --name and -n, or pass another --dir"};
+  }
+  plan_ = std::move(plan);
+  const size_t all = plan_.members.size();
+  std::string lost;
+  size_t kept = all;
+  for (const auto& [id, endpoint] : plan_.members) {
+    if (!FindLost(id).has_value()) continue;
+    lost += (lost.empty() ? "" : ", ") + ReplicaPath(id);
+    --kept;
+  }
+  if (kept > all / 2) return std::nullopt;
+  return Failure{
+      net_real::kExitDirectory, "lost_replica",
+      "only " + std::to_string(kept) + " of " + std::to_string(all) + " replicas are left: no identity can be read in " + lost,
+      "put that back, or begin a new cell in another --dir"};
+}
+
+std::optional<Failure> CellDirectory::FindLost(size_t id) const {
+  const std::string identity = ReplicaPath(id) + "/identity";
+  std::error_code error;
+  if (!plan_.served || fs::exists(identity, error)) return std::nullopt;
+  const std::string cause = "replica " + std::to_string(id) + " stays down: ";
+  if (error) {
+    return Failure{net_real::kExitDirectory, "lost_replica", cause + "cannot look for " + identity + ": " + error.message(),
+                   "repair what keeps it from being read and start the cell again"};
+  }
+  return Failure{net_real::kExitDirectory, "lost_replica",
+                 cause + "no identity in " + ReplicaPath(id) + ", and a blank replica would not know what this one has promised",
+                 "put its directory back and start the cell again"};
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,26 @@
+// A whole cell on this machine: its replicas as processes, in the foreground until SIGINT, SIGTERM or an order ends it.
+#ifndef BRAMAH_CLI_LOCAL_CELL_CELL_UP_H_
+#define BRAMAH_CLI_LOCAL_CELL_CELL_UP_H_
+
+#include <cstdint>
+#include <string>
+
+#include "bramah/internal/command_line/context.h"
+#include "cli/local_cell/replica_processes.h"
+
+namespace bramah::cli {
+
+struct CellUpOptions {
+  uint32_t replicas = 0;  // 0: as the directory remembers, else the usual number
+  std::string directory;  // empty: a temporary one
+  std::string name;       // likewise
+  bool tls = false;       // with certificates from now on, also at the next start
+  ReplicaProcesses::Options processes;
+};
+
+// Returns the exit code.
+int RunCellUp(const Context& context, const CellUpOptions& options);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_LOCAL_CELL_CELL_UP_H_

@@ -1,0 +1,245 @@
+#include "cli/lock/run_under_lock.h"
+
+#include <fcntl.h>
+#include <pwd.h>
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "bramah/internal/command_line/text.h"
+#include "cli/lock/child_guard.h"
+#include "cli/lock/watchdog.h"
+#include "cli/process/descendants.h"
+#include "cli/process/loop.h"
+#include "cli/process/process.h"
+#include "net_real/base/clock.h"
+
+namespace bramah::cli {
+namespace {
+
+using net_real::Now;
+
+constexpr Duration kSurveyPeriod = 1 * kSecond;           // of all that the command has started
+constexpr Duration kWatchdogMargin = 250 * kMillisecond;  // half of the guard's own, which comes first if it can
+constexpr Duration kAlone = 100 * kMillisecond;           // a Ctrl-Z has reached this process by then
+constexpr Duration kCatchUp = 200 * kMillisecond;         // for answers that came while this process was stopped
+constexpr Duration kLastWords = 1 * kSecond;              // until everybody who got SIGKILL is gone, if the kernel has time
+
+// Everything that can be caught and has no meaning of its own between the two processes (faults, SIGCHLD, SIGPIPE, SIGCONT, and
+// what stops whoever uses the terminal from the background).
+const std::vector<int> kForwarded = {SIGHUP,  SIGINT,  SIGQUIT,   SIGUSR1, SIGUSR2,  SIGALRM, SIGTERM, SIGURG,
+                                     SIGXCPU, SIGXFSZ, SIGVTALRM, SIGPROF, SIGWINCH, SIGIO,   SIGPWR,  SIGTSTP};
+
+// Keys and windows tell the whole foreground group. A closed terminal may tell the leader of its session alone.
+bool ReachedTheGroup(const Arrival& arrival) {
+  return arrival.from_kernel && (arrival.number == SIGINT || arrival.number == SIGQUIT || arrival.number == SIGWINCH);
+}
+
+bool AsksToEnd(int number) { return number == SIGTERM || number == SIGHUP || number == SIGINT || number == SIGQUIT; }
+
+int OpenTerminal() { return open("/dev/tty", O_RDONLY | O_CLOEXEC | O_NOCTTY); }
+
+// The process group that has the terminal, for which somebody waits who sits there; -1 without a terminal.
+pid_t ForegroundGroup() {
+  const int terminal = OpenTerminal();
+  const pid_t group = tcgetpgrp(terminal);
+  close(terminal);
+  return group;
+}
+
+// If this process's group has it.
+void GiveTerminalTo(pid_t group) {
+  const int terminal = OpenTerminal();
+  if (tcgetpgrp(terminal) == getpgrp()) tcsetpgrp(terminal, group);
+  close(terminal);
+}
+
+// Whether a shell with job control started this process itself, and will say that it was stopped.
+bool IsJobOfAShell() { return getsid(getppid()) == getsid(0) && getpgid(getppid()) != getpgrp(); }
+
+// Stops this process as if it had never caught SIGTSTP. Returns when it is continued; at once if nobody could continue it.
+void Stop() {
+  struct sigaction caught;
+  struct sigaction stop {};
+  stop.sa_handler = SIG_DFL;
+  sigaction(SIGTSTP, &stop, &caught);
+  raise(SIGTSTP);
+  sigaction(SIGTSTP, &caught, nullptr);
+}
+
+// What a `bramah` needs that the command runs: the same cell, and the same principal if it is not the one it would take anyway.
+void HandOnGlobals(const Context& context, std::map<std::string, std::string>& environment) {
+  environment["BRAMAH_ENDPOINTS"] = EndpointList(context);
+  if (context.tls != nullptr) {  // which says who the principal is
+    std::error_code error;
+    const std::string path = std::filesystem::absolute(context.tls_directory, error).string();
+    environment["BRAMAH_TLS"] = error ? context.tls_directory : path;
+    return;
+  }
+  const passwd* const login = getpwuid(geteuid());
+  const bool usual = login != nullptr && context.principal == login->pw_name && std::getenv("BRAMAH_PRINCIPAL") == nullptr;
+  if (!usual) environment["BRAMAH_PRINCIPAL"] = context.principal;
+}
+
+class Run {
+ public:
+  Run(const Context& context, Holding& holding, const LockWish& wish) : context_(context), holding_(holding), wish_(wish) {}
+
+  int operator()(const std::vector<std::string>& argv) {
+    asio::io_context io;
+    const Signals signals(io, kForwarded, [this](const Arrival& arrival) { On(arrival); });
+    AdoptOrphans();
+    int error = watchdog_.Start(holding_.CertainUntil() - kWatchdogMargin);
+    if (error == 0) error = command_.Start(Describe(argv));
+    if (error != 0) {
+      return Report(context_, {error == ENOENT ? 127 : 126, "cannot_run", "cannot run '" + argv[0] + "': " + std::strerror(error),
+                               "name a program that exists and may be executed"});
+    }
+    const Signals ended(io, {SIGCHLD}, [](int) {});
+    RunUntil([this] { return Look(); }, io);
+    return Verdict();
+  }
+
+ private:
+  SpawnOptions Describe(const std::vector<std::string>& argv) const {
+    SpawnOptions spawn;
+    spawn.argv = argv;
+    spawn.environment = {{"BRAMAH_LOCK_PATH", wish_.name},
+                         {"BRAMAH_LOCK_MODE", wish_.shared ? "shared" : "exclusive"},
+                         {"BRAMAH_LOCK_GENERATION", std::to_string(holding_.lock->fence())},
+                         {"BRAMAH_LOCK_PERMIT", std::to_string(holding_.lock->permit())},
+                         {"BRAMAH_SEQUENCER", holding_.sequencer},
+                         {"BRAMAH_SESSION", holding_.session->id()}};
+    HandOnGlobals(context_, spawn.environment);
+    return spawn;
+  }
+
+  // To the command and to what it has started, as far as that is still in this process's group. They are listed before the first
+  // of them can end: those below it are in no list while the kernel hands them on.
+  void Send(int number) {
+    std::vector<pid_t> others = Descendants(getpid(), watchdog_.pid());
+    std::erase_if(others, [this](pid_t process) { return process == command_.pid() || getpgid(process) != getpgrp(); });
+    const auto send = [this, &others](int each) {
+      command_.Signal(each);
+      for (const pid_t process : others) kill(process, each);
+    };
+    send(number);
+    if (AsksToEnd(number)) send(SIGCONT);  // who is stopped hears nothing else
+  }
+
+  void On(const Arrival& arrival) {
+    if (arrival.number == SIGTSTP) return Pause(arrival);
+    if (!ReachedTheGroup(arrival)) Send(arrival.number);
+  }
+
+  // Nothing keeps the lease while this process is stopped; if that takes too long the watchdog has killed the command before
+  // anybody continues it.
+  void Pause(const Arrival& arrival) {
+    if (!arrival.from_kernel) Send(SIGTSTP);
+    const Duration left = absl::ToInt64Seconds(holding_.lock->certain_for()) * kSecond;
+    if (isatty(STDERR_FILENO) && IsJobOfAShell()) {
+      Warn(context_, "the lock on " + wish_.name + " will be lost in " + FormatDuration(left),
+           "continue with 'fg' or 'bg' before that");
+    }
+    // An interactive shell has made a group of its own and taken the terminal, which is then given to this process's group.
+    const pid_t group = getpgid(command_.pid());
+    const bool took_terminal = ForegroundGroup() == group;
+    Stop();
+    if (took_terminal) GiveTerminalTo(group);
+    continued_at_ = Now();
+    stopped_at_ = kNever;
+    Send(SIGCONT);
+  }
+
+  // A command may stop itself where a shell would notice: this process, which that shell looks at, has to follow.
+  void FollowIfStopped(Time now) {
+    if (!command_.IsStopped()) {
+      stopped_at_ = kNever;
+    } else if (stopped_at_ == kNever) {
+      stopped_at_ = now;
+    } else if (now - stopped_at_ >= kAlone) {
+      const pid_t group = ForegroundGroup();
+      if (group != getpgrp() && group != getpgid(command_.pid())) return;
+      stopped_at_ = kNever;
+      kill(0, SIGTSTP);
+    }
+  }
+
+  // Reaps what was adopted, and finds who could not be stopped: sudo, for one, is nobody's but root's a moment after its start.
+  void Survey(Time now) {
+    pid_t out_of_reach = command_.IsOutOfReach() ? command_.pid() : 0;
+    if (now >= survey_at_) {
+      survey_at_ = now + kSurveyPeriod;
+      for (const pid_t process : Descendants(getpid(), watchdog_.pid())) {
+        if (process == command_.pid() || waitpid(process, nullptr, WNOHANG) == process) continue;
+        if (out_of_reach == 0 && kill(process, 0) != 0 && errno == EPERM) out_of_reach = process;
+      }
+    }
+    if (out_of_reach == 0 || std::exchange(warned_, true)) return;
+    Warn(context_, NameOf(out_of_reach) + " runs as another user and will go on if the lock on " + wish_.name + " is lost",
+         "run bramah itself as that user: 'sudo bramah --endpoints " + EndpointList(context_) + " lock ...'");
+  }
+
+  // Whether all is over.
+  bool Look() {
+    const Time now = Now();
+    const Time lease_end = holding_.CertainUntil();
+    if (lease_end != 0) watchdog_.Feed(lease_end - kWatchdogMargin);
+    Survey(now);
+    if (command_.Poll()) return !guard_.fired() || Kill() == 0 || now >= leave_at_;
+    FollowIfStopped(now);
+    const bool overdue = holding_.session->status().late && now - continued_at_ >= kCatchUp;
+    const ChildGuard::Action action = guard_.Look(now, {lease_end != 0, lease_end, overdue});
+    if (action == ChildGuard::Action::kTerminate) Send(SIGTERM);
+    if (action == ChildGuard::Action::kKill) Kill();
+    return false;
+  }
+
+  // Everything that the command has started, wherever it has gone; how many there still were.
+  size_t Kill() {
+    command_.Signal(SIGKILL);
+    if (command_.IsOutOfReach() && !std::exchange(told_, true)) {
+      Report(context_, LockLost(wish_.name, NameOf(command_.pid()) + " still runs and can be stopped only by its user"));
+    }
+    survey_at_ = 0;
+    leave_at_ = std::min(leave_at_, Now() + kLastWords);
+    return KillDescendants(getpid(), watchdog_.pid());
+  }
+
+  int Verdict() {
+    const bool killed = watchdog_.Stop() && command_.exit_code() == 128 + SIGKILL;
+    if (!killed && !guard_.fired()) return command_.exit_code();
+    holding_.session->Abandon();
+    if (told_) return net_real::kExitLockLost;
+    return Report(context_, LockLost(wish_.name, "the command was stopped (" + command_.DescribeEnd() + ")"));
+  }
+
+  const Context& context_;
+  Holding& holding_;
+  const LockWish& wish_;
+  Process command_;
+  Watchdog watchdog_;
+  ChildGuard guard_;
+  Time survey_at_ = 0;
+  Time leave_at_ = kNever;
+  Time stopped_at_ = kNever;  // the command alone
+  Time continued_at_ = 0;     // this process
+  bool warned_ = false;       // that somebody is out of reach
+  bool told_ = false;         // that the lock is lost
+};
+
+}  // namespace
+
+int RunUnderLock(const Context& context, Holding& holding, const LockWish& wish, const std::vector<std::string>& argv) {
+  return Run(context, holding, wish)(argv);
+}
+
+}  // namespace bramah::cli

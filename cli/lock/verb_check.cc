@@ -1,0 +1,63 @@
+// bramah check SEQUENCER: what a server asks before it acts for somebody who says to hold a lock.
+#include <cstdio>
+#include <memory>
+#include <string>
+
+#include "bramah/internal/client/outcome_status.h"
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/client/library.h"
+#include "cli/lock/verbs.h"
+#include "core/api/sequencer.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+struct CheckArgs {
+  std::string sequencer;
+  bool exclusive = false;
+};
+
+int RunCheck(const Context& context, const CheckArgs& args) {
+  const std::optional<Sequencer> said = ParseSequencer(args.sequencer);
+  if (!said) {
+    return Report(context, {net_real::kExitBadData, "bad_sequencer", "'" + OneLine(args.sequencer) + "' is no sequencer",
+                            "pass on what BRAMAH_SEQUENCER says, unchanged"});
+  }
+  absl::StatusOr<Session> session = OpenSession(context, said->cell);
+  if (!session.ok()) return Finish(context, session.status());
+  const std::string name = FormatGlobalName(said->cell, said->path);
+  absl::Status status = session->Check(args.sequencer);
+  if (status.ok() && args.exclusive && said->mode != v1::EXCLUSIVE) status = StatusOf(v1::SEQUENCER_INVALID, name);
+  if (!status.ok()) return Finish(context, status);
+  const char* mode = said->mode == v1::SHARED ? "shared" : "exclusive";
+  if (context.json) {
+    const ordered_json json = {{"valid", true}, {"path", name}, {"mode", mode}, {"generation", said->generation.value()},
+                               {"permit", said->permit}};
+    std::printf("%s\n", JsonText(json, 2).c_str());
+  } else {
+    const std::string permit = said->permit == 0 ? "" : ", permit " + std::to_string(said->permit);
+    std::printf("valid: %s is held, %s, generation %llu%s\n", OneLine(name).c_str(), mode,
+                static_cast<unsigned long long>(said->generation.value()), permit.c_str());
+  }
+  return net_real::kExitOk;
+}
+
+}  // namespace
+
+void AddCheckVerb(CLI::App& app, Context& context) {
+  CLI::App* verb = app.add_subcommand("check", "Tell whether the lock that a sequencer speaks of is still held");
+  auto args = std::make_shared<CheckArgs>();
+  verb->add_option("sequencer", args->sequencer, "What `lock` and `elect` hand to their command as BRAMAH_SEQUENCER")
+      ->required()
+      ->type_name("SEQUENCER");
+  verb->add_flag("--exclusive", args->exclusive, "It must be of an exclusive lock");
+  verb->footer("Exit 0: valid. 76: the lock is not held (any more) as it says. 65: no sequencer that this cell gave out.");
+  verb->callback([args, &context] { context.run = [args, &context] { return RunCheck(context, *args); }; });
+}
+
+}  // namespace bramah::cli

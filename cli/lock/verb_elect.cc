@@ -1,0 +1,95 @@
+// bramah elect PATH --value V: the winner of an exclusive lock writes its value into the file; the others show who won.
+#include <csignal>
+#include <cstdio>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "asio/post.hpp"
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/lock/hold.h"
+#include "cli/lock/run_under_lock.h"
+#include "cli/lock/verbs.h"
+#include "cli/process/loop.h"
+#include "core/api/path.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+void Tell(const Context& context, const char* event, const std::string& value, uint64_t generation) {
+  if (context.json) {
+    const ordered_json line = {{"event", event}, {"value", value}, {"generation", generation}};
+    std::printf("%s\n", JsonText(line).c_str());
+  } else if (generation != 0) {
+    std::printf("%s %s generation %llu\n", event, OneLine(value).c_str(), static_cast<unsigned long long>(generation));
+  } else {
+    std::printf("%s %s\n", event, OneLine(value).c_str());
+  }
+  std::fflush(stdout);
+}
+
+// The winner's part. The value is written only while the lock is held.
+int Serve(const Context& context, Holding& holding, const LockWish& wish, const std::string& value) {
+  int signal = 0;
+  std::optional<absl::Status> written;
+  {  // Whoever is ended here has a session to end first, or nobody else is elected for a while.
+    const auto io = std::make_shared<asio::io_context>();
+    const Signals signals(*io, {SIGINT, SIGTERM, SIGHUP}, [&signal](int number) { signal = number; });
+    written = Await(holding.lock->WriteAsync(value), io, [&signal] { return signal != 0; });
+  }
+  if (signal != 0) return 128 + signal;
+  if (!written->ok()) return Finish(context, *written);
+  Tell(context, "elected", value, holding.lock->fence());
+  if (!context.command.empty()) return RunUnderLock(context, holding, wish, context.command);
+  if (AwaitSignal([&holding] { return !holding.lock->held(); }) != 0) return net_real::kExitOk;
+  const bool active = holding.session->state() == SessionState::kActive;
+  return Report(context, LockLost(wish.name, active ? "its node was deleted" : kUnreached));
+}
+
+int RunElect(const Context& context, LockWish wish, const std::string& value) {
+  if (auto failure = ParseTarget(wish.name, &wish.target)) return Report(context, *failure);
+  if (value.size() > kContentBytesMax) {
+    return Report(context, {net_real::kExitBadData, "too_large", "the value is larger than 256 KiB", "store a reference to it"});
+  }
+  std::string shown;  // the primary, whenever it changes
+  const auto show = [&](const std::string& primary) {
+    if (primary.empty() || primary == shown) return;
+    shown = primary;
+    Tell(context, "primary", shown, 0);
+  };
+  const auto watch = [&](Session& session, const std::shared_ptr<asio::io_context>& io) {
+    return session.Follow(FormatGlobalName(wish.target.cell, wish.target.path), [io, show](const absl::StatusOr<File>& file) {
+      if (file.ok()) asio::post(*io, [show, primary = file->contents] { show(primary); });
+    });
+  };
+  std::unique_ptr<Holding> holding;
+  if (auto interruption = GetLock(context, wish, &holding, watch)) return interruption->Tell(context);
+  return Serve(context, *holding, wish, value);
+}
+
+}  // namespace
+
+void AddElectVerb(CLI::App& app, Context& context) {
+  CLI::App* verb = app.add_subcommand(
+      "elect", "Become the one primary and write a value, or wait and show who is: elect PATH --value V [-- CMD]");
+  auto wish = std::make_shared<LockWish>();
+  auto value = std::make_shared<std::string>();
+  verb->add_option("path", wish->name, "/ls/<cell>/...; the file is created if needed")->required()->type_name("PATH");
+  verb->add_option("--value", *value, "What the others shall see, an address for example")->required()->type_name("V");
+  AddLockDelayOption(*verb, 0, wish);
+  AddTokenOption(*verb, &wish->token);
+  verb->footer(
+      "The winner prints 'elected V generation N' and holds the lock until it is signalled, or while CMD runs. The others print\n"
+      "'primary V' whenever it changes, and wait for their turn for ever unless --timeout is given. Exit 76: the lock became\n"
+      "uncertain, so this process is primary no more.");
+  verb->callback([wish, value, &context] {
+    context.run = [wish, value, &context] { return EndAsAsked(RunElect(context, *wish, *value)); };
+  });
+}
+
+}  // namespace bramah::cli

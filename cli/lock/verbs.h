@@ -1,0 +1,17 @@
+// `lock`, `elect`, `check` and `session`: locks and the sessions that hold them.
+#ifndef BRAMAH_CLI_LOCK_VERBS_H_
+#define BRAMAH_CLI_LOCK_VERBS_H_
+
+#include "bramah/internal/command_line/context.h"
+
+namespace bramah::cli {
+
+// Each adds its subcommands to the first argument, which `context` must outlive.
+void AddLockVerb(CLI::App& app, Context& context);
+void AddElectVerb(CLI::App& app, Context& context);
+void AddCheckVerb(CLI::App& app, Context& context);
+void AddSessionVerb(CLI::App& app, Context& context);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_LOCK_VERBS_H_

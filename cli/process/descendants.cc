@@ -1,0 +1,42 @@
+#include "cli/process/descendants.h"
+
+#include <signal.h>
+#include <sys/prctl.h>
+
+#include <filesystem>
+#include <fstream>
+#include <string>
+#include <system_error>
+
+namespace bramah::cli {
+namespace {
+
+// Each thread has the list of those that it has started or adopted.
+void AddChildren(pid_t parent, std::vector<pid_t>& found) {
+  std::error_code gone;
+  std::filesystem::directory_iterator thread("/proc/" + std::to_string(parent) + "/task", gone);
+  for (; !gone && thread != std::filesystem::directory_iterator(); thread.increment(gone)) {
+    std::ifstream children(thread->path() / "children");
+    for (pid_t child = 0; children >> child;) found.push_back(child);
+  }
+}
+
+}  // namespace
+
+void AdoptOrphans() { prctl(PR_SET_CHILD_SUBREAPER, 1); }
+
+std::vector<pid_t> Descendants(pid_t root, pid_t except) {
+  std::vector<pid_t> found;
+  AddChildren(root, found);
+  std::erase(found, except);
+  for (size_t i = 0; i < found.size(); ++i) AddChildren(found[i], found);
+  return found;
+}
+
+size_t KillDescendants(pid_t root, pid_t except) {
+  size_t signalled = 0;
+  for (const pid_t process : Descendants(root, except)) signalled += kill(process, SIGKILL) == 0 ? 1 : 0;
+  return signalled;
+}
+
+}  // namespace bramah::cli

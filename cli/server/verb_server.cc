@@ -1,0 +1,186 @@
+// bramah server: one replica in the foreground.
+#include <unistd.h>
+
+#include <chrono>
+#include <csignal>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/process/loop.h"
+#include "cli/server/config_options.h"
+#include "cli/server/event_log.h"
+#include "cli/server/monitor.h"
+#include "cli/server/partition.h"
+#include "cli/server/readiness.h"
+#include "cli/server/server_log.h"
+#include "cli/server/verbs.h"
+#include "net_real/base/clock.h"
+#include "net_real/server.h"
+
+namespace bramah::cli {
+namespace {
+
+const std::map<std::string, Durability> kDurabilities = {
+    {"always", Durability::kAlways}, {"everysec", Durability::kEverySecond}, {"no", Durability::kNo}};
+
+void SetMembers(net_real::ServerOptions& options, const std::string& text) {
+  options.members.clear();
+  for (const std::string& member : SplitList(text, ',')) {
+    const size_t equals = member.find('=');
+    const std::optional<uint64_t> id = ParseNumber(std::string_view(member).substr(0, equals));
+    const bool good = equals != std::string::npos && id.has_value() && *id > 0 && *id <= UINT32_MAX;
+    if (!good || !options.members.emplace(static_cast<uint32_t>(*id), member.substr(equals + 1)).second) {
+      throw CLI::ValidationError("--members", "'" + member + "' is not ID=host:port with a new ID");
+    }
+  }
+}
+
+// What the operator is to do with a replica that has just been made to join a cell.
+std::string Invitation(const net_real::ServerOptions& options, const std::string& join) {
+  return "this replica waits to be let into the cell: bramah members add " + std::to_string(options.id) + "=" +
+         OneLine(options.listen) + " --endpoints " + OneLine(join);
+}
+
+// How operators follow what the replica does.
+struct Outlook {
+  std::string metrics;  // endpoint; empty: none
+  std::string log_format = "text";
+
+  bool LogsJson() const { return log_format == "json"; }
+};
+
+// `join`: endpoints of the cell that the replica is to join; empty: it is a founder.
+std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const std::string& join, const Outlook& outlook) {
+  const std::string name = OneLine(options.cell);
+  ServerLog log(options.cell, options.id, outlook.LogsJson() ? LogFormat::kJson : LogFormat::kText);
+  EventLog events(net_real::Now, [&log](const std::string& line, const CoreEvent& event) { log.Write(line, JsonOf(event)); });
+  options.on_event = [&](const CoreEvent& event) {
+    events.Add(event);
+    if (event.kind == CoreEvent::kRecovered) TellReady();  // it has begun to listen just before
+    if (!join.empty() && event.kind == CoreEvent::kRecovered && !event.index) log.Write(Invitation(options, join));
+  };
+  options.on_line = [&log](const std::string& line) { log.Write(line); };
+  options.on_status = [&log](v1::StatusReply& status) {
+    v1::Counter* dropped = status.add_counters();
+    dropped->set_name("log_lines_dropped");
+    dropped->set_value(log.dropped());
+  };
+  net_real::RealServer server(options);
+  if (auto failure = server.Prepare()) return failure;
+  Monitor monitor(options, [&server](Duration patience) { return server.Measure(patience); });
+  if (!outlook.metrics.empty()) {
+    if (auto failure = monitor.Listen(outlook.metrics)) return failure;
+    log.Write("health and metrics on http://" + monitor.address());
+  }
+  const Signals signals(server.io(), {SIGTERM, SIGINT}, [&server](int) { server.RequestStop(); });
+  log.Write("replica " + std::to_string(options.id) + " of cell " + name + " on port " + std::to_string(server.port()) +
+            ", process " + std::to_string(getpid()));
+  if (!server.warning().empty()) log.Write("warning: " + server.warning());
+  if (auto failure = server.Run()) return failure;
+  log.Write("stopped");
+  return std::nullopt;
+}
+
+// How a replica of `cell up` learns from whom it is cut off.
+std::optional<net_real::Failure> InheritPartition(int fd, net_real::ServerOptions& options) {
+  const std::shared_ptr<const Partition> partition = Partition::Inherit(fd);
+  if (partition == nullptr) {
+    return net_real::Failure{net_real::kExitConfig, "bad_configuration",
+                             "descriptor " + std::to_string(fd) + " was not made by 'bramah cell up'",
+                             "leave out --partition-fd"};
+  }
+  options.cut_off = [partition, self = options.id](uint32_t member) { return partition->Separates(self, member); };
+  return std::nullopt;
+}
+
+int RunServer(const Context& context, net_real::ServerOptions options, const std::string& join, std::optional<int> partition_fd,
+              const Outlook& outlook) {
+  if (partition_fd.has_value()) {
+    if (const auto failure = InheritPartition(*partition_fd, options)) return Report(context, *failure);
+  }
+  std::signal(SIGPIPE, SIG_IGN);  // nobody reading the log is no reason to stop
+  const std::optional<net_real::Failure> failure = Serve(std::move(options), join, outlook);
+  if (!failure.has_value()) return net_real::kExitOk;
+  return ErrorOutputTakesMore(kSecond) ? Report(context, *failure) : failure->exit_code;
+}
+
+}  // namespace
+
+void AddServerVerb(CLI::App& app, Context& context) {
+  CLI::App* verb = app.add_subcommand("server", "Run one replica in the foreground until SIGTERM or SIGINT");
+  auto config = std::make_shared<ConfigOptions>(*verb, context);
+  auto options = std::make_shared<net_real::ServerOptions>();
+  verb->add_option("--cell", options->cell, "Name of the cell")->required()->type_name("NAME");
+  verb->add_option("--id", options->id, "This replica's number among the members")->required()->type_name("N");
+  verb->add_option("--dir", options->directory, "Data directory; created if missing")->required()->type_name("DIR");
+  verb->add_option_function<std::string>(
+          "--members", [options](const std::string& text) { SetMembers(*options, text); },
+          "All replicas, ID=host:port,...; the same everywhere; counts only when the cell is new")
+      ->type_name("LIST");
+  auto join = std::make_shared<std::string>();
+  verb->add_option("--join", *join, "Instead of --members: endpoints of a cell that runs; see 'bramah members add'")
+      ->excludes("--members")
+      ->type_name("HOST:PORT,...");
+  verb->add_option("--listen", options->listen, "Where to listen, if not at this member's endpoint")->type_name("HOST:PORT");
+  verb->add_flag("--plaintext", options->plaintext, "Allow endpoints that other machines can reach, without encryption");
+  auto grace = std::make_shared<uint32_t>(0);
+  verb->add_option("--certificate-grace", *grace,
+                   "Days for which replicas accept each other's certificates although they have ended; the log complains every hour")
+      ->capture_default_str()
+      ->type_name("N");
+  AddDuration(*verb, "--heartbeat", &options->heartbeat, "Between two rounds of a leader");
+  AddDuration(*verb, "--election-min", &options->election_min, "Elections start after one to two of these without a leader");
+  AddDuration(*verb, "--lease", &options->lease, "Session lease");
+  AddDuration(*verb, "--keepalive-margin", &options->keepalive_margin,
+              "A KeepAlive is answered when so much of the lease is left");
+  verb->add_option("--keepalive-rate", options->keepalive_rate,
+                   "KeepAlives a second of all sessions beyond which leases grow, up to a minute; 0: they never do")
+      ->capture_default_str()
+      ->type_name("N");
+  verb->add_option("--rho-ppm", options->rho_ppm,
+                   "Bound on the rate error of every clock, parts per million; 0: clocks are perfect")
+      ->capture_default_str()
+      ->type_name("PPM");
+  verb->add_option("--request-rate", options->limits.rate,
+                   "Requests a second of one principal beyond which they wait, a second at most; 0: they never do")
+      ->capture_default_str()
+      ->type_name("N");
+  verb->add_option_function<std::string>(
+          "--durability", [options](const std::string& name) { options->durability = kDurabilities.at(name); },
+          "When the log is synced; with the last two, a machine that goes down may take away confirmed writes, see below")
+      ->check(CLI::IsMember({"always", "everysec", "no"}))
+      ->default_str("always");
+  verb->add_flag("--quorum-reads", options->quorum_reads, "Confirm every read by a majority instead of by clocks");
+  auto outlook = std::make_shared<Outlook>();
+  verb->add_option("--metrics", outlook->metrics, "Where to answer HTTP: /livez, /readyz, and /metrics for Prometheus")
+      ->type_name("HOST:PORT");
+  verb->add_option("--log-format", outlook->log_format, "How the log is written")
+      ->check(CLI::IsMember({"text", "json"}))
+      ->capture_default_str();
+  verb->footer(
+      "--durability: always syncs before anything is confirmed. everysec syncs within a second, and no leaves it to the system. If a\n"
+      "machine then goes down without having stopped its replica, this has to be replaced as if its disk were lost; if most machines do,\n"
+      "the cell has lost what they had not synced. A process that is killed loses nothing.");
+  auto partition_fd = std::make_shared<std::optional<int>>();
+  verb->add_option("--partition-fd", *partition_fd, "Set by 'bramah cell up', which cuts its replicas off from each other")
+      ->type_name("N")
+      ->configurable(false);
+  verb->callback([config, options, join, grace, outlook, partition_fd, &context] {
+    if (config->serves() && options->members.empty() && join->empty()) throw CLI::RequiredError("--members or --join");
+    options->certificate_grace = std::chrono::days(*grace);
+    context.json |= outlook->LogsJson();  // the line that says why it stopped, too
+    context.run = [config, options, join, outlook, partition_fd, &context] {
+      options->tls = context.tls_directory;
+      if (const auto code = config->Finish(net_real::ProblemsOfTimes(*options))) return *code;
+      if (const auto failure = net_real::Validate(*options)) return Report(context, config->Located(*failure));
+      return RunServer(context, *options, *join, *partition_fd, *outlook);
+    };
+  });
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,17 @@
+// `sim`: the simulator. Its subcommands are in bramah/internal/simulation, because the simulation of a user's service has them too.
+#ifndef BRAMAH_CLI_SIM_VERBS_H_
+#define BRAMAH_CLI_SIM_VERBS_H_
+
+#include "bramah/internal/command_line/context.h"
+#include "bramah/internal/simulation/sim_common.h"
+
+namespace bramah::cli {
+
+// Adds the subcommand to `app`, which `context` must outlive.
+inline void AddSimVerbs(CLI::App& app, Context& context) {
+  AddSimulatorVerbs(*app.add_subcommand("sim", "The simulator: verdict ok 0, violation 1, inconclusive 2"), context, {});
+}
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_SIM_VERBS_H_

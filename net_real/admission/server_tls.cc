@@ -1,0 +1,127 @@
+#include "net_real/admission/server_tls.h"
+
+#include <array>
+#include <system_error>
+#include <vector>
+
+#include "net_real/base/clock.h"
+
+namespace bramah::net_real {
+namespace {
+
+using asio::ip::tcp;
+using std::chrono::system_clock;
+
+constexpr std::array<int64_t, 5> kWarnDays = {1, 3, 7, 14, 30};
+constexpr Duration kSameRefusal = 60 * kSecond;
+constexpr size_t kRefusalsKept = 100;
+
+int64_t SecondsOf(system_clock::time_point time) {
+  return std::chrono::floor<std::chrono::seconds>(time.time_since_epoch()).count();
+}
+
+}  // namespace
+
+std::optional<Failure> ServerTls::Open(const std::string& path, const TlsDirectory::Owner& owner) {
+  grace_ = owner.grace;
+  if (auto failure = directory_.Open(path, owner)) return failure;
+  if (!directory_.current().warning.empty()) tell_("warning: " + path + ": " + directory_.current().warning);
+  return std::nullopt;
+}
+
+void ServerTls::Accept(tcp::socket socket, Handshakes::Done done) {
+  std::error_code error;
+  const tcp::endpoint from = socket.remote_endpoint(error);
+  const std::string address = error ? "somebody" : from.address().to_string();
+  const auto judge = [this, address, done = std::move(done)](tcp::socket taken, Security security) {
+    if (security.fault.empty()) return done(std::move(taken), std::move(security));
+    TellOfRefusal(address + " was turned away: " + security.fault);
+  };
+  handshakes_.Accept(std::move(socket), directory_.current().context, judge);
+}
+
+std::shared_ptr<SSL_CTX> ServerTls::DialContext() const {
+  return directory_.current().mode == TlsMode::kAccept ? nullptr : directory_.current().context;
+}
+
+std::optional<v1::Farewell> ServerTls::Enter(ConnId conn, const v1::Hello& hello, bool proven) {
+  if (proven) return std::nullopt;
+  const uint32_t member = hello.role() == v1::Hello::CLIENT ? 0 : hello.member();
+  const std::string refusal = JudgePlaintext(/*dialled=*/false);
+  if (refusal.empty()) {
+    plaintext_[conn] = {member, member == 0 ? hello.principal() : ""};
+    return std::nullopt;
+  }
+  const std::string who = member == 0 ? "a client" : "replica " + std::to_string(member);
+  TellOfRefusal(who + " at " + hello.address().substr(0, hello.address().rfind(':')) +
+                " was turned away: it does not speak TLS; give it a certificate");
+  v1::Farewell why;
+  why.set_code(v1::CERTIFICATE_REFUSED);
+  why.set_reason(refusal);
+  return why;
+}
+
+void ServerTls::TellOfRefusal(const std::string& line) {
+  const Time now = Now();
+  std::erase_if(refusals_, [now](const auto& told) { return now - told.second > kSameRefusal; });
+  if (refusals_.size() >= kRefusalsKept || !refusals_.emplace(line, now).second) return;
+  tell_(line);
+}
+
+void ServerTls::Look(system_clock::time_point now) {
+  const std::string news = directory_.Refresh(Now());
+  if (!news.empty()) tell_(news);
+  WarnOfEnd(now);
+}
+
+void ServerTls::WarnOfEnd(system_clock::time_point now) {
+  const system_clock::time_point end = directory_.current().self.end;
+  std::optional<int64_t> step;
+  if (now > end) {
+    step = -1 - std::chrono::floor<std::chrono::hours>(now - end).count();
+  } else {
+    for (const int64_t days : kWarnDays) {
+      if (!step.has_value() && now > end - std::chrono::days(days)) step = days;
+    }
+  }
+  if (std::exchange(warned_, step) == step || !step.has_value()) return;
+  if (*step > 0) return tell_("warning: this replica's certificate ends in less than " + std::to_string(*step) + " days; renew it");
+  tell_("error: this replica's certificate has ended; renew it: clients refuse it, and so do replicas without days of grace");
+}
+
+std::string ServerTls::Judge(const TlsIdentity& peer, system_clock::time_point now) const {
+  if (directory_.current().revoked.contains(peer.serial)) return "this side's certificate has been revoked; issue another one";
+  const std::chrono::days grace = peer.replica == 0 ? std::chrono::days(0) : grace_;
+  return now - grace > peer.end ? "this side's certificate has ended; renew it, and connect again" : "";
+}
+
+std::string ServerTls::JudgePlaintext(bool dialled) const {
+  const bool refused = dialled ? DialContext() != nullptr : directory_.current().mode == TlsMode::kRequire;
+  return refused ? "this replica takes encrypted connections only; name a directory with a certificate by --tls" : "";
+}
+
+void ServerTls::Report(v1::TlsState* state, ConnId asker) const {
+  const TlsSetup& setup = directory_.current();
+  state->set_mode(NameOf(setup.mode));
+  state->set_end_s(SecondsOf(setup.self.end));
+  state->set_problem(directory_.problem());
+  state->set_authority(setup.authority);
+  for (const TlsAuthority& authority : setup.trusted) {
+    v1::TrustedAuthority* const told = state->add_trusted();
+    told->set_name(authority.name);
+    told->set_sha256(authority.sha256);
+    told->set_end_s(SecondsOf(authority.end));
+  }
+  std::map<std::pair<uint32_t, std::string>, uint64_t> connections;
+  for (const auto& [conn, who] : plaintext_) {
+    if (conn != asker) ++connections[who];
+  }
+  for (const auto& [who, count] : connections) {
+    v1::PlaintextPeer* const told = state->add_plaintext();
+    told->set_member(who.first);
+    told->set_principal(who.second);
+    told->set_connections(count);
+  }
+}
+
+}  // namespace bramah::net_real

@@ -1,0 +1,128 @@
+#include "net_real/disk/directory.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <memory>
+#include <utility>
+
+namespace bramah::net_real {
+namespace {
+
+Failure CannotUse(const std::string& path, int error) {
+  return {kExitDirectory, "bad_directory", "cannot use data directory " + path + ": " + std::strerror(error),
+          "pass a --dir whose parent exists and that this user may write"};
+}
+
+Failure CannotList(const std::string& path, const std::string& what, int error) {
+  const bool lack = error == EMFILE || error == ENFILE || error == ENOMEM;
+  return {kExitDirectory, "unreadable_directory",
+          "cannot tell which files " + path + " holds: " + what + ": " + std::strerror(error) + ", and nothing was changed",
+          lack ? "free what is lacking (see ulimit -n) and try again"
+               : "check the disk and what the name stands for, then try again"};
+}
+
+// `remedy` is for who wants it.
+Failure IsInUse(const std::string& path, std::string remedy) {
+  return {kExitDirectory, "directory_in_use", "another process uses data directory " + path, std::move(remedy)};
+}
+
+// A new directory's name must be durable before anything in it is: otherwise a power cut loses the replica as a whole. 0 or an
+// errno. A parent that may be written and not read cannot be synced by itself.
+int SyncName(const std::string& path, int directory) {
+  std::string parent = path;
+  while (parent.size() > 1 && parent.back() == '/') parent.pop_back();
+  const size_t slash = parent.rfind('/');
+  parent = slash == std::string::npos ? "." : parent.substr(0, std::max<size_t>(slash, 1));
+  const int fd = open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (fd < 0) return syncfs(directory) == 0 ? 0 : errno;
+  const int error = fsync(fd) == 0 ? 0 : errno;
+  close(fd);
+  return error;
+}
+
+// All files of `directory` that a replica may own. An error is not the end of the list, and a name that is listed and leads
+// nowhere (a link into a file system that is not mounted) is no absence.
+std::optional<Failure> ListFiles(const std::string& path, int directory, std::vector<FileInfo>* files) {
+  const int copy = openat(directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);  // a DIR owns its descriptor and its position
+  if (copy < 0) return CannotList(path, "opening it", errno);
+  const std::unique_ptr<DIR, int (*)(DIR*)> listing(fdopendir(copy), closedir);
+  if (listing == nullptr) {
+    const int error = errno;
+    close(copy);
+    return CannotList(path, "opening it", error);
+  }
+  for (;;) {
+    errno = 0;
+    const dirent* entry = readdir(listing.get());
+    if (entry == nullptr && errno != 0) return CannotList(path, "reading it", errno);
+    if (entry == nullptr) break;
+    const std::optional<FileId> id = ParseFileName(entry->d_name);
+    if (!id.has_value()) continue;
+    struct stat info;
+    if (fstatat(directory, entry->d_name, &info, 0) != 0) return CannotList(path, entry->d_name, errno);
+    files->push_back({*id, static_cast<uint64_t>(info.st_size)});
+  }
+  std::sort(files->begin(), files->end(), [](const FileInfo& a, const FileInfo& b) { return a.id < b.id; });
+  return std::nullopt;
+}
+
+}  // namespace
+
+Directory::~Directory() {
+  if (fd_ >= 0) close(fd_);
+}
+
+std::optional<Failure> Directory::Open(const std::string& path) {
+  if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return CannotUse(path, errno);
+  Directory opened;
+  opened.fd_ = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (opened.fd_ < 0) return CannotUse(path, errno);
+  if (flock(opened.fd_, LOCK_EX | LOCK_NB) != 0) {
+    if (errno != EWOULDBLOCK) return CannotUse(path, errno);
+    return IsInUse(path, "stop that process, or pass this replica's own --dir");
+  }
+  if (std::optional<Failure> failure = ListFiles(path, opened.fd_, &opened.files_)) return failure;
+  // Whoever made an empty directory may have ended before it was durable.
+  if (opened.files_.empty()) {
+    if (const int error = SyncName(path, opened.fd_)) return CannotUse(path, error);
+  }
+  *this = std::move(opened);
+  return std::nullopt;
+}
+
+std::optional<Failure> Directory::OpenToRead(const std::string& path) {
+  Directory opened;
+  opened.fd_ = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (opened.fd_ < 0) {
+    return Failure{kExitDirectory, "bad_directory", "cannot read data directory " + path + ": " + std::strerror(errno),
+                   "pass a replica's --dir, as a user who may read it"};
+  }
+  if (std::optional<Failure> failure = opened.FindUser(path)) return failure;
+  if (std::optional<Failure> failure = ListFiles(path, opened.fd_, &opened.files_)) return failure;
+  *this = std::move(opened);
+  return std::nullopt;
+}
+
+bool Directory::IsOpenToOthers() const {
+  struct stat info;
+  return fstat(fd_, &info) == 0 && (info.st_mode & 0077) != 0;
+}
+
+// The lock is given back at once: who only looks keeps no replica from starting. Where there are no locks, nobody has one.
+std::optional<Failure> Directory::FindUser(const std::string& path) const {
+  if (flock(fd_, LOCK_SH | LOCK_NB) == 0) {
+    flock(fd_, LOCK_UN);
+  } else if (errno == EWOULDBLOCK) {
+    return IsInUse(path, "stop that replica first, for its files change while it runs");
+  }
+  return std::nullopt;
+}
+
+}  // namespace bramah::net_real

@@ -1,0 +1,113 @@
+#include "net_real/query/state_reader.h"
+
+#include <memory>
+#include <utility>
+
+#include "asio/io_context.hpp"
+#include "core/wire/frame.h"
+#include "net_real/query/visitor.h"
+#include "net_real/transport/connection.h"
+
+namespace bramah::net_real {
+namespace {
+
+constexpr Duration kAskAgainAfter = 50 * kMillisecond;
+// Much longer than it takes to make the largest state ready: the replica has been cut off from its cell.
+constexpr Duration kReadyWithin = 600 * kSecond;
+
+class StateReader : public ConnectionOwner {
+ public:
+  StateReader(const std::string& endpoint, uint64_t least, Duration patience, const TakePart& take, std::shared_ptr<TlsDirectory> tls)
+      : endpoint_(endpoint), patience_(patience), take_(take), limit_(io_), pause_(io_), visitor_(io_, std::move(tls)) {
+    request_.set_applied_at_least(least);
+    connection_ = visitor_.Visit(ConnId(1), endpoint, this);
+  }
+
+  std::optional<Failure> Run() {
+    WaitAtMost(patience_);
+    io_.run();
+    connection_->Close();
+    return std::move(failure_);
+  }
+
+ private:
+  void OnUp(ConnId, const v1::Hello& hello) override {
+    if ((hello.features() & v1::FEATURE_BACKUP) != 0) return Ask();
+    Finish(Failure{kExitConfig, "unsupported", "the replica at " + endpoint_ + " is of a release that gives no backups",
+                   "update the replicas first, or save the directory of one that is stopped, with --dir"});
+  }
+
+  void OnMessage(ConnId, const Message& message) override {
+    if (const auto* why = message.As<v1::Farewell>()) refusal_ = why->reason();
+    const auto* part = message.As<v1::SnapshotChunk>();
+    if (part == nullptr) return;
+    WaitAtMost(patience_);
+    if (part->total() == 0 && Now() > ready_by_) return Finish(Lost("the replica at " + endpoint_ + " lags behind its cell"));
+    if (part->total() == 0) return AskLater();
+    if (auto failure = take_(*part)) return Finish(std::move(failure));
+    request_.set_last_index(part->last_index());
+    request_.set_offset(part->offset() + part->data().size());
+    if (request_.offset() >= part->total()) return Finish(std::nullopt);
+    Ask();
+  }
+
+  void OnWritable(ConnId) override {}
+  void OnDown(ConnId, CloseReason) override {
+    if (visitor_.refusal() != nullptr) refusal_ = visitor_.refusal()->reason();
+    Finish(Lost("the connection to the replica at " + endpoint_ + " was lost"));
+  }
+
+  void Ask() {
+    std::string frame;
+    EncodeFrame(MessageKind::kSnapshotRequest, request_, &frame);
+    connection_->Queue(frame);
+    connection_->Flush();
+  }
+
+  void AskLater() {
+    pause_.expires_at(ToTimePoint(Now() + kAskAgainAfter));
+    pause_.async_wait([this](std::error_code error) {
+      if (!error) Ask();
+    });
+  }
+
+  void WaitAtMost(Duration patience) {
+    limit_.expires_at(ToTimePoint(Now() + patience));
+    limit_.async_wait([this](std::error_code error) {
+      if (!error) Finish(Lost("the replica at " + endpoint_ + " does not answer"));
+    });
+  }
+
+  Failure Lost(std::string cause) const {
+    const size_t remedy = refusal_.find("; ");
+    if (remedy != std::string::npos) return {kExitUnavailable, "refused", refusal_.substr(0, remedy), refusal_.substr(remedy + 2)};
+    return {kExitUnavailable, "unreachable", std::move(cause), "see 'bramah status', and start the command again"};
+  }
+
+  void Finish(std::optional<Failure> failure) {
+    failure_ = std::move(failure);
+    io_.stop();
+  }
+
+  const std::string endpoint_;
+  const Duration patience_;
+  const Time ready_by_ = Now() + kReadyWithin;
+  const TakePart& take_;
+  asio::io_context io_{1};
+  BootTimer limit_;
+  BootTimer pause_;
+  Visitor visitor_;
+  std::shared_ptr<Connection> connection_;
+  v1::SnapshotRequest request_;
+  std::string refusal_;
+  std::optional<Failure> failure_;
+};
+
+}  // namespace
+
+std::optional<Failure> ReadState(const std::string& endpoint, uint64_t least, Duration patience, const TakePart& take,
+                                 std::shared_ptr<TlsDirectory> tls) {
+  return StateReader(endpoint, least, patience, take, std::move(tls)).Run();
+}
+
+}  // namespace bramah::net_real

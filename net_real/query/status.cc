@@ -1,0 +1,81 @@
+#include "net_real/query/status.h"
+
+#include <memory>
+#include <utility>
+
+#include "asio/io_context.hpp"
+#include "core/wire/frame.h"
+#include "net_real/query/visitor.h"
+#include "net_real/transport/connection.h"
+
+namespace bramah::net_real {
+namespace {
+
+// Connection ids are positions in `answers`, counted from 1.
+class Asker : public ConnectionOwner {
+ public:
+  Asker(const std::vector<std::string>& endpoints, std::shared_ptr<TlsDirectory> tls)
+      : visitor_(io_, std::move(tls)), answers_(endpoints.size()), pending_(endpoints.size()) {
+    for (size_t i = 0; i < endpoints.size(); ++i) {
+      answers_[i].endpoint = endpoints[i];
+      connections_.push_back(visitor_.Visit(ConnId(i + 1), endpoints[i], this));
+    }
+  }
+
+  std::vector<ReplicaStatus> Run(Duration timeout) {
+    BootTimer limit(io_);
+    limit.expires_at(ToTimePoint(Now() + timeout));
+    limit.async_wait([this](std::error_code) { io_.stop(); });
+    if (pending_ > 0) io_.run();
+    for (auto& connection : connections_) connection->Close();
+    return std::move(answers_);
+  }
+
+ private:
+  void OnUp(ConnId conn, const v1::Hello& hello) override {
+    ReplicaStatus& answer = answers_[conn.value() - 1];
+    answer.process_id = hello.process_id();
+    answer.cell = hello.cell();
+    v1::StatusRequest request;
+    request.set_id(conn.value());
+    std::string frame;
+    EncodeFrame(MessageKind::kStatusRequest, request, &frame);
+    connections_[conn.value() - 1]->Queue(frame);
+    connections_[conn.value() - 1]->Flush();
+  }
+
+  void OnMessage(ConnId conn, const Message& message) override {
+    ReplicaStatus& answer = answers_[conn.value() - 1];
+    if (const auto* why = message.As<v1::Farewell>()) answer.refusal = why->reason();
+    const auto* reply = message.As<v1::StatusReply>();
+    if (reply == nullptr) return;
+    answer.reachable = true;
+    answer.reply = *reply;
+    connections_[conn.value() - 1]->Close();
+    Finish();
+  }
+
+  void OnWritable(ConnId) override {}
+  void OnDown(ConnId conn, CloseReason) override {
+    if (visitor_.refusal() != nullptr) answers_[conn.value() - 1].refusal = visitor_.refusal()->reason();
+    Finish();
+  }
+
+  void Finish() {
+    if (--pending_ == 0) io_.stop();
+  }
+
+  asio::io_context io_{1};
+  Visitor visitor_;
+  std::vector<std::shared_ptr<Connection>> connections_;
+  std::vector<ReplicaStatus> answers_;
+  size_t pending_;
+};
+
+}  // namespace
+
+std::vector<ReplicaStatus> AskStatus(const std::vector<std::string>& endpoints, Duration timeout, std::shared_ptr<TlsDirectory> tls) {
+  return Asker(endpoints, std::move(tls)).Run(timeout);
+}
+
+}  // namespace bramah::net_real

@@ -1,0 +1,66 @@
+#include "net_real/tls/certificate.h"
+
+#include <openssl/bn.h>
+#include <openssl/crypto.h>
+#include <openssl/err.h>
+#include <openssl/x509v3.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <ctime>
+
+#include "net_real/tls/openssl_ptr.h"
+
+namespace bramah::net_real {
+namespace {
+
+using std::chrono::system_clock;
+
+// What OpenSSL complains of while this lives is forgotten.
+class QuietErrors {
+ public:
+  QuietErrors() { ERR_set_mark(); }
+  QuietErrors(const QuietErrors&) = delete;
+  QuietErrors& operator=(const QuietErrors&) = delete;
+  ~QuietErrors() { ERR_pop_to_mark(); }
+};
+
+std::optional<system_clock::time_point> PointOf(const ASN1_TIME* time) {
+  const QuietErrors quiet;
+  std::tm parts{};
+  if (ASN1_TIME_to_tm(time, &parts) != 1) return std::nullopt;
+  using std::chrono::seconds;
+  const auto last = std::chrono::floor<seconds>(system_clock::time_point::max().time_since_epoch());
+  return system_clock::time_point(std::clamp(seconds(timegm(&parts)), -last, last));
+}
+
+void FreeText(char* text) { OPENSSL_free(text); }
+
+}  // namespace
+
+std::vector<std::string> UrisOf(const X509* certificate) {
+  const QuietErrors quiet;
+  const OpensslPtr<GENERAL_NAMES, GENERAL_NAMES_free> names(
+      static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
+  std::vector<std::string> uris;
+  for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {  // -1 if there are none
+    const GENERAL_NAME* name = sk_GENERAL_NAME_value(names.get(), i);
+    if (name->type != GEN_URI) continue;
+    const ASN1_STRING* uri = name->d.uniformResourceIdentifier;
+    uris.emplace_back(reinterpret_cast<const char*>(ASN1_STRING_get0_data(uri)), static_cast<size_t>(ASN1_STRING_length(uri)));
+  }
+  return uris;
+}
+
+std::string SerialOf(const X509* certificate) {
+  const QuietErrors quiet;
+  const OpensslPtr<BIGNUM, BN_free> number(ASN1_INTEGER_to_BN(X509_get0_serialNumber(certificate), nullptr));
+  const OpensslPtr<char, FreeText> digits(number == nullptr ? nullptr : BN_bn2hex(number.get()));
+  return digits == nullptr ? "" : digits.get();
+}
+
+std::optional<system_clock::time_point> EndOf(const X509* certificate) { return PointOf(X509_get0_notAfter(certificate)); }
+
+std::optional<system_clock::time_point> BeginOf(const X509* certificate) { return PointOf(X509_get0_notBefore(certificate)); }
+
+}  // namespace bramah::net_real

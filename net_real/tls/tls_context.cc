@@ -1,0 +1,120 @@
+#include "net_real/tls/tls_context.h"
+
+#include <openssl/err.h>
+#include <openssl/x509.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+#include <vector>
+
+#include "net_real/tls/openssl_ptr.h"
+#include "net_real/tls/pem.h"
+#include "net_real/tls/tls_identity.h"
+
+namespace bramah::net_real {
+namespace {
+
+std::string Offer() { return static_cast<char>(kTlsProtocol.size()) + std::string(kTlsProtocol); }
+
+int ChooseProtocol(SSL*, const unsigned char** chosen, unsigned char* length, const unsigned char* offered, unsigned size, void*) {
+  static const std::string kOurs = Offer();
+  unsigned char* found = nullptr;
+  const int result = SSL_select_next_proto(&found, length, reinterpret_cast<const unsigned char*>(kOurs.data()),
+                                           static_cast<unsigned>(kOurs.size()), offered, size);
+  *chosen = found;
+  return result == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
+}
+
+// What a context knows of peers beyond their CAs; it owns this.
+struct PeerRules {
+  std::vector<std::string> cells;
+  std::set<std::string> revoked;
+  std::chrono::days grace;
+};
+
+void FreeRules(void*, void* rules, CRYPTO_EX_DATA*, int, long, void*) { delete static_cast<PeerRules*>(rules); }
+
+int RulesIndex() {
+  static const int kIndex = SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, FreeRules);
+  return kIndex;
+}
+
+const PeerRules& RulesOf(X509_STORE_CTX* judged) {
+  const auto* const ssl = static_cast<const SSL*>(X509_STORE_CTX_get_ex_data(judged, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  return *static_cast<const PeerRules*>(SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), RulesIndex()));
+}
+
+// Called for each fault of a chain, and for each certificate in it that is good.
+int JudgePeer(int good, X509_STORE_CTX* judged) {
+  if (X509_STORE_CTX_get_error_depth(judged) != 0) return good;
+  const PeerRules& rules = RulesOf(judged);
+  const TlsIdentity peer = IdentityOf(X509_STORE_CTX_get_current_cert(judged));
+  if (good == 0) {
+    const bool ended = X509_STORE_CTX_get_error(judged) == X509_V_ERR_CERT_HAS_EXPIRED;
+    if (!ended || peer.replica == 0 || std::chrono::system_clock::now() - rules.grace > peer.end) return 0;
+    X509_STORE_CTX_set_error(judged, X509_V_OK);
+    return 1;
+  }
+  const auto refuse = [judged](int why) {
+    X509_STORE_CTX_set_error(judged, why);
+    return 0;
+  };
+  if (peer.cells.empty()) return refuse(X509_V_ERR_APPLICATION_VERIFICATION);
+  const auto is_in = [&peer](const std::string& cell) { return peer.IsIn(cell); };
+  if (std::none_of(rules.cells.begin(), rules.cells.end(), is_in)) return refuse(X509_V_ERR_HOSTNAME_MISMATCH);
+  return rules.revoked.contains(peer.serial) ? refuse(X509_V_ERR_CERT_REVOKED) : 1;
+}
+
+void SetRules(SSL_CTX* context) {
+  SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
+  SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, JudgePeer);
+  SSL_CTX_set1_groups_list(context, "X25519:P-256");  // with the default a handshake took four times as long
+  SSL_CTX_set_num_tickets(context, 0);
+  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+  // Both ends know the CAs: nobody has to send them.
+  SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
+  SSL_CTX_set_alpn_select_cb(context, ChooseProtocol, nullptr);
+  const std::string offer = Offer();
+  SSL_CTX_set_alpn_protos(context, reinterpret_cast<const unsigned char*>(offer.data()), static_cast<unsigned>(offer.size()));
+}
+
+}  // namespace
+
+std::string MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL_CTX>* context) {
+  const KeyPtr key = KeyOf(texts.self);
+  if (key == nullptr) return "there is no private key without a password; put one there, in PEM";
+  const PemCertificates chain = CertificatesOf(texts.self);
+  const PemCertificates trusted = CertificatesOf(texts.trusted);
+  if (!chain.whole || !trusted.whole) return "a certificate is damaged or cut off; copy the file again";
+  if (chain.found.empty()) return "there is no certificate beside the private key; put it there, in PEM";
+  if (trusted.found.empty()) return "no CA is named whose certificates are trusted; put its certificate there, in PEM";
+  TlsIdentity self = IdentityOf(chain.found.front().get());
+  if (self.cells.empty()) return "the certificate names no replica or principal of a cell; see 'bramah cert show', and issue another";
+  std::shared_ptr<SSL_CTX> made(SSL_CTX_new(TLS_method()), SSL_CTX_free);
+  SetRules(made.get());
+  SSL_CTX_set_ex_data(made.get(), RulesIndex(), new PeerRules{std::move(self.cells), texts.revoked, texts.grace});
+  SSL_CTX_use_certificate(made.get(), chain.found.front().get());
+  for (size_t i = 1; i < chain.found.size(); ++i) SSL_CTX_add1_chain_cert(made.get(), chain.found[i].get());
+  for (const X509Ptr& ca : trusted.found) X509_STORE_add_cert(SSL_CTX_get_cert_store(made.get()), ca.get());
+  const bool fits = SSL_CTX_use_PrivateKey(made.get(), key.get()) == 1 && SSL_CTX_check_private_key(made.get()) == 1;
+  ERR_clear_error();
+  if (!fits) return "the private key does not fit the certificate; put both of one issue there";
+  *context = std::move(made);
+  return {};
+}
+
+int JudgeOwnCertificate(SSL_CTX* context, X509Ptr* authority) {
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(context, &chain);
+  const OpensslPtr<X509_STORE_CTX, X509_STORE_CTX_free> judged(X509_STORE_CTX_new());
+  X509_STORE_CTX_init(judged.get(), SSL_CTX_get_cert_store(context), SSL_CTX_get0_certificate(context), chain);
+  X509_verify_cert(judged.get());
+  ERR_clear_error();
+  const STACK_OF(X509)* const found = X509_STORE_CTX_get0_chain(judged.get());
+  X509* const last = found == nullptr || sk_X509_num(found) == 0 ? nullptr : sk_X509_value(found, sk_X509_num(found) - 1);
+  if (last != nullptr && X509_up_ref(last) == 1) authority->reset(last);
+  return X509_STORE_CTX_get_error(judged.get());
+}
+
+}  // namespace bramah::net_real

@@ -1,0 +1,230 @@
+#include "net_real/tls/tls_directory.h"
+
+#include <fcntl.h>
+#include <openssl/evp.h>
+#include <openssl/x509_vfy.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstddef>
+#include <cstring>
+#include <string_view>
+#include <utility>
+
+#include "net_real/tls/certificate.h"
+#include "net_real/tls/pem.h"
+#include "net_real/tls/tls_context.h"
+
+namespace bramah::net_real {
+namespace {
+
+using std::chrono::system_clock;
+
+constexpr size_t kFileBytesMax = 1 << 20;
+constexpr std::array kModes = {TlsMode::kAccept, TlsMode::kDial, TlsMode::kRequire};
+
+struct File {
+  std::string text;
+  bool exists = false;
+  bool open_to_others = false;
+  std::string problem;
+};
+
+File ReadFile(const std::string& path) {
+  File file;
+  const int fd = open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+  file.exists = fd >= 0 || errno != ENOENT;
+  if (fd < 0) {
+    if (file.exists) file.problem = path + ": " + std::strerror(errno) + "; let this process read it";
+    return file;
+  }
+  struct stat status {};
+  fstat(fd, &status);
+  file.open_to_others = (status.st_mode & (S_IRWXG | S_IRWXO)) != 0;
+  std::array<char, 16 << 10> buffer;
+  ssize_t got = 0;
+  while (file.text.size() <= kFileBytesMax && (got = read(fd, buffer.data(), buffer.size())) > 0)
+    file.text.append(buffer.data(), static_cast<size_t>(got));
+  if (got < 0) file.problem = path + ": " + std::strerror(errno) + "; let this process read it";
+  if (file.text.size() > kFileBytesMax) file.problem = path + " is larger than 1 MiB; is it the right file?";
+  close(fd);
+  return file;
+}
+
+std::string_view Trimmed(std::string_view text) {
+  const size_t begin = text.find_first_not_of(" \t\r\n");
+  return begin == std::string_view::npos ? "" : text.substr(begin, text.find_last_not_of(" \t\r\n") - begin + 1);
+}
+
+std::optional<TlsMode> ParseMode(std::string_view word) {
+  for (const TlsMode mode : kModes) {
+    if (word == NameOf(mode)) return mode;
+  }
+  return std::nullopt;
+}
+
+// False if a line is no serial number: better no new files than somebody let in who was to be refused.
+bool ParseRevoked(std::string_view text, std::set<std::string>* serials) {
+  while (!text.empty()) {
+    const size_t end = std::min(text.find('\n'), text.size());
+    std::string serial(Trimmed(text.substr(0, end)));
+    text.remove_prefix(std::min(end + 1, text.size()));
+    if (serial.find_first_not_of("0123456789ABCDEF") != std::string::npos) return false;
+    if (!serial.empty()) serials->insert(std::move(serial));
+  }
+  return true;
+}
+
+std::string NameOfSubject(const X509* certificate) {
+  std::array<char, 256> name{};
+  X509_NAME_oneline(X509_get_subject_name(certificate), name.data(), static_cast<int>(name.size()));
+  return name.data();
+}
+
+std::string Sha256Of(const X509* certificate) {
+  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+  unsigned size = 0;
+  X509_digest(certificate, EVP_sha256(), digest.data(), &size);
+  std::string digits;
+  for (unsigned i = 0; i < size; ++i) {
+    constexpr std::string_view kDigits = "0123456789abcdef";
+    digits += kDigits[digest[i] >> 4];
+    digits += kDigits[digest[i] & 15];
+  }
+  return digits;
+}
+
+TlsAuthority AuthorityOf(const X509* certificate) {
+  const std::vector<std::string> uris = UrisOf(certificate);
+  return {uris.empty() ? NameOfSubject(certificate) : uris.front(), Sha256Of(certificate),
+          EndOf(certificate).value_or(system_clock::time_point::min())};
+}
+
+}  // namespace
+
+const char* NameOf(TlsMode mode) {
+  switch (mode) {
+    case TlsMode::kAccept: return "accept";
+    case TlsMode::kDial: return "dial";
+    default: return "require";
+  }
+}
+
+struct TlsDirectory::Texts {
+  explicit Texts(const std::string& path) : mode(ReadFile(path + "/mode")), revoked(ReadFile(path + "/revoked")) {
+    self = ReadFile(path + "/self.pem");
+    trusted = ReadFile(path + "/ca.pem");
+    if (!self.exists) {
+      const File key = ReadFile(path + "/tls.key");
+      self = ReadFile(path + "/tls.crt");
+      self.exists = self.exists && key.exists;
+      self.text = key.text + "\n" + self.text;
+      self.open_to_others = key.open_to_others;
+      if (self.problem.empty()) self.problem = key.problem;
+    }
+    if (!trusted.exists) trusted = ReadFile(path + "/ca.crt");
+  }
+
+  std::string All() const {
+    std::string all;
+    for (const File* file : {&self, &trusted, &mode, &revoked})
+      all += std::to_string(file->text.size()) + (file->exists ? " " : "-") + file->problem + file->text;
+    return all;
+  }
+
+  File mode;
+  File revoked;
+  File self;
+  File trusted;
+};
+
+std::string TlsDirectory::ProblemOfSelf(const TlsSetup& setup, int verdict) const {
+  const TlsIdentity& self = setup.self;
+  if (owner_.replica == 0 && self.replica != 0)
+    return "self.pem is of a replica, and clients are principals; use a directory of 'bramah cert principal'";
+  if (owner_.replica != 0 && (self.replica != owner_.replica || !self.IsIn(owner_.cell))) {
+    const std::string who = self.replica == 0 ? "a principal" : "replica " + std::to_string(self.replica) + " of " + self.cells.front();
+    return "self.pem is of " + who + ", not of replica " + std::to_string(owner_.replica) + " of " + owner_.cell +
+           "; use a directory of 'bramah cert replica'";
+  }
+  switch (verdict) {
+    case X509_V_OK: return "";
+    case X509_V_ERR_CERT_HAS_EXPIRED:
+      if (self.replica != 0 && system_clock::now() - owner_.grace <= self.end) return "";
+      return "the certificate in self.pem has expired by the clock of this machine; renew it, or set the clock right";
+    case X509_V_ERR_CERT_NOT_YET_VALID:
+      return "the certificate in self.pem is not valid yet by the clock of this machine; set the clock right";
+    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
+    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
+    case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
+    case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
+    case X509_V_ERR_CERT_SIGNATURE_FAILURE:
+      return "ca.pem does not name the CA of self.pem, so that others would not know it either; add that CA";
+    default:
+      return std::string("nobody would accept the certificate in self.pem: ") + X509_verify_cert_error_string(verdict) +
+             "; issue another";
+  }
+}
+
+std::string TlsDirectory::Load(const Texts& texts, TlsSetup* setup) const {
+  for (const File* file : {&texts.self, &texts.trusted, &texts.mode, &texts.revoked}) {
+    if (!file->problem.empty()) return file->problem;
+  }
+  if (!texts.self.exists) return "there is no self.pem; see 'bramah cert'";
+  if (!texts.trusted.exists) return "there is no ca.pem; put the certificates of the CAs there that are trusted";
+  const bool gone = setup_.has_value() && setup_->mode != TlsMode::kRequire && !texts.mode.exists;
+  if (gone) return "the file mode is gone, and without it nobody could come in plaintext any more; write accept, dial or require";
+  const std::optional<TlsMode> mode = texts.mode.exists ? ParseMode(Trimmed(texts.mode.text)) : TlsMode::kRequire;
+  if (!mode.has_value()) return "the file mode has another word than accept, dial and require; write one of them";
+  setup->mode = *mode;
+  if (!ParseRevoked(texts.revoked.text, &setup->revoked)) return "a line of the file revoked is no serial number; copy it again";
+  std::string problem =
+      MakeTlsContext({texts.self.text, texts.trusted.text, setup->revoked, owner_.grace}, &setup->context);
+  if (!problem.empty()) return problem;
+  setup->self = IdentityOf(SSL_CTX_get0_certificate(setup->context.get()));
+  for (const X509Ptr& authority : CertificatesOf(texts.trusted.text).found) setup->trusted.push_back(AuthorityOf(authority.get()));
+  if (texts.self.open_to_others) setup->warning = "others can read the private key; chmod 600 it, and issue a new one";
+  X509Ptr authority;
+  const int verdict = JudgeOwnCertificate(setup->context.get(), &authority);
+  if (authority != nullptr) setup->authority = Sha256Of(authority.get());
+  return ProblemOfSelf(*setup, verdict);
+}
+
+std::optional<Failure> TlsDirectory::Open(const std::string& path, const Owner& owner) {
+  path_ = path;
+  owner_ = owner;
+  const Texts texts(path_);
+  seen_ = texts.All();
+  TlsSetup setup;
+  const std::string problem = Load(texts, &setup);
+  if (problem.empty()) {
+    setup_ = std::move(setup);
+    return std::nullopt;
+  }
+  const size_t remedy = problem.find("; ");
+  return Failure{kExitConfig, "bad_certificate", path + ": " + problem.substr(0, remedy), problem.substr(remedy + 2)};
+}
+
+// A problem may end without a change, as when a certificate becomes valid.
+std::string TlsDirectory::Refresh(Time now) {
+  if (looked_at_ != 0 && now < looked_at_ + kLookEvery) return "";
+  looked_at_ = now;
+  const Texts texts(path_);
+  std::string seen = texts.All();
+  const bool changed = seen != seen_;
+  if (!changed && problem_.empty()) return "";
+  seen_ = std::move(seen);
+  TlsSetup setup;
+  std::string problem = Load(texts, &setup);
+  const bool told = problem == std::exchange(problem_, problem);
+  if (problem.empty()) {
+    setup_ = std::move(setup);
+    return "the new files in " + path_ + " are in force, mode " + NameOf(setup_->mode);
+  }
+  return told && !changed ? "" : "the new files in " + path_ + " are not used: " + problem;
+}
+
+}  // namespace bramah::net_real

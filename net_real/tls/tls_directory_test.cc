@@ -1,0 +1,122 @@
+#include "net_real/tls/tls_directory.h"
+
+#include <sys/stat.h>
+
+#include <filesystem>
+#include <fstream>
+#include <string>
+
+#include "gtest/gtest.h"
+#include "net_real/testing/authority.h"
+#include "net_real/tls/certificate.h"
+
+namespace bramah::net_real {
+namespace {
+
+const TlsDirectory::Owner kFirst{"demo", 1};
+
+class TlsDirectoryTest : public testing::Test {
+ protected:
+  TlsDirectoryTest() : path_(testing::TempDir() + "/" + testing::UnitTest::GetInstance()->current_test_info()->name()) {
+    std::filesystem::remove_all(path_);
+    std::filesystem::create_directory(path_);
+    Write("self.pem", authority_.Issue({"demo", 1, ""}));
+    Write("ca.pem", authority_.certificate());
+  }
+
+  void Write(const std::string& name, const std::string& text) const {
+    std::ofstream(path_ + "/" + name) << text;
+    chmod((path_ + "/" + name).c_str(), 0600);
+  }
+  // What is wrong with the files, without their path; empty: nothing.
+  std::string Fault(const TlsDirectory::Owner& owner = kFirst) const {
+    const auto failure = TlsDirectory().Open(path_, owner);
+    return failure.has_value() ? failure->cause.substr(path_.size() + 2) : "";
+  }
+  // Much later than the time before.
+  Time Next() { return now_ += 100 * kSecond; }
+
+  const TestAuthority authority_;
+  const std::string path_;
+  Time now_ = kSecond;
+};
+
+TEST_F(TlsDirectoryTest, SaysWhoTheProcessIs) {
+  TlsDirectory directory;
+  ASSERT_FALSE(directory.Open(path_, kFirst).has_value());
+  EXPECT_EQ(directory.current().self.replica, 1u);
+  EXPECT_EQ(directory.current().mode, TlsMode::kRequire) << "what is safe needs no file";
+  EXPECT_EQ(directory.current().warning, "");
+  EXPECT_EQ(directory.current().trusted.at(0).name, "bramah://demo");
+  EXPECT_EQ(directory.current().trusted.at(0).sha256.size(), 64u);
+}
+
+TEST_F(TlsDirectoryTest, TakesFilesAsKubernetesMountsThem) {
+  const std::string self = authority_.Issue({"demo", 1, ""});
+  const size_t certificate = self.find("-----BEGIN CERT");
+  Write("tls.key", self.substr(0, certificate));
+  Write("tls.crt", self.substr(certificate));
+  Write("ca.crt", authority_.certificate());
+  std::filesystem::remove(path_ + "/self.pem");
+  std::filesystem::remove(path_ + "/ca.pem");
+  EXPECT_EQ(Fault(), "");
+}
+
+TEST_F(TlsDirectoryTest, NamesWhatIsWrong) {
+  Write("mode", "maybe");
+  EXPECT_EQ(Fault(), "the file mode has another word than accept, dial and require");
+  Write("mode", " accept\n");
+  Write("revoked", "0A1B\r\n\nann\n");
+  EXPECT_EQ(Fault(), "a line of the file revoked is no serial number");
+  Write("revoked", "0A1B\r\n\n");
+  EXPECT_EQ(Fault(), "");
+  Write("self.pem", authority_.Issue({"demo", 1, ""}, 364 * kDay, 365 * kDay));
+  EXPECT_EQ(Fault(), "the certificate in self.pem is not valid yet by the clock of this machine") << "a clock that is a year behind";
+  Write("self.pem", authority_.Issue({"demo", 1, ""}, -366 * kDay, -365 * kDay));
+  EXPECT_EQ(Fault(), "the certificate in self.pem has expired by the clock of this machine") << "or a year ahead";
+  EXPECT_EQ(Fault({"demo", 1, std::chrono::days(366)}), "") << "the operator asked for it";
+  Write("self.pem", TestAuthority().Issue({"demo", 1, ""}));
+  EXPECT_EQ(Fault(), "ca.pem does not name the CA of self.pem, so that others would not know it either");
+  std::filesystem::remove(path_ + "/self.pem");
+  EXPECT_EQ(Fault(), "there is no self.pem");
+  Write("self.pem", std::string(2 << 20, 'x'));
+  EXPECT_EQ(Fault(), path_ + "/self.pem is larger than 1 MiB");
+}
+
+TEST_F(TlsDirectoryTest, WarnsOfAKeyThatOthersCanRead) {
+  chmod((path_ + "/self.pem").c_str(), 0644);
+  TlsDirectory directory;
+  ASSERT_FALSE(directory.Open(path_, kFirst).has_value());
+  EXPECT_EQ(directory.current().warning, "others can read the private key; chmod 600 it, and issue a new one");
+}
+
+TEST_F(TlsDirectoryTest, NewFilesComeIntoForceOnlyIfTheyAreGood) {
+  TlsDirectory directory;
+  ASSERT_FALSE(directory.Open(path_, kFirst).has_value());
+  const std::string first = directory.current().self.serial;
+  EXPECT_EQ(directory.Refresh(Next()), "") << "nothing has changed";
+  Write("self.pem", authority_.Issue({"demo", 2, ""}));
+  const std::string refusal = directory.Refresh(Next());
+  EXPECT_NE(refusal.find("are not used: self.pem is of replica 2 of demo"), std::string::npos) << refusal;
+  EXPECT_EQ(directory.current().self.serial, first);
+  EXPECT_NE(directory.problem(), "");
+  EXPECT_EQ(directory.Refresh(Next()), "") << "told once";
+  Write("self.pem", authority_.Issue({"demo", 1, ""}));
+  Write("mode", "dial");
+  EXPECT_EQ(directory.Refresh(now_ + kSecond), "") << "it looks now and then only";
+  EXPECT_EQ(directory.Refresh(Next()), "the new files in " + path_ + " are in force, mode dial");
+  EXPECT_NE(directory.current().self.serial, first);
+  EXPECT_EQ(directory.problem(), "");
+}
+
+TEST_F(TlsDirectoryTest, WhoCopiesADirectoryWithoutItsModeLocksNobodyOut) {
+  Write("mode", "accept");
+  TlsDirectory directory;
+  ASSERT_FALSE(directory.Open(path_, kFirst).has_value());
+  std::filesystem::remove(path_ + "/mode");
+  EXPECT_NE(directory.Refresh(Next()).find("are not used: the file mode is gone"), std::string::npos);
+  EXPECT_EQ(directory.current().mode, TlsMode::kAccept);
+}
+
+}  // namespace
+}  // namespace bramah::net_real

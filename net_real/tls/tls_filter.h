@@ -1,0 +1,58 @@
+// TlsFilter: one end of a TLS connection, without its socket. What comes from the peer goes in and what goes to the peer comes out, in
+// whatever pieces, so a filter may begin with bytes that were read already, and move from thread to thread.
+#ifndef BRAMAH_NET_REAL_TLS_TLS_FILTER_H_
+#define BRAMAH_NET_REAL_TLS_TLS_FILTER_H_
+
+#include <openssl/ssl.h>
+
+#include <string>
+#include <string_view>
+
+#include "absl/functional/function_ref.h"
+#include "net_real/tls/openssl_ptr.h"
+
+namespace bramah::net_real {
+
+class TlsFilter {
+ public:
+  enum class End { kDials, kAccepts };
+
+  // `context` is shared: the caller may give it up. See MakeTlsContext.
+  TlsFilter(SSL_CTX* context, End end);
+  TlsFilter(const TlsFilter&) = delete;
+
+  // Takes the next bytes of the peer and gives `take` what they say, borrowed for the call; ends early when that returns false. Returns
+  // why the connection is over, cause and remedy; then Sealed() still tells the peer. Empty: it is not.
+  std::string Open(std::string_view sealed, absl::FunctionRef<bool(std::string_view plain)> take);
+  // What is said before the handshake is done waits for that.
+  void Seal(std::string_view plain);
+  // Takes out what is to be sent to the peer.
+  std::string Sealed();
+
+  // Whether both ends have shown who they are.
+  bool ready() const { return ready_; }
+  // The peer's certificate; null before ready().
+  const X509* peer() const { return ready_ ? SSL_get0_peer_certificate(ssl_.get()) : nullptr; }
+
+ private:
+  // Where the library reads and writes: what is here, without a copy.
+  static const BIO_METHOD* Pipe();
+  static int ReadIn(BIO* pipe, char* to, size_t size, size_t* got);
+  static int WriteOut(BIO* pipe, const char* from, size_t size, size_t* written);
+  static long Control(BIO* pipe, int command, long number, void* pointer);
+
+  std::string Read(absl::FunctionRef<bool(std::string_view plain)> take);
+  std::string Handshake();
+  // Says what is wrong, after a call of the library that returned `result`; empty: nothing but that the peer has to say more.
+  std::string Judge(int result);
+
+  std::string_view in_;  // what Open was given and the library has not read yet
+  std::string out_;
+  OpensslPtr<SSL, SSL_free> ssl_;
+  std::string early_;  // said before ready_
+  bool ready_ = false;
+};
+
+}  // namespace bramah::net_real
+
+#endif  // BRAMAH_NET_REAL_TLS_TLS_FILTER_H_

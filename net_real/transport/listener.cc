@@ -1,0 +1,107 @@
+#include "net_real/transport/listener.h"
+
+#include <cerrno>
+#include <utility>
+#include <vector>
+
+#include "asio/error.hpp"
+#include "net_real/base/endpoint.h"
+#include "net_real/transport/listen_address.h"
+
+namespace bramah::net_real {
+namespace {
+
+using asio::ip::tcp;
+
+constexpr Duration kCrowdPause = 5 * kMillisecond;
+constexpr Duration kErrorPause = 100 * kMillisecond;
+
+Failure CannotListen(const std::string& endpoint, const std::error_code& error) {
+  const bool taken = error.value() == EADDRINUSE;
+  return {kExitConfig, taken ? "port_in_use" : "cannot_listen", "cannot listen on " + endpoint + ": " + error.message(),
+          taken ? "stop the process that uses the port, or pass another --listen" : "pass a --listen that this machine owns"};
+}
+
+Failure Exposed(const std::string& endpoint, const tcp::endpoint& address) {
+  return {
+      kExitConfig, "bad_configuration",
+      endpoint + " is " + address.address().to_string() + ", which other machines can reach, and connections are not encrypted",
+      "name a directory of certificates with --tls, or accept the risk with --plaintext"};
+}
+
+std::string OnlyHere(const std::string& host, const tcp::endpoint& address) {
+  return host + " is " + address.address().to_string() +
+         " on this machine, so that no other can reach this replica; correct /etc/hosts" +
+         " or pass --listen ADDRESS:" + std::to_string(address.port());
+}
+
+}  // namespace
+
+std::optional<Failure> Listener::Bind(asio::io_context& io, const std::string& endpoint, bool exposed) {
+  endpoint_ = endpoint;
+  const std::optional<HostPort> parsed = ParseEndpoint(endpoint);
+  std::error_code error = asio::error::invalid_argument;
+  if (!parsed.has_value()) return CannotListen(endpoint, error);
+  const std::vector<tcp::endpoint> addresses = AddressesToListen(io, *parsed, error);
+  for (const tcp::endpoint& address : addresses) {
+    if (!exposed && !address.address().is_loopback()) return Exposed(endpoint, address);
+    error = BindTo(address);
+    // An address that this machine lacks is passed over. One whose port is taken is not: others would find that process.
+    if (error == asio::error::address_in_use) break;
+    if (!error) {
+      if (IsUnexpectedLoopback(*parsed, address.address())) warning_ = OnlyHere(parsed->host, address);
+      return std::nullopt;
+    }
+  }
+  return CannotListen(endpoint, error);
+}
+
+std::error_code Listener::BindTo(const tcp::endpoint& address) {
+  std::error_code error;
+  if (acceptor_.is_open()) acceptor_.close(error);
+  acceptor_.open(address.protocol(), error);
+  if (!error) acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
+  if (!error) acceptor_.bind(address, error);
+  return error;
+}
+
+uint16_t Listener::port() const {
+  std::error_code ignored;
+  return acceptor_.local_endpoint(ignored).port();
+}
+
+std::optional<Failure> Listener::Listen(size_t open_max, Taken taken) {
+  open_max_ = open_max;
+  taken_ = std::move(taken);
+  std::error_code error;
+  acceptor_.listen(tcp::acceptor::max_listen_connections, error);
+  if (error) return CannotListen(endpoint_, error);
+  AcceptNext();
+  return std::nullopt;
+}
+
+void Listener::Close() {
+  std::error_code ignored;
+  acceptor_.close(ignored);
+  pause_.cancel();
+}
+
+void Listener::AcceptNext() {
+  // Those whom there is no room for leave soon, and who has not said Hello yet has little time.
+  if (static_cast<size_t>(places_.use_count()) > open_max_) return AcceptAfter(kCrowdPause);
+  acceptor_.async_accept([this](std::error_code error, tcp::socket socket) {
+    if (error == asio::error::operation_aborted) return;
+    if (error) return AcceptAfter(kErrorPause);  // out of descriptors or memory, most likely: they come back
+    taken_(std::move(socket), places_);
+    AcceptNext();
+  });
+}
+
+void Listener::AcceptAfter(Duration pause) {
+  pause_.expires_at(ToTimePoint(Now() + pause));
+  pause_.async_wait([this](std::error_code cancelled) {
+    if (!cancelled && acceptor_.is_open()) AcceptNext();
+  });
+}
+
+}  // namespace bramah::net_real

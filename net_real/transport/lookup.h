@@ -1,0 +1,35 @@
+// Lookup: the addresses of a host's name, without holding up anybody. The system's resolver may take half a minute and cannot be
+// called off, so it works on a thread that nobody waits for, not even at exit; there is one per name, whoever asks meanwhile.
+#ifndef BRAMAH_NET_REAL_TRANSPORT_LOOKUP_H_
+#define BRAMAH_NET_REAL_TRANSPORT_LOOKUP_H_
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "asio/io_context.hpp"
+#include "asio/ip/address.hpp"
+
+namespace bramah::net_real {
+
+class Lookup {
+ public:
+  // In the order in which they are to be tried, which begins with another one each time: what answers at the first may be of no use.
+  // Empty: the name is not known, or nobody could say.
+  using Answer = std::function<void(const std::vector<asio::ip::address>& found)>;
+
+  // `answer` is called once, from the loop of `io`, unless this object goes first. `io` outlives this object.
+  Lookup(asio::io_context& io, const std::string& host, Answer answer);
+  Lookup(const Lookup&) = delete;
+  ~Lookup();
+
+ private:
+  struct Question;
+  struct Desk;  // where questions about the same name meet
+  std::shared_ptr<Question> question_;
+};
+
+}  // namespace bramah::net_real
+
+#endif  // BRAMAH_NET_REAL_TRANSPORT_LOOKUP_H_

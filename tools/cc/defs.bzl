@@ -1,0 +1,110 @@
+"""C++ rules that compile many small files as one translation unit, because most compile time goes into parsing the same headers.
+
+Names in anonymous namespaces must therefore be unique among those files. With --config=alone each file is compiled by itself.
+"""
+
+def write_unit(ctx, sources):
+    """Writes `<target name>.cc`, which includes the .cc files among `sources` in order of their paths. Returns the providers."""
+    out = ctx.actions.declare_file(ctx.label.name + ".cc")
+    paths = sorted([file.owner.package + "/" + file.owner.name for file in sources if file.extension == "cc"])
+    ctx.actions.write(out, "".join(["#include \"%s\"\n" % path for path in paths]))
+    return [DefaultInfo(files = depset([out]))]
+
+def _unit_source_impl(ctx):
+    return write_unit(ctx, ctx.files.srcs)
+
+_unit_source = rule(implementation = _unit_source_impl, attrs = {"srcs": attr.label_list(allow_files = True)})
+
+def _link_only_impl(ctx):
+    merged = cc_common.merge_cc_infos(cc_infos = [dep[CcInfo] for dep in ctx.attr.deps])
+    return [CcInfo(linking_context = merged.linking_context)]
+
+# The object code of `deps` without their headers.
+_link_only = rule(implementation = _link_only_impl, attrs = {"deps": attr.label_list(providers = [CcInfo])})
+
+def _bottom_up_impl(ctx):
+    inputs = _link_only_impl(ctx)[0].linking_context.linker_inputs.to_list()
+    return [CcInfo(linking_context = cc_common.create_linking_context(linker_inputs = depset(reversed(inputs))))]
+
+# The same in reverse link order: each library before those that depend on it.
+_bottom_up = rule(implementation = _bottom_up_impl, attrs = {"deps": attr.label_list(providers = [CcInfo])})
+
+def cc_unit(name, deps, srcs = None, hdrs = None, private_hdrs = [], visibility = None, testonly = None):
+    """A library that is compiled as one translation unit; by default the whole package without its tests.
+
+    Also declares `<name>_code`, the object code without headers. A cc_library that depends on it can show some of the headers to
+    packages that must not see the rest.
+
+    Args:
+      name: the library.
+      deps: all libraries whose headers the files include.
+      srcs: the .cc files.
+      hdrs: the headers that dependents may include.
+      private_hdrs: the headers that only `srcs` may include.
+      visibility: as for cc_library.
+      testonly: as for cc_library.
+    """
+    if srcs == None:
+        srcs = native.glob(["*.cc"], exclude = ["*_test.cc"])
+    if hdrs == None:
+        hdrs = native.glob(["*.h"], exclude = private_hdrs)
+    _unit_source(name = name + ".unit", srcs = srcs, testonly = testonly)
+    native.cc_library(
+        name = name + "_object",
+        srcs = hdrs + private_hdrs + select({"//tools/cc:alone": srcs, "//conditions:default": [name + ".unit"]}),
+        textual_hdrs = select({"//tools/cc:alone": [], "//conditions:default": srcs}),
+        deps = deps,
+        testonly = testonly,
+        alwayslink = True,  # for cc_program, and for tests and benchmarks, which register themselves
+    )
+
+    # Keeps `srcs` out of the inputs of dependents, which a change to a .cc file would otherwise recompile.
+    _link_only(name = name + "_code", deps = [name + "_object"], testonly = testonly)
+    native.cc_library(name = name, hdrs = hdrs, deps = [name + "_code"] + deps, visibility = visibility, testonly = testonly)
+
+def cc_program(name, deps, linkopts = [], testonly = None, visibility = None):
+    """A cc_binary made of `deps`, with the product's allocator and the lowest layers linked first.
+
+    The linker keeps the first copy of an inline function or template instance. In the usual order the core would run the less
+    optimised copies of a test or of the command line, which slows simulations by a fifth.
+    """
+    _bottom_up(name = name + "_parts", deps = deps, testonly = testonly)
+    native.cc_binary(
+        name = name,
+        deps = [name + "_parts"],
+        linkopts = ["-fuse-ld=lld"] + linkopts,  # other linkers need the usual order
+        malloc = "//tools/cc:malloc",
+        testonly = testonly,
+        visibility = visibility,
+    )
+
+def cc_tests(deps, data = [], private_hdrs = [], groups = {}):
+    """All `*_test.cc` of the package as one program, `:test_program`, and the test targets that run it.
+
+    Args:
+      deps: all libraries whose headers the tests include, besides GoogleTest.
+      data: the files that the tests read.
+      private_hdrs: generated files that the tests include.
+      groups: tests that need a process or tags of their own, as {target name: attributes of sh_test}. A group runs the tests of
+        its "files", by default `<target name>.cc`. `:unit_test`, tagged "quick", runs those of all other files.
+    """
+    srcs = native.glob(["*_test.cc"])
+    cc_unit(
+        name = "tests",
+        srcs = srcs,
+        hdrs = [],
+        private_hdrs = private_hdrs,
+        deps = deps + ["@debian//:gtest"],
+        visibility = ["//tools/unity:__pkg__"],
+        testonly = True,
+    )
+    cc_program(name = "test_program", deps = ["//tools/cc:test_main", "tests"], testonly = True)
+
+    targets = {name: dict({"files": [name + ".cc"]}, **attributes) for name, attributes in groups.items()}
+    grouped = [file for target in targets.values() for file in target["files"]]
+    others = [file for file in srcs if file not in grouped]
+    if others:
+        targets["unit_test"] = {"files": others, "tags": ["quick"]}
+    for name, attributes in targets.items():
+        files = attributes.pop("files")
+        native.sh_test(name = name, srcs = ["test_program"], args = files, data = data, **attributes)

@@ -1,0 +1,33 @@
+// The main function of every test program. usage: test_program [GTEST_FLAG...] [FILE...]
+// Runs the tests defined in the FILEs (base names such as log_test.cc), or all tests. Exit code 64 if a FILE defines no test.
+#include <cstdio>
+#include <set>
+#include <string>
+
+#include "gtest/gtest.h"
+
+int main(int argc, char** argv) {
+  testing::InitGoogleTest(&argc, argv);
+  const std::set<std::string> selected(argv + 1, argv + argc);
+  std::set<std::string> without_tests = selected;
+  std::string filter = GTEST_FLAG_GET(filter);
+  const testing::UnitTest& all = *testing::UnitTest::GetInstance();
+  for (int i = 0; i < all.total_test_suite_count() && !selected.empty(); ++i) {
+    const testing::TestSuite& suite = *all.GetTestSuite(i);
+    for (int k = 0; k < suite.total_test_count(); ++k) {
+      const testing::TestInfo& test = *suite.GetTestInfo(k);
+      const std::string path = test.file();
+      const std::string file = path.substr(path.rfind('/') + 1);
+      without_tests.erase(file);
+      if (selected.contains(file)) continue;
+      filter += filter.find('-') == std::string::npos ? '-' : ':';  // the patterns after '-' exclude tests
+      filter.append(suite.name()).append(".").append(test.name());
+    }
+  }
+  if (!without_tests.empty()) {
+    std::fprintf(stderr, "%s defines no test in this program; name a *_test.cc of its package\n", without_tests.begin()->c_str());
+    return 64;
+  }
+  GTEST_FLAG_SET(filter, filter);
+  return RUN_ALL_TESTS();
+}

@@ -1,0 +1,8 @@
+// In place of verb_sim.cc: a program without the simulator.
+#include "bramah/internal/simulation/sim_common.h"
+
+namespace bramah::cli {
+
+void AddSimulatorVerbs(CLI::App&, Context&, const SimArgs&) {}
+
+}  // namespace bramah::cli
