@@ -1,6 +1,5 @@
 // Commands under a lock as jobs: real terminals, real shells, a real cell. Every wait is for something observed.
 #include <signal.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -210,19 +209,16 @@ TEST_F(JobTest, ASignalReachesAStoppedCommandAndWhatItHasStarted) {
   EXPECT_TRUE(IsFree());
 }
 
-// Its process would be root's under sudo; here a copy of setpriv is what changes the user.
+// Its process would be root's under sudo. Here `bramah` runs as nobody and passes on the capabilities to change the user, so the test
+// needs no setuid file, which a killed test would leave behind.
 TEST_F(JobTest, SaysAtOnceThatItCannotStopWhatRunsAsAnotherUser) {
-  const auto other_user = Script("exec setpriv --reuid=65534 --regid=65534 --clear-groups true");
-  if (other_user->Wait().code != 0) GTEST_SKIP() << "only root can be two users, and nobody in a sandbox";
-  std::string programs = "/tmp/bramah-test-XXXXXX";  // others may not look into the usual place
-  ASSERT_NE(mkdtemp(programs.data()), nullptr);
-  ASSERT_EQ(chmod(programs.c_str(), 0755), 0);
-  fs::copy(fs::canonical(BramahPath()), programs + "/bramah");
-  fs::copy("/usr/bin/setpriv", programs + "/sudo");
-  ASSERT_EQ(chmod((programs + "/sudo").c_str(), 04755), 0);
-  const auto holder = Script("p=" + programs +
-                             "; exec setpriv --reuid=65534 --regid=65534 --clear-groups $p/bramah lock --lock-delay 1ms $l -- "
-                             "$p/sudo --reuid=0 --regid=0 --clear-groups sh -c 'echo $$ > $w/pid; exec sleep 600'");
+  const std::string as_nobody =
+      "exec setpriv --reuid=65534 --regid=65534 --clear-groups --inh-caps=+setuid,+setgid --ambient-caps=+setuid,+setgid ";
+  const std::string as_root = "setpriv --reuid=0 --regid=0 --clear-groups ";
+  if (Script(as_nobody + as_root + "true")->Wait().code != 0) GTEST_SKIP() << "only root can be two users, and not in a sandbox";
+  // By descriptor, because other users may not enter the folder of the binary.
+  const auto holder = Script(as_nobody + "/proc/self/fd/9 9< $b lock --lock-delay 1ms $l -- " + as_root +
+                             "sh -c 'echo $$ > $w/pid; exec sleep 600'");
   const pid_t command = ProcessIn("pid");
   EXPECT_TRUE(WaitFor([&] { return holder->err().find("bramah: warning: process ") == 0; })) << holder->err();
   holder->process().Signal(SIGSTOP);  // the lease runs out
@@ -233,7 +229,6 @@ TEST_F(JobTest, SaysAtOnceThatItCannotStopWhatRunsAsAnotherUser) {
   EXPECT_TRUE(holder->process().running());
   ASSERT_EQ(kill(command, SIGKILL), 0);
   EXPECT_EQ(holder->Wait().code, 76);
-  fs::remove_all(programs);
 }
 
 // After a kill -9 the command dies with its bramah, but what it had started does not.

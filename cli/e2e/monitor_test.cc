@@ -46,10 +46,24 @@ TEST_F(MonitoredServerTest, MeasuresWhatItDoes) {
 TEST_F(MonitoredServerTest, IsReadyWhileAMajorityRuns) {
   ASSERT_NO_FATAL_FAILURE(StartThree({"--metrics", "127.0.0.1:0"}));
   for (const auto& server : servers_) EXPECT_TRUE(WaitFor([&] { return IsReady(*server); }));
-  servers_[0]->process().Signal(SIGKILL);
-  for (int id : {1, 2}) EXPECT_TRUE(WaitFor([&] { return IsReady(*servers_[id]); }));
-  servers_[1]->process().Signal(SIGKILL);
-  const Background& last = *servers_[2];
+  // Waits until a master other than replica `former` serves, and returns its id; 0 if none does.
+  const auto master_after = [this](size_t former) {
+    nlohmann::json status;
+    const bool found = WaitFor([&] {
+      status = Status();
+      return status["phase"] == "serving" && status["master"] != former;
+    });
+    return found ? status["master"].get<size_t>() : 0;
+  };
+  const size_t first = master_after(0);
+  ASSERT_NE(first, 0u);
+  servers_[first - 1]->process().Signal(SIGKILL);
+  const size_t second = master_after(first);
+  ASSERT_NE(second, 0u);
+  const size_t third = 1 + 2 + 3 - first - second;
+  for (const size_t id : {second, third}) EXPECT_TRUE(WaitFor([&] { return IsReady(*servers_[id - 1]); }));
+  servers_[second - 1]->process().Signal(SIGKILL);
+  const Background& last = *servers_[third - 1];
   EXPECT_TRUE(WaitFor([&] { return !IsReady(last); }));
   EXPECT_NE(HttpGet(HttpOf(last), "/readyz").find("knows no master"), std::string::npos);
   EXPECT_TRUE(HttpGet(HttpOf(last), "/livez").starts_with("HTTP/1.1 200 "));

@@ -51,6 +51,13 @@ TEST_F(NamesTest, TerminalsGetNoCommandsFromOthers) {
       std::vector<std::string> args = {"-o", form};
       args.insert(args.end(), command.begin(), command.end());
       const Finished run = Run(args);
+      if (command[0] == "rm") {
+        EXPECT_EQ(run.code, 75);
+        EXPECT_NE(run.err.find("/ls/local/a [2J 2J b/x"), std::string::npos) << run.err;
+      } else {
+        EXPECT_EQ(run.code, 0) << run.err;
+        EXPECT_NE(run.out.find(form == "text" ? shown : "a\\u001b[2J\\u009b2J\\u202eb"), std::string::npos) << run.out;
+      }
       for (const std::string& text : {run.out, run.err}) {
         EXPECT_EQ(text.find_first_of("\x1b\xc2\xe2"), std::string::npos) << command[0] << ": " << text;
       }

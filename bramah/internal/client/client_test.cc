@@ -324,6 +324,7 @@ TEST(ClientLibrary, SaysWhatIsWrongWithItsOptions) {
   EXPECT_EQ(Explain(status).cause, "no master answered at 127.0.0.1:1 within 50ms");
 }
 
+// That these deadlines fire on the real loop. SimulationTest.OpenEndsAtTheEarliestDeadlineThatApplies checks exactly when.
 TEST(ClientLibrary, AllCallsTogetherMayTakeNoLongerThanTheirTotal) {
   Options options{.endpoints = {"127.0.0.1:1"}, .timeout = absl::InfiniteDuration(), .total_timeout = absl::Milliseconds(50)};
   EXPECT_TRUE(absl::IsDeadlineExceeded(Session::Open(options).status()));

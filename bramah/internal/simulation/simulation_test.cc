@@ -114,6 +114,49 @@ TEST_F(SimulationTest, WhoAskedFirstIsToldFirstThatNobodyAnswers) {
                                              "1 late 4 in vain", "1 late 5 in vain", "1 late 6 in vain"}));
 }
 
+// In simulated time, where a deadline can be checked exactly.
+TEST_F(SimulationTest, OpenEndsAtTheEarliestDeadlineThatApplies) {
+  const absl::Duration deadline = absl::Milliseconds(50);
+  const absl::Duration later = absl::Seconds(1);
+  for (const Options& options : {Options{.timeout = deadline}, Options{.timeout = deadline, .total_timeout = later},
+                                 Options{.timeout = absl::InfiniteDuration(), .total_timeout = deadline},
+                                 Options{.timeout = absl::InfiniteDuration(), .open_timeout = deadline},
+                                 Options{.timeout = deadline / 2, .open_timeout = deadline},
+                                 Options{.total_timeout = deadline, .open_timeout = later}}) {
+    absl::Duration took;
+    Run([&](SimulatedHost& host, ScriptedProcess&) {
+      if (host.number() != 1) return;
+      // No master is elected so soon after the start.
+      Session::OpenAsync(options).Then([&took, &host, began = host.Now()](const absl::StatusOr<Session>& session) {
+        EXPECT_TRUE(absl::IsDeadlineExceeded(session.status())) << session.status();
+        took = host.Now() - began;
+      });
+    });
+    EXPECT_EQ(took, deadline);
+  }
+}
+
+TEST_F(SimulationTest, LaterCallsGetOnlyWhatIsLeftOfTheTotalTimeout) {
+  absl::Duration took;
+  const auto script = [&took](SimulatedHost& host, ScriptedProcess& self) {
+    if (host.number() != 1) return;
+    Session::OpenAsync({.total_timeout = absl::Seconds(3)}).Then([&self](absl::StatusOr<Session> session) {
+      if (session.ok()) self.session = *std::move(session);
+    });
+    host.After(absl::Seconds(2), [&took, &host, &self, began = host.Now()] {
+      ASSERT_TRUE(self.session.has_value());
+      self.session->ReadAsync("/ls/local/a").Then([&took, &host, began](const absl::StatusOr<File>& file) {
+        EXPECT_TRUE(absl::IsDeadlineExceeded(file.status())) << file.status();
+        took = host.Now() - began;
+      });
+    });
+  };
+  Run(script,
+      "fault { kind: PAUSE process: \"r1\" at_ns: 1900000000 for_ns: 2000000000 }"
+      "fault { kind: PAUSE process: \"r2\" at_ns: 1900000000 for_ns: 2000000000 }");
+  EXPECT_EQ(took, absl::Seconds(3));
+}
+
 TEST_F(SimulationTest, AProcessThatDiesIsMadeAnewAndForgetsWhatItWaitedFor) {
   Run([](SimulatedHost& host, ScriptedProcess& self) {
         self.Say("comes");
