@@ -15,6 +15,7 @@
 #include "CLI/Formatter.hpp"
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/text.h"
+#include "bramah/internal/version/version.h"
 #include "cli/admin/verbs.h"
 #include "cli/bench/verbs.h"
 #include "cli/cert/verbs.h"
@@ -140,7 +141,7 @@ int Main(int argc, char** argv) {
   CLI::App app("Bramah: a lock service, its simulator and its tools.", "bramah");
   app.require_subcommand(1);
   app.fallthrough();  // global options may follow the verb
-  app.set_version_flag("--version", "bramah 0.1");
+  app.set_version_flag("--version", std::string("bramah ") + Version());
   const GlobalOptions globals(app, context);
   AddServerVerb(app, context);
   AddCellVerbs(app, context);

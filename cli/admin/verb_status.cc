@@ -102,6 +102,7 @@ ordered_json JsonOf(const CellStatus& status) {
     const v1::MemberState* const seen = replica.reachable ? SeenByMaster(status, replica.reply.member()) : nullptr;
     replicas.back()["behind"] = seen == nullptr ? ordered_json() : ordered_json(seen->behind());
     replicas.back()["silent_ms"] = seen == nullptr ? ordered_json() : ordered_json(seen->silent_ns() / kMillisecond);
+    replicas.back()["version"] = replica.reply.version().empty() ? ordered_json() : ordered_json(replica.reply.version());
     replicas.back()["tls"] = JsonOfTls(replica.reply, std::chrono::system_clock::now());
   }
   return {{"cell", status.cell},     {"cell_id", status.cell_id == 0 ? ordered_json() : ordered_json(Hex16(status.cell_id))},
@@ -159,7 +160,7 @@ void PrintText(const CellStatus& status) {
   std::printf("cell %s: master %s, phase %s, epoch %llu, leases up to %lld ms%s\n",
               status.cell.empty() ? "?" : Escaped(status.cell).c_str(), master.c_str(), Escaped(status.phase).c_str(),
               static_cast<unsigned long long>(status.epoch), static_cast<long long>(status.lease_max / kMillisecond), id.c_str());
-  std::printf("%-4s %-22s %-8s %-10s %-6s %-8s %s\n", "ID", "ENDPOINT", "PID", "ROLE", "TERM", "COMMIT", "APPLIED");
+  std::printf("%-4s %-22s %-8s %-10s %-6s %-8s %-8s %s\n", "ID", "ENDPOINT", "PID", "ROLE", "TERM", "COMMIT", "APPLIED", "VERSION");
   for (const net_real::ReplicaStatus& replica : status.replicas) {
     const std::string endpoint = Escaped(replica.endpoint);
     if (!replica.reachable) {
@@ -167,11 +168,12 @@ void PrintText(const CellStatus& status) {
                   replica.refusal.empty() ? "unreachable" : ("refuses: " + Escaped(replica.refusal)).c_str());
       continue;
     }
-    std::printf("%-4u %-22s %-8llu %-10s %-6llu %-8llu %llu\n", replica.reply.member(), endpoint.c_str(),
+    std::printf("%-4u %-22s %-8llu %-10s %-6llu %-8llu %-8llu %s\n", replica.reply.member(), endpoint.c_str(),
                 static_cast<unsigned long long>(replica.process_id), Escaped(replica.reply.role()).c_str(),
                 static_cast<unsigned long long>(replica.reply.term()),
                 static_cast<unsigned long long>(replica.reply.commit_index()),
-                static_cast<unsigned long long>(replica.reply.applied_index()));
+                static_cast<unsigned long long>(replica.reply.applied_index()),
+                replica.reply.version().empty() ? "<0.3" : Escaped(replica.reply.version()).c_str());
   }
   PrintRecovery(status);
   PrintMissed(status);

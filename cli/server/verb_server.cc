@@ -11,6 +11,7 @@
 
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/text.h"
+#include "bramah/internal/version/version.h"
 #include "cli/process/loop.h"
 #include "cli/server/config_options.h"
 #include "cli/server/event_log.h"
@@ -66,6 +67,7 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
   };
   options.on_line = [&log](const std::string& line) { log.Write(line); };
   options.on_status = [&log](v1::StatusReply& status) {
+    status.set_version(Version());
     v1::Counter* dropped = status.add_counters();
     dropped->set_name("log_lines_dropped");
     dropped->set_value(log.dropped());

@@ -1,4 +1,5 @@
-// `sim`: the simulator. Its subcommands are in bramah/internal/simulation, because the simulation of a user's service has them too.
+// `sim`: the simulator. Its subcommands are in bramah/internal/simulation, because the simulation of a user's service has them
+// too.
 #ifndef BRAMAH_CLI_SIM_VERBS_H_
 #define BRAMAH_CLI_SIM_VERBS_H_
 

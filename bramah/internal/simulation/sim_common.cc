@@ -5,12 +5,14 @@
 #include "bramah/internal/command_line/input.h"
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
+#include "bramah/internal/version/version.h"
 #include "sim/check/checker_ids.h"
 
 namespace bramah::cli {
 namespace {
 
 constexpr size_t kPlanBytesMax = 256 << 20;  // a day of a large cell is a few MB
+constexpr std::string_view kWrittenBy = "# written-by: bramah ";
 
 bool IsSeed(const std::string& text) {
   return text.starts_with("0x") || text.starts_with("0X") || text.find_first_not_of("0123456789") == std::string::npos;
@@ -20,6 +22,23 @@ std::string IgnoreFlag(const SimArgs& args) {
   std::string flag;
   for (const std::string& id : args.ignored) flag += (flag.empty() ? " --ignore " : ",") + id;
   return flag;
+}
+
+std::string VersionFlag() { return std::string(" --from-version ") + Version(); }
+
+// The version that the text of a plan file names; empty if it names none.
+std::string VersionOfPlan(std::string_view text) {
+  const size_t at = text.find(kWrittenBy);
+  if (at == std::string_view::npos) return "";
+  text.remove_prefix(at + kWrittenBy.size());
+  return std::string(text.substr(0, text.find_first_of(" \t\r\n")));
+}
+
+// Not with JSON: programs expect only an error on stderr, and find the version in the result.
+void WarnOfOtherVersion(const Context& context, const std::string& subject, const std::string& version) {
+  if (context.json || version.empty() || version == Version()) return;
+  Warn(context, subject + " comes from version " + version + " and this is " + Version() + ", so the run may differ",
+       "use that version to reproduce it exactly");
 }
 
 }  // namespace
@@ -69,7 +88,7 @@ sim::PlanOptions OptionsOf(const SimArgs& args) {
   return options;
 }
 
-std::optional<Failure> LoadPlan(const SimArgs& args, v1::Plan* plan) {
+std::optional<Failure> LoadPlan(const Context& context, const SimArgs& args, v1::Plan* plan) {
   if (IsSeed(args.subject)) {
     const std::optional<uint64_t> seed = ParseNumber(args.subject);
     if (!seed.has_value())
@@ -77,6 +96,7 @@ std::optional<Failure> LoadPlan(const SimArgs& args, v1::Plan* plan) {
     absl::StatusOr<v1::Plan> made = sim::MakePlan(*seed, OptionsOf(args));
     if (!made.ok()) return UsageFailure(std::string(made.status().message()), "see 'bramah sim plan --help'");
     *plan = *std::move(made);
+    WarnOfOtherVersion(context, "seed " + args.subject, args.from_version);
     return std::nullopt;
   }
   std::string text;
@@ -96,7 +116,15 @@ std::optional<Failure> LoadPlan(const SimArgs& args, v1::Plan* plan) {
                    "repair the plan; 'bramah sim plan SEED' prints a good one"};
   }
   *plan = *std::move(parsed);
+  WarnOfOtherVersion(context, args.subject, args.from_version.empty() ? VersionOfPlan(text) : args.from_version);
   return std::nullopt;
+}
+
+std::string PlanFileText(const v1::Plan& plan) {
+  std::string text = sim::FormatPlan(plan);
+  size_t header_end = 0;
+  while (text[header_end] == '#') header_end = text.find('\n', header_end) + 1;
+  return text.insert(header_end, std::string(kWrittenBy) + Version() + "\n");
 }
 
 const char* VerdictName(sim::Verdict verdict) {
@@ -117,7 +145,7 @@ std::string ReproLine(uint64_t seed, const SimArgs& args) {
   if (!args.durability.empty()) line += " --durability " + args.durability;
   if (args.options.held_to_always) line += " --held-to-always";
   if (!args.options.profile.empty()) line += " --profile " + Quoted(args.options.profile);
-  return line + IgnoreFlag(args);
+  return line + VersionFlag() + IgnoreFlag(args);
 }
 
 std::string ReproLine(const SimArgs& args) {
@@ -127,7 +155,7 @@ std::string ReproLine(const SimArgs& args) {
 
 std::string ReplayLine(const std::string& program, const std::string& file) {
   const bool needs_folder = IsSeed(file) || file.starts_with("-");
-  return program + " replay " + Quoted(needs_folder ? "./" + file : file);
+  return program + " replay " + Quoted(needs_folder ? "./" + file : file) + VersionFlag();
 }
 
 nlohmann::ordered_json ViolationJson(const sim::Violation& violation, uint64_t seed, const std::string& repro) {

@@ -26,6 +26,7 @@ struct SimArgs {
   sim::RunOptions run;                     // how plans are run
   std::string program = "bramah sim";      // in the lines that reproduce a run
   std::vector<std::string> ignored;  // checkers whose reports do not count
+  std::string from_version;          // of the program that printed the command line; empty: unknown
 };
 
 // Adds run, replay, shrink, plan and checkers; `defaults` is what their command lines begin with.
@@ -38,12 +39,15 @@ void AddIgnoreFlag(CLI::App& verb, SimArgs& args);
 // The options as MakePlan wants them. REQUIRES: the command line was parsed.
 sim::PlanOptions OptionsOf(const SimArgs& args);
 
-// The plan of args.subject; exit 64 for a bad profile, 65 for a bad file, 74 for one that cannot be read.
-std::optional<Failure> LoadPlan(const SimArgs& args, v1::Plan* plan);
+// The plan of args.subject; exit 64 for a bad profile, 65 for a bad file, 74 for one that cannot be read. Warns if the
+// command line or the file comes from another version, whose run may have been different.
+std::optional<Failure> LoadPlan(const Context& context, const SimArgs& args, v1::Plan* plan);
+// The contents of a plan file. It names this program's version in a comment, which earlier releases can read too.
+std::string PlanFileText(const v1::Plan& plan);
 
 const char* VerdictName(sim::Verdict verdict);
 
-// "bramah sim replay 17 --duration 60s --replicas 5": brings the same run back.
+// "bramah sim replay 17 --duration 60s --replicas 5 --from-version 0.3+g1e90b13": brings the same run back.
 std::string ReproLine(uint64_t seed, const SimArgs& args);
 // The same for whatever args.subject is.
 std::string ReproLine(const SimArgs& args);

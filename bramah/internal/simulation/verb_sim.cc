@@ -16,6 +16,7 @@
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/simulation/sim_common.h"
 #include "bramah/internal/simulation/sim_sweep.h"
+#include "bramah/internal/version/version.h"
 #include "net_real/base/clock.h"
 #include "nlohmann/json.hpp"
 #include "sim/check/checker_ids.h"
@@ -91,7 +92,8 @@ ordered_json JsonOf(const SweepResult& sweep, const SimArgs& args) {
           {"violations", violations},
           {"inconclusive", inconclusive},
           {"partly_judged", partly_judged},
-          {"probes_missing", missing}};
+          {"probes_missing", missing},
+          {"version", Version()}};
 }
 
 void PrintText(const ordered_json& json) {
@@ -189,7 +191,8 @@ ordered_json JsonOf(const Replay& replay, const SimArgs& args) {
           {"simulated_seconds", Seconds(replay.result.simulated)},
           {"wall_seconds", wall},
           {"simulated_to_wall", Ratio(Seconds(replay.result.simulated), wall)},
-          {"note", replay.result.note}};
+          {"note", replay.result.note},
+          {"version", Version()}};
 }
 
 void PrintSummary(const Replay& replay, const SimArgs& args) {
@@ -209,7 +212,7 @@ void PrintSummary(const Replay& replay, const SimArgs& args) {
 
 int RunReplay(const Context& context, const ReplayArgs& args) {
   Replay replay;
-  if (auto failure = LoadPlan(args.sim, &replay.plan)) return Report(context, *failure);
+  if (auto failure = LoadPlan(context, args.sim, &replay.plan)) return Report(context, *failure);
   std::ofstream trace;
   sim::RunOptions options = args.sim.run;
   options.paranoid = args.paranoid;
@@ -248,7 +251,7 @@ struct ShrinkArgs {
 
 int RunShrink(const Context& context, const ShrinkArgs& args) {
   v1::Plan plan;
-  if (auto failure = LoadPlan(args.sim, &plan)) return Report(context, *failure);
+  if (auto failure = LoadPlan(context, args.sim, &plan)) return Report(context, *failure);
   const sim::RunResult before = sim::RunPlan(plan, args.sim.run);
   if (before.violations.empty()) {
     return Report(context, {net_real::kExitBadData, "nothing_to_shrink", args.sim.subject + " runs without a violation",
@@ -263,7 +266,7 @@ int RunShrink(const Context& context, const ShrinkArgs& args) {
   const sim::ShrinkResult shrunk = sim::Shrink(plan, before.violations[0].checker, options);
   if (options.progress != nullptr) std::fprintf(stderr, "\r\033[K");
   std::ofstream file(args.out);
-  file << sim::FormatPlan(shrunk.plan);
+  file << PlanFileText(shrunk.plan);
   file.close();
   if (!file)
     return Report(context, {net_real::kExitIo, "io", "cannot write " + args.out + ": " + std::strerror(errno),
@@ -276,7 +279,8 @@ int RunShrink(const Context& context, const ShrinkArgs& args) {
                {"items_after", shrunk.items_after},
                {"trace_hash", shrunk.plan.trace_hash()},
                {"out", args.out},
-               {"repro", repro}});
+               {"repro", repro},
+               {"version", Version()}});
   } else {
     std::printf("%s: %u items became %u in %u runs\n    %s\n", shrunk.checker.c_str(), shrunk.items_before, shrunk.items_after,
                 shrunk.runs, repro.c_str());
@@ -286,8 +290,8 @@ int RunShrink(const Context& context, const ShrinkArgs& args) {
 
 int RunPlanVerb(const Context& context, const SimArgs& args) {
   v1::Plan plan;
-  if (auto failure = LoadPlan(args, &plan)) return Report(context, *failure);
-  const std::string text = sim::FormatPlan(plan);
+  if (auto failure = LoadPlan(context, args, &plan)) return Report(context, *failure);
+  const std::string text = PlanFileText(plan);
   std::fwrite(text.data(), 1, text.size(), stdout);
   return net_real::kExitOk;
 }
@@ -311,6 +315,8 @@ CLI::App* AddSubjectVerb(CLI::App& sim, Context& context, const std::string& nam
   CLI::App* verb = sim.add_subcommand(name, help);
   verb->add_option("subject", common.subject, "A seed (decimal or 0x) or a plan file")->required()->type_name("SEED|PLAN");
   AddPlanFlags(*verb, common);
+  verb->add_option("--from-version", common.from_version, "Version that reported the run; warns if this program is another")
+      ->type_name("VERSION");
   verb->callback([args, run, &context] { context.run = [args, run, &context] { return run(context, *args); }; });
   return verb;
 }

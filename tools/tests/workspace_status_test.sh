@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# The version names the commit of a checkout or an archive, marks uncommitted changes, and never names another project's commit.
+set -euo pipefail
+
+# reports FOLDER COMMIT
+reports() {
+  local said
+  said=$("$1/tools/workspace_status")
+  [ "$said" = "${2:+STABLE_BRAMAH_COMMIT $2}" ] || { echo "in $1: expected '$2', got '$said'"; exit 1; }
+}
+
+checkout=$TEST_TMPDIR/checkout
+mkdir -p "$checkout/tools"
+cp -L .gitattributes "$checkout"
+cp -L tools/{lib.sh,workspace_status} "$checkout/tools"
+cd "$checkout"
+sed -i "s/^readonly archived=.*/readonly archived='\$Format:%H\$'/" tools/workspace_status  # this tree may be an archive itself
+git init -q
+reports . ''
+
+git add .
+git -c user.name=test -c user.email=test@localhost commit -qm first
+commit=$(git rev-parse HEAD | cut -c 1-7)
+reports . "$commit"
+
+mkdir archive vendored
+git archive HEAD | tar -x -C archive
+reports archive "$commit"
+cp -r tools vendored
+reports vendored ''
+reports . "$commit"
+
+echo >> tools/lib.sh
+reports . "$commit.dirty"
