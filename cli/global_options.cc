@@ -61,16 +61,16 @@ std::string SetPrincipal(const std::string& name, Context& context) {
 }  // namespace
 
 GlobalOptions::GlobalOptions(CLI::App& app, Context& context) {
-  Add(app, "-o,--output", "BRAMAH_OUTPUT", "FORM", "text", "text or json",
+  Add(app, "-o,--output", "BRAMAH_OUTPUT", "FORM", "text", "Output format: text or json (`sim plan` always prints text)",
       [&context](const std::string& text) { return SetOutput(text, context); });
   Add(app, "--timeout", "BRAMAH_TIMEOUT", "DURATION", "10s",
-      "How long to wait for the cell; `lock` and `elect` wait for ever unless told",
+      "Time to wait for the cell; `lock` and `elect` wait indefinitely by default",
       [&context](const std::string& text) { return SetTimeout(text, context); });
   Add(app, "--endpoints", "BRAMAH_ENDPOINTS", "LIST", "", "Replicas of the cell: host:port,...",
       [&context](const std::string& text) { return SetEndpoints(text, context); });
-  Add(app, "--principal", "BRAMAH_PRINCIPAL", "NAME", "login name", "Who you are, for ACLs; without --tls the cell takes your word for it",
+  Add(app, "--principal", "BRAMAH_PRINCIPAL", "NAME", "login name", "Principal for ACLs; not authenticated without --tls",
       [&context](const std::string& text) { return SetPrincipal(text, context); });
-  Add(app, "--tls", "BRAMAH_TLS", "DIR", "", "Encrypt, and prove who you are: a directory of 'bramah cert principal'",
+  Add(app, "--tls", "BRAMAH_TLS", "DIR", "", "Use mutual TLS with this directory from 'bramah cert principal'",
       [&context](const std::string& text) {
         context.tls_directory = text;
         return std::string();

@@ -38,26 +38,27 @@ namespace bramah::cli {
 namespace {
 
 constexpr const char* kFooter =
-    "Paths are /ls/<cell>/... or /ls/local/... (whatever cell the endpoints belong to). Durations: 500ms, 5s, 1m30s.\n"
-    "A failure is one line on stderr, `bramah: CODE: cause; remedy`, or {\"error\":{code,message,remedy}} with -o json.\n"
-    "JSON is UTF-8 (bytes that are none become U+FFFD; contents of files come in base64 then). Numbers above 2^53, which some\n"
-    "programs change, are there as text too, in fields that end in _text.\n"
-    "\n"
-    "Exit codes: 0 ok; 64 usage or malformed path; 65 bad data (log, plan, history, contents above 256 KiB);\n"
-    "69 cell unavailable; 70 internal error; 73 wrong or foreign data directory; 74 input/output;\n"
-    "75 conflict or time-out; 76 lock lost or uncertain; 77 permission; 78 configuration or port in use;\n"
-    "128+n ended by signal n. `lock --` and `elect --` return the command's own code otherwise (126, 127: it could\n"
-    "not be run). `sim` verdicts: 0 ok, 1 violation, 2 inconclusive.\n"
-    "\n"
-    "Environment: BRAMAH_ENDPOINTS, BRAMAH_TIMEOUT, BRAMAH_OUTPUT, BRAMAH_PRINCIPAL, BRAMAH_TLS stand for --endpoints,\n"
-    "--timeout, --output, --principal, --tls. BRAMAH_CELL_DIR is the --dir of `cell status` and its like.\n"
-    "A command run by `lock` or `elect` gets BRAMAH_ENDPOINTS and BRAMAH_PRINCIPAL as given here, BRAMAH_LOCK_PATH (as you\n"
-    "wrote it: a name may hold line breaks and quotes, so quote it), BRAMAH_LOCK_MODE, BRAMAH_LOCK_GENERATION (an integer\n"
-    "that rises with every holder: pass it to what the lock protects), BRAMAH_LOCK_PERMIT (which one of --permits,\n"
-    "from 0: the integer rises with every holder of that one), BRAMAH_SEQUENCER (all of this in a form that `check`\n"
-    "verifies and nobody can forge), BRAMAH_SESSION.\n"
-    "\n"
-    "With --tls (BRAMAH_TLS) everything is encrypted, and a certificate proves who you are: see 'bramah cert --help'.";
+    "Paths are /ls/<cell>/... or /ls/local/... (the cell at the endpoints). Durations: 500ms, 5s, 1m30s.\n"
+    "An error is one line on stderr, `bramah: CODE: cause; remedy`, or {\"error\":{code,message,remedy}} with -o json.\n"
+    "JSON is UTF-8: file contents that are not valid UTF-8 are base64-encoded, and other invalid bytes become U+FFFD.\n"
+    "Some programs round integers above 2^53, so these also appear as strings, in fields that end in _text.\n\n"
+    "Exit codes: 0 success; 64 usage error or malformed path; 65 invalid data (log, plan, history, contents above 256 KiB);\n"
+    "69 cell unreachable; 70 internal error; 73 unusable or foreign data directory; 74 I/O error; 75 conflict or timeout;\n"
+    "76 lock lost or possibly lost; 77 permission denied; 78 invalid configuration or port in use;\n"
+    "128+n terminated by signal n. Otherwise, `lock --` and `elect --` return the command's exit code (126, 127: it could\n"
+    "not be executed). `sim`: 0 no violation, 1 violation, 2 inconclusive.\n\n"
+    "Environment: BRAMAH_ENDPOINTS, BRAMAH_TIMEOUT, BRAMAH_OUTPUT, BRAMAH_PRINCIPAL and BRAMAH_TLS set the defaults of\n"
+    "--endpoints, --timeout, --output, --principal and --tls. BRAMAH_CELL_DIR sets the default --dir of `cell status` and\n"
+    "the other subcommands that control a local cell.\n\n"
+    "`lock` and `elect` set these variables for their command:\n"
+    "  BRAMAH_ENDPOINTS, BRAMAH_PRINCIPAL, BRAMAH_TLS: as passed to bramah\n"
+    "  BRAMAH_LOCK_PATH: the path as given; quote it, because it may contain line breaks and quotes\n"
+    "  BRAMAH_LOCK_MODE: the mode in which the lock is held\n"
+    "  BRAMAH_LOCK_GENERATION: the fencing token for the protected resource; increases when the lock goes from free to held\n"
+    "  BRAMAH_LOCK_PERMIT: the index of the permit, from 0 (see --permits); each permit has its own generation\n"
+    "  BRAMAH_SEQUENCER: name, mode, generation and permit as a signed string that `check` verifies\n"
+    "  BRAMAH_SESSION: the session that holds the lock\n\n"
+    "With --tls (BRAMAH_TLS), connections are encrypted and authenticated by certificates: see 'bramah cert --help'.";
 
 // Whether errors are to be JSON, even if the command line cannot be parsed.
 bool WantsJson(const std::vector<std::string>& args) {
@@ -92,7 +93,7 @@ void PointToGlobals(CLI::App& app) {
     std::string footer = verb->get_footer();
     while (footer.ends_with('\n')) footer.pop_back();
     if (!footer.empty()) footer += "\n\n";
-    verb->footer(footer + "-o, --timeout, --endpoints and --principal: see 'bramah --help'.");
+    verb->footer(footer + "For global options, see 'bramah --help'.");
   }
 }
 

@@ -32,10 +32,10 @@ std::optional<Failure> WriteManual(const CLI::App& app, const std::filesystem::p
 }  // namespace
 
 void AddManualVerb(CLI::App& app, Context& context) {
-  CLI::App* verb = app.add_subcommand("manual", "Write man pages and completions for shells, as they lie below /usr/share");
+  CLI::App* verb = app.add_subcommand("manual", "Write man pages and shell completions in the layout of /usr/share");
   verb->group("");
   auto directory = std::make_shared<std::string>();
-  verb->add_option("directory", *directory, "Where to")->required()->type_name("DIR");
+  verb->add_option("directory", *directory, "Output directory")->required()->type_name("DIR");
   verb->callback([directory, &app, &context] {
     context.run = [directory, &app, &context] {
       const std::optional<Failure> failure = WriteManual(app, *directory);

@@ -40,7 +40,7 @@ int RunNewSecret(const Context& context) {
 
 void AddCellSecretVerb(CLI::App& cell, Context& context) {
   CLI::App* verb = cell.add_subcommand(
-      "new-secret", "Let the cell at --endpoints sign sequencers with a new secret: who has read a disk or a backup knows the old one");
+      "new-secret", "Rotate the secret that signs sequencers in the cell at --endpoints, after a disk or backup has leaked");
   verb->callback([&context] { context.run = [&context] { return RunNewSecret(context); }; });
 }
 

@@ -180,7 +180,8 @@ void AddChange(CLI::App& group, Context& context, const char* name, const char* 
   CLI::App* verb = group.add_subcommand(name, help);
   auto change = std::make_shared<v1::MemberChange>();
   if (leaves) {
-    verb->add_option_function<uint32_t>("ID", [change](const uint32_t& id) { change->set_leaves(id); }, "Number of the replica that leaves")
+    verb->add_option_function<uint32_t>(
+            "ID", [change](const uint32_t& id) { change->set_leaves(id); }, "Id of the replica to remove")
         ->required()
         ->check(CLI::PositiveNumber)
         ->type_name("N");
@@ -188,7 +189,7 @@ void AddChange(CLI::App& group, Context& context, const char* name, const char* 
   if (joins) {
     verb->add_option_function<std::string>(
             "MEMBER", [change](const std::string& text) { *change->mutable_joins() = ParseMember(text); },
-            "The new replica: a number greater than any before, and where it listens")
+            "The new replica's id (greater than any used before) and endpoint")
         ->required()
         ->type_name("ID=HOST:PORT");
   }
@@ -198,23 +199,24 @@ void AddChange(CLI::App& group, Context& context, const char* name, const char* 
 }  // namespace
 
 void AddMembersVerbs(CLI::App& app, Context& context) {
-  CLI::App* group = app.add_subcommand("members", "The replicas that make up the cell");
+  CLI::App* group = app.add_subcommand("members", "Manage the cell's membership");
   group->require_subcommand(1);
-  CLI::App* list = group->add_subcommand("list", "Show them as the master sees them");
+  CLI::App* list = group->add_subcommand("list", "Show the master's view of the members");
   list->callback([&context] { context.run = [&context] { return RunList(context); }; });
-  AddChange(*group, context, "add", "Let a new replica join; it votes as soon as it has caught up", false, true);
-  AddChange(*group, context, "remove", "Let a replica leave, running or lost", true, false);
-  AddChange(*group, context, "replace", "Let a new replica take the place of another, running or lost", true, true);
-  CLI::App* move = group->add_subcommand("move", "Tell the cell that a replica is at another endpoint, where it runs already");
+  AddChange(*group, context, "add", "Add a replica; it becomes a voter once it has caught up", false, true);
+  AddChange(*group, context, "remove", "Remove a running or lost replica", true, false);
+  AddChange(*group, context, "replace", "Replace a running or lost replica with a new one", true, true);
+  CLI::App* move = group->add_subcommand("move", "Update a replica's endpoint; it must already listen there");
   auto moved = std::make_shared<v1::MemberChange>();
   move->add_option_function<std::string>(
-          "MEMBER", [moved](const std::string& text) { *moved->mutable_moves() = ParseMember(text); }, "Its number, and where it listens now")
+          "MEMBER", [moved](const std::string& text) { *moved->mutable_moves() = ParseMember(text); },
+          "The replica's id and new endpoint")
       ->required()
       ->type_name("ID=HOST:PORT");
   move->callback([moved, &context] { context.run = [moved, &context] { return RunChange(context, *moved); }; });
-  CLI::App* transfer = group->add_subcommand("transfer", "Have another replica be master, without the pause of an election");
+  CLI::App* transfer = group->add_subcommand("transfer", "Transfer leadership without waiting for an election timeout");
   auto successor = std::make_shared<uint32_t>(0);
-  transfer->add_option("ID", *successor, "Number of the next master; whoever is ready first unless given")->type_name("N");
+  transfer->add_option("ID", *successor, "Id of the next master (default: the first replica that is ready)")->type_name("N");
   transfer->callback([successor, &context] { context.run = [successor, &context] { return RunTransfer(context, *successor); }; });
 }
 

@@ -77,15 +77,15 @@ int RunEnd(const Context& context, const std::string& text) {
 }  // namespace
 
 void AddSessionsVerbs(CLI::App& app, Context& context) {
-  CLI::App* group = app.add_subcommand("sessions", "Who uses the cell: list sessions, end one");
+  CLI::App* group = app.add_subcommand("sessions", "List or end client sessions");
   group->require_subcommand(1);
-  CLI::App* list = group->add_subcommand("list", "Show every session with what it has");
+  CLI::App* list = group->add_subcommand("list", "List sessions with their handles, locks and cache sizes");
   auto only = std::make_shared<bool>(false);
-  list->add_flag("--holding-up", *only, "Only those that keep a write of somebody else waiting");
+  list->add_flag("--holding-up", *only, "Show only sessions that are delaying another client's write");
   list->callback([only, &context] { context.run = [only, &context] { return RunSessions(context, *only); }; });
-  CLI::App* end = group->add_subcommand("end", "End a session; its client may rely on it for the rest of its lease");
+  CLI::App* end = group->add_subcommand("end", "End a session; its client may rely on it until the lease expires");
   auto id = std::make_shared<std::string>();
-  end->add_option("SESSION", *id, "As 'bramah sessions list' shows it")->required()->type_name("ID");
+  end->add_option("SESSION", *id, "Session id from 'bramah sessions list'")->required()->type_name("ID");
   end->callback([id, &context] { context.run = [id, &context] { return RunEnd(context, *id); }; });
 }
 

@@ -209,7 +209,7 @@ int RunStatus(const Context& context) {
 }  // namespace
 
 void AddStatusVerb(CLI::App& app, Context& context) {
-  CLI::App* verb = app.add_subcommand("status", "Show every replica's view of itself; exit 69 if no master serves");
+  CLI::App* verb = app.add_subcommand("status", "Show each replica's status; exit 69 if no master is serving");
   verb->callback([&context] { context.run = [&context] { return RunStatus(context); }; });
 }
 

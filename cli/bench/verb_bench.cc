@@ -180,10 +180,10 @@ int RunBench(const Context& context, const BenchArgs& args) {
 }  // namespace
 
 void AddBenchVerb(CLI::App& app, Context& context) {
-  CLI::App* verb = app.add_subcommand("bench", "Measure how fast a cell is, without touching what is in it");
+  CLI::App* verb = app.add_subcommand("bench", "Measure a cell's throughput and latency without changing existing nodes");
   auto args = std::make_shared<BenchArgs>();
   std::vector<std::string> names;
-  std::string footer = "Workloads, and what one operation is:\n";
+  std::string footer = "Workloads and their operations:\n";
   for (const Workload& workload : Workloads()) {
     names.emplace_back(workload.name);
     footer += "  " + names.back() + std::string(14 - names.back().size(), ' ') + workload.meaning + "\n";
@@ -192,22 +192,21 @@ void AddBenchVerb(CLI::App& app, Context& context) {
     verb->add_option(name, *value, help)->capture_default_str()->check(CLI::Range(least, most))->type_name("N");
   };
   LoadOptions& load = args->load;
-  verb->add_option("workload", args->workloads, "What to measure; all but 'sessions' unless told")
+  verb->add_option("workload", args->workloads, "Workloads to run (default: all except 'sessions')")
       ->check(CLI::IsMember(names))
       ->type_name("WORKLOAD");
-  AddDuration(*verb, "--duration", &load.duration, "How long each workload is measured");
-  add_count("--in-flight", &load.in_flight, 1, 512, "Operations at a time");
-  add_count("--sessions", &load.sessions, 1, 1'000, "Sessions that share them");
-  add_count("--files", &load.files, 1, 10'000, "Files that are written and read in turn");
-  add_count("--size", &load.content_length, 0, kContentBytesMax, "Bytes of each file");
-  add_count("--idle-sessions", &load.idle_sessions, 1, 100'000, "How many the workload 'sessions' opens");
-  verb->add_option("--below", args->below, "Where it makes a directory for its files")
+  AddDuration(*verb, "--duration", &load.duration, "Measurement time per workload");
+  add_count("--in-flight", &load.in_flight, 1, 512, "Number of operations in flight");
+  add_count("--sessions", &load.sessions, 1, 1'000, "Number of sessions that share the operations");
+  add_count("--files", &load.files, 1, 10'000, "Number of files to write and read in turn");
+  add_count("--size", &load.content_length, 0, kContentBytesMax, "File size in bytes");
+  add_count("--idle-sessions", &load.idle_sessions, 1, 100'000, "Session count of the 'sessions' workload");
+  verb->add_option("--below", args->below, "Parent of the benchmark's directory")
       ->capture_default_str()
       ->type_name("PATH");
   verb->footer(footer +
-               "\n"
-               "The files are ephemeral and lie in a directory of their own, bench-..., which goes when this command ends.\n"
-               "It gives up when nothing was answered for as long as --timeout.");
+               "\nThe files are ephemeral. Their directory, bench-..., is removed when this command exits.\n"
+               "The benchmark fails if it receives no response for the duration of --timeout.");
   verb->callback([args, &context] { context.run = [args, &context] { return EndAsAsked(RunBench(context, *args)); }; });
 }
 

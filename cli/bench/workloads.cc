@@ -310,12 +310,12 @@ std::optional<Interruption> RunLoad(const LoadSite& site, Measurement* measureme
 const std::vector<Workload>& Workloads() {
   static const std::vector<Workload> kWorkloads = {
       {"puts", "write a file", true, RunLoad<FileLoad<v1::SET_CONTENTS>>},
-      {"reads", "read a file as it is now", true, RunLoad<FileLoad<v1::GET_CONTENTS>>},
-      {"cached-reads", "the same by clients that keep a consistent cache", true, RunLoad<FileLoad<v1::GET_CONTENTS, true>>},
-      {"locks", "acquire and release a free lock", true, RunLoad<LockLoad>},
-      {"hand-overs", "from the release of one lock that all want to the next grant", true, RunLoad<HandOverLoad>},
-      {"events", "from a put to its event in another session", true, RunLoad<EventLoad>},
-      {"sessions", "open a session; all are kept for --duration then", false, RunLoad<SessionLoad>},
+      {"reads", "read a file (linearizable, uncached)", true, RunLoad<FileLoad<v1::GET_CONTENTS>>},
+      {"cached-reads", "read a file through the consistent client cache", true, RunLoad<FileLoad<v1::GET_CONTENTS, true>>},
+      {"locks", "acquire and release an uncontended lock", true, RunLoad<LockLoad>},
+      {"hand-overs", "hand over a contended lock, timed from release to the next grant", true, RunLoad<HandOverLoad>},
+      {"events", "deliver an event to another session, timed from the put", true, RunLoad<EventLoad>},
+      {"sessions", "open a session; all then stay open for --duration", false, RunLoad<SessionLoad>},
   };
   return kWorkloads;
 }

@@ -159,45 +159,45 @@ CLI::App* AddVerb(CLI::App& group, Context& context, const char* name, const cha
 }
 
 void AddAuthority(CLI::App& verb, const ArgsPtr& args) {
-  verb.add_option("DIR", args->directory, "Directory of the CA")->required()->type_name("DIR");
+  verb.add_option("DIR", args->directory, "CA directory")->required()->type_name("DIR");
 }
 
 void AddOrder(CLI::App& verb, const ArgsPtr& args, uint32_t days) {
   args->order.days = days;
-  verb.add_option("--out", args->order.directory, "Gets self.pem, which is key and certificate, and ca.pem; made if missing")
+  verb.add_option("--out", args->order.directory, "Directory for self.pem (key and certificate) and ca.pem; created if missing")
       ->required()
       ->type_name("DIR");
-  verb.add_option("--days", args->order.days, "How long it is valid, at most until the CA ends")
+  verb.add_option("--days", args->order.days, "Validity in days, capped at the CA's expiry")
       ->capture_default_str()
       ->type_name("N");
-  verb.add_flag("--renew", args->order.renew, "Replace the files that are there, of the same name; other CAs in ca.pem stay");
+  verb.add_flag("--renew", args->order.renew, "Replace existing files of the same identity; keep other CAs in ca.pem");
 }
 
 }  // namespace
 
 void AddCertVerbs(CLI::App& app, Context& context) {
-  CLI::App* group = app.add_subcommand("cert", "Certificates for replicas and users of a cell, and a CA that issues them");
+  CLI::App* group = app.add_subcommand("cert", "Manage a cell's CA and its replica and client certificates");
   group->require_subcommand(1);
   const auto add = [&](const char* name, const char* help, int (*run)(const Context&, const CertArgs&)) {
     const auto args = std::make_shared<CertArgs>();
     return std::pair(AddVerb(*group, context, name, help, args, run), args);
   };
-  const auto [ca, made] = add("ca", "Make a CA for one cell, valid for ten years", RunCa);
+  const auto [ca, made] = add("ca", "Create a CA for one cell, valid for ten years", RunCa);
   AddAuthority(*ca, made);
   ca->add_option("--cell", made->cell, "Name of the cell")->required()->type_name("NAME");
-  const auto [replica, server] = add("replica", "Issue the certificate of a replica", RunIssue);
+  const auto [replica, server] = add("replica", "Issue a replica certificate", RunIssue);
   AddAuthority(*replica, server);
-  replica->add_option("--id", server->replica, "The replica's number")->required()->type_name("N");
+  replica->add_option("--id", server->replica, "Replica id")->required()->type_name("N");
   AddOrder(*replica, server, kReplicaDays);
-  const auto [principal, user] = add("principal", "Issue the certificate of a user or a program, for ACLs", RunIssue);
+  const auto [principal, user] = add("principal", "Issue a client certificate for a user or program", RunIssue);
   AddAuthority(*principal, user);
-  principal->add_option("NAME", user->principal, "As ACLs have it")->required()->type_name("NAME");
+  principal->add_option("NAME", user->principal, "Principal name, as used in ACLs")->required()->type_name("NAME");
   AddOrder(*principal, user, kPrincipalDays);
-  const auto [revoke, lost] = add("revoke", "Note all certificates of somebody as revoked", RunRevoke);
+  const auto [revoke, lost] = add("revoke", "Add all certificates of a principal or replica to the revocation list", RunRevoke);
   AddAuthority(*revoke, lost);
-  revoke->add_option("NAME", lost->principal, "A principal")->type_name("NAME");
-  revoke->add_option("--replica", lost->replica, "Instead: the number of a replica")->type_name("N");
-  const auto [show, shown] = add("show", "Show what is in PEM files; exit 78 if a certificate has ended", RunShow);
+  revoke->add_option("NAME", lost->principal, "Principal name")->type_name("NAME");
+  revoke->add_option("--replica", lost->replica, "Replica id, instead of a principal")->type_name("N");
+  const auto [show, shown] = add("show", "Describe PEM files; exit 78 if a certificate has expired", RunShow);
   show->add_option("FILE", shown->files, "A PEM file, or - for standard input")->required()->type_name("PATH");
   AddCertCheckVerb(*group, context);
 }

@@ -92,7 +92,7 @@ int RunCertCheck(Context& context) {
 void AddCertCheckVerb(CLI::App& cert, Context& context) {
   CLI::App* verb = cert.add_subcommand(
       "check",
-      "Ask every replica of a cell about its certificate, and say what comes next; exit 78 if something has to be mended first");
+      "Check every replica's certificate and report the next step; exit 78 if a problem must be fixed first");
   verb->callback([&context] { context.run = [&context] { return RunCertCheck(context); }; });
 }
 

@@ -135,21 +135,25 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
 }  // namespace
 
 void AddRestoreVerb(CLI::App& group, Context& context) {
-  CLI::App* verb = group.add_subcommand("restore", "Make the first replica of a new cell that has the nodes of a backup");
+  CLI::App* verb = group.add_subcommand("restore", "Create the first replica of a new cell from a backup");
   auto args = std::make_shared<RestoreArgs>();
-  verb->add_option("FILE", args->file, "A backup")->required()->type_name("PATH");
-  verb->add_option("--dir", args->directory, "Data directory of the new replica; missing or empty")->required()->type_name("DIR");
-  verb->add_option("--listen", args->endpoint, "Where the new replica will listen, as others reach it")->required()->type_name("HOST:PORT");
-  verb->add_option("--cell", args->cell, "Name of the new cell; that of the old one unless given")->type_name("NAME");
-  verb->add_option("--id", args->id, "Number of the new replica, greater than any of the old cell; the next one unless given")
+  verb->add_option("FILE", args->file, "Backup file")->required()->type_name("PATH");
+  verb->add_option("--dir", args->directory, "Data directory of the new replica; must be missing or empty")
+      ->required()
+      ->type_name("DIR");
+  verb->add_option("--listen", args->endpoint, "Endpoint of the new replica, as clients and peers reach it")
+      ->required()
+      ->type_name("HOST:PORT");
+  verb->add_option("--cell", args->cell, "Name of the new cell (default: the old name)")->type_name("NAME");
+  verb->add_option("--id", args->id, "Id of the new replica, greater than any in the old cell (default: the next id)")
       ->check(CLI::PositiveNumber)
       ->type_name("N");
   verb->add_option("--incarnation", args->incarnation,
-                   "Greater than that of any cell restored from this one before, so that fencing tokens rise; one more than the backup's "
-                   "unless given")
+                   "Must exceed that of any earlier restore, so that fencing tokens increase (default: the backup's plus 1)")
       ->check(CLI::PositiveNumber)
       ->type_name("N");
-  verb->add_flag("--at-once", args->at_once, "Do not wait a minute before serving: nobody has used the old cell for so long");
+  verb->add_flag("--at-once", args->at_once,
+                 "Skip the one-minute wait before serving; safe only if the old cell has been unused for that long");
   verb->callback([args, &context] { context.run = [args, &context] { return RunRestore(context, *args); }; });
 }
 

@@ -230,7 +230,7 @@ int RunVerify(const Context& context, const LogArgs& args) {
 }  // namespace
 
 void AddLogVerbs(CLI::App& app, Context& context) {
-  CLI::App* group = app.add_subcommand("log", "The data directory of a replica that does not run; nothing is changed there");
+  CLI::App* group = app.add_subcommand("log", "Examine a stopped replica's data directory (read-only)");
   group->require_subcommand(1);
   const auto args = std::make_shared<LogArgs>();
   const auto add = [&](const char* name, const char* help, int (*run)(const Context&, const LogArgs&)) {
@@ -239,13 +239,13 @@ void AddLogVerbs(CLI::App& app, Context& context) {
     verb->callback([args, run, &context] { context.run = [args, run, &context] { return run(context, *args); }; });
     return verb;
   };
-  CLI::App* inspect = add("inspect", "Show whose it is, term and vote, the snapshot, and the entries of the log", RunInspect);
-  CLI::Option* from = inspect->add_option("--from", args->from, "Show all entries from this index on")->type_name("N");
-  inspect->add_option("--last", args->last, "Show so many entries, the last ones")
+  CLI::App* inspect = add("inspect", "Show the replica's identity, term, vote, snapshot and log entries", RunInspect);
+  CLI::Option* from = inspect->add_option("--from", args->from, "Show all entries starting at this index")->type_name("N");
+  inspect->add_option("--last", args->last, "Show the last N entries")
       ->capture_default_str()
       ->type_name("N")
       ->excludes(from);
-  add("verify", "Check all that a start would check, and files that a start passes over", RunVerify);
+  add("verify", "Run the startup checks, and also check files that startup skips", RunVerify);
 }
 
 }  // namespace bramah::cli

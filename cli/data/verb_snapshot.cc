@@ -261,30 +261,30 @@ int RunDiff(const Context& context, const std::string& first, const std::string&
 }  // namespace
 
 void AddSnapshotVerbs(CLI::App& app, Context& context) {
-  CLI::App* group = app.add_subcommand("snapshot", "Backups of a cell, and new cells made of them");
+  CLI::App* group = app.add_subcommand("snapshot", "Back up and restore a cell");
   group->require_subcommand(1);
   const auto add_file = [](CLI::App* verb, const char* name, const char* help) {
     auto path = std::make_shared<std::string>();
     verb->add_option(name, *path, help)->required()->type_name("PATH");
     return path;
   };
-  CLI::App* save = group->add_subcommand("save", "Write the state of a running cell, or of one replica that is stopped, into a file");
-  auto to = add_file(save, "FILE", "Where to; it is replaced when the new one is whole");
+  CLI::App* save = group->add_subcommand("save", "Back up a running cell or a stopped replica to a file");
+  auto to = add_file(save, "FILE", "Output file; replaced only once the new backup is complete");
   auto directory = std::make_shared<std::string>();
-  save->add_option("--dir", *directory, "Instead of a running cell: data directory of a replica of which no majority is left")
+  save->add_option("--dir", *directory, "Read a stopped replica's data directory instead, after loss of quorum")
       ->type_name("DIR");
   save->callback([to, directory, &context] {
     context.run = [to, directory, &context] { return directory->empty() ? SaveCell(context, *to) : SaveDirectory(context, *to, *directory); };
   });
-  CLI::App* info = group->add_subcommand("info", "Show what a backup is of");
+  CLI::App* info = group->add_subcommand("info", "Show a backup's metadata");
   auto shown = add_file(info, "FILE", "A backup");
   info->callback([shown, &context] { context.run = [shown, &context] { return RunInfo(context, *shown); }; });
-  CLI::App* verify = group->add_subcommand("verify", "Check that a backup is whole and makes sense");
+  CLI::App* verify = group->add_subcommand("verify", "Check that a backup is complete and consistent");
   auto checked = add_file(verify, "FILE", "A backup");
   verify->callback([checked, &context] { context.run = [checked, &context] { return RunVerify(context, *checked); }; });
   CLI::App* diff = group->add_subcommand("diff", "Show which nodes differ between two backups");
-  auto first = add_file(diff, "FIRST", "The earlier one");
-  auto second = add_file(diff, "SECOND", "The later one");
+  auto first = add_file(diff, "FIRST", "Earlier backup");
+  auto second = add_file(diff, "SECOND", "Later backup");
   diff->callback([first, second, &context] { context.run = [first, second, &context] { return RunDiff(context, *first, *second); }; });
   AddRestoreVerb(*group, context);
 }

@@ -186,8 +186,8 @@ TEST(UsageTest, HelpNamesEveryVerbTheCodesAndTheLimits) {
   EXPECT_EQ(run.err, "");
   for (const char* word :
        {"server", "cell", "status", "ls", "cat", "batch", "put", "create", "rm", "stat", "lock", "elect",
-        "Tell whether the lock", "Print what happens", "ACL names of a node", "session", "Measure how fast",
-        "data directory of a replica", "sim", "64 usage", "65 bad data", "69 cell",
+        "Check whether a sequencer", "Print a node's events", "ACL names of a node", "session", "throughput and latency",
+        "replica's data directory", "sim", "64 usage", "65 invalid data", "69 cell",
         "70", "73", "74", "75", "76", "77", "78", "128+n", "BRAMAH_ENDPOINTS", "BRAMAH_TLS"}) {
     EXPECT_NE(run.out.find(word), std::string::npos) << word;
   }

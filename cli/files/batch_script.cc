@@ -13,22 +13,19 @@ using net_real::Failure;
 
 const char* const kBatchGrammar =
     "  if PATH exists | absent | generation N | is VALUE    every guard must be true\n"
-    "  put PATH VALUE        write a file that exists\n"
-    "  add PATH N            add to the number in a file that exists\n"
-    "  create PATH [VALUE]   make a file\n"
-    "  mkdir PATH            make a directory\n"
-    "  rm PATH               remove\n"
-    "  else                  what follows is done if a guard is false\n"
-    "Empty lines, and lines that begin with #, count for nothing.\n"
-    "\n"
-    "A PATH ends at the first blank; one with blanks in it stands in quotes, as in a shell: '/ls/local/my file', \"...\", or\n"
-    "$'...' with \\n and \\t. Nothing is expanded. A VALUE is the rest of the line as it is, quotes included: put /ls/local/a "
-    "\"x\"\n"
-    "writes three characters. Only behind a PATH in quotes a VALUE may stand in quotes, too, and is then what is in them; this\n"
-    "way a value can have several lines. What could be meant in two ways is refused: a backslash before a blank, a tab in a\n"
-    "PATH, or 'put /ls/local/my file new' while there is a file of the name 'my file'.\n"
-    "\n"
-    "Files may be UTF-8 or UTF-16, with line ends of any one kind.";
+    "  put PATH VALUE        write an existing file\n"
+    "  add PATH N            add N to the integer in an existing file\n"
+    "  create PATH [VALUE]   create a file\n"
+    "  mkdir PATH            create a directory\n"
+    "  rm PATH               remove a node\n"
+    "  else                  apply the following lines if a guard is false\n"
+    "Empty lines and lines that begin with # are ignored.\n\n"
+    "A PATH ends at the first space. Quote a PATH that contains spaces as in a shell: '/ls/local/my file', \"...\", or\n"
+    "$'...' with \\n and \\t. Nothing is expanded. A VALUE is the literal rest of the line, including quotes:\n"
+    "put /ls/local/a \"x\" writes three characters. Only after a quoted PATH can the VALUE be quoted too; its quotes are\n"
+    "then removed, and it can contain line breaks. Ambiguous input is rejected: a backslash before a space, a tab in a\n"
+    "PATH, or 'put /ls/local/my file new' when a file named 'my file' exists.\n\n"
+    "The script may be UTF-8 or UTF-16, with any consistent style of line endings.";
 
 namespace {
 

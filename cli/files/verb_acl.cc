@@ -182,18 +182,17 @@ void AddAclVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand("acl", "Show or set the ACL names of a node");
   auto args = std::make_shared<AclArgs>();
   verb->add_option("path", args->path, "/ls/<cell>/...")->required()->type_name("PATH");
-  verb->add_option("--read", args->acl.read, "ACL of those who may read it")->type_name("NAME");
-  verb->add_option("--write", args->acl.write, "ACL of those who may write, lock and remove it, and make children")
+  verb->add_option("--read", args->acl.read, "ACL for reading the node")->type_name("NAME");
+  verb->add_option("--write", args->acl.write, "ACL for writing, locking and removing the node, and creating children")
       ->type_name("NAME");
-  verb->add_option("--change", args->acl.change, "ACL of those who may set these names")->type_name("NAME");
-  verb->add_option("--if-generation", args->if_generation, "Only if the ACL generation is this one")->type_name("N");
-  verb->add_flag("--force", args->force, "Set --change although nobody could ever set these names again");
+  verb->add_option("--change", args->acl.change, "ACL for changing the node's ACL names")->type_name("NAME");
+  verb->add_option("--if-generation", args->if_generation, "Apply only if the ACL generation is N")->type_name("N");
+  verb->add_flag("--force", args->force, "Set --change even if no principal could change the ACL names again");
   verb->footer(
-      "An ACL is the file /acl/NAME of the cell: principals, separated by blanks or line ends. 'everyone' and 'nobody' need no\n"
-      "file; a file that does not exist lists nobody, and you are warned. New nodes take the names of their directory. Rights "
-      "are\n"
-      "looked at when a node is opened, removed, or its ACL names are set. Exit 77: permission denied. 75: refused, for nobody\n"
-      "could undo it.");
+      "An ACL is the cell's file /acl/NAME, which lists principals separated by spaces or line breaks. 'everyone' and\n"
+      "'nobody' need no file. A missing file counts as an empty list and causes a warning. New nodes inherit their\n"
+      "directory's ACL names. Permissions are checked when a node is opened or removed, or its ACL names are set.\n"
+      "Exit 77: permission denied. Exit 75: the change was rejected because no principal could undo it.");
   verb->callback([args, &context] { context.run = [args, &context] { return RunAcl(context, *args); }; });
 }
 

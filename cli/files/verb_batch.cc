@@ -168,9 +168,9 @@ int RunBatch(const Context& context, const std::string& file) {
 
 void AddBatchVerb(CLI::App& app, Context& context) {
   const auto file = std::make_shared<std::string>("-");
-  CLI::App* const verb = app.add_subcommand("batch", "Change several nodes at once: all of it happens, or nothing");
-  verb->add_option("file", *file, "Lines as below; - for standard input")->capture_default_str()->type_name("FILE");
-  verb->footer(std::string("Lines:\n") + kBatchGrammar);
+  CLI::App* const verb = app.add_subcommand("batch", "Change several nodes in one atomic transaction");
+  verb->add_option("file", *file, "Script (syntax below); - for standard input")->capture_default_str()->type_name("FILE");
+  verb->footer(std::string("Script syntax:\n") + kBatchGrammar);
   verb->callback([file, &context] { context.run = [file, &context] { return RunBatch(context, *file); }; });
 }
 

@@ -242,7 +242,7 @@ void AddReadVerb(CLI::App& app, Context& context, const std::string& name, const
   const auto args = std::make_shared<FileArgs>();
   CLI::App* const verb = AddVerb(app, context, name, help, args, work);
   const auto set = [args](const std::string& mode) { args->stale = mode == "stale"; };
-  verb->add_option_function<std::string>("--read", set, "current, or stale: as any one replica has it, even without a majority")
+  verb->add_option_function<std::string>("--read", set, "current: linearizable; stale: from any replica, even without a quorum")
       ->check(CLI::IsMember({"current", "stale"}))
       ->type_name("MODE")
       ->default_str("current");
@@ -262,26 +262,28 @@ void AddFileVerbs(CLI::App& app, Context& context) {
   AddReadVerb(app, context, "ls", "List the children of a directory", List);
   AddReadVerb(app, context, "cat", "Print the contents of a file", Cat);
   auto add_args = std::make_shared<FileArgs>();
-  CLI::App* add = AddVerb(app, context, "add", "Add to the number in a file, and print it", add_args, AddNumber);
-  add->add_option("delta", add_args->delta, "What to add; after -- if it is negative")->required()->type_name("INTEGER");
-  add->add_option("--min", add_args->min, "Fail if the sum would be less")->type_name("INTEGER");
-  add->add_option("--max", add_args->max, "Fail if the sum would be more")->type_name("INTEGER");
+  CLI::App* add = AddVerb(app, context, "add", "Add to the integer in a file and print the result", add_args, AddNumber);
+  add->add_option("delta", add_args->delta, "Amount to add; put -- before a negative amount")->required()->type_name("INTEGER");
+  add->add_option("--min", add_args->min, "Fail if the result would be below this")->type_name("INTEGER");
+  add->add_option("--max", add_args->max, "Fail if the result would be above this")->type_name("INTEGER");
   auto put_args = std::make_shared<FileArgs>();
   CLI::App* put = AddVerb(app, context, "put", "Set the contents of a file, creating it if needed", put_args, Put);
   AddContents(*put, put_args, "Contents; standard input if absent or -");
-  put->add_option("--if-generation", put_args->if_generation, "Only if the content generation is this one")->type_name("N");
+  put->add_option("--if-generation", put_args->if_generation, "Write only if the content generation is N")->type_name("N");
   put->callback([put_args, &context] { context.run = [put_args, &context] { return RunPut(context, *put_args); }; });
   auto create_args = std::make_shared<FileArgs>();
   CLI::App* create = AddVerb(app, context, "create", "Create a file or directory; its parent must exist", create_args, Create);
   AddContents(*create, create_args, "Initial contents; - for standard input");
-  create->add_flag("--dir", create_args->directory, "A directory");
-  create->add_flag("--ephemeral", create_args->ephemeral, "A file that goes when this command ends; it stays until a signal");
-  create->add_flag("--owned", create_args->owned, "A file that goes when this command's session ends; it stays until a signal");
-  create->add_flag("--both", create_args->both, "With --dir: a directory that has contents as well");
+  create->add_flag("--dir", create_args->directory, "Create a directory");
+  create->add_flag("--ephemeral", create_args->ephemeral,
+                   "Create a file that exists while any client has it open, and keep it open until a signal arrives");
+  create->add_flag("--owned", create_args->owned,
+                   "Create a file that is removed when this command's session ends, and run until a signal arrives");
+  create->add_flag("--both", create_args->both, "With --dir: create a directory that also has contents");
   create->callback(
       [create_args, &context] { context.run = [create_args, &context] { return RunCreate(context, *create_args); }; });
   AddVerb(app, context, "rm", "Remove a file or an empty directory", std::make_shared<FileArgs>(), Remove);
-  AddReadVerb(app, context, "stat", "Show a node's numbers and its lock", Stat);
+  AddReadVerb(app, context, "stat", "Show a node's metadata and lock state", Stat);
 }
 
 }  // namespace bramah::cli

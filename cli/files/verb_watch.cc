@@ -97,14 +97,14 @@ int RunWatch(const Context& context, const WatchArgs& args) {
 }  // namespace
 
 void AddWatchVerb(CLI::App& app, Context& context) {
-  CLI::App* verb = app.add_subcommand("watch", "Print what happens to a node, until it is removed or a signal comes");
+  CLI::App* verb = app.add_subcommand("watch", "Print a node's events until it is removed or a signal arrives");
   auto args = std::make_shared<WatchArgs>();
   verb->add_option("path", args->path, "/ls/<cell>/...")->required()->type_name("PATH");
-  verb->add_option("--count", args->count, "End after so many events of the node")->type_name("N");
+  verb->add_option("--count", args->count, "Exit after N events on the node")->type_name("N");
   verb->footer(
-      "Lines: 'watching', then 'contents' (written), 'children' (of a directory: one was made, removed or written), 'locked',\n"
-      "'removed'; generations rise. Several changes may be shown as one. 'failed_over' and 'events_lost': contents, children\n"
-      "and removal are looked after, but an acquisition of the lock may have gone unseen.");
+      "Prints 'watching', then one line per event: 'contents' (written), 'children' (a child was created, removed or\n"
+      "written), 'locked' or 'removed'. Generations increase. Changes may be coalesced. After 'failed_over' or\n"
+      "'events_lost', contents, children and removal are rechecked, but a lock acquisition may have been missed.");
   verb->callback([args, &context] { context.run = [args, &context] { return RunWatch(context, *args); }; });
 }
 

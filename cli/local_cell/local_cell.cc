@@ -82,7 +82,7 @@ std::optional<Failure> OpenTlsOf(const LocalCell::Json& cell, Context& context) 
 }
 
 void AddDirectoryOption(CLI::App& verb, std::string* directory) {
-  verb.add_option("--dir", *directory, "The directory of the cell, as 'cell up' has it [" + std::string(kDirectoryVariable) + "]")
+  verb.add_option("--dir", *directory, "Directory of the cell that 'cell up' runs [" + std::string(kDirectoryVariable) + "]")
       ->type_name("DIR");
 }
 

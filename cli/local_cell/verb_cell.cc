@@ -30,22 +30,22 @@ int RunUp(const Context& context, const CellUpOptions& options, bool named) {
 }  // namespace
 
 void AddCellVerbs(CLI::App& app, Context& context) {
-  CLI::App* cell = app.add_subcommand("cell", "A whole cell on this machine");
+  CLI::App* cell = app.add_subcommand("cell", "Run and control a local cell, or rotate the secret of the cell at --endpoints");
   cell->require_subcommand(1);
-  CLI::App* up = cell->add_subcommand("up", "Start the replicas as processes and stay in the foreground until SIGINT or SIGTERM");
+  CLI::App* up = cell->add_subcommand("up", "Start a cell of local processes and stay in the foreground until SIGINT or SIGTERM");
   auto options = std::make_shared<CellUpOptions>();
-  up->add_option("-n,--replicas", options->replicas, "Number of replicas, 5 unless the directory remembers another")
+  up->add_option("-n,--replicas", options->replicas, "Number of replicas (default: as saved in --dir, otherwise 5)")
       ->check(CLI::Range(1, 15))
       ->type_name("N");
   up->add_option("--dir", options->directory,
-                 "Data and ports; used again by a restart. Without it a temporary one, removed at the end")
+                 "Directory for data and ports, reused on restart (default: temporary, removed on exit)")
       ->type_name("DIR");
-  up->add_option("--name", options->name, "Name of the cell, demo unless the directory remembers another")->type_name("NAME");
+  up->add_option("--name", options->name, "Name of the cell (default: as saved in --dir, otherwise demo)")->type_name("NAME");
   up->add_flag("--tls", options->tls,
-               "Encrypt everything, with certificates in the directory of the cell, which goes on so at the next start");
+               "Use TLS, with certificates in the cell's directory; persists across restarts");
   up->add_flag("--restart", options->processes.restart,
-               "Start a replica again if it ends, unless its directory is gone or 'cell kill' ended it");
-  up->add_option("options", options->processes.server, "After --: options for every replica, see 'bramah server --help'")
+               "Restart a replica that exits, unless its directory is lost or 'cell kill' stopped it");
+  up->add_option("options", options->processes.server, "After --: options for every replica; see 'bramah server --help'")
       ->type_name("...");
   up->callback([options, &context] {
     const bool named = !context.tls_directory.empty();  // the environment is read later

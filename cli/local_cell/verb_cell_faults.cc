@@ -165,7 +165,7 @@ void AddReplicaVerb(CLI::App& cell, Context& context, const char* name, const ch
   const auto args = std::make_shared<FaultArgs>();
   AddFault(cell, context, name, help, args,
            [name, before](const Context& now, const FaultArgs& given) { return RunFault(now, given, name, before); })
-      ->add_option("REPLICA", args->replica, "Its number")
+      ->add_option("REPLICA", args->replica, "Replica id")
       ->required()
       ->type_name("N");
 }
@@ -175,13 +175,13 @@ void AddReplicaVerb(CLI::App& cell, Context& context, const char* name, const ch
 void AddCellFaultVerbs(CLI::App& cell, Context& context) {
   const auto status = std::make_shared<FaultArgs>();
   AddFault(cell, context, "status", "Show the replicas of a cell that 'cell up' runs", status, RunCellStatus)
-      ->add_flag("--json", status->json, "The same as -o json");
-  AddReplicaVerb(cell, context, "kill", "running", "End a replica at once (SIGKILL); it stays down until it is resumed");
-  AddReplicaVerb(cell, context, "pause", "running", "Let a replica stand still (SIGSTOP)");
-  AddReplicaVerb(cell, context, "resume", "paused", "Let a paused replica go on, or start one that is down");
+      ->add_flag("--json", status->json, "Same as -o json");
+  AddReplicaVerb(cell, context, "kill", "running", "Kill a replica (SIGKILL); it stays down until 'cell resume'");
+  AddReplicaVerb(cell, context, "pause", "running", "Pause a replica (SIGSTOP)");
+  AddReplicaVerb(cell, context, "resume", "paused", "Resume a paused replica, or start one that is down");
 
   const auto split = std::make_shared<FaultArgs>();
-  AddFault(cell, context, "partition", "Let replicas of different groups hear nothing of each other; clients reach all of them",
+  AddFault(cell, context, "partition", "Partition the replicas into isolated groups; clients still reach all replicas",
            split, [](const Context& now, const FaultArgs& args) { return RunPartition(now, args, "partition"); })
       ->add_option_function<std::vector<std::string>>(
           "GROUP",
@@ -190,12 +190,13 @@ void AddCellFaultVerbs(CLI::App& cell, Context& context) {
             split->groups.clear();
             for (const std::string& group : groups) TakeGroup(group, &named, &split->groups);
           },
-          "Numbers of replicas, 1,2 for example; who is in no group makes up one more together")
+          "Replica ids, for example 1,2; unlisted replicas form one more group")
       ->required()
       ->type_name("N,...");
-  AddFault(cell, context, "heal", "End the partition", std::make_shared<FaultArgs>(),
+  AddFault(cell, context, "heal", "Heal the partition", std::make_shared<FaultArgs>(),
            [](const Context& now, const FaultArgs& args) { return RunPartition(now, args, "heal"); });
-  AddFault(cell, context, "down", "End the cell in order, and return when it is down", std::make_shared<FaultArgs>(), RunDown);
+  AddFault(cell, context, "down", "Shut down the local cell gracefully and wait until it has stopped",
+           std::make_shared<FaultArgs>(), RunDown);
 }
 
 }  // namespace bramah::cli

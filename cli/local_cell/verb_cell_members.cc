@@ -155,13 +155,13 @@ int RunRemove(const Context& context, const std::string& directory, uint32_t id)
 
 void AddCellMemberVerbs(CLI::App& cell, Context& context) {
   const auto directory = std::make_shared<std::string>();
-  CLI::App* add = cell.add_subcommand("add", "Start one more replica and let it join the cell");
+  CLI::App* add = cell.add_subcommand("add", "Start a new replica and add it to the local cell");
   AddDirectoryOption(*add, directory.get());
   add->callback([directory, &context] { context.run = [directory, &context] { return RunAdd(context, *directory); }; });
-  CLI::App* remove = cell.add_subcommand("remove", "Let a replica leave the cell, and remove it with its directory");
+  CLI::App* remove = cell.add_subcommand("remove", "Remove a replica from the local cell and delete its directory");
   AddDirectoryOption(*remove, directory.get());
   const auto id = std::make_shared<uint32_t>(0);
-  remove->add_option("REPLICA", *id, "Its number")->required()->type_name("N");
+  remove->add_option("REPLICA", *id, "Replica id")->required()->type_name("N");
   remove->callback([directory, id, &context] {
     context.run = [directory, id, &context] { return RunRemove(context, *directory, *id); };
   });

@@ -192,11 +192,11 @@ int RunCellTls(const Context& context, const std::string& directory, const std::
 }  // namespace
 
 void AddCellTlsVerb(CLI::App& cell, Context& context) {
-  CLI::App* verb = cell.add_subcommand("tls", "Let the replicas of a cell speak TLS, or go back, while it serves");
+  CLI::App* verb = cell.add_subcommand("tls", "Advance or roll back the local cell's TLS mode while it serves");
   const auto directory = std::make_shared<std::string>();
   const auto mode = std::make_shared<std::string>();
   AddDirectoryOption(*verb, directory.get());
-  verb->add_option("MODE", *mode, "accept: replicas take plaintext and TLS; dial: and speak TLS to each other; require: only TLS")
+  verb->add_option("MODE", *mode, "accept: allow plaintext and TLS; dial: also use TLS between replicas; require: allow only TLS")
       ->required()
       ->check(CLI::IsMember({kSteps[0].mode, kSteps[1].mode, kSteps[2].mode}))
       ->type_name("MODE");

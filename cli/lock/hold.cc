@@ -139,13 +139,13 @@ void AddLockDelayOption(CLI::App& verb, Duration fallback, const std::shared_ptr
     const bool too_long = ParseDuration(text).value_or(0) > kLockDelayMax;
     return too_long ? "'" + text + "' is more than the " + FormatDuration(kLockDelayMax) + " allowed" : std::string();
   };
-  AddDuration(verb, "--lock-delay", &wish->lock_delay, "Nobody gets the lock for so long after this process was lost",
+  AddDuration(verb, "--lock-delay", &wish->lock_delay, "Time the lock stays unavailable after this process's session is lost",
               /*may_be_zero=*/true)
       ->check(not_too_long);
 }
 
 void AddTokenOption(CLI::App& verb, std::string* path) {
-  verb.add_option("--token", *path, "Keep the session's token here, to take it over when started again after a kill")
+  verb.add_option("--token", *path, "Session token file, so that a rerun after a kill takes over the session")
       ->type_name("FILE");
 }
 

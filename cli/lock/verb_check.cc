@@ -50,13 +50,13 @@ int RunCheck(const Context& context, const CheckArgs& args) {
 }  // namespace
 
 void AddCheckVerb(CLI::App& app, Context& context) {
-  CLI::App* verb = app.add_subcommand("check", "Tell whether the lock that a sequencer speaks of is still held");
+  CLI::App* verb = app.add_subcommand("check", "Check whether a sequencer's lock is still held");
   auto args = std::make_shared<CheckArgs>();
-  verb->add_option("sequencer", args->sequencer, "What `lock` and `elect` hand to their command as BRAMAH_SEQUENCER")
+  verb->add_option("sequencer", args->sequencer, "BRAMAH_SEQUENCER, as set by `lock` or `elect` for its command")
       ->required()
       ->type_name("SEQUENCER");
-  verb->add_flag("--exclusive", args->exclusive, "It must be of an exclusive lock");
-  verb->footer("Exit 0: valid. 76: the lock is not held (any more) as it says. 65: no sequencer that this cell gave out.");
+  verb->add_flag("--exclusive", args->exclusive, "Require an exclusive lock");
+  verb->footer("Exit 0: valid. 76: the lock is not held as the sequencer states. 65: not a sequencer issued by this cell.");
   verb->callback([args, &context] { context.run = [args, &context] { return RunCheck(context, *args); }; });
 }
 

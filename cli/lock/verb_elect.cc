@@ -76,17 +76,17 @@ int RunElect(const Context& context, LockWish wish, const std::string& value) {
 
 void AddElectVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand(
-      "elect", "Become the one primary and write a value, or wait and show who is: elect PATH --value V [-- CMD]");
+      "elect", "Become the primary and publish a value, or wait and show the primary: elect PATH --value V [-- CMD]");
   auto wish = std::make_shared<LockWish>();
   auto value = std::make_shared<std::string>();
   verb->add_option("path", wish->name, "/ls/<cell>/...; the file is created if needed")->required()->type_name("PATH");
-  verb->add_option("--value", *value, "What the others shall see, an address for example")->required()->type_name("V");
+  verb->add_option("--value", *value, "Value to publish, for example an address")->required()->type_name("V");
   AddLockDelayOption(*verb, 0, wish);
   AddTokenOption(*verb, &wish->token);
   verb->footer(
-      "The winner prints 'elected V generation N' and holds the lock until it is signalled, or while CMD runs. The others print\n"
-      "'primary V' whenever it changes, and wait for their turn for ever unless --timeout is given. Exit 76: the lock became\n"
-      "uncertain, so this process is primary no more.");
+      "The winner prints 'elected V generation N' and holds the lock until it receives a signal or CMD exits. The other\n"
+      "candidates print 'primary V' whenever the primary changes, and wait indefinitely unless --timeout is given.\n"
+      "Exit 76: the lock may have been lost, so this process is no longer the primary.");
   verb->callback([wish, value, &context] {
     context.run = [wish, value, &context] { return EndAsAsked(RunElect(context, *wish, *value)); };
   });

@@ -26,24 +26,25 @@ void AddLockVerb(CLI::App& app, Context& context) {
   auto wish = std::make_shared<LockWish>();
   verb->add_option("path", wish->name, "/ls/<cell>/...; the file is created if needed")->required()->type_name("PATH");
   verb->add_flag_callback(
-      "--shared", [wish] { wish->shared = true; }, "Shared with other --shared holders");
-  verb->add_flag("--try", wish->try_only, "Exit 75 at once if the lock is not free");
-  verb->add_option("--permits", wish->permits, "How many may hold it side by side; every one must say the same number")
+      "--shared", [wish] { wish->shared = true; }, "Acquire the lock in shared mode");
+  verb->add_flag("--try", wish->try_only, "Exit 75 immediately if the lock is unavailable");
+  verb->add_option("--permits", wish->permits, "Maximum number of concurrent holders; all must pass the same value")
       ->check(CLI::Range(1, 1024))
       ->type_name("N");
   AddLockDelayOption(*verb, 15 * kSecond, wish);
   AddTokenOption(*verb, &wish->token);
   verb->footer(
-      "Waits for the lock for ever unless --timeout is given, also for a cell that cannot be reached. If the lock becomes\n"
-      "uncertain, the command gets SIGTERM, and SIGKILL 3 s later, in time to be dead with all that it has started before the\n"
-      "lock can pass to somebody else; the exit code is then 76. The same happens to what is stopped (Ctrl-Z) for longer than\n"
-      "a lease, 12 s. What runs as another user (sudo) cannot be stopped: write 'sudo bramah lock ...' instead.\n"
-      "If this process itself is killed, so is the command, but not what the command had started; --lock-delay is for that and\n"
-      "for what was under way, and what the lock protects should check BRAMAH_SEQUENCER.\n"
-      "With --token FILE a lock that was left behind by a kill is free when its --lock-delay is over, once the same command is\n"
-      "run again; without it, only after the session has expired, too. Exit 75: what that FILE was used for still runs.\n"
-      "With --permits N it is a counting semaphore; BRAMAH_LOCK_PERMIT, from 0 to N-1, tells the holders apart.\n"
-      "BRAMAH_LOCK_PATH is PATH as it was written: a name may hold quotes and line breaks.");
+      "Waits indefinitely for the lock, even if the cell is unreachable, unless --timeout is given.\n\n"
+      "If the lock may be lost, the command receives SIGTERM, and SIGKILL 3 s later, so that it and its descendants exit\n"
+      "before another client can acquire the lock. The exit code is then 76. The same applies to a command that is\n"
+      "suspended (Ctrl-Z) for longer than the session lease (12 s by default). A command that runs as another user (sudo)\n"
+      "cannot be signalled: use 'sudo bramah lock ...' instead.\n\n"
+      "If bramah itself is killed, so is the command, but not its descendants. --lock-delay allows time for them and for\n"
+      "requests in flight; the protected resource should check BRAMAH_SEQUENCER.\n\n"
+      "With --token FILE, rerunning a killed command frees its lock after only the --lock-delay. Without it, the session\n"
+      "must expire first. Exit 75: a process that uses this token file is still running.\n\n"
+      "With --permits N, the lock is a counting semaphore; BRAMAH_LOCK_PERMIT (0 to N-1) distinguishes the holders.\n"
+      "BRAMAH_LOCK_PATH is PATH as given, and may contain quotes and line breaks.");
   verb->callback([wish, &context] { context.run = [wish, &context] { return EndAsAsked(RunLock(context, *wish)); }; });
 }
 

@@ -43,14 +43,14 @@ struct ConfigOptions::Setting {
 
 ConfigOptions::ConfigOptions(CLI::App& verb, Context& context) : verb_(verb), context_(context) {
   verb.add_option_function<std::string>("--config", [this](const std::string& path) { Read(path); },
-                                        "Take from a file what is not said here; see --print-config")
+                                        "Read options from a file; the command line overrides it. See --print-config")
       ->type_name("FILE")
       ->configurable(false);
   const auto print = [this] {
     prints_ = true;
     NothingIsMissing();
   };
-  verb.add_flag_callback("--print-config", print, "Print every option and where its value comes from, as such a file, and end")
+  verb.add_flag_callback("--print-config", print, "Print each option's value and source as a --config file, then exit")
       ->configurable(false);
 }
 
@@ -189,7 +189,7 @@ ConfigOptions::Setting ConfigOptions::Describe(const CLI::Option& option) const 
     setting.origin = taken == taken_.end() ? "command line" : OneLine(path_) + ":" + std::to_string(taken->second);
   }
   if (setting.key == "tls") {
-    setting.help = "Encrypt everything: directory of this replica's certificate, see 'bramah cert --help'";
+    setting.help = "Use mutual TLS with this replica's certificate directory; see 'bramah cert --help'";
     if (option.count() == 0 && !context_.tls_directory.empty()) {
       setting.value = context_.tls_directory;
       setting.origin = "environment, BRAMAH_TLS";

@@ -69,83 +69,85 @@ std::string LabelOf(const std::string& constant) { return absl::AsciiStrToLower(
 
 void AddState(const ReplicaMetrics& own, MetricList& list) {
   const v1::StatusReply& status = own.status;
-  list.Gauge("bramah_has_master", "1 if it knows who leads the cell, or leads it and a majority follows")
+  list.Gauge("bramah_has_master", "1 if this replica knows the leader, or is the leader and a quorum confirms it")
       .Value(uint64_t{own.has_master});
-  list.Gauge("bramah_is_master", "1 if it is the master and serves clients").Value(uint64_t{own.is_master});
-  list.Gauge("bramah_term", "Raft's term").Value(status.term());
-  list.Gauge("bramah_commit_index", "Latest entry of the log that it knows to be committed").Value(status.commit_index());
-  list.Gauge("bramah_applied_index", "Latest entry that it has applied").Value(status.applied_index());
-  list.Gauge("bramah_nodes", "Files and directories of the cell").Value(status.nodes());
-  list.Gauge("bramah_sessions", "Sessions of the cell").Value(status.sessions());
-  list.Gauge("bramah_locks_held", "Files and directories whose lock is held").Value(own.locks);
-  list.Gauge("bramah_lock_delays", "Locks that nobody gets yet because their holders were lost").Value(own.lock_delays);
+  list.Gauge("bramah_is_master", "1 if this replica is the master and serves clients").Value(uint64_t{own.is_master});
+  list.Gauge("bramah_term", "Current Raft term").Value(status.term());
+  list.Gauge("bramah_commit_index", "Highest log index known to be committed").Value(status.commit_index());
+  list.Gauge("bramah_applied_index", "Highest log index applied").Value(status.applied_index());
+  list.Gauge("bramah_nodes", "Number of files and directories in the cell").Value(status.nodes());
+  list.Gauge("bramah_sessions", "Number of sessions in the cell").Value(status.sessions());
+  list.Gauge("bramah_locks_held", "Number of nodes whose lock is held").Value(own.locks);
+  list.Gauge("bramah_lock_delays", "Number of lock-delays in effect after the loss of a holder").Value(own.lock_delays);
   list.Histogram("bramah_failover_duration_seconds",
-                 "From the last word of the former master until this one served, counted where that is", own.failovers);
-  list.Counter("bramah_sessions_ended_total", "Sessions that it ended as master although clients had not closed them, by reason");
+                 "Time from the old master's last message until the new one serves; reported by the new master", own.failovers);
+  list.Counter("bramah_sessions_ended_total", "Sessions ended by this replica as master, not closed by their clients, by reason");
   for (const auto& [reason, count] : own.tally.sessions_ended) {
     list.Value(count, {{"reason", LabelOf(SessionEnd_Name(reason))}});
   }
-  list.Gauge("bramah_member_silent_seconds", "For how long a member has not answered the leader, who alone tells this");
+  list.Gauge("bramah_member_silent_seconds", "Time since a member last responded to the leader; reported only by the leader");
   for (const v1::MemberState& member : status.members()) {
     if (!member.leads()) list.Value(Seconds(member.silent_ns()), {{"member", std::to_string(member.id())}});
   }
 }
 
 void AddRequests(const ReplicaMetrics& own, MetricList& list) {
-  list.Counter("bramah_requests_total", "Requests of clients, by kind; also those that another replica had to answer");
+  list.Counter("bramah_requests_total", "Client requests received, by kind, including those redirected to another replica");
   for (const auto& [kind, count] : own.tally.requests) list.Value(count, {{"kind", LabelOf(CommandKind_Name(kind))}});
-  list.Counter("bramah_answers_total", "Answers to requests, by code");
+  list.Counter("bramah_answers_total", "Responses sent, by result code");
   for (const auto& [code, count] : own.tally.answers) list.Value(count, {{"code", LabelOf(Code_Name(code))}});
-  list.Counter("bramah_keepalives_total", "KeepAlives of clients").Value(own.tally.keepalives);
-  list.Counter("bramah_requests_slowed_total", "Requests that waited because their principal makes too many")
+  list.Counter("bramah_keepalives_total", "KeepAlives received from clients").Value(own.tally.keepalives);
+  list.Counter("bramah_requests_slowed_total", "Requests delayed by the per-principal rate limit")
       .Value(CounterOf(own.status, "requests_slowed"));
-  list.Gauge("bramah_write_held_seconds", "For how long the oldest write has waited for clients to drop what it changes")
+  list.Gauge("bramah_write_held_seconds", "Time that the oldest pending write has waited for cache invalidations")
       .Value(Seconds(own.write_held));
 }
 
 void AddConnections(const ReplicaMetrics& own, MetricList& list) {
   const v1::StatusReply& status = own.status;
-  list.Gauge("bramah_connections", "Connections that clients and replicas have made to it, by whether they are encrypted")
+  list.Gauge("bramah_connections", "Open inbound connections from clients and replicas, by encryption")
       .Value(own.connections - own.plaintext_connections, {{"encrypted", "yes"}})
       .Value(own.plaintext_connections, {{"encrypted", "no"}});
-  list.Gauge("bramah_clients", "Clients that are connected to it").Value(CounterOf(status, "clients"));
-  list.Counter("bramah_connections_refused_total", "Clients that it had no room for, in all or for their principal")
+  list.Gauge("bramah_clients", "Number of connected clients").Value(CounterOf(status, "clients"));
+  list.Counter("bramah_connections_refused_total", "Clients rejected by the total or per-principal connection limit")
       .Value(CounterOf(status, "refused_full"), {{"reason", "full"}})
       .Value(CounterOf(status, "refused_principal"), {{"reason", "principal"}});
-  list.Counter("bramah_connections_closed_total", "Connections that it closed because the other side did not behave");
+  list.Counter("bramah_connections_closed_total",
+               "Connections closed because the peer violated a limit or the protocol, by reason");
   for (const char* const reason : {"unread", "silent", "unfinished", "malformed"}) {
     list.Value(CounterOf(status, std::string("closed_") + reason), {{"reason", reason}});
   }
   if (!status.has_tls()) return;
-  list.Gauge("bramah_certificate_end_timestamp_seconds", "When its certificate ends")
+  list.Gauge("bramah_certificate_end_timestamp_seconds", "Expiry of this replica's certificate, in Unix time")
       .Value(static_cast<double>(status.tls().end_s()));
 }
 
 void AddDisk(const ReplicaMetrics& own, const net_real::DiskMetrics& disk, MetricList& list) {
-  list.Histogram("bramah_log_fsync_duration_seconds", "How long the disk took to make entries of the log durable", own.log_syncs);
-  list.Gauge("bramah_disk_busy_seconds", "For how long the disk has been at the present write to the log")
+  list.Histogram("bramah_log_fsync_duration_seconds", "Latency of syncing Raft log entries to disk", own.log_syncs);
+  list.Gauge("bramah_disk_busy_seconds", "Elapsed time of the Raft log write in flight")
       .Value(Seconds(own.disk_busy));
-  list.Gauge("bramah_disk_lacks_room", "1 if writes wait for space on the disk, descriptors or memory")
+  list.Gauge("bramah_disk_lacks_room", "1 if writes are waiting for disk space, file descriptors or memory")
       .Value(uint64_t{own.status.lacks_room()});
-  list.Gauge("bramah_disk_free_bytes", "What is free on the disk of its directory").Value(disk.free_bytes);
-  list.Gauge("bramah_disk_size_bytes", "How large that disk is").Value(disk.size_bytes);
-  list.Gauge("bramah_log_bytes", "Size of its log").Value(disk.log_bytes);
-  list.Gauge("bramah_snapshot_bytes", "Size of its latest snapshot").Value(disk.snapshot_bytes);
+  list.Gauge("bramah_disk_free_bytes", "Free bytes on the data directory's file system").Value(disk.free_bytes);
+  list.Gauge("bramah_disk_size_bytes", "Size of the data directory's file system in bytes").Value(disk.size_bytes);
+  list.Gauge("bramah_log_bytes", "Size of the Raft log in bytes").Value(disk.log_bytes);
+  list.Gauge("bramah_snapshot_bytes", "Size of the latest snapshot in bytes").Value(disk.snapshot_bytes);
   if (disk.snapshot_bytes > 0) {
-    list.Gauge("bramah_snapshot_timestamp_seconds", "When its latest snapshot was written").Value(disk.snapshot_seconds);
+    list.Gauge("bramah_snapshot_timestamp_seconds", "Unix time at which the latest snapshot was written")
+        .Value(disk.snapshot_seconds);
   }
-  list.Counter("bramah_log_lines_dropped_total", "Lines for its operators that were lost because nobody read")
+  list.Counter("bramah_log_lines_dropped_total", "Log lines dropped because standard error was not read fast enough")
       .Value(CounterOf(own.status, "log_lines_dropped"));
 }
 
 std::string ProcessText(const net_real::ProcessMetrics& process) {
   MetricList list({});
-  list.Counter("process_cpu_seconds_total", "Processor time that it has used").Value(process.cpu_seconds);
-  list.Gauge("process_start_time_seconds", "When it started").Value(process.start_seconds);
-  list.Gauge("process_resident_memory_bytes", "Memory that it has in use").Value(process.resident_bytes);
-  list.Gauge("process_virtual_memory_bytes", "Addresses that it has taken").Value(process.virtual_bytes);
-  list.Gauge("process_open_fds", "Descriptors that it has open").Value(process.open_files);
-  list.Gauge("process_max_fds", "Descriptors that it may have open").Value(process.open_files_max);
+  list.Counter("process_cpu_seconds_total", "Total CPU time in seconds").Value(process.cpu_seconds);
+  list.Gauge("process_start_time_seconds", "Start of the process, in Unix time").Value(process.start_seconds);
+  list.Gauge("process_resident_memory_bytes", "Resident memory size in bytes").Value(process.resident_bytes);
+  list.Gauge("process_virtual_memory_bytes", "Virtual memory size in bytes").Value(process.virtual_bytes);
+  list.Gauge("process_open_fds", "Number of open file descriptors").Value(process.open_files);
+  list.Gauge("process_max_fds", "Maximum number of open file descriptors").Value(process.open_files_max);
   return list.Text();
 }
 
@@ -153,7 +155,7 @@ std::string ProcessText(const net_real::ProcessMetrics& process) {
 
 std::string MetricsText(const Metrics& metrics) {
   MetricList list({{"cell", OneLine(metrics.cell)}, {"replica", std::to_string(metrics.replica)}});
-  list.Gauge("bramah_up", "1 if its thread answers within a second; if not, the process is all that is told of")
+  list.Gauge("bramah_up", "1 if the replica's thread responds within 1 s; if 0, the other bramah metrics are omitted")
       .Value(uint64_t{metrics.own.has_value()});
   if (metrics.own.has_value()) {
     AddState(*metrics.own, list);

@@ -57,7 +57,7 @@ TEST(MetricsTextTest, TheDocumentationListsEachMetricAsItDescribesItself) {
   for (std::sregex_iterator line(page.begin(), page.end(), help), end; line != end; ++line) {
     rows += "| `" + line->str(1) + "` | " + line->str(2) + " |\n";
   }
-  EXPECT_TRUE(ContentsOf("docs/metrics.md").ends_with("\n| metric | what it tells |\n| --- | --- |\n" + rows))
+  EXPECT_TRUE(ContentsOf("docs/metrics.md").ends_with("\n| metric | description |\n| --- | --- |\n" + rows))
       << "the table in docs/metrics.md has to be:\n" << rows;
 }
 

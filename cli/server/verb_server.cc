@@ -118,58 +118,58 @@ void AddServerVerb(CLI::App& app, Context& context) {
   auto config = std::make_shared<ConfigOptions>(*verb, context);
   auto options = std::make_shared<net_real::ServerOptions>();
   verb->add_option("--cell", options->cell, "Name of the cell")->required()->type_name("NAME");
-  verb->add_option("--id", options->id, "This replica's number among the members")->required()->type_name("N");
+  verb->add_option("--id", options->id, "This replica's member id")->required()->type_name("N");
   verb->add_option("--dir", options->directory, "Data directory; created if missing")->required()->type_name("DIR");
   verb->add_option_function<std::string>(
           "--members", [options](const std::string& text) { SetMembers(*options, text); },
-          "All replicas, ID=host:port,...; the same everywhere; counts only when the cell is new")
+          "All replicas, ID=host:port,...; identical on each replica; used only for a new cell")
       ->type_name("LIST");
   auto join = std::make_shared<std::string>();
-  verb->add_option("--join", *join, "Instead of --members: endpoints of a cell that runs; see 'bramah members add'")
+  verb->add_option("--join", *join, "Endpoints of a running cell, instead of --members; see 'bramah members add'")
       ->excludes("--members")
       ->type_name("HOST:PORT,...");
-  verb->add_option("--listen", options->listen, "Where to listen, if not at this member's endpoint")->type_name("HOST:PORT");
-  verb->add_flag("--plaintext", options->plaintext, "Allow endpoints that other machines can reach, without encryption");
+  verb->add_option("--listen", options->listen, "Listen address (default: this member's endpoint)")->type_name("HOST:PORT");
+  verb->add_flag("--plaintext", options->plaintext, "Allow unencrypted endpoints on non-loopback addresses");
   auto grace = std::make_shared<uint32_t>(0);
   verb->add_option("--certificate-grace", *grace,
-                   "Days for which replicas accept each other's certificates although they have ended; the log complains every hour")
+                   "Days for which replicas accept each other's expired certificates; logs a warning every hour")
       ->capture_default_str()
       ->type_name("N");
-  AddDuration(*verb, "--heartbeat", &options->heartbeat, "Between two rounds of a leader");
-  AddDuration(*verb, "--election-min", &options->election_min, "Elections start after one to two of these without a leader");
-  AddDuration(*verb, "--lease", &options->lease, "Session lease");
+  AddDuration(*verb, "--heartbeat", &options->heartbeat, "Interval between the leader's heartbeats");
+  AddDuration(*verb, "--election-min", &options->election_min, "Minimum election timeout; the maximum is twice this");
+  AddDuration(*verb, "--lease", &options->lease, "Session lease duration");
   AddDuration(*verb, "--keepalive-margin", &options->keepalive_margin,
-              "A KeepAlive is answered when so much of the lease is left");
+              "Remaining lease time at which the master responds to a KeepAlive");
   verb->add_option("--keepalive-rate", options->keepalive_rate,
-                   "KeepAlives a second of all sessions beyond which leases grow, up to a minute; 0: they never do")
+                   "Total KeepAlives per second above which the master lengthens leases, up to 60 s; 0 disables this")
       ->capture_default_str()
       ->type_name("N");
   verb->add_option("--rho-ppm", options->rho_ppm,
-                   "Bound on the rate error of every clock, parts per million; 0: clocks are perfect")
+                   "Bound on every clock's rate error, in parts per million; 0 assumes perfect clocks")
       ->capture_default_str()
       ->type_name("PPM");
   verb->add_option("--request-rate", options->limits.rate,
-                   "Requests a second of one principal beyond which they wait, a second at most; 0: they never do")
+                   "Rate limit per principal, in requests per second; delays requests by up to 1 s; 0 disables it")
       ->capture_default_str()
       ->type_name("N");
   verb->add_option_function<std::string>(
           "--durability", [options](const std::string& name) { options->durability = kDurabilities.at(name); },
-          "When the log is synced; with the last two, a machine that goes down may take away confirmed writes, see below")
+          "Log sync mode; with 'everysec' or 'no', a machine crash can lose acknowledged writes")
       ->check(CLI::IsMember({"always", "everysec", "no"}))
       ->default_str("always");
-  verb->add_flag("--quorum-reads", options->quorum_reads, "Confirm every read by a majority instead of by clocks");
+  verb->add_flag("--quorum-reads", options->quorum_reads, "Confirm each read with a quorum instead of the leader lease");
   auto outlook = std::make_shared<Outlook>();
-  verb->add_option("--metrics", outlook->metrics, "Where to answer HTTP: /livez, /readyz, and /metrics for Prometheus")
+  verb->add_option("--metrics", outlook->metrics, "HTTP address for /livez, /readyz and Prometheus /metrics")
       ->type_name("HOST:PORT");
-  verb->add_option("--log-format", outlook->log_format, "How the log is written")
+  verb->add_option("--log-format", outlook->log_format, "Format of the log on standard error")
       ->check(CLI::IsMember({"text", "json"}))
       ->capture_default_str();
   verb->footer(
-      "--durability: always syncs before anything is confirmed. everysec syncs within a second, and no leaves it to the system. If a\n"
-      "machine then goes down without having stopped its replica, this has to be replaced as if its disk were lost; if most machines do,\n"
-      "the cell has lost what they had not synced. A process that is killed loses nothing.");
+      "--durability: 'always' syncs before every acknowledgement, 'everysec' within a second, and 'no' relies on kernel\n"
+      "writeback. With the last two, a replica whose machine crashes must be replaced as if its disk were lost. If a\n"
+      "majority of the machines crash, the cell loses their unsynced writes. Killing the process loses no data.");
   auto partition_fd = std::make_shared<std::optional<int>>();
-  verb->add_option("--partition-fd", *partition_fd, "Set by 'bramah cell up', which cuts its replicas off from each other")
+  verb->add_option("--partition-fd", *partition_fd, "Set by 'bramah cell up' to inject network partitions")
       ->type_name("N")
       ->configurable(false);
   verb->callback([config, options, join, grace, outlook, partition_fd, &context] {

@@ -10,7 +10,7 @@ namespace bramah::cli {
 
 // Adds the subcommand to `app`, which `context` must outlive.
 inline void AddSimVerbs(CLI::App& app, Context& context) {
-  AddSimulatorVerbs(*app.add_subcommand("sim", "The simulator: verdict ok 0, violation 1, inconclusive 2"), context, {});
+  AddSimulatorVerbs(*app.add_subcommand("sim", "Run the simulator (exit 0: ok, 1: violation, 2: inconclusive)"), context, {});
 }
 
 }  // namespace bramah::cli

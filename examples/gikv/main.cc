@@ -52,12 +52,14 @@ void Converse() {
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app("A key-value store whose processes are coordinated by Bramah. Without a command: a prompt, which starts the others");
+  CLI::App app("A key-value store coordinated by Bramah. Without a subcommand, opens a prompt that starts the processes.");
   int worker = 0;
-  app.add_subcommand("master", "one of the masters")->callback([] { Run<gikv::Master>(); });
-  app.add_subcommand("view-server", "what a worker stands and falls with")->callback([] { Run<gikv::ViewServer>(); });
-  CLI::App* const store = app.add_subcommand("store", "keeps the records of a worker");
-  store->add_option("worker", worker, "its number")->required()->check(CLI::PositiveNumber);
+  app.add_subcommand("master", "Run a master, which routes requests")->callback([] { Run<gikv::Master>(); });
+  app.add_subcommand("view-server", "Run a worker's supervisor, which starts its stores")->callback([] {
+    Run<gikv::ViewServer>();
+  });
+  CLI::App* const store = app.add_subcommand("store", "Run a store, which holds a worker's records");
+  store->add_option("worker", worker, "Worker id")->required()->check(CLI::PositiveNumber);
   store->callback([&] { Run<gikv::Store>(worker); });
   CLI11_PARSE(app, argc, argv);
   if (app.get_subcommands().empty()) Converse();

@@ -44,24 +44,24 @@ void WarnOfOtherVersion(const Context& context, const std::string& subject, cons
 }  // namespace
 
 void AddPlanFlags(CLI::App& verb, SimArgs& args) {
-  verb.add_option("--replicas", args.replicas, "Number of replicas; else 3 or 5, drawn from the seed")
+  verb.add_option("--replicas", args.replicas, "Number of replicas (default: 3 or 5, chosen by the seed)")
       ->check(CLI::Range(1, 15))
       ->type_name("N");
-  verb.add_option("--clients", args.clients, "Number of clients; else 1 to 20, drawn from the seed")
+  verb.add_option("--clients", args.clients, "Number of clients (default: 1 to 20, chosen by the seed)")
       ->check(CLI::Range(1, 1000))
       ->type_name("N");
-  verb.add_option("--reads", args.reads, "What a master needs to answer reads; else drawn from the seed")
+  verb.add_option("--reads", args.reads, "Serve reads by leader lease or by quorum (default: chosen by the seed)")
       ->check(CLI::IsMember({"lease", "quorum"}))
       ->type_name("lease|quorum");
-  verb.add_option("--clocks", args.clocks, "Clocks beyond their bound, whatever the profile; what needs it is not checked")
+  verb.add_option("--clocks", args.clocks, "Exceed the clock error bound in any profile; skip checks that rely on it")
       ->check(CLI::IsMember({"lie"}))
       ->type_name("lie");
-  verb.add_option("--durability", args.durability, "When the cell syncs its logs; always, unless the profile draws it")
+  verb.add_option("--durability", args.durability, "Log sync mode (default: always, unless the profile sets it)")
       ->check(CLI::IsMember({"always", "everysec", "no"}))
       ->type_name("always|everysec|no");
-  verb.add_flag("--held-to-always", args.options.held_to_always, "Judge such a cell by what --durability always promises");
-  AddDuration(verb, "--duration", &args.options.duration, "Simulated time before faults are lifted");
-  verb.add_option("--profile", args.options.profile, "Mix of faults and load, see below")->type_name("P");
+  verb.add_flag("--held-to-always", args.options.held_to_always, "Check the guarantees of --durability always in any mode");
+  AddDuration(verb, "--duration", &args.options.duration, "Simulated time until fault injection stops");
+  verb.add_option("--profile", args.options.profile, "Mix of faults and load; see below")->type_name("P");
   verb.footer("Profiles:\n" + sim::DescribeProfiles());
 }
 
@@ -70,7 +70,7 @@ void AddIgnoreFlag(CLI::App& verb, SimArgs& args) {
     if (!sim::IsChecker(id)) return "no checker is called '" + id + "'; see 'bramah sim checkers'";
     return sim::MayBeIgnored(id) ? "" : "no run goes on after " + id + "; ignore another";
   };
-  verb.add_option("--ignore", args.ignored, "Checkers whose reports do not count: would another have noticed?")
+  verb.add_option("--ignore", args.ignored, "Checkers to ignore, to see whether another detects the bug")
       ->check(refusal)
       ->delimiter(',')
       ->type_name("CHECKER,...");

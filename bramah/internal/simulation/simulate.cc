@@ -20,7 +20,7 @@ int Simulate(int argc, char** argv, const SimulatedService& service) {
   // The cell is where the process is, whatever it is called, and has five replicas at most.
   setenv("BRAMAH_ENDPOINTS", "127.0.0.1:1,127.0.0.1:2,127.0.0.1:3,127.0.0.1:4,127.0.0.1:5", 1);
   cli::Context context;
-  CLI::App app("Simulates a service beside a cell: verdict ok 0, violation 1, inconclusive 2");
+  CLI::App app("Simulate a service with a cell (exit 0: ok, 1: violation, 2: inconclusive)");
   cli::SimArgs defaults;
   defaults.program = cli::Quoted(argc > 0 ? argv[0] : "simulation");
   defaults.options.service = static_cast<uint32_t>(service.processes);
@@ -33,7 +33,8 @@ int Simulate(int argc, char** argv, const SimulatedService& service) {
   };
   std::string output = "text";
   app.fallthrough();  // it may follow the verb
-  app.add_option("-o,--output", output, "text or json")->check(CLI::IsMember({"text", "json"}));
+  app.add_option("-o,--output", output, "Output format: text or json (ignored for plans)")
+      ->check(CLI::IsMember({"text", "json"}));
   cli::AddSimulatorVerbs(app, context, defaults);
   try {
     app.parse(argc, argv);

@@ -315,7 +315,7 @@ CLI::App* AddSubjectVerb(CLI::App& sim, Context& context, const std::string& nam
   CLI::App* verb = sim.add_subcommand(name, help);
   verb->add_option("subject", common.subject, "A seed (decimal or 0x) or a plan file")->required()->type_name("SEED|PLAN");
   AddPlanFlags(*verb, common);
-  verb->add_option("--from-version", common.from_version, "Version that reported the run; warns if this program is another")
+  verb->add_option("--from-version", common.from_version, "Version that reported the run; warn if this program's differs")
       ->type_name("VERSION");
   verb->callback([args, run, &context] { context.run = [args, run, &context] { return run(context, *args); }; });
   return verb;
@@ -325,16 +325,16 @@ CLI::App* AddSubjectVerb(CLI::App& sim, Context& context, const std::string& nam
 
 void AddSimulatorVerbs(CLI::App& sim, Context& context, const SimArgs& defaults) {
   sim.require_subcommand(1);
-  CLI::App* run = sim.add_subcommand("run", "Run many seeds");
+  CLI::App* run = sim.add_subcommand("run", "Run a range of seeds");
   auto run_args = std::make_shared<RunArgs>();
   run_args->sweep.sim = defaults;
   run_args->sweep.jobs = std::max(1u, std::thread::hardware_concurrency());
   run->add_option("--seeds", run_args->seeds, "Half-open range, decimal or 0x")->type_name("A..B");
-  AddDuration(*run, "--for", &run_args->wall, "Wall time after which no further seed is begun; 0s: never",
+  AddDuration(*run, "--for", &run_args->wall, "Start no more seeds after this wall-clock time; 0s: no limit",
               /*may_be_zero=*/true);
   AddPlanFlags(*run, run_args->sweep.sim);
   AddIgnoreFlag(*run, run_args->sweep.sim);
-  run->add_option("--jobs", run_args->sweep.jobs, "Worker processes")
+  run->add_option("--jobs", run_args->sweep.jobs, "Number of worker processes")
       ->capture_default_str()
       ->check(CLI::Range(1, 1024))
       ->type_name("N");
@@ -343,20 +343,21 @@ void AddSimulatorVerbs(CLI::App& sim, Context& context, const SimArgs& defaults)
 
   auto replay_args = std::make_shared<ReplayArgs>();
   replay_args->sim = defaults;
-  CLI::App* replay = AddSubjectVerb(sim, context, "replay", "Run one seed or plan and show what mattered", replay_args,
-                                    replay_args->sim, RunReplay);
+  CLI::App* replay = AddSubjectVerb(sim, context, "replay", "Run one seed or plan and print a timeline of key events",
+                                    replay_args, replay_args->sim, RunReplay);
   AddIgnoreFlag(*replay, replay_args->sim);
   replay->add_option("--trace", replay_args->trace, "Write every event as a JSON line")->type_name("FILE");
-  replay->add_flag("--paranoid", replay_args->paranoid, "Full re-checks at role changes, crashes and every 64th event");
+  replay->add_flag("--paranoid", replay_args->paranoid, "Run full checks at role changes, crashes and every 64th event");
   auto shrink_args = std::make_shared<ShrinkArgs>();
   shrink_args->sim = defaults;
   CLI::App* shrink =
-      AddSubjectVerb(sim, context, "shrink", "Make a failing plan small", shrink_args, shrink_args->sim, RunShrink);
-  shrink->add_option("--out", shrink_args->out, "Where the small plan goes")->required()->type_name("FILE");
-  AddDuration(*shrink, "--budget", &shrink_args->budget, "Simulated time to spend");
+      AddSubjectVerb(sim, context, "shrink", "Minimize a failing plan", shrink_args, shrink_args->sim, RunShrink);
+  shrink->add_option("--out", shrink_args->out, "Output file for the minimized plan")->required()->type_name("FILE");
+  AddDuration(*shrink, "--budget", &shrink_args->budget, "Maximum simulated time to spend");
   auto plan_args = std::make_shared<SimArgs>(defaults);
-  AddSubjectVerb(sim, context, "plan", "Print the plan of a seed", plan_args, *plan_args, RunPlanVerb);
-  sim.add_subcommand("checkers", "List what every run is checked for")->callback([&context] {
+  AddSubjectVerb(sim, context, "plan", "Print a seed's plan, always in Protocol Buffers text format", plan_args, *plan_args,
+                 RunPlanVerb);
+  sim.add_subcommand("checkers", "List the checkers and their invariants")->callback([&context] {
     context.run = [&context] { return RunCheckers(context); };
   });
 }
