@@ -8,7 +8,7 @@
 namespace bramah::net_real {
 namespace {
 
-std::string PingFrame(uint64_t number) {
+std::string EncodedPing(uint64_t number) {
   v1::Ping ping;
   ping.set_number(number);
   std::string frame;
@@ -36,7 +36,7 @@ class FrameReaderTest : public testing::Test {
 };
 
 TEST_F(FrameReaderTest, PiecesOfAnySizeGiveTheSameMessages) {
-  const std::string bytes = PingFrame(1) + PingFrame(200) + PingFrame(70'000);
+  const std::string bytes = EncodedPing(1) + EncodedPing(200) + EncodedPing(70'000);
   for (size_t size = 1; size <= bytes.size(); ++size) {
     pings_.clear();
     for (size_t at = 0; at < bytes.size(); at += size) ASSERT_TRUE(Read(std::string_view(bytes).substr(at, size)));
@@ -46,7 +46,7 @@ TEST_F(FrameReaderTest, PiecesOfAnySizeGiveTheSameMessages) {
 }
 
 TEST_F(FrameReaderTest, AFrameThatHasBegunIsUnfinished) {
-  const std::string bytes = PingFrame(1) + PingFrame(2);
+  const std::string bytes = EncodedPing(1) + EncodedPing(2);
   ASSERT_TRUE(Read(std::string_view(bytes).substr(0, bytes.size() - 1)));
   EXPECT_TRUE(reader_.unfinished());
   ASSERT_TRUE(Read(std::string_view(bytes).substr(bytes.size() - 1)));
@@ -54,7 +54,7 @@ TEST_F(FrameReaderTest, AFrameThatHasBegunIsUnfinished) {
 }
 
 TEST_F(FrameReaderTest, SaysWhichMessagesAreFollowedByAWholeOne) {
-  const std::string bytes = PingFrame(1) + PingFrame(2) + PingFrame(3);
+  const std::string bytes = EncodedPing(1) + EncodedPing(2) + EncodedPing(3);
   std::vector<bool> followed;
   const auto take = [&](const Message&) {
     followed.push_back(reader_.followed());
@@ -67,7 +67,7 @@ TEST_F(FrameReaderTest, SaysWhichMessagesAreFollowedByAWholeOne) {
 }
 
 TEST_F(FrameReaderTest, SaysWhenBytesAreNoFrames) {
-  EXPECT_FALSE(Read(PingFrame(1) + "GET / HTTP/1.1\r\n\r\n"));
+  EXPECT_FALSE(Read(EncodedPing(1) + "GET / HTTP/1.1\r\n\r\n"));
   EXPECT_EQ(pings_, std::vector<uint64_t>{1});
 }
 
@@ -81,15 +81,15 @@ TEST_F(FrameReaderTest, WhoIsTrustedWithinAReadMaySayMoreInTheSame) {
     reader.Trust(Sender::kClient);
     return true;
   };
-  EXPECT_EQ(reader.Read(bytes + PingFrame(1), take), "");
+  EXPECT_EQ(reader.Read(bytes + EncodedPing(1), take), "");
   EXPECT_EQ(kinds, (std::vector<MessageKind>{MessageKind::kHello, MessageKind::kPing}));
-  EXPECT_NE(FrameReader(&slots_).Read(PingFrame(1), take), "");
+  EXPECT_NE(FrameReader(&slots_).Read(EncodedPing(1), take), "");
   EXPECT_EQ(kinds.size(), 2u);
 }
 
 TEST_F(FrameReaderTest, EndsWhereItsUserSaysSo) {
   stop_at_ = 2;
-  EXPECT_TRUE(Read(PingFrame(1) + PingFrame(2) + PingFrame(3)));
+  EXPECT_TRUE(Read(EncodedPing(1) + EncodedPing(2) + EncodedPing(3)));
   EXPECT_EQ(pings_, (std::vector<uint64_t>{1, 2}));
 }
 

@@ -21,7 +21,7 @@ namespace {
 
 using asio::ip::tcp;
 
-bool Write(const std::string& path, const std::string& text) {
+bool WriteFile(const std::string& path, const std::string& text) {
   std::ofstream file(path);
   file << text;
   file.close();
@@ -42,8 +42,8 @@ bool LoopbackUp() {
 bool Enter() {
   if (unshare(CLONE_NEWNET | CLONE_NEWNS) == 0) return true;
   const std::string user = std::to_string(getuid()), group = std::to_string(getgid());
-  return unshare(CLONE_NEWUSER | CLONE_NEWNET | CLONE_NEWNS) == 0 && Write("/proc/self/setgroups", "deny") &&
-         Write("/proc/self/uid_map", "0 " + user + " 1") && Write("/proc/self/gid_map", "0 " + group + " 1");
+  return unshare(CLONE_NEWUSER | CLONE_NEWNET | CLONE_NEWNS) == 0 && WriteFile("/proc/self/setgroups", "deny") &&
+         WriteFile("/proc/self/uid_map", "0 " + user + " 1") && WriteFile("/proc/self/gid_map", "0 " + group + " 1");
 }
 
 class OwnNetworkTest : public testing::Test {
@@ -51,7 +51,7 @@ class OwnNetworkTest : public testing::Test {
   static void SetUpTestSuite() {
     const std::string hosts = testing::TempDir() + "/hosts";
     entered_ = Enter() && mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 && LoopbackUp() &&
-               Write(hosts, "::1 localhost\n127.0.0.1 localhost\n127.0.0.1 cell\n127.0.0.2 cell\n") &&
+               WriteFile(hosts, "::1 localhost\n127.0.0.1 localhost\n127.0.0.1 cell\n127.0.0.2 cell\n") &&
                mount(hosts.c_str(), "/etc/hosts", nullptr, MS_BIND, nullptr) == 0;
   }
   void SetUp() override {
@@ -98,7 +98,7 @@ TEST_F(OwnNetworkTest, TheAddressesOfANameTakeTurns) {
 
 // The kernel has two ports to dial from, and nobody listens at either: every second attempt would meet itself.
 TEST_F(OwnNetworkTest, WhereNobodyListensNobodyAnswers) {
-  ASSERT_TRUE(Write("/proc/sys/net/ipv4/ip_local_port_range", "40000 40001"));
+  ASSERT_TRUE(WriteFile("/proc/sys/net/ipv4/ip_local_port_range", "40000 40001"));
   for (int i = 0; i < 20; ++i) {
     EXPECT_EQ(Dial("127.0.0.1:40000"), asio::error::connection_refused);
     EXPECT_EQ(Dial("127.0.0.1:40001"), asio::error::connection_refused);
