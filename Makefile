@@ -16,7 +16,7 @@ help:
 	@echo 'make bench-peers           compare throughput and latency with etcd and ZooKeeper: a table and a plot'
 	@echo 'make features              list the implemented features of the Chubby paper, each with its tests'
 	@echo 'make sizes                 list the largest files and functions'
-	@echo 'make setup                 install the Debian packages that the build and the tests need'
+	@echo 'make setup                 install the Debian packages that the build, the tests and .ci/run need'
 
 BUILD_PACKAGES = tools/packages.txt $(if $(filter 1,$(BOLT)),tools/bolt_packages.txt)
 
@@ -37,7 +37,8 @@ deb:
 demo: build
 	@tools/demo
 
-test: setup
+test:
+	@tools/setup tools/packages.txt tools/check_packages.txt
 	@tools/test
 
 test-all: setup

@@ -80,7 +80,7 @@ Batch::Result Describe(const v1::Outcome& outcome) {
 Batch::Batch() : state_(std::make_unique<State>()) {}
 Batch::Batch(const Batch& other) : state_(std::make_unique<State>(*other.state_)) {}
 Batch& Batch::operator=(const Batch& other) {
-  *state_ = State(*other.state_);
+  if (this != &other) *state_ = State(*other.state_);
   return *this;
 }
 Batch::~Batch() = default;

@@ -52,7 +52,7 @@ struct Holding {
 // Goes on with `next(handle, outcome)` when what `open` names is open; else `promise` is told why not. On the library's thread.
 template <class Promise, class Next>
 void OpenThen(const std::shared_ptr<SessionLink>& link, v1::Command&& open, const std::string& name, Time until,
-              const Promise& promise, Next next) {
+              const Promise& promise, const Next& next) {
   link->Ask(std::move(open), name, until, [link, name, promise, next](const absl::StatusOr<v1::Outcome>& opened) {
     if (!opened.ok()) return promise.Set(opened.status());
     next(std::make_shared<OpenHandle>(link, name, *opened), *opened);
