@@ -26,10 +26,10 @@ constexpr size_t kScriptBytesMax = 64 << 20;  // of the largest batch that the c
 
 bool ByHandle(const v1::Command& part) { return part.path().empty(); }
 
-std::string NameOf(const BatchLine& line) { return FormatGlobalName(line.target.cell, line.target.path); }
+std::string TargetOf(const BatchLine& line) { return FormatGlobalName(line.target.cell, line.target.path); }
 std::string InLine(const BatchLine& line) { return " (line " + std::to_string(line.number) + ")"; }
 // "/ls/demo/a (line 3)": what a refusal is about, as the user wrote it.
-std::string Where(const BatchLine& line) { return NameOf(line) + InLine(line); }
+std::string Where(const BatchLine& line) { return TargetOf(line) + InLine(line); }
 
 std::vector<const BatchLine*> AllOf(const BatchScript& script) {
   std::vector<const BatchLine*> all;
@@ -69,10 +69,10 @@ std::optional<Failure> OpenNodes(Session& session, const BatchScript& script, Ha
   for (const BatchLine* line : AllOf(script)) {
     const std::string& path = line->target.path;
     if (!ByHandle(line->part) || handles->contains(path)) continue;
-    const absl::StatusOr<Handle> opened = Handle::Open(session, NameOf(*line), {.write = writes[path]});
+    const absl::StatusOr<Handle> opened = Handle::Open(session, TargetOf(*line), {.write = writes[path]});
     if (!opened.ok()) {
       Failure failure = FailureOf(opened.status());
-      failure.cause.insert(NameOf(*line).size(), InLine(*line));
+      failure.cause.insert(TargetOf(*line).size(), InLine(*line));
       return failure;
     }
     handles->emplace(path, *opened);
@@ -82,7 +82,7 @@ std::optional<Failure> OpenNodes(Session& session, const BatchScript& script, Ha
 
 void AddLine(const BatchLine& line, const Handles& handles, Batch* batch) {
   const v1::Command& part = line.part;
-  const std::string name = NameOf(line);
+  const std::string name = TargetOf(line);
   const auto handle = handles.find(line.target.path);
   switch (part.kind()) {
     case v1::GUARD:
@@ -123,7 +123,7 @@ void PrintDone(const Context& context, const BatchScript& script, const Batch::R
   ordered_json changes = ordered_json::array();
   const std::vector<BatchLine>& done = result.as_wished ? script.parts : script.otherwise;
   for (size_t i = 0; i < done.size() && i < result.instances.size(); ++i) {
-    changes.push_back({{"path", NameOf(done[i])},
+    changes.push_back({{"path", TargetOf(done[i])},
                        {"created", done[i].part.kind() == v1::CREATE},
                        {"instance", result.instances[i]},
                        {"content_generation", result.generations[i]},
