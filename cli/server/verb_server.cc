@@ -59,7 +59,8 @@ struct Outlook {
 std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const std::string& join, const Outlook& outlook) {
   const std::string name = OneLine(options.cell);
   ServerLog log(options.cell, options.id, outlook.LogsJson() ? LogFormat::kJson : LogFormat::kText);
-  EventLog events(net_real::Now, [&log](const std::string& line, const CoreEvent& event) { log.Write(line, cli::JsonOf(event)); });
+  EventLog events(net_real::Now,
+                  [&log](const std::string& line, const CoreEvent& event) { log.Write(line, cli::JsonOf(event)); });
   options.on_event = [&](const CoreEvent& event) {
     events.Add(event);
     if (event.kind == CoreEvent::kRecovered) TellReady();  // it has begun to listen just before
