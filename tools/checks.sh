@@ -54,7 +54,7 @@ spawn() {
   set +m
 }
 
-# check_in_background NAME COMMAND...: the same as `check`, while later checks go on. COMMAND must not call Bazel.
+# check_in_background NAME COMMAND...: `check`, while later checks go on. COMMAND must not call Bazel in this workspace.
 check_in_background() {
   spawn check "$@"
   background+=($!)
