@@ -41,6 +41,14 @@ TEST_F(VersionTest, APlanOfAnotherVersionRunsWithAWarning) {
   EXPECT_EQ(warning(absl::StrReplaceAll(plan, {{"\n", "\r\n"}})), "");
   EXPECT_EQ(warning(absl::StrReplaceAll(plan, {{"written-by", "a comment"}})), "");
   EXPECT_THAT(warning(absl::StrReplaceAll(plan, {{version_, "0.0"}})), HasSubstr("from version 0.0 and this is " + version_));
+  EXPECT_THAT(Run({"sim", "replay", scratch_ + "/plan", "--from-version", version_, "-o", "json"}).err, HasSubstr("version 0.0"));
+}
+
+TEST_F(VersionTest, AnUnreadablePlanNamesTheVersionThatWroteIt) {
+  std::ofstream(scratch_ + "/plan") << "# written-by: bramah 99.0\nfuture_field: 1\n";
+  const Finished run = Run({"sim", "replay", scratch_ + "/plan"});
+  EXPECT_EQ(run.code, 65);
+  EXPECT_THAT(run.err, HasSubstr("use version 99.0"));
 }
 
 TEST_F(VersionTest, AReproLineNamesItAndReplaysTheFailure) {
@@ -55,6 +63,8 @@ TEST_F(VersionTest, AReproLineNamesItAndReplaysTheFailure) {
   const Finished same = Run(args);
   EXPECT_EQ(same.code, 1);
   EXPECT_EQ(same.err, "");
+  args.back() = "bramah " + version_ + "\r";
+  EXPECT_EQ(Run(args).err, "");
   args.back() = "0.0";
   const Finished other = Run(args);
   EXPECT_EQ(other.out, same.out);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/strip.h"
 #include "bramah/internal/command_line/input.h"
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
@@ -34,9 +36,13 @@ std::string VersionOfPlan(std::string_view text) {
   return std::string(text.substr(0, text.find_first_of(" \t\r\n")));
 }
 
-// Not with JSON: programs expect only an error on stderr, and find the version in the result.
+// Also accepts the whole output of `bramah --version`. An empty version is unknown, not different.
+bool IsOtherVersion(const std::string& version) {
+  return !version.empty() && absl::StripPrefix(absl::StripAsciiWhitespace(version), "bramah ") != Version();
+}
+
 void WarnOfOtherVersion(const Context& context, const std::string& subject, const std::string& version) {
-  if (context.json || version.empty() || version == Version()) return;
+  if (!IsOtherVersion(version)) return;
   Warn(context, subject + " comes from version " + version + " and this is " + Version() + ", so the run may differ",
        "use that version to reproduce it exactly");
 }
@@ -110,13 +116,15 @@ std::optional<Failure> LoadPlan(const Context& context, const SimArgs& args, v1:
   }
   // Else the first comment would never end. Strings in plans have escapes for what this changes.
   if (text.find('\n') == std::string::npos) std::replace(text.begin(), text.end(), '\r', '\n');
+  const std::string writer = VersionOfPlan(text);
   absl::StatusOr<v1::Plan> parsed = sim::ParsePlan(text);
   if (!parsed.ok()) {
     return Failure{net_real::kExitBadData, "bad_plan", args.subject + ": " + std::string(parsed.status().message()),
-                   "repair the plan; 'bramah sim plan SEED' prints a good one"};
+                   IsOtherVersion(writer) ? "repair the plan, or use version " + writer + ", which wrote it"
+                                          : "repair the plan; 'bramah sim plan SEED' prints a good one"};
   }
   *plan = *std::move(parsed);
-  WarnOfOtherVersion(context, args.subject, args.from_version.empty() ? VersionOfPlan(text) : args.from_version);
+  WarnOfOtherVersion(context, args.subject, IsOtherVersion(writer) ? writer : args.from_version);
   return std::nullopt;
 }
 
