@@ -98,7 +98,7 @@ class AclCheckOfCell : public AclCheck {
     return set;
   }
 
-  const cell::Limits limits;
+  const cell::Limits limits{};
   cell::Cell cell{&limits, 0};
   cell::Applied applied;
   Probes probes;

@@ -16,17 +16,17 @@ def _unit_source_impl(ctx):
 _unit_source = rule(implementation = _unit_source_impl, attrs = {"srcs": attr.label_list(allow_files = True)})
 
 def _link_only_impl(ctx):
-    merged = cc_common.merge_cc_infos(cc_infos = [dep[CcInfo] for dep in ctx.attr.deps])
-    return [CcInfo(linking_context = merged.linking_context)]
+    (library,) = ctx.attr.deps
+    return [CcInfo(linking_context = library[CcInfo].linking_context), library[OutputGroupInfo]]
 
-# The object code of `deps` without their headers.
+# The object code of one library without its headers. The output groups make `bazel build` of a dependent compile it.
 _link_only = rule(implementation = _link_only_impl, attrs = {"deps": attr.label_list(providers = [CcInfo])})
 
 def _bottom_up_impl(ctx):
-    inputs = _link_only_impl(ctx)[0].linking_context.linker_inputs.to_list()
+    inputs = cc_common.merge_cc_infos(cc_infos = [dep[CcInfo] for dep in ctx.attr.deps]).linking_context.linker_inputs.to_list()
     return [CcInfo(linking_context = cc_common.create_linking_context(linker_inputs = depset(reversed(inputs))))]
 
-# The same in reverse link order: each library before those that depend on it.
+# The object code of `deps` in reverse link order: each library before those that depend on it.
 _bottom_up = rule(implementation = _bottom_up_impl, attrs = {"deps": attr.label_list(providers = [CcInfo])})
 
 def cc_unit(name, deps, srcs = None, hdrs = None, private_hdrs = [], visibility = None, testonly = None):
