@@ -14,6 +14,12 @@ constexpr Duration kGoodbye = 1 * kSecond;
 constexpr Duration kGoodbyeMin = 100 * kMillisecond;
 constexpr Duration kMoment = 10 * kMillisecond;
 
+v1::Outcome Cancelled() {
+  v1::Outcome outcome;
+  outcome.set_code(v1::CANCELLED);
+  return outcome;
+}
+
 }  // namespace
 
 std::shared_ptr<SessionLink> SessionLink::Make(net_real::ClientOptions options, Duration timeout, Duration total) {
@@ -103,12 +109,13 @@ void SessionLink::Publish() {
 // Shared by the answer and the end of the time for it.
 struct SessionLink::Question {
   Question(std::string what, const v1::Command& command, Time limit, Heard tell)
-      : name(std::move(what)), stale(command.stale()), seeks(stale || command.kind() == v1::OPEN_SESSION), until(limit),
-        heard(std::move(tell)) {}
+      : name(std::move(what)), stale(command.stale()), seeks(stale || command.kind() == v1::OPEN_SESSION),
+        closes(command.kind() == v1::END_SESSION), until(limit), heard(std::move(tell)) {}
   uint64_t number = 0;
   const std::string name;
   const bool stale;
-  const bool seeks;  // the cell
+  const bool seeks;   // the cell
+  const bool closes;  // the session
   const Time until;
   Heard heard;
 };
@@ -155,9 +162,13 @@ void SessionLink::AskRaw(v1::Command command, std::string name, Time until, Hear
     question->number = ++link->questions_;
     link->asked_.emplace(question->number, question);
     if (link->client_ == nullptr) return link->GiveUp(false);
+    if (question->closes) link->closed_by_ = question->number;
     link->LimitTo(until);
     link->client_->Start(command, [link, question](const v1::Outcome& outcome) {
       link->Publish();
+      // A response can overtake the close on its way to the client. The call is aborted all the same, because its next request
+      // would fail as if the call had started after the close.
+      if (question->number < link->closed_by_ && !question->closes) return link->Answer(question, Cancelled());
       const bool said = outcome.code() != v1::MIXED_CELLS && outcome.code() != v1::UNAVAILABLE;
       said ? link->Answer(question, outcome) : link->Answer(question, link->Meaning(*question, outcome.code()));
     });

@@ -120,10 +120,11 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   Belief belief_;
   bool abandoned_ = false;
   std::string token_;
-  std::map<uint64_t, Listener> listeners_;        // used on the thread of `loop_`, as the next eight
+  std::map<uint64_t, Listener> listeners_;        // used on the thread of `loop_`, as the next nine
   std::vector<Warning> warnings_;
   std::map<uint64_t, std::shared_ptr<Question>> asked_;  // and not answered, in this order
   uint64_t questions_ = 0;                        // so many were asked
+  uint64_t closed_by_ = 0;                        // number of the latest question that closes the session; 0: none
   bool late_ = false;                             // as published last
   Time limit_ = kNever;                           // of those questions, the first
   std::unique_ptr<Loop::Alarm> limit_alarm_ = loop_->MakeAlarm();
