@@ -122,9 +122,11 @@ TEST_F(JobTest, ACommandDoesNotOutliveTheLeaseOfAStoppedHolder) {
 
 TEST_F(JobTest, ACommandBroughtToTheForegroundReadsTheTerminal) {
   Terminal terminal(environment_);
+  terminal.Type("set -b\n");  // report a stopped job at once
   terminal.Type("$b lock $l -- sh -c 'echo $$ > $w/pid; read x; echo got-$x; exec sleep 600' &\n");
   const pid_t command = ProcessIn("pid");
   ASSERT_TRUE(WaitFor([&] { return StateOf(command) == 'T'; })) << "it reads in the background";
+  ASSERT_TRUE(terminal.Shows("Stopped")) << terminal.screen();  // `fg` resumes only a job that the shell knows to be stopped
   terminal.Type("fg\n");
   terminal.Type("hello\n");
   ASSERT_TRUE(terminal.Shows("got-hello")) << terminal.screen();
