@@ -2,8 +2,10 @@
 
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
@@ -15,6 +17,8 @@ namespace bramah::cli {
 namespace {
 
 constexpr auto kDeadline = std::chrono::seconds(90);
+constexpr auto kPollMin = std::chrono::milliseconds(20);
+constexpr auto kPollMax = std::chrono::seconds(1);
 
 // Tests that were started in the background may ignore signals, and `bramah` would keep to that.
 const bool kHearsSignals = [] {
@@ -27,6 +31,14 @@ std::string ReadAll(const std::string& path) {
   std::ostringstream out;
   out << file.rdbuf();
   return out.str();
+}
+
+// User and system time of all child processes that have exited and been waited for.
+std::chrono::microseconds ChildrenCpuTime() {
+  rusage usage{};
+  getrusage(RUSAGE_CHILDREN, &usage);
+  return std::chrono::seconds(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+         std::chrono::microseconds(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
 }
 
 }  // namespace
@@ -82,11 +94,12 @@ Finished Bramah(std::vector<std::string> args, Environment environment, const st
 
 bool WaitFor(const std::function<bool()>& condition) {
   const auto deadline = std::chrono::steady_clock::now() + kDeadline;
-  while (!condition()) {
+  while (true) {
+    const std::chrono::microseconds before = ChildrenCpuTime();
+    if (condition()) return true;
     if (std::chrono::steady_clock::now() > deadline) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    std::this_thread::sleep_for(std::clamp<std::chrono::microseconds>(8 * (ChildrenCpuTime() - before), kPollMin, kPollMax));
   }
-  return true;
 }
 
 }  // namespace bramah::cli

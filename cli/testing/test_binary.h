@@ -43,7 +43,8 @@ std::string BramahPath();
 Finished Bramah(std::vector<std::string> args, Environment environment = {}, const std::string& input = "");
 std::unique_ptr<Background> StartBramah(std::vector<std::string> args, Environment environment = {});
 
-// Looks every 20 ms until `condition` holds; false after a generous deadline.
+// Polls until `condition` holds; false after a generous deadline. Polls every 20 ms, or less often if `condition` runs programs
+// that use much CPU time, as sanitized ones do.
 [[nodiscard]] bool WaitFor(const std::function<bool()>& condition);
 
 }  // namespace bramah::cli
