@@ -10,7 +10,8 @@ int main(int argc, char** argv) {
   testing::InitGoogleTest(&argc, argv);
   const std::set<std::string> selected(argv + 1, argv + argc);
   std::set<std::string> without_tests = selected;
-  std::string filter = GTEST_FLAG_GET(filter);
+  std::string included;
+  std::string excluded;
   const testing::UnitTest& all = *testing::UnitTest::GetInstance();
   for (int i = 0; i < all.total_test_suite_count() && !selected.empty(); ++i) {
     const testing::TestSuite& suite = *all.GetTestSuite(i);
@@ -19,15 +20,16 @@ int main(int argc, char** argv) {
       const std::string path = test.file();
       const std::string file = path.substr(path.rfind('/') + 1);
       without_tests.erase(file);
-      if (selected.contains(file)) continue;
-      filter += filter.find('-') == std::string::npos ? '-' : ':';  // the patterns after '-' exclude tests
-      filter.append(suite.name()).append(".").append(test.name());
+      (selected.contains(file) ? included : excluded).append(suite.name()).append(".").append(test.name()).append(":");
     }
   }
   if (!without_tests.empty()) {
     std::fprintf(stderr, "%s defines no test in this program; name a *_test.cc of its package\n", without_tests.begin()->c_str());
     return 64;
   }
-  GTEST_FLAG_SET(filter, filter);
+  // GoogleTest prints its filter, so prefer the short form. Only exclusions, which follow '-', can narrow a user's filter.
+  const std::string given = GTEST_FLAG_GET(filter);
+  const char* const separator = given.find('-') == std::string::npos ? "-" : ":";
+  if (!excluded.empty()) GTEST_FLAG_SET(filter, given == "*" ? included : given + separator + excluded);
   return RUN_ALL_TESTS();
 }

@@ -30,3 +30,12 @@ grep -q 'expected to see: goodbye' <<< "$said" && grep -q 'block at line 9 faile
 
 sed 's/^name=world$/false\n&/' good.md > command.md
 if readme_script command.md | bash > /dev/null; then fail "a failing command was accepted"; fi
+
+sed 's/^name=world$/exit 0/' good.md > exits.md
+if readme_script exits.md | bash > /dev/null; then fail "an exit skipped the later blocks unnoticed"; fi
+
+# shellcheck disable=SC2016  # these are sed's
+for mistake in 's/$/\r/' 's/^/  /' 's/run -->/& /' 's/d -->/& /' '1a text' '11,$d'; do
+  sed "$mistake" good.md > marker.md
+  if readme_script marker.md > /dev/null 2>&1; then fail "a check was skipped unnoticed after: sed '$mistake'"; fi
+done
