@@ -1,6 +1,7 @@
 # What the scripts share. Source it first: it sets the shell's options and changes into the root of the checkout.
 # shellcheck shell=bash
 set -euo pipefail
+unset CDPATH
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 # BAZEL may name another command, or carry start-up options ("bazel --output_base=/somewhere").

@@ -7,6 +7,7 @@
 
 #include "asio/ip/tcp.hpp"
 #include "cli/testing/test_binary.h"
+#include "cli/testing/test_cell.h"
 #include "cli/testing/test_servers.h"
 #include "gtest/gtest.h"
 #include "net_real/testing/http_exchange.h"
@@ -34,6 +35,9 @@ TEST_F(MonitoredServerTest, MeasuresWhatItDoes) {
   const std::string own = "{cell=\"solo\",replica=\"1\"";
   EXPECT_TRUE(IsReady(*servers_[0]));
   EXPECT_EQ(Metric("bramah_is_master" + own + "}"), 1);
+  const std::string version = LineAfter(Run({"--version"}).out, "bramah ");
+  EXPECT_EQ(Metric("bramah_build_info" + own + ",version=\"" + version + "\"}"), 1);
+  EXPECT_NE(servers_[0]->err().find(", version " + version + "\n"), std::string::npos) << servers_[0]->err();
   EXPECT_EQ(Metric("bramah_nodes" + own + "}"), 1);
   EXPECT_EQ(Metric("bramah_locks_held" + own + "}"), 0);
   EXPECT_GT(Metric("bramah_commit_index" + own + "}"), 0);

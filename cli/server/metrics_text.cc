@@ -69,6 +69,8 @@ std::string LabelOf(const std::string& constant) { return absl::AsciiStrToLower(
 
 void AddState(const ReplicaMetrics& own, MetricList& list) {
   const v1::StatusReply& status = own.status;
+  list.Gauge("bramah_build_info", "Always 1; the label version has the release and the commit")
+      .Value(uint64_t{1}, {{"version", status.version()}});
   list.Gauge("bramah_has_master", "1 if this replica knows the leader, or is the leader and a quorum confirms it")
       .Value(uint64_t{own.has_master});
   list.Gauge("bramah_is_master", "1 if this replica is the master and serves clients").Value(uint64_t{own.is_master});

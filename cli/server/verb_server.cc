@@ -82,7 +82,7 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
   }
   const Signals signals(server.io(), {SIGTERM, SIGINT}, [&server](int) { server.RequestStop(); });
   log.Write("replica " + std::to_string(options.id) + " of cell " + name + " on port " + std::to_string(server.port()) +
-            ", process " + std::to_string(getpid()));
+            ", process " + std::to_string(getpid()) + ", version " + Version());
   if (!server.warning().empty()) log.Write("warning: " + server.warning());
   if (auto failure = server.Run()) return failure;
   log.Write("stopped");

@@ -28,7 +28,14 @@ git archive HEAD | tar -x -C archive
 reports archive "$commit"
 cp -r tools vendored
 reports vendored ''
+mkdir vendored/.git
+reports vendored ''
+GIT_DIR=$PWD/.git reports vendored ''
+CDPATH=$PWD reports vendored ''
 reports . "$commit"
 
+touch tools/new.cc
+reports . "$commit.dirty"
+rm tools/new.cc
 echo >> tools/lib.sh
 reports . "$commit.dirty"

@@ -4,7 +4,7 @@
 
 namespace bramah {
 
-// The release and the commit, "0.3+g1e90b13", followed by ".dirty" if tracked files had uncommitted changes. Only the release if
+// The release and the commit, "0.3+g1e90b13", followed by ".dirty" if there were uncommitted changes. Only the release if
 // the commit is unknown, as in another Bazel workspace. One shell word; the string is static.
 const char* Version();
 
