@@ -36,7 +36,7 @@ std::string SetOutput(const std::string& form, Context& context) {
 
 std::string SetTimeout(const std::string& text, Context& context) {
   const std::optional<Duration> parsed = ParseDuration(text);
-  if (!parsed.has_value()) return "'" + text + "' is no duration such as 500ms, 5s or 1m";
+  if (!parsed.has_value()) return ProblemOfDuration(text);
   context.timeout = *parsed;
   context.timeout_given = true;
   return "";

@@ -14,6 +14,7 @@
 #include "bramah/internal/command_line/text.h"
 #include "cli/client/library.h"
 #include "cli/files/verbs.h"
+#include "core/api/path.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
@@ -182,10 +183,14 @@ void AddAclVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand("acl", "Show or set the ACL names of a node");
   auto args = std::make_shared<AclArgs>();
   verb->add_option("path", args->path, "/ls/<cell>/...")->required()->type_name("PATH");
-  verb->add_option("--read", args->acl.read, "ACL for reading the node")->type_name("NAME");
+  const auto acl_name = [](const std::string& name) -> std::string {
+    return name.empty() || IsCellName(name) ? "" : "an ACL name has 1 to 255 bytes of UTF-8 and no '/'";
+  };
+  verb->add_option("--read", args->acl.read, "ACL for reading the node")->check(acl_name)->type_name("NAME");
   verb->add_option("--write", args->acl.write, "ACL for writing, locking and removing the node, and creating children")
+      ->check(acl_name)
       ->type_name("NAME");
-  verb->add_option("--change", args->acl.change, "ACL for changing the node's ACL names")->type_name("NAME");
+  verb->add_option("--change", args->acl.change, "ACL for changing the node's ACL names")->check(acl_name)->type_name("NAME");
   verb->add_option("--if-generation", args->if_generation, "Apply only if the ACL generation is N")->type_name("N");
   verb->add_flag("--force", args->force, "Set --change even if no principal could change the ACL names again");
   verb->footer(

@@ -135,13 +135,8 @@ Failure LockLost(const std::string& name, const std::string& what) {
 
 void AddLockDelayOption(CLI::App& verb, Duration fallback, const std::shared_ptr<LockWish>& wish) {
   wish->lock_delay = fallback;
-  const auto not_too_long = [](const std::string& text) {
-    const bool too_long = ParseDuration(text).value_or(0) > kLockDelayMax;
-    return too_long ? "'" + text + "' is more than the " + FormatDuration(kLockDelayMax) + " allowed" : std::string();
-  };
   AddDuration(verb, "--lock-delay", &wish->lock_delay, "Time the lock stays unavailable after this process's session is lost",
-              /*may_be_zero=*/true)
-      ->check(not_too_long);
+              /*may_be_zero=*/true, kLockDelayMax);
 }
 
 void AddTokenOption(CLI::App& verb, std::string* path) {

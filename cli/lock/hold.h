@@ -8,7 +8,6 @@
 #include <string>
 #include <utility>
 
-#include "CLI/CLI.hpp"
 #include "asio/io_context.hpp"
 #include "asio/post.hpp"
 #include "bramah/client.h"

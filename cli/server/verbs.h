@@ -2,7 +2,6 @@
 #ifndef BRAMAH_CLI_SERVER_VERBS_H_
 #define BRAMAH_CLI_SERVER_VERBS_H_
 
-#include "CLI/CLI.hpp"
 #include "bramah/internal/command_line/context.h"
 
 namespace bramah::cli {

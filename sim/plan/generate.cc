@@ -423,7 +423,7 @@ std::string DescribeProfiles() {
   std::string text;
   for (const Profile& profile : Profiles()) {
     const std::string name(profile.name.empty() ? "(none)" : profile.name);
-    absl::StrAppend(&text, name, ": ", std::string(profile.description), "\n");
+    absl::StrAppend(&text, "  ", name, ": ", std::string(profile.description), "\n");
   }
   return text;
 }

@@ -28,6 +28,9 @@ inline Duration ElectionMinOf(const v1::Plan& plan) {
   return plan.knobs().election_min_ns() > 0 ? plan.knobs().election_min_ns() : kElectionMinDefault;
 }
 
+// The latest time and the longest duration in a plan.
+inline constexpr Duration kTimeMax = 86'400 * kSecond;
+
 // What a user fixed; everything else is drawn from the seed.
 struct PlanOptions {
   std::optional<uint32_t> replicas;  // else 3 or 5

@@ -14,7 +14,6 @@ namespace {
 
 constexpr uint32_t kReplicasMax = 99;
 constexpr uint32_t kClientsMax = 9'999;
-constexpr int64_t kTimeMax = 86'400 * kSecond;
 constexpr int64_t kDriftMax = 500'000;
 constexpr uint64_t kSlewMax = 300'000;
 constexpr Duration kSlewNoticed = 200 * kMillisecond;  // after this long at most, by a clock that is slewed by kSlewMax

@@ -56,6 +56,7 @@ struct Batch::State {
 
   // `failed` counts guards or changes, whichever the refusal is about.
   std::string NameOf(const v1::Outcome& refused) const {
+    if (refused.code() == v1::TOO_MANY_PARTS) return "the batch";
     const bool guard = refused.code() == v1::GUARD_FAILED || (!refused.guarded() && others.empty());
     const std::vector<std::string>& names = guard ? guards : refused.guarded() ? parts : others;
     return refused.failed() < names.size() ? names[refused.failed()] : "the batch";

@@ -135,6 +135,13 @@ TEST_F(LibraryCell, ABatchIsDoneWholeOrNotAtAll) {
   EXPECT_TRUE(absl::IsInvalidArgument(Batch().Remove("nowhere").Commit(session).status()));
 }
 
+TEST_F(LibraryCell, TooManyGuardsAreBlamedOnTheWholeBatch) {
+  Session session = Open();
+  Batch batch;
+  for (int i = 0; i < 65; ++i) batch.IfAbsent("/ls/local/" + std::to_string(i));
+  EXPECT_EQ(batch.Commit(session).status().message(), "the batch has too many guards or changes; use at most 64 of each");
+}
+
 TEST_F(LibraryCell, ABatchChangesWhatIsOpenAndCallsItAsItIsTold) {
   Session session = Open();
   const absl::StatusOr<Handle> text = Handle::Open(session, "/ls/local/text", {.create = Create::kMust});

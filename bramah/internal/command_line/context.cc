@@ -53,12 +53,12 @@ Failure UsageFailure(std::string cause, std::string remedy) {
 }
 
 CLI::Option* AddDuration(CLI::App& app, const std::string& name, Duration* value, const std::string& help,
-                         bool may_be_zero) {
-  const auto set = [name, value, may_be_zero](const std::string& text) {
-    const std::optional<Duration> parsed = ParseDuration(text);
+                         bool may_be_zero, Duration longest) {
+  const auto set = [name, value, may_be_zero, longest](const std::string& text) {
     const bool none = may_be_zero && (text == "0" || text == "0s");
-    if (!parsed.has_value() && !none) throw CLI::ValidationError(name, "'" + text + "' is no duration such as 500ms, 5s or 1m");
-    *value = none ? 0 : *parsed;
+    const std::string problem = none ? "" : ProblemOfDuration(text, longest);
+    if (!problem.empty()) throw CLI::ValidationError(name, problem);
+    *value = ParseDuration(text).value_or(0);
   };
   return app.add_option_function<std::string>(name, set, help)->type_name("DURATION")->default_str(FormatDuration(*value));
 }

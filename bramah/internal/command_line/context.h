@@ -8,7 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "CLI/App.hpp"
+#include "CLI/CLI.hpp"
+#include "bramah/internal/command_line/text.h"
 #include "core/base/time.h"
 #include "net_real/base/failure.h"
 #include "net_real/tls/tls_directory.h"
@@ -45,7 +46,7 @@ Failure UsageFailure(std::string cause, std::string remedy);
 
 // An option that takes a duration; a bad one is a usage error that names the option.
 CLI::Option* AddDuration(CLI::App& app, const std::string& name, Duration* value, const std::string& help,
-                         bool may_be_zero = false);
+                         bool may_be_zero = false, Duration longest = kDurationMax);
 
 }  // namespace bramah::cli
 

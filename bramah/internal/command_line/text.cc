@@ -15,7 +15,6 @@ struct Unit {
 // Largest first; "ms" before "m" and "s" when reading.
 constexpr std::array<Unit, 6> kUnits = {
     {{"h", 3600 * kSecond}, {"m", 60 * kSecond}, {"s", kSecond}, {"ms", kMillisecond}, {"us", kMicrosecond}, {"ns", 1}}};
-constexpr Duration kLongest = 30 * 24 * 3600 * kSecond;
 
 std::string_view TakeWhile(std::string_view& text, bool (*test)(char)) {
   size_t size = 0;
@@ -61,9 +60,8 @@ bool ActsOnTerminals(uint32_t value) {
          (value >= 0x2066 && value <= 0x2069);
 }
 
-}  // namespace
-
-std::optional<Duration> ParseDuration(std::string_view text) {
+// The value of a well-formed duration, whatever its range; kNever if it is above kDurationMax.
+std::optional<Duration> ReadDuration(std::string_view text) {
   Duration total = 0;
   if (text.empty()) return std::nullopt;
   while (!text.empty()) {
@@ -73,12 +71,27 @@ std::optional<Duration> ParseDuration(std::string_view text) {
     for (const Unit& known : kUnits) {
       if (known.name == name) unit = known.length;
     }
+    if (unit == 0 || digits.empty()) return std::nullopt;
     int64_t count = 0;
     const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), count);
-    if (unit == 0 || digits.empty() || error != std::errc() || count > (kLongest - total) / unit) return std::nullopt;
-    total += count * unit;
+    const bool too_long = total == kNever || error != std::errc() || count > (kDurationMax - total) / unit;
+    total = too_long ? kNever : total + count * unit;
   }
-  return total > 0 ? std::optional(total) : std::nullopt;
+  return total;
+}
+
+}  // namespace
+
+std::optional<Duration> ParseDuration(std::string_view text) {
+  return ProblemOfDuration(text).empty() ? ReadDuration(text) : std::nullopt;
+}
+
+std::string ProblemOfDuration(std::string_view text, Duration longest) {
+  const std::optional<Duration> value = ReadDuration(text);
+  const std::string quoted = "'" + std::string(text) + "'";
+  if (!value.has_value()) return quoted + " is no duration such as 500ms, 5s or 1m";
+  if (*value == 0) return quoted + " is not above zero";
+  return *value > longest ? quoted + " is more than the " + FormatDuration(longest) + " allowed" : "";
 }
 
 std::string FormatDuration(Duration duration) {

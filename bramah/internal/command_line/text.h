@@ -13,8 +13,12 @@
 
 namespace bramah::cli {
 
+inline constexpr Duration kDurationMax = 30 * 24 * 3600 * kSecond;
+
 // "250ms", "5s", "1m30s", "1.5s" is refused: an integer and one of ns us ms s m h, once or more. Positive, at most 30 days.
 std::optional<Duration> ParseDuration(std::string_view text);
+// Why `text` is not a positive duration of at most `longest` (up to kDurationMax), for an error message; empty if it is one.
+std::string ProblemOfDuration(std::string_view text, Duration longest = kDurationMax);
 // The shortest of those forms that is exact: "1m30s", "250ms"; "0s" for zero.
 std::string FormatDuration(Duration duration);
 

@@ -20,6 +20,17 @@ TEST(TextTest, RefusesWhatIsNoDuration) {
   }
 }
 
+TEST(TextTest, TellsAMalformedDurationFromOneOutOfRange) {
+  EXPECT_EQ(ProblemOfDuration("720h"), "");
+  EXPECT_EQ(ProblemOfDuration("1m", 60 * kSecond), "");
+  EXPECT_EQ(ProblemOfDuration("61s", 60 * kSecond), "'61s' is more than the 1m allowed");
+  EXPECT_EQ(ProblemOfDuration("0ms"), "'0ms' is not above zero");
+  for (const std::string text : {"721h", "720h1ns", "721h0s", "99999999999999999999s"}) {
+    EXPECT_EQ(ProblemOfDuration(text), "'" + text + "' is more than the 720h allowed");
+  }
+  EXPECT_EQ(ProblemOfDuration("721h5"), "'721h5' is no duration such as 500ms, 5s or 1m");
+}
+
 TEST(TextTest, WrittenDurationsReadBack) {
   for (const Duration duration : {Duration{1}, 1500 * kMillisecond, 90 * kSecond, 3600 * kSecond + 1, 60 * kSecond}) {
     EXPECT_EQ(ParseDuration(FormatDuration(duration)), duration) << FormatDuration(duration);

@@ -66,7 +66,8 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args) {
       ->check(CLI::IsMember({"always", "everysec", "no"}))
       ->type_name("always|everysec|no");
   verb.add_flag("--held-to-always", args.options.held_to_always, "Check the guarantees of --durability always in any mode");
-  AddDuration(verb, "--duration", &args.options.duration, "Simulated time until fault injection stops");
+  AddDuration(verb, "--duration", &args.options.duration, "Simulated time until fault injection stops", /*may_be_zero=*/false,
+              sim::kTimeMax);
   verb.add_option("--profile", args.options.profile, "Mix of faults and load; see below")->type_name("P");
   verb.footer("Profiles:\n" + sim::DescribeProfiles());
 }

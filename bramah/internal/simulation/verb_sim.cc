@@ -334,8 +334,7 @@ void AddSimulatorVerbs(CLI::App& sim, Context& context, const SimArgs& defaults)
               /*may_be_zero=*/true);
   AddPlanFlags(*run, run_args->sweep.sim);
   AddIgnoreFlag(*run, run_args->sweep.sim);
-  run->add_option("--jobs", run_args->sweep.jobs, "Number of worker processes")
-      ->capture_default_str()
+  run->add_option("--jobs", run_args->sweep.jobs, "Number of worker processes (default: one per CPU)")
       ->check(CLI::Range(1, 1024))
       ->type_name("N");
   run->add_flag("--stop-on-first", run_args->sweep.stop_on_first, "Stop at the first seed with a violation");
