@@ -498,6 +498,8 @@ TEST_F(CellTest, CommandIsStoppedBeforeTheLeaseEndsWhenTheCellIsGone) {
 
   SignalAll(replicas, SIGCONT);
   ASSERT_TRUE(WaitFor([&] { return session->out().find(" safe ") != std::string::npos; }));
+  // An election may follow the pause. A close whose response is lost in it is reported as an expiry, so wait for a stable master.
+  ASSERT_TRUE(WaitFor([&] { return Run({"put", "/ls/local/stable", "yes"}).code == 0; }));
   session->process().Signal(SIGINT);
   const Finished closed = session->Wait();
   EXPECT_EQ(closed.code, 0);
