@@ -13,7 +13,9 @@ session: base wire
 cell: base wire api lock session
 storage: base api entry
 raft: base wire api entry storage
-replica: base wire api entry storage raft cell
+admin: wire
+admission: base wire
+replica: base wire api entry storage raft cell admission
 client: base wire api
 backup: base wire api entry storage raft cell
 '

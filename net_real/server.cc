@@ -13,8 +13,6 @@
 #include "core/cell/cell.h"
 #include "core/replica/config.h"
 #include "core/replica/server.h"
-#include "net_real/admission/door.h"
-#include "net_real/admission/pace.h"
 #include "net_real/admission/server_tls.h"
 #include "net_real/base/loop_question.h"
 #include "net_real/disk/directory.h"
@@ -26,15 +24,10 @@
 namespace bramah::net_real {
 namespace {
 
-constexpr size_t kBusiestTold = 3;
-
-// By this id the core knows the connection over which the driver asks for its status. No other comes so far.
-constexpr ConnId kOwnQuestion(UINT64_MAX - 1);
-
 const prometheus::Histogram::BucketBoundaries kFailoverSeconds = {0.1, 0.3, 0.5, 1, 2, 5, 10, 30, 60};
 const prometheus::Histogram::BucketBoundaries kSyncSeconds = {0.0001, 0.0003, 0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3, 10};
 
-replica::ServerConfig ConfigOf(const ServerOptions& options) {
+replica::ServerConfig ConfigOf(const ServerOptions& options, const Limits& limits) {
   replica::ServerConfig config;
   config.cell = options.cell;
   config.self = ReplicaId(options.id);
@@ -47,6 +40,9 @@ replica::ServerConfig ConfigOf(const ServerOptions& options) {
   config.bootstrap.set_rho_ppm(options.rho_ppm);
   config.bootstrap.set_lease_ns(options.lease);
   config.bootstrap.set_incarnation(1);
+  config.operators = options.operators;
+  config.superuser = options.superuser;
+  config.admission = {limits.clients, limits.spare, limits.few_descriptors, limits.rate};
   config.heartbeat = options.heartbeat;
   config.keepalive_margin = options.keepalive_margin;
   config.keepalive_spacing = options.keepalive_rate == 0 ? 0 : kSecond / options.keepalive_rate;
@@ -63,11 +59,9 @@ class RealServer::Host : public Node {
       : Node(io, options.limits),
         io_(io),
         options_(std::move(options)),
-        config_(ConfigOf(options_)),
+        limits_(Fit(options_.limits, RaiseDescriptorLimit())),
+        config_(ConfigOf(options_, limits_)),
         core_(&config_),
-        door_(options_.id, Fit(options_.limits, RaiseDescriptorLimit())),
-        pace_(options_.limits.rate),
-        pace_timer_(io),
         listener_(io),
         tls_timer_(io) {
     SetCutOff(options_.cut_off);
@@ -146,7 +140,8 @@ class RealServer::Host : public Node {
   // ---- what it measures
   ReplicaMetrics Measure() {
     ReplicaMetrics metrics;
-    metrics.status = AskStatus();
+    metrics.status = core_.Status(Now());
+    Report(ConnId(), &metrics.status);
     const replica::ServerView& view = core_.view();
     const Time now = Now();
     const bool confirmed = now < view.authority_until;
@@ -164,31 +159,6 @@ class RealServer::Host : public Node {
     return metrics;
   }
 
-  // Asks the core as any client would.
-  v1::StatusReply AskStatus() {
-    v1::StatusReply status;
-    v1::Hello hello;
-    hello.set_version(1);
-    hello.set_cell(options_.cell);
-    hello.set_role(v1::Hello::CLIENT);
-    const v1::StatusRequest question;
-    status_ = &status;
-    Feed(ConnUp{kOwnQuestion, &hello});
-    Feed(Deliver{kOwnQuestion, {MessageKind::kStatusRequest, &question}});
-    Feed(ConnDown{kOwnQuestion});
-    status_ = nullptr;
-    return status;
-  }
-
-  void TakeStatus(const Effects& out) {
-    for (const Effects::Ref ref : out.ops()) {
-      if (ref.op != Effects::Op::kSend || out.send(ref).to != kOwnQuestion) continue;
-      if (out.send(ref).kind != MessageKind::kStatusReply) continue;
-      *status_ = *static_cast<const v1::StatusReply*>(out.send(ref).body);
-      Report(kOwnQuestion, status_);
-    }
-  }
-
   void Start() {
     const Identity expect{options_.cell, ReplicaId(options_.id), 0, 0};
     const std::vector<FileInfo> files = directory_.List();
@@ -203,7 +173,6 @@ class RealServer::Host : public Node {
   // ---- Node
   void Step(Time now, const Input& input, Effects& out) override {
     core_.Step(now, input, out, followed());
-    if (status_ != nullptr) TakeStatus(out);
     if (leaving_ && !core_.view().transferring) asio::post(io_, [this] { Shutdown(); });  // what it says now is sent before
   }
 
@@ -239,81 +208,49 @@ class RealServer::Host : public Node {
         Accept(std::move(secured), hello_, place, std::move(security));
       });
     };
-    if (std::optional<Failure> failure = listener_.Listen(door_.limits().accepted(), taken)) Fail(std::move(*failure));
+    if (std::optional<Failure> failure = listener_.Listen(limits_.accepted(), taken)) Fail(std::move(*failure));
   }
 
   std::optional<v1::Farewell> OnGuest(ConnId conn, const v1::Hello& hello) override {
     std::optional<v1::Farewell> refusal;
     if (tls_.has_value()) refusal = tls_->Enter(conn, hello, PeerOf(conn) != nullptr);
-    if (!refusal.has_value()) refusal = door_.Enter(conn, hello, core_.view().sessions);
     if (refusal.has_value()) {
       if (tls_.has_value()) tls_->Leave(conn);
       return refusal;
     }
     ++guests_;
-    if (hello.role() == v1::Hello::CLIENT) pace_.Enter(Now(), conn, hello.principal());
     return std::nullopt;
   }
 
   void OnLeft(ConnId conn) override {
     --guests_;
     if (tls_.has_value()) tls_->Leave(conn);
-    door_.Leave(conn);
-    pace_.Leave(conn);
   }
 
   void OnMessage(ConnId conn, const Message& message) override {
     tally_.Hear(message);
     if (message.kind == MessageKind::kAppendRequest) leader_heard_ = now();
-    if (message.kind == MessageKind::kCreateSession) {
-      const std::optional<v1::Farewell> refusal = door_.AskForSession(conn, core_.view().sessions);
-      if (refusal.has_value()) return Dismiss(conn, refusal->reason());
-    }
-    const auto* request = message.As<v1::Request>();
-    if (request == nullptr || pace_.Pass(now(), conn, *request)) return Node::OnMessage(conn, message);
-    FeedWaiting();
-  }
-
-  // Requests that have waited long enough.
-  void FeedWaiting() {
-    while (const std::optional<Pace::Request> next = pace_.Next(Now())) {
-      Feed(Deliver{next->conn, {MessageKind::kRequest, &next->message}});
-    }
-    if (pace_.due() == kNever || stopped()) return;
-    pace_timer_.expires_at(ToTimePoint(pace_.due()));
-    pace_timer_.async_wait([this](std::error_code cancelled) {
-      if (!cancelled && !stopped()) FeedWaiting();
-    });
+    Node::OnMessage(conn, message);
   }
 
   void Encode(ConnId to, MessageKind kind, google::protobuf::Message* body, std::string* frame) override {
     if (kind == MessageKind::kStatusReply) Report(to, static_cast<v1::StatusReply*>(body));
-    if (kind == MessageKind::kCreateSessionReply && static_cast<v1::CreateSessionReply*>(body)->code() == v1::OK)
-      door_.HasSession(to);
     Node::Encode(to, kind, body, frame);
-    if (kind != MessageKind::kReply) return;
-    ++tally_.answers[static_cast<v1::Reply*>(body)->outcome().code()];
-    pace_.Answered(now(), to, frame->size());
+    if (kind == MessageKind::kReply) ++tally_.answers[static_cast<v1::Reply*>(body)->outcome().code()];
   }
 
-  // Adds what only the driver knows: how near its limits are, and whom they have met.
+  // Adds what only the driver knows: why it has closed connections, and the state of its certificates.
   void Report(ConnId to, v1::StatusReply* reply) const {
-    const auto add = [reply](const char* name, uint64_t value, uint64_t limit = 0) {
+    const auto add = [reply](const char* name, uint64_t value) {
       v1::Counter* counter = reply->add_counters();
       counter->set_name(name);
       counter->set_value(value);
-      counter->set_limit(limit);
     };
-    add("clients", door_.clients(), door_.limits().clients);
-    add("refused_full", door_.refused_full());
-    add("refused_principal", door_.refused_principal(), door_.limits().clients_of_one());
-    add("requests_slowed", pace_.slowed(), options_.limits.rate);
     add("closed_unread", counters().overflowed);
     add("closed_silent", counters().silent);
     add("closed_unfinished", counters().unfinished);
     add("closed_malformed", counters().malformed);
     if (tls_.has_value()) tls_->Report(reply->mutable_tls(), to);
-    for (v1::PrincipalLoad& load : pace_.Busiest(Now(), kBusiestTold)) *reply->add_busiest() = std::move(load);
     if (options_.on_status != nullptr) options_.on_status(*reply);
   }
 
@@ -332,19 +269,16 @@ class RealServer::Host : public Node {
 
   asio::io_context& io_;
   const ServerOptions options_;
+  const Limits limits_;  // those of options_, lowered to what the process has descriptors for
   const replica::ServerConfig config_;
   replica::Server core_;
   Directory directory_;
-  Door door_;
-  Pace pace_;
-  BootTimer pace_timer_;
   Listener listener_;
   std::optional<ServerTls> tls_;  // none: nothing is encrypted
   BootTimer tls_timer_;
   bool listening_ = false;
   bool leaving_ = false;
   v1::Hello hello_;
-  v1::StatusReply* status_ = nullptr;  // while AskStatus waits for it
   Time log_asked_ = kNever;            // when the log was given what is in flight
   uint64_t guests_ = 0;
   Tally tally_;

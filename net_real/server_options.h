@@ -29,6 +29,8 @@ struct ServerOptions {
   bool plaintext = false;  // allows endpoints that other machines can reach without `tls`
   std::string tls;         // directory of certificates, see tls_directory.h; empty: nothing is encrypted
   std::chrono::days certificate_grace{0};  // for so long replicas accept each other's although they have ended
+  std::vector<std::string> operators;      // principals that operate a cell which this replica founds; empty: everyone
+  std::string superuser;                   // a principal that no ACL restricts on this replica; empty: none
 
   Duration heartbeat = 50 * kMillisecond;
   Duration election_min = 300 * kMillisecond;  // elections start after one to two of these; E_min of L1

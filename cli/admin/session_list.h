@@ -10,8 +10,10 @@
 
 namespace bramah::cli {
 
-// Calls `visit` with every session but this command's own. REQUIRES: `session` is open.
-std::optional<Failure> ForEachSession(CellSession& session, const std::function<void(const v1::SessionState&)>& visit);
+// Calls `visit` with every session but this command's own. Sets `*own_only`, unless null, if the client is no operator and
+// sees only the sessions of its principal. REQUIRES: `session` is open.
+std::optional<Failure> ForEachSession(CellSession& session, const std::function<void(const v1::SessionState&)>& visit,
+                                      bool* own_only = nullptr);
 
 }  // namespace bramah::cli
 

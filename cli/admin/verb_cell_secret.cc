@@ -5,6 +5,7 @@
 
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
+#include "cli/admin/run_procedure.h"
 #include "cli/admin/session_list.h"
 #include "cli/admin/verbs.h"
 #include "cli/client/session.h"
@@ -20,7 +21,9 @@ int RunNewSecret(const Context& context) {
   v1::Command change;
   change.set_kind(v1::NEW_SECRET);
   v1::Outcome outcome;
-  if (auto failure = session.Call(change, "the cell's secret", &outcome)) return Report(context, *failure);
+  if (auto failure = session.Call(change, "the cell's secret", &outcome)) {
+    return Report(context, outcome.code() == v1::PERMISSION_DENIED ? NoOperator(context) : *failure);
+  }
   uint64_t older = 0;
   const auto count = [&older](const v1::SessionState& state) { older += state.older_locks(); };
   if (auto failure = ForEachSession(session, count)) return Report(context, *failure);

@@ -10,13 +10,12 @@
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
-#include "cli/admin/member_change.h"
+#include "cli/admin/run_procedure.h"
 #include "cli/admin/verbs.h"
 #include "cli/client/cell_status.h"
 #include "cli/client/seat.h"
 #include "cli/client/session.h"
 #include "core/wire/wire.pb.h"
-#include "net_real/base/clock.h"
 #include "net_real/query/status.h"
 #include "nlohmann/json.hpp"
 
@@ -24,8 +23,6 @@ namespace bramah::cli {
 namespace {
 
 using nlohmann::ordered_json;
-
-constexpr Duration kLookAgainAfter = 100 * kMillisecond;
 
 // In whole seconds.
 std::string Rounded(Duration duration) { return FormatDuration(duration / kSecond * kSecond); }
@@ -125,8 +122,8 @@ int RunChange(const Context& context, const v1::MemberChange& change) {
     const v1::Member& found = change.has_joins() ? change.joins() : change.moves();
     if (auto failure = CheckNewcomer(context, found)) return Report(context, *failure);
   }
-  if (auto failure = AskForChange(context, session, change)) return Report(context, *failure);
-  if (auto failure = FollowChange(context, session, change)) return Report(context, *failure);
+  admin::Procedure procedure = admin::Procedure::ChangeMembers(change);
+  if (auto failure = RunProcedure(context, session, procedure)) return Report(context, *failure);
   if (context.json) return RunList(context);
   if (change.has_joins()) std::printf("%s votes\n", MemberName(change.joins().id()).c_str());
   if (change.has_moves()) {
@@ -136,42 +133,14 @@ int RunChange(const Context& context, const v1::MemberChange& change) {
   return net_real::kExitOk;
 }
 
-uint32_t MasterIn(const v1::Outcome& cell) {
-  for (const v1::MemberState& state : cell.members()) {
-    if (state.leads()) return state.id();
-  }
-  return 0;
-}
-
 // `successor`: 0: whoever is ready first.
 int RunTransfer(const Context& context, uint32_t successor) {
   CellSession session(context, "local");
   if (auto failure = session.Open()) return Report(context, *failure);
-  v1::Outcome cell;
-  if (auto failure = ReadMembers(session, &cell)) return Report(context, *failure);
-  const uint32_t before = MasterIn(cell);
-  if (successor != before) {
-    v1::Command command;
-    command.set_kind(v1::HAND_OVER);
-    command.set_successor(successor);
-    const v1::Outcome outcome = session.client().Call(command, context.timeout);
-    if (outcome.code() == v1::NOT_FOUND || outcome.code() == v1::QUORUM_AT_RISK) {
-      const std::string who = successor == 0 ? "no other replica can" : MemberName(successor) + " cannot";
-      return Report(context, {net_real::kExitConflict, "no_successor", who + " take over now", "see 'bramah members list'"});
-    }
-    if (outcome.code() != v1::OK) return Report(context, FailureOfOutcome(outcome, "the master"));
-  }
-  const auto is_done = [&] { return successor == 0 ? MasterIn(cell) != before : MasterIn(cell) == successor; };
-  while (!is_done()) {
-    if (net_real::Now() > session.deadline()) {
-      return Report(context, {net_real::kExitConflict, "not_done", MemberName(MasterIn(cell)) + " is master still",
-                              "see 'bramah members list', and start the command again"});
-    }
-    session.client().RunUntil([] { return false; }, net_real::Now() + kLookAgainAfter);
-    if (auto failure = ReadMembers(session, &cell)) return Report(context, *failure);
-  }
+  admin::Procedure procedure = admin::Procedure::Transfer(successor);
+  if (auto failure = RunProcedure(context, session, procedure)) return Report(context, *failure);
   if (context.json) return RunList(context);
-  std::printf("%s is master\n", MemberName(MasterIn(cell)).c_str());
+  std::printf("%s is master\n", MemberName(procedure.master()).c_str());
   return net_real::kExitOk;
 }
 

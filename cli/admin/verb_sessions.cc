@@ -8,6 +8,7 @@
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
+#include "cli/admin/run_procedure.h"
 #include "cli/admin/session_list.h"
 #include "cli/admin/session_text.h"
 #include "cli/admin/verbs.h"
@@ -41,7 +42,9 @@ int RunSessions(const Context& context, bool only_waited_for) {
       std::printf("%s\n", SessionLine(state).c_str());
     }
   };
-  if (auto failure = ForEachSession(session, show)) return Report(context, *failure);
+  bool own_only = false;
+  if (auto failure = ForEachSession(session, show, &own_only)) return Report(context, *failure);
+  if (own_only) Warn(context, NoOperator(context).cause + ", so only its own sessions are listed", NoOperator(context).remedy);
   if (context.json) std::printf("%s\n", JsonText(ordered_json{{"sessions", list}}, 2).c_str());
   return net_real::kExitOk;
 }
@@ -51,21 +54,9 @@ int RunEnd(const Context& context, const std::string& text) {
   if (!id.has_value()) return Report(context, UsageFailure("'" + text + "' is no session", "name one as 'bramah sessions list' shows it"));
   CellSession session(context, "local");
   if (auto failure = session.Open()) return Report(context, *failure);
-  v1::Command question;
-  question.set_kind(v1::GET_SESSIONS);
-  question.set_other(*id - 1);
-  v1::Outcome found;
-  if (auto failure = session.Call(question, "session " + text, &found)) return Report(context, *failure);
-  const bool known = found.sessions_size() > 0 && found.sessions(0).session() == *id;
-  v1::Command end;
-  end.set_kind(v1::EVICT_SESSION);
-  end.set_other(*id);
-  const v1::Outcome outcome = session.client().Call(end, context.timeout);
-  if (!known || outcome.code() == v1::NOT_FOUND) {
-    return Report(context, {net_real::kExitConflict, "not_found", "there is no session " + Hex16(*id), "see 'bramah sessions list'"});
-  }
-  if (outcome.code() != v1::OK) return Report(context, FailureOfOutcome(outcome, "session " + Hex16(*id)));
-  const Duration left = (found.sessions(0).lease_ns() / kSecond + 1) * kSecond;
+  admin::Procedure procedure = admin::Procedure::EndSession(*id);
+  if (auto failure = RunProcedure(context, session, procedure)) return Report(context, *failure);
+  const Duration left = (procedure.lease_ns() / kSecond + 1) * kSecond;
   if (context.json) {
     std::printf("%s\n", JsonText(ordered_json{{"session", Hex16(*id)}, {"ends_within_ms", left / kMillisecond}}).c_str());
   } else {

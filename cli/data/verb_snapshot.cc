@@ -161,7 +161,9 @@ int SaveCell(const Context& context, const std::string& path) {
   Download download(context, file, status.cell, ReplicaId(source->reply.member()));
   const Duration patience = std::max(context.timeout, kReplicaPatience);
   const auto take = [&download](const v1::SnapshotChunk& part) { return download.Take(part); };
-  if (auto failure = net_real::ReadState(source->endpoint, now.applied_index(), patience, take, context.tls)) return Report(context, *failure);
+  if (auto failure = net_real::ReadState(source->endpoint, now.applied_index(), patience, take, context.tls, context.principal)) {
+    return Report(context, *failure);
+  }
   if (auto failure = file.Finish()) return Report(context, *failure);
   if (context.json) {
     const ordered_json line = {{"file", path},

@@ -9,7 +9,7 @@
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/shell_word.h"
-#include "cli/admin/member_change.h"
+#include "cli/admin/run_procedure.h"
 #include "cli/client/session.h"
 #include "cli/local_cell/cell_orders.h"
 #include "cli/local_cell/local_cell.h"
@@ -124,12 +124,12 @@ int RunAdd(const Context& context, const std::string& directory) {
   const uint32_t id = ChooseNewcomer(members.cell(), now.configuration());
   v1::MemberChange change;
   if (auto failure = StartNewcomer(members, id, MasterOf(now), change.mutable_joins())) return Report(context, *failure);
-  if (auto failure = AskForChange(members.context(), members.session(), change)) {
+  admin::Procedure procedure = admin::Procedure::ChangeMembers(change);
+  if (auto failure = RunProcedure(members.context(), members.session(), procedure)) {
     // Whom the cell will not have is not left waiting. If no answer came, it may have been let in.
-    if (failure->exit_code == net_real::kExitConflict && failure->code != "timed_out") members.Forget(id);
+    if (!procedure.accepted() && failure->exit_code != net_real::kExitUnavailable && failure->code != "timed_out") members.Forget(id);
     return Report(context, *failure);
   }
-  if (auto failure = FollowChange(members.context(), members.session(), change)) return Report(context, *failure);
   return members.Show(MemberName(id) + " votes");
 }
 
@@ -141,12 +141,10 @@ int RunRemove(const Context& context, const std::string& directory, uint32_t id)
   if (auto failure = members.Open()) return Report(context, *failure);
   v1::MemberChange change;
   change.set_leaves(id);
-  const std::optional<Failure> refusal = AskForChange(members.context(), members.session(), change);
-  const bool never_joined = refusal.has_value() && refusal->code == "not_found";
+  admin::Procedure procedure = admin::Procedure::ChangeMembers(change);
+  const std::optional<Failure> refusal = RunProcedure(members.context(), members.session(), procedure);
+  const bool never_joined = procedure.refusal() == v1::NOT_FOUND;
   if (refusal.has_value() && !never_joined) return Report(context, *refusal);
-  if (!never_joined) {
-    if (auto failure = FollowChange(members.context(), members.session(), change)) return Report(context, *failure);
-  }
   if (auto failure = members.Forget(id)) return Report(context, *failure);
   return members.Show(MemberName(id) + " has left");
 }

@@ -34,7 +34,38 @@ std::string WhyRefused(v1::Code code) {
              " see 'bramah members replace'";
     case v1::WAS_REMOVED:
       return " and this one do not go together: one of them has left the cell; stop it, and remove its directory";
+    case v1::UNSUPPORTED: return " or this one is of an earlier release and lacks a feature that the cell uses; upgrade it";
     default: return " does not fit; see that --cell, --id and --members agree";
+  }
+}
+
+// As the subcommand is named.
+const char* ActionOf(v1::CommandKind kind) {
+  switch (kind) {
+    case v1::NEW_SECRET: return "cell new-secret";
+    case v1::CHANGE_MEMBERS: return "a change of members";
+    case v1::HAND_OVER: return "members transfer";
+    case v1::GET_SESSIONS: return "sessions list";
+    case v1::EVICT_SESSION: return "sessions end";
+    default: return "snapshot save";
+  }
+}
+
+std::string PrincipalOf(const CoreEvent& event) { return "principal '" + Escaped(std::string(event.text)) + "'"; }
+
+std::string StandingOf(const CoreEvent& event) {
+  const std::string other = "replica " + std::to_string(event.replica.value());
+  switch (event.reason) {
+    case v1::STANDING_REMOVED: return "this replica was removed from the cell and neither votes nor serves; stop it, and remove its directory";
+    case v1::STANDING_NEVER_FOUND:
+      return "the directory is empty and --never-found is set, so this replica founds no cell; if its disk was lost, see 'bramah members replace'";
+    case v1::STANDING_CLAIMED:
+      return other + " belongs to an existing cell, so this empty replica founds none; unless that cell accepts it, see "
+                     "'bramah members add' or 'bramah members replace'";
+    case v1::STANDING_OTHER_FOUNDERS:
+      return other + " would found a cell with other members or operators, so this replica founds none; give all the same --members "
+                     "and --operators";
+    default: return "";
   }
 }
 
@@ -62,6 +93,11 @@ std::string LineOf(const CoreEvent& event) {
     case CoreEvent::kStorageServes: return "what waited for space, descriptors or memory is done";
     case CoreEvent::kTransferred: return "replica " + std::to_string(event.replica.value()) + " is to lead now";
     case CoreEvent::kMembersChanged: return "the members are changing, with entry " + std::to_string(event.index.value());
+    case CoreEvent::kOperatorAction:
+      return PrincipalOf(event) + " requested " + ActionOf(event.command) + (event.code == v1::OK ? "" : ": " + Code_Name(event.code));
+    case CoreEvent::kOperatorDenied: return PrincipalOf(event) + " is no operator and was denied " + ActionOf(event.command);
+    case CoreEvent::kStandingChanged: return StandingOf(event);
+    case CoreEvent::kMembersDiffer: return "warning: " + Escaped(std::string(event.text));
     default: return "";
   }
 }
@@ -77,7 +113,12 @@ nlohmann::ordered_json JsonOf(const CoreEvent& event) {
   add("other_replica", event.replica.value());
   add("duration_ms", static_cast<uint64_t>(event.time / kMillisecond));
   if (event.session) json["session"] = Hex16(event.session.value());
-  if (event.reason != v1::END_UNKNOWN) json["reason"] = SessionEnd_Name(static_cast<v1::SessionEnd>(event.reason));
+  if (event.kind == CoreEvent::kOperatorAction || event.kind == CoreEvent::kOperatorDenied) {
+    json["principal"] = event.text;
+    json["command"] = event.command == v1::NONE ? "BACKUP" : CommandKind_Name(event.command);
+  }
+  if (event.kind == CoreEvent::kStandingChanged) json["standing"] = Standing_Name(static_cast<v1::Standing>(event.reason));
+  if (event.kind != CoreEvent::kStandingChanged && event.reason != v1::END_UNKNOWN) json["reason"] = SessionEnd_Name(static_cast<v1::SessionEnd>(event.reason));
   if (event.code != v1::OK) json["code"] = Code_Name(event.code);
   return json;
 }
@@ -86,12 +127,15 @@ void EventLog::Add(const CoreEvent& event) {
   if (any_left_out_) TellLeftOut(clock_());
   const std::string line = LineOf(event);
   if (line.empty()) return;
+  if (event.kind == CoreEvent::kOperatorAction) return write_(line, event);  // an audit trail has no gaps
   const Time now = clock_();
   Second& second = seconds_[event.kind];
-  if (now >= second.begin + kSecond) second = {now, 0, 0, {}};
+  if (now >= second.begin + kSecond) second = {now, 0, 0, {}, {}};
   if (++second.lines <= kLinesMax) return write_(line, event);
   ++second.left_out;
   second.last = event;
+  second.text = event.text;
+  second.last.text = second.text;
   any_left_out_ = true;
 }
 

@@ -38,6 +38,7 @@ class EventLog {
     uint32_t lines = 0;
     uint64_t left_out = 0;
     CoreEvent last;  // that was left out
+    std::string text;  // that `last` refers to
   };
 
   // Of seconds that are over by `now`.

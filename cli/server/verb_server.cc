@@ -8,7 +8,9 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "absl/strings/str_split.h"
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
@@ -20,6 +22,7 @@
 #include "cli/server/readiness.h"
 #include "cli/server/server_log.h"
 #include "cli/server/verbs.h"
+#include "core/api/path.h"
 #include "net_real/base/clock.h"
 #include "net_real/server.h"
 
@@ -39,6 +42,21 @@ void SetMembers(net_real::ServerOptions& options, const std::string& text) {
       throw CLI::ValidationError("--members", "'" + member + "' is not ID=host:port with a new ID");
     }
   }
+}
+
+// An ACL file separates names by white space.
+std::string Principal(const char* option, const std::string& name) {
+  if (!name.empty() && name.size() <= kComponentBytesMax && name.find_first_of(" \t\r\n,") == std::string::npos) return name;
+  throw CLI::ValidationError(option, "'" + OneLine(name) + "' is not the name of one principal");
+}
+
+std::vector<std::string> Principals(const char* option, const std::string& text) {
+  std::vector<std::string> names;
+  for (const absl::string_view name : absl::StrSplit(text, absl::ByAnyChar(", \t"), absl::SkipEmpty())) {
+    names.push_back(Principal(option, std::string(name)));
+  }
+  if (names.empty()) throw CLI::ValidationError(option, "the list is empty");
+  return names;
 }
 
 // What the operator is to do with a replica that has just been made to join a cell.
@@ -80,10 +98,16 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
     if (auto failure = monitor.Listen(outlook.metrics)) return failure;
     log.Write("health and metrics on http://" + monitor.address());
   }
-  const Signals signals(server.io(), {SIGTERM, SIGINT}, [&server](int) { server.RequestStop(); });
+  const Signals signals(server.io(), {SIGTERM, SIGINT, SIGHUP}, [&](int signal) {
+    if (signal != SIGHUP) return server.RequestStop();
+    log.Write("SIGHUP: the replica keeps running; it reloads changed certificates by itself, and other options at its next start");
+  });
   log.Write("replica " + std::to_string(options.id) + " of cell " + name + " on port " + std::to_string(server.port()) +
             ", process " + std::to_string(getpid()) + ", version " + Version());
   if (!server.warning().empty()) log.Write("warning: " + server.warning());
+  if (!options.superuser.empty()) {
+    log.Write("warning: no ACL restricts the principal " + OneLine(options.superuser) + "; restart without --superuser when done");
+  }
   if (auto failure = server.Run()) return failure;
   log.Write("stopped");
   return std::nullopt;
@@ -129,6 +153,14 @@ void AddServerVerb(CLI::App& app, Context& context) {
   verb->add_option("--join", *join, "Endpoints of a running cell, instead of --members; see 'bramah members add'")
       ->excludes("--members")
       ->type_name("HOST:PORT,...");
+  verb->add_option_function<std::string>(
+          "--operators", [options](const std::string& text) { options->operators = Principals("--operators", text); },
+          "Principals that may back up and reconfigure the cell; identical on each replica; used only for a new cell")
+      ->type_name("NAME,...");
+  verb->add_option_function<std::string>(
+          "--superuser", [options](const std::string& text) { options->superuser = Principal("--superuser", text); },
+          "A principal that no ACL restricts; only to let a locked-out operator back in")
+      ->type_name("NAME");
   verb->add_option("--listen", options->listen, "Listen address (default: this member's endpoint)")->type_name("HOST:PORT");
   verb->add_flag("--plaintext", options->plaintext, "Allow unencrypted endpoints on non-loopback addresses");
   auto grace = std::make_shared<uint32_t>(0);

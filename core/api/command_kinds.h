@@ -19,8 +19,17 @@ enum class Road : uint8_t {
   kPart,     // within a BATCH only
 };
 
-// What the handle must have been opened for, or the ACL must allow whoever names a path.
-enum class Right : uint8_t { kNone, kRead, kWrite, kChangeAcl };
+// What a client needs for a command.
+enum class Right : uint8_t {
+  kNone,
+  // What the handle must have been opened for, or the ACL must allow a client that names a path.
+  kRead,
+  kWrite,
+  kChangeAcl,
+  // The right to change the root's ACL, which makes a principal an operator [D-75].
+  kOperate,
+  kOperateOnOthers,  // the same, except for sessions of the client's own principal
+};
 
 // Bits of CommandKindRow.traits.
 struct Trait {

@@ -15,7 +15,7 @@ TEST(CommandKinds, EachHasARowThatSaysWhichRoadItGoes) {
 }
 
 TEST(CommandKinds, WhatIsNotKnownHasNoRoad) {
-  for (const int number : {-1, 8, 63, 64, 1 << 30}) {
+  for (const int number : {-1, 33, 63, 64, 1 << 30}) {
     EXPECT_EQ(RoadOf(static_cast<v1::CommandKind>(number)), Road::kNone) << number;
   }
 }

@@ -14,6 +14,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <forward_list>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -37,6 +38,7 @@ enum class HaltReason : uint8_t {
   kDivergedState,      // state digest differs from the other replicas'
   kMisconfigured,      // the configuration of this replica contradicts the log's
   kLostPromise,        // the machine went down before everything was synced that had been confirmed
+  kStaleDirectory,     // the directory is an older copy: it lacks what this replica has acknowledged [D-78]
 };
 
 class Effects {
@@ -142,6 +144,8 @@ class Effects {
     events_.emplace_back().kind = kind;
     return events_.back();
   }
+  // A copy of `text` for CoreEvent::text; valid until Clear.
+  std::string_view Keep(std::string_view text) { return texts_.emplace_front(text); }
   void Halt(HaltReason why, std::string detail) {
     Push(Op::kHalt, halts_.size());
     halts_.push_back({why, std::move(detail)});
@@ -176,6 +180,7 @@ class Effects {
     closes_.clear();
     events_.clear();
     halts_.clear();
+    texts_.clear();
     outcomes_used_ = 0;
     if (sends_.empty()) return;
     sends_.clear();
@@ -212,6 +217,7 @@ class Effects {
   std::vector<CloseOp> closes_;
   std::vector<CoreEvent> events_;
   std::vector<HaltOp> halts_;
+  std::forward_list<std::string> texts_;
   std::vector<std::unique_ptr<v1::Outcome>> outcomes_;
   size_t outcomes_used_ = 0;
   Probes probes_;

@@ -94,6 +94,14 @@ std::string_view EventName(CoreEvent::Kind kind) {
       return "Transferred";
     case CoreEvent::kMembersChanged:
       return "MembersChanged";
+    case CoreEvent::kOperatorAction:
+      return "OperatorAction";
+    case CoreEvent::kOperatorDenied:
+      return "OperatorDenied";
+    case CoreEvent::kStandingChanged:
+      return "StandingChanged";
+    case CoreEvent::kMembersDiffer:
+      return "MembersDiffer";
   }
   return "unknown";
 }

@@ -64,8 +64,12 @@ struct CoreEvent {
     kStorageServes,      // all that waited is done
     kTransferred,        // term, replica: the leader of the term has given its place to that member
     kMembersChanged,     // term, index: the leader put other members, or other seats for them, into the log
+    kOperatorAction,     // text = principal, session, command (NONE: a backup), code: a use of an operator's right [D-75]
+    kOperatorDenied,     // text = principal, session, command (NONE: a backup): it is no operator
+    kStandingChanged,    // reason = v1::Standing, replica = whom it has met: it does not found a cell, or was removed from its own
+    kMembersDiffer,      // replica, text: the members that it was started with contradict its log; cause, "; " and remedy
   };
-  static constexpr Kind kLast = kMembersChanged;
+  static constexpr Kind kLast = kMembersDiffer;
   Kind kind = kRecovered;
   bool effect = false;  // kApplied: this entry changed the state (false: answered from the exactly-once table, or refused)
   v1::CommandKind command = v1::NONE;
@@ -83,6 +87,7 @@ struct CoreEvent {
   Position generation;
   uint64_t content_generation = 0;
   Time time = 0;
+  std::string_view text;  // owned by the Effects of the step
 };
 
 // "BecameLeader"

@@ -1,5 +1,7 @@
 #include "core/api/files.h"
 
+#include <iterator>
+
 namespace bramah {
 namespace {
 
@@ -7,6 +9,7 @@ constexpr std::string_view kSegmentPrefix = "wal-";
 constexpr std::string_view kSnapshotPrefix = "snapshot-";
 constexpr std::string_view kTmpSuffix = ".tmp";
 constexpr std::string_view kUnsyncedPrefix = "unsynced-";
+constexpr std::string_view kMarkNames[] = {"stale", "removed", "claimed"};  // by Mark
 
 std::string Hex16(uint64_t value) {
   std::string text(16, '0');
@@ -43,6 +46,8 @@ std::string FileName(FileId id) {
       return std::string(kSnapshotPrefix) + Hex16(id.seq) + std::string(kTmpSuffix);
     case FileKind::kUnsynced:
       return std::string(kUnsyncedPrefix) + Hex16(id.seq);
+    case FileKind::kMark:
+      return id.seq < std::size(kMarkNames) ? std::string(kMarkNames[id.seq]) : std::string();
   }
   return {};
 }
@@ -52,6 +57,9 @@ std::optional<FileId> ParseFileName(std::string_view name) {
   if (name == "identity.tmp") return FileId{FileKind::kIdentityTmp, 0};
   if (name == "vote-0") return FileId{FileKind::kVote, 0};
   if (name == "vote-1") return FileId{FileKind::kVote, 1};
+  for (uint64_t mark = 0; mark < std::size(kMarkNames); ++mark) {
+    if (name == kMarkNames[mark]) return FileId{FileKind::kMark, mark};
+  }
   if (name.starts_with(kSegmentPrefix)) {
     const auto seq = ParseHex16(name.substr(kSegmentPrefix.size()));
     if (seq.has_value()) return FileId{FileKind::kSegment, *seq};

@@ -22,6 +22,14 @@ enum class FileKind : uint8_t {
   kSnapshot,     // "snapshot-<seq, 16 hex digits>"; seq is the last log index it contains
   kSnapshotTmp,  // "snapshot-<seq>.tmp"
   kUnsynced,     // "unsynced-<seq>", empty: the log may lack what was confirmed, unless the machine runs since start `seq` of it
+  kMark,         // "stale", "removed", "claimed", empty: seq is a Mark
+};
+
+// What a replica has learned about its own directory, and keeps across restarts [D-77, D-78].
+enum class Mark : uint8_t {
+  kStale,    // it is an older copy: the replica does not start
+  kRemoved,  // the cell has removed this member: it neither votes nor leads
+  kClaimed,  // an existing cell expects this member: it founds no cell
 };
 
 struct FileId {

@@ -49,6 +49,7 @@ enum class TimerId : uint8_t {
   kLease,      // client: local lease end, grace end
   kProbe,      // client: KeepAlive retransmission and stream probes
   kRetry,      // client: unanswered calls
+  kAdmission,  // server: next request that the rate limit has delayed
   kCount,
 };
 inline constexpr int kTimerCount = static_cast<int>(TimerId::kCount);

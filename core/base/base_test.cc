@@ -188,7 +188,7 @@ TEST(Probe, EachHasANameAndIsReachedAlone) {
     Probes probes;
     SOMETIMES(probes, kElectionWon, false);
     probes.Reach(static_cast<ProbeId>(i));
-    EXPECT_EQ(probes.bits(), uint64_t{1} << i);
+    for (size_t k = 0; k < kProbeCount; ++k) EXPECT_EQ(probes.Reached(static_cast<ProbeId>(k)), k == i);
     EXPECT_FALSE(ProbeName(static_cast<ProbeId>(i)).empty());
     EXPECT_FALSE(ProbeMeaning(static_cast<ProbeId>(i)).empty());
   }

@@ -6,6 +6,7 @@
 #define BRAMAH_CORE_BASE_PROBE_H_
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 
@@ -76,7 +77,20 @@ namespace bramah {
   X(kClientResent, "a client sent a request again")                                          \
   X(kClientRedirected, "a client followed a hint to the master")                             \
   X(kClockDoubted, "a node was told that its clock runs at a wrong rate")                    \
-  X(kMalformedMessage, "a malformed or impossible message was dropped")
+  X(kMalformedMessage, "a malformed or impossible message was dropped")                     \
+  X(kOperatorDenied, "a client that is no operator was denied an operator's command")        \
+  X(kEvictionInherited, "a new master went on ending a session that an operator had ended")  \
+  X(kBackupExported, "a replica sent the last chunk of a backup")                            \
+  X(kFoundingPrevented, "an empty replica founded no cell because of a replica that it met") \
+  X(kStaleStopped, "a replica stopped on evidence that its directory is an older copy")      \
+  X(kRemovalLearned, "a replica learned from evidence that it was removed")                  \
+  X(kFeaturesRequired, "a cell required features of a member that it had never heard")       \
+  X(kFallbackDialled, "a member was dialled at its given endpoint instead of its recorded one") \
+  X(kWindowFull, "a leader held back data because a link was full")                          \
+  X(kChunkResent, "a leader sent a part of a snapshot again")                                \
+  X(kClientRejected, "admission control rejected a client")                                  \
+  X(kRequestDelayed, "the rate limit delayed a request")                                     \
+  X(kHintSkipped, "a client ignored a hint because it cannot reach the members' own endpoints")
 
 enum class ProbeId : uint8_t {
 #define BRAMAH_PROBE_ID(name, text) name,
@@ -86,7 +100,6 @@ enum class ProbeId : uint8_t {
 };
 
 inline constexpr size_t kProbeCount = static_cast<size_t>(ProbeId::kCount);
-static_assert(kProbeCount <= 64, "Probes is one word");
 
 // The stable name ("kVoteRefusedByLog") and meaning of a probe.
 std::string_view ProbeName(ProbeId id);
@@ -95,18 +108,25 @@ std::string_view ProbeMeaning(ProbeId id);
 // A set of reached probes.
 class Probes {
  public:
-  void Reach(ProbeId id) { bits_ |= uint64_t{1} << static_cast<int>(id); }
-  bool Reached(ProbeId id) const { return (bits_ >> static_cast<int>(id)) & 1; }
-  void Merge(Probes other) { bits_ |= other.bits_; }
-  uint64_t bits() const { return bits_; }
-  static Probes FromBits(uint64_t bits) {
-    Probes probes;
-    probes.bits_ = bits;
-    return probes;
+  using Words = std::array<uint64_t, (kProbeCount + 63) / 64>;  // probe i is bit i % 64 of word i / 64
+
+  Probes() = default;
+  explicit Probes(const Words& words) : words_(words) {}
+
+  void Reach(ProbeId id) { words_[static_cast<size_t>(id) / 64] |= BitOf(id); }
+  bool Reached(ProbeId id) const { return (words_[static_cast<size_t>(id) / 64] & BitOf(id)) != 0; }
+  void Merge(const Probes& other) {
+    for (size_t i = 0; i < words_.size(); ++i) words_[i] |= other.words_[i];
   }
+  const Words& words() const { return words_; }
+  // The first 64 probes only.
+  uint64_t bits() const { return words_[0]; }
+  static Probes FromBits(uint64_t bits) { return Probes(Words{bits}); }
 
  private:
-  uint64_t bits_ = 0;
+  static constexpr uint64_t BitOf(ProbeId id) { return uint64_t{1} << (static_cast<size_t>(id) % 64); }
+
+  Words words_{};
 };
 
 }  // namespace bramah

@@ -59,6 +59,9 @@ void Cell::Apply(LogIndex index, Time time, const v1::Command& command, Applied&
     case v1::EXPIRE_SESSION:
       ExpireSession(entry);
       break;
+    case v1::CLOSE_SESSION:
+      CloseSession(entry);
+      break;
     case v1::EXPIRE_LOCK_DELAYS:
       ExpireLockDelays(entry);
       break;
@@ -80,6 +83,7 @@ void Cell::NewEpoch(Entry& entry) {
   if (secrets_ || !offered || !IsCellName(entry.command.path())) return;
   secrets_.Begin(offered);
   name_ = entry.command.path();
+  if (!entry.command.contents().empty()) NameOperators(entry);
   entry.applied.effect = true;
 }
 

@@ -102,6 +102,8 @@ class Cell {
 
   // ---- what the master needs to know
   bool HasSession(SessionId session) const;
+  // Null if there is none; valid until the next Apply.
+  const session::Session* FindSession(SessionId session) const { return sessions_.Find(session); }
   // The session that was created with the nonce; none if there is none.
   SessionId SessionOf(const session::Nonce& nonce) const { return sessions_.WithNonce(nonce); }
   // Whether the session exists and was created with this nonce for this principal.
@@ -111,6 +113,10 @@ class Cell {
   // Who holds locks of nodes that the command may take away - by deleting them, or by ending the session that owns them - and does
   // not know it by itself, with the ids of these holds.
   std::vector<std::pair<SessionId, uint64_t>> HoldersToTell(const v1::Command& command) const;
+  // Whether the principal may change the root's ACL [D-75].
+  bool IsOperator(const std::string& principal) const;
+  // Whether every principal is an operator, or can make itself one by writing the list of operators.
+  bool EveryoneOperates() const;
   // Whether it is an Acquire that would wait for whoever has the lock now.
   bool WouldQueue(const v1::Command& command) const;
   // Whether the session's client keeps answers; false if there is no such session.
@@ -151,8 +157,9 @@ class Cell {
   bool Load(std::string_view bytes);
   // Makes of the state after entry `index` that of a new cell, with the same nodes: nobody has a session, a handle or a lock there, and
   // there is no secret and no name yet. Returns the index of the entry that it is the state after, no less than `index` [D-05].
+  // The new cell opens after `wait`, and lock-delays run from then.
   // REQUIRES: `incarnation` is greater than the present one.
-  LogIndex BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes);
+  LogIndex BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes, Duration wait = 0);
 
   // Everything that invariants are stated about, copied out; O(state).
   CellView View() const;
@@ -215,6 +222,8 @@ class Cell {
   void Execute(Entry& entry);
 
   void NewEpoch(Entry& entry);
+  // Makes the principals in the first NewEpoch the only operators. Does nothing unless the cell is new.
+  void NameOperators(Entry& entry);
 
   // Whether the proposer has made uncachable all that the command would touch; if not it is refused.
   bool Covered(Entry& entry) const;
@@ -238,6 +247,7 @@ class Cell {
   // Sessions.
   void CreateSession(Entry& entry);
   void ExpireSession(Entry& entry);
+  void CloseSession(Entry& entry);
   void SetLeaseMax(Entry& entry);
   void SetFeatures(Entry& entry);
   void NewSecret(Entry& entry);
@@ -254,6 +264,7 @@ class Cell {
   bool Permit(Entry& entry, const lock::Acl& acl, session::Handle& handle) const;
   // Whether the ACL of this name lists the principal [D-50].
   bool Allows(const std::string& acl, const std::string& principal) const;
+  bool Allows(const std::string& acl, const session::Session& session) const;
   void Close(Entry& entry, bool lost);
   // SET_CONTENTS, ADD, SET_ACL, DELETE, however their node is named: judged, then performed.
   void Change(Entry& entry);

@@ -101,7 +101,7 @@ Cell::Found Cell::FindAtPath(const session::Session& session, const v1::Command&
   if (node == nullptr) {
     found.code = JudgeCreation(session, command, parent);
     if (found.code == v1::OK && ActOf(command.kind()) == v1::DELETE) found.code = v1::NOT_FOUND;
-  } else if (!Allows(node->acl->names.write, session.principal())) {
+  } else if (!Allows(node->acl->names.write, session)) {
     found.code = v1::PERMISSION_DENIED;
   } else {
     found.handle = &kForWriting;
@@ -196,7 +196,7 @@ v1::Code Cell::JudgeCreation(const session::Session& session, const v1::Command&
   if (command.contents().size() > kContentBytesMax) return v1::TOO_LARGE;
   if (!AreAclNames(command)) return v1::BAD_NAME;
   if (command.permits() > lock::kPermitsMax) return v1::TOO_MANY_PERMITS;
-  if (!Allows(parent->acl->names.write, session.principal())) return v1::PERMISSION_DENIED;
+  if (!Allows(parent->acl->names.write, session)) return v1::PERMISSION_DENIED;
   if (parent->children().size() >= limits_->children_max) return v1::TOO_MANY_CHILDREN;
   // The entry that ends the session has to name them all.
   const bool owned = (command.open_flags() & v1::OPEN_SESSION_OWNED) != 0;
@@ -222,19 +222,23 @@ bool Cell::HasRoom(size_t more) const { return more == 0 || tree_.bytes() + more
 
 // Looked at here and then no more: the handle keeps its rights, whatever becomes of the ACLs [Chubby §2.3, D-49].
 bool Cell::Permit(Entry& entry, const lock::Acl& acl, session::Handle& handle) const {
-  const std::string& principal = entry.session->principal();
+  const session::Session& session = *entry.session;
   const uint32_t flags = entry.command.open_flags();
-  handle.readable = Allows(acl.names.read, principal);
+  handle.readable = Allows(acl.names.read, session);
   handle.writable = (flags & v1::OPEN_WRITE) != 0;
   handle.changes_acl = (flags & v1::OPEN_CHANGE_ACL) != 0;
   // That somebody else wants the lock is told to its holder only, and says nothing of the node.
   const bool told = (entry.command.events() & ~static_cast<uint32_t>(v1::EVENT_LOCK_REQUESTED)) != 0;
   const bool reads = (!handle.writable && !handle.changes_acl) || told;
-  const bool permitted = (!reads || handle.readable) && (!handle.writable || Allows(acl.names.write, principal)) &&
-                         (!handle.changes_acl || Allows(acl.names.change, principal));
+  const bool permitted = (!reads || handle.readable) && (!handle.writable || Allows(acl.names.write, session)) &&
+                         (!handle.changes_acl || Allows(acl.names.change, session));
   if (!permitted) entry.Refuse(v1::PERMISSION_DENIED);
   SOMETIMES(entry.probes, kPermissionDenied, !permitted);
   return permitted;
+}
+
+bool Cell::Allows(const std::string& acl, const session::Session& session) const {
+  return session.Is(session::Session::kSuperuser) || Allows(acl, session.principal());
 }
 
 bool Cell::Allows(const std::string& acl, const std::string& principal) const {
@@ -269,6 +273,8 @@ void Cell::Close(Entry& entry, bool lost) {
 bool Cell::MayDo(const session::Handle& handle, v1::CommandKind kind) {
   switch (RowOf(kind).right) {
     case Right::kNone:
+    case Right::kOperate:  // the master checks these; they concern no handle
+    case Right::kOperateOnOthers:
       return true;
     case Right::kRead:
       return handle.readable;
@@ -337,14 +343,14 @@ v1::Code Cell::JudgeAdd(const Found& found, const v1::Command& change, v1::Outco
 v1::Code Cell::JudgeSetAcl(const Found& found, const session::Session& session, const v1::Command& change,
                            v1::Outcome& outcome) const {
   const lock::Node& node = *found.node;
-  if (!Allows(node.acl->names.change, session.principal())) return v1::PERMISSION_DENIED;
+  if (!Allows(node.acl->names.change, session)) return v1::PERMISSION_DENIED;
   if (!AreAclNames(change)) return v1::BAD_NAME;
   outcome.set_acl_generation(node.acl_generation);
   return change.compare() && change.generation() != node.acl_generation ? v1::GENERATION_MISMATCH : v1::OK;
 }
 
 v1::Code Cell::JudgeDelete(const Found& found, const session::Session& session) const {
-  if (!Allows(found.node->acl->names.write, session.principal())) return v1::PERMISSION_DENIED;
+  if (!Allows(found.node->acl->names.write, session)) return v1::PERMISSION_DENIED;
   if (found.node->instance == tree_.root()) return v1::ROOT_IS_PERMANENT;
   return found.node->children().empty() ? v1::OK : v1::NOT_EMPTY;
 }

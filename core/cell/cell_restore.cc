@@ -4,7 +4,7 @@
 namespace bramah::cell {
 
 // Each session ends as if its client were lost. That is done by what ends them in a cell that lives, in entries that nobody else has.
-LogIndex Cell::BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes) {
+LogIndex Cell::BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes, Duration /*wait*/) {
   incarnation_ = incarnation;
   secrets_ = Secrets();
   name_.clear();

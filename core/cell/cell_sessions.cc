@@ -29,8 +29,12 @@ void Cell::CreateSession(Entry& entry) {
     return entry.Refuse(v1::TOO_MANY_SESSIONS);
   } else {
     id = SessionId(entry.position.value());
-    const session::Session* made = sessions_.Create(id, nonce, entry.command.principal(), entry.command.caches());
+    session::Session* made = sessions_.Create(id, nonce, entry.command.principal(), entry.command.caches());
     if (made == nullptr) return entry.Refuse(v1::MALFORMED);
+    if (entry.command.superuser() && (features_ & v1::FEATURE_OPERATORS) != 0) {
+      made->AddFlags(session::Session::kSuperuser);
+      sessions_.Refresh(*made);
+    }
     entry.applied.effect = true;
   }
   entry.outcome().set_session(id.value());
@@ -42,6 +46,14 @@ void Cell::ExpireSession(Entry& entry) {
   if (!Covered(entry)) return;
   EndSession(id, /*lost=*/true, entry);
   SOMETIMES(entry.probes, kSessionExpired, true);
+}
+
+void Cell::CloseSession(Entry& entry) {
+  session::Session* const session = sessions_.Find(SessionId(entry.command.session()));
+  if (session == nullptr) return entry.Refuse(v1::SESSION_EXPIRED);
+  entry.applied.effect = !session->Is(session::Session::kClosing);
+  session->AddFlags(session::Session::kClosing);
+  sessions_.Refresh(*session);
 }
 
 // It binds masters, present and future; here it is only kept [D-08].

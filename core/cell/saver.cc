@@ -83,7 +83,7 @@ void SaveSession(const session::Session& session, ByteWriter& out) {
   out.U64(session.nonce().high);
   out.U64(session.nonce().low);
   out.Bytes(session.principal());
-  out.U8(session.caches() ? 1 : 0);
+  out.U8(session.flags());
   out.U64(session.results.first().value());
   out.U64(session.handles().size());
   for (const auto& [id, handle] : session.handles()) {

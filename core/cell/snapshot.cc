@@ -226,11 +226,13 @@ bool Cell::LoadSession(ByteReader& in) {
   nonce.high = in.U64();
   nonce.low = in.U64();
   const std::string principal(in.Bytes());
-  const uint8_t caches = in.U8();
+  const uint8_t flags = in.U8();
+  const uint8_t flags_max = (features_ & v1::FEATURE_OPERATORS) != 0 ? 2 * session::Session::kClosing - 1 : session::Session::kCaches;
   const RequestSeq first = Take<RequestSeq>(in);
   const bool in_order = sessions_.size() == 0 || id > sessions_.sessions().last();
-  const bool good = in_order && first && principal.size() <= kComponentBytesMax && caches <= 1;
-  session::Session* session = good ? sessions_.Create(id, nonce, principal, caches == 1) : nullptr;
+  const bool good = in_order && first && principal.size() <= kComponentBytesMax && flags <= flags_max;
+  session::Session* session = good ? sessions_.Create(id, nonce, principal) : nullptr;
+  if (session != nullptr) session->AddFlags(flags);
   if (session == nullptr) return false;
   session->results.Trim(first);
   const auto load_closed_run = [&] {

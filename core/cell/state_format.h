@@ -10,7 +10,7 @@
 //     i64 changed at, contents, u64 children changed, u64 children made, u32 which ACL names, u64 ACL generation,
 //     u32 permits, u8 lock mode, u64 lock generation, u64 holders (session, handle, seq, u32 permit, u64 generation),
 //     u64 waiters (since, session, handle, seq, u8 mode)
-//   u64 sessions, each: u64 id, nonce (high, low), principal, u8 caches, u64 first outstanding, u64 handles (id, instance,
+//   u64 sessions, each: u64 id, nonce (high, low), principal, u8 flags, u64 first outstanding, u64 handles (id, instance,
 //     u8 rights, i64 lock-delay, u32 events, u64 check digits),
 //     u64 runs of closed handle ids (first, last), u64 results (seq, u32 code, u8 lock mode, u8 flags, eleven numbers,
 //     u32 permits, u32 permit, u32 failed, u64 results of parts, which have no seq and no parts)

@@ -18,6 +18,8 @@ inline constexpr std::string_view kAclDirectory = "/acl";
 // Names without a file: the ACL of everybody, also of those who did not say who they are, and that of nobody [D-50].
 inline constexpr std::string_view kEveryone = "everyone";
 inline constexpr std::string_view kNobody = "nobody";
+// The list that a cell founded with operators starts with [D-75].
+inline constexpr std::string_view kOperators = "operators";
 
 struct AclNames {
   std::string read;

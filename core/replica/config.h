@@ -5,7 +5,9 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
+#include "core/admission/limits.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/cell/cell.h"
@@ -25,6 +27,11 @@ struct ServerConfig {
   std::string cell = "local";
   ReplicaId self;
   v1::Configuration bootstrap;  // the same on every replica of a new cell; members must contain `self`
+  std::vector<std::string> operators;  // of a cell that this replica founds, the same on every founder; empty: everyone [D-75]
+  std::string superuser;               // an operator on this replica whatever the ACLs say; empty: nobody
+  bool may_found = true;               // false: with an empty log it only waits for a cell [D-77]
+  Duration founding_wait = 0;          // for so long after its start an empty replica listens for a cell that claims it
+  uint64_t features = ~uint64_t{0};    // bits of v1::Feature that it may announce; the simulator plays earlier releases with fewer
 
   // Raft timing, this replica's own. An election timeout is drawn from [election_min, 2 * election_min] of the configuration in
   // force; REQUIRES heartbeat < election_min / 2.
@@ -56,6 +63,7 @@ struct ServerConfig {
   uint32_t cache_max = 2'000'000;           // the same, of all sessions together; then no more is kept
 
   cell::Limits limits;
+  admission::Limits admission;
   storage::Options storage;
 };
 

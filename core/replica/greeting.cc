@@ -19,18 +19,24 @@ Refusal JudgeStranger(const v1::Hello& ours, const v1::Configuration& configurat
   return {v1::PERMISSION_DENIED, "that is no member of this cell; compare the members of both"};
 }
 
-Refusal JudgeMember(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs, ReplicaId dialled) {
+Refusal JudgeMember(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs, ReplicaId dialled,
+                    uint64_t required) {
   const v1::Member* const member = raft::FindMember(configuration, ReplicaId(theirs.member()));
   if (dialled && dialled != ReplicaId(theirs.member())) {
     return {v1::PERMISSION_DENIED, "that is another replica than the one this cell has there; compare the members of both"};
   }
   if (member == nullptr) return JudgeStranger(ours, configuration, theirs);
-  if (IsOtherDisk(*member, theirs.disk_high(), theirs.disk_low())) return OtherDisk(*member);
-  if (member->seat() == v1::SEAT_VOTER || (theirs.features() & v1::FEATURE_MEMBERS) != 0) return {};
-  return {v1::UNSUPPORTED, "that replica is of a release that cannot join; start one of this release"};
+  return JudgeFit(*member, required, theirs);
 }
 
 }  // namespace
+
+Refusal JudgeFit(const v1::Member& member, uint64_t required, const v1::Hello& theirs) {
+  if (IsOtherDisk(member, theirs.disk_high(), theirs.disk_low())) return OtherDisk(member);
+  if (member.seat() != v1::SEAT_VOTER) required |= v1::FEATURE_MEMBERS;
+  if ((required & ~theirs.features()) == 0) return {};
+  return {v1::UNSUPPORTED, "that replica is of an earlier release and lacks a feature that the cell uses; upgrade it"};
+}
 
 Refusal OtherCell() {
   return {v1::MIXED_CELLS, "this replica belongs to another cell of the same name; name endpoints of one cell only"};
@@ -57,7 +63,8 @@ bool IsOtherDisk(const v1::Member& member, uint64_t disk_high, uint64_t disk_low
   return !any && (member.disk_high() != disk_high || member.disk_low() != disk_low);
 }
 
-Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs, ReplicaId dialled) {
+Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs, ReplicaId dialled,
+              uint64_t required) {
   if (theirs.version() != ours.version()) {
     return {v1::MALFORMED, "this replica speaks another version of the protocol; use programs of one release"};
   }
@@ -70,7 +77,7 @@ Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, con
     return {v1::MIXED_CELLS, "this replica belongs to a cell of another name; correct the name or the endpoint"};
   }
   if (AreDifferent(ours.cell_id(), theirs.cell_id())) return OtherCell();
-  return client ? Refusal() : JudgeMember(ours, configuration, theirs, dialled);
+  return client ? Refusal() : JudgeMember(ours, configuration, theirs, dialled, required);
 }
 
 void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out) {

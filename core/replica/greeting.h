@@ -16,7 +16,7 @@ inline constexpr uint32_t kProtocolVersion = 1;
 // Bits of v1::Feature that this release knows.
 inline constexpr uint64_t kFeatures =
     v1::FEATURE_FAREWELL | v1::FEATURE_LARGE_FRAMES | v1::FEATURE_UNTOLD | v1::FEATURE_PATHS | v1::FEATURE_TRANSFER |
-    v1::FEATURE_MEMBERS | v1::FEATURE_BACKUP | v1::FEATURE_SECRETS;
+    v1::FEATURE_MEMBERS | v1::FEATURE_BACKUP | v1::FEATURE_SECRETS | v1::FEATURE_OPERATORS;
 
 // Why somebody is turned away: what a Farewell says. `reason` is one line, cause and remedy; empty: he is welcome.
 struct Refusal {
@@ -26,8 +26,11 @@ struct Refusal {
 };
 
 // Judges the greeting of whoever connected, or of the member `dialled`, by our own and the members of the cell. What neither side
-// knows yet, the id of the cell, is no reason.
-Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs, ReplicaId dialled);
+// knows yet, the id of the cell, is no reason. `required`: bits of v1::Feature that a member must know.
+Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs, ReplicaId dialled,
+              uint64_t required = 0);
+// The part of that which can change while a member is connected: its disk and its features.
+Refusal JudgeFit(const v1::Member& member, uint64_t required, const v1::Hello& theirs);
 // Of two ids of cells; 0 is none yet, and may turn out to be either.
 constexpr bool AreDifferent(uint64_t ours, uint64_t theirs) { return ours != 0 && theirs != 0 && ours != theirs; }
 Refusal OtherCell();

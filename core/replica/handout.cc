@@ -34,6 +34,7 @@ void Handout::Answer(raft::Context& ctx, const raft::Raft& raft, LogIndex applie
   part.set_checksum(snapshot_.state.checksum());
   part.set_offset(offset);
   snapshot_.state.Visit(offset, kPartBytes, [&part](std::string_view bytes) { part.mutable_data()->append(bytes); });
+  SOMETIMES(ctx.out.probes(), kBackupExported, offset + part.data().size() == part.total());
 }
 
 void Handout::Settle(Time now) {

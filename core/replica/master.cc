@@ -4,6 +4,7 @@
 
 #include "core/api/command_kinds.h"
 #include "core/api/path.h"
+#include "core/replica/rights.h"
 
 namespace bramah::replica {
 namespace {
@@ -23,14 +24,25 @@ v1::Code TooMuch(const v1::Command& command) {
   return bytes > kContentBytesMax ? v1::TOO_LARGE : v1::OK;
 }
 
+// A command whose first copy was applied is not checked again: the right may have been withdrawn since.
+v1::Code CheckOperatorsRight(const MasterContext& m, const ServerConfig& config, const v1::Command& command) {
+  if (RowOf(command.kind()).right != Right::kOperate) return v1::OK;
+  const session::Session& session = *m.cell.FindSession(SessionId(command.session()));
+  if (session.results.Find(RequestSeq(command.seq())) != nullptr) return v1::OK;
+  const v1::Code code = IsOperator(config, m.cell, session.principal()) ? v1::OK : v1::PERMISSION_DENIED;
+  RecordOperator(session.principal(), session.id(), command.kind(), code, m.ctx.out);
+  return code;
+}
+
 // OK, or why no log entry is spent on the command. No copy of what is refused can be in the log: a cell keeps the features that
 // it had once.
-v1::Code WhyNoEntry(const MasterContext& m, const v1::Command& command, RefusedCommands& refused) {
+v1::Code WhyNoEntry(const MasterContext& m, const ServerConfig& config, const v1::Command& command, RefusedCommands& refused) {
   refused.Trim(RequestSeq(command.first_outstanding()));
   const RequestSeq seq(command.seq());
   if (const v1::Code before = refused.Find(seq); before != v1::OK) return before;
   const bool supported = (FeaturesFor(command) & ~m.cell.features()) == 0;
-  const v1::Code code = supported ? TooMuch(command) : v1::UNSUPPORTED;
+  v1::Code code = CheckOperatorsRight(m, config, command);
+  if (code == v1::OK) code = supported ? TooMuch(command) : v1::UNSUPPORTED;
   if (code != v1::OK) refused.Add(seq, code);
   return code;
 }
@@ -69,7 +81,8 @@ Master::Master(const ServerConfig* config)
     : config_(config),
       length_(config->keepalive_spacing),
       caches_(config->session_cache_max, config->cache_max),
-      shares_(config->writes_per_session_max, config->writes_bytes_max) {}
+      shares_(config->writes_per_session_max, config->writes_bytes_max),
+      creations_(config->requests_inflight_max) {}
 
 void Master::Recover(Epoch epoch) {
   phase_ = Phase::kRecovering;
@@ -107,7 +120,7 @@ void Master::ServeIfFlushed(MasterContext& m) {
   phase_ = Phase::kServing;
   retry_held_ = true;
   m.ctx.out.Event(CoreEvent::kMasterServing).epoch = epoch_;
-  for (const auto& [nonce, early] : std::exchange(early_, {})) {
+  for (const Creation& early : creations_.TakeDeferred()) {
     if (TakesOver(m, early)) Create(m, early);
   }
 }
@@ -185,7 +198,7 @@ void Master::OnKeepAlive(MasterContext& m, ClientConn from, const v1::KeepAlive&
   }
   const SessionId session(request.session());
   Lease* lease = leases_.Find(session);
-  if (lease == nullptr) return RefuseKeepAlive(m, from.conn, request, v1::SESSION_EXPIRED, ReasonOf(session));
+  if (lease == nullptr) return RefuseKeepAlive(m, from.conn, request, v1::SESSION_EXPIRED, creations_.ReasonOf(session));
   if (!AcceptStream(m, from, session, *lease)) return;
   if (m.ctx.now > lease->expires) ExpireLapsed(m, session);
   leases_.Receive(m.ctx.now, session, request);
@@ -263,7 +276,7 @@ void Master::OnTimer(MasterContext& m) {
       Waiting waiting;
       waiting.kind = Waiting::kKeepAlive;
       waiting.session = session;
-      Prove(m, std::move(waiting));
+      waiting_.Add(m.ctx.now, std::move(waiting));
     }
   }
 }
@@ -350,14 +363,16 @@ void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& req
     waiting.session = session;
     waiting.read_index = m.raft.commit();
     waiting.command = command;
-    if (phase_ != Phase::kServing) return Hold(std::move(waiting));
+    if (phase_ != Phase::kServing) return waiting_.Defer(std::move(waiting), config_->requests_inflight_max);
     if (authority) waiting.round = m.raft.ConfirmedRound();  // only what is committed has to be applied yet
     SOMETIMES(m.ctx.out.probes(), kReadRefusedNoAuthority, !authority);
-    return Prove(m, std::move(waiting));
+    return waiting_.Add(m.ctx.now, std::move(waiting));
   }
   const bool good = RoadOf(command.kind()) == Road::kEntry && command.seq() != 0 && command.covers().empty();
   if (!good) return Refuse(m, from.conn, request, v1::MALFORMED);
-  if (const v1::Code code = WhyNoEntry(m, command, lease->refused); code != v1::OK) return Refuse(m, from.conn, request, code);
+  const bool copy = RowOf(command.kind()).right == Right::kOperate && in_flight_.contains({session, RequestSeq(command.seq())});
+  const v1::Code code = copy ? v1::OK : WhyNoEntry(m, *config_, command, lease->refused);
+  if (code != v1::OK) return Refuse(m, from.conn, request, code);
   WriteFor(m, from, request);
 }
 
@@ -379,22 +394,16 @@ void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& comm
         leases_.QueueEvent(m.ctx.now, notice.session, ItemOf(notice.kind), notice.handle, notice.generation);
     SOMETIMES(m.ctx.out.probes(), kEventsMerged, merged);
   }
+  if (command.kind() == v1::CREATE_SESSION) {
+    const std::optional<Creation> creation = creations_.Applied(command);
+    if (!creation.has_value()) return;
+    if (!created) return RefuseCreate(m, creation->conn, creation->request, applied.outcome.code());
+    return TellCreated(m, creation->conn, {command.nonce_high(), command.nonce_low()}, created, creation->received);
+  }
   const auto it = pending_.find(index);
   if (it == pending_.end()) return;
   const Pending pending = it->second;
   pending_.erase(it);
-  if (command.kind() == v1::CREATE_SESSION) {
-    creating_.erase({command.nonce_high(), command.nonce_low()});
-    if (!created) {
-      v1::CreateSessionReply& reply = m.ctx.out.Send<v1::CreateSessionReply>(pending.conn);
-      reply.set_code(applied.outcome.code());
-      reply.set_nonce_high(command.nonce_high());
-      reply.set_nonce_low(command.nonce_low());
-      reply.set_epoch(epoch_.value());
-      return;
-    }
-    return TellCreated(m, pending.conn, {command.nonce_high(), command.nonce_low()}, created, pending.received);
-  }
   EndWrite(pending);
   v1::Reply& reply = m.ctx.out.Send<v1::Reply>(pending.conn);
   reply.set_id(pending.id);
@@ -438,21 +447,6 @@ void Master::AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Co
 
 // -------------------------------------------------------------------------------------------------------------------- proofs
 
-void Master::Prove(MasterContext& m, Waiting waiting) {
-  waiting.asked = m.ctx.now;
-  waiting_.push_back(std::move(waiting));
-}
-
-// A read that came before this master serves; copies take each other's place.
-void Master::Hold(Waiting read) {
-  for (Waiting& other : waiting_) {
-    if (other.kind != Waiting::kRead || other.session != read.session || other.id != read.id) continue;
-    other = std::move(read);
-    return;
-  }
-  if (waiting_.size() < config_->requests_inflight_max) waiting_.push_back(std::move(read));
-}
-
 void Master::AnswerProven(MasterContext& m, const Waiting& waiting, Time proven_at) {
   switch (waiting.kind) {
     case Waiting::kRead:
@@ -480,22 +474,8 @@ void Master::Settle(MasterContext& m) {
     retry_held_ = true;
   }
   if (retry_held_ || (patient_ && !StayPatient(m))) RetryHeld(m);
-  const auto unproven = [this](const Waiting& w) {
-    return w.round == 0 && (w.kind == Waiting::kKeepAlive || phase_ == Phase::kServing);
-  };
-  if (std::any_of(waiting_.begin(), waiting_.end(), unproven)) {
-    const uint64_t round = m.raft.StartRound(m.ctx);
-    for (Waiting& waiting : waiting_) {
-      if (unproven(waiting)) waiting.round = round;
-    }
-  }
-  const auto proven = [&](const Waiting& w) {
-    return w.round != 0 && w.round <= m.raft.ConfirmedRound() && w.read_index <= m.applied;
-  };
-  for (const Waiting& waiting : waiting_) {
-    if (proven(waiting)) AnswerProven(m, waiting, waiting.asked);
-  }
-  waiting_.erase(std::remove_if(waiting_.begin(), waiting_.end(), proven), waiting_.end());
+  waiting_.AssignRound(phase_ == Phase::kServing, [&m] { return m.raft.StartRound(m.ctx); });
+  for (const Waiting& waiting : waiting_.TakeProven(m.raft.ConfirmedRound(), m.applied)) AnswerProven(m, waiting, waiting.asked);
   const Time passing = awaited_.empty() ? kNever : awaited_.begin()->first + 1;
   const Time opening = phase_ == Phase::kRecovering && OpensAt(m) > m.ctx.now ? OpensAt(m) : kNever;
   const Time due = std::min({leases_.NextDue(), LockDelaysDue(m), length_.FitAt(), passing, patient_until_, opening});

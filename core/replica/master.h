@@ -30,6 +30,8 @@
 #include "core/replica/entry_size.h"
 #include "core/replica/lease_length.h"
 #include "core/replica/leases.h"
+#include "core/replica/pending_sessions.h"
+#include "core/replica/read_index_queue.h"
 #include "core/replica/view.h"
 #include "core/replica/write_shares.h"
 
@@ -132,32 +134,10 @@ class Master {
     Time since = 0;       // when it was prepared
     uint64_t bytes = 0;   // prepared: that its entry takes at most
   };
-  // A session that was asked for. It may have to wait until this master serves, or until the one that it takes over has ended.
-  struct Creation {
-    ConnId conn;
-    std::string principal;
-    v1::CreateSession request;
-    Time received = 0;    // first copy of its nonce
-  };
-  // An answer that waits for a proof that this replica was still leader after it was asked.
-  struct Waiting {
-    enum Kind : uint8_t { kRead, kKeepAlive, kCreate };
-    Kind kind = kRead;
-    ConnId conn;
-    uint64_t id = 0;          // of the Request
-    SessionId session;
-    Time asked = 0;           // the round starts at or after this instant
-    uint64_t round = 0;       // 0: none was started for it yet
-    LogIndex read_index;      // kRead: must be applied first [Diss §6.4]
-    v1::Command command;      // kRead; kCreate: its nonce
-    Time received = 0;        // kCreate
-  };
 
   bool HasAuthority(const MasterContext& m) const;
   // Whether messages of the session are taken from this connection: it is the newest of its, and of the same principal.
   bool AcceptStream(MasterContext& m, ClientConn from, SessionId session, Lease& lease);
-  void Prove(MasterContext& m, Waiting waiting);
-  void Hold(Waiting read);
   void AnswerProven(MasterContext& m, const Waiting& waiting, Time proven_at);
   void AnswerKeepAlive(MasterContext& m, SessionId session, Time proven_at);
   void AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question);
@@ -218,13 +198,12 @@ class Master {
   void ExpireLapsed(MasterContext& m, SessionId session);
   // `session` is no more; `reason` is why, if that was not its client's doing.
   void OnEnded(MasterContext& m, SessionId session, v1::SessionEnd reason);
-  // Why a session that there is not has ended.
-  v1::SessionEnd ReasonOf(SessionId session) const;
 
   // ---- operators
   void AnswerOperator(MasterContext& m, const v1::Command& question, v1::Outcome& outcome);
   v1::Code Evict(MasterContext& m, SessionId session);
-  void ListSessions(const MasterContext& m, SessionId behind, v1::Outcome& outcome);
+  // `only`: null, or the principal whose sessions are listed.
+  void ListSessions(const MasterContext& m, SessionId behind, const std::string* only, v1::Outcome& outcome);
   void Describe(const MasterContext& m, SessionId session, v1::SessionState& state);
 
   Time LockDelaysDue(const MasterContext& m) const;
@@ -253,11 +232,8 @@ class Master {
   WriteShares shares_;          // of clients' commands that are held or pending
   absl::btree_map<LogIndex, Pending> pending_;
   absl::btree_map<std::pair<SessionId, RequestSeq>, LogIndex> in_flight_;  // a copy of these is not taken; 0: held
-  absl::btree_map<std::pair<uint64_t, uint64_t>, LogIndex> creating_;      // nonces of sessions being created
-  absl::btree_map<std::pair<uint64_t, uint64_t>, Creation> early_;         // by nonce; asked for before this master serves
-  absl::btree_map<SessionId, Creation> takeovers_;  // by the session that is taken over
-  absl::btree_set<SessionId> supplanted_;  // that ended by a takeover a while ago; their clients, should they live, are told so
-  std::vector<Waiting> waiting_;
+  PendingSessions creations_;
+  ReadIndexQueue waiting_;
   bool expiring_delays_ = false;  // an EXPIRE_LOCK_DELAYS command is under way
   uint64_t features_asked_ = 0;   // by SET_FEATURES in this mastership
   std::optional<ReplicaId> successor_asked_;

@@ -6,6 +6,7 @@
 #include "core/raft/members.h"
 #include "core/replica/master.h"
 #include "core/replica/membership.h"
+#include "core/replica/rights.h"
 
 namespace bramah::replica {
 namespace {
@@ -29,15 +30,28 @@ v1::Code JudgeSuccessor(const raft::Raft& raft, ReplicaId successor) {
 }  // namespace
 
 void Master::AnswerOperator(MasterContext& m, const v1::Command& question, v1::Outcome& outcome) {
-  const bool supported = (FeaturesFor(question) & ~m.cell.features()) == 0;
+  const session::Session* const asker = m.cell.FindSession(SessionId(question.session()));
+  if (asker == nullptr) return outcome.set_code(v1::SESSION_EXPIRED);
   if (question.kind() == v1::GET_MEMBERS) return DescribeMembers(m.raft, m.ctx.now, outcome);
-  if (question.kind() == v1::GET_SESSIONS) return ListSessions(m, SessionId(question.other()), outcome);
-  if (!supported) return outcome.set_code(v1::UNSUPPORTED);
-  if (question.kind() == v1::CHANGE_MEMBERS) return outcome.set_code(ChangeMembers(m.ctx, m.raft, question.change()));
-  if (question.kind() == v1::EVICT_SESSION) return outcome.set_code(Evict(m, SessionId(question.other())));
-  const ReplicaId successor(question.successor());
-  outcome.set_code(JudgeSuccessor(m.raft, successor));
-  if (outcome.code() == v1::OK && successor != m.raft.self()) successor_asked_ = successor;
+  const std::string& principal = asker->principal();
+  const bool operates = IsOperator(*config_, m.cell, principal);
+  if (!operates && NeedsOperator(m.cell, principal, question)) {
+    outcome.set_code(v1::PERMISSION_DENIED);
+  } else if (question.kind() == v1::GET_SESSIONS) {
+    ListSessions(m, SessionId(question.other()), operates ? nullptr : &principal, outcome);
+    if (!operates) return;
+  } else if ((FeaturesFor(question) & ~m.cell.features()) != 0) {
+    outcome.set_code(v1::UNSUPPORTED);
+  } else if (question.kind() == v1::CHANGE_MEMBERS) {
+    outcome.set_code(ChangeMembers(m.ctx, m.raft, question.change()));
+  } else if (question.kind() == v1::EVICT_SESSION) {
+    outcome.set_code(Evict(m, SessionId(question.other())));
+  } else {
+    const ReplicaId successor(question.successor());
+    outcome.set_code(JudgeSuccessor(m.raft, successor));
+    if (outcome.code() == v1::OK && successor != m.raft.self()) successor_asked_ = successor;
+  }
+  RecordOperator(principal, asker->id(), question.kind(), outcome.code(), m.ctx.out);
 }
 
 // Its client may rely on it for the rest of its lease, and is told meanwhile.
@@ -47,11 +61,13 @@ v1::Code Master::Evict(MasterContext& m, SessionId session) {
   return v1::OK;
 }
 
-void Master::ListSessions(const MasterContext& m, SessionId behind, v1::Outcome& outcome) {
+void Master::ListSessions(const MasterContext& m, SessionId behind, const std::string* only, v1::Outcome& outcome) {
+  outcome.set_own_only(only != nullptr);
   const std::vector<SessionId> all = m.cell.Sessions();
   uint32_t handles = 0;
   size_t listed = 0;
   for (auto at = std::upper_bound(all.begin(), all.end(), behind); at != all.end(); ++at) {
+    if (only != nullptr && m.cell.FindSession(*at)->principal() != *only) continue;
     if (listed++ == kSessionsPerPage || handles >= kHandlesPerPage) return outcome.set_more(true);
     v1::SessionState& state = *outcome.add_sessions();
     Describe(m, *at, state);

@@ -20,19 +20,15 @@ void Master::Resign(MasterContext& m) {
     request.set_nonce_low(nonce_low);
     RefuseCreate(m, conn, request, v1::NOT_MASTER);
   };
-  for (const auto& [index, pending] : pending_) {
-    if (pending.session) send_elsewhere(pending.conn, pending.id, pending.session);
-  }
+  for (const auto& [index, pending] : pending_) send_elsewhere(pending.conn, pending.id, pending.session);
   for (const Held& held : held_) {
     if (held.from.session) send_elsewhere(held.from.conn, held.from.id, held.from.session);
   }
-  for (const Waiting& waiting : waiting_) {
+  for (const Waiting& waiting : waiting_.all()) {
     if (waiting.kind == Waiting::kRead) send_elsewhere(waiting.conn, waiting.id, waiting.session);
     if (waiting.kind == Waiting::kCreate) refuse_creation(waiting.conn, waiting.command.nonce_high(), waiting.command.nonce_low());
   }
-  for (const auto& [nonce, index] : creating_) refuse_creation(pending_[index].conn, nonce.first, nonce.second);
-  for (const auto& [nonce, early] : early_) refuse_creation(early.conn, nonce.first, nonce.second);
-  for (const auto& [former, takeover] : takeovers_) RefuseCreate(m, takeover.conn, takeover.request, v1::NOT_MASTER);
+  for (const Creation& creation : creations_.All()) RefuseCreate(m, creation.conn, creation.request, v1::NOT_MASTER);
   for (const SessionId session : leases_.Holding()) RefuseHeld(m, session, v1::NOT_MASTER);
   m.ctx.out.Cancel(TimerId::kSessions);
   *this = Master(config_);

@@ -14,33 +14,13 @@
 #include "core/replica/master.h"
 
 namespace bramah::replica {
-namespace {
-
-// Taken over sessions whose clients are told so when they ask; the others hear of an ordinary end.
-constexpr size_t kSupplantedMax = 1'024;
-
-bool SameNonce(const v1::CreateSession& a, const v1::CreateSession& b) {
-  return a.nonce_high() == b.nonce_high() && a.nonce_low() == b.nonce_low();
-}
-
-}  // namespace
 
 void Master::OnCreateSession(MasterContext& m, ClientConn from, const v1::CreateSession& request) {
   if (!taken_over_) return RefuseCreate(m, from.conn, request, v1::NOT_MASTER);
-  if (phase_ == Phase::kRecovering) {
-    if (early_.size() >= config_->requests_inflight_max) return;  // the client asks again
-    Creation& early = early_[{request.nonce_high(), request.nonce_low()}];
-    early = {from.conn, from.principal, request, early.conn ? early.received : m.ctx.now};
-    return;
-  }
-  const auto under_way = creating_.find({request.nonce_high(), request.nonce_low()});
-  if (under_way != creating_.end()) {
-    pending_[under_way->second].conn = from.conn;
-    return;
-  }
-  if (pending_.size() >= config_->requests_inflight_max) return;
-  if (request.takes_over() != 0 && takeovers_.size() >= config_->requests_inflight_max) return;
   const Creation creation{from.conn, from.principal, request, m.ctx.now};
+  if (phase_ == Phase::kRecovering) return creations_.Defer(creation);
+  if (creations_.Redirect(creation) || pending_.size() + creations_.proposed() >= config_->requests_inflight_max) return;
+  if (request.takes_over() != 0 && !creations_.HasRoomForTakeover()) return;
   if (TakesOver(m, creation)) Create(m, creation);
 }
 
@@ -56,10 +36,8 @@ void Master::Create(MasterContext& m, const Creation& creation) {
   command.set_nonce_low(creation.request.nonce_low());
   command.set_principal(creation.principal);
   command.set_caches(creation.request.caches());
-  const auto index = m.raft.Propose(m.ctx, raft::EntryKind::kCommand, command.SerializeAsString());
-  if (!index.has_value()) return;
-  creating_[{creation.request.nonce_high(), creation.request.nonce_low()}] = *index;
-  pending_[*index] = Pending{creation.conn, 0, SessionId(), RequestSeq(), creation.received};
+  command.set_superuser(!config_->superuser.empty() && creation.principal == config_->superuser);
+  if (m.raft.Propose(m.ctx, raft::EntryKind::kCommand, command.SerializeAsString()).has_value()) creations_.Proposed(creation);
 }
 
 void Master::TellCreated(MasterContext& m, ConnId conn, const session::Nonce& nonce, SessionId session, Time received) {
@@ -71,7 +49,7 @@ void Master::TellCreated(MasterContext& m, ConnId conn, const session::Nonce& no
   waiting.command.set_nonce_low(nonce.low);
   waiting.received = received;
   if (config_->read_mode == ReadMode::kLease && HasAuthority(m)) return AnswerCreate(m, waiting, m.ctx.now);
-  Prove(m, std::move(waiting));
+  waiting_.Add(m.ctx.now, std::move(waiting));
 }
 
 void Master::RefuseCreate(MasterContext& m, ConnId conn, const v1::CreateSession& request, v1::Code code) {
@@ -94,13 +72,7 @@ bool Master::TakesOver(MasterContext& m, const Creation& creation) {
     RefuseCreate(m, creation.conn, request, v1::TAKEOVER_REFUSED);
     return false;
   }
-  const auto [at, first] = takeovers_.try_emplace(former);
-  Creation& takeover = at->second;
-  // The hold of the answer is counted from the first copy; a still later life takes the place of this one.
-  const bool copy = !first && SameNonce(takeover.request, request);
-  const Time received = copy ? takeover.received : creation.received;
-  takeover = creation;
-  takeover.received = received;
+  creations_.AwaitEnd(creation);
   CloseSession(m, former, v1::END_TAKEN_OVER);
   if (request.former_is_gone()) ExpireClosing(m, former);
   return false;
@@ -148,21 +120,8 @@ void Master::OnEnded(MasterContext& m, SessionId session, v1::SessionEnd reason)
   leases_.End(session);
   unflushed_.erase(session);
   if (caches_.Forget(session)) retry_held_ = true;
-  if (reason == v1::END_TAKEN_OVER) {
-    SOMETIMES(m.ctx.out.probes(), kSessionTakenOver, true);
-    supplanted_.insert(session);
-    if (supplanted_.size() > kSupplantedMax) supplanted_.erase(supplanted_.begin());
-  }
-  const auto at = takeovers_.find(session);
-  if (at == takeovers_.end()) return;
-  const Creation creation = std::move(at->second);
-  takeovers_.erase(at);
-  Create(m, creation);
-}
-
-// An end that the client has begun it knows of itself.
-v1::SessionEnd Master::ReasonOf(SessionId session) const {
-  return supplanted_.contains(session) ? v1::END_TAKEN_OVER : v1::END_NO_KEEPALIVE;
+  SOMETIMES(m.ctx.out.probes(), kSessionTakenOver, reason == v1::END_TAKEN_OVER);
+  if (const std::optional<Creation> creation = creations_.Ended(session, reason)) Create(m, *creation);
 }
 
 }  // namespace bramah::replica

@@ -198,7 +198,7 @@ void Master::ProposeReserve(MasterContext& m) {
 }
 
 bool Master::StayPatient(MasterContext& m) {
-  if (!pending_.empty()) {
+  if (!pending_.empty() || creations_.proposed() > 0) {
     patient_until_ = kNever;
   } else if (patient_until_ == kNever) {
     patient_until_ = m.ctx.now + kPatience;

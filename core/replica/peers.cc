@@ -44,11 +44,8 @@ void Peers::Up(ConnId conn, const v1::Hello& theirs) {
   Greeted(id, theirs);
   Peer& peer = peers_[id];
   peer.up = true;
-  peer.cell_id = theirs.cell_id();
+  peer.hello = theirs;
   peer.answers_of = 0;
-  peer.disk_high = theirs.disk_high();
-  peer.disk_low = theirs.disk_low();
-  peer.boot = theirs.boot();
 }
 
 bool Peers::IsUp(ConnId conn) const {
@@ -111,10 +108,10 @@ std::optional<v1::Configuration> Peers::WithDisks(const v1::Configuration& confi
     const Peer* const peer = peers_.Find(ReplicaId(member.id()));
     const bool self = member.id() == hello.member();
     const bool known = peer != nullptr && peer->answers_of != 0 && peer->answers_of == hello.cell_id();
-    if (!self && (!known || (peer->disk_high == 0 && peer->disk_low == 0))) continue;
+    if (!self && (!known || (peer->hello.disk_high() == 0 && peer->hello.disk_low() == 0))) continue;
     if (!more.has_value()) more = configuration;
-    more->mutable_members(i)->set_disk_high(self ? hello.disk_high() : peer->disk_high);
-    more->mutable_members(i)->set_disk_low(self ? hello.disk_low() : peer->disk_low);
+    more->mutable_members(i)->set_disk_high(self ? hello.disk_high() : peer->hello.disk_high());
+    more->mutable_members(i)->set_disk_low(self ? hello.disk_low() : peer->hello.disk_low());
   }
   return more;
 }
@@ -124,9 +121,11 @@ uint64_t Peers::KnownToAll(const v1::Configuration& configuration, uint64_t vers
   known_in_ = version;
   known_to_all_ = ~uint64_t{0};
   for (const v1::Member& member : configuration.members()) {
-    // A learner knows all that the cell has: it would not have been let in otherwise.
-    if (ReplicaId(member.id()) != self && member.seat() != v1::SEAT_LEARNER) known_to_all_ &= FeaturesOf(ReplicaId(member.id()));
+    const ReplicaId id(member.id());
+    // A learner that was never heard holds nothing back: it is rejected later if it lacks a feature of the cell.
+    if (id != self && (member.seat() != v1::SEAT_LEARNER || FeaturesOf(id) != 0)) known_to_all_ &= FeaturesOf(id);
   }
+  known_to_all_ |= configuration.features();  // a member without them receives no later entry
   return known_to_all_;
 }
 
@@ -135,18 +134,14 @@ uint64_t Peers::FeaturesOf(ReplicaId member) const {
   return peer == nullptr ? 0 : peer->features;
 }
 
-std::vector<ReplicaId> Peers::WithOtherDisks(const v1::Configuration& configuration) const {
-  std::vector<ReplicaId> others;
-  for (const v1::Member& member : configuration.members()) {
-    const Peer* const peer = peers_.Find(ReplicaId(member.id()));
-    if (peer != nullptr && peer->up && IsOtherDisk(member, peer->disk_high, peer->disk_low)) others.push_back(ReplicaId(member.id()));
-  }
-  return others;
+const v1::Hello* Peers::HelloOf(ReplicaId member) const {
+  const Peer* const peer = peers_.Find(member);
+  return peer != nullptr && peer->up ? &peer->hello : nullptr;
 }
 
 uint64_t Peers::BootOf(ReplicaId member) const {
   const Peer* const peer = peers_.Find(member);
-  return peer == nullptr ? 0 : peer->boot;
+  return peer == nullptr ? 0 : peer->hello.boot();
 }
 
 ConnId Peers::ConnOf(ReplicaId member) const {
@@ -157,7 +152,7 @@ ConnId Peers::ConnOf(ReplicaId member) const {
 std::vector<ReplicaId> Peers::OfOtherCells(uint64_t cell_id) const {
   std::vector<ReplicaId> others;
   for (const auto& [id, peer] : peers_) {
-    if (peer.up && peer.cell_id != 0 && peer.cell_id != cell_id) others.push_back(id);
+    if (peer.up && AreDifferent(cell_id, peer.hello.cell_id())) others.push_back(id);
   }
   return others;
 }

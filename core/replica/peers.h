@@ -46,8 +46,8 @@ class Peers {
   std::optional<v1::Configuration> WithDisks(const v1::Configuration& configuration, uint64_t version, const v1::Hello& hello);
   // Members whose connection leads to another cell than `cell_id`, by their own word.
   std::vector<ReplicaId> OfOtherCells(uint64_t cell_id) const;
-  // Members whose connection leads to another disk than `configuration` names.
-  std::vector<ReplicaId> WithOtherDisks(const v1::Configuration& configuration) const;
+  // What the member said on the connection that was dialled to it; null unless that is up.
+  const v1::Hello* HelloOf(ReplicaId member) const;
   ConnId ConnOf(ReplicaId member) const;
   // Which life of its process answered a dial last; 0: none that said so.
   uint64_t BootOf(ReplicaId member) const;
@@ -68,12 +68,9 @@ class Peers {
     ConnId conn;       // none: not dialled
     bool up = false;
     Time dial_at = 0;  // not before
-    uint64_t cell_id = 0;   // as was said on `conn`
+    v1::Hello hello;        // the latest that answered a dial
     uint64_t features = 0;  // of the latest greeting
     uint64_t answers_of = 0;  // which cell it said to belong to when it answered on `conn`; 0: it did not yet
-    uint64_t disk_high = 0;   // as was said on `conn`
-    uint64_t disk_low = 0;
-    uint64_t boot = 0;        // of the latest greeting that answered a dial
     LogIndex held;            // as of Held
     uint64_t held_in = 0;     // which life of its process
     uint64_t doubted = 0;     // as of Doubted

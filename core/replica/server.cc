@@ -6,7 +6,9 @@
 #include <utility>
 #include <variant>
 
+#include "absl/container/btree_set.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "core/api/command_kinds.h"
 #include "core/raft/members.h"
 #include "core/replica/saved_cell.h"
@@ -26,12 +28,26 @@ raft::Options RaftOptions(const ServerConfig& config) {
   return options;
 }
 
-std::string NewEpoch(const MacKey& secret, const std::string& cell) {
+// The contents of the list of operators: one principal a line, sorted.
+std::string OperatorsOf(const ServerConfig& config) {
+  const absl::btree_set<std::string> sorted(config.operators.begin(), config.operators.end());
+  return sorted.empty() ? "" : absl::StrJoin(sorted, "\n") + "\n";
+}
+
+// A replica that would not apply the operators must never receive the entry that names them.
+v1::Configuration BootstrapOf(const ServerConfig& config) {
+  v1::Configuration bootstrap = config.bootstrap;
+  if (!config.operators.empty()) bootstrap.set_features(FeaturesOfCalls());
+  return bootstrap;
+}
+
+std::string NewEpoch(const MacKey& secret, const std::string& cell, const std::string& operators) {
   v1::Command command;
   command.set_kind(v1::NEW_EPOCH);
   command.set_nonce_low(secret.low);
   command.set_nonce_high(secret.high);
   command.set_path(cell);
+  command.set_contents(operators);
   return command.SerializeAsString();
 }
 
@@ -52,9 +68,11 @@ constexpr uint64_t MakeEpoch(uint32_t incarnation, Term term) { return uint64_t{
 Server::State::State(const ServerConfig* c)
     : config(c),
       storage(&c->storage),
-      raft(RaftOptions(*c), c->bootstrap),
+      raft(RaftOptions(*c), BootstrapOf(*c)),
       cell(&c->limits, c->bootstrap.incarnation()),
       master(c),
+      door(c->self.value(), c->admission),
+      pace(c->admission.rate),
       compaction(c) {}
 
 Server::Server(const ServerConfig* config) : state_(std::make_unique<State>(config)) {}
@@ -68,6 +86,14 @@ Server& Server::operator=(const Server& other) {
 
 const ServerView& Server::view() const { return state_->view; }
 
+v1::StatusReply Server::Status(Time now) {
+  v1::StatusReply reply;
+  Effects none;
+  raft::Context ctx{now, none, state_->storage, state_->done};
+  if (state_->started) state_->DescribeSelf(ctx, reply);
+  return reply;
+}
+
 void Server::Step(Time now, const Input& input, Effects& out, bool followed) {
   State& s = *state_;
   if (s.halted) return;
@@ -77,11 +103,13 @@ void Server::Step(Time now, const Input& input, Effects& out, bool followed) {
     return;
   }
   raft::Context ctx{now, out, s.storage, s.done};
+  const size_t first_effect = out.ops().size();
   if (!std::holds_alternative<Boot>(input)) s.Dispatch(ctx, input);
   if (!followed || !MayWait(input)) {
     if (!s.storage.halted() && !s.halted) s.Settle(ctx);
     s.storage.Flush(now, out);
   }
+  s.ChargeResponses(ctx, first_effect);
   s.halted = s.halted || s.storage.halted();
   s.RefreshView();
 }
@@ -138,6 +166,7 @@ void Server::State::OnTimer(raft::Context& ctx, TimerId timer) {
     MissMembers(ctx);
   }
   if (timer == TimerId::kContinue) continue_at = kNever;
+  if (timer == TimerId::kAdmission) ResumeRequests(ctx);
   if (timer == TimerId::kSessions) {
     MasterContext m = ForMaster(ctx);
     master.OnTimer(m);
@@ -165,14 +194,15 @@ void Server::State::StartTakingPart(raft::Context& ctx) {
   hello.set_member(config->self.value());
   hello.set_disk_high(recovered.identity.disk_high);
   hello.set_disk_low(recovered.identity.disk_low);
-  raft.Start(ctx, recovered, seed, NewEpoch(KeyFor(secret, "the first"), config->cell));
+  const std::string operators = recovered.snapshot.has_value() ? "" : OperatorsOf(*config);
+  raft.Start(ctx, recovered, seed, NewEpoch(KeyFor(secret, "the first"), config->cell, operators));
   state_told_at = ctx.now;
   hello.set_boot(seed);
   hello.set_last_term(raft.log().TermAt(raft.log().last()).value());
   hello.set_last_index(raft.log().last().value());
   raft.OnClockRate(ctx, clock_trusted);
   hello.set_role(v1::Hello::PEER);
-  hello.set_features(kFeatures);
+  hello.set_features(kFeatures & config->features);
   hello.set_cell_id(recovered.snapshot.has_value() ? cell.id() : CellIdIn(raft.log()));
   raft.SetCell(hello.cell_id());
   Listen(ctx.out);
@@ -194,7 +224,7 @@ void Server::State::Settle(raft::Context& ctx) {
   ApplyCommitted(ctx);
   if (HasDiverged(ctx.out)) return;
   NameDisks(ctx);
-  TurnAwayOtherDisks(ctx);
+  TurnAwayMisfits(ctx);
   MakeRoomIfRemoved(ctx);
   GoOnWithTransfer(ctx);
   if (hello.cell_id() == 0 && cell.id() != 0) JoinCell(ctx, cell.id());
@@ -332,9 +362,17 @@ void Server::State::InstallIncoming(raft::Context& ctx) {
   raft.Install(ctx);
 }
 
+v1::Standing Server::State::StandingNow() const {
+  const v1::Configuration& configuration = raft.configuration();
+  if (raft::FindMember(configuration, config->self) != nullptr) return v1::STANDING_MEMBER;
+  if (config->self > raft::LatestMember(configuration)) return v1::STANDING_JOINING;
+  return raft.configured_at() <= raft.commit() ? v1::STANDING_REMOVED : v1::STANDING_MEMBER;
+}
+
 void Server::State::RefreshView() {
   view.ready = started;
   view.halted = halted;
+  view.standing = StandingNow();
   view.transferring = transfer.under_way() || storage.syncing_for_stop();
   view.role = static_cast<Role>(raft.role());
   view.phase = master.phase();

@@ -1,5 +1,5 @@
-// What a server consists of. Private to its files: server.cc (inputs, start-up, consequences) and server_connections.cc (who is let in,
-// and what he is answered).
+// What a server consists of. Private to its files: server.cc (inputs, start-up, consequences), server_connections.cc
+// (handshakes, and the frames of other replicas) and server_clients.cc (the frames of clients).
 #ifndef BRAMAH_CORE_REPLICA_SERVER_STATE_H_
 #define BRAMAH_CORE_REPLICA_SERVER_STATE_H_
 
@@ -7,8 +7,11 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/container/btree_map.h"
+#include "core/admission/door.h"
+#include "core/admission/pace.h"
 #include "core/cell/cell.h"
 #include "core/raft/raft.h"
 #include "core/replica/compaction.h"
@@ -41,6 +44,7 @@ struct Server::State {
     uint64_t disk_high = 0;  // PEER
     uint64_t disk_low = 0;
     uint64_t boot = 0;
+    bool exports = false;  // CLIENT: its backup was logged
   };
 
   // ---- inputs
@@ -49,6 +53,12 @@ struct Server::State {
   void OnConnDown(raft::Context& ctx, const ConnDown& down);
   void OnDeliver(raft::Context& ctx, const Deliver& deliver);
   void OnState(const Accepted& from, const v1::StateDigest& state);
+  void OnClientFrame(raft::Context& ctx, ConnId conn, Accepted& from, const Message& message);
+  void OnRequest(raft::Context& ctx, ConnId conn, const Accepted& from, const v1::Request& request);
+  // Takes up the requests that the rate limit has delayed for long enough.
+  void ResumeRequests(raft::Context& ctx);
+  // Accounts for the responses among the effects from number `first` on.
+  void ChargeResponses(raft::Context& ctx, size_t first);
   bool KnowsMaster(Time now) const;
   // Goes on with what was postponed, as far as there is something to say.
   void AnswerSeekers(raft::Context& ctx);
@@ -75,14 +85,17 @@ struct Server::State {
   bool HasDiverged(Effects& out);
   void ApplyEntry(raft::Context& ctx, LogIndex index);
   void TellOfParts(raft::Context& ctx, CoreEvent event);
+  v1::Standing StandingNow() const;
   void RefreshView();
 
   // Says to whoever connects from now on what this replica is.
   void Listen(Effects& out) const;
   // The cell that this replica belongs to has become known: what belongs to another one goes.
   void JoinCell(raft::Context& ctx, uint64_t cell_id);
-  // Whoever speaks for a member with another disk than the cell knows it by, goes. Once in each step.
-  void TurnAwayOtherDisks(raft::Context& ctx);
+  // Bits of v1::Feature that every member must know [D-79].
+  uint64_t RequiredFeatures() const;
+  // Disconnects members that have another disk than the cell knows, or lack a required feature. Once in each step.
+  void TurnAwayMisfits(raft::Context& ctx);
   // Whether the member's disk holds less than it did: than was acknowledged from it to this leader, or than it has told.
   bool HasForgotten(ReplicaId member, const v1::Hello& theirs) const;
   // The cell will know the member by no disk at all: what it promised is lost.
@@ -95,10 +108,15 @@ struct Server::State {
   // A leader tells, once, of members that have been silent for long.
   void MissMembers(raft::Context& ctx);
   void AnswerStale(raft::Context& ctx, ConnId conn, const std::string& principal, const v1::Request& request);
-  void AnswerStatus(raft::Context& ctx, ConnId conn, const v1::StatusRequest& request);
+  void AnswerBackup(raft::Context& ctx, ConnId conn, Accepted& from, const v1::SnapshotRequest& request);
+  void DescribeSelf(raft::Context& ctx, v1::StatusReply& reply);
+  // Closes an accepted connection, and says why.
+  void Disconnect(raft::Context& ctx, ConnId conn, const Refusal& refusal);
+  // Forgets an accepted connection that is gone.
+  void Forget(ConnId conn);
   MasterContext ForMaster(raft::Context& ctx) {
     return MasterContext{ctx, raft, cell, applied,
-                         peers.KnownToAll(raft.configuration(), raft.configuration_version(), config->self),
+                         peers.KnownToAll(raft.configuration(), raft.configuration_version(), config->self) & config->features,
                          secret};
   }
 
@@ -114,8 +132,10 @@ struct Server::State {
   Transfer transfer;
   Handout handout;
   absl::btree_map<ConnId, Accepted> accepted;
+  admission::Door door;
+  admission::Pace pace;
   Seekers seekers;
-  uint64_t disks_judged_in = 0;     // version of the configuration by which TurnAwayOtherDisks looked last
+  std::pair<uint64_t, uint64_t> members_judged_in;  // version of the configuration and features that TurnAwayMisfits saw last
   Time leader_lost_at = INT64_MIN;  // when the connection to the present leader broke last
 
   bool booted = false;

@@ -24,6 +24,8 @@ void DescribeReplica(const MasterContext& m, Master& master, v1::StatusReply& re
   reply.set_state_digest(m.cell.digest());
   reply.set_lease_max_ns(LeaseMax(raft, m.cell));
   reply.set_lacks_room(m.ctx.storage.lacks_room());
+  *reply.mutable_configuration() = raft.configuration();
+  reply.set_everyone_operates(m.cell.id() != 0 && m.cell.EveryoneOperates());
   DescribeMembers(raft, m.ctx.now, *reply.mutable_members());
   master.DescribeRecovery(m, reply);
 }

@@ -21,6 +21,7 @@ enum class Phase : uint8_t { kNone, kRecovering, kServing };
 struct ServerView {
   bool ready = false;   // recovered and taking part
   bool halted = false;
+  v1::Standing standing = v1::STANDING_MEMBER;
   bool transferring = false;  // about to be stopped, it had better not be yet: another is to lead first, and all is to be synced
   Role role = Role::kFollower;
   Phase phase = Phase::kNone;

@@ -52,7 +52,7 @@ void Session::SetWaits(HandleId id, Position waits) {
 uint64_t Session::Hash(uint64_t results, uint64_t handles, uint64_t closed) const {
   uint64_t hash = FoldHash(id_.value(), nonce_.high);
   hash = FoldHash(hash, nonce_.low);
-  hash = FoldHash(FoldHash(hash, Hash64(principal_)), caches_ ? 1 : 0);
+  hash = FoldHash(FoldHash(hash, Hash64(principal_)), flags_);
   hash = FoldHash(hash, results);
   hash = FoldHash(hash, handles);
   return FoldHash(hash, closed);

@@ -42,15 +42,26 @@ class Session {
   // By id. Clients number their handles upwards, so a new one goes to the end.
   using Handles = std::vector<std::pair<HandleId, Handle>>;
 
+  // Bits of flags(). Values are part of the snapshot format.
+  enum Flag : uint8_t {
+    kCaches = 1,     // see caches()
+    kSuperuser = 2,  // no ACL restricts it [D-75]
+    kClosing = 4,    // an operator has ended it: no master extends its lease [D-76]
+  };
+
   Session(SessionId id, Nonce nonce, std::string principal, bool caches = false)
-      : id_(id), nonce_(nonce), principal_(std::move(principal)), caches_(caches) {}
+      : id_(id), nonce_(nonce), principal_(std::move(principal)), flags_(caches ? kCaches : 0) {}
 
   SessionId id() const { return id_; }
   Nonce nonce() const { return nonce_; }
   // For whom it was created; empty: somebody who did not say.
   const std::string& principal() const { return principal_; }
   // Whether its client keeps answers: a new master must know before it lets anything change.
-  bool caches() const { return caches_; }
+  bool caches() const { return Is(kCaches); }
+  bool Is(Flag flag) const { return (flags_ & flag) != 0; }
+  uint8_t flags() const { return flags_; }
+  // SessionTable::Refresh must follow.
+  void AddFlags(uint8_t flags) { flags_ |= flags; }
   const Handles& handles() const { return handles_; }
   // Ids that were open once; they are never opened again.
   const IdSet& closed() const { return closed_; }
@@ -81,7 +92,7 @@ class Session {
   SessionId id_;
   Nonce nonce_;
   std::string principal_;
-  bool caches_;
+  uint8_t flags_;
   Handles handles_;
   IdSet closed_;
   uint64_t handle_items_ = 0;  // sum of the hashes of open handles

@@ -342,6 +342,10 @@ StartingPoint FormatBehind(const raft::Snapshot& snapshot, const Identity& expec
 }
 
 std::optional<Refusal> FindLostPromise(absl::Span<const FileInfo> files, uint64_t machine) {
+  const FileId stale{FileKind::kMark, static_cast<uint64_t>(Mark::kStale)};
+  if (std::any_of(files.begin(), files.end(), [stale](const FileInfo& file) { return file.id == stale; })) {
+    return Refusal{HaltReason::kStaleDirectory, kStaleAdvice};
+  }
   const auto tells = [machine](const FileInfo& file) { return file.id.kind == FileKind::kUnsynced && file.id.seq != machine; };
   if (std::none_of(files.begin(), files.end(), tells)) return std::nullopt;
   return Refusal{HaltReason::kLostPromise,

@@ -54,8 +54,13 @@ StartingPoint Format(const Identity& expect, uint64_t seed, uint64_t segment_byt
 // The same, but the log begins behind `snapshot`, which is in the directory, too.
 StartingPoint FormatBehind(const raft::Snapshot& snapshot, const Identity& expect, uint64_t seed, uint64_t segment_bytes);
 
-// Whether the machine went down, or its disk failed, while something that was confirmed was not synced: what can be recovered may lack
-// it. `machine`: as in Boot.
+// Cause and remedy of HaltReason::kStaleDirectory.
+inline constexpr char kStaleAdvice[] =
+    "it lacks entries that this replica has acknowledged; replace the replica with 'bramah members replace', or if a majority has "
+    "stopped, see 'bramah snapshot restore'";
+
+// Whether what can be recovered may lack something that was confirmed: the directory is marked as stale, or the machine or its disk
+// failed while that was not synced. `machine`: as in Boot.
 std::optional<Refusal> FindLostPromise(absl::Span<const FileInfo> files, uint64_t machine);
 
 // `contents` holds the bytes of `files`, in the same order.

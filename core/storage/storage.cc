@@ -85,6 +85,9 @@ void Storage::StartFrom(StartingPoint start, Effects& out) {
     return;
   }
   MarkUnsynced(&start.ops);
+  for (const FileInfo& file : files_) {
+    if (file.id.kind == FileKind::kMark) SetMark(static_cast<Mark>(file.id.seq));
+  }
   out.probes().Merge(start.probes);
   recovered_ = std::move(start.recovered);
   owner_ = OwnerOf(recovered_.identity);
@@ -187,6 +190,9 @@ void Storage::BulkDone(Time now, absl::Span<const Blob> reads, Effects& out) {
       SnapshotDone(now, reads, out);
       return;
     case BulkJob::kRemoval:
+      return;
+    case BulkJob::kMarks:
+      if ((marks_written_ & BitOf(Mark::kStale)) != 0) Halt(HaltReason::kStaleDirectory, kStaleAdvice, out);
       return;
   }
 }
@@ -372,7 +378,9 @@ void Storage::FlushLog(Effects& out) {
 void Storage::FlushBulk(Time now, Effects& out) {
   if (!bulk_.idle()) return;
   std::vector<FileOp>& ops = bulk_.Next();
-  if (PrepareSpare(&ops)) {
+  if (WriteMarks(&ops)) {
+    bulk_job_ = BulkJob::kMarks;
+  } else if (PrepareSpare(&ops)) {
     bulk_job_ = BulkJob::kSpare;
   } else if (SyncLog(&ops)) {
     bulk_job_ = BulkJob::kLogSync;
@@ -387,6 +395,17 @@ void Storage::FlushBulk(Time now, Effects& out) {
     snapshot_writer_->NextBatch(&ops);
   }
   if (!ops.empty()) bulk_.Issue(out);
+}
+
+// A mark that was found at the start is written again: its name may not be durable yet [ST-01].
+bool Storage::WriteMarks(std::vector<FileOp>* ops) {
+  if (marks_written_ == marks_wanted_) return false;
+  for (const Mark mark : {Mark::kStale, Mark::kRemoved, Mark::kClaimed}) {
+    if (HasMark(mark)) ops->push_back(CreateFile({FileKind::kMark, static_cast<uint64_t>(mark)}));
+  }
+  ops->push_back(SyncDirectory());
+  marks_written_ = marks_wanted_;
+  return true;
 }
 
 // What was confirmed before it was durable.

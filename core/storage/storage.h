@@ -74,6 +74,11 @@ class Storage {
   // A SaveSnapshot or InstallSnapshot is under way.
   bool saving() const;
 
+  // Records `mark` in the directory for good. kStale halts the replica as soon as it is durable, and at every later start.
+  void SetMark(Mark mark) { marks_wanted_ |= BitOf(mark); }
+  // Whether it was set, in this boot or an earlier one.
+  bool HasMark(Mark mark) const { return (marks_wanted_ & BitOf(mark)) != 0; }
+
   // ---- what is durable
   // What a claim about (term and vote, log up to `upto`) has to wait for. `upto` may be 0: only term and vote.
   After Need(Term term, LogIndex upto) const;
@@ -91,12 +96,14 @@ class Storage {
  private:
   enum class Phase : uint8_t { kNew, kReading, kSettling, kReady, kHalted };
   // What the bulk lane is doing.
-  enum class BulkJob : uint8_t { kRecovery, kSpare, kLogSync, kUnmarking, kSnapshot, kRemoval };
+  enum class BulkJob : uint8_t { kRecovery, kSpare, kLogSync, kUnmarking, kSnapshot, kRemoval, kMarks };
   // What met a lack and was not done since: a set of bits.
   enum Lack : uint8_t { kLogLacks = 1, kBulkLacks = 2, kSpareLacks = 4, kSnapshotLacks = 8 };
 
   // Installing a snapshot: first its file, then the segment that starts the log behind it.
   enum class Install : uint8_t { kNo, kSaving, kStartingOver };
+
+  static constexpr uint8_t BitOf(Mark mark) { return static_cast<uint8_t>(1 << static_cast<int>(mark)); }
 
   void StartFrom(StartingPoint start, Effects& out);
   void MarkUnsynced(std::vector<FileOp>* ops) const;
@@ -109,6 +116,7 @@ class Storage {
   void FinishSnapshot();
   void FlushLog(Effects& out);
   void FlushBulk(Time now, Effects& out);
+  bool WriteMarks(std::vector<FileOp>* ops);
   bool SyncLog(std::vector<FileOp>* ops);
   bool PrepareSpare(std::vector<FileOp>* ops);
   bool RemoveFiles(std::vector<FileOp>* ops);
@@ -159,6 +167,8 @@ class Storage {
   Time snapshot_at_ = kNever;  // until then the snapshot is not begun anew, or gone on with
   Time snapshot_began_ = 0;    // its latest batch
   uint8_t lacks_ = 0;          // of Lack
+  uint8_t marks_wanted_ = 0;   // a bit for each Mark
+  uint8_t marks_written_ = 0;  // durable, or being written
 };
 
 }  // namespace bramah::storage

@@ -28,6 +28,8 @@ Failure Describe(HaltReason why, const std::string& directory) {
               "pass the --members that the cell was created with"};
     case HaltReason::kLostPromise:
       return {kExitDirectory, "lost_promise", directory + " may lack what this replica has confirmed", evidence};
+    case HaltReason::kStaleDirectory:
+      return {kExitDirectory, "stale_directory", directory + " is an older copy of this replica's directory", evidence};
   }
   return {kExitInternal, "internal", "the replica stopped", "report it"};
 }

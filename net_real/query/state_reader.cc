@@ -17,8 +17,9 @@ constexpr Duration kReadyWithin = 600 * kSecond;
 
 class StateReader : public ConnectionOwner {
  public:
-  StateReader(const std::string& endpoint, uint64_t least, Duration patience, const TakePart& take, std::shared_ptr<TlsDirectory> tls)
-      : endpoint_(endpoint), patience_(patience), take_(take), limit_(io_), pause_(io_), visitor_(io_, std::move(tls)) {
+  StateReader(const std::string& endpoint, uint64_t least, Duration patience, const TakePart& take, std::shared_ptr<TlsDirectory> tls,
+              const std::string& principal)
+      : endpoint_(endpoint), patience_(patience), take_(take), limit_(io_), pause_(io_), visitor_(io_, std::move(tls), principal) {
     request_.set_applied_at_least(least);
     connection_ = visitor_.Visit(ConnId(1), endpoint, this);
   }
@@ -38,7 +39,10 @@ class StateReader : public ConnectionOwner {
   }
 
   void OnMessage(ConnId, const Message& message) override {
-    if (const auto* why = message.As<v1::Farewell>()) refusal_ = why->reason();
+    if (const auto* why = message.As<v1::Farewell>()) {
+      refusal_ = why->reason();
+      denied_ = why->code() == v1::PERMISSION_DENIED;
+    }
     const auto* part = message.As<v1::SnapshotChunk>();
     if (part == nullptr) return;
     WaitAtMost(patience_);
@@ -80,8 +84,9 @@ class StateReader : public ConnectionOwner {
 
   Failure Lost(std::string cause) const {
     const size_t remedy = refusal_.find("; ");
-    if (remedy != std::string::npos) return {kExitUnavailable, "refused", refusal_.substr(0, remedy), refusal_.substr(remedy + 2)};
-    return {kExitUnavailable, "unreachable", std::move(cause), "see 'bramah status', and start the command again"};
+    if (remedy == std::string::npos) return {kExitUnavailable, "unreachable", std::move(cause), "see 'bramah status', and start the command again"};
+    if (denied_) return {kExitPermission, "permission_denied", refusal_.substr(0, remedy), refusal_.substr(remedy + 2)};
+    return {kExitUnavailable, "refused", refusal_.substr(0, remedy), refusal_.substr(remedy + 2)};
   }
 
   void Finish(std::optional<Failure> failure) {
@@ -100,14 +105,15 @@ class StateReader : public ConnectionOwner {
   std::shared_ptr<Connection> connection_;
   v1::SnapshotRequest request_;
   std::string refusal_;
+  bool denied_ = false;
   std::optional<Failure> failure_;
 };
 
 }  // namespace
 
 std::optional<Failure> ReadState(const std::string& endpoint, uint64_t least, Duration patience, const TakePart& take,
-                                 std::shared_ptr<TlsDirectory> tls) {
-  return StateReader(endpoint, least, patience, take, std::move(tls)).Run();
+                                 std::shared_ptr<TlsDirectory> tls, const std::string& principal) {
+  return StateReader(endpoint, least, patience, take, std::move(tls), principal).Run();
 }
 
 }  // namespace bramah::net_real

@@ -23,7 +23,7 @@ using TakePart = std::function<std::optional<Failure>(const v1::SnapshotChunk&)>
 // replica cannot be reached or says nothing for `patience`, 78 if it is of a release that does not know how.
 // `tls` says who reads; null: nothing is encrypted.
 std::optional<Failure> ReadState(const std::string& endpoint, uint64_t least, Duration patience, const TakePart& take,
-                                 std::shared_ptr<TlsDirectory> tls = nullptr);
+                                 std::shared_ptr<TlsDirectory> tls = nullptr, const std::string& principal = "");
 
 }  // namespace bramah::net_real
 

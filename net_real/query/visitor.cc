@@ -7,12 +7,14 @@
 
 namespace bramah::net_real {
 
-Visitor::Visitor(asio::io_context& io, std::shared_ptr<TlsDirectory> tls) : io_(io), handshakes_(io, Handshakes::Where::kHere) {
+Visitor::Visitor(asio::io_context& io, std::shared_ptr<TlsDirectory> tls, const std::string& principal)
+    : io_(io), handshakes_(io, Handshakes::Where::kHere) {
   hello_.set_version(1);
   hello_.set_cell("local");
   hello_.set_role(v1::Hello::CLIENT);
   hello_.set_features(v1::FEATURE_FAREWELL);
   hello_.set_process_id(static_cast<uint64_t>(getpid()));
+  hello_.set_principal(principal);
   if (tls == nullptr) return;
   hello_.set_principal(tls->current().self.principal);
   share_->encryption = EncryptionOf(std::move(tls), &handshakes_);

@@ -16,8 +16,8 @@ namespace bramah::net_real {
 
 class Visitor {
  public:
-  // `tls` says who asks; null: nothing is encrypted.
-  Visitor(asio::io_context& io, std::shared_ptr<TlsDirectory> tls);
+  // `tls` says who asks; null: nothing is encrypted, and it claims to be `principal`.
+  Visitor(asio::io_context& io, std::shared_ptr<TlsDirectory> tls, const std::string& principal = "");
 
   // Dials and greets.
   std::shared_ptr<Connection> Visit(ConnId conn, const std::string& endpoint, ConnectionOwner* owner);

@@ -13,6 +13,7 @@ uint32_t FactsOf(v1::CommandKind kind) {
     case v1::SET_LEASE_MAX:
     case v1::RESERVE:
     case v1::SET_FEATURES:
+    case v1::CLOSE_SESSION:
     case v1::OPEN_SESSION:
     case v1::CREATE:
     case v1::GUARD:

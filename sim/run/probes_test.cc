@@ -60,12 +60,15 @@ TEST(ProbesTest, TheFirstSeedsReachAllButTheListed) {
 }
 
 TEST(ProbesTest, AProbeThatIsNeverReachedAndAListedOneThatIsAreComplaints) {
-  Probes all = Probes::FromBits(~uint64_t{0});
+  Probes::Words words{};
+  words.fill(~uint64_t{0});
+  const Probes all(words);
   const Beyond listed[] = {{ProbeId::kSnapshotSent, "a sample"}};
   EXPECT_TRUE(Complaints(all, {}).empty());
   ASSERT_EQ(Complaints(all, listed).size(), 1u);
   EXPECT_NE(Complaints(all, listed)[0].find("kSnapshotSent (a leader sent a snapshot) was reached"), std::string::npos);
-  const Probes but_one = Probes::FromBits(~(uint64_t{1} << static_cast<int>(ProbeId::kSnapshotSent)));
+  words[0] = ~(uint64_t{1} << static_cast<int>(ProbeId::kSnapshotSent));
+  const Probes but_one(words);
   EXPECT_TRUE(Complaints(but_one, listed).empty());
   ASSERT_EQ(Complaints(but_one, {}).size(), 1u);
   EXPECT_NE(Complaints(but_one, {})[0].find("kSnapshotSent (a leader sent a snapshot) was never reached"), std::string::npos);

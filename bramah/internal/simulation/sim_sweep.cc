@@ -17,7 +17,7 @@ std::string WriteResult(const SeedResult& result) {
   out.U64(result.trace_hash);
   out.U64(result.events);
   out.I64(result.simulated);
-  out.U64(result.probe_bits);
+  for (const uint64_t word : result.probes.words()) out.U64(word);
   out.Bytes(result.note);
   out.U32(static_cast<uint32_t>(result.violations.size()));
   for (const sim::Violation& violation : result.violations) {
@@ -34,7 +34,9 @@ bool ReadResult(const std::string& bytes, SeedResult* result) {
   result->trace_hash = in.U64();
   result->events = in.U64();
   result->simulated = in.I64();
-  result->probe_bits = in.U64();
+  Probes::Words probes{};
+  for (uint64_t& word : probes) word = in.U64();
+  result->probes = Probes(probes);
   result->note = std::string(in.Bytes());
   const uint32_t count = in.U32();
   for (uint32_t i = 0; i < count && in.ok(); ++i) {
@@ -70,7 +72,7 @@ Duration SweepResult::simulated() const {
 
 Probes SweepResult::probes() const {
   Probes probes;
-  for (const auto& [seed, result] : seeds) probes.Merge(Probes::FromBits(result.probe_bits));
+  for (const auto& [seed, result] : seeds) probes.Merge(result.probes);
   return probes;
 }
 

@@ -28,7 +28,7 @@ struct SeedResult {
   uint64_t trace_hash = 0;
   uint64_t events = 0;
   Duration simulated = 0;
-  uint64_t probe_bits = 0;
+  Probes probes;
   std::string note;
   std::vector<sim::Violation> violations;
 };

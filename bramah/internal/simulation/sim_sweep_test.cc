@@ -15,7 +15,8 @@ SeedResult Fake(uint64_t seed) {
   result.trace_hash = seed * 1000 + 1;
   result.events = 10;
   result.simulated = kSecond;
-  result.probe_bits = uint64_t{1} << (seed % 40);
+  result.probes.Reach(static_cast<ProbeId>(seed % 40));
+  result.probes.Reach(ProbeId::kHintSkipped);
   if (seed == 12 || seed == 15) {
     result.verdict = sim::Verdict::kViolation;
     result.violations.push_back({"lock.two_believers", 3 * kSecond, "c1 and c2"});
@@ -60,6 +61,7 @@ TEST(SimSweepTest, SuiteHashDoesNotDependOnTheNumberOfWorkers) {
   EXPECT_EQ(one.events(), 100u);
   EXPECT_EQ(one.simulated(), 10 * kSecond);
   EXPECT_EQ(one.probes().bits(), 0x3ffu);
+  EXPECT_TRUE(one.probes().Reached(ProbeId::kHintSkipped)) << "beyond the first 64";
 }
 
 TEST(SimSweepTest, SuiteHashIsTheDocumentedFold) {

@@ -58,7 +58,7 @@ SeedResult RunSeed(uint64_t seed, const sim::PlanOptions& options, const sim::Ru
   result.trace_hash = run.trace_hash;
   result.events = run.events;
   result.simulated = run.simulated;
-  result.probe_bits = run.probes.bits();
+  result.probes = run.probes;
   result.note = std::move(run.note);
   result.violations = std::move(run.violations);
   return result;

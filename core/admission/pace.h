@@ -9,8 +9,8 @@
 // and then the requests that were sent before it; a reply is judged by the last item that was queued before it (D-16), and a kept
 // handle by what was kept without a gap, neither by when its request was sent. What waits when its connection goes is lost
 // with it, as it would be in the network.
-#ifndef BRAMAH_NET_REAL_ADMISSION_PACE_H_
-#define BRAMAH_NET_REAL_ADMISSION_PACE_H_
+#ifndef BRAMAH_CORE_ADMISSION_PACE_H_
+#define BRAMAH_CORE_ADMISSION_PACE_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -23,7 +23,7 @@
 #include "core/base/time.h"
 #include "core/wire/wire.pb.h"
 
-namespace bramah::net_real {
+namespace bramah::admission {
 
 class Pace {
  public:
@@ -34,6 +34,8 @@ class Pace {
 
   // `rate`: units a second; 0: nobody is slowed down. A unit is a request or 4 KiB of answer.
   explicit Pace(uint32_t rate) : cost_(rate == 0 ? 0 : kSecond / rate) {}
+  Pace(const Pace& other);
+  Pace& operator=(const Pace&) = delete;
 
   // A connection belongs to `principal` until Leave, which drops what waits of it.
   void Enter(Time now, ConnId conn, const std::string& principal);
@@ -66,7 +68,7 @@ class Pace {
     Load before;  // of the latest period before that
   };
   struct Owner {
-    Account* account;
+    std::map<std::string, Account>::iterator account;
     size_t waiting = 0;  // requests
   };
   struct Waiting {
@@ -81,7 +83,7 @@ class Pace {
   // Forgets who has been gone for a while.
   void Tidy(Time now);
 
-  const Duration cost_;  // of a unit
+  Duration cost_;  // of a unit
   std::map<std::string, Account> accounts_;
   std::map<ConnId, Owner> owners_;
   // By the instant at which they go on. It rises from request to request of a principal, so this is a queue for each of them.
@@ -91,6 +93,6 @@ class Pace {
   Time tidied_at_ = 0;
 };
 
-}  // namespace bramah::net_real
+}  // namespace bramah::admission
 
-#endif  // BRAMAH_NET_REAL_ADMISSION_PACE_H_
+#endif  // BRAMAH_CORE_ADMISSION_PACE_H_

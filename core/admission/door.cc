@@ -1,9 +1,9 @@
-#include "net_real/admission/door.h"
+#include "core/admission/door.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace bramah::net_real {
+namespace bramah::admission {
 
 std::optional<v1::Farewell> Door::Enter(ConnId conn, const v1::Hello& hello, uint64_t sessions) {
   if (hello.role() != v1::Hello::CLIENT) return std::nullopt;
@@ -58,4 +58,4 @@ void Door::Leave(ConnId conn) {
   guests_.erase(guest);
 }
 
-}  // namespace bramah::net_real
+}  // namespace bramah::admission

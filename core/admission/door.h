@@ -2,8 +2,8 @@
 //
 // A place is kept for every session that lives and whose client is not here, so that clients which come over from a former master
 // find room, however many others were faster. Replicas always come in.
-#ifndef BRAMAH_NET_REAL_ADMISSION_DOOR_H_
-#define BRAMAH_NET_REAL_ADMISSION_DOOR_H_
+#ifndef BRAMAH_CORE_ADMISSION_DOOR_H_
+#define BRAMAH_CORE_ADMISSION_DOOR_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -11,11 +11,11 @@
 #include <optional>
 #include <string>
 
+#include "core/admission/limits.h"
 #include "core/base/ids.h"
 #include "core/wire/wire.pb.h"
-#include "net_real/base/limits.h"
 
-namespace bramah::net_real {
+namespace bramah::admission {
 
 class Door {
  public:
@@ -43,8 +43,8 @@ class Door {
 
   v1::Farewell Refusal(size_t limit, const std::string& whose) const;
 
-  const uint32_t replica_;
-  const Limits limits_;
+  uint32_t replica_;
+  Limits limits_;
   std::map<ConnId, Guest> guests_;
   std::map<std::string, size_t> principals_;  // how many of the guests each is
   size_t with_session_ = 0;                   // of the guests
@@ -52,6 +52,6 @@ class Door {
   size_t refused_principal_ = 0;
 };
 
-}  // namespace bramah::net_real
+}  // namespace bramah::admission
 
-#endif  // BRAMAH_NET_REAL_ADMISSION_DOOR_H_
+#endif  // BRAMAH_CORE_ADMISSION_DOOR_H_

@@ -1,4 +1,4 @@
-#include "net_real/admission/pace.h"
+#include "core/admission/pace.h"
 
 #include <algorithm>
 #include <string>
@@ -6,7 +6,7 @@
 
 #include "gtest/gtest.h"
 
-namespace bramah::net_real {
+namespace bramah::admission {
 namespace {
 
 constexpr uint32_t kRate = 100;  // units a second
@@ -150,4 +150,4 @@ TEST_F(PaceTest, TellsWhoWasBusiestInTheLastSeconds) {
 }
 
 }  // namespace
-}  // namespace bramah::net_real
+}  // namespace bramah::admission

@@ -1,10 +1,10 @@
-#include "net_real/admission/pace.h"
+#include "core/admission/pace.h"
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
-namespace bramah::net_real {
+namespace bramah::admission {
 namespace {
 
 constexpr Duration kWaitMax = kSecond;
@@ -20,10 +20,21 @@ bool GivesUp(v1::CommandKind kind) {
 
 }  // namespace
 
+Pace::Pace(const Pace& other)
+    : cost_(other.cost_),
+      accounts_(other.accounts_),
+      owners_(other.owners_),
+      waiting_(other.waiting_),
+      bytes_(other.bytes_),
+      slowed_(other.slowed_),
+      tidied_at_(other.tidied_at_) {
+  for (auto& [conn, owner] : owners_) owner.account = accounts_.find(owner.account->first);
+}
+
 void Pace::Enter(Time now, ConnId conn, const std::string& principal) {
   if (now >= tidied_at_ + kPeriod) Tidy(now);
-  Account& account = accounts_[principal];
-  if (owners_.emplace(conn, Owner{&account}).second) ++account.connections;
+  const auto account = accounts_.try_emplace(principal).first;
+  if (owners_.emplace(conn, Owner{account}).second) ++account->second.connections;
 }
 
 void Pace::Tidy(Time now) {
@@ -47,7 +58,7 @@ void Pace::Leave(ConnId conn) {
       it = waiting_.erase(it);
     }
   }
-  --owner->second.account->connections;
+  --owner->second.account->second.connections;
   owners_.erase(owner);
 }
 
@@ -60,10 +71,10 @@ bool Pace::Pass(Time now, ConnId conn, const v1::Request& request) {
   const auto found = owners_.find(conn);
   if (found == owners_.end()) return true;
   Owner& owner = found->second;
-  Load& load = LoadOf(now, *owner.account);
+  Load& load = LoadOf(now, owner.account->second);
   ++load.requests;
-  Pay(now, 1, *owner.account);
-  const Time due = owner.account->paid_until - kBurst;
+  Pay(now, 1, owner.account->second);
+  const Time due = owner.account->second.paid_until - kBurst;
   const bool free = due <= now || GivesUp(request.command().kind());
   if (free && owner.waiting == 0) return true;
   const size_t bytes = request.ByteSizeLong();
@@ -103,8 +114,8 @@ std::optional<Pace::Request> Pace::Next(Time now) {
 }
 
 void Pace::Answered(Time now, ConnId conn, size_t bytes) {
-  const auto owner = owners_.find(conn);
-  if (owner != owners_.end()) Pay(now, bytes / kAnswerUnit, *owner->second.account);
+  const auto owner = bytes < kAnswerUnit ? owners_.end() : owners_.find(conn);
+  if (owner != owners_.end()) Pay(now, bytes / kAnswerUnit, owner->second.account->second);
 }
 
 Pace::Load& Pace::LoadOf(Time now, Account& account) {
@@ -131,4 +142,4 @@ std::vector<v1::PrincipalLoad> Pace::Busiest(Time now, size_t count) const {
   return loads;
 }
 
-}  // namespace bramah::net_real
+}  // namespace bramah::admission

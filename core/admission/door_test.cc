@@ -1,8 +1,8 @@
-#include "net_real/admission/door.h"
+#include "core/admission/door.h"
 
 #include "gtest/gtest.h"
 
-namespace bramah::net_real {
+namespace bramah::admission {
 namespace {
 
 enum Kind { kNew, kKnown, kAsking };
@@ -115,24 +115,8 @@ TEST_F(DoorTest, ReplicasAlwaysComeInAndTakeNoPlace) {
   EXPECT_EQ(door_.clients(), 8u);
 }
 
-TEST(LimitsTest, DescriptorsAreKeptForFilesAndReplicas) {
-  const Limits usual = Fit({}, 1'024);
-  EXPECT_EQ(usual.clients, 752u);
-  EXPECT_TRUE(usual.few_descriptors);
-  EXPECT_EQ(Fit({}, 1'000'000).clients, 100'000u);
-  EXPECT_FALSE(Fit({}, 1'000'000).few_descriptors);
-  for (const size_t descriptors : {0, 10, 49, 64, 100, 128, 256, 1'024, 4'096, 200'000}) {
-    const Limits limits = Fit({}, descriptors);
-    EXPECT_GE(limits.clients, 1u) << descriptors;
-  }
-  // What a cell of five needs for its connections, the log, snapshots and the loop itself.
-  for (const size_t descriptors : {64, 100, 128, 256, 1'024, 4'096, 200'000}) {
-    EXPECT_LE(Fit({}, descriptors).accepted() + 32, descriptors) << descriptors;
-  }
-}
-
 TEST(LimitsTest, TheReasonNamesTheLimitOfOpenFilesWhereThatIsTheCause) {
-  Door door(1, Fit({}, 1'024));
+  Door door(1, {.clients = 752, .few_descriptors = true});
   std::string reason;
   for (uint64_t i = 0; i < 800 && reason.empty(); ++i) {
     const auto refusal = door.Enter(ConnId(2 * i + 2), HelloOf(kNew, std::to_string(i)), 0);
@@ -142,4 +126,4 @@ TEST(LimitsTest, TheReasonNamesTheLimitOfOpenFilesWhereThatIsTheCause) {
 }
 
 }  // namespace
-}  // namespace bramah::net_real
+}  // namespace bramah::admission
