@@ -42,6 +42,8 @@ replica::ServerConfig ConfigOf(const ServerOptions& options, const Limits& limit
   config.bootstrap.set_incarnation(1);
   config.operators = options.operators;
   config.superuser = options.superuser;
+  config.may_found = !options.never_found;
+  config.founding_wait = options.founding_wait;
   config.admission = {limits.clients, limits.spare, limits.few_descriptors, limits.rate};
   config.heartbeat = options.heartbeat;
   config.keepalive_margin = options.keepalive_margin;

@@ -31,6 +31,8 @@ struct ServerOptions {
   std::chrono::days certificate_grace{0};  // for so long replicas accept each other's although they have ended
   std::vector<std::string> operators;      // principals that operate a cell which this replica founds; empty: everyone
   std::string superuser;                   // a principal that no ACL restricts on this replica; empty: none
+  bool never_found = false;                // with an empty directory it only waits for a cell
+  Duration founding_wait = kSecond;        // for so long an empty replica listens for a cell before it founds one
 
   Duration heartbeat = 50 * kMillisecond;
   Duration election_min = 300 * kMillisecond;  // elections start after one to two of these; E_min of L1

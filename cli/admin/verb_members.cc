@@ -12,6 +12,7 @@
 #include "bramah/internal/command_line/text.h"
 #include "cli/admin/run_procedure.h"
 #include "cli/admin/verbs.h"
+#include "cli/base/wildcard.h"
 #include "cli/client/cell_status.h"
 #include "cli/client/seat.h"
 #include "cli/client/session.h"
@@ -72,6 +73,9 @@ v1::Member ParseMember(const std::string& text) {
   const std::optional<uint64_t> id = ParseNumber(std::string_view(text).substr(0, equals));
   if (equals == std::string::npos || !id.has_value() || *id == 0 || *id > UINT32_MAX || equals + 1 == text.size()) {
     throw CLI::ValidationError("MEMBER", "'" + text + "' is not ID=host:port");
+  }
+  if (IsWildcard(text.substr(equals + 1))) {
+    throw CLI::ValidationError("MEMBER", "'" + text + "' is a wildcard address, where no other machine reaches a replica");
   }
   v1::Member member;
   member.set_id(static_cast<uint32_t>(*id));

@@ -18,8 +18,10 @@
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/base/cell_name.h"
+#include "cli/base/wildcard.h"
+#include "cli/client/cell_status.h"
 #include "cli/data/backup_file.h"
-#include "core/api/path.h"
+#include "cli/data/incarnations.h"
 #include "core/backup/backup.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/disk/directory.h"
@@ -42,21 +44,41 @@ struct RestoreArgs {
 // Lies in the directory until it is whole.
 constexpr char kUnfinished[] = "unfinished-restore";
 
-// The founder that was asked for; a Failure if the old cell had its numbers already.
-std::optional<Failure> ChooseFounder(const RestoreArgs& args, const backup::Backup& backup, backup::Founder& founder) {
-  const ReplicaId next = backup::NextMember(backup);
-  const uint32_t incarnation = backup::NextIncarnation(backup);
-  founder.cell = args.cell.empty() ? backup.cell.name() : args.cell;
-  founder.id = args.id == 0 ? next : ReplicaId(args.id);
-  founder.endpoint = args.endpoint;
-  founder.incarnation = args.incarnation == 0 ? incarnation : args.incarnation;
-  founder.wait = args.at_once ? 0 : kLeaseLongest;
-  if (founder.id < next) {
-    return UsageFailure("the old cell had a replica " + std::to_string(args.id), "pass --id " + std::to_string(next.value()) + " or more");
+// Beside the backup, and at --endpoints, where the old cell should not answer any more.
+std::vector<KnownIncarnation> DiscoverIncarnations(const Context& context, const RestoreArgs& args, const std::string& old_name) {
+  const std::vector<std::string> names = {old_name, args.cell.empty() ? old_name : args.cell};
+  std::vector<KnownIncarnation> known = IncarnationsBeside(args.file, names);
+  if (context.endpoints.empty()) return known;
+  for (const net_real::ReplicaStatus& replica : AskCell(context.endpoints, std::min(context.timeout, kStatusPatience), context.tls).replicas) {
+    if (!replica.reachable || replica.reply.cell_id() == 0 || std::find(names.begin(), names.end(), replica.cell) == names.end()) continue;
+    const auto of_epoch = static_cast<uint32_t>(replica.reply.epoch() >> 48);  // earlier releases report no configuration
+    known.push_back({std::max(replica.reply.configuration().incarnation(), of_epoch), replica.endpoint});
+    if (replica.cell != names.back()) continue;
+    Warn(context, "a replica of the cell " + Escaped(replica.cell) + " still runs at " + Escaped(replica.endpoint),
+         "stop all replicas of the old cell before you start the new one");
   }
-  if (founder.incarnation < incarnation || founder.incarnation > cell::kIncarnationMax) {
-    return UsageFailure("the old cell was incarnation " + std::to_string(incarnation - 1),
-                        "pass an --incarnation from " + std::to_string(incarnation) + " to " + std::to_string(cell::kIncarnationMax));
+  return known;
+}
+
+// The founder that was asked for; a Failure if a cell before it had its numbers already.
+std::optional<Failure> ChooseFounder(const RestoreArgs& args, const backup::Backup& backup, const std::vector<KnownIncarnation>& known,
+                                     backup::Founder& founder) {
+  std::vector<uint32_t> incarnations;
+  for (const KnownIncarnation& found : known) incarnations.push_back(found.incarnation);
+  const backup::Founder next = backup::NextFounder(backup, incarnations);
+  founder.cell = args.cell.empty() ? backup.cell.name() : args.cell;
+  founder.id = args.id == 0 ? next.id : ReplicaId(args.id);
+  founder.endpoint = IsWildcard(args.endpoint) ? LoopbackFor(args.endpoint) : args.endpoint;
+  founder.incarnation = args.incarnation == 0 ? next.incarnation : args.incarnation;
+  founder.wait = args.at_once ? 0 : next.wait;
+  if (founder.id < next.id) {
+    return UsageFailure("the old cell had a replica " + std::to_string(args.id), "pass --id " + std::to_string(next.id.value()) + " or more");
+  }
+  if (founder.incarnation < next.incarnation || founder.incarnation > cell::kIncarnationMax) {
+    const auto latest = std::find_if(known.begin(), known.end(), [&](const auto& found) { return found.incarnation + 1 == next.incarnation; });
+    const bool in_backup = latest == known.end() || next.incarnation == backup::NextIncarnation(backup);
+    return UsageFailure("the old cell was incarnation " + std::to_string(next.incarnation - 1) + (in_backup ? "" : ", as " + Escaped(latest->source) + " shows"),
+                        "pass an --incarnation from " + std::to_string(next.incarnation) + " to " + std::to_string(cell::kIncarnationMax));
   }
   const std::string problem = ProblemOfCellName(founder.cell);
   if (!problem.empty()) return UsageFailure("'" + founder.cell + "' " + problem, "pass another --cell");
@@ -111,13 +133,22 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   backup::Backup backup;
   if (auto failure = ReadBackup(args.file, backup)) return Report(context, *failure);
   backup::Founder founder;
-  if (auto failure = ChooseFounder(args, backup, founder)) return Report(context, *failure);
+  if (auto failure = ChooseFounder(args, backup, DiscoverIncarnations(context, args, backup.cell.name()), founder)) return Report(context, *failure);
   const size_t nodes = backup.cell.node_count();
   const uint64_t index = backup.meta.index.value();
   if (auto failure = Make(args.directory, backup::Restore(std::move(backup), founder, RandomSeed()))) return Report(context, *failure);
+  const std::string incarnation = std::to_string(founder.incarnation);
+  if (const std::optional<std::string> problem = RecordRestore(args.file, founder.cell, founder.incarnation)) {
+    Warn(context, "this restore could not be recorded in " + Escaped(*problem), "pass an --incarnation above " + incarnation + " to the next one");
+  }
+  if (founder.endpoint != args.endpoint) {
+    Warn(context, "the wildcard address is recorded as " + founder.endpoint + ", where other machines cannot reach it",
+         "correct that with 'bramah members move' before others join");
+  }
   const std::string id = std::to_string(founder.id.value());
   const std::string start = "bramah server --cell " + Quoted(founder.cell) + " --id " + id + " --dir " + Quoted(args.directory) +
-                            " --members " + Quoted(id + "=" + founder.endpoint);
+                            " --members " + Quoted(id + "=" + founder.endpoint) +
+                            (founder.endpoint == args.endpoint ? "" : " --listen " + Quoted(args.endpoint)) + " --never-found";
   if (context.json) {
     const nlohmann::ordered_json line = {{"cell", founder.cell},       {"replica", founder.id.value()},
                                          {"directory", args.directory}, {"incarnation", founder.incarnation},
@@ -127,7 +158,12 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   }
   std::printf("%s holds the only replica of a new cell with %zu nodes, as they were after entry %llu. Start it:\n\n    %s\n\n",
               Escaped(args.directory).c_str(), nodes, static_cast<unsigned long long>(index), start.c_str());
-  if (!args.at_once) std::printf("Stop all replicas of the old cell first. The new one serves a minute after its start.\n");
+  std::printf("It is incarnation %s. Fencing tokens rise only if no earlier restore of this cell has reached that number: if one was\n"
+              "made from a backup in another directory, restore again with a greater --incarnation.\n", incarnation.c_str());
+  if (!args.at_once) {
+    const std::string wait = founder.wait < 70 * kSecond ? "a minute" : FormatDuration((founder.wait / kSecond + 1) * kSecond);
+    std::printf("Stop all replicas of the old cell first. The new one serves %s after its start.\n", wait.c_str());
+  }
   std::printf("Then let others join: see 'bramah members add --help'.\n");
   return net_real::kExitOk;
 }
@@ -149,7 +185,7 @@ void AddRestoreVerb(CLI::App& group, Context& context) {
       ->check(CLI::PositiveNumber)
       ->type_name("N");
   verb->add_option("--incarnation", args->incarnation,
-                   "Must exceed that of any earlier restore, so that fencing tokens increase (default: the backup's plus 1)")
+                   "Must exceed that of any earlier restore, so that fencing tokens increase (default: above all that are found)")
       ->check(CLI::PositiveNumber)
       ->type_name("N");
   verb->add_flag("--at-once", args->at_once,

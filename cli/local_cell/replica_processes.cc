@@ -47,6 +47,7 @@ std::vector<std::string> ReplicaProcesses::CommandLine(uint32_t id, const Replic
     list += (list.empty() ? "" : ",") + (joins ? "" : std::to_string(member) + "=") + endpoint;
   }
   line.insert(line.end(), {joins ? "--join" : "--members", list});
+  line.insert(line.end(), {"--founding-wait", "0s"});  // the directories are its own, so it knows that the cell is new
   if (joins) line.insert(line.end(), {"--listen", replica.endpoint});
   if (replica.certified) line.insert(line.end(), {"--tls", certificates_.ReplicaPath(id)});
   line.insert(line.end(), options_.server.begin(), options_.server.end());

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <csignal>
+#include <filesystem>
 #include <map>
 #include <memory>
 #include <optional>
@@ -14,7 +15,9 @@
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
+#include "cli/base/wildcard.h"
 #include "cli/process/loop.h"
+#include "cli/server/advertised.h"
 #include "cli/server/config_options.h"
 #include "cli/server/event_log.h"
 #include "cli/server/monitor.h"
@@ -61,8 +64,9 @@ std::vector<std::string> Principals(const char* option, const std::string& text)
 
 // What the operator is to do with a replica that has just been made to join a cell.
 std::string Invitation(const net_real::ServerOptions& options, const std::string& join) {
+  const std::string port = options.listen.substr(options.listen.rfind(':'));
   return "this replica waits to be let into the cell: bramah members add " + std::to_string(options.id) + "=" +
-         OneLine(options.listen) + " --endpoints " + OneLine(join);
+         (IsWildcard(options.listen) ? "HOST" + port : OneLine(options.listen)) + " --endpoints " + OneLine(join);
 }
 
 // How operators follow what the replica does.
@@ -76,6 +80,10 @@ struct Outlook {
 // `join`: endpoints of the cell that the replica is to join; empty: it is a founder.
 std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const std::string& join, const Outlook& outlook) {
   const std::string name = OneLine(options.cell);
+  std::error_code unreadable;  // the replica reports that itself
+  const bool is_new = !std::filesystem::exists(std::filesystem::path(options.directory) / FileName({FileKind::kIdentity, 0}), unreadable);
+  std::string wildcard_warning;
+  if (auto failure = ResolveWildcards(is_new, options, wildcard_warning)) return failure;
   ServerLog log(options.cell, options.id, outlook.LogsJson() ? LogFormat::kJson : LogFormat::kText);
   EventLog events(net_real::Now,
                   [&log](const std::string& line, const CoreEvent& event) { log.Write(line, cli::JsonOf(event)); });
@@ -105,6 +113,7 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
   log.Write("replica " + std::to_string(options.id) + " of cell " + name + " on port " + std::to_string(server.port()) +
             ", process " + std::to_string(getpid()) + ", version " + Version());
   if (!server.warning().empty()) log.Write("warning: " + server.warning());
+  if (!wildcard_warning.empty()) log.Write("warning: " + wildcard_warning);
   if (!options.superuser.empty()) {
     log.Write("warning: no ACL restricts the principal " + OneLine(options.superuser) + "; restart without --superuser when done");
   }
@@ -147,7 +156,7 @@ void AddServerVerb(CLI::App& app, Context& context) {
   verb->add_option("--dir", options->directory, "Data directory; created if missing")->required()->type_name("DIR");
   verb->add_option_function<std::string>(
           "--members", [options](const std::string& text) { SetMembers(*options, text); },
-          "All replicas, ID=host:port,...; identical on each replica; used only for a new cell")
+          "All replicas, ID=host:port,...; identical on each replica of a new cell; later the cell's own list counts")
       ->type_name("LIST");
   auto join = std::make_shared<std::string>();
   verb->add_option("--join", *join, "Endpoints of a running cell, instead of --members; see 'bramah members add'")
@@ -161,6 +170,9 @@ void AddServerVerb(CLI::App& app, Context& context) {
           "--superuser", [options](const std::string& text) { options->superuser = Principal("--superuser", text); },
           "A principal that no ACL restricts; only to let a locked-out operator back in")
       ->type_name("NAME");
+  verb->add_flag("--never-found", options->never_found,
+                 "Never found a cell, even on an empty directory; set it on every replica once the cell exists");
+  AddDuration(*verb, "--founding-wait", &options->founding_wait, "How long an empty replica listens for an existing cell before it founds one");
   verb->add_option("--listen", options->listen, "Listen address (default: this member's endpoint)")->type_name("HOST:PORT");
   verb->add_flag("--plaintext", options->plaintext, "Allow unencrypted endpoints on non-loopback addresses");
   auto grace = std::make_shared<uint32_t>(0);

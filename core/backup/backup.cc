@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/path.h"
 #include "core/base/hash.h"
 #include "core/base/probe.h"
 #include "core/raft/members.h"
@@ -58,6 +59,16 @@ std::optional<std::string> Read(std::string_view bytes, Backup& backup) {
     return "holds no cell of this release; read it with the release that wrote it, or a later one";
   }
   return std::nullopt;
+}
+
+std::optional<uint32_t> IncarnationOf(std::string_view head, std::string_view cell) {
+  const std::optional<storage::Owner> owner = storage::OwnerOfSnapshot(head);
+  const std::optional<raft::SnapshotMeta> meta = storage::MetaOfSnapshot(head);
+  v1::Configuration configuration;
+  if (!owner.has_value() || !meta.has_value() || owner->cell != Hash64(cell) || !configuration.ParseFromString(meta->configuration)) {
+    return std::nullopt;
+  }
+  return configuration.incarnation();
 }
 
 std::string HeaderOf(const v1::SnapshotChunk& part, std::string_view cell, ReplicaId from) {
@@ -118,11 +129,23 @@ ReplicaId NextMember(const Backup& backup) { return ReplicaId(raft::LatestMember
 
 uint32_t NextIncarnation(const Backup& backup) { return backup.configuration.incarnation() + 1; }
 
+Founder NextFounder(const Backup& backup, absl::Span<const uint32_t> known) {
+  Founder founder;
+  founder.id = NextMember(backup);
+  founder.incarnation = NextIncarnation(backup);
+  for (const uint32_t incarnation : known) founder.incarnation = std::max(founder.incarnation, incarnation + 1);
+  // The old cell may have lengthened its leases after the backup, and the clocks of the two cells may err in opposite directions.
+  const Duration lease = std::max<Duration>(kLeaseLongest, backup.configuration.lease_ns());
+  founder.wait = lease + lease / kMillion * 3 * backup.configuration.rho_ppm();
+  return founder;
+}
+
 std::vector<FileOp> Restore(Backup backup, const Founder& founder, uint64_t seed) {
   Probes probes;
   raft::Snapshot snapshot;
   snapshot.meta = backup.meta;
-  snapshot.meta.index = backup.cell.BeginAnew(founder.incarnation, backup.meta.index, probes);
+  const Duration opens_after = founder.wait == 0 ? 0 : founder.wait + snapshot.meta.cluster_time - backup.cell.time();
+  snapshot.meta.index = backup.cell.BeginAnew(founder.incarnation, backup.meta.index, probes, opens_after);
   v1::Configuration configuration = backup.configuration;
   configuration.set_latest_member(founder.id.value());
   configuration.set_incarnation(founder.incarnation);

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/types/span.h"
 #include "core/api/files.h"
 #include "core/cell/cell.h"
 #include "core/entry/entry.h"
@@ -31,6 +32,9 @@ struct Backup {
 // Why `bytes` are no backup, in words that follow the name of the file, with "; " and what to do; none: `backup` is set.
 std::optional<std::string> Read(std::string_view bytes, Backup& backup);
 
+// The incarnation of the backup that begins with `head`, which 64 KiB always suffice for; none if it is no backup of `cell`.
+std::optional<uint32_t> IncarnationOf(std::string_view head, std::string_view cell);
+
 // The bytes of a backup file.
 std::string Write(const Backup& backup);
 // Those in front of the state that a replica gives out in parts like this one. `cell`: the name of its cell.
@@ -49,6 +53,9 @@ struct Founder {
   // For so long nobody is served: leases of the old cell may last. A cell is restored when the old one is stopped.
   Duration wait = 0;
 };
+// The founder with the smallest id that exceeds the backup's, the smallest incarnation that exceeds the backup's and all `known`
+// ones, and a wait that outlasts every lease of the old cell [D-80]. Name and endpoint are left to the caller.
+Founder NextFounder(const Backup& backup, absl::Span<const uint32_t> known);
 // The smallest that are allowed, as far as the backup tells.
 ReplicaId NextMember(const Backup& backup);
 uint32_t NextIncarnation(const Backup& backup);

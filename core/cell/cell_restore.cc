@@ -1,10 +1,29 @@
 // A state that becomes that of a new cell.
+#include <algorithm>
+
+#include "core/api/path.h"
 #include "core/cell/cell.h"
 
 namespace bramah::cell {
+namespace {
+
+// A holder of the old cell may act until its lease ends, which may be just before the new cell opens.
+lock::Delays Postponed(const lock::Delays& delays, Time now, Duration wait) {
+  const auto later = [&](Time until) { return std::min(std::clamp(until, now + 1, now + kLockDelayMax) + wait, kClusterTimeMax); };
+  lock::Delays postponed;
+  for (const auto& [path, pending] : delays.table()) {
+    lock::Delay delay = pending;
+    if (delay.exclusive != 0) delay.exclusive = later(delay.exclusive);
+    for (lock::LostPermit& lost : delay.lost) lost.until = later(lost.until);
+    postponed.Append(path, delay);
+  }
+  return postponed;
+}
+
+}  // namespace
 
 // Each session ends as if its client were lost. That is done by what ends them in a cell that lives, in entries that nobody else has.
-LogIndex Cell::BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes, Duration /*wait*/) {
+LogIndex Cell::BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes, Duration wait) {
   incarnation_ = incarnation;
   secrets_ = Secrets();
   name_.clear();
@@ -19,6 +38,7 @@ LogIndex Cell::BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes, D
     Entry entry{PositionOf(index), command, nullptr, applied, probes};
     EndSession(session, /*lost=*/true, entry);
   }
+  if (wait > 0) delays_ = Postponed(delays_, time_, wait);
   last_ = PositionOf(index);
   return index;
 }

@@ -238,11 +238,15 @@ Problem CheckNodeSuccession(const NodeView& before, const NodeView& after) {
   return CheckLockSuccession(before.lock, after.lock);
 }
 
-Problem CheckDelay(const DelayView& delay, Time now) {
+// A restored cell has postponed its delays by its opening wait: about one lease, and a lease is at most an hour.
+constexpr Duration kOpeningWaitMax = 2 * 3'600 * kSecond;
+
+Problem CheckDelay(const DelayView& delay, const CellView& view) {
   if (delay.permits.empty() && delay.exclusive == 0) return delay.path + ": a lock-delay of nothing";
   Time latest = delay.exclusive;
   for (const auto& [permit, lost] : delay.permits) latest = std::max(latest, lost.until);
-  if (latest > now + kLockDelayMax) return delay.path + ": the lock-delay is longer than any that could be asked for";
+  const bool restored = view.last.value() >> 48 > 1;  // by its incarnation
+  if (latest > view.time + kLockDelayMax + (restored ? kOpeningWaitMax : 0)) return delay.path + ": the lock-delay is longer than any that could be asked for";
   return std::nullopt;
 }
 
@@ -283,7 +287,7 @@ Problem CheckInvariants(const CellView& view) {
     if (Problem problem = CheckWaiters(node, index)) return problem;
   }
   for (const DelayView& delay : view.delays) {
-    if (Problem problem = CheckDelay(delay, view.time)) return problem;
+    if (Problem problem = CheckDelay(delay, view)) return problem;
   }
   if (view.lease_max < 0 || view.lease_max > kLeaseLongest) return "the longest lease is longer than load makes any";
   std::set<std::pair<uint64_t, uint64_t>> nonces;

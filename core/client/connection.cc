@@ -55,6 +55,7 @@ void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
   if (!pinned_) AskOthers(now, out);
   if (IsForeign(peer)) return Abandon(now, CloseReason::kForeign, out);
   phase_ = Phase::kUp;
+  locator_.Greeted();
   if (now - dialled_at_ < config_->stall >> kSlowDials) slow_dials_ = 0;
   heard_at_ = now;
   asked_at_ = kNever;
@@ -147,6 +148,7 @@ void Connection::NotMaster(Time now, const v1::Located& located, Effects& out) {
   locator_.HearOf(located.members());
   const bool followed = locator_.NotMaster(now, located.endpoint());
   SOMETIMES(out.probes(), kClientRedirected, followed);
+  SOMETIMES(out.probes(), kHintSkipped, locator_.skipped_hint());
 }
 
 void Connection::Abandon(Time now, CloseReason why, Effects& out) {

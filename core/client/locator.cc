@@ -13,6 +13,8 @@ namespace {
 constexpr size_t kEndpointBytesMax = 512;
 // What others say does not make the list longer than that.
 constexpr size_t kListMax = 64;
+// Tries of configured endpoints between two of inner ones, while the former answer.
+constexpr uint32_t kOuterTries = 8;
 
 void AddNew(const std::string& endpoint, std::vector<std::string>& list) {
   const bool fits = !endpoint.empty() && endpoint.size() <= kEndpointBytesMax && list.size() < kListMax;
@@ -29,20 +31,54 @@ void Locator::Seed(uint64_t seed) {
   endpoint_ = list_[cursor_];
 }
 
+bool Locator::IsConfigured(const std::string& endpoint) const {
+  return std::find(config_->endpoints.begin(), config_->endpoints.end(), endpoint) != config_->endpoints.end();
+}
+
+bool Locator::AvoidsInner() const { return inner_ == Inner::kMissed && outer_tries_ < (outer_answered_ ? kOuterTries : 1); }
+
+void Locator::Greeted() {
+  greeted_ = true;
+  if (!IsConfigured(endpoint_)) inner_ = Inner::kReached;
+}
+
+// Accounts for the try of endpoint_, which is over.
+void Locator::Advance() {
+  const bool greeted = std::exchange(greeted_, false);
+  if (IsConfigured(endpoint_)) {
+    ++outer_tries_;
+    outer_answered_ = outer_answered_ || greeted;
+    return;
+  }
+  if (inner_ == Inner::kUnknown) inner_ = Inner::kMissed;
+  if (by_hint_ && !greeted) missed_hint_ = endpoint_;
+  outer_tries_ = 0;
+  outer_answered_ = false;
+}
+
 void Locator::Fail(Time now) {
+  Advance();
   by_hint_ = false;
   ++failures_;
   dial_at_ = now + Backoff();
   if (list_.empty()) return;
+  if (AvoidsInner()) {
+    endpoint_ = config_->endpoints[outer_cursor_++ % config_->endpoints.size()];
+    return;
+  }
   cursor_ = (cursor_ + 1) % list_.size();
   endpoint_ = list_[cursor_];
 }
 
 bool Locator::NotMaster(Time now, const std::string& hint) {
-  if (by_hint_ || hint.empty() || hint == endpoint_ || hint.size() > kEndpointBytesMax) {
+  // There is a master, and a load balancer may lead to it at the next try: that is no reason to back off.
+  skipped_hint_ = inner_ == Inner::kMissed && !hint.empty() && hint == missed_hint_ && outer_tries_ < kOuterTries;
+  if (skipped_hint_) failures_ = 0;
+  if (by_hint_ || skipped_hint_ || hint.empty() || hint == endpoint_ || hint.size() > kEndpointBytesMax) {
     Fail(now);
     return false;
   }
+  Advance();
   by_hint_ = true;
   endpoint_ = hint;
   dial_at_ = now;
@@ -57,9 +93,7 @@ void Locator::Succeed() {
 void Locator::Learn(const Members& members) {
   std::vector<std::string> list;
   for (const std::string& member : members) AddNew(member, list);
-  const auto is_known = [this](const std::string& member) {
-    return std::find(config_->endpoints.begin(), config_->endpoints.end(), member) != config_->endpoints.end();
-  };
+  const auto is_known = [this](const std::string& member) { return IsConfigured(member); };
   // Most often nothing has changed since the list was written down.
   if (list.size() == config_->endpoints.size() && std::all_of(list.begin(), list.end(), is_known)) list.clear();
   for (const std::string& endpoint : config_->endpoints) {

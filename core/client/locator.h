@@ -6,6 +6,10 @@
 //
 // Members come and go. A master says who they are, and from then on they are tried first. A replica that is not master, and may
 // itself have left the cell, adds those it knows behind the others.
+//
+// A client behind a load balancer or a port mapping cannot reach the members' own endpoints, and each try costs a timeout. So as long
+// as none of these *inner* endpoints has ever answered and one has failed, it stays with the configured ones and tries an inner one
+// only now and then [D-83].
 #ifndef BRAMAH_CORE_CLIENT_LOCATOR_H_
 #define BRAMAH_CORE_CLIENT_LOCATOR_H_
 
@@ -29,10 +33,14 @@ class Locator {
   // Not before this local instant.
   Time dial_at() const { return dial_at_; }
 
+  // A replica of the cell has greeted from the endpoint.
+  void Greeted();
   // The endpoint was of no use: on to the next of the list, after a back-off.
   void Fail(Time now);
   // The endpoint is not the master's; `hint` is what it knows, empty for nothing. Returns whether the hint is followed.
   bool NotMaster(Time now, const std::string& hint);
+  // Whether the latest hint was ignored because it is an inner endpoint.
+  bool skipped_hint() const { return skipped_hint_; }
   // A serving master answered from the endpoint: the back-off starts afresh.
   void Succeed();
   // Endpoints of members, as a master says or as somebody else does.
@@ -42,6 +50,10 @@ class Locator {
 
  private:
   Duration Backoff();
+  bool IsConfigured(const std::string& endpoint) const;
+  // Whether inner endpoints seem out of reach, and it is not yet time to try one again.
+  bool AvoidsInner() const;
+  void Advance();
 
   const ClientConfig* config_;
   uint64_t seed_ = 0;
@@ -52,6 +64,14 @@ class Locator {
   uint32_t failures_ = 0;  // since the last success
   uint64_t draws_ = 0;
   Time dial_at_ = INT64_MIN;
+  bool greeted_ = false;  // from endpoint_, since it was chosen
+  enum class Inner : uint8_t { kUnknown, kMissed, kReached };
+  Inner inner_ = Inner::kUnknown;
+  uint32_t outer_tries_ = 0;    // of configured endpoints, since an inner one was tried
+  bool outer_answered_ = false;  // one of these did
+  size_t outer_cursor_ = 0;     // among the configured endpoints, while inner ones are avoided
+  std::string missed_hint_;     // the latest hint that could not be reached
+  bool skipped_hint_ = false;
 };
 
 }  // namespace bramah::client

@@ -124,9 +124,10 @@ Verdict Session::OnKeepAliveReply(Time now, const v1::KeepAliveReply& reply) {
     case v1::OK:
       return OnGrantedKeepAlive(now, reply);
     case v1::SESSION_CLOSING:
-      // What is left of the lease is given back: the master may end the session once the next KeepAlive says so.
-      if (state_ == SessionState::kActive) lease_end_ = std::min(lease_end_, now);
+      // What is left of the lease is given back, unless an operator ends the session: then the master waits for the lease in
+      // any case, and the application needs it to finish its work.
       closing_reason_ = ReasonOf(reply.reason());
+      if (state_ == SessionState::kActive && closing_reason_ != v1::END_BY_OPERATOR) lease_end_ = std::min(lease_end_, now);
       ask_ = Ask();
       next_ask_at_ = now + config_->keepalive_retry;
       return Verdict::kClosing;

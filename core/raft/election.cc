@@ -39,11 +39,13 @@ bool Raft::HasVote() const {
 }
 
 // Nothing may be appended while a snapshot is being installed, so there is no leading meanwhile; nor is there a next term for ever.
-bool Raft::MayStand() const { return HasVote() && !installing_ && clock_trusted_ && term_ < kTermMax; }
+bool Raft::MayStand(const Context& ctx) const {
+  return HasVote() && !installing() && clock_trusted_ && term_ < kTermMax && (ctx.may_found || log_.last());
+}
 
 void Raft::OnElectionTimer(Context& ctx) {
   if (role_ == Role::kLeader) return;
-  if (!MayStand()) return ArmElection(ctx);
+  if (!MayStand(ctx)) return ArmElection(ctx);
   // The promise binds our own candidacy, too.
   const Time earliest = std::max(election_at_, no_vote_before_);
   if (ctx.now < earliest) {
@@ -112,7 +114,7 @@ void Raft::OnVoteRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::Vo
   SOMETIMES(ctx.out.probes(), kVoteRefusedByPromise, promised && !request.pre_vote());
   // While the promise lasts neither term nor vote changes: a replica that was away must not depose a leader [Diss §4.2.3].
   if (!promised && !request.pre_vote() && theirs > term_) BecomeFollower(ctx, theirs, ReplicaId());
-  const bool up_to_date = IsUpToDate(request);
+  const bool up_to_date = IsUpToDate(request) && (ctx.may_found || request.last_index() != 0);
   bool granted = false;
   if (request.pre_vote()) {
     granted = !promised && up_to_date && theirs > term_;
@@ -164,7 +166,7 @@ void Raft::CountVotes(Context& ctx) {
   const bool elected = ReachedByQuorum<int>(configuration(), [&](ReplicaId id) {
     return id == options_.self ? own : std::find(votes_.begin(), votes_.end(), id) != votes_.end();
   });
-  if (!elected) return;
+  if (!elected || (!ctx.may_found && !log_.last())) return;
   if (pre_voting_) {
     StartElection(ctx, /*transferred=*/false);
   } else {
@@ -188,7 +190,7 @@ void Raft::Transfer(Context& ctx, ReplicaId successor) {
 // However late it comes: as long as this replica is in that term, the next one is free. Its own promise binds it no more than that
 // of the other voters.
 void Raft::OnTimeoutNow(Context& ctx, const v1::TimeoutNow& request) {
-  if (Term(request.term()) == term_ && role_ != Role::kLeader && MayStand()) StartElection(ctx, /*transferred=*/true);
+  if (Term(request.term()) == term_ && role_ != Role::kLeader && MayStand(ctx)) StartElection(ctx, /*transferred=*/true);
 }
 
 void Raft::BecomeLeader(Context& ctx) {

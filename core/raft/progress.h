@@ -8,6 +8,7 @@
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/entry/entry.h"
+#include "core/raft/send_window.h"
 
 namespace bramah::raft {
 
@@ -29,7 +30,10 @@ struct Progress {
 
   // kSnapshot: what is being sent. The blob is kept so that a newer snapshot of ours does not disturb the transfer.
   Snapshot sending;
-  uint64_t offset = 0;
+  uint64_t offset = 0;  // up to which it has arrived
+  uint64_t sent = 0;    // up to which it was sent; at least `offset`
+
+  SendWindow window;  // of entries by index, or in kSnapshot of chunks by offset
 
   // The follower has stored everything up to `index`.
   void Matched(LogIndex index) {
@@ -38,17 +42,24 @@ struct Progress {
     if (state == kProbe) {
       state = kReplicate;
       next = match.Next();
+      window.Forget();
     }
   }
   // The follower refused; `guess` is the largest previous index worth trying.
   void Refused(LogIndex guess) {
     next = guess.Next() > match ? guess.Next() : match.Next();
     state = kProbe;
+    window.Forget();
   }
   void StartSnapshot(const Snapshot& snapshot) {
     state = kSnapshot;
     sending = snapshot;
-    offset = 0;
+    Rewind(0);
+  }
+  // The snapshot is sent on from `to`.
+  void Rewind(uint64_t to) {
+    offset = sent = to;
+    window.Forget();
   }
   void FinishSnapshot() {
     state = kProbe;

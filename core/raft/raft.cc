@@ -44,6 +44,9 @@ void Raft::OnClockRate(Context& ctx, bool trusted) {
 
 void Raft::SetPeerConn(Context& ctx, ReplicaId peer, ConnId conn) {
   peer_conns_[peer] = conn;
+  if (Progress* const progress = progress_.Find(peer); progress != nullptr && progress->state == Progress::kSnapshot) {
+    progress->Rewind(progress->offset);
+  }
   // A leader speaks first: a follower that was unreachable need not wait for the next round.
   if (conn && role_ == Role::kLeader && progress_.contains(peer)) SendHeartbeat(ctx, peer);
   // What was asked over a connection that was dead already is asked again.
@@ -76,7 +79,7 @@ void Raft::OnMessage(Context& ctx, ReplicaId from, ConnId conn, const Message& m
 }
 
 void Raft::OnDurable(Context& ctx) {
-  if (installing_ && !ctx.storage.saving()) FinishInstall(ctx);
+  if (installing() && !ctx.storage.saving()) FinishInstall(ctx);
   if (role_ == Role::kCandidate && !pre_voting_) CountVotes(ctx);
   if (role_ == Role::kLeader) MaybeCommit(ctx);
 }

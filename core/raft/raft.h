@@ -22,6 +22,7 @@
 #include "core/raft/configurations.h"
 #include "core/raft/log.h"
 #include "core/raft/progress.h"
+#include "core/raft/snapshot_receiver.h"
 #include "core/storage/storage.h"
 
 namespace bramah::raft {
@@ -43,6 +44,7 @@ struct Context {
   Effects& out;
   storage::Storage& storage;
   After done;  // tickets completed so far
+  bool may_found = true;  // false: with an empty log this replica neither stands nor votes for a candidate whose log is empty [D-77]
 };
 
 class Raft {
@@ -119,16 +121,16 @@ class Raft {
   const Snapshot& latest_snapshot() const { return snapshot_; }
   // A complete snapshot from the leader that was not held here when its last chunk came; the replica must load it and call
   // Install, or Refuse.
-  const Snapshot* Incoming() const { return incoming_complete_ ? &incoming_ : nullptr; }
+  const Snapshot* Incoming() const { return incoming_.complete(); }
   // The log here has that entry, or it is committed: a snapshot of that prefix brings nothing, and installing it would throw away
   // entries behind it that were acknowledged [Raft §7].
   bool Holds(LogIndex index, Term term) const;
   // The replica has loaded it: the log starts behind it, and storage makes it durable. REQUIRES: its last entry is not held here.
   void Install(Context& ctx);
   // It could not be used; the transfer starts over.
-  void RefuseIncoming();
+  void RefuseIncoming() { incoming_.Clear(); }
   // Snapshot whose installation has not become durable yet: nothing may be appended meanwhile.
-  bool installing() const { return installing_; }
+  bool installing() const { return incoming_.installing(); }
 
   // ---- state
   ReplicaId self() const { return options_.self; }
@@ -142,6 +144,8 @@ class Raft {
   LogIndex commit() const { return commit_; }
   const Log& log() const { return log_; }
   const v1::Configuration& configuration() const { return configurations_.current(); }
+  // The one in force at commit().
+  const v1::Configuration& committed_configuration() const { return configurations_.At(commit_); }
   // The entry that holds it; none: it is the bootstrap's.
   LogIndex configured_at() const { return configurations_.index(); }
   // Changes whenever configuration() does.
@@ -176,7 +180,7 @@ class Raft {
   // How long this replica lets others go first when the present leader falls silent.
   Duration TurnAfter(ReplicaId leader) const;
   bool HasVote() const;
-  bool MayStand() const;
+  bool MayStand(const Context& ctx) const;
   void StartPreVote(Context& ctx);
   // `transferred`: the leader of this term has asked for it.
   void StartElection(Context& ctx, bool transferred);
@@ -196,10 +200,11 @@ class Raft {
   struct Carried {
     LogIndex first;  // none: there was no such message
     LogIndex end;
+    uint64_t bytes = 0;
   };
   void SendAppend(Context& ctx, ReplicaId peer, bool heartbeat, Carried& latest);
   void SendHeartbeat(Context& ctx, ReplicaId peer);
-  LogIndex FillAppend(LogIndex first, v1::AppendRequest& request) const;
+  Carried FillAppend(LogIndex first, uint64_t bytes_max, v1::AppendRequest& request) const;
   void OnAppendRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::AppendRequest& request);
   void OnAppendReply(Context& ctx, ReplicaId from, const v1::AppendReply& reply);
   void RefuseAppend(Context& ctx, ConnId conn, const v1::AppendRequest& request);
@@ -213,7 +218,8 @@ class Raft {
   bool HasCaughtUp(Time now, Progress& progress) const;
 
   // ---- snapshot.cc
-  void SendSnapshotChunk(Context& ctx, ReplicaId peer);
+  // As many as the window allows; if that is none and `heartbeat`, one without data.
+  void SendSnapshotChunks(Context& ctx, ReplicaId peer, bool heartbeat);
   void OnSnapshotChunk(Context& ctx, ReplicaId from, ConnId conn, const v1::SnapshotChunk& chunk);
   void OnSnapshotReply(Context& ctx, ReplicaId from, const v1::SnapshotReply& reply);
   void FinishInstall(Context& ctx);
@@ -265,14 +271,7 @@ class Raft {
 
   // Snapshots.
   Snapshot snapshot_;  // newest of our own, for followers that need it
-  Snapshot incoming_;
-  RopeBuilder incoming_bytes_;
-  uint64_t incoming_total_ = 0;
-  uint64_t incoming_checksum_ = 0;
-  ConnId incoming_conn_;
-  uint64_t incoming_round_ = 0;
-  bool incoming_complete_ = false;
-  bool installing_ = false;
+  SnapshotReceiver incoming_;
 };
 
 }  // namespace bramah::raft

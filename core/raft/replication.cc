@@ -26,7 +26,8 @@ void Raft::Replicate(Context& ctx) {
 // is noticed by the next one, whose previous index the follower cannot match.
 bool Raft::IsDue(const Progress& progress) const {
   const uint64_t window = uint64_t{options_.append_inflight_max} * options_.append_entries_max;
-  return progress.state == Progress::kReplicate && progress.next <= log_.last() && progress.next - progress.match <= window;
+  return progress.state == Progress::kReplicate && progress.next <= log_.last() && progress.next - progress.match <= window &&
+         progress.window.open();
 }
 
 // Entries are about to go to every follower that is connected. That is as good as a round of heartbeats, so it counts as one and
@@ -60,21 +61,26 @@ void Raft::SendAppend(Context& ctx, ReplicaId peer, bool heartbeat, Carried& lat
   }
   if (progress.state == Progress::kSnapshot) {
     latest = Carried();
-    if (heartbeat) SendSnapshotChunk(ctx, peer);
+    if (heartbeat) SendSnapshotChunks(ctx, peer, heartbeat);
     return;
   }
-  if (latest.first && latest.first == progress.next) {
+  // A heartbeat carries no entries while the link is full, or while those of a probe are on their way.
+  const bool has_room = progress.state == Progress::kReplicate ? progress.window.open() : progress.window.messages() == 0;
+  const uint64_t bytes_max = has_room ? std::min(options_.append_bytes_max, progress.window.message_bytes()) : 0;
+  SOMETIMES(ctx.out.probes(), kWindowFull, !progress.window.open());
+  const bool same = latest.first && latest.first == progress.next && latest.bytes <= bytes_max;
+  if (same && (latest.end > latest.first || progress.next > log_.last())) {
     ctx.out.SendAgain(conn);
   } else {
-    const LogIndex end = FillAppend(progress.next, ctx.out.Send<v1::AppendRequest>(conn));
-    latest = {progress.next, end};
+    latest = FillAppend(progress.next, bytes_max, ctx.out.Send<v1::AppendRequest>(conn));
   }
+  if (latest.end > latest.first) progress.window.Sent(ctx.now, latest.end.Prev().value(), latest.bytes, round_);
   // Optimistic only while the follower is known to follow; a probe repeats itself until it is answered.
   if (progress.state == Progress::kReplicate) progress.next = latest.end;
 }
 
-// Entries from `first` on, as many as one message may carry. Returns the index behind the last of them.
-LogIndex Raft::FillAppend(LogIndex first, v1::AppendRequest& request) const {
+// Entries from `first` on, as many as one message may carry: one at least, unless `bytes_max` is 0.
+Raft::Carried Raft::FillAppend(LogIndex first, uint64_t bytes_max, v1::AppendRequest& request) const {
   const LogIndex prev = first.Prev();
   request.set_term(term_.value());
   request.set_prev_index(prev.value());
@@ -83,14 +89,14 @@ LogIndex Raft::FillAppend(LogIndex first, v1::AppendRequest& request) const {
   request.set_round(round_);
   uint64_t bytes = 0;
   LogIndex index = first;
-  while (index <= log_.last() && static_cast<uint32_t>(request.entries_size()) < options_.append_entries_max) {
+  while (bytes_max > 0 && index <= log_.last() && static_cast<uint32_t>(request.entries_size()) < options_.append_entries_max) {
     const std::string_view entry = log_.At(index).bytes().view();
-    if (request.entries_size() > 0 && bytes + entry.size() > options_.append_bytes_max) break;
+    if (request.entries_size() > 0 && bytes + entry.size() > bytes_max) break;
     request.add_entries(entry.data(), entry.size());
     bytes += entry.size();
     index = index.Next();
   }
-  return index;
+  return {first, index, bytes};
 }
 
 void Raft::OnAppendRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::AppendRequest& request) {
@@ -106,7 +112,7 @@ void Raft::OnAppendRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::
   const bool covered = prev < log_.base();
   const bool matches = covered || (log_.Knows(prev) && log_.TermAt(prev) == Term(request.prev_term()));
   SOMETIMES(ctx.out.probes(), kAppendBelowSnapshot, covered);
-  if (installing_ || !matches || !StoreEntries(ctx, request)) {
+  if (installing() || !matches || !StoreEntries(ctx, request)) {
     SOMETIMES(ctx.out.probes(), kAppendRejected, !matches);
     RefuseAppend(ctx, conn, request);
     return;
@@ -190,6 +196,7 @@ void Raft::OnAppendReply(Context& ctx, ReplicaId from, const v1::AppendReply& re
       return;
     }
     const bool was_probe = progress.state == Progress::kProbe;
+    progress.window.Acknowledged(ctx.now, reply.match_index(), QueueingMax(ElectionMin()));
     progress.Matched(LogIndex(reply.match_index()));
     const bool news = progress.match > commit_;
     if (was_probe && progress.next <= log_.last()) {

@@ -1,4 +1,4 @@
-// Snapshot transfer [Raft §7]: stop-and-wait chunks. A transfer that is disturbed goes on where it was, with another leader too if
+// Snapshot transfer [Raft §7]: a window of chunks [D-81]. A transfer that is disturbed goes on where it was, with another leader too if
 // that one has the same snapshot.
 #include <algorithm>
 
@@ -9,8 +9,6 @@
 namespace bramah::raft {
 namespace {
 
-// Most memory a transfer may ask a follower for.
-constexpr uint64_t kSnapshotBytesMax = uint64_t{4} << 30;
 // Entries that one step forgets.
 constexpr uint64_t kForgottenMax = 4'096;
 
@@ -29,21 +27,34 @@ void Raft::ForgetLog() {
   log_.CompactTo(upto);
 }
 
-void Raft::SendSnapshotChunk(Context& ctx, ReplicaId peer) {
+void Raft::SendSnapshotChunks(Context& ctx, ReplicaId peer, bool heartbeat) {
   Progress& progress = progress_[peer];
   const Rope& state = progress.sending.state;
-  const SnapshotMeta& meta = progress.sending.meta;
-  v1::SnapshotChunk& chunk = ctx.out.Send<v1::SnapshotChunk>(peer_conns_[peer]);
-  chunk.set_term(term_.value());
-  chunk.set_round(round_);
-  chunk.set_last_index(meta.index.value());
-  chunk.set_last_term(meta.term.value());
-  chunk.set_cluster_time(meta.cluster_time);
-  chunk.set_configuration(meta.configuration);
-  chunk.set_total(state.size());
-  chunk.set_offset(progress.offset);
-  state.Visit(progress.offset, options_.snapshot_chunk_bytes, [&chunk](std::string_view part) { chunk.mutable_data()->append(part); });
-  chunk.set_checksum(state.checksum());
+  const auto send = [&](uint64_t offset) -> v1::SnapshotChunk& {
+    const SnapshotMeta& meta = progress.sending.meta;
+    v1::SnapshotChunk& chunk = ctx.out.Send<v1::SnapshotChunk>(peer_conns_[peer]);
+    chunk.set_term(term_.value());
+    chunk.set_round(round_);
+    chunk.set_last_index(meta.index.value());
+    chunk.set_last_term(meta.term.value());
+    chunk.set_cluster_time(meta.cluster_time);
+    chunk.set_configuration(meta.configuration);
+    chunk.set_total(state.size());
+    chunk.set_offset(offset);
+    chunk.set_checksum(state.checksum());
+    return chunk;
+  };
+  const uint64_t before = progress.sent;
+  // The first chunk goes alone: its response may say that the follower has more already.
+  const size_t chunks_max = progress.offset == 0 ? 1 : kChunksInFlightMax;
+  while (progress.sent < state.size() && progress.window.open() && progress.window.messages() < chunks_max) {
+    std::string& data = *send(progress.sent).mutable_data();
+    const uint64_t bytes = std::min<uint64_t>(options_.snapshot_chunk_bytes, progress.window.message_bytes());
+    state.Visit(progress.sent, bytes, [&data](std::string_view part) { data.append(part); });
+    progress.sent += data.size();
+    progress.window.Sent(ctx.now, progress.sent, data.size(), round_);
+  }
+  if (heartbeat && progress.sent == before) send(state.size());
 }
 
 void Raft::OnSnapshotChunk(Context& ctx, ReplicaId from, ConnId conn, const v1::SnapshotChunk& chunk) {
@@ -63,38 +74,22 @@ void Raft::OnSnapshotChunk(Context& ctx, ReplicaId from, ConnId conn, const v1::
   HeardFromLeader(ctx, from);
   const LogIndex index(chunk.last_index());
   const After term_durable = ctx.storage.Need(term_, LogIndex());
-  if (!installing_ && Holds(index, Term(chunk.last_term()))) {
+  if (!installing() && Holds(index, Term(chunk.last_term()))) {
     AdvanceCommit(ctx, index);
     return answer(chunk.total(), true, ctx.storage.Need(term_, index));
   }
-  if (installing_ || incoming_complete_) return answer(incoming_total_, false, term_durable);
-  const bool timely = chunk.cluster_time() >= 0 && chunk.cluster_time() <= kClusterTimeMax;
-  const bool fits = chunk.total() <= kSnapshotBytesMax && chunk.offset() + chunk.data().size() <= chunk.total();
-  if (chunk.total() == 0 || !fits || !timely) {
-    ctx.out.probes().Reach(ProbeId::kMalformedMessage);
-    return;
+  if (Incoming() != nullptr) return answer(incoming_.received(), false, term_durable);
+  switch (incoming_.Take(chunk, conn)) {
+    case SnapshotReceiver::Result::kMalformed:
+      return ctx.out.probes().Reach(ProbeId::kMalformedMessage);
+    case SnapshotReceiver::Result::kRestart:
+      ctx.out.probes().Reach(ProbeId::kSnapshotRestarted);
+      return answer(0, false, term_durable);
+    case SnapshotReceiver::Result::kIncomplete:
+      return answer(incoming_.received(), false, term_durable);
+    case SnapshotReceiver::Result::kComplete:
+      return;
   }
-  const bool same = incoming_.meta.index == index && incoming_.meta.term == Term(chunk.last_term()) &&
-                    incoming_total_ == chunk.total() && incoming_checksum_ == chunk.checksum();
-  if (chunk.offset() == 0 && (!same || incoming_bytes_.size() == 0)) {
-    incoming_.meta = {index, Term(chunk.last_term()), chunk.cluster_time(), chunk.configuration()};
-    incoming_total_ = chunk.total();
-    incoming_checksum_ = chunk.checksum();
-    incoming_bytes_ = RopeBuilder();
-  } else if (!same) {
-    ctx.out.probes().Reach(ProbeId::kSnapshotRestarted);
-    return answer(0, false, term_durable);
-  }
-  if (chunk.offset() == incoming_bytes_.size()) incoming_bytes_.Add(Blob(chunk.data()));
-  if (incoming_bytes_.size() < incoming_total_) return answer(incoming_bytes_.size(), false, term_durable);
-  incoming_.state = incoming_bytes_.Finish();
-  if (incoming_.state.checksum() != incoming_checksum_) {
-    ctx.out.probes().Reach(ProbeId::kSnapshotRestarted);
-    return answer(0, false, term_durable);
-  }
-  incoming_complete_ = true;
-  incoming_conn_ = conn;
-  incoming_round_ = chunk.round();
 }
 
 bool Raft::Holds(LogIndex index, Term term) const {
@@ -102,11 +97,11 @@ bool Raft::Holds(LogIndex index, Term term) const {
 }
 
 void Raft::Install(Context& ctx) {
-  BRAMAH_CHECK(incoming_complete_ && !Holds(incoming_.meta.index, incoming_.meta.term));
-  ctx.storage.InstallSnapshot(ctx.now, incoming_, ctx.out);
-  installing_ = true;
-  snapshot_ = incoming_;
-  const SnapshotMeta& meta = incoming_.meta;
+  BRAMAH_CHECK(Incoming() != nullptr && !Holds(Incoming()->meta.index, Incoming()->meta.term));
+  snapshot_ = *Incoming();
+  ctx.storage.InstallSnapshot(ctx.now, snapshot_, ctx.out);
+  incoming_.BeginInstall();
+  const SnapshotMeta& meta = snapshot_.meta;
   log_.Reset(meta.index, meta.term, meta.cluster_time);
   changed_from_ = meta.index.Next();
   configurations_.Reset(meta.index, meta.configuration);
@@ -116,22 +111,16 @@ void Raft::Install(Context& ctx) {
 }
 
 void Raft::FinishInstall(Context& ctx) {
-  installing_ = false;
   if (role_ == Role::kFollower) {
-    v1::SnapshotReply& reply = ctx.out.Send<v1::SnapshotReply>(incoming_conn_, ctx.storage.Need(term_, incoming_.meta.index));
+    const LogIndex index = Incoming()->meta.index;
+    v1::SnapshotReply& reply = ctx.out.Send<v1::SnapshotReply>(incoming_.conn(), ctx.storage.Need(term_, index));
     reply.set_term(term_.value());
     reply.set_round(0);  // the promise to its round was not made now
-    reply.set_last_index(incoming_.meta.index.value());
-    reply.set_next_offset(incoming_total_);
+    reply.set_last_index(index.value());
+    reply.set_next_offset(incoming_.received());
     reply.set_installed(true);
   }
-  RefuseIncoming();
-}
-
-void Raft::RefuseIncoming() {
-  incoming_complete_ = false;
-  incoming_bytes_ = RopeBuilder();
-  incoming_ = Snapshot();
+  incoming_.Clear();
 }
 
 void Raft::OnSnapshotReply(Context& ctx, ReplicaId from, const v1::SnapshotReply& reply) {
@@ -154,11 +143,16 @@ void Raft::OnSnapshotReply(Context& ctx, ReplicaId from, const v1::SnapshotReply
     MaybeCommit(ctx);
     return;
   }
-  const uint64_t total = progress.sending.state.size();
-  if (reply.next_offset() > total || reply.next_offset() == progress.offset) return;
-  progress.offset = reply.next_offset();
-  // Everything has arrived and is being made durable there: rounds go on with an empty chunk.
-  if (progress.offset < total && peer_conns_[from]) SendSnapshotChunk(ctx, from);
+  const uint64_t arrived = reply.next_offset();
+  if (arrived > progress.sending.state.size()) return;
+  progress.window.Acknowledged(ctx.now, arrived, QueueingMax(ElectionMin()));
+  // The follower has started over, or a chunk was lost: a message of a later round has passed it.
+  const bool lost = (arrived == 0 && progress.offset > 0) || progress.window.SentBefore(reply.round());
+  SOMETIMES(ctx.out.probes(), kChunkResent, lost);
+  if (lost) progress.Rewind(arrived);
+  progress.offset = std::max(progress.offset, arrived);
+  progress.sent = std::max(progress.sent, arrived);
+  if (peer_conns_[from]) SendSnapshotChunks(ctx, from, /*heartbeat=*/false);
 }
 
 }  // namespace bramah::raft

@@ -76,15 +76,16 @@ Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, con
   if (theirs.cell() != ours.cell() && !(client && theirs.cell() == "local")) {
     return {v1::MIXED_CELLS, "this replica belongs to a cell of another name; correct the name or the endpoint"};
   }
-  if (AreDifferent(ours.cell_id(), theirs.cell_id())) return OtherCell();
+  if (AreDifferent(ours.cell_id(), theirs.cell_id()) || AreDifferent(ours.incarnation(), theirs.incarnation())) return OtherCell();
   return client ? Refusal() : JudgeMember(ours, configuration, theirs, dialled, required);
 }
 
-void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out) {
+void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out, const v1::Evidence& evidence) {
   if ((features & v1::FEATURE_FAREWELL) != 0) {
     v1::Farewell& farewell = out.Send<v1::Farewell>(conn);
     farewell.set_code(refusal.code);
     farewell.set_reason(refusal.reason);
+    if (evidence.cell_id() != 0) *farewell.mutable_evidence() = evidence;
   }
   out.Close(conn, CloseReason::kForeign);
 }
@@ -95,6 +96,7 @@ uint64_t CellIdIn(const raft::Log& log) {
   for (LogIndex index = log.base().Next(); index <= log.last(); index = index.Next()) {
     const raft::Entry& entry = log.At(index);
     const std::string_view payload = entry.payload();
+    if (entry.kind() == raft::EntryKind::kConfiguration && secret) return cell::Secrets::IdOf(secret);
     if (entry.kind() != raft::EntryKind::kCommand) continue;
     if (!command.ParseFromArray(payload.data(), static_cast<int>(payload.size()))) continue;
     if (command.kind() != v1::NEW_EPOCH) {

@@ -45,14 +45,14 @@ inline constexpr uint64_t kNoDisk = ~uint64_t{0};
 Refusal OlderDirectory();
 
 // Closes the connection, and says why if whoever is at the other end knows how to listen; `features`: of his greeting.
-void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out);
+void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out, const v1::Evidence& evidence = {});
 
-// Which cell the log is of, cell::Cell::id(), before any of it is applied; 0: it does not tell. REQUIRES: nothing of the log is
-// compacted.
+// Which cell the log is of, cell::Cell::id(), before any of it is applied; 0: it does not tell. REQUIRES: the state before the log
+// has no secret, as in a new or a restored cell.
 //
 // Every leader begins with a NewEpoch, and the cell keeps the secret of the first that brought one. One that is in the log need
-// not be committed: another leader may replace it by its own, with another secret. But any other command was proposed by a master,
-// after its own NewEpoch had been applied [D-06]. So if one follows, that NewEpoch and everything before it are committed, and of
+// not be committed: another leader may replace it by its own, with another secret. But any other entry was proposed by a leader
+// after its own NewEpoch had been committed [D-06]. So if one follows, that NewEpoch and everything before it are committed, and of
 // these the first secret is the cell's.
 uint64_t CellIdIn(const raft::Log& log);
 

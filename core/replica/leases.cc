@@ -53,7 +53,7 @@ void Leases::Receive(Time now, SessionId session, const v1::KeepAlive& request) 
   };
   if (lease->held.has_value()) repeats(lease->held->nonce, lease->held->received);
   if (lease->introduced) repeats(lease->answered.nonce, lease->answered.received);
-  const bool at_once = lease->closing || !lease->introduced || !lease->items.empty();
+  const bool at_once = lease->closing || !lease->introduced || !lease->items.empty() || IsOutdated(request.members_version());
   if (at_once) held.answer_at = now;
   lease->held = held;
   Schedule(session, *lease);
@@ -88,6 +88,13 @@ bool Leases::QueueEvent(Time now, SessionId session, v1::ItemKind kind, HandleId
 void Leases::Hurry(Time now, SessionId session, Lease& lease) {
   if (lease.held.has_value()) lease.held->answer_at = now;
   Schedule(session, lease);
+}
+
+void Leases::SetMembersVersion(Time now, uint64_t version) {
+  if (std::exchange(members_version_, version) == version) return;
+  for (auto& [session, slot] : leases_) {
+    if (IsOutdated(slot.lease.members_version)) Hurry(now, session, slot.lease);
+  }
 }
 
 void Leases::Extend(SessionId session, Time at) {

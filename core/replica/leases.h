@@ -70,6 +70,8 @@ class Leases {
   // From now on leases are so long. Those that last are not touched, and what is held is answered when it would have been, so
   // that many sessions do not come to ask in the same instant [D-24].
   void SetLength(Duration lease) { lease_ = lease; }
+  // Of the list of members. A client that has another one gets its KeepAlive answered at once.
+  void SetMembersVersion(Time now, uint64_t version);
   Duration lease() const { return lease_; }
   Duration margin() const { return margin_; }
 
@@ -115,12 +117,16 @@ class Leases {
  private:
   void Schedule(SessionId session, const Lease& lease);
   Time DueTime(const Lease& lease) const;
+  bool IsOutdated(uint64_t members_version) const {
+    return members_version != 0 && members_version_ != 0 && members_version != members_version_;
+  }
   // Something new is to be told.
   void Hurry(Time now, SessionId session, Lease& lease);
 
   Duration lease_ = 0;
   Duration margin_ = 0;
   uint32_t items_max_ = 0;
+  uint64_t members_version_ = 0;
   struct Slot {
     Lease lease;
     Time scheduled = kNever;

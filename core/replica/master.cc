@@ -102,6 +102,9 @@ void Master::TakeOver(MasterContext& m) {
   m.ctx.out.Event(CoreEvent::kMasterRecovering).epoch = epoch_;
   for (const SessionId session : m.cell.Sessions()) {
     if (m.cell.Caches(session)) unflushed_.insert(session);
+    if (!m.cell.FindSession(session)->Is(session::Session::kClosing)) continue;
+    m.ctx.out.probes().Reach(ProbeId::kEvictionInherited);
+    CloseSession(m, session, v1::END_BY_OPERATOR);
   }
   SOMETIMES(m.ctx.out.probes(), kFailOverBarrier, !unflushed_.empty());
   ServeIfFlushed(m);
@@ -379,6 +382,7 @@ void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& req
 void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& command, const cell::Applied& applied) {
   state_changed_ = true;
   if (!taken_over_ || Settled(m, index, command, applied)) return;
+  if (command.kind() == v1::CLOSE_SESSION) CloseSession(m, SessionId(command.session()), v1::END_BY_OPERATOR);
   if (command.kind() == v1::SET_LEASE_MAX) length_.Applied(LeaseMax(m.raft, m.cell));
   const SessionId created(command.kind() == v1::CREATE_SESSION && applied.outcome.code() == v1::OK ? applied.outcome.session()
                                                                                                    : 0);
@@ -433,6 +437,7 @@ void Master::LetKeep(MasterContext& m, ConnId conn, const v1::Command& command, 
 }
 
 void Master::AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question) {
+  if (question.kind() == v1::EVICT_SESSION && RecordEviction(m, conn, id, question)) return;
   v1::Reply& reply = m.ctx.out.Send<v1::Reply>(conn);
   reply.set_id(id);
   reply.set_session(question.session());
@@ -469,6 +474,7 @@ void Master::Settle(MasterContext& m) {
   FitLeases(m);
   ServeIfFlushed(m);
   AdmitFeatures(m);
+  leases_.SetMembersVersion(m.ctx.now, MembersVersion(m.raft));
   if (const uint64_t most = EntryBytesMax(m.known_to_all, config_->frame_bytes_max); most != entry_bytes_max_) {
     entry_bytes_max_ = most;
     retry_held_ = true;

@@ -30,6 +30,7 @@
 #include "core/replica/entry_size.h"
 #include "core/replica/lease_length.h"
 #include "core/replica/leases.h"
+#include "core/replica/peers.h"
 #include "core/replica/pending_sessions.h"
 #include "core/replica/read_index_queue.h"
 #include "core/replica/view.h"
@@ -55,6 +56,7 @@ struct MasterContext {
   LogIndex applied;  // `cell` is the state after this entry
   uint64_t known_to_all;  // bits of v1::Feature: the gate for what earlier releases do not know (Peers::KnownToAll)
   MacKey secret;          // Boot::secret
+  const Peers& peers;
 };
 
 // Lmax of L3: no lease is longer.
@@ -89,6 +91,7 @@ class Master {
   Duration LeaseCache(const MasterContext& m, ConnId conn, const v1::Ping& question);
   // Whether LeaseCache grants anything; it does until told otherwise.
   void LetCache(bool may) { may_cache_ = may; }
+  bool lets_cache() const { return may_cache_; }
   // From this local instant on no client answers from its cache, unless it is given more time [L7].
   Time caches_until() const { return caches_until_; }
   // A client's connection is gone. Its session lives on until its lease ends, which nothing prolongs but another KeepAlive.
@@ -201,7 +204,8 @@ class Master {
 
   // ---- operators
   void AnswerOperator(MasterContext& m, const v1::Command& question, v1::Outcome& outcome);
-  v1::Code Evict(MasterContext& m, SessionId session);
+  // True if the request has to wait until the entry that records the eviction is applied; it is then answered anew.
+  bool RecordEviction(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question);
   // `only`: null, or the principal whose sessions are listed.
   void ListSessions(const MasterContext& m, SessionId behind, const std::string* only, v1::Outcome& outcome);
   void Describe(const MasterContext& m, SessionId session, v1::SessionState& state);

@@ -1,6 +1,8 @@
 // What operators ask the master, and what it says of itself: members, sessions, a take-over that is under way. These answers come from
 // the master's own state, not from the cell's, so clients keep none of them.
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 #include "core/api/command_kinds.h"
 #include "core/raft/members.h"
@@ -41,11 +43,14 @@ void Master::AnswerOperator(MasterContext& m, const v1::Command& question, v1::O
     ListSessions(m, SessionId(question.other()), operates ? nullptr : &principal, outcome);
     if (!operates) return;
   } else if ((FeaturesFor(question) & ~m.cell.features()) != 0) {
-    outcome.set_code(v1::UNSUPPORTED);
+    const ReplicaId leaves(question.kind() == v1::CHANGE_MEMBERS ? question.change().leaves() : 0);
+    outcome.set_code(leaves ? RequireFeatures(m.ctx, m.raft, m.peers, config_->features, leaves) : v1::UNSUPPORTED);
   } else if (question.kind() == v1::CHANGE_MEMBERS) {
     outcome.set_code(ChangeMembers(m.ctx, m.raft, question.change()));
   } else if (question.kind() == v1::EVICT_SESSION) {
-    outcome.set_code(Evict(m, SessionId(question.other())));
+    // Its client may rely on it for the rest of its lease, and is told meanwhile.
+    outcome.set_code(leases_.Find(SessionId(question.other())) == nullptr ? v1::NOT_FOUND : v1::OK);
+    CloseSession(m, SessionId(question.other()), v1::END_BY_OPERATOR);
   } else {
     const ReplicaId successor(question.successor());
     outcome.set_code(JudgeSuccessor(m.raft, successor));
@@ -54,11 +59,26 @@ void Master::AnswerOperator(MasterContext& m, const v1::Command& question, v1::O
   RecordOperator(principal, asker->id(), question.kind(), outcome.code(), m.ctx.out);
 }
 
-// Its client may rely on it for the rest of its lease, and is told meanwhile.
-v1::Code Master::Evict(MasterContext& m, SessionId session) {
-  if (leases_.Find(session) == nullptr) return v1::NOT_FOUND;
-  CloseSession(m, session, v1::END_BY_OPERATOR);
-  return v1::OK;
+// Until the cell has the feature, the order lasts only as long as this mastership [D-76].
+bool Master::RecordEviction(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question) {
+  const session::Session* const asker = m.cell.FindSession(SessionId(question.session()));
+  const session::Session* const other = m.cell.FindSession(SessionId(question.other()));
+  if (asker == nullptr || other == nullptr || other->Is(session::Session::kClosing)) return false;
+  if (NeedsOperator(m.cell, asker->principal(), question) && !IsOperator(*config_, m.cell, asker->principal())) return false;
+  v1::Command command;
+  command.set_kind(v1::CLOSE_SESSION);
+  command.set_session(question.other());
+  if ((FeaturesFor(command) & ~m.cell.features()) != 0) return false;
+  const std::optional<LogIndex> index = m.raft.Propose(m.ctx, raft::EntryKind::kCommand, command.SerializeAsString());
+  Waiting waiting;
+  waiting.conn = conn;
+  waiting.id = id;
+  waiting.session = asker->id();
+  waiting.round = m.raft.ConfirmedRound();
+  waiting.read_index = index.value_or(m.raft.log().last().Next());  // refused: the mastership is over
+  waiting.command = question;
+  waiting_.Add(m.ctx.now, std::move(waiting));
+  return true;
 }
 
 void Master::ListSessions(const MasterContext& m, SessionId behind, const std::string* only, v1::Outcome& outcome) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/api/command_kinds.h"
 #include "core/raft/members.h"
 #include "core/raft/quorum.h"
 
@@ -29,15 +30,16 @@ bool HasPlace(const v1::Member& member) {
   return member.id() != 0 && !member.endpoint().empty() && member.endpoint().size() <= kEndpointBytesMax;
 }
 
-bool IsTaken(const v1::Configuration& now, const std::string& endpoint) {
+// The member that `leaves` may hand its endpoint to the one that replaces it, as when a machine gets a new disk.
+bool IsTaken(const v1::Configuration& now, const std::string& endpoint, uint32_t leaves = 0) {
   return std::any_of(now.members().begin(), now.members().end(),
-                     [&](const v1::Member& member) { return member.endpoint() == endpoint; });
+                     [&](const v1::Member& member) { return member.endpoint() == endpoint && member.id() != leaves; });
 }
 
-v1::Code JudgeNewcomer(const v1::Configuration& now, const v1::Member& newcomer) {
+v1::Code JudgeNewcomer(const v1::Configuration& now, const v1::Member& newcomer, uint32_t leaves) {
   if (!HasPlace(newcomer)) return v1::MALFORMED;
   if (newcomer.id() <= raft::LatestMember(now).value()) return v1::NUMBER_USED;
-  if (IsTaken(now, newcomer.endpoint())) return v1::ENDPOINT_TAKEN;
+  if (IsTaken(now, newcomer.endpoint(), leaves)) return v1::ENDPOINT_TAKEN;
   return now.members_size() < static_cast<int>(raft::kMembersMax) ? v1::OK : v1::TOO_MANY_MEMBERS;
 }
 
@@ -65,11 +67,10 @@ v1::Code MoveMember(raft::Context& ctx, raft::Raft& raft, const v1::MemberChange
   return v1::OK;
 }
 
-}  // namespace
-
-void DescribeMembers(const raft::Raft& raft, Time now, google::protobuf::RepeatedPtrField<v1::MemberState>& members) {
+void DescribeEach(const raft::Raft& raft, Time now, const v1::Configuration& configuration,
+                  google::protobuf::RepeatedPtrField<v1::MemberState>& members) {
   if (raft.role() != raft::Role::kLeader) return;
-  for (const v1::Member& member : raft.configuration().members()) {
+  for (const v1::Member& member : configuration.members()) {
     const ReplicaId id(member.id());
     v1::MemberState& state = *members.Add();
     state.set_id(member.id());
@@ -83,10 +84,34 @@ void DescribeMembers(const raft::Raft& raft, Time now, google::protobuf::Repeate
   }
 }
 
+}  // namespace
+
+void DescribeMembers(const raft::Raft& raft, Time now, google::protobuf::RepeatedPtrField<v1::MemberState>& members) {
+  DescribeEach(raft, now, raft.configuration(), members);
+}
+
 void DescribeMembers(const raft::Raft& raft, Time now, v1::Outcome& outcome) {
-  *outcome.mutable_configuration() = raft.configuration();
+  *outcome.mutable_configuration() = raft.committed_configuration();
   outcome.set_applied_index(raft.commit().value());
-  DescribeMembers(raft, now, *outcome.mutable_members());
+  DescribeEach(raft, now, outcome.configuration(), *outcome.mutable_members());
+}
+
+v1::Code RequireFeatures(raft::Context& ctx, raft::Raft& raft, const Peers& peers, uint64_t own, ReplicaId leaves) {
+  if (FindMember(raft.configuration(), leaves) == nullptr) return v1::NOT_FOUND;
+  uint64_t known = own & FeaturesOfCalls();
+  for (const v1::Member& member : raft.configuration().members()) {
+    const ReplicaId id(member.id());
+    const bool absent = !raft.Reaches(id) && (id == leaves || peers.FeaturesOf(id) == 0);
+    if (id != raft.self() && !absent) known &= peers.FeaturesOf(id);
+  }
+  if ((known & v1::FEATURE_OPERATORS) == 0) return v1::UNSUPPORTED;
+  if ((known & ~raft.configuration().features()) == 0 || !raft.MayChangeMembers()) return v1::MEMBERS_CHANGING;
+  if (!CanDecide(raft, ctx.now, raft.configuration())) return v1::QUORUM_AT_RISK;
+  v1::Configuration next = raft.configuration();
+  next.set_features(next.features() | known);
+  ctx.out.probes().Reach(ProbeId::kFeaturesRequired);
+  raft.ChangeMembers(ctx, next);
+  return v1::MEMBERS_CHANGING;
 }
 
 v1::Code ChangeMembers(raft::Context& ctx, raft::Raft& raft, const v1::MemberChange& change) {
@@ -99,7 +124,7 @@ v1::Code ChangeMembers(raft::Context& ctx, raft::Raft& raft, const v1::MemberCha
   if (!raft.MayChangeMembers() || !(raft::IsSettled(now) || takes_back)) return v1::MEMBERS_CHANGING;
   if (leaves && FindMember(now, leaves) == nullptr) return v1::NOT_FOUND;
   if (change.has_joins()) {
-    if (const v1::Code code = JudgeNewcomer(now, change.joins()); code != v1::OK) return code;
+    if (const v1::Code code = JudgeNewcomer(now, change.joins(), change.leaves()); code != v1::OK) return code;
     raft.ChangeMembers(ctx, raft::WithLearner(now, change.joins(), leaves));
     return v1::OK;
   }

@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/raft/members.h"
 #include "core/replica/greeting.h"
 
 namespace bramah::replica {
 
-void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t version, const v1::Hello& hello, Duration retry,
-                 Effects& out) {
+void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t version, const v1::Configuration& given,
+                 const v1::Hello& hello, Duration retry, Effects& out) {
   if (complete_ && version == dialled_) return;
   dialled_ = version;
   complete_ = true;
@@ -25,7 +26,11 @@ void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t vers
     peer.conn = ConnId(next_conn_);
     next_conn_ += 2;
     peer.dial_at = now + retry;
-    out.Connect(peer.conn, member.endpoint()) = hello;
+    const v1::Member* const other = peer.as_given ? raft::FindMember(given, ReplicaId(member.id())) : nullptr;
+    SOMETIMES(out.probes(), kFallbackDialled, other != nullptr && other->endpoint() != member.endpoint());
+    v1::Hello& said = out.Connect(peer.conn, (other != nullptr ? *other : member).endpoint());
+    said = hello;
+    said.set_dialled(member.id());
   }
   if (next != kNever && next != armed_at_) out.Arm(TimerId::kConnect, next);
   armed_at_ = next;
@@ -66,7 +71,9 @@ ReplicaId Peers::Down(Time now, ConnId conn, Duration retry) {
   complete_ = false;
   peer.conn = ConnId();
   // One that had been of use is dialled again at once, if that was not done just before.
-  if (!std::exchange(peer.up, false)) peer.dial_at = std::max(peer.dial_at, now + retry);
+  if (std::exchange(peer.up, false)) return id;
+  peer.dial_at = std::max(peer.dial_at, now + retry);
+  peer.as_given = !peer.as_given;
   return id;
 }
 
@@ -83,11 +90,25 @@ void Peers::IsOf(ReplicaId member, uint64_t cell_id) {
   disks_known_in_ = 0;
 }
 
-void Peers::Held(ReplicaId member, uint64_t boot, LogIndex index) {
+void Peers::Held(ReplicaId member, uint64_t boot, uint64_t disk_low, LogIndex index) {
   Peer& peer = peers_[member];
   if (index <= peer.held) return;  // of an earlier life, and late
   peer.held = index;
   peer.held_in = boot;
+  peer.held_on = disk_low;
+}
+
+bool Peers::KnowsOnlyDisk(ReplicaId member, uint64_t disk_low) const {
+  const Peer* const peer = peers_.Find(member);
+  if (peer == nullptr) return true;
+  return (!peer->held || peer->held_on == disk_low) && (peer->hello.boot() == 0 || peer->hello.disk_low() == disk_low);
+}
+
+void Peers::CloseAll(Effects& out) {
+  for (auto& [id, peer] : peers_) {
+    if (peer.conn) out.Close(std::exchange(peer.conn, ConnId()), CloseReason::kShutdown);
+    peer.up = false;
+  }
 }
 
 LogIndex Peers::HeldBefore(ReplicaId member, uint64_t boot) const {

@@ -17,9 +17,10 @@ class Peers {
  public:
   // Dials every member of `configuration` but `self` that is not connected or being dialled and whose pause is over; arms
   // kConnect for the rest. `version` changes whenever `configuration` does: in most steps there is nobody to dial and nobody new.
-  // `hello` is what we say.
-  void Dial(Time now, const v1::Configuration& configuration, uint64_t version, const v1::Hello& hello, Duration retry,
-            Effects& out);
+  // `hello` is what we say. If `given`, the members that this replica was started with, has another endpoint for a member, the two
+  // are tried in turn: so a cell whose replicas have all moved finds together again [D-82].
+  void Dial(Time now, const v1::Configuration& configuration, uint64_t version, const v1::Configuration& given, const v1::Hello& hello,
+            Duration retry, Effects& out);
 
   // The member that `conn` was dialled for; none if it is not one of ours.
   ReplicaId MemberOf(ConnId conn) const;
@@ -52,7 +53,11 @@ class Peers {
   // Which life of its process answered a dial last; 0: none that said so.
   uint64_t BootOf(ReplicaId member) const;
   // In that life of its process the member had all committed entries up to `index` on its disk.
-  void Held(ReplicaId member, uint64_t boot, LogIndex index);
+  void Held(ReplicaId member, uint64_t boot, uint64_t disk_low, LogIndex index);
+  // Whether all that is remembered of the member's log is about the disk with this id.
+  bool KnowsOnlyDisk(ReplicaId member, uint64_t disk_low) const;
+  // Ends every connection that was dialled.
+  void CloseAll(Effects& out);
   // What it had in an earlier life than `boot`, as far as it is known; none: nothing is.
   LogIndex HeldBefore(ReplicaId member, uint64_t boot) const;
   // That life of the member has answered a dial with less than it should have. Returns whether it had done so before: an earlier life,
@@ -73,6 +78,8 @@ class Peers {
     uint64_t answers_of = 0;  // which cell it said to belong to when it answered on `conn`; 0: it did not yet
     LogIndex held;            // as of Held
     uint64_t held_in = 0;     // which life of its process
+    uint64_t held_on = 0;     // the low half of the id of that disk
+    bool as_given = false;    // the endpoint to dial is the given one
     uint64_t doubted = 0;     // as of Doubted
     bool refused = false;
   };

@@ -71,6 +71,7 @@ Server::State::State(const ServerConfig* c)
       raft(RaftOptions(*c), BootstrapOf(*c)),
       cell(&c->limits, c->bootstrap.incarnation()),
       master(c),
+      founding(c),
       door(c->self.value(), c->admission),
       pace(c->admission.rate),
       compaction(c) {}
@@ -102,11 +103,11 @@ void Server::Step(Time now, const Input& input, Effects& out, bool followed) {
   } else if (!s.booted) {
     return;
   }
-  raft::Context ctx{now, out, s.storage, s.done};
+  raft::Context ctx{now, out, s.storage, s.done, s.founding.standing(now) == v1::STANDING_MEMBER};
   const size_t first_effect = out.ops().size();
   if (!std::holds_alternative<Boot>(input)) s.Dispatch(ctx, input);
   if (!followed || !MayWait(input)) {
-    if (!s.storage.halted() && !s.halted) s.Settle(ctx);
+    if (!s.storage.halted() && !s.halted && !s.storage.HasMark(Mark::kStale)) s.Settle(ctx);
     s.storage.Flush(now, out);
   }
   s.ChargeResponses(ctx, first_effect);
@@ -126,7 +127,7 @@ void Server::State::OnClockRate(raft::Context& ctx, const ClockRate& rate) {
   clock_trusted = rate.trusted;
   ctx.out.Event(clock_trusted ? CoreEvent::kClockTrusted : CoreEvent::kClockDoubted);
   SOMETIMES(ctx.out.probes(), kClockDoubted, !clock_trusted);
-  if (started) raft.OnClockRate(ctx, clock_trusted);
+  if (started) raft.OnClockRate(ctx, clock_trusted && !excluded());
 }
 
 void Server::State::Dispatch(raft::Context& ctx, const Input& input) {
@@ -138,7 +139,7 @@ void Server::State::Dispatch(raft::Context& ctx, const Input& input) {
   if (const auto* failed = std::get_if<DiskFailed>(&input)) return storage.OnDiskFailed(ctx.now, *failed, ctx.out);
   if (const auto* timer = std::get_if<TimerFired>(&input)) return OnTimer(ctx, timer->timer);
   if (const auto* rate = std::get_if<ClockRate>(&input)) return OnClockRate(ctx, *rate);
-  if (!started) return;  // nothing listens yet, so this can only be late
+  if (!started || storage.HasMark(Mark::kStale)) return;  // nothing listens, so this can only be late
   if (const auto* up = std::get_if<ConnUp>(&input)) return OnConnUp(ctx, *up);
   if (const auto* down = std::get_if<ConnDown>(&input)) return OnConnDown(ctx, *down);
   if (const auto* deliver = std::get_if<Deliver>(&input)) return OnDeliver(ctx, *deliver);
@@ -159,7 +160,7 @@ void Server::State::OnDiskDone(raft::Context& ctx, const DiskDone& input) {
 
 void Server::State::OnTimer(raft::Context& ctx, TimerId timer) {
   if (timer == TimerId::kStorage) return storage.OnTimer(ctx.now, ctx.out);
-  if (!started) return;
+  if (!started || storage.HasMark(Mark::kStale)) return;
   if (timer == TimerId::kElection) raft.OnElectionTimer(ctx);
   if (timer == TimerId::kHeartbeat) {
     raft.OnHeartbeatTimer(ctx);
@@ -200,15 +201,19 @@ void Server::State::StartTakingPart(raft::Context& ctx) {
   hello.set_boot(seed);
   hello.set_last_term(raft.log().TermAt(raft.log().last()).value());
   hello.set_last_index(raft.log().last().value());
-  raft.OnClockRate(ctx, clock_trusted);
+  boot_term = raft.term();
+  founding.Start(ctx.now, storage.HasMark(Mark::kClaimed));
+  raft.OnClockRate(ctx, clock_trusted && !excluded());
   hello.set_role(v1::Hello::PEER);
   hello.set_features(kFeatures & config->features);
-  hello.set_cell_id(recovered.snapshot.has_value() ? cell.id() : CellIdIn(raft.log()));
+  hello.set_cell_id(cell.id() != 0 ? cell.id() : CellIdIn(raft.log()));
+  if (hello.cell_id() == 0 && !recovered.snapshot.has_value()) hello.set_founders(FoundersHash(*config));
   raft.SetCell(hello.cell_id());
-  Listen(ctx.out);
+  Announce(ctx.out);
   CoreEvent& event = ctx.out.Event(CoreEvent::kRecovered);
   event.term = raft.term();
   event.index = raft.log().last();
+  CompareMembers(ctx.out);
 }
 
 // ------------------------------------------------------------------------------------------------------------- consequences
@@ -228,6 +233,7 @@ void Server::State::Settle(raft::Context& ctx) {
   MakeRoomIfRemoved(ctx);
   GoOnWithTransfer(ctx);
   if (hello.cell_id() == 0 && cell.id() != 0) JoinCell(ctx, cell.id());
+  FollowStanding(ctx);
   AnswerSeekers(ctx);
   MasterContext m = ForMaster(ctx);
   master.Settle(m);
@@ -237,7 +243,7 @@ void Server::State::Settle(raft::Context& ctx) {
   // More was committed than one step may apply, or is to be saved.
   const Time next = applied < raft.commit() ? ctx.now : compaction.due();
   if (next != kNever && next != std::exchange(continue_at, next)) ctx.out.Arm(TimerId::kContinue, next);
-  peers.Dial(ctx.now, raft.configuration(), raft.configuration_version(), hello, config->connect_retry, ctx.out);
+  peers.Dial(ctx.now, raft.configuration(), raft.configuration_version(), config->bootstrap, hello, config->connect_retry, ctx.out);
 }
 
 void Server::State::FollowRole(raft::Context& ctx) {
@@ -362,17 +368,12 @@ void Server::State::InstallIncoming(raft::Context& ctx) {
   raft.Install(ctx);
 }
 
-v1::Standing Server::State::StandingNow() const {
-  const v1::Configuration& configuration = raft.configuration();
-  if (raft::FindMember(configuration, config->self) != nullptr) return v1::STANDING_MEMBER;
-  if (config->self > raft::LatestMember(configuration)) return v1::STANDING_JOINING;
-  return raft.configured_at() <= raft.commit() ? v1::STANDING_REMOVED : v1::STANDING_MEMBER;
-}
-
 void Server::State::RefreshView() {
   view.ready = started;
   view.halted = halted;
-  view.standing = StandingNow();
+  view.standing = standing;
+  view.cell_id = hello.cell_id();
+  view.lets_cache = master.lets_cache();
   view.transferring = transfer.under_way() || storage.syncing_for_stop();
   view.role = static_cast<Role>(raft.role());
   view.phase = master.phase();

@@ -6,6 +6,7 @@
 
 #include "core/api/frame_rights.h"
 #include "core/raft/members.h"
+#include "core/replica/evidence.h"
 #include "core/replica/server_state.h"
 
 namespace bramah::replica {
@@ -25,7 +26,12 @@ v1::Configuration WithoutDisk(v1::Configuration configuration, ReplicaId id) {
 
 }  // namespace
 
-void Server::State::Listen(Effects& out) const {
+void Server::State::Announce(Effects& out) {
+  const v1::Configuration& configuration = raft.configuration();
+  const bool alone = raft.log().last() && raft::IsVoter(configuration, config->self) && raft::DecidesAlone(configuration, config->self);
+  announced_in = raft.configuration_version();
+  hello.set_incarnation(raft.log().last() ? configuration.incarnation() : 0);
+  hello.set_alone_upto(alone ? raft::LatestMember(configuration).value() : 0);
   v1::Hello& accept = out.Listen();
   accept = hello;
   accept.set_role(v1::Hello::SERVER);
@@ -33,8 +39,9 @@ void Server::State::Listen(Effects& out) const {
 
 void Server::State::JoinCell(raft::Context& ctx, uint64_t cell_id) {
   hello.set_cell_id(cell_id);
+  hello.clear_founders();
   raft.SetCell(cell_id);
-  Listen(ctx.out);
+  Announce(ctx.out);
   for (const ReplicaId member : peers.OfOtherCells(cell_id)) Refuse(ctx, member, peers.ConnOf(member), OtherCell());
   std::vector<ConnId> foreign;
   for (const auto& [conn, from] : accepted) {
@@ -81,27 +88,16 @@ void Server::State::Forget(ConnId conn) {
   master.OnConnDown(conn);
 }
 
-// What is committed stays on a disk for ever, and what was acknowledged to this leader could only be replaced there by one of a
-// later term [ST-12]. The greeting of an earlier life of the process may be late, and looks the same: so nothing but that
-// connection may depend on a single one.
-bool Server::State::HasForgotten(ReplicaId member, const v1::Hello& theirs) const {
-  if ((theirs.features() & v1::FEATURE_BACKUP) == 0) return false;  // it does not tell
-  const LogIndex last(theirs.last_index());
-  if (last < peers.HeldBefore(member, theirs.boot())) return true;
-  if (raft.role() != raft::Role::kLeader || peers.BootOf(member) == theirs.boot()) return false;
-  return last < raft.MatchOf(member) && Term(theirs.last_term()) <= raft.term();
-}
-
 void Server::State::Disown(raft::Context& ctx, ReplicaId member) {
   // If not now, then when it is dialled again.
   if (!raft.MayChangeMembers() || (cell.features() & v1::FEATURE_MEMBERS) == 0) return;
   raft.ChangeMembers(ctx, WithoutDisk(raft.configuration(), member));
 }
 
-void Server::State::Refuse(raft::Context& ctx, ReplicaId member, ConnId dialled, const Refusal& refusal) {
+void Server::State::Refuse(raft::Context& ctx, ReplicaId member, ConnId dialled, const Refusal& refusal, const v1::Evidence& evidence) {
   TellOfRefusal(member, refusal.code, ctx.out);
   HangUp(ctx, dialled);
-  TurnAway(dialled, peers.FeaturesOf(member), refusal, ctx.out);
+  TurnAway(dialled, peers.FeaturesOf(member), refusal, ctx.out, evidence);
 }
 
 void Server::State::TellOfRefusal(ReplicaId member, v1::Code code, Effects& out) {
@@ -130,10 +126,10 @@ void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const Conn
   if (!MaySay(up.proven, *up.peer)) return Refuse(ctx, member, up.conn, NotProven());
   peers.Greeted(member, *up.peer);
   const Refusal refusal = Judge(hello, raft.configuration(), *up.peer, member, RequiredFeatures());
-  if (refusal) return Refuse(ctx, member, up.conn, refusal);
-  if (HasForgotten(member, *up.peer)) {
+  if (refusal) return Refuse(ctx, member, up.conn, refusal, EvidenceAbout(raft, peers, hello, *up.peer));
+  if (HasForgotten(raft, peers, hello, *up.peer)) {
     if (peers.Doubted(member, up.peer->boot())) Disown(ctx, member);
-    return Refuse(ctx, member, up.conn, OlderDirectory());
+    return Refuse(ctx, member, up.conn, OlderDirectory(), EvidenceAbout(raft, peers, hello, *up.peer));
   }
   peers.Up(up.conn, *up.peer);
   raft.SetPeerConn(ctx, member, up.conn);
@@ -141,14 +137,20 @@ void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const Conn
 
 void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
   const v1::Hello& theirs = *up.peer;
-  if (const ReplicaId dialled = peers.MemberOf(up.conn)) return OnDialledUp(ctx, dialled, up);
+  const ReplicaId dialled = peers.MemberOf(up.conn);
+  const bool of_replica = theirs.role() != v1::Hello::CLIENT && theirs.cell() == config->cell && MaySay(up.proven, theirs);
+  if (of_replica && !raft.log().last()) founding.Hear(theirs, static_cast<bool>(dialled));
+  if (dialled) return OnDialledUp(ctx, dialled, up);
   if (!MaySay(up.proven, theirs)) return TurnAway(up.conn, theirs.features(), NotProven(), ctx.out);
   const ReplicaId member(theirs.role() == v1::Hello::PEER ? theirs.member() : 0);
   if (const Refusal refusal = Judge(hello, raft.configuration(), theirs, ReplicaId(), RequiredFeatures())) {
     TellOfRefusal(member, refusal.code, ctx.out);
-    return TurnAway(up.conn, theirs.features(), refusal, ctx.out);
+    return TurnAway(up.conn, theirs.features(), refusal, ctx.out, EvidenceAbout(raft, peers, hello, theirs));
   }
-  if (member && HasForgotten(member, theirs)) return TurnAway(up.conn, theirs.features(), OlderDirectory(), ctx.out);
+  if (member && HasForgotten(raft, peers, hello, theirs)) {
+    TellOfRefusal(member, v1::OLDER_DIRECTORY, ctx.out);
+    return TurnAway(up.conn, theirs.features(), OlderDirectory(), ctx.out, EvidenceAbout(raft, peers, hello, theirs));
+  }
   if (const std::optional<v1::Farewell> full = door.Enter(up.conn, theirs, cell.session_count())) {
     ctx.out.probes().Reach(ProbeId::kClientRejected);
     return TurnAway(up.conn, theirs.features(), {full->code(), full->reason()}, ctx.out);
@@ -175,8 +177,9 @@ void Server::State::OnConnDown(raft::Context& ctx, const ConnDown& down) {
 void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   const ReplicaId dialled = peers.IsUp(deliver.conn) ? peers.MemberOf(deliver.conn) : ReplicaId();
   const auto* const farewell = deliver.message.As<v1::Farewell>();
-  if (dialled && farewell != nullptr) return TellOfRefusal(dialled, farewell->code(), ctx.out);
+  if (dialled && farewell != nullptr) return OnFarewell(ctx, dialled, *farewell);
   if (dialled) {
+    if (excluded()) return;
     peers.Fits(dialled);
     const auto* const reply = deliver.message.As<v1::AppendReply>();
     if (reply != nullptr && reply->cell_id() != 0) peers.IsOf(dialled, reply->cell_id());
@@ -184,7 +187,7 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   }
   const auto it = accepted.find(deliver.conn);
   if (it == accepted.end()) return;
-  if (farewell != nullptr) return TellOfRefusal(it->second.member, farewell->code(), ctx.out);  // of a member that dialled
+  if (farewell != nullptr) return OnFarewell(ctx, it->second.member, *farewell);
   const Message& message = deliver.message;
   if (const auto* ping = message.As<v1::Ping>()) {
     v1::Ping& pong = ctx.out.Send<v1::Ping>(deliver.conn);
@@ -200,12 +203,18 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   if (!allowed) return ctx.out.probes().Reach(ProbeId::kMalformedMessage);
   if (right != FrameRight::kReplica) return OnClientFrame(ctx, deliver.conn, from, message);
   if (const auto* state = message.As<v1::StateDigest>()) return OnState(from, *state);
-  raft.OnMessage(ctx, from.member, deliver.conn, message);
+  if (!excluded()) raft.OnMessage(ctx, from.member, deliver.conn, message);
+}
+
+void Server::State::OnFarewell(raft::Context& ctx, ReplicaId member, const v1::Farewell& farewell) {
+  if (!member) return;  // of a client
+  TellOfRefusal(member, farewell.code(), ctx.out);
+  OnEvidence(ctx, farewell.evidence());
 }
 
 void Server::State::OnState(const Accepted& from, const v1::StateDigest& state) {
   comparison.Hear(from.member, {LogIndex(state.index()), state.digest()});
-  peers.Held(from.member, from.boot, LogIndex(state.held()));
+  peers.Held(from.member, from.boot, from.disk_low, LogIndex(state.held()));
 }
 
 }  // namespace bramah::replica

@@ -1,5 +1,6 @@
 // What a server consists of. Private to its files: server.cc (inputs, start-up, consequences), server_connections.cc
-// (handshakes, and the frames of other replicas) and server_clients.cc (the frames of clients).
+// (handshakes, and the frames of other replicas), server_clients.cc (the frames of clients) and server_standing.cc (whether the
+// replica takes part).
 #ifndef BRAMAH_CORE_REPLICA_SERVER_STATE_H_
 #define BRAMAH_CORE_REPLICA_SERVER_STATE_H_
 
@@ -16,6 +17,7 @@
 #include "core/raft/raft.h"
 #include "core/replica/compaction.h"
 #include "core/replica/comparison.h"
+#include "core/replica/founding.h"
 #include "core/replica/greeting.h"
 #include "core/replica/handout.h"
 #include "core/replica/master.h"
@@ -81,28 +83,37 @@ struct Server::State {
   void NoteState(raft::Context& ctx);
   // Tells the others of it, and what is on the disk here.
   void TellState(raft::Context& ctx);
-  LogIndex Held() const { return std::min(raft.commit(), storage.durable_index()); }
+  // The last committed entry on this disk. While a snapshot is installed, what is durable may be a tail that it replaces.
+  LogIndex Held() const { return raft.installing() ? held_told : std::min(raft.commit(), storage.durable_index()); }
   bool HasDiverged(Effects& out);
   void ApplyEntry(raft::Context& ctx, LogIndex index);
   void TellOfParts(raft::Context& ctx, CoreEvent event);
-  v1::Standing StandingNow() const;
   void RefreshView();
 
+  // ---- standing
+  // Brings `standing` and `hello` up to date with the log and with whom the replica has met. Once in each step.
+  void FollowStanding(raft::Context& ctx);
+  v1::Standing StandingAt(Time now) const;
+  // Warns if the members that the replica was started with contradict those of its log.
+  void CompareMembers(Effects& out) const;
+  void OnEvidence(raft::Context& ctx, const v1::Evidence& evidence);
+  // It was removed, or is about to halt as stale: it takes no part in Raft any more.
+  bool excluded() const { return storage.HasMark(Mark::kRemoved) || storage.HasMark(Mark::kStale); }
+
   // Says to whoever connects from now on what this replica is.
-  void Listen(Effects& out) const;
+  void Announce(Effects& out);
   // The cell that this replica belongs to has become known: what belongs to another one goes.
   void JoinCell(raft::Context& ctx, uint64_t cell_id);
   // Bits of v1::Feature that every member must know [D-79].
   uint64_t RequiredFeatures() const;
   // Disconnects members that have another disk than the cell knows, or lack a required feature. Once in each step.
   void TurnAwayMisfits(raft::Context& ctx);
-  // Whether the member's disk holds less than it did: than was acknowledged from it to this leader, or than it has told.
-  bool HasForgotten(ReplicaId member, const v1::Hello& theirs) const;
   // The cell will know the member by no disk at all: what it promised is lost.
   void Disown(raft::Context& ctx, ReplicaId member);
   void OnDialledUp(raft::Context& ctx, ReplicaId member, const ConnUp& up);
   // Turns away the member that was dialled; it is dialled again later.
-  void Refuse(raft::Context& ctx, ReplicaId member, ConnId dialled, const Refusal& refusal);
+  void Refuse(raft::Context& ctx, ReplicaId member, ConnId dialled, const Refusal& refusal, const v1::Evidence& evidence = {});
+  void OnFarewell(raft::Context& ctx, ReplicaId member, const v1::Farewell& farewell);
   void HangUp(raft::Context& ctx, ConnId dialled);
   void TellOfRefusal(ReplicaId member, v1::Code code, Effects& out);
   // A leader tells, once, of members that have been silent for long.
@@ -117,7 +128,7 @@ struct Server::State {
   MasterContext ForMaster(raft::Context& ctx) {
     return MasterContext{ctx, raft, cell, applied,
                          peers.KnownToAll(raft.configuration(), raft.configuration_version(), config->self) & config->features,
-                         secret};
+                         secret, peers};
   }
 
   const ServerConfig* config;
@@ -126,6 +137,10 @@ struct Server::State {
   cell::Cell cell;
   Master master;
   Peers peers;
+  Founding founding;
+  v1::Standing standing = v1::STANDING_MEMBER;
+  Term boot_term;
+  uint64_t announced_in = 0;  // version of the configuration that `hello` reflects
   Comparison comparison;
   LogIndex held_told;               // the last Held that the others were told
   Time state_told_at = 0;           // or when this replica started

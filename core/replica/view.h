@@ -22,6 +22,8 @@ struct ServerView {
   bool ready = false;   // recovered and taking part
   bool halted = false;
   v1::Standing standing = v1::STANDING_MEMBER;
+  uint64_t cell_id = 0;    // that it announces; 0: it does not know yet
+  bool lets_cache = true;  // as master it grants cache leases; false only during a transfer
   bool transferring = false;  // about to be stopped, it had better not be yet: another is to lead first, and all is to be synced
   Role role = Role::kFollower;
   Phase phase = Phase::kNone;

@@ -87,6 +87,11 @@ std::optional<raft::Snapshot> ParseSnapshotFile(const Owner& owner, LogIndex ind
   return Whole(*parts);
 }
 
+std::optional<raft::SnapshotMeta> MetaOfSnapshot(std::string_view bytes) {
+  const std::optional<Parts> parts = Split(bytes);
+  return parts.has_value() ? std::optional(parts->meta) : std::nullopt;
+}
+
 std::optional<Owner> OwnerOfSnapshot(std::string_view bytes) {
   const std::optional<Parts> parts = Split(bytes);
   return parts.has_value() ? std::optional(parts->owner) : std::nullopt;

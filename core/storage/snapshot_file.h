@@ -28,6 +28,8 @@ struct OwnedSnapshot {
 std::optional<OwnedSnapshot> ReadSnapshotFile(std::string_view bytes);
 // Null unless `bytes` is a whole, undamaged snapshot file of `owner` whose index is `index`.
 std::optional<raft::Snapshot> ParseSnapshotFile(const Owner& owner, LogIndex index, std::string_view bytes);
+// What the state of a snapshot file stands for, from its first bytes; null if these are damaged or cut off.
+std::optional<raft::SnapshotMeta> MetaOfSnapshot(std::string_view bytes);
 // Whose the snapshot file is; null if what stands before the state is damaged.
 std::optional<Owner> OwnerOfSnapshot(std::string_view bytes);
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "asio/io_context.hpp"
+#include "core/admin/download.h"
 #include "core/wire/frame.h"
 #include "net_real/query/visitor.h"
 #include "net_real/transport/connection.h"
@@ -19,8 +20,7 @@ class StateReader : public ConnectionOwner {
  public:
   StateReader(const std::string& endpoint, uint64_t least, Duration patience, const TakePart& take, std::shared_ptr<TlsDirectory> tls,
               const std::string& principal)
-      : endpoint_(endpoint), patience_(patience), take_(take), limit_(io_), pause_(io_), visitor_(io_, std::move(tls), principal) {
-    request_.set_applied_at_least(least);
+      : endpoint_(endpoint), patience_(patience), take_(take), limit_(io_), pause_(io_), visitor_(io_, std::move(tls), principal), download_(least) {
     connection_ = visitor_.Visit(ConnId(1), endpoint, this);
   }
 
@@ -46,13 +46,12 @@ class StateReader : public ConnectionOwner {
     const auto* part = message.As<v1::SnapshotChunk>();
     if (part == nullptr) return;
     WaitAtMost(patience_);
-    if (part->total() == 0 && Now() > ready_by_) return Finish(Lost("the replica at " + endpoint_ + " lags behind its cell"));
-    if (part->total() == 0) return AskLater();
+    const admin::Download::Next next = download_.Take(*part);
+    if (next == admin::Download::Next::kWait) {
+      return Now() > ready_by_ ? Finish(Lost("the replica at " + endpoint_ + " lags behind its cell")) : AskLater();
+    }
     if (auto failure = take_(*part)) return Finish(std::move(failure));
-    request_.set_last_index(part->last_index());
-    request_.set_offset(part->offset() + part->data().size());
-    if (request_.offset() >= part->total()) return Finish(std::nullopt);
-    Ask();
+    next == admin::Download::Next::kDone ? Finish(std::nullopt) : Ask();
   }
 
   void OnWritable(ConnId) override {}
@@ -63,7 +62,7 @@ class StateReader : public ConnectionOwner {
 
   void Ask() {
     std::string frame;
-    EncodeFrame(MessageKind::kSnapshotRequest, request_, &frame);
+    EncodeFrame(MessageKind::kSnapshotRequest, download_.request(), &frame);
     connection_->Queue(frame);
     connection_->Flush();
   }
@@ -103,7 +102,7 @@ class StateReader : public ConnectionOwner {
   BootTimer pause_;
   Visitor visitor_;
   std::shared_ptr<Connection> connection_;
-  v1::SnapshotRequest request_;
+  admin::Download download_;
   std::string refusal_;
   bool denied_ = false;
   std::optional<Failure> failure_;

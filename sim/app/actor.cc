@@ -100,6 +100,7 @@ void Actor::Stopped() {
   tasks_in_use_ = 0;
   waiting_.clear();
   kept_.clear();
+  following_.clear();
   watched_.clear();
   former_handle_ = {};
   wishes_.clear();
@@ -176,7 +177,7 @@ void Actor::Woken(uint32_t tag) {
     return;
   }
   if ((tag & kPatienceTag) != 0) return GiveUp(tag & ~kPatienceTag);
-  LetGo(tag);
+  following_.contains(tag) ? CallForOrder(tag) : LetGo(tag);
 }
 
 void Actor::Answered(CallId id, const v1::Outcome& outcome) {
@@ -191,7 +192,6 @@ void Actor::Answered(CallId id, const v1::Outcome& outcome) {
   --calls_in_flight_;
   const bool current = kind != v1::OPEN_SESSION && !call.command.stale();
   if (outcome.content_generation() > 0 && current) seen_[call.path] = outcome.content_generation();
-  if (outcome.sessions_size() > 0) listed_ = outcome.sessions(0).session();
   if (task == kSessionTask) {
     OnSessionAnswer(outcome);
   } else if (task != kNoTask) {
@@ -213,6 +213,7 @@ void Actor::Begin(uint32_t task) {
   }
   tasks_[task].session = session_ordinal_;
   if (operation.at_path()) return ChangeAtPath(task);
+  if (IsOrder(operation.kind())) return BeginOrder(task);
   switch (operation.kind()) {
     case v1::Operation::SET:
       return operation.through_watch() && UseWatch(task) ? void() : UseKept(task, true);
@@ -247,8 +248,6 @@ void Actor::Begin(uint32_t task) {
       if (kept != kept_.end() && !kept->second.opening) DropKept(operation.path(), kept->second.handle);
       return EndTask(task);
     }
-    case v1::Operation::CHANGE_MEMBERS:
-      return ChangeMembers(task);
     case v1::Operation::TAKE_OVER:
     case v1::Operation::END_SESSION:
       if (operation.kind() == v1::Operation::TAKE_OVER) former_ = {learned_, true, true};
@@ -259,23 +258,6 @@ void Actor::Begin(uint32_t task) {
     default:
       return EndTask(task);
   }
-}
-
-void Actor::ChangeMembers(uint32_t task) {
-  const v1::Operation& operation = OperationOf(tasks_[task]);
-  tasks_[task].stage = Stage::kCalling;
-  NewCall(kNoTask, v1::GET_MEMBERS, "");
-  NewCall(kNoTask, v1::GET_SESSIONS, "");
-  // An operator does more on such a day, now and then.
-  if (operation.joins() != 0 && operation.leaves() != 0) NewCall(kNoTask, v1::HAND_OVER, "");
-  if (operation.joins() == 0 && listed_ != 0) NewCall(kNoTask, v1::EVICT_SESSION, "").set_other(std::exchange(listed_, 0));
-  v1::MemberChange& change = *NewCall(task, v1::CHANGE_MEMBERS, "").mutable_change();
-  change.set_leaves(operation.leaves());
-  if (operation.joins() == 0) return;
-  change.mutable_joins()->set_id(operation.joins());
-  change.mutable_joins()->set_endpoint("r" + std::to_string(operation.joins()));
-  // Whose disk is taken away may be read by anybody.
-  if (operation.leaves() != 0) NewCall(kNoTask, v1::NEW_SECRET, "");
 }
 
 // With or without a session.
@@ -468,6 +450,8 @@ void Actor::OnTaskAnswer(uint32_t id, const v1::Outcome& outcome) {
       return operation.kind() == v1::Operation::EPHEMERAL ? Hold(id) : Perform(id);
     case Stage::kCalling:
       return OnPerformed(id, outcome);
+    case Stage::kOrdering:
+      return OnOrderAnswer(id, outcome);
     case Stage::kFencing:
       return OnFenced(id, outcome);
     case Stage::kReleasing:
@@ -488,7 +472,7 @@ void Actor::OnPerformed(uint32_t id, const v1::Outcome& outcome) {
   Task& task = tasks_[id];
   const v1::Operation& operation = OperationOf(task);
   if (!NamesNode(operation.kind())) {
-    if (operation.kind() != v1::Operation::CHANGE_MEMBERS && session_ == Session::kEnding) ForgetSession();
+    if (session_ == Session::kEnding) ForgetSession();
     return EndTask(id);
   }
   if (task.session != session_ordinal_) return EndTask(id);

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/admin/procedure.h"
 #include "core/api/event.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
@@ -39,6 +40,7 @@ class Actor : public Application {
   void Notified(const CoreEvent& event) override;  // the library told of something that a handle watches
   // Somebody else's sequencer is to be checked by this client.
   void Check(const std::string& sequencer, v1::LockMode mode) override;
+  bool Command(const v1::Command& order, Time now) override;
   Token token() const override { return former_.token; }
 
   // The call in `slot`, to be handed to the library now.
@@ -57,7 +59,7 @@ class Actor : public Application {
  private:
   enum class Session : uint8_t { kNone, kOpening, kOpen, kEnding };
   enum class Stage : uint8_t {
-    kFree, kWaiting, kOpening, kCalling, kFencing, kAgain, kHolding, kReleasing, kPoisoning, kClosing, kFenced,
+    kFree, kWaiting, kOpening, kCalling, kFencing, kAgain, kHolding, kReleasing, kPoisoning, kClosing, kFenced, kOrdering,
   };
   // What a fenced lock operation has built (fenced_lock.cc).
   struct Fence {
@@ -77,6 +79,12 @@ class Actor : public Application {
     bool gave_up = false;     // waiting for its lock
     Fence fence;
   };
+  // An operator's command that a task carries out.
+  struct Following {
+    admin::Procedure procedure;
+    Time began = 0;
+    uint32_t polls_left = 0;
+  };
   // The handle kept for a path.
   struct Kept {
     HandleId handle;
@@ -91,13 +99,16 @@ class Actor : public Application {
   static constexpr uint32_t kOpenTag = UINT32_MAX;
   static constexpr uint32_t kPatienceTag = 1u << 31;  // with the number of a task
 
-  const v1::Operation& OperationOf(const Task& task) const { return *operations_[task.operation]; }
+  static constexpr uint32_t kUnplanned = UINT32_MAX;  // as the operation of a task
+
+  const v1::Operation& OperationOf(const Task& task) const {
+    return task.operation == kUnplanned ? v1::Operation::default_instance() : *operations_[task.operation];
+  }
   uint32_t NewTask(uint32_t operation);
   void EndTask(uint32_t task);
   v1::Command& NewCall(uint32_t task, v1::CommandKind kind, const std::string& path);
   void OpenSession();
   void NameFormerSession(v1::Command& open) const;
-  void ChangeMembers(uint32_t task);
   void BeginStale(uint32_t task);
   void ForgetSession();
   void TryFormerHandle();
@@ -136,6 +147,13 @@ class Actor : public Application {
   void Count(uint32_t task);
   void FillCount(uint32_t operation, v1::Command& add) const;
 
+  // ---- orders.cc
+  void BeginOrder(uint32_t task);
+  void Follow(uint32_t task, const v1::Command& order, Time began);
+  void OnOrderAnswer(uint32_t task, const v1::Outcome& outcome);
+  void CallForOrder(uint32_t task);
+  void OnBackupListed(uint32_t task, const v1::Outcome& members);
+
   // ---- at_path.cc
   void ChangeAtPath(uint32_t task);
 
@@ -151,7 +169,6 @@ class Actor : public Application {
   uint64_t seed_;
   uint32_t number_;
   Session session_ = Session::kNone;
-  uint64_t listed_ = 0;  // a session of the cell, of whichever client; 0: none is known
   uint32_t session_ordinal_ = 0;
   SessionId session_id_;
   struct Former {
@@ -171,6 +188,7 @@ class Actor : public Application {
   std::vector<uint32_t> free_tasks_;
   std::vector<uint32_t> waiting_;  // tasks that need a session
   std::pair<std::string, HandleId> former_handle_;  // path and handle of a session that ended, to be tried in the next one
+  std::map<uint32_t, Following> following_;  // by task
   std::map<std::string, Kept> kept_;
   std::map<std::string, HandleId> watched_;  // handle that is told of everything, by path
   std::map<std::string, uint64_t> seen_;  // content generation seen last, by path

@@ -33,10 +33,19 @@ class Application {
     uint32_t to = 0;  // M of "cM"
     std::string text;
   };
+  // kOrdered: an operator's command has ended. kBackup: a member is to be asked for its state.
+  struct Order {
+    v1::Command command;
+    Time began = 0;          // real; no later than its first call
+    v1::Code code = v1::OK;  // OK: it is done; TIMED_OUT: it was given up
+    std::string endpoint;    // kBackup
+    uint64_t applied_at_least = 0;
+  };
   // What an input makes the application want; the world appends events for it.
   struct Wish {
-    enum Kind : uint8_t { kCall, kWake, kRequest, kSend, kTell, kReport } kind;
-    // kCall: slot of the call; kWake: tag to be handed to Woken; kRequest: number in requests(); the others: in messages()
+    enum Kind : uint8_t { kCall, kWake, kRequest, kSend, kTell, kReport, kOrdered, kBackup } kind;
+    // kCall: slot of the call; kWake: tag to be handed to Woken; kRequest: number in requests(); kOrdered, kBackup: in orders();
+    // the others: in messages()
     uint32_t id;
     Duration after = 0;   // kWake
   };
@@ -77,6 +86,9 @@ class Application {
   // Somebody else's sequencer is to be checked by this client.
   virtual void Check(const std::string& /*sequencer*/, v1::LockMode) {}
 
+  // Carries out an operator's command that is not in the plan, at the real instant `now`; false if it cannot now.
+  virtual bool Command(const v1::Command& /*order*/, Time /*now*/) { return false; }
+
   // The call in `slot`, to be handed to the library now.
   virtual const PendingCall& Issue(uint32_t slot) = 0;
   virtual Token token() const { return {}; }
@@ -85,6 +97,7 @@ class Application {
   // What was sent since the start of the process.
   const std::vector<ResourceRequest>& requests() const { return requests_; }
   const std::vector<Message>& messages() const { return messages_; }
+  const std::vector<Order>& orders() const { return orders_; }
 
   // ---- for the liveness phase
   virtual bool idle() const { return true; }
@@ -104,6 +117,7 @@ class Application {
   std::vector<Wish> wishes_;
   std::vector<ResourceRequest> requests_;
   std::vector<Message> messages_;
+  std::vector<Order> orders_;
 
  private:
   const client::ClientView* view_ = nullptr;

@@ -101,6 +101,9 @@ struct Checkers::State {
   StaleChecker stale;
   History history;
   uint64_t sums_unjudged = 0;
+  bool cell_ended = false;
+  bool history_complete = true;  // as Finish found
+  bool beliefs_judged = true;
 
   LogIndex applied_max;  // highest index that any replica was seen to apply
   ReplicaId newest;      // the first that did
@@ -135,9 +138,9 @@ void Checkers::DiskLost(ReplicaId replica) {
   state_->raft.DiskLost(replica);
 }
 
-void Checkers::RequestArrived(ReplicaId replica, const v1::Request& request) {
+void Checkers::RequestArrived(ReplicaId replica, const v1::Request& request, ConnId conn) {
   if (state_->reporter.failed()) return;
-  if (request.stale()) return state_->stale.Arrived(request);
+  if (request.stale()) return state_->stale.Arrived(request, conn);
   state_->epochs.Arrived(replica, request);
 }
 
@@ -223,7 +226,8 @@ void Checkers::AfterClientStep(Time at, uint32_t client, const client::ClientVie
   if (s.reporter.failed()) return;
   s.session_of[client - 1] = view.session;
   s.jeopardies.AfterStep(client, view.state);
-  s.beliefs.AfterStep(at, client, view);
+  if (s.beliefs_judged) s.beliefs.AfterStep(at, client, view);
+  if (s.cell_ended) return;
   if (s.context.clocks_within_rho) s.caches.AfterStep(at, client, view);
   s.events.AfterStep(at, client, effects.events());
   for (const CoreEvent& event : effects.events()) {
@@ -236,6 +240,7 @@ void Checkers::AfterClientStep(Time at, uint32_t client, const client::ClientVie
 void Checkers::ClientStopped(Time, uint32_t client) {
   State& s = *state_;
   s.beliefs.Stopped(client);
+  if (s.cell_ended) return;
   s.caches.Stopped(client);
   s.sessions.Stopped(client);
   s.history.Stopped(client);
@@ -251,6 +256,7 @@ void Checkers::ClientStopped(Time, uint32_t client) {
 
 void Checkers::Called(Time at, uint32_t client, const Call& made, std::string_view path) {
   State& s = *state_;
+  if (s.cell_ended) return;
   const CallId call = made.call;
   const v1::Command& command = *made.command;
   if (command.stale()) return s.stale.Called(client, call, command);
@@ -265,7 +271,7 @@ void Checkers::Called(Time at, uint32_t client, const Call& made, std::string_vi
 
 void Checkers::Answered(Time at, uint32_t client, CallId call, const v1::Outcome& outcome) {
   State& s = *state_;
-  if (s.reporter.failed() || s.stale.Answered(at, client, call, outcome)) return;
+  if (s.reporter.failed() || s.cell_ended || s.stale.Answered(at, client, call, outcome)) return;
   s.jeopardies.Answered(at, client, call, outcome.code());
   s.handles.Answered(at, client, call, outcome);
   s.suffixes.Answered(at, client, call, outcome);
@@ -282,7 +288,7 @@ void Checkers::Answered(Time at, uint32_t client, CallId call, const v1::Outcome
 }
 
 void Checkers::Requested(Time at, const ResourceRequest& request, bool accepted) {
-  if (!state_->reporter.failed()) state_->fencing.Requested(at, request, accepted);
+  if (!state_->reporter.failed() && !state_->cell_ended) state_->fencing.Requested(at, request, accepted);
 }
 
 void Checkers::ReplicaClockChanged(ReplicaId replica, const LocalClock& clock) {
@@ -297,6 +303,19 @@ void Checkers::ClientClockChanged(Time at, uint32_t client, const LocalClock& cl
   state_->caches.ClockChanged(client, clock);
 }
 
+void Checkers::EndCell(Time at) {
+  state_->history_complete = Finish(at);
+  state_->cell_ended = true;
+}
+
+void Checkers::JudgeBeliefs(bool judge) {
+  State& s = *state_;
+  if (std::exchange(s.beliefs_judged, judge) || !judge) return;
+  s.beliefs = BeliefChecker(s.context.client_clocks, s.context.clocks_within_rho || s.context.judge_beliefs, &s.reporter);
+}
+
+Reporter* Checkers::reporter() { return &state_->reporter; }
+
 const std::optional<Violation>& Checkers::violation() const { return state_->reporter.first(); }
 
 void Checkers::Report(std::string_view checker, Time at, std::string message) {
@@ -308,6 +327,7 @@ uint64_t Checkers::sums_unjudged() const { return state_->sums_unjudged; }
 bool Checkers::Finish(Time at) {
   State& s = *state_;
   if (s.reporter.failed()) return true;
+  if (s.cell_ended) return s.history_complete;
   s.history.Close();
   const HistoryVerdict verdict = JudgeHistory(s.history, kSearchSteps, s.context.ignored);
   s.sums_unjudged = verdict.sums_unjudged;

@@ -19,6 +19,7 @@
 #include "sim/app/resource.h"
 #include "sim/base/claim.h"
 #include "sim/base/local_clock.h"
+#include "sim/check/reporter.h"
 #include "sim/check/violation.h"
 
 namespace bramah::sim {
@@ -48,7 +49,7 @@ class Checkers {
   // After a crash: the disk is gone as well. What runs under this number from now on is another replica, and none of the cell.
   void DiskLost(ReplicaId replica);
   // A Request is given to a live replica; AfterReplicaStep of that step follows.
-  void RequestArrived(ReplicaId replica, const v1::Request& request);
+  void RequestArrived(ReplicaId replica, const v1::Request& request, ConnId conn = ConnId());
   // After every Step of a live replica, before its effects are carried out.
   void AfterReplicaStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   // The disk under a replica carried out an operation (kSyncData, kSyncDir: completed; kWrite: in the page cache).
@@ -69,7 +70,16 @@ class Checkers {
   void ReplicaClockChanged(ReplicaId replica, const LocalClock& clock);
   void ClientClockChanged(Time at, uint32_t client, const LocalClock& clock);
 
+  // ---- the end of the cell
+  // The cell is replaced or forked: its history is judged up to here, as by Finish. From now on only what clients believe about
+  // locks is checked, in whichever cell, and the caller reports nothing else of replicas.
+  void EndCell(Time at);
+  // Whether clients' beliefs are checked; they are until told otherwise. Those from before an excused period are forgotten.
+  void JudgeBeliefs(bool judge);
+
   // ---- what the run asks
+  // For the checkers that the run holds itself.
+  Reporter* reporter();
   // First violation so far, if any.
   const std::optional<Violation>& violation() const;
   // Records a violation found by the run itself: resource.bounded, core.check, liveness.*.

@@ -29,18 +29,22 @@ bool Moved(const Effects& effects) {
 }  // namespace
 
 void StaleChecker::AfterStep(Time at, ReplicaId replica, LogIndex applied, const cell::Cell& cell, const Effects& effects) {
-  if (!asked_.has_value()) return;
+  if (asked_.empty()) return;
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op != Effects::Op::kSend) continue;
     const auto* reply = Message{effects.send(ref).kind, effects.send(ref).body}.As<v1::Reply>();
-    if (reply != nullptr && reply->id() == asked_->id()) Judge(at, replica, applied, cell, effects, *reply);
+    if (reply == nullptr || reply->session() != 0) continue;
+    auto asked = asked_.find(std::pair(effects.send(ref).to, reply->id()));
+    if (asked == asked_.end()) asked = asked_.find(std::pair(ConnId(), reply->id()));
+    if (asked == asked_.end()) continue;
+    Judge(at, replica, applied, cell, effects, asked->second, *reply);
+    asked_.erase(asked);
   }
-  asked_.reset();
 }
 
 void StaleChecker::Judge(Time at, ReplicaId replica, LogIndex applied, const cell::Cell& cell,
-                         const Effects& effects, const v1::Reply& reply) {
-  const v1::Command& question = asked_->command();
+                         const Effects& effects, const v1::Request& asked, const v1::Reply& reply) {
+  const v1::Command& question = asked.command();
   const auto report = [&](const std::string& what) {
     reporter_->Report("read.stale", at,
                       absl::StrCat("r", replica.value(), " answered a stale ", v1::CommandKind_Name(question.kind()), " of ",
@@ -51,8 +55,8 @@ void StaleChecker::Judge(Time at, ReplicaId replica, LogIndex applied, const cel
   // What it answered from it may have left behind in the same step.
   const bool moved = Moved(effects) && reply.applied_index() < applied.value();
   if (!moved && reply.applied_index() != applied.value()) return report(absl::StrCat("but has applied ", applied.value()));
-  if (reply.applied_index() < asked_->applied_at_least()) {
-    return report(absl::StrCat("before ", asked_->applied_at_least(), ", which was asked for"));
+  if (reply.applied_index() < asked.applied_at_least()) {
+    return report(absl::StrCat("before ", asked.applied_at_least(), ", which was asked for"));
   }
   if (reply.classes() != 0) return report("and let it be kept");
   const std::string answer = reply.outcome().SerializeAsString();

@@ -27,8 +27,9 @@ class StaleChecker {
  public:
   explicit StaleChecker(Reporter* reporter) : reporter_(reporter) {}
 
-  // A stale Request was given to a replica; AfterStep of that step follows.
-  void Arrived(const v1::Request& request) { asked_ = request; }
+  // A stale Request was given to a replica; AfterStep of that step follows. The rate limit may delay its response, which is then
+  // known by `conn`, unique in the world; without one, the response is in this step.
+  void Arrived(const v1::Request& request, ConnId conn = ConnId()) { asked_.emplace(std::pair(conn, request.id()), request); }
   // `applied` and `cell` are of the replica after the step. Costs nothing unless a request arrived.
   void AfterStep(Time at, ReplicaId replica, LogIndex applied, const cell::Cell& cell, const Effects& effects);
 
@@ -42,10 +43,10 @@ class StaleChecker {
  private:
   using Question = std::tuple<uint64_t, v1::CommandKind, std::string>;  // index, kind and name
   void Judge(Time at, ReplicaId replica, LogIndex applied, const cell::Cell& cell, const Effects& effects,
-             const v1::Reply& reply);
+             const v1::Request& asked, const v1::Reply& reply);
 
   Reporter* reporter_;
-  std::optional<v1::Request> asked_;
+  absl::btree_multimap<std::pair<ConnId, uint64_t>, v1::Request> asked_;  // unanswered, by connection and id
   absl::btree_set<std::pair<Question, std::string>> sent_;  // with the answers
   ByClient<CallId, v1::Command> called_;  // unanswered
   absl::btree_map<uint32_t, uint64_t> seen_;  // by client: highest index

@@ -397,6 +397,11 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   Dice lies(seed, Stream::kLies, 0);
   if (options.clocks_lie && !plan.clocks_lie()) LetClocksLie(lies, settings, plan);
   SetFixed(options, plan);
+  const bool operated = options.profile.empty() || options.profile == "operator";
+  if (operated && options.service == 0 && plan.clients() > 0 && !plan.clocks_lie()) {
+    DrawOperator(!options.replicas.has_value(), settings, plan);
+    SetFixed(options, plan);
+  }
   if (options.replicas) settings.newcomers = 0;
   settings.service = options.service != 0;
   if (settings.service) settings.clients_stopped = 0;  // nothing could be expected of a service without its processes
@@ -407,6 +412,7 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   AddWorkloads(settings, plan);
   AddRareWorkloads(settings, plan);
   AddMemberChanges(settings, plan);
+  AddOperator(settings, plan);
   if (settings.operations > 0) HurrySome(plan);
   if (options.service != 0) AskService(options, plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;

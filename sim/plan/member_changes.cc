@@ -124,7 +124,8 @@ void AddMemberChanges(const Settings& settings, v1::Plan& plan) {
     for (int i = 0; i < kTries; ++i) {
       v1::Operation& operation = *plan.add_operation();
       operation.set_kind(v1::Operation::CHANGE_MEMBERS);
-      operation.set_client(absl::StrCat("c", (client + static_cast<uint32_t>(i)) % plan.clients() + 1));
+      const uint32_t askers = plan.operators() > 0 && i > 0 ? plan.operators() : plan.clients();  // the first may be denied
+      operation.set_client(absl::StrCat("c", (client + static_cast<uint32_t>(i)) % askers + 1));
       operation.set_at_ns(at + i * settings.members_change_every / (2 * kTries));
       operation.set_joins(joins ? latest : 0);
       operation.set_leaves(left);

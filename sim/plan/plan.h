@@ -58,11 +58,21 @@ std::string DescribeProfiles();
 // Replaces workloads by their operations, sorted by time. Pure.
 v1::Plan Expand(const v1::Plan& plan);
 
+// Whether operations of this kind are commands of an operator.
+inline bool IsOrder(v1::Operation::Kind kind) {
+  return kind == v1::Operation::CHANGE_MEMBERS || kind == v1::Operation::TRANSFER || kind == v1::Operation::EVICT ||
+         kind == v1::Operation::BACKUP;
+}
 // Whether operations of this kind are about what `path` names.
 inline bool NamesNode(v1::Operation::Kind kind) {
-  return kind != v1::Operation::END_SESSION && kind != v1::Operation::TAKE_OVER && kind != v1::Operation::CHANGE_MEMBERS &&
-         kind != v1::Operation::ASK;
+  return kind != v1::Operation::END_SESSION && kind != v1::Operation::TAKE_OVER && kind != v1::Operation::ASK && !IsOrder(kind);
 }
+// Whether faults of this kind are an operator's actions on a machine, or an operator's mistakes.
+inline bool IsOfOperator(v1::Fault::Kind kind) { return kind >= v1::Fault::UPGRADE && kind <= v1::Fault::WRONG_MEMBERS; }
+
+// The endpoint of a replica before a MOVE and after it, and that of the load balancer.
+inline std::string EndpointOf(uint32_t replica, bool moved = false) { return "r" + std::to_string(replica) + (moved ? "m" : ""); }
+inline constexpr char kBalancer[] = "lb";
 
 // Whether a plan can be run; names the field that is wrong.
 absl::Status ValidatePlan(const v1::Plan& plan);

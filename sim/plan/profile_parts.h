@@ -25,6 +25,9 @@ void Lapse(Dice& dice, Settings& settings, v1::Plan& plan);
 // ---- member_changes.cc
 void Members(Dice& dice, Settings& settings, v1::Plan& plan);
 
+// ---- operator_plan.cc
+void Operated(Dice& dice, Settings& settings, v1::Plan& plan);
+
 }  // namespace bramah::sim
 
 #endif  // BRAMAH_SIM_PLAN_PROFILE_PARTS_H_

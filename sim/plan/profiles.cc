@@ -427,6 +427,7 @@ constexpr Profile kProfiles[] = {
     {"members", "replicas are added, removed and replaced while masters crash", Members},
     {"unsynced", "delayed log syncs, machine crashes that lose unsynced entries", Unsynced},
     {"compact", "tiny snapshots and log segments, lagging replicas", Compact},
+    {"operator", "the default swarm, always with backups and restores, upgrades, moves or mistakes", Operated},
 };
 
 }  // namespace

@@ -82,6 +82,13 @@ struct Settings {
   uint32_t slew_ppm = 250'000;     // up to
   Span slewed{200 * kMillisecond, 8 * kSecond};
   Span frozen{100 * kMillisecond, 5 * kSecond};
+  // ---- operator_plan.cc
+  // Each excludes the others, and the faults that take replicas away for good.
+  enum class Story : uint8_t { kNone, kUpgrade, kMoves, kAbsentFounder, kRestore, kRollBack, kEmpty, kWrongMembers };
+  Story story = Story::kNone;
+  Duration orders_every = 0;       // between two transfers, evictions or backups
+  uint32_t spares = 0;             // replicas beyond the newcomers, for restores and replacements
+  uint64_t state_bytes = 0;        // about so much is written early in the run, in large files
   // ---- applications
   uint32_t operations = 400;       // about so many in all, written out; 0: the profile brought its own workloads
   uint32_t paths = 3;
@@ -122,6 +129,11 @@ void AddLapses(const Settings& settings, v1::Plan& plan);
 void AddLongFaults(const Settings& settings, v1::Plan& plan);
 // Replicas that are to join later, if members change at all. Before anything that names replicas.
 void AddNewcomers(const Settings& settings, v1::Plan& plan);
+// Draws the operator of the default swarm, and what else an installation has: bandwidth, a load balancer, limits. `more_replicas`:
+// whether the plan may get more than it has. Before AddNewcomers.
+void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan);
+// Adds what was drawn. Last of all.
+void AddOperator(const Settings& settings, v1::Plan& plan);
 // An operator who lets replicas join and leave: members_change_every, disks_lost_ppm.
 void AddMemberChanges(const Settings& settings, v1::Plan& plan);
 

@@ -33,6 +33,7 @@ enum class Stream : uint64_t {
   kMembers = 36,      // who joins and leaves the cell of a plan, and when
   kLostDisks = 37,    // which of the members that are replaced lost their disks
   kImpostors = 38,    // who says to be somebody else, and when
+  kOperator = 39,     // what the operator of a plan does; entity: see operator_plan.cc
   // ---- while a plan runs
   kBoot = 20,         // entity: process, ordinal: boot
   kFate = 21,         // entity: link, ordinal: hash of the bytes and how often they were seen
@@ -48,6 +49,8 @@ enum class Stream : uint64_t {
   kCounters = 33,     // whether a plan has counters
   kSecret = 30,       // entity: process, ordinal: 2 * boot and the next
   kResource = 31,     // entity: client, ordinal: token and number of a request to the resource
+  kBalancer = 40,     // entity: client, ordinal: boot and connection
+  kRestore = 41,      // entity: replica
 };
 
 [[nodiscard]] constexpr uint64_t Draw(uint64_t seed, Stream stream, uint64_t entity, uint64_t ordinal) {

@@ -65,7 +65,7 @@ class Complaints {
   void Share(uint64_t ppm, const Field& field) { Need(ppm <= 1'000'000, field, ppm, " is more than 1000000 parts per million"); }
   void Most(uint64_t value, uint64_t limit, const Field& field) { Need(value <= limit, field, value, " is more than ", limit); }
   // "r1" .. "rN", and "c1" .. "cM" if clients may be named; "r*", "c*" if groups may be.
-  void Process(const std::string& name, bool clients, bool groups, const Field& field) {
+  void Process(const std::string& name, bool clients, bool groups, const Field& field, bool strangers = false) {
     if (groups && (name == "r*" || name == "c*")) return;
     uint64_t number = 0;
     bool digits = name.size() > 1 && name.size() <= 6 && name[1] != '0';
@@ -73,8 +73,9 @@ class Complaints {
       digits = name[i] >= '0' && name[i] <= '9';
       number = number * 10 + static_cast<uint64_t>(name[i] - '0');
     }
+    const bool replica = name[0] == 'r' || (name[0] == 's' && strangers);
     const bool known =
-        digits && ((name[0] == 'r' && number <= plan_.replicas()) || (clients && name[0] == 'c' && number <= plan_.clients()));
+        digits && ((replica && number <= plan_.replicas()) || (clients && name[0] == 'c' && number <= plan_.clients()));
     Need(known, field, "unknown process \"", name, "\"");
   }
   const absl::Status& status() const { return status_; }
@@ -103,6 +104,18 @@ void CheckKnobs(const v1::Knobs& knobs, Complaints& bad) {
            " is not in 4096..1073741824");
 }
 
+void CheckOperatorsFault(const v1::Plan& plan, int i, Complaints& bad) {
+  const v1::Fault& fault = plan.fault(i);
+  const auto at = [i](const char* name) { return Field("fault", i, name); };
+  bad.Need(fault.process_size() == 1, at(".process"), "an operator acts on one replica at a time");
+  bad.Need(!fault.between_effects(), at(".between_effects"), "an operator acts between steps");
+  bad.Need(plan.knobs().durability() == v1::Knobs::ALWAYS, at(".kind"), "is for plans whose logs are always synced");
+  if (fault.kind() != v1::Fault::WRONG_MEMBERS || fault.process_size() != 1) return;
+  for (const std::string& name : fault.to()) bad.Process(name, false, false, at(".to"));
+  const bool itself = std::find(fault.to().begin(), fault.to().end(), fault.process(0)) != fault.to().end();
+  bad.Need(itself, at(".to"), "the members of a replica include itself");
+}
+
 void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   const v1::Fault& fault = plan.fault(i);
   const auto at = [i](const char* name) { return Field("fault", i, name); };
@@ -123,10 +136,15 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   const bool impostor = fault.kind() == v1::Fault::IMPOSTOR;
   const bool link = fault.kind() == v1::Fault::CUT || fault.kind() == v1::Fault::SLOW_LINK || hold || stranger || impostor;
   const bool disk = fault.kind() >= v1::Fault::FAIL_SYNC && fault.kind() <= v1::Fault::BIT_FLIP;
-  for (const std::string& name : fault.process()) bad.Process(name, !disk, true, at(".process"));
+  const bool of_operator = IsOfOperator(fault.kind());
+  const bool strikes_strangers = fault.kind() == v1::Fault::CRASH_PROCESS || fault.kind() == v1::Fault::PAUSE;
+  for (const std::string& name : fault.process()) {
+    bad.Process(name, !disk && !of_operator, !of_operator, at(".process"), strikes_strangers && HasFault(plan, v1::Fault::STRANGER));
+  }
+  if (of_operator) CheckOperatorsFault(plan, i, bad);
   for (const std::string& name : fault.from()) bad.Process(name, true, true, at(".from"));
   for (const std::string& name : fault.to()) bad.Process(name, true, true, at(".to"));
-  const bool ends = !fault.from().empty() || !fault.to().empty();
+  const bool ends = !fault.from().empty() || (!fault.to().empty() && fault.kind() != v1::Fault::WRONG_MEMBERS);
   bad.Need(link || !ends, at(".from"), "only CUT, SLOW_LINK, HOLD, STRANGER and IMPOSTOR have links");
   const bool processes = !fault.process().empty();
   bad.Need(!link || !processes, at(".process"), "CUT, SLOW_LINK, HOLD, STRANGER and IMPOSTOR name links, not processes");
@@ -217,16 +235,18 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   const bool changes = operation.kind() == v1::Operation::SET || operation.kind() == v1::Operation::COMPARE_AND_SET ||
                        operation.kind() == v1::Operation::ADD || operation.kind() == v1::Operation::REMOVE;
   bad.Need(!operation.at_path() || changes, at(".at_path"), "is for SET, COMPARE_AND_SET, ADD and REMOVE");
-  const bool takes_over = operation.kind() == v1::Operation::TAKE_OVER;
+  const bool takes_over = operation.kind() == v1::Operation::TAKE_OVER || operation.kind() == v1::Operation::EVICT;
   if (takes_over) bad.Process(operation.of(), true, false, at(".of"));
   bad.Need(!operation.forbidden() || operation.kind() == v1::Operation::BATCH, at(".forbidden"), "is for BATCH");
   bad.Need(!operation.who_may() || operation.kind() == v1::Operation::SET_ACL, at(".who_may"), "is for SET_ACL");
-  bad.Need(takes_over == !operation.of().empty(), at(".of"), "is for TAKE_OVER");
+  bad.Need(takes_over == !operation.of().empty(), at(".of"), "is for TAKE_OVER and EVICT");
   bad.Need(!takes_over || operation.of()[0] == 'c', at(".of"), "is not a client");
   bad.Need(!operation.no_wait() || !operation.stale(), at(".no_wait"), "is for a session, which a stale read has none of");
   bad.Most(operation.joins(), plan.replicas(), at(".joins"));
   bad.Most(operation.leaves(), plan.replicas(), at(".leaves"));
-  const bool members = operation.joins() != 0 || operation.leaves() != 0;
+  bad.Most(operation.moves(), plan.replicas(), at(".moves"));
+  bad.Most(operation.successor(), operation.kind() == v1::Operation::TRANSFER ? plan.replicas() : 0, at(".successor"));
+  const bool members = operation.joins() != 0 || operation.leaves() != 0 || operation.moves() != 0;
   bad.Need(members == (operation.kind() == v1::Operation::CHANGE_MEMBERS), at(".joins"), "or leaves is for CHANGE_MEMBERS");
 }
 
@@ -235,6 +255,7 @@ void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
   const auto at = [i](const char* name) { return Field("workload", i, name); };
   bad.Need(v1::Operation::Kind_IsValid(workload.kind()) && workload.kind() != v1::Operation::NONE, at(".kind"), "missing");
   bad.Most(workload.clients(), plan.clients(), at(".clients"));
+  bad.Need(workload.kind() != v1::Operation::EVICT, at(".kind"), "EVICT names a client, so it is no workload");
   const bool takes_over = workload.kind() == v1::Operation::TAKE_OVER;
   bad.Need(!takes_over || workload.paths() <= plan.clients(), at(".paths"), "TAKE_OVER has as many as there are clients at most");
   const bool paced = workload.every_ns() >= 1'000 && workload.every_ns() <= kTimeMax;
@@ -261,6 +282,11 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   bad.Need(plan.replicas() >= 1 && plan.replicas() <= kReplicasMax, "replicas", plan.replicas(), " is not in 1..", kReplicasMax);
   bad.Most(plan.founders(), plan.replicas(), "founders");
   bad.Most(plan.clients(), kClientsMax, "clients");
+  bad.Most(plan.operators(), kClientsMax, "operators");
+  bad.Time(plan.knobs().founding_wait_ns(), "knobs.founding_wait_ns");
+  const uint64_t bandwidth = plan.network().bytes_per_second();
+  bad.Need(bandwidth == 0 || bandwidth >= 1'000, "network.bytes_per_second", bandwidth, " is less than 1000");
+  for (int i = 0; i < plan.release_size(); ++i) bad.Process(plan.release(i).process(), false, false, Field("release", i, ".process"));
   bad.Time(plan.duration_ns(), "duration_ns");
   CheckKnobs(plan.knobs(), bad);
   const v1::Network& network = plan.network();

@@ -13,12 +13,6 @@ namespace {
 // Candidates, counted in each term. Two may split the votes, which is why time-outs are drawn.
 constexpr uint32_t kElectionsMax = 20;
 
-// Connections come back, whoever restarted waits for as long as it may have promised to, and then it takes some elections.
-Duration SettlingTime(const v1::Plan& plan) {
-  const Duration trust = plan.clock_watch() ? (RateWatch::kCalm + 2) * RateWatch::kLook : 0;
-  return 2 * kSecond + 20 * TimingOf(plan).election_min + trust;
-}
-
 // Whoever waits for the caches of the dead waits for a lease at most, and so does whose own session is over.
 Duration AnswerTime(const v1::Plan& plan) {
   const Timing timing = TimingOf(plan);
@@ -48,6 +42,12 @@ std::optional<Obstacle> FindLeaderObstacle(const World& world) {
 }
 
 }  // namespace
+
+// Connections come back, whoever restarted waits for as long as it may have promised to, and then it takes some elections.
+Duration SettlingTime(const v1::Plan& plan) {
+  const Duration trust = plan.clock_watch() ? (RateWatch::kCalm + 2) * RateWatch::kLook : 0;
+  return 2 * kSecond + 20 * TimingOf(plan).election_min + trust + plan.knobs().founding_wait_ns();
+}
 
 Calm::Calm(const v1::Plan& plan, Time from, Time until)
     : plan_(plan), settled_(from + SettlingTime(plan)), asked_(kNever), until_(until), due_(settled_ < until ? settled_ : kNever) {

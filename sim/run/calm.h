@@ -17,6 +17,9 @@
 
 namespace bramah::sim {
 
+// How long after the end of its faults a cell may take to have a leader that stays.
+Duration SettlingTime(const v1::Plan& plan);
+
 class Calm {
  public:
   // Faults were lifted at `from` and may be back at `until`; kNever: they never are. `plan` outlives the calm.

@@ -18,17 +18,6 @@ constexpr uint64_t kEntriesPerTask = 4;
 // Nothing is expected of who is gone, or came back without his disk.
 bool IsExpected(const World& world, ProcessId id) { return !world.GoneForGood(id) && !world.HasLostDisk(id); }
 
-// Of those who serve, the one with the latest term; null: nobody does.
-const replica::ServerView* MasterOf(const World& world) {
-  const replica::ServerView* master = nullptr;
-  for (ProcessId id = 0; id < world.replicas(); ++id) {
-    const replica::ServerView* view = ServerAt(world, id);
-    if (view == nullptr || view->phase != replica::Phase::kServing) continue;
-    if (master == nullptr || view->term > master->term) master = view;
-  }
-  return master;
-}
-
 // The members of the cell that run, as the master sees it. REQUIRES: there is one.
 std::vector<ProcessId> MembersOf(const World& world) {
   std::vector<ProcessId> members;
@@ -103,6 +92,16 @@ std::optional<Obstacle> FindEventObstacle(const World& world) {
 
 }  // namespace
 
+const replica::ServerView* MasterOf(const World& world) {
+  const replica::ServerView* master = nullptr;
+  for (ProcessId id = 0; id < world.replicas(); ++id) {
+    const replica::ServerView* view = ServerAt(world, id);
+    if (view == nullptr || view->phase != replica::Phase::kServing) continue;
+    if (master == nullptr || view->term > master->term) master = view;
+  }
+  return master;
+}
+
 void LiveSessions::Applied(const CoreEvent& event) {
   if (event.index <= upto_) return;
   upto_ = event.index;
@@ -148,6 +147,12 @@ Duration SettlingBound(const v1::Plan& plan, const World& world) {
     entries += kEntriesPerTask * world.ApplicationOf(id).tasks();
   }
   bound += EntriesTime(plan, entries);
+  if (plan.knobs().request_rate() > 0) bound += static_cast<Duration>(entries) * kSecond / plan.knobs().request_rate();
+  if (plan.network().bytes_per_second() > 0) {
+    uint64_t bytes = 0;  // of all files, which may have to reach a master and then a follower, in a snapshot and in the log
+    for (const v1::Operation& operation : plan.operation()) bytes += operation.bytes();
+    bound += static_cast<Duration>(4 * bytes / plan.network().bytes_per_second() + 1) * kSecond;
+  }
   // Of holders that were lost while faults could strike.
   Duration delay = 0;
   for (const v1::Operation& operation : plan.operation()) delay = std::max<Duration>(delay, operation.lock_delay_ns());

@@ -35,6 +35,9 @@ struct Obstacle {
   std::string what;
 };
 
+// Of the replicas that serve, the one with the latest term; null: none does.
+const replica::ServerView* MasterOf(const World& world);
+
 // Nothing if a master serves, every live application got its answers and is done, all live replicas have applied the same, only
 // live clients have sessions, and whoever watches a node was told of its latest state [EV-02, EV-05].
 // If clocks lie, nobody has to have been told.

@@ -70,6 +70,15 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   config.bootstrap.set_lease_ns(timing.lease);
   config.bootstrap.set_incarnation(1);
   config.heartbeat = timing.heartbeat;
+  for (uint32_t number = 1; number <= plan.operators() && self.value() <= founders; ++number) {
+    config.operators.push_back(absl::StrCat("c", number));
+  }
+  for (const v1::Release& release : plan.release()) {
+    if (release.process() == EndpointOf(self.value())) config.features = release.features();
+  }
+  config.founding_wait = knobs.founding_wait_ns();
+  SetIf(config.admission.clients, knobs.clients_max());
+  SetIf(config.admission.rate, knobs.request_rate());
   config.keepalive_margin = timing.margin;
   config.read_mode = knobs.quorum_reads() ? replica::ReadMode::kQuorum : replica::ReadMode::kLease;
   SetIf(config.append_entries_max, knobs.append_entries_max());
@@ -96,7 +105,11 @@ client::ClientConfig MakeClientConfig(const v1::Plan& plan, uint32_t number) {
   client::ClientConfig config;
   const uint32_t principals = plan.principals() > 0 ? plan.principals() : number;
   config.principal = absl::StrCat("c", (number - 1) % principals + 1);
-  for (uint32_t id = 1; id <= plan.replicas(); ++id) config.endpoints.push_back(absl::StrCat("r", id));
+  for (uint32_t id = 1; id <= (plan.seed_list() ? FoundersOf(plan) : plan.replicas()); ++id) config.endpoints.push_back(EndpointOf(id));
+  for (const v1::Fault& fault : plan.fault()) {
+    if (fault.kind() == v1::Fault::MOVE) config.endpoints.push_back(fault.process(0) + "m");
+  }
+  if (plan.balancer()) config.endpoints = {kBalancer};
   config.grace = timing.grace;
   config.cache = plan.knobs().client_cache();
   config.cache_by_session = !plan.knobs().cache_leases();
@@ -114,11 +127,11 @@ Nodes::Nodes(const v1::Plan& plan) {
   for (uint32_t id = 1; id <= plan.replicas(); ++id) servers_.push_back(MakeServerConfig(plan, ReplicaId(id)));
 }
 
-std::unique_ptr<Node> Nodes::Make(ProcessId process) const {
+std::unique_ptr<Node> Nodes::Make(ProcessId process, BackupClient::Done backed_up) const {
   const size_t strangers = servers_.size() + clients_.size();
   if (process >= strangers) return std::make_unique<ServerNode>(&servers_[process - strangers]);
   if (process < servers_.size()) return std::make_unique<ServerNode>(&servers_[process]);
-  return std::make_unique<ClientNode>(&clients_[process - servers_.size()]);
+  return std::make_unique<ClientNode>(&clients_[process - servers_.size()], std::move(backed_up));
 }
 
 }  // namespace bramah::sim

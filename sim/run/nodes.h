@@ -3,12 +3,15 @@
 #define BRAMAH_SIM_RUN_NODES_H_
 
 #include <memory>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include "core/client/client.h"
 #include "core/replica/config.h"
 #include "core/replica/server.h"
 #include "sim/plan/plan.pb.h"
+#include "sim/run/backup_client.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
@@ -18,6 +21,7 @@ class ServerNode : public Node {
   explicit ServerNode(const replica::ServerConfig* config) : server_(config) {}
   void Step(Time now, const Input& input, Effects& out) override { server_.Step(now, input, out); }
   void StepFollowed(Time now, const Input& input, Effects& out) override { server_.Step(now, input, out, true); }
+  bool healthy() const override { return view().cell_id != 0 && view().standing == v1::STANDING_MEMBER; }
   const replica::ServerView& view() const { return server_.view(); }
 
  private:
@@ -26,13 +30,18 @@ class ServerNode : public Node {
 
 class ClientNode : public Node {
  public:
-  explicit ClientNode(const client::ClientConfig* config) : client_(config) {}
-  void Step(Time now, const Input& input, Effects& out) override { client_.Step(now, input, out); }
+  explicit ClientNode(const client::ClientConfig* config, BackupClient::Done backed_up = nullptr)
+      : client_(config), backup_(config->principal, std::move(backed_up)) {}
+  void Step(Time now, const Input& input, Effects& out) override {
+    if (!backup_.Step(now, input, out)) client_.Step(now, input, out);
+  }
+  void BeginBackup(Time, const Application::Order& order, Effects& out) override { backup_.Begin(order, out); }
   const client::ClientView& view() const { return client_.view(); }
   const client::ClientView* client_view() const override { return &client_.view(); }
 
  private:
   client::Client client_;
+  BackupClient backup_;
 };
 
 // Null while the process is down. REQUIRES: a replica; a client; of a world whose nodes are these.
@@ -60,7 +69,12 @@ client::ClientConfig MakeClientConfig(const v1::Plan& plan, uint32_t number);
 class Nodes {
  public:
   explicit Nodes(const v1::Plan& plan);
-  std::unique_ptr<Node> Make(ProcessId process) const;
+  // `backed_up`: for a client.
+  std::unique_ptr<Node> Make(ProcessId process, BackupClient::Done backed_up = nullptr) const;
+  // What the replica is started with. It may be changed only while the replica is down.
+  replica::ServerConfig& ConfigOf(ProcessId replica) { return servers_[replica]; }
+  // REQUIRES: a client.
+  const std::string& PrincipalOf(ProcessId process) const { return clients_[process - servers_.size()].principal; }
 
  private:
   std::vector<replica::ServerConfig> servers_;

@@ -1,6 +1,9 @@
 #include "sim/run/run.h"
 
 #include <algorithm>
+#include <functional>
+#include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -10,8 +13,11 @@
 #include "core/base/check.h"
 #include "sim/plan/plan.h"
 #include "sim/run/calm.h"
+#include "sim/run/lifecycle.h"
 #include "sim/run/liveness.h"
+#include "sim/run/maintenance.h"
 #include "sim/run/nodes.h"
+#include "sim/run/operator.h"
 #include "sim/run/spare_disk.h"
 #include "sim/trace/trace.h"
 #include "sim/world/world.h"
@@ -21,6 +27,8 @@ namespace {
 
 // How often the liveness phase looks whether everything has settled.
 constexpr Duration kLook = 50 * kMillisecond;
+// A command of the maintenance is given again if its session has ended, which short leases allow even without faults.
+constexpr int kOrderAttempts = 5;
 
 // A failed BRAMAH_CHECK ends the run, not the program.
 struct CheckFailed {
@@ -59,37 +67,34 @@ class Run : public Observer {
         options_(options),
         nodes_(plan),
         checkers_(ContextOf(plan, MakeClocks(plan), options)),
-        world_(plan, [this](ProcessId process) { return nodes_.Make(process); }, this, options.application) {
+        lifecycle_(plan, nodes_, checkers_),
+        world_(plan, [this](ProcessId process) { return MakeNode(process); }, this, options.application),
+        operator_(plan, world_, nodes_, lifecycle_) {
     world_.SpareDisksIf([this](ProcessId process) { return CanSpareDisk(world_, process); });
+    world_.OperateWith([this](const v1::Fault& fault, ProcessId replica) { operator_.Act(fault, replica); });
   }
 
   RunResult Execute();
 
   void Booted(Time at, ProcessId process) override {
-    if (world_.IsReplica(process)) checkers_.ReplicaBooted(at, ReplicaId(process + 1));
+    if (IsOfFirstCell(process)) checkers_.ReplicaBooted(at, ReplicaId(process + 1));
+    lifecycle_.Booted(at, process);
     Tell(at, [&] { return absl::StrCat(world_.NameOf(process), " starts"); });
   }
   void Crashed(Time at, ProcessId process, bool machine) override {
-    if (world_.IsReplica(process)) {
-      checkers_.ReplicaCrashed(at, ReplicaId(process + 1), machine);
-    } else if (!world_.IsStranger(process)) {
-      checkers_.ClientStopped(at, ClientNumber(process));
-    }
+    if (IsOfFirstCell(process)) checkers_.ReplicaCrashed(at, ReplicaId(process + 1), machine);
+    IsClient(process) ? checkers_.ClientStopped(at, ClientNumber(process)) : lifecycle_.Crashed(process);
     Tell(at, [&] { return absl::StrCat(world_.NameOf(process), machine ? "'s machine" : "'s process", " is down"); });
   }
   void DiskLost(Time at, ProcessId process) override {
-    checkers_.DiskLost(ReplicaId(process + 1));
+    if (IsOfFirstCell(process)) checkers_.DiskLost(ReplicaId(process + 1));
     Tell(at, [&] { return absl::StrCat(world_.NameOf(process), "'s disk is lost"); });
   }
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override {
-    if (world_.IsReplica(process)) {
-      const Deliver* const delivered = std::get_if<Deliver>(&input);
-      const v1::Request* const request = delivered == nullptr ? nullptr : delivered->message.As<v1::Request>();
-      if (request != nullptr) checkers_.RequestArrived(ReplicaId(process + 1), *request);
-      checkers_.AfterReplicaStep(at, ReplicaId(process + 1), static_cast<const ServerNode&>(node).view(), effects);
-      if (calm_.has_value()) ReportIf(calm_->Happened(at, effects.events()));
-    } else if (!world_.IsStranger(process)) {
+    if (IsClient(process)) {
       checkers_.AfterClientStep(at, ClientNumber(process), static_cast<const ClientNode&>(node).view(), effects);
+    } else {
+      ServerStepped(at, process, static_cast<const ServerNode&>(node).view(), input, effects);
     }
     for (const CoreEvent& event : effects.events()) {
       if (event.kind == CoreEvent::kApplied && world_.IsReplica(process)) sessions_.Applied(event);
@@ -99,17 +104,25 @@ class Run : public Observer {
     }
     if (options_.trace != nullptr) options_.trace(TraceLine(at, world_.NameOf(process), input, effects));
   }
+  void Delivered(Time, ProcessId from, ProcessId to, const Message& message) override { lifecycle_.Delivered(from, to, message); }
   void DiskOperation(Time at, ProcessId process, const FileOp& op) override {
-    checkers_.DiskOperation(at, ReplicaId(process + 1), op);
+    if (IsOfFirstCell(process)) checkers_.DiskOperation(at, ReplicaId(process + 1), op);
   }
   void MessageLeft(Time at, ProcessId process, const Claim& claim) override {
-    checkers_.MessageLeft(at, ReplicaId(process + 1), claim);
+    lifecycle_.MessageLeft(at, process, claim);
+    if (IsOfFirstCell(process)) checkers_.MessageLeft(at, ReplicaId(process + 1), claim);
   }
   void Called(Time at, ProcessId process, const Call& made, std::string_view path) override {
     checkers_.Called(at, ClientNumber(process), made, path);
   }
   void Answered(Time at, ProcessId process, CallId call, const v1::Outcome& outcome) override {
     checkers_.Answered(at, ClientNumber(process), call, outcome);
+    lifecycle_.Answered(at, process, outcome);
+  }
+  void Ordered(Time at, ProcessId process, const Application::Order& order) override {
+    lifecycle_.Ordered(at, process, order);
+    ordered_ = order.code;
+    Tell(at, [&] { return absl::StrCat(world_.NameOf(process), " ", order.command.ShortDebugString(), ": ", v1::Code_Name(order.code)); });
   }
   void ServiceDid(Time at, ProcessId process, const std::string& what) override {
     Tell(at, [&] { return absl::StrCat(world_.NameOf(process), " ", what); });
@@ -135,6 +148,10 @@ class Run : public Observer {
 
  private:
   uint32_t ClientNumber(ProcessId process) const { return process - plan_.replicas() + 1; }
+  bool IsClient(ProcessId process) const { return !world_.IsReplica(process) && !world_.IsStranger(process); }
+  bool IsOfFirstCell(ProcessId process) const { return world_.IsReplica(process) && lifecycle_.first_cell(); }
+  std::unique_ptr<Node> MakeNode(ProcessId process);
+  void ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Input& input, const Effects& effects);
   // Renders the line only if somebody listens.
   template <class Render>
   void Tell(Time at, Render&& render) {
@@ -156,31 +173,116 @@ class Run : public Observer {
     }
   }
   bool SafetyPhase() { return AdvanceTo(plan_.duration_ns()); }
+  // These return false as soon as there is a violation.
   bool LivenessPhase();
+  // Until nothing is in the way of a settled world and `more` finds nothing either.
+  bool Settle(const std::function<std::optional<Obstacle>()>& more = nullptr);
+  bool Maintain();
+  bool Carry(const v1::Command& order, ProcessId client);
 
   const v1::Plan& plan_;
   const RunOptions& options_;
   Nodes nodes_;
   Checkers checkers_;
+  Lifecycle lifecycle_;
   LiveSessions sessions_;
+  size_t sessions_of_ = 0;  // the number of restores before the cell of sessions_
   std::optional<Calm> calm_;  // the latest; one that is over has no more to say
   World world_;
+  Operator operator_;
+  std::optional<Maintenance> maintenance_;
+  std::optional<v1::Code> ordered_;  // how the latest command of an operator has ended
 };
+
+std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
+  return nodes_.Make(process, [this, process](Time began, v1::Code code, const std::string& file) {
+    backup::Backup saved;
+    const std::optional<std::string> problem = code == v1::OK ? backup::Read(file, saved) : std::nullopt;
+    if (problem.has_value()) return checkers_.Report("cell.acknowledged_writes", world_.now(), "a download " + *problem);
+    lifecycle_.BackedUp(world_.now(), process, began, code, code == v1::OK ? &saved : nullptr);
+    if (code == v1::OK) operator_.Keep(file);
+    Tell(world_.now(), [&] { return absl::StrCat(world_.NameOf(process), " backs up entry ", saved.meta.index.value(), ": ", v1::Code_Name(code)); });
+  });
+}
+
+void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Input& input, const Effects& effects) {
+  lifecycle_.Stepped(at, process, view, effects);
+  if (!world_.IsReplica(process)) return;
+  if (std::exchange(sessions_of_, operator_.restores()) != operator_.restores()) sessions_ = LiveSessions();
+  if (lifecycle_.first_cell()) {
+    const Deliver* const delivered = std::get_if<Deliver>(&input);
+    const v1::Request* const request = delivered == nullptr ? nullptr : delivered->message.As<v1::Request>();
+    if (request != nullptr) checkers_.RequestArrived(ReplicaId(process + 1), *request, delivered->conn);
+    checkers_.AfterReplicaStep(at, ReplicaId(process + 1), view, effects);
+  }
+  if (lifecycle_.forked()) return;
+  if (calm_.has_value()) ReportIf(calm_->Happened(at, effects.events()));
+  if (maintenance_.has_value()) ReportIf(maintenance_->Happened(at, effects.events()));
+}
 
 bool Run::LivenessPhase() {
   world_.LiftFaults();
-  if (!plan_.clocks_lie()) calm_.emplace(plan_, world_.now(), kNever);
+  operator_.Finish();
+  lifecycle_.Lifted();
+  calm_.reset();
   Tell(world_.now(), [] { return std::string("all faults are lifted"); });
+  if (operator_.erred()) {
+    if (!AdvanceTo(world_.now() + SettlingTime(plan_))) return false;
+    lifecycle_.CheckMistakes(world_.now(), world_);
+  }
+  if (operator_.NeedsRestore()) {
+    if (!plan_.maintenance() || !operator_.RestoreFromDirectory()) return AdvanceTo(world_.now());  // nothing can be expected of it
+    Tell(world_.now(), [] { return std::string("the operator restores the cell from a directory"); });
+  }
+  if (operator_.opens_at() > world_.now() && !AdvanceTo(operator_.opens_at())) return false;
+  if (!plan_.clocks_lie()) calm_.emplace(plan_, world_.now(), kNever);
+  return Settle() && (!plan_.maintenance() || Maintain());
+}
+
+bool Run::Settle(const std::function<std::optional<Obstacle>()>& more) {
   const Time deadline = world_.now() + SettlingBound(plan_, world_);
   for (Time look = world_.now();; look += kLook) {
     if (!AdvanceTo(look)) return false;
-    const std::optional<Obstacle> obstacle = FindObstacle(world_, sessions_, !plan_.clocks_lie());
-    if (!obstacle) return true;
+    std::optional<Obstacle> obstacle = FindObstacle(world_, sessions_, !plan_.clocks_lie());
+    if (!obstacle && more != nullptr) obstacle = more();
+    if (!obstacle || lifecycle_.forked()) return true;
     if (look < deadline) continue;
     const Duration waited = (look - plan_.duration_ns()) / kMillisecond;
     checkers_.Report(obstacle->checker, look, absl::StrCat(waited, " ms after the last fault: ", obstacle->what));
     return !checkers_.violation().has_value();  // one that is ignored leaves the history to be judged
   }
+}
+
+bool Run::Maintain() {
+  ProcessId client = world_.replicas();
+  const ProcessId end = plan_.operators() == 0 ? world_.processes() : std::min(client + plan_.operators(), world_.processes());
+  while (client < end && world_.GoneForGood(client)) ++client;
+  if (client == end) return true;
+  const auto is_settled = [this] { return !lifecycle_.forked() && !FindObstacle(world_, sessions_, !plan_.clocks_lie()).has_value(); };
+  // A master that is about to leave, or that was just told to, would spoil the count of elections.
+  const auto is_transferring = [this] {
+    return MasterOf(world_)->transferring ? std::optional(Obstacle{kMaintenance, "the master is still transferring leadership"}) : std::nullopt;
+  };
+  if (!is_settled() || !Settle(is_transferring)) return !checkers_.violation().has_value();
+  Maintenance& maintenance = maintenance_.emplace(plan_, world_);
+  while (is_settled()) {
+    const std::optional<v1::Command> order = maintenance.Next();
+    if (!order.has_value()) return Settle([&maintenance] { return maintenance.FindSwitchedOff(); });
+    if (!Carry(*order, client)) return !checkers_.violation().has_value();
+  }
+  return true;
+}
+
+bool Run::Carry(const v1::Command& order, ProcessId client) {
+  for (int attempt = 0; attempt < kOrderAttempts; ++attempt) {
+    ordered_.reset();
+    if (!world_.Command(client, order)) return false;
+    if (!Settle()) return false;
+    if (ordered_ == v1::OK) return true;
+    if (ordered_ != v1::SESSION_EXPIRED && ordered_ != v1::NO_SESSION) break;
+  }
+  checkers_.Report(kMaintenance, world_.now(), absl::StrCat(order.ShortDebugString(), " fails with ", v1::Code_Name(ordered_.value_or(v1::TIMED_OUT))));
+  return false;
 }
 
 RunResult Run::Execute() {
@@ -212,6 +314,7 @@ RunResult Run::Execute() {
   result.events = world_.events();
   result.simulated = world_.now();
   result.probes = world_.probes();
+  result.excuses = lifecycle_.excuses();
   return result;
 }
 

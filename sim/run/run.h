@@ -33,6 +33,12 @@ struct RunOptions {
   std::function<void(const std::string& json)> trace;
 };
 
+// How often the world has excused what would otherwise be a violation.
+struct Excuses {
+  uint32_t undetectable_mistakes = 0;  // an operator's mistake took effect before any evidence of it had arrived
+  uint32_t lossy_restores = 0;         // writes were acknowledged after the backup that was restored
+};
+
 struct RunResult {
   Verdict verdict = Verdict::kOk;
   std::vector<Violation> violations;  // the first one found; later ones may be consequences
@@ -40,6 +46,7 @@ struct RunResult {
   uint64_t events = 0;        // inputs given to live processes, and faults applied
   Duration simulated = 0;
   Probes probes;
+  Excuses excuses;
   std::string note;           // why inconclusive; with kOk: what was not judged
 };
 

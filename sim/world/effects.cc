@@ -152,7 +152,7 @@ void World::OnReply(Host& host, const Effects::ReplyOp& op) {
 }
 
 // A replica whose disk failed is restarted, as an init system would do. One that stopped in the middle of formatting is formatted
-// anew: it has promised nothing yet. Any other halt is final, and an error unless the plan rotted its disk, or took away what was not synced.
+// anew: it has promised nothing yet. Any other halt but that of a stale replica is final, and an error unless the plan rotted its disk, or took away what was not synced.
 void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   Fold(static_cast<uint64_t>(op.why));
   const std::string detail = host.name + " halted: " + op.detail;
@@ -163,6 +163,11 @@ void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   if (op.why == HaltReason::kIncompleteFormat && !host.recovered_once) {
     host.disk.Wipe();
     return Crash(host, false, restart);
+  }
+  // The service manager tries once more, so that the replica shows that it stays stopped. The checkers judge whether it had to.
+  if (op.why == HaltReason::kStaleDirectory) {
+    host.halted = !host.listening;
+    return Crash(host, false, host.halted ? kNever : restart);
   }
   host.halted = true;
   const bool rot = op.why == HaltReason::kCorruptLog || op.why == HaltReason::kCorruptVote ||

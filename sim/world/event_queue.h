@@ -27,6 +27,7 @@ struct Happening {
     kWake,       // a: tag of the actor
     kRequest,    // a: number of the request in flight to the resource
     kMessage,    // a: number of the message in flight to the application
+    kBackup,     // a: number of the application's order
     kOperation,  // a: number of the plan's operation
     kBoot,
     kResume,     // end of a pause

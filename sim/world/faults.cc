@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
 #include "sim/world/world.h"
 
@@ -51,10 +52,11 @@ void World::WatchEvents(Host& host, absl::Span<const CoreEvent> events) {
 // An empty list stands for the process whose event triggered the fault; "r*" and "c*" for all replicas and all clients.
 std::vector<ProcessId> World::Resolve(const google::protobuf::RepeatedPtrField<std::string>& names, ProcessId trigger) const {
   std::vector<ProcessId> found;
-  if (names.empty() && trigger != kAnybody) found.push_back(trigger);
+  if (names.empty() && trigger != kAnybody) found = SiblingsOf(trigger);
   for (const std::string& name : names) {
     for (const auto& host : hosts_) {
-      if (host->name == name || (name.size() == 2 && name[1] == '*' && name[0] == host->name[0])) found.push_back(host->id);
+      if (host->name != name && (name.size() != 2 || name[1] != '*' || name[0] != host->name[0])) continue;
+      for (const ProcessId sibling : SiblingsOf(host->id)) found.push_back(sibling);
     }
   }
   std::sort(found.begin(), found.end());
@@ -91,7 +93,7 @@ void World::ApplyFault(uint32_t number, ProcessId trigger) {
     for (ProcessId process : struck) StrikeProcess(fault, *hosts_[process]);
   }
   const bool once = IsCrash(fault) || fault.kind() == v1::Fault::PAUSE || fault.kind() == v1::Fault::HOLD ||
-                    fault.kind() == v1::Fault::TRANSFER;
+                    fault.kind() == v1::Fault::TRANSFER || IsOfOperator(fault.kind());
   if (once || fault.for_ns() == 0) return;
   Schedule(now_ + fault.for_ns(), {.kind = Happening::kFaultEnd, .incarnation = lifts_, .a = number, .b = trigger});
 }
@@ -165,6 +167,15 @@ void World::StrikeProcess(const v1::Fault& fault, Host& host) {
       return SetClock(host, 0);
     case v1::Fault::TRANSFER:
       if (host.node != nullptr && !host.paused) Step(host, TransferLeadership(), 0);
+      return;
+    case v1::Fault::UPGRADE:
+    case v1::Fault::MOVE:
+    case v1::Fault::COPY_DIRECTORY:
+    case v1::Fault::RESTORE:
+    case v1::Fault::ROLL_BACK:
+    case v1::Fault::EMPTY_DIRECTORY:
+    case v1::Fault::WRONG_MEMBERS:
+      if (operate_ != nullptr && !host.stopped) operate_(fault, host.id);
       return;
     // Strike no process, or are carried out by ApplyFault.
     case v1::Fault::NONE:

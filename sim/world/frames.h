@@ -23,6 +23,7 @@ class Frames {
   Message Decode(FrameId id);
   // XXH3-64 of the bytes.
   uint64_t hash(FrameId id) const { return frames_[id].hash; }
+  size_t size(FrameId id) const { return frames_[id].bytes.size(); }
 
   void Share(FrameId id) { ++frames_[id].references; }
   void Release(FrameId id) {

@@ -39,6 +39,7 @@ Fate Links::Next(ProcessId from, ProcessId to, uint64_t hash) {
   Fate fate;
   if (paths_[link].hold > 0 && paths_[link].cuts == 0) {
     fate.delay = std::exchange(paths_[link].hold, 0);
+    fate.late = true;
     return fate;
   }
   if (network_.loss_ppm() + network_.break_ppm() + network_.duplicate_ppm() > 0) {
@@ -50,6 +51,7 @@ Fate Links::Next(ProcessId from, ProcessId to, uint64_t hash) {
     fate.duplicate = !fate.lost && !fate.breaks && point < broken + network_.duplicate_ppm();
   }
   fate.delay = paths_[link].slow + DrawDelay(Scramble(draw ^ 3));
+  fate.late = fate.delay > paths_[link].slow + network_.delay_max_ns();
   if (fate.duplicate) fate.second_delay = paths_[link].slow + DrawDelay(Scramble(draw ^ 4));
   return fate;
 }

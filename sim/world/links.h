@@ -16,6 +16,7 @@ struct Fate {
   bool lost = false;
   bool breaks = false;     // its connection breaks instead
   bool duplicate = false;
+  bool late = false;       // later messages may overtake it, even where they otherwise keep their order
   Duration delay = 0;
   Duration second_delay = 0;  // of the duplicate
 };

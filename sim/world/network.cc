@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
 #include "sim/world/world.h"
 
@@ -11,6 +12,8 @@ namespace bramah::sim {
 namespace {
 
 constexpr Duration kDialTimeout = 500 * kMillisecond;
+// Of one connection, as net_real::Limits::unread.
+constexpr uint64_t kQueuedBytesMax = 8 << 20;
 
 auto Locate(auto& connections, ConnId conn) {
   return std::lower_bound(connections.begin(), connections.end(), conn,
@@ -60,14 +63,25 @@ void World::OnConnect(Host& host, const Effects::ConnectOp& op) {
   host.principal = op.hello.principal();
   const FrameId hello = frames_.Encode(MessageKind::kHello, Greeting(host, op.hello));
   Fold(frames_.hash(hello));
-  ProcessId to = host.id;  // an endpoint that does not exist refuses, as the own one does
-  for (ProcessId replica = 0; replica < replicas_; ++replica) {
-    if (hosts_[replica]->name == op.endpoint) to = Reached(host.id, replica);
-  }
+  const ProcessId to = Dialled(host, op);
   const ConnectionEnd end = connections_.Add(host.id, host.incarnation, op.conn, to, hello);
   Attach(host, op.conn, end);
-  if (links_.IsCut(host.id, to)) return TellDown(end, now_ + kDialTimeout, CloseReason::kUnreachable);
+  const bool unreachable = plan_.balancer() && host.actor != nullptr && op.endpoint != kBalancer;
+  if (unreachable) frames_.Release(hello);
+  if (unreachable || links_.IsCut(host.id, to)) return TellDown(end, now_ + kDialTimeout, CloseReason::kUnreachable);
   Schedule(now_ + links_.Delay(host.id, to, PacketKey(end, 0)), {.kind = Happening::kDialed, .process = to, .a = end.connection});
+}
+
+// An endpoint that does not exist refuses, as the dialler's own does. So does a load balancer without a healthy replica.
+ProcessId World::Dialled(const Host& host, const Effects::ConnectOp& op) const {
+  std::vector<ProcessId> found;
+  for (ProcessId replica = 0; replica < replicas_; ++replica) {
+    const Host& other = *hosts_[replica];
+    if (other.endpoint == op.endpoint) return Reached(host.id, replica);
+    if (op.endpoint == kBalancer && other.node != nullptr && other.node->healthy()) found.push_back(replica);
+  }
+  const uint64_t draw = Draw(plan_.seed(), Stream::kBalancer, host.id, FoldHash(host.incarnation, op.conn.value()));
+  return found.empty() ? host.id : found[Below(draw, found.size())];
 }
 
 // An impostor knows all that the other one says, but not who owns his certificate.
@@ -150,6 +164,7 @@ void World::OnDialed(const Happening& what) {
   }
   const Proven proven = ProvenBy(*hosts_[dialler]);
   const ConnUp up{Connections::AcceptedId(end), frames_.Decode(hello).As<v1::Hello>(), plan_.certificates() ? &proven : nullptr};
+  if (observer_ != nullptr) observer_->Delivered(now_, dialler, host.id, {MessageKind::kHello, up.peer});
   const uint64_t hash = FoldHash(up.conn.value(), frames_.hash(hello));
   frames_.Release(hello);
   Step(host, up, hash);
@@ -178,6 +193,7 @@ void World::OnUp(const Happening& what) {
   mine.state = Connection::kUp;
   const Proven proven = ProvenBy(*hosts_[connections_.at(end.other()).process]);
   const ConnUp up{mine.id, frames_.Decode(hello).As<v1::Hello>(), plan_.certificates() ? &proven : nullptr};
+  if (observer_ != nullptr) observer_->Delivered(now_, connections_.at(end.other()).process, host.id, {MessageKind::kHello, up.peer});
   const uint64_t hash = FoldHash(mine.id.value(), frames_.hash(hello));
   frames_.Release(hello);
   Step(host, up, hash);
@@ -234,6 +250,18 @@ void World::DropConnections(Host& host, bool silently) {
   host.connections.clear();
 }
 
+// As the timeouts of a real driver do in the end: no dial stays pending, and no connection outlives its other end.
+void World::EndStaleConnections() {
+  for (const auto& host : hosts_) {
+    for (const auto& [conn, end] : host->connections) {
+      Connection::End& mine = connections_.at(end);
+      if (mine.state != Connection::kDialing && connections_.at(end.other()).state != Connection::kGone) continue;
+      mine.told = false;  // the news may be on its way, but late
+      TellDown(end, now_, CloseReason::kStalled);
+    }
+  }
+}
+
 // What waited for a paused process that then died.
 void World::DropBacklog(Host& host) {
   for (const Happening& what : host.backlog) {
@@ -250,7 +278,17 @@ void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& cla
   const uint64_t hash = frames_.hash(frame);
   if (observer_ != nullptr && IsReplica(host.id)) observer_->MessageLeft(now_, host.id, claim);
   const Connection::End& to = connections_.at(end.other());
-  const Fate fate = links_.Next(host.id, to.process, hash);
+  Fate fate = links_.Next(host.id, to.process, hash);
+  if (const uint64_t rate = plan_.network().bytes_per_second(); rate > 0) {
+    const auto time_of = [rate](uint64_t bytes) { return static_cast<Duration>(bytes * kSecond / rate); };
+    Connection::End& from = connections_.at(end);
+    fate.breaks = fate.breaks || from.sent_until - now_ > time_of(kQueuedBytesMax);
+    from.sent_until = std::max(from.sent_until, now_) + time_of(frames_.size(frame));
+    fate.delay += from.sent_until - now_;
+    fate.second_delay += fate.delay;
+    if (!fate.late) from.arrives_at = std::max(from.arrives_at, now_ + fate.delay);
+    if (!fate.late) fate.delay = from.arrives_at - now_;
+  }
   if (fate.lost || fate.breaks || links_.IsCut(host.id, to.process)) {
     frames_.Release(frame);
     if (!fate.breaks) return;
@@ -280,6 +318,7 @@ void World::OnFrame(const Happening& what) {
     return;
   }
   const Deliver deliver{mine.id, frames_.Decode(frame)};
+  if (observer_ != nullptr) observer_->Delivered(now_, connections_.at(end.other()).process, host.id, deliver.message);
   const uint64_t hash = FoldHash(mine.id.value(), frames_.hash(frame));
   frames_.Release(frame);
   Step(host, deliver, hash);

@@ -46,6 +46,8 @@ std::vector<LocalClock> MakeClocks(const v1::Plan& plan) {
     const uint32_t number = static_cast<uint32_t>(std::stoul(clock.process().substr(1)));
     clocks[(clock.process()[0] == 'r' ? 0 : plan.replicas()) + number - 1].drift_ppm = clock.drift_ppm();
   }
+  const uint32_t per_process = std::max(1U, plan.sessions_per_process());
+  for (uint32_t i = 0; i < plan.clients(); ++i) clocks[plan.replicas() + i] = clocks[plan.replicas() + i - i % per_process];
   return clocks;
 }
 
@@ -83,6 +85,7 @@ void World::AddHost(ProcessId id, const LocalClock& clock) {
   const char kind = IsReplica(id) ? 'r' : IsStranger(id) ? 's' : 'c';
   host.number = id + 1 - (IsReplica(id) ? 0 : IsStranger(id) ? processes_ : replicas_);
   host.name = kind + std::to_string(host.number);
+  host.endpoint = host.name;
 }
 
 // Before anything else of the same instant: a cut from the start is in force when the first packet leaves.
@@ -166,6 +169,8 @@ void World::Dispatch(const Happening& what) {
       return OnClockLook(host);
     case Happening::kCall:
       return OnCall(host, what.a);
+    case Happening::kBackup:
+      return BeginBackup(host, host.actor->orders()[what.a]);
     case Happening::kWake:
       ApplicationAt(host).Woken(what.a);
       return GrantWishes(host);
@@ -323,7 +328,16 @@ void World::Step(Host& host, const Input& input, uint64_t input_hash) {
   const CrashOrder order = host.between_effects;
   const uint64_t draw = Draw(plan_.seed(), Stream::kCrashCut, host.id, uint64_t{host.crashes} << 8);
   CarryOut(host, Below(draw, effects_.ops().size() + 1));
-  Crash(host, order.machine, order.down_for);
+  for (const ProcessId sibling : SiblingsOf(host.id)) Crash(*hosts_[sibling], order.machine, order.down_for);
+}
+
+std::vector<ProcessId> World::SiblingsOf(ProcessId process) const {
+  const uint32_t per_process = plan_.sessions_per_process();
+  if (per_process <= 1 || IsReplica(process) || IsStranger(process)) return {process};
+  const ProcessId first = process - (process - replicas_) % per_process;
+  std::vector<ProcessId> siblings;
+  for (ProcessId id = first; id < std::min(first + per_process, processes_); ++id) siblings.push_back(id);
+  return siblings;
 }
 
 // --------------------------------------------------------------------------------------------------------------------- inputs
@@ -392,7 +406,12 @@ void World::GrantWishes(Host& host) {
       if (observer_ != nullptr) observer_->Report("service.promise", now_, host.actor->messages()[wish.id].text);
       continue;
     }
-    const auto kind = wish.kind == Application::Wish::kCall ? Happening::kCall : Happening::kWake;
+    if (wish.kind == Application::Wish::kOrdered) {
+      if (observer_ != nullptr) observer_->Ordered(now_, host.id, host.actor->orders()[wish.id]);
+      continue;
+    }
+    const auto other = wish.kind == Application::Wish::kBackup ? Happening::kBackup : Happening::kWake;
+    const auto kind = wish.kind == Application::Wish::kCall ? Happening::kCall : other;
     Schedule(now_ + wish.after, {.kind = kind, .process = host.id, .incarnation = host.incarnation, .a = wish.id});
   }
   host.actor->wishes().clear();
@@ -452,6 +471,7 @@ void World::LiftFaults() {
   const Duration prompt = election > 0 ? std::max<Duration>(2, election / 20) : 5 * kMillisecond;
   links_.Heal(prompt);
   BreakMisled();
+  if (plan_.maintenance() || plan_.knobs().clients_max() > 0) EndStaleConnections();
   disk_times_.set_write_max_ns(std::min<int64_t>(disk_times_.write_max_ns(), prompt / 2));
   disk_times_.set_write_min_ns(std::min(disk_times_.write_min_ns(), disk_times_.write_max_ns()));
   disk_times_.set_sync_max_ns(std::min<int64_t>(disk_times_.sync_max_ns(), prompt / 2));
@@ -469,7 +489,7 @@ void World::LiftFaults() {
     host->loses_disk = false;
     host->impostures = 0;
     if (host->node == nullptr && !GoneForGood(host->id)) {
-      host->down_until = now_;
+      host->down_until = std::max(now_, host->kept_down_until);
       ScheduleBoot(*host, now_);
     }
     if (!host->paused) continue;

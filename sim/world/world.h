@@ -42,6 +42,10 @@ class Node {
   virtual void Step(Time now, const Input& input, Effects& out) = 0;
   // The same for a message that was read together with another one, which follows at once.
   virtual void StepFollowed(Time now, const Input& input, Effects& out) { Step(now, input, out); }
+  // A client begins to download the state of the member at `order.endpoint`, on a connection without a session.
+  virtual void BeginBackup(Time /*now*/, const Application::Order& /*order*/, Effects& /*out*/) {}
+  // Whether a load balancer would find the server healthy.
+  virtual bool healthy() const { return true; }
   // Null: it is a server.
   virtual const client::ClientView* client_view() const { return nullptr; }
 };
@@ -57,11 +61,15 @@ class Observer {
   virtual void DiskLost(Time, ProcessId) {}
   // After every Step, before its effects are carried out.
   virtual void Stepped(Time, ProcessId, const Node&, const Input&, const Effects&) {}
+  // Before the Stepped in which `to` takes the message, or the greeting of a new connection.
+  virtual void Delivered(Time, ProcessId /*from*/, ProcessId /*to*/, const Message&) {}
   virtual void DiskOperation(Time, ProcessId, const FileOp&) {}
   // A replica's message, when it leaves the process.
   virtual void MessageLeft(Time, ProcessId, const Claim&) {}
   virtual void Called(Time, ProcessId, const Call&, std::string_view /*path*/) {}
   virtual void Answered(Time, ProcessId, CallId, const v1::Outcome&) {}
+  // An operator's command has ended.
+  virtual void Ordered(Time, ProcessId, const Application::Order&) {}
   // What a service under test says that it does.
   virtual void ServiceDid(Time, ProcessId, const std::string& /*what*/) {}
   virtual void ServiceSent(Time, ProcessId /*from*/, ProcessId /*to*/, const std::string& /*message*/) {}
@@ -81,6 +89,9 @@ using NodeFactory = std::function<std::unique_ptr<Node>(ProcessId)>;
 // Whether the others can go on without the disk of a replica.
 using CanSpare = std::function<bool(ProcessId)>;
 
+// Carries out a fault that is an operator's action on the machine of a replica.
+using Operate = std::function<void(const v1::Fault&, ProcessId)>;
+
 // The clocks of a plan: drift as the plan says, offset drawn from its seed. By process.
 std::vector<LocalClock> MakeClocks(const v1::Plan& plan);
 
@@ -95,6 +106,8 @@ class World {
   ~World();
   // Without it every LOSE_DISK takes the disk.
   void SpareDisksIf(CanSpare can_spare) { can_spare_ = std::move(can_spare); }
+  // Without it such faults do nothing.
+  void OperateWith(Operate operate) { operate_ = std::move(operate); }
   World(const World&) = delete;
   World& operator=(const World&) = delete;
 
@@ -103,6 +116,16 @@ class World {
   // Ends all faults: the network is whole and quick against the election time-out, disks are quick and have space, everything
   // that may run runs. Clocks keep their rates; those that stand still go on. None strikes any more.
   void LiftFaults();
+
+  // ---- what an operator can do (machines.cc)
+  // Stops the process, and starts it again after `down_for`, even if faults are lifted sooner; kNever: never.
+  void Restart(ProcessId replica, Duration down_for);
+  // Gives a replica that is down another disk. `lost`: it lacks what the replica has promised.
+  void ReplaceDisk(ProcessId replica, Disk disk, bool lost);
+  // From now on the replica answers at `endpoint`, and no other does. REQUIRES: it is down.
+  void SetEndpoint(ProcessId replica, const std::string& endpoint);
+  // Has the application of a client carry out an operator's command; false if it cannot now.
+  bool Command(ProcessId client, const v1::Command& order);
 
   // ---- looking in
   Time now() const { return now_; }
@@ -114,6 +137,7 @@ class World {
   uint32_t processes() const { return processes_; }
   // "r2", "c7", "s2"
   const std::string& NameOf(ProcessId process) const { return hosts_[process]->name; }
+  const std::string& EndpointAt(ProcessId replica) const { return hosts_[replica]->endpoint; }
   bool IsReplica(ProcessId process) const { return process < replicas_; }
   bool IsStranger(ProcessId process) const { return process >= processes_; }
   // Null while the process is down.
@@ -161,6 +185,7 @@ class World {
     ProcessId id = 0;
     uint32_t number = 0;         // among those of its kind, from 1
     std::string name;
+    std::string endpoint;        // of a replica
     LocalClock clock;
     int64_t drift_ppm = 0;       // while the clock goes
     int64_t slew_ppm = 0;        // on top of that
@@ -181,6 +206,7 @@ class World {
     bool disk_lost = false;       // or what it had confirmed
     uint64_t machine_starts = 1;
     Time down_until = 0;
+    Time kept_down_until = 0;    // by an operator
     Time paused_until = 0;
     bool paused = false;
     std::vector<Happening> backlog;  // of a pause
@@ -226,12 +252,15 @@ class World {
   void Pause(Host& host, Duration length);
   void Resume(Host& host);
   void Step(Host& host, const Input& input, uint64_t input_hash);
+  // The clients of the same process, itself included; of another host, itself alone.
+  std::vector<ProcessId> SiblingsOf(ProcessId process) const;
   bool WithinBudget();
   void OnTimer(Host& host, const Happening& what);
   void OnOperation(Host& host);
   void OnClockLook(Host& host);
   void OnCall(Host& host, uint32_t slot);
   void GrantWishes(Host& host);
+  void BeginBackup(Host& host, const Application::Order& order);
   void SendToResource(Host& host, const ResourceRequest& request);
   void OnRequest(const Happening& what);
   void Fold(uint64_t word) { hash_ = FoldHash(hash_, word); }
@@ -277,6 +306,8 @@ class World {
   void Detach(Host& host, ConnId conn);
   ConnectionEnd FindEnd(const Host& host, ConnId conn) const;
   ProcessId Reached(ProcessId from, ProcessId replica) const;
+  ProcessId Dialled(const Host& host, const Effects::ConnectOp& op) const;
+  void EndStaleConnections();
   void BreakMisled();
   // What `host` says to whom it dials, `hello` if it is honest.
   v1::Hello Greeting(const Host& host, const v1::Hello& hello);
@@ -302,6 +333,7 @@ class World {
   NodeFactory factory_;
   Observer* observer_;
   CanSpare can_spare_;
+  Operate operate_;
   uint32_t replicas_;
   uint32_t processes_;
   EventQueue queue_;

@@ -18,6 +18,8 @@ std::string WriteResult(const SeedResult& result) {
   out.U64(result.events);
   out.I64(result.simulated);
   for (const uint64_t word : result.probes.words()) out.U64(word);
+  out.U32(result.excuses.undetectable_mistakes);
+  out.U32(result.excuses.lossy_restores);
   out.Bytes(result.note);
   out.U32(static_cast<uint32_t>(result.violations.size()));
   for (const sim::Violation& violation : result.violations) {
@@ -37,6 +39,8 @@ bool ReadResult(const std::string& bytes, SeedResult* result) {
   Probes::Words probes{};
   for (uint64_t& word : probes) word = in.U64();
   result->probes = Probes(probes);
+  result->excuses.undetectable_mistakes = in.U32();
+  result->excuses.lossy_restores = in.U32();
   result->note = std::string(in.Bytes());
   const uint32_t count = in.U32();
   for (uint32_t i = 0; i < count && in.ok(); ++i) {
@@ -68,6 +72,15 @@ Duration SweepResult::simulated() const {
   Duration simulated = 0;
   for (const auto& [seed, result] : seeds) simulated += result.simulated;
   return simulated;
+}
+
+sim::Excuses SweepResult::excuses() const {
+  sim::Excuses sum;
+  for (const auto& [seed, result] : seeds) {
+    sum.undetectable_mistakes += result.excuses.undetectable_mistakes;
+    sum.lossy_restores += result.excuses.lossy_restores;
+  }
+  return sum;
 }
 
 Probes SweepResult::probes() const {

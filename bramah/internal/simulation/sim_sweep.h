@@ -29,6 +29,7 @@ struct SeedResult {
   uint64_t events = 0;
   Duration simulated = 0;
   Probes probes;
+  sim::Excuses excuses;
   std::string note;
   std::vector<sim::Violation> violations;
 };
@@ -46,6 +47,7 @@ struct SweepResult {
   uint64_t events() const;
   Duration simulated() const;
   Probes probes() const;
+  sim::Excuses excuses() const;
   // XXH3-64 over (seed, trace hash), little-endian, in seed order.
   uint64_t suite_hash() const;
 };

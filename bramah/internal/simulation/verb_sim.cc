@@ -59,6 +59,7 @@ SeedResult RunSeed(uint64_t seed, const sim::PlanOptions& options, const sim::Ru
   result.events = run.events;
   result.simulated = run.simulated;
   result.probes = run.probes;
+  result.excuses = run.excuses;
   result.note = std::move(run.note);
   result.violations = std::move(run.violations);
   return result;
@@ -92,6 +93,8 @@ ordered_json JsonOf(const SweepResult& sweep, const SimArgs& args) {
           {"violations", violations},
           {"inconclusive", inconclusive},
           {"partly_judged", partly_judged},
+          {"undetectable_mistakes", sweep.excuses().undetectable_mistakes},
+          {"lossy_restores", sweep.excuses().lossy_restores},
           {"probes_missing", missing},
           {"version", Version()}};
 }
@@ -114,6 +117,10 @@ void PrintText(const ordered_json& json) {
   if (json["partly_judged"] > 0)
     std::printf("%s seeds had names whose Adds were not all judged, too many being of unknown outcome\n",
                 json["partly_judged"].dump().c_str());
+  if (json["undetectable_mistakes"] > 0 || json["lossy_restores"] > 0) {
+    std::printf("excused: %s mistakes that took effect before any evidence, %s restores that lost later writes\n",
+                json["undetectable_mistakes"].dump().c_str(), json["lossy_restores"].dump().c_str());
+  }
   std::printf("probes: %zu of %zu reached; suite hash %s\n", kProbeCount - json["probes_missing"].size(), kProbeCount,
               json["suite_hash"].get<std::string>().c_str());
 }

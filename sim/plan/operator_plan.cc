@@ -1,0 +1,278 @@
+// The operator of a plan: what is done to a cell in its life, by design and by mistake, and the installation that it runs in.
+#include <algorithm>
+#include <array>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "core/wire/wire.pb.h"
+#include "sim/plan/plan.h"
+#include "sim/plan/profile_parts.h"
+
+namespace bramah::sim {
+namespace {
+
+using Story = Settings::Story;
+
+// Entities of Stream::kOperator.
+enum OperatorDraw : uint64_t { kStoryDraw, kInstallationDraw, kStoryTimes, kOrderTimes, kStateTimes, kStrangerTimes };
+
+// A mistake is drawn more often than the rest: it has more variants.
+constexpr std::array kStories = {Story::kUpgrade,  Story::kMoves,    Story::kAbsentFounder, Story::kRestore,     Story::kRestore,
+                                 Story::kRollBack, Story::kRollBack, Story::kEmpty,         Story::kWrongMembers};
+// What the two releases before this one know.
+constexpr std::array<uint64_t, 2> kEarlierReleases = {0, v1::FEATURE_OPERATORS - 1};
+constexpr uint32_t kLargeFileBytes = 48 << 10;
+
+Story DrawStory(Dice& dice) { return kStories.at(static_cast<size_t>(dice.In(0, kStories.size() - 1))); }
+
+bool IsMistake(Story story) { return story >= Story::kRollBack; }
+
+void DrawInstallation(Settings& settings, v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kOperator, kInstallationDraw);
+  v1::Knobs& knobs = *plan.mutable_knobs();
+  const Duration election = knobs.election_min_ns();
+  knobs.set_founding_wait_ns(dice.In(0, 4) * election);
+  const auto operators = static_cast<uint32_t>(dice.In(1, std::min(2U, plan.clients())));
+  if (dice.Hit(250'000) && settings.principals == 0 && settings.story != Story::kUpgrade) plan.set_operators(operators);
+  const auto sessions = static_cast<uint32_t>(dice.In(2, 4));
+  if (dice.Hit(100'000)) plan.set_sessions_per_process(sessions);
+  plan.set_balancer(dice.Hit(50'000) && !IsMistake(settings.story) && settings.stranger_every == 0);
+  const auto spare_clients = static_cast<uint32_t>(dice.In(1, 3));
+  if (dice.Hit(50'000) && settings.principals == 0) knobs.set_clients_max(std::max(4U, plan.clients() + spare_clients));
+  const auto rate = static_cast<uint32_t>(dice.LogIn(5, 100));
+  if (dice.Hit(100'000)) knobs.set_request_rate(rate);
+  const Duration late = dice.LogIn(4 * election, 60 * election);
+  if (dice.Hit(200'000)) plan.mutable_network()->set_late_max_ns(late);
+  const Duration stopped_every = dice.LogIn(2 * kSecond, 20 * kSecond);
+  if (dice.Hit(100'000)) settings.machine_stopped_every = stopped_every;
+  const auto durability = dice.Hit(500'000) ? v1::Knobs::EVERY_SECOND : v1::Knobs::NO;
+  if (dice.Hit(60'000) && settings.story == Story::kNone && settings.stranger_every == 0) knobs.set_durability(durability);
+  // A large file takes a fraction of a heartbeat interval, as with the default settings on 20 Mbit/s to 1 Gbit/s.
+  const auto bandwidth = static_cast<uint64_t>(dice.LogIn(8, 400) * kLargeFileBytes * kSecond / election);
+  const auto state = static_cast<uint64_t>(dice.LogIn(256 << 10, 4 << 20));
+  const bool large = dice.Hit(200'000);
+  if (!dice.Hit(120'000)) return;
+  plan.mutable_network()->set_bytes_per_second(bandwidth);
+  if (!large) return;
+  settings.state_bytes = state;
+  knobs.set_snapshot_after_entries(std::max<uint64_t>(100, knobs.snapshot_after_entries()));
+  knobs.set_snapshot_chunk_bytes(std::max<uint32_t>(16 << 10, knobs.snapshot_chunk_bytes()));
+}
+
+// Writes faults and operations into a plan.
+class Author {
+ public:
+  Author(v1::Plan& plan, OperatorDraw entity) : plan_(plan), dice_(plan.seed(), Stream::kOperator, entity) {}
+
+  Dice& dice() { return dice_; }
+  // An instant between two shares of the plan's duration.
+  Time During(int from_percent, int to_percent) {
+    return dice_.In(plan_.duration_ns() / 100 * from_percent, plan_.duration_ns() / 100 * to_percent);
+  }
+  Duration Restart() { return dice_.LogIn(kMillisecond, 2 * kSecond); }
+
+  v1::Fault& Act(v1::Fault::Kind kind, uint32_t replica, Time at) {
+    v1::Fault& fault = *plan_.add_fault();
+    fault.set_kind(kind);
+    fault.add_process(EndpointOf(replica));
+    fault.set_at_ns(std::min<Time>(at, plan_.duration_ns()));
+    if (kind != v1::Fault::COPY_DIRECTORY && kind != v1::Fault::RESTORE) fault.set_for_ns(Restart());
+    return fault;
+  }
+
+  // Mostly by an operator.
+  v1::Operation& Order(v1::Operation::Kind kind, Time at) {
+    const bool by_operator = dice_.Hit(800'000) && plan_.operators() > 0;
+    v1::Operation& operation = *plan_.add_operation();
+    operation.set_kind(kind);
+    operation.set_client(absl::StrCat("c", dice_.In(1, by_operator ? plan_.operators() : plan_.clients())));
+    operation.set_at_ns(std::min<Time>(at, plan_.duration_ns()));
+    return operation;
+  }
+
+  // A random subset of 1 .. `most` that is not empty.
+  std::vector<uint32_t> Some(uint32_t most) {
+    const int64_t chosen = dice_.Hit(400'000) ? int64_t{1} << dice_.In(0, most - 1) : dice_.In(1, (int64_t{1} << most) - 1);
+    std::vector<uint32_t> some;
+    for (uint32_t id = 1; id <= most; ++id) {
+      if ((chosen >> (id - 1) & 1) != 0) some.push_back(id);
+    }
+    return some;
+  }
+
+ private:
+  v1::Plan& plan_;
+  Dice dice_;
+};
+
+void AddUpgrade(Author& author, v1::Plan& plan) {
+  for (const uint32_t id : author.Some(plan.replicas())) {
+    v1::Release& release = *plan.add_release();
+    release.set_process(EndpointOf(id));
+    release.set_features(kEarlierReleases.at(static_cast<size_t>(author.dice().In(0, 1))));
+    author.Act(v1::Fault::UPGRADE, id, author.During(10, 90));
+  }
+}
+
+void AddMoves(Author& author, v1::Plan& plan) {
+  const Time together = author.During(10, 90);
+  const bool all_at_once = author.dice().Hit(500'000);
+  for (const uint32_t id : author.Some(FoundersOf(plan))) {
+    const Time at = all_at_once ? together : author.During(10, 90);
+    author.Act(v1::Fault::MOVE, id, at);
+    if (author.dice().Hit(700'000)) author.Order(v1::Operation::CHANGE_MEMBERS, at + kSecond).set_moves(id);
+  }
+}
+
+// One to three restores, each of any backup so far. Each new cell may grow by the next two replicas.
+void AddRestores(const Settings& settings, Author& author, v1::Plan& plan) {
+  for (int i = 0; i < 6; ++i) author.Order(v1::Operation::BACKUP, author.During(5, i < 3 ? 40 : 90));
+  Time at = author.During(40, 60);
+  for (uint32_t founder = plan.replicas() - settings.spares + 1; founder + 3 <= plan.replicas(); founder += 3) {
+    v1::Fault& restore = author.Act(v1::Fault::RESTORE, founder, at);
+    restore.set_amount(static_cast<uint64_t>(author.dice().In(0, 5)));
+    if (author.dice().Hit(700'000)) restore.set_for_ns(author.Restart());
+    const Time open = at + plan.knobs().lease_ns() + 2 * kSecond;
+    author.Order(v1::Operation::CHANGE_MEMBERS, open).set_joins(founder + 1);
+    author.Order(v1::Operation::CHANGE_MEMBERS, open + 3 * kSecond).set_joins(founder + 2);
+    at = open + author.During(1, 20);
+    for (uint32_t id = founder; id <= founder + 2; ++id) author.Act(v1::Fault::CRASH_MACHINE, id, author.dice().In(open, at));
+  }
+}
+
+void AddLostDirectories(const Settings& settings, Author& author, v1::Plan& plan) {
+  const bool roll_back = settings.story == Story::kRollBack;
+  const Time copied = author.During(1, 30);
+  const Time at = author.During(50, 95);
+  for (const uint32_t id : author.Some(FoundersOf(plan))) {
+    if (roll_back) author.Act(v1::Fault::COPY_DIRECTORY, id, copied + author.Restart());
+    author.Act(roll_back ? v1::Fault::ROLL_BACK : v1::Fault::EMPTY_DIRECTORY, id, at + author.Restart());
+  }
+}
+
+// A founder is told of other members than the rest, or a cell is "grown" by a longer list on new replicas.
+void AddWrongMembers(const Settings& settings, Author& author, v1::Plan& plan) {
+  const uint32_t founders = FoundersOf(plan);
+  if (founders > 1 && author.dice().Hit(300'000)) {
+    v1::Fault& fault = author.Act(v1::Fault::WRONG_MEMBERS, 1, 0);
+    fault.set_for_ns(kMillisecond);
+    fault.add_to(EndpointOf(1));
+    return;
+  }
+  const Time at = author.During(20, 90);
+  const uint32_t first = plan.replicas() - settings.spares + 1;
+  for (const uint32_t id : {first, first + 1}) {
+    v1::Fault& fault = author.Act(v1::Fault::WRONG_MEMBERS, id, at);
+    for (const uint32_t member : {1U, first, first + 1}) fault.add_to(EndpointOf(member));
+  }
+}
+
+void AddStory(const Settings& settings, v1::Plan& plan) {
+  Author author(plan, kStoryTimes);
+  switch (settings.story) {
+    case Story::kNone: return;
+    case Story::kUpgrade: return AddUpgrade(author, plan);
+    case Story::kMoves: return AddMoves(author, plan);
+    case Story::kAbsentFounder:
+      author.Act(v1::Fault::STOP_REPLICA, static_cast<uint32_t>(author.dice().In(1, FoundersOf(plan))), 0).clear_for_ns();
+      return;
+    case Story::kRestore: return AddRestores(settings, author, plan);
+    case Story::kRollBack:
+    case Story::kEmpty: return AddLostDirectories(settings, author, plan);
+    case Story::kWrongMembers: return AddWrongMembers(settings, author, plan);
+  }
+}
+
+void AddOrders(const Settings& settings, v1::Plan& plan) {
+  if (settings.orders_every == 0) return;
+  Author author(plan, kOrderTimes);
+  Dice& dice = author.dice();
+  const Duration every = settings.orders_every;
+  for (Time at = kSecond + dice.In(0, every); at < plan.duration_ns(); at += dice.In(every / 2, every * 3 / 2)) {
+    const int64_t kind = dice.In(0, 9);
+    const auto replica = static_cast<uint32_t>(dice.In(0, plan.replicas() - settings.spares));
+    const int64_t client = dice.In(1, plan.clients());
+    if (kind < 6) author.Order(v1::Operation::TRANSFER, at).set_successor(replica);
+    if (kind >= 6 && kind < 9) author.Order(v1::Operation::EVICT, at).set_of(absl::StrCat("c", client));
+    if (kind == 9) author.Order(v1::Operation::BACKUP, at);
+  }
+}
+
+void AddLargeFiles(const Settings& settings, v1::Plan& plan) {
+  Author author(plan, kStateTimes);
+  for (uint64_t file = 0; file < settings.state_bytes / kLargeFileBytes; ++file) {
+    v1::Operation& write = author.Order(v1::Operation::SET, author.During(2, 50));
+    write.set_path(absl::StrCat("/large", file));
+    write.set_bytes(kLargeFileBytes);
+  }
+}
+
+// The other cell of the same name loses replicas, too.
+void StrikeStrangers(const Settings& settings, v1::Plan& plan) {
+  const auto is_stranger = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::STRANGER; };
+  if (!plan.maintenance() || std::none_of(plan.fault().begin(), plan.fault().end(), is_stranger)) return;
+  Author author(plan, kStrangerTimes);
+  for (Time at = kSecond; at < plan.duration_ns(); at += author.dice().In(1, 2 * settings.stranger_every)) {
+    const int64_t stranger = author.dice().In(1, FoundersOf(plan));
+    author.Act(v1::Fault::CRASH_PROCESS, 1, at).set_process(0, absl::StrCat("s", stranger));
+  }
+}
+
+// The history checkers assume a cell that starts empty and open to all.
+bool NeedsEmptyCell(const v1::Workload& workload) {
+  const v1::Operation::Kind kind = workload.kind();
+  const bool of_root = workload.prefix().empty() && (kind == v1::Operation::LIST || kind == v1::Operation::WATCH);
+  return of_root || kind == v1::Operation::SET_ACL || kind == v1::Operation::GRANT || kind == v1::Operation::MAKE_DIRECTORY;
+}
+
+}  // namespace
+
+void Operated(Dice& dice, Settings& settings, v1::Plan& /*plan*/) { settings.story = DrawStory(dice); }
+
+void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kOperator, kStoryDraw);
+  plan.set_maintenance(true);
+  const Story story = DrawStory(dice);
+  if (dice.Hit(300'000) && settings.story == Story::kNone) settings.story = story;
+  if (!more_replicas || plan.knobs().durability() != v1::Knobs::ALWAYS) settings.story = Story::kNone;
+  const Duration orders_every = dice.LogIn(kSecond / 2, 15 * kSecond);
+  if (dice.Hit(400'000)) settings.orders_every = orders_every;
+  const Duration change_every = dice.LogIn(kSecond / 2, 8 * kSecond);
+  const bool grows = dice.Hit(IsMistake(settings.story) ? 400'000 : 150'000);
+  const bool from_one = dice.Hit(IsMistake(settings.story) ? 1'000'000 : 300'000);
+  const auto restores = static_cast<uint32_t>(dice.In(1, 3));
+  const bool has_spare = dice.Hit(500'000);
+  if (settings.story != Story::kNone) {
+    settings.rotten_replicas = settings.replicas_away = settings.disks_lost_ppm = 0;
+    settings.stranger_every = settings.calm_every = 0;
+  }
+  if (settings.story == Story::kMoves || settings.story == Story::kAbsentFounder) {
+    settings.members_change_every = 0;
+  } else if (grows && more_replicas && settings.stranger_every == 0) {
+    settings.members_change_every = change_every;
+    settings.newcomers = 4;
+    if (from_one) plan.set_replicas(1);
+  }
+  if (settings.story == Story::kRestore) settings.spares = 3 * restores + 1;
+  if (IsMistake(settings.story)) settings.spares = 3;
+  const bool loses_replica = settings.story == Story::kAbsentFounder || settings.replicas_away > 0;
+  if (loses_replica && more_replicas && has_spare && settings.stranger_every == 0) settings.spares = 1;
+  DrawInstallation(settings, plan);
+}
+
+void AddOperator(const Settings& settings, v1::Plan& plan) {
+  if (settings.spares > 0) {
+    plan.set_founders(FoundersOf(plan));
+    plan.set_replicas(plan.replicas() + settings.spares);
+  }
+  AddStory(settings, plan);
+  AddOrders(settings, plan);
+  AddLargeFiles(settings, plan);
+  StrikeStrangers(settings, plan);
+  if (plan.operators() == 0) return;
+  auto& workloads = *plan.mutable_workload();
+  workloads.erase(std::remove_if(workloads.begin(), workloads.end(), NeedsEmptyCell), workloads.end());
+}
+
+}  // namespace bramah::sim

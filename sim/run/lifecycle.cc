@@ -1,0 +1,124 @@
+#include "sim/run/lifecycle.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/plan/plan.h"
+
+namespace bramah::sim {
+namespace {
+
+std::unique_ptr<OrderChecker> NewOrderChecker(const v1::Plan& plan, Reporter* reporter) {
+  std::set<std::string> operators;
+  for (uint32_t number = 1; number <= plan.operators(); ++number) operators.insert(absl::StrCat("c", number));
+  return std::make_unique<OrderChecker>(std::move(operators), reporter);
+}
+
+// The least real time that a replica's founding wait takes; nothing if its clock may jump.
+Duration FoundingWaitOf(const v1::Plan& plan) {
+  return plan.clocks_lie() || plan.clock_watch() ? 0 : ShrinkByDrift(plan.knobs().founding_wait_ns(), RhoOf(plan));
+}
+
+}  // namespace
+
+Lifecycle::Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers)
+    : plan_(plan),
+      nodes_(nodes),
+      checkers_(checkers),
+      clocks_(MakeClocks(plan)),
+      mistakes_(plan.replicas(), FoundingWaitOf(plan), checkers.reporter()),
+      lineage_(checkers.reporter()),
+      orders_(NewOrderChecker(plan, checkers.reporter())),
+      strangers_(std::make_unique<ReplicaCheckers>(std::vector<LocalClock>(plan.replicas()), true, checkers.reporter())) {
+  clocks_.resize(plan.replicas());
+}
+
+void Lifecycle::Booted(Time at, ProcessId process) {
+  if (process < plan_.replicas()) mistakes_.Booted(at, ReplicaId(process + 1));
+}
+
+void Lifecycle::Crashed(ProcessId process) {
+  if (process >= plan_.replicas()) return strangers_->Crashed(ReplicaId(process + 1 - plan_.replicas() - plan_.clients()));
+  mistakes_.Crashed(ReplicaId(process + 1));
+  if (restored_ != nullptr) restored_->Crashed(ReplicaId(process + 1));
+}
+
+void Lifecycle::Delivered(ProcessId from, ProcessId to, const Message& message) {
+  if (from < plan_.replicas() && to < plan_.replicas()) mistakes_.Delivered(ReplicaId(from + 1), ReplicaId(to + 1), message);
+}
+
+void Lifecycle::Stepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects) {
+  if (process >= plan_.replicas())
+    return strangers_->AfterStep(at, ReplicaId(process + 1 - plan_.replicas() - plan_.clients()), view);
+  const ReplicaId replica(process + 1);
+  mistakes_.AfterStep(at, replica, view, effects);
+  NoteFork(at);
+  if (forked()) return;
+  // By now every lease of the forked cell has run out.
+  if (view.phase == replica::Phase::kServing && std::exchange(excusing_, false)) checkers_.JudgeBeliefs(true);
+  if (restored_ != nullptr) restored_->AfterStep(at, replica, view);
+  lineage_.AfterStep(at, replica, view, effects);
+  orders_->AfterStep(at, replica, nodes_.ConfigOf(process).features, view, effects);
+  if (traffic_.has_value()) traffic_->AfterStep(at, replica, effects);
+}
+
+void Lifecycle::MessageLeft(Time at, ProcessId process, const Claim& claim) {
+  mistakes_.MessageLeft(at, ReplicaId(process + 1), claim);
+  NoteFork(at);
+}
+
+void Lifecycle::NoteFork(Time at) {
+  if (!forked() || excusing_) return;
+  excusing_ = true;
+  ++excuses_.undetectable_mistakes;
+  EndFirstCell(at);
+  checkers_.JudgeBeliefs(false);
+}
+
+void Lifecycle::EndFirstCell(Time at) {
+  if (std::exchange(first_cell_, false)) checkers_.EndCell(at);
+}
+
+void Lifecycle::Answered(Time at, ProcessId client, const v1::Outcome& outcome) {
+  if (outcome.session() != 0) principals_[SessionId(outcome.session())] = nodes_.PrincipalOf(client);
+  if (outcome.sessions_size() > 0 && !excusing_) orders_->Listed(at, nodes_.PrincipalOf(client), outcome);
+}
+
+// Of a command that began before a restore it is unknown which cell has answered.
+void Lifecycle::Ordered(Time at, ProcessId client, const Application::Order& order) {
+  if (excusing_ || order.began <= restored_at_) return;
+  orders_->Ended(at, nodes_.PrincipalOf(client), order.command, order.began, order.code,
+                 principals_[SessionId(order.command.other())]);
+}
+
+void Lifecycle::BackedUp(Time at, ProcessId client, Time began, v1::Code code, const backup::Backup* saved) {
+  if (excusing_) return;
+  orders_->Ended(at, nodes_.PrincipalOf(client), v1::Command(), began, code, "");
+  if (saved != nullptr) lineage_.BackedUp(at, began, saved->cell.id(), saved->meta.index);
+}
+
+void Lifecycle::Lifted() {
+  if (plan_.network().bytes_per_second() > 0) traffic_.emplace(checkers_.reporter());
+}
+
+void Lifecycle::Restored(Time at, uint32_t incarnation, const backup::Backup& from) {
+  EndFirstCell(at);
+  mistakes_.Restored();
+  restored_at_ = at;
+  restored_ = std::make_unique<ReplicaCheckers>(clocks_, !plan_.clocks_lie() && !plan_.clock_watch(), checkers_.reporter());
+  orders_ = NewOrderChecker(plan_, checkers_.reporter());
+  if (lineage_.Restored(at, incarnation, from.cell.id(), from.meta.index, from.cell.View().nodes)) ++excuses_.lossy_restores;
+}
+
+void Lifecycle::CheckMistakes(Time at, const World& world) {
+  mistakes_.CheckStopped(at, [&world](ReplicaId witness, ReplicaId replica) {
+    const replica::ServerView* const view = ServerAt(world, witness.value() - 1);
+    const auto is_it = [replica](const v1::Member& member) { return member.id() == replica.value(); };
+    return view != nullptr && view->ready &&
+           std::any_of(view->configuration->members().begin(), view->configuration->members().end(), is_it);
+  });
+}
+
+}  // namespace bramah::sim

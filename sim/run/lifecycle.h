@@ -1,0 +1,89 @@
+// Lifecycle: follows the cells of a run through founding, mistakes and restores. It decides which checkers see a replica's step,
+// and which violations are excused.
+//
+// The first cell has all checkers until it is restored or forked. A restored cell and a foreign one have those of their replicas.
+// What clients believe about locks, and what holds from one cell to the next, is checked throughout, except while a cell is
+// forked.
+#ifndef BRAMAH_SIM_RUN_LIFECYCLE_H_
+#define BRAMAH_SIM_RUN_LIFECYCLE_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/backup/backup.h"
+#include "sim/check/checkers.h"
+#include "sim/check/lineage_checker.h"
+#include "sim/check/mistake_checker.h"
+#include "sim/check/order_checker.h"
+#include "sim/check/replica_checkers.h"
+#include "sim/check/traffic_checker.h"
+#include "sim/plan/plan.pb.h"
+#include "sim/run/nodes.h"
+#include "sim/run/run.h"
+#include "sim/world/world.h"
+
+namespace bramah::sim {
+
+class Lifecycle {
+ public:
+  // All three outlive it.
+  Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers);
+
+  // ---- what the world reports; of replicas and strangers unless it says otherwise
+  void Booted(Time at, ProcessId process);
+  void Crashed(ProcessId process);
+  void Delivered(ProcessId from, ProcessId to, const Message& message);
+  // Before the checkers of the first cell see the step: it may end that cell.
+  void Stepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects);
+  void MessageLeft(Time at, ProcessId process, const Claim& claim);
+  // Of a client.
+  void Answered(Time at, ProcessId client, const v1::Outcome& outcome);
+  void Ordered(Time at, ProcessId client, const Application::Order& order);
+  // `saved`: null unless `code` is OK.
+  void BackedUp(Time at, ProcessId client, Time began, v1::Code code, const backup::Backup* saved);
+  // All faults have ended.
+  void Lifted();
+
+  // ---- what the operator does
+  void Erred(ProcessId replica, MistakeChecker::Mistake mistake) { mistakes_.Made(ReplicaId(replica + 1), mistake); }
+  // All replicas of the cell have been stopped, and `from` becomes the next cell.
+  void Restored(Time at, uint32_t incarnation, const backup::Backup& from);
+
+  // Faults have ended so long ago that every replica has met the others.
+  void CheckMistakes(Time at, const World& world);
+
+  // Whether Checkers still follows the replicas.
+  bool first_cell() const { return first_cell_; }
+  bool forked() const { return mistakes_.forked(); }
+  // The latest that was committed in the present cell; without members if none was.
+  const v1::Configuration& members() const { return orders_->committed(); }
+  const Excuses& excuses() const { return excuses_; }
+
+ private:
+  void NoteFork(Time at);
+  void EndFirstCell(Time at);
+
+  const v1::Plan& plan_;
+  Nodes& nodes_;
+  Checkers& checkers_;
+  std::vector<LocalClock> clocks_;  // of the replicas
+  MistakeChecker mistakes_;
+  LineageChecker lineage_;
+  std::unique_ptr<OrderChecker> orders_;       // of the present cell
+  std::unique_ptr<ReplicaCheckers> restored_;  // null: the present cell is the first
+  std::unique_ptr<ReplicaCheckers> strangers_;
+  std::optional<TrafficChecker> traffic_;  // none: messages may be lost or overtake
+  std::map<SessionId, std::string> principals_;
+  bool first_cell_ = true;
+  bool excusing_ = false;  // from a fork until a restored cell serves
+  Time restored_at_ = -1;
+  Excuses excuses_;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_RUN_LIFECYCLE_H_

@@ -1,0 +1,197 @@
+#include "sim/run/operator.h"
+
+#include <algorithm>
+#include <optional>
+#include <tuple>
+#include <utility>
+
+#include "core/base/check.h"
+#include "core/storage/inspection.h"
+#include "sim/base/decision.h"
+#include "sim/plan/plan.h"
+#include "sim/plan/streams.h"
+
+namespace bramah::sim {
+namespace {
+
+using Mistake = MistakeChecker::Mistake;
+
+Disk DiskAfter(const std::vector<FileOp>& ops) {
+  Disk disk;
+  std::vector<Blob> reads;
+  for (const FileOp& op : ops) BRAMAH_CHECK(!disk.Apply(op, &reads).has_value());
+  return disk;
+}
+
+// Everything is durable. The zeros at the end of a preallocated file are not written, which would be slow.
+Disk DiskWith(const std::map<FileId, std::string>& files) {
+  std::vector<FileOp> ops;
+  const auto add = [&ops](FileOp::Kind kind, FileId file) -> FileOp& {
+    FileOp& op = ops.emplace_back();
+    op.kind = kind;
+    op.file = file;
+    return op;
+  };
+  for (const auto& [file, bytes] : files) {
+    add(FileOp::kCreate, file);
+    add(FileOp::kZeroFill, file).length = bytes.size();
+    const size_t used =
+        file.kind == FileKind::kSegment ? std::min(bytes.size(), bytes.find_last_not_of('\0') + 1 + kSectorBytes) : bytes.size();
+    add(FileOp::kWrite, file).bytes = Blob(bytes.substr(0, used));
+    add(FileOp::kSyncData, file);
+  }
+  add(FileOp::kSyncDir, FileId());
+  return DiskAfter(ops);
+}
+
+storage::Inspection InspectFiles(const std::map<FileId, std::string>& files) {
+  std::vector<FileInfo> listed;
+  std::vector<Blob> contents;
+  for (const auto& [file, bytes] : files) {
+    listed.push_back({file, bytes.size()});
+    contents.emplace_back(bytes);
+  }
+  return storage::Inspect(listed, contents);
+}
+
+}  // namespace
+
+void Operator::Act(const v1::Fault& fault, ProcessId replica) {
+  if (fault.kind() == v1::Fault::UPGRADE) return Upgrade(replica, fault.for_ns());
+  if (fault.kind() == v1::Fault::WRONG_MEMBERS) return GiveWrongMembers(fault, replica);
+  if (fault.kind() == v1::Fault::EMPTY_DIRECTORY) return Lose(replica, fault.for_ns(), {}, Mistake::kEmptied);
+  if (fault.kind() == v1::Fault::COPY_DIRECTORY) copies_[replica] = FilesOf(replica);
+  if (fault.kind() == v1::Fault::ROLL_BACK && copies_[replica].contains({FileKind::kIdentity, 0})) {
+    Lose(replica, fault.for_ns(), copies_[replica], Mistake::kOlderCopy);
+  }
+  if (fault.kind() == v1::Fault::MOVE) {
+    moved_ = true;
+    world_.SetEndpoint(replica, EndpointOf(replica + 1, /*moved=*/true));
+    Readdress(replica, fault.for_ns());
+  }
+  if (fault.kind() == v1::Fault::RESTORE && !backups_.empty()) {
+    backup::Backup from;
+    BRAMAH_CHECK(!backup::Read(backups_[fault.amount() % backups_.size()], from).has_value());
+    Restore(std::move(from), replica, fault.for_ns());
+  }
+}
+
+void Operator::Upgrade(ProcessId replica, Duration down_for) {
+  world_.Restart(replica, down_for);
+  nodes_.ConfigOf(replica).features = ~uint64_t{0};
+}
+
+void Operator::Readdress(ProcessId replica, Duration down_for) {
+  world_.Restart(replica, down_for);
+  for (v1::Member& member : *nodes_.ConfigOf(replica).bootstrap.mutable_members())
+    member.set_endpoint(world_.EndpointAt(member.id() - 1));
+}
+
+void Operator::Lose(ProcessId replica, Duration down_for, const Files& files, Mistake mistake) {
+  erred_ = true;
+  world_.Restart(replica, down_for);
+  world_.ReplaceDisk(replica, DiskWith(files), /*lost=*/true);
+  lifecycle_.Erred(replica, mistake);
+}
+
+void Operator::GiveWrongMembers(const v1::Fault& fault, ProcessId replica) {
+  if (!IsEmpty(replica)) return;
+  erred_ = true;
+  misconfigured_.insert(replica);
+  world_.Restart(replica, fault.for_ns());
+  v1::Configuration& bootstrap = nodes_.ConfigOf(replica).bootstrap;
+  bootstrap.clear_members();
+  for (const std::string& name : fault.to()) {
+    v1::Member& member = *bootstrap.add_members();
+    member.set_id(static_cast<uint32_t>(std::stoul(name.substr(1))));
+    member.set_endpoint(name);
+  }
+  lifecycle_.Erred(replica, Mistake::kWrongMembers);
+}
+
+void Operator::Finish() {
+  for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
+    if (world_.GoneForGood(replica)) continue;
+    if (nodes_.ConfigOf(replica).features != ~uint64_t{0}) Upgrade(replica, 0);
+    if (moved_) Readdress(replica, 0);
+    if (!misconfigured_.contains(replica)) continue;
+    world_.Restart(replica, 0);
+    nodes_.ConfigOf(replica) = MakeServerConfig(plan_, ReplicaId(replica + 1));
+    lifecycle_.Erred(replica, Mistake::kNone);
+  }
+}
+
+void Operator::Restore(backup::Backup from, ProcessId founder, Duration at_once_after) {
+  for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
+    if (replica < founder || (replica > founder && !IsEmpty(replica))) world_.Restart(replica, kNever);
+  }
+  backup::Founder chosen = backup::NextFounder(from, restored_);
+  chosen.cell = "local";
+  chosen.id = ReplicaId(founder + 1);
+  chosen.endpoint = world_.EndpointAt(founder);
+  // A clock may be slow or fast by rho; twice that is allowed for.
+  const auto at_most = [this](Duration local) { return local + local / kMillion * 4 * RhoOf(plan_) + kMillisecond; };
+  const Duration down_for = at_once_after == 0 ? 0 : at_once_after + at_most(TimingOf(plan_).lease_max);
+  if (at_once_after != 0) chosen.wait = 0;
+  opens_at_ = world_.now() + down_for + at_most(chosen.wait);
+  restored_.push_back(chosen.incarnation);
+  world_.Restart(founder, down_for);
+  lifecycle_.Erred(founder, Mistake::kNone);
+  lifecycle_.Restored(world_.now(), chosen.incarnation, from);
+  const uint64_t seed = Draw(plan_.seed(), Stream::kRestore, founder, 0);
+  world_.ReplaceDisk(founder, DiskAfter(backup::Restore(std::move(from), chosen, seed)), /*lost=*/false);
+}
+
+bool Operator::NeedsRestore() const {
+  if (!erred_) return false;
+  const auto is_sound = [this](ReplicaId id) {
+    return !world_.GoneForGood(id.value() - 1) && !world_.HasLostDisk(id.value() - 1);
+  };
+  const auto can_go_on = [&](const v1::Configuration& members) {
+    const auto is_stuck = [&](const v1::Member& member) {
+      return member.seat() != v1::SEAT_VOTER && !is_sound(ReplicaId(member.id()));
+    };
+    return MayDecide(&members, world_.replicas(), is_sound) &&
+           std::none_of(members.members().begin(), members.members().end(), is_stuck);
+  };
+  if (lifecycle_.forked()) return true;
+  if (lifecycle_.members().members().empty()) return !MayDecide(nullptr, FoundersOf(plan_), is_sound);
+  // A later configuration is in force where it is in the log, committed or not.
+  for (const v1::Member& member : lifecycle_.members().members()) {
+    const replica::ServerView* const view = is_sound(ReplicaId(member.id())) ? ServerAt(world_, member.id() - 1) : nullptr;
+    if (view != nullptr && view->ready && view->configured_at > view->commit && !can_go_on(*view->configuration)) return true;
+  }
+  return !can_go_on(lifecycle_.members());
+}
+
+bool Operator::RestoreFromDirectory() {
+  std::optional<backup::Backup> best;
+  const auto rank = [](const backup::Backup& of) {
+    return std::tuple(of.configuration.incarnation(), of.meta.term, of.meta.index);
+  };
+  for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
+    backup::Backup found;
+    if (backup::OfReplica(InspectFiles(FilesOf(replica)), found).has_value() || found.cell.id() == 0) continue;
+    if (!best.has_value() || rank(found) > rank(*best)) best = std::move(found);
+  }
+  const ProcessId founder = world_.replicas() - 1;
+  if (!best.has_value() || backup::NextMember(*best).value() > founder + 1 || world_.GoneForGood(founder)) return false;
+  Restore(*std::move(best), founder, 0);
+  return true;
+}
+
+Operator::Files Operator::FilesOf(ProcessId replica) const {
+  Files files;
+  const Disk& disk = world_.DiskOf(replica);
+  for (const FileInfo& file : disk.List()) files[file.id] = disk.View(file.id).value_or("");
+  return files;
+}
+
+bool Operator::IsEmpty(ProcessId replica) const {
+  if (const replica::ServerView* const view = ServerAt(world_, replica); view != nullptr && view->ready)
+    return !view->log->last();
+  const storage::Inspection found = InspectFiles(FilesOf(replica));
+  return found.entries.empty() && !found.snapshot.has_value();
+}
+
+}  // namespace bramah::sim

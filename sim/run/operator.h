@@ -1,0 +1,69 @@
+// Operator: what the operator of a plan does to machines: upgrades, moves, restores and mistakes. Commands to a running cell go
+// through a client instead (sim/app/orders.cc).
+#ifndef BRAMAH_SIM_RUN_OPERATOR_H_
+#define BRAMAH_SIM_RUN_OPERATOR_H_
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/backup/backup.h"
+#include "sim/plan/plan.pb.h"
+#include "sim/run/lifecycle.h"
+#include "sim/run/nodes.h"
+#include "sim/world/world.h"
+
+namespace bramah::sim {
+
+class Operator {
+ public:
+  // All outlive the operator.
+  Operator(const v1::Plan& plan, World& world, Nodes& nodes, Lifecycle& lifecycle)
+      : plan_(plan), world_(world), nodes_(nodes), lifecycle_(lifecycle) {}
+
+  // Carries out a fault for which IsOfOperator holds.
+  void Act(const v1::Fault& fault, ProcessId replica);
+  // Keeps a backup file for a later restore.
+  void Keep(const std::string& file) { backups_.push_back(file); }
+  // When faults end: completes upgrades, corrects member lists, and gives all founders the present endpoints.
+  void Finish();
+
+  // Whether a mistake was made.
+  bool erred() const { return erred_; }
+  // Whether mistakes have left a cell that is forked, or that cannot go on with the replicas that it has.
+  bool NeedsRestore() const;
+  // Restores the cell on the last replica from the directory with the latest entry. False if no directory holds a cell.
+  bool RestoreFromDirectory();
+  // Before this instant the present cell does not serve.
+  Time opens_at() const { return opens_at_; }
+  // How many cells were restored.
+  size_t restores() const { return restored_.size(); }
+
+ private:
+  using Files = std::map<FileId, std::string>;
+
+  void Upgrade(ProcessId replica, Duration down_for);
+  void Readdress(ProcessId replica, Duration down_for);
+  void Restore(backup::Backup from, ProcessId founder, Duration at_once_after);
+  void Lose(ProcessId replica, Duration down_for, const Files& files, MistakeChecker::Mistake mistake);
+  void GiveWrongMembers(const v1::Fault& fault, ProcessId replica);
+  Files FilesOf(ProcessId replica) const;
+  bool IsEmpty(ProcessId replica) const;
+
+  const v1::Plan& plan_;
+  World& world_;
+  Nodes& nodes_;
+  Lifecycle& lifecycle_;
+  std::vector<std::string> backups_;
+  std::vector<uint32_t> restored_;  // their incarnations, as recorded beside the backups
+  std::map<ProcessId, Files> copies_;
+  std::set<ProcessId> misconfigured_;
+  bool moved_ = false;
+  bool erred_ = false;
+  Time opens_at_ = 0;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_RUN_OPERATOR_H_

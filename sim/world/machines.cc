@@ -1,0 +1,44 @@
+// What an operator can do to the machines and processes of a world.
+#include <utility>
+
+#include "sim/world/world.h"
+
+namespace bramah::sim {
+
+void World::Restart(ProcessId replica, Duration down_for) {
+  Host& host = *hosts_[replica];
+  host.stopped = host.stopped || down_for == kNever;
+  if (down_for != kNever) host.kept_down_until = now_ + down_for;
+  Crash(host, false, down_for);
+}
+
+void World::ReplaceDisk(ProcessId replica, Disk disk, bool lost) {
+  Host& host = *hosts_[replica];
+  host.disk = std::move(disk);
+  host.recovered_once = !host.disk.List().empty();
+  host.halted = false;
+  if (lost && !std::exchange(host.disk_lost, true) && observer_ != nullptr) observer_->DiskLost(now_, replica);
+}
+
+void World::SetEndpoint(ProcessId replica, const std::string& endpoint) {
+  for (const auto& host : hosts_) {
+    if (host->endpoint == endpoint) host->endpoint.clear();
+  }
+  hosts_[replica]->endpoint = endpoint;
+}
+
+bool World::Command(ProcessId client, const v1::Command& order) {
+  Host& host = *hosts_[client];
+  if (host.node == nullptr || !ApplicationAt(host).Command(order, now_)) return false;
+  GrantWishes(host);
+  return true;
+}
+
+// Not an input of the client library: the process does it beside its session.
+void World::BeginBackup(Host& host, const Application::Order& order) {
+  effects_.Clear();
+  host.node->BeginBackup(host.clock.ToLocal(now_), order, effects_);
+  CarryOut(host, effects_.ops().size());
+}
+
+}  // namespace bramah::sim
