@@ -1,15 +1,27 @@
 #include "net_real/metrics/http_listener.h"
 
+#include <event2/buffer.h>
+#include <event2/bufferevent.h>
+#include <event2/event.h>
+#include <event2/http.h>
+#include <event2/listener.h>
+#include <event2/thread.h>
+#include <sys/socket.h>
+
 #include <algorithm>
 #include <csignal>
-#include <string_view>
+#include <deque>
+#include <list>
 #include <system_error>
+#include <thread>
 #include <utility>
 #include <vector>
 
 #include "asio/io_context.hpp"
 #include "asio/ip/tcp.hpp"
-#include "civetweb.h"
+#include "asio/post.hpp"
+#include "asio/thread_pool.hpp"
+#include "net_real/base/clock.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/transport/listen_address.h"
 
@@ -18,9 +30,16 @@ namespace {
 
 using asio::ip::tcp;
 
-// Who connects and asks nothing has one thread to himself for so long.
-constexpr const char* kThreads = "16";
-constexpr const char* kRequestMilliseconds = "1000";
+// A response may wait for the replica's thread or for a disk.
+constexpr size_t kHttpThreads = 16;
+// Connections take descriptors from the replica. Each limit applies by itself.
+constexpr size_t kHttpReadingMax = 32;
+constexpr size_t kHttpPendingMax = 32;
+constexpr int kHttpBacklog = 128;
+constexpr Duration kHttpRequestWithin = kSecond;
+constexpr timeval kHttpSweepEvery{0, 500'000};
+constexpr int kHttpWriteSeconds = 5;
+constexpr ev_ssize_t kHttpRequestBytesMax = 16 << 10;
 
 Failure CannotAnswer(const std::string& endpoint, const std::string& why) {
   return {kExitConfig, "cannot_listen", "cannot answer HTTP on " + endpoint + ": " + why,
@@ -48,27 +67,124 @@ class WithoutSignals {
   sigset_t before_;
 };
 
-// What mg_start has against its settings, while this thread is in it.
-thread_local std::string* complaint = nullptr;
-
-// All other threads complain of what strangers send, who are told so.
-int OnComplaint(const mg_connection*, const char* text) {
-  if (complaint != nullptr && complaint->empty()) *complaint = text;
-  return 1;
-}
-
-void Send(mg_connection* conn, const HttpAnswer& answer, bool with_text) {
-  const std::string length = std::to_string(answer.text.size());
-  mg_response_header_start(conn, answer.status);
-  mg_response_header_add(conn, "Content-Type", "text/plain; version=0.0.4; charset=utf-8", -1);
-  mg_response_header_add(conn, "Content-Length", length.c_str(), -1);
-  mg_response_header_send(conn);
-  if (with_text) mg_write(conn, answer.text.data(), answer.text.size());
+void SendHttp(evhttp_request* request, const HttpAnswer& answer) {
+  evkeyvalq* const headers = evhttp_request_get_output_headers(request);
+  evhttp_add_header(headers, "Content-Type", "text/plain; version=0.0.4; charset=utf-8");
+  evhttp_add_header(headers, "Content-Length", std::to_string(answer.text.size()).c_str());
+  evhttp_add_header(headers, "Connection", "close");
+  if (evhttp_request_get_command(request) != EVHTTP_REQ_HEAD) {
+    evbuffer_add(evhttp_request_get_output_buffer(request), answer.text.data(), answer.text.size());
+  }
+  evhttp_send_reply(request, answer.status, nullptr, nullptr);
 }
 
 }  // namespace
 
-HttpListener::HttpListener(Answer answer) : answer_(std::move(answer)), server_(nullptr, mg_stop) {}
+// One thread runs libevent's HTTP server, and a pool computes the responses.
+class HttpListener::Loop {
+ public:
+  // `answer` is borrowed.
+  explicit Loop(const Answer& answer) : answer_(answer) {}
+  Loop(const Loop&) = delete;
+  ~Loop() {
+    if (!thread_.joinable()) return;
+    event_base_loopexit(base_.get(), nullptr);
+    thread_.join();
+  }
+
+  // Takes over the socket. False if descriptors or memory are lacking.
+  bool Start(tcp::acceptor& acceptor) {
+    static const bool kThreadSafe = evthread_use_pthreads() == 0;
+    if (kThreadSafe) base_.reset(event_base_new());
+    if (base_ == nullptr) return false;
+    http_.reset(evhttp_new(base_.get()));
+    sweep_.reset(event_new(base_.get(), -1, EV_PERSIST, OnSweep, this));
+    if (http_ == nullptr || sweep_ == nullptr) return false;
+    evhttp_bound_socket* const bound = evhttp_accept_socket_with_handle(http_.get(), acceptor.release());
+    if (bound == nullptr) return false;
+    listener_ = evhttp_bound_socket_get_listener(bound);
+    // Without descriptors, accepting would spin. The next sweep tries again.
+    evconnlistener_set_error_cb(listener_, [](evconnlistener* listener, void*) { evconnlistener_disable(listener); });
+    evhttp_set_timeout(http_.get(), kHttpWriteSeconds);
+    evhttp_set_max_headers_size(http_.get(), kHttpRequestBytesMax);
+    evhttp_set_max_body_size(http_.get(), kHttpRequestBytesMax);
+    evhttp_set_bevcb(http_.get(), OnConnection, this);
+    evhttp_set_gencb(http_.get(), OnRequest, this);
+    event_add(sweep_.get(), &kHttpSweepEvery);
+    thread_ = std::thread([this] { Run(); });
+    return true;
+  }
+
+ private:
+  struct Pending {
+    Loop* loop;
+    evhttp_request* request;
+    HttpAnswer answer;
+  };
+
+  void Run() {
+    event_base_dispatch(base_.get());
+    workers_.join();
+    event_base_loop(base_.get(), EVLOOP_NONBLOCK);  // the library keeps a request until it has a response
+    while (!reading_.empty()) StopReadingOldest();
+  }
+
+  // The extra reference keeps the descriptor from being reused while it is in `reading_`.
+  static bufferevent* OnConnection(event_base* base, void* self) {
+    Loop& loop = *static_cast<Loop*>(self);
+    if (loop.reading_.size() == kHttpReadingMax) loop.StopReadingOldest();
+    bufferevent* const connection = bufferevent_socket_new(base, -1, BEV_OPT_CLOSE_ON_FREE);
+    if (connection == nullptr) return nullptr;
+    bufferevent_incref(connection);
+    loop.reading_.emplace_back(Now() + kHttpRequestWithin, connection);
+    return connection;
+  }
+
+  // A request that has already arrived still gets its response.
+  void StopReadingOldest() {
+    bufferevent* const connection = reading_.front().second;
+    reading_.pop_front();
+    shutdown(bufferevent_getfd(connection), SHUT_RD);
+    bufferevent_decref(connection);
+  }
+
+  static void OnSweep(evutil_socket_t, short, void* self) {
+    Loop& loop = *static_cast<Loop*>(self);
+    while (!loop.reading_.empty() && loop.reading_.front().first <= Now()) loop.StopReadingOldest();
+    evconnlistener_enable(loop.listener_);
+  }
+
+  static void OnRequest(evhttp_request* request, void* self) {
+    Loop& loop = *static_cast<Loop*>(self);
+    const evhttp_cmd_type method = evhttp_request_get_command(request);
+    if (method != EVHTTP_REQ_GET && method != EVHTTP_REQ_HEAD) return SendHttp(request, {405, "only GET is answered here\n"});
+    if (loop.pending_.size() == kHttpPendingMax) return SendHttp(request, {503, "too many requests are in flight; try again\n"});
+    const char* const path = evhttp_uri_get_path(evhttp_request_get_evhttp_uri(request));
+    Pending* const pending = &loop.pending_.emplace_back(Pending{&loop, request, {}});
+    asio::post(loop.workers_, [&loop, pending, path = std::string(path == nullptr ? "" : path)] {
+      pending->answer = loop.answer_(path);
+      event_base_once(loop.base_.get(), -1, EV_TIMEOUT, OnAnswer, pending, nullptr);
+    });
+  }
+
+  static void OnAnswer(evutil_socket_t, short, void* done) {
+    const auto* const pending = static_cast<const Pending*>(done);
+    SendHttp(pending->request, pending->answer);
+    pending->loop->pending_.remove_if([pending](const Pending& other) { return &other == pending; });
+  }
+
+  const Answer& answer_;
+  std::unique_ptr<event_base, void (*)(event_base*)> base_{nullptr, event_base_free};
+  std::unique_ptr<evhttp, void (*)(evhttp*)> http_{nullptr, evhttp_free};
+  std::unique_ptr<event, void (*)(event*)> sweep_{nullptr, event_free};
+  evconnlistener* listener_ = nullptr;                 // owned by `http_`
+  std::deque<std::pair<Time, bufferevent*>> reading_;  // recent connections with their deadlines, oldest first
+  std::list<Pending> pending_;
+  asio::thread_pool workers_{kHttpThreads};
+  std::thread thread_;
+};
+
+HttpListener::HttpListener(Answer answer) : answer_(std::move(answer)) {}
 HttpListener::~HttpListener() = default;
 
 std::optional<Failure> HttpListener::Listen(const std::string& endpoint, bool exposed) {
@@ -78,44 +194,22 @@ std::optional<Failure> HttpListener::Listen(const std::string& endpoint, bool ex
   std::error_code error;
   const std::vector<tcp::endpoint> addresses = AddressesToListen(io, *parsed, error);
   if (error) return CannotAnswer(endpoint, error.message());
-  // Debian's civetweb knows no other.
   const auto address = std::find_if(addresses.begin(), addresses.end(), [](const auto& a) { return a.address().is_v4(); });
   if (address == addresses.end()) return CannotAnswer(endpoint, "it has no IPv4 address");
   if (!exposed && !address->address().is_loopback()) return HttpIsExposed(endpoint);
 
-  const std::string why = Start(address->address().to_string(), address->port());
-  return why.empty() ? std::nullopt : std::optional<Failure>(CannotAnswer(endpoint, why));
-}
-
-std::string HttpListener::Start(const std::string& host, uint16_t port) {
-  const std::string wanted = host + ":" + std::to_string(port);
-  const char* settings[] = {"listening_ports",    wanted.c_str(),       "num_threads", kThreads,
-                            "request_timeout_ms", kRequestMilliseconds, nullptr};
-  mg_callbacks callbacks{};
-  callbacks.begin_request = OnRequest;
-  callbacks.log_message = OnComplaint;
-  std::string why;
-  complaint = &why;
-  {
-    const WithoutSignals without_signals;
-    server_.reset(mg_start(&callbacks, this, settings));
-  }
-  complaint = nullptr;
-  if (server_ == nullptr) return why.empty() ? "no threads can be started" : why;
-  mg_server_port taken{};
-  mg_get_server_ports(server_.get(), 1, &taken);
-  address_ = host + ":" + std::to_string(taken.port);
-  return "";
-}
-
-int HttpListener::OnRequest(mg_connection* conn) {
-  const auto* const listener = static_cast<const HttpListener*>(mg_get_user_context_data(conn));
-  const mg_request_info& request = *mg_get_request_info(conn);
-  const std::string_view method = request.request_method;
-  HttpAnswer answer{405, "only GET is answered here\n"};
-  if (method == "GET" || method == "HEAD") answer = listener->answer_(request.local_uri == nullptr ? "" : request.local_uri);
-  Send(conn, answer, method != "HEAD");
-  return answer.status;
+  tcp::acceptor acceptor(io);
+  acceptor.open(address->protocol(), error);
+  if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
+  if (!error) acceptor.bind(*address, error);
+  if (!error) acceptor.listen(kHttpBacklog, error);
+  if (!error) acceptor.native_non_blocking(true, error);
+  if (error) return CannotAnswer(endpoint, error.message());
+  address_ = FormatEndpoint({address->address().to_string(), acceptor.local_endpoint(error).port()});
+  const WithoutSignals without_signals;
+  loop_ = std::make_unique<Loop>(answer_);
+  if (loop_->Start(acceptor)) return std::nullopt;
+  return CannotAnswer(endpoint, "descriptors or memory are lacking");
 }
 
 }  // namespace bramah::net_real

@@ -1,17 +1,14 @@
 // HttpListener: answers HTTP requests on threads of its own. For those who look after a process, not for its clients.
+// A connection that sends no request occupies no thread, and is closed after a second or to make room for a newer one.
 #ifndef BRAMAH_NET_REAL_METRICS_HTTP_LISTENER_H_
 #define BRAMAH_NET_REAL_METRICS_HTTP_LISTENER_H_
 
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 
 #include "net_real/base/failure.h"
-
-struct mg_connection;
-struct mg_context;
 
 namespace bramah::net_real {
 
@@ -36,14 +33,11 @@ class HttpListener {
   const std::string& address() const { return address_; }
 
  private:
-  // What the library has against it; empty: nothing.
-  std::string Start(const std::string& host, uint16_t port);
-  // Called by the library, which knows this object by its address.
-  static int OnRequest(mg_connection* conn);
+  class Loop;
 
   const Answer answer_;
   std::string address_;
-  std::unique_ptr<mg_context, void (*)(mg_context*)> server_;  // last: its threads use `answer_`
+  std::unique_ptr<Loop> loop_;  // last: its threads use `answer_`
 };
 
 }  // namespace bramah::net_real

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "gtest/gtest.h"
+#include "net_real/base/clock.h"
 #include "net_real/testing/http_exchange.h"
 
 namespace bramah::net_real {
@@ -48,12 +49,21 @@ TEST_F(HttpListenerTest, GoesOnWhateverStrangersSend) {
   }
 }
 
-TEST_F(HttpListenerTest, AHundredWhoSayNothingHoldNobodyUpForLong) {
+TEST_F(HttpListenerTest, ConnectionsWithoutARequestDelayNoResponseAndAreClosed) {
   ASSERT_NO_FATAL_FAILURE(Listen());
   asio::io_context io;
   std::vector<asio::ip::tcp::socket> idle;
-  for (int i = 0; i < 100; ++i) idle.push_back(ConnectTo(io, listener_.address()));
+  for (int i = 0; i < 100; ++i) {
+    idle.push_back(ConnectTo(io, listener_.address()));
+    if (i % 2 == 0) asio::write(idle.back(), asio::buffer("G", 1));
+  }
+  const Time asked = Now();
   EXPECT_TRUE(Answers());
+  EXPECT_LT(Now() - asked, 3 * kSecond) << "waiting for 16 of them at a time would take six seconds";
+  std::string rest;
+  std::error_code closed;
+  asio::read(idle.back(), asio::dynamic_buffer(rest), closed);
+  EXPECT_EQ(closed, asio::error::eof);
 }
 
 TEST_F(HttpListenerTest, SaysWhyItCannotListen) {
