@@ -25,10 +25,15 @@ client::ClientConfig ConfigOf(const ClientOptions& options) {
 
 }  // namespace
 
-class RealClient::Host : public Node {
+class RealClient::Host : public Node, public std::enable_shared_from_this<Host> {
  public:
   Host(asio::io_context& io, ClientOptions options)
-      : Node(io), options_(std::move(options)), handshakes_(io, Handshakes::Where::kHere), config_(ConfigOf(options_)), core_(&config_) {
+      : Node(io),
+        loop_(io),
+        options_(std::move(options)),
+        handshakes_(io, Handshakes::Where::kHere),
+        config_(ConfigOf(options_)),
+        core_(&config_) {
     if (options_.tls != nullptr) Encrypt(EncryptionOf(options_.tls, &handshakes_));
   }
 
@@ -60,6 +65,17 @@ class RealClient::Host : public Node {
   void Step(Time now, const Input& input, Effects& out) override {
     core_.Step(now, input, out);
     if (options_.on_step != nullptr) options_.on_step();
+    if (options_.tls == nullptr || now < next_trust_check_) return;
+    next_trust_check_ = now + TlsDirectory::kLookEvery;
+    Post(loop_, shared_from_this(), [](Host& self) { self.CloseDisowned(); });  // steps do not nest
+  }
+
+  // Expiry is left to the replicas, which may have a grace period.
+  void CloseDisowned() {
+    options_.tls->Refresh(Now());
+    DismissIf([this](const TlsIdentity* peer, bool) {
+      return std::string(peer != nullptr && options_.tls->current().Disowns(*peer) ? "no longer trusted" : "");
+    });
   }
 
   void OnReply(CallId call, const v1::Outcome& outcome) override {
@@ -76,10 +92,12 @@ class RealClient::Host : public Node {
 
   void OnPeer(const v1::Hello& hello) override { peer_cell_ = hello.cell(); }
 
+  asio::io_context& loop_;
   const ClientOptions options_;
   Handshakes handshakes_;
   const client::ClientConfig config_;
   client::Client core_;
+  Time next_trust_check_ = 0;
   uint64_t next_call_ = 1;
   std::map<CallId, std::function<void(const v1::Outcome&)>> answers_;
   std::string peer_cell_;

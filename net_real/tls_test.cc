@@ -17,11 +17,15 @@
 #include "asio/read.hpp"
 #include "asio/write.hpp"
 #include "gtest/gtest.h"
+#include "core/wire/frame.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/client.h"
 #include "net_real/query/status.h"
 #include "net_real/testing/authority.h"
+#include "net_real/testing/external_ca.h"
 #include "net_real/testing/real_cell.h"
+#include "net_real/tls/certificate.h"
+#include "net_real/tls/tls_context.h"
 #include "net_real/tls/tls_directory.h"
 #include "net_real/tls/tls_filter.h"
 
@@ -149,6 +153,10 @@ TEST_F(TlsTest, ADataDirectoryThatOthersMayEnterIsRefusedAndWithoutTlsWarnedOf) 
   EXPECT_EQ(refused->code, "open_directory");
   chmod(options.directory.c_str(), 0700);
   EXPECT_FALSE(RealServer(options).Prepare().has_value());
+  chmod(options.directory.c_str(), 02770);  // as Kubernetes leaves it for a pod's fsGroup
+  EXPECT_FALSE(RealServer(options).Prepare().has_value());
+  chmod(options.directory.c_str(), 02775);
+  EXPECT_TRUE(RealServer(options).Prepare().has_value());
 }
 
 TEST_F(TlsTest, WhileBothAreTakenItIsKnownWhoComesInPlaintext) {
@@ -232,6 +240,83 @@ TEST_F(TlsTest, HalfAHandshakeHoldsNobodyUp) {
     asio::write(halves.back(), asio::buffer(first, i % 2 == 0 ? first.size() : 7));
   }
   EXPECT_EQ(Try(Of("ann")), "OK");
+}
+
+TEST_F(TlsTest, AReplicaWithoutTlsIsToldFromOneThatIsDown) {
+  ASSERT_NO_FATAL_FAILURE(Start(1, [](ServerOptions&) {}));
+  const ReplicaStatus plain = AskStatus(endpoints_, kDeadline, Of("ann")).front();
+  EXPECT_FALSE(plain.reachable);
+  EXPECT_TRUE(plain.speaks_no_tls) << plain.refusal;
+  Stop(1);
+  EXPECT_FALSE(AskStatus(endpoints_, kDeadline, Of("ann")).front().speaks_no_tls);
+}
+
+// An external CA may issue client certificates that are valid for servers too.
+TEST_F(TlsTest, AStatusQueryDoesNotTakeAUserForAReplica) {
+  const ExternalCertificate root = ExternalCa("root", nullptr);
+  const ExternalCertificate eve = ExternalLeaf("URI:bramah://demo/principal/eve", root);
+  std::shared_ptr<SSL_CTX> context;
+  ASSERT_EQ(MakeTlsContext({eve.KeyPem() + eve.Pem(), root.Pem() + authority_.certificate()}, &context), "");
+  asio::ip::tcp::acceptor port(io_, {asio::ip::address_v4::loopback(), 0});
+  std::thread impostor([&] {
+    asio::ip::tcp::socket socket = port.accept();
+    TlsFilter filter(context.get(), TlsFilter::End::kAccepts);
+    v1::Hello hello;
+    hello.set_version(1);
+    hello.set_role(v1::Hello::SERVER);
+    hello.set_member(1);
+    std::string frames;
+    EncodeFrame(MessageKind::kHello, hello, &frames);
+    EncodeFrame(MessageKind::kStatusReply, v1::StatusReply(), &frames);
+    filter.Seal(frames);
+    std::string input(4096, '\0');
+    for (std::error_code closed; !closed;) {
+      const size_t got = socket.read_some(asio::buffer(input), closed);
+      filter.Open({input.data(), got}, [](std::string_view) { return true; });
+      if (!closed) asio::write(socket, asio::buffer(filter.Sealed()), closed);
+    }
+  });
+  const std::string ann = MakeDirectory({"demo", 0, "ann"});
+  Write(ann + "/ca.pem", root.Pem() + authority_.certificate());
+  const ReplicaStatus status = AskStatus({"127.0.0.1:" + std::to_string(port.local_endpoint().port())}, kDeadline, Open(ann))[0];
+  impostor.join();
+  EXPECT_FALSE(status.reachable);
+  EXPECT_TRUE(status.refusal.starts_with("the peer's certificate is not that of the replica")) << status.refusal;
+}
+
+// One cell for three cases, because each waits for the next check of the files.
+TEST_F(TlsTest, WithdrawnTrustEndsOpenConnectionsOnBothSides) {
+  const TestAuthority former;
+  const std::string both = authority_.certificate() + former.certificate();
+  const std::string self = authority_.Issue({"demo", 1, ""});
+  tls_ = Of("operator");
+  ASSERT_NO_FATAL_FAILURE(Start(1, [&](ServerOptions& options) {
+    options.cell = "demo";
+    options.lease = 2 * kSecond;
+    options.keepalive_margin = kSecond;
+    options.tls = MakeDirectory({"demo", 1, ""});
+    Write(options.tls + "/self.pem", self);
+    Write(options.tls + "/ca.pem", both);
+  }));
+  const std::string eve = MakeDirectory({"demo", 0, "eve"});
+  Write(eve + "/self.pem", former.Issue({"demo", 0, "eve"}));
+  Write(eve + "/ca.pem", both);
+  const std::string bob = MakeDirectory({"demo", 0, "bob"});
+  std::vector<std::unique_ptr<RealClient>> clients;
+  for (const std::string& directory : {eve, bob, MakeDirectory({"demo", 0, "ann"})}) {
+    ClientOptions options;
+    options.endpoints = endpoints_;
+    options.tls = Open(directory);
+    v1::Command open;
+    open.set_kind(v1::OPEN_SESSION);
+    ASSERT_EQ(clients.emplace_back(std::make_unique<RealClient>(io_, std::move(options)))->Call(open, kDeadline).code(), v1::OK);
+  }
+  Write(options(1).tls + "/ca.pem", authority_.certificate());
+  Write(bob + "/revoked", SerialOf(CertificatesOf(self).found.at(0).get()));
+  const auto active = [&clients](size_t i) { return clients[i]->view().state == SessionState::kActive; };
+  EXPECT_TRUE(Until([&] { return !active(0); })) << "the replica no longer trusts her CA";
+  EXPECT_TRUE(Until([&] { return !active(1); })) << "he no longer trusts the replica";
+  EXPECT_TRUE(Until([&] { return active(2); }));
 }
 
 }  // namespace

@@ -2,7 +2,6 @@
 
 #include <openssl/x509v3.h>
 
-#include <algorithm>
 #include <cstddef>
 #include <ctime>
 #include <vector>
@@ -10,7 +9,7 @@
 #include "bramah/internal/command_line/text.h"
 #include "net_real/tls/certificate.h"
 #include "net_real/tls/openssl_ptr.h"
-#include "net_real/tls/tls_name.h"
+#include "net_real/tls/tls_identity.h"
 
 namespace bramah::cli {
 namespace {
@@ -18,17 +17,10 @@ namespace {
 using nlohmann::ordered_json;
 using std::chrono::system_clock;
 
-// One principal may have names in several cells.
-std::string KindOf(X509* certificate, const std::vector<std::string>& uris) {
+std::string KindOf(X509* certificate) {
   if (X509_check_ca(certificate) == 1) return "ca";
-  const std::optional<net_real::TlsName> first = uris.empty() ? std::nullopt : net_real::ParseTlsName(uris[0]);
-  if (!first.has_value()) return "other";
-  if (first->replica != 0) return uris.size() == 1 ? "replica" : "other";
-  const bool one = std::all_of(uris.begin(), uris.end(), [&first](const std::string& uri) {
-    const std::optional<net_real::TlsName> name = net_real::ParseTlsName(uri);
-    return name.has_value() && name->replica == 0 && name->principal == first->principal;
-  });
-  return one ? "principal" : "other";
+  const net_real::TlsIdentity identity = net_real::IdentityOf(certificate);
+  return identity.cells.empty() ? "other" : identity.replica != 0 ? "replica" : "principal";
 }
 
 std::string IssuerOf(const X509* certificate) {
@@ -59,7 +51,7 @@ ordered_json JsonOfCertificate(X509* certificate, system_clock::time_point now) 
     const seconds left = std::chrono::floor<seconds>(*end) - std::chrono::floor<seconds>(now);
     days = std::chrono::floor<std::chrono::days>(left).count();
   }
-  return {{"kind", KindOf(certificate, uris)},
+  return {{"kind", KindOf(certificate)},
           {"uris", uris},
           {"issuer", IssuerOf(certificate)},
           {"serial", net_real::SerialOf(certificate)},

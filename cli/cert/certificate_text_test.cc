@@ -54,7 +54,7 @@ TEST_F(CertificateTextTest, OnePrincipalMayBeKnownToSeveralCells) {
   EXPECT_EQ(Described("URI:bramah://a/replica/2")["kind"], "replica");
   for (const char* names :
        {"URI:bramah://a/principal/ann,URI:bramah://b/principal/eve", "URI:bramah://a/replica/2,URI:bramah://b/replica/2",
-        "URI:bramah://a/principal/ann,URI:https://b", "URI:https://b", "DNS:a"}) {
+        "URI:bramah://a/principal/ann,URI:bramah://b", "URI:https://b", "DNS:a"}) {
     EXPECT_EQ(Described(names)["kind"], "other") << names;
   }
 }

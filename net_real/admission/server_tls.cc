@@ -85,14 +85,25 @@ void ServerTls::WarnOfEnd(system_clock::time_point now) {
     }
   }
   if (std::exchange(warned_, step) == step || !step.has_value()) return;
-  if (*step > 0) return tell_("warning: this replica's certificate ends in less than " + std::to_string(*step) + " days; renew it");
-  tell_("error: this replica's certificate has ended; renew it: clients refuse it, and so do replicas without days of grace");
+  const std::string& issuer = directory_.current().self.expiring_issuer;
+  const std::string what = issuer.empty() ? "this replica's certificate" : "the CA " + issuer + " in this replica's chain";
+  if (*step > 0) return tell_("warning: " + what + " ends in less than " + std::to_string(*step) + " days; renew it");
+  tell_("error: " + what + " has ended; renew it: clients refuse it, and so do replicas" +
+        (issuer.empty() ? " without days of grace" : ""));
 }
 
 std::string ServerTls::Judge(const TlsIdentity& peer, system_clock::time_point now) const {
   if (directory_.current().revoked.contains(peer.serial)) return "this side's certificate has been revoked; issue another one";
+  if (!directory_.current().Trusts(peer.authority)) {
+    return "the peer no longer trusts the CA of this side's certificate; connect with a certificate of a trusted CA";
+  }
+  if (now > peer.issuers_end) return "a CA in the chain of this side's certificate has expired; renew that CA, and connect again";
   const std::chrono::days grace = peer.replica == 0 ? std::chrono::days(0) : grace_;
   return now - grace > peer.end ? "this side's certificate has ended; renew it, and connect again" : "";
+}
+
+bool ServerTls::IsBetterMaster(const TlsIdentity& peer, system_clock::time_point now) const {
+  return now > directory_.current().self.end && peer.replica != 0 && now <= peer.end && !directory_.current().Disowns(peer);
 }
 
 std::string ServerTls::JudgePlaintext(bool dialled) const {

@@ -48,7 +48,9 @@ class ServerTls {
   void Look(std::chrono::system_clock::time_point now);
   // Why the owner of that certificate may not stay connected, cause and remedy; empty: he may.
   std::string Judge(const TlsIdentity& peer, std::chrono::system_clock::time_point now) const;
-  // The same of somebody whose connection nothing encrypts; `dialled`: by this replica.
+  // Whether `peer` is a replica that clients accept while they reject this one, whose certificate has expired.
+  bool IsBetterMaster(const TlsIdentity& peer, std::chrono::system_clock::time_point now) const;
+  // The same as Judge, of somebody whose connection nothing encrypts; `dialled`: by this replica.
   std::string JudgePlaintext(bool dialled) const;
 
   // `asker`, who wants to know, is not counted among those who come in plaintext.

@@ -32,6 +32,13 @@ class ServerTlsTest : public testing::Test {
     tls_.Look(system_clock::now() + time);
     return lines_;
   }
+  // A principal with a valid certificate of the trusted CA.
+  TlsIdentity Peer() const {
+    TlsIdentity peer;
+    peer.authority = Sha256Of(CertificatesOf(authority_.certificate()).found.at(0).get());
+    peer.end = system_clock::now() + 200 * kDay;
+    return peer;
+  }
   static v1::Hello Client(const std::string& principal) {
     v1::Hello hello;
     hello.set_role(v1::Hello::CLIENT);
@@ -65,7 +72,7 @@ TEST_F(ServerTlsTest, WarnsBeforeTheCertificateEndsAndComplainsEveryHourAfterwar
 TEST_F(ServerTlsTest, LiveConnectionsEndWithTheirCertificates) {
   Open(std::chrono::days(7));
   const auto now = system_clock::now();
-  TlsIdentity peer;
+  TlsIdentity peer = Peer();
   peer.end = now - std::chrono::hours(1);
   EXPECT_EQ(tls_.Judge(peer, now), "this side's certificate has ended; renew it, and connect again");
   peer.replica = 2;
@@ -75,7 +82,7 @@ TEST_F(ServerTlsTest, LiveConnectionsEndWithTheirCertificates) {
 
 TEST_F(ServerTlsTest, NewFilesRevokeThoseWhoAreConnected) {
   Open();
-  TlsIdentity ann;
+  TlsIdentity ann = Peer();
   ann.serial = "0B";
   ann.end = system_clock::now() + kDay;
   EXPECT_EQ(tls_.Judge(ann, system_clock::now()), "");
@@ -126,6 +133,36 @@ TEST_F(ServerTlsTest, WhoAsksIsNotCounted) {
   EXPECT_EQ(state.plaintext_size(), 0);
   ASSERT_EQ(state.trusted_size(), 1);
   EXPECT_EQ(state.authority(), state.trusted(0).sha256());
+}
+
+TEST_F(ServerTlsTest, RemovingACaEndsTheConnectionsOfItsCertificates) {
+  Open();
+  EXPECT_EQ(tls_.Judge(Peer(), system_clock::now()), "");
+  const TestAuthority next;
+  Write("self.pem", next.Issue({"demo", 1, ""}));
+  Write("ca.pem", next.certificate());
+  LookAfter(std::chrono::hours(0));
+  EXPECT_NE(tls_.Judge(Peer(), system_clock::now()).find("no longer trusts the CA"), std::string::npos);
+}
+
+TEST_F(ServerTlsTest, TheGracePeriodDoesNotCoverAnExpiredCa) {
+  Open(std::chrono::days(7));
+  TlsIdentity peer = Peer();
+  peer.replica = 2;
+  peer.end = peer.issuers_end = system_clock::now() - kDay;
+  EXPECT_NE(tls_.Judge(peer, system_clock::now()).find("a CA in the chain"), std::string::npos);
+}
+
+TEST_F(ServerTlsTest, AnExpiredReplicaPrefersAValidOneAsMaster) {
+  Open(std::chrono::days(7));
+  const auto expired = system_clock::now() + 101 * kDay;
+  TlsIdentity peer = Peer();
+  EXPECT_FALSE(tls_.IsBetterMaster(peer, expired)) << "a client";
+  peer.replica = 2;
+  EXPECT_TRUE(tls_.IsBetterMaster(peer, expired));
+  EXPECT_FALSE(tls_.IsBetterMaster(peer, system_clock::now())) << "this one is still valid";
+  peer.end = expired - kDay;
+  EXPECT_FALSE(tls_.IsBetterMaster(peer, expired)) << "both have expired";
 }
 
 }  // namespace

@@ -37,7 +37,8 @@ class Directory {
   // The files a replica may own, in order of id, as Open found them. Others are ignored, so an operator may leave notes.
   const std::vector<FileInfo>& List() const { return files_; }
 
-  // Whether other users of this machine may do anything there.
+  // Whether other users of this machine may do anything there. A group of this process does not count if the directory is
+  // set-group-ID: Kubernetes grants that to a pod's `fsGroup` at every mount.
   bool IsOpenToOthers() const;
 
   int fd() const { return fd_; }

@@ -6,6 +6,7 @@
 #include "asio/io_context.hpp"
 #include "core/wire/frame.h"
 #include "net_real/query/visitor.h"
+#include "net_real/tls/tls_filter.h"
 #include "net_real/transport/connection.h"
 
 namespace bramah::net_real {
@@ -14,8 +15,8 @@ namespace {
 // Connection ids are positions in `answers`, counted from 1.
 class Asker : public ConnectionOwner {
  public:
-  Asker(const std::vector<std::string>& endpoints, std::shared_ptr<TlsDirectory> tls)
-      : visitor_(io_, std::move(tls)), answers_(endpoints.size()), pending_(endpoints.size()) {
+  Asker(const std::vector<std::string>& endpoints, std::shared_ptr<TlsDirectory> tls, const std::string& principal)
+      : visitor_(io_, std::move(tls), principal), answers_(endpoints.size()), pending_(endpoints.size()) {
     for (size_t i = 0; i < endpoints.size(); ++i) {
       answers_[i].endpoint = endpoints[i];
       connections_.push_back(visitor_.Visit(ConnId(i + 1), endpoints[i], this));
@@ -57,7 +58,9 @@ class Asker : public ConnectionOwner {
 
   void OnWritable(ConnId) override {}
   void OnDown(ConnId conn, CloseReason) override {
-    if (visitor_.refusal() != nullptr) answers_[conn.value() - 1].refusal = visitor_.refusal()->reason();
+    ReplicaStatus& answer = answers_[conn.value() - 1];
+    if (visitor_.refusal() != nullptr) answer.refusal = visitor_.refusal()->reason();
+    answer.speaks_no_tls = answer.refusal == kPeerSpeaksNoTls;
     Finish();
   }
 
@@ -74,8 +77,9 @@ class Asker : public ConnectionOwner {
 
 }  // namespace
 
-std::vector<ReplicaStatus> AskStatus(const std::vector<std::string>& endpoints, Duration timeout, std::shared_ptr<TlsDirectory> tls) {
-  return Asker(endpoints, std::move(tls)).Run(timeout);
+std::vector<ReplicaStatus> AskStatus(const std::vector<std::string>& endpoints, Duration timeout, std::shared_ptr<TlsDirectory> tls,
+                                     const std::string& principal) {
+  return Asker(endpoints, std::move(tls), principal).Run(timeout);
 }
 
 }  // namespace bramah::net_real

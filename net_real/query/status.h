@@ -20,12 +20,13 @@ struct ReplicaStatus {
   std::string cell;
   v1::StatusReply reply;
   std::string refusal;  // why it did not answer, if it said so: cause, "; " and what to do
+  bool speaks_no_tls = false;  // it was asked with TLS and responded in plaintext; `refusal` says so too
 };
 
 // One answer per endpoint, in their order. Blocks until all have answered or failed, at most `timeout`.
-// `tls` says who asks; null: nothing is encrypted.
+// `tls` says who asks; null: nothing is encrypted, and the request claims to be from `principal`.
 std::vector<ReplicaStatus> AskStatus(const std::vector<std::string>& endpoints, Duration timeout,
-                                     std::shared_ptr<TlsDirectory> tls = nullptr);
+                                     std::shared_ptr<TlsDirectory> tls = nullptr, const std::string& principal = "");
 
 }  // namespace bramah::net_real
 

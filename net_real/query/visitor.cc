@@ -15,6 +15,7 @@ Visitor::Visitor(asio::io_context& io, std::shared_ptr<TlsDirectory> tls, const 
   hello_.set_features(v1::FEATURE_FAREWELL);
   hello_.set_process_id(static_cast<uint64_t>(getpid()));
   hello_.set_principal(principal);
+  share_->only_replicas = true;
   if (tls == nullptr) return;
   hello_.set_principal(tls->current().self.principal);
   share_->encryption = EncryptionOf(std::move(tls), &handshakes_);

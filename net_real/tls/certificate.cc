@@ -6,9 +6,12 @@
 #include <openssl/x509v3.h>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <ctime>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "net_real/tls/openssl_ptr.h"
 
 namespace bramah::net_real {
@@ -57,6 +60,33 @@ std::string SerialOf(const X509* certificate) {
   const OpensslPtr<BIGNUM, BN_free> number(ASN1_INTEGER_to_BN(X509_get0_serialNumber(certificate), nullptr));
   const OpensslPtr<char, FreeText> digits(number == nullptr ? nullptr : BN_bn2hex(number.get()));
   return digits == nullptr ? "" : digits.get();
+}
+
+std::optional<std::string> ParseSerial(std::string_view text) {
+  std::string digits = absl::AsciiStrToUpper(std::string(text));
+  for (const std::string_view prefix : {"SERIAL=", "0X"}) {
+    if (digits.starts_with(prefix)) digits.erase(0, prefix.size());
+  }
+  std::erase(digits, ':');
+  if (digits.empty() || digits.find_first_not_of("0123456789ABCDEF") != std::string::npos) return std::nullopt;
+  digits.erase(0, digits.find_first_not_of('0'));
+  return digits.empty() || digits.size() % 2 == 1 ? "0" + digits : digits;
+}
+
+std::string Sha256Of(const X509* certificate) {
+  const QuietErrors quiet;
+  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+  unsigned size = 0;
+  X509_digest(certificate, EVP_sha256(), digest.data(), &size);
+  return absl::BytesToHexString({reinterpret_cast<const char*>(digest.data()), size});
+}
+
+std::string NameOfCa(const X509* certificate) {
+  const std::vector<std::string> uris = UrisOf(certificate);
+  if (!uris.empty()) return uris.front();
+  std::array<char, 256> name{};
+  X509_NAME_oneline(X509_get_subject_name(certificate), name.data(), static_cast<int>(name.size()));
+  return name.data();
 }
 
 std::optional<system_clock::time_point> EndOf(const X509* certificate) { return PointOf(X509_get0_notAfter(certificate)); }

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace bramah::net_real {
@@ -17,6 +18,16 @@ std::vector<std::string> UrisOf(const X509* certificate);
 
 // Upper-case hexadecimal digits, two for each byte, as in the file `revoked` and in what `openssl x509 -serial` shows.
 std::string SerialOf(const X509* certificate);
+
+// The serial number `text` in the form of SerialOf. Accepts hexadecimal digits of either case, with or without leading zeros,
+// colons and a prefix "0x" or "serial=".
+std::optional<std::string> ParseSerial(std::string_view text);
+
+// Its SHA-256 fingerprint, in lower-case hexadecimal digits.
+std::string Sha256Of(const X509* certificate);
+
+// A name for messages about a CA: its first URI, else its subject. Any bytes.
+std::string NameOfCa(const X509* certificate);
 
 // The last and the first second in which it is valid; nothing if what stands there is no time. What is beyond the range of a time
 // point, which ends in the year 2262, becomes the end of that range.

@@ -2,6 +2,7 @@
 
 #include <openssl/err.h>
 #include <openssl/x509.h>
+#include <openssl/x509v3.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -79,16 +80,49 @@ void SetRules(SSL_CTX* context) {
   SSL_CTX_set_alpn_protos(context, reinterpret_cast<const unsigned char*>(offer.data()), static_cast<unsigned>(offer.size()));
 }
 
+// Files list a chain in either order, so the own certificate is the one that matches the key.
+void MoveOwnToFront(const EVP_PKEY* key, std::vector<X509Ptr>& chain) {
+  const auto matches = [key](const X509Ptr& certificate) { return X509_check_private_key(certificate.get(), key) == 1; };
+  const auto own = std::find_if(chain.begin(), chain.end(), matches);
+  ERR_clear_error();
+  if (own != chain.end()) std::rotate(chain.begin(), own, own + 1);
+}
+
+// OpenSSL trusts only roots by default. That stays so if every CA is listed with its root, whose constraints then apply.
+void TrustAuthorities(const std::vector<X509Ptr>& trusted, X509_STORE* store) {
+  for (const X509Ptr& ca : trusted) {
+    X509_STORE_add_cert(store, ca.get());
+    const auto issued = [&ca](const X509Ptr& other) { return X509_check_issued(other.get(), ca.get()) == X509_V_OK; };
+    if (std::none_of(trusted.begin(), trusted.end(), issued)) X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
+  }
+}
+
+int VerifyOwnFor(int purpose, SSL_CTX* context, TlsIdentity* self) {
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(context, &chain);
+  X509* const own = SSL_CTX_get0_certificate(context);
+  const OpensslPtr<X509_STORE_CTX, X509_STORE_CTX_free> judged(X509_STORE_CTX_new());
+  X509_STORE_CTX_init(judged.get(), SSL_CTX_get_cert_store(context), own, chain);
+  X509_STORE_CTX_set_purpose(judged.get(), purpose);
+  X509_VERIFY_PARAM_set_auth_level(X509_STORE_CTX_get0_param(judged.get()), SSL_CTX_get_security_level(context));
+  X509_verify_cert(judged.get());
+  ERR_clear_error();
+  const STACK_OF(X509)* const found = X509_STORE_CTX_get0_chain(judged.get());
+  *self = sk_X509_num(found) > 0 ? IdentityOfChain(found) : IdentityOf(own);
+  return X509_STORE_CTX_get_error(judged.get());
+}
+
 }  // namespace
 
 std::string MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL_CTX>* context) {
   const KeyPtr key = KeyOf(texts.self);
   if (key == nullptr) return "there is no private key without a password; put one there, in PEM";
-  const PemCertificates chain = CertificatesOf(texts.self);
+  PemCertificates chain = CertificatesOf(texts.self);
   const PemCertificates trusted = CertificatesOf(texts.trusted);
   if (!chain.whole || !trusted.whole) return "a certificate is damaged or cut off; copy the file again";
   if (chain.found.empty()) return "there is no certificate beside the private key; put it there, in PEM";
   if (trusted.found.empty()) return "no CA is named whose certificates are trusted; put its certificate there, in PEM";
+  MoveOwnToFront(key.get(), chain.found);
   TlsIdentity self = IdentityOf(chain.found.front().get());
   if (self.cells.empty()) return "the certificate names no replica or principal of a cell; see 'bramah cert show', and issue another";
   std::shared_ptr<SSL_CTX> made(SSL_CTX_new(TLS_method()), SSL_CTX_free);
@@ -96,7 +130,7 @@ std::string MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL_CTX>* cont
   SSL_CTX_set_ex_data(made.get(), RulesIndex(), new PeerRules{std::move(self.cells), texts.revoked, texts.grace});
   SSL_CTX_use_certificate(made.get(), chain.found.front().get());
   for (size_t i = 1; i < chain.found.size(); ++i) SSL_CTX_add1_chain_cert(made.get(), chain.found[i].get());
-  for (const X509Ptr& ca : trusted.found) X509_STORE_add_cert(SSL_CTX_get_cert_store(made.get()), ca.get());
+  TrustAuthorities(trusted.found, SSL_CTX_get_cert_store(made.get()));
   const bool fits = SSL_CTX_use_PrivateKey(made.get(), key.get()) == 1 && SSL_CTX_check_private_key(made.get()) == 1;
   ERR_clear_error();
   if (!fits) return "the private key does not fit the certificate; put both of one issue there";
@@ -104,17 +138,11 @@ std::string MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL_CTX>* cont
   return {};
 }
 
-int JudgeOwnCertificate(SSL_CTX* context, X509Ptr* authority) {
-  STACK_OF(X509)* chain = nullptr;
-  SSL_CTX_get0_chain_certs(context, &chain);
-  const OpensslPtr<X509_STORE_CTX, X509_STORE_CTX_free> judged(X509_STORE_CTX_new());
-  X509_STORE_CTX_init(judged.get(), SSL_CTX_get_cert_store(context), SSL_CTX_get0_certificate(context), chain);
-  X509_verify_cert(judged.get());
-  ERR_clear_error();
-  const STACK_OF(X509)* const found = X509_STORE_CTX_get0_chain(judged.get());
-  X509* const last = found == nullptr || sk_X509_num(found) == 0 ? nullptr : sk_X509_value(found, sk_X509_num(found) - 1);
-  if (last != nullptr && X509_up_ref(last) == 1) authority->reset(last);
-  return X509_STORE_CTX_get_error(judged.get());
+// Expiry comes last, because a grace period may excuse it.
+int JudgeOwnCertificate(SSL_CTX* context, TlsIdentity* self) {
+  const int as_client = VerifyOwnFor(X509_PURPOSE_SSL_CLIENT, context, self);
+  if (self->replica == 0 || (as_client != X509_V_OK && as_client != X509_V_ERR_CERT_HAS_EXPIRED)) return as_client;
+  return VerifyOwnFor(X509_PURPOSE_SSL_SERVER, context, self);
 }
 
 }  // namespace bramah::net_real

@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "net_real/tls/openssl_ptr.h"
+#include "net_real/tls/tls_identity.h"
 
 namespace bramah::net_real {
 
@@ -31,8 +32,8 @@ struct TlsTexts {
 std::string MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL_CTX>* context);
 
 // Whether others that trust the same CAs would accept the certificate of `context` now: why not, as a number of X509_verify_cert;
-// X509_V_OK: they would. `authority` gets the CA that it comes from, if that is known.
-int JudgeOwnCertificate(SSL_CTX* context, X509Ptr* authority);
+// X509_V_OK: they would. A replica's has to be valid for both ends of a connection. `self` gets what is known of its chain.
+int JudgeOwnCertificate(SSL_CTX* context, TlsIdentity* self);
 
 }  // namespace bramah::net_real
 

@@ -1,7 +1,6 @@
 #include "net_real/tls/tls_directory.h"
 
 #include <fcntl.h>
-#include <openssl/evp.h>
 #include <openssl/x509_vfy.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -24,6 +23,7 @@ namespace {
 using std::chrono::system_clock;
 
 constexpr size_t kFileBytesMax = 1 << 20;
+constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
 constexpr std::array kModes = {TlsMode::kAccept, TlsMode::kDial, TlsMode::kRequire};
 
 struct File {
@@ -51,6 +51,7 @@ File ReadFile(const std::string& path) {
   if (got < 0) file.problem = path + ": " + std::strerror(errno) + "; let this process read it";
   if (file.text.size() > kFileBytesMax) file.problem = path + " is larger than 1 MiB; is it the right file?";
   close(fd);
+  if (file.text.starts_with(kByteOrderMark)) file.text.erase(0, kByteOrderMark.size());
   return file;
 }
 
@@ -70,37 +71,18 @@ std::optional<TlsMode> ParseMode(std::string_view word) {
 bool ParseRevoked(std::string_view text, std::set<std::string>* serials) {
   while (!text.empty()) {
     const size_t end = std::min(text.find('\n'), text.size());
-    std::string serial(Trimmed(text.substr(0, end)));
+    const std::string_view line = Trimmed(text.substr(0, end));
     text.remove_prefix(std::min(end + 1, text.size()));
-    if (serial.find_first_not_of("0123456789ABCDEF") != std::string::npos) return false;
-    if (!serial.empty()) serials->insert(std::move(serial));
+    if (line.empty()) continue;
+    std::optional<std::string> serial = ParseSerial(line);
+    if (!serial.has_value()) return false;
+    serials->insert(std::move(*serial));
   }
   return true;
 }
 
-std::string NameOfSubject(const X509* certificate) {
-  std::array<char, 256> name{};
-  X509_NAME_oneline(X509_get_subject_name(certificate), name.data(), static_cast<int>(name.size()));
-  return name.data();
-}
-
-std::string Sha256Of(const X509* certificate) {
-  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-  unsigned size = 0;
-  X509_digest(certificate, EVP_sha256(), digest.data(), &size);
-  std::string digits;
-  for (unsigned i = 0; i < size; ++i) {
-    constexpr std::string_view kDigits = "0123456789abcdef";
-    digits += kDigits[digest[i] >> 4];
-    digits += kDigits[digest[i] & 15];
-  }
-  return digits;
-}
-
 TlsAuthority AuthorityOf(const X509* certificate) {
-  const std::vector<std::string> uris = UrisOf(certificate);
-  return {uris.empty() ? NameOfSubject(certificate) : uris.front(), Sha256Of(certificate),
-          EndOf(certificate).value_or(system_clock::time_point::min())};
+  return {NameOfCa(certificate), Sha256Of(certificate), EndOf(certificate).value_or(system_clock::time_point::min())};
 }
 
 }  // namespace
@@ -113,6 +95,10 @@ const char* NameOf(TlsMode mode) {
   }
 }
 
+bool TlsSetup::Trusts(const std::string& sha256) const {
+  return std::any_of(trusted.begin(), trusted.end(), [&sha256](const TlsAuthority& ca) { return ca.sha256 == sha256; });
+}
+
 struct TlsDirectory::Texts {
   explicit Texts(const std::string& path) : mode(ReadFile(path + "/mode")), revoked(ReadFile(path + "/revoked")) {
     self = ReadFile(path + "/self.pem");
@@ -120,7 +106,8 @@ struct TlsDirectory::Texts {
     if (!self.exists) {
       const File key = ReadFile(path + "/tls.key");
       self = ReadFile(path + "/tls.crt");
-      self.exists = self.exists && key.exists;
+      if (self.exists && !key.exists) self.problem = "there is tls.crt but no tls.key; put the private key there";
+      if (!self.exists && key.exists) self.problem = "there is tls.key but no tls.crt; put the certificate there";
       self.text = key.text + "\n" + self.text;
       self.open_to_others = key.open_to_others;
       if (self.problem.empty()) self.problem = key.problem;
@@ -152,8 +139,16 @@ std::string TlsDirectory::ProblemOfSelf(const TlsSetup& setup, int verdict) cons
   }
   switch (verdict) {
     case X509_V_OK: return "";
+    case X509_V_ERR_INVALID_PURPOSE:
+      return std::string("the certificate in self.pem, or one of its CAs, is not valid for TLS ") +
+             (self.replica == 0 ? "clients; issue one with the extended key usage clientAuth"
+                                : "servers and clients; issue one with the extended key usages serverAuth and clientAuth");
     case X509_V_ERR_CERT_HAS_EXPIRED:
-      if (self.replica != 0 && system_clock::now() - owner_.grace <= self.end) return "";
+      if (!self.expiring_issuer.empty() && system_clock::now() >= self.issuers_end) {
+        return "the CA " + self.expiring_issuer + " in the chain of self.pem has expired by the clock of this machine" +
+               "; renew that CA, or set the clock right";
+      }
+      if (self.replica != 0 && system_clock::now() - owner_.grace <= self.end && system_clock::now() < self.issuers_end) return "";
       return "the certificate in self.pem has expired by the clock of this machine; renew it, or set the clock right";
     case X509_V_ERR_CERT_NOT_YET_VALID:
       return "the certificate in self.pem is not valid yet by the clock of this machine; set the clock right";
@@ -169,6 +164,19 @@ std::string TlsDirectory::ProblemOfSelf(const TlsSetup& setup, int verdict) cons
   }
 }
 
+// A serial number does not name its CA, so it matters while any of the former CAs is trusted.
+std::string TlsDirectory::KeepRevocations(TlsSetup* setup) const {
+  const auto stays = [setup](const TlsAuthority& ca) { return setup->Trusts(ca.sha256); };
+  if (!setup_.has_value() || std::none_of(setup_->trusted.begin(), setup_->trusted.end(), stays)) return "";
+  std::string dropped;
+  for (const std::string& serial : setup_->revoked) {
+    if (setup->revoked.insert(serial).second) dropped = serial;
+  }
+  if (dropped.empty()) return "";
+  return "the file revoked has lost serial numbers such as " + dropped +
+         ", which stay revoked only until a restart; put the lists of all trusted CAs into that file";
+}
+
 std::string TlsDirectory::Load(const Texts& texts, TlsSetup* setup) const {
   for (const File* file : {&texts.self, &texts.trusted, &texts.mode, &texts.revoked}) {
     if (!file->problem.empty()) return file->problem;
@@ -180,16 +188,15 @@ std::string TlsDirectory::Load(const Texts& texts, TlsSetup* setup) const {
   const std::optional<TlsMode> mode = texts.mode.exists ? ParseMode(Trimmed(texts.mode.text)) : TlsMode::kRequire;
   if (!mode.has_value()) return "the file mode has another word than accept, dial and require; write one of them";
   setup->mode = *mode;
-  if (!ParseRevoked(texts.revoked.text, &setup->revoked)) return "a line of the file revoked is no serial number; copy it again";
+  if (!ParseRevoked(texts.revoked.text, &setup->revoked)) return "a line of the file revoked is no serial number; write one hexadecimal number on each line";
+  for (const X509Ptr& authority : CertificatesOf(texts.trusted.text).found) setup->trusted.push_back(AuthorityOf(authority.get()));
+  setup->unused = KeepRevocations(setup);
   std::string problem =
       MakeTlsContext({texts.self.text, texts.trusted.text, setup->revoked, owner_.grace}, &setup->context);
   if (!problem.empty()) return problem;
-  setup->self = IdentityOf(SSL_CTX_get0_certificate(setup->context.get()));
-  for (const X509Ptr& authority : CertificatesOf(texts.trusted.text).found) setup->trusted.push_back(AuthorityOf(authority.get()));
   if (texts.self.open_to_others) setup->warning = "others can read the private key; chmod 600 it, and issue a new one";
-  X509Ptr authority;
-  const int verdict = JudgeOwnCertificate(setup->context.get(), &authority);
-  if (authority != nullptr) setup->authority = Sha256Of(authority.get());
+  const int verdict = JudgeOwnCertificate(setup->context.get(), &setup->self);
+  setup->authority = setup->self.authority;
   return ProblemOfSelf(*setup, verdict);
 }
 
@@ -218,13 +225,13 @@ std::string TlsDirectory::Refresh(Time now) {
   if (!changed && problem_.empty()) return "";
   seen_ = std::move(seen);
   TlsSetup setup;
-  std::string problem = Load(texts, &setup);
+  const std::string fault = Load(texts, &setup);
+  const std::string problem = fault.empty() ? setup.unused : fault;
   const bool told = problem == std::exchange(problem_, problem);
-  if (problem.empty()) {
-    setup_ = std::move(setup);
-    return "the new files in " + path_ + " are in force, mode " + NameOf(setup_->mode);
-  }
-  return told && !changed ? "" : "the new files in " + path_ + " are not used: " + problem;
+  if (fault.empty()) setup_ = std::move(setup);
+  if (told && !changed) return "";
+  if (!fault.empty()) return "the new files in " + path_ + " are not used: " + fault;
+  return "the new files in " + path_ + " are in force, mode " + NameOf(setup_->mode) + (problem.empty() ? "" : ", but " + problem);
 }
 
 }  // namespace bramah::net_real

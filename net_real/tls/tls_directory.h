@@ -2,7 +2,7 @@
 //
 // self.pem   private key and certificate in one file, so that both are replaced at once, and what is between it and its CA
 // ca.pem     certificates of the CAs that are trusted
-// revoked    serial numbers that are refused, one in a line; may be missing
+// revoked    serial numbers that are refused, one in a line; may be missing. A running process forgets none
 // mode       accept, dial or require; missing at the start: require
 //
 // Or as Kubernetes mounts them: tls.crt and tls.key for self.pem, ca.crt for ca.pem.
@@ -47,6 +47,11 @@ struct TlsSetup {
   std::vector<TlsAuthority> trusted;
   std::string authority;  // the sha256 of that one of them from which the own certificate comes
   std::string warning;  // cause, "; " and remedy; empty: none
+  std::string unused;   // the same, about a part of the files that is not in force
+
+  bool Trusts(const std::string& sha256) const;
+  // Whether the certificate of `peer`, which passed a handshake earlier, has been revoked since or its CA removed.
+  bool Disowns(const TlsIdentity& peer) const { return revoked.contains(peer.serial) || !Trusts(peer.authority); }
 };
 
 class TlsDirectory {
@@ -74,6 +79,8 @@ class TlsDirectory {
   struct Texts;
   // Returns what is wrong.
   std::string Load(const Texts& texts, TlsSetup* setup) const;
+  // Adds to `setup` the revocations in force that its files have dropped, and returns a warning if there are any.
+  std::string KeepRevocations(TlsSetup* setup) const;
   // `verdict` is JudgeOwnCertificate's.
   std::string ProblemOfSelf(const TlsSetup& setup, int verdict) const;
 

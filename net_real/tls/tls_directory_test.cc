@@ -4,10 +4,12 @@
 
 #include <filesystem>
 #include <fstream>
+#include <set>
 #include <string>
 
 #include "gtest/gtest.h"
 #include "net_real/testing/authority.h"
+#include "net_real/testing/external_ca.h"
 #include "net_real/tls/certificate.h"
 
 namespace bramah::net_real {
@@ -116,6 +118,102 @@ TEST_F(TlsDirectoryTest, WhoCopiesADirectoryWithoutItsModeLocksNobodyOut) {
   std::filesystem::remove(path_ + "/mode");
   EXPECT_NE(directory.Refresh(Next()).find("are not used: the file mode is gone"), std::string::npos);
   EXPECT_EQ(directory.current().mode, TlsMode::kAccept);
+}
+
+TEST_F(TlsDirectoryTest, NamesTheMissingHalfOfAKubernetesSecret) {
+  std::filesystem::rename(path_ + "/self.pem", path_ + "/tls.crt");
+  EXPECT_EQ(Fault(), "there is tls.crt but no tls.key");
+  std::filesystem::rename(path_ + "/tls.crt", path_ + "/tls.key");
+  EXPECT_EQ(Fault(), "there is tls.key but no tls.crt");
+}
+
+TEST_F(TlsDirectoryTest, AcceptsTheUsualFormsOfAnExternalCasFiles) {
+  const ExternalCertificate root = ExternalCa("root", nullptr);
+  const ExternalCertificate issuing = ExternalCa("issuing", &root);
+  const ExternalCertificate own = ExternalLeaf("URI:bramah://demo/replica/1", issuing);
+  const ExternalCertificate aliased = ExternalLeaf("URI:spiffe://example/a,URI:bramah://demo/replica/1,DNS:localhost", issuing);
+  const std::string mark = "\xef\xbb\xbf";
+  const struct {
+    const char* form;
+    std::string key, chain, trusted;
+  } forms[] = {
+      {"leaf first", own.KeyPem(), own.Pem() + issuing.Pem(), root.Pem()},
+      {"leaf last", own.KeyPem(), root.Pem() + issuing.Pem() + own.Pem(), root.Pem()},
+      {"only the intermediate is trusted", own.KeyPem(), own.Pem(), issuing.Pem()},
+      {"both are trusted", own.KeyPem(), own.Pem(), issuing.Pem() + root.Pem()},
+      {"byte-order marks", mark + own.KeyPem(), mark + own.Pem() + issuing.Pem(), mark + root.Pem()},
+      {"other names", aliased.KeyPem(), aliased.Pem() + issuing.Pem(), root.Pem()},
+  };
+  std::filesystem::remove(path_ + "/self.pem");
+  for (const auto& [form, key, chain, trusted] : forms) {
+    Write("tls.key", key);
+    Write("tls.crt", chain);
+    Write("ca.pem", trusted);
+    EXPECT_EQ(Fault(), "") << form;
+  }
+  Write("ca.pem", ExternalCa("sibling", &root).Pem());
+  EXPECT_TRUE(Fault().starts_with("ca.pem does not name the CA")) << "trust in an intermediate does not extend to its root";
+}
+
+TEST_F(TlsDirectoryTest, ACertificateMustServeEveryEndThatItsOwnerTakes) {
+  const ExternalCertificate root = ExternalCa("root", nullptr);
+  Write("ca.pem", root.Pem());
+  const auto usable = [&](const std::string& name, const std::string& usage, const TlsDirectory::Owner& owner) {
+    const ExternalCertificate own = ExternalLeaf("URI:bramah://demo/" + name, root, usage);
+    Write("self.pem", own.KeyPem() + own.Pem());
+    const std::string fault = Fault(owner);
+    EXPECT_TRUE(fault.empty() || fault.find("is not valid for TLS") != std::string::npos) << fault;
+    return fault.empty();
+  };
+  EXPECT_TRUE(usable("replica/1", "serverAuth,clientAuth", kFirst));
+  EXPECT_FALSE(usable("replica/1", "serverAuth", kFirst));
+  EXPECT_FALSE(usable("replica/1", "clientAuth", kFirst));
+  EXPECT_TRUE(usable("principal/ann", "clientAuth", {}));
+  EXPECT_FALSE(usable("principal/ann", "serverAuth", {}));
+}
+
+TEST_F(TlsDirectoryTest, TheEarliestExpiryInTheChainCounts) {
+  const ExternalCertificate root = ExternalCa("root", nullptr);
+  Write("ca.pem", root.Pem());
+  const auto write_with_issuer_until = [&](std::chrono::hours end) {
+    const ExternalCertificate issuing = ExternalCa("issuing", &root, end);
+    const ExternalCertificate own = ExternalLeaf("URI:bramah://demo/replica/1", issuing);
+    Write("self.pem", own.KeyPem() + own.Pem() + issuing.Pem());
+    return EndOf(issuing.certificate.get());
+  };
+  const auto end = write_with_issuer_until(2 * kDay);
+  TlsDirectory directory;
+  ASSERT_FALSE(directory.Open(path_, kFirst).has_value());
+  EXPECT_EQ(directory.current().self.end, end);
+  EXPECT_EQ(directory.current().self.expiring_issuer, "/CN=issuing");
+  write_with_issuer_until(-kDay);
+  EXPECT_EQ(Fault({"demo", 1, std::chrono::days(7)}),
+            "the CA /CN=issuing in the chain of self.pem has expired by the clock of this machine");
+}
+
+TEST_F(TlsDirectoryTest, SerialNumbersAreComparedAsNumbers) {
+  for (const char* spelling : {"0ABC", "ABC", "abc", "0a:bc", "00:0A:BC", "0xABC", "serial=0ABC", " 000abc\r"}) {
+    Write("revoked", spelling);
+    TlsDirectory directory;
+    ASSERT_FALSE(directory.Open(path_, kFirst).has_value()) << spelling;
+    EXPECT_EQ(directory.current().revoked, std::set<std::string>{"0ABC"}) << spelling;
+  }
+}
+
+TEST_F(TlsDirectoryTest, TheListOfOneCaDoesNotUndoTheRevocationsOfAnother) {
+  const TestAuthority next;
+  Write("ca.pem", authority_.certificate() + next.certificate());
+  Write("revoked", "0A\n");
+  TlsDirectory directory;
+  ASSERT_FALSE(directory.Open(path_, kFirst).has_value());
+  Write("revoked", "0B\n");
+  EXPECT_NE(directory.Refresh(Next()).find("has lost serial numbers such as 0A"), std::string::npos);
+  EXPECT_EQ(directory.Refresh(Next()), "") << "logged once";
+  EXPECT_EQ(directory.current().revoked, (std::set<std::string>{"0A", "0B"}));
+  EXPECT_NE(directory.problem(), "");
+  Write("revoked", "0B\n0A\n");
+  directory.Refresh(Next());
+  EXPECT_EQ(directory.problem(), "");
 }
 
 }  // namespace

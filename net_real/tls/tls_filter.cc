@@ -51,7 +51,8 @@ std::string ComplaintOf(unsigned long error) {
     case SSL_R_TLSV1_ALERT_DECRYPT_ERROR:  // it knows another one of the same name
       return "the peer does not know the CA of this side's certificate; add that CA to its ca.pem";
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
-      return "the peer belongs to another cell than this side's certificate; use endpoints and certificates of one cell";
+      return "the peer refuses this side's certificate, which is of another cell or not valid yet by the peer's clock; use "
+             "endpoints and certificates of one cell, or set the clocks right";
     case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:
       return "the peer refuses the name in this side's certificate; see 'bramah cert show', and issue another";
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
@@ -115,7 +116,8 @@ int TlsFilter::WriteOut(BIO* pipe, const char* from, size_t size, size_t* writte
 
 long TlsFilter::Control(BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1 : 0; }
 
-TlsFilter::TlsFilter(SSL_CTX* context, End end) : ssl_(SSL_new(context)) {
+TlsFilter::TlsFilter(SSL_CTX* context, End end, uint64_t records_per_key)
+    : ssl_(SSL_new(context)), records_per_key_(records_per_key) {
   BIO* const pipe = BIO_new(Pipe());
   BIO_set_data(pipe, this);
   BIO_set_init(pipe, 1);
@@ -144,6 +146,7 @@ std::string TlsFilter::Judge(int result) {
   if (kind == SSL_ERROR_ZERO_RETURN) return "the peer has ended the connection; connect again";
   const unsigned long error = ERR_peek_last_error();
   ERR_clear_error();
+  if (ERR_GET_REASON(error) == SSL_R_WRONG_VERSION_NUMBER && SSL_is_server(ssl_.get()) == 0) return std::string(kPeerSpeaksNoTls);
   const bool refuses = ERR_GET_REASON(error) == SSL_R_CERTIFICATE_VERIFY_FAILED;
   return refuses ? JudgmentOf(SSL_get_verify_result(ssl_.get())) : ComplaintOf(error);
 }
@@ -175,8 +178,11 @@ void TlsFilter::Seal(std::string_view plain) {
     early_.append(plain);
     return;
   }
+  if (plain.empty()) return;
+  if (records_ >= records_per_key_ && SSL_key_update(ssl_.get(), SSL_KEY_UPDATE_NOT_REQUESTED) == 1) records_ = 0;
+  records_ += (plain.size() + kRecordBytes - 1) / kRecordBytes;
   size_t written = 0;
-  if (!plain.empty()) SSL_write_ex(ssl_.get(), plain.data(), plain.size(), &written);  // into memory: all or, after a fault, nothing
+  SSL_write_ex(ssl_.get(), plain.data(), plain.size(), &written);  // into memory: all or, after a fault, nothing
 }
 
 std::string TlsFilter::Sealed() { return std::exchange(out_, std::string()); }

@@ -5,20 +5,28 @@
 
 #include <openssl/ssl.h>
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
 #include "net_real/tls/openssl_ptr.h"
+#include "net_real/tls/tls_identity.h"
 
 namespace bramah::net_real {
+
+// The fault of a dialling end whose peer responds in plaintext.
+inline constexpr std::string_view kPeerSpeaksNoTls = "the peer does not speak TLS; start that replica with --tls and its certificate";
 
 class TlsFilter {
  public:
   enum class End { kDials, kAccepts };
 
+  // AES-GCM allows 2^24.5 records for one key [RFC 8446 §5.5], and OpenSSL does not change keys by itself.
+  static constexpr uint64_t kRecordsPerKey = 1 << 23;
+
   // `context` is shared: the caller may give it up. See MakeTlsContext.
-  TlsFilter(SSL_CTX* context, End end);
+  TlsFilter(SSL_CTX* context, End end, uint64_t records_per_key = kRecordsPerKey);
   TlsFilter(const TlsFilter&) = delete;
 
   // Takes the next bytes of the peer and gives `take` what they say, borrowed for the call; ends early when that returns false. Returns
@@ -33,6 +41,8 @@ class TlsFilter {
   bool ready() const { return ready_; }
   // The peer's certificate; null before ready().
   const X509* peer() const { return ready_ ? SSL_get0_peer_certificate(ssl_.get()) : nullptr; }
+  // The same certificate with its verified chain. REQUIRES: ready().
+  TlsIdentity PeerIdentity() const { return IdentityOfChain(SSL_get0_verified_chain(ssl_.get())); }
 
  private:
   // Where the library reads and writes: what is here, without a copy.
@@ -51,6 +61,8 @@ class TlsFilter {
   OpensslPtr<SSL, SSL_free> ssl_;
   std::string early_;  // said before ready_
   bool ready_ = false;
+  const uint64_t records_per_key_;
+  uint64_t records_ = 0;  // sent with the present key
 };
 
 }  // namespace bramah::net_real

@@ -104,7 +104,7 @@ TEST_F(TlsFilterTest, CertificatesOfAnotherCellAreRefused) {
   const std::string both = authority_.certificate() + tests.certificate();
   Connect(ContextOf(tests.Issue({"test", 0, "ann"}), both), ContextOf(authority_.Issue(kReplica), both));
   EXPECT_EQ(client_.fault, "the peer's certificate is of another cell; use endpoints and certificates of one cell");
-  EXPECT_EQ(server_.fault, "the peer belongs to another cell than this side's certificate; use endpoints and certificates of one cell");
+  EXPECT_NE(server_.fault.find("this side's certificate, which is of another cell"), std::string::npos) << server_.fault;
 }
 
 TEST_F(TlsFilterTest, RevokedCertificatesAreRefused) {
@@ -188,6 +188,28 @@ TEST_F(TlsFilterTest, TextsThatDoNotFitTogetherMakeNoContext) {
             "there is no certificate beside the private key; put it there, in PEM");
   EXPECT_EQ(fault(self, "nothing"), "no CA is named whose certificates are trusted; put its certificate there, in PEM");
   EXPECT_EQ(context, nullptr);
+}
+
+TEST_F(TlsFilterTest, ACertificateThatIsNotValidYetIsBlamedOnTheClock) {
+  Connect(ContextOf(authority_.Issue(kPrincipal, kDay, 2 * kDay), authority_.certificate()), Of(kReplica));
+  EXPECT_NE(client_.fault.find("not valid yet by the peer's clock"), std::string::npos) << client_.fault;
+}
+
+TEST_F(TlsFilterTest, ChangesItsKeyAfterSoManyRecords) {
+  client_.filter = std::make_unique<TlsFilter>(Of(kPrincipal).get(), TlsFilter::End::kDials, /*records_per_key=*/3);
+  server_.filter = std::make_unique<TlsFilter>(Of(kReplica).get(), TlsFilter::End::kAccepts);
+  Talk();
+  std::string pattern;  // 'K' where a KeyUpdate precedes the record
+  size_t plain_record = 0;
+  for (int i = 0; i < 8; ++i) {
+    client_.filter->Seal("x");
+    const std::string sealed = client_.filter->Sealed();
+    if (i == 0) plain_record = sealed.size();
+    pattern += sealed.size() > plain_record ? 'K' : '.';
+    Hear(server_, sealed);
+  }
+  EXPECT_EQ(pattern, "...K..K.");
+  EXPECT_EQ(server_.heard, "xxxxxxxx");
 }
 
 }  // namespace

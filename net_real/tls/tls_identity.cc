@@ -4,6 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "net_real/tls/certificate.h"
 #include "net_real/tls/tls_name.h"
 
@@ -19,6 +21,7 @@ TlsIdentity IdentityOf(const X509* certificate) {
   nobody.end = EndOf(certificate).value_or(system_clock::time_point::min());
   TlsIdentity found = nobody;
   for (const std::string& uri : UrisOf(certificate)) {
+    if (!absl::StartsWithIgnoreCase(uri, "bramah:")) continue;
     std::optional<TlsName> name = ParseTlsName(uri);
     if (!name.has_value()) return nobody;
     const bool first = found.cells.empty();
@@ -28,6 +31,22 @@ TlsIdentity IdentityOf(const X509* certificate) {
     found.principal = std::move(name->principal);
   }
   return found;
+}
+
+// Every certificate of a chain has to be valid [RFC 5280 §6.1.3].
+TlsIdentity IdentityOfChain(const STACK_OF(X509)* chain) {
+  TlsIdentity identity = IdentityOf(sk_X509_value(chain, 0));
+  const int length = sk_X509_num(chain);
+  identity.authority = Sha256Of(sk_X509_value(chain, length - 1));
+  for (int i = 1; i < length; ++i) {
+    const X509* const issuer = sk_X509_value(chain, i);
+    const auto end = EndOf(issuer).value_or(std::chrono::system_clock::time_point::min());
+    identity.issuers_end = std::min(identity.issuers_end, end);
+    if (end >= identity.end) continue;
+    identity.end = end;
+    identity.expiring_issuer = absl::CHexEscape(NameOfCa(issuer));
+  }
+  return identity;
 }
 
 }  // namespace bramah::net_real

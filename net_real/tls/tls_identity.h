@@ -1,4 +1,4 @@
-// Whom a certificate belongs to. What else may stand in it, such as a common name or host names, counts for nothing.
+// Whom a certificate belongs to. What else may stand in it, such as host names or URIs of other schemes, is ignored.
 #ifndef BRAMAH_NET_REAL_TLS_TLS_IDENTITY_H_
 #define BRAMAH_NET_REAL_TLS_TLS_IDENTITY_H_
 
@@ -17,13 +17,20 @@ struct TlsIdentity {
   uint32_t replica = 0;   // its number; 0: a principal
   std::string principal;
   std::string serial;     // as SerialOf has it
-  std::chrono::system_clock::time_point end;  // its last second; where that cannot be read, the beginning of time
+  std::chrono::system_clock::time_point end;  // the last second of the whole chain; if unreadable, the beginning of time
+
+  // These are known only of a chain.
+  std::string authority;  // the SHA-256 of the trusted CA at its top
+  std::chrono::system_clock::time_point issuers_end = std::chrono::system_clock::time_point::max();  // the earliest of its CAs
+  std::string expiring_issuer;  // the printable name of the CA that expires before the certificate; empty: none does
 
   bool IsIn(const std::string& cell) const;
 };
 
 // Of any certificate that OpenSSL could read.
 TlsIdentity IdentityOf(const X509* certificate);
+// Of a chain that OpenSSL has built, from a certificate up to its CA. REQUIRES: it is not empty.
+TlsIdentity IdentityOfChain(const STACK_OF(X509)* chain);
 
 }  // namespace bramah::net_real
 

@@ -65,6 +65,7 @@ struct ConnectionShare {
   bool followed = false;             // the message that an owner is told, by another one of the same read
   CutOff cut_off;                    // null: from nobody
   Encryption encryption;             // of what is dialled
+  bool only_replicas = false;        // an encrypted peer must prove that it is the replica it claims to be; else the owner checks
   const v1::Farewell* refusal = nullptr;  // while an owner hears OnDown: what one side has against the other, if that is known
 };
 

@@ -186,7 +186,7 @@ class Handshakes::Handshake : public std::enable_shared_from_this<Handshake> {
     Write();
     if (!fault.empty()) return Fail(fault, /*refused=*/true);
     if (!security_.filter->ready()) return Read();
-    security_.peer = IdentityOf(security_.filter->peer());
+    security_.peer = security_.filter->PeerIdentity();
     Finish();
   }
 
