@@ -30,6 +30,7 @@ TEST_F(AclTest, AMissingListIsPointedOutWithTheWayOutOfIt) {
   ASSERT_EQ(As("ann", {"create", "--dir", "/ls/demo/acl"}).code, 0);
   ASSERT_EQ(As("ann", {"put", "/ls/demo/acl/ann", "ann"}).code, 0);
   EXPECT_EQ(As("ann", {"put", "/ls/demo/f", "2"}).code, 0);
+  EXPECT_EQ(As("ann", {"acl", "/ls/demo/acl/ann", "--write", "ann", "--change", "ann"}).err, "");
   EXPECT_EQ(As("ann", {"acl", "/ls/demo/f", "--read", "ann"}).err, "");
   const Finished warned = As("ann", {"-o", "json", "acl", "/ls/demo/f", "--read", "bob"});
   EXPECT_EQ(warned.code, 0);
@@ -89,6 +90,24 @@ TEST_F(AclTest, AListIsReadHoweverItWasSaved) {
     EXPECT_EQ(As("bob", {"put", "/ls/demo/f", "2"}).code, 0);
     EXPECT_EQ(As("eve", {"put", "/ls/demo/f", "2"}).code, 77);
   }
+}
+
+TEST_F(AclTest, WarnsUntilNoPrincipalCanBypassARestriction) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
+  ASSERT_EQ(Run({"create", "--dir", "/ls/demo/acl"}).code, 0);
+  ASSERT_EQ(Run({"put", "/ls/demo/acl/team", "ann"}).code, 0);
+  ASSERT_EQ(Run({"put", "/ls/demo/f", "1"}).code, 0);
+  const auto warning = [&](const std::vector<std::string>& args) {
+    const std::string err = As("ann", args).err;
+    return err.substr(0, err.find(';'));
+  };
+  const std::string open_list = "bramah: warning: every principal can still add itself to /ls/demo/acl/team";
+  EXPECT_EQ(warning({"acl", "/ls/demo/f", "--write", "team"}), open_list + " or change the ACL of /ls/demo/f");
+  EXPECT_EQ(warning({"acl", "/ls/demo/f", "--change", "team"}), open_list);
+  EXPECT_EQ(warning({"acl", "/ls/demo/acl/team", "--write", "team", "--change", "team"}), "");
+  EXPECT_EQ(warning({"acl", "/ls/demo/f", "--write", "team"}), "");
+  EXPECT_EQ(As("eve", {"put", "/ls/demo/acl/team", "eve"}).code, 77);
+  EXPECT_EQ(As("eve", {"acl", "/ls/demo/f", "--write", "everyone"}).code, 77);
 }
 
 }  // namespace

@@ -6,7 +6,9 @@
 #include <sstream>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "absl/strings/str_join.h"
 #include "bramah/handle.h"
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
@@ -71,6 +73,7 @@ class AclLooker {
 
   // What the caller should know of the names that were set.
   void Tell() {
+    if (!args_.sets()) return;
     std::map<std::string, std::string> rights;  // by ACL
     const auto add = [&rights](const std::string& acl, const std::string& right) {
       if (!acl.empty()) rights[acl] += (rights[acl].empty() ? "" : " or ") + right;
@@ -79,9 +82,35 @@ class AclLooker {
     add(args_.acl.write, "write");
     add(args_.acl.change, "change the ACL of");
     for (const auto& [acl, right] : rights) TellOf(acl, right, Look(acl));
+    if (!warned_ || !context_.json) WarnOfBypass(rights);  // programs that read JSON expect one object
   }
 
  private:
+  // A restriction is void while every principal can edit its list or set other names.
+  void WarnOfBypass(const std::map<std::string, std::string>& rights) {
+    const std::string name = FormatGlobalName(target_.cell, target_.path);
+    const std::string& change = args_.acl.change;
+    const std::string owners = change.empty() || change == "everyone" || change == "nobody" ? "NAME" : change;
+    std::vector<std::string> ways;
+    std::vector<std::string> commands;
+    bool restricts = false;
+    for (const auto& [acl, right] : rights) {
+      restricts = restricts || acl != "everyone";
+      if (acl == "everyone" || acl == "nobody") continue;
+      const absl::StatusOr<Stat> list = session_.GetStat(ListName(acl));
+      if (!list.ok() || (list->acl.write != "everyone" && list->acl.change != "everyone")) continue;
+      ways.push_back("add itself to " + ListName(acl));
+      commands.push_back(QuotedLine({"bramah", "acl", ListName(acl), "--write", owners, "--change", owners}));
+    }
+    const absl::StatusOr<Stat> node = session_.GetStat(name);
+    if (restricts && node.ok() && node->acl.change == "everyone") {
+      ways.push_back("change the ACL of " + name);
+      commands.push_back(QuotedLine({"bramah", "acl", name, "--change", owners}));
+    }
+    if (ways.empty()) return;
+    Warn(context_, "every principal can still " + absl::StrJoin(ways, " or "), "restrict that too: " + absl::StrJoin(commands, " && "));
+  }
+
   bool MayWrite(const std::string& path) { return Handle::Open(session_, FormatGlobalName(target_.cell, path)).ok(); }
 
   bool IsThere(const std::string& path) {
@@ -101,10 +130,12 @@ class AclLooker {
     if (standing == Standing::kMissing || standing == Standing::kEmpty) {
       const std::string make =
           IsThere("/acl") ? "" : QuotedLine({"bramah", "create", "--dir", FormatGlobalName(target_.cell, "/acl")}) + " && ";
+      warned_ = true;
       Warn(context_,
            list + (standing == Standing::kMissing ? " does not exist" : " is empty") + ", so nobody may " + right + " " + name,
            "list who may, separated by blanks: " + make + QuotedLine({"bramah", "put", list, context_.principal + " ..."}));
     } else if (standing == Standing::kOthers && acl == args_.acl.change) {
+      warned_ = true;
       Warn(context_,
            "you may not change the ACL of " + name + " any more, for " + list + " does not list '" + context_.principal + "'",
            "ask those whom it lists, or add yourself if you may write it");
@@ -115,6 +146,7 @@ class AclLooker {
   Session& session_;
   const GlobalName& target_;
   const AclArgs& args_;
+  bool warned_ = false;
 };
 
 // An empty name is not known: no ACL is called so.
@@ -197,6 +229,7 @@ void AddAclVerb(CLI::App& app, Context& context) {
       "An ACL is the cell's file /acl/NAME, which lists principals separated by spaces or line breaks. 'everyone' and\n"
       "'nobody' need no file. A missing file counts as an empty list and causes a warning. New nodes inherit their\n"
       "directory's ACL names. Permissions are checked when a node is opened or removed, or its ACL names are set.\n"
+      "A warning also appears while every principal can edit a list or change the node's ACL names.\n"
       "Exit 77: permission denied. Exit 75: the change was rejected because no principal could undo it.");
   verb->callback([args, &context] { context.run = [args, &context] { return RunAcl(context, *args); }; });
 }
