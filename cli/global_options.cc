@@ -75,6 +75,7 @@ GlobalOptions::GlobalOptions(CLI::App& app, Context& context) {
         context.tls_directory = text;
         return std::string();
       });
+  app.add_flag("--plaintext", plaintext_, "Do not warn of endpoints beyond loopback without --tls [BRAMAH_PLAINTEXT]");
   context.principal = LoginName();
 }
 
@@ -98,6 +99,19 @@ std::optional<Failure> GlobalOptions::ReadEnvironment() const {
     if (!problem.empty()) return UsageFailure(setting.variable + ": " + problem, "set that variable right, or unset it");
   }
   return std::nullopt;
+}
+
+// Programs that read JSON expect one object on stderr, the error.
+void GlobalOptions::WarnOfPlaintext(const Context& context) const {
+  if (plaintext_) setenv("BRAMAH_PLAINTEXT", "1", 1);  // for the commands that this one runs
+  const char* const accepted = std::getenv("BRAMAH_PLAINTEXT");
+  if (context.tls != nullptr || context.json || (accepted != nullptr && std::string_view(accepted) == "1")) return;
+  for (const std::string& endpoint : context.endpoints) {
+    const std::optional<net_real::HostPort> parsed = net_real::ParseEndpoint(endpoint);
+    if (!parsed.has_value() || net_real::IsLoopback(*parsed)) continue;
+    return Warn(context, "the connection to " + endpoint + " is neither encrypted nor authenticated",
+                "pass --tls or set BRAMAH_TLS, or accept the risk with --plaintext or BRAMAH_PLAINTEXT=1");
+  }
 }
 
 std::vector<Misspelling> FindMisspellings(const char* const* environment) {

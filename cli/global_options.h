@@ -21,6 +21,9 @@ class GlobalOptions {
   // anybody from reading --help. Exit 64, naming the variable.
   std::optional<Failure> ReadEnvironment() const;
 
+  // Warns if the command is about to use unauthenticated connections beyond loopback, unless the user has asked for that.
+  void WarnOfPlaintext(const Context& context) const;
+
  private:
   struct Setting {
     std::string variable;
@@ -32,6 +35,7 @@ class GlobalOptions {
            const std::string& usual, const std::string& help, std::function<std::string(const std::string&)> set);
 
   std::vector<Setting> settings_;
+  bool plaintext_ = false;
 };
 
 // Variables of the environment (as `environ` lists them) that look like one of ours, misspelt, and the one that is probably

@@ -49,7 +49,7 @@ constexpr const char* kFooter =
     "not be executed). `sim`: 0 no violation, 1 violation, 2 inconclusive.\n\n"
     "Environment: BRAMAH_ENDPOINTS, BRAMAH_TIMEOUT, BRAMAH_OUTPUT, BRAMAH_PRINCIPAL and BRAMAH_TLS set the defaults of\n"
     "--endpoints, --timeout, --output, --principal and --tls. BRAMAH_CELL_DIR sets the default --dir of `cell status` and\n"
-    "the other subcommands that control a local cell.\n\n"
+    "the other subcommands that control a local cell. BRAMAH_PLAINTEXT=1 equals --plaintext for clients.\n\n"
     "`lock` and `elect` set these variables for their command:\n"
     "  BRAMAH_ENDPOINTS, BRAMAH_PRINCIPAL, BRAMAH_TLS: as passed to bramah\n"
     "  BRAMAH_LOCK_PATH: the path as given; quote it, because it may contain line breaks and quotes\n"
@@ -114,9 +114,12 @@ bool AsksForHelp(const std::vector<std::string>& args) {
 }
 
 // The others have no use for the user's certificate: some are there to mend it, and a cell of `cell up` has one for its own user.
-bool ConnectsToCell(const std::vector<std::string>& args) {
-  const std::string verb = VerbOf(args);
-  return verb != "cell" && verb != "server" && verb != "cert" && verb != "sim" && verb != "log";
+bool ConnectsToCell(const CLI::App& app) {
+  const CLI::App& group = *app.get_subcommands().front();
+  const std::string& verb = group.get_name();
+  if (verb == "cell") return group.got_subcommand("new-secret");
+  if (verb == "cert") return group.got_subcommand("check");
+  return verb != "server" && verb != "sim" && verb != "log";
 }
 
 // Programs that read JSON expect one object on stderr, the error.
@@ -177,7 +180,10 @@ int Main(int argc, char** argv) {
   }
   if (auto failure = globals.ReadEnvironment()) return Report(context, *failure);
   WarnOfMisspellings(context);
-  if (auto failure = ConnectsToCell(args) ? OpenTls(context) : std::nullopt) return Report(context, *failure);
+  if (ConnectsToCell(app)) {
+    if (auto failure = OpenTls(context)) return Report(context, *failure);
+    globals.WarnOfPlaintext(context);
+  }
   try {
     return Written(context, context.run());
   } catch (const std::exception& error) {  // out of memory, most likely: nothing here uses exceptions

@@ -14,12 +14,24 @@ groups:
         annotations:
           summary: Replica {{ $labels.member }} of cell {{ $labels.cell }} is not responding to the leader.
           description: Start the replica. If its disk is lost, see `bramah members replace`.
+      - alert: BramahTargetDown
+        # Keeps firing however long a whole cell is down.
+        expr: up{job="bramah"} == 0
+        for: 1m
+        annotations:
+          summary: The replica at {{ $labels.instance }} does not respond to Prometheus.
+          description: Start the replica, or remove the target if the replica has left its cell.
       - alert: BramahReplicaNotReady
-        expr: bramah_up == 0 or bramah_has_master == 0
+        expr: bramah_up == 0 or bramah_ready == 0 or bramah_has_master == 0
         for: 1m
         annotations:
           summary: Replica {{ $labels.replica }} of cell {{ $labels.cell }} is running but not ready.
           description: The replica's /readyz endpoint reports the reason.
+      - alert: BramahDiskHangs
+        expr: bramah_disk_busy_seconds > 5
+        annotations:
+          summary: A write to the disk of replica {{ $labels.replica }} of cell {{ $labels.cell }} has not finished for over 5 s.
+          description: Check the disk. If this replica is the master, stop it so that another one takes over.
       - alert: BramahDiskNearlyFull
         expr: bramah_disk_free_bytes < 0.1 * bramah_disk_size_bytes or bramah_disk_lacks_room == 1
         for: 5m
@@ -29,8 +41,14 @@ groups:
       - alert: BramahCertificateEnds
         expr: bramah_certificate_end_timestamp_seconds - time() < 14 * 86400
         annotations:
-          summary: The certificate of replica {{ $labels.replica }} of cell {{ $labels.cell }} expires in less than 14 days.
+          summary: The certificate chain of replica {{ $labels.replica }} of cell {{ $labels.cell }} expires in less than 14 days.
           description: Run `bramah cert replica CA --id {{ $labels.replica }} --out DIR --renew` and copy DIR to the replica.
+      - alert: BramahCertificateFilesRejected
+        expr: bramah_certificate_files_rejected == 1
+        for: 5m
+        annotations:
+          summary: Replica {{ $labels.replica }} of cell {{ $labels.cell }} does not use its new certificate files.
+          description: "`bramah cert check` reports the reason. Correct the files before the replica restarts."
       - alert: BramahWritesHeldUp
         expr: max_over_time(bramah_write_held_seconds[5m]) > 5
         annotations:

@@ -1,7 +1,7 @@
 // bramah status: every replica's own view, and what follows from it.
-#include <algorithm>
 #include <chrono>
 #include <cstdio>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -9,9 +9,11 @@
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/admin/session_text.h"
+#include "cli/admin/status_problems.h"
 #include "cli/admin/verbs.h"
 #include "cli/cert/tls_text.h"
 #include "cli/client/cell_status.h"
+#include "cli/client/cell_survey.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
@@ -112,6 +114,13 @@ ordered_json JsonOf(const CellStatus& status) {
           {"replicas", replicas}};
 }
 
+ordered_json JsonOfProblems(const std::vector<CellProblem>& problems) {
+  ordered_json list = ordered_json::array();
+  for (const CellProblem& problem : problems)
+    list.push_back({{"code", problem.code}, {"cause", problem.cause}, {"remedy", problem.remedy}});
+  return list;
+}
+
 void PrintRecovery(const CellStatus& status) {
   const v1::StatusReply* const master = Recovering(status);
   if (master == nullptr) return;
@@ -138,20 +147,12 @@ void PrintMissed(const CellStatus& status) {
   }
 }
 
-// What somebody has to do soon about certificates; nothing where there are none.
-void PrintTls(const CellStatus& status) {
-  constexpr int64_t kSoonDays = 30;
-  const auto now = std::chrono::system_clock::now();
-  for (const net_real::ReplicaStatus& replica : status.replicas) {
-    if (!replica.reply.has_tls()) continue;
-    const v1::TlsState& tls = replica.reply.tls();
-    if (DaysLeft(tls.end_s(), now) < kSoonDays)
-      std::printf("replica %u: its certificate %s; renew it\n", replica.reply.member(), EndText(tls.end_s(), now).c_str());
-    if (!tls.problem().empty())
-      std::printf("replica %u: does not use its new files: %s\n", replica.reply.member(), OneLine(tls.problem()).c_str());
-  }
-  const std::vector<v1::PlaintextPeer> peers = PlaintextPeers(status.replicas);
+void PrintProblems(const CellSurvey& survey) {
+  for (const CellProblem& problem : StatusProblems(survey, std::chrono::system_clock::now()))
+    std::printf("%s; %s\n", OneLine(problem.cause).c_str(), OneLine(problem.remedy).c_str());
+  const std::vector<v1::PlaintextPeer> peers = PlaintextPeers(survey.status.replicas);
   if (!peers.empty()) std::printf("connections without TLS: %s; see 'bramah cert check'\n", PlaintextText(peers).c_str());
+  for (const CellProblem& warning : survey.warnings) std::printf("warning: %s; %s\n", warning.cause.c_str(), warning.remedy.c_str());
 }
 
 void PrintText(const CellStatus& status) {
@@ -178,11 +179,9 @@ void PrintText(const CellStatus& status) {
   PrintRecovery(status);
   PrintMissed(status);
   for (const net_real::ReplicaStatus& replica : status.replicas) {
-    if (replica.reply.lacks_room()) std::printf("replica %u: waits for room on its disk\n", replica.reply.member());
     const std::string met = LimitsMet(replica.reply);
     if (!met.empty()) std::printf("replica %u: %s\n", replica.reply.member(), met.c_str());
   }
-  PrintTls(status);
 }
 
 int RunStatus(const Context& context) {
@@ -190,26 +189,25 @@ int RunStatus(const Context& context) {
     return Report(context, {net_real::kExitConfig, "no_endpoints", "no endpoints of a cell are known",
                             "pass --endpoints host:port,... or set BRAMAH_ENDPOINTS as 'bramah cell up' prints it"});
   }
-  const CellStatus status = AskCell(context.endpoints, std::min(context.timeout, kStatusPatience), context.tls);
-  if (const auto failure = FindMixture(status.replicas)) return Report(context, *failure);
+  const CellSurvey survey = SurveyCell(context);
+  if (const auto failure = FindMixture(survey.status.replicas)) return Report(context, *failure);
   if (context.json) {
-    std::printf("%s\n", JsonText(JsonOf(status), 2).c_str());
+    ordered_json json = JsonOf(survey.status);
+    json["problems"] = JsonOfProblems(StatusProblems(survey, std::chrono::system_clock::now()));
+    json["warnings"] = JsonOfProblems(survey.warnings);
+    std::printf("%s\n", JsonText(json, 2).c_str());
   } else {
-    PrintText(status);
+    PrintText(survey.status);
+    PrintProblems(survey);
   }
-  const bool any =
-      std::any_of(status.replicas.begin(), status.replicas.end(), [](const auto& replica) { return replica.reachable; });
-  if (status.phase == "serving") return net_real::kExitOk;
-  return Report(
-      context,
-      {net_real::kExitUnavailable, any ? "no_master" : "unavailable", any ? "no replica serves as master" : "no replica answered",
-       any ? "wait for an election, or start replicas until a majority runs" : "check --endpoints and that the replicas run"});
+  const std::optional<Failure> failure = WhyNotServing(survey);
+  return failure.has_value() ? Report(context, *failure) : net_real::kExitOk;
 }
 
 }  // namespace
 
 void AddStatusVerb(CLI::App& app, Context& context) {
-  CLI::App* verb = app.add_subcommand("status", "Show each replica's status; exit 69 if no master is serving");
+  CLI::App* verb = app.add_subcommand("status", "Show the status of every member of the cell; exit 69 if no master is serving");
   verb->callback([&context] { context.run = [&context] { return RunStatus(context); }; });
 }
 

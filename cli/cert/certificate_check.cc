@@ -115,11 +115,14 @@ class CertificateJudge {
 
   void JudgeEnds() {
     for (const auto& [id, state] : states_) {
-      JudgeEnd(ReplicasText({id}) + "'s certificate ", state->end_s(),
-               "renew it: bramah cert replica CA --id " + std::to_string(id) + " --out DIR --renew");
+      JudgeEnd(ReplicasText({id}) + "'s " + ExpiringPart(*state) + " ", state->end_s(),
+               HasExternalCa(*state) ? "renew the one that the replica's log names"
+                                     : "renew it: bramah cert replica CA --id " + std::to_string(id) + " --out DIR --renew");
     }
     if (user_ == nullptr) return;
     const int64_t end = std::chrono::floor<std::chrono::seconds>(user_->self.end.time_since_epoch()).count();
+    const std::string& issuer = user_->self.expiring_issuer;
+    if (!issuer.empty()) return JudgeEnd("the CA " + issuer + " in your certificate's chain ", end, "renew that CA");
     JudgeEnd("your certificate ", end, "renew it: bramah cert principal CA NAME --out DIR --renew");
   }
 
@@ -262,6 +265,14 @@ std::string NameOfAuthority(const v1::TrustedAuthority& authority) {
 CertificateVerdict JudgeCertificates(const std::vector<ReplicaStatus>& replicas, const net_real::TlsSetup* user,
                                      system_clock::time_point now) {
   return CertificateJudge(replicas, user, now).Judge();
+}
+
+CertificateVerdict JudgeCertificates(const CellSurvey& survey, const net_real::TlsSetup* user, system_clock::time_point now) {
+  CertificateVerdict verdict = JudgeCertificates(survey.status.replicas, user, now);
+  for (const std::vector<CellProblem>* list : {&survey.problems, &survey.warnings}) {
+    for (const CellProblem& problem : *list) verdict.faults.push_back({problem.code, problem.cause, problem.remedy, false});
+  }
+  return verdict;
 }
 
 }  // namespace bramah::cli

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/client/cell_survey.h"
 #include "net_real/query/status.h"
 #include "net_real/tls/tls_directory.h"
 
@@ -28,6 +29,10 @@ struct CertificateVerdict {
 
 // `user`: whose certificate was shown to the replicas; null: they were asked in plaintext. REQUIRES: one replica has answered.
 CertificateVerdict JudgeCertificates(const std::vector<net_real::ReplicaStatus>& replicas, const net_real::TlsSetup* user,
+                                     std::chrono::system_clock::time_point now);
+
+// The same of a whole cell. The survey's problems and warnings are added as faults that block nothing.
+CertificateVerdict JudgeCertificates(const CellSurvey& survey, const net_real::TlsSetup* user,
                                      std::chrono::system_clock::time_point now);
 
 // How a CA is called: "bramah://demo (3f2a91bc)", by the first digits of its sha256.

@@ -42,6 +42,14 @@ std::string EndText(int64_t end_s, system_clock::time_point now) {
   return days == 0 ? "ends within a day" : "ends in " + std::to_string(days) + (days == 1 ? " day" : " days");
 }
 
+bool HasExternalCa(const v1::TlsState& tls) {
+  return std::any_of(tls.trusted().begin(), tls.trusted().end(), [&tls](const v1::TrustedAuthority& ca) {
+    return ca.sha256() == tls.authority() && !ca.name().starts_with("bramah://");
+  });
+}
+
+std::string ExpiringPart(const v1::TlsState& tls) { return HasExternalCa(tls) ? "certificate, or a CA in its chain," : "certificate"; }
+
 ordered_json JsonOfTls(const v1::StatusReply& reply, system_clock::time_point now) {
   if (!reply.has_tls()) return nullptr;
   const v1::TlsState& tls = reply.tls();

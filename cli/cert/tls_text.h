@@ -19,6 +19,11 @@ int64_t DaysLeft(int64_t end_s, std::chrono::system_clock::time_point now);
 // "ends in 12 days", "has ended".
 std::string EndText(int64_t end_s, std::chrono::system_clock::time_point now);
 
+// Whether a replica's certificate comes from a CA that `bramah cert` did not create, and so may have intermediate CAs.
+bool HasExternalCa(const v1::TlsState& tls);
+// What expires at `tls.end_s()`: "certificate", or with an external CA "certificate, or a CA in its chain,".
+std::string ExpiringPart(const v1::TlsState& tls);
+
 // mode, end, days_left, trusted, problem and plaintext; null of a replica without a certificate.
 nlohmann::ordered_json JsonOfTls(const v1::StatusReply& reply, std::chrono::system_clock::time_point now);
 

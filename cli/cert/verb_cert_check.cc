@@ -12,6 +12,7 @@
 #include "cli/cert/tls_text.h"
 #include "cli/cert/verbs.h"
 #include "cli/client/cell_status.h"
+#include "cli/client/cell_survey.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
@@ -57,30 +58,18 @@ void PrintCheckAsJson(const std::vector<net_real::ReplicaStatus>& replicas, cons
   std::printf("%s\n", JsonText(all, 2).c_str());
 }
 
-// What they say against the user helps more than that they cannot be asked.
-Failure NobodyAnswered(const std::vector<net_real::ReplicaStatus>& replicas) {
-  for (const net_real::ReplicaStatus& replica : replicas) {
-    if (replica.refusal.empty()) continue;
-    const size_t end = replica.refusal.find("; ");
-    return {net_real::kExitUnavailable, "unavailable", "no replica can be asked: " + replica.refusal.substr(0, end),
-            end == std::string::npos ? "see its log" : replica.refusal.substr(end + 2)};
-  }
-  return {net_real::kExitUnavailable, "unavailable", "no replica answered", "check --endpoints and that the replicas run"};
-}
-
-int RunCertCheck(Context& context) {
+int RunCertCheck(const Context& context) {
   if (context.endpoints.empty()) {
     return Report(context, {net_real::kExitConfig, "no_endpoints", "no endpoints of a cell are known",
                             "pass --endpoints host:port,... or set BRAMAH_ENDPOINTS"});
   }
-  if (const auto failure = OpenTls(context)) return Report(context, *failure);
-  const std::vector<net_real::ReplicaStatus> replicas =
-      AskCell(context.endpoints, std::min(context.timeout, kStatusPatience), context.tls).replicas;
+  const CellSurvey survey = SurveyCell(context);
+  const std::vector<net_real::ReplicaStatus>& replicas = survey.status.replicas;
   if (const auto failure = FindMixture(replicas)) return Report(context, *failure);
   if (std::none_of(replicas.begin(), replicas.end(), [](const auto& replica) { return replica.reachable; }))
-    return Report(context, NobodyAnswered(replicas));
+    return Report(context, WhyNoResponse(replicas));
   const auto now = system_clock::now();
-  const CertificateVerdict verdict = JudgeCertificates(replicas, context.tls == nullptr ? nullptr : &context.tls->current(), now);
+  const CertificateVerdict verdict = JudgeCertificates(survey, context.tls == nullptr ? nullptr : &context.tls->current(), now);
   context.json ? PrintCheckAsJson(replicas, verdict, now) : PrintCheck(replicas, verdict, now);
   if (!verdict.blocked()) return net_real::kExitOk;
   return Report(context, {net_real::kExitConfig, "not_in_order", "the certificates of this cell are not in order",

@@ -61,8 +61,9 @@ std::optional<net_real::Failure> FindMixture(const std::vector<net_real::Replica
   return net_real::Failure{net_real::kExitConfig, "mixed_cells", cause, "pass the endpoints of one cell"};
 }
 
-CellStatus AskCell(const std::vector<std::string>& endpoints, Duration timeout, std::shared_ptr<net_real::TlsDirectory> tls) {
-  return Summarize(net_real::AskStatus(endpoints, timeout, std::move(tls)));
+CellStatus AskCell(const std::vector<std::string>& endpoints, Duration timeout, std::shared_ptr<net_real::TlsDirectory> tls,
+                   const std::string& principal) {
+  return Summarize(net_real::AskStatus(endpoints, timeout, std::move(tls), principal));
 }
 
 }  // namespace bramah::cli

@@ -35,8 +35,9 @@ CellStatus Summarize(std::vector<net_real::ReplicaStatus> replicas);
 // Why what the replicas say cannot be put together: they belong to several cells. Two cells of one name have two ids; who does
 // not know its id may belong to any cell of its name. Exit 78.
 std::optional<net_real::Failure> FindMixture(const std::vector<net_real::ReplicaStatus>& replicas);
-// `tls` says who asks; null: nothing is encrypted.
-CellStatus AskCell(const std::vector<std::string>& endpoints, Duration timeout, std::shared_ptr<net_real::TlsDirectory> tls);
+// `tls` says who asks; null: nothing is encrypted, and the requests claim to be from `principal`.
+CellStatus AskCell(const std::vector<std::string>& endpoints, Duration timeout, std::shared_ptr<net_real::TlsDirectory> tls,
+                   const std::string& principal = "");
 
 }  // namespace bramah::cli
 

@@ -57,5 +57,18 @@ TEST(EnvironmentTest, AMisspeltVariableIsPointedOut) {
   EXPECT_EQ(Bramah({"sim", "checkers", "-o", "json"}, {{"BRAMAH_PRINCIPLE", "ann"}}).err, "");
 }
 
+// The malformed path ends the command before it connects.
+TEST(EnvironmentTest, PlaintextBeyondLoopbackCausesAWarningUnlessItIsAccepted) {
+  const auto warned = [](const std::vector<std::string>& args, const Environment& environment) {
+    return Bramah(args, environment).err.find("neither encrypted nor authenticated") != std::string::npos;
+  };
+  const std::string far = "127.0.0.1:1,192.0.2.1:1";
+  EXPECT_TRUE(warned({"ls", "no-path"}, {{"BRAMAH_ENDPOINTS", far}}));
+  EXPECT_FALSE(warned({"ls", "no-path"}, {{"BRAMAH_ENDPOINTS", "127.0.0.1:1,localhost:1"}}));
+  EXPECT_FALSE(warned({"ls", "no-path", "--plaintext"}, {{"BRAMAH_ENDPOINTS", far}}));
+  EXPECT_FALSE(warned({"ls", "no-path"}, {{"BRAMAH_ENDPOINTS", far}, {"BRAMAH_PLAINTEXT", "1"}}));
+  EXPECT_FALSE(warned({"ls", "no-path", "-o", "json"}, {{"BRAMAH_ENDPOINTS", far}}));
+}
+
 }  // namespace
 }  // namespace bramah::cli

@@ -108,5 +108,19 @@ TEST_F(MonitoredServerTest, AnAddressThatWillNotDoEndsItWithOneLine) {
   }
 }
 
+TEST_F(MonitoredServerTest, AFollowerLeadsStatusToTheWholeCellAndIsNotReadyOnceRemoved) {
+  ASSERT_NO_FATAL_FAILURE(StartThree({"--metrics", "127.0.0.1:0"}));
+  const nlohmann::json all = Status();
+  const size_t follower = all["master"] == 3 ? 2 : 3;
+  const std::string endpoint = all["replicas"][follower - 1]["endpoint"];
+  const Finished through_one = Run({"status", "-o", "json", "--endpoints", endpoint});
+  EXPECT_EQ(through_one.code, 0) << through_one.err;
+  EXPECT_EQ(nlohmann::json::parse(through_one.out)["replicas"].size(), 3u);
+  ASSERT_EQ(Run({"members", "remove", std::to_string(follower)}).code, 0);
+  const std::string http = HttpOf(*servers_[follower - 1]);
+  EXPECT_TRUE(WaitFor([&] { return HttpGet(http, "/readyz").find("was removed") != std::string::npos; })) << HttpGet(http, "/readyz");
+  EXPECT_NE(Run({"status"}).out.find("replica " + std::to_string(follower) + " was removed"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace bramah::cli

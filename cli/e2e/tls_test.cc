@@ -205,8 +205,8 @@ TEST_F(TlsCellTest, ACellGoesFromPlaintextToTlsAsCertCheckSays) {
   set_modes("dial");
   ASSERT_TRUE(WaitFor([&] {
     const json check = json::parse(Run({"cert", "check", "-o", "json"}).out);
-    return check["faults"].size() == 1 && check["faults"][0]["code"] == "plaintext_clients" &&
-           check["faults"][0]["blocks"] == true;
+    return check["faults"].size() == 2 && check["faults"][0]["code"] == "plaintext_clients" &&
+           check["faults"][0]["blocks"] == true && check["faults"][1]["code"] == "everyone_operates";
   })) << Run({"cert", "check"}).out;
   EXPECT_NE(Run({"status"}).out.find("connections without TLS: 'bob' ("), std::string::npos);
   EXPECT_TRUE(bob->process().running());

@@ -7,6 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/strip.h"
 #include "bramah/internal/command_line/text.h"
+#include "cli/base/standing_text.h"
 #include "prometheus/text_serializer.h"
 
 namespace bramah::cli {
@@ -71,8 +72,9 @@ void AddState(const ReplicaMetrics& own, MetricList& list) {
   const v1::StatusReply& status = own.status;
   list.Gauge("bramah_build_info", "Always 1; the label version has the release and the commit")
       .Value(uint64_t{1}, {{"version", status.version()}});
+  list.Gauge("bramah_ready", "1 if /readyz returns 200").Value(uint64_t{WhyNotReady(own).empty()});
   list.Gauge("bramah_has_master", "1 if this replica knows the leader, or is the leader and a quorum confirms it")
-      .Value(uint64_t{own.has_master});
+      .Value(uint64_t{own.has_master && status.standing() != v1::STANDING_REMOVED});
   list.Gauge("bramah_is_master", "1 if this replica is the master and serves clients").Value(uint64_t{own.is_master});
   list.Gauge("bramah_term", "Current Raft term").Value(status.term());
   list.Gauge("bramah_commit_index", "Highest log index known to be committed").Value(status.commit_index());
@@ -120,8 +122,10 @@ void AddConnections(const ReplicaMetrics& own, MetricList& list) {
     list.Value(CounterOf(status, std::string("closed_") + reason), {{"reason", reason}});
   }
   if (!status.has_tls()) return;
-  list.Gauge("bramah_certificate_end_timestamp_seconds", "Expiry of this replica's certificate, in Unix time")
+  list.Gauge("bramah_certificate_end_timestamp_seconds", "Earliest expiry in this replica's certificate chain, in Unix time")
       .Value(static_cast<double>(status.tls().end_s()));
+  list.Gauge("bramah_certificate_files_rejected", "1 if the certificate files have changed and are not fully in use")
+      .Value(uint64_t{!status.tls().problem().empty()});
 }
 
 void AddDisk(const ReplicaMetrics& own, const net_real::DiskMetrics& disk, MetricList& list) {
@@ -168,12 +172,16 @@ std::string MetricsText(const Metrics& metrics) {
   return list.Text() + ProcessText(metrics.process);
 }
 
-std::string WhyNotReady(const std::optional<ReplicaMetrics>& metrics) {
+std::string WhyNotReady(const std::optional<ReplicaMetrics>& metrics, std::chrono::system_clock::time_point now) {
   if (!metrics.has_value()) return "its thread does not answer: the machine is overloaded, or the process was stopped";
   if (metrics->status.member() == 0) return "it still reads what is in its directory";
   if (metrics->status.lacks_room()) return "space on the disk, descriptors or memory are lacking; see its log";
   if (metrics->disk_busy > kDiskPatience) {
     return "its disk has been at one write for " + FormatDuration(metrics->disk_busy / kSecond * kSecond);
+  }
+  if (const auto standing = DescribeStanding(metrics->status.standing())) return "it " + standing->cause + "; " + standing->remedy;
+  if (metrics->status.has_tls() && metrics->status.tls().end_s() < std::chrono::system_clock::to_time_t(now)) {
+    return "its certificate, or a CA in its chain, has expired, so clients reject it; renew it";
   }
   if (!metrics->has_master) return "it knows no master: a majority of the cell has to run and to reach each other";
   return "";

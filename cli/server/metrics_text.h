@@ -2,6 +2,7 @@
 #ifndef BRAMAH_CLI_SERVER_METRICS_TEXT_H_
 #define BRAMAH_CLI_SERVER_METRICS_TEXT_H_
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -24,7 +25,8 @@ std::string MetricsText(const Metrics& metrics);
 
 // Why the replica cannot do its part in the cell now, in one line; empty: it can. A master that recovers can: its clients have to
 // reach it to keep their sessions.
-std::string WhyNotReady(const std::optional<net_real::ReplicaMetrics>& metrics);
+std::string WhyNotReady(const std::optional<net_real::ReplicaMetrics>& metrics,
+                        std::chrono::system_clock::time_point now = std::chrono::system_clock::now());
 
 }  // namespace bramah::cli
 

@@ -18,7 +18,7 @@ using net_real::ReplicaMetrics;
 ReplicaMetrics OfAHealthyMaster() {
   ReplicaMetrics metrics;
   metrics.status.set_member(1);
-  metrics.status.mutable_tls()->set_end_s(1'800'000'000);
+  metrics.status.mutable_tls()->set_end_s(8'000'000'000);
   metrics.status.add_members()->set_id(2);
   metrics.has_master = metrics.is_master = true;
   metrics.tally.requests[v1::SET_CONTENTS] = 3;

@@ -1,0 +1,78 @@
+#include "cli/admin/status_problems.h"
+
+#include <algorithm>
+#include <string>
+
+#include "bramah/internal/command_line/text.h"
+#include "cli/cert/tls_text.h"
+
+namespace bramah::cli {
+namespace {
+
+constexpr int64_t kExpiryNoticeDays = 30;
+constexpr uint64_t kDiskHangsSeconds = 5;
+
+void AddTlsProblems(const v1::StatusReply& reply, std::chrono::system_clock::time_point now, std::vector<CellProblem>& problems) {
+  if (!reply.has_tls()) return;
+  const std::string replica = "replica " + std::to_string(reply.member());
+  const v1::TlsState& tls = reply.tls();
+  if (const int64_t days = DaysLeft(tls.end_s(), now); days < kExpiryNoticeDays) {
+    problems.push_back(
+        {days < 0 ? "ended" : "ends_soon", replica + ": its " + ExpiringPart(tls) + " " + EndText(tls.end_s(), now), "renew it"});
+  }
+  if (tls.problem().empty()) return;
+  const size_t end = tls.problem().find("; ");
+  problems.push_back({"files_not_used", replica + ": does not use its new files: " + tls.problem().substr(0, end),
+                      end == std::string::npos ? "see its log" : tls.problem().substr(end + 2)});
+}
+
+}  // namespace
+
+std::vector<CellProblem> StatusProblems(const CellSurvey& survey, std::chrono::system_clock::time_point now) {
+  std::vector<CellProblem> problems = survey.problems;
+  for (const v1::Member& member : survey.silent) {
+    problems.push_back({"unreachable",
+                        "replica " + std::to_string(member.id()) + " cannot be asked at " + Escaped(member.endpoint()),
+                        "check that it runs and see its log, or see 'bramah members replace'"});
+  }
+  for (const net_real::ReplicaStatus& replica : survey.status.replicas) {
+    if (replica.reply.lacks_room()) {
+      problems.push_back({"lacks_room", "replica " + std::to_string(replica.reply.member()) + ": waits for room on its disk",
+                          "free disk space, or see its log"});
+    }
+    for (const v1::Counter& counter : replica.reply.counters()) {
+      if (counter.name() != "disk_busy_seconds" || counter.value() < kDiskHangsSeconds) continue;
+      problems.push_back({"disk_hangs",
+                          "replica " + std::to_string(replica.reply.member()) + ": a write to its disk has been in flight for " +
+                              std::to_string(counter.value()) + "s",
+                          "check the disk, and stop the replica if it is the master"});
+    }
+    AddTlsProblems(replica.reply, now, problems);
+  }
+  return problems;
+}
+
+std::optional<Failure> WhyNotServing(const CellSurvey& survey) {
+  const CellStatus& status = survey.status;
+  if (status.phase == "serving") return std::nullopt;
+  const auto responded = [](const net_real::ReplicaStatus& replica) { return replica.reachable; };
+  if (std::none_of(status.replicas.begin(), status.replicas.end(), responded)) return WhyNoResponse(status.replicas);
+  const auto no_master = [](const std::string& cause, const std::string& remedy) {
+    return Failure{net_real::kExitUnavailable, "no_master", "no replica serves as master" + cause, remedy};
+  };
+  if (status.phase == "recovering")
+    return no_master(" yet: replica " + std::to_string(status.master) + " is taking over", "wait for it");
+  const auto voters = [](const std::vector<v1::Member>& members) {
+    return std::count_if(members.begin(), members.end(), [](const v1::Member& m) { return m.seat() != v1::SEAT_LEARNER; });
+  };
+  const auto all = voters(survey.members);
+  const auto silent = voters(survey.silent);
+  if (silent > 0 && 2 * silent >= all) {
+    return no_master(": " + std::to_string(silent) + " of " + std::to_string(all) + " members cannot be asked",
+                     "start replicas until a majority runs");
+  }
+  if (!survey.problems.empty()) return no_master(": " + survey.problems.front().cause, survey.problems.front().remedy);
+  return no_master("", "wait for an election, or check that a majority of the replicas run and can reach each other");
+}
+
+}  // namespace bramah::cli

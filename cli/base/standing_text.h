@@ -1,0 +1,23 @@
+// Why a replica takes no part in a cell, worded the same for `status`, `cert check` and /readyz.
+#ifndef BRAMAH_CLI_BASE_STANDING_TEXT_H_
+#define BRAMAH_CLI_BASE_STANDING_TEXT_H_
+
+#include <optional>
+#include <string>
+
+#include "core/wire/wire.pb.h"
+
+namespace bramah::cli {
+
+struct StandingText {
+  std::string code;   // a lower-case word that scripts may compare
+  std::string cause;  // without a subject: "was removed from the cell"
+  std::string remedy;
+};
+
+// Nothing for a member.
+std::optional<StandingText> DescribeStanding(v1::Standing standing);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_BASE_STANDING_TEXT_H_

@@ -1,0 +1,173 @@
+#include "cli/client/cell_survey.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <tuple>
+#include <utility>
+
+#include "bramah/internal/command_line/text.h"
+#include "cli/base/standing_text.h"
+#include "net_real/base/clock.h"
+#include "net_real/base/endpoint.h"
+
+namespace bramah::cli {
+namespace {
+
+using net_real::ReplicaStatus;
+
+// An outdated replica leads to a member, that one to the master, and the master to the rest.
+constexpr int kSurveyRounds = 3;
+constexpr Duration kSurveyPatienceMin = 100 * kMillisecond;
+
+// A replica that was started on port 0 has recorded no endpoint that could be dialled.
+bool CanBeDialled(const std::string& endpoint) {
+  const std::optional<net_real::HostPort> parsed = net_real::ParseEndpoint(endpoint);
+  return parsed.has_value() && parsed->port != 0;
+}
+
+class Surveyor {
+ public:
+  Surveyor(const std::vector<std::string>& endpoints, const AskReplicas& ask) : ask_(ask), rows_(ask(endpoints)) {
+    for (const ReplicaStatus& row : rows_) results_.emplace(row.endpoint, row);
+  }
+
+  CellSurvey Run() {
+    CellSurvey survey;
+    if (!FindMixture(rows_).has_value()) {
+      for (int round = 0; round < kSurveyRounds; ++round) AskMembers();
+      survey.members = Members();
+      CheckStandings(survey);
+      CheckOperators(survey);
+      CheckEndpoints(survey);
+    }
+    survey.status = Summarize(std::move(rows_));
+    return survey;
+  }
+
+ private:
+  // Null if no replica has responded.
+  const v1::StatusReply* BestInformed() const {
+    const auto rank = [](const v1::StatusReply& r) {
+      return std::tuple(r.standing() == v1::STANDING_MEMBER, r.commit_index(), r.role() == "leader", r.term());
+    };
+    const v1::StatusReply* best = nullptr;
+    for (const ReplicaStatus& row : rows_) {
+      if (row.reachable && (best == nullptr || rank(row.reply) > rank(*best))) best = &row.reply;
+    }
+    return best;
+  }
+
+  std::vector<v1::Member> Members() const {
+    const v1::StatusReply* const best = BestInformed();
+    if (best == nullptr) return {};
+    return {best->configuration().members().begin(), best->configuration().members().end()};
+  }
+
+  const ReplicaStatus* RowOf(uint32_t id) const {
+    const auto is_it = [id](const ReplicaStatus& row) { return row.reachable && row.reply.member() == id; };
+    const auto found = std::find_if(rows_.begin(), rows_.end(), is_it);
+    return found == rows_.end() ? nullptr : &*found;
+  }
+
+  // Whether the replica that responded is member `id` of this cell.
+  bool IsMember(const ReplicaStatus& result, uint32_t id) const {
+    std::vector<ReplicaStatus> all = rows_;
+    all.push_back(result);
+    return result.reachable && result.reply.member() == id && !FindMixture(all).has_value();
+  }
+
+  // Dials the recorded endpoints that are new, and adds a row for each member found there first.
+  void AskMembers() {
+    std::map<std::string, uint32_t> wanted;
+    for (const v1::Member& member : Members()) wanted.emplace(member.endpoint(), member.id());
+    const v1::StatusReply* const best = BestInformed();
+    if (best != nullptr) wanted.emplace(best->master_endpoint(), best->master());  // all that releases before 0.3 report
+    std::vector<std::string> endpoints;
+    for (const auto& [endpoint, id] : wanted) {
+      if (CanBeDialled(endpoint) && !results_.contains(endpoint)) endpoints.push_back(endpoint);
+    }
+    if (endpoints.empty()) return;
+    for (const ReplicaStatus& result : ask_(endpoints)) {
+      const uint32_t id = wanted.at(result.endpoint);
+      results_.emplace(result.endpoint, result);
+      if (RowOf(id) == nullptr && IsMember(result, id)) rows_.push_back(result);
+    }
+  }
+
+  void CheckStandings(CellSurvey& survey) const {
+    for (const ReplicaStatus& row : rows_) {
+      if (!row.reachable) continue;
+      const uint32_t id = row.reply.member();
+      const auto is_it = [id](const v1::Member& member) { return member.id() == id; };
+      const bool unlisted = !survey.members.empty() && std::none_of(survey.members.begin(), survey.members.end(), is_it);
+      std::optional<StandingText> text = DescribeStanding(row.reply.standing());
+      if (!text.has_value() && unlisted) {  // it was down when the cell removed it, or has never been added
+        text = {"not_a_member", "is not a member of the cell", "stop it, or see 'bramah members add'"};
+      }
+      if (text.has_value())
+        survey.problems.push_back({text->code, "replica " + std::to_string(id) + " " + text->cause, text->remedy});
+    }
+  }
+
+  void CheckOperators(CellSurvey& survey) const {
+    const v1::StatusReply* const best = BestInformed();
+    if (best == nullptr || !best->has_tls() || !best->everyone_operates()) return;
+    survey.warnings.push_back({"everyone_operates", "every principal can back up and reconfigure this cell",
+                               "name its operators: see the section \"Operators\" of docs/certificates.md"});
+  }
+
+  // A member that responds at its recorded endpoint may have any number of other addresses.
+  void CheckEndpoints(CellSurvey& survey) {
+    for (const v1::Member& member : survey.members) {
+      const auto recorded = results_.find(member.endpoint());
+      if (recorded == results_.end() || IsMember(recorded->second, member.id())) continue;
+      const std::string id = std::to_string(member.id());
+      if (const ReplicaStatus* const row = RowOf(member.id())) {
+        const std::string at = Escaped(row->endpoint);
+        survey.problems.push_back(
+            {"endpoint_differs",
+             "replica " + id + " responds at " + at + ", but not at its recorded endpoint " + Escaped(member.endpoint()),
+             "if the other replicas cannot reach it there either, run 'bramah members move " + id + "=" + at + "'"});
+        continue;
+      }
+      survey.silent.push_back(member);
+      const auto same = [&member](const ReplicaStatus& row) { return row.endpoint == member.endpoint(); };
+      if (std::any_of(rows_.begin(), rows_.end(), same)) continue;
+      ReplicaStatus& row = rows_.emplace_back();
+      row.endpoint = member.endpoint();
+      row.refusal = recorded->second.refusal;
+      if (recorded->second.reachable) row.refusal = "it is not replica " + id + " of this cell; see 'bramah members move'";
+    }
+  }
+
+  const AskReplicas& ask_;
+  std::vector<ReplicaStatus> rows_;
+  std::map<std::string, ReplicaStatus> results_;  // of every endpoint that was dialled
+};
+
+}  // namespace
+
+CellSurvey SurveyCell(const std::vector<std::string>& endpoints, const AskReplicas& ask) {
+  return Surveyor(endpoints, ask).Run();
+}
+
+CellSurvey SurveyCell(const Context& context) {
+  const Time deadline = net_real::Now() + context.timeout;
+  return SurveyCell(context.endpoints, [&](const std::vector<std::string>& endpoints) {
+    const Duration patience = std::clamp(deadline - net_real::Now(), kSurveyPatienceMin, kStatusPatience);
+    return net_real::AskStatus(endpoints, patience, context.tls, context.principal);
+  });
+}
+
+Failure WhyNoResponse(const std::vector<ReplicaStatus>& replicas) {
+  for (const ReplicaStatus& replica : replicas) {
+    if (replica.refusal.empty()) continue;
+    const size_t end = replica.refusal.find("; ");
+    return {net_real::kExitUnavailable, "unavailable", "no replica can be asked: " + replica.refusal.substr(0, end),
+            end == std::string::npos ? "see its log" : replica.refusal.substr(end + 2)};
+  }
+  return {net_real::kExitUnavailable, "unavailable", "no replica answered", "check --endpoints and that the replicas run"};
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,222 @@
+// Every subcommand against a cell that requires TLS and has operators: as an operator, as a user, and with a revoked certificate.
+#include <csignal>
+#include <filesystem>
+#include <map>
+#include <set>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
+#include "cli/testing/test_binary.h"
+#include "cli/testing/test_servers.h"
+#include "gtest/gtest.h"
+
+namespace bramah::cli {
+namespace {
+
+struct ConnectingCommand {
+  std::string subcommand;
+  std::string arguments;  // separated by spaces; see RightsTest::Arguments for the placeholders
+  // What the replica logs of a subcommand for operators; empty: it is open to every principal.
+  std::string logged = {};
+  int unusable = 77;       // the exit code with an unusable certificate
+  std::string until = {};  // output after which it has to be stopped; empty: it ends by itself
+};
+
+// In an order in which each can succeed.
+const ConnectingCommand kConnectingCommands[] = {
+    {"status", "", "", 69},
+    {"cert check", "", "", 69},
+    {"members list", ""},
+    {"sessions list", ""},
+    {"create", "/ls/solo/$WHO 1"},
+    {"put", "/ls/solo/$WHO 2"},
+    {"add", "/ls/solo/$WHO 1"},
+    {"cat", "/ls/solo/$WHO"},
+    {"stat", "/ls/solo/$WHO"},
+    {"ls", "/ls/solo"},
+    {"acl", "/ls/solo/$WHO"},
+    {"batch", ""},
+    {"watch", "/ls/solo/$WHO", "", 77, "watching"},
+    {"session", "", "", 77, "active"},
+    {"lock", "/ls/solo/$WHO -- true"},
+    {"elect", "/ls/solo/$WHO --value 1 -- true"},
+    {"check", "$SEQUENCER"},
+    {"rm", "/ls/solo/$WHO"},
+    {"bench", "reads --duration 10ms --files 1 --in-flight 1"},
+    {"snapshot save", "$DIR/$WHO.backup", "snapshot save"},
+    {"cell new-secret", "", "cell new-secret"},
+    {"sessions end", "$SESSION", "sessions end"},
+    {"members add", "2=$SECOND", "a change of members"},
+    {"members move", "2=$ALIAS", "a change of members"},
+    {"members replace", "2 3=$THIRD", "a change of members"},
+    {"members transfer", "3", "members transfer"},
+    {"members remove", "1", "a change of members"},
+};
+
+// These use no cell at --endpoints. Those of `cell` control a local cell, with that cell's own certificates.
+const std::set<std::string> kOfflineCommands = {
+    "server",      "log",         "sim",           "cert ca",       "cert replica",    "cert principal",
+    "cert revoke", "cert show",   "snapshot info", "snapshot diff", "snapshot verify", "snapshot restore",
+    "cell up",     "cell status", "cell kill",     "cell pause",    "cell resume",     "cell partition",
+    "cell heal",   "cell down",   "cell add",      "cell remove",   "cell tls"};
+
+std::vector<std::string> WordsOf(const std::string& line) { return absl::StrSplit(line, ' ', absl::SkipEmpty()); }
+
+// Adds the subcommands at and below `command` that are not offline, as --help lists them.
+void CollectConnecting(const std::string& command, std::set<std::string>& found) {
+  if (kOfflineCommands.contains(command)) return;
+  const std::string help = Bramah(WordsOf(command + " --help")).out;
+  const size_t list = help.find("\nSubcommands:\n");
+  if (list == std::string::npos) {
+    found.insert(command);
+    return;
+  }
+  std::istringstream lines(help.substr(help.find('\n', list + 1) + 1));
+  for (std::string line; std::getline(lines, line) && !line.empty();) {
+    if (line.find_first_not_of(' ') == 2) CollectConnecting((command.empty() ? "" : command + " ") + WordsOf(line)[0], found);
+  }
+}
+
+TEST(RightsTableTest, HasEverySubcommandThatIsNotOffline) {
+  std::set<std::string> offered;
+  CollectConnecting("", offered);
+  std::set<std::string> listed;
+  for (const ConnectingCommand& command : kConnectingCommands) listed.insert(command.subcommand);
+  EXPECT_EQ(offered, listed);
+}
+
+// Ann is the operator, Bob a user, and Eve's certificate is revoked.
+class RightsTest : public ServersTest {
+ protected:
+  void SetUp() override {
+    ServersTest::SetUp();
+    places_["$DIR"] = scratch_;
+    ASSERT_EQ(Run(Arguments("cert ca $DIR/ca --cell solo")).code, 0);
+    for (const std::string who : {"ann", "bob", "eve"})
+      ASSERT_EQ(Run(Arguments("cert principal $DIR/ca $WHO --out $DIR/$WHO", who)).code, 0);
+    ASSERT_EQ(Run(Arguments("cert revoke $DIR/ca eve")).code, 0);
+    environment_["BRAMAH_TLS"] = scratch_ + "/ann";
+  }
+
+  std::vector<std::string> Arguments(const std::string& line, const std::string& who = "") {
+    places_["$WHO"] = who;
+    std::vector<std::string> words = WordsOf(line);
+    for (std::string& word : words) word = absl::StrReplaceAll(word, places_);
+    return words;
+  }
+  Environment As(const std::string& who) const {
+    Environment environment = environment_;
+    environment["BRAMAH_TLS"] = scratch_ + "/" + who;
+    return environment;
+  }
+  int CodeOf(const std::string& who, const std::string& line) { return Bramah(Arguments(line, who), As(who)).code; }
+
+  // Issues the certificate of a replica and returns its directory.
+  std::string Certify(int id) {
+    const std::string directory = scratch_ + "/tls-" + std::to_string(id);
+    EXPECT_EQ(Run({"cert", "replica", scratch_ + "/ca", "--id", std::to_string(id), "--out", directory}).code, 0);
+    std::filesystem::copy(scratch_ + "/ca/revoked", directory);
+    return directory;
+  }
+  std::string StartNewcomer(int id) {
+    const std::string endpoint = TakePort();
+    const Background& server =
+        StartServer("solo", id, {"--join", environment_["BRAMAH_ENDPOINTS"], "--listen", endpoint, "--tls", Certify(id)});
+    EXPECT_TRUE(WaitFor([&] { return server.err().find("recovered") != std::string::npos; })) << server.err();
+    return endpoint;
+  }
+
+  Finished Try(const ConnectingCommand& command, const std::string& who) {
+    const std::vector<std::string> arguments = Arguments(command.subcommand + " " + command.arguments, who);
+    if (command.until.empty()) return Bramah(arguments, As(who), "put /ls/solo/" + who + " 1\n");
+    const auto running = StartBramah(arguments, As(who));
+    EXPECT_TRUE(WaitFor([&] { return running->out().find(command.until) != std::string::npos || running->process().Poll(); }));
+    running->process().Signal(SIGINT);
+    return running->Wait();
+  }
+
+  size_t TimesLogged(const std::string& text) const {
+    size_t count = 0;
+    for (const auto& server : servers_) count += std::vector<std::string>(absl::StrSplit(server->err(), text)).size() - 1;
+    return count;
+  }
+
+  std::map<std::string, std::string> places_;
+};
+
+TEST_F(RightsTest, EachSubcommandNeedsItsRightAndOperatorsAreLogged) {
+  ASSERT_NO_FATAL_FAILURE(StartOne({"--tls", Certify(1), "--operators", "ann"}, "solo", TakePort()));
+  EXPECT_EQ(Status()["warnings"].size(), 0u);
+  places_["$SECOND"] = StartNewcomer(2);
+  places_["$ALIAS"] = absl::StrReplaceAll(places_["$SECOND"], {{"127.0.0.1", "localhost"}});
+  places_["$THIRD"] = StartNewcomer(3);
+  const auto holder = StartBramah(
+      {"lock", "/ls/solo/held", "--", "sh", "-c", "echo \"$BRAMAH_SESSION $BRAMAH_SEQUENCER\"; exec sleep 600"}, As("ann"));
+  ASSERT_TRUE(WaitFor([&] { return holder->out().ends_with('\n'); })) << holder->err();
+  places_["$SESSION"] = WordsOf(holder->out()).at(0);
+  places_["$SEQUENCER"] = WordAfter(holder->out(), " ");
+
+  for (const ConnectingCommand& command : kConnectingCommands) {
+    SCOPED_TRACE(command.subcommand);
+    const Finished revoked = Try(command, "eve");
+    EXPECT_EQ(revoked.code, command.unusable) << revoked.err;
+    EXPECT_NE(revoked.err.find("has been revoked"), std::string::npos) << revoked.err;
+
+    const std::string denied = "principal 'bob' is no operator and was denied " + command.logged;
+    const std::string requested = "principal 'ann' requested " + command.logged;
+    const size_t denials = TimesLogged(denied);
+    const size_t requests = TimesLogged(requested);
+    const Finished user = Try(command, "bob");
+    EXPECT_EQ(user.code, command.logged.empty() ? 0 : 77) << user.err;
+    const Finished by_operator = Try(command, "ann");
+    EXPECT_EQ(by_operator.code, 0) << by_operator.err;
+    if (command.logged.empty() || HasFailure()) continue;
+    EXPECT_TRUE(WaitFor([&] { return TimesLogged(denied) > denials && TimesLogged(requested) > requests; }))
+        << servers_[0]->err();
+  }
+}
+
+TEST_F(RightsTest, ASuperuserLetsALockedOutOperatorBackIn) {
+  const std::string endpoint = TakePort();
+  const std::string tls = Certify(1);
+  const auto restart = [&](const std::vector<std::string>& flags) {
+    servers_.back()->process().Signal(SIGTERM);
+    servers_.back()->Wait();
+    StartOne(flags, "solo", endpoint);
+  };
+  ASSERT_NO_FATAL_FAILURE(StartOne({"--tls", tls, "--operators", "ann"}, "solo", endpoint));
+  ASSERT_EQ(CodeOf("ann", "acl /ls/solo --change nobody --force"), 0);
+  EXPECT_EQ(CodeOf("ann", "acl /ls/solo --change operators"), 77);
+  EXPECT_EQ(CodeOf("ann", "cell new-secret"), 77);
+  ASSERT_NO_FATAL_FAILURE(restart({"--tls", tls, "--superuser", "ann"}));
+  EXPECT_EQ(CodeOf("bob", "acl /ls/solo --change operators"), 77);
+  EXPECT_EQ(CodeOf("ann", "acl /ls/solo --change operators"), 0);
+  ASSERT_NO_FATAL_FAILURE(restart({"--tls", tls}));
+  EXPECT_EQ(CodeOf("ann", "cell new-secret"), 0);
+  EXPECT_EQ(CodeOf("bob", "cell new-secret"), 77);
+}
+
+TEST_F(RightsTest, ACellWithoutOperatorsCausesAWarningUntilItIsClosed) {
+  ASSERT_NO_FATAL_FAILURE(StartOne({"--tls", Certify(1)}));
+  const auto warned = [&](const std::string& line) {
+    const Finished run = Run(Arguments(line));
+    EXPECT_EQ(run.code, 0) << run.err;
+    return run.out.find("\"Operators\" of docs/certificates.md") != std::string::npos;
+  };
+  EXPECT_TRUE(warned("status"));
+  EXPECT_TRUE(warned("cert check"));
+  for (const char* const step : {"create --dir /ls/solo/acl", "put /ls/solo/acl/operators ann",
+                                 "acl /ls/solo/acl/operators --write operators --change operators",
+                                 "acl /ls/solo/acl --write operators --change operators", "acl /ls/solo --change operators"}) {
+    ASSERT_EQ(CodeOf("ann", step), 0) << step;
+  }
+  EXPECT_FALSE(warned("status"));
+  EXPECT_FALSE(warned("cert check"));
+  EXPECT_EQ(CodeOf("bob", "cell new-secret"), 77);
+}
+
+}  // namespace
+}  // namespace bramah::cli
