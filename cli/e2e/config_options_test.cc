@@ -198,5 +198,15 @@ TEST_F(ConfigOptionsTest, WhatIsMissingInFileAndCommandLineIsMissing) {
   EXPECT_EQ(run.err, "bramah: usage: --id is required; run 'bramah server --help'\n");
 }
 
+// The replica ends at once, because the directory's parent is missing.
+TEST_F(ConfigOptionsTest, ADirectoryThatTheCommandLineOverridesCausesAWarning) {
+  const std::string used = scratch_ + "/missing/used";
+  const auto errors = [&](const std::string& in_file) {
+    return Server("cell = demo\nid = 1\nmembers = 1=127.0.0.1:0\ndir = " + in_file + "\n", {"--dir", used}).err;
+  };
+  EXPECT_NE(errors("/ssd").find(":4: dir = /ssd is ignored, because the command line has --dir " + used), std::string::npos);
+  EXPECT_EQ(errors(used).find("is ignored"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace bramah::cli

@@ -79,6 +79,11 @@ void ConfigOptions::Take(const ConfigLine& line) {
                     "leave out one of them");
     if (other->count() > 0) return;
   }
+  // The service unit passes --dir, where an operator does not see it.
+  if (line.key == "dir" && option->count() > 0 && option->results().back() != line.value) {
+    overruled_directory_ = At(line.number, "dir = " + line.value + " is ignored, because the command line has --dir " + option->results().back(),
+                              "remove one of them; for the systemd unit, see \"Another data directory\" in docs/install.md");
+  }
   const std::string problem = Give(*option, line);
   if (problem.empty()) return;
   const std::string usual = DefaultOf(*option);
@@ -167,6 +172,7 @@ std::optional<int> ConfigOptions::Finish(const std::vector<Failure>& unfit) {
     if (std::none_of(named.begin(), named.end(), refused)) problems_.insert(Locate(failure));
   }
   if (!problems_.empty()) return Refuse();
+  if (!prints_ && overruled_directory_.has_value()) Warn(context_, overruled_directory_->cause, overruled_directory_->remedy);
   return prints_ ? std::optional(Print()) : std::nullopt;
 }
 

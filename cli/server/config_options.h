@@ -57,6 +57,7 @@ class ConfigOptions {
   std::map<const CLI::Option*, size_t> taken_;  // the same, without what is overruled
   std::set<const CLI::Option*> required_;       // by the verb when it serves
   std::multimap<size_t, Failure> problems_;     // by line; 0: of none
+  std::optional<Failure> overruled_directory_;  // a warning
   bool prints_ = false;
 };
 

@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# The systemd unit, the example configuration and the maintainer scripts, against the program and without a running systemd.
+set -euo pipefail
+readonly bramah=$PWD/cli/bramah unit=packaging/bramah@.service work=$TEST_TMPDIR
+fail() { echo "FAILED: $*" >&2; exit 1; }
+setting() { sed -n "s/^$1=//p" "$unit"; }
+
+# ends_for_good WHAT DIRECTORY: a replica on that directory exits with a code after which systemd does not restart it.
+ends_for_good() {
+  local code=0
+  timeout 60 "$bramah" server --cell demo --id 1 --members 1=127.0.0.1:0 --dir "$2" || code=$?
+  [[ " $(setting RestartPreventExitStatus) " == *" $code "* ]] || fail "$1 exits with $code, and would be restarted"
+}
+ends_for_good "an unusable directory" "$work/missing/data"
+[[ " $(setting RestartPreventExitStatus) " == *" 65 "* ]] || fail "a damaged log would be restarted"
+[ "$(setting Restart)" = always ] || fail "a replica that a signal has ended would stay down"
+(($(setting StartLimitBurst) * $(setting RestartSec) < $(setting StartLimitIntervalSec))) ||
+  fail "a wrong configuration would never reach the start limit"
+
+"$bramah" server --config packaging/examples/replica.conf --print-config | grep '^operators = ' > /dev/null ||
+  fail "the example founds a cell without operators"
+
+readonly wants=$work/root/etc/systemd/system/multi-user.target.wants
+mkdir -p "$wants"
+ln -s nowhere "$wants/bramah@demo.service"
+ln -s nowhere "$wants/other.service"
+DPKG_ROOT=$work/root sh packaging/debian/postrm remove
+[ -L "$wants/bramah@demo.service" ] || fail "removing the package has disabled a replica"
+DPKG_ROOT=$work/root sh packaging/debian/postrm purge
+[ "$(ls "$wants")" = other.service ] || fail "after a purge, these are enabled: $(ls "$wants")"
