@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <utility>
@@ -130,9 +131,12 @@ class RealServer::Host : public Node {
   void LookAtCertificates() {
     const auto now = std::chrono::system_clock::now();
     tls_->Look(now);
-    DismissIf([this, now](const TlsIdentity* peer, bool dialled) {
+    ReplicaId successor;
+    DismissIf([this, now, &successor](const TlsIdentity* peer, bool dialled) {
+      if (peer != nullptr && tls_->IsBetterMaster(*peer, now)) successor = ReplicaId(peer->replica);
       return peer == nullptr ? tls_->JudgePlaintext(dialled) : tls_->Judge(*peer, now);
     });
+    if (successor && core_.view().role == replica::Role::kLeader) Feed(TransferLeadership());
     tls_timer_.expires_at(ToTimePoint(Now() + TlsDirectory::kLookEvery));
     tls_timer_.async_wait([this](std::error_code cancelled) {
       if (!cancelled && !stopped()) LookAtCertificates();
@@ -148,7 +152,9 @@ class RealServer::Host : public Node {
     const Time now = Now();
     const bool confirmed = now < view.authority_until;
     metrics.is_master = confirmed && view.phase == replica::Phase::kServing;
-    metrics.has_master = view.role == replica::Role::kLeader ? confirmed : view.leader != ReplicaId();
+    // A replica that does not vote starts no election, so it would remember a dead leader for ever.
+    const bool heard = leader_heard_ != kNever && now - leader_heard_ < std::max(5 * kSecond, 2 * options_.election_min);
+    metrics.has_master = view.role == replica::Role::kLeader ? confirmed : view.leader != ReplicaId() && heard;
     if (view.held_since != kNever) metrics.write_held = now - view.held_since;
     if (log_asked_ != kNever) metrics.disk_busy = now - log_asked_;
     metrics.connections = guests_;
@@ -252,6 +258,7 @@ class RealServer::Host : public Node {
     add("closed_silent", counters().silent);
     add("closed_unfinished", counters().unfinished);
     add("closed_malformed", counters().malformed);
+    add("disk_busy_seconds", log_asked_ == kNever ? 0 : static_cast<uint64_t>((Now() - log_asked_) / kSecond));
     if (tls_.has_value()) tls_->Report(reply->mutable_tls(), to);
     if (options_.on_status != nullptr) options_.on_status(*reply);
   }

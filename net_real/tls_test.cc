@@ -319,5 +319,22 @@ TEST_F(TlsTest, WithdrawnTrustEndsOpenConnectionsOnBothSides) {
   EXPECT_TRUE(Until([&] { return active(2); }));
 }
 
+TEST_F(TlsTest, AMasterWhoseCertificateHasExpiredHandsOverDuringTheGracePeriod) {
+  tls_ = Of("operator");
+  const auto configure = [&](ServerOptions& options) {
+    options.cell = "demo";
+    options.certificate_grace = std::chrono::days(7);
+    options.tls = MakeDirectory({"demo", options.id, ""});
+  };
+  ASSERT_NO_FATAL_FAILURE(Start(3, configure));
+  uint32_t expired = 0;
+  ASSERT_TRUE(Until([&] { return (expired = Master()) != 0; }));
+  Write(options(expired).tls + "/self.pem", authority_.Issue({"demo", expired, ""}, -2 * kDay, -kDay));
+  EXPECT_TRUE(Until([&] {
+    const uint32_t master = Master();
+    return master != 0 && master != expired;
+  }));
+}
+
 }  // namespace
 }  // namespace bramah::net_real
