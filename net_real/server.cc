@@ -136,7 +136,7 @@ class RealServer::Host : public Node {
       if (peer != nullptr && tls_->IsBetterMaster(*peer, now)) successor = ReplicaId(peer->replica);
       return peer == nullptr ? tls_->JudgePlaintext(dialled) : tls_->Judge(*peer, now);
     });
-    if (successor && core_.view().role == replica::Role::kLeader) Feed(TransferLeadership());
+    if (successor && core_.view().role == replica::Role::kLeader) Feed(TransferLeadership{successor});
     tls_timer_.expires_at(ToTimePoint(Now() + TlsDirectory::kLookEvery));
     tls_timer_.async_wait([this](std::error_code cancelled) {
       if (!cancelled && !stopped()) LookAtCertificates();

@@ -83,11 +83,33 @@ v1::Member ParseMember(const std::string& text) {
   return member;
 }
 
+// Whether the cell has recorded a disk of this member, which it does once that holds entries. Unless the member `moves`, only at
+// the same endpoint: at another one the cell itself rejects the id.
+bool HasHeldEntries(const CellStatus& cell, const v1::Member& named, bool moves) {
+  for (const net_real::ReplicaStatus& replica : cell.replicas) {
+    for (const v1::Member& member : replica.reply.configuration().members()) {
+      const bool same = member.id() == named.id() && (moves || member.endpoint() == named.endpoint());
+      if (same && (member.disk_high() != 0 || member.disk_low() != 0)) return true;
+    }
+  }
+  return false;
+}
+
 // A member that never answers would be a learner for ever, or lost, so a typing error is found before anything is changed.
-std::optional<Failure> CheckNewcomer(const Context& context, const v1::Member& newcomer) {
+std::optional<Failure> CheckNewcomer(const Context& context, const v1::Member& newcomer, bool moves) {
   const Duration patience = std::min(context.timeout, kStatusPatience);
-  const net_real::ReplicaStatus found = net_real::AskStatus({newcomer.endpoint()}, patience, context.tls).front();
+  const net_real::ReplicaStatus found =
+      net_real::AskStatus({newcomer.endpoint()}, patience, context.tls, context.principal).front();
   const std::string where = Escaped(newcomer.endpoint());
+  if (found.speaks_no_tls) {
+    return Failure{net_real::kExitConfig, "no_tls", MemberName(newcomer.id()) + " at " + where + " runs without TLS",
+                   "restart it with --tls and a certificate from 'bramah cert replica'"};
+  }
+  if (const size_t remedy = found.refusal.find("; "); !found.reachable && remedy != std::string::npos) {
+    return Failure{net_real::kExitUnavailable, "refused",
+                   MemberName(newcomer.id()) + " at " + where + ": " + OneLine(found.refusal.substr(0, remedy)),
+                   OneLine(found.refusal.substr(remedy + 2))};
+  }
   if (!found.reachable) {
     return Failure{net_real::kExitUnavailable, "unreachable", MemberName(newcomer.id()) + " does not answer at " + where,
                    "start it there first: bramah server --id " + std::to_string(newcomer.id()) + " --listen " + where + " ..."};
@@ -107,6 +129,11 @@ std::optional<Failure> CheckNewcomer(const Context& context, const v1::Member& n
     return Failure{net_real::kExitConfig, "other_cell", MemberName(newcomer.id()) + " at " + where + " belongs to another cell of that name",
                    "name a replica of this cell, or start a new one on an empty directory"};
   }
+  if (found.reply.term() == 0 && HasHeldEntries(cell, newcomer, moves)) {
+    return Failure{net_real::kExitConfig, "lost_directory",
+                   MemberName(newcomer.id()) + " at " + where + " has lost its directory, and cannot vote",
+                   "start a new replica with a greater --id, and see 'bramah members replace'"};
+  }
   return std::nullopt;
 }
 
@@ -124,7 +151,7 @@ int RunChange(const Context& context, const v1::MemberChange& change) {
   if (auto failure = session.Open()) return Report(context, *failure);
   if (change.has_joins() || change.has_moves()) {
     const v1::Member& found = change.has_joins() ? change.joins() : change.moves();
-    if (auto failure = CheckNewcomer(context, found)) return Report(context, *failure);
+    if (auto failure = CheckNewcomer(context, found, change.has_moves())) return Report(context, *failure);
   }
   admin::Procedure procedure = admin::Procedure::ChangeMembers(change);
   if (auto failure = RunProcedure(context, session, procedure)) return Report(context, *failure);

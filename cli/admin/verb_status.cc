@@ -152,7 +152,8 @@ void PrintProblems(const CellSurvey& survey) {
     std::printf("%s; %s\n", OneLine(problem.cause).c_str(), OneLine(problem.remedy).c_str());
   const std::vector<v1::PlaintextPeer> peers = PlaintextPeers(survey.status.replicas);
   if (!peers.empty()) std::printf("connections without TLS: %s; see 'bramah cert check'\n", PlaintextText(peers).c_str());
-  for (const CellProblem& warning : survey.warnings) std::printf("warning: %s; %s\n", warning.cause.c_str(), warning.remedy.c_str());
+  for (const CellProblem& warning : survey.warnings)
+    std::printf("warning: %s; %s\n", warning.cause.c_str(), warning.remedy.c_str());
 }
 
 void PrintText(const CellStatus& status) {

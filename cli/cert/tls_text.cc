@@ -48,7 +48,9 @@ bool HasExternalCa(const v1::TlsState& tls) {
   });
 }
 
-std::string ExpiringPart(const v1::TlsState& tls) { return HasExternalCa(tls) ? "certificate, or a CA in its chain," : "certificate"; }
+std::string ExpiringPart(const v1::TlsState& tls) {
+  return HasExternalCa(tls) ? "certificate, or a CA in its chain," : "certificate";
+}
 
 ordered_json JsonOfTls(const v1::StatusReply& reply, system_clock::time_point now) {
   if (!reply.has_tls()) return nullptr;

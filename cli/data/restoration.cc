@@ -44,25 +44,26 @@ struct RestoreArgs {
 // Lies in the directory until it is whole.
 constexpr char kUnfinished[] = "unfinished-restore";
 
-// Beside the backup, and at --endpoints, where the old cell should not answer any more.
-std::vector<KnownIncarnation> DiscoverIncarnations(const Context& context, const RestoreArgs& args, const std::string& old_name) {
+// Beside the backup, and at --endpoints. `running`: set to an endpoint at which the old cell still answers.
+std::vector<KnownIncarnation> DiscoverIncarnations(const Context& context, const RestoreArgs& args, const std::string& old_name,
+                                                   std::string& running) {
   const std::vector<std::string> names = {old_name, args.cell.empty() ? old_name : args.cell};
   std::vector<KnownIncarnation> known = IncarnationsBeside(args.file, names);
   if (context.endpoints.empty()) return known;
-  for (const net_real::ReplicaStatus& replica : AskCell(context.endpoints, std::min(context.timeout, kStatusPatience), context.tls).replicas) {
-    if (!replica.reachable || replica.reply.cell_id() == 0 || std::find(names.begin(), names.end(), replica.cell) == names.end()) continue;
+  for (const net_real::ReplicaStatus& replica :
+       AskCell(context.endpoints, std::min(context.timeout, kStatusPatience), context.tls).replicas) {
+    if (!replica.reachable || replica.reply.cell_id() == 0 || std::find(names.begin(), names.end(), replica.cell) == names.end())
+      continue;
     const auto of_epoch = static_cast<uint32_t>(replica.reply.epoch() >> 48);  // earlier releases report no configuration
     known.push_back({std::max(replica.reply.configuration().incarnation(), of_epoch), replica.endpoint});
-    if (replica.cell != names.back()) continue;
-    Warn(context, "a replica of the cell " + Escaped(replica.cell) + " still runs at " + Escaped(replica.endpoint),
-         "stop all replicas of the old cell before you start the new one");
+    if (replica.cell == names.back()) running = replica.endpoint;
   }
   return known;
 }
 
 // The founder that was asked for; a Failure if a cell before it had its numbers already.
-std::optional<Failure> ChooseFounder(const RestoreArgs& args, const backup::Backup& backup, const std::vector<KnownIncarnation>& known,
-                                     backup::Founder& founder) {
+std::optional<Failure> ChooseFounder(const RestoreArgs& args, const backup::Backup& backup,
+                                     const std::vector<KnownIncarnation>& known, backup::Founder& founder) {
   std::vector<uint32_t> incarnations;
   for (const KnownIncarnation& found : known) incarnations.push_back(found.incarnation);
   const backup::Founder next = backup::NextFounder(backup, incarnations);
@@ -72,13 +73,17 @@ std::optional<Failure> ChooseFounder(const RestoreArgs& args, const backup::Back
   founder.incarnation = args.incarnation == 0 ? next.incarnation : args.incarnation;
   founder.wait = args.at_once ? 0 : next.wait;
   if (founder.id < next.id) {
-    return UsageFailure("the old cell had a replica " + std::to_string(args.id), "pass --id " + std::to_string(next.id.value()) + " or more");
+    return UsageFailure("the old cell had a replica " + std::to_string(args.id),
+                        "pass --id " + std::to_string(next.id.value()) + " or more");
   }
   if (founder.incarnation < next.incarnation || founder.incarnation > cell::kIncarnationMax) {
-    const auto latest = std::find_if(known.begin(), known.end(), [&](const auto& found) { return found.incarnation + 1 == next.incarnation; });
+    const auto latest =
+        std::find_if(known.begin(), known.end(), [&](const auto& found) { return found.incarnation + 1 == next.incarnation; });
     const bool in_backup = latest == known.end() || next.incarnation == backup::NextIncarnation(backup);
-    return UsageFailure("the old cell was incarnation " + std::to_string(next.incarnation - 1) + (in_backup ? "" : ", as " + Escaped(latest->source) + " shows"),
-                        "pass an --incarnation from " + std::to_string(next.incarnation) + " to " + std::to_string(cell::kIncarnationMax));
+    return UsageFailure(
+        "the old cell was incarnation " + std::to_string(next.incarnation - 1) +
+            (in_backup ? "" : ", as " + Escaped(latest->source) + " shows"),
+        "pass an --incarnation from " + std::to_string(next.incarnation) + " to " + std::to_string(cell::kIncarnationMax));
   }
   const std::string problem = ProblemOfCellName(founder.cell);
   if (!problem.empty()) return UsageFailure("'" + founder.cell + "' " + problem, "pass another --cell");
@@ -133,13 +138,20 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   backup::Backup backup;
   if (auto failure = ReadBackup(args.file, backup)) return Report(context, *failure);
   backup::Founder founder;
-  if (auto failure = ChooseFounder(args, backup, DiscoverIncarnations(context, args, backup.cell.name()), founder)) return Report(context, *failure);
+  std::string running;
+  const std::vector<KnownIncarnation> known = DiscoverIncarnations(context, args, backup.cell.name(), running);
+  if (auto failure = ChooseFounder(args, backup, known, founder)) return Report(context, *failure);
   const size_t nodes = backup.cell.node_count();
   const uint64_t index = backup.meta.index.value();
   if (auto failure = Make(args.directory, backup::Restore(std::move(backup), founder, RandomSeed()))) return Report(context, *failure);
+  if (!running.empty()) {
+    Warn(context, "a replica of the cell " + Escaped(founder.cell) + " still runs at " + Escaped(running),
+         "stop all replicas of the old cell before you start the new one");
+  }
   const std::string incarnation = std::to_string(founder.incarnation);
   if (const std::optional<std::string> problem = RecordRestore(args.file, founder.cell, founder.incarnation)) {
-    Warn(context, "this restore could not be recorded in " + Escaped(*problem), "pass an --incarnation above " + incarnation + " to the next one");
+    Warn(context, "this restore could not be recorded in " + Escaped(*problem),
+         "pass an --incarnation above " + incarnation + " to the next one");
   }
   if (founder.endpoint != args.endpoint) {
     Warn(context, "the wildcard address is recorded as " + founder.endpoint + ", where other machines cannot reach it",
@@ -158,8 +170,11 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   }
   std::printf("%s holds the only replica of a new cell with %zu nodes, as they were after entry %llu. Start it:\n\n    %s\n\n",
               Escaped(args.directory).c_str(), nodes, static_cast<unsigned long long>(index), start.c_str());
-  std::printf("It is incarnation %s. Fencing tokens rise only if no earlier restore of this cell has reached that number: if one was\n"
-              "made from a backup in another directory, restore again with a greater --incarnation.\n", incarnation.c_str());
+  std::printf(
+      "It is incarnation %s. Fencing tokens rise only if no earlier restore of this cell has reached that number: if one was\n"
+      "made from a backup in another directory, restore again with a greater --incarnation.\n",
+      incarnation.c_str());
+  std::printf("If the cell uses certificates, add --tls with one from 'bramah cert replica --id %s'.\n", id.c_str());
   if (!args.at_once) {
     const std::string wait = founder.wait < 70 * kSecond ? "a minute" : FormatDuration((founder.wait / kSecond + 1) * kSecond);
     std::printf("Stop all replicas of the old cell first. The new one serves %s after its start.\n", wait.c_str());

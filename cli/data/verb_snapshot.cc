@@ -191,6 +191,11 @@ int SaveDirectory(const Context& context, const std::string& path, const std::st
     return Report(context, {net_real::kExitDirectory, "no_state", Escaped(directory) + " " + problem->substr(0, remedy),
                             problem->substr(remedy + 2)});
   }
+  for (const FileInfo& file : stored.files) {
+    if (file.id != FileId{FileKind::kMark, static_cast<uint64_t>(Mark::kStale)}) continue;
+    Warn(context, Escaped(directory) + " is an older copy, and lacks acknowledged writes",
+         "use a replica that has not stopped as stale");
+  }
   for (const storage::Refusal& refusal : inspection.refusals) {
     Warn(context, "damage was passed over: " + refusal.detail.substr(0, refusal.detail.find("; ")), "compare with another replica's directory");
   }
@@ -216,7 +221,7 @@ int RunInfo(const Context& context, const std::string& path) {
 int RunVerify(const Context& context, const std::string& path) {
   backup::Backup backup;
   if (auto failure = ReadBackup(path, backup)) return Report(context, *failure);
-  const std::optional<std::string> violation = cell::CheckInvariants(backup.cell.View());
+  const std::optional<std::string> violation = cell::CheckSavedState(backup.cell.View());
   if (violation.has_value() || backup.cell.digest() != backup.cell.DigestSlow()) {
     return Report(context, {net_real::kExitBadData, "inconsistent", Escaped(path) + " contradicts itself: " + violation.value_or("digest"),
                             "keep it for whoever looks into it, and take another"});

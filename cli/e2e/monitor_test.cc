@@ -118,7 +118,8 @@ TEST_F(MonitoredServerTest, AFollowerLeadsStatusToTheWholeCellAndIsNotReadyOnceR
   EXPECT_EQ(nlohmann::json::parse(through_one.out)["replicas"].size(), 3u);
   ASSERT_EQ(Run({"members", "remove", std::to_string(follower)}).code, 0);
   const std::string http = HttpOf(*servers_[follower - 1]);
-  EXPECT_TRUE(WaitFor([&] { return HttpGet(http, "/readyz").find("was removed") != std::string::npos; })) << HttpGet(http, "/readyz");
+  EXPECT_TRUE(WaitFor([&] { return HttpGet(http, "/readyz").find("was removed") != std::string::npos; }))
+      << HttpGet(http, "/readyz");
   EXPECT_NE(Run({"status"}).out.find("replica " + std::to_string(follower) + " was removed"), std::string::npos);
 }
 

@@ -108,7 +108,8 @@ class AclLooker {
       commands.push_back(QuotedLine({"bramah", "acl", name, "--change", owners}));
     }
     if (ways.empty()) return;
-    Warn(context_, "every principal can still " + absl::StrJoin(ways, " or "), "restrict that too: " + absl::StrJoin(commands, " && "));
+    Warn(context_, "every principal can still " + absl::StrJoin(ways, " or "),
+         "restrict that too: " + absl::StrJoin(commands, " && "));
   }
 
   bool MayWrite(const std::string& path) { return Handle::Open(session_, FormatGlobalName(target_.cell, path)).ok(); }

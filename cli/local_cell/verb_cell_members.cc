@@ -127,7 +127,8 @@ int RunAdd(const Context& context, const std::string& directory) {
   admin::Procedure procedure = admin::Procedure::ChangeMembers(change);
   if (auto failure = RunProcedure(members.context(), members.session(), procedure)) {
     // Whom the cell will not have is not left waiting. If no answer came, it may have been let in.
-    if (!procedure.accepted() && failure->exit_code != net_real::kExitUnavailable && failure->code != "timed_out") members.Forget(id);
+    if (!procedure.accepted() && failure->exit_code != net_real::kExitUnavailable && failure->code != "timed_out")
+      members.Forget(id);
     return Report(context, *failure);
   }
   return members.Show(MemberName(id) + " votes");

@@ -81,8 +81,9 @@ void ConfigOptions::Take(const ConfigLine& line) {
   }
   // The service unit passes --dir, where an operator does not see it.
   if (line.key == "dir" && option->count() > 0 && option->results().back() != line.value) {
-    overruled_directory_ = At(line.number, "dir = " + line.value + " is ignored, because the command line has --dir " + option->results().back(),
-                              "remove one of them; for the systemd unit, see \"Another data directory\" in docs/install.md");
+    overruled_directory_ =
+        At(line.number, "dir = " + line.value + " is ignored, because the command line has --dir " + option->results().back(),
+           "remove one of them; for the systemd unit, see \"Another data directory\" in docs/install.md");
   }
   const std::string problem = Give(*option, line);
   if (problem.empty()) return;

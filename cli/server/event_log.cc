@@ -56,15 +56,18 @@ std::string PrincipalOf(const CoreEvent& event) { return "principal '" + Escaped
 std::string StandingOf(const CoreEvent& event) {
   const std::string other = "replica " + std::to_string(event.replica.value());
   switch (event.reason) {
-    case v1::STANDING_REMOVED: return "this replica was removed from the cell and neither votes nor serves; stop it, and remove its directory";
+    case v1::STANDING_REMOVED:
+      return "this replica was removed from the cell and neither votes nor serves; stop it, and remove its directory";
     case v1::STANDING_NEVER_FOUND:
-      return "the directory is empty and --never-found is set, so this replica founds no cell; if its disk was lost, see 'bramah members replace'";
+      return "the directory is empty and --never-found is set, so this replica founds no cell; if its disk was lost, see 'bramah "
+             "members replace'";
     case v1::STANDING_CLAIMED:
       return other + " belongs to an existing cell, so this empty replica founds none; unless that cell accepts it, see "
                      "'bramah members add' or 'bramah members replace'";
     case v1::STANDING_OTHER_FOUNDERS:
-      return other + " would found a cell with other members or operators, so this replica founds none; give all the same --members "
-                     "and --operators";
+      return other +
+             " would found a cell with other members or operators, so this replica founds none; give all the same --members "
+             "and --operators";
     default: return "";
   }
 }
@@ -94,7 +97,8 @@ std::string LineOf(const CoreEvent& event) {
     case CoreEvent::kTransferred: return "replica " + std::to_string(event.replica.value()) + " is to lead now";
     case CoreEvent::kMembersChanged: return "the members are changing, with entry " + std::to_string(event.index.value());
     case CoreEvent::kOperatorAction:
-      return PrincipalOf(event) + " requested " + ActionOf(event.command) + (event.code == v1::OK ? "" : ": " + Code_Name(event.code));
+      return PrincipalOf(event) + " requested " + ActionOf(event.command) +
+             (event.code == v1::OK ? "" : ": " + Code_Name(event.code));
     case CoreEvent::kOperatorDenied: return PrincipalOf(event) + " is no operator and was denied " + ActionOf(event.command);
     case CoreEvent::kStandingChanged: return StandingOf(event);
     case CoreEvent::kMembersDiffer: return "warning: " + Escaped(std::string(event.text));
@@ -118,7 +122,8 @@ nlohmann::ordered_json JsonOf(const CoreEvent& event) {
     json["command"] = event.command == v1::NONE ? "BACKUP" : CommandKind_Name(event.command);
   }
   if (event.kind == CoreEvent::kStandingChanged) json["standing"] = Standing_Name(static_cast<v1::Standing>(event.reason));
-  if (event.kind != CoreEvent::kStandingChanged && event.reason != v1::END_UNKNOWN) json["reason"] = SessionEnd_Name(static_cast<v1::SessionEnd>(event.reason));
+  if (event.kind != CoreEvent::kStandingChanged && event.reason != v1::END_UNKNOWN)
+    json["reason"] = SessionEnd_Name(static_cast<v1::SessionEnd>(event.reason));
   if (event.code != v1::OK) json["code"] = Code_Name(event.code);
   return json;
 }

@@ -179,7 +179,8 @@ std::string WhyNotReady(const std::optional<ReplicaMetrics>& metrics, std::chron
   if (metrics->disk_busy > kDiskPatience) {
     return "its disk has been at one write for " + FormatDuration(metrics->disk_busy / kSecond * kSecond);
   }
-  if (const auto standing = DescribeStanding(metrics->status.standing())) return "it " + standing->cause + "; " + standing->remedy;
+  if (const auto standing = DescribeStanding(metrics->status.standing()))
+    return "it " + standing->cause + "; " + standing->remedy;
   if (metrics->status.has_tls() && metrics->status.tls().end_s() < std::chrono::system_clock::to_time_t(now)) {
     return "its certificate, or a CA in its chain, has expired, so clients reject it; renew it";
   }

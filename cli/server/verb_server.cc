@@ -81,7 +81,8 @@ struct Outlook {
 std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const std::string& join, const Outlook& outlook) {
   const std::string name = OneLine(options.cell);
   std::error_code unreadable;  // the replica reports that itself
-  const bool is_new = !std::filesystem::exists(std::filesystem::path(options.directory) / FileName({FileKind::kIdentity, 0}), unreadable);
+  const bool is_new =
+      !std::filesystem::exists(std::filesystem::path(options.directory) / FileName({FileKind::kIdentity, 0}), unreadable);
   std::string wildcard_warning;
   if (auto failure = ResolveWildcards(is_new, options, wildcard_warning)) return failure;
   ServerLog log(options.cell, options.id, outlook.LogsJson() ? LogFormat::kJson : LogFormat::kText);
@@ -108,14 +109,16 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
   }
   const Signals signals(server.io(), {SIGTERM, SIGINT, SIGHUP}, [&](int signal) {
     if (signal != SIGHUP) return server.RequestStop();
-    log.Write("SIGHUP: the replica keeps running; it reloads changed certificates by itself, and other options at its next start");
+    log.Write(
+        "SIGHUP: the replica keeps running; it reloads changed certificates by itself, and other options at its next start");
   });
   log.Write("replica " + std::to_string(options.id) + " of cell " + name + " on port " + std::to_string(server.port()) +
             ", process " + std::to_string(getpid()) + ", version " + Version());
   if (!server.warning().empty()) log.Write("warning: " + server.warning());
   if (!wildcard_warning.empty()) log.Write("warning: " + wildcard_warning);
   if (!options.superuser.empty()) {
-    log.Write("warning: no ACL restricts the principal " + OneLine(options.superuser) + "; restart without --superuser when done");
+    log.Write("warning: no ACL restricts the principal " + OneLine(options.superuser) +
+              "; restart without --superuser when done");
   }
   if (auto failure = server.Run()) return failure;
   log.Write("stopped");
@@ -172,7 +175,8 @@ void AddServerVerb(CLI::App& app, Context& context) {
       ->type_name("NAME");
   verb->add_flag("--never-found", options->never_found,
                  "Never found a cell, even on an empty directory; set it on every replica once the cell exists");
-  AddDuration(*verb, "--founding-wait", &options->founding_wait, "How long an empty replica listens for an existing cell before it founds one");
+  AddDuration(*verb, "--founding-wait", &options->founding_wait,
+              "How long an empty replica listens for an existing cell before it founds one", /*may_be_zero=*/true);
   verb->add_option("--listen", options->listen, "Listen address (default: this member's endpoint)")->type_name("HOST:PORT");
   verb->add_flag("--plaintext", options->plaintext, "Allow unencrypted endpoints on non-loopback addresses");
   auto grace = std::make_shared<uint32_t>(0);

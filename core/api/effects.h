@@ -14,7 +14,6 @@
 
 #include <cstdint>
 #include <deque>
-#include <forward_list>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -145,7 +144,7 @@ class Effects {
     return events_.back();
   }
   // A copy of `text` for CoreEvent::text; valid until Clear.
-  std::string_view Keep(std::string_view text) { return texts_.emplace_front(text); }
+  std::string_view Keep(std::string_view text) { return *texts_.emplace_back(std::make_unique<std::string>(text)); }
   void Halt(HaltReason why, std::string detail) {
     Push(Op::kHalt, halts_.size());
     halts_.push_back({why, std::move(detail)});
@@ -217,7 +216,7 @@ class Effects {
   std::vector<CloseOp> closes_;
   std::vector<CoreEvent> events_;
   std::vector<HaltOp> halts_;
-  std::forward_list<std::string> texts_;
+  std::vector<std::unique_ptr<std::string>> texts_;
   std::vector<std::unique_ptr<v1::Outcome>> outcomes_;
   size_t outcomes_used_ = 0;
   Probes probes_;

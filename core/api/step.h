@@ -122,8 +122,11 @@ struct ClockRate {
   bool trusted = true;
 };
 // This server is about to be stopped: if it leads, another is to take its place first. Nothing is promised; what it says of itself
-// (ServerView::transferring) tells when there is no more to wait for.
-struct TransferLeadership {};
+// (ServerView::transferring) tells when there is no more to wait for. With a `successor` the server goes on running,
+// and only that member takes its place.
+struct TransferLeadership {
+  ReplicaId successor = ReplicaId();
+};
 using Input =
     std::variant<Boot, ConnUp, ConnDown, Writable, Deliver, TimerFired, DiskDone, DiskFailed, Call, ClockRate, TransferLeadership>;
 static_assert(std::is_trivially_copyable_v<Input> && sizeof(Input) <= 64);

@@ -65,7 +65,8 @@ std::optional<uint32_t> IncarnationOf(std::string_view head, std::string_view ce
   const std::optional<storage::Owner> owner = storage::OwnerOfSnapshot(head);
   const std::optional<raft::SnapshotMeta> meta = storage::MetaOfSnapshot(head);
   v1::Configuration configuration;
-  if (!owner.has_value() || !meta.has_value() || owner->cell != Hash64(cell) || !configuration.ParseFromString(meta->configuration)) {
+  if (!owner.has_value() || !meta.has_value() || owner->cell != Hash64(cell) ||
+      !configuration.ParseFromString(meta->configuration)) {
     return std::nullopt;
   }
   return configuration.incarnation();

@@ -149,5 +149,25 @@ TEST_F(BackupTest, DifferencesAreNamedByPath) {
   EXPECT_EQ(differences[2].kind, Difference::kOnlyInFirst);
 }
 
+TEST_F(BackupTest, TheNextFounderExceedsEveryKnownIncarnationAndOutlastsEveryLease) {
+  Backup backup = Saved();
+  EXPECT_EQ(NextFounder(backup, {}).incarnation, cell::kTestIncarnation + 1);
+  EXPECT_EQ(NextFounder(backup, {1, 40, 2}).incarnation, 41);
+  EXPECT_EQ(NextFounder(backup, {}).wait, 60 * kSecond);
+  backup.configuration.set_lease_ns(100 * kSecond);
+  backup.configuration.set_rho_ppm(10'000);
+  EXPECT_EQ(NextFounder(backup, {}).wait, 103 * kSecond);
+}
+
+TEST_F(BackupTest, LockDelaysBeginWhenTheRestoredCellOpens) {
+  cell_.Advance(kSavedAt);
+  cell_.Apply(cell::Delayed(cell::OpenPath(session_, 4, 3, "/delayed", kFile), 10 * kSecond));
+  cell_.Apply(cell::AcquireOf(session_, 5, 3, v1::EXCLUSIVE));
+  const Founder founder{"new", ReplicaId(4), "h:1", cell::kTestIncarnation + 1, 60 * kSecond};
+  Backup restored;
+  ASSERT_EQ(OfReplica(Directory(Restore(Saved(), founder, 7)), restored), std::nullopt);
+  EXPECT_EQ(restored.cell.next_delay_end(), restored.configuration.opens_at_ns() + 10 * kSecond);
+}
+
 }  // namespace
 }  // namespace bramah::backup

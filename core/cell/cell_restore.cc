@@ -9,7 +9,9 @@ namespace {
 
 // A holder of the old cell may act until its lease ends, which may be just before the new cell opens.
 lock::Delays Postponed(const lock::Delays& delays, Time now, Duration wait) {
-  const auto later = [&](Time until) { return std::min(std::clamp(until, now + 1, now + kLockDelayMax) + wait, kClusterTimeMax); };
+  const auto later = [&](Time until) {
+    return std::min(std::clamp(until, now + 1, now + kLockDelayMax) + wait, kClusterTimeMax);
+  };
   lock::Delays postponed;
   for (const auto& [path, pending] : delays.table()) {
     lock::Delay delay = pending;

@@ -238,15 +238,11 @@ Problem CheckNodeSuccession(const NodeView& before, const NodeView& after) {
   return CheckLockSuccession(before.lock, after.lock);
 }
 
-// A restored cell has postponed its delays by its opening wait: about one lease, and a lease is at most an hour.
-constexpr Duration kOpeningWaitMax = 2 * 3'600 * kSecond;
-
-Problem CheckDelay(const DelayView& delay, const CellView& view) {
+Problem CheckDelay(const DelayView& delay, Time begun) {
   if (delay.permits.empty() && delay.exclusive == 0) return delay.path + ": a lock-delay of nothing";
   Time latest = delay.exclusive;
   for (const auto& [permit, lost] : delay.permits) latest = std::max(latest, lost.until);
-  const bool restored = view.last.value() >> 48 > 1;  // by its incarnation
-  if (latest > view.time + kLockDelayMax + (restored ? kOpeningWaitMax : 0)) return delay.path + ": the lock-delay is longer than any that could be asked for";
+  if (latest > begun + kLockDelayMax) return delay.path + ": the lock-delay is longer than any that could be asked for";
   return std::nullopt;
 }
 
@@ -269,7 +265,14 @@ Problem CheckDelays(const CellView& before, const CellView& after) {
 
 }  // namespace
 
-Problem CheckInvariants(const CellView& view) {
+Problem CheckSavedState(const CellView& view) {
+  // An opening wait is about one lease, and a lease is at most an hour.
+  constexpr Duration kOpeningWaitMax = 2 * 3'600 * kSecond;
+  const bool restored = view.last.value() >> 48 > 1;  // by its incarnation
+  return CheckInvariants(view, restored ? kOpeningWaitMax : 0);
+}
+
+Problem CheckInvariants(const CellView& view, Duration postponed) {
   if (view.nodes.empty() || view.nodes.front().path != "/") return "there is no root";
   if (Problem problem = CheckPositions(view)) return problem;
   const Index index = MakeIndex(view);
@@ -287,7 +290,7 @@ Problem CheckInvariants(const CellView& view) {
     if (Problem problem = CheckWaiters(node, index)) return problem;
   }
   for (const DelayView& delay : view.delays) {
-    if (Problem problem = CheckDelay(delay, view)) return problem;
+    if (Problem problem = CheckDelay(delay, view.time + postponed)) return problem;
   }
   if (view.lease_max < 0 || view.lease_max > kLeaseLongest) return "the longest lease is longer than load makes any";
   std::set<std::pair<uint64_t, uint64_t>> nonces;

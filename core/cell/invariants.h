@@ -22,8 +22,10 @@
 
 namespace bramah::cell {
 
-// A description of the first violation, nothing if all hold. O(n log n).
-std::optional<std::string> CheckInvariants(const CellView& view);
+// A description of the first violation, nothing if all hold. O(n log n). `postponed`: by how much a restore has put off lock-delays.
+std::optional<std::string> CheckInvariants(const CellView& view, Duration postponed = 0);
+// The same for a state from a file or a peer, which may be of a restored cell with any opening wait.
+std::optional<std::string> CheckSavedState(const CellView& view);
 
 // `after` is a later state than `before`, any number of commands apart: no generation of an instance went back, a reused name has
 // a greater instance, a session did not forget what it settled, no lock-delay ended before its time [D-44, D-45, C-09, D-56,

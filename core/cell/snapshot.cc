@@ -152,7 +152,7 @@ bool Cell::Load(std::string_view bytes) {
   if (reserved_ > uint32_t{kBatchPartsMax} || incarnation_ > kIncarnationMax || time_ < 0 || time_ > kClusterTimeMax) return false;
   sessions_ = session::SessionTable();
   if (!LoadNodes(in) || last_.value() < tree_.nodes().last().value() + reserved_) return false;  // the latter are free
-  return LoadSessions(in) && LoadDelays(in) && in.Finished() && Derive() && !CheckInvariants(ViewByInstance());
+  return LoadSessions(in) && LoadDelays(in) && in.Finished() && Derive() && !CheckSavedState(ViewByInstance());
 }
 
 // The root comes first; its parent is itself.
@@ -227,7 +227,8 @@ bool Cell::LoadSession(ByteReader& in) {
   nonce.low = in.U64();
   const std::string principal(in.Bytes());
   const uint8_t flags = in.U8();
-  const uint8_t flags_max = (features_ & v1::FEATURE_OPERATORS) != 0 ? 2 * session::Session::kClosing - 1 : session::Session::kCaches;
+  const uint8_t flags_max =
+      (features_ & v1::FEATURE_OPERATORS) != 0 ? 2 * session::Session::kClosing - 1 : session::Session::kCaches;
   const RequestSeq first = Take<RequestSeq>(in);
   const bool in_order = sessions_.size() == 0 || id > sessions_.sessions().last();
   const bool good = in_order && first && principal.size() <= kComponentBytesMax && flags <= flags_max;

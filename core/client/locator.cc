@@ -28,6 +28,7 @@ void Locator::Seed(uint64_t seed) {
   list_ = config_->endpoints;
   if (list_.empty()) return;
   cursor_ = Below(Draw(seed_, kEndpointDraw, 0, 0), list_.size());
+  outer_cursor_ = cursor_ + 1;
   endpoint_ = list_[cursor_];
 }
 

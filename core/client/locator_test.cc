@@ -115,5 +115,25 @@ TEST(Locator, WithoutEndpointsThereIsNothingToDial) {
   EXPECT_TRUE(locator.endpoint().empty());
 }
 
+TEST(Locator, StaysWithALoadBalancerWhileTheMastersEndpointIsOutOfReach) {
+  ClientConfig config;
+  config.endpoints = {"balancer:1"};
+  Locator locator(&config);
+  locator.Seed(1);
+  int inner_tries = 0;
+  for (int turn = 0; turn < 90; ++turn) {
+    if (locator.endpoint() == "inner:1") {
+      ++inner_tries;
+      locator.Fail(0);
+    } else {
+      locator.Greeted();
+      locator.NotMaster(0, "inner:1");
+    }
+    EXPECT_LE(locator.dial_at(), 2 * config.retry_min);
+  }
+  EXPECT_GE(inner_tries, 2) << "it may become reachable";
+  EXPECT_LE(inner_tries, 10);
+}
+
 }  // namespace
 }  // namespace bramah::client

@@ -68,7 +68,14 @@ bool Session::Advance(Time now) {
 
 Time Session::AdvanceAt() const {
   if (state_ == SessionState::kActive) return lease_end_;
-  return state_ == SessionState::kJeopardy ? lease_end_ + config_->grace : kNever;
+  const bool granted_late = state_ == SessionState::kOpening && lease_end_ != INT64_MIN;
+  return state_ == SessionState::kJeopardy || granted_late ? lease_end_ + config_->grace : kNever;
+}
+
+bool Session::Reopen(Time now) {
+  if (state_ != SessionState::kOpening || now < AdvanceAt()) return false;
+  StartOver(now);
+  return true;
 }
 
 void Session::OnClockRate(Time now, bool trusted) {

@@ -77,6 +77,9 @@ class Session {
   // Compares `now` with the lease: active becomes jeopardy at lease_end. Returns true if the grace period has ended too; the
   // caller then ends the session. Called before a Step looks at its input.
   bool Advance(Time now);
+  // A session whose only grants came too late to be of use is given up after the grace period, and another one is asked for: its
+  // cell may be gone. Returns whether that happened now.
+  bool Reopen(Time now);
   // The clock is wrong: whatever it measures is no lease. Once it is right again only what is asked from then on grants one.
   void OnClockRate(Time now, bool trusted);
   // Takes over a higher epoch; false for any other. What is outstanding was meant for an earlier master and is forgotten.

@@ -76,7 +76,8 @@ Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, con
   if (theirs.cell() != ours.cell() && !(client && theirs.cell() == "local")) {
     return {v1::MIXED_CELLS, "this replica belongs to a cell of another name; correct the name or the endpoint"};
   }
-  if (AreDifferent(ours.cell_id(), theirs.cell_id()) || AreDifferent(ours.incarnation(), theirs.incarnation())) return OtherCell();
+  if (AreDifferent(ours.cell_id(), theirs.cell_id()) || AreDifferent(ours.incarnation(), theirs.incarnation()))
+    return OtherCell();
   return client ? Refusal() : JudgeMember(ours, configuration, theirs, dialled, required);
 }
 

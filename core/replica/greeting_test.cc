@@ -115,7 +115,7 @@ TEST(JudgeMembers, AMemberWithAnotherDiskIsNone) {
   own.set_disk_low(11);
   Peers peers;
   Effects out;
-  peers.Dial(0, MembersUpTo(3), 1, own, 1, out);
+  peers.Dial(0, MembersUpTo(3), 1, MembersUpTo(3), own, 1, out);
   v1::Hello second = Said(2, 7);
   second.set_disk_low(22);
   peers.Up(peers.ConnOf(ReplicaId(2)), second);
@@ -186,6 +186,10 @@ TEST(ServerOfACell, SendsNoFarewellToWhoDoesNotKnowIt) {
 
 TEST(ServerOfACell, TurnsAwayWhatBelongsToAnotherWhenItLearnsItsOwn) {
   LoneServer server(3);
+  v1::AppendRequest first;  // with an empty log it would be claimed, and found no cell
+  first.set_term(1);
+  first.add_entries(std::string(raft::Entry(Term(1), 0, raft::EntryKind::kCommand, "").bytes().view()));
+  server.Send(server.ConnectPeer(ReplicaId(2)), first);
   const ConnId client = server.Connect(OfCell(kOtherCell));
   const ConnId peer = server.Connect(OfCell(kOtherCell, v1::Hello::PEER));
   EXPECT_FALSE(server.HasClosed(client));

@@ -143,10 +143,10 @@ void Server::State::Dispatch(raft::Context& ctx, const Input& input) {
   if (const auto* up = std::get_if<ConnUp>(&input)) return OnConnUp(ctx, *up);
   if (const auto* down = std::get_if<ConnDown>(&input)) return OnConnDown(ctx, *down);
   if (const auto* deliver = std::get_if<Deliver>(&input)) return OnDeliver(ctx, *deliver);
-  if (std::holds_alternative<TransferLeadership>(input)) {
-    storage.SyncForStop();
+  if (const auto* leave = std::get_if<TransferLeadership>(&input)) {
+    if (!leave->successor) storage.SyncForStop();
     MasterContext m = ForMaster(ctx);
-    return transfer.Ask(m, peers);
+    return transfer.Ask(m, peers, leave->successor);
   }
   // Writable: what is unsent is sent again by the next round. Call: a server has no application.
 }
@@ -243,7 +243,8 @@ void Server::State::Settle(raft::Context& ctx) {
   // More was committed than one step may apply, or is to be saved.
   const Time next = applied < raft.commit() ? ctx.now : compaction.due();
   if (next != kNever && next != std::exchange(continue_at, next)) ctx.out.Arm(TimerId::kContinue, next);
-  peers.Dial(ctx.now, raft.configuration(), raft.configuration_version(), config->bootstrap, hello, config->connect_retry, ctx.out);
+  peers.Dial(ctx.now, raft.configuration(), raft.configuration_version(), config->bootstrap, hello, config->connect_retry,
+             ctx.out);
 }
 
 void Server::State::FollowRole(raft::Context& ctx) {

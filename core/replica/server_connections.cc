@@ -28,7 +28,8 @@ v1::Configuration WithoutDisk(v1::Configuration configuration, ReplicaId id) {
 
 void Server::State::Announce(Effects& out) {
   const v1::Configuration& configuration = raft.configuration();
-  const bool alone = raft.log().last() && raft::IsVoter(configuration, config->self) && raft::DecidesAlone(configuration, config->self);
+  const bool alone =
+      raft.log().last() && raft::IsVoter(configuration, config->self) && raft::DecidesAlone(configuration, config->self);
   announced_in = raft.configuration_version();
   hello.set_incarnation(raft.log().last() ? configuration.incarnation() : 0);
   hello.set_alone_upto(alone ? raft::LatestMember(configuration).value() : 0);
@@ -94,7 +95,8 @@ void Server::State::Disown(raft::Context& ctx, ReplicaId member) {
   raft.ChangeMembers(ctx, WithoutDisk(raft.configuration(), member));
 }
 
-void Server::State::Refuse(raft::Context& ctx, ReplicaId member, ConnId dialled, const Refusal& refusal, const v1::Evidence& evidence) {
+void Server::State::Refuse(raft::Context& ctx, ReplicaId member, ConnId dialled, const Refusal& refusal,
+                           const v1::Evidence& evidence) {
   TellOfRefusal(member, refusal.code, ctx.out);
   HangUp(ctx, dialled);
   TurnAway(dialled, peers.FeaturesOf(member), refusal, ctx.out, evidence);
@@ -199,7 +201,8 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   Accepted& from = it->second;
   const FrameRight right = RightOf(message.kind);
   const bool of_replica = from.role == v1::Hello::PEER;
-  const bool allowed = right == FrameRight::kAnyone || (right != FrameRight::kNobody && of_replica == (right == FrameRight::kReplica));
+  const bool allowed =
+      right == FrameRight::kAnyone || (right != FrameRight::kNobody && of_replica == (right == FrameRight::kReplica));
   if (!allowed) return ctx.out.probes().Reach(ProbeId::kMalformedMessage);
   if (right != FrameRight::kReplica) return OnClientFrame(ctx, deliver.conn, from, message);
   if (const auto* state = message.As<v1::StateDigest>()) return OnState(from, *state);

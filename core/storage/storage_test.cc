@@ -301,5 +301,26 @@ TEST_F(StorageTest, StaleCompletionsAreIgnored) {
   EXPECT_EQ(storage().durable_index(), LogIndex(1));
 }
 
+TEST_F(StorageTest, MarksSurviveAMachineCrash) {
+  driver_.BootFully();
+  storage().SetMark(Mark::kClaimed);
+  driver_.RunAll();
+  Reboot();
+  EXPECT_TRUE(storage().HasMark(Mark::kClaimed));
+  EXPECT_FALSE(storage().HasMark(Mark::kRemoved));
+}
+
+TEST_F(StorageTest, AStaleDirectoryHaltsNowAndAtEveryStart) {
+  driver_.BootFully();
+  storage().SetMark(Mark::kStale);
+  driver_.RunAll();
+  ASSERT_TRUE(driver_.halt().has_value());
+  disk_.Crash(TestDisk::Fate::kLost, 0);
+  driver_.BootFully(2);
+  EXPECT_FALSE(storage().ready());
+  ASSERT_TRUE(driver_.halt().has_value());
+  EXPECT_EQ(driver_.halt()->why, HaltReason::kStaleDirectory);
+}
+
 }  // namespace
 }  // namespace bramah::storage

@@ -18,9 +18,15 @@ constexpr Duration kReadyWithin = 600 * kSecond;
 
 class StateReader : public ConnectionOwner {
  public:
-  StateReader(const std::string& endpoint, uint64_t least, Duration patience, const TakePart& take, std::shared_ptr<TlsDirectory> tls,
-              const std::string& principal)
-      : endpoint_(endpoint), patience_(patience), take_(take), limit_(io_), pause_(io_), visitor_(io_, std::move(tls), principal), download_(least) {
+  StateReader(const std::string& endpoint, uint64_t least, Duration patience, const TakePart& take,
+              std::shared_ptr<TlsDirectory> tls, const std::string& principal)
+      : endpoint_(endpoint),
+        patience_(patience),
+        take_(take),
+        limit_(io_),
+        pause_(io_),
+        visitor_(io_, std::move(tls), principal),
+        download_(least) {
     connection_ = visitor_.Visit(ConnId(1), endpoint, this);
   }
 
@@ -83,7 +89,8 @@ class StateReader : public ConnectionOwner {
 
   Failure Lost(std::string cause) const {
     const size_t remedy = refusal_.find("; ");
-    if (remedy == std::string::npos) return {kExitUnavailable, "unreachable", std::move(cause), "see 'bramah status', and start the command again"};
+    if (remedy == std::string::npos)
+      return {kExitUnavailable, "unreachable", std::move(cause), "see 'bramah status', and start the command again"};
     if (denied_) return {kExitPermission, "permission_denied", refusal_.substr(0, remedy), refusal_.substr(remedy + 2)};
     return {kExitUnavailable, "refused", refusal_.substr(0, remedy), refusal_.substr(remedy + 2)};
   }

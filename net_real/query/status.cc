@@ -77,8 +77,8 @@ class Asker : public ConnectionOwner {
 
 }  // namespace
 
-std::vector<ReplicaStatus> AskStatus(const std::vector<std::string>& endpoints, Duration timeout, std::shared_ptr<TlsDirectory> tls,
-                                     const std::string& principal) {
+std::vector<ReplicaStatus> AskStatus(const std::vector<std::string>& endpoints, Duration timeout,
+                                     std::shared_ptr<TlsDirectory> tls, const std::string& principal) {
   return Asker(endpoints, std::move(tls), principal).Run(timeout);
 }
 

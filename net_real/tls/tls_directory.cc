@@ -148,7 +148,8 @@ std::string TlsDirectory::ProblemOfSelf(const TlsSetup& setup, int verdict) cons
         return "the CA " + self.expiring_issuer + " in the chain of self.pem has expired by the clock of this machine" +
                "; renew that CA, or set the clock right";
       }
-      if (self.replica != 0 && system_clock::now() - owner_.grace <= self.end && system_clock::now() < self.issuers_end) return "";
+      if (self.replica != 0 && system_clock::now() - owner_.grace <= self.end && system_clock::now() < self.issuers_end)
+        return "";
       return "the certificate in self.pem has expired by the clock of this machine; renew it, or set the clock right";
     case X509_V_ERR_CERT_NOT_YET_VALID:
       return "the certificate in self.pem is not valid yet by the clock of this machine; set the clock right";
@@ -188,8 +189,10 @@ std::string TlsDirectory::Load(const Texts& texts, TlsSetup* setup) const {
   const std::optional<TlsMode> mode = texts.mode.exists ? ParseMode(Trimmed(texts.mode.text)) : TlsMode::kRequire;
   if (!mode.has_value()) return "the file mode has another word than accept, dial and require; write one of them";
   setup->mode = *mode;
-  if (!ParseRevoked(texts.revoked.text, &setup->revoked)) return "a line of the file revoked is no serial number; write one hexadecimal number on each line";
-  for (const X509Ptr& authority : CertificatesOf(texts.trusted.text).found) setup->trusted.push_back(AuthorityOf(authority.get()));
+  if (!ParseRevoked(texts.revoked.text, &setup->revoked))
+    return "a line of the file revoked is no serial number; write one hexadecimal number on each line";
+  for (const X509Ptr& authority : CertificatesOf(texts.trusted.text).found)
+    setup->trusted.push_back(AuthorityOf(authority.get()));
   setup->unused = KeepRevocations(setup);
   std::string problem =
       MakeTlsContext({texts.self.text, texts.trusted.text, setup->revoked, owner_.grace}, &setup->context);
@@ -231,7 +234,8 @@ std::string TlsDirectory::Refresh(Time now) {
   if (fault.empty()) setup_ = std::move(setup);
   if (told && !changed) return "";
   if (!fault.empty()) return "the new files in " + path_ + " are not used: " + fault;
-  return "the new files in " + path_ + " are in force, mode " + NameOf(setup_->mode) + (problem.empty() ? "" : ", but " + problem);
+  return "the new files in " + path_ + " are in force, mode " + NameOf(setup_->mode) +
+         (problem.empty() ? "" : ", but " + problem);
 }
 
 }  // namespace bramah::net_real

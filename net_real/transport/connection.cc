@@ -153,7 +153,8 @@ bool Connection::TakeMessage(const Message& message) {
 
 void Connection::TakeHello(const v1::Hello& hello) {
   if (share_->only_replicas && peer_.has_value() && (peer_->replica == 0 || peer_->replica != hello.member())) {
-    return Mistrust("the peer's certificate is not that of the replica it claims to be; check the endpoint, and who listens there");
+    return Mistrust(
+        "the peer's certificate is not that of the replica it claims to be; check the endpoint, and who listens there");
   }
   up_ = true;
   limit_.cancel();

@@ -36,7 +36,7 @@ class Others {
     const cell::Cell* cell = server_.view().cell;
     if (over() || cell == nullptr) return;
     BRAMAH_CHECK(cell->digest() == cell->DigestSlow());
-    BRAMAH_CHECK(!cell::CheckInvariants(cell->View()).has_value());
+    BRAMAH_CHECK(!cell::CheckSavedState(cell->View()).has_value());
   }
 
  private:

@@ -16,7 +16,7 @@ void FuzzState(std::string_view bytes) {
   cell.Save(&again);
   BRAMAH_CHECK(again == bytes);
   BRAMAH_CHECK(cell.digest() == cell.DigestSlow());
-  BRAMAH_CHECK(!cell::CheckInvariants(cell.View()).has_value());
+  BRAMAH_CHECK(!cell::CheckSavedState(cell.View()).has_value());
 }
 
 }  // namespace bramah::fuzz
