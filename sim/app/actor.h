@@ -84,6 +84,7 @@ class Actor : public Application {
     admin::Procedure procedure;
     Time began = 0;
     uint32_t polls_left = 0;
+    uint32_t idle_polls = 0;  // see Order
   };
   // The handle kept for a path.
   struct Kept {

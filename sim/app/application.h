@@ -40,6 +40,7 @@ class Application {
     v1::Code code = v1::OK;  // OK: it is done; TIMED_OUT: it was given up
     std::string endpoint;    // kBackup
     uint64_t applied_at_least = 0;
+    uint32_t idle_polls = 0;  // its latest calls that listed the members and found only voters
   };
   // What an input makes the application want; the world appends events for it.
   struct Wish {

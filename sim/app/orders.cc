@@ -1,4 +1,5 @@
 // The commands of an operator, carried out by the procedures that the `bramah` program runs (core/admin).
+#include <algorithm>
 #include <utility>
 
 #include "sim/app/actor.h"
@@ -83,12 +84,16 @@ void Actor::OnOrderAnswer(uint32_t task, const v1::Outcome& outcome) {
   const auto at = following_.find(task);
   if (at == following_.end()) return OnBackupListed(task, outcome);
   Following& following = at->second;
+  const auto& members = outcome.configuration().members();
+  const bool idle = !members.empty() && std::all_of(members.begin(), members.end(),
+                                                    [](const v1::Member& member) { return member.seat() == v1::SEAT_VOTER; });
+  following.idle_polls = idle ? following.idle_polls + 1 : 0;
   const Next next = following.procedure.Take(outcome);
   if (next == Next::kCall) return CallForOrder(task);
   if (next == Next::kPoll && following.polls_left-- > 0) return wishes_.push_back({Wish::kWake, task, kOrderPoll});
   wishes_.push_back({Wish::kOrdered, static_cast<uint32_t>(orders_.size())});
-  orders_.push_back(
-      {following.procedure.order(), following.began, next == Next::kPoll ? v1::TIMED_OUT : following.procedure.refusal(), "", 0});
+  orders_.push_back({following.procedure.order(), following.began,
+                     next == Next::kPoll ? v1::TIMED_OUT : following.procedure.refusal(), "", 0, following.idle_polls});
   following_.erase(at);
   EndTask(task);
 }

@@ -41,8 +41,11 @@ constexpr CheckerInfo kCheckers[] = {
     {"read.stale", "a stale read returns the state at the index that it reports, and a client's reads are monotonic"},
     {"history.reply", "each response is valid for its request"},
     {"history.linearizable", "the history of calls on each path is linearizable"},
+    {"raft.member_change", "no id is reused, a learner votes only when it has caught up, and no removal costs the quorum"},
+    {"raft.transfer", "a successor has the leader's whole log, and a transfer ends in time"},
+    {"raft.pre_vote", "a follower of a live leader grants no pre-vote"},
     {"cell.acknowledged_writes", "no master, backup or restored cell lacks a write that was acknowledged before it"},
-    {"cell.incarnation", "a restored cell's fencing tokens exceed those of every cell before it"},
+    {"cell.incarnation", "a restored cell waits out old leases, and its fencing tokens exceed all earlier ones"},
     {"operator.rights", "a command that needs an operator succeeds only for one, and is denied only to others"},
     {"operator.done", "a command that is reported as done stays done through any failure"},
     {"operator.features", "no replica applies an entry that its release does not know"},
@@ -51,7 +54,8 @@ constexpr CheckerInfo kCheckers[] = {
     {"liveness.progress", "without faults, a master serves within a time bound and every call completes"},
     {"liveness.stable", "without faults, a leader is elected within a few elections and stays leader"},
     {"liveness.drain", "without faults, all replicas apply the same entries and the sessions of departed clients end"},
-    {"liveness.maintenance", "without faults, all features are on and an operator can repair the members and transfer leadership"},
+    {"liveness.maintenance",
+     "without faults, all features are on and an operator can repair the members and transfer leadership"},
     {"liveness.traffic", "without faults, a leader sends a follower little more than that one lacks"},
 };
 

@@ -15,10 +15,19 @@ constexpr char kAcknowledgedWrites[] = "cell.acknowledged_writes";
 // Ephemeral and owned nodes go with their sessions.
 bool SurvivesRestore(const cell::NodeView& node) { return !node.ephemeral && !node.owner; }
 
+bool InheritsDelay(const cell::NodeView& saved, const cell::CellView& restored) {
+  const auto& holders = saved.lock.holders;
+  return std::all_of(holders.begin(), holders.end(), [](const auto& holder) { return holder.lock_delay == 0; }) ||
+         std::any_of(restored.delays.begin(), restored.delays.end(), [&](const auto& delay) { return delay.path == saved.path; });
+}
+
 }  // namespace
 
 void LineageChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   if (restored_.has_value() && view.ready && view.applied) CheckRestored(at, replica, view);
+  for (const CoreEvent& event : effects.events()) {
+    if (event.kind == CoreEvent::kRecovered) CheckRecovered(at, replica, view);
+  }
   if (view.phase != replica::Phase::kServing) return;
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op == Effects::Op::kEvent && effects.event(ref).kind == CoreEvent::kMasterServing) CheckMaster(at, replica, view);
@@ -26,12 +35,25 @@ void LineageChecker::AfterStep(Time at, ReplicaId replica, const replica::Server
     const v1::Reply& reply = *Message{MessageKind::kReply, effects.send(ref).body}.As<v1::Reply>();
     const LogIndex index(reply.outcome().seq() != 0 && reply.outcome().code() == v1::OK ? reply.applied_index() : 0);
     if (index <= (acknowledged_.empty() ? LogIndex() : acknowledged_.rbegin()->second)) continue;
+    if (acknowledged_.empty()) first_acknowledged_in_ = view.term;
     acknowledged_[at] = index;
     acknowledged_in_ = view.term;
   }
 }
 
+void LineageChecker::CheckRecovered(Time at, ReplicaId replica, const replica::ServerView& view) {
+  if (acknowledged_.empty() || view.cell_id != 0) return;
+  const LogIndex first = acknowledged_.begin()->second;
+  if (!view.log->Knows(first) || view.log->TermAt(first) != first_acknowledged_in_) return;
+  reporter_->Report("cell.incarnation", at, absl::StrCat("r", replica.value(), " has restarted, and does not know its cell"));
+}
+
 void LineageChecker::CheckMaster(Time at, ReplicaId replica, const replica::ServerView& view) {
+  if (at < closed_until_) {
+    reporter_->Report(
+        "cell.incarnation", at,
+        absl::StrCat("r", replica.value(), " opens a restored cell ", (closed_until_ - at) / kMillisecond, " ms early"));
+  }
   if (cell_id_ == 0) cell_id_ = view.cell->id();
   if (view.cell->id() != cell_id_) {
     reporter_->Report(kAcknowledgedWrites, at, absl::StrCat("r", replica.value(), " serves a second cell of the same name"));
@@ -66,9 +88,14 @@ bool LineageChecker::Restored(Time at, uint32_t incarnation, uint64_t cell_id, L
 }
 
 void LineageChecker::CheckRestored(Time at, ReplicaId replica, const replica::ServerView& view) {
-  const std::vector<cell::NodeView> now = view.cell->View().nodes;  // in order of paths
+  const cell::CellView state = view.cell->View();
+  const std::vector<cell::NodeView>& now = state.nodes;  // in order of paths
   const std::optional<std::vector<cell::NodeView>> saved = std::exchange(restored_, std::nullopt);
   for (const cell::NodeView& before : saved.value_or(std::vector<cell::NodeView>())) {
+    if (!InheritsDelay(before, state)) {
+      reporter_->Report("lock.delay", at,
+                        absl::StrCat("r", replica.value(), " was restored without the lock-delay of ", before.path));
+    }
     const auto found =
         std::lower_bound(now.begin(), now.end(), before, [](const auto& a, const auto& b) { return a.path < b.path; });
     const bool same = found != now.end() && found->path == before.path && found->content_changed == before.content_changed &&

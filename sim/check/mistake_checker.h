@@ -1,4 +1,4 @@
-// What replicas do after an operator's mistake [INV-30, INV-31].
+// What replicas do after an operator's mistake [INV-19, INV-20].
 //
 //   operator.stale_stops  a replica on an older copy stops once a witness has rejected it, and stays stopped; a witness that runs
 //                         reaches it when faults have ended; no other replica stops as stale

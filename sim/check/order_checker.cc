@@ -91,6 +91,13 @@ void OrderChecker::Ended(Time at, const std::string& principal, const v1::Comman
     evicted_.emplace(SessionId(order.other()), mastered_in_);
 }
 
+void OrderChecker::Waited(Time at, const v1::Command& order, uint32_t idle_polls) {
+  constexpr uint32_t kIdlePollsMax = 10;
+  if (order.kind() != v1::CHANGE_MEMBERS || idle_polls <= kIdlePollsMax) return;
+  reporter_->Report("operator.done", at,
+                    absl::StrCat(order.ShortDebugString(), " keeps waiting for a change that the cell has dropped"));
+}
+
 void OrderChecker::Listed(Time at, const std::string& principal, const v1::Outcome& outcome) {
   for (const v1::SessionState& session : outcome.sessions()) {
     if (session.principal() == principal || IsOperator(principal)) continue;

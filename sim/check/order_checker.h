@@ -1,8 +1,8 @@
-// The commands of operators [INV-34 to INV-36].
+// The commands of operators [INV-23 to INV-25].
 //
 //   operator.rights    what needs an operator succeeds only for one, and is denied only to others
 //   operator.done      a change of members that is reported as done is committed; a named successor has led; no later master
-//                      extends the lease of a session whose end was reported
+//                      extends the lease of a session whose end was reported; no command waits for a dropped change
 //   operator.features  no replica applies a command of a feature that its release lacks
 #ifndef BRAMAH_SIM_CHECK_ORDER_CHECKER_H_
 #define BRAMAH_SIM_CHECK_ORDER_CHECKER_H_
@@ -31,6 +31,8 @@ class OrderChecker {
   // session that an EVICT_SESSION names.
   void Ended(Time at, const std::string& principal, const v1::Command& order, Time began, v1::Code code,
              const std::string& owner);
+  // A command has ended after so many polls in a row of a cell in which no change was under way.
+  void Waited(Time at, const v1::Command& order, uint32_t idle_polls);
   // A response to `principal` lists sessions.
   void Listed(Time at, const std::string& principal, const v1::Outcome& outcome);
 

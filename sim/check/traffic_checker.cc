@@ -19,6 +19,7 @@ void TrafficChecker::Count(const v1::AppendRequest& append, Flow& flow) {
 }
 
 void TrafficChecker::Count(const v1::SnapshotChunk& chunk, Flow& flow) {
+  if (chunk.data().empty()) return;  // a heartbeat
   uint64_t& sent = flow.snapshots[chunk.last_index()];
   const uint64_t end = chunk.offset() + chunk.data().size();
   const uint64_t fresh = end - std::clamp(sent, chunk.offset(), end);

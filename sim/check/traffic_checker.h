@@ -1,5 +1,5 @@
 // liveness.traffic: where nothing is lost and messages keep their order, a leader sends a follower little more than that one
-// lacks [INV-37]. Entries and parts of a snapshot count as needed the first time that they go over a connection in a term.
+// lacks [INV-26]. Entries and parts of a snapshot count as needed the first time that they go over a connection in a term.
 #ifndef BRAMAH_SIM_CHECK_TRAFFIC_CHECKER_H_
 #define BRAMAH_SIM_CHECK_TRAFFIC_CHECKER_H_
 

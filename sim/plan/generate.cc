@@ -401,6 +401,8 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   if (operated && options.service == 0 && plan.clients() > 0 && !plan.clocks_lie()) {
     DrawOperator(!options.replicas.has_value(), settings, plan);
     SetFixed(options, plan);
+  } else {
+    settings.story = Settings::Story::kNone;
   }
   if (options.replicas) settings.newcomers = 0;
   settings.service = options.service != 0;

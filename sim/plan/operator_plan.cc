@@ -15,7 +15,15 @@ namespace {
 using Story = Settings::Story;
 
 // Entities of Stream::kOperator.
-enum OperatorDraw : uint64_t { kStoryDraw, kInstallationDraw, kStoryTimes, kOrderTimes, kStateTimes, kStrangerTimes };
+enum OperatorDraw : uint64_t {
+  kStoryDraw,
+  kInstallationDraw,
+  kStoryTimes,
+  kOrderTimes,
+  kStateTimes,
+  kStrangerTimes,
+  kRemovalTimes
+};
 
 // A mistake is drawn more often than the rest: it has more variants.
 constexpr std::array kStories = {Story::kUpgrade,  Story::kMoves,    Story::kAbsentFounder, Story::kRestore,     Story::kRestore,
@@ -127,8 +135,8 @@ void AddMoves(Author& author, v1::Plan& plan) {
 
 // One to three restores, each of any backup so far. Each new cell may grow by the next two replicas.
 void AddRestores(const Settings& settings, Author& author, v1::Plan& plan) {
-  for (int i = 0; i < 6; ++i) author.Order(v1::Operation::BACKUP, author.During(5, i < 3 ? 40 : 90));
-  Time at = author.During(40, 60);
+  for (int i = 0; i < 6; ++i) author.Order(v1::Operation::BACKUP, author.During(3, i < 3 ? 20 : 90));
+  Time at = author.During(20, 40);
   for (uint32_t founder = plan.replicas() - settings.spares + 1; founder + 3 <= plan.replicas(); founder += 3) {
     v1::Fault& restore = author.Act(v1::Fault::RESTORE, founder, at);
     restore.set_amount(static_cast<uint64_t>(author.dice().In(0, 5)));
@@ -136,7 +144,7 @@ void AddRestores(const Settings& settings, Author& author, v1::Plan& plan) {
     const Time open = at + plan.knobs().lease_ns() + 2 * kSecond;
     author.Order(v1::Operation::CHANGE_MEMBERS, open).set_joins(founder + 1);
     author.Order(v1::Operation::CHANGE_MEMBERS, open + 3 * kSecond).set_joins(founder + 2);
-    at = open + author.During(1, 20);
+    at = open + author.During(5, 30);
     for (uint32_t id = founder; id <= founder + 2; ++id) author.Act(v1::Fault::CRASH_MACHINE, id, author.dice().In(open, at));
   }
 }
@@ -197,6 +205,29 @@ void AddOrders(const Settings& settings, v1::Plan& plan) {
     if (kind >= 6 && kind < 9) author.Order(v1::Operation::EVICT, at).set_of(absl::StrCat("c", client));
     if (kind == 9) author.Order(v1::Operation::BACKUP, at);
   }
+}
+
+// The only change of members in its plan, so that no later command completes it. Either the master accepts it while no replica
+// reaches another, and a failover may discard it; or another member is down, and it may cost the quorum.
+void AddRiskyRemoval(const Settings& settings, v1::Plan& plan) {
+  Author author(plan, kRemovalTimes);
+  const bool needs_all = settings.rotten_replicas > 0 || settings.replicas_away > 0 || settings.stranger_every > 0;
+  const bool changes = settings.story != Story::kNone || settings.members_change_every > 0;
+  if (!plan.maintenance() || needs_all || changes || FoundersOf(plan) < 3 || !author.dice().Hit(500'000)) return;
+  const Duration election = plan.knobs().election_min_ns();
+  const Time at = author.During(20, 90);
+  const auto leaves = static_cast<uint32_t>(author.dice().In(1, FoundersOf(plan)));
+  author.Order(v1::Operation::CHANGE_MEMBERS, at).set_leaves(leaves);
+  if (author.dice().Hit(300'000)) {
+    author.Act(v1::Fault::CRASH_PROCESS, leaves % FoundersOf(plan) + 1, std::max<Time>(0, at - 3 * election))
+        .set_for_ns(6 * election);
+    return;
+  }
+  v1::Fault& cut = author.Act(v1::Fault::CUT, 1, at);
+  cut.clear_process();
+  cut.add_from("r*");
+  cut.add_to("r*");
+  cut.set_for_ns(3 * election);
 }
 
 void AddLargeFiles(const Settings& settings, v1::Plan& plan) {
@@ -268,6 +299,7 @@ void AddOperator(const Settings& settings, v1::Plan& plan) {
   }
   AddStory(settings, plan);
   AddOrders(settings, plan);
+  AddRiskyRemoval(settings, plan);
   AddLargeFiles(settings, plan);
   StrikeStrangers(settings, plan);
   if (plan.operators() == 0) return;

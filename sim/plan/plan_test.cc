@@ -116,14 +116,14 @@ TEST(MakePlanTest, TheSwarmSwitchesFamiliesOnAndOff) {
     }
     quiet_of_crashes += !crash;
     quorum += plan.knobs().quorum_reads();
-    three += plan.replicas() == 3;
+    three += FoundersOf(plan) == 3;
     drifting += plan.clock_size() > 0;
     blocks += plan.disk().block_bytes() == 4'096;
     EXPECT_GE(plan.clients(), 1u);
     EXPECT_LE(plan.clients(), 20u);
     EXPECT_LE(plan.operation_size(), 3'000);
   }
-  EXPECT_EQ(seen.size(), 18u);
+  EXPECT_EQ(seen.size(), 25u);
   EXPECT_NEAR(quiet_of_crashes, 50, 30);
   EXPECT_GT(triggered, 100);
   EXPECT_GT(in_step, 100);

@@ -49,7 +49,7 @@ struct Field {
 // Remembers the first complaint. Words are made only for a complaint: a plan has tens of thousands of values.
 class Complaints {
  public:
-  explicit Complaints(const v1::Plan& plan) : plan_(plan) {}
+  explicit Complaints(const v1::Plan& plan) : plan_(plan), has_strangers_(HasFault(plan, v1::Fault::STRANGER)) {}
   template <class... Words>
   void Need(bool good, const Field& field, const Words&... complaint) {
     if (!good && status_.ok()) status_ = absl::InvalidArgumentError(absl::StrCat(field.Text(), ": ", complaint...));
@@ -73,7 +73,7 @@ class Complaints {
       digits = name[i] >= '0' && name[i] <= '9';
       number = number * 10 + static_cast<uint64_t>(name[i] - '0');
     }
-    const bool replica = name[0] == 'r' || (name[0] == 's' && strangers);
+    const bool replica = name[0] == 'r' || (name[0] == 's' && strangers && has_strangers_);
     const bool known =
         digits && ((replica && number <= plan_.replicas()) || (clients && name[0] == 'c' && number <= plan_.clients()));
     Need(known, field, "unknown process \"", name, "\"");
@@ -82,6 +82,7 @@ class Complaints {
 
  private:
   const v1::Plan& plan_;
+  bool has_strangers_;
   absl::Status status_;
 };
 
@@ -139,7 +140,7 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   const bool of_operator = IsOfOperator(fault.kind());
   const bool strikes_strangers = fault.kind() == v1::Fault::CRASH_PROCESS || fault.kind() == v1::Fault::PAUSE;
   for (const std::string& name : fault.process()) {
-    bad.Process(name, !disk && !of_operator, !of_operator, at(".process"), strikes_strangers && HasFault(plan, v1::Fault::STRANGER));
+    bad.Process(name, !disk && !of_operator, !of_operator, at(".process"), strikes_strangers);
   }
   if (of_operator) CheckOperatorsFault(plan, i, bad);
   for (const std::string& name : fault.from()) bad.Process(name, true, true, at(".from"));
@@ -173,8 +174,8 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   // What two slews make until they are noticed must fit into what the shortest promise has to spare, with drifts of at most half
   // of rho.
   const int64_t made = 2 * static_cast<int64_t>(std::min(fault.amount(), kSlewMax)) * kSlewNoticed / kMillion;
-  const bool fits = plan.clocks_lie() || made <= RhoOf(plan) * (ShortestPromise(plan) / kMillion);
-  bad.Need(!slew || fits, at(".amount"), fault.amount(),
+  const bool fits = !slew || plan.clocks_lie() || made <= RhoOf(plan) * (ShortestPromise(plan) / kMillion);
+  bad.Need(fits, at(".amount"), fault.amount(),
            " is too much for rho_ppm and the shortest of election_min_ns, lease_ns, lock-delays");
   const bool unnoticed = slew && !plan.clocks_lie() && HasFault(plan, v1::Fault::PAUSE);
   bad.Need(!unnoticed, at(".kind"), "no slew together with a PAUSE, in which nobody notices it, if no clock lies");
@@ -286,7 +287,8 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   bad.Time(plan.knobs().founding_wait_ns(), "knobs.founding_wait_ns");
   const uint64_t bandwidth = plan.network().bytes_per_second();
   bad.Need(bandwidth == 0 || bandwidth >= 1'000, "network.bytes_per_second", bandwidth, " is less than 1000");
-  for (int i = 0; i < plan.release_size(); ++i) bad.Process(plan.release(i).process(), false, false, Field("release", i, ".process"));
+  for (int i = 0; i < plan.release_size(); ++i)
+    bad.Process(plan.release(i).process(), false, false, Field("release", i, ".process"));
   bad.Time(plan.duration_ns(), "duration_ns");
   CheckKnobs(plan.knobs(), bad);
   const v1::Network& network = plan.network();

@@ -16,10 +16,10 @@ std::unique_ptr<OrderChecker> NewOrderChecker(const v1::Plan& plan, Reporter* re
   return std::make_unique<OrderChecker>(std::move(operators), reporter);
 }
 
-// The least real time that a replica's founding wait takes; nothing if its clock may jump.
-Duration FoundingWaitOf(const v1::Plan& plan) {
-  return plan.clocks_lie() || plan.clock_watch() ? 0 : ShrinkByDrift(plan.knobs().founding_wait_ns(), RhoOf(plan));
-}
+bool KeepsTime(const v1::Plan& plan) { return !plan.clocks_lie() && !plan.clock_watch(); }
+
+// The least real time that a replica's wait takes; nothing if its clock may jump.
+Duration AtLeast(const v1::Plan& plan, Duration wait) { return KeepsTime(plan) ? ShrinkByDrift(wait, RhoOf(plan)) : 0; }
 
 }  // namespace
 
@@ -28,7 +28,8 @@ Lifecycle::Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers)
       nodes_(nodes),
       checkers_(checkers),
       clocks_(MakeClocks(plan)),
-      mistakes_(plan.replicas(), FoundingWaitOf(plan), checkers.reporter()),
+      mistakes_(plan.replicas(), AtLeast(plan, plan.knobs().founding_wait_ns()), checkers.reporter()),
+      changes_(plan.replicas(), KeepsTime(plan) && plan.knobs().durability() == v1::Knobs::ALWAYS, checkers.reporter()),
       lineage_(checkers.reporter()),
       orders_(NewOrderChecker(plan, checkers.reporter())),
       strangers_(std::make_unique<ReplicaCheckers>(std::vector<LocalClock>(plan.replicas()), true, checkers.reporter())) {
@@ -45,8 +46,10 @@ void Lifecycle::Crashed(ProcessId process) {
   if (restored_ != nullptr) restored_->Crashed(ReplicaId(process + 1));
 }
 
-void Lifecycle::Delivered(ProcessId from, ProcessId to, const Message& message) {
-  if (from < plan_.replicas() && to < plan_.replicas()) mistakes_.Delivered(ReplicaId(from + 1), ReplicaId(to + 1), message);
+void Lifecycle::Delivered(Time at, ProcessId from, ProcessId to, const Message& message) {
+  if (from >= plan_.replicas() || to >= plan_.replicas()) return;
+  mistakes_.Delivered(ReplicaId(from + 1), ReplicaId(to + 1), message);
+  changes_.Delivered(at, ReplicaId(from + 1), ReplicaId(to + 1));
 }
 
 void Lifecycle::Stepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects) {
@@ -59,6 +62,7 @@ void Lifecycle::Stepped(Time at, ProcessId process, const replica::ServerView& v
   // By now every lease of the forked cell has run out.
   if (view.phase == replica::Phase::kServing && std::exchange(excusing_, false)) checkers_.JudgeBeliefs(true);
   if (restored_ != nullptr) restored_->AfterStep(at, replica, view);
+  changes_.AfterStep(at, replica, view, effects);
   lineage_.AfterStep(at, replica, view, effects);
   orders_->AfterStep(at, replica, nodes_.ConfigOf(process).features, view, effects);
   if (traffic_.has_value()) traffic_->AfterStep(at, replica, effects);
@@ -89,6 +93,7 @@ void Lifecycle::Answered(Time at, ProcessId client, const v1::Outcome& outcome) 
 // Of a command that began before a restore it is unknown which cell has answered.
 void Lifecycle::Ordered(Time at, ProcessId client, const Application::Order& order) {
   if (excusing_ || order.began <= restored_at_) return;
+  orders_->Waited(at, order.command, order.idle_polls);
   orders_->Ended(at, nodes_.PrincipalOf(client), order.command, order.began, order.code,
                  principals_[SessionId(order.command.other())]);
 }
@@ -103,12 +108,13 @@ void Lifecycle::Lifted() {
   if (plan_.network().bytes_per_second() > 0) traffic_.emplace(checkers_.reporter());
 }
 
-void Lifecycle::Restored(Time at, uint32_t incarnation, const backup::Backup& from) {
+void Lifecycle::Restored(Time at, uint32_t incarnation, const backup::Backup& from, bool at_once) {
   EndFirstCell(at);
   mistakes_.Restored();
   restored_at_ = at;
-  restored_ = std::make_unique<ReplicaCheckers>(clocks_, !plan_.clocks_lie() && !plan_.clock_watch(), checkers_.reporter());
+  restored_ = std::make_unique<ReplicaCheckers>(clocks_, KeepsTime(plan_), checkers_.reporter());
   orders_ = NewOrderChecker(plan_, checkers_.reporter());
+  lineage_.StaysClosed(at + (at_once ? 0 : AtLeast(plan_, 60 * kSecond)));
   if (lineage_.Restored(at, incarnation, from.cell.id(), from.meta.index, from.cell.View().nodes)) ++excuses_.lossy_restores;
 }
 

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "core/backup/backup.h"
+#include "sim/check/change_checker.h"
 #include "sim/check/checkers.h"
 #include "sim/check/lineage_checker.h"
 #include "sim/check/mistake_checker.h"
@@ -36,7 +37,7 @@ class Lifecycle {
   // ---- what the world reports; of replicas and strangers unless it says otherwise
   void Booted(Time at, ProcessId process);
   void Crashed(ProcessId process);
-  void Delivered(ProcessId from, ProcessId to, const Message& message);
+  void Delivered(Time at, ProcessId from, ProcessId to, const Message& message);
   // Before the checkers of the first cell see the step: it may end that cell.
   void Stepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects);
   void MessageLeft(Time at, ProcessId process, const Claim& claim);
@@ -51,7 +52,7 @@ class Lifecycle {
   // ---- what the operator does
   void Erred(ProcessId replica, MistakeChecker::Mistake mistake) { mistakes_.Made(ReplicaId(replica + 1), mistake); }
   // All replicas of the cell have been stopped, and `from` becomes the next cell.
-  void Restored(Time at, uint32_t incarnation, const backup::Backup& from);
+  void Restored(Time at, uint32_t incarnation, const backup::Backup& from, bool at_once);
 
   // Faults have ended so long ago that every replica has met the others.
   void CheckMistakes(Time at, const World& world);
@@ -72,6 +73,7 @@ class Lifecycle {
   Checkers& checkers_;
   std::vector<LocalClock> clocks_;  // of the replicas
   MistakeChecker mistakes_;
+  ChangeChecker changes_;
   LineageChecker lineage_;
   std::unique_ptr<OrderChecker> orders_;       // of the present cell
   std::unique_ptr<ReplicaCheckers> restored_;  // null: the present cell is the first

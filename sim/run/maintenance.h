@@ -1,5 +1,5 @@
 // Maintenance: the commands that an operator gives a cell which has settled after its faults. All of them have to succeed: what
-// was switched off during a fault has to work again [INV-38].
+// was switched off during a fault has to work again [INV-27].
 //
 // In this order: every member is recorded at its present endpoint; every lost member is replaced at its endpoint, or removed; one
 // waiting replica joins; leadership is transferred to a named member; the master is removed.

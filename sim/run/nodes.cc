@@ -105,7 +105,8 @@ client::ClientConfig MakeClientConfig(const v1::Plan& plan, uint32_t number) {
   client::ClientConfig config;
   const uint32_t principals = plan.principals() > 0 ? plan.principals() : number;
   config.principal = absl::StrCat("c", (number - 1) % principals + 1);
-  for (uint32_t id = 1; id <= (plan.seed_list() ? FoundersOf(plan) : plan.replicas()); ++id) config.endpoints.push_back(EndpointOf(id));
+  for (uint32_t id = 1; id <= (plan.seed_list() ? FoundersOf(plan) : plan.replicas()); ++id)
+    config.endpoints.push_back(EndpointOf(id));
   for (const v1::Fault& fault : plan.fault()) {
     if (fault.kind() == v1::Fault::MOVE) config.endpoints.push_back(fault.process(0) + "m");
   }

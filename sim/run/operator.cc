@@ -137,7 +137,7 @@ void Operator::Restore(backup::Backup from, ProcessId founder, Duration at_once_
   restored_.push_back(chosen.incarnation);
   world_.Restart(founder, down_for);
   lifecycle_.Erred(founder, Mistake::kNone);
-  lifecycle_.Restored(world_.now(), chosen.incarnation, from);
+  lifecycle_.Restored(world_.now(), chosen.incarnation, from, at_once_after != 0);
   const uint64_t seed = Draw(plan_.seed(), Stream::kRestore, founder, 0);
   world_.ReplaceDisk(founder, DiskAfter(backup::Restore(std::move(from), chosen, seed)), /*lost=*/false);
 }

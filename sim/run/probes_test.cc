@@ -47,6 +47,8 @@ std::vector<std::string> Complaints(Probes reached, absl::Span<const Beyond> bey
 // One seed of each profile after the other, and no more than it takes.
 TEST(ProbesTest, TheFirstSeedsReachAllButTheListed) {
   Probes reached;
+  // Seeds of the default swarm with a connection limit and with a load balancer, which few have.
+  for (const uint64_t seed : {173, 42}) reached.Merge(RunPlan(*MakePlan(seed, PlanOptions())).probes);
   std::vector<std::string> complaints = Complaints(reached, kBeyondTheSimulator);
   for (uint64_t seed = 0; seed < kSeedsMost && !complaints.empty(); ++seed) {
     for (const std::string& profile : ProfileNames()) {

@@ -104,7 +104,9 @@ class Run : public Observer {
     }
     if (options_.trace != nullptr) options_.trace(TraceLine(at, world_.NameOf(process), input, effects));
   }
-  void Delivered(Time, ProcessId from, ProcessId to, const Message& message) override { lifecycle_.Delivered(from, to, message); }
+  void Delivered(Time at, ProcessId from, ProcessId to, const Message& message) override {
+    lifecycle_.Delivered(at, from, to, message);
+  }
   void DiskOperation(Time at, ProcessId process, const FileOp& op) override {
     if (IsOfFirstCell(process)) checkers_.DiskOperation(at, ReplicaId(process + 1), op);
   }
@@ -122,7 +124,9 @@ class Run : public Observer {
   void Ordered(Time at, ProcessId process, const Application::Order& order) override {
     lifecycle_.Ordered(at, process, order);
     ordered_ = order.code;
-    Tell(at, [&] { return absl::StrCat(world_.NameOf(process), " ", order.command.ShortDebugString(), ": ", v1::Code_Name(order.code)); });
+    Tell(at, [&] {
+      return absl::StrCat(world_.NameOf(process), " ", order.command.ShortDebugString(), ": ", v1::Code_Name(order.code));
+    });
   }
   void ServiceDid(Time at, ProcessId process, const std::string& what) override {
     Tell(at, [&] { return absl::StrCat(world_.NameOf(process), " ", what); });
@@ -201,7 +205,9 @@ std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
     if (problem.has_value()) return checkers_.Report("cell.acknowledged_writes", world_.now(), "a download " + *problem);
     lifecycle_.BackedUp(world_.now(), process, began, code, code == v1::OK ? &saved : nullptr);
     if (code == v1::OK) operator_.Keep(file);
-    Tell(world_.now(), [&] { return absl::StrCat(world_.NameOf(process), " backs up entry ", saved.meta.index.value(), ": ", v1::Code_Name(code)); });
+    Tell(world_.now(), [&] {
+      return absl::StrCat(world_.NameOf(process), " backs up entry ", saved.meta.index.value(), ": ", v1::Code_Name(code));
+    });
   });
 }
 
@@ -231,7 +237,8 @@ bool Run::LivenessPhase() {
     lifecycle_.CheckMistakes(world_.now(), world_);
   }
   if (operator_.NeedsRestore()) {
-    if (!plan_.maintenance() || !operator_.RestoreFromDirectory()) return AdvanceTo(world_.now());  // nothing can be expected of it
+    if (!plan_.maintenance() || !operator_.RestoreFromDirectory())
+      return AdvanceTo(world_.now());  // nothing can be expected of it
     Tell(world_.now(), [] { return std::string("the operator restores the cell from a directory"); });
   }
   if (operator_.opens_at() > world_.now() && !AdvanceTo(operator_.opens_at())) return false;
@@ -258,10 +265,13 @@ bool Run::Maintain() {
   const ProcessId end = plan_.operators() == 0 ? world_.processes() : std::min(client + plan_.operators(), world_.processes());
   while (client < end && world_.GoneForGood(client)) ++client;
   if (client == end) return true;
-  const auto is_settled = [this] { return !lifecycle_.forked() && !FindObstacle(world_, sessions_, !plan_.clocks_lie()).has_value(); };
+  const auto is_settled = [this] {
+    return !lifecycle_.forked() && !FindObstacle(world_, sessions_, !plan_.clocks_lie()).has_value();
+  };
   // A master that is about to leave, or that was just told to, would spoil the count of elections.
   const auto is_transferring = [this] {
-    return MasterOf(world_)->transferring ? std::optional(Obstacle{kMaintenance, "the master is still transferring leadership"}) : std::nullopt;
+    return MasterOf(world_)->transferring ? std::optional(Obstacle{kMaintenance, "the master is still transferring leadership"})
+                                          : std::nullopt;
   };
   if (!is_settled() || !Settle(is_transferring)) return !checkers_.violation().has_value();
   Maintenance& maintenance = maintenance_.emplace(plan_, world_);
@@ -281,7 +291,8 @@ bool Run::Carry(const v1::Command& order, ProcessId client) {
     if (ordered_ == v1::OK) return true;
     if (ordered_ != v1::SESSION_EXPIRED && ordered_ != v1::NO_SESSION) break;
   }
-  checkers_.Report(kMaintenance, world_.now(), absl::StrCat(order.ShortDebugString(), " fails with ", v1::Code_Name(ordered_.value_or(v1::TIMED_OUT))));
+  checkers_.Report(kMaintenance, world_.now(),
+                   absl::StrCat(order.ShortDebugString(), " fails with ", v1::Code_Name(ordered_.value_or(v1::TIMED_OUT))));
   return false;
 }
 

@@ -32,7 +32,7 @@ TEST_F(Snapshots, AreOfTheSameIndexesOnAllReplicas) {
 TEST_F(Snapshots, ATransferGoesOnUnderAnotherLeader) {
   Run(R"(
     version: 1 seed: 3 duration_ns: 9000000000 replicas: 3 clients: 3
-    knobs { snapshot_after_entries: 400 snapshot_chunk_bytes: 256 }
+    knobs { snapshot_after_entries: 400 snapshot_chunk_bytes: 16 }
     network { delay_min_ns: 100000 delay_max_ns: 3000000 }
     disk { write_min_ns: 10000 write_max_ns: 50000 sync_min_ns: 1000000 sync_max_ns: 5000000 }
     workload { kind: SET clients: 3 every_ns: 20000000 paths: 40 prefix: "f" bytes: 100 }

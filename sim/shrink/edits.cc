@@ -72,6 +72,11 @@ v1::Plan KeepProcesses(const v1::Plan& plan, char letter, const std::vector<uint
     const bool of = renaming.Rename(out.mutable_operation(i)->mutable_of());
     if (client && of) operations.push_back(i);
   }
+  std::vector<int> releases;
+  for (int i = 0; i < out.release_size(); ++i) {
+    if (renaming.Rename(out.mutable_release(i)->mutable_process())) releases.push_back(i);
+  }
+  Keep(out.mutable_release(), releases);
   Keep(out.mutable_clock(), clocks);
   Keep(out.mutable_fault(), faults);
   Keep(out.mutable_operation(), operations);

@@ -193,7 +193,8 @@ void World::OnUp(const Happening& what) {
   mine.state = Connection::kUp;
   const Proven proven = ProvenBy(*hosts_[connections_.at(end.other()).process]);
   const ConnUp up{mine.id, frames_.Decode(hello).As<v1::Hello>(), plan_.certificates() ? &proven : nullptr};
-  if (observer_ != nullptr) observer_->Delivered(now_, connections_.at(end.other()).process, host.id, {MessageKind::kHello, up.peer});
+  if (observer_ != nullptr)
+    observer_->Delivered(now_, connections_.at(end.other()).process, host.id, {MessageKind::kHello, up.peer});
   const uint64_t hash = FoldHash(mine.id.value(), frames_.hash(hello));
   frames_.Release(hello);
   Step(host, up, hash);
