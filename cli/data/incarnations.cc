@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 constexpr size_t kHeadBytes = 64 << 10;
 
 // Of the file itself, if the name is a link such as "latest".
-fs::path DirectoryOf(const std::string& file) {
+fs::path BackupDirectoryOf(const std::string& file) {
   std::error_code missing;
   const fs::path real = fs::canonical(file, missing);
   return (missing ? fs::absolute(file, missing) : real).parent_path();
@@ -55,7 +55,7 @@ void ReadOtherBackup(const fs::path& path, const std::vector<std::string>& names
 std::vector<KnownIncarnation> IncarnationsBeside(const std::string& backup_file, const std::vector<std::string>& names) {
   std::vector<KnownIncarnation> known;
   std::error_code error;
-  for (fs::directory_iterator at(DirectoryOf(backup_file), error); !error && at != fs::directory_iterator();
+  for (fs::directory_iterator at(BackupDirectoryOf(backup_file), error); !error && at != fs::directory_iterator();
        at.increment(error)) {
     std::error_code unreadable;
     if (!at->is_regular_file(unreadable)) continue;
@@ -66,7 +66,7 @@ std::vector<KnownIncarnation> IncarnationsBeside(const std::string& backup_file,
 
 // The line begins with a line end as well, in case an editor or a crash has left the last one without.
 std::optional<std::string> RecordRestore(const std::string& backup_file, const std::string& cell, uint32_t incarnation) {
-  const fs::path path = DirectoryOf(backup_file) / kRestoresFile;
+  const fs::path path = BackupDirectoryOf(backup_file) / kRestoresFile;
   const std::string line = "\n" + std::to_string(incarnation) + " " + cell + "\n";
   const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);  // NOLINT(*-vararg)
   const bool written =

@@ -46,10 +46,13 @@ class OperatorMistakesTest : public ServersTest {
     for (int id = 1; id <= count; ++id) Start(id, {"--members", List(count)});
     Must({"put", "/ls/demo/f", "kept"});
   }
+  void Join(int id, const std::string& endpoint, const std::string& member) {
+    EXPECT_TRUE(Logs(Start(id, {"--listen", endpoint, "--join", member}), "waits to be let into the cell"));
+  }
   // From one replica to three, with replica 2 as the master.
   void Grow() {
     for (const int id : {2, 3}) {
-      Start(id, {"--listen", at_[id], "--join", at_[1]});
+      Join(id, at_[id], at_[1]);
       Must({"members", "add", std::to_string(id) + "=" + at_[id]});
     }
     Must({"members", "transfer", "2"});
@@ -92,7 +95,7 @@ TEST_F(OperatorMistakesTest, AnEmptyFounderIsClaimedAndCanBeReplacedAtItsAddress
     EXPECT_NE(Run({"members", verb, "1=" + at_[1]}).err.find("lost_directory"), std::string::npos) << verb;
   }
   Kill(1);
-  Start(4, {"--listen", at_[1], "--join", at_[2]});
+  Join(4, at_[1], at_[2]);
   Must({"members", "replace", "1", "4=" + at_[1]});
 }
 
@@ -104,7 +107,7 @@ TEST_F(OperatorMistakesTest, FoundingCanBeForbidden) {
 TEST_F(OperatorMistakesTest, AllReplicasCanMoveAtOnce) {
   Found(3);
   for (const int id : {1, 2, 3}) {
-    EXPECT_TRUE(WaitFor([&] { return Run({"cat", "--stale", "--endpoints", at_[id], "/ls/demo/f"}).out == "kept"; }));
+    EXPECT_TRUE(WaitFor([&] { return Run({"cat", "--read=stale", "--endpoints", at_[id], "/ls/demo/f"}).out == "kept"; }));
   }
   for (const int id : {1, 2, 3}) Kill(id);
   for (const int id : {1, 2, 3}) Start(id, {"--members", List(3, 4)});
@@ -120,12 +123,13 @@ TEST_F(OperatorMistakesTest, EveryRestoreOfABackupGetsAGreaterIncarnation) {
   Must({"snapshot", "save", backup});
   Kill(1);
   EXPECT_EQ(nlohmann::json::parse(Restore(backup, "a", {"-o", "json"}).out)["incarnation"], 2);
-  EXPECT_EQ(nlohmann::json::parse(Restore(backup, "b", {"-o", "json"}).out)["incarnation"], 3);
+  EXPECT_EQ(nlohmann::json::parse(Restore(backup, "b", {"-o", "json", "--at-once"}).out)["incarnation"], 3);
   const Finished repeated = Restore(backup, "c", {"--incarnation", "3"});
   EXPECT_NE(repeated.code, 0);
   EXPECT_NE(repeated.err.find("bramah-restores.txt"), std::string::npos) << repeated.err;
   // A backup of the restored cell reveals its incarnation, too.
-  Must({"snapshot", "save", scratch_ + "/tuesday", "--dir", scratch_ + "/b"});
+  Start(2, {"--members", "2=" + at_[4], "--dir", scratch_ + "/b"});
+  Must({"snapshot", "save", scratch_ + "/tuesday", "--endpoints", at_[4]});
   std::filesystem::remove(scratch_ + "/bramah-restores.txt");
   EXPECT_EQ(nlohmann::json::parse(Restore(backup, "d", {"-o", "json"}).out)["incarnation"], 4);
 }
