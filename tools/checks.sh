@@ -29,7 +29,10 @@ record_skips() {
 }
 
 # excerpt LOG: its end, without Bazel's progress and the tests that passed.
-excerpt() { grep -avE '^\[[0-9,]+ / [0-9,]+\] |^\[( +RUN | +OK |-+\])|^//.* PASSED in |^$' "$1" | tail -n 200 | sed 's/^/      /'; }
+excerpt() {
+  grep -avE '^\[[0-9,]+ / [0-9,]+\] |^\[( +RUN | +OK |-+\])|^//.* PASSED in |^ok  |^Note: Google Test filter|^$' "$1" |
+    tail -n 200 | sed 's/^/      /'
+}
 
 # check NAME COMMAND...: one counted check; fails if COMMAND does. Its output is shown only then. `set -e` is off in COMMAND.
 check() {

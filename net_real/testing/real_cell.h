@@ -67,13 +67,15 @@ class RealCell : public testing::Test {
     return 0;
   }
 
+  // Whether `done` held at some time; it need not hold any more.
   [[nodiscard]] bool Until(const std::function<bool()>& done) {
     const Time deadline = Now() + kDeadline;
-    while (!done() && Now() < deadline) {
+    while (!done()) {
+      if (Now() >= deadline) return false;
       io_.restart();  // it stops when it has nothing to do
       io_.run_for(std::chrono::milliseconds(20));
     }
-    return done();
+    return true;
   }
 
   ServerOptions& options(uint32_t id) { return options_.at(id); }
