@@ -97,7 +97,7 @@ Procedure::Next Procedure::ListMembers(Next when) {
 Procedure::Next Procedure::TakeMembers(const v1::Outcome& cell) {
   for (const v1::MemberState& state : cell.members()) {
     if (state.leads()) master_ = state.id();
-    if (state.id() == order_.change().joins().id()) behind_ = state.behind();
+    if (state.id() == order_.change().joins().id() || state.id() == order_.successor()) behind_ = state.behind();
   }
   if (order_.kind() == v1::CHANGE_MEMBERS) return FollowChange(cell.configuration());
   if (!accepted_) {

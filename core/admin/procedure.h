@@ -38,7 +38,7 @@ class Procedure {
   bool accepted() const { return accepted_; }
   // The master in the latest list of members; 0: none was seen.
   uint32_t master() const { return master_; }
-  // Entries that a joining member lacked in the latest list.
+  // Entries that a joining member or a named successor lacked in the latest list.
   uint64_t behind() const { return behind_; }
   // Nanoseconds that were left of the lease of the session to be ended; 0: it was not found.
   int64_t lease_ns() const { return lease_ns_; }

@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "core/base/hash.h"
+
 namespace bramah::admission {
 namespace {
 
@@ -17,6 +19,8 @@ constexpr Duration kPeriod = 5 * kSecond;  // over which loads are told
 bool GivesUp(v1::CommandKind kind) {
   return kind == v1::CLOSE || kind == v1::POISON || kind == v1::RELEASE || kind == v1::END_SESSION;
 }
+
+uint64_t HashOf(const v1::Request& request) { return Hash64(request.SerializeAsString()); }
 
 }  // namespace
 
@@ -34,7 +38,7 @@ Pace::Pace(const Pace& other)
 void Pace::Enter(Time now, ConnId conn, const std::string& principal) {
   if (now >= tidied_at_ + kPeriod) Tidy(now);
   const auto account = accounts_.try_emplace(principal).first;
-  if (owners_.emplace(conn, Owner{account}).second) ++account->second.connections;
+  if (owners_.emplace(conn, Owner{account, {}}).second) ++account->second.connections;
 }
 
 void Pace::Tidy(Time now) {
@@ -48,7 +52,7 @@ void Pace::Tidy(Time now) {
 void Pace::Leave(ConnId conn) {
   const auto owner = owners_.find(conn);
   if (owner == owners_.end()) return;
-  if (owner->second.waiting > 0) {
+  if (!owner->second.waiting.empty()) {
     for (auto it = waiting_.begin(); it != waiting_.end();) {
       if (it->second.request.conn != conn) {
         ++it;
@@ -71,12 +75,13 @@ bool Pace::Pass(Time now, ConnId conn, const v1::Request& request) {
   const auto found = owners_.find(conn);
   if (found == owners_.end()) return true;
   Owner& owner = found->second;
+  if (!owner.waiting.empty() && owner.waiting.contains(HashOf(request))) return false;
   Load& load = LoadOf(now, owner.account->second);
   ++load.requests;
   Pay(now, 1, owner.account->second);
   const Time due = owner.account->second.paid_until - kBurst;
   const bool free = due <= now || GivesUp(request.command().kind());
-  if (free && owner.waiting == 0) return true;
+  if (free && owner.waiting.empty()) return true;
   const size_t bytes = request.ByteSizeLong();
   const bool at_once = free || bytes_ + bytes > kWaitingBytesMax;
   if (at_once) {
@@ -85,9 +90,10 @@ bool Pace::Pass(Time now, ConnId conn, const v1::Request& request) {
     ++load.slowed;
     ++slowed_;
   }
-  ++owner.waiting;
+  const uint64_t hash = HashOf(request);
+  owner.waiting.insert(hash);
   bytes_ += bytes;
-  waiting_.emplace(at_once ? kAtOnce : due, Waiting{{conn, request}, bytes});
+  waiting_.emplace(at_once ? kAtOnce : due, Waiting{{conn, request}, bytes, hash});
   return false;
 }
 
@@ -108,7 +114,7 @@ std::optional<Pace::Request> Pace::Next(Time now) {
   const auto first = waiting_.begin();
   Request next = std::move(first->second.request);
   bytes_ -= first->second.bytes;
-  --owners_.at(next.conn).waiting;
+  owners_.at(next.conn).waiting.erase(first->second.hash);
   waiting_.erase(first);
   return next;
 }

@@ -1,7 +1,8 @@
 // Pace: how fast each principal may ask. Pure: the caller brings the time and the requests, and takes them back.
 //
 // Requests beyond the rate wait in a queue of their principal, for a second at most, and then go on to the core, which takes it
-// for a slow network [C-76]. None is ever refused: another copy of it may be in the log already.
+// for a slow network [C-76]. None is ever refused: another copy of it may be in the log already. A copy of a
+// request that is still waiting is dropped and costs nothing, or retries alone would keep their principal above the rate.
 //
 // What overtakes what: the requests of one connection stay in their order. Those that give something up (Close, Poison, Release,
 // the end of a session) never wait, so whatever waits on the same connection goes before them, at once. Only what is no request
@@ -16,6 +17,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -41,7 +43,7 @@ class Pace {
   void Enter(Time now, ConnId conn, const std::string& principal);
   void Leave(ConnId conn);
 
-  // Whether `request` may go on at once; else it is kept, and comes out of Next, which may be due at once.
+  // Whether `request` may go on at once; else it or an equal one comes out of Next, which may be due at once.
   bool Pass(Time now, ConnId conn, const v1::Request& request);
   // The next request whose time has come.
   std::optional<Request> Next(Time now);
@@ -69,11 +71,12 @@ class Pace {
   };
   struct Owner {
     std::map<std::string, Account>::iterator account;
-    size_t waiting = 0;  // requests
+    std::set<uint64_t> waiting;  // hashes of its requests
   };
   struct Waiting {
     Request request;
     size_t bytes = 0;
+    uint64_t hash = 0;
   };
 
   // What waits on `conn` is due now, in its order.

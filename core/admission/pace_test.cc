@@ -132,7 +132,7 @@ TEST_F(PaceTest, ARateOfZeroIsNone) {
 TEST_F(PaceTest, TellsWhoWasBusiestInTheLastSeconds) {
   now_ = 5'000 * kSecond;  // where a period begins
   for (int i = 0; i < 10; ++i) Ask(kAnn, 0);
-  for (uint32_t i = 0; i < kRate + 20; ++i) Ask(kBob, 0);
+  for (uint32_t i = 0; i < kRate + 20; ++i) Ask(kBob, i);
   EXPECT_TRUE(pace_.Busiest(now_, 3).empty());
   now_ += 5 * kSecond;
   for (int i = 0; i < 2; ++i) {
@@ -147,6 +147,17 @@ TEST_F(PaceTest, TellsWhoWasBusiestInTheLastSeconds) {
   EXPECT_EQ(pace_.Busiest(now_, 1).size(), 1u);
   now_ += 10 * kSecond;
   EXPECT_TRUE(pace_.Busiest(now_, 3).empty());
+}
+
+TEST_F(PaceTest, RetriesOfAWaitingRequestCostNothing) {
+  ASSERT_NO_FATAL_FAILURE(Exhaust(kAnn));
+  for (int copy = 0; copy < 10; ++copy) EXPECT_FALSE(Ask(kAnn, 1));
+  EXPECT_FALSE(Ask(kAnn, 2));
+  now_ += 2 * kSecond / kRate;
+  EXPECT_EQ(Due(), (std::vector<uint64_t>{1, 2}));
+  EXPECT_FALSE(Ask(kAnn, 1));  // its response may be lost
+  now_ += kSecond;
+  EXPECT_EQ(Due(), std::vector<uint64_t>{1});
 }
 
 }  // namespace

@@ -66,7 +66,7 @@ struct CoreEvent {
     kMembersChanged,     // term, index: the leader put other members, or other seats for them, into the log
     kOperatorAction,     // text = principal, session, command (NONE: a backup), code: a use of an operator's right [D-75]
     kOperatorDenied,     // text = principal, session, command (NONE: a backup): it is no operator
-    kStandingChanged,    // reason = v1::Standing, replica = whom it has met: it does not found a cell, or was removed from its own
+    kStandingChanged,    // reason = v1::Standing, replica = whom it has met: it founds no cell, or was removed from its own
     kMembersDiffer,      // replica, text: the members that it was started with contradict its log; cause, "; " and remedy
   };
   static constexpr Kind kLast = kMembersDiffer;

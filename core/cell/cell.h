@@ -117,6 +117,8 @@ class Cell {
   bool IsOperator(const std::string& principal) const;
   // Whether every principal is an operator, or can make itself one by writing the list of operators.
   bool EveryoneOperates() const;
+  // Whether no principal is an operator, or can make itself one in that way.
+  bool NobodyOperates() const;
   // Whether it is an Acquire that would wait for whoever has the lock now.
   bool WouldQueue(const v1::Command& command) const;
   // Whether the session's client keeps answers; false if there is no such session.

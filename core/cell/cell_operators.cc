@@ -1,10 +1,31 @@
 // Operators: the principals that may change the root's ACL [D-75].
 #include <string>
+#include <string_view>
 
 #include "core/api/path.h"
 #include "core/cell/cell.h"
 
 namespace bramah::cell {
+namespace {
+
+const lock::Node* ListOf(const lock::Tree& tree, const std::string& acl) {
+  return tree.Resolve(std::string(lock::kAclDirectory) + "/" + acl);
+}
+
+// The node whose ACL says who may write that list. A missing list can be created in the nearest directory that exists.
+const lock::Node& GuardOf(const lock::Tree& tree, const std::string& acl) {
+  const lock::Node* guard = ListOf(tree, acl);
+  if (guard == nullptr) guard = tree.Resolve(lock::kAclDirectory);
+  return guard == nullptr ? *tree.Find(tree.root()) : *guard;
+}
+
+bool ListsNobody(const lock::Tree& tree, const std::string& acl) {
+  if (acl == lock::kEveryone || acl == lock::kNobody) return acl == lock::kNobody;
+  const lock::Node* const list = ListOf(tree, acl);
+  return list == nullptr || list->contents.view().find_first_not_of(" \t\r\n") == std::string_view::npos;
+}
+
+}  // namespace
 
 bool Cell::IsOperator(const std::string& principal) const {
   return Allows(tree_.Find(tree_.root())->acl->names.change, principal);
@@ -13,11 +34,15 @@ bool Cell::IsOperator(const std::string& principal) const {
 bool Cell::EveryoneOperates() const {
   const std::string& name = tree_.Find(tree_.root())->acl->names.change;
   if (name == lock::kEveryone || name == lock::kNobody) return name == lock::kEveryone;
-  // A list that is missing can be created by whoever may write the nearest directory that exists.
-  const lock::Node* guard = tree_.Resolve(std::string(lock::kAclDirectory) + "/" + name);
-  if (guard == nullptr) guard = tree_.Resolve(lock::kAclDirectory);
-  if (guard == nullptr) guard = tree_.Find(tree_.root());
-  return guard->acl->names.write == lock::kEveryone || guard->acl->names.change == lock::kEveryone;
+  const auto& guard = GuardOf(tree_, name).acl->names;
+  return guard.write == lock::kEveryone || guard.change == lock::kEveryone;
+}
+
+bool Cell::NobodyOperates() const {
+  const std::string& name = tree_.Find(tree_.root())->acl->names.change;
+  if (name == lock::kEveryone || name == lock::kNobody) return name == lock::kNobody;
+  const auto& guard = GuardOf(tree_, name).acl->names;
+  return ListsNobody(tree_, name) && ListsNobody(tree_, guard.write) && ListsNobody(tree_, guard.change);
 }
 
 // The directory takes the position of entry 1, which holds the configuration and creates nothing else.

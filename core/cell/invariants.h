@@ -22,7 +22,8 @@
 
 namespace bramah::cell {
 
-// A description of the first violation, nothing if all hold. O(n log n). `postponed`: by how much a restore has put off lock-delays.
+// A description of the first violation, nothing if all hold. O(n log n). `postponed`: by how much a restore has put off
+// lock-delays.
 std::optional<std::string> CheckInvariants(const CellView& view, Duration postponed = 0);
 // The same for a state from a file or a peer, which may be of a restored cell with any opening wait.
 std::optional<std::string> CheckSavedState(const CellView& view);

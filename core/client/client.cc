@@ -452,10 +452,9 @@ void Client::State::OnStaleReply(const v1::Reply& reply, Effects& out) {
 
 void Client::State::CheckLease(Effects& out) {
   const SessionState before = state();
-  if (session.Reopen(now)) {
-    connection.Drop(out);
-    connection.ChooseCell(now, out);
-  }
+  if (session.Reopen(now)) connection.Drop(out);
+  // The session that pinned the cell was lost before the application had it, and that cell may be gone.
+  if (session.creating() && connection.pinned()) connection.ChooseCell(now, out);
   const bool abandoned = session.Advance(now);
   if (before == SessionState::kActive && session.state() == SessionState::kJeopardy) EnterJeopardy(out);
   if (!abandoned) return;

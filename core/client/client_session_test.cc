@@ -53,18 +53,19 @@ TEST(ClientSession, AGrantThatCameTooLateIsNoOpenSessionYet) {
   Harness h;
   const CallId open = h.Call(v1::OPEN_SESSION);
   h.Accept();
-  for (size_t accepted = 1; h.now < 115 * kSecond;) {  // pings are answered, CreateSession is not
+  for (size_t accepted = 1; h.now < 170 * kSecond;) {  // for longer than lease and grace period, only pings are answered
     h.Run(100 * kMillisecond);
     if (h.dials.size() == accepted) continue;
     h.Accept();
     accepted = h.dials.size();
   }
   h.Deliver(h.Created());
+  h.Run(kMillisecond);
   EXPECT_EQ(h.client.view().state, SessionState::kOpening);
   EXPECT_FALSE(h.Answered(open));
   h.Deliver(h.Kept());
   EXPECT_EQ(h.client.view().state, SessionState::kActive);
-  EXPECT_EQ(h.client.view().lease_end, h.now + kLease);
+  EXPECT_EQ(h.client.view().lease_end, h.now - kMillisecond + kLease);
   EXPECT_EQ(h.CodeOf(open), v1::OK);
 }
 

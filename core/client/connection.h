@@ -74,6 +74,8 @@ class Connection {
   bool mixed() const { return !pinned_ && survey_.mixed(); }
   // Which it is, as far as that is known.
   CellIdentity cell() const { return pinned_ ? cell_ : survey_.cell(); }
+  // Whether PinCell was called since ChooseCell.
+  bool pinned() const { return pinned_; }
   const std::vector<EndpointCell>& endpoints() const { return survey_.endpoints(); }
   // The last one since a master answered; null: none.
   const Refusal* refusal() const { return refusal_.has_value() ? &*refusal_ : nullptr; }

@@ -7,9 +7,9 @@
 // Members come and go. A master says who they are, and from then on they are tried first. A replica that is not master, and may
 // itself have left the cell, adds those it knows behind the others.
 //
-// A client behind a load balancer or a port mapping cannot reach the members' own endpoints, and each try costs a timeout. So as long
-// as none of these *inner* endpoints has ever answered and one has failed, it stays with the configured ones and tries an inner one
-// only now and then [D-83].
+// A client behind a load balancer or a port mapping cannot reach the members' own endpoints, and each try costs a timeout. So as
+// long as none of these *inner* endpoints has ever answered and one has failed, it stays with the configured ones and tries an
+// inner one only now and then [D-83].
 #ifndef BRAMAH_CORE_CLIENT_LOCATOR_H_
 #define BRAMAH_CORE_CLIENT_LOCATOR_H_
 

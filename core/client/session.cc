@@ -68,8 +68,8 @@ bool Session::Advance(Time now) {
 
 Time Session::AdvanceAt() const {
   if (state_ == SessionState::kActive) return lease_end_;
-  const bool granted_late = state_ == SessionState::kOpening && lease_end_ != INT64_MIN;
-  return state_ == SessionState::kJeopardy || granted_late ? lease_end_ + config_->grace : kNever;
+  if (state_ == SessionState::kOpening && lease_end_ != INT64_MIN) return granted_at_ + config_->grace;
+  return state_ == SessionState::kJeopardy ? lease_end_ + config_->grace : kNever;
 }
 
 bool Session::Reopen(Time now) {
@@ -131,8 +131,8 @@ Verdict Session::OnKeepAliveReply(Time now, const v1::KeepAliveReply& reply) {
     case v1::OK:
       return OnGrantedKeepAlive(now, reply);
     case v1::SESSION_CLOSING:
-      // What is left of the lease is given back, unless an operator ends the session: then the master waits for the lease in
-      // any case, and the application needs it to finish its work.
+      // What is left of the lease is given back, unless an operator ends the session: then the master waits for the lease
+      // in any case, and the application needs it to finish its work.
       closing_reason_ = ReasonOf(reply.reason());
       if (state_ == SessionState::kActive && closing_reason_ != v1::END_BY_OPERATOR) lease_end_ = std::min(lease_end_, now);
       ask_ = Ask();
@@ -161,6 +161,7 @@ Verdict Session::OnGrantedKeepAlive(Time now, const v1::KeepAliveReply& reply) {
 Verdict Session::Grant(Time now, Duration hold, Duration lease, int64_t rho_ppm) {
   const Time before = lease_end_;
   rho_ppm_ = rho_ppm;
+  granted_at_ = now;
   if (clock_trusted_) lease_end_ = std::max(before, LeaseEnd(ask_.first_sent, hold, lease, rho_ppm));
   lease_length_ = std::max(lease_length_, lease);
   closing_reason_ = v1::END_UNKNOWN;  // a new master knows nothing of it

@@ -66,6 +66,8 @@ class Session {
   uint64_t nonce_low() const { return nonce_low_; }
   // Why it is being ended, if the master has said so and nothing has come of it yet; else END_UNKNOWN.
   v1::SessionEnd closing_reason() const { return closing_reason_; }
+  // It is opening, and no master has named it yet.
+  bool creating() const { return state_ == SessionState::kOpening && !id_; }
   bool clock_trusted() const { return clock_trusted_; }
   // The bound on the rate error of clocks that the cell works by, as the last grant said; 0 before the first.
   int64_t rho_ppm() const { return rho_ppm_; }
@@ -77,8 +79,8 @@ class Session {
   // Compares `now` with the lease: active becomes jeopardy at lease_end. Returns true if the grace period has ended too; the
   // caller then ends the session. Called before a Step looks at its input.
   bool Advance(Time now);
-  // A session whose only grants came too late to be of use is given up after the grace period, and another one is asked for: its
-  // cell may be gone. Returns whether that happened now.
+  // A session whose only grants came too late to be of use is given up a grace period after the latest, and another one is
+  // asked for: its cell may be gone. Returns whether that happened now.
   bool Reopen(Time now);
   // The clock is wrong: whatever it measures is no lease. Once it is right again only what is asked from then on grants one.
   void OnClockRate(Time now, bool trusted);
@@ -109,7 +111,6 @@ class Session {
     ConnId conn;             // stream of the latest copy
   };
 
-  bool creating() const { return state_ == SessionState::kOpening && !id_; }
   Verdict Grant(Time now, Duration hold, Duration lease, int64_t rho_ppm);
   Verdict OnGrantedKeepAlive(Time now, const v1::KeepAliveReply& reply);
   void StartOver(Time at);
@@ -124,6 +125,7 @@ class Session {
   SessionId id_;
   Epoch epoch_;
   Time lease_end_ = INT64_MIN;
+  Time granted_at_ = INT64_MIN;  // when the latest grant arrived
   Duration lease_length_ = 0;  // longest L granted to this session
   Ask ask_;
   uint64_t nonces_ = 0;        // rises for ever

@@ -32,6 +32,7 @@ struct Progress {
   Snapshot sending;
   uint64_t offset = 0;  // up to which it has arrived
   uint64_t sent = 0;    // up to which it was sent; at least `offset`
+  bool recovering = false;  // from the start of a snapshot transfer until it has every committed entry
 
   SendWindow window;  // of entries by index, or in kSnapshot of chunks by offset
 
@@ -54,6 +55,7 @@ struct Progress {
   void StartSnapshot(const Snapshot& snapshot) {
     state = kSnapshot;
     sending = snapshot;
+    recovering = true;
     Rewind(0);
   }
   // The snapshot is sent on from `to`.

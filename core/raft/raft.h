@@ -44,7 +44,7 @@ struct Context {
   Effects& out;
   storage::Storage& storage;
   After done;  // tickets completed so far
-  bool may_found = true;  // false: with an empty log this replica neither stands nor votes for a candidate whose log is empty [D-77]
+  bool may_found = true;  // false: while its log is empty it neither stands nor votes for an empty candidate [D-77]
 };
 
 class Raft {
@@ -218,6 +218,8 @@ class Raft {
   bool HasCaughtUp(Time now, Progress& progress) const;
 
   // ---- snapshot.cc
+  // The last entry that no follower is known to need.
+  LogIndex UnneededUpTo() const;
   // As many as the window allows; if that is none and `heartbeat`, one without data.
   void SendSnapshotChunks(Context& ctx, ReplicaId peer, bool heartbeat);
   void OnSnapshotChunk(Context& ctx, ReplicaId from, ConnId conn, const v1::SnapshotChunk& chunk);

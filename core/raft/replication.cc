@@ -198,6 +198,7 @@ void Raft::OnAppendReply(Context& ctx, ReplicaId from, const v1::AppendReply& re
     const bool was_probe = progress.state == Progress::kProbe;
     progress.window.Acknowledged(ctx.now, reply.match_index(), QueueingMax(ElectionMin()));
     progress.Matched(LogIndex(reply.match_index()));
+    if (progress.match >= commit_) progress.recovering = false;
     const bool news = progress.match > commit_;
     if (was_probe && progress.next <= log_.last()) {
       Carried latest;

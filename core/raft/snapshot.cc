@@ -1,5 +1,5 @@
-// Snapshot transfer [Raft §7]: a window of chunks [D-81]. A transfer that is disturbed goes on where it was, with another leader too if
-// that one has the same snapshot.
+// Snapshot transfer [Raft §7]: a window of chunks [D-81]. A transfer that is disturbed goes on where it was, with another leader
+// too if that one has the same snapshot.
 #include <algorithm>
 
 #include "core/base/check.h"
@@ -11,6 +11,8 @@ namespace {
 
 // Entries that one step forgets.
 constexpr uint64_t kForgottenMax = 4'096;
+// By how many bytes a log that is kept for a follower may exceed the snapshot; beyond that a newer snapshot is cheaper.
+constexpr uint64_t kKeptBytesMax = 64 << 20;
 
 }  // namespace
 
@@ -20,9 +22,21 @@ void Raft::Compact(const Snapshot& snapshot) {
   ForgetLog();
 }
 
+// A follower that is sent a snapshot needs the entries behind it. Without them it would get one snapshot after another for as
+// long as a transfer takes longer than the interval between compactions.
+LogIndex Raft::UnneededUpTo() const {
+  LogIndex upto = snapshot_.meta.index;
+  if (log_.bytes() > snapshot_.state.size() + kKeptBytesMax) return upto;
+  for (const auto& [peer, progress] : progress_) {
+    const LogIndex held = progress.state == Progress::kSnapshot ? progress.sending.meta.index : progress.match;
+    if (progress.recovering && held >= log_.base()) upto = std::min(upto, held);
+  }
+  return upto;
+}
+
 void Raft::ForgetLog() {
   if (snapshot_.meta.index <= log_.base()) return;
-  const LogIndex upto = std::min(snapshot_.meta.index, log_.base() + kForgottenMax);
+  const LogIndex upto = std::min(UnneededUpTo(), log_.base() + kForgottenMax);
   configurations_.CompactTo(upto);
   log_.CompactTo(upto);
 }

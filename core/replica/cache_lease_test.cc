@@ -156,5 +156,21 @@ TEST_F(CacheLease, ANewMasterServesAtOnce) {
   EXPECT_EQ(server_.view().phase, Phase::kServing);
 }
 
+// A client of an earlier release, which caches by session, has missed the response to its CreateSession.
+TEST_F(CacheLease, ANewMasterTellsAClientOfTheSessionThatItWaitsFor) {
+  v1::CreateSession create = LoneServer::CreateOf(3);
+  create.set_caches(true);
+  const uint64_t session = server_.Create(server_.Connect(), create).session();
+  server_.TellOfClock(false);
+  server_.TellOfClock(true);
+  server_.RunUntil([this] { return server_.view().phase != Phase::kNone; });
+  ASSERT_EQ(server_.view().phase, Phase::kRecovering);
+  const ConnId conn = server_.Connect();
+  EXPECT_EQ(server_.Create(server_.Connect(), 4), 0U) << "a new session has to wait";
+  ASSERT_EQ(server_.Create(conn, create).session(), session);
+  server_.KeepAlive(conn, session, 1);
+  EXPECT_EQ(server_.view().phase, Phase::kServing);
+}
+
 }  // namespace
 }  // namespace bramah::replica

@@ -31,7 +31,7 @@ struct ServerConfig {
   std::string superuser;               // an operator on this replica whatever the ACLs say; empty: nobody
   bool may_found = true;               // false: with an empty log it only waits for a cell [D-77]
   Duration founding_wait = 0;          // for so long after its start an empty replica listens for a cell that claims it
-  uint64_t features = ~uint64_t{0};    // bits of v1::Feature that it may announce; the simulator plays earlier releases with fewer
+  uint64_t features = ~uint64_t{0};    // bits of v1::Feature that it may announce; a simulated earlier release has fewer
 
   // Raft timing, this replica's own. An election timeout is drawn from [election_min, 2 * election_min] of the configuration in
   // force; REQUIRES heartbeat < election_min / 2.

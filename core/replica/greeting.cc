@@ -12,9 +12,7 @@ namespace {
 // a greater number than any they know of. He belongs to the same cell, unless so little of the log is here that it does not tell.
 Refusal JudgeStranger(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs) {
   if (configuration.members().empty()) return {};
-  if (ReplicaId(theirs.member()) <= raft::LatestMember(configuration)) {
-    return {v1::WAS_REMOVED, "that replica has left the cell; start a new one with a greater --id, on an empty directory"};
-  }
+  if (ReplicaId(theirs.member()) <= raft::LatestMember(configuration)) return WasRemoved();
   if (ours.cell_id() == 0 || theirs.cell_id() == ours.cell_id()) return {};
   return {v1::PERMISSION_DENIED, "that is no member of this cell; compare the members of both"};
 }
@@ -40,6 +38,10 @@ Refusal JudgeFit(const v1::Member& member, uint64_t required, const v1::Hello& t
 
 Refusal OtherCell() {
   return {v1::MIXED_CELLS, "this replica belongs to another cell of the same name; name endpoints of one cell only"};
+}
+
+Refusal WasRemoved() {
+  return {v1::WAS_REMOVED, "that replica has left the cell; start a new one with a greater --id, on an empty directory"};
 }
 
 Refusal NotProven() {

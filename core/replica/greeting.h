@@ -34,6 +34,7 @@ Refusal JudgeFit(const v1::Member& member, uint64_t required, const v1::Hello& t
 // Of two ids of cells; 0 is none yet, and may turn out to be either.
 constexpr bool AreDifferent(uint64_t ours, uint64_t theirs) { return ours != 0 && theirs != 0 && ours != theirs; }
 Refusal OtherCell();
+Refusal WasRemoved();
 // Of who says to be somebody else than his certificate proves.
 Refusal NotProven();
 // Whether the cell knows the member by another disk than this one. It may know none yet.
@@ -47,13 +48,13 @@ Refusal OlderDirectory();
 // Closes the connection, and says why if whoever is at the other end knows how to listen; `features`: of his greeting.
 void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out, const v1::Evidence& evidence = {});
 
-// Which cell the log is of, cell::Cell::id(), before any of it is applied; 0: it does not tell. REQUIRES: the state before the log
-// has no secret, as in a new or a restored cell.
+// Which cell the log is of, cell::Cell::id(), before any of it is applied; 0: it does not tell. REQUIRES: the state before the
+// log has no secret, as in a new or a restored cell.
 //
 // Every leader begins with a NewEpoch, and the cell keeps the secret of the first that brought one. One that is in the log need
 // not be committed: another leader may replace it by its own, with another secret. But any other entry was proposed by a leader
-// after its own NewEpoch had been committed [D-06]. So if one follows, that NewEpoch and everything before it are committed, and of
-// these the first secret is the cell's.
+// after its own NewEpoch had been committed [D-06]. So if one follows, that NewEpoch and everything before it are committed, and
+// of these the first secret is the cell's.
 uint64_t CellIdIn(const raft::Log& log);
 
 }  // namespace bramah::replica

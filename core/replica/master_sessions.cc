@@ -14,22 +14,31 @@
 #include "core/replica/master.h"
 
 namespace bramah::replica {
+namespace {
+
+session::Nonce NonceOf(const Creation& creation) { return {creation.request.nonce_high(), creation.request.nonce_low()}; }
+
+// The session that an earlier copy of the request has created, whose response was lost; none if there is none.
+SessionId CreatedBefore(const cell::Cell& cell, const Creation& creation) {
+  const SessionId made = cell.SessionOf(NonceOf(creation));
+  return made && cell.CreatedWith(made, NonceOf(creation), creation.principal) ? made : SessionId();
+}
+
+}  // namespace
 
 void Master::OnCreateSession(MasterContext& m, ClientConn from, const v1::CreateSession& request) {
   if (!taken_over_) return RefuseCreate(m, from.conn, request, v1::NOT_MASTER);
   const Creation creation{from.conn, from.principal, request, m.ctx.now};
-  if (phase_ == Phase::kRecovering) return creations_.Defer(creation);
+  // The master may be waiting for a KeepAlive of this very session, which its client cannot send before it has the response.
+  if (phase_ == Phase::kRecovering) return CreatedBefore(m.cell, creation) ? Create(m, creation) : creations_.Defer(creation);
   if (creations_.Redirect(creation) || pending_.size() + creations_.proposed() >= config_->requests_inflight_max) return;
   if (request.takes_over() != 0 && !creations_.HasRoomForTakeover()) return;
   if (TakesOver(m, creation)) Create(m, creation);
 }
 
 void Master::Create(MasterContext& m, const Creation& creation) {
-  const session::Nonce nonce{creation.request.nonce_high(), creation.request.nonce_low()};
-  // The first copy was applied and its answer lost: another entry would tell the client no more, and later.
-  const SessionId made = m.cell.SessionOf(nonce);
-  const bool copy = made && m.cell.CreatedWith(made, nonce, creation.principal);
-  if (copy) return TellCreated(m, creation.conn, nonce, made, creation.received);
+  const SessionId made = CreatedBefore(m.cell, creation);
+  if (made) return TellCreated(m, creation.conn, NonceOf(creation), made, creation.received);
   v1::Command command;
   command.set_kind(v1::CREATE_SESSION);
   command.set_nonce_high(creation.request.nonce_high());

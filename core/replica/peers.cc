@@ -178,6 +178,14 @@ std::vector<ReplicaId> Peers::OfOtherCells(uint64_t cell_id) const {
   return others;
 }
 
+std::vector<ReplicaId> Peers::Lacking(uint64_t features) const {
+  std::vector<ReplicaId> lacking;
+  for (const auto& [id, peer] : peers_) {
+    if (peer.up && (features & ~peer.hello.features()) != 0) lacking.push_back(id);
+  }
+  return lacking;
+}
+
 bool Peers::Refused(ReplicaId member) {
   Peer* const peer = peers_.Find(member);
   if (peer == nullptr || std::exchange(peer->refused, true)) return false;

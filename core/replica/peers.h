@@ -17,10 +17,10 @@ class Peers {
  public:
   // Dials every member of `configuration` but `self` that is not connected or being dialled and whose pause is over; arms
   // kConnect for the rest. `version` changes whenever `configuration` does: in most steps there is nobody to dial and nobody new.
-  // `hello` is what we say. If `given`, the members that this replica was started with, has another endpoint for a member, the two
-  // are tried in turn: so a cell whose replicas have all moved finds together again [D-82].
-  void Dial(Time now, const v1::Configuration& configuration, uint64_t version, const v1::Configuration& given, const v1::Hello& hello,
-            Duration retry, Effects& out);
+  // `hello` is what we say. If `given`, the members that this replica was started with, has another endpoint for a member, the
+  // two are tried in turn: so a cell whose replicas have all moved finds together again [D-82].
+  void Dial(Time now, const v1::Configuration& configuration, uint64_t version, const v1::Configuration& given,
+            const v1::Hello& hello, Duration retry, Effects& out);
 
   // The member that `conn` was dialled for; none if it is not one of ours.
   ReplicaId MemberOf(ConnId conn) const;
@@ -47,6 +47,8 @@ class Peers {
   std::optional<v1::Configuration> WithDisks(const v1::Configuration& configuration, uint64_t version, const v1::Hello& hello);
   // Members whose connection leads to another cell than `cell_id`, by their own word.
   std::vector<ReplicaId> OfOtherCells(uint64_t cell_id) const;
+  // Those that are up and lack one of these bits of v1::Feature; former members too.
+  std::vector<ReplicaId> Lacking(uint64_t features) const;
   // What the member said on the connection that was dialled to it; null unless that is up.
   const v1::Hello* HelloOf(ReplicaId member) const;
   ConnId ConnOf(ReplicaId member) const;

@@ -134,7 +134,7 @@ void Server::State::AnswerBackup(raft::Context& ctx, ConnId conn, Accepted& from
   }
   if (!IsOperator(*config, cell, from.principal)) {
     RecordOperator(from.principal, SessionId(), v1::NONE, v1::PERMISSION_DENIED, ctx.out);
-    return Disconnect(ctx, conn, {v1::PERMISSION_DENIED, "only operators may take a backup; use the certificate of an operator"});
+    return Disconnect(ctx, conn, {v1::PERMISSION_DENIED, "only operators may take a backup; connect as an operator"});
   }
   if (!std::exchange(from.exports, true)) RecordOperator(from.principal, SessionId(), v1::NONE, v1::OK, ctx.out);
   handout.Answer(ctx, raft, applied, compaction, conn, request);
@@ -143,6 +143,7 @@ void Server::State::AnswerBackup(raft::Context& ctx, ConnId conn, Accepted& from
 void Server::State::DescribeSelf(raft::Context& ctx, v1::StatusReply& reply) {
   reply.set_cell_id(hello.cell_id());
   reply.set_standing(view.standing);
+  reply.set_has_superuser(!config->superuser.empty());
   DescribeReplica(ForMaster(ctx), master, reply);
   AddCounter(reply, "clients", door.clients(), door.limits().clients);
   AddCounter(reply, "refused_full", door.refused_full(), 0);

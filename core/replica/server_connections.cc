@@ -63,6 +63,10 @@ void Server::State::TurnAwayMisfits(raft::Context& ctx) {
     if (theirs == nullptr) continue;
     if (const Refusal refusal = JudgeFit(member, required, *theirs)) Refuse(ctx, id, peers.ConnOf(id), refusal);
   }
+  // A leader goes on replicating to a former member, but no longer waits until that knows a feature [D-66].
+  for (const ReplicaId id : peers.Lacking(hello.features())) {
+    if (raft::FindMember(raft.configuration(), id) == nullptr) Refuse(ctx, id, peers.ConnOf(id), WasRemoved());
+  }
   std::vector<std::pair<ConnId, Refusal>> misfits;
   for (const auto& [conn, from] : accepted) {
     const v1::Member* const member = from.member ? raft::FindMember(raft.configuration(), from.member) : nullptr;

@@ -26,6 +26,7 @@ void DescribeReplica(const MasterContext& m, Master& master, v1::StatusReply& re
   reply.set_lacks_room(m.ctx.storage.lacks_room());
   *reply.mutable_configuration() = raft.configuration();
   reply.set_everyone_operates(m.cell.id() != 0 && m.cell.EveryoneOperates());
+  reply.set_nobody_operates(m.cell.NobodyOperates());
   DescribeMembers(raft, m.ctx.now, *reply.mutable_members());
   master.DescribeRecovery(m, reply);
 }

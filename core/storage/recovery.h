@@ -56,11 +56,11 @@ StartingPoint FormatBehind(const raft::Snapshot& snapshot, const Identity& expec
 
 // Cause and remedy of HaltReason::kStaleDirectory.
 inline constexpr char kStaleAdvice[] =
-    "it lacks entries that this replica has acknowledged; replace the replica with 'bramah members replace', or if a majority has "
-    "stopped, see 'bramah snapshot restore'";
+    "it lacks entries that this replica has acknowledged; replace the replica with 'bramah members replace', or if a majority "
+    "has stopped, see 'bramah snapshot restore'";
 
-// Whether what can be recovered may lack something that was confirmed: the directory is marked as stale, or the machine or its disk
-// failed while that was not synced. `machine`: as in Boot.
+// Whether what can be recovered may lack something that was confirmed: the directory is marked as stale, or the machine or its
+// disk failed while that was not synced. `machine`: as in Boot.
 std::optional<Refusal> FindLostPromise(absl::Span<const FileInfo> files, uint64_t machine);
 
 // `contents` holds the bytes of `files`, in the same order.

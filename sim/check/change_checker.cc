@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 
@@ -81,15 +82,17 @@ void ChangeChecker::CheckSuccessor(Time at, const CoreEvent& transferred, LogInd
   seen_[id - 1].successor_in.insert(transferred.term);
 }
 
+// A leader that was paused may take several steps in one instant before it looks at the time.
 void ChangeChecker::CheckTransfer(Time at, ReplicaId leader, const replica::ServerView& view) {
-  Time& since = seen_[leader.value() - 1].transferring_since;
+  Seen& seen = seen_[leader.value() - 1];
+  const Time stepped_at = std::exchange(seen.stepped_at, at);
   if (!view.ready || view.role != replica::Role::kLeader || !view.transferring) {
-    since = kNever;
-  } else if (since == kNever) {
-    since = at;
-  } else if (at - since > 3 * view.configuration->election_min_ns()) {
-    reporter_->Report("raft.transfer", at,
-                      absl::StrCat("r", leader.value(), " has been transferring for ", (at - since) / kMillisecond, " ms"));
+    seen.transferring_since = kNever;
+  } else if (seen.transferring_since == kNever) {
+    seen.transferring_since = at;
+  } else if (at > stepped_at && stepped_at - seen.transferring_since > 3 * view.configuration->election_min_ns()) {
+    const Duration lasted = (at - seen.transferring_since) / kMillisecond;
+    reporter_->Report("raft.transfer", at, absl::StrCat("r", leader.value(), " has been transferring for ", lasted, " ms"));
   }
 }
 

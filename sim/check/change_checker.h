@@ -39,6 +39,7 @@ class ChangeChecker {
     v1::Configuration members;
     std::map<uint32_t, LogIndex> learners;  // each with an entry that names it
     Time transferring_since = kNever;
+    Time stepped_at = 0;  // its latest step
   };
 
   LogIndex HeldBy(uint32_t id) const { return id >= 1 && id <= seen_.size() ? seen_[id - 1].held : LogIndex(); }

@@ -91,8 +91,10 @@ TEST_F(ChangeCheckerTest, ATransferEnds) {
   leader_.view().transferring = true;
   Step(0);
   Step(3 * kSecond);
-  EXPECT_EQ(Fired(), "");
   Step(3 * kSecond + 1);
+  Step(3 * kSecond + 1);  // as after a pause
+  EXPECT_EQ(Fired(), "");
+  Step(3 * kSecond + 2);
   EXPECT_EQ(Fired(), "raft.transfer");
 }
 

@@ -4,8 +4,8 @@
 //                             backup holds all that was acknowledged before it began; a restored cell has the files of its backup
 //   cell.incarnation          the incarnation of a restored cell, and so each fencing token, exceeds all earlier ones; the
 //                             cell opens only after its wait; a replica that holds an acknowledged write knows its cell
-//   lock.delay                a restored cell has a lock-delay for each lock that was held with one, and it begins when the cell
-//   opens
+//   lock.delay                a restored cell has a lock-delay for each lock that was held with one, and it begins when the
+//                             cell opens
 #ifndef BRAMAH_SIM_CHECK_LINEAGE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_LINEAGE_CHECKER_H_
 

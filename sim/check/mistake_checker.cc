@@ -16,7 +16,10 @@ void MistakeChecker::Made(ReplicaId replica, Mistake mistake) {
   Of(replica).stopped = false;
 }
 
-void MistakeChecker::Booted(Time at, ReplicaId replica) { Of(replica).booted_at = at; }
+void MistakeChecker::Booted(Time at, ReplicaId replica, bool may_found) {
+  Of(replica).booted_at = at;
+  Of(replica).may_found = may_found;
+}
 
 // Evidence that a crash overtakes is lost: the replica had no time to record it.
 void MistakeChecker::Crashed(ReplicaId replica) {
@@ -88,7 +91,10 @@ void MistakeChecker::Acted(Time at, ReplicaId replica, const char* how) {
 
 void MistakeChecker::Founded(Time at, ReplicaId replica) {
   const Seen& seen = Of(replica);
-  if (seen.met_cell) {
+  if (!seen.may_found) {
+    reporter_->Report("operator.founding", at,
+                      absl::StrCat("r", replica.value(), " founds a cell, although it was told never to"));
+  } else if (seen.met_cell) {
     reporter_->Report("operator.founding", at, absl::StrCat("r", replica.value(), " founds a cell after it has met another"));
   } else if (at - seen.booted_at < founding_wait_) {
     reporter_->Report(

@@ -2,8 +2,8 @@
 //
 //   operator.stale_stops  a replica on an older copy stops once a witness has rejected it, and stays stopped; a witness that runs
 //                         reaches it when faults have ended; no other replica stops as stale
-//   operator.founding     an empty replica founds no cell before its wait is over, nor after it has met a replica of a cell or a
-//                         founder with other members
+//   operator.founding     an empty replica founds no cell if that is forbidden, before its wait is over, or after it has met a
+//                         replica of a cell or a founder with other members
 //
 // A witness is a running replica that was told, before the mistake, of more than the copy holds. If a replica votes,
 // acknowledges, leads or founds before any such evidence has reached it, the mistake is one of those that cannot be detected: the
@@ -30,13 +30,14 @@ class MistakeChecker {
 
   // From its next start on the replica runs with this mistake. kNone: the mistake was corrected.
   void Made(ReplicaId replica, Mistake mistake);
-  void Booted(Time at, ReplicaId replica);
+  // `may_found`: false if it was told never to found a cell.
+  void Booted(Time at, ReplicaId replica, bool may_found = true);
   void Crashed(ReplicaId replica);
   // A message or a greeting of one replica reaches another; AfterStep of that step follows.
   void Delivered(ReplicaId from, ReplicaId to, const Message& message);
   void AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   void MessageLeft(Time at, ReplicaId from, const Claim& claim);
-  // Faults have ended long ago. `dials(witness, replica)`: whether the first has the second among its members.
+  // Faults have ended long ago. `dials(witness, replica)`: whether the first dials the second, and is admitted.
   template <class Dials>
   void CheckStopped(Time at, const Dials& dials) {
     for (uint32_t replica = 1; replica <= seen_.size(); ++replica) {
@@ -61,6 +62,7 @@ class MistakeChecker {
     // Of this boot.
     bool ready = false;
     Time booted_at = 0;
+    bool may_found = true;
     LogIndex boot_last;    // of its log
     uint64_t cell_id = 0;  // that it knew when it had recovered
     bool empty = true;     // its log, before the present step

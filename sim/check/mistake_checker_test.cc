@@ -102,5 +102,12 @@ TEST_F(MistakeCheckerTest, FoundingAfterMeetingACellIsAViolation) {
   EXPECT_EQ(Fired(), "operator.founding");
 }
 
+TEST_F(MistakeCheckerTest, FoundingThatIsForbiddenIsNeverExcused) {
+  checker_.Made(kR1, Mistake::kEmptied);
+  checker_.Booted(0, kR1, /*may_found=*/false);
+  Lead(kSecond);
+  EXPECT_EQ(Fired(), "operator.founding");
+}
+
 }  // namespace
 }  // namespace bramah::sim

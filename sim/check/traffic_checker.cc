@@ -14,18 +14,19 @@ constexpr uint64_t kRepeatedPercentMax = 30;
 }  // namespace
 
 void TrafficChecker::Count(const v1::AppendRequest& append, Flow& flow) {
+  if (append.entries_size() > 0) flow.snapshot = flow.sent = 0;
   uint64_t index = append.prev_index();
   for (const std::string& entry : append.entries()) (flow.entries[++index]++ == 0 ? flow.needed : flow.repeated) += entry.size();
 }
 
 void TrafficChecker::Count(const v1::SnapshotChunk& chunk, Flow& flow) {
   if (chunk.data().empty()) return;  // a heartbeat
-  uint64_t& sent = flow.snapshots[chunk.last_index()];
-  const uint64_t end = chunk.offset() + chunk.data().size();
-  const uint64_t fresh = end - std::clamp(sent, chunk.offset(), end);
+  if (flow.snapshot == 0) flow.snapshot = chunk.last_index();
+  const uint64_t end = flow.snapshot == chunk.last_index() ? chunk.offset() + chunk.data().size() : chunk.offset();
+  const uint64_t fresh = end - std::clamp(flow.sent, chunk.offset(), end);
   flow.needed += fresh;
   flow.repeated += chunk.data().size() - fresh;
-  sent = std::max(sent, end);
+  flow.sent = std::max(flow.sent, end);
 }
 
 void TrafficChecker::AfterStep(Time at, ReplicaId replica, const Effects& effects) {

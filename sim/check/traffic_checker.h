@@ -1,5 +1,6 @@
 // liveness.traffic: where nothing is lost and messages keep their order, a leader sends a follower little more than that one
-// lacks [INV-26]. Entries and parts of a snapshot count as needed the first time that they go over a connection in a term.
+// lacks [INV-26]. Entries and parts of a snapshot count as needed the first time that they go over a connection in a term,
+// except a snapshot that follows another with no entry between them.
 #ifndef BRAMAH_SIM_CHECK_TRAFFIC_CHECKER_H_
 #define BRAMAH_SIM_CHECK_TRAFFIC_CHECKER_H_
 
@@ -22,8 +23,9 @@ class TrafficChecker {
   struct Flow {
     uint64_t needed = 0;  // bytes
     uint64_t repeated = 0;
-    std::map<uint64_t, uint64_t> snapshots;  // by last index: up to which offset each was sent
-    std::map<uint64_t, uint32_t> entries;    // by index: how often each was sent
+    uint64_t snapshot = 0;                 // last index of the first one since the latest entry; 0: none
+    uint64_t sent = 0;                     // of that snapshot: up to which offset
+    std::map<uint64_t, uint32_t> entries;  // by index: how often each was sent
   };
 
   static void Count(const v1::AppendRequest& append, Flow& flow);

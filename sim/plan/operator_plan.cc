@@ -22,7 +22,8 @@ enum OperatorDraw : uint64_t {
   kOrderTimes,
   kStateTimes,
   kStrangerTimes,
-  kRemovalTimes
+  kRemovalTimes,
+  kOptionsDraw
 };
 
 // A mistake is drawn more often than the rest: it has more variants.
@@ -66,6 +67,12 @@ void DrawInstallation(Settings& settings, v1::Plan& plan) {
   settings.state_bytes = state;
   knobs.set_snapshot_after_entries(std::max<uint64_t>(100, knobs.snapshot_after_entries()));
   knobs.set_snapshot_chunk_bytes(std::max<uint32_t>(16 << 10, knobs.snapshot_chunk_bytes()));
+}
+
+void DrawServerOptions(const Settings& settings, v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kOperator, kOptionsDraw);
+  plan.set_never_found(dice.Hit(400'000) && settings.story == Story::kEmpty);
+  plan.set_superuser(dice.Hit(500'000) && plan.operators() > 1);
 }
 
 // Writes faults and operations into a plan.
@@ -290,6 +297,7 @@ void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan) {
   const bool loses_replica = settings.story == Story::kAbsentFounder || settings.replicas_away > 0;
   if (loses_replica && more_replicas && has_spare && settings.stranger_every == 0) settings.spares = 1;
   DrawInstallation(settings, plan);
+  DrawServerOptions(settings, plan);
 }
 
 void AddOperator(const Settings& settings, v1::Plan& plan) {

@@ -129,8 +129,8 @@ void AddLapses(const Settings& settings, v1::Plan& plan);
 void AddLongFaults(const Settings& settings, v1::Plan& plan);
 // Replicas that are to join later, if members change at all. Before anything that names replicas.
 void AddNewcomers(const Settings& settings, v1::Plan& plan);
-// Draws the operator of the default swarm, and what else an installation has: bandwidth, a load balancer, limits. `more_replicas`:
-// whether the plan may get more than it has. Before AddNewcomers.
+// Draws the operator of the default swarm, and what else an installation has: bandwidth, a load balancer, limits.
+// `more_replicas`: whether the plan may get more than it has. Before AddNewcomers.
 void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan);
 // Adds what was drawn. Last of all.
 void AddOperator(const Settings& settings, v1::Plan& plan);

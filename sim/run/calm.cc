@@ -21,8 +21,14 @@ Duration AnswerTime(const v1::Plan& plan) {
 
 // Applications ask for more than the log can carry: then each waits for all others, and what was checked when it was proposed may
 // have to be proposed again.
-bool IsOverloaded(const v1::Plan& plan, const World& world) {
-  return EntriesTime(plan, EntriesUncommitted(world)) > kSecond / 2;
+bool IsOverloaded(const v1::Plan& plan, const World& world) { return EntriesTime(plan, EntriesUncommitted(world)) > kSecond / 2; }
+
+// Whether the client's calls may wait until the session of a dead client lapses: for its cache [D-10], to take it over, or for
+// its place in a full cell.
+bool MayWaitForLease(const v1::Plan& plan, const World& world, ProcessId id) {
+  const client::ClientView* const view = ClientAt(world, id);
+  const bool opening = view != nullptr && view->state == client::SessionState::kOpening;
+  return opening || (plan.knobs().client_cache() && !plan.knobs().cache_leases());
 }
 
 std::optional<Obstacle> FindLeaderObstacle(const World& world) {
@@ -57,6 +63,7 @@ Calm::Calm(const v1::Plan& plan, Time from, Time until)
 std::optional<Obstacle> Calm::Happened(Time at, absl::Span<const CoreEvent> events) {
   if (at >= until_) return std::nullopt;
   for (const CoreEvent& event : events) {
+    if (event.kind == CoreEvent::kTransferred && at > asked_) renewed_ = true;
     if (event.kind == CoreEvent::kTransferred) MakeRoom(at);  // an operator asked for it, or the master has left the cell
     if (event.kind != CoreEvent::kBecameCandidate || (asked_for_ > 0 && asked_for_-- > 0)) continue;
     if (at > settled_) return Obstacle{kStable, absl::StrCat("an election in term ", event.term.value(), ", though nothing is wrong")};
@@ -90,6 +97,7 @@ std::optional<Obstacle> Calm::Look(const World& world) {
   for (const auto& [id, call] : unanswered_) {
     const std::vector<CallId> now = world.ApplicationOf(id).Unanswered();
     if (std::find(now.begin(), now.end(), call) == now.end()) continue;
+    if (renewed_ && MayWaitForLease(plan_, world, id)) continue;
     return Obstacle{kProgress, absl::StrCat(world.NameOf(id), " waits since ", (until_ - asked_) / kMillisecond, " ms: ",
                                             world.ApplicationOf(id).Describe())};
   }

@@ -42,6 +42,7 @@ class Calm {
   Time due_;
   uint32_t elections_ = 0;
   uint32_t asked_for_ = 0;  // elections that a leader asked for
+  bool renewed_ = false;    // since asked_ a transfer has renewed all leases
   std::vector<std::pair<ProcessId, CallId>> unanswered_;  // at asked_
 };
 

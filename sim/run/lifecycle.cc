@@ -10,9 +10,9 @@
 namespace bramah::sim {
 namespace {
 
-std::unique_ptr<OrderChecker> NewOrderChecker(const v1::Plan& plan, Reporter* reporter) {
+std::unique_ptr<OrderChecker> NewOrderChecker(uint32_t count, Reporter* reporter) {
   std::set<std::string> operators;
-  for (uint32_t number = 1; number <= plan.operators(); ++number) operators.insert(absl::StrCat("c", number));
+  for (uint32_t number = 1; number <= count; ++number) operators.insert(absl::StrCat("c", number));
   return std::make_unique<OrderChecker>(std::move(operators), reporter);
 }
 
@@ -20,6 +20,15 @@ bool KeepsTime(const v1::Plan& plan) { return !plan.clocks_lie() && !plan.clock_
 
 // The least real time that a replica's wait takes; nothing if its clock may jump.
 Duration AtLeast(const v1::Plan& plan, Duration wait) { return KeepsTime(plan) ? ShrinkByDrift(wait, RhoOf(plan)) : 0; }
+
+bool HasMember(const v1::Configuration& cell, ReplicaId id) {
+  return std::any_of(cell.members().begin(), cell.members().end(),
+                     [id](const auto& member) { return member.id() == id.value(); });
+}
+
+bool HasRemoved(const v1::Configuration& cell, ReplicaId id) {
+  return id.value() <= cell.latest_member() && !HasMember(cell, id);
+}
 
 }  // namespace
 
@@ -31,13 +40,13 @@ Lifecycle::Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers)
       mistakes_(plan.replicas(), AtLeast(plan, plan.knobs().founding_wait_ns()), checkers.reporter()),
       changes_(plan.replicas(), KeepsTime(plan) && plan.knobs().durability() == v1::Knobs::ALWAYS, checkers.reporter()),
       lineage_(checkers.reporter()),
-      orders_(NewOrderChecker(plan, checkers.reporter())),
+      orders_(NewOrderChecker(plan.operators(), checkers.reporter())),
       strangers_(std::make_unique<ReplicaCheckers>(std::vector<LocalClock>(plan.replicas()), true, checkers.reporter())) {
   clocks_.resize(plan.replicas());
 }
 
 void Lifecycle::Booted(Time at, ProcessId process) {
-  if (process < plan_.replicas()) mistakes_.Booted(at, ReplicaId(process + 1));
+  if (process < plan_.replicas()) mistakes_.Booted(at, ReplicaId(process + 1), nodes_.ConfigOf(process).may_found);
 }
 
 void Lifecycle::Crashed(ProcessId process) {
@@ -113,17 +122,19 @@ void Lifecycle::Restored(Time at, uint32_t incarnation, const backup::Backup& fr
   mistakes_.Restored();
   restored_at_ = at;
   restored_ = std::make_unique<ReplicaCheckers>(clocks_, KeepsTime(plan_), checkers_.reporter());
-  orders_ = NewOrderChecker(plan_, checkers_.reporter());
+  // A fork that was founded by replicas with wrong members has no operators.
+  const bool open_to_all = excusing_ && from.cell.EveryoneOperates();
+  orders_ = NewOrderChecker(open_to_all ? 0 : plan_.operators(), checkers_.reporter());
   lineage_.StaysClosed(at + (at_once ? 0 : AtLeast(plan_, 60 * kSecond)));
   if (lineage_.Restored(at, incarnation, from.cell.id(), from.meta.index, from.cell.View().nodes)) ++excuses_.lossy_restores;
 }
 
 void Lifecycle::CheckMistakes(Time at, const World& world) {
   mistakes_.CheckStopped(at, [&world](ReplicaId witness, ReplicaId replica) {
-    const replica::ServerView* const view = ServerAt(world, witness.value() - 1);
-    const auto is_it = [replica](const v1::Member& member) { return member.id() == replica.value(); };
-    return view != nullptr && view->ready &&
-           std::any_of(view->configuration->members().begin(), view->configuration->members().end(), is_it);
+    const replica::ServerView* const dials = ServerAt(world, witness.value() - 1);
+    const replica::ServerView* const admits = ServerAt(world, replica.value() - 1);
+    return dials != nullptr && dials->ready && HasMember(*dials->configuration, replica) && admits != nullptr &&
+           !HasRemoved(*admits->configuration, witness);
   });
 }
 

@@ -39,6 +39,7 @@ std::optional<Obstacle> FindReplicaObstacle(const World& world) {
     if (member.seat() == v1::SEAT_VOTER) continue;
     return Obstacle{kProgress, absl::StrCat("r", member.id(), " is still a ", v1::Seat_Name(member.seat()))};
   }
+  if (master->configured_at > master->commit) return Obstacle{kProgress, "the latest configuration is not committed"};
   return std::nullopt;
 }
 

@@ -70,7 +70,9 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   config.bootstrap.set_lease_ns(timing.lease);
   config.bootstrap.set_incarnation(1);
   config.heartbeat = timing.heartbeat;
-  for (uint32_t number = 1; number <= plan.operators() && self.value() <= founders; ++number) {
+  const bool has_superuser = plan.superuser() && plan.operators() > 1;
+  if (has_superuser) config.superuser = absl::StrCat("c", plan.operators());
+  for (uint32_t number = 1; number <= plan.operators() - (has_superuser ? 1 : 0) && self.value() <= founders; ++number) {
     config.operators.push_back(absl::StrCat("c", number));
   }
   for (const v1::Release& release : plan.release()) {

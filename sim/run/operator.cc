@@ -91,6 +91,7 @@ void Operator::Lose(ProcessId replica, Duration down_for, const Files& files, Mi
   erred_ = true;
   world_.Restart(replica, down_for);
   world_.ReplaceDisk(replica, DiskWith(files), /*lost=*/true);
+  if (plan_.never_found()) nodes_.ConfigOf(replica).may_found = false;
   lifecycle_.Erred(replica, mistake);
 }
 
@@ -133,7 +134,8 @@ void Operator::Restore(backup::Backup from, ProcessId founder, Duration at_once_
   const auto at_most = [this](Duration local) { return local + local / kMillion * 4 * RhoOf(plan_) + kMillisecond; };
   const Duration down_for = at_once_after == 0 ? 0 : at_once_after + at_most(TimingOf(plan_).lease_max);
   if (at_once_after != 0) chosen.wait = 0;
-  opens_at_ = world_.now() + down_for + at_most(chosen.wait);
+  opening_wait_ = at_most(chosen.wait);
+  opens_at_ = world_.now() + down_for + opening_wait_;
   restored_.push_back(chosen.incarnation);
   world_.Restart(founder, down_for);
   lifecycle_.Erred(founder, Mistake::kNone);

@@ -37,6 +37,8 @@ class Operator {
   bool RestoreFromDirectory();
   // Before this instant the present cell does not serve.
   Time opens_at() const { return opens_at_; }
+  // How long its opening wait lasts at most, in real time. A restart during the wait starts it again [D-80].
+  Duration opening_wait() const { return opening_wait_; }
   // How many cells were restored.
   size_t restores() const { return restored_.size(); }
 
@@ -62,6 +64,7 @@ class Operator {
   bool moved_ = false;
   bool erred_ = false;
   Time opens_at_ = 0;
+  Duration opening_wait_ = 0;
 };
 
 }  // namespace bramah::sim

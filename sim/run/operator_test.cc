@@ -63,11 +63,15 @@ TEST_F(OperatedCell, NewReplicasWithALongerListFoundNoSecondCell) {
 // [D-81]
 TEST_F(OperatedCell, ASnapshotCrosses20MbitPerSecondInLittleMoreThanTheIdealTimeAndBytes) {
   constexpr uint64_t kBytesPerSecond = 2'500'000;
-  std::string plan = R"(replicas: 4 founders: 3 clients: 1 knobs { snapshot_after_entries: 10 }
+  std::string plan = R"(replicas: 4 founders: 3 clients: 2 knobs { snapshot_after_entries: 10 }
     operation { kind: CHANGE_MEMBERS client: "c1" at_ns: 20000000000 joins: 4 })";
   for (int file = 0; file < 16; ++file) {
     absl::StrAppend(&plan, " operation { kind: SET client: \"c1\" bytes: 250000 path: \"/large", file,
                     "\" at_ns: ", 2 * kSecond + file * kSecond / 4, " }");
+  }
+  // The leader compacts its log during the transfer.
+  for (Time at = 19 * kSecond; at < 24 * kSecond; at += kSecond / 10) {
+    absl::StrAppend(&plan, R"( operation { kind: SET client: "c2" path: "/small" at_ns: )", at, " }");
   }
   RunFor(25, plan, absl::StrCat("bytes_per_second: ", kBytesPerSecond));
   Time began = 0;
@@ -88,6 +92,18 @@ TEST_F(OperatedCell, ASnapshotCrosses20MbitPerSecondInLittleMoreThanTheIdealTime
   EXPECT_LE(took, ideal * 13 / 10);
   EXPECT_LE(sent, size * 13 / 10);
   EXPECT_EQ(Count("BecameLeader"), 1);
+}
+
+// The follower gains slowly on the writes, while the leader compacts its log several times.
+TEST_F(OperatedCell, AFollowerThatGainsOnTheWritesNeedsOneSnapshot) {
+  std::string plan = R"(replicas: 4 founders: 3 clients: 1 knobs { snapshot_after_entries: 10 }
+    operation { kind: CHANGE_MEMBERS client: "c1" at_ns: 5000000000 joins: 4 })";
+  for (int write = 0; write < 100; ++write) {
+    absl::StrAppend(&plan, R"( operation { kind: SET client: "c1" bytes: 40000 path: "/f)", write % 15,
+                    "\" at_ns: ", 2 * kSecond + write * kSecond / 10, " }");
+  }
+  RunFor(13, plan, "bytes_per_second: 550000");
+  EXPECT_EQ(Count("SnapshotInstalled"), 1);
 }
 
 // [D-83]

@@ -27,6 +27,8 @@ namespace {
 
 // How often the liveness phase looks whether everything has settled.
 constexpr Duration kLook = 50 * kMillisecond;
+// Replicas redial at intervals, so a transfer right after the faults would wait for that.
+constexpr Duration kReconnected = 500 * kMillisecond;
 // A command of the maintenance is given again if its session has ended, which short leases allow even without faults.
 constexpr int kOrderAttempts = 5;
 
@@ -57,6 +59,15 @@ CheckContext ContextOf(const v1::Plan& plan, const std::vector<LocalClock>& cloc
   context.paranoid = options.paranoid;
   context.ignored = options.ignored;
   return context;
+}
+
+// A plan may have membership commands after its duration, which would interfere.
+Time MaintenanceFrom(const v1::Plan& plan) {
+  Time from = plan.duration_ns() + kReconnected;
+  for (const v1::Operation& operation : plan.operation()) {
+    if (operation.kind() == v1::Operation::CHANGE_MEMBERS) from = std::max<Time>(from, operation.at_ns());
+  }
+  return from;
 }
 
 // Passes what happens on to the checkers, the timeline and the trace.
@@ -124,6 +135,7 @@ class Run : public Observer {
   void Ordered(Time at, ProcessId process, const Application::Order& order) override {
     lifecycle_.Ordered(at, process, order);
     ordered_ = order.code;
+    if (order.command.kind() != v1::EVICT_SESSION) renewed_ += TimingOf(plan_).lease_max;
     Tell(at, [&] {
       return absl::StrCat(world_.NameOf(process), " ", order.command.ShortDebugString(), ": ", v1::Code_Name(order.code));
     });
@@ -148,7 +160,10 @@ class Run : public Observer {
     Tell(at, [&] { return absl::StrCat("fault: ", what); });
   }
   void Calmed(Time at, Time until) override { calm_.emplace(plan_, at, until); }
-  void Report(std::string_view checker, Time at, const std::string& message) override { checkers_.Report(checker, at, message); }
+  // In a forked cell a replica may halt because its state differs from the others'.
+  void Report(std::string_view checker, Time at, const std::string& message) override {
+    if (checker != kProgress || !lifecycle_.forked()) checkers_.Report(checker, at, message);
+  }
 
  private:
   uint32_t ClientNumber(ProcessId process) const { return process - plan_.replicas() + 1; }
@@ -179,6 +194,8 @@ class Run : public Observer {
   bool SafetyPhase() { return AdvanceTo(plan_.duration_ns()); }
   // These return false as soon as there is a violation.
   bool LivenessPhase();
+  // Until a restored cell serves, or has had the time to.
+  bool AwaitOpening();
   // Until nothing is in the way of a settled world and `more` finds nothing either.
   bool Settle(const std::function<std::optional<Obstacle>()>& more = nullptr);
   bool Maintain();
@@ -196,6 +213,7 @@ class Run : public Observer {
   Operator operator_;
   std::optional<Maintenance> maintenance_;
   std::optional<v1::Code> ordered_;  // how the latest command of an operator has ended
+  Duration renewed_ = 0;  // a lease for each command that may have changed the master, which renews the leases of dead clients
 };
 
 std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
@@ -241,19 +259,30 @@ bool Run::LivenessPhase() {
       return AdvanceTo(world_.now());  // nothing can be expected of it
     Tell(world_.now(), [] { return std::string("the operator restores the cell from a directory"); });
   }
-  if (operator_.opens_at() > world_.now() && !AdvanceTo(operator_.opens_at())) return false;
+  if (!AwaitOpening()) return false;
   if (!plan_.clocks_lie()) calm_.emplace(plan_, world_.now(), kNever);
-  return Settle() && (!plan_.maintenance() || Maintain());
+  if (!plan_.maintenance()) return Settle();
+  return AdvanceTo(MaintenanceFrom(plan_)) && Settle() && Maintain();
+}
+
+bool Run::AwaitOpening() {
+  const Time latest = world_.now() + operator_.opening_wait();
+  if (operator_.opens_at() > world_.now() && !AdvanceTo(operator_.opens_at())) return false;
+  while (world_.now() < latest && MasterOf(world_) == nullptr) {
+    if (!AdvanceTo(std::min(latest, world_.now() + kSecond))) return false;
+  }
+  return true;
 }
 
 bool Run::Settle(const std::function<std::optional<Obstacle>()>& more) {
   const Time deadline = world_.now() + SettlingBound(plan_, world_);
+  renewed_ = 0;
   for (Time look = world_.now();; look += kLook) {
     if (!AdvanceTo(look)) return false;
     std::optional<Obstacle> obstacle = FindObstacle(world_, sessions_, !plan_.clocks_lie());
     if (!obstacle && more != nullptr) obstacle = more();
     if (!obstacle || lifecycle_.forked()) return true;
-    if (look < deadline) continue;
+    if (look < deadline + renewed_) continue;
     const Duration waited = (look - plan_.duration_ns()) / kMillisecond;
     checkers_.Report(obstacle->checker, look, absl::StrCat(waited, " ms after the last fault: ", obstacle->what));
     return !checkers_.violation().has_value();  // one that is ignored leaves the history to be judged

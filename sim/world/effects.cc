@@ -152,8 +152,8 @@ void World::OnReply(Host& host, const Effects::ReplyOp& op) {
 }
 
 // A replica whose disk failed is restarted, as an init system would do. One that stopped in the middle of formatting is formatted
-// anew: it has promised nothing yet. Any other halt but that of a stale replica is final, and an error unless the plan rotted its disk,
-// or took away what was not synced.
+// anew: it has promised nothing yet. Any other halt but that of a stale replica is final, and an error unless the plan rotted its
+// disk, or took away what was not synced.
 void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   Fold(static_cast<uint64_t>(op.why));
   const std::string detail = host.name + " halted: " + op.detail;
