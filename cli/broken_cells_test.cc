@@ -182,6 +182,28 @@ const BrokenCell kBrokenCells[] = {
      "disk_hangs", "", "at one write", "BramahReplicaNotReady BramahDiskHangs"},
     {"everyone operates", [](FakeCell& c) { c.at["h:1"].status.set_everyone_operates(true); }, "everyone_operates",
      "(everyone_operates)", "", ""},
+    {"a snapshot is in transit", [](FakeCell& c) { c.at["h:3"].receives_snapshot = true; }, "", "", "receiving a snapshot",
+     "BramahReplicaNotReady"},
+    {"a restored cell waits", [](FakeCell& c) { c.third().set_opens_ns(kSecond / 2); }, "", "", "opens in 1s",
+     "BramahReplicaNotReady"},
+    {"a majority has lost its directories",
+     [](FakeCell& c) {
+       c.EmptyThird(v1::STANDING_CLAIMED);
+       c.at.erase("h:2");
+       c.asked = {"h:1"};
+       c.at["h:1"].status.clear_phase();
+     },
+     "claimed unreachable no replica serves as master: 2 of 3 members are empty or cannot be asked", "unreachable (claimed)",
+     "exists already", "BramahReplicaNotReady"},
+    {"nobody operates", [](FakeCell& c) { c.at["h:1"].status.set_nobody_operates(true); }, "nobody_operates",
+     "(nobody_operates)", "", ""},
+    {"a superuser was forgotten", [](FakeCell& c) { c.third().set_has_superuser(true); }, "superuser", "(superuser)", "", ""},
+    {"a wiped member joins",
+     [](FakeCell& c) {
+       c.EmptyThird(v1::STANDING_JOINING);
+       c.at["h:1"].status.mutable_configuration()->mutable_members(2)->set_disk_low(5);
+     },
+     "lost_directory", "(lost_directory)", "members add", "BramahReplicaNotReady"},
 };
 
 class BrokenCellsTest : public testing::TestWithParam<BrokenCell> {

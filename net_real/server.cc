@@ -14,11 +14,11 @@
 #include "core/cell/cell.h"
 #include "core/replica/config.h"
 #include "core/replica/server.h"
-#include "net_real/admission/server_tls.h"
 #include "net_real/base/loop_question.h"
 #include "net_real/disk/directory.h"
 #include "net_real/disk/lane.h"
 #include "net_real/node.h"
+#include "net_real/policy/server_tls.h"
 #include "net_real/transport/listener.h"
 #include "prometheus/histogram.h"
 
@@ -155,6 +155,7 @@ class RealServer::Host : public Node {
     // A replica that does not vote starts no election, so it would remember a dead leader for ever.
     const bool heard = leader_heard_ != kNever && now - leader_heard_ < std::max(5 * kSecond, 2 * options_.election_min);
     metrics.has_master = view.role == replica::Role::kLeader ? confirmed : view.leader != ReplicaId() && heard;
+    metrics.receives_snapshot = heard && heard_chunk_;
     if (view.held_since != kNever) metrics.write_held = now - view.held_since;
     if (log_asked_ != kNever) metrics.disk_busy = now - log_asked_;
     metrics.connections = guests_;
@@ -237,7 +238,10 @@ class RealServer::Host : public Node {
 
   void OnMessage(ConnId conn, const Message& message) override {
     tally_.Hear(message);
-    if (message.kind == MessageKind::kAppendRequest) leader_heard_ = now();
+    if (message.kind == MessageKind::kAppendRequest || message.kind == MessageKind::kSnapshotChunk) {
+      leader_heard_ = now();
+      heard_chunk_ = message.kind == MessageKind::kSnapshotChunk;
+    }
     Node::OnMessage(conn, message);
   }
 
@@ -287,6 +291,7 @@ class RealServer::Host : public Node {
   BootTimer tls_timer_;
   bool listening_ = false;
   bool leaving_ = false;
+  bool heard_chunk_ = false;  // the latest message of a leader was part of a snapshot
   v1::Hello hello_;
   Time log_asked_ = kNever;            // when the log was given what is in flight
   uint64_t guests_ = 0;

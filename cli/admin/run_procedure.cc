@@ -24,7 +24,8 @@ Failure RefusalOf(const Context& context, const v1::Command& order, v1::Code cod
   if (order.kind() == v1::HAND_OVER) {
     if (code != v1::NOT_FOUND && code != v1::QUORUM_AT_RISK) return FailureOfOutcome(outcome, "the master");
     const std::string who = order.successor() == 0 ? "no other replica can" : MemberName(order.successor()) + " cannot";
-    return {net_real::kExitConflict, "no_successor", who + " take over now", kSeeMembers};
+    const std::string why = code == v1::NOT_FOUND ? ": it is no member of this cell" : "";
+    return {net_real::kExitConflict, "no_successor", who + " take over now" + why, kSeeMembers};
   }
   const v1::MemberChange& change = order.change();
   const uint32_t existing = change.has_moves() ? change.moves().id() : change.leaves();
@@ -38,7 +39,8 @@ Failure Unfinished(const Context& context, const admin::Procedure& procedure) {
     return Failure{net_real::kExitConflict, "not_done", cause, remedy};
   };
   if (procedure.order().kind() == v1::HAND_OVER) {
-    return not_done(MemberName(procedure.master()) + " is master still",
+    const std::string lag = ": the successor is " + std::to_string(procedure.behind()) + " entries behind";
+    return not_done(MemberName(procedure.master()) + " is master still" + (procedure.behind() == 0 ? "" : lag),
                     std::string(kSeeMembers) + ", and start the command again");
   }
   if (!procedure.accepted()) return RefusalOf(context, procedure.order(), v1::MEMBERS_CHANGING);
@@ -77,7 +79,7 @@ std::optional<Failure> RunProcedure(const Context& context, CellSession& session
     if (next == Next::kRefused) return RefusalOf(context, procedure.order(), procedure.refusal());
     if (next == Next::kCall) continue;
     const Time now = net_real::Now();
-    if (procedure.behind() != 0 && procedure.behind() < least_behind) {
+    if (joins != 0 && procedure.behind() != 0 && procedure.behind() < least_behind) {
       least_behind = procedure.behind();
       progress_at = now;
     }

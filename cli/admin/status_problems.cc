@@ -71,6 +71,14 @@ std::optional<Failure> WhyNotServing(const CellSurvey& survey) {
     return no_master(": " + std::to_string(silent) + " of " + std::to_string(all) + " members cannot be asked",
                      "start replicas until a majority runs");
   }
+  const auto empty = std::count_if(survey.problems.begin(), survey.problems.end(), [](const CellProblem& problem) {
+    return problem.code == "claimed" || problem.code == "lost_directory";
+  });
+  if (empty > 0 && 2 * (empty + silent) >= all) {
+    return no_master(
+        ": " + std::to_string(empty + silent) + " of " + std::to_string(all) + " members are empty or cannot be asked",
+        "start them on their own directories, or see \"Permanent loss of quorum\" in docs/replicas.md");
+  }
   if (!survey.problems.empty()) return no_master(": " + survey.problems.front().cause, survey.problems.front().remedy);
   return no_master("", "wait for an election, or check that a majority of the replicas run and can reach each other");
 }

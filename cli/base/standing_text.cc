@@ -13,7 +13,7 @@ std::optional<StandingText> DescribeStanding(v1::Standing standing) {
                           "wait, and start the other members"};
     case v1::STANDING_NEVER_FOUND:
       return StandingText{"never_found", "has an empty directory, and --never-found forbids it to found a cell",
-                          "check its --dir, or see 'bramah members replace' if its disk was lost"};
+                          "omit the option for a new cell; else check its --dir, or see 'bramah members replace'"};
     case v1::STANDING_CLAIMED:
       return StandingText{"claimed", "has an empty directory and founds no cell, because its cell exists already",
                           "check its --dir, or see 'bramah members add' and 'bramah members replace'"};

@@ -41,7 +41,7 @@ WholeFile::~WholeFile() {
 }
 
 Failure WholeFile::Unwritable(int error) const {
-  return {net_real::kExitIo, "cannot_write", "cannot write " + Escaped(PartOf(path_)) + ": " + std::strerror(error),
+  return {net_real::kExitIo, "cannot_write", "cannot write " + Escaped(path_) + ": " + std::strerror(error),
           error == ENOSPC ? "make room there, or name another place" : "name a file that you may write"};
 }
 

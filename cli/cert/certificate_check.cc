@@ -94,8 +94,10 @@ class CertificateJudge {
       if (!states_.contains(id)) without.insert(id);
     }
     if (without.empty()) return;
-    Add("no_certificate", ReplicasText(without) + " runs without --tls, or is of an earlier release",
-        "make it a certificate, write accept into the file mode beside that, and restart it with --tls, one replica at a time");
+    Add("no_certificate",
+        ReplicasText(without) + (without.size() == 1 ? " runs without --tls, or is" : " run without --tls, or are") +
+            " of an earlier release",
+        "issue a certificate, write accept into the file mode beside it, and restart with --tls, one replica at a time");
   }
 
   // The master knows all members, and the endpoints that were given may be fewer.

@@ -100,8 +100,13 @@ class Surveyor {
       if (!row.reachable) continue;
       const uint32_t id = row.reply.member();
       const auto is_it = [id](const v1::Member& member) { return member.id() == id; };
-      const bool unlisted = !survey.members.empty() && std::none_of(survey.members.begin(), survey.members.end(), is_it);
+      const auto member = std::find_if(survey.members.begin(), survey.members.end(), is_it);
+      const bool unlisted = !survey.members.empty() && member == survey.members.end();
+      const bool has_disk = member != survey.members.end() && (member->disk_high() != 0 || member->disk_low() != 0);
       std::optional<StandingText> text = DescribeStanding(row.reply.standing());
+      if (has_disk && row.reply.standing() == v1::STANDING_JOINING && row.reply.term() == 0) {
+        text = {"lost_directory", "is a member, but its directory is empty", "check its --dir, or see 'bramah members replace'"};
+      }
       if (!text.has_value() && unlisted) {  // it was down when the cell removed it, or has never been added
         text = {"not_a_member", "is not a member of the cell", "stop it, or see 'bramah members add'"};
       }
@@ -111,7 +116,17 @@ class Surveyor {
   }
 
   void CheckOperators(CellSurvey& survey) const {
+    for (const ReplicaStatus& row : rows_) {
+      if (!row.reachable || !row.reply.has_superuser()) continue;
+      survey.warnings.push_back({"superuser",
+                                 "replica " + std::to_string(row.reply.member()) + " has a superuser, whom no ACL restricts",
+                                 "restart it without --superuser when the repair is done"});
+    }
     const v1::StatusReply* const best = BestInformed();
+    if (best != nullptr && best->nobody_operates()) {
+      survey.warnings.push_back({"nobody_operates", "no principal can back up or reconfigure this cell",
+                                 "restore access: see the section \"Operators\" of docs/certificates.md"});
+    }
     if (best == nullptr || !best->has_tls() || !best->everyone_operates()) return;
     survey.warnings.push_back({"everyone_operates", "every principal can back up and reconfigure this cell",
                                "name its operators: see the section \"Operators\" of docs/certificates.md"});

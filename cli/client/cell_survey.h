@@ -23,7 +23,7 @@ struct CellSurvey {
   std::vector<v1::Member> members;    // by the best-informed replica; empty if none reports them
   std::vector<v1::Member> silent;     // those of them that responded nowhere
   std::vector<CellProblem> problems;  // replicas that take no part in the cell, and wrong recorded endpoints
-  std::vector<CellProblem> warnings;  // the cell works, but is not secure
+  std::vector<CellProblem> warnings;  // the cell works, but its access rights need attention
 };
 
 // Returns one result for each endpoint.

@@ -32,7 +32,6 @@ constexpr struct {
                 {"widen the bounds", "allow more by --min and --max"},
                 {"write it without creating it", "use 'put' to change it"},
                 {"or list it", "or use 'ls'"},
-                {"or say who you are", "or say who you are with --principal"},
                 {"that cell's endpoints", "that cell's --endpoints"},
                 {"name some, or set BRAMAH_ENDPOINTS",
                  "pass --endpoints host:port,... or set BRAMAH_ENDPOINTS as 'bramah cell up' prints it"}};

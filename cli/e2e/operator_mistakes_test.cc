@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "cli/testing/test_servers.h"
@@ -82,6 +83,8 @@ TEST_F(OperatorMistakesTest, AnOlderCopyStopsAndStaysStopped) {
   Kill(2);
   Kill(3);
   EXPECT_EQ(Start(1, on_copy).Wait().code, 73);
+  const Finished saved = Bramah({"snapshot", "save", scratch_ + "/backup", "--dir", scratch_ + "/copy"});
+  EXPECT_NE(saved.err.find("is an older copy"), std::string::npos) << saved.err;
 }
 
 TEST_F(OperatorMistakesTest, AnEmptyFounderIsClaimedAndCanBeReplacedAtItsAddress) {
@@ -94,6 +97,9 @@ TEST_F(OperatorMistakesTest, AnEmptyFounderIsClaimedAndCanBeReplacedAtItsAddress
   for (const char* verb : {"add", "move"}) {
     EXPECT_NE(Run({"members", verb, "1=" + at_[1]}).err.find("lost_directory"), std::string::npos) << verb;
   }
+  Kill(1);
+  Start(1, {"--listen", at_[1], "--join", at_[2], "--dir", scratch_ + "/joining"});
+  EXPECT_TRUE(Reports("lost_directory"));
   Kill(1);
   Join(4, at_[1], at_[2]);
   Must({"members", "replace", "1", "4=" + at_[1]});
@@ -115,6 +121,20 @@ TEST_F(OperatorMistakesTest, AllReplicasCanMoveAtOnce) {
   environment_["BRAMAH_ENDPOINTS"] = at_[4] + "," + at_[5] + "," + at_[6];
   for (const int id : {1, 2, 3}) Must({"members", "move", std::to_string(id) + "=" + at_[id + 3]});
   EXPECT_EQ(Run({"cat", "/ls/demo/f"}).out, "kept");
+}
+
+TEST_F(OperatorMistakesTest, TwoReplicasSwapAddressesByWayOfASpareOne) {
+  Found(3);
+  for (const int id : {1, 2, 3}) {
+    EXPECT_TRUE(WaitFor([&] { return Run({"cat", "--read=stale", "--endpoints", at_[id], "/ls/demo/f"}).out == "kept"; }));
+  }
+  for (const auto& [id, to] : {std::pair(1, 4), std::pair(2, 1), std::pair(1, 2)}) {
+    Kill(id);
+    EXPECT_TRUE(Logs(Start(id, {"--members", List(3), "--listen", at_[to]}), "recovered"));
+    Must({"members", "move", std::to_string(id) + "=" + at_[to]});
+  }
+  Kill(3);
+  Must({"put", "/ls/demo/f", "swapped"});
 }
 
 TEST_F(OperatorMistakesTest, EveryRestoreOfABackupGetsAGreaterIncarnation) {

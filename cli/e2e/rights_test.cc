@@ -188,15 +188,28 @@ TEST_F(RightsTest, ASuperuserLetsALockedOutOperatorBackIn) {
     StartOne(flags, "solo", endpoint);
   };
   ASSERT_NO_FATAL_FAILURE(StartOne({"--tls", tls, "--operators", "ann"}, "solo", endpoint));
+  const auto warnings = [this] {
+    std::string codes;
+    const nlohmann::json status = Status();
+    for (const nlohmann::json& warning : status["warnings"]) codes += warning["code"].get<std::string>() + " ";
+    return codes;
+  };
+  EXPECT_NE(Run(Arguments("put /ls/solo/acl/operators ann,bob")).err.find("locked_out"), std::string::npos);
   ASSERT_EQ(CodeOf("ann", "acl /ls/solo --change nobody --force"), 0);
+  EXPECT_EQ(warnings(), "nobody_operates ");
   EXPECT_EQ(CodeOf("ann", "acl /ls/solo --change operators"), 77);
   EXPECT_EQ(CodeOf("ann", "cell new-secret"), 77);
   ASSERT_NO_FATAL_FAILURE(restart({"--tls", tls, "--superuser", "ann"}));
   EXPECT_EQ(CodeOf("bob", "acl /ls/solo --change operators"), 77);
   EXPECT_EQ(CodeOf("ann", "acl /ls/solo --change operators"), 0);
+  EXPECT_EQ(warnings(), "superuser ");
   ASSERT_NO_FATAL_FAILURE(restart({"--tls", tls}));
+  EXPECT_EQ(warnings(), "");
   EXPECT_EQ(CodeOf("ann", "cell new-secret"), 0);
   EXPECT_EQ(CodeOf("bob", "cell new-secret"), 77);
+  EXPECT_NE(Run({"put", "/ls/solo/acl/operators", "ann bob,eve"}).err.find("a comma"), std::string::npos);
+  EXPECT_NE(Run(Arguments("rm /ls/solo/acl/operators")).err.find("does not name you"), std::string::npos);
+  EXPECT_EQ(warnings(), "nobody_operates ");
 }
 
 TEST_F(RightsTest, ACellWithoutOperatorsCausesAWarningUntilItIsClosed) {

@@ -1,4 +1,5 @@
 // ls, cat, put, create, rm, stat: one session, one or two calls.
+#include <algorithm>
 #include <unistd.h>
 
 #include <cstdio>
@@ -7,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_split.h"
 #include "bramah/handle.h"
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/input.h"
@@ -91,11 +93,31 @@ int Cat(const Context& context, const FileArgs& args, const std::string& name, S
   return net_real::kExitOk;
 }
 
+constexpr char kOperatorsFile[] = "/acl/operators";
+constexpr char kAclSeparators[] = " \t\r\n";
+
+bool ListNames(const std::string& list, const std::string& principal, const std::string& separators = kAclSeparators) {
+  const std::vector<std::string> words = absl::StrSplit(list, absl::ByAnyChar(separators));
+  return std::find(words.begin(), words.end(), principal) != words.end();
+}
+
+// After `name` was written or removed. A caller who is not on the list of operators cannot correct it.
+void WarnOfOperatorList(const Context& context, const std::string& name, const std::string& contents) {
+  if (ParseGlobalName(name).value_or(GlobalName()).path != kOperatorsFile) return;
+  if (!ListNames(contents, context.principal)) {
+    Warn(context, "the list of operators does not name you, '" + Escaped(context.principal) + "'",
+         "if that is a mistake, ask an operator, or see the section \"Operators\" of docs/certificates.md");
+  } else if (contents.find(',') != std::string::npos) {
+    Warn(context, "a comma in the list of operators is part of a name", "separate the names by blanks or line ends");
+  }
+}
+
 // With a generation there is nothing to create: a file that is gone has changed.
 int Put(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
   const absl::StatusOr<uint64_t> written = session.Write(name, args.contents, {.generation = args.if_generation});
   if (!written.ok()) return Finish(context, written.status());
   if (context.json) Print({{"path", args.path}, {"created", *written == 1}, {"content_generation", *written}});
+  WarnOfOperatorList(context, name, args.contents);
   return net_real::kExitOk;
 }
 
@@ -137,6 +159,7 @@ int Create(const Context& context, const FileArgs& args, const std::string& name
 int Remove(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
   const absl::Status removed = session.Remove(name);
   if (removed.ok() && context.json) Print({{"path", args.path}, {"removed", true}});
+  if (removed.ok()) WarnOfOperatorList(context, name, "");
   return Finish(context, removed);
 }
 
@@ -211,6 +234,13 @@ int RunPut(const Context& context, FileArgs args) {
   GlobalName target;
   if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
   if (auto failure = TakeContents(target, args)) return Report(context, *failure);
+  // `--operators` takes commas, but the file does not.
+  if (target.path == kOperatorsFile && !ListNames(args.contents, context.principal) &&
+      ListNames(args.contents, context.principal, std::string(kAclSeparators) + ",")) {
+    return Report(context, {net_real::kExitConflict, "locked_out",
+                            "this list would not name '" + Escaped(context.principal) + "', because a comma is part of a name",
+                            "separate the names by blanks or line ends"});
+  }
   return RunVerb(context, args, Put);
 }
 

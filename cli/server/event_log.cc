@@ -35,7 +35,8 @@ std::string WhyRefused(v1::Code code) {
     case v1::WAS_REMOVED:
       return " and this one do not go together: one of them has left the cell; stop it, and remove its directory";
     case v1::UNSUPPORTED: return " or this one is of an earlier release and lacks a feature that the cell uses; upgrade it";
-    default: return " does not fit; see that --cell, --id and --members agree";
+    default:
+      return " does not fit; see that --cell, --id and --members agree, unless a replacement at the same address is pending";
   }
 }
 
@@ -59,8 +60,8 @@ std::string StandingOf(const CoreEvent& event) {
     case v1::STANDING_REMOVED:
       return "this replica was removed from the cell and neither votes nor serves; stop it, and remove its directory";
     case v1::STANDING_NEVER_FOUND:
-      return "the directory is empty and --never-found is set, so this replica founds no cell; if its disk was lost, see 'bramah "
-             "members replace'";
+      return "the directory is empty and --never-found is set, so this replica founds no cell; omit the option for a new cell, "
+             "or if a disk was lost, see 'bramah members replace'";
     case v1::STANDING_CLAIMED:
       return other + " belongs to an existing cell, so this empty replica founds none; unless that cell accepts it, see "
                      "'bramah members add' or 'bramah members replace'";

@@ -185,6 +185,10 @@ std::string WhyNotReady(const std::optional<ReplicaMetrics>& metrics, std::chron
     return "its certificate, or a CA in its chain, has expired, so clients reject it; renew it";
   }
   if (!metrics->has_master) return "it knows no master: a majority of the cell has to run and to reach each other";
+  if (metrics->receives_snapshot) return "it is receiving a snapshot from the master; wait until it has caught up";
+  if (const Duration wait = metrics->status.opens_ns(); wait > 0 && metrics->status.awaited_count() == 0) {
+    return "its cell was restored, and opens in " + FormatDuration((wait / kSecond + 1) * kSecond);
+  }
   return "";
 }
 

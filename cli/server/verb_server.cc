@@ -185,8 +185,9 @@ void AddServerVerb(CLI::App& app, Context& context) {
       ->capture_default_str()
       ->type_name("N");
   AddDuration(*verb, "--heartbeat", &options->heartbeat, "Interval between the leader's heartbeats");
-  AddDuration(*verb, "--election-min", &options->election_min, "Minimum election timeout; the maximum is twice this");
-  AddDuration(*verb, "--lease", &options->lease, "Session lease duration");
+  AddDuration(*verb, "--election-min", &options->election_min,
+              "Minimum election timeout of a new cell; the maximum is twice this");
+  AddDuration(*verb, "--lease", &options->lease, "Session lease duration of a new cell");
   AddDuration(*verb, "--keepalive-margin", &options->keepalive_margin,
               "Remaining lease time at which the master responds to a KeepAlive");
   verb->add_option("--keepalive-rate", options->keepalive_rate,
@@ -194,7 +195,7 @@ void AddServerVerb(CLI::App& app, Context& context) {
       ->capture_default_str()
       ->type_name("N");
   verb->add_option("--rho-ppm", options->rho_ppm,
-                   "Bound on every clock's rate error, in parts per million; 0 assumes perfect clocks")
+                   "Bound on every clock's rate error in a new cell, in parts per million; 0 assumes perfect clocks")
       ->capture_default_str()
       ->type_name("PPM");
   verb->add_option("--request-rate", options->limits.rate,

@@ -24,6 +24,7 @@ struct Tally {
 
 struct ReplicaMetrics {
   v1::StatusReply status;   // as others are told it; of member 0 until the replica has recovered
+  bool receives_snapshot = false;  // from the leader, so its own state is far behind
   bool has_master = false;  // it knows who leads, or leads itself and a majority has just confirmed that
   bool is_master = false;   // it serves clients
   Duration write_held = 0;  // for so long the oldest write has waited for clients to drop what they keep of it

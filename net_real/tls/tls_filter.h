@@ -16,7 +16,8 @@
 namespace bramah::net_real {
 
 // The fault of a dialling end whose peer responds in plaintext.
-inline constexpr std::string_view kPeerSpeaksNoTls = "the peer does not speak TLS; start that replica with --tls and its certificate";
+inline constexpr std::string_view kPeerSpeaksNoTls =
+    "the peer does not speak TLS; start that replica with --tls and its certificate";
 
 class TlsFilter {
  public:

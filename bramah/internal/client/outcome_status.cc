@@ -64,7 +64,7 @@ constexpr Meaning kMeanings[] = {
     {v1::BAD_SEQUENCER, StatusCode::kInvalidArgument, "bad_sequencer", "is named by a sequencer that this cell never gave out",
      "refuse the request, or ask the cell that it comes from"},
     {v1::PERMISSION_DENIED, StatusCode::kPermissionDenied, "permission_denied", "does not permit that to this principal",
-     "see 'bramah acl' for the names of its ACLs, or say who you are"},
+     "see 'bramah acl' for the names of its ACLs, or use another principal"},
     {v1::TAKEOVER_REFUSED, StatusCode::kPermissionDenied, "takeover_refused", "has another principal's session by that token",
      "take over only what this principal had"},
     {v1::NOT_WRITABLE, StatusCode::kFailedPrecondition, "not_writable", "was opened for reading only", "open it with `write`"},
@@ -93,11 +93,11 @@ constexpr Meaning kMeanings[] = {
     {v1::NUMBER_USED, StatusCode::kAlreadyExists, "number_used", "cannot join: a member has that number, or had it",
      "start the new replica with a greater --id, on an empty directory"},
     {v1::ENDPOINT_TAKEN, StatusCode::kAlreadyExists, "endpoint_taken", "cannot use that endpoint: another member has it",
-     "let it listen elsewhere, or move the other member first"},
+     "let it listen elsewhere, move the other member first, or replace that one with 'bramah members replace'"},
     {v1::TOO_MANY_MEMBERS, StatusCode::kResourceExhausted, "too_many_members", "cannot join: a cell has 9 members at most",
      "replace one"},
-    {v1::QUORUM_AT_RISK, StatusCode::kFailedPrecondition, "quorum_at_risk", "cannot leave: too few of the others can be reached",
-     "start them first, or remove one that is lost"},
+    {v1::QUORUM_AT_RISK, StatusCode::kFailedPrecondition, "quorum_at_risk", "cannot leave: no reachable majority would remain",
+     "start the other members, remove one that is lost, or add a replica first"},
 };
 
 const char* CauseOf(uint32_t reason) {

@@ -1,4 +1,4 @@
-#include "net_real/admission/server_tls.h"
+#include "net_real/policy/server_tls.h"
 
 #include <array>
 #include <system_error>

@@ -1,7 +1,7 @@
 // ServerTls: what a replica does about certificates while it runs: takes new files, warns before its own ends, sends away who may not
 // stay, and counts who comes in plaintext. On the replica's thread; only handshakes have one of their own.
-#ifndef BRAMAH_NET_REAL_ADMISSION_SERVER_TLS_H_
-#define BRAMAH_NET_REAL_ADMISSION_SERVER_TLS_H_
+#ifndef BRAMAH_NET_REAL_POLICY_SERVER_TLS_H_
+#define BRAMAH_NET_REAL_POLICY_SERVER_TLS_H_
 
 #include <openssl/ssl.h>
 
@@ -72,4 +72,4 @@ class ServerTls {
 
 }  // namespace bramah::net_real
 
-#endif  // BRAMAH_NET_REAL_ADMISSION_SERVER_TLS_H_
+#endif  // BRAMAH_NET_REAL_POLICY_SERVER_TLS_H_
