@@ -351,6 +351,7 @@ void Client::State::OnCreateReply(const v1::CreateSessionReply& reply, Effects& 
   const SessionState before = session.state();
   switch (session.OnCreateReply(now, reply)) {
     case Verdict::kGranted:
+      stale.OnSession(connection.cell().id, session.epoch());
       return Granted(before, INT64_MIN, out);
     case Verdict::kNotMaster:
       return connection.NotMaster(now, reply.located(), out);

@@ -103,8 +103,18 @@ void StaleReads::Saw(uint64_t applied_index) { seen_ = std::max(seen_, applied_i
 
 void StaleReads::AskCell(uint64_t id) {
   if (id == 0 || id == cell_) return;
-  if (cell_ != 0) seen_ = 0;
+  if (cell_ != 0) seen_ = incarnation_ = 0;
   cell_ = id;
+}
+
+// A restored replica greets without a cell id until its first election.
+void StaleReads::OnSession(uint64_t cell_id, Epoch epoch) {
+  const uint64_t incarnation = epoch.value() >> 48;
+  const uint64_t before = std::exchange(incarnation_, incarnation);
+  const bool other_cell = before != 0 ? before != incarnation : cell_ != 0 && cell_id == 0;
+  if (!other_cell) return;
+  seen_ = 0;
+  cell_ = cell_id;
 }
 
 void StaleReads::GiveUp(v1::Code code, Effects& out) {

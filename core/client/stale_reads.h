@@ -38,6 +38,8 @@ class StaleReads {
   void Saw(uint64_t applied_index);
   // Whom is asked from now on. What was seen of another cell says nothing about this one.
   void AskCell(uint64_t id);
+  // A master of `epoch` has created a session, on a connection that was greeted with `cell_id`; 0: with none.
+  void OnSession(uint64_t cell_id, Epoch epoch);
   // Answers all with `code`.
   void GiveUp(v1::Code code, Effects& out);
 
@@ -64,6 +66,7 @@ class StaleReads {
   Reads reads_;
   uint64_t last_id_ = kMark;
   uint64_t cell_ = 0;               // id of the cell that was asked last; 0: none, or not known
+  uint64_t incarnation_ = 0;        // of that cell, by the latest session; 0: not known
   uint64_t seen_ = 0;               // highest entry of it that any answer showed
   Time retry_at_ = kNever;
 };

@@ -12,7 +12,7 @@ namespace {
 // Entries that one step forgets.
 constexpr uint64_t kForgottenMax = 4'096;
 // By how many bytes a log that is kept for a follower may exceed the snapshot; beyond that a newer snapshot is cheaper.
-constexpr uint64_t kKeptBytesMax = 64 << 20;
+constexpr uint64_t kRetainedBytesMax = 64 << 20;
 
 }  // namespace
 
@@ -26,7 +26,7 @@ void Raft::Compact(const Snapshot& snapshot) {
 // long as a transfer takes longer than the interval between compactions.
 LogIndex Raft::UnneededUpTo() const {
   LogIndex upto = snapshot_.meta.index;
-  if (log_.bytes() > snapshot_.state.size() + kKeptBytesMax) return upto;
+  if (log_.bytes() > snapshot_.state.size() + kRetainedBytesMax) return upto;
   for (const auto& [peer, progress] : progress_) {
     const LogIndex held = progress.state == Progress::kSnapshot ? progress.sending.meta.index : progress.match;
     if (progress.recovering && held >= log_.base()) upto = std::min(upto, held);
