@@ -66,9 +66,9 @@ GlobalOptions::GlobalOptions(CLI::App& app, Context& context) {
   Add(app, "--timeout", "BRAMAH_TIMEOUT", "DURATION", "10s",
       "Time to wait for the cell; `lock` and `elect` wait indefinitely by default",
       [&context](const std::string& text) { return SetTimeout(text, context); });
-  Add(app, "--endpoints", "BRAMAH_ENDPOINTS", "LIST", "", "Replicas of the cell: host:port,...",
+  Add(app, "--endpoints", "BRAMAH_ENDPOINTS", "HOST:PORT,...", "", "Replicas of the cell",
       [&context](const std::string& text) { return SetEndpoints(text, context); });
-  Add(app, "--principal", "BRAMAH_PRINCIPAL", "NAME", "login name", "Principal for ACLs; not authenticated without --tls",
+  Add(app, "--principal", "BRAMAH_PRINCIPAL", "PRINCIPAL", "login name", "Principal for ACLs; not authenticated without --tls",
       [&context](const std::string& text) { return SetPrincipal(text, context); });
   Add(app, "--tls", "BRAMAH_TLS", "DIR", "", "Use mutual TLS with this directory from 'bramah cert principal'",
       [&context](const std::string& text) {

@@ -1,4 +1,4 @@
-// bramah: the one binary. This file only knows the table of verbs, and in which order a command line is looked at.
+// bramah: the one binary. This file only knows in which order a command line is looked at.
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,18 +16,9 @@
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
-#include "cli/admin/verbs.h"
-#include "cli/bench/verbs.h"
-#include "cli/cert/verbs.h"
-#include "cli/data/verbs.h"
-#include "cli/files/verbs.h"
 #include "cli/global_options.h"
-#include "cli/local_cell/verbs.h"
-#include "cli/lock/verbs.h"
 #include "cli/misuse.h"
-#include "cli/server/verbs.h"
-#include "cli/sim/verbs.h"
-#include "cli/verbs.h"
+#include "cli/subcommands.h"
 
 // Read by jemalloc, if that is linked: a simulated run is all over its memory, so that huge pages are worth a few per cent.
 extern "C" {
@@ -97,17 +88,6 @@ void PointToGlobals(CLI::App& app) {
   }
 }
 
-// The parser takes 010 for 8, -1 for a very large number and what is too large for the largest.
-void CheckNumbers(CLI::App& app) {
-  for (CLI::Option* option : app.get_options()) {
-    const std::string full = option->get_type_name();
-    const std::string type = full.substr(0, full.find(':'));  // what follows are the names of checks
-    if (type != "N" && type != "INTEGER" && type != "PPM") continue;
-    option->check([type](const std::string& text) { return ProblemOfInteger(text, type == "INTEGER"); });
-  }
-  for (CLI::App* verb : app.get_subcommands([](const CLI::App*) { return true; })) CheckNumbers(*verb);
-}
-
 bool AsksForHelp(const std::vector<std::string>& args) {
   const auto options_end = std::find(args.begin(), args.end(), "--");
   return std::any_of(args.begin(), options_end, [](const std::string& arg) { return arg == "--help" || arg == "-h"; });
@@ -147,26 +127,7 @@ int Main(int argc, char** argv) {
   app.fallthrough();  // global options may follow the verb
   app.set_version_flag("--version", std::string("bramah ") + Version());
   const GlobalOptions globals(app, context);
-  AddServerVerb(app, context);
-  AddCellVerbs(app, context);
-  AddStatusVerb(app, context);
-  AddMembersVerbs(app, context);
-  AddSessionsVerbs(app, context);
-  AddSnapshotVerbs(app, context);
-  AddCertVerbs(app, context);
-  AddFileVerbs(app, context);
-  AddAclVerb(app, context);
-  AddBatchVerb(app, context);
-  AddLockVerb(app, context);
-  AddElectVerb(app, context);
-  AddCheckVerb(app, context);
-  AddWatchVerb(app, context);
-  AddSessionVerb(app, context);
-  AddBenchVerb(app, context);
-  AddLogVerbs(app, context);
-  AddSimVerbs(app, context);
-  AddManualVerb(app, context);
-  CheckNumbers(app);
+  AddSubcommands(app, context);
   PointToGlobals(app);
   app.footer(kFooter);  // now, or every verb would inherit it
   context.json = WantsJson(args);

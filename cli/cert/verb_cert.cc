@@ -199,7 +199,7 @@ void AddCertVerbs(CLI::App& app, Context& context) {
   revoke->add_option("NAME", lost->principal, "Principal name")->type_name("NAME");
   revoke->add_option("--replica", lost->replica, "Replica id, instead of a principal")->type_name("N");
   const auto [show, shown] = add("show", "Describe PEM files; exit 78 if a certificate has expired", RunShow);
-  show->add_option("FILE", shown->files, "A PEM file, or - for standard input")->required()->type_name("PATH");
+  show->add_option("FILE", shown->files, "A PEM file, or - for standard input")->required()->type_name("FILE");
   AddCertCheckVerb(*group, context);
 }
 

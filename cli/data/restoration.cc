@@ -188,7 +188,7 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
 void AddRestoreVerb(CLI::App& group, Context& context) {
   CLI::App* verb = group.add_subcommand("restore", "Create the first replica of a new cell from a backup");
   auto args = std::make_shared<RestoreArgs>();
-  verb->add_option("FILE", args->file, "Backup file")->required()->type_name("PATH");
+  verb->add_option("FILE", args->file, "Backup file")->required()->type_name("FILE");
   verb->add_option("--dir", args->directory, "Data directory of the new replica; must be missing or empty")
       ->required()
       ->type_name("DIR");

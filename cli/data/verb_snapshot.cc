@@ -272,7 +272,7 @@ void AddSnapshotVerbs(CLI::App& app, Context& context) {
   group->require_subcommand(1);
   const auto add_file = [](CLI::App* verb, const char* name, const char* help) {
     auto path = std::make_shared<std::string>();
-    verb->add_option(name, *path, help)->required()->type_name("PATH");
+    verb->add_option(name, *path, help)->required()->type_name("FILE");
     return path;
   };
   CLI::App* save = group->add_subcommand("save", "Back up a running cell or a stopped replica to a file");

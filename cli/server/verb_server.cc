@@ -159,8 +159,8 @@ void AddServerVerb(CLI::App& app, Context& context) {
   verb->add_option("--dir", options->directory, "Data directory; created if missing")->required()->type_name("DIR");
   verb->add_option_function<std::string>(
           "--members", [options](const std::string& text) { SetMembers(*options, text); },
-          "All replicas, ID=host:port,...; identical on each replica of a new cell; later the cell's own list counts")
-      ->type_name("LIST");
+          "All replicas; identical on each replica of a new cell; later the cell's own list counts")
+      ->type_name("ID=HOST:PORT,...");
   auto join = std::make_shared<std::string>();
   verb->add_option("--join", *join, "Endpoints of a running cell, instead of --members; see 'bramah members add'")
       ->excludes("--members")
@@ -168,11 +168,11 @@ void AddServerVerb(CLI::App& app, Context& context) {
   verb->add_option_function<std::string>(
           "--operators", [options](const std::string& text) { options->operators = Principals("--operators", text); },
           "Principals that may back up and reconfigure the cell; identical on each replica; used only for a new cell")
-      ->type_name("NAME,...");
+      ->type_name("PRINCIPAL,...");
   verb->add_option_function<std::string>(
           "--superuser", [options](const std::string& text) { options->superuser = Principal("--superuser", text); },
           "A principal that no ACL restricts; only to let a locked-out operator back in")
-      ->type_name("NAME");
+      ->type_name("PRINCIPAL");
   verb->add_flag("--never-found", options->never_found,
                  "Never found a cell, even on an empty directory; set it on every replica once the cell exists");
   AddDuration(*verb, "--founding-wait", &options->founding_wait,
