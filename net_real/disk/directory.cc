@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -47,6 +48,15 @@ int SyncName(const std::string& path, int directory) {
   return error;
 }
 
+// Whether so many bytes can be allocated and used. The allocator may promise more than the machine has.
+bool FitsInMemory(uint64_t bytes) {
+  constexpr uint64_t kAlwaysFits = 64 << 20;
+  if (bytes <= kAlwaysFits) return true;
+  if (bytes / static_cast<uint64_t>(sysconf(_SC_PAGESIZE)) > static_cast<uint64_t>(sysconf(_SC_PHYS_PAGES))) return false;
+  void* const trial = mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  return trial != MAP_FAILED && munmap(trial, bytes) == 0;
+}
+
 // All files of `directory` that a replica may own. An error is not the end of the list, and a name that is listed and leads
 // nowhere (a link into a file system that is not mounted) is no absence.
 std::optional<Failure> ListFiles(const std::string& path, int directory, std::vector<FileInfo>* files) {
@@ -67,7 +77,14 @@ std::optional<Failure> ListFiles(const std::string& path, int directory, std::ve
     if (!id.has_value()) continue;
     struct stat info;
     if (fstatat(directory, entry->d_name, &info, 0) != 0) return CannotList(path, entry->d_name, errno);
-    files->push_back({*id, static_cast<uint64_t>(info.st_size)});
+    const auto size = static_cast<uint64_t>(info.st_size);
+    const bool read_whole = id->kind != FileKind::kIdentityTmp && id->kind != FileKind::kSnapshotTmp;
+    if (read_whole && !FitsInMemory(size)) {
+      return Failure{kExitBadData, "too_large",
+                     path + "/" + entry->d_name + " has " + std::to_string(size) + " bytes, more than fit into memory",
+                     "check that the replica wrote this file; if it did, give this process more memory"};
+    }
+    files->push_back({*id, size});
   }
   std::sort(files->begin(), files->end(), [](const FileInfo& a, const FileInfo& b) { return a.id < b.id; });
   return std::nullopt;

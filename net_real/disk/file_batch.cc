@@ -121,6 +121,7 @@ int FileRunner::Remove(FileId file) {
 int FileRunner::Shrink(int fd) {
   struct stat status;
   if (fstat(fd, &status) != 0) return errno;
+  if (status.st_nlink > 0) return 0;  // it has another name, as in a copy by `cp -al`
   for (off_t size = status.st_size; size > 0;) {
     size = std::max<off_t>(0, size - kGivenBack);
     if (const int error = ErrorOf(ftruncate(fd, size))) return error;

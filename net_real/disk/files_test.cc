@@ -112,6 +112,14 @@ TEST_F(FilesTest, LargeFileIsRemovedToo) {
   EXPECT_FALSE(Exists(kSnapshot));
 }
 
+TEST_F(FilesTest, RemovedFileKeepsItsContentsUnderAnotherName) {
+  FileRunner runner(directory_.fd());
+  ASSERT_TRUE(runner.Run({Lane::kBulk, 1, {Do(FileOp::kCreate, kSnapshot), Do(FileOp::kWrite, kSnapshot, 0, 0, "kept")}}).ok);
+  std::filesystem::create_hard_link(path_ + "/" + FileName(kSnapshot), path_ + "/copy");
+  ASSERT_TRUE(runner.Run({Lane::kBulk, 2, {Do(FileOp::kUnlink, kSnapshot)}}).ok);
+  EXPECT_EQ(std::filesystem::file_size(path_ + "/copy"), 4u);
+}
+
 TEST_F(FilesTest, RemovingAMissingFileIsNoError) {
   FileRunner runner(directory_.fd());
   EXPECT_TRUE(runner.Run({Lane::kBulk, 1, {Do(FileOp::kUnlink, kSegment)}}).ok);
