@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "asio/ip/address.hpp"
+#include "net_real/base/words.h"
 
 namespace bramah::net_real {
 
@@ -26,6 +27,14 @@ std::optional<HostPort> ParseEndpoint(std::string_view text) {
 std::string FormatEndpoint(const HostPort& endpoint) {
   const bool v6 = endpoint.host.find(':') != std::string::npos;
   return (v6 ? "[" + endpoint.host + "]" : endpoint.host) + ":" + std::to_string(endpoint.port);
+}
+
+EndpointList ParseEndpointList(std::string_view text) {
+  const std::vector<std::string> words = SplitWords(text);
+  for (const std::string& word : words) {
+    if (!ParseEndpoint(word).has_value()) return {{}, word};
+  }
+  return {words, ""};
 }
 
 bool IsLoopback(const HostPort& endpoint) {

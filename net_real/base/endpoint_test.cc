@@ -27,6 +27,18 @@ TEST(EndpointTest, RefusesEverythingElse) {
   }
 }
 
+TEST(EndpointTest, ReadsAListAsPeopleWriteIt) {
+  for (const char* text : {"a:1,[::1]:2", " a:1, [::1]:2\r\n", "a:1 [::1]:2,"})
+    EXPECT_EQ(ParseEndpointList(text).endpoints, (std::vector<std::string>{"a:1", "[::1]:2"})) << text;
+  EXPECT_EQ(ParseEndpointList(" ").malformed, "");
+}
+
+TEST(EndpointTest, NamesTheFirstMalformedItemOfAList) {
+  const EndpointList list = ParseEndpointList("a:1, b, c");
+  EXPECT_EQ(list.malformed, "b");
+  EXPECT_TRUE(list.endpoints.empty());
+}
+
 TEST(EndpointTest, KnowsLoopback) {
   EXPECT_TRUE(IsLoopback({"localhost", 1}));
   EXPECT_TRUE(IsLoopback({"127.3.2.1", 1}));

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
+#include "absl/strings/str_join.h"
 #include "bramah/client.h"
 #include "bramah/internal/client/asking.h"
 #include "bramah/internal/client/outcome_status.h"
@@ -26,17 +26,15 @@ absl::StatusOr<net_real::ClientOptions> Judge(const Options& options) {
   net_real::ClientOptions wanted;
   wanted.principal = options.principal;
   if (!options.cell.empty()) wanted.cell = options.cell;
-  wanted.endpoints = options.endpoints;
   wanted.cache = options.cache;
   wanted.cache_handles = options.cache;
-  if (wanted.endpoints.empty()) wanted.endpoints = absl::StrSplit(Environment("BRAMAH_ENDPOINTS"), ',', absl::SkipEmpty());
+  const net_real::EndpointList list = net_real::ParseEndpointList(
+      options.endpoints.empty() ? Environment("BRAMAH_ENDPOINTS") : absl::StrJoin(options.endpoints, ","));
+  if (!list.malformed.empty()) return absl::InvalidArgumentError("'" + list.malformed + "' is no endpoint; write host:port");
+  wanted.endpoints = list.endpoints;
   if (wanted.endpoints.empty()) {
     return StatusWith(absl::StatusCode::kInvalidArgument, "no_endpoints", "no endpoints of a cell are known",
                       "name some, or set BRAMAH_ENDPOINTS");
-  }
-  for (const std::string& endpoint : wanted.endpoints) {
-    if (net_real::ParseEndpoint(endpoint).has_value()) continue;
-    return absl::InvalidArgumentError(absl::StrCat("'", endpoint, "' is no endpoint; write host:port"));
   }
   const std::string tls = options.tls.empty() ? Environment("BRAMAH_TLS") : options.tls;
   if (tls.empty()) return wanted;
