@@ -194,7 +194,6 @@ TEST_F(RightsTest, ASuperuserLetsALockedOutOperatorBackIn) {
     for (const nlohmann::json& warning : status["warnings"]) codes += warning["code"].get<std::string>() + " ";
     return codes;
   };
-  EXPECT_NE(Run(Arguments("put /ls/solo/acl/operators ann,bob")).err.find("locked_out"), std::string::npos);
   ASSERT_EQ(CodeOf("ann", "acl /ls/solo --change nobody --force"), 0);
   EXPECT_EQ(warnings(), "nobody_operates ");
   EXPECT_EQ(CodeOf("ann", "acl /ls/solo --change operators"), 77);

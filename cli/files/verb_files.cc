@@ -1,7 +1,7 @@
 // ls, cat, put, create, rm, stat: one session, one or two calls.
-#include <algorithm>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <memory>
 #include <optional>
@@ -94,10 +94,9 @@ int Cat(const Context& context, const FileArgs& args, const std::string& name, S
 }
 
 constexpr char kOperatorsFile[] = "/acl/operators";
-constexpr char kAclSeparators[] = " \t\r\n";
 
-bool ListNames(const std::string& list, const std::string& principal, const std::string& separators = kAclSeparators) {
-  const std::vector<std::string> words = absl::StrSplit(list, absl::ByAnyChar(separators));
+bool ListNames(const std::string& list, const std::string& principal) {
+  const std::vector<std::string> words = absl::StrSplit(list, absl::ByAnyChar(" \t\r\n"));
   return std::find(words.begin(), words.end(), principal) != words.end();
 }
 
@@ -234,13 +233,6 @@ int RunPut(const Context& context, FileArgs args) {
   GlobalName target;
   if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
   if (auto failure = TakeContents(target, args)) return Report(context, *failure);
-  // `--operators` takes commas, but the file does not.
-  if (target.path == kOperatorsFile && !ListNames(args.contents, context.principal) &&
-      ListNames(args.contents, context.principal, std::string(kAclSeparators) + ",")) {
-    return Report(context, {net_real::kExitConflict, "locked_out",
-                            "this list would not name '" + Escaped(context.principal) + "', because a comma is part of a name",
-                            "separate the names by blanks or line ends"});
-  }
   return RunVerb(context, args, Put);
 }
 
