@@ -7,7 +7,7 @@
 #include <system_error>
 
 #include "bramah/internal/command_line/context.h"
-#include "cli/base/whole_file.h"
+#include "bramah/internal/command_line/output_file.h"
 #include "cli/manual.h"
 #include "cli/verbs.h"
 

@@ -14,10 +14,11 @@
 #include <utility>
 #include <vector>
 
-#include "bramah/internal/command_line/input.h"
+#include "bramah/internal/command_line/output_file.h"
 #include "bramah/internal/command_line/text.h"
-#include "cli/base/whole_file.h"
 #include "cli/cert/certificate_text.h"
+#include "net_real/base/input.h"
+#include "net_real/base/words.h"
 #include "net_real/tls/certificate.h"
 #include "net_real/tls/new_certificate.h"
 #include "net_real/tls/pem.h"
@@ -59,7 +60,7 @@ std::optional<Failure> MakeDirectory(const std::string& path) {
 
 std::optional<Failure> ReadCertificates(const std::string& path, std::vector<X509Ptr>* found) {
   std::string text;
-  if (auto failure = ReadTextFile(path, kPemBytesMax, &text)) return failure;
+  if (auto failure = net_real::ReadTextFile(path, kPemBytesMax, &text)) return failure;
   net_real::PemCertificates read = net_real::CertificatesOf(text);
   *found = std::move(read.found);
   if (!read.whole) {
@@ -115,10 +116,11 @@ std::optional<Failure> Trust(X509* authority, const std::string& path) {
 // The serial numbers that `issued` has for `uri`.
 std::optional<Failure> FindIssued(const std::string& path, const std::string& uri, std::vector<std::string>* serials) {
   std::string text;
-  if (auto failure = ReadTextFile(path, kIssuedBytesMax, &text)) return failure;
+  if (auto failure = net_real::ReadTextFile(path, kIssuedBytesMax, &text)) return failure;
   std::istringstream lines(text);
   std::string line;
   for (size_t number = 1; std::getline(lines, line); ++number) {
+    if (net_real::Trimmed(line).empty()) continue;
     std::istringstream words(line);
     std::string serial;
     std::string end;
@@ -178,7 +180,7 @@ std::optional<Failure> CertificateAuthority::Load() {
                    "name the directory that 'bramah cert ca' has made"};
   }
   std::string text;
-  if (auto failure = ReadTextFile(File("ca.key"), kPemBytesMax, &text)) return failure;
+  if (auto failure = net_real::ReadTextFile(File("ca.key"), kPemBytesMax, &text)) return failure;
   key_ = net_real::KeyOf(text);
   if (key_ == nullptr) {
     return Failure{net_real::kExitBadData, "damaged",
@@ -191,7 +193,7 @@ std::optional<Failure> CertificateAuthority::Load() {
 
 std::optional<Failure> CertificateAuthority::Note(const X509* made, const std::string& uri) const {
   std::string text;
-  if (auto failure = ReadTextFile(File("issued"), kIssuedBytesMax, &text)) return failure;
+  if (auto failure = net_real::ReadTextFile(File("issued"), kIssuedBytesMax, &text)) return failure;
   if (!text.empty() && text.back() != '\n') text += '\n';
   text += net_real::SerialOf(made) + " " + UtcText(net_real::EndOf(made)) + " " + uri + "\n";
   return WriteWholeFile(File("issued"), text, kForAll);
@@ -224,7 +226,7 @@ std::optional<Failure> CertificateAuthority::Revoke(const net_real::TlsName& nam
   }
   std::string text;
   if (Exists(File("revoked"))) {
-    if (auto failure = ReadTextFile(File("revoked"), kIssuedBytesMax, &text)) return failure;
+    if (auto failure = net_real::ReadTextFile(File("revoked"), kIssuedBytesMax, &text)) return failure;
   }
   std::istringstream words(text);
   std::set<std::string> revoked;

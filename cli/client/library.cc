@@ -31,6 +31,7 @@ constexpr struct {
                 {"wait longer", "wait by leaving out --try"},
                 {"widen the bounds", "allow more by --min and --max"},
                 {"write it without creating it", "use 'put' to change it"},
+                {"put one there first", "put one there without spaces or a line end, which echo adds: 'bramah put PATH 7'"},
                 {"or list it", "or use 'ls'"},
                 {"that cell's endpoints", "that cell's --endpoints"},
                 {"name some, or set BRAMAH_ENDPOINTS",

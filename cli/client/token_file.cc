@@ -11,13 +11,15 @@
 #include <thread>
 
 #include "cli/process/process.h"
+#include "net_real/base/input.h"
+#include "net_real/base/words.h"
 
 namespace bramah::cli {
 namespace {
 
 using net_real::Failure;
 
-constexpr size_t kTokenBytesMax = 128;  // more than any token has
+constexpr size_t kTokenBytesMax = 256;  // more than any token has, also in UTF-16
 constexpr int kFirstInherited = 64;     // below are those that shells and scripts use for files of their own
 constexpr Duration kRetryPeriod = 10 * kMillisecond;
 
@@ -86,12 +88,13 @@ std::optional<Failure> TokenFile::Open(const std::string& path, Duration patienc
                    "wait until it has ended, with all that it has started, or name another file"};
   }
   HandOn();
-  std::string text(kTokenBytesMax, '\0');
-  const ssize_t bytes = pread(fd_, text.data(), text.size(), 0);
-  if (bytes < 0) return Unusable("read", errno);
-  text.resize(static_cast<size_t>(bytes));
-  if (text.empty()) return std::nullopt;
-  former_ = ParseToken(text);
+  std::string text;
+  const std::optional<Failure> unread = net_real::ReadText(fd_, "the token file " + path, kTokenBytesMax, &text);
+  if (unread.has_value() && unread->exit_code == net_real::kExitIo) return unread;
+  if (!unread.has_value()) {
+    if (text.empty()) return std::nullopt;
+    former_ = ParsePassedToken(std::string(net_real::Trimmed(text)));
+  }
   if (former_.has_value()) return std::nullopt;
   return Failure{net_real::kExitBadData, "bad_token", path + " does not hold the token of a session",
                  "name another file, or remove this one: what its session held is then free when that has expired"};
@@ -107,7 +110,8 @@ std::optional<Failure> TokenFile::Keep(const SessionToken& token) {
   const std::string text = FormatToken(token);
   const ssize_t bytes = pwrite(fd_, text.data(), text.size(), 0);
   if (bytes != static_cast<ssize_t>(text.size())) return Unusable("write", bytes < 0 ? errno : ENOSPC);
-  if (fdatasync(fd_) != 0) return Unusable("write", errno);
+  // An editor may have made the file longer.
+  if (ftruncate(fd_, bytes) != 0 || fdatasync(fd_) != 0) return Unusable("write", errno);
   kept_ = true;
   return std::nullopt;
 }

@@ -137,9 +137,18 @@ TEST_F(TokenFileTest, OneOfAnotherUserIsRefused) {
   EXPECT_EQ(failure->exit_code, net_real::kExitPermission);
 }
 
+TEST_F(TokenFileTest, ANewTokenReplacesAllOfALongerText) {
+  Write("\xef\xbb\xbf" + FormatToken(token_) + "\r\n");
+  TokenFile file;
+  ASSERT_FALSE(file.Open(path_).has_value());
+  ASSERT_FALSE(file.Keep(token_).has_value());
+  std::ifstream in(path_);
+  EXPECT_EQ(std::string(std::istreambuf_iterator<char>(in), {}), FormatToken(token_));
+}
+
 TEST_F(TokenFileTest, WhatIsNoTokenIsRefusedAndLeftAlone) {
   const std::string good = FormatToken(token_);
-  for (const std::string& text : {std::string("x"), good.substr(1), good + "\n", good.substr(0, good.size() - 1),
+  for (const std::string& text : {std::string("x"), good.substr(1), good + "x", good.substr(0, good.size() - 2),
                                   FormatToken({0, 1, 2}), std::string(4'096, 'a'), std::string(good.size(), '\0')}) {
     Write(text);
     TokenFile file;

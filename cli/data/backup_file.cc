@@ -1,9 +1,11 @@
 #include "cli/data/backup_file.h"
 
 #include <cstddef>
+#include <new>
+#include <string_view>
 
-#include "bramah/internal/command_line/input.h"
 #include "bramah/internal/command_line/text.h"
+#include "net_real/base/input.h"
 
 namespace bramah::cli {
 namespace {
@@ -11,13 +13,20 @@ namespace {
 using net_real::Failure;
 
 constexpr size_t kBackupBytesMax = size_t{16} << 30;  // far more than a cell may hold
+constexpr std::string_view kBackupMagic = "BRAMAHSN";  // see core/storage/format.md
 
 }  // namespace
 
 std::optional<Failure> ReadBackup(const std::string& path, backup::Backup& backup) {
-  std::string bytes;
-  if (auto failure = ReadInputFile(path, kBackupBytesMax, &bytes)) return failure;
-  const std::optional<std::string> problem = backup::Read(bytes, backup);
+  std::optional<std::string> problem;
+  try {
+    std::string bytes;
+    if (auto failure = net_real::ReadInputFile(path, kBackupBytesMax, &bytes, kBackupMagic)) return failure;
+    problem = backup::Read(bytes, backup);
+  } catch (const std::bad_alloc&) {
+    return Failure{net_real::kExitBadData, "too_large", Escaped(path) + " does not fit into memory",
+                   "check that it is the right file; if it is, give this process more memory"};
+  }
   if (!problem.has_value()) return std::nullopt;
   const size_t remedy = problem->find("; ");
   return Failure{net_real::kExitBadData, "no_backup", Escaped(path) + " " + problem->substr(0, remedy), problem->substr(remedy + 2)};

@@ -1,4 +1,4 @@
-// Backup files on the disk. They are written as WholeFile.
+// Backup files on the disk. They are written by OutputFile.
 #ifndef BRAMAH_CLI_DATA_BACKUP_FILE_H_
 #define BRAMAH_CLI_DATA_BACKUP_FILE_H_
 
@@ -10,7 +10,7 @@
 
 namespace bramah::cli {
 
-// Exit 65 if the file is no backup, 74 if it cannot be read.
+// Exit 65 if the file is no backup or is too large, 74 if it cannot be read.
 std::optional<net_real::Failure> ReadBackup(const std::string& path, backup::Backup& backup);
 
 }  // namespace bramah::cli

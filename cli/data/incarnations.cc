@@ -1,17 +1,15 @@
 #include "cli/data/incarnations.h"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <system_error>
 
 #include "absl/strings/ascii.h"
+#include "bramah/internal/command_line/output_file.h"
 #include "core/backup/backup.h"
+#include "net_real/base/input.h"
 
 namespace bramah::cli {
 namespace {
@@ -19,16 +17,18 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr size_t kHeadBytes = 64 << 10;
+constexpr size_t kRestoresBytesMax = 64 << 20;  // millions of restores
 
-// Of the file itself, if the name is a link such as "latest".
+// Of the file itself, if the name is a link such as "latest". Empty for a pipe or standard input, which lie in no directory.
 fs::path BackupDirectoryOf(const std::string& file) {
-  std::error_code missing;
-  const fs::path real = fs::canonical(file, missing);
-  return (missing ? fs::absolute(file, missing) : real).parent_path();
+  std::error_code error;
+  return file != "-" && fs::is_regular_file(file, error) ? fs::canonical(file, error).parent_path() : fs::path();
 }
 
 void ReadRestores(const fs::path& path, const std::vector<std::string>& names, std::vector<KnownIncarnation>& known) {
-  std::ifstream file(path);
+  std::string text;
+  if (net_real::ReadTextFile(path, kRestoresBytesMax, &text).has_value()) return;
+  std::istringstream file(text);
   for (std::string line; std::getline(file, line);) {
     std::istringstream words(line);
     uint32_t incarnation = 0;
@@ -66,14 +66,13 @@ std::vector<KnownIncarnation> IncarnationsBeside(const std::string& backup_file,
 
 // The line begins with a line end as well, in case an editor or a crash has left the last one without.
 std::optional<std::string> RecordRestore(const std::string& backup_file, const std::string& cell, uint32_t incarnation) {
-  const fs::path path = BackupDirectoryOf(backup_file) / kRestoresFile;
-  const std::string line = "\n" + std::to_string(incarnation) + " " + cell + "\n";
-  const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);  // NOLINT(*-vararg)
-  const bool written =
-      file >= 0 && write(file, line.data(), line.size()) == static_cast<ssize_t>(line.size()) && fsync(file) == 0;
-  const std::error_code error(errno, std::generic_category());
-  if (file >= 0) close(file);
-  return written ? std::nullopt : std::optional(path.string() + ": " + error.message());
+  const fs::path directory = BackupDirectoryOf(backup_file);
+  if (directory.empty()) return "the backup did not come from a directory";
+  OutputFile file;
+  std::optional<net_real::Failure> failure = file.OpenInPlace(directory / kRestoresFile, /*append=*/true);
+  if (!failure.has_value()) failure = file.Write("\n" + std::to_string(incarnation) + " " + cell + "\n");
+  if (!failure.has_value()) failure = file.Finish();
+  return failure.has_value() ? std::optional(failure->cause) : std::nullopt;
 }
 
 }  // namespace bramah::cli

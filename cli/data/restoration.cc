@@ -72,6 +72,10 @@ std::optional<Failure> ChooseFounder(const RestoreArgs& args, const backup::Back
   founder.endpoint = IsWildcard(args.endpoint) ? LoopbackFor(args.endpoint) : args.endpoint;
   founder.incarnation = args.incarnation == 0 ? next.incarnation : args.incarnation;
   founder.wait = args.at_once ? 0 : next.wait;
+  if (founder.id.value() == 0) {
+    return UsageFailure("the old cell had a replica " + std::to_string(UINT32_MAX) + ", and there is no greater id",
+                        "pass an --id that the old cell never used");
+  }
   if (founder.id < next.id) {
     return UsageFailure("the old cell had a replica " + std::to_string(args.id),
                         "pass --id " + std::to_string(next.id.value()) + " or more");
@@ -96,7 +100,10 @@ Failure CannotMake(const std::string& directory, const std::string& what) {
 
 // A directory that is empty, or holds what an interrupted command has left, and nobody's replica.
 std::optional<Failure> TakeDirectory(const std::string& path, net_real::Directory& directory) {
-  if (auto failure = directory.Open(path)) return failure;
+  if (auto failure = directory.Open(path)) {
+    if (failure->code == "directory_in_use") failure->remedy = "name an empty directory";
+    return failure;
+  }
   const std::vector<FileInfo>& files = directory.List();
   const bool whole = std::any_of(files.begin(), files.end(), [](const FileInfo& file) { return file.id.kind == FileKind::kIdentity; });
   const bool unfinished = faccessat(directory.fd(), kUnfinished, F_OK, 0) == 0;
@@ -150,7 +157,7 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   }
   const std::string incarnation = std::to_string(founder.incarnation);
   if (const std::optional<std::string> problem = RecordRestore(args.file, founder.cell, founder.incarnation)) {
-    Warn(context, "this restore could not be recorded in " + Escaped(*problem),
+    Warn(context, "this restore could not be recorded: " + *problem,
          "pass an --incarnation above " + incarnation + " to the next one");
   }
   if (founder.endpoint != args.endpoint) {
@@ -197,11 +204,11 @@ void AddRestoreVerb(CLI::App& group, Context& context) {
       ->type_name("HOST:PORT");
   verb->add_option("--cell", args->cell, "Name of the new cell (default: the old name)")->type_name("NAME");
   verb->add_option("--id", args->id, "Id of the new replica, greater than any in the old cell (default: the next id)")
-      ->check(CLI::PositiveNumber)
+      ->check(CLI::Range(1U, UINT32_MAX))
       ->type_name("N");
   verb->add_option("--incarnation", args->incarnation,
                    "Must exceed that of any earlier restore, so that fencing tokens increase (default: above all that are found)")
-      ->check(CLI::PositiveNumber)
+      ->check(CLI::Range(1U, UINT32_MAX))
       ->type_name("N");
   verb->add_flag("--at-once", args->at_once,
                  "Skip the one-minute wait before serving; safe only if the old cell has been unused for that long");

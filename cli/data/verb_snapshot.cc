@@ -1,4 +1,6 @@
 // bramah snapshot: backups of a cell, and a new cell made of one.
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
@@ -10,8 +12,8 @@
 
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/output_file.h"
 #include "bramah/internal/command_line/text.h"
-#include "cli/base/whole_file.h"
 #include "cli/client/cell_status.h"
 #include "cli/client/session.h"
 #include "cli/data/backup_file.h"
@@ -69,7 +71,7 @@ void PrintSummary(const Context& context, const std::string& file, const backup:
 // Writes what a replica gives out into a backup file.
 class Download {
  public:
-  Download(const Context& context, WholeFile& file, std::string cell, ReplicaId from)
+  Download(const Context& context, OutputFile& file, std::string cell, ReplicaId from)
       : context_(context), file_(file), cell_(std::move(cell)), from_(from) {}
 
   std::optional<Failure> Take(const v1::SnapshotChunk& part) {
@@ -77,7 +79,7 @@ class Download {
       if (auto failure = Begin(part)) return failure;
     }
     hasher_.Add(part.data());
-    if (auto failure = file_.Write(header_bytes_ + part.offset(), part.data())) return failure;
+    if (auto failure = file_.Write(part.data())) return failure;
     bytes_ = part.offset() + part.data().size();
     Tell(part.total());
     if (bytes_ < part.total() || hasher_.value() == part.checksum()) return std::nullopt;
@@ -96,7 +98,7 @@ class Download {
     const std::string header = backup::HeaderOf(part, cell_, from_);
     header_bytes_ = header.size();
     if (auto failure = file_.Begin(header.size() + part.total())) return failure;
-    return file_.Write(0, header);
+    return file_.Write(header);
   }
 
   void Tell(uint64_t total) {
@@ -106,7 +108,7 @@ class Download {
   }
 
   const Context& context_;
-  WholeFile& file_;
+  OutputFile& file_;
   const std::string cell_;
   const ReplicaId from_;
   v1::SnapshotChunk first_;
@@ -156,8 +158,8 @@ int SaveCell(const Context& context, const std::string& path) {
   const CellStatus status = AskCell(EndpointsOf(context, now), std::min(context.timeout, kStatusPatience), context.tls);
   const net_real::ReplicaStatus* const source = ChooseSource(status, now);
   if (source == nullptr) return Report(context, session.Unavailable());
-  WholeFile file;
-  if (auto failure = file.Open(path)) return Report(context, *failure);
+  OutputFile file;
+  if (auto failure = file.OpenToReplace(path)) return Report(context, *failure);
   Download download(context, file, status.cell, ReplicaId(source->reply.member()));
   const Duration patience = std::max(context.timeout, kReplicaPatience);
   const auto take = [&download](const v1::SnapshotChunk& part) { return download.Take(part); };
@@ -276,12 +278,16 @@ void AddSnapshotVerbs(CLI::App& app, Context& context) {
     return path;
   };
   CLI::App* save = group->add_subcommand("save", "Back up a running cell or a stopped replica to a file");
-  auto to = add_file(save, "FILE", "Output file; replaced only once the new backup is complete");
+  auto to = add_file(save, "FILE", "Output file, replaced only once the new backup is complete; - for standard output");
   auto directory = std::make_shared<std::string>();
   save->add_option("--dir", *directory, "Read a stopped replica's data directory instead, after loss of quorum")
       ->type_name("DIR");
   save->callback([to, directory, &context] {
-    context.run = [to, directory, &context] { return directory->empty() ? SaveCell(context, *to) : SaveDirectory(context, *to, *directory); };
+    context.run = [to, directory, &context] {
+      if (*to == "-" && isatty(STDOUT_FILENO) != 0)
+        return Report(context, UsageFailure("a backup is not written to a terminal", "name a file, or redirect standard output"));
+      return directory->empty() ? SaveCell(context, *to) : SaveDirectory(context, *to, *directory);
+    };
   });
   CLI::App* info = group->add_subcommand("info", "Show a backup's metadata");
   auto shown = add_file(info, "FILE", "A backup");

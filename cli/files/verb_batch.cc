@@ -10,11 +10,11 @@
 #include "bramah/batch.h"
 #include "bramah/handle.h"
 #include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/input.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "cli/client/library.h"
 #include "cli/files/batch_script.h"
 #include "cli/files/verbs.h"
+#include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
@@ -72,7 +72,7 @@ std::optional<Failure> OpenNodes(Session& session, const BatchScript& script, Ha
     const absl::StatusOr<Handle> opened = Handle::Open(session, TargetOf(*line), {.write = writes[path]});
     if (!opened.ok()) {
       Failure failure = FailureOf(opened.status());
-      failure.cause.insert(TargetOf(*line).size(), InLine(*line));
+      if (failure.cause.starts_with(TargetOf(*line))) failure.cause.insert(TargetOf(*line).size(), InLine(*line));
       return failure;
     }
     handles->emplace(path, *opened);
@@ -157,7 +157,7 @@ std::optional<Failure> Make(const Context& context, const BatchScript& script) {
 
 int RunBatch(const Context& context, const std::string& file) {
   std::string text;
-  if (auto failure = ReadTextFile(file, kScriptBytesMax, &text)) return Report(context, *failure);
+  if (auto failure = net_real::ReadTextFile(file, kScriptBytesMax, &text)) return Report(context, *failure);
   BatchScript script;
   if (auto failure = ParseBatch(text, &script)) return Report(context, *failure);
   if (auto failure = Make(context, script)) return Report(context, WithHint(*failure, script));

@@ -11,12 +11,12 @@
 #include "absl/strings/str_split.h"
 #include "bramah/handle.h"
 #include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/input.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/client/library.h"
 #include "cli/files/verbs.h"
 #include "cli/process/loop.h"
+#include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
@@ -207,17 +207,17 @@ int Stat(const Context& context, const FileArgs& args, const std::string& name, 
 
 // The contents of an ACL are text, whatever the editor made of it: with a byte-order mark its first name would be another.
 std::optional<Failure> TakeContents(const GlobalName& target, FileArgs& args) {
+  const Failure too_large{net_real::kExitBadData, "too_large",
+                          "the contents are more than " + std::to_string(kContentBytesMax) + " bytes",
+                          "store less, or a reference to it"};
   if (!args.has_contents || args.contents == "-") {
-    args.contents.clear();
-    if (auto failure = ReadInput(STDIN_FILENO, "standard input", kContentBytesMax, &args.contents)) return failure;
-    const bool lists_principals = target.path.starts_with("/acl/");
-    if (lists_principals && args.contents.size() <= kContentBytesMax) {
-      if (auto failure = DecodeText("standard input", &args.contents)) return failure;
+    if (auto failure = net_real::ReadInput(STDIN_FILENO, "standard input", kContentBytesMax, &args.contents))
+      return failure->code == too_large.code ? too_large : failure;
+    if (target.path.starts_with("/acl/")) {
+      if (auto failure = net_real::DecodeText("standard input", &args.contents)) return failure;
     }
   }
-  if (args.contents.size() <= kContentBytesMax) return std::nullopt;
-  return Failure{net_real::kExitBadData, "too_large", "the contents are more than " + std::to_string(kContentBytesMax) + " bytes",
-                 "store less, or a reference to it"};
+  return args.contents.size() <= kContentBytesMax ? std::nullopt : std::optional(too_large);
 }
 
 int RunVerb(const Context& context, const FileArgs& args, Work work) {

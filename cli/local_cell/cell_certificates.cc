@@ -10,9 +10,10 @@
 #include <system_error>
 #include <vector>
 
-#include "bramah/internal/command_line/input.h"
-#include "cli/base/whole_file.h"
+#include "bramah/internal/command_line/output_file.h"
 #include "cli/cert/certificate_authority.h"
+#include "net_real/base/input.h"
+#include "net_real/base/words.h"
 #include "net_real/tls/certificate.h"
 #include "net_real/tls/tls_name.h"
 
@@ -30,8 +31,8 @@ constexpr const char* kReplicaPrefix = "replica-";
 // Empty if there is none.
 std::string ReadMode(const std::string& place) {
   std::string text;
-  if (ReadTextFile(place + "/mode", kModeBytesMax, &text).has_value()) return "";
-  return text.substr(0, text.find('\n'));
+  if (net_real::ReadTextFile(place + "/mode", kModeBytesMax, &text).has_value()) return "";
+  return std::string(net_real::Trimmed(text));
 }
 
 // Needs no room if it is there already.

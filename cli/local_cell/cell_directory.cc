@@ -11,12 +11,13 @@
 #include <filesystem>
 #include <utility>
 
-#include "bramah/internal/command_line/input.h"
 #include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/output_file.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/local_cell/free_endpoints.h"
 #include "core/api/path.h"
 #include "net_real/base/endpoint.h"
+#include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
@@ -35,30 +36,6 @@ Failure CannotWrite(const std::string& path, const std::string& why) {
 
 Failure CannotRead(const std::string& path, const std::string& why) {
   return {net_real::kExitDirectory, "bad_directory", "cannot read " + path + ": " + why, "repair it, or pass another --dir"};
-}
-
-// Makes `text` the contents of a file that is not yet there under its final name. 0 or an errno.
-int WriteDurably(const std::string& path, const std::string& text) {
-  const int fd = open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
-  if (fd < 0) return errno;
-  int error = 0;
-  for (size_t done = 0; done < text.size() && error == 0;) {
-    const ssize_t size = write(fd, text.data() + done, text.size() - done);
-    if (size >= 0) done += static_cast<size_t>(size);
-    if (size < 0 && errno != EINTR) error = errno;
-  }
-  if (error == 0 && fsync(fd) != 0) error = errno;
-  if (close(fd) != 0 && error == 0) error = errno;
-  return error;
-}
-
-// Makes names in the directory durable. 0 or an errno.
-int SyncDirectory(const std::string& path) {
-  const int fd = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) return errno;
-  const int error = fsync(fd) == 0 ? 0 : errno;
-  close(fd);
-  return error;
 }
 
 // Reads `endpoints`, a list, or `members`, an object. What is wrong with them; empty: nothing.
@@ -196,17 +173,14 @@ std::optional<Failure> CellDirectory::Save() const {
     json["endpoints"] = plan_.Endpoints();
   }
   json["served"] = plan_.served;
-  const std::string path = path_ + "/cell.json";
-  int error = WriteDurably(path + ".tmp", JsonText(json, 2) + "\n");
-  if (error == 0 && rename((path + ".tmp").c_str(), path.c_str()) != 0) error = errno;
-  if (error == 0) error = SyncDirectory(path_);
-  if (error != 0) return CannotWrite(path, std::strerror(error));
-  return std::nullopt;
+  const std::optional<Failure> failure = WriteWholeFile(path_ + "/cell.json", JsonText(json, 2) + "\n", kModeByUmask);
+  if (!failure.has_value()) return std::nullopt;
+  return Failure{net_real::kExitDirectory, "bad_directory", failure->cause, "pass a --dir that this user may write"};
 }
 
 std::optional<Failure> CellDirectory::Load(const std::string& name, uint32_t replicas) {
   std::string text;
-  if (const auto failure = ReadTextFile(path_ + "/cell.json", kCellPlanBytesMax, &text)) {
+  if (const auto failure = net_real::ReadTextFile(path_ + "/cell.json", kCellPlanBytesMax, &text)) {
     return Failure{net_real::kExitDirectory, "bad_directory", failure->cause, "repair it, or pass a new --dir"};
   }
   CellPlan plan;

@@ -163,7 +163,7 @@ TEST_F(CellDirectoryTest, ReadsBackWhatItWrote) {
   EXPECT_EQ(members.size(), 3u);
   EXPECT_FALSE(again.plan().changed);
   EXPECT_TRUE(again.plan().served);
-  EXPECT_FALSE(fs::exists(path_ + "/cell.json.tmp"));
+  EXPECT_FALSE(fs::exists(path_ + "/cell.json.part"));
 }
 
 TEST_F(CellDirectoryTest, RemembersWhoCameAndForgetsWhoLeft) {

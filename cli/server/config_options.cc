@@ -5,10 +5,10 @@
 #include <string_view>
 #include <utility>
 
-#include "bramah/internal/command_line/input.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/base/edit_distance.h"
+#include "net_real/base/input.h"
 
 namespace bramah::cli {
 namespace {
@@ -16,6 +16,7 @@ namespace {
 using nlohmann::ordered_json;
 
 constexpr size_t kConfigBytesMax = 64 * 1024;
+constexpr size_t kProblemsMax = 20;  // with more, it is probably not a configuration at all
 
 bool IsFlag(const CLI::Option& option) { return option.get_expected_min() == 0; }
 
@@ -57,10 +58,18 @@ ConfigOptions::ConfigOptions(CLI::App& verb, Context& context) : verb_(verb), co
 void ConfigOptions::Read(const std::string& path) {
   path_ = path;
   std::string text;
-  if (const auto failure = ReadTextFile(path, kConfigBytesMax, &text)) {
+  if (const auto failure = net_real::ReadTextFile(path, kConfigBytesMax, &text)) {
     problems_.emplace(0, Failure{net_real::kExitConfig, "bad_configuration", failure->cause, failure->remedy});
+    text.clear();
   }
-  for (const ConfigLine& line : ParseConfig(text)) Take(line);
+  for (const ConfigLine& line : ParseConfig(text)) {
+    if (problems_.size() == kProblemsMax) {
+      problems_.emplace(line.number,
+                        At(line.number, "the rest was not checked", "correct the lines above, or name the right file"));
+      break;
+    }
+    Take(line);
+  }
   if (!problems_.empty()) NothingIsMissing();  // it may be what could not be read
 }
 

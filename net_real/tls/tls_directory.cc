@@ -13,6 +13,8 @@
 #include <string_view>
 #include <utility>
 
+#include "net_real/base/input.h"
+#include "net_real/base/words.h"
 #include "net_real/tls/certificate.h"
 #include "net_real/tls/pem.h"
 #include "net_real/tls/tls_context.h"
@@ -23,7 +25,6 @@ namespace {
 using std::chrono::system_clock;
 
 constexpr size_t kFileBytesMax = 1 << 20;
-constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
 constexpr std::array kModes = {TlsMode::kAccept, TlsMode::kDial, TlsMode::kRequire};
 
 struct File {
@@ -44,20 +45,12 @@ File ReadFile(const std::string& path) {
   struct stat status {};
   fstat(fd, &status);
   file.open_to_others = (status.st_mode & (S_IRWXG | S_IRWXO)) != 0;
-  std::array<char, 16 << 10> buffer;
-  ssize_t got = 0;
-  while (file.text.size() <= kFileBytesMax && (got = read(fd, buffer.data(), buffer.size())) > 0)
-    file.text.append(buffer.data(), static_cast<size_t>(got));
-  if (got < 0) file.problem = path + ": " + std::strerror(errno) + "; let this process read it";
-  if (file.text.size() > kFileBytesMax) file.problem = path + " is larger than 1 MiB; is it the right file?";
+  if (const std::optional<Failure> failure = ReadText(fd, path, kFileBytesMax, &file.text)) {
+    file.problem = failure->code == "too_large" ? path + " is larger than 1 MiB; is it the right file?"
+                                                : failure->cause + "; " + failure->remedy;
+  }
   close(fd);
-  if (file.text.starts_with(kByteOrderMark)) file.text.erase(0, kByteOrderMark.size());
   return file;
-}
-
-std::string_view Trimmed(std::string_view text) {
-  const size_t begin = text.find_first_not_of(" \t\r\n");
-  return begin == std::string_view::npos ? "" : text.substr(begin, text.find_last_not_of(" \t\r\n") - begin + 1);
 }
 
 std::optional<TlsMode> ParseMode(std::string_view word) {

@@ -1,13 +1,12 @@
 #include "bramah/internal/simulation/sim_common.h"
 
-#include <algorithm>
-
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
-#include "bramah/internal/command_line/input.h"
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
+#include "net_real/base/input.h"
 #include "sim/check/checker_ids.h"
 
 namespace bramah::cli {
@@ -73,13 +72,16 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args) {
 }
 
 void AddIgnoreFlag(CLI::App& verb, SimArgs& args) {
-  const auto refusal = [](const std::string& id) -> std::string {
-    if (!sim::IsChecker(id)) return "no checker is called '" + id + "'; see 'bramah sim checkers'";
-    return sim::MayBeIgnored(id) ? "" : "no run goes on after " + id + "; ignore another";
+  const auto set = [&args](const std::vector<std::string>& lists) {
+    args.ignored = SplitList(absl::StrJoin(lists, ","), ',');
+    for (const std::string& id : args.ignored) {
+      if (!sim::IsChecker(id))
+        throw CLI::ValidationError("--ignore", "no checker is called '" + id + "'; see 'bramah sim checkers'");
+      if (!sim::MayBeIgnored(id)) throw CLI::ValidationError("--ignore", "no run goes on after " + id + "; ignore another");
+    }
   };
-  verb.add_option("--ignore", args.ignored, "Checkers to ignore, to see whether another detects the bug")
-      ->check(refusal)
-      ->delimiter(',')
+  verb.add_option_function<std::vector<std::string>>("--ignore", set,
+                                                     "Checkers to ignore, to see whether another detects the bug")
       ->type_name("CHECKER,...");
 }
 
@@ -107,7 +109,7 @@ std::optional<Failure> LoadPlan(const Context& context, const SimArgs& args, v1:
     return std::nullopt;
   }
   std::string text;
-  if (auto failure = ReadTextFile(args.subject, kPlanBytesMax, &text)) {
+  if (auto failure = net_real::ReadTextFile(args.subject, kPlanBytesMax, &text)) {
     if (failure->exit_code != net_real::kExitIo) return failure;
     constexpr std::string_view kBegin = "cannot read ";
     if (failure->cause.starts_with(kBegin))
@@ -115,8 +117,6 @@ std::optional<Failure> LoadPlan(const Context& context, const SimArgs& args, v1:
     failure->remedy = "pass a seed or an existing plan file";
     return failure;
   }
-  // Else the first comment would never end. Strings in plans have escapes for what this changes.
-  if (text.find('\n') == std::string::npos) std::replace(text.begin(), text.end(), '\r', '\n');
   const std::string writer = VersionOfPlan(text);
   absl::StatusOr<v1::Plan> parsed = sim::ParsePlan(text);
   if (!parsed.ok()) {

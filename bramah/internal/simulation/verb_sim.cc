@@ -1,11 +1,9 @@
 // bramah sim run | replay | shrink | plan.
 #include <unistd.h>
 
-#include <cerrno>
 #include <cstdio>
-#include <cstring>
-#include <fstream>
 #include <memory>
+#include <optional>
 #include <string>
 #include <thread>
 #include <utility>
@@ -13,6 +11,7 @@
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/interrupt.h"
 #include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/output_file.h"
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/simulation/sim_common.h"
 #include "bramah/internal/simulation/sim_sweep.h"
@@ -217,16 +216,53 @@ void PrintSummary(const Replay& replay, const SimArgs& args) {
   if (replay.result.verdict != sim::Verdict::kOk) std::printf("    %s\n", ReproLine(args).c_str());
 }
 
+// The simulator's subcommands report every problem with a file as "io".
+int ReportUnwritten(const Context& context, Failure failure) {
+  failure.code = "io";
+  return Report(context, failure);
+}
+
+// Writes lines to a file in large pieces, and remembers the first error.
+class LineWriter {
+ public:
+  explicit LineWriter(const std::string& path) : failure_(file_.OpenInPlace(path)) {}
+
+  const std::optional<Failure>& failure() const { return failure_; }
+
+  void Add(const std::string& line) {
+    pending_.append(line).push_back('\n');
+    if (pending_.size() >= kPieceBytes) Flush();
+  }
+
+  const std::optional<Failure>& Finish() {
+    Flush();
+    if (!failure_.has_value()) failure_ = file_.Finish();
+    return failure_;
+  }
+
+ private:
+  static constexpr size_t kPieceBytes = 8 << 10;
+
+  void Flush() {
+    if (!failure_.has_value()) failure_ = file_.Write(pending_);
+    pending_.clear();
+  }
+
+  OutputFile file_;
+  std::optional<Failure> failure_;
+  std::string pending_;
+};
+
 int RunReplay(const Context& context, const ReplayArgs& args) {
   Replay replay;
   if (auto failure = LoadPlan(context, args.sim, &replay.plan)) return Report(context, *failure);
-  std::ofstream trace;
+  std::optional<LineWriter> trace;
   sim::RunOptions options = args.sim.run;
   options.paranoid = args.paranoid;
   options.ignored = args.sim.ignored;
   if (!args.trace.empty()) {
-    trace.open(args.trace);
-    options.trace = [&trace](const std::string& line) { trace << line << "\n"; };
+    if (const auto& failure = trace.emplace(args.trace).failure()) return ReportUnwritten(context, *failure);
+    options.trace = [&trace](const std::string& line) { trace->Add(line); };
   }
   if (!context.json) {
     options.timeline = [](Time at, const std::string& line) { std::printf("%12.6f  %s\n", Seconds(at), Escaped(line).c_str()); };
@@ -240,11 +276,7 @@ int RunReplay(const Context& context, const ReplayArgs& args) {
   } else {
     PrintSummary(replay, args.sim);
   }
-  trace.flush();
-  if (!args.trace.empty() && !trace) {
-    return Report(context,
-                  {net_real::kExitIo, "io", "cannot write trace " + args.trace, "pass a --trace FILE that can be written"});
-  }
+  if (const auto failure = trace.has_value() ? trace->Finish() : std::nullopt) return ReportUnwritten(context, *failure);
   return static_cast<int>(replay.result.verdict);
 }
 
@@ -272,12 +304,11 @@ int RunShrink(const Context& context, const ShrinkArgs& args) {
   }
   const sim::ShrinkResult shrunk = sim::Shrink(plan, before.violations[0].checker, options);
   if (options.progress != nullptr) std::fprintf(stderr, "\r\033[K");
-  std::ofstream file(args.out);
-  file << PlanFileText(shrunk.plan);
-  file.close();
-  if (!file)
-    return Report(context, {net_real::kExitIo, "io", "cannot write " + args.out + ": " + std::strerror(errno),
-                            "pass an --out FILE that can be written"});
+  OutputFile file;
+  std::optional<Failure> unwritten = file.OpenInPlace(args.out);
+  if (!unwritten.has_value()) unwritten = file.Write(PlanFileText(shrunk.plan));
+  if (!unwritten.has_value()) unwritten = file.Finish();
+  if (unwritten.has_value()) return ReportUnwritten(context, *unwritten);
   const std::string repro = ReplayLine(args.sim.program, args.out);
   if (context.json) {
     PrintJson({{"checker", shrunk.checker},

@@ -1,4 +1,4 @@
-#include "bramah/internal/command_line/input.h"
+#include "net_real/base/input.h"
 
 #include <stdlib.h>
 
@@ -7,7 +7,7 @@
 
 #include "gtest/gtest.h"
 
-namespace bramah::cli {
+namespace bramah::net_real {
 namespace {
 
 using namespace std::string_literals;
@@ -53,5 +53,12 @@ TEST(InputTest, AFileThatIsTooLargeIsNotCut) {
   std::filesystem::remove(path);
 }
 
+// /dev/zero has no end and no size.
+TEST(InputTest, EndlessInputEndsAtTheLimitOrAtAWrongMagic) {
+  std::string bytes;
+  EXPECT_EQ(ReadInputFile("/dev/zero", 1 << 20, &bytes).value().code, "too_large");
+  EXPECT_FALSE(ReadInputFile("/dev/zero", 1 << 20, &bytes, "MAGIC").has_value());
+}
+
 }  // namespace
-}  // namespace bramah::cli
+}  // namespace bramah::net_real

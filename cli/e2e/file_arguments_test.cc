@@ -1,0 +1,249 @@
+// Every FILE and DIR argument of the program against text as editors save it, a pipe, a symbolic link and a huge file.
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "cli/testing/option_table.h"
+#include "cli/testing/test_servers.h"
+#include "gtest/gtest.h"
+
+namespace bramah::cli {
+namespace {
+
+enum class FileUse { kReadsText, kReadsBytes, kWrites, kKeepsToken, kDirectory };
+
+struct FileArgument {
+  FileUse use;
+  std::string command;  // names the file or directory `x`
+  std::string sample;   // what `x` is a copy of, among those that SetUp makes
+};
+
+// A new FILE or DIR argument needs a row here.
+std::map<std::string, FileArgument> FileArguments() {
+  using enum FileUse;
+  const std::string violating = " 0 --duration 1s --durability no --held-to-always";
+  std::map<std::string, FileArgument> all = {
+      {"server --config", {kReadsText, "server --config x --print-config", "config"}},
+      {"batch file", {kReadsText, "batch x", "batch"}},
+      {"cert show FILE", {kReadsText, "cert show x", "ca/ca.pem"}},
+      {"sim plan subject", {kReadsText, "sim plan x", "plan"}},
+      {"sim replay subject", {kReadsText, "sim replay x", "plan"}},
+      {"sim shrink subject", {kReadsText, "sim shrink x --out out --budget 1ms", "plan"}},
+      {"snapshot info FILE", {kReadsBytes, "snapshot info x", "backup"}},
+      {"snapshot verify FILE", {kReadsBytes, "snapshot verify x", "backup"}},
+      {"snapshot diff FIRST", {kReadsBytes, "snapshot diff x ../backup", "backup"}},
+      {"snapshot diff SECOND", {kReadsBytes, "snapshot diff ../backup x", "backup"}},
+      {"snapshot restore FILE", {kReadsBytes, "snapshot restore x --dir new --listen 127.0.0.1:1 --endpoints ''", "backup"}},
+      {"snapshot save FILE", {kWrites, "snapshot save x", ""}},
+      {"sim shrink --out", {kWrites, "sim shrink --budget 1ms --out x" + violating, ""}},
+      {"sim replay --trace", {kWrites, "sim replay --trace x" + violating, ""}},
+      {"lock --token", {kKeepsToken, "lock /ls/local/l --token x -- true", "token"}},
+      {"elect --token", {kKeepsToken, "elect /ls/local/e --value v --token x -- true", "token"}},
+      {"session --token", {kKeepsToken, "session --token x", ""}},
+      {"--tls", {kDirectory, "ls /ls/local --tls x --endpoints ''", "tls"}},
+      {"server --dir", {kDirectory, "server --cell other --id 9 --members 9=127.0.0.1:0 --dir x", "replica"}},
+      {"snapshot save --dir", {kDirectory, "snapshot save out --dir x", "replica"}},
+      {"snapshot restore --dir", {kDirectory, "snapshot restore ../backup --listen 127.0.0.1:1 --dir x", "empty"}},
+      {"log inspect DIR", {kDirectory, "log inspect x", "replica"}},
+      {"log verify DIR", {kDirectory, "log verify x", "replica"}},
+      {"cert ca DIR", {kDirectory, "cert ca x --cell solo", "empty"}},
+      {"cert replica DIR", {kDirectory, "cert replica x --id 1 --out out", "ca"}},
+      {"cert principal DIR", {kDirectory, "cert principal x bob --out out", "ca"}},
+      {"cert revoke DIR", {kDirectory, "cert revoke x ann", "ca"}},
+      {"cert replica --out", {kDirectory, "cert replica ../ca --id 1 --out x", "empty"}},
+      {"cert principal --out", {kDirectory, "cert principal ../ca ann --renew --out x", "tls"}},
+      {"cell up --dir", {kDirectory, "cell up --name other --dir x", "cell"}},
+      {"manual directory", {kDirectory, "manual x", "empty"}},
+  };
+  for (const std::string control :
+       {"status", "kill 1", "pause 1", "resume 1", "partition 1", "heal", "down", "add", "remove 1", "tls accept"})
+    all["cell " + control.substr(0, control.find(' ')) + " --dir"] = {kDirectory, "cell " + control + " --dir x", "empty"};
+  return all;
+}
+
+// Filters that save a text file in another ordinary way.
+const std::vector<std::string>& TextForms() {
+  static const std::vector<std::string> kForms = {
+      R"(sed 's/$/\r/')", R"(tr '\n' '\r')",  R"(sed '1s/^/\xef\xbb\xbf/')", R"(sed 's/$/\r/' | iconv -f UTF-8 -t UTF-16)",
+      "head -c -1",       R"(sed '$s/$/\n/')"};
+  return kForms;
+}
+
+TEST(FileArgumentTableTest, HasARowForEveryFileAndDirectoryArgument) {
+  OptionTable table;
+  std::map<std::string, FileArgument> rows = FileArguments();
+  for (const OptionRow& row : table.Rows()) {
+    const bool names_file = row.type == "FILE" || row.type == "DIR" || row.type == "SEED|PLAN";
+    EXPECT_EQ(rows.erase(row.name), names_file ? 1U : 0U) << row.name;
+  }
+  for (const auto& [name, row] : rows) ADD_FAILURE() << "there is no " << name;
+}
+
+class FileArgumentsTest : public ServersTest {
+ protected:
+  void SetUp() override {
+    ServersTest::SetUp();
+    ASSERT_NO_FATAL_FAILURE(StartOne({"--founding-wait", "0s"}));
+    const Finished made = Script(R"(set -e; cd ..
+        printf '# mine\ncell = demo\nid = 1\n' > config
+        printf '# mine\nif /ls/local/f exists\nput /ls/local/f 1\n' > batch
+        echo 'bramah session 00000000000000ff 0123456789abcdef0123456789abcdef' > token
+        mkdir empty cell
+        echo '{"cell": "demo", "endpoints": ["127.0.0.1:1"]}' > cell/cell.json
+        b put /ls/local/f 1
+        b snapshot save backup
+        b snapshot restore backup --dir replica --listen 127.0.0.1:1
+        b sim plan 0 --duration 1s --durability no --held-to-always > plan
+        b cert ca ca --cell solo
+        b cert principal ca ann --out tls
+        b cert principal ca eve --out eve
+        b cert revoke ca eve
+        cp ca/revoked tls
+        echo require > tls/mode)");
+    ASSERT_EQ(made.code, 0) << made.err;
+  }
+
+  // Runs `script` in an empty directory beside the samples. `b` is the program, with far less memory than a huge file has.
+  Finished Script(const std::string& script) {
+    const std::string work = scratch_ + "/work";
+    std::filesystem::remove_all(work);
+    std::filesystem::create_directory(work);
+    const std::string start = R"(umask 077; cd "$1"; b() { (ulimit -v 2000000; exec timeout 20 "$0" "$@"); }; )";
+    return Background({"/bin/sh", "-c", start + script, std::filesystem::absolute(BramahPath()), work}, environment_).Wait();
+  }
+
+  // The exit code and the error's code, if any, of `argument`'s command after `setup`, in which $S is the sample.
+  std::string Outcome(const FileArgument& argument, const std::string& setup) {
+    const Finished run = Script(absl::StrCat("S=../", argument.sample, "; ", setup, "\nb ", argument.command));
+    const size_t error = run.err.rfind("bramah: ");
+    return absl::StrCat(run.code, " ",
+                        run.code == 0 || error == std::string::npos ? "" : WordAfter(run.err.substr(error), "bramah: "));
+  }
+
+  // The command must fail with one line that names `x` and a remedy.
+  void ExpectRejected(const FileArgument& argument, const std::string& setup) {
+    const Finished run = Script(absl::StrCat("S=../", argument.sample, "; ", setup, "\nb ", argument.command));
+    const bool documented = run.code >= 65 && run.code <= 78 && run.code != 70;
+    const size_t last = run.err.find("bramah: ");
+    const bool one_line = last != std::string::npos && run.err.find('\n', last) == run.err.size() - 1;
+    EXPECT_TRUE(documented && one_line && run.err.find(" x") != std::string::npos)
+        << setup << "; bramah " << argument.command << ": exit " << run.code << ": " << run.err.substr(0, 300);
+  }
+
+  static std::vector<FileArgument> With(const std::vector<FileUse>& uses) {
+    std::vector<FileArgument> found;
+    for (const auto& [name, argument] : FileArguments()) {
+      if (std::find(uses.begin(), uses.end(), argument.use) != uses.end()) found.push_back(argument);
+    }
+    return found;
+  }
+
+  static std::string WithDash(const std::string& command) { return absl::StrReplaceAll(command + " ", {{" x ", " - "}}); }
+};
+
+TEST_F(FileArgumentsTest, TextIsReadAsEditorsSaveIt) {
+  for (const FileArgument& argument : With({FileUse::kReadsText, FileUse::kKeepsToken})) {
+    if (argument.sample.empty()) continue;  // `session` runs until it is stopped
+    const std::string plain = Outcome(argument, "cp $S x");
+    EXPECT_TRUE(plain == "0 " || plain == "1 ") << argument.command << ": " << plain;
+    for (const std::string& form : TextForms())
+      EXPECT_EQ(Outcome(argument, "cat $S | " + form + " > x"), plain) << argument.command << ": " << form;
+  }
+}
+
+TEST_F(FileArgumentsTest, TextInADirectoryIsReadAsEditorsSaveIt) {
+  for (const FileArgument& argument : With({FileUse::kDirectory})) {
+    if (argument.sample == "replica" || argument.sample == "empty") continue;
+    const std::string plain = Outcome(argument, "cp -r $S x");
+    for (const std::string& form : TextForms()) {
+      EXPECT_EQ(Outcome(argument, "mkdir x; for f in $(ls $S); do cat $S/$f | " + form + " > x/$f; done"), plain)
+          << argument.command << ": " << form;
+    }
+  }
+}
+
+TEST_F(FileArgumentsTest, InputMayBeALinkAPipeOrStandardInput) {
+  for (FileArgument argument : With({FileUse::kReadsText, FileUse::kReadsBytes})) {
+    const std::string plain = Outcome(argument, "cp $S x");
+    EXPECT_EQ(Outcome(argument, "cp $S real; ln -s real x"), plain) << argument.command;
+    EXPECT_EQ(Outcome(argument, "mkfifo x; timeout 20 cp $S x &"), plain) << argument.command;
+    argument.command = WithDash(argument.command);
+    EXPECT_EQ(Outcome(argument, "exec < $S"), plain) << argument.command;
+    EXPECT_FALSE(std::filesystem::exists(scratch_ + "/work/bramah-restores.txt")) << argument.command;
+  }
+}
+
+// Only the beginning is compared, because each backup has another log position.
+TEST_F(FileArgumentsTest, OutputGoesThroughALinkAPipeOrStandardOutput) {
+  for (const FileArgument& argument : With({FileUse::kWrites})) {
+    const std::string run = "b " + argument.command + " > said; ";
+    const std::string plain = Script(run + "head -c 8 x").out;
+    EXPECT_EQ(plain.size(), 8U) << argument.command;
+    for (const std::string& script : {"echo old > real; ln -s real x; " + run + "test -L x", "ln -s real x; " + run + "test -L x",
+                                      "mkfifo x; exec 3<> x; cat x > real 3>&- & " + run + "exec 3>&-; wait; test -p x",
+                                      "truncate -s 20G x; " + run + "mv x real; test $(stat -c %s real) -lt 1000000",
+                                      "b " + WithDash(argument.command) + "| cat > real; test ! -e ./-"}) {
+      EXPECT_EQ(Script(script + " && head -c 8 real").out, plain) << script;
+    }
+  }
+}
+
+TEST_F(FileArgumentsTest, ADirectoryOrATokenFileMayBeALink) {
+  for (const FileArgument& argument : With({FileUse::kDirectory, FileUse::kKeepsToken})) {
+    if (argument.sample.empty()) continue;
+    EXPECT_EQ(Outcome(argument, "cp -r $S real; ln -s real x"), Outcome(argument, "cp -r $S x")) << argument.command;
+  }
+}
+
+TEST_F(FileArgumentsTest, APipeIsRejectedAsADirectoryOrATokenFile) {
+  for (const FileArgument& argument : With({FileUse::kDirectory, FileUse::kKeepsToken})) ExpectRejected(argument, "mkfifo x");
+}
+
+// One size is below the limit of a backup, and one above.
+TEST_F(FileArgumentsTest, AHugeFileIsRejectedWithoutBeingRead) {
+  for (const FileArgument& argument : With({FileUse::kReadsText, FileUse::kReadsBytes, FileUse::kKeepsToken})) {
+    for (const std::string size : {"10G", "20G"}) ExpectRejected(argument, "seq 100000 > x; truncate -s " + size + " x");
+  }
+  for (const FileArgument& argument : With({FileUse::kDirectory})) ExpectRejected(argument, "truncate -s 20G x");
+}
+
+TEST_F(FileArgumentsTest, ABackupThatDoesNotFitIntoMemoryIsRejected) {
+  ExpectRejected(FileArguments().at("snapshot info FILE"), "cp $S x; truncate -s 10G x");
+}
+
+TEST_F(FileArgumentsTest, HugeFilesInADirectoryAreRejectedWithoutBeingRead) {
+  for (const FileArgument& argument : With({FileUse::kDirectory})) {
+    if (argument.sample == "empty") continue;
+    ExpectRejected(argument,
+                   argument.sample == "replica" ? "cp -r $S x; truncate -s 20G x/snap*" : "cp -r $S x; truncate -s 20G x/*");
+  }
+}
+
+TEST_F(FileArgumentsTest, ANumberWithALineEndGetsARemedyThatNamesIt) {
+  for (const std::string add : {"b add /ls/local/n 1", "echo 'add /ls/local/n 1' | b batch"}) {
+    const Finished run = Script("echo 7 | b put /ls/local/n; " + add);
+    EXPECT_EQ(run.code, 65);
+    EXPECT_NE(run.err.find("line end"), std::string::npos) << run.err;
+  }
+}
+
+TEST_F(FileArgumentsTest, RestoreDoesNotAdviseStoppingTheReplicaInItsDirectory) {
+  const Finished run = Script("b snapshot restore ../backup --dir ../1 --listen 127.0.0.1:1");
+  EXPECT_EQ(run.code, 73);
+  EXPECT_TRUE(run.err.ends_with("; name an empty directory\n")) << run.err;
+}
+
+TEST_F(FileArgumentsTest, RestoreAsksForAnIdAfterTheGreatest) {
+  const Finished run = Script(R"(b snapshot restore ../backup --dir last --id 4294967295 --listen 127.0.0.1:1
+      b snapshot save last.backup --dir last
+      b snapshot restore last.backup --dir next --listen 127.0.0.1:1)");
+  EXPECT_EQ(run.code, 64);
+  EXPECT_NE(run.err.find("there is no greater id; pass an --id"), std::string::npos) << run.err;
+}
+
+}  // namespace
+}  // namespace bramah::cli
