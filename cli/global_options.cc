@@ -10,10 +10,12 @@
 #include <string_view>
 #include <utility>
 
+#include "bramah/internal/command_line/option_types.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/base/edit_distance.h"
 #include "core/api/path.h"
 #include "net_real/base/endpoint.h"
+#include "net_real/base/words.h"
 
 namespace bramah::cli {
 namespace {
@@ -43,11 +45,9 @@ std::string SetTimeout(const std::string& text, Context& context) {
 }
 
 std::string SetEndpoints(const std::string& text, Context& context) {
-  context.endpoints = SplitList(text, ',');
-  for (const std::string& endpoint : context.endpoints) {
-    if (!net_real::ParseEndpoint(endpoint).has_value()) return "'" + endpoint + "' is not host:port";
-  }
-  return "";
+  const net_real::EndpointList list = net_real::ParseEndpointList(text);
+  context.endpoints = list.endpoints;
+  return list.malformed.empty() ? "" : "'" + list.malformed + "' is not host:port";
 }
 
 std::string SetPrincipal(const std::string& name, Context& context) {
@@ -93,9 +93,11 @@ void GlobalOptions::Add(CLI::App& app, const std::string& flags, const std::stri
 
 std::optional<Failure> GlobalOptions::ReadEnvironment() const {
   for (const Setting& setting : settings_) {
-    const char* const text = std::getenv(setting.variable.c_str());
-    if (text == nullptr || *text == '\0' || setting.option->count() > 0) continue;
-    const std::string problem = setting.set(text);
+    const char* const value = std::getenv(setting.variable.c_str());
+    if (value == nullptr || net_real::Trimmed(value).empty() || setting.option->count() > 0) continue;
+    std::string text = value;
+    std::string problem = Canonicalize(*setting.option, text);
+    if (problem.empty()) problem = setting.set(text);
     if (!problem.empty()) return UsageFailure(setting.variable + ": " + problem, "set that variable right, or unset it");
   }
   return std::nullopt;
@@ -105,7 +107,7 @@ std::optional<Failure> GlobalOptions::ReadEnvironment() const {
 void GlobalOptions::WarnOfPlaintext(const Context& context) const {
   if (plaintext_) setenv("BRAMAH_PLAINTEXT", "1", 1);  // for the commands that this one runs
   const char* const accepted = std::getenv("BRAMAH_PLAINTEXT");
-  if (context.tls != nullptr || context.json || (accepted != nullptr && std::string_view(accepted) == "1")) return;
+  if (context.tls != nullptr || context.json || (accepted != nullptr && ParseBoolean(accepted) == true)) return;
   for (const std::string& endpoint : context.endpoints) {
     const std::optional<net_real::HostPort> parsed = net_real::ParseEndpoint(endpoint);
     if (!parsed.has_value() || net_real::IsLoopback(*parsed)) continue;

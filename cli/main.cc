@@ -7,7 +7,6 @@
 #include <exception>
 #include <iostream>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "CLI/App.hpp"
@@ -29,7 +28,7 @@ namespace bramah::cli {
 namespace {
 
 constexpr const char* kFooter =
-    "Paths are /ls/<cell>/... or /ls/local/... (the cell at the endpoints). Durations: 500ms, 5s, 1m30s.\n"
+    "Paths are /ls/<cell>/... or /ls/local/... (the cell at the endpoints). Durations: 500ms, 1.5s, 1m30s.\n"
     "An error is one line on stderr, `bramah: CODE: cause; remedy`, or {\"error\":{code,message,remedy}} with -o json.\n"
     "JSON is UTF-8: file contents that are not valid UTF-8 are base64-encoded, and other invalid bytes become U+FFFD.\n"
     "Some programs round integers above 2^53, so these also appear as strings, in fields that end in _text.\n\n"
@@ -54,10 +53,10 @@ constexpr const char* kFooter =
 // Whether errors are to be JSON, even if the command line cannot be parsed.
 bool WantsJson(const std::vector<std::string>& args) {
   const char* environment = std::getenv("BRAMAH_OUTPUT");
-  bool json = environment != nullptr && std::string_view(environment) == "json";
+  bool json = environment != nullptr && Keyword(environment) == "json";
   for (size_t i = 0; i < args.size(); ++i) {
     if (args[i] == "-ojson" || args[i] == "--output=json") json = true;
-    if ((args[i] == "-o" || args[i] == "--output") && i + 1 < args.size()) json = args[i + 1] == "json";
+    if ((args[i] == "-o" || args[i] == "--output") && i + 1 < args.size()) json = Keyword(args[i + 1]) == "json";
   }
   return json;
 }

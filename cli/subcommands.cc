@@ -1,5 +1,6 @@
 #include "cli/subcommands.h"
 
+#include "bramah/internal/command_line/option_types.h"
 #include "cli/admin/verbs.h"
 #include "cli/bench/verbs.h"
 #include "cli/cert/verbs.h"
@@ -12,20 +13,6 @@
 #include "cli/verbs.h"
 
 namespace bramah::cli {
-namespace {
-
-// The parser takes 010 for 8, -1 for a very large number and what is too large for the largest.
-void CheckNumbers(CLI::App& app) {
-  for (CLI::Option* option : app.get_options()) {
-    const std::string full = option->get_type_name();
-    const std::string type = full.substr(0, full.find(':'));  // what follows are the names of checks
-    if (type != "N" && type != "INTEGER" && type != "PPM") continue;
-    option->check([type](const std::string& text) { return ProblemOfInteger(text, type == "INTEGER"); });
-  }
-  for (CLI::App* verb : app.get_subcommands([](const CLI::App*) { return true; })) CheckNumbers(*verb);
-}
-
-}  // namespace
 
 void AddSubcommands(CLI::App& app, Context& context) {
   AddServerVerb(app, context);
@@ -47,7 +34,7 @@ void AddSubcommands(CLI::App& app, Context& context) {
   AddLogVerbs(app, context);
   AddSimVerbs(app, context);
   AddManualVerb(app, context);
-  CheckNumbers(app);
+  ApplyOptionTypes(app);
 }
 
 }  // namespace bramah::cli

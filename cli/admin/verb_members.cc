@@ -17,6 +17,7 @@
 #include "cli/client/seat.h"
 #include "cli/client/session.h"
 #include "core/wire/wire.pb.h"
+#include "net_real/base/endpoint.h"
 #include "net_real/query/status.h"
 #include "nlohmann/json.hpp"
 
@@ -69,17 +70,16 @@ void Print(const Context& context, const v1::Outcome& cell) {
 
 // "4=host:port"
 v1::Member ParseMember(const std::string& text) {
-  const size_t equals = text.find('=');
-  const std::optional<uint64_t> id = ParseNumber(std::string_view(text).substr(0, equals));
-  if (equals == std::string::npos || !id.has_value() || *id == 0 || *id > UINT32_MAX || equals + 1 == text.size()) {
+  const auto entry = ParseMemberEntry(text);
+  if (!entry.has_value() || !net_real::ParseEndpoint(entry->second).has_value()) {
     throw CLI::ValidationError("MEMBER", "'" + text + "' is not ID=host:port");
   }
-  if (IsWildcard(text.substr(equals + 1))) {
+  if (IsWildcard(entry->second)) {
     throw CLI::ValidationError("MEMBER", "'" + text + "' is a wildcard address, where no other machine reaches a replica");
   }
   v1::Member member;
-  member.set_id(static_cast<uint32_t>(*id));
-  member.set_endpoint(text.substr(equals + 1));
+  member.set_id(entry->first);
+  member.set_endpoint(entry->second);
   return member;
 }
 
@@ -183,7 +183,7 @@ void AddChange(CLI::App& group, Context& context, const char* name, const char* 
     verb->add_option_function<uint32_t>(
             "ID", [change](const uint32_t& id) { change->set_leaves(id); }, "Id of the replica to remove")
         ->required()
-        ->check(CLI::PositiveNumber)
+        ->check(CLI::Range(1U, UINT32_MAX))
         ->type_name("N");
   }
   if (joins) {

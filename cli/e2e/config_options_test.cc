@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_join.h"
 #include "cli/testing/test_binary.h"
 #include "gtest/gtest.h"
 #include "nlohmann/json.hpp"
@@ -180,6 +181,23 @@ TEST_F(ConfigOptionsTest, AFileThatCannotBeReadIsBadConfiguration) {
   EXPECT_EQ(std::count(missing.err.begin(), missing.err.end(), '\n'), 1);
   EXPECT_EQ(Bramah({"server", "--config", "/"}).code, 78);
   EXPECT_EQ(Bramah({"server", "--config", ""}).code, 78);
+}
+
+TEST_F(ConfigOptionsTest, AFileOfAnotherKindGetsALimitedNumberOfLines) {
+  const Finished run = Server(std::string(1000, '\n') + absl::StrJoin(std::vector<int>(1000, 7), "\n"));
+  EXPECT_EQ(run.code, 78);
+  EXPECT_EQ(std::count(run.err.begin(), run.err.end(), '\n'), 21);
+  EXPECT_NE(run.err.find(":1021: the rest was not checked; "), std::string::npos) << run.err;
+}
+
+TEST_F(ConfigOptionsTest, PrintingWarnsIfNoReplicaWouldStart) {
+  for (const char* text :
+       {"id = 5\nmembers = 1=127.0.0.1:1", "members = 1=http://127.0.0.1:1", "listen = 7001", "metrics = 9100"}) {
+    const Finished run = Server(text, {"--print-config"});
+    EXPECT_EQ(run.code, 0) << text;
+    EXPECT_TRUE(run.err.starts_with("bramah: warning: a replica would not start: " + path_ + ":1: ")) << run.err;
+  }
+  EXPECT_EQ(Server("members = 2=127.0.0.1:1", {"--print-config"}).err, "");
 }
 
 TEST_F(ConfigOptionsTest, ProgramsGetAllProblemsInOneObject) {

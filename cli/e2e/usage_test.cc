@@ -85,6 +85,7 @@ INSTANTIATE_TEST_SUITE_P(
         Case{{"ls", "/ls/local"}, 78, "bramah: no_endpoints: "}, Case{{"session"}, 78, "bramah: no_endpoints: "},
         Case{{"batch", "/dev/null"}, 64, "bramah: bad_batch: nothing is to be done; "},
         Case{{"batch", "no-such-file"}, 74, "bramah: io: cannot read no-such-file: No such file or directory; "},
+        Case{{"batch", "script\r"}, 74, "bramah: io: cannot read script\\r: No such file or directory; "},
         Case{{"batch", "/"}, 74, "bramah: io: cannot read /: Is a directory; "},
         Case{{"add", "/ls/local/n", "010"}, 64, "bramah: usage: delta: '010' begins with a zero, "},
         Case{{"add", "/ls/local/n", ""}, 64, "bramah: usage: delta: '' is no decimal integer; "},

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <sstream>
 #include <utility>
 
 #include "bramah/internal/command_line/shell_word.h"
+#include "bramah/internal/command_line/text.h"
 
 namespace bramah::cli {
 
@@ -29,15 +29,10 @@ const char* const kBatchGrammar =
 
 namespace {
 
+constexpr std::array<std::string_view, 6> kLineWords = {"if", "put", "add", "create", "mkdir", "rm"};
+
 Failure Malformed(uint64_t number, const std::string& what, const std::string& remedy = "see 'bramah batch --help'") {
   return {net_real::kExitUsage, "bad_batch", "line " + std::to_string(number) + ": " + what, remedy};
-}
-
-// Blanks behind it are nothing that anybody wrote on purpose.
-std::optional<int64_t> NumberIn(std::string_view text) {
-  std::istringstream in{std::string(text.substr(0, text.find_last_not_of(" \t") + 1))};
-  int64_t number = 0;
-  return in >> number && in.eof() ? std::optional(number) : std::nullopt;
 }
 
 // The first word of `text`, which loses it and the blanks behind it.
@@ -69,9 +64,6 @@ std::string FalseBlankIn(std::string_view word) {
 
 // `text` in lines, without their ends. Editors save either kind of line end, and the values must not show which.
 std::optional<Failure> SplitLines(std::string_view text, std::vector<std::string_view>* lines) {
-  const bool only_returns = text.find('\n') == std::string_view::npos;
-  if (only_returns && text.find('\r') < text.size() - 1)
-    return Malformed(1, "carriage returns without line feeds", "save the file with line ends as Unix or Windows have them");
   std::optional<bool> windows;  // as of the first line that has ended
   while (!text.empty()) {
     const size_t end = std::min(text.find('\n'), text.size());
@@ -131,7 +123,7 @@ class LineReader {
     }
     if (what == "absent") guard.set_path(line_.target.path);
     if ((what == "exists" || what == "absent") && rest_.empty()) return std::nullopt;
-    const std::optional<int64_t> number = NumberIn(rest_);
+    const std::optional<int64_t> number = ParseInteger(rest_);
     guard.set_compare(true);
     guard.set_generation(static_cast<uint64_t>(number.value_or(0)));
     return what == "generation" && number.value_or(-1) >= 0 ? std::nullopt : Unexpected("if");
@@ -148,7 +140,7 @@ class LineReader {
     if (word == "put" || word == "create") return ReadValue(&change);
     if (word == "rm") change.set_kind(v1::DELETE);
     if ((word == "rm" || word == "mkdir") && rest_.empty()) return std::nullopt;
-    const std::optional<int64_t> number = NumberIn(rest_);
+    const std::optional<int64_t> number = ParseInteger(rest_);
     change.set_kind(v1::ADD);
     change.set_delta(number.value_or(0));
     return word == "add" && number.has_value() ? std::nullopt : Unexpected(word);
@@ -208,6 +200,11 @@ std::optional<Failure> ParseBatch(std::string_view text, BatchScript* script) {
     if (word == "else" && line.empty() && changes == &script->parts) {
       changes = &script->otherwise;
       continue;
+    }
+    if (std::find(kLineWords.begin(), kLineWords.end(), word) == kLineWords.end() && FalseBlankIn(word).empty()) {
+      return Malformed(
+          i + 1, word == "else" ? "'else' stands alone on its line, and only once" : "'" + std::string(word) + "' is unknown",
+          "begin a line with if, put, add, create, mkdir or rm");
     }
     LineReader reader(i + 1, line);
     if (auto failure = reader.ReadPath(word)) return failure;

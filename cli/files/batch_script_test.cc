@@ -97,13 +97,12 @@ TEST(BatchScriptTest, LineEndsAreNoPartOfValues) {
   EXPECT_EQ(Parse("put /ls/l/a one\nput /ls/l/b two\r\n"), "bad_batch: line 2: ends with a carriage return, unlike those before");
   EXPECT_EQ(Parse("put /ls/l/a one\r\nput /ls/l/b two\n"),
             "bad_batch: line 2: ends without a carriage return, unlike those before");
-  EXPECT_EQ(Parse("put /ls/l/a one\rput /ls/l/b two"), "bad_batch: line 1: carriage returns without line feeds");
 }
 
 TEST(BatchScriptTest, RefusesWhatIsNoBatch) {
   for (const char* text : {"", "\n \n", "# put /ls/l/a x"}) EXPECT_EQ(Parse(text), "bad_batch: nothing is to be done") << text;
   EXPECT_EQ(Parse("put"), "bad_batch: line 1: 'put' names no path");
-  EXPECT_EQ(Parse("frob /ls/l/a"), "bad_batch: line 1: 'frob' cannot be followed by that");
+  EXPECT_EQ(Parse("frob /ls/l/a"), "bad_batch: line 1: 'frob' is unknown");
   EXPECT_EQ(Parse("add /ls/l/a many"), "bad_batch: line 1: 'add' cannot be followed by that");
   EXPECT_EQ(Parse("else\nif /ls/l/a exists"), "bad_batch: line 2: a guard behind 'else'");
   EXPECT_EQ(Parse("rm /tmp"), "bad_path: line 1: '/tmp' is no path");

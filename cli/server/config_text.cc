@@ -5,37 +5,59 @@
 
 #include "CLI/App.hpp"
 #include "CLI/Config.hpp"
+#include "absl/strings/str_replace.h"
 #include "bramah/internal/command_line/text.h"
+#include "net_real/base/words.h"
 
 namespace bramah::cli {
 namespace {
 
+constexpr size_t kQuotedBytesMax = 200;  // of a line in a message
+
+std::string TrimmedCopy(std::string_view text) { return std::string(net_real::Trimmed(text)); }
+
 // The line without comment and outer blanks. The parser would end a value at any '#', in quotes too, and "/data/#1" would be
 // another directory.
-std::string Uncommented(const std::string& line) {
+std::string Uncommented(std::string_view line) {
   char quote = '\0';
   size_t end = 0;
+  const auto follows_blank_or = [&](std::string_view signs) {
+    return end == 0 || signs.find(line[end - 1]) != std::string_view::npos ||
+           net_real::TrimmedRight(line.substr(0, end)).size() < end;
+  };
   for (; end < line.size(); ++end) {
     const char c = line[end];
-    const char before = end == 0 ? ' ' : line[end - 1];
     if (quote != '\0') {
       if (c == quote) quote = '\0';
-    } else if (c == '#' && std::string_view(" \t\"'").find(before) != std::string_view::npos) {
+    } else if (c == '#' && follows_blank_or("\"'")) {
       break;
-    } else if ((c == '"' || c == '\'') && std::string_view(" \t=[,").find(before) != std::string_view::npos) {
+    } else if ((c == '"' || c == '\'') && follows_blank_or("=[,")) {
       quote = c;
     }
   }
-  return CLI::detail::trim_copy(line.substr(0, end));
+  return TrimmedCopy(line.substr(0, end));
 }
 
+// An IPv6 address is put in quotes, or its bracket would begin a list.
 std::string ValueIn(const std::string& line) {
   const size_t equals = line.find('=');
-  return equals == std::string::npos ? "" : CLI::detail::trim_copy(line.substr(equals + 1));
+  const std::string value = equals == std::string::npos ? "" : TrimmedCopy(line.substr(equals + 1));
+  const size_t bracket = value.find_first_of("[]", 1);
+  const bool address = value.starts_with('[') && bracket != std::string::npos && value.compare(bracket, 2, "]:") == 0;
+  return address ? '"' + value + '"' : value;
+}
+
+// As the option is called, also if it was copied with its dashes or written like a variable.
+std::string KeyIn(const std::string& line) {
+  const std::string key = absl::StrReplaceAll(Keyword(line.substr(0, line.find('='))), {{"_", "-"}});
+  return key.starts_with("--") ? key.substr(2) : key;
 }
 
 std::string ProblemOfValue(const std::string& value) {
   if (value.empty()) return "there is no value";
+  for (const char* typographic : {"\u2018", "\u201c", "\u201e"}) {
+    if (value.starts_with(typographic)) return value + " begins with a typographic quote, which would be part of the value";
+  }
   const char last = value[0] == '[' ? ']' : value[0];
   if (last != ']' && last != '"' && last != '\'') return "";
   if (value.size() > 1 && value.back() == last) return "";
@@ -47,10 +69,10 @@ ConfigLine ParseLine(const std::string& line, size_t number) {
   // Comments are gone already. Outside of [] the parser splits values too, at blanks and commas, unless lists have signs of their
   // own; this end no line has.
   format.comment('\n')->arrayBounds('[', '\n');
-  std::istringstream stream(line);
+  std::istringstream stream(KeyIn(line) + " = " + ValueIn(line));
   const std::vector<CLI::ConfigItem> items = format.from_config(stream);
   if (items.size() != 1 || line.find('=') == std::string::npos || items[0].name.empty())
-    return {number, "", "", "'" + line + "' is no KEY = VALUE"};
+    return {number, "", "", "'" + line.substr(0, kQuotedBytesMax) + "' is no KEY = VALUE"};
   std::string value;
   for (const std::string& part : items[0].inputs) value += (value.empty() || part.empty() ? "" : ",") + part;
   return {number, items[0].fullname(), value, ProblemOfValue(ValueIn(line))};
@@ -60,14 +82,16 @@ ConfigLine ParseLine(const std::string& line, size_t number) {
 
 std::vector<ConfigLine> ParseConfig(const std::string& text) {
   std::vector<ConfigLine> found;
-  std::istringstream lines(text);
+  std::istringstream lines(absl::StrReplaceAll(text, {{"\r\n", "\n"}, {"\r", "\n"}}));
   size_t number = 0;
   for (std::string raw; std::getline(lines, raw);) {
     const size_t first = ++number;
     std::string line = Uncommented(raw);
     const bool goes_on = ValueIn(line).starts_with('[') && (line.ends_with('[') || line.ends_with(','));
     while (goes_on && !line.ends_with(']') && std::getline(lines, raw)) {
-      line += Uncommented(raw);
+      const std::string more = Uncommented(raw);
+      const bool lacks_comma = !line.ends_with('[') && !line.ends_with(',') && more.find_first_not_of(",]") == 0;
+      line += (lacks_comma ? "," : "") + more;
       ++number;
     }
     if (!line.empty() && line[0] != ';') found.push_back(ParseLine(line, first));
@@ -76,7 +100,7 @@ std::vector<ConfigLine> ParseConfig(const std::string& text) {
 }
 
 std::string ConfigValue(const std::string& value) {
-  if (value == "true" || value == "false" || ProblemOfInteger(value, true).empty()) return value;
+  if (value == "true" || value == "false" || value == std::to_string(ParseInteger(value).value_or(0))) return value;
   const char quote = value.find_first_of("\"\\") == std::string::npos ? '"' : '\'';
   return quote + value + quote;
 }

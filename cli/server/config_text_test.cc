@@ -40,8 +40,12 @@ TEST(ConfigTextTest, AListMayGoOverSeveralLines) {
 
 TEST(ConfigTextTest, WhatCannotBeReadIsAProblemOfItsLineOnly) {
   EXPECT_EQ(ParsedConfig("id\n[server]\nheartbeat: 5ms\ncell =\n= 1\nid = 1"), "1 !\n2 !\n3 !\n4 cell!\n5 !\n6 id=1\n");
-  EXPECT_EQ(ParsedConfig("cell = \"demo\nlisten = [::1]:7001\ndir = \"a\" b\nid = 1"), "1 cell!\n2 listen!\n3 dir!\n4 id=1\n");
+  EXPECT_EQ(ParsedConfig("cell = \"demo\nlisten = [::1\ndir = \"a\" b\nid = 1"), "1 cell!\n2 listen!\n3 dir!\n4 id=1\n");
   EXPECT_EQ(ParsedConfig("members = [\n1=a:1"), "1 members!\n");
+}
+
+TEST(ConfigTextTest, TypographicQuotesAreNotTakenForPartOfAName) {
+  EXPECT_EQ(ParsedConfig("cell = \u201cdemo\u201d"), "1 cell!\n");
 }
 
 TEST(ConfigTextTest, AValueComesBackAsItWasWritten) {

@@ -11,7 +11,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_split.h"
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
@@ -27,6 +26,7 @@
 #include "cli/server/verbs.h"
 #include "core/api/path.h"
 #include "net_real/base/clock.h"
+#include "net_real/base/endpoint.h"
 #include "net_real/server.h"
 
 namespace bramah::cli {
@@ -38,10 +38,8 @@ const std::map<std::string, Durability> kDurabilities = {
 void SetMembers(net_real::ServerOptions& options, const std::string& text) {
   options.members.clear();
   for (const std::string& member : SplitList(text, ',')) {
-    const size_t equals = member.find('=');
-    const std::optional<uint64_t> id = ParseNumber(std::string_view(member).substr(0, equals));
-    const bool good = equals != std::string::npos && id.has_value() && *id > 0 && *id <= UINT32_MAX;
-    if (!good || !options.members.emplace(static_cast<uint32_t>(*id), member.substr(equals + 1)).second) {
+    const auto entry = ParseMemberEntry(member);
+    if (!entry.has_value() || !options.members.insert(*entry).second) {
       throw CLI::ValidationError("--members", "'" + member + "' is not ID=host:port with a new ID");
     }
   }
@@ -55,9 +53,7 @@ std::string Principal(const char* option, const std::string& name) {
 
 std::vector<std::string> Principals(const char* option, const std::string& text) {
   std::vector<std::string> names;
-  for (const absl::string_view name : absl::StrSplit(text, absl::ByAnyChar(", \t"), absl::SkipEmpty())) {
-    names.push_back(Principal(option, std::string(name)));
-  }
+  for (const std::string& name : SplitList(text, ',')) names.push_back(Principal(option, name));
   if (names.empty()) throw CLI::ValidationError(option, "the list is empty");
   return names;
 }
@@ -148,6 +144,16 @@ int RunServer(const Context& context, net_real::ServerOptions options, const std
   return ErrorOutputTakesMore(kSecond) ? Report(context, *failure) : failure->exit_code;
 }
 
+// Why a replica would not start with a printed configuration. A file that replicas share may lack the directory and the id.
+std::optional<Failure> ProblemOfPrinted(net_real::ServerOptions options, const Outlook& outlook) {
+  if (!outlook.metrics.empty() && !net_real::ParseEndpoint(outlook.metrics).has_value())
+    return UsageFailure("'" + outlook.metrics + "' is no endpoint", "write --metrics host:port");
+  if (options.members.empty() && options.listen.empty()) return std::nullopt;
+  if (options.directory.empty()) options.directory = ".";
+  if (options.id == 0) options.id = options.members.empty() ? 1 : options.members.begin()->first;
+  return net_real::Validate(options);
+}
+
 }  // namespace
 
 void AddServerVerb(CLI::App& app, Context& context) {
@@ -228,7 +234,14 @@ void AddServerVerb(CLI::App& app, Context& context) {
     context.json |= outlook->LogsJson();  // the line that says why it stopped, too
     context.run = [config, options, join, outlook, partition_fd, &context] {
       options->tls = context.tls_directory;
-      if (const auto code = config->Finish(net_real::ProblemsOfTimes(*options))) return *code;
+      if (const auto code = config->Finish(net_real::ProblemsOfTimes(*options))) {
+        if (const auto problem = *code == net_real::kExitOk ? ProblemOfPrinted(*options, *outlook) : std::nullopt)
+          Warn(context, "a replica would not start: " + config->Located(*problem).cause, problem->remedy);
+        return *code;
+      }
+      if (const std::string malformed = net_real::ParseEndpointList(*join).malformed; !malformed.empty())
+        Warn(context, "--join: '" + malformed + "' is not host:port",
+             "correct it in the 'members add' command that the log shows");
       if (const auto failure = net_real::Validate(*options)) return Report(context, config->Located(*failure));
       return RunServer(context, *options, *join, *partition_fd, *outlook);
     };

@@ -2,6 +2,7 @@
 #include <editline/readline.h>
 #include <unistd.h>
 
+#include <climits>
 #include <clocale>
 #include <cstdlib>
 #include <iostream>
@@ -59,7 +60,7 @@ int main(int argc, char** argv) {
     Run<gikv::ViewServer>();
   });
   CLI::App* const store = app.add_subcommand("store", "Run a store, which holds a worker's records");
-  store->add_option("worker", worker, "Worker id")->required()->check(CLI::PositiveNumber);
+  store->add_option("worker", worker, "Worker id")->required()->check(CLI::Range(1, INT_MAX));
   store->callback([&] { Run<gikv::Store>(worker); });
   CLI11_PARSE(app, argc, argv);
   if (app.get_subcommands().empty()) Converse();

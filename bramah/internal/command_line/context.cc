@@ -4,16 +4,20 @@
 #include <cstdlib>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
+#include "net_real/base/words.h"
 
 namespace bramah::cli {
 namespace {
 
 void PrintLine(const Context& context, const std::string& kind, const std::string& code, const std::string& cause,
                const std::string& remedy) {
-  std::string line = "bramah: " + code + ": " + OneLine(cause) + "; " + OneLine(remedy);
-  if (context.json) line = JsonText({{kind, {{"code", code}, {"message", OneLine(cause)}, {"remedy", OneLine(remedy)}}}});
+  // A carriage return at the end of a name is often the cause itself, and OneLine would show it as a space.
+  const std::string message = OneLine(absl::StrReplaceAll(cause, {{"\r", "\\r"}}));
+  std::string line = "bramah: " + code + ": " + message + "; " + OneLine(remedy);
+  if (context.json) line = JsonText({{kind, {{"code", code}, {"message", message}, {"remedy", OneLine(remedy)}}}});
   std::fflush(stdout);
   std::fprintf(stderr, "%s\n", line.c_str());
 }
@@ -39,7 +43,7 @@ std::optional<Failure> OpenTls(Context& context) {
   auto tls = std::make_shared<net_real::TlsDirectory>();
   if (auto failure = tls->Open(context.tls_directory, {})) return failure;
   const std::string& proven = tls->current().self.principal;
-  if (context.principal_given && context.principal != proven) {
+  if (context.principal_given && context.principal != net_real::Trimmed(proven)) {
     return UsageFailure("the principal '" + context.principal + "' is not the one of the certificate, '" + proven + "'",
                         "leave out --principal and BRAMAH_PRINCIPAL, or name another directory by --tls");
   }
@@ -55,8 +59,7 @@ Failure UsageFailure(std::string cause, std::string remedy) {
 CLI::Option* AddDuration(CLI::App& app, const std::string& name, Duration* value, const std::string& help,
                          bool may_be_zero, Duration longest) {
   const auto set = [name, value, may_be_zero, longest](const std::string& text) {
-    const bool none = may_be_zero && (text == "0" || text == "0s");
-    const std::string problem = none ? "" : ProblemOfDuration(text, longest);
+    const std::string problem = ProblemOfDuration(text, longest, may_be_zero);
     if (!problem.empty()) throw CLI::ValidationError(name, problem);
     *value = ParseDuration(text).value_or(0);
   };

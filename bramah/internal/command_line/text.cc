@@ -5,6 +5,13 @@
 #include <charconv>
 #include <cstdio>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_replace.h"
+#include "absl/time/time.h"
+#include "net_real/base/words.h"
+
 namespace bramah::cli {
 namespace {
 
@@ -12,20 +19,9 @@ struct Unit {
   std::string_view name;
   Duration length;
 };
-// Largest first; "ms" before "m" and "s" when reading.
+// Largest first.
 constexpr std::array<Unit, 6> kUnits = {
     {{"h", 3600 * kSecond}, {"m", 60 * kSecond}, {"s", kSecond}, {"ms", kMillisecond}, {"us", kMicrosecond}, {"ns", 1}}};
-
-std::string_view TakeWhile(std::string_view& text, bool (*test)(char)) {
-  size_t size = 0;
-  while (size < text.size() && test(text[size])) ++size;
-  const std::string_view taken = text.substr(0, size);
-  text.remove_prefix(size);
-  return taken;
-}
-
-bool IsDigit(char c) { return c >= '0' && c <= '9'; }
-bool IsLetter(char c) { return c >= 'a' && c <= 'z'; }
 
 struct Character {
   uint32_t value = 0;
@@ -60,24 +56,38 @@ bool ActsOnTerminals(uint32_t value) {
          (value >= 0x2066 && value <= 0x2069);
 }
 
-// The value of a well-formed duration, whatever its range; kNever if it is above kDurationMax.
+// The value of a well-formed duration, whatever its range; it saturates at the limits of Duration.
 std::optional<Duration> ReadDuration(std::string_view text) {
-  Duration total = 0;
-  if (text.empty()) return std::nullopt;
-  while (!text.empty()) {
-    const std::string_view digits = TakeWhile(text, IsDigit);
-    const std::string_view name = TakeWhile(text, IsLetter);
-    Duration unit = 0;
-    for (const Unit& known : kUnits) {
-      if (known.name == name) unit = known.length;
-    }
-    if (unit == 0 || digits.empty()) return std::nullopt;
-    int64_t count = 0;
-    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), count);
-    const bool too_long = total == kNever || error != std::errc() || count > (kDurationMax - total) / unit;
-    total = too_long ? kNever : total + count * unit;
-  }
-  return total;
+  std::string plain = Keyword(text);
+  absl::StrReplaceAll({{"seconds", "s"}, {"second", "s"}, {"secs", "s"}, {"sec", "s"}, {"minutes", "m"}, {"minute", "m"},
+                       {"mins", "m"}, {"min", "m"}, {"hours", "h"}, {"hour", "h"}, {"\u00b5", "u"}, {"\u03bc", "u"}},
+                      &plain);
+  // Only beside a unit: "1 5s" is not 15s.
+  absl::StrReplaceAll({{" h", "h"}, {" m", "m"}, {" s", "s"}, {" u", "u"}, {" n", "n"}}, &plain);
+  absl::StrReplaceAll({{"h ", "h"}, {"m ", "m"}, {"s ", "s"}}, &plain);
+  absl::Duration value;
+  return absl::ParseDuration(plain, &value) ? std::optional(absl::ToInt64Nanoseconds(value)) : std::nullopt;
+}
+
+struct WrittenInteger {
+  bool negative = false;
+  std::optional<uint64_t> magnitude;  // nothing: more than 64 bits
+  bool differs_in_octal = false;
+};
+
+std::optional<WrittenInteger> ReadInteger(std::string_view text) {
+  text = net_real::Trimmed(text);
+  WrittenInteger integer;
+  integer.negative = text.starts_with('-');
+  if (integer.negative || text.starts_with('+')) text.remove_prefix(1);
+  const bool hex = text.starts_with("0x") || text.starts_with("0X");
+  if (hex) text.remove_prefix(2);
+  uint64_t value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value, hex ? 16 : 10);
+  if (error == std::errc::invalid_argument || end != text.data() + text.size()) return std::nullopt;
+  if (error == std::errc()) integer.magnitude = value;
+  integer.differs_in_octal = !hex && text[0] == '0' && value >= 8 && text.find_first_of("89") == std::string_view::npos;
+  return integer;
 }
 
 }  // namespace
@@ -86,11 +96,11 @@ std::optional<Duration> ParseDuration(std::string_view text) {
   return ProblemOfDuration(text).empty() ? ReadDuration(text) : std::nullopt;
 }
 
-std::string ProblemOfDuration(std::string_view text, Duration longest) {
+std::string ProblemOfDuration(std::string_view text, Duration longest, bool may_be_zero) {
   const std::optional<Duration> value = ReadDuration(text);
   const std::string quoted = "'" + std::string(text) + "'";
   if (!value.has_value()) return quoted + " is no duration such as 500ms, 5s or 1m";
-  if (*value == 0) return quoted + " is not above zero";
+  if (*value < (may_be_zero ? 0 : 1)) return quoted + (may_be_zero ? " is less than 0" : " is not above zero");
   return *value > longest ? quoted + " is more than the " + FormatDuration(longest) + " allowed" : "";
 }
 
@@ -106,25 +116,25 @@ std::string FormatDuration(Duration duration) {
   return text;
 }
 
-std::string ProblemOfInteger(const std::string& text, bool may_be_negative) {
-  int64_t value = 0;
-  const char* const last = text.data() + text.size();
-  const auto [end, error] = std::from_chars(text.data(), last, value);
-  if (error == std::errc::result_out_of_range) return "'" + text + "' does not fit into 64 bits";
-  if (error != std::errc() || end != last) return "'" + text + "' is no decimal integer";
-  if (value < 0 && !may_be_negative) return "'" + text + "' is less than 0";
-  const size_t digits = text[0] == '-' ? 1 : 0;
-  if (text[digits] == '0' && text.size() > digits + 1) return "'" + text + "' begins with a zero, which others take for octal";
-  return "";
+std::optional<int64_t> ParseInteger(std::string_view text) {
+  const WrittenInteger integer = ReadInteger(text).value_or(WrittenInteger());
+  const uint64_t largest = uint64_t{INT64_MAX} + (integer.negative ? 1 : 0);
+  if (!integer.magnitude.has_value() || *integer.magnitude > largest) return std::nullopt;
+  return static_cast<int64_t>(integer.negative ? 0 - *integer.magnitude : *integer.magnitude);
 }
 
 std::optional<uint64_t> ParseNumber(std::string_view text) {
-  const bool hex = text.starts_with("0x") || text.starts_with("0X");
-  if (hex) text.remove_prefix(2);
-  uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value, hex ? 16 : 10);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
+  const WrittenInteger integer = ReadInteger(text).value_or(WrittenInteger());
+  return integer.negative ? std::nullopt : integer.magnitude;
+}
+
+std::string ProblemOfInteger(const std::string& text, bool may_be_negative) {
+  const std::optional<WrittenInteger> integer = ReadInteger(text);
+  if (!integer.has_value()) return "'" + text + "' is no decimal integer";
+  const std::optional<int64_t> value = ParseInteger(text);
+  if (!value.has_value()) return "'" + text + "' does not fit into 64 bits";
+  if (*value < 0 && !may_be_negative) return "'" + text + "' is less than 0";
+  return integer->differs_in_octal ? "'" + text + "' begins with a zero, which others take for octal" : "";
 }
 
 std::optional<std::pair<uint64_t, uint64_t>> ParseSeedRange(std::string_view text) {
@@ -134,6 +144,24 @@ std::optional<std::pair<uint64_t, uint64_t>> ParseSeedRange(std::string_view tex
   const std::optional<uint64_t> last = ParseNumber(text.substr(dots + 2));
   if (!first.has_value() || !last.has_value() || *first >= *last) return std::nullopt;
   return std::make_pair(*first, *last);
+}
+
+std::optional<bool> ParseBoolean(std::string_view text) {
+  const std::string word = Keyword(text);
+  if (word == "on" || word == "enable" || word == "+") return true;
+  if (word == "off" || word == "disable" || word == "-") return false;
+  if (const std::optional<int64_t> number = ParseInteger(word)) return *number > 0;
+  bool value = false;
+  return absl::SimpleAtob(word, &value) ? std::optional(value) : std::nullopt;
+}
+
+std::string Keyword(std::string_view text) { return absl::AsciiStrToLower(std::string(net_real::Trimmed(text))); }
+
+std::optional<std::pair<uint32_t, std::string>> ParseMemberEntry(std::string_view text) {
+  const size_t equals = text.find('=');
+  const uint64_t id = ParseNumber(text.substr(0, equals)).value_or(0);
+  if (std::count(text.begin(), text.end(), '=') != 1 || id == 0 || id > UINT32_MAX) return std::nullopt;
+  return std::pair(static_cast<uint32_t>(id), std::string(net_real::Trimmed(text.substr(equals + 1))));
 }
 
 std::vector<std::string> SplitList(std::string_view text, char separator) {
@@ -170,17 +198,7 @@ bool HasControls(std::string_view text) {
   return false;
 }
 
-std::string Base64(std::string_view bytes) {
-  constexpr std::string_view kDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  for (size_t i = 0; i < bytes.size(); i += 3) {
-    const size_t left = bytes.size() - i;
-    uint32_t group = 0;
-    for (size_t k = 0; k < 3; ++k) group = group << 8 | (k < left ? static_cast<uint8_t>(bytes[i + k]) : 0);
-    for (size_t k = 0; k < 4; ++k) text += k <= left ? kDigits[group >> (18 - 6 * k) & 63] : '=';
-  }
-  return text;
-}
+std::string Base64(std::string_view bytes) { return absl::Base64Escape({bytes.data(), bytes.size()}); }
 
 std::string Escaped(std::string_view text) {
   std::string out;

@@ -1,4 +1,4 @@
-// Words of the command line: durations, seeds, lists, numbers. Pure.
+// Words of the command line: durations, seeds, lists, numbers. Every parser here ignores white space around its value. Pure.
 #ifndef BRAMAH_BRAMAH_INTERNAL_COMMAND_LINE_TEXT_H_
 #define BRAMAH_BRAMAH_INTERNAL_COMMAND_LINE_TEXT_H_
 
@@ -15,21 +15,32 @@ namespace bramah::cli {
 
 inline constexpr Duration kDurationMax = 30 * 24 * 3600 * kSecond;
 
-// "250ms", "5s", "1m30s", "1.5s" is refused: an integer and one of ns us ms s m h, once or more. Positive, at most 30 days.
+// "250ms", "1.5s", "1m30s", "2 min": a decimal number and a unit, once or more, in either case. The units are ns, us, ms, s (sec,
+// second), m (min, minute) and h (hour). Nothing unless it is positive and at most kDurationMax.
 std::optional<Duration> ParseDuration(std::string_view text);
 // Why `text` is not a positive duration of at most `longest` (up to kDurationMax), for an error message; empty if it is one.
-std::string ProblemOfDuration(std::string_view text, Duration longest = kDurationMax);
-// The shortest of those forms that is exact: "1m30s", "250ms"; "0s" for zero.
+// With `may_be_zero`, zero is one too, also without a unit.
+std::string ProblemOfDuration(std::string_view text, Duration longest = kDurationMax, bool may_be_zero = false);
+// The shortest form with integers that is exact: "1m30s", "250ms"; "0s" for zero.
 std::string FormatDuration(Duration duration);
 
-// What is wrong with `text` as a decimal integer of 64 bits, negative only if `may_be_negative`; empty: nothing.
-std::string ProblemOfInteger(const std::string& text, bool may_be_negative);
-
-// Decimal or 0x hexadecimal.
+// Decimal or 0x hexadecimal, with an optional sign. Nothing if `text` is no integer or the result type cannot hold it.
+std::optional<int64_t> ParseInteger(std::string_view text);
 std::optional<uint64_t> ParseNumber(std::string_view text);
+// Why an option rejects `text`; empty if it does not. An option takes what ParseInteger takes, except a negative number unless
+// `may_be_negative`, and a number such as 010 that has another value in octal.
+std::string ProblemOfInteger(const std::string& text, bool may_be_negative);
 // "A..B", half-open; nothing unless A < B.
 std::optional<std::pair<uint64_t, uint64_t>> ParseSeedRange(std::string_view text);
 
+// true, yes, on, enable, their opposites or the first letters of the first two, in either case; or an integer, true if positive.
+std::optional<bool> ParseBoolean(std::string_view text);
+// `text` in lower case and without white space around it, for comparison with a fixed word.
+std::string Keyword(std::string_view text);
+// "4=host:port": an id from 1 to 2^32 - 1, and what follows the '='. The caller validates that endpoint.
+std::optional<std::pair<uint32_t, std::string>> ParseMemberEntry(std::string_view text);
+
+// Splits at exactly `separator`, and leaves out empty parts. For lists that people type, see net_real::SplitWords.
 std::vector<std::string> SplitList(std::string_view text, char separator);
 // 16 hexadecimal digits.
 std::string Hex16(uint64_t value);

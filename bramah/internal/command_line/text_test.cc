@@ -12,10 +12,13 @@ TEST(TextTest, ReadsDurations) {
   EXPECT_EQ(ParseDuration("2h"), 7200 * kSecond);
   EXPECT_EQ(ParseDuration("7us"), 7 * kMicrosecond);
   EXPECT_EQ(ParseDuration("1ns"), 1);
+  EXPECT_EQ(ParseDuration("0.1s"), 100 * kMillisecond);
+  EXPECT_EQ(ParseDuration("1 hour 2 mins 3 msec"), 3720 * kSecond + 3 * kMillisecond);
 }
 
 TEST(TextTest, RefusesWhatIsNoDuration) {
-  for (const char* text : {"", "5", "s", "-5s", "5 s", "1.5s", "5x", "0s", "5s!", "99999999999999999999s", "9999h"}) {
+  for (const char* text :
+       {"", "5", "s", "-5s", "1 5s", "1,5s", "0.1ns", "inf", "5x", "0s", "5s!", "99999999999999999999s", "9999h"}) {
     EXPECT_FALSE(ParseDuration(text).has_value()) << text;
   }
 }
@@ -25,7 +28,7 @@ TEST(TextTest, TellsAMalformedDurationFromOneOutOfRange) {
   EXPECT_EQ(ProblemOfDuration("1m", 60 * kSecond), "");
   EXPECT_EQ(ProblemOfDuration("61s", 60 * kSecond), "'61s' is more than the 1m allowed");
   EXPECT_EQ(ProblemOfDuration("0ms"), "'0ms' is not above zero");
-  for (const std::string text : {"721h", "720h1ns", "721h0s", "99999999999999999999s"}) {
+  for (const std::string text : {"721h", "720h1ns", "721h0s", "999999999999999999s"}) {
     EXPECT_EQ(ProblemOfDuration(text), "'" + text + "' is more than the 720h allowed");
   }
   EXPECT_EQ(ProblemOfDuration("721h5"), "'721h5' is no duration such as 500ms, 5s or 1m");
@@ -44,7 +47,7 @@ TEST(TextTest, ReadsNumbersInBothBases) {
   EXPECT_EQ(ParseNumber("17"), 17u);
   EXPECT_EQ(ParseNumber("0x1F"), 31u);
   EXPECT_EQ(ParseNumber("18446744073709551615"), UINT64_MAX);
-  for (const char* text : {"", "0x", "-1", "1a", "18446744073709551616", " 1"})
+  for (const char* text : {"", "0x", "-1", "1a", "18446744073709551616", "1 1"})
     EXPECT_FALSE(ParseNumber(text).has_value()) << text;
 }
 
@@ -53,6 +56,20 @@ TEST(TextTest, SeedRangesAreHalfOpenAndNotEmpty) {
   EXPECT_EQ(ParseSeedRange("0x10..20"), std::make_pair(uint64_t{16}, uint64_t{20}));
   for (const char* text : {"", "5", "5..", "..5", "5..5", "6..5", "1..2..3", "a..b"})
     EXPECT_FALSE(ParseSeedRange(text).has_value()) << text;
+}
+
+TEST(TextTest, ReadsIntegersUpToTheirLimits) {
+  EXPECT_EQ(ParseInteger("-9223372036854775808"), INT64_MIN);
+  EXPECT_EQ(ParseInteger("+9223372036854775807"), INT64_MAX);
+  EXPECT_EQ(ParseInteger("010"), 10);
+  EXPECT_FALSE(ParseInteger("-9223372036854775809").has_value());
+}
+
+TEST(TextTest, ReadsBooleans) {
+  for (const char* text : {"true", "Yes", "ON", "enable", "t", "y", "+", "1", "2"}) EXPECT_EQ(ParseBoolean(text), true) << text;
+  for (const char* text : {"false", "No", "OFF", "disable", "f", "n", "-", "0", "-1"})
+    EXPECT_EQ(ParseBoolean(text), false) << text;
+  for (const char* text : {"", "perhaps", "1x"}) EXPECT_FALSE(ParseBoolean(text).has_value()) << text;
 }
 
 TEST(TextTest, SplitsLists) {
@@ -80,14 +97,15 @@ TEST(TextTest, ErrorsStayOnOneLine) {
   EXPECT_EQ(Hex16(255), "00000000000000ff");
 }
 
-TEST(TextTest, IntegersAreDecimalAndFit) {
-  for (const char* text : {"0", "7", "10", "9223372036854775807"}) EXPECT_EQ(ProblemOfInteger(text, false), "") << text;
+TEST(TextTest, IntegersAreUnambiguousAndFit) {
+  for (const char* text : {"0", "7", "07", "09", "10", "0x010", "9223372036854775807"})
+    EXPECT_EQ(ProblemOfInteger(text, false), "") << text;
   for (const char* text : {"-1", "-9223372036854775808"}) {
     EXPECT_EQ(ProblemOfInteger(text, true), "") << text;
     EXPECT_EQ(ProblemOfInteger(text, false), "'" + std::string(text) + "' is less than 0");
   }
-  for (const char* text : {"", "-", "+1", " 1", "1 ", "0x1", "1e3"}) EXPECT_NE(ProblemOfInteger(text, true), "") << text;
-  for (const char* text : {"00", "010", "-01"}) EXPECT_NE(ProblemOfInteger(text, true), "") << text;
+  for (const char* text : {"", "-", "+-1", "- 1", "0x", "0x-1", "1e3"}) EXPECT_NE(ProblemOfInteger(text, true), "") << text;
+  for (const char* text : {"010", "-0017"}) EXPECT_NE(ProblemOfInteger(text, true), "") << text;
   EXPECT_EQ(ProblemOfInteger("9223372036854775808", true), "'9223372036854775808' does not fit into 64 bits");
 }
 

@@ -9,6 +9,7 @@
 #include "CLI/Config.hpp"
 #include "CLI/Formatter.hpp"
 #include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/option_types.h"
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/simulation/sim_common.h"
 #include "bramah/internal/simulation/simulated_application.h"
@@ -36,6 +37,7 @@ int Simulate(int argc, char** argv, const SimulatedService& service) {
   app.add_option("-o,--output", output, "Output format: text or json (ignored for plans)")
       ->check(CLI::IsMember({"text", "json"}));
   cli::AddSimulatorVerbs(app, context, defaults);
+  cli::ApplyOptionTypes(app);
   try {
     app.parse(argc, argv);
     context.json = output == "json";

@@ -1,0 +1,111 @@
+#include "bramah/internal/command_line/option_types.h"
+
+#include <array>
+#include <optional>
+#include <string_view>
+
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "bramah/internal/command_line/text.h"
+#include "net_real/base/words.h"
+
+namespace bramah::cli {
+namespace {
+
+std::string AsBoolean(std::string& text) {
+  const std::optional<bool> value = ParseBoolean(text);
+  if (!value.has_value()) return "'" + text + "' is neither true nor false";
+  text = *value ? "true" : "false";
+  return "";
+}
+
+// CLI11 would take 010 for 8, -1 for a very large number, and what is too large for the largest.
+template <bool kMayBeNegative>
+std::string AsInteger(std::string& text) {
+  std::string problem = ProblemOfInteger(text, kMayBeNegative);
+  if (problem.empty()) text = std::to_string(ParseInteger(text).value_or(0));
+  return problem;
+}
+
+std::string AsTrimmed(std::string& text) {
+  text = std::string(net_real::Trimmed(text));
+  return "";
+}
+
+std::string AsKeyword(std::string& text) {
+  text = Keyword(text);
+  return "";
+}
+
+std::string AsList(std::string& text) {
+  text = absl::StrJoin(net_real::SplitWords(text), ",");
+  return "";
+}
+
+// White space beside '=' does not end an item.
+std::string AsMembers(std::string& text) {
+  AsList(text);
+  absl::StrReplaceAll({{",=,", "="}, {",=", "="}, {"=,", "="}}, &text);
+  return "";
+}
+
+std::string AsSessionId(std::string& text) {
+  AsKeyword(text);
+  if (text.starts_with("0x")) text.erase(0, 2);
+  return "";
+}
+
+std::string AsSeedRange(std::string& text) {
+  if (const auto range = ParseSeedRange(text)) text = std::to_string(range->first) + ".." + std::to_string(range->second);
+  return "";
+}
+
+std::string AsSeedOrFile(std::string& text) { return ParseNumber(text).has_value() ? AsTrimmed(text) : ""; }
+
+struct OptionType {
+  std::string_view name;
+  std::string (*canonicalize)(std::string&);
+};
+
+constexpr auto kOptionTypes = std::to_array<OptionType>({
+    {"N", AsInteger<false>},
+    {"PPM", AsInteger<false>},
+    {"INTEGER", AsInteger<true>},
+    {"DURATION", AsTrimmed},
+    {"HOST:PORT", AsTrimmed},
+    {"PRINCIPAL", AsTrimmed},
+    {"SEQUENCER", AsTrimmed},
+    {"VERSION", AsTrimmed},
+    {"FORM", AsKeyword},
+    {"P", AsKeyword},
+    {"N,...", AsList},
+    {"CHECKER,...", AsList},
+    {"HOST:PORT,...", AsList},
+    {"PRINCIPAL,...", AsList},
+    {"ID=HOST:PORT", AsMembers},
+    {"ID=HOST:PORT,...", AsMembers},
+    {"ID", AsSessionId},
+    {"A..B", AsSeedRange},
+    {"SEED|PLAN", AsSeedOrFile},
+});
+
+}  // namespace
+
+std::string Canonicalize(const CLI::Option& option, std::string& text) {
+  if (option.get_expected_min() == 0) return AsBoolean(text);
+  // CLI11 appends ":" and a description for each check, which is "{a,b}" for a choice.
+  const std::string shown = option.get_type_name() + ":";
+  if (shown.find(":{") != std::string::npos) return AsKeyword(text);
+  for (const OptionType& type : kOptionTypes) {
+    if (shown.starts_with(std::string(type.name) + ":")) return type.canonicalize(text);
+  }
+  return "";
+}
+
+void ApplyOptionTypes(CLI::App& app) {
+  for (CLI::Option* option : app.get_options())
+    option->transform(CLI::Validator([option](std::string& text) { return Canonicalize(*option, text); }, ""));
+  for (CLI::App* verb : app.get_subcommands([](const CLI::App*) { return true; })) ApplyOptionTypes(*verb);
+}
+
+}  // namespace bramah::cli

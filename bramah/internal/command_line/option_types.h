@@ -1,0 +1,22 @@
+// The types of option values. An option declares its type by the name that `--help` shows for it, such as N or DURATION, and so
+// gets that type's parser. Its subcommand then receives one canonical spelling, whatever the user has typed and wherever.
+#ifndef BRAMAH_BRAMAH_INTERNAL_COMMAND_LINE_OPTION_TYPES_H_
+#define BRAMAH_BRAMAH_INTERNAL_COMMAND_LINE_OPTION_TYPES_H_
+
+#include <string>
+
+#include "CLI/App.hpp"
+
+namespace bramah::cli {
+
+// Rewrites `text`, a value of `option`, in its canonical spelling. Returns why it is no value of the option's type, or an empty
+// string. Names, paths and contents stay as they are. Ranges and the syntax of endpoints are left to the option.
+std::string Canonicalize(const CLI::Option& option, std::string& text);
+
+// Makes every option of `app` and its subcommands pass its values through Canonicalize before its own checks. Call it once, after
+// all options are added.
+void ApplyOptionTypes(CLI::App& app);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_COMMAND_LINE_OPTION_TYPES_H_
