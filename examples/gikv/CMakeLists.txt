@@ -1,11 +1,15 @@
-# Builds the program with the installed library, wherever this folder lies.
+# Builds the program and its simulation with the installed library, wherever this folder lies.
 cmake_minimum_required(VERSION 3.25)
 project(gikv CXX)
 set(CMAKE_CXX_STANDARD 20)
 find_package(bramah REQUIRED)
 find_package(Protobuf REQUIRED)
 protobuf_generate_cpp(messages messages_header gikv.proto)
-add_executable(gikv cell_map.cc cluster.cc home.cc machine.cc main.cc master.cc placement.cc process.cc progress.cc prompt.cc
-               records.cc replicator.cc ring.cc store.cc user.cc view_server.cc ${messages})
-target_include_directories(gikv PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
-target_link_libraries(gikv bramah::client edit)
+add_library(service STATIC cell_map.cc home.cc master.cc placement.cc process.cc records.cc replicator.cc ring.cc store.cc user.cc
+            view_server.cc ${messages})
+target_include_directories(service PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
+target_link_libraries(service bramah::client)
+add_executable(gikv cluster.cc machine.cc main.cc progress.cc prompt.cc)
+target_link_libraries(gikv service edit)
+add_executable(simulation simulation.cc)
+target_link_libraries(simulation service bramah::simulation)
