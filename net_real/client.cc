@@ -20,6 +20,7 @@ client::ClientConfig ConfigOf(const ClientOptions& options) {
   config.cache_ready = options.cache_ready;
   config.cache_handles = options.cache_handles;
   config.idle_end = options.idle_end;
+  if (options.lease != 0) client::FitTimersToLease(options.lease, config);
   return config;
 }
 

@@ -31,6 +31,7 @@ struct ClientOptions {
   // Who this process is, as its certificate says: that is `principal`, too. May be shared on one thread. Null: nothing is encrypted.
   std::shared_ptr<TlsDirectory> tls;
   bool cache_handles = false;  // for processes that open the same again and again: a handle that was closed may be kept for that
+  Duration lease = 0;          // that OPEN_SESSION will choose, to which the timers are fitted; 0: none
 };
 
 using client::ClientView;

@@ -108,9 +108,11 @@ Procedure::Next Procedure::TakeMembers(const v1::Outcome& cell) {
   return done ? Next::kDone : Next::kPoll;
 }
 
-// If nobody joins or leaves, MEMBERS_CHANGING only meant that an entry about the members was not committed yet.
+// If nobody joins or leaves, MEMBERS_CHANGING only meant that an entry about the members was not committed yet. If the change
+// under way is this one, a later copy of the same request has begun it.
 Procedure::Next Procedure::FollowChange(const v1::Configuration& members) {
-  if (!accepted_) return AllVote(members) ? Order(Next::kPoll) : Refuse(v1::MEMBERS_CHANGING);
+  if (!accepted_)
+    return AllVote(members) || ShowsBegun(members, order_.change()) ? Order(Next::kPoll) : Refuse(v1::MEMBERS_CHANGING);
   if (ShowsWhole(members, order_.change())) return Next::kDone;
   polls_unseen_ = ShowsBegun(members, order_.change()) ? 0 : polls_unseen_ + 1;
   return polls_unseen_ < kPollsUnseenMax ? Next::kPoll : Order(Next::kCall);

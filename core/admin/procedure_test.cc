@@ -68,6 +68,12 @@ TEST(ProcedureTest, WaitsForAnUncommittedEntryButNotForAnotherChange) {
   EXPECT_EQ(procedure.refusal(), v1::MEMBERS_CHANGING);
 }
 
+TEST(ProcedureTest, ACopyOfItsOwnRequestIsNoOtherChange) {
+  Procedure procedure = Replacing(2, 3);
+  procedure.Take(Coded(v1::MEMBERS_CHANGING));
+  EXPECT_EQ(procedure.Take(Members({{1, v1::SEAT_VOTER}, {2, v1::SEAT_VOTER}, {3, v1::SEAT_LEARNER}})), Next::kPoll);
+}
+
 TEST(ProcedureTest, ATransferIsDoneWhenTheSuccessorIsMaster) {
   for (const uint32_t successor : {0U, 2U}) {
     Procedure procedure = Procedure::Transfer(successor);

@@ -5,27 +5,33 @@
 namespace bramah {
 
 Touch DependsOn(const v1::Command& command, const v1::Outcome& outcome) {
-  if (command.kind() == v1::OPEN && outcome.code() == v1::NOT_FOUND && !MayCreate(command)) {
+  const bool by_path = IsReadByPath(command.kind());
+  if (outcome.code() == v1::NOT_FOUND && (by_path || (command.kind() == v1::OPEN && !MayCreate(command)))) {
     return {AbsenceId(command.path()), v1::CACHE_ABSENCE};
   }
   if (outcome.code() != v1::OK) return {};
   const uint64_t id = CacheId(Position(outcome.instance()));
   const uint32_t children = outcome.directory() ? v1::CACHE_CHILDREN : 0;
   const uint32_t stat = v1::CACHE_STAT | v1::CACHE_LOCK_STATE | children;
-  switch (command.kind()) {
+  const uint32_t acl_names = by_path ? v1::CACHE_STAT : 0;
+  switch (ActOf(command.kind())) {
     // Whoever closes a handle on an ephemeral node must say so, thus has no use for the answer [C-48].
     case v1::OPEN:
       if (!command.caches() || outcome.ephemeral()) return {};
       return {id, v1::CACHE_STAT | children};
     case v1::GET_CONTENTS:
-      return {id, v1::CACHE_DATA | (command.with_stat() ? stat : 0u)};
+      return {id, v1::CACHE_DATA | acl_names | (command.with_stat() ? stat : 0u)};
     case v1::GET_STAT:
       return {id, stat};
     case v1::READ_DIR:
-      return {id, v1::CACHE_CHILDREN};
+      return {id, v1::CACHE_CHILDREN | acl_names};
     default:
       return {};
   }
+}
+
+Touch AclFileOf(const v1::Outcome& outcome) {
+  return outcome.acl_file() == 0 ? Touch() : Touch{CacheId(Position(outcome.acl_file())), v1::CACHE_DATA};
 }
 
 bool MayCreate(const v1::Command& open) {

@@ -50,6 +50,10 @@ constexpr CommandKindRow kRows[] = {
     {v1::SET_CONTENTS_AT, Road::kEntry, Right::kWrite, kAt | Trait::kWritesNode, v1::FEATURE_PATHS, v1::SET_CONTENTS},
     {v1::ADD_AT, Road::kEntry, Right::kWrite, kAt | Trait::kWritesNode, v1::FEATURE_PATHS, v1::ADD},
     {v1::DELETE_AT, Road::kEntry, Right::kWrite, kAt | Trait::kTakesNodes, v1::FEATURE_PATHS, v1::DELETE},
+    {v1::GET_CONTENTS_AT, Road::kRead, Right::kRead, Trait::kAtPath, v1::FEATURE_READS, v1::GET_CONTENTS},
+    {v1::GET_STAT_AT, Road::kRead, Right::kRead, Trait::kAtPath, v1::FEATURE_READS, v1::GET_STAT},
+    {v1::READ_DIR_AT, Road::kRead, Right::kRead, Trait::kAtPath, v1::FEATURE_READS, v1::READ_DIR},
+    {v1::GET_LOCKS, Road::kRead, Right::kRead, 0, v1::FEATURE_READS},
 };
 
 constexpr size_t kKindsMax = 64;
@@ -61,7 +65,7 @@ constexpr std::array<CommandKindRow, kKindsMax> ByKind() {
 }
 
 constexpr uint64_t AllFeatures() {
-  uint64_t features = 0;
+  uint64_t features = v1::FEATURE_LOCKS | v1::FEATURE_LEASES;  // of fields, not of kinds
   for (const CommandKindRow& row : kRows) features |= row.feature;
   return features;
 }
@@ -76,6 +80,8 @@ const CommandKindRow& RowOf(v1::CommandKind kind) {
 
 uint64_t FeaturesFor(const v1::Command& command) {
   uint64_t features = RowOf(command.kind()).feature;
+  const bool observes = (command.open_flags() & v1::OPEN_OBSERVE) != 0 || (command.events() & v1::EVENT_LOCK_RELEASED) != 0;
+  if (command.kind() == v1::OPEN && observes) features |= v1::FEATURE_LOCKS;
   for (const v1::Command& part : command.parts()) features |= RowOf(part.kind()).feature;
   for (const v1::Command& part : command.otherwise()) features |= RowOf(part.kind()).feature;
   return features;

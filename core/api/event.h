@@ -68,8 +68,10 @@ struct CoreEvent {
     kOperatorDenied,     // text = principal, session, command (NONE: a backup): it is no operator
     kStandingChanged,    // reason = v1::Standing, replica = whom it has met: it founds no cell, or was removed from its own
     kMembersDiffer,      // replica, text: the members that it was started with contradict its log; cause, "; " and remedy
+    // ---- client
+    kLockReleased,       // session, handle, generation = position of the entry: another holder released or lost the lock
   };
-  static constexpr Kind kLast = kMembersDiffer;
+  static constexpr Kind kLast = kLockReleased;
   Kind kind = kRecovered;
   bool effect = false;  // kApplied: this entry changed the state (false: answered from the exactly-once table, or refused)
   v1::CommandKind command = v1::NONE;

@@ -5,13 +5,7 @@ namespace {
 
 bool IsComponent(std::string_view text) {
   if (text.empty() || text.size() > kComponentBytesMax || text == "." || text == "..") return false;
-  while (!text.empty()) {
-    if (text[0] == '/' || text[0] == '\0') return false;
-    const size_t length = Utf8Length(text);
-    if (length == 0) return false;
-    text.remove_prefix(length);
-  }
-  return true;
+  return text.find('/') == std::string_view::npos && text.find('\0') == std::string_view::npos && IsUtf8(text);
 }
 
 // Of a global name; neither is judged.

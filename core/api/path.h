@@ -23,6 +23,10 @@ inline constexpr size_t kContentBytesMax = 256 * 1024;  // [Chubby §4.5, C-75];
 inline constexpr int kBatchPartsMax = 64;
 inline constexpr Duration kLockDelayMax = 60 * kSecond;  // [Chubby §2.4, C-36]
 inline constexpr Duration kLeaseLongest = 60 * kSecond;  // no load makes leases longer [Chubby §4.1, D-25]
+inline constexpr Duration kLeaseShortest = 2 * kSecond;  // that a client may choose; the longest is kLeaseLongest [D-85]
+inline constexpr Duration kTrustedMax = 86'400 * kSecond;  // bound on Command.trusted_ns, far above any lease [D-86]
+
+constexpr bool IsChosenLease(Duration lease) { return lease >= kLeaseShortest && lease <= kLeaseLongest; }
 
 // Whether `path` is a name inside a cell: "/", or components each preceded by one slash and none after the last.
 bool IsCellPath(std::string_view path);

@@ -90,7 +90,12 @@ namespace bramah {
   X(kChunkResent, "a leader sent a part of a snapshot again")                                \
   X(kClientRejected, "admission control rejected a client")                                  \
   X(kRequestDelayed, "the rate limit delayed a request")                                     \
-  X(kHintSkipped, "a client ignored a hint because it cannot reach the members' own endpoints")
+  X(kHintSkipped, "a client ignored a hint because it cannot reach the members' own endpoints") \
+  X(kPathCacheHit, "a read by path was answered from the cache")                             \
+  X(kReadWaitedForChange, "a read by path waited for an earlier change of its own session")  \
+  X(kLeaseChosen, "a session was created with a lease of its client's choice")               \
+  X(kRemovalDelayed, "a name stayed closed for the lease of a holder whose node was removed") \
+  X(kObserverLeft, "an ephemeral node went away while it was observed")
 
 enum class ProbeId : uint8_t {
 #define BRAMAH_PROBE_ID(name, text) name,

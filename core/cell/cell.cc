@@ -46,6 +46,7 @@ void Cell::Apply(LogIndex index, Time time, const v1::Command& command, Applied&
   if (command.kind() != v1::RESERVE && command.kind() != v1::BATCH) reserved_ = 0;
   if (!WellFormed(command)) return entry.Refuse(v1::MALFORMED);
   if ((FeaturesFor(command) & ~features_) != 0) return entry.Refuse(v1::UNSUPPORTED);
+  if (Knows(v1::FEATURE_LOCKS)) entry.trusted = std::clamp<Duration>(command.trusted_ns(), 0, kTrustedMax);
   switch (command.kind()) {
     case v1::RESERVE:
       reserved_ = std::min<uint32_t>(reserved_ + 1, kBatchPartsMax);

@@ -93,8 +93,11 @@ class Cell {
   void Apply(LogIndex index, Time time, const v1::Command& command, Applied& applied, Probes& probes);
   // What `command` would touch if it were applied to the present state at cluster time `time`.
   void TouchedBy(const v1::Command& command, Time time, Touches& touches) const;
-  // GET_CONTENTS, GET_STAT, READ_DIR, GET_SEQUENCER, CHECK_SEQUENCER against the present state; never changes it.
+  // GET_CONTENTS, GET_STAT, READ_DIR, the same by path, GET_SEQUENCER, CHECK_SEQUENCER against the present state; never changes
+  // it.
   void Read(const v1::Command& command, v1::Outcome& outcome) const;
+  // GET_LOCKS at cluster time `now`: those that the session may read. O(locks + lock-delays).
+  void ListLocks(const v1::Command& question, Time now, v1::Outcome& outcome) const;
 
   // GET_CONTENTS, GET_STAT, READ_DIR of what `question.path` names, for whoever says that he is `principal`; without a session
   //
@@ -173,6 +176,8 @@ class Cell {
   // A number that changes with every change of the node, and with those of a directory's children; 0: there is none.
   uint64_t NodeDigest(Position instance) const;
   bool Exists(std::string_view path) const;
+  // A number that changes with the node at `path` and with the file of its read ACL; 0: there is no such node.
+  uint64_t PathDigest(std::string_view path) const;
   // Whether who may do what with the node depends on it alone, not on the contents of ACL files; false if there is no such node.
   bool RightsAreItsOwn(Position instance) const;
   // What an open handle may do, and the ACLs that say so now; nothing if it is not open or its node is gone.
@@ -193,6 +198,7 @@ class Cell {
     Probes& probes;
     v1::Outcome* of_part = nullptr;  // the answer of a part of a Batch
     Position reserved{};             // what such a part creates is known by it
+    Duration trusted = 0;            // Command.trusted_ns of the whole entry, as far as it counts
     v1::Outcome& outcome() const { return of_part != nullptr ? *of_part : applied.outcome; }
     void Refuse(v1::Code code) const { outcome().set_code(code); }
     Position creates() const { return reserved ? reserved : position; }
@@ -267,6 +273,11 @@ class Cell {
   // Whether the ACL of this name lists the principal [D-50].
   bool Allows(const std::string& acl, const std::string& principal) const;
   bool Allows(const std::string& acl, const session::Session& session) const;
+  // The file that lists the principals of the ACL; null if there is none, as for everyone and nobody.
+  const lock::Node* AclFile(const std::string& acl) const;
+  bool Knows(v1::Feature feature) const { return (features_ & feature) != 0; }
+  // What a lock records as the time of a grant or of a wait.
+  Time LockTime() const { return Knows(v1::FEATURE_LOCKS) ? time_ : 0; }
   void Close(Entry& entry, bool lost);
   // SET_CONTENTS, ADD, SET_ACL, DELETE, however their node is named: judged, then performed.
   void Change(Entry& entry);
@@ -284,7 +295,8 @@ class Cell {
   v1::Code JudgeAdd(const Found& found, const v1::Command& change, v1::Outcome& outcome) const;
   v1::Code JudgeSetAcl(const Found& found, const session::Session& session, const v1::Command& change,
                        v1::Outcome& outcome) const;
-  v1::Code JudgeDelete(const Found& found, const session::Session& session) const;
+  v1::Code JudgeDelete(const Found& found, const session::Session& session, const v1::Command& change,
+                       v1::Outcome& outcome) const;
   // By how much names and contents would grow with the change, or with contents of so many bytes. REQUIRES: it would not be
   // refused.
   size_t GrowthOf(const session::Session& session, const v1::Command& change) const;
@@ -327,6 +339,8 @@ class Cell {
   LockView ViewOf(const lock::Node& node) const;
   // View(), but the nodes are in order of their instances: sorting many takes long.
   CellView ViewByInstance() const;
+  void ReadByPath(const session::Session& session, const v1::Command& question, v1::Outcome& outcome) const;
+  void DescribeLock(std::string_view path, Time now, v1::LockStatus& status) const;
   void Answer(const lock::Node& node, const v1::Command& question, v1::Outcome& outcome) const;
   // The names that a READ_DIR asks for; false if they fit into no answer, and the asker knows no pages.
   bool List(const lock::Node& node, const v1::Command& question, v1::Outcome& outcome) const;
@@ -349,6 +363,8 @@ class Cell {
   void TellHolders(const lock::Node& node, Entry& entry) const;
   // The lock went from free to held.
   void TellAcquired(const lock::Node& node, Entry& entry) const;
+  // A holder is gone.
+  void TellReleased(const lock::Node& node, Entry& entry) const;
   // A child of the node was made, removed or written.
   void TellOfChildren(const lock::Node& parent, Entry& entry) const;
 

@@ -65,6 +65,7 @@ void Cell::Batch(Entry& entry) {
       if (TurnOf(change) != turn) continue;
       Entry part{entry.position, change, entry.session, entry.applied, entry.probes, entry.outcome().mutable_parts(i)};
       if (turn == kCreations) part.reserved = Position(++position);
+      part.trusted = entry.trusted;
       Perform(part);
     }
   }

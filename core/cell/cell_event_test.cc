@@ -159,7 +159,7 @@ TEST_F(CellEvent, WhoClosedIsToldNothing) {
 }
 
 TEST_F(CellEvent, UnknownKindsAreMalformed) {
-  EXPECT_EQ(cell.Do(Watching(OpenPath(w, 1, 1, "/f", kFile), 32)), v1::MALFORMED);
+  EXPECT_EQ(cell.Do(Watching(OpenPath(w, 1, 1, "/f", kFile), 64)), v1::MALFORMED);
 }
 
 }  // namespace

@@ -33,6 +33,10 @@ void Cell::TellAcquired(const lock::Node& node, Entry& entry) const {
   }
 }
 
+void Cell::TellReleased(const lock::Node& node, Entry& entry) const {
+  Tell(node, v1::EVENT_LOCK_RELEASED, entry.position.value(), entry);
+}
+
 void Cell::TellOfChildren(const lock::Node& parent, Entry& entry) const {
   Tell(parent, v1::EVENT_CHILDREN, entry.position.value(), entry);
 }

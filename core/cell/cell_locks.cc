@@ -15,7 +15,7 @@ void Cell::Acquire(Entry& entry) {
   if (delays_.next() <= time_) Promote(*node, entry);
   const lock::Delay delay = delays_.At(node->path.view());
   const bool holds = node->lock.HoldOf(entry.owner()) != nullptr;
-  const lock::Waiter wanted{entry.owner(), RequestSeq(entry.command.seq()), mode};
+  const lock::Waiter wanted{entry.owner(), RequestSeq(entry.command.seq()), mode, LockTime()};
   // A second Acquire would wait behind the first; an upgrade could never be granted beside its own hold [D-37, PR-23].
   if (handle->waits || (holds && node->lock.mode() != mode)) return entry.Refuse(v1::BUSY);
   if (!holds && !node->lock.Grantable(mode, delay)) {
@@ -81,6 +81,7 @@ bool Cell::LeaveLock(lock::Node& node, const lock::Owner& owner, Entry& entry) {
     entry.session->results.Revise(seq, cancelled);
   } else if (node.lock.HoldOf(owner) != nullptr) {
     node.lock.Release(owner);
+    TellReleased(node, entry);
   } else {
     return false;
   }
@@ -98,7 +99,7 @@ void Cell::Promote(lock::Node& node, Entry& entry) {
   const bool delay_ended = delays_.End(node.path.view(), time_);
   if (delay_ended) entry.applied.effect = true;
   std::vector<lock::Waiter> granted;
-  node.lock.Promote(entry.position, delays_.At(node.path.view()), granted);
+  node.lock.Promote(entry.position, delays_.At(node.path.view()), granted, LockTime());
   tree_.Refresh(node);
   if (!granted.empty() && node.lock.generation() == entry.position) TellAcquired(node, entry);
   for (const lock::Waiter& waiter : granted) Decide(waiter, Decision::kGranted, node, entry);

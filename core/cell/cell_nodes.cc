@@ -146,7 +146,8 @@ void Cell::Open(Entry& entry) {
   session::Handle handle;
   if (!Permit(entry, *acl, handle)) return;
   lock::Node& node = found != nullptr ? *tree_.Find(found->instance) : MakeNode(entry, *parent, command.contents());
-  ++node.references;
+  handle.observes = (flags & v1::OPEN_OBSERVE) != 0;
+  if (!handle.observes) ++node.references;
   handle.instance = node.instance;
   handle.lock_delay = std::min<Duration>(command.lock_delay_ns(), kLockDelayMax);
   handle.events = command.events();
@@ -243,12 +244,16 @@ bool Cell::Allows(const std::string& acl, const session::Session& session) const
 
 bool Cell::Allows(const std::string& acl, const std::string& principal) const {
   if (acl == lock::kEveryone) return true;
-  if (acl == lock::kNobody) return false;
+  const lock::Node* const file = AclFile(acl);
+  return file != nullptr && lock::Lists(file->contents.view(), principal);
+}
+
+const lock::Node* Cell::AclFile(const std::string& acl) const {
+  if (acl == lock::kEveryone || acl == lock::kNobody) return nullptr;
   std::string path(lock::kAclDirectory);
   path += '/';
   path += acl;
-  const lock::Node* file = tree_.Resolve(path);
-  return file != nullptr && lock::Lists(file->contents.view(), principal);
+  return tree_.Resolve(path);
 }
 
 // Never fails. The calls it gives up are settled here and now, in replicated state: a copy of one that comes later, from whatever
@@ -314,7 +319,7 @@ v1::Code Cell::Judge(const session::Session& session, const v1::Command& change,
     case v1::SET_ACL:
       return JudgeSetAcl(found, session, change, outcome);
     default:
-      return JudgeDelete(found, session);
+      return JudgeDelete(found, session, change, outcome);
   }
 }
 
@@ -349,9 +354,14 @@ v1::Code Cell::JudgeSetAcl(const Found& found, const session::Session& session, 
   return change.compare() && change.generation() != node.acl_generation ? v1::GENERATION_MISMATCH : v1::OK;
 }
 
-v1::Code Cell::JudgeDelete(const Found& found, const session::Session& session) const {
+v1::Code Cell::JudgeDelete(const Found& found, const session::Session& session, const v1::Command& change,
+                           v1::Outcome& outcome) const {
   if (!Allows(found.node->acl->names.write, session)) return v1::PERMISSION_DENIED;
   if (found.node->instance == tree_.root()) return v1::ROOT_IS_PERMANENT;
+  if (change.compare() && Knows(v1::FEATURE_LOCKS) && change.generation() != found.node->content_generation) {
+    outcome.set_content_generation(found.node->content_generation);
+    return v1::GENERATION_MISMATCH;
+  }
   return found.node->children().empty() ? v1::OK : v1::NOT_EMPTY;
 }
 
@@ -412,11 +422,14 @@ void Cell::SetAcl(Entry& entry, lock::Node& node) {
 }
 
 // Locks are advisory, so that others hold this one does not keep the node. They have heard of it before the entry was proposed,
-// or have lapsed; what they sent under the lock may be under way, so it is lost to them.
+// or have lapsed; what they sent under the lock may be under way, so it is lost to them. Another session may
+// have begun work that lasts as long as its lease was certain, so its lock-delay begins after that [D-86].
 void Cell::TakeNode(lock::Node& node, Entry& entry) {
   for (const auto& [owner, hold] : node.lock.holders()) {
     if (owner == entry.owner()) continue;
-    StartLockDelay(node, hold, sessions_.Find(owner.session)->Find(owner.handle)->lock_delay, entry);
+    const Duration trusted = owner.session == entry.owner().session ? 0 : entry.trusted;
+    StartLockDelay(node, hold, trusted + sessions_.Find(owner.session)->Find(owner.handle)->lock_delay, entry);
+    SOMETIMES(entry.probes, kRemovalDelayed, trusted > 0);
     SOMETIMES(entry.probes, kHeldNodeDeleted, true);
   }
   for (const auto& [since, waiter] : node.lock.waiters()) Decide(waiter, Decision::kHandleInvalid, node, entry);
@@ -424,11 +437,13 @@ void Cell::TakeNode(lock::Node& node, Entry& entry) {
 }
 
 void Cell::CloseHandle(session::Session& session, HandleId id, Entry& entry) {
-  lock::Node* node = tree_.Find(session.Find(id)->instance);
+  const session::Handle& handle = *session.Find(id);
+  lock::Node* node = handle.observes ? nullptr : tree_.Find(handle.instance);
   session.Close(id);
   if (node == nullptr) return;
   --node->references;
   if (!node->Abandoned()) return;
+  SOMETIMES(entry.probes, kObserverLeft, subscriptions_.Of(node->instance) != nullptr);
   RemoveNode(*node, entry);
   SOMETIMES(entry.probes, kEphemeralRemoved, true);
 }

@@ -4,8 +4,10 @@
 #include <tuple>
 #include <utility>
 
+#include "core/api/command_kinds.h"
 #include "core/api/path.h"
 #include "core/api/sequencer.h"
+#include "core/base/hash.h"
 #include "core/cell/cell.h"
 #include "core/wire/frame.h"
 #include "google/protobuf/io/coded_stream.h"
@@ -96,7 +98,7 @@ NodeView NodeViewOf(const lock::Node& node, LockView lock) {
 
 HandleView ViewOf(HandleId id, const session::Handle& handle) {
   return {id,           handle.instance,     handle.readable, handle.writable, handle.changes_acl,
-          handle.lock_delay, handle.events, handle.waits};
+          handle.lock_delay, handle.events, handle.waits, handle.observes};
 }
 
 // A permit is told by its number and generation; shared holders have a generation in common.
@@ -118,6 +120,7 @@ SessionView ViewOf(const session::Session& session) {
   view.nonce_high = session.nonce().high;
   view.nonce_low = session.nonce().low;
   view.principal = session.principal();
+  view.lease = session.lease();
   view.first_outstanding = session.results.first();
   for (const auto& [seq, result] : session.results.table()) view.answered.push_back(seq);
   for (const auto& [id, handle] : session.handles()) {
@@ -137,6 +140,16 @@ void Cell::ReadPath(const std::string& principal, const v1::Command& question, v
   Answer(*node, question, outcome);
 }
 
+void Cell::ReadByPath(const session::Session& session, const v1::Command& question, v1::Outcome& outcome) const {
+  if (!Knows(v1::FEATURE_READS)) return outcome.set_code(v1::UNSUPPORTED);
+  if (!IsCellPath(question.path())) return outcome.set_code(FaultOfPath(question.path()));
+  const lock::Node* node = tree_.Resolve(question.path());
+  if (node == nullptr) return outcome.set_code(v1::NOT_FOUND);
+  if (!Allows(node->acl->names.read, session)) return outcome.set_code(v1::PERMISSION_DENIED);
+  if (const lock::Node* const file = AclFile(node->acl->names.read)) outcome.set_acl_file(file->instance.value());
+  Answer(*node, question, outcome);
+}
+
 void Cell::Read(const v1::Command& command, v1::Outcome& outcome) const {
   outcome.Clear();
   outcome.set_seq(command.seq());
@@ -144,6 +157,7 @@ void Cell::Read(const v1::Command& command, v1::Outcome& outcome) const {
   const session::Session* session = sessions_.Find(SessionId(command.session()));
   if (session == nullptr) return outcome.set_code(v1::SESSION_EXPIRED);
   if (command.kind() == v1::CHECK_SEQUENCER) return CheckSequencer(command, outcome);
+  if (IsReadByPath(command.kind())) return ReadByPath(*session, command, outcome);
   const session::Handle* handle = HandleOf(*session, command);
   if (handle == nullptr) return outcome.set_code(v1::BAD_HANDLE);
   const lock::Node* node = tree_.Find(handle->instance);
@@ -155,7 +169,7 @@ void Cell::Read(const v1::Command& command, v1::Outcome& outcome) const {
 }
 
 void Cell::Answer(const lock::Node& node, const v1::Command& question, v1::Outcome& outcome) const {
-  switch (question.kind()) {
+  switch (ActOf(question.kind())) {
     case v1::GET_STAT:
       FillStat(node, outcome);
       break;
@@ -212,6 +226,13 @@ bool Cell::RightsAreItsOwn(Position instance) const {
 }
 
 bool Cell::Exists(std::string_view path) const { return tree_.Resolve(std::string(path)) != nullptr; }
+
+uint64_t Cell::PathDigest(std::string_view path) const {
+  const lock::Node* node = tree_.Resolve(path);
+  if (node == nullptr) return 0;
+  const lock::Node* const file = AclFile(node->acl->names.read);
+  return FoldHash(node->digest, file == nullptr ? 0 : file->digest);
+}
 
 // With the secret that was present when the lock was acquired: so a change makes no sequencer of a lock that is held worthless.
 std::optional<Sequencer> Cell::Verify(const std::string& text) const {

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "absl/container/btree_set.h"
+#include "core/api/path.h"
 #include "core/cell/cell.h"
 
 namespace bramah::cell {
@@ -31,10 +32,10 @@ void Cell::CreateSession(Entry& entry) {
     id = SessionId(entry.position.value());
     session::Session* made = sessions_.Create(id, nonce, entry.command.principal(), entry.command.caches());
     if (made == nullptr) return entry.Refuse(v1::MALFORMED);
-    if (entry.command.superuser() && (features_ & v1::FEATURE_OPERATORS) != 0) {
-      made->AddFlags(session::Session::kSuperuser);
-      sessions_.Refresh(*made);
-    }
+    if (entry.command.superuser() && Knows(v1::FEATURE_OPERATORS)) made->AddFlags(session::Session::kSuperuser);
+    if (IsChosenLease(entry.command.lease_ns()) && Knows(v1::FEATURE_LEASES)) made->ChooseLease(entry.command.lease_ns());
+    SOMETIMES(entry.probes, kLeaseChosen, made->lease() != 0);
+    sessions_.Refresh(*made);
     entry.applied.effect = true;
   }
   entry.outcome().set_session(id.value());
@@ -95,6 +96,7 @@ void Cell::EndSession(SessionId id, bool lost, Entry& entry) {
       // Who never heard that it holds has sent nothing under the lock [C-36].
       if (lost && !untold.contains(handle_id)) StartLockDelay(*node, *hold, handle.lock_delay, entry);
       node->lock.Release({id, handle_id});
+      TellReleased(*node, entry);
       touched.push_back(node);
       SOMETIMES(entry.probes, kLockRevokedByExpiry, true);
     }

@@ -76,7 +76,7 @@ void Cell::TouchedOnHandle(const v1::Command& command, const session::Handle& ha
       Add(touches, node.instance, v1::CACHE_DATA | v1::CACHE_STAT);
       return Add(touches, node.parent, v1::CACHE_CHILDREN);
     case v1::DELETE:
-      if (JudgeDelete({v1::OK, &handle, &node}, *sessions_.Find(session)) == v1::OK) {
+      if (v1::Outcome unused; JudgeDelete({v1::OK, &handle, &node}, *sessions_.Find(session), command, unused) == v1::OK) {
         TouchedByTaking(node, session, touches);
       }
       return;
@@ -88,7 +88,7 @@ void Cell::TouchedOnHandle(const v1::Command& command, const session::Handle& ha
     case v1::CLOSE:
     case v1::POISON:
       if (in_lock) Add(touches, node.instance, v1::CACHE_LOCK_STATE);
-      if (node.ephemeral && node.references <= 1) TouchedByRemoval(node, touches);
+      if (node.ephemeral && !handle.observes && node.references <= 1) TouchedByRemoval(node, touches);
       return;
     default:
       return;
@@ -150,7 +150,7 @@ void Cell::TouchedByEnd(const session::Session& session, Touches& touches) const
   std::map<Position, uint32_t> references;
   for (const auto& [id, handle] : session.handles()) {
     const lock::Node* node = tree_.Find(handle.instance);
-    if (node == nullptr) continue;
+    if (node == nullptr || handle.observes) continue;
     if (handle.waits || node->lock.HoldOf({session.id(), id}) != nullptr) {
       Add(touches, node->instance, v1::CACHE_LOCK_STATE);
     }

@@ -11,7 +11,7 @@ namespace {
 
 constexpr uint32_t kAllOpenFlags =
     v1::OPEN_WRITE | v1::OPEN_MAY_CREATE | v1::OPEN_MUST_CREATE | v1::OPEN_DIRECTORY | v1::OPEN_EPHEMERAL | v1::OPEN_CHANGE_ACL |
-    v1::OPEN_SESSION_OWNED | v1::OPEN_BOTH;
+    v1::OPEN_SESSION_OWNED | v1::OPEN_BOTH | v1::OPEN_OBSERVE;
 
 // What is both is a directory that has contents besides. What a session owns goes with it, whoever has it open: it cannot go with
 // its last handle, and it must not keep children of others from going or be kept by them, so it is a file [D-46].
@@ -24,6 +24,7 @@ bool IsKind(uint32_t flags) {
 
 bool IsOpen(const v1::Command& command) {
   if ((command.open_flags() & ~kAllOpenFlags) != 0 || command.lock_delay_ns() < 0 || command.events() > kAllEvents) return false;
+  if ((command.open_flags() & v1::OPEN_OBSERVE) != 0 && command.open_flags() != v1::OPEN_OBSERVE) return false;
   const bool file = !(command.open_flags() & v1::OPEN_DIRECTORY);
   return IsKind(command.open_flags()) && (file || (command.open_flags() & v1::OPEN_BOTH) || command.contents().empty());
 }

@@ -10,7 +10,7 @@
 namespace bramah::cell {
 
 // All bits of v1::EventKind.
-inline constexpr uint32_t kAllEvents = 31;
+inline constexpr uint32_t kAllEvents = 63;
 
 bool WellFormed(const v1::Command& command);
 

@@ -42,7 +42,7 @@ Index MakeIndex(const CellView& view) {
     index.sessions.insert(session.session);
     for (const HandleView& handle : session.handles) {
       index.handles.emplace(std::pair(session.session, handle.handle), &handle);
-      ++index.references[handle.instance];
+      if (!handle.observes) ++index.references[handle.instance];
     }
   }
   for (const DelayView& delay : view.delays) index.delays.emplace(delay.path, &delay);
@@ -289,8 +289,9 @@ Problem CheckInvariants(const CellView& view, Duration postponed) {
     if (Problem problem = CheckHolders(node, index)) return problem;
     if (Problem problem = CheckWaiters(node, index)) return problem;
   }
+  const Duration trusted = (view.features & v1::FEATURE_LOCKS) != 0 ? kTrustedMax : 0;  // by holders of removed nodes [D-86]
   for (const DelayView& delay : view.delays) {
-    if (Problem problem = CheckDelay(delay, view.time + postponed)) return problem;
+    if (Problem problem = CheckDelay(delay, view.time + postponed + trusted)) return problem;
   }
   if (view.lease_max < 0 || view.lease_max > kLeaseLongest) return "the longest lease is longer than load makes any";
   std::set<std::pair<uint64_t, uint64_t>> nonces;

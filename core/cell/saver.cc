@@ -16,7 +16,7 @@ constexpr size_t kPieceBytes = 256 << 10;
 constexpr size_t kBytesSaved = 256;
 constexpr size_t kBytesHashed = 1 << 10;
 
-void SaveLock(const lock::LockState& lock, ByteWriter& out) {
+void SaveLock(const lock::LockState& lock, uint32_t version, ByteWriter& out) {
   out.U32(lock.permits());
   out.U8(static_cast<uint8_t>(lock.mode()));
   out.U64(lock.generation().value());
@@ -27,6 +27,7 @@ void SaveLock(const lock::LockState& lock, ByteWriter& out) {
     out.U64(hold.seq.value());
     out.U32(hold.permit);
     out.U64(hold.generation.value());
+    if (version >= kStateVersionOfLeases) out.U64(static_cast<uint64_t>(hold.granted_at));
   }
   out.U64(lock.waiters().size());
   for (const auto& [since, waiter] : lock.waiters()) {
@@ -35,10 +36,11 @@ void SaveLock(const lock::LockState& lock, ByteWriter& out) {
     out.U64(waiter.owner.handle.value());
     out.U64(waiter.seq.value());
     out.U8(static_cast<uint8_t>(waiter.mode));
+    if (version >= kStateVersionOfLeases) out.U64(static_cast<uint64_t>(waiter.asked_at));
   }
 }
 
-void SaveNode(const lock::Node& node, uint32_t acl, ByteWriter& out) {
+void SaveNode(const lock::Node& node, uint32_t acl, uint32_t version, ByteWriter& out) {
   out.U64(node.instance.value());
   out.U64(node.parent.value());
   out.Bytes(BaseName(node.path.view()));
@@ -52,7 +54,7 @@ void SaveNode(const lock::Node& node, uint32_t acl, ByteWriter& out) {
   out.U64(node.children_made());
   out.U32(acl);
   out.U64(node.acl_generation);
-  SaveLock(node.lock, out);
+  SaveLock(node.lock, version, out);
 }
 
 void SaveResult(const session::Result& result, ByteWriter& out) {
@@ -78,18 +80,20 @@ void SaveResult(const session::Result& result, ByteWriter& out) {
   for (const session::Result& part : result.parts) SaveResult(part, out);
 }
 
-void SaveSession(const session::Session& session, ByteWriter& out) {
+void SaveSession(const session::Session& session, uint32_t version, ByteWriter& out) {
   out.U64(session.id().value());
   out.U64(session.nonce().high);
   out.U64(session.nonce().low);
   out.Bytes(session.principal());
   out.U8(session.flags());
+  if (version >= kStateVersionOfLeases) out.U64(static_cast<uint64_t>(session.lease()));
   out.U64(session.results.first().value());
   out.U64(session.handles().size());
   for (const auto& [id, handle] : session.handles()) {
     out.U64(id.value());
     out.U64(handle.instance.value());
-    out.U8((handle.readable ? kReadable : 0) | (handle.writable ? kWritable : 0) | (handle.changes_acl ? kChangesAcl : 0));
+    out.U8((handle.readable ? kReadable : 0) | (handle.writable ? kWritable : 0) | (handle.changes_acl ? kChangesAcl : 0) |
+           (handle.observes ? kObserves : 0));
     out.U64(static_cast<uint64_t>(handle.lock_delay));
     out.U32(handle.events);
     out.U64(handle.check_digits);
@@ -108,8 +112,8 @@ void SaveSession(const session::Session& session, ByteWriter& out) {
 
 }  // namespace
 
-Saver::Saver(std::string head, std::string tail, uint64_t nodes, uint64_t sessions)
-    : head_(std::move(head)), tail_(std::move(tail)), nodes_(nodes), sessions_(sessions) {}
+Saver::Saver(std::string head, std::string tail, uint64_t nodes, uint64_t sessions, uint32_t version)
+    : head_(std::move(head)), tail_(std::move(tail)), nodes_(nodes), sessions_(sessions), version_(version) {}
 
 // Few nodes have names of their own, so each set of names is written once.
 uint32_t Saver::NumberOf(const lock::AclPtr& acl) {
@@ -126,7 +130,7 @@ uint32_t Saver::NumberOf(const lock::AclPtr& acl) {
 size_t Saver::Add(const lock::Node& node) {
   const size_t before = part_.size();
   ByteWriter out(&part_);
-  SaveNode(node, NumberOf(node.acl), out);
+  SaveNode(node, NumberOf(node.acl), version_, out);
   return Added(before);
 }
 
@@ -134,7 +138,7 @@ size_t Saver::Add(const session::Session& session) {
   const size_t before = part_.size();
   ByteWriter out(&part_);
   if (!std::exchange(in_sessions_, true)) out.U64(sessions_);
-  SaveSession(session, out);
+  SaveSession(session, version_, out);
   return Added(before);
 }
 
@@ -177,7 +181,10 @@ Saver Cell::SaverOf() const {
   ByteWriter out(&head);
   out.U32(kStateMagic);
   const bool changed = static_cast<bool>(secrets_.changed());
-  out.U32(changed ? kStateVersionOfSecrets : features_ != 0 ? kStateVersionOfFeatures : kStateVersion);
+  uint32_t version = features_ != 0 ? kStateVersionOfFeatures : kStateVersion;
+  if (changed) version = kStateVersionOfSecrets;
+  if ((features_ & kFeaturesOfVersion13) != 0) version = kStateVersionOfLeases;
+  out.U32(version);
   out.U32(incarnation_);
   out.U64(last_.value());
   out.U64(static_cast<uint64_t>(time_));
@@ -187,6 +194,7 @@ Saver Cell::SaverOf() const {
   out.U64(static_cast<uint64_t>(lease_max_));
   out.U32(reserved_);
   if (features_ != 0) out.U64(features_);
+  if (version >= kStateVersionOfLeases) out.U8(changed ? 1 : 0);
   if (changed) secrets_.SaveChanges(out);
   std::string tail;
   ByteWriter delays(&tail);
@@ -201,7 +209,7 @@ Saver Cell::SaverOf() const {
       delays.U64(static_cast<uint64_t>(lost.until));
     }
   }
-  return Saver(std::move(head), std::move(tail), tree_.nodes().size(), sessions_.size());
+  return Saver(std::move(head), std::move(tail), tree_.nodes().size(), sessions_.size(), version);
 }
 
 void Cell::Save(std::string* bytes) const {

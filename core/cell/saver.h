@@ -22,8 +22,8 @@ namespace bramah::cell {
 
 class Saver {
  public:
-  // `head` and `tail`: what the format has before the ACL names and behind the sessions.
-  Saver(std::string head, std::string tail, uint64_t nodes, uint64_t sessions);
+  // `head` and `tail`: what the format has before the ACL names and behind the sessions; `version`: of the format.
+  Saver(std::string head, std::string tail, uint64_t nodes, uint64_t sessions, uint32_t version);
 
   // Each returns the work that it was.
   size_t Add(const lock::Node& node);
@@ -46,6 +46,7 @@ class Saver {
   std::string tail_;
   uint64_t nodes_;
   uint64_t sessions_;
+  uint32_t version_;
   bool in_sessions_ = false;
   bool closed_ = false;
   std::string part_;  // of the next piece

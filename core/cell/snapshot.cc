@@ -37,7 +37,13 @@ Id Take(ByteReader& in) {
   return Id(in.U64());
 }
 
-bool LoadLock(ByteReader& in, lock::LockState& lock) {
+// Of a holder or waiter; versions before 13 have none. Negative: it cannot come from Save.
+Time LoadLockTime(ByteReader& in, uint64_t features) {
+  const Time at = (features & kFeaturesOfVersion13) != 0 ? static_cast<Time>(in.U64()) : 0;
+  return at == 0 || (features & v1::FEATURE_LOCKS) != 0 ? at : -1;
+}
+
+bool LoadLock(ByteReader& in, uint64_t features, lock::LockState& lock) {
   const uint32_t permits = in.U32();
   const uint8_t mode = in.U8();
   const Position generation = Take<Position>(in);
@@ -50,7 +56,8 @@ bool LoadLock(ByteReader& in, lock::LockState& lock) {
     hold.seq = Take<RequestSeq>(in);
     hold.permit = in.U32();
     hold.generation = Take<Position>(in);
-    return Append(holders, {session, handle}, hold);
+    hold.granted_at = LoadLockTime(in, features);
+    return hold.granted_at >= 0 && Append(holders, {session, handle}, hold);
   };
   const auto load_waiter = [&] {
     const Position since = Take<Position>(in);
@@ -60,7 +67,8 @@ bool LoadLock(ByteReader& in, lock::LockState& lock) {
     waiter.seq = Take<RequestSeq>(in);
     const uint8_t waiter_mode = in.U8();
     waiter.mode = static_cast<v1::LockMode>(waiter_mode);
-    return (waiter_mode == v1::SHARED || waiter_mode == v1::EXCLUSIVE) && Append(waiters, since, waiter);
+    waiter.asked_at = LoadLockTime(in, features);
+    return (waiter_mode == v1::SHARED || waiter_mode == v1::EXCLUSIVE) && waiter.asked_at >= 0 && Append(waiters, since, waiter);
   };
   if (mode > v1::EXCLUSIVE || permits == 0 || permits > lock::kPermitsMax) return false;
   if (!LoadList(in, load_holder) || !LoadList(in, load_waiter)) return false;
@@ -68,7 +76,7 @@ bool LoadLock(ByteReader& in, lock::LockState& lock) {
   return true;
 }
 
-bool LoadHandles(ByteReader& in, session::Session& session) {
+bool LoadHandles(ByteReader& in, uint64_t features, session::Session& session) {
   HandleId previous;
   return LoadList(in, [&] {
     const HandleId id = Take<HandleId>(in);
@@ -77,10 +85,14 @@ bool LoadHandles(ByteReader& in, session::Session& session) {
     const Duration lock_delay = static_cast<Duration>(in.U64());
     const uint32_t events = in.U32();
     const uint64_t check_digits = in.U64();
-    if (id <= previous || rights > 7 || lock_delay < 0 || lock_delay > kLockDelayMax || events > kAllEvents) return false;
+    const bool observes = rights == (kObserves | kReadable);
+    if (id <= previous || (rights > 7 && !observes) || lock_delay < 0 || lock_delay > kLockDelayMax || events > kAllEvents) {
+      return false;
+    }
+    if ((observes || (events & v1::EVENT_LOCK_RELEASED) != 0) && (features & v1::FEATURE_LOCKS) == 0) return false;
     previous = id;
     session.Open(id, {instance, (rights & kReadable) != 0, (rights & kWritable) != 0, (rights & kChangesAcl) != 0, lock_delay,
-                      events, check_digits, Position()});
+                      events, check_digits, Position(), observes});
     return true;
   });
 }
@@ -135,7 +147,7 @@ bool Cell::Load(std::string_view bytes) {
   ByteReader in(bytes);
   if (in.U32() != kStateMagic) return false;
   const uint32_t version = in.U32();
-  if (version < kStateVersion || version > kStateVersionOfSecrets) return false;
+  if (version < kStateVersion || version > kStateVersionOfLeases) return false;
   incarnation_ = in.U32();
   last_ = Take<Position>(in);
   time_ = static_cast<Time>(in.U64());
@@ -145,9 +157,12 @@ bool Cell::Load(std::string_view bytes) {
   reserved_ = in.U32();
   features_ = version >= kStateVersionOfFeatures ? in.U64() : 0;
   if (version >= kStateVersionOfFeatures && features_ == 0) return false;  // a state has one encoding
+  if ((version >= kStateVersionOfLeases) != ((features_ & kFeaturesOfVersion13) != 0)) return false;
+  uint8_t changed = version == kStateVersionOfSecrets ? 1 : 0;
+  if (version >= kStateVersionOfLeases) changed = in.U8();
   secrets_ = Secrets();
   if (oldest) secrets_.Begin(oldest);
-  if (version >= kStateVersionOfSecrets && !secrets_.LoadChanges(in, last_)) return false;
+  if (changed > 1 || (changed == 1 && !secrets_.LoadChanges(in, last_))) return false;
   if (secrets_ ? !IsCellName(name_) : !name_.empty()) return false;
   if (reserved_ > uint32_t{kBatchPartsMax} || incarnation_ > kIncarnationMax || time_ < 0 || time_ > kClusterTimeMax) return false;
   sessions_ = session::SessionTable();
@@ -187,7 +202,8 @@ bool Cell::LoadNode(ByteReader& in, const std::vector<lock::AclPtr>& acls, size_
   const uint32_t acl = in.U32();
   const uint64_t acl_generation = in.U64();
   lock::LockState lock;
-  if (!LoadLock(in, lock) || flags > (kDirectory | kEphemeral | kBoth) || contents.size() > kContentBytesMax) return false;
+  if (!LoadLock(in, features_, lock) || flags > (kDirectory | kEphemeral | kBoth) || contents.size() > kContentBytesMax)
+    return false;
   if (acl > acls_used || acl >= acls.size()) return false;  // they stand in order of their first use
   acls_used = std::max<size_t>(acls_used, acl + 1);
   lock::Node* node = nullptr;
@@ -229,18 +245,21 @@ bool Cell::LoadSession(ByteReader& in) {
   const uint8_t flags = in.U8();
   const uint8_t flags_max =
       (features_ & v1::FEATURE_OPERATORS) != 0 ? 2 * session::Session::kClosing - 1 : session::Session::kCaches;
+  const Duration lease = (features_ & kFeaturesOfVersion13) != 0 ? static_cast<Duration>(in.U64()) : 0;
+  if (lease != 0 && !(IsChosenLease(lease) && Knows(v1::FEATURE_LEASES))) return false;
   const RequestSeq first = Take<RequestSeq>(in);
   const bool in_order = sessions_.size() == 0 || id > sessions_.sessions().last();
   const bool good = in_order && first && principal.size() <= kComponentBytesMax && flags <= flags_max;
   session::Session* session = good ? sessions_.Create(id, nonce, principal) : nullptr;
-  if (session != nullptr) session->AddFlags(flags);
   if (session == nullptr) return false;
+  session->AddFlags(flags);
+  session->ChooseLease(lease);
   session->results.Trim(first);
   const auto load_closed_run = [&] {
     const uint64_t run_first = in.U64();
     return session->mutable_closed().AppendRun(run_first, in.U64());
   };
-  if (!LoadHandles(in, *session) || !LoadList(in, load_closed_run) || !LoadResults(in, session->results)) return false;
+  if (!LoadHandles(in, features_, *session) || !LoadList(in, load_closed_run) || !LoadResults(in, session->results)) return false;
   sessions_.Refresh(*session);
   return true;
 }
@@ -269,7 +288,7 @@ bool Cell::Derive() {
     for (const auto& [handle_id, handle] : session->handles()) {
       lock::Node* node = tree_.Find(handle.instance);
       if (node == nullptr) continue;
-      ++node->references;
+      if (!handle.observes) ++node->references;
       subscriptions_.Add(handle.instance, {id, handle_id}, handle.events);
     }
   }

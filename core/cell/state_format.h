@@ -16,11 +16,16 @@
 //     u32 permits, u32 permit, u32 failed, u64 results of parts, which have no seq and no parts)
 //   u64 pending lock-delays, each: path, i64 end for exclusive holders, u64 permits (u32 permit, u32 of so many, i64 end)
 //
+// From version 13 on, the id and the later secrets are preceded by a u8 that says whether they are there; each holder and each
+// waiter ends with an i64 cluster time; and an i64 chosen lease follows the flags of each session.
+//
 // Strings are a u32 length and bytes. All lists are in rising order of their first field, so a state has exactly one encoding.
 #ifndef BRAMAH_CORE_CELL_STATE_FORMAT_H_
 #define BRAMAH_CORE_CELL_STATE_FORMAT_H_
 
 #include <cstdint>
+
+#include "core/wire/wire.pb.h"
 
 namespace bramah::cell {
 
@@ -29,6 +34,8 @@ inline constexpr uint32_t kStateMagic = 0x4c4c4543;  // "CELL"
 inline constexpr uint32_t kStateVersion = 10;
 inline constexpr uint32_t kStateVersionOfFeatures = 11;  // the cell has features
 inline constexpr uint32_t kStateVersionOfSecrets = 12;   // its secret was changed, too
+inline constexpr uint32_t kStateVersionOfLeases = 13;    // it has one of these features:
+inline constexpr uint64_t kFeaturesOfVersion13 = v1::FEATURE_LOCKS | v1::FEATURE_LEASES;
 
 // Flags of nodes.
 inline constexpr uint8_t kDirectory = 1;
@@ -39,6 +46,7 @@ inline constexpr uint8_t kBoth = 4;
 inline constexpr uint8_t kWritable = 1;
 inline constexpr uint8_t kReadable = 2;
 inline constexpr uint8_t kChangesAcl = 4;
+inline constexpr uint8_t kObserves = 8;
 
 // Flags of results.
 inline constexpr uint8_t kCreated = 1;

@@ -57,9 +57,9 @@ constexpr v1::Code kCodes[] = {
     v1::SEQUENCER_INVALID, v1::BAD_SEQUENCER, v1::PERMISSION_DENIED, v1::TOO_MANY_PERMITS, v1::GUARD_FAILED,
     v1::PARTS_OVERLAP};
 constexpr v1::EventKind kKinds[] = {v1::EVENT_CONTENTS, v1::EVENT_CHILDREN, v1::EVENT_HANDLE_INVALID, v1::EVENT_LOCK_ACQUIRED,
-                                    v1::EVENT_LOCK_REQUESTED};
+                                    v1::EVENT_LOCK_REQUESTED, v1::EVENT_LOCK_RELEASED};
 constexpr v1::CommandKind kDenied[] = {v1::CREATE_SESSION, v1::OPEN, v1::SET_ACL, v1::DELETE,
-                                       v1::GET_CONTENTS, v1::GET_STAT, v1::READ_DIR, v1::BATCH};
+                                       v1::GET_CONTENTS, v1::GET_STAT, v1::READ_DIR, v1::BATCH, v1::GET_CONTENTS_AT};
 
 // How often they did.
 struct Reached {
@@ -83,9 +83,10 @@ using Told = std::set<std::tuple<v1::EventKind, uint64_t, uint64_t, uint64_t>>;
 
 // Who was told what by `command`; how often and in which order does not matter. An Acquire first grants what only waited for a
 // delay that has passed. Whether its own handle is told of that, if it gets the lock as well, is left open.
-Told ToldBy(const v1::Command& command, const std::vector<Notice>& notices) {
+Told ToldBy(const v1::Command& command, const Applied& applied) {
   Told told;
-  for (const Notice& notice : notices) {
+  for (const Notice& notice : applied.notices) {
+    if (notice.session == applied.ended) continue;  // nobody is there to hear it
     const bool own = notice.session.value() == command.session() && notice.handle.value() == command.handle();
     if (own && command.kind() == v1::ACQUIRE && notice.kind == v1::EVENT_LOCK_ACQUIRED) continue;
     told.insert({notice.kind, notice.session.value(), notice.handle.value(), notice.generation});
@@ -115,7 +116,7 @@ void Compare(const v1::Command& command, const Applied& got, const Applied& expe
   RC_ASSERT(got.duplicate == expected.duplicate);
   RC_ASSERT(got.ended.value() == expected.ended.value());
   RC_ASSERT(Text(got.decisions) == Text(expected.decisions));
-  RC_ASSERT(ToldBy(command, got.notices) == ToldBy(command, expected.notices));
+  RC_ASSERT(ToldBy(command, got) == ToldBy(command, expected));
 }
 
 // Two cells: one goes through a snapshot after every command, the other one lasts, so that what is derived from a snapshot is
@@ -245,6 +246,9 @@ class Walk {
     CheckEphemerals(view);
     for (const uint64_t handle : client.open) CheckReads(client.session, handle, command.sequencer());
     if (command.handle() != 0) CheckReads(command.session(), command.handle(), command.sequencer());
+    for (const v1::CommandKind kind : {v1::GET_CONTENTS_AT, v1::GET_STAT_AT, v1::READ_DIR_AT}) {
+      CheckRead(ReadAt(kind, client.session, command.path().empty() ? paths[cell_.index() % paths.size()] : command.path()));
+    }
     if (!command.sequencer().empty()) CheckSequencer(client.session, command.sequencer());
     if (!sequencers_.empty()) CheckSequencer(client.session, sequencers_.back());
   }

@@ -79,6 +79,7 @@ struct HandleView {
   Duration lock_delay = 0;
   uint32_t events = 0;
   Position waits;  // `since` of its waiter, if any
+  bool observes = false;
   friend bool operator==(const HandleView&, const HandleView&) = default;
 };
 
@@ -105,6 +106,7 @@ struct SessionView {
   std::vector<RequestSeq> answered;  // in the exactly-once table, rising
   std::vector<HandleView> handles;   // by id
   std::vector<HandleId> reopened;    // open, though they were closed before
+  Duration lease = 0;                // that its client chose; 0: none
 };
 
 struct LostPermitView {

@@ -28,7 +28,7 @@ void Calls::OnOutcome(const Context& context, uint64_t id, const v1::Outcome& ou
     return OnGrant(context, at, {Position(outcome.lock_generation()), outcome.permit()});
   }
   if (outcome.code() == v1::TOO_MANY_HANDLES && AskAgainWithoutKept(context, at)) return;
-  if (command.kind() == v1::READ_DIR && outcome.code() == v1::OK) return OnPage(context, at, outcome, fresh);
+  if (ActOf(command.kind()) == v1::READ_DIR && outcome.code() == v1::OK) return OnPage(context, at, outcome, fresh);
   Keep(context, at->second, outcome, fresh);
   Complete(context, at, outcome);
 }

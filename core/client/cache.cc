@@ -1,6 +1,10 @@
 #include "core/client/cache.h"
 
+#include <algorithm>
 #include <iterator>
+#include <vector>
+
+#include "core/api/command_kinds.h"
 
 namespace bramah::client {
 namespace {
@@ -21,13 +25,19 @@ bool Cache::Absent(const std::string& path, const v1::Command& open) const {
   return at != answers_.end() && at->second.path == path && at->second.outcome.code() == v1::NOT_FOUND;
 }
 
+const v1::Outcome* Cache::FindByPath(const v1::Command& question) const {
+  const auto at = answers_.find({AbsenceId(question.path()), QuestionOf(question)});
+  return at != answers_.end() && at->second.path == question.path() ? &at->second.outcome : nullptr;
+}
+
 uint64_t Cache::Since(uint64_t id, const v1::Command& question) const {
   const auto at = answers_.find({id, QuestionOf(question)});
   return at == answers_.end() ? 0 : at->second.order;
 }
 
 void Cache::Keep(const Touch& depends_on, const v1::Command& question, const v1::Outcome& outcome) {
-  const Key key{depends_on.id, QuestionOf(question)};
+  const bool found_by_path = IsReadByPath(question.kind()) && outcome.code() == v1::OK;
+  const Key key{found_by_path ? AbsenceId(question.path()) : depends_on.id, QuestionOf(question)};
   if (const auto before = answers_.find(key); before != answers_.end()) Erase(before);
   Answer& answer = answers_[key];
   ++version_;
@@ -35,7 +45,10 @@ void Cache::Keep(const Touch& depends_on, const v1::Command& question, const v1:
   answer.with_stat = question.with_stat();
   answer.path = question.path();
   answer.outcome = outcome;
-  answer.classes = depends_on.classes;
+  answer.classes = found_by_path ? 0 : depends_on.classes;
+  if (found_by_path) answer.others.push_back(depends_on);
+  if (const Touch acl_file = AclFileOf(outcome); acl_file.classes != 0) answer.others.push_back(acl_file);
+  for (const Touch& other : answer.others) by_other_.insert({other.id, key});
   answer.order = ++last_order_;
   answer.bytes = outcome.ByteSizeLong();
   bytes_ += answer.bytes;
@@ -50,13 +63,21 @@ bool Cache::Drop(const Touch& touch) {
     dropped = dropped || goes;
     at = goes ? Erase(at) : std::next(at);
   }
-  return dropped;
+  const auto is_touched = [&touch](const Touch& other) { return other.id == touch.id && (other.classes & touch.classes) != 0; };
+  std::vector<Key> dependents;
+  for (auto at = by_other_.lower_bound({touch.id, Key()}); at != by_other_.end() && at->first == touch.id; ++at) {
+    const Touches& others = answers_.at(at->second).others;
+    if (std::any_of(others.begin(), others.end(), is_touched)) dependents.push_back(at->second);
+  }
+  for (const Key& key : dependents) Erase(answers_.find(key));
+  return dropped || !dependents.empty();
 }
 
 bool Cache::Flush() {
   const bool dropped = !answers_.empty();
   answers_.clear();
   by_age_.clear();
+  by_other_.clear();
   bytes_ = 0;
   ++generation_;
   ++version_;
@@ -66,6 +87,7 @@ bool Cache::Flush() {
 Cache::Answers::iterator Cache::Erase(Answers::iterator at) {
   ++version_;
   by_age_.erase({at->second.order, at->first});
+  for (const Touch& other : at->second.others) by_other_.erase({other.id, at->first});
   bytes_ -= at->second.bytes;
   return answers_.erase(at);
 }

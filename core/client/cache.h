@@ -24,14 +24,15 @@ inline constexpr size_t kCachedBytesMax = 16 << 20;
 
 class Cache {
  public:
-  // An id, and which question about it.
+  // An id, and which question about it. The id of a read by path is AbsenceId(path), whatever it found.
   using Key = std::pair<uint64_t, uint32_t>;
   struct Answer {
     v1::CommandKind kind = v1::NONE;  // of the question
     bool with_stat = false;
-    std::string path;      // of an OPEN
+    std::string path;      // of an OPEN, or of a read by path
     v1::Outcome outcome;
-    uint32_t classes = 0;  // that it depends on
+    uint32_t classes = 0;  // that it depends on, of the id in its key
+    Touches others;        // that it depends on as well: the node and the ACL file of a read by path
     uint64_t order = 0;
     size_t bytes = 0;
   };
@@ -41,6 +42,8 @@ class Cache {
   const v1::Outcome* Find(uint64_t id, const v1::Command& question) const;
   // Whether it is known that there is no such node. Ids of names may be equal, so the name counts.
   bool Absent(const std::string& path, const v1::Command& open) const;
+  // What was answered to such a read by path, NOT_FOUND included; null if that is not known.
+  const v1::Outcome* FindByPath(const v1::Command& question) const;
   // Since when such a question has been answered by Find without a gap: a number of its own for each such time. 0: it is not.
   uint64_t Since(uint64_t id, const v1::Command& question) const;
   void Keep(const Touch& depends_on, const v1::Command& question, const v1::Outcome& outcome);
@@ -59,6 +62,7 @@ class Cache {
 
   Answers answers_;
   absl::btree_set<std::pair<uint64_t, Key>> by_age_;
+  absl::btree_set<std::pair<uint64_t, Key>> by_other_;  // for each of Answer::others its id
   uint64_t last_order_ = 0;
   size_t bytes_ = 0;
   uint64_t generation_ = 0;

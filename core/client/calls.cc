@@ -27,10 +27,11 @@ void ClearLibraryFields(v1::Command& command) {
   command.clear_caches();
   command.clear_check_digits();
   command.clear_stale();
-  command.clear_after();
+  if (command.kind() != v1::GET_LOCKS) command.clear_after();
   command.clear_page_bytes();
   command.clear_untold();
-  if (command.kind() == v1::READ_DIR) command.set_page_bytes(kPageBytes);
+  command.clear_trusted_ns();
+  if (ActOf(command.kind()) == v1::READ_DIR) command.set_page_bytes(kPageBytes);
   if (command.kind() == v1::CHECK_SEQUENCER) {
     command.clear_handle();
   } else {
@@ -40,7 +41,7 @@ void ClearLibraryFields(v1::Command& command) {
 
 bool IsReadable(const v1::Command& command) {
   return IsUtf8(command.path()) && IsUtf8(command.acl_read()) && IsUtf8(command.acl_write()) && IsUtf8(command.acl_change()) &&
-         IsUtf8(command.change().joins().endpoint());
+         IsUtf8(command.change().joins().endpoint()) && (command.kind() != v1::GET_LOCKS || IsUtf8(command.after()));
 }
 
 // One text that is not UTF-8 makes a whole message unreadable, and the master would never answer.
@@ -82,6 +83,7 @@ void Calls::Accept(const Context& context, const bramah::Call& made) {
   }
   if (whole && OpenKeptHandle(context, call, asked)) return;
   Pending& pending = calls_[++last_id_];
+  if (RoadOf(asked.kind()) == Road::kEntry) last_change_ = last_id_;
   ++pending_;
   pending.call = call;
   pending.command = asked.kind() == v1::BATCH ? PrepareBatch(asked) : asked;
@@ -148,7 +150,7 @@ v1::Code Calls::Judge(const Context& context, const v1::Command& asked, bool may
   if (!readable) return v1::BAD_NAME;
   const bool sequencer = asked.kind() == v1::SET_SEQUENCER || asked.kind() == v1::CHECK_SEQUENCER;
   if (sequencer && !ParseSequencer(asked.sequencer())) return v1::BAD_SEQUENCER;
-  const bool names_path = asked.kind() == v1::OPEN || Has(asked.kind(), Trait::kAtPath);
+  const bool names_path = asked.kind() == v1::OPEN || asked.kind() == v1::GET_LOCKS || Has(asked.kind(), Trait::kAtPath);
   if (names_path && !IsCellPath(asked.path())) return FaultOfPath(asked.path());
   if (const v1::Code code = JudgeBatch(asked); code != v1::OK) return code;
   if (asked.contents().size() > kContentBytesMax) return v1::TOO_LARGE;
@@ -181,7 +183,8 @@ void Calls::AcceptLeave(const Context& context, CallId call, const v1::Command& 
   leave.command.set_handle(asked.handle());
   leave.instance = handle->instance;
   const Position instance = handle->instance;
-  const uint64_t leave_id = ++last_id_;
+  leave.left = handle->path;
+  const uint64_t leave_id = last_change_ = ++last_id_;
   const bool batches = GiveUp(context, id, close ? v1::CANCELLED : v1::POISONED, leave_id, leave.command);
   beliefs_.End(context.session, id, context.out);
   watches_.Remove(id);
@@ -293,18 +296,41 @@ void Calls::Advance(const Context& context, HandleId id) {
   }
 }
 
-// Reads and calls that name a path wait for nothing but the session, Batches for others.
+// Batches wait for calls on their handles, reads by path for changes, and the others for nothing but the session.
 void Calls::AdvanceUnbound(const Context& context) {
-  for (auto at = FirstBlocked(); at != calls_.end(); ++at) {
+  reads_wait_ = false;
+  for (auto next = FirstBlocked(); next != calls_.end();) {
+    const auto at = next++;  // an answer from the cache erases it
     if (at->second.stage != Stage::kBlocked || at->second.command.handle() != 0) continue;
     if (RoadOf(at->second.command.kind()) == Road::kEntry && seqs_.full()) {
       starved_ = true;
     } else if (at->second.command.kind() == v1::BATCH) {
       TryBatch(context, at);
+    } else if (FollowsChange(at)) {
+      reads_wait_ = true;
+      context.out.probes().Reach(ProbeId::kReadWaitedForChange);
     } else {
       Issue(context, at);
     }
   }
+}
+
+// A program that drops a lock or begins a write, and then reads, expects to see that [D-84].
+bool Calls::FollowsChange(PendingMap::const_iterator read) const {
+  const v1::Command& question = read->second.command;
+  if (!IsReadByPath(question.kind()) && question.kind() != v1::GET_LOCKS) return false;
+  for (auto at = calls_.begin(); at != read && at->first <= last_change_; ++at) {
+    const Pending& earlier = at->second;
+    const bool open = earlier.stage == Stage::kBlocked || earlier.stage == Stage::kIssued;
+    if (!open || RoadOf(earlier.command.kind()) != Road::kEntry) continue;
+    if (earlier.command.kind() == v1::BATCH) return true;
+    const Handle* const handle = handles_.Find(HandleId(earlier.command.handle()));
+    const std::string& unbound = earlier.left.empty() ? earlier.command.path() : earlier.left;
+    const std::string& path = handle != nullptr ? handle->path : unbound;
+    if (!IsCellPath(path)) continue;
+    if (path == question.path() || IsBelow(path, question.path()) || IsBelow(question.path(), path)) return true;
+  }
+  return false;
 }
 
 bool Calls::Issue(const Context& context, PendingMap::iterator at) {
@@ -315,7 +341,7 @@ bool Calls::Issue(const Context& context, PendingMap::iterator at) {
     event.session = context.session;
     event.handle = HandleId(command.handle());
     event.command = command.kind();
-    Answer(context, at->second, v1::OK, known);
+    Answer(context, at->second, known->code(), known);
     Erase(at);
     return false;
   }
@@ -417,7 +443,7 @@ void Calls::OnBroken(const Context& context) {
   for (auto at = calls_.begin(); at != calls_.end();) {
     const uint64_t id = at->first;
     Pending& pending = at->second;
-    const bool listed = pending.command.kind() == v1::READ_DIR && pending.stage == Stage::kIssued && pending.sent;
+    const bool listed = ActOf(pending.command.kind()) == v1::READ_DIR && pending.stage == Stage::kIssued && pending.sent;
     if (listed && ++pending.broken_streams >= kBrokenStreamsMax) CompleteTooLarge(context, at);
     at = calls_.upper_bound(id);
   }

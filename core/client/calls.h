@@ -97,6 +97,10 @@ class Calls {
   void Resend(const Context& context);
   // Sends again what has waited for keepalive_retry.
   void Retry(const Context& context);
+  // Issues the reads by path that waited for earlier changes, if these are answered.
+  void AdvanceReads(const Context& context) {
+    if (reads_wait_) Advance(context, HandleId());
+  }
   // The stream on which everything was sent broke.
   void OnBroken(const Context& context);
   // Nothing kept may be believed any more.
@@ -152,7 +156,9 @@ class Calls {
     Position instance;    // of its handle, as far as known when it was issued
     bool keep = true;     // the answer may go into the cache ...
     uint64_t cache_generation = 0;  // ... if that was not emptied since the question was sent
-    std::vector<Position> changed;  // OPEN: nodes that this client may have changed since; the answer tells whether it is one
+    // OPEN, reads by path: nodes that this client may have changed since; the answer tells whether it is about one of them.
+    std::vector<Position> changed;
+    std::string left;  // CLOSE, POISON: the path of the handle
     std::optional<Listing> listing;  // READ_DIR: the names so far, once there was an answer
     int broken_streams = 0;          // READ_DIR: so many broke while it waited for an answer
   };
@@ -184,6 +190,8 @@ class Calls {
   // Issues the next call of the handle if nothing stands in its way; of none: all that work on none.
   void Advance(const Context& context, HandleId handle);
   void AdvanceUnbound(const Context& context);
+  // Whether an unanswered change that was asked for before `read` may bear on its answer.
+  bool FollowsChange(PendingMap::const_iterator read) const;
   void GoOn(const Context& context, HandleId handle);
   // Gives the call its seq and sends it. False: it was answered on the spot.
   bool Issue(const Context& context, PendingMap::iterator at);
@@ -274,6 +282,8 @@ class Calls {
   uint32_t pending_ = 0;
   uint64_t last_id_ = 0;
   uint64_t issued_to_ = 0;  // no call up to this one is blocked
+  uint64_t last_change_ = 0;  // id of the latest call of the application that takes a log entry
+  bool reads_wait_ = false;   // some read by path waits for a change
   SeqWindow seqs_;
   bool starved_ = false;  // something was not issued because the window was full
   uint64_t end_id_ = 0;   // END_SESSION, while it is unanswered

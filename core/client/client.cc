@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/api/path.h"
 #include "core/client/cache_lease.h"
 #include "core/client/calls.h"
 #include "core/client/connection.h"
@@ -112,6 +113,12 @@ struct Client::State {
 
 // -------------------------------------------------------------------------------------------------------------------- facade
 
+void FitTimersToLease(Duration lease, ClientConfig& config) {
+  config.stall = std::min(config.stall, lease / 4);
+  config.keepalive_retry = std::min(config.keepalive_retry, lease / 8);
+  config.retry_max = std::min(config.retry_max, lease / 16);
+}
+
 Client::Client(const ClientConfig* config) : state_(std::make_unique<State>(config)) { state_->UpdateView(); }
 Client::~Client() = default;
 Client::Client(const Client& other) : state_(std::make_unique<State>(*other.state_)) { state_->UpdateView(); }
@@ -141,6 +148,7 @@ void Client::State::RunDue(Effects& out) {
   if (connection.mixed()) return RefuseMixed(out);
   if (connection.up() && connection.up() != introduced) Introduce(out);
   if (now >= session.GiveUpAt(connection.up())) connection.Abandon(now, CloseReason::kStalled, out);
+  calls.AdvanceReads(Here(out));
   EndIfIdle(out);
   connection.Run(now, session, NeedOfStream(), out);
   if (connection.up()) stale.Retry(now, connection.up(), out);
@@ -226,6 +234,7 @@ void Client::State::UpdateView() {
   view.keepalive_overdue = session.Overdue(now);
   view.endpoints = &connection.endpoints();
   view.refusal = connection.refusal();
+  view.lease_length = session.lease_length();
 }
 
 CoreEvent& Client::State::Tell(CoreEvent::Kind kind, Effects& out) {
@@ -309,6 +318,7 @@ void Client::State::On(const Call& call, Effects& out) {
 
 void Client::State::OpenSession(const Call& call, Effects& out) {
   const v1::Command& command = *call.command;
+  if (command.lease_ns() != 0 && !IsChosenLease(command.lease_ns())) return out.Reply(call.call).set_code(v1::MALFORMED);
   const bool open = session.alive() && !calls.ending();
   if (open && command.takes_over() == 0) return DescribeSession(out.Reply(call.call));
   if (session.wanted()) {
@@ -319,7 +329,7 @@ void Client::State::OpenSession(const Call& call, Effects& out) {
   connection.ChooseCell(now, out);
   calls.Begin();
   cache_lease = CacheLease();
-  session.Open({command.takes_over(), command.former_high(), command.former_low(), command.former_is_gone()});
+  session.Open({command.takes_over(), command.former_high(), command.former_low(), command.former_is_gone()}, command.lease_ns());
 }
 
 void Client::State::DescribeSession(v1::Outcome& outcome) const {
@@ -327,6 +337,7 @@ void Client::State::DescribeSession(v1::Outcome& outcome) const {
   outcome.set_epoch(session.epoch().value());
   outcome.set_nonce_high(session.nonce_high());
   outcome.set_nonce_low(session.nonce_low());
+  outcome.set_lease_ns(session.chosen_lease());
 }
 
 void Client::State::CancelOpening(CallId call, Effects& out) {

@@ -2,7 +2,8 @@
 // handles, retries and the location of the master. Applications talk to it by Call and hear from it by Reply and CoreEvents.
 //
 // Calls (Command.kind): OPEN_SESSION, END_SESSION, OPEN, CLOSE, POISON, SET_CONTENTS, SET_ACL, ADD, DELETE, BATCH, ACQUIRE,
-// RELEASE, GET_CONTENTS, GET_STAT, READ_DIR, GET_SEQUENCER, SET_SEQUENCER, CHECK_SEQUENCER, SET_CONTENTS_AT, ADD_AT, DELETE_AT.
+// RELEASE, GET_CONTENTS, GET_STAT, READ_DIR, GET_SEQUENCER, SET_SEQUENCER, CHECK_SEQUENCER, SET_CONTENTS_AT, ADD_AT, DELETE_AT,
+// GET_CONTENTS_AT, GET_STAT_AT, READ_DIR_AT, GET_LOCKS.
 // Callers leave session, seq, first_outstanding and nonces unset; OPEN's handle id is chosen by the library and returned in
 // Outcome.handle. Every call is answered exactly once:
 //   OPEN_SESSION  OK with session and epoch once a lease is live, also if one was open already; BUSY while another is opening.
@@ -10,7 +11,9 @@
 //                 it may name it (takes_over, former_high, former_low), and the session ends before the new one begins - at
 //                 once if former_is_gone, which the caller must know, else when its lease has run out. A session that is gone
 //                 already is as good. TAKEOVER_REFUSED if the token is wrong or another principal's; BUSY if this library has
-//                 a session. BAD_NAME if principal or cell of the configuration are no UTF-8, as for any other such text
+//                 a session. BAD_NAME if principal or cell of the configuration are no UTF-8, as for any other such text.
+//                 lease_ns chooses the length of its leases (MALFORMED unless IsChosenLease); Outcome.lease_ns is 0 if the cell
+//                 cannot do that yet and grants its own [D-85]
 //   (idle)        a session that has had no handle and no call for idle_end is ended by the library, with reason END_IDLE [C-54]
 //   ADD           like SET_CONTENTS, of a decimal number; Outcome.value is the number as it is now, also with OUT_OF_BOUNDS
 //   END_SESSION   gives up every other call (CANCELLED); OK when the master confirms, SESSION_EXPIRED if it ended otherwise
@@ -21,8 +24,9 @@
 //                 for earlier calls on all of its handles, as later ones do for it, and is given up with each of them [D-61]
 //   ..._AT        the same of the node at `path`, without a handle, by the right that its ACL gives at that moment. With
 //                 OPEN_MAY_CREATE in open_flags SET_CONTENTS_AT (unless it compares) and ADD_AT make the file if there is none;
-//                 Outcome.created says so. They wait for no other call and none waits for them: who wants an order waits for the
-//                 answer. UNSUPPORTED while some replica of the cell is of a release that does not know them, and until each has
+//                 Outcome.created says so. Changes wait for no other call: who wants an order waits for the answer. A read waits
+//                 for earlier changes of this client at, above or below its path [D-84].
+//                 UNSUPPORTED while some replica of the cell is of a release that does not know them, and until each has
 //                 been seen once: open the node instead [D-67]
 //   ACQUIRE       if it has to wait: when it is granted (OK), its handle is closed or released (CANCELLED), or its node deleted
 //                 (STALE_HANDLE). CANCELLED, too, for ever after somebody began to delete the node: open another handle
@@ -38,9 +42,10 @@
 // GET_CONTENTS, GET_STAT and READ_DIR with `stale` read what `path` names, in no session: any replica answers from what it has
 // applied, with Outcome.applied_index, which never falls from answer to answer. They wait for nothing but a replica that is up
 // and has seen what this library has seen; END_SESSION gives them up.
-// OPEN with `events` makes the library tell what happens to the node by CoreEvents kContentsModified .. kLockRequested, each
-// after it happened; a read that follows sees it. Several changes may be told as one. After kMasterFailedOver and kEventsLost
-// what the library can find out by looking is told as usual; that a lock was acquired or asked for may have been missed.
+// OPEN with `events` makes the library tell what happens to the node by CoreEvents kContentsModified .. kLockRequested and
+// kLockReleased, each after it happened; a read that follows sees it. Several changes may be told as one. After kMasterFailedOver
+// and kEventsLost what the library can find out by looking is told as usual; that a lock was acquired or asked for may have been
+// missed.
 // All endpoints must belong to one cell. They are asked before a session is made, and before a read without one; if they belong to
 // several, that call and every other is answered MIXED_CELLS until the next OPEN_SESSION or stale read, which asks again. Who names
 // his cell may list endpoints of cells with other names, too: they are passed over.
@@ -89,6 +94,10 @@ struct ClientConfig {
   // a new master, for the rest of its lease.
   bool cache_by_session = false;
 };
+
+// Shortens the timers of `config` so that a client with leases of this length finds a new master in time. From 8 s on the
+// defaults stay [D-85].
+void FitTimersToLease(Duration lease, ClientConfig& config);
 
 enum class SessionState : uint8_t { kNone, kOpening, kActive, kJeopardy, kExpired };
 
@@ -151,6 +160,7 @@ struct ClientView {
   // In the order of ClientConfig.endpoints; empty before the first session or stale read.
   const std::vector<EndpointCell>* endpoints = nullptr;
   const Refusal* refusal = nullptr;  // null: no server has said anything since a master answered last
+  Duration lease_length = 0;         // the longest lease that this session was granted
 };
 
 class Client {

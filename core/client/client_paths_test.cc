@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <utility>
 
 #include "core/client/calls.h"
 #include "core/client/testing/client_harness.h"
@@ -57,6 +58,42 @@ TEST(ClientPaths, WhatIsNoNameIsNotSent) {
   h.OpenSession();
   EXPECT_EQ(h.CodeOf(h.Call(AtPath(v1::DELETE_AT, "f"))), v1::BAD_NAME);
   EXPECT_EQ(h.CodeOf(h.Call(AtPath(v1::DELETE_AT, ""))), v1::BAD_NAME);
+}
+
+TEST(ClientPaths, AReadWaitsForEarlierChangesAtAboveOrBelowItsPath) {
+  Harness h;
+  h.OpenSession();
+  h.Call(AtPath(v1::DELETE_AT, "/d/f"));
+  for (const char* path : {"/d/f", "/d", "/d/f/g", "/d/other"}) h.Call(AtPath(v1::GET_STAT_AT, path));
+  ASSERT_EQ(h.Requests(v1::GET_STAT_AT).size(), 1u);
+  EXPECT_EQ(h.Last<v1::Request>().command().path(), "/d/other");
+  h.Reply(h.Requests(v1::DELETE_AT).back(), v1::OK);
+  EXPECT_EQ(h.Requests(v1::GET_STAT_AT).size(), 4u);
+}
+
+TEST(ClientPaths, AReadIsCachedUntilItsNodeOrItsAclFileChanges) {
+  constexpr uint64_t kNode = 77;
+  constexpr uint64_t kAclFile = 78;
+  const std::pair<uint64_t, uint32_t> changes[] = {{kNode, v1::CACHE_DATA}, {kNode, v1::CACHE_STAT}, {kAclFile, v1::CACHE_DATA}};
+  for (const auto& [instance, classes] : changes) {
+    Harness h;
+    h.OpenSession();
+    h.Call(AtPath(v1::GET_CONTENTS_AT, "/f"));
+    v1::Reply reply = h.Replied(h.Last<v1::Request>(), v1::OK);
+    reply.mutable_outcome()->set_instance(kNode);
+    reply.mutable_outcome()->set_acl_file(kAclFile);
+    reply.set_classes(v1::CACHE_DATA | v1::CACHE_STAT);
+    h.Deliver(reply);
+    EXPECT_TRUE(h.Answered(h.Call(AtPath(v1::GET_CONTENTS_AT, "/f"))));
+    v1::KeepAliveReply kept = h.Kept();
+    v1::SessionItem& item = *kept.add_items();
+    item.set_number(1);
+    item.set_kind(v1::ITEM_INVALIDATE);
+    item.set_generation(instance);
+    item.set_classes(classes);
+    h.Deliver(kept);
+    EXPECT_FALSE(h.Answered(h.Call(AtPath(v1::GET_CONTENTS_AT, "/f")))) << instance << " in " << classes;
+  }
 }
 
 // A master of an earlier release takes them for nonsense.

@@ -15,6 +15,7 @@ Handle& Handles::Reopen(HandleId id, Handle handle) {
 }
 
 Handle* Handles::Find(HandleId id) {
+  if (!id) return nullptr;  // as every call by path asks
   if (Handle* const latest = latest_.Get(id)) return latest;
   const auto at = by_id_.find(id);
   if (at == by_id_.end()) return nullptr;
@@ -23,6 +24,7 @@ Handle* Handles::Find(HandleId id) {
 }
 
 const Handle* Handles::Find(HandleId id) const {
+  if (!id) return nullptr;
   if (const Handle* const latest = latest_.Get(id)) return latest;
   const auto at = by_id_.find(id);
   return at == by_id_.end() ? nullptr : &*at->second;

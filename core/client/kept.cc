@@ -16,8 +16,13 @@ bool Calls::KnownAbsent(const Context& context, const v1::Command& open) {
   return cache_.Absent(open.path(), open) && MayUseCache(context);
 }
 
-// Only through a handle that has read before: then it may. A handle with a sequencer must ask, for the lock may be lost [D-42].
+// Through a handle only if it has read before: then it may. A handle with a sequencer must ask, for the lock may be lost [D-42].
 const v1::Outcome* Calls::FromCache(const Context& context, const v1::Command& command) {
+  if (IsReadByPath(command.kind())) {
+    const v1::Outcome* const known = config_->cache ? cache_.FindByPath(command) : nullptr;
+    SOMETIMES(context.out.probes(), kPathCacheHit, known != nullptr && context.caches);
+    return known != nullptr && MayUseCache(context) ? known : nullptr;
+  }
   const Handle* const handle = handles_.Find(HandleId(command.handle()));
   if (handle == nullptr || !handle->reads || !handle->sequencer.empty()) return nullptr;
   const v1::Outcome* const known = cache_.Find(CacheId(handle->instance), command);
@@ -35,7 +40,7 @@ void Calls::SettleReads(const Pending& change) {
   if (!config_->cache || !Has(change.command.kind(), Trait::kDropsOwn) || !change.instance) return;
   for (auto& [id, pending] : calls_) {
     if (pending.instance == change.instance) pending.keep = false;
-    if (pending.command.kind() == v1::OPEN) pending.changed.push_back(change.instance);
+    if (pending.command.kind() == v1::OPEN || IsReadByPath(pending.command.kind())) pending.changed.push_back(change.instance);
   }
 }
 
@@ -55,9 +60,12 @@ void Calls::Keep(const Context& context, const Pending& pending, const v1::Outco
   if (!config_->cache || (touch.classes & ~fresh.classes) != 0 || context.state != SessionState::kActive) return;
   SOMETIMES(context.out.probes(), kOvertakenReply, fresh.overtaken);
   if (fresh.overtaken || !pending.keep || pending.cache_generation != cache_.generation()) return;
-  const Position instance = open ? Position(outcome.instance()) : pending.instance;
-  if (instance && IsChanging(instance)) return;
-  if (std::find(pending.changed.begin(), pending.changed.end(), instance) != pending.changed.end()) return;
+  const auto is_changed = [&](Position instance) {
+    const bool before = std::find(pending.changed.begin(), pending.changed.end(), instance) != pending.changed.end();
+    return instance && (before || IsChanging(instance));
+  };
+  const bool named = open || IsReadByPath(pending.command.kind());
+  if (is_changed(named ? Position(outcome.instance()) : pending.instance) || is_changed(Position(outcome.acl_file()))) return;
   // What is known of the node stays so without a gap, for the sake of handles that were opened before.
   if (!open || cache_.Since(touch.id, pending.command) == 0) cache_.Keep(touch, pending.command, outcome);
   cache_used_at_ = context.now;

@@ -23,9 +23,10 @@ v1::SessionEnd ReasonOf(uint32_t reason) {
   return v1::SessionEnd_IsValid(value) ? static_cast<v1::SessionEnd>(value) : v1::END_UNKNOWN;
 }
 
-void Session::Open(const Former& former) {
+void Session::Open(const Former& former, Duration lease) {
   state_ = SessionState::kOpening;
   former_ = former;
+  asked_lease_ = lease;
   StartOver(INT64_MIN);
 }
 
@@ -112,6 +113,7 @@ Verdict Session::OnCreateReply(Time now, const v1::CreateSessionReply& reply) {
   if (reply.code() != v1::OK || reply.session() == 0 || reply.epoch() == 0) return Verdict::kMalformed;
   if (!IsGrant(reply.hold_ns(), reply.lease_ns(), reply.rho_ppm())) return Verdict::kMalformed;
   id_ = SessionId(reply.session());
+  chosen_lease_ = reply.chosen_ns();
   epoch_ = Epoch(reply.epoch());
   return Grant(now, reply.hold_ns(), reply.lease_ns(), reply.rho_ppm());
 }
@@ -195,6 +197,7 @@ bool Session::Transmit(Time now, ConnId conn, Effects& out) {
     create.set_former_high(former_.nonce_high);
     create.set_former_low(former_.nonce_low);
     create.set_former_is_gone(former_.is_gone);
+    create.set_lease_ns(asked_lease_);
     return repeated;
   }
   auto& keep_alive = out.Send<v1::KeepAlive>(conn);

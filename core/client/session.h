@@ -59,8 +59,12 @@ class Session {
   // From then on, if the lease is not extended before; INT64_MIN: at any time, for there is none.
   Time OverdueAt() const;
 
-  // Begins a new session, forgetting the last one.
-  void Open(const Former& former = Former());
+  // Begins a new session, forgetting the last one. `lease`: the length that it asks for; 0: the cell's.
+  void Open(const Former& former = Former(), Duration lease = 0);
+  // The length that the cell has recorded for its leases; 0: it grants its own.
+  Duration chosen_lease() const { return chosen_lease_; }
+  // The longest lease that it was granted.
+  Duration lease_length() const { return lease_length_; }
   // With which it was created; whoever knows them may take it over.
   uint64_t nonce_high() const { return nonce_high_; }
   uint64_t nonce_low() const { return nonce_low_; }
@@ -127,6 +131,8 @@ class Session {
   Time lease_end_ = INT64_MIN;
   Time granted_at_ = INT64_MIN;  // when the latest grant arrived
   Duration lease_length_ = 0;  // longest L granted to this session
+  Duration asked_lease_ = 0;
+  Duration chosen_lease_ = 0;
   Ask ask_;
   uint64_t nonces_ = 0;        // rises for ever
   Time next_ask_at_ = INT64_MIN;

@@ -14,13 +14,16 @@ uint64_t HashOwner(uint64_t salt, const Owner& owner, RequestSeq seq) {
   return FoldHash(FoldHash(FoldHash(salt, owner.session.value()), owner.handle.value()), seq.value());
 }
 
+// Without a time the hash is that of releases which record none.
+uint64_t HashTime(uint64_t hash, Time at) { return at == 0 ? hash : FoldHash(hash, static_cast<uint64_t>(at)); }
+
 uint64_t HashHolder(const Owner& owner, const Hold& hold) {
-  return FoldHash(FoldHash(HashOwner(1, owner, hold.seq), hold.permit), hold.generation.value());
+  return HashTime(FoldHash(FoldHash(HashOwner(1, owner, hold.seq), hold.permit), hold.generation.value()), hold.granted_at);
 }
 
 uint64_t HashWaiter(Position since, const Waiter& waiter) {
   const uint64_t hash = HashOwner(2, waiter.owner, waiter.seq);
-  return FoldHash(FoldHash(hash, since.value()), static_cast<uint64_t>(waiter.mode));
+  return HashTime(FoldHash(FoldHash(hash, since.value()), static_cast<uint64_t>(waiter.mode)), waiter.asked_at);
 }
 
 uint64_t HashParties(const LockState::Holders& holders, const LockState::Queue& waiters) {
@@ -92,16 +95,16 @@ uint32_t LockState::FreePermit(const Delay& delay) const {
 
 void LockState::Grant(const Waiter& waiter, const Delay& delay, Position now) {
   BRAMAH_CHECK(Grantable(waiter.mode, delay));
-  AddHolder(waiter, delay, now);
+  AddHolder(waiter, delay, now, waiter.asked_at);
 }
 
-void LockState::AddHolder(const Waiter& waiter, const Delay& delay, Position now) {
+void LockState::AddHolder(const Waiter& waiter, const Delay& delay, Position now, Time granted_at) {
   const uint32_t permit = waiter.mode == v1::EXCLUSIVE ? FreePermit(delay) : 0;
   Facts& facts = MutableFacts();
   if (facts.mode == v1::FREE || waiter.mode == v1::EXCLUSIVE) facts.generation = now;
   facts.mode = waiter.mode;
   Parties& parties = MutableParties();
-  const auto [at, added] = parties.holders.emplace(waiter.owner, Hold{waiter.seq, permit, facts.generation});
+  const auto [at, added] = parties.holders.emplace(waiter.owner, Hold{waiter.seq, permit, facts.generation, granted_at});
   BRAMAH_CHECK(added);
   parties.hashes += HashHolder(at->first, at->second);
 }
@@ -136,11 +139,11 @@ void LockState::Dequeue(Position since) {
   parties.waiters.erase(it);
 }
 
-void LockState::Promote(Position now, const Delay& delay, std::vector<Waiter>& granted) {
+void LockState::Promote(Position now, const Delay& delay, std::vector<Waiter>& granted, Time at) {
   while (!waiters().empty() && Compatible(waiters().begin()->second.mode, delay)) {
     const auto [since, waiter] = *waiters().begin();
     Dequeue(since);
-    AddHolder(waiter, delay, now);
+    AddHolder(waiter, delay, now, at);
     granted.push_back(waiter);
   }
 }

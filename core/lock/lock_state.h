@@ -21,6 +21,7 @@
 #include "absl/container/btree_map.h"
 #include "core/base/box.h"
 #include "core/base/ids.h"
+#include "core/base/time.h"
 #include "core/lock/delays.h"
 #include "core/wire/wire.pb.h"
 
@@ -38,6 +39,7 @@ struct Hold {
   RequestSeq seq;           // of the Acquire
   uint32_t permit = 0;      // which one; 0 if shared
   Position generation;      // of the permit, or of the lock if shared
+  Time granted_at = 0;      // cluster time; 0: not recorded
 };
 
 // How many permits a lock may have.
@@ -48,6 +50,7 @@ struct Waiter {
   Owner owner;
   RequestSeq seq;  // of the Acquire
   v1::LockMode mode = v1::FREE;
+  Time asked_at = 0;  // cluster time; 0: not recorded
 };
 
 class LockState {
@@ -70,7 +73,8 @@ class LockState {
   // Whether an Acquire that arrives now is granted at once: no conflict with holders or `delay`, and nobody waits ahead [D-36].
   bool Grantable(v1::LockMode mode, const Delay& delay) const { return waiters().empty() && Compatible(mode, delay); }
 
-  // Makes the owner a holder at entry `now`. REQUIRES: it is grantable, and the owner neither holds nor waits.
+  // Makes the owner a holder at entry `now`, since waiter.asked_at. REQUIRES: it is grantable, and the owner neither holds nor
+  // waits.
   void Grant(const Waiter& waiter, const Delay& delay, Position now);
   // Appends to the queue at entry `now`, which is later than all in it. REQUIRES: it is not grantable.
   void Enqueue(const Waiter& waiter, Position now);
@@ -80,8 +84,8 @@ class LockState {
   void Cancel(Position since);
   // Grants from the head as long as it is compatible, at entry `now`: one exclusive for each free permit, or consecutive shared
   // ones together.
-  // Appends the granted to `granted` in queue order.
-  void Promote(Position now, const Delay& delay, std::vector<Waiter>& granted);
+  // Appends the granted to `granted` in queue order. `at` becomes their Hold::granted_at.
+  void Promote(Position now, const Delay& delay, std::vector<Waiter>& granted, Time at = 0);
 
   // For loading a snapshot: sets everything, judges nothing.
   static LockState Restored(uint32_t permits, v1::LockMode mode, Position generation, Holders holders, Queue waiters);
@@ -118,7 +122,7 @@ class LockState {
   bool Compatible(v1::LockMode mode, const Delay& delay) const;
   // The first permit that is neither held nor closed by the delay. REQUIRES: there is one.
   uint32_t FreePermit(const Delay& delay) const;
-  void AddHolder(const Waiter& waiter, const Delay& delay, Position now);
+  void AddHolder(const Waiter& waiter, const Delay& delay, Position now, Time granted_at);
   void Dequeue(Position since);
 
   Box<Facts> facts_;  // none if they are those of an Untouched() lock, as most are

@@ -57,7 +57,7 @@ struct Node {
 
   // ---- derived, in no snapshot
   bool locked = false;      // it is among Tree::locked(); kept by Tree
-  uint32_t references = 0;  // handles bound to this instance
+  uint32_t references = 0;  // handles bound to this instance, but for those that only observe
   uint64_t digest = 0;      // what the node adds to the tree's digest; kept by Tree
 
   bool HasContents() const { return !directory || both; }

@@ -28,7 +28,8 @@ constexpr uint64_t EntryBytesMax(uint64_t known_to_all, uint64_t frame) {
   return ((known_to_all & v1::FEATURE_LARGE_FRAMES) != 0 ? kLargeFrameLengthMax : frame) - kAroundEntry;
 }
 
-// What the command takes at most in the log with the list of `touches`: an id of up to 10 bytes and classes of one.
+// What the command takes at most in the log with the list of `touches`: an id of up to 10 bytes and classes of one. The rest is
+// for the list's header and for Command.trusted_ns.
 inline uint64_t EntryBytes(const v1::Command& command, const Touches& touches) {
   return command.ByteSizeLong() + 11 * touches.size() + 16;
 }

@@ -18,11 +18,13 @@ void Leases::TakeOver(Time now, const std::vector<SessionId>& sessions) {
 void Leases::Clear() {
   leases_.clear();
   due_.clear();
+  chosen_count_ = 0;
 }
 
-void Leases::Open(Time now, SessionId session) {
+void Leases::Open(Time now, SessionId session, Duration chosen) {
   Slot& slot = leases_[session];
-  slot.lease.expires = std::max(slot.lease.expires, now + lease_);
+  if (chosen != 0 && std::exchange(slot.lease.chosen, chosen) == 0) ++chosen_count_;
+  slot.lease.expires = std::max(slot.lease.expires, now + LengthOf(slot.lease));
   Schedule(session, slot.lease);
 }
 
@@ -30,6 +32,7 @@ void Leases::End(SessionId session) {
   const auto it = leases_.find(session);
   if (it == leases_.end()) return;
   due_.erase({it->second.scheduled, session});
+  if (it->second.lease.chosen != 0) --chosen_count_;
   leases_.erase(it);
 }
 
@@ -45,7 +48,7 @@ void Leases::Receive(Time now, SessionId session, const v1::KeepAlive& request) 
   lease->items.Acknowledge(request.acknowledged());
   Extend(session, now);
   // After leases became shorter the client may trust in less than it has.
-  HeldKeepAlive held{request.nonce(), now, std::min(lease->expires, lease->told) - margin_};
+  HeldKeepAlive held{request.nonce(), now, std::min(lease->expires, lease->told) - MarginOf(lease->chosen)};
   const auto repeats = [&](uint64_t nonce, Time received) {
     if (nonce != held.nonce) return;
     held.received = received;
@@ -101,7 +104,7 @@ void Leases::Extend(SessionId session, Time at) {
   Lease* lease = Find(session);
   if (lease == nullptr || lease->closing) return;
   const Time from = lease->items.empty() ? at : std::min(at, lease->items.oldest());
-  lease->expires = std::max(lease->expires, from + lease_);
+  lease->expires = std::max(lease->expires, from + LengthOf(*lease));
   Schedule(session, *lease);
 }
 

@@ -37,6 +37,7 @@ struct HeldKeepAlive {
 
 struct Lease {
   Time expires = 0;      // m_exp of L2; only ever moved forward
+  Duration chosen = 0;   // the length that its client chose [L8]; 0: it has that of the cell
   Time told = kNever;    // until when the client was told that its lease lasts, which may be less; kNever: nothing yet
   Time cache_until = 0;  // until when it may answer from its cache [L7]; only ever moved forward
   bool caches = false;   // it keeps answers, and asks for how long it may use them
@@ -74,13 +75,20 @@ class Leases {
   void SetMembersVersion(Time now, uint64_t version);
   Duration lease() const { return lease_; }
   Duration margin() const { return margin_; }
+  // The same of one session. A short lease is renewed when an eighth of it has passed, so that it outlasts an election [D-85].
+  Duration LengthOf(const Lease& lease) const { return lease.chosen != 0 ? lease.chosen : lease_; }
+  Duration MarginOf(Duration chosen) const { return chosen != 0 ? std::min(margin_, chosen - chosen / 8) : margin_; }
 
+  // Of sessions that have the cell's lease.
   void TakeOver(Time now, const std::vector<SessionId>& sessions);
   void Clear();
-  void Open(Time now, SessionId session);
+  // `chosen`: as in Lease.
+  void Open(Time now, SessionId session, Duration chosen = 0);
   void End(SessionId session);
   Lease* Find(SessionId session);
   size_t size() const { return leases_.size(); }
+  // Of these, so many have a length of their own.
+  size_t chosen_count() const { return chosen_count_; }
 
   // Records a KeepAlive that arrived on a current stream. A repeated nonce keeps its first receipt, and is answered at once: a
   // client repeats itself only when it is worried. An older nonce is ignored.
@@ -126,6 +134,7 @@ class Leases {
   Duration lease_ = 0;
   Duration margin_ = 0;
   uint32_t items_max_ = 0;
+  size_t chosen_count_ = 0;
   uint64_t members_version_ = 0;
   struct Slot {
     Lease lease;

@@ -34,13 +34,22 @@ v1::Code CheckOperatorsRight(const MasterContext& m, const ServerConfig& config,
   return code;
 }
 
+// Without its feature a cell would delete whatever the generation is. Only the master refuses that: such entries of earlier
+// releases have to be applied as they were.
+uint64_t FeaturesToPropose(const v1::Command& command) {
+  const auto compares = [](const v1::Command& change) { return ActOf(change.kind()) == v1::DELETE && change.compare(); };
+  const bool any = compares(command) || std::any_of(command.parts().begin(), command.parts().end(), compares) ||
+                   std::any_of(command.otherwise().begin(), command.otherwise().end(), compares);
+  return FeaturesFor(command) | (any ? v1::FEATURE_LOCKS : 0);
+}
+
 // OK, or why no log entry is spent on the command. No copy of what is refused can be in the log: a cell keeps the features that
 // it had once.
 v1::Code WhyNoEntry(const MasterContext& m, const ServerConfig& config, const v1::Command& command, RefusedCommands& refused) {
   refused.Trim(RequestSeq(command.first_outstanding()));
   const RequestSeq seq(command.seq());
   if (const v1::Code before = refused.Find(seq); before != v1::OK) return before;
-  const bool supported = (FeaturesFor(command) & ~m.cell.features()) == 0;
+  const bool supported = (FeaturesToPropose(command) & ~m.cell.features()) == 0;
   v1::Code code = CheckOperatorsRight(m, config, command);
   if (code == v1::OK) code = supported ? TooMuch(command) : v1::UNSUPPORTED;
   if (code != v1::OK) refused.Add(seq, code);
@@ -59,6 +68,8 @@ v1::ItemKind ItemOf(v1::EventKind kind) {
       return v1::ITEM_LOCK_ACQUIRED;
     case v1::EVENT_LOCK_REQUESTED:
       return v1::ITEM_LOCK_REQUESTED;
+    case v1::EVENT_LOCK_RELEASED:
+      return v1::ITEM_LOCK_RELEASED;
     default:
       return v1::ITEM_UNKNOWN;
   }
@@ -96,11 +107,11 @@ void Master::TakeOver(MasterContext& m) {
   const Duration least = m.raft.configuration().lease_ns();
   leases_.Configure(least, config_->keepalive_margin, config_->session_items_max);
   length_.TakeOver(m.ctx.now, least, leases_.margin(), LeaseMax(m.raft, m.cell));
-  // L3: from now on, the longest lease that any predecessor may have granted.
+  // L3, L8: from now on, the longest lease that any predecessor may have granted.
   leases_.SetLength(length_.granted());
-  leases_.TakeOver(m.ctx.now, m.cell.Sessions());
   m.ctx.out.Event(CoreEvent::kMasterRecovering).epoch = epoch_;
   for (const SessionId session : m.cell.Sessions()) {
+    leases_.Open(m.ctx.now, session, m.cell.FindSession(session)->lease());
     if (m.cell.Caches(session)) unflushed_.insert(session);
     if (!m.cell.FindSession(session)->Is(session::Session::kClosing)) continue;
     m.ctx.out.probes().Reach(ProbeId::kEvictionInherited);
@@ -112,10 +123,12 @@ void Master::TakeOver(MasterContext& m) {
 
 void Master::NoticeStandstill(MasterContext& m) {
   const Duration still = m.ctx.now - std::exchange(awake_at_, m.ctx.now);
-  if (!taken_over_ || still <= leases_.margin() / 2) return;
+  if (!taken_over_ || still <= leases_.MarginOf(leases_.chosen_count() > 0 ? kLeaseShortest : 0) / 2) return;
   // A client whose KeepAlive came in time has at least a margin left when it is answered, so it lost nothing before.
   m.ctx.out.Event(CoreEvent::kStoodStill).time = still;
-  for (const SessionId session : m.cell.Sessions()) leases_.Extend(session, m.ctx.now);
+  for (const SessionId session : m.cell.Sessions()) {
+    if (still > leases_.MarginOf(m.cell.FindSession(session)->lease()) / 2) leases_.Extend(session, m.ctx.now);
+  }
 }
 
 void Master::ServeIfFlushed(MasterContext& m) {
@@ -123,6 +136,7 @@ void Master::ServeIfFlushed(MasterContext& m) {
   phase_ = Phase::kServing;
   retry_held_ = true;
   m.ctx.out.Event(CoreEvent::kMasterServing).epoch = epoch_;
+  AdmitFeatures(m);  // before sessions that need them
   for (const Creation& early : creations_.TakeDeferred()) {
     if (TakesOver(m, early)) Create(m, early);
   }
@@ -134,7 +148,7 @@ Time Master::OpensAt(const MasterContext& m) const {
 }
 
 void Master::FitLeases(MasterContext& m) {
-  const Duration lease_max = length_.Fit(m.ctx.now, leases_.size());
+  const Duration lease_max = length_.Fit(m.ctx.now, leases_.size() - leases_.chosen_count());
   leases_.SetLength(length_.granted());
   if (lease_max == 0) return;
   m.ctx.out.Event(CoreEvent::kLeaseMaxProposed).time = lease_max;
@@ -247,7 +261,11 @@ void Master::RefuseHeld(MasterContext& m, SessionId session, v1::Code code) {
 // On this replica's clock; kNever if none is pending, or a command that ends what has passed is under way.
 Time Master::LockDelaysDue(const MasterContext& m) const {
   if (phase_ != Phase::kServing) return kNever;
-  const Time end = m.cell.next_delay_end();
+  Time end = m.cell.next_delay_end();
+  // A failover loses the cluster time since the last entry [L6], which would make the locks of a quiet cell look young.
+  constexpr Duration kStampPeriod = 10 * kSecond;
+  if (m.cell.locked_count() > 0 && (m.cell.features() & v1::FEATURE_LOCKS) != 0)
+    end = std::min(end, m.cell.time() + kStampPeriod);
   return end == kNever || expiring_delays_ ? kNever : m.raft.WhenClusterTime(end);
 }
 
@@ -296,7 +314,7 @@ void Master::AnswerKeepAlive(MasterContext& m, SessionId session, Time proven_at
   reply.set_nonce(lease->held->nonce);
   reply.set_code(v1::OK);
   reply.set_hold_ns(m.ctx.now - lease->held->received);
-  const Time told = std::min(lease->expires, proven_at + leases_.lease());
+  const Time told = std::min(lease->expires, proven_at + leases_.LengthOf(*lease));
   reply.set_lease_ns(std::max<Duration>(0, told - m.ctx.now));
   reply.set_rho_ppm(m.raft.configuration().rho_ppm());
   reply.set_applied_index(m.applied.value());
@@ -326,7 +344,8 @@ void Master::AnswerCreate(MasterContext& m, const Waiting& waiting, Time proven_
   reply.set_session(waiting.session.value());
   reply.set_epoch(epoch_.value());
   reply.set_hold_ns(m.ctx.now - waiting.received);
-  reply.set_lease_ns(std::max<Duration>(0, std::min(lease->expires - m.ctx.now, proven_at + leases_.lease() - m.ctx.now)));
+  reply.set_lease_ns(std::max<Duration>(0, std::min(lease->expires, proven_at + leases_.LengthOf(*lease)) - m.ctx.now));
+  reply.set_chosen_ns(lease->chosen);
   reply.set_rho_ppm(m.raft.configuration().rho_ppm());
 }
 
@@ -371,7 +390,8 @@ void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& req
     SOMETIMES(m.ctx.out.probes(), kReadRefusedNoAuthority, !authority);
     return waiting_.Add(m.ctx.now, std::move(waiting));
   }
-  const bool good = RoadOf(command.kind()) == Road::kEntry && command.seq() != 0 && command.covers().empty();
+  const bool good = RoadOf(command.kind()) == Road::kEntry && command.seq() != 0 && command.covers().empty() &&
+                    command.trusted_ns() == 0;
   if (!good) return Refuse(m, from.conn, request, v1::MALFORMED);
   const bool copy = RowOf(command.kind()).right == Right::kOperate && in_flight_.contains({session, RequestSeq(command.seq())});
   const v1::Code code = copy ? v1::OK : WhyNoEntry(m, *config_, command, lease->refused);
@@ -386,7 +406,7 @@ void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& comm
   if (command.kind() == v1::SET_LEASE_MAX) length_.Applied(LeaseMax(m.raft, m.cell));
   const SessionId created(command.kind() == v1::CREATE_SESSION && applied.outcome.code() == v1::OK ? applied.outcome.session()
                                                                                                    : 0);
-  if (created && leases_.Find(created) == nullptr) leases_.Open(m.ctx.now, created);
+  if (created && leases_.Find(created) == nullptr) leases_.Open(m.ctx.now, created, m.cell.FindSession(created)->lease());
   if (applied.ended) OnEnded(m, applied.ended, static_cast<v1::SessionEnd>(command.reason()));
   for (const cell::Decision& decision : applied.decisions) {
     const bool granted = decision.kind == cell::Decision::kGranted;
@@ -429,7 +449,10 @@ void Master::LetKeep(MasterContext& m, ConnId conn, const v1::Command& command, 
   // A kept Open lets the handle be opened again: with rights that only the node itself can take away.
   if (command.kind() == v1::OPEN && touch.id == reply.outcome().instance() && !m.cell.RightsAreItsOwn(Position(touch.id))) return;
   reply.set_item_number(lease->items.last_number());
-  const CacheTable::Kept kept = caches_.Register(session, touch, lease->items.last_number());
+  CacheTable::Kept kept = caches_.Register(session, touch, lease->items.last_number());
+  const Touch acl_file = AclFileOf(reply.outcome());
+  if (kept == CacheTable::Kept::kYes && acl_file.classes != 0)
+    kept = caches_.Register(session, acl_file, lease->items.last_number());
   if (kept == CacheTable::Kept::kYes) reply.set_classes(touch.classes);
   if (kept != CacheTable::Kept::kFull) return;
   caches_.Flushing(session, leases_.QueueInvalidation(m.ctx.now, session, Touch()));
@@ -445,6 +468,7 @@ void Master::AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Co
   reply.set_applied_index(m.applied.value());
   v1::Outcome& outcome = *reply.mutable_outcome();
   if (Has(question.kind(), Trait::kOfOperators)) return AnswerOperator(m, question, outcome);
+  if (question.kind() == v1::GET_LOCKS) return ListLocks(m, question, outcome);
   m.cell.Read(question, outcome);
   if (Lease* lease = leases_.Find(SessionId(question.session()))) lease->items.AnsweredOtherwise();
   LetKeep(m, conn, question, reply);

@@ -181,6 +181,8 @@ class Master {
   void EndWrite(const Pending& pending);
   void Propose(MasterContext& m, const Held& write);
   void ProposeReserve(MasterContext& m);
+  // For how long other sessions may still rely on locks whose nodes the command removes [D-86].
+  Duration TrustedFor(const MasterContext& m, const Held& write);
   void RetryHeld(MasterContext& m);
   // Whether the patient commands still have to wait for company. REQUIRES: there are some.
   bool StayPatient(MasterContext& m);
@@ -209,6 +211,7 @@ class Master {
   // `only`: null, or the principal whose sessions are listed.
   void ListSessions(const MasterContext& m, SessionId behind, const std::string* only, v1::Outcome& outcome);
   void Describe(const MasterContext& m, SessionId session, v1::SessionState& state);
+  void ListLocks(const MasterContext& m, const v1::Command& question, v1::Outcome& outcome);
 
   Time LockDelaysDue(const MasterContext& m) const;
   void ExpireLockDelays(MasterContext& m);

@@ -112,6 +112,24 @@ void Master::Describe(const MasterContext& m, SessionId session, v1::SessionStat
   }
 }
 
+// Where a client runs is shown to those who may list its session.
+void Master::ListLocks(const MasterContext& m, const v1::Command& question, v1::Outcome& outcome) {
+  m.cell.ListLocks(question, m.raft.ClusterTime(m.ctx.now), outcome);
+  if (outcome.code() != v1::OK) return;
+  const std::string& principal = m.cell.FindSession(SessionId(question.session()))->principal();
+  const bool operates = IsOperator(*config_, m.cell, principal);
+  for (v1::LockStatus& lock : *outcome.mutable_locks()) {
+    for (auto* const parties : {lock.mutable_holders(), lock.mutable_waiters()}) {
+      for (v1::LockParty& party : *parties) {
+        const Lease* const lease = leases_.Find(SessionId(party.session()));
+        if (lease == nullptr || (!operates && party.principal() != principal)) continue;
+        party.set_address(lease->address);
+        party.set_process_id(lease->process_id);
+      }
+    }
+  }
+}
+
 void Master::DescribeRecovery(const MasterContext& m, v1::StatusReply& reply) {
   if (phase_ != Phase::kRecovering || !taken_over_) return;
   Time until = std::max(m.ctx.now, OpensAt(m));

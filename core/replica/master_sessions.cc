@@ -45,6 +45,7 @@ void Master::Create(MasterContext& m, const Creation& creation) {
   command.set_nonce_low(creation.request.nonce_low());
   command.set_principal(creation.principal);
   command.set_caches(creation.request.caches());
+  command.set_lease_ns(creation.request.lease_ns());
   command.set_superuser(!config_->superuser.empty() && creation.principal == config_->superuser);
   if (m.raft.Propose(m.ctx, raft::EntryKind::kCommand, command.SerializeAsString()).has_value()) creations_.Proposed(creation);
 }

@@ -180,6 +180,7 @@ bool Master::Ready(const Held& write) const {
 void Master::Propose(MasterContext& m, const Held& write) {
   v1::Command covers;  // two messages behind each other are one that has the fields of both
   SetCovers(write.touches, covers);
+  covers.set_trusted_ns(TrustedFor(m, write));
   const std::string payload = write.command.SerializeAsString() + covers.SerializeAsString();
   const uint32_t positions = write.command.kind() == v1::BATCH ? cell::PositionsOf(write.command) : 1;
   for (uint32_t i = 1; i < positions; ++i) ProposeReserve(m);
@@ -188,6 +189,19 @@ void Master::Propose(MasterContext& m, const Held& write) {
   if (!write.from.session) return;
   in_flight_[{write.from.session, write.from.seq}] = *index;
   pending_[*index] = write.from;
+}
+
+// Every holder has dropped its belief or lapsed by now, so no lease that it relied on ends later than its present one [L2].
+Duration Master::TrustedFor(const MasterContext& m, const Held& write) {
+  const auto is_hold = [](const Touch& touch) { return touch.classes == v1::CACHE_HOLD; };
+  if (std::none_of(write.touches.begin(), write.touches.end(), is_hold)) return 0;
+  Duration longest = 0;
+  for (const auto& [holder, id] : m.cell.HoldersToTell(write.command)) {
+    const Lease* const lease = leases_.Find(holder);
+    if (lease == nullptr || lease->ending || holder == SessionId(write.command.session())) continue;
+    longest = std::max(longest, lease->expires - m.ctx.now);
+  }
+  return longest;
 }
 
 // Should the leader fall before the Batch is in the log, a position was not used.
@@ -237,6 +251,7 @@ bool Master::Settled(MasterContext& m, LogIndex index, const v1::Command& comman
   }
   write.command = command;
   write.command.clear_covers();
+  write.command.clear_trusted_ns();
   Write(m, std::move(write));
   return true;
 }

@@ -34,10 +34,11 @@ std::string OperatorsOf(const ServerConfig& config) {
   return sorted.empty() ? "" : absl::StrJoin(sorted, "\n") + "\n";
 }
 
-// A replica that would not apply the operators must never receive the entry that names them.
+// A replica that would not apply the operators must never receive the entry that names them. All founders write the same first
+// entry, so it names no later features.
 v1::Configuration BootstrapOf(const ServerConfig& config) {
   v1::Configuration bootstrap = config.bootstrap;
-  if (!config.operators.empty()) bootstrap.set_features(FeaturesOfCalls());
+  if (!config.operators.empty()) bootstrap.set_features(FeaturesOfCalls() & (2 * v1::FEATURE_OPERATORS - 1));
   return bootstrap;
 }
 

@@ -10,7 +10,8 @@ namespace bramah::session {
 namespace {
 
 uint64_t HashHandle(HandleId id, const Handle& handle) {
-  const uint64_t rights = (handle.readable ? 2u : 0u) | (handle.writable ? 1u : 0u) | (handle.changes_acl ? 4u : 0u);
+  const uint64_t rights = (handle.readable ? 2u : 0u) | (handle.writable ? 1u : 0u) | (handle.changes_acl ? 4u : 0u) |
+                          (handle.observes ? 8u : 0u);
   const uint64_t hash = FoldHash(FoldHash(FoldHash(4, id.value()), handle.instance.value()), rights);
   return FoldHash(FoldHash(FoldHash(hash, static_cast<uint64_t>(handle.lock_delay)), handle.events), handle.check_digits);
 }
@@ -53,6 +54,7 @@ uint64_t Session::Hash(uint64_t results, uint64_t handles, uint64_t closed) cons
   uint64_t hash = FoldHash(id_.value(), nonce_.high);
   hash = FoldHash(hash, nonce_.low);
   hash = FoldHash(FoldHash(hash, Hash64(principal_)), flags_);
+  if (lease_ != 0) hash = FoldHash(hash, static_cast<uint64_t>(lease_));  // else as in releases that know of none
   hash = FoldHash(hash, results);
   hash = FoldHash(hash, handles);
   return FoldHash(hash, closed);

@@ -35,6 +35,7 @@ struct Handle {
   uint32_t events = 0;      // bits of v1::EventKind that its session is told of
   uint64_t check_digits = 0;  // whoever uses it must name them; 0 if the cell had no secret yet (check_digits.h)
   Position waits;         // key of its waiter in the node's lock, none if it waits for nothing; derived, in no snapshot
+  bool observes = false;  // it is no reference: an ephemeral node goes without regard to it [D-87]
 };
 
 class Session {
@@ -62,6 +63,10 @@ class Session {
   uint8_t flags() const { return flags_; }
   // SessionTable::Refresh must follow.
   void AddFlags(uint8_t flags) { flags_ |= flags; }
+  // The length that its client chose for its leases; 0: it has the cell's [D-85].
+  Duration lease() const { return lease_; }
+  // Once, at its creation. SessionTable::Refresh must follow.
+  void ChooseLease(Duration lease) { lease_ = lease; }
   const Handles& handles() const { return handles_; }
   // Ids that were open once; they are never opened again.
   const IdSet& closed() const { return closed_; }
@@ -93,6 +98,7 @@ class Session {
   Nonce nonce_;
   std::string principal_;
   uint8_t flags_;
+  Duration lease_ = 0;
   Handles handles_;
   IdSet closed_;
   uint64_t handle_items_ = 0;  // sum of the hashes of open handles

@@ -24,6 +24,9 @@ size_t Utf8Length(std::string_view text) {
 }
 
 bool IsUtf8(std::string_view text) {
+  unsigned char bits = 0;
+  for (const char byte : text) bits |= static_cast<unsigned char>(byte);
+  if (bits < 0x80) return true;  // ASCII, as nearly every name
   while (!text.empty()) {
     const size_t length = Utf8Length(text);
     if (length == 0) return false;

@@ -21,12 +21,16 @@ uint32_t OwnedOr(uint32_t otherwise, const v1::Operation& operation) {
 // Who holds something has to let it go, however long that takes.
 bool GivesUp(v1::CommandKind kind) { return kind == v1::RELEASE || kind == v1::CLOSE || kind == v1::POISON; }
 
+bool IsRead(v1::Operation::Kind kind) {
+  return kind == v1::Operation::GET || kind == v1::Operation::STAT || kind == v1::Operation::LIST;
+}
+
 bool HandleIsGone(v1::Code code) { return code == v1::STALE_HANDLE || code == v1::BAD_HANDLE; }
 
 }  // namespace
 
-Actor::Actor(uint64_t seed, uint32_t number, std::vector<const v1::Operation*> operations)
-    : Application(std::move(operations)), seed_(seed), number_(number) {}
+Actor::Actor(uint64_t seed, uint32_t number, std::vector<const v1::Operation*> operations, Duration lease)
+    : Application(std::move(operations)), seed_(seed), number_(number), lease_(lease) {}
 
 // ------------------------------------------------------------------------------------------------------------ tasks and calls
 
@@ -111,6 +115,7 @@ void Actor::OpenSession() {
   session_ = Session::kOpening;
   ++session_ordinal_;
   v1::Command& open = NewCall(kSessionTask, v1::OPEN_SESSION, "");
+  open.set_lease_ns(lease_);
   if (former_.named) NameFormerSession(open);
 }
 
@@ -212,6 +217,8 @@ void Actor::Begin(uint32_t task) {
     return;
   }
   tasks_[task].session = session_ordinal_;
+  const bool reads = IsRead(operation.kind());
+  if (operation.kind() == v1::Operation::LIST_LOCKS || (operation.at_path() && reads)) return ReadAtPath(task);
   if (operation.at_path()) return ChangeAtPath(task);
   if (IsOrder(operation.kind())) return BeginOrder(task);
   switch (operation.kind()) {
@@ -277,7 +284,7 @@ void Actor::BeginWatch(uint32_t task) {
   uint32_t flags = v1::OPEN_READ;
   if (path != "/") flags |= v1::OPEN_MAY_CREATE;
   if (path != "/" && OperationOf(tasks_[task]).through_watch()) flags |= v1::OPEN_WRITE;
-  OpenOwn(task, flags);
+  OpenOwn(task, OperationOf(tasks_[task]).observe() ? uint32_t{v1::OPEN_OBSERVE} : flags);
 }
 
 // False if there is no handle that watches the path.
@@ -344,9 +351,7 @@ void Actor::OnKeptOpened(uint32_t task, const v1::Outcome& outcome) {
   const std::string path = OperationOf(tasks_[task]).path();
   const auto at = kept_.find(path);
   if (at == kept_.end() || tasks_[task].session != session_ordinal_) return EndTask(task);
-  const v1::Operation::Kind kind = OperationOf(tasks_[task]).kind();
-  const bool reads = kind == v1::Operation::GET || kind == v1::Operation::STAT || kind == v1::Operation::LIST;
-  const bool was_writable = !reads && !OperationOf(tasks_[task]).forbidden();
+  const bool was_writable = !IsRead(OperationOf(tasks_[task]).kind()) && !OperationOf(tasks_[task]).forbidden();
   std::vector<uint32_t> waiting = std::exchange(at->second.waiting, {});
   at->second.opening = false;
   if (outcome.code() == v1::OK) {
@@ -377,6 +382,7 @@ void Actor::OpenOwn(uint32_t task, uint32_t flags) {
   open.set_permits(OperationOf(tasks_[task]).permits());
   open.set_open_flags(flags);
   if (OperationOf(tasks_[task]).kind() == v1::Operation::WATCH) open.set_events(kEverything);
+  if (OperationOf(tasks_[task]).observe()) open.set_events(kEverything | v1::EVENT_LOCK_RELEASED);
 }
 
 // The call that the operation is about; its handle is open.
@@ -400,16 +406,13 @@ void Actor::Perform(uint32_t id) {
       call(v1::READ_DIR);
       return;
     case v1::Operation::REMOVE:
-      call(v1::DELETE);
+      if (v1::Command& command = call(v1::DELETE); operation.if_seen()) CompareWithSeen(operation.path(), command);
       return;
     case v1::Operation::COMPARE_AND_SET:
     case v1::Operation::SET: {
       v1::Command& command = call(v1::SET_CONTENTS);
       command.set_contents(Value(task.operation));
-      if (operation.kind() == v1::Operation::SET) return;
-      const auto seen = seen_.find(operation.path());
-      command.set_compare(true);
-      command.set_generation(seen == seen_.end() ? 1 : seen->second);
+      if (operation.kind() == v1::Operation::COMPARE_AND_SET) CompareWithSeen(operation.path(), command);
       return;
     }
     case v1::Operation::ADD:

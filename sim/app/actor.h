@@ -26,8 +26,9 @@ namespace bramah::sim {
 
 class Actor : public Application {
  public:
-  // `operations` are those of this client (any order) and outlive the actor; `number` is M of "cM".
-  Actor(uint64_t seed, uint32_t number, std::vector<const v1::Operation*> operations);
+  // `operations` are those of this client (any order) and outlive the actor; `number` is M of "cM"; `lease` is what it chooses
+  // for its sessions, 0: nothing.
+  Actor(uint64_t seed, uint32_t number, std::vector<const v1::Operation*> operations, Duration lease = 0);
 
   // ---- inputs; each may add wishes
   void Started() override;                   // the client process booted, first time or again
@@ -157,6 +158,9 @@ class Actor : public Application {
 
   // ---- at_path.cc
   void ChangeAtPath(uint32_t task);
+  void ReadAtPath(uint32_t task);
+  // Makes the command depend on the generation that was seen last.
+  void CompareWithSeen(const std::string& path, v1::Command& command) const;
 
   // ---- fenced_lock.cc
   void BeginFence(uint32_t task, const v1::Outcome& granted);
@@ -169,6 +173,7 @@ class Actor : public Application {
 
   uint64_t seed_;
   uint32_t number_;
+  Duration lease_;
   Session session_ = Session::kNone;
   uint32_t session_ordinal_ = 0;
   SessionId session_id_;

@@ -1,4 +1,4 @@
-// Changes of files that the application has not opened.
+// Changes and reads of files that the application has not opened.
 #include "sim/app/actor.h"
 
 namespace bramah::sim {
@@ -14,13 +14,30 @@ void Actor::ChangeAtPath(uint32_t id) {
   v1::Command& command =
       NewCall(id, adds ? v1::ADD_AT : removes ? v1::DELETE_AT : v1::SET_CONTENTS_AT, operation.path());
   command.set_path(operation.path());
+  if (kind == v1::Operation::COMPARE_AND_SET || operation.if_seen()) CompareWithSeen(operation.path(), command);
   if (removes) return;
   if (adds) FillCount(task.operation, command);
   if (!adds) command.set_contents(Value(task.operation));
-  const auto seen = seen_.find(operation.path());
-  command.set_compare(kind == v1::Operation::COMPARE_AND_SET);
-  if (command.compare()) command.set_generation(seen == seen_.end() ? 1 : seen->second);
   if (!command.compare() && operation.at_ns() % 4 != 0) command.set_open_flags(v1::OPEN_MAY_CREATE);
+}
+
+void Actor::ReadAtPath(uint32_t id) {
+  Task& task = tasks_[id];
+  const v1::Operation& operation = OperationOf(task);
+  task.stage = Stage::kCalling;
+  v1::CommandKind kind = v1::GET_LOCKS;
+  if (operation.kind() == v1::Operation::GET) kind = v1::GET_CONTENTS_AT;
+  if (operation.kind() == v1::Operation::STAT) kind = v1::GET_STAT_AT;
+  if (operation.kind() == v1::Operation::LIST) kind = v1::READ_DIR_AT;
+  v1::Command& command = NewCall(id, kind, operation.path());
+  command.set_path(operation.path());
+  command.set_with_stat(operation.with_stat());
+}
+
+void Actor::CompareWithSeen(const std::string& path, v1::Command& command) const {
+  const auto seen = seen_.find(path);
+  command.set_compare(true);
+  command.set_generation(seen == seen_.end() ? 1 : seen->second);
 }
 
 }  // namespace bramah::sim

@@ -51,6 +51,11 @@ uint32_t FactsOf(v1::CommandKind kind) {
     case v1::READ_DIR:
     case v1::GET_SEQUENCER:
       return Fact::kQuestion | Fact::kThroughHandle | Fact::kFenced;
+    case v1::GET_CONTENTS_AT:
+    case v1::GET_STAT_AT:
+    case v1::READ_DIR_AT:
+      return Fact::kQuestion | Fact::kAtPath;
+    case v1::GET_LOCKS:
     case v1::CHECK_SEQUENCER:
     case v1::GET_MEMBERS:
     case v1::CHANGE_MEMBERS:
@@ -72,8 +77,15 @@ uint32_t FactsOf(v1::CommandKind kind) {
 bool Is(v1::CommandKind kind, Fact::Bit fact) { return (FactsOf(kind) & fact) != 0; }
 
 v1::CommandKind ThroughHandle(v1::CommandKind kind) {
-  if (!Is(kind, Fact::kAtPath)) return kind;
-  return Is(kind, Fact::kRemovesNode) ? v1::DELETE : kind == v1::ADD_AT ? v1::ADD : v1::SET_CONTENTS;
+  switch (kind) {
+    case v1::SET_CONTENTS_AT: return v1::SET_CONTENTS;
+    case v1::ADD_AT: return v1::ADD;
+    case v1::DELETE_AT: return v1::DELETE;
+    case v1::GET_CONTENTS_AT: return v1::GET_CONTENTS;
+    case v1::GET_STAT_AT: return v1::GET_STAT;
+    case v1::READ_DIR_AT: return v1::READ_DIR;
+    default: return kind;
+  }
 }
 
 }  // namespace bramah::sim

@@ -61,6 +61,15 @@ void AclChecker::LookBefore(Time at, LogIndex applied, const cell::Cell& cell) {
                                  (applied + 1).value(), ", although the ACL ", acl.name, " did not list it any more"));
 }
 
+void AclChecker::CheckRead(Time at, const cell::Cell& cell, SessionId session, Position instance, std::string_view checker) {
+  const auto access = cell.AccessTo(session, instance);
+  if (!access.has_value() || Permits(access->read, access->principal)) return;
+  if (cell.FindSession(session)->Is(session::Session::kSuperuser)) return;
+  reporter_->Report(checker, at,
+                    absl::StrCat(access->principal, " is shown ", access->path, " by its path, although the ACL ",
+                                 access->read.name, " does not list it"));
+}
+
 void AclChecker::CheckAccess(Time at, const cell::AccessView& access) {
   const auto check = [&](bool has, const cell::AccessView::List& acl, const char* right) {
     if (!has || Permits(acl, access.principal)) return;

@@ -8,6 +8,7 @@
 #define BRAMAH_SIM_CHECK_ACL_CHECKER_H_
 
 #include <map>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -26,6 +27,9 @@ class AclChecker {
   // After the step that applied.
   void AfterStep(Time at, const cell::Cell& cell);
   void CheckAccess(Time at, const cell::AccessView& access);
+  // The session is shown the node without a handle, so the read ACL has to list it now.
+  void CheckRead(Time at, const cell::Cell& cell, SessionId session, Position instance,
+                 std::string_view checker = "acl.enforced");
   // After a step of any replica: `cell` is its state after entry `applied`.
   void LookBefore(Time at, LogIndex applied, const cell::Cell& cell);
 

@@ -1,9 +1,11 @@
 #include "sim/check/cache_checker.h"
 
+#include <algorithm>
 #include <iterator>
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/command_facts.h"
 
 namespace bramah::sim {
 namespace {
@@ -39,7 +41,7 @@ void CacheChecker::Stopped(uint32_t client) {
 
 uint64_t CacheChecker::StateOf(const cell::Cell& cell, const client::Cache::Key& key, const client::Cache::Answer& answer) {
   const bool absent = answer.kind == v1::OPEN && answer.outcome.code() == v1::NOT_FOUND;
-  if (absent) return cell.Exists(answer.path) ? 1 : 0;
+  if (absent || Is(answer.kind, Fact::kAtPath)) return cell.PathDigest(answer.path);
   return cell.NodeDigest(Position(key.first));
 }
 
@@ -84,7 +86,7 @@ void CacheChecker::Check(Time at, uint32_t client, const client::Cache::Key& key
     if (!wrong.empty()) report(wrong);
     return;
   }
-  if (answer.kind == v1::OPEN) {
+  if (answer.outcome.code() == v1::NOT_FOUND) {
     if (newest.Exists(answer.path)) report(absl::StrCat("that there is no ", answer.path));
     return;
   }
@@ -92,13 +94,16 @@ void CacheChecker::Check(Time at, uint32_t client, const client::Cache::Key& key
   question.set_kind(answer.kind);
   question.set_with_stat(answer.with_stat);
   v1::Outcome now;
-  newest.ReadNode(Position(key.first), question, now);
+  const Position instance(answer.outcome.instance());
+  newest.ReadNode(instance, question, now);
+  if (Is(answer.kind, Fact::kAtPath)) acls_.CheckRead(at, newest, clients_[client - 1].session, instance, "cache.no_stale_read");
   v1::Outcome kept = answer.outcome;
+  kept.clear_acl_file();
   kept.clear_seq();
   kept.clear_handle();
   if (kept.SerializeAsString() == now.SerializeAsString()) return;
-  report(absl::StrCat(v1::CommandKind_Name(answer.kind), " of instance ", key.first, " with ", Describe(kept), "; now it is ",
-                      Describe(now)));
+  report(absl::StrCat(v1::CommandKind_Name(answer.kind), " of instance ", instance.value(), " with ", Describe(kept),
+                      "; now it is ", Describe(now)));
 }
 
 // An Open of the name could be answered with a handle that was closed: it must be about the same node, in the same condition, and
@@ -127,13 +132,14 @@ std::string CacheChecker::CheckOpen(Time at, uint32_t client, const client::Cach
 void WriteWaitChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view) {
   Late& late = late_[replica.value() - 1];
   const Time now = clocks_[replica.value() - 1].ToLocal(at);
-  if (now <= view.held_since + view.lease_max + 1) return;
+  const Duration lease = std::max(view.lease_max, chosen_lease_);
+  if (now <= view.held_since + lease + 1) return;
   if (late.since != view.held_since) {
     late = Late{view.held_since, at};
   } else if (at > late.seen) {
     reporter_->Report("cache.write_wait", at,
                       absl::StrCat("r", replica.value(), ": a write has waited for caches since ", view.held_since,
-                                   " (local), longer than a lease of ", view.lease_max, " ns"));
+                                   " (local), longer than a lease of ", lease, " ns"));
   }
 }
 

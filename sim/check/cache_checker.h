@@ -65,8 +65,9 @@ class CacheChecker {
 
 class WriteWaitChecker {
  public:
-  WriteWaitChecker(const std::vector<LocalClock>& clocks, Reporter* reporter)
-      : reporter_(reporter), clocks_(clocks), late_(clocks.size()) {}
+  // `chosen_lease`: the longest that any client chooses.
+  WriteWaitChecker(const std::vector<LocalClock>& clocks, Reporter* reporter, Duration chosen_lease = 0)
+      : reporter_(reporter), chosen_lease_(chosen_lease), clocks_(clocks), late_(clocks.size()) {}
 
   void ClockChanged(ReplicaId replica, const LocalClock& clock) { clocks_[replica.value() - 1] = clock; }
   // REQUIRES: view.held_since != kNever.
@@ -79,6 +80,7 @@ class WriteWaitChecker {
   };
 
   Reporter* reporter_;
+  Duration chosen_lease_;
   std::vector<LocalClock> clocks_;
   std::vector<Late> late_;
 };

@@ -137,6 +137,23 @@ TEST_F(CacheCheck, AbsenceOfWhatExistsIsFound) {
   EXPECT_NE(LookAt(3).find("there is no /g"), std::string::npos);
 }
 
+TEST_F(CacheCheck, AReadByPathThatTheAclNoLongerPermitsIsFound) {
+  v1::Command question;
+  question.set_kind(v1::GET_CONTENTS_AT);
+  question.set_path("/f");
+  v1::Outcome outcome;
+  cell.ReadNode(instance, question, outcome);
+  cache.Keep({CacheId(instance), v1::CACHE_DATA}, question, outcome);
+  view.session = SessionId(session);
+  checker.AfterStep(1, 1, view);
+  EXPECT_EQ(LookAt(2), "");
+  v1::Command& set = Command(v1::SET_ACL);
+  set.set_handle(1);
+  set.set_acl_read("nobody");
+  Apply();
+  EXPECT_NE(LookAt(3).find("is shown /f by its path"), std::string::npos) << LookAt(3);
+}
+
 //
 TEST_F(CacheCheck, AnOpenOfANodeThatIsGoneIsFound) {
   KeepOpen();

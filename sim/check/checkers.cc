@@ -12,6 +12,7 @@
 #include "sim/check/authority_checker.h"
 #include "sim/check/belief_checker.h"
 #include "sim/check/cache_checker.h"
+#include "sim/check/certainty_checker.h"
 #include "sim/check/configuration_checker.h"
 #include "sim/check/delay_checker.h"
 #include "sim/check/digest_checker.h"
@@ -25,6 +26,7 @@
 #include "sim/check/jeopardy_checker.h"
 #include "sim/check/lock_checker.h"
 #include "sim/check/raft_checker.h"
+#include "sim/check/reply_checker.h"
 #include "sim/check/reporter.h"
 #include "sim/check/session_checker.h"
 #include "sim/check/stale_checker.h"
@@ -63,7 +65,9 @@ struct Checkers::State {
         events(c.clocks_within_rho, &reporter),
         acls(&reporter),
         caches(c.client_clocks, &reporter),
-        waits(c.replica_clocks, &reporter),
+        waits(c.replica_clocks, &reporter, c.chosen_lease),
+        replies(&reporter),
+        certainties(c.client_clocks, &reporter),
         stale(&reporter),
         history(c.clocks_within_rho),
         roles(c.replicas, {replica::Role::kFollower, false}),
@@ -98,12 +102,15 @@ struct Checkers::State {
   AclChecker acls;
   CacheChecker caches;
   WriteWaitChecker waits;
+  ReplyChecker replies;
+  CertaintyChecker certainties;
   StaleChecker stale;
   History history;
   uint64_t sums_unjudged = 0;
   bool cell_ended = false;
   bool history_complete = true;  // as Finish found
   bool beliefs_judged = true;
+  uint64_t features = 0;  // of the newest state
 
   LogIndex applied_max;  // highest index that any replica was seen to apply
   ReplicaId newest;      // the first that did
@@ -163,6 +170,7 @@ void Checkers::AfterReplicaStep(Time at, ReplicaId replica, const replica::Serve
   s.durability.AfterStep(at, replica, view, rewritten, recovered);
   if (view.ready) s.digest.AfterStep(at, replica, view);
   if (s.applied_max != before && view.cell != nullptr) {
+    s.features = view.cell->features();
     const auto held = s.locks.AfterStep(at, replica, *view.cell);
     s.acls.AfterStep(at, *view.cell);
     s.handle_states.AfterStep(at, *view.cell);
@@ -173,6 +181,7 @@ void Checkers::AfterReplicaStep(Time at, ReplicaId replica, const replica::Serve
   if (s.context.clocks_within_rho && view.cell != nullptr && view.applied == s.applied_max) s.caches.Look(at, *view.cell);
   if (view.cell != nullptr) s.acls.LookBefore(at, view.applied, *view.cell);
   if (view.cell != nullptr) s.stale.AfterStep(at, replica, view.applied, *view.cell, effects);
+  if (view.cell != nullptr && view.phase != replica::Phase::kNone) s.replies.AfterStep(at, view.applied, *view.cell, effects);
   if (view.held_since != kNever) s.waits.AfterStep(at, replica, view);
   if (s.context.paranoid) s.Recheck(at, replica, view);
 }
@@ -197,6 +206,7 @@ void Checkers::State::Changed(const CoreEvent& event) {
   fifo.Applied(event);
   delays.Applied(event);
   acls.Applied(event);
+  certainties.Applied(event);
   handle_states.Applied(event);
 }
 
@@ -229,6 +239,9 @@ void Checkers::AfterClientStep(Time at, uint32_t client, const client::ClientVie
   if (s.beliefs_judged) s.beliefs.AfterStep(at, client, view);
   if (s.cell_ended) return;
   if (s.context.clocks_within_rho) s.caches.AfterStep(at, client, view);
+  if (s.context.clocks_within_rho && s.beliefs_judged && (s.features & v1::FEATURE_LOCKS) != 0) {
+    s.certainties.AfterStep(at, client, view);
+  }
   s.events.AfterStep(at, client, effects.events());
   for (const CoreEvent& event : effects.events()) {
     if (event.kind != CoreEvent::kLockHeld) continue;
@@ -242,6 +255,7 @@ void Checkers::ClientStopped(Time, uint32_t client) {
   s.beliefs.Stopped(client);
   if (s.cell_ended) return;
   s.caches.Stopped(client);
+  s.certainties.Stopped(client);
   s.sessions.Stopped(client);
   s.history.Stopped(client);
   s.fencing.Stopped(client);
@@ -301,6 +315,7 @@ void Checkers::ClientClockChanged(Time at, uint32_t client, const LocalClock& cl
   state_->beliefs.ClockChanged(at, client, clock);
   state_->sessions.ClockChanged(client, clock);
   state_->caches.ClockChanged(client, clock);
+  state_->certainties.ClockChanged(client, clock);
 }
 
 void Checkers::EndCell(Time at) {
@@ -311,6 +326,7 @@ void Checkers::EndCell(Time at) {
 void Checkers::JudgeBeliefs(bool judge) {
   State& s = *state_;
   if (std::exchange(s.beliefs_judged, judge) || !judge) return;
+  s.certainties.Forget();
   s.beliefs = BeliefChecker(s.context.client_clocks, s.context.clocks_within_rho || s.context.judge_beliefs, &s.reporter);
 }
 

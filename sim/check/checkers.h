@@ -30,6 +30,7 @@ struct CheckContext {
   std::vector<LocalClock> replica_clocks;  // by id - 1
   std::vector<LocalClock> client_clocks;   // by number - 1
   int64_t rho_ppm = 0;
+  Duration chosen_lease = 0;               // the longest that any client chooses
   bool clocks_within_rho = true;           // else the checkers that need the bound are off
   bool synced_late = false;                // replicas may confirm what is written and not synced
   bool judge_beliefs = false;              // lock.two_believers is on nevertheless

@@ -27,7 +27,8 @@ void EventChecker::AfterStep(Time at, uint32_t client, absl::Span<const CoreEven
         reporter_->Report(kOrder, at, absl::StrCat("c", client, " was told twice of the master of epoch ", event.epoch.value()));
       }
       last = std::max(last, event.epoch);
-    } else if (event.kind >= CoreEvent::kContentsModified && event.kind <= CoreEvent::kLockRequested) {
+    } else if ((event.kind >= CoreEvent::kContentsModified && event.kind <= CoreEvent::kLockRequested) ||
+               event.kind == CoreEvent::kLockReleased) {
       Told(at, {client, event.session, event.handle}, event);
     }
   }

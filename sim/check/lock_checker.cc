@@ -79,7 +79,9 @@ void LockChecker::CheckGeneration(Time at, ReplicaId replica, const cell::LockVi
 void LockChecker::CheckNodes(Time at, ReplicaId replica, const cell::CellView& view) {
   std::vector<Position> referred;
   for (const cell::SessionView& session : view.sessions) {
-    for (const cell::HandleView& handle : session.handles) referred.push_back(handle.instance);
+    for (const cell::HandleView& handle : session.handles) {
+      if (!handle.observes) referred.push_back(handle.instance);
+    }
   }
   std::sort(referred.begin(), referred.end());
   std::vector<SessionId> sessions;

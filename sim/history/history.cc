@@ -168,6 +168,9 @@ History::Problem History::Done(Operation operation, const Pending& pending, cons
     case v1::DELETE:
       operation.kind = Operation::kRemove;
       Add(pending.path, operation);
+      operation.kind = Operation::kSee;  // what it compared with
+      operation.generation = pending.generation;
+      if (pending.compare) Add(pending.path, operation);
       return std::nullopt;
     case v1::ACQUIRE:
     case v1::RELEASE:
@@ -195,6 +198,7 @@ History::Problem History::Done(Operation operation, const Pending& pending, cons
     case v1::CHANGE_MEMBERS:
     case v1::HAND_OVER:
     case v1::GET_SESSIONS:
+    case v1::GET_LOCKS:
     case v1::EVICT_SESSION:
     case v1::OPEN_SESSION:
     case v1::SET_SEQUENCER:
@@ -203,6 +207,9 @@ History::Problem History::Done(Operation operation, const Pending& pending, cons
     case v1::SET_CONTENTS_AT:  // pending.kind is the one through a handle
     case v1::ADD_AT:
     case v1::DELETE_AT:
+    case v1::GET_CONTENTS_AT:
+    case v1::GET_STAT_AT:
+    case v1::READ_DIR_AT:
     case v1::CommandKind_INT_MIN_SENTINEL_DO_NOT_USE_:
     case v1::CommandKind_INT_MAX_SENTINEL_DO_NOT_USE_:
       return std::nullopt;
@@ -413,7 +420,8 @@ void History::Listed(Operation operation, const Pending& pending, const v1::Outc
     operation.ephemeral = child.ephemeral() || owned_.contains(path);  // a listing does not say who owns what
     operation.instance = child.instance();
     operation.generation = child.content_generation();
-    Add(path, operation);
+    const bool founded = (child.instance() & ((uint64_t{1} << 48) - 1)) == 1;  // /acl of a cell with operators: no call made it
+    if (!founded) Add(path, operation);
     listing.names.push_back(child.name());
   }
   std::sort(listing.names.begin(), listing.names.end());

@@ -14,7 +14,7 @@ AclRemark Sets(const v1::Command& set) { return {set.compare() ? set.generation(
 }  // namespace
 
 RemarkBook::Asked RemarkBook::Ask(uint32_t client, const v1::Command& command, uint64_t now) const {
-  const v1::CommandKind kind = command.kind();
+  const v1::CommandKind kind = Is(command.kind(), Fact::kQuestion) ? ThroughHandle(command.kind()) : command.kind();
   Asked asked;
   Remark& remark = asked.remark;
   remark.client = client;

@@ -68,6 +68,8 @@ void Write(const Draft& draft, v1::Operation* operation) {
   operation->set_through_watch(workload.through_watch());
   operation->set_who_may(workload.who_may());
   operation->set_at_path(workload.at_path());
+  operation->set_observe(workload.observe());
+  operation->set_if_seen(workload.if_seen());
   if (workload.fenced()) operation->set_fenced(draft.fenced);
 }
 

@@ -6,6 +6,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "core/api/path.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/settings.h"
 #include "sim/plan/streams.h"
@@ -340,6 +341,42 @@ void AddRareWorkloads(const Settings& settings, v1::Plan& plan) {
   AddWorkload(settings, plan, v1::Operation::TAKE_OVER, "", 20'000).set_paths(plan.clients());
 }
 
+// Reads by path meet changes of contents, of ACL names and of ACL files; observers meet ephemeral files and locks.
+void AddLibraryWorkloads(const Settings& settings, v1::Plan& plan) {
+  if (plan.clients() == 0 || settings.operations == 0) return;
+  Dice dice(plan.seed(), Stream::kLibrary, 0);
+  const auto add = [&](v1::Operation::Kind kind, const char* prefix, uint64_t ppm) -> v1::Workload& {
+    return AddWorkload(settings, plan, kind, prefix, ppm);
+  };
+  if (dice.Hit(500'000)) {
+    add(v1::Operation::GET, "f", 120'000).set_at_path(true);
+    add(v1::Operation::GET, "e", 10'000).set_at_path(true);
+    add(v1::Operation::STAT, "l", 20'000).set_at_path(true);
+    add(v1::Operation::LIST, "", 10'000).set_at_path(true);
+    add(v1::Operation::LIST_LOCKS, "", 5'000);
+  }
+  if (dice.Hit(300'000)) {
+    add(v1::Operation::WATCH, "e", 20'000).set_observe(true);
+    add(v1::Operation::WATCH, "l", 5'000).set_observe(true);
+    add(v1::Operation::REMOVE, "f", 5'000).set_if_seen(true);
+    v1::Workload& removal = add(v1::Operation::REMOVE, "f", 5'000);
+    removal.set_if_seen(true);
+    removal.set_at_path(true);
+  }
+  if (!dice.Hit(200'000) || plan.operators() > 0) return;  // their cell has an /acl that is closed
+  add(v1::Operation::MAKE_DIRECTORY, "acl", 10'000);
+  add(v1::Operation::GRANT, "acl/a", 40'000);
+  add(v1::Operation::SET_ACL, "f", 20'000);
+  add(v1::Operation::SET_ACL, "l", 3'000);
+}
+
+// Shorter or longer than that of the cell; like that one, worth several elections.
+void DrawChosenLease(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kLibrary, 1);
+  const Duration lease = dice.LogIn(kLeaseShortest, 16 * kSecond);
+  if (dice.Hit(300'000)) plan.mutable_knobs()->set_chosen_lease_ns(std::max(lease, 8 * plan.knobs().election_min_ns()));
+}
+
 // Some kinds of operations would rather fail than wait out a jeopardy; their draw moves no other.
 void HurrySome(v1::Plan& plan) {
   for (int i = 0; i < plan.workload_size(); ++i) {
@@ -415,6 +452,10 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   AddRareWorkloads(settings, plan);
   AddMemberChanges(settings, plan);
   AddOperator(settings, plan);
+  if (options.profile.empty() && options.service == 0) {
+    AddLibraryWorkloads(settings, plan);
+    DrawChosenLease(plan);
+  }
   if (settings.operations > 0) HurrySome(plan);
   if (options.service != 0) AskService(options, plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;

@@ -29,7 +29,7 @@ enum OperatorDraw : uint64_t {
 // A mistake is drawn more often than the rest: it has more variants.
 constexpr std::array kStories = {Story::kUpgrade,  Story::kMoves,    Story::kAbsentFounder, Story::kRestore,     Story::kRestore,
                                  Story::kRollBack, Story::kRollBack, Story::kEmpty,         Story::kWrongMembers};
-// What the two releases before this one know.
+// What the two earlier releases know.
 constexpr std::array<uint64_t, 2> kEarlierReleases = {0, v1::FEATURE_OPERATORS - 1};
 constexpr uint32_t kLargeFileBytes = 48 << 10;
 

@@ -67,6 +67,10 @@ inline bool IsOrder(v1::Operation::Kind kind) {
 inline bool NamesNode(v1::Operation::Kind kind) {
   return kind != v1::Operation::END_SESSION && kind != v1::Operation::TAKE_OVER && kind != v1::Operation::ASK && !IsOrder(kind);
 }
+// The lease that client `number` chooses for its sessions; 0: none.
+inline Duration ChosenLeaseOf(const v1::Plan& plan, uint32_t number) {
+  return number % 2 == 1 ? plan.knobs().chosen_lease_ns() : 0;
+}
 // Whether faults of this kind are an operator's actions on a machine, or an operator's mistakes.
 inline bool IsOfOperator(v1::Fault::Kind kind) { return kind >= v1::Fault::UPGRADE && kind <= v1::Fault::WRONG_MEMBERS; }
 

@@ -34,6 +34,7 @@ enum class Stream : uint64_t {
   kLostDisks = 37,    // which of the members that are replaced lost their disks
   kImpostors = 38,    // who says to be somebody else, and when
   kOperator = 39,     // what the operator of a plan does; entity: see operator_plan.cc
+  kLibrary = 42,      // entity 0: whether applications read by path and observe; 1: whether they choose their leases
   // ---- while a plan runs
   kBoot = 20,         // entity: process, ordinal: boot
   kFate = 21,         // entity: link, ordinal: hash of the bytes and how often they were seen

@@ -94,6 +94,7 @@ void CheckKnobs(const v1::Knobs& knobs, Complaints& bad) {
   bad.Time(knobs.grace_ns(), "knobs.grace_ns");
   bad.Time(knobs.keepalive_spacing_ns(), "knobs.keepalive_spacing_ns");
   bad.Time(knobs.cache_ready_ns(), "knobs.cache_ready_ns");
+  bad.Need(knobs.chosen_lease_ns() == 0 || IsChosenLease(knobs.chosen_lease_ns()), "knobs.chosen_lease_ns", "is not 2 s to 60 s");
   bad.Need(knobs.rho_ppm() >= 0 && knobs.rho_ppm() <= kDriftMax, "knobs.rho_ppm", knobs.rho_ppm(), " is not in 0..", kDriftMax);
   const bool both = knobs.election_min_ns() > 0 && knobs.heartbeat_ns() > 0;
   bad.Need(!both || knobs.heartbeat_ns() < knobs.election_min_ns() / 2, "knobs.heartbeat_ns",
@@ -235,7 +236,11 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Need(!operation.again() || IsLock(operation.kind()), at(".again"), "is for locks");
   const bool changes = operation.kind() == v1::Operation::SET || operation.kind() == v1::Operation::COMPARE_AND_SET ||
                        operation.kind() == v1::Operation::ADD || operation.kind() == v1::Operation::REMOVE;
-  bad.Need(!operation.at_path() || changes, at(".at_path"), "is for SET, COMPARE_AND_SET, ADD and REMOVE");
+  const bool looks = !operation.stale() && (read || operation.kind() == v1::Operation::STAT);
+  bad.Need(!operation.at_path() || changes || looks, at(".at_path"),
+           "is for SET, COMPARE_AND_SET, ADD, REMOVE and current reads");
+  bad.Need(!operation.observe() || operation.kind() == v1::Operation::WATCH, at(".observe"), "is for WATCH");
+  bad.Need(!operation.if_seen() || operation.kind() == v1::Operation::REMOVE, at(".if_seen"), "is for REMOVE");
   const bool takes_over = operation.kind() == v1::Operation::TAKE_OVER || operation.kind() == v1::Operation::EVICT;
   if (takes_over) bad.Process(operation.of(), true, false, at(".of"));
   bad.Need(!operation.forbidden() || operation.kind() == v1::Operation::BATCH, at(".forbidden"), "is for BATCH");

@@ -48,6 +48,7 @@ Timing TimingOf(const v1::Plan& plan) {
   timing.margin = timing.lease * 5 / 12;
   SetIf(timing.margin, knobs.keepalive_margin_ns());
   timing.lease_max = knobs.keepalive_spacing_ns() > 0 ? std::max(timing.lease, kLeaseLongest) : timing.lease;
+  timing.lease_max = std::max<Duration>(timing.lease_max, knobs.chosen_lease_ns());
   timing.grace = 45 * kSecond;
   SetIf(timing.grace, knobs.grace_ns());
   timing.rho_ppm = RhoOf(plan);
@@ -122,6 +123,7 @@ client::ClientConfig MakeClientConfig(const v1::Plan& plan, uint32_t number) {
   config.keepalive_retry = std::min<Duration>(kSecond, std::max(timing.margin / 5, kMillisecond));
   config.stall = std::min<Duration>(2 * kSecond, std::max(timing.margin * 2 / 5, 2 * kMillisecond));
   config.retry_max = std::min<Duration>(kSecond, std::max(timing.lease / 8, config.retry_min));
+  if (const Duration lease = ChosenLeaseOf(plan, number); lease != 0) client::FitTimersToLease(lease, config);
   return config;
 }
 

@@ -53,6 +53,7 @@ CheckContext ContextOf(const v1::Plan& plan, const std::vector<LocalClock>& cloc
   context.replica_clocks.assign(clocks.begin(), clocks.begin() + plan.replicas());
   context.client_clocks.assign(clocks.begin() + plan.replicas(), clocks.end());
   context.rho_ppm = TimingOf(plan).rho_ppm;
+  context.chosen_lease = plan.knobs().chosen_lease_ns();
   context.clocks_within_rho = !plan.clocks_lie();
   context.synced_late = plan.knobs().durability() != v1::Knobs::ALWAYS && !plan.held_to_always();
   context.judge_beliefs = options.judge_beliefs;
@@ -160,10 +161,8 @@ class Run : public Observer {
     Tell(at, [&] { return absl::StrCat("fault: ", what); });
   }
   void Calmed(Time at, Time until) override { calm_.emplace(plan_, at, until); }
-  // In a forked cell a replica may halt because its state differs from the others'.
-  void Report(std::string_view checker, Time at, const std::string& message) override {
-    if (checker != kProgress || !lifecycle_.forked()) checkers_.Report(checker, at, message);
-  }
+  void Report(std::string_view checker, Time at, const std::string& message) override { checkers_.Report(checker, at, message); }
+  bool Forked() const override { return lifecycle_.forked(); }
 
  private:
   uint32_t ClientNumber(ProcessId process) const { return process - plan_.replicas() + 1; }

@@ -143,6 +143,8 @@ void AddOperationEdits(int i, std::vector<Edit>* edits) {
   edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_forbidden(false); });
   edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_through_watch(false); });
   edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_who_may(false); });
+  edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_observe(false); });
+  edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_if_seen(false); });
   edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_bytes(0); });
   for (const Duration unit : {kSecond, 100 * kMillisecond, 10 * kMillisecond, kMillisecond}) {
     edits->push_back([i, unit](v1::Plan& p) { RoundTimes(p.mutable_operation(i), unit); });

@@ -153,7 +153,7 @@ void World::OnReply(Host& host, const Effects::ReplyOp& op) {
 
 // A replica whose disk failed is restarted, as an init system would do. One that stopped in the middle of formatting is formatted
 // anew: it has promised nothing yet. Any other halt but that of a stale replica is final, and an error unless the plan rotted its
-// disk, or took away what was not synced.
+// disk, took away what was not synced, or forked the cell.
 void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   Fold(static_cast<uint64_t>(op.why));
   const std::string detail = host.name + " halted: " + op.detail;
@@ -174,7 +174,8 @@ void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   const bool rot = op.why == HaltReason::kCorruptLog || op.why == HaltReason::kCorruptVote ||
                    op.why == HaltReason::kCorruptSnapshot || op.why == HaltReason::kForeignDirectory ||
                    op.why == HaltReason::kIncompleteFormat;
-  const bool excused = (rot && host.rotted) || (op.why == HaltReason::kLostPromise && host.disk_lost);
+  const bool forked = op.why == HaltReason::kDivergedState && observer_ != nullptr && observer_->Forked();
+  const bool excused = forked || (rot && host.rotted) || (op.why == HaltReason::kLostPromise && host.disk_lost);
   Crash(host, false, kNever);
   if (!excused && observer_ != nullptr) observer_->Report("liveness.progress", now_, detail);
 }

@@ -71,7 +71,9 @@ World::World(const v1::Plan& plan, NodeFactory factory, Observer* observer, cons
     auto& mine = operations[number];
     std::stable_sort(mine.begin(), mine.end(), [](const auto* a, const auto* b) { return a->at_ns() < b->at_ns(); });
     if (!mine.empty()) Schedule(mine[0]->at_ns(), {.kind = Happening::kOperation, .process = host.id});
-    host.actor = application == nullptr ? std::make_unique<Actor>(plan.seed(), number, std::move(mine)) : application(number, std::move(mine));
+    host.actor = application == nullptr
+                     ? std::make_unique<Actor>(plan.seed(), number, std::move(mine), ChosenLeaseOf(plan, number))
+                     : application(number, std::move(mine));
   }
   ScheduleFaults();
   for (const auto& host : hosts_) ScheduleBoot(*host, 0);

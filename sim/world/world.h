@@ -82,6 +82,8 @@ class Observer {
   virtual void Calmed(Time, Time /*until*/) {}
   // The run has to end: resource.bounded, or a halt that nothing excuses.
   virtual void Report(std::string_view /*checker*/, Time, const std::string& /*message*/) {}
+  // Whether replicas may rightly differ in their states.
+  virtual bool Forked() const { return false; }
 };
 
 // Makes the node of a process that boots.

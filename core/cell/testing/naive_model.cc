@@ -43,6 +43,8 @@ size_t NaiveModel::ChildCount(const std::string& path) const {
 
 Applied NaiveModel::Apply(uint64_t position, Time time, const v1::Command& command) {
   const std::map<std::string, Node> before = nodes_;
+  trusted_ = (features_ & v1::FEATURE_LOCKS) != 0 ? command.trusted_ns() : 0;
+  released_.clear();
   applied_ = Change(position, time, command);
   Compare(before, command);
   return applied_;
@@ -68,6 +70,7 @@ void NaiveModel::Compare(const std::map<std::string, Node>& before, const v1::Co
     }
     return found;
   };
+  for (const uint64_t instance : released_) tell(instance, v1::EVENT_LOCK_RELEASED, position_, {}, nullptr);
   for (const auto& [path, old] : before) {
     const auto now = nodes_.find(path);
     if (now == nodes_.end() || now->second.instance != old.instance) {
@@ -165,7 +168,8 @@ Applied NaiveModel::Change(uint64_t position, Time time, const v1::Command& comm
   }
   const bool names_path = at_path(command) || std::any_of(command.parts().begin(), command.parts().end(), at_path) ||
                           std::any_of(command.otherwise().begin(), command.otherwise().end(), at_path);
-  if (names_path && (features_ & v1::FEATURE_PATHS) == 0) {
+  const bool observes = (flags & v1::OPEN_OBSERVE) != 0 || (command.events() & v1::EVENT_LOCK_RELEASED) != 0;
+  if ((names_path && (features_ & v1::FEATURE_PATHS) == 0) || (observes && (features_ & v1::FEATURE_LOCKS) == 0)) {
     outcome.set_code(v1::UNSUPPORTED);
     return applied_;
   }

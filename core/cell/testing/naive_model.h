@@ -73,6 +73,7 @@ class NaiveModel {
     Duration lock_delay = 0;
     uint32_t events = 0;
     uint64_t check_digits = 0;
+    bool observes = false;
   };
 
   Applied Change(uint64_t position, Time time, const v1::Command& command);
@@ -114,6 +115,8 @@ class NaiveModel {
   void Lose(uint64_t session, uint64_t handle, bool whole_session);
   std::optional<Sequencer> Verify(const std::string& text) const;
   v1::Code Judge(const std::string& sequencer) const;
+  // Of a node that the asker may read.
+  void Answer(const v1::Command& command, const std::string& path, v1::Outcome& outcome) const;
   // Of holders and delays alone; who waits is not looked at.
   bool Free(const std::string& path, v1::LockMode mode) const;
   // The same if no delay were pending.
@@ -150,6 +153,8 @@ class NaiveModel {
   bool judged_ = false;  // parts of a Batch are being done, and may be
   uint64_t reserved_ = 0;  // instance of what the present part makes; 0: as of the entry
   uint64_t features_ = 0;
+  Duration trusted_ = 0;            // of the present entry
+  std::vector<uint64_t> released_;  // instances whose locks lost a holder in it
   std::map<std::string, Node> nodes_;
   std::map<uint64_t, std::pair<uint64_t, uint64_t>> sessions_;  // id -> nonce
   std::map<uint64_t, std::string> principals_;                   // by session

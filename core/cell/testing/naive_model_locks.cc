@@ -64,6 +64,7 @@ void NaiveModel::Forget(uint64_t session, uint64_t handle, bool whole_session) {
       fate.set_code(v1::CANCELLED);
       if (matches(wait)) Tell(wait, fate);
     }
+    if (std::any_of(node.holds.begin(), node.holds.end(), matches)) released_.push_back(node.instance);
     node.holds.erase(std::remove_if(node.holds.begin(), node.holds.end(), matches), node.holds.end());
     node.waits.erase(std::remove_if(node.waits.begin(), node.waits.end(), matches), node.waits.end());
     if (node.holds.empty()) node.mode = v1::FREE;
@@ -181,7 +182,7 @@ bool NaiveModel::RemoveOneAbandoned() {
   for (const auto& [path, node] : nodes_) {
     const uint64_t instance = node.instance;
     const bool open = std::any_of(handles_.begin(), handles_.end(), [&](const auto& handle) {
-      return handle.second.open && handle.second.instance == instance;
+      return handle.second.open && !handle.second.observes && handle.second.instance == instance;
     });
     if (!node.ephemeral || open || ChildCount(path) > 0) continue;
     nodes_.erase(path);

@@ -37,11 +37,11 @@ void NaiveModel::Open(const v1::Command& command, v1::Outcome& outcome) {
   const bool may_read = May(command.session(), target.acl_read);
   if (writes && !May(command.session(), target.acl_write)) return outcome.set_code(v1::PERMISSION_DENIED);
   if (changes && !May(command.session(), target.acl_change)) return outcome.set_code(v1::PERMISSION_DENIED);
-  if (!may_read && ((!writes && !changes) || (command.events() & 15) != 0)) return outcome.set_code(v1::PERMISSION_DENIED);
+  if (!may_read && ((!writes && !changes) || (command.events() & ~16u) != 0)) return outcome.set_code(v1::PERMISSION_DENIED);
   const Node& node = exists ? nodes_[path] : Make(command, position_);
   Handle& made_handle = handles_[id];
   made_handle = {node.instance, may_read, writes, changes, true, std::min(command.lock_delay_ns(), 60 * kSecond),
-                 command.events(), 0};
+                 command.events(), 0, (flags & v1::OPEN_OBSERVE) != 0};
   session::Handle facts;
   facts.instance = Position(node.instance);
   facts.readable = may_read;
@@ -224,6 +224,10 @@ bool NaiveModel::May(uint64_t session, const std::string& acl) const {
 void NaiveModel::Delete(const v1::Command& command, const std::string& path, v1::Outcome& outcome) {
   if (!May(command.session(), nodes_[path].acl_write)) return outcome.set_code(v1::PERMISSION_DENIED);
   if (path == "/") return outcome.set_code(v1::ROOT_IS_PERMANENT);
+  if (command.compare() && (features_ & v1::FEATURE_LOCKS) != 0 && command.generation() != nodes_[path].content_generation) {
+    outcome.set_content_generation(nodes_[path].content_generation);
+    return outcome.set_code(v1::GENERATION_MISMATCH);
+  }
   if (ChildCount(path) > 0) return outcome.set_code(v1::NOT_EMPTY);
   Take(path, {command.session(), command.handle()});
   applied_.effect = true;
@@ -232,7 +236,8 @@ void NaiveModel::Delete(const v1::Command& command, const std::string& path, v1:
 void NaiveModel::Take(const std::string& path, std::pair<uint64_t, uint64_t> by) {
   for (const Hold& hold : nodes_[path].holds) {
     if (std::pair(hold.session, hold.handle) == by) continue;
-    StartDelay(path, nodes_[path].permits, nodes_[path].mode, hold, handles_.at({hold.session, hold.handle}).lock_delay);
+    const Duration delay = handles_.at({hold.session, hold.handle}).lock_delay + (hold.session == by.first ? 0 : trusted_);
+    StartDelay(path, nodes_[path].permits, nodes_[path].mode, hold, delay);
   }
   for (const Wait& wait : nodes_[path].waits) {
     v1::Outcome fate;

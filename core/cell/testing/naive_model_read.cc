@@ -64,6 +64,20 @@ v1::Outcome NaiveModel::Read(const v1::Command& command) const {
     if (command.mode() != v1::FREE && command.mode() != said->mode) return fail(v1::SEQUENCER_INVALID);
     return fail(Judge(command.sequencer()));
   }
+  if (command.kind() >= v1::GET_CONTENTS_AT && command.kind() <= v1::READ_DIR_AT) {
+    if ((features_ & v1::FEATURE_READS) == 0) return fail(v1::UNSUPPORTED);
+    if (!IsCellPath(command.path())) return fail(FaultOfPath(command.path()));
+    if (nodes_.count(command.path()) == 0) return fail(v1::NOT_FOUND);
+    const std::string& acl = nodes_.at(command.path()).acl_read;
+    if (!May(command.session(), acl)) return fail(v1::PERMISSION_DENIED);
+    if (acl != "everyone") outcome.set_acl_file(nodes_.at("/acl/" + acl).instance);
+    v1::Command through_handle = command;
+    through_handle.set_kind(command.kind() == v1::GET_CONTENTS_AT ? v1::GET_CONTENTS
+                            : command.kind() == v1::GET_STAT_AT   ? v1::GET_STAT
+                                                                  : v1::READ_DIR);
+    Answer(through_handle, command.path(), outcome);
+    return outcome;
+  }
   const Handle* handle = FindNamed(command);
   if (handle == nullptr) return fail(v1::BAD_HANDLE);
   const std::string* path = PathOf(handle->instance);
@@ -85,12 +99,18 @@ v1::Outcome NaiveModel::Read(const v1::Command& command) const {
     return fail(v1::LOCK_NOT_HELD);
   }
   if (!handle->readable) return fail(v1::PERMISSION_DENIED);
-  if (command.kind() == v1::GET_CONTENTS && node.directory && !node.both) return fail(v1::IS_A_DIRECTORY);
-  if (command.kind() == v1::READ_DIR && !node.directory) return fail(v1::NOT_A_DIRECTORY);
+  Answer(command, *path, outcome);
+  return outcome;
+}
+
+void NaiveModel::Answer(const v1::Command& command, const std::string& path, v1::Outcome& outcome) const {
+  const Node& node = nodes_.at(path);
+  if (command.kind() == v1::GET_CONTENTS && node.directory && !node.both) return outcome.set_code(v1::IS_A_DIRECTORY);
+  if (command.kind() == v1::READ_DIR && !node.directory) return outcome.set_code(v1::NOT_A_DIRECTORY);
   if (command.kind() == v1::GET_CONTENTS) outcome.set_contents(node.contents);
   std::map<std::string, const Node*> children;
   for (const auto& [other, child] : nodes_) {
-    if (IsChild(other, *path)) children[other.substr(other.rfind('/') + 1)] = &child;
+    if (IsChild(other, path)) children[other.substr(other.rfind('/') + 1)] = &child;
   }
   v1::Outcome listing;  // of the names alone
   for (const auto& [name, child] : children) {
@@ -119,14 +139,14 @@ v1::Outcome NaiveModel::Read(const v1::Command& command) const {
     outcome.set_child_count(children.size());
     outcome.set_children_changed(node.children_changed);
     outcome.set_children_made(node.children_made);
-    return outcome;
+    return;
   }
   outcome.set_content_generation(node.content_generation);
   outcome.set_checksum(Hash64(node.contents));
   outcome.set_content_length(node.contents.size());
   outcome.set_content_changed(node.content_changed);
   outcome.set_changed_at_ns(node.changed_at);
-  if (command.kind() == v1::GET_CONTENTS && !command.with_stat()) return outcome;
+  if (command.kind() == v1::GET_CONTENTS && !command.with_stat()) return;
   outcome.set_lock_generation(node.lock_generation);
   outcome.set_acl_generation(node.acl_generation);
   outcome.set_acl_read(node.acl_read);
@@ -138,7 +158,6 @@ v1::Outcome NaiveModel::Read(const v1::Command& command) const {
   outcome.set_lock_mode(node.mode);
   outcome.set_lock_holders(static_cast<uint32_t>(node.holds.size()));
   outcome.set_lock_waiters(static_cast<uint32_t>(node.waits.size()));
-  return outcome;
 }
 
 std::vector<LockView> NaiveModel::HeldLocks() const {

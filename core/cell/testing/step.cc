@@ -46,6 +46,7 @@ constexpr Number kNumbers[] = {
     {"secret", &Step::secret},         {"principal", &Step::principal},
     {"caches", &Step::caches},         {"permits", &Step::permits},
     {"forged", &Step::forged},         {"lease", &Step::lease},
+    {"trusted", &Step::trusted},
     {"made", &Step::made, [](int64_t path) { return kPaths[path].name; }},
     {"acl_read", &Step::acl_read, AclName},
     {"acl_write", &Step::acl_write, AclName},
@@ -99,13 +100,14 @@ void DrawOpen(Dice& dice, Step& step) {
   // Mostly where it goes together.
   if (dice.Percent(file ? 1 : 40)) step.flags |= v1::OPEN_BOTH;
   if (dice.Percent(file && !(step.flags & v1::OPEN_EPHEMERAL) ? 50 : 1)) step.flags |= v1::OPEN_SESSION_OWNED;
-  if (dice.Percent(60)) step.events = dice.From(0, 31);
+  if (dice.Percent(60)) step.events = dice.From(0, dice.Percent(70) ? 31 : 63);
   if (dice.Percent(75)) step.lock_delay = dice.Percent(5) ? 70 : dice.From(1, 20);
   if (dice.Percent(40)) step.flags |= v1::OPEN_CHANGE_ACL;
   if (dice.Percent(30)) DrawAclNames(dice, step);
   if (dice.Percent(10)) step.lists = dice.From(1, 3);
   if (dice.Percent(60)) step.permits = dice.Percent(2) ? 1'025 : dice.From(1, 3);
   if (dice.Percent(8)) step.through = dice.From(1, 6);
+  if (dice.Percent(8)) step.flags = v1::OPEN_OBSERVE;
 }
 
 // A command on a handle.
@@ -127,6 +129,7 @@ void DrawUse(Dice& dice, Step& step) {
     if (dice.Percent(50)) step.generation = dice.From(1, 3);
   } else if (roll < 21) {
     step.kind = v1::DELETE;
+    if (dice.Percent(30)) step.generation = dice.From(1, 3);
   } else if (roll < 28) {
     step.kind = v1::SET_ACL;
     DrawAclNames(dice, step);
@@ -167,7 +170,7 @@ void DrawAtPath(Dice& dice, Step& step) {
   if (dice.Percent(70) && step.kind != v1::DELETE_AT) step.flags = v1::OPEN_MAY_CREATE;
   if (dice.Percent(60)) step.size = dice.From(1, 20);
   if (dice.Percent(20)) step.lists = dice.From(1, 3);
-  if (step.kind == v1::SET_CONTENTS_AT && dice.Percent(20)) {
+  if (step.kind != v1::ADD_AT && dice.Percent(20)) {
     step.generation = dice.From(1, 3);
     if (dice.Percent(95)) step.flags = 0;
   }
@@ -237,6 +240,7 @@ Step DrawStep(uint64_t seed) {
   step.path = static_cast<int64_t>(dice.Pick(dice.Percent(50) ? kLikelyPaths : std::size(kPaths)));
   step.principal = dice.From(0, dice.Percent(10) ? 3 : 2);
   step.caches = dice.Percent(50);
+  if (dice.Percent(30)) step.trusted = dice.From(1, 12);
   const uint64_t roll = dice.Pick(100);
   if (roll < 2) {
     step.kind = v1::CREATE_SESSION;
@@ -255,6 +259,8 @@ Step DrawStep(uint64_t seed) {
     if (dice.Percent(60)) step.kind = v1::NEW_SECRET;
   } else if (roll < 11) {
     step.what = Step::kReload;
+  } else if (roll < 12) {
+    step.kind = v1::SET_FEATURES;
   } else if (roll < 26) {
     step.what = roll < 16 ? Step::kDeliver : Step::kRepeat;
     step.nth = dice.From(0, step.what == Step::kDeliver ? 3 : 30);

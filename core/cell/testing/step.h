@@ -46,7 +46,7 @@ struct Step {
   int64_t permits = 0;     // OPEN
   int64_t forged = 0;      // on a handle: n > 0: with check digits that are not its own
   int64_t lists = 0;       // OPEN, SET_CONTENTS: n > 0: contents that list which principals
-  int64_t generation = 0;  // SET_CONTENTS, SET_ACL: n > 0: compares
+  int64_t generation = 0;  // SET_CONTENTS, SET_ACL, DELETE: n > 0: compares
   int64_t delta = 0;       // ADD
   int64_t bounds = 0;      // ADD: n > 0: not beyond -n and n
   int64_t guards = 0;      // BATCH: bits, each a guard
@@ -58,6 +58,7 @@ struct Step {
   int64_t abandoned = 0;  // END_SESSION
   int64_t secret = 0;     // NEW_EPOCH, NEW_SECRET; 0: none
   int64_t lease = 0;      // SET_LEASE_MAX: in seconds; some are no lease
+  int64_t trusted = 0;    // what removes nodes: in seconds
   int64_t principal = 0;  // of a session that begins with this step; CREATE_SESSION: n > 0: not the one that has the session
   int64_t caches = 0;     // of a session that begins with this step: its client keeps answers
 };

@@ -22,6 +22,11 @@ v1::Command Comparing(v1::Command command, const Step& step) {
   return command;
 }
 
+v1::Command Trusting(v1::Command command, const Step& step) {
+  command.set_trusted_ns(step.trusted * kSecond);
+  return command;
+}
+
 std::vector<uint64_t> Numbers(int64_t bits) {
   std::vector<uint64_t> numbers;
   for (uint64_t bit = 0; bit < 8; ++bit) {
@@ -55,7 +60,9 @@ v1::Command StepClient::New(const Step& step, const std::vector<std::string>& se
     case v1::CREATE_SESSION:
       return Create(nonce, std::string(Principal(principal + step.principal)));
     case v1::EXPIRE_SESSION:
-      return Untold(Expire(session), Numbers(step.untold));
+      return Trusting(Untold(Expire(session), Numbers(step.untold)), step);
+    case v1::SET_FEATURES:
+      return SetFeatures(v1::FEATURE_READS | v1::FEATURE_LOCKS | v1::FEATURE_LEASES);
     case v1::EXPIRE_LOCK_DELAYS:
       return ExpireDelays();
     case v1::SET_LEASE_MAX:
@@ -69,7 +76,7 @@ v1::Command StepClient::New(const Step& step, const std::vector<std::string>& se
   if (step.settles > 0 && seq >= static_cast<uint64_t>(step.settles)) {
     first = std::max(first, seq + 1 - static_cast<uint64_t>(step.settles));
   }
-  v1::Command command = First(OfSession(step), first);
+  v1::Command command = Trusting(First(OfSession(step), first), step);
   if (UsesHandle(step)) command.set_check_digits(static_cast<uint64_t>(step.forged));
   if (step.sequencer == 0) return command;
   std::string sequencer = sequencers.empty() ? "none" : *FromLast(sequencers, step.sequencer - 1);
@@ -129,7 +136,7 @@ v1::Command StepClient::OnHandle(const Step& step, uint64_t handle) {
       return step.bounds > 0 ? Bounded(AddOf(session, seq, handle, step.delta), -step.bounds, step.bounds)
                              : AddOf(session, seq, handle, step.delta);
     case v1::DELETE:
-      return DeleteOf(session, seq, handle);
+      return Comparing(DeleteOf(session, seq, handle), step);
     case v1::ACQUIRE:
       return AcquireOf(session, seq, handle, step.exclusive ? v1::EXCLUSIVE : v1::SHARED, step.try_only != 0);
     default:
@@ -180,7 +187,7 @@ v1::Command StepClient::Batch(const Step& step) const {
 
 v1::Command StepClient::AtPath(const Step& step, std::string_view path, uint64_t number) const {
   const auto flags = static_cast<uint32_t>(step.flags);
-  if (step.kind == v1::DELETE_AT) return DeleteAt(session, number, path);
+  if (step.kind == v1::DELETE_AT) return Comparing(DeleteAt(session, number, path), step);
   if (step.kind == v1::SET_CONTENTS_AT) return Comparing(SetAt(session, number, path, ContentsOf(step), flags), step);
   const v1::Command add = AddAt(session, number, path, step.delta, flags);
   return step.bounds > 0 ? Bounded(add, -step.bounds, step.bounds) : add;

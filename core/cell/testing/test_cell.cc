@@ -151,6 +151,12 @@ v1::Command DeleteAt(uint64_t session, uint64_t seq, std::string_view path) {
   return command;
 }
 
+v1::Command ReadAt(v1::CommandKind kind, uint64_t session, std::string_view path) {
+  v1::Command command = ReadOf(kind, session, 0);
+  command.set_path(std::string(path));
+  return command;
+}
+
 v1::Command Watching(v1::Command open, uint32_t events) {
   open.set_events(events);
   return open;

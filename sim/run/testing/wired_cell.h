@@ -28,7 +28,12 @@ class WiredCell {
   // Called after every step of any node; `client` is its number, or -1 for the server.
   using Look = std::function<void(int client, Effects& effects)>;
 
-  WiredCell(const std::vector<client::ClientConfig>& clients, Look look) : look_(std::move(look)), configs_(clients) {
+  // `features`: bits of v1::Feature that the replica knows.
+  WiredCell(const std::vector<client::ClientConfig>& clients, Look look, uint64_t features = ~uint64_t{0},
+            const std::string& name = "local")
+      : look_(std::move(look)) {
+    config_.features = features;
+    config_.cell = name;
     v1::Member& member = *config_.bootstrap.add_members();
     member.set_id(1);
     member.set_endpoint("r1");
@@ -36,21 +41,52 @@ class WiredCell {
     config_.bootstrap.set_election_min_ns(150 * kMillisecond);
     config_.bootstrap.set_lease_ns(12 * kSecond);
     config_.bootstrap.set_incarnation(1);
-    server_ = std::make_unique<replica::Server>(&config_);
     expect_.cell = config_.cell;
     expect_.member = config_.self;
-    Boot boot;
-    boot.expect = &expect_;
-    boot.seed = 1;
-    boot.secret = {1, 2};
-    StepServer(boot);
-    for (size_t i = 0; i < configs_.size(); ++i) {
-      clients_.push_back(std::make_unique<Node>(&configs_[i]));
-      Boot of_client;
-      of_client.seed = i + 2;
-      StepClient(static_cast<int>(i), of_client);
-    }
+    Start();
+    for (const client::ClientConfig& config : clients) Add(config);
     Pass(kSecond);
+  }
+
+  // Starts a client; returns its number, which may be that of one that was removed.
+  int Add(const client::ClientConfig& config) {
+    auto free = std::find(clients_.begin(), clients_.end(), nullptr);
+    if (free == clients_.end()) free = clients_.insert(free, nullptr);
+    *free = std::make_unique<Node>(config);
+    const auto number = static_cast<int>(free - clients_.begin());
+    Boot boot;
+    boot.seed = ++boots_;
+    StepClient(number, boot);
+    return number;
+  }
+  // Its process dies.
+  void Remove(int client) {
+    const std::unique_ptr<Node> node = std::move(clients_[static_cast<size_t>(client)]);
+    if (node->link.at_client) StepServer(ConnDown{node->link.at_server, CloseReason::kPeerClosed});
+  }
+  // The replica's process dies and starts again, so there will be a new master. `features`: as above.
+  void Restart(uint64_t features) {
+    for (size_t i = 0; i < clients_.size(); ++i) {
+      if (clients_[i] == nullptr || !clients_[i]->link.at_client) continue;
+      StepClient(static_cast<int>(i), ConnDown{std::exchange(clients_[i]->link, Link()).at_client, CloseReason::kPeerClosed});
+    }
+    config_.features = features;
+    Start();
+  }
+  // Calls `measure` while the replica and its disk take no memory. Then an empty one starts.
+  void WithoutServer(const std::function<void()>& measure) {
+    server_.reset();
+    disk_ = Disk();
+    std::destroy_at(&out_);
+    std::construct_at(&out_);
+    measure();
+    Restart(config_.features);
+  }
+  // When the first timer is due.
+  Time NextTimer() const {
+    Time first = First(timers_).second;
+    for (const auto& node : clients_) first = node == nullptr ? first : std::min(first, First(node->timers).second);
+    return first;
   }
 
   const cell::Cell& cell() const { return *server_->view().cell; }
@@ -104,8 +140,9 @@ class WiredCell {
     std::deque<Letter> to_server;
   };
   struct Node {
-    explicit Node(const client::ClientConfig* config) : client(config) {}
-    client::Client client;
+    explicit Node(const client::ClientConfig& given) : config(given) {}
+    const client::ClientConfig config;
+    client::Client client{&config};
     Link link;
     std::map<TimerId, Time> timers;
   };
@@ -130,6 +167,19 @@ class WiredCell {
     if (ref.op == Effects::Op::kCancel) timers.erase(out.timer(ref).timer);
   }
 
+  void Start() {
+    timers_.clear();
+    hello_.Clear();
+    server_ = std::make_unique<replica::Server>(&config_);
+    const std::vector<FileInfo> files = disk_.List();
+    Boot boot;
+    boot.expect = &expect_;
+    boot.files = files;
+    boot.seed = ++boots_;
+    boot.secret = {1, 2};
+    StepServer(boot);
+  }
+
   // The disk is done at once, so a message waits for nothing.
   void StepServer(const Input& input) {
     out_.Clear();
@@ -151,12 +201,12 @@ class WiredCell {
   }
   void Post(const Effects::SendOp& send) {
     for (auto& node : clients_) {
-      if (node->link.at_server == send.to) node->link.to_client.push_back(Copy(send));
+      if (node != nullptr && node->link.at_server == send.to) node->link.to_client.push_back(Copy(send));
     }
   }
   void HangUp(ConnId at_server) {
     for (size_t i = 0; i < clients_.size(); ++i) {
-      if (clients_[i]->link.at_server != at_server) continue;
+      if (clients_[i] == nullptr || clients_[i]->link.at_server != at_server) continue;
       const Link link = std::exchange(clients_[i]->link, Link());
       StepClient(static_cast<int>(i), ConnDown{link.at_client, CloseReason::kPeerClosed});
     }
@@ -197,6 +247,7 @@ class WiredCell {
     int owner = -1;
     auto first = First(timers_);
     for (size_t i = 0; i < clients_.size(); ++i) {
+      if (clients_[i] == nullptr) continue;
       const auto at = First(clients_[i]->timers);
       if (at.second >= first.second) continue;
       first = at;
@@ -218,7 +269,6 @@ class WiredCell {
   }
 
   Look look_;
-  std::vector<client::ClientConfig> configs_;
   replica::ServerConfig config_;
   Identity expect_;
   std::unique_ptr<replica::Server> server_;
@@ -228,6 +278,7 @@ class WiredCell {
   std::map<TimerId, Time> timers_;  // of the server
   Effects out_;
   uint64_t conns_ = 0;
+  uint64_t boots_ = 0;
   Time now_ = 100 * kSecond;
 };
 
