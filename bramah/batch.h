@@ -57,7 +57,8 @@ class Batch {
   // What a refusal calls the last condition or change, instead of its path.
   Batch& Named(std::string_view name);
 
-  // kInvalidArgument for a bad path. Other refusals name the condition or change that they are about.
+  // kInvalidArgument for a bad path or one of another cell, kFailedPrecondition for a handle of another session. Other refusals
+  // name the condition or change that they are about.
   absl::StatusOr<Result> Commit(Session& session) const;
   Pending<Result> CommitAsync(Session& session) const;
 

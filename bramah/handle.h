@@ -55,7 +55,7 @@ struct OpenOptions {
   bool write = true;        // or lock, or remove; false: it is enough if reading is allowed
   bool change_acl = false;
   Create create = Create::kNever;
-  uint32_t events = 0;      // bits of Event of which `on_event` is told, on the library's own thread, which it must not block
+  uint32_t events = 0;      // bits of Event of which `on_event` is told, until the handle is closed
   std::function<void(const Happening&)> on_event = {};
   absl::Duration lock_delay = absl::ZeroDuration();  // as in LockOptions
   // Of what is created:
@@ -63,18 +63,19 @@ struct OpenOptions {
   bool both = false;        // a directory that has contents, too
   Lifetime lifetime = Lifetime::kUntilRemoved;
   std::string contents = {};
-  uint32_t permits = 1;     // of its lock
+  uint32_t permits = 0;     // of its lock, as in LockOptions: Acquire fails if the lock has another number
   Acl acl = {};
+  bool parents = false;     // missing directories above it are made too
 };
 
-// Copies are the same handle. It is closed when the last of them goes, and its lock with it.
+// Copies are the same handle. It is closed when the last of them has gone, and its Lock too.
 class Handle {
  public:
   static absl::StatusOr<Handle> Open(Session& session, std::string_view path, const OpenOptions& options = {});
-  static Pending<Handle> OpenAsync(Session& session, std::string_view path, const OpenOptions& options = {});
+  static Pending<Handle> OpenAsync(Session& session, std::string_view path, const OpenOptions& options = Defaults<OpenOptions>());
   // Of a directory: `path` is relative to it, wherever it lies by now, "name/name".
   absl::StatusOr<Handle> OpenBelow(std::string_view path, const OpenOptions& options = {});
-  Pending<Handle> OpenBelowAsync(std::string_view path, const OpenOptions& options = {});
+  Pending<Handle> OpenBelowAsync(std::string_view path, const OpenOptions& options = Defaults<OpenOptions>());
 
   // Whether this Open made it.
   bool created() const { return created_; }
@@ -96,15 +97,18 @@ class Handle {
   // one, if not null.
   absl::Status SetAcl(const Acl& acl, const WriteOptions& options = {}, uint64_t* generation = nullptr);
   Pending<void> SetAclAsync(const Acl& acl, const WriteOptions& options = {}, uint64_t* generation = nullptr);
+  // One that is refused changes nothing: a lock stays held.
   absl::Status Remove();
   Pending<void> RemoveAsync();
 
-  // A handle has one lock at a time; the permits and the lock-delay are those of OpenOptions.
+  // A handle has one lock at a time; its lock-delay and lifetime are those of OpenOptions: kInvalidArgument if
+  // `options` ask for more.
   absl::StatusOr<Lock> Acquire(const LockOptions& options = {});
   Pending<Lock> AcquireAsync(const LockOptions& options = {});
 
   // From now on calls fail with kFailedPrecondition once the lock is no longer held as the sequencer says; see Lock::Sequencer.
   absl::Status GuardBy(std::string_view sequencer);
+  Pending<void> GuardByAsync(std::string_view sequencer);
   // For another thread than the one that uses it: whatever is under way and all later calls fail, and a lock counts as lost.
   void Poison();
 

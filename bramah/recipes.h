@@ -11,7 +11,8 @@
 
 namespace bramah {
 
-// Waits to become the leader, and writes into the file of the lock where the leader is to be found. Others Session::Follow that file.
+// Waits to become the leader, and writes into the file of the lock where the leader is to be found. Others Session::FollowLeader
+// that file.
 absl::StatusOr<Lock> Lead(Session& session, std::string_view path, std::string_view address, const LockOptions& options = {});
 Pending<Lock> LeadAsync(Session& session, std::string_view path, std::string_view address, const LockOptions& options = {});
 
@@ -20,6 +21,10 @@ Pending<Lock> LeadAsync(Session& session, std::string_view path, std::string_vie
 // outcome is unknown gets what that made.
 absl::StatusOr<Handle> Join(Session& session, std::string_view directory, std::string_view name, std::string_view contents = {});
 Pending<Handle> JoinAsync(Session& session, std::string_view directory, std::string_view name, std::string_view contents = {});
+
+// Makes the directory and all that are missing above it. OK if it is there already; kFailedPrecondition if a file is in the way.
+absl::Status MakeDirectories(Session& session, std::string_view path);
+Pending<void> MakeDirectoriesAsync(Session& session, std::string_view path);
 
 // Removes a directory with everything below it, one by one; returns how many there were. What others make there meanwhile may stay, and
 // then so does the directory: kFailedPrecondition.

@@ -19,14 +19,15 @@ v1::Command CommandOf(v1::CommandKind kind, uint64_t handle) {
 }
 
 absl::Status Prepare(const std::shared_ptr<SessionLink>& link, std::string_view name, v1::Command* command) {
-  return link == nullptr ? NothingLeft() : PathWithin(name, command);
+  if (link == nullptr) return NothingLeft();
+  std::optional<GlobalName> target = ParseGlobalName(name);
+  if (!target.has_value()) return StatusOf(FaultOfGlobalName(name), absl::StrCat("'", std::string(name), "'"));
+  command->set_path(std::move(target->path));
+  return link->JudgeCell(target->cell);
 }
 
-absl::Status PathWithin(std::string_view name, v1::Command* command) {
-  const std::optional<GlobalName> target = ParseGlobalName(name);
-  if (!target.has_value()) return StatusOf(FaultOfGlobalName(name), absl::StrCat("'", std::string(name), "'"));
-  command->set_path(target->path);
-  return absl::OkStatus();
+absl::Status BadOption(std::string_view cause, std::string_view remedy) {
+  return StatusWith(absl::StatusCode::kInvalidArgument, "bad_option", cause, remedy);
 }
 
 absl::Status NothingLeft() {

@@ -23,37 +23,45 @@ Duration DurationOf(absl::Duration duration);
 
 v1::Command CommandOf(v1::CommandKind kind, uint64_t handle = 0);
 
-// Puts the path within the cell into `command`; `name` is the whole one, "/ls/demo/a". kInvalidArgument if that is none.
-absl::Status PathWithin(std::string_view name, v1::Command* command);
-// The same, and kFailedPrecondition if there is no session.
+// Puts the path within the cell into `command`; `name` is the whole one, "/ls/demo/a". kInvalidArgument if that is none, or one
+// of another cell; kFailedPrecondition if there is no session.
 absl::Status Prepare(const std::shared_ptr<SessionLink>& link, std::string_view name, v1::Command* command);
 
 // Of an object that was moved away or given up.
 absl::Status NothingLeft();
 
+// kInvalidArgument.
+absl::Status BadOption(std::string_view cause, std::string_view remedy);
+
+// For a call of the session, which may be null.
 template <class T>
-Pending<T> Failed(const absl::Status& status) {
-  const typename Pending<T>::Promise promise;
+typename Pending<T>::Promise PromiseOf(const std::shared_ptr<SessionLink>& link) {
+  return typename Pending<T>::Promise(link == nullptr || link->loop()->inherited() ? nullptr : link->threads());
+}
+
+template <class T>
+Pending<T> Failed(const std::shared_ptr<SessionLink>& link, const absl::Status& status) {
+  const auto promise = PromiseOf<T>(link);
   promise.Set(status);
   return Pending<T>(promise);
+}
+
+// Sets `promise` to `read(outcome)`, if that is OK and the call was not cancelled.
+template <class Promise, class Read>
+SessionLink::Answered Keeping(const Promise& promise, Read read) {
+  return [promise, read](const absl::StatusOr<v1::Outcome>& outcome) {
+    if (!outcome.ok()) return promise.Set(outcome.status());
+    if (!promise.done()) promise.Set(read(*outcome));  // which may write to the caller's memory
+  };
 }
 
 // The result is `read(outcome)`, if that is OK.
 template <class T, class Read>
 Pending<T> Ask(const std::shared_ptr<SessionLink>& link, v1::Command&& command, const std::string& name, Read read) {
-  if (link == nullptr) return Failed<T>(NothingLeft());
-  const typename Pending<T>::Promise promise;
-  link->Ask(std::move(command), name, link->Until(), [promise, read](const absl::StatusOr<v1::Outcome>& outcome) {
-    outcome.ok() ? promise.Set(read(*outcome)) : promise.Set(outcome.status());
-  });
+  if (link == nullptr) return Failed<T>(link, NothingLeft());
+  const auto promise = PromiseOf<T>(link);
+  link->Ask(std::move(command), name, link->Until(), Keeping(promise, read));
   return Pending<T>(promise);
-}
-
-// The same of what is at `name`, a whole path.
-template <class T, class Read>
-Pending<T> AskAt(const std::shared_ptr<SessionLink>& link, v1::Command command, std::string_view name, Read read) {
-  const absl::Status status = Prepare(link, name, &command);
-  return status.ok() ? Ask<T>(link, std::move(command), std::string(name), read) : Failed<T>(status);
 }
 
 // For what has no result but that it was done.

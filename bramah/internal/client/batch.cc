@@ -8,6 +8,7 @@
 #include "bramah/internal/client/node_facts.h"
 #include "bramah/internal/client/open_handle.h"
 #include "bramah/internal/client/outcome_status.h"
+#include "core/api/path.h"
 
 namespace bramah {
 
@@ -19,6 +20,31 @@ struct Batch::State {
   bool otherwise = false;
   std::vector<std::string> State::*latest = nullptr;  // to which a name was added last
   absl::Status problem;                               // the first
+  std::vector<std::string> paths;                     // as they were written: each has to be of the session's cell
+  std::vector<std::pair<std::weak_ptr<SessionLink>, std::string>> handles;  // the session and the name of each
+
+  void Name(std::string_view path, v1::Command& command) {
+    paths.emplace_back(path);
+    if (const std::optional<GlobalName> target = ParseGlobalName(path)) command.set_path(target->path);
+  }
+
+  void Name(const OpenHandle& open, v1::Command& command) {
+    handles.emplace_back(open.link, open.name);
+    command.set_handle(open.id);
+  }
+
+  // Handles are numbered by session, so the number of another one's would mean an unrelated node.
+  absl::Status Judge(const std::shared_ptr<SessionLink>& link) const {
+    absl::Status status = link == nullptr ? NothingLeft() : problem;
+    v1::Command unused;
+    for (const std::string& path : paths) status.Update(Prepare(link, path, &unused));
+    for (const auto& [session, name] : handles) {
+      if (session.lock() == link) continue;
+      status.Update(StatusWith(absl::StatusCode::kFailedPrecondition, "other_session",
+                               absl::StrCat("the handle on ", name, " belongs to another session"), "open it again in this one"));
+    }
+    return status;
+  }
 
   void Guard(v1::Command guard, std::string name) {
     guard.set_kind(v1::GUARD);
@@ -29,18 +55,18 @@ struct Batch::State {
 
   void GuardHandle(const std::shared_ptr<OpenHandle>& open, v1::Command guard) {
     if (open == nullptr) return Note(NothingLeft());
-    guard.set_handle(open->id);
+    Name(*open, guard);
     Guard(std::move(guard), open->name);
   }
 
   void ChangePath(v1::Command change, std::string_view path) {
-    Note(PathWithin(path, &change));
+    Name(path, change);
     Change(std::move(change), std::string(path));
   }
 
   void ChangeHandle(const std::shared_ptr<OpenHandle>& open, v1::Command change) {
     if (open == nullptr) return Note(NothingLeft());
-    change.set_handle(open->id);
+    Name(*open, change);
     Change(std::move(change), open->name);
   }
 
@@ -88,7 +114,7 @@ Batch::~Batch() = default;
 
 Batch& Batch::IfAbsent(std::string_view path) {
   v1::Command guard;
-  state_->Note(PathWithin(path, &guard));
+  state_->Name(path, guard);
   state_->Guard(std::move(guard), std::string(path));
   return *this;
 }
@@ -132,6 +158,7 @@ Batch& Batch::CreateDirectory(std::string_view path) {
 Batch& Batch::Write(std::string_view path, std::string_view contents, const WriteOptions& options) {
   v1::Command write = WriteOf(v1::SET_CONTENTS_AT, contents, options);
   if (!options.generation.has_value()) write.set_open_flags(v1::OPEN_MAY_CREATE);
+  if (options.parents) state_->Note(BadOption("a batch makes no parent directories", "call MakeDirectories before"));
   state_->ChangePath(std::move(write), path);
   return *this;
 }
@@ -178,10 +205,9 @@ absl::StatusOr<Batch::Result> Batch::Commit(Session& session) const {
 }
 
 Pending<Batch::Result> Batch::CommitAsync(Session& session) const {
-  if (!state_->problem.ok()) return Failed<Result>(state_->problem);
   const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
-  if (link == nullptr) return Failed<Result>(NothingLeft());
-  const Pending<Result>::Promise promise;
+  if (const absl::Status status = state_->Judge(link); !status.ok()) return Failed<Result>(link, status);
+  const auto promise = PromiseOf<Result>(link);
   link->AskRaw(state_->command, "the batch", link->Until(), [promise, state = *state_](const absl::StatusOr<v1::Outcome>& outcome) {
     if (!outcome.ok()) return promise.Set(outcome.status());
     outcome->code() == v1::OK ? promise.Set(Describe(*outcome)) : promise.Set(StatusOf(outcome->code(), state.NameOf(*outcome)));

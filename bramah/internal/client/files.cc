@@ -6,61 +6,108 @@
 #include "bramah/internal/client/asking.h"
 #include "bramah/internal/client/node_facts.h"
 #include "bramah/internal/client/open_handle.h"
+#include "bramah/internal/client/outcome_status.h"
 #include "core/api/command_kinds.h"
+#include "core/api/path.h"
 
 namespace bramah {
 namespace {
 
-template <class T, class Read>
-Pending<T> Look(const std::shared_ptr<SessionLink>& link, v1::CommandKind question, std::string_view path,
-                const ReadOptions& options, Read read) {
-  if (!options.stale) return AskOpened<T>(link, question, path, read);
-  v1::Command look = CommandOf(question);
-  look.set_stale(true);
-  return AskAt<T>(link, std::move(look), path, [read, as_of = options.as_of](const v1::Outcome& outcome) {
-    if (as_of != nullptr) *as_of = outcome.applied_index();
-    return read(outcome);
+// A program that has read what it wanted may end the session at once, and the cell need not close the handle by itself then.
+constexpr Duration kHandleLingers = 10 * kMillisecond;
+
+// A cell that is being upgraded may not know a command with a path: then the node is opened, and the command done through that.
+void AskOpened(const std::shared_ptr<SessionLink>& link, v1::Command command, const std::string& name, size_t parents,
+               Deadline until, const SessionLink::Answered& answered) {
+  const bool reads = IsReadByPath(command.kind());
+  v1::Command open = CommandOf(v1::OPEN);
+  open.set_path(command.path());
+  open.set_open_flags(reads ? 0 : v1::OPEN_WRITE | command.open_flags());
+  open.set_contents(command.contents());
+  command.set_kind(ActOf(command.kind()));
+  command.clear_path();
+  command.clear_open_flags();
+  OpenNode(link, open, name, parents, until, [=](const absl::StatusOr<std::shared_ptr<OpenHandle>>& opened) mutable {
+    if (!opened.ok()) return answered(opened.status());
+    if ((*opened)->created && command.kind() == v1::SET_CONTENTS) {
+      v1::Outcome made;
+      made.set_content_generation((*opened)->generation);
+      return answered(made);
+    }
+    command.set_handle((*opened)->id);
+    link->Ask(command, name, until, [answered, reads, handle = *opened](absl::StatusOr<v1::Outcome> outcome) {
+      if (reads) handle->link->After(kHandleLingers, [handle] {});
+      answered(std::move(outcome));
+    });
   });
 }
 
-// A cell that is being updated may not know `change` yet: then the file is opened, and changed through its handle.
+// Without a session the cell is known only once it has answered.
 template <class T, class Read>
-void ChangeOpened(const std::shared_ptr<SessionLink>& link, v1::Command change, const std::string& name, Time until,
-                  const typename Pending<T>::Promise& promise, Read read) {
-  v1::Command open = CommandOf(v1::OPEN);
-  open.set_path(change.path());
-  open.set_open_flags(v1::OPEN_WRITE | change.open_flags());
-  open.set_contents(change.contents());
-  change.set_kind(ActOf(change.kind()));
-  change.clear_path();
-  change.clear_open_flags();
-  const auto act = [=](const std::shared_ptr<OpenHandle>& handle, const v1::Outcome& opened) {
-    if (opened.created() && change.kind() == v1::SET_CONTENTS) return promise.Set(read(opened));
-    v1::Command command = change;
-    command.set_handle(handle->id);
-    link->Ask(std::move(command), name, until, [promise, read, handle](const absl::StatusOr<v1::Outcome>& done) {
-      done.ok() ? promise.Set(read(*done)) : promise.Set(done.status());
-    });
-  };
-  OpenThen(link, std::move(open), name, until, promise, act);
+Pending<T> LookStale(const std::shared_ptr<SessionLink>& link, v1::Command look, std::string_view path, uint64_t* as_of,
+                     Read read) {
+  look.set_kind(ActOf(look.kind()));
+  look.set_stale(true);
+  const auto promise = PromiseOf<T>(link);
+  const auto keep = Keeping(promise, [read, as_of](const v1::Outcome& outcome) {
+    if (as_of != nullptr) *as_of = outcome.applied_index();
+    return read(outcome);
+  });
+  const std::string name(path);
+  link->AskRaw(look, name, link->Until(), [link, name, kind = look.kind(), keep](absl::StatusOr<v1::Outcome> heard) {
+    if (!heard.ok()) return keep(std::move(heard));
+    if (heard->applied_index() != 0) link->LearnCell();
+    v1::Command unused;
+    absl::Status status = Prepare(link, name, &unused);
+    status.Update(StatusOf(heard->code(), name, kind));
+    status.ok() ? keep(std::move(heard)) : keep(status);
+  });
+  return Pending<T>(promise);
 }
 
 template <class T, class Read>
-Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command change, std::string_view path, Read read) {
-  if (const absl::Status status = Prepare(link, path, &change); !status.ok()) return Failed<T>(status);
-  const typename Pending<T>::Promise promise;
-  const Time until = link->Until();
-  link->Ask(change, std::string(path), until, [=, name = std::string(path)](const absl::StatusOr<v1::Outcome>& done) {
-    if (absl::IsUnimplemented(done.status())) return ChangeOpened<T>(link, change, name, until, promise, read);
-    done.ok() ? promise.Set(read(*done)) : promise.Set(done.status());
+Pending<T> Look(const std::shared_ptr<SessionLink>& link, v1::CommandKind question, std::string_view path,
+                const ReadOptions& options, Read read) {
+  v1::Command look = CommandOf(question);
+  if (const absl::Status status = Prepare(link, path, &look); !status.ok()) return Failed<T>(link, status);
+  if (options.stale) return LookStale<T>(link, std::move(look), path, options.as_of, read);
+  const auto promise = PromiseOf<T>(link);
+  ReadByPath(link, std::move(look), std::string(path), link->Until(), Keeping(promise, read));
+  return Pending<T>(promise);
+}
+
+template <class T, class Read>
+Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command change, std::string_view path, Read read,
+                    size_t parents = 0) {
+  if (const absl::Status status = Prepare(link, path, &change); !status.ok()) return Failed<T>(link, status);
+  const auto promise = PromiseOf<T>(link);
+  const Deadline until = link->Until();
+  const std::string name(path);
+  AskCreating(link, change, name, parents, until, [=, keep = Keeping(promise, read)](absl::StatusOr<v1::Outcome> done) {
+    absl::IsUnimplemented(done.status()) ? AskOpened(link, change, name, parents, until, keep) : keep(std::move(done));
   });
   return Pending<T>(promise);
 }
 
 }  // namespace
 
+void ReadByPath(const std::shared_ptr<SessionLink>& link, v1::Command&& read, std::string name, Deadline until,
+                SessionLink::Answered answered) {
+  if (!link->reads_by_path()) return AskOpened(link, std::move(read), name, 0, until, answered);
+  auto on_heard = [link = link, name, until, kind = read.kind(),
+                   answered = std::move(answered)](absl::StatusOr<v1::Outcome> heard) {
+    if (!heard.ok() || heard->code() == v1::OK) return answered(std::move(heard));
+    if (heard->code() != v1::UNSUPPORTED) return answered(StatusOf(heard->code(), name, ActOf(kind)));
+    link->AvoidReadsByPath();
+    v1::Command again = CommandOf(kind);
+    again.set_path(ParseGlobalName(name)->path);
+    AskOpened(link, std::move(again), name, 0, until, answered);
+  };
+  link->AskRaw(std::move(read), std::move(name), until, std::move(on_heard));
+}
+
 Pending<std::vector<Entry>> ListAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const ReadOptions& options) {
-  return Look<std::vector<Entry>>(link, v1::READ_DIR, path, options, EntriesOf);
+  return Look<std::vector<Entry>>(link, v1::READ_DIR_AT, path, options, EntriesOf);
 }
 
 Pending<void> RemoveAt(const std::shared_ptr<SessionLink>& link, std::string_view path) {
@@ -72,7 +119,7 @@ absl::StatusOr<File> Session::Read(std::string_view path, const ReadOptions& opt
 }
 
 Pending<File> Session::ReadAsync(std::string_view path, const ReadOptions& options) {
-  return Look<File>(link_, v1::GET_CONTENTS, path, options, FileOf);
+  return Look<File>(link_, v1::GET_CONTENTS_AT, path, options, FileOf);
 }
 
 absl::StatusOr<Stat> Session::GetStat(std::string_view path, const ReadOptions& options) {
@@ -80,7 +127,7 @@ absl::StatusOr<Stat> Session::GetStat(std::string_view path, const ReadOptions& 
 }
 
 Pending<Stat> Session::GetStatAsync(std::string_view path, const ReadOptions& options) {
-  return Look<Stat>(link_, v1::GET_STAT, path, options, StatOf);
+  return Look<Stat>(link_, v1::GET_STAT_AT, path, options, StatOf);
 }
 
 absl::StatusOr<std::vector<Entry>> Session::List(std::string_view path, const ReadOptions& options) {
@@ -98,7 +145,7 @@ absl::StatusOr<uint64_t> Session::Write(std::string_view path, std::string_view 
 Pending<uint64_t> Session::WriteAsync(std::string_view path, std::string_view contents, const WriteOptions& options) {
   v1::Command write = WriteOf(v1::SET_CONTENTS_AT, contents, options);
   if (!options.generation.has_value()) write.set_open_flags(v1::OPEN_MAY_CREATE);
-  return ChangeAt<uint64_t>(link_, std::move(write), path, GenerationOf);
+  return ChangeAt<uint64_t>(link_, std::move(write), path, GenerationOf, options.parents ? kPathDepthMax : 0);
 }
 
 absl::StatusOr<int64_t> Session::Add(std::string_view path, int64_t delta, const Bounds& bounds, uint64_t* generation) {
@@ -119,5 +166,33 @@ absl::Status Session::Remove(std::string_view path) {
 }
 
 Pending<void> Session::RemoveAsync(std::string_view path) { return RemoveAt(link_, path); }
+
+absl::Status Session::RemoveIf(std::string_view path, uint64_t generation) {
+  return Wait([&] { return RemoveIfAsync(path, generation); });
+}
+
+// By a guard, which every release honours: a master of an earlier one would ignore the comparison of a Delete.
+Pending<void> Session::RemoveIfAsync(std::string_view path, uint64_t generation) {
+  v1::Command open = CommandOf(v1::OPEN);
+  if (const absl::Status status = Prepare(link_, path, &open); !status.ok()) return Failed<void>(link_, status);
+  open.set_open_flags(v1::OPEN_WRITE);
+  const auto promise = PromiseOf<void>(link_);
+  const Deadline until = link_->Until();
+  OpenNode(link_, open, std::string(path), 0, until, [=](const absl::StatusOr<std::shared_ptr<OpenHandle>>& opened) {
+    if (!opened.ok() || promise.done()) return promise.Set(opened.status());
+    const std::shared_ptr<OpenHandle>& handle = *opened;
+    v1::Command batch = CommandOf(v1::BATCH);
+    v1::Command& guard = *batch.add_guards() = CommandOf(v1::GUARD, handle->id);
+    guard.set_compare(true);
+    guard.set_generation(generation);
+    *batch.add_parts() = CommandOf(v1::DELETE, handle->id);
+    handle->link->AskRaw(std::move(batch), handle->name, until, [promise, handle](const absl::StatusOr<v1::Outcome>& heard) {
+      handle->Close();
+      if (!heard.ok()) return promise.Set(heard.status());
+      promise.Set(StatusOf(heard->code() == v1::GUARD_FAILED ? v1::GENERATION_MISMATCH : heard->code(), handle->name));
+    });
+  });
+  return Pending<void>(promise);
+}
 
 }  // namespace bramah

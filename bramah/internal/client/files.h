@@ -1,8 +1,9 @@
-// What Session::ListAsync and RemoveAsync do, for who may outlive the Session.
+// What a Session does by path, for who may outlive the Session.
 #ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_FILES_H_
 #define BRAMAH_BRAMAH_INTERNAL_CLIENT_FILES_H_
 
 #include <memory>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -10,6 +11,11 @@
 #include "bramah/internal/client/session_link.h"
 
 namespace bramah {
+
+// `read`: GET_CONTENTS_AT, GET_STAT_AT or READ_DIR_AT, with its path. In a cell that does not know these the node is opened
+// instead.
+void ReadByPath(const std::shared_ptr<SessionLink>& link, v1::Command&& read, std::string name, Deadline until,
+                SessionLink::Answered answered);
 
 Pending<std::vector<Entry>> ListAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const ReadOptions& options = {});
 Pending<void> RemoveAt(const std::shared_ptr<SessionLink>& link, std::string_view path);

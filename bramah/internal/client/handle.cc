@@ -5,9 +5,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "bramah/internal/client/asking.h"
+#include "bramah/internal/client/holding.h"
 #include "bramah/internal/client/internal.h"
 #include "bramah/internal/client/node_facts.h"
 #include "bramah/internal/client/open_handle.h"
+#include "core/api/path.h"
+#include "net_real/base/words.h"
 
 namespace bramah {
 namespace {
@@ -46,27 +49,46 @@ std::optional<Happening> HappeningOf(const CoreEvent& event) {
 // The result is `read(outcome)`, if there is still something open.
 template <class T, class Read>
 Pending<T> AskThrough(const std::shared_ptr<OpenHandle>& open, v1::Command command, Read read) {
-  if (open == nullptr) return Failed<T>(NothingLeft());
+  if (open == nullptr) return Failed<T>(nullptr, NothingLeft());
   command.set_handle(open->id);
   return Ask<T>(open->link, std::move(command), open->name, read);
 }
 
+absl::Status JudgeOpen(const OpenOptions& options) {
+  if (options.create == Create::kNever) return JudgeLockDelay(options.lock_delay);
+  if ((options.directory || options.both) && options.lifetime == Lifetime::kWithSession) {
+    return BadOption("only a file can go with its session", "use Lifetime::kWhileOpen for a directory");
+  }
+  if (options.directory && !options.both && !options.contents.empty()) {
+    return BadOption("a directory has no contents", "leave them out, or set `both`");
+  }
+  return JudgeLockDelay(options.lock_delay);
+}
+
+void ListenTo(OpenHandle& handle, uint32_t events, const std::function<void(const Happening&)>& on_event) {
+  handle.callbacks = handle.link->MakeCallbacks();
+  handle.link->Listen(handle.id, [events, on_event, callbacks = handle.callbacks](const CoreEvent& event) {
+    const std::optional<Happening> happening = HappeningOf(event);
+    if (happening.has_value() && (happening->event & events) != 0)
+      callbacks->Run([on_event, happening] { on_event(*happening); });
+  });
+}
+
 Pending<Handle> OpenAs(const std::shared_ptr<SessionLink>& link, v1::Command open, const std::string& name, const OpenOptions& options) {
+  if (const absl::Status status = JudgeOpen(options); !status.ok()) return Failed<Handle>(link, status);
   open.set_open_flags(FlagsOf(options));
   open.set_events(options.on_event == nullptr ? 0 : options.events & kOfTheCell);
   open.set_lock_delay_ns(DurationOf(options.lock_delay));
-  open.set_contents(options.contents);
+  if (options.create != Create::kNever) open.set_contents(options.contents);
   open.set_permits(options.permits);
   SetAclNames(options.acl, &open);
-  const auto on_event = [events = options.events, tell = options.on_event](const CoreEvent& event) {
-    const std::optional<Happening> happening = HappeningOf(event);
-    if (happening.has_value() && (happening->event & events) != 0) tell(*happening);
-  };
-  const Pending<Handle>::Promise promise;
-  OpenThen(link, std::move(open), name, link->Until(), promise,
-           [promise, on_event, listens = options.on_event != nullptr](const auto& handle, const v1::Outcome& opened) {
-             if (listens) handle->link->Listen(handle->id, on_event);
-             promise.Set(Internal::MakeHandle(handle, opened.created()));
+  const auto promise = PromiseOf<Handle>(link);
+  OpenNode(link, open, name, options.parents ? kPathDepthMax : 0, link->Until(),
+           [promise, events = options.events, on_event = options.on_event](absl::StatusOr<std::shared_ptr<OpenHandle>> opened) {
+             if (!opened.ok()) return promise.Set(opened.status());
+             if (on_event != nullptr) ListenTo(**opened, events, on_event);
+             const bool created = (*opened)->created;
+             promise.Set(Internal::MakeHandle(*std::move(opened), created));
            });
   return Pending<Handle>(promise);
 }
@@ -79,8 +101,9 @@ absl::StatusOr<Handle> Handle::Open(Session& session, std::string_view path, con
 
 Pending<Handle> Handle::OpenAsync(Session& session, std::string_view path, const OpenOptions& options) {
   v1::Command open = CommandOf(v1::OPEN);
-  const absl::Status status = Prepare(Internal::LinkOf(session), path, &open);
-  return status.ok() ? OpenAs(Internal::LinkOf(session), std::move(open), std::string(path), options) : Failed<Handle>(status);
+  const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
+  const absl::Status status = Prepare(link, path, &open);
+  return status.ok() ? OpenAs(link, std::move(open), std::string(path), options) : Failed<Handle>(link, status);
 }
 
 absl::StatusOr<Handle> Handle::OpenBelow(std::string_view path, const OpenOptions& options) {
@@ -88,10 +111,11 @@ absl::StatusOr<Handle> Handle::OpenBelow(std::string_view path, const OpenOption
 }
 
 Pending<Handle> Handle::OpenBelowAsync(std::string_view path, const OpenOptions& options) {
-  if (open_ == nullptr) return Failed<Handle>(NothingLeft());
+  if (open_ == nullptr) return Failed<Handle>(nullptr, NothingLeft());
   v1::Command open = CommandOf(v1::OPEN, open_->id);
   open.set_path(std::string(path));
-  return OpenAs(open_->link, std::move(open), absl::StrCat(open_->name, "/", std::string(path)), options);
+  const std::string name = absl::StrCat(open_->name, open_->name.ends_with('/') ? "" : "/", std::string(path));
+  return OpenAs(open_->link, std::move(open), name, options);
 }
 
 uint64_t Handle::generation() const { return open_ == nullptr ? 0 : open_->generation; }
@@ -143,24 +167,31 @@ Pending<void> Handle::SetAclAsync(const Acl& acl, const WriteOptions& options, u
 absl::Status Handle::Remove() {
   return Wait([this] { return RemoveAsync(); });
 }
-Pending<void> Handle::RemoveAsync() { return AskThrough<void>(open_, CommandOf(v1::DELETE), Done); }
+// A plain Delete ends the belief in the node's lock when it is sent, whatever comes of it. A Batch does so only if it succeeds.
+Pending<void> Handle::RemoveAsync() {
+  if (open_ == nullptr) return Failed<void>(nullptr, NothingLeft());
+  v1::Command batch = CommandOf(v1::BATCH);
+  *batch.add_parts() = CommandOf(v1::DELETE, open_->id);
+  return Ask<void>(open_->link, std::move(batch), open_->name, Done);
+}
 
 absl::StatusOr<Lock> Handle::Acquire(const LockOptions& options) {
   return Wait([&] { return AcquireAsync(options); });
 }
 Pending<Lock> Handle::AcquireAsync(const LockOptions& options) {
-  if (open_ == nullptr) return Failed<Lock>(NothingLeft());
-  const Pending<Lock>::Promise promise;
-  AcquireOn(open_, options, open_->link->UntilLock(options.timeout), promise);
+  if (open_ == nullptr) return Failed<Lock>(nullptr, NothingLeft());
+  const auto promise = PromiseOf<Lock>(open_->link);
+  AcquireOn(open_, /*owns_handle=*/false, options, open_->link->UntilLock(options.timeout), promise);
   return Pending<Lock>(promise);
 }
 
 absl::Status Handle::GuardBy(std::string_view sequencer) {
-  return Wait([&] {
-    v1::Command guard = CommandOf(v1::SET_SEQUENCER);
-    guard.set_sequencer(std::string(sequencer));
-    return AskThrough<void>(open_, std::move(guard), Done);
-  });
+  return Wait([&] { return GuardByAsync(sequencer); });
+}
+Pending<void> Handle::GuardByAsync(std::string_view sequencer) {
+  v1::Command guard = CommandOf(v1::SET_SEQUENCER);
+  guard.set_sequencer(std::string(net_real::Trimmed(sequencer)));
+  return AskThrough<void>(open_, std::move(guard), Done);
 }
 
 void Handle::Poison() {

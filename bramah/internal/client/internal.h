@@ -8,6 +8,7 @@
 #include "bramah/client.h"
 #include "bramah/handle.h"
 #include "bramah/internal/client/session_link.h"
+#include "bramah/session_keeper.h"
 
 namespace bramah {
 
@@ -15,6 +16,12 @@ struct Internal {
   static const std::shared_ptr<SessionLink>& LinkOf(const Session& session) { return session.link_; }
   static Handle MakeHandle(std::shared_ptr<OpenHandle> open, bool created) { return Handle(std::move(open), created); }
   static Lock MakeLock(std::shared_ptr<Holding> holding) { return Lock(std::move(holding)); }
+  static const std::shared_ptr<Holding>& HoldingOf(const Lock& lock) { return lock.holding_; }
+  static Session MakeSession(std::shared_ptr<SessionLink> link) { return Session(std::move(link)); }
+  static Subscription MakeSubscription(Subscriber subscriber) {
+    return Subscription(std::make_shared<Subscriber>(std::move(subscriber)));
+  }
+  static const std::shared_ptr<Keeper>& KeeperOf(const SessionKeeper& keeper) { return keeper.keeper_; }
 };
 
 }  // namespace bramah

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/cord.h"
+#include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/client/real_loop.h"
 #include "bramah/pending.h"
 
@@ -28,7 +29,28 @@ absl::Status CopyOf(const absl::Status& status) {
   return copy;
 }
 
-std::shared_ptr<Loop> Loop::Get() { return instead != nullptr ? instead : RealLoop::Get(); }
+absl::Status InheritedByFork() {
+  return StatusWith(absl::StatusCode::kFailedPrecondition, "inherited", "this object belongs to the parent of this process",
+                    "open a session in the child after the fork");
+}
+
+absl::Status ResultGoesToCallback() {
+  return absl::FailedPreconditionError("the result of this call goes to its callback; use either Get or Then");
+}
+
+absl::Status CancelledByProgram() {
+  return StatusWith(absl::StatusCode::kCancelled, "cancelled", "the call was cancelled by this program",
+                    "look at the state if it was a change");
+}
+
+absl::StatusOr<std::shared_ptr<Loop>> Loop::Get() { return instead != nullptr ? instead : RealLoop::Get(); }
+
+std::shared_ptr<const CallThreads> ThreadsOf(const std::shared_ptr<Loop>& loop, Executor program) {
+  const auto library = [weak = std::weak_ptr(loop)](std::function<void()> work) {
+    if (const std::shared_ptr<Loop> alive = weak.lock()) alive->Post(std::move(work));
+  };
+  return std::make_shared<CallThreads>(CallThreads{library, std::move(program)});
+}
 
 Loop::Instead::Instead(std::shared_ptr<Loop> loop) : former_(std::exchange(instead, std::move(loop))) {}
 Loop::Instead::~Instead() { instead = former_; }

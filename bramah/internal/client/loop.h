@@ -4,8 +4,11 @@
 
 #include <functional>
 #include <memory>
+#include <string>
 #include <utility>
 
+#include "absl/status/statusor.h"
+#include "bramah/pending.h"
 #include "core/base/time.h"
 #include "core/client/client.h"
 #include "core/wire/wire.pb.h"
@@ -16,8 +19,8 @@ namespace bramah {
 class Loop {
  public:
   // Of this process: the library's own, whose thread begins with the first session and ends with the last; whoever holds it last may be
-  // on any thread. Where a simulated process runs: its own.
-  static std::shared_ptr<Loop> Get();
+  // on any thread. Where a simulated process runs: its own. kResourceExhausted if the thread cannot be started.
+  static absl::StatusOr<std::shared_ptr<Loop>> Get();
   // Instead of the library's own, as long as it lives and on this thread only.
   class Instead {
    public:
@@ -34,6 +37,8 @@ class Loop {
   virtual ~Loop() = default;
 
   // ---- any thread
+  // This is the child of a fork, in which its thread does not exist: nothing that is posted runs.
+  bool inherited() const { return process_ != ProcessNumber(); }
   virtual void Post(std::function<void()> work) = 0;
   // The same, but who is on its thread need not wait for his turn.
   virtual void Do(std::function<void()> work) { Post(std::move(work)); }
@@ -56,9 +61,17 @@ class Loop {
     virtual ~Client() = default;
     virtual void Start(const v1::Command& command, std::function<void(const v1::Outcome&)> answer) = 0;
     virtual const client::ClientView& view() const = 0;
+    // The name of the cell that has answered; empty: any name is right.
+    virtual std::string cell() const { return ""; }
   };
   virtual std::unique_ptr<Client> MakeClient(net_real::ClientOptions options) = 0;
+
+ private:
+  const int process_ = ProcessNumber();
 };
+
+// For the calls of a session on `loop`; they do not keep it alive.
+std::shared_ptr<const CallThreads> ThreadsOf(const std::shared_ptr<Loop>& loop, Executor program);
 
 }  // namespace bramah
 

@@ -1,19 +1,24 @@
 #include "bramah/internal/client/real_loop.h"
 
+#include <pthread.h>
 #include <signal.h>
 
 #include <condition_variable>
 #include <mutex>
 #include <set>
+#include <system_error>
 #include <utility>
 
-#include "asio/post.hpp"
+#include "absl/cleanup/cleanup.h"
+#include "absl/strings/str_cat.h"
+#include "bramah/internal/client/outcome_status.h"
 #include "net_real/base/clock.h"
 
 namespace bramah {
 namespace {
 
 thread_local bool on_loop = false;
+std::atomic<int> forks = 0;  // between the first process and this one
 
 // Signals are the program's, and handled on its own threads; but for those that tell of a fault where it was made, and profilers.
 template <class Run>
@@ -23,41 +28,14 @@ std::thread StartWithoutSignals(Run run) {
   sigfillset(&others);
   for (const int number : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP, SIGPROF}) sigdelset(&others, number);
   pthread_sigmask(SIG_BLOCK, &others, &before);
-  std::thread thread(std::move(run));
-  pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  return thread;
+  const absl::Cleanup restore = [&before] { pthread_sigmask(SIG_SETMASK, &before, nullptr); };
+  return std::thread(std::move(run));
 }
-
-class RealAlarm : public Loop::Alarm {
- public:
-  explicit RealAlarm(asio::io_context& io) : timer_(io) {}
-  void Set(Time at, std::function<void()> work) override {
-    timer_.expires_at(net_real::ToTimePoint(at));
-    timer_.async_wait([work = std::move(work)](std::error_code cancelled) {
-      if (!cancelled) work();
-    });
-  }
-  void Cancel() override { timer_.cancel(); }
-
- private:
-  net_real::BootTimer timer_;
-};
-
-class RealLoopClient : public Loop::Client {
- public:
-  RealLoopClient(asio::io_context& io, net_real::ClientOptions options) : client_(io, std::move(options)) {}
-  void Start(const v1::Command& command, std::function<void(const v1::Outcome&)> answer) override {
-    client_.Start(command, std::move(answer));
-  }
-  const client::ClientView& view() const override { return client_.view(); }
-
- private:
-  net_real::RealClient client_;
-};
 
 }  // namespace
 
 bool RealLoop::IsHere() { return on_loop; }
+int ProcessNumber() { return forks.load(std::memory_order_relaxed); }
 
 // Those whose thread has not ended. At the end of the process no thread may use what is being destroyed.
 class RealLoop::Living {
@@ -65,14 +43,23 @@ class RealLoop::Living {
   // Itself it is never destroyed: an object of the program may be, and have a session, after everything here.
   static Living& Get() {
     static Living* const living = new Living;
-    static const struct AtExit {
-      ~AtExit() { living->EndAll(); }
-    } at_exit;
+    static const struct Hooks {
+      Hooks() {
+        pthread_atfork([] { living->mutex_.lock(); }, [] { living->mutex_.unlock(); }, [] { living->BecomeChild(); });
+      }
+      ~Hooks() { living->EndAll(); }
+    } hooks;
     return *living;
   }
-  void Add(RealLoop* loop) {
+  // The one that sessions share; made if there is none. Throws std::system_error.
+  std::shared_ptr<RealLoop> Shared() {
     const std::lock_guard lock(mutex_);
-    loops_.insert(loop);
+    std::shared_ptr<RealLoop> loop = shared_.lock();
+    if (loop != nullptr) return loop;
+    loop = std::shared_ptr<RealLoop>(new RealLoop, Delete);
+    loops_.insert(loop.get());
+    shared_ = loop;
+    return loop;
   }
   // Whether the caller is to delete it, and to say when that is done.
   bool Take(RealLoop* loop) {
@@ -87,6 +74,16 @@ class RealLoop::Living {
   }
 
  private:
+  // The parent's loops have no thread here and share their descriptors with it, so they are neither used nor destroyed.
+  void BecomeChild() {
+    ++forks;
+    on_loop = false;
+    shared_.reset();
+    loops_.clear();
+    ending_ = 0;
+    mutex_.unlock();
+  }
+
   void EndAll() {
     if (on_loop) return;  // a callback ends the process
     std::unique_lock lock(mutex_);
@@ -97,7 +94,7 @@ class RealLoop::Living {
     for (RealLoop* loop : idle) loops_.erase(loop);
     lock.unlock();
     for (RealLoop* loop : idle) {
-      loop->io_.stop();
+      loop->io().stop();
       loop->thread_.join();
     }
     lock.lock();
@@ -107,27 +104,27 @@ class RealLoop::Living {
   std::mutex mutex_;
   std::condition_variable ended_;
   std::set<RealLoop*> loops_;
+  std::weak_ptr<RealLoop> shared_;
   size_t ending_ = 0;
 };
 
-std::shared_ptr<Loop> RealLoop::Get() {
-  static std::mutex mutex;
-  static std::weak_ptr<RealLoop> shared;
-  const std::lock_guard lock(mutex);
-  std::shared_ptr<RealLoop> loop = shared.lock();
-  if (loop == nullptr) {
-    loop = std::shared_ptr<RealLoop>(new RealLoop, Delete);
-    Living::Get().Add(loop.get());
-    shared = loop;
+absl::StatusOr<std::shared_ptr<Loop>> RealLoop::Get() {
+  try {
+    return std::shared_ptr<Loop>(Living::Get().Shared());
+  } catch (const std::system_error& error) {
+    return StatusWith(absl::StatusCode::kResourceExhausted, "no_resources",
+                      absl::StrCat("the library's thread cannot start: ", error.what()),
+                      "raise the limits on open files and threads, or close some");
   }
-  return loop;
 }
 
-RealLoop::RealLoop()
-    : guard_(asio::make_work_guard(io_)), thread_(StartWithoutSignals([this] {
-        on_loop = true;
-        io_.run();
-      })) {}
+RealLoop::RealLoop() : AsioLoop(std::make_shared<asio::io_context>(1)), guard_(asio::make_work_guard(io())) {
+  const net_real::BootTimer first(io());  // Asio opens its descriptors for the first one, and may throw
+  thread_ = StartWithoutSignals([this] {
+    on_loop = true;
+    io().run();
+  });
+}
 
 RealLoop::~RealLoop() {
   guard_.reset();  // what was posted is done before the thread ends
@@ -144,11 +141,10 @@ void RealLoop::Delete(RealLoop* loop) {
   on_loop ? std::thread(end).detach() : end();
 }
 
-void RealLoop::Post(std::function<void()> work) { asio::post(io_, std::move(work)); }
-Time RealLoop::Now() const { return net_real::Now(); }
-std::unique_ptr<Loop::Alarm> RealLoop::MakeAlarm() { return std::make_unique<RealAlarm>(io_); }
-std::unique_ptr<Loop::Client> RealLoop::MakeClient(net_real::ClientOptions options) {
-  return std::make_unique<RealLoopClient>(io_, std::move(options));
-}
+void RealLoop::Post(std::function<void()> work) {
+  if (!inherited()) return AsioLoop::Post(std::move(work));
+  // Destroying what it holds would cancel timers and close connections that the parent uses.
+  [[maybe_unused]] const auto* const leaked = new std::function<void()>(std::move(work));
+}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 }  // namespace bramah

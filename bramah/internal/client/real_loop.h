@@ -10,22 +10,19 @@
 
 #include "asio/executor_work_guard.hpp"
 #include "asio/io_context.hpp"
-#include "bramah/internal/client/loop.h"
+#include "bramah/internal/client/asio_loop.h"
 
 namespace bramah {
 
-class RealLoop : public Loop {
+class RealLoop : public AsioLoop {
  public:
-  static std::shared_ptr<Loop> Get();
+  static absl::StatusOr<std::shared_ptr<Loop>> Get();
   // Whether this is its thread.
   static bool IsHere();
 
   void Post(std::function<void()> work) override;
-  void Do(std::function<void()> work) override { IsHere() ? work() : Post(std::move(work)); }
-  Time Now() const override;
+  void Do(std::function<void()> work) override { IsHere() && !inherited() ? work() : Post(std::move(work)); }
   void Count(int sessions) override { sessions_ += sessions; }
-  std::unique_ptr<Alarm> MakeAlarm() override;
-  std::unique_ptr<Client> MakeClient(net_real::ClientOptions options) override;
 
  private:
   class Living;
@@ -35,7 +32,6 @@ class RealLoop : public Loop {
   static void Delete(RealLoop* loop);
 
   std::atomic<int> sessions_ = 0;
-  asio::io_context io_{1};
   asio::executor_work_guard<asio::io_context::executor_type> guard_;
   std::thread thread_;
 };

@@ -2,7 +2,6 @@
 
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,74 +9,116 @@
 #include "absl/strings/str_cat.h"
 #include "bramah/internal/client/asking.h"
 #include "bramah/internal/client/files.h"
+#include "bramah/internal/client/holding.h"
 #include "bramah/internal/client/internal.h"
-#include "bramah/internal/client/session_token.h"
+#include "bramah/internal/client/outcome_status.h"
+#include "bramah/internal/client/recipe_steps.h"
+#include "core/api/path.h"
 
 namespace bramah {
 namespace {
 
-// Hears how many files and directories have gone.
-using Removed = std::function<void(const absl::StatusOr<uint64_t>&)>;
+// One call of RemoveTree. It goes depth first, with a stack of its own.
+class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
+ public:
+  explicit TreeRemoval(std::shared_ptr<SessionLink> link) : link_(std::move(link)), promise_(PromiseOf<uint64_t>(link_)) {}
 
-void RemoveAll(const std::shared_ptr<SessionLink>& link, const std::string& path, const Removed& removed);
-
-// Somebody else may have removed it in between.
-absl::StatusOr<uint64_t> OneLess(const absl::Status& gone) {
-  if (gone.ok() || absl::IsNotFound(gone)) return 1;
-  return gone;
-}
-
-// The `children` that are left, one after the other, then the directory, of which `count` have gone.
-void RemoveRest(const std::shared_ptr<SessionLink>& link, const std::string& path, const std::shared_ptr<std::vector<Entry>>& children,
-                uint64_t count, const Removed& removed) {
-  if (children->empty()) {
-    RemoveAt(link, path).Then([=](const absl::Status& gone) {
-      const absl::StatusOr<uint64_t> one = OneLess(gone);
-      one.ok() ? removed(count + *one) : removed(one);
-    });
-    return;
+  Pending<uint64_t> Begin(std::string_view path) {
+    left_.push_back({std::string(path), true});
+    Next();
+    return Pending<uint64_t>(promise_);
   }
-  const Entry child = std::move(children->back());
-  children->pop_back();
-  const std::string name = absl::StrCat(path, "/", child.name);
-  const Removed next = [=](const absl::StatusOr<uint64_t>& gone) {
-    if (!gone.ok() && !absl::IsNotFound(gone.status())) return removed(gone);
-    RemoveRest(link, path, children, count + gone.value_or(0), removed);
+
+ private:
+  struct Node {
+    std::string name;
+    bool unlisted = false;  // a directory whose children are not on the stack yet
   };
-  if (child.directory) return RemoveAll(link, name, next);
-  RemoveAt(link, name).Then([next](const absl::Status& gone) { next(OneLess(gone)); });
-}
 
-void RemoveAll(const std::shared_ptr<SessionLink>& link, const std::string& path, const Removed& removed) {
-  ListAt(link, path).Then([=](absl::StatusOr<std::vector<Entry>> children) {
-    if (!children.ok()) return removed(children.status());
-    RemoveRest(link, path, std::make_shared<std::vector<Entry>>(*std::move(children)), 0, removed);
-  });
-}
+  void Next() {
+    if (left_.empty() || promise_.done()) return promise_.Set(removed_);
+    const auto self = shared_from_this();
+    if (std::exchange(left_.back().unlisted, false)) {
+      return ListAt(link_, left_.back().name).Via(nullptr).Then([self](const auto& children) { self->OnListed(children); });
+    }
+    RemoveAt(link_, left_.back().name).Via(nullptr).Then([self](const absl::Status& gone) { self->OnGone(gone, 1); });
+  }
 
-// The member that is there already, if an earlier call of this session made it.
-void FindOwn(const Handle& member, uint64_t session, const absl::Status& exists, const Pending<Handle>::Promise& promise) {
-  Handle(member).GetStatAsync().Then([=](const absl::StatusOr<Stat>& stat) {
-    stat.ok() && stat->owner == session ? promise.Set(member) : promise.Set(exists);
-  });
-}
+  void OnListed(const absl::StatusOr<std::vector<Entry>>& children) {
+    if (!children.ok()) return left_.size() == 1 ? promise_.Set(children.status()) : OnGone(children.status(), 0);
+    const std::string directory = left_.back().name;
+    for (const Entry& child : *children) left_.push_back({MemberName(directory, child.name), child.directory});
+    Next();
+  }
+
+  // Somebody else may have removed it in between.
+  void OnGone(const absl::Status& gone, uint64_t count) {
+    if (!gone.ok() && !absl::IsNotFound(gone)) return promise_.Set(gone);
+    removed_ += count;
+    left_.pop_back();
+    Next();
+  }
+
+  const std::shared_ptr<SessionLink> link_;
+  const Pending<uint64_t>::Promise promise_;
+  std::vector<Node> left_;
+  uint64_t removed_ = 0;
+};
 
 }  // namespace
+
+Pending<Lock> LeadAt(const std::shared_ptr<SessionLink>& link, std::string_view path, std::string_view address,
+                     const LockOptions& options) {
+  const auto promise = PromiseOf<Lock>(link);
+  Pending<Lock> acquiring = AcquireAt(link, path, options).Via(nullptr);
+  promise.OnCancel([acquiring] { acquiring.Cancel(); });
+  acquiring.Then([promise, address = std::string(address)](absl::StatusOr<Lock> acquired) {
+    if (!acquired.ok() || promise.done()) return promise.Set(std::move(acquired));
+    const auto lock = std::make_shared<Lock>(*std::move(acquired));
+    promise.OnCancel([holding = Internal::HoldingOf(*lock)] { holding->GiveBack(); });
+    lock->WriteAsync(address).Via(nullptr).Then([promise, lock](const absl::Status& written) {
+      if (!written.ok()) Internal::HoldingOf(*lock)->GiveBack();
+      written.ok() ? promise.Set(std::move(*lock)) : promise.Set(written);
+    });
+  });
+  return Pending<Lock>(promise);
+}
+
+std::string MemberName(std::string_view directory, std::string_view name) {
+  return absl::StrCat(std::string(directory), directory.ends_with('/') ? "" : "/", std::string(name));
+}
+
+void JoinAt(const std::shared_ptr<SessionLink>& link, const Membership& member, Deadline until, const Opened& joined) {
+  v1::Command open = CommandOf(v1::OPEN);
+  absl::Status status = Prepare(link, member.name, &open);
+  if (member.name.ends_with('/')) status.Update(StatusOf(v1::BAD_NAME, absl::StrCat("'", member.name, "'")));
+  if (!status.ok()) return joined(status);
+  open.set_events(member.events);
+  open.set_open_flags(v1::OPEN_WRITE);
+  v1::Command create = open;
+  create.set_open_flags(v1::OPEN_WRITE | v1::OPEN_MUST_CREATE | v1::OPEN_SESSION_OWNED);
+  create.set_contents(member.contents);
+  OpenNode(link, create, member.name, member.parents, until, [=, name = member.name](auto made) {
+    if (!absl::IsAlreadyExists(made.status())) return joined(std::move(made));
+    OpenNode(link, open, name, 0, until, [link, joined, name](auto there) {
+      if (there.ok() && (*there)->owner == link->id()) return joined(std::move(there));
+      joined(StatusWith(absl::StatusCode::kAlreadyExists, "exists", absl::StrCat(name, " exists already"),
+                        "choose another name, or wait until the session of that member has ended"));
+    });
+  });
+}
+
+// The handle stays until the answer, because closing it would give the removal up.
+void Leave(const std::shared_ptr<OpenHandle>& file) {
+  file->link->Ask(CommandOf(v1::DELETE, file->id), file->name, kInBackground, [file](const auto&) {});
+}
 
 absl::StatusOr<Lock> Lead(Session& session, std::string_view path, std::string_view address, const LockOptions& options) {
   return Wait([&] { return LeadAsync(session, path, address, options); });
 }
 
 Pending<Lock> LeadAsync(Session& session, std::string_view path, std::string_view address, const LockOptions& options) {
-  const Pending<Lock>::Promise promise;
-  session.AcquireAsync(path, options).Then([promise, address = std::string(address)](absl::StatusOr<Lock> acquired) {
-    if (!acquired.ok()) return promise.Set(std::move(acquired));
-    const auto lock = std::make_shared<Lock>(*std::move(acquired));
-    lock->WriteAsync(address).Then([promise, lock](const absl::Status& written) {
-      written.ok() ? promise.Set(std::move(*lock)) : promise.Set(written);
-    });
-  });
-  return Pending<Lock>(promise);
+  return LeadAt(Internal::LinkOf(session), path, address, options);
 }
 
 absl::StatusOr<Handle> Join(Session& session, std::string_view directory, std::string_view name, std::string_view contents) {
@@ -85,20 +126,31 @@ absl::StatusOr<Handle> Join(Session& session, std::string_view directory, std::s
 }
 
 Pending<Handle> JoinAsync(Session& session, std::string_view directory, std::string_view name, std::string_view contents) {
-  const Pending<Handle>::Promise promise;
-  const OpenOptions member{.create = Create::kMust, .lifetime = Lifetime::kWithSession, .contents = std::string(contents)};
-  const std::optional<SessionToken> token = ParsePassedToken(session.token());
-  const auto join = [=, id = token.has_value() ? token->session : 0, name = std::string(name)](absl::StatusOr<Handle> group) {
-    if (!group.ok()) return promise.Set(std::move(group));
-    group->OpenBelowAsync(name, member).Then([=, open = *group](absl::StatusOr<Handle> joined) mutable {
-      if (!absl::IsAlreadyExists(joined.status())) return promise.Set(std::move(joined));
-      open.OpenBelowAsync(name).Then([promise, id, exists = joined.status()](const absl::StatusOr<Handle>& there) {
-        there.ok() ? FindOwn(*there, id, exists, promise) : promise.Set(exists);
-      });
-    });
-  };
-  Handle::OpenAsync(session, directory, {.create = Create::kIfMissing, .directory = true}).Then(join);
+  const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
+  if (link == nullptr) return Failed<Handle>(link, NothingLeft());
+  const auto promise = PromiseOf<Handle>(link);
+  JoinAt(link, {MemberName(directory, name), std::string(contents), 1}, link->Until(), [promise](auto joined) {
+    if (!joined.ok()) return promise.Set(joined.status());
+    const bool created = (*joined)->created;
+    if (promise.done() && created) return Leave(*joined);
+    promise.Set(Internal::MakeHandle(*std::move(joined), created));
+  });
   return Pending<Handle>(promise);
+}
+
+absl::Status MakeDirectories(Session& session, std::string_view path) {
+  return Wait([&] { return MakeDirectoriesAsync(session, path); });
+}
+
+Pending<void> MakeDirectoriesAsync(Session& session, std::string_view path) {
+  const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
+  v1::Command open = CommandOf(v1::OPEN);
+  if (const absl::Status status = Prepare(link, path, &open); !status.ok()) return Failed<void>(link, status);
+  open.set_open_flags(v1::OPEN_MAY_CREATE | v1::OPEN_DIRECTORY);
+  const auto promise = PromiseOf<void>(link);
+  OpenNode(link, open, std::string(path), kPathDepthMax, link->Until(),
+           [promise](const auto& made) { promise.Set(made.status()); });
+  return Pending<void>(promise);
 }
 
 absl::StatusOr<uint64_t> RemoveTree(Session& session, std::string_view path) {
@@ -106,9 +158,7 @@ absl::StatusOr<uint64_t> RemoveTree(Session& session, std::string_view path) {
 }
 
 Pending<uint64_t> RemoveTreeAsync(Session& session, std::string_view path) {
-  const Pending<uint64_t>::Promise promise;
-  RemoveAll(Internal::LinkOf(session), std::string(path), [promise](const absl::StatusOr<uint64_t>& removed) { promise.Set(removed); });
-  return Pending<uint64_t>(promise);
+  return std::make_shared<TreeRemoval>(Internal::LinkOf(session))->Begin(path);
 }
 
 }  // namespace bramah

@@ -12,7 +12,12 @@ namespace {
 // How long the answer to the end of a session is waited for; at least so long that the request leaves this machine.
 constexpr Duration kGoodbye = 1 * kSecond;
 constexpr Duration kGoodbyeMin = 100 * kMillisecond;
-constexpr Duration kMoment = 10 * kMillisecond;
+// A quarter of the calls that a session may have under way.
+constexpr size_t kInBackgroundMax = 128;
+constexpr size_t kClosingMax = 128;  // the core accepts any number, but each then costs time for every other
+constexpr Duration kCrowdedPause = 20 * kMillisecond;
+// After so long a cell that did not know reads by path may have been upgraded.
+constexpr Duration kUpgradeLook = 10 * kSecond;
 
 v1::Outcome Cancelled() {
   v1::Outcome outcome;
@@ -22,102 +27,68 @@ v1::Outcome Cancelled() {
 
 }  // namespace
 
-std::shared_ptr<SessionLink> SessionLink::Make(net_real::ClientOptions options, Duration timeout, Duration total) {
-  const std::shared_ptr<SessionLink> link(new SessionLink({options.cell, options.endpoints, timeout}, total));
-  link->loop_->Do([link, options = std::move(options)] { link->Begin(options); });
+SessionLink::SessionLink(const std::shared_ptr<Loop>& loop, const LinkOptions& options)
+    : loop_(loop),
+      threads_(ThreadsOf(loop, options.executor)),
+      sought_{options.client.cell, options.client.endpoints, options.timeout},
+      end_(options.total >= kNever - loop->Now() ? kNever : loop->Now() + options.total),
+      cell_(options.client.cell == "local" ? "" : options.client.cell) {}
+
+std::shared_ptr<SessionLink> SessionLink::Make(const std::shared_ptr<Loop>& loop, const LinkOptions& options) {
+  const std::shared_ptr<SessionLink> link(new SessionLink(loop, options));
+  loop->Do([link, client = options.client] { link->Begin(client); });
   return link;
 }
 
 // Not within this call: the client may be the one who is calling back.
 SessionLink::~SessionLink() {
-  loop_->Post([client = std::shared_ptr<Loop::Client>(std::move(client_))]() mutable { client.reset(); });
-}
-
-Time SessionLink::UntilLock(std::optional<absl::Duration> patience) const {
-  const bool answers_at_once = !patience.has_value() || *patience == absl::ZeroDuration();
-  const Duration timeout = answers_at_once ? sought_.patience : DurationOf(*patience);
-  const Time now = loop_->Now();
-  return timeout >= kNever - now ? end_ : std::min(now + timeout, end_);
-}
-
-// Who was used for much longer than his calls may take is ended as without a limit for them.
-Time SessionLink::UntilGone() const {
-  const Time now = loop_->Now();
-  if (end_ == kNever || end_ < now - kGoodbye) return now + kGoodbye;
-  return std::clamp(end_, now + kGoodbyeMin, now + kGoodbye);
+  loop_->Post([parts = std::move(parts_)]() mutable { parts.reset(); });
 }
 
 // The client may live a little longer than this.
 void SessionLink::Begin(net_real::ClientOptions options) {
-  const auto if_alive = [weak = weak_from_this()](const auto& work) {
-    if (const std::shared_ptr<SessionLink> link = weak.lock()) work(*link);
+  options.on_step = IfAlive(&SessionLink::OnStep);
+  options.on_event = [weak = weak_from_this()](const CoreEvent& event) {
+    if (const std::shared_ptr<SessionLink> link = weak.lock()) link->OnEvent(event);
   };
-  options.on_step = [if_alive] { if_alive([](SessionLink& link) { link.OnStep(); }); };
-  options.on_event = [if_alive](const CoreEvent& event) { if_alive([&event](SessionLink& link) { link.OnEvent(event); }); };
-  client_ = loop_->MakeClient(std::move(options));
+  parts_->limit_alarm = loop_->MakeAlarm();
+  parts_->warn_alarm = loop_->MakeAlarm();
+  parts_->client = loop_->MakeClient(std::move(options));
 }
 
-// What else is believed changes only with events and answers.
-void SessionLink::OnStep() {
-  if (client_ == nullptr) return;
-  const net_real::ClientView& view = client_->view();
-  if (view.keepalive_overdue != late_) {
-    late_ = view.keepalive_overdue;
-    Publish();
-  }
-  const bool seeks = view.state != net_real::SessionState::kActive && !asked_.empty();
-  if (seeks && IsHopeless(sought_, view)) Run([link = shared_from_this()] { link->GiveUp(true); });
+std::function<void()> SessionLink::IfAlive(void (SessionLink::*work)()) {
+  return [weak = weak_from_this(), work] {
+    if (const std::shared_ptr<SessionLink> link = weak.lock()) (*link.*work)();
+  };
 }
 
-// Who hears may listen to something else then.
-void SessionLink::OnEvent(const CoreEvent& event) {
-  Publish();
-  LookAtWarnings();
-  const bool of_all = event.kind == CoreEvent::kSessionEnded || event.kind == CoreEvent::kMasterFailedOver ||
-                      event.kind == CoreEvent::kEventsLost;
-  if (of_all) {
-    for (const auto& [handle, listener] : std::map(listeners_)) listener(event);
-    return;
-  }
-  const auto listener = listeners_.find(event.handle.value());
-  if (listener != listeners_.end()) Listener(listener->second)(event);
+Deadline SessionLink::UntilLock(std::optional<absl::Duration> patience) const {
+  const bool answers_at_once = !patience.has_value() || *patience == absl::ZeroDuration();
+  const Duration timeout = answers_at_once ? sought_.patience : DurationOf(*patience);
+  const Time now = loop_->Now();
+  return {timeout >= kNever - now ? end_ : std::min(now + timeout, end_)};
 }
 
-void SessionLink::Listen(uint64_t handle, Listener listener) {
-  if (listener == nullptr) {
-    listeners_.erase(handle);
-  } else {
-    listeners_[handle] = std::move(listener);
-  }
+// Who was used for much longer than his calls may take is ended as without a limit for them.
+Deadline SessionLink::UntilGone() const {
+  const Time now = loop_->Now();
+  if (end_ == kNever || end_ < now - kGoodbye) return {now + kGoodbye};
+  return {std::clamp(end_, now + kGoodbyeMin, now + kGoodbye)};
 }
 
-void SessionLink::Publish() {
-  if (client_ == nullptr) return;
-  const net_real::ClientView& view = client_->view();
-  const std::lock_guard lock(mutex_);
-  if (abandoned_) return;
-  belief_.state = view.state;
-  belief_.lease_end = view.lease_end;
-  belief_.reason = static_cast<uint32_t>(view.reason);
-  belief_.refusal = view.refusal == nullptr ? "" : view.refusal->reason;
-  belief_.late = view.keepalive_overdue;
-  belief_.held.clear();
-  if (view.held == nullptr) return;
-  for (const auto& held : *view.held) belief_.held.push_back(held.handle.value());
-}
+void SessionLink::AvoidReadsByPath() { reads_by_path_from_ = loop_->Now() + kUpgradeLook; }
 
 // Shared by the answer and the end of the time for it.
 struct SessionLink::Question {
   Question(std::string what, const v1::Command& command, Time limit, Heard tell)
-      : name(std::move(what)), stale(command.stale()), seeks(stale || command.kind() == v1::OPEN_SESSION),
-        closes(command.kind() == v1::END_SESSION), until(limit), heard(std::move(tell)) {}
+      : name(std::move(what)), kind(command.kind()), stale(command.stale()), until(limit), heard(std::move(tell)) {}
+  bool seeks() const { return stale || kind == v1::OPEN_SESSION; }  // the cell
   uint64_t number = 0;
   const std::string name;
+  const v1::CommandKind kind;
   const bool stale;
-  const bool seeks;   // the cell
-  const bool closes;  // the session
   const Time until;
-  Heard heard;
+  Heard heard;  // null: it is answered
 };
 
 void SessionLink::Answer(const std::shared_ptr<Question>& question, absl::StatusOr<v1::Outcome> result) {
@@ -127,7 +98,7 @@ void SessionLink::Answer(const std::shared_ptr<Question>& question, absl::Status
 
 void SessionLink::GiveUp(bool only_search) {
   for (const auto& [number, question] : std::map(asked_)) {
-    if (question->seeks || !only_search) Answer(question, Meaning(*question, v1::UNAVAILABLE));
+    if (question->seeks() || !only_search) Answer(question, Meaning(*question, v1::UNAVAILABLE));
   }
 }
 
@@ -135,9 +106,7 @@ void SessionLink::GiveUp(bool only_search) {
 void SessionLink::LimitTo(Time until) {
   if (until >= limit_) return;
   limit_ = until;
-  limit_alarm_->Set(until, [weak = weak_from_this()] {
-    if (const std::shared_ptr<SessionLink> link = weak.lock()) link->EndLate();
-  });
+  parts_->limit_alarm->Set(until, IfAlive(&SessionLink::EndLate));
 }
 
 void SessionLink::EndLate() {
@@ -147,48 +116,102 @@ void SessionLink::EndLate() {
   }
 }
 
-void SessionLink::Ask(v1::Command command, const std::string& name, Time until, Answered answered) {
+void SessionLink::Ask(v1::Command command, const std::string& name, Deadline until, Answered answered) {
   const v1::CommandKind kind = command.kind();
-  AskRaw(std::move(command), name, until, [name, kind, answered = std::move(answered)](const absl::StatusOr<v1::Outcome>& heard) {
+  AskRaw(std::move(command), name, until, [name, kind, answered = std::move(answered)](absl::StatusOr<v1::Outcome> heard) {
     const absl::Status status = heard.ok() ? StatusOf(heard->code(), name, kind) : heard.status();
-    status.ok() ? answered(heard) : answered(status);
+    status.ok() ? answered(std::move(heard)) : answered(status);
   });
 }
 
-void SessionLink::AskRaw(v1::Command command, std::string name, Time until, Heard heard) {
+void SessionLink::AskRaw(v1::Command command, std::string name, Deadline until, Heard heard) {
+  if (loop_->inherited()) return heard(InheritedByFork());
   loop_->Do([link = shared_from_this(), command = std::move(command), name = std::move(name), until,
              heard = std::move(heard)]() mutable {
-    const auto question = std::make_shared<Question>(std::move(name), command, until, std::move(heard));
-    question->number = ++link->questions_;
-    link->asked_.emplace(question->number, question);
-    if (link->client_ == nullptr) return link->GiveUp(false);
-    if (question->closes) link->closed_by_ = question->number;
-    link->LimitTo(until);
-    link->client_->Start(command, [link, question](const v1::Outcome& outcome) {
-      link->Publish();
-      // A response can overtake the close on its way to the client. The call is aborted all the same, because its next request
-      // would fail as if the call had started after the close.
-      if (question->number < link->closed_by_ && !question->closes) return link->Answer(question, Cancelled());
-      const bool said = outcome.code() != v1::MIXED_CELLS && outcome.code() != v1::UNAVAILABLE;
-      said ? link->Answer(question, outcome) : link->Answer(question, link->Meaning(*question, outcome.code()));
-    });
+    if (!until.background) return link->Start(command, std::move(name), until.at, std::move(heard));
+    link->postponed_.push_back({std::move(command), std::move(name), std::move(heard)});
+    link->StartPostponed();
   });
+}
+
+void SessionLink::Start(const v1::Command& command, std::string name, Time until, Heard heard) {
+  if (parts_->client == nullptr) return heard(StatusOf(v1::NO_SESSION, name));
+  const auto question = std::make_shared<Question>(std::move(name), command, until, std::move(heard));
+  question->number = ++questions_;
+  asked_.emplace(question->number, question);
+  if (question->kind == v1::END_SESSION) closed_by_ = question->number;
+  LimitTo(until);
+  parts_->client->Start(command, [link = shared_from_this(), question](const v1::Outcome& outcome) {
+    link->Publish();
+    const bool unwanted = question->heard == nullptr && question->kind == v1::OPEN && outcome.code() == v1::OK;
+    if (unwanted) return link->Tell(CommandOf(v1::CLOSE, outcome.handle()));
+    // A response can overtake the close on its way to the client. The call is aborted all the same, because its next request
+    // would fail as if the call had started after the close.
+    if (question->number < link->closed_by_ && question->kind != v1::END_SESSION) return link->Answer(question, Cancelled());
+    const bool said = outcome.code() != v1::MIXED_CELLS && outcome.code() != v1::UNAVAILABLE;
+    said ? link->Answer(question, outcome) : link->Answer(question, link->Meaning(*question, outcome.code()));
+  });
+}
+
+// A question that finds the session's calls used up by the program goes back to the head of the line.
+void SessionLink::StartPostponed() {
+  while (!postponed_.empty() && in_background_ < kInBackgroundMax && (!crowded_ || ending())) {
+    const auto next = std::make_shared<Postponed>(std::move(postponed_.front()));
+    postponed_.pop_front();
+    ++in_background_;
+    Start(next->command, next->name, kNever, [link = shared_from_this(), next](absl::StatusOr<v1::Outcome> outcome) {
+      --link->in_background_;
+      if (!outcome.ok() || outcome->code() != v1::LIMIT_REACHED) {
+        next->heard(std::move(outcome));
+        return link->Run(link->IfAlive(&SessionLink::StartPostponed));
+      }
+      link->postponed_.push_front(std::move(*next));
+      if (std::exchange(link->crowded_, true)) return;
+      link->After(kCrowdedPause, [self = link.get()] {
+        self->crowded_ = false;
+        self->StartPostponed();
+      });
+    });
+  }
 }
 
 void SessionLink::Tell(v1::Command command) {
   loop_->Do([link = shared_from_this(), command = std::move(command)] {
-    if (link->client_ != nullptr) link->client_->Start(command, [link](const v1::Outcome&) { link->Publish(); });
+    if (command.kind() == v1::CLOSE) {
+      link->to_close_.push_back(command.handle());
+      return link->StartCloses();
+    }
+    if (link->parts_->client != nullptr) link->parts_->client->Start(command, [link](const v1::Outcome&) { link->Publish(); });
   });
 }
 
+void SessionLink::StartCloses() {
+  for (; !to_close_.empty() && closing_ < kClosingMax && parts_->client != nullptr; to_close_.pop_front()) {
+    ++closing_;
+    v1::Command close;
+    close.set_kind(v1::CLOSE);
+    close.set_handle(to_close_.front());
+    parts_->client->Start(close, [link = shared_from_this()](const v1::Outcome&) { link->OnClosed(); });
+  }
+}
+
+// In jeopardy a close is answered at once, but stays under way.
+void SessionLink::OnClosed() {
+  Publish();
+  if (state() == SessionState::kJeopardy) return After(10 * kCrowdedPause, [this] { OnClosed(); });
+  --closing_;
+  StartCloses();
+}
+
 void SessionLink::Abandon() {
+  if (loop_->inherited()) return;
   {
     const std::lock_guard lock(mutex_);
     belief_ = {};
     abandoned_ = true;
   }
   Run([link = shared_from_this()] {
-    link->client_.reset();
+    link->parts_->client.reset();
     link->GiveUp(false);
     CoreEvent ended;
     ended.kind = CoreEvent::kSessionEnded;
@@ -197,78 +220,15 @@ void SessionLink::Abandon() {
 }
 
 absl::Status SessionLink::Meaning(const Question& question, v1::Code code) const {
-  if (client_ == nullptr) return StatusOf(v1::NO_SESSION, question.name);
-  const net_real::ClientView& view = client_->view();
+  if (parts_->client == nullptr) return StatusOf(v1::NO_SESSION, question.name);
+  const net_real::ClientView& view = parts_->client->view();
   if (code == v1::MIXED_CELLS) return MixedCells(view);
-  if (question.seeks) return Unreached(sought_, view, question.stale ? "replica with any state" : "master");
+  if (question.seeks()) return Unreached(sought_, view, question.stale ? "replica with any state" : "master");
   return WithRefusal(StatusOf(code, question.name), view);
 }
 
 absl::Status SessionLink::Silence() const {
-  return client_ == nullptr ? StatusOf(v1::NO_SESSION, "the cell") : Unreached(sought_, client_->view());
-}
-
-void SessionLink::Keep(std::shared_ptr<const void> handle) {
-  const std::shared_ptr<Loop::Alarm> moment = loop_->MakeAlarm();
-  moment->Set(loop_->Now() + kMoment, [moment, handle = std::move(handle)] {});
-}
-
-// ----------------------------------------------------------------------------------------------------------------- warnings
-
-void SessionLink::Warn(uint64_t handle, Duration before, std::function<void()> tell) {
-  Run([link = shared_from_this(), warning = Warning{handle, before, std::move(tell)}] {
-    link->warnings_.push_back(warning);
-    link->LookAtWarnings();
-  });
-}
-
-void SessionLink::LookAtWarnings() {
-  std::vector<Warning> due;
-  Duration next = kNever;
-  std::erase_if(warnings_, [&](Warning& warning) {
-    const Duration left = CertainFor(warning.handle) - warning.before;
-    if (left > 0) next = std::min(next, left);
-    if (left <= 0) due.push_back(std::move(warning));
-    return left <= 0;
-  });
-  if (next != kNever) {
-    warn_alarm_->Set(loop_->Now() + next, [weak = weak_from_this()] {
-      if (const std::shared_ptr<SessionLink> link = weak.lock()) link->LookAtWarnings();
-    });
-  }
-  for (const Warning& warning : due) warning.tell();
-}
-
-// ------------------------------------------------------------------------------------------------------------------- status
-
-SessionStatus SessionLink::status() const {
-  const std::lock_guard lock(mutex_);
-  const Duration left = belief_.lease_end - loop_->Now();
-  const bool active = belief_.state == net_real::SessionState::kActive && left > 0;
-  if (active) return {SessionState::kActive, absl::Nanoseconds(left), "", belief_.late};
-  if (belief_.state == net_real::SessionState::kExpired || belief_.state == net_real::SessionState::kNone) {
-    return {SessionState::kEnded, absl::ZeroDuration(), WhyEnded(belief_.reason)};
-  }
-  const Duration grace = client::ClientConfig().grace;
-  const std::string why = belief_.refusal.empty() ? "no master answers; see 'bramah status'" : belief_.refusal;
-  return {SessionState::kJeopardy, absl::Nanoseconds(std::max<Duration>(left + grace, 0)), why};
-}
-
-void SessionLink::SetToken(std::string token) {
-  const std::lock_guard lock(mutex_);
-  token_ = std::move(token);
-}
-
-std::string SessionLink::token() const {
-  const std::lock_guard lock(mutex_);
-  return token_;
-}
-
-Duration SessionLink::CertainFor(uint64_t handle) const {
-  const std::lock_guard lock(mutex_);
-  const bool held = std::find(belief_.held.begin(), belief_.held.end(), handle) != belief_.held.end();
-  if (!held || belief_.state != net_real::SessionState::kActive) return 0;
-  return std::max<Duration>(belief_.lease_end - loop_->Now(), 0);
+  return parts_->client == nullptr ? StatusOf(v1::NO_SESSION, "the cell") : Unreached(sought_, parts_->client->view());
 }
 
 }  // namespace bramah

@@ -2,19 +2,24 @@
 #ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_SESSION_LINK_H_
 #define BRAMAH_BRAMAH_INTERNAL_CLIENT_SESSION_LINK_H_
 
+#include <atomic>
 #include <cstdint>
+#include <deque>
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "bramah/client.h"
+#include "bramah/internal/client/callbacks.h"
 #include "bramah/internal/client/loop.h"
 #include "bramah/internal/client/unreached.h"
 #include "core/api/event.h"
@@ -24,7 +29,23 @@
 
 namespace bramah {
 
-// Any thread may call anything, and hold it last.
+// For how long a question may take.
+struct Deadline {
+  Time at = kNever;
+  // It is the library's own: it waits for room among the calls of the session, and leaves most of that to the program.
+  bool background = false;
+};
+inline constexpr Deadline kInBackground{kNever, true};
+
+// What Options say of a session, judged.
+struct LinkOptions {
+  net_real::ClientOptions client;
+  Duration timeout = 0;  // of calls that do not say otherwise
+  Duration total = 0;    // of all together
+  Executor executor;
+};
+
+// Any thread may call anything, and hold it last, unless it says otherwise.
 class SessionLink : public std::enable_shared_from_this<SessionLink> {
  public:
   // On the library's thread, once: an outcome that is OK, or what else it means.
@@ -32,63 +53,105 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   // The same, but any outcome; a status if there is none.
   using Heard = Answered;
 
-  // `timeout` is for calls that do not say otherwise, `total` for all together.
-  static std::shared_ptr<SessionLink> Make(net_real::ClientOptions options, Duration timeout, Duration total);
+  static std::shared_ptr<SessionLink> Make(const std::shared_ptr<Loop>& loop, const LinkOptions& options);
   SessionLink(const SessionLink&) = delete;
   ~SessionLink();
 
-  // Until when a call that begins now may take.
-  Time Until() const { return UntilLock(std::nullopt); }
+  // ---- questions (session_link.cc)
+  Duration timeout() const { return sought_.patience; }
+  // Of a call that begins now.
+  Deadline Until() const { return UntilLock(std::nullopt); }
   // The same of one that waits for a lock; zero: it does not wait.
-  Time UntilLock(std::optional<absl::Duration> patience) const;
+  Deadline UntilLock(std::optional<absl::Duration> patience) const;
   // The same of who goes, and tells the cell.
-  Time UntilGone() const;
-  // A Session of the program has this, or has it no more.
-  void Count(int sessions) { loop_->Count(sessions); }
-
-  // `name` is what the command is about, for the status.
-  void Ask(v1::Command command, const std::string& name, Time until, Answered answered);
-  void AskRaw(v1::Command command, std::string name, Time until, Heard heard);
-  // The same of who does not care what comes of it.
+  Deadline UntilGone() const;
+  // `name` is what the command is about, for the status. A handle that is opened too late for its deadline is closed.
+  void Ask(v1::Command command, const std::string& name, Deadline until, Answered answered);
+  void AskRaw(v1::Command command, std::string name, Deadline until, Heard heard);
+  // The same of who does not care what comes of it. Of many closes at a time, the later ones wait for their turn.
   void Tell(v1::Command command);
-
-  // Only on the library's thread: hears what happens to the node of a handle, and to the session: its end, another master, lost
-  // events. Null: no more.
-  using Listener = std::function<void(const CoreEvent&)>;
-  void Listen(uint64_t handle, Listener listener);
-  void Run(std::function<void()> work) { loop_->Post(std::move(work)); }
-
   // Nothing is sent any more; who asks is told that there is no session.
   void Abandon();
   // Only on the library's thread: why nobody answers.
   absl::Status Silence() const;
+  // Whether the cell is worth asking for a read by path; it is not for a while after it has not known one.
+  bool reads_by_path() const { return reads_by_path_from_ == INT64_MIN || loop_->Now() >= reads_by_path_from_; }
+  void AvoidReadsByPath();
 
-  // Only on the library's thread: `handle` goes a moment later than without this. A program that has read what it wanted may end
-  // the session at once, and the cell need not close it by itself then.
-  void Keep(std::shared_ptr<const void> handle);
+  // ---- its threads
+  const std::shared_ptr<Loop>& loop() const { return loop_; }
+  const std::shared_ptr<const CallThreads>& threads() const { return threads_; }
+  std::shared_ptr<Callbacks> MakeCallbacks() const { return std::make_shared<Callbacks>(threads_->program); }
+  void Run(std::function<void()> work) { loop_->Post(std::move(work)); }
 
+  // ---- what happens (session_link_events.cc); only on the library's thread, but for Warn
+  // Hears what happens to the node and the lock of a handle, and to the session: its end, another master, lost events. Null: no
+  // more.
+  using Listener = std::function<void(const CoreEvent&)>;
+  void Listen(uint64_t handle, Listener listener);
+  // Hears once that the handle's lock is not believed any more, for whatever reason but a jeopardy.
+  void ListenForDrop(uint64_t handle, std::function<void()> listener) { drop_listeners_[handle] = std::move(listener); }
+  // Hears the status now and after each change of the state, up to kEnded. Returns a number for ForgetStateListener.
+  uint64_t ListenToState(std::function<void(const SessionStatus&)> listener);
+  void ForgetStateListener(uint64_t number) { state_listeners_.erase(number); }
+  // Does `work` after `wait`, unless the session has ended by then.
+  void After(Duration wait, std::function<void()> work);
   // Calls `tell` on the library's thread as soon as CertainFor(handle) is no more than `before`.
   void Warn(uint64_t handle, Duration before, std::function<void()> tell);
 
+  // ---- what is believed (session_link_status.cc)
   SessionState state() const { return status().state; }
   SessionStatus status() const;
-  // What the session is called by who takes it over.
-  void SetToken(std::string token);
+  // Only on the library's thread: it has ended, or the program has asked for that.
+  bool ending() const { return closed_by_ != 0 || state() == SessionState::kEnded; }
+  // Only on the library's thread: the session was opened with this answer.
+  void Opened(const v1::Outcome& opened);
+  // What the session is called by who takes it over; empty and 0 before it is open.
   std::string token() const;
+  uint64_t id() const;
+  // Only on the library's thread: takes note of the cell that has answered.
+  void LearnCell();
+  // The name of its cell; empty: not known, or any is right.
+  std::string cell() const;
+  // OK, unless `cell` is the name of another one than the session's.
+  absl::Status JudgeCell(std::string_view cell) const;
   // For how long the session surely has the lock of `handle`; 0: not even now.
   Duration CertainFor(uint64_t handle) const;
+  // Only on the library's thread: whether some handle of the session has the lock at this path within the cell.
+  bool Holds(std::string_view path) const;
 
  private:
   // What the session believes, copied on its thread whenever it changes.
   struct Belief {
     net_real::SessionState state = net_real::SessionState::kNone;
     Time lease_end = 0;
+    Duration lease_length = 0;
     std::vector<uint64_t> held;
-    uint32_t reason = 0;   // v1::SessionEnd
-    std::string refusal;   // what a server had against this client last
-    bool late = false;     // an answer was due and has not come
+    uint32_t reason = 0;  // v1::SessionEnd
+    std::string refusal;  // what a server had against this client last
+    bool late = false;    // an answer was due and has not come
   };
   struct Question;
+  struct Postponed {
+    v1::Command command;
+    std::string name;
+    Heard heard;
+  };
+  struct Warning {
+    uint64_t handle = 0;
+    Duration before = 0;
+    std::function<void()> tell;
+  };
+
+  SessionLink(const std::shared_ptr<Loop>& loop, const LinkOptions& options);
+  void Begin(net_real::ClientOptions options);
+  // Runs `work` if the link still exists then.
+  std::function<void()> IfAlive(void (SessionLink::*work)());
+
+  void Start(const v1::Command& command, std::string name, Time until, Heard heard);
+  void StartPostponed();
+  void StartCloses();
+  void OnClosed();
   // Once for each; nothing happens if it was answered before.
   void Answer(const std::shared_ptr<Question>& question, absl::StatusOr<v1::Outcome> result);
   // Sees to it that whoever has no answer by then is told so.
@@ -96,40 +159,54 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   void EndLate();
   // Answers all who wait; or only those who wait for the cell to be found.
   void GiveUp(bool only_search);
-  struct Warning {
-    uint64_t handle = 0;
-    Duration before = 0;
-    std::function<void()> tell;
-  };
-
-  SessionLink(Sought sought, Duration total)
-      : sought_(std::move(sought)), end_(total >= kNever - loop_->Now() ? kNever : loop_->Now() + total) {}
-  void Begin(net_real::ClientOptions options);
-  void OnStep();
-  void OnEvent(const CoreEvent& event);
-  void Publish();
-  // Tells whoever is to be warned by now, and comes again when the next one is.
-  void LookAtWarnings();
   // What it means that the question got this outcome, or none in time.
   absl::Status Meaning(const Question& question, v1::Code code) const;
 
-  const std::shared_ptr<Loop> loop_ = Loop::Get();
+  void OnStep();
+  void OnEvent(const CoreEvent& event);
+  void TellState();
+  // Tells whoever is to be warned by now, and comes again when the next one is.
+  void LookAtWarnings();
+  void Publish();
+
+  const std::shared_ptr<Loop> loop_;
+  const std::shared_ptr<const CallThreads> threads_;
   const Sought sought_;  // its patience is that of a call
   const Time end_;       // of all calls
-  mutable std::mutex mutex_;  // of the next three
+  std::atomic<Time> reads_by_path_from_ = INT64_MIN;
+
+  mutable std::mutex mutex_;  // of this group
   Belief belief_;
   bool abandoned_ = false;
   std::string token_;
-  std::map<uint64_t, Listener> listeners_;        // used on the thread of `loop_`, as the next nine
-  std::vector<Warning> warnings_;
+  uint64_t id_ = 0;
+  std::string cell_;
+
+  // ---- used on the thread of `loop_`
   std::map<uint64_t, std::shared_ptr<Question>> asked_;  // and not answered, in this order
-  uint64_t questions_ = 0;                        // so many were asked
-  uint64_t closed_by_ = 0;                        // number of the latest question that closes the session; 0: none
-  bool late_ = false;                             // as published last
-  Time limit_ = kNever;                           // of those questions, the first
-  std::unique_ptr<Loop::Alarm> limit_alarm_ = loop_->MakeAlarm();
-  std::unique_ptr<Loop::Alarm> warn_alarm_ = loop_->MakeAlarm();
-  std::unique_ptr<Loop::Client> client_;           // made and destroyed there, too; null: abandoned
+  uint64_t questions_ = 0;                               // so many were asked
+  uint64_t closed_by_ = 0;           // number of the latest question that closes the session; 0: none
+  Time limit_ = kNever;              // of those questions, the first
+  std::deque<Postponed> postponed_;  // background questions that wait for room
+  size_t in_background_ = 0;         // those that are under way
+  bool crowded_ = false;             // one was refused a moment ago
+  std::deque<uint64_t> to_close_;    // handles that wait for room
+  size_t closing_ = 0;               // closes that are under way
+  std::map<uint64_t, Listener> listeners_;
+  std::map<uint64_t, std::function<void()>> drop_listeners_;
+  std::map<uint64_t, std::function<void(const SessionStatus&)>> state_listeners_;
+  uint64_t last_state_listener_ = 0;
+  SessionState told_state_ = SessionState::kEnded;
+  std::vector<Warning> warnings_;
+  bool late_ = false;  // as published last
+  // What belongs to the loop, and is made and destroyed on its thread.
+  struct Parts {
+    std::unique_ptr<Loop::Alarm> limit_alarm;
+    std::unique_ptr<Loop::Alarm> warn_alarm;
+    std::list<std::unique_ptr<Loop::Alarm>> alarms;  // of After
+    std::unique_ptr<Loop::Client> client;            // null: abandoned
+  };
+  std::shared_ptr<Parts> parts_ = std::make_shared<Parts>();
 };
 
 }  // namespace bramah

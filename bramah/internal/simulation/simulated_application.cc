@@ -48,15 +48,17 @@ class SimulatedApplication::Client : public bramah::Loop::Client {
  public:
   Client(std::shared_ptr<Loop> loop, uint64_t number) : loop_(std::move(loop)), number_(number), refused_before_(Refusals()) {}
   ~Client() override {
-    const bool latest = loop_->process() != nullptr && loop_->process()->clients_ == number_;
-    if (latest) loop_->process()->session_ = {};
+    if (IsLatest()) loop_->process()->session_ = {};
   }
   void Start(const v1::Command& command, std::function<void(const v1::Outcome&)> answer) override {
-    if (loop_->process() != nullptr) loop_->process()->Start(command, std::move(answer));
+    if (IsLatest()) return loop_->process()->Start(command, std::move(answer));
+    v1::Outcome refusal;
+    refusal.set_code(v1::NO_SESSION);
+    loop_->Post([answer = std::move(answer), refusal] { answer(refusal); });
   }
   const client::ClientView& view() const override {
     static const client::ClientView kNone;
-    if (loop_->process() == nullptr) return kNone;
+    if (!IsLatest()) return kNone;
     const client::ClientView& whole = *loop_->process()->view();
     if (whole.refusal == nullptr || Refusals() > refused_before_) return whole;
     view_ = whole;
@@ -65,6 +67,8 @@ class SimulatedApplication::Client : public bramah::Loop::Client {
   }
 
  private:
+  // All sessions of the process use one core, in turn: an earlier one must not act in the present one.
+  bool IsLatest() const { return loop_->process() != nullptr && loop_->process()->clients_ == number_; }
   uint32_t Refusals() const {
     const client::ClientView* const view = loop_->process() == nullptr ? nullptr : loop_->process()->view();
     return view == nullptr || view->refusal == nullptr ? 0 : view->refusal->times;

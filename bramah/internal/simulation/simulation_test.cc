@@ -145,8 +145,8 @@ TEST_F(SimulationTest, LaterCallsGetOnlyWhatIsLeftOfTheTotalTimeout) {
     });
     host.After(absl::Seconds(2), [&took, &host, &self, began = host.Now()] {
       ASSERT_TRUE(self.session.has_value());
-      self.session->ReadAsync("/ls/local/a").Then([&took, &host, began](const absl::StatusOr<File>& file) {
-        EXPECT_TRUE(absl::IsDeadlineExceeded(file.status())) << file.status();
+      self.session->WriteAsync("/ls/local/a", "").Then([&took, &host, began](const absl::StatusOr<uint64_t>& written) {
+        EXPECT_TRUE(absl::IsDeadlineExceeded(written.status())) << written.status();
         took = host.Now() - began;
       });
     });
@@ -226,7 +226,7 @@ TEST_F(SimulationTest, RecipesNeedNoThreadOfTheirOwn) {
     });
   });
   EXPECT_EQ(result.verdict, sim::Verdict::kOk) << (result.violations.empty() ? result.note : result.violations[0].message);
-  EXPECT_EQ(said_, (std::vector<std::string>{"1 joins", "1 leads", "1 removes 3", "1 goes", "2 goes"}));
+  EXPECT_EQ(said_, (std::vector<std::string>{"1 leads", "1 joins", "1 removes 3", "1 goes", "2 goes"}));
 }
 
 TEST_F(SimulationTest, WhatUsersWereToldIsJudgedWhenTheRunEnds) {

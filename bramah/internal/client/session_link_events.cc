@@ -1,0 +1,104 @@
+// What happens to a session, and who hears of it.
+#include <algorithm>
+#include <utility>
+
+#include "bramah/internal/client/session_link.h"
+
+namespace bramah {
+
+// What else is believed changes only with events and answers.
+void SessionLink::OnStep() {
+  if (parts_->client == nullptr) return;
+  const net_real::ClientView& view = parts_->client->view();
+  if (view.keepalive_overdue != late_) {
+    late_ = view.keepalive_overdue;
+    Publish();
+  }
+  const bool seeks = view.state != net_real::SessionState::kActive && !asked_.empty();
+  if (seeks && IsHopeless(sought_, view)) Run([link = shared_from_this()] { link->GiveUp(true); });
+}
+
+// Who hears may listen to something else then, or end other listeners.
+void SessionLink::OnEvent(const CoreEvent& event) {
+  if (event.kind == CoreEvent::kCacheHit) return;
+  Publish();
+  LookAtWarnings();
+  TellState();
+  const auto tell = [this, &event](uint64_t handle) {
+    const auto listener = listeners_.find(handle);
+    if (listener != listeners_.end()) Listener(listener->second)(event);
+  };
+  if (event.kind == CoreEvent::kLockDropped) {
+    if (const auto dropped = drop_listeners_.extract(event.handle.value())) dropped.mapped()();
+    return;
+  }
+  const bool ended = event.kind == CoreEvent::kSessionEnded;
+  if (!ended && event.kind != CoreEvent::kMasterFailedOver && event.kind != CoreEvent::kEventsLost) {
+    return tell(event.handle.value());
+  }
+  std::vector<uint64_t> handles;
+  handles.reserve(listeners_.size());
+  for (const auto& [handle, listener] : listeners_) handles.push_back(handle);
+  for (const uint64_t handle : handles) tell(handle);
+  if (!ended) return;
+  std::exchange(listeners_, {}).clear();
+  std::exchange(drop_listeners_, {}).clear();
+  std::exchange(parts_->alarms, {}).clear();
+  StartPostponed();
+}
+
+void SessionLink::Listen(uint64_t handle, Listener listener) {
+  const auto former = listeners_.extract(handle);
+  if (listener != nullptr) listeners_.emplace(handle, std::move(listener));
+}
+
+uint64_t SessionLink::ListenToState(std::function<void(const SessionStatus&)> listener) {
+  TellState();
+  SessionStatus now = status();
+  now.state = told_state_;
+  const uint64_t number = ++last_state_listener_;
+  if (now.state != SessionState::kEnded) state_listeners_.emplace(number, listener);
+  listener(now);
+  return number;
+}
+
+void SessionLink::TellState() {
+  const SessionStatus now = status();
+  if (std::exchange(told_state_, now.state) == now.state) return;
+  for (const auto& [number, listener] : std::map(state_listeners_)) {
+    if (state_listeners_.contains(number)) listener(now);
+  }
+  if (now.state == SessionState::kEnded) std::exchange(state_listeners_, {}).clear();
+}
+
+void SessionLink::After(Duration wait, std::function<void()> work) {
+  if (state() == SessionState::kEnded) return;
+  Loop::Alarm* const alarm = parts_->alarms.emplace_back(loop_->MakeAlarm()).get();
+  alarm->Set(loop_->Now() + wait, [weak = weak_from_this(), alarm, work = std::move(work)] {
+    const std::shared_ptr<SessionLink> link = weak.lock();
+    const auto is_this = [alarm](const std::unique_ptr<Loop::Alarm>& each) { return each.get() == alarm; };
+    if (link != nullptr && link->parts_->alarms.remove_if(is_this) > 0) work();
+  });
+}
+
+void SessionLink::Warn(uint64_t handle, Duration before, std::function<void()> tell) {
+  Run([link = shared_from_this(), warning = Warning{handle, std::max<Duration>(before, 0), std::move(tell)}] {
+    link->warnings_.push_back(warning);
+    link->LookAtWarnings();
+  });
+}
+
+void SessionLink::LookAtWarnings() {
+  std::vector<Warning> due;
+  Duration next = kNever;
+  std::erase_if(warnings_, [&](Warning& warning) {
+    const Duration left = CertainFor(warning.handle) - warning.before;
+    if (left > 0) next = std::min(next, left);
+    if (left <= 0) due.push_back(std::move(warning));
+    return left <= 0;
+  });
+  if (next != kNever) parts_->warn_alarm->Set(loop_->Now() + next, IfAlive(&SessionLink::LookAtWarnings));
+  for (const Warning& warning : due) warning.tell();
+}
+
+}  // namespace bramah

@@ -1,0 +1,95 @@
+// What a session believes, for all threads.
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "bramah/internal/client/outcome_status.h"
+#include "bramah/internal/client/session_link.h"
+#include "bramah/internal/client/session_token.h"
+
+namespace bramah {
+
+void SessionLink::Publish() {
+  if (parts_->client == nullptr) return;
+  const net_real::ClientView& view = parts_->client->view();
+  const std::lock_guard lock(mutex_);
+  if (abandoned_) return;
+  belief_.state = view.state;
+  belief_.lease_end = view.lease_end;
+  belief_.lease_length = view.lease_length;
+  belief_.reason = static_cast<uint32_t>(view.reason);
+  belief_.refusal = view.refusal == nullptr ? "" : view.refusal->reason;
+  belief_.late = view.keepalive_overdue;
+  belief_.held.clear();
+  if (view.held == nullptr) return;
+  for (const auto& held : *view.held) belief_.held.push_back(held.handle.value());
+}
+
+SessionStatus SessionLink::status() const {
+  if (loop_->inherited()) return {.why = std::string(InheritedByFork().message())};
+  const std::lock_guard lock(mutex_);
+  const Duration left = belief_.lease_end - loop_->Now();
+  const bool active = belief_.state == net_real::SessionState::kActive && left > 0;
+  if (active) return {SessionState::kActive, absl::Nanoseconds(left), "", belief_.late, absl::Nanoseconds(belief_.lease_length)};
+  if (belief_.state == net_real::SessionState::kExpired || belief_.state == net_real::SessionState::kNone) {
+    return {SessionState::kEnded, absl::ZeroDuration(), WhyEnded(belief_.reason)};
+  }
+  const Duration grace = client::ClientConfig().grace;
+  const std::string why = belief_.refusal.empty() ? "no master answers; see 'bramah status'" : belief_.refusal;
+  return {SessionState::kJeopardy, absl::Nanoseconds(std::max<Duration>(left + grace, 0)), why};
+}
+
+void SessionLink::Opened(const v1::Outcome& opened) {
+  LearnCell();
+  const std::string line = FormatToken({opened.session(), opened.nonce_high(), opened.nonce_low()});
+  const std::lock_guard lock(mutex_);
+  token_ = line.substr(0, line.size() - 1);
+  id_ = opened.session();
+}
+
+std::string SessionLink::token() const {
+  if (loop_->inherited()) return "";
+  const std::lock_guard lock(mutex_);
+  return token_;
+}
+
+uint64_t SessionLink::id() const {
+  if (loop_->inherited()) return 0;
+  const std::lock_guard lock(mutex_);
+  return id_;
+}
+
+void SessionLink::LearnCell() {
+  const std::lock_guard lock(mutex_);
+  if (cell_.empty() && parts_->client != nullptr) cell_ = parts_->client->cell();
+}
+
+std::string SessionLink::cell() const {
+  const std::lock_guard lock(mutex_);
+  return cell_;
+}
+
+absl::Status SessionLink::JudgeCell(std::string_view cell) const {
+  if (loop_->inherited()) return InheritedByFork();
+  if (cell == "local") return absl::OkStatus();
+  const std::lock_guard lock(mutex_);
+  if (cell_.empty() || cell == cell_) return absl::OkStatus();
+  return StatusWith(absl::StatusCode::kInvalidArgument, "wrong_cell",
+                    absl::StrCat("the session belongs to cell '", cell_, "', not '", std::string(cell), "'"),
+                    absl::StrCat("write /ls/", cell_, "/... or pass that cell's endpoints"));
+}
+
+Duration SessionLink::CertainFor(uint64_t handle) const {
+  if (loop_->inherited()) return 0;
+  const std::lock_guard lock(mutex_);
+  const bool held = std::find(belief_.held.begin(), belief_.held.end(), handle) != belief_.held.end();
+  if (!held || belief_.state != net_real::SessionState::kActive) return 0;
+  return std::max<Duration>(belief_.lease_end - loop_->Now(), 0);
+}
+
+bool SessionLink::Holds(std::string_view path) const {
+  const auto* const held = parts_->client == nullptr ? nullptr : parts_->client->view().held;
+  const auto is_there = [path](const client::HeldLock& lock) { return lock.path == path; };
+  return held != nullptr && std::any_of(held->begin(), held->end(), is_there);
+}
+
+}  // namespace bramah

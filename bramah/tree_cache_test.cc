@@ -1,0 +1,137 @@
+#include "bramah/tree_cache.h"
+
+#include <rapidcheck.h>
+
+#include <array>
+#include <cstdlib>
+#include <map>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "bramah/handle.h"
+#include "bramah/recipes.h"
+#include "bramah/testing/wired_library.h"
+#include "gtest/gtest.h"
+
+namespace bramah {
+namespace {
+
+using Tree = std::map<std::string, std::tuple<bool, std::string, uint64_t, uint64_t>>;
+
+Tree TreeOf(const std::map<std::string, TreeCache::Node>& nodes) {
+  Tree tree;
+  for (const auto& [name, node] : nodes) tree[name] = {node.directory, node.contents, node.generation, node.instance};
+  return tree;
+}
+
+// What is below /top.
+Tree TreeOf(const cell::Cell& cell) {
+  const std::string top = "/top/";
+  v1::Command read;
+  read.set_kind(v1::GET_CONTENTS);
+  Tree tree;
+  for (const cell::NodeView& node : cell.View().nodes) {
+    v1::Outcome file;
+    cell.ReadNode(node.instance, read, file);
+    if (!node.path.starts_with(top)) continue;
+    tree[node.path.substr(top.size())] = {node.directory, file.contents(), node.content_generation, node.instance.value()};
+  }
+  return tree;
+}
+
+// Changes come faster than the cache follows them, and names change between file and directory.
+void ChangeAtRandom(WiredLibrary& wired, uint64_t features, Session& writer, uint32_t draw) {
+  static constexpr std::array kNames = {"", "/a", "/a-b", "/a/x", "/a/y", "/a/x/z", "/b", "/b/x"};
+  const std::string name = absl::StrCat("/ls/local/top", kNames.at(draw % kNames.size()));
+  const std::string contents = draw % 5 == 0 ? "" : std::to_string(draw);
+  const OpenOptions both{.create = Create::kIfMissing, .both = true, .contents = contents, .parents = true};
+  const uint32_t what = draw / kNames.size() % 20;
+  if (what < 9 && name != "/ls/local/top") writer.WriteAsync(name, contents, {.parents = true});
+  if (what >= 9 && what < 12) writer.RemoveAsync(name);
+  if (what >= 12 && what < 14) RemoveTreeAsync(writer, name);
+  if (what == 14) MakeDirectoriesAsync(writer, name);
+  if (what == 15) Handle::OpenAsync(writer, name, both);
+  if (what == 16 || what == 17) wired.loop().Cut("ann", what == 16);
+  if (what == 18) wired.Pass(absl::Seconds(3));
+  if (what == 19) wired.loop().cell().Restart(features);
+  uint32_t steps = draw / 1'000 % 40;
+  wired.loop().RunUntil([&steps] { return steps-- == 0; }, 10 * kMillisecond);
+}
+
+TEST(TreeCache, EqualsTheCellAfterAnyChangesOutagesAndFailoversAndNeverGoesBack) {
+  const auto property = [](bool earlier_cell) {
+    const auto draws = *rc::gen::container<std::vector<uint32_t>>(rc::gen::resize(100, rc::gen::inRange<uint32_t>(0, 1'000'000)));
+    const uint64_t features = earlier_cell ? WiredLibrary::kEarlierRelease : WiredLibrary::kThisRelease;
+    WiredLibrary wired(features);
+    Session writer = wired.Open("bob");
+    Options options = WiredLibrary::OptionsOf("ann");
+    if (!earlier_cell) options.lease = absl::Seconds(2);
+    SessionKeeper keeper = SessionKeeper::Start(options).value();
+    std::map<std::string, TreeCache::Node> told;
+    bool went_back = false;
+    const TreeCache cache(keeper, "/ls/local/top", [&](const std::string& name, const std::optional<TreeCache::Node>& node) {
+      if (!node.has_value()) return void(told.erase(name));
+      went_back = went_back || std::tie(node->instance, node->generation) <= std::tie(told[name].instance, told[name].generation);
+      told[name] = *node;
+    });
+    for (const uint32_t draw : draws) ChangeAtRandom(wired, features, writer, draw);
+    wired.loop().Cut("ann", false);
+    wired.Pass(absl::Seconds(25));
+    RC_ASSERT(cache.status().ok());
+    RC_ASSERT(TreeOf(cache.All()) == TreeOf(wired.cell()));
+    RC_ASSERT(TreeOf(told) == TreeOf(wired.cell()));
+    RC_ASSERT(!went_back);
+  };
+  setenv("RC_PARAMS", "seed=1 max_success=500", /*replace=*/0);
+  EXPECT_TRUE(rc::check(property));
+}
+
+TEST(TreeCache, IsLoadedAsAWholeLeavesOutWhatIsForbiddenAndEndsWithItsSession) {
+  WiredLibrary wired;
+  Session session = wired.Open("ann");
+  for (int i = 0; i < 700; ++i)
+    ASSERT_TRUE(wired.Await(session.WriteAsync(absl::StrCat("/ls/local/top/", i % 7, "/", i), "x", {.parents = true})).ok());
+  const OpenOptions secret{.create = Create::kMust, .contents = "x", .acl = {.read = "nobody"}};
+  ASSERT_TRUE(wired.Await(Handle::OpenAsync(session, "/ls/local/top/secret", secret)).ok());
+  TreeCache cache(session, "/ls/local/top");
+  EXPECT_TRUE(absl::IsUnavailable(cache.status()));
+  ASSERT_TRUE(wired.Await(cache.AwaitLoadedAsync()).ok());
+  EXPECT_EQ(cache.All().size(), 707U);
+  EXPECT_EQ(cache.Find("3/696").value_or(TreeCache::Node()).contents, "x");
+  EXPECT_EQ(wired.CountHandles(), 8U);
+  ASSERT_TRUE(wired.Await(session.CloseAsync()).ok());
+  wired.Settle();
+  EXPECT_TRUE(absl::IsFailedPrecondition(cache.status())) << cache.status();
+}
+
+TEST(TreeCache, LoadsADirectoryThatHasBecomeReadable) {
+  WiredLibrary wired;
+  Session session = wired.Open("ann");
+  const OpenOptions secret{
+      .change_acl = true, .create = Create::kMust, .directory = true, .acl = {.read = "nobody"}, .parents = true};
+  Handle directory = wired.Await(Handle::OpenAsync(session, "/ls/local/top/d", secret)).value();
+  ASSERT_TRUE(wired.Await(session.WriteAsync("/ls/local/top/d/f", "")).ok());
+  TreeCache cache(session, "/ls/local/top");
+  ASSERT_TRUE(wired.Await(cache.AwaitLoadedAsync()).ok());
+  EXPECT_FALSE(cache.Find("d/f").has_value());
+  ASSERT_TRUE(wired.Await(directory.SetAclAsync({.read = "everyone"})).ok());
+  ASSERT_TRUE(wired.Await(session.WriteAsync("/ls/local/top/other", "")).ok());
+  wired.Settle();
+  EXPECT_TRUE(cache.Find("d/f").has_value());
+}
+
+TEST(TreeCache, OfAFileOrOfAnotherCellSaysSo) {
+  WiredLibrary wired;
+  Session session = wired.Open("ann");
+  ASSERT_TRUE(wired.Await(session.WriteAsync("/ls/local/file", "x")).ok());
+  TreeCache file(session, "/ls/local/file");
+  TreeCache foreign(session, "/ls/prod/top");
+  EXPECT_EQ(Explain(wired.Await(file.AwaitLoadedAsync())).word, "not_a_directory");
+  EXPECT_EQ(Explain(wired.Await(foreign.AwaitLoadedAsync())).word, "wrong_cell");
+}
+
+}  // namespace
+}  // namespace bramah
