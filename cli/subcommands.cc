@@ -26,6 +26,7 @@ void AddSubcommands(CLI::App& app, Context& context) {
   AddAclVerb(app, context);
   AddBatchVerb(app, context);
   AddLockVerb(app, context);
+  AddLocksVerbs(app, context);
   AddElectVerb(app, context);
   AddCheckVerb(app, context);
   AddWatchVerb(app, context);

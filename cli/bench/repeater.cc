@@ -35,17 +35,17 @@ struct Repeater::Work {
   Time ended_at = 0;  // the latest
 };
 
-void Repeater::End::operator()(const v1::Outcome& outcome) const { (*this)(outcome, Now()); }
+void Repeater::End::operator()(const absl::Status& status) const { (*this)(status, Now()); }
 
-void Repeater::End::operator()(const v1::Outcome& outcome, Time at) const {
+void Repeater::End::operator()(const absl::Status& status, Time at) const {
   if (work_ == nullptr || work_->measurement == nullptr || work_->lanes[lane_].number != operation_) return;
   Measurement& measurement = *work_->measurement;
   work_->lanes[lane_].number = 0;
   --work_->under_way;
   work_->ended_at = std::max(work_->ended_at, at);
-  if (outcome.code() != v1::OK) {
+  if (!status.ok()) {
     ++measurement.errors;
-    if (!measurement.refusal.has_value()) measurement.refusal = outcome;
+    measurement.refusal.Update(status);
     return;
   }
   measurement.latencies.Add(at - work_->lanes[lane_].begun);

@@ -7,12 +7,11 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <utility>
 
+#include "absl/status/status.h"
 #include "cli/bench/latencies.h"
 #include "core/base/time.h"
-#include "core/wire/wire.pb.h"
 #include "net_real/client.h"
 
 namespace bramah::cli {
@@ -20,7 +19,7 @@ namespace bramah::cli {
 struct Measurement {
   Latencies latencies;                 // of the operations that succeeded
   uint64_t errors = 0;                 // operations that were refused, or under way when silence ended the run
-  std::optional<v1::Outcome> refusal;  // the first
+  absl::Status refusal;                // the first
   Duration elapsed = 0;                // from the first beginning to the last end
 };
 
@@ -33,9 +32,9 @@ class Repeater {
   class End {
    public:
     End() = default;
-    void operator()(const v1::Outcome& outcome) const;
+    void operator()(const absl::Status& status) const;
     // It ended at the local instant `at`, before this call.
-    void operator()(const v1::Outcome& outcome, Time at) const;
+    void operator()(const absl::Status& status, Time at) const;
 
    private:
     friend class Repeater;

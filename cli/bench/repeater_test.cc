@@ -18,12 +18,8 @@ class RepeaterTest : public testing::Test {
   }
 
   // Ends an operation from the loop.
-  void Answer(const Repeater::End& end, v1::Code code = v1::OK) {
-    asio::post(client_.io(), [end, code] {
-      v1::Outcome outcome;
-      outcome.set_code(code);
-      end(outcome);
-    });
+  void Answer(const Repeater::End& end, const absl::Status& status = absl::OkStatus()) {
+    asio::post(client_.io(), [end, status] { end(status); });
   }
 
   net_real::RealClient client_{Nowhere()};
@@ -64,12 +60,12 @@ TEST_F(RepeaterTest, ARefusalIsCountedAndEndsItsLaneOnly) {
   const auto begin = [&](size_t lane, const Repeater::End& end) {
     if (lane == 1 && left == 0) return false;
     if (lane == 1) --left;
-    Answer(end, lane == 0 ? v1::CELL_FULL : v1::OK);
+    Answer(end, lane == 0 ? absl::ResourceExhaustedError("full") : absl::OkStatus());
     return true;
   };
   EXPECT_EQ(repeater.Run(2, kNever, begin, &measurement_), Repeater::Result::kDone);
   EXPECT_EQ(measurement_.errors, 1u);
-  EXPECT_EQ(measurement_.refusal->code(), v1::CELL_FULL);
+  EXPECT_EQ(measurement_.refusal, absl::ResourceExhaustedError("full"));
   EXPECT_EQ(measurement_.latencies.count(), 5u);
 }
 
@@ -78,7 +74,7 @@ TEST_F(RepeaterTest, AnOperationEndsOnce) {
   int left = 3;
   const auto begin = [&](size_t, const Repeater::End& end) {
     if (left-- == 0) return false;
-    for (int i = 0; i < 5; ++i) Answer(end, i == 0 ? v1::OK : v1::SESSION_EXPIRED);
+    for (int i = 0; i < 5; ++i) Answer(end, i == 0 ? absl::OkStatus() : absl::AbortedError("again"));
     return true;
   };
   EXPECT_EQ(repeater.Run(1, kNever, begin, &measurement_), Repeater::Result::kDone);
@@ -93,7 +89,7 @@ TEST_F(RepeaterTest, WhatIsNeverAnsweredIsAnErrorAndNotWaitedFor) {
   EXPECT_EQ(repeater.Run(2, kNever, begin, &measurement_), Repeater::Result::kSilent);
   EXPECT_EQ(measurement_.errors, 2u);
   EXPECT_EQ(measurement_.elapsed, 0) << "the silence is no part of it";
-  late(v1::Outcome());
+  late(absl::OkStatus());
   EXPECT_EQ(measurement_.latencies.count(), 0u) << "it came when nobody waited any more";
 }
 
@@ -118,7 +114,7 @@ TEST_F(RepeaterTest, WhenAnOperationEndedMayBeToldLater) {
   const auto begin = [&](size_t, const Repeater::End& end) {
     if (ended != 0) return false;
     ended = net_real::Now();
-    asio::post(client_.io(), [&ended, end] { end(v1::Outcome(), ended); });
+    asio::post(client_.io(), [&ended, end] { end(absl::OkStatus(), ended); });
     return true;
   };
   EXPECT_EQ(repeater.Run(1, kNever, begin, &measurement_), Repeater::Result::kDone);

@@ -17,16 +17,12 @@ bool HasSession(const std::unique_ptr<net_real::RealClient>& client) {
 
 }  // namespace
 
-void SessionGroup::Add(bool cache, const Listener& listener, std::function<void(const v1::Outcome&)> opened) {
+void SessionGroup::Add(std::function<void(const v1::Outcome&)> opened) {
   net_real::ClientOptions options;
   options.principal = context_.principal;
   options.tls = context_.tls;
   options.cell = first_.cell();
   options.endpoints = context_.endpoints;
-  options.cache = cache;
-  if (listener != nullptr) {
-    options.on_event = [listener, member = members_.size()](const CoreEvent& event) { listener(member, event); };
-  }
   members_.push_back(std::make_unique<net_real::RealClient>(first_.client().io(), std::move(options)));
   v1::Command command;
   command.set_kind(v1::OPEN_SESSION);

@@ -9,7 +9,6 @@
 
 #include "bramah/internal/command_line/context.h"
 #include "cli/client/session.h"
-#include "core/api/event.h"
 #include "core/wire/wire.pb.h"
 #include "net_real/client.h"
 
@@ -17,19 +16,15 @@ namespace bramah::cli {
 
 class SessionGroup {
  public:
-  // Hears of what happens to the member of that number; may Start calls.
-  using Listener = std::function<void(size_t member, const CoreEvent& event)>;
-
   // Arguments are borrowed; `first` is open.
   SessionGroup(const Context& context, CellSession& first) : context_(context), first_(first) {}
 
   // Makes one more member and asks for its session; `opened` is told the answer.
-  void Add(bool cache, const Listener& listener, std::function<void(const v1::Outcome&)> opened);
+  void Add(std::function<void(const v1::Outcome&)> opened);
   // Ends all sessions; the group is empty then. What the cell does not confirm within a second is left to its lease.
   void End();
 
   size_t size() const { return members_.size(); }
-  net_real::RealClient& operator[](size_t member) { return *members_[member]; }
   // Those that have no session now.
   size_t CountLost() const;
   // Why nobody answers, as far as any of them can tell.

@@ -168,8 +168,7 @@ int RunBench(const Context& context, const BenchArgs& args) {
       early = workload->run(site, &measurement);
     }
     if (measurement.latencies.count() + measurement.errors > 0) printer.Add(workload->name, measurement);
-    if (measurement.refusal.has_value() && !refusal.has_value())
-      refusal = FailureOfOutcome(*measurement.refusal, FormatGlobalName(below.cell, directory));
+    if (!measurement.refusal.ok() && !refusal.has_value()) refusal = FailureOf(measurement.refusal);
     if (early.has_value()) break;
   }
   printer.Finish();
@@ -183,7 +182,7 @@ void AddBenchVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand("bench", "Measure a cell's throughput and latency without changing existing nodes");
   auto args = std::make_shared<BenchArgs>();
   std::vector<std::string> names;
-  std::string footer = "Workloads and their operations:\n";
+  std::string footer = "Workloads, and the calls of the C++ library that they measure:\n";
   for (const Workload& workload : Workloads()) {
     names.emplace_back(workload.name);
     footer += "  " + names.back() + std::string(14 - names.back().size(), ' ') + workload.meaning + "\n";
@@ -192,7 +191,7 @@ void AddBenchVerb(CLI::App& app, Context& context) {
     verb->add_option(name, *value, help)->capture_default_str()->check(CLI::Range(least, most))->type_name("N");
   };
   LoadOptions& load = args->load;
-  verb->add_option("workload", args->workloads, "Workloads to run (default: all except 'sessions')")
+  verb->add_option("workload", args->workloads, "Workloads to run (default: all except 'handle-reads' and 'sessions')")
       ->check(CLI::IsMember(names))
       ->type_name("WORKLOAD");
   AddDuration(*verb, "--duration", &load.duration, "Measurement time per workload");

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <functional>
-#include <map>
+#include <memory>
 #include <utility>
 
+#include "bramah/handle.h"
+#include "bramah/internal/client/asio_loop.h"
+#include "bramah/internal/client/outcome_status.h"
 #include "cli/bench/session_group.h"
 #include "core/api/path.h"
 #include "net_real/base/clock.h"
@@ -13,81 +16,94 @@ namespace bramah::cli {
 namespace {
 
 constexpr size_t kPreparedAtATime = 32;  // sessions or files
+constexpr Duration kLastGoodbyes = 1 * kSecond;
 
-v1::Command CallOn(v1::CommandKind kind, uint64_t handle) {
-  v1::Command command;
-  command.set_kind(kind);
-  command.set_handle(handle);
-  return command;
+template <class T>
+void EndWith(Pending<T> call, const Repeater::End& end) {
+  call.Then([end](const auto& result) { end(StatusIn(result)); });
 }
 
-// What all workloads share: their sessions and files, and the order of events.
+// Nothing if the repeater had no reason to end early. `silence`: what to report if nobody has answered.
+std::optional<Interruption> InterruptionOf(Repeater::Result result, const LoadSite& site, const Failure& silence) {
+  if (result == Repeater::Result::kStopped) return Interruption{site.signal, std::nullopt};
+  if (result == Repeater::Result::kSilent) return Interruption{0, silence};
+  return std::nullopt;
+}
+
+// What the workloads of the library share: their sessions and files, and the order of events. The library runs on the loop of the
+// repeater, so each call begins in the callback of the one before, as in a program that uses Pending::Then.
 class Load {
  public:
-  explicit Load(const LoadSite& site) : site_(site), sessions_(site.context, site.session) {}
+  explicit Load(const LoadSite& site) : site_(site) {}
   Load(const Load&) = delete;
   virtual ~Load() = default;
 
   std::optional<Interruption> Run(Measurement* measurement) {
     std::optional<Interruption> early = Prepare();
-    if (!early.has_value()) early = Measure(measurement);
-    sessions_.End();  // now: it answers what is under way, and whoever is told must still be there
+    const auto begin = [this](size_t lane, const Repeater::End& end) {
+      Begin(lane, end);
+      return true;
+    };
+    if (!early.has_value())
+      early = Explain(site_.repeater.Run(lanes(), net_real::Now() + options().duration, begin, measurement));
+    EndSessions();  // now: it answers what is under way, and whoever is told must still be there
     return early;
   }
 
  protected:
   struct File {
-    std::string name;
-    size_t member = 0;    // whose handle it is
-    uint32_t events = 0;  // bits of v1::EventKind
-    uint64_t handle = 0;
+    std::string path;
+    size_t member = 0;  // whose handle it is
+    std::function<void(const Happening&)> on_written = nullptr;
+    std::optional<Handle> handle = {};
   };
 
   virtual std::optional<Interruption> Prepare() = 0;
   virtual size_t lanes() const { return options().in_flight; }
   virtual void Begin(size_t lane, const Repeater::End& end) = 0;
-  virtual std::optional<Interruption> Measure(Measurement* measurement) {
-    const auto begin = [this](size_t lane, const Repeater::End& end) {
-      Begin(lane, end);
-      return true;
-    };
-    return Explain(site_.repeater.Run(lanes(), net_real::Now() + options().duration, begin, measurement));
-  }
 
-  std::optional<Interruption> OpenSessions(size_t count, bool cache = false, const SessionGroup::Listener& listener = nullptr) {
-    return PrepareEach(count, [&](size_t, const Repeater::End& end) { sessions_.Add(cache, listener, end); });
+  // The repeater notices silence. An Open gives up a little earlier, because it can tell why it is refused.
+  std::optional<Interruption> OpenSessions(size_t count, bool cache = false) {
+    Options wanted = OptionsOf(site_.context, site_.session.cell());
+    wanted.open_timeout = wanted.timeout * 0.9;
+    wanted.timeout = wanted.total_timeout = absl::InfiniteDuration();
+    wanted.cache = cache;
+    return PrepareEach(count, [&](size_t, const Repeater::End& end) {
+      opening_.push_back(Session::OpenAsync(wanted));
+      opening_.back().Then([this, end](absl::StatusOr<Session> session) {
+        const absl::Status status = session.status();
+        if (session.ok()) sessions_.push_back(*std::move(session));
+        end(status);
+      });
+    });
   }
 
   // Opens them all, and makes those that are not there. `files` stays where it is for as long as this object.
   std::optional<Interruption> OpenFiles(std::vector<File>* files) {
     return PrepareEach(files->size(), [&](size_t number, const Repeater::End& end) {
       File* const file = &(*files)[number];
-      v1::Command open = CallOn(v1::OPEN, 0);
-      open.set_path(site_.directory + "/" + file->name);
-      open.set_open_flags(v1::OPEN_WRITE | v1::OPEN_MAY_CREATE | v1::OPEN_EPHEMERAL);
-      open.set_contents(std::string(options().content_length, 'x'));
-      open.set_events(file->events);
-      sessions_[file->member].Start(open, [file, end](const v1::Outcome& outcome) {
-        file->handle = outcome.handle();
-        end(outcome);
+      const OpenOptions open{.create = bramah::Create::kIfMissing,
+                             .events = kContentsChanged,
+                             .on_event = file->on_written,
+                             .lifetime = Lifetime::kWhileOpen,
+                             .contents = std::string(options().content_length, 'x')};
+      Handle::OpenAsync(SessionOf(*file), file->path, open).Then([file, end](const absl::StatusOr<Handle>& opened) {
+        if (opened.ok()) file->handle = *opened;
+        end(opened.status());
       });
     });
   }
 
-  // Nothing if the repeater had no reason to end early.
   std::optional<Interruption> Explain(Repeater::Result result) const {
-    if (result == Repeater::Result::kStopped) return Interruption{site_.signal, std::nullopt};
-    if (result == Repeater::Result::kSilent) return Interruption{0, sessions_.Unavailable()};
-    return std::nullopt;
+    return InterruptionOf(result, site_, site_.session.Unavailable());
   }
-
-  void Start(const File& file, const v1::Command& command, std::function<void(const v1::Outcome&)> answer) {
-    sessions_[file.member].Start(command, std::move(answer));
+  std::string PathOf(const std::string& name) const {
+    return FormatGlobalName(site_.session.cell(), site_.directory + "/" + name);
   }
-
+  Session& SessionOf(const File& file) { return sessions_[file.member]; }
   const LoadOptions& options() const { return site_.options; }
   const LoadSite& site() const { return site_; }
-  SessionGroup& sessions() { return sessions_; }
+  const std::string& contents() const { return contents_; }
 
  private:
   // Does so many things, some at a time. The first that is refused is a failure.
@@ -95,50 +111,63 @@ class Load {
     Measurement measurement;
     size_t next = 0;
     const auto begin = [&](size_t, const Repeater::End& end) {
-      if (next == count || measurement.refusal.has_value()) return false;
+      if (next == count || !measurement.refusal.ok()) return false;
       prepare(next++, end);
       return true;
     };
     const Repeater::Result result = site_.repeater.Run(kPreparedAtATime, kNever, begin, &measurement);
-    if (result != Repeater::Result::kDone || !measurement.refusal.has_value()) return Explain(result);
-    return Interruption{0, FailureOfOutcome(*measurement.refusal, FormatGlobalName(site_.session.cell(), site_.directory))};
+    if (result != Repeater::Result::kDone || measurement.refusal.ok()) return Explain(result);
+    return Interruption{0, FailureOf(measurement.refusal)};
+  }
+
+  // What the cell does not confirm within a second is left to its lease.
+  void EndSessions() {
+    net_real::RealClient& client = site_.session.client();
+    for (const Pending<Session>& opening : opening_) opening.Cancel();
+    client.io().poll();
+    const auto left = std::make_shared<size_t>(sessions_.size());
+    for (Session& session : sessions_) session.CloseAsync().Then([left](const absl::Status&) { --*left; });
+    client.RunUntil([&left] { return *left == 0; }, net_real::Now() + kLastGoodbyes);
+    for (Session& session : sessions_) session.Abandon();
+    client.io().poll();
   }
 
   const LoadSite& site_;
-  SessionGroup sessions_;
+  const Loop::Instead here_{
+      std::make_shared<AsioLoop>(std::shared_ptr<asio::io_context>(&site_.session.client().io(), [](auto*) {}))};
+  const std::string contents_ = std::string(site_.options.content_length, 'y');
+  std::vector<Pending<Session>> opening_;
+  std::vector<Session> sessions_;
 };
 
-// Each lane has its share of the files, and makes one call after the other on each in turn.
-template <v1::CommandKind kKind, bool kCache = false>
+enum class FileCall : uint8_t { kWrite, kRead, kCachedRead, kHandleRead };
+
+// Each lane has its share of the files, and makes one call after the other on each in turn. Their handles keep the files.
+template <FileCall kCall>
 class FileLoad : public Load {
  public:
   using Load::Load;
 
  private:
   std::optional<Interruption> Prepare() override {
-    if (auto early = OpenSessions(options().sessions, kCache)) return early;
-    files_.resize(std::max(options().files, lanes()));  // with fewer files some are opened by several lanes
-    for (size_t i = 0; i < files_.size(); ++i) {
-      files_[i].name = std::to_string(i % options().files);
-      files_[i].member = i % lanes() % options().sessions;
+    if (auto early = OpenSessions(options().sessions, kCall == FileCall::kCachedRead)) return early;
+    for (size_t i = 0; i < std::max(options().files, lanes()); ++i) {  // with fewer files some are opened by several lanes
+      files_.push_back({PathOf(std::to_string(i % options().files)), i % lanes() % options().sessions});
     }
     for (size_t lane = 0; lane < lanes(); ++lane) next_.push_back(lane);
-    if (kKind == v1::SET_CONTENTS) command_.set_contents(std::string(options().content_length, 'y'));
-    command_.set_kind(kKind);
     return OpenFiles(&files_);
   }
 
   void Begin(size_t lane, const Repeater::End& end) override {
-    const File& file = files_[next_[lane]];
+    File& file = files_[next_[lane]];
     next_[lane] += lanes();
     if (next_[lane] >= files_.size()) next_[lane] = lane;
-    command_.set_handle(file.handle);
-    Start(file, command_, end);
+    if (kCall == FileCall::kWrite) return EndWith(SessionOf(file).WriteAsync(file.path, contents()), end);
+    EndWith(kCall == FileCall::kHandleRead ? file.handle->ReadAsync() : SessionOf(file).ReadAsync(file.path), end);
   }
 
   std::vector<File> files_;
   std::vector<size_t> next_;  // by lane
-  v1::Command command_;
 };
 
 // Each lane has a lock of its own.
@@ -149,16 +178,13 @@ class LockLoad : public Load {
  private:
   std::optional<Interruption> Prepare() override {
     if (auto early = OpenSessions(options().sessions)) return early;
-    for (size_t lane = 0; lane < lanes(); ++lane) files_.push_back({std::to_string(lane), lane % options().sessions});
+    for (size_t lane = 0; lane < lanes(); ++lane) files_.push_back({PathOf(std::to_string(lane)), lane % options().sessions});
     return OpenFiles(&files_);
   }
 
   void Begin(size_t lane, const Repeater::End& end) override {
-    v1::Command acquire = CallOn(v1::ACQUIRE, files_[lane].handle);
-    acquire.set_mode(v1::EXCLUSIVE);
-    Start(files_[lane], acquire, [this, lane, end](const v1::Outcome& outcome) {
-      if (outcome.code() != v1::OK) return end(outcome);
-      Start(files_[lane], CallOn(v1::RELEASE, files_[lane].handle), end);
+    files_[lane].handle->AcquireAsync().Then([end](absl::StatusOr<Lock> lock) {
+      lock.ok() ? EndWith(lock->ReleaseAsync(), end) : end(lock.status());
     });
   }
 
@@ -175,9 +201,9 @@ class HandOverLoad : public Load {
   size_t lanes() const override { return 1; }
 
   std::optional<Interruption> Prepare() override {
-    if (auto early = OpenSessions(std::max<size_t>(2, options().sessions))) return early;
-    files_.resize(std::max<size_t>(2, options().in_flight));
-    for (size_t i = 0; i < files_.size(); ++i) files_[i] = {"lock", i % sessions().size()};
+    const size_t members = std::max<size_t>(2, options().sessions);
+    if (auto early = OpenSessions(members)) return early;
+    for (size_t i = 0; i < std::max<size_t>(2, options().in_flight); ++i) files_.push_back({PathOf("lock"), i % members});
     if (auto early = OpenFiles(&files_)) return early;
     Measurement first;
     bool begun = false;
@@ -192,23 +218,23 @@ class HandOverLoad : public Load {
 
   void Begin(size_t, const Repeater::End& end) override {
     granted_ = end;
-    const size_t holder = holder_;
-    Start(files_[holder], CallOn(v1::RELEASE, files_[holder].handle), [this, holder](const v1::Outcome& outcome) {
-      outcome.code() == v1::OK ? Acquire(holder) : granted_(outcome);
+    lock_->ReleaseAsync().Then([this, holder = holder_](const absl::Status& released) {
+      released.ok() ? Acquire(holder) : granted_(released);
     });
   }
 
   void Acquire(size_t number) {
-    v1::Command acquire = CallOn(v1::ACQUIRE, files_[number].handle);
-    acquire.set_mode(v1::EXCLUSIVE);
-    Start(files_[number], acquire, [this, number](const v1::Outcome& outcome) {
+    files_[number].handle->AcquireAsync().Then([this, number](absl::StatusOr<Lock> lock) {
+      const absl::Status status = lock.status();
       holder_ = number;
-      granted_(outcome);
+      if (lock.ok()) lock_ = *std::move(lock);
+      granted_(status);
     });
   }
 
   std::vector<File> files_;  // one file, opened by each
   size_t holder_ = 0;
+  std::optional<Lock> lock_;
   Repeater::End granted_;
 };
 
@@ -227,78 +253,61 @@ class EventLoad : public Load {
 
   std::optional<Interruption> Prepare() override {
     const size_t members = std::max<size_t>(2, options().sessions);
-    const auto listener = [this](size_t member, const CoreEvent& event) { OnEvent(member, event); };
-    if (auto early = OpenSessions(members, /*cache=*/false, listener)) return early;
+    if (auto early = OpenSessions(members)) return early;
+    puts_.resize(lanes());
     for (size_t lane = 0; lane < lanes(); ++lane) {
-      written_.push_back({std::to_string(lane), lane % members});
-      watched_.push_back({std::to_string(lane), (lane + 1) % members, v1::EVENT_CONTENTS});
+      written_.push_back({PathOf(std::to_string(lane)), lane % members});
+      watched_.push_back({written_.back().path, (lane + 1) % members, [put = &puts_[lane]](const Happening& event) {
+                            put->seen = event.generation;
+                            put->seen_at = net_real::Now();
+                            EndIfSeen(*put);
+                          }});
     }
     if (auto early = OpenFiles(&written_)) return early;
-    if (auto early = OpenFiles(&watched_)) return early;
-    for (size_t lane = 0; lane < lanes(); ++lane) lanes_[{watched_[lane].member, watched_[lane].handle}] = lane;
-    puts_.resize(lanes());
-    return std::nullopt;
+    return OpenFiles(&watched_);
   }
 
   void Begin(size_t lane, const Repeater::End& end) override {
     puts_[lane].end = end;
     puts_[lane].written = 0;
-    v1::Command put = CallOn(v1::SET_CONTENTS, written_[lane].handle);
-    put.set_contents(std::string(options().content_length, 'y'));
-    Start(written_[lane], put, [this, lane](const v1::Outcome& outcome) {
-      if (outcome.code() != v1::OK) return puts_[lane].end(outcome);
-      puts_[lane].written = outcome.content_generation();
-      EndIfSeen(puts_[lane]);
+    SessionOf(written_[lane]).WriteAsync(written_[lane].path, contents()).Then([put = &puts_[lane]](const auto& written) {
+      if (!written.ok()) return put->end(written.status());
+      put->written = *written;
+      EndIfSeen(*put);
     });
-  }
-
-  void OnEvent(size_t member, const CoreEvent& event) {
-    const auto lane = lanes_.find({member, event.handle.value()});
-    if (event.kind != CoreEvent::kContentsModified || lane == lanes_.end()) return;
-    Put& put = puts_[lane->second];
-    if (event.content_generation <= put.seen) return;
-    put.seen = event.content_generation;
-    put.seen_at = net_real::Now();
-    EndIfSeen(put);
   }
 
   // The event may come before the answer, but the next put has to wait for both.
   static void EndIfSeen(const Put& put) {
-    if (put.written != 0 && put.seen >= put.written) put.end(v1::Outcome(), put.seen_at);
+    if (put.written != 0 && put.seen >= put.written) put.end(absl::OkStatus(), put.seen_at);
   }
 
   std::vector<File> written_;  // by lane, as the others
   std::vector<File> watched_;
   std::vector<Put> puts_;
-  std::map<std::pair<size_t, uint64_t>, size_t> lanes_;  // by member and handle of who watches
 };
 
-// Opens sessions, and then only keeps them.
-class SessionLoad : public Load {
- public:
-  using Load::Load;
-
- private:
-  std::optional<Interruption> Prepare() override { return std::nullopt; }
-  void Begin(size_t, const Repeater::End& end) override { sessions().Add(/*cache=*/false, nullptr, end); }
-
-  std::optional<Interruption> Measure(Measurement* measurement) override {
-    const auto begin = [this](size_t lane, const Repeater::End& end) {
-      if (sessions().size() == options().idle_sessions) return false;
-      Begin(lane, end);
-      return true;
-    };
-    const Repeater::Result result = site().repeater.Run(lanes(), kNever, begin, measurement);
-    if (result != Repeater::Result::kDone) return Explain(result);
-    const auto stopped = [this] { return site().repeater.stopped(); };
-    const bool early = site().session.client().RunUntil(stopped, net_real::Now() + options().duration);
-    if (early) return Explain(Repeater::Result::kStopped);
-    measurement->errors = sessions().CountLost();  // those that were refused among them
-    if (measurement->errors > 0 && !measurement->refusal.has_value())
-      measurement->refusal.emplace().set_code(v1::SESSION_EXPIRED);
-    return std::nullopt;
+// Opens sessions, and then only keeps them. They are bare clients, which share one certificate: there may be 100,000.
+std::optional<Interruption> RunSessionLoad(const LoadSite& site, Measurement* measurement) {
+  SessionGroup sessions(site.context, site.session);
+  const auto begin = [&](size_t, const Repeater::End& end) {
+    if (sessions.size() == site.options.idle_sessions) return false;
+    sessions.Add([end](const v1::Outcome& outcome) { end(StatusOf(outcome.code(), "the cell")); });
+    return true;
+  };
+  Repeater::Result result = site.repeater.Run(site.options.in_flight, kNever, begin, measurement);
+  const auto stopped = [&site] { return site.repeater.stopped(); };
+  if (result == Repeater::Result::kDone && site.session.client().RunUntil(stopped, net_real::Now() + site.options.duration)) {
+    result = Repeater::Result::kStopped;
   }
-};
+  if (result == Repeater::Result::kDone) {
+    measurement->errors = sessions.CountLost();  // those that were refused among them
+    if (measurement->errors > 0) measurement->refusal.Update(StatusOf(v1::SESSION_EXPIRED, "the cell"));
+  }
+  std::optional<Interruption> early = InterruptionOf(result, site, sessions.Unavailable());
+  sessions.End();
+  return early;
+}
 
 template <class Kind>
 std::optional<Interruption> RunLoad(const LoadSite& site, Measurement* measurement) {
@@ -309,13 +318,14 @@ std::optional<Interruption> RunLoad(const LoadSite& site, Measurement* measureme
 
 const std::vector<Workload>& Workloads() {
   static const std::vector<Workload> kWorkloads = {
-      {"puts", "write a file", true, RunLoad<FileLoad<v1::SET_CONTENTS>>},
-      {"reads", "read a file (linearizable, uncached)", true, RunLoad<FileLoad<v1::GET_CONTENTS>>},
-      {"cached-reads", "read a file through the consistent client cache", true, RunLoad<FileLoad<v1::GET_CONTENTS, true>>},
-      {"locks", "acquire and release an uncontended lock", true, RunLoad<LockLoad>},
-      {"hand-overs", "hand over a contended lock, timed from release to the next grant", true, RunLoad<HandOverLoad>},
-      {"events", "deliver an event to another session, timed from the put", true, RunLoad<EventLoad>},
-      {"sessions", "open a session; all then stay open for --duration", false, RunLoad<SessionLoad>},
+      {"puts", "Session::Write", true, RunLoad<FileLoad<FileCall::kWrite>>},
+      {"reads", "Session::Read (linearizable, uncached)", true, RunLoad<FileLoad<FileCall::kRead>>},
+      {"handle-reads", "Handle::Read of a file that is open", false, RunLoad<FileLoad<FileCall::kHandleRead>>},
+      {"cached-reads", "Session::Read with the consistent client cache", true, RunLoad<FileLoad<FileCall::kCachedRead>>},
+      {"locks", "Handle::Acquire and Lock::Release of an uncontended lock", true, RunLoad<LockLoad>},
+      {"hand-overs", "the same of a contended lock, timed from release to the next grant", true, RunLoad<HandOverLoad>},
+      {"events", "Session::Write, timed until another session has its event", true, RunLoad<EventLoad>},
+      {"sessions", "open a session; all then stay open for --duration", false, RunSessionLoad},
   };
   return kWorkloads;
 }

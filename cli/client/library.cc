@@ -24,14 +24,16 @@ constexpr struct {
 constexpr struct {
   std::string_view library;
   const char* command_line;
-} kPhrases[] = {{"allow more time, or wait for ever", "raise --timeout, or leave it out to wait"},
+} kPhrases[] = {{"allow more time, or see", "raise --timeout, leave it out to wait, or see"},
                 {"allow more time", "raise --timeout"},
                 {"set `permits` to 1,", "leave out --permits,"},
                 {"set `permits` to", "say --permits"},
+                {"or leave the lease unset", "or leave out --lease"},
                 {"wait longer", "wait by leaving out --try"},
                 {"widen the bounds", "allow more by --min and --max"},
                 {"write it without creating it", "use 'put' to change it"},
                 {"put one there first", "put one there without spaces or a line end, which echo adds: 'bramah put PATH 7'"},
+                {"and its directory first", "and its directory first (--parents of put, create, lock and elect does that)"},
                 {"or list it", "or use 'ls'"},
                 {"that cell's endpoints", "that cell's --endpoints"},
                 {"name some, or set BRAMAH_ENDPOINTS",

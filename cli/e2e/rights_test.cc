@@ -31,6 +31,7 @@ const ConnectingCommand kConnectingCommands[] = {
     {"cert check", "", "", 69},
     {"members list", ""},
     {"sessions list", ""},
+    {"locks list", ""},
     {"create", "/ls/solo/$WHO 1"},
     {"put", "/ls/solo/$WHO 2"},
     {"add", "/ls/solo/$WHO 1"},

@@ -32,6 +32,7 @@ struct FileArgs {
   bool directory = false;
   bool ephemeral = false;
   bool owned = false;
+  bool parents = false;
   bool both = false;
   int64_t delta = 0;
   std::optional<int64_t> min;
@@ -113,7 +114,8 @@ void WarnOfOperatorList(const Context& context, const std::string& name, const s
 
 // With a generation there is nothing to create: a file that is gone has changed.
 int Put(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
-  const absl::StatusOr<uint64_t> written = session.Write(name, args.contents, {.generation = args.if_generation});
+  const absl::StatusOr<uint64_t> written =
+      session.Write(name, args.contents, {.generation = args.if_generation, .parents = args.parents});
   if (!written.ok()) return Finish(context, written.status());
   if (context.json) Print({{"path", args.path}, {"created", *written == 1}, {"content_generation", *written}});
   WarnOfOperatorList(context, name, args.contents);
@@ -143,7 +145,8 @@ int Create(const Context& context, const FileArgs& args, const std::string& name
                                                                    .directory = args.directory,
                                                                    .both = args.both,
                                                                    .lifetime = lifetime,
-                                                                   .contents = args.contents});
+                                                                   .contents = args.contents,
+                                                                   .parents = args.parents});
   if (!made.ok()) return Finish(context, made.status());
   if (context.json)
     Print({{"path", args.path}, {"instance", made->instance()}, {"directory", args.directory}, {"ephemeral", args.ephemeral}});
@@ -276,6 +279,7 @@ void AddContents(CLI::App& verb, const std::shared_ptr<FileArgs>& args, const st
     args->has_contents = true;
   };
   verb.add_option_function<std::string>("value", set, help)->type_name("VALUE");
+  verb.add_flag("--parents", args->parents, "Create missing parent directories");
 }
 
 }  // namespace

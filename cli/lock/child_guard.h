@@ -13,6 +13,16 @@ namespace bramah::cli {
 struct GuardTimes {
   Duration grace = 3 * kSecond;          // from SIGTERM to SIGKILL
   Duration margin = 500 * kMillisecond;  // SIGKILL is sent so long before the local lease ends, at the latest
+  Duration look = 50 * kMillisecond;     // between two Looks
+
+  // The defaults suit a lease of 12 s. For a shorter one that the user has chosen they shrink in proportion; 0: none was chosen.
+  static GuardTimes For(Duration lease) {
+    constexpr Duration kUsualLease = 12 * kSecond;
+    const GuardTimes usual;
+    if (lease == 0 || lease >= kUsualLease) return usual;
+    const auto scaled = [lease](Duration time) { return time / kMillisecond * lease / (kUsualLease / kMillisecond); };
+    return {scaled(usual.grace), scaled(usual.margin), scaled(usual.look)};
+  }
 };
 
 // What the client library believes right now.

@@ -11,6 +11,14 @@ constexpr Time kLeaseEnd = 100 * kSecond;
 Belief Healthy() { return {true, kLeaseEnd, false}; }
 Belief Overdue() { return {true, kLeaseEnd, true}; }
 
+TEST(ChildGuardTest, ItsTimesShrinkWithAShortLeaseOnly) {
+  const GuardTimes two = GuardTimes::For(2 * kSecond);
+  EXPECT_EQ(two.grace, 500 * kMillisecond);
+  EXPECT_EQ(two.margin, 500 * kMillisecond / 6);
+  EXPECT_LT(two.look, two.margin / 2);
+  for (const Duration lease : {Duration{0}, 12 * kSecond, 60 * kSecond}) EXPECT_EQ(GuardTimes::For(lease).grace, 3 * kSecond);
+}
+
 TEST(ChildGuardTest, LeavesAHealthyChildAloneUntilTheLastInstant) {
   ChildGuard guard;
   for (Time now = 88 * kSecond; now < kLeaseEnd; now += 10 * kMillisecond) EXPECT_EQ(guard.Look(now, Healthy()), Action::kNone);

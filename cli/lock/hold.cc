@@ -20,7 +20,7 @@ constexpr Duration kPause = 1 * kSecond;    // between two sessions, and two loo
 // Whether a new session may have more luck than the one that failed so, before anything was done under the lock.
 bool MayPass(const Failure& failure) {
   return failure.exit_code == net_real::kExitLockLost ||
-         (failure.exit_code == net_real::kExitUnavailable && failure.code != "wrong_cell");
+         (failure.exit_code == net_real::kExitUnavailable && failure.code != "wrong_cell" && failure.code != "unsupported");
 }
 
 // Gets a lock with one session.
@@ -58,6 +58,7 @@ class Attempt {
     Options options = OptionsOf(context_, wish_.target.cell);
     options.total_timeout = absl::InfiniteDuration();  // what is done under the lock may last
     if (patient_) options.open_timeout = absl::InfiniteDuration();
+    if (wish_.lease != 0) options.lease = absl::Nanoseconds(wish_.lease);
     if (!wish_.token.empty()) {
       if (auto failure = holding_.token.Open(wish_.token, std::min(context_.timeout, TokenFile::kPatience))) return failure;
       if (holding_.token.former().has_value()) options.takes_over = FormatToken(*holding_.token.former());
@@ -75,7 +76,9 @@ class Attempt {
     const LockOptions options{.shared = wish_.shared,
                               .permits = wish_.permits,
                               .lock_delay = absl::Nanoseconds(wish_.lock_delay),
-                              .timeout = try_only ? absl::ZeroDuration() : patient_ ? absl::InfiniteDuration() : left};
+                              .timeout = try_only ? absl::ZeroDuration() : patient_ ? absl::InfiniteDuration() : left,
+                              .ephemeral = wish_.ephemeral,
+                              .parents = wish_.parents};
     const std::string name = FormatGlobalName(wish_.target.cell, wish_.target.path);
     return Await(holding_.session->AcquireAsync(name, options), io_, [this] { return signal_ != 0; });
   }
@@ -133,10 +136,15 @@ Failure LockLost(const std::string& name, const std::string& what) {
           "treat the protected work as interrupted, check the cell with 'bramah status', then run the command again"};
 }
 
-void AddLockDelayOption(CLI::App& verb, Duration fallback, const std::shared_ptr<LockWish>& wish) {
-  wish->lock_delay = fallback;
+void AddLockOptions(CLI::App& verb, Duration lock_delay, const std::shared_ptr<LockWish>& wish) {
+  wish->lock_delay = lock_delay;
   AddDuration(verb, "--lock-delay", &wish->lock_delay, "Time the lock stays unavailable after this process's session is lost",
               /*may_be_zero=*/true, kLockDelayMax);
+  AddDuration(verb, "--lease", &wish->lease, "Time until a dead process's session is lost, 2s to 1m (default: the cell's, 12s)",
+              /*may_be_zero=*/false, kLeaseLongest)
+      ->default_str("");
+  verb.add_flag("--ephemeral", wish->ephemeral, "Remove a file that this creates once nobody holds its lock or waits for it");
+  verb.add_flag("--parents", wish->parents, "Create missing parent directories");
 }
 
 void AddTokenOption(CLI::App& verb, std::string* path) {

@@ -25,11 +25,14 @@ struct LockWish {
   bool try_only = false;
   uint32_t permits = 1;     // how many may hold it exclusively at a time
   Duration lock_delay = 0;  // how long nobody gets the lock if this process is lost while it holds it
+  Duration lease = 0;       // of the session; 0: the cell's
+  bool ephemeral = false;   // as in LockOptions, and the next
+  bool parents = false;
   std::string token;        // file for the token of the session; empty: none is kept
 };
 
-// --lock-delay, which sets `wish->lock_delay`.
-void AddLockDelayOption(CLI::App& verb, Duration fallback, const std::shared_ptr<LockWish>& wish);
+// --lock-delay, whose default is `lock_delay`, --lease, --ephemeral and --parents.
+void AddLockOptions(CLI::App& verb, Duration lock_delay, const std::shared_ptr<LockWish>& wish);
 
 // --token, which sets `path`.
 void AddTokenOption(CLI::App& verb, std::string* path);

@@ -28,7 +28,6 @@ namespace {
 using net_real::Now;
 
 constexpr Duration kSurveyPeriod = 1 * kSecond;           // of all that the command has started
-constexpr Duration kWatchdogMargin = 250 * kMillisecond;  // half of the guard's own, which comes first if it can
 constexpr Duration kAlone = 100 * kMillisecond;           // a Ctrl-Z has reached this process by then
 constexpr Duration kCatchUp = 200 * kMillisecond;         // for answers that came while this process was stopped
 constexpr Duration kLastWords = 1 * kSecond;              // until everybody who got SIGKILL is gone, if the kernel has time
@@ -97,13 +96,14 @@ class Run {
     asio::io_context io;
     const Signals signals(io, kForwarded, [this](const Arrival& arrival) { On(arrival); });
     AdoptOrphans();
-    int error = watchdog_.Start(holding_.CertainUntil() - kWatchdogMargin);
+    int error = watchdog_.Start(holding_.CertainUntil() - watchdog_margin_);
     if (error == 0) error = command_.Start(Describe(argv));
     if (error != 0) {
       return Report(context_, {error == ENOENT ? 127 : 126, "cannot_run", "cannot run '" + argv[0] + "': " + std::strerror(error),
                                "name a program that exists and may be executed"});
     }
     const Signals ended(io, {SIGCHLD}, [](int) {});
+    const Ticker looks(io, times_.look);
     RunUntil([this] { return Look(); }, io);
     return Verdict();
   }
@@ -192,7 +192,7 @@ class Run {
   bool Look() {
     const Time now = Now();
     const Time lease_end = holding_.CertainUntil();
-    if (lease_end != 0) watchdog_.Feed(lease_end - kWatchdogMargin);
+    if (lease_end != 0) watchdog_.Feed(lease_end - watchdog_margin_);
     Survey(now);
     if (command_.Poll()) return !guard_.fired() || Kill() == 0 || now >= leave_at_;
     FollowIfStopped(now);
@@ -217,17 +217,21 @@ class Run {
   int Verdict() {
     const bool killed = watchdog_.Stop() && command_.exit_code() == 128 + SIGKILL;
     if (!killed && !guard_.fired()) return command_.exit_code();
+    const bool removed = holding_.CertainUntil() == 0 && holding_.session->state() == SessionState::kActive;
     holding_.session->Abandon();
     if (told_) return net_real::kExitLockLost;
-    return Report(context_, LockLost(wish_.name, "the command was stopped (" + command_.DescribeEnd() + ")"));
+    const std::string stopped = "the command was stopped (" + command_.DescribeEnd() + ")";
+    return Report(context_, LockLost(wish_.name, removed ? stopped + ", because the file was removed" : stopped));
   }
 
   const Context& context_;
   Holding& holding_;
   const LockWish& wish_;
+  const GuardTimes times_ = GuardTimes::For(wish_.lease);
+  const Duration watchdog_margin_ = times_.margin / 2;  // the guard comes first if it can
   Process command_;
   Watchdog watchdog_;
-  ChildGuard guard_;
+  ChildGuard guard_{times_};
   Time survey_at_ = 0;
   Time leave_at_ = kNever;
   Time stopped_at_ = kNever;  // the command alone

@@ -81,7 +81,7 @@ void AddElectVerb(CLI::App& app, Context& context) {
   auto value = std::make_shared<std::string>();
   verb->add_option("path", wish->name, "/ls/<cell>/...; the file is created if needed")->required()->type_name("PATH");
   verb->add_option("--value", *value, "Value to publish, for example an address")->required()->type_name("V");
-  AddLockDelayOption(*verb, 0, wish);
+  AddLockOptions(*verb, 0, wish);
   AddTokenOption(*verb, &wish->token);
   verb->footer(
       "The winner prints 'elected V generation N' and holds the lock until it receives a signal or CMD exits. The other\n"

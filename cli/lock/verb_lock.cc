@@ -31,7 +31,7 @@ void AddLockVerb(CLI::App& app, Context& context) {
   verb->add_option("--permits", wish->permits, "Maximum number of concurrent holders; all must pass the same value")
       ->check(CLI::Range(1, 1024))
       ->type_name("N");
-  AddLockDelayOption(*verb, 15 * kSecond, wish);
+  AddLockOptions(*verb, 15 * kSecond, wish);
   AddTokenOption(*verb, &wish->token);
   verb->footer(
       "Waits indefinitely for the lock, even if the cell is unreachable, unless --timeout is given.\n\n"
@@ -39,6 +39,8 @@ void AddLockVerb(CLI::App& app, Context& context) {
       "before another client can acquire the lock. The exit code is then 76. The same applies to a command that is\n"
       "suspended (Ctrl-Z) for longer than the session lease (12 s by default). A command that runs as another user (sudo)\n"
       "cannot be signalled: use 'sudo bramah lock ...' instead.\n\n"
+      "With a --lease below 12s, a killed holder is replaced sooner and the 3 s shrink in proportion. The lock is then lost\n"
+      "in any pause or outage of more than about half the lease. The --lock-delay still follows the lease.\n\n"
       "If bramah itself is killed, so is the command, but not its descendants. --lock-delay allows time for them and for\n"
       "requests in flight; the protected resource should check BRAMAH_SEQUENCER.\n\n"
       "With --token FILE, rerunning a killed command frees its lock after only the --lock-delay. Without it, the session\n"

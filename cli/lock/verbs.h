@@ -1,4 +1,4 @@
-// `lock`, `elect`, `check` and `session`: locks and the sessions that hold them.
+// `lock`, `locks`, `elect`, `check` and `session`: locks and the sessions that hold them.
 #ifndef BRAMAH_CLI_LOCK_VERBS_H_
 #define BRAMAH_CLI_LOCK_VERBS_H_
 
@@ -8,6 +8,7 @@ namespace bramah::cli {
 
 // Each adds its subcommands to the first argument, which `context` must outlive.
 void AddLockVerb(CLI::App& app, Context& context);
+void AddLocksVerbs(CLI::App& app, Context& context);
 void AddElectVerb(CLI::App& app, Context& context);
 void AddCheckVerb(CLI::App& app, Context& context);
 void AddSessionVerb(CLI::App& app, Context& context);

@@ -1,5 +1,5 @@
-// What the library costs: the same writes through it and through the client core alone, in turns, against the cell of
-// $BRAMAH_ENDPOINTS. usage: library_bench [ROUNDS [SECONDS]]
+// What the library costs, against the cell of $BRAMAH_ENDPOINTS: writes through it and through the client core alone, in turns;
+// and reads by path and through a handle, in turns. usage: library_bench [ROUNDS [SECONDS]]
 #include <algorithm>
 #include <atomic>
 #include <cstdio>
@@ -65,28 +65,32 @@ double ByCore(const std::vector<std::string>& endpoints, int in_flight, Duration
   return Rate(calls, began);
 }
 
-double ByLibrary(const std::vector<std::string>& endpoints, int in_flight, Duration length) {
+// `call(session, file, path)` begins one call.
+template <class Call>
+double ByLibrary(const std::vector<std::string>& endpoints, int in_flight, Duration length, const Call& call) {
   absl::StatusOr<Session> session = Session::Open({.endpoints = endpoints});
   if (!session.ok()) Die(session.status().ToString());
   std::vector<Handle> files;
+  std::vector<std::string> paths;
   for (int i = 0; i < in_flight; ++i) {
-    absl::StatusOr<Handle> file = Handle::Open(*session, "/ls/local" + PathOf(i), {.create = Create::kIfMissing});
+    paths.push_back("/ls/local" + PathOf(i));
+    absl::StatusOr<Handle> file = Handle::Open(*session, paths.back(), {.create = Create::kIfMissing});
     if (!file.ok()) Die(file.status().ToString());
     files.push_back(*std::move(file));
   }
   const Time began = net_real::Now();
-  uint64_t calls = 0;  // this and the next: on the library's thread, until all are answered
+  std::atomic<uint64_t> calls = 0;
   std::atomic<int> under_way = in_flight;
-  const std::function<void(Handle&)> write = [&](Handle& file) {
-    file.WriteAsync(kContents).Then([&](const absl::StatusOr<uint64_t>& written) {
-      if (!written.ok()) Die(written.status().ToString());
+  const std::function<void(size_t)> next = [&](size_t lane) {
+    call(*session, files[lane], paths[lane]).Then([&, lane](const auto& result) {
+      if (!result.ok()) Die(result.status().ToString());
       ++calls;
-      if (net_real::Now() - began < length) return write(file);
+      if (net_real::Now() - began < length) return next(lane);
       --under_way;
       under_way.notify_one();
     });
   };
-  for (Handle& file : files) write(file);
+  for (size_t lane = 0; lane < files.size(); ++lane) next(lane);
   for (int left = under_way; left != 0; left = under_way) under_way.wait(left);
   return Rate(calls, began);
 }
@@ -96,20 +100,32 @@ double Median(std::vector<double> values) {
   return values[values.size() / 2];
 }
 
+// `first` and `second` measure with so many in flight. The last column is the second's share of the first.
+void PrintInTurns(int rounds, const std::function<double(int)>& first, const std::function<double(int)>& second) {
+  for (const int in_flight : {1, 256}) {
+    std::vector<double> firsts;
+    std::vector<double> seconds;
+    for (int turn = 0; turn < 2 * rounds; ++turn) {
+      const bool is_first = turn % 4 == 0 || turn % 4 == 3;  // neither is always the second
+      is_first ? firsts.push_back(first(in_flight)) : seconds.push_back(second(in_flight));
+    }
+    std::printf("%-10d %15.0f %15.0f %7.1f%%\n", in_flight, Median(firsts), Median(seconds),
+                100 * Median(seconds) / Median(firsts));
+  }
+}
+
 void Compare(int rounds, Duration length) {
   const char* const named = std::getenv("BRAMAH_ENDPOINTS");
   if (named == nullptr) Die("no cell is named; set BRAMAH_ENDPOINTS as 'bramah cell up' prints it");
   const std::vector<std::string> endpoints = absl::StrSplit(named, ',');
-  std::printf("%-10s %12s %12s %12s\n", "IN FLIGHT", "CORE/S", "LIBRARY/S", "COST");
-  for (const int in_flight : {1, 256}) {
-    std::vector<double> core;
-    std::vector<double> library;
-    for (int turn = 0; turn < 2 * rounds; ++turn) {
-      const bool by_core = turn % 4 == 0 || turn % 4 == 3;  // neither is always the second
-      by_core ? core.push_back(ByCore(endpoints, in_flight, length)) : library.push_back(ByLibrary(endpoints, in_flight, length));
-    }
-    std::printf("%-10d %12.0f %12.0f %11.1f%%\n", in_flight, Median(core), Median(library), 100 * (1 - Median(library) / Median(core)));
-  }
+  const auto by = [&](auto call) { return [&, call](int in_flight) { return ByLibrary(endpoints, in_flight, length, call); }; };
+  std::printf("%-10s %15s %15s %8s\n", "IN FLIGHT", "CORE WRITES/S", "Handle::Write/S", "SHARE");
+  PrintInTurns(
+      rounds, [&](int in_flight) { return ByCore(endpoints, in_flight, length); },
+      by([](Session&, Handle& file, const std::string&) { return file.WriteAsync(kContents); }));
+  std::printf("%-10s %15s %15s %8s\n", "IN FLIGHT", "Handle::Read/S", "Session::Read/S", "SHARE");
+  PrintInTurns(rounds, by([](Session&, Handle& file, const std::string&) { return file.ReadAsync(); }),
+               by([](Session& session, Handle&, const std::string& path) { return session.ReadAsync(path); }));
 }
 
 }  // namespace
