@@ -2,10 +2,11 @@
 
 #include <google/protobuf/util/json_util.h>
 
-#include <set>
+#include <utility>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 
 namespace gikv {
 
@@ -31,42 +32,21 @@ template Ring FromFile(const std::string&);
 template View FromFile(const std::string&);
 
 void CellMap::Follow() {
-  using Directories = const absl::StatusOr<std::vector<bramah::Entry>>&;
-  using File = const absl::StatusOr<bramah::File>&;
-  workers_.clear();
-  subscriptions_.clear();
-  subscriptions_.push_back(process_.session().Follow(kRoot + "/Ring", process_.Following<File>([this](File file) {
+  ring_file_ = process_.keeper().Follow(kRoot + "/Ring", [this](const absl::StatusOr<bramah::File>& file) {
+    if (!file.ok() && !absl::IsNotFound(file.status())) return;
     ring_ = file.ok() ? FromFile<Ring>(file->contents) : Ring();
     ring_generation_ = file.ok() ? file->generation : 0;
     placement_ = Placement(ring_);
-  })));
-  subscriptions_.push_back(process_.session().FollowDirectory(
-      kRoot + "/Worker", process_.Following<Directories>([this](Directories directories) { FollowWorkers(directories); })));
-}
-
-void CellMap::FollowWorkers(const absl::StatusOr<std::vector<bramah::Entry>>& directories) {
-  if (!directories.ok()) return;
-  std::set<int> there;
-  for (const bramah::Entry& entry : *directories) {
+  });
+  tree_.emplace(process_.keeper(), kRoot + "/Worker", [this](const std::string& name, const auto& node) {
+    const std::pair<std::string, std::string> parts = absl::StrSplit(name, absl::MaxSplits('/', 1));
     int worker = 0;
-    if (!absl::SimpleAtoi(entry.name, &worker)) continue;
-    there.insert(worker);
-    if (!workers_.contains(worker)) FollowWorker(worker);
-  }
-  std::erase_if(workers_, [&](const auto& known) { return !there.contains(known.first); });
-}
-
-void CellMap::FollowWorker(int worker) {
-  using File = const absl::StatusOr<bramah::File>&;
-  const auto follow = [&](const std::string& name, const std::function<void(Worker&, File)>& tell) {
-    const std::string path = absl::StrCat(DirectoryOf(worker), "/", name);
-    workers_[worker].subscriptions.push_back(process_.session().Follow(path, process_.Following<File>([this, worker, tell](File file) {
-      const auto known = workers_.find(worker);
-      if (known != workers_.end()) tell(known->second, file);
-    })));
-  };
-  follow("ViewServer", [](Worker& known, File file) { known.view_server = file.ok(); });
-  follow("Primary", [](Worker& known, File file) { known.view = file.ok() ? FromFile<View>(file->contents) : View(); });
+    if (!absl::SimpleAtoi(parts.first, &worker)) return;
+    if (parts.second.empty() && !node.has_value()) return static_cast<void>(workers_.erase(worker));
+    Worker& known = workers_[worker];
+    if (parts.second == "ViewServer") known.view_server = node.has_value();
+    if (parts.second == "Primary") known.view = node.has_value() ? FromFile<View>(node->contents) : View();
+  });
 }
 
 std::vector<int> CellMap::workers() const {

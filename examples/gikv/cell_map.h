@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "bramah/client.h"
+#include "bramah/tree_cache.h"
 #include "placement.h"
 #include "process.h"
 
@@ -25,7 +25,7 @@ What FromFile(const std::string& contents);
 class CellMap {
  public:
   explicit CellMap(Process& process) : process_(process) {}
-  // From now on by the present session of the process.
+  // From now on, through all sessions of the process.
   void Follow();
 
   const Ring& ring() const { return ring_; }
@@ -43,17 +43,15 @@ class CellMap {
   struct Worker {
     View view;
     bool view_server = false;
-    std::vector<bramah::Subscription> subscriptions;
   };
-  void FollowWorkers(const absl::StatusOr<std::vector<bramah::Entry>>& directories);
-  void FollowWorker(int worker);
 
   Process& process_;
   Ring ring_;
   uint64_t ring_generation_ = 0;
   Placement placement_;
   std::map<int, Worker> workers_;
-  std::vector<bramah::Subscription> subscriptions_;
+  std::optional<bramah::Subscription> ring_file_;
+  std::optional<bramah::TreeCache> tree_;
 };
 
 }  // namespace gikv

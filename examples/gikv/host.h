@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "absl/time/time.h"
@@ -18,6 +19,8 @@ class Host {
   // Where others reach this process.
   virtual std::string address() const = 0;
   virtual int pid() const = 0;
+  // Of its sessions: for so long a dead process keeps its role. None: the cell's.
+  virtual std::optional<absl::Duration> lease() const { return std::nullopt; }
   virtual absl::Duration Now() const = 0;  // since some start
   virtual uint64_t Random() = 0;
   virtual void After(absl::Duration wait, std::function<void()> work) = 0;

@@ -57,6 +57,12 @@ void Machine::EndWith(int lifeline) {
 std::string Machine::address() const { return absl::StrCat("127.0.0.1:", socket_.local_endpoint().port()); }
 int Machine::pid() const { return getpid(); }
 
+std::optional<absl::Duration> Machine::lease() const {
+  const char* const text = std::getenv(kLeaseVariable);
+  absl::Duration lease;
+  return text != nullptr && absl::ParseDuration(text, &lease) ? std::optional(lease) : std::nullopt;
+}
+
 absl::Duration Machine::Now() const { return absl::FromChrono(std::chrono::steady_clock::now().time_since_epoch()); }
 
 void Machine::After(absl::Duration wait, std::function<void()> work) {

@@ -16,6 +16,9 @@
 
 namespace gikv {
 
+// The variable by which --lease reaches the processes that are started.
+inline constexpr const char* kLeaseVariable = "GIKV_LEASE";
+
 // Starts another process of this program, which ends with the prompt that all of them come from. Returns its pid; 0: it did not
 // start.
 pid_t StartProgram(const std::vector<std::string>& arguments, int lifeline);
@@ -33,6 +36,7 @@ class Machine : public Host {
 
   std::string address() const override;
   int pid() const override;
+  std::optional<absl::Duration> lease() const override;
   absl::Duration Now() const override;
   uint64_t Random() override { return random_(); }
   void After(absl::Duration wait, std::function<void()> work) override;

@@ -55,6 +55,16 @@ void Converse() {
 int main(int argc, char** argv) {
   CLI::App app("A key-value store coordinated by Bramah. Without a subcommand, opens a prompt that starts the processes.");
   int worker = 0;
+  const auto is_lease = [](const std::string& text) -> std::string {
+    absl::Duration lease;
+    const bool possible = absl::ParseDuration(text, &lease) && lease >= absl::Seconds(2) && lease <= absl::Minutes(1);
+    return possible ? "" : "'" + text + "' is no lease; write a duration from 2s to 60s";
+  };
+  app.add_option("--lease", "Time until a dead process is replaced, 2s to 60s (default: the cell's lease)")
+      ->check(is_lease)
+      ->each([](const std::string& text) { setenv(gikv::kLeaseVariable, text.c_str(), 1); })
+      ->envname(gikv::kLeaseVariable)
+      ->type_name("DURATION");
   app.add_subcommand("master", "Run a master, which routes requests")->callback([] { Run<gikv::Master>(); });
   app.add_subcommand("view-server", "Run a worker's supervisor, which starts its stores")->callback([] {
     Run<gikv::ViewServer>();

@@ -12,48 +12,24 @@ constexpr int kLooksBetweenPolls = 10;  // two seconds, for what is work for the
 
 }  // namespace
 
-void Master::Opened() {
-  process_.reset();
-  slave_.reset();
-  master_.reset();
-  competes_ = changes_ = false;
-  map_.Follow();
-  Join("Process", &Master::process_);
-  Join("Slave", &Master::slave_);
-}
-
 // ---------------------------------------------------------------------------------------------------------------- master or slave
 
-void Master::Join(const std::string& group, std::optional<bramah::Handle> Master::*member) {
-  Then(bramah::JoinAsync(session(), kRoot + "/Master/" + group, name(), Card()), [=, this](absl::StatusOr<bramah::Handle> joined) {
-    if (!joined.ok()) return Later([=, this] { Join(group, member); });
-    this->*member = *std::move(joined);
-  });
-}
-
-void Master::Compete() {
-  competes_ = true;
-  const bramah::LockOptions for_ever{.timeout = absl::InfiniteDuration()};
-  Then(bramah::LeadAsync(session(), kRoot + "/Master/Master", Card(), for_ever), [this](absl::StatusOr<bramah::Lock> lock) {
-    competes_ = false;
-    if (!lock.ok()) return;
-    master_ = *std::move(lock);
-    host().Tell("is the master");
-  });
+void Master::Named() {
+  map_.Follow();
+  process_ = keeper().Join(kRoot + "/Master/Process", name(), Card());
+  slave_ = keeper().Join(kRoot + "/Master/Slave", name(), Card());
+  const auto elected = [this](const bramah::Leadership& lock) {
+    master_ = lock.ok();
+    ForgetWhoHasSettled();
+    if (master_) host().Tell("is the master");
+    if (master_) slave_.reset();
+    if (!master_ && !slave_.has_value()) slave_ = keeper().Join(kRoot + "/Master/Slave", name(), Card());
+  };
+  candidate_ = keeper().Lead(kRoot + "/Master/Master", Card(), elected, {.parents = true});
 }
 
 void Master::Look() {
-  if (session().state() == bramah::SessionState::kActive && master_.has_value() && !master_->held()) {
-    master_.reset();
-    ForgetWhoHasSettled();
-  }
-  if (!master_.has_value()) return competes_ ? void() : Compete();
-  if (slave_.has_value()) {
-    Then(slave_->RemoveAsync(), [this](const absl::Status& removed) {
-      if (removed.ok() || absl::IsNotFound(removed)) slave_.reset();
-    });
-  }
-  if (changes_) return;
+  if (!master_ || changes_) return;
   const bool polls = ++looks_ % kLooksBetweenPolls == 0;
   std::vector<int> wanted = Present();
   if (wanted.empty()) {
@@ -181,7 +157,7 @@ void Master::Remove(int worker, const std::shared_ptr<bramah::Lock>& primary) {
     Then(bramah::RemoveTreeAsync(session(), DirectoryOf(worker)), [this, primary](const absl::StatusOr<uint64_t>& removed) {
       changes_ = false;
       // A removal without an answer may yet happen, but not after the end of its session.
-      if (absl::IsDeadlineExceeded(removed.status()) || absl::IsUnavailable(removed.status())) Open();
+      if (absl::IsDeadlineExceeded(removed.status()) || absl::IsUnavailable(removed.status())) Renew();
     });
   });
 }

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "bramah/client.h"
-#include "bramah/handle.h"
 #include "cell_map.h"
 #include "process.h"
 
@@ -22,14 +21,12 @@ class Master : public Process {
   const CellMap& map() const { return map_; }
 
  protected:
-  void Opened() override;
+  void Named() override;
+  void Opened() override { changes_ = false; }
   void Asked(const Message& question) override;
   void Look() override;
 
  private:
-  // Is listed in the directory of that name as long as the session lasts.
-  void Join(const std::string& group, std::optional<bramah::Handle> Master::*member);
-  void Compete();
   std::vector<int> Present() const;
   std::vector<int> Survivors() const;
   void AskWhoHasAPrimary();
@@ -41,10 +38,10 @@ class Master : public Process {
   void Remove(int worker, const std::shared_ptr<bramah::Lock>& primary);
 
   CellMap map_{*this};
-  std::optional<bramah::Handle> process_;  // where users find it
-  std::optional<bramah::Handle> slave_;    // as long as it is no master
-  std::optional<bramah::Lock> master_;
-  bool competes_ = false;
+  std::optional<bramah::Subscription> process_;  // where users find it
+  std::optional<bramah::Subscription> slave_;    // as long as it is no master
+  std::optional<bramah::Subscription> candidate_;
+  bool master_ = false;
   bool changes_ = false;          // the ring
   std::vector<int> wanted_;       // workers, as of the last look
   uint64_t asked_ring_ = 0;       // who of this ring has settled?

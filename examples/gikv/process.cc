@@ -1,9 +1,7 @@
 #include "process.h"
 
-#include <array>
-
 #include "absl/strings/str_cat.h"
-#include "bramah/handle.h"
+#include "bramah/recipes.h"
 
 namespace gikv {
 namespace {
@@ -13,45 +11,44 @@ constexpr absl::Duration kTick = absl::Milliseconds(200);
 }  // namespace
 
 void Process::Start() {
-  Open();
+  const auto here = [host = &host_](std::function<void()> work) { host->Post(std::move(work)); };
+  absl::StatusOr<bramah::SessionKeeper> keeper =
+      bramah::SessionKeeper::Start({.cache = true, .lease = host_.lease(), .executor = here});
+  if (!keeper.ok()) return After(absl::Seconds(1), [this] { Start(); });
+  keeper_ = *std::move(keeper);
+  sessions_followed_ = keeper_->FollowSession([this](const std::shared_ptr<bramah::Session>& session) {
+    session_ = session;
+    ++sessions_;
+    name_.empty() ? TakeName() : Opened();
+  });
   Tick();
 }
 
-void Process::Open() {
-  session_.reset();  // a process has one at a time
+void Process::Renew() {
+  session_ = nullptr;
   ++sessions_;
-  Then(bramah::Session::OpenAsync({.cache = true}), [this](absl::StatusOr<bramah::Session> session) {
-    if (!session.ok()) return Later([this] { Open(); });
-    session_ = *std::move(session);
-    name_.empty() ? TakeName() : Opened();
-  });
+  keeper_->Renew();
 }
 
+// The first process of all finds no directories. Who finds the second one finds the first too.
 void Process::TakeName() {
   Then(session_->AddAsync(kRoot + "/Count/Processes", 1), [this](const absl::StatusOr<int64_t>& number) {
-    if (absl::IsNotFound(number.status())) return MakeDirectories(0);
-    if (!number.ok()) return Later([this] { Open(); });
-    name_ = absl::StrCat(host_.address(), "#", *number);
-    Opened();
-  });
-}
-
-// The first process of all finds nothing. Others may be making the same at the same time, and any of them may die: who finds the
-// last of these directories, which all look for first, finds the others too.
-void Process::MakeDirectories(size_t next) {
-  static const std::array<const char*, 6> kNames = {"", "/Master", "/Master/Process", "/Master/Slave", "/Worker", "/Count"};
-  if (next == kNames.size()) return TakeName();
-  const bramah::OpenOptions directory{.create = bramah::Create::kIfMissing, .directory = true};
-  Then(bramah::Handle::OpenAsync(*session_, kRoot + kNames.at(next), directory),
-       [this, next](const absl::StatusOr<bramah::Handle>& made) {
-    made.ok() ? MakeDirectories(next + 1) : Later([this] { Open(); });
+    if (number.ok()) {
+      name_ = absl::StrCat(host_.address(), "#", *number);
+      Named();
+      return Opened();
+    }
+    if (!absl::IsNotFound(number.status())) return Later([this] { TakeName(); });
+    Then(bramah::MakeDirectoriesAsync(*session_, kRoot + "/Worker"), [this](const absl::Status& made) {
+      if (!made.ok()) return Later([this] { TakeName(); });
+      Then(bramah::MakeDirectoriesAsync(*session_, kRoot + "/Count"), [this](const absl::Status&) { TakeName(); });
+    });
   });
 }
 
 std::string Process::Card() const { return absl::StrCat(name_, " ", host_.pid()); }
 
 void Process::Tick() {
-  if (session_.has_value() && session_->state() == bramah::SessionState::kEnded) Open();
   if (connected()) Look();
   for (auto& [id, question] : questions_) {
     if (question.next <= host_.Now()) Repeat(question);

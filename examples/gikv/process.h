@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-#include "bramah/client.h"
+#include "bramah/session_keeper.h"
 #include "gikv.pb.h"
 #include "host.h"
 
@@ -25,7 +25,6 @@ class Process {
   Process(const Process&) = delete;
   virtual ~Process() = default;
 
-  // Opens a session, and another one whenever it has ended.
   void Start();
   // Bytes have come from another process.
   void Hear(const std::string& bytes);
@@ -36,8 +35,10 @@ class Process {
   // What it writes into its files in the cell: "address#number pid".
   std::string Card() const;
   // Whether there is a session now. REQUIRES for the next one: there is.
-  bool connected() const { return !name_.empty() && session_.has_value(); }
+  bool connected() const { return !name_.empty() && session_ != nullptr && session_->state() != bramah::SessionState::kEnded; }
   bramah::Session& session() { return *session_; }
+  // For what goes on in every session. Its callbacks run on this process's thread.
+  bramah::SessionKeeper& keeper() { return *keeper_; }
   Host& host() { return host_; }
 
   using Answered = std::function<void(const Message&)>;
@@ -51,35 +52,21 @@ class Process {
   void After(absl::Duration wait, std::function<void()> work);
   // In a second, unless the session has been replaced by then.
   void Later(std::function<void()> work);
-  // What the library makes of a call is heard here, on this process's thread, unless the session has been replaced meanwhile.
+  // What comes of a call is heard, unless the session has been replaced meanwhile.
   template <class T, class Work>
   void Then(bramah::Pending<T> pending, Work work) {
-    pending.Then(Here<typename bramah::Pending<T>::Result>(std::move(work)));
-  }
-  // The same of what it tells again and again.
-  template <class Result>
-  std::function<void(Result)> Here(std::function<void(Result)> work) {
-    return [this, host = &host_, alive = std::weak_ptr<char>(alive_), of = sessions_, work = std::move(work)](Result result) {
-      const auto kept = std::make_shared<std::decay_t<Result>>(std::move(result));
-      host->Post([this, alive, of, work, kept] {
-        if (!alive.expired() && of == sessions_) work(std::move(*kept));
-      });
-    };
-  }
-  // The same of what is followed in the cell. Who cannot follow it any more begins anew, with another session.
-  template <class Result>
-  std::function<void(Result)> Following(std::function<void(Result)> work) {
-    return Here<Result>([this, work = std::move(work)](Result found) {
-      const bool ended = !found.ok() && !absl::IsNotFound(found.status());
-      ended ? Later([this] { Open(); }) : work(found);
+    pending.Then([this, alive = std::weak_ptr<char>(alive_), of = sessions_, work = std::move(work)](auto&& result) {
+      if (!alive.expired() && of == sessions_) work(std::forward<decltype(result)>(result));
     });
   }
 
  protected:
-  // Ends the session, if there is one, and with it what this process has in the cell, and opens another one.
-  void Open();
+  // Ends the session, and with it what this process has in the cell, and opens another one.
+  void Renew();
+  // Once, when it has its name.
+  virtual void Named() {}
   // There is a new session: what came of the former one is lost, and its answers are not heard any more.
-  virtual void Opened() = 0;
+  virtual void Opened() {}
   virtual void Asked(const Message& question) = 0;
   // Five times a second.
   virtual void Look() {}
@@ -93,13 +80,14 @@ class Process {
   };
 
   void TakeName();
-  void MakeDirectories(size_t next);
   void Tick();
   void Repeat(Question& question);
 
   Host& host_;
   std::string name_;
-  std::optional<bramah::Session> session_;
+  std::optional<bramah::SessionKeeper> keeper_;
+  std::optional<bramah::Subscription> sessions_followed_;
+  std::shared_ptr<bramah::Session> session_;
   uint64_t sessions_ = 0;  // how many there were
   std::map<uint64_t, Question> questions_;
   uint64_t next_question_ = 1;

@@ -18,9 +18,9 @@ constexpr int kLooksInVain = 25;  // five seconds
 // What is kept is kept, whatever becomes of the session.
 void Store::Opened() {
   member_.reset();
+  backups_.reset();
   competes_ = removed_ = false;
   StepDown();
-  map_.Follow();
   Join();
 }
 
@@ -34,8 +34,8 @@ void Store::Join() {
 }
 
 void Store::FollowBackups() {
-  using Entries = const absl::StatusOr<std::vector<bramah::Entry>>&;
-  const auto meet = [this](Entries entries) {
+  const auto meet = [this](const absl::StatusOr<std::vector<bramah::Entry>>& entries) {
+    if (!entries.ok() && !absl::IsNotFound(entries.status())) return;
     std::set<std::string> names;
     if (entries.ok()) {
       for (const bramah::Entry& entry : *entries) names.insert(entry.name);
@@ -45,7 +45,7 @@ void Store::FollowBackups() {
     member_.reset();
     removed_ = true;
   };
-  backups_ = session().FollowDirectory(FileOf("Backup"), Following<Entries>(meet));
+  backups_ = keeper().FollowDirectory(FileOf("Backup"), meet);
 }
 
 void Store::Look() {
@@ -108,12 +108,11 @@ void Store::StepDown() {
 // ---------------------------------------------------------------------------------------------------------------- the ring
 
 void Store::OpenRing() {
-  using Happening = const bramah::Happening&;
   const bramah::OpenOptions options{
       .create = bramah::Create::kIfMissing,
       // A new master of the cell may not know any more whom it told.
       .events = bramah::kLockRequested | bramah::kMasterChanged | bramah::kEventsLost,
-      .on_event = Here<Happening>([this](Happening) { ring_wanted_ = true; }),
+      .on_event = [this](bramah::Event) { ring_wanted_ = true; },
   };
   Then(bramah::Handle::OpenAsync(session(), kRoot + "/Ring", options), [this, turn = turn_](absl::StatusOr<bramah::Handle> file) {
     if (turn != turn_) return;

@@ -23,6 +23,7 @@ class Store : public Process {
   Store(Host& host, int worker) : Process(host), worker_(worker) {}
 
  protected:
+  void Named() override { map_.Follow(); }
   void Opened() override;
   void Asked(const Message& question) override;
   void Look() override;

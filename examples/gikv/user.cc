@@ -5,14 +5,12 @@
 
 namespace gikv {
 
-void User::Opened() {
-  using Entries = const absl::StatusOr<std::vector<bramah::Entry>>&;
-  const auto learn = [this](Entries entries) {
+void User::Named() {
+  subscription_ = keeper().FollowDirectory(kRoot + "/Master/Process", [this](const auto& entries) {
     guides_.clear();
     if (!entries.ok()) return;
     for (const bramah::Entry& entry : *entries) guides_.push_back(entry.name);
-  };
-  subscription_ = session().FollowDirectory(kRoot + "/Master/Process", Following<Entries>(learn));
+  });
 }
 
 void User::Get(const std::string& key, absl::Duration patience, const Told& told) {

@@ -29,7 +29,7 @@ class User : public Process {
   const std::vector<std::string>& guides() const { return guides_; }
 
  protected:
-  void Opened() override;
+  void Named() override;
   void Asked(const Message&) override {}
 
  private:

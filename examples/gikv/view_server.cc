@@ -19,7 +19,7 @@ constexpr int kSecondsWithoutPrimary = 10;  // stores that lost their sessions a
 
 // After a session was lost it goes on with the same worker, unless that was given up meanwhile.
 void ViewServer::Opened() {
-  view_.reset();
+  serves_ = false;
   if (worker_ == 0) return Begin();
   Then(session().GetStatAsync(DirectoryOf(worker_)),
        [this](const absl::StatusOr<bramah::Stat>& stat) { absl::IsNotFound(stat.status()) ? Begin() : Join(); });
@@ -28,7 +28,7 @@ void ViewServer::Opened() {
 // Each worker has a number of its own, for ever: who comes later has none of its records.
 void ViewServer::Begin() {
   Then(session().AddAsync(kRoot + "/Count/Workers", 1), [this](const absl::StatusOr<int64_t>& number) {
-    if (!number.ok()) return Later([this] { Open(); });
+    if (!number.ok()) return Later([this] { Begin(); });
     worker_ = static_cast<int>(*number);
     Join();
   });
@@ -36,31 +36,24 @@ void ViewServer::Begin() {
 
 void ViewServer::Join() {
   Then(bramah::JoinAsync(session(), DirectoryOf(worker_), "ViewServer", Card()), [this](const absl::StatusOr<bramah::Handle>& file) {
-    if (!file.ok()) return Later([this] { Join(); });  // a former session may have it
+    if (!file.ok()) return Later([this] { Join(); });
     host().Tell(absl::StrCat("is the view server of worker ", worker_));
-    OpenView();
-  });
-}
-
-void ViewServer::OpenView() {
-  const bramah::OpenOptions options{.create = bramah::Create::kIfMissing};
-  Then(bramah::Handle::OpenAsync(session(), DirectoryOf(worker_) + "/Primary", options), [this](absl::StatusOr<bramah::Handle> file) {
-    if (absl::IsNotFound(file.status())) return Open();  // the master has cleaned up after the worker meanwhile
-    if (!file.ok()) return Later([this] { OpenView(); });
-    view_ = *std::move(file);
+    serves_ = true;
     looks_without_primary_ = 0;
   });
 }
 
 void ViewServer::Look() {
-  if (!view_.has_value() || ++looks_ % kLooksBetween != 0) return;
+  if (!serves_ || ++looks_ % kLooksBetween != 0) return;
   host().KeepRunning(worker_);
   Watch();
 }
 
 void ViewServer::Watch() {
-  Then(view_->GetStatAsync(), [this](const absl::StatusOr<bramah::Stat>& stat) {
-    if (absl::IsAborted(stat.status())) return Open();  // the file is gone: with the next session it sees what there is
+  Then(session().GetStatAsync(DirectoryOf(worker_) + "/ViewServer"), [this](const absl::StatusOr<bramah::Stat>& own) {
+    if (absl::IsNotFound(own.status())) Renew();  // the master has cleaned up after the worker meanwhile
+  });
+  Then(session().GetStatAsync(DirectoryOf(worker_) + "/Primary"), [this](const absl::StatusOr<bramah::Stat>& stat) {
     if (!stat.ok()) return;
     looks_without_primary_ = stat->lock_holders > 0 ? 0 : looks_without_primary_ + 1;
     if (looks_without_primary_ > kSecondsWithoutPrimary) LookForHeirs();
@@ -69,7 +62,7 @@ void ViewServer::Watch() {
 
 // If all who had the records are dead, nobody can be the primary any more. Then the worker is given up, and another one begun.
 void ViewServer::LookForHeirs() {
-  Then(view_->ReadAsync(), [this](const absl::StatusOr<bramah::File>& file) {
+  Then(session().ReadAsync(DirectoryOf(worker_) + "/Primary"), [this](const absl::StatusOr<bramah::File>& file) {
     if (!file.ok()) return;
     const View view = FromFile<View>(file->contents);
     if (view.members().empty()) return;  // it has no records yet: anybody can
@@ -80,7 +73,7 @@ void ViewServer::LookForHeirs() {
         if (std::count(view.members().begin(), view.members().end(), store.name) > 0) return;
       }
       worker_ = 0;
-      Open();
+      Renew();
     });
   });
 }

@@ -3,9 +3,6 @@
 #ifndef GIKV_VIEW_SERVER_H_
 #define GIKV_VIEW_SERVER_H_
 
-#include <optional>
-
-#include "bramah/handle.h"
 #include "process.h"
 
 namespace gikv {
@@ -22,13 +19,11 @@ class ViewServer : public Process {
  private:
   void Begin();
   void Join();
-  void OpenView();
   void Watch();
   void LookForHeirs();
 
   int worker_ = 0;  // 0: it has none yet
-  // The file of which the primary has the lock, since the worker is known. Opening it each time would be work for the whole cell.
-  std::optional<bramah::Handle> view_;
+  bool serves_ = false;  // it has joined that worker in this session
   int looks_ = 0;
   int looks_without_primary_ = 0;
 };
