@@ -238,7 +238,7 @@ TEST_F(CellTest, LockSurvivesTheDeathOfTheMaster) {
   ASSERT_EQ(kill(MasterProcess(), SIGKILL), 0);
   ASSERT_TRUE(WaitFor([&] { return Status()["phase"] == "serving" && Status()["epoch"] > before["epoch"]; }));
   EXPECT_EQ(Run({"lock", "--try", "/ls/local/l", "--", "true"}).code, 75);
-  EXPECT_EQ(Run({"lock", "--timeout", "200ms", "/ls/local/l", "--", "true"}).code, 75);
+  EXPECT_EQ(Run({"lock", "--timeout", "3s", "/ls/local/l", "--", "true"}).code, 75);
   EXPECT_TRUE(holder->process().running());
   EXPECT_EQ(waiter->out(), "");
 
@@ -519,7 +519,7 @@ TEST_F(CellTest, OneOfTwoCandidatesIsElectedAndTheOtherTakesOver) {
   EXPECT_EQ(first->Wait().code, 0);
   ASSERT_TRUE(WaitFor([&] { return CountLines(second->out(), "elected two generation ") == 1; }));
   EXPECT_EQ(Run({"cat", "/ls/local/primary"}).out, "two");
-  const Finished third = Run({"elect", "/ls/local/primary", "--value", "three", "--timeout", "300ms"});
+  const Finished third = Run({"elect", "/ls/local/primary", "--value", "three", "--timeout", "3s"});
   EXPECT_EQ(third.code, 75);
   second->process().Signal(SIGINT);
   EXPECT_EQ(second->Wait().code, 0);
