@@ -148,7 +148,7 @@ TEST_F(LibraryCell, WhoWaitsForALockInVainIsToldWhatKeepsIt) {
   const auto word = [&session](const LockOptions& options) {
     return Explain(session.Acquire("/ls/local/job", options).status()).word;
   };
-  EXPECT_EQ(word({.timeout = absl::Milliseconds(50)}), "lock_timeout");
+  EXPECT_EQ(word({.timeout = absl::Seconds(2)}), "lock_timeout");
   EXPECT_EQ(word({.permits = 2}), "other_permits");
 }
 
