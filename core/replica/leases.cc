@@ -10,11 +10,6 @@ void Leases::Configure(Duration lease, Duration margin, uint32_t items) {
   margin_ = std::min(margin, lease / 2);
 }
 
-void Leases::TakeOver(Time now, const std::vector<SessionId>& sessions) {
-  Clear();
-  for (const SessionId session : sessions) Open(now, session);
-}
-
 void Leases::Clear() {
   leases_.clear();
   due_.clear();

@@ -79,8 +79,6 @@ class Leases {
   Duration LengthOf(const Lease& lease) const { return lease.chosen != 0 ? lease.chosen : lease_; }
   Duration MarginOf(Duration chosen) const { return chosen != 0 ? std::min(margin_, chosen - chosen / 8) : margin_; }
 
-  // Of sessions that have the cell's lease.
-  void TakeOver(Time now, const std::vector<SessionId>& sessions);
   void Clear();
   // `chosen`: as in Lease.
   void Open(Time now, SessionId session, Duration chosen = 0);

@@ -123,7 +123,8 @@ TEST_F(LeasesTest, AClosingSessionIsNeverExtended) {
 TEST_F(LeasesTest, AnotherLengthIsGrantedToEverySessionInItsTurn) {
   for (const Duration length : {60 * kSecond, 13 * kSecond}) {
     std::vector<Time> due;
-    leases_.TakeOver(0, {SessionId(1), SessionId(2), SessionId(3)});
+    leases_.Clear();
+    for (uint64_t id = 1; id <= 3; ++id) leases_.Open(0, SessionId(id));
     for (uint64_t id = 1; id <= 3; ++id) {
       const Time now = static_cast<Time>(id) * kSecond;
       leases_.Receive(now, SessionId(id), Ask(1));
@@ -145,7 +146,7 @@ TEST_F(LeasesTest, AnotherLengthIsGrantedToEverySessionInItsTurn) {
 // A new master gives everybody the longest lease there may be, and tells of a shorter one: the client trusts in that.
 TEST_F(LeasesTest, AKeepAliveIsAnsweredBeforeWhatTheClientWasToldEnds) {
   leases_.SetLength(60 * kSecond);
-  leases_.TakeOver(0, {session_});
+  leases_.Open(0, session_);
   leases_.SetLength(12 * kSecond);
   leases_.Receive(kSecond, session_, Ask(1));
   leases_.Answered(session_, 13 * kSecond);
@@ -172,8 +173,9 @@ TEST_F(LeasesTest, NothingIsDueForAKeepAliveThatWaitsForAProof) {
 }
 
 // [C-64, L3]
-TEST_F(LeasesTest, TakeOverGivesEverySessionAWholeLease) {
-  leases_.TakeOver(100, {SessionId(1), SessionId(2)});
+TEST_F(LeasesTest, EverySessionBeginsWithAWholeLease) {
+  leases_.Open(100, SessionId(1));
+  leases_.Open(100, SessionId(2));
   EXPECT_EQ(leases_.Find(SessionId(1))->expires, 100 + kLease);
   EXPECT_EQ(leases_.Find(SessionId(2))->expires, 100 + kLease);
   leases_.End(SessionId(1));
@@ -182,7 +184,7 @@ TEST_F(LeasesTest, TakeOverGivesEverySessionAWholeLease) {
 }
 
 TEST_F(LeasesTest, TheFirstKeepAliveOfAMastershipIsAnsweredAtOnce) {
-  leases_.TakeOver(100, {session_});
+  leases_.Open(100, session_);
   leases_.Receive(200, session_, Ask(9));
   EXPECT_EQ(leases_.Due(200).size(), 1u);
   leases_.Answered(session_);

@@ -258,21 +258,21 @@ void Master::RefuseHeld(MasterContext& m, SessionId session, v1::Code code) {
   leases_.Answered(session);
 }
 
-// On this replica's clock; kNever if none is pending, or a command that ends what has passed is under way.
-Time Master::LockDelaysDue(const MasterContext& m) const {
+// On this replica's clock; kNever if no entry is needed, or one is under way.
+Time Master::TimeEntryDue(const MasterContext& m) const {
   if (phase_ != Phase::kServing) return kNever;
   Time end = m.cell.next_delay_end();
   // A failover loses the cluster time since the last entry [L6], which would make the locks of a quiet cell look young.
   constexpr Duration kStampPeriod = 10 * kSecond;
   if (m.cell.locked_count() > 0 && (m.cell.features() & v1::FEATURE_LOCKS) != 0)
     end = std::min(end, m.cell.time() + kStampPeriod);
-  return end == kNever || expiring_delays_ ? kNever : m.raft.WhenClusterTime(end);
+  return end == kNever || recording_time_ ? kNever : m.raft.WhenClusterTime(end);
 }
 
-// The entry says the time, so all replicas end the same delays by it [D-30].
-void Master::ExpireLockDelays(MasterContext& m) {
-  if (m.ctx.now < LockDelaysDue(m)) return;
-  expiring_delays_ = true;
+// The entry says the time, so all replicas end the same lock-delays by it [D-30].
+void Master::RecordTime(MasterContext& m) {
+  if (m.ctx.now < TimeEntryDue(m)) return;
+  recording_time_ = true;
   v1::Command command;
   command.set_kind(v1::EXPIRE_LOCK_DELAYS);
   WriteOwn(m, std::move(command));
@@ -282,7 +282,7 @@ void Master::OnTimer(MasterContext& m) {
   armed_at_ = kNever;
   if (!taken_over_) return;
   PassCaches(m);
-  ExpireLockDelays(m);
+  RecordTime(m);
   for (const SessionId session : leases_.Due(m.ctx.now)) {
     Lease* lease = leases_.Find(session);
     if (m.ctx.now > lease->expires) ExpireLapsed(m, session);
@@ -508,7 +508,7 @@ void Master::Settle(MasterContext& m) {
   for (const Waiting& waiting : waiting_.TakeProven(m.raft.ConfirmedRound(), m.applied)) AnswerProven(m, waiting, waiting.asked);
   const Time passing = awaited_.empty() ? kNever : awaited_.begin()->first + 1;
   const Time opening = phase_ == Phase::kRecovering && OpensAt(m) > m.ctx.now ? OpensAt(m) : kNever;
-  const Time due = std::min({leases_.NextDue(), LockDelaysDue(m), length_.FitAt(), passing, patient_until_, opening});
+  const Time due = std::min({leases_.NextDue(), TimeEntryDue(m), length_.FitAt(), passing, patient_until_, opening});
   // Moved only to an earlier instant: almost every step would move it a little later.
   if (due >= armed_at_) return;
   armed_at_ = due;

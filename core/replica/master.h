@@ -213,8 +213,9 @@ class Master {
   void Describe(const MasterContext& m, SessionId session, v1::SessionState& state);
   void ListLocks(const MasterContext& m, const v1::Command& question, v1::Outcome& outcome);
 
-  Time LockDelaysDue(const MasterContext& m) const;
-  void ExpireLockDelays(MasterContext& m);
+  // Entries that only record the cluster time: when a lock-delay has passed, and periodically while a lock is held.
+  Time TimeEntryDue(const MasterContext& m) const;
+  void RecordTime(MasterContext& m);
 
   const ServerConfig* config_;
   Phase phase_ = Phase::kNone;
@@ -241,7 +242,7 @@ class Master {
   absl::btree_map<std::pair<SessionId, RequestSeq>, LogIndex> in_flight_;  // a copy of these is not taken; 0: held
   PendingSessions creations_;
   ReadIndexQueue waiting_;
-  bool expiring_delays_ = false;  // an EXPIRE_LOCK_DELAYS command is under way
+  bool recording_time_ = false;  // an EXPIRE_LOCK_DELAYS command is under way
   uint64_t features_asked_ = 0;   // by SET_FEATURES in this mastership
   std::optional<ReplicaId> successor_asked_;
 };

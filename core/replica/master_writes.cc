@@ -240,7 +240,7 @@ void Master::RetryHeld(MasterContext& m) {
 bool Master::Settled(MasterContext& m, LogIndex index, const v1::Command& command, const cell::Applied& applied) {
   caches_.Allow(CoversOf(command));
   if (applied.outcome.code() != v1::RECHECK) {
-    if (command.kind() == v1::EXPIRE_LOCK_DELAYS) expiring_delays_ = false;
+    if (command.kind() == v1::EXPIRE_LOCK_DELAYS) recording_time_ = false;
     return false;
   }
   Held write;
