@@ -71,7 +71,11 @@ struct Checkers::State {
         stale(&reporter),
         history(c.clocks_within_rho),
         roles(c.replicas, {replica::Role::kFollower, false}),
-        session_of(c.clients) {}
+        session_of(c.clients) {
+    if (!c.has_operators) return;
+    history.MayBeFoundedWith("/acl");
+    history.MayBeFoundedWith("/acl/operators");
+  }
 
   void Applied(Time at, ReplicaId replica, const CoreEvent& event);
   // A change by the Batch that was applied just before: to who watches the state, the same as one that is alone.

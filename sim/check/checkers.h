@@ -34,6 +34,7 @@ struct CheckContext {
   bool clocks_within_rho = true;           // else the checkers that need the bound are off
   bool synced_late = false;                // replicas may confirm what is written and not synced
   bool judge_beliefs = false;              // lock.two_believers is on nevertheless
+  bool has_operators = false;              // the cell is founded with a list of operators
   bool paranoid = false;                   // full re-checks at role changes, crashes and every 64th event
   std::vector<std::string> ignored;        // checkers whose reports do not count
 };

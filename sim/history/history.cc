@@ -69,6 +69,14 @@ void Operation::SetContents(const Contents& contents) {
   number = contents.number;
 }
 
+void History::MayBeFoundedWith(const std::string& path) {
+  Operation creation;
+  creation.kind = Operation::kCreate;
+  creation.maybe = true;
+  creation.called = ++events_;
+  Add(path, creation);
+}
+
 void History::Called(uint32_t client, CallId call, const v1::Command& command, std::string_view path) {
   ++events_;
   Pending pending = Asked(client, command, path);
@@ -420,8 +428,7 @@ void History::Listed(Operation operation, const Pending& pending, const v1::Outc
     operation.ephemeral = child.ephemeral() || owned_.contains(path);  // a listing does not say who owns what
     operation.instance = child.instance();
     operation.generation = child.content_generation();
-    const bool founded = (child.instance() & ((uint64_t{1} << 48) - 1)) == 1;  // /acl of a cell with operators: no call made it
-    if (!founded) Add(path, operation);
+    Add(path, operation);
     listing.names.push_back(child.name());
   }
   std::sort(listing.names.begin(), listing.names.end());

@@ -71,6 +71,8 @@ class History {
   // `reads_count`: what was answered without an entry is current. If not, as when clocks lie, only entries bear witness.
   explicit History(bool reads_count = true) : reads_count_(reads_count), book_(reads_count) {}
 
+  // The founding of the cell, which is no call, may create this node. Call it before the first Called.
+  void MayBeFoundedWith(const std::string& path);
   void Called(uint32_t client, CallId call, const v1::Command& command, std::string_view path);
   // Returns what is wrong with an answer that does not fit its question, nothing if it may be right [history.reply].
   std::optional<std::string> Answered(uint32_t client, CallId call, const v1::Outcome& outcome);

@@ -57,6 +57,7 @@ CheckContext ContextOf(const v1::Plan& plan, const std::vector<LocalClock>& cloc
   context.clocks_within_rho = !plan.clocks_lie();
   context.synced_late = plan.knobs().durability() != v1::Knobs::ALWAYS && !plan.held_to_always();
   context.judge_beliefs = options.judge_beliefs;
+  context.has_operators = plan.operators() > 0;
   context.paranoid = options.paranoid;
   context.ignored = options.ignored;
   return context;
