@@ -2,9 +2,9 @@
 
 #include <cstddef>
 #include <new>
-#include <string_view>
 
 #include "bramah/internal/command_line/text.h"
+#include "core/storage/format.h"
 #include "net_real/base/input.h"
 
 namespace bramah::cli {
@@ -13,7 +13,6 @@ namespace {
 using net_real::Failure;
 
 constexpr size_t kBackupBytesMax = size_t{16} << 30;  // far more than a cell may hold
-constexpr std::string_view kBackupMagic = "BRAMAHSN";  // see core/storage/format.md
 
 }  // namespace
 
@@ -21,7 +20,7 @@ std::optional<Failure> ReadBackup(const std::string& path, backup::Backup& backu
   std::optional<std::string> problem;
   try {
     std::string bytes;
-    if (auto failure = net_real::ReadInputFile(path, kBackupBytesMax, &bytes, kBackupMagic)) return failure;
+    if (auto failure = net_real::ReadInputFile(path, kBackupBytesMax, &bytes, storage::kSnapshotMagic)) return failure;
     problem = backup::Read(bytes, backup);
   } catch (const std::bad_alloc&) {
     return Failure{net_real::kExitBadData, "too_large", Escaped(path) + " does not fit into memory",

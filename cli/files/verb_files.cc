@@ -1,14 +1,12 @@
 // ls, cat, put, create, rm, stat: one session, one or two calls.
 #include <unistd.h>
 
-#include <algorithm>
 #include <cstdio>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "absl/strings/str_split.h"
 #include "bramah/handle.h"
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
@@ -16,6 +14,7 @@
 #include "cli/client/library.h"
 #include "cli/files/verbs.h"
 #include "cli/process/loop.h"
+#include "core/lock/acl.h"
 #include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
 
@@ -96,15 +95,10 @@ int Cat(const Context& context, const FileArgs& args, const std::string& name, S
 
 constexpr char kOperatorsFile[] = "/acl/operators";
 
-bool ListNames(const std::string& list, const std::string& principal) {
-  const std::vector<std::string> words = absl::StrSplit(list, absl::ByAnyChar(" \t\r\n"));
-  return std::find(words.begin(), words.end(), principal) != words.end();
-}
-
 // After `name` was written or removed. A caller who is not on the list of operators cannot correct it.
 void WarnOfOperatorList(const Context& context, const std::string& name, const std::string& contents) {
   if (ParseGlobalName(name).value_or(GlobalName()).path != kOperatorsFile) return;
-  if (!ListNames(contents, context.principal)) {
+  if (!lock::Lists(contents, context.principal)) {
     Warn(context, "the list of operators does not name you, '" + Escaped(context.principal) + "'",
          "if that is a mistake, ask an operator, or see the section \"Operators\" of docs/certificates.md");
   } else if (contents.find(',') != std::string::npos) {

@@ -20,6 +20,9 @@
 
 namespace bramah::storage {
 
+// The first bytes of every snapshot file, and so of every backup.
+inline constexpr std::string_view kSnapshotMagic = "BRAMAHSN";
+
 inline constexpr uint32_t kFormatVersion = 2;     // of votes, segments and snapshots
 inline constexpr uint32_t kDirectoryVersion = 3;  // of the whole, told by the identity; a program that knows less refuses it
 inline constexpr size_t kOwnerBytes = 28;

@@ -12,8 +12,6 @@
 namespace bramah::storage {
 namespace {
 
-constexpr std::string_view kMagic = "BRAMAHSN";
-
 // A file whose state has not been looked at.
 struct Parts {
   Owner owner;
@@ -26,7 +24,7 @@ struct Parts {
 // Null if what stands before the state is damaged.
 std::optional<Parts> Split(std::string_view bytes) {
   ByteReader in(bytes);
-  if (in.Raw(kMagic.size()) != kMagic || in.U32() != kFormatVersion) return std::nullopt;
+  if (in.Raw(kSnapshotMagic.size()) != kSnapshotMagic || in.U32() != kFormatVersion) return std::nullopt;
   Parts parts;
   parts.owner.cell = in.U64();
   parts.owner.member = ReplicaId(in.U32());
@@ -58,7 +56,7 @@ std::optional<raft::Snapshot> Whole(Parts& parts) {
 Blob EncodeSnapshotHeader(const Owner& owner, const raft::SnapshotMeta& meta, uint64_t state_bytes, uint64_t state_checksum) {
   std::string bytes;
   ByteWriter out(&bytes);
-  out.Raw(kMagic);
+  out.Raw(kSnapshotMagic);
   out.U32(kFormatVersion);
   out.U64(owner.cell);
   out.U32(owner.member.value());

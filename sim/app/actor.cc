@@ -278,46 +278,6 @@ void Actor::BeginStale(uint32_t task) {
   command.set_stale(true);
 }
 
-// A watch lasts as long as its node and session; only a second one of the same path takes its place.
-void Actor::BeginWatch(uint32_t task) {
-  const std::string& path = OperationOf(tasks_[task]).path();
-  uint32_t flags = v1::OPEN_READ;
-  if (path != "/") flags |= v1::OPEN_MAY_CREATE;
-  if (path != "/" && OperationOf(tasks_[task]).through_watch()) flags |= v1::OPEN_WRITE;
-  OpenOwn(task, OperationOf(tasks_[task]).observe() ? uint32_t{v1::OPEN_OBSERVE} : flags);
-}
-
-// False if there is no handle that watches the path.
-bool Actor::UseWatch(uint32_t task) {
-  const auto watched = watched_.find(OperationOf(tasks_[task]).path());
-  if (watched == watched_.end()) return false;
-  tasks_[task].handle = watched->second;
-  Perform(task);
-  return true;
-}
-
-void Actor::OnWatchOpened(uint32_t task, HandleId handle) {
-  const std::string& path = OperationOf(tasks_[task]).path();
-  const HandleId before = std::exchange(watched_[path], handle);
-  if (before) Close(kNoTask, path, before);
-  EndTask(task);
-}
-
-// As an application would: look, or give up what is gone.
-void Actor::Notified(const CoreEvent& event) {
-  for (auto at = watched_.begin(); at != watched_.end(); ++at) {
-    const auto& [path, handle] = *at;
-    if (handle != event.handle || event.session != session_id_) continue;
-    if (event.kind == CoreEvent::kHandleInvalid) {
-      Close(kNoTask, path, handle);
-      watched_.erase(at);
-      return;
-    }
-    NewCall(kNoTask, path == "/" ? v1::READ_DIR : v1::GET_CONTENTS, path).set_handle(handle.value());
-    return;
-  }
-}
-
 // The kept handle if no other lock of this client uses it, else one of its own, so that clients also compete with themselves. A
 // file that this makes may go with the session, whoever has its lock by then.
 void Actor::BeginLock(uint32_t task) {
@@ -491,66 +451,6 @@ void Actor::OnPerformed(uint32_t id, const v1::Outcome& outcome) {
   const bool revoked = lock && outcome.code() == v1::CANCELLED && !task.gave_up;
   if (removed || revoked || HandleIsGone(outcome.code())) DropKept(operation.path(), task.handle);
   EndTask(id);
-}
-
-// Some forget that they hold the lock. In the same mode that changes nothing, in the other it is refused.
-bool Actor::AcquireAgain(uint32_t id) {
-  Task& task = tasks_[id];
-  const v1::Operation& operation = OperationOf(task);
-  if (!operation.again() || task.again) return false;
-  task.again = true;
-  task.stage = Stage::kAgain;
-  v1::Command& command = NewCall(id, v1::ACQUIRE, operation.path());
-  command.set_handle(task.handle.value());
-  command.set_mode(operation.shared() != (operation.at_ns() % 4 == 0) ? v1::SHARED : v1::EXCLUSIVE);
-  command.set_try_only(operation.kind() == v1::Operation::TRY_LOCK);
-  return true;
-}
-
-void Actor::Hold(uint32_t task) {
-  if (AcquireAgain(task)) return;
-  tasks_[task].stage = Stage::kHolding;
-  wishes_.push_back({Wish::kWake, task, OperationOf(tasks_[task]).hold_ns()});
-}
-
-// The end of a hold. Of the locks on own handles, every other one is not released but goes with its handle, and every fourth of
-// these handles is poisoned before it is closed.
-void Actor::LetGo(uint32_t id) {
-  Task& task = tasks_[id];
-  if (task.stage != Stage::kHolding) return;
-  const v1::Operation& operation = OperationOf(task);
-  if (task.session != session_ordinal_ || session_ != Session::kOpen) return EndTask(id);
-  if (operation.kind() == v1::Operation::SET_ACL) return Perform(id);
-  UseFenceOnceMore(id);
-  const bool lock = operation.kind() != v1::Operation::EPHEMERAL;
-  if (lock && task.own_handle && operation.at_ns() % 8 == 0) {
-    task.stage = Stage::kPoisoning;
-    NewCall(id, v1::POISON, operation.path()).set_handle(task.handle.value());
-    return;
-  }
-  if (!lock || (task.own_handle && operation.at_ns() % 2 == 0)) {
-    task.stage = Stage::kClosing;
-    return Close(id, operation.path(), task.handle);
-  }
-  task.stage = Stage::kReleasing;
-  NewCall(id, v1::RELEASE, operation.path()).set_handle(task.handle.value());
-}
-
-// The end of a wait: the answer to its Acquire, if that still waits, is CANCELLED. Who has a handle of his own may close or poison
-// it. The wake may have been meant for an earlier task of this number; then somebody has a little less patience.
-void Actor::GiveUp(uint32_t id) {
-  Task& task = tasks_[id];
-  const v1::Operation& operation = OperationOf(task);
-  const bool waits = task.stage == Stage::kCalling && operation.patience_ns() > 0 && !task.gave_up;
-  if (!waits || task.session != session_ordinal_ || session_ != Session::kOpen) return;
-  task.gave_up = true;
-  const int64_t how = task.own_handle ? operation.at_ns() % 4 : 0;
-  const v1::CommandKind kind = how == 1 ? v1::CLOSE : how == 2 ? v1::POISON : v1::RELEASE;
-  NewCall(kNoTask, kind, operation.path()).set_handle(task.handle.value());
-}
-
-void Actor::LetGone(uint32_t task) {
-  if (!TryFenceInVain(task)) EndTask(task);
 }
 
 void Actor::DropKept(const std::string& path, HandleId handle) {
