@@ -73,6 +73,13 @@ inline Duration ChosenLeaseOf(const v1::Plan& plan, uint32_t number) {
 }
 // Whether faults of this kind are an operator's actions on a machine, or an operator's mistakes.
 inline bool IsOfOperator(v1::Fault::Kind kind) { return kind >= v1::Fault::UPGRADE && kind <= v1::Fault::WRONG_MEMBERS; }
+// Whether faults of this kind name links, by `from` and `to`.
+inline bool IsOfLinks(v1::Fault::Kind kind) {
+  return kind == v1::Fault::CUT || kind == v1::Fault::SLOW_LINK || kind == v1::Fault::HOLD || kind == v1::Fault::STRANGER ||
+         kind == v1::Fault::IMPOSTOR;
+}
+// As the target of a fault: the replica that leads when it strikes, or nobody.
+inline constexpr std::string_view kMaster = "master";
 
 // The endpoint of a replica before a MOVE and after it, and that of the load balancer.
 inline std::string EndpointOf(uint32_t replica, bool moved = false) { return "r" + std::to_string(replica) + (moved ? "m" : ""); }
@@ -82,7 +89,8 @@ inline constexpr char kBalancer[] = "lb";
 absl::Status ValidatePlan(const v1::Plan& plan);
 
 // Text format. ParsePlan refuses unknown fields, versions, processes and impossible numbers, naming the line or field.
-absl::StatusOr<v1::Plan> ParsePlan(std::string_view text);
+// `complete`, unless null, may change the plan before it is validated.
+absl::StatusOr<v1::Plan> ParsePlan(std::string_view text, void (*complete)(v1::Plan&) = nullptr);
 std::string FormatPlan(const v1::Plan& plan);
 
 }  // namespace bramah::sim

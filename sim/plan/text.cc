@@ -48,12 +48,13 @@ void PrintField(const v1::Plan& plan, const google::protobuf::FieldDescriptor* f
 
 }  // namespace
 
-absl::StatusOr<v1::Plan> ParsePlan(std::string_view text) {
+absl::StatusOr<v1::Plan> ParsePlan(std::string_view text, void (*complete)(v1::Plan&)) {
   v1::Plan plan;
   FirstError error;
   google::protobuf::TextFormat::Parser parser;
   parser.RecordErrorsTo(&error);
   if (!parser.ParseFromString(std::string(text), &plan)) return absl::InvalidArgumentError(error.text());
+  if (complete != nullptr) complete(plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   return plan;
 }

@@ -76,7 +76,10 @@ class Complaints {
     const bool replica = name[0] == 'r' || (name[0] == 's' && strangers && has_strangers_);
     const bool known =
         digits && ((replica && number <= plan_.replicas()) || (clients && name[0] == 'c' && number <= plan_.clients()));
-    Need(known, field, "unknown process \"", name, "\"");
+    if (known) return;
+    const std::string others = clients && plan_.clients() > 0 ? absl::StrCat(", c1 to c", plan_.clients()) : "";
+    const std::string choices = absl::StrCat("r1 to r", plan_.replicas(), others, groups ? ", r*, c*, master" : "");
+    Need(false, field, "unknown process \"", name, "\" (here: ", choices, ")");
   }
   const absl::Status& status() const { return status_; }
 
@@ -136,16 +139,24 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   const bool hold = fault.kind() == v1::Fault::HOLD;
   const bool stranger = fault.kind() == v1::Fault::STRANGER;
   const bool impostor = fault.kind() == v1::Fault::IMPOSTOR;
-  const bool link = fault.kind() == v1::Fault::CUT || fault.kind() == v1::Fault::SLOW_LINK || hold || stranger || impostor;
+  const bool link = IsOfLinks(fault.kind());
   const bool disk = fault.kind() >= v1::Fault::FAIL_SYNC && fault.kind() <= v1::Fault::BIT_FLIP;
   const bool of_operator = IsOfOperator(fault.kind());
   const bool strikes_strangers = fault.kind() == v1::Fault::CRASH_PROCESS || fault.kind() == v1::Fault::PAUSE;
+  // The rules for these kinds need to know the replica in advance.
+  const bool needs_name =
+      stranger || impostor || fault.kind() == v1::Fault::LOSE_DISK || fault.kind() == v1::Fault::WRONG_MEMBERS;
+  const auto is_master = [needs_name](const std::string& name) { return name == kMaster && !needs_name; };
   for (const std::string& name : fault.process()) {
-    bad.Process(name, !disk && !of_operator, !of_operator, at(".process"), strikes_strangers);
+    if (!is_master(name)) bad.Process(name, !disk && !of_operator, !of_operator, at(".process"), strikes_strangers);
   }
   if (of_operator) CheckOperatorsFault(plan, i, bad);
-  for (const std::string& name : fault.from()) bad.Process(name, true, true, at(".from"));
-  for (const std::string& name : fault.to()) bad.Process(name, true, true, at(".to"));
+  for (const std::string& name : fault.from()) {
+    if (!is_master(name)) bad.Process(name, true, true, at(".from"));
+  }
+  for (const std::string& name : fault.to()) {
+    if (!is_master(name)) bad.Process(name, true, true, at(".to"));
+  }
   const bool ends = !fault.from().empty() || (!fault.to().empty() && fault.kind() != v1::Fault::WRONG_MEMBERS);
   bad.Need(link || !ends, at(".from"), "only CUT, SLOW_LINK, HOLD, STRANGER and IMPOSTOR have links");
   const bool processes = !fault.process().empty();
@@ -163,8 +174,8 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Need(named || calm || fault.has_on(), at(""), "names nobody");
   for (const std::string& name : fault.process()) {
     bad.Need(fault.kind() != v1::Fault::STOP_CLIENT || name[0] == 'c', at(".process"), "STOP_CLIENT is for clients");
-    bad.Need(fault.kind() != v1::Fault::STOP_REPLICA || name[0] == 'r', at(".process"), "STOP_REPLICA is for replicas");
-    bad.Need(fault.kind() != v1::Fault::TRANSFER || name[0] == 'r', at(".process"), "TRANSFER is for replicas");
+    bad.Need(fault.kind() != v1::Fault::STOP_REPLICA || name[0] != 'c', at(".process"), "STOP_REPLICA is for replicas");
+    bad.Need(fault.kind() != v1::Fault::TRANSFER || name[0] != 'c', at(".process"), "TRANSFER is for replicas");
   }
   const bool freeze = fault.kind() == v1::Fault::FREEZE_CLOCK;
   bad.Need(!freeze || plan.clocks_lie(), at(".kind"), "FREEZE_CLOCK is for plans with clocks_lie");
@@ -227,7 +238,7 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   const bool read = operation.kind() == v1::Operation::GET || operation.kind() == v1::Operation::LIST;
   bad.Need(!operation.stale() || read, at(".stale"), "only GET and LIST can be");
   const bool path = !NamesNode(operation.kind()) || IsCellPath(operation.path());
-  bad.Need(path, at(".path"), "\"", operation.path(), "\" is no name in a cell");
+  bad.Need(path, at(".path"), "\"", operation.path(), "\" is no name in a cell (write it as \"/dir/file\")");
   bad.Most(operation.bytes(), kContentBytesMax, at(".bytes"));
   bad.Most(operation.permits(), 1'024, at(".permits"));
   bad.Time(operation.patience_ns(), at(".patience_ns"));

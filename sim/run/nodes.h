@@ -23,6 +23,7 @@ class ServerNode : public Node {
   void StepFollowed(Time now, const Input& input, Effects& out) override { server_.Step(now, input, out, true); }
   bool healthy() const override { return view().cell_id != 0 && view().standing == v1::STANDING_MEMBER; }
   const replica::ServerView& view() const { return server_.view(); }
+  const replica::ServerView* server_view() const override { return &server_.view(); }
 
  private:
   replica::Server server_;

@@ -56,20 +56,25 @@ storage::Inspection InspectFiles(const std::map<FileId, std::string>& files) {
 
 }  // namespace
 
+std::string_view Operator::WhyNot(const v1::Fault& fault, ProcessId replica) {
+  if (fault.kind() == v1::Fault::RESTORE && backups_.empty()) return "no BACKUP has been taken";
+  const bool lacks_copy = fault.kind() == v1::Fault::ROLL_BACK && !copies_[replica].contains({FileKind::kIdentity, 0});
+  return lacks_copy ? "there was no COPY_DIRECTORY" : "";
+}
+
 void Operator::Act(const v1::Fault& fault, ProcessId replica) {
+  if (!WhyNot(fault, replica).empty()) return;
   if (fault.kind() == v1::Fault::UPGRADE) return Upgrade(replica, fault.for_ns());
   if (fault.kind() == v1::Fault::WRONG_MEMBERS) return GiveWrongMembers(fault, replica);
   if (fault.kind() == v1::Fault::EMPTY_DIRECTORY) return Lose(replica, fault.for_ns(), {}, Mistake::kEmptied);
   if (fault.kind() == v1::Fault::COPY_DIRECTORY) copies_[replica] = FilesOf(replica);
-  if (fault.kind() == v1::Fault::ROLL_BACK && copies_[replica].contains({FileKind::kIdentity, 0})) {
-    Lose(replica, fault.for_ns(), copies_[replica], Mistake::kOlderCopy);
-  }
+  if (fault.kind() == v1::Fault::ROLL_BACK) Lose(replica, fault.for_ns(), copies_[replica], Mistake::kOlderCopy);
   if (fault.kind() == v1::Fault::MOVE) {
     moved_ = true;
     world_.SetEndpoint(replica, EndpointOf(replica + 1, /*moved=*/true));
     Readdress(replica, fault.for_ns());
   }
-  if (fault.kind() == v1::Fault::RESTORE && !backups_.empty()) {
+  if (fault.kind() == v1::Fault::RESTORE) {
     backup::Backup from;
     BRAMAH_CHECK(!backup::Read(backups_[fault.amount() % backups_.size()], from).has_value());
     Restore(std::move(from), replica, fault.for_ns());

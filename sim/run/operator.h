@@ -24,6 +24,8 @@ class Operator {
 
   // Carries out a fault for which IsOfOperator holds.
   void Act(const v1::Fault& fault, ProcessId replica);
+  // What that action lacks now; empty: nothing.
+  std::string_view WhyNot(const v1::Fault& fault, ProcessId replica);
   // Keeps a backup file for a later restore.
   void Keep(const std::string& file) { backups_.push_back(file); }
   // When faults end: completes upgrades, corrects member lists, and gives all founders the present endpoints.

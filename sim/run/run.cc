@@ -8,7 +8,6 @@
 #include <utility>
 #include <variant>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "sim/plan/plan.h"
@@ -19,6 +18,7 @@
 #include "sim/run/nodes.h"
 #include "sim/run/operator.h"
 #include "sim/run/spare_disk.h"
+#include "sim/trace/narrator.h"
 #include "sim/trace/trace.h"
 #include "sim/world/world.h"
 
@@ -72,7 +72,7 @@ Time MaintenanceFrom(const v1::Plan& plan) {
   return from;
 }
 
-// Passes what happens on to the checkers, the timeline and the trace.
+// Passes what happens on to the checkers and the trace.
 class Run : public Observer {
  public:
   Run(const v1::Plan& plan, const RunOptions& options)
@@ -84,7 +84,10 @@ class Run : public Observer {
         world_(plan, [this](ProcessId process) { return MakeNode(process); }, this, options.application),
         operator_(plan, world_, nodes_, lifecycle_) {
     world_.SpareDisksIf([this](ProcessId process) { return CanSpareDisk(world_, process); });
-    world_.OperateWith([this](const v1::Fault& fault, ProcessId replica) { operator_.Act(fault, replica); });
+    world_.OperateWith([this](const v1::Fault& fault, ProcessId replica) { operator_.Act(fault, replica); },
+                       [this](const v1::Fault& fault, ProcessId replica) { return operator_.WhyNot(fault, replica); });
+    if (options.timeline != nullptr) world_.AddObserver(&narrator_.emplace(options.timeline, options.timeline_has_calls));
+    for (Observer* observer : options.observers) world_.AddObserver(observer);
   }
 
   RunResult Execute();
@@ -92,16 +95,13 @@ class Run : public Observer {
   void Booted(Time at, ProcessId process) override {
     if (IsOfFirstCell(process)) checkers_.ReplicaBooted(at, ReplicaId(process + 1));
     lifecycle_.Booted(at, process);
-    Tell(at, [&] { return absl::StrCat(world_.NameOf(process), " starts"); });
   }
   void Crashed(Time at, ProcessId process, bool machine) override {
     if (IsOfFirstCell(process)) checkers_.ReplicaCrashed(at, ReplicaId(process + 1), machine);
     IsClient(process) ? checkers_.ClientStopped(at, ClientNumber(process)) : lifecycle_.Crashed(process);
-    Tell(at, [&] { return absl::StrCat(world_.NameOf(process), machine ? "'s machine" : "'s process", " is down"); });
   }
-  void DiskLost(Time at, ProcessId process) override {
+  void DiskLost(Time, ProcessId process) override {
     if (IsOfFirstCell(process)) checkers_.DiskLost(ReplicaId(process + 1));
-    Tell(at, [&] { return absl::StrCat(world_.NameOf(process), "'s disk is lost"); });
   }
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override {
     if (IsClient(process)) {
@@ -111,9 +111,6 @@ class Run : public Observer {
     }
     for (const CoreEvent& event : effects.events()) {
       if (event.kind == CoreEvent::kApplied && world_.IsReplica(process)) sessions_.Applied(event);
-      if (options_.timeline == nullptr) continue;
-      const std::string line = TimelineLine(world_.NameOf(process), event);
-      if (!line.empty()) options_.timeline(at, line);
     }
     if (options_.trace != nullptr) options_.trace(TraceLine(at, world_.NameOf(process), input, effects));
   }
@@ -138,28 +135,17 @@ class Run : public Observer {
     lifecycle_.Ordered(at, process, order);
     ordered_ = order.code;
     if (order.command.kind() != v1::EVICT_SESSION) renewed_ += TimingOf(plan_).lease_max;
-    Tell(at, [&] {
-      return absl::StrCat(world_.NameOf(process), " ", order.command.ShortDebugString(), ": ", v1::Code_Name(order.code));
-    });
-  }
-  void ServiceDid(Time at, ProcessId process, const std::string& what) override {
-    Tell(at, [&] { return absl::StrCat(world_.NameOf(process), " ", what); });
-  }
-  void ServiceSent(Time at, ProcessId from, ProcessId to, const std::string& message) override {
-    const auto what = [&message] {
-      const auto printable = [](char c) { return absl::ascii_isprint(static_cast<unsigned char>(c)); };
-      const bool text = std::all_of(message.begin(), message.end(), printable);
-      return text ? message : absl::StrCat(message.size(), " bytes");
-    };
-    Tell(at, [&] { return absl::StrCat(world_.NameOf(from), " sends ", world_.NameOf(to), ": ", what()); });
   }
   void Requested(Time at, const ResourceRequest& request, bool accepted) override { checkers_.Requested(at, request, accepted); }
   void ClockChanged(Time at, ProcessId process, const LocalClock& clock) override {
     if (world_.IsReplica(process)) return checkers_.ReplicaClockChanged(ReplicaId(process + 1), clock);
     checkers_.ClientClockChanged(at, ClientNumber(process), clock);
   }
-  void FaultApplied(Time at, const std::string& what) override {
-    Tell(at, [&] { return absl::StrCat("fault: ", what); });
+  void Struck(Time, const Strike& strike) override {
+    if (strike.skipped.empty()) faults_struck_ |= uint64_t{1} << strike.fault->kind();
+  }
+  void Halted(Time, ProcessId, const Effects::HaltOp& halt) override {
+    if (halt.why != HaltReason::kDiskFailure) halts_ |= uint64_t{1} << static_cast<int>(halt.why);
   }
   void Calmed(Time at, Time until) override { calm_.emplace(plan_, at, until); }
   void Report(std::string_view checker, Time at, const std::string& message) override { checkers_.Report(checker, at, message); }
@@ -180,12 +166,17 @@ class Run : public Observer {
     if (obstacle.has_value()) checkers_.Report(obstacle->checker, world_.now(), absl::StrCat("in a calm: ", obstacle->what));
   }
   Time LookDue() const { return calm_.has_value() ? calm_->due() : kNever; }
+  bool Proceeds() {
+    stopped_ = stopped_ || (options_.proceed != nullptr && !options_.proceed(++advances_));
+    return !stopped_;
+  }
   // Lets things happen up to `until`; false as soon as there is a violation.
   bool AdvanceTo(Time until) {
     for (;;) {
-      while (world_.Advance(std::min(until, LookDue()))) {
+      while (Proceeds() && world_.Advance(std::min(until, LookDue()))) {
         if (checkers_.violation().has_value()) return false;
       }
+      if (stopped_) return false;
       if (LookDue() > until) return !checkers_.violation().has_value();
       ReportIf(calm_->Look(world_));
       if (checkers_.violation().has_value()) return false;
@@ -209,6 +200,11 @@ class Run : public Observer {
   LiveSessions sessions_;
   size_t sessions_of_ = 0;  // the number of restores before the cell of sessions_
   std::optional<Calm> calm_;  // the latest; one that is over has no more to say
+  std::optional<Narrator> narrator_;
+  uint64_t faults_struck_ = 0;
+  uint64_t halts_ = 0;
+  uint64_t advances_ = 0;
+  bool stopped_ = false;  // by options_.proceed
   World world_;
   Operator operator_;
   std::optional<Maintenance> maintenance_;
@@ -249,7 +245,6 @@ bool Run::LivenessPhase() {
   operator_.Finish();
   lifecycle_.Lifted();
   calm_.reset();
-  Tell(world_.now(), [] { return std::string("all faults are lifted"); });
   if (operator_.erred()) {
     if (!AdvanceTo(world_.now() + SettlingTime(plan_))) return false;
     lifecycle_.CheckMistakes(world_.now(), world_);
@@ -326,11 +321,11 @@ bool Run::Carry(const v1::Command& order, ProcessId client) {
 }
 
 RunResult Run::Execute() {
-  if (options_.trace != nullptr) options_.trace(TraceHeader(plan_));
+  if (options_.trace != nullptr) options_.trace(TraceHeader(plan_, options_.version));
   RunResult result;
   bool complete = true;
   try {
-    if (SafetyPhase() && LivenessPhase()) {
+    if (SafetyPhase() && LivenessPhase() && !stopped_) {
       complete = checkers_.Finish(world_.now());
       const std::string broken = options_.judge == nullptr ? "" : options_.judge();
       if (!broken.empty()) checkers_.Report("service.promise", world_.now(), broken);
@@ -344,6 +339,9 @@ RunResult Run::Execute() {
     result.verdict = Verdict::kViolation;
     result.violations.push_back(violation);
     Tell(violation.at, [&] { return absl::StrCat("VIOLATION of ", violation.checker, ": ", violation.message); });
+  } else if (stopped_) {
+    result.verdict = Verdict::kInconclusive;
+    result.note = "the run was stopped";
   } else if (!complete) {
     result.verdict = Verdict::kInconclusive;
     result.note = "the search through the history reached its limit";
@@ -354,6 +352,8 @@ RunResult Run::Execute() {
   result.events = world_.events();
   result.simulated = world_.now();
   result.probes = world_.probes();
+  result.faults_struck = faults_struck_;
+  result.halts = halts_;
   result.excuses = lifecycle_.excuses();
   return result;
 }
@@ -378,6 +378,7 @@ void CheckRepeatable(const v1::Plan& plan, const RunOptions& options, RunResult&
   RunOptions silent = options;
   silent.timeline = nullptr;
   silent.trace = nullptr;
+  silent.observers.clear();
   const RunResult again = RunPlan(plan, silent);
   if (again.trace_hash == result.trace_hash && again.events == result.events) return;
   result.verdict = Verdict::kViolation;

@@ -15,6 +15,8 @@
 
 namespace bramah::sim {
 
+class Observer;  // sim/world/observer.h
+
 enum class Verdict : uint8_t { kOk = 0, kViolation = 1, kInconclusive = 2 };
 
 struct RunOptions {
@@ -25,12 +27,18 @@ struct RunOptions {
   std::vector<std::string> ignored;
   // Receives one line per notable thing (elections, faults, leases, locks, the violation); null: no timeline.
   std::function<void(Time at, const std::string& line)> timeline;
+  bool timeline_has_calls = false;  // and one for each call and its response
   // What runs at the clients; null: the simulator's own, which carries out the plan.
   MakeApplication application;
   // At the end of the run: how they have broken their promise; empty: they have not. Null: nobody judges them.
   std::function<std::string()> judge;
   // Receives every event as a JSON line; null: none.
   std::function<void(const std::string& json)> trace;
+  std::string version;  // of the program, for the header of the trace
+  // Are notified of everything that happens. Borrowed.
+  std::vector<Observer*> observers;
+  // Asked before each step of the world, with its number from 1; false ends the run as inconclusive. Null: the run goes on.
+  std::function<bool(uint64_t number)> proceed;
 };
 
 // How often the world has excused what would otherwise be a violation.
@@ -46,6 +54,8 @@ struct RunResult {
   uint64_t events = 0;        // inputs given to live processes, and faults applied
   Duration simulated = 0;
   Probes probes;
+  uint64_t faults_struck = 0;  // bit 1 << kind for each v1::Fault::Kind
+  uint64_t halts = 0;          // bit 1 << reason for each HaltReason with which a replica refused its directory
   Excuses excuses;
   std::string note;           // why inconclusive; with kOk: what was not judged
 };
@@ -53,7 +63,7 @@ struct RunResult {
 RunResult RunPlan(const v1::Plan& plan, const RunOptions& options = {});
 
 // Runs `plan` once more. Unless that goes the way that `result`, of an earlier run, went, it is a violation of trace.repeatable,
-// which is added to `result`: something decides that is not in the plan. Nothing is told to options.timeline and options.trace.
+// which is added to `result`: something decides that is not in the plan. The timeline, trace and observers get nothing.
 void CheckRepeatable(const v1::Plan& plan, const RunOptions& options, RunResult& result);
 
 }  // namespace bramah::sim

@@ -62,7 +62,8 @@ TEST(StrangersTest, WhatAClientBelievesAmongThemIsJudged) {
   const RunResult result = RunPlan(*plan, options);
   ASSERT_EQ(result.verdict, Verdict::kViolation);
   EXPECT_EQ(result.violations[0].checker, "lock.two_believers") << result.violations[0].message;
-  EXPECT_NE(std::find(lines.begin(), lines.end(), "fault: STRANGER from c1 to r*"), lines.end());
+  const auto is_the_fault = [](const std::string& line) { return line.starts_with("fault: STRANGER from c1 to r*"); };
+  EXPECT_TRUE(std::any_of(lines.begin(), lines.end(), is_the_fault));
 }
 
 }  // namespace

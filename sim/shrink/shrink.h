@@ -15,6 +15,10 @@ namespace bramah::sim {
 struct ShrinkOptions {
   RunOptions run;  // how a plan is run
   Duration budget = 100'000 * kSecond;  // simulated time to spend: while the plan is large a run costs much, later little
+  bool keep_replicas = false;           // their number stays the same
+  bool keep_clients = false;
+  // Once it returns true, the smallest plan so far is the result. Null: never.
+  std::function<bool()> interrupted;
   // Called after each accepted or tried candidate: runs so far, items left.
   std::function<void(uint32_t runs, uint32_t items)> progress;
 };
@@ -31,7 +35,7 @@ struct ShrinkResult {
 uint32_t CountItems(const v1::Plan& plan);
 
 // REQUIRES: `plan` fails with `checker`. Drops faults, clients, operations and replicas, and shortens times, while the same
-// checker still fails, and a checker of liveness for the same obstacle. Deterministic.
+// checker still fails with the same cause (sim/check/cause.h). Deterministic.
 ShrinkResult Shrink(const v1::Plan& plan, const std::string& checker, const ShrinkOptions& options = {});
 
 }  // namespace bramah::sim

@@ -151,6 +151,7 @@ void Shrinker::DropGroups() {
 }
 
 void Shrinker::DropClients() {
+  if (options_.keep_clients) return;
   const v1::Plan all = best_;
   Drop(static_cast<int>(all.clients()), [&](const std::vector<int>& kept) {
     std::vector<uint32_t> numbers;
@@ -161,7 +162,7 @@ void Shrinker::DropClients() {
 
 // Cells have odd sizes; which of the replicas matter is tried out pair by pair. Where members change, each has its part.
 void Shrinker::DropReplicas() {
-  bool smaller = true;
+  bool smaller = !options_.keep_replicas;
   while (smaller && best_.founders() == 0 && best_.replicas() >= 3 && !spent()) {
     smaller = false;
     const uint32_t count = best_.replicas();

@@ -35,7 +35,7 @@ class Shrinker {
   // Takes `candidate` as the best plan if it still fails, with its seed or one of the next few.
   bool Try(const v1::Plan& candidate);
   bool TryOnce(const v1::Plan& candidate);
-  bool spent() const { return spent_ >= options_.budget; }
+  bool spent() const { return spent_ >= options_.budget || (options_.interrupted != nullptr && options_.interrupted()); }
 
   // Removes as many as possible of `count` things; `keep` makes the plan with those that are left.
   void Drop(int count, const std::function<v1::Plan(const std::vector<int>&)>& keep);

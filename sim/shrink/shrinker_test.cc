@@ -132,6 +132,20 @@ TEST(ShrinkerTest, StopsAtTheBudgetWithAFailingPlan) {
   EXPECT_TRUE(PauseCrashLock(result.plan).has_value());
 }
 
+TEST(ShrinkerTest, KeepsProcessesAndStopsWhenAsked) {
+  ShrinkOptions options;
+  options.keep_replicas = options.keep_clients = true;
+  const ShrinkResult kept = Shrinker(PauseCrashLock, "lock.two_believers", options).Shrink(BusyPlan());
+  EXPECT_EQ(kept.plan.replicas(), BusyPlan().replicas());
+  EXPECT_EQ(kept.plan.clients(), BusyPlan().clients());
+  uint32_t runs = 0;
+  options.progress = [&runs](uint32_t so_far, uint32_t) { runs = so_far; };
+  options.interrupted = [&runs] { return runs >= 5; };
+  const ShrinkResult interrupted = Shrinker(PauseCrashLock, "lock.two_believers", options).Shrink(BusyPlan());
+  EXPECT_EQ(interrupted.runs, 5u);
+  EXPECT_TRUE(PauseCrashLock(interrupted.plan).has_value());
+}
+
 TEST(ShrinkerTest, IsDeterministic) {
   const ShrinkResult a = Shrinker(PauseCrashLock, "lock.two_believers", {}).Shrink(BusyPlan());
   const ShrinkResult b = Shrinker(PauseCrashLock, "lock.two_believers", {}).Shrink(BusyPlan());

@@ -23,6 +23,13 @@ std::string Text(const google::protobuf::Message& message) {
 
 std::string LaneName(Lane lane) { return lane == Lane::kLog ? "log" : "bulk"; }
 
+const char* TimerName(TimerId timer) {
+  static constexpr const char* kNames[] = {"election", "heartbeat", "sessions", "connect", "storage",
+                                           "continue", "lease",     "probe",    "retry",   "admission"};
+  static_assert(std::size(kNames) == kTimerCount);
+  return kNames[static_cast<int>(timer)];
+}
+
 struct InputJson {
   Json operator()(const Boot& boot) const { return {{"input", "boot"}, {"files", boot.files.size()}}; }
   Json operator()(const ConnUp& up) const { return {{"input", "up"}, {"conn", up.conn.value()}, {"hello", Text(*up.peer)}}; }
@@ -36,7 +43,9 @@ struct InputJson {
             {"message", std::string(KindName(deliver.message.kind))},
             {"body", Text(*deliver.message.body)}};
   }
-  Json operator()(const TimerFired& fired) const { return {{"input", "timer"}, {"timer", static_cast<int>(fired.timer)}}; }
+  Json operator()(const TimerFired& fired) const {
+    return {{"input", "timer"}, {"timer", static_cast<int>(fired.timer)}, {"name", TimerName(fired.timer)}};
+  }
   Json operator()(const DiskDone& done) const {
     return {{"input", "disk"}, {"lane", LaneName(done.lane)}, {"ticket", done.ticket}};
   }
@@ -83,9 +92,14 @@ Json EffectJson(const Effects& effects, Effects::Ref ref) {
       return {{"effect", "disk"}, {"lane", LaneName(op.lane)}, {"ticket", op.ticket}, {"ops", ops}};
     }
     case Effects::Op::kArm:
-      return {{"effect", "arm"}, {"timer", static_cast<int>(effects.timer(ref).timer)}, {"at_local_ns", effects.timer(ref).at}};
+      return {{"effect", "arm"},
+              {"timer", static_cast<int>(effects.timer(ref).timer)},
+              {"name", TimerName(effects.timer(ref).timer)},
+              {"at_local_ns", effects.timer(ref).at}};
     case Effects::Op::kCancel:
-      return {{"effect", "cancel"}, {"timer", static_cast<int>(effects.timer(ref).timer)}};
+      return {{"effect", "cancel"},
+              {"timer", static_cast<int>(effects.timer(ref).timer)},
+              {"name", TimerName(effects.timer(ref).timer)}};
     case Effects::Op::kReply:
       return {{"effect", "reply"}, {"call", effects.reply(ref).call.value()}, {"outcome", Text(*effects.reply(ref).outcome)}};
     case Effects::Op::kConnect:
@@ -107,6 +121,10 @@ Json EffectJson(const Effects& effects, Effects::Ref ref) {
       put("seq", event.seq.value());
       put("handle", event.handle.value());
       put("generation", event.generation.value());
+      put("replica", event.replica.value());
+      put("instance", event.instance.value());
+      put("reason", event.reason);
+      if (event.mode != v1::FREE) json["mode"] = v1::LockMode_Name(event.mode);
       const bool applied = event.kind == CoreEvent::kApplied || event.kind == CoreEvent::kPartApplied;
       if (applied) json["command"] = v1::CommandKind_Name(event.command);
       if (event.kind == CoreEvent::kApplied || event.kind == CoreEvent::kPeerRefused) json["code"] = v1::Code_Name(event.code);
@@ -119,13 +137,64 @@ Json EffectJson(const Effects& effects, Effects::Ref ref) {
   return {};
 }
 
+// Quoted strings with escapes are binary, and of no use to a reader.
+std::string WithoutBytes(const std::string& text) {
+  std::string plain;
+  for (size_t at = 0; at < text.size(); ++at) {
+    size_t end = at;
+    if (text[at] == '"') {
+      for (++end; end + 1 < text.size() && text[end] != '"';) end += text[end] == '\\' ? 2 : 1;
+    }
+    const std::string part = text.substr(at, end - at + 1);
+    plain += part.find('\\') == std::string::npos ? part : "<bytes>";
+    at = end;
+  }
+  return plain;
+}
+
+// "send AppendReply conn=3 { term: 2 }"
+std::string AsLine(const Json& object) {
+  constexpr size_t kLineMax = 300;
+  std::string names;
+  std::string fields;
+  for (const auto& [key, value] : object.items()) {
+    const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
+    if (key == "input" || key == "effect" || key == "message" || key == "event" || key == "name") {
+      absl::StrAppend(&names, names.empty() ? "" : " ", text);
+    } else if (key == "body" || key == "command" || key == "outcome" || key == "hello") {
+      absl::StrAppend(&fields, " { ", WithoutBytes(text), text.ends_with(' ') ? "}" : " }");
+    } else if (key != "timer") {
+      absl::StrAppend(&fields, " ", key, "=", text);
+    }
+  }
+  const std::string line = names + fields;
+  return line.size() <= kLineMax ? line : line.substr(0, kLineMax) + "...";
+}
+
 }  // namespace
 
-std::string TraceHeader(const v1::Plan& plan) {
+StepText DescribeStep(const Input& input, const Effects& effects) {
+  StepText text{AsLine(std::visit(InputJson(), input)), {}};
+  for (Effects::Ref ref : effects.ops()) text.effects.push_back(AsLine(EffectJson(effects, ref)));
+  return text;
+}
+
+std::string InputName(const Input& input) {
+  static constexpr const char* kNames[] = {"boot", "connected",   "disconnected", "writable", "",        "",
+                                           "disk", "disk failed", "call",         "clock",    "transfer"};
+  static_assert(std::size(kNames) == std::variant_size_v<Input>);
+  if (const auto* deliver = std::get_if<Deliver>(&input)) return std::string(KindName(deliver->message.kind));
+  if (const auto* fired = std::get_if<TimerFired>(&input)) return absl::StrCat(TimerName(fired->timer), " timer");
+  return kNames[input.index()];
+}
+
+std::string TraceHeader(const v1::Plan& plan, const std::string& version) {
   const Json json = {{"format", "bramah-trace"},
                      {"version", 1},
                      {"plan_hash", absl::StrCat(absl::Hex(Hash64(FormatPlan(plan)), absl::kZeroPad16))},
                      {"seed", plan.seed()},
+                     {"seed_text", std::to_string(plan.seed())},
+                     {"bramah", version},
                      {"build", __VERSION__}};
   return json.dump();
 }

@@ -1,10 +1,10 @@
-// How a run is told to people and programs: one line per notable thing (timeline), one JSON object per step (trace). Renders
-// only; whether anybody listens changes nothing in a run.
+// The steps of a run for programs and for people. Renders only; whether anybody listens changes nothing in a run.
 #ifndef BRAMAH_SIM_TRACE_TRACE_H_
 #define BRAMAH_SIM_TRACE_TRACE_H_
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/api/effects.h"
 #include "core/api/step.h"
@@ -12,14 +12,21 @@
 
 namespace bramah::sim {
 
-// "r2 became leader of term 3"; empty if `event` matters only to checkers.
-std::string TimelineLine(std::string_view process, const CoreEvent& event);
-
-// First line of a trace: what was run, and by what.
-std::string TraceHeader(const v1::Plan& plan);
+// First line of a trace: what was run, and by which `version` of the program.
+std::string TraceHeader(const v1::Plan& plan, const std::string& version);
 
 // One step as a JSON object: when, who, the input, and the effects asked for, with messages in Protocol Buffers text.
 std::string TraceLine(Time at, std::string_view process, const Input& input, const Effects& effects);
+
+// The same for people: a line for the input and one for each effect, of a few hundred characters at most.
+struct StepText {
+  std::string input;
+  std::vector<std::string> effects;
+};
+StepText DescribeStep(const Input& input, const Effects& effects);
+
+// The kind of a message, the name of a timer, or one word for another input.
+std::string InputName(const Input& input);
 
 }  // namespace bramah::sim
 

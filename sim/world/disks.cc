@@ -61,7 +61,7 @@ void World::RunBatch(Host& host, Batch& batch) {
       batch.error = *error;
       return;
     }
-    if (observer_ != nullptr && IsReplica(host.id)) observer_->DiskOperation(now_, host.id, op);
+    if (IsReplica(host.id)) Notify(&Observer::DiskOperation, host.id, op);
   }
 }
 
@@ -89,7 +89,7 @@ void World::ReleaseHeld(Host& host) {
     if (held.after.log > host.done[0] || held.after.bulk > host.done[1]) {
       host.held[kept++] = held;
     } else if (connections_.at(held.end).state == Connection::kUp) {
-      Leave(host, held.end, held.frame, held.claim);
+      Leave(host, held.end, held.frame, held.claim, held.message);
     } else {
       frames_.Release(held.frame);
     }

@@ -99,8 +99,10 @@ void World::OnSend(Host& host, const Effects::SendOp& op) {
   Fold(frames_.hash(id));
   Fold(op.after.log ^ op.after.bulk << 32);
   const Claim claim = ClaimOf({op.kind, op.body});
-  if (op.after.log <= host.done[0] && op.after.bulk <= host.done[1]) return Leave(host, end, id, claim);
-  host.held.push_back({end, id, op.after, claim});
+  const MessageId message = messages_sent_++;
+  Notify(&Observer::Sent, message, host.id, connections_.at(end.other()).process, op.kind);
+  if (op.after.log <= host.done[0] && op.after.bulk <= host.done[1]) return Leave(host, end, id, claim, message);
+  host.held.push_back({end, id, op.after, claim, message});
 }
 
 // A frame of this message, with a reference for the caller. What goes to several receivers is encoded once.
@@ -147,7 +149,7 @@ void World::OnReply(Host& host, const Effects::ReplyOp& op) {
   op.outcome->AppendToString(&scratch_);
   Fold(Hash64(scratch_));
   if (host.actor == nullptr) return;
-  if (observer_ != nullptr) observer_->Answered(now_, host.id, op.call, *op.outcome);
+  Notify(&Observer::Answered, host.id, op.call, *op.outcome);
   host.actor->Answered(op.call, *op.outcome);
 }
 
@@ -157,7 +159,7 @@ void World::OnReply(Host& host, const Effects::ReplyOp& op) {
 void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   Fold(static_cast<uint64_t>(op.why));
   const std::string detail = host.name + " halted: " + op.detail;
-  if (observer_ != nullptr) observer_->FaultApplied(now_, detail);
+  Notify(&Observer::Halted, host.id, op);
   const uint64_t draw = Draw(plan_.seed(), Stream::kRestart, host.id, host.incarnation);
   const Duration restart = Between(draw, 10 * kMillisecond, 500 * kMillisecond);
   if (op.why == HaltReason::kDiskFailure) return Crash(host, false, restart);

@@ -32,7 +32,7 @@ struct Happening {
     kBoot,
     kResume,     // end of a pause
     kFault,      // a: number of the plan's fault, b: process of the event that triggered it
-    kFaultEnd,   // the same; incarnation: how often faults had been lifted when it struck
+    kFaultEnd,   // a: number of the strike; incarnation: how often faults had been lifted when it struck
     kClockLook,  // the driver compares the clock of the process with real time
   };
   Kind kind = kTimer;
@@ -41,6 +41,7 @@ struct Happening {
   uint32_t incarnation = 0;  // of the process; 0: whoever runs then
   uint32_t a = 0;
   uint32_t b = 0;
+  uint32_t message = 0;  // kFrame, kMessage: its MessageId
 };
 
 class EventQueue {

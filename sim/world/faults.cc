@@ -11,11 +11,6 @@ namespace {
 
 Duration LengthOf(const v1::Fault& fault) { return fault.for_ns() == 0 ? kNever : fault.for_ns(); }
 
-bool IsOfLinks(const v1::Fault& fault) {
-  return fault.kind() == v1::Fault::CUT || fault.kind() == v1::Fault::SLOW_LINK || fault.kind() == v1::Fault::HOLD ||
-         fault.kind() == v1::Fault::STRANGER || fault.kind() == v1::Fault::IMPOSTOR;
-}
-
 bool IsCrash(const v1::Fault& fault) {
   return fault.kind() == v1::Fault::CRASH_PROCESS || fault.kind() == v1::Fault::CRASH_MACHINE ||
          fault.kind() == v1::Fault::LOSE_DISK;
@@ -49,11 +44,25 @@ void World::WatchEvents(Host& host, absl::Span<const CoreEvent> events) {
   std::erase_if(watches_, [](const Watch& watch) { return watch.left == 0; });
 }
 
+// The running replica that leads the highest term, if any leads.
+std::optional<ProcessId> World::FindMaster() const {
+  std::optional<ProcessId> master;
+  Term highest;
+  for (ProcessId replica = 0; replica < replicas_; ++replica) {
+    const replica::ServerView* const view = NodeOf(replica) == nullptr ? nullptr : NodeOf(replica)->server_view();
+    if (view == nullptr || view->role != replica::Role::kLeader || view->term <= highest) continue;
+    master = replica;
+    highest = view->term;
+  }
+  return master;
+}
+
 // An empty list stands for the process whose event triggered the fault; "r*" and "c*" for all replicas and all clients.
 std::vector<ProcessId> World::Resolve(const google::protobuf::RepeatedPtrField<std::string>& names, ProcessId trigger) const {
   std::vector<ProcessId> found;
   if (names.empty() && trigger != kAnybody) found = SiblingsOf(trigger);
   for (const std::string& name : names) {
+    if (const std::optional<ProcessId> master = name == kMaster ? FindMaster() : std::nullopt) found.push_back(*master);
     for (const auto& host : hosts_) {
       if (host->name != name && (name.size() != 2 || name[1] != '*' || name[0] != host->name[0])) continue;
       for (const ProcessId sibling : SiblingsOf(host->id)) found.push_back(sibling);
@@ -64,38 +73,45 @@ std::vector<ProcessId> World::Resolve(const google::protobuf::RepeatedPtrField<s
   return found;
 }
 
+std::string_view World::WhySkipped(const Strike& strike) const {
+  const v1::Fault& fault = *strike.fault;
+  if (fault.kind() == v1::Fault::CALM) return "";
+  if (strike.processes.empty() && (strike.from.empty() || strike.to.empty())) return "no replica leads";
+  if (strike.from.size() == 1 && strike.from == strike.to) return "both ends of its link are one process";
+  const bool slows = fault.kind() == v1::Fault::SLOW_LINK || fault.kind() == v1::Fault::SLOW_DISK;
+  if (slows && fault.amount() == 0) return "it has no amount";
+  return IsOfOperator(fault.kind()) && why_not_operate_ != nullptr ? why_not_operate_(fault, strike.processes.front()) : "";
+}
+
 void World::ApplyFault(uint32_t number, ProcessId trigger) {
   if (lifted_) return;
   const v1::Fault& fault = plan_.fault(static_cast<int>(number));
   ++events_;
   Fold(static_cast<uint64_t>(now_));
   Fold(uint64_t{number} << 32 | trigger);
-  const std::vector<ProcessId> struck = Resolve(fault.process(), trigger);
-  if (observer_ != nullptr) {
-    std::string text = v1::Fault::Kind_Name(fault.kind());
-    for (ProcessId process : struck) text += " " + NameOf(process);
-    const auto list = [&](const char* word, const auto& names) {
-      if (!names.empty()) text += word;
-      for (const std::string& name : names) text += " " + name;
-    };
-    if (IsOfLinks(fault)) {
-      list(" from", fault.from());
-      list(" to", fault.to());
-    }
-    observer_->FaultApplied(now_, text);
+  Strike strike{number, &fault, {}, {}, {}};
+  if (IsOfLinks(fault.kind())) {
+    strike.from = Resolve(fault.from(), trigger);
+    strike.to = Resolve(fault.to(), trigger);
+  } else {
+    strike.processes = Resolve(fault.process(), trigger);
   }
+  strike.skipped = WhySkipped(strike);
+  Notify(&Observer::Struck, strike);
   if (fault.kind() == v1::Fault::CALM) {
     LiftFaults();
-    if (observer_ != nullptr) observer_->Calmed(now_, now_ + fault.for_ns());
-  } else if (IsOfLinks(fault)) {
-    ChangeLinks(fault, trigger, 1);
+    Notify(&Observer::Calmed, now_ + fault.for_ns());
+  } else if (IsOfLinks(fault.kind())) {
+    ChangeLinks(strike, 1);
   } else {
-    for (ProcessId process : struck) StrikeProcess(fault, *hosts_[process]);
+    for (ProcessId process : strike.processes) StrikeProcess(fault, *hosts_[process]);
   }
   const bool once = IsCrash(fault) || fault.kind() == v1::Fault::PAUSE || fault.kind() == v1::Fault::HOLD ||
                     fault.kind() == v1::Fault::TRANSFER || IsOfOperator(fault.kind());
   if (once || fault.for_ns() == 0) return;
-  Schedule(now_ + fault.for_ns(), {.kind = Happening::kFaultEnd, .incarnation = lifts_, .a = number, .b = trigger});
+  const uint32_t ending = static_cast<uint32_t>(strikes_.size());
+  strikes_.push_back(std::move(strike));
+  Schedule(now_ + fault.for_ns(), {.kind = Happening::kFaultEnd, .incarnation = lifts_, .a = ending});
 }
 
 // Faults may strike again; what was in force before the calm stays lifted.
@@ -115,7 +131,7 @@ void World::SetClock(Host& host, Duration jump) {
   for (int id = 0; id < kTimerCount; ++id) {
     if (host.timers[static_cast<size_t>(id)].local != kNever) SetDeadline(host, static_cast<TimerId>(id));
   }
-  if (observer_ != nullptr) observer_->ClockChanged(now_, host.id, host.clock);
+  Notify(&Observer::ClockChanged, host.id, host.clock);
 }
 
 void World::StrikeProcess(const v1::Fault& fault, Host& host) {
@@ -147,7 +163,7 @@ void World::StrikeProcess(const v1::Fault& fault, Host& host) {
       const auto flipped = host.disk.FlipBit(fault.amount());
       if (!flipped) return;
       host.rotted = true;
-      if (observer_ != nullptr) observer_->FaultApplied(now_, host.name + ": flipped " + *flipped);
+      Notify(&Observer::Noted, host.name + ": flipped " + *flipped);
       return;
     }
     case v1::Fault::STOP_CLIENT:
@@ -195,20 +211,20 @@ void World::StrikeProcess(const v1::Fault& fault, Host& host) {
 void World::LoseDisk(Host& host) {
   if (!std::exchange(host.loses_disk, false) || host.disk_lost) return;
   if (can_spare_ != nullptr && !can_spare_(host.id)) {
-    if (observer_ != nullptr) observer_->FaultApplied(now_, host.name + " keeps its disk, which the cell cannot spare");
-    return;
+    return Notify(&Observer::Noted, host.name + " keeps its disk, which the cell cannot spare");
   }
   host.disk_lost = true;
   host.recovered_once = false;  // it is formatted anew
   host.disk.Wipe();
-  if (observer_ != nullptr) observer_->DiskLost(now_, host.id);
+  Notify(&Observer::DiskLost, host.id);
 }
 
-void World::EndFault(uint32_t number, ProcessId trigger) {
-  const v1::Fault& fault = plan_.fault(static_cast<int>(number));
+void World::EndFault(const Strike& strike) {
+  const v1::Fault& fault = *strike.fault;
+  Notify(&Observer::FaultEnded, strike);
   if (fault.kind() == v1::Fault::CALM) return EndCalm();
-  if (IsOfLinks(fault)) return ChangeLinks(fault, trigger, -1);
-  for (ProcessId process : Resolve(fault.process(), trigger)) {
+  if (IsOfLinks(fault.kind())) return ChangeLinks(strike, -1);
+  for (ProcessId process : strike.processes) {
     Host& host = *hosts_[process];
     if (fault.kind() == v1::Fault::NO_SPACE) --host.no_space;
     if (fault.kind() == v1::Fault::SLOW_DISK) host.slow_disk -= static_cast<Duration>(fault.amount());
@@ -228,10 +244,10 @@ void World::Pretend(Host& host, ProcessId other, int sign) {
   if (sign > 0) HangUp(host);
 }
 
-void World::ChangeLinks(const v1::Fault& fault, ProcessId trigger, int sign) {
-  const std::vector<ProcessId> to = Resolve(fault.to(), trigger);
-  for (ProcessId from : Resolve(fault.from(), trigger)) {
-    for (ProcessId other : to) {
+void World::ChangeLinks(const Strike& strike, int sign) {
+  const v1::Fault& fault = *strike.fault;
+  for (ProcessId from : strike.from) {
+    for (ProcessId other : strike.to) {
       if (from == other) continue;
       if (fault.kind() == v1::Fault::CUT) links_.Cut(from, other, sign);
       if (fault.kind() == v1::Fault::HOLD) links_.Hold(from, other, fault.for_ns());

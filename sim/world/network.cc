@@ -164,7 +164,7 @@ void World::OnDialed(const Happening& what) {
   }
   const Proven proven = ProvenBy(*hosts_[dialler]);
   const ConnUp up{Connections::AcceptedId(end), frames_.Decode(hello).As<v1::Hello>(), plan_.certificates() ? &proven : nullptr};
-  if (observer_ != nullptr) observer_->Delivered(now_, dialler, host.id, {MessageKind::kHello, up.peer});
+  Notify(&Observer::Delivered, dialler, host.id, Message{MessageKind::kHello, up.peer});
   const uint64_t hash = FoldHash(up.conn.value(), frames_.hash(hello));
   frames_.Release(hello);
   Step(host, up, hash);
@@ -193,8 +193,7 @@ void World::OnUp(const Happening& what) {
   mine.state = Connection::kUp;
   const Proven proven = ProvenBy(*hosts_[connections_.at(end.other()).process]);
   const ConnUp up{mine.id, frames_.Decode(hello).As<v1::Hello>(), plan_.certificates() ? &proven : nullptr};
-  if (observer_ != nullptr)
-    observer_->Delivered(now_, connections_.at(end.other()).process, host.id, {MessageKind::kHello, up.peer});
+  Notify(&Observer::Delivered, connections_.at(end.other()).process, host.id, Message{MessageKind::kHello, up.peer});
   const uint64_t hash = FoldHash(mine.id.value(), frames_.hash(hello));
   frames_.Release(hello);
   Step(host, up, hash);
@@ -267,6 +266,7 @@ void World::EndStaleConnections() {
 void World::DropBacklog(Host& host) {
   for (const Happening& what : host.backlog) {
     if (what.kind == Happening::kFrame || what.kind == Happening::kUp) frames_.Release(what.b);
+    if (what.kind == Happening::kFrame) Notify(&Observer::Fared, what.message, MessageFate::kReceiverGone);
     if (what.kind == Happening::kDialed) Refuse({what.a, 0}, !host.machine_up);
   }
   host.backlog.clear();
@@ -275,9 +275,10 @@ void World::DropBacklog(Host& host) {
 // ------------------------------------------------------------------------------------------------------------------- messages
 
 // Takes over the reference to `frame`.
-void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& claim) {
+void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& claim, MessageId message) {
   const uint64_t hash = frames_.hash(frame);
-  if (observer_ != nullptr && IsReplica(host.id)) observer_->MessageLeft(now_, host.id, claim);
+  if (IsReplica(host.id)) Notify(&Observer::MessageLeft, host.id, claim);
+  Notify(&Observer::Fared, message, MessageFate::kLeft);
   const Connection::End& to = connections_.at(end.other());
   Fate fate = links_.Next(host.id, to.process, hash);
   if (const uint64_t rate = plan_.network().bytes_per_second(); rate > 0) {
@@ -292,6 +293,8 @@ void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& cla
   }
   if (fate.lost || fate.breaks || links_.IsCut(host.id, to.process)) {
     frames_.Release(frame);
+    const MessageFate dropped = links_.IsCut(host.id, to.process) ? MessageFate::kCut : MessageFate::kLost;
+    Notify(&Observer::Fared, message, fate.breaks ? MessageFate::kConnectionBroke : dropped);
     if (!fate.breaks) return;
     TellDown(end.other(), now_ + fate.delay, CloseReason::kPeerClosed);
     return TellDown(end, now_ + links_.Delay(to.process, host.id, PacketKey(end, 3)), CloseReason::kPeerClosed);
@@ -300,7 +303,8 @@ void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& cla
                           .small = static_cast<uint8_t>(1 - end.side),
                           .process = to.process,
                           .a = end.connection,
-                          .b = frame};
+                          .b = frame,
+                          .message = message};
   Schedule(std::max(to.usable_at, now_ + fate.delay), arrival);
   if (!fate.duplicate) return;
   frames_.Share(frame);
@@ -313,13 +317,14 @@ void World::OnFrame(const Happening& what) {
   const ConnectionEnd end{what.a, what.small};
   const Connection::End& mine = connections_.at(end);
   const FrameId frame = what.b;
+  Notify(&Observer::Fared, what.message, mine.state == Connection::kUp ? MessageFate::kDelivered : MessageFate::kReceiverGone);
   if (mine.state != Connection::kUp) {
     frames_.Release(frame);
     if (host.machine_up) Reset(end);
     return;
   }
   const Deliver deliver{mine.id, frames_.Decode(frame)};
-  if (observer_ != nullptr) observer_->Delivered(now_, connections_.at(end.other()).process, host.id, deliver.message);
+  Notify(&Observer::Delivered, connections_.at(end.other()).process, host.id, deliver.message);
   const uint64_t hash = FoldHash(mine.id.value(), frames_.hash(frame));
   frames_.Release(frame);
   Step(host, deliver, hash);

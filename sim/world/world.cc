@@ -77,6 +77,12 @@ World::World(const v1::Plan& plan, NodeFactory factory, Observer* observer, cons
   }
   ScheduleFaults();
   for (const auto& host : hosts_) ScheduleBoot(*host, 0);
+  if (observer != nullptr) AddObserver(observer);
+}
+
+void World::AddObserver(Observer* observer) {
+  observers_.push_back(observer);
+  observer->Attached(*this);
 }
 
 void World::AddHost(ProcessId id, const LocalClock& clock) {
@@ -131,7 +137,7 @@ void World::Dispatch(const Happening& what) {
     case Happening::kFault:
       return ApplyFault(what.a, what.b);
     case Happening::kFaultEnd:
-      return what.incarnation == lifts_ ? EndFault(what.a, what.b) : void();
+      return what.incarnation == lifts_ ? EndFault(strikes_[what.a]) : void();
     case Happening::kDialed:
       return OnDialed(what);
     case Happening::kUp:
@@ -152,11 +158,13 @@ void World::Dispatch(const Happening& what) {
   }
   if (what.kind == Happening::kOperation) return OnOperation(host);
   const bool for_anybody = what.kind == Happening::kMessage;  // whoever runs there when it arrives
+  if (host.node == nullptr && for_anybody) Notify(&Observer::Fared, what.message, MessageFate::kReceiverGone);
   if (host.node == nullptr || (what.incarnation != host.incarnation && !for_anybody)) return;
   if (what.kind == Happening::kDisk) return OnDiskTime(host, static_cast<Lane>(what.small));
   if (what.kind == Happening::kResume) {
-    if (host.paused && now_ >= host.paused_until) Resume(host);
-    return;
+    if (!host.paused || now_ < host.paused_until) return;
+    Notify(&Observer::Resumed, host.id);
+    return Resume(host);
   }
   if (host.paused) {
     host.backlog.push_back(what);
@@ -177,6 +185,7 @@ void World::Dispatch(const Happening& what) {
       ApplicationAt(host).Woken(what.a);
       return GrantWishes(host);
     case Happening::kMessage:
+      Notify(&Observer::Fared, what.message, MessageFate::kDelivered);
       ApplicationAt(host).Heard(messages_[what.a].from, messages_[what.a].text);
       return GrantWishes(host);
     default:
@@ -200,7 +209,7 @@ void World::Boot(Host& host) {
   host.node = factory_(host.id);
   if (host.actor != nullptr) host.actor->SetView(host.node->client_view());
   const uint64_t seed = Draw(plan_.seed(), Stream::kBoot, host.id, host.incarnation++);
-  if (observer_ != nullptr) observer_->Booted(now_, host.id);
+  Notify(&Observer::Booted, host.id);
   const std::vector<FileInfo> files = host.disk.List();
   Identity identity;
   identity.cell = "local";
@@ -258,7 +267,10 @@ void World::Crash(Host& host, bool machine, Duration down_for) {
       ++host.machine_starts;
     }
     DropConnections(host, machine);
-    for (const Held& held : host.held) frames_.Release(held.frame);
+    for (const Held& held : host.held) {
+      Notify(&Observer::Fared, held.message, MessageFate::kSenderCrashed);
+      frames_.Release(held.frame);
+    }
     host.held.clear();
     DropBacklog(host);
     host.paused = false;
@@ -267,10 +279,10 @@ void World::Crash(Host& host, bool machine, Duration down_for) {
     host.between_effects = {};
     host.node = nullptr;
     if (host.actor != nullptr) host.actor->Stopped();
-    if (observer_ != nullptr) observer_->Crashed(now_, host.id, machine);
+    Notify(&Observer::Crashed, host.id, machine);
     if (machine && !host.disk_lost && HasLostPromise(host)) {
       host.disk_lost = true;
-      if (observer_ != nullptr) observer_->DiskLost(now_, host.id);
+      Notify(&Observer::DiskLost, host.id);
     }
   }
   ScheduleBoot(host, until);
@@ -323,13 +335,15 @@ void World::Step(Host& host, const Input& input, uint64_t input_hash) {
   const Time now = host.clock.ToLocal(now_);
   followed_ ? host.node->StepFollowed(now, input, effects_) : host.node->Step(now, input, effects_);
   probes_.Merge(effects_.probes());
-  if (observer_ != nullptr) observer_->Stepped(now_, host.id, *host.node, input, effects_);
+  Notify(&Observer::Stepped, host.id, *host.node, input, effects_);
   if (host.actor != nullptr) ApplicationAt(host).Stepped();
   if (!effects_.events().empty()) WatchEvents(host, effects_.events());
   if (!host.between_effects.armed) return CarryOut(host, effects_.ops().size());
   const CrashOrder order = host.between_effects;
   const uint64_t draw = Draw(plan_.seed(), Stream::kCrashCut, host.id, uint64_t{host.crashes} << 8);
-  CarryOut(host, Below(draw, effects_.ops().size() + 1));
+  const size_t carried_out = Below(draw, effects_.ops().size() + 1);
+  Notify(&Observer::EffectsCut, host.id, carried_out);
+  CarryOut(host, carried_out);
   for (const ProcessId sibling : SiblingsOf(host.id)) Crash(*hosts_[sibling], order.machine, order.down_for);
 }
 
@@ -375,6 +389,7 @@ void World::OnOperation(Host& host) {
   if (host.next_operation < operations.size()) {
     Schedule(operations[host.next_operation]->at_ns(), {.kind = Happening::kOperation, .process = host.id});
   }
+  Notify(&Observer::Due, host.id, *operations[number], host.node != nullptr);
   if (host.node == nullptr) return;  // nobody there to do it
   const std::string& of = operations[number]->of();
   if (!of.empty()) host.actor->Learn(hosts_[replicas_ + std::stoul(of.substr(1)) - 1]->actor->token());
@@ -385,7 +400,7 @@ void World::OnOperation(Host& host) {
 void World::OnCall(Host& host, uint32_t slot) {
   const Application::PendingCall& call = host.actor->Issue(slot);
   const Call made{call.id, &call.command, call.wait};
-  if (observer_ != nullptr) observer_->Called(now_, host.id, made, call.path);
+  Notify(&Observer::Called, host.id, made, call.path);
   const uint64_t asked = FoldHash(call.id.value(), HashOf(call.command, &scratch_));
   Step(host, made, call.wait ? asked : ~asked);
 }
@@ -401,7 +416,7 @@ void World::GrantWishes(Host& host) {
       continue;
     }
     if (wish.kind == Application::Wish::kTell) {
-      if (observer_ != nullptr) observer_->ServiceDid(now_, host.id, host.actor->messages()[wish.id].text);
+      Notify(&Observer::ServiceDid, host.id, host.actor->messages()[wish.id].text);
       continue;
     }
     if (wish.kind == Application::Wish::kReport) {
@@ -409,7 +424,7 @@ void World::GrantWishes(Host& host) {
       continue;
     }
     if (wish.kind == Application::Wish::kOrdered) {
-      if (observer_ != nullptr) observer_->Ordered(now_, host.id, host.actor->orders()[wish.id]);
+      Notify(&Observer::Ordered, host.id, host.actor->orders()[wish.id]);
       continue;
     }
     const auto other = wish.kind == Application::Wish::kBackup ? Happening::kBackup : Happening::kWake;
@@ -428,13 +443,16 @@ Application& World::ApplicationAt(Host& host) {
 void World::Send(Host& from, const Application::Message& message) {
   const ProcessId to = replicas_ + message.to - 1;
   if (message.to == 0 || to >= processes_) return;
-  if (observer_ != nullptr) observer_->ServiceSent(now_, from.id, to, message.text);
+  const MessageId id = messages_sent_++;
+  Notify(&Observer::ServiceSent, id, from.id, to, message.text);
+  Notify(&Observer::Fared, id, MessageFate::kLeft);
   const Fate fate = links_.Next(from.id, to, FoldHash(message.to, Hash64(message.text)));
   Fold(FoldHash(message.to, Hash64(message.text)));
-  if (fate.lost || fate.breaks || links_.IsCut(from.id, to)) return;
+  if (links_.IsCut(from.id, to)) return Notify(&Observer::Fared, id, MessageFate::kCut);
+  if (fate.lost || fate.breaks) return Notify(&Observer::Fared, id, MessageFate::kLost);
   const auto arrive = [&](Duration delay) {
-    const Happening arrival{.kind = Happening::kMessage, .process = to, .a = static_cast<uint32_t>(messages_.size())};
-    Schedule(now_ + delay, arrival);
+    const uint32_t letter = static_cast<uint32_t>(messages_.size());
+    Schedule(now_ + delay, {.kind = Happening::kMessage, .process = to, .a = letter, .message = id});
   };
   arrive(fate.delay);
   if (fate.duplicate) arrive(fate.second_delay);
@@ -457,7 +475,7 @@ void World::OnRequest(const Happening& what) {
   const bool accepted = resource_.Accept(request);
   SOMETIMES(probes_, kFencedOff, !accepted);
   Fold(uint64_t{what.a} << 1 | (accepted ? 1 : 0));
-  if (observer_ != nullptr) observer_->Requested(now_, request, accepted);
+  Notify(&Observer::Requested, request, accepted);
   Host& checker = *hosts_[what.process + 1 < processes_ ? what.process + 1 : replicas_];
   if (checker.node == nullptr) return;
   checker.actor->Check(request.sequencer, what.a % 2 == 0 ? v1::FREE : v1::EXCLUSIVE);
@@ -469,6 +487,7 @@ void World::OnRequest(const Happening& what) {
 void World::LiftFaults() {
   lifted_ = true;
   ++lifts_;
+  Notify(&Observer::Lifted);
   const Duration election = plan_.knobs().election_min_ns();
   const Duration prompt = election > 0 ? std::max<Duration>(2, election / 20) : 5 * kMillisecond;
   links_.Heal(prompt);

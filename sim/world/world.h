@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -21,6 +22,7 @@
 #include "core/api/step.h"
 #include "core/base/hash.h"
 #include "core/base/rate_watch.h"
+#include "core/replica/view.h"
 #include "core/wire/frame.h"
 #include "sim/app/application.h"
 #include "sim/app/resource.h"
@@ -32,6 +34,7 @@
 #include "sim/world/event_queue.h"
 #include "sim/world/frames.h"
 #include "sim/world/links.h"
+#include "sim/world/observer.h"
 
 namespace bramah::sim {
 
@@ -48,42 +51,8 @@ class Node {
   virtual bool healthy() const { return true; }
   // Null: it is a server.
   virtual const client::ClientView* client_view() const { return nullptr; }
-};
-
-// Hears what happens; decides nothing.
-class Observer {
- public:
-  virtual ~Observer() = default;
-  virtual void Booted(Time, ProcessId) {}
-  // Everything in memory is gone; `machine`: unsynced writes may be gone too.
-  virtual void Crashed(Time, ProcessId, bool /*machine*/) {}
-  // What was on its disk is gone, too.
-  virtual void DiskLost(Time, ProcessId) {}
-  // After every Step, before its effects are carried out.
-  virtual void Stepped(Time, ProcessId, const Node&, const Input&, const Effects&) {}
-  // Before the Stepped in which `to` takes the message, or the greeting of a new connection.
-  virtual void Delivered(Time, ProcessId /*from*/, ProcessId /*to*/, const Message&) {}
-  virtual void DiskOperation(Time, ProcessId, const FileOp&) {}
-  // A replica's message, when it leaves the process.
-  virtual void MessageLeft(Time, ProcessId, const Claim&) {}
-  virtual void Called(Time, ProcessId, const Call&, std::string_view /*path*/) {}
-  virtual void Answered(Time, ProcessId, CallId, const v1::Outcome&) {}
-  // An operator's command has ended.
-  virtual void Ordered(Time, ProcessId, const Application::Order&) {}
-  // What a service under test says that it does.
-  virtual void ServiceDid(Time, ProcessId, const std::string& /*what*/) {}
-  virtual void ServiceSent(Time, ProcessId /*from*/, ProcessId /*to*/, const std::string& /*message*/) {}
-  // A request reached the fenced resource, which acted on it or refused.
-  virtual void Requested(Time, const ResourceRequest&, bool /*accepted*/) {}
-  // From now on; only in plans whose clocks lie or are slewed.
-  virtual void ClockChanged(Time, ProcessId, const LocalClock&) {}
-  virtual void FaultApplied(Time, const std::string& /*what*/) {}
-  // A stretch without faults begins.
-  virtual void Calmed(Time, Time /*until*/) {}
-  // The run has to end: resource.bounded, or a halt that nothing excuses.
-  virtual void Report(std::string_view /*checker*/, Time, const std::string& /*message*/) {}
-  // Whether replicas may rightly differ in their states.
-  virtual bool Forked() const { return false; }
+  // Null: it is a client.
+  virtual const replica::ServerView* server_view() const { return nullptr; }
 };
 
 // Makes the node of a process that boots.
@@ -93,6 +62,8 @@ using CanSpare = std::function<bool(ProcessId)>;
 
 // Carries out a fault that is an operator's action on the machine of a replica.
 using Operate = std::function<void(const v1::Fault&, ProcessId)>;
+// Why such a fault would change nothing now; empty if it would.
+using WhyNotOperate = std::function<std::string_view(const v1::Fault&, ProcessId)>;
 
 // The clocks of a plan: drift as the plan says, offset drawn from its seed. By process.
 std::vector<LocalClock> MakeClocks(const v1::Plan& plan);
@@ -106,10 +77,15 @@ class World {
   // `plan` is expanded and valid; it, `factory` and `observer` outlive the world. `application`: null: each client has an Actor.
   World(const v1::Plan& plan, NodeFactory factory, Observer* observer, const MakeApplication& application = nullptr);
   ~World();
+  // Notifies one more observer, which outlives the world. Before the first Advance.
+  void AddObserver(Observer* observer);
   // Without it every LOSE_DISK takes the disk.
   void SpareDisksIf(CanSpare can_spare) { can_spare_ = std::move(can_spare); }
   // Without it such faults do nothing.
-  void OperateWith(Operate operate) { operate_ = std::move(operate); }
+  void OperateWith(Operate operate, WhyNotOperate why_not = nullptr) {
+    operate_ = std::move(operate);
+    why_not_operate_ = std::move(why_not);
+  }
   World(const World&) = delete;
   World& operator=(const World&) = delete;
 
@@ -130,6 +106,7 @@ class World {
   bool Command(ProcessId client, const v1::Command& order);
 
   // ---- looking in
+  const v1::Plan& plan() const { return plan_; }
   Time now() const { return now_; }
   uint64_t trace_hash() const { return hash_; }
   uint64_t events() const { return events_; }
@@ -137,6 +114,7 @@ class World {
   uint32_t replicas() const { return replicas_; }
   // Of the plan: replicas, then clients. Strangers follow.
   uint32_t processes() const { return processes_; }
+  uint32_t processes_with_strangers() const { return static_cast<uint32_t>(hosts_.size()); }
   // "r2", "c7", "s2"
   const std::string& NameOf(ProcessId process) const { return hosts_[process]->name; }
   const std::string& EndpointAt(ProcessId replica) const { return hosts_[replica]->endpoint; }
@@ -177,6 +155,7 @@ class World {
     FrameId frame;
     After after;
     Claim claim;
+    MessageId message = 0;
   };
   struct CrashOrder {
     bool armed = false;
@@ -266,6 +245,10 @@ class World {
   void SendToResource(Host& host, const ResourceRequest& request);
   void OnRequest(const Happening& what);
   void Fold(uint64_t word) { hash_ = FoldHash(hash_, word); }
+  template <class Notification, class... Arguments>
+  void Notify(Notification notification, const Arguments&... arguments) {
+    for (Observer* observer : observers_) (observer->*notification)(now_, arguments...);
+  }
 
   // ---- effects.cc: what a step asked for
   void CarryOut(Host& host, size_t count);
@@ -298,7 +281,7 @@ class World {
   void OnUp(const Happening& what);
   void OnDown(const Happening& what);
   void OnFrame(const Happening& what);
-  void Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& claim);
+  void Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& claim, MessageId message);
   void TellDown(ConnectionEnd end, Time at, CloseReason why);
   void Reset(ConnectionEnd silent);
   void DropConnections(Host& host, bool silently);
@@ -322,20 +305,24 @@ class World {
   // ---- faults.cc
   void WatchEvents(Host& host, absl::Span<const CoreEvent> events);
   void ApplyFault(uint32_t number, ProcessId trigger);
-  void EndFault(uint32_t number, ProcessId trigger);
+  void EndFault(const Strike& strike);
   void EndCalm();
   void SetClock(Host& host, Duration jump);
   void StrikeProcess(const v1::Fault& fault, Host& host);
   void LoseDisk(Host& host);
   void Pretend(Host& host, ProcessId other, int sign);
-  void ChangeLinks(const v1::Fault& fault, ProcessId trigger, int sign);
+  void ChangeLinks(const Strike& strike, int sign);
+  std::optional<ProcessId> FindMaster() const;
+  std::string_view WhySkipped(const Strike& strike) const;
   std::vector<ProcessId> Resolve(const google::protobuf::RepeatedPtrField<std::string>& names, ProcessId trigger) const;
 
   const v1::Plan& plan_;
   NodeFactory factory_;
   Observer* observer_;
+  std::vector<Observer*> observers_;  // with observer_, if there is one
   CanSpare can_spare_;
   Operate operate_;
+  WhyNotOperate why_not_operate_;
   uint32_t replicas_;
   uint32_t processes_;
   EventQueue queue_;
@@ -345,6 +332,8 @@ class World {
   v1::Disk disk_times_;
   std::vector<std::unique_ptr<Host>> hosts_;
   std::vector<Watch> watches_;
+  std::vector<Strike> strikes_;  // of the faults that end by themselves
+  MessageId messages_sent_ = 0;
   bool lifted_ = false;
   uint32_t lifts_ = 0;  // how often faults were lifted; what struck before has no end of its own
   FencedResource resource_;

@@ -1,0 +1,98 @@
+#include "sim/trace/event_text.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+
+namespace bramah::sim {
+namespace {
+
+std::string WhyItEnds(uint32_t reason) {
+  switch (reason) {
+    case v1::END_UNKNOWN: return "";
+    case v1::END_NO_KEEPALIVE: return ": its lease ran out without a KeepAlive";
+    default: return ": " + v1::SessionEnd_Name(static_cast<v1::SessionEnd>(reason));
+  }
+}
+
+std::string SessionEventText(const CoreEvent& event, const std::string& session, const std::string& lock) {
+  switch (event.kind) {
+    case CoreEvent::kSessionClosing: return absl::StrCat("began to close ", session, WhyItEnds(event.reason));
+    case CoreEvent::kSessionOpened: return absl::StrCat("opened ", session);
+    case CoreEvent::kSessionJeopardy: return absl::StrCat("no longer trusts its lease: ", session, " is in jeopardy");
+    case CoreEvent::kSessionSafe: return absl::StrCat("has a lease again: ", session, " is safe");
+    case CoreEvent::kSessionEnded: return absl::StrCat("knows that ", session, " ended", WhyItEnds(event.reason));
+    case CoreEvent::kLockHeld:
+      return absl::StrCat("believes that it holds ", lock, event.mode == v1::SHARED ? " shared" : "", ", generation ",
+                          PositionText(event.generation.value()));
+    case CoreEvent::kLockDropped: return absl::StrCat("no longer holds ", lock);
+    default: return "";
+  }
+}
+
+}  // namespace
+
+std::string PositionText(uint64_t position) { return absl::StrCat(position >> 48, ".", position & 0xffff'ffff'ffffu); }
+
+std::string TimeText(Duration time) {
+  const bool in_seconds = time == 0 || time >= kSecond;
+  const Duration unit = in_seconds ? kSecond : kMillisecond;
+  std::string text = absl::StrCat(time / unit, ".", absl::Dec(time % unit / (unit / 1'000), absl::kZeroPad3));
+  text.erase(text.find_last_not_of('0') + 1);
+  if (text.ends_with('.')) text.pop_back();
+  return text + (in_seconds ? "s" : "ms");
+}
+
+std::string ReadableText(const std::string& message) {
+  constexpr uint64_t kPositionMin = uint64_t{1} << 48;
+  const std::vector<std::string> words = absl::StrSplit(message, ' ');
+  std::vector<std::string> readable;
+  for (size_t i = 0; i < words.size(); ++i) {
+    const size_t digits = std::min(words[i].find_first_not_of("0123456789"), words[i].size());
+    uint64_t number = 0;
+    const bool is_number = absl::SimpleAtoi(words[i].substr(0, digits), &number);
+    const std::string unit = i + 1 < words.size() ? words[i + 1].substr(0, words[i + 1].find_first_of(",;:)")) : "";
+    if (is_number && unit == "ns" && digits == words[i].size()) {
+      const std::string time = number >= static_cast<uint64_t>(kNever) ? "the end of time" : TimeText(static_cast<Time>(number));
+      readable.push_back(time + words[++i].substr(unit.size()));
+    } else {
+      const bool is_position = is_number && number >= kPositionMin && number % kPositionMin < UINT32_MAX;
+      readable.push_back(is_position ? PositionText(number) + words[i].substr(digits) : words[i]);
+    }
+  }
+  return absl::StrJoin(readable, " ");
+}
+
+std::string EventText(const CoreEvent& event, const std::string& session, const std::string& lock) {
+  switch (event.kind) {
+    case CoreEvent::kRecovered: return absl::StrCat("recovered: term ", event.term.value(), ", last index ", event.index.value());
+    case CoreEvent::kVoteGranted: return absl::StrCat("voted for r", event.replica.value(), " in term ", event.term.value());
+    case CoreEvent::kBecameCandidate: return absl::StrCat("is a candidate in term ", event.term.value());
+    case CoreEvent::kBecameLeader: return absl::StrCat("became leader of term ", event.term.value());
+    case CoreEvent::kSteppedDown: return absl::StrCat("stepped down in term ", event.term.value());
+    case CoreEvent::kMasterServing: return absl::StrCat("serves as master in epoch ", PositionText(event.epoch.value()));
+    case CoreEvent::kLeaseMaxProposed: return absl::StrCat("wants leases of up to ", TimeText(event.time));
+    case CoreEvent::kSnapshotTaken: return absl::StrCat("took a snapshot at index ", event.index.value());
+    case CoreEvent::kSnapshotInstalled: return absl::StrCat("installed a snapshot of index ", event.index.value());
+    case CoreEvent::kClockDoubted: return "doubts its clock";
+    case CoreEvent::kClockTrusted: return "trusts its clock again";
+    case CoreEvent::kPeerRefused:
+      return absl::StrCat("and r", event.replica.value(), " refuse each other: ", v1::Code_Name(event.code));
+    case CoreEvent::kWriteTooLarge:
+      return absl::StrCat("holds back a ", v1::CommandKind_Name(event.command), " that not all members would take");
+    case CoreEvent::kStoodStill: return absl::StrCat("stood still for ", TimeText(event.time));
+    case CoreEvent::kStorageWaits: return "waits for disk space, descriptors or memory";
+    case CoreEvent::kStorageServes: return "has written what waited";
+    case CoreEvent::kTransferred:
+      return absl::StrCat("asks r", event.replica.value(), " to lead after term ", event.term.value());
+    case CoreEvent::kMembersChanged: return absl::StrCat("changes the members with entry ", event.index.value());
+    case CoreEvent::kMasterFound: return absl::StrCat("found master r", event.replica.value());
+    default: return SessionEventText(event, session, lock);
+  }
+}
+
+}  // namespace bramah::sim

@@ -1,0 +1,26 @@
+// Events, positions and times in words.
+#ifndef BRAMAH_SIM_TRACE_EVENT_TEXT_H_
+#define BRAMAH_SIM_TRACE_EVENT_TEXT_H_
+
+#include <cstdint>
+#include <string>
+
+#include "core/api/event.h"
+
+namespace bramah::sim {
+
+// "0.42": a session, epoch or generation as incarnation and counter.
+std::string PositionText(uint64_t position);
+// "17.25s", "250ms", "0s": to the millisecond, or below a second to the microsecond.
+std::string TimeText(Duration time);
+
+// A checker's message for people: positions and times that it has as raw numbers are written as above.
+std::string ReadableText(const std::string& message);
+
+// What a process did, without the subject: "became leader of term 3". Empty if `event` matters only to checkers. `session` and
+// `lock` are the words for the session and the lock of the event, if it has any.
+std::string EventText(const CoreEvent& event, const std::string& session, const std::string& lock);
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_TRACE_EVENT_TEXT_H_

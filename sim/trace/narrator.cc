@@ -1,0 +1,155 @@
+#include "sim/trace/narrator.h"
+
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "core/client/client.h"
+#include "sim/plan/meanings.h"
+#include "sim/plan/plan.h"
+#include "sim/trace/event_text.h"
+
+namespace bramah::sim {
+
+std::string NamesText(const World& world, const std::vector<ProcessId>& processes) {
+  std::vector<std::string> replicas;
+  std::vector<std::string> others;
+  for (const ProcessId process : processes) (world.IsReplica(process) ? replicas : others).push_back(world.NameOf(process));
+  if (replicas.size() > 1 && replicas.size() == world.replicas()) replicas = {"r*"};
+  if (others.size() > 1 && others.size() == world.plan().clients() && others.back()[0] == 'c') others = {"c*"};
+  replicas.insert(replicas.end(), others.begin(), others.end());
+  return absl::StrJoin(replicas, " ");
+}
+
+std::string OutcomeText(const v1::Outcome& outcome) {
+  std::string text = v1::Code_Name(outcome.code());
+  if (outcome.created()) text += ", created";
+  if (outcome.content_generation() != 0) absl::StrAppend(&text, ", generation ", outcome.content_generation());
+  return text;
+}
+
+void Narrator::TellOf(Time at, ProcessId process, const std::string& what) const {
+  tell_(at, absl::StrCat(world_->NameOf(process), " ", what));
+}
+
+void Narrator::Booted(Time at, ProcessId process) { TellOf(at, process, "starts"); }
+
+void Narrator::Crashed(Time at, ProcessId process, bool machine) {
+  tell_(at, absl::StrCat(world_->NameOf(process), machine ? "'s machine" : "'s process", " is down"));
+}
+
+void Narrator::Halted(Time at, ProcessId process, const Effects::HaltOp& halt) { TellOf(at, process, "halted: " + halt.detail); }
+
+void Narrator::DiskLost(Time at, ProcessId process) { tell_(at, world_->NameOf(process) + "'s disk is lost"); }
+
+void Narrator::Stepped(Time at, ProcessId process, const Node& node, const Input&, const Effects& effects) {
+  const CellWatch::Changes changes = cell_.Stepped(*world_, process, node);
+  for (const CoreEvent& event : effects.events()) TellEvent(at, process, node, event);
+  TellChanges(at, changes, effects);
+}
+
+void Narrator::TellEvent(Time at, ProcessId process, const Node& node, const CoreEvent& event) {
+  if (event.kind == CoreEvent::kApplied || event.kind == CoreEvent::kEntryAppended) return;
+  const client::ClientView* const client = node.client_view();
+  std::string session = "session " + PositionText(event.session.value());
+  if (client == nullptr && cell_.OwnerOf(event.session).has_value()) session += " of " + ClientOf(event.session);
+  if (event.kind == CoreEvent::kLockHeld && client != nullptr && client->held != nullptr) {
+    for (const client::HeldLock& lock : *client->held) locks_[{process, lock.handle}] = lock.path;
+  }
+  const auto lock = locks_.find({process, event.handle});
+  const std::string text = EventText(event, session, lock == locks_.end() ? "a lock" : lock->second);
+  if (!text.empty()) TellOf(at, process, text);
+}
+
+std::string Narrator::ClientOf(SessionId session) const {
+  const std::optional<ProcessId> owner = cell_.OwnerOf(session);
+  return owner.has_value() ? world_->NameOf(*owner) : "session " + PositionText(session.value());
+}
+
+// A step may apply several entries. The holder's own is the likeliest cause, and after that a removal.
+std::string Narrator::WhyReleased(SessionId holder, const Effects& effects) const {
+  std::string why;
+  for (const CoreEvent& event : effects.events()) {
+    if (event.kind != CoreEvent::kPartApplied && (event.kind != CoreEvent::kApplied || !event.effect)) continue;
+    const v1::CommandKind kind = event.command;
+    const bool releases = kind == v1::RELEASE || kind == v1::CLOSE || kind == v1::POISON;
+    if (releases && event.session == holder) return ", after its " + v1::CommandKind_Name(kind);
+    if ((kind == v1::EXPIRE_SESSION || kind == v1::END_SESSION) && event.session == holder)
+      return ", because its session has ended";
+    if (kind == v1::DELETE || kind == v1::DELETE_AT) why = ", after a DELETE by " + ClientOf(event.session);
+  }
+  return why;
+}
+
+void Narrator::TellChanges(Time at, const CellWatch::Changes& changes, const Effects& effects) const {
+  using Fact = CellWatch::Fact;
+  for (const Fact& fact : changes.ended) {
+    const std::string client = ClientOf(fact.session);
+    if (fact.kind == Fact::kLives)
+      tell_(at, absl::StrCat("the cell ends session ", PositionText(fact.session.value()), " of ", client));
+    if (fact.kind == Fact::kHolds)
+      tell_(at, absl::StrCat("the cell no longer counts ", client, " as a holder of ", fact.path,
+                             WhyReleased(fact.session, effects)));
+    if (fact.kind == Fact::kDelayed) tell_(at, absl::StrCat("the lock-delay of ", fact.path, " ends"));
+  }
+  for (const Fact& fact : changes.begun) {
+    const std::string client = ClientOf(fact.session);
+    if (fact.kind == Fact::kHolds)
+      tell_(at, absl::StrCat("the cell grants ", fact.path, " to ", client, fact.shared ? ", shared" : ""));
+    if (fact.kind == Fact::kWaits) tell_(at, absl::StrCat("the cell queues ", client, " for ", fact.path));
+    if (fact.kind == Fact::kDelayed) tell_(at, absl::StrCat("a lock-delay of ", fact.path, " begins"));
+  }
+}
+
+void Narrator::Called(Time at, ProcessId process, const Call& call, std::string_view path) {
+  if (!with_calls_) return;
+  std::string& text = calls_[{process, call.call}];
+  text = absl::StrCat("call ", call.call.value(), " ", v1::CommandKind_Name(call.command->kind()));
+  if (!path.empty()) text.append(" ").append(path);
+  TellOf(at, process, text + " begins");
+}
+
+void Narrator::Answered(Time at, ProcessId process, CallId call, const v1::Outcome& outcome) {
+  const auto asked = calls_.extract({process, call});
+  if (!asked.empty()) TellOf(at, process, asked.mapped() + " returns " + OutcomeText(outcome));
+}
+
+void Narrator::Ordered(Time at, ProcessId process, const Application::Order& order) {
+  TellOf(at, process, absl::StrCat(order.command.ShortDebugString(), ": ", v1::Code_Name(order.code)));
+}
+
+void Narrator::ServiceDid(Time at, ProcessId process, const std::string& what) { TellOf(at, process, what); }
+
+void Narrator::ServiceSent(Time at, MessageId, ProcessId from, ProcessId to, const std::string& message) {
+  const bool is_text = std::all_of(message.begin(), message.end(), absl::ascii_isprint);
+  TellOf(at, from, absl::StrCat("sends ", world_->NameOf(to), ": ", is_text ? message : absl::StrCat(message.size(), " bytes")));
+}
+
+// "CUT from c1 to r*"
+std::string Narrator::StrikeText(const Strike& strike) const {
+  const std::string& kind = v1::Fault::Kind_Name(strike.fault->kind());
+  if (!strike.from.empty())
+    return absl::StrCat(kind, " from ", NamesText(*world_, strike.from), " to ", NamesText(*world_, strike.to));
+  return strike.processes.empty() ? kind : absl::StrCat(kind, " ", NamesText(*world_, strike.processes));
+}
+
+void Narrator::Struck(Time at, const Strike& strike) {
+  const v1::Fault& fault = *strike.fault;
+  if (!strike.skipped.empty()) {
+    return tell_(at, absl::StrCat("fault: ", v1::Fault::Kind_Name(fault.kind()), " is skipped: ", std::string(strike.skipped)));
+  }
+  const FaultMeaning meaning = MeaningOf(fault.kind());
+  const std::string length = meaning.lasts && fault.for_ns() > 0 ? " for " + TimeText(fault.for_ns()) : "";
+  tell_(at, absl::StrCat("fault: ", StrikeText(strike), length, ": ", std::string(meaning.effect)));
+}
+
+void Narrator::FaultEnded(Time at, const Strike& strike) {
+  if (strike.skipped.empty() && MeaningOf(strike.fault->kind()).lasts) tell_(at, "fault ends: " + StrikeText(strike));
+}
+
+void Narrator::Resumed(Time at, ProcessId process) { tell_(at, "fault ends: PAUSE " + world_->NameOf(process)); }
+
+void Narrator::Lifted(Time at) { tell_(at, "all faults are lifted"); }
+
+}  // namespace bramah::sim

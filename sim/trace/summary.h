@@ -1,0 +1,50 @@
+// Summary: what a run did of its plan, and what it never did. A plan that tests nothing passes too, and this shows it.
+#ifndef BRAMAH_SIM_TRACE_SUMMARY_H_
+#define BRAMAH_SIM_TRACE_SUMMARY_H_
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "sim/world/world.h"
+
+namespace bramah::sim {
+
+class Summary : public Observer {
+ public:
+  // How often each kind of fault struck, and each code was returned, by name.
+  const std::map<std::string, uint64_t>& faults() const { return faults_; }
+  const std::map<std::string, uint64_t>& calls() const { return calls_; }
+  // One sentence for each path on which no call succeeded.
+  std::vector<std::string> FailedPaths() const;
+  // Those, one for each fault that never struck, and one for operations that never began.
+  // `violated`: the run ended early, so what was planned for later is not reported.
+  std::vector<std::string> NeverHappened(bool violated) const;
+
+  void Attached(const World& world) override;
+  void Due(Time at, ProcessId process, const v1::Operation& operation, bool running) override;
+  void Called(Time at, ProcessId process, const Call& call, std::string_view path) override;
+  void Answered(Time at, ProcessId process, CallId call, const v1::Outcome& outcome) override;
+  void Struck(Time at, const Strike& strike) override;
+
+ private:
+  std::string WhyNever(int fault) const;
+
+  v1::Plan plan_;  // without its operations
+  uint64_t operations_ = 0;
+  uint64_t operations_due_ = 0;
+  uint64_t operations_skipped_ = 0;
+  std::map<uint32_t, std::string> strikes_;  // by number of the fault: why it was skipped, or nothing
+  std::map<std::string, uint64_t> faults_;
+  std::map<std::string, uint64_t> calls_;
+  std::map<std::pair<ProcessId, CallId>, std::string> in_flight_;  // with their paths
+  std::map<std::string, std::set<std::string>> codes_;             // by path
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_TRACE_SUMMARY_H_
