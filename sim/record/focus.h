@@ -1,0 +1,14 @@
+// Decides where the page of a run opens, and which lines of the timeline explain its violation.
+#ifndef BRAMAH_SIM_RECORD_FOCUS_H_
+#define BRAMAH_SIM_RECORD_FOCUS_H_
+
+#include "sim/record/recording.h"
+
+namespace bramah::sim {
+
+// Without a violation: the whole run, with the cursor at its end.
+Focus FocusOf(const Recording& recording);
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_RECORD_FOCUS_H_

@@ -1,0 +1,117 @@
+// Recording: all that the page of a run shows. Times are simulated real time, and processes are positions in `processes`.
+#ifndef BRAMAH_SIM_RECORD_RECORDING_H_
+#define BRAMAH_SIM_RECORD_RECORDING_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/ids.h"
+#include "sim/record/lanes.h"
+#include "sim/run/run.h"
+#include "sim/trace/trace.h"
+#include "sim/world/observer.h"
+
+namespace bramah::sim {
+
+inline constexpr uint32_t kNoStep = UINT32_MAX;
+
+struct StoryLine {
+  Time at = 0;
+  std::string text;
+};
+
+// A period in which a client's lease ran and it believed that it held a lock.
+struct RecordedBelief {
+  ProcessId client = 0;
+  std::string path;
+  bool shared = false;
+  uint32_t permit = 0;
+  Position generation;
+  Time from = 0;
+  Time to = kNever;  // kNever: until the end of the run
+};
+
+struct RecordedCall {
+  ProcessId client = 0;
+  CallId id;
+  v1::CommandKind kind = v1::NONE;
+  std::string path;
+  Time from = 0;
+  Time to = kNever;              // its response, or the crash of its client; kNever: neither happened
+  std::optional<v1::Code> code;  // none: there was no response
+  std::string outcome;           // in words
+};
+
+// The log of a replica after a step.
+struct LogSample {
+  Time at = 0;
+  uint64_t base = 0;  // the last entry of its snapshot
+  uint64_t last = 0;
+  uint64_t durable = 0;
+  uint64_t commit = 0;
+  uint64_t applied = 0;
+  std::vector<std::pair<uint64_t, uint64_t>> terms;  // first index and term of the latest runs of entries
+};
+
+struct RecordedStep {
+  Time at = 0;
+  ProcessId process = 0;
+  uint32_t input = 0;  // a position in Recording::inputs
+};
+
+struct StepDetail {
+  StepText text;
+  uint32_t cause = kNoStep;           // the step that sent the message, set the timer or began the disk write
+  std::optional<size_t> carried_out;  // a crash cut off the effects after so many
+};
+
+struct RecordedMessage {
+  ProcessId from = 0;
+  ProcessId to = 0;
+  std::string kind;
+  Time sent = 0;
+  Time left = kNever;   // kNever: it never left its sender
+  Time ended = kNever;  // when it met its fate; kNever: in flight at the end of the run
+  MessageFate fate = MessageFate::kLeft;
+};
+
+// What a violation is about. Without one, only `cursor`, `from` and `to` are set.
+struct Focus {
+  Time cursor = 0;  // where the page opens
+  Time from = 0;    // the period that it shows at first
+  Time to = 0;
+  std::vector<ProcessId> actors;
+  std::string path;
+  bool shows_calls = false;        // those of `path` explain more than its lock
+  std::vector<size_t> calls;       // positions in Recording::calls of those that the checker names
+  std::vector<StoryLine> reasons;  // what led to it, in order
+};
+
+struct Recording {
+  RunResult result;
+  Focus focus;
+  std::vector<std::string> processes;
+  std::map<SessionId, ProcessId> sessions;  // with their clients
+  Lanes lanes;
+  std::vector<StoryLine> story;
+  std::vector<RecordedBelief> beliefs;
+  std::vector<RecordedCall> calls;
+  std::map<ProcessId, std::vector<LogSample>> logs;
+  std::vector<std::string> inputs;  // names
+  std::vector<RecordedStep> steps;
+  // Details, messages and every change of a log exist only for some consecutive steps.
+  uint32_t first_detailed = 0;
+  uint32_t detailed_max = 0;
+  std::vector<StepDetail> details;
+  std::vector<RecordedMessage> messages;
+
+  bool IsDetailed(size_t step) const { return step >= first_detailed && step - first_detailed < detailed_max; }
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_RECORD_RECORDING_H_
