@@ -68,6 +68,7 @@ const std::map<std::string, Spellings>& SpellingsByType() {
       {"SEED|PLAN", {{"7"}, {}}},
       {"SEQUENCER", {{"s1.Token"}, {}}},
       {"VERSION", {{"0.3"}, {}}},
+      {"I/N", {{"1/4"}, {}}},
   };
   return kTypes;
 }

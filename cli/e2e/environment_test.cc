@@ -16,7 +16,8 @@ TEST(EnvironmentTest, HelpAlwaysWorks) {
   for (const char* verb : {"server", "status", "ls", "cat", "add", "put", "create", "rm", "stat", "acl", "batch", "lock", "elect",
                            "check", "watch", "session"})
     commands.push_back({verb, "--help"});
-  for (const char* verb : {"run", "replay", "shrink", "plan", "checkers"}) commands.push_back({"sim", verb, "--help"});
+  for (const char* verb : {"run", "replay", "shrink", "plan", "checkers", "report", "list"})
+    commands.push_back({"sim", verb, "--help"});
   for (const std::vector<std::string>& command : commands) {
     const Finished run = Bramah(command, kWrong);
     EXPECT_EQ(run.code, 0) << command[0] << ": " << run.err;

@@ -41,6 +41,15 @@ std::map<std::string, FileArgument> FileArguments() {
       {"snapshot save FILE", {kWrites, "snapshot save x", ""}},
       {"sim shrink --out", {kWrites, "sim shrink --budget 1ms --out x" + violating, ""}},
       {"sim replay --trace", {kWrites, "sim replay --trace x" + violating, ""}},
+      {"sim replay --html", {kWrites, "sim replay --html x" + violating, ""}},
+      {"sim report --html", {kWrites, "sim report ../results --html x", ""}},
+      {"sim plan --plan", {kReadsText, "sim plan 0 --plan x", "plan"}},
+      {"sim replay --plan", {kReadsText, "sim replay 0 --plan x", "plan"}},
+      {"sim shrink --plan", {kReadsText, "sim shrink 0 --plan x --out out --budget 1ms", "plan"}},
+      {"sim run --plan", {kReadsText, "sim run --seeds 0..1 --plan x", "plan"}},
+      {"sim run --out", {kDirectory, "sim run --seeds 0..1 --duration 1s --out x", "empty"}},
+      {"sim report DIR", {kDirectory, "sim report x", "empty"}},
+      {"sim report --against", {kDirectory, "sim report ../results --against x", "empty"}},
       {"lock --token", {kKeepsToken, "lock /ls/local/l --token x -- true", "token"}},
       {"elect --token", {kKeepsToken, "elect /ls/local/e --value v --token x -- true", "token"}},
       {"session --token", {kKeepsToken, "session --token x", ""}},
@@ -98,6 +107,7 @@ class FileArgumentsTest : public ServersTest {
         b snapshot save backup
         b snapshot restore backup --dir replica --listen 127.0.0.1:1
         b sim plan 0 --duration 1s --durability no --held-to-always > plan
+        b sim run --seeds 0..1 --duration 1s --out results
         b cert ca ca --cell solo
         b cert principal ca ann --out tls
         b cert principal ca eve --out eve

@@ -176,6 +176,9 @@ INSTANTIATE_TEST_SUITE_P(
         Case{{"sim", "replay", "3", "--ignore", "core.check"}, 64,
              "bramah: usage: --ignore: no run goes on after core.check; ignore another; run 'bramah sim replay --help'"},
         Case{{"sim", "run", "--seeds", "0..3", "--jobs", "0"}, 64, "bramah: usage: "},
+        Case{{"sim", "run", "--seeds", "0..3", "--shard", "4/4"}, 64, "bramah: usage: '4/4' is not a shard"},
+        Case{{"sim", "run", "--for", "1s", "--out", "x"}, 64, "bramah: usage: a campaign needs a range of seeds"},
+        Case{{"sim", "report", "no-such"}, 74, "bramah: io: cannot read no-such: No such file or directory"},
         Case{{"sim", "replay"}, 64, "bramah: usage: subject is required"},
         Case{{"sim", "replay", "99999999999999999999"}, 64, "bramah: usage: '99999999999999999999' is no 64-bit seed"},
         Case{{"sim", "plan", "7", "--duration", "25h"}, 64, "bramah: usage: --duration: '25h' is more than the 24h allowed"},
@@ -325,7 +328,7 @@ TEST(UsageTest, ASignalThatComesTwiceStillLeavesTimeToTell) {
   sweep->process().Signal(SIGTERM);
   const Finished run = sweep->Wait();
   EXPECT_EQ(run.code, 128 + SIGTERM);
-  EXPECT_NE(run.out.find("ok: 1 seeds, "), std::string::npos) << run.out;
+  EXPECT_NE(run.out.find("incomplete: 1 seeds, "), std::string::npos) << run.out;
 }
 
 TEST(UsageTest, ASweepThatLeftNothingOutWasNotInterrupted) {

@@ -76,6 +76,7 @@ constexpr auto kOptionTypes = std::to_array<OptionType>({
     {"PRINCIPAL", AsTrimmed},
     {"SEQUENCER", AsTrimmed},
     {"VERSION", AsTrimmed},
+    {"I/N", AsTrimmed},
     {"FORM", AsKeyword},
     {"P", AsKeyword},
     {"N,...", AsList},

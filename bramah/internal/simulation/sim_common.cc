@@ -1,54 +1,30 @@
 #include "bramah/internal/simulation/sim_common.h"
 
-#include "absl/strings/ascii.h"
+#include <cstdio>
+
 #include "absl/strings/str_join.h"
-#include "absl/strings/strip.h"
+#include "bramah/internal/campaign/report.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/output_file.h"
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
-#include "net_real/base/input.h"
 #include "sim/check/checker_ids.h"
 
 namespace bramah::cli {
 namespace {
 
-constexpr size_t kPlanBytesMax = 256 << 20;  // a day of a large cell is a few MB
-constexpr std::string_view kWrittenBy = "# written-by: bramah ";
-
-bool IsSeed(const std::string& text) {
-  return text.starts_with("0x") || text.starts_with("0X") || text.find_first_not_of("0123456789") == std::string::npos;
-}
-
-std::string IgnoreFlag(const SimArgs& args) {
-  std::string flag;
-  for (const std::string& id : args.ignored) flag += (flag.empty() ? " --ignore " : ",") + id;
-  return flag;
+std::string CheckerFlags(const SimArgs& args) {
+  std::string flags = args.run.judge_beliefs ? " --judge-beliefs" : "";
+  return args.run.ignored.empty() ? flags : flags + " --ignore " + absl::StrJoin(args.run.ignored, ",");
 }
 
 std::string VersionFlag() { return std::string(" --from-version ") + Version(); }
 
-// The version that the text of a plan file names; empty if it names none.
-std::string VersionOfPlan(std::string_view text) {
-  const size_t at = text.find(kWrittenBy);
-  if (at == std::string_view::npos) return "";
-  text.remove_prefix(at + kWrittenBy.size());
-  return std::string(text.substr(0, text.find_first_of(" \t\r\n")));
-}
-
-// Also accepts the whole output of `bramah --version`. An empty version is unknown, not different.
-bool IsOtherVersion(const std::string& version) {
-  return !version.empty() && absl::StripPrefix(absl::StripAsciiWhitespace(version), "bramah ") != Version();
-}
-
-void WarnOfOtherVersion(const Context& context, const std::string& subject, const std::string& version) {
-  if (!IsOtherVersion(version)) return;
-  Warn(context, subject + " comes from version " + version + " and this is " + Version() + ", so the run may differ",
-       "use that version to reproduce it exactly");
-}
-
 }  // namespace
 
 void AddPlanFlags(CLI::App& verb, SimArgs& args) {
+  const size_t others = verb.get_options().size();
   verb.add_option("--replicas", args.replicas, "Number of replicas (default: 3 or 5, chosen by the seed)")
       ->check(CLI::Range(1, 15))
       ->type_name("N");
@@ -68,13 +44,18 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args) {
   AddDuration(verb, "--duration", &args.options.duration, "Simulated time until fault injection stops", /*may_be_zero=*/false,
               sim::kTimeMax);
   verb.add_option("--profile", args.options.profile, "Mix of faults and load; see below")->type_name("P");
-  verb.footer("Profiles:\n" + sim::DescribeProfiles());
+  const std::vector<CLI::Option*> all = verb.get_options();
+  for (size_t i = others; i < all.size(); ++i) {
+    all[i]->each([&args, name = all[i]->get_name()](const std::string&) { args.shaping.push_back(name); });
+  }
+  verb.add_option("--plan", args.plan_file, "Run this plan with the given seeds instead of generating plans")->type_name("FILE");
+  verb.footer("Profiles:\n" + sim::DescribeProfiles() + "  " + kEachProfile + ": seeds take the profiles above in turn\n");
 }
 
-void AddIgnoreFlag(CLI::App& verb, SimArgs& args) {
+void AddCheckerFlags(CLI::App& verb, SimArgs& args) {
   const auto set = [&args](const std::vector<std::string>& lists) {
-    args.ignored = SplitList(absl::StrJoin(lists, ","), ',');
-    for (const std::string& id : args.ignored) {
+    args.run.ignored = SplitList(absl::StrJoin(lists, ","), ',');
+    for (const std::string& id : args.run.ignored) {
       if (!sim::IsChecker(id))
         throw CLI::ValidationError("--ignore", "no checker is called '" + id + "'; see 'bramah sim checkers'");
       if (!sim::MayBeIgnored(id)) throw CLI::ValidationError("--ignore", "no run goes on after " + id + "; ignore another");
@@ -83,9 +64,23 @@ void AddIgnoreFlag(CLI::App& verb, SimArgs& args) {
   verb.add_option_function<std::vector<std::string>>("--ignore", set,
                                                      "Checkers to ignore, to see whether another detects the bug")
       ->type_name("CHECKER,...");
+  verb.add_flag("--judge-beliefs", args.run.judge_beliefs, "Check lock.two_believers even if clocks exceed their error bound");
 }
 
-sim::PlanOptions OptionsOf(const SimArgs& args) {
+void AddHangFlag(CLI::App& verb, SimArgs& args) {
+  AddDuration(verb, "--hang-after", &args.hang_after, "Report a run as hung if one step takes this much wall-clock time");
+}
+
+CLI::App* AddSubjectVerb(CLI::App& sim, const std::string& name, const std::string& help, SimArgs& args) {
+  CLI::App* verb = sim.add_subcommand(name, help);
+  verb->add_option("subject", args.subject, "A seed (decimal or 0x) or a plan file")->required()->type_name("SEED|PLAN");
+  AddPlanFlags(*verb, args);
+  verb->add_option("--from-version", args.from_version, "Version that reported the run; warn if this program's differs")
+      ->type_name("VERSION");
+  return verb;
+}
+
+sim::PlanOptions OptionsOf(const SimArgs& args, uint64_t seed) {
   sim::PlanOptions options = args.options;
   if (args.replicas != 0) options.replicas = args.replicas;
   if (args.clients != 0) options.clients = args.clients;
@@ -94,87 +89,43 @@ sim::PlanOptions OptionsOf(const SimArgs& args) {
   if (args.durability == "always") options.durability = v1::Knobs::ALWAYS;
   if (args.durability == "everysec") options.durability = v1::Knobs::EVERY_SECOND;
   if (args.durability == "no") options.durability = v1::Knobs::NO;
+  if (options.profile == kEachProfile) options.profile = ProfileOfSeed(seed);
   return options;
 }
 
-std::optional<Failure> LoadPlan(const Context& context, const SimArgs& args, v1::Plan* plan) {
-  if (IsSeed(args.subject)) {
-    const std::optional<uint64_t> seed = ParseNumber(args.subject);
-    if (!seed.has_value())
-      return UsageFailure("'" + args.subject + "' is no 64-bit seed", "pass a decimal or 0x number, or a plan file");
-    absl::StatusOr<v1::Plan> made = sim::MakePlan(*seed, OptionsOf(args));
-    if (!made.ok()) return UsageFailure(std::string(made.status().message()), "see 'bramah sim plan --help'");
-    *plan = *std::move(made);
-    WarnOfOtherVersion(context, "seed " + args.subject, args.from_version);
-    return std::nullopt;
-  }
-  std::string text;
-  if (auto failure = net_real::ReadTextFile(args.subject, kPlanBytesMax, &text)) {
-    if (failure->exit_code != net_real::kExitIo) return failure;
-    constexpr std::string_view kBegin = "cannot read ";
-    if (failure->cause.starts_with(kBegin))
-      failure->cause.insert(kBegin.size(), "plan ");  // else a mistyped seed seems to be a file
-    failure->remedy = "pass a seed or an existing plan file";
-    return failure;
-  }
-  const std::string writer = VersionOfPlan(text);
-  absl::StatusOr<v1::Plan> parsed = sim::ParsePlan(text);
-  if (!parsed.ok()) {
-    return Failure{net_real::kExitBadData, "bad_plan", args.subject + ": " + std::string(parsed.status().message()),
-                   IsOtherVersion(writer) ? "repair the plan, or use version " + writer + ", which wrote it"
-                                          : "repair the plan; 'bramah sim plan SEED' prints a good one"};
-  }
-  *plan = *std::move(parsed);
-  WarnOfOtherVersion(context, args.subject, IsOtherVersion(writer) ? writer : args.from_version);
-  return std::nullopt;
+bool IsSeed(const std::string& subject) {
+  return subject.starts_with("0x") || subject.starts_with("0X") || subject.find_first_not_of("0123456789") == std::string::npos;
 }
 
-std::string PlanFileText(const v1::Plan& plan) {
-  std::string text = sim::FormatPlan(plan);
-  size_t header_end = 0;
-  while (text[header_end] == '#') header_end = text.find('\n', header_end) + 1;
-  return text.insert(header_end, std::string(kWrittenBy) + Version() + "\n");
-}
-
-const char* VerdictName(sim::Verdict verdict) {
-  switch (verdict) {
-    case sim::Verdict::kOk: return "ok";
-    case sim::Verdict::kViolation: return "violation";
-    case sim::Verdict::kInconclusive: return "inconclusive";
-  }
-  return "inconclusive";
-}
-
-std::string ReproLine(uint64_t seed, const SimArgs& args) {
-  std::string line = args.program + " replay " + std::to_string(seed) + " --duration " + FormatDuration(args.options.duration);
-  if (args.replicas != 0) line += " --replicas " + std::to_string(args.replicas);
-  if (args.clients != 0) line += " --clients " + std::to_string(args.clients);
-  if (!args.reads.empty()) line += " --reads " + args.reads;
-  if (!args.clocks.empty()) line += " --clocks " + args.clocks;
-  if (!args.durability.empty()) line += " --durability " + args.durability;
-  if (args.options.held_to_always) line += " --held-to-always";
-  if (!args.options.profile.empty()) line += " --profile " + Quoted(args.options.profile);
-  return line + VersionFlag() + IgnoreFlag(args);
+std::string SeedFlags(const SimArgs& args) {
+  if (!args.plan_file.empty()) return " --plan " + Quoted(args.plan_file) + CheckerFlags(args);
+  std::string flags = " --duration " + FormatDuration(args.options.duration);
+  if (args.replicas != 0) flags += " --replicas " + std::to_string(args.replicas);
+  if (args.clients != 0) flags += " --clients " + std::to_string(args.clients);
+  if (!args.reads.empty()) flags += " --reads " + args.reads;
+  if (!args.clocks.empty()) flags += " --clocks " + args.clocks;
+  if (!args.durability.empty()) flags += " --durability " + args.durability;
+  if (args.options.held_to_always) flags += " --held-to-always";
+  if (!args.options.profile.empty()) flags += " --profile " + Quoted(args.options.profile);
+  return flags + CheckerFlags(args);
 }
 
 std::string ReproLine(const SimArgs& args) {
-  if (IsSeed(args.subject)) return ReproLine(ParseNumber(args.subject).value_or(0), args);
-  return ReplayLine(args.program, args.subject) + IgnoreFlag(args);
+  if (!IsSeed(args.subject)) return ReplayLine(args, args.subject);
+  return ReproOfSeed({Version(), "", args.program, SeedFlags(args), {}}, ParseNumber(args.subject).value_or(0));
 }
 
-std::string ReplayLine(const std::string& program, const std::string& file) {
+std::string ReplayLine(const SimArgs& args, const std::string& file) {
   const bool needs_folder = IsSeed(file) || file.starts_with("-");
-  return program + " replay " + Quoted(needs_folder ? "./" + file : file) + VersionFlag();
+  return args.program + " replay " + Quoted(needs_folder ? "./" + file : file) + CheckerFlags(args) + VersionFlag();
 }
 
-nlohmann::ordered_json ViolationJson(const sim::Violation& violation, uint64_t seed, const std::string& repro) {
-  return {{"seed", seed},
-          {"seed_text", std::to_string(seed)},
-          {"checker", violation.checker},
-          {"at", FormatDuration(violation.at)},
-          {"at_ns", violation.at},
-          {"message", violation.message},
-          {"repro", repro}};
+void PrintIndentedJson(const nlohmann::ordered_json& json) { std::printf("%s\n", JsonText(json, 2).c_str()); }
+
+std::optional<Failure> WriteSimFile(const std::string& path, const std::string& text) {
+  std::optional<Failure> failure = WriteWholeFile(path, text, kModeByUmask);
+  if (failure.has_value()) failure->code = "io";
+  return failure;
 }
 
 double Seconds(Duration duration) { return static_cast<double>(duration) / 1e9; }

@@ -1,4 +1,4 @@
-#include "bramah/internal/simulation/worker_pool.h"
+#include "bramah/internal/campaign/worker_pool.h"
 
 #include <signal.h>
 #include <unistd.h>
@@ -20,10 +20,10 @@ Outcome RunJobs(uint32_t workers, uint64_t count, std::function<std::string(uint
   uint64_t next = 0;
   PoolJobs jobs;
   jobs.next = [&]() -> std::optional<uint64_t> { return next < count ? std::optional(next++) : std::nullopt; };
-  jobs.work = std::move(work);
+  jobs.work = [&work](uint64_t job, JobProgress&) { return work(job); };
   jobs.done = [&](uint64_t job, std::string result) { outcome.done[job] = std::move(result); };
-  jobs.crashed = [&](uint64_t job, const std::string& how, bool killed) {
-    outcome.crashed[job] = how + (killed ? ", from outside" : "");
+  jobs.failed = [&](uint64_t job, const WorkerEnd& end) {
+    outcome.crashed[job] = end.how + (end.kind == WorkerEnd::kKilled ? ", from outside" : "");
   };
   jobs.tick = [] {};
   EXPECT_TRUE(RunPool(workers, jobs));
@@ -56,6 +56,26 @@ TEST(WorkerPoolTest, CarriesLargeAndEmptyResults) {
   ASSERT_EQ(outcome.done.size(), 4u);
   EXPECT_EQ(outcome.done.at(0).size(), 0u);
   EXPECT_EQ(outcome.done.at(3).size(), 5'000'000u);
+}
+
+TEST(WorkerPoolTest, TellsHowFarAJobCameBeforeItCrashed) {
+  WorkerEnd end;
+  const auto work = [](JobProgress& progress) -> std::string {
+    progress = 42;
+    _exit(3);
+  };
+  EXPECT_EQ(RunIsolated(work, kNever, end), std::nullopt);
+  EXPECT_EQ(end.kind, WorkerEnd::kCrashed);
+  EXPECT_EQ(end.progress, 42u);
+}
+
+TEST(WorkerPoolTest, EndsAJobThatMakesNoProgress) {
+  WorkerEnd end;
+  const auto work = [](JobProgress&) -> std::string {
+    for (;;) pause();
+  };
+  EXPECT_EQ(RunIsolated(work, kMillisecond, end), std::nullopt);
+  EXPECT_EQ(end.kind, WorkerEnd::kHung);
 }
 
 TEST(WorkerPoolTest, NeedsNoWorkerForNoJob) {

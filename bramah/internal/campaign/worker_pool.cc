@@ -1,16 +1,21 @@
-#include "bramah/internal/simulation/worker_pool.h"
+#include "bramah/internal/campaign/worker_pool.h"
 
 #include <poll.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <new>
 #include <utility>
 #include <vector>
+
+#include "net_real/base/clock.h"
 
 namespace bramah::cli {
 namespace {
@@ -21,6 +26,9 @@ struct Worker {
   pid_t pid = 0;
   int socket = -1;  // -1: ended
   std::optional<uint64_t> job;
+  JobProgress* progress = nullptr;  // in memory that it shares with the parent
+  uint64_t seen = 0;                // of that
+  Duration stalled = 0;
 };
 
 bool WriteAll(int fd, const void* data, size_t size) {
@@ -48,10 +56,10 @@ bool ReadAll(int fd, void* data, size_t size) {
 }
 
 // The worker's life: a job, a length and that many bytes, until the parent closes the socket.
-[[noreturn]] void Serve(int fd, const PoolJobs& jobs) {
+[[noreturn]] void Serve(int fd, const PoolJobs& jobs, JobProgress& progress) noexcept {
   uint64_t job = 0;
   while (ReadAll(fd, &job, sizeof(job))) {
-    const std::string result = jobs.work(job);
+    const std::string result = jobs.work(job, progress);
     const uint64_t size = result.size();
     if (!WriteAll(fd, &size, sizeof(size)) || !WriteAll(fd, result.data(), result.size())) break;
   }
@@ -70,13 +78,18 @@ class Pool {
  public:
   Pool(uint32_t workers, const PoolJobs& jobs) : jobs_(jobs), workers_(workers) {}
   ~Pool() {
-    for (Worker& worker : workers_) End(worker);
+    for (Worker& worker : workers_) {
+      End(worker);
+      if (worker.progress != nullptr) munmap(worker.progress, sizeof(JobProgress));
+    }
   }
 
   bool Run() {
     for (Worker& worker : workers_) Give(worker);
     while (Busy()) {
+      const Time before = net_real::Now();
       WaitForResults();
+      EndHung(std::min(net_real::Now() - before, kSecond));
       jobs_.tick();
     }
     return !failed_;
@@ -98,10 +111,17 @@ class Pool {
       return;
     }
     worker.job = job;
+    *worker.progress = worker.seen = 0;
+    worker.stalled = 0;
     WriteAll(worker.socket, &*job, sizeof(*job));  // if it fails the worker has ended, which the next read tells
   }
 
   bool Start(Worker& worker) {
+    if (worker.progress == nullptr) {
+      void* const shared = mmap(nullptr, sizeof(JobProgress), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+      if (shared == MAP_FAILED) return false;
+      worker.progress = new (shared) JobProgress(0);
+    }
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return false;
     const pid_t parent = getpid();
@@ -114,14 +134,15 @@ class Pool {
         if (other.socket >= 0) close(other.socket);
       }
       close(ends[0]);
-      Serve(ends[1], jobs_);
+      Serve(ends[1], jobs_, *worker.progress);
     }
     close(ends[1]);
     if (child < 0) {
       close(ends[0]);
       return false;
     }
-    worker = {child, ends[0], std::nullopt};
+    worker.pid = child;
+    worker.socket = ends[0];
     return true;
   }
 
@@ -149,6 +170,19 @@ class Pool {
     }
   }
 
+  void EndHung(Duration waited) {
+    for (Worker& worker : workers_) {
+      if (!worker.job.has_value()) continue;
+      const uint64_t progress = *worker.progress;
+      worker.stalled = std::exchange(worker.seen, progress) == progress ? worker.stalled + waited : 0;
+      if (worker.stalled < jobs_.hang_after || progress == kUnwatched) continue;
+      kill(worker.pid, SIGKILL);
+      End(worker);
+      jobs_.failed(*std::exchange(worker.job, std::nullopt), {WorkerEnd::kHung, "", progress});
+      Give(worker);
+    }
+  }
+
   void Take(Worker& worker) {
     const uint64_t job = *worker.job;
     uint64_t size = 0;
@@ -163,7 +197,7 @@ class Pool {
       jobs_.done(job, std::move(result));
     } else {
       const int status = End(worker);
-      jobs_.crashed(job, DescribeEnd(status), Killed(status));
+      jobs_.failed(job, {Killed(status) ? WorkerEnd::kKilled : WorkerEnd::kCrashed, DescribeEnd(status), *worker.progress});
     }
     Give(worker);
   }
@@ -176,5 +210,20 @@ class Pool {
 }  // namespace
 
 bool RunPool(uint32_t workers, const PoolJobs& jobs) { return Pool(workers, jobs).Run(); }
+
+std::optional<std::string> RunIsolated(const std::function<std::string(JobProgress&)>& work, Duration hang_after,
+                                       WorkerEnd& end) {
+  std::optional<uint64_t> job = 0;
+  std::optional<std::string> result;
+  PoolJobs jobs;
+  jobs.next = [&job] { return std::exchange(job, std::nullopt); };
+  jobs.work = [&work](uint64_t, JobProgress& progress) { return work(progress); };
+  jobs.done = [&result](uint64_t, std::string bytes) { result = std::move(bytes); };
+  jobs.failed = [&end](uint64_t, const WorkerEnd& how) { end = how; };
+  jobs.tick = [] {};
+  jobs.hang_after = hang_after;
+  if (!RunPool(1, jobs)) end = {WorkerEnd::kKilled, "no process could be started", 0};
+  return result;
+}
 
 }  // namespace bramah::cli

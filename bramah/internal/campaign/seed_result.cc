@@ -1,0 +1,105 @@
+#include "bramah/internal/campaign/seed_result.h"
+
+#include <charconv>
+#include <stdexcept>
+
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "core/base/hash.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+constexpr size_t kHexDigits = 16;
+
+constexpr std::string_view kChecksumKey = R"(,"crc":)";
+
+// The last field of a line, and its closing brace.
+std::string ChecksumEnd(std::string_view before) { return std::string(kChecksumKey) + std::to_string(Crc32c(before)) + "}"; }
+
+template <int kBase>
+uint64_t NumberIn(std::string_view text) {
+  uint64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, kBase);
+  if (error != std::errc() || end != text.data() + text.size()) throw std::invalid_argument("not a number");
+  return number;
+}
+
+// Throws unless the fields exist with their types.
+SeedResult SeedResultOf(const nlohmann::json& json) {
+  const auto text = [&json](const char* key) -> const std::string& { return json.at(key).get_ref<const std::string&>(); };
+  SeedResult result;
+  sim::RunResult& run = result.run;
+  result.seed = NumberIn<10>(text("seed"));
+  result.profile = json.value("profile", "");
+  run.trace_hash = NumberIn<16>(text("hash"));
+  run.events = json.at("events");
+  run.simulated = json.at("simulated_ns");
+  run.faults_struck = json.at("faults");
+  Probes::Words words{};
+  for (size_t i = 0; i < words.size() && i * kHexDigits < text("probes").size(); ++i) {
+    words.at(i) = NumberIn<16>(std::string_view(text("probes")).substr(i * kHexDigits, kHexDigits));
+  }
+  run.probes = Probes(words);
+  run.excuses = {json.value("undetectable_mistakes", 0U), json.value("lossy_restores", 0U)};
+  run.note = json.value("note", "");
+  if (text("verdict") == VerdictName(sim::Verdict::kOk)) return result;
+  run.verdict = sim::Verdict::kInconclusive;
+  if (text("verdict") == VerdictName(sim::Verdict::kInconclusive)) return result;
+  run.verdict = sim::Verdict::kViolation;
+  for (const nlohmann::json& found : json.at("violations"))
+    run.violations.push_back({found.at("checker"), found.at("at_ns"), found.at("message")});
+  if (run.violations.empty()) throw std::invalid_argument("no violation");
+  return result;
+}
+
+}  // namespace
+
+const char* VerdictName(sim::Verdict verdict) {
+  if (verdict == sim::Verdict::kOk) return "ok";
+  return verdict == sim::Verdict::kViolation ? "violation" : "inconclusive";
+}
+
+sim::RunResult ResultOfEnd(const WorkerEnd& end) {
+  sim::RunResult run;
+  run.verdict = end.kind == WorkerEnd::kKilled ? sim::Verdict::kInconclusive : sim::Verdict::kViolation;
+  run.note = end.kind == WorkerEnd::kHung ? "the process that ran this seed hung: a step did not end within --hang-after"
+                                          : "the process that ran this seed ended: " + end.how;
+  if (end.kind != WorkerEnd::kKilled)
+    run.violations.push_back({end.kind == WorkerEnd::kHung ? "resource.bounded" : "core.check", 0, run.note});
+  return run;
+}
+
+std::string FormatSeedResult(const SeedResult& result) {
+  const sim::RunResult& run = result.run;
+  std::string probes;
+  for (const uint64_t word : run.probes.words()) probes += Hex16(word);
+  nlohmann::ordered_json json = {{"seed", std::to_string(result.seed)}, {"verdict", VerdictName(run.verdict)},
+                                 {"hash", Hex16(run.trace_hash)},       {"events", run.events},
+                                 {"simulated_ns", run.simulated},       {"probes", probes},
+                                 {"faults", run.faults_struck}};
+  if (!result.profile.empty()) json["profile"] = result.profile;
+  if (run.excuses.undetectable_mistakes > 0) json["undetectable_mistakes"] = run.excuses.undetectable_mistakes;
+  if (run.excuses.lossy_restores > 0) json["lossy_restores"] = run.excuses.lossy_restores;
+  if (!run.note.empty()) json["note"] = run.note;
+  for (const sim::Violation& found : run.violations) {
+    json["violations"].push_back({{"checker", found.checker}, {"at_ns", found.at}, {"message", found.message}});
+  }
+  std::string line = JsonText(json);
+  line.pop_back();
+  return line + ChecksumEnd(line);
+}
+
+std::optional<SeedResult> ParseSeedResult(std::string_view line) {
+  if (!line.ends_with(ChecksumEnd(line.substr(0, line.rfind(kChecksumKey))))) return std::nullopt;
+  try {
+    return SeedResultOf(nlohmann::json::parse(line));
+  } catch (const nlohmann::json::exception&) {
+    return std::nullopt;
+  } catch (const std::invalid_argument&) {
+    return std::nullopt;
+  }
+}
+
+}  // namespace bramah::cli

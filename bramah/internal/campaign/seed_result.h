@@ -1,0 +1,34 @@
+// The result of one seed, and its line of JSON, in which it travels from a worker and lies in the files of a campaign.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_SEED_RESULT_H_
+#define BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_SEED_RESULT_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "bramah/internal/campaign/worker_pool.h"
+#include "sim/run/run.h"
+
+namespace bramah::cli {
+
+struct SeedResult {
+  uint64_t seed = 0;
+  std::string profile;  // empty: the swarm
+  sim::RunResult run;   // its trace hash is 0 if the worker ended early
+};
+
+// "ok", "violation" or "inconclusive"
+const char* VerdictName(sim::Verdict verdict);
+
+// What the early end of its worker means for a run: a crash and a hang are violations, and a kill is inconclusive.
+sim::RunResult ResultOfEnd(const WorkerEnd& end);
+
+// Without a line feed; the last field is the CRC32C of what comes before it. Bytes that are not UTF-8 are replaced.
+std::string FormatSeedResult(const SeedResult& result);
+// Nothing for any text that FormatSeedResult does not produce, such as a part of a line.
+std::optional<SeedResult> ParseSeedResult(std::string_view line);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_SEED_RESULT_H_

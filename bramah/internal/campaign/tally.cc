@@ -1,0 +1,69 @@
+#include "bramah/internal/campaign/tally.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "core/base/bytes.h"
+#include "core/base/hash.h"
+#include "sim/check/cause.h"
+
+namespace bramah::cli {
+
+void Tally::Add(const SeedResult& result) {
+  const sim::RunResult& run = result.run;
+  const auto [known, is_new] = hashes_.try_emplace(result.seed, run.trace_hash);
+  if (!is_new) {
+    if (known->second == run.trace_hash) return;
+    known->second = std::min(known->second, run.trace_hash);
+    return AddViolation(result.seed, {"trace.repeatable", 0, "two runs of this seed have different trace hashes"});
+  }
+  totals_.events += run.events;
+  totals_.simulated_seconds += static_cast<double>(run.simulated) / kSecond;
+  totals_.undetectable_mistakes += run.excuses.undetectable_mistakes;
+  totals_.lossy_restores += run.excuses.lossy_restores;
+  if (run.verdict == sim::Verdict::kOk && !run.note.empty()) ++totals_.partly_judged;
+  if (run.verdict == sim::Verdict::kInconclusive) inconclusive_[result.seed] = run.note;
+  for (const sim::Violation& violation : run.violations) AddViolation(result.seed, violation);
+  AddCoverage(result);
+}
+
+void Tally::AddViolation(uint64_t seed, const sim::Violation& violation) {
+  violations_.emplace(seed, violation);
+  FailureGroup& group = groups_[{violation.checker, sim::CauseOf(violation)}];
+  if (group.count++ > 0 && std::tie(group.violation.at, group.seed) < std::tie(violation.at, seed)) return;
+  group.seed = seed;
+  group.violation = violation;
+}
+
+void Tally::AddCoverage(const SeedResult& result) {
+  for (size_t i = 0; i < kProbeCount; ++i) {
+    if (!result.run.probes.Reached(static_cast<ProbeId>(i))) continue;
+    ++probes_[i].seeds;
+    probes_[i].example = std::min(probes_[i].example, result.seed);
+  }
+  Profile& profile = profiles_[result.profile];
+  ++profile.seeds;
+  for (size_t kind = 0; kind < profile.struck.size(); ++kind) profile.struck[kind] += result.run.faults_struck >> kind & 1;
+}
+
+std::vector<uint64_t> Tally::Seeds() const {
+  std::vector<uint64_t> seeds;
+  seeds.reserve(hashes_.size());
+  for (const auto& [seed, hash] : hashes_) seeds.push_back(seed);
+  std::sort(seeds.begin(), seeds.end());
+  return seeds;
+}
+
+uint64_t Tally::SuiteHash() const {
+  Hasher64 hasher;
+  for (const uint64_t seed : Seeds()) {
+    std::string bytes;
+    ByteWriter out(&bytes);
+    out.U64(seed);
+    out.U64(hashes_.at(seed));
+    hasher.Add(bytes);
+  }
+  return hasher.value();
+}
+
+}  // namespace bramah::cli

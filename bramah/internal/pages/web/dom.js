@@ -1,0 +1,68 @@
+// Builds elements. Strings always become text, never markup.
+
+/** @typedef {Node | string} Content */
+
+/**
+ * @param {string} selector a tag and its classes: "p.bad"
+ * @param {...Content} contents
+ * @returns {HTMLElement}
+ */
+export function el(selector, ...contents) {
+  const [tag, ...classes] = selector.split(".");
+  const element = document.createElement(tag);
+  element.classList.add(...classes);
+  element.append(...contents);
+  return element;
+}
+
+/**
+ * @param {string} label
+ * @param {() => void} action
+ * @param {string} selector
+ * @returns {HTMLElement}
+ */
+export function button(label, action, selector = "button") {
+  const element = el(selector, label);
+  element.addEventListener("click", action);
+  return element;
+}
+
+/**
+ * @param {Content[]} columns
+ * @param {Content[][]} rows a cell that is an element "td" is taken as it is
+ * @returns {HTMLElement}
+ */
+export function table(columns, rows) {
+  /** @type {(content: Content) => Content} */
+  const cell = (content) => (content instanceof HTMLTableCellElement ? content : el("td", content));
+  const head = el("tr", ...columns.map((column) => el("th", column)));
+  return el("table", el("thead", head), el("tbody", ...rows.map((row) => el("tr", ...row.map(cell)))));
+}
+
+/**
+ * @param {string} label
+ * @param {string} name of the file
+ * @param {() => string} makeText
+ * @returns {HTMLElement}
+ */
+export function download(label, name, makeText) {
+  return button(label, () => {
+    const link = document.createElement("a");
+    link.href = URL.createObjectURL(new Blob([makeText()]));
+    link.download = name;
+    link.click();
+  });
+}
+
+/**
+ * @param {string} text
+ * @param {string} level "good", "warn" or "bad"
+ * @returns {HTMLElement} the heading, which also becomes the title of the document
+ */
+export function headline(text, level) {
+  document.title = `${text} - Bramah`;
+  return el(`h1.${level}`, text);
+}
+
+/** @type {(verdict: string) => string} */
+export const levelOf = (verdict) => (verdict === "ok" ? "good" : verdict === "violation" ? "bad" : "warn");

@@ -1,0 +1,73 @@
+// Places lanes and their spans in rows. It has no drawing in it.
+import { orForever, timeText } from "./numbers.js";
+
+export const ROW = 19;
+const STACK_MAX = 4;
+
+/**
+ * Consecutive spans that look alike.
+ * @typedef {{from: number, to: number, style: string, text: string, spans: Span[]}} Bar
+ */
+/** @typedef {{y: number, label: string, heading: boolean, involved: boolean, bars: Bar[]}} Row */
+
+/** @type {(span: Span, time: number) => boolean} */
+export const covers = (span, time) => span[0] <= time && (time < orForever(span[1]) || time === span[0]);
+
+/** @param {Span | undefined} span @returns {string} when the lease that it shows ends; empty if it shows none */
+export function leaseText(span) {
+  if (!span || span[4] === undefined) return "";
+  return orForever(span[4]) === Infinity ? ", which never runs out" : ` until ${timeText(span[4])}`;
+}
+
+/**
+ * Spans that overlap go to rows of their own, as far as there are rows.
+ * @param {Span[]} spans in order of their beginnings
+ * @param {number} from
+ * @param {number} to
+ * @param {number} room time that the text of an instant takes
+ * @returns {Bar[][]}
+ */
+function stack(spans, from, to, room) {
+  /** @type {Bar[][]} */
+  const rows = [];
+  /** @type {(bar: Bar) => number} */
+  const endOf = (bar) => (bar.to === bar.from && bar.style === "fault" ? bar.to + room : bar.to);
+  for (const span of spans) {
+    const [begin, , style, text] = span;
+    const end = orForever(span[1]);
+    if (begin > to || end < from) continue;
+    let row = rows.find((bars) => endOf(bars[bars.length - 1]) <= begin);
+    if (!row && rows.length < STACK_MAX) rows.push((row = []));
+    row = row || rows[STACK_MAX - 1];
+    const last = row[row.length - 1];
+    if (last && last.to === begin && last.style === style && last.text === text) {
+      last.to = end;
+      last.spans.push(span);
+    } else {
+      row.push({ from: begin, to: end, style, text, spans: [span] });
+    }
+  }
+  return rows;
+}
+
+/**
+ * A heading for each group, and rows for the lanes that have anything between `from` and `to`.
+ * @param {Lane[]} lanes
+ * @param {number} from
+ * @param {number} to
+ * @returns {Row[]}
+ */
+export function layOut(lanes, from, to) {
+  /** @type {Row[]} */
+  const rows = [];
+  let group = "";
+  for (const lane of lanes) {
+    stack(lane.spans, from, to, (to - from) / 12).forEach((bars, level) => {
+      const { involved } = lane;
+      if (lane.group !== group) rows.push({ y: rows.length * ROW, label: lane.group, heading: true, involved, bars: [] });
+      group = lane.group;
+      rows.push({ y: rows.length * ROW, label: level === 0 ? lane.label : "", heading: false, involved, bars });
+    });
+  }
+  return rows;
+}

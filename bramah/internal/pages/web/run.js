@@ -1,0 +1,214 @@
+// The page of a run.
+import { button, download, el, headline, table } from "./dom.js";
+import { LaneChart } from "./lanes.js";
+import { covers, leaseText } from "./layout.js";
+import { describeLogs } from "./logs.js";
+import { countUntil, timeText } from "./numbers.js";
+import { chromeTrace } from "./perfetto.js";
+import { Steps } from "./steps.js";
+import { bounded, readView, scaled, seek, writeView } from "./view.js";
+
+const STORY_BEFORE = 14;
+const STORY_AFTER = 6;
+const STATE_ROWS_MAX = 200;
+
+/** @type {(title: string, content: HTMLElement) => HTMLElement} */
+const titled = (title, content) => el("section", el("h2", title), content);
+
+/** @param {RunData} data @returns {HTMLElement} */
+function header(data) {
+  const { violation } = data;
+  const opening = violation
+    ? [headline(`Violated: ${violation.rule}`, "bad"), el("p", el("b", `At ${timeText(violation.at)}: `), violation.message)]
+    : [headline(`No violation in ${timeText(data.end, 1)} of simulated time`, data.note ? "warn" : "good")];
+  const tools = el("div.controls", el("code.command", data.repro));
+  if (data.plan) tools.append(download("save the plan", "run.plan", () => data.plan));
+  tools.append(download("export for Perfetto", "run.trace.json", () => chromeTrace(data)));
+  if (violation) tools.append(el("span.faint", `checker ${violation.checker}`));
+  return el("header", ...opening, data.note ? el("p.warn", data.note) : "", tools);
+}
+
+class RunPage {
+  /** @param {RunData} data */
+  constructor(data) {
+    this.data = data;
+    this.view = readView(data);
+    this.steps = new Steps(data);
+    this.reasons = data.violation ? data.violation.reasons : [];
+    this.chart = new LaneChart("Lanes of the run over time; the tables below repeat them at the cursor");
+    this.panels = { step: el("div"), logs: el("div"), state: el("div"), story: el("div") };
+    for (const [id, panel] of Object.entries(this.panels)) panel.id = id;
+    this.choices = {
+      process: this.choice("process", "all processes", data.processes),
+      path: this.choice("path", "all paths", [...new Set(data.lanes.map((lane) => lane.path))].filter(Boolean).sort()),
+    };
+    /**
+     * Label, key and action.
+     * @type {[string, string, () => void][]}
+     */
+    this.actions = [
+      ["zoom in", "+", () => this.show(scaled(this.view, 1 / 4))],
+      ["zoom out", "-", () => this.show(scaled(this.view, 4))],
+      ["messages", "m", () => this.show(scaled(this.view, this.steps.messageScale() / (this.view.to - this.view.from)))],
+      ["whole run", "0", () => this.show({ ...this.view, from: 0, to: Infinity })],
+      ["reset", "r", () => this.show({ cursor: data.cursor, from: data.from, to: data.to, process: "", path: "", step: -1 })],
+    ];
+    this.saving = 0;
+  }
+
+  /** @param {"process" | "path"} name @param {string} all @param {string[]} values @returns {HTMLSelectElement} */
+  choice(name, all, values) {
+    const list = document.createElement("select");
+    list.name = name;
+    list.setAttribute("aria-label", name);
+    list.append(new Option(all, ""), ...values.map((value) => new Option(value, value)));
+    list.addEventListener("change", () => this.show({ ...this.view, [name]: list.value, step: -1 }));
+    return list;
+  }
+
+  mount() {
+    const { data, panels } = this;
+    const buttons = this.actions.map(([label, key, action]) => button(`${label} (${key})`, action));
+    const help = "Click to move the cursor, drag to pan, Ctrl+wheel to zoom. \u2190 \u2192: steps; with Shift: timeline.";
+    const picture = el("div", el("div.controls", this.choices.process, this.choices.path, ...buttons), this.chart.element);
+    picture.append(el("p.faint", help));
+    const reasons = el("ol.reasons", ...this.reasons.map(([at, text]) => el("li", this.timeLink(at), ` ${text}`)));
+    const story = [el("h2", "Timeline around the cursor"), panels.story];
+    const explained = this.reasons.length > 0;
+    document.body.append(
+      header(data),
+      el("div.columns", picture, el("aside", ...(explained ? [el("h2", "What led here"), reasons] : story))),
+      el("div.halves", titled("Step at the cursor", panels.step), titled("Logs at the cursor", panels.logs)),
+      el("div.halves", titled("Lanes at the cursor", panels.state), el("div", ...(explained ? story : []))),
+      el("p.faint", [`Bramah ${data.version}, trace hash ${data.trace_hash}.`, this.detailNote(), ...data.left_out].join(" ")),
+    );
+    this.chart.listen(
+      (from, to) => this.show({ ...this.view, from, to }),
+      (time, group) => this.click(time, group),
+    );
+    window.addEventListener("keydown", (key) => this.press(key));
+    window.addEventListener("hashchange", () => this.show(readView(data)));
+    window.addEventListener("resize", () => this.draw());
+    matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.draw());
+    this.draw();
+  }
+
+  detailNote() {
+    const { first_detailed: first, details } = this.data.steps;
+    if (details.length === 0) return "";
+    const [from, to] = [first, first + details.length - 1].map((step) => timeText(this.steps.timeOf(step)));
+    return `Messages and the details of steps are recorded from ${from} to ${to}; replay with --around TIME for another period.`;
+  }
+
+  /** @param {number} time */
+  timeLink(time) {
+    return button(timeText(time), () => this.show(seek(this.view, time)), "button.link");
+  }
+
+  /** @param {View} view */
+  show(view) {
+    this.view = bounded(this.data, view);
+    this.draw();
+    // Browsers limit how often the URL may change.
+    clearTimeout(this.saving);
+    this.saving = setTimeout(() => writeView(this.view), 150);
+  }
+
+  /** @param {number} step */
+  goTo(step) {
+    if (!this.steps.has(step)) return;
+    const process = this.view.process === this.steps.processOf(step) ? this.view.process : "";
+    this.show({ ...seek(this.view, this.steps.timeOf(step)), step, process });
+  }
+
+  /**
+   * On the heading of a process, chooses its nearest step.
+   * @param {number} time
+   * @param {string} group
+   */
+  click(time, group) {
+    const slack = (this.view.to - this.view.from) / 200;
+    const step = this.data.processes.includes(group) ? this.steps.at(time + slack, group) : -1;
+    if (step >= 0 && this.steps.timeOf(step) >= time - slack) this.goTo(step);
+    else this.show(seek(this.view, time));
+  }
+
+  /** @param {KeyboardEvent} key */
+  press(key) {
+    if (key.ctrlKey || key.metaKey || key.altKey || key.target instanceof HTMLSelectElement) return;
+    const direction = key.key === "ArrowRight" ? 1 : key.key === "ArrowLeft" ? -1 : 0;
+    const action = this.actions.find(([, name]) => name === (key.key === "=" ? "+" : key.key));
+    const detail = this.steps.detailOf(this.step());
+    if (action) action[2]();
+    if (key.key === "b" && detail) this.goTo(detail[2]);
+    if (direction === 0) return;
+    key.preventDefault();
+    if (!key.shiftKey) return this.goTo(this.steps.find(this.step() + direction, direction, this.view.process));
+    const story = this.story();
+    const line = story[countUntil(story, ([at]) => at, this.view.cursor - (direction < 0 ? 1 : 0)) - (direction < 0 ? 1 : 0)];
+    if (line) this.show(seek(this.view, line[0]));
+  }
+
+  step() {
+    return this.steps.has(this.view.step) ? this.view.step : this.steps.at(this.view.cursor, this.view.process);
+  }
+
+  /**
+   * Calls are too many to show unasked.
+   * @returns {Lane[]}
+   */
+  lanes() {
+    const { process, path } = this.view;
+    const lanes = this.data.lanes.filter((lane) => {
+      if ((process && lane.process !== process) || (path && lane.path && lane.path !== path)) return false;
+      return !lane.calls || lane.involved || Boolean(process) || (Boolean(path) && lane.path === path);
+    });
+    return path ? [...lanes.filter((lane) => lane.path), ...lanes.filter((lane) => !lane.path)] : lanes;
+  }
+
+  /** @returns {StoryLine[]} */
+  story() {
+    const { process, path } = this.view;
+    return this.data.story.filter(([, , processes, paths]) => {
+      const hasProcess = !process || processes.includes(process) || processes.includes(`${process[0]}*`);
+      return hasProcess && (!path || paths.includes(path));
+    });
+  }
+
+  draw() {
+    const { data, view, panels } = this;
+    const lanes = this.lanes();
+    const step = this.step();
+    this.choices.process.value = view.process;
+    this.choices.path.value = view.path;
+    this.chart.draw({
+      ...view,
+      lanes,
+      numbered: this.reasons.map(([at]) => at),
+      overlay: (painter, rows) => {
+        painter.fadeAfter(data.end, data.violation ? "run stopped" : "end of the run");
+        this.steps.draw(painter, rows, step);
+        painter.rule(view.cursor, "accent");
+        if (data.violation) painter.rule(data.violation.at, "bad");
+      },
+    });
+    panels.step.replaceChildren(...this.steps.describe(step, (cause) => this.goTo(cause)));
+    panels.logs.replaceChildren(...describeLogs(data, view.cursor));
+    const state = lanes.flatMap((lane) =>
+      lane.spans
+        .filter((span) => covers(span, view.cursor))
+        .map((span) => [lane.group, lane.label, span[3] + leaseText(span), timeText(span[0])]),
+    );
+    panels.state.replaceChildren(table(["", "lane", `at ${timeText(view.cursor, 6)}`, "since"], state.slice(0, STATE_ROWS_MAX)));
+    const story = this.story();
+    const past = countUntil(story, ([at]) => at, view.cursor);
+    const lines = story.slice(Math.max(0, past - STORY_BEFORE), past + STORY_AFTER);
+    const rows = lines.map(([at, text]) => [this.timeLink(at), at > view.cursor ? el("span.faint", text) : text]);
+    panels.story.replaceChildren(table(["time", "event"], rows));
+  }
+}
+
+/** @param {RunData} data */
+export function showRun(data) {
+  new RunPage(data).mount();
+}

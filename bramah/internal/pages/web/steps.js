@@ -1,0 +1,135 @@
+// The steps of a run and the messages between them: in the picture, and in the panel of the step at the cursor.
+import { button, el } from "./dom.js";
+import { ROW } from "./layout.js";
+import { countUntil, orForever, timeText } from "./numbers.js";
+import { GUTTER } from "./paint.js";
+
+const ARROWS_MAX = 250;
+/** Arrows that are steeper than this many pixels of flight would only hide the lanes. */
+const FLIGHT_MIN = 10;
+const TICKS_MAX = 600;
+
+/** Steps are named by their numbers in the run. */
+export class Steps {
+  /** @param {RunData} data */
+  constructor(data) {
+    this.data = data;
+    this.first = data.steps.first;
+    let time = 0;
+    this.times = data.steps.gaps.map((gap) => (time += gap));
+  }
+
+  /** @param {number} step */
+  has(step) {
+    return step >= this.first && step < this.first + this.times.length;
+  }
+
+  /** @param {number} step */
+  timeOf(step) {
+    return this.times[step - this.first];
+  }
+
+  /** @param {number} step */
+  processOf(step) {
+    return this.data.processes[this.data.steps.processes[step - this.first]];
+  }
+
+  /** @param {number} step @returns {StepDetail | undefined} */
+  detailOf(step) {
+    return this.data.steps.details[step - this.data.steps.first_detailed];
+  }
+
+  /**
+   * @param {number} step where the search begins
+   * @param {number} direction 1 or -1
+   * @param {string} process empty: any
+   * @returns {number} the nearest step of `process`; -1 if there is none
+   */
+  find(step, direction, process) {
+    while (this.has(step) && process && this.processOf(step) !== process) step += direction;
+    return this.has(step) ? step : -1;
+  }
+
+  /** @param {number} time @param {string} process @returns {number} its last step until then, or -1 */
+  at(time, process) {
+    return this.find(this.first + countUntil(this.times, Number, time) - 1, -1, process);
+  }
+
+  /** @returns {number} a length of time in which messages are easy to follow */
+  messageScale() {
+    const flights = this.data.messages.filter((message) => !message[6]).map((message) => message[5] - message[4]);
+    return 30 * (flights.sort((a, b) => a - b)[flights.length >> 1] || 1000);
+  }
+
+  /**
+   * Draws steps and messages on the headings of their processes, once few enough are in view.
+   * @param {import("./paint.js").Painter} painter
+   * @param {import("./layout.js").Row[]} rows
+   * @param {number} chosen the step at the cursor
+   */
+  draw(painter, rows, chosen) {
+    const [from, to] = painter.x.domain();
+    const heights = new Map(rows.filter((row) => row.heading).map((row) => [row.label, row.y + ROW / 2]));
+    const [begin, end] = [from, to].map((time) => this.first + countUntil(this.times, Number, time));
+    if (end - begin > TICKS_MAX) return;
+    for (let step = begin; step < end; ++step) {
+      const y = heights.get(this.processOf(step));
+      const size = step === chosen ? 8 : 3;
+      painter.pen.fillStyle = painter.colour(step === chosen ? "accent" : "faint");
+      if (y !== undefined) painter.pen.fillRect(painter.x(this.timeOf(step)) - size / 2, y - size / 2, size, size);
+    }
+    const messages = this.data.messages.filter((message) => message[3] <= to && orForever(message[5]) >= from);
+    const flights = messages.filter((message) => !message[6]).map((message) => painter.x(message[5]) - painter.x(message[4]));
+    if (messages.length > ARROWS_MAX || flights.sort((a, b) => a - b)[flights.length >> 1] < FLIGHT_MIN) return;
+    painter.pen.save();
+    painter.pen.beginPath();
+    painter.pen.rect(GUTTER, 0, painter.width, painter.height);
+    painter.pen.clip();
+    for (const message of messages) {
+      const [y1, y2] = [message[0], message[1]].map((process) => heights.get(this.data.processes[process]));
+      if (y1 !== undefined && y2 !== undefined) drawArrow(painter, message, y1, y2);
+    }
+    painter.pen.restore();
+  }
+
+  /**
+   * @param {number} step
+   * @param {(step: number) => void} goTo
+   * @returns {HTMLElement[]}
+   */
+  describe(step, goTo) {
+    if (!this.has(step)) return [el("p.faint", "There is no step before the cursor.")];
+    const { input_names: names, inputs } = this.data.steps;
+    const time = timeText(this.timeOf(step), 6);
+    const title = el("p", `Step ${step}, of ${this.processOf(step)} at ${time}: ${names[inputs[step - this.first]]}`);
+    const detail = this.detailOf(step);
+    if (!detail) return [title, el("p.faint", `For its input, effects and messages, replay with --around ${time}.`)];
+    const [input, effects, cause, carriedOut] = detail;
+    if (this.has(cause)) title.append(" ", button(`go to its cause on ${this.processOf(cause)} (b)`, () => goTo(cause)));
+    const lines = effects.map((effect) => el("li", el("code", effect)));
+    for (const line of lines.slice(carriedOut)) line.append(el("b.bad", " cut off by a crash"));
+    return [title, el("p", "Input: ", el("code", input)), el("ul", ...lines)];
+  }
+}
+
+/**
+ * A message that did not arrive ends at a cross. A wait for the sender's disk is a dotted line.
+ * @param {import("./paint.js").Painter} painter
+ * @param {Message} message
+ * @param {number} y1
+ * @param {number} y2
+ */
+function drawArrow(painter, [, , kind, sent, left, ended, fate], y1, y2) {
+  const x1 = painter.x(left < 0 ? sent : left);
+  painter.line("accent", [painter.x(sent), y1, x1, y1], [1, 2]);
+  const x2 = fate ? x1 + 12 : painter.x(ended);
+  const y = fate ? y1 + Math.sign(y2 - y1) * 1.5 * ROW : y2;
+  const colour = ended < 0 ? "faint" : fate ? "bad" : "accent";
+  painter.line(colour, [x1, y1, x2, y], fate ? [4, 2] : []);
+  const angle = Math.atan2(y - y1, x2 - x1);
+  for (const side of [-1, 1]) {
+    const head = [x2, y, x2 - 7 * Math.cos(angle + side * 0.4), y - 7 * Math.sin(angle + side * 0.4)];
+    if (ended >= 0) painter.line(colour, fate ? [x2 - 4, y - 4 * side, x2 + 4, y + 4 * side] : head);
+  }
+  if (ended >= 0) painter.label(fate ? `${kind}: ${fate}` : kind, x2 + 6, y, colour);
+}

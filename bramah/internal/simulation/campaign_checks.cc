@@ -1,0 +1,94 @@
+#include "bramah/internal/simulation/campaign_checks.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <vector>
+
+#include "bramah/internal/campaign/report.h"
+#include "bramah/internal/command_line/interrupt.h"
+#include "bramah/internal/command_line/text.h"
+#include "bramah/internal/simulation/plan_file.h"
+#include "bramah/internal/simulation/run_page.h"
+#include "core/base/hash.h"
+#include "net_real/base/input.h"
+#include "sim/shrink/shrink.h"
+
+namespace bramah::cli {
+namespace {
+
+constexpr size_t kGroupsExplainedMax = 10;
+constexpr Duration kGroupShrinkBudget = 10'000 * kSecond;
+
+// The holder's clock stops while it is cut off, so it still believes in its lock when the next client gets it.
+constexpr char kCanaryPlan[] = R"(
+  duration: 30s  replicas: 3  clients: 2  clocks_lie: true
+  operation { kind: LOCK client: "c1" at: 2s path: "/l" hold: 25s }
+  operation { kind: LOCK client: "c2" at: 3s path: "/l" hold: 25s }
+  fault { kind: FREEZE_CLOCK process: "c1" at: 4s }
+  fault { kind: CUT from: "c1" to: "r*" at: 4s }
+  fault { kind: CUT from: "r*" to: "c1" at: 4s })";
+
+// `plan` itself if shrinking ends its process.
+v1::Plan ShrinkIsolated(const v1::Plan& plan, const std::string& checker, const SimArgs& args) {
+  const auto shrink = [&](JobProgress& progress) {
+    sim::ShrinkOptions options;
+    options.run = args.run;
+    options.run.proceed = [&progress](uint64_t) { return ++progress != 0; };
+    options.budget = kGroupShrinkBudget;
+    return sim::Shrink(plan, checker, options).plan.SerializeAsString();
+  };
+  WorkerEnd end;
+  const std::optional<std::string> bytes = RunIsolated(shrink, args.hang_after, end);
+  v1::Plan shrunk;
+  return bytes.has_value() && shrunk.ParseFromString(*bytes) ? shrunk : plan;
+}
+
+}  // namespace
+
+std::string BuildId() {
+  std::string bytes;
+  return net_real::ReadInputFile("/proc/self/exe", size_t{1} << 32, &bytes).has_value() ? "unknown" : Hex16(Hash64(bytes));
+}
+
+std::optional<Failure> RunCanary() {
+  bool noticed = false;
+  SweepArgs sweep;
+  sweep.seeds = {0, 1};
+  sweep.run = [](uint64_t seed, JobProgress&) {
+    sim::RunOptions options;
+    options.judge_beliefs = true;
+    return SeedResult{seed, "", sim::RunPlan(ParseWrittenPlan(kCanaryPlan).value(), options)};
+  };
+  sweep.done = [&noticed](const SeedResult& result, bool) { noticed = !result.run.violations.empty(); };
+  Sweep(sweep);
+  if (noticed) return std::nullopt;
+  return Failure{net_real::kExitInternal, "canary_passed",
+                 "a plan that has to fail was not reported, so this build may miss failures",
+                 "check changes to the simulator and its checkers"};
+}
+
+std::optional<Failure> ExplainFailures(const Tally& tally, const ResultFile& shard, const SimArgs& args,
+                                       const std::function<absl::StatusOr<v1::Plan>(uint64_t seed)>& plan_of) {
+  std::vector<FailureGroup> groups;
+  for (const auto& [key, group] : tally.groups()) groups.push_back(group);
+  std::stable_sort(groups.begin(), groups.end(), [](const FailureGroup& a, const FailureGroup& b) { return a.count > b.count; });
+  groups.resize(std::min(groups.size(), kGroupsExplainedMax));
+  for (const FailureGroup& group : groups) {
+    const std::string plan_path = FailurePath(shard.directory, group.seed, ".plan");
+    const std::string page_path = FailurePath(shard.directory, group.seed, ".html");
+    absl::StatusOr<v1::Plan> plan = plan_of(group.seed);
+    std::error_code error;
+    if (Interrupted() != 0 || !plan.ok() || std::filesystem::exists(page_path, error)) continue;
+    std::fprintf(stderr, "shrinking seed %s and writing its page\n", std::to_string(group.seed).c_str());
+    const bool ended_process = tally.HashOf(group.seed) == 0;
+    if (!ended_process) plan = ShrinkIsolated(*plan, group.violation.checker, args);
+    std::filesystem::create_directories(std::filesystem::path(page_path).parent_path(), error);
+    if (auto failure = WriteSimFile(plan_path, PlanFileText(*plan))) return failure;
+    const RunPage page = MakeRunPage(*plan, args, ReplayLine(args, plan_path));
+    if (auto failure = WriteSimFile(page_path, page.html)) return failure;
+  }
+  return std::nullopt;
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,155 @@
+#include "bramah/fault_plans.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "bramah/internal/simulation/plan_file.h"
+#include "bramah/internal/simulation/run_page.h"
+#include "bramah/internal/simulation/use_service.h"
+#include "sim/check/checker_ids.h"
+#include "sim/plan/families.h"
+#include "sim/record/call_recorder.h"
+#include "sim/record/client_recorder.h"
+#include "sim/shrink/shrink.h"
+
+namespace bramah {
+
+struct FaultPlan::Data {
+  absl::StatusOr<v1::Plan> plan;
+  sim::RunOptions run;
+};
+
+struct FaultPlanAccess {
+  static const auto& DataOf(const FaultPlan& plan) { return *plan.data_; }
+};
+
+namespace {
+
+constexpr Duration kPropertyShrinkBudget = 20'000 * kSecond;
+
+uint32_t FamilyBit(Faults faults) {
+  switch (faults) {
+    case Faults::kCrashes: return sim::Family::kCrashes;
+    case Faults::kPartitions: return sim::Family::kPartitions;
+    case Faults::kClockSkew: return sim::Family::kClockSkew;
+    case Faults::kMessageLoss: return sim::Family::kMessageLoss;
+    case Faults::kDisks: return sim::Family::kDisks;
+    case Faults::kOperators: return sim::Family::kOperators;
+  }
+  return 0;
+}
+
+absl::Duration PublicTime(Time time) { return time == kNever ? absl::InfiniteDuration() : absl::Nanoseconds(time); }
+
+// Records the history of each run that it observes, and checks the property at the end.
+class PropertyJudge : public sim::Observer {
+ public:
+  explicit PropertyJudge(const Property& property) : property_(property) {}
+
+  // `options` with this judge, which must outlive their runs.
+  sim::RunOptions Join(sim::RunOptions options) {
+    for (const sim::CheckerInfo& checker : sim::KnownCheckers()) {
+      const bool is_named =
+          !property_.checkers.has_value() || std::count(property_.checkers->begin(), property_.checkers->end(), checker.id) > 0;
+      if (!is_named && sim::MayBeIgnored(checker.id) && checker.id != "service.promise") options.ignored.emplace_back(checker.id);
+    }
+    if (property_.check == nullptr) return options;
+    options.observers = {this, &clients_, &calls_};
+    options.judge = [this, service = options.judge] {
+      const std::string broken = service == nullptr ? "" : service();
+      return broken.empty() ? property_.check(History()) : broken;
+    };
+    return options;
+  }
+
+  void Attached(const sim::World& world) override {
+    world_ = &world;
+    recording_ = {};
+  }
+
+ private:
+  RunHistory History() {
+    clients_.Finish(world_->now());
+    const auto number = [this](sim::ProcessId client) { return static_cast<int>(client - world_->replicas()) + 1; };
+    RunHistory history;
+    for (const sim::RecordedBelief& belief : recording_.beliefs) {
+      history.holds.push_back({number(belief.client), belief.path, belief.shared, belief.permit, belief.generation.value(),
+                               PublicTime(belief.from), PublicTime(belief.to)});
+    }
+    for (const sim::RecordedCall& call : recording_.calls) {
+      history.calls.push_back({number(call.client), v1::CommandKind_Name(call.kind), call.path,
+                               call.code.has_value() ? v1::Code_Name(*call.code) : "", PublicTime(call.from),
+                               PublicTime(call.to)});
+    }
+    return history;
+  }
+
+  const Property& property_;
+  const sim::World* world_ = nullptr;
+  sim::Recording recording_;
+  sim::ClientRecorder clients_{&recording_};
+  sim::CallRecorder calls_{&recording_};
+};
+
+// Why the property cannot be checked on the plan; empty if it can.
+std::string ProblemOfCheck(const FaultPlan& plan, const Property& property) {
+  const absl::Status status = FaultPlanAccess::DataOf(plan).plan.status();
+  if (!status.ok()) return "no plan has this shape: " + std::string(status.message());
+  for (const std::string& id : property.checkers.value_or(std::vector<std::string>())) {
+    if (!sim::IsChecker(id)) return "no checker is called '" + id + "'; see 'bramah sim checkers'";
+  }
+  return "";
+}
+
+}  // namespace
+
+FaultPlan FaultPlan::Generate(uint64_t seed, const PlanShape& shape) {
+  sim::PlanOptions options;
+  if (shape.replicas != 0) options.replicas = static_cast<uint32_t>(shape.replicas);
+  if (shape.clients != 0) options.clients = static_cast<uint32_t>(shape.clients);
+  options.duration = absl::ToInt64Nanoseconds(shape.duration);
+  options.clocks_lie = shape.wrong_clocks;
+  options.profile = shape.profile;
+  uint32_t families = shape.wrong_clocks ? sim::Family::kClockSkew : 0;
+  for (const Faults faults : shape.faults) families |= FamilyBit(faults);
+  sim::RunOptions run;
+  if (shape.service != nullptr) cli::UseService(*shape.service, options, run);
+  FaultPlan plan;
+  plan.data_ = std::make_shared<const Data>(Data{sim::MakePlanOf(families, seed, options), std::move(run)});
+  return plan;
+}
+
+std::string FaultPlan::text() const { return data_->plan.ok() ? cli::PlanFileText(*data_->plan) : ""; }
+
+std::string CheckProperty(const FaultPlan& plan, const Property& property) {
+  if (std::string problem = ProblemOfCheck(plan, property); !problem.empty()) return problem;
+  const auto& data = FaultPlanAccess::DataOf(plan);
+  PropertyJudge judge(property);
+  const sim::RunResult result = sim::RunPlan(*data.plan, judge.Join(data.run));
+  return result.violations.empty() ? "" : result.violations.front().checker + ": " + result.violations.front().message;
+}
+
+std::string ShrinkAndSave(const FaultPlan& plan, const Property& property, const std::string& stem) {
+  if (std::string problem = ProblemOfCheck(plan, property); !problem.empty()) return problem;
+  const auto& data = FaultPlanAccess::DataOf(plan);
+  PropertyJudge judge(property);
+  sim::ShrinkOptions options;
+  options.run = judge.Join(data.run);
+  options.budget = kPropertyShrinkBudget;
+  const sim::RunResult before = sim::RunPlan(*data.plan, options.run);
+  if (before.violations.empty()) return "the plan did not fail again, so the property or the service is not deterministic";
+  const sim::ShrinkResult shrunk = sim::Shrink(*data.plan, before.violations.front().checker, options);
+  cli::SimArgs args;
+  if (data.run.application != nullptr) args.program = "YOUR_SIMULATION";
+  const std::string repro = cli::ReplayLine(args, std::filesystem::path(stem + ".plan").filename());
+  std::optional<cli::Failure> failure = cli::WriteSimFile(stem + ".plan", cli::PlanFileText(shrunk.plan));
+  if (!failure.has_value()) failure = cli::WriteSimFile(stem + ".html", cli::RenderRunPage(shrunk.plan, options.run, repro));
+  const std::string files =
+      failure.has_value() ? failure->cause + "; " + failure->remedy : "saved: " + stem + ".plan and .html\n" + repro;
+  return absl::StrCat(shrunk.checker, ": ", shrunk.plan.comment(), "\nthe plan was shrunk from ", shrunk.items_before, " to ",
+                      shrunk.items_after, " items\n", files);
+}
+
+}  // namespace bramah

@@ -1,0 +1,29 @@
+// Plans from seeds and from files, including the short forms that people write.
+#ifndef BRAMAH_BRAMAH_INTERNAL_SIMULATION_PLAN_FILE_H_
+#define BRAMAH_BRAMAH_INTERNAL_SIMULATION_PLAN_FILE_H_
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "absl/status/statusor.h"
+#include "bramah/internal/simulation/sim_common.h"
+
+namespace bramah::cli {
+
+// As sim::ParsePlan, with two conveniences. A field NAME_ns may be written as `NAME: 5s` or `NAME: "5s"`. A plan without a
+// version gets the current one, and a network and disks with ordinary delays unless it describes them.
+absl::StatusOr<v1::Plan> ParseWrittenPlan(std::string_view text);
+
+// The plan in a file; exit 65 for a bad one, 74 for one that cannot be read, 64 if `args` has flags that shape generated plans.
+// Warns if the command line or the file comes from another version, whose run may have been different.
+std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args, const std::string& path, v1::Plan& plan);
+// The plan of args.subject, with the same errors and warnings; exit 64 for a bad seed or profile.
+std::optional<Failure> LoadPlan(const Context& context, const SimArgs& args, v1::Plan& plan);
+
+// The contents of a plan file. It names this program's version in a comment, which earlier releases can read too.
+std::string PlanFileText(const v1::Plan& plan);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_SIMULATION_PLAN_FILE_H_

@@ -1,0 +1,80 @@
+#include "bramah/internal/simulation/run_page.h"
+
+#include <utility>
+
+#include "bramah/internal/campaign/seed_result.h"
+#include "bramah/internal/campaign/worker_pool.h"
+#include "bramah/internal/command_line/text.h"
+#include "bramah/internal/pages/page.h"
+#include "bramah/internal/simulation/plan_file.h"
+#include "bramah/internal/simulation/progress_line.h"
+#include "bramah/internal/version/version.h"
+#include "sim/record/focus.h"
+#include "sim/record/record.h"
+#include "sim/record/recording_json.h"
+
+namespace bramah::cli {
+namespace {
+
+constexpr size_t kPageBytesMax = 5'000'000;
+constexpr size_t kPageItemsMax = 100'000;
+constexpr size_t kPagePlanBytesMax = 4'000'000;  // plans compress to about a tenth
+
+std::string RenderRecording(const sim::Recording& recording, const v1::Plan& plan, const std::string& repro) {
+  const std::string plan_text = PlanFileText(plan);
+  for (size_t items = kPageItemsMax;; items /= 2) {
+    nlohmann::ordered_json data = sim::RecordingJson(recording, items);
+    data["version"] = Version();
+    data["repro"] = repro;
+    data["trace_hash"] = Hex16(recording.result.trace_hash);
+    const bool has_plan = plan_text.size() <= kPagePlanBytesMax && items > kPageItemsMax / 64;
+    data["plan"] = has_plan ? plan_text : "";
+    if (!has_plan) data["left_out"].push_back("The plan is too large for this page.");
+    std::string page = RenderPage(data);
+    if (page.size() <= kPageBytesMax || items == 0) return page;
+  }
+}
+
+// Shows `fatal` as the violation of a run that was stopped just before it.
+std::string RenderFatal(sim::Recording recording, const sim::RunResult& fatal, const v1::Plan& plan, const std::string& repro) {
+  recording.result.note = fatal.violations.empty() ? fatal.note : "The picture ends before the step that did not return.";
+  recording.result.violations = fatal.violations;
+  for (sim::Violation& violation : recording.result.violations) violation.at = recording.result.simulated;
+  recording.focus = sim::FocusOf(recording);
+  return RenderRecording(recording, plan, repro);
+}
+
+}  // namespace
+
+std::string RenderRunPage(const v1::Plan& plan, const sim::RunOptions& options, const std::string& repro,
+                          std::optional<Time> around) {
+  return RenderRecording(sim::RecordRun(plan, options, around), plan, repro);
+}
+
+RunPage MakeRunPage(const v1::Plan& plan, const SimArgs& args, const std::string& repro, std::optional<Time> around) {
+  const auto record_until = [&](uint64_t stop, JobProgress& progress) {
+    constexpr uint64_t kShowEvery = 1 << 16;
+    ProgressLine line;
+    sim::RunOptions options = args.run;
+    options.proceed = [&](uint64_t number) {
+      progress.store(number, std::memory_order_relaxed);
+      if (number % kShowEvery == 0) line.Show("recording: " + std::to_string(number) + " events");
+      return number < stop;
+    };
+    sim::Recording recording = sim::RecordRun(plan, options, around);
+    progress = kUnwatched;  // rendering a long run takes its time
+    return recording;
+  };
+  WorkerEnd end;
+  const auto whole = [&](JobProgress& progress) { return RenderRecording(record_until(UINT64_MAX, progress), plan, repro); };
+  if (std::optional<std::string> html = RunIsolated(whole, args.hang_after, end)) return {std::move(*html), std::nullopt};
+
+  const sim::RunResult fatal = ResultOfEnd(end);
+  const auto until_fatal = [&, stop = end.progress](JobProgress& progress) {
+    return RenderFatal(record_until(stop, progress), fatal, plan, repro);
+  };
+  std::optional<std::string> html = RunIsolated(until_fatal, args.hang_after, end);
+  return {html.has_value() ? std::move(*html) : RenderFatal({}, fatal, plan, repro), fatal};
+}
+
+}  // namespace bramah::cli

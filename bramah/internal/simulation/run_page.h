@@ -1,0 +1,28 @@
+// The page of a run, also of one that crashes or hangs the program.
+#ifndef BRAMAH_BRAMAH_INTERNAL_SIMULATION_RUN_PAGE_H_
+#define BRAMAH_BRAMAH_INTERNAL_SIMULATION_RUN_PAGE_H_
+
+#include <optional>
+#include <string>
+
+#include "bramah/internal/simulation/sim_common.h"
+
+namespace bramah::cli {
+
+struct RunPage {
+  std::string html;
+  // If the run crashed or hung, or its process was killed: what that means. The page then shows the steps up to the fatal one.
+  std::optional<sim::RunResult> fatal;
+};
+
+// The page of `plan`, of at most 5 MB, recorded in this process. `repro`: the command that it shows. `around`: see RecordRun.
+std::string RenderRunPage(const v1::Plan& plan, const sim::RunOptions& options, const std::string& repro,
+                          std::optional<Time> around = std::nullopt);
+
+// The same, recorded in a child process with args.run. REQUIRES: this process has one thread.
+RunPage MakeRunPage(const v1::Plan& plan, const SimArgs& args, const std::string& repro,
+                    std::optional<Time> around = std::nullopt);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_SIMULATION_RUN_PAGE_H_

@@ -1,0 +1,25 @@
+#include "bramah/internal/simulation/use_service.h"
+
+#include <cstdlib>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "bramah/internal/simulation/simulated_application.h"
+
+namespace bramah::cli {
+
+void UseService(const SimulatedService& service, sim::PlanOptions& plans, sim::RunOptions& run) {
+  // The cell is where the process is, whatever it is called, and has five replicas at most.
+  setenv("BRAMAH_ENDPOINTS", "127.0.0.1:1,127.0.0.1:2,127.0.0.1:3,127.0.0.1:4,127.0.0.1:5", 1);
+  plans.service = static_cast<uint32_t>(service.processes);
+  plans.service_asked = static_cast<uint32_t>(service.asked);
+  plans.service_every = absl::ToInt64Nanoseconds(service.every);
+  run.judge = service.end;
+  run.application = [&service](uint32_t number, std::vector<const v1::Operation*> operations) {
+    if (number == 1 && service.begin != nullptr) service.begin();
+    return std::make_unique<SimulatedApplication>(&service, number, std::move(operations));
+  };
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,100 @@
+// sim list, sim checkers: the names that plans and options may use.
+#include <array>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "bramah/internal/simulation/verbs.h"
+#include "core/api/event.h"
+#include "core/base/probe.h"
+#include "sim/check/checker_ids.h"
+#include "sim/plan/meanings.h"
+
+namespace bramah::cli {
+namespace {
+
+using Meanings = std::vector<std::pair<std::string, std::string>>;  // by name
+
+Meanings ListFaults() {
+  Meanings list;
+  for (int number = 1; number <= v1::Fault::Kind_MAX; ++number) {
+    const auto kind = static_cast<v1::Fault::Kind>(number);
+    const char* const target = sim::IsOfLinks(kind) ? " (from, to)" : kind == v1::Fault::CALM ? "" : " (process)";
+    list.emplace_back(v1::Fault::Kind_Name(kind), std::string(sim::MeaningOf(kind).effect) + target);
+  }
+  return list;
+}
+
+Meanings ListOperations() {
+  Meanings list;
+  for (int number = 1; number <= v1::Operation::Kind_MAX; ++number) {
+    const auto kind = static_cast<v1::Operation::Kind>(number);
+    if (v1::Operation::Kind_IsValid(number)) list.emplace_back(v1::Operation::Kind_Name(kind), sim::MeaningOf(kind));
+  }
+  return list;
+}
+
+Meanings ListEvents() {
+  Meanings list;
+  for (int number = 0; number <= CoreEvent::kLast; ++number) {
+    const auto kind = static_cast<CoreEvent::Kind>(number);
+    const bool of_client =
+        (kind >= CoreEvent::kSessionOpened && kind < CoreEvent::kClockDoubted) || kind == CoreEvent::kLockReleased;
+    const bool of_both = kind == CoreEvent::kClockDoubted || kind == CoreEvent::kClockTrusted;
+    list.emplace_back(EventName(kind), of_both ? "of any process" : of_client ? "of a client" : "of a replica");
+  }
+  return list;
+}
+
+Meanings ListProbes() {
+  Meanings list;
+  for (size_t i = 0; i < kProbeCount; ++i)
+    list.emplace_back(ProbeName(static_cast<ProbeId>(i)), ProbeMeaning(static_cast<ProbeId>(i)));
+  return list;
+}
+
+Meanings ListCheckers() {
+  Meanings list;
+  for (const sim::CheckerInfo& checker : sim::KnownCheckers()) list.emplace_back(checker.id, checker.meaning);
+  return list;
+}
+
+constexpr std::array<std::pair<const char*, Meanings (*)()>, 5> kTopics = {{{"faults", ListFaults},
+                                                                            {"operations", ListOperations},
+                                                                            {"events", ListEvents},
+                                                                            {"checkers", ListCheckers},
+                                                                            {"probes", ListProbes}}};
+
+// `only`: a topic, or empty for all.
+int RunList(const Context& context, const std::string& only) {
+  nlohmann::ordered_json json;
+  for (const auto& [topic, list] : kTopics) {
+    if (!only.empty() && only != topic) continue;
+    if (only.empty() && !context.json) absl::PrintF("%s%s:\n", json.empty() ? "" : "\n", topic);
+    for (const auto& [id, meaning] : list()) {
+      if (!context.json) absl::PrintF("%s%-28s%s\n", only.empty() ? "  " : "", id, meaning);
+      json[topic].push_back({{"id", id}, {"meaning", meaning}});
+    }
+  }
+  if (context.json) PrintIndentedJson(json);
+  return net_real::kExitOk;
+}
+
+}  // namespace
+
+void AddSimListVerbs(CLI::App& sim, Context& context) {
+  CLI::App* list = sim.add_subcommand("list", "List the faults, operations and trigger events of plans, checkers and probes");
+  auto topic = std::make_shared<std::string>();
+  std::vector<std::string> topics;
+  topics.reserve(kTopics.size());
+  for (const auto& [name, of] : kTopics) topics.emplace_back(name);
+  list->add_option("topic", *topic, "List only this (default: everything)")->check(CLI::IsMember(topics))->type_name("TOPIC");
+  list->callback([topic, &context] { context.run = [topic, &context] { return RunList(context, *topic); }; });
+  sim.add_subcommand("checkers", "List the checkers and their invariants")->callback([&context] {
+    context.run = [&context] { return RunList(context, "checkers"); };
+  });
+}
+
+}  // namespace bramah::cli

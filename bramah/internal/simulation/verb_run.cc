@@ -1,0 +1,264 @@
+// sim run: a sweep over seeds, or with --out a shard of a campaign.
+#include <sched.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "bramah/internal/campaign/report.h"
+#include "bramah/internal/command_line/interrupt.h"
+#include "bramah/internal/command_line/text.h"
+#include "bramah/internal/simulation/campaign_checks.h"
+#include "bramah/internal/simulation/plan_file.h"
+#include "bramah/internal/simulation/progress_line.h"
+#include "bramah/internal/simulation/verbs.h"
+#include "bramah/internal/version/version.h"
+#include "core/base/hash.h"
+#include "net_real/base/clock.h"
+#include "sim/trace/summary.h"
+
+namespace bramah::cli {
+namespace {
+
+// Of so many seeds one is run twice.
+constexpr uint64_t kRepeatEvery = 32;
+constexpr uint64_t kCampaignFailuresMax = 100;
+
+struct RunArgs {
+  SimArgs sim;
+  std::string seeds;
+  std::string shard;
+  std::string out;
+  Duration wall = 0;
+  uint32_t jobs = 1;
+  bool stop_on_first = false;
+  std::optional<uint64_t> failures_max;
+};
+
+// Those that this process may use, which under a scheduler are fewer than the machine has.
+uint32_t UsableCpus() {
+  cpu_set_t cpus;
+  return sched_getaffinity(0, sizeof(cpus), &cpus) == 0 ? static_cast<uint32_t>(std::max(1, CPU_COUNT(&cpus))) : 1;
+}
+
+std::optional<Failure> ParseSeedSet(const RunArgs& args, SeedSet& set) {
+  if (args.seeds.empty() && args.wall == 0) return UsageFailure("how many seeds?", "pass --seeds A..B, --for DURATION or both");
+  if (args.seeds.empty() && !args.out.empty()) return UsageFailure("a campaign needs a range of seeds", "add --seeds A..B");
+  const auto range = args.seeds.empty() ? std::pair<uint64_t, uint64_t>(0, UINT64_MAX) : ParseSeedRange(args.seeds);
+  if (!range.has_value())
+    return UsageFailure("'" + args.seeds + "' is no range of seeds", "write --seeds A..B with A < B; B is not run");
+  set = {range->first, range->second};
+  if (args.shard.empty()) return std::nullopt;
+  const size_t slash = std::min(args.shard.find('/'), args.shard.size() - 1);
+  set.shard = ParseNumber(args.shard.substr(0, slash)).value_or(UINT64_MAX);
+  set.shards = ParseNumber(args.shard.substr(slash + 1)).value_or(0);
+  if (args.shard[slash] == '/' && set.shard < set.shards && set.shards <= kShardsMax) return std::nullopt;
+  return UsageFailure("'" + args.shard + "' is not a shard",
+                      absl::StrCat("write --shard I/N with I from 0 to N-1, and N up to ", kShardsMax));
+}
+
+class SweepRun {
+ public:
+  SweepRun(const Context& context, const RunArgs& args) : context_(context), args_(args) {}
+
+  int Run() {
+    if (auto failure = Prepare()) return Report(context_, *failure);
+    if (auto failure = IsCampaign() ? Resume() : std::nullopt) return Report(context_, *failure);
+    CatchInterrupts();
+    const Tally::Totals before = tally_.totals();
+    const SweepEnd end = Sweep(MakeSweep());
+    const double wall = Seconds(net_real::Now() - start_);
+    progress_.Clear();
+    if (end == SweepEnd::kCannotFork) {
+      return Report(context_, {net_real::kExitInternal, "cannot_fork", "no worker process could be started",
+                               "lower --jobs or end other processes"});
+    }
+    if (auto failure = IsCampaign() ? FinishShard() : std::nullopt) return Report(context_, *failure);
+    const bool interrupted = end == SweepEnd::kStopped && Interrupted() != 0;
+    if (interrupted) std::fprintf(stderr, "interrupted: what follows is of the seeds that were done\n");
+    if (end == SweepEnd::kStopped && !interrupted && !args_.seeds.empty()) {
+      absl::FPrintF(stderr, "stopped by %s before the end of the range\n", HasEnoughFailures() ? "--max-failures" : "--for");
+    }
+    // Without a directory, --for and the limits on failures say how much is wanted.
+    nlohmann::ordered_json report = ReportJson(tally_, {{shard_}, false, !IsCampaign() && !interrupted, nullptr, dropped_});
+    report["wall_seconds"] = wall;
+    report["events_per_second"] = Ratio(static_cast<double>(tally_.totals().events - before.events), wall);
+    report["simulated_to_wall"] = Ratio(tally_.totals().simulated_seconds - before.simulated_seconds, wall);
+    if (!context_.json) PrintPlanNotes();
+    context_.json ? PrintIndentedJson(report) : PrintReport(report, IsCampaign());
+    return interrupted && report["verdict"] == "incomplete" ? 128 + Interrupted() : ExitCodeOf(report);
+  }
+
+ private:
+  bool IsCampaign() const { return !args_.out.empty(); }
+
+  std::optional<Failure> Prepare() {
+    shard_ = {args_.out, "this run", {Version(), BuildId(), args_.sim.program, SeedFlags(args_.sim), {}}};
+    if (auto failure = ParseSeedSet(args_, shard_.header.seeds)) return failure;
+    if (!args_.sim.plan_file.empty()) {
+      if (auto failure = LoadPlanFile(context_, args_.sim, args_.sim.plan_file, given_.emplace())) return failure;
+      shard_.header.plan = Hex16(Hash64(sim::FormatPlan(*given_)));
+    }
+    const absl::StatusOr<v1::Plan> first = PlanOf(shard_.header.seeds.first);
+    return first.ok() ? std::nullopt
+                      : std::optional(UsageFailure(std::string(first.status().message()), "see 'bramah sim run --help'"));
+  }
+
+  // Reads what earlier attempts at this shard have done, and begins the file of this one.
+  std::optional<Failure> Resume() {
+    std::error_code error;
+    std::filesystem::create_directories(args_.out, error);  // listing reports a failure
+    std::vector<ResultFile> files;
+    if (auto failure = ListResultFiles(args_.out, files)) return failure;
+    if (auto failure = CheckSameCampaign(shard_, files)) return failure;
+    const SeedSet& seeds = shard_.header.seeds;
+    for (const ResultFile& file : files) {
+      if (file.header.seeds.shards == seeds.shards && file.header.seeds.shard != seeds.shard) continue;
+      if (auto failure = ReadResults(file, seeds, tally_, dropped_)) return failure;
+    }
+    if (tally_.size() > 0) absl::FPrintF(stderr, "resuming: %d of %d seeds are done\n", tally_.size(), seeds.size());
+    if (auto failure = RunCanary()) return failure;
+    return writer_.Open(args_.out, shard_.header);
+  }
+
+  std::optional<Failure> FinishShard() {
+    if (unwritten_.has_value()) return unwritten_;
+    if (auto failure = writer_.Finish()) return failure;
+    return ExplainFailures(tally_, shard_, args_.sim, [this](uint64_t seed) { return PlanOf(seed); });
+  }
+
+  absl::StatusOr<v1::Plan> PlanOf(uint64_t seed) const {
+    if (!given_.has_value()) return sim::MakePlan(seed, OptionsOf(args_.sim, seed));
+    v1::Plan plan = *given_;
+    plan.set_seed(seed);
+    return plan;
+  }
+
+  sim::RunOptions OptionsWith(JobProgress& progress) const {
+    sim::RunOptions options = args_.sim.run;
+    options.proceed = [&progress](uint64_t number) {
+      progress.store(number, std::memory_order_relaxed);
+      return true;
+    };
+    return options;
+  }
+
+  SeedResult RunSeed(uint64_t seed, JobProgress& progress) const {
+    SeedResult result{seed, OptionsOf(args_.sim, seed).profile, {}};
+    const absl::StatusOr<v1::Plan> plan = PlanOf(seed);
+    if (!plan.ok()) {
+      result.run.verdict = sim::Verdict::kInconclusive;
+      result.run.note = std::string(plan.status().message());
+      return result;
+    }
+    const sim::RunOptions options = OptionsWith(progress);
+    result.run = sim::RunPlan(*plan, options);
+    if (seed % kRepeatEvery == 0) sim::CheckRepeatable(*plan, options, result.run);
+    return result;
+  }
+
+  SweepArgs MakeSweep() {
+    SweepArgs sweep;
+    sweep.seeds = shard_.header.seeds;
+    sweep.jobs = args_.jobs;
+    sweep.hang_after = args_.sim.hang_after;
+    sweep.stop_on_first = args_.stop_on_first;
+    sweep.run = [this](uint64_t seed, JobProgress& progress) { return RunSeed(seed, progress); };
+    sweep.done = [this](const SeedResult& result, bool killed) { Take(result, killed); };
+    sweep.is_known = [this](uint64_t seed) { return tally_.Has(seed); };
+    sweep.goes_on = [this] { return GoesOn(); };
+    sweep.tick = [this] {
+      const std::string of = args_.seeds.empty() ? "" : absl::StrCat(" of ", shard_.header.seeds.size());
+      progress_.Show(absl::StrCat(tally_.size(), of, " seeds, ", tally_.violations().size(), " with violations"));
+    };
+    start_ = net_real::Now();
+    return sweep;
+  }
+
+  bool HasEnoughFailures() const {
+    const uint64_t failures_max = args_.failures_max.value_or(IsCampaign() ? kCampaignFailuresMax : 0);
+    return failures_max != 0 && failures_ >= failures_max;
+  }
+
+  bool GoesOn() const {
+    const bool late = args_.wall != 0 && net_real::Now() - start_ >= args_.wall;
+    return !HasEnoughFailures() && !late && Interrupted() == 0 && !unwritten_.has_value();
+  }
+
+  void Take(const SeedResult& result, bool killed) {
+    if (IsCampaign() && killed) return;  // the seed stays missing, so the next attempt runs it
+    if (IsCampaign() && !unwritten_.has_value()) unwritten_ = writer_.Add(result);
+    tally_.Add(result);
+    if (result.run.verdict == sim::Verdict::kOk) return;
+    if (result.run.verdict == sim::Verdict::kViolation) ++failures_;
+    std::error_code error;
+    if (IsCampaign())
+      std::filesystem::remove(FailurePath(args_.out, result.seed, ".html"), error);  // of results that were deleted
+    progress_.Clear();
+    if (!context_.json || IsCampaign()) PrintFailure(context_.json ? stderr : stdout, shard_.header, result);
+  }
+
+  // Of a plan that was given: the paths on which its calls fail, and the kinds of faults that struck with no seed.
+  void PrintPlanNotes() const {
+    if (!given_.has_value() || !tally_.profiles().contains("")) return;
+    const auto failed_paths = [this](JobProgress& progress) {
+      sim::Summary summary;
+      sim::RunOptions options = OptionsWith(progress);
+      options.observers = {&summary};
+      sim::RunPlan(*given_, options);
+      std::string notes;
+      for (const std::string& line : summary.FailedPaths()) notes += "note: with the plan's own seed, " + Escaped(line) + "\n";
+      return notes;
+    };
+    WorkerEnd end;
+    if (tally_.violations().empty()) absl::PrintF("%s", RunIsolated(failed_paths, args_.sim.hang_after, end).value_or(""));
+    for (int i = 0; i < given_->fault_size(); ++i) {
+      const v1::Fault::Kind kind = given_->fault(i).kind();
+      if (tally_.profiles().at("").struck[kind] > 0) continue;
+      absl::PrintF("note: fault[%d], %s, struck with no seed; replay one to see why\n", i, v1::Fault::Kind_Name(kind));
+    }
+  }
+
+  const Context& context_;
+  const RunArgs& args_;
+  std::optional<v1::Plan> given_;
+  ResultFile shard_;
+  Tally tally_;
+  uint64_t dropped_ = 0;
+  uint64_t failures_ = 0;  // of this attempt
+  ResultWriter writer_;
+  std::optional<Failure> unwritten_;
+  ProgressLine progress_;
+  Time start_ = 0;
+};
+
+}  // namespace
+
+void AddSimRunVerb(CLI::App& sim, Context& context, const SimArgs& defaults) {
+  CLI::App* verb = sim.add_subcommand("run", "Run a range of seeds");
+  auto args = std::make_shared<RunArgs>();
+  args->sim = defaults;
+  args->jobs = UsableCpus();
+  verb->add_option("--seeds", args->seeds, "Half-open range, decimal or 0x")->type_name("A..B");
+  AddDuration(*verb, "--for", &args->wall, "Start no more seeds after this wall-clock time; 0s: no limit", /*may_be_zero=*/true);
+  verb->add_option("--out", args->out, "Keep results and pages of failures here; the same command resumes")->type_name("DIR");
+  verb->add_option("--shard", args->shard, "Run only the seeds with remainder I when divided by N")->type_name("I/N");
+  AddPlanFlags(*verb, args->sim);
+  AddCheckerFlags(*verb, args->sim);
+  AddHangFlag(*verb, args->sim);
+  verb->add_option("--jobs", args->jobs, "Number of worker processes (default: one per usable CPU)")
+      ->check(CLI::Range(1, 1024))
+      ->type_name("N");
+  verb->add_flag("--stop-on-first", args->stop_on_first, "Stop at the first seed with a violation");
+  verb->add_option("--max-failures", args->failures_max, "Stop after N violations; 0: never (default: 100 with --out, else 0)")
+      ->type_name("N");
+  verb->callback([args, &context] { context.run = [args, &context] { return SweepRun(context, *args).Run(); }; });
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,17 @@
+// The simulator's subcommands. `context` must outlive `sim`, and `defaults` is what a command line begins with.
+#ifndef BRAMAH_BRAMAH_INTERNAL_SIMULATION_VERBS_H_
+#define BRAMAH_BRAMAH_INTERNAL_SIMULATION_VERBS_H_
+
+#include "bramah/internal/simulation/sim_common.h"
+
+namespace bramah::cli {
+
+void AddSimRunVerb(CLI::App& sim, Context& context, const SimArgs& defaults);
+void AddSimReportVerb(CLI::App& sim, Context& context);
+void AddSimReplayVerb(CLI::App& sim, Context& context, const SimArgs& defaults);
+void AddSimShrinkVerb(CLI::App& sim, Context& context, const SimArgs& defaults);
+void AddSimListVerbs(CLI::App& sim, Context& context);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_SIMULATION_VERBS_H_

@@ -1,0 +1,55 @@
+// Property-based fault injection with rapidcheck and GoogleTest. A generator draws whole plans; ForAll runs them, and shrinks and
+// saves the first that fails:
+//
+//   TEST(Locks, SurviveCrashesAndPartitions) {
+//     EXPECT_TRUE(bramah::ForAll(bramah::FaultPlans({.faults = {Faults::kCrashes, Faults::kPartitions}}), {}));
+//   }
+//
+// Link with the simulation library, rapidcheck and GoogleTest.
+#ifndef BRAMAH_BRAMAH_PROPERTIES_H_
+#define BRAMAH_BRAMAH_PROPERTIES_H_
+
+#include <gtest/gtest.h>
+#include <rapidcheck.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <cstdlib>
+#include <ostream>
+#include <string>
+
+#include "bramah/fault_plans.h"
+
+namespace bramah {
+
+// Combines with other generators, as in rc::gen::oneOf or rc::gen::mapcat. Its values have no shrinks of rapidcheck's, because
+// the simulator's shrinker does that work.
+inline rc::Gen<FaultPlan> FaultPlans(const PlanShape& shape = {}) {
+  const rc::Gen<uint64_t> seeds = rc::gen::noShrink(rc::gen::resize(rc::kNominalSize, rc::gen::arbitrary<uint64_t>()));
+  return rc::gen::map(seeds, [shape](uint64_t seed) { return FaultPlan::Generate(seed, shape); });
+}
+
+// How rapidcheck prints a plan.
+inline void showValue(const FaultPlan& plan, std::ostream& out) { out << plan.text(); }
+
+// Whether `property` holds for `count` plans. They are the same in every run of the test, unless $BRAMAH_PROPERTY_SEED has
+// another number. A failure is saved as SUITE.TEST.plan and .html, in $TEST_UNDECLARED_OUTPUTS_DIR or else the working directory.
+inline testing::AssertionResult ForAll(const rc::Gen<FaultPlan>& plans, const Property& property, int count = 100) {
+  const char* const seed = std::getenv("BRAMAH_PROPERTY_SEED");
+  rc::Random random(seed == nullptr ? 0 : std::strtoull(seed, nullptr, 0));
+  for (int i = 1; i <= count; ++i) {
+    const FaultPlan plan = plans(random.split(), rc::kNominalSize).value();
+    if (CheckProperty(plan, property).empty()) continue;
+    const testing::TestInfo* const test = testing::UnitTest::GetInstance()->current_test_info();
+    std::string name = test == nullptr ? "property" : std::string(test->test_suite_name()) + "." + test->name();
+    std::replace(name.begin(), name.end(), '/', '_');
+    const char* const folder = std::getenv("TEST_UNDECLARED_OUTPUTS_DIR");
+    const std::string stem = folder == nullptr ? name : folder + ("/" + name);
+    return testing::AssertionFailure() << "plan " << i << " of " << count << " fails\n" << ShrinkAndSave(plan, property, stem);
+  }
+  return testing::AssertionSuccess();
+}
+
+}  // namespace bramah
+
+#endif  // BRAMAH_BRAMAH_PROPERTIES_H_
