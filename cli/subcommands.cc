@@ -4,6 +4,7 @@
 #include "cli/admin/verbs.h"
 #include "cli/bench/verbs.h"
 #include "cli/cert/verbs.h"
+#include "cli/dashboard/verbs.h"
 #include "cli/data/verbs.h"
 #include "cli/files/verbs.h"
 #include "cli/local_cell/verbs.h"
@@ -18,6 +19,7 @@ void AddSubcommands(CLI::App& app, Context& context) {
   AddServerVerb(app, context);
   AddCellVerbs(app, context);
   AddStatusVerb(app, context);
+  AddDashboardVerb(app, context);
   AddMembersVerbs(app, context);
   AddSessionsVerbs(app, context);
   AddSnapshotVerbs(app, context);

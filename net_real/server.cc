@@ -233,6 +233,7 @@ class RealServer::Host : public Node {
 
   void OnLeft(ConnId conn) override {
     --guests_;
+    events_wanted_.erase(conn);
     if (tls_.has_value()) tls_->Leave(conn);
   }
 
@@ -241,6 +242,9 @@ class RealServer::Host : public Node {
     if (message.kind == MessageKind::kAppendRequest || message.kind == MessageKind::kSnapshotChunk) {
       leader_heard_ = now();
       heard_chunk_ = message.kind == MessageKind::kSnapshotChunk;
+    }
+    if (const auto* status = message.As<v1::StatusRequest>(); status != nullptr && status->events_from() != 0) {
+      events_wanted_[conn] = status->events_from();
     }
     Node::OnMessage(conn, message);
   }
@@ -252,7 +256,7 @@ class RealServer::Host : public Node {
   }
 
   // Adds what only the driver knows: why it has closed connections, and the state of its certificates.
-  void Report(ConnId to, v1::StatusReply* reply) const {
+  void Report(ConnId to, v1::StatusReply* reply) {
     const auto add = [reply](const char* name, uint64_t value) {
       v1::Counter* counter = reply->add_counters();
       counter->set_name(name);
@@ -265,6 +269,8 @@ class RealServer::Host : public Node {
     add("disk_busy_seconds", log_asked_ == kNever ? 0 : static_cast<uint64_t>((Now() - log_asked_) / kSecond));
     if (tls_.has_value()) tls_->Report(reply->mutable_tls(), to);
     if (options_.on_status != nullptr) options_.on_status(*reply);
+    const auto wanted = events_wanted_.extract(to);
+    if (!wanted.empty() && options_.on_events_wanted != nullptr) options_.on_events_wanted(wanted.mapped(), *reply);
   }
 
   void OnEvent(const CoreEvent& event) override {
@@ -295,6 +301,7 @@ class RealServer::Host : public Node {
   v1::Hello hello_;
   Time log_asked_ = kNever;            // when the log was given what is in flight
   uint64_t guests_ = 0;
+  std::map<ConnId, uint64_t> events_wanted_;  // by status requests that have no response yet
   Tally tally_;
   prometheus::Histogram log_syncs_{kSyncSeconds};
   Time leader_heard_ = kNever;  // another leader, or this one, before it stepped down; kNever: none since this replica became master

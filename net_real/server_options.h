@@ -47,6 +47,8 @@ struct ServerOptions {
   std::function<void(const CoreEvent&)> on_event;   // called on the loop's thread, as the next
   std::function<void(const std::string&)> on_line;  // of what the driver itself has for the log
   std::function<void(v1::StatusReply&)> on_status;  // before a status is told: may add counters
+  // Likewise, if the request asks for the recent events from this number on: adds them.
+  std::function<void(uint64_t from, v1::StatusReply&)> on_events_wanted;
   // Whether this replica is cut off from another one: it neither hears it nor speaks to it, on whatever connection, while both
   // serve clients. Asked at every message, on the loop's thread. Null: from nobody.
   std::function<bool(uint32_t member)> cut_off;

@@ -32,6 +32,7 @@ const ConnectingCommand kConnectingCommands[] = {
     {"members list", ""},
     {"sessions list", ""},
     {"locks list", ""},
+    {"dashboard", "", "", 69, "dashboard: "},
     {"create", "/ls/solo/$WHO 1"},
     {"put", "/ls/solo/$WHO 2"},
     {"add", "/ls/solo/$WHO 1"},

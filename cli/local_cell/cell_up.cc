@@ -3,12 +3,14 @@
 #include <signal.h>
 
 #include <cstdio>
+#include <cstring>
 #include <filesystem>
 #include <memory>
 #include <optional>
 #include <utility>
 
 #include "asio/io_context.hpp"
+#include "absl/strings/str_join.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
@@ -129,6 +131,18 @@ class CellUp {
       return Stop();
     }
     AnnounceMaster(status);
+    if (options_.dashboard) StartDashboard();
+  }
+
+  // It prints its own address.
+  void StartDashboard() {
+    std::vector<std::string> line = {replicas_.program(), "dashboard", "-o", context_.json ? "json" : "text"};
+    line.insert(line.end(), {"--endpoints", absl::StrJoin(directory_.plan().Endpoints(), ",")});
+    line.insert(line.end(), {"--tls", tls_ == nullptr ? "" : certificates_.UserPath()});
+    if (tls_ == nullptr) line.insert(line.end(), {"--principal", context_.principal});
+    if (const int error = dashboard_.Start({.argv = line, .environment = {}, .own_group = true}); error != 0) {
+      Warn(context_, std::string("cannot start the dashboard: ") + std::strerror(error), "run 'bramah dashboard' yourself");
+    }
   }
 
   void Reap() {
@@ -158,6 +172,7 @@ class CellUp {
 
   void Stop() {
     if (std::exchange(stopping_, true)) return;
+    if (dashboard_.running()) dashboard_.Signal(SIGKILL);
     replicas_.End();
   }
 
@@ -169,6 +184,7 @@ class CellUp {
   std::shared_ptr<net_real::TlsDirectory> tls_;  // with which replicas are asked; null: they began without certificates
   Partition partition_;
   ReplicaProcesses replicas_;
+  Process dashboard_;
   std::optional<CellOrders> orders_;
   std::optional<ControlSocket> control_;
   bool serving_ = false;

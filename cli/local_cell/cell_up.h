@@ -15,6 +15,7 @@ struct CellUpOptions {
   std::string directory;  // empty: a temporary one
   std::string name;       // likewise
   bool tls = false;       // with certificates from now on, also at the next start
+  bool dashboard = false;  // `bramah dashboard` runs beside the cell, once that serves
   ReplicaProcesses::Options processes;
 };
 

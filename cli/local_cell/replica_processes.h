@@ -63,6 +63,8 @@ class ReplicaProcesses {
   // The latest one.
   const Process& process(uint32_t id) const { return *replicas_.at(id).process; }
   size_t size() const { return replicas_.size(); }
+  // The path of this program.
+  const std::string& program() const { return program_; }
   size_t running() const;
   // Somebody may start one that does not run: this object, or the user who killed it.
   bool awaits() const;

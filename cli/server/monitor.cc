@@ -25,7 +25,7 @@ Monitor::Monitor(const net_real::ServerOptions& options, Measure measure)
       directory_(options.directory),
       exposed_(options.plaintext),
       measure_(std::move(measure)),
-      http_([this](const std::string& path) { return AnswerTo(path); }) {}
+      http_([this](const net_real::HttpRequest& request) { return AnswerTo(request.path); }) {}
 
 std::optional<net_real::Failure> Monitor::Listen(const std::string& endpoint) { return http_.Listen(endpoint, exposed_); }
 

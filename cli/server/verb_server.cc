@@ -22,6 +22,7 @@
 #include "cli/server/monitor.h"
 #include "cli/server/partition.h"
 #include "cli/server/readiness.h"
+#include "cli/server/recent_events.h"
 #include "cli/server/server_log.h"
 #include "cli/server/verbs.h"
 #include "core/api/path.h"
@@ -82,8 +83,12 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
   std::string wildcard_warning;
   if (auto failure = ResolveWildcards(is_new, options, wildcard_warning)) return failure;
   ServerLog log(options.cell, options.id, outlook.LogsJson() ? LogFormat::kJson : LogFormat::kText);
-  EventLog events(net_real::Now,
-                  [&log](const std::string& line, const CoreEvent& event) { log.Write(line, cli::JsonOf(event)); });
+  RecentEvents recent;
+  EventLog events(net_real::Now, [&](const std::string& line, const CoreEvent& event) {
+    log.Write(line, cli::JsonOf(event));
+    recent.Add(net_real::Now(), event, line);
+  });
+  options.on_events_wanted = [&recent](uint64_t from, v1::StatusReply& status) { recent.Report(net_real::Now(), from, status); };
   options.on_event = [&](const CoreEvent& event) {
     events.Add(event);
     if (event.kind == CoreEvent::kRecovered) TellReady();  // it has begun to listen just before

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <cstdlib>
 #include <deque>
 #include <list>
 #include <system_error>
@@ -69,13 +70,23 @@ class WithoutSignals {
 
 void SendHttp(evhttp_request* request, const HttpAnswer& answer) {
   evkeyvalq* const headers = evhttp_request_get_output_headers(request);
-  evhttp_add_header(headers, "Content-Type", "text/plain; version=0.0.4; charset=utf-8");
+  evhttp_add_header(headers, "Content-Type", answer.content_type.c_str());
+  evhttp_add_header(headers, "X-Content-Type-Options", "nosniff");
+  evhttp_add_header(headers, "Cache-Control", "no-store");
   evhttp_add_header(headers, "Content-Length", std::to_string(answer.text.size()).c_str());
   evhttp_add_header(headers, "Connection", "close");
   if (evhttp_request_get_command(request) != EVHTTP_REQ_HEAD) {
     evbuffer_add(evhttp_request_get_output_buffer(request), answer.text.data(), answer.text.size());
   }
   evhttp_send_reply(request, answer.status, nullptr, nullptr);
+}
+
+HttpRequest RequestOf(evhttp_request* request) {
+  const char* const path = evhttp_uri_get_path(evhttp_request_get_evhttp_uri(request));
+  const char* const host = evhttp_find_header(evhttp_request_get_input_headers(request), "Host");
+  size_t size = 0;
+  const std::unique_ptr<char, void (*)(void*)> decoded(evhttp_uridecode(path == nullptr ? "" : path, 0, &size), std::free);
+  return {decoded == nullptr ? "" : std::string(decoded.get(), size), host == nullptr ? "" : host};
 }
 
 }  // namespace
@@ -159,10 +170,9 @@ class HttpListener::Loop {
     const evhttp_cmd_type method = evhttp_request_get_command(request);
     if (method != EVHTTP_REQ_GET && method != EVHTTP_REQ_HEAD) return SendHttp(request, {405, "only GET is answered here\n"});
     if (loop.pending_.size() == kHttpPendingMax) return SendHttp(request, {503, "too many requests are in flight; try again\n"});
-    const char* const path = evhttp_uri_get_path(evhttp_request_get_evhttp_uri(request));
     Pending* const pending = &loop.pending_.emplace_back(Pending{&loop, request, {}});
-    asio::post(loop.workers_, [&loop, pending, path = std::string(path == nullptr ? "" : path)] {
-      pending->answer = loop.answer_(path);
+    asio::post(loop.workers_, [&loop, pending, asked = RequestOf(request)] {
+      pending->answer = loop.answer_(asked);
       event_base_once(loop.base_.get(), -1, EV_TIMEOUT, OnAnswer, pending, nullptr);
     });
   }

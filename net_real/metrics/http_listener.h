@@ -12,15 +12,21 @@
 
 namespace bramah::net_real {
 
+struct HttpRequest {
+  std::string path;  // percent-decoded
+  std::string host;  // the header; empty if there is none
+};
+
 struct HttpAnswer {
   int status = 200;
-  std::string text;  // plain
+  std::string text;
+  std::string content_type = "text/plain; version=0.0.4; charset=utf-8";  // as Prometheus wants it
 };
 
 class HttpListener {
  public:
   // Called on several threads at once, for GET and HEAD only.
-  using Answer = std::function<HttpAnswer(const std::string& path)>;
+  using Answer = std::function<HttpAnswer(const HttpRequest& request)>;
 
   explicit HttpListener(Answer answer);
   HttpListener(const HttpListener&) = delete;

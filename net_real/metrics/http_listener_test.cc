@@ -18,13 +18,13 @@ class HttpListenerTest : public testing::Test {
 
   // The cause and the remedy; empty: it listens.
   static std::string Refusal(const std::string& endpoint, bool exposed = false) {
-    HttpListener other([](const std::string&) { return HttpAnswer(); });
+    HttpListener other([](const HttpRequest&) { return HttpAnswer(); });
     const auto failure = other.Listen(endpoint, exposed);
     return failure.has_value() ? failure->cause + "; " + failure->remedy : "";
   }
 
-  HttpListener listener_{[](const std::string& path) {
-    return HttpAnswer{path == "/a" ? 200 : 404, "asked for " + path + "\n"};
+  HttpListener listener_{[](const HttpRequest& request) {
+    return HttpAnswer{request.path == "/a" ? 200 : 404, "asked for " + request.path + "\n"};
   }};
 };
 

@@ -15,8 +15,12 @@ namespace {
 // Connection ids are positions in `answers`, counted from 1.
 class Asker : public ConnectionOwner {
  public:
-  Asker(const std::vector<std::string>& endpoints, std::shared_ptr<TlsDirectory> tls, const std::string& principal)
-      : visitor_(io_, std::move(tls), principal), answers_(endpoints.size()), pending_(endpoints.size()) {
+  Asker(const std::vector<std::string>& endpoints, std::shared_ptr<TlsDirectory> tls, const std::string& principal,
+        const std::map<std::string, uint64_t>& events_from)
+      : visitor_(io_, std::move(tls), principal),
+        events_from_(events_from),
+        answers_(endpoints.size()),
+        pending_(endpoints.size()) {
     for (size_t i = 0; i < endpoints.size(); ++i) {
       answers_[i].endpoint = endpoints[i];
       connections_.push_back(visitor_.Visit(ConnId(i + 1), endpoints[i], this));
@@ -39,6 +43,7 @@ class Asker : public ConnectionOwner {
     answer.cell = hello.cell();
     v1::StatusRequest request;
     request.set_id(conn.value());
+    if (const auto from = events_from_.find(answer.endpoint); from != events_from_.end()) request.set_events_from(from->second);
     std::string frame;
     EncodeFrame(MessageKind::kStatusRequest, request, &frame);
     connections_[conn.value() - 1]->Queue(frame);
@@ -70,6 +75,7 @@ class Asker : public ConnectionOwner {
 
   asio::io_context io_{1};
   Visitor visitor_;
+  const std::map<std::string, uint64_t>& events_from_;
   std::vector<std::shared_ptr<Connection>> connections_;
   std::vector<ReplicaStatus> answers_;
   size_t pending_;
@@ -78,8 +84,9 @@ class Asker : public ConnectionOwner {
 }  // namespace
 
 std::vector<ReplicaStatus> AskStatus(const std::vector<std::string>& endpoints, Duration timeout,
-                                     std::shared_ptr<TlsDirectory> tls, const std::string& principal) {
-  return Asker(endpoints, std::move(tls), principal).Run(timeout);
+                                     std::shared_ptr<TlsDirectory> tls, const std::string& principal,
+                                     const std::map<std::string, uint64_t>& events_from) {
+  return Asker(endpoints, std::move(tls), principal, events_from).Run(timeout);
 }
 
 }  // namespace bramah::net_real

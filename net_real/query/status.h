@@ -3,6 +3,7 @@
 #define BRAMAH_NET_REAL_QUERY_STATUS_H_
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -25,8 +26,10 @@ struct ReplicaStatus {
 
 // One answer per endpoint, in their order. Blocks until all have answered or failed, at most `timeout`.
 // `tls` says who asks; null: nothing is encrypted, and the request claims to be from `principal`.
+// `events_from`: by endpoint, the number of the first recent event that is wanted.
 std::vector<ReplicaStatus> AskStatus(const std::vector<std::string>& endpoints, Duration timeout,
-                                     std::shared_ptr<TlsDirectory> tls = nullptr, const std::string& principal = "");
+                                     std::shared_ptr<TlsDirectory> tls = nullptr, const std::string& principal = "",
+                                     const std::map<std::string, uint64_t>& events_from = {});
 
 }  // namespace bramah::net_real
 

@@ -1,0 +1,18 @@
+#include "cli/dashboard/page_access.h"
+
+#include <openssl/crypto.h>
+
+#include "absl/strings/ascii.h"
+
+namespace bramah::cli {
+
+std::optional<std::string> AdmittedPath(const net_real::HttpRequest& request, const std::string& token) {
+  const std::string host = absl::AsciiStrToLower(request.host.substr(0, request.host.find(':')));
+  if (host != "127.0.0.1" && host != "localhost") return std::nullopt;
+  const std::string prefix = "/" + token + "/";
+  if (request.path.size() < prefix.size() || CRYPTO_memcmp(request.path.data(), prefix.data(), prefix.size()) != 0)
+    return std::nullopt;
+  return request.path.substr(prefix.size());
+}
+
+}  // namespace bramah::cli

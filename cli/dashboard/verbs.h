@@ -1,0 +1,14 @@
+// `dashboard`: the live page of a cell.
+#ifndef BRAMAH_CLI_DASHBOARD_VERBS_H_
+#define BRAMAH_CLI_DASHBOARD_VERBS_H_
+
+#include "bramah/internal/command_line/context.h"
+
+namespace bramah::cli {
+
+// Adds the subcommand to `app`, which `context` must outlive.
+void AddDashboardVerb(CLI::App& app, Context& context);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_DASHBOARD_VERBS_H_
