@@ -1,19 +1,20 @@
 # The front door. Everything is built by Bazel; these targets are the commands worth remembering.
-.PHONY: help setup build install deb demo test test-all fuzz mutants bench bench-core bench-peers features sizes
+.PHONY: help setup build install deb demo picture test test-all fuzz mutants bench bench-core bench-peers features sizes
 
 help:
 	@echo 'make demo                  build, then a short tour: simulate, catch a planted bug, run a real cell'
 	@echo 'make build [BOLT=1]        build bin/bramah; BOLT=1 also optimises its code layout after linking'
 	@echo 'make test                  all tests, the commands in the manual, the demo, the cited rules'
-	@echo '.ci/run                    make test, then lint, sanitizers, trace hashes across compilers, mutants, fuzzing'
-	@echo 'make test-all              all of that, plus packages, another workspace, soak tests, BOLT, each file compiled alone'
+	@echo '.ci/run                    make test, then lint, a browser, sanitizers, trace hashes across compilers, mutants, fuzzing'
+	@echo 'make test-all              all of that, plus packages, another workspace, soak tests, Slurm, BOLT and more'
 	@echo 'make install               install the program and the C++ libraries under PREFIX (/usr/local); honours DESTDIR'
 	@echo 'make deb                   build Debian packages of them: bin/*.deb'
 	@echo 'make fuzz                  run each fuzz target for one minute, one target per core'
-	@echo 'make mutants [IDS="..."]   check that each bug in testdata/mutants is caught; UNIT=1 also runs the unit tests'
+	@echo 'make mutants [IDS="..."]   check that each bug in testdata/mutants is caught: bin/mutants.html; UNIT=1 adds unit tests'
 	@echo 'make bench                 measure the simulator on testdata/plans/bench.plan'
 	@echo 'make bench-core            measure throughput and memory of the core'
 	@echo 'make bench-peers           compare throughput and latency with etcd and ZooKeeper: a table and a plot'
+	@echo 'make picture               renew the picture in the README, from the page of the demo'
 	@echo 'make features              list the implemented features of the Chubby paper, each with its tests'
 	@echo 'make sizes                 list the largest files and functions'
 	@echo 'make setup                 install the Debian packages that the build, the tests and .ci/run need'
@@ -37,19 +38,23 @@ deb:
 demo: build
 	@tools/demo
 
+picture: setup build
+	@tools/demo catch_a_bug
+	@tools/browser/screenshot bin/demo.html docs/demo.png
+
 test:
 	@tools/setup tools/packages.txt tools/check_packages.txt
 	@tools/test
 
 test-all: setup
-	@tools/setup tools/bolt_packages.txt packaging/packages.txt
+	@tools/setup tools/bolt_packages.txt packaging/packages.txt tools/slurm/packages.txt
 	@tools/test all
 
 fuzz: setup
 	@tools/fuzz/run 60
 
-mutants: setup
-	@tools/mutants $(IDS)
+mutants: setup build
+	@tools/mutants --out bin/mutants $(IDS); hunted=$$?; bin/bramah sim report bin/mutants --html bin/mutants.html && exit $$hunted
 
 bench: build
 	@tools/bench

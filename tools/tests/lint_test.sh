@@ -31,7 +31,19 @@ if said=$(tools/lint 2>&1); then fail "mistakes of one program were accepted: $s
 for line in core/second.cc:3: core/same.h:3:; do grep -q "^$line" <<< "$said" || fail "$line is not named: $said"; done
 rm -r core
 
-rm bad.cc bad
+# The front end: a wrong type, and markup made of text.
+mkdir web
+cp -L "$OLDPWD"/bramah/internal/pages/web/{tsconfig.json,.eslintrc.json} web
+for mistake in '/** @type {number} */ export const a = "text";' 'document.body.innerHTML = "";' 'export const a = 1;'; do
+  echo "$mistake" > web/a.js
+  if tools/lint web/a.js > /dev/null; then verdict=good; else verdict=bad; fi
+  [[ $verdict == $([ "$mistake" = 'export const a = 1;' ] && echo good || echo bad) ]] || fail "$verdict: $mistake"
+done
+rm -r web
+echo 'import os' > bad.py
+if tools/lint bad.py > /dev/null; then fail "an unused import was accepted"; fi
+
+rm bad.cc bad bad.py
 said=$(tools/lint 2>&1) || fail "good files were refused: $said"
 
 rm old.cc

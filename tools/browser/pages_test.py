@@ -1,0 +1,169 @@
+#!/usr/bin/python3
+"""The pages in Chromium, written by bin/bramah. usage: tools/browser/pages_test.py [TEST...]"""
+import json
+import os
+import pathlib
+import shutil
+import signal
+import subprocess
+import tempfile
+import unittest
+
+from selenium import webdriver
+from selenium.webdriver.chrome.service import Service
+from selenium.webdriver.common.by import By
+from selenium.webdriver.common.keys import Keys
+from selenium.webdriver.support.ui import Select, WebDriverWait
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+BRAMAH = str(ROOT / "bin/bramah")
+FROZEN_CLOCK = ROOT / "testdata/plans/frozen_clock.plan"
+# As a path, this is a file in a directory called "<".
+MARKUP = "</script><img>"
+
+
+def bramah(*args, **options):
+    return subprocess.run([BRAMAH, *map(str, args)], capture_output=True, text=True, **options)
+
+
+class Pages(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        options = webdriver.ChromeOptions()
+        for flag in (ROOT / "tools/browser/flags.txt").read_text().splitlines() + ["--window-size=1366,900"]:
+            options.add_argument(flag)
+        if os.geteuid() == 0:
+            options.add_argument("--no-sandbox")
+        cls.browser = webdriver.Chrome(service=Service(shutil.which("chromedriver")), options=options)
+        cls.addClassCleanup(cls.browser.quit)
+
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.page = self.folder / "page.html"
+
+    def tearDown(self):
+        self.assertEqual(self.browser.get_log("browser"), [])
+
+    def open(self, url=None):
+        self.browser.get("about:blank")
+        self.browser.get(url or self.page.as_uri())
+        self.wait(lambda: self.find("body[data-shown]"))
+        self.assertEqual(self.find("img"), [])
+
+    def wait(self, condition):
+        WebDriverWait(self.browser, 120, 0.05).until(lambda _: condition())
+
+    def find(self, selector):
+        return self.browser.find_elements(By.CSS_SELECTOR, selector)
+
+    def text(self, selector):
+        return self.browser.execute_script("return (document.querySelector(arguments[0]) || {}).textContent || ''", selector)
+
+    def press(self, *keys):
+        self.find("body")[0].send_keys(*keys)
+
+    def place(self):
+        """The fragment of the URL, after the page has written it."""
+        self.wait(lambda: "#" in self.browser.current_url)
+        fragment = self.browser.current_url.split("#")[1]
+        self.browser.execute_script("history.replaceState(null, '', location.pathname)")
+        return dict(part.split("=") for part in fragment.split("&"))
+
+    def open_two_believers(self):
+        self.assertEqual(bramah("sim", "replay", FROZEN_CLOCK, "--judge-beliefs", "--html", self.page).returncode, 1)
+        self.open()
+
+    def test_a_run_opens_at_its_violation_and_fetches_nothing(self):
+        self.open_two_believers()
+        self.assertIn("no two clients believe", self.text("h1"))
+        self.assertIn("the clock stands still", self.text(".reasons"))
+        self.assertEqual(self.text("#state").count("believes that it holds it"), 2)
+        self.assertEqual(self.browser.execute_script("return performance.getEntriesByType('resource')"), [])
+
+    def test_seeking_and_filtering_show_in_the_url(self):
+        self.open_two_believers()
+        self.browser.find_element(By.XPATH, "//li[contains(., 'FREEZE_CLOCK')]/button").click()
+        self.assertEqual(self.place()["cursor"], "5000000")
+        self.assertEqual(self.text("#state").count("believes that it holds it"), 1)
+        Select(self.find("select[name=process]")[0]).select_by_value("c2")
+        place = self.place()
+        self.assertNotIn("c1", self.text("#state"))
+        state = self.text("#state")
+        self.open(self.page.as_uri() + "#" + "&".join(map("=".join, place.items())))
+        self.assertEqual(self.text("#state"), state)
+
+    def test_keys_follow_steps_and_their_causes(self):
+        self.open_two_believers()
+        self.assertIn("of c2", self.text("#step"))
+        self.press("b")
+        self.assertIn("send KeepAliveReply", self.text("#step"))
+        before = self.text("#step")
+        self.press(Keys.ARROW_LEFT)
+        self.assertNotEqual(self.text("#step"), before)
+        self.press(Keys.ARROW_RIGHT)
+        self.assertEqual(self.text("#step"), before)
+
+    def test_dragging_pans_by_the_same_amount_each_time(self):
+        self.open_two_believers()
+        self.press("+")
+        starts = [int(self.place()["from"])]
+        for _ in range(2):
+            webdriver.ActionChains(self.browser).drag_and_drop_by_offset(self.find(".rows")[0], 100, 0).perform()
+            starts.append(int(self.place()["from"]))
+        self.assertGreater(starts[0], starts[1])
+        self.assertAlmostEqual(starts[0] - starts[1], starts[1] - starts[2], delta=2)
+
+    def test_a_clean_seed_has_lanes_and_logs(self):
+        self.assertEqual(bramah("sim", "replay", 7, "--html", self.page).returncode, 0)
+        self.open()
+        self.assertIn("No violation", self.text("h1"))
+        self.assertIn("master, term", self.text("#state"))
+        self.assertIn("terms of entries", self.text("#logs"))
+
+    def test_markup_in_a_name_stays_text_in_a_run_and_a_campaign(self):
+        plan = self.folder / "plan"
+        directory = 'operation { kind: MAKE_DIRECTORY client: "c1" at: 1s path: "/<" }'
+        plan.write_text(FROZEN_CLOCK.read_text().replace('"/l"', f'"/{MARKUP}"') + directory)
+        out = self.folder / "<img> #1"
+        bramah("sim", "run", "--plan", plan, "--judge-beliefs", "--seeds", "0..4", "--shard", "0/2", "--out", out)
+        bramah("sim", "report", out, "--html", self.page)
+        self.open()
+        self.assertIn("1 kind of failure in 2 seeds; more seeds are missing", self.text("h1"))
+        self.assertIn(MARKUP, self.text("body > section"))
+        self.open(self.browser.find_element(By.LINK_TEXT, "page").get_attribute("href"))
+        self.assertIn(MARKUP, self.text("header"))
+
+    def test_the_kill_matrix_names_survivors_and_missing_mutants(self):
+        result = {"what": MARKUP, "target": "lock.delay", "seeds": "3", "repro": ""}
+        lines = [{"format": "bramah-mutants", "build": "1", "ids": ["A", "B", "C"]},
+                 {**result, "id": "A", "killed_by": "lock.fifo", "caught": True},
+                 {**result, "id": "B", "killed_by": "SURVIVED", "caught": False}]
+        (self.folder / "mutants.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines) + '{"id": "C", "wh')
+        self.assertEqual(bramah("sim", "report", self.folder, "--html", self.page).returncode, 1)
+        self.open()
+        self.assertEqual(self.text("h1"), "1 of 3 planted bugs caught")
+        self.assertEqual(self.text(".matrix tbody"), "A3")
+        self.assertEqual(self.text("p.warn"), "Not run: C")
+
+    def test_the_live_page_follows_a_cell(self):
+        cell = self.enterContext(subprocess.Popen([BRAMAH, "cell", "up", "-n", "3", "--dashboard", "-o", "json"],
+                                                  stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True))
+        self.addCleanup(cell.terminate)
+        self.addCleanup(self.browser.get, "about:blank")
+        endpoints = ["--endpoints", ",".join(json.loads(cell.stdout.readline())["endpoints"])]
+        elect = [BRAMAH, "elect", f"/ls/local/{MARKUP}", "--parents", "--value", "1", *endpoints]
+        holder = self.enterContext(subprocess.Popen(elect, stdout=subprocess.DEVNULL))
+        self.addCleanup(holder.kill)
+        self.open(json.loads(cell.stdout.readline())["dashboard"])
+        self.wait(lambda: MARKUP in self.text("#locks") and "1 more replica may fail" in self.text("h1"))
+        self.wait(lambda: self.find("#tree summary"))
+        self.find("#tree summary")[0].click()
+        self.wait(lambda: "script><img>" in self.text("#tree"))
+        status = json.loads(bramah("status", "-o", "json", *endpoints).stdout)
+        os.kill(next(replica["pid"] for replica in status["replicas"] if replica["id"] == status["master"]), signal.SIGKILL)
+        self.wait(lambda: "no more replicas may fail" in self.text("h1") and "no response" in self.text("#replicas"))
+        self.assertEqual(self.find("img"), [])
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
