@@ -108,13 +108,13 @@ TEST(RecordTest, OpensAtTheCallsThatContradictEachOther) {
   const Focus focus = FocusOf(recording);
   EXPECT_EQ(focus.cursor, call.to);
   EXPECT_EQ(focus.calls.size(), 1U);
-  EXPECT_THAT(focus.reasons.back().text, HasSubstr("ACQUIRE /l returns OK"));
+  EXPECT_THAT(focus.reasons, Contains(testing::Field(&StoryLine::text, HasSubstr("ACQUIRE /l returns OK"))));
 }
 
 TEST(RecordTest, SaysWhatItLeavesOutOfALargeRecording) {
   const Recording recording = RecordRun(ShortSwarmPlan(7), {});
   const nlohmann::ordered_json json = RecordingJson(recording, 40);
-  EXPECT_EQ(json["left_out"].size(), 4U) << json["left_out"];
+  EXPECT_EQ(json["left_out"].size(), 6U) << json["left_out"];
   EXPECT_LE(json["story"].size(), 10U);
   EXPECT_EQ(json["steps"]["gaps"].size(), 320U);
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/types/span.h"
 #include "sim/check/checker_ids.h"
 #include "sim/trace/event_text.h"
 #include "sim/trace/subjects.h"
@@ -157,7 +158,9 @@ ordered_json StepsJson(const Recording& recording, size_t items_max, ordered_jso
     inputs.push_back(step.input);
   }
   ordered_json details = ordered_json::array();
-  for (const StepDetail& detail : recording.details) {
+  const size_t dropped = recording.details.size() - std::min(recording.details.size(), items_max);
+  if (dropped > 0) left_out.push_back(absl::StrCat("Only ", items_max, " steps have their details."));
+  for (const StepDetail& detail : absl::MakeSpan(recording.details).subspan(dropped)) {
     const int64_t cause = detail.cause == kNoStep ? -1 : int64_t{detail.cause};
     details.push_back({detail.text.input, detail.text.effects, cause, detail.carried_out.value_or(detail.text.effects.size())});
   }
@@ -166,7 +169,7 @@ ordered_json StepsJson(const Recording& recording, size_t items_max, ordered_jso
           {"processes", processes},
           {"inputs", inputs},
           {"input_names", recording.inputs},
-          {"first_detailed", recording.first_detailed},
+          {"first_detailed", recording.first_detailed + dropped},
           {"details", std::move(details)}};
 }
 
@@ -217,7 +220,9 @@ ordered_json RecordingJson(const Recording& recording, size_t items_max) {
   json["logs"] = LogsJson(recording, items_max, left_out);
   json["steps"] = StepsJson(recording, 8 * items_max, left_out);
   ordered_json& messages = json["messages"] = ordered_json::array();
-  for (const RecordedMessage& m : recording.messages) {
+  const size_t dropped = recording.messages.size() - std::min(recording.messages.size(), items_max);
+  if (dropped > 0) left_out.push_back(absl::StrCat("Only the last ", items_max, " messages are drawn."));
+  for (const RecordedMessage& m : absl::MakeSpan(recording.messages).subspan(dropped)) {
     messages.push_back({m.from, m.to, m.kind, Micros(m.sent), Micros(m.left), Micros(m.ended), FateText(m.fate)});
   }
   json["left_out"] = std::move(left_out);

@@ -9,8 +9,8 @@
 
 namespace bramah::sim {
 
-// Of the spans and of the log samples it takes the `items_max` nearest to the cursor, of the timeline a quarter as many, and of
-// the steps eight times as many. "left_out" has a sentence for each list that lost something.
+// It takes `items_max` each of spans, log samples, details and messages, a quarter as many lines of the timeline, and eight times
+// as many steps: those near the cursor. "left_out" has a sentence for each list that lost something.
 nlohmann::ordered_json RecordingJson(const Recording& recording, size_t items_max);
 
 }  // namespace bramah::sim

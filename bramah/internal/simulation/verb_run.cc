@@ -198,8 +198,8 @@ class SweepRun {
     if (result.run.verdict == sim::Verdict::kOk) return;
     if (result.run.verdict == sim::Verdict::kViolation) ++failures_;
     std::error_code error;
-    if (IsCampaign())
-      std::filesystem::remove(FailurePath(args_.out, result.seed, ".html"), error);  // of results that were deleted
+    // A page of this seed can only be left from results that were deleted.
+    if (IsCampaign()) std::filesystem::remove(FailurePath(args_.out, result.seed, ".html"), error);
     progress_.Clear();
     if (!context_.json || IsCampaign()) PrintFailure(context_.json ? stderr : stdout, shard_.header, result);
   }
