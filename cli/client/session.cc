@@ -44,7 +44,7 @@ Duration CellSession::Goodbye() const {
   return std::clamp(left, kGoodbyeMin, kGoodbye);
 }
 
-std::optional<Failure> CellSession::Open() {
+std::optional<Failure> CellSession::Open(const std::function<bool()>& abandoned) {
   if (const absl::Status status = CheckGlobals(context_); !status.ok()) return FailureOf(status);
   deadline_ = net_real::Now() + context_.timeout;
   v1::Command command;
@@ -61,7 +61,7 @@ std::optional<Failure> CellSession::Open() {
   // Shared, since the answer may come after this function has given up.
   const auto answer = std::make_shared<std::optional<v1::Outcome>>();
   client_->Start(command, [answer](const v1::Outcome& outcome) { *answer = outcome; });
-  client_->RunUntil([&] { return answer->has_value() || IsHopeless(WhatIsSought(), client_->view()); }, deadline_);
+  client_->RunUntil([&] { return answer->has_value() || abandoned() || IsHopeless(WhatIsSought(), client_->view()); }, deadline_);
   const v1::Code code = answer->has_value() ? (*answer)->code() : v1::UNAVAILABLE;
   if (code == v1::MIXED_CELLS) return FailureOf(MixedCells(client_->view()));
   if (code == v1::TAKEOVER_REFUSED) return token_.Refused();

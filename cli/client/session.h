@@ -31,8 +31,9 @@ class CellSession {
   // The token of the session is kept in this file. If it holds that of a process which is gone, what that has left ends before
   // the new session begins. Before Open.
   void KeepTokenIn(const std::string& path) { token_path_ = path; }
-  // Opens a session; exit 78 without endpoints or with those of several cells, 69 if no master answers in time.
-  std::optional<Failure> Open();
+  // Opens a session; exit 78 without endpoints or with those of several cells, 69 if no master answers in time, or once
+  // `abandoned` returns true.
+  std::optional<Failure> Open(const std::function<bool()>& abandoned = [] { return false; });
   // One call within what is left of --timeout since Open. `name` is only for the message.
   std::optional<Failure> Call(const v1::Command& command, const std::string& name, v1::Outcome* outcome);
 

@@ -517,10 +517,25 @@ TEST_F(CellTest, OneOfTwoCandidatesIsElectedAndTheOtherTakesOver) {
 TEST_F(CellTest, EphemeralFileGoesWithItsCommand) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
   const auto owner = Start({"create", "--ephemeral", "/ls/local/e", "here"});
-  ASSERT_TRUE(WaitFor([&] { return Run({"cat", "/ls/local/e"}).out == "here"; }));
+  ASSERT_TRUE(WaitFor([&] { return owner->out().ends_with("exists until this command ends\n"); }));
+  EXPECT_EQ(Run({"cat", "/ls/local/e"}).out, "here");
   owner->process().Signal(SIGINT);
   EXPECT_EQ(owner->Wait().code, 0);
   EXPECT_EQ(Run({"cat", "/ls/local/e"}).code, 75);
+}
+
+// The shell answers the line within microseconds, before a command that printed it too early could set up its handler.
+TEST_F(CellTest, ASignalThatAnswersTheFirstLineEndsACommandInOrder) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
+  const std::string script = R"(mkfifo "$1"; "$0" "${@:2}" > "$1" & exec 3< "$1"; read -r _ <&3; kill $!; wait $!)";
+  const std::vector<std::vector<std::string>> commands = {
+      {"session"}, {"watch", "/ls/local"}, {"create", "--ephemeral", "/ls/local/e"}, {"elect", "/ls/local/p", "--value", "1"}};
+  for (const std::vector<std::string>& command : commands) {
+    std::vector<std::string> argv = {"/bin/bash", "-c", script, BramahPath(), scratch_ + "/" + command[0]};
+    argv.insert(argv.end(), command.begin(), command.end());
+    const Finished run = Background(argv, environment_).Wait();
+    EXPECT_EQ(run.code, 0) << command[0] << ": " << run.err;
+  }
 }
 
 // One replica that is a cell of its own, to look at its directory.

@@ -142,12 +142,20 @@ int Create(const Context& context, const FileArgs& args, const std::string& name
                                                                    .contents = args.contents,
                                                                    .parents = args.parents});
   if (!made.ok()) return Finish(context, made.status());
-  if (context.json)
-    Print({{"path", args.path}, {"instance", made->instance()}, {"directory", args.directory}, {"ephemeral", args.ephemeral}});
-  if (lifetime == Lifetime::kUntilRemoved) return net_real::kExitOk;
-  if (!context.json) std::printf("%s exists until this command ends\n", Escaped(args.path).c_str());
-  std::fflush(stdout);
-  if (AwaitSignal([&session] { return session.state() == SessionState::kEnded; }) != 0) return net_real::kExitOk;
+  const bool lasting = lifetime == Lifetime::kUntilRemoved;
+  const auto announce = [&] {
+    if (context.json) {
+      Print({{"path", args.path}, {"instance", made->instance()}, {"directory", args.directory}, {"ephemeral", args.ephemeral}});
+    } else if (!lasting) {
+      std::printf("%s exists until this command ends\n", Escaped(args.path).c_str());
+    }
+    std::fflush(stdout);
+  };
+  if (lasting) {
+    announce();
+    return net_real::kExitOk;
+  }
+  if (AwaitSignal(announce, [&session] { return session.state() == SessionState::kEnded; }) != 0) return net_real::kExitOk;
   const std::string cause = "the session that owns " + args.path + " expired";
   return Report(context, {net_real::kExitLockLost, "session_expired", cause, "start again"});
 }

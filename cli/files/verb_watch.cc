@@ -87,8 +87,7 @@ int RunWatch(const Context& context, const WatchArgs& args) {
   const absl::StatusOr<Handle> node = Handle::Open(*session, FormatGlobalName(target.cell, target.path),
                                                    {.write = false, .events = kOfTheNode | kOfTheSession, .on_event = tell});
   if (!node.ok()) return Finish(context, node.status());
-  printer.Print("watching", node->generation());
-  AwaitSignal([&printer] { return printer.done(); }, io);
+  AwaitSignal([&] { printer.Print("watching", node->generation()); }, [&printer] { return printer.done(); }, io);
   if (!printer.expired()) return net_real::kExitOk;
   return Report(context, {net_real::kExitUnavailable, "session_expired", "the cell was not reached within lease and grace period",
                           "check the cell with 'bramah status', then start again; what happened meanwhile was not shown"});

@@ -44,9 +44,12 @@ int Serve(const Context& context, Holding& holding, const LockWish& wish, const 
   }
   if (signal != 0) return 128 + signal;
   if (!written->ok()) return Finish(context, *written);
-  Tell(context, "elected", value, holding.lock->fence());
-  if (!context.command.empty()) return RunUnderLock(context, holding, wish, context.command);
-  if (AwaitSignal([&holding] { return !holding.lock->held(); }) != 0) return net_real::kExitOk;
+  const auto announce = [&] { Tell(context, "elected", value, holding.lock->fence()); };
+  if (!context.command.empty()) {
+    announce();
+    return RunUnderLock(context, holding, wish, context.command);
+  }
+  if (AwaitSignal(announce, [&holding] { return !holding.lock->held(); }) != 0) return net_real::kExitOk;
   const bool active = holding.session->state() == SessionState::kActive;
   return Report(context, LockLost(wish.name, active ? "its node was deleted" : kUnreached));
 }

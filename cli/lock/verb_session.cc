@@ -8,6 +8,7 @@
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
+#include "cli/client/library.h"
 #include "cli/client/session.h"
 #include "cli/lock/hold.h"
 #include "cli/lock/verbs.h"
@@ -86,14 +87,16 @@ class StatePrinter {
 };
 
 int RunSession(const Context& context, const std::string& token) {
+  if (const absl::Status status = CheckGlobals(context); !status.ok()) return Report(context, FailureOf(status));
   CellSession session(context, "local", StatePrinter(context.json));
   session.KeepTokenIn(token);
-  if (auto failure = session.Open()) return Report(context, *failure);
   net_real::RealClient& client = session.client();
-  bool signalled = false;
-  const Signals signals(client.io(), {SIGINT, SIGTERM, SIGHUP}, [&signalled](int) { signalled = true; });
-  client.RunUntil([&] { return signalled || client.view().state == net_real::SessionState::kExpired; }, kNever);
-  if (signalled) return net_real::kExitOk;
+  int signal = 0;  // caught before the first state is printed, since its reader may send one at once
+  const Signals signals(client.io(), {SIGINT, SIGTERM, SIGHUP}, [&signal](int number) { signal = number; });
+  if (auto failure = session.Open([&signal] { return signal != 0; }))
+    return signal != 0 ? 128 + signal : Report(context, *failure);
+  client.RunUntil([&] { return signal != 0 || client.view().state == net_real::SessionState::kExpired; }, kNever);
+  if (signal != 0) return net_real::kExitOk;
   return Report(context, {net_real::kExitLockLost, "session_expired",
                           "the session expired: the cell was not reached within lease and grace period",
                           "check the cell with 'bramah status', then start again"});

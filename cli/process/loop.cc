@@ -135,16 +135,17 @@ void RunUntil(const std::function<bool()>& done, asio::io_context& io) {
   while (!done()) io.run_one();
 }
 
-int AwaitSignal(const std::function<bool()>& over, asio::io_context& io) {
+int AwaitSignal(const std::function<void()>& announce, const std::function<bool()>& over, asio::io_context& io) {
   int signal = 0;
   const Signals signals(io, {SIGINT, SIGTERM, SIGHUP}, [&signal](int number) { signal = number; });
+  announce();
   RunUntil([&] { return signal != 0 || over(); }, io);
   return signal;
 }
 
-int AwaitSignal(const std::function<bool()>& over) {
+int AwaitSignal(const std::function<void()>& announce, const std::function<bool()>& over) {
   asio::io_context io;
-  return AwaitSignal(over, io);
+  return AwaitSignal(announce, over, io);
 }
 
 }  // namespace bramah::cli

@@ -52,8 +52,9 @@ class Ticker {
 // Runs the loop until `done`, at which it looks whenever anything has happened there, and every 50 ms.
 void RunUntil(const std::function<bool()>& done, asio::io_context& io);
 // The same until somebody wants this process to end, too: returns the signal (SIGINT, SIGTERM or SIGHUP), or 0.
-int AwaitSignal(const std::function<bool()>& over, asio::io_context& io);
-int AwaitSignal(const std::function<bool()>& over);  // on a loop of its own
+// `announce` prints that the command is ready. It is called once signals are caught, since its reader may send one at once.
+int AwaitSignal(const std::function<void()>& announce, const std::function<bool()>& over, asio::io_context& io);
+int AwaitSignal(const std::function<void()>& announce, const std::function<bool()>& over);  // on a loop of its own
 
 }  // namespace bramah::cli
 
