@@ -5,7 +5,7 @@ help:
 	@echo 'make demo                  build, then a short tour: simulate, catch a planted bug, run a real cell'
 	@echo 'make build [BOLT=1]        build bin/bramah; BOLT=1 also optimises its code layout after linking'
 	@echo 'make test                  all tests, the commands in the manual, the demo, the cited rules'
-	@echo '.ci/run                    make test, then lint, a browser, sanitizers, trace hashes across compilers, mutants, fuzzing'
+	@echo '.ci/run                    make test, then lint, a browser, ZooKeeper clients, sanitizers, trace hashes across compilers, mutants, fuzzing'
 	@echo 'make test-all              all of that, plus packages, another workspace, soak tests, Slurm, BOLT and more'
 	@echo 'make install               install the program and the C++ libraries under PREFIX (/usr/local); honours DESTDIR'
 	@echo 'make deb                   build Debian packages of them: bin/*.deb'
@@ -47,7 +47,7 @@ test:
 	@tools/test
 
 test-all: setup
-	@tools/setup tools/bolt_packages.txt packaging/packages.txt tools/slurm/packages.txt
+	@tools/setup tools/bolt_packages.txt packaging/packages.txt tools/slurm/packages.txt tools/zookeeper/packages.txt
 	@tools/test all
 
 fuzz: setup

@@ -10,14 +10,17 @@ api: base wire
 entry: base
 lock: base wire
 session: base wire
-cell: base wire api lock session
+zk/store: base
+zk: base wire api zk/store
+zk/import: base zk zk/store
+cell: base wire api lock session zk/store
 storage: base api entry
 raft: base wire api entry storage
 admin: wire
 admission: base wire
-replica: base wire api entry storage raft cell admission
+replica: base wire api entry storage raft cell admission zk
 client: base wire api
-backup: base wire api entry storage raft cell
+backup: base wire api entry storage raft cell zk/store
 '
 
 # The edges of a graph, as `bazel query` prints it, that the layers do not have.

@@ -81,7 +81,10 @@ void Node::CarryOut(Effects::Ref ref) {
     case Effects::Op::kReply: return OnReply(effects_.reply(ref).call, *effects_.reply(ref).outcome);
     case Effects::Op::kConnect: return Connect(effects_.connect(ref));
     case Effects::Op::kListen: return OnListen(effects_.connect(ref).hello);
-    case Effects::Op::kClose: return links_.Close(effects_.close(ref).conn);
+    case Effects::Op::kClose: {
+      const ConnId conn = effects_.close(ref).conn;
+      return links_.contains(conn) ? links_.Close(conn) : OnOtherClose(conn);
+    }
     case Effects::Op::kEvent: return OnEvent(effects_.event(ref));
     case Effects::Op::kHalt: return OnHalt(effects_.halt(ref));
   }
@@ -90,7 +93,7 @@ void Node::CarryOut(Effects::Ref ref) {
 // ---------------------------------------------------------------------------------------------------------------- messages
 
 void Node::Send(const Effects::SendOp& send) {
-  if (!links_.contains(send.to)) return;
+  if (!links_.contains(send.to)) return OnOtherSend(send);
   std::string frame;
   Encode(send.to, send.kind, send.body, &frame);
   if (Satisfied(send.after)) {
@@ -144,7 +147,9 @@ void Node::OnUp(ConnId conn, const v1::Hello& hello) {
   Feed(ConnUp{conn, &hello, &proven});
 }
 
-void Node::OnMessage(ConnId conn, const Message& message) { Take(Deliver{conn, message}); }
+void Node::OnMessage(ConnId conn, const Message& message) {
+  Take(Deliver{conn, message, message.kind == MessageKind::kZkSegment ? UnixMilliseconds() : 0});
+}
 
 void Node::OnWritable(ConnId conn) { Feed(Writable{conn}); }
 

@@ -41,6 +41,9 @@ class Node : private LinksOwner {
   virtual void OnReply(CallId, const v1::Outcome&) {}
   virtual void OnEvent(const CoreEvent&) {}
   virtual void OnHalt(const Effects::HaltOp&) {}
+  // For connections that a node has beside those that it gave to Accept.
+  virtual void OnOtherSend(const Effects::SendOp&) {}
+  virtual void OnOtherClose(ConnId) {}
   // A peer said who it is, whatever the core makes of it.
   virtual void OnPeer(const v1::Hello&) {}
   std::optional<v1::Farewell> OnGuest(ConnId, const v1::Hello&) override { return std::nullopt; }

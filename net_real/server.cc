@@ -14,12 +14,14 @@
 #include "core/cell/cell.h"
 #include "core/replica/config.h"
 #include "core/replica/server.h"
+#include "net_real/base/endpoint.h"
 #include "net_real/base/loop_question.h"
 #include "net_real/disk/directory.h"
 #include "net_real/disk/lane.h"
 #include "net_real/node.h"
 #include "net_real/policy/server_tls.h"
 #include "net_real/transport/listener.h"
+#include "net_real/zookeeper/zk_port.h"
 #include "prometheus/histogram.h"
 
 namespace bramah::net_real {
@@ -51,6 +53,13 @@ replica::ServerConfig ConfigOf(const ServerOptions& options, const Limits& limit
   config.keepalive_spacing = options.keepalive_rate == 0 ? 0 : kSecond / options.keepalive_rate;
   config.storage.durability = options.durability;
   config.read_mode = options.quorum_reads ? replica::ReadMode::kQuorum : replica::ReadMode::kLease;
+  config.zookeeper.sha1 = Sha1;
+  config.zookeeper.superuser = options.superuser;
+  config.zookeeper.rate = limits.rate;
+  config.zookeeper.version = options.version;
+  config.zookeeper.directory = options.directory;
+  config.zookeeper.port = ParseEndpoint(options.zookeeper).value_or(HostPort()).port;
+  config.zookeeper.connections_max = limits.clients;
   return config;
 }
 
@@ -78,10 +87,15 @@ class RealServer::Host : public Node {
     if (std::optional<Failure> failure = directory_.Open(options_.directory)) return failure;
     if (std::optional<Failure> failure = directory_.IsOpenToOthers() ? JudgeOpenDirectory() : std::nullopt) return failure;
     if (std::optional<Failure> failure = options_.tls.empty() ? std::nullopt : PrepareTls()) return failure;
-    return listener_.Bind(io_, ListenEndpoint(options_), options_.plaintext || tls_.has_value());
+    if (auto failure = listener_.Bind(io_, ListenEndpoint(options_), options_.plaintext || tls_.has_value())) return failure;
+    if (options_.zookeeper.empty()) return std::nullopt;
+    zookeeper_.emplace(io_, options_.zookeeper_plaintext, tls_.has_value() ? &*tls_ : nullptr,
+                       [this](const Input& input) { Feed(input); });
+    return zookeeper_->Bind(options_.zookeeper, MayExposeZooKeeper(options_), listener_);
   }
 
   const Listener& listener() const { return listener_; }
+  uint16_t zookeeper_port() const { return zookeeper_.has_value() ? zookeeper_->port() : 0; }
   LoopQuestion<ReplicaMetrics>& metrics() { return metrics_; }
 
   std::optional<Failure> Run() {
@@ -106,6 +120,7 @@ class RealServer::Host : public Node {
 
   void Shutdown() {
     listener_.Close();
+    if (zookeeper_.has_value()) zookeeper_->Stop();
     Stop();
     io_.stop();
   }
@@ -136,6 +151,7 @@ class RealServer::Host : public Node {
       if (peer != nullptr && tls_->IsBetterMaster(*peer, now)) successor = ReplicaId(peer->replica);
       return peer == nullptr ? tls_->JudgePlaintext(dialled) : tls_->Judge(*peer, now);
     });
+    if (zookeeper_.has_value()) zookeeper_->LookAtCertificates(now);
     if (successor && core_.view().role == replica::Role::kLeader) Feed(TransferLeadership{successor});
     tls_timer_.expires_at(ToTimePoint(Now() + TlsDirectory::kLookEvery));
     tls_timer_.async_wait([this](std::error_code cancelled) {
@@ -217,7 +233,17 @@ class RealServer::Host : public Node {
         Accept(std::move(secured), hello_, place, std::move(security));
       });
     };
-    if (std::optional<Failure> failure = listener_.Listen(limits_.accepted(), taken)) Fail(std::move(*failure));
+    if (std::optional<Failure> failure = listener_.Listen(limits_.accepted(), taken)) return Fail(std::move(*failure));
+    if (auto failure = zookeeper_.has_value() ? zookeeper_->Listen(limits_.accepted()) : std::nullopt) Fail(std::move(*failure));
+  }
+
+  void OnOtherSend(const Effects::SendOp& send) override {
+    const auto* const segment = Message{send.kind, send.body}.As<v1::ZkSegment>();
+    if (segment != nullptr && zookeeper_.has_value()) zookeeper_->Send(send.to, *segment);
+  }
+
+  void OnOtherClose(ConnId conn) override {
+    if (zookeeper_.has_value()) zookeeper_->Close(conn);
   }
 
   std::optional<v1::Farewell> OnGuest(ConnId conn, const v1::Hello& hello) override {
@@ -268,6 +294,7 @@ class RealServer::Host : public Node {
     add("closed_malformed", counters().malformed);
     add("disk_busy_seconds", log_asked_ == kNever ? 0 : static_cast<uint64_t>((Now() - log_asked_) / kSecond));
     if (tls_.has_value()) tls_->Report(reply->mutable_tls(), to);
+    if (zookeeper_.has_value()) zookeeper_->Report(*reply->mutable_zookeeper());
     if (options_.on_status != nullptr) options_.on_status(*reply);
     const auto wanted = events_wanted_.extract(to);
     if (!wanted.empty() && options_.on_events_wanted != nullptr) options_.on_events_wanted(wanted.mapped(), *reply);
@@ -295,6 +322,7 @@ class RealServer::Host : public Node {
   Listener listener_;
   std::optional<ServerTls> tls_;  // none: nothing is encrypted
   BootTimer tls_timer_;
+  std::optional<ZkPort> zookeeper_;
   bool listening_ = false;
   bool leaving_ = false;
   bool heard_chunk_ = false;  // the latest message of a leader was part of a snapshot
@@ -318,6 +346,7 @@ RealServer::RealServer(ServerOptions options)
 RealServer::~RealServer() = default;
 std::optional<Failure> RealServer::Prepare() { return host_->Prepare(); }
 uint16_t RealServer::port() const { return host_->listener().port(); }
+uint16_t RealServer::zookeeper_port() const { return host_->zookeeper_port(); }
 const std::string& RealServer::warning() const { return host_->listener().warning(); }
 std::optional<Failure> RealServer::Run() { return host_->Run(); }
 void RealServer::RequestStop() {

@@ -25,6 +25,7 @@ class RealServer {
   std::optional<Failure> Prepare();
   // The port taken; useful if the endpoint said 0.
   uint16_t port() const;
+  uint16_t zookeeper_port() const;  // 0: there is none
   // What the operator should know although Prepare succeeded, one line with what to do; empty: nothing.
   const std::string& warning() const;
 

@@ -37,10 +37,28 @@ std::optional<Failure> ValidateMembers(const ServerOptions& options) {
   return std::nullopt;
 }
 
+std::optional<Failure> ValidateZooKeeper(const ServerOptions& options) {
+  if (options.zookeeper.empty() && options.zookeeper_plaintext.empty()) return std::nullopt;
+  if (options.zookeeper.empty()) return BadFlag("--zookeeper-plaintext is given without a port", "add --zookeeper host:port");
+  const std::optional<HostPort> endpoint = ParseEndpoint(options.zookeeper);
+  if (!endpoint.has_value()) return BadFlag("'" + options.zookeeper + "' is no endpoint", "write --zookeeper host:port");
+  if (options.zookeeper == ListenEndpoint(options)) {
+    return BadFlag("--zookeeper " + options.zookeeper + " is the replica's own endpoint", "pass another port, such as 2181");
+  }
+  if (MayExposeZooKeeper(options) || IsLoopback(*endpoint)) return std::nullopt;
+  return BadFlag("--zookeeper " + options.zookeeper + " can be reached by other machines and connections are not encrypted",
+                 options.tls.empty() ? "name a directory of certificates with --tls, or accept the risk with --plaintext"
+                                     : "leave out --zookeeper-plaintext, or accept the risk with --plaintext");
+}
+
 }  // namespace
 
 std::string ListenEndpoint(const ServerOptions& options) {
   return options.listen.empty() ? options.members.at(options.id) : options.listen;
+}
+
+bool MayExposeZooKeeper(const ServerOptions& options) {
+  return options.plaintext || (!options.tls.empty() && options.zookeeper_plaintext.empty());
 }
 
 std::vector<Failure> ProblemsOfTimes(const ServerOptions& options) {
@@ -69,6 +87,7 @@ std::optional<Failure> Validate(const ServerOptions& options) {
     return BadFlag("--listen " + options.listen + " can be reached by other machines and connections are not encrypted",
                    "listen on loopback, or accept the risk with --plaintext");
   }
+  if (std::optional<Failure> failure = ValidateZooKeeper(options)) return failure;
   const std::vector<Failure> unfit = ProblemsOfTimes(options);
   return unfit.empty() ? std::nullopt : std::optional(unfit[0]);
 }

@@ -33,6 +33,9 @@ struct ServerOptions {
   std::string superuser;                   // a principal that no ACL restricts on this replica; empty: none
   bool never_found = false;                // with an empty directory it only waits for a cell
   Duration founding_wait = kSecond;        // for so long an empty replica listens for a cell before it founds one
+  std::string zookeeper;                   // endpoint for ZooKeeper clients; empty: none
+  std::string zookeeper_plaintext;         // principal of those without a certificate, in any TLS mode; see ZkPort
+  std::string version;                     // of the program, for ZooKeeper's four-letter words
 
   Duration heartbeat = 50 * kMillisecond;
   Duration election_min = 300 * kMillisecond;  // elections start after one to two of these; E_min of L1
@@ -63,6 +66,9 @@ std::vector<Failure> ProblemsOfTimes(const ServerOptions& options);
 
 // Where it listens. REQUIRES: `listen` is set, or it is among the members.
 std::string ListenEndpoint(const ServerOptions& options);
+
+// Whether the ZooKeeper port may have an address that other machines can reach.
+bool MayExposeZooKeeper(const ServerOptions& options);
 
 }  // namespace bramah::net_real
 

@@ -3,6 +3,7 @@
 #include <cstdio>
 
 #include "bramah/internal/command_line/text.h"
+#include "cli/base/zookeeper_text.h"
 #include "core/base/time.h"
 
 namespace bramah::cli {
@@ -19,6 +20,7 @@ std::string Tenths(Duration duration) {
 }
 
 std::string RemarkOn(const v1::SessionState& state) {
+  if (state.zookeeper()) return ZooKeeperText(state);
   if (state.holds_up_ns() > 0) return "holds up a write for " + Tenths(state.holds_up_ns());
   if (state.ending()) return "ends";
   if (state.waits() > 0) return "waits for " + std::to_string(state.waits()) + (state.waits() == 1 ? " lock" : " locks");
@@ -48,7 +50,8 @@ std::string SessionLine(const v1::SessionState& state) {
 }
 
 nlohmann::ordered_json JsonOfSession(const v1::SessionState& state) {
-  return {{"session", Hex16(state.session())},
+  nlohmann::ordered_json json = {
+          {"session", Hex16(state.session())},
           {"principal", state.principal()},
           {"address", state.address()},
           {"pid", state.process_id()},
@@ -60,6 +63,8 @@ nlohmann::ordered_json JsonOfSession(const v1::SessionState& state) {
           {"cached", state.cached()},
           {"holds_up_ms", state.holds_up_ns() / kMillisecond},
           {"ending", state.ending()}};
+  if (state.zookeeper()) json["zookeeper"] = {{"ephemerals", state.ephemerals()}, {"watches", state.watches()}};
+  return json;
 }
 
 }  // namespace bramah::cli

@@ -11,6 +11,7 @@
 #include "cli/admin/session_text.h"
 #include "cli/admin/status_problems.h"
 #include "cli/admin/verbs.h"
+#include "cli/base/zookeeper_text.h"
 #include "cli/cert/tls_text.h"
 #include "cli/client/cell_status.h"
 #include "cli/client/cell_survey.h"
@@ -86,6 +87,18 @@ ordered_json JsonOfRecovery(const CellStatus& status) {
   return {{"serves_within_ms", master->opens_ns() / kMillisecond}, {"waits_for", master->awaited_count()}, {"sessions", sessions}};
 }
 
+ordered_json JsonOfZooKeeper(const v1::ZooKeeperState& state) {
+  const auto or_null = [](const std::string& text) { return text.empty() ? ordered_json() : ordered_json(text); };
+  return {{"endpoint", or_null(state.endpoint())},
+          {"plaintext_principal", or_null(state.plaintext_principal())},
+          {"connections", state.connections()},
+          {"requests", state.requests()},
+          {"znodes", state.znodes()},
+          {"sessions", state.sessions()},
+          {"watches", state.watches()},
+          {"dropped", state.dropped()}};
+}
+
 ordered_json JsonOf(const CellStatus& status) {
   ordered_json replicas = ordered_json::array();
   for (const net_real::ReplicaStatus& replica : status.replicas) {
@@ -106,6 +119,7 @@ ordered_json JsonOf(const CellStatus& status) {
     replicas.back()["silent_ms"] = seen == nullptr ? ordered_json() : ordered_json(seen->silent_ns() / kMillisecond);
     replicas.back()["version"] = replica.reply.version().empty() ? ordered_json() : ordered_json(replica.reply.version());
     replicas.back()["tls"] = JsonOfTls(replica.reply, std::chrono::system_clock::now());
+    if (replica.reply.has_zookeeper()) replicas.back()["zookeeper"] = JsonOfZooKeeper(replica.reply.zookeeper());
   }
   return {{"cell", status.cell},     {"cell_id", status.cell_id == 0 ? ordered_json() : ordered_json(Hex16(status.cell_id))},
           {"master", status.master}, {"phase", status.phase},
@@ -147,6 +161,13 @@ void PrintMissed(const CellStatus& status) {
   }
 }
 
+void PrintZooKeeper(const CellStatus& status) {
+  for (const net_real::ReplicaStatus& replica : status.replicas) {
+    const std::string text = ZooKeeperText(replica.reply);
+    if (!text.empty()) std::printf("replica %u: %s\n", replica.reply.member(), text.c_str());
+  }
+}
+
 void PrintProblems(const CellSurvey& survey) {
   for (const CellProblem& problem : StatusProblems(survey, std::chrono::system_clock::now()))
     std::printf("%s; %s\n", OneLine(problem.cause).c_str(), OneLine(problem.remedy).c_str());
@@ -177,6 +198,7 @@ void PrintText(const CellStatus& status) {
                 static_cast<unsigned long long>(replica.reply.applied_index()),
                 replica.reply.version().empty() ? "<0.3" : Escaped(replica.reply.version()).c_str());
   }
+  PrintZooKeeper(status);
   PrintRecovery(status);
   PrintMissed(status);
   for (const net_real::ReplicaStatus& replica : status.replicas) {

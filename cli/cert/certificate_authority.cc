@@ -208,7 +208,8 @@ std::optional<Failure> CertificateAuthority::Issue(const CertificateOrder& order
   if (auto failure = CheckPlace(order)) return failure;
   const KeyPtr key = net_real::NewKey();
   const net_real::Validity validity{now - kEarlier, std::min(now + hours(24) * order.days, last)};
-  if (key != nullptr) *made = net_real::NewCertificate(order.name, validity, key.get(), certificate_.get(), key_.get());
+  if (key != nullptr)
+    *made = net_real::NewCertificate(order.name, validity, key.get(), certificate_.get(), key_.get(), order.hosts);
   if (*made == nullptr) return NoRandomness();
   // First, for what is not noted cannot be revoked.
   if (auto failure = Note(made->get(), net_real::UriOf(order.name))) return failure;

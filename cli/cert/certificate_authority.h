@@ -26,10 +26,11 @@ std::optional<net_real::Failure> ReadCertificates(const std::string& path, std::
 constexpr uint32_t kAuthorityDays = 3652;  // ten years
 
 struct CertificateOrder {
-  net_real::TlsName name;  // one that may be, in the cell of the CA
-  uint32_t days = 0;       // but not beyond the end of the CA
-  std::string directory;   // gets self.pem, which is key and certificate, and ca.pem; made if missing
-  bool renew = false;      // whether files there may be replaced
+  net_real::TlsName name;               // one that may be, in the cell of the CA
+  uint32_t days = 0;                    // but not beyond the end of the CA
+  std::string directory;                // gets self.pem, which is key and certificate, and ca.pem; made if missing
+  bool renew = false;                   // whether files there may be replaced
+  std::vector<std::string> hosts = {};  // see NewCertificate
 };
 
 struct Revocation {

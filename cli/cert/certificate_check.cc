@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "bramah/internal/command_line/text.h"
+#include "cli/base/zookeeper_text.h"
 #include "cli/cert/tls_text.h"
 
 namespace bramah::cli {
@@ -210,6 +211,13 @@ class CertificateJudge {
   }
 
   void JudgePlaintext() {
+    for (const ReplicaStatus& replica : replicas_) {
+      if (!WaivesTls(replica.reply)) continue;
+      Add("plaintext_zookeeper",
+          ReplicasText({replica.reply.member()}) + " admits ZooKeeper clients without TLS as '" +
+              Escaped(replica.reply.zookeeper().plaintext_principal()) + "'",
+          "give them certificates, and restart it without --zookeeper-plaintext", /*blocks=*/false);
+    }
     std::vector<v1::PlaintextPeer> replicas = PlaintextPeers(replicas_);
     const auto is_replica = [](const v1::PlaintextPeer& peer) { return peer.member() != 0; };
     const auto clients_begin = std::find_if_not(replicas.begin(), replicas.end(), is_replica);
@@ -241,6 +249,8 @@ class CertificateJudge {
     const std::map<std::string, v1::TrustedAuthority> all = Authorities();
     const auto by_end = [](const auto& a, const auto& b) { return a.second.end_s() < b.second.end_s(); };
     const auto newest = std::max_element(all.begin(), all.end(), by_end);
+    const bool waived = std::any_of(replicas_.begin(), replicas_.end(), [](const auto& each) { return WaivesTls(each.reply); });
+    if (all.size() < 2 && waived) return "all connections are encrypted, except on the ZooKeeper ports named above";
     if (all.size() < 2) return "nothing is left to do: all connections are encrypted";
     const std::set<uint32_t> old = With([&](const v1::TlsState& state) { return state.authority() != newest->first; });
     const std::string name = NameOfAuthority(newest->second);

@@ -16,6 +16,7 @@
 #include "cli/cert/certificate_authority.h"
 #include "cli/cert/certificate_text.h"
 #include "cli/cert/verbs.h"
+#include "net_real/tls/new_certificate.h"
 #include "net_real/tls/tls_name.h"
 #include "nlohmann/json.hpp"
 
@@ -86,6 +87,10 @@ int RunIssue(const Context& context, const CertArgs& args) {
     return Report(context,
                   UsageFailure("--days " + std::to_string(order.days) + " is not from 1 to " + std::to_string(kAuthorityDays),
                                "pass another number, or leave it out"));
+  }
+  for (const std::string& host : order.hosts) {
+    if (net_real::IsCertificateHost(host)) continue;
+    return Report(context, UsageFailure("'" + host + "' is no DNS name or IP address", "pass --host without a port"));
   }
   CertificateAuthority authority;
   if (auto failure = OpenAuthority(args, &authority)) return Report(context, *failure);
@@ -189,6 +194,10 @@ void AddCertVerbs(CLI::App& app, Context& context) {
   const auto [replica, server] = add("replica", "Issue a replica certificate", RunIssue);
   AddAuthority(*replica, server);
   replica->add_option("--id", server->replica, "Replica id")->required()->type_name("N");
+  replica->add_option("--host", server->order.hosts, "Names and addresses that ZooKeeper clients verify; repeat it on renewal")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->type_name("NAME");
   AddOrder(*replica, server, kReplicaDays);
   const auto [principal, user] = add("principal", "Issue a client certificate for a user or program", RunIssue);
   AddAuthority(*principal, user);

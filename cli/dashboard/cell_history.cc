@@ -133,6 +133,20 @@ nlohmann::ordered_json CellHistory::ReplicasJson(Time now) const {
   return table.Json(now);
 }
 
+// Null if no replica has anything to say.
+nlohmann::ordered_json CellHistory::ZooKeeperJson(Time now) const {
+  LiveTable table{{"replica", "port", "connections", "requests", "znodes", "sessions", "watches"}, {}, surveyed_at_};
+  for (const net_real::ReplicaStatus& status : survey_.status.replicas) {
+    if (!status.reachable || !status.reply.has_zookeeper()) continue;
+    const v1::ZooKeeperState& state = status.reply.zookeeper();
+    table.rows.push_back({NameOfReplica(status.endpoint), state.endpoint().empty() ? "none" : Escaped(state.endpoint()),
+                          std::to_string(state.connections()), std::to_string(state.requests()), std::to_string(state.znodes()),
+                          std::to_string(state.sessions()),
+                          status.reply.role() == "leader" ? std::to_string(state.watches()) : ""});
+  }
+  return table.rows.empty() ? nlohmann::ordered_json() : table.Json(now);
+}
+
 nlohmann::ordered_json CellHistory::LanesJson(Time now) const {
   nlohmann::ordered_json lanes = nlohmann::ordered_json::array();
   for (const net_real::ReplicaStatus& status : survey_.status.replicas) {
@@ -165,8 +179,9 @@ nlohmann::ordered_json CellHistory::Json(Time now) const {
         {absl::FormatTime("%m-%d %H:%M:%E3S", event->first, absl::UTCTimeZone()), event->second.first, event->second.second});
   }
   const auto [headline, level] = HeadlineOf(survey_);
-  return {{"headline", headline},          {"level", level},          {"problems", problems},
-          {"replicas", ReplicasJson(now)}, {"lanes", LanesJson(now)}, {"events", events.Json(now)}};
+  return {{"headline", headline},           {"level", level},          {"problems", problems},
+          {"replicas", ReplicasJson(now)},  {"lanes", LanesJson(now)}, {"events", events.Json(now)},
+          {"zookeeper", ZooKeeperJson(now)}};
 }
 
 }  // namespace bramah::cli

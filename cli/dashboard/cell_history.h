@@ -47,6 +47,7 @@ class CellHistory {
   void AddEvents(const net_real::ReplicaStatus& status, Replica& replica);
   std::string NameOfReplica(const std::string& endpoint) const;
   nlohmann::ordered_json ReplicasJson(Time now) const;
+  nlohmann::ordered_json ZooKeeperJson(Time now) const;
   nlohmann::ordered_json LanesJson(Time now) const;
 
   CellSurvey survey_;  // the latest

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "cli/base/zookeeper_text.h"
 #include "net_real/base/clock.h"
 
 namespace bramah::cli {
@@ -49,9 +50,10 @@ TableRows RowsOfSessions(const v1::Outcome& page, SessionId own) {
   for (const v1::SessionState& state : page.sessions()) {
     if (state.session() == own.value()) continue;
     const std::string holds_up = state.holds_up_ns() > 0 ? "holds up a write for " + SecondsText(state.holds_up_ns()) : "";
+    const std::string remark = state.ending() ? "ending" : holds_up;
     rows.push_back({Hex16(state.session()), Escaped(state.principal()), ClientText(state.address(), state.process_id()),
                     SecondsText(state.lease_ns()), std::to_string(state.handles()), std::to_string(state.locks()),
-                    std::to_string(state.waits()), state.ending() ? "ending" : holds_up});
+                    std::to_string(state.waits()), state.zookeeper() ? ZooKeeperText(state) : remark});
   }
   return rows;
 }

@@ -31,4 +31,10 @@ std::optional<Failure> ReadBackup(const std::string& path, backup::Backup& backu
   return Failure{net_real::kExitBadData, "no_backup", Escaped(path) + " " + problem->substr(0, remedy), problem->substr(remedy + 2)};
 }
 
+std::string NodesText(const backup::Backup& backup) {
+  const zk::Store* const store = backup.cell.zookeeper();
+  const std::string znodes = store == nullptr ? "" : " and " + std::to_string(store->tree().nodes().size()) + " znodes";
+  return std::to_string(backup.cell.node_count()) + " nodes" + znodes;
+}
+
 }  // namespace bramah::cli

@@ -148,7 +148,8 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   std::string running;
   const std::vector<KnownIncarnation> known = DiscoverIncarnations(context, args, backup.cell.name(), running);
   if (auto failure = ChooseFounder(args, backup, known, founder)) return Report(context, *failure);
-  const size_t nodes = backup.cell.node_count();
+  const std::string nodes = NodesText(backup);
+  const bool has_znodes = backup.cell.zookeeper() != nullptr;
   const uint64_t index = backup.meta.index.value();
   if (auto failure = Make(args.directory, backup::Restore(std::move(backup), founder, RandomSeed()))) return Report(context, *failure);
   if (!running.empty()) {
@@ -175,12 +176,13 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
     std::printf("%s\n", JsonText(line).c_str());
     return net_real::kExitOk;
   }
-  std::printf("%s holds the only replica of a new cell with %zu nodes, as they were after entry %llu. Start it:\n\n    %s\n\n",
-              Escaped(args.directory).c_str(), nodes, static_cast<unsigned long long>(index), start.c_str());
+  std::printf("%s holds the only replica of a new cell with %s, as they were after entry %llu. Start it:\n\n    %s\n\n",
+              Escaped(args.directory).c_str(), nodes.c_str(), static_cast<unsigned long long>(index), start.c_str());
   std::printf(
       "It is incarnation %s. Fencing tokens rise only if no earlier restore of this cell has reached that number: if one was\n"
       "made from a backup in another directory, restore again with a greater --incarnation.\n",
       incarnation.c_str());
+  if (has_znodes) std::printf("For ZooKeeper clients, add --zookeeper HOST:PORT.\n");
   std::printf("If the cell uses certificates, add --tls with one from 'bramah cert replica --id %s'.\n", id.c_str());
   if (!args.at_once) {
     const std::string wait = founder.wait < 70 * kSecond ? "a minute" : FormatDuration((founder.wait / kSecond + 1) * kSecond);

@@ -39,7 +39,8 @@ constexpr size_t kShownMax = 1'000;  // differences, as text
 ordered_json JsonOfBackup(const backup::Backup& backup) {
   ordered_json members = ordered_json::array();
   for (const v1::Member& member : backup.configuration.members()) members.push_back({{"id", member.id()}, {"endpoint", member.endpoint()}});
-  return {{"cell", backup.cell.name()},
+  ordered_json json = {
+          {"cell", backup.cell.name()},
           {"cell_id", Hex16(backup.cell.id())},
           {"incarnation", backup.configuration.incarnation()},
           {"index", backup.meta.index.value()},
@@ -49,6 +50,10 @@ ordered_json JsonOfBackup(const backup::Backup& backup) {
           {"sessions", backup.cell.session_count()},
           {"digest", Hex16(backup.cell.digest())},
           {"members", members}};
+  if (const zk::Store* const store = backup.cell.zookeeper()) {
+    json["zookeeper"] = {{"znodes", store->tree().nodes().size()}, {"sessions", store->sessions().size()}};
+  }
+  return json;
 }
 
 void PrintSummary(const Context& context, const std::string& file, const backup::Backup& backup) {
@@ -61,6 +66,9 @@ void PrintSummary(const Context& context, const std::string& file, const backup:
   std::printf("after entry %llu of term %llu, from replica %u: %zu nodes, %zu sessions\n",
               static_cast<unsigned long long>(backup.meta.index.value()), static_cast<unsigned long long>(backup.meta.term.value()),
               backup.from.value(), backup.cell.node_count(), backup.cell.session_count());
+  if (const zk::Store* const store = backup.cell.zookeeper()) {
+    std::printf("of ZooKeeper clients: %zu znodes, %zu sessions\n", store->tree().nodes().size(), store->sessions().size());
+  }
   for (const v1::Member& member : backup.configuration.members()) {
     std::printf("member %u at %s\n", member.id(), Escaped(member.endpoint()).c_str());
   }
@@ -231,7 +239,7 @@ int RunVerify(const Context& context, const std::string& path) {
   if (context.json) {
     std::printf("%s\n", JsonText(ordered_json{{"file", path}, {"good", true}}).c_str());
   } else {
-    std::printf("%s is whole: %zu nodes\n", Escaped(path).c_str(), backup.cell.node_count());
+    std::printf("%s is whole: %s\n", Escaped(path).c_str(), NodesText(backup).c_str());
   }
   return net_real::kExitOk;
 }
@@ -300,6 +308,7 @@ void AddSnapshotVerbs(CLI::App& app, Context& context) {
   auto second = add_file(diff, "SECOND", "Later backup");
   diff->callback([first, second, &context] { context.run = [first, second, &context] { return RunDiff(context, *first, *second); }; });
   AddRestoreVerb(*group, context);
+  AddImportVerb(*group, context);
 }
 
 }  // namespace bramah::cli

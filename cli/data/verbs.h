@@ -9,6 +9,8 @@ namespace bramah::cli {
 // Each adds its subcommands to the first argument, which `context` must outlive.
 void AddSnapshotVerbs(CLI::App& app, Context& context);
 void AddLogVerbs(CLI::App& app, Context& context);
+// `import`, in the group `snapshot`.
+void AddImportVerb(CLI::App& group, Context& context);
 
 }  // namespace bramah::cli
 

@@ -142,7 +142,8 @@ std::optional<Failure> CellCertificates::Issue(uint32_t replica, const std::stri
   std::optional<Failure> failure = authority.Open(path() + "/ca");
   if (!failure.has_value()) {
     net_real::X509Ptr made;
-    const CertificateOrder order{{authority.cell(), replica, principal}, kLocalDays, place, /*renew=*/true};
+    CertificateOrder order{{authority.cell(), replica, principal}, kLocalDays, place, /*renew=*/true};
+    if (replica != 0) order.hosts = {"localhost", "127.0.0.1"};
     failure = authority.Issue(order, std::chrono::system_clock::now(), &made);
   }
   return HasCertificate(place) ? std::nullopt : failure;

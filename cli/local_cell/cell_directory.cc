@@ -64,6 +64,12 @@ std::string ParsePlan(const std::string& text, CellPlan* plan) {
   plan->served = json.value("served", false);
   // A cell that exists keeps its name, also one that no new cell would get.
   if (!IsCellName(plan->name)) return "'" + plan->name + "' is no name for a cell";
+  if (json.contains("zookeeper")) {
+    CellPlan ports;
+    const std::string problem = json["zookeeper"].is_object() ? ParseMembers(json["zookeeper"], &ports) : "it is no object";
+    if (!problem.empty()) return "\"zookeeper\": " + problem;
+    plan->zookeeper = ports.members;
+  }
   return ParseMembers(changed ? json["members"] : json["endpoints"], plan);
 }
 
@@ -143,6 +149,7 @@ std::optional<Failure> CellDirectory::AddMember(uint32_t id, const std::string& 
 std::optional<Failure> CellDirectory::RemoveMember(uint32_t id) {
   CellPlan plan = plan_;
   plan.members.erase(id);
+  plan.zookeeper.erase(id);
   if (auto failure = Replace(std::move(plan))) return failure;
   std::error_code ignored;  // nobody looks at what may be left of it
   fs::remove_all(ReplicaPath(id), ignored);
@@ -157,12 +164,22 @@ std::optional<Failure> CellDirectory::Replace(CellPlan plan) {
   return failure;
 }
 
-std::string CellDirectory::FreeEndpoint() const {
-  const std::vector<std::string> taken = plan_.Endpoints();
+std::string CellDirectory::FreeEndpoint(const std::string& avoid) const {
+  std::vector<std::string> taken = plan_.Endpoints();
+  taken.push_back(avoid);
+  for (const auto& [id, endpoint] : plan_.zookeeper) taken.push_back(endpoint);
   for (const std::string& endpoint : FreeEndpoints(static_cast<uint32_t>(taken.size() + 1))) {
     if (std::find(taken.begin(), taken.end(), endpoint) == taken.end()) return endpoint;
   }
   return "";
+}
+
+std::optional<Failure> CellDirectory::AddZooKeeperEndpoint(uint32_t id, const std::string& avoid) {
+  if (plan_.zookeeper.contains(id)) return std::nullopt;
+  const std::string endpoint = FreeEndpoint(avoid);
+  if (endpoint.empty()) return Failure{net_real::kExitConfig, "no_ports", "no free loopback port", "stop what uses them"};
+  plan_.zookeeper[id] = endpoint;
+  return Save();
 }
 
 std::optional<Failure> CellDirectory::Save() const {
@@ -173,6 +190,7 @@ std::optional<Failure> CellDirectory::Save() const {
     json["endpoints"] = plan_.Endpoints();
   }
   json["served"] = plan_.served;
+  for (const auto& [id, endpoint] : plan_.zookeeper) json["zookeeper"][std::to_string(id)] = endpoint;
   const std::optional<Failure> failure = WriteWholeFile(path_ + "/cell.json", JsonText(json, 2) + "\n", kModeByUmask);
   if (!failure.has_value()) return std::nullopt;
   return Failure{net_real::kExitDirectory, "bad_directory", failure->cause, "pass a --dir that this user may write"};

@@ -19,9 +19,10 @@ namespace bramah::cli {
 
 struct CellPlan {
   std::string name;
-  std::map<uint32_t, std::string> members;  // endpoints by number
-  bool changed = false;                     // members came or left: who they are is known from the cell's log
-  bool served = false;                      // every replica may have promised and kept something
+  std::map<uint32_t, std::string> members;         // endpoints by number
+  bool changed = false;                            // members came or left: who they are is known from the cell's log
+  bool served = false;                             // every replica may have promised and kept something
+  std::map<uint32_t, std::string> zookeeper = {};  // endpoints for ZooKeeper clients, of the replicas that ever had one
 
   std::vector<std::string> Endpoints() const;
 };
@@ -47,7 +48,9 @@ class CellDirectory {
   std::optional<net_real::Failure> AddMember(uint32_t id, const std::string& endpoint);
   std::optional<net_real::Failure> RemoveMember(uint32_t id);
   // A port that is free now and that no member has, be it down. Empty if the machine has none.
-  std::string FreeEndpoint() const;
+  std::string FreeEndpoint(const std::string& avoid = "") const;
+  // Gives the replica an endpoint for ZooKeeper clients, unless it has one. `avoid`: its own endpoint, if it is no member yet.
+  std::optional<net_real::Failure> AddZooKeeperEndpoint(uint32_t id, const std::string& avoid = "");
 
   const std::string& path() const { return path_; }
   const CellPlan& plan() const { return plan_; }

@@ -221,6 +221,7 @@ ordered_json CellOrders::Describe() const {
                         {"state", Word(replicas_.StateOf(id))},
                         {"cut_off_from", cut_off_from}});
     if (replicas_.IsCertified(id)) replicas.back()["certified"] = true;
+    if (const std::string port = replicas_.ZooKeeperEndpoint(id); !port.empty()) replicas.back()["zookeeper"] = port;
     certified = certified && (replicas_.IsCertified(id) || !process.running());
   }
   ordered_json cell = {{"cell", directory_.plan().name}, {"directory", directory_.path()}, {"replicas", replicas}};

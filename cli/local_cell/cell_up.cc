@@ -47,8 +47,8 @@ class CellUp {
       if (!stopping_) Start(id);
     }
     Listen();
-    Announce();
     const Signals stop(io_, {SIGINT, SIGTERM, SIGHUP}, [this](int) { Stop(); });
+    Announce();
     const Signals ended(io_, {SIGCHLD}, [this](int) { Reap(); });
     const Ticker ticker(io_, kPollMaster, [this] { Tick(); });
     while (!stopping_ || replicas_.running() > 0) io_.run_one();
@@ -89,6 +89,13 @@ class CellUp {
     }
   }
 
+  std::string ZooKeeperHosts() const {
+    std::vector<std::string> hosts;
+    for (const auto& [id, endpoint] : directory_.plan().members) hosts.push_back(replicas_.ZooKeeperEndpoint(id));
+    std::erase(hosts, "");  // of a replica that could not be started
+    return absl::StrJoin(hosts, ",");
+  }
+
   void Announce() {
     if (context_.json) return;
     std::string endpoints;
@@ -99,6 +106,7 @@ class CellUp {
                 Escaped(directory_.path()).c_str());
     std::printf("export BRAMAH_ENDPOINTS=%s\n", Quoted(endpoints).c_str());  // for a shell's eval, as the next
     std::printf("export BRAMAH_CELL_DIR=%s\n", Quoted(error ? directory_.path() : path).c_str());
+    if (options_.processes.zookeeper) std::printf("export ZOOKEEPER_HOSTS=%s\n", Quoted(ZooKeeperHosts()).c_str());
     if (tls_ != nullptr) std::printf("export BRAMAH_TLS=%s\n", Quoted(certificates_.UserPath()).c_str());
     std::fflush(stdout);
   }
@@ -111,6 +119,7 @@ class CellUp {
                            {"master", status.master},
                            {"epoch", status.epoch}};
       if (tls_ != nullptr) line["tls"] = certificates_.UserPath();
+      if (options_.processes.zookeeper) line["zookeeper_hosts"] = ZooKeeperHosts();
       std::printf("%s\n", JsonText(line).c_str());
     } else {
       std::printf("master: replica %u at %s serves\n", status.master, replicas_.endpoint(status.master).c_str());

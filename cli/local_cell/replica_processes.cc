@@ -26,7 +26,7 @@ std::string OwnProgram() {
 
 }  // namespace
 
-ReplicaProcesses::ReplicaProcesses(const CellDirectory& directory, const CellCertificates& certificates,
+ReplicaProcesses::ReplicaProcesses(CellDirectory& directory, const CellCertificates& certificates,
                                    const Partition& partition, Options options)
     : directory_(directory),
       certificates_(certificates),
@@ -35,6 +35,11 @@ ReplicaProcesses::ReplicaProcesses(const CellDirectory& directory, const CellCer
       program_(OwnProgram()) {}
 
 void ReplicaProcesses::Add(uint32_t id, const std::string& endpoint) { replicas_[id].endpoint = endpoint; }
+
+std::string ReplicaProcesses::ZooKeeperEndpoint(uint32_t id) const {
+  const auto found = directory_.plan().zookeeper.find(id);
+  return options_.zookeeper && found != directory_.plan().zookeeper.end() ? found->second : "";
+}
 
 // Who makes up a cell is known from its log once that has changed; then, and to whoever is new, a list would say something else.
 std::vector<std::string> ReplicaProcesses::CommandLine(uint32_t id, const Replica& replica) const {
@@ -50,6 +55,7 @@ std::vector<std::string> ReplicaProcesses::CommandLine(uint32_t id, const Replic
   line.insert(line.end(), {"--founding-wait", "0s"});  // the directories are its own, so it knows that the cell is new
   if (joins) line.insert(line.end(), {"--listen", replica.endpoint});
   if (replica.certified) line.insert(line.end(), {"--tls", certificates_.ReplicaPath(id)});
+  if (options_.zookeeper) line.insert(line.end(), {"--zookeeper", ZooKeeperEndpoint(id)});
   line.insert(line.end(), options_.server.begin(), options_.server.end());
   return line;
 }
@@ -63,6 +69,7 @@ std::optional<Failure> ReplicaProcesses::Start(uint32_t id) {
   const bool member = directory_.plan().members.contains(id);
   if (auto lost = member ? directory_.FindLost(id) : std::nullopt) return lost;
   if (auto failure = certificates_.exist() ? certificates_.Equip(id) : std::nullopt) return failure;
+  if (auto failure = options_.zookeeper ? directory_.AddZooKeeperEndpoint(id, replica.endpoint) : std::nullopt) return failure;
   replica.killed = false;
   replica.leaves = false;
   replica.certified = certificates_.exist();

@@ -29,17 +29,19 @@ class ReplicaProcesses {
   struct Options {
     std::vector<std::string> server;  // for every replica
     bool restart = false;             // one that ends is started again after a moment, unless it was killed by hand
+    bool zookeeper = false;           // each listens for ZooKeeper clients, too
   };
 
   // The first three outlive this object.
-  ReplicaProcesses(const CellDirectory& directory, const CellCertificates& certificates, const Partition& partition,
-                   Options options);
+  ReplicaProcesses(CellDirectory& directory, const CellCertificates& certificates, const Partition& partition, Options options);
 
   // A member, or a newcomer that is none yet: it has no process, and is not started by itself.
   void Add(uint32_t id, const std::string& endpoint);
   void Remove(uint32_t id) { replicas_.erase(id); }
   bool contains(uint32_t id) const { return replicas_.contains(id); }
   const std::string& endpoint(uint32_t id) const { return replicas_.at(id).endpoint; }
+  // Where it listens for ZooKeeper clients; empty: it does not.
+  std::string ZooKeeperEndpoint(uint32_t id) const;
 
   // Exit 73 if its directory is lost, 70 if the program cannot be run, 69 after End. REQUIRES: it does not run.
   std::optional<net_real::Failure> Start(uint32_t id);
@@ -82,7 +84,7 @@ class ReplicaProcesses {
 
   std::vector<std::string> CommandLine(uint32_t id, const Replica& replica) const;
 
-  const CellDirectory& directory_;
+  CellDirectory& directory_;
   const CellCertificates& certificates_;
   const Partition& partition_;
   const Options options_;

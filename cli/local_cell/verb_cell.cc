@@ -44,6 +44,7 @@ void AddCellVerbs(CLI::App& app, Context& context) {
   up->add_flag("--tls", options->tls,
                "Use TLS, with certificates in the cell's directory; persists across restarts");
   up->add_flag("--dashboard", options->dashboard, "Also serve a live web page of the cell, and print its address");
+  up->add_flag("--zookeeper", options->processes.zookeeper, "Also listen for ZooKeeper clients, and print ZOOKEEPER_HOSTS");
   up->add_flag("--restart", options->processes.restart,
                "Restart a replica that exits, unless its directory is lost or 'cell kill' stopped it");
   up->add_option("options", options->processes.server, "After --: options for every replica; see 'bramah server --help'")

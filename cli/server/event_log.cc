@@ -102,6 +102,7 @@ std::string LineOf(const CoreEvent& event) {
              (event.code == v1::OK ? "" : ": " + Code_Name(event.code));
     case CoreEvent::kOperatorDenied: return PrincipalOf(event) + " is no operator and was denied " + ActionOf(event.command);
     case CoreEvent::kStandingChanged: return StandingOf(event);
+    case CoreEvent::kZooKeeperDropped: return Escaped(std::string(event.text));
     case CoreEvent::kMembersDiffer: return "warning: " + Escaped(std::string(event.text));
     default: return "";
   }

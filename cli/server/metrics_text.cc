@@ -128,6 +128,17 @@ void AddConnections(const ReplicaMetrics& own, MetricList& list) {
       .Value(uint64_t{!status.tls().problem().empty()});
 }
 
+void AddZooKeeper(const v1::ZooKeeperState& state, MetricList& list) {
+  list.Gauge("bramah_zookeeper_znodes", "Number of znodes in the cell").Value(state.znodes());
+  list.Gauge("bramah_zookeeper_sessions", "Number of ZooKeeper sessions in the cell").Value(state.sessions());
+  list.Gauge("bramah_zookeeper_connections", "Open connections on this replica's ZooKeeper port").Value(state.connections());
+  list.Counter("bramah_zookeeper_requests_total", "Requests received on this replica's ZooKeeper port").Value(state.requests());
+  list.Gauge("bramah_zookeeper_watches", "Watches of all ZooKeeper clients; 0 except on the master").Value(state.watches());
+  list.Counter("bramah_zookeeper_dropped_total",
+               "ZooKeeper clients that this replica as master disconnected for a limit or a fault")
+      .Value(state.dropped());
+}
+
 void AddDisk(const ReplicaMetrics& own, const net_real::DiskMetrics& disk, MetricList& list) {
   list.Histogram("bramah_log_fsync_duration_seconds", "Latency of syncing Raft log entries to disk", own.log_syncs);
   list.Gauge("bramah_disk_busy_seconds", "Elapsed time of the Raft log write in flight")
@@ -167,6 +178,7 @@ std::string MetricsText(const Metrics& metrics) {
     AddState(*metrics.own, list);
     AddRequests(*metrics.own, list);
     AddConnections(*metrics.own, list);
+    if (metrics.own->status.has_zookeeper()) AddZooKeeper(metrics.own->status.zookeeper(), list);
     AddDisk(*metrics.own, metrics.disk, list);
   }
   return list.Text() + ProcessText(metrics.process);

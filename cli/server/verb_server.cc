@@ -101,6 +101,7 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
     dropped->set_name("log_lines_dropped");
     dropped->set_value(log.dropped());
   };
+  options.version = Version();
   net_real::RealServer server(options);
   if (auto failure = server.Prepare()) return failure;
   Monitor monitor(options, [&server](Duration patience) { return server.Measure(patience); });
@@ -115,6 +116,7 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
   });
   log.Write("replica " + std::to_string(options.id) + " of cell " + name + " on port " + std::to_string(server.port()) +
             ", process " + std::to_string(getpid()) + ", version " + Version());
+  if (server.zookeeper_port() != 0) log.Write("ZooKeeper clients on port " + std::to_string(server.zookeeper_port()));
   if (!server.warning().empty()) log.Write("warning: " + server.warning());
   if (!wildcard_warning.empty()) log.Write("warning: " + wildcard_warning);
   if (!options.superuser.empty()) {
@@ -190,6 +192,12 @@ void AddServerVerb(CLI::App& app, Context& context) {
               "How long an empty replica listens for an existing cell before it founds one", /*may_be_zero=*/true);
   verb->add_option("--listen", options->listen, "Listen address (default: this member's endpoint)")->type_name("HOST:PORT");
   verb->add_flag("--plaintext", options->plaintext, "Allow unencrypted endpoints on non-loopback addresses");
+  verb->add_option("--zookeeper", options->zookeeper, "Also listen here for ZooKeeper clients")->type_name("HOST:PORT");
+  verb->add_option_function<std::string>(
+          "--zookeeper-plaintext",
+          [options](const std::string& text) { options->zookeeper_plaintext = Principal("--zookeeper-plaintext", text); },
+          "Admit ZooKeeper clients without a certificate as this principal, even if the cell requires TLS")
+      ->type_name("PRINCIPAL");
   auto grace = std::make_shared<uint32_t>(0);
   verb->add_option("--certificate-grace", *grace,
                    "Days for which replicas accept each other's expired certificates; logs a warning every hour")

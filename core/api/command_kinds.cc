@@ -21,6 +21,7 @@ constexpr CommandKindRow kRows[] = {
     {v1::RESERVE, Road::kMaster, Right::kNone, 0},
     {v1::SET_FEATURES, Road::kMaster, Right::kNone, 0},
     {v1::CLOSE_SESSION, Road::kMaster, Right::kNone, 0, v1::FEATURE_OPERATORS},
+    {v1::ZOOKEEPER, Road::kMaster, Right::kNone, 0, v1::FEATURE_ZOOKEEPER},
     {v1::END_SESSION, Road::kEntry, Right::kNone, Trait::kTakesNodes | Trait::kGivesUp},
     {v1::OPEN, Road::kEntry, Right::kNone, 0},
     {v1::CLOSE, Road::kEntry, Right::kNone, kLeave},

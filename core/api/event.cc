@@ -100,6 +100,8 @@ std::string_view EventName(CoreEvent::Kind kind) {
       return "OperatorDenied";
     case CoreEvent::kStandingChanged:
       return "StandingChanged";
+    case CoreEvent::kZooKeeperDropped:
+      return "ZooKeeperDropped";
     case CoreEvent::kLockReleased:
       return "LockReleased";
     case CoreEvent::kMembersDiffer:

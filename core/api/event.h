@@ -70,8 +70,10 @@ struct CoreEvent {
     kMembersDiffer,      // replica, text: the members that it was started with contradict its log; cause, "; " and remedy
     // ---- client
     kLockReleased,       // session, handle, generation = position of the entry: another holder released or lost the lock
+    // ---- server
+    kZooKeeperDropped,   // text: a ZooKeeper client was disconnected; who, cause, "; " and remedy. At most one in ten seconds
   };
-  static constexpr Kind kLast = kLockReleased;
+  static constexpr Kind kLast = kZooKeeperDropped;
   Kind kind = kRecovered;
   bool effect = false;  // kApplied: this entry changed the state (false: answered from the exactly-once table, or refused)
   v1::CommandKind command = v1::NONE;

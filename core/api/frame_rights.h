@@ -33,6 +33,7 @@ constexpr FrameRight RightOf(MessageKind kind) {
     case MessageKind::kSnapshotChunk:
     case MessageKind::kSnapshotReply:
     case MessageKind::kStateDigest:
+    case MessageKind::kZkSegment:  // on the ZooKeeper port it is no frame, but made by the driver
     case MessageKind::kTimeoutNow: return FrameRight::kReplica;
     case MessageKind::kNone:
     case MessageKind::kHello:  // the driver consumes the one that opens a connection

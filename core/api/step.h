@@ -50,6 +50,7 @@ enum class TimerId : uint8_t {
   kProbe,      // client: KeepAlive retransmission and stream probes
   kRetry,      // client: unanswered calls
   kAdmission,  // server: next request that the rate limit has delayed
+  kZooKeeper,  // server: next session, connection or container of ZooKeeper clients that is due
   kCount,
 };
 inline constexpr int kTimerCount = static_cast<int>(TimerId::kCount);
@@ -70,11 +71,13 @@ struct Boot {
   uint64_t machine = 0;
 };
 // The connection is usable and the peer said `peer`. Ids of dialled connections are the node's own choice (odd), ids of accepted
-// ones the driver's (even). `proven`: who the peer is; null: nothing proves it.
+// ones the driver's (even). `proven`: who the peer is; null: nothing proves it. `zookeeper`: it came to the ZooKeeper port, so
+// the driver has made `peer`, with an address and a principal, and only ZkSegments follow.
 struct ConnUp {
   ConnId conn;
   const v1::Hello* peer = nullptr;
   const Proven* proven = nullptr;
+  bool zookeeper = false;
 };
 // The connection is gone, or could not be made; nothing more arrives from it. `refusal`: what one side has against the other, if
 // the connection itself found that.
@@ -87,9 +90,11 @@ struct ConnDown {
 struct Writable {
   ConnId conn;
 };
+// `date_ms`: with a ZkSegment, the Unix time in milliseconds. Znodes record it, and nothing is decided by it.
 struct Deliver {
   ConnId conn;
   Message message;
+  int64_t date_ms = 0;
 };
 struct TimerFired {
   TimerId timer;

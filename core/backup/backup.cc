@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/command_kinds.h"
 #include "core/api/path.h"
 #include "core/base/hash.h"
 #include "core/base/probe.h"
@@ -36,6 +37,23 @@ uint64_t ChecksumOf(const cell::Cell& cell, const cell::NodeView& node) {
   v1::Outcome outcome;
   cell.ReadNode(node.instance, question, outcome);
   return outcome.checksum();
+}
+
+// Appends the znodes that `second` lacks, with `missing`, and if that is kOnlyInFirst those that differ.
+void CompareZnodes(const zk::Store* first, const zk::Store* second, Difference::Kind missing,
+                   std::vector<Difference>& differences) {
+  const zk::Store none;
+  const zk::Tree& tree = (first == nullptr ? none : *first).tree();
+  for (const auto& [id, node] : tree.nodes()) {
+    const std::string path = tree.PathOf(*node);
+    const auto add = [&](Difference::Kind kind) { differences.push_back({kind, "zookeeper:" + path}); };
+    const zk::Znode* const other = (second == nullptr ? none : *second).tree().Find(path);
+    if (other == nullptr) add(missing);
+    if (other == nullptr || missing != Difference::kOnlyInFirst) continue;
+    if (node->owner != other->owner || node->container != other->container) add(Difference::kKind);
+    if (node->data != other->data || node->null_data != other->null_data) add(Difference::kContents);
+    if (node->acl != other->acl) add(Difference::kAcl);
+  }
 }
 
 // Positions are made with it. The members come before anything else in the log of a cell.
@@ -126,6 +144,33 @@ std::optional<std::string> OfReplica(const storage::Inspection& found, Backup& b
   return std::nullopt;
 }
 
+Backup OfZnodes(zk::Store znodes, Position zxid, const std::string& cell, const std::string& operators,
+                v1::Configuration settings) {
+  Backup backup;
+  settings.set_incarnation(static_cast<uint32_t>(zxid.value() >> 48) + 1);
+  backup.configuration = std::move(settings);
+  backup.meta = {LogIndex(), Term(1), 0, backup.configuration.SerializeAsString()};
+  backup.cell = cell::Cell(&AnyLimits(), backup.configuration.incarnation());
+  v1::Command founding;
+  founding.set_kind(v1::NEW_EPOCH);
+  founding.set_nonce_low(1);
+  founding.set_path(cell);
+  founding.set_contents(operators);
+  v1::Command features;
+  features.set_kind(v1::SET_FEATURES);
+  features.set_features(FeaturesOfCalls());
+  Probes probes;
+  cell::Applied applied;
+  // As in a new cell, whose first entry is its configuration.
+  backup.meta.index = LogIndex(1);
+  for (const v1::Command& command : {founding, features}) {
+    backup.meta.index = backup.meta.index.Next();
+    backup.cell.Apply(backup.meta.index, 0, command, applied, probes);
+  }
+  backup.cell.Import(std::move(znodes));
+  return backup;
+}
+
 ReplicaId NextMember(const Backup& backup) { return ReplicaId(raft::LatestMember(backup.configuration).value() + 1); }
 
 uint32_t NextIncarnation(const Backup& backup) { return backup.configuration.incarnation() + 1; }
@@ -179,6 +224,10 @@ std::vector<Difference> Compare(const Backup& first, const Backup& second) {
       ++i, ++k;
     }
   }
+  CompareZnodes(first.cell.zookeeper(), second.cell.zookeeper(), Difference::kOnlyInFirst, differences);
+  CompareZnodes(second.cell.zookeeper(), first.cell.zookeeper(), Difference::kOnlyInSecond, differences);
+  std::stable_sort(differences.begin(), differences.end(),
+                   [](const Difference& x, const Difference& y) { return x.path < y.path; });
   return differences;
 }
 

@@ -44,6 +44,11 @@ std::string HeaderOf(const v1::SnapshotChunk& part, std::string_view cell, Repli
 // told so because of any of them. As Read.
 std::optional<std::string> OfReplica(const storage::Inspection& found, Backup& backup);
 
+// A cell that has only these znodes, none with a zxid beyond `zxid`. `settings`: the times of its configuration. `operators`: as
+// in a cell's first NEW_EPOCH. Its secret is a placeholder, for a restored cell makes its own.
+Backup OfZnodes(zk::Store znodes, Position zxid, const std::string& cell, const std::string& operators,
+                v1::Configuration settings);
+
 // The only replica of a new cell.
 struct Founder {
   std::string cell;          // name
@@ -65,7 +70,7 @@ uint32_t NextIncarnation(const Backup& backup);
 // fits [D-05]. `seed` must be random.
 std::vector<FileOp> Restore(Backup backup, const Founder& founder, uint64_t seed);
 
-// What differs between two states, in order of paths.
+// What differs between two states, in order of paths. Those of znodes begin with "zookeeper:".
 struct Difference {
   enum Kind : uint8_t { kOnlyInFirst, kOnlyInSecond, kContents, kAcl, kKind };
   Kind kind = kContents;

@@ -95,7 +95,13 @@ namespace bramah {
   X(kReadWaitedForChange, "a read by path waited for an earlier change of its own session")  \
   X(kLeaseChosen, "a session was created with a lease of its client's choice")               \
   X(kRemovalDelayed, "a name stayed closed for the lease of a holder whose node was removed") \
-  X(kObserverLeft, "an ephemeral node went away while it was observed")
+  X(kObserverLeft, "an ephemeral node went away while it was observed") \
+  X(kZkRelayed, "a replica relayed a ZooKeeper client to the master")                        \
+  X(kZkSessionMoved, "a ZooKeeper session took its place from an older connection")          \
+  X(kZkSessionExpired, "a ZooKeeper session expired")                                        \
+  X(kZkWatchCaughtUp, "a ZooKeeper watch fired for a change made while it was disconnected") \
+  X(kZkWindowFull, "a ZooKeeper request waited until earlier responses had been read")       \
+  X(kZkContainerRemoved, "an empty container znode was removed")
 
 enum class ProbeId : uint8_t {
 #define BRAMAH_PROBE_ID(name, text) name,

@@ -24,6 +24,7 @@ void Applied::Clear() {
   notices.clear();
   touches.clear();
   ended = SessionId();
+  zookeeper.Clear();
 }
 
 Cell::Cell(const Limits* limits, uint32_t incarnation)
@@ -71,6 +72,9 @@ void Cell::Apply(LogIndex index, Time time, const v1::Command& command, Applied&
       break;
     case v1::SET_FEATURES:
       SetFeatures(entry);
+      break;
+    case v1::ZOOKEEPER:
+      ApplyZooKeeper(entry);
       break;
     default:
       ApplyOfSession(entry);
@@ -191,11 +195,11 @@ void Cell::Execute(Entry& entry) {
 }
 
 uint64_t Cell::digest() const {
-  return Digest(tree_.digest() + sessions_.digest() + delays_.digest());
+  return Digest(tree_.digest() + sessions_.digest() + delays_.digest() + (zookeeper_ ? zookeeper_->digest() : 0));
 }
 
 uint64_t Cell::DigestSlow() const {
-  return Digest(tree_.DigestSlow() + sessions_.DigestSlow() + delays_.DigestSlow());
+  return Digest(tree_.DigestSlow() + sessions_.DigestSlow() + delays_.DigestSlow() + (zookeeper_ ? zookeeper_->DigestSlow() : 0));
 }
 
 uint64_t Cell::Digest(uint64_t tables) const {

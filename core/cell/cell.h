@@ -29,15 +29,16 @@
 #include "core/lock/tree.h"
 #include "core/session/session_table.h"
 #include "core/wire/wire.pb.h"
+#include "core/zk/store/store.h"
 
 namespace bramah::cell {
 
 // Quotas; each has its own refusal. Equal on all replicas, or digests differ.
 struct Limits {
-  uint32_t sessions_max = 100'000;
-  uint32_t handles_per_session_max = 10'000;
+  uint32_t sessions_max = 100'000;            // those of ZooKeeper clients included
+  uint32_t handles_per_session_max = 10'000;  // and ephemeral znodes of one
   uint32_t children_max = 100'000;
-  uint64_t bytes_max = uint64_t{1} << 30;    // names and contents of all nodes
+  uint64_t bytes_max = uint64_t{1} << 30;    // names and contents of all nodes and znodes
   uint32_t results_per_session_max = 1'024;  // commands in flight: seq < first_outstanding + this
 };
 
@@ -69,6 +70,7 @@ struct Applied {
   std::vector<Notice> notices;  // of what this command did, in the order in which it did it
   SessionId ended;         // the session that this command ended
   Touches touches;         // what it may have changed that clients keep, if it had an effect
+  zk::Result zookeeper;    // of a ZOOKEEPER command, in place of `outcome`
   void Clear();            // keeps capacity
 };
 
@@ -126,12 +128,20 @@ class Cell {
   bool WouldQueue(const v1::Command& command) const;
   // Whether the session's client keeps answers; false if there is no such session.
   bool Caches(SessionId session) const;
-  // What the session is and has, as far as it is replicated; nothing if there is no such session. O(its handles).
+  // These four are about ZooKeeper sessions, too. Null or false if there is no such session.
+  const std::string* PrincipalOf(SessionId session) const;
+  // Whether an operator has ended it.
+  bool IsEvicted(SessionId session) const;
+  // In rising order.
+  std::vector<SessionId> AllSessions() const;
+  // What the session is and has, as far as it is replicated. O(its handles).
   void Describe(SessionId session, v1::SessionState& state) const;
   size_t session_count() const;
   size_t node_count() const;  // without the root
   size_t locked_count() const { return tree_.locked().size(); }        // nodes whose lock is held
   size_t lock_delay_count() const { return delays_.table().size(); }  // names for which a lock-delay is pending
+  // The znodes and sessions of ZooKeeper clients; null until the first such client [D-88].
+  const zk::Store* zookeeper() const { return zookeeper_ ? &*zookeeper_ : nullptr; }
   // Which cell this is, whatever it is called; 0: there is no secret yet.
   uint64_t id() const { return secrets_.id(); }
   // Empty if there is no secret yet.
@@ -165,6 +175,8 @@ class Cell {
   // The new cell opens after `wait`, and lock-delays run from then.
   // REQUIRES: `incarnation` is greater than the present one.
   LogIndex BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes, Duration wait = 0);
+  // Gives the cell imported znodes. REQUIRES: it has FEATURE_ZOOKEEPER, and none of their zxids is beyond last().
+  void Import(zk::Store znodes) { zookeeper_ = Box<zk::Store>(std::move(znodes)); }
 
   // Everything that invariants are stated about, copied out; O(state).
   CellView View() const;
@@ -251,6 +263,12 @@ class Cell {
   void TouchedByRemoval(const lock::Node& node, Touches& touches) const;
   // `session` takes it, whoever holds its lock.
   void TouchedByTaking(const lock::Node& node, SessionId session, Touches& touches) const;
+
+  void ApplyZooKeeper(Entry& entry);
+  const zk::Session* FindZkSession(SessionId id) const { return zookeeper_ ? zookeeper_->sessions().Find(id) : nullptr; }
+  // What the quotas leave, of those that both kinds of client share.
+  uint64_t BytesLeft() const;
+  uint64_t SessionsLeft() const;
 
   // Sessions.
   void CreateSession(Entry& entry);
@@ -391,6 +409,7 @@ class Cell {
   lock::Delays delays_;
   session::SessionTable sessions_;
   lock::Subscriptions subscriptions_;
+  Box<zk::Store> zookeeper_;
   Box<Saver> saver_;  // none: nothing is being saved
 };
 

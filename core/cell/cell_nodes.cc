@@ -219,7 +219,7 @@ size_t Cell::GrowthOf(const session::Session& session, const v1::Command& change
   return ActOf(change.kind()) == v1::SET_CONTENTS ? Growth(*node, change.contents().size()) : 0;
 }
 
-bool Cell::HasRoom(size_t more) const { return more == 0 || tree_.bytes() + more <= limits_->bytes_max; }
+bool Cell::HasRoom(size_t more) const { return more <= BytesLeft(); }
 
 // Looked at here and then no more: the handle keeps its rights, whatever becomes of the ACLs [Chubby §2.3, D-49].
 bool Cell::Permit(Entry& entry, const lock::Acl& acl, session::Handle& handle) const {

@@ -40,6 +40,11 @@ LogIndex Cell::BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes, D
     Entry entry{PositionOf(index), command, nullptr, applied, probes};
     EndSession(session, /*lost=*/true, entry);
   }
+  while (zookeeper_ && zookeeper_->sessions().size() > 0) {
+    applied.Clear();
+    index = index.Next();
+    zookeeper_->End(PositionOf(index), zookeeper_->sessions().last(), applied.zookeeper);
+  }
   if (wait > 0) delays_ = Postponed(delays_, time_, wait);
   last_ = PositionOf(index);
   return index;

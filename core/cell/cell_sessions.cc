@@ -26,7 +26,7 @@ void Cell::CreateSession(Entry& entry) {
   } else if (id) {
     entry.applied.duplicate = true;
     SOMETIMES(entry.probes, kDuplicateAnswered, true);
-  } else if (sessions_.size() >= limits_->sessions_max) {
+  } else if (SessionsLeft() == 0) {
     return entry.Refuse(v1::TOO_MANY_SESSIONS);
   } else {
     id = SessionId(entry.position.value());
@@ -50,6 +50,7 @@ void Cell::ExpireSession(Entry& entry) {
 }
 
 void Cell::CloseSession(Entry& entry) {
+  if (zookeeper_ && zookeeper_->Evict(SessionId(entry.command.session()))) return;
   session::Session* const session = sessions_.Find(SessionId(entry.command.session()));
   if (session == nullptr) return entry.Refuse(v1::SESSION_EXPIRED);
   entry.applied.effect = !session->Is(session::Session::kClosing);
@@ -133,7 +134,35 @@ std::vector<SessionId> Cell::Sessions() const {
   return ids;
 }
 
+std::vector<SessionId> Cell::AllSessions() const {
+  std::vector<SessionId> ids = Sessions();
+  if (!zookeeper_) return ids;
+  for (const auto& [id, session] : zookeeper_->sessions()) ids.push_back(id);
+  std::inplace_merge(ids.begin(), ids.begin() + static_cast<std::ptrdiff_t>(sessions_.size()), ids.end());
+  return ids;
+}
+
+const std::string* Cell::PrincipalOf(SessionId id) const {
+  if (const zk::Session* const session = FindZkSession(id)) return &session->principal;
+  const session::Session* const session = sessions_.Find(id);
+  return session == nullptr ? nullptr : &session->principal();
+}
+
+bool Cell::IsEvicted(SessionId id) const {
+  if (const zk::Session* const session = FindZkSession(id)) return session->evicted;
+  const session::Session* const session = sessions_.Find(id);
+  return session != nullptr && session->Is(session::Session::kClosing);
+}
+
 void Cell::Describe(SessionId id, v1::SessionState& state) const {
+  if (const zk::Session* const session = FindZkSession(id)) {
+    state.set_session(id.value());
+    state.set_principal(session->principal);
+    state.set_zookeeper(true);
+    state.set_ephemerals(static_cast<uint32_t>(session->ephemerals.size()));
+    state.set_ending(session->evicted);
+    return;
+  }
   const session::Session* const session = sessions_.Find(id);
   if (session == nullptr) return;
   uint32_t locks = 0;

@@ -92,6 +92,7 @@ bool WellFormed(const v1::Command& command) {
     case v1::NEW_EPOCH:
     case v1::EXPIRE_SESSION:
     case v1::CLOSE_SESSION:
+    case v1::ZOOKEEPER:
     case v1::EXPIRE_LOCK_DELAYS:
       return true;
     case v1::SET_LEASE_MAX:

@@ -153,11 +153,15 @@ void Saver::CutPiece() {
   part_.clear();
 }
 
-void Saver::Close() {
-  closed_ = true;
+void Saver::EndSessions() {
   ByteWriter out(&part_);
   if (!std::exchange(in_sessions_, true)) out.U64(sessions_);
-  out.Raw(tail_);
+  out.Raw(std::exchange(tail_, std::string()));
+}
+
+void Saver::Close() {
+  closed_ = true;
+  EndSessions();
   CutPiece();
   ByteWriter head(&head_);
   head.U64(acls_.size());
@@ -184,6 +188,7 @@ Saver Cell::SaverOf() const {
   uint32_t version = features_ != 0 ? kStateVersionOfFeatures : kStateVersion;
   if (changed) version = kStateVersionOfSecrets;
   if ((features_ & kFeaturesOfVersion13) != 0) version = kStateVersionOfLeases;
+  if (zookeeper_) version = kStateVersionOfZnodes;
   out.U32(version);
   out.U32(incarnation_);
   out.U64(last_.value());
@@ -216,6 +221,7 @@ void Cell::Save(std::string* bytes) const {
   Saver saver = SaverOf();
   for (const auto& [instance, node] : tree_.nodes()) saver.Add(*node);
   for (const auto& [id, session] : sessions_.sessions()) saver.Add(*session);
+  if (zookeeper_) saver.Append([this](ByteWriter& out) { zookeeper_->Save(out); });
   saver.Close();
   while (!saver.joined()) saver.Join();
   const Rope rope = saver.Finish();
@@ -228,12 +234,16 @@ void Cell::BeginSaving() {
   saver_ = Box<Saver>(SaverOf());
   tree_.BeginTour();
   sessions_.BeginTour();
+  if (zookeeper_) zookeeper_->BeginSaving();
 }
 
 std::optional<Rope> Cell::SaveMore(size_t work) {
   const auto add = [&](const auto& object) { work -= std::min(work, saver_->Add(object)); };
   while (work > 0 && !saver_->closed()) {
-    if (!tree_.VisitNext(add) && !sessions_.VisitNext(add)) saver_->Close();
+    if (tree_.VisitNext(add) || sessions_.VisitNext(add)) continue;
+    bool more = false;
+    if (zookeeper_) work -= std::min(work, saver_->Append([&](ByteWriter& out) { more = zookeeper_->SaveNext(out); }));
+    if (!more) saver_->Close();
   }
   while (work > 0 && !saver_->joined()) work -= std::min(work, saver_->Join());
   if (work == 0) return std::nullopt;

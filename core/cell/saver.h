@@ -1,5 +1,5 @@
 // Saver: writes the state of a cell, in the format of state_format.h, in as many parts as the caller likes. What it is given is up to
-// the Cell: the nodes and then the sessions as they were at one instant, each in order.
+// the Cell: the nodes, the sessions and the znodes as they were at one instant, each in order.
 //
 // Work is measured in small nodes: so much of it as one of these makes is 1, and takes a fraction of a microsecond.
 #ifndef BRAMAH_CORE_CELL_SAVER_H_
@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/base/blob.h"
+#include "core/base/bytes.h"
 #include "core/base/rope.h"
 #include "core/lock/tree.h"
 #include "core/session/session_table.h"
@@ -28,6 +29,15 @@ class Saver {
   // Each returns the work that it was.
   size_t Add(const lock::Node& node);
   size_t Add(const session::Session& session);
+  // What follows the tail: calls `write(ByteWriter&)`.
+  template <class Write>
+  size_t Append(const Write& write) {
+    EndSessions();
+    const size_t before = part_.size();
+    ByteWriter out(&part_);
+    write(out);
+    return Added(before);
+  }
   // Everything was added.
   void Close();
   bool closed() const { return closed_; }
@@ -40,6 +50,7 @@ class Saver {
  private:
   uint32_t NumberOf(const lock::AclPtr& acl);
   size_t Added(size_t before);
+  void EndSessions();
   void CutPiece();
 
   std::string head_;

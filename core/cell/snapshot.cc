@@ -147,7 +147,7 @@ bool Cell::Load(std::string_view bytes) {
   ByteReader in(bytes);
   if (in.U32() != kStateMagic) return false;
   const uint32_t version = in.U32();
-  if (version < kStateVersion || version > kStateVersionOfLeases) return false;
+  if (version < kStateVersion || version > kStateVersionOfZnodes) return false;
   incarnation_ = in.U32();
   last_ = Take<Position>(in);
   time_ = static_cast<Time>(in.U64());
@@ -167,7 +167,10 @@ bool Cell::Load(std::string_view bytes) {
   if (reserved_ > uint32_t{kBatchPartsMax} || incarnation_ > kIncarnationMax || time_ < 0 || time_ > kClusterTimeMax) return false;
   sessions_ = session::SessionTable();
   if (!LoadNodes(in) || last_.value() < tree_.nodes().last().value() + reserved_) return false;  // the latter are free
-  return LoadSessions(in) && LoadDelays(in) && in.Finished() && Derive() && !CheckSavedState(ViewByInstance());
+  if (!LoadSessions(in) || !LoadDelays(in)) return false;
+  zookeeper_ = version == kStateVersionOfZnodes ? Box<zk::Store>(zk::Store()) : Box<zk::Store>();
+  if (zookeeper_ && !(Knows(v1::FEATURE_ZOOKEEPER) && zookeeper_->Load(in, last_))) return false;
+  return in.Finished() && Derive() && !CheckSavedState(ViewByInstance());
 }
 
 // The root comes first; its parent is itself.

@@ -17,7 +17,8 @@
 //   u64 pending lock-delays, each: path, i64 end for exclusive holders, u64 permits (u32 permit, u32 of so many, i64 end)
 //
 // From version 13 on, the id and the later secrets are preceded by a u8 that says whether they are there; each holder and each
-// waiter ends with an i64 cluster time; and an i64 chosen lease follows the flags of each session.
+// waiter ends with an i64 cluster time; and an i64 chosen lease follows the flags of each session. Version 14 ends with the
+// znodes and their sessions (core/zk/store/store_format.cc).
 //
 // Strings are a u32 length and bytes. All lists are in rising order of their first field, so a state has exactly one encoding.
 #ifndef BRAMAH_CORE_CELL_STATE_FORMAT_H_
@@ -35,7 +36,8 @@ inline constexpr uint32_t kStateVersion = 10;
 inline constexpr uint32_t kStateVersionOfFeatures = 11;  // the cell has features
 inline constexpr uint32_t kStateVersionOfSecrets = 12;   // its secret was changed, too
 inline constexpr uint32_t kStateVersionOfLeases = 13;    // it has one of these features:
-inline constexpr uint64_t kFeaturesOfVersion13 = v1::FEATURE_LOCKS | v1::FEATURE_LEASES;
+inline constexpr uint64_t kFeaturesOfVersion13 = v1::FEATURE_LOCKS | v1::FEATURE_LEASES | v1::FEATURE_ZOOKEEPER;
+inline constexpr uint32_t kStateVersionOfZnodes = 14;  // it has had a ZooKeeper client
 
 // Flags of nodes.
 inline constexpr uint8_t kDirectory = 1;

@@ -14,6 +14,7 @@
 #include "core/storage/storage.h"
 #include "core/wire/frame.h"
 #include "core/wire/wire.pb.h"
+#include "core/zk/context.h"
 
 namespace bramah::replica {
 
@@ -65,6 +66,7 @@ struct ServerConfig {
   cell::Limits limits;
   admission::Limits admission;
   storage::Options storage;
+  zk::Options zookeeper;
 };
 
 }  // namespace bramah::replica

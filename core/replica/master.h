@@ -36,6 +36,10 @@
 #include "core/replica/view.h"
 #include "core/replica/write_shares.h"
 
+namespace bramah::zk {
+class Service;
+}
+
 namespace bramah::replica {
 
 // A client's connection as the master sees it.
@@ -57,6 +61,7 @@ struct MasterContext {
   uint64_t known_to_all;  // bits of v1::Feature: the gate for what earlier releases do not know (Peers::KnownToAll)
   MacKey secret;          // Boot::secret
   const Peers& peers;
+  const zk::Service& zookeeper;  // only to describe its sessions
 };
 
 // Lmax of L3: no lease is longer.

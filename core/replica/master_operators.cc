@@ -9,6 +9,7 @@
 #include "core/replica/master.h"
 #include "core/replica/membership.h"
 #include "core/replica/rights.h"
+#include "core/zk/service.h"
 
 namespace bramah::replica {
 namespace {
@@ -49,7 +50,7 @@ void Master::AnswerOperator(MasterContext& m, const v1::Command& question, v1::O
     outcome.set_code(ChangeMembers(m.ctx, m.raft, question.change()));
   } else if (question.kind() == v1::EVICT_SESSION) {
     // Its client may rely on it for the rest of its lease, and is told meanwhile.
-    outcome.set_code(leases_.Find(SessionId(question.other())) == nullptr ? v1::NOT_FOUND : v1::OK);
+    outcome.set_code(m.cell.PrincipalOf(SessionId(question.other())) == nullptr ? v1::NOT_FOUND : v1::OK);
     CloseSession(m, SessionId(question.other()), v1::END_BY_OPERATOR);
   } else {
     const ReplicaId successor(question.successor());
@@ -62,8 +63,8 @@ void Master::AnswerOperator(MasterContext& m, const v1::Command& question, v1::O
 // Until the cell has the feature, the order lasts only as long as this mastership [D-76].
 bool Master::RecordEviction(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question) {
   const session::Session* const asker = m.cell.FindSession(SessionId(question.session()));
-  const session::Session* const other = m.cell.FindSession(SessionId(question.other()));
-  if (asker == nullptr || other == nullptr || other->Is(session::Session::kClosing)) return false;
+  const SessionId other(question.other());
+  if (asker == nullptr || m.cell.PrincipalOf(other) == nullptr || m.cell.IsEvicted(other)) return false;
   if (NeedsOperator(m.cell, asker->principal(), question) && !IsOperator(*config_, m.cell, asker->principal())) return false;
   v1::Command command;
   command.set_kind(v1::CLOSE_SESSION);
@@ -83,11 +84,11 @@ bool Master::RecordEviction(MasterContext& m, ConnId conn, uint64_t id, const v1
 
 void Master::ListSessions(const MasterContext& m, SessionId behind, const std::string* only, v1::Outcome& outcome) {
   outcome.set_own_only(only != nullptr);
-  const std::vector<SessionId> all = m.cell.Sessions();
+  const std::vector<SessionId> all = m.cell.AllSessions();
   uint32_t handles = 0;
   size_t listed = 0;
   for (auto at = std::upper_bound(all.begin(), all.end(), behind); at != all.end(); ++at) {
-    if (only != nullptr && m.cell.FindSession(*at)->principal() != *only) continue;
+    if (only != nullptr && *m.cell.PrincipalOf(*at) != *only) continue;
     if (listed++ == kSessionsPerPage || handles >= kHandlesPerPage) return outcome.set_more(true);
     v1::SessionState& state = *outcome.add_sessions();
     Describe(m, *at, state);
@@ -97,6 +98,7 @@ void Master::ListSessions(const MasterContext& m, SessionId behind, const std::s
 
 void Master::Describe(const MasterContext& m, SessionId session, v1::SessionState& state) {
   m.cell.Describe(session, state);
+  if (state.zookeeper()) return m.zookeeper.Describe(m.ctx.now, session, state);
   state.set_cached(static_cast<uint32_t>(caches_.CountOf(session)));
   const Lease* const lease = leases_.Find(session);
   if (lease == nullptr) return;

@@ -13,8 +13,8 @@ bool NeedsOperator(const cell::Cell& cell, const std::string& principal, const v
   if (right != Right::kOperateOnOthers) return right == Right::kOperate;
   if (command.kind() == v1::GET_SESSIONS) return false;
   // A session that does not exist counts as another's, so that a response does not reveal which ones do.
-  const session::Session* const other = cell.FindSession(SessionId(command.other()));
-  return other == nullptr || other->principal() != principal;
+  const std::string* const owner = cell.PrincipalOf(SessionId(command.other()));
+  return owner == nullptr || *owner != principal;
 }
 
 void RecordOperator(const std::string& principal, SessionId session, v1::CommandKind kind, v1::Code code, Effects& out) {

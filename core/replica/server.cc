@@ -56,7 +56,8 @@ std::string NewEpoch(const MacKey& secret, const std::string& cell, const std::s
 // because they may change who leads.
 bool MayWait(const Input& input) {
   const auto* const deliver = std::get_if<Deliver>(&input);
-  return deliver != nullptr && deliver->message.kind == MessageKind::kRequest;
+  return deliver != nullptr &&
+         (deliver->message.kind == MessageKind::kRequest || deliver->message.kind == MessageKind::kZkSegment);
 }
 
 // What was written since would not be missed in an older copy of the directory, unless this leader remembers it.
@@ -75,6 +76,7 @@ Server::State::State(const ServerConfig* c)
       founding(c),
       door(c->self.value(), c->admission),
       pace(c->admission.rate),
+      zookeeper(&c->zookeeper),
       compaction(c) {}
 
 Server::Server(const ServerConfig* config) : state_(std::make_unique<State>(config)) {}
@@ -169,6 +171,7 @@ void Server::State::OnTimer(raft::Context& ctx, TimerId timer) {
   }
   if (timer == TimerId::kContinue) continue_at = kNever;
   if (timer == TimerId::kAdmission) ResumeRequests(ctx);
+  if (timer == TimerId::kZooKeeper) zookeeper.OnTimer();
   if (timer == TimerId::kSessions) {
     MasterContext m = ForMaster(ctx);
     master.OnTimer(m);
@@ -200,6 +203,7 @@ void Server::State::StartTakingPart(raft::Context& ctx) {
   raft.Start(ctx, recovered, seed, NewEpoch(KeyFor(secret, "the first"), config->cell, operators));
   state_told_at = ctx.now;
   hello.set_boot(seed);
+  leader_known_at = ctx.now;
   hello.set_last_term(raft.log().TermAt(raft.log().last()).value());
   hello.set_last_index(raft.log().last().value());
   boot_term = raft.term();
@@ -238,6 +242,7 @@ void Server::State::Settle(raft::Context& ctx) {
   AnswerSeekers(ctx);
   MasterContext m = ForMaster(ctx);
   master.Settle(m);
+  SettleZooKeeper(ctx);
   raft.Replicate(ctx);
   compaction.Continue(ctx, raft, cell, applied);
   handout.Settle(ctx.now);
@@ -254,6 +259,7 @@ void Server::State::FollowRole(raft::Context& ctx) {
   if (master.phase() != Phase::kNone && (!leads || master.epoch() != epoch)) {
     MasterContext m = ForMaster(ctx);
     master.Resign(m);
+    zookeeper.Resign(ZkReplica(*this, ctx).context());
   }
   if (leads && master.phase() == Phase::kNone) master.Recover(epoch);
 }
@@ -352,6 +358,8 @@ void Server::State::ApplyEntry(raft::Context& ctx, LogIndex index) {
   const bool own_epoch = command.kind() == v1::NEW_EPOCH && entry.term() == raft.term();
   if (own_epoch && master.phase() == Phase::kRecovering) master.TakeOver(m);
   master.OnApplied(m, index, command, result);
+  if (command.kind() == v1::ZOOKEEPER) zookeeper.service().OnApplied(ZkReplica(*this, ctx).context(), result.zookeeper);
+  if (command.kind() == v1::CLOSE_SESSION) zookeeper.service().OnEvicted(SessionId(command.session()));
 }
 
 void Server::State::InstallIncoming(raft::Context& ctx) {

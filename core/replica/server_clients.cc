@@ -145,6 +145,7 @@ void Server::State::DescribeSelf(raft::Context& ctx, v1::StatusReply& reply) {
   reply.set_standing(view.standing);
   reply.set_has_superuser(!config->superuser.empty());
   DescribeReplica(ForMaster(ctx), master, reply);
+  DescribeZooKeeper(reply);
   AddCounter(reply, "clients", door.clients(), door.limits().clients);
   AddCounter(reply, "refused_full", door.refused_full(), 0);
   AddCounter(reply, "refused_principal", door.refused_principal(), door.limits().clients_of_one());

@@ -87,6 +87,7 @@ void Server::State::Disconnect(raft::Context& ctx, ConnId conn, const Refusal& r
 
 void Server::State::Forget(ConnId conn) {
   accepted.erase(conn);
+  zookeeper.service().OnLinkDown(conn);
   seekers.Forget(conn);
   door.Leave(conn);
   pace.Leave(conn);
@@ -142,6 +143,8 @@ void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const Conn
 }
 
 void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
+  if (up.zookeeper) return OnZkClientUp(ctx, up);
+  if (zookeeper.Owns(up.conn)) return OnZkRelayUp(ctx, up);
   const v1::Hello& theirs = *up.peer;
   const ReplicaId dialled = peers.MemberOf(up.conn);
   const bool of_replica = theirs.role() != v1::Hello::CLIENT && theirs.cell() == config->cell && MaySay(up.proven, theirs);
@@ -177,12 +180,22 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
 }
 
 void Server::State::OnConnDown(raft::Context& ctx, const ConnDown& down) {
+  if (zookeeper.Owns(down.conn)) {
+    door.Leave(down.conn);
+    return zookeeper.OnConnDown(ZkReplica(*this, ctx).context(), down.conn);
+  }
   accepted.contains(down.conn) ? Forget(down.conn) : HangUp(ctx, down.conn);
 }
 
 void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   const ReplicaId dialled = peers.IsUp(deliver.conn) ? peers.MemberOf(deliver.conn) : ReplicaId();
   const auto* const farewell = deliver.message.As<v1::Farewell>();
+  const auto* const segment = deliver.message.As<v1::ZkSegment>();
+  const auto take_segment = [&] {
+    zookeeper.OnSegment(ZkReplica(*this, ctx).context(), deliver.conn, *segment, deliver.date_ms);
+  };
+  if (segment != nullptr && zookeeper.Owns(deliver.conn)) return take_segment();
+  if (farewell != nullptr && zookeeper.Owns(deliver.conn)) return OnFarewell(ctx, zookeeper.gateway().master(), *farewell);
   if (dialled && farewell != nullptr) return OnFarewell(ctx, dialled, *farewell);
   if (dialled) {
     if (excluded()) return;
@@ -209,6 +222,7 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
       right == FrameRight::kAnyone || (right != FrameRight::kNobody && of_replica == (right == FrameRight::kReplica));
   if (!allowed) return ctx.out.probes().Reach(ProbeId::kMalformedMessage);
   if (right != FrameRight::kReplica) return OnClientFrame(ctx, deliver.conn, from, message);
+  if (segment != nullptr) return take_segment();
   if (const auto* state = message.As<v1::StateDigest>()) return OnState(from, *state);
   if (!excluded()) raft.OnMessage(ctx, from.member, deliver.conn, message);
 }

@@ -1,6 +1,6 @@
 // What a server consists of. Private to its files: server.cc (inputs, start-up, consequences), server_connections.cc
-// (handshakes, and the frames of other replicas), server_clients.cc (the frames of clients) and server_standing.cc (whether the
-// replica takes part).
+// (handshakes, and the frames of other replicas), server_clients.cc (the frames of clients), server_standing.cc (whether the
+// replica takes part) and server_zookeeper.cc.
 #ifndef BRAMAH_CORE_REPLICA_SERVER_STATE_H_
 #define BRAMAH_CORE_REPLICA_SERVER_STATE_H_
 
@@ -26,6 +26,7 @@
 #include "core/replica/server.h"
 #include "core/replica/transfer.h"
 #include "core/storage/storage.h"
+#include "core/zk/front_end.h"
 
 namespace bramah::replica {
 
@@ -47,6 +48,31 @@ struct Server::State {
     uint64_t disk_low = 0;
     uint64_t boot = 0;
     bool exports = false;  // CLIENT: its backup was logged
+  };
+
+  // The replica as its ZooKeeper front end sees it, for one call.
+  class ZkReplica final : public zk::Replica {
+   public:
+    ZkReplica(State& state, raft::Context& ctx) : s_(state), ctx_(ctx) {}
+    zk::Context context() { return {ctx_.now, ctx_.out, *this}; }
+
+    ReplicaId id() const override;
+    zk::Route route() const override;
+    void Dial(ConnId conn, ReplicaId member) override;
+    const zk::Store* store() const override;
+    Position applied() const override;
+    bool leads() const override;
+    bool serves() const override;
+    bool HasLease() const override;
+    uint64_t StartRound() override;
+    uint64_t ConfirmedRound() const override;
+    bool MayPropose() const override;
+    Position Propose(SessionId session, int32_t xid, std::string_view transaction) override;
+    MacKey secret() const override;
+
+   private:
+    State& s_;
+    raft::Context& ctx_;
   };
 
   // ---- inputs
@@ -90,6 +116,12 @@ struct Server::State {
   void TellOfParts(raft::Context& ctx, CoreEvent event);
   void RefreshView();
 
+  // ---- ZooKeeper clients
+  void OnZkClientUp(raft::Context& ctx, const ConnUp& up);
+  void OnZkRelayUp(raft::Context& ctx, const ConnUp& up);
+  void SettleZooKeeper(raft::Context& ctx);
+  void DescribeZooKeeper(v1::StatusReply& reply);
+
   // ---- standing
   // Brings `standing` and `hello` up to date with the log and with whom the replica has met. Once in each step.
   void FollowStanding(raft::Context& ctx);
@@ -128,7 +160,7 @@ struct Server::State {
   MasterContext ForMaster(raft::Context& ctx) {
     return MasterContext{ctx, raft, cell, applied,
                          peers.KnownToAll(raft.configuration(), raft.configuration_version(), config->self) & config->features,
-                         secret, peers};
+                         secret, peers, zookeeper.service()};
   }
 
   const ServerConfig* config;
@@ -150,6 +182,9 @@ struct Server::State {
   admission::Door door;
   admission::Pace pace;
   Seekers seekers;
+  zk::FrontEnd zookeeper;
+  zk::DropLog zk_drop_log;
+  Time leader_known_at = 0;  // when this replica last led, heard a leader, or started
   std::pair<uint64_t, uint64_t> members_judged_in;  // version of the configuration and features that TurnAwayMisfits saw last
   Time leader_lost_at = INT64_MIN;  // when the connection to the present leader broke last
 
@@ -168,6 +203,7 @@ struct Server::State {
 
   // Reused from entry to entry.
   v1::Command command;
+  v1::Command zk_command;
   cell::Applied result;
 };
 

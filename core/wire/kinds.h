@@ -31,6 +31,7 @@ namespace bramah {
   X(KeepAliveReply, 23)      \
   X(Request, 24)             \
   X(Reply, 25)               \
+  X(ZkSegment, 26)           \
   X(StatusRequest, 30)       \
   X(StatusReply, 31)
 

@@ -58,6 +58,10 @@ ClockReading ReadClocks() {
   return {raw + slept, raw, kMillisecond, slept};
 }
 
+int64_t UnixMilliseconds() {
+  return std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch()).count();
+}
+
 uint64_t EntropySeed() {
   uint64_t seed = 0;
   BRAMAH_CHECK(getrandom(&seed, sizeof(seed), 0) == sizeof(seed));

@@ -48,6 +48,9 @@ struct ClockReading {
 };
 ClockReading ReadClocks();
 
+// The date, which clients of the ZooKeeper port are told. Nothing is measured with it.
+int64_t UnixMilliseconds();
+
 // 64 bits from the kernel's generator: the seed of one incarnation of a node, or half of a secret.
 uint64_t EntropySeed();
 

@@ -29,7 +29,7 @@ std::optional<Failure> ServerTls::Open(const std::string& path, const TlsDirecto
   return std::nullopt;
 }
 
-void ServerTls::Accept(tcp::socket socket, Handshakes::Done done) {
+void ServerTls::Accept(tcp::socket socket, Handshakes::Done done, TlsFilter::End end) {
   std::error_code error;
   const tcp::endpoint from = socket.remote_endpoint(error);
   const std::string address = error ? "somebody" : from.address().to_string();
@@ -37,7 +37,7 @@ void ServerTls::Accept(tcp::socket socket, Handshakes::Done done) {
     if (security.fault.empty()) return done(std::move(taken), std::move(security));
     TellOfRefusal(address + " was turned away: " + security.fault);
   };
-  handshakes_.Accept(std::move(socket), directory_.current().context, judge);
+  handshakes_.Accept(std::move(socket), directory_.current().context, judge, end);
 }
 
 std::shared_ptr<SSL_CTX> ServerTls::DialContext() const {

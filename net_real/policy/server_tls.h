@@ -34,7 +34,7 @@ class ServerTls {
   std::optional<Failure> Open(const std::string& path, const TlsDirectory::Owner& owner);
 
   // Finds out how a stream that was accepted speaks. `done` hears of those that may be used; the others are told why not.
-  void Accept(asio::ip::tcp::socket socket, Handshakes::Done done);
+  void Accept(asio::ip::tcp::socket socket, Handshakes::Done done, TlsFilter::End end = TlsFilter::End::kAccepts);
   Handshakes* handshakes() { return &handshakes_; }
   // With what other replicas are dialled now; null: in plaintext.
   std::shared_ptr<SSL_CTX> DialContext() const;

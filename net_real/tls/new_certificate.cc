@@ -4,11 +4,13 @@
 #include <openssl/ec.h>
 #include <openssl/x509v3.h>
 
+#include <algorithm>
 #include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "net_real/tls/certificate.h"
 
 namespace bramah::net_real {
@@ -23,6 +25,11 @@ constexpr std::string_view kReplicaOne = "/replica/1";
 std::string UriOfCell(const std::string& cell) {
   const std::string uri = UriOf({cell, 1, ""});
   return uri.substr(0, uri.size() - kReplicaOne.size());
+}
+
+bool IsIpAddress(const std::string& host) {
+  return OpensslPtr<ASN1_OCTET_STRING, ASN1_OCTET_STRING_free>(a2i_IPADDRESS(host.c_str())) != nullptr &&
+         host.find_first_not_of("0123456789abcdefABCDEF.:") == std::string::npos;
 }
 
 bool SetSerial(X509* certificate) {
@@ -88,7 +95,15 @@ X509Ptr NewAuthority(const std::string& cell, const Validity& validity, EVP_PKEY
   return done ? std::move(certificate) : nullptr;
 }
 
-X509Ptr NewCertificate(const TlsName& name, const Validity& validity, EVP_PKEY* key, X509* authority, EVP_PKEY* authority_key) {
+bool IsCertificateHost(const std::string& host) {
+  const auto fits = [](char c) { return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '-' || c == '.'; };
+  return IsIpAddress(host) || (!host.empty() && host.size() <= 253 && std::all_of(host.begin(), host.end(), fits));
+}
+
+X509Ptr NewCertificate(const TlsName& name, const Validity& validity, EVP_PKEY* key, X509* authority, EVP_PKEY* authority_key,
+                       const std::vector<std::string>& hosts) {
+  std::string names = "critical,URI:" + UriOf(name);
+  for (const std::string& host : hosts) names += (IsIpAddress(host) ? ",IP:" : ",DNS:") + host;
   X509Ptr certificate = Begin(validity, key);
   // The subject is empty, lest somebody takes the name from there; then the URI has to be critical [RFC 5280 §4.2.1.6].
   const std::vector<Extension> extensions = {{NID_basic_constraints, "critical,CA:FALSE"},
@@ -96,7 +111,7 @@ X509Ptr NewCertificate(const TlsName& name, const Validity& validity, EVP_PKEY* 
                                              {NID_ext_key_usage, name.replica != 0 ? "serverAuth,clientAuth" : "clientAuth"},
                                              {NID_subject_key_identifier, "hash"},
                                              {NID_authority_key_identifier, "keyid:always"},
-                                             {NID_subject_alt_name, "critical,URI:" + UriOf(name)}};
+                                             {NID_subject_alt_name, names}};
   const bool done = certificate != nullptr && X509_set_issuer_name(certificate.get(), X509_get_subject_name(authority)) == 1 &&
                     AddExtensions(certificate.get(), authority, extensions) &&
                     X509_sign(certificate.get(), authority_key, EVP_sha256()) > 0;

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <string>
+#include <vector>
 
 #include "net_real/tls/openssl_ptr.h"
 #include "net_real/tls/tls_name.h"
@@ -21,8 +22,11 @@ KeyPtr NewKey();
 // A CA for one cell, signed by itself. Its URI is that of the cell, bramah://demo.
 X509Ptr NewAuthority(const std::string& cell, const Validity& validity, EVP_PKEY* key);
 
-// The certificate of `name`, whose key is `key`. Replicas are servers and clients, principals clients only.
-X509Ptr NewCertificate(const TlsName& name, const Validity& validity, EVP_PKEY* key, X509* authority, EVP_PKEY* authority_key);
+// The certificate of `name`, whose key is `key`. Replicas are servers and clients, principals clients only. `hosts`: DNS names
+// and addresses, which only ZooKeeper's clients look at. REQUIRES: IsCertificateHost of each.
+X509Ptr NewCertificate(const TlsName& name, const Validity& validity, EVP_PKEY* key, X509* authority, EVP_PKEY* authority_key,
+                       const std::vector<std::string>& hosts = {});
+bool IsCertificateHost(const std::string& host);
 
 // The cell that a CA was made for; empty if NewAuthority did not make it.
 std::string CellOf(const X509* authority);

@@ -1,7 +1,7 @@
 // The rules of every encrypted connection, with who this process is and whom it trusts, made of the texts of PEM files.
 //
-// TLS 1.3 only; both ends show certificates; nothing is resumed or said early, for that could be replayed. The peer's certificate has
-// to name a replica or a principal of a cell that this side's names, too.
+// TLS 1.3 only, but see TlsFilter::End; both ends show certificates; nothing is resumed or said early, for that could be
+// replayed. The peer's certificate has to name a replica or a principal of a cell that this side's names, too.
 #ifndef BRAMAH_NET_REAL_TLS_TLS_CONTEXT_H_
 #define BRAMAH_NET_REAL_TLS_TLS_CONTEXT_H_
 

@@ -117,12 +117,17 @@ int TlsFilter::WriteOut(BIO* pipe, const char* from, size_t size, size_t* writte
 long TlsFilter::Control(BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1 : 0; }
 
 TlsFilter::TlsFilter(SSL_CTX* context, End end, uint64_t records_per_key)
-    : ssl_(SSL_new(context)), records_per_key_(records_per_key) {
+    : ssl_(SSL_new(context)), end_(end), records_per_key_(records_per_key) {
   BIO* const pipe = BIO_new(Pipe());
   BIO_set_data(pipe, this);
   BIO_set_init(pipe, 1);
   SSL_set_bio(ssl_.get(), pipe, pipe);  // which owns it now
-  if (end == End::kAccepts) {
+  if (end == End::kAcceptsZooKeeper) {
+    SSL_set_min_proto_version(ssl_.get(), TLS1_2_VERSION);
+    SSL_set_cipher_list(ssl_.get(), "ECDHE+AESGCM:ECDHE+CHACHA20");
+    SSL_set_options(ssl_.get(), SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
+  }
+  if (end != End::kDials) {
     SSL_set_accept_state(ssl_.get());
   } else {
     SSL_set_connect_state(ssl_.get());
@@ -134,7 +139,8 @@ std::string TlsFilter::Handshake() {
   ERR_clear_error();
   const int result = SSL_do_handshake(ssl_.get());
   if (result != 1) return Judge(result);
-  if (!SpeaksBramah(ssl_.get())) return "the peer speaks TLS, but not Bramah; is this the right port?";
+  if (end_ != End::kAcceptsZooKeeper && !SpeaksBramah(ssl_.get()))
+    return "the peer speaks TLS, but not Bramah; is this the right port?";
   ready_ = true;
   Seal(std::exchange(early_, std::string()));
   return {};

@@ -21,7 +21,8 @@ inline constexpr std::string_view kPeerSpeaksNoTls =
 
 class TlsFilter {
  public:
-  enum class End { kDials, kAccepts };
+  // ZooKeeper's clients offer no ALPN, and Java's speaks TLS 1.2 unless it is told otherwise.
+  enum class End { kDials, kAccepts, kAcceptsZooKeeper };
 
   // AES-GCM allows 2^24.5 records for one key [RFC 8446 §5.5], and OpenSSL does not change keys by itself.
   static constexpr uint64_t kRecordsPerKey = 1 << 23;
@@ -62,6 +63,7 @@ class TlsFilter {
   OpensslPtr<SSL, SSL_free> ssl_;
   std::string early_;  // said before ready_
   bool ready_ = false;
+  const End end_;
   const uint64_t records_per_key_;
   uint64_t records_ = 0;  // sent with the present key
 };

@@ -87,7 +87,7 @@ class Handshakes::Handshake : public std::enable_shared_from_this<Handshake> {
     limit_.async_wait([self = shared_from_this()](std::error_code error) {
       if (!error) self->Fail("the handshake was begun and not finished; is the other side overloaded, or cut off?");
     });
-    if (end == TlsFilter::End::kAccepts) {
+    if (end != TlsFilter::End::kDials) {
       socket_.async_wait(tcp::socket::wait_read, [self = shared_from_this()](std::error_code error) {
         if (!error) self->Listen();
       });
@@ -112,7 +112,7 @@ class Handshakes::Handshake : public std::enable_shared_from_this<Handshake> {
       waiting.pop_front();
     }
     waiting.push_back(shared_from_this());
-    if (end_ == TlsFilter::End::kAccepts && waiting.size() > kWaitingMax) {
+    if (end_ != TlsFilter::End::kDials && waiting.size() > kWaitingMax) {
       const std::shared_ptr<Handshake> oldest = std::move(waiting.front());
       waiting.pop_front();
       oldest->Fail("too many others wanted to connect at that moment; no matter, clients try again");
@@ -174,7 +174,7 @@ class Handshakes::Handshake : public std::enable_shared_from_this<Handshake> {
     security_.heard.append(bytes);
     if (security_.heard.size() < kTellingBytes) return Read();
     if (!IsTls(security_.heard)) return Finish();
-    security_.filter = std::make_unique<TlsFilter>(context_.get(), TlsFilter::End::kAccepts);
+    security_.filter = std::make_unique<TlsFilter>(context_.get(), end_);
     TakeSealed(std::exchange(security_.heard, std::string()));
   }
 
@@ -263,8 +263,8 @@ void Handshakes::Dial(tcp::socket socket, std::shared_ptr<SSL_CTX> context, cons
   Start(std::move(socket), std::move(context), TlsFilter::End::kDials, asker, std::move(done));
 }
 
-void Handshakes::Accept(tcp::socket socket, std::shared_ptr<SSL_CTX> context, Done done) {
-  Start(std::move(socket), std::move(context), TlsFilter::End::kAccepts, alive_, std::move(done));
+void Handshakes::Accept(tcp::socket socket, std::shared_ptr<SSL_CTX> context, Done done, TlsFilter::End end) {
+  Start(std::move(socket), std::move(context), end, alive_, std::move(done));
 }
 
 // What a replica dials is to other replicas.

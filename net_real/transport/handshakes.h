@@ -45,7 +45,8 @@ class Handshakes {
   // Takes a stream that was dialled. `done` is called once, unless this object or `asker` goes first.
   void Dial(asio::ip::tcp::socket socket, std::shared_ptr<SSL_CTX> context, const std::weak_ptr<const void>& asker, Done done);
   // Takes one that was accepted, also in plaintext: its first bytes tell. `done` is called once, unless this object goes first.
-  void Accept(asio::ip::tcp::socket socket, std::shared_ptr<SSL_CTX> context, Done done);
+  void Accept(asio::ip::tcp::socket socket, std::shared_ptr<SSL_CTX> context, Done done,
+              TlsFilter::End end = TlsFilter::End::kAccepts);
 
  private:
   void Start(asio::ip::tcp::socket socket, std::shared_ptr<SSL_CTX> context, TlsFilter::End end, std::weak_ptr<const void> asker,

@@ -16,10 +16,11 @@ using asio::ip::tcp;
 constexpr Duration kCrowdPause = 5 * kMillisecond;
 constexpr Duration kErrorPause = 100 * kMillisecond;
 
-Failure CannotListen(const std::string& endpoint, const std::error_code& error) {
+Failure CannotListen(const std::string& endpoint, const std::string& option, const std::error_code& error) {
   const bool taken = error.value() == EADDRINUSE;
-  return {kExitConfig, taken ? "port_in_use" : "cannot_listen", "cannot listen on " + endpoint + ": " + error.message(),
-          taken ? "stop the process that uses the port, or pass another --listen" : "pass a --listen that this machine owns"};
+  return {
+      kExitConfig, taken ? "port_in_use" : "cannot_listen", "cannot listen on " + endpoint + ": " + error.message(),
+      taken ? "stop the process that uses the port, or pass another " + option : "pass a " + option + " that this machine owns"};
 }
 
 Failure Exposed(const std::string& endpoint, const tcp::endpoint& address) {
@@ -37,11 +38,12 @@ std::string OnlyHere(const std::string& host, const tcp::endpoint& address) {
 
 }  // namespace
 
-std::optional<Failure> Listener::Bind(asio::io_context& io, const std::string& endpoint, bool exposed) {
+std::optional<Failure> Listener::Bind(asio::io_context& io, const std::string& endpoint, bool exposed, const char* option) {
   endpoint_ = endpoint;
+  option_ = option;
   const std::optional<HostPort> parsed = ParseEndpoint(endpoint);
   std::error_code error = asio::error::invalid_argument;
-  if (!parsed.has_value()) return CannotListen(endpoint, error);
+  if (!parsed.has_value()) return CannotListen(endpoint, option_, error);
   const std::vector<tcp::endpoint> addresses = AddressesToListen(io, *parsed, error);
   for (const tcp::endpoint& address : addresses) {
     if (!exposed && !address.address().is_loopback()) return Exposed(endpoint, address);
@@ -53,7 +55,7 @@ std::optional<Failure> Listener::Bind(asio::io_context& io, const std::string& e
       return std::nullopt;
     }
   }
-  return CannotListen(endpoint, error);
+  return CannotListen(endpoint, option_, error);
 }
 
 std::error_code Listener::BindTo(const tcp::endpoint& address) {
@@ -75,7 +77,7 @@ std::optional<Failure> Listener::Listen(size_t open_max, Taken taken) {
   taken_ = std::move(taken);
   std::error_code error;
   acceptor_.listen(tcp::acceptor::max_listen_connections, error);
-  if (error) return CannotListen(endpoint_, error);
+  if (error) return CannotListen(endpoint_, option_, error);
   AcceptNext();
   return std::nullopt;
 }

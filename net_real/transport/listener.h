@@ -26,8 +26,10 @@ class Listener {
   explicit Listener(asio::io_context& io) : acceptor_(io), pause_(io) {}
 
   // Takes the port. Nobody can connect yet: a peer that dialled before the core is ready would wait for a Hello that does not
-  // come. Without `exposed` only an address will do that no other machine can reach.
-  std::optional<Failure> Bind(asio::io_context& io, const std::string& endpoint, bool exposed);
+  // come. Without `exposed` only an address will do that no other machine can reach. `option`: that names the endpoint.
+  std::optional<Failure> Bind(asio::io_context& io, const std::string& endpoint, bool exposed, const char* option = "--listen");
+  // The sockets of both count towards the limit of each. Before Listen.
+  void CountWith(const Listener& other) { places_ = other.places_; }
   // What the operator should know although Bind succeeded, one line with what to do; empty: nothing.
   const std::string& warning() const { return warning_; }
   uint16_t port() const;
@@ -45,10 +47,11 @@ class Listener {
   asio::ip::tcp::acceptor acceptor_;
   BootTimer pause_;
   std::string endpoint_;
+  std::string option_;
   std::string warning_;
   size_t open_max_ = 0;
   Taken taken_;
-  const std::shared_ptr<void> places_ = std::make_shared<char>();  // every socket that is open has a copy
+  std::shared_ptr<void> places_ = std::make_shared<char>();  // every socket that is open has a copy
 };
 
 }  // namespace bramah::net_real

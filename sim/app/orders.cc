@@ -45,7 +45,7 @@ void Actor::BeginOrder(uint32_t task) {
   if (operation.kind() == v1::Operation::TRANSFER) {
     order.set_kind(v1::HAND_OVER);
     order.set_successor(operation.successor());
-  } else if (operation.kind() == v1::Operation::EVICT) {
+  } else if (operation.kind() == v1::Operation::EVICT || operation.kind() == v1::Operation::ZK_EVICT) {
     if (learned_.session == 0) return EndTask(task);
     order.set_kind(v1::EVICT_SESSION);
     order.set_other(learned_.session);

@@ -14,6 +14,7 @@ uint32_t FactsOf(v1::CommandKind kind) {
     case v1::RESERVE:
     case v1::SET_FEATURES:
     case v1::CLOSE_SESSION:
+    case v1::ZOOKEEPER:
     case v1::OPEN_SESSION:
     case v1::CREATE:
     case v1::GUARD:

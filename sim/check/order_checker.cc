@@ -17,6 +17,7 @@ uint64_t FeatureOfEntry(v1::CommandKind kind) {
     case v1::DELETE_AT: return v1::FEATURE_PATHS;
     case v1::NEW_SECRET: return v1::FEATURE_SECRETS;
     case v1::CLOSE_SESSION: return v1::FEATURE_OPERATORS;
+    case v1::ZOOKEEPER: return v1::FEATURE_ZOOKEEPER;
     default: return 0;
   }
 }

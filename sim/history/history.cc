@@ -195,6 +195,7 @@ History::Problem History::Done(Operation operation, const Pending& pending, cons
     case v1::RESERVE:
     case v1::SET_FEATURES:
     case v1::CLOSE_SESSION:
+    case v1::ZOOKEEPER:
     case v1::END_SESSION:
     case v1::CLOSE:
     case v1::POISON:

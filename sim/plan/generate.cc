@@ -434,7 +434,7 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   Dice lies(seed, Stream::kLies, 0);
   if (options.clocks_lie && !plan.clocks_lie()) LetClocksLie(lies, settings, plan);
   SetFixed(options, plan);
-  const bool operated = options.profile.empty() || options.profile == "operator";
+  const bool operated = options.profile.empty() || options.profile == "operator" || options.profile == "zookeeper";
   if (operated && options.service == 0 && plan.clients() > 0 && !plan.clocks_lie()) {
     DrawOperator(!options.replicas.has_value(), settings, plan);
     SetFixed(options, plan);
@@ -457,6 +457,7 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
     DrawChosenLease(plan);
   }
   if (settings.operations > 0) HurrySome(plan);
+  if (operated && options.service == 0) AddZooKeeperClients(options.profile == "zookeeper", plan);
   if (options.service != 0) AskService(options, plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   return settings.operations == 0 ? plan : Expand(plan);

@@ -2,6 +2,7 @@
 #ifndef BRAMAH_SIM_PLAN_PLAN_H_
 #define BRAMAH_SIM_PLAN_PLAN_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -61,11 +62,16 @@ v1::Plan Expand(const v1::Plan& plan);
 // Whether operations of this kind are commands of an operator.
 inline bool IsOrder(v1::Operation::Kind kind) {
   return kind == v1::Operation::CHANGE_MEMBERS || kind == v1::Operation::TRANSFER || kind == v1::Operation::EVICT ||
-         kind == v1::Operation::BACKUP;
+         kind == v1::Operation::BACKUP || kind == v1::Operation::ZK_EVICT;
 }
+// Whether the ZooKeeper client of a process carries out operations of this kind.
+inline bool IsOfZooKeeper(v1::Operation::Kind kind) { return kind >= v1::Operation::ZK_READ && kind <= v1::Operation::ZK_CLOSE; }
+// The session timeout that such a client asks for; now and then it asks for half as much again.
+inline Duration ZkTimeoutOf(const v1::Plan& plan) { return std::max<Duration>(plan.knobs().zk_timeout_ns(), 4 * kSecond); }
 // Whether operations of this kind are about what `path` names.
 inline bool NamesNode(v1::Operation::Kind kind) {
-  return kind != v1::Operation::END_SESSION && kind != v1::Operation::TAKE_OVER && kind != v1::Operation::ASK && !IsOrder(kind);
+  return kind != v1::Operation::END_SESSION && kind != v1::Operation::TAKE_OVER && kind != v1::Operation::ASK &&
+         kind != v1::Operation::ZK_CLOSE && !IsOrder(kind);
 }
 // The lease that client `number` chooses for its sessions; 0: none.
 inline Duration ChosenLeaseOf(const v1::Plan& plan, uint32_t number) {
@@ -84,6 +90,8 @@ inline constexpr std::string_view kMaster = "master";
 // The endpoint of a replica before a MOVE and after it, and that of the load balancer.
 inline std::string EndpointOf(uint32_t replica, bool moved = false) { return "r" + std::to_string(replica) + (moved ? "m" : ""); }
 inline constexpr char kBalancer[] = "lb";
+// Behind an endpoint: its port for ZooKeeper clients.
+inline constexpr char kZooKeeperPort[] = ":zk";
 
 // Whether a plan can be run; names the field that is wrong.
 absl::Status ValidatePlan(const v1::Plan& plan);

@@ -405,6 +405,13 @@ void Unsynced(Dice& dice, Settings& settings, v1::Plan& plan) {
   settings.writes_ppm = 900'000;
 }
 
+// MakePlan adds the ZooKeeper clients.
+void ZooKeeperLoad(Dice& dice, Settings& settings, v1::Plan& plan) {
+  plan.set_clients(static_cast<uint32_t>(dice.In(3, 5)));
+  settings.clients_stopped = std::min(settings.clients_stopped, 1U);
+  settings.operations = 100;
+}
+
 constexpr Profile kProfiles[] = {
     {"", "swarm testing: the seed turns each fault type on or off and chooses all rates and parameters", nullptr},
     {"bench", "the benchmark load: 5 replicas, 100 clients at 1 operation/s, all faults at moderate rates", Bench},
@@ -428,6 +435,7 @@ constexpr Profile kProfiles[] = {
     {"unsynced", "delayed log syncs, machine crashes that lose unsynced entries", Unsynced},
     {"compact", "tiny snapshots and log segments, lagging replicas", Compact},
     {"operator", "the default swarm, always with backups and restores, upgrades, moves or mistakes", Operated},
+    {"zookeeper", "the default swarm, always with ZooKeeper clients, and with few other operations", ZooKeeperLoad},
 };
 
 }  // namespace

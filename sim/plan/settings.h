@@ -137,6 +137,9 @@ void AddOperator(const Settings& settings, v1::Plan& plan);
 // An operator who lets replicas join and leave: members_change_every, disks_lost_ppm.
 void AddMemberChanges(const Settings& settings, v1::Plan& plan);
 
+// zookeeper_plan.cc. `always`: else about a third of the seeds get some.
+void AddZooKeeperClients(bool always, v1::Plan& plan);
+
 }  // namespace bramah::sim
 
 #endif  // BRAMAH_SIM_PLAN_SETTINGS_H_

@@ -35,6 +35,7 @@ enum class Stream : uint64_t {
   kImpostors = 38,    // who says to be somebody else, and when
   kOperator = 39,     // what the operator of a plan does; entity: see operator_plan.cc
   kLibrary = 42,      // entity 0: whether applications read by path and observe; 1: whether they choose their leases
+  kZooKeeper = 43,    // whether a plan has ZooKeeper clients, and what they do
   // ---- while a plan runs
   kBoot = 20,         // entity: process, ordinal: boot
   kFate = 21,         // entity: link, ordinal: hash of the bytes and how often they were seen
@@ -52,6 +53,7 @@ enum class Stream : uint64_t {
   kResource = 31,     // entity: client, ordinal: token and number of a request to the resource
   kBalancer = 40,     // entity: client, ordinal: boot and connection
   kRestore = 41,      // entity: replica
+  kZkClient = 44,     // entity: client, ordinal: draw since its process started
 };
 
 [[nodiscard]] constexpr uint64_t Draw(uint64_t seed, Stream stream, uint64_t entity, uint64_t ordinal) {

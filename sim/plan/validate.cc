@@ -98,6 +98,10 @@ void CheckKnobs(const v1::Knobs& knobs, Complaints& bad) {
   bad.Time(knobs.keepalive_spacing_ns(), "knobs.keepalive_spacing_ns");
   bad.Time(knobs.cache_ready_ns(), "knobs.cache_ready_ns");
   bad.Need(knobs.chosen_lease_ns() == 0 || IsChosenLease(knobs.chosen_lease_ns()), "knobs.chosen_lease_ns", "is not 2 s to 60 s");
+  const bool timeout =
+      knobs.zk_timeout_ns() == 0 || (knobs.zk_timeout_ns() >= 4 * kSecond && knobs.zk_timeout_ns() <= 40 * kSecond);
+  bad.Need(timeout, "knobs.zk_timeout_ns", "is not 4 s to 40 s");
+  bad.Most(knobs.zk_window_bytes(), 256 << 10, "knobs.zk_window_bytes");
   bad.Need(knobs.rho_ppm() >= 0 && knobs.rho_ppm() <= kDriftMax, "knobs.rho_ppm", knobs.rho_ppm(), " is not in 0..", kDriftMax);
   const bool both = knobs.election_min_ns() > 0 && knobs.heartbeat_ns() > 0;
   bad.Need(!both || knobs.heartbeat_ns() < knobs.election_min_ns() / 2, "knobs.heartbeat_ns",
@@ -252,11 +256,17 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
            "is for SET, COMPARE_AND_SET, ADD, REMOVE and current reads");
   bad.Need(!operation.observe() || operation.kind() == v1::Operation::WATCH, at(".observe"), "is for WATCH");
   bad.Need(!operation.if_seen() || operation.kind() == v1::Operation::REMOVE, at(".if_seen"), "is for REMOVE");
-  const bool takes_over = operation.kind() == v1::Operation::TAKE_OVER || operation.kind() == v1::Operation::EVICT;
+  const bool takes_over = operation.kind() == v1::Operation::TAKE_OVER || operation.kind() == v1::Operation::EVICT ||
+                          operation.kind() == v1::Operation::ZK_EVICT;
   if (takes_over) bad.Process(operation.of(), true, false, at(".of"));
   bad.Need(!operation.forbidden() || operation.kind() == v1::Operation::BATCH, at(".forbidden"), "is for BATCH");
   bad.Need(!operation.who_may() || operation.kind() == v1::Operation::SET_ACL, at(".who_may"), "is for SET_ACL");
-  bad.Need(takes_over == !operation.of().empty(), at(".of"), "is for TAKE_OVER and EVICT");
+  bad.Need(takes_over == !operation.of().empty(), at(".of"), "is for TAKE_OVER, EVICT and ZK_EVICT");
+  // The model of the checkers knows neither ZooKeeper's own znodes nor the characters that it forbids.
+  const bool plain = operation.path().size() > 1 && !operation.path().starts_with("/zookeeper") &&
+                     std::all_of(operation.path().begin(), operation.path().end(), [](char c) { return c >= ' ' && c <= '~'; });
+  const bool names_znode = IsOfZooKeeper(operation.kind()) && NamesNode(operation.kind());
+  bad.Need(!names_znode || plain, at(".path"), "is a znode in ASCII, other than / and /zookeeper");
   bad.Need(!takes_over || operation.of()[0] == 'c', at(".of"), "is not a client");
   bad.Need(!operation.no_wait() || !operation.stale(), at(".no_wait"), "is for a session, which a stale read has none of");
   bad.Most(operation.joins(), plan.replicas(), at(".joins"));
@@ -272,7 +282,9 @@ void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
   const auto at = [i](const char* name) { return Field("workload", i, name); };
   bad.Need(v1::Operation::Kind_IsValid(workload.kind()) && workload.kind() != v1::Operation::NONE, at(".kind"), "missing");
   bad.Most(workload.clients(), plan.clients(), at(".clients"));
-  bad.Need(workload.kind() != v1::Operation::EVICT, at(".kind"), "EVICT names a client, so it is no workload");
+  const bool evicts = workload.kind() == v1::Operation::EVICT || workload.kind() == v1::Operation::ZK_EVICT;
+  bad.Need(!evicts, at(".kind"), "EVICT names a client, so it is no workload");
+  bad.Need(!IsOfZooKeeper(workload.kind()) || !workload.prefix().empty(), at(".prefix"), "is needed to name znodes");
   const bool takes_over = workload.kind() == v1::Operation::TAKE_OVER;
   bad.Need(!takes_over || workload.paths() <= plan.clients(), at(".paths"), "TAKE_OVER has as many as there are clients at most");
   const bool paced = workload.every_ns() >= 1'000 && workload.every_ns() <= kTimeMax;

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/path.h"
 #include "core/base/rate_watch.h"
+#include "core/cell/cell.h"
 #include "sim/check/event_delivery.h"
 
 namespace bramah::sim {
@@ -80,6 +81,29 @@ std::optional<Obstacle> FindSessionObstacle(const World& world, const std::set<S
   return std::nullopt;
 }
 
+std::optional<Obstacle> FindZooKeeperObstacle(const World& world) {
+  // A member that is gone may never have said which features it has, and then the cell cannot serve these clients [D-66].
+  const replica::ServerView& master = *MasterOf(world);
+  const bool all_run = static_cast<int>(MembersOf(world).size()) == master.configuration->members_size();
+  if (!all_run && (master.cell->features() & v1::FEATURE_ZOOKEEPER) == 0) return std::nullopt;
+  std::set<SessionId> wanted;
+  for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
+    const auto* const client = static_cast<const ClientNode*>(world.NodeOf(id));
+    if (client == nullptr) continue;
+    const std::string left = client->DescribeZooKeeper();
+    if (!left.empty()) return Obstacle{kProgress, absl::StrCat("the ZooKeeper client ", world.NameOf(id), ": ", left)};
+    wanted.insert(client->zookeeper_session());
+  }
+  const zk::Store* const store = master.cell->zookeeper();
+  if (store == nullptr) return std::nullopt;
+  for (const auto& [session, state] : store->sessions()) {
+    if (wanted.contains(session)) continue;
+    return Obstacle{kDrain,
+                    absl::StrCat("ZooKeeper session ", session.value() & 0xffff'ffff'ffffu, " of no live client still exists")};
+  }
+  return std::nullopt;
+}
+
 std::optional<Obstacle> FindEventObstacle(const World& world) {
   const EventDelivery delivery(*MasterOf(world)->cell);
   for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
@@ -117,6 +141,7 @@ std::optional<Obstacle> FindObstacle(const World& world, const LiveSessions& ses
   if (auto obstacle = FindClientObstacle(world)) return obstacle;
   if (auto obstacle = FindConvergenceObstacle(world)) return obstacle;
   if (auto obstacle = FindSessionObstacle(world, sessions.sessions())) return obstacle;
+  if (auto obstacle = FindZooKeeperObstacle(world)) return obstacle;
   return clocks_within_rho ? FindEventObstacle(world) : std::nullopt;
 }
 
@@ -156,8 +181,14 @@ Duration SettlingBound(const v1::Plan& plan, const World& world) {
   }
   // Of holders that were lost while faults could strike.
   Duration delay = 0;
-  for (const v1::Operation& operation : plan.operation()) delay = std::max<Duration>(delay, operation.lock_delay_ns());
-  return bound + std::min(delay, kLockDelayMax);
+  // Each ZooKeeper client may stay away once and hold a lock once, and the session of a dead one has to expire.
+  Duration zookeeper = 0;
+  for (const v1::Operation& operation : plan.operation()) {
+    delay = std::max<Duration>(delay, operation.lock_delay_ns());
+    if (IsOfZooKeeper(operation.kind()))
+      zookeeper = std::max(zookeeper, operation.hold_ns() * (plan.clients() + 1) + 4 * ZkTimeoutOf(plan));
+  }
+  return bound + std::min(delay, kLockDelayMax) + zookeeper;
 }
 
 }  // namespace bramah::sim

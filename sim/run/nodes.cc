@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/path.h"
 #include "sim/plan/plan.h"
+#include "sim/zk/request.h"
 
 namespace bramah::sim {
 namespace {
@@ -97,6 +98,11 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   SetIf(config.session_cache_max, knobs.session_cache_max());
   SetIf(config.limits.handles_per_session_max, knobs.session_handles_max());
   SetIf(config.keepalive_spacing, knobs.keepalive_spacing_ns());
+  config.zookeeper.sha1 = SimulatedSha1;
+  config.zookeeper.reap_every = 2 * kSecond;
+  config.zookeeper.rate = knobs.request_rate();
+  SetIf(config.zookeeper.window_bytes, knobs.zk_window_bytes());
+  if (knobs.zk_window_bytes() != 0) config.zookeeper.proposals_max = 8;
   config.storage.segment_bytes = 1 << 20;
   config.storage.durability = DurabilityOf(knobs);
   SetIf(config.storage.segment_bytes, knobs.segment_bytes());
@@ -132,11 +138,11 @@ Nodes::Nodes(const v1::Plan& plan) {
   for (uint32_t id = 1; id <= plan.replicas(); ++id) servers_.push_back(MakeServerConfig(plan, ReplicaId(id)));
 }
 
-std::unique_ptr<Node> Nodes::Make(ProcessId process, BackupClient::Done backed_up) const {
+std::unique_ptr<Node> Nodes::Make(ProcessId process, BackupClient::Done backed_up, const ZkClientConfig* zookeeper) const {
   const size_t strangers = servers_.size() + clients_.size();
   if (process >= strangers) return std::make_unique<ServerNode>(&servers_[process - strangers]);
   if (process < servers_.size()) return std::make_unique<ServerNode>(&servers_[process]);
-  return std::make_unique<ClientNode>(&clients_[process - servers_.size()], std::move(backed_up));
+  return std::make_unique<ClientNode>(&clients_[process - servers_.size()], std::move(backed_up), zookeeper);
 }
 
 }  // namespace bramah::sim

@@ -3,6 +3,7 @@
 #define BRAMAH_SIM_RUN_NODES_H_
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "sim/plan/plan.pb.h"
 #include "sim/run/backup_client.h"
 #include "sim/world/world.h"
+#include "sim/zk/client.h"
 
 namespace bramah::sim {
 
@@ -31,18 +33,29 @@ class ServerNode : public Node {
 
 class ClientNode : public Node {
  public:
-  explicit ClientNode(const client::ClientConfig* config, BackupClient::Done backed_up = nullptr)
-      : client_(config), backup_(config->principal, std::move(backed_up)) {}
+  explicit ClientNode(const client::ClientConfig* config, BackupClient::Done backed_up = nullptr,
+                      const ZkClientConfig* zookeeper = nullptr)
+      : client_(config), backup_(config->principal, std::move(backed_up)) {
+    if (zookeeper != nullptr) zookeeper_.emplace(zookeeper);
+  }
   void Step(Time now, const Input& input, Effects& out) override {
+    if (zookeeper_.has_value() && zookeeper_->Step(now, input, out)) return;
     if (!backup_.Step(now, input, out)) client_.Step(now, input, out);
   }
   void BeginBackup(Time, const Application::Order& order, Effects& out) override { backup_.Begin(order, out); }
+  void BeginZooKeeper(Time now, const v1::Operation& operation, Effects& out) override {
+    if (zookeeper_.has_value()) zookeeper_->Begin(now, operation, out);
+  }
+  SessionId zookeeper_session() const override { return zookeeper_.has_value() ? zookeeper_->session() : SessionId(); }
+  // What its ZooKeeper client still has to do; empty: nothing.
+  std::string DescribeZooKeeper() const { return zookeeper_.has_value() ? zookeeper_->Describe() : ""; }
   const client::ClientView& view() const { return client_.view(); }
   const client::ClientView* client_view() const override { return &client_.view(); }
 
  private:
   client::Client client_;
   BackupClient backup_;
+  std::optional<ZkClient> zookeeper_;
 };
 
 // Null while the process is down. REQUIRES: a replica; a client; of a world whose nodes are these.
@@ -70,8 +83,9 @@ client::ClientConfig MakeClientConfig(const v1::Plan& plan, uint32_t number);
 class Nodes {
  public:
   explicit Nodes(const v1::Plan& plan);
-  // `backed_up`: for a client.
-  std::unique_ptr<Node> Make(ProcessId process, BackupClient::Done backed_up = nullptr) const;
+  // `backed_up`, `zookeeper`: for a client.
+  std::unique_ptr<Node> Make(ProcessId process, BackupClient::Done backed_up = nullptr,
+                             const ZkClientConfig* zookeeper = nullptr) const;
   // What the replica is started with. It may be changed only while the replica is down.
   replica::ServerConfig& ConfigOf(ProcessId replica) { return servers_[replica]; }
   // REQUIRES: a client.

@@ -18,6 +18,7 @@
 #include "sim/run/nodes.h"
 #include "sim/run/operator.h"
 #include "sim/run/spare_disk.h"
+#include "sim/run/zookeeper_clients.h"
 #include "sim/trace/narrator.h"
 #include "sim/trace/trace.h"
 #include "sim/world/world.h"
@@ -82,7 +83,8 @@ class Run : public Observer {
         checkers_(ContextOf(plan, MakeClocks(plan), options)),
         lifecycle_(plan, nodes_, checkers_),
         world_(plan, [this](ProcessId process) { return MakeNode(process); }, this, options.application),
-        operator_(plan, world_, nodes_, lifecycle_) {
+        operator_(plan, world_, nodes_, lifecycle_),
+        zookeeper_(plan, world_, checkers_.reporter(), options.timeline_has_calls || !options.observers.empty()) {
     world_.SpareDisksIf([this](ProcessId process) { return CanSpareDisk(world_, process); });
     world_.OperateWith([this](const v1::Fault& fault, ProcessId replica) { operator_.Act(fault, replica); },
                        [this](const v1::Fault& fault, ProcessId replica) { return operator_.WhyNot(fault, replica); });
@@ -98,6 +100,8 @@ class Run : public Observer {
   }
   void Crashed(Time at, ProcessId process, bool machine) override {
     if (IsOfFirstCell(process)) checkers_.ReplicaCrashed(at, ReplicaId(process + 1), machine);
+    if (IsClient(process)) zookeeper_.checker().Stopped(ClientNumber(process));
+    if (!lifecycle_.first_cell()) zookeeper_.checker().End();
     IsClient(process) ? checkers_.ClientStopped(at, ClientNumber(process)) : lifecycle_.Crashed(process);
   }
   void DiskLost(Time, ProcessId process) override {
@@ -134,7 +138,7 @@ class Run : public Observer {
   void Ordered(Time at, ProcessId process, const Application::Order& order) override {
     lifecycle_.Ordered(at, process, order);
     ordered_ = order.code;
-    if (order.command.kind() != v1::EVICT_SESSION) renewed_ += TimingOf(plan_).lease_max;
+    if (order.command.kind() != v1::EVICT_SESSION) renewed_ += TimingOf(plan_).lease_max + 2 * ZkTimeoutOf(plan_);
   }
   void Requested(Time at, const ResourceRequest& request, bool accepted) override { checkers_.Requested(at, request, accepted); }
   void ClockChanged(Time at, ProcessId process, const LocalClock& clock) override {
@@ -207,13 +211,14 @@ class Run : public Observer {
   bool stopped_ = false;  // by options_.proceed
   World world_;
   Operator operator_;
+  ZooKeeperClients zookeeper_;
   std::optional<Maintenance> maintenance_;
   std::optional<v1::Code> ordered_;  // how the latest command of an operator has ended
   Duration renewed_ = 0;  // a lease for each command that may have changed the master, which renews the leases of dead clients
 };
 
 std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
-  return nodes_.Make(process, [this, process](Time began, v1::Code code, const std::string& file) {
+  const auto backed_up = [this, process](Time began, v1::Code code, const std::string& file) {
     backup::Backup saved;
     const std::optional<std::string> problem = code == v1::OK ? backup::Read(file, saved) : std::nullopt;
     if (problem.has_value()) return checkers_.Report("cell.acknowledged_writes", world_.now(), "a download " + *problem);
@@ -222,7 +227,8 @@ std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
     Tell(world_.now(), [&] {
       return absl::StrCat(world_.NameOf(process), " backs up entry ", saved.meta.index.value(), ": ", v1::Code_Name(code));
     });
-  });
+  };
+  return nodes_.Make(process, backed_up, IsClient(process) ? zookeeper_.ConfigOf(ClientNumber(process)) : nullptr);
 }
 
 void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Input& input, const Effects& effects) {
@@ -234,6 +240,9 @@ void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& v
     const v1::Request* const request = delivered == nullptr ? nullptr : delivered->message.As<v1::Request>();
     if (request != nullptr) checkers_.RequestArrived(ReplicaId(process + 1), *request, delivered->conn);
     checkers_.AfterReplicaStep(at, ReplicaId(process + 1), view, effects);
+    zookeeper_.AfterStep(view, effects);
+  } else {
+    zookeeper_.checker().End();
   }
   if (lifecycle_.forked()) return;
   if (calm_.has_value()) ReportIf(calm_->Happened(at, effects.events()));

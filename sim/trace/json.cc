@@ -25,7 +25,8 @@ std::string LaneName(Lane lane) { return lane == Lane::kLog ? "log" : "bulk"; }
 
 const char* TimerName(TimerId timer) {
   static constexpr const char* kNames[] = {"election", "heartbeat", "sessions", "connect", "storage",
-                                           "continue", "lease",     "probe",    "retry",   "admission"};
+                                           "continue", "lease",     "probe",    "retry",   "admission",
+                                           "zookeeper"};
   static_assert(std::size(kNames) == kTimerCount);
   return kNames[static_cast<int>(timer)];
 }

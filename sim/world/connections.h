@@ -40,9 +40,13 @@ struct Connection {
     // With limited bandwidth, of the messages that this end sends:
     Time sent_until = 0;  // when the last byte of those so far has left
     Time arrives_at = 0;  // when the last that keeps its order arrives
+    // Of the ZkSegments that this end sends:
+    Time stream_until = 0;  // when the last arrives
+    bool severed = false;   // one was lost, so no later one arrives
   };
   End end[2];
   FrameId hello = 0;     // of the dialler, until it was delivered
+  bool zookeeper = false;  // it leads to that port
 };
 
 // Never forgets: ids are not reused within a run.

@@ -28,6 +28,7 @@ struct Happening {
     kRequest,    // a: number of the request in flight to the resource
     kMessage,    // a: number of the message in flight to the application
     kBackup,     // a: number of the application's order
+    kZooKeeper,  // a: number of the plan's operation, for the ZooKeeper client
     kOperation,  // a: number of the plan's operation
     kBoot,
     kResume,     // end of a pause

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "core/wire/frame.h"
 #include "core/wire/kinds.h"
 
 namespace bramah::sim {
@@ -24,6 +25,7 @@ class Frames {
   // XXH3-64 of the bytes.
   uint64_t hash(FrameId id) const { return frames_[id].hash; }
   size_t size(FrameId id) const { return frames_[id].bytes.size(); }
+  MessageKind kind(FrameId id) const { return static_cast<MessageKind>(frames_[id].bytes[kFrameHeaderBytes]); }
 
   void Share(FrameId id) { ++frames_[id].references; }
   void Release(FrameId id) {

@@ -41,4 +41,10 @@ void World::BeginBackup(Host& host, const Application::Order& order) {
   CarryOut(host, effects_.ops().size());
 }
 
+void World::BeginZooKeeper(Host& host, const v1::Operation& operation) {
+  effects_.Clear();
+  host.node->BeginZooKeeper(host.clock.ToLocal(now_), operation, effects_);
+  CarryOut(host, effects_.ops().size());
+}
+
 }  // namespace bramah::sim

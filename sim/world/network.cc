@@ -14,6 +14,10 @@ namespace {
 constexpr Duration kDialTimeout = 500 * kMillisecond;
 // Of one connection, as net_real::Limits::unread.
 constexpr uint64_t kQueuedBytesMax = 8 << 20;
+// What TCP makes of a lost packet of a stream, and of a path that stays cut.
+constexpr Duration kRetransmission = 200 * kMillisecond;
+constexpr Duration kStreamTimeout = 3 * kSecond;
+constexpr int64_t kDateAtStartMs = 1'700'000'000'000;
 
 auto Locate(auto& connections, ConnId conn) {
   return std::lower_bound(connections.begin(), connections.end(), conn,
@@ -60,27 +64,31 @@ void World::OnConnect(Host& host, const Effects::ConnectOp& op) {
   BRAMAH_CHECK(op.conn.value() % 2 == 1);
   Fold(op.conn.value());
   Fold(Hash64(op.endpoint));
-  host.principal = op.hello.principal();
-  const FrameId hello = frames_.Encode(MessageKind::kHello, Greeting(host, op.hello));
+  const bool zookeeper = op.endpoint.ends_with(kZooKeeperPort);
+  const std::string_view endpoint =
+      std::string_view(op.endpoint).substr(0, zookeeper ? op.endpoint.rfind(':') : op.endpoint.size());
+  if (!zookeeper) host.principal = op.hello.principal();
+  const FrameId hello = frames_.Encode(MessageKind::kHello, zookeeper ? op.hello : Greeting(host, op.hello));
   Fold(frames_.hash(hello));
-  const ProcessId to = Dialled(host, op);
+  const ProcessId to = Dialled(host, op.conn, endpoint);
   const ConnectionEnd end = connections_.Add(host.id, host.incarnation, op.conn, to, hello);
+  connections_.of(end).zookeeper = zookeeper;
   Attach(host, op.conn, end);
-  const bool unreachable = plan_.balancer() && host.actor != nullptr && op.endpoint != kBalancer;
+  const bool unreachable = plan_.balancer() && host.actor != nullptr && endpoint != kBalancer;
   if (unreachable) frames_.Release(hello);
   if (unreachable || links_.IsCut(host.id, to)) return TellDown(end, now_ + kDialTimeout, CloseReason::kUnreachable);
   Schedule(now_ + links_.Delay(host.id, to, PacketKey(end, 0)), {.kind = Happening::kDialed, .process = to, .a = end.connection});
 }
 
 // An endpoint that does not exist refuses, as the dialler's own does. So does a load balancer without a healthy replica.
-ProcessId World::Dialled(const Host& host, const Effects::ConnectOp& op) const {
+ProcessId World::Dialled(const Host& host, ConnId conn, std::string_view endpoint) const {
   std::vector<ProcessId> found;
   for (ProcessId replica = 0; replica < replicas_; ++replica) {
     const Host& other = *hosts_[replica];
-    if (other.endpoint == op.endpoint) return Reached(host.id, replica);
-    if (op.endpoint == kBalancer && other.node != nullptr && other.node->healthy()) found.push_back(replica);
+    if (other.endpoint == endpoint) return Reached(host.id, replica);
+    if (endpoint == kBalancer && other.node != nullptr && other.node->healthy()) found.push_back(replica);
   }
-  const uint64_t draw = Draw(plan_.seed(), Stream::kBalancer, host.id, FoldHash(host.incarnation, op.conn.value()));
+  const uint64_t draw = Draw(plan_.seed(), Stream::kBalancer, host.id, FoldHash(host.incarnation, conn.value()));
   return found.empty() ? host.id : found[Below(draw, found.size())];
 }
 
@@ -146,7 +154,7 @@ void World::OnDialed(const Happening& what) {
   const ProcessId dialler = connection.end[0].process;
   if (host.node == nullptr || !host.listening || dialler == host.id) return Refuse(end.other(), !host.machine_up);
   const bool astray = IsStranger(dialler) != IsStranger(host.id);
-  if (astray && plan_.certificates()) return Refuse(end.other(), false);
+  if (astray && (plan_.certificates() || connection.zookeeper)) return Refuse(end.other(), false);
   if (astray && !(KnowsCell(hello) && KnowsCell(host.hello))) return Refuse(end.other(), false);
   connection.end[1] = {Connection::kUp, host.id, host.incarnation, Connections::AcceptedId(end), 0, false};
   Attach(host, connection.end[1].id, end);
@@ -162,8 +170,9 @@ void World::OnDialed(const Happening& what) {
                     .a = end.connection,
                     .b = host.hello});
   }
-  const Proven proven = ProvenBy(*hosts_[dialler]);
-  const ConnUp up{Connections::AcceptedId(end), frames_.Decode(hello).As<v1::Hello>(), plan_.certificates() ? &proven : nullptr};
+  const v1::Hello* const said = frames_.Decode(hello).As<v1::Hello>();
+  const Proven proven = connection.zookeeper ? Proven{ReplicaId(), said->principal()} : ProvenBy(*hosts_[dialler]);
+  const ConnUp up{Connections::AcceptedId(end), said, plan_.certificates() ? &proven : nullptr, connection.zookeeper};
   Notify(&Observer::Delivered, dialler, host.id, Message{MessageKind::kHello, up.peer});
   const uint64_t hash = FoldHash(up.conn.value(), frames_.hash(hello));
   frames_.Release(hello);
@@ -238,7 +247,8 @@ void World::Reset(ConnectionEnd silent) {
   const Connection::End& other = connections_.at(silent.other());
   if (other.state != Connection::kUp && other.state != Connection::kDialing) return;
   if (links_.IsCut(from, other.process)) return;
-  TellDown(silent.other(), now_ + links_.Delay(from, other.process, PacketKey(silent, 2)), CloseReason::kPeerClosed);
+  const Time arrives = now_ + links_.Delay(from, other.process, PacketKey(silent, 2));
+  TellDown(silent.other(), std::max(arrives, connections_.at(silent).stream_until), CloseReason::kPeerClosed);
 }
 
 // The process of all these ends died. The kernel of a live machine says goodbye for it; a dead machine says nothing.
@@ -274,6 +284,18 @@ void World::DropBacklog(Host& host) {
 
 // ------------------------------------------------------------------------------------------------------------------- messages
 
+// ZooKeeper's protocol needs what TCP gives: no segment is repeated or overtaken, and after one that is lost none arrives.
+void World::KeepOrder(ConnectionEnd from, Fate& fate) {
+  Connection::End& sender = connections_.at(from);
+  const bool cut = links_.IsCut(sender.process, connections_.at(from.other()).process);
+  if (cut) TellDown(from, now_ + kStreamTimeout, CloseReason::kStalled);
+  sender.severed = sender.severed || cut || fate.breaks;
+  if (!sender.severed) sender.stream_until = std::max(sender.stream_until, now_ + fate.delay + (fate.lost ? kRetransmission : 0));
+  if (!sender.severed) fate.delay = sender.stream_until - now_;
+  fate.lost = sender.severed;
+  fate.duplicate = false;
+}
+
 // Takes over the reference to `frame`.
 void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& claim, MessageId message) {
   const uint64_t hash = frames_.hash(frame);
@@ -291,6 +313,7 @@ void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& cla
     if (!fate.late) from.arrives_at = std::max(from.arrives_at, now_ + fate.delay);
     if (!fate.late) fate.delay = from.arrives_at - now_;
   }
+  if (frames_.kind(frame) == MessageKind::kZkSegment) KeepOrder(end, fate);
   if (fate.lost || fate.breaks || links_.IsCut(host.id, to.process)) {
     frames_.Release(frame);
     const MessageFate dropped = links_.IsCut(host.id, to.process) ? MessageFate::kCut : MessageFate::kLost;
@@ -323,7 +346,7 @@ void World::OnFrame(const Happening& what) {
     if (host.machine_up) Reset(end);
     return;
   }
-  const Deliver deliver{mine.id, frames_.Decode(frame)};
+  const Deliver deliver{mine.id, frames_.Decode(frame), kDateAtStartMs + now_ / kMillisecond};
   Notify(&Observer::Delivered, connections_.at(end.other()).process, host.id, deliver.message);
   const uint64_t hash = FoldHash(mine.id.value(), frames_.hash(frame));
   frames_.Release(frame);

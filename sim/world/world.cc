@@ -181,6 +181,8 @@ void World::Dispatch(const Happening& what) {
       return OnCall(host, what.a);
     case Happening::kBackup:
       return BeginBackup(host, host.actor->orders()[what.a]);
+    case Happening::kZooKeeper:
+      return BeginZooKeeper(host, *host.actor->operations()[what.a]);
     case Happening::kWake:
       ApplicationAt(host).Woken(what.a);
       return GrantWishes(host);
@@ -392,7 +394,15 @@ void World::OnOperation(Host& host) {
   Notify(&Observer::Due, host.id, *operations[number], host.node != nullptr);
   if (host.node == nullptr) return;  // nobody there to do it
   const std::string& of = operations[number]->of();
-  if (!of.empty()) host.actor->Learn(hosts_[replicas_ + std::stoul(of.substr(1)) - 1]->actor->token());
+  const v1::Operation::Kind kind = operations[number]->kind();
+  if (IsOfZooKeeper(kind)) {
+    return Schedule(now_, {.kind = Happening::kZooKeeper, .process = host.id, .incarnation = host.incarnation, .a = number});
+  }
+  if (!of.empty()) {
+    const Host& other = *hosts_[replicas_ + std::stoul(of.substr(1)) - 1];
+    const SessionId zookeeper = other.node == nullptr ? SessionId() : other.node->zookeeper_session();
+    host.actor->Learn(kind == v1::Operation::ZK_EVICT ? Application::Token{zookeeper.value()} : other.actor->token());
+  }
   ApplicationAt(host).Due(number);
   GrantWishes(host);
 }

@@ -47,6 +47,9 @@ class Node {
   virtual void StepFollowed(Time now, const Input& input, Effects& out) { Step(now, input, out); }
   // A client begins to download the state of the member at `order.endpoint`, on a connection without a session.
   virtual void BeginBackup(Time /*now*/, const Application::Order& /*order*/, Effects& /*out*/) {}
+  // A client begins an operation for which IsOfZooKeeper holds.
+  virtual void BeginZooKeeper(Time /*now*/, const v1::Operation&, Effects& /*out*/) {}
+  virtual SessionId zookeeper_session() const { return SessionId(); }
   // Whether a load balancer would find the server healthy.
   virtual bool healthy() const { return true; }
   // Null: it is a server.
@@ -104,6 +107,8 @@ class World {
   void SetEndpoint(ProcessId replica, const std::string& endpoint);
   // Has the application of a client carry out an operator's command; false if it cannot now.
   bool Command(ProcessId client, const v1::Command& order);
+  // Tells the observers what a client does.
+  void Tell(ProcessId client, const std::string& what) { Notify(&Observer::ServiceDid, client, what); }
 
   // ---- looking in
   const v1::Plan& plan() const { return plan_; }
@@ -242,6 +247,7 @@ class World {
   void OnCall(Host& host, uint32_t slot);
   void GrantWishes(Host& host);
   void BeginBackup(Host& host, const Application::Order& order);
+  void BeginZooKeeper(Host& host, const v1::Operation& operation);
   void SendToResource(Host& host, const ResourceRequest& request);
   void OnRequest(const Happening& what);
   void Fold(uint64_t word) { hash_ = FoldHash(hash_, word); }
@@ -282,6 +288,7 @@ class World {
   void OnDown(const Happening& what);
   void OnFrame(const Happening& what);
   void Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& claim, MessageId message);
+  void KeepOrder(ConnectionEnd from, Fate& fate);
   void TellDown(ConnectionEnd end, Time at, CloseReason why);
   void Reset(ConnectionEnd silent);
   void DropConnections(Host& host, bool silently);
@@ -291,7 +298,7 @@ class World {
   void Detach(Host& host, ConnId conn);
   ConnectionEnd FindEnd(const Host& host, ConnId conn) const;
   ProcessId Reached(ProcessId from, ProcessId replica) const;
-  ProcessId Dialled(const Host& host, const Effects::ConnectOp& op) const;
+  ProcessId Dialled(const Host& host, ConnId conn, std::string_view endpoint) const;
   void EndStaleConnections();
   void BreakMisled();
   // What `host` says to whom it dials, `hello` if it is honest.

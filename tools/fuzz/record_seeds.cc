@@ -18,6 +18,7 @@
 #include "core/client/testing/client_harness.h"
 #include "core/entry/entry.h"
 #include "core/replica/testing/lone_server.h"
+#include "core/zk/testing/server_files.h"
 #include "net_real/tls/new_certificate.h"
 #include "net_real/tls/pem.h"
 #include "sim/plan/plan.h"
@@ -337,6 +338,42 @@ void WriteCertificates(Folder& pem) {
   OPENSSL_free(bytes);
 }
 
+void WriteZooKeeperRequests(Folder& folder) {
+  using zk::Jute;
+  using zk::OpCode;
+  const zk::Fields open = zk::OpenAcl(), end = Jute(-1, true, -1);
+  Output all;
+  for (const zk::Fields& request :
+       {Jute(OpCode::kAuth, 0, "digest", "a:b"), Jute(OpCode::kAddWatch, "/", 1),
+        Jute(OpCode::kCreateContainer, "/a", "", open, 4), Jute(OpCode::kCreate2, "/a/e", "x", zk::AclOf("auth", ""), 3),
+        Jute(OpCode::kGetData, "/a", true), Jute(OpCode::kGetChildren2, "/a", true), Jute(OpCode::kExists, "/b", true),
+        Jute(OpCode::kMulti, OpCode::kCreate, false, -1, "/b", "", open, 0, OpCode::kCheck, false, -1, "/b", 0, end),
+        Jute(OpCode::kMultiRead, OpCode::kGetData, false, -1, "/b", false, end), Jute(OpCode::kSetData, "/b", "y", 0),
+        Jute(OpCode::kSetAcl, "/b", zk::AclOf("ip", "127.0.0.0/8"), -1), Jute(OpCode::kGetAcl, "/b"),
+        Jute(OpCode::kSetWatches2, int64_t{1}, 1, "/a", 1, "/c", 1, "/b", 1, "/a", 1, "/a"),
+        Jute(OpCode::kRemoveWatches, "/a", 3), Jute(OpCode::kGetEphemerals, "/"), Jute(OpCode::kDelete, "/b", -1),
+        Jute(OpCode::kWhoAmI), Jute(OpCode::kCloseSession)}) {
+    all.Byte(0).Bytes(Jute(1, request).bytes).Byte(2);
+  }
+  folder.Add(all.Byte(4).Byte(4).Byte(4).bytes());
+  folder.Add(Output().Byte(2).Byte(9).Bytes(zk::HandshakeFrame(1, "password")).Byte(17).Bytes("mntr").bytes());
+}
+
+void WriteZooKeeperFiles(Folder& folder) {
+  using zk::Jute;
+  using zk::OpCode;
+  const auto zero = +[](std::string_view) { return uint32_t{0}; };
+  const zk::Fields nodes =
+      Jute(zk::Stored({.path = "/a", .children_made = 1, .acl = 1}), zk::Stored({.path = "/a/e", .owner = 7}));
+  const zk::Fields create = Jute("/b", "x", zk::OpenAcl(), false, 2);
+  folder.Add(Output().Byte(1).Bytes(zk::SnapshotFile(nodes, zk::AclOf("digest", "a:b"), zero)).bytes() + zk::LogHeader() +
+             zk::LogRecord(2, OpCode::kMulti, Jute(1, OpCode::kCreate, create.bytes), zero) +
+             zk::LogRecord(3, OpCode::kSetData, Jute("/b", "y", 1), zero) +
+             zk::LogRecord(4, OpCode::kSetAcl, Jute("/b", zk::AclOf("ip", "10.0.0.1"), 1), zero) +
+             zk::LogRecord(5, OpCode::kDelete, Jute("/b"), zero) +
+             zk::LogRecord(6, OpCode::kCloseSession, Jute(1, "/a/e"), zero));
+}
+
 void WriteAll(const std::string& root) {
   Folder server(root, "server"), client(root, "client"), frames(root, "frames"), states(root, "state"), text(root, "text");
   Folder commands(root, "commands"), disk(root, "disk"), plans(root, "plans"), stream(root, "stream"), pem(root, "pem");
@@ -356,6 +393,9 @@ void WriteAll(const std::string& root) {
   Store(disk, talk.State());
   WritePlans(plans);
   WriteCertificates(pem);
+  Folder zookeeper(root, "zookeeper"), import(root, "import");
+  WriteZooKeeperRequests(zookeeper);
+  WriteZooKeeperFiles(import);
 }
 
 }  // namespace

@@ -18,6 +18,8 @@ void FuzzText(std::string_view bytes);      // core/api, core/lock: names, seque
 void FuzzPem(std::string_view bytes);       // net_real: certificates and the names in them
 void FuzzTls(std::string_view bytes);       // net_real: one end of an encrypted connection
 void FuzzPlans(std::string_view bytes);     // sim/plan: plans as people edit them
+void FuzzZooKeeper(std::string_view bytes);  // core/zk: the bytes of ZooKeeper clients
+void FuzzImport(std::string_view bytes);     // core/zk/import: the files of a ZooKeeper server
 
 struct Target {
   std::string_view name;  // of its folder in testdata/fuzz
@@ -26,7 +28,8 @@ struct Target {
 inline constexpr Target kTargets[] = {
     {"frames", FuzzFrames},     {"stream", FuzzStream}, {"server", FuzzServer}, {"client", FuzzClient},
     {"commands", FuzzCommands}, {"state", FuzzState},   {"disk", FuzzDisk},     {"text", FuzzText},
-    {"pem", FuzzPem},           {"tls", FuzzTls},       {"plans", FuzzPlans},
+    {"pem", FuzzPem},           {"tls", FuzzTls},       {"plans", FuzzPlans},   {"zookeeper", FuzzZooKeeper},
+    {"import", FuzzImport},
 };
 
 }  // namespace bramah::fuzz

@@ -4,10 +4,10 @@ out := $(root)/bin/peers
 CXXFLAGS := -std=c++20 -O2 -Wall -Wextra -I$(root) -isystem $(out)
 
 # What each system needs to be measured. Bramah brings its own.
-.PHONY: bramah etcd zookeeper floor
+.PHONY: bramah bramah-zk etcd zookeeper floor
 bramah:
 etcd: $(out)/etcd_load
-zookeeper: $(out)/zookeeper_load
+zookeeper bramah-zk: $(out)/zookeeper_load
 floor: $(out)/floor $(out)/floor_load
 
 $(out)/etcd_load: $(out)/tools/peers/etcd.pb.cc

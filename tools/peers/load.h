@@ -28,21 +28,23 @@ const std::string kContents(100, 'x');
   std::_Exit(1);
 }
 
-// The command line of each generator: ENDPOINT,ENDPOINT,... WORKLOAD IN_FLIGHT SECONDS
+// The command line of each generator: ENDPOINT,ENDPOINT,... WORKLOAD IN_FLIGHT SECONDS [SERVER_PID...]
 struct Options {
   Options(int argc, char** argv) {
-    if (argc != 5) Fail(std::string("usage: ") + argv[0] + " ENDPOINT,ENDPOINT,... WORKLOAD IN_FLIGHT SECONDS");
+    if (argc < 5) Fail(std::string("usage: ") + argv[0] + " ENDPOINT,ENDPOINT,... WORKLOAD IN_FLIGHT SECONDS [SERVER_PID...]");
     std::istringstream list(argv[1]);
     for (std::string endpoint; std::getline(list, endpoint, ',');) endpoints.push_back(endpoint);
     workload = argv[2];
     in_flight = std::strtoul(argv[3], nullptr, 10);
     duration = std::chrono::duration_cast<Clock::duration>(std::chrono::duration<double>(std::strtod(argv[4], nullptr)));
+    for (int i = 5; i < argc; ++i) servers.push_back(static_cast<int>(std::strtol(argv[i], nullptr, 10)));
   }
 
   std::vector<std::string> endpoints;
   std::string workload;
   size_t in_flight = 0;
   Clock::duration duration{};
+  std::vector<int> servers;  // process ids, in the order of `endpoints`
 };
 
 // Lanes that each begin an operation when the one before has ended. Operations may end on any thread.
@@ -138,6 +140,8 @@ template <class Load>
     load.HandOvers();
   } else if (options.workload == "events") {
     load.Events();
+  } else if constexpr (requires { load.Other(); }) {
+    load.Other();  // which fails if it does not know the workload either
   } else {
     Fail("there is no workload " + options.workload + "; there are: puts, reads, hand-overs, events");
   }

@@ -7,6 +7,10 @@ def axis_right: 670;
 def row_height: 18;    # of a system
 def title_height: 28;  # of the workload above its rows
 def axis_height: 56;
+def axes: {
+  operations_per_second: "operations per second (more is better)",
+  ms: "milliseconds (less is better)",
+  MB: "resident megabytes of the largest server (less is better)"};
 
 def text($x; $y; $class): "<text x=\"\($x)\" y=\"\($y)\" class=\"\($class)\">\(@html)</text>";
 def line($x; $top; $bottom): "<line x1=\"\($x)\" y1=\"\($top)\" x2=\"\($x)\" y2=\"\($bottom)\"/>";
@@ -25,7 +29,8 @@ def panel($top; $systems; $unit):
     (to_entries[]
       | ($top + .key * $height + title_height - 8) as $y
       | .value as $result
-      | (titles[$result.workload] | sub("(/s|, ms)$"; "") | "\(.), \($result.in_flight) in flight" | text(16; $y; "workload")),
+      | (titles[$result.workload] | sub("(/s|, ms|, MB)$"; "") | "\(.), \($result.in_flight) in flight"
+          | text(16; $y; "workload")),
         ($systems | to_entries[]
           | ($y + (.key + 1) * row_height) as $y
           | .value as $system
@@ -36,11 +41,10 @@ def panel($top; $systems; $unit):
 # Takes a summary.
 def plot:
   . as $summary
-  | (.results | map(select(.unit != "ms"))) as $rates
-  | (.results | map(select(.unit == "ms"))) as $times
   | (.systems | length * row_height + title_height) as $height
-  | (40 + ($rates | length) * $height + axis_height) as $middle
-  | ($middle + ($times | length) * $height + axis_height) as $bottom
+  | [(axes | keys_unsorted[]) as $unit | .results | map(select(.unit == $unit)) | select(length > 0)] as $panels
+  | (reduce $panels[] as $results ([16]; . + [.[-1] + ($results | length) * $height + axis_height + 12])) as $tops
+  | $tops[-1] as $bottom
   | "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 \(width) \($bottom + 50)\" role=\"img\">",
     "<title>Bramah beside other systems, on one machine</title>",
     "<style>
@@ -48,7 +52,7 @@ def plot:
   text { font: 13px sans-serif; fill: #222; stroke: #fff; stroke-width: 4px; paint-order: stroke }
   line { stroke: #ccc }
   circle { fill: #777 }
-  .bramah { fill: #06c }
+  .bramah, .bramah-zk { fill: #06c }
   .workload { font-weight: bold }
   .tick { text-anchor: middle }
   .system { text-anchor: end }
@@ -58,11 +62,10 @@ def plot:
     text { fill: #ddd; stroke: #111 }
     line { stroke: #444 }
     circle { fill: #999 }
-    .bramah { fill: #5af }
+    .bramah, .bramah-zk { fill: #5af }
   }
 </style>",
     "<rect width=\"100%\" height=\"100%\"/>",
-    ($rates | select(length > 0) | panel(16; $summary.systems; "operations per second (more is better)")),
-    ($times | select(length > 0) | panel($middle; $summary.systems; "milliseconds (less is better)")),
+    (range($panels | length) as $i | $panels[$i] | panel($tops[$i]; $summary.systems; axes[.[0].unit])),
     ([method] | to_entries[] | .key as $line | .value | text(16; $bottom + 16 + 16 * $line; "method")),
     "</svg>";

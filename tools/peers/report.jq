@@ -3,15 +3,18 @@
 def titles: {
   puts: "puts/s",
   reads: "linearizable reads/s",
+  "plain-reads": "plain reads/s",
   "hand-overs": "hand-overs of a lock/s",
-  events: "put sent to event seen, ms"};
+  events: "put sent to event seen, ms",
+  downtime: "leader killed to put, ms",
+  memory: "1,000,000 nodes, MB"};
 
 def median: sort | (.[(length - 1) / 2 | floor] + .[length / 2 | floor]) / 2;
 
-# What counts of a measurement is how long an event takes, and how many there are of anything else. The rest is not the same for
-# all systems.
+# What counts of a measurement is a time, a size, or else a rate. The rest is not the same for all systems.
 def figure($load):
-  $load + if $load.workload == "events" then {unit: "ms", value: (.p50_ns / 1e6)}
+  $load + if $load.workload == "events" or $load.workload == "downtime" then {unit: "ms", value: (.p50_ns / 1e6)}
+          elif $load.workload == "memory" then {unit: "MB", value: (.resident_bytes / 1e6)}
           else {unit: "operations_per_second", value: .operations_per_second} end;
 
 # From the figures of all rounds, and what else is known of the run.

@@ -4,13 +4,13 @@
 
 readonly data=${work:?}/data log=$work/log
 readonly zookeeper_jar=/usr/share/java/zookeeper.jar
-ports=() started=0
+ports=() servers=()  # process ids, in the order of the ports
 
 # start_system NAME
 start_system() {
   mkdir "$data"
   mapfile -t ports < <(free_ports 9)
-  "start_$1" "${ports[@]}"
+  "start_${1/-/_}" "${ports[@]}"
 }
 
 # Where clients find the system.
@@ -20,7 +20,7 @@ endpoints() { echo "127.0.0.1:${ports[0]},127.0.0.1:${ports[1]},127.0.0.1:${port
 complaint() { { grep -m 1 -E 'already in use|cannot |fatal|Exception:' "$log" || tail -n 1 "$log"; } | cut -c 1-300; }
 
 # Two of three would serve, too, but otherwise than three.
-all_run() { [ "$(jobs -rp | wc -l)" -eq "$started" ] || { echo "a server has ended" >&2; return 1; }; }
+all_run() { [ "$(jobs -rp | wc -l)" -eq "${#servers[@]}" ] || { echo "a server has ended" >&2; return 1; }; }
 
 # Stops the system, and removes its data. Servers have a second to clean up; etcd would take longer to take its leave.
 stop_system() {
@@ -30,14 +30,14 @@ stop_system() {
     jobs -rp | xargs -r kill -KILL
     wait
   fi 2> /dev/null || true  # some may have ended by themselves, and bash tells of each that is killed
-  started=0
+  servers=()
   rm -rf "$data" "$log"
 }
 
 # start COMMAND...: a server.
 start() {
   "$@" < /dev/null >> "$log" 2>&1 &
-  started=$((started + 1))
+  servers+=("$!")
 }
 
 # free_ports N: ports that nobody uses, from those that the kernel gives to no client.
@@ -63,6 +63,16 @@ start_bramah() {
   for id in 1 2 3; do
     start bin/bramah server --cell peers --id "$id" --dir "$data/$id" \
       --members "1=127.0.0.1:$1,2=127.0.0.1:$2,3=127.0.0.1:$3"
+  done
+}
+
+need_bramah_zk() { need_bramah && need /usr/include/zookeeper; }
+
+start_bramah_zk() {
+  local id
+  for id in 1 2 3; do
+    start bin/bramah server --cell peers --id "$id" --dir "$data/$id" --zookeeper "127.0.0.1:${ports[id - 1]}" \
+      --members "1=127.0.0.1:$4,2=127.0.0.1:$5,3=127.0.0.1:$6"
   done
 }
 

@@ -1,7 +1,9 @@
-// Load for ZooKeeper, by its C library. That answers on a thread of each session.
+// Load for ZooKeeper and for the ZooKeeper port of a cell, by its C library. That answers on a thread of each session.
 #include <algorithm>
 #include <asio.hpp>
 #include <chrono>
+#include <csignal>
+#include <fstream>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -51,6 +53,26 @@ zhandle_t* OpenSession(const std::string& endpoint) {
 void Create(zhandle_t* session, const std::string& path) {
   const int code = zoo_create(session, path.c_str(), nullptr, -1, &ZOO_OPEN_ACL_UNSAFE, ZOO_PERSISTENT, nullptr, 0);
   if (code != ZNODEEXISTS) Check(code, "create " + path);
+}
+
+// Creates `parent` and so many children with contents, in one multi.
+void CreateFamily(zhandle_t* session, const std::string& parent, size_t children) {
+  std::vector<std::string> paths = {parent};
+  for (size_t i = 0; i < children; ++i) paths.push_back(parent + "/node-" + std::to_string(i));
+  std::vector<zoo_op_t> operations(paths.size());
+  for (size_t i = 0; i < paths.size(); ++i) {
+    zoo_create_op_init(&operations[i], paths[i].c_str(), kContents.data(), static_cast<int>(kContents.size()),
+                       &ZOO_OPEN_ACL_UNSAFE, ZOO_PERSISTENT, nullptr, 0);
+  }
+  std::vector<zoo_op_result_t> results(paths.size());
+  Check(zoo_multi(session, static_cast<int>(paths.size()), operations.data(), results.data()), "create " + parent);
+}
+
+size_t ResidentBytes(int process) {
+  std::ifstream status("/proc/" + std::to_string(process) + "/status");
+  for (std::string line; std::getline(status, line);)
+    if (line.starts_with("VmRSS:")) return std::stoul(line.substr(line.find(':') + 1)) * 1024;
+  Fail("server process " + std::to_string(process) + " has ended");
 }
 
 // What an answer has to find again.
@@ -183,7 +205,58 @@ class Load {
     Finish();
   }
 
+  // The workloads that only ZooKeeper's protocol has.
+  void Other() {
+    if (options_.workload == "plain-reads") return PlainReads();
+    if (options_.servers.size() != options_.endpoints.size()) Fail(options_.workload + " needs the process id of each server");
+    if (options_.workload == "downtime") return Downtime();
+    if (options_.workload == "memory") return Memory();
+    Fail("there is no workload " + options_.workload);
+  }
+
  private:
+  // Without `sync`, and with the sessions spread over all servers.
+  void PlainReads() {
+    CreateFiles();
+    for (size_t i = 0; i < kConnections; ++i) sessions_[i] = OpenSession(options_.endpoints[i % options_.endpoints.size()]);
+    for (Lane& lane : members_) lane.session = sessions_[lane.number % kConnections];
+    lanes_.Measure(options_.in_flight, options_.duration, [this](size_t lane, size_t number) {
+      const auto read = [](int code, const char*, int, const Stat*, const void* data) {
+        Check(code, "get");
+        Lane::Of(data).End();
+      };
+      Check(zoo_aget(members_[lane].session, Path(number).c_str(), 0, read, &members_[lane]), "get");
+    });
+    Finish();
+  }
+
+  // From SIGKILL of the leader to the first write that succeeds, of a client that knows all servers.
+  void Downtime() {
+    std::string hosts;
+    for (const std::string& endpoint : options_.endpoints) hosts += (hosts.empty() ? "" : ",") + endpoint;
+    zhandle_t* const session = OpenSession(hosts);
+    Create(session, "/downtime");
+    const auto leader = std::find(options_.endpoints.begin(), options_.endpoints.end(), leader_) - options_.endpoints.begin();
+    zoo_set_debug_level(static_cast<ZooLogLevel>(0));  // lost connections are expected
+    for (zhandle_t* const idle : sessions_) zookeeper_close(idle);
+    if (kill(options_.servers[static_cast<size_t>(leader)], SIGKILL) != 0) Fail("cannot kill the leader");
+    const Clock::time_point killed = Clock::now();
+    while (zoo_set(session, "/downtime", "", 0, kAnyVersion) != ZOK) {
+      if (Clock::now() > killed + kPatience) Fail("no write succeeded after the leader was killed");
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    }
+    std::printf("{\"p50_ns\": %lld}\n", static_cast<long long>(std::chrono::nanoseconds(Clock::now() - killed).count()));
+  }
+
+  // Of the largest server, with 1,000 nodes that have 999 children each, once the servers have had the duration to settle.
+  void Memory() {
+    for (size_t i = 0; i < 1'000; ++i) CreateFamily(sessions_[0], "/family-" + std::to_string(i), 999);
+    std::this_thread::sleep_for(options_.duration);
+    size_t largest = 0;
+    for (const int server : options_.servers) largest = std::max(largest, ResidentBytes(server));
+    std::printf("{\"resident_bytes\": %zu}\n", largest);
+  }
+
   static std::string Path(size_t number) { return "/file-" + std::to_string(number % kKeys); }
 
   static void Set(const Lane& lane, const std::string& path, stat_completion_t written) {

@@ -13,16 +13,18 @@ jq -n -c -L tools/peers 'include "report";
     {operations_per_second: $rate, p50_ns: $p50} | figure({$round, $system, $workload, in_flight: 16});
   measured(1; "etcd"; "puts"; 900; 1), measured(3; "etcd"; "puts"; 1000; 1),
   measured(1; "floor"; "puts"; 1234567; 1), measured(2; "floor"; "puts"; 5; 1), measured(3; "floor"; "puts"; 9999999; 1),
-  measured(1; "floor"; "events"; 7; 456789)' > "$TEST_TMPDIR/figures"
+  measured(1; "floor"; "events"; 7; 456789),
+  ({resident_bytes: 250000000} | figure({round: 1, system: "etcd", workload: "memory", in_flight: 1}))' > "$TEST_TMPDIR/figures"
 jq -s -L tools/peers 'include "report";
   summary({machine: "A&B <i>\"7\"</i>", rounds: 3, seconds: 2, systems: ["floor", "etcd"]})' \
   "$TEST_TMPDIR/figures" > "$TEST_TMPDIR/summary"
 
-equal "medians" '[{"etcd":950,"floor":1234567},{"floor":0.456789}]' "$(report '.results | map(.medians) | tojson')"
+equal "medians" '[{"etcd":950,"floor":1234567},{"floor":0.456789},{"etcd":250}]' "$(report '.results | map(.medians) | tojson')"
 equal "the table" "\
                             in flight      floor       etcd
 puts/s                             16  1,234,567        950
-put sent to event seen, ms         16       0.46          -" "$(report table)"
+put sent to event seen, ms         16       0.46          -
+1,000,000 nodes, MB                 1          -        250" "$(report table)"
 
 report plot > "$TEST_TMPDIR/plot.svg"
 texts=$(python3 - "$TEST_TMPDIR/plot.svg" << 'END'
@@ -32,7 +34,7 @@ for text in xml.etree.ElementTree.parse(sys.argv[1]).iter("{http://www.w3.org/20
     print(text.text)
 END
 )
-for text in 'operations per second' milliseconds '1,234,567' 950 0.46 'A&B <i>"7"</i>'; do
+for text in 'operations per second' milliseconds megabytes '1,234,567' 950 0.46 'A&B <i>"7"</i>'; do
   grep -qF "$text" <<< "$texts" || fail "the plot does not show '$text': $texts"
 done
 

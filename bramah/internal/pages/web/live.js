@@ -102,6 +102,8 @@ export function showLive() {
   const replicas = new Panel("replicas", "Replicas");
   const locks = new Panel("locks", "Locks");
   const sessions = new Panel("sessions", "Sessions");
+  const zookeeper = new Panel("zookeeper", "ZooKeeper clients");
+  zookeeper.element.hidden = true;
   const events = new Panel("events", "Recent events");
   const root = new Directory("");
   const tree = el("section", el("h2", "Tree ", el("span.faint", "read every 3s; may be stale without a master")), root.list);
@@ -109,6 +111,7 @@ export function showLive() {
   document.body.append(
     header,
     el("div.halves", el("div", replicas.element, locks.element), el("div", el("h2", "Roles over time"), chart.element)),
+    zookeeper.element,
     sessions.element,
     el("div.halves", events.element, tree),
   );
@@ -118,6 +121,8 @@ export function showLive() {
     replicas.show(data.replicas);
     locks.show(data.locks);
     sessions.show(data.sessions);
+    zookeeper.element.hidden = data.zookeeper === null;
+    if (data.zookeeper !== null) zookeeper.show(data.zookeeper);
     events.show(data.events);
     const from = Math.min(-30e6, ...data.lanes.flatMap((lane) => lane.spans.slice(0, 1).map(([begin]) => begin)));
     chart.draw({ lanes: data.lanes, from, to: 0, cursor: 0, numbered: [], overlay: () => {} });

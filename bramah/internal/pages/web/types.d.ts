@@ -132,6 +132,7 @@ interface LiveData {
   lanes: Lane[];
   locks: LiveTable;
   sessions: LiveTable;
+  zookeeper: LiveTable | null;
   events: LiveTable;
 }
 

@@ -1,0 +1,106 @@
+// Where the server meets its ZooKeeper front end: what that may use of the replica, and which connections are its.
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "core/raft/members.h"
+#include "core/replica/server_state.h"
+
+namespace bramah::replica {
+
+ReplicaId Server::State::ZkReplica::id() const { return s_.config->self; }
+
+zk::Route Server::State::ZkReplica::route() const {
+  zk::Route route;
+  route.term = s_.raft.term();
+  route.here = leads();
+  route.patience = 6 * s_.raft.configuration().election_min_ns();
+  const bool known = s_.KnowsMaster(ctx_.now) && raft::FindMember(s_.raft.configuration(), s_.raft.leader()) != nullptr;
+  if (known) route.master = s_.raft.leader();
+  const bool silent = !route.here && ctx_.now - s_.leader_known_at > route.patience;
+  route.cut_off = silent || s_.standing != v1::STANDING_MEMBER;
+  return route;
+}
+
+void Server::State::ZkReplica::Dial(ConnId conn, ReplicaId member) {
+  v1::Hello& said = ctx_.out.Connect(conn, raft::FindMember(s_.raft.configuration(), member)->endpoint());
+  said = s_.hello;
+  said.set_dialled(member.value());
+}
+
+const zk::Store* Server::State::ZkReplica::store() const { return s_.cell.zookeeper(); }
+
+Position Server::State::ZkReplica::applied() const { return s_.cell.PositionOf(s_.applied); }
+
+bool Server::State::ZkReplica::leads() const { return s_.raft.role() == raft::Role::kLeader; }
+
+bool Server::State::ZkReplica::serves() const {
+  return s_.master.phase() == Phase::kServing && (s_.cell.features() & v1::FEATURE_ZOOKEEPER) != 0;
+}
+
+bool Server::State::ZkReplica::HasLease() const {
+  return s_.config->read_mode == ReadMode::kLease && ctx_.now < s_.raft.AuthorityUntil();
+}
+
+uint64_t Server::State::ZkReplica::StartRound() { return s_.raft.StartRound(ctx_); }
+
+uint64_t Server::State::ZkReplica::ConfirmedRound() const { return s_.raft.ConfirmedRound(); }
+
+bool Server::State::ZkReplica::MayPropose() const { return leads() && !s_.transfer.closed(); }
+
+Position Server::State::ZkReplica::Propose(SessionId session, int32_t xid, std::string_view transaction) {
+  v1::Command& command = s_.zk_command;
+  command.set_kind(v1::ZOOKEEPER);
+  command.set_session(session.value());
+  command.set_seq(static_cast<uint32_t>(xid));
+  command.mutable_contents()->assign(transaction);
+  const std::optional<LogIndex> index = s_.raft.Propose(ctx_, raft::EntryKind::kCommand, command.SerializeAsString());
+  return index.has_value() ? s_.cell.PositionOf(*index) : Position();  // refused: the mastership is over
+}
+
+MacKey Server::State::ZkReplica::secret() const { return s_.secret; }
+
+// To the door it is a client without a session: the handshake is read only by the master.
+void Server::State::OnZkClientUp(raft::Context& ctx, const ConnUp& up) {
+  v1::Hello guest;
+  guest.set_role(v1::Hello::CLIENT);
+  guest.set_principal(up.peer->principal());
+  guest.set_nonce_low(1);
+  ZkReplica replica(*this, ctx);
+  if (const std::optional<v1::Farewell> full = door.Enter(up.conn, guest, cell.session_count())) {
+    zk_drop_log.Note(replica.context(), up.peer->address(), full->reason());
+    return ctx.out.Close(up.conn, CloseReason::kForeign);
+  }
+  const bool certified = up.proven != nullptr && up.proven->principal == up.peer->principal();
+  zookeeper.gateway().OnClientUp(replica.context(), up.conn, {up.peer->address(), up.peer->principal(), certified});
+}
+
+void Server::State::OnZkRelayUp(raft::Context& ctx, const ConnUp& up) {
+  Refusal refusal =
+      MaySay(up.proven, *up.peer) ? Judge(hello, raft.configuration(), *up.peer, zookeeper.gateway().master()) : NotProven();
+  if (!refusal && (up.peer->features() & v1::FEATURE_ZOOKEEPER) == 0) {
+    refusal = {v1::UNSUPPORTED, "the master is of an earlier release; upgrade all replicas"};
+  }
+  zookeeper.gateway().OnRelayUp(ZkReplica(*this, ctx).context(), refusal.reason);
+}
+
+void Server::State::SettleZooKeeper(raft::Context& ctx) {
+  leader_known_at = raft.role() == raft::Role::kLeader ? ctx.now : std::max(leader_known_at, raft.heard_at());
+  if (zookeeper.idle() && cell.zookeeper() == nullptr) return;
+  zookeeper.Settle(ZkReplica(*this, ctx).context());
+  for (const ConnId conn : zookeeper.gateway().TakeClosed()) door.Leave(conn);
+}
+
+void Server::State::DescribeZooKeeper(v1::StatusReply& reply) {
+  const zk::Store* const store = cell.zookeeper();
+  if (store == nullptr && zookeeper.gateway().traffic().received == 0 && zookeeper.idle()) return;
+  v1::ZooKeeperState& state = *reply.mutable_zookeeper();
+  state.set_znodes(store == nullptr ? 0 : store->tree().nodes().size());
+  state.set_sessions(store == nullptr ? 0 : store->sessions().size());
+  state.set_connections(zookeeper.gateway().clients().size());
+  state.set_requests(zookeeper.gateway().traffic().received);
+  state.set_watches(zookeeper.service().watches().size());
+  state.set_dropped(zookeeper.service().dropped());
+}
+
+}  // namespace bramah::replica

@@ -1,0 +1,25 @@
+#include "core/zk/context.h"
+
+namespace bramah::zk {
+
+void Send(ConnId conn, const Segment& segment, Effects& out) {
+  v1::ZkSegment& message = out.Send<v1::ZkSegment>(conn);
+  message.set_stream(segment.stream);
+  message.mutable_data()->assign(segment.data);
+  message.set_consumed(segment.consumed);
+  message.set_close(segment.close);
+  if (segment.open == nullptr) return;
+  message.set_open(true);
+  message.set_address(segment.open->address);
+  message.set_principal(segment.open->principal);
+  message.set_certified(segment.open->certified);
+}
+
+void DropLog::Note(const Context& ctx, std::string_view address, std::string_view reason) {
+  if (ctx.now < quiet_until_) return;
+  quiet_until_ = ctx.now + 10 * kSecond;
+  const std::string text = "the ZooKeeper client at " + std::string(address) + " was disconnected: " + std::string(reason);
+  ctx.out.Event(CoreEvent::kZooKeeperDropped).text = ctx.out.Keep(text);
+}
+
+}  // namespace bramah::zk

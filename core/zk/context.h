@@ -1,0 +1,117 @@
+// What the ZooKeeper front end needs from the replica around it, and what its two halves pass to each other.
+#ifndef BRAMAH_CORE_ZK_CONTEXT_H_
+#define BRAMAH_CORE_ZK_CONTEXT_H_
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "core/api/effects.h"
+#include "core/base/ids.h"
+#include "core/base/mac.h"
+#include "core/base/time.h"
+#include "core/zk/protocol.h"
+#include "core/zk/store/store.h"
+
+namespace bramah::zk {
+
+struct Options {
+  // SHA-1, which the core does not link. Null: `digest` authentication fails.
+  std::string (*sha1)(std::string_view bytes) = nullptr;
+  std::string superuser;  // a principal that no ACL restricts; empty: none
+  uint32_t rate = 0;      // requests, and 4 KiB units of responses, per second and principal; 0: no limit
+
+  uint64_t window_bytes = kWindowBytes;
+  // Of the master's memory, for requests, unread responses and watches.
+  uint64_t connection_bytes_max = 64 << 20;
+  uint64_t all_bytes_max = 1 << 30;
+  uint64_t response_bytes_max = 32 << 20;
+  // Of proposals that are not applied yet. One connection may have a quarter.
+  uint32_t proposals_max = 4'096;
+  uint64_t proposal_bytes_max = 32 << 20;
+  Duration reap_every = 30 * kSecond;  // an empty container is deleted after one to two of these
+
+  // For the four-letter words.
+  std::string version;
+  std::string directory;
+  uint16_t port = 0;
+  uint64_t connections_max = 0;
+};
+
+// Where clients are served, as this replica sees it.
+struct Route {
+  Term term;
+  ReplicaId master;       // none: unknown at the moment
+  bool here = false;      // it is this replica
+  bool cut_off = false;   // this replica is no member, or has heard no leader for longer than `patience`
+  Duration patience = 0;  // a few elections
+};
+
+class Replica {
+ public:
+  virtual ReplicaId id() const = 0;
+  virtual Route route() const = 0;
+  // Opens the connection `conn` to that member, apart from Raft's.
+  virtual void Dial(ConnId conn, ReplicaId member) = 0;
+  // Null until the first session. It is the state after the entry at applied().
+  virtual const Store* store() const = 0;
+  virtual Position applied() const = 0;
+
+  virtual bool leads() const = 0;
+  // It is the master, and the cell has FEATURE_ZOOKEEPER. The rest REQUIRES that.
+  virtual bool serves() const = 0;
+  // Whether it may answer now without asking a majority [L1].
+  virtual bool HasLease() const = 0;
+  // As in Raft.
+  virtual uint64_t StartRound() = 0;
+  virtual uint64_t ConfirmedRound() const = 0;
+  // False while leadership is being transferred [D-70].
+  virtual bool MayPropose() const = 0;
+  // Returns the position of the new entry. REQUIRES: MayPropose().
+  virtual Position Propose(SessionId session, int32_t xid, std::string_view transaction) = 0;
+  // Of this process; passwords are made with it.
+  virtual MacKey secret() const = 0;
+
+ protected:
+  ~Replica() = default;
+};
+
+// Valid for one call.
+struct Context {
+  Time now = 0;
+  Effects& out;
+  Replica& replica;
+};
+
+// Who is at the other end of a client's connection.
+struct Origin {
+  std::string address;  // host:port
+  std::string principal;
+  bool certified = false;
+};
+
+// A v1::ZkSegment, borrowed.
+struct Segment {
+  uint64_t stream = 0;
+  std::string_view data = {};
+  uint64_t consumed = 0;
+  bool close = false;
+  const Origin* open = nullptr;
+};
+
+// Emits the segment as a message on `conn`.
+void Send(ConnId conn, const Segment& segment, Effects& out);
+
+// Logs why clients were disconnected, but not so often that they can fill the log.
+class DropLog {
+ public:
+  // `reason`: cause, "; " and remedy.
+  void Note(const Context& ctx, std::string_view address, std::string_view reason);
+
+ private:
+  Time quiet_until_ = INT64_MIN;
+};
+
+}  // namespace bramah::zk
+
+#endif  // BRAMAH_CORE_ZK_CONTEXT_H_

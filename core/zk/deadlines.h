@@ -1,0 +1,67 @@
+// Deadlines: when the master may expire each ZooKeeper session. A deadline is the timeout after the latest bytes of the client,
+// or after this master began, so it is never earlier than the client believes [L9].
+#ifndef BRAMAH_CORE_ZK_DEADLINES_H_
+#define BRAMAH_CORE_ZK_DEADLINES_H_
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/container/btree_map.h"
+#include "absl/container/btree_set.h"
+#include "core/base/ids.h"
+#include "core/base/time.h"
+
+namespace bramah::zk {
+
+class Deadlines {
+ public:
+  // The session ends no sooner than `timeout` after `now`, and after each later Extend.
+  void Begin(SessionId session, Duration timeout, Time now) {
+    sessions_[session] = {timeout, now + timeout};
+    queue_.insert({now + timeout, session});
+  }
+  // Does nothing for a session that has lapsed or ended. `least`: counts instead of a shorter timeout.
+  void Extend(SessionId session, Time now, Duration least = 0) {
+    const auto found = sessions_.find(session);
+    if (found != sessions_.end()) found->second.at = std::max(found->second.at, now + std::max(least, found->second.timeout));
+  }
+  void ExtendAll(Time now) {
+    for (auto& [session, deadline] : sessions_) deadline.at = std::max(deadline.at, now + deadline.timeout);
+  }
+  void End(SessionId session) { sessions_.erase(session); }
+
+  // Removes and returns a session whose deadline has passed; none if there is none.
+  SessionId TakeLapsed(Time now) {
+    while (next() <= now) {
+      const SessionId session = queue_.begin()->second;
+      queue_.erase(queue_.begin());
+      const Time at = Of(session);
+      if (at <= now) {
+        End(session);
+        return session;
+      }
+      if (at != kNever) queue_.insert({at, session});
+    }
+    return SessionId();
+  }
+  // No deadline passes before this.
+  Time next() const { return queue_.empty() ? kNever : queue_.begin()->first; }
+  // kNever if the session has lapsed or ended.
+  Time Of(SessionId session) const {
+    const auto found = sessions_.find(session);
+    return found == sessions_.end() ? kNever : found->second.at;
+  }
+
+ private:
+  struct Deadline {
+    Duration timeout = 0;
+    Time at = 0;
+  };
+
+  absl::btree_map<SessionId, Deadline> sessions_;
+  absl::btree_set<std::pair<Time, SessionId>> queue_;  // Extend leaves it alone, so an entry may come out early
+};
+
+}  // namespace bramah::zk
+
+#endif  // BRAMAH_CORE_ZK_DEADLINES_H_

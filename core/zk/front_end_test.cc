@@ -1,0 +1,305 @@
+// The front end as a client's socket sees it. What needs several replicas is left to the simulator.
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "core/zk/store/acl.h"
+#include "core/zk/testing/jute_fields.h"
+#include "core/zk/testing/lone_front_end.h"
+
+namespace bramah::zk {
+namespace {
+
+class FrontEndTest : public testing::Test {
+ protected:
+  struct Client {
+    ConnId conn;
+    int timeout_ms = 0;
+    uint64_t session = 0;
+    std::string password = {};
+  };
+
+  Client Open(const std::string& handshake = HandshakeFrame(), Origin origin = {"127.0.0.1:5000", "anonymous"}) {
+    Client client{cell_.Connect(std::move(origin))};
+    cell_.Send(client.conn, handshake);
+    const std::string bytes = cell_.Read(client.conn);
+    JuteReader in(JuteReader(bytes).Text());
+    in.Int();
+    client.timeout_ms = in.Int();
+    client.session = static_cast<uint64_t>(in.Long());
+    client.password = in.Text();
+    return client;
+  }
+
+  // One word for each frame that has arrived: the code of a response, or an event's type and path.
+  std::string Received(const Client& client) {
+    std::string words;
+    const std::string bytes = cell_.Read(client.conn);
+    for (JuteReader frames(bytes); !frames.rest().empty() && frames.ok();) {
+      JuteReader in(frames.Text());
+      const bool event = in.Int() == kEventXid;
+      in.Long();
+      const int code = in.Int();
+      const int type = in.Int();
+      in.Int();
+      absl::StrAppend(&words, words.empty() ? "" : " ", event ? absl::StrCat(type, std::string(in.Text())) : absl::StrCat(code));
+    }
+    return words;
+  }
+
+  std::string Ask(const Client& client, const Fields& request) {
+    cell_.Send(client.conn, Framed(1, request));
+    return Received(client);
+  }
+
+  static Fields Create(const std::string& path, int flags = 0, const Fields& acl = OpenAcl(), const std::string& data = "") {
+    return Jute(OpCode::kCreate, path, data, acl, flags);
+  }
+  static std::string Code(Error error) { return absl::StrCat(static_cast<int>(error)); }
+  bool Exists(const std::string& path) { return cell_.store()->tree().Find(path) != nullptr; }
+
+  LoneFrontEnd cell_;
+};
+
+TEST_F(FrontEndTest, BringsTimeoutsIntoZooKeepersRange) {
+  EXPECT_EQ(Open(HandshakeFrame(0, "", -5)).timeout_ms, 4'000);
+  EXPECT_EQ(Open(HandshakeFrame(0, "", 9'000)).timeout_ms, 9'000);
+  EXPECT_EQ(Open(HandshakeFrame(0, "", INT32_MAX)).timeout_ms, 40'000);
+}
+
+TEST_F(FrontEndTest, TakesRequestsInAnyPiecesAndAnswersInTheirOrder) {
+  const Client client = Open();
+  const std::string bytes = Framed(1, Create("/a")) + Framed(2, OpCode::kGetData, "/a", true) +
+                            Framed(3, OpCode::kDelete, "/a", -1) + Framed(4, OpCode::kExists, "/a", false);
+  for (const size_t piece : {size_t{1}, size_t{7}, bytes.size()}) {
+    for (size_t at = 0; at < bytes.size(); at += piece) cell_.Send(client.conn, bytes.substr(at, piece));
+    EXPECT_EQ(Received(client), "0 0 2/a 0 -101") << piece;
+  }
+}
+
+TEST_F(FrontEndTest, BadFramesCloseOnlyTheirConnection) {
+  const Client bystander = Open();
+  const std::vector<std::string> frames = {Jute(-1).bytes,
+                                           Jute(1 << 20).bytes,
+                                           Framed(1),
+                                           Framed(),
+                                           Framed(1, 12'345),
+                                           Framed(-4, OpCode::kAuth, 0, "kerberos", "x"),
+                                           "GET / HTTP/1.1\r\n",
+                                           "\x16\x03\x01\x02"};
+  for (const std::string& frame : frames) {
+    const Client client = Open();
+    cell_.Send(client.conn, frame);
+    EXPECT_FALSE(cell_.IsOpen(client.conn)) << absl::CEscape(frame);
+    EXPECT_EQ(Open(HandshakeFrame(client.session, client.password)).session, client.session);
+    EXPECT_EQ(Ask(bystander, Jute(OpCode::kPing)), "0");
+  }
+  EXPECT_EQ(cell_.service().dropped(), frames.size());
+  EXPECT_EQ(cell_.log().size(), 1U) << "clients cannot fill the log";
+}
+
+TEST_F(FrontEndTest, ARequestThatIsCutShortChangesNothing) {
+  const Client client = Open();
+  ASSERT_EQ(Ask(client, Create("/a")), "0");
+  const uint64_t digest = cell_.store()->digest();
+  for (const Fields& request :
+       {Create("/b"), Jute(OpCode::kSetData, "/a", "x", -1), Jute(OpCode::kDelete, "/a", -1),
+        Jute(OpCode::kSetAcl, "/a", OpenAcl(), -1), Jute(OpCode::kMulti, OpCode::kDelete, false, -1, "/a", -1, -1, true, -1),
+        Jute(OpCode::kGetData, "/a", true), Jute(OpCode::kAddWatch, "/a", 0),
+        Jute(OpCode::kSetWatches, int64_t{0}, 0, 1, "/b", 0)}) {
+    for (size_t size = 4; size < request.bytes.size(); ++size) {
+      EXPECT_EQ(Ask(client, Fields{request.bytes.substr(0, size)}), Code(Error::kMarshallingError))
+          << absl::CEscape(request.bytes) << size;
+    }
+  }
+  EXPECT_EQ(cell_.store()->digest(), digest);
+}
+
+TEST_F(FrontEndTest, AnUnfinishedHandshakeIsClosed) {
+  const ConnId silent = cell_.Connect();
+  const ConnId slow = cell_.Connect();
+  cell_.Send(slow, HandshakeFrame().substr(0, 10));
+  cell_.Pass(9 * kSecond);
+  EXPECT_TRUE(cell_.IsOpen(silent) && cell_.IsOpen(slow));
+  cell_.Pass(2 * kSecond);
+  EXPECT_FALSE(cell_.IsOpen(silent) || cell_.IsOpen(slow));
+}
+
+TEST_F(FrontEndTest, AWrongPasswordDoesNotDisturbTheSession) {
+  const Client owner = Open();
+  const Client thief = Open(HandshakeFrame(owner.session, std::string(16, 'x')));
+  EXPECT_EQ(thief.timeout_ms, 0);
+  EXPECT_FALSE(cell_.IsOpen(thief.conn));
+  EXPECT_EQ(Ask(owner, Jute(OpCode::kPing)), "0");
+}
+
+TEST_F(FrontEndTest, OnlyItsCertificateResumesACertifiedSession) {
+  const Client ann = Open(HandshakeFrame(), {"127.0.0.1:1", "ann", true});
+  const std::string resume = HandshakeFrame(ann.session, ann.password);
+  EXPECT_EQ(Open(resume, {"127.0.0.1:2", "bob", true}).session, 0U);
+  EXPECT_EQ(Open(resume, {"127.0.0.1:2", "ann", false}).session, 0U);
+  EXPECT_EQ(Open(resume, {"127.0.0.1:2", "ann", true}).session, ann.session);
+  EXPECT_FALSE(cell_.IsOpen(ann.conn));
+}
+
+TEST_F(FrontEndTest, AClientThatHasSeenALaterZxidIsTurnedAway) {
+  EXPECT_FALSE(cell_.IsOpen(Open(HandshakeFrame(0, "", 4'000, 99)).conn));
+  EXPECT_EQ(cell_.store()->sessions().size(), 0U);
+}
+
+TEST_F(FrontEndTest, ASilentSessionExpiresAfterItsTimeoutAndWatchersAreTold) {
+  const Client silent = Open();
+  const Client watcher = Open(HandshakeFrame(0, "", 40'000));
+  ASSERT_EQ(Ask(silent, Create("/e", 1)), "0");
+  ASSERT_EQ(Ask(watcher, Jute(OpCode::kExists, "/e", true)), "0");
+  ASSERT_EQ(Ask(watcher, Jute(OpCode::kGetChildren, "/", true)), "0");
+  cell_.Pass(3'950 * kMillisecond);
+  EXPECT_TRUE(Exists("/e"));
+  cell_.Pass(kSecond);
+  EXPECT_EQ(Received(watcher), "2/e 4/");
+  EXPECT_EQ(Open(HandshakeFrame(silent.session, silent.password)).timeout_ms, 0);
+}
+
+TEST_F(FrontEndTest, AMasterThatWasStoppedExpiresNobodyForIt) {
+  const Client client = Open();
+  cell_.Freeze(60 * kSecond);
+  cell_.Pass(3 * kSecond);
+  EXPECT_EQ(Ask(client, Jute(OpCode::kPing)), "0");
+}
+
+TEST_F(FrontEndTest, AContainerGoesWhenItHasHadChildrenAndStaysEmpty) {
+  cell_.options.reap_every = kSecond;
+  const Client client = Open(HandshakeFrame(0, "", 40'000));
+  for (const char* path : {"/unused", "/used", "/emptied"})
+    ASSERT_EQ(Ask(client, Jute(OpCode::kCreateContainer, path, "", OpenAcl(), 4)), "0");
+  for (const char* path : {"/used/a", "/emptied/a"}) ASSERT_EQ(Ask(client, Create(path)), "0");
+  ASSERT_EQ(Ask(client, Jute(OpCode::kDelete, "/emptied/a", -1)), "0");
+  cell_.Pass(3 * kSecond);
+  EXPECT_TRUE(Exists("/unused") && Exists("/used"));
+  EXPECT_FALSE(Exists("/emptied"));
+}
+
+TEST_F(FrontEndTest, AClientThatNeverReadsGetsOneWindowOfResponses) {
+  const Client deaf = Open();
+  ASSERT_EQ(Ask(deaf, Create("/big", 0, OpenAcl(), std::string(100'000, 'x'))), "0");
+  for (int i = 0; i < 100; ++i) cell_.Send(deaf.conn, Framed(1, OpCode::kGetData, "/big", false));
+  EXPECT_LE(cell_.unread(deaf.conn), kWindowBytes);
+  EXPECT_EQ(Ask(Open(), Jute(OpCode::kExists, "/big", false)), "0");
+  size_t bytes = 0;
+  while (cell_.unread(deaf.conn) > 0) bytes += cell_.Read(deaf.conn).size();
+  EXPECT_EQ(bytes / 100'000, 100U);
+}
+
+TEST_F(FrontEndTest, AFloodOfWatchesClosesItsConnectionAndFreesThem) {
+  for (uint64_t* const limit : {&cell_.options.connection_bytes_max, &cell_.options.all_bytes_max}) {
+    const uint64_t before = std::exchange(*limit, 100'000);
+    const Client modest = Open();
+    const Client greedy = Open();
+    Ask(modest, Jute(OpCode::kExists, "/m", true));
+    for (int i = 0; i < 10'000; ++i) Ask(greedy, Jute(OpCode::kExists, absl::StrCat("/", i), true));
+    EXPECT_FALSE(cell_.IsOpen(greedy.conn));
+    EXPECT_TRUE(cell_.IsOpen(modest.conn));
+    EXPECT_EQ(cell_.service().watches().size(), 1U);
+    cell_.Disconnect(modest.conn);
+    *limit = before;
+  }
+}
+
+TEST_F(FrontEndTest, UnreadEventsCloseTheirConnection) {
+  cell_.options.connection_bytes_max = 100'000;
+  const Client deaf = Open();
+  const Client writer = Open();
+  const std::string path = "/" + std::string(10'000, 'n');
+  ASSERT_EQ(Ask(deaf, Jute(OpCode::kAddWatch, "/", 1)), "0");
+  ASSERT_EQ(Ask(writer, Create(path)), "0");
+  for (int i = 0; i < 50; ++i) ASSERT_EQ(Ask(writer, Jute(OpCode::kSetData, path, "", -1)), "0");
+  EXPECT_FALSE(cell_.IsOpen(deaf.conn));
+}
+
+TEST_F(FrontEndTest, TheRateOfAPrincipalDelaysOnlyItsRequests) {
+  cell_.options.rate = 10;
+  const Client eager = Open(HandshakeFrame(), {"127.0.0.1:1", "eager"});
+  for (int i = 0; i < 30; ++i) cell_.Send(eager.conn, Framed(1, OpCode::kPing));
+  EXPECT_EQ(Received(eager), "0 0 0 0 0 0 0 0 0 0");
+  EXPECT_EQ(Ask(Open(), Jute(OpCode::kPing)), "0");
+  cell_.Pass(550 * kMillisecond);
+  EXPECT_EQ(Received(eager), "0 0 0 0 0");
+}
+
+TEST_F(FrontEndTest, EachRequestNeedsItsOwnPermission) {
+  const Client client = Open();
+  int number = 0;
+  for (const int lacking : {kMayRead, kMayWrite, kMayCreate, kMayDelete, kMayAdminister}) {
+    const std::string path = absl::StrCat("/", ++number);
+    ASSERT_EQ(Ask(client, Create(path)) + Ask(client, Create(path + "/child")), "00");
+    const Fields acl = AclOf("world", "anyone", kMayDoAll - lacking);
+    ASSERT_EQ(Ask(client, Jute(OpCode::kSetAcl, path, acl, -1)), "0");
+    const std::vector<std::pair<int, Fields>> requests = {{0, Jute(OpCode::kExists, path, false)},
+                                                          {0, Jute(OpCode::kGetAcl, path)},
+                                                          {kMayRead, Jute(OpCode::kGetData, path, false)},
+                                                          {kMayRead, Jute(OpCode::kGetChildren, path, false)},
+                                                          {kMayRead, Jute(OpCode::kGetChildren2, path, false)},
+                                                          {kMayRead, Jute(OpCode::kGetAllChildrenNumber, path)},
+                                                          {kMayWrite, Jute(OpCode::kSetData, path, "", -1)},
+                                                          {kMayCreate, Create(path + "/other")},
+                                                          {kMayDelete, Jute(OpCode::kDelete, path + "/child", -1)},
+                                                          {kMayAdminister, Jute(OpCode::kSetAcl, path, acl, -1)}};
+    for (const auto& [needed, request] : requests) {
+      EXPECT_EQ(Ask(client, request), Code(needed == lacking ? Error::kNoAuth : Error::kOk))
+          << lacking << absl::CEscape(request.bytes);
+    }
+  }
+}
+
+TEST_F(FrontEndTest, EachSchemeAdmitsItsOwnClientsAndTheSuperuser) {
+  cell_.options.superuser = "root";
+  const Client ann = Open(HandshakeFrame(), {"10.1.2.3:1", "ann", true});
+  const Client impostor = Open(HandshakeFrame(), {"10.2.2.3:1", "ann", false});
+  const Client root = Open(HandshakeFrame(), {"10.3.2.3:1", "root", true});
+  ASSERT_EQ(
+      Ask(ann, Jute(OpCode::kAuth, 0, "digest", "ann:right")) + Ask(impostor, Jute(OpCode::kAuth, 0, "digest", "ann:wrong")),
+      "00");
+  int number = 0;
+  for (const Fields& acl : {AclOf("ip", "10.1.0.0/16"), AclOf("ip", "10.1.2.3"), AclOf("x509", "ann"), AclOf("x509", "CN=ann"),
+                            AclOf("auth", ""), AclOf("digest", "ann:" + absl::Base64Escape("ann:right"))}) {
+    const std::string path = absl::StrCat("/", ++number);
+    ASSERT_EQ(Ask(ann, Create(path, 0, acl)), "0") << path;
+    for (const Fields& request : {Jute(OpCode::kGetData, path, false), Jute(OpCode::kSetData, path, "", -1)}) {
+      EXPECT_EQ(Ask(ann, request) + Ask(root, request) + Ask(impostor, request), "00-102") << path;
+    }
+  }
+}
+
+TEST_F(FrontEndTest, APersistentWatchTellsNothingOfWhatItsClientMayNotRead) {
+  const Client spy = Open();
+  const Client writer = Open();
+  ASSERT_EQ(Ask(spy, Jute(OpCode::kAddWatch, "/", 1)), "0");
+  ASSERT_EQ(Ask(writer, Create("/secret", 0, AclOf("ip", "10.0.0.1"))) + Ask(writer, Create("/public")), "00");
+  EXPECT_EQ(Received(spy), "1/public");
+}
+
+TEST_F(FrontEndTest, WhatIsLeftOutAnswersUnimplemented) {
+  for (const Fields& request : {Jute(OpCode::kCreateTtl, "/t", "", OpenAcl(), 5, int64_t{1'000}),
+                                Jute(OpCode::kReconfig, "", "", "", int64_t{-1}), Jute(OpCode::kSasl, "")}) {
+    const Client client = Open();
+    EXPECT_EQ(Ask(client, request), Code(Error::kUnimplemented));
+    EXPECT_TRUE(cell_.IsOpen(client.conn));
+  }
+}
+
+TEST_F(FrontEndTest, AnswersAFourLetterWordAndCloses) {
+  Open();
+  for (const auto& [word, part] :
+       {std::pair("ruok", "imok"), {"isro", "rw"}, {"srvr", "Mode: leader"}, {"mntr", "zk_znode_count\t4"}}) {
+    const ConnId conn = cell_.Connect();
+    cell_.Send(conn, std::string(word) + "\n");
+    EXPECT_NE(cell_.Read(conn).find(part), std::string::npos) << word;
+    EXPECT_FALSE(cell_.IsOpen(conn));
+  }
+}
+
+}  // namespace
+}  // namespace bramah::zk

@@ -1,0 +1,135 @@
+#include "core/zk/gateway.h"
+
+#include <algorithm>
+
+#include "core/zk/words.h"
+
+namespace bramah::zk {
+namespace {
+
+constexpr Duration kFirstBytesWithin = 10 * kSecond;
+constexpr Duration kRedialAfter = 20 * kMillisecond;
+// Odd, as all that are dialled, and far from Raft's.
+constexpr uint64_t kFirstRelay = (uint64_t{1} << 62) + 1;
+
+}  // namespace
+
+void Gateway::OnClientUp(const Context& ctx, ConnId conn, Origin origin) {
+  SetDeadline(conn, clients_[conn] = {std::move(origin)}, ctx.now + kFirstBytesWithin);
+}
+
+std::string_view Gateway::FromClient(const Context& ctx, ConnId conn, const Segment& segment, Service& service) {
+  Client& client = clients_.at(conn);
+  client.meter.Receive(ctx.now, segment.data, traffic_);
+  if (client.deadline == kNever) {
+    Forward(ctx, {.stream = conn.value(), .data = segment.data, .consumed = segment.consumed}, service);
+    return {};
+  }
+  client.held.append(segment.data);
+  if (client.held.size() < kWordBytes || waiting_.contains(conn)) return {};
+  const std::string_view first = std::string_view(client.held).substr(0, kWordBytes);
+  if (IsWord(first)) return first;
+  waiting_.insert(conn);
+  SetDeadline(conn, client, ctx.now + ctx.replica.route().patience);
+  return {};
+}
+
+void Gateway::OnClientDown(const Context& ctx, ConnId conn, Service& service) {
+  if (clients_.at(conn).deadline == kNever) Forward(ctx, {.stream = conn.value(), .close = true}, service);
+  Forget(conn);
+}
+
+void Gateway::ToClient(const Context& ctx, const Segment& segment) {
+  const ConnId conn(segment.stream);
+  const auto client = clients_.find(conn);
+  if (client == clients_.end()) return;
+  if (client->second.deadline == kNever) client->second.meter.Send(ctx.now, segment.data, traffic_);
+  if (!segment.data.empty() || segment.consumed > 0) Send(conn, {.data = segment.data, .consumed = segment.consumed}, ctx.out);
+  if (segment.close) Close(ctx, conn);
+}
+
+void Gateway::Forward(const Context& ctx, const Segment& segment, Service& service) const {
+  relay_ ? Send(relay_, segment, ctx.out) : service.Receive(ctx, ConnId(), segment);
+}
+
+void Gateway::SetDeadline(ConnId conn, Client& client, Time deadline) {
+  deadlines_.erase({client.deadline, conn});
+  client.deadline = deadline;
+  if (deadline != kNever) deadlines_.insert({deadline, conn});
+}
+
+void Gateway::Close(const Context& ctx, ConnId conn) {
+  ctx.out.Close(conn, CloseReason::kShutdown);
+  closed_.push_back(conn);
+  Forget(conn);
+}
+
+void Gateway::Forget(ConnId conn) {
+  deadlines_.erase({clients_.at(conn).deadline, conn});
+  waiting_.erase(conn);
+  clients_.erase(conn);
+}
+
+void Gateway::OnRelayUp(const Context& ctx, std::string_view problem) {
+  reaches_master_ = problem.empty();
+  if (reaches_master_) return;
+  while (!waiting_.empty()) {
+    drop_log_.Note(ctx, clients_.at(*waiting_.begin()).origin.address, problem);
+    Close(ctx, *waiting_.begin());
+  }
+  LeaveMaster(ctx, nullptr);
+}
+
+void Gateway::OnRelayDown(const Context& ctx) {
+  relay_ = ConnId();
+  LeaveMaster(ctx, nullptr);
+}
+
+void Gateway::LeaveMaster(const Context& ctx, Service* service) {
+  std::vector<ConnId> routed;
+  for (const auto& [conn, client] : clients_) {
+    if (client.deadline == kNever) routed.push_back(conn);
+  }
+  for (const ConnId conn : routed) Close(ctx, conn);
+  if (service != nullptr) service->OnLinkDown(ConnId());
+  if (relay_) ctx.out.Close(std::exchange(relay_, ConnId()), CloseReason::kShutdown);
+  master_ = ReplicaId();
+  reaches_master_ = false;
+}
+
+void Gateway::FindMaster(const Context& ctx, const Route& route) {
+  if (!route.master || (!route.here && ctx.now < dial_at_)) return;
+  master_ = route.master;
+  term_ = route.term;
+  reaches_master_ = route.here;
+  if (route.here) return;
+  relay_ = ConnId(kFirstRelay + 2 * dials_++);
+  dial_at_ = ctx.now + kRedialAfter;
+  ctx.replica.Dial(relay_, master_);
+}
+
+// A master that is only late with a heartbeat keeps its clients: to some of them a lost connection is as bad as a lost session.
+void Gateway::Settle(const Context& ctx, Service& service) {
+  const Route route = ctx.replica.route();
+  const bool deposed = route.term != term_ || (!relay_ && !ctx.replica.leads());
+  if (master_ && (deposed || route.cut_off)) LeaveMaster(ctx, &service);
+  if (!master_ && !waiting_.empty() && !route.cut_off) FindMaster(ctx, route);
+  while (!waiting_.empty() && reaches_master_ && route.master == master_) {
+    const ConnId conn = *waiting_.begin();
+    waiting_.erase(conn);
+    Client& client = clients_.at(conn);
+    SetDeadline(conn, client, kNever);
+    SOMETIMES(ctx.out.probes(), kZkRelayed, static_cast<bool>(relay_));
+    Forward(ctx, {.stream = conn.value(), .data = std::exchange(client.held, {}), .open = &client.origin}, service);
+  }
+  while (!waiting_.empty() && route.cut_off) Close(ctx, *waiting_.begin());
+  while (!deadlines_.empty() && deadlines_.begin()->first <= ctx.now) Close(ctx, deadlines_.begin()->second);
+  if (dial_at_ <= ctx.now) dial_at_ = INT64_MIN;
+}
+
+Time Gateway::due() const {
+  const bool dials = !master_ && !waiting_.empty() && dial_at_ != INT64_MIN;
+  return std::min(deadlines_.empty() ? kNever : deadlines_.begin()->first, dials ? dial_at_ : kNever);
+}
+
+}  // namespace bramah::zk

@@ -1,0 +1,168 @@
+// Service: what the master does for ZooKeeper clients, wherever they are connected. It reads their requests, proposes writes,
+// answers reads, fires watches and expires sessions. All of it is soft state of one mastership.
+//
+// Order [D-90]. The requests of a connection are taken in order. Writes are proposed without waiting for each other. Any other
+// request waits until the writes before it are applied, and holds back what follows. Events are written when their entry is
+// applied, so they precede every response that shows the change [D-92].
+//
+// Files: service.cc (connections), service_requests.cc, service_sessions.cc.
+#ifndef BRAMAH_CORE_ZK_SERVICE_H_
+#define BRAMAH_CORE_ZK_SERVICE_H_
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "absl/container/btree_map.h"
+#include "absl/container/btree_set.h"
+#include "absl/functional/function_ref.h"
+#include "core/base/id_map.h"
+#include "core/wire/wire.pb.h"
+#include "core/zk/context.h"
+#include "core/zk/deadlines.h"
+#include "core/zk/stream.h"
+#include "core/zk/watches.h"
+#include "core/zk/writes.h"
+
+namespace bramah::zk {
+
+class Service {
+ public:
+  // Takes a segment for the client behind `link`, the connection of a relaying replica; none: a client of this replica.
+  using Outlet = absl::FunctionRef<void(ConnId link, const Segment&)>;
+
+  // `options` outlives the service.
+  explicit Service(const Options* options) : options_(options) {}
+
+  // Only takes note; Settle does the work.
+  void Receive(const Context& ctx, ConnId link, const Segment& segment);
+  void OnLinkDown(ConnId link);
+  void SetDate(int64_t date_ms) { date_ms_ = date_ms; }
+  // A ZOOKEEPER entry was applied; or a CLOSE_SESSION.
+  void OnApplied(const Context& ctx, const Result& result);
+  void OnEvicted(SessionId session);
+  // Once at the end of a step.
+  void Settle(const Context& ctx, Outlet outlet);
+  // Leadership is gone: sends the responses that are ready, closes all connections and forgets everything.
+  void Resign(Outlet outlet);
+
+  // When Settle has something to do without any other input.
+  Time due() const;
+  bool idle() const { return connections_.size() == 0 && !started_; }
+  const Watches& watches() const { return watches_; }
+  uint64_t dropped() const { return dropped_; }
+  // Adds what only the master knows of the session.
+  void Describe(Time now, SessionId session, v1::SessionState& state) const;
+
+ private:
+  enum class Stage : uint8_t {
+    kHandshake,  // its first request has not been taken
+    kLogging,    // its handshake or its closeSession is in the log, and nothing behind that is taken
+    kOpen,
+    kClosed,  // it goes with the next flush
+  };
+  struct Connection {
+    ConnectionId id;
+    ConnId link;
+    Origin origin;
+    Stream stream;
+    std::string identities;
+    SessionId session = {};
+    Stage stage = Stage::kHandshake;
+    bool read_only_flag = false;
+    bool ready = false;  // it is in ready_, as the next in theirs
+    bool stalled = false;
+    bool dirty = false;
+    uint32_t proposals = 0;
+    uint64_t proposal_bytes = 0;
+    uint64_t proven = 0;  // requests that end at or before this offset arrived before a round that is confirmed
+    bool proving = false;
+    uint64_t charged = 0;  // of bytes_
+
+    friend ConnectionId IdOf(const Connection& connection) { return connection.id; }
+  };
+  struct Proposal {
+    Position position = {};
+    SessionId session = {};        // none: it opens one, or reaps containers
+    ConnectionId connection = {};  // none: the master's own
+    uint64_t bytes = 0;
+    bool handshake = false;
+    WriteRequest request = {};
+  };
+  struct Proof {
+    uint64_t round = 0;  // 0: none was started yet
+    ConnectionId connection;
+    uint64_t offset = 0;
+  };
+
+  // ---- service.cc
+  Connection* Find(ConnectionId id);  // null if it is closed
+  void Wake(Connection& connection);
+  void Close(Connection& connection);
+  // Closes it for a fault of its client. `reason`: cause, "; " and remedy.
+  void Drop(const Context& ctx, Connection& connection, std::string_view reason);
+  // After its buffers or watches have grown.
+  void Charge(const Context& ctx, Connection& connection);
+  void MarkDirty(Connection& connection);
+  void WakeWaiting(const Context& ctx);
+  void Flush(Outlet outlet);
+
+  // ---- service_requests.cc. Those that return a bool return false if the request has to wait.
+  void Serve(const Context& ctx, Connection& connection);
+  bool TakeRequest(const Context& ctx, Connection& connection, std::string_view frame);
+  bool MayPropose(const Context& ctx) const;
+  bool AwaitRoom(const Context& ctx, Connection& connection);
+  // Whether this replica is known to have been the master since the next request arrived [D-03].
+  bool AwaitProof(const Context& ctx, Connection& connection, std::string_view frame);
+  Position Propose(const Context& ctx, SessionId session, std::string_view transaction, Proposal proposal);
+  void Notify(const Context& ctx, const Change& change);
+
+  // ---- service_sessions.cc
+  void Start(const Context& ctx);
+  bool TakeHandshake(const Context& ctx, Connection& connection, std::string_view frame);
+  // The entry that opens or resumes the session has been applied.
+  void BeginTimeout(const Context& ctx, SessionId session);
+  void FinishHandshake(const Context& ctx, Connection& connection, Error error);
+  void ExpireSessions(const Context& ctx);
+  void ReapContainers(const Context& ctx);
+  void Disconnect(SessionId session);
+
+  const Options* options_;
+  bool started_ = false;
+  int64_t date_ms_ = 0;
+  Time awake_at_ = 0;
+
+  IdMap<ConnectionId, Connection> connections_;
+  absl::btree_map<std::pair<ConnId, uint64_t>, ConnectionId> streams_;
+  absl::btree_map<SessionId, ConnectionId> connection_of_;
+  ConnectionId latest_connection_;
+  uint64_t bytes_ = 0;
+  uint64_t dropped_ = 0;
+  DropLog drop_log_;
+
+  std::vector<ConnectionId> ready_;                         // may have a request to take
+  std::vector<ConnectionId> dirty_;                         // may have something to send
+  std::deque<ConnectionId> stalled_;                        // wait for this replica to serve, or for room in the log
+  std::deque<Proof> proofs_;                                // by round
+  absl::btree_set<std::pair<Time, ConnectionId>> delayed_;  // by the rate limit
+  std::deque<std::pair<Time, ConnectionId>> handshakes_;    // by their deadlines
+  std::map<std::string, Time> paid_until_;                  // by principal: the rate allows until then what it has asked for
+
+  std::deque<Proposal> proposals_;
+  uint64_t proposal_bytes_ = 0;
+  WriteEncoder encoder_;
+  Watches watches_;
+  Deadlines deadlines_;
+  bool overdue_ = false;  // a deadline or reap_at_ may have passed, but nothing can be proposed
+  uint64_t passwords_ = 0;
+  Time reap_at_ = kNever;
+  Position reap_upto_;  // containers that were empty after this entry go next
+};
+
+}  // namespace bramah::zk
+
+#endif  // BRAMAH_CORE_ZK_SERVICE_H_

@@ -1,0 +1,142 @@
+// The requests of a session, in their order, and what follows when their entries are applied.
+#include <algorithm>
+#include <utility>
+
+#include "core/zk/reads.h"
+#include "core/zk/responses.h"
+#include "core/zk/service.h"
+#include "core/zk/store/acl.h"
+
+namespace bramah::zk {
+namespace {
+
+constexpr size_t kRateUnitBytes = 4 << 10;
+constexpr Duration kRateBurst = kSecond;  // what nobody asked for is saved up so long
+constexpr Duration kRateDelayMin = kMillisecond;
+
+}  // namespace
+
+void Service::Serve(const Context& ctx, Connection& connection) {
+  const Duration cost = options_->rate == 0 ? 0 : kSecond / options_->rate;
+  Time& paid_until = paid_until_.try_emplace(connection.origin.principal, INT64_MIN).first->second;
+  paid_until = std::max(paid_until, ctx.now - kRateBurst);
+  while (connection.stage == Stage::kHandshake || connection.stage == Stage::kOpen) {
+    const std::optional<std::string_view> frame = connection.stream.Peek();
+    if (connection.stream.malformed() && connection.proposals == 0) {
+      return Drop(ctx, connection,
+                  "it sent a request of 1 MiB or more, or does not speak ZooKeeper's protocol; check the client");
+    }
+    SOMETIMES(ctx.out.probes(), kZkWindowFull, frame.has_value() && connection.stream.full());
+    if (!frame.has_value() || connection.stream.full()) break;
+    if (paid_until > ctx.now) {
+      delayed_.insert({(paid_until / kRateDelayMin + 1) * kRateDelayMin, connection.id});
+      break;
+    }
+    const uint64_t before = connection.stream.bytes();
+    const bool handshake = connection.stage == Stage::kHandshake;
+    if (!(handshake ? TakeHandshake(ctx, connection, *frame) : TakeRequest(ctx, connection, *frame))) break;
+    connection.stream.Pop();
+    paid_until += cost * static_cast<Duration>(1 + (connection.stream.bytes() - before) / kRateUnitBytes);
+  }
+  Charge(ctx, connection);
+}
+
+bool Service::TakeRequest(const Context& ctx, Connection& connection, std::string_view frame) {
+  JuteReader in(frame);
+  WriteRequest request;
+  request.xid = in.Int();
+  request.op = static_cast<OpCode>(in.Int());
+  const bool writes = in.ok() && IsWrite(request.op);
+  if (writes && !AwaitRoom(ctx, connection)) return false;
+  const std::string_view transaction = writes ? encoder_.Encode(request, in, connection.identities, date_ms_) : "";
+  if (!transaction.empty()) {
+    if (request.op == OpCode::kCloseSession) connection.stage = Stage::kLogging;
+    Propose(ctx, connection.session, transaction, {.connection = connection.id, .request = std::move(request)});
+    return true;
+  }
+  if (connection.proposals > 0 || !AwaitProof(ctx, connection, frame)) return false;
+  JuteWriter out = connection.stream.writer();
+  const ReadScope scope{*options_,        *ctx.replica.store(), ctx.replica.applied(), watches_,
+                        ctx.out.probes(), connection.id,        connection.session,    connection.identities};
+  if (!in.ok()) {
+    Drop(ctx, connection, "it sent a request without a header; check the client");
+  } else if (writes) {
+    Respond(request.xid, scope.zxid, out, [] { return Error::kMarshallingError; });
+  } else if (!RespondToRead(scope, request.xid, request.op, in, out)) {
+    Drop(ctx, connection,
+         request.op == OpCode::kAuth ? "its authentication failed; use the scheme 'digest', with at most 30 users"
+                                     : "it sent an unknown opcode; use what ZooKeeper 3.8 offers");
+  }
+  return true;
+}
+
+bool Service::MayPropose(const Context& ctx) const {
+  return started_ && ctx.replica.MayPropose() && proposals_.size() < options_->proposals_max &&
+         proposal_bytes_ < options_->proposal_bytes_max;
+}
+
+// A connection that has used up its own share is woken by its next response.
+bool Service::AwaitRoom(const Context& ctx, Connection& connection) {
+  if (4 * connection.proposals >= options_->proposals_max || 4 * connection.proposal_bytes >= options_->proposal_bytes_max)
+    return false;
+  if (MayPropose(ctx)) return true;
+  if (!std::exchange(connection.stalled, true)) stalled_.push_back(connection.id);
+  return false;
+}
+
+bool Service::AwaitProof(const Context& ctx, Connection& connection, std::string_view frame) {
+  if (ctx.replica.HasLease() || connection.stream.popped() + sizeof(int32_t) + frame.size() <= connection.proven) return true;
+  if (!std::exchange(connection.proving, true)) proofs_.push_back({0, connection.id, connection.stream.received()});
+  return false;
+}
+
+Position Service::Propose(const Context& ctx, SessionId session, std::string_view transaction, Proposal proposal) {
+  proposal.position = ctx.replica.Propose(session, proposal.request.xid, transaction);
+  proposal.session = session;
+  proposal.bytes = transaction.size();
+  proposal_bytes_ += proposal.bytes;
+  if (Connection* const connection = Find(proposal.connection)) {
+    ++connection->proposals;
+    connection->proposal_bytes += proposal.bytes;
+  }
+  return proposals_.emplace_back(std::move(proposal)).position;
+}
+
+void Service::OnApplied(const Context& ctx, const Result& result) {
+  // Until it has started, entries are those of earlier masters.
+  if (proposals_.empty() || proposals_.front().position != ctx.replica.applied()) return;
+  const Proposal proposal = std::move(proposals_.front());
+  proposals_.pop_front();
+  proposal_bytes_ -= proposal.bytes;
+  // A session is told nothing of its own end.
+  if (const auto ended = connection_of_.find(result.ended); ended != connection_of_.end()) watches_.RemoveAll(ended->second);
+  for (const Change& change : result.changes) Notify(ctx, change);
+  if (proposal.handshake && result.error == Error::kOk)
+    BeginTimeout(ctx, proposal.session ? proposal.session : SessionId(proposal.position.value()));
+  if (Connection* const connection = Find(proposal.connection)) {
+    --connection->proposals;
+    connection->proposal_bytes -= proposal.bytes;
+    JuteWriter out = connection->stream.writer();
+    proposal.handshake ? FinishHandshake(ctx, *connection, result.error)
+                       : RespondToWrite(proposal.request, proposal.position, result, out);
+    Wake(*connection);
+  }
+  SOMETIMES(ctx.out.probes(), kZkContainerRemoved, !proposal.session && !result.changes.empty());
+  if (!result.ended) return;
+  deadlines_.End(result.ended);
+  Disconnect(result.ended);
+}
+
+// A persistent watch is set without a permission, so each of its events needs one. A one-shot watch tells no more than `exists`.
+void Service::Notify(const Context& ctx, const Change& change) {
+  if (watches_.size() == 0) return;
+  for (const Watches::Hit& hit : watches_.Fire(change)) {
+    Connection* const connection = Find(hit.connection);
+    if (connection == nullptr || !(hit.once || Permits(change.acl.view(), kMayRead, connection->identities))) continue;
+    JuteWriter out = connection->stream.writer();
+    WriteEvent(change.kind, change.path, out);
+    Charge(ctx, *connection);
+  }
+}
+
+}  // namespace bramah::zk

@@ -1,0 +1,170 @@
+// Sessions at the master: handshakes and expiry; and containers, which also end by its clock.
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/bytes.h"
+#include "core/zk/responses.h"
+#include "core/zk/service.h"
+
+namespace bramah::zk {
+namespace {
+
+// A master takes a step with every heartbeat, so after a longer gap it was held up itself.
+constexpr Duration kStandstill = kSecond;
+constexpr size_t kReapBytesMax = 256 << 10;
+
+struct Handshake {
+  int64_t seen_zxid = 0;
+  uint32_t timeout_ms = 0;
+  SessionId session;
+  std::string_view password;
+  bool read_only_flag = false;
+};
+
+std::optional<Handshake> ReadHandshake(JuteReader in) {
+  Handshake handshake;
+  in.Int();  // the version of the protocol, which ZooKeeper ignores too
+  handshake.seen_zxid = in.Long();
+  handshake.timeout_ms = static_cast<uint32_t>(std::clamp<int64_t>(in.Int(), kTimeoutMinMs, kTimeoutMaxMs));
+  handshake.session = SessionId(static_cast<uint64_t>(in.Long()));
+  handshake.password = in.Text();
+  handshake.read_only_flag = !in.rest().empty();
+  return in.ok() ? std::optional(handshake) : std::nullopt;
+}
+
+std::string NewPassword(const MacKey& secret, uint64_t ordinal) {
+  const MacKey key = KeyFor(secret, absl::StrCat("ZooKeeper session ", ordinal));
+  std::string password;
+  ByteWriter out(&password);
+  out.U64(key.low);
+  out.U64(key.high);
+  return password;
+}
+
+// Comparing MACs takes no time that depends on where the passwords differ.
+bool MayResume(const Session& session, const Handshake& handshake, const Origin& origin, const MacKey& secret) {
+  if (Mac(secret, session.password) != Mac(secret, handshake.password)) return false;
+  return !session.certified || (origin.certified && origin.principal == session.principal);
+}
+
+std::string Encoded(const Transaction& transaction) {
+  std::string bytes;
+  Encode(transaction, bytes);
+  return bytes;
+}
+
+}  // namespace
+
+void Service::Start(const Context& ctx) {
+  started_ = true;
+  awake_at_ = ctx.now;
+  reap_at_ = ctx.now + options_->reap_every;
+  reap_upto_ = ctx.replica.applied();
+  if (ctx.replica.store() == nullptr) return;
+  for (const auto& [id, session] : ctx.replica.store()->sessions())
+    deadlines_.Begin(id, session->timeout_ms * kMillisecond, ctx.now);
+}
+
+bool Service::TakeHandshake(const Context& ctx, Connection& connection, std::string_view frame) {
+  const std::optional<Handshake> handshake = ReadHandshake(JuteReader(frame));
+  if (!handshake.has_value()) {
+    Drop(ctx, connection, "its first request is no ZooKeeper handshake; check the client and the port");
+    return true;
+  }
+  if (!AwaitRoom(ctx, connection)) return false;
+  connection.read_only_flag = handshake->read_only_flag;
+  const Store* const store = ctx.replica.store();
+  const Session* const session = store == nullptr ? nullptr : store->sessions().Find(handshake->session);
+  const bool resumes = session != nullptr && MayResume(*session, *handshake, connection.origin, ctx.replica.secret());
+  if (handshake->seen_zxid > 0 && static_cast<uint64_t>(handshake->seen_zxid) > ctx.replica.applied().value()) {
+    if (!AwaitProof(ctx, connection, frame)) return false;
+    Drop(ctx, connection, "it has seen a later zxid than this cell has, so it comes from another one; restart the client");
+  } else if (handshake->session && !resumes) {
+    if (!AwaitProof(ctx, connection, frame)) return false;  // a later master may have opened the session
+    FinishHandshake(ctx, connection, Error::kSessionExpired);
+  } else if (resumes && session->evicted) {
+    Close(connection);  // it has not expired yet
+  } else {
+    const std::string password = resumes ? "" : NewPassword(ctx.replica.secret(), ++passwords_);
+    const std::string transaction = Encoded({.kind = resumes ? Transaction::kResume : Transaction::kOpen,
+                                             .password = password,
+                                             .timeout_ms = handshake->timeout_ms,
+                                             .principal = connection.origin.principal,
+                                             .certified = connection.origin.certified});
+    const Position at = Propose(ctx, handshake->session, transaction, {.connection = connection.id, .handshake = true});
+    connection.session = resumes ? handshake->session : SessionId(at.value());
+    connection.stage = Stage::kLogging;
+    SOMETIMES(ctx.out.probes(), kZkSessionMoved, connection_of_.contains(connection.session));
+    Disconnect(connection.session);
+    connection_of_[connection.session] = connection.id;
+    deadlines_.Extend(connection.session, ctx.now, handshake->timeout_ms * kMillisecond);
+  }
+  return true;
+}
+
+// Not for a session that has lapsed meanwhile: its end follows in the log.
+void Service::BeginTimeout(const Context& ctx, SessionId session) {
+  const bool opened = session.value() == ctx.replica.applied().value();
+  if (!opened && deadlines_.Of(session) == kNever) return;
+  deadlines_.Begin(session, ctx.replica.store()->sessions().Find(session)->timeout_ms * kMillisecond, ctx.now);
+}
+
+void Service::FinishHandshake(const Context& ctx, Connection& connection, Error error) {
+  if (error == Error::kSystemError)
+    return Drop(ctx, connection, "the cell has as many sessions as it may; let programs share sessions");
+  const Session* const session = error == Error::kOk ? ctx.replica.store()->sessions().Find(connection.session) : nullptr;
+  JuteWriter out = connection.stream.writer();
+  WriteHandshake(session, connection.read_only_flag, out);
+  if (session == nullptr) return Close(connection);
+  connection.stage = Stage::kOpen;
+}
+
+void Service::Disconnect(SessionId session) {
+  const auto current = connection_of_.find(session);
+  if (current != connection_of_.end()) Close(*connections_.Find(current->second));
+}
+
+void Service::OnEvicted(SessionId session) { Disconnect(session); }
+
+// The connection is closed first, so that no later request is answered as if it had extended the session.
+void Service::ExpireSessions(const Context& ctx) {
+  if (ctx.now - std::exchange(awake_at_, ctx.now) > kStandstill) deadlines_.ExtendAll(ctx.now);
+  for (overdue_ = true; MayPropose(ctx);) {
+    const SessionId session = deadlines_.TakeLapsed(ctx.now);
+    if (!session) {
+      overdue_ = false;
+      return;
+    }
+    Disconnect(session);
+    ctx.out.probes().Reach(ProbeId::kZkSessionExpired);
+    CoreEvent& event = ctx.out.Event(CoreEvent::kSessionClosing);
+    event.session = session;
+    event.reason = ctx.replica.store()->sessions().Find(session)->evicted ? v1::END_BY_OPERATOR : v1::END_NO_KEEPALIVE;
+    Propose(ctx, session, Encoded({.kind = Transaction::kEnd}), {});
+  }
+}
+
+// One entry at a time, until none is left of those that have been empty for a whole period.
+void Service::ReapContainers(const Context& ctx) {
+  if (ctx.now < reap_at_ || !MayPropose(ctx)) return;
+  std::vector<std::string> paths;
+  size_t bytes = 0;
+  if (const Store* const store = ctx.replica.store()) {
+    for (auto id = store->empty_containers().begin(); id != store->empty_containers().end() && bytes < kReapBytesMax; ++id) {
+      const Znode& node = *store->tree().Find(*id);
+      if (node.pzxid <= reap_upto_) bytes += paths.emplace_back(store->tree().PathOf(node)).size();
+    }
+  }
+  const bool more = bytes >= kReapBytesMax;
+  reap_at_ = ctx.now + (more ? kSecond / 10 : options_->reap_every);
+  if (!more) reap_upto_ = ctx.replica.applied();
+  Transaction reap{.kind = Transaction::kReap};
+  for (const std::string& path : paths) reap.operations.push_back({.kind = Operation::kDelete, .path = path});
+  if (!paths.empty()) Propose(ctx, SessionId(), Encoded(reap), {});
+}
+
+}  // namespace bramah::zk

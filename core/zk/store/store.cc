@@ -1,0 +1,219 @@
+#include "core/zk/store/store.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/hash.h"
+#include "core/zk/store/acl.h"
+#include "core/zk/store/draft.h"
+#include "core/zk/store/path.h"
+
+namespace bramah::zk {
+
+void Result::Clear() {
+  error = Error::kOk;
+  failed = 0;
+  parts.clear();
+  changes.clear();
+  ended = SessionId();
+}
+
+Store::Store() {
+  latest_id_ = ZnodeId(1);
+  tree_.Add({.id = latest_id_});
+  Import("/zookeeper", {});
+  Import("/zookeeper/config", {.acl = Blob(EncodeAcl({{Scheme::kWorld, kMayRead, "anyone"}}).value_or(""))});
+  Import("/zookeeper/quota", {});
+}
+
+void Store::Import(std::string_view path, Record record) {
+  const Znode* const parent = tree_.Find(ParentOf(path));
+  record.acl = tree_.ShareAcl(record.acl.view(), parent->acl);
+  record.name = Blob(NameOf(path));
+  if (const Znode* const present = tree_.Find(path)) {
+    record.id = present->id;
+    record.parent = present->parent;
+    record.name = present->name;
+    tree_.Change(present->id, [&record](Record& node) { node = record; });
+    return IndexContainer(*present);
+  }
+  record.id = latest_id_ = latest_id_.Next();
+  record.parent = parent->id;
+  Insert(std::move(record));
+}
+
+template <class Edit>
+void Store::ChangeSession(SessionId id, const Edit& edit) {
+  Session& session = *sessions_.Find(id);
+  sessions_digest_ -= HashOf(session);
+  edit(session);
+  sessions_digest_ += HashOf(session);
+}
+
+void Store::Apply(Position zxid, SessionId session, std::string_view transaction, const Room& room, Result& result) {
+  result.Clear();
+  if (!Decode(transaction, transaction_)) {
+    result.error = Error::kMarshallingError;
+  } else if (transaction_.kind == Transaction::kOpen) {
+    result.error = Open(zxid, room);
+  } else if (transaction_.kind == Transaction::kReap) {
+    Reap(zxid, result);
+  } else if (std::as_const(sessions_).Find(session) == nullptr) {
+    result.error = Error::kSessionExpired;
+  } else if (transaction_.kind == Transaction::kResume) {
+    ChangeSession(session, [this](Session& resumed) { resumed.timeout_ms = transaction_.timeout_ms; });
+  } else if (transaction_.kind == Transaction::kEnd) {
+    End(zxid, session, result);
+  } else {
+    result.error = Write(zxid, session, room, result);
+  }
+}
+
+Error Store::Open(Position zxid, const Room& room) {
+  if (room.sessions == 0) return Error::kSystemError;
+  sessions_digest_ += HashOf(*sessions_.Add({.id = SessionId(zxid.value()),
+                                             .password = std::string(transaction_.password),
+                                             .principal = std::string(transaction_.principal),
+                                             .timeout_ms = transaction_.timeout_ms,
+                                             .certified = transaction_.certified}));
+  return Error::kOk;
+}
+
+bool Store::Evict(SessionId session) {
+  const Session* const found = std::as_const(sessions_).Find(session);
+  if (found == nullptr || found->evicted) return false;
+  ChangeSession(session, [](Session& evicted) { evicted.evicted = true; });
+  return true;
+}
+
+void Store::End(Position zxid, SessionId session, Result& result) {
+  const Session& ending = *sessions_.Find(session);
+  while (!ending.ephemerals.empty()) {
+    const Znode& node = *tree_.Find(*ending.ephemerals.begin());
+    Delete(zxid, node, tree_.PathOf(node), result);
+  }
+  sessions_digest_ -= HashOf(ending);
+  sessions_.Remove(session);
+  result.ended = session;
+}
+
+Error Store::Write(Position zxid, SessionId session, Room room, Result& result) {
+  room.ephemerals -= std::min<uint64_t>(room.ephemerals, std::as_const(sessions_).Find(session)->ephemerals.size());
+  Draft draft(tree_, transaction_, room);
+  for (const Operation& operation : transaction_.operations) {
+    if (const Error error = draft.Judge(operation); error != Error::kOk) return error;
+    ++result.failed;
+  }
+  for (const Operation& operation : transaction_.operations) {
+    result.parts.emplace_back();
+    if (operation.kind == Operation::kCreate) {
+      Create(zxid, session, operation, result);
+    } else if (operation.kind == Operation::kDelete) {
+      Delete(zxid, *tree_.Find(operation.path), std::string(operation.path), result);
+    } else if (operation.kind != Operation::kCheck) {
+      Update(zxid, operation, result);
+    }
+  }
+  return Error::kOk;
+}
+
+// A container may have got a child since the master looked.
+void Store::Reap(Position zxid, Result& result) {
+  for (const Operation& operation : transaction_.operations) {
+    const Znode* const node = tree_.Find(operation.path);
+    if (node != nullptr && empty_containers_.contains(node->id)) Delete(zxid, *node, std::string(operation.path), result);
+  }
+}
+
+void Store::Create(Position zxid, SessionId session, const Operation& operation, Result& result) {
+  const auto has = [&operation](uint8_t flag) { return (operation.flags & flag) != 0; };
+  const Znode& parent = *tree_.Find(ParentOf(operation.path));
+  std::string path = has(Operation::kSequential) ? Numbered(operation.path, static_cast<int32_t>(parent.children_made))
+                                                 : std::string(operation.path);
+  tree_.Change(parent.id, [zxid](Record& above) {
+    ++above.children_made;
+    above.pzxid = zxid;
+  });
+  latest_id_ = latest_id_.Next();
+  const Znode& node = Insert({.id = latest_id_,
+                              .parent = parent.id,
+                              .name = Blob(NameOf(path)),
+                              .data = Blob(operation.data),
+                              .acl = tree_.ShareAcl(operation.acl, parent.acl),
+                              .czxid = zxid,
+                              .mzxid = zxid,
+                              .pzxid = zxid,
+                              .ctime = transaction_.date_ms,
+                              .mtime = transaction_.date_ms,
+                              .owner = has(Operation::kEphemeral) ? session : SessionId(),
+                              .null_data = has(Operation::kNullData),
+                              .container = has(Operation::kContainer)});
+  result.changes.push_back({Change::kCreated, path, node.acl});
+  result.changes.push_back({Change::kChildrenChanged, std::string(ParentOf(path)), parent.acl});
+  result.parts.back() = {std::move(path), StatOf(node)};
+}
+
+void Store::Update(Position zxid, const Operation& operation, Result& result) {
+  const Znode& node = *tree_.Find(operation.path);
+  if (operation.kind == Operation::kSetAcl) {
+    tree_.Change(node.id, [&](Record& changed) {
+      changed.acl = tree_.ShareAcl(operation.acl, changed.acl);
+      ++changed.aversion;
+    });
+  } else {
+    tree_.Change(node.id, [&](Record& changed) {
+      changed.data = Blob(operation.data);
+      changed.null_data = (operation.flags & Operation::kNullData) != 0;
+      changed.mzxid = zxid;
+      changed.mtime = transaction_.date_ms;
+      ++changed.version;
+    });
+    result.changes.push_back({Change::kDataChanged, std::string(operation.path), node.acl});
+  }
+  result.parts.back().stat = StatOf(node);
+}
+
+void Store::Delete(Position zxid, const Znode& node, std::string path, Result& result) {
+  const Znode& parent = *tree_.Find(node.parent);
+  std::string above(ParentOf(path));
+  result.changes.push_back({Change::kDeleted, std::move(path), node.acl});
+  result.changes.push_back({Change::kChildrenChanged, std::move(above), parent.acl});
+  if (node.owner) {
+    sessions_.Find(node.owner)->ephemerals.erase(node.id);
+    --ephemeral_count_;
+  }
+  empty_containers_.erase(node.id);
+  tree_.Remove(node.id);
+  tree_.Change(parent.id, [zxid](Record& changed) { changed.pzxid = zxid; });
+  IndexContainer(parent);
+}
+
+const Znode& Store::Insert(Record record) {
+  const Znode& node = tree_.Add(std::move(record));
+  if (node.owner) {
+    sessions_.Find(node.owner)->ephemerals.insert(node.id);
+    ++ephemeral_count_;
+  }
+  IndexContainer(node);
+  empty_containers_.erase(node.parent);
+  return node;
+}
+
+void Store::IndexContainer(const Znode& node) {
+  if (node.container && node.children_made > 0 && !node.children) empty_containers_.insert(node.id);
+}
+
+uint64_t Store::HashOf(const Session& session) {
+  const uint64_t rest = uint64_t{session.timeout_ms} << 2 | (session.certified ? 1U : 0U) | (session.evicted ? 2U : 0U);
+  return FoldHash(FoldHash(FoldHash(Hash64(session.password), Hash64(session.principal)), session.id.value()), rest);
+}
+
+uint64_t Store::digest() const { return FoldHash(tree_.digest() + sessions_digest_, latest_id_.value()); }
+
+uint64_t Store::DigestSlow() const {
+  uint64_t sum = tree_.DigestSlow();
+  for (const auto& [id, session] : sessions_) sum += HashOf(*session);
+  return FoldHash(sum, latest_id_.value());
+}
+
+}  // namespace bramah::zk

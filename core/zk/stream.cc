@@ -1,0 +1,55 @@
+#include "core/zk/stream.h"
+
+#include <algorithm>
+
+namespace bramah::zk {
+namespace {
+
+constexpr size_t kLengthBytes = 4;
+constexpr size_t kIdleCapacity = 16 << 10;
+
+size_t LengthAt(std::string_view bytes) { return static_cast<uint32_t>(JuteReader(bytes).Int()); }
+
+// Moves no more bytes than were used up, and lets an idle connection keep little memory.
+void Compact(std::string& buffer, size_t& used) {
+  if (2 * used < buffer.size()) return;
+  buffer.erase(0, used);
+  used = 0;
+  if (buffer.capacity() > std::max(kIdleCapacity, 4 * buffer.size())) buffer.shrink_to_fit();
+}
+
+}  // namespace
+
+void Stream::Receive(const Segment& segment) {
+  in_.append(segment.data);
+  received_ += segment.data.size();
+  unread_ -= std::min(unread_, segment.consumed);
+}
+
+std::optional<std::string_view> Stream::Peek() const {
+  const std::string_view bytes = unpopped();
+  if (bytes.size() < kLengthBytes || malformed() || bytes.size() - kLengthBytes < LengthAt(bytes)) return std::nullopt;
+  return bytes.substr(kLengthBytes, LengthAt(bytes));
+}
+
+bool Stream::malformed() const { return LengthAt(unpopped()) > kRequestBytesMax; }
+
+void Stream::Pop() { in_at_ += kLengthBytes + LengthAt(unpopped()); }
+
+void Stream::Flush(bool close, absl::FunctionRef<void(const Segment&)> send) {
+  // The beginning of a request counts as consumed: the whole may be larger than the window.
+  const uint64_t consumed = Peek().has_value() ? std::max(reported_, popped()) : received_;
+  const uint64_t room = close ? 2 * kWindowBytes : window_ - std::min(window_, unread_);
+  const Segment segment{.stream = number_,
+                        .data = std::string_view(out_).substr(out_at_, room),
+                        .consumed = IsWorthReporting(consumed - reported_, window_) ? consumed - reported_ : 0,
+                        .close = close};
+  if (close || !segment.data.empty() || segment.consumed > 0) send(segment);
+  reported_ += segment.consumed;
+  unread_ += segment.data.size();
+  out_at_ += segment.data.size();
+  Compact(in_, in_at_);
+  Compact(out_, out_at_);
+}
+
+}  // namespace bramah::zk

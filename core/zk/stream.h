@@ -1,0 +1,59 @@
+// Stream: the master's end of a client's byte stream. It cuts what arrives into frames, and keeps both windows [D-89].
+#ifndef BRAMAH_CORE_ZK_STREAM_H_
+#define BRAMAH_CORE_ZK_STREAM_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "absl/functional/function_ref.h"
+#include "core/zk/context.h"
+#include "core/zk/jute.h"
+
+namespace bramah::zk {
+
+class Stream {
+ public:
+  Stream(uint64_t number, uint64_t window) : number_(number), window_(window) {}
+
+  void Receive(const Segment& segment);
+  // The next request without its length, if all of it is there. Valid until the next Receive or Flush.
+  std::optional<std::string_view> Peek() const;
+  // Whether the next length is negative or too large, so that nothing more can be read.
+  bool malformed() const;
+  // REQUIRES: Peek() has a value.
+  void Pop();
+  // Offsets in all that the client has sent.
+  uint64_t received() const { return received_; }
+  uint64_t popped() const { return received_ - unpopped().size(); }
+
+  JuteWriter writer() { return JuteWriter(&out_); }
+  // Whether so much is unread that no more requests should be answered.
+  bool full() const { return unread_ + out_.size() - out_at_ >= window_; }
+
+  // Passes on what the window allows. If `close`, that is the last segment, and has the end of the responses unless they are
+  // long.
+  void Flush(bool close, absl::FunctionRef<void(const Segment&)> send);
+
+  uint64_t number() const { return number_; }
+  uint64_t bytes() const { return in_.size() + out_.size(); }
+
+ private:
+  std::string_view unpopped() const { return std::string_view(in_).substr(in_at_); }
+
+  uint64_t number_;
+  uint64_t window_;
+  std::string in_;
+  size_t in_at_ = 0;
+  uint64_t received_ = 0;
+  uint64_t reported_ = 0;  // of those, as consumed
+  std::string out_;
+  size_t out_at_ = 0;    // before it, all was sent
+  uint64_t unread_ = 0;  // sent, and not reported as consumed
+};
+
+}  // namespace bramah::zk
+
+#endif  // BRAMAH_CORE_ZK_STREAM_H_

@@ -1,0 +1,117 @@
+// LoneFrontEnd: the front end of a master whose entries commit at once, with the sockets of its clients.
+#ifndef BRAMAH_CORE_ZK_TESTING_LONE_FRONT_END_H_
+#define BRAMAH_CORE_ZK_TESTING_LONE_FRONT_END_H_
+
+#include <deque>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/base/check.h"
+#include "core/zk/front_end.h"
+#include "core/zk/store/store.h"
+
+namespace bramah::zk {
+
+class LoneFrontEnd final : private Replica {
+ public:
+  LoneFrontEnd() {
+    options.sha1 = [](std::string_view bytes) { return std::string(bytes); };
+  }
+
+  ConnId Connect(Origin origin = {"127.0.0.1:5000", "anonymous"}) {
+    latest_ = ConnId(latest_.value() + 2);
+    front_.gateway().OnClientUp(context(), latest_, std::move(origin));
+    Settle();
+    return latest_;
+  }
+  // `consumed`: how many more bytes the client has read.
+  void Send(ConnId conn, std::string_view bytes, uint64_t consumed = 0) {
+    if (!IsOpen(conn)) return;
+    v1::ZkSegment segment;
+    segment.mutable_data()->assign(bytes);
+    segment.set_consumed(consumed);
+    front_.OnSegment(context(), conn, segment, now_ / kMillisecond);
+    Settle();
+  }
+  // All that was written to the socket and not read yet.
+  std::string Read(ConnId conn) {
+    std::string bytes = std::exchange(written_[conn], {});
+    Send(conn, "", bytes.size());
+    return bytes;
+  }
+  void Disconnect(ConnId conn) {
+    if (IsOpen(conn)) front_.OnConnDown(context(), conn);
+    Settle();
+  }
+  // With a step in each interval of a heartbeat.
+  void Pass(Duration duration) {
+    for (const Time end = now_ + duration; now_ < end; Settle()) now_ += 50 * kMillisecond;
+  }
+  // Without any step, as if the process was stopped.
+  void Freeze(Duration duration) { now_ += duration; }
+
+  bool IsOpen(ConnId conn) const { return front_.Owns(conn); }
+  size_t unread(ConnId conn) { return written_[conn].size(); }
+  const Store* store() const override { return &store_; }
+  const Service& service() const { return front_.service(); }
+  // Why clients were disconnected.
+  const std::vector<std::string>& log() const { return log_; }
+
+  Options options;
+  Room room = {1 << 30, 100, 100, 100};
+
+ private:
+  Context context() { return {now_, out_, *this}; }
+
+  void Settle() {
+    for (front_.Settle(context()); !entries_.empty(); front_.Settle(context())) {
+      for (; !entries_.empty(); entries_.pop_front()) {
+        applied_ = applied_.Next();
+        store_.Apply(applied_, entries_.front().first, entries_.front().second, room, result_);
+        front_.service().OnApplied(context(), result_);
+      }
+    }
+    for (const Effects::Ref op : out_.ops()) {
+      if (op.op == Effects::Op::kSend) written_[out_.send(op).to] += static_cast<v1::ZkSegment*>(out_.send(op).body)->data();
+    }
+    for (const CoreEvent& event : out_.events()) {
+      if (event.kind == CoreEvent::kZooKeeperDropped) log_.emplace_back(event.text);
+    }
+    front_.gateway().TakeClosed();
+    out_.Clear();
+  }
+
+  ReplicaId id() const override { return ReplicaId(1); }
+  Route route() const override { return {Term(1), id(), true, false, kSecond}; }
+  void Dial(ConnId, ReplicaId) override { BRAMAH_CHECK(false); }
+  Position applied() const override { return applied_; }
+  bool leads() const override { return true; }
+  bool serves() const override { return true; }
+  bool HasLease() const override { return true; }
+  uint64_t StartRound() override { return 0; }
+  uint64_t ConfirmedRound() const override { return 0; }
+  bool MayPropose() const override { return true; }
+  Position Propose(SessionId session, int32_t, std::string_view transaction) override {
+    entries_.emplace_back(session, transaction);
+    return Position(applied_.value() + entries_.size());
+  }
+  MacKey secret() const override { return {1, 2}; }
+
+  FrontEnd front_{&options};
+  Store store_;
+  Result result_;
+  Effects out_;
+  Time now_ = 0;
+  Position applied_;
+  ConnId latest_;
+  std::deque<std::pair<SessionId, std::string>> entries_;
+  std::map<ConnId, std::string> written_;
+  std::vector<std::string> log_;
+};
+
+}  // namespace bramah::zk
+
+#endif  // BRAMAH_CORE_ZK_TESTING_LONE_FRONT_END_H_

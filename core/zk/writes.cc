@@ -1,0 +1,158 @@
+#include "core/zk/writes.h"
+
+#include <optional>
+#include <utility>
+
+#include "core/zk/responses.h"
+#include "core/zk/store/acl.h"
+
+namespace bramah::zk {
+namespace {
+
+// With a request of 1 MiB, an entry still fits into a frame of 4 MiB.
+constexpr size_t kAclsOfOneRequestMax = 1 << 20;
+
+void ReadData(JuteReader& in, Operation& operation) {
+  const std::optional<std::string_view> data = in.Buffer();
+  operation.data = data.value_or(std::string_view());
+  if (!data.has_value()) operation.flags |= Operation::kNullData;
+}
+
+// ZooKeeper makes a container only for its own opcode, whatever the mode says.
+void ReadCreateMode(OpCode op, JuteReader& in, Operation& operation) {
+  constexpr int32_t kContainerMode = 4;
+  constexpr int32_t kLastTtlMode = 6;
+  const int32_t mode = in.Int();
+  if (op == OpCode::kCreateTtl) in.Long();
+  if (mode < 0 || mode > kLastTtlMode) {
+    operation.refusal = Error::kBadArguments;
+  } else if (mode > kContainerMode || op == OpCode::kCreateTtl) {
+    operation.refusal = Error::kUnimplemented;
+  } else if (mode < kContainerMode) {
+    operation.flags |= static_cast<uint8_t>(mode);
+  } else if (op == OpCode::kCreateContainer) {
+    operation.flags |= Operation::kContainer;
+  }
+}
+
+// `auth` stands for all identities that the client has proven. False if there is none.
+bool AddOwnIdentities(std::string_view identities, uint8_t permissions, std::vector<AclEntry>& entries) {
+  const size_t before = entries.size();
+  for (const AclEntry& identity : DecodeIdentities(identities)) {
+    const bool proven = identity.scheme == Scheme::kDigest || identity.scheme == Scheme::kX509;
+    if (proven) entries.push_back({identity.scheme, permissions, identity.id});
+  }
+  return entries.size() > before;
+}
+
+void WriteResultOf(OpCode op, const Result::Part& part, JuteWriter& out) {
+  const bool creates = op == OpCode::kCreate || op == OpCode::kCreate2 || op == OpCode::kCreateContainer;
+  if (creates) out.Text(part.path);
+  if (op != OpCode::kCreate && op != OpCode::kDelete && op != OpCode::kCheck) WriteStat(part.stat, out);
+}
+
+void WriteResultsOfMulti(const WriteRequest& request, const Result& result, JuteWriter& out) {
+  for (size_t i = 0; i < request.parts.size(); ++i) {
+    const OpCode op = request.parts[i];
+    if (result.error != Error::kOk) {
+      WritePartError(i < result.failed ? Error::kOk : i == result.failed ? result.error : Error::kRuntimeInconsistency, out);
+      continue;
+    }
+    WritePartHeader(op == OpCode::kCreateContainer ? OpCode::kCreate2 : op, out);
+    WriteResultOf(op, result.parts[i], out);
+  }
+  WritePartsEnd(out);
+}
+
+}  // namespace
+
+bool IsWrite(OpCode op) {
+  return op == OpCode::kCreate || op == OpCode::kCreate2 || op == OpCode::kCreateContainer || op == OpCode::kCreateTtl ||
+         op == OpCode::kDelete || op == OpCode::kSetData || op == OpCode::kSetAcl || op == OpCode::kMulti ||
+         op == OpCode::kCloseSession;
+}
+
+std::string_view WriteEncoder::Encode(WriteRequest& request, JuteReader in, std::string_view identities, int64_t date_ms) {
+  transaction_.kind = request.op == OpCode::kCloseSession ? Transaction::kEnd : Transaction::kWrite;
+  transaction_.date_ms = date_ms;
+  transaction_.identities = identities;
+  transaction_.operations.clear();
+  acls_.clear();
+  acl_bytes_ = 0;
+  while (request.op == OpCode::kMulti) {
+    const auto op = static_cast<OpCode>(in.Int());
+    const bool done = in.Bool();
+    in.Int();
+    if (done && in.ok()) break;
+    if (op == OpCode::kSetAcl || !ReadOperation(op, in)) return {};
+    request.parts.push_back(op);
+  }
+  if (request.op != OpCode::kMulti && request.op != OpCode::kCloseSession && !ReadOperation(request.op, in)) return {};
+  bytes_.clear();
+  zk::Encode(transaction_, bytes_);
+  return bytes_;
+}
+
+bool WriteEncoder::ReadOperation(OpCode op, JuteReader& in) {
+  Operation& operation = transaction_.operations.emplace_back();
+  operation.path = in.Text();
+  switch (op) {
+    case OpCode::kCreate:
+    case OpCode::kCreate2:
+    case OpCode::kCreateContainer:
+    case OpCode::kCreateTtl:
+      operation.kind = Operation::kCreate;
+      ReadData(in, operation);
+      ReadAcl(in, operation);
+      ReadCreateMode(op, in, operation);
+      return in.ok() && acl_bytes_ <= kAclsOfOneRequestMax;
+    case OpCode::kSetData:
+      operation.kind = Operation::kSetData;
+      ReadData(in, operation);
+      break;
+    case OpCode::kSetAcl:
+      operation.kind = Operation::kSetAcl;
+      ReadAcl(in, operation);
+      break;
+    case OpCode::kDelete: operation.kind = Operation::kDelete; break;
+    case OpCode::kCheck: operation.kind = Operation::kCheck; break;
+    default: return false;
+  }
+  operation.version = in.Int();
+  return in.ok();
+}
+
+void WriteEncoder::ReadAcl(JuteReader& in, Operation& operation) {
+  std::vector<AclEntry> entries;
+  bool known = true;
+  for (size_t left = in.Count(); left > 0; --left) {
+    const auto permissions = static_cast<uint8_t>(in.Int() & kMayDoAll);
+    const std::string_view name = in.Text();
+    const std::string_view id = in.Text();
+    const std::optional<Scheme> scheme = SchemeNamed(name);
+    known = known && entries.size() < kAclEntriesMax;
+    if (known && scheme.has_value()) {
+      entries.push_back({*scheme, permissions, id});
+    } else {
+      known = known && name == "auth" && AddOwnIdentities(transaction_.identities, permissions, entries);
+    }
+  }
+  std::optional<std::string> acl = known ? EncodeAcl(entries) : std::nullopt;
+  if (!acl.has_value()) operation.refusal = Error::kInvalidAcl;
+  if (!acl.has_value() || acl->empty()) return;
+  acl_bytes_ += acl->size();
+  operation.acl = acls_.emplace_front(*std::move(acl));
+}
+
+void RespondToWrite(const WriteRequest& request, Position zxid, const Result& result, JuteWriter& out) {
+  Respond(request.xid, zxid, out, [&] {
+    if (request.op == OpCode::kMulti && result.error != Error::kSessionExpired) {
+      WriteResultsOfMulti(request, result, out);
+      return Error::kOk;
+    }
+    if (!result.parts.empty()) WriteResultOf(request.op, result.parts.front(), out);
+    return result.error;
+  });
+}
+
+}  // namespace bramah::zk

@@ -1,0 +1,47 @@
+// Requests that go through the log: from a request to a transaction, and from its result to the response.
+#ifndef BRAMAH_CORE_ZK_WRITES_H_
+#define BRAMAH_CORE_ZK_WRITES_H_
+
+#include <cstdint>
+#include <forward_list>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/zk/jute.h"
+#include "core/zk/protocol.h"
+#include "core/zk/store/store.h"
+
+namespace bramah::zk {
+
+// What the response needs to know of the request.
+struct WriteRequest {
+  int32_t xid = 0;
+  OpCode op = OpCode::kPing;
+  std::vector<OpCode> parts = {};  // of a multi
+};
+
+bool IsWrite(OpCode op);
+
+// Its memory is reused from request to request.
+class WriteEncoder {
+ public:
+  // Reads the body of `request` from `in`, and fills in its parts. Returns the encoded transaction, valid until the next call;
+  // empty if the body is malformed, or its ACLs make it too large for a log entry. REQUIRES: IsWrite(request.op).
+  std::string_view Encode(WriteRequest& request, JuteReader in, std::string_view identities, int64_t date_ms);
+
+ private:
+  bool ReadOperation(OpCode op, JuteReader& in);
+  void ReadAcl(JuteReader& in, Operation& operation);
+
+  Transaction transaction_;
+  std::forward_list<std::string> acls_;  // that its operations refer to
+  size_t acl_bytes_ = 0;
+  std::string bytes_;
+};
+
+void RespondToWrite(const WriteRequest& request, Position zxid, const Result& result, JuteWriter& out);
+
+}  // namespace bramah::zk
+
+#endif  // BRAMAH_CORE_ZK_WRITES_H_

@@ -1,0 +1,48 @@
+// The ZooKeeper clients of a drawn plan.
+#include <algorithm>
+#include <string>
+
+#include "sim/plan/plan.h"
+#include "sim/plan/settings.h"
+#include "sim/plan/streams.h"
+
+namespace bramah::sim {
+
+// Behind all other workloads, which they leave as they are. A cell with a tiny limit of connections has no room for them.
+void AddZooKeeperClients(bool always, v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kZooKeeper, 0);
+  if (!(dice.Hit(350'000) || always) || plan.clients() == 0 || plan.knobs().clients_max() > 0) return;
+  const auto clients = static_cast<uint32_t>(std::min<int64_t>(plan.clients(), dice.In(2, 5)));
+  const int64_t operations = dice.LogIn(60, always ? 600 : 200);
+  const auto paths = static_cast<uint32_t>(dice.In(1, 2));
+  const auto add = [&](v1::Operation::Kind kind, const char* prefix, int64_t percent, Duration hold) {
+    v1::Workload& workload = *plan.add_workload();
+    workload.set_kind(kind);
+    workload.set_clients(clients);
+    workload.set_every_ns(
+        std::clamp<Duration>(plan.duration_ns() / (operations * percent) * 100 * clients, kMillisecond, kTimeMax));
+    workload.set_paths(paths);
+    workload.set_prefix(prefix);
+    workload.set_hold_ns(hold);
+  };
+  v1::Knobs& knobs = *plan.mutable_knobs();
+  knobs.set_zk_timeout_ns(
+      std::min<Duration>(40 * kSecond, std::max<Duration>(dice.LogIn(4, 10) * kSecond, 12 * ElectionMinOf(plan))));
+  const int64_t window = dice.LogIn(128, 4'096);
+  if (dice.Hit(400'000)) knobs.set_zk_window_bytes(static_cast<uint32_t>(window));
+  add(v1::Operation::ZK_WRITE, "z", 40, 0);
+  add(v1::Operation::ZK_READ, "z", 25, 0);
+  add(v1::Operation::ZK_WATCH, "z", 5, 0);
+  add(v1::Operation::ZK_LOCK, "lock", 20, dice.LogIn(10 * kMillisecond, 8 * kSecond));
+  add(v1::Operation::ZK_RECONNECT, "z", 7, dice.LogIn(kMillisecond, 2 * ZkTimeoutOf(plan)));
+  add(v1::Operation::ZK_CLOSE, "z", 3, 0);
+  for (int64_t left = dice.In(-2, 2); left > 0; --left) {
+    v1::Operation& eviction = *plan.add_operation();
+    eviction.set_kind(v1::Operation::ZK_EVICT);
+    eviction.set_client("c1");
+    eviction.set_of("c" + std::to_string(dice.In(1, clients)));
+    eviction.set_at_ns(dice.In(0, plan.duration_ns()));
+  }
+}
+
+}  // namespace bramah::sim

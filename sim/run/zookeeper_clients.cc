@@ -1,0 +1,63 @@
+#include "sim/run/zookeeper_clients.h"
+
+#include <string>
+#include <utility>
+
+#include "core/cell/cell.h"
+#include "sim/plan/plan.h"
+#include "sim/run/nodes.h"
+
+namespace bramah::sim {
+namespace {
+
+ZkChecker::Context ZkContextOf(const v1::Plan& plan, const World& world) {
+  const auto clock_of = [&world](uint32_t client) { return world.ClockOf(world.replicas() + client - 1).ToLocal(world.now()); };
+  const bool keeps_time = !plan.clocks_lie() && !plan.clock_watch();
+  return {[&world] { return world.now(); }, clock_of, keeps_time, !plan.clocks_lie() || plan.knobs().quorum_reads()};
+}
+
+}  // namespace
+
+ZooKeeperClients::ZooKeeperClients(const v1::Plan& plan, World& world, Reporter* reporter, bool observed)
+    : checker_(ZkContextOf(plan, world), reporter) {
+  for (const v1::Operation& operation : plan.operation()) {
+    if (!IsOfZooKeeper(operation.kind())) continue;
+    const auto number = static_cast<uint32_t>(std::stoul(operation.client().substr(1)));
+    if (configs_.contains(number)) continue;
+    ZkClientConfig& config = configs_[number];
+    config.seed = plan.seed();
+    config.number = number;
+    // Such clients learn of no new members, so they are given all.
+    config.endpoints = MakeClientConfig(plan, number).endpoints;
+    for (uint32_t id = FoundersOf(plan) + 1; id <= plan.replicas() && plan.seed_list() && !plan.balancer(); ++id) {
+      config.endpoints.push_back(EndpointOf(id));
+    }
+    config.timeout = ZkTimeoutOf(plan);
+    config.window = plan.knobs().zk_window_bytes() == 0 ? zk::kWindowBytes : plan.knobs().zk_window_bytes();
+    config.rho_ppm = RhoOf(plan);
+    config.checker = &checker_;
+    if (observed) config.tell = [&world, number](const std::string& what) { world.Tell(world.replicas() + number - 1, what); };
+  }
+}
+
+const ZkClientConfig* ZooKeeperClients::ConfigOf(uint32_t client) const {
+  const auto config = configs_.find(client);
+  return config == configs_.end() ? nullptr : &config->second;
+}
+
+void ZooKeeperClients::AfterStep(const replica::ServerView& view, const Effects& effects) {
+  if (configs_.empty() || view.applied <= applied_) return;
+  bool any = false;
+  for (const CoreEvent& event : effects.events()) {
+    if (event.kind != CoreEvent::kApplied || event.index <= applied_) continue;
+    if (event.command != v1::ZOOKEEPER && event.command != v1::CLOSE_SESSION) continue;
+    v1::Command command;
+    command.ParseFromString(std::string(view.log->At(event.index).payload()));
+    checker_.Applied(view.cell->PositionOf(event.index), command);
+    any = true;
+  }
+  applied_ = view.applied;
+  if (any && view.cell->zookeeper() != nullptr) checker_.Look(*view.cell->zookeeper());
+}
+
+}  // namespace bramah::sim

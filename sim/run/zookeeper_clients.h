@@ -1,0 +1,35 @@
+// ZooKeeperClients: the part of a run that concerns the ZooKeeper clients of its plan: their settings and their checker.
+#ifndef BRAMAH_SIM_RUN_ZOOKEEPER_CLIENTS_H_
+#define BRAMAH_SIM_RUN_ZOOKEEPER_CLIENTS_H_
+
+#include <cstdint>
+#include <map>
+
+#include "sim/check/reporter.h"
+#include "sim/plan/plan.pb.h"
+#include "sim/world/world.h"
+#include "sim/zk/checker.h"
+#include "sim/zk/session.h"
+
+namespace bramah::sim {
+
+class ZooKeeperClients {
+ public:
+  // All outlive it. `observed`: somebody wants to hear what the clients do.
+  ZooKeeperClients(const v1::Plan& plan, World& world, Reporter* reporter, bool observed);
+
+  // Of client M of "cM"; null if the plan has no ZooKeeper operation for it.
+  const ZkClientConfig* ConfigOf(uint32_t client) const;
+  // After a step of a replica of the first cell.
+  void AfterStep(const replica::ServerView& view, const Effects& effects);
+  ZkChecker& checker() { return checker_; }
+
+ private:
+  ZkChecker checker_;
+  std::map<uint32_t, ZkClientConfig> configs_;
+  LogIndex applied_;  // by any replica
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_RUN_ZOOKEEPER_CLIENTS_H_

@@ -1,0 +1,186 @@
+#include "sim/zk/checker.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+
+namespace bramah::sim {
+namespace {
+
+std::string EntryText(Position zxid) { return absl::StrCat("entry ", zxid.value() & 0xffff'ffff'ffffU); }
+
+}  // namespace
+
+void ZkChecker::Report(uint32_t client, const ZkFinding& finding) {
+  if (!ended_)
+    reporter_->Report(finding.checker, context_.now(), absl::StrCat("the ZooKeeper client c", client, " ", finding.what));
+}
+
+// ------------------------------------------------------------------------------------------------------------------ the cell
+
+void ZkChecker::Applied(Position zxid, const v1::Command& command) {
+  const SessionId id(command.session());
+  const auto session = sessions_.find(id);
+  if (command.kind() == v1::CLOSE_SESSION && session != sessions_.end() && !session->second.evicted_at)
+    session->second.evicted_at = zxid;
+  zk::Transaction transaction;
+  if (command.kind() != v1::ZOOKEEPER || !zk::Decode(command.contents(), transaction)) return;
+  if (transaction.kind == zk::Transaction::kOpen) {
+    sessions_[SessionId(zxid.value())] = {};
+  } else if (transaction.kind == zk::Transaction::kReap) {
+    for (const zk::Operation& operation : transaction.operations) model_.Reap(zxid, std::string(operation.path));
+  } else if (command.seq() != 0) {
+    ApplyWrite(zxid, id, static_cast<int32_t>(command.seq()), transaction.date_ms);
+  } else if (transaction.kind == zk::Transaction::kEnd) {
+    EndSession(zxid, id);
+  }
+}
+
+void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, int64_t date_ms) {
+  Sent& sent = sent_.at(static_cast<size_t>(xid) - 1);
+  Session& session = sessions_[id];
+  const auto report = [&](const char* what) {
+    Report(sent.client, {"zk.order", absl::StrCat("has its ", ZkRequestText(sent.request), what)});
+  };
+  sent.applied = zxid;
+  if (session.ended_at.has_value()) {
+    sent.answer = {zk::Error::kSessionExpired};
+    return;
+  }
+  if (xid <= session.latest_write) report(" applied twice, or after a later write");
+  if (sent.write_before != 0 && sent.write_before != session.latest_write) report(" applied without the write before it");
+  if (sent.connection < session.connection) report(" applied after it was answered on a newer connection");
+  session.latest_write = xid;
+  if (sent.request.op == zk::OpCode::kCloseSession) return EndSession(zxid, id);
+  sent.answer = model_.Write({zxid, id, sent.authenticated, date_ms}, sent.request);
+}
+
+void ZkChecker::EndSession(Position zxid, SessionId id) {
+  Session& session = sessions_[id];
+  if (session.ended_at.has_value()) return;
+  session.ended_at = session.client == 0 ? kNever : context_.clock_of(session.client);
+  model_.EndSession(zxid, id);
+  const auto client = clients_.find(session.client);
+  if (client != clients_.end() && client->second.session == id) CheckBeliefs(session.client);
+}
+
+void ZkChecker::Look(const zk::Store& store) {
+  if (ended_) return;
+  std::map<std::string, SessionId> expected;
+  for (const auto& [path, node] : model_.nodes()) {
+    if (node.owner) expected[path] = node.owner;
+  }
+  std::string wrong;
+  for (const auto& [id, node] : store.tree().nodes()) {
+    if (!node->owner) continue;
+    const std::string path = store.tree().PathOf(*node);
+    const auto known = expected.extract(path);
+    if (known.empty() || known.mapped() != node->owner)
+      wrong = path + " is in the cell, but its session has ended or never made it";
+  }
+  if (!expected.empty()) wrong = expected.begin()->first + " is missing, although its session lives";
+  if (!wrong.empty()) reporter_->Report("zk.ephemeral_lifetime", context_.now(), "the ephemeral znode " + wrong);
+}
+
+// ------------------------------------------------------------------------------------------------------------------- clients
+
+void ZkChecker::Connecting(uint32_t number, SessionId session) {
+  Client& client = clients_[number];
+  if (!session) client = Client();
+  client.session = session;
+  client.connection = ++connections_;
+  client.authenticated = false;
+  client.latest_write = 0;
+  client.unanswered.clear();
+  client.watches = ZkWatchChecker();
+}
+
+void ZkChecker::Connected(uint32_t number, SessionId given) {
+  Client& client = clients_[number];
+  const SessionId asked = std::exchange(client.session, given);
+  if (!given) {
+    client.believes_until = INT64_MIN;
+    const bool lives = asked && !sessions_[asked].ended_at.has_value();
+    if (lives && context_.reads_are_current) Report(number, {"zk.session", "is told that its session has expired, but it lives"});
+    return;
+  }
+  if (asked && given != asked) Report(number, {"zk.session", "asked to resume its session, and was given another"});
+  sessions_[given].client = number;
+  sessions_[given].connection = client.connection;
+}
+
+int32_t ZkChecker::Sending(uint32_t number, const ZkRequest& request) {
+  Client& client = clients_[number];
+  sent_.push_back({number, request, client.connection, client.authenticated, client.latest_write, shown_});
+  const auto xid = static_cast<int32_t>(sent_.size());
+  client.unanswered.push_back(xid);
+  if (IsZkWrite(request.op)) client.latest_write = xid;
+  if (request.op == zk::OpCode::kAuth) client.authenticated = true;
+  return xid;
+}
+
+void ZkChecker::Received(uint32_t client, ZkEvent event) { clients_[client].watches.Received(std::move(event)); }
+
+void ZkChecker::Answered(uint32_t number, int32_t xid, Position zxid, const ZkAnswer& answer) {
+  if (ended_) return;
+  Client& client = clients_[number];
+  if (client.unanswered.empty() || client.unanswered.front() != xid) {
+    return Report(number, {"zk.order", "got a response that is not to its oldest request"});
+  }
+  client.unanswered.pop_front();
+  if (const auto finding = JudgeResponse(client, sent_[static_cast<size_t>(xid) - 1], zxid, answer)) Report(number, *finding);
+  client.seen = zxid;
+  shown_ = std::max(shown_, zxid);
+}
+
+std::optional<ZkFinding> ZkChecker::JudgeResponse(Client& client, const Sent& sent, Position zxid, const ZkAnswer& answer) {
+  using zk::OpCode;
+  const ZkRequest& request = sent.request;
+  const auto finding = [&](std::string_view checker, const std::string& what) {
+    return ZkFinding{checker, absl::StrCat("had its ", ZkRequestText(request), " answered as of ", EntryText(zxid), what)};
+  };
+  const bool writes = IsZkWrite(request.op);
+  if (zxid < client.seen) return finding("zk.order", ", after a response as of " + EntryText(client.seen));
+  if (writes && zxid != sent.applied) return finding("zk.linearizable", ", which is not that write");
+  if (zxid < sent.shown && context_.reads_are_current) {
+    return finding("zk.linearizable", ", although a client had seen " + EntryText(sent.shown) + " before it was sent");
+  }
+  const Position evicted_at = sessions_[client.session].evicted_at;
+  if (evicted_at && zxid >= evicted_at) return finding("zk.session", ", although an operator had ended the session");
+  const bool reads = request.op == OpCode::kExists || request.op == OpCode::kGetData || request.op == OpCode::kGetChildren2;
+  const ZkAnswer expected = writes ? sent.answer : reads ? model_.Read(zxid, sent.authenticated, request) : answer;
+  if (answer != expected) {
+    return finding("zk.linearizable", answer.error == expected.error
+                                          ? " with other data or stats than there were"
+                                          : absl::StrCat(" with the code ", static_cast<int>(answer.error), " instead of ",
+                                                         static_cast<int>(expected.error)));
+  }
+  return client.watches.Answered(model_, zxid, sent.authenticated, request, answer.error);
+}
+
+void ZkChecker::Believes(uint32_t client, Time until) {
+  clients_[client].believes_until = until;
+  CheckBeliefs(client);
+}
+
+void ZkChecker::Holds(uint32_t client, const std::string& lock) {
+  clients_[client].lock = lock;
+  CheckBeliefs(client);
+}
+
+void ZkChecker::CheckBeliefs(uint32_t number) {
+  const Client& client = clients_[number];
+  if (!context_.keeps_time || !client.session) return;
+  const std::optional<Time> ended_at = sessions_[client.session].ended_at;
+  if (ended_at.has_value() && *ended_at < client.believes_until) {
+    const Duration early = client.believes_until - *ended_at;
+    Report(number, {"zk.session", absl::StrCat("lost its session ", early / kMillisecond, " ms before its timeout")});
+  }
+  if (client.lock.empty() || client.believes_until <= context_.clock_of(number)) return;
+  for (const auto& [other, rival] : clients_) {
+    if (other == number || rival.lock != client.lock || rival.believes_until <= context_.clock_of(other)) continue;
+    Report(number, {"zk.lock_exclusion", absl::StrCat("believes that it holds ", client.lock, ", and so does c", other)});
+  }
+}
+
+}  // namespace bramah::sim

@@ -1,0 +1,115 @@
+// ZkChecker: judges what ZooKeeper clients see against a model that follows the log, and only observes.
+//
+//   zk.order               a session's requests take effect and are answered in the order in which it sent them
+//   zk.linearizable        every response is the model's, of a state no older than any that was shown before its request
+//   zk.watch_order, zk.watch_kept   see ZkWatchChecker
+//   zk.session             a session ends no sooner than its client believes, and is called expired only when it has ended
+//   zk.ephemeral_lifetime  the cell has an ephemeral znode exactly as long as the model
+//   zk.lock_exclusion      no two clients believe that they hold one lock
+#ifndef BRAMAH_SIM_ZK_CHECKER_H_
+#define BRAMAH_SIM_ZK_CHECKER_H_
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/wire/wire.pb.h"
+#include "core/zk/store/store.h"
+#include "sim/check/reporter.h"
+#include "sim/zk/model.h"
+#include "sim/zk/request.h"
+#include "sim/zk/watch_checker.h"
+
+namespace bramah::sim {
+
+class ZkChecker {
+ public:
+  struct Context {
+    std::function<Time()> now;                      // real
+    std::function<Time(uint32_t client)> clock_of;  // what its clock shows now
+    bool keeps_time = true;                         // all clocks stay within their bound
+    bool reads_are_current = true;                  // that, or reads ask a quorum
+  };
+
+  // Clients are M of "cM". `reporter` outlives the checker.
+  ZkChecker(Context context, Reporter* reporter) : context_(std::move(context)), reporter_(reporter) {}
+
+  // ---- the cell
+  // A ZOOKEEPER or CLOSE_SESSION entry, the first time that any replica applies it.
+  void Applied(Position zxid, const v1::Command& command);
+  // The state after the latest of these.
+  void Look(const zk::Store& store);
+  // The cell is forked or replaced: nothing is judged from now on.
+  void End() { ended_ = true; }
+
+  // ---- clients
+  // It is about to send a handshake on a new connection.
+  void Connecting(uint32_t client, SessionId session);
+  // `session` none: it is told that its session has expired.
+  void Connected(uint32_t client, SessionId session);
+  // Returns the xid for the request, which no other has.
+  int32_t Sending(uint32_t client, const ZkRequest& request);
+  void Received(uint32_t client, ZkEvent event);
+  void Answered(uint32_t client, int32_t xid, Position zxid, const ZkAnswer& answer);
+  // It believes in its session until this instant of its own clock.
+  void Believes(uint32_t client, Time until);
+  // Empty: it holds no lock any more.
+  void Holds(uint32_t client, const std::string& lock);
+  void Stopped(uint32_t client) { clients_.erase(client); }
+
+ private:
+  struct Sent {
+    uint32_t client = 0;
+    ZkRequest request;
+    uint64_t connection = 0;
+    bool authenticated = false;
+    int32_t write_before = 0;  // the xid of the previous write on its connection; 0: none
+    Position shown;            // to any client, when it was sent
+    Position applied = {};     // a write
+    ZkAnswer answer = {};      // likewise
+  };
+  struct Client {
+    SessionId session;
+    uint64_t connection = 0;
+    bool authenticated = false;
+    int32_t latest_write = 0;
+    std::deque<int32_t> unanswered;
+    Position seen;
+    ZkWatchChecker watches;
+    Time believes_until = INT64_MIN;
+    std::string lock;
+  };
+  struct Session {
+    uint32_t client = 0;       // 0: none has been told of it
+    uint64_t connection = 0;   // the newest on which its client was answered
+    int32_t latest_write = 0;  // that was applied
+    Position evicted_at = {};
+    std::optional<Time> ended_at = {};  // by the clock of its client
+  };
+
+  void ApplyWrite(Position zxid, SessionId session, int32_t xid, int64_t date_ms);
+  void EndSession(Position zxid, SessionId session);
+  std::optional<ZkFinding> JudgeResponse(Client& client, const Sent& sent, Position zxid, const ZkAnswer& answer);
+  void CheckBeliefs(uint32_t number);
+  void Report(uint32_t client, const ZkFinding& finding);
+
+  Context context_;
+  Reporter* reporter_;
+  bool ended_ = false;
+  ZkModel model_;
+  std::map<uint32_t, Client> clients_;
+  std::map<SessionId, Session> sessions_;
+  std::vector<Sent> sent_;  // by xid - 1
+  uint64_t connections_ = 0;
+  Position shown_;  // the newest state that a response has shown
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_ZK_CHECKER_H_

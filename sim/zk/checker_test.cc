@@ -1,0 +1,112 @@
+// Each checker is silent about a correct history, and reports the same one with a mistake in it.
+#include "sim/zk/checker.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+namespace bramah::sim {
+namespace {
+
+using zk::OpCode;
+
+class ZkCheckerTest : public testing::Test {
+ protected:
+  ZkCheckerTest() {
+    for (const uint32_t client : {1U, 2U}) {
+      checker_.Connecting(client, SessionId());
+      Apply({.kind = zk::Transaction::kOpen, .password = "0123456789abcdef", .timeout_ms = zk::kTimeoutMinMs}, 0, 0);
+      checker_.Connected(client, SessionId(client));
+    }
+  }
+
+  void Apply(const zk::Transaction& transaction, uint32_t session, int32_t xid) {
+    v1::Command command;
+    command.set_kind(v1::ZOOKEEPER);
+    command.set_session(session);
+    command.set_seq(static_cast<uint32_t>(xid));
+    zk::Encode(transaction, *command.mutable_contents());
+    zxid_ = zxid_.Next();
+    checker_.Applied(zxid_, command);
+  }
+  // Client 1 makes the ephemeral znode /a.
+  void Create() {
+    const int32_t xid = checker_.Sending(1, {.op = OpCode::kCreate, .path = "/a", .ephemeral = true});
+    Apply({.operations = {{.kind = zk::Operation::kCreate, .path = "/a"}}}, 1, xid);
+    checker_.Answered(1, xid, zxid_, {zk::Error::kOk, std::string("\0\0\0\2/a", 6)});
+  }
+  // Of client 2.
+  void Ask(const ZkRequest& request, zk::Error error = zk::Error::kOk) {
+    checker_.Answered(2, checker_.Sending(2, request), zxid_, {error});
+  }
+  std::string Reported() const { return reporter_.failed() ? reporter_.first()->checker : ""; }
+
+  Reporter reporter_;
+  ZkChecker checker_{{[] { return Time{0}; }, [](uint32_t) { return Time{0}; }}, &reporter_};
+  Position zxid_;
+};
+
+TEST_F(ZkCheckerTest, ReportsResponsesOutOfOrder) {
+  Ask({});
+  EXPECT_EQ(Reported(), "");
+  checker_.Sending(2, {});
+  Ask({});
+  EXPECT_EQ(Reported(), "zk.order");
+}
+
+TEST_F(ZkCheckerTest, ReportsAReadOfAnOlderState) {
+  Ask({.op = OpCode::kExists, .path = "/a"}, zk::Error::kNoNode);
+  Create();
+  EXPECT_EQ(Reported(), "");
+  checker_.Answered(2, checker_.Sending(2, {.op = OpCode::kExists, .path = "/a"}), zxid_.Prev(), {zk::Error::kNoNode});
+  EXPECT_EQ(Reported(), "zk.linearizable");
+}
+
+TEST_F(ZkCheckerTest, ReportsAResponseBeforeItsEvent) {
+  Ask({.op = OpCode::kAddWatch, .path = "/a"});
+  Create();
+  checker_.Received(2, {ZkEvent::kCreated, "/a"});
+  Ask({});
+  EXPECT_EQ(Reported(), "");
+  Apply({.kind = zk::Transaction::kEnd}, 1, 0);
+  Ask({});
+  EXPECT_EQ(Reported(), "zk.watch_order");
+}
+
+TEST_F(ZkCheckerTest, ReportsAWatchThatIsLostOverAReconnection) {
+  const ZkRequest restore{.op = OpCode::kSetWatches2, .watches = {{ZkWatch::kAbsence, "/a"}}, .seen = zxid_};
+  Create();
+  checker_.Received(2, {ZkEvent::kCreated, "/a"});
+  Ask(restore);
+  EXPECT_EQ(Reported(), "");
+  Ask(restore);
+  EXPECT_EQ(Reported(), "zk.watch_kept");
+}
+
+TEST_F(ZkCheckerTest, ReportsASessionThatEndsEarly) {
+  Apply({.kind = zk::Transaction::kEnd}, 2, 0);
+  checker_.Believes(1, kSecond);
+  EXPECT_EQ(Reported(), "");
+  Apply({.kind = zk::Transaction::kEnd}, 1, 0);
+  EXPECT_EQ(Reported(), "zk.session");
+}
+
+TEST_F(ZkCheckerTest, ReportsAMissingEphemeral) {
+  checker_.Look(zk::Store());
+  EXPECT_EQ(Reported(), "");
+  Create();
+  checker_.Look(zk::Store());
+  EXPECT_EQ(Reported(), "zk.ephemeral_lifetime");
+}
+
+TEST_F(ZkCheckerTest, ReportsTwoHoldersThatBothBelieveInTheirSessions) {
+  checker_.Believes(1, kSecond);
+  checker_.Holds(1, "/lock");
+  checker_.Holds(2, "/lock");
+  EXPECT_EQ(Reported(), "");
+  checker_.Believes(2, kSecond);
+  EXPECT_EQ(Reported(), "zk.lock_exclusion");
+}
+
+}  // namespace
+}  // namespace bramah::sim

@@ -1,0 +1,67 @@
+// ZkClient: the ZooKeeper application of one client process. It carries out the ZK_ operations of a plan through a ZkSession.
+#ifndef BRAMAH_SIM_ZK_CLIENT_H_
+#define BRAMAH_SIM_ZK_CLIENT_H_
+
+#include <cstdint>
+#include <string>
+
+#include "core/api/effects.h"
+#include "sim/plan/plan.pb.h"
+#include "sim/zk/session.h"
+
+namespace bramah::sim {
+
+class ZkClient final : private ZkSession::Listener {
+ public:
+  // `config` outlives the client.
+  explicit ZkClient(const ZkClientConfig* config) : config_(*config), session_(config, this) {}
+  ZkClient(const ZkClient&) = delete;
+
+  void Begin(Time now, const v1::Operation& operation, Effects& out);
+  // False if the input is not for this client.
+  bool Step(Time now, const Input& input, Effects& out);
+
+  SessionId session() const { return session_.id(); }
+  // What it still has to do; empty: nothing.
+  std::string Describe() const;
+
+ private:
+  // ZooKeeper's recipe: whoever has the sequential znode with the lowest number holds the lock, and each of the others watches
+  // the one before its own. A client finds its own by its name, because the response to the creation may be lost.
+  struct Lock {
+    enum Stage : uint8_t { kNone, kAcquiring, kHolding, kReleasing };
+    Stage stage = kNone;
+    uint64_t tag = 0;  // of its latest requests; responses to earlier ones are ignored
+    std::string path;
+    std::string prefix;  // of the name of its znode
+    std::string znode;
+    std::string awaited;
+    Duration hold = 0;
+    Time release_at = kNever;
+  };
+
+  void OnConnected() override;
+  void OnEnded() override;
+  void OnEvent(const ZkEvent& event) override;
+  void OnAnswer(uint64_t tag, const ZkRequest& request, const ZkAnswer& answer) override;
+
+  void Settle(Effects& out);
+  std::string DrawPath(const std::string& top);
+  ZkRequest DrawRead(const std::string& top);
+  ZkRequest DrawWrite(const std::string& top, bool in_multi);
+  void SubmitWrites(const std::string& top);
+  // Sends the next request of the lock: a listing, or the deletion.
+  void ContinueLock();
+  void JudgeContenders(const ZkAnswer& listing);
+
+  const ZkClientConfig& config_;
+  ZkSession session_;
+  Time now_ = 0;
+  Time armed_at_ = kNever;
+  Lock lock_;
+  uint64_t tags_ = 0;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_ZK_CLIENT_H_

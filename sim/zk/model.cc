@@ -1,0 +1,202 @@
+#include "sim/zk/model.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+
+namespace bramah::sim {
+namespace {
+
+using zk::Error;
+using zk::OpCode;
+
+std::string ModelParent(const std::string& path) { return path.substr(0, std::max<size_t>(1, path.rfind('/'))); }
+std::string ModelName(const std::string& path) { return path.substr(path.rfind('/') + 1); }
+
+void WriteModelStat(const ZkModel::Node& node, zk::JuteWriter& out) {
+  out.Long(static_cast<int64_t>(node.czxid.value()));
+  out.Long(static_cast<int64_t>(node.mzxid.value()));
+  out.Long(node.ctime);
+  out.Long(node.mtime);
+  out.Int(node.version);
+  out.Int(node.cversion);
+  out.Int(node.aversion);
+  out.Long(static_cast<int64_t>(node.owner.value()));
+  out.Count(node.data.value_or("").size());
+  out.Count(node.children.size());
+  out.Long(static_cast<int64_t>(node.pzxid.value()));
+}
+
+void WriteModelPart(OpCode op, bool done, int32_t error, zk::JuteWriter& out) {
+  out.Int(static_cast<int32_t>(op));
+  out.Bool(done);
+  out.Int(error);
+}
+
+}  // namespace
+
+ZkModel::ZkModel() {
+  nodes_["/"] = {.cversion = -1, .children = {"zookeeper"}};
+  touched_ = {"/"};
+  Remember(Position());
+}
+
+ZkAnswer ZkModel::Write(const Writer& writer, const ZkRequest& request) {
+  ZkAnswer answer;
+  zk::JuteWriter out(&answer.body);
+  if (request.op == OpCode::kMulti) {
+    answer = Multi(writer, request);
+  } else {
+    answer.error = Do(writer, request, out);
+  }
+  Remember(writer.zxid);
+  return answer;
+}
+
+ZkAnswer ZkModel::Multi(const Writer& writer, const ZkRequest& request) {
+  const std::map<std::string, Node> before = nodes_;
+  const size_t changes = changes_.size();
+  ZkAnswer answer;
+  zk::JuteWriter out(&answer.body);
+  for (size_t i = 0; i < request.parts.size(); ++i) {
+    const OpCode op = request.parts[i].op;
+    WriteModelPart(op == OpCode::kCreateContainer ? OpCode::kCreate2 : op, false, 0, out);
+    const Error error = Do(writer, request.parts[i], out);
+    if (error == Error::kOk) continue;
+    nodes_ = before;
+    changes_.resize(changes);
+    answer.body.clear();
+    for (size_t k = 0; k < request.parts.size(); ++k) {
+      const auto code = static_cast<int32_t>(k < i ? Error::kOk : k == i ? error : Error::kRuntimeInconsistency);
+      WriteModelPart(OpCode::kError, false, code, out);
+      out.Int(code);
+    }
+    break;
+  }
+  WriteModelPart(OpCode::kError, true, -1, out);
+  return answer;
+}
+
+Error ZkModel::Do(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out) {
+  if (request.op == OpCode::kCreate || request.op == OpCode::kCreate2 || request.op == OpCode::kCreateContainer) {
+    return Create(writer, request, out);
+  }
+  const std::string ruler = request.op == OpCode::kDelete ? ModelParent(request.path) : request.path;
+  if (!nodes_.contains(ruler)) return Error::kNoNode;
+  if (nodes_[ruler].guarded && !writer.authenticated) return Error::kNoAuth;
+  if (!nodes_.contains(request.path)) return Error::kNoNode;
+  Node& node = nodes_[request.path];
+  if (request.version != -1 && request.version != (request.op == OpCode::kSetAcl ? node.aversion : node.version))
+    return Error::kBadVersion;
+  if (request.op == OpCode::kCheck) return Error::kOk;
+  if (request.op == OpCode::kDelete) {
+    if (!node.children.empty()) return Error::kNotEmpty;
+    Erase(writer.zxid, request.path);
+    return Error::kOk;
+  }
+  if (request.op == OpCode::kSetAcl) {
+    node.guarded = request.guarded;
+    ++node.aversion;
+  } else {
+    node.data = request.data;
+    node.mzxid = writer.zxid;
+    node.mtime = writer.date_ms;
+    ++node.version;
+    changes_.push_back({writer.zxid, {ZkEvent::kDataChanged, request.path}, node.guarded});
+  }
+  touched_.insert(request.path);
+  WriteModelStat(node, out);
+  return Error::kOk;
+}
+
+Error ZkModel::Create(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out) {
+  const std::string above = ModelParent(request.path);
+  if (!nodes_.contains(above)) return Error::kNoNode;
+  Node& parent = nodes_[above];
+  if (parent.guarded && !writer.authenticated) return Error::kNoAuth;
+  const std::string number = request.sequential ? absl::StrCat(absl::Dec(parent.children_made, absl::kZeroPad10)) : "";
+  const std::string path = request.path + number;
+  if (nodes_.contains(path)) return Error::kNodeExists;
+  if (parent.owner) return Error::kNoChildrenForEphemerals;
+  parent.children.insert(ModelName(path));
+  parent.pzxid = writer.zxid;
+  ++parent.cversion;
+  ++parent.children_made;
+  nodes_[path] = {.data = request.data,
+                  .czxid = writer.zxid,
+                  .mzxid = writer.zxid,
+                  .pzxid = writer.zxid,
+                  .ctime = writer.date_ms,
+                  .mtime = writer.date_ms,
+                  .owner = request.ephemeral ? writer.session : SessionId(),
+                  .container = request.op == OpCode::kCreateContainer,
+                  .guarded = request.guarded,
+                  .ordinal = ++created_};
+  changes_.push_back({writer.zxid, {ZkEvent::kCreated, path}, request.guarded});
+  changes_.push_back({writer.zxid, {ZkEvent::kChildrenChanged, above}, parent.guarded});
+  touched_.insert({path, above});
+  out.Text(path);
+  if (request.op != OpCode::kCreate) WriteModelStat(nodes_[path], out);
+  return Error::kOk;
+}
+
+void ZkModel::Erase(Position zxid, const std::string& path) {
+  const std::string above = ModelParent(path);
+  Node& parent = nodes_[above];
+  parent.children.erase(ModelName(path));
+  parent.pzxid = zxid;
+  ++parent.cversion;
+  changes_.push_back({zxid, {ZkEvent::kDeleted, path}, nodes_[path].guarded});
+  changes_.push_back({zxid, {ZkEvent::kChildrenChanged, above}, parent.guarded});
+  touched_.insert({path, above});
+  nodes_.erase(path);
+}
+
+void ZkModel::EndSession(Position zxid, SessionId session) {
+  std::map<uint64_t, std::string> owned;
+  for (const auto& [path, node] : nodes_) {
+    if (node.owner == session) owned[node.ordinal] = path;
+  }
+  for (const auto& [ordinal, path] : owned) Erase(zxid, path);
+  Remember(zxid);
+}
+
+void ZkModel::Reap(Position zxid, const std::string& path) {
+  const auto node = nodes_.find(path);
+  if (node != nodes_.end() && node->second.container && node->second.cversion > 0 && node->second.children.empty())
+    Erase(zxid, path);
+  Remember(zxid);
+}
+
+void ZkModel::Remember(Position zxid) {
+  for (const std::string& path : std::exchange(touched_, {})) {
+    const auto node = nodes_.find(path);
+    histories_[path].emplace_back(zxid, node == nodes_.end() ? std::nullopt : std::optional(node->second));
+  }
+}
+
+const ZkModel::Node* ZkModel::At(Position zxid, const std::string& path) const {
+  const auto history = histories_.find(path);
+  if (history == histories_.end()) return nullptr;
+  for (auto state = history->second.rbegin(); state != history->second.rend(); ++state) {
+    if (state->first <= zxid) return state->second.has_value() ? &*state->second : nullptr;
+  }
+  return nullptr;
+}
+
+ZkAnswer ZkModel::Read(Position zxid, bool authenticated, const ZkRequest& request) const {
+  const Node* const node = At(zxid, request.path);
+  if (node == nullptr) return {Error::kNoNode};
+  if (request.op != OpCode::kExists && node->guarded && !authenticated) return {Error::kNoAuth};
+  ZkAnswer answer;
+  zk::JuteWriter out(&answer.body);
+  if (request.op == OpCode::kGetData) node->data ? out.Text(*node->data) : out.Null();
+  if (request.op == OpCode::kGetChildren2) {
+    out.Count(node->children.size());
+    for (const std::string& name : node->children) out.Text(name);
+  }
+  WriteModelStat(*node, out);
+  return answer;
+}
+
+}  // namespace bramah::sim

@@ -1,0 +1,98 @@
+// ZkModel: what ZooKeeper answers, written as plainly as possible and without the core's code. It is given the clients' own
+// requests in the order of the log, and remembers every state.
+#ifndef BRAMAH_SIM_ZK_MODEL_H_
+#define BRAMAH_SIM_ZK_MODEL_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/ids.h"
+#include "core/zk/jute.h"
+#include "core/zk/store/error.h"
+#include "sim/zk/request.h"
+
+namespace bramah::sim {
+
+// What follows the zxid of a response.
+struct ZkAnswer {
+  zk::Error error = zk::Error::kOk;
+  std::string body = {};
+  friend bool operator==(const ZkAnswer&, const ZkAnswer&) = default;
+};
+
+struct ZkEvent {
+  enum Kind : uint8_t { kCreated = 1, kDeleted = 2, kDataChanged = 3, kChildrenChanged = 4 };
+  Kind kind = kCreated;
+  std::string path;
+  friend bool operator==(const ZkEvent&, const ZkEvent&) = default;
+};
+
+class ZkModel {
+ public:
+  struct Node {
+    std::optional<std::string> data = "";
+    Position czxid = {};
+    Position mzxid = {};
+    Position pzxid = {};
+    int64_t ctime = 0;
+    int64_t mtime = 0;
+    int32_t version = 0;
+    int32_t cversion = 0;
+    int32_t aversion = 0;
+    int32_t children_made = 0;
+    SessionId owner = {};
+    bool container = false;
+    bool guarded = false;
+    uint64_t ordinal = 0;  // of its creation
+    std::set<std::string> children = {};
+  };
+  struct Change {
+    Position zxid;
+    ZkEvent event;
+    bool guarded = false;
+  };
+  // Who writes, and when.
+  struct Writer {
+    Position zxid;
+    SessionId session;
+    bool authenticated = false;
+    int64_t date_ms = 0;
+  };
+
+  ZkModel();
+
+  ZkAnswer Write(const Writer& writer, const ZkRequest& request);
+  void EndSession(Position zxid, SessionId session);
+  // Deletes it if it is a container that had children and has none.
+  void Reap(Position zxid, const std::string& path);
+
+  // exists, getData and getChildren2 after the entry at `zxid`.
+  ZkAnswer Read(Position zxid, bool authenticated, const ZkRequest& request) const;
+  // Null if it did not exist then.
+  const Node* At(Position zxid, const std::string& path) const;
+  const std::map<std::string, Node>& nodes() const { return nodes_; }
+  const std::vector<Change>& changes() const { return changes_; }
+
+ private:
+  zk::Error Do(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out);
+  zk::Error Create(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out);
+  ZkAnswer Multi(const Writer& writer, const ZkRequest& request);
+  void Erase(Position zxid, const std::string& path);
+  // Adds the touched znodes to their histories.
+  void Remember(Position zxid);
+
+  std::map<std::string, Node> nodes_;
+  std::map<std::string, std::vector<std::pair<Position, std::optional<Node>>>> histories_;
+  std::set<std::string> touched_;
+  std::vector<Change> changes_;
+  uint64_t created_ = 0;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_ZK_MODEL_H_

@@ -1,0 +1,139 @@
+#include "sim/zk/request.h"
+
+#include <algorithm>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "core/base/hash.h"
+#include "core/zk/jute.h"
+
+namespace bramah::sim {
+namespace {
+
+using zk::OpCode;
+
+constexpr std::string_view kZkCredentials = "user:password";
+
+void EncodeZkData(const ZkRequest& request, zk::JuteWriter& out) { request.data ? out.Text(*request.data) : out.Null(); }
+
+void EncodeZkAcl(const ZkRequest& request, zk::JuteWriter& out) {
+  out.Count(1);
+  out.Int(31);
+  out.Text(request.guarded ? "digest" : "world");
+  out.Text(request.guarded ? "user:" + absl::Base64Escape(SimulatedSha1(kZkCredentials)) : "anyone");
+}
+
+void EncodeZkWatches(const ZkRequest& request, zk::JuteWriter& out) {
+  out.Long(static_cast<int64_t>(request.seen.value()));
+  for (const ZkWatch kind : {ZkWatch::kData, ZkWatch::kAbsence, ZkWatch::kChildren, ZkWatch::kPersistent, ZkWatch::kRecursive}) {
+    const auto is_of_kind = [kind](const auto& watch) { return watch.first == kind; };
+    out.Count(static_cast<size_t>(std::count_if(request.watches.begin(), request.watches.end(), is_of_kind)));
+    for (const auto& watch : request.watches) {
+      if (is_of_kind(watch)) out.Text(watch.second);
+    }
+  }
+}
+
+void EncodeZkBody(const ZkRequest& request, zk::JuteWriter& out) {
+  if (!request.path.empty()) out.Text(request.path);
+  switch (request.op) {
+    case OpCode::kCreate:
+    case OpCode::kCreate2:
+    case OpCode::kCreateContainer:
+      EncodeZkData(request, out);
+      EncodeZkAcl(request, out);
+      return out.Int(request.op == OpCode::kCreateContainer ? 4 : (request.ephemeral ? 1 : 0) + (request.sequential ? 2 : 0));
+    case OpCode::kSetData: EncodeZkData(request, out); return out.Int(request.version);
+    case OpCode::kSetAcl: EncodeZkAcl(request, out); return out.Int(request.version);
+    case OpCode::kDelete:
+    case OpCode::kCheck: return out.Int(request.version);
+    case OpCode::kExists:
+    case OpCode::kGetData:
+    case OpCode::kGetChildren2: return out.Bool(request.watch);
+    case OpCode::kAddWatch: return out.Int(request.watch ? 1 : 0);
+    case OpCode::kRemoveWatches: return out.Int(3);  // of any kind
+    case OpCode::kSetWatches2: return EncodeZkWatches(request, out);
+    case OpCode::kAuth:
+      out.Int(0);
+      out.Text("digest");
+      return out.Text(kZkCredentials);
+    case OpCode::kMulti:
+      for (const ZkRequest& part : request.parts) {
+        out.Int(static_cast<int32_t>(part.op));
+        out.Bool(false);
+        out.Int(-1);
+        EncodeZkBody(part, out);
+      }
+      out.Int(-1);
+      out.Bool(true);
+      return out.Int(-1);
+    default: return;
+  }
+}
+
+const char* ZkOpName(OpCode op) {
+  switch (op) {
+    case OpCode::kCreate: return "create";
+    case OpCode::kCreate2: return "create2";
+    case OpCode::kCreateContainer: return "createContainer";
+    case OpCode::kSetData: return "setData";
+    case OpCode::kSetAcl: return "setACL";
+    case OpCode::kDelete: return "delete";
+    case OpCode::kCheck: return "check";
+    case OpCode::kExists: return "exists";
+    case OpCode::kGetData: return "getData";
+    case OpCode::kGetChildren2: return "getChildren2";
+    case OpCode::kAddWatch: return "addWatch";
+    case OpCode::kRemoveWatches: return "removeWatches";
+    case OpCode::kSetWatches2: return "setWatches2";
+    case OpCode::kAuth: return "auth";
+    case OpCode::kMulti: return "multi";
+    case OpCode::kCloseSession: return "closeSession";
+    default: return "ping";
+  }
+}
+
+}  // namespace
+
+std::string SimulatedSha1(std::string_view bytes) { return absl::StrCat(Hash64(bytes)); }
+
+std::string EncodeZkRequest(int32_t xid, const ZkRequest& request) {
+  std::string bytes;
+  zk::JuteWriter out(&bytes);
+  const size_t frame = out.BeginFrame();
+  out.Int(xid);
+  out.Int(static_cast<int32_t>(request.op));
+  EncodeZkBody(request, out);
+  out.EndFrame(frame);
+  return bytes;
+}
+
+std::string EncodeZkHandshake(Position seen, uint32_t timeout_ms, SessionId session, const std::string& password) {
+  std::string bytes;
+  zk::JuteWriter out(&bytes);
+  const size_t frame = out.BeginFrame();
+  out.Int(0);
+  out.Long(static_cast<int64_t>(seen.value()));
+  out.Count(timeout_ms);
+  out.Long(static_cast<int64_t>(session.value()));
+  out.Text(password);
+  out.EndFrame(frame);
+  return bytes;
+}
+
+bool IsZkWrite(OpCode op) {
+  return op == OpCode::kCreate || op == OpCode::kCreate2 || op == OpCode::kCreateContainer || op == OpCode::kSetData ||
+         op == OpCode::kSetAcl || op == OpCode::kDelete || op == OpCode::kMulti || op == OpCode::kCloseSession;
+}
+
+std::string ZkRequestText(const ZkRequest& request) {
+  std::vector<std::string> parts;
+  for (const ZkRequest& part : request.parts) parts.push_back(ZkRequestText(part));
+  return absl::StrCat(ZkOpName(request.op), request.path.empty() ? "" : " ", request.path, request.ephemeral ? " ephemeral" : "",
+                      request.sequential ? " sequential" : "",
+                      request.watch ? (request.op == OpCode::kAddWatch ? " recursive" : " watch") : "",
+                      parts.empty() ? "" : absl::StrCat(" [", absl::StrJoin(parts, ", "), "]"));
+}
+
+}  // namespace bramah::sim

@@ -1,0 +1,116 @@
+// ZkSession: the library of a simulated ZooKeeper client. It keeps one session over many connections, as the real ones do: it
+// pings after a third of the timeout, leaves a server that is silent for two thirds, and sets its watches again. It never repeats
+// a request. It also plays the replica's driver, whose part of the flow control it keeps.
+#ifndef BRAMAH_SIM_ZK_SESSION_H_
+#define BRAMAH_SIM_ZK_SESSION_H_
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/api/effects.h"
+#include "sim/zk/checker.h"
+#include "sim/zk/request.h"
+
+namespace bramah::sim {
+
+struct ZkClientConfig {
+  uint64_t seed = 0;
+  uint32_t number = 0;  // M of "cM"
+  std::vector<std::string> endpoints;
+  Duration timeout = 0;
+  uint64_t window = 0;
+  int64_t rho_ppm = 0;
+  ZkChecker* checker = nullptr;
+  std::function<void(const std::string&)> tell;  // what it does, in words; may be null
+};
+
+class ZkSession {
+ public:
+  // What the application hears; it may call the session.
+  class Listener {
+   public:
+    // After the requests that restore the connection's state have been sent.
+    virtual void OnConnected() = 0;
+    // The session has expired, or is being closed. The next request opens another.
+    virtual void OnEnded() = 0;
+    virtual void OnEvent(const ZkEvent& event) = 0;
+    // `tag`: as given to Submit.
+    virtual void OnAnswer(uint64_t tag, const ZkRequest& request, const ZkAnswer& answer) = 0;
+
+   protected:
+    ~Listener() = default;
+  };
+
+  // Both outlive the session.
+  ZkSession(const ZkClientConfig* config, Listener* listener) : config_(*config), listener_(*listener) {}
+
+  // It is sent as soon as there is a connection, and lost with that connection.
+  void Submit(ZkRequest request, uint64_t tag = 0) { backlog_.push_back({std::move(request), tag}); }
+  // Sends what was submitted, ignores the connection from then on without closing it, and makes no other until `until`.
+  void Abandon(Time now, Time until, Effects& out);
+
+  // False if the input is not for this session.
+  bool Step(Time now, const Input& input, Effects& out);
+  // After every input and call. Returns when it has to be called again.
+  Time Settle(Time now, Effects& out);
+
+  SessionId id() const { return id_; }
+  bool connected() const { return stage_ == Stage::kConnected; }
+  // What it still waits for; empty: nothing.
+  std::string Describe() const;
+  uint64_t Draw();
+
+ private:
+  enum class Stage : uint8_t { kApart, kDialling, kGreeting, kConnected };
+  struct Pending {
+    ZkRequest request;
+    uint64_t tag = 0;
+    Time sent_at = 0;
+  };
+
+  void Dial(Time now, Effects& out);
+  void Leave(Time now);
+  void Forget();
+  void Send(Time now, Pending pending);
+  void Flush(Effects& out);
+  void OnSegment(Time now, const v1::ZkSegment& segment, Effects& out);
+  void OnHandshake(Time now, std::string_view frame, Effects& out);
+  void OnEvent(zk::JuteReader in);
+  void OnResponse(Time now, std::string_view frame, Effects& out);
+  void Believe(Time sent_at);
+  void Tell(const std::string& what) const;
+
+  const ZkClientConfig& config_;
+  Listener& listener_;
+  uint64_t draws_ = 0;
+
+  SessionId id_;
+  std::string password_;
+  Duration timeout_ = 0;
+  Position seen_;
+  ZkWatches watches_;
+  Time believes_until_ = INT64_MIN;
+  bool closing_ = false;
+  std::deque<Pending> backlog_;
+
+  Stage stage_ = Stage::kApart;
+  ConnId conn_;
+  Time dial_at_ = INT64_MIN;
+  uint32_t failures_ = 0;  // connections in a row without a response
+  Time heard_at_ = 0;      // or dialled, or greeted
+  Time sent_at_ = 0;
+  std::deque<Pending> unanswered_;
+  std::string in_;
+  std::string out_;
+  uint64_t unconsumed_ = 0;  // sent, and not reported as consumed
+  uint64_t unreported_ = 0;  // received
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_ZK_SESSION_H_
