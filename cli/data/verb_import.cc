@@ -1,4 +1,5 @@
 // bramah snapshot import: the data of a stopped ZooKeeper server as a backup.
+#include <unistd.h>
 #include <zlib.h>
 
 #include <algorithm>
@@ -96,7 +97,9 @@ std::optional<Failure> CheckNames(const ImportArgs& args) {
     if (!name.empty() && name.size() <= kComponentBytesMax && name.find_first_of(" \t\r\n") == std::string::npos) continue;
     return UsageFailure("'" + name + "' is not the name of one principal", "write --operators ann,bob");
   }
-  if (args.file == "-") return UsageFailure("an import is not written to standard output", "name a file");
+  if (args.file == "-" && isatty(STDOUT_FILENO) != 0) {
+    return UsageFailure("a backup is not written to a terminal", "name a file, or redirect standard output");
+  }
   return std::nullopt;
 }
 
@@ -129,6 +132,7 @@ int RunImport(const Context& context, const ImportArgs& args) {
   if (!context.json) std::fprintf(stderr, "writing %s\n", Escaped(args.file).c_str());
   if (auto failure = WriteWholeFile(args.file, backup::Write(BackupOfImport(args, *std::move(imported)))))
     return Report(context, *failure);
+  if (args.file == "-") return net_real::kExitOk;
   if (context.json) {
     const nlohmann::ordered_json line = {
         {"file", args.file}, {"cell", args.cell}, {"znodes", znodes}, {"ephemerals_left_out", left_out}, {"zxid", zxid}};
@@ -149,7 +153,9 @@ void AddImportVerb(CLI::App& group, Context& context) {
   verb->add_option("DIR", args->directory, "ZooKeeper's dataDir, of the server with the highest zxid")
       ->required()
       ->type_name("DIR");
-  verb->add_option("FILE", args->file, "Output file; nothing is written if the import fails")->required()->type_name("FILE");
+  verb->add_option("FILE", args->file, "Output file, or - for standard output; nothing is written if the import fails")
+      ->required()
+      ->type_name("FILE");
   verb->add_option("--log-dir", args->log_directory, "ZooKeeper's dataLogDir (default: DIR)")->type_name("DIR");
   verb->add_option("--cell", args->cell, "Name of the new cell")->capture_default_str()->type_name("NAME");
   verb->add_option("--operators", args->operators, "Principals that may back up and reconfigure the cell (default: everyone)")

@@ -39,6 +39,9 @@ std::map<std::string, FileArgument> FileArguments() {
       {"snapshot diff SECOND", {kReadsBytes, "snapshot diff ../backup x", "backup"}},
       {"snapshot restore FILE", {kReadsBytes, "snapshot restore x --dir new --listen 127.0.0.1:1 --endpoints ''", "backup"}},
       {"snapshot save FILE", {kWrites, "snapshot save x", ""}},
+      {"snapshot import FILE", {kWrites, "snapshot import ../zookeeper x", ""}},
+      {"snapshot import DIR", {kDirectory, "snapshot import x out", "zookeeper"}},
+      {"snapshot import --log-dir", {kDirectory, "snapshot import ../zookeeper out --log-dir x", "zookeeper"}},
       {"sim shrink --out", {kWrites, "sim shrink --budget 1ms --out x" + violating, ""}},
       {"sim replay --trace", {kWrites, "sim replay --trace x" + violating, ""}},
       {"sim replay --html", {kWrites, "sim replay --html x" + violating, ""}},
@@ -97,6 +100,7 @@ class FileArgumentsTest : public ServersTest {
   void SetUp() override {
     ServersTest::SetUp();
     ASSERT_NO_FATAL_FAILURE(StartOne({"--founding-wait", "0s"}));
+    std::filesystem::copy("testdata/zookeeper", scratch_ + "/zookeeper");
     const Finished made = Script(R"(set -e; cd ..
         printf '# mine\ncell = demo\nid = 1\n' > config
         printf '# mine\nif /ls/local/f exists\nput /ls/local/f 1\n' > batch
@@ -167,7 +171,7 @@ TEST_F(FileArgumentsTest, TextIsReadAsEditorsSaveIt) {
 
 TEST_F(FileArgumentsTest, TextInADirectoryIsReadAsEditorsSaveIt) {
   for (const FileArgument& argument : With({FileUse::kDirectory})) {
-    if (argument.sample == "replica" || argument.sample == "empty") continue;
+    if (argument.sample == "replica" || argument.sample == "zookeeper" || argument.sample == "empty") continue;
     const std::string plain = Outcome(argument, "cp -r $S x");
     for (const std::string& form : TextForms()) {
       EXPECT_EQ(Outcome(argument, "mkdir x; for f in $(ls $S); do cat $S/$f | " + form + " > x/$f; done"), plain)

@@ -63,7 +63,7 @@ const std::set<std::string> kOfflineCommands = {
     "server",      "log",         "sim",           "cert ca",       "cert replica",    "cert principal",
     "cert revoke", "cert show",   "snapshot info", "snapshot diff", "snapshot verify", "snapshot restore",
     "cell up",     "cell status", "cell kill",     "cell pause",    "cell resume",     "cell partition",
-    "cell heal",   "cell down",   "cell add",      "cell remove",   "cell tls"};
+    "cell heal",   "cell down",   "cell add",      "cell remove",   "cell tls",      "snapshot import"};
 
 std::vector<std::string> WordsOf(const std::string& line) { return absl::StrSplit(line, ' ', absl::SkipEmpty()); }
 

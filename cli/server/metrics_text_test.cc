@@ -20,6 +20,7 @@ ReplicaMetrics OfAHealthyMaster() {
   metrics.status.set_member(1);
   metrics.status.mutable_tls()->set_end_s(8'000'000'000);
   metrics.status.add_members()->set_id(2);
+  metrics.status.mutable_zookeeper()->set_znodes(4);
   metrics.has_master = metrics.is_master = true;
   metrics.tally.requests[v1::SET_CONTENTS] = 3;
   metrics.tally.answers[v1::NOT_FOUND] = 2;

@@ -234,7 +234,7 @@ TEST_F(FrontEndTest, EachRequestNeedsItsOwnPermission) {
   int number = 0;
   for (const int lacking : {kMayRead, kMayWrite, kMayCreate, kMayDelete, kMayAdminister}) {
     const std::string path = absl::StrCat("/", ++number);
-    ASSERT_EQ(Ask(client, Create(path)) + Ask(client, Create(path + "/child")), "00");
+    for (const std::string& made : {path, path + "/child"}) ASSERT_EQ(Ask(client, Create(made)), "0");
     const Fields acl = AclOf("world", "anyone", kMayDoAll - lacking);
     ASSERT_EQ(Ask(client, Jute(OpCode::kSetAcl, path, acl, -1)), "0");
     const std::vector<std::pair<int, Fields>> requests = {{0, Jute(OpCode::kExists, path, false)},
@@ -277,7 +277,8 @@ TEST_F(FrontEndTest, APersistentWatchTellsNothingOfWhatItsClientMayNotRead) {
   const Client spy = Open();
   const Client writer = Open();
   ASSERT_EQ(Ask(spy, Jute(OpCode::kAddWatch, "/", 1)), "0");
-  ASSERT_EQ(Ask(writer, Create("/secret", 0, AclOf("ip", "10.0.0.1"))) + Ask(writer, Create("/public")), "00");
+  ASSERT_EQ(Ask(writer, Create("/secret", 0, AclOf("ip", "10.0.0.1"))), "0");
+  ASSERT_EQ(Ask(writer, Create("/public")), "0");
   EXPECT_EQ(Received(spy), "1/public");
 }
 

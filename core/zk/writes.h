@@ -3,7 +3,7 @@
 #define BRAMAH_CORE_ZK_WRITES_H_
 
 #include <cstdint>
-#include <forward_list>
+#include <list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,7 +35,7 @@ class WriteEncoder {
   void ReadAcl(JuteReader& in, Operation& operation);
 
   Transaction transaction_;
-  std::forward_list<std::string> acls_;  // that its operations refer to
+  std::list<std::string> acls_;  // that its operations refer to
   size_t acl_bytes_ = 0;
   std::string bytes_;
 };

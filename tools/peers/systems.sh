@@ -92,7 +92,8 @@ start_etcd() {
 
 need_zookeeper() { need java $zookeeper_jar /usr/include/zookeeper; }
 
-# The first three settings have no defaults; these are the values of the sample that comes with ZooKeeper.
+# The first three settings have no defaults; these are the values of the sample that comes with ZooKeeper. The heap
+# is that of its start script.
 start_zookeeper() {
   local id
   for id in 1 2 3; do
@@ -101,7 +102,7 @@ start_zookeeper() {
     printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 "dataDir=$data/$id" admin.enableServer=false \
       clientPortAddress=127.0.0.1 "clientPort=${ports[id - 1]}" \
       "server.1=127.0.0.1:$4:$7" "server.2=127.0.0.1:$5:$8" "server.3=127.0.0.1:$6:$9" > "$data/$id/zoo.cfg"
-    start java -cp $zookeeper_jar:/usr/share/java/slf4j-simple.jar -Dorg.slf4j.simpleLogger.defaultLogLevel=error \
+    start java -Xmx1000m -cp $zookeeper_jar:/usr/share/java/slf4j-simple.jar -Dorg.slf4j.simpleLogger.defaultLogLevel=error \
       org.apache.zookeeper.server.quorum.QuorumPeerMain "$data/$id/zoo.cfg"
   done
 }

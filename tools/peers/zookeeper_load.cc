@@ -42,6 +42,8 @@ std::string FindLeader(const std::vector<std::string>& endpoints) {
 
 zhandle_t* OpenSession(const std::string& endpoint) {
   zhandle_t* const session = zookeeper_init(endpoint.c_str(), nullptr, kSessionTimeoutMs, nullptr, nullptr, 0);
+  // By default the library calls getaddrinfo several times for each request, which costs more than the servers' work.
+  Check(zoo_set_servers_resolution_delay(session, -1), "stop resolving");
   const Clock::time_point deadline = Clock::now() + kPatience;
   while (zoo_state(session) != ZOO_CONNECTED_STATE) {
     if (Clock::now() > deadline) Fail("no session at " + endpoint);

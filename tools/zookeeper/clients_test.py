@@ -3,6 +3,7 @@
 import pathlib
 import queue
 import re
+import shlex
 import socket
 import struct
 import subprocess
@@ -40,8 +41,9 @@ class Clients(CellCase):
     def restore(self, backup):
         """Starts a cell of one replica from the backup; returns its ZooKeeper host."""
         endpoint, host = (f"127.0.0.1:{free_port()}" for _ in range(2))
-        self.bramah("snapshot", "restore", backup, "--dir", self.folder / "restored", "--listen", endpoint, "--at-once")
-        self.spawn("restored", [BRAMAH, "server", "--dir", self.folder / "restored", "--zookeeper", host])
+        said = self.bramah("snapshot", "restore", backup, "--dir", self.folder / "restored", "--listen", endpoint, "--at-once")
+        command = shlex.split(re.search(r"^ +bramah (server .*)", said.stdout, re.MULTILINE)[1])
+        self.spawn("restored", [BRAMAH, *command, "--zookeeper", host])
         self.until("the restored cell serves", lambda: "Mode: " in word(host, "srvr"))
         return host
 
@@ -72,12 +74,12 @@ class Clients(CellCase):
 
     def test_an_operator_sees_and_ends_a_session(self):
         self.start_cell()
-        owner, observer = self.session(), self.session()
+        owner, observer = self.session(timeout=15), self.session()
         owner.create("/mine", ephemeral=True)
         session = f"{owner.client_id[0]:016x}"
         self.assertIn(session, self.bramah("sessions", "list").stdout)
         self.bramah("sessions", "end", session)
-        self.assertIsNone(again(observer.exists, "/mine"))
+        self.until("its ephemeral znode goes", lambda: again(observer.exists, "/mine") is None)
 
     def test_neither_port_reaches_the_nodes_of_the_other(self):
         self.start_cell()
@@ -110,7 +112,7 @@ class Clients(CellCase):
     def test_tls_admits_only_certified_clients_and_names_them_in_acls(self):
         self.start_cell("--tls")
         user = pathlib.Path(self.environment["BRAMAH_TLS"])
-        client = self.session(use_ssl=True, ca=str(user / "ca.pem"), certfile=str(user / "self.pem"))
+        client = self.session(use_ssl=True, ca=f"{user}/ca.pem", certfile=f"{user}/self.pem", keyfile=f"{user}/self.pem")
         client.create("/mine", b"certified", acl=[security.make_acl("auth", "", all=True)])
         self.assertEqual([acl.id.scheme for acl in client.get_acls("/mine")[0]], ["x509"])
         client.create("/theirs", acl=[security.make_acl("x509", "somebody-else", all=True)])
@@ -136,7 +138,6 @@ class Clients(CellCase):
         config.write_text(f"dataDir={data}\nclientPortAddress=127.0.0.1\nclientPort={port}\nadmin.enableServer=false\n"
                           "tickTime=2000\nforceSync=no\nsnapCount=40\npreAllocSize=64\nsnapshot.compression.method=gz\n")
         server = self.spawn("zookeeper", self.java("org.apache.zookeeper.server.ZooKeeperServerMain", config))
-        self.until("ZooKeeper serves", lambda: "Mode: " in word(f"127.0.0.1:{port}", "srvr"))
         ann = [("digest", "ann:secret")]
         client = self.session([f"127.0.0.1:{port}"], auth_data=ann)
         client.create("/private", b"x", acl=[security.make_digest_acl("ann", "secret", all=True)])
@@ -170,4 +171,4 @@ class Clients(CellCase):
 
 
 if __name__ == "__main__":
-    unittest.main(verbosity=2)
+    unittest.main(verbosity=2, warnings="ignore")

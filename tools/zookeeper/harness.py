@@ -14,7 +14,7 @@ from kazoo.client import KazooClient
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BRAMAH = str(ROOT / "bin/bramah")
-PATIENCE = 180  # seconds; only a failing test waits so long
+PATIENCE = int(os.environ.get("PATIENCE", 180))  # seconds; only a failing test waits so long
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)  # lost connections are part of the tests
 
@@ -101,5 +101,6 @@ class CellCase(unittest.TestCase):
         """A command line. The JVM looks up its own host name, so it gets a hosts file."""
         hosts = self.folder / "hosts"
         hosts.write_text(f"127.0.0.1 localhost {socket.gethostname()}\n")
-        path = ":".join(f"/usr/share/java/{jar}.jar" for jar in ("slf4j-nop", "zookeeper", "commons-cli", *jars))
+        jars = ("slf4j-nop", "zookeeper", "netty-codec", "netty-resolver", *jars)  # Debian's class path lacks these two for TLS
+        path = ":".join(f"/usr/share/java/{jar}.jar" for jar in jars)
         return ["java", "-XX:TieredStopAtLevel=1", "-Xmx256m", f"-Djdk.net.hosts.file={hosts}", "-cp", path, *map(str, arguments)]

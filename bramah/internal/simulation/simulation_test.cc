@@ -1,6 +1,7 @@
 // Processes of a service at the clients of a simulated cell, as the library and the simulator treat them.
 #include "bramah/simulation.h"
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -226,7 +227,9 @@ TEST_F(SimulationTest, RecipesNeedNoThreadOfTheirOwn) {
     });
   });
   EXPECT_EQ(result.verdict, sim::Verdict::kOk) << (result.violations.empty() ? result.note : result.violations[0].message);
-  EXPECT_EQ(said_, (std::vector<std::string>{"1 leads", "1 joins", "1 removes 3", "1 goes", "2 goes"}));
+  ASSERT_GE(said_.size(), 2U);
+  std::sort(said_.begin(), said_.begin() + 2);  // these run concurrently
+  EXPECT_EQ(said_, (std::vector<std::string>{"1 joins", "1 leads", "1 removes 3", "1 goes", "2 goes"}));
 }
 
 TEST_F(SimulationTest, WhatUsersWereToldIsJudgedWhenTheRunEnds) {
