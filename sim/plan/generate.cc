@@ -457,7 +457,7 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
     DrawChosenLease(plan);
   }
   if (settings.operations > 0) HurrySome(plan);
-  if (operated && options.service == 0) AddZooKeeperClients(options.profile == "zookeeper", plan);
+  if ((operated || settings.zk_operations > 0) && options.service == 0) AddZooKeeperClients(settings, plan);
   if (options.service != 0) AskService(options, plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   return settings.operations == 0 ? plan : Expand(plan);

@@ -405,11 +405,18 @@ void Unsynced(Dice& dice, Settings& settings, v1::Plan& plan) {
   settings.writes_ppm = 900'000;
 }
 
-// MakePlan adds the ZooKeeper clients.
 void ZooKeeperLoad(Dice& dice, Settings& settings, v1::Plan& plan) {
   plan.set_clients(static_cast<uint32_t>(dice.In(3, 5)));
   settings.clients_stopped = std::min(settings.clients_stopped, 1U);
   settings.operations = 100;
+  settings.zk_operations = 600;
+}
+
+// For reads by ZooKeeper clients at a leader that has lost its lease (ZK-02).
+void ZooKeeperLease(Dice& dice, Settings& settings, v1::Plan& plan) {
+  Authority(dice, settings, plan);
+  ZooKeeperLoad(dice, settings, plan);
+  settings.zk_operations = 6'000;
 }
 
 constexpr Profile kProfiles[] = {
@@ -436,6 +443,7 @@ constexpr Profile kProfiles[] = {
     {"compact", "tiny snapshots and log segments, lagging replicas", Compact},
     {"operator", "the default swarm, always with backups and restores, upgrades, moves or mistakes", Operated},
     {"zookeeper", "the default swarm, always with ZooKeeper clients, and with few other operations", ZooKeeperLoad},
+    {"zookeeper-lease", "the faults of authority, with busy ZooKeeper clients", ZooKeeperLease},
 };
 
 }  // namespace

@@ -92,6 +92,7 @@ struct Settings {
   // ---- applications
   uint32_t operations = 400;       // about so many in all, written out; 0: the profile brought its own workloads
   uint32_t paths = 3;
+  uint32_t zk_operations = 0;      // at most so many by ZooKeeper clients; 0: the seed decides whether there are any
   uint32_t locks_ppm = 300'000;    // share of operations that lock; the rest reads and writes
   uint32_t writes_ppm = 600'000;   // share of the rest that writes
   uint32_t names_ppm = 100'000;    // share that removes, lists, makes ephemerals, closes, ends sessions
@@ -137,8 +138,8 @@ void AddOperator(const Settings& settings, v1::Plan& plan);
 // An operator who lets replicas join and leave: members_change_every, disks_lost_ppm.
 void AddMemberChanges(const Settings& settings, v1::Plan& plan);
 
-// zookeeper_plan.cc. `always`: else about a third of the seeds get some.
-void AddZooKeeperClients(bool always, v1::Plan& plan);
+// zookeeper_plan.cc. Unless the settings ask for them, about a third of the seeds get some.
+void AddZooKeeperClients(const Settings& settings, v1::Plan& plan);
 
 }  // namespace bramah::sim
 

@@ -9,11 +9,12 @@
 namespace bramah::sim {
 
 // Behind all other workloads, which they leave as they are. A cell with a tiny limit of connections has no room for them.
-void AddZooKeeperClients(bool always, v1::Plan& plan) {
+void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
+  const bool always = settings.zk_operations > 0;
   Dice dice(plan.seed(), Stream::kZooKeeper, 0);
   if (!(dice.Hit(350'000) || always) || plan.clients() == 0 || plan.knobs().clients_max() > 0) return;
   const auto clients = static_cast<uint32_t>(std::min<int64_t>(plan.clients(), dice.In(2, 5)));
-  const int64_t operations = dice.LogIn(60, always ? 600 : 200);
+  const int64_t operations = always ? dice.LogIn(settings.zk_operations / 10, settings.zk_operations) : dice.LogIn(60, 200);
   const auto paths = static_cast<uint32_t>(dice.In(1, 2));
   const auto add = [&](v1::Operation::Kind kind, const char* prefix, int64_t percent, Duration hold) {
     v1::Workload& workload = *plan.add_workload();

@@ -57,10 +57,11 @@ class Applications(CellCase):
         port, home = free_port(), self.folder / name
         nodes = [dict(zip(("host", "port"), host.split(":"))) for host in self.hosts]
         user = {"password": "", "profile": "default", "quota": "default", "networks": {"ip": "127.0.0.1"}}
-        config = {"path": f"{home}/", "listen_host": "127.0.0.1", "http_port": port, "timezone": "UTC", "logger": {"console": 1},
+        config = {"path": f"{home}/", "listen_host": "127.0.0.1", "http_port": port, "timezone": "UTC",
+                  "logger": {"console": 1, "level": "warning"},
                   "interserver_http_host": "127.0.0.1", "interserver_http_port": free_port(), "mark_cache_size": 1 << 24,
                   "users": {"default": user}, "profiles": {"default": ""}, "quotas": {"default": ""},
-                  "zookeeper": {"node": nodes}}
+                  "zookeeper": {"node": nodes, "session_timeout_ms": 8000}}
         home.mkdir()
         (home / "config.xml").write_text(xml({"yandex": config}))
         self.spawn(name, ["/usr/sbin/clickhouse-server", f"--config-file={home}/config.xml"])
@@ -70,6 +71,7 @@ class Applications(CellCase):
 
         self.until(f"{name} runs", lambda: query("SELECT 1"))
         create = f"CREATE TABLE events (id UInt32) ENGINE = ReplicatedMergeTree('/events', '{name}') ORDER BY id"
+        create += " SETTINGS zookeeper_session_expiration_check_period = 1"  # else it reconnects only once a minute
         self.assertEqual(query(create), "", self.log(name)[-2000:])
         return query
 

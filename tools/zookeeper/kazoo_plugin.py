@@ -23,5 +23,5 @@ def pytest_ignore_collect(collection_path):
 
 def pytest_collection_modifyitems(items):
     for item in list(items):
-        if not isinstance(item.instance, harness.KazooTestHarness) or set(NEED_OWN_SERVERS) & set(item.nodeid.split("::")):
+        if harness.KazooTestHarness not in item.cls.__mro__ or any(name in item.nodeid for name in NEED_OWN_SERVERS):
             items.remove(item)
