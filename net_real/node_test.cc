@@ -358,6 +358,16 @@ TEST_F(NodeTest, PeerThatDoesNotReadIsCutOff) {
   EXPECT_EQ(server_.counters().overflowed, 1u);
 }
 
+TEST_F(NodeTest, ARelayOfZooKeeperClientsMayQueueTheWindowsOfManyClients) {
+  tcp::socket peer = RawPeer();
+  asio::write(peer, asio::buffer(FrameOf(MessageKind::kHello, HelloOf("demo"))));
+  ASSERT_TRUE(Until([&] { return server_.up.size() == 1; }));
+  const std::string bulk(1 << 20, 'x');
+  for (int i = 0; i < 64; ++i) server_.Do([&](Effects& out) { out.Send<v1::ZkSegment>(server_.up[0]).set_data(bulk); });
+  io_.poll();
+  EXPECT_TRUE(server_.down.empty());
+}
+
 TEST_F(NodeTest, APartitionIsSilenceBothWaysAndLeavesTheConnectionAlone) {
   bool cut = false;
   int lost = 0;

@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "core/api/path.h"
 #include "net_real/base/endpoint.h"
 
@@ -40,6 +41,13 @@ std::optional<Failure> ValidateMembers(const ServerOptions& options) {
 std::optional<Failure> ValidateZooKeeper(const ServerOptions& options) {
   if (options.zookeeper.empty() && options.zookeeper_plaintext.empty()) return std::nullopt;
   if (options.zookeeper.empty()) return BadFlag("--zookeeper-plaintext is given without a port", "add --zookeeper host:port");
+  // Whoever takes the option for a flag must not open the port by saying "false".
+  const std::string name = absl::AsciiStrToLower(options.zookeeper_plaintext);
+  const std::set<std::string> switches = {"true", "false", "yes", "no", "on", "off", "1", "0"};
+  if (switches.contains(name) || name.starts_with('-') || ParseEndpoint(name).has_value()) {
+    return BadFlag("--zookeeper-plaintext takes the name of a principal, not '" + options.zookeeper_plaintext + "'",
+                   "name one, such as zookeeper, or leave the option out");
+  }
   const std::optional<HostPort> endpoint = ParseEndpoint(options.zookeeper);
   if (!endpoint.has_value()) return BadFlag("'" + options.zookeeper + "' is no endpoint", "write --zookeeper host:port");
   if (options.zookeeper == ListenEndpoint(options)) {

@@ -53,6 +53,7 @@ ordered_json JsonOfCertificate(X509* certificate, system_clock::time_point now) 
   }
   return {{"kind", KindOf(certificate)},
           {"uris", uris},
+          {"hosts", net_real::HostsOf(certificate)},
           {"issuer", IssuerOf(certificate)},
           {"serial", net_real::SerialOf(certificate)},
           {"begin", UtcText(net_real::BeginOf(certificate))},
@@ -65,6 +66,7 @@ std::string TextOfCertificate(const ordered_json& certificate) {
   const auto word = [&certificate](const char* field) { return Escaped(certificate[field].get<std::string>()); };
   std::string names;
   for (const ordered_json& uri : certificate["uris"]) names += " " + Escaped(uri.get<std::string>());
+  for (const ordered_json& host : certificate["hosts"]) names += " " + Escaped(host.get<std::string>());
   const std::string left = certificate["expired"] == true ? "has ended" : "ends in " + certificate["days_left"].dump() + " days";
   return word("kind") + (names.empty() ? " without a name" : names) + ", " + left + "\n  valid from " + word("begin") + " to " +
          word("end") + ", serial " + word("serial") + ", issued by " + word("issuer");

@@ -2,6 +2,7 @@
 #include <chrono>
 #include <cstdint>
 #include <cstdio>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,6 +17,7 @@
 #include "cli/cert/certificate_authority.h"
 #include "cli/cert/certificate_text.h"
 #include "cli/cert/verbs.h"
+#include "net_real/tls/certificate.h"
 #include "net_real/tls/new_certificate.h"
 #include "net_real/tls/tls_name.h"
 #include "nlohmann/json.hpp"
@@ -81,6 +83,15 @@ std::optional<Failure> OpenAuthority(const CertArgs& args, CertificateAuthority*
   return failure;
 }
 
+// Those of the certificate in `directory`, if there is one.
+std::vector<std::string> FormerHosts(const std::string& directory) {
+  std::vector<net_real::X509Ptr> former;
+  if (ReadCertificates(directory + "/self.pem", &former).has_value() || former.empty()) return {};
+  std::vector<std::string> hosts = net_real::HostsOf(former[0].get());
+  std::erase_if(hosts, std::not_fn(net_real::IsCertificateHost));
+  return hosts;
+}
+
 int RunIssue(const Context& context, const CertArgs& args) {
   CertificateOrder order = args.order;
   if (order.days == 0 || order.days > kAuthorityDays) {
@@ -95,6 +106,7 @@ int RunIssue(const Context& context, const CertArgs& args) {
   CertificateAuthority authority;
   if (auto failure = OpenAuthority(args, &authority)) return Report(context, *failure);
   if (auto failure = FindName(args, authority.cell(), &order.name)) return Report(context, *failure);
+  if (order.renew && args.replica.has_value() && order.hosts.empty()) order.hosts = FormerHosts(order.directory);
   net_real::X509Ptr made;
   if (auto failure = authority.Issue(order, system_clock::now(), &made)) return Report(context, *failure);
   PrintCertificate(context, order.directory + "/self.pem", made.get(), "The key is in that file: it is a secret of its owner.");
@@ -194,7 +206,7 @@ void AddCertVerbs(CLI::App& app, Context& context) {
   const auto [replica, server] = add("replica", "Issue a replica certificate", RunIssue);
   AddAuthority(*replica, server);
   replica->add_option("--id", server->replica, "Replica id")->required()->type_name("N");
-  replica->add_option("--host", server->order.hosts, "Names and addresses that ZooKeeper clients verify; repeat it on renewal")
+  replica->add_option("--host", server->order.hosts, "Names and addresses that ZooKeeper clients verify; --renew keeps them")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("NAME");

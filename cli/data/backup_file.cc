@@ -22,6 +22,8 @@ std::optional<Failure> ReadBackup(const std::string& path, backup::Backup& backu
     std::string bytes;
     if (auto failure = net_real::ReadInputFile(path, kBackupBytesMax, &bytes, storage::kSnapshotMagic)) return failure;
     problem = backup::Read(bytes, backup);
+    if (bytes.starts_with("\x1f\x8b")) problem = "is compressed with gzip; unpack it first";
+    if (bytes.starts_with("ZKSN")) problem = "is a snapshot of ZooKeeper; convert its directory with 'bramah snapshot import'";
   } catch (const std::bad_alloc&) {
     return Failure{net_real::kExitBadData, "too_large", Escaped(path) + " does not fit into memory",
                    "check that it is the right file; if it is, give this process more memory"};

@@ -71,7 +71,8 @@ std::optional<Failure> ReadNewestSnapshot(const Context& context, const ImportAr
     if (file + 1 == files.rend()) return FailureOfImport(file->path + ": " + *problem + "; import another server's directory");
     Warn(context, Escaped(file->path) + ": " + *problem, "an older snapshot and the logs are used instead");
   }
-  return FailureOfImport(args.directory + " holds no snapshot of ZooKeeper; name the dataDir of a stopped server");
+  return FailureOfImport(args.directory +
+                         " holds no snapshot of ZooKeeper; name the dataDir of zoo.cfg, with version-2/snapshot.*");
 }
 
 // The log that has the first transaction after the snapshot usually begins before it.
@@ -96,6 +97,10 @@ std::optional<Failure> CheckNames(const ImportArgs& args) {
   for (const std::string& name : args.operators) {
     if (!name.empty() && name.size() <= kComponentBytesMax && name.find_first_of(" \t\r\n") == std::string::npos) continue;
     return UsageFailure("'" + name + "' is not the name of one principal", "write --operators ann,bob");
+  }
+  if (IsAmongZooKeeperFiles(args.file, args.directory) || IsAmongZooKeeperFiles(args.file, args.log_directory)) {
+    return UsageFailure(Escaped(args.file) + " is among ZooKeeper's files, which an import leaves unchanged",
+                        "name a file elsewhere");
   }
   if (args.file == "-" && isatty(STDOUT_FILENO) != 0) {
     return UsageFailure("a backup is not written to a terminal", "name a file, or redirect standard output");
@@ -139,8 +144,9 @@ int RunImport(const Context& context, const ImportArgs& args) {
     std::printf("%s\n", JsonText(line).c_str());
     return net_real::kExitOk;
   }
-  std::printf("%s: %zu znodes as of zxid %s, without %zu ephemeral ones. Make a cell of it:\n\n", Escaped(args.file).c_str(),
-              znodes, zxid.c_str(), left_out);
+  std::printf("%s: %zu znodes as of zxid %s, without %zu ephemeral ones.\n", Escaped(args.file).c_str(), znodes, zxid.c_str(),
+              left_out);
+  std::printf("Check that ZooKeeper is stopped and has shown no later zxid. Then make a cell of it:\n\n");
   std::printf("    bramah snapshot restore %s --dir DIR --listen HOST:PORT\n", Quoted(args.file).c_str());
   return net_real::kExitOk;
 }

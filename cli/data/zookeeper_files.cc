@@ -17,6 +17,14 @@ namespace {
 
 constexpr size_t kDecompressedBytesMax = size_t{16} << 30;
 
+namespace fs = std::filesystem;
+
+fs::path PlaceOfZooKeeperFiles(const std::string& directory) {
+  std::error_code error;
+  const fs::path versioned = fs::path(directory) / "version-2";
+  return fs::is_directory(versioned, error) ? versioned : fs::path(directory);
+}
+
 bool Gunzip(const std::string& bytes, std::string& plain) {
   constexpr size_t kStep = 1 << 20;
   z_stream stream = {};
@@ -50,10 +58,8 @@ bool Unsnappy(const std::string& bytes, std::string& plain) {
 
 std::optional<net_real::Failure> ListZooKeeperFiles(const std::string& directory, const std::string& kind,
                                                     std::vector<ZooKeeperFile>& files) {
-  namespace fs = std::filesystem;
   std::error_code error;
-  const fs::path versioned = fs::path(directory) / "version-2";
-  const fs::path place = fs::is_directory(versioned, error) ? versioned : fs::path(directory);
+  const fs::path place = PlaceOfZooKeeperFiles(directory);
   for (fs::directory_iterator entry(place, error); !error && entry != fs::directory_iterator(); entry.increment(error)) {
     const std::string name = entry->path().filename().string();
     if (!name.starts_with(kind + ".")) continue;
@@ -61,16 +67,28 @@ std::optional<net_real::Failure> ListZooKeeperFiles(const std::string& directory
     const auto [end, problem] = std::from_chars(name.data() + kind.size() + 1, name.data() + name.size(), zxid, 16);
     const std::string_view suffix(end);
     const bool compressed = kind == "snapshot" && (suffix == ".gz" || suffix == ".snappy");
-    if (problem == std::errc() && (suffix.empty() || compressed)) files.push_back({entry->path().string(), zxid});
+    if (problem != std::errc()) continue;
+    if (suffix.empty() || compressed) files.push_back({entry->path().string(), zxid});
+    if (kind == "log" && !suffix.empty() && !fs::exists(place / std::string(name.data(), end), error)) {
+      return net_real::Failure{net_real::kExitBadData, "cannot_import",
+                               Escaped(entry->path().string()) + " is a log that was compressed or renamed",
+                               "restore its form and name, or move it away"};
+    }
   }
   if (error) {
-    return net_real::Failure{net_real::kExitDirectory, "bad_directory",
-                             "cannot read " + Escaped(place.string()) + ": " + error.message(),
-                             "name the dataDir of a stopped ZooKeeper server"};
+    return net_real::Failure{
+        net_real::kExitDirectory, "bad_directory", "cannot read " + Escaped(place.string()) + ": " + error.message(),
+        std::string("name the ") + (kind == "log" ? "dataLogDir" : "dataDir") + " of a stopped ZooKeeper server"};
   }
   std::sort(files.begin(), files.end(),
             [](const auto& a, const auto& b) { return std::tie(a.zxid, a.path) < std::tie(b.zxid, b.path); });
   return std::nullopt;
+}
+
+bool IsAmongZooKeeperFiles(const std::string& file, const std::string& directory) {
+  std::error_code error;
+  const fs::path target = fs::weakly_canonical(fs::absolute(file, error), error);
+  return file != "-" && !directory.empty() && fs::equivalent(target.parent_path(), PlaceOfZooKeeperFiles(directory), error);
 }
 
 bool DecompressSnapshot(const std::string& path, std::string& bytes) {

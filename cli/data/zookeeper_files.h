@@ -17,8 +17,12 @@ struct ZooKeeperFile {
 };
 
 // The files `kind`.ZXID in `directory`/version-2, or in `directory` itself, by rising zxid. `kind`: "snapshot" or "log".
+// Fails if a log exists only under another suffix, such as .gz.
 std::optional<net_real::Failure> ListZooKeeperFiles(const std::string& directory, const std::string& kind,
                                                     std::vector<ZooKeeperFile>& files);
+
+// Whether `file` is, or would be, where ListZooKeeperFiles looks for those of `directory`.
+bool IsAmongZooKeeperFiles(const std::string& file, const std::string& directory);
 
 // Undoes the compression that the name of a snapshot announces, .gz or .snappy. False if the bytes are damaged.
 bool DecompressSnapshot(const std::string& path, std::string& bytes);

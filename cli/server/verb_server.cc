@@ -117,6 +117,10 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
   log.Write("replica " + std::to_string(options.id) + " of cell " + name + " on port " + std::to_string(server.port()) +
             ", process " + std::to_string(getpid()) + ", version " + Version());
   if (server.zookeeper_port() != 0) log.Write("ZooKeeper clients on port " + std::to_string(server.zookeeper_port()));
+  if (!options.zookeeper_plaintext.empty()) {
+    log.Write("warning: ZooKeeper clients without a certificate are admitted as the principal " +
+              OneLine(options.zookeeper_plaintext) + "; restart without --zookeeper-plaintext when all have one");
+  }
   if (!server.warning().empty()) log.Write("warning: " + server.warning());
   if (!wildcard_warning.empty()) log.Write("warning: " + wildcard_warning);
   if (!options.superuser.empty()) {

@@ -101,6 +101,7 @@ namespace bramah {
   X(kZkSessionExpired, "a ZooKeeper session expired")                                        \
   X(kZkWatchCaughtUp, "a ZooKeeper watch fired for a change made while it was disconnected") \
   X(kZkWindowFull, "a ZooKeeper request waited until earlier responses had been read")       \
+  X(kZkEventsDeferred, "ZooKeeper events were left over for a later turn")                   \
   X(kZkContainerRemoved, "an empty container znode was removed")
 
 enum class ProbeId : uint8_t {

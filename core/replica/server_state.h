@@ -62,6 +62,7 @@ struct Server::State {
     const zk::Store* store() const override;
     Position applied() const override;
     bool leads() const override;
+    zk::Followers followers() const override;
     bool serves() const override;
     bool HasLease() const override;
     uint64_t StartRound() override;

@@ -34,6 +34,19 @@ Position Server::State::ZkReplica::applied() const { return s_.cell.PositionOf(s
 
 bool Server::State::ZkReplica::leads() const { return s_.raft.role() == raft::Role::kLeader; }
 
+zk::Followers Server::State::ZkReplica::followers() const {
+  zk::Followers followers;
+  const v1::Configuration& configuration = s_.raft.configuration();
+  for (const v1::Member& member : configuration.members()) {
+    const ReplicaId other(member.id());
+    const std::optional<Time> heard = leads() && other != id() ? s_.raft.HeardFrom(other) : std::nullopt;
+    if (!heard.has_value() || ctx_.now - *heard > 2 * configuration.election_min_ns()) continue;
+    ++followers.heard;
+    if (raft::IsVoter(configuration, other)) ++followers.synced;
+  }
+  return followers;
+}
+
 bool Server::State::ZkReplica::serves() const {
   return s_.master.phase() == Phase::kServing && (s_.cell.features() & v1::FEATURE_ZOOKEEPER) != 0;
 }

@@ -22,6 +22,7 @@ struct Options {
   uint32_t rate = 0;      // requests, and 4 KiB units of responses, per second and principal; 0: no limit
 
   uint64_t window_bytes = kWindowBytes;
+  uint64_t turn_bytes = 2 << 20;  // of responses and events, after which the service lets the driver do other work
   // Of the master's memory, for requests, unread responses and watches.
   uint64_t connection_bytes_max = 64 << 20;
   uint64_t all_bytes_max = 1 << 30;
@@ -47,6 +48,12 @@ struct Route {
   Duration patience = 0;  // a few elections
 };
 
+// Of a leader: the other members that it has heard lately, and those of them that are voters.
+struct Followers {
+  uint32_t heard = 0;
+  uint32_t synced = 0;
+};
+
 class Replica {
  public:
   virtual ReplicaId id() const = 0;
@@ -58,6 +65,7 @@ class Replica {
   virtual Position applied() const = 0;
 
   virtual bool leads() const = 0;
+  virtual Followers followers() const = 0;
   // It is the master, and the cell has FEATURE_ZOOKEEPER. The rest REQUIRES that.
   virtual bool serves() const = 0;
   // Whether it may answer now without asking a majority [L1].

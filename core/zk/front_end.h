@@ -25,7 +25,10 @@ class FrontEnd {
   void OnConnDown(const Context& ctx, ConnId conn);
   // Once at the end of a step; arms TimerId::kZooKeeper.
   void Settle(const Context& ctx);
-  void OnTimer() { armed_at_ = kNever; }
+  void OnTimer() {
+    armed_at_ = kNever;
+    service_.BeginTurn();
+  }
   // Leadership is gone. Before any later entry is applied.
   void Resign(const Context& ctx);
 

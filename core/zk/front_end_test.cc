@@ -193,6 +193,34 @@ TEST_F(FrontEndTest, AClientThatNeverReadsGetsOneWindowOfResponses) {
   EXPECT_EQ(bytes / 100'000, 100U);
 }
 
+TEST_F(FrontEndTest, ABurstOfLargeReadsIsAnsweredOverSeveralTurns) {
+  const std::vector<Client> clients = {Open(), Open(), Open()};
+  ASSERT_EQ(Ask(clients[0], Create("/big", 0, OpenAcl(), std::string(2'000, 'x'))), "0");
+  cell_.options.turn_bytes = 1'000;
+  cell_.fires_timer = false;
+  cell_.FireTimer();
+  for (const Client& client : clients) cell_.Send(client.conn, Framed(1, Jute(OpCode::kGetData, "/big", false)));
+  for (size_t turn = 0; turn < clients.size(); ++turn, cell_.FireTimer()) {
+    for (size_t i = 0; i < clients.size(); ++i) EXPECT_EQ(cell_.unread(clients[i].conn) > 0, i <= turn) << turn << " " << i;
+  }
+}
+
+TEST_F(FrontEndTest, EventsThatTakeSeveralTurnsStillPrecedeLaterResponses) {
+  const Client owner = Open();
+  const Client watcher = Open();
+  for (const std::string path : {"/a", "/b", "/c"}) ASSERT_EQ(Ask(owner, Create(path, /*ephemeral*/ 1)), "0");
+  ASSERT_EQ(Ask(watcher, Jute(OpCode::kAddWatch, "/", 1)), "0");
+  cell_.options.turn_bytes = 300;
+  cell_.fires_timer = false;
+  cell_.FireTimer();
+  cell_.Send(owner.conn, Framed(1, OpCode::kCloseSession));
+  EXPECT_EQ(Ask(watcher, Jute(OpCode::kExists, "/c", false)), "2/a");
+  cell_.fires_timer = true;
+  cell_.FireTimer();
+  EXPECT_EQ(Received(watcher), "2/b 2/c -101");
+  EXPECT_EQ(Received(owner), "0");
+}
+
 TEST_F(FrontEndTest, AFloodOfWatchesClosesItsConnectionAndFreesThem) {
   for (uint64_t* const limit : {&cell_.options.connection_bytes_max, &cell_.options.all_bytes_max}) {
     const uint64_t before = std::exchange(*limit, 100'000);

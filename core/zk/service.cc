@@ -97,12 +97,14 @@ void Service::Settle(const Context& ctx, Outlet outlet) {
              : "the cell is not open yet, or has a replica of an earlier release; see 'bramah status', and upgrade all replicas");
   }
   if (started_) {
+    TellUntold(ctx);
     ExpireSessions(ctx);
     ReapContainers(ctx);
     WakeWaiting(ctx);
   }
-  for (const ConnectionId id : std::exchange(ready_, {})) {
-    Connection* const connection = Find(id);
+  while (!ready_.empty() && MayRespond()) {
+    Connection* const connection = Find(ready_.front());
+    ready_.pop_front();
     if (connection == nullptr) continue;
     connection->ready = false;
     Serve(ctx, *connection);
@@ -112,7 +114,8 @@ void Service::Settle(const Context& ctx, Outlet outlet) {
     for (auto proof = proofs_.rbegin(); proof != proofs_.rend() && proof->round == 0; ++proof) proof->round = round;
     if (round <= ctx.replica.ConfirmedRound()) return Settle(ctx, outlet);  // it is the only voter
   }
-  Flush(outlet);
+  Flush(outlet, options_->turn_bytes);
+  next_turn_at_ = std::max(produced_, sent_) >= options_->turn_bytes ? ctx.now : kNever;
 }
 
 void Service::WakeWaiting(const Context& ctx) {
@@ -137,13 +140,17 @@ void Service::WakeWaiting(const Context& ctx) {
   }
 }
 
-void Service::Flush(Outlet outlet) {
-  for (const ConnectionId id : std::exchange(dirty_, {})) {
+void Service::Flush(Outlet outlet, uint64_t most) {
+  for (; !dirty_.empty() && sent_ < most; dirty_.pop_front()) {
+    const ConnectionId id = dirty_.front();
     Connection& connection = *connections_.Find(id);
     connection.dirty = false;
     const bool closed = connection.stage == Stage::kClosed;
     const uint64_t before = connection.stream.bytes();
-    connection.stream.Flush(closed, [&](const Segment& segment) { outlet(connection.link, segment); });
+    connection.stream.Flush(closed, [&](const Segment& segment) {
+      sent_ += segment.data.size();
+      outlet(connection.link, segment);
+    });
     const uint64_t freed = std::min(connection.charged, before - connection.stream.bytes());
     connection.charged -= freed;
     bytes_ -= freed;
@@ -155,7 +162,7 @@ void Service::Flush(Outlet outlet) {
 
 void Service::Resign(Outlet outlet) {
   for (const auto& [key, id] : streams_) Close(*connections_.Find(id));
-  Flush(outlet);
+  Flush(outlet, UINT64_MAX);
   Service next(options_);
   next.dropped_ = dropped_;
   next.passwords_ = passwords_;
@@ -167,7 +174,7 @@ void Service::Resign(Outlet outlet) {
 Time Service::due() const {
   const Time handshake = handshakes_.empty() ? kNever : handshakes_.front().first;
   const Time delayed = delayed_.empty() ? kNever : delayed_.begin()->first;
-  return std::min({handshake, delayed, overdue_ ? kNever : std::min(deadlines_.next(), reap_at_)});
+  return std::min({next_turn_at_, handshake, delayed, overdue_ ? kNever : std::min(deadlines_.next(), reap_at_)});
 }
 
 void Service::Describe(Time now, SessionId session, v1::SessionState& state) const {

@@ -5,6 +5,9 @@
 // request waits until the writes before it are applied, and holds back what follows. Events are written when their entry is
 // applied, so they precede every response that shows the change [D-92].
 //
+// Turns [D-93]. A few requests can call for gigabytes of responses and events. The service produces and sends only so much in one
+// turn, then waits for its timer, so that the driver runs Raft's timers and connections in between.
+//
 // Files: service.cc (connections), service_requests.cc, service_sessions.cc.
 #ifndef BRAMAH_CORE_ZK_SERVICE_H_
 #define BRAMAH_CORE_ZK_SERVICE_H_
@@ -45,6 +48,8 @@ class Service {
   // A ZOOKEEPER entry was applied; or a CLOSE_SESSION.
   void OnApplied(const Context& ctx, const Result& result);
   void OnEvicted(SessionId session);
+  // The timer has fired.
+  void BeginTurn() { produced_ = sent_ = 0; }
   // Once at the end of a step.
   void Settle(const Context& ctx, Outlet outlet);
   // Leadership is gone: sends the responses that are ready, closes all connections and forgets everything.
@@ -93,6 +98,12 @@ class Service {
     bool handshake = false;
     WriteRequest request = {};
   };
+  // An applied entry whose events or response had no room in their turn.
+  struct Untold {
+    Proposal proposal;
+    Result result;
+    size_t told = 0;  // of its changes
+  };
   struct Proof {
     uint64_t round = 0;  // 0: none was started yet
     ConnectionId connection;
@@ -109,7 +120,8 @@ class Service {
   void Charge(const Context& ctx, Connection& connection);
   void MarkDirty(Connection& connection);
   void WakeWaiting(const Context& ctx);
-  void Flush(Outlet outlet);
+  // Until `sent_` has reached `most`.
+  void Flush(Outlet outlet, uint64_t most);
 
   // ---- service_requests.cc. Those that return a bool return false if the request has to wait.
   void Serve(const Context& ctx, Connection& connection);
@@ -119,6 +131,11 @@ class Service {
   // Whether this replica is known to have been the master since the next request arrived [D-03].
   bool AwaitProof(const Context& ctx, Connection& connection, std::string_view frame);
   Position Propose(const Context& ctx, SessionId session, std::string_view transaction, Proposal proposal);
+  // Whether this turn has room for a response, and all events that have to precede it are written.
+  bool MayRespond() const { return produced_ < options_->turn_bytes && untold_.empty(); }
+  // Writes the entry's events from change `told` on, and then its response. False: the turn ended before.
+  bool Tell(const Context& ctx, const Proposal& proposal, const Result& result, size_t& told);
+  void TellUntold(const Context& ctx);
   void Notify(const Context& ctx, const Change& change);
 
   // ---- service_sessions.cc
@@ -144,8 +161,8 @@ class Service {
   uint64_t dropped_ = 0;
   DropLog drop_log_;
 
-  std::vector<ConnectionId> ready_;                         // may have a request to take
-  std::vector<ConnectionId> dirty_;                         // may have something to send
+  std::deque<ConnectionId> ready_;                          // may have a request to take
+  std::deque<ConnectionId> dirty_;                          // may have something to send
   std::deque<ConnectionId> stalled_;                        // wait for this replica to serve, or for room in the log
   std::deque<Proof> proofs_;                                // by round
   absl::btree_set<std::pair<Time, ConnectionId>> delayed_;  // by the rate limit
@@ -154,6 +171,10 @@ class Service {
 
   std::deque<Proposal> proposals_;
   uint64_t proposal_bytes_ = 0;
+  std::deque<Untold> untold_;
+  uint64_t produced_ = 0;  // bytes in this turn, as the next
+  uint64_t sent_ = 0;
+  Time next_turn_at_ = kNever;
   WriteEncoder encoder_;
   Watches watches_;
   Deadlines deadlines_;

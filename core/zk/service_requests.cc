@@ -13,6 +13,7 @@ namespace {
 constexpr size_t kRateUnitBytes = 4 << 10;
 constexpr Duration kRateBurst = kSecond;  // what nobody asked for is saved up so long
 constexpr Duration kRateDelayMin = kMillisecond;
+constexpr uint64_t kEventCostBytes = 256;  // finding its watchers, and each of them, counts so much of a turn
 
 }  // namespace
 
@@ -24,7 +25,9 @@ void Service::Serve(const Context& ctx, Connection& connection) {
     const std::optional<std::string_view> frame = connection.stream.Peek();
     if (connection.stream.malformed() && connection.proposals == 0) {
       return Drop(ctx, connection,
-                  "it sent a request of 1 MiB or more, or does not speak ZooKeeper's protocol; check the client");
+                  connection.stage == Stage::kOpen
+                      ? "it sent a request of 1 MiB or more; store less in a znode, and split large multis"
+                      : "it is no ZooKeeper client, or uses TLS on a port without; check the client's port and TLS settings");
     }
     SOMETIMES(ctx.out.probes(), kZkWindowFull, frame.has_value() && connection.stream.full());
     if (!frame.has_value() || connection.stream.full()) break;
@@ -36,7 +39,9 @@ void Service::Serve(const Context& ctx, Connection& connection) {
     const bool handshake = connection.stage == Stage::kHandshake;
     if (!(handshake ? TakeHandshake(ctx, connection, *frame) : TakeRequest(ctx, connection, *frame))) break;
     connection.stream.Pop();
-    paid_until += cost * static_cast<Duration>(1 + (connection.stream.bytes() - before) / kRateUnitBytes);
+    const uint64_t written = connection.stream.bytes() - before;
+    produced_ += written;
+    paid_until += cost * static_cast<Duration>(1 + written / kRateUnitBytes);
   }
   Charge(ctx, connection);
 }
@@ -55,6 +60,10 @@ bool Service::TakeRequest(const Context& ctx, Connection& connection, std::strin
     return true;
   }
   if (connection.proposals > 0 || !AwaitProof(ctx, connection, frame)) return false;
+  if (!MayRespond()) {
+    Wake(connection);
+    return false;
+  }
   JuteWriter out = connection.stream.writer();
   const ReadScope scope{*options_,        *ctx.replica.store(), ctx.replica.applied(), watches_,
                         ctx.out.probes(), connection.id,        connection.session,    connection.identities};
@@ -71,7 +80,7 @@ bool Service::TakeRequest(const Context& ctx, Connection& connection, std::strin
 }
 
 bool Service::MayPropose(const Context& ctx) const {
-  return started_ && ctx.replica.MayPropose() && proposals_.size() < options_->proposals_max &&
+  return started_ && untold_.empty() && ctx.replica.MayPropose() && proposals_.size() < options_->proposals_max &&
          proposal_bytes_ < options_->proposal_bytes_max;
 }
 
@@ -105,14 +114,32 @@ Position Service::Propose(const Context& ctx, SessionId session, std::string_vie
 void Service::OnApplied(const Context& ctx, const Result& result) {
   // Until it has started, entries are those of earlier masters.
   if (proposals_.empty() || proposals_.front().position != ctx.replica.applied()) return;
-  const Proposal proposal = std::move(proposals_.front());
+  Proposal proposal = std::move(proposals_.front());
   proposals_.pop_front();
   proposal_bytes_ -= proposal.bytes;
-  // A session is told nothing of its own end.
-  if (const auto ended = connection_of_.find(result.ended); ended != connection_of_.end()) watches_.RemoveAll(ended->second);
-  for (const Change& change : result.changes) Notify(ctx, change);
   if (proposal.handshake && result.error == Error::kOk)
     BeginTimeout(ctx, proposal.session ? proposal.session : SessionId(proposal.position.value()));
+  deadlines_.End(result.ended);
+  SOMETIMES(ctx.out.probes(), kZkContainerRemoved, !proposal.session && !result.changes.empty());
+  size_t told = 0;
+  if (!untold_.empty() || !Tell(ctx, proposal, result, told)) untold_.push_back({std::move(proposal), result, told});
+}
+
+void Service::TellUntold(const Context& ctx) {
+  SOMETIMES(ctx.out.probes(), kZkEventsDeferred, !untold_.empty());
+  for (; !untold_.empty(); untold_.pop_front()) {
+    Untold& next = untold_.front();
+    if (!Tell(ctx, next.proposal, next.result, next.told)) return;
+  }
+}
+
+bool Service::Tell(const Context& ctx, const Proposal& proposal, const Result& result, size_t& told) {
+  // A session is told nothing of its own end.
+  if (const auto ended = connection_of_.find(result.ended); ended != connection_of_.end()) watches_.RemoveAll(ended->second);
+  for (; told < result.changes.size() && watches_.size() > 0; ++told) {
+    if (produced_ >= options_->turn_bytes) return false;
+    Notify(ctx, result.changes[told]);
+  }
   if (Connection* const connection = Find(proposal.connection)) {
     --connection->proposals;
     connection->proposal_bytes -= proposal.bytes;
@@ -121,16 +148,15 @@ void Service::OnApplied(const Context& ctx, const Result& result) {
                        : RespondToWrite(proposal.request, proposal.position, result, out);
     Wake(*connection);
   }
-  SOMETIMES(ctx.out.probes(), kZkContainerRemoved, !proposal.session && !result.changes.empty());
-  if (!result.ended) return;
-  deadlines_.End(result.ended);
   Disconnect(result.ended);
+  return true;
 }
 
 // A persistent watch is set without a permission, so each of its events needs one. A one-shot watch tells no more than `exists`.
 void Service::Notify(const Context& ctx, const Change& change) {
-  if (watches_.size() == 0) return;
+  produced_ += kEventCostBytes;
   for (const Watches::Hit& hit : watches_.Fire(change)) {
+    produced_ += kEventCostBytes + change.path.size();
     Connection* const connection = Find(hit.connection);
     if (connection == nullptr || !(hit.once || Permits(change.acl.view(), kMayRead, connection->identities))) continue;
     JuteWriter out = connection->stream.writer();

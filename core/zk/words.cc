@@ -60,7 +60,7 @@ std::string Summary(const Figures& figures, Position zxid) {
                       "\n");
 }
 
-std::string Monitor(const Options& options, const Figures& figures, const Watches& watches) {
+std::string Monitor(const Options& options, const Replica& replica, const Figures& figures, const Watches& watches) {
   std::string text;
   const auto add = [&text](const char* name, const auto& value) { absl::StrAppend(&text, "zk_", name, "\t", value, "\n"); };
   add("version", VersionOf(options));
@@ -79,6 +79,11 @@ std::string Monitor(const Options& options, const Figures& figures, const Watche
   add("global_sessions", figures.store.sessions().size());
   add("open_file_descriptor_count", figures.connections);
   add("max_file_descriptor_count", options.connections_max);
+  if (!replica.leads()) return text;
+  add("followers", replica.followers().heard);
+  add("learners", replica.followers().heard);
+  add("synced_followers", replica.followers().synced);
+  add("pending_syncs", 0);
   return text;
 }
 
@@ -107,7 +112,7 @@ std::string AnswerWord(std::string_view word, const Options& options, const Repl
                         " paths\nTotal watches:", watches.size(), "\n");
   }
   const Figures figures(replica, gateway);
-  if (word == "mntr") return Monitor(options, figures, watches);
+  if (word == "mntr") return Monitor(options, replica, figures, watches);
   return absl::StrCat("Zookeeper version: ", VersionOf(options), "\n",
                       word == "stat" ? "Clients:\n" + ListOfClients(gateway) : "", Summary(figures, replica.applied()));
 }

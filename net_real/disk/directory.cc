@@ -90,6 +90,14 @@ std::optional<Failure> ListFiles(const std::string& path, int directory, std::ve
   return std::nullopt;
 }
 
+// It has a folder "version-2", or is one.
+bool IsOfZooKeeper(int directory) {
+  struct stat own {};
+  struct stat named {};
+  if (faccessat(directory, "version-2/", F_OK, 0) == 0) return true;
+  return fstat(directory, &own) == 0 && fstatat(directory, "../version-2", &named, 0) == 0 && own.st_ino == named.st_ino;
+}
+
 }  // namespace
 
 Directory::~Directory() {
@@ -106,6 +114,10 @@ std::optional<Failure> Directory::Open(const std::string& path) {
     return IsInUse(path, "stop that process, or pass this replica's own --dir");
   }
   if (std::optional<Failure> failure = ListFiles(path, opened.fd_, &opened.files_)) return failure;
+  if (opened.files_.empty() && IsOfZooKeeper(opened.fd_)) {
+    return Failure{kExitDirectory, "bad_directory", path + " is a data directory of ZooKeeper",
+                   "convert it with 'bramah snapshot import', and pass another --dir"};
+  }
   // Whoever made an empty directory may have ended before it was durable.
   if (opened.files_.empty()) {
     if (const int error = SyncName(path, opened.fd_)) return CannotUse(path, error);

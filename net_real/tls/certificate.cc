@@ -1,5 +1,6 @@
 #include "net_real/tls/certificate.h"
 
+#include <arpa/inet.h>
 #include <openssl/bn.h>
 #include <openssl/crypto.h>
 #include <openssl/err.h>
@@ -53,6 +54,26 @@ std::vector<std::string> UrisOf(const X509* certificate) {
     uris.emplace_back(reinterpret_cast<const char*>(ASN1_STRING_get0_data(uri)), static_cast<size_t>(ASN1_STRING_length(uri)));
   }
   return uris;
+}
+
+std::vector<std::string> HostsOf(const X509* certificate) {
+  const QuietErrors quiet;
+  const OpensslPtr<GENERAL_NAMES, GENERAL_NAMES_free> names(
+      static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
+  std::vector<std::string> hosts;
+  for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
+    const GENERAL_NAME* name = sk_GENERAL_NAME_value(names.get(), i);
+    if (name->type != GEN_DNS && name->type != GEN_IPADD) continue;
+    const ASN1_STRING* value = name->type == GEN_DNS ? name->d.dNSName : name->d.iPAddress;
+    const auto size = static_cast<size_t>(ASN1_STRING_length(value));
+    char address[INET6_ADDRSTRLEN];
+    if (name->type == GEN_DNS) {
+      hosts.emplace_back(reinterpret_cast<const char*>(ASN1_STRING_get0_data(value)), size);
+    } else if (size == 4 || size == 16) {
+      hosts.emplace_back(inet_ntop(size == 4 ? AF_INET : AF_INET6, ASN1_STRING_get0_data(value), address, sizeof(address)));
+    }
+  }
+  return hosts;
 }
 
 std::string SerialOf(const X509* certificate) {

@@ -15,6 +15,8 @@ namespace bramah::net_real {
 
 // The URIs of its subjectAltName, as they stand there: any bytes. None if that extension is damaged or there twice.
 std::vector<std::string> UrisOf(const X509* certificate);
+// Its DNS names and IP addresses, likewise.
+std::vector<std::string> HostsOf(const X509* certificate);
 
 // Upper-case hexadecimal digits, two for each byte, as in the file `revoked` and in what `openssl x509 -serial` shows.
 std::string SerialOf(const X509* certificate);

@@ -188,7 +188,10 @@ void Connection::Queue(std::string_view frame) {
   filling_.append(frame);
   CountUnread();
   if (unread() > kQueueBytesLow) was_full_ = true;
-  if (unread() <= share_->limits.unread + (TakesLargeFrames() ? kLargeFrameLengthMax : 0)) return;
+  if (frame.size() > kFrameHeaderBytes && static_cast<MessageKind>(frame[kFrameHeaderBytes]) == MessageKind::kZkSegment)
+    relays_ = true;
+  const size_t most = relays_ ? share_->limits.unread_relayed : share_->limits.unread;
+  if (unread() <= most + (TakesLargeFrames() ? kLargeFrameLengthMax : 0)) return;
   overflowed_ = true;
   filling_.clear();
   asio::post(socket_.get_executor(), [self = shared_from_this()] {

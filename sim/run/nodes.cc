@@ -102,6 +102,7 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   config.zookeeper.reap_every = 2 * kSecond;
   config.zookeeper.rate = knobs.request_rate();
   SetIf(config.zookeeper.window_bytes, knobs.zk_window_bytes());
+  SetIf(config.zookeeper.turn_bytes, knobs.zk_window_bytes());
   if (knobs.zk_window_bytes() != 0) config.zookeeper.proposals_max = 8;
   config.storage.segment_bytes = 1 << 20;
   config.storage.durability = DurabilityOf(knobs);

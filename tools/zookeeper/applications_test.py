@@ -57,7 +57,7 @@ class Applications(CellCase):
         port, home = free_port(), self.folder / name
         nodes = [dict(zip(("host", "port"), host.split(":"))) for host in self.hosts]
         user = {"password": "", "profile": "default", "quota": "default", "networks": {"ip": "127.0.0.1"}}
-        config = {"path": f"{home}/", "listen_host": "127.0.0.1", "http_port": port, "timezone": "UTC",
+        config = {"path": f"{home}/", "listen_host": "127.0.0.1", "http_port": port, "tcp_port": free_port(), "timezone": "UTC",
                   "logger": {"console": 1, "level": "warning"},
                   "interserver_http_host": "127.0.0.1", "interserver_http_port": free_port(), "mark_cache_size": 1 << 24,
                   "users": {"default": user}, "profiles": {"default": ""}, "quotas": {"default": ""},

@@ -102,6 +102,16 @@ class Clients(CellCase):
                     pass  # closed with input unread
         self.assertEqual(again(client.get_children, "/"), ["zookeeper"])
 
+    def test_the_leader_counts_its_followers(self):
+        self.start_cell()
+
+        def reports(count):
+            return any(f"zk_synced_followers\t{count}\n" in word(host, "mntr") for host in self.hosts)
+
+        self.until("two followers", lambda: reports(2))
+        self.bramah("cell", "kill", self.master() % 3 + 1)
+        self.until("one follower", lambda: reports(1))
+
     def test_zkcli_works(self):
         self.start_cell()
         output = self.zkcli("create /a one\ncreate -s /a/n- two\nset /a three\nget /a\nls -R /a\ngetAllChildrenNumber /a\n"

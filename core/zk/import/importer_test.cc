@@ -57,6 +57,7 @@ TEST_F(ImporterTest, TakesRecordsWithoutEffectAnEmptyAclAndAnEmptyLog) {
   const std::optional<Imported> imported = importer_.Finish({.bytes = 1 << 20, .children = 5});
   ASSERT_TRUE(imported.has_value()) << Problem();
   EXPECT_EQ(imported->zxid, Position(12));
+  EXPECT_EQ(imported->warnings.size(), 1U);
   EXPECT_TRUE(imported->store.tree().Find("/a")->acl.empty()) << "which is open to all";
 }
 

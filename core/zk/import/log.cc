@@ -55,13 +55,16 @@ bool Importer::IsTornTail(std::string_view bytes) const {
 }
 
 bool Importer::ReadLog(const std::string& name, std::string_view bytes) {
-  if (IsZeros(bytes)) return true;  // the server died before it wrote anything
+  if (IsZeros(bytes.substr(std::min(bytes.size(), kLogHeaderBytes)))) {
+    warnings_.push_back(name + " has no transactions; that is normal after a crash, but check the last zxid");
+    return true;
+  }
   const auto refuse = [&](size_t offset, const std::string& problem) {
     problems_.push_back(absl::StrCat(name, ", byte ", offset, ": ", problem));
     return false;
   };
   JuteReader header(bytes);
-  if (header.Raw(4) != "ZKLG" || header.Int() != 2 || bytes.size() < kLogHeaderBytes) {
+  if (header.Raw(4) != "ZKLG" || header.Int() != 2) {
     return refuse(0, "this is no transaction log of ZooKeeper; import another server's directory");
   }
   for (size_t offset = kLogHeaderBytes; !IsZeros(bytes.substr(offset));) {

@@ -50,6 +50,10 @@ class LoneFrontEnd final : private Replica {
   void Pass(Duration duration) {
     for (const Time end = now_ + duration; now_ < end; Settle()) now_ += 50 * kMillisecond;
   }
+  void FireTimer() {
+    front_.OnTimer();
+    Settle();
+  }
   // Without any step, as if the process was stopped.
   void Freeze(Duration duration) { now_ += duration; }
 
@@ -61,13 +65,17 @@ class LoneFrontEnd final : private Replica {
   const std::vector<std::string>& log() const { return log_; }
 
   Options options;
+  bool fires_timer = true;  // whenever it is due
   Room room = {1 << 30, 100, 100, 100};
 
  private:
   Context context() { return {now_, out_, *this}; }
 
+  bool IsDue() const { return front_.service().due() <= now_; }
+
   void Settle() {
-    for (front_.Settle(context()); !entries_.empty(); front_.Settle(context())) {
+    for (front_.Settle(context()); !entries_.empty() || (fires_timer && IsDue()); front_.Settle(context())) {
+      if (fires_timer && IsDue()) front_.OnTimer();
       for (; !entries_.empty(); entries_.pop_front()) {
         applied_ = applied_.Next();
         store_.Apply(applied_, entries_.front().first, entries_.front().second, room, result_);
@@ -89,6 +97,7 @@ class LoneFrontEnd final : private Replica {
   void Dial(ConnId, ReplicaId) override { BRAMAH_CHECK(false); }
   Position applied() const override { return applied_; }
   bool leads() const override { return true; }
+  Followers followers() const override { return {}; }
   bool serves() const override { return true; }
   bool HasLease() const override { return true; }
   uint64_t StartRound() override { return 0; }
