@@ -117,7 +117,7 @@ void DurabilityChecker::Told(Replica& replica, Term term) {
 void DurabilityChecker::OnVote(Time at, ReplicaId from, Term term) {
   Replica& own = Of(from);
   const ReplicaId vote = raft_->VoteIn(term, from);
-  if (!own.disk.HoldsVote(term, vote)) {
+  if (!(raft_->Remembers(term) ? own.disk.HoldsVote(term, vote) : own.disk.HoldsTerm(term))) {
     Fail(at, from, absl::StrCat("told r", vote.value(), " of its vote in term ", term.value(), ", which is not durable"));
   }
   Told(own, term);

@@ -38,6 +38,8 @@ class RaftChecker {
   const ShadowLog& log(ReplicaId replica) const { return Of(replica).log; }
   // Whom `replica` was seen to vote for in `term`; none if it was not seen, or is long ago.
   ReplicaId VoteIn(Term term, ReplicaId replica) const;
+  // False for a term so far below the latest that its votes are not kept.
+  bool Remembers(Term term) const { return ballots_.empty() || term >= ballots_.begin()->first; }
   // The whole log of `replica` against the table, entry by entry.
   void Recheck(Time at, ReplicaId replica, const replica::ServerView& view);
   // No replica needs anything below this index again.

@@ -32,6 +32,8 @@ constexpr Duration kLook = 50 * kMillisecond;
 constexpr Duration kReconnected = 500 * kMillisecond;
 // A command of the maintenance is given again if its session has ended, which short leases allow even without faults.
 constexpr int kOrderAttempts = 5;
+// So is one that adds a member, once, if tiny windows make the log take longer to send than the operator polls.
+constexpr Duration kCatchUpAwaited = 30 * kSecond;
 
 // A failed BRAMAH_CHECK ends the run, not the program.
 struct CheckFailed {
@@ -322,7 +324,10 @@ bool Run::Carry(const v1::Command& order, ProcessId client) {
     if (!world_.Command(client, order)) return false;
     if (!Settle()) return false;
     if (ordered_ == v1::OK) return true;
-    if (ordered_ != v1::SESSION_EXPIRED && ordered_ != v1::NO_SESSION) break;
+    const replica::ServerView* const master = MasterOf(world_);
+    const bool slow_log = master != nullptr && EntriesTime(plan_, master->log->last().value()) > kCatchUpAwaited;
+    const bool gave_up_early = ordered_ == v1::TIMED_OUT && order.change().has_joins() && slow_log && attempt == 0;
+    if (ordered_ != v1::SESSION_EXPIRED && ordered_ != v1::NO_SESSION && !gave_up_early) break;
   }
   checkers_.Report(kMaintenance, world_.now(),
                    absl::StrCat(order.ShortDebugString(), " fails with ", v1::Code_Name(ordered_.value_or(v1::TIMED_OUT))));
