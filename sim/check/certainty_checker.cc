@@ -25,6 +25,8 @@ void CertaintyChecker::Stopped(uint32_t client) {
 
 void CertaintyChecker::AfterStep(Time at, uint32_t client, const client::ClientView& view) {
   if (view.state != client::SessionState::kActive || view.held == nullptr) return;
+  // After a pause, a step of the process's ZooKeeper client may come before the library has looked at its clock.
+  if (clocks_[client - 1].ToReal(view.lease_end) <= at) return;
   for (const client::HeldLock& lock : *view.held) {
     const Promise promise{client, lock.mode, lock.permit, view.lease_end};
     if (promises_.insert_or_assign({lock.path, view.session, client::AtMaster(lock.handle)}, promise).second) {
