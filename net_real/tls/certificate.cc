@@ -40,38 +40,43 @@ std::optional<system_clock::time_point> PointOf(const ASN1_TIME* time) {
 
 void FreeText(char* text) { OPENSSL_free(text); }
 
-}  // namespace
+struct AlternativeName {
+  int type = 0;  // GEN_URI, GEN_DNS or GEN_IPADD
+  std::string bytes;
+};
 
-std::vector<std::string> UrisOf(const X509* certificate) {
+std::vector<AlternativeName> AlternativeNamesOf(const X509* certificate) {
   const QuietErrors quiet;
   const OpensslPtr<GENERAL_NAMES, GENERAL_NAMES_free> names(
       static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
-  std::vector<std::string> uris;
+  std::vector<AlternativeName> found;
   for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {  // -1 if there are none
-    const GENERAL_NAME* name = sk_GENERAL_NAME_value(names.get(), i);
-    if (name->type != GEN_URI) continue;
-    const ASN1_STRING* uri = name->d.uniformResourceIdentifier;
-    uris.emplace_back(reinterpret_cast<const char*>(ASN1_STRING_get0_data(uri)), static_cast<size_t>(ASN1_STRING_length(uri)));
+    int type = 0;
+    const auto* text = static_cast<const ASN1_STRING*>(GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names.get(), i), &type));
+    if (type != GEN_URI && type != GEN_DNS && type != GEN_IPADD) continue;
+    const auto size = static_cast<size_t>(ASN1_STRING_length(text));
+    found.push_back({type, std::string(reinterpret_cast<const char*>(ASN1_STRING_get0_data(text)), size)});
+  }
+  return found;
+}
+
+}  // namespace
+
+std::vector<std::string> UrisOf(const X509* certificate) {
+  std::vector<std::string> uris;
+  for (const auto& [type, bytes] : AlternativeNamesOf(certificate)) {
+    if (type == GEN_URI) uris.push_back(bytes);
   }
   return uris;
 }
 
 std::vector<std::string> HostsOf(const X509* certificate) {
-  const QuietErrors quiet;
-  const OpensslPtr<GENERAL_NAMES, GENERAL_NAMES_free> names(
-      static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
   std::vector<std::string> hosts;
-  for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
-    const GENERAL_NAME* name = sk_GENERAL_NAME_value(names.get(), i);
-    if (name->type != GEN_DNS && name->type != GEN_IPADD) continue;
-    const ASN1_STRING* value = name->type == GEN_DNS ? name->d.dNSName : name->d.iPAddress;
-    const auto size = static_cast<size_t>(ASN1_STRING_length(value));
+  for (const auto& [type, bytes] : AlternativeNamesOf(certificate)) {
+    if (type == GEN_DNS) hosts.push_back(bytes);
+    if (type != GEN_IPADD || (bytes.size() != 4 && bytes.size() != 16)) continue;
     char address[INET6_ADDRSTRLEN];
-    if (name->type == GEN_DNS) {
-      hosts.emplace_back(reinterpret_cast<const char*>(ASN1_STRING_get0_data(value)), size);
-    } else if (size == 4 || size == 16) {
-      hosts.emplace_back(inet_ntop(size == 4 ? AF_INET : AF_INET6, ASN1_STRING_get0_data(value), address, sizeof(address)));
-    }
+    hosts.emplace_back(inet_ntop(bytes.size() == 4 ? AF_INET : AF_INET6, bytes.data(), address, sizeof(address)));
   }
   return hosts;
 }
