@@ -102,6 +102,7 @@ void CheckKnobs(const v1::Knobs& knobs, Complaints& bad) {
       knobs.zk_timeout_ns() == 0 || (knobs.zk_timeout_ns() >= 4 * kSecond && knobs.zk_timeout_ns() <= 40 * kSecond);
   bad.Need(timeout, "knobs.zk_timeout_ns", "is not 4 s to 40 s");
   bad.Most(knobs.zk_window_bytes(), 256 << 10, "knobs.zk_window_bytes");
+  bad.Need(knobs.zk_memory_bytes() == 0 || knobs.zk_memory_bytes() >= 1'024, "knobs.zk_memory_bytes", "is below 1,024");
   bad.Need(knobs.rho_ppm() >= 0 && knobs.rho_ppm() <= kDriftMax, "knobs.rho_ppm", knobs.rho_ppm(), " is not in 0..", kDriftMax);
   const bool both = knobs.election_min_ns() > 0 && knobs.heartbeat_ns() > 0;
   bad.Need(!both || knobs.heartbeat_ns() < knobs.election_min_ns() / 2, "knobs.heartbeat_ns",

@@ -44,6 +44,9 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
     eviction.set_of("c" + std::to_string(dice.In(1, clients)));
     eviction.set_at_ns(dice.In(0, plan.duration_ns()));
   }
+  if (dice.Hit(250'000)) knobs.set_zk_superuser(2);  // which does not authenticate
+  const int64_t memory = dice.LogIn(1'024, 4'096);
+  if (dice.Hit(200'000)) knobs.set_zk_memory_bytes(static_cast<uint32_t>(memory));
 }
 
 }  // namespace bramah::sim

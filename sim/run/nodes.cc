@@ -104,6 +104,9 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   SetIf(config.zookeeper.window_bytes, knobs.zk_window_bytes());
   SetIf(config.zookeeper.turn_bytes, knobs.zk_window_bytes());
   if (knobs.zk_window_bytes() != 0) config.zookeeper.proposals_max = 8;
+  if (knobs.zk_superuser() != 0) config.zookeeper.superuser = ZkPrincipalOf(knobs.zk_superuser());
+  SetIf(config.zookeeper.connection_bytes_max, knobs.zk_memory_bytes());
+  SetIf(config.zookeeper.all_bytes_max, uint64_t{2} * knobs.zk_memory_bytes());
   config.storage.segment_bytes = 1 << 20;
   config.storage.durability = DurabilityOf(knobs);
   SetIf(config.storage.segment_bytes, knobs.segment_bytes());

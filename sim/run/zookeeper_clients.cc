@@ -13,7 +13,8 @@ namespace {
 ZkChecker::Context ZkContextOf(const v1::Plan& plan, const World& world) {
   const auto clock_of = [&world](uint32_t client) { return world.ClockOf(world.replicas() + client - 1).ToLocal(world.now()); };
   const bool keeps_time = !plan.clocks_lie() && !plan.clock_watch();
-  return {[&world] { return world.now(); }, clock_of, keeps_time, !plan.clocks_lie() || plan.knobs().quorum_reads()};
+  return {[&world] { return world.now(); }, clock_of, keeps_time, !plan.clocks_lie() || plan.knobs().quorum_reads(),
+          plan.knobs().zk_superuser()};
 }
 
 }  // namespace
@@ -35,6 +36,7 @@ ZooKeeperClients::ZooKeeperClients(const v1::Plan& plan, World& world, Reporter*
     config.timeout = ZkTimeoutOf(plan);
     config.window = plan.knobs().zk_window_bytes() == 0 ? zk::kWindowBytes : plan.knobs().zk_window_bytes();
     config.rho_ppm = RhoOf(plan);
+    config.sheds_watches = plan.knobs().zk_memory_bytes() != 0;
     config.checker = &checker_;
     if (observed) config.tell = [&world, number](const std::string& what) { world.Tell(world.replicas() + number - 1, what); };
   }

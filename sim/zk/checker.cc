@@ -89,7 +89,7 @@ void ZkChecker::Connecting(uint32_t number, SessionId session) {
   if (!session) client = Client();
   client.session = session;
   client.connection = ++connections_;
-  client.authenticated = false;
+  client.authenticated = number == context_.superuser;
   client.latest_write = 0;
   client.unanswered.clear();
   client.watches = ZkWatchChecker();

@@ -35,6 +35,7 @@ class ZkChecker {
     std::function<Time(uint32_t client)> clock_of;  // what its clock shows now
     bool keeps_time = true;                         // all clocks stay within their bound
     bool reads_are_current = true;                  // that, or reads ask a quorum
+    uint32_t superuser = 0;                         // the client that passes every ACL as if it had authenticated
   };
 
   // Clients are M of "cM". `reporter` outlives the checker.

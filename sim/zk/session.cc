@@ -23,6 +23,8 @@ ConnId ConnOfInput(const Input& input) {
 
 }  // namespace
 
+std::string ZkPrincipalOf(uint32_t number) { return absl::StrCat("z", number); }
+
 uint64_t ZkSession::Draw() { return sim::Draw(config_.seed, Stream::kZkClient, config_.number, draws_++); }
 
 void ZkSession::Tell(const std::string& what) const {
@@ -58,7 +60,7 @@ void ZkSession::Dial(Time now, Effects& out) {
   heard_at_ = now;
   v1::Hello& hello = out.Connect(conn_, config_.endpoints[Below(Draw(), config_.endpoints.size())] + kZooKeeperPort);
   hello.set_role(v1::Hello::CLIENT);
-  hello.set_principal(absl::StrCat("z", config_.number));
+  hello.set_principal(ZkPrincipalOf(config_.number));
   hello.set_address(absl::StrCat("10.0.0.", config_.number % 256, ":1"));
 }
 
@@ -169,6 +171,7 @@ void ZkSession::OnHandshake(Time now, std::string_view frame, Effects& out) {
   stage_ = Stage::kConnected;
   Believe(sent_at_);
   if (config_.number % 2 == 1) Send(now, {{.op = zk::OpCode::kAuth}});
+  if (config_.sheds_watches && Draw() % 2 == 0) watches_.clear();
   if (!watches_.empty()) Send(now, {{.op = zk::OpCode::kSetWatches2, .watches = watches_, .seen = seen_}});
   listener_.OnConnected();
 }

@@ -25,9 +25,13 @@ struct ZkClientConfig {
   Duration timeout = 0;
   uint64_t window = 0;
   int64_t rho_ppm = 0;
+  bool sheds_watches = false;  // at some reconnects it gives up its watches, which may be why it was disconnected
   ZkChecker* checker = nullptr;
   std::function<void(const std::string&)> tell;  // what it does, in words; may be null
 };
+
+// Of the ZooKeeper client of "cM".
+std::string ZkPrincipalOf(uint32_t number);
 
 class ZkSession {
  public:
