@@ -16,11 +16,11 @@ class CertaintyCheckerTest : public testing::Test {
     Step(200, 1, {});
   }
   static client::HeldLock Held(v1::LockMode mode) { return {"/a", HandleId(1), mode, Position(1), RequestSeq(1)}; }
-  void Step(Time at, uint32_t client, const std::vector<client::HeldLock>& held) {
+  void Step(Time at, uint32_t client, const std::vector<client::HeldLock>& held, Duration lease_left = 900) {
     client::ClientView view;
     view.state = client::SessionState::kActive;
     view.session = SessionId(client);
-    view.lease_end = at + 900;
+    view.lease_end = at + lease_left;
     view.held = &held;
     checker_.AfterStep(at, client, view);
   }
@@ -47,6 +47,13 @@ TEST_F(CertaintyCheckerTest, FindsASuccessorWithinThatTime) {
 TEST_F(CertaintyCheckerTest, AcceptsOneAfterIt) {
   Step(1'000, 2, {Held(v1::EXCLUSIVE)});
   EXPECT_EQ(Fired(), "");
+}
+
+TEST_F(CertaintyCheckerTest, ALeaseIsAPromiseUntilItsLastInstant) {
+  Step(500, 2, {Held(v1::EXCLUSIVE)}, 0);
+  EXPECT_EQ(Fired(), "");
+  Step(500, 2, {Held(v1::EXCLUSIVE)}, 1);
+  EXPECT_EQ(Fired(), "lock.certainty");
 }
 
 TEST_F(CertaintyCheckerTest, AcceptsOneThatSharesTheLock) {

@@ -34,6 +34,7 @@ void ChangeChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerV
   for (const CoreEvent& event : effects.events()) {
     if (event.kind == CoreEvent::kBecameLeader) {
       seen.members = *view.configuration;
+      seen.configured_at = view.configured_at;
       seen.learners.clear();
       NoteLearners(seen.members, view.configured_at, seen.learners);
     }
@@ -41,9 +42,10 @@ void ChangeChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerV
     v1::Configuration next;
     if (event.kind != CoreEvent::kMembersChanged || !next.ParseFromString(std::string(view.log->At(event.index).payload())))
       continue;
-    CheckChange(at, replica, next);
+    CheckChange(at, replica, view.commit, next);
     NoteLearners(next, event.index, seen.learners);
     seen.members = next;
+    seen.configured_at = event.index;
   }
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op == Effects::Op::kSend) CheckSent(at, replica, view, {effects.send(ref).kind, effects.send(ref).body});
@@ -51,11 +53,12 @@ void ChangeChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerV
   if (timely_) CheckTransfer(at, replica, view);
 }
 
-void ChangeChecker::CheckChange(Time at, ReplicaId leader, const v1::Configuration& next) {
+void ChangeChecker::CheckChange(Time at, ReplicaId leader, LogIndex commit, const v1::Configuration& next) {
   const Seen& seen = seen_[leader.value() - 1];
   const auto report = [&](const std::string& what) {
     reporter_->Report("raft.member_change", at, absl::StrCat("r", leader.value(), " ", what));
   };
+  if (commit < seen.configured_at) report("proposes a configuration before the previous one is committed");
   if (GreatestId(next) < GreatestId(seen.members))
     report(absl::StrCat("frees the id ", GreatestId(seen.members), " for another replica"));
   int responding = 0;

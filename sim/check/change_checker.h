@@ -1,7 +1,8 @@
 // How the members and the leader change [INV-28 to INV-30].
 //
 //   raft.member_change  no member id is used twice; a learner gets a vote only after it has held the entry that made it a
-//                       learner; a voter is removed only while a majority of those who stay responds
+//                       learner; a voter is removed only while a majority of those who stay responds; a configuration is
+//                       proposed only when the previous one is committed
 //   raft.transfer       the successor has held the leader's whole log; a transfer ends within three election timeouts, and the
 //                       master grants no cache lease meanwhile; only a successor asks voters to ignore their promise
 //   raft.pre_vote       a replica that has just followed its leader grants no pre-vote
@@ -37,13 +38,14 @@ class ChangeChecker {
     std::set<Term> successor_in;        // the terms of leaders that have asked it to lead
     // As a leader.
     v1::Configuration members;
+    LogIndex configured_at;                 // of `members`
     std::map<uint32_t, LogIndex> learners;  // each with an entry that names it
     Time transferring_since = kNever;
     Time stepped_at = 0;  // its latest step
   };
 
   LogIndex HeldBy(uint32_t id) const { return id >= 1 && id <= seen_.size() ? seen_[id - 1].held : LogIndex(); }
-  void CheckChange(Time at, ReplicaId leader, const v1::Configuration& next);
+  void CheckChange(Time at, ReplicaId leader, LogIndex commit, const v1::Configuration& next);
   void CheckSent(Time at, ReplicaId replica, const replica::ServerView& view, const Message& message);
   void CheckSuccessor(Time at, const CoreEvent& transferred, LogIndex last);
   void CheckTransfer(Time at, ReplicaId leader, const replica::ServerView& view);

@@ -28,6 +28,7 @@ class ChangeCheckerTest : public testing::Test {
       member.set_id(id);
       member.set_seat(seat);
     }
+    if (commits_) leader_.view().commit = leader_.log().last();
     leader_.Append(1, members_.SerializeAsString());
     leader_.view().configuration = &members_;
     leader_.view().configured_at = leader_.log().last();
@@ -54,6 +55,7 @@ class ChangeCheckerTest : public testing::Test {
   ChangeChecker checker_{4, true, &reporter_};
   FakeReplica leader_;
   v1::Configuration members_;
+  bool commits_ = true;  // its log, before it proposes a configuration
 };
 
 TEST_F(ChangeCheckerTest, CorrectChangesAndTransfersPass) {
@@ -64,6 +66,13 @@ TEST_F(ChangeCheckerTest, CorrectChangesAndTransfersPass) {
   CatchUp(2);
   TransferTo(2);
   EXPECT_EQ(Fired(), "");
+}
+
+TEST_F(ChangeCheckerTest, AConfigurationWaitsUntilThePreviousOneIsCommitted) {
+  CatchUp(4);
+  commits_ = false;
+  Configure(promotion_);
+  EXPECT_EQ(Fired(), "raft.member_change");
 }
 
 TEST_F(ChangeCheckerTest, AnIdIsNeverFreed) {

@@ -276,6 +276,18 @@ TEST_F(DurabilityCheckerTest, AVoteSavedForAnother) {
   EXPECT_EQ(Fired(), kId);
 }
 
+TEST_F(DurabilityCheckerTest, AVoteInAForgottenTermStillNeedsADurableTerm) {
+  for (uint64_t term = 2; raft_.Remembers(Term(1)); ++term) Vote(kR1, term, kR1);
+  const ReplicaId careful(3);
+  Vote(careful, 1, kR1);
+  SaveVote(careful, 1, 1);
+  TellVote(careful, 1);
+  EXPECT_EQ(Fired(), "");
+  Vote(kR2, 1, kR1);
+  TellVote(kR2, 1);
+  EXPECT_EQ(Fired(), kId);
+}
+
 TEST_F(DurabilityCheckerTest, PreVotesAndRefusalsPromiseNothing) {
   v1::VoteReply reply;
   reply.set_term(5);
