@@ -4,17 +4,19 @@ out := $(root)/bin/peers
 CXXFLAGS := -std=c++20 -O2 -Wall -Wextra -I$(root) -isystem $(out)
 
 # What each system needs to be measured. Bramah brings its own.
-.PHONY: bramah bramah-zk etcd zookeeper floor
+.PHONY: bramah bramah-zk etcd zookeeper floor floor-zk
 bramah:
 etcd: $(out)/etcd_load
 zookeeper bramah-zk: $(out)/zookeeper_load
 floor: $(out)/floor $(out)/floor_load
+floor-zk: $(out)/floor_zk $(out)/zookeeper_load
 
+$(out)/floor $(out)/floor_zk: floor_leader.cc
 $(out)/etcd_load: $(out)/tools/peers/etcd.pb.cc
 $(out)/etcd_load: LDLIBS = $(shell pkg-config --libs grpc++ protobuf)
 $(out)/zookeeper_load: LDLIBS = -lzookeeper_mt
 
-$(out)/%: %.cc load.h floor.h
+$(out)/%: %.cc $(wildcard *.h)
 	@mkdir -p $(out)
 	@echo "building bin/peers/$(@F)"
 	@$(CXX) $(CXXFLAGS) -o $@ $(filter %.cc,$^) $(LDLIBS)

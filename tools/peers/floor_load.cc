@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "tools/peers/floor.h"
+#include "tools/peers/floor_connection.h"
 #include "tools/peers/load.h"
 
 namespace peers {
@@ -25,8 +26,6 @@ class Load {
   void Events() { PassOn(2); }
 
  private:
-  using Server = Connection<Message>;
-
   void Connect(size_t connections) {
     const std::string& endpoint = options_.endpoints.front();
     const asio::ip::tcp::endpoint leader(asio::ip::address_v4::loopback(),
@@ -37,7 +36,7 @@ class Load {
       std::error_code error;
       socket.connect(leader, error);
       if (!error) {
-        servers_.push_back(std::make_shared<Server>(std::move(socket)));
+        servers_.push_back(std::make_shared<Connection>(std::move(socket)));
         continue;
       }
       if (Clock::now() > deadline) Fail("no floor at " + endpoint + ": " + error.message());
@@ -47,7 +46,8 @@ class Load {
 
   void Repeat(Message::Kind kind) {
     Connect(kConnections);
-    for (const auto& server : servers_) server->Start([this](const Message& message) { lanes_.End(message.lane); }, OnClosed);
+    for (const auto& server : servers_)
+      server->Start(Each<Message>([this](const Message& message) { lanes_.End(message.lane); }), OnClosed);
     Measure(options_.in_flight, [this, kind](size_t lane, size_t number) { Send(lane, kind, lane, number); });
   }
 
@@ -59,7 +59,7 @@ class Load {
         holder = i;
         lanes_.End(0);
       };
-      servers_[i]->Start(received, OnClosed);
+      servers_[i]->Start(Each<Message>(received), OnClosed);
     }
     Measure(1, [this, &holder](size_t, size_t number) { Send(holder, Message::kPass, 0, number); });
   }
@@ -69,7 +69,7 @@ class Load {
     message.kind = kind;
     message.lane = static_cast<uint32_t>(lane);
     message.key = static_cast<uint32_t>(number % kKeys);
-    servers_[server % servers_.size()]->Send(message);
+    servers_[server % servers_.size()]->Send(BytesOf(message));
   }
 
   void Measure(size_t lanes, const Lanes::Begin& begin) {
@@ -82,7 +82,7 @@ class Load {
 
   const Options& options_;
   asio::io_context io_;
-  std::vector<std::shared_ptr<Server>> servers_;
+  std::vector<std::shared_ptr<Connection>> servers_;
   Lanes lanes_;
 };
 

@@ -109,3 +109,6 @@ start_zookeeper() {
 
 need_floor() { :; }
 start_floor() { start bin/peers/floor "$1" "$data"; }
+
+need_floor_zk() { need /usr/include/zookeeper; }
+start_floor_zk() { start bin/peers/floor_zk "$1" "$data"; }
