@@ -58,7 +58,8 @@ void ZkSession::Dial(Time now, Effects& out) {
   conn_ = ConnId(conn_ ? conn_.value() + 2 : kFirstZkConn);
   stage_ = Stage::kDialling;
   heard_at_ = now;
-  v1::Hello& hello = out.Connect(conn_, config_.endpoints[Below(Draw(), config_.endpoints.size())] + kZooKeeperPort);
+  endpoint_ = endpoint_.has_value() ? (*endpoint_ + 1) % config_.endpoints.size() : Below(Draw(), config_.endpoints.size());
+  v1::Hello& hello = out.Connect(conn_, config_.endpoints[*endpoint_] + kZooKeeperPort);
   hello.set_role(v1::Hello::CLIENT);
   hello.set_principal(ZkPrincipalOf(config_.number));
   hello.set_address(absl::StrCat("10.0.0.", config_.number % 256, ":1"));

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -103,6 +104,7 @@ class ZkSession {
   std::deque<Pending> backlog_;
 
   Stage stage_ = Stage::kApart;
+  std::optional<size_t> endpoint_;  // the latest that it dialled; like real clients it takes them in turn
   ConnId conn_;
   Time dial_at_ = INT64_MIN;
   uint32_t failures_ = 0;  // connections in a row without a response
