@@ -93,6 +93,19 @@ void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& o
   out.Close(conn, CloseReason::kForeign);
 }
 
+uint64_t FeaturesIn(const raft::Log& log, LogIndex after) {
+  v1::Command command;
+  command.set_kind(v1::SET_FEATURES);
+  const std::string head = command.SerializeAsString();  // the kind comes first, so no other command has to be parsed
+  uint64_t features = 0;
+  for (LogIndex index = after.Next(); index <= log.last(); index = index.Next()) {
+    const std::string_view payload = log.At(index).payload();
+    if (log.At(index).kind() != raft::EntryKind::kCommand || !payload.starts_with(head)) continue;
+    if (command.ParseFromArray(payload.data(), static_cast<int>(payload.size()))) features |= command.features();
+  }
+  return features;
+}
+
 uint64_t CellIdIn(const raft::Log& log) {
   MacKey secret;
   v1::Command command;

@@ -58,6 +58,9 @@ void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& o
 // of these the first secret is the cell's.
 uint64_t CellIdIn(const raft::Log& log);
 
+// The bits of v1::Feature that the entries of `log` behind `after` enable. REQUIRES: after >= log.base().
+uint64_t FeaturesIn(const raft::Log& log, LogIndex after);
+
 }  // namespace bramah::replica
 
 #endif  // BRAMAH_CORE_REPLICA_GREETING_H_

@@ -1,4 +1,5 @@
 // Who connects to a server and whom it connects to, and the frames of other replicas.
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -51,9 +52,19 @@ void Server::State::JoinCell(raft::Context& ctx, uint64_t cell_id) {
   for (const ConnId conn : foreign) Disconnect(ctx, conn, OtherCell());
 }
 
-uint64_t Server::State::RequiredFeatures() const { return cell.features() | raft.configuration().features(); }
+uint64_t Server::State::RequiredFeatures() const { return cell.features() | raft.configuration().features() | features_in_log; }
+
+// A leader sends its log before it has applied it: after a restart, all of it.
+void Server::State::ReadFeaturesInLog() {
+  const bool leads = raft.role() == raft::Role::kLeader;
+  if (!leads) features_in_log = 0;
+  if (leads && (FeaturesOfCalls() & ~cell.features()) != 0)
+    features_in_log |= FeaturesIn(raft.log(), std::max(features_read, applied));
+  features_read = leads ? raft.log().last() : LogIndex();
+}
 
 void Server::State::TurnAwayMisfits(raft::Context& ctx) {
+  ReadFeaturesInLog();
   const uint64_t required = RequiredFeatures();
   const std::pair state(raft.configuration_version(), required);
   if (std::exchange(members_judged_in, state) == state) return;

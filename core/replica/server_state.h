@@ -139,6 +139,7 @@ struct Server::State {
   void JoinCell(raft::Context& ctx, uint64_t cell_id);
   // Bits of v1::Feature that every member must know [D-79].
   uint64_t RequiredFeatures() const;
+  void ReadFeaturesInLog();
   // Disconnects members that have another disk than the cell knows, or lack a required feature. Once in each step.
   void TurnAwayMisfits(raft::Context& ctx);
   // The cell will know the member by no disk at all: what it promised is lost.
@@ -187,6 +188,8 @@ struct Server::State {
   zk::DropLog zk_drop_log;
   Time leader_known_at = 0;  // when this replica last led, heard a leader, or started
   std::pair<uint64_t, uint64_t> members_judged_in;  // version of the configuration and features that TurnAwayMisfits saw last
+  uint64_t features_in_log = 0;  // of a leader: enabled by its entries up to `features_read`, applied or not
+  LogIndex features_read;
   Time leader_lost_at = INT64_MIN;  // when the connection to the present leader broke last
 
   bool booted = false;
