@@ -15,7 +15,10 @@ class MistakeCheckerTest : public testing::Test {
  protected:
   void Step(Time at, const Effects& effects = Effects()) { checker_.AfterStep(at, kR1, replica_.Step(), effects); }
   // r2 was told that r1 holds entry 5; r1 starts with one entry.
-  void StartOnOlderCopy() {
+  void StartOnOlderCopy(uint64_t cell_of_witness = 7) {
+    FakeReplica witness;
+    witness.view().cell_id = cell_of_witness;
+    checker_.AfterStep(0, kR2, witness.Step(), Effects());
     v1::StateDigest state;
     state.set_held(5);
     checker_.Delivered(kR1, kR2, {MessageKind::kStateDigest, &state});
@@ -60,6 +63,13 @@ TEST_F(MistakeCheckerTest, AVoteAfterEvidenceIsAViolation) {
   Reject();
   Vote();
   EXPECT_EQ(Fired(), "operator.stale_stops");
+}
+
+TEST_F(MistakeCheckerTest, ARejectionByAReplicaThatKnowsNoCellIsNoEvidence) {
+  StartOnOlderCopy(0);
+  Reject();
+  Vote();
+  EXPECT_EQ(Fired(), "");
 }
 
 TEST_F(MistakeCheckerTest, ACopyMustNotOutliveItsWitness) {
