@@ -37,10 +37,13 @@ class TreeCache {
   // Hears of each change after it was made in the copy, the first load included. Nothing: the node is gone. Names are relative to
   // the directory, "web/limit".
   using OnChange = std::function<void(const std::string& name, const std::optional<Node>& node)>;
+  // Hears, in order with OnChange, that all children of a directory's latest listing are in the copy: a child that has replaced
+  // another shows by then. "" is the top. In each session the calls begin when all is loaded; there are none for a missing one.
+  using OnCaughtUp = std::function<void(const std::string& directory)>;
 
   // A directory that is missing counts as empty. The first one follows the cell until the session ends, the second for ever.
-  TreeCache(Session& session, std::string_view path, OnChange on_change = nullptr);
-  TreeCache(SessionKeeper& keeper, std::string_view path, OnChange on_change = nullptr);
+  TreeCache(Session& session, std::string_view path, OnChange on_change = nullptr, OnCaughtUp on_caught_up = nullptr);
+  TreeCache(SessionKeeper& keeper, std::string_view path, OnChange on_change = nullptr, OnCaughtUp on_caught_up = nullptr);
 
   // These three answer from memory, whatever status() says.
   std::optional<Node> Find(std::string_view name) const;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "bramah/batch.h"
 #include "bramah/handle.h"
 #include "bramah/recipes.h"
 #include "bramah/testing/wired_library.h"
@@ -121,6 +122,24 @@ TEST(TreeCache, LoadsADirectoryThatHasBecomeReadable) {
   ASSERT_TRUE(wired.Await(session.WriteAsync("/ls/local/top/other", "")).ok());
   wired.Settle();
   EXPECT_TRUE(cache.Find("d/f").has_value());
+}
+
+TEST(TreeCache, ADirectoryCatchesUpOnlyWithTheChildThatHasReplacedAnother) {
+  WiredLibrary wired;
+  Session session = wired.Open("ann");
+  std::vector<std::string> heard;
+  const TreeCache cache(
+      session, "/ls/local/top", [&](const std::string& name, const auto& node) { heard.push_back((node ? "+" : "-") + name); },
+      [&](const std::string& directory) { heard.push_back("caught up " + directory); });
+  wired.Settle();
+  EXPECT_TRUE(heard.empty());
+  ASSERT_TRUE(wired.Await(session.WriteAsync("/ls/local/top/a", "x", {.parents = true})).ok());
+  wired.Settle();
+  heard.clear();
+  ASSERT_TRUE(wired.Await(Batch().Remove("/ls/local/top/a").Create("/ls/local/top/b", "x").CommitAsync(session)).ok());
+  wired.Settle();
+  heard.resize(3);
+  EXPECT_EQ(heard, (std::vector<std::string>{"-a", "+b", "caught up "}));
 }
 
 TEST(TreeCache, OfAFileOrOfAnotherCellSaysSo) {

@@ -12,7 +12,7 @@ namespace bramah {
 namespace {
 
 std::shared_ptr<TreeCopy> UnusableCopy(const absl::Status& why) {
-  const auto copy = std::make_shared<TreeCopy>(nullptr, nullptr, 0, nullptr);
+  const auto copy = std::make_shared<TreeCopy>(nullptr, nullptr, 0, nullptr, nullptr);
   copy->Fail(why);
   return copy;
 }
@@ -21,13 +21,14 @@ absl::Status TreeCacheGone() { return absl::AbortedError("the TreeCache or its S
 
 }  // namespace
 
-TreeCache::TreeCache(Session& session, std::string_view path, OnChange on_change) {
+TreeCache::TreeCache(Session& session, std::string_view path, OnChange on_change, OnCaughtUp on_caught_up) {
   const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
   if (link == nullptr) {
     copy_ = UnusableCopy(NothingLeft());
     return;
   }
-  copy_ = std::make_shared<TreeCopy>(link->loop(), link->threads(), link->timeout(), std::move(on_change));
+  copy_ =
+      std::make_shared<TreeCopy>(link->loop(), link->threads(), link->timeout(), std::move(on_change), std::move(on_caught_up));
   const auto fail = [copy = copy_](const absl::Status& why) { copy->Fail(why); };
   const auto follower = std::make_shared<TreeFollower>(link, std::string(path), copy_, fail);
   link->Run([follower] { follower->Begin(); });
@@ -38,13 +39,14 @@ TreeCache::TreeCache(Session& session, std::string_view path, OnChange on_change
   subscription_ = Internal::MakeSubscription({copy_->callbacks(), [link, end] { link->Run(end); }});
 }
 
-TreeCache::TreeCache(SessionKeeper& keeper, std::string_view path, OnChange on_change) {
+TreeCache::TreeCache(SessionKeeper& keeper, std::string_view path, OnChange on_change, OnCaughtUp on_caught_up) {
   const std::shared_ptr<Keeper>& kept = Internal::KeeperOf(keeper);
   if (kept == nullptr) {
     copy_ = UnusableCopy(NothingLeft());
     return;
   }
-  copy_ = std::make_shared<TreeCopy>(kept->loop(), kept->threads(), kept->timeout(), std::move(on_change));
+  copy_ =
+      std::make_shared<TreeCopy>(kept->loop(), kept->threads(), kept->timeout(), std::move(on_change), std::move(on_caught_up));
   const auto attempt = [copy = copy_, name = std::string(path)](const std::shared_ptr<SessionLink>& link, const auto& failed) {
     const auto follower = std::make_shared<TreeFollower>(link, name, copy, [link, copy, failed](const absl::Status& why) {
       if (link->ending()) return;

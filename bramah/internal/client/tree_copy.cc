@@ -18,11 +18,12 @@ constexpr char kBehindSlash = '/' + 1;
 }  // namespace
 
 TreeCopy::TreeCopy(std::shared_ptr<Loop> loop, std::shared_ptr<const CallThreads> threads, Duration timeout,
-                   TreeCache::OnChange on_change)
+                   TreeCache::OnChange on_change, TreeCache::OnCaughtUp on_caught_up)
     : loop_(std::move(loop)),
       threads_(std::move(threads)),
       timeout_(timeout),
       on_change_(std::move(on_change)),
+      on_caught_up_(std::move(on_caught_up)),
       callbacks_(std::make_shared<Callbacks>(threads_ == nullptr ? nullptr : threads_->program)) {}
 
 std::optional<TreeCopy::Node> TreeCopy::Find(std::string_view name) const {
@@ -109,6 +110,10 @@ void TreeCopy::Remove(const std::string& name) {
 
 void TreeCopy::Tell(const std::string& name, const std::optional<Node>& node) {
   if (on_change_ != nullptr) callbacks_->Run([self = shared_from_this(), name, node] { self->on_change_(name, node); });
+}
+
+void TreeCopy::CaughtUp(const std::string& directory) {
+  if (on_caught_up_ != nullptr) callbacks_->Run([self = shared_from_this(), directory] { self->on_caught_up_(directory); });
 }
 
 void TreeCopy::Loading() {

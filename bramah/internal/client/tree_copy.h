@@ -22,7 +22,7 @@ class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
 
   // `loop` null: it will never be loaded. `timeout` is that of AwaitLoaded.
   TreeCopy(std::shared_ptr<Loop> loop, std::shared_ptr<const CallThreads> threads, Duration timeout,
-           TreeCache::OnChange on_change);
+           TreeCache::OnChange on_change, TreeCache::OnCaughtUp on_caught_up);
 
   // ---- any thread
   const std::shared_ptr<Callbacks>& callbacks() const { return callbacks_; }
@@ -41,6 +41,7 @@ class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
   void Remove(const std::string& name);
   void Loading();
   void Loaded(const std::shared_ptr<SessionLink>& link);
+  void CaughtUp(const std::string& directory);
   void Fail(const absl::Status& status);
 
  private:
@@ -57,6 +58,7 @@ class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
   const std::shared_ptr<const CallThreads> threads_;
   const Duration timeout_;
   const TreeCache::OnChange on_change_;
+  const TreeCache::OnCaughtUp on_caught_up_;
   const std::shared_ptr<Callbacks> callbacks_;
   mutable std::mutex mutex_;  // for readers of the next three on other threads
   std::map<std::string, Node, std::less<>> nodes_;

@@ -72,7 +72,8 @@ void TreeFollower::OnListed(const std::string& directory, const absl::StatusOr<v
     if (!there.contains(name)) Forget(name);
   }
   unlisted_.erase(directory);
-  NoteProgress();
+  absl::IsNotFound(listing.status()) ? void(outdated_.insert(directory)) : void(outdated_.erase(directory));
+  NoteProgress(directory);
 }
 
 // A read may have been ahead of this listing.
@@ -108,8 +109,10 @@ void TreeFollower::Read(const std::string& name) {
 // Another instance than the listed one waits for its own listing.
 void TreeFollower::OnRead(const std::string& name, Version asked_for, const absl::StatusOr<v1::Outcome>& read) {
   reading_.erase(name);
+  const size_t slash = name.rfind('/');
+  const std::string directory = slash == std::string::npos ? "" : name.substr(0, slash);
   const auto wanted = wanted_.find(name);
-  if (wanted == wanted_.end()) return NoteProgress();
+  if (wanted == wanted_.end()) return NoteProgress(directory);
   if (!read.ok() && !LeavesOut(read.status())) return Fail(read.status());
   const Version listed = wanted->second;
   const bool same = read.ok() && read->instance() == listed.first;
@@ -122,22 +125,39 @@ void TreeFollower::OnRead(const std::string& name, Version asked_for, const absl
     Forget(name);
   } else {
     wanted_.erase(wanted);
+    if (!absl::IsPermissionDenied(read.status())) outdated_.insert(directory);
   }
-  NoteProgress();
+  NoteProgress(directory);
 }
 
 void TreeFollower::Forget(const std::string& name) {
   const auto nothing = [](const auto&) {};
   EraseTree(directories_, name, [](const auto& entry) { entry.second->End(); });
   EraseTree(unlisted_, name, nothing);
+  EraseTree(outdated_, name, nothing);
   EraseTree(wanted_, name, nothing);
   copy_->Remove(name);
 }
 
-void TreeFollower::NoteProgress() {
-  if (failed_ == nullptr || loaded_ || !unlisted_.empty() || !wanted_.empty()) return;
-  loaded_ = true;
-  copy_->Loaded(link_);
+bool TreeFollower::IsCaughtUp(const std::string& directory) const {
+  const std::string prefix = directory.empty() ? "" : directory + "/";
+  for (auto at = wanted_.lower_bound(prefix); at != wanted_.end() && at->first.starts_with(prefix); ++at) {
+    if (at->first.find('/', prefix.size()) == std::string::npos) return false;
+  }
+  return !unlisted_.contains(directory) && !outdated_.contains(directory);
+}
+
+void TreeFollower::NoteProgress(const std::string& directory) {
+  if (failed_ == nullptr || (!loaded_ && (!unlisted_.empty() || !wanted_.empty()))) return;
+  std::vector<std::string> candidates = {directory};
+  if (!std::exchange(loaded_, true)) {
+    candidates.clear();
+    for (const auto& [name, follower] : directories_) candidates.push_back(name);
+    copy_->Loaded(link_);
+  }
+  for (const std::string& name : candidates) {
+    if (failed_ != nullptr && IsCaughtUp(name)) copy_->CaughtUp(name);
+  }
 }
 
 }  // namespace bramah

@@ -40,7 +40,9 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   // With everything below it.
   void Forget(const std::string& name);
   void Fail(const absl::Status& status);
-  void NoteProgress();
+  // Something of that directory has arrived.
+  void NoteProgress(const std::string& directory);
+  bool IsCaughtUp(const std::string& directory) const;
 
   const std::shared_ptr<SessionLink> link_;
   const std::string name_;
@@ -48,6 +50,7 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   Failed failed_;                                                 // null: it has ended
   std::map<std::string, std::shared_ptr<Follower>> directories_;  // "" is the top
   std::set<std::string> unlisted_;                                // of those
+  std::set<std::string> outdated_;                                // of those: missing, or a child has gone since the listing
   std::map<std::string, Version> wanted_;                         // by the latest listing, and not in the copy yet
   std::set<std::string> reading_;
   bool loaded_ = false;
