@@ -6,6 +6,7 @@
 #include "cli/cert/verbs.h"
 #include "cli/dashboard/verbs.h"
 #include "cli/data/verbs.h"
+#include "cli/dns/verbs.h"
 #include "cli/files/verbs.h"
 #include "cli/local_cell/verbs.h"
 #include "cli/lock/verbs.h"
@@ -33,6 +34,7 @@ void AddSubcommands(CLI::App& app, Context& context) {
   AddCheckVerb(app, context);
   AddWatchVerb(app, context);
   AddSessionVerb(app, context);
+  AddDnsVerb(app, context);
   AddBenchVerb(app, context);
   AddLogVerbs(app, context);
   AddSimVerbs(app, context);

@@ -16,13 +16,6 @@ using asio::ip::tcp;
 constexpr Duration kCrowdPause = 5 * kMillisecond;
 constexpr Duration kErrorPause = 100 * kMillisecond;
 
-Failure CannotListen(const std::string& endpoint, const std::string& option, const std::error_code& error) {
-  const bool taken = error.value() == EADDRINUSE;
-  return {
-      kExitConfig, taken ? "port_in_use" : "cannot_listen", "cannot listen on " + endpoint + ": " + error.message(),
-      taken ? "stop the process that uses the port, or pass another " + option : "pass a " + option + " that this machine owns"};
-}
-
 Failure Exposed(const std::string& endpoint, const tcp::endpoint& address) {
   return {
       kExitConfig, "bad_configuration",
@@ -37,6 +30,13 @@ std::string OnlyHere(const std::string& host, const tcp::endpoint& address) {
 }
 
 }  // namespace
+
+Failure CannotListen(const std::string& endpoint, const std::string& option, const std::error_code& error) {
+  const bool taken = error.value() == EADDRINUSE;
+  return {
+      kExitConfig, taken ? "port_in_use" : "cannot_listen", "cannot listen on " + endpoint + ": " + error.message(),
+      taken ? "stop the process that uses the port, or pass another " + option : "pass a " + option + " that this machine owns"};
+}
 
 std::optional<Failure> Listener::Bind(asio::io_context& io, const std::string& endpoint, bool exposed, const char* option) {
   endpoint_ = endpoint;
@@ -65,6 +65,11 @@ std::error_code Listener::BindTo(const tcp::endpoint& address) {
   if (!error) acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
   if (!error) acceptor_.bind(address, error);
   return error;
+}
+
+asio::ip::address Listener::address() const {
+  std::error_code ignored;
+  return acceptor_.local_endpoint(ignored).address();
 }
 
 uint16_t Listener::port() const {

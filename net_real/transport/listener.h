@@ -18,6 +18,9 @@
 
 namespace bramah::net_real {
 
+// `option`: that names the endpoint.
+Failure CannotListen(const std::string& endpoint, const std::string& option, const std::error_code& error);
+
 class Listener {
  public:
   // Takes a socket. It counts as open until `place` is given back.
@@ -32,6 +35,7 @@ class Listener {
   void CountWith(const Listener& other) { places_ = other.places_; }
   // What the operator should know although Bind succeeded, one line with what to do; empty: nothing.
   const std::string& warning() const { return warning_; }
+  asio::ip::address address() const;
   uint16_t port() const;
 
   // Hands over whoever connects, as long as fewer than `open_max` are open. The others wait in the kernel.

@@ -20,6 +20,7 @@ void FuzzTls(std::string_view bytes);       // net_real: one end of an encrypted
 void FuzzPlans(std::string_view bytes);     // sim/plan: plans as people edit them
 void FuzzZooKeeper(std::string_view bytes);  // core/zk: the bytes of ZooKeeper clients
 void FuzzImport(std::string_view bytes);     // core/zk/import: the files of a ZooKeeper server
+void FuzzDns(std::string_view bytes);        // cli/dns/zone: queries, and files of records
 
 struct Target {
   std::string_view name;  // of its folder in testdata/fuzz
@@ -29,7 +30,7 @@ inline constexpr Target kTargets[] = {
     {"frames", FuzzFrames},     {"stream", FuzzStream}, {"server", FuzzServer}, {"client", FuzzClient},
     {"commands", FuzzCommands}, {"state", FuzzState},   {"disk", FuzzDisk},     {"text", FuzzText},
     {"pem", FuzzPem},           {"tls", FuzzTls},       {"plans", FuzzPlans},   {"zookeeper", FuzzZooKeeper},
-    {"import", FuzzImport},
+    {"import", FuzzImport},     {"dns", FuzzDns},
 };
 
 }  // namespace bramah::fuzz

@@ -1,0 +1,44 @@
+// Zone: the records of all files, by name.
+#ifndef BRAMAH_CLI_DNS_ZONE_ZONE_H_
+#define BRAMAH_CLI_DNS_ZONE_ZONE_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "cli/dns/zone/name.h"
+#include "cli/dns/zone/records.h"
+
+namespace bramah::dns {
+
+class Zone {
+ public:
+  // It has an SOA and an NS record at `apex`.
+  explicit Zone(Name apex);
+
+  // Replaces what the file or directory at `path` contributes. Returns why that is no record at all, if so.
+  std::vector<Problem> Put(const std::string& path, std::string_view contents);
+  void Remove(const std::string& path);
+
+  // Whether there is a file, a directory or a record at or below `name`.
+  bool Exists(const Name& name) const;
+  // The distinct records of that name and type, ordered by their data. ANY stands for one type that the name has. A name that has
+  // nothing but CNAMEs, of several files, gives one of them for every type. Valid until the next change.
+  std::vector<const Record*> Find(const Name& name, uint16_t type) const;
+
+  const Name& apex() const { return apex_; }
+  const Record& soa() const { return soa_; }
+
+ private:
+  Name apex_;
+  Record soa_;
+  std::map<std::pair<Name, std::string>, std::vector<Record>> records_;  // by owner and path
+  std::map<std::string, std::vector<Name>> owners_;                      // by path
+};
+
+}  // namespace bramah::dns
+
+#endif  // BRAMAH_CLI_DNS_ZONE_ZONE_H_

@@ -1,0 +1,72 @@
+#include "cli/dns/zone_follower.h"
+
+#include <iterator>
+#include <set>
+#include <utility>
+
+namespace bramah::dns {
+
+ZoneFollower::ZoneFollower(SessionKeeper& keeper, Options options)
+    : options_(std::move(options)),
+      zone_(options_.zone),
+      sessions_(keeper.FollowSession([this](const std::shared_ptr<Session>& session) { OnSession(session); })),
+      tree_(
+          keeper, options_.directory, [this](const std::string& path, const auto& node) { OnChange(path, node); },
+          [this](const std::string& directory) { OnCaughtUp(directory); }) {}
+
+void ZoneFollower::OnSession(const std::shared_ptr<Session>& session) {
+  session_ = session;
+  loaded_ = false;
+  next_fresh_at_ = options_.now();
+}
+
+// A removal waits, because it shows before the file that has replaced the removed one is read.
+void ZoneFollower::OnChange(const std::string& path, const std::optional<TreeCache::Node>& node) {
+  if (!node.has_value()) {
+    leaving_.emplace(path, options_.now());
+    return;
+  }
+  leaving_.erase(path);
+  const std::vector<Problem> problems = zone_.Put(path, node->contents);
+  if (!problems.empty()) options_.on_problems(path, problems);
+}
+
+// A missing top directory never catches up: it is taken for an accident, such as another cell at the same endpoints.
+void ZoneFollower::OnCaughtUp(const std::string& directory) {
+  const std::string prefix = directory.empty() ? "" : directory + "/";
+  std::set<std::string> children;
+  RemoveIf(prefix, [&](const std::string& path, absl::Duration) {
+    const size_t slash = path.find('/', prefix.size());
+    if (slash == std::string::npos) children.insert(path);
+    return children.contains(path.substr(0, slash));
+  });
+  if (!std::exchange(loaded_, true)) Tick();
+}
+
+void ZoneFollower::RemoveIf(const std::string& prefix, const std::function<bool(const std::string&, absl::Duration)>& due) {
+  for (auto file = leaving_.lower_bound(prefix); file != leaving_.end() && file->first.starts_with(prefix);) {
+    const bool goes = due(file->first, file->second);
+    if (goes) zone_.Remove(file->first);
+    file = goes ? leaving_.erase(file) : std::next(file);
+  }
+}
+
+void ZoneFollower::Tick() {
+  if (session_ == nullptr || std::exchange(probing_, true)) return;
+  session_->GetStatAsync(options_.directory)
+      .Then([this, alive = std::weak_ptr(alive_), sent_at = options_.now()](const absl::StatusOr<Stat>& directory) {
+        if (!alive.expired()) OnProbed(sent_at, directory);
+      });
+}
+
+// After a failover a probe may succeed before the missed changes are read, so it vouches only for the time of the one before it.
+void ZoneFollower::OnProbed(absl::Duration sent_at, const absl::StatusOr<Stat>& directory) {
+  probing_ = false;
+  probed_ = directory.status();
+  if (!directory.ok() || !loaded_ || !tree_.status().ok()) return;
+  fresh_at_ = std::exchange(next_fresh_at_, sent_at);
+  // A directory whose files come and go faster than they are read may never catch up.
+  RemoveIf("", [this](const std::string&, absl::Duration since) { return fresh_at_ - since >= options_.stale_for; });
+}
+
+}  // namespace bramah::dns

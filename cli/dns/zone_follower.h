@@ -1,0 +1,72 @@
+// ZoneFollower: keeps a Zone equal to a directory of the cell, and knows when it is too old to be served [D-94].
+#ifndef BRAMAH_CLI_DNS_ZONE_FOLLOWER_H_
+#define BRAMAH_CLI_DNS_ZONE_FOLLOWER_H_
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/time/time.h"
+#include "bramah/session_keeper.h"
+#include "bramah/tree_cache.h"
+#include "cli/dns/zone/zone.h"
+
+namespace bramah::dns {
+
+// Lives on the thread that runs the keeper's callbacks.
+class ZoneFollower {
+ public:
+  static constexpr absl::Duration kTickEvery = absl::Seconds(1);
+  // It takes two ticks and their round trips to confirm that the zone is fresh.
+  static constexpr absl::Duration kStaleForMin = absl::Seconds(5);
+
+  struct Options {
+    Name zone;
+    std::string directory;     // a whole path
+    absl::Duration stale_for;  // for so long after it was last fresh, the zone is usable
+    std::function<absl::Duration()> now;
+    std::function<void(const std::string& path, const std::vector<Problem>&)> on_problems;  // `path`: below the directory
+  };
+
+  ZoneFollower(SessionKeeper& keeper, Options options);
+  ZoneFollower(const ZoneFollower&) = delete;
+
+  // Call it every kTickEvery.
+  void Tick();
+
+  const Zone& zone() const { return zone_; }
+  bool usable() const { return Age() <= options_.stale_for; }
+  bool fresh() const { return Age() <= kStaleForMin; }
+  // Why the directory cannot be followed at the moment; OK if no reason is known.
+  absl::Status status() const { return probed_.ok() ? tree_.status() : probed_; }
+
+ private:
+  absl::Duration Age() const { return options_.now() - fresh_at_; }
+  void OnSession(const std::shared_ptr<Session>& session);
+  void OnChange(const std::string& path, const std::optional<TreeCache::Node>& node);
+  void OnCaughtUp(const std::string& directory);
+  void OnProbed(absl::Duration sent_at, const absl::StatusOr<Stat>& directory);
+  // Of the leaving paths that begin with `prefix`.
+  void RemoveIf(const std::string& prefix, const std::function<bool(const std::string&, absl::Duration since)>& due);
+
+  const Options options_;
+  Zone zone_;
+  std::map<std::string, absl::Duration> leaving_;  // paths that are still in the zone, and when they were found removed
+  std::shared_ptr<Session> session_;
+  bool loaded_ = false;  // in this session
+  bool probing_ = false;
+  absl::Status probed_;  // the result of the latest probe
+  absl::Duration fresh_at_ = -absl::InfiniteDuration();
+  absl::Duration next_fresh_at_;  // once a probe succeeds
+  const std::shared_ptr<char> alive_ = std::make_shared<char>();
+  Subscription sessions_;
+  TreeCache tree_;
+};
+
+}  // namespace bramah::dns
+
+#endif  // BRAMAH_CLI_DNS_ZONE_FOLLOWER_H_
