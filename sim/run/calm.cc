@@ -23,12 +23,14 @@ Duration AnswerTime(const v1::Plan& plan) {
 // have to be proposed again.
 bool IsOverloaded(const v1::Plan& plan, const World& world) { return EntriesTime(plan, EntriesUncommitted(world)) > kSecond / 2; }
 
-// Whether the client's calls may wait until the session of a dead client lapses: for its cache [D-10], to take it over, or for
-// its place in a full cell.
+// Whether the client's calls may wait until the session of a dead client lapses: for its cache [D-10], to take it over, for
+// its place in a full cell, or to remove a node whose lock it holds.
 bool MayWaitForLease(const v1::Plan& plan, const World& world, ProcessId id) {
   const client::ClientView* const view = ClientAt(world, id);
   const bool opening = view != nullptr && view->state == client::SessionState::kOpening;
-  return opening || (plan.knobs().client_cache() && !plan.knobs().cache_leases());
+  const replica::ServerView* const master = MasterOf(world);
+  const bool write_held = master != nullptr && master->held_since != kNever;
+  return opening || write_held || (plan.knobs().client_cache() && !plan.knobs().cache_leases());
 }
 
 std::optional<Obstacle> FindLeaderObstacle(const World& world) {
