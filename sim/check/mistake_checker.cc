@@ -32,7 +32,8 @@ bool MistakeChecker::IsWitness(ReplicaId witness, ReplicaId replica) const {
   const Seen& seen = Of(replica);
   const bool stale = seen.mistake == Mistake::kOlderCopy && seen.ready && seen.cell_id != 0;
   const Seen& other = Of(witness);
-  return stale && other.mistake == Mistake::kNone && other.knows_cell && other.heard[replica.value() - 1] > seen.boot_last;
+  return stale && other.mistake == Mistake::kNone && other.cell_now == seen.cell_id &&
+         other.heard[replica.value() - 1] > seen.boot_last;
 }
 
 void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& message) {
@@ -51,7 +52,7 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
 
 void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   Seen& seen = Of(replica);
-  seen.knows_cell = view.cell_id != 0;
+  seen.cell_now = view.cell_id;
   if (view.ready && !seen.ready) {
     seen.ready = true;
     seen.boot_last = view.log->last();

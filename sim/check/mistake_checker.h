@@ -65,7 +65,7 @@ class MistakeChecker {
     bool may_found = true;
     LogIndex boot_last;    // of its log
     uint64_t cell_id = 0;  // that it knew when it had recovered
-    bool knows_cell = false;  // now; evidence has to name the cell [D-78]
+    uint64_t cell_now = 0;  // evidence has to name the cell of its receiver [D-78]
     bool empty = true;     // its log, before the present step
     bool exposed = false;  // evidence has reached it
     bool met_cell = false;

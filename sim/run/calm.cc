@@ -23,6 +23,11 @@ Duration AnswerTime(const v1::Plan& plan) {
 // have to be proposed again.
 bool IsOverloaded(const v1::Plan& plan, const World& world) { return EntriesTime(plan, EntriesUncommitted(world)) > kSecond / 2; }
 
+// The rate limiter delays each request by up to a second, and the calls on one handle are sent one after the other.
+bool IsThrottled(const v1::Plan& plan, size_t calls) {
+  return plan.knobs().request_rate() > 0 && static_cast<Duration>(calls + 1) * kSecond >= AnswerTime(plan);
+}
+
 // Whether the client's calls may wait until the session of a dead client lapses: for its cache [D-10], to take it over, for
 // its place in a full cell, or to remove a node whose lock it holds.
 bool MayWaitForLease(const v1::Plan& plan, const World& world, ProcessId id) {
@@ -91,7 +96,9 @@ std::optional<Obstacle> Calm::Look(const World& world) {
     due_ = until_ - 1;
     if (IsOverloaded(plan_, world)) return std::nullopt;
     for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
-      for (const CallId call : world.ApplicationOf(id).Unanswered()) unanswered_.emplace_back(id, call);
+      const std::vector<CallId> calls = world.ApplicationOf(id).Unanswered();
+      if (IsThrottled(plan_, calls.size())) continue;
+      for (const CallId call : calls) unanswered_.emplace_back(id, call);
     }
     return std::nullopt;
   }
