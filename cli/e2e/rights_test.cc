@@ -47,6 +47,8 @@ const ConnectingCommand kConnectingCommands[] = {
     {"elect", "/ls/solo/$WHO --value 1 -- true"},
     {"check", "$SEQUENCER"},
     {"rm", "/ls/solo/$WHO"},
+    {"create", "--dir /ls/solo/zone-$WHO"},
+    {"dns", "check --zone demo.test --from /ls/solo/zone-$WHO"},
     {"bench", "reads --duration 10ms --files 1 --in-flight 1"},
     {"snapshot save", "$DIR/$WHO.backup", "snapshot save"},
     {"cell new-secret", "", "cell new-secret"},
