@@ -12,7 +12,7 @@
 // Callbacks run on Options::executor. Without one they run on the library's own thread and must not block it.
 //
 // Paths are /ls/<cell>/name/name, as for the `bramah` command; /ls/local is whatever cell the endpoints belong to. A path of
-// another cell is refused with kInvalidArgument (`wrong_cell`).
+// another cell is refused with kInvalidArgument (`wrong_cell`); bramah/cells.h uses several by name.
 //
 // Every object belongs to one session and one process. In the child of a fork, what the parent had is ended: its calls fail and
 // its locks are not held. The child may open sessions of its own.
@@ -63,6 +63,9 @@ struct Options {
   // Runs all callbacks and coroutines of the session, which may then make blocking calls. Those of one Subscription, Handle or
   // Lock run one at a time and in order. It has to accept work for as long as anything that came of the session lives.
   Executor executor = {};
+  // host:port of the cell's proxies (`bramah proxy`), which are tried before `endpoints`. If both are empty: $BRAMAH_PROXIES.
+  std::vector<std::string> proxies = {};
+  std::string cell_id = {};  // as Session::cell_id: another cell of the same name is refused (`wrong_cell`). Empty: any
 };
 
 enum class SessionState {
@@ -256,6 +259,8 @@ class Session {
   std::string token() const;
   // As `bramah sessions list` has it: 16 hexadecimal digits.
   std::string id() const;
+  // What tells its cell from others of the same name, as `bramah status` has it: 16 hexadecimal digits.
+  std::string cell_id() const;
 
   // Waits for its turn. Makes the file if there is none. kDeadlineExceeded: others had it all the time, and nothing is held.
   // Pending::Cancel ends the wait earlier. Locks are not re-entrant: a session waits for its own like any other.

@@ -66,6 +66,9 @@ struct OpenOptions {
   uint32_t permits = 0;     // of its lock, as in LockOptions: Acquire fails if the lock has another number
   Acl acl = {};
   bool parents = false;     // missing directories above it are made too
+
+  // Only to read and be told of events: the handle does not keep an ephemeral node. Not with `write`, `change_acl` or `create`.
+  bool observe = false;
 };
 
 // Copies are the same handle. It is closed when the last of them has gone, and its Lock too.

@@ -1,6 +1,6 @@
-// Your own service under simulated faults: processes that use bramah/client.h and bramah/handle.h as they do in production, beside the
-// replicas of a cell, all in one program with simulated clocks and a simulated network. Machines stall, messages are late or lost,
-// processes die and come back, masters change; a seed repeats every run, and a failing one shrinks to a few lines.
+// Your own service under simulated faults: processes that use bramah/client.h and bramah/handle.h as they do in production,
+// beside the replicas of a cell, all in one program with simulated clocks and a simulated network. Machines stall, messages are
+// late or lost, processes die and come back, masters change; a seed repeats every run, and a failing one shrinks to a few lines.
 //
 //   class Worker : public bramah::SimulatedProcess { ... };
 //   int main(int argc, char** argv) {
@@ -9,9 +9,9 @@
 //
 //   ./worker_simulation run --seeds 0..100
 //
-// One thread does everything, so calls of the library that would block it fail at once; those that end in Async do not. A process has one
-// session at a time. Whatever decides something has to come from here: who asks the real clock, or for random numbers, makes runs that no
-// seed repeats, and is told so.
+// One thread does everything, so calls of the library that would block it fail at once; those that end in Async do not. A process
+// has one session at a time with each cell. Whatever decides something has to come from here: who asks the real clock, or for
+// random numbers, makes runs that no seed repeats, and is told so.
 #ifndef BRAMAH_BRAMAH_SIMULATION_H_
 #define BRAMAH_BRAMAH_SIMULATION_H_
 
@@ -20,6 +20,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/time/time.h"
 
@@ -93,6 +94,9 @@ struct SimulatedService {
   // The first so many processes are Asked, one after `every` on average; 0: all.
   int asked = 0;
   absl::Duration every = absl::Seconds(1);
+  // The names of its cells, if it uses several. Each has faults and checkers of its own. A session reaches the cell "east" by
+  // the endpoint "east:1", and the first cell by any other.
+  std::vector<std::string> cells = {};
 };
 
 // The whole program: run, replay, shrink and plan, as `bramah sim` has them. Returns its exit code.

@@ -21,8 +21,9 @@ namespace bramah::cli {
 namespace {
 
 constexpr std::string_view kPrefix = "BRAMAH_";
-constexpr std::array<std::string_view, 6> kVariables = {"BRAMAH_CELL_DIR",  "BRAMAH_ENDPOINTS", "BRAMAH_OUTPUT",
-                                                        "BRAMAH_PRINCIPAL", "BRAMAH_TIMEOUT",   "BRAMAH_TLS"};
+constexpr std::array<std::string_view, 9> kVariables = {"BRAMAH_CELLS",   "BRAMAH_CELL_DIR", "BRAMAH_ENDPOINTS",
+                                                        "BRAMAH_LOCAL",   "BRAMAH_OUTPUT",   "BRAMAH_PRINCIPAL",
+                                                        "BRAMAH_PROXIES", "BRAMAH_TIMEOUT",  "BRAMAH_TLS"};
 
 // The name under which the user is logged in; empty if there is none, as in containers that run under any number.
 std::string LoginName() {
@@ -44,9 +45,9 @@ std::string SetTimeout(const std::string& text, Context& context) {
   return "";
 }
 
-std::string SetEndpoints(const std::string& text, Context& context) {
+std::string SetEndpoints(const std::string& text, std::vector<std::string>& endpoints) {
   const net_real::EndpointList list = net_real::ParseEndpointList(text);
-  context.endpoints = list.endpoints;
+  endpoints = list.endpoints;
   return list.malformed.empty() ? "" : "'" + list.malformed + "' is not host:port";
 }
 
@@ -67,7 +68,20 @@ GlobalOptions::GlobalOptions(CLI::App& app, Context& context) {
       "Time to wait for the cell; `lock` and `elect` wait indefinitely by default",
       [&context](const std::string& text) { return SetTimeout(text, context); });
   Add(app, "--endpoints", "BRAMAH_ENDPOINTS", "HOST:PORT,...", "", "Replicas of the cell",
-      [&context](const std::string& text) { return SetEndpoints(text, context); });
+      [&context](const std::string& text) { return SetEndpoints(text, context.endpoints); });
+  Add(app, "--proxies", "BRAMAH_PROXIES", "HOST:PORT,...", "", "Proxies of the cell, tried before its replicas",
+      [&context](const std::string& text) { return SetEndpoints(text, context.proxies); });
+  Add(app, "--cells", "BRAMAH_CELLS", "FILE", "", "List of cells, so that /ls/NAME/... reaches the cell of that name",
+      [&context](const std::string& text) {
+        context.cells_file = text;
+        return std::string();
+      });
+  Add(app, "--local", "BRAMAH_LOCAL", "NAME", "", "The listed cell that /ls/local and commands without a path mean",
+      [&context](const std::string& text) {
+        context.local = net_real::Trimmed(text);
+        return std::string();
+      });
+  app.get_option("--local")->excludes("--endpoints");
   Add(app, "--principal", "BRAMAH_PRINCIPAL", "PRINCIPAL", "login name", "Principal for ACLs; not authenticated without --tls",
       [&context](const std::string& text) { return SetPrincipal(text, context); });
   Add(app, "--tls", "BRAMAH_TLS", "DIR", "", "Use mutual TLS with this directory from 'bramah cert principal'",
@@ -92,7 +106,12 @@ void GlobalOptions::Add(CLI::App& app, const std::string& flags, const std::stri
 }
 
 std::optional<Failure> GlobalOptions::ReadEnvironment() const {
+  const bool has_endpoints = std::any_of(settings_.begin(), settings_.end(), [](const Setting& setting) {
+    return setting.variable == "BRAMAH_ENDPOINTS" && setting.option->count() > 0;
+  });
   for (const Setting& setting : settings_) {
+    // These describe the cell of the environment, which need not be that of --endpoints.
+    if (has_endpoints && (setting.variable == "BRAMAH_PROXIES" || setting.variable == "BRAMAH_LOCAL")) continue;
     const char* const value = std::getenv(setting.variable.c_str());
     if (value == nullptr || net_real::Trimmed(value).empty() || setting.option->count() > 0) continue;
     std::string text = value;
@@ -108,7 +127,9 @@ void GlobalOptions::WarnOfPlaintext(const Context& context) const {
   if (plaintext_) setenv("BRAMAH_PLAINTEXT", "1", 1);  // for the commands that this one runs
   const char* const accepted = std::getenv("BRAMAH_PLAINTEXT");
   if (context.tls != nullptr || context.json || (accepted != nullptr && ParseBoolean(accepted) == true)) return;
-  for (const std::string& endpoint : context.endpoints) {
+  std::vector<std::string> endpoints = context.endpoints;
+  endpoints.insert(endpoints.end(), context.proxies.begin(), context.proxies.end());
+  for (const std::string& endpoint : endpoints) {
     const std::optional<net_real::HostPort> parsed = net_real::ParseEndpoint(endpoint);
     if (!parsed.has_value() || net_real::IsLoopback(*parsed)) continue;
     return Warn(context, "the connection to " + endpoint + " is neither encrypted nor authenticated",

@@ -15,6 +15,7 @@
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
+#include "cli/client/library.h"
 #include "cli/global_options.h"
 #include "cli/misuse.h"
 #include "cli/subcommands.h"
@@ -29,6 +30,7 @@ namespace {
 
 constexpr const char* kFooter =
     "Paths are /ls/<cell>/... or /ls/local/... (the cell at the endpoints). Durations: 500ms, 1.5s, 1m30s.\n"
+    "A line of the --cells file is: NAME endpoints=HOST:PORT,... [proxies=HOST:PORT,...] [tls=DIR] [id=ID] [local]\n"
     "An error is one line on stderr, `bramah: CODE: cause; remedy`, or {\"error\":{code,message,remedy}} with -o json.\n"
     "JSON is UTF-8: file contents that are not valid UTF-8 are base64-encoded, and other invalid bytes become U+FFFD.\n"
     "Some programs round integers above 2^53, so these also appear as strings, in fields that end in _text.\n\n"
@@ -37,11 +39,12 @@ constexpr const char* kFooter =
     "76 lock lost or possibly lost; 77 permission denied; 78 invalid configuration or port in use;\n"
     "128+n terminated by signal n. Otherwise, `lock --` and `elect --` return the command's exit code (126, 127: it could\n"
     "not be executed). `sim`: 0 no violation, 1 violation, 2 inconclusive.\n\n"
-    "Environment: BRAMAH_ENDPOINTS, BRAMAH_TIMEOUT, BRAMAH_OUTPUT, BRAMAH_PRINCIPAL and BRAMAH_TLS set the defaults of\n"
-    "--endpoints, --timeout, --output, --principal and --tls. BRAMAH_CELL_DIR sets the default --dir of `cell status` and\n"
-    "the other subcommands that control a local cell. BRAMAH_PLAINTEXT=1 equals --plaintext for clients.\n\n"
+    "Environment: BRAMAH_ENDPOINTS, BRAMAH_PROXIES, BRAMAH_CELLS, BRAMAH_LOCAL, BRAMAH_TIMEOUT, BRAMAH_OUTPUT,\n"
+    "BRAMAH_PRINCIPAL and BRAMAH_TLS set the defaults of the options of those names.\n"
+    "BRAMAH_CELL_DIR sets the default --dir of `cell status` and the other subcommands that control a local cell.\n"
+    "BRAMAH_PLAINTEXT=1 equals --plaintext for clients.\n\n"
     "`lock` and `elect` set these variables for their command:\n"
-    "  BRAMAH_ENDPOINTS, BRAMAH_PRINCIPAL, BRAMAH_TLS: as passed to bramah\n"
+    "  BRAMAH_ENDPOINTS, BRAMAH_PROXIES, BRAMAH_CELLS, BRAMAH_PRINCIPAL, BRAMAH_TLS: as passed to bramah\n"
     "  BRAMAH_LOCK_PATH: the path as given; quote it, because it may contain line breaks and quotes\n"
     "  BRAMAH_LOCK_MODE: the mode in which the lock is held\n"
     "  BRAMAH_LOCK_GENERATION: the fencing token for the protected resource; increases when the lock goes from free to held\n"
@@ -98,7 +101,7 @@ bool ConnectsToCell(const CLI::App& app) {
   const std::string& verb = group.get_name();
   if (verb == "cell") return group.got_subcommand("new-secret");
   if (verb == "cert") return group.got_subcommand("check");
-  return verb != "server" && verb != "sim" && verb != "log";
+  return verb != "server" && verb != "proxy" && verb != "sim" && verb != "log";
 }
 
 // Programs that read JSON expect one object on stderr, the error.
@@ -141,6 +144,7 @@ int Main(int argc, char** argv) {
   if (auto failure = globals.ReadEnvironment()) return Report(context, *failure);
   WarnOfMisspellings(context);
   if (ConnectsToCell(app)) {
+    if (auto failure = LoadCells(context)) return Report(context, *failure);
     if (auto failure = OpenTls(context)) return Report(context, *failure);
     globals.WarnOfPlaintext(context);
   }

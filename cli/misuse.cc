@@ -11,7 +11,7 @@ namespace {
 // Options that take a value as the next argument, before any verb.
 bool TakesValue(std::string_view arg) {
   return arg == "-o" || arg == "--output" || arg == "--timeout" || arg == "--endpoints" || arg == "--principal" ||
-         arg == "--tls";
+         arg == "--tls" || arg == "--proxies" || arg == "--cells" || arg == "--local";
 }
 
 // The arguments that are neither options nor values of global options, as far as `most`.

@@ -10,6 +10,8 @@
 #include "cli/files/verbs.h"
 #include "cli/local_cell/verbs.h"
 #include "cli/lock/verbs.h"
+#include "cli/mirror/verbs.h"
+#include "cli/proxy/verbs.h"
 #include "cli/server/verbs.h"
 #include "cli/sim/verbs.h"
 #include "cli/verbs.h"
@@ -35,6 +37,8 @@ void AddSubcommands(CLI::App& app, Context& context) {
   AddWatchVerb(app, context);
   AddSessionVerb(app, context);
   AddDnsVerb(app, context);
+  AddMirrorVerb(app, context);
+  AddProxyVerb(app, context);
   AddBenchVerb(app, context);
   AddLogVerbs(app, context);
   AddSimVerbs(app, context);

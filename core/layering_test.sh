@@ -20,6 +20,7 @@ admin: wire
 admission: base wire
 replica: base wire api entry storage raft cell admission zk
 client: base wire api
+proxy: base wire api client
 backup: base wire api entry storage raft cell zk/store
 '
 

@@ -1,9 +1,11 @@
 #include "net_real/client.h"
 
-#include <map>
+#include <algorithm>
 #include <optional>
 #include <utility>
+#include <vector>
 
+#include "absl/container/btree_map.h"
 #include "asio/executor_work_guard.hpp"
 #include "asio/post.hpp"
 #include "net_real/node.h"
@@ -16,6 +18,7 @@ client::ClientConfig ConfigOf(const ClientOptions& options) {
   config.cell = options.cell;
   config.principal = options.tls == nullptr ? options.principal : options.tls->current().self.principal;
   config.endpoints = options.endpoints;
+  config.proxies = options.proxies;
   config.cache = options.cache;
   config.cache_ready = options.cache_ready;
   config.cache_handles = options.cache_handles;
@@ -53,16 +56,32 @@ class RealClient::Host : public Node, public std::enable_shared_from_this<Host> 
     });
   }
 
+  // From the loop, so that an answer may ask again: steps do not nest. All that is asked until then leaves in one write.
   void Ask(const v1::Command& command, std::function<void(const v1::Outcome&)> answer) {
-    const CallId call(next_call_++);
-    answers_[call] = std::move(answer);
-    Feed(bramah::Call{call, &command});
+    if (asked_ == commands_.size()) commands_.emplace_back();
+    commands_[asked_] = command;
+    answers_[next_call_ + asked_] = std::move(answer);
+    if (asked_++ == 0) Post(loop_, shared_from_this(), [](Host& self) { self.FeedAsked(); });
   }
 
   const ClientView& view() const { return core_.view(); }
   const std::string& peer_cell() const { return peer_cell_; }
 
  private:
+  void FeedAsked() {
+    constexpr size_t kKeptCommandsMax = 1'024;
+    constexpr size_t kKeptContentsMax = 4 << 10;
+    const size_t count = std::exchange(asked_, 0);
+    const uint64_t first = std::exchange(next_call_, next_call_ + count);
+    commands_.swap(feeding_);
+    FeedTogether(count, [&](size_t i) { return Input(bramah::Call{CallId(first + i), &feeding_[i]}); });
+    const auto is_large = [](const v1::Command& command) {
+      return command.contents().size() > kKeptContentsMax || command.parts_size() > 0;
+    };
+    if (count > kKeptCommandsMax || std::any_of(feeding_.begin(), feeding_.begin() + static_cast<ptrdiff_t>(count), is_large))
+      feeding_.clear();
+  }
+
   void Step(Time now, const Input& input, Effects& out) override {
     core_.Step(now, input, out);
     if (options_.on_step != nullptr) options_.on_step();
@@ -80,7 +99,7 @@ class RealClient::Host : public Node, public std::enable_shared_from_this<Host> 
   }
 
   void OnReply(CallId call, const v1::Outcome& outcome) override {
-    const auto found = answers_.find(call);
+    const auto found = answers_.find(call.value());
     if (found == answers_.end()) return;
     const auto answer = std::move(found->second);
     answers_.erase(found);
@@ -100,7 +119,11 @@ class RealClient::Host : public Node, public std::enable_shared_from_this<Host> 
   client::Client core_;
   Time next_trust_check_ = 0;
   uint64_t next_call_ = 1;
-  std::map<CallId, std::function<void(const v1::Outcome&)>> answers_;
+  absl::btree_map<uint64_t, std::function<void(const v1::Outcome&)>> answers_;  // by call
+  // Both are used again and again, because making a Command costs more than filling it.
+  std::vector<v1::Command> commands_;  // the first `asked_` wait to be fed
+  std::vector<v1::Command> feeding_;
+  size_t asked_ = 0;
   std::string peer_cell_;
 };
 
@@ -116,11 +139,8 @@ void RealClient::Wake() {
   asio::post(io_, [] {});
 }
 
-// Posted, so that an answer may ask again: steps do not nest. A pointer, since what is posted is moved several times.
 void RealClient::Start(const v1::Command& command, std::function<void(const v1::Outcome&)> answer) {
-  Host::Post(io_, host_, [command = std::make_unique<v1::Command>(command), answer = std::move(answer)](Host& host) mutable {
-    host.Ask(*command, std::move(answer));
-  });
+  host_->Ask(command, std::move(answer));
 }
 
 v1::Outcome RealClient::Call(const v1::Command& command, Duration timeout) {

@@ -32,6 +32,7 @@ struct ClientOptions {
   std::shared_ptr<TlsDirectory> tls;
   bool cache_handles = false;  // for processes that open the same again and again: a handle that was closed may be kept for that
   Duration lease = 0;          // that OPEN_SESSION will choose, to which the timers are fitted; 0: none
+  std::vector<std::string> proxies = {};  // tried before `endpoints`
 };
 
 using client::ClientView;

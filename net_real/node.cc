@@ -47,7 +47,7 @@ void Node::Look() {
   Take(ClockRate{true});
 }
 
-void Node::Take(const Input& input) {
+void Node::StepOnce(const Input& input) {
   if (stopped_) return;
   effects_.Clear();
   ++steps_;
@@ -56,6 +56,11 @@ void Node::Take(const Input& input) {
     CarryOut(ref);
     if (stopped_) return;
   }
+}
+
+void Node::Take(const Input& input) {
+  StepOnce(input);
+  if (stopped_) return;
   if (followed()) return AwaitNext();
   awaits_next_ = false;
   links_.FlushAll();
@@ -94,13 +99,15 @@ void Node::CarryOut(Effects::Ref ref) {
 
 void Node::Send(const Effects::SendOp& send) {
   if (!links_.contains(send.to)) return OnOtherSend(send);
-  std::string frame;
-  Encode(send.to, send.kind, send.body, &frame);
+  constexpr size_t kKeptFrameBytes = 4 << 10;
+  frame_.clear();
+  Encode(send.to, send.kind, send.body, &frame_);
   if (Satisfied(send.after)) {
-    links_.Queue(send.to, frame);
+    links_.Queue(send.to, frame_);
   } else {
-    held_.push_back({send.to, send.after, std::move(frame)});
+    held_.push_back({send.to, send.after, frame_});
   }
+  if (frame_.capacity() > kKeptFrameBytes) std::string().swap(frame_);
 }
 
 bool Node::Satisfied(const After& after) const {
@@ -143,7 +150,7 @@ void Node::OnUp(ConnId conn, const v1::Hello& hello) {
   OnPeer(hello);
   const TlsIdentity* const peer = links_.PeerOf(conn);
   if (peer == nullptr) return Feed(ConnUp{conn, &hello});
-  const Proven proven{ReplicaId(peer->replica), peer->principal};
+  const Proven proven{ReplicaId(peer->replica), peer->principal, peer->proxy};
   Feed(ConnUp{conn, &hello, &proven});
 }
 

@@ -67,6 +67,13 @@ class Node : private LinksOwner {
   // Reads the clock, steps, carries out. Never from within another Feed: post it. If the machine has slept since the last time,
   // the core hears first that what it measured before is over.
   void Feed(const Input& input);
+  // The same with `count` inputs, `input(0)` and so on, at one instant. What they send leaves together.
+  template <class InputOf>
+  void FeedTogether(size_t count, const InputOf& input) {
+    Look();
+    for (size_t i = 0; i < count; ++i) StepOnce(input(i));
+    links_.FlushAll();
+  }
   // Takes over an accepted connection. `hello` is what OnListen was given; `place` is given back when the socket is closed.
   void Accept(asio::ip::tcp::socket socket, const v1::Hello& hello, std::shared_ptr<void> place = nullptr, Security security = {});
   // Before anything is fed; its parts outlive what this node does.
@@ -112,6 +119,7 @@ class Node : private LinksOwner {
   bool Satisfied(const After& after) const;
   void Look();
   void Take(const Input& input);
+  void StepOnce(const Input& input);
   // Sees to it that something is fed after an input that was followed.
   void AwaitNext();
 
@@ -119,6 +127,7 @@ class Node : private LinksOwner {
   uint64_t steps_ = 0;
   bool awaits_next_ = false;
   Effects effects_;
+  std::string frame_;  // that is being sent
   Links links_;
   std::vector<HeldMessage> held_;  // in order of sending
   std::array<Timer, kTimerCount> timers_;

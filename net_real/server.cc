@@ -14,6 +14,7 @@
 #include "core/cell/cell.h"
 #include "core/replica/config.h"
 #include "core/replica/server.h"
+#include "core/wire/relay.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/base/loop_question.h"
 #include "net_real/disk/directory.h"
@@ -264,7 +265,8 @@ class RealServer::Host : public Node {
   }
 
   void OnMessage(ConnId conn, const Message& message) override {
-    tally_.Hear(message);
+    tally_.Hear(Unwrapped(message));
+    if (message.kind == MessageKind::kRelay) ++proxy_messages_;
     if (message.kind == MessageKind::kAppendRequest || message.kind == MessageKind::kSnapshotChunk) {
       leader_heard_ = now();
       heard_chunk_ = message.kind == MessageKind::kSnapshotChunk;
@@ -278,7 +280,7 @@ class RealServer::Host : public Node {
   void Encode(ConnId to, MessageKind kind, google::protobuf::Message* body, std::string* frame) override {
     if (kind == MessageKind::kStatusReply) Report(to, static_cast<v1::StatusReply*>(body));
     Node::Encode(to, kind, body, frame);
-    if (kind == MessageKind::kReply) ++tally_.answers[static_cast<v1::Reply*>(body)->outcome().code()];
+    if (const auto* reply = Unwrapped({kind, body}).As<v1::Reply>()) ++tally_.answers[reply->outcome().code()];
   }
 
   // Adds what only the driver knows: why it has closed connections, and the state of its certificates.
@@ -288,6 +290,7 @@ class RealServer::Host : public Node {
       counter->set_name(name);
       counter->set_value(value);
     };
+    if (proxy_messages_ > 0) add("proxy_messages", proxy_messages_);
     add("closed_unread", counters().overflowed);
     add("closed_silent", counters().silent);
     add("closed_unfinished", counters().unfinished);
@@ -329,6 +332,7 @@ class RealServer::Host : public Node {
   v1::Hello hello_;
   Time log_asked_ = kNever;            // when the log was given what is in flight
   uint64_t guests_ = 0;
+  uint64_t proxy_messages_ = 0;  // received
   std::map<ConnId, uint64_t> events_wanted_;  // by status requests that have no response yet
   Tally tally_;
   prometheus::Histogram log_syncs_{kSyncSeconds};

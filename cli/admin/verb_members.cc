@@ -218,6 +218,7 @@ void AddMembersVerbs(CLI::App& app, Context& context) {
   auto successor = std::make_shared<uint32_t>(0);
   transfer->add_option("ID", *successor, "Id of the next master (default: the first replica that is ready)")->type_name("N");
   transfer->callback([successor, &context] { context.run = [successor, &context] { return RunTransfer(context, *successor); }; });
+  AddMembersWatchVerb(*group, context);
 }
 
 }  // namespace bramah::cli

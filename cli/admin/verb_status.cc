@@ -15,6 +15,7 @@
 #include "cli/cert/tls_text.h"
 #include "cli/client/cell_status.h"
 #include "cli/client/cell_survey.h"
+#include "cli/client/library.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
@@ -208,12 +209,10 @@ void PrintText(const CellStatus& status) {
 }
 
 int RunStatus(const Context& context) {
-  if (context.endpoints.empty()) {
-    return Report(context, {net_real::kExitConfig, "no_endpoints", "no endpoints of a cell are known",
-                            "pass --endpoints host:port,... or set BRAMAH_ENDPOINTS as 'bramah cell up' prints it"});
-  }
+  if (auto failure = NeedReplicas(context)) return Report(context, *failure);
   const CellSurvey survey = SurveyCell(context);
   if (const auto failure = FindMixture(survey.status.replicas)) return Report(context, *failure);
+  if (auto failure = JudgeListed(context, "local", survey.status.cell, survey.status.cell_id)) return Report(context, *failure);
   if (context.json) {
     ordered_json json = JsonOf(survey.status);
     json["problems"] = JsonOfProblems(StatusProblems(survey, std::chrono::system_clock::now()));

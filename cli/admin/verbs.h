@@ -10,6 +10,7 @@ namespace bramah::cli {
 void AddCellSecretVerb(CLI::App& cell, Context& context);
 void AddStatusVerb(CLI::App& app, Context& context);
 void AddMembersVerbs(CLI::App& app, Context& context);
+void AddMembersWatchVerb(CLI::App& members, Context& context);
 void AddSessionsVerbs(CLI::App& app, Context& context);
 
 }  // namespace bramah::cli

@@ -23,6 +23,7 @@ void SessionGroup::Add(std::function<void(const v1::Outcome&)> opened) {
   options.tls = context_.tls;
   options.cell = first_.cell();
   options.endpoints = context_.endpoints;
+  options.proxies = context_.proxies;
   members_.push_back(std::make_unique<net_real::RealClient>(first_.client().io(), std::move(options)));
   v1::Command command;
   command.set_kind(v1::OPEN_SESSION);

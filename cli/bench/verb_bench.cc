@@ -142,10 +142,12 @@ std::optional<Failure> MakeDirectory(CellSession& session, const BenchArgs& args
   return session.Call(open, args.below, &outcome);
 }
 
-int RunBench(const Context& context, const BenchArgs& args) {
+int RunBench(Context context, const BenchArgs& args) {
   GlobalName below;
   if (auto failure = ParseTarget(args.below, &below)) return Report(context, *failure);
   if (auto failure = MakeRoom(args)) return Report(context, *failure);
+  if (auto failure = ChooseCell(below.cell, context)) return Report(context, *failure);
+  if (context.endpoints.empty()) context.endpoints = std::exchange(context.proxies, {});  // it makes no call that a proxy refuses
   CellSession session(context, below.cell);
   if (auto failure = session.Open()) return Report(context, *failure);
   std::string directory;

@@ -20,6 +20,7 @@ using std::chrono::system_clock;
 std::string KindOf(X509* certificate) {
   if (X509_check_ca(certificate) == 1) return "ca";
   const net_real::TlsIdentity identity = net_real::IdentityOf(certificate);
+  if (!identity.proxy.empty()) return "proxy";
   return identity.cells.empty() ? "other" : identity.replica != 0 ? "replica" : "principal";
 }
 

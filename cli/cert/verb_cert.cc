@@ -36,6 +36,7 @@ struct CertArgs {
   std::string cell;
   std::optional<uint32_t> replica;
   std::string principal;
+  std::string proxy;
   CertificateOrder order;
   std::vector<std::string> files;
 };
@@ -65,12 +66,13 @@ int RunCa(const Context& context, const CertArgs& args) {
 
 // Who is meant, in the cell of the CA.
 std::optional<Failure> FindName(const CertArgs& args, const std::string& cell, net_real::TlsName* name) {
-  *name = {cell, args.replica.value_or(0), args.principal};
+  *name = {cell, args.replica.value_or(0), args.principal, args.proxy};
   if (args.replica == 0u)
     return UsageFailure("no replica has the number 0", "pass the number of one, as in 'bramah server --id'");
   if (net_real::ParseTlsName(net_real::UriOf(*name)).has_value()) return std::nullopt;
   return UsageFailure(
-      "'" + args.principal + "' is no name for a principal: 1 to 255 bytes of UTF-8 without blanks and control characters",
+      "'" + args.principal + args.proxy + "' is no name for a " + (args.proxy.empty() ? "principal" : "proxy") +
+          ": 1 to 255 bytes of UTF-8 without blanks and control characters",
       "pass another name");
 }
 
@@ -114,9 +116,10 @@ int RunIssue(const Context& context, const CertArgs& args) {
 }
 
 int RunRevoke(const Context& context, const CertArgs& args) {
-  if (args.replica.has_value() != args.principal.empty()) {
-    return Report(context, UsageFailure("one name is needed",
-                                        "write 'bramah cert revoke DIR NAME' or 'bramah cert revoke DIR --replica N'"));
+  if (args.replica.has_value() + !args.principal.empty() + !args.proxy.empty() != 1) {
+    return Report(context,
+                  UsageFailure("one name is needed",
+                               "write 'bramah cert revoke DIR NAME' or 'bramah cert revoke DIR --replica N', or --proxy NAME"));
   }
   CertificateAuthority authority;
   if (auto failure = OpenAuthority(args, &authority)) return Report(context, *failure);
@@ -130,7 +133,7 @@ int RunRevoke(const Context& context, const CertArgs& args) {
         {"file", file}, {"uri", net_real::UriOf(name)}, {"certificates", done.serials}, {"added", done.added}};
     std::printf("%s\n", JsonText(line).c_str());
   } else {
-    std::printf("%s has every certificate of %s: %zu, %zu of them new.\nCopy it to every replica, beside its self.pem. "
+    std::printf("%s has every certificate of %s: %zu, %zu of them new.\nCopy it to every replica and proxy, beside its self.pem. "
                 "If a replica trusts several CAs, append it to the file there instead.\n",
                 Escaped(file).c_str(), net_real::UriOf(name).c_str(), done.serials, done.added);
   }
@@ -215,10 +218,16 @@ void AddCertVerbs(CLI::App& app, Context& context) {
   AddAuthority(*principal, user);
   principal->add_option("NAME", user->principal, "Principal name, as used in ACLs")->required()->type_name("NAME");
   AddOrder(*principal, user, kPrincipalDays);
-  const auto [revoke, lost] = add("revoke", "Add all certificates of a principal or replica to the revocation list", RunRevoke);
+  const auto [proxy, relay] = add("proxy", "Issue a proxy certificate, whose owner can act as any principal", RunIssue);
+  AddAuthority(*proxy, relay);
+  proxy->add_option("NAME", relay->proxy, "Name of the proxy")->required()->type_name("NAME");
+  AddOrder(*proxy, relay, kPrincipalDays);
+  const auto [revoke, lost] =
+      add("revoke", "Add all certificates of a principal, replica or proxy to the revocation list", RunRevoke);
   AddAuthority(*revoke, lost);
   revoke->add_option("NAME", lost->principal, "Principal name")->type_name("NAME");
   revoke->add_option("--replica", lost->replica, "Replica id, instead of a principal")->type_name("N");
+  revoke->add_option("--proxy", lost->proxy, "Name of a proxy, instead of a principal")->type_name("NAME");
   const auto [show, shown] = add("show", "Describe PEM files; exit 78 if a certificate has expired", RunShow);
   show->add_option("FILE", shown->files, "A PEM file, or - for standard input")->required()->type_name("FILE");
   AddCertCheckVerb(*group, context);

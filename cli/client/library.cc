@@ -2,8 +2,10 @@
 
 #include <string_view>
 
+#include "bramah/cells.h"
 #include "bramah/explanation.h"
 #include "bramah/internal/client/outcome_status.h"
+#include "bramah/internal/client/unreached.h"
 #include "bramah/internal/command_line/text.h"
 
 namespace bramah::cli {
@@ -18,7 +20,9 @@ constexpr struct {
 } kExitCodes[] = {{"too_large", net_real::kExitBadData},         {"not_a_number", net_real::kExitBadData},
                   {"bad_sequencer", net_real::kExitBadData},     {"sequencer_invalid", net_real::kExitLockLost},
                   {"session_expired", net_real::kExitUnavailable}, {"unavailable", net_real::kExitUnavailable},
-                  {"mixed_cells", net_real::kExitConfig},        {"no_endpoints", net_real::kExitConfig}};
+                  {"mixed_cells", net_real::kExitConfig},        {"no_endpoints", net_real::kExitConfig},
+                  {"bad_cells", net_real::kExitConfig},          {"unknown_cell", net_real::kExitConfig},
+                  {"bad_certificate", net_real::kExitConfig}};
 
 // What a program does by a call or an option of the library, and a user of the command line thus.
 constexpr struct {
@@ -38,6 +42,12 @@ constexpr struct {
                 {"that cell's endpoints", "that cell's --endpoints"},
                 {"name some, or set BRAMAH_ENDPOINTS",
                  "pass --endpoints host:port,... or set BRAMAH_ENDPOINTS as 'bramah cell up' prints it"}};
+
+void TakeCell(const Options& cell, Context& context) {
+  context.endpoints = cell.endpoints;
+  context.proxies = cell.proxies;
+  context.tls_directory = cell.tls;
+}
 
 ExitCode ExitCodeOf(const absl::Status& status, const std::string& word) {
   if (word.empty()) return net_real::kExitInternal;
@@ -81,8 +91,32 @@ int Finish(const Context& context, const absl::Status& status) {
   return status.ok() ? net_real::kExitOk : Report(context, FailureOf(status));
 }
 
-absl::Status CheckGlobals(const Context& context) {
-  if (context.endpoints.empty()) {
+std::optional<Failure> LoadCells(Context& context) {
+  if (context.cells_file.empty() && !context.local.empty()) {
+    return UsageFailure("--local chooses from a list of cells, and there is none", "pass --cells FILE, or set BRAMAH_CELLS");
+  }
+  if (context.cells_file.empty()) return std::nullopt;
+  const absl::StatusOr<Cells> cells = Cells::Load(context.cells_file, OptionsOf(context, context.local));
+  if (!cells.ok()) return FailureOf(cells.status());
+  context.cells = std::make_shared<const Cells>(*cells);
+  if (const absl::StatusOr<Options> local = cells->OptionsOf("local"); local.ok()) TakeCell(*local, context);
+  return std::nullopt;
+}
+
+std::optional<Failure> ChooseCell(const std::string& cell, Context& context) {
+  if (const absl::Status status = CheckGlobals(context, cell); !status.ok()) return FailureOf(status);
+  if (context.cells == nullptr) return std::nullopt;
+  const std::string tls = context.tls_directory;
+  TakeCell(OptionsOf(context, cell), context);
+  if (context.tls_directory == tls) return std::nullopt;
+  context.tls = nullptr;
+  return OpenTls(context);
+}
+
+absl::Status CheckGlobals(const Context& context, const std::string& cell) {
+  if (context.cells != nullptr) {
+    if (absl::Status listed = context.cells->OptionsOf(cell).status(); !listed.ok()) return listed;
+  } else if (context.endpoints.empty() && context.proxies.empty()) {
     return StatusWith(absl::StatusCode::kInvalidArgument, "no_endpoints", "no endpoints of a cell are known",
                       "name some, or set BRAMAH_ENDPOINTS");
   }
@@ -94,18 +128,38 @@ absl::Status CheckGlobals(const Context& context) {
   return absl::OkStatus();
 }
 
+std::optional<Failure> NeedReplicas(const Context& context, const std::string& cell) {
+  if (const absl::Status status = CheckGlobals(context, cell); !status.ok()) return FailureOf(status);
+  if (!context.endpoints.empty()) return std::nullopt;
+  return Failure{net_real::kExitConfig, "no_endpoints", "only proxies are known, and this command needs replicas",
+                 "name replicas by --endpoints, or in the list of cells"};
+}
+
+std::optional<Failure> JudgeListed(const Context& context, const std::string& cell, const std::string& name, uint64_t id) {
+  const Options listed = OptionsOf(context, cell);
+  const bool other_name = !name.empty() && listed.cell != "local" && listed.cell != name;
+  if (other_name)
+    return Failure{net_real::kExitUnavailable, "wrong_cell",
+                   "the endpoints belong to cell '" + Escaped(name) + "', not '" + listed.cell + "'",
+                   "correct the list of cells"};
+  const absl::Status status = JudgeCellId(id, listed.cell_id);
+  return status.ok() ? std::nullopt : std::optional(FailureOf(status));
+}
+
 Options OptionsOf(const Context& context, const std::string& cell) {
   const absl::Duration timeout = absl::Nanoseconds(context.timeout);
-  return {.endpoints = context.endpoints,
-          .principal = context.principal,
-          .tls = context.tls_directory,
-          .timeout = timeout,
-          .total_timeout = timeout,
-          .cell = cell};
+  Options options{.endpoints = context.endpoints,
+                  .principal = context.principal,
+                  .tls = context.tls_directory,
+                  .cell = cell,
+                  .proxies = context.proxies};
+  if (context.cells != nullptr) options = context.cells->OptionsOf(cell).value_or(options);
+  options.timeout = options.total_timeout = timeout;
+  return options;
 }
 
 absl::StatusOr<Session> OpenSession(const Context& context, const std::string& cell, bool only_stale) {
-  if (const absl::Status status = CheckGlobals(context); !status.ok()) return status;
+  if (const absl::Status status = CheckGlobals(context, cell); !status.ok()) return status;
   Options options = OptionsOf(context, cell);
   options.only_stale = only_stale;
   return Session::Open(options);

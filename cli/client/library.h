@@ -21,9 +21,20 @@ Failure FailureOf(const absl::Status& status);
 // Reports what is not OK, and returns the exit code.
 int Finish(const Context& context, const absl::Status& status);
 
-// Whether there are endpoints, and a principal whom a server can read.
-absl::Status CheckGlobals(const Context& context);
-// Of that cell, or "local". All calls of the session together take no longer than --timeout.
+// Reads the list of cells, if the user has named one, and makes the endpoints, proxies and certificate of `context` those of the
+// local cell.
+std::optional<Failure> LoadCells(Context& context);
+
+// Makes that cell the local one of `context`, for commands that use its endpoints directly. Nothing changes without a list.
+std::optional<Failure> ChooseCell(const std::string& cell, Context& context);
+
+// Whether the endpoints of that cell are known, and there is a principal whom a server can read.
+absl::Status CheckGlobals(const Context& context, const std::string& cell = "local");
+// The same for a command that no proxy relays.
+std::optional<Failure> NeedReplicas(const Context& context, const std::string& cell = "local");
+// Exit 69 unless the cell that has answered is the one that the list means by `cell`. `name` may be empty and `id` 0: not known.
+std::optional<Failure> JudgeListed(const Context& context, const std::string& cell, const std::string& name, uint64_t id);
+// Of that cell, or "local". All calls of the session together take no longer than --timeout. REQUIRES: CheckGlobals.
 Options OptionsOf(const Context& context, const std::string& cell);
 absl::StatusOr<Session> OpenSession(const Context& context, const std::string& cell, bool only_stale = false);
 

@@ -19,8 +19,8 @@ Failure FailureOfOutcome(const v1::Outcome& outcome, const std::string& name) {
   return FailureOf(StatusOf(outcome.code(), name));
 }
 
-CellSession::CellSession(const Context& context, std::string cell, std::function<void(const CoreEvent&)> on_event)
-    : context_(context), cell_(std::move(cell)) {
+CellSession::CellSession(const Context& context, const std::string& cell, std::function<void(const CoreEvent&)> on_event)
+    : context_(context), cell_(OptionsOf(context, cell).cell) {
   net_real::ClientOptions options;
   options.cell = cell_;
   options.principal = context.principal;
@@ -45,7 +45,7 @@ Duration CellSession::Goodbye() const {
 }
 
 std::optional<Failure> CellSession::Open(const std::function<bool()>& abandoned) {
-  if (const absl::Status status = CheckGlobals(context_); !status.ok()) return FailureOf(status);
+  if (auto failure = NeedReplicas(context_, cell_)) return failure;
   deadline_ = net_real::Now() + context_.timeout;
   v1::Command command;
   command.set_kind(v1::OPEN_SESSION);
@@ -67,6 +67,7 @@ std::optional<Failure> CellSession::Open(const std::function<bool()>& abandoned)
   if (code == v1::TAKEOVER_REFUSED) return token_.Refused();
   if (code == v1::TOO_MANY_SESSIONS) return FailureOfOutcome(**answer, "/ls/" + cell_);
   if (code != v1::OK) return Unavailable();
+  if (auto failure = JudgeListed(context_, cell_, "", client_->view().cell_id)) return failure;
   if (token_path_.empty()) return std::nullopt;
   return token_.Keep({(*answer)->session(), (*answer)->nonce_high(), (*answer)->nonce_low()});
 }

@@ -24,7 +24,7 @@ Failure FailureOfOutcome(const v1::Outcome& outcome, const std::string& name);
 class CellSession {
  public:
   // `context` is borrowed. Nothing is sent before Open.
-  CellSession(const Context& context, std::string cell, std::function<void(const CoreEvent&)> on_event = nullptr);
+  CellSession(const Context& context, const std::string& cell, std::function<void(const CoreEvent&)> on_event = nullptr);
   // Ends the session, so that nothing of it lingers until its lease ends.
   ~CellSession();
 
@@ -38,7 +38,7 @@ class CellSession {
   std::optional<Failure> Call(const v1::Command& command, const std::string& name, v1::Outcome* outcome);
 
   net_real::RealClient& client() { return *client_; }
-  // As the user named it, or "local".
+  // As the user or the list of cells named it, or "local".
   const std::string& cell() const { return cell_; }
   // Local instant at which --timeout ends.
   Time deadline() const { return deadline_; }

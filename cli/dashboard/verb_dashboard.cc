@@ -152,7 +152,7 @@ class Dashboard {
 };
 
 int RunDashboard(const Context& context, uint32_t port) {
-  if (const absl::Status status = CheckGlobals(context); !status.ok()) return Finish(context, status);
+  if (auto failure = NeedReplicas(context)) return Report(context, *failure);
   std::signal(SIGPIPE, SIG_IGN);  // a browser may leave at any time
   return Dashboard(context).Run(port);
 }

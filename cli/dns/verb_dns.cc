@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "asio/post.hpp"
 #include "bramah/internal/command_line/json_text.h"
 #include "cli/client/library.h"
 #include "cli/dns/dns_port.h"
@@ -189,14 +188,12 @@ int ServeDns(const Context& context, const DnsArgs& args, const DnsSource& sourc
     return Report(
         context, UsageFailure("--listen: '" + args.listen + "' is not host:port", "write it as in 127.0.0.1:5300 or [::1]:5300"));
   }
-  if (const absl::Status status = CheckGlobals(context); !status.ok()) return Finish(context, status);
+  if (const absl::Status status = CheckGlobals(context, source.cell); !status.ok()) return Finish(context, status);
   std::signal(SIGPIPE, SIG_IGN);  // the server outlives a reader of its output
   const auto io = std::make_shared<asio::io_context>(1);
   Options options = OptionsOf(context, source.cell);
   options.total_timeout = absl::InfiniteDuration();
-  options.executor = [weak = std::weak_ptr(io)](std::function<void()> work) {
-    if (const std::shared_ptr<asio::io_context> loop = weak.lock()) asio::post(*loop, std::move(work));
-  };
+  options.executor = ExecutorOf(io);
   absl::StatusOr<SessionKeeper> keeper = SessionKeeper::Start(options);
   if (!keeper.ok()) return Finish(context, keeper.status());
   return DnsServer(context, source, args.stale_for, *keeper, *io).Run(args.listen);

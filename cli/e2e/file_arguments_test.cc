@@ -29,6 +29,8 @@ std::map<std::string, FileArgument> FileArguments() {
   std::map<std::string, FileArgument> all = {
       {"server --config", {kReadsText, "server --config x --print-config", "config"}},
       {"batch file", {kReadsText, "batch x", "batch"}},
+      {"--cells", {kReadsText, "cat /ls/solo/f --cells x --endpoints ''", "cells"}},
+      {"members watch --spares", {kReadsText, "members watch --once --dead-for 1h --spares x", "spares"}},
       {"cert show FILE", {kReadsText, "cert show x", "ca/ca.pem"}},
       {"sim plan subject", {kReadsText, "sim plan x", "plan"}},
       {"sim replay subject", {kReadsText, "sim replay x", "plan"}},
@@ -65,6 +67,8 @@ std::map<std::string, FileArgument> FileArguments() {
       {"cert ca DIR", {kDirectory, "cert ca x --cell solo", "empty"}},
       {"cert replica DIR", {kDirectory, "cert replica x --id 1 --out out", "ca"}},
       {"cert principal DIR", {kDirectory, "cert principal x bob --out out", "ca"}},
+      {"cert proxy DIR", {kDirectory, "cert proxy x p1 --out out", "ca"}},
+      {"cert proxy --out", {kDirectory, "cert proxy ../ca p1 --out x", "empty"}},
       {"cert revoke DIR", {kDirectory, "cert revoke x ann", "ca"}},
       {"cert replica --out", {kDirectory, "cert replica ../ca --id 1 --out x", "empty"}},
       {"cert principal --out", {kDirectory, "cert principal ../ca ann --renew --out x", "tls"}},
@@ -105,6 +109,8 @@ class FileArgumentsTest : public ServersTest {
         printf '# mine\ncell = demo\nid = 1\n' > config
         printf '# mine\nif /ls/local/f exists\nput /ls/local/f 1\n' > batch
         echo 'bramah session 00000000000000ff 0123456789abcdef0123456789abcdef' > token
+        printf '# mine\nsolo endpoints=%s\n' "$BRAMAH_ENDPOINTS" > cells
+        printf '# mine\n%s\n' "$BRAMAH_ENDPOINTS" > spares
         mkdir empty cell
         echo '{"cell": "demo", "endpoints": ["127.0.0.1:1"]}' > cell/cell.json
         b put /ls/local/f 1

@@ -52,6 +52,33 @@ TEST_F(MembersTest, C68ANewReplicaTakesThePlaceOfALostOne) {
   EXPECT_EQ(Run({"cat", "/ls/trio/a"}).out, "kept") << "replica 4 counts";
 }
 
+// [C-68]
+TEST_F(MembersTest, AWatcherReplacesADeadMemberOnlyByAListedSpare) {
+  ASSERT_NO_FATAL_FAILURE(StartThree({}));
+  ASSERT_EQ(Run({"put", "/ls/trio/a", "kept"}).code, 0);
+  const std::string list = scratch_ + "/spares";
+  std::ofstream(list) << StartNewcomer(4, "other") << "\n";
+  const std::string spare = StartNewcomer(5);
+  const auto watcher = StartBramah({"members", "watch", "--spares", list, "--dead-for", "2s"}, environment_);
+  const auto warns = [&](const std::string& text) {
+    return WaitFor([&] { return watcher->err().find(text) != std::string::npos; });
+  };
+  ASSERT_TRUE(warns("no spare waits")) << watcher->err();
+  Kill(3);
+  ASSERT_TRUE(warns("replica 3 is dead, but no spare")) << watcher->err();
+  EXPECT_EQ(Run({"members", "watch", "--once", "--spares", list, "--dead-for", "2s"}).code, 69);
+  std::filesystem::remove(list);
+  ASSERT_TRUE(warns("replica 3 is dead, but cannot")) << watcher->err();
+  EXPECT_EQ(Seats(), "1 voter, 2 voter, 3 voter");
+
+  std::ofstream(list) << spare << "\n";
+  ASSERT_TRUE(WaitFor([&] { return watcher->out().find("replaced replica 3 by replica 5") != std::string::npos; }))
+      << watcher->err();
+  EXPECT_EQ(Seats(), "1 voter, 2 voter, 5 voter");
+  Kill(2);
+  EXPECT_EQ(Run({"cat", "/ls/trio/a"}).out, "kept");
+}
+
 // Else it would vote without knowing what it had promised.
 TEST_F(MembersTest, AMemberWhoseDirectoryIsLostIsToldWhatToDo) {
   ASSERT_NO_FATAL_FAILURE(StartThree({}));

@@ -1,6 +1,7 @@
 // Every subcommand against a cell that requires TLS and has operators: as an operator, as a user, and with a revoked certificate.
 #include <csignal>
 #include <filesystem>
+#include <fstream>
 #include <map>
 #include <set>
 #include <sstream>
@@ -49,10 +50,12 @@ const ConnectingCommand kConnectingCommands[] = {
     {"rm", "/ls/solo/$WHO"},
     {"create", "--dir /ls/solo/zone-$WHO"},
     {"dns", "check --zone demo.test --from /ls/solo/zone-$WHO"},
+    {"mirror", "--once /ls/solo/zone-$WHO /ls/solo/copy-$WHO"},
     {"bench", "reads --duration 10ms --files 1 --in-flight 1"},
     {"snapshot save", "$DIR/$WHO.backup", "snapshot save"},
     {"cell new-secret", "", "cell new-secret"},
     {"sessions end", "$SESSION", "sessions end"},
+    {"members watch", "--once --dead-for 1h --spares $DIR/spares", "a change of members"},
     {"members add", "2=$SECOND", "a change of members"},
     {"members move", "2=$ALIAS", "a change of members"},
     {"members replace", "2 3=$THIRD", "a change of members"},
@@ -60,12 +63,13 @@ const ConnectingCommand kConnectingCommands[] = {
     {"members remove", "1", "a change of members"},
 };
 
-// These use no cell at --endpoints. Those of `cell` control a local cell, with that cell's own certificates.
+// These use no cell at --endpoints as a principal. Those of `cell` control a local cell, with that cell's own certificates.
 const std::set<std::string> kOfflineCommands = {
     "server",      "log",         "sim",           "cert ca",       "cert replica",    "cert principal",
     "cert revoke", "cert show",   "snapshot info", "snapshot diff", "snapshot verify", "snapshot restore",
     "cell up",     "cell status", "cell kill",     "cell pause",    "cell resume",     "cell partition",
-    "cell heal",   "cell down",   "cell add",      "cell remove",   "cell tls",      "snapshot import"};
+    "cell heal",   "cell down",   "cell add",      "cell remove",   "cell tls",      "snapshot import",
+    "cert proxy",  "proxy"};
 
 std::vector<std::string> WordsOf(const std::string& line) { return absl::StrSplit(line, ' ', absl::SkipEmpty()); }
 
@@ -157,6 +161,7 @@ TEST_F(RightsTest, EachSubcommandNeedsItsRightAndOperatorsAreLogged) {
   places_["$SECOND"] = StartNewcomer(2);
   places_["$ALIAS"] = absl::StrReplaceAll(places_["$SECOND"], {{"127.0.0.1", "localhost"}});
   places_["$THIRD"] = StartNewcomer(3);
+  std::ofstream(scratch_ + "/spares") << places_["$THIRD"];
   const auto holder = StartBramah(
       {"lock", "/ls/solo/held", "--", "sh", "-c", "echo \"$BRAMAH_SESSION $BRAMAH_SEQUENCER\"; exec sleep 600"}, As("ann"));
   ASSERT_TRUE(WaitFor([&] { return holder->out().ends_with('\n'); })) << holder->err();

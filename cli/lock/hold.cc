@@ -54,7 +54,7 @@ class Attempt {
 
  private:
   std::optional<Failure> Open() {
-    if (const absl::Status status = CheckGlobals(context_); !status.ok()) return FailureOf(status);
+    if (const absl::Status status = CheckGlobals(context_, wish_.target.cell); !status.ok()) return FailureOf(status);
     Options options = OptionsOf(context_, wish_.target.cell);
     options.total_timeout = absl::InfiniteDuration();  // what is done under the lock may last
     if (patient_) options.open_timeout = absl::InfiniteDuration();

@@ -14,6 +14,7 @@
 #include <system_error>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/lock/child_guard.h"
 #include "cli/lock/watchdog.h"
@@ -77,6 +78,12 @@ void Stop() {
 // What a `bramah` needs that the command runs: the same cell, and the same principal if it is not the one it would take anyway.
 void HandOnGlobals(const Context& context, std::map<std::string, std::string>& environment) {
   environment["BRAMAH_ENDPOINTS"] = EndpointList(context);
+  environment["BRAMAH_PROXIES"] = absl::StrJoin(context.proxies, ",");
+  if (context.cells != nullptr) {
+    std::error_code ignored;
+    environment["BRAMAH_CELLS"] = std::filesystem::absolute(context.cells_file, ignored).string();
+    environment["BRAMAH_LOCAL"] = context.local;
+  }
   if (context.tls != nullptr) {  // which says who the principal is
     std::error_code error;
     const std::string path = std::filesystem::absolute(context.tls_directory, error).string();

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "asio/buffer.hpp"
+#include "asio/post.hpp"
 #include "asio/read.hpp"
 #include "asio/readable_pipe.hpp"
 #include "bramah/internal/command_line/interrupt.h"
@@ -128,6 +129,12 @@ void Ticker::Wait(const std::shared_ptr<State>& state) {
     state->tick();
     if (!state->over) Wait(state);
   });
+}
+
+std::function<void(std::function<void()>)> ExecutorOf(const std::shared_ptr<asio::io_context>& io) {
+  return [weak = std::weak_ptr(io)](std::function<void()> work) {
+    if (const std::shared_ptr<asio::io_context> loop = weak.lock()) asio::post(*loop, std::move(work));
+  };
 }
 
 void RunUntil(const std::function<bool()>& done, asio::io_context& io) {

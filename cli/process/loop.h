@@ -49,6 +49,9 @@ class Ticker {
   const std::shared_ptr<State> state_;
 };
 
+// For Options::executor: runs callbacks on `io`, and drops them once that is gone.
+std::function<void(std::function<void()>)> ExecutorOf(const std::shared_ptr<asio::io_context>& io);
+
 // Runs the loop until `done`, at which it looks whenever anything has happened there, and every 50 ms.
 void RunUntil(const std::function<bool()>& done, asio::io_context& io);
 // The same until somebody wants this process to end, too: returns the signal (SIGINT, SIGTERM or SIGHUP), or 0.

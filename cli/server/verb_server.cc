@@ -61,9 +61,11 @@ std::vector<std::string> Principals(const char* option, const std::string& text)
 
 // What the operator is to do with a replica that has just been made to join a cell.
 std::string Invitation(const net_real::ServerOptions& options, const std::string& join) {
-  const std::string port = options.listen.substr(options.listen.rfind(':'));
+  const size_t colon = options.listen.rfind(':');
+  const std::string port = options.listen.ends_with(":0") ? ":PORT" : options.listen.substr(colon);
   return "this replica waits to be let into the cell: bramah members add " + std::to_string(options.id) + "=" +
-         (IsWildcard(options.listen) ? "HOST" + port : OneLine(options.listen)) + " --endpoints " + OneLine(join);
+         (IsWildcard(options.listen) ? "HOST" : OneLine(options.listen.substr(0, colon))) + port + " --endpoints " +
+         OneLine(join);
 }
 
 // How operators follow what the replica does.

@@ -9,7 +9,8 @@ std::optional<v1::Farewell> Door::Enter(ConnId conn, const v1::Hello& hello, uin
   if (hello.role() != v1::Hello::CLIENT) return std::nullopt;
   const bool has_session = hello.session() != 0;
   const bool only_asks = hello.nonce_high() == 0 && hello.nonce_low() == 0;
-  const size_t expected = sessions > with_session_ ? sessions - with_session_ : 0;
+  // More sessions than places come through proxies.
+  const size_t expected = sessions > with_session_ && sessions <= limits_.clients ? sessions - with_session_ : 0;
   const size_t taken = guests_.size() + (has_session ? 0 : expected);
   const size_t spare = has_session || only_asks ? limits_.spare : 0;
   if (taken >= limits_.clients + spare) {

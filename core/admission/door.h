@@ -31,6 +31,7 @@ class Door {
   void Leave(ConnId conn);
 
   size_t clients() const { return guests_.size(); }
+  size_t with_session() const { return with_session_; }
   size_t refused_full() const { return refused_full_; }
   size_t refused_principal() const { return refused_principal_; }
   const Limits& limits() const { return limits_; }

@@ -24,6 +24,7 @@ Touch DependsOn(const v1::Command& command, const v1::Outcome& outcome) {
     case v1::GET_STAT:
       return {id, stat};
     case v1::READ_DIR:
+      if (command.with_stat()) return {};  // a change of a child's ACL does not touch its directory
       return {id, v1::CACHE_CHILDREN | acl_names};
     default:
       return {};

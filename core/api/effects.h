@@ -106,6 +106,15 @@ class Effects {
     sends_.push_back(sends_.back());
     sends_.back().to = to;
   }
+  // Replaces the effect at `position` of ops() by a message, as Send. What the former one refers to stays valid until Clear.
+  template <class M>
+  M& SendInstead(size_t position, ConnId to) {
+    M& body = Send<M>(to);
+    ops_[position] = ops_.back();
+    ops_.pop_back();
+    return body;
+  }
+
   // Asks for a batch. Called only by core/storage, which numbers the tickets.
   void Disk(Lane lane, Ticket ticket, absl::Span<const FileOp> ops) {
     Push(Op::kDisk, disks_.size());

@@ -102,6 +102,16 @@ std::string_view EventName(CoreEvent::Kind kind) {
       return "StandingChanged";
     case CoreEvent::kZooKeeperDropped:
       return "ZooKeeperDropped";
+    case CoreEvent::kProxyServing:
+      return "ProxyServing";
+    case CoreEvent::kProxyLostMaster:
+      return "ProxyLostMaster";
+    case CoreEvent::kProxyClosed:
+      return "ProxyClosed";
+    case CoreEvent::kProxyLease:
+      return "ProxyLease";
+    case CoreEvent::kProxyHit:
+      return "ProxyHit";
     case CoreEvent::kLockReleased:
       return "LockReleased";
     case CoreEvent::kMembersDiffer:

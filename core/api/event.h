@@ -72,8 +72,14 @@ struct CoreEvent {
     kLockReleased,       // session, handle, generation = position of the entry: another holder released or lost the lock
     // ---- server
     kZooKeeperDropped,   // text: a ZooKeeper client was disconnected; who, cause, "; " and remedy. At most one in ten seconds
+    // ---- proxy
+    kProxyServing,       // replica, epoch: it has found the master
+    kProxyLostMaster,    // its connection to the master is gone
+    kProxyClosed,        // text: it has no master and sends clients away; the latest refusal, cause, "; " and remedy, or nothing
+    kProxyLease,         // session, time = local instant until which it has promised the session
+    kProxyHit,           // session, instance: a read by path was answered from its cache
   };
-  static constexpr Kind kLast = kZooKeeperDropped;
+  static constexpr Kind kLast = kProxyHit;
   Kind kind = kRecovered;
   bool effect = false;  // kApplied: this entry changed the state (false: answered from the exactly-once table, or refused)
   v1::CommandKind command = v1::NONE;

@@ -22,6 +22,7 @@ constexpr FrameRight RightOf(MessageKind kind) {
     case MessageKind::kPing:
     case MessageKind::kFarewell:
     case MessageKind::kStatusRequest: return FrameRight::kAnyone;
+    case MessageKind::kRelay:  // only a proxy has channels
     case MessageKind::kCreateSession:
     case MessageKind::kKeepAlive:
     case MessageKind::kRequest: return FrameRight::kClient;

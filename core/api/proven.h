@@ -9,14 +9,15 @@
 
 namespace bramah {
 
-// A replica or a principal, never both.
+// A replica, a principal or a proxy; only one of them.
 struct Proven {
-  ReplicaId replica;  // none: a principal
+  ReplicaId replica;  // none: a principal or a proxy
   std::string_view principal;
+  std::string_view proxy = {};  // its name
 };
 
-// Whether that one may greet with `hello`: a replica with its own number, whoever dialled, and a client with its own principal. Null:
-// the connection proves nothing, and everybody is believed.
+// Whether that one may greet with `hello`: a replica with its own number, whoever dialled, a client with its own principal, and a
+// proxy with its own name. Null: the connection proves nothing, and everybody is believed.
 bool MaySay(const Proven* proven, const v1::Hello& hello);
 
 }  // namespace bramah

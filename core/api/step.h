@@ -1,4 +1,4 @@
-// The only door between a node (server or client) and the world: Step(now, const Input&, Effects&).
+// The only door between a node (server, client or proxy) and the world: Step(now, const Input&, Effects&).
 //
 // A node is a value. Step is a total function: any input in any state, bounded work, no I/O, no clock. `now` is the node's own
 // monotonic clock, read after the input was taken from the kernel, once per input.
@@ -51,6 +51,7 @@ enum class TimerId : uint8_t {
   kRetry,      // client: unanswered calls
   kAdmission,  // server: next request that the rate limit has delayed
   kZooKeeper,  // server: next session, connection or container of ZooKeeper clients that is due
+  kProxy,      // proxy: whatever is due next
   kCount,
 };
 inline constexpr int kTimerCount = static_cast<int>(TimerId::kCount);

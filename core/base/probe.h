@@ -102,7 +102,13 @@ namespace bramah {
   X(kZkWatchCaughtUp, "a ZooKeeper watch fired for a change made while it was disconnected") \
   X(kZkWindowFull, "a ZooKeeper request waited until earlier responses had been read")       \
   X(kZkEventsDeferred, "ZooKeeper events were left over for a later turn")                   \
-  X(kZkContainerRemoved, "an empty container znode was removed")
+  X(kZkContainerRemoved, "an empty container znode was removed")                             \
+  X(kKeepAliveAbsorbed, "a proxy answered a KeepAlive itself")                               \
+  X(kSessionRecalled, "a proxy relayed a KeepAlive that it held, because the master had news") \
+  X(kParkingLapsed, "a proxy reported that its promises to a silent client had passed")      \
+  X(kProxyCacheHit, "a proxy answered a read from its cache")                                \
+  X(kProxyReadShared, "a read waited at a proxy for the answer to an equal one")             \
+  X(kMemberReplaced, "a master began to replace a member because it was silent")
 
 enum class ProbeId : uint8_t {
 #define BRAMAH_PROBE_ID(name, text) name,

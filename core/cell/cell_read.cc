@@ -197,7 +197,10 @@ bool Cell::List(const lock::Node& node, const v1::Command& question, v1::Outcome
   size_t bytes = 0;
   for (auto at = children.upper_bound(question.after()); at != children.end(); ++at) {
     v1::ChildStat& child = *outcome.add_children();
-    FillChild(*tree_.Find(at->second), child);
+    const lock::Node& listed = *tree_.Find(at->second);
+    FillChild(listed, child);
+    if (question.with_stat()) child.set_acl_read(listed.acl->names.read);
+    if (question.with_stat() && listed.acl->names.read == node.acl->names.read) child.set_checksum(listed.checksum);
     bytes += EncodedBytes(child);
     if (bytes <= most || (paged && outcome.children_size() == 1)) continue;
     outcome.mutable_children()->RemoveLast();

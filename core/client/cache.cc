@@ -9,8 +9,8 @@
 namespace bramah::client {
 namespace {
 
-uint32_t QuestionOf(const v1::Command& command) {
-  return static_cast<uint32_t>(command.kind()) * 2 + (command.with_stat() ? 1 : 0);
+uint32_t QuestionOf(const v1::Command& command, uint32_t reader = 0) {
+  return (reader << 8) + static_cast<uint32_t>(command.kind()) * 2 + (command.with_stat() ? 1 : 0);
 }
 
 }  // namespace
@@ -25,8 +25,9 @@ bool Cache::Absent(const std::string& path, const v1::Command& open) const {
   return at != answers_.end() && at->second.path == path && at->second.outcome.code() == v1::NOT_FOUND;
 }
 
-const v1::Outcome* Cache::FindByPath(const v1::Command& question) const {
-  const auto at = answers_.find({AbsenceId(question.path()), QuestionOf(question)});
+const v1::Outcome* Cache::FindByPath(const v1::Command& question, uint32_t reader) const {
+  if (answers_.empty()) return nullptr;
+  const auto at = answers_.find({AbsenceId(question.path()), QuestionOf(question, reader)});
   return at != answers_.end() && at->second.path == question.path() ? &at->second.outcome : nullptr;
 }
 
@@ -35,15 +36,16 @@ uint64_t Cache::Since(uint64_t id, const v1::Command& question) const {
   return at == answers_.end() ? 0 : at->second.order;
 }
 
-void Cache::Keep(const Touch& depends_on, const v1::Command& question, const v1::Outcome& outcome) {
+void Cache::Keep(const Touch& depends_on, const v1::Command& question, const v1::Outcome& outcome, uint32_t reader) {
   const bool found_by_path = IsReadByPath(question.kind()) && outcome.code() == v1::OK;
-  const Key key{found_by_path ? AbsenceId(question.path()) : depends_on.id, QuestionOf(question)};
+  const Key key{found_by_path ? AbsenceId(question.path()) : depends_on.id, QuestionOf(question, reader)};
   if (const auto before = answers_.find(key); before != answers_.end()) Erase(before);
   Answer& answer = answers_[key];
   ++version_;
   answer.kind = question.kind();
   answer.with_stat = question.with_stat();
   answer.path = question.path();
+  answer.session = SessionId(question.session());
   answer.outcome = outcome;
   answer.classes = found_by_path ? 0 : depends_on.classes;
   if (found_by_path) answer.others.push_back(depends_on);
@@ -53,7 +55,7 @@ void Cache::Keep(const Touch& depends_on, const v1::Command& question, const v1:
   answer.bytes = outcome.ByteSizeLong();
   bytes_ += answer.bytes;
   by_age_.insert({answer.order, key});
-  while (answers_.size() > kCachedAnswersMax || bytes_ > kCachedBytesMax) Erase(answers_.find(by_age_.begin()->second));
+  while (answers_.size() > answers_max_ || bytes_ > bytes_max_) Erase(answers_.find(by_age_.begin()->second));
 }
 
 bool Cache::Drop(const Touch& touch) {

@@ -24,6 +24,9 @@ inline constexpr size_t kCachedBytesMax = 16 << 20;
 
 class Cache {
  public:
+  Cache() = default;
+  Cache(size_t answers_max, size_t bytes_max) : answers_max_(answers_max), bytes_max_(bytes_max) {}
+
   // An id, and which question about it. The id of a read by path is AbsenceId(path), whatever it found.
   using Key = std::pair<uint64_t, uint32_t>;
   struct Answer {
@@ -34,6 +37,7 @@ class Cache {
     uint32_t classes = 0;  // that it depends on, of the id in its key
     Touches others;        // that it depends on as well: the node and the ACL file of a read by path
     uint64_t order = 0;
+    SessionId session;     // that has asked, if the question says so
     size_t bytes = 0;
   };
   using Answers = absl::btree_map<Key, Answer>;
@@ -43,10 +47,11 @@ class Cache {
   // Whether it is known that there is no such node. Ids of names may be equal, so the name counts.
   bool Absent(const std::string& path, const v1::Command& open) const;
   // What was answered to such a read by path, NOT_FOUND included; null if that is not known.
-  const v1::Outcome* FindByPath(const v1::Command& question) const;
+  // `reader`, below 2^24: a cache of several principals keeps the answers of each apart by such a number.
+  const v1::Outcome* FindByPath(const v1::Command& question, uint32_t reader = 0) const;
   // Since when such a question has been answered by Find without a gap: a number of its own for each such time. 0: it is not.
   uint64_t Since(uint64_t id, const v1::Command& question) const;
-  void Keep(const Touch& depends_on, const v1::Command& question, const v1::Outcome& outcome);
+  void Keep(const Touch& depends_on, const v1::Command& question, const v1::Outcome& outcome, uint32_t reader = 0);
   // Drops what depends on any of it; returns whether there was something.
   bool Drop(const Touch& touch);
   // Empties it; what was asked before is not kept any more. Returns whether there was something.
@@ -60,6 +65,8 @@ class Cache {
  private:
   Answers::iterator Erase(Answers::iterator at);
 
+  size_t answers_max_ = kCachedAnswersMax;
+  size_t bytes_max_ = kCachedBytesMax;
   Answers answers_;
   absl::btree_set<std::pair<uint64_t, Key>> by_age_;
   absl::btree_set<std::pair<uint64_t, Key>> by_other_;  // for each of Answer::others its id

@@ -235,6 +235,7 @@ void Client::State::UpdateView() {
   view.endpoints = &connection.endpoints();
   view.refusal = connection.refusal();
   view.lease_length = session.lease_length();
+  view.cell_id = connection.cell_id();
 }
 
 CoreEvent& Client::State::Tell(CoreEvent::Kind kind, Effects& out) {
@@ -363,6 +364,7 @@ void Client::State::OnCreateReply(const v1::CreateSessionReply& reply, Effects& 
   switch (session.OnCreateReply(now, reply)) {
     case Verdict::kGranted:
       stale.OnSession(connection.cell().id, session.epoch());
+      connection.LearnCellId(reply.cell_id());
       return Granted(before, INT64_MIN, out);
     case Verdict::kNotMaster:
       return connection.NotMaster(now, reply.located(), out);

@@ -93,6 +93,8 @@ struct ClientConfig {
   // Keep answers for as long as the session lasts, as the library of earlier releases did: a dead client then holds up writes, and
   // a new master, for the rest of its lease.
   bool cache_by_session = false;
+  // Proxies of the cell. Whenever a connection is needed each is tried once, before `endpoints`.
+  std::vector<std::string> proxies = {};
 };
 
 // Shortens the timers of `config` so that a client with leases of this length finds a new master in time. From 8 s on the
@@ -161,6 +163,7 @@ struct ClientView {
   const std::vector<EndpointCell>* endpoints = nullptr;
   const Refusal* refusal = nullptr;  // null: no server has said anything since a master answered last
   Duration lease_length = 0;         // the longest lease that this session was granted
+  uint64_t cell_id = 0;              // of the cell that has answered; 0: not known
 };
 
 class Client {

@@ -74,6 +74,9 @@ class Connection {
   bool mixed() const { return !pinned_ && survey_.mixed(); }
   // Which it is, as far as that is known.
   CellIdentity cell() const { return pinned_ ? cell_ : survey_.cell(); }
+  uint64_t cell_id() const { return pinned_ ? cell_.id : peer_cell_.id; }
+  // The master has named the id, which its greeting may have lacked.
+  void LearnCellId(uint64_t id) { peer_cell_.id = peer_cell_.id == 0 ? id : peer_cell_.id; }
   // Whether PinCell was called since ChooseCell.
   bool pinned() const { return pinned_; }
   const std::vector<EndpointCell>& endpoints() const { return survey_.endpoints(); }
@@ -121,7 +124,7 @@ class Connection {
   ReplicaId member_;
   std::optional<Refusal> refusal_;
   CellIdentity peer_cell_;
-  bool proven_ = false;         // by a certificate
+  bool proven_ = false;         // by a certificate, or by a proxy, which serves one cell
   Survey survey_;
   bool pinned_ = false;
   CellIdentity cell_;           // if pinned

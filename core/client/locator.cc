@@ -30,6 +30,17 @@ void Locator::Seed(uint64_t seed) {
   cursor_ = Below(Draw(seed_, kEndpointDraw, 0, 0), list_.size());
   outer_cursor_ = cursor_ + 1;
   endpoint_ = list_[cursor_];
+  proxies_left_ = config_->proxies.size();
+  if (proxies_left_ > 0) proxy_cursor_ = Below(Draw(seed_, kEndpointDraw, 1, 0), proxies_left_);
+  NextProxy();
+}
+
+bool Locator::NextProxy() {
+  at_proxy_ = proxies_left_ > 0;
+  if (!at_proxy_) return false;
+  --proxies_left_;
+  endpoint_ = config_->proxies[++proxy_cursor_ % config_->proxies.size()];
+  return true;
 }
 
 bool Locator::IsConfigured(const std::string& endpoint) const {
@@ -40,12 +51,13 @@ bool Locator::AvoidsInner() const { return inner_ == Inner::kMissed && outer_tri
 
 void Locator::Greeted() {
   greeted_ = true;
-  if (!IsConfigured(endpoint_)) inner_ = Inner::kReached;
+  if (!at_proxy_ && !IsConfigured(endpoint_)) inner_ = Inner::kReached;
 }
 
 // Accounts for the try of endpoint_, which is over.
 void Locator::Advance() {
   const bool greeted = std::exchange(greeted_, false);
+  if (at_proxy_) return;
   if (IsConfigured(endpoint_)) {
     ++outer_tries_;
     outer_answered_ = outer_answered_ || greeted;
@@ -63,6 +75,8 @@ void Locator::Fail(Time now) {
   ++failures_;
   dial_at_ = now + Backoff();
   if (list_.empty()) return;
+  if (failures_ % (config_->proxies.size() + list_.size() + 1) == 0) proxies_left_ = config_->proxies.size();
+  if (NextProxy()) return;
   if (AvoidsInner()) {
     endpoint_ = config_->endpoints[outer_cursor_++ % config_->endpoints.size()];
     return;
@@ -75,7 +89,8 @@ bool Locator::NotMaster(Time now, const std::string& hint) {
   // There is a master, and a load balancer may lead to it at the next try: that is no reason to back off.
   skipped_hint_ = inner_ == Inner::kMissed && !hint.empty() && hint == missed_hint_ && outer_tries_ < kOuterTries;
   if (skipped_hint_) failures_ = 0;
-  if (by_hint_ || skipped_hint_ || hint.empty() || hint == endpoint_ || hint.size() > kEndpointBytesMax) {
+  const bool prefers_proxy = at_proxy_ || proxies_left_ > 0;
+  if (prefers_proxy || by_hint_ || skipped_hint_ || hint.empty() || hint == endpoint_ || hint.size() > kEndpointBytesMax) {
     Fail(now);
     return false;
   }
@@ -89,6 +104,7 @@ bool Locator::NotMaster(Time now, const std::string& hint) {
 void Locator::Succeed() {
   by_hint_ = false;
   failures_ = 0;
+  proxies_left_ = config_->proxies.size();
 }
 
 void Locator::Learn(const Members& members) {

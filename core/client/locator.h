@@ -10,6 +10,8 @@
 // A client behind a load balancer or a port mapping cannot reach the members' own endpoints, and each try costs a timeout. So as
 // long as none of these *inner* endpoints has ever answered and one has failed, it stays with the configured ones and tries an
 // inner one only now and then [D-83].
+//
+// Proxies come before all of that: each is tried once after a success, and again after each round through the list.
 #ifndef BRAMAH_CORE_CLIENT_LOCATOR_H_
 #define BRAMAH_CORE_CLIENT_LOCATOR_H_
 
@@ -54,6 +56,8 @@ class Locator {
   // Whether inner endpoints seem out of reach, and it is not yet time to try one again.
   bool AvoidsInner() const;
   void Advance();
+  // Goes on to a proxy, unless all have been tried.
+  bool NextProxy();
 
   const ClientConfig* config_;
   uint64_t seed_ = 0;
@@ -72,6 +76,9 @@ class Locator {
   size_t outer_cursor_ = 0;     // among the configured endpoints, while inner ones are avoided
   std::string missed_hint_;     // the latest hint that could not be reached
   bool skipped_hint_ = false;
+  bool at_proxy_ = false;    // endpoint_ is one
+  size_t proxy_cursor_ = 0;
+  size_t proxies_left_ = 0;  // to be tried before the list
 };
 
 }  // namespace bramah::client

@@ -96,6 +96,18 @@ Tree::Tree(Position root) : root_(root) {
 }
 
 const Node* Tree::Resolve(std::string_view path) const {
+  constexpr size_t kHints = 1 << 13;
+  constexpr size_t kNodesWalked = 64;  // a smaller tree is searched as fast
+  if (nodes_.size() < kNodesWalked) return Walk(path);
+  hints_.resize(kHints);
+  Position& hint = hints_[Hash64(path) % kHints];
+  const Node* node = Find(hint);
+  if (node == nullptr || node->path.view() != path) node = Walk(path);
+  if (node != nullptr) hint = node->instance;
+  return node;
+}
+
+const Node* Tree::Walk(std::string_view path) const {
   const Node* node = Find(root_);
   for (size_t at = 1; at < path.size();) {
     const size_t end = std::min(path.find('/', at), path.size());

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include "absl/container/btree_map.h"
 #include "absl/container/btree_set.h"
@@ -124,6 +125,7 @@ class Tree {
   uint64_t DigestSlow() const;
 
  private:
+  const Node* Walk(std::string_view path) const;
   void Disown(const Node& node);
 
   Position root_;
@@ -132,6 +134,8 @@ class Tree {
   absl::btree_set<Position> locked_;
   absl::btree_map<SessionId, absl::btree_set<Position>> owned_;  // no empty sets
   uint64_t digest_ = 0;
+  // What Resolve found last, by a hash of the path. A hint counts only if its node still has that path, so none is ever removed.
+  mutable std::vector<Position> hints_;
 };
 
 }  // namespace bramah::lock

@@ -16,7 +16,7 @@ void ForEachClass(uint32_t classes, const Visit& visit) {
 
 }  // namespace
 
-CacheTable::Kept CacheTable::Register(SessionId session, const Touch& touch, uint64_t number) {
+CacheTable::Kept CacheTable::Register(SessionId session, const Touch& touch, uint64_t number, uint32_t ids_max) {
   const auto known = ids_.find(touch.id);
   bool forbidden = false;
   if (known != ids_.end()) {
@@ -26,7 +26,7 @@ CacheTable::Kept CacheTable::Register(SessionId session, const Touch& touch, uin
   Session& of = sessions_[session];
   if (of.flushing != 0) return Kept::kNo;
   if (!of.ids.contains(touch.id)) {
-    if (of.ids.size() >= ids_max_) return Kept::kFull;
+    if (of.ids.size() >= (ids_max == 0 ? ids_max_ : ids_max)) return Kept::kFull;
     if (total_ >= total_max_) return Kept::kNo;
   }
   Add(session, touch, number);

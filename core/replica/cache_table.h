@@ -36,8 +36,8 @@ class CacheTable {
   // ---- reads
   enum class Kept : uint8_t { kYes, kNo, kFull };
   // May the session keep an answer that depends on `touch`? `number` is that of the last item queued for it. kFull: no, and it
-  // should be told to drop everything, which is then noted with Flushing.
-  Kept Register(SessionId session, const Touch& touch, uint64_t number);
+  // should be told to drop everything, which is then noted with Flushing. `ids_max`: of this session; 0: the usual one.
+  Kept Register(SessionId session, const Touch& touch, uint64_t number, uint32_t ids_max = 0);
   void Flushing(SessionId session, uint64_t number);
   // The session believes in something that no read told it of; as if registered, but beyond all bounds. Nothing happens if a
   // write under way ends that already: whoever was told does not begin to believe it again.

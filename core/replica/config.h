@@ -61,8 +61,10 @@ struct ServerConfig {
   uint32_t writes_per_session_max = 512;    // of both, as many as the client library begins
   uint64_t writes_bytes_max = 64 << 20;     // of both together
   uint32_t session_cache_max = 4'096;       // nodes and absent names of which a session keeps answers; then it starts over
+  uint32_t proxy_cache_max = 250'000;       // the same, of a proxy
   uint32_t cache_max = 2'000'000;           // the same, of all sessions together; then no more is kept
 
+  size_t channels_max = 200'000;            // clients behind all proxies
   cell::Limits limits;
   admission::Limits admission;
   storage::Options storage;

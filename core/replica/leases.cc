@@ -13,7 +13,8 @@ void Leases::Configure(Duration lease, Duration margin, uint32_t items) {
 void Leases::Clear() {
   leases_.clear();
   due_.clear();
-  chosen_count_ = 0;
+  parks_.clear();
+  chosen_count_ = parked_count_ = 0;
 }
 
 void Leases::Open(Time now, SessionId session, Duration chosen) {
@@ -24,6 +25,7 @@ void Leases::Open(Time now, SessionId session, Duration chosen) {
 }
 
 void Leases::End(SessionId session) {
+  Recall(session);
   const auto it = leases_.find(session);
   if (it == leases_.end()) return;
   due_.erase({it->second.scheduled, session});
@@ -52,7 +54,8 @@ void Leases::Receive(Time now, SessionId session, const v1::KeepAlive& request) 
   if (lease->held.has_value()) repeats(lease->held->nonce, lease->held->received);
   if (lease->introduced) repeats(lease->answered.nonce, lease->answered.received);
   const bool at_once = lease->closing || !lease->introduced || !lease->items.empty() || IsOutdated(request.members_version());
-  if (at_once) held.answer_at = now;
+  held.park = request.park() && MayPark(now, *lease);
+  if (at_once || held.park) held.answer_at = now;  // a proxy holds the next one instead
   lease->held = held;
   Schedule(session, *lease);
 }
@@ -84,6 +87,7 @@ bool Leases::QueueEvent(Time now, SessionId session, v1::ItemKind kind, HandleId
 }
 
 void Leases::Hurry(Time now, SessionId session, Lease& lease) {
+  if (lease.parking != 0) Recall(session);
   if (lease.held.has_value()) lease.held->answer_at = now;
   Schedule(session, lease);
 }
@@ -123,7 +127,9 @@ void Leases::Answered(SessionId session, Time told) {
 
 void Leases::HangUp(SessionId session, ConnId conn) {
   Lease* lease = Find(session);
-  if (lease == nullptr || lease->conn != conn || !lease->held.has_value()) return;
+  if (lease == nullptr || lease->conn != conn) return;
+  Recall(session);
+  if (!lease->held.has_value()) return;
   // Its client may send it again on the next stream, and counts from the first time.
   lease->answered = {lease->held->nonce, lease->held->received};
   lease->held.reset();
@@ -134,6 +140,7 @@ void Leases::HangUp(SessionId session, ConnId conn) {
 void Leases::Close(SessionId session, v1::SessionEnd reason) {
   Lease* lease = Find(session);
   if (lease == nullptr || lease->closing) return;
+  Recall(session);
   lease->closing = true;
   lease->reason = reason;
   lease->proving = false;  // the refusal needs no proof
@@ -165,10 +172,14 @@ std::vector<SessionId> Leases::Due(Time now) {
   return sessions;
 }
 
-Time Leases::NextDue() const { return due_.empty() ? kNever : due_.begin()->first; }
+Time Leases::NextDue() const {
+  Time due = due_.empty() ? kNever : due_.begin()->first;
+  for (const auto& [proxy, park] : parks_) due = std::min(due, park.end + 1);
+  return due;
+}
 
 Time Leases::DueTime(const Lease& lease) const {
-  Time due = lease.ending ? kNever : lease.expires + 1;
+  Time due = lease.ending || lease.parking != 0 ? kNever : lease.expires + 1;
   if (lease.held.has_value() && !lease.proving) due = std::min(due, lease.held->answer_at);
   return due;
 }

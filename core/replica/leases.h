@@ -4,6 +4,9 @@
 //
 // A KeepAlive that was held for h of the master's clock is answered with proven authority and "L more from now"; the session's end
 // has then moved to now + L or later. So no client trusts longer than the master keeps [L2].
+//
+// A *parked* session does not end before the park lease of its proxy, which answers its KeepAlives meanwhile. Whatever the client
+// has to hear *recalls* the session: its own lease counts again, and lasts as long as the park lease does at that moment [L11].
 #ifndef BRAMAH_CORE_REPLICA_LEASES_H_
 #define BRAMAH_CORE_REPLICA_LEASES_H_
 
@@ -33,6 +36,7 @@ struct HeldKeepAlive {
   uint64_t nonce = 0;
   Time received = 0;  // first copy of this nonce: h is counted from here
   Time answer_at = 0;
+  bool park = false;  // its proxy offers to answer the next ones
 };
 
 struct Lease {
@@ -52,6 +56,7 @@ struct Lease {
   std::string address;   // from where that came
   uint64_t process_id = 0;       // of the client at its other end
   uint64_t members_version = 0;  // of the list of members that the client has; 0: it asks for none
+  uint64_t parking = 0;          // its number while the session is parked at the proxy of `conn`; else 0
   std::optional<HeldKeepAlive> held;
   AnsweredKeepAlive answered;  // the last nonce that was answered, or whose stream went before that: a copy is answered at once
   ItemQueue items;             // not yet acknowledged
@@ -113,6 +118,27 @@ class Leases {
   // Second step: its lease has run out, or nobody relies on it. REQUIRES: Close was called.
   void SetEnding(SessionId session);
 
+  // ---- parking
+  struct Recalled {
+    ConnId channel;
+    uint64_t parking = 0;
+  };
+  // Moves the end of the proxy's park lease to at least a lease from now; without a proxy, of all that there are.
+  void ExtendPark(Time now, ConnId proxy = ConnId());
+  // Parks the session if its held KeepAlive asks for that and nothing is to be told. Returns the parking's number, or 0.
+  uint64_t Park(Time now, SessionId session);
+  // Nothing happens unless the session is parked.
+  void Recall(SessionId session);
+  // Ends that parking without an extension: the proxy's promises have passed.
+  void Lapse(SessionId session, uint64_t parking);
+  // Recalls the sessions of park leases that have ended.
+  void EndParks(Time now);
+  // The recalls since the last call. A proxy must be sent them before it is told of a longer park lease.
+  std::vector<Recalled> TakeRecalls() { return std::exchange(recalls_, {}); }
+  size_t parked_count() const { return parked_count_; }
+  // Until when the session is kept at least, parked or not.
+  Time EndOf(const Lease& lease) const;
+
   // Sessions that have a KeepAlive held, in rising order.
   std::vector<SessionId> Holding() const;
   // Sessions whose held KeepAlive should be answered, or whose lease has ended, at `now`; in order of their instants.
@@ -121,6 +147,13 @@ class Leases {
   Time NextDue() const;
 
  private:
+  struct ParkLease {
+    Time end = 0;
+    absl::btree_set<SessionId> sessions;
+  };
+
+  bool MayPark(Time now, const Lease& lease) const;
+  void Unpark(SessionId session, Lease& lease);
   void Schedule(SessionId session, const Lease& lease);
   Time DueTime(const Lease& lease) const;
   bool IsOutdated(uint64_t members_version) const {
@@ -140,6 +173,10 @@ class Leases {
   };
   absl::btree_map<SessionId, Slot> leases_;
   absl::btree_set<std::pair<Time, SessionId>> due_;
+  absl::btree_map<ConnId, ParkLease> parks_;  // by proxy
+  std::vector<Recalled> recalls_;
+  uint64_t parkings_ = 0;
+  size_t parked_count_ = 0;
 };
 
 }  // namespace bramah::replica

@@ -4,6 +4,8 @@
 
 #include <vector>
 
+#include "core/replica/channels.h"
+
 namespace bramah::replica {
 namespace {
 
@@ -38,6 +40,50 @@ TEST_F(LeasesTest, C56KeepAliveIsHeldUntilTheMarginIsReached) {
   EXPECT_EQ(leases_.NextDue(), 7 * kSecond);
   EXPECT_TRUE(leases_.Due(7 * kSecond - 1).empty());
   EXPECT_EQ(leases_.Due(7 * kSecond).size(), 1u);
+}
+
+class ParkedLeaseTest : public LeasesTest {
+ protected:
+  static constexpr ConnId kProxy{(uint64_t{1} << 63) + 1};
+
+  // The session is parked at instant 0, and the park lease renewed at 100 s.
+  void SetUp() override {
+    OpenIntroduced();
+    leases_.Find(session_)->conn = ChannelOf(kProxy, 2);
+    leases_.ExtendPark(0, kProxy);
+    v1::KeepAlive request = Ask(1);
+    request.set_park(true);
+    leases_.Receive(0, session_, request);
+    parking_ = leases_.Park(0, session_);
+    ASSERT_NE(parking_, 0u);
+    leases_.Answered(session_);
+    leases_.ExtendPark(100 * kSecond, kProxy);
+    ASSERT_TRUE(leases_.Due(100 * kSecond).empty());
+  }
+
+  uint64_t parking_ = 0;
+};
+
+TEST_F(ParkedLeaseTest, ARecallKeepsTheParkLeaseOfThatMoment) {
+  leases_.Recall(session_);
+  leases_.ExtendPark(105 * kSecond, kProxy);
+  EXPECT_EQ(leases_.EndOf(*leases_.Find(session_)), 100 * kSecond + kLease);
+  EXPECT_EQ(leases_.TakeRecalls().at(0).parking, parking_);
+}
+
+TEST_F(ParkedLeaseTest, OnlyTheLapseOfThePresentParkingEndsIt) {
+  leases_.Lapse(session_, parking_ + 1);
+  EXPECT_TRUE(leases_.Due(100 * kSecond).empty());
+  leases_.Lapse(session_, parking_);
+  EXPECT_EQ(leases_.Due(100 * kSecond).size(), 1u);
+}
+
+TEST_F(ParkedLeaseTest, ItEndsWithTheParkLeaseOfASilentProxy) {
+  const Time end = 100 * kSecond + kLease;
+  EXPECT_EQ(leases_.NextDue(), end + 1);
+  leases_.EndParks(end + 1);
+  EXPECT_EQ(leases_.Due(end + 1).size(), 1u);
+  EXPECT_EQ(leases_.parked_count(), 0u);
 }
 
 TEST_F(LeasesTest, C55LeaseNeverMovesBack) {

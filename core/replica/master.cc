@@ -4,6 +4,7 @@
 
 #include "core/api/command_kinds.h"
 #include "core/api/path.h"
+#include "core/replica/channels.h"
 #include "core/replica/rights.h"
 
 namespace bramah::replica {
@@ -129,6 +130,7 @@ void Master::NoticeStandstill(MasterContext& m) {
   for (const SessionId session : m.cell.Sessions()) {
     if (still > leases_.MarginOf(m.cell.FindSession(session)->lease()) / 2) leases_.Extend(session, m.ctx.now);
   }
+  leases_.ExtendPark(m.ctx.now);
 }
 
 void Master::ServeIfFlushed(MasterContext& m) {
@@ -148,7 +150,7 @@ Time Master::OpensAt(const MasterContext& m) const {
 }
 
 void Master::FitLeases(MasterContext& m) {
-  const Duration lease_max = length_.Fit(m.ctx.now, leases_.size() - leases_.chosen_count());
+  const Duration lease_max = length_.Fit(m.ctx.now, leases_.size() - leases_.chosen_count() - leases_.parked_count());
   leases_.SetLength(length_.granted());
   if (lease_max == 0) return;
   m.ctx.out.Event(CoreEvent::kLeaseMaxProposed).time = lease_max;
@@ -188,13 +190,16 @@ bool Master::AcceptStream(MasterContext& m, ClientConn from, SessionId session, 
     m.ctx.out.probes().Reach(ProbeId::kStaleStreamDropped);
     return false;
   }
-  // A number that comes again on another connection is a replay: a client counts its connections.
-  if (from.stream < lease.stream || (from.stream == lease.stream && lease.conn && from.conn != lease.conn)) {
+  // A number that comes again on another connection is a replay: a client counts its connections. Only a proxy that has
+  // connected anew brings it again.
+  const bool reopened = IsChannel(lease.conn) && ProxyOf(from.conn) > ProxyOf(lease.conn);
+  if (from.stream < lease.stream || (from.stream == lease.stream && lease.conn && from.conn != lease.conn && !reopened)) {
     m.ctx.out.probes().Reach(ProbeId::kStaleStreamDropped);
     return false;
   }
   lease.stream = from.stream;
   if (lease.conn == from.conn) return true;
+  leases_.Recall(session);
   lease.conn = from.conn;
   lease.address = from.address;
   lease.process_id = from.process_id;
@@ -217,6 +222,7 @@ void Master::OnKeepAlive(MasterContext& m, ClientConn from, const v1::KeepAlive&
   Lease* lease = leases_.Find(session);
   if (lease == nullptr) return RefuseKeepAlive(m, from.conn, request, v1::SESSION_EXPIRED, creations_.ReasonOf(session));
   if (!AcceptStream(m, from, session, *lease)) return;
+  leases_.Recall(session);
   if (m.ctx.now > lease->expires) ExpireLapsed(m, session);
   leases_.Receive(m.ctx.now, session, request);
   lease->caches = request.caches();
@@ -283,6 +289,7 @@ void Master::OnTimer(MasterContext& m) {
   if (!taken_over_) return;
   PassCaches(m);
   RecordTime(m);
+  leases_.EndParks(m.ctx.now);
   for (const SessionId session : leases_.Due(m.ctx.now)) {
     Lease* lease = leases_.Find(session);
     if (m.ctx.now > lease->expires) ExpireLapsed(m, session);
@@ -330,6 +337,7 @@ void Master::AnswerKeepAlive(MasterContext& m, SessionId session, Time proven_at
   CoreEvent& event = m.ctx.out.Event(CoreEvent::kSessionLease);
   event.session = session;
   event.time = lease->expires;
+  reply.set_parking(leases_.Park(m.ctx.now, session));
   leases_.Answered(session, told);
 }
 
@@ -342,6 +350,7 @@ void Master::AnswerCreate(MasterContext& m, const Waiting& waiting, Time proven_
   reply.set_nonce_high(waiting.command.nonce_high());
   reply.set_nonce_low(waiting.command.nonce_low());
   reply.set_session(waiting.session.value());
+  reply.set_cell_id(m.cell.id());
   reply.set_epoch(epoch_.value());
   reply.set_hold_ns(m.ctx.now - waiting.received);
   reply.set_lease_ns(std::max<Duration>(0, std::min(lease->expires, proven_at + leases_.LengthOf(*lease)) - m.ctx.now));
@@ -449,14 +458,16 @@ void Master::LetKeep(MasterContext& m, ConnId conn, const v1::Command& command, 
   // A kept Open lets the handle be opened again: with rights that only the node itself can take away.
   if (command.kind() == v1::OPEN && touch.id == reply.outcome().instance() && !m.cell.RightsAreItsOwn(Position(touch.id))) return;
   reply.set_item_number(lease->items.last_number());
-  CacheTable::Kept kept = caches_.Register(session, touch, lease->items.last_number());
-  const Touch acl_file = AclFileOf(reply.outcome());
-  if (kept == CacheTable::Kept::kYes && acl_file.classes != 0)
-    kept = caches_.Register(session, acl_file, lease->items.last_number());
-  if (kept == CacheTable::Kept::kYes) reply.set_classes(touch.classes);
-  if (kept != CacheTable::Kept::kFull) return;
-  caches_.Flushing(session, leases_.QueueInvalidation(m.ctx.now, session, Touch()));
-  AwaitCache(session);
+  if (Register(m, session, touch, reply.outcome(), lease->items.last_number(), 0)) reply.set_classes(touch.classes);
+}
+
+bool Master::Register(MasterContext& m, SessionId cacher, const Touch& touch, const v1::Outcome& outcome, uint64_t number,
+                      uint32_t ids_max) {
+  CacheTable::Kept kept = caches_.Register(cacher, touch, number, ids_max);
+  const Touch acl_file = AclFileOf(outcome);
+  if (kept == CacheTable::Kept::kYes && acl_file.classes != 0) kept = caches_.Register(cacher, acl_file, number, ids_max);
+  if (kept == CacheTable::Kept::kFull) caches_.Flushing(cacher, Invalidate(m, cacher, Touch()));
+  return kept == CacheTable::Kept::kYes;
 }
 
 void Master::AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question) {
@@ -471,7 +482,7 @@ void Master::AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Co
   if (question.kind() == v1::GET_LOCKS) return ListLocks(m, question, outcome);
   m.cell.Read(question, outcome);
   if (Lease* lease = leases_.Find(SessionId(question.session()))) lease->items.AnsweredOtherwise();
-  LetKeep(m, conn, question, reply);
+  IsChannel(conn) && IsReadByPath(question.kind()) ? LetProxyKeep(m, conn, question, reply) : LetKeep(m, conn, question, reply);
 }
 
 // -------------------------------------------------------------------------------------------------------------------- proofs
@@ -506,6 +517,7 @@ void Master::Settle(MasterContext& m) {
   if (retry_held_ || (patient_ && !StayPatient(m))) RetryHeld(m);
   waiting_.AssignRound(phase_ == Phase::kServing, [&m] { return m.raft.StartRound(m.ctx); });
   for (const Waiting& waiting : waiting_.TakeProven(m.raft.ConfirmedRound(), m.applied)) AnswerProven(m, waiting, waiting.asked);
+  SendRecalls(m);
   const Time passing = awaited_.empty() ? kNever : awaited_.begin()->first + 1;
   const Time opening = phase_ == Phase::kRecovering && OpensAt(m) > m.ctx.now ? OpensAt(m) : kNever;
   const Time due = std::min({leases_.NextDue(), TimeEntryDue(m), length_.FitAt(), passing, patient_until_, opening});

@@ -115,6 +115,14 @@ class Master {
   // Since when the oldest write waits for caches; kNever if none does.
   Time HeldSince() const;
 
+  // ---- proxies, by the ids of core/replica/channels.h (master_proxies.cc)
+  void OnRenewal(MasterContext& m, ConnId proxy, const v1::Renewal& request);
+  // The proxy has dropped what the item of this number named.
+  void OnAcknowledged(ConnId proxy, uint64_t number);
+  void OnLapsed(ConnId channel, uint64_t parking);
+  // After OnConnDown of all its channels. What it has cached counts until its cache lease has ended.
+  void OnProxyDown(ConnId proxy);
+
   // ---- operators (master_operators.cc)
   // Whom this master waits for before it serves, and for how long at most; nothing unless it has taken over and does not serve.
   void DescribeRecovery(const MasterContext& m, v1::StatusReply& reply);
@@ -143,6 +151,14 @@ class Master {
     uint64_t bytes = 0;   // prepared: that its entry takes at most
   };
 
+  // What is known of the cache of a proxy. To `caches_` the proxy is a session, named like its channel 0.
+  struct ProxyCache {
+    uint64_t told = 0;  // number of the latest item
+    Time until = 0;     // end of its cache lease
+    absl::btree_map<Time, uint64_t> passing;  // by the end of a cache lease: the latest item that was sent under it
+    bool gone = false;
+  };
+
   bool HasAuthority(const MasterContext& m) const;
   // Whether messages of the session are taken from this connection: it is the newest of its, and of the same principal.
   bool AcceptStream(MasterContext& m, ClientConn from, SessionId session, Lease& lease);
@@ -158,6 +174,9 @@ class Master {
   void RefuseCreate(MasterContext& m, ConnId conn, const v1::CreateSession& request, v1::Code code);
   // Tells the client at the end of `conn` whether it may keep the answer, and remembers that it does.
   void LetKeep(MasterContext& m, ConnId conn, const v1::Command& command, v1::Reply& reply);
+  // Notes that `cacher` keeps the answer, if it may. `number`: of the latest item for it; `ids_max`: as in CacheTable::Register.
+  bool Register(MasterContext& m, SessionId cacher, const Touch& touch, const v1::Outcome& outcome, uint64_t number,
+                uint32_t ids_max);
   void ServeIfFlushed(MasterContext& m);
   // Before this local instant no master of the cell serves.
   Time OpensAt(const MasterContext& m) const;
@@ -175,8 +194,8 @@ class Master {
   void Write(MasterContext& m, Held write);
   void Prepare(MasterContext& m, Held& write);
   void RegisterHolders(MasterContext& m, const v1::Command& command, const Touches& touches);
-  // The session has been told of something that it is to drop.
-  void AwaitCache(SessionId session);
+  // Tells a session or a proxy to drop `touch`; no classes: everything. Returns the number of that item.
+  uint64_t Invalidate(MasterContext& m, SessionId cacher, const Touch& touch);
   // Goes on without whoever was told and may not answer from its cache any more.
   void PassCaches(MasterContext& m);
   bool Ready(const Held& write) const;
@@ -209,6 +228,13 @@ class Master {
   // `session` is no more; `reason` is why, if that was not its client's doing.
   void OnEnded(MasterContext& m, SessionId session, v1::SessionEnd reason);
 
+  // ---- proxies
+  void SendRecalls(MasterContext& m);
+  void LetProxyKeep(MasterContext& m, ConnId channel, const v1::Command& question, v1::Reply& reply);
+  uint64_t InvalidateAtProxy(MasterContext& m, ConnId proxy, const Touch& touch);
+  // One of its cache leases has ended.
+  void PassProxy(Time now, ConnId proxy);
+
   // ---- operators
   void AnswerOperator(MasterContext& m, const v1::Command& question, v1::Outcome& outcome);
   // True if the request has to wait until the entry that records the eviction is applied; it is then answered anew.
@@ -233,6 +259,7 @@ class Master {
   absl::btree_map<ConnId, SessionId> streams_;  // connections that live, and for which session each spoke last
   LeaseLength length_;
   CacheTable caches_;
+  absl::btree_map<ConnId, ProxyCache> proxies_;
   std::deque<Held> held_;       // in order of arrival
   bool retry_held_ = false;     // somebody keeps less than before, or larger entries are taken
   bool patient_ = false;        // some of held_ are

@@ -104,7 +104,7 @@ void Master::Describe(const MasterContext& m, SessionId session, v1::SessionStat
   if (lease == nullptr) return;
   state.set_address(lease->address);
   state.set_process_id(lease->process_id);
-  state.set_lease_ns(std::max<Duration>(0, lease->expires - m.ctx.now));
+  state.set_lease_ns(std::max<Duration>(0, leases_.EndOf(*lease) - m.ctx.now));
   state.set_ending(lease->closing);
   for (const Held& held : held_) {
     const bool waits = held.prepared && !held.patient && caches_.Keeps(session, held.touches);

@@ -128,9 +128,7 @@ void Master::Prepare(MasterContext& m, Held& write) {
   RegisterHolders(m, write.command, more);
   caches_.Forbid(more);
   for (const CacheTable::Untold& untold : caches_.ToTell(more)) {
-    const uint64_t number = leases_.QueueInvalidation(m.ctx.now, untold.session, untold.touch);
-    caches_.Told(untold.session, untold.touch, number);
-    AwaitCache(untold.session);
+    caches_.Told(untold.session, untold.touch, Invalidate(m, untold.session, untold.touch));
   }
   PassCaches(m);
   write.touches.insert(write.touches.end(), more.begin(), more.end());
@@ -155,9 +153,11 @@ void Master::RegisterHolders(MasterContext& m, const v1::Command& command, const
   }
 }
 
-void Master::AwaitCache(SessionId session) {
-  const Lease* lease = leases_.Find(session);
-  if (lease != nullptr && lease->caches) awaited_.insert({lease->cache_until, session});
+uint64_t Master::Invalidate(MasterContext& m, SessionId cacher, const Touch& touch) {
+  if (const ConnId proxy(cacher.value()); proxies_.contains(proxy)) return InvalidateAtProxy(m, proxy, touch);
+  const Lease* lease = leases_.Find(cacher);
+  if (lease != nullptr && lease->caches) awaited_.insert({lease->cache_until, cacher});
+  return leases_.QueueInvalidation(m.ctx.now, cacher, touch);
 }
 
 // Who has acknowledged meanwhile may have been given more time since.
@@ -165,6 +165,7 @@ void Master::PassCaches(MasterContext& m) {
   while (!awaited_.empty() && awaited_.begin()->first < m.ctx.now) {
     const SessionId session = awaited_.begin()->second;
     awaited_.erase(awaited_.begin());
+    if (const ConnId proxy(session.value()); proxies_.contains(proxy)) PassProxy(m.ctx.now, proxy);
     const Lease* lease = leases_.Find(session);
     if (lease == nullptr || lease->cache_until >= m.ctx.now || !caches_.Pass(session)) continue;
     retry_held_ = true;
@@ -199,7 +200,7 @@ Duration Master::TrustedFor(const MasterContext& m, const Held& write) {
   for (const auto& [holder, id] : m.cell.HoldersToTell(write.command)) {
     const Lease* const lease = leases_.Find(holder);
     if (lease == nullptr || lease->ending || holder == SessionId(write.command.session())) continue;
-    longest = std::max(longest, lease->expires - m.ctx.now);
+    longest = std::max(longest, leases_.EndOf(*lease) - m.ctx.now);
   }
   return longest;
 }

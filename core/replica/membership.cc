@@ -67,6 +67,11 @@ v1::Code MoveMember(raft::Context& ctx, raft::Raft& raft, const v1::MemberChange
   return v1::OK;
 }
 
+// For how long this leader has not heard the member.
+Duration SilenceOf(const raft::Raft& raft, Time now, ReplicaId id) {
+  return id == raft.self() ? 0 : now - raft.HeardFrom(id).value_or(raft.elected_at());
+}
+
 void DescribeEach(const raft::Raft& raft, Time now, const v1::Configuration& configuration,
                   google::protobuf::RepeatedPtrField<v1::MemberState>& members) {
   if (raft.role() != raft::Role::kLeader) return;
@@ -77,10 +82,9 @@ void DescribeEach(const raft::Raft& raft, Time now, const v1::Configuration& con
     state.set_leads(id == raft.self());
     state.set_reached(id == raft.self() || raft.Reaches(id));
     if (id == raft.self()) continue;
-    const std::optional<Time> heard = raft.HeardFrom(id);
     state.set_behind(raft.log().last() - raft.MatchOf(id));
-    state.set_silent_ns(now - heard.value_or(raft.elected_at()));
-    state.set_unheard(!heard.has_value());
+    state.set_silent_ns(SilenceOf(raft, now, id));
+    state.set_unheard(!raft.HeardFrom(id).has_value());
   }
 }
 
@@ -123,8 +127,10 @@ v1::Code ChangeMembers(raft::Context& ctx, raft::Raft& raft, const v1::MemberCha
   const bool takes_back = leaves && !change.has_joins() && !IsVoter(now, leaves);
   if (!raft.MayChangeMembers() || !(raft::IsSettled(now) || takes_back)) return v1::MEMBERS_CHANGING;
   if (leaves && FindMember(now, leaves) == nullptr) return v1::NOT_FOUND;
+  if (leaves && SilenceOf(raft, ctx.now, leaves) < change.silent_ns()) return v1::MEMBER_ANSWERS;
   if (change.has_joins()) {
     if (const v1::Code code = JudgeNewcomer(now, change.joins(), change.leaves()); code != v1::OK) return code;
+    SOMETIMES(ctx.out.probes(), kMemberReplaced, change.silent_ns() > 0);
     raft.ChangeMembers(ctx, raft::WithLearner(now, change.joins(), leaves));
     return v1::OK;
   }

@@ -56,8 +56,8 @@ std::string NewEpoch(const MacKey& secret, const std::string& cell, const std::s
 // because they may change who leads.
 bool MayWait(const Input& input) {
   const auto* const deliver = std::get_if<Deliver>(&input);
-  return deliver != nullptr &&
-         (deliver->message.kind == MessageKind::kRequest || deliver->message.kind == MessageKind::kZkSegment);
+  const MessageKind kind = deliver == nullptr ? MessageKind::kNone : deliver->message.kind;
+  return kind == MessageKind::kRequest || kind == MessageKind::kZkSegment || kind == MessageKind::kRelay;
 }
 
 // What was written since would not be missed in an older copy of the directory, unless this leader remembers it.
@@ -75,6 +75,7 @@ Server::State::State(const ServerConfig* c)
       master(c),
       founding(c),
       door(c->self.value(), c->admission),
+      channel_door(c->self.value(), {.clients = c->channels_max}),
       pace(c->admission.rate),
       zookeeper(&c->zookeeper),
       compaction(c) {}
@@ -114,6 +115,7 @@ void Server::Step(Time now, const Input& input, Effects& out, bool followed) {
     s.storage.Flush(now, out);
   }
   s.ChargeResponses(ctx, first_effect);
+  s.channels.Relay(out, first_effect);
   s.halted = s.halted || s.storage.halted();
   s.RefreshView();
 }
@@ -259,6 +261,7 @@ void Server::State::FollowRole(raft::Context& ctx) {
   if (master.phase() != Phase::kNone && (!leads || master.epoch() != epoch)) {
     MasterContext m = ForMaster(ctx);
     master.Resign(m);
+    DisconnectProxies(ctx);
     zookeeper.Resign(ZkReplica(*this, ctx).context());
   }
   if (leads && master.phase() == Phase::kNone) master.Recover(epoch);

@@ -41,7 +41,8 @@ void Server::State::OnClientFrame(raft::Context& ctx, ConnId conn, Accepted& fro
   }
   if (const auto* backup = message.As<v1::SnapshotRequest>()) return AnswerBackup(ctx, conn, from, *backup);
   if (const auto* create = message.As<v1::CreateSession>()) {
-    if (const std::optional<v1::Farewell> full = door.AskForSession(conn, cell.session_count())) {
+    const bool redirects = raft.role() != raft::Role::kLeader && KnowsMaster(ctx.now);
+    if (const std::optional<v1::Farewell> full = redirects ? std::nullopt : DoorOf(conn).AskForSession(conn, SessionsAt(conn))) {
       ctx.out.probes().Reach(ProbeId::kClientRejected);
       return Disconnect(ctx, conn, {full->code(), full->reason()});
     }
@@ -74,7 +75,7 @@ void Server::State::ChargeResponses(raft::Context& ctx, size_t first) {
       const size_t children = static_cast<size_t>(reply->outcome().children_size());
       pace.Answered(ctx.now, send.to, reply->outcome().contents().size() + children * kChildBytes);
     } else if (const auto* created = sent.As<v1::CreateSessionReply>(); created != nullptr && created->code() == v1::OK) {
-      door.HasSession(send.to);
+      DoorOf(send.to).HasSession(send.to);
     }
   }
 }
@@ -147,6 +148,10 @@ void Server::State::DescribeSelf(raft::Context& ctx, v1::StatusReply& reply) {
   DescribeReplica(ForMaster(ctx), master, reply);
   DescribeZooKeeper(reply);
   AddCounter(reply, "clients", door.clients(), door.limits().clients);
+  if (!channels.proxies().empty()) {
+    AddCounter(reply, "proxies", channels.proxies().size(), 0);
+    AddCounter(reply, "proxied_clients", channel_door.clients(), channel_door.limits().clients);
+  }
   AddCounter(reply, "refused_full", door.refused_full(), 0);
   AddCounter(reply, "refused_principal", door.refused_principal(), door.limits().clients_of_one());
   AddCounter(reply, "requests_slowed", pace.slowed(), config->admission.rate);

@@ -49,7 +49,9 @@ void Server::State::JoinCell(raft::Context& ctx, uint64_t cell_id) {
   for (const auto& [conn, from] : accepted) {
     if (AreDifferent(cell_id, from.cell_id)) foreign.push_back(conn);
   }
-  for (const ConnId conn : foreign) Disconnect(ctx, conn, OtherCell());
+  for (const ConnId conn : foreign) {
+    if (accepted.contains(conn)) Disconnect(ctx, conn, OtherCell());  // a channel goes with its proxy
+  }
 }
 
 uint64_t Server::State::RequiredFeatures() const { return cell.features() | raft.configuration().features() | features_in_log; }
@@ -100,9 +102,10 @@ void Server::State::Forget(ConnId conn) {
   accepted.erase(conn);
   zookeeper.service().OnLinkDown(conn);
   seekers.Forget(conn);
-  door.Leave(conn);
+  DoorOf(conn).Leave(conn);
   pace.Leave(conn);
   master.OnConnDown(conn);
+  if (channels.ProxyAt(conn)) ForgetProxy(conn);
 }
 
 void Server::State::Disown(raft::Context& ctx, ReplicaId member) {
@@ -158,7 +161,8 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
   if (zookeeper.Owns(up.conn)) return OnZkRelayUp(ctx, up);
   const v1::Hello& theirs = *up.peer;
   const ReplicaId dialled = peers.MemberOf(up.conn);
-  const bool of_replica = theirs.role() != v1::Hello::CLIENT && theirs.cell() == config->cell && MaySay(up.proven, theirs);
+  const bool of_replica =
+      theirs.role() != v1::Hello::CLIENT && theirs.proxy().empty() && theirs.cell() == config->cell && MaySay(up.proven, theirs);
   if (of_replica && !raft.log().last()) founding.Hear(theirs, static_cast<bool>(dialled));
   if (dialled) return OnDialledUp(ctx, dialled, up);
   if (!MaySay(up.proven, theirs)) return TurnAway(up.conn, theirs.features(), NotProven(), ctx.out);
@@ -171,23 +175,28 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
     TellOfRefusal(member, v1::OLDER_DIRECTORY, ctx.out);
     return TurnAway(up.conn, theirs.features(), OlderDirectory(), ctx.out, EvidenceAbout(raft, peers, hello, theirs));
   }
-  if (const std::optional<v1::Farewell> full = door.Enter(up.conn, theirs, cell.session_count())) {
+  Admit(ctx, up.conn, theirs, member);
+}
+
+void Server::State::Admit(raft::Context& ctx, ConnId conn, const v1::Hello& theirs, ReplicaId member) {
+  if (const std::optional<v1::Farewell> full = DoorOf(conn).Enter(conn, theirs, SessionsAt(conn))) {
     ctx.out.probes().Reach(ProbeId::kClientRejected);
-    return TurnAway(up.conn, theirs.features(), {full->code(), full->reason()}, ctx.out);
+    return TurnAway(conn, theirs.features(), {full->code(), full->reason()}, ctx.out);
   }
-  member ? peers.Greeted(member, theirs) : pace.Enter(ctx.now, up.conn, theirs.principal());
-  accepted[up.conn] = Accepted{.role = theirs.role(),
-                               .member = member,
-                               .stream = theirs.connection_number(),
-                               .nonce = {theirs.nonce_high(), theirs.nonce_low()},
-                               .principal = theirs.principal(),
-                               .address = theirs.address(),
-                               .process_id = theirs.process_id(),
-                               .features = theirs.features(),
-                               .cell_id = theirs.cell_id(),
-                               .disk_high = theirs.disk_high(),
-                               .disk_low = theirs.disk_low(),
-                               .boot = theirs.boot()};
+  member ? peers.Greeted(member, theirs) : pace.Enter(ctx.now, conn, theirs.principal());
+  if (!member && !theirs.proxy().empty() && (hello.features() & v1::FEATURE_PROXIES) != 0) channels.Add(conn);
+  accepted[conn] = Accepted{.role = theirs.role(),
+                            .member = member,
+                            .stream = theirs.connection_number(),
+                            .nonce = {theirs.nonce_high(), theirs.nonce_low()},
+                            .principal = theirs.principal(),
+                            .address = theirs.address(),
+                            .process_id = theirs.process_id(),
+                            .features = theirs.features(),
+                            .cell_id = theirs.cell_id(),
+                            .disk_high = theirs.disk_high(),
+                            .disk_low = theirs.disk_low(),
+                            .boot = theirs.boot()};
 }
 
 void Server::State::OnConnDown(raft::Context& ctx, const ConnDown& down) {
@@ -232,6 +241,7 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   const bool allowed =
       right == FrameRight::kAnyone || (right != FrameRight::kNobody && of_replica == (right == FrameRight::kReplica));
   if (!allowed) return ctx.out.probes().Reach(ProbeId::kMalformedMessage);
+  if (const auto* relay = message.As<v1::Relay>()) return OnRelay(ctx, deliver.conn, *relay);
   if (right != FrameRight::kReplica) return OnClientFrame(ctx, deliver.conn, from, message);
   if (segment != nullptr) return take_segment();
   if (const auto* state = message.As<v1::StateDigest>()) return OnState(from, *state);

@@ -1,6 +1,6 @@
 // What a server consists of. Private to its files: server.cc (inputs, start-up, consequences), server_connections.cc
 // (handshakes, and the frames of other replicas), server_clients.cc (the frames of clients), server_standing.cc (whether the
-// replica takes part) and server_zookeeper.cc.
+// replica takes part), server_proxies.cc and server_zookeeper.cc.
 #ifndef BRAMAH_CORE_REPLICA_SERVER_STATE_H_
 #define BRAMAH_CORE_REPLICA_SERVER_STATE_H_
 
@@ -15,6 +15,7 @@
 #include "core/admission/pace.h"
 #include "core/cell/cell.h"
 #include "core/raft/raft.h"
+#include "core/replica/channels.h"
 #include "core/replica/compaction.h"
 #include "core/replica/comparison.h"
 #include "core/replica/founding.h"
@@ -117,6 +118,16 @@ struct Server::State {
   void TellOfParts(raft::Context& ctx, CoreEvent event);
   void RefreshView();
 
+  // ---- proxies
+  void OnRelay(raft::Context& ctx, ConnId link, const v1::Relay& relay);
+  void OnChannelUp(raft::Context& ctx, ConnId channel, const v1::Hello& theirs);
+  // The connection of a proxy is gone, and its channels with it.
+  void ForgetProxy(ConnId link);
+  void DisconnectProxies(raft::Context& ctx);
+  admission::Door& DoorOf(ConnId conn) { return IsChannel(conn) ? channel_door : door; }
+  // The sessions for which that door keeps places.
+  uint64_t SessionsAt(ConnId conn) const;
+
   // ---- ZooKeeper clients
   void OnZkClientUp(raft::Context& ctx, const ConnUp& up);
   void OnZkRelayUp(raft::Context& ctx, const ConnUp& up);
@@ -155,6 +166,8 @@ struct Server::State {
   void AnswerStale(raft::Context& ctx, ConnId conn, const std::string& principal, const v1::Request& request);
   void AnswerBackup(raft::Context& ctx, ConnId conn, Accepted& from, const v1::SnapshotRequest& request);
   void DescribeSelf(raft::Context& ctx, v1::StatusReply& reply);
+  // Takes an accepted connection or a channel whose Hello has been judged, unless there is no room.
+  void Admit(raft::Context& ctx, ConnId conn, const v1::Hello& theirs, ReplicaId member);
   // Closes an accepted connection, and says why.
   void Disconnect(raft::Context& ctx, ConnId conn, const Refusal& refusal);
   // Forgets an accepted connection that is gone.
@@ -182,6 +195,8 @@ struct Server::State {
   Handout handout;
   absl::btree_map<ConnId, Accepted> accepted;
   admission::Door door;
+  admission::Door channel_door;  // channels take no descriptors
+  Channels channels;
   admission::Pace pace;
   Seekers seekers;
   zk::FrontEnd zookeeper;

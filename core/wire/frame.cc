@@ -14,6 +14,7 @@ constexpr uint32_t kHelloLengthMax = 4 << 10;
 constexpr size_t kHelloTextMax = 255;
 constexpr uint32_t kSmallLengthMax = 64 << 10;  // of what clients send besides Requests
 constexpr size_t kObjectsMax = 1'024;
+constexpr size_t kRelayObjects = 8;  // that a Relay may add to the message of a client
 
 constexpr std::string_view kTooLong = "a frame is longer than its sender may make it; send less at once";
 constexpr std::string_view kDamaged = "bytes are no frame, or were changed on the way; speak this protocol";
@@ -39,14 +40,15 @@ uint32_t LengthMaxOf(Sender sender) {
 // Why a frame that begins like this is not accepted; empty if it may be.
 std::string_view FaultOfStart(uint32_t length, MessageKind kind, Sender sender) {
   if (sender == Sender::kStranger && kind != MessageKind::kHello) return kNoHello;
-  const bool small = sender == Sender::kClient && kind != MessageKind::kRequest;
+  const bool small = sender == Sender::kClient && kind != MessageKind::kRequest && kind != MessageKind::kRelay;
   return small && length > kSmallLengthMax ? kTooLong : std::string_view();
 }
 
 // Why what was parsed is not accepted.
 std::string_view FaultOf(const Message& message) {
   const auto* hello = message.As<v1::Hello>();
-  const bool fits = hello == nullptr || std::max(hello->cell().size(), hello->principal().size()) <= kHelloTextMax;
+  const bool fits = hello == nullptr ||
+                    std::max({hello->cell().size(), hello->principal().size(), hello->proxy().size()}) <= kHelloTextMax;
   return fits ? std::string_view() : kLongName;
 }
 
@@ -81,7 +83,8 @@ FrameResult Decode(std::string_view bytes, MessageSlots& slots, Sender sender) {
   const std::string_view payload = body.substr(1);
   // An object takes two bytes at least, so most messages need not be looked through.
   const bool costly = sender == Sender::kClient && payload.size() > 2 * kObjectsMax;
-  if (costly && !HasAtMost(kObjectsMax, payload, *slot->GetDescriptor())) return Malformed(kTooMany);
+  const size_t most = kObjectsMax + (kind == MessageKind::kRelay ? kRelayObjects : 0);
+  if (costly && !HasAtMost(most, payload, *slot->GetDescriptor())) return Malformed(kTooMany);
   slots.GiveBack(kind);
   const bool parsed = Parse(kind, payload, *slot);
   slots.Filled(kind, payload.size());

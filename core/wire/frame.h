@@ -29,7 +29,7 @@ inline constexpr uint32_t kRequestLengthMax = kFrameLengthMax - (64 << 10);
 // object of several hundred.
 enum class Sender : uint8_t {
   kStranger,      // has not said Hello: that and nothing else, of at most 4 KiB, its texts of at most 255 bytes
-  kClient,        // a Request of kRequestLengthMax, other kinds of 64 KiB; at most 1,024 messages within one
+  kClient,        // a Request or Relay of kRequestLengthMax, other kinds of 64 KiB; at most 1,024 messages within one
   kReplica,       // kFrameLengthMax
   kLargeReplica,  // kLargeFrameLengthMax
 };

@@ -32,6 +32,7 @@ namespace bramah {
   X(Request, 24)             \
   X(Reply, 25)               \
   X(ZkSegment, 26)           \
+  X(Relay, 27)               \
   X(StatusRequest, 30)       \
   X(StatusReply, 31)
 

@@ -86,7 +86,8 @@ void ServerTls::WarnOfEnd(system_clock::time_point now) {
   }
   if (std::exchange(warned_, step) == step || !step.has_value()) return;
   const std::string& issuer = directory_.current().self.expiring_issuer;
-  const std::string what = issuer.empty() ? "this replica's certificate" : "the CA " + issuer + " in this replica's chain";
+  const std::string whose = self().proxy.empty() ? "this replica's" : "this proxy's";
+  const std::string what = issuer.empty() ? whose + " certificate" : "the CA " + issuer + " in " + whose + " chain";
   if (*step > 0) return tell_("warning: " + what + " ends in less than " + std::to_string(*step) + " days; renew it");
   tell_("error: " + what + " has ended; renew it: clients refuse it, and so do replicas" +
         (issuer.empty() ? " without days of grace" : ""));

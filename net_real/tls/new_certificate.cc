@@ -108,7 +108,7 @@ X509Ptr NewCertificate(const TlsName& name, const Validity& validity, EVP_PKEY* 
   // The subject is empty, lest somebody takes the name from there; then the URI has to be critical [RFC 5280 §4.2.1.6].
   const std::vector<Extension> extensions = {{NID_basic_constraints, "critical,CA:FALSE"},
                                              {NID_key_usage, "critical,digitalSignature"},
-                                             {NID_ext_key_usage, name.replica != 0 ? "serverAuth,clientAuth" : "clientAuth"},
+                                             {NID_ext_key_usage, name.principal.empty() ? "serverAuth,clientAuth" : "clientAuth"},
                                              {NID_subject_key_identifier, "hash"},
                                              {NID_authority_key_identifier, "keyid:always"},
                                              {NID_subject_alt_name, names}};

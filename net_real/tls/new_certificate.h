@@ -22,7 +22,7 @@ KeyPtr NewKey();
 // A CA for one cell, signed by itself. Its URI is that of the cell, bramah://demo.
 X509Ptr NewAuthority(const std::string& cell, const Validity& validity, EVP_PKEY* key);
 
-// The certificate of `name`, whose key is `key`. Replicas are servers and clients, principals clients only. `hosts`: DNS names
+// The certificate of `name`, whose key is `key`. Only principals are no servers. `hosts`: DNS names
 // and addresses, which only ZooKeeper's clients look at. REQUIRES: IsCertificateHost of each.
 X509Ptr NewCertificate(const TlsName& name, const Validity& validity, EVP_PKEY* key, X509* authority, EVP_PKEY* authority_key,
                        const std::vector<std::string>& hosts = {});

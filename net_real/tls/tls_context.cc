@@ -141,7 +141,7 @@ std::string MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL_CTX>* cont
 // Expiry comes last, because a grace period may excuse it.
 int JudgeOwnCertificate(SSL_CTX* context, TlsIdentity* self) {
   const int as_client = VerifyOwnFor(X509_PURPOSE_SSL_CLIENT, context, self);
-  if (self->replica == 0 || (as_client != X509_V_OK && as_client != X509_V_ERR_CERT_HAS_EXPIRED)) return as_client;
+  if (!self->serves() || (as_client != X509_V_OK && as_client != X509_V_ERR_CERT_HAS_EXPIRED)) return as_client;
   return VerifyOwnFor(X509_PURPOSE_SSL_SERVER, context, self);
 }
 

@@ -123,6 +123,11 @@ struct TlsDirectory::Texts {
 
 std::string TlsDirectory::ProblemOfSelf(const TlsSetup& setup, int verdict) const {
   const TlsIdentity& self = setup.self;
+  if (owner_.proxy && self.proxy.empty()) return "self.pem is not of a proxy; use a directory of 'bramah cert proxy'";
+  if (!owner_.proxy && !self.proxy.empty())
+    return "self.pem is of a proxy; use a directory of 'bramah cert principal' or 'replica'";
+  if (owner_.proxy && setup.mode != TlsMode::kRequire)
+    return "a proxy vouches for its clients, so it admits none in plaintext; remove the file mode";
   if (owner_.replica == 0 && self.replica != 0)
     return "self.pem is of a replica, and clients are principals; use a directory of 'bramah cert principal'";
   if (owner_.replica != 0 && (self.replica != owner_.replica || !self.IsIn(owner_.cell))) {
@@ -134,7 +139,7 @@ std::string TlsDirectory::ProblemOfSelf(const TlsSetup& setup, int verdict) cons
     case X509_V_OK: return "";
     case X509_V_ERR_INVALID_PURPOSE:
       return std::string("the certificate in self.pem, or one of its CAs, is not valid for TLS ") +
-             (self.replica == 0 ? "clients; issue one with the extended key usage clientAuth"
+             (!self.serves() ? "clients; issue one with the extended key usage clientAuth"
                                 : "servers and clients; issue one with the extended key usages serverAuth and clientAuth");
     case X509_V_ERR_CERT_HAS_EXPIRED:
       if (!self.expiring_issuer.empty() && system_clock::now() >= self.issuers_end) {

@@ -25,10 +25,11 @@ TlsIdentity IdentityOf(const X509* certificate) {
     std::optional<TlsName> name = ParseTlsName(uri);
     if (!name.has_value()) return nobody;
     const bool first = found.cells.empty();
-    if (!first && (name->replica != 0 || found.replica != 0 || name->principal != found.principal)) return nobody;
+    if (!first && (name->replica != 0 || found.serves() || name->principal != found.principal)) return nobody;
     found.cells.push_back(std::move(name->cell));
     found.replica = name->replica;
     found.principal = std::move(name->principal);
+    found.proxy = std::move(name->proxy);
   }
   return found;
 }

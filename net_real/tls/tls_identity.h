@@ -14,7 +14,7 @@ namespace bramah::net_real {
 struct TlsIdentity {
   // The cells in which it counts: one for a replica, any number for a principal. None: no cell lets its owner in.
   std::vector<std::string> cells;
-  uint32_t replica = 0;   // its number; 0: a principal
+  uint32_t replica = 0;   // its number; 0: a principal or a proxy
   std::string principal;
   std::string serial;     // as SerialOf has it
   std::chrono::system_clock::time_point end;  // the last second of the whole chain; if unreadable, the beginning of time
@@ -23,8 +23,11 @@ struct TlsIdentity {
   std::string authority;  // the SHA-256 of the trusted CA at its top
   std::chrono::system_clock::time_point issuers_end = std::chrono::system_clock::time_point::max();  // the earliest of its CAs
   std::string expiring_issuer;  // the printable name of the CA that expires before the certificate; empty: none does
+  std::string proxy;            // its name, if it is one
 
   bool IsIn(const std::string& cell) const;
+  // Whether clients connect to it.
+  bool serves() const { return replica != 0 || !proxy.empty(); }
 };
 
 // Of any certificate that OpenSSL could read.

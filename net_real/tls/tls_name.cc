@@ -13,6 +13,7 @@ namespace {
 constexpr std::string_view kScheme = "bramah://";
 constexpr std::string_view kReplica = "/replica/";
 constexpr std::string_view kPrincipal = "/principal/";
+constexpr std::string_view kProxy = "/proxy/";
 constexpr size_t kPrincipalBytesMax = 255;
 
 // What RFC 3986 calls unreserved. No locale has a say in it.
@@ -66,6 +67,7 @@ bool IsPrincipal(std::string_view name) {
 std::string UriOf(const TlsName& name) {
   std::string uri = std::string(kScheme) + Encoded(name.cell);
   if (name.replica != 0) return uri.append(kReplica) + std::to_string(name.replica);
+  if (!name.proxy.empty()) return uri.append(kProxy) + Encoded(name.proxy);
   return uri.append(kPrincipal) + Encoded(name.principal);
 }
 
@@ -79,8 +81,10 @@ std::optional<TlsName> ParseTlsName(std::string_view uri) {
     std::from_chars(rest.data() + kReplica.size(), rest.data() + rest.size(), name.replica);
   } else if (rest.starts_with(kPrincipal)) {
     name.principal = Decoded(rest.substr(kPrincipal.size()));
+  } else if (rest.starts_with(kProxy)) {
+    name.proxy = Decoded(rest.substr(kProxy.size()));
   }
-  const bool may_be = IsCellName(name.cell) && (name.replica != 0 || IsPrincipal(name.principal));
+  const bool may_be = IsCellName(name.cell) && (name.replica != 0 || IsPrincipal(name.principal) || IsPrincipal(name.proxy));
   return may_be && UriOf(name) == uri ? std::optional(name) : std::nullopt;
 }
 

@@ -188,8 +188,8 @@ void Connection::Queue(std::string_view frame) {
   filling_.append(frame);
   CountUnread();
   if (unread() > kQueueBytesLow) was_full_ = true;
-  if (frame.size() > kFrameHeaderBytes && static_cast<MessageKind>(frame[kFrameHeaderBytes]) == MessageKind::kZkSegment)
-    relays_ = true;
+  const auto kind = static_cast<MessageKind>(frame.size() > kFrameHeaderBytes ? frame[kFrameHeaderBytes] : 0);
+  if (kind == MessageKind::kZkSegment || kind == MessageKind::kRelay) relays_ = true;
   const size_t most = relays_ ? share_->limits.unread_relayed : share_->limits.unread;
   if (unread() <= most + (TakesLargeFrames() ? kLargeFrameLengthMax : 0)) return;
   overflowed_ = true;

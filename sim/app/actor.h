@@ -35,6 +35,7 @@ class Actor : public Application {
   void Stopped() override;                   // it died: tasks and calls are gone, the token of its session is kept
   void Due(uint32_t operation) override;     // operations()[operation] is due
   void Learn(const Token& token) override { learned_ = token; }  // before a TAKE_OVER: of the other's latest session
+  void LookedUp(const v1::Operation& operation, std::vector<admin::Listed> list, Duration dead_for) override;
   void Woken(uint32_t tag) override;
   void Answered(CallId call, const v1::Outcome& outcome) override;
   void SessionEnded() override;              // the library said so
@@ -86,6 +87,7 @@ class Actor : public Application {
     Time began = 0;
     uint32_t polls_left = 0;
     uint32_t idle_polls = 0;  // see Order
+    std::vector<admin::Listed> list = {};
   };
   // The handle kept for a path.
   struct Kept {
@@ -155,6 +157,7 @@ class Actor : public Application {
   void OnOrderAnswer(uint32_t task, const v1::Outcome& outcome);
   void CallForOrder(uint32_t task);
   void OnBackupListed(uint32_t task, const v1::Outcome& members);
+  void OnMembersWatched(uint32_t task, const v1::Outcome& members);
 
   // ---- at_path.cc
   void ChangeAtPath(uint32_t task);
@@ -184,6 +187,8 @@ class Actor : public Application {
   };
   Former former_;
   Token learned_;
+  std::map<Time, std::vector<admin::Listed>> lists_;  // of each REPLACE that has not decided yet, by its time
+  Duration dead_for_ = 0;
   uint32_t attempts_ = 0;
   std::deque<PendingCall> calls_;
   std::vector<uint32_t> free_calls_;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/admin/replacement.h"
 #include "core/api/event.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
@@ -41,6 +42,7 @@ class Application {
     std::string endpoint;    // kBackup
     uint64_t applied_at_least = 0;
     uint32_t idle_polls = 0;  // its latest calls that listed the members and found only voters
+    std::vector<admin::Listed> list = {};  // of a REPLACE
   };
   // What an input makes the application want; the world appends events for it.
   struct Wish {
@@ -84,6 +86,8 @@ class Application {
   virtual void Notified(const CoreEvent&) {}  // those of what a handle watches
   // Before a TAKE_OVER: of the other's latest session.
   virtual void Learn(const Token&) {}
+  // Before a REPLACE: what its look-up finds, and after how long a member counts as dead.
+  virtual void LookedUp(const v1::Operation&, std::vector<admin::Listed> /*list*/, Duration /*dead_for*/) {}
   // Somebody else's sequencer is to be checked by this client.
   virtual void Check(const std::string& /*sequencer*/, v1::LockMode) {}
 

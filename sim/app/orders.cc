@@ -37,7 +37,7 @@ v1::Command MemberChangeOf(const v1::Operation& operation) {
 void Actor::BeginOrder(uint32_t task) {
   const v1::Operation& operation = OperationOf(tasks_[task]);
   v1::Command order;
-  if (operation.kind() == v1::Operation::BACKUP) {
+  if (operation.kind() == v1::Operation::BACKUP || operation.kind() == v1::Operation::REPLACE) {
     tasks_[task].stage = Stage::kOrdering;
     NewCall(task, v1::GET_MEMBERS, "");
     return;
@@ -82,7 +82,10 @@ void Actor::CallForOrder(uint32_t task) {
 void Actor::OnOrderAnswer(uint32_t task, const v1::Outcome& outcome) {
   using Next = admin::Procedure::Next;
   const auto at = following_.find(task);
-  if (at == following_.end()) return OnBackupListed(task, outcome);
+  if (at == following_.end()) {
+    return OperationOf(tasks_[task]).kind() == v1::Operation::BACKUP ? OnBackupListed(task, outcome)
+                                                                     : OnMembersWatched(task, outcome);
+  }
   Following& following = at->second;
   const auto& members = outcome.configuration().members();
   const bool idle = !members.empty() && std::all_of(members.begin(), members.end(),
@@ -93,9 +96,28 @@ void Actor::OnOrderAnswer(uint32_t task, const v1::Outcome& outcome) {
   if (next == Next::kPoll && following.polls_left-- > 0) return wishes_.push_back({Wish::kWake, task, kOrderPoll});
   wishes_.push_back({Wish::kOrdered, static_cast<uint32_t>(orders_.size())});
   orders_.push_back({following.procedure.order(), following.began,
-                     next == Next::kPoll ? v1::TIMED_OUT : following.procedure.refusal(), "", 0, following.idle_polls});
+                     next == Next::kPoll ? v1::TIMED_OUT : following.procedure.refusal(), "", 0, following.idle_polls,
+                     std::move(following.list)});
   following_.erase(at);
   EndTask(task);
+}
+
+void Actor::LookedUp(const v1::Operation& operation, std::vector<admin::Listed> list, Duration dead_for) {
+  lists_[operation.at_ns()] = std::move(list);
+  dead_for_ = dead_for;
+}
+
+// One round of `bramah members watch`.
+void Actor::OnMembersWatched(uint32_t task, const v1::Outcome& members) {
+  const Time began = OperationOf(tasks_[task]).at_ns();
+  std::vector<admin::Listed> list = std::move(lists_[began]);
+  lists_.erase(began);
+  v1::Command order;
+  order.set_kind(v1::CHANGE_MEMBERS);
+  *order.mutable_change() = admin::PlanReplacement(members, list, dead_for_).change;
+  if (order.change().leaves() == 0) return EndTask(task);
+  Follow(task, order, began);
+  following_[task].list = std::move(list);
 }
 
 // Any member will do, also one that lags or has been cut off.

@@ -48,6 +48,9 @@ uint64_t CacheChecker::StateOf(const cell::Cell& cell, const client::Cache::Key&
 void CacheChecker::Look(Time at, const cell::Cell& newest) {
   const bool moved = newest.last() != looked_;
   looked_ = newest.last();
+  for (const auto& [session, instance] : std::exchange(shown_, {})) {
+    if (!moved) acls_.CheckRead(at, newest, session, instance);
+  }
   if (!moved && !any_fresh_) return;
   any_fresh_ = false;
   absl::btree_map<uint64_t, uint64_t> present;
@@ -79,7 +82,7 @@ void CacheChecker::Look(Time at, const cell::Cell& newest) {
 void CacheChecker::Check(Time at, uint32_t client, const client::Cache::Key& key, const client::Cache::Answer& answer,
                          const cell::Cell& newest) {
   const auto report = [&](const std::string& what) {
-    reporter_->Report("cache.no_stale_read", at, absl::StrCat("c", client, " would still answer ", what));
+    reporter_->Report("cache.no_stale_read", at, absl::StrCat(who_, client, " would still answer ", what));
   };
   if (answer.kind == v1::OPEN && answer.outcome.code() == v1::OK) {
     const std::string wrong = CheckOpen(at, client, key, answer, newest);
@@ -96,7 +99,8 @@ void CacheChecker::Check(Time at, uint32_t client, const client::Cache::Key& key
   v1::Outcome now;
   const Position instance(answer.outcome.instance());
   newest.ReadNode(instance, question, now);
-  if (Is(answer.kind, Fact::kAtPath)) acls_.CheckRead(at, newest, clients_[client - 1].session, instance, "cache.no_stale_read");
+  const SessionId reader = clients_[client - 1].session ? clients_[client - 1].session : answer.session;
+  if (Is(answer.kind, Fact::kAtPath)) acls_.CheckRead(at, newest, reader, instance, "cache.no_stale_read");
   v1::Outcome kept = answer.outcome;
   kept.clear_acl_file();
   kept.clear_seq();

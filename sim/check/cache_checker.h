@@ -25,13 +25,17 @@ namespace bramah::sim {
 
 class CacheChecker {
  public:
-  CacheChecker(const std::vector<LocalClock>& clocks, Reporter* reporter)
-      : reporter_(reporter), acls_(reporter), clocks_(clocks), clients_(clocks.size()) {}
+  // `who`: what stands before the number of a client in a report.
+  CacheChecker(const std::vector<LocalClock>& clocks, Reporter* reporter, const char* who = "c")
+      : reporter_(reporter), who_(who), acls_(reporter), clocks_(clocks), clients_(clocks.size()) {}
 
   void ClockChanged(uint32_t client, const LocalClock& clock) { clocks_[client - 1] = clock; }
 
   void AfterStep(Time at, uint32_t client, const client::ClientView& view);
   void Stopped(uint32_t client);
+  // A proxy has shown the node to the session. Its cache is followed like that of a client.
+  void Shown(SessionId session, Position instance) { shown_.emplace_back(session, instance); }
+
   // `newest` is the state after the last entry that any replica has applied.
   void Look(Time at, const cell::Cell& newest);
 
@@ -54,11 +58,13 @@ class CacheChecker {
                         const cell::Cell& newest);
 
   Reporter* reporter_;
+  const char* who_;
   AclChecker acls_;
   std::vector<LocalClock> clocks_;
   std::vector<Client> clients_;
   absl::btree_set<uint32_t> keepers_;         // clients that keep answers, or did at the last look
   bool any_fresh_ = false;
+  std::vector<std::pair<SessionId, Position>> shown_;  // since the last look
   absl::btree_map<uint64_t, uint64_t> seen_;  // state at the last look, by id of what somebody keeps
   Position looked_;                           // position of that state
 };

@@ -54,6 +54,17 @@ constexpr CheckerInfo kCheckers[] = {
     {"operator.features", "no replica applies an entry that its release does not know"},
     {"operator.founding", "an empty replica listens before it founds a cell, and founds none after it has met one"},
     {"operator.stale_stops", "a replica stops for good when it is shown that its directory is stale, and no other does"},
+    {"operator.replacement", "a watcher replaces only a member that has been silent for its time, and only by a listed replica"},
+    {"proxy.lease_order", "no session expires before the lease that a proxy has promised for it"},
+    {"proxy.dead_client_ends", "a proxy keeps no session alive whose client has been silent for two leases"},
+    {"name.right_cell", "of bramah::Cells: a path reaches the cell that it names"},
+    {"mirror.was_true", "of bramah mirror: a copy holds only what its source once held, and lacks only what that once lacked"},
+    {"mirror.monotonic", "of bramah mirror: no file of a copy goes back to an earlier state"},
+    {"mirror.converges", "of bramah mirror: without faults and changes, a copy becomes equal to its source"},
+    {"dns.was_true", "of bramah dns: an answer shows what its file once held"},
+    {"dns.age", "of bramah dns: an answer is no older than its bound, and without faults the zone is served"},
+    {"dns.size", "of bramah dns: a response over UDP fits its limit"},
+    {"dns.member", "of bramah dns: without faults, exactly the live members are answered"},
     {"zk.order", "the requests of a ZooKeeper session take effect and are answered in order, also across connections"},
     {"zk.linearizable", "each ZooKeeper response is that of a model, as of a state no older than any shown before its request"},
     {"zk.watch_order", "a ZooKeeper client gets the events of its watches, each before a response that shows the change"},
@@ -75,6 +86,15 @@ absl::Span<const CheckerInfo> KnownCheckers() { return kCheckers; }
 
 bool IsChecker(std::string_view id) {
   return std::any_of(std::begin(kCheckers), std::end(kCheckers), [id](const CheckerInfo& known) { return known.id == id; });
+}
+
+std::string_view TakeChecker(std::string& message, std::string_view otherwise) {
+  for (const CheckerInfo& known : kCheckers) {
+    if (!message.starts_with(std::string(known.id) + ": ")) continue;
+    message.erase(0, known.id.size() + 2);
+    return known.id;
+  }
+  return otherwise;
 }
 
 bool MayBeIgnored(std::string_view id) { return id != "core.check" && id != "resource.bounded"; }

@@ -2,6 +2,7 @@
 #ifndef BRAMAH_SIM_CHECK_CHECKER_IDS_H_
 #define BRAMAH_SIM_CHECK_CHECKER_IDS_H_
 
+#include <string>
 #include <string_view>
 
 #include "absl/types/span.h"
@@ -19,6 +20,9 @@ absl::Span<const CheckerInfo> KnownCheckers();
 bool IsChecker(std::string_view id);
 // Whether a run can go on after it has fired: not behind a failed check, nor without the steps that were too many.
 bool MayBeIgnored(std::string_view id);
+
+// A service may begin its message with the id of a checker and ": ". Removes that and returns the id, or else `otherwise`.
+std::string_view TakeChecker(std::string& message, std::string_view otherwise);
 
 }  // namespace bramah::sim
 

@@ -25,6 +25,7 @@
 #include "sim/check/handle_checker.h"
 #include "sim/check/jeopardy_checker.h"
 #include "sim/check/lock_checker.h"
+#include "sim/check/proxy_checker.h"
 #include "sim/check/raft_checker.h"
 #include "sim/check/reply_checker.h"
 #include "sim/check/reporter.h"
@@ -65,6 +66,8 @@ struct Checkers::State {
         events(c.clocks_within_rho, &reporter),
         acls(&reporter),
         caches(c.client_clocks, &reporter),
+        proxy_caches(c.client_clocks, &reporter, "the proxy of c"),
+        proxies(&reporter),
         waits(c.replica_clocks, &reporter, c.chosen_lease),
         replies(&reporter),
         certainties(c.client_clocks, &reporter),
@@ -105,6 +108,8 @@ struct Checkers::State {
   EventChecker events;
   AclChecker acls;
   CacheChecker caches;
+  CacheChecker proxy_caches;
+  ProxyChecker proxies;
   WriteWaitChecker waits;
   ReplyChecker replies;
   CertaintyChecker certainties;
@@ -182,7 +187,10 @@ void Checkers::AfterReplicaStep(Time at, ReplicaId replica, const replica::Serve
     if (held.has_value()) s.fencing.Look(at, *held);
     if (held.has_value() && s.context.clocks_within_rho) s.delays.Look(at, *held);
   }
-  if (s.context.clocks_within_rho && view.cell != nullptr && view.applied == s.applied_max) s.caches.Look(at, *view.cell);
+  if (s.context.clocks_within_rho && view.cell != nullptr && view.applied == s.applied_max) {
+    s.caches.Look(at, *view.cell);
+    s.proxy_caches.Look(at, *view.cell);
+  }
   if (view.cell != nullptr) s.acls.LookBefore(at, view.applied, *view.cell);
   if (view.cell != nullptr) s.stale.AfterStep(at, replica, view.applied, *view.cell, effects);
   if (view.cell != nullptr && view.phase != replica::Phase::kNone) s.replies.AfterStep(at, view.applied, *view.cell, effects);
@@ -195,6 +203,7 @@ void Checkers::State::Applied(Time at, ReplicaId replica, const CoreEvent& event
   applied_max = event.index;
   if (event.index.value() % 1'024 == 0) digest.TrimBelow(raft.floor());
   if (context.clocks_within_rho) sessions.Applied(at, replica, event);
+  if (context.clocks_within_rho) proxies.Applied(at, event);
   newest = replica;
   exactly_once.Applied(at, event);
   epochs.Applied(at, event);
@@ -254,11 +263,24 @@ void Checkers::AfterClientStep(Time at, uint32_t client, const client::ClientVie
   if (s.context.clocks_within_rho) s.sessions.AfterStep(at, client, view);
 }
 
+void Checkers::AfterProxyStep(Time at, uint32_t client, const client::ClientView& view, const Input& input,
+                              const Effects& effects) {
+  State& s = *state_;
+  if (s.reporter.failed() || s.cell_ended || !s.context.clocks_within_rho) return;
+  s.proxy_caches.AfterStep(at, client, view);
+  s.proxies.AfterStep(at, client, s.context.client_clocks[client - 1], input, effects);
+  for (const CoreEvent& event : effects.events()) {
+    if (event.kind == CoreEvent::kProxyHit) s.proxy_caches.Shown(event.session, event.instance);
+  }
+}
+
 void Checkers::ClientStopped(Time, uint32_t client) {
   State& s = *state_;
   s.beliefs.Stopped(client);
   if (s.cell_ended) return;
   s.caches.Stopped(client);
+  s.proxy_caches.Stopped(client);
+  s.proxies.Stopped(client);
   s.certainties.Stopped(client);
   s.sessions.Stopped(client);
   s.history.Stopped(client);
@@ -319,6 +341,7 @@ void Checkers::ClientClockChanged(Time at, uint32_t client, const LocalClock& cl
   state_->beliefs.ClockChanged(at, client, clock);
   state_->sessions.ClockChanged(client, clock);
   state_->caches.ClockChanged(client, clock);
+  state_->proxy_caches.ClockChanged(client, clock);
   state_->certainties.ClockChanged(client, clock);
 }
 

@@ -59,6 +59,8 @@ class Checkers {
   // A message of a replica leaves for the network; all its `after` were satisfied according to the world.
   void MessageLeft(Time at, ReplicaId from, const Claim& claim);
   void AfterClientStep(Time at, uint32_t client, const client::ClientView& view, const Effects& effects);
+  // The same step, if that process runs a proxy. `view` has only a state, the proxy's cache, and the end of its cache lease.
+  void AfterProxyStep(Time at, uint32_t client, const client::ClientView& view, const Input& input, const Effects& effects);
   // A client process ended or crashed: it believes nothing from now on.
   void ClientStopped(Time at, uint32_t client);
   // The application's calls and their answers: the history. `path` is the name the call's handle was opened with.

@@ -4,13 +4,14 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "core/wire/relay.h"
 
 namespace bramah::sim {
 
 void ReplyChecker::AfterStep(Time at, LogIndex applied, const cell::Cell& cell, const Effects& effects) {
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op != Effects::Op::kSend) continue;
-    const Message sent{effects.send(ref).kind, effects.send(ref).body};
+    const Message sent = Unwrapped({effects.send(ref).kind, effects.send(ref).body});
     if (const auto* reply = sent.As<v1::Reply>()) {
       // An earlier state of the same step is gone.
       if (reply->session() != 0 && reply->applied_index() == applied.value()) CheckRead(at, cell, *reply);

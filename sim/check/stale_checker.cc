@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "core/wire/relay.h"
+#include "sim/base/stream.h"
 
 namespace bramah::sim {
 namespace {
@@ -32,9 +34,10 @@ void StaleChecker::AfterStep(Time at, ReplicaId replica, LogIndex applied, const
   if (asked_.empty()) return;
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op != Effects::Op::kSend) continue;
-    const auto* reply = Message{effects.send(ref).kind, effects.send(ref).body}.As<v1::Reply>();
+    const Message sent{effects.send(ref).kind, effects.send(ref).body};
+    const auto* reply = Unwrapped(sent).As<v1::Reply>();
     if (reply == nullptr || reply->session() != 0) continue;
-    auto asked = asked_.find(std::pair(effects.send(ref).to, reply->id()));
+    auto asked = asked_.find(std::pair(StreamOf(effects.send(ref).to, sent), reply->id()));
     if (asked == asked_.end()) asked = asked_.find(std::pair(ConnId(), reply->id()));
     if (asked == asked_.end()) continue;
     Judge(at, replica, applied, cell, effects, asked->second, *reply);

@@ -389,6 +389,7 @@ void HurrySome(v1::Plan& plan) {
 void AskService(const PlanOptions& options, v1::Plan& plan) {
   plan.clear_operation();
   plan.clear_workload();
+  plan.set_other_cells(options.service_cells - 1);
   v1::Workload& asked = *plan.add_workload();
   asked.set_kind(v1::Operation::ASK);
   asked.set_clients(options.service_asked == 0 ? plan.clients() : options.service_asked);
@@ -434,7 +435,8 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   Dice lies(seed, Stream::kLies, 0);
   if (options.clocks_lie && !plan.clocks_lie()) LetClocksLie(lies, settings, plan);
   SetFixed(options, plan);
-  const bool operated = options.profile.empty() || options.profile == "operator" || options.profile == "zookeeper";
+  const bool swarm = options.profile.empty() || settings.proxies || settings.replaces;
+  const bool operated = swarm || options.profile == "operator" || options.profile == "zookeeper";
   if (operated && options.service == 0 && plan.clients() > 0 && !plan.clocks_lie()) {
     DrawOperator(!options.replicas.has_value(), settings, plan);
     SetFixed(options, plan);
@@ -452,7 +454,9 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   AddRareWorkloads(settings, plan);
   AddMemberChanges(settings, plan);
   AddOperator(settings, plan);
-  if (options.profile.empty() && options.service == 0) {
+  if (swarm && options.service == 0) {
+    if (plan.maintenance() && !options.replicas) AddReplacements(settings, plan);
+    AddProxies(settings, plan);
     AddLibraryWorkloads(settings, plan);
     DrawChosenLease(plan);
   }

@@ -70,6 +70,7 @@ std::string_view MeaningOf(v1::Operation::Kind kind) {
     case v1::Operation::ZK_RECONNECT: return "as a ZooKeeper client: write, abandon the connection, and resume after hold_ns";
     case v1::Operation::ZK_CLOSE: return "as a ZooKeeper client: close the session";
     case v1::Operation::ZK_EVICT: return "end the ZooKeeper session of the client `of`";
+    case v1::Operation::REPLACE: return "replace a dead member by a waiting replica of those `listed`";
     default: return "";
   }
 }

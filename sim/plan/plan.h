@@ -44,6 +44,7 @@ struct PlanOptions {
   uint32_t service = 0;
   uint32_t service_asked = 0;
   Duration service_every = kSecond;  // mean time between two questions, whoever is asked
+  uint32_t service_cells = 1;        // that the service uses
   Duration duration = 60 * kSecond;
   bool clocks_lie = false;  // whatever the profile: clocks beyond their bound, and what needs it is not checked
   // A named mix of settings: "" (the swarm), "bench", and those that make a class of bug likely: see PROFILES in plan.cc.
@@ -59,10 +60,14 @@ std::string DescribeProfiles();
 // Replaces workloads by their operations, sorted by time. Pure.
 v1::Plan Expand(const v1::Plan& plan);
 
+// The plan of cell number `cell`, from 0, of a plan with other cells. Its clients have the same clocks, crashes and pauses in all
+// of them, because each is one process; other faults strike each cell at other times. REQUIRES: `plan` is expanded.
+v1::Plan PlanOfCell(const v1::Plan& plan, uint32_t cell);
+
 // Whether operations of this kind are commands of an operator.
 inline bool IsOrder(v1::Operation::Kind kind) {
   return kind == v1::Operation::CHANGE_MEMBERS || kind == v1::Operation::TRANSFER || kind == v1::Operation::EVICT ||
-         kind == v1::Operation::BACKUP || kind == v1::Operation::ZK_EVICT;
+         kind == v1::Operation::BACKUP || kind == v1::Operation::ZK_EVICT || kind == v1::Operation::REPLACE;
 }
 // Whether the ZooKeeper client of a process carries out operations of this kind.
 inline bool IsOfZooKeeper(v1::Operation::Kind kind) { return kind >= v1::Operation::ZK_READ && kind <= v1::Operation::ZK_CLOSE; }

@@ -85,6 +85,7 @@ TEST(MakePlanTest, OnlyProcessesOfAServiceAreCutFromEachOtherAndDieWithTheirNeig
     int deaths = 0;
     for (uint64_t seed = 0; seed < 40; ++seed) {
       const v1::Plan plan = MakePlan(seed, options).value();
+      if (plan.proxies() > 0) continue;  // those run in the clients' processes
       for (const v1::Fault& fault : plan.fault()) {
         if (fault.has_on()) continue;
         splits += fault.kind() == v1::Fault::CUT && fault.from(0)[0] == 'c' && fault.to(0)[0] == 'c';

@@ -25,6 +25,12 @@ void Lapse(Dice& dice, Settings& settings, v1::Plan& plan);
 // ---- member_changes.cc
 void Members(Dice& dice, Settings& settings, v1::Plan& plan);
 
+// ---- proxy_plan.cc
+void Proxied(Dice& dice, Settings& settings, v1::Plan& plan);
+
+// ---- replacement_plan.cc
+void Replacing(Dice& dice, Settings& settings, v1::Plan& plan);
+
 // ---- operator_plan.cc
 void Operated(Dice& dice, Settings& settings, v1::Plan& plan);
 

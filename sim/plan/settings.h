@@ -89,6 +89,9 @@ struct Settings {
   Duration orders_every = 0;       // between two transfers, evictions or backups
   uint32_t spares = 0;             // replicas beyond the newcomers, for restores and replacements
   uint64_t state_bytes = 0;        // about so much is written early in the run, in large files
+  bool replaces = false;           // a watcher replaces dead members; else the seed decides
+  bool proxies = false;            // clients use proxies; likewise
+
   // ---- applications
   uint32_t operations = 400;       // about so many in all, written out; 0: the profile brought its own workloads
   uint32_t paths = 3;
@@ -140,6 +143,12 @@ void AddMemberChanges(const Settings& settings, v1::Plan& plan);
 
 // zookeeper_plan.cc. Unless the settings ask for them, about a third of the seeds get some.
 void AddZooKeeperClients(const Settings& settings, v1::Plan& plan);
+
+// proxy_plan.cc. Unless the settings ask for them, about a quarter of the seeds get some.
+void AddProxies(const Settings& settings, v1::Plan& plan);
+
+// replacement_plan.cc. A watcher with spares, in some of the plans in which nothing else changes the members. After AddOperator.
+void AddReplacements(const Settings& settings, v1::Plan& plan);
 
 }  // namespace bramah::sim
 

@@ -36,6 +36,8 @@ enum class Stream : uint64_t {
   kOperator = 39,     // what the operator of a plan does; entity: see operator_plan.cc
   kLibrary = 42,      // entity 0: whether applications read by path and observe; 1: whether they choose their leases
   kZooKeeper = 43,    // whether a plan has ZooKeeper clients, and what they do
+  kProxies = 45,      // whether a plan has proxies, and what strikes them
+  kReplacement = 46,  // whether dead members of a plan are replaced without a person
   // ---- while a plan runs
   kBoot = 20,         // entity: process, ordinal: boot
   kFate = 21,         // entity: link, ordinal: hash of the bytes and how often they were seen

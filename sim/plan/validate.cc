@@ -271,6 +271,11 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Need(!takes_over || operation.of()[0] == 'c', at(".of"), "is not a client");
   bad.Need(!operation.no_wait() || !operation.stale(), at(".no_wait"), "is for a session, which a stale read has none of");
   bad.Most(operation.joins(), plan.replicas(), at(".joins"));
+  const bool replaces = operation.kind() == v1::Operation::REPLACE;
+  bad.Need(!replaces || plan.knobs().dead_for_ns() > 0, at(".kind"), "REPLACE needs knobs.dead_for_ns");
+  for (const uint32_t listed : operation.listed()) {
+    bad.Need(replaces && listed >= 1 && listed <= plan.replicas(), at(".listed"), "is for REPLACE, and names replicas");
+  }
   bad.Most(operation.leaves(), plan.replicas(), at(".leaves"));
   bad.Most(operation.moves(), plan.replicas(), at(".moves"));
   bad.Most(operation.successor(), operation.kind() == v1::Operation::TRANSFER ? plan.replicas() : 0, at(".successor"));
@@ -285,6 +290,7 @@ void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Most(workload.clients(), plan.clients(), at(".clients"));
   const bool evicts = workload.kind() == v1::Operation::EVICT || workload.kind() == v1::Operation::ZK_EVICT;
   bad.Need(!evicts, at(".kind"), "EVICT names a client, so it is no workload");
+  bad.Need(workload.kind() != v1::Operation::REPLACE, at(".kind"), "REPLACE names replicas, so it is no workload");
   bad.Need(!IsOfZooKeeper(workload.kind()) || !workload.prefix().empty(), at(".prefix"), "is needed to name znodes");
   const bool takes_over = workload.kind() == v1::Operation::TAKE_OVER;
   bad.Need(!takes_over || workload.paths() <= plan.clients(), at(".paths"), "TAKE_OVER has as many as there are clients at most");
@@ -313,6 +319,9 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   bad.Most(plan.founders(), plan.replicas(), "founders");
   bad.Most(plan.clients(), kClientsMax, "clients");
   bad.Most(plan.operators(), kClientsMax, "operators");
+  bad.Most(plan.proxies(), plan.clients(), "proxies");
+  bad.Most(plan.other_cells(), kReplicasMax, "other_cells");
+  bad.Time(plan.knobs().dead_for_ns(), "knobs.dead_for_ns");
   bad.Time(plan.knobs().founding_wait_ns(), "knobs.founding_wait_ns");
   const uint64_t bandwidth = plan.network().bytes_per_second();
   bad.Need(bandwidth == 0 || bandwidth >= 1'000, "network.bytes_per_second", bandwidth, " is less than 1000");

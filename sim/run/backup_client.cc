@@ -3,6 +3,7 @@
 #include <variant>
 
 #include "core/backup/backup.h"
+#include "sim/base/stream.h"
 
 namespace bramah::sim {
 namespace {
@@ -14,13 +15,6 @@ constexpr uint64_t kFirstBackupConn = (uint64_t{1} << 40) + 1;
 // A request or its response may be lost here, unlike on a real connection.
 constexpr Duration kBackupRetry = 200 * kMillisecond;
 constexpr uint32_t kBackupRetriesMax = 25;
-
-ConnId ConnOf(const Input& input) {
-  if (const auto* up = std::get_if<ConnUp>(&input)) return up->conn;
-  if (const auto* down = std::get_if<ConnDown>(&input)) return down->conn;
-  const auto* const deliver = std::get_if<Deliver>(&input);
-  return deliver == nullptr ? ConnId() : deliver->conn;
-}
 
 }  // namespace
 

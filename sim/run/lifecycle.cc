@@ -43,6 +43,7 @@ Lifecycle::Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers)
       orders_(NewOrderChecker(plan.operators(), checkers.reporter())),
       strangers_(std::make_unique<ReplicaCheckers>(std::vector<LocalClock>(plan.replicas()), true, checkers.reporter())) {
   clocks_.resize(plan.replicas());
+  if (plan.knobs().dead_for_ns() > 0) replacements_.emplace(AtLeast(plan, plan.knobs().dead_for_ns()), checkers.reporter());
 }
 
 void Lifecycle::Booted(Time at, ProcessId process) {
@@ -59,6 +60,7 @@ void Lifecycle::Delivered(Time at, ProcessId from, ProcessId to, const Message& 
   if (from >= plan_.replicas() || to >= plan_.replicas()) return;
   mistakes_.Delivered(ReplicaId(from + 1), ReplicaId(to + 1), message);
   changes_.Delivered(at, ReplicaId(from + 1), ReplicaId(to + 1));
+  if (replacements_.has_value()) replacements_->Delivered(at, ReplicaId(from + 1), ReplicaId(to + 1), message);
 }
 
 void Lifecycle::Stepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects) {
@@ -75,6 +77,7 @@ void Lifecycle::Stepped(Time at, ProcessId process, const replica::ServerView& v
   lineage_.AfterStep(at, replica, view, effects);
   orders_->AfterStep(at, replica, nodes_.ConfigOf(process).features, view, effects);
   if (traffic_.has_value()) traffic_->AfterStep(at, replica, effects);
+  if (replacements_.has_value()) replacements_->AfterStep(at, replica, view, effects);
 }
 
 void Lifecycle::MessageLeft(Time at, ProcessId process, const Claim& claim) {
@@ -102,6 +105,8 @@ void Lifecycle::Answered(Time at, ProcessId client, const v1::Outcome& outcome) 
 // Of a command that began before a restore it is unknown which cell has answered.
 void Lifecycle::Ordered(Time at, ProcessId client, const Application::Order& order) {
   if (excusing_ || order.began <= restored_at_) return;
+  if (replacements_.has_value() && order.command.change().silent_ns() != 0)
+    replacements_->Ordered(at, order.command.change(), order.list);
   orders_->Waited(at, order.command, order.idle_polls);
   orders_->Ended(at, nodes_.PrincipalOf(client), order.command, order.began, order.code,
                  principals_[SessionId(order.command.other())]);
@@ -114,6 +119,7 @@ void Lifecycle::BackedUp(Time at, ProcessId client, Time began, v1::Code code, c
 }
 
 void Lifecycle::Lifted() {
+  if (plan_.maintenance()) replacements_.reset();
   if (plan_.network().bytes_per_second() > 0) traffic_.emplace(checkers_.reporter());
 }
 

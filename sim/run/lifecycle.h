@@ -20,6 +20,7 @@
 #include "sim/check/lineage_checker.h"
 #include "sim/check/mistake_checker.h"
 #include "sim/check/order_checker.h"
+#include "sim/check/replacement_checker.h"
 #include "sim/check/replica_checkers.h"
 #include "sim/check/traffic_checker.h"
 #include "sim/plan/plan.pb.h"
@@ -79,6 +80,7 @@ class Lifecycle {
   std::unique_ptr<ReplicaCheckers> restored_;  // null: the present cell is the first
   std::unique_ptr<ReplicaCheckers> strangers_;
   std::optional<TrafficChecker> traffic_;  // none: messages may be lost or overtake
+  std::optional<ReplacementChecker> replacements_;  // while only watchers change the members
   std::map<SessionId, std::string> principals_;
   bool first_cell_ = true;
   bool excusing_ = false;  // from a fork until a restored cell serves

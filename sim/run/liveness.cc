@@ -6,6 +6,7 @@
 #include "core/api/path.h"
 #include "core/base/rate_watch.h"
 #include "core/cell/cell.h"
+#include "sim/check/checker_ids.h"
 #include "sim/check/event_delivery.h"
 
 namespace bramah::sim {
@@ -62,7 +63,10 @@ std::optional<Obstacle> FindClientObstacle(const World& world) {
     if (world.GoneForGood(id)) continue;
     if (world.NodeOf(id) == nullptr) return Obstacle{kProgress, absl::StrCat(world.NameOf(id), " did not come back")};
     const Application& actor = world.ApplicationOf(id);
-    if (!actor.idle()) return Obstacle{kProgress, absl::StrCat(world.NameOf(id), ": ", actor.Describe())};
+    if (actor.idle()) continue;
+    std::string what = actor.Describe();
+    const std::string_view checker = TakeChecker(what, kProgress);
+    return Obstacle{checker, absl::StrCat(world.NameOf(id), ": ", what)};
   }
   return std::nullopt;
 }

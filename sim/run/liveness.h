@@ -31,7 +31,7 @@ inline constexpr std::string_view kDrain = "liveness.drain";
 
 // What is still in the way of a settled world.
 struct Obstacle {
-  std::string_view checker;  // one of these, or event.delivery
+  std::string_view checker;  // one of these, event.delivery, or one that a service names
   std::string what;
 };
 

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/api/path.h"
+#include "sim/base/stream.h"
 #include "sim/plan/plan.h"
 #include "sim/zk/request.h"
 
@@ -26,7 +27,30 @@ Durability DurabilityOf(const v1::Knobs& knobs) {
   }
 }
 
+// Above the connections of all else that runs in a client process.
+constexpr uint64_t kFirstProxyConn = (uint64_t{1} << 60) + 1;
+
+proxy::ProxyConfig MakeProxyConfig(const v1::Plan& plan, uint32_t number) {
+  proxy::ProxyConfig config;
+  config.name = absl::StrCat("c", number);
+  config.cell = MakeClientConfig(plan, /*number=*/4);  // of one that chooses no lease and uses no proxy
+  config.requires_certificates = plan.certificates();
+  SetIf(config.cached_answers_max, 2 * plan.knobs().session_cache_max());
+  if ((plan.seed() + number) % 2 == 0) config.window_bytes = 64;  // a request or two
+  config.first_dial = kFirstProxyConn;
+  return config;
+}
+
 }  // namespace
+
+bool ClientNode::StepProxy(Time now, const Input& input, Effects& out) {
+  const auto* const timer = std::get_if<TimerFired>(&input);
+  const ConnId conn = ConnOf(input);
+  const bool alone =
+      conn ? conn.value() % 2 == 0 || conn.value() >= kFirstProxyConn : timer != nullptr && timer->timer == TimerId::kProxy;
+  if (alone || std::holds_alternative<Boot>(input) || std::holds_alternative<ClockRate>(input)) proxy_->Step(now, input, out);
+  return alone;
+}
 
 const replica::ServerView* ServerAt(const World& world, ProcessId process) {
   const Node* node = world.NodeOf(process);
@@ -96,6 +120,7 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   SetIf(config.save_pause, knobs.save_pause_ns());
   SetIf(config.session_items_max, knobs.session_items_max());
   SetIf(config.session_cache_max, knobs.session_cache_max());
+  SetIf(config.proxy_cache_max, knobs.session_cache_max());
   SetIf(config.limits.handles_per_session_max, knobs.session_handles_max());
   SetIf(config.keepalive_spacing, knobs.keepalive_spacing_ns());
   config.zookeeper.sha1 = SimulatedSha1;
@@ -124,6 +149,9 @@ client::ClientConfig MakeClientConfig(const v1::Plan& plan, uint32_t number) {
     if (fault.kind() == v1::Fault::MOVE) config.endpoints.push_back(fault.process(0) + "m");
   }
   if (plan.balancer()) config.endpoints = {kBalancer};
+  for (uint32_t proxy = 1; proxy <= plan.proxies() && number % 4 != 0; ++proxy) {
+    if (proxy != number) config.proxies.push_back(absl::StrCat("c", proxy));
+  }
   config.grace = timing.grace;
   config.cache = plan.knobs().client_cache();
   config.cache_by_session = !plan.knobs().cache_leases();
@@ -138,6 +166,7 @@ client::ClientConfig MakeClientConfig(const v1::Plan& plan, uint32_t number) {
 }
 
 Nodes::Nodes(const v1::Plan& plan) {
+  for (uint32_t number = 1; number <= plan.proxies(); ++number) proxies_.push_back(MakeProxyConfig(plan, number));
   for (uint32_t number = 1; number <= plan.clients(); ++number) clients_.push_back(MakeClientConfig(plan, number));
   for (uint32_t id = 1; id <= plan.replicas(); ++id) servers_.push_back(MakeServerConfig(plan, ReplicaId(id)));
 }
@@ -146,7 +175,9 @@ std::unique_ptr<Node> Nodes::Make(ProcessId process, BackupClient::Done backed_u
   const size_t strangers = servers_.size() + clients_.size();
   if (process >= strangers) return std::make_unique<ServerNode>(&servers_[process - strangers]);
   if (process < servers_.size()) return std::make_unique<ServerNode>(&servers_[process]);
-  return std::make_unique<ClientNode>(&clients_[process - servers_.size()], std::move(backed_up), zookeeper);
+  const size_t client = process - servers_.size();
+  return std::make_unique<ClientNode>(&clients_[client], std::move(backed_up), zookeeper,
+                                      client < proxies_.size() ? &proxies_[client] : nullptr);
 }
 
 }  // namespace bramah::sim

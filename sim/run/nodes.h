@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/client/client.h"
+#include "core/proxy/proxy.h"
 #include "core/replica/config.h"
 #include "core/replica/server.h"
 #include "sim/plan/plan.pb.h"
@@ -34,11 +35,13 @@ class ServerNode : public Node {
 class ClientNode : public Node {
  public:
   explicit ClientNode(const client::ClientConfig* config, BackupClient::Done backed_up = nullptr,
-                      const ZkClientConfig* zookeeper = nullptr)
+                      const ZkClientConfig* zookeeper = nullptr, const proxy::ProxyConfig* proxy = nullptr)
       : client_(config), backup_(config->principal, std::move(backed_up)) {
     if (zookeeper != nullptr) zookeeper_.emplace(zookeeper);
+    if (proxy != nullptr) proxy_.emplace(proxy);
   }
   void Step(Time now, const Input& input, Effects& out) override {
+    if (proxy_.has_value() && StepProxy(now, input, out)) return;
     if (zookeeper_.has_value() && zookeeper_->Step(now, input, out)) return;
     if (!backup_.Step(now, input, out)) client_.Step(now, input, out);
   }
@@ -51,11 +54,17 @@ class ClientNode : public Node {
   std::string DescribeZooKeeper() const { return zookeeper_.has_value() ? zookeeper_->Describe() : ""; }
   const client::ClientView& view() const { return client_.view(); }
   const client::ClientView* client_view() const override { return &client_.view(); }
+  // Null unless the process runs one.
+  const proxy::Proxy* proxy() const { return proxy_.has_value() ? &*proxy_ : nullptr; }
 
  private:
+  // Whether the input was for the proxy alone.
+  bool StepProxy(Time now, const Input& input, Effects& out);
+
   client::Client client_;
   BackupClient backup_;
   std::optional<ZkClient> zookeeper_;
+  std::optional<proxy::Proxy> proxy_;
 };
 
 // Null while the process is down. REQUIRES: a replica; a client; of a world whose nodes are these.
@@ -94,6 +103,7 @@ class Nodes {
  private:
   std::vector<replica::ServerConfig> servers_;
   std::vector<client::ClientConfig> clients_;
+  std::vector<proxy::ProxyConfig> proxies_;  // of the first clients
 };
 
 }  // namespace bramah::sim

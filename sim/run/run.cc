@@ -1,6 +1,7 @@
 #include "sim/run/run.h"
 
 #include <algorithm>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -10,6 +11,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
+#include "core/wire/relay.h"
+#include "sim/base/stream.h"
+#include "sim/check/checker_ids.h"
 #include "sim/plan/plan.h"
 #include "sim/run/calm.h"
 #include "sim/run/lifecycle.h"
@@ -94,6 +98,10 @@ class Run : public Observer {
     for (Observer* observer : options.observers) world_.AddObserver(observer);
   }
 
+  // Adds a cell whose clients are parts of the same processes. Its time passes together with this one's.
+  void AddCell(const v1::Plan& plan, const RunOptions& options);
+  Application& ApplicationOf(uint32_t client) { return world_.ApplicationOf(plan_.replicas() + client - 1); }
+
   RunResult Execute();
 
   void Booted(Time at, ProcessId process) override {
@@ -111,7 +119,7 @@ class Run : public Observer {
   }
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override {
     if (IsClient(process)) {
-      checkers_.AfterClientStep(at, ClientNumber(process), static_cast<const ClientNode&>(node).view(), effects);
+      ClientStepped(at, ClientNumber(process), static_cast<const ClientNode&>(node), input, effects);
     } else {
       ServerStepped(at, process, static_cast<const ServerNode&>(node).view(), input, effects);
     }
@@ -154,7 +162,11 @@ class Run : public Observer {
     if (halt.why != HaltReason::kDiskFailure) halts_ |= uint64_t{1} << static_cast<int>(halt.why);
   }
   void Calmed(Time at, Time until) override { calm_.emplace(plan_, at, until); }
-  void Report(std::string_view checker, Time at, const std::string& message) override { checkers_.Report(checker, at, message); }
+  void Report(std::string_view checker, Time at, const std::string& message) override {
+    std::string what = message;
+    const std::string_view named = checker == "service.promise" ? TakeChecker(what, checker) : checker;
+    checkers_.Report(named, at, what);
+  }
   bool Forked() const override { return lifecycle_.forked(); }
 
  private:
@@ -162,6 +174,7 @@ class Run : public Observer {
   bool IsClient(ProcessId process) const { return !world_.IsReplica(process) && !world_.IsStranger(process); }
   bool IsOfFirstCell(ProcessId process) const { return world_.IsReplica(process) && lifecycle_.first_cell(); }
   std::unique_ptr<Node> MakeNode(ProcessId process);
+  void ClientStepped(Time at, uint32_t client, const ClientNode& node, const Input& input, const Effects& effects);
   void ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Input& input, const Effects& effects);
   // Renders the line only if somebody listens.
   template <class Render>
@@ -178,6 +191,7 @@ class Run : public Observer {
   }
   // Lets things happen up to `until`; false as soon as there is a violation.
   bool AdvanceTo(Time until) {
+    if (first_ != this || !others_.empty()) return first_->AdvanceAllTo(until);
     for (;;) {
       while (Proceeds() && world_.Advance(std::min(until, LookDue()))) {
         if (checkers_.violation().has_value()) return false;
@@ -188,7 +202,12 @@ class Run : public Observer {
       if (checkers_.violation().has_value()) return false;
     }
   }
+  // The same for all cells, in the order of time. Their violations become this one's.
+  bool AdvanceAllTo(Time until);
+  bool TakeViolations();
+
   bool SafetyPhase() { return AdvanceTo(plan_.duration_ns()); }
+  void Lift();
   // These return false as soon as there is a violation.
   bool LivenessPhase();
   // Until a restored cell serves, or has had the time to.
@@ -217,6 +236,8 @@ class Run : public Observer {
   std::optional<Maintenance> maintenance_;
   std::optional<v1::Code> ordered_;  // how the latest command of an operator has ended
   Duration renewed_ = 0;  // a lease for each command that may have changed the master, which renews the leases of dead clients
+  Run* first_ = this;                          // of the cells that one service uses
+  std::vector<std::unique_ptr<Run>> others_;  // only the first has them
 };
 
 std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
@@ -233,14 +254,25 @@ std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
   return nodes_.Make(process, backed_up, IsClient(process) ? zookeeper_.ConfigOf(ClientNumber(process)) : nullptr);
 }
 
+void Run::ClientStepped(Time at, uint32_t client, const ClientNode& node, const Input& input, const Effects& effects) {
+  checkers_.AfterClientStep(at, client, node.view(), effects);
+  if (node.proxy() == nullptr) return;
+  client::ClientView view;
+  view.state = client::SessionState::kActive;
+  view.cache = &node.proxy()->cache();
+  view.cache_end = std::max<Time>(node.proxy()->cache_end(), 0);
+  checkers_.AfterProxyStep(at, client, view, input, effects);
+}
+
 void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Input& input, const Effects& effects) {
   lifecycle_.Stepped(at, process, view, effects);
   if (!world_.IsReplica(process)) return;
   if (std::exchange(sessions_of_, operator_.restores()) != operator_.restores()) sessions_ = LiveSessions();
   if (lifecycle_.first_cell()) {
     const Deliver* const delivered = std::get_if<Deliver>(&input);
-    const v1::Request* const request = delivered == nullptr ? nullptr : delivered->message.As<v1::Request>();
-    if (request != nullptr) checkers_.RequestArrived(ReplicaId(process + 1), *request, delivered->conn);
+    const v1::Request* const request = delivered == nullptr ? nullptr : Unwrapped(delivered->message).As<v1::Request>();
+    if (request != nullptr)
+      checkers_.RequestArrived(ReplicaId(process + 1), *request, StreamOf(delivered->conn, delivered->message));
     checkers_.AfterReplicaStep(at, ReplicaId(process + 1), view, effects);
     zookeeper_.AfterStep(view, effects);
   } else {
@@ -251,11 +283,50 @@ void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& v
   if (maintenance_.has_value()) ReportIf(maintenance_->Happened(at, effects.events()));
 }
 
-bool Run::LivenessPhase() {
+void Run::AddCell(const v1::Plan& plan, const RunOptions& options) {
+  others_.push_back(std::make_unique<Run>(plan, options));
+  others_.back()->first_ = this;
+}
+
+bool Run::TakeViolations() {
+  for (size_t i = 0; i < others_.size(); ++i) {
+    const std::optional<Violation>& found = others_[i]->checkers_.violation();
+    if (found.has_value()) checkers_.Report(found->checker, found->at, absl::StrCat("in cell ", i + 2, ": ", found->message));
+  }
+  return checkers_.violation().has_value();
+}
+
+bool Run::AdvanceAllTo(Time until) {
+  std::vector<Run*> all = {this};
+  for (const auto& other : others_) all.push_back(other.get());
+  const auto due_of = [](const Run* run) { return std::min(run->world_.next_time(), run->LookDue()); };
+  while (!TakeViolations() && Proceeds()) {
+    Run* const next =
+        *std::min_element(all.begin(), all.end(), [&](const Run* a, const Run* b) { return due_of(a) < due_of(b); });
+    const Time due = due_of(next);
+    if (due > until) {
+      for (Run* const run : all) run->world_.Advance(until);
+      return true;
+    }
+    if (!next->world_.Advance(due)) next->ReportIf(next->calm_->Look(next->world_));
+    for (Run* const run : all) run->world_.GrantAllWishes(due);
+  }
+  return false;
+}
+
+void Run::Lift() {
   world_.LiftFaults();
   operator_.Finish();
   lifecycle_.Lifted();
   calm_.reset();
+}
+
+bool Run::LivenessPhase() {
+  if (first_ == this) Lift();
+  for (const auto& other : others_) other->Lift();
+  for (const auto& other : others_) {
+    if (!other->LivenessPhase()) return false;
+  }
   if (operator_.erred()) {
     if (!AdvanceTo(world_.now() + SettlingTime(plan_))) return false;
     lifecycle_.CheckMistakes(world_.now(), world_);
@@ -341,14 +412,15 @@ RunResult Run::Execute() {
   try {
     if (SafetyPhase() && LivenessPhase() && !stopped_) {
       complete = checkers_.Finish(world_.now());
+      for (const auto& other : others_) complete = other->checkers_.Finish(world_.now()) && complete;
       const std::string broken = options_.judge == nullptr ? "" : options_.judge();
-      if (!broken.empty()) checkers_.Report("service.promise", world_.now(), broken);
+      if (!broken.empty()) Report("service.promise", world_.now(), broken);
     }
   } catch (const CheckFailed& failed) {
     checkers_.Report("core.check", world_.now(),
                      absl::StrCat(failed.failure.file, ":", failed.failure.line, ": ", failed.failure.condition));
   }
-  if (checkers_.violation().has_value()) {
+  if (TakeViolations()) {
     const Violation& violation = *checkers_.violation();
     result.verdict = Verdict::kViolation;
     result.violations.push_back(violation);
@@ -366,10 +438,43 @@ RunResult Run::Execute() {
   result.events = world_.events();
   result.simulated = world_.now();
   result.probes = world_.probes();
+  for (const auto& other : others_) {
+    result.trace_hash = FoldHash(result.trace_hash, other->world_.trace_hash());
+    result.events += other->world_.events();
+  }
   result.faults_struck = faults_struck_;
   result.halts = halts_;
   result.excuses = lifecycle_.excuses();
   return result;
+}
+
+// Only the first cell has a trace and observers.
+RunResult RunCells(const v1::Plan& plan, const RunOptions& options) {
+  if (options.application_elsewhere == nullptr) {
+    RunResult result;
+    result.verdict = Verdict::kInconclusive;
+    result.note = "other_cells: only the simulation of a service that uses several cells runs such a plan";
+    return result;
+  }
+  std::deque<v1::Plan> plans = {PlanOfCell(plan, 0)};
+  std::deque<RunOptions> others;
+  Run first(plans[0], options);
+  for (uint32_t cell = 1; cell <= plan.other_cells(); ++cell) {
+    RunOptions& other = others.emplace_back();
+    other.paranoid = options.paranoid;
+    other.ignored = options.ignored;
+    other.timeline_has_calls = options.timeline_has_calls;
+    if (options.timeline != nullptr) {
+      other.timeline = [&options, cell](Time at, const std::string& line) {
+        options.timeline(at, absl::StrCat("cell ", cell + 1, ": ", line));
+      };
+    }
+    other.application = [&options, &first, cell](uint32_t number, const std::vector<const v1::Operation*>&) {
+      return options.application_elsewhere(cell, first.ApplicationOf(number));
+    };
+    first.AddCell(plans.emplace_back(PlanOfCell(plan, cell)), other);
+  }
+  return first.Execute();
 }
 
 }  // namespace
@@ -383,7 +488,8 @@ RunResult RunPlan(const v1::Plan& plan, const RunOptions& options) {
   }
   const v1::Plan expanded = Expand(plan);
   const ScopedCheckHandler handler;
-  return Run(expanded, options).Execute();
+  if (plan.other_cells() == 0) return Run(expanded, options).Execute();
+  return RunCells(expanded, options);
 }
 
 void CheckRepeatable(const v1::Plan& plan, const RunOptions& options, RunResult& result) {

@@ -30,6 +30,8 @@ struct RunOptions {
   bool timeline_has_calls = false;  // and one for each call and its response
   // What runs at the clients; null: the simulator's own, which carries out the plan.
   MakeApplication application;
+  // With Plan.other_cells: what runs at a client of cell number `cell`, from 1, as a part of the same process as `first`.
+  std::function<std::unique_ptr<Application>(uint32_t cell, Application& first)> application_elsewhere;
   // At the end of the run: how they have broken their promise; empty: they have not. Null: nobody judges them.
   std::function<std::string()> judge;
   // Receives every event as a JSON line; null: none.

@@ -26,7 +26,7 @@ std::string LaneName(Lane lane) { return lane == Lane::kLog ? "log" : "bulk"; }
 const char* TimerName(TimerId timer) {
   static constexpr const char* kNames[] = {"election", "heartbeat", "sessions", "connect", "storage",
                                            "continue", "lease",     "probe",    "retry",   "admission",
-                                           "zookeeper"};
+                                           "zookeeper", "proxy"};
   static_assert(std::size(kNames) == kTimerCount);
   return kNames[static_cast<int>(timer)];
 }

@@ -40,7 +40,7 @@ struct Connection {
     // With limited bandwidth, of the messages that this end sends:
     Time sent_until = 0;  // when the last byte of those so far has left
     Time arrives_at = 0;  // when the last that keeps its order arrives
-    // Of the ZkSegments that this end sends:
+    // Of the ZkSegments and Relays that this end sends:
     Time stream_until = 0;  // when the last arrives
     bool severed = false;   // one was lost, so no later one arrives
   };

@@ -67,7 +67,7 @@ void World::OnConnect(Host& host, const Effects::ConnectOp& op) {
   const bool zookeeper = op.endpoint.ends_with(kZooKeeperPort);
   const std::string_view endpoint =
       std::string_view(op.endpoint).substr(0, zookeeper ? op.endpoint.rfind(':') : op.endpoint.size());
-  if (!zookeeper) host.principal = op.hello.principal();
+  if (!zookeeper && op.hello.proxy().empty()) host.principal = op.hello.principal();
   const FrameId hello = frames_.Encode(MessageKind::kHello, zookeeper ? op.hello : Greeting(host, op.hello));
   Fold(frames_.hash(hello));
   const ProcessId to = Dialled(host, op.conn, endpoint);
@@ -82,6 +82,9 @@ void World::OnConnect(Host& host, const Effects::ConnectOp& op) {
 
 // An endpoint that does not exist refuses, as the dialler's own does. So does a load balancer without a healthy replica.
 ProcessId World::Dialled(const Host& host, ConnId conn, std::string_view endpoint) const {
+  for (ProcessId proxy = replicas_; proxy < replicas_ + plan_.proxies(); ++proxy) {
+    if (hosts_[proxy]->endpoint == endpoint) return proxy;
+  }
   std::vector<ProcessId> found;
   for (ProcessId replica = 0; replica < replicas_; ++replica) {
     const Host& other = *hosts_[replica];
@@ -132,7 +135,8 @@ void World::BreakMisled() {
   for (const auto& host : hosts_) {
     for (const auto& [conn, end] : host->connections) {
       const ProcessId to = connections_.at(end.other()).process;
-      if (end.side != 0 || to == host->id || Reached(host->id, hosts_[to]->number - 1) == to) continue;
+      const bool to_client = !IsReplica(to) && !IsStranger(to);
+      if (end.side != 0 || to == host->id || to_client || Reached(host->id, hosts_[to]->number - 1) == to) continue;
       TellDown(end, now_, CloseReason::kPeerClosed);
       TellDown(end.other(), now_, CloseReason::kPeerClosed);
     }
@@ -171,7 +175,8 @@ void World::OnDialed(const Happening& what) {
                     .b = host.hello});
   }
   const v1::Hello* const said = frames_.Decode(hello).As<v1::Hello>();
-  const Proven proven = connection.zookeeper ? Proven{ReplicaId(), said->principal()} : ProvenBy(*hosts_[dialler]);
+  Proven proven = connection.zookeeper ? Proven{ReplicaId(), said->principal()} : ProvenBy(*hosts_[dialler]);
+  if (!said->proxy().empty()) proven = {ReplicaId(), "", hosts_[dialler]->name};
   const ConnUp up{Connections::AcceptedId(end), said, plan_.certificates() ? &proven : nullptr, connection.zookeeper};
   Notify(&Observer::Delivered, dialler, host.id, Message{MessageKind::kHello, up.peer});
   const uint64_t hash = FoldHash(up.conn.value(), frames_.hash(hello));
@@ -200,7 +205,8 @@ void World::OnUp(const Happening& what) {
     return Reset(end);
   }
   mine.state = Connection::kUp;
-  const Proven proven = ProvenBy(*hosts_[connections_.at(end.other()).process]);
+  const Host& other = *hosts_[connections_.at(end.other()).process];
+  const Proven proven = other.actor == nullptr ? ProvenBy(other) : Proven{ReplicaId(), "", other.name};
   const ConnUp up{mine.id, frames_.Decode(hello).As<v1::Hello>(), plan_.certificates() ? &proven : nullptr};
   Notify(&Observer::Delivered, connections_.at(end.other()).process, host.id, Message{MessageKind::kHello, up.peer});
   const uint64_t hash = FoldHash(mine.id.value(), frames_.hash(hello));
@@ -284,7 +290,8 @@ void World::DropBacklog(Host& host) {
 
 // ------------------------------------------------------------------------------------------------------------------- messages
 
-// ZooKeeper's protocol needs what TCP gives: no segment is repeated or overtaken, and after one that is lost none arrives.
+// ZooKeeper's protocol and that of proxies need what TCP gives: no segment is repeated or overtaken, and after one that is lost
+// none arrives.
 void World::KeepOrder(ConnectionEnd from, Fate& fate) {
   Connection::End& sender = connections_.at(from);
   const bool cut = links_.IsCut(sender.process, connections_.at(from.other()).process);
@@ -313,7 +320,7 @@ void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& cla
     if (!fate.late) from.arrives_at = std::max(from.arrives_at, now_ + fate.delay);
     if (!fate.late) fate.delay = from.arrives_at - now_;
   }
-  if (frames_.kind(frame) == MessageKind::kZkSegment) KeepOrder(end, fate);
+  if (frames_.kind(frame) == MessageKind::kZkSegment || frames_.kind(frame) == MessageKind::kRelay) KeepOrder(end, fate);
   if (fate.lost || fate.breaks || links_.IsCut(host.id, to.process)) {
     frames_.Release(frame);
     const MessageFate dropped = links_.IsCut(host.id, to.process) ? MessageFate::kCut : MessageFate::kLost;

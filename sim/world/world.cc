@@ -39,8 +39,9 @@ uint32_t StrangersOf(const v1::Plan& plan) {
 
 std::vector<LocalClock> MakeClocks(const v1::Plan& plan) {
   std::vector<LocalClock> clocks(plan.replicas() + plan.clients());
+  const uint64_t seed = plan.clock_seed() == 0 ? plan.seed() : plan.clock_seed();
   for (size_t i = 0; i < clocks.size(); ++i) {
-    clocks[i].offset = Between(Draw(plan.seed(), Stream::kClockOffset, i, 0), 0, kClockOffsetMax);
+    clocks[i].offset = Between(Draw(seed, Stream::kClockOffset, i, 0), 0, kClockOffsetMax);
   }
   for (const v1::Clock& clock : plan.clock()) {
     const uint32_t number = static_cast<uint32_t>(std::stoul(clock.process().substr(1)));
@@ -130,6 +131,16 @@ bool World::Advance(Time until) {
   }
   Dispatch(queue_.Pop());
   return true;
+}
+
+void World::GrantAllWishes(Time now) {
+  for (ProcessId client = replicas_; client < processes_; ++client) {
+    Host& host = *hosts_[client];
+    if (host.actor->wishes().empty()) continue;
+    if (now > now_) steps_in_instant_ = 0;
+    now_ = std::max(now_, now);
+    GrantWishes(host);
+  }
 }
 
 void World::Dispatch(const Happening& what) {
@@ -403,8 +414,24 @@ void World::OnOperation(Host& host) {
     const SessionId zookeeper = other.node == nullptr ? SessionId() : other.node->zookeeper_session();
     host.actor->Learn(kind == v1::Operation::ZK_EVICT ? Application::Token{zookeeper.value()} : other.actor->token());
   }
+  if (kind == v1::Operation::REPLACE) LookUp(host, *operations[number]);
   ApplicationAt(host).Due(number);
   GrantWishes(host);
+}
+
+// The listed replicas answer at once. By the time the watcher acts, that is out of date.
+void World::LookUp(Host& host, const v1::Operation& operation) {
+  std::vector<admin::Listed> list;
+  for (const uint32_t id : operation.listed()) {
+    admin::Listed& listed = list.emplace_back();
+    listed.endpoint = EndpointAt(id - 1);
+    const replica::ServerView* const view = NodeOf(id - 1) == nullptr ? nullptr : NodeOf(id - 1)->server_view();
+    if (view == nullptr || !view->ready || links_.IsCut(host.id, id - 1)) continue;
+    listed.status.set_member(id);
+    listed.status.set_standing(view->standing);
+    listed.status.set_cell_id(view->cell_id);
+  }
+  host.actor->LookedUp(operation, std::move(list), plan_.knobs().dead_for_ns());
 }
 
 void World::OnCall(Host& host, uint32_t slot) {

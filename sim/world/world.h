@@ -94,6 +94,12 @@ class World {
 
   // Does the next thing, if it is due at or before `until`; false if nothing is, and then it is `until`.
   bool Advance(Time until);
+  // When the next thing is due; kNever: nothing is.
+  Time next_time() const { return queue_.empty() ? kNever : queue_.next_time(); }
+
+  // Takes up what applications have come to want at `now` through something outside this world. REQUIRES: nothing is due before.
+  void GrantAllWishes(Time now);
+
   // Ends all faults: the network is whole and quick against the election time-out, disks are quick and have space, everything
   // that may run runs. Clocks keep their rates; those that stand still go on. None strikes any more.
   void LiftFaults();
@@ -133,6 +139,7 @@ class World {
   bool HasLostDisk(ProcessId process) const { return hosts_[process]->disk_lost; }
   // REQUIRES: a client.
   const Application& ApplicationOf(ProcessId process) const { return *hosts_[process]->actor; }
+  Application& ApplicationOf(ProcessId process) { return *hosts_[process]->actor; }
   Disk& DiskOf(ProcessId process) { return hosts_[process]->disk; }
   const LocalClock& ClockOf(ProcessId process) const { return hosts_[process]->clock; }
   // Connections that exist at a process.
@@ -243,6 +250,7 @@ class World {
   bool WithinBudget();
   void OnTimer(Host& host, const Happening& what);
   void OnOperation(Host& host);
+  void LookUp(Host& host, const v1::Operation& operation);
   void OnClockLook(Host& host);
   void OnCall(Host& host, uint32_t slot);
   void GrantWishes(Host& host);

@@ -21,6 +21,7 @@ void FuzzPlans(std::string_view bytes);     // sim/plan: plans as people edit th
 void FuzzZooKeeper(std::string_view bytes);  // core/zk: the bytes of ZooKeeper clients
 void FuzzImport(std::string_view bytes);     // core/zk/import: the files of a ZooKeeper server
 void FuzzDns(std::string_view bytes);        // cli/dns/zone: queries, and files of records
+void FuzzProxy(std::string_view bytes);      // core/proxy, core/replica: any messages on either side of a proxy
 
 struct Target {
   std::string_view name;  // of its folder in testdata/fuzz
@@ -30,7 +31,7 @@ inline constexpr Target kTargets[] = {
     {"frames", FuzzFrames},     {"stream", FuzzStream}, {"server", FuzzServer}, {"client", FuzzClient},
     {"commands", FuzzCommands}, {"state", FuzzState},   {"disk", FuzzDisk},     {"text", FuzzText},
     {"pem", FuzzPem},           {"tls", FuzzTls},       {"plans", FuzzPlans},   {"zookeeper", FuzzZooKeeper},
-    {"import", FuzzImport},     {"dns", FuzzDns},
+    {"import", FuzzImport},     {"dns", FuzzDns},       {"proxy", FuzzProxy},
 };
 
 }  // namespace bramah::fuzz

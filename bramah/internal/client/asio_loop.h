@@ -17,7 +17,7 @@ class AsioLoop : public Loop {
   explicit AsioLoop(std::shared_ptr<asio::io_context> io) : io_(std::move(io)) {}
 
   void Post(std::function<void()> work) override;
-  void Do(std::function<void()> work) override { work(); }
+  bool RunsAtOnce() const override { return true; }
   Time Now() const override;
   void Count(int /*sessions*/) override {}
   std::unique_ptr<Alarm> MakeAlarm() override;

@@ -11,6 +11,8 @@ Duration DurationOf(absl::Duration duration) {
   return duration == absl::InfiniteDuration() ? kNever : absl::ToInt64Nanoseconds(duration);
 }
 
+std::string IdText(uint64_t id) { return id == 0 ? "" : absl::StrCat(absl::Hex(id, absl::kZeroPad16)); }
+
 v1::Command CommandOf(v1::CommandKind kind, uint64_t handle) {
   v1::Command command;
   command.set_kind(kind);

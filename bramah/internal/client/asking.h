@@ -21,6 +21,9 @@ namespace bramah {
 // absl::InfiniteDuration() is kNever.
 Duration DurationOf(absl::Duration duration);
 
+// 16 hexadecimal digits; empty for 0.
+std::string IdText(uint64_t id);
+
 v1::Command CommandOf(v1::CommandKind kind, uint64_t handle = 0);
 
 // Puts the path within the cell into `command`; `name` is the whole one, "/ls/demo/a". kInvalidArgument if that is none, or one
@@ -60,7 +63,7 @@ template <class T, class Read>
 Pending<T> Ask(const std::shared_ptr<SessionLink>& link, v1::Command&& command, const std::string& name, Read read) {
   if (link == nullptr) return Failed<T>(link, NothingLeft());
   const auto promise = PromiseOf<T>(link);
-  link->Ask(std::move(command), name, link->Until(), Keeping(promise, read));
+  link->Ask(command, name, link->Until(), Keeping(promise, read));
   return Pending<T>(promise);
 }
 

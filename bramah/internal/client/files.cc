@@ -4,6 +4,8 @@
 #include "absl/time/time.h"
 #include "bramah/client.h"
 #include "bramah/internal/client/asking.h"
+#include "bramah/internal/client/detailed.h"
+#include "bramah/internal/client/internal.h"
 #include "bramah/internal/client/node_facts.h"
 #include "bramah/internal/client/open_handle.h"
 #include "bramah/internal/client/outcome_status.h"
@@ -67,8 +69,9 @@ Pending<T> LookStale(const std::shared_ptr<SessionLink>& link, v1::Command look,
 
 template <class T, class Read>
 Pending<T> Look(const std::shared_ptr<SessionLink>& link, v1::CommandKind question, std::string_view path,
-                const ReadOptions& options, Read read) {
+                const ReadOptions& options, Read read, bool with_stat = false) {
   v1::Command look = CommandOf(question);
+  look.set_with_stat(with_stat);
   if (const absl::Status status = Prepare(link, path, &look); !status.ok()) return Failed<T>(link, status);
   if (options.stale) return LookStale<T>(link, std::move(look), path, options.as_of, read);
   const auto promise = PromiseOf<T>(link);
@@ -77,14 +80,15 @@ Pending<T> Look(const std::shared_ptr<SessionLink>& link, v1::CommandKind questi
 }
 
 template <class T, class Read>
-Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command change, std::string_view path, Read read,
+Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command&& change, std::string_view path, Read read,
                     size_t parents = 0) {
   if (const absl::Status status = Prepare(link, path, &change); !status.ok()) return Failed<T>(link, status);
   const auto promise = PromiseOf<T>(link);
   const Deadline until = link->Until();
   const std::string name(path);
-  AskCreating(link, change, name, parents, until, [=, keep = Keeping(promise, read)](absl::StatusOr<v1::Outcome> done) {
-    absl::IsUnimplemented(done.status()) ? AskOpened(link, change, name, parents, until, keep) : keep(std::move(done));
+  const auto kept = std::make_shared<const v1::Command>(std::move(change));
+  AskCreating(link, *kept, name, parents, until, [=, keep = Keeping(promise, read)](absl::StatusOr<v1::Outcome>&& done) {
+    absl::IsUnimplemented(done.status()) ? AskOpened(link, *kept, name, parents, until, keep) : keep(std::move(done));
   });
   return Pending<T>(promise);
 }
@@ -94,20 +98,37 @@ Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command change
 void ReadByPath(const std::shared_ptr<SessionLink>& link, v1::Command&& read, std::string name, Deadline until,
                 SessionLink::Answered answered) {
   if (!link->reads_by_path()) return AskOpened(link, std::move(read), name, 0, until, answered);
-  auto on_heard = [link = link, name, until, kind = read.kind(),
-                   answered = std::move(answered)](absl::StatusOr<v1::Outcome> heard) {
+  auto on_heard = [link = link, name, until, kind = read.kind(), with_stat = read.with_stat(),
+                   answered = std::move(answered)](absl::StatusOr<v1::Outcome>&& heard) {
     if (!heard.ok() || heard->code() == v1::OK) return answered(std::move(heard));
     if (heard->code() != v1::UNSUPPORTED) return answered(StatusOf(heard->code(), name, ActOf(kind)));
     link->AvoidReadsByPath();
     v1::Command again = CommandOf(kind);
+    again.set_with_stat(with_stat);
     again.set_path(ParseGlobalName(name)->path);
     AskOpened(link, std::move(again), name, 0, until, answered);
   };
-  link->AskRaw(std::move(read), std::move(name), until, std::move(on_heard));
+  link->AskRaw(read, std::move(name), until, std::move(on_heard));
 }
 
 Pending<std::vector<Entry>> ListAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const ReadOptions& options) {
   return Look<std::vector<Entry>>(link, v1::READ_DIR_AT, path, options, EntriesOf);
+}
+
+Pending<std::vector<DetailedEntry>> ListDetailed(Session& session, std::string_view path) {
+  const auto entries_of = [](const v1::Outcome& outcome) {
+    std::vector<DetailedEntry> entries;
+    for (const v1::ChildStat& child : outcome.children()) {
+      entries.push_back({child.name(), child.directory(), child.content_length(), child.acl_read(), child.checksum()});
+    }
+    return entries;
+  };
+  return Look<std::vector<DetailedEntry>>(Internal::LinkOf(session), v1::READ_DIR_AT, path, {}, entries_of, /*with_stat=*/true);
+}
+
+Pending<DetailedFile> ReadDetailed(Session& session, std::string_view path) {
+  const auto file_of = [](const v1::Outcome& outcome) { return DetailedFile{outcome.contents(), outcome.acl_read()}; };
+  return Look<DetailedFile>(Internal::LinkOf(session), v1::GET_CONTENTS_AT, path, {}, file_of, /*with_stat=*/true);
 }
 
 Pending<void> RemoveAt(const std::shared_ptr<SessionLink>& link, std::string_view path) {
@@ -186,7 +207,7 @@ Pending<void> Session::RemoveIfAsync(std::string_view path, uint64_t generation)
     guard.set_compare(true);
     guard.set_generation(generation);
     *batch.add_parts() = CommandOf(v1::DELETE, handle->id);
-    handle->link->AskRaw(std::move(batch), handle->name, until, [promise, handle](const absl::StatusOr<v1::Outcome>& heard) {
+    handle->link->AskRaw(batch, handle->name, until, [promise, handle](const absl::StatusOr<v1::Outcome>& heard) {
       handle->Close();
       if (!heard.ok()) return promise.Set(heard.status());
       promise.Set(StatusOf(heard->code() == v1::GUARD_FAILED ? v1::GENERATION_MISMATCH : heard->code(), handle->name));

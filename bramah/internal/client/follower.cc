@@ -54,7 +54,7 @@ void Follower::Say(const absl::StatusOr<v1::Outcome>& found) {
   if (std::exchange(missing_, missing) && missing) return;
   const Tell tell = tell_;  // which may end this
   if (!found.ok() && !missing) End();
-  tell(found);
+  tell(absl::StatusOr<v1::Outcome>(found));
 }
 
 void Follower::Search() {

@@ -76,7 +76,10 @@ void ListenTo(OpenHandle& handle, uint32_t events, const std::function<void(cons
 
 Pending<Handle> OpenAs(const std::shared_ptr<SessionLink>& link, v1::Command open, const std::string& name, const OpenOptions& options) {
   if (const absl::Status status = JudgeOpen(options); !status.ok()) return Failed<Handle>(link, status);
-  open.set_open_flags(FlagsOf(options));
+  if (options.observe && FlagsOf(options) != 0) {
+    return Failed<Handle>(link, BadOption("a handle that observes cannot write, change ACLs or create", "set `write` to false"));
+  }
+  open.set_open_flags(options.observe ? uint32_t{v1::OPEN_OBSERVE} : FlagsOf(options));
   open.set_events(options.on_event == nullptr ? 0 : options.events & kOfTheCell);
   open.set_lock_delay_ns(DurationOf(options.lock_delay));
   if (options.create != Create::kNever) open.set_contents(options.contents);

@@ -41,7 +41,9 @@ class Loop {
   bool inherited() const { return process_ != ProcessNumber(); }
   virtual void Post(std::function<void()> work) = 0;
   // The same, but who is on its thread need not wait for his turn.
-  virtual void Do(std::function<void()> work) { Post(std::move(work)); }
+  void Do(std::function<void()> work) { RunsAtOnce() ? work() : Post(std::move(work)); }
+  // Whether Do would run its work before it returns.
+  virtual bool RunsAtOnce() const { return false; }
   virtual Time Now() const = 0;
   // The program has so many more sessions in its hands. When it ends while there are none, the thread ends first: it may still wait
   // for a cell that does not answer.

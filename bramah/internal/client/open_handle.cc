@@ -37,9 +37,9 @@ void OpenNode(const std::shared_ptr<SessionLink>& link, const v1::Command& open,
   });
 }
 
-void AskCreating(const std::shared_ptr<SessionLink>& link, v1::Command command, const std::string& name, size_t parents,
+void AskCreating(const std::shared_ptr<SessionLink>& link, const v1::Command& command, const std::string& name, size_t parents,
                  Deadline until, SessionLink::Answered answered) {
-  if (parents == 0 || !MayCreate(command)) return link->Ask(std::move(command), name, until, std::move(answered));
+  if (parents == 0 || !MayCreate(command)) return link->Ask(command, name, until, std::move(answered));
   link->Ask(command, name, until, [=](absl::StatusOr<v1::Outcome> outcome) {
     if (!absl::IsNotFound(outcome.status())) return answered(std::move(outcome));
     MakeDirectory(link, name.substr(0, name.rfind('/')), parents - 1, until,

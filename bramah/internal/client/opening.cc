@@ -29,10 +29,15 @@ absl::StatusOr<net_real::ClientOptions> ClientOptionsOf(const Options& options) 
   if (!options.cell.empty()) wanted.cell = options.cell;
   wanted.cache = options.cache;
   wanted.cache_handles = options.cache;
-  const net_real::EndpointList list = net_real::ParseEndpointList(
-      options.endpoints.empty() ? Environment("BRAMAH_ENDPOINTS") : absl::StrJoin(options.endpoints, ","));
-  if (!list.malformed.empty()) return absl::InvalidArgumentError("'" + list.malformed + "' is no endpoint; write host:port");
+  const bool named = !options.endpoints.empty() || !options.proxies.empty();
+  const net_real::EndpointList list =
+      net_real::ParseEndpointList(named ? absl::StrJoin(options.endpoints, ",") : Environment("BRAMAH_ENDPOINTS"));
+  const net_real::EndpointList proxies =
+      net_real::ParseEndpointList(named ? absl::StrJoin(options.proxies, ",") : Environment("BRAMAH_PROXIES"));
+  const std::string& malformed = list.malformed.empty() ? proxies.malformed : list.malformed;
+  if (!malformed.empty()) return absl::InvalidArgumentError("'" + malformed + "' is no endpoint; write host:port");
   wanted.endpoints = list.endpoints;
+  (wanted.endpoints.empty() ? wanted.endpoints : wanted.proxies) = proxies.endpoints;
   if (wanted.endpoints.empty()) {
     return StatusWith(absl::StatusCode::kInvalidArgument, "no_endpoints", "no endpoints of a cell are known",
                       "name some, or set BRAMAH_ENDPOINTS");
@@ -55,9 +60,10 @@ absl::Status LeaseUnsupported() {
 absl::StatusOr<Opening> OpeningOf(const Options& options) {
   absl::StatusOr<net_real::ClientOptions> client = ClientOptionsOf(options);
   if (!client.ok()) return client.status();
-  Opening opening{{*std::move(client), DurationOf(options.timeout), DurationOf(options.total_timeout), options.executor},
-                  CommandOf(v1::OPEN_SESSION),
-                  options.open_timeout};
+  Opening opening{
+      {*std::move(client), DurationOf(options.timeout), DurationOf(options.total_timeout), options.executor, options.cell_id},
+      CommandOf(v1::OPEN_SESSION),
+      options.open_timeout};
   if (options.lease.has_value()) {
     if (!IsChosenLease(DurationOf(*options.lease))) {
       return BadOption(absl::StrCat("a lease of ", absl::FormatDuration(*options.lease), " is not possible"), "choose 2s to 60s");
@@ -96,6 +102,10 @@ Pending<Session> OpenSession(const std::shared_ptr<Loop>& loop, const Opening& o
       return promise.Set(outcome.ok() ? LeaseUnsupported() : outcome.status());
     }
     link->Opened(*outcome);
+    if (const absl::Status other = link->JudgeCell("local"); !other.ok()) {
+      give_up();
+      return promise.Set(other);
+    }
     promise.Set(Internal::MakeSession(link));
   };
   link->Ask(opening.command, cell == "local" ? "the cell" : absl::StrCat("/ls/", cell), link->UntilLock(opening.timeout), opened);

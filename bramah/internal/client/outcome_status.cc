@@ -98,6 +98,8 @@ constexpr Meaning kMeanings[] = {
      "replace one"},
     {v1::QUORUM_AT_RISK, StatusCode::kFailedPrecondition, "quorum_at_risk", "cannot leave: no reachable majority would remain",
      "start the other members, remove one that is lost, or add a replica first"},
+    {v1::MEMBER_ANSWERS, StatusCode::kFailedPrecondition, "member_answers",
+     "is not needed: the member that it would replace answers", "see 'bramah members list'"},
 };
 
 const char* CauseOf(uint32_t reason) {

@@ -21,7 +21,7 @@ class RealLoop : public AsioLoop {
   static bool IsHere();
 
   void Post(std::function<void()> work) override;
-  void Do(std::function<void()> work) override { IsHere() && !inherited() ? work() : Post(std::move(work)); }
+  bool RunsAtOnce() const override { return IsHere() && !inherited(); }
   void Count(int sessions) override { sessions_ += sessions; }
 
  private:

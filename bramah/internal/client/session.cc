@@ -48,9 +48,10 @@ SessionStatus Session::status() const { return link_ == nullptr ? SessionStatus{
 std::string Session::token() const { return link_ == nullptr ? "" : link_->token(); }
 
 std::string Session::id() const {
-  const uint64_t id = link_ == nullptr ? 0 : link_->id();
-  return id == 0 ? "" : absl::StrCat(absl::Hex(id, absl::kZeroPad16));
+  return link_ == nullptr ? "" : IdText(link_->id());
 }
+
+std::string Session::cell_id() const { return link_ == nullptr ? "" : IdText(link_->cell_id()); }
 
 absl::Status Session::Check(std::string_view sequencer) {
   return Wait([&] { return CheckAsync(sequencer); });

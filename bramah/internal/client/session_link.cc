@@ -32,6 +32,7 @@ SessionLink::SessionLink(const std::shared_ptr<Loop>& loop, const LinkOptions& o
       threads_(ThreadsOf(loop, options.executor)),
       sought_{options.client.cell, options.client.endpoints, options.timeout},
       end_(options.total >= kNever - loop->Now() ? kNever : loop->Now() + options.total),
+      wanted_cell_id_(options.cell_id),
       cell_(options.client.cell == "local" ? "" : options.client.cell) {}
 
 std::shared_ptr<SessionLink> SessionLink::Make(const std::shared_ptr<Loop>& loop, const LinkOptions& options) {
@@ -91,7 +92,7 @@ struct SessionLink::Question {
   Heard heard;  // null: it is answered
 };
 
-void SessionLink::Answer(const std::shared_ptr<Question>& question, absl::StatusOr<v1::Outcome> result) {
+void SessionLink::Answer(const std::shared_ptr<Question>& question, absl::StatusOr<v1::Outcome>&& result) {
   if (asked_.erase(question->number) == 0) return;
   std::exchange(question->heard, nullptr)(std::move(result));  // what it holds must not wait for an answer that nobody wants
 }
@@ -116,18 +117,18 @@ void SessionLink::EndLate() {
   }
 }
 
-void SessionLink::Ask(v1::Command command, const std::string& name, Deadline until, Answered answered) {
+void SessionLink::Ask(const v1::Command& command, const std::string& name, Deadline until, Answered answered) {
   const v1::CommandKind kind = command.kind();
-  AskRaw(std::move(command), name, until, [name, kind, answered = std::move(answered)](absl::StatusOr<v1::Outcome> heard) {
+  AskRaw(command, name, until, [name, kind, answered = std::move(answered)](absl::StatusOr<v1::Outcome>&& heard) {
     const absl::Status status = heard.ok() ? StatusOf(heard->code(), name, kind) : heard.status();
     status.ok() ? answered(std::move(heard)) : answered(status);
   });
 }
 
-void SessionLink::AskRaw(v1::Command command, std::string name, Deadline until, Heard heard) {
+void SessionLink::AskRaw(const v1::Command& command, std::string name, Deadline until, Heard heard) {
   if (loop_->inherited()) return heard(InheritedByFork());
-  loop_->Do([link = shared_from_this(), command = std::move(command), name = std::move(name), until,
-             heard = std::move(heard)]() mutable {
+  if (loop_->RunsAtOnce() && !until.background) return Start(command, std::move(name), until.at, std::move(heard));
+  loop_->Do([link = shared_from_this(), command = command, name = std::move(name), until, heard = std::move(heard)]() mutable {
     if (!until.background) return link->Start(command, std::move(name), until.at, std::move(heard));
     link->postponed_.push_back({std::move(command), std::move(name), std::move(heard)});
     link->StartPostponed();
@@ -138,7 +139,7 @@ void SessionLink::Start(const v1::Command& command, std::string name, Time until
   if (parts_->client == nullptr) return heard(StatusOf(v1::NO_SESSION, name));
   const auto question = std::make_shared<Question>(std::move(name), command, until, std::move(heard));
   question->number = ++questions_;
-  asked_.emplace(question->number, question);
+  asked_.emplace_hint(asked_.end(), question->number, question);
   if (question->kind == v1::END_SESSION) closed_by_ = question->number;
   LimitTo(until);
   parts_->client->Start(command, [link = shared_from_this(), question](const v1::Outcome& outcome) {

@@ -43,13 +43,14 @@ struct LinkOptions {
   Duration timeout = 0;  // of calls that do not say otherwise
   Duration total = 0;    // of all together
   Executor executor;
+  std::string cell_id = {};
 };
 
 // Any thread may call anything, and hold it last, unless it says otherwise.
 class SessionLink : public std::enable_shared_from_this<SessionLink> {
  public:
   // On the library's thread, once: an outcome that is OK, or what else it means.
-  using Answered = std::function<void(absl::StatusOr<v1::Outcome>)>;
+  using Answered = std::function<void(absl::StatusOr<v1::Outcome>&&)>;
   // The same, but any outcome; a status if there is none.
   using Heard = Answered;
 
@@ -66,8 +67,8 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   // The same of who goes, and tells the cell.
   Deadline UntilGone() const;
   // `name` is what the command is about, for the status. A handle that is opened too late for its deadline is closed.
-  void Ask(v1::Command command, const std::string& name, Deadline until, Answered answered);
-  void AskRaw(v1::Command command, std::string name, Deadline until, Heard heard);
+  void Ask(const v1::Command& command, const std::string& name, Deadline until, Answered answered);
+  void AskRaw(const v1::Command& command, std::string name, Deadline until, Heard heard);
   // The same of who does not care what comes of it. Of many closes at a time, the later ones wait for their turn.
   void Tell(v1::Command command);
   // Nothing is sent any more; who asks is told that there is no session.
@@ -109,11 +110,12 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   // What the session is called by who takes it over; empty and 0 before it is open.
   std::string token() const;
   uint64_t id() const;
+  uint64_t cell_id() const;
   // Only on the library's thread: takes note of the cell that has answered.
   void LearnCell();
   // The name of its cell; empty: not known, or any is right.
   std::string cell() const;
-  // OK, unless `cell` is the name of another one than the session's.
+  // OK, unless `cell` is the name of another one than the session's, or that has another id than it should.
   absl::Status JudgeCell(std::string_view cell) const;
   // For how long the session surely has the lock of `handle`; 0: not even now.
   Duration CertainFor(uint64_t handle) const;
@@ -153,7 +155,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   void StartCloses();
   void OnClosed();
   // Once for each; nothing happens if it was answered before.
-  void Answer(const std::shared_ptr<Question>& question, absl::StatusOr<v1::Outcome> result);
+  void Answer(const std::shared_ptr<Question>& question, absl::StatusOr<v1::Outcome>&& result);
   // Sees to it that whoever has no answer by then is told so.
   void LimitTo(Time until);
   void EndLate();
@@ -173,6 +175,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   const std::shared_ptr<const CallThreads> threads_;
   const Sought sought_;  // its patience is that of a call
   const Time end_;       // of all calls
+  const std::string wanted_cell_id_;
   std::atomic<Time> reads_by_path_from_ = INT64_MIN;
 
   mutable std::mutex mutex_;  // of this group
@@ -180,6 +183,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   bool abandoned_ = false;
   std::string token_;
   uint64_t id_ = 0;
+  uint64_t cell_id_ = 0;
   std::string cell_;
 
   // ---- used on the thread of `loop_`

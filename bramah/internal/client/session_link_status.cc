@@ -58,9 +58,16 @@ uint64_t SessionLink::id() const {
   return id_;
 }
 
+uint64_t SessionLink::cell_id() const {
+  if (loop_->inherited()) return 0;
+  const std::lock_guard lock(mutex_);
+  return cell_id_;
+}
+
 void SessionLink::LearnCell() {
   const std::lock_guard lock(mutex_);
   if (cell_.empty() && parts_->client != nullptr) cell_ = parts_->client->cell();
+  if (cell_id_ == 0 && parts_->client != nullptr) cell_id_ = parts_->client->view().cell_id;
 }
 
 std::string SessionLink::cell() const {
@@ -70,9 +77,9 @@ std::string SessionLink::cell() const {
 
 absl::Status SessionLink::JudgeCell(std::string_view cell) const {
   if (loop_->inherited()) return InheritedByFork();
-  if (cell == "local") return absl::OkStatus();
+  if (cell == "local" && wanted_cell_id_.empty()) return absl::OkStatus();
   const std::lock_guard lock(mutex_);
-  if (cell_.empty() || cell == cell_) return absl::OkStatus();
+  if (cell == "local" || cell_.empty() || cell == cell_) return JudgeCellId(cell_id_, wanted_cell_id_);
   return StatusWith(absl::StatusCode::kInvalidArgument, "wrong_cell",
                     absl::StrCat("the session belongs to cell '", cell_, "', not '", std::string(cell), "'"),
                     absl::StrCat("write /ls/", cell_, "/... or pass that cell's endpoints"));

@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
 #include "bramah/explanation.h"
+#include "bramah/internal/client/asking.h"
 #include "bramah/internal/client/outcome_status.h"
 
 namespace bramah {
@@ -103,6 +104,13 @@ absl::Status WithRefusal(const absl::Status& status, const client::ClientView& v
   const Explanation before = Explain(status);
   return StatusWith(status.code(), before.word, absl::StrCat(before.cause, ", and ", view.refusal->endpoint, " says: ", cause),
                     remedy.empty() ? before.remedy : remedy);
+}
+
+absl::Status JudgeCellId(uint64_t id, const std::string& wanted) {
+  if (wanted.empty() || id == 0 || IdText(id) == wanted) return absl::OkStatus();
+  return StatusWith(absl::StatusCode::kUnavailable, "wrong_cell",
+                    absl::StrCat("the cell at these endpoints has the id ", IdText(id), ", not ", wanted),
+                    "correct the endpoints, or the id if the cell was restored");
 }
 
 }  // namespace bramah

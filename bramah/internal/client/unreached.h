@@ -29,6 +29,9 @@ absl::Status MixedCells(const client::ClientView& view);
 // If a server has said why it turned the client away, that is the cause.
 absl::Status WithRefusal(const absl::Status& status, const client::ClientView& view);
 
+// OK unless the cell that has answered has another id than `wanted`, as in Options::cell_id. 0, empty: not known, any.
+absl::Status JudgeCellId(uint64_t id, const std::string& wanted);
+
 }  // namespace bramah
 
 #endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_UNREACHED_H_

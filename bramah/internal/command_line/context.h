@@ -14,12 +14,20 @@
 #include "net_real/base/failure.h"
 #include "net_real/tls/tls_directory.h"
 
+namespace bramah {
+class Cells;
+}
+
 namespace bramah::cli {
 
 using net_real::Failure;
 
 struct Context {
-  std::vector<std::string> endpoints;
+  std::vector<std::string> endpoints;  // of the local cell, as the next
+  std::vector<std::string> proxies;
+  std::string cells_file;              // the list of cells; empty: there is none
+  std::string local;                   // the listed cell that the user has chosen as local; empty: none
+  std::shared_ptr<const Cells> cells;  // that list, read; see LoadCells
   Duration timeout = 10 * kSecond;
   bool timeout_given = false;
   bool json = false;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/api/path.h"
 #include "core/base/hash.h"
 
 namespace bramah {
@@ -46,12 +45,15 @@ class SimulatedApplication::Alarm : public bramah::Loop::Alarm {
 
 class SimulatedApplication::Client : public bramah::Loop::Client {
  public:
-  Client(std::shared_ptr<Loop> loop, uint64_t number) : loop_(std::move(loop)), number_(number), refused_before_(Refusals()) {}
+  // `cell`: null if the process is dead.
+  Client(std::shared_ptr<Loop> loop, SimulatedClient* cell, uint64_t number)
+      : loop_(std::move(loop)), cell_(cell), number_(number), refused_before_(Refusals()) {}
   ~Client() override {
-    if (IsLatest()) loop_->process()->session_ = {};
+    if (IsLatest()) cell_->Attach({});
   }
+
   void Start(const v1::Command& command, std::function<void(const v1::Outcome&)> answer) override {
-    if (IsLatest()) return loop_->process()->Start(command, std::move(answer));
+    if (IsLatest()) return cell_->Start(command, std::move(answer));
     v1::Outcome refusal;
     refusal.set_code(v1::NO_SESSION);
     loop_->Post([answer = std::move(answer), refusal] { answer(refusal); });
@@ -59,22 +61,24 @@ class SimulatedApplication::Client : public bramah::Loop::Client {
   const client::ClientView& view() const override {
     static const client::ClientView kNone;
     if (!IsLatest()) return kNone;
-    const client::ClientView& whole = *loop_->process()->view();
-    if (whole.refusal == nullptr || Refusals() > refused_before_) return whole;
+    const client::ClientView& whole = *cell_->view();
     view_ = whole;
-    view_.refusal = nullptr;
+    if (Refusals() <= refused_before_) view_.refusal = nullptr;
+    if (!cell_->name().empty()) view_.endpoints = nullptr;  // they do not know the name that the service gives their cell
     return view_;
   }
+  std::string cell() const override { return IsLatest() ? cell_->name() : ""; }
 
  private:
-  // All sessions of the process use one core, in turn: an earlier one must not act in the present one.
-  bool IsLatest() const { return loop_->process() != nullptr && loop_->process()->clients_ == number_; }
+  // All sessions of the process with a cell use one core, in turn: an earlier one must not act in the present one.
+  bool IsLatest() const { return loop_->process() != nullptr && cell_->sessions() == number_; }
   uint32_t Refusals() const {
-    const client::ClientView* const view = loop_->process() == nullptr ? nullptr : loop_->process()->view();
+    const client::ClientView* const view = loop_->process() == nullptr ? nullptr : cell_->view();
     return view == nullptr || view->refusal == nullptr ? 0 : view->refusal->times;
   }
 
   std::shared_ptr<Loop> loop_;
+  SimulatedClient* cell_;
   uint64_t number_;
   uint32_t refused_before_;  // what the core was told then, for it lives longer, says nothing of the present
   mutable client::ClientView view_;
@@ -85,18 +89,35 @@ std::unique_ptr<Loop::Alarm> SimulatedApplication::Loop::MakeAlarm() {
 }
 
 std::unique_ptr<Loop::Client> SimulatedApplication::Loop::MakeClient(net_real::ClientOptions options) {
-  if (process_ == nullptr) return std::make_unique<SimulatedApplication::Client>(shared_from_this(), 0);
-  process_->session_ = std::move(options);
-  return std::make_unique<SimulatedApplication::Client>(shared_from_this(), ++process_->clients_);
+  if (process_ == nullptr) return std::make_unique<SimulatedApplication::Client>(shared_from_this(), nullptr, 0);
+  SimulatedClient& cell = process_->ClientAt(options.endpoints.front());
+  const uint64_t number = cell.Attach(std::move(options));
+  return std::make_unique<SimulatedApplication::Client>(shared_from_this(), &cell, number);
 }
 
-SimulatedApplication::SimulatedApplication(const SimulatedService* service, uint32_t number, std::vector<const v1::Operation*> operations)
-    : Application(std::move(operations)), service_(service), number_(number) {}
+SimulatedApplication::SimulatedApplication(const SimulatedService* service, uint32_t number,
+                                           std::vector<const v1::Operation*> operations)
+    : SimulatedClient(this, service->cells.empty() ? "" : service->cells[0], std::move(operations)),
+      service_(service),
+      number_(number) {}
 
 SimulatedApplication::~SimulatedApplication() { Stopped(); }
 
-void SimulatedApplication::Run(const std::function<void()>& work) {
+std::unique_ptr<sim::Application> SimulatedApplication::AddCell(const std::string& name) {
+  auto client = std::make_unique<SimulatedClient>(this, name);
+  clients_.push_back(client.get());
+  return client;
+}
+
+SimulatedClient& SimulatedApplication::ClientAt(const std::string& endpoint) {
+  const auto is_there = [&endpoint](const SimulatedClient* client) { return endpoint == client->name() + ":1"; };
+  const auto found = std::find_if(clients_.begin(), clients_.end(), is_there);
+  return found == clients_.end() ? *this : **found;
+}
+
+void SimulatedApplication::Run(Time now, const std::function<void()>& work) {
   if (loop_ == nullptr) return;
+  now_ = now;
   const bramah::Loop::Instead here(loop_);
   work();
   while (!posted_.empty()) {
@@ -108,36 +129,34 @@ void SimulatedApplication::Run(const std::function<void()>& work) {
 
 // ---------------------------------------------------------------------------------------------------------------- the process
 
-void SimulatedApplication::Started() {
+void SimulatedApplication::ClientStarted(Time now) {
+  if (!std::all_of(clients_.begin(), clients_.end(), [](const SimulatedClient* client) { return client->running(); })) return;
   loop_ = std::make_shared<Loop>(this);
-  Run([this] { process_ = service_->start(*this); });
+  Run(now, [this] { process_ = service_->start(*this); });
 }
 
 // Whatever goes now may want to say good-bye; nobody hears that.
-void SimulatedApplication::Stopped() {
+void SimulatedApplication::ClientStopped() {
   if (loop_ == nullptr) return;
   loop_->Die();
   const bramah::Loop::Instead here(loop_);
   process_.reset();
-  session_ = {};
-  std::exchange(answers_, {}).clear();
+  for (SimulatedClient* const client : clients_) client->Forget();
   std::exchange(alarms_, {}).clear();
   std::exchange(posted_, {}).clear();
-  calls_.clear();
-  paths_.clear();
-  wishes_.clear();
   messages_.clear();
   loop_ = nullptr;
 }
 
 void SimulatedApplication::Due(uint32_t operation) {
+  if (loop_ == nullptr) return;  // its clients in other cells are still starting
   // The same whatever else is in the plan.
   const uint64_t what = FoldHash(static_cast<uint64_t>(operations_[operation]->at_ns()), number_);
   Wake(now_, [this, what] { process_->Asked(what); });  // like an alarm, it waits while the process is paused
 }
 
 void SimulatedApplication::Heard(uint32_t from, const std::string& text) {
-  Run([&] { process_->Heard(static_cast<int>(from), text); });
+  Run(now_, [&] { process_->Heard(static_cast<int>(from), text); });
 }
 
 void SimulatedApplication::After(absl::Duration wait, std::function<void()> work) {
@@ -172,47 +191,7 @@ void SimulatedApplication::Woken(uint32_t tag) {
   }
   const std::function<void()> work = std::move(alarm->second.work);
   alarms_.erase(alarm);
-  Run(work);
-}
-
-// ---------------------------------------------------------------------------------------------------------------- its session
-
-void SimulatedApplication::Start(const v1::Command& command, std::function<void(const v1::Outcome&)> answer) {
-  PendingCall& call = calls_.emplace_back();
-  call.id = CallId(next_call_++);
-  call.command = command;
-  const auto opened = paths_.find(command.handle());
-  call.path = command.path();
-  if (opened != paths_.end()) call.path = command.path().empty() ? opened->second : PathBelow(opened->second, command.path());
-  const std::string opens = command.kind() == v1::OPEN ? call.path : "";
-  answers_[call.id.value()] = [this, opens, answer = std::move(answer)](const v1::Outcome& outcome) {
-    if (!opens.empty() && outcome.code() == v1::OK) paths_[outcome.handle()] = opens;
-    answer(outcome);
-  };
-  wishes_.push_back({Wish::kCall, static_cast<uint32_t>(calls_.size() - 1)});
-}
-
-const sim::Application::PendingCall& SimulatedApplication::Issue(uint32_t slot) {
-  calls_[slot].issued = true;
-  return calls_[slot];
-}
-
-void SimulatedApplication::Answered(CallId call, const v1::Outcome& outcome) {
-  const auto found = answers_.find(call.value());
-  if (found == answers_.end()) return;
-  const auto answer = std::move(found->second);
-  answers_.erase(found);
-  Run([&] { answer(outcome); });
-}
-
-void SimulatedApplication::Stepped() {
-  if (session_.on_step != nullptr) Run(std::function<void()>(session_.on_step));
-}
-
-void SimulatedApplication::Told(const CoreEvent& event) {
-  if (session_.on_event == nullptr) return;
-  const auto hear = session_.on_event;
-  Run([&] { hear(event); });
+  Run(now_, work);
 }
 
 }  // namespace bramah

@@ -11,26 +11,30 @@
 #include <vector>
 
 #include "bramah/internal/client/loop.h"
+#include "bramah/internal/simulation/simulated_client.h"
 #include "bramah/simulation.h"
 #include "sim/app/application.h"
 
 namespace bramah {
 
-class SimulatedApplication : public sim::Application, public SimulatedHost {
+class SimulatedApplication : public SimulatedClient, public SimulatedHost {
  public:
   SimulatedApplication(const SimulatedService* service, uint32_t number, std::vector<const v1::Operation*> operations);
   ~SimulatedApplication() override;
 
+  // The client of this process in one more cell. Before it starts; the result is destroyed before this object.
+  std::unique_ptr<sim::Application> AddCell(const std::string& name);
+
+  // ---- for its clients. The process runs while all of them do
+  void ClientStarted(Time now);
+  void ClientStopped();
+  // Runs `work` as a thread of this process, and whatever it posts. `now`: what its clock shows.
+  void Run(Time now, const std::function<void()>& work);
+
   // ---- sim::Application
-  void Started() override;
-  void Stopped() override;
   void Due(uint32_t operation) override;
   void Woken(uint32_t tag) override;
-  void Answered(CallId call, const v1::Outcome& outcome) override;
   void Heard(uint32_t from, const std::string& text) override;
-  void Stepped() override;
-  void Told(const CoreEvent& event) override;
-  const PendingCall& Issue(uint32_t slot) override;
   bool idle() const override { return Describe().empty(); }
   std::string Describe() const override { return process_ == nullptr ? "" : process_->Owes(); }
 
@@ -49,10 +53,8 @@ class SimulatedApplication : public sim::Application, public SimulatedHost {
   class Client;
 
   void Want(Wish::Kind kind, int to, std::string text);
-  // Runs `work` as a thread of this process, and whatever it posts.
-  void Run(const std::function<void()>& work);
   uint32_t Wake(Time at, std::function<void()> work);
-  void Start(const v1::Command& command, std::function<void(const v1::Outcome&)> answer);
+  SimulatedClient& ClientAt(const std::string& endpoint);
 
   struct Alarmed {
     Time at = 0;
@@ -65,13 +67,8 @@ class SimulatedApplication : public sim::Application, public SimulatedHost {
   std::deque<std::function<void()>> posted_;
   std::map<uint32_t, Alarmed> alarms_;  // by tag
   uint32_t next_tag_ = 1;
-  std::deque<PendingCall> calls_;  // all of this life
-  std::map<uint64_t, std::function<void(const v1::Outcome&)>> answers_;
-  std::map<uint64_t, std::string> paths_;  // of handles
-  uint64_t next_call_ = 1;
   uint64_t drawn_ = 0;
-  net_real::ClientOptions session_;  // the latest: who is to be told of what happens
-  uint64_t clients_ = 0;             // how many there were in all lives
+  std::vector<SimulatedClient*> clients_ = {this};  // in each cell
   std::unique_ptr<SimulatedProcess> process_;
 };
 

@@ -43,7 +43,10 @@ Meanings ListEvents() {
     const bool of_client =
         (kind >= CoreEvent::kSessionOpened && kind < CoreEvent::kClockDoubted) || kind == CoreEvent::kLockReleased;
     const bool of_both = kind == CoreEvent::kClockDoubted || kind == CoreEvent::kClockTrusted;
-    list.emplace_back(EventName(kind), of_both ? "of any process" : of_client ? "of a client" : "of a replica");
+    list.emplace_back(EventName(kind), kind >= CoreEvent::kProxyServing ? "of a proxy"
+                                       : of_both                        ? "of any process"
+                                       : of_client                      ? "of a client"
+                                                                        : "of a replica");
   }
   return list;
 }

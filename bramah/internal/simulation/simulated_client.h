@@ -1,0 +1,64 @@
+// The client that a process of a user's service has in one simulated cell: it passes the library's calls to the simulator.
+#ifndef BRAMAH_BRAMAH_INTERNAL_SIMULATION_SIMULATED_CLIENT_H_
+#define BRAMAH_BRAMAH_INTERNAL_SIMULATION_SIMULATED_CLIENT_H_
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "bramah/internal/client/loop.h"
+#include "sim/app/application.h"
+
+namespace bramah {
+
+class SimulatedApplication;
+
+class SimulatedClient : public sim::Application {
+ public:
+  // `process` outlives it. `name`: of the cell; empty: any name is right.
+  SimulatedClient(SimulatedApplication* process, std::string name, std::vector<const v1::Operation*> operations = {})
+      : Application(std::move(operations)), owner_(process), name_(std::move(name)) {}
+  SimulatedClient(const SimulatedClient&) = delete;
+  SimulatedClient& operator=(const SimulatedClient&) = delete;
+  ~SimulatedClient() override;
+
+  const std::string& name() const { return name_; }
+  bool running() const { return running_; }
+  using Application::view;
+
+  // From now on another session of the library is told what happens. Returns its number, which sessions() has until the next.
+  uint64_t Attach(net_real::ClientOptions session);
+  uint64_t sessions() const { return sessions_; }
+  void Start(const v1::Command& command, std::function<void(const v1::Outcome&)> answer);
+  // The process is dead: nothing is told any more.
+  void Forget();
+
+  // ---- sim::Application
+  void Started() final;
+  void Stopped() final;
+  void Due(uint32_t /*operation*/) override {}
+  void Woken(uint32_t /*tag*/) override {}
+  void Answered(CallId call, const v1::Outcome& outcome) final;
+  void Stepped() final;
+  void Told(const CoreEvent& event) final;
+  const PendingCall& Issue(uint32_t slot) final;
+
+ private:
+  SimulatedApplication* owner_;
+  const std::string name_;
+  bool running_ = false;
+  std::deque<PendingCall> calls_;  // all of this life
+  std::map<uint64_t, std::function<void(const v1::Outcome&)>> answers_;
+  std::map<uint64_t, std::string> paths_;  // of handles
+  uint64_t next_call_ = 1;
+  net_real::ClientOptions session_;  // the latest
+  uint64_t sessions_ = 0;            // how many there were in all lives
+};
+
+}  // namespace bramah
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_SIMULATION_SIMULATED_CLIENT_H_

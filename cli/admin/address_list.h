@@ -1,0 +1,23 @@
+// The addresses at which spare replicas may wait: the lines of a file, or the addresses of a name in DNS.
+#ifndef BRAMAH_CLI_ADMIN_ADDRESS_LIST_H_
+#define BRAMAH_CLI_ADMIN_ADDRESS_LIST_H_
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "bramah/internal/command_line/context.h"
+
+namespace bramah::cli {
+
+// Both set `endpoints`, sorted and without repeats; after a failure it is empty, so that half a list is never used.
+
+// Endpoints are separated by commas or white space, and `#` begins a comment. A malformed one is named with its line.
+std::optional<Failure> ReadAddressFile(const std::string& path, std::vector<std::string>* endpoints);
+
+// Each address of the host in `name`, with its port. Waits for `patience` at most. REQUIRES: `name` is host:port.
+std::optional<Failure> LookUpAddresses(const std::string& name, Duration patience, std::vector<std::string>* endpoints);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_ADMIN_ADDRESS_LIST_H_

@@ -1,0 +1,172 @@
+// bramah members watch: replaces dead members by waiting replicas (core/admin/replacement.h).
+#include <algorithm>
+#include <csignal>
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "cli/admin/address_list.h"
+#include "cli/admin/run_procedure.h"
+#include "cli/admin/verbs.h"
+#include "cli/client/cell_status.h"
+#include "cli/client/library.h"
+#include "cli/client/session.h"
+#include "cli/process/loop.h"
+#include "core/admin/replacement.h"
+#include "net_real/base/endpoint.h"
+#include "net_real/query/status.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+constexpr Duration kDeadForMin = 2 * kSecond;
+constexpr Duration kWatchEveryMax = 10 * kSecond;
+constexpr char kStartSpare[] =
+    "start 'bramah server' there with this cell's name, --join, an empty directory, and a greater --id than any member had";
+
+struct WatchMembersArgs {
+  std::string file;
+  std::string dns;
+  Duration dead_for = 0;
+  bool once = false;
+};
+
+class MemberWatcher {
+ public:
+  MemberWatcher(const Context& context, const WatchMembersArgs& args) : context_(context), args_(args) {}
+
+  // Mistakes that would show only when a member dies end the command now. An outage does not.
+  int Run() {
+    if (args_.once) {
+      const std::optional<Failure> failure = Look();
+      return failure.has_value() ? Report(context_, *failure) : net_real::kExitOk;
+    }
+    std::vector<std::string> endpoints;
+    if (auto failure = args_.file.empty() ? std::nullopt : ReadAddressFile(args_.file, &endpoints))
+      return Report(context_, *failure);
+    for (bool stop = false; !stop;) {
+      const std::optional<Failure> failure = Look();
+      if (failure.has_value() && !operates_ && failure->exit_code != net_real::kExitUnavailable)
+        return Report(context_, *failure);
+      if (failure.has_value()) WarnOnce(failure->cause, failure->remedy);
+      const Signals signals(session_->client().io(), {SIGINT, SIGTERM, SIGHUP}, [&stop](int) { stop = true; });
+      session_->client().RunUntil([&stop] { return stop; }, net_real::Now() + std::min(args_.dead_for / 4, kWatchEveryMax));
+    }
+    return net_real::kExitOk;
+  }
+
+ private:
+  std::optional<Failure> Call(v1::CommandKind kind, v1::Outcome* outcome) {
+    if (session_ == nullptr || session_->client().view().state != net_real::SessionState::kActive) {
+      session_ = std::make_unique<CellSession>(context_, "local");
+      if (auto failure = session_->Open()) return failure;
+    }
+    v1::Command command;
+    command.set_kind(kind);
+    *outcome = session_->client().Call(command, context_.timeout);
+    if (outcome->code() == v1::PERMISSION_DENIED) return NoOperator(context_);
+    const bool refused = outcome->code() == v1::MALFORMED || outcome->code() == v1::UNSUPPORTED;
+    if (outcome->code() == v1::OK || (refused && kind == v1::CHANGE_MEMBERS)) return std::nullopt;
+    return outcome->code() == v1::UNSUPPORTED ? FailureOfOutcome(*outcome, "the list of members") : session_->Unavailable();
+  }
+
+  // The list comes first, so that the look at the members is the latest.
+  std::optional<Failure> Look() {
+    v1::Outcome cell;
+    // An empty change is refused, but only after the principal's right was checked.
+    if (auto failure = operates_ ? std::nullopt : Call(v1::CHANGE_MEMBERS, &cell)) return failure;
+    if (!std::exchange(operates_, true)) Print("watching", "cell " + Escaped(session_->client().peer_cell()));
+    std::vector<std::string> endpoints;
+    std::optional<Failure> unlisted =
+        args_.file.empty() ? LookUpAddresses(args_.dns, context_.timeout, &endpoints) : ReadAddressFile(args_.file, &endpoints);
+    std::vector<admin::Listed> list;
+    for (const net_real::ReplicaStatus& found :
+         net_real::AskStatus(endpoints, kStatusPatience, context_.tls, context_.principal)) {
+      const bool ours = found.reachable && found.cell == session_->client().peer_cell();
+      list.push_back({found.endpoint, ours ? found.reply : v1::StatusReply()});
+    }
+    if (auto failure = Call(v1::GET_MEMBERS, &cell)) return failure;
+    return Act(admin::PlanReplacement(cell, list, args_.dead_for), admin::HasSpare(cell, list), unlisted);
+  }
+
+  std::optional<Failure> Act(const admin::Replacement& plan, bool has_spare, const std::optional<Failure>& unlisted) {
+    using Verdict = admin::Replacement::Verdict;
+    const std::string dead = MemberName(plan.dead);
+    if (plan.verdict == Verdict::kChanging) {
+      WarnOnce("a change of members is under way, so nothing is replaced", "see 'bramah members list' if it lasts");
+    } else if (plan.change.leaves() == 0) {
+      const std::string state = plan.verdict == Verdict::kNobodyDead ? "" : dead + " is dead, but ";
+      if (unlisted.has_value()) return Failure{unlisted->exit_code, unlisted->code, state + unlisted->cause, unlisted->remedy};
+      const Failure no_spare{net_real::kExitUnavailable, "no_spare", state + "no spare waits at a listed address", kStartSpare};
+      if (plan.verdict != Verdict::kNobodyDead) return no_spare;
+      has_spare ? warned_.clear() : WarnOnce(no_spare.cause, no_spare.remedy);
+    } else {
+      const v1::Member& joins = plan.change.joins();
+      const std::string what =
+          dead + (plan.change.has_joins() ? " by " + MemberName(joins.id()) + " at " + Escaped(joins.endpoint()) : "");
+      if (announced_ != what) Print(plan.change.has_joins() ? "replacing" : "withdrawing", announced_ = what);
+      admin::Procedure procedure = admin::Procedure::ChangeMembers(plan.change);
+      if (auto failure = RunProcedure(context_, *session_, procedure)) return failure;
+      Print(plan.change.has_joins() ? "replaced" : "withdrawn", what);
+    }
+    return std::nullopt;
+  }
+
+  void Print(const char* event, const std::string& what) const {
+    std::printf("%s\n", (context_.json ? JsonText({{event, what}}) : event + (" " + what)).c_str());
+    std::fflush(stdout);
+  }
+
+  void WarnOnce(const std::string& cause, const std::string& remedy) {
+    if (std::exchange(warned_, cause) != cause) Warn(context_, cause, remedy);
+  }
+
+  const Context& context_;
+  const WatchMembersArgs& args_;
+  std::unique_ptr<CellSession> session_;
+  bool operates_ = false;  // the principal was seen to be an operator
+  std::string warned_;     // the cause of the latest warning, while it holds
+  std::string announced_;
+};
+
+int WatchMembers(const Context& context, const WatchMembersArgs& args) {
+  if (args.file.empty() == args.dns.empty()) {
+    return Report(context, UsageFailure("one list of addresses is needed", "pass --spares FILE or --spares-dns NAME:PORT"));
+  }
+  if (args.file == "-" && !args.once) return Report(context, UsageFailure("--spares is read for each look", "name a file"));
+  if (!args.dns.empty() && !net_real::ParseEndpoint(args.dns).has_value()) {
+    return Report(context, UsageFailure("--spares-dns: '" + args.dns + "' is not name:port", "add the port of the spares"));
+  }
+  if (args.dead_for < kDeadForMin) {
+    return Report(context, UsageFailure("--dead-for is shorter than a restart takes", "pass 2s or more; in production, minutes"));
+  }
+  if (auto failure = NeedReplicas(context)) return Report(context, *failure);
+  std::signal(SIGPIPE, SIG_IGN);  // the watcher outlives a reader of its output
+  return MemberWatcher(context, args).Run();
+}
+
+}  // namespace
+
+void AddMembersWatchVerb(CLI::App& members, Context& context) {
+  CLI::App* verb = members.add_subcommand("watch", "Replace dead members by waiting replicas");
+  auto args = std::make_shared<WatchMembersArgs>();
+  verb->add_option("--spares", args->file, "File with the addresses at which replicas may wait")->type_name("FILE");
+  verb->add_option("--spares-dns", args->dns, "Instead: a name in DNS that has those addresses, and their port")
+      ->type_name("HOST:PORT");
+  AddDuration(*verb, "--dead-for", &args->dead_for, "Time without a response to the master after which a member is replaced")
+      ->required()
+      ->default_str("");
+  verb->add_flag("--once", args->once, "Look once; exit 69 if a member is dead and cannot be replaced");
+  verb->footer(
+      "A spare is a replica that was started with --join on an empty directory; the one with the lowest id joins.\n"
+      "The list is read again for each look. An empty or failed look-up changes nothing. One member is replaced at a time.\n"
+      "Needs an operator. SIGINT, SIGTERM and SIGHUP stop the command; a change that has begun goes on without it.");
+  verb->callback([args, &context] { context.run = [args, &context] { return WatchMembers(context, *args); }; });
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,125 @@
+// Two real cells in one list, and `bramah mirror` between them.
+
+#include <csignal>
+#include <fstream>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cli/testing/test_servers.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+
+namespace bramah::cli {
+namespace {
+
+using testing::HasSubstr;
+
+class TwoCellsTest : public ServersTest {
+ protected:
+  void SetUp() override {
+    ServersTest::SetUp();
+    for (const std::string cell : {"global", "east"}) {
+      ASSERT_NO_FATAL_FAILURE(StartOne({"--dir", scratch_ + "/" + cell, "--founding-wait", "0s"}, cell));
+      endpoints_.push_back(environment_["BRAMAH_ENDPOINTS"]);
+    }
+    environment_ = {{"BRAMAH_CELLS", scratch_ + "/cells"}};
+    List("global endpoints=" + endpoints_[0] + "\neast endpoints=" + endpoints_[1] + " local\n");
+  }
+  void List(const std::string& text) { std::ofstream(scratch_ + "/cells") << text; }
+  void Put(const std::string& path, const std::string& contents) { ASSERT_EQ(Run({"put", "--parents", path, contents}).code, 0); }
+  bool Becomes(const std::string& path, const std::string& contents) {
+    return WaitFor([&] { return Run({"cat", path}).out == contents; });
+  }
+  std::unique_ptr<Background> StartMirror(const std::string& until) {
+    auto mirror = StartBramah({"mirror", "/ls/global/m", "/ls/east/m"}, environment_);
+    EXPECT_TRUE(WaitFor([&] { return mirror->out().starts_with(until); })) << mirror->out() << mirror->err();
+    return mirror;
+  }
+
+  std::vector<std::string> endpoints_;
+};
+
+// [C-02]
+TEST_F(TwoCellsTest, ANameLeadsToItsCell) {
+  Put("/ls/global/who", "global");
+  Put("/ls/local/who", "east");
+  EXPECT_EQ(Run({"cat", "/ls/global/who"}).out, "global");
+  EXPECT_EQ(Run({"cat", "/ls/east/who"}).out, "east");
+  EXPECT_EQ(Run({"cat", "/ls/local/who", "--local", "global"}).out, "global");
+  EXPECT_THAT(Run({"cat", "/ls/west/who"}).err, HasSubstr("unknown_cell"));
+
+  EXPECT_EQ(Run({"--local", "global", "--cells", scratch_ + "/cells", "lock", "/ls/local/who", "--", "true"}).code, 0);
+}
+
+TEST_F(TwoCellsTest, NoCommandActsOnACellWithAnotherNameOrIdThanListed) {
+  Put("/ls/east/who", "east");
+  const std::vector<std::vector<std::string>> commands = {{"put", "/ls/local/who", "lost"},
+                                                          {"cat", "--read", "stale", "/ls/local/who"},
+                                                          {"lock", "/ls/local/who", "--", "true"},
+                                                          {"cell", "new-secret"},
+                                                          {"snapshot", "save", scratch_ + "/backup"},
+                                                          {"members", "transfer", "1"},
+                                                          {"sessions", "list"},
+                                                          {"locks", "list"},
+                                                          {"status"}};
+  for (const std::string line : {"global local", "east local id=0123456789abcdef"}) {
+    List(line + " endpoints=" + endpoints_[1]);
+    for (const std::vector<std::string>& command : commands) {
+      const Finished refused = Run(command);
+      EXPECT_EQ(refused.code, 69) << line << ": " << command[0];
+      EXPECT_THAT(refused.err, HasSubstr("wrong_cell")) << line << ": " << command[0];
+    }
+  }
+  EXPECT_EQ(Run({"cat", "/ls/east/who", "--cells", "", "--endpoints", endpoints_[1]}).out, "east");
+}
+
+TEST_F(TwoCellsTest, AProxyOfAnotherCellIsPassedOver) {
+  const auto proxy = StartBramah({"proxy", "--listen", "127.0.0.1:0", "--endpoints", endpoints_[0]});
+  ASSERT_TRUE(WaitFor([&] { return proxy->out().ends_with('\n'); })) << proxy->err();
+  const std::string address = WordAfter(proxy->out(), "serving ");
+  EXPECT_EQ(Bramah({"put", "/ls/local/who", "east", "--proxies", address, "--endpoints", endpoints_[1]}).code, 0);
+  EXPECT_EQ(Run({"cat", "/ls/east/who"}).out, "east");
+}
+
+// [C-71]
+TEST_F(TwoCellsTest, AMirrorFollowsItsSourceAndAStandbyTakesOver) {
+  Put("/ls/global/m/d/a", "1");
+  Put("/ls/global/m/b", "1");
+  const auto first = StartMirror("equal");
+  EXPECT_EQ(Run({"cat", "/ls/east/m/d/a"}).out, "1");
+  const auto second = StartMirror("standby");
+  Put("/ls/global/m/d/a", "2");
+  EXPECT_TRUE(Becomes("/ls/east/m/d/a", "2"));
+
+  first->process().Signal(SIGTERM);
+  EXPECT_EQ(first->Wait().code, 0);
+  ASSERT_EQ(Run({"rm", "/ls/global/m/b"}).code, 0);
+  Put("/ls/global/m/b/now-a-directory", "3");
+  EXPECT_TRUE(Becomes("/ls/east/m/b/now-a-directory", "3")) << second->err();
+}
+
+TEST_F(TwoCellsTest, AMirrorRemovesNothingThatIsNotItsOwnOrWhoseSourceIsMissing) {
+  Put("/ls/global/m/a", "1");
+  Put("/ls/east/m/mine", "1");
+  EXPECT_EQ(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).code, 78);
+  EXPECT_EQ(Run({"mirror", "--once", "/ls/east/m", "/ls/local/m/inside"}).code, 78);
+  EXPECT_NE(Run({"mirror", "--once", "--adopt", "/ls/global/typo", "/ls/east/m"}).code, 0);
+  EXPECT_EQ(Run({"ls", "/ls/east/m"}).out, "mine\n");
+  EXPECT_EQ(Run({"mirror", "--once", "--adopt", "/ls/global/m", "/ls/east/m"}).code, 0);
+  EXPECT_EQ(Run({"ls", "/ls/east/m"}).out, "a\n");
+  EXPECT_EQ(Run({"mirror", "--once", "/ls/east/m", "/ls/global/m/back"}).code, 78);
+  EXPECT_THAT(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).out, HasSubstr("0 written, 0 removed"));
+}
+
+TEST_F(TwoCellsTest, AMirrorLeavesOutWhatFewerMayRead) {
+  Put("/ls/global/acl/few", "ann");
+  Put("/ls/global/m/open", "1");
+  Put("/ls/global/m/secret", "1");
+  ASSERT_EQ(Run({"acl", "/ls/global/m/secret", "--read", "few"}).code, 0);
+  EXPECT_THAT(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m", "--principal", "ann"}).out, HasSubstr("1 left out"));
+  EXPECT_EQ(Run({"ls", "/ls/east/m"}).out, "open\n");
+}
+
+}  // namespace
+}  // namespace bramah::cli

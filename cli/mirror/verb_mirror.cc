@@ -1,0 +1,184 @@
+// bramah mirror: runs a mirror until a signal stops it, or until the copy is equal.
+#include <csignal>
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
+#include "absl/time/clock.h"
+#include "bramah/internal/command_line/json_text.h"
+#include "cli/client/library.h"
+#include "cli/mirror/mirror.h"
+#include "cli/mirror/verbs.h"
+#include "cli/process/loop.h"
+#include "net_real/base/clock.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+struct MirrorArgs {
+  std::string source;
+  std::string target;
+  bool once = false;
+  bool adopt = false;
+  Duration rescan = 60 * kSecond;
+};
+
+// Says what a mirror does, and decides when the command ends.
+class MirrorRun {
+ public:
+  MirrorRun(const Context& context, const MirrorArgs& args, asio::io_context& io) : context_(context), args_(args), io_(io) {}
+
+  int Run(SessionKeeper& source, SessionKeeper& target, mirror::Settings settings) {
+    settings.after = [this](absl::Duration wait, std::function<void()> work) {
+      const auto timer = std::make_shared<net_real::BootTimer>(io_);
+      timer->expires_at(net_real::ToTimePoint(net_real::Now() + absl::ToInt64Nanoseconds(wait)));
+      timer->async_wait([timer, work = std::move(work)](std::error_code cancelled) {
+        if (!cancelled) work();
+      });
+    };
+    settings.date = absl::Now;
+    settings.on_standby = [this] { OnStandby(); };
+    settings.on_equal = [this](const mirror::Tally& tally) { OnEqual(tally); };
+    settings.on_problem = [this](const absl::Status& status, bool refused) { OnProblem(status, refused); };
+    mirror_.emplace(source, target, std::move(settings));
+    const Ticker ticker(io_, kSecond, [&] {
+      LookAt(source, args_.source);
+      LookAt(target, args_.target);
+    });
+    const int signal = AwaitSignal([] {}, [this] { return result_.has_value(); }, io_);
+    mirror_.reset();
+    if (result_.has_value()) return result_->has_value() ? Report(context_, **result_) : net_real::kExitOk;
+    return args_.once ? 128 + signal : net_real::kExitOk;
+  }
+
+ private:
+  void Print(const nlohmann::ordered_json& json, const std::string& text) const {
+    std::printf("%s\n", (context_.json ? JsonText(json) : text).c_str());
+    std::fflush(stdout);
+  }
+
+  void OnStandby() {
+    started_ = true;
+    if (!args_.once) return Print({{"standby", args_.target}}, "standby: another mirror keeps this copy");
+    End(Failure{net_real::kExitConflict, "lock_conflict", "another mirror keeps " + args_.target,
+                "leave it to that one, or stop it"});
+  }
+
+  void OnEqual(const mirror::Tally& tally) {
+    const bool news = !std::exchange(equal_, true) || tally.written + tally.removed > 0 || tally.left_out != left_out_;
+    left_out_ = tally.left_out;
+    warned_.clear();
+    if (args_.once) End(std::nullopt);
+    if (!news) return;
+    Print(
+        {{"equal", {{"read", tally.read}, {"written", tally.written}, {"removed", tally.removed}, {"left_out", tally.left_out}}}},
+        absl::StrCat("equal: ", tally.read, " read, ", tally.written, " written, ", tally.removed, " removed",
+                     tally.left_out == 0 ? "" : absl::StrCat(", ", tally.left_out, " left out for another read ACL")));
+  }
+
+  // A mirror that has begun outlasts any problem. Before that, only an outage is no mistake of the command line.
+  void OnProblem(const absl::Status& status, bool refused) {
+    Failure failure = FailureOf(status);
+    if (refused) failure.exit_code = net_real::kExitConfig;
+    const bool outage = absl::IsDeadlineExceeded(status) || absl::IsUnavailable(status) || absl::IsAborted(status) ||
+                        failure.exit_code == net_real::kExitUnavailable;
+    if (args_.once || (!outage && !started_ && !mirror_->has_claimed())) return End(failure);
+    equal_ = false;
+    if (std::exchange(warned_, failure.cause) != failure.cause)
+      Warn(context_, "the copy stays as it is: " + failure.cause, failure.remedy);
+  }
+
+  // A quiet mirror makes no call that could fail.
+  void LookAt(SessionKeeper& keeper, const std::string& path) {
+    if (keeper.status().state == SessionState::kActive || !asking_.insert(path).second) return;
+    keeper.GetSessionAsync().Then([this, path](const absl::StatusOr<std::shared_ptr<Session>>& session) {
+      asking_.erase(path);
+      if (!session.ok()) return OnProblem(session.status(), /*refused=*/false);
+      const SessionStatus status = (*session)->status();
+      if (status.state != SessionState::kJeopardy || args_.once) return;
+      equal_ = false;
+      if (std::exchange(warned_, path) != path)
+        Warn(context_, "the copy stays as it is: the cell of " + path + " does not answer", "see 'bramah status'");
+    });
+  }
+
+  void End(const std::optional<Failure>& failure) {
+    if (!result_.has_value()) result_.emplace(failure);
+  }
+
+  const Context& context_;
+  const MirrorArgs& args_;
+  asio::io_context& io_;
+  std::optional<mirror::Mirror> mirror_;
+  std::optional<std::optional<Failure>> result_;  // none: it goes on
+  bool started_ = false;                          // as a standby
+  bool equal_ = false;                            // as it said last
+  uint64_t left_out_ = 0;
+  std::string warned_;
+  std::set<std::string> asking_;
+};
+
+absl::StatusOr<SessionKeeper> KeepSession(const Context& context, const std::string& cell,
+                                          const std::shared_ptr<asio::io_context>& io) {
+  Options options = OptionsOf(context, cell);
+  options.total_timeout = absl::InfiniteDuration();
+  options.executor = ExecutorOf(io);
+  return SessionKeeper::Start(options);
+}
+
+int RunMirror(const Context& context, const MirrorArgs& args) {
+  mirror::Settings settings;
+  if (auto failure = ParseTarget(std::string(absl::StripSuffix(args.source, "/")), &settings.source))
+    return Report(context, *failure);
+  if (auto failure = ParseTarget(std::string(absl::StripSuffix(args.target, "/")), &settings.target))
+    return Report(context, *failure);
+  if (settings.target.path == "/") {
+    return Report(context,
+                  UsageFailure("the root of a cell cannot be a copy: its status file lies beside it", "name a directory below"));
+  }
+  if (args.rescan < kSecond)
+    return Report(context, UsageFailure("--rescan is too short", "pass 1s or more; events bring changes at once"));
+  // A keeper would try again for ever, whatever is wrong.
+  for (const GlobalName* const name : {&settings.source, &settings.target}) {
+    const absl::Status status = OpenSession(context, name->cell).status();
+    if (!status.ok() && (args.once || !absl::IsDeadlineExceeded(status))) return Finish(context, status);
+  }
+  settings.adopt = args.adopt;
+  settings.rescan = absl::Nanoseconds(args.rescan);
+  std::signal(SIGPIPE, SIG_IGN);  // the mirror outlives a reader of its output
+  const auto io = std::make_shared<asio::io_context>(1);
+  absl::StatusOr<SessionKeeper> source = KeepSession(context, settings.source.cell, io);
+  if (!source.ok()) return Finish(context, source.status());
+  absl::StatusOr<SessionKeeper> target = KeepSession(context, settings.target.cell, io);
+  if (!target.ok()) return Finish(context, target.status());
+  return MirrorRun(context, args, *io).Run(*source, *target, std::move(settings));
+}
+
+}  // namespace
+
+void AddMirrorVerb(CLI::App& app, Context& context) {
+  CLI::App* verb = app.add_subcommand("mirror", "Keep a copy of a directory, usually in another cell");
+  auto args = std::make_shared<MirrorArgs>();
+  verb->add_option("SOURCE", args->source, "Directory to copy")->required()->type_name("PATH");
+  verb->add_option("TARGET", args->target, "The copy: missing, empty, or an earlier copy of SOURCE")
+      ->required()
+      ->type_name("PATH");
+  verb->add_flag("--once", args->once, "Exit when the copy is equal, or at the first problem");
+  verb->add_flag("--adopt", args->adopt, "Take over TARGET whatever it holds, and remove what SOURCE lacks");
+  AddDuration(*verb, "--rescan", &args->rescan, "Time between comparisons of the whole trees");
+  verb->footer(
+      "--cells tells where the two cells are. TARGET.mirror names the source and when the copy was last equal; its lock\n"
+      "elects one of several mirrors. Nodes whose read ACL differs from that of SOURCE are left out. A source that cannot\n"
+      "be read leaves the copy as it is.\n\n"
+      "Prints 'equal: ...' whenever it has caught up. Exit 78 for trees that overlap and for a foreign target.\n"
+      "SIGINT, SIGTERM and SIGHUP stop the mirror.");
+  verb->callback([args, &context] { context.run = [args, &context] { return RunMirror(context, *args); }; });
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,38 @@
+#include "core/proxy/backlog.h"
+
+namespace bramah::proxy {
+namespace {
+
+// With what the objects take.
+size_t QueuedBytesOf(const v1::Request& request) { return request.ByteSizeLong() + (1 << 10); }
+
+}  // namespace
+
+void Backlog::Push(ConnId client, const v1::Request& request) {
+  if (bytes_ >= kTotalBytesMax) return;
+  Queue& queue = queues_[client];
+  if (queue.bytes >= kClientBytesMax) return;
+  queue.requests.push_back(request);
+  queue.bytes += QueuedBytesOf(request);
+  bytes_ += QueuedBytesOf(request);
+}
+
+std::pair<ConnId, v1::Request> Backlog::Pop() {
+  auto next = queues_.upper_bound(served_);
+  if (next == queues_.end()) next = queues_.begin();
+  served_ = next->first;
+  Queue& queue = next->second;
+  v1::Request request = std::move(queue.requests.front());
+  queue.requests.pop_front();
+  queue.bytes -= QueuedBytesOf(request);
+  bytes_ -= QueuedBytesOf(request);
+  if (queue.requests.empty()) queues_.erase(next);
+  return {served_, std::move(request)};
+}
+
+void Backlog::Drop(ConnId client) {
+  const auto queue = queues_.extract(client);
+  if (!queue.empty()) bytes_ -= queue.mapped().bytes;
+}
+
+}  // namespace bramah::proxy

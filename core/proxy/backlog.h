@@ -1,0 +1,42 @@
+// Backlog: the requests that wait for room on the uplink. Clients take turns, so that a heavy one delays the others little.
+#ifndef BRAMAH_CORE_PROXY_BACKLOG_H_
+#define BRAMAH_CORE_PROXY_BACKLOG_H_
+
+#include <cstddef>
+#include <deque>
+#include <map>
+#include <utility>
+
+#include "core/base/ids.h"
+#include "core/wire/wire.pb.h"
+
+namespace bramah::proxy {
+
+class Backlog {
+ public:
+  // Bytes of one client, and of all. The last request may exceed them.
+  static constexpr size_t kClientBytesMax = 8 << 20;
+  static constexpr size_t kTotalBytesMax = 256 << 20;
+
+  bool empty() const { return queues_.empty(); }
+
+  // Beyond the bounds the request is dropped; its client repeats it.
+  void Push(ConnId client, const v1::Request& request);
+  // The oldest request of the client whose turn it is. REQUIRES: !empty().
+  std::pair<ConnId, v1::Request> Pop();
+  void Drop(ConnId client);
+
+ private:
+  struct Queue {
+    std::deque<v1::Request> requests;
+    size_t bytes = 0;
+  };
+
+  std::map<ConnId, Queue> queues_;  // none is empty
+  ConnId served_;                   // last
+  size_t bytes_ = 0;
+};
+
+}  // namespace bramah::proxy
+
+#endif  // BRAMAH_CORE_PROXY_BACKLOG_H_

@@ -1,0 +1,72 @@
+// The connections of proxies, and the channels of their clients.
+#include <vector>
+
+#include "core/api/relayed.h"
+#include "core/replica/greeting.h"
+#include "core/replica/server_state.h"
+#include "core/wire/relay.h"
+
+namespace bramah::replica {
+namespace {
+
+// As for the Hello of a connection, with room for the address that the proxy has added.
+constexpr size_t kChannelHelloBytesMax = 5 << 10;
+constexpr size_t kChannelPrincipalBytesMax = 255;
+
+bool IsHelloOfClient(const v1::Hello& hello) {
+  return hello.role() == v1::Hello::CLIENT && hello.proxy().empty() && hello.principal().size() <= kChannelPrincipalBytesMax &&
+         hello.ByteSizeLong() <= kChannelHelloBytesMax;
+}
+
+}  // namespace
+
+void Server::State::OnRelay(raft::Context& ctx, ConnId link, const v1::Relay& relay) {
+  const ConnId proxy = channels.ProxyAt(link);
+  if (!proxy || relay.channel() > kChannelMax) return ctx.out.probes().Reach(ProbeId::kMalformedMessage);
+  if (relay.channel() == 0) {
+    if (relay.acknowledged() != 0) master.OnAcknowledged(proxy, relay.acknowledged());
+    MasterContext m = ForMaster(ctx);
+    if (relay.has_renewal()) master.OnRenewal(m, proxy, relay.renewal());
+    return;
+  }
+  const ConnId channel = ChannelOf(proxy, relay.channel());
+  if (relay.has_open() && !accepted.contains(channel)) OnChannelUp(ctx, channel, relay.open());
+  if (!accepted.contains(channel)) return;
+  if (relay.lapsed() != 0) master.OnLapsed(channel, relay.lapsed());
+  if (relay.close()) return Forget(channel);
+  const Message message = Unwrap(relay);
+  if (message.kind == MessageKind::kNone) return;
+  if (!PassesProxy(message)) return Disconnect(ctx, channel, {v1::PERMISSION_DENIED, kNotRelayed});
+  OnDeliver(ctx, {channel, message});
+}
+
+void Server::State::OnChannelUp(raft::Context& ctx, ConnId channel, const v1::Hello& theirs) {
+  const Refusal refusal = IsHelloOfClient(theirs) ? Judge(hello, raft.configuration(), theirs, ReplicaId())
+                                                  : Refusal{v1::MALFORMED, "only clients may use a proxy; name a replica"};
+  refusal ? TurnAway(channel, theirs.features(), refusal, ctx.out) : Admit(ctx, channel, theirs, ReplicaId());
+}
+
+void Server::State::ForgetProxy(ConnId link) {
+  const ConnId proxy = channels.ProxyAt(link);
+  channels.Remove(link);
+  std::vector<ConnId> gone;
+  for (auto at = accepted.upper_bound(proxy); at != accepted.end() && ProxyOf(at->first) == proxy; ++at)
+    gone.push_back(at->first);
+  for (const ConnId channel : gone) Forget(channel);
+  master.OnProxyDown(proxy);
+}
+
+void Server::State::DisconnectProxies(raft::Context& ctx) {
+  while (!channels.proxies().empty()) {
+    const ConnId link = channels.proxies().begin()->first;
+    ctx.out.Close(link, CloseReason::kSuperseded);
+    Forget(link);
+  }
+}
+
+uint64_t Server::State::SessionsAt(ConnId conn) const {
+  const uint64_t sessions = cell.session_count();
+  return IsChannel(conn) ? 0 : sessions - std::min<uint64_t>(sessions, channel_door.with_session());
+}
+
+}  // namespace bramah::replica

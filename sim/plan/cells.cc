@@ -1,0 +1,41 @@
+// The plans of several cells that one service uses.
+#include <algorithm>
+
+#include "core/base/hash.h"
+#include "sim/plan/plan.h"
+
+namespace bramah::sim {
+namespace {
+
+bool MayStrikeClient(const v1::Fault& fault) {
+  if (IsOfLinks(fault.kind()) || fault.kind() == v1::Fault::CALM) return false;
+  const auto is_client = [](const std::string& name) { return name[0] == 'c'; };
+  const bool by_any_client = fault.on().event().starts_with("Session") || fault.on().event().starts_with("Lock") ||
+                             fault.on().event().starts_with("Clock") || is_client(fault.on().process());
+  return fault.process().empty() ? by_any_client : std::any_of(fault.process().begin(), fault.process().end(), is_client);
+}
+
+}  // namespace
+
+v1::Plan PlanOfCell(const v1::Plan& plan, uint32_t cell) {
+  v1::Plan derived = plan;
+  derived.clear_fault();
+  if (cell != 0) {
+    derived.clear_operation();
+    derived.set_seed(FoldHash(plan.seed(), cell));
+  }
+  derived.set_clock_seed(plan.seed() + 1);
+  const Duration shift = plan.duration_ns() / (plan.other_cells() + 1) * cell;
+  for (const v1::Fault& fault : plan.fault()) {
+    // An event or a step of one cell has no counterpart in the others.
+    if (MayStrikeClient(fault) && fault.has_on()) continue;
+    v1::Fault& copy = *derived.add_fault() = fault;
+    if (MayStrikeClient(fault)) copy.clear_between_effects();
+    const bool shared = MayStrikeClient(fault) || fault.kind() == v1::Fault::CALM || fault.for_ns() == 0;
+    if (!shared && !fault.has_on() && fault.at_ns() < plan.duration_ns())
+      copy.set_at_ns((fault.at_ns() + shift) % plan.duration_ns());
+  }
+  return derived;
+}
+
+}  // namespace bramah::sim

@@ -1,0 +1,85 @@
+// The proxies of a drawn plan.
+#include <algorithm>
+#include <string>
+
+#include "sim/plan/plan.h"
+#include "sim/plan/profile_parts.h"
+#include "sim/plan/settings.h"
+
+namespace bramah::sim {
+namespace {
+
+// The other faults of a client process strike its proxy too. These add cuts and delays on either side of a proxy, and clients
+// that die without a word.
+void StrikeProxies(Dice& dice, v1::Plan& plan) {
+  const Duration lease = plan.knobs().lease_ns();
+  const Duration every = dice.LogIn(2 * kSecond, 60 * kSecond);
+  for (Time at = dice.In(0, every); at < plan.duration_ns(); at += dice.In(every / 2, every * 3 / 2)) {
+    const std::string proxy = "c" + std::to_string(dice.In(1, plan.proxies()));
+    const std::string client = "c" + std::to_string(dice.In(1, plan.clients()));
+    const int64_t shape = dice.In(0, 9);
+    v1::Fault& fault = *plan.add_fault();
+    fault.set_at_ns(at);
+    fault.set_for_ns(dice.LogIn(lease / 8, 4 * lease));
+    if (shape < 2) {
+      fault.set_kind(shape == 0 ? v1::Fault::CRASH_MACHINE : v1::Fault::PAUSE);
+      fault.add_process(client);
+      continue;
+    }
+    const std::string other = shape < 6 ? "r*" : dice.Hit(500'000) ? "c*" : client;
+    const bool inbound = dice.Hit(500'000);
+    fault.set_kind(dice.Hit(700'000) ? v1::Fault::CUT : v1::Fault::SLOW_LINK);
+    if (fault.kind() == v1::Fault::SLOW_LINK) fault.set_amount(static_cast<uint64_t>(dice.LogIn(kMillisecond, lease / 4)));
+    fault.add_from(inbound ? other : proxy);
+    fault.add_to(inbound ? proxy : other);
+  }
+}
+
+// A client that has once fallen back to the replicas stays there. A cut drives it to its proxy, and some time later it falls
+// silent.
+void DriveToProxies(Dice& dice, Duration every, v1::Plan& plan) {
+  const Duration lease = plan.knobs().lease_ns();
+  for (uint32_t number = plan.proxies() + 1; number <= plan.clients(); ++number) {
+    for (Time at = dice.In(0, every / 4); at < plan.duration_ns(); at += dice.In(every / 2, every * 3 / 2)) {
+      v1::Fault& cut = *plan.add_fault();
+      cut.set_kind(v1::Fault::CUT);
+      cut.set_at_ns(at);
+      cut.set_for_ns(lease);
+      cut.add_from("c" + std::to_string(number));
+      cut.add_to("r*");
+      if (!dice.Hit(400'000) || at + 3 * lease >= plan.duration_ns()) continue;
+      v1::Fault& silence = *plan.add_fault();
+      silence.set_kind(v1::Fault::PAUSE);
+      silence.set_at_ns(at + dice.In(lease, 3 * lease));
+      silence.set_for_ns(dice.In(lease / 2, 3 * lease));
+      silence.add_process("c" + std::to_string(number));
+    }
+  }
+}
+
+}  // namespace
+
+void Proxied(Dice& dice, Settings& settings, v1::Plan& plan) {
+  plan.set_clients(static_cast<uint32_t>(dice.In(3, 8)));
+  settings.proxies = true;
+  settings.paths = std::min(settings.paths, 3U);
+}
+
+// A proxy takes a connection of a tiny limit, and cannot reach replicas behind a load balancer.
+void AddProxies(const Settings& settings, v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kProxies, 0);
+  if (!(dice.Hit(250'000) || settings.proxies) || plan.clients() < 2 || plan.knobs().clients_max() > 0 || plan.balancer()) return;
+  plan.set_proxies(static_cast<uint32_t>(dice.In(1, 2)));
+  StrikeProxies(dice, plan);
+  DriveToProxies(dice, dice.In(settings.proxies ? 4 : 8, 16) * plan.knobs().lease_ns(), plan);
+  const int64_t reads = dice.LogIn(20, settings.proxies ? 4'000 : 600);
+  v1::Workload& workload = *plan.add_workload();
+  workload.set_kind(v1::Operation::GET);
+  workload.set_at_path(true);
+  workload.set_clients(plan.clients());
+  workload.set_every_ns(std::clamp<Duration>(plan.duration_ns() / reads * plan.clients(), kMillisecond, kTimeMax));
+  workload.set_paths(settings.paths);
+  workload.set_prefix("f");
+}
+
+}  // namespace bramah::sim

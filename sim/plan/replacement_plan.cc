@@ -1,0 +1,69 @@
+// The watcher of a drawn plan, which replaces dead members.
+#include <algorithm>
+#include <string>
+
+#include "sim/plan/plan.h"
+#include "sim/plan/profile_parts.h"
+#include "sim/plan/settings.h"
+
+namespace bramah::sim {
+namespace {
+
+constexpr uint32_t kWatchedSpares = 4;
+
+bool LeavesMembersAlone(const Settings& settings, const v1::Plan& plan) {
+  const auto changes = [](const v1::Operation& operation) { return operation.kind() == v1::Operation::CHANGE_MEMBERS; };
+  return settings.story == Settings::Story::kNone && settings.stranger_every == 0 && settings.members_change_every == 0 &&
+         plan.knobs().durability() == v1::Knobs::ALWAYS &&
+         std::none_of(plan.operation().begin(), plan.operation().end(), changes);
+}
+
+// Members and spares are away for about the time after which they count as dead.
+void AddAbsences(Dice& dice, v1::Plan& plan) {
+  const Duration dead_for = plan.knobs().dead_for_ns();
+  for (int64_t left = dice.In(2, 10); left > 0; --left) {
+    const std::string replica = EndpointOf(static_cast<uint32_t>(dice.In(1, plan.replicas())));
+    v1::Fault& fault = *plan.add_fault();
+    fault.set_at_ns(dice.In(0, plan.duration_ns()));
+    fault.set_for_ns(dice.In(dead_for / 2, 3 * dead_for));
+    if (dice.Hit(500'000)) {
+      fault.set_kind(v1::Fault::CRASH_MACHINE);
+      fault.add_process(replica);
+    } else {
+      fault.set_kind(v1::Fault::CUT);
+      fault.add_from(replica);
+      fault.add_to("r*");
+    }
+  }
+}
+
+}  // namespace
+
+void Replacing(Dice& /*dice*/, Settings& settings, v1::Plan& /*plan*/) {
+  settings.replaces = true;
+  settings.stranger_every = settings.members_change_every = 0;
+}
+
+void AddReplacements(const Settings& settings, v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kReplacement, 0);
+  if (!(dice.Hit(200'000) || settings.replaces) || !LeavesMembersAlone(settings, plan) || FoundersOf(plan) < 3) return;
+  plan.set_founders(FoundersOf(plan));
+  plan.set_replicas(plan.founders() + kWatchedSpares);
+  const Duration dead_for = dice.LogIn(4 * ElectionMinOf(plan), 8 * kSecond);
+  plan.mutable_knobs()->set_dead_for_ns(dead_for);
+  AddAbsences(dice, plan);
+  const Duration every = std::max<Duration>(dice.LogIn(dead_for / 8, dead_for), plan.duration_ns() / 200);
+  const int64_t watchers = dice.In(1, std::min(2U, plan.operators() > 0 ? plan.operators() : plan.clients()));
+  for (Time at = every; at < plan.duration_ns(); at += dice.In(every / 2, every * 3 / 2)) {
+    v1::Operation& look = *plan.add_operation();
+    look.set_kind(v1::Operation::REPLACE);
+    look.set_client("c" + std::to_string(dice.In(1, watchers)));
+    look.set_at_ns(at);
+    const bool fails = dice.Hit(300'000);
+    for (uint32_t id = 1; id <= plan.replicas() && !fails; ++id) {
+      if (dice.Hit(800'000)) look.add_listed(id);
+    }
+  }
+}
+
+}  // namespace bramah::sim
