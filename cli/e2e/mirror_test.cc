@@ -112,6 +112,15 @@ TEST_F(TwoCellsTest, AMirrorRemovesNothingThatIsNotItsOwnOrWhoseSourceIsMissing)
   EXPECT_THAT(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).out, HasSubstr("0 written, 0 removed"));
 }
 
+TEST_F(TwoCellsTest, AMirrorThatHasLostItsLockWritesNothing) {
+  Put("/ls/global/m/a", "1");
+  const auto mirror = StartMirror("equal");
+  ASSERT_EQ(Run({"rm", "/ls/east/m.mirror"}).code, 0);
+  Put("/ls/global/m/a", "2");
+  ASSERT_TRUE(WaitFor([&] { return !mirror->err().empty() || Run({"cat", "/ls/east/m/a"}).out == "2"; }));
+  EXPECT_EQ(Run({"cat", "/ls/east/m/a"}).out, "1");
+}
+
 TEST_F(TwoCellsTest, AMirrorLeavesOutWhatFewerMayRead) {
   Put("/ls/global/acl/few", "ann");
   Put("/ls/global/m/open", "1");

@@ -180,6 +180,8 @@ TEST_F(ProxyTest, EqualReadsOfAPrincipalShareOneRequest) {
   ASSERT_EQ(relayed_.size(), 2u);
   Answer("one", /*may_keep=*/true);
   EXPECT_EQ(read_, (std::map<ConnId, std::string>{{kAnn, "one"}, {kAnnToo, "one"}}));
+  Ask(kBob);
+  EXPECT_FALSE(read_.contains(kBob));
 }
 
 TEST_F(ProxyTest, AWaitingReadIsNotGivenAnAnswerThatMayNotBeKept) {

@@ -363,7 +363,8 @@ void AddLibraryWorkloads(const Settings& settings, v1::Plan& plan) {
     removal.set_if_seen(true);
     removal.set_at_path(true);
   }
-  if (!dice.Hit(200'000) || plan.operators() > 0) return;  // their cell has an /acl that is closed
+  const bool acls = dice.Hit(settings.proxies ? 800'000 : 200'000);
+  if (!acls || plan.operators() > 0) return;  // their cell has an /acl that is closed
   add(v1::Operation::MAKE_DIRECTORY, "acl", 10'000);
   add(v1::Operation::GRANT, "acl/a", 40'000);
   add(v1::Operation::SET_ACL, "f", 20'000);

@@ -57,11 +57,35 @@ void DriveToProxies(Dice& dice, Duration every, v1::Plan& plan) {
   }
 }
 
+// While answers are slow to reach a proxy, all clients read and write one file in quick succession.
+void AddReadBursts(Dice& dice, v1::Plan& plan) {
+  for (int64_t left = dice.In(0, 3); left > 0; --left) {
+    const Duration delay = dice.In(plan.knobs().lease_ns() / 64, plan.knobs().lease_ns() / 16);
+    v1::Fault& fault = *plan.add_fault();
+    fault.set_kind(v1::Fault::SLOW_LINK);
+    fault.set_at_ns(dice.In(0, plan.duration_ns()));
+    fault.set_for_ns(10 * delay);
+    fault.set_amount(static_cast<uint64_t>(delay));
+    fault.add_from("r*");
+    fault.add_to("c1");
+    const Time end = std::min(fault.at_ns() + fault.for_ns(), plan.duration_ns());
+    for (Time at = fault.at_ns(); at < end; at += dice.In(delay / 16, delay / 4)) {
+      v1::Operation& operation = *plan.add_operation();
+      operation.set_kind(dice.Hit(250'000) ? v1::Operation::SET : v1::Operation::GET);
+      operation.set_at_ns(at);
+      operation.set_client("c" + std::to_string(dice.In(2, plan.clients())));
+      operation.set_path("/f0");
+      operation.set_at_path(true);
+    }
+  }
+}
+
 }  // namespace
 
 void Proxied(Dice& dice, Settings& settings, v1::Plan& plan) {
   plan.set_clients(static_cast<uint32_t>(dice.In(3, 8)));
   settings.proxies = true;
+  if (dice.Hit(300'000)) settings.principals = 1;
   settings.paths = std::min(settings.paths, 3U);
 }
 
@@ -71,6 +95,7 @@ void AddProxies(const Settings& settings, v1::Plan& plan) {
   if (!(dice.Hit(250'000) || settings.proxies) || plan.clients() < 2 || plan.knobs().clients_max() > 0 || plan.balancer()) return;
   plan.set_proxies(static_cast<uint32_t>(dice.In(1, 2)));
   StrikeProxies(dice, plan);
+  if (settings.proxies) AddReadBursts(dice, plan);
   DriveToProxies(dice, dice.In(settings.proxies ? 4 : 8, 16) * plan.knobs().lease_ns(), plan);
   const int64_t reads = dice.LogIn(20, settings.proxies ? 4'000 : 600);
   v1::Workload& workload = *plan.add_workload();

@@ -37,6 +37,21 @@ void AddAbsences(Dice& dice, v1::Plan& plan) {
   }
 }
 
+// The first spare answers the watcher but not the cell, and a watcher's order is slow to arrive.
+void AddHindrances(Dice& dice, v1::Plan& plan) {
+  const auto add = [&plan](v1::Fault::Kind kind, const std::string& from) -> v1::Fault& {
+    v1::Fault& fault = *plan.add_fault();
+    fault.set_kind(kind);
+    fault.set_for_ns(plan.duration_ns());
+    fault.add_from(from);
+    fault.add_to("r*");
+    return fault;
+  };
+  if (dice.Hit(300'000)) add(v1::Fault::CUT, EndpointOf(plan.founders() + 1));
+  const Duration delay = std::min(plan.knobs().dead_for_ns() / 8, plan.knobs().lease_ns() / 32);
+  if (dice.Hit(300'000)) add(v1::Fault::SLOW_LINK, "c1").set_amount(static_cast<uint64_t>(delay));
+}
+
 }  // namespace
 
 void Replacing(Dice& /*dice*/, Settings& settings, v1::Plan& /*plan*/) {
@@ -52,6 +67,7 @@ void AddReplacements(const Settings& settings, v1::Plan& plan) {
   const Duration dead_for = dice.LogIn(4 * ElectionMinOf(plan), 8 * kSecond);
   plan.mutable_knobs()->set_dead_for_ns(dead_for);
   AddAbsences(dice, plan);
+  AddHindrances(dice, plan);
   const Duration every = std::max<Duration>(dice.LogIn(dead_for / 8, dead_for), plan.duration_ns() / 200);
   const int64_t watchers = dice.In(1, std::min(2U, plan.operators() > 0 ? plan.operators() : plan.clients()));
   for (Time at = every; at < plan.duration_ns(); at += dice.In(every / 2, every * 3 / 2)) {
