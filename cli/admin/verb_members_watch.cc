@@ -17,6 +17,7 @@
 #include "cli/client/session.h"
 #include "cli/process/loop.h"
 #include "core/admin/replacement.h"
+#include "net_real/base/clock.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/query/status.h"
 #include "nlohmann/json.hpp"

@@ -12,7 +12,11 @@ void Backlog::Push(ConnId client, const v1::Request& request) {
   if (bytes_ >= kTotalBytesMax) return;
   Queue& queue = queues_[client];
   if (queue.bytes >= kClientBytesMax) return;
-  queue.requests.push_back(request);
+  const auto [kept, first] = queue.requests.try_emplace(request.id());
+  const size_t replaced = first ? 0 : QueuedBytesOf(kept->second);
+  kept->second = request;
+  queue.bytes -= replaced;
+  bytes_ -= replaced;
   queue.bytes += QueuedBytesOf(request);
   bytes_ += QueuedBytesOf(request);
 }
@@ -22,8 +26,7 @@ std::pair<ConnId, v1::Request> Backlog::Pop() {
   if (next == queues_.end()) next = queues_.begin();
   served_ = next->first;
   Queue& queue = next->second;
-  v1::Request request = std::move(queue.requests.front());
-  queue.requests.pop_front();
+  v1::Request request = std::move(queue.requests.extract(queue.requests.begin()).mapped());
   queue.bytes -= QueuedBytesOf(request);
   bytes_ -= QueuedBytesOf(request);
   if (queue.requests.empty()) queues_.erase(next);

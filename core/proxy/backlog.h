@@ -3,7 +3,7 @@
 #define BRAMAH_CORE_PROXY_BACKLOG_H_
 
 #include <cstddef>
-#include <deque>
+#include <cstdint>
 #include <map>
 #include <utility>
 
@@ -20,7 +20,7 @@ class Backlog {
 
   bool empty() const { return queues_.empty(); }
 
-  // Beyond the bounds the request is dropped; its client repeats it.
+  // Replaces an earlier copy, so that repeats do not lengthen the queue. Beyond the bounds it is dropped; its client repeats it.
   void Push(ConnId client, const v1::Request& request);
   // The oldest request of the client whose turn it is. REQUIRES: !empty().
   std::pair<ConnId, v1::Request> Pop();
@@ -28,7 +28,7 @@ class Backlog {
 
  private:
   struct Queue {
-    std::deque<v1::Request> requests;
+    std::map<uint64_t, v1::Request> requests;  // by id, which rises
     size_t bytes = 0;
   };
 

@@ -43,6 +43,10 @@ void Proxy::OnRecall(ConnId conn, Client& client, uint64_t parking, Effects& out
 
 void Proxy::Attend(ConnId conn, Client& client, Effects& out) {
   if (!uplink_.conn()) return Schedule(conn, client, kNever);
+  if (!client.open && !uplink_.HasRoom()) {
+    unopened_.insert(conn);
+    return Schedule(conn, client, kNever);
+  }
   Parking& parking = client.parking;
   if (client.stage == Client::Stage::kHeld || client.stage == Client::Stage::kRepeated) {
     const bool parked = parking.number != 0 && SessionId(client.keep_alive.session()) == parking.session &&

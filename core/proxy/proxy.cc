@@ -13,6 +13,8 @@ namespace bramah::proxy {
 namespace {
 
 constexpr int kClientsPerStep = 256;
+// A new master that got all channels of all proxies at once would miss its heartbeats.
+constexpr size_t kOpeningsPerWindow = 128;
 // What a Relay and a Hello add must not make a frame that the master refuses: that would end the connection of all clients.
 constexpr size_t kRelayedBytesMax = kRequestLengthMax - (16 << 10);
 
@@ -71,6 +73,7 @@ void Proxy::FollowUplink(Effects& out) {
   served_by_ = uplink_.conn();
   reads_.Clear();
   backlog_ = Backlog();
+  unopened_.clear();
   for (auto& [conn, client] : clients_) {
     client.open = false;
     client.session = SessionId();
@@ -140,13 +143,16 @@ void Proxy::Remove(ConnId conn, Effects& out) {
   NoteLease(conn, found->second, kNever);
   clients_.erase(found);
   backlog_.Drop(conn);
+  unopened_.erase(conn);
   Resume(reads_.Abandoned(conn), out);
 }
 
 v1::Relay& Proxy::ToMaster(ConnId conn, Client& client, Effects& out) {
   v1::Relay& relay = out.Send<v1::Relay>(uplink_.conn());
   relay.set_channel(conn.value());
-  if (!std::exchange(client.open, true)) *relay.mutable_open() = client.hello;
+  if (std::exchange(client.open, true)) return relay;
+  *relay.mutable_open() = client.hello;
+  uplink_.Charge(config_->window_bytes / kOpeningsPerWindow);
   return relay;
 }
 
@@ -208,6 +214,10 @@ void Proxy::Forward(ConnId conn, Client& client, const v1::Request& request, Eff
 }
 
 void Proxy::DrainBacklog(Effects& out) {
+  while (!unopened_.empty() && uplink_.HasRoom()) {
+    const ConnId conn = unopened_.extract(unopened_.begin()).value();
+    Attend(conn, clients_.at(conn), out);
+  }
   while (!backlog_.empty() && uplink_.HasRoom()) {
     const auto [conn, request] = backlog_.Pop();
     Forward(conn, clients_.at(conn), request, out);

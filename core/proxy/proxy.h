@@ -89,6 +89,7 @@ class Proxy {
   Uplink uplink_;
   SharedReads reads_;
   Backlog backlog_;
+  absl::btree_set<ConnId> unopened_;  // clients whose KeepAlive waits for room to open their channel
   std::map<ConnId, Client> clients_;
   absl::btree_set<std::pair<Time, ConnId>> due_;
   absl::btree_set<std::pair<Duration, ConnId>> leases_;

@@ -205,12 +205,36 @@ TEST_F(ProxyTest, AHeavyClientFillsOnlyTheWindowAndThenTakesTurns) {
   v1::Request write;
   write.mutable_command()->set_kind(v1::SET_CONTENTS_AT);
   write.mutable_command()->set_contents(std::string(config_.window_bytes / 2, 'x'));
-  for (int i = 0; i < 100; ++i) Receive(kAnn, write);
+  for (uint64_t id = 1; id <= 100; ++id) {
+    write.set_id(id);
+    Receive(kAnn, write);
+  }
   Ask(kBob);
   ASSERT_EQ(relayed_.size(), 2u);
   while (renewing_) Serve();
   EXPECT_EQ(relayed_.at(3).channel(), kBob.value());
   EXPECT_EQ(relayed_.size(), 3 + Backlog::kClientBytesMax / (config_.window_bytes / 2)) << "the rest was dropped";
+}
+
+TEST_F(ProxyTest, ChannelsAreOpenedAWindowAtATime) {
+  v1::Hello hello;
+  hello.set_role(v1::Hello::CLIENT);
+  for (uint64_t number = 100; number < 1'100; ++number) {
+    Step(ConnUp{ConnId(2 * number), &hello});
+    KeepAlive(ConnId(2 * number));
+  }
+  EXPECT_LE(relayed_.size(), 128u);
+  while (renewing_) Serve();
+  EXPECT_EQ(relayed_.size(), 1'000u);
+}
+
+TEST_F(ProxyTest, ARepeatedRequestWaitsOnlyOnce) {
+  v1::Request write;
+  write.mutable_command()->set_kind(v1::SET_CONTENTS_AT);
+  write.mutable_command()->set_contents(std::string(config_.window_bytes, 'x'));
+  for (int copy = 0; copy < 4; ++copy) Receive(kAnn, write);
+  while (renewing_) Serve();
+  EXPECT_EQ(relayed_.size(), 2u);
 }
 
 TEST_F(ProxyTest, AnOperatorsCommandEndsOnlyThatClientsConnection) {

@@ -35,7 +35,7 @@ class Actor : public Application {
   void Stopped() override;                   // it died: tasks and calls are gone, the token of its session is kept
   void Due(uint32_t operation) override;     // operations()[operation] is due
   void Learn(const Token& token) override { learned_ = token; }  // before a TAKE_OVER: of the other's latest session
-  void LookedUp(const v1::Operation& operation, std::vector<admin::Listed> list, Duration dead_for) override;
+  void LookedUp(const v1::Operation& operation, const std::vector<admin::Listed>& list, Duration dead_for) override;
   void Woken(uint32_t tag) override;
   void Answered(CallId call, const v1::Outcome& outcome) override;
   void SessionEnded() override;              // the library said so

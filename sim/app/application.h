@@ -87,7 +87,7 @@ class Application {
   // Before a TAKE_OVER: of the other's latest session.
   virtual void Learn(const Token&) {}
   // Before a REPLACE: what its look-up finds, and after how long a member counts as dead.
-  virtual void LookedUp(const v1::Operation&, std::vector<admin::Listed> /*list*/, Duration /*dead_for*/) {}
+  virtual void LookedUp(const v1::Operation&, const std::vector<admin::Listed>& /*list*/, Duration /*dead_for*/) {}
   // Somebody else's sequencer is to be checked by this client.
   virtual void Check(const std::string& /*sequencer*/, v1::LockMode) {}
 

@@ -102,8 +102,8 @@ void Actor::OnOrderAnswer(uint32_t task, const v1::Outcome& outcome) {
   EndTask(task);
 }
 
-void Actor::LookedUp(const v1::Operation& operation, std::vector<admin::Listed> list, Duration dead_for) {
-  lists_[operation.at_ns()] = std::move(list);
+void Actor::LookedUp(const v1::Operation& operation, const std::vector<admin::Listed>& list, Duration dead_for) {
+  lists_[operation.at_ns()] = list;
   dead_for_ = dead_for;
 }
 

@@ -255,6 +255,7 @@ void Checkers::AfterClientStep(Time at, uint32_t client, const client::ClientVie
   if (s.context.clocks_within_rho && s.beliefs_judged && (s.features & v1::FEATURE_LOCKS) != 0) {
     s.certainties.AfterStep(at, client, view);
   }
+  s.proxies.AfterClientStep(effects);
   s.events.AfterStep(at, client, effects.events());
   for (const CoreEvent& event : effects.events()) {
     if (event.kind != CoreEvent::kLockHeld) continue;

@@ -50,8 +50,18 @@ void ProxyChecker::Sent(Time at, Time now, uint32_t number, const v1::Relay& rel
   }
 }
 
+// A session that was closing already keeps the reason that it had.
+void ProxyChecker::AfterClientStep(const Effects& effects) {
+  for (const Effects::Ref ref : effects.ops()) {
+    if (ref.op != Effects::Op::kSend) continue;
+    const auto* const create = Message{effects.send(ref).kind, effects.send(ref).body}.As<v1::CreateSession>();
+    if (create != nullptr && create->former_is_gone()) declared_gone_.insert(SessionId(create->takes_over()));
+  }
+}
+
 void ProxyChecker::Applied(Time at, const CoreEvent& applied) {
   if (applied.command != v1::EXPIRE_SESSION || !applied.effect || applied.reason == v1::END_TAKEN_OVER) return;
+  if (declared_gone_.contains(applied.session)) return;
   expired_.emplace(applied.session, at);
   Compare(at, applied.session);
 }

@@ -24,6 +24,7 @@ class ProxyChecker {
 
   // After a step of the process that runs proxy `number`.
   void AfterStep(Time at, uint32_t number, const LocalClock& clock, const Input& input, const Effects& effects);
+  void AfterClientStep(const Effects& effects);
   void Stopped(uint32_t number) { proxies_.erase(number); }
   // At the first application of an index.
   void Applied(Time at, const CoreEvent& applied);
@@ -48,6 +49,7 @@ class ProxyChecker {
   std::map<uint32_t, Uplink> proxies_;
   std::map<SessionId, Time> promised_;  // real times, as the next
   std::map<SessionId, Time> expired_;
+  std::set<SessionId> declared_gone_;
 };
 
 }  // namespace bramah::sim

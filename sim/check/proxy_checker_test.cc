@@ -47,6 +47,17 @@ TEST_F(ProxyCheckerTest, NoPromiseOutlastsTheSession) {
   EXPECT_EQ(reporter_.first()->checker, "proxy.lease_order");
 }
 
+TEST_F(ProxyCheckerTest, ASessionWhoseClientWasDeclaredGoneMayEndAtOnce) {
+  Promise(10);
+  Effects out;
+  v1::CreateSession& create = out.Send<v1::CreateSession>(ConnId(1));
+  create.set_takes_over(7);
+  create.set_former_is_gone(true);
+  checker_.AfterClientStep(out);
+  Expire(5);
+  EXPECT_FALSE(reporter_.failed());
+}
+
 TEST_F(ProxyCheckerTest, ASilentClientStaysParkedForTwoLeasesAtMost) {
   Park(10);
   Renew(20);

@@ -431,7 +431,7 @@ void World::LookUp(Host& host, const v1::Operation& operation) {
     listed.status.set_standing(view->standing);
     listed.status.set_cell_id(view->cell_id);
   }
-  host.actor->LookedUp(operation, std::move(list), plan_.knobs().dead_for_ns());
+  host.actor->LookedUp(operation, list, plan_.knobs().dead_for_ns());
 }
 
 void World::OnCall(Host& host, uint32_t slot) {

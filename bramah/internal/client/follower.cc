@@ -70,7 +70,7 @@ void Follower::Open(const std::string& path) {
   const uint32_t releases = file && subject_ == Subject::kLeader && observes_ ? v1::EVENT_LOCK_RELEASED : 0;
   open.set_events(v1::EVENT_HANDLE_INVALID | (file ? v1::EVENT_CONTENTS : v1::EVENT_CHILDREN) | releases);
   if (observes_) open.set_open_flags(v1::OPEN_OBSERVE);
-  link_->Ask(std::move(open), name_, kInBackground, [self = shared_from_this(), path](const absl::StatusOr<v1::Outcome>& opened) {
+  link_->Ask(open, name_, kInBackground, [self = shared_from_this(), path](const absl::StatusOr<v1::Outcome>& opened) {
     const bool again = absl::IsUnimplemented(opened.status()) && std::exchange(self->observes_, false);
     again ? self->Open(path) : self->OnOpened(path, opened);
   });
@@ -134,7 +134,7 @@ void Follower::Read() {
   };
   v1::Command question = CommandOf(subject_ == Subject::kDirectory ? v1::READ_DIR : v1::GET_CONTENTS, handle_);
   question.set_with_stat(subject_ == Subject::kLeader);
-  link_->Ask(std::move(question), name_, kInBackground, read);
+  link_->Ask(question, name_, kInBackground, read);
 }
 
 void Follower::OnRead(uint64_t handle, const absl::StatusOr<v1::Outcome>& read) {
