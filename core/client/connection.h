@@ -124,7 +124,7 @@ class Connection {
   ReplicaId member_;
   std::optional<Refusal> refusal_;
   CellIdentity peer_cell_;
-  bool proven_ = false;         // by a certificate, or by a proxy, which serves one cell
+  bool proven_ = false;         // by a certificate
   Survey survey_;
   bool pinned_ = false;
   CellIdentity cell_;           // if pinned
