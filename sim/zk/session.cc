@@ -68,6 +68,7 @@ void ZkSession::Dial(Time now, Effects& out) {
 // A session whose closeSession got no response is left to expire.
 void ZkSession::Leave(Time now) {
   if (connected()) Tell("loses its connection");
+  abandoned_timeout_ = std::min(abandoned_timeout_, std::exchange(asked_, kNever));
   stage_ = Stage::kApart;
   dial_at_ = now + (kZkRedialMin << std::min(failures_++ / 2, 7U));
   unanswered_.clear();
@@ -82,6 +83,7 @@ void ZkSession::Forget() {
   seen_ = Position();
   watches_.clear();
   believes_until_ = INT64_MIN;
+  abandoned_timeout_ = kNever;
   closing_ = false;
 }
 
@@ -132,6 +134,7 @@ bool ZkSession::Step(Time now, const Input& input, Effects& out) {
     const Duration asked = config_.timeout / kMillisecond * static_cast<Duration>(Draw() % 4 == 0 ? 3 : 2) / 2 * kMillisecond;
     if (id_ && asked < timeout_ && believes_until_ != INT64_MIN) believes_until_ -= timeout_ - asked;
     if (id_) timeout_ = std::min(timeout_, asked);
+    if (id_) asked_ = asked;
     config_.checker->Connecting(config_.number, id_);
     config_.checker->Believes(config_.number, believes_until_);
     out_ = EncodeZkHandshake(seen_, static_cast<uint32_t>(asked / kMillisecond), id_, password_);
@@ -156,7 +159,8 @@ void ZkSession::OnSegment(Time now, const v1::ZkSegment& segment, Effects& out) 
 void ZkSession::OnHandshake(Time now, std::string_view frame, Effects& out) {
   zk::JuteReader in(frame);
   in.Int();
-  timeout_ = in.Int() * kMillisecond;
+  timeout_ = std::min(in.Int() * kMillisecond, abandoned_timeout_);
+  asked_ = kNever;
   id_ = SessionId(static_cast<uint64_t>(in.Long()));
   password_ = in.Text();
   failures_ = 0;

@@ -97,6 +97,8 @@ class ZkSession {
   SessionId id_;
   std::string password_;
   Duration timeout_ = 0;
+  Duration asked_ = kNever;              // the timeout of the unanswered handshake that resumes the session
+  Duration abandoned_timeout_ = kNever;  // the least of those that were never answered: each may still arrive [L9]
   Position seen_;
   ZkWatches watches_;
   Time believes_until_ = INT64_MIN;
