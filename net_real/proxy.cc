@@ -56,12 +56,9 @@ class RealProxy::Host : public Node {
     hello_ = hello;
     hello_.set_process_id(static_cast<uint64_t>(getpid()));
     if (std::exchange(listening_, true)) return;
-    const auto taken = [this](asio::ip::tcp::socket socket, std::shared_ptr<void> place) {
-      if (!tls_.has_value()) return Accept(std::move(socket), hello_, std::move(place));
-      tls_->Accept(std::move(socket), [this, place = std::move(place)](asio::ip::tcp::socket secured, Security security) {
-        Accept(std::move(secured), hello_, place, std::move(security));
-      });
-    };
+    const auto taken = AfterHandshake(tls_, [this](asio::ip::tcp::socket socket, std::shared_ptr<void> place, Security security) {
+      Accept(std::move(socket), hello_, std::move(place), std::move(security));
+    });
     if (const std::optional<Failure> failure = listener_.Listen(limits_.accepted(), taken)) options_.on_failure(*failure);
   }
 

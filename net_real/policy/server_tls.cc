@@ -136,4 +136,14 @@ void ServerTls::Report(v1::TlsState* state, ConnId asker) const {
   }
 }
 
+Listener::Taken AfterHandshake(std::optional<ServerTls>& tls,
+                               std::function<void(asio::ip::tcp::socket, std::shared_ptr<void>, Security)> accept) {
+  return [&tls, accept = std::move(accept)](asio::ip::tcp::socket socket, std::shared_ptr<void> place) {
+    if (!tls.has_value()) return accept(std::move(socket), std::move(place), {});
+    tls->Accept(std::move(socket), [accept, place = std::move(place)](asio::ip::tcp::socket secured, Security security) {
+      accept(std::move(secured), place, std::move(security));
+    });
+  };
+}
+
 }  // namespace bramah::net_real

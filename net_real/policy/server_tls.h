@@ -21,6 +21,7 @@
 #include "net_real/base/failure.h"
 #include "net_real/tls/tls_directory.h"
 #include "net_real/transport/handshakes.h"
+#include "net_real/transport/listener.h"
 
 namespace bramah::net_real {
 
@@ -70,6 +71,10 @@ class ServerTls {
   std::optional<int64_t> warned_;                                 // of how many days, or hours since the end, as negative numbers
   std::map<std::string, Time> refusals_;                          // when they were told
 };
+
+// For a Listener: passes each socket to `accept`, after its handshake if there is `tls`, which must outlive the result.
+Listener::Taken AfterHandshake(std::optional<ServerTls>& tls,
+                               std::function<void(asio::ip::tcp::socket, std::shared_ptr<void> place, Security)> accept);
 
 }  // namespace bramah::net_real
 
