@@ -52,9 +52,9 @@ class Node : private LinksOwner {
   void OnMessage(ConnId conn, const Message& message) override;
   // Appends the frame of what the core sends.
   virtual void Encode(ConnId to, MessageKind kind, google::protobuf::Message* body, std::string* frame);
-  // Within a Step: whether a message follows at once that was read together with this one. If it does not come after all, because
-  // the connection was closed or bytes are no frame, another input does.
-  bool followed() const { return links_.followed(); }
+  // Within a Step: whether an input follows at once that was read or fed together with this one. If it does not come after all,
+  // because the connection was closed or bytes are no frame, another input does.
+  bool followed() const { return feeds_more_ || links_.followed(); }
 
   virtual ClockReading LookAtClocks() { return ReadClocks(); }
   // The instant of the present input.
@@ -71,7 +71,10 @@ class Node : private LinksOwner {
   template <class InputOf>
   void FeedTogether(size_t count, const InputOf& input) {
     Look();
-    for (size_t i = 0; i < count; ++i) StepOnce(input(i));
+    for (size_t i = 0; i < count; ++i) {
+      feeds_more_ = i + 1 < count;
+      StepOnce(input(i));
+    }
     links_.FlushAll();
   }
   // Takes over an accepted connection. `hello` is what OnListen was given; `place` is given back when the socket is closed.
@@ -126,6 +129,7 @@ class Node : private LinksOwner {
   asio::io_context& io_;
   uint64_t steps_ = 0;
   bool awaits_next_ = false;
+  bool feeds_more_ = false;
   Effects effects_;
   std::string frame_;  // that is being sent
   Links links_;

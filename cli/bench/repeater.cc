@@ -17,9 +17,9 @@ struct Repeater::Work {
     uint64_t number = 0;  // of all operations; 0: none is under way
   };
 
-  static void Next(const std::shared_ptr<Work>& work, size_t number) {
+  static void Next(const std::shared_ptr<Work>& work, size_t number, Time now) {
     Lane& lane = work->lanes[number];
-    lane = {Now(), ++work->operations};
+    lane = {now, ++work->operations};
     ++work->under_way;
     if (work->begin(number, End(work, number, work->operations))) return;
     lane.number = 0;
@@ -35,9 +35,14 @@ struct Repeater::Work {
   Time ended_at = 0;  // the latest
 };
 
-void Repeater::End::operator()(const absl::Status& status) const { (*this)(status, Now()); }
+void Repeater::End::operator()(const absl::Status& status) const {
+  const Time now = Now();
+  Record(status, now, now);
+}
 
-void Repeater::End::operator()(const absl::Status& status, Time at) const {
+void Repeater::End::operator()(const absl::Status& status, Time at) const { Record(status, at, Now()); }
+
+void Repeater::End::Record(const absl::Status& status, Time at, Time now) const {
   if (work_ == nullptr || work_->measurement == nullptr || work_->lanes[lane_].number != operation_) return;
   Measurement& measurement = *work_->measurement;
   work_->lanes[lane_].number = 0;
@@ -49,7 +54,7 @@ void Repeater::End::operator()(const absl::Status& status, Time at) const {
     return;
   }
   measurement.latencies.Add(at - work_->lanes[lane_].begun);
-  if (at < work_->until) Work::Next(work_, lane_);
+  if (at < work_->until) Work::Next(work_, lane_, now);
 }
 
 Repeater::Result Repeater::Run(size_t lanes, Time until, Begin begin, Measurement* measurement) {
@@ -60,7 +65,7 @@ Repeater::Result Repeater::Run(size_t lanes, Time until, Begin begin, Measuremen
   work->measurement = measurement;
   work->lanes.resize(lanes);
   work->ended_at = start;
-  for (size_t lane = 0; lane < lanes && !stopped_; ++lane) Work::Next(work, lane);
+  for (size_t lane = 0; lane < lanes && !stopped_; ++lane) Work::Next(work, lane, Now());
   const auto over = [&] { return stopped_ || work->under_way == 0; };
   while (!over() && Now() < work->ended_at + patience_) client_.RunUntil(over, work->ended_at + patience_);
   const Result result = stopped_ ? Result::kStopped : work->under_way == 0 ? Result::kDone : Result::kSilent;

@@ -40,6 +40,7 @@ class Repeater {
     friend class Repeater;
     End(std::shared_ptr<Work> work, size_t lane, uint64_t operation)
         : work_(std::move(work)), lane_(lane), operation_(operation) {}
+    void Record(const absl::Status& status, Time at, Time now) const;
     std::shared_ptr<Work> work_;
     size_t lane_ = 0;
     uint64_t operation_ = 0;

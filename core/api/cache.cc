@@ -51,6 +51,7 @@ void SetCovers(const Touches& touches, v1::Command& command) {
 
 Touches CoversOf(const v1::Command& command) {
   Touches touches;
+  touches.reserve(static_cast<size_t>(command.covers_size() / 2));
   for (int i = 0; i + 1 < command.covers_size(); i += 2) {
     touches.push_back({command.covers(i), static_cast<uint32_t>(command.covers(i + 1))});
   }

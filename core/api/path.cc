@@ -3,9 +3,11 @@
 namespace bramah {
 namespace {
 
+bool IsPathText(std::string_view text) { return text.find('\0') == std::string_view::npos && IsUtf8(text); }
+
+// REQUIRES: IsPathText(text), and it has no slash.
 bool IsComponent(std::string_view text) {
-  if (text.empty() || text.size() > kComponentBytesMax || text == "." || text == "..") return false;
-  return text.find('/') == std::string_view::npos && text.find('\0') == std::string_view::npos && IsUtf8(text);
+  return !text.empty() && text.size() <= kComponentBytesMax && text != "." && text != "..";
 }
 
 // Of a global name; neither is judged.
@@ -28,7 +30,7 @@ bool IsCellPath(std::string_view path) { return FaultOfPath(path) == v1::OK; }
 
 v1::Code FaultOfPath(std::string_view path) {
   if (path == "/") return v1::OK;
-  if (path.empty() || path.size() > kPathBytesMax) return v1::BAD_NAME;
+  if (path.empty() || path.size() > kPathBytesMax || !IsPathText(path)) return v1::BAD_NAME;
   size_t depth = 0;
   for (; !path.empty(); ++depth) {
     if (path[0] != '/') return v1::BAD_NAME;
@@ -57,7 +59,9 @@ std::string_view ParentPath(std::string_view path) {
 
 std::string_view BaseName(std::string_view path) { return path.substr(path.rfind('/') + 1); }
 
-bool IsCellName(std::string_view name) { return IsComponent(name); }
+bool IsCellName(std::string_view name) {
+  return name.find('/') == std::string_view::npos && IsPathText(name) && IsComponent(name);
+}
 
 v1::Code FaultOfGlobalName(std::string_view name) {
   const std::optional<Halves> halves = Split(name);
@@ -66,9 +70,9 @@ v1::Code FaultOfGlobalName(std::string_view name) {
 }
 
 std::optional<GlobalName> ParseGlobalName(std::string_view name) {
-  if (FaultOfGlobalName(name) != v1::OK) return std::nullopt;
-  const Halves halves = *Split(name);
-  return GlobalName{std::string(halves.cell), std::string(halves.path)};
+  const std::optional<Halves> halves = Split(name);
+  if (!halves.has_value() || !IsCellName(halves->cell) || !IsCellPath(halves->path)) return std::nullopt;
+  return GlobalName{std::string(halves->cell), std::string(halves->path)};
 }
 
 std::string FormatGlobalName(std::string_view cell, std::string_view path) {

@@ -408,6 +408,7 @@ class Cell {
   lock::Tree tree_;
   lock::Delays delays_;
   session::SessionTable sessions_;
+  mutable v1::Outcome unused_;  // for what Judge tells when only its code matters; never read
   lock::Subscriptions subscriptions_;
   Box<zk::Store> zookeeper_;
   Box<Saver> saver_;  // none: nothing is being saved

@@ -46,8 +46,7 @@ void Cell::TouchedBy(const v1::Command& command, const session::Session* session
   if (command.kind() == v1::OPEN) return TouchedByOpen(command, touches);
   if (command.kind() == v1::BATCH) return TouchedByBatch(command, *session, time, touches);
   if (Has(command.kind(), Trait::kAtPath)) {
-    v1::Outcome unused;
-    if (Judge(*session, command, unused) == v1::OK) TouchedByPart(command, *session, time, touches);
+    if (Judge(*session, command, unused_) == v1::OK) TouchedByPart(command, *session, time, touches);
     return;
   }
   const session::Handle* handle = HandleOf(*session, command);

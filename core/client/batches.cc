@@ -63,8 +63,7 @@ v1::Code Calls::JudgeParts(const Parts& parts, bool guards) const {
   return v1::OK;
 }
 
-v1::Command Calls::PrepareBatch(const v1::Command& asked) const {
-  v1::Command batch = asked;
+void Calls::PrepareBatch(v1::Command& batch) const {
   batch.clear_handle();
   ForEachPart(batch, [&](v1::Command& part) {
     if (part.kind() == v1::CREATE) part.set_open_flags(part.open_flags() | v1::OPEN_MUST_CREATE);
@@ -78,7 +77,6 @@ v1::Command Calls::PrepareBatch(const v1::Command& asked) const {
     part.set_sequencer(handle.sequencer);
     part.set_check_digits(handle.check_digits);
   });
-  return batch;
 }
 
 bool Calls::TryBatch(const Context& context, PendingMap::iterator at) {

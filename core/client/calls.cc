@@ -12,6 +12,9 @@
 namespace bramah::client {
 namespace {
 
+// The memory of a call with more contents is not kept for the next one.
+constexpr size_t kSpareBytesMax = 1 << 10;
+
 // What the library fills in is not the caller's to say.
 void ClearLibraryFields(v1::Command& command) {
   command.clear_session();
@@ -40,8 +43,10 @@ void ClearLibraryFields(v1::Command& command) {
 }
 
 bool IsReadable(const v1::Command& command) {
-  return IsUtf8(command.path()) && IsUtf8(command.acl_read()) && IsUtf8(command.acl_write()) && IsUtf8(command.acl_change()) &&
-         IsUtf8(command.change().joins().endpoint()) && (command.kind() != v1::GET_LOCKS || IsUtf8(command.after()));
+  const auto is_text = [](const std::string& text) { return text.empty() || IsUtf8(text); };
+  return is_text(command.path()) && is_text(command.acl_read()) && is_text(command.acl_write()) &&
+         is_text(command.acl_change()) && is_text(command.change().joins().endpoint()) &&
+         (command.kind() != v1::GET_LOCKS || is_text(command.after()));
 }
 
 // One text that is not UTF-8 makes a whole message unreadable, and the master would never answer.
@@ -82,11 +87,13 @@ void Calls::Accept(const Context& context, const bramah::Call& made) {
     return;
   }
   if (whole && OpenKeptHandle(context, call, asked)) return;
-  Pending& pending = calls_[++last_id_];
+  Pending& pending = spare_calls_.Append(calls_, ++last_id_);
+  static_cast<CallState&>(pending) = {};
   if (RoadOf(asked.kind()) == Road::kEntry) last_change_ = last_id_;
   ++pending_;
   pending.call = call;
-  pending.command = asked.kind() == v1::BATCH ? PrepareBatch(asked) : asked;
+  pending.command = asked;
+  if (asked.kind() == v1::BATCH) PrepareBatch(pending.command);
   ClearLibraryFields(pending.command);
   if (asked.kind() == v1::OPEN) {
     PrepareOpen(pending.command);
@@ -252,7 +259,7 @@ void Calls::Answer(const Context& context, Pending& pending, v1::Code code, cons
   pending.told = true;
   --pending_;
   v1::Outcome& answer = context.out.Reply(pending.call);
-  if (outcome != nullptr) answer = *outcome;
+  if (outcome != nullptr) answer.MergeFrom(*outcome);
   answer.set_code(code);
   answer.set_seq(pending.command.seq());
   answer.set_handle(pending.command.handle());
@@ -260,7 +267,10 @@ void Calls::Answer(const Context& context, Pending& pending, v1::Code code, cons
 
 Calls::PendingMap::iterator Calls::Erase(PendingMap::iterator at) {
   seqs_.Answered(at->second.command.seq());
-  return calls_.erase(at);
+  const v1::Command& command = at->second.command;
+  const bool small =
+      command.kind() != v1::BATCH && command.contents().size() <= kSpareBytesMax && !at->second.listing.has_value();
+  return small ? spare_calls_.Erase(calls_, at) : calls_.erase(at);
 }
 
 // ------------------------------------------------------------------------------------------------------------------ issuing
@@ -395,7 +405,7 @@ void Calls::Transmit(const Context& context, uint64_t id, Pending& pending) {
   request.set_epoch(context.epoch.value());
   request.set_id(id);
   v1::Command& command = *request.mutable_command();
-  command = pending.command;
+  command.MergeFrom(pending.command);
   if (const Handle* const handle = handles_.Find(HandleId(command.handle()))) command.set_check_digits(handle->check_digits);
   command.set_handle(AtMaster(HandleId(command.handle())).value());
   command.set_session(context.session.value());

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "core/api/effects.h"
+#include "core/base/spare_nodes.h"
 #include "core/client/beliefs.h"
 #include "core/client/cache.h"
 #include "core/client/client.h"
@@ -143,7 +144,7 @@ class Calls {
     kQueued,   // an Acquire that waits for its lock at the master; repeated with a new stream or epoch until answered there
     kGranted,  // an Acquire that was granted in jeopardy or during a Delete, told when the session is active and the Delete over
   };
-  struct Pending {
+  struct CallState {
     CallId call;
     bool told = false;  // the application has its answer; only the master has still to know
     bool look = false;  // a GET_STAT of the library's own; `told` from the start
@@ -151,7 +152,6 @@ class Calls {
     Stage stage = Stage::kBlocked;
     bool confirmed = false;  // kQueued: the master said so since it was last repeated; if not, it may be granted already
     Time last_sent = 0;
-    v1::Command command;
     Grant grant;          // kGranted
     Position instance;    // of its handle, as far as known when it was issued
     bool keep = true;     // the answer may go into the cache ...
@@ -161,6 +161,9 @@ class Calls {
     std::string left;  // CLOSE, POISON: the path of the handle
     std::optional<Listing> listing;  // READ_DIR: the names so far, once there was an answer
     int broken_streams = 0;          // READ_DIR: so many broke while it waited for an answer
+  };
+  struct Pending : CallState {
+    v1::Command command;
   };
   // Closed by the application, open at the master.
   struct KeptHandle {
@@ -225,8 +228,8 @@ class Calls {
   v1::Code JudgeBatch(const v1::Command& batch) const;
   // `parts`: guards or changes; `guards`: which of the two.
   v1::Code JudgeParts(const google::protobuf::RepeatedPtrField<v1::Command>& parts, bool guards) const;
-  // The batch as it is kept until it is answered: without what is not the caller's to say, with the sequencers of its handles.
-  v1::Command PrepareBatch(const v1::Command& asked) const;
+  // Removes from a batch what is not the caller's to say, and adds the sequencers of its handles.
+  void PrepareBatch(v1::Command& batch) const;
   // Issues it if nothing that came before is unanswered on any of its handles.
   bool TryBatch(const Context& context, PendingMap::iterator at);
   // Call `leave`, by which Batches were given up, was answered: they are settled.
@@ -272,6 +275,7 @@ class Calls {
 
   const ClientConfig* config_;
   PendingMap calls_;
+  SpareNodes<PendingMap, kCallsMax> spare_calls_;
   Handles handles_;
   std::vector<KeptHandle> kept_handles_;  // the oldest first
   Beliefs beliefs_;

@@ -20,16 +20,23 @@ namespace {
 // Items taken from one KeepAliveReply; what is left over is not acknowledged, so the master repeats it.
 constexpr int kItemsPerReply = 256;
 
+// These come in large numbers, and what is due is the same after the last one of an instant as after each.
+bool IsCallOrReply(const Input& input) {
+  const auto* const deliver = std::get_if<Deliver>(&input);
+  return deliver != nullptr ? deliver->message.kind == MessageKind::kReply : std::holds_alternative<Call>(input);
+}
+
 }  // namespace
 
 // Composes connection, session and calls, and owns the order of effects. Every Step has the same four parts: the lease is
-// compared with the clock, the input is taken, what is due is done, and timers and view follow the state.
+// compared with the clock, the input is taken, what is due is done, and timers and view follow the state. Of calls and replies
+// that come together, only the last one does what is due and sets the timers [D-99].
 struct Client::State {
   explicit State(const ClientConfig* given) : config(given), connection(given), session(given), calls(given), stale(given) {
     armed.fill(kNever);
   }
 
-  void Step(Time at, const Input& input, Effects& out);
+  void Step(Time at, const Input& input, Effects& out, bool followed);
 
   // Input.
   void On(const Boot& boot, Effects& out);
@@ -127,18 +134,22 @@ Client& Client::operator=(const Client& other) {
   state_->UpdateView();
   return *this;
 }
-void Client::Step(Time now, const Input& input, Effects& out) { state_->Step(now, input, out); }
+void Client::Step(Time now, const Input& input, Effects& out, bool followed) { state_->Step(now, input, out, followed); }
 const ClientView& Client::view() const { return state_->view; }
 
-void Client::State::Step(Time at, const Input& input, Effects& out) {
+void Client::State::Step(Time at, const Input& input, Effects& out, bool followed) {
   now = std::max(now, at);
   // A client that slept past its lease must know before it believes anything the input says.
   CheckLease(out);
   const bool doubting = session.state() == SessionState::kActive && calls.doubts();
+  const ConnId up = connection.up();
   std::visit([this, &out](const auto& concrete) { On(concrete, out); }, input);
   if (doubting && state() == SessionState::kActive) BeSafe(out);
-  RunDue(out);
-  ArmTimers(out);
+  // Nothing follows on a stream that this step has closed.
+  if (!followed || !IsCallOrReply(input) || !up || connection.up() != up) {
+    RunDue(out);
+    ArmTimers(out);
+  }
   UpdateView();
 }
 

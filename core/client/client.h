@@ -175,7 +175,8 @@ class Client {
   Client& operator=(const Client& other);
 
   // Total: any input in any state. The first input must be Boot (only `seed` and `secret` are used).
-  void Step(Time now, const Input& input, Effects& out);
+  // `followed`: another input follows at once. Then retransmissions and timers may be left to that one.
+  void Step(Time now, const Input& input, Effects& out, bool followed = false);
 
   const ClientView& view() const;
 

@@ -35,6 +35,45 @@ TEST(ClientPaths, AreCalledWithoutOpeningAnything) {
   EXPECT_EQ(h.CodeOf(call), v1::OK);
 }
 
+TEST(ClientPaths, InheritNothingFromAnAnsweredCall) {
+  Harness h;
+  h.OpenSession();
+  v1::Command write = AtPath(v1::SET_CONTENTS_AT, "/f");
+  write.set_contents("x");
+  write.set_compare(true);
+  h.Call(write);
+  h.Deliver(h.Replied(h.Last<v1::Request>(), v1::OK));
+  const CallId read = h.Call(AtPath(v1::GET_STAT_AT, "/g"));
+  const v1::Request request = h.Last<v1::Request>();
+  v1::Command expected = AtPath(v1::GET_STAT_AT, "/g");
+  expected.set_session(request.command().session());
+  EXPECT_EQ(request.command().DebugString(), expected.DebugString());
+  h.Deliver(h.Replied(request, v1::NOT_FOUND));
+  EXPECT_EQ(h.CodeOf(read), v1::NOT_FOUND);
+}
+
+TEST(ClientPaths, ThatComeTogetherLeaveTheTimersToTheLast) {
+  Harness h;
+  h.OpenSession();
+  const v1::Command read = AtPath(v1::GET_STAT_AT, "/f");
+  h.Step(Call{CallId(100), &read}, /*followed=*/true);
+  EXPECT_EQ(h.Requests(v1::GET_STAT_AT).size(), 1u);
+  EXPECT_FALSE(h.timers.contains(TimerId::kRetry));
+  h.Step(Call{CallId(101), &read});
+  EXPECT_EQ(h.timers.at(TimerId::kRetry), h.now + h.config.keepalive_retry);
+}
+
+TEST(ClientPaths, AreSentElsewhereIfTheReplyThatEndsTheirStreamWasToBeFollowed) {
+  Harness h;
+  h.OpenSession();
+  h.Call(AtPath(v1::GET_STAT_AT, "/f"));
+  const ConnId conn = h.dials.back().conn;
+  const v1::Reply refusal = h.Replied(h.Last<v1::Request>(), v1::NOT_MASTER);
+  h.Step(Deliver{conn, {MessageKind::kReply, &refusal}}, /*followed=*/true);
+  h.Run(h.config.retry_max);
+  EXPECT_NE(h.dials.back().conn, conn);
+}
+
 TEST(ClientPaths, WaitForNoOtherCall) {
   Harness h;
   h.OpenSession();

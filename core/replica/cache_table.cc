@@ -85,12 +85,13 @@ void CacheTable::Allow(const Touches& touches) {
     ForEachClass(touch.classes, [&](int c) {
       if (id->second.forbidden[c] > 0) --id->second.forbidden[c];
     });
-    Sweep(touch.id);
+    Sweep(id);
   }
 }
 
 std::vector<CacheTable::Untold> CacheTable::ToTell(const Touches& touches) const {
   std::vector<Untold> untold;
+  if (total_ == 0) return untold;
   for (const Touch& touch : touches) {
     const auto id = ids_.find(touch.id);
     if (id == ids_.end() || id->second.untold == 0) continue;
@@ -114,6 +115,7 @@ void CacheTable::Told(SessionId session, const Touch& touch, uint64_t number) {
 }
 
 bool CacheTable::Cached(const Touches& touches, SessionId writer, uint64_t own) const {
+  if (total_ == 0) return false;
   for (const Touch& touch : touches) {
     const auto id = ids_.find(touch.id);
     if (id == ids_.end()) continue;
@@ -207,12 +209,11 @@ void CacheTable::Drop(SessionId session, uint64_t which, uint32_t classes) {
   id->second.cachers.erase(cacher);
   sessions_[session].ids.erase(which);
   --total_;
-  Sweep(which);
+  Sweep(id);
 }
 
-void CacheTable::Sweep(uint64_t which) {
-  const auto id = ids_.find(which);
-  if (id != ids_.end() && id->second.cachers.empty() && id->second.forbidden == Counts{}) ids_.erase(id);
+void CacheTable::Sweep(Ids::iterator id) {
+  if (id->second.cachers.empty() && id->second.forbidden == Counts{}) ids_.erase(id);
 }
 
 }  // namespace bramah::replica

@@ -87,6 +87,7 @@ class CacheTable {
     uint32_t untold = 0;  // cachers that may have to be told of something
     Counts forbidden{};  // writes under way
   };
+  using Ids = absl::btree_map<uint64_t, Id>;
   struct Notice {
     uint64_t number = 0;
     Touch touch;  // no classes: everything
@@ -103,13 +104,13 @@ class CacheTable {
   void Add(SessionId session, const Touch& touch, uint64_t number);
   // Takes the classes away from what the session keeps of `id`.
   void Drop(SessionId session, uint64_t id, uint32_t classes);
-  void Sweep(uint64_t id);
+  void Sweep(Ids::iterator id);
 
   uint32_t ids_max_;
   uint32_t total_max_;
   uint32_t total_ = 0;
   bool freed_ = false;  // a class that writes wait for has at most one cacher left, which may be the writer
-  absl::btree_map<uint64_t, Id> ids_;
+  Ids ids_;
   absl::btree_map<SessionId, Session> sessions_;
 };
 

@@ -30,8 +30,9 @@ constexpr uint64_t EntryBytesMax(uint64_t known_to_all, uint64_t frame) {
 
 // What the command takes at most in the log with the list of `touches`: an id of up to 10 bytes and classes of one. The rest is
 // for the list's header and for Command.trusted_ns.
+inline uint64_t EntryBytes(uint64_t command_bytes, const Touches& touches) { return command_bytes + 11 * touches.size() + 16; }
 inline uint64_t EntryBytes(const v1::Command& command, const Touches& touches) {
-  return command.ByteSizeLong() + 11 * touches.size() + 16;
+  return EntryBytes(command.ByteSizeLong(), touches);
 }
 
 }  // namespace bramah::replica

@@ -13,8 +13,8 @@ namespace {
 // A client takes no more at once.
 constexpr int kItemsPerReply = 256;
 
-v1::Code TooMuch(const v1::Command& command) {
-  if (command.ByteSizeLong() > kCommandBytesMax) return v1::TOO_LARGE;
+v1::Code TooMuch(const v1::Command& command, uint64_t encoded_bytes) {
+  if (encoded_bytes > kCommandBytesMax) return v1::TOO_LARGE;
   size_t bytes = command.contents().size();
   for (const auto* parts : {&command.guards(), &command.parts(), &command.otherwise()}) {
     if (parts->size() > kBatchPartsMax) return v1::TOO_MANY_PARTS;
@@ -46,13 +46,14 @@ uint64_t FeaturesToPropose(const v1::Command& command) {
 
 // OK, or why no log entry is spent on the command. No copy of what is refused can be in the log: a cell keeps the features that
 // it had once.
-v1::Code WhyNoEntry(const MasterContext& m, const ServerConfig& config, const v1::Command& command, RefusedCommands& refused) {
+v1::Code WhyNoEntry(const MasterContext& m, const ServerConfig& config, const v1::Command& command, uint64_t bytes,
+                    RefusedCommands& refused) {
   refused.Trim(RequestSeq(command.first_outstanding()));
   const RequestSeq seq(command.seq());
   if (const v1::Code before = refused.Find(seq); before != v1::OK) return before;
   const bool supported = (FeaturesToPropose(command) & ~m.cell.features()) == 0;
   v1::Code code = CheckOperatorsRight(m, config, command);
-  if (code == v1::OK) code = supported ? TooMuch(command) : v1::UNSUPPORTED;
+  if (code == v1::OK) code = supported ? TooMuch(command, bytes) : v1::UNSUPPORTED;
   if (code != v1::OK) refused.Add(seq, code);
   return code;
 }
@@ -403,9 +404,10 @@ void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& req
                     command.trusted_ns() == 0;
   if (!good) return Refuse(m, from.conn, request, v1::MALFORMED);
   const bool copy = RowOf(command.kind()).right == Right::kOperate && in_flight_.contains({session, RequestSeq(command.seq())});
-  const v1::Code code = copy ? v1::OK : WhyNoEntry(m, *config_, command, lease->refused);
+  const uint64_t bytes = command.ByteSizeLong();
+  const v1::Code code = copy ? v1::OK : WhyNoEntry(m, *config_, command, bytes, lease->refused);
   if (code != v1::OK) return Refuse(m, from.conn, request, code);
-  WriteFor(m, from, request);
+  WriteFor(m, from, request, bytes);
 }
 
 void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& command, const cell::Applied& applied) {
@@ -443,7 +445,7 @@ void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& comm
   reply.set_session(pending.session.value());
   reply.set_epoch(epoch_.value());
   reply.set_applied_index(m.applied.value());
-  *reply.mutable_outcome() = applied.outcome;
+  reply.mutable_outcome()->MergeFrom(applied.outcome);
   if (Lease* lease = leases_.Find(pending.session)) lease->items.AnsweredOtherwise();
   if (!applied.duplicate) LetKeep(m, pending.conn, command, reply);  // a repeated answer says what was, not what is
 }

@@ -187,11 +187,12 @@ class Master {
   void AdmitFeatures(MasterContext& m);
 
   // ---- writes (master_writes.cc)
-  void WriteFor(MasterContext& m, ClientConn from, const v1::Request& request);
+  // `bytes`: of its command, encoded.
+  void WriteFor(MasterContext& m, ClientConn from, const v1::Request& request, uint64_t bytes);
   // A command of the master's own.
   void WriteOwn(MasterContext& m, v1::Command command);
-  // Proposes the command as soon as nobody keeps what it touches.
-  void Write(MasterContext& m, Held write);
+  // Proposes the command as soon as nobody keeps what it touches. If it has to wait, `write` is moved from.
+  void Write(MasterContext& m, Held& write);
   void Prepare(MasterContext& m, Held& write);
   void RegisterHolders(MasterContext& m, const v1::Command& command, const Touches& touches);
   // Tells a session or a proxy to drop `touch`; no classes: everything. Returns the number of that item.
@@ -203,7 +204,7 @@ class Master {
   bool Fits(const Held& write) const { return write.bytes <= entry_bytes_max_; }
   // A client's command has an answer.
   void EndWrite(const Pending& pending);
-  void Propose(MasterContext& m, const Held& write);
+  void Propose(MasterContext& m, Held& write);
   void ProposeReserve(MasterContext& m);
   // For how long other sessions may still rely on locks whose nodes the command removes [D-86].
   Duration TrustedFor(const MasterContext& m, const Held& write);
@@ -260,6 +261,7 @@ class Master {
   LeaseLength length_;
   CacheTable caches_;
   absl::btree_map<ConnId, ProxyCache> proxies_;
+  Held arrived_;                // the latest command of a client; used again, because filling costs less than constructing
   std::deque<Held> held_;       // in order of arrival
   bool retry_held_ = false;     // somebody keeps less than before, or larger entries are taken
   bool patient_ = false;        // some of held_ are

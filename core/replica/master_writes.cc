@@ -22,19 +22,17 @@ constexpr Duration kPatience = kMillisecond;
 
 constexpr uint64_t Left(uint64_t places, uint64_t taken) { return places - std::min(places, taken); }
 
-// What `now` has beyond `before`.
-Touches Beyond(const Touches& now, const Touches& before) {
+// Leaves in `now` what it has beyond `before`.
+void KeepBeyond(const Touches& before, Touches& now) {
+  if (before.empty() && (now.size() < 2 || (now.size() == 2 && now[0].id != now[1].id))) return;  // as with most commands
   absl::btree_map<uint64_t, uint32_t> known;
   for (const Touch& touch : before) known[touch.id] |= touch.classes;
-  Touches beyond;
-  for (const Touch& touch : now) {
-    const auto at = known.find(touch.id);
-    const uint32_t classes = touch.classes & ~(at == known.end() ? 0 : at->second);
-    if (classes == 0) continue;
-    beyond.push_back({touch.id, classes});
-    known[touch.id] |= classes;  // a command of several parts may name it again
+  for (Touch& touch : now) {
+    uint32_t& classes = known[touch.id];
+    touch.classes &= ~classes;
+    classes |= touch.classes;  // a command of several parts may name it again
   }
-  return beyond;
+  std::erase_if(now, [](const Touch& touch) { return touch.classes == 0; });
 }
 
 // Whatever the client wrote there: a secret that a client knows is none.
@@ -60,7 +58,7 @@ Master::Held* Master::FindHeld(SessionId session, RequestSeq seq) {
   return nullptr;
 }
 
-void Master::WriteFor(MasterContext& m, ClientConn from, const v1::Request& request) {
+void Master::WriteFor(MasterContext& m, ClientConn from, const v1::Request& request, uint64_t bytes) {
   const v1::Command& command = request.command();
   const std::pair<SessionId, RequestSeq> key(SessionId(command.session()), RequestSeq(command.seq()));
   const auto copy = in_flight_.find(key);
@@ -71,7 +69,6 @@ void Master::WriteFor(MasterContext& m, ClientConn from, const v1::Request& requ
     pending.id = request.id();
     return;
   }
-  const uint64_t bytes = command.ByteSizeLong();
   const uint64_t places =
       std::min(Left(config_->requests_inflight_max, pending_.size()), Left(config_->writes_held_max, held_.size()));
   const bool makes_room = Has(command.kind(), Trait::kGivesUp) && bytes <= kSmallCommand;
@@ -80,11 +77,13 @@ void Master::WriteFor(MasterContext& m, ClientConn from, const v1::Request& requ
   shares_.Begin(key.first, bytes);
   // Whoever ends his session keeps nothing any more.
   if (command.kind() == v1::END_SESSION && caches_.Forget(key.first)) retry_held_ = true;
-  Held write;
+  Held& write = arrived_;
   write.from = Pending{from.conn, request.id(), key.first, key.second, m.ctx.now, bytes};
   write.command = command;
+  write.prepared = write.patient = false;
+  write.touches.clear();
   if (command.kind() == v1::NEW_SECRET) MakeSecret(m.secret, write.command);
-  Write(m, std::move(write));
+  Write(m, write);
 }
 
 void Master::EndWrite(const Pending& pending) {
@@ -95,10 +94,10 @@ void Master::EndWrite(const Pending& pending) {
 void Master::WriteOwn(MasterContext& m, v1::Command command) {
   Held write;
   write.command = std::move(command);
-  Write(m, std::move(write));
+  Write(m, write);
 }
 
-void Master::Write(MasterContext& m, Held write) {
+void Master::Write(MasterContext& m, Held& write) {
   if (phase_ == Phase::kServing) {
     Prepare(m, write);
     write.patient = Ready(write) && m.cell.WouldQueue(write.command);
@@ -121,9 +120,9 @@ void Master::Write(MasterContext& m, Held write) {
 
 // Makes uncachable what the command touches now and did not when it was prepared before, if it was.
 void Master::Prepare(MasterContext& m, Held& write) {
-  Touches touches;
-  m.cell.TouchedBy(write.command, m.raft.ClusterTime(m.ctx.now), touches);
-  Touches more = Beyond(touches, write.touches);
+  Touches more;
+  m.cell.TouchedBy(write.command, m.raft.ClusterTime(m.ctx.now), more);
+  KeepBeyond(write.touches, more);
   if (write.prepared && more.empty()) return;
   RegisterHolders(m, write.command, more);
   caches_.Forbid(more);
@@ -132,7 +131,8 @@ void Master::Prepare(MasterContext& m, Held& write) {
   }
   PassCaches(m);
   write.touches.insert(write.touches.end(), more.begin(), more.end());
-  write.bytes = EntryBytes(write.command, write.touches);
+  const bool measured = write.from.bytes != 0 && write.command.kind() != v1::NEW_SECRET;
+  write.bytes = EntryBytes(measured ? write.from.bytes : write.command.ByteSizeLong(), write.touches);
   if (!Fits(write)) {
     CoreEvent& event = m.ctx.out.Event(CoreEvent::kWriteTooLarge);
     event.session = SessionId(write.command.session());
@@ -178,11 +178,10 @@ bool Master::Ready(const Held& write) const {
   return Fits(write) && !caches_.Cached(write.touches, SessionId(write.command.session()), own ? write.touches.front().id : 0);
 }
 
-void Master::Propose(MasterContext& m, const Held& write) {
-  v1::Command covers;  // two messages behind each other are one that has the fields of both
-  SetCovers(write.touches, covers);
-  covers.set_trusted_ns(TrustedFor(m, write));
-  const std::string payload = write.command.SerializeAsString() + covers.SerializeAsString();
+void Master::Propose(MasterContext& m, Held& write) {
+  SetCovers(write.touches, write.command);
+  write.command.set_trusted_ns(TrustedFor(m, write));
+  const std::string payload = write.command.SerializeAsString();
   const uint32_t positions = write.command.kind() == v1::BATCH ? cell::PositionsOf(write.command) : 1;
   for (uint32_t i = 1; i < positions; ++i) ProposeReserve(m);
   const auto index = m.raft.Propose(m.ctx, raft::EntryKind::kCommand, payload);
@@ -253,7 +252,7 @@ bool Master::Settled(MasterContext& m, LogIndex index, const v1::Command& comman
   write.command = command;
   write.command.clear_covers();
   write.command.clear_trusted_ns();
-  Write(m, std::move(write));
+  Write(m, write);
   return true;
 }
 

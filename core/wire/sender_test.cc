@@ -157,6 +157,17 @@ TEST(Sender, ABadTextInARequestBecomesABadName) {
   EXPECT_EQ(got.command().contents(), "\xff");
 }
 
+TEST(Utf8, IsCheckedAtEveryPositionOfALongText) {
+  for (size_t size = 1; size <= 25; ++size) {
+    for (size_t at = 0; at < size; ++at) {
+      std::string text(size, 'a');
+      text[at] = '\xc3';
+      EXPECT_FALSE(IsUtf8(text)) << size << " " << at;
+      EXPECT_TRUE(IsUtf8(text.insert(at + 1, "\xbc"))) << size << " " << at;
+    }
+  }
+}
+
 TEST(Utf8, IsWhatProtocolBuffersTakes) {
   const google::protobuf::LogSilencer quiet;
   constexpr unsigned char kEdges[] = {0x00, 0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0, 0xff};

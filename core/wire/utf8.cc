@@ -1,6 +1,22 @@
 #include "core/wire/utf8.h"
 
+#include <cstdint>
+#include <cstring>
+
 namespace bramah {
+namespace {
+
+bool IsAscii(std::string_view text) {
+  uint64_t bits = 0;
+  for (uint64_t word = 0; text.size() >= sizeof(word); text.remove_prefix(sizeof(word))) {
+    std::memcpy(&word, text.data(), sizeof(word));
+    bits |= word;
+  }
+  for (const char byte : text) bits |= static_cast<unsigned char>(byte);
+  return (bits & 0x8080'8080'8080'8080) == 0;
+}
+
+}  // namespace
 
 size_t Utf8Length(std::string_view text) {
   const auto byte = [&](size_t i) { return static_cast<unsigned char>(text[i]); };
@@ -24,9 +40,7 @@ size_t Utf8Length(std::string_view text) {
 }
 
 bool IsUtf8(std::string_view text) {
-  unsigned char bits = 0;
-  for (const char byte : text) bits |= static_cast<unsigned char>(byte);
-  if (bits < 0x80) return true;  // ASCII, as nearly every name
+  if (IsAscii(text)) return true;  // as nearly every name
   while (!text.empty()) {
     const size_t length = Utf8Length(text);
     if (length == 0) return false;

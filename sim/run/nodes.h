@@ -40,11 +40,8 @@ class ClientNode : public Node {
     if (zookeeper != nullptr) zookeeper_.emplace(zookeeper);
     if (proxy != nullptr) proxy_.emplace(proxy);
   }
-  void Step(Time now, const Input& input, Effects& out) override {
-    if (proxy_.has_value() && StepProxy(now, input, out)) return;
-    if (zookeeper_.has_value() && zookeeper_->Step(now, input, out)) return;
-    if (!backup_.Step(now, input, out)) client_.Step(now, input, out);
-  }
+  void Step(Time now, const Input& input, Effects& out) override { Route(now, input, out, false); }
+  void StepFollowed(Time now, const Input& input, Effects& out) override { Route(now, input, out, true); }
   void BeginBackup(Time, const Application::Order& order, Effects& out) override { backup_.Begin(order, out); }
   void BeginZooKeeper(Time now, const v1::Operation& operation, Effects& out) override {
     if (zookeeper_.has_value()) zookeeper_->Begin(now, operation, out);
@@ -58,6 +55,11 @@ class ClientNode : public Node {
   const proxy::Proxy* proxy() const { return proxy_.has_value() ? &*proxy_ : nullptr; }
 
  private:
+  void Route(Time now, const Input& input, Effects& out, bool followed) {
+    if (proxy_.has_value() && StepProxy(now, input, out)) return;
+    if (zookeeper_.has_value() && zookeeper_->Step(now, input, out)) return;
+    if (!backup_.Step(now, input, out)) client_.Step(now, input, out, followed);
+  }
   // Whether the input was for the proxy alone.
   bool StepProxy(Time now, const Input& input, Effects& out);
 

@@ -72,6 +72,7 @@ class EventQueue {
   size_t size() const { return near_.size() + far_count_; }
   // REQUIRES: !empty().
   Time next_time() const { return near_.front().time(); }
+  const Happening& next() const { return slab_[static_cast<uint32_t>(near_.front().value) & kSlotMask]; }
   // Removes and returns the next one. REQUIRES: !empty().
   Happening Pop() {
     const uint32_t slot = static_cast<uint32_t>(near_.front().value) & kSlotMask;

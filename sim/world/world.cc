@@ -35,6 +35,11 @@ uint32_t StrangersOf(const v1::Plan& plan) {
   return any ? plan.replicas() : 0;
 }
 
+bool AreCallsOfOne(const Happening& first, const Happening& second) {
+  return first.kind == Happening::kCall && second.kind == Happening::kCall && first.process == second.process &&
+         first.incarnation == second.incarnation;
+}
+
 }  // namespace
 
 std::vector<LocalClock> MakeClocks(const v1::Plan& plan) {
@@ -129,7 +134,10 @@ bool World::Advance(Time until) {
     now_ = queue_.next_time();
     steps_in_instant_ = 0;
   }
-  Dispatch(queue_.Pop());
+  const Happening what = queue_.Pop();
+  followed_ = what.kind == Happening::kCall && next_time() == now_ && AreCallsOfOne(what, queue_.next());
+  Dispatch(what);
+  followed_ = false;
   return true;
 }
 
@@ -318,6 +326,7 @@ void World::Resume(Host& host) {
     const Happening& what = backlog[i];
     const Happening next = i + 1 < backlog.size() ? backlog[i + 1] : Happening();
     followed_ = what.kind == Happening::kFrame && next.kind == what.kind && next.a == what.a && next.small == what.small;
+    followed_ = followed_ || AreCallsOfOne(what, next);
     Dispatch(what);
   }
   followed_ = false;

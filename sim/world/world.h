@@ -43,7 +43,7 @@ class Node {
  public:
   virtual ~Node() = default;
   virtual void Step(Time now, const Input& input, Effects& out) = 0;
-  // The same for a message that was read together with another one, which follows at once.
+  // The same for a message or call that came together with another one, which follows at once.
   virtual void StepFollowed(Time now, const Input& input, Effects& out) { Step(now, input, out); }
   // A client begins to download the state of the member at `order.endpoint`, on a connection without a session.
   virtual void BeginBackup(Time /*now*/, const Application::Order& /*order*/, Effects& /*out*/) {}
@@ -359,7 +359,7 @@ class World {
   };
   std::vector<Letter> messages_;  // all that applications sent each other
   Effects effects_;
-  bool followed_ = false;  // what happens is a message that was read together with the next one
+  bool followed_ = false;  // what happens is a message or call that came together with the next one
   struct {
     const google::protobuf::Message* body = nullptr;
     FrameId frame = 0;  // with a reference, if there is a body

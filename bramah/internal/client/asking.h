@@ -52,7 +52,7 @@ Pending<T> Failed(const std::shared_ptr<SessionLink>& link, const absl::Status& 
 // Sets `promise` to `read(outcome)`, if that is OK and the call was not cancelled.
 template <class Promise, class Read>
 SessionLink::Answered Keeping(const Promise& promise, Read read) {
-  return [promise, read](const absl::StatusOr<v1::Outcome>& outcome) {
+  return [promise, read](const OutcomeView& outcome) {
     if (!outcome.ok()) return promise.Set(outcome.status());
     if (!promise.done()) promise.Set(read(*outcome));  // which may write to the caller's memory
   };

@@ -208,7 +208,7 @@ Pending<Batch::Result> Batch::CommitAsync(Session& session) const {
   const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
   if (const absl::Status status = state_->Judge(link); !status.ok()) return Failed<Result>(link, status);
   const auto promise = PromiseOf<Result>(link);
-  link->AskRaw(state_->command, "the batch", link->Until(), [promise, state = *state_](const absl::StatusOr<v1::Outcome>& outcome) {
+  link->AskRaw(state_->command, "the batch", link->Until(), [promise, state = *state_](const OutcomeView& outcome) {
     if (!outcome.ok()) return promise.Set(outcome.status());
     outcome->code() == v1::OK ? promise.Set(Describe(*outcome)) : promise.Set(StatusOf(outcome->code(), state.NameOf(*outcome)));
   });

@@ -37,9 +37,9 @@ void AskOpened(const std::shared_ptr<SessionLink>& link, v1::Command command, co
       return answered(made);
     }
     command.set_handle((*opened)->id);
-    link->Ask(command, name, until, [answered, reads, handle = *opened](absl::StatusOr<v1::Outcome> outcome) {
+    link->Ask(command, name, until, [answered, reads, handle = *opened](const OutcomeView& outcome) {
       if (reads) handle->link->After(kHandleLingers, [handle] {});
-      answered(std::move(outcome));
+      answered(outcome);
     });
   });
 }
@@ -56,13 +56,13 @@ Pending<T> LookStale(const std::shared_ptr<SessionLink>& link, v1::Command look,
     return read(outcome);
   });
   const std::string name(path);
-  link->AskRaw(look, name, link->Until(), [link, name, kind = look.kind(), keep](absl::StatusOr<v1::Outcome> heard) {
-    if (!heard.ok()) return keep(std::move(heard));
+  link->AskRaw(look, name, link->Until(), [link, name, kind = look.kind(), keep](const OutcomeView& heard) {
+    if (!heard.ok()) return keep(heard);
     if (heard->applied_index() != 0) link->LearnCell();
     v1::Command unused;
     absl::Status status = Prepare(link, name, &unused);
     status.Update(StatusOf(heard->code(), name, kind));
-    status.ok() ? keep(std::move(heard)) : keep(status);
+    status.ok() ? keep(heard) : keep(status);
   });
   return Pending<T>(promise);
 }
@@ -86,9 +86,13 @@ Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command&& chan
   const auto promise = PromiseOf<T>(link);
   const Deadline until = link->Until();
   const std::string name(path);
+  if (link->Serves(change.kind())) {
+    AskCreating(link, change, name, parents, until, Keeping(promise, read));
+    return Pending<T>(promise);
+  }
   const auto kept = std::make_shared<const v1::Command>(std::move(change));
-  AskCreating(link, *kept, name, parents, until, [=, keep = Keeping(promise, read)](absl::StatusOr<v1::Outcome>&& done) {
-    absl::IsUnimplemented(done.status()) ? AskOpened(link, *kept, name, parents, until, keep) : keep(std::move(done));
+  AskCreating(link, *kept, name, parents, until, [=, keep = Keeping(promise, read)](const OutcomeView& done) {
+    absl::IsUnimplemented(done.status()) ? AskOpened(link, *kept, name, parents, until, keep) : keep(done);
   });
   return Pending<T>(promise);
 }
@@ -97,10 +101,11 @@ Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command&& chan
 
 void ReadByPath(const std::shared_ptr<SessionLink>& link, v1::Command&& read, std::string name, Deadline until,
                 SessionLink::Answered answered) {
+  if (link->Serves(read.kind())) return link->Ask(read, std::move(name), until, std::move(answered));
   if (!link->reads_by_path()) return AskOpened(link, std::move(read), name, 0, until, answered);
   auto on_heard = [link = link, name, until, kind = read.kind(), with_stat = read.with_stat(),
-                   answered = std::move(answered)](absl::StatusOr<v1::Outcome>&& heard) {
-    if (!heard.ok() || heard->code() == v1::OK) return answered(std::move(heard));
+                   answered = std::move(answered)](const OutcomeView& heard) {
+    if (!heard.ok() || heard->code() == v1::OK) return answered(heard);
     if (heard->code() != v1::UNSUPPORTED) return answered(StatusOf(heard->code(), name, ActOf(kind)));
     link->AvoidReadsByPath();
     v1::Command again = CommandOf(kind);
@@ -207,7 +212,7 @@ Pending<void> Session::RemoveIfAsync(std::string_view path, uint64_t generation)
     guard.set_compare(true);
     guard.set_generation(generation);
     *batch.add_parts() = CommandOf(v1::DELETE, handle->id);
-    handle->link->AskRaw(batch, handle->name, until, [promise, handle](const absl::StatusOr<v1::Outcome>& heard) {
+    handle->link->AskRaw(batch, handle->name, until, [promise, handle](const OutcomeView& heard) {
       handle->Close();
       if (!heard.ok()) return promise.Set(heard.status());
       promise.Set(StatusOf(heard->code() == v1::GUARD_FAILED ? v1::GENERATION_MISMATCH : heard->code(), handle->name));

@@ -48,13 +48,13 @@ void Follower::Close(uint64_t handle) {
   link_->Tell(CommandOf(v1::CLOSE, handle));
 }
 
-void Follower::Say(const absl::StatusOr<v1::Outcome>& found) {
+void Follower::Say(const OutcomeView& found) {
   if (tell_ == nullptr) return;
   const bool missing = absl::IsNotFound(found.status());
   if (std::exchange(missing_, missing) && missing) return;
   const Tell tell = tell_;  // which may end this
   if (!found.ok() && !missing) End();
-  tell(absl::StatusOr<v1::Outcome>(found));
+  tell(found);
 }
 
 void Follower::Search() {
@@ -70,13 +70,13 @@ void Follower::Open(const std::string& path) {
   const uint32_t releases = file && subject_ == Subject::kLeader && observes_ ? v1::EVENT_LOCK_RELEASED : 0;
   open.set_events(v1::EVENT_HANDLE_INVALID | (file ? v1::EVENT_CONTENTS : v1::EVENT_CHILDREN) | releases);
   if (observes_) open.set_open_flags(v1::OPEN_OBSERVE);
-  link_->Ask(open, name_, kInBackground, [self = shared_from_this(), path](const absl::StatusOr<v1::Outcome>& opened) {
+  link_->Ask(open, name_, kInBackground, [self = shared_from_this(), path](const OutcomeView& opened) {
     const bool again = absl::IsUnimplemented(opened.status()) && std::exchange(self->observes_, false);
     again ? self->Open(path) : self->OnOpened(path, opened);
   });
 }
 
-void Follower::OnOpened(const std::string& path, const absl::StatusOr<v1::Outcome>& opened) {
+void Follower::OnOpened(const std::string& path, const OutcomeView& opened) {
   if (!opened.ok()) {
     const bool missing = absl::IsNotFound(opened.status());
     if (path == path_ || !missing) Say(opened.status());
@@ -129,7 +129,7 @@ void Follower::OnEvent(const CoreEvent& event) {
 void Follower::Read() {
   read_again_ = reading_;
   if (std::exchange(reading_, true)) return;
-  const auto read = [self = shared_from_this(), handle = handle_](const absl::StatusOr<v1::Outcome>& outcome) {
+  const auto read = [self = shared_from_this(), handle = handle_](const OutcomeView& outcome) {
     self->OnRead(handle, outcome);
   };
   v1::Command question = CommandOf(subject_ == Subject::kDirectory ? v1::READ_DIR : v1::GET_CONTENTS, handle_);
@@ -137,7 +137,7 @@ void Follower::Read() {
   link_->Ask(question, name_, kInBackground, read);
 }
 
-void Follower::OnRead(uint64_t handle, const absl::StatusOr<v1::Outcome>& read) {
+void Follower::OnRead(uint64_t handle, const OutcomeView& read) {
   reading_ = false;
   const bool again = std::exchange(read_again_, false);
   if (handle != handle_) {  // it is gone, and looked for
@@ -149,7 +149,7 @@ void Follower::OnRead(uint64_t handle, const absl::StatusOr<v1::Outcome>& read) 
 }
 
 Follower::Tell TellingOfFile(const std::shared_ptr<Callbacks>& callbacks, std::function<void(const absl::StatusOr<File>&)> tell) {
-  return [callbacks, tell = std::move(tell)](const absl::StatusOr<v1::Outcome>& found) {
+  return [callbacks, tell = std::move(tell)](const OutcomeView& found) {
     found.ok() ? TellLatest<File>(*callbacks, tell, FileOf(*found)) : TellLatest<File>(*callbacks, tell, found.status());
   };
 }
@@ -157,7 +157,7 @@ Follower::Tell TellingOfFile(const std::shared_ptr<Callbacks>& callbacks, std::f
 Follower::Tell TellingOfDirectory(const std::shared_ptr<Callbacks>& callbacks,
                                   std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell) {
   using Entries = std::vector<Entry>;
-  return [callbacks, tell = std::move(tell)](const absl::StatusOr<v1::Outcome>& found) {
+  return [callbacks, tell = std::move(tell)](const OutcomeView& found) {
     found.ok() ? TellLatest<Entries>(*callbacks, tell, EntriesOf(*found)) : TellLatest<Entries>(*callbacks, tell, found.status());
   };
 }
@@ -166,7 +166,7 @@ Follower::Tell TellingOfDirectory(const std::shared_ptr<Callbacks>& callbacks,
 Follower::Tell TellingOfLeader(const std::shared_ptr<Callbacks>& callbacks, std::string name,
                                std::function<void(const absl::StatusOr<Leader>&)> tell) {
   const auto told = std::make_shared<std::optional<uint64_t>>();  // the position of the leader's write; 0: that there is none
-  return [callbacks, name = std::move(name), tell = std::move(tell), told](const absl::StatusOr<v1::Outcome>& found) {
+  return [callbacks, name = std::move(name), tell = std::move(tell), told](const OutcomeView& found) {
     if (!found.ok() && !absl::IsNotFound(found.status())) {
       told->reset();
       return TellLatest<Leader>(*callbacks, tell, found.status());

@@ -38,15 +38,15 @@ class Follower : public std::enable_shared_from_this<Follower> {
   // Finds the file, or the nearest directory above it, and watches that.
   void Search();
   void Open(const std::string& path);
-  void OnOpened(const std::string& path, const absl::StatusOr<v1::Outcome>& opened);
+  void OnOpened(const std::string& path, const OutcomeView& opened);
   void Watch(const std::string& path, uint64_t handle);
   void Close(uint64_t handle);
   void OnEvent(const CoreEvent& event);
   void Read();
   void Poll(uint64_t handle);
-  void OnRead(uint64_t handle, const absl::StatusOr<v1::Outcome>& read);
+  void OnRead(uint64_t handle, const OutcomeView& read);
   // A status other than kNotFound is the last word.
-  void Say(const absl::StatusOr<v1::Outcome>& found);
+  void Say(const OutcomeView& found);
 
   const std::shared_ptr<SessionLink> link_;
   const Subject subject_;

@@ -90,7 +90,7 @@ void AcquireOn(const std::shared_ptr<OpenHandle>& handle, bool owns_handle, cons
   acquire.set_mode(options.shared ? v1::SHARED : v1::EXCLUSIVE);
   acquire.set_try_only(options.timeout == absl::ZeroDuration());
   promise.OnCancel([holding] { holding->GiveBack(); });
-  handle->link->Ask(acquire, handle->name, until, [holding, promise](const absl::StatusOr<v1::Outcome>& outcome) {
+  handle->link->Ask(acquire, handle->name, until, [holding, promise](const OutcomeView& outcome) {
     if (!outcome.ok()) {
       holding->GiveBack();  // first: whoever hears of this may ask again at once
       return promise.Set(NotAcquired(*holding->handle, outcome.status()));

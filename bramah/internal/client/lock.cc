@@ -77,7 +77,7 @@ Pending<void> Lock::ReleaseAsync() {
     return Failed<void>(handle->link, StatusOf(v1::LOCK_NOT_HELD, handle->name));
   }
   const auto promise = PromiseOf<void>(handle->link);
-  const auto released = [promise, own = holding_->owns_handle ? handle : nullptr](const absl::StatusOr<v1::Outcome>& outcome) {
+  const auto released = [promise, own = holding_->owns_handle ? handle : nullptr](const OutcomeView& outcome) {
     if (own != nullptr) own->Close();  // or it would keep an ephemeral file
     promise.Set(outcome.status());
   };

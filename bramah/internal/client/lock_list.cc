@@ -38,7 +38,7 @@ struct LockListing {
 
 // Paths are written with the cell's name as the caller wrote it.
 void AskForLockPage(const std::shared_ptr<LockListing>& listing) {
-  listing->link->Ask(listing->question, listing->name, listing->until, [listing](const absl::StatusOr<v1::Outcome>& page) {
+  listing->link->Ask(listing->question, listing->name, listing->until, [listing](const OutcomeView& page) {
     if (!page.ok()) return listing->promise.Set(page.status());
     const std::string cell = ParseGlobalName(listing->name)->cell;
     for (const v1::LockStatus& lock : page->locks()) {

@@ -40,8 +40,8 @@ void OpenNode(const std::shared_ptr<SessionLink>& link, const v1::Command& open,
 void AskCreating(const std::shared_ptr<SessionLink>& link, const v1::Command& command, const std::string& name, size_t parents,
                  Deadline until, SessionLink::Answered answered) {
   if (parents == 0 || !MayCreate(command)) return link->Ask(command, name, until, std::move(answered));
-  link->Ask(command, name, until, [=](absl::StatusOr<v1::Outcome> outcome) {
-    if (!absl::IsNotFound(outcome.status())) return answered(std::move(outcome));
+  link->Ask(command, name, until, [=](const OutcomeView& outcome) {
+    if (!absl::IsNotFound(outcome.status())) return answered(outcome);
     MakeDirectory(link, name.substr(0, name.rfind('/')), parents - 1, until,
                   [=](const absl::Status& made) { made.ok() ? link->Ask(command, name, until, answered) : answered(made); });
   });

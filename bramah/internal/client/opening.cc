@@ -95,7 +95,7 @@ Pending<Session> OpenSession(const std::shared_ptr<Loop>& loop, const Opening& o
   const auto give_up = [link] { link->Tell(CommandOf(v1::END_SESSION)); };
   promise.OnCancel(give_up);
   const std::string& cell = opening.link.client.cell;
-  const auto opened = [link, promise, give_up, lease = opening.command.lease_ns()](const absl::StatusOr<v1::Outcome>& outcome) {
+  const auto opened = [link, promise, give_up, lease = opening.command.lease_ns()](const OutcomeView& outcome) {
     if (promise.done()) return;
     if (!outcome.ok() || outcome->lease_ns() != lease) {
       give_up();

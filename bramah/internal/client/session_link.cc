@@ -5,6 +5,7 @@
 
 #include "bramah/internal/client/asking.h"
 #include "bramah/internal/client/outcome_status.h"
+#include "core/api/command_kinds.h"
 
 namespace bramah {
 namespace {
@@ -79,28 +80,27 @@ Deadline SessionLink::UntilGone() const {
 
 void SessionLink::AvoidReadsByPath() { reads_by_path_from_ = loop_->Now() + kUpgradeLook; }
 
-// Shared by the answer and the end of the time for it.
-struct SessionLink::Question {
-  Question(std::string what, const v1::Command& command, Time limit, Heard tell)
-      : name(std::move(what)), kind(command.kind()), stale(command.stale()), until(limit), heard(std::move(tell)) {}
-  bool seeks() const { return stale || kind == v1::OPEN_SESSION; }  // the cell
-  uint64_t number = 0;
-  const std::string name;
-  const v1::CommandKind kind;
-  const bool stale;
-  const Time until;
-  Heard heard;  // null: it is answered
-};
+void SessionLink::Question::Answer(const OutcomeView& result) const {
+  const bool as_it_is = raw || !result.ok() || result->code() == v1::OK;
+  as_it_is ? heard(result) : heard(StatusOf(result->code(), name, ActOf(kind)));
+}
 
-void SessionLink::Answer(const std::shared_ptr<Question>& question, absl::StatusOr<v1::Outcome>&& result) {
-  if (asked_.erase(question->number) == 0) return;
-  std::exchange(question->heard, nullptr)(std::move(result));  // what it holds must not wait for an answer that nobody wants
+void SessionLink::Answer(Questions::iterator at, const OutcomeView& result) { asked_.extract(at).mapped().Answer(result); }
+
+// Who is answered may ask again, or cause others to be answered.
+void SessionLink::ForEachAsked(absl::FunctionRef<void(Questions::iterator)> visit) {
+  const uint64_t last = questions_;
+  for (auto at = asked_.begin(); at != asked_.end() && at->first <= last;) {
+    const uint64_t number = at->first;
+    visit(at);
+    at = asked_.upper_bound(number);
+  }
 }
 
 void SessionLink::GiveUp(bool only_search) {
-  for (const auto& [number, question] : std::map(asked_)) {
-    if (question->seeks() || !only_search) Answer(question, Meaning(*question, v1::UNAVAILABLE));
-  }
+  ForEachAsked([&](Questions::iterator at) {
+    if (at->second.seeks() || !only_search) Answer(at, Meaning(at->second, v1::UNAVAILABLE));
+  });
 }
 
 // One alarm for all: most questions are answered long before, and whoever asks often would pay for each.
@@ -112,47 +112,56 @@ void SessionLink::LimitTo(Time until) {
 
 void SessionLink::EndLate() {
   limit_ = kNever;
-  for (const auto& [number, question] : std::map(asked_)) {
-    question->until <= loop_->Now() ? Answer(question, Meaning(*question, v1::TIMED_OUT)) : LimitTo(question->until);
-  }
-}
-
-void SessionLink::Ask(const v1::Command& command, const std::string& name, Deadline until, Answered answered) {
-  const v1::CommandKind kind = command.kind();
-  AskRaw(command, name, until, [name, kind, answered = std::move(answered)](absl::StatusOr<v1::Outcome>&& heard) {
-    const absl::Status status = heard.ok() ? StatusOf(heard->code(), name, kind) : heard.status();
-    status.ok() ? answered(std::move(heard)) : answered(status);
+  ForEachAsked([this](Questions::iterator at) {
+    at->second.until <= loop_->Now() ? Answer(at, Meaning(at->second, v1::TIMED_OUT)) : LimitTo(at->second.until);
   });
 }
 
+void SessionLink::Ask(const v1::Command& command, std::string name, Deadline until, Answered answered) {
+  Submit(command, {std::move(name), command.kind(), command.stale(), false, until.at, std::move(answered)}, until.background);
+}
+
 void SessionLink::AskRaw(const v1::Command& command, std::string name, Deadline until, Heard heard) {
-  if (loop_->inherited()) return heard(InheritedByFork());
-  if (loop_->RunsAtOnce() && !until.background) return Start(command, std::move(name), until.at, std::move(heard));
-  loop_->Do([link = shared_from_this(), command = command, name = std::move(name), until, heard = std::move(heard)]() mutable {
-    if (!until.background) return link->Start(command, std::move(name), until.at, std::move(heard));
-    link->postponed_.push_back({std::move(command), std::move(name), std::move(heard)});
+  Submit(command, {std::move(name), command.kind(), command.stale(), true, until.at, std::move(heard)}, until.background);
+}
+
+void SessionLink::Submit(const v1::Command& command, Question&& question, bool background) {
+  if (loop_->inherited()) return question.heard(InheritedByFork());
+  if (loop_->RunsAtOnce() && !background) return Start(command, std::move(question));
+  loop_->Do([link = shared_from_this(), command = command, question = std::move(question), background]() mutable {
+    if (!background) return link->Start(command, std::move(question));
+    link->postponed_.push_back({std::move(command), std::move(question)});
     link->StartPostponed();
   });
 }
 
-void SessionLink::Start(const v1::Command& command, std::string name, Time until, Heard heard) {
-  if (parts_->client == nullptr) return heard(StatusOf(v1::NO_SESSION, name));
-  const auto question = std::make_shared<Question>(std::move(name), command, until, std::move(heard));
-  question->number = ++questions_;
-  asked_.emplace_hint(asked_.end(), question->number, question);
-  if (question->kind == v1::END_SESSION) closed_by_ = question->number;
-  LimitTo(until);
-  parts_->client->Start(command, [link = shared_from_this(), question](const v1::Outcome& outcome) {
-    link->Publish();
-    const bool unwanted = question->heard == nullptr && question->kind == v1::OPEN && outcome.code() == v1::OK;
-    if (unwanted) return link->Tell(CommandOf(v1::CLOSE, outcome.handle()));
-    // A response can overtake the close on its way to the client. The call is aborted all the same, because its next request
-    // would fail as if the call had started after the close.
-    if (question->number < link->closed_by_ && question->kind != v1::END_SESSION) return link->Answer(question, Cancelled());
-    const bool said = outcome.code() != v1::MIXED_CELLS && outcome.code() != v1::UNAVAILABLE;
-    said ? link->Answer(question, outcome) : link->Answer(question, link->Meaning(*question, outcome.code()));
+void SessionLink::Start(const v1::Command& command, Question&& question) {
+  if (parts_->client == nullptr) return question.heard(StatusOf(v1::NO_SESSION, question.name));
+  const uint64_t number = ++questions_;
+  if (question.kind == v1::END_SESSION) closed_by_ = number;
+  LimitTo(question.until);
+  asked_.emplace_hint(asked_.end(), number, std::move(question));
+  parts_->client->Start(command, [link = shared_from_this(), number, kind = command.kind()](const v1::Outcome& outcome) {
+    link->OnOutcome(number, kind, outcome);
   });
 }
+
+void SessionLink::OnOutcome(uint64_t number, v1::CommandKind kind, const v1::Outcome& outcome) {
+  Publish();
+  if (outcome.code() == v1::OK && !Serves(kind)) features_ |= RowOf(kind).feature;
+  const auto at = asked_.find(number);
+  if (at == asked_.end()) {  // its time is over
+    if (kind == v1::OPEN && outcome.code() == v1::OK) Tell(CommandOf(v1::CLOSE, outcome.handle()));
+    return;
+  }
+  // A response can overtake the close on its way to the client. The call is aborted all the same, because its next request
+  // would fail as if the call had started after the close.
+  if (number < closed_by_ && kind != v1::END_SESSION) return Answer(at, Cancelled());
+  const bool said = outcome.code() != v1::MIXED_CELLS && outcome.code() != v1::UNAVAILABLE;
+  said ? Answer(at, outcome) : Answer(at, Meaning(at->second, outcome.code()));
+}
+
+bool SessionLink::Serves(v1::CommandKind kind) const { return (RowOf(kind).feature & ~features_) == 0; }
 
 // A question that finds the session's calls used up by the program goes back to the head of the line.
 void SessionLink::StartPostponed() {
@@ -160,10 +169,10 @@ void SessionLink::StartPostponed() {
     const auto next = std::make_shared<Postponed>(std::move(postponed_.front()));
     postponed_.pop_front();
     ++in_background_;
-    Start(next->command, next->name, kNever, [link = shared_from_this(), next](absl::StatusOr<v1::Outcome> outcome) {
+    const auto heard = [link = shared_from_this(), next](const OutcomeView& outcome) {
       --link->in_background_;
       if (!outcome.ok() || outcome->code() != v1::LIMIT_REACHED) {
-        next->heard(std::move(outcome));
+        next->question.Answer(outcome);
         return link->Run(link->IfAlive(&SessionLink::StartPostponed));
       }
       link->postponed_.push_front(std::move(*next));
@@ -172,7 +181,8 @@ void SessionLink::StartPostponed() {
         self->crowded_ = false;
         self->StartPostponed();
       });
-    });
+    };
+    Start(next->command, {next->question.name, next->question.kind, next->question.stale, true, kNever, heard});
   }
 }
 

@@ -16,11 +16,13 @@
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "bramah/client.h"
 #include "bramah/internal/client/callbacks.h"
 #include "bramah/internal/client/loop.h"
+#include "bramah/internal/client/outcome_view.h"
 #include "bramah/internal/client/unreached.h"
 #include "core/api/event.h"
 #include "core/base/time.h"
@@ -50,7 +52,7 @@ struct LinkOptions {
 class SessionLink : public std::enable_shared_from_this<SessionLink> {
  public:
   // On the library's thread, once: an outcome that is OK, or what else it means.
-  using Answered = std::function<void(absl::StatusOr<v1::Outcome>&&)>;
+  using Answered = std::function<void(const OutcomeView&)>;
   // The same, but any outcome; a status if there is none.
   using Heard = Answered;
 
@@ -67,7 +69,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   // The same of who goes, and tells the cell.
   Deadline UntilGone() const;
   // `name` is what the command is about, for the status. A handle that is opened too late for its deadline is closed.
-  void Ask(const v1::Command& command, const std::string& name, Deadline until, Answered answered);
+  void Ask(const v1::Command& command, std::string name, Deadline until, Answered answered);
   void AskRaw(const v1::Command& command, std::string name, Deadline until, Heard heard);
   // The same of who does not care what comes of it. Of many closes at a time, the later ones wait for their turn.
   void Tell(v1::Command command);
@@ -78,6 +80,8 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   // Whether the cell is worth asking for a read by path; it is not for a while after it has not known one.
   bool reads_by_path() const { return reads_by_path_from_ == INT64_MIN || loop_->Now() >= reads_by_path_from_; }
   void AvoidReadsByPath();
+  // Whether the cell is known to have the feature that such commands need. A cell never loses a feature [D-66].
+  bool Serves(v1::CommandKind kind) const;
 
   // ---- its threads
   const std::shared_ptr<Loop>& loop() const { return loop_; }
@@ -133,11 +137,21 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
     std::string refusal;  // what a server had against this client last
     bool late = false;    // an answer was due and has not come
   };
-  struct Question;
+  struct Question {
+    std::string name;
+    v1::CommandKind kind = v1::NONE;
+    bool stale = false;
+    bool raw = false;  // `heard` gets any outcome, not only one that is OK
+    Time until = kNever;
+    Heard heard;
+
+    bool seeks() const { return stale || kind == v1::OPEN_SESSION; }  // the cell
+    void Answer(const OutcomeView& result) const;
+  };
+  using Questions = std::map<uint64_t, Question>;  // by number, which is the order of asking
   struct Postponed {
     v1::Command command;
-    std::string name;
-    Heard heard;
+    Question question;
   };
   struct Warning {
     uint64_t handle = 0;
@@ -150,12 +164,16 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   // Runs `work` if the link still exists then.
   std::function<void()> IfAlive(void (SessionLink::*work)());
 
-  void Start(const v1::Command& command, std::string name, Time until, Heard heard);
+  void Submit(const v1::Command& command, Question&& question, bool background);
+  void Start(const v1::Command& command, Question&& question);
+  void OnOutcome(uint64_t number, v1::CommandKind kind, const v1::Outcome& outcome);
   void StartPostponed();
   void StartCloses();
   void OnClosed();
-  // Once for each; nothing happens if it was answered before.
-  void Answer(const std::shared_ptr<Question>& question, absl::StatusOr<v1::Outcome>&& result);
+  // Removes the question and answers it.
+  void Answer(Questions::iterator at, const OutcomeView& result);
+  // Visits those that are unanswered now; `visit` may answer its question.
+  void ForEachAsked(absl::FunctionRef<void(Questions::iterator)> visit);
   // Sees to it that whoever has no answer by then is told so.
   void LimitTo(Time until);
   void EndLate();
@@ -177,6 +195,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   const Time end_;       // of all calls
   const std::string wanted_cell_id_;
   std::atomic<Time> reads_by_path_from_ = INT64_MIN;
+  std::atomic<uint64_t> features_ = 0;  // bits of v1::Feature that a successful command has needed
 
   mutable std::mutex mutex_;  // of this group
   Belief belief_;
@@ -187,8 +206,8 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   std::string cell_;
 
   // ---- used on the thread of `loop_`
-  std::map<uint64_t, std::shared_ptr<Question>> asked_;  // and not answered, in this order
-  uint64_t questions_ = 0;                               // so many were asked
+  Questions asked_;                  // and not answered
+  uint64_t questions_ = 0;           // so many were asked
   uint64_t closed_by_ = 0;           // number of the latest question that closes the session; 0: none
   Time limit_ = kNever;              // of those questions, the first
   std::deque<Postponed> postponed_;  // background questions that wait for room

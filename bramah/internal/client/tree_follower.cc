@@ -55,7 +55,7 @@ void TreeFollower::Follow(const std::string& directory) {
   directories_[directory] = Follower::Begin(link_, Follower::Subject::kDirectory, NameOf(directory), listed);
 }
 
-void TreeFollower::OnListed(const std::string& directory, const absl::StatusOr<v1::Outcome>& listing) {
+void TreeFollower::OnListed(const std::string& directory, const OutcomeView& listing) {
   const bool empty = directory.empty() ? absl::IsNotFound(listing.status()) : LeavesOut(listing.status());
   if (!listing.ok() && !empty) return Fail(listing.status());
   if (!listing.ok() && !absl::IsNotFound(listing.status())) directories_.erase(directory);  // its follower has ended
@@ -100,8 +100,9 @@ void TreeFollower::Read(const std::string& name) {
   if (!reading_.insert(name).second) return;
   v1::Command read = CommandOf(v1::GET_CONTENTS_AT);
   const absl::Status named = Prepare(link_, NameOf(name), &read);
-  const auto done = [self = shared_from_this(), name, version = wanted_.at(name)](const absl::StatusOr<v1::Outcome>& outcome) {
-    self->link_->Run([self, name, version, outcome] { self->OnRead(name, version, outcome); });
+  const auto done = [self = shared_from_this(), name, version = wanted_.at(name)](const OutcomeView& outcome) {
+    const auto kept = outcome.ok() ? absl::StatusOr<v1::Outcome>(*outcome) : outcome.status();
+    self->link_->Run([self, name, version, kept] { self->OnRead(name, version, kept); });
   };
   named.ok() ? ReadByPath(link_, std::move(read), NameOf(name), kInBackground, done) : done(named);
 }

@@ -33,7 +33,7 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
 
   std::string NameOf(const std::string& relative) const;
   void Follow(const std::string& directory);
-  void OnListed(const std::string& directory, const absl::StatusOr<v1::Outcome>& listing);
+  void OnListed(const std::string& directory, const OutcomeView& listing);
   void OnChild(const std::string& name, const v1::ChildStat& child);
   void Read(const std::string& name);
   void OnRead(const std::string& name, Version asked_for, const absl::StatusOr<v1::Outcome>& read);

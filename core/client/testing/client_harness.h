@@ -54,10 +54,10 @@ class Harness {
   }
 
   // ---- driver
-  void Step(const Input& input) {
+  void Step(const Input& input, bool followed = false) {
     out.Clear();
     stepped_at = now;
-    client.Step(now, input, out);
+    client.Step(now, input, out, followed);
     probes.Merge(out.probes());
     for (const Effects::Ref ref : out.ops()) Carry(ref);
     AnswerPings();
