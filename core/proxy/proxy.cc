@@ -104,8 +104,7 @@ void Proxy::RunDue(Effects& out) {
     for (const auto& [conn, client] : std::exchange(clients_, {})) SendAway(conn, client.hello, v1::UNAVAILABLE, kNoMaster, out);
     due_.clear();
     leases_.clear();
-    uplink_.SetShortestLease(kNever);
-    uplink_.ForgetCell();  // no client relies on the former one, which may have been restored as another
+    uplink_.ForgetClients();  // none relies on the former cell, which may have been restored as another
   }
   for (int work = 0; work < kClientsPerStep && !due_.empty() && due_.begin()->first <= now_; ++work) {
     const ConnId conn = due_.begin()->second;

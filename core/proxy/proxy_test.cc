@@ -175,6 +175,17 @@ TEST_F(ProxyTest, ASilentMasterIsGivenUpWithinAQuarterOfTheShortestLease) {
   EXPECT_TRUE(closed_.contains(uplink_));
 }
 
+TEST_F(ProxyTest, TheSearchForAMasterKeepsItsPaceWhenTheClientWithTheShortestLeaseReconnects) {
+  v1::Relay relay = On(kBob);
+  relay.mutable_keep_alive_reply()->set_lease_ns(2 * kSecond);
+  Receive(uplink_, relay);
+  silent_ = true;
+  Run(kSecond / 2);
+  Step(ConnDown{kBob});
+  Run(1'500 * kMillisecond);
+  EXPECT_GE((dialled_.value() - uplink_.value()) / 2, 5u) << "each try takes 250 ms, and a back-off of at most 125 ms";
+}
+
 TEST_F(ProxyTest, EqualReadsOfAPrincipalShareOneRequest) {
   for (const ConnId conn : {kAnn, kAnnToo, kBob}) Ask(conn);
   ASSERT_EQ(relayed_.size(), 2u);

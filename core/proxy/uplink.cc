@@ -13,6 +13,8 @@ constexpr uint32_t kUplinkVersion = 1;
 constexpr size_t kRefusalBytesMax = 1'000;
 // A client's lease is so much shorter than the park lease, at most.
 constexpr int kRenewalsPerLease = 12;
+// The back-off is no longer than that of a client with this lease.
+constexpr int kDialsPerLease = 16;
 
 }  // namespace
 
@@ -21,7 +23,9 @@ Duration Uplink::Patience() const {
 }
 
 Time Uplink::due() const {
-  if (!link_.conn) return locator_.endpoint().empty() ? kNever : locator_.dial_at();
+  if (!link_.conn && locator_.endpoint().empty()) return kNever;
+  const Duration backoff_max = std::max(config_->cell.retry_min, shortest_lease_ / kDialsPerLease);
+  if (!link_.conn) return std::min(locator_.dial_at(), ended_at_ + backoff_max);
   if (!link_.up) return link_.heard_at + std::min(config_->cell.stall / 2, Patience());
   if (link_.asked_at != kNever) return std::max(link_.asked_at, link_.heard_at) + Patience();
   if (link_.unconfirmed >= config_->window_bytes / 2) return INT64_MIN;
@@ -58,8 +62,18 @@ void Uplink::Dial(Time now, Effects& out) {
 void Uplink::Abandon(Time now, CloseReason why, Effects& out) {
   if (!link_.conn) return;
   out.Close(link_.conn, why);
-  link_ = Link();
+  EndLink(now);
   locator_.Fail(now);
+}
+
+void Uplink::EndLink(Time now) {
+  link_ = Link();
+  ended_at_ = now;
+}
+
+void Uplink::ForgetClients() {
+  shortest_lease_ = kNever;
+  cell_id_ = config_->cell_id;
 }
 
 void Uplink::OnUp(Time now, const ConnUp& up, Effects& out) {
@@ -79,7 +93,7 @@ void Uplink::OnUp(Time now, const ConnUp& up, Effects& out) {
 void Uplink::OnDown(Time now, const ConnDown& down) {
   if (!link_.conn || down.conn != link_.conn) return;
   if (down.refusal != nullptr) refusal_ = down.refusal->reason().substr(0, kRefusalBytesMax);
-  link_ = Link();
+  EndLink(now);
   locator_.Fail(now);
 }
 
@@ -104,7 +118,7 @@ void Uplink::OnRenewal(Time now, const v1::Renewal& renewal, Effects& out) {
   if (!sound) return Abandon(now, CloseReason::kMalformed, out);
   if (renewal.epoch() == 0) {
     out.Close(link_.conn, CloseReason::kSuperseded);
-    link_ = Link();
+    EndLink(now);
     locator_.HearOf(renewal.located().members());
     locator_.NotMaster(now, renewal.located().endpoint());
     return;

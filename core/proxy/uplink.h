@@ -3,6 +3,7 @@
 #ifndef BRAMAH_CORE_PROXY_UPLINK_H_
 #define BRAMAH_CORE_PROXY_UPLINK_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 
@@ -44,10 +45,11 @@ class Uplink {
   void OnClockRate(Time now, bool trusted, Effects& out);
   // A client reads, so the cache lease is to be renewed in time.
   void WantCache() { link_.wants_cache = true; }
-  // The shortest lease of any client, or kNever. A silent master is given up early enough for it.
-  void SetShortestLease(Duration lease) { shortest_lease_ = lease; }
-  // Only the cell of the latest master is accepted, until this is called.
-  void ForgetCell() { cell_id_ = config_->cell_id; }
+  // The shortest lease of any client, or kNever. A silent master is given up, and the next one sought, early enough for it.
+  // Without a master it only falls: such a client soon connects anew, and only a master's response tells its lease.
+  void SetShortestLease(Duration lease) { shortest_lease_ = conn() ? lease : std::min(shortest_lease_, lease); }
+  // No client is left. Until this is called, only the cell of the latest master is accepted.
+  void ForgetClients();
 
   // The window: the response to a renewal confirms all that was sent before it.
   bool HasRoom() const { return link_.unconfirmed < config_->window_bytes; }
@@ -84,10 +86,12 @@ class Uplink {
   void Dial(Time now, Effects& out);
   void OnRenewal(Time now, const v1::Renewal& renewal, Effects& out);
   void Abandon(Time now, CloseReason why, Effects& out);
+  void EndLink(Time now);
 
   const ProxyConfig* config_;
   client::Locator locator_;
   Link link_;
+  Time ended_at_ = 0;  // of the latest link
   uint64_t dials_ = 0;
   uint64_t cell_id_;  // 0: any
   Duration shortest_lease_ = kNever;
