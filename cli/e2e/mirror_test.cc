@@ -112,13 +112,34 @@ TEST_F(TwoCellsTest, AMirrorRemovesNothingThatIsNotItsOwnOrWhoseSourceIsMissing)
   EXPECT_THAT(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).out, HasSubstr("0 written, 0 removed"));
 }
 
+TEST_F(TwoCellsTest, AStatusFileThatOutlivesItsCopyGivesNoRightToANewDirectory) {
+  const auto mirror = [this](const char* target = "/ls/east/m") {
+    return Run({"mirror", "--once", "/ls/global/m", target}).code;
+  };
+  const auto remove_copy = [this] { return Run({"rm", "/ls/east/m/a"}).code + Run({"rm", "/ls/east/m"}).code; };
+  Put("/ls/global/m/a", "1");
+  ASSERT_EQ(mirror(), 0);
+  ASSERT_EQ(remove_copy(), 0);
+  ASSERT_EQ(mirror(), 0) << "a missing copy is made again";
+  ASSERT_EQ(remove_copy(), 0);
+  Put("/ls/east/m/mine", "1");
+  EXPECT_EQ(mirror(), 78);
+  EXPECT_EQ(Run({"ls", "/ls/east/m"}).out, "mine\n");
+  ASSERT_EQ(Run({"rm", "/ls/east/m/mine"}).code, 0);
+  EXPECT_EQ(mirror(), 0) << "an empty directory is taken";
+  EXPECT_EQ(mirror(), 0);
+  Put("/ls/east/n.mirror/mine", "1");
+  EXPECT_EQ(mirror("/ls/east/n"), 78);
+}
+
 TEST_F(TwoCellsTest, AMirrorThatHasLostItsLockWritesNothing) {
   Put("/ls/global/m/a", "1");
   const auto mirror = StartMirror("equal");
   ASSERT_EQ(Run({"rm", "/ls/east/m.mirror"}).code, 0);
   Put("/ls/global/m/a", "2");
   ASSERT_TRUE(WaitFor([&] { return !mirror->err().empty() || Run({"cat", "/ls/east/m/a"}).out == "2"; }));
-  EXPECT_EQ(Run({"cat", "/ls/east/m/a"}).out, "1");
+  ASSERT_EQ(Run({"cat", "/ls/east/m/a"}).out, "1");
+  EXPECT_EQ(mirror->Wait().code, 78);
 }
 
 TEST_F(TwoCellsTest, AMirrorLeavesOutWhatFewerMayRead) {

@@ -103,7 +103,7 @@ void Claim::FindStatus() {
     if (absl::IsNotFound(status.status())) return CreateStatus();
     if (!status.ok()) return Fail(status.status());
     status_ = *std::move(status);
-    Verify([this] { Acquire(/*waits=*/false); });
+    CheckTop([this](bool /*newer*/) { Verify([this] { Acquire(/*waits=*/false); }); });
   }));
 }
 
@@ -137,8 +137,28 @@ void Claim::Acquire(bool waits) {
     }
     if (!lock.ok()) return Fail(lock.status());
     lock_ = *std::move(lock);
-    if (!settings().adopt) return Verify(claimed_);  // its former holder may have adopted it
-    Await(Guarded().Write(*status_, StatusText(nullptr)).CommitAsync(target()), [this](const Batch::Result&) { claimed_(); });
+    CheckTop([this](bool newer) {
+      Verify([this, newer] {  // its former holder may have adopted it
+        if (!settings().adopt && !newer) return claimed_();
+        Await(Marked().CommitAsync(target()), [this](const Batch::Result&) { claimed_(); });
+      });
+    });
+  }));
+}
+
+// A mirror writes the status file whenever it creates the top or takes an empty one, so a newer top is not its own.
+void Claim::CheckTop(const std::function<void(bool newer)>& next) {
+  target().GetStatAsync(PathOf(settings().target)).Then(WhileAlive([this, next](const absl::StatusOr<Stat>& top) {
+    if (!top.ok() && !absl::IsNotFound(top.status())) return Fail(top.status());
+    Await(status_->GetStatAsync(), [this, top, next](const Stat& status) {
+      if (status.directory) {
+        return Fail(Refusal("foreign_target", StatusPath() + " is a directory", "name another target, or remove it"), true);
+      }
+      const bool newer = top.ok() && top->instance > status.written_at;
+      if (!newer || top->children == 0 || settings().adopt) return next(newer);
+      Fail(Refusal("foreign_target", PathOf(settings().target) + " is not empty, and was created after the last copy", kAdopt),
+           true);
+    });
   }));
 }
 
@@ -171,6 +191,12 @@ void Claim::CheckSource(const std::function<void()>& next) {
 Batch Claim::Guarded() const {
   Batch batch;
   batch.IfThere(*status_);
+  return batch;
+}
+
+Batch Claim::Marked() const {
+  Batch batch = Guarded();
+  batch.Write(*status_, StatusText(nullptr));
   return batch;
 }
 

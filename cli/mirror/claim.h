@@ -33,6 +33,8 @@ class Claim final : public Task {
   void CheckSource(const std::function<void()>& next);
   // An empty Batch that takes effect only under this claim.
   Batch Guarded() const;
+  // The same, but it marks the top of the target as this mirror's, also one that it creates.
+  Batch Marked() const;
   // Records that the copy is equal now.
   void WriteStatus(const Tally& tally, const std::function<void()>& next);
 
@@ -43,6 +45,8 @@ class Claim final : public Task {
   void FindStatus();
   void CreateStatus();
   void Acquire(bool waits);
+  // Goes on unless somebody else has made the top of the target anew and filled it. `newer`: than the status file.
+  void CheckTop(const std::function<void(bool newer)>& next);
   // Reads the status file, and goes on if it names this source.
   void Verify(const std::function<void()>& next);
   std::string StatusText(const Tally* equal) const;

@@ -106,7 +106,7 @@ void Copier::List(const std::string& directory) {
         Pending(copy).Then(WhileAlive([this, directory, wanted = *std::move(wanted)](const absl::StatusOr<Listing>& present) {
           if (present.ok()) return Compare(directory, wanted, *present);
           if (!directory.empty() || !absl::IsNotFound(present.status())) return Missed(directory, present.status());
-          Await(claim_.Guarded().CreateDirectory(PathOf(settings().target)).CommitAsync(target()),
+          Await(claim_.Marked().CreateDirectory(PathOf(settings().target)).CommitAsync(target()),
                 [this, wanted](const Batch::Result&) { Compare("", wanted, {}); });
         }));
       }));

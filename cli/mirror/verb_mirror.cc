@@ -82,13 +82,14 @@ class MirrorRun {
                      tally.left_out == 0 ? "" : absl::StrCat(", ", tally.left_out, " left out for another read ACL")));
   }
 
-  // A mirror that has begun outlasts any problem. Before that, only an outage is no mistake of the command line.
+  // A mirror that has begun outlasts any problem but the loss of its target. Before that, it outlasts only an outage.
   void OnProblem(const absl::Status& status, bool refused) {
     Failure failure = FailureOf(status);
     if (refused) failure.exit_code = net_real::kExitConfig;
     const bool outage = absl::IsDeadlineExceeded(status) || absl::IsUnavailable(status) || absl::IsAborted(status) ||
                         failure.exit_code == net_real::kExitUnavailable;
-    if (args_.once || (!outage && !started_ && !mirror_->has_claimed())) return End(failure);
+    const bool needs_person = failure.code == "foreign_target";
+    if (args_.once || needs_person || (!outage && !started_ && !mirror_->has_claimed())) return End(failure);
     equal_ = false;
     if (std::exchange(warned_, failure.cause) != failure.cause)
       Warn(context_, "the copy stays as it is: " + failure.cause, failure.remedy);
