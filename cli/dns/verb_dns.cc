@@ -161,6 +161,7 @@ class DnsServer {
     const Failure silence{net_real::kExitUnavailable, "unavailable", "the cell does not answer", "see 'bramah status'"};
     const Failure failure = why.ok() || absl::IsDeadlineExceeded(why) ? silence : FailureOf(why);
     const State next = follower_.usable() ? State::kStale : State::kUnusable;
+    if (why.ok() && (next == state_ || state_ == State::kUnusable)) return;  // it has warned, and is catching up
     if (state_ == next && warned_of_ == failure.remedy) return;
     state_ = next;
     warned_of_ = failure.remedy;
