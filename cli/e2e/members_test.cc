@@ -79,6 +79,17 @@ TEST_F(MembersTest, AWatcherReplacesADeadMemberOnlyByAListedSpare) {
   EXPECT_EQ(Run({"cat", "/ls/trio/a"}).out, "kept");
 }
 
+TEST_F(MembersTest, AWatcherFindsItsSpareByAHostName) {
+  ASSERT_NO_FATAL_FAILURE(StartThree({}));
+  const std::string spare = StartNewcomer(4);
+  const std::string name = "localhost" + spare.substr(spare.rfind(':'));
+  const auto watcher = StartBramah({"members", "watch", "--spares-dns", name, "--dead-for", "2s"}, environment_);
+  Kill(3);
+  ASSERT_TRUE(WaitFor([&] { return watcher->out().find("replaced replica 3 by replica 4") != std::string::npos; }))
+      << watcher->err();
+  EXPECT_EQ(Seats(), "1 voter, 2 voter, 4 voter");
+}
+
 // Else it would vote without knowing what it had promised.
 TEST_F(MembersTest, AMemberWhoseDirectoryIsLostIsToldWhatToDo) {
   ASSERT_NO_FATAL_FAILURE(StartThree({}));

@@ -25,6 +25,8 @@ const char* const kBatchGrammar =
     "put /ls/local/a \"x\" writes three characters. Only after a quoted PATH can the VALUE be quoted too; its quotes are\n"
     "then removed, and it can contain line breaks. Ambiguous input is rejected: a backslash before a space, a tab in a\n"
     "PATH, or 'put /ls/local/my file new' when a file named 'my file' exists.\n\n"
+    "Every line is checked against the state before the batch. So no line can depend on another, as a file does on its\n"
+    "new directory, and no two can change the same node.\n\n"
     "The script may be UTF-8 or UTF-16, with any consistent style of line endings.";
 
 namespace {
