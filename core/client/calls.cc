@@ -5,6 +5,7 @@
 
 #include "core/api/command_kinds.h"
 #include "core/api/path.h"
+#include "core/api/relayed.h"
 #include "core/api/sequencer.h"
 #include "core/client/handle_ids.h"
 #include "core/wire/utf8.h"
@@ -422,6 +423,10 @@ bool Calls::Unanswered(const Pending& pending) {
 
 bool Calls::waits() const {
   return std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) { return Unanswered(entry.second); });
+}
+
+bool Calls::needs_replica() const {
+  return std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) { return !PassesProxy(entry.second.command.kind()); });
 }
 
 bool Calls::listens() const {

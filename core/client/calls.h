@@ -128,6 +128,8 @@ class Calls {
   // Whether the master may have something to say that should not come late: the answer to a call or the grant of a lock, an event,
   // or that somebody else wants what this client has.
   bool listens() const;
+  // Whether a call waits that no proxy relays.
+  bool needs_replica() const;
   // Unanswered, as the application sees it.
   uint32_t pending() const { return pending_; }
   Time retry_at() const { return calls_.empty() ? kNever : retry_at_; }

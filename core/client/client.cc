@@ -161,6 +161,7 @@ void Client::State::RunDue(Effects& out) {
   if (now >= session.GiveUpAt(connection.up())) connection.Abandon(now, CloseReason::kStalled, out);
   calls.AdvanceReads(Here(out));
   EndIfIdle(out);
+  if (!connection.up() && calls.needs_replica()) connection.SkipProxies();
   connection.Run(now, session, NeedOfStream(), out);
   if (connection.up()) stale.Retry(now, connection.up(), out);
   const bool repeated = session.Transmit(now, connection.up(), out);

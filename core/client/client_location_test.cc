@@ -308,6 +308,23 @@ TEST(ClientLocation, AStreamThatLivesButNeverAnswersIsLeftWhileOpening) {
   ASSERT_EQ(h.closes.size(), 1u);
 }
 
+TEST(ClientLocation, PassesOverProxiesOnlyWhileACallWaitsThatTheyDoNotRelay) {
+  for (const v1::CommandKind kind : {v1::GET_MEMBERS, v1::NEW_SECRET, v1::GET_STAT_AT}) {
+    ClientConfig config = DefaultConfig();
+    config.proxies = {"p:1", "p:2"};
+    Harness h(config);
+    h.OpenSession();
+    ASSERT_TRUE(h.dials.back().endpoint.starts_with("p:"));
+    v1::Command command;
+    command.set_kind(kind);
+    command.set_path("/f");
+    h.Call(command);
+    h.Step(ConnDown{h.conn()});
+    h.AwaitDial();
+    EXPECT_EQ(h.dials.back().endpoint.starts_with("p:"), kind == v1::GET_STAT_AT);
+  }
+}
+
 TEST(ClientLocation, WhoIsTurnedAwayKeepsTheReasonAndTriesTheNext) {
   Harness h;
   const CallId open = h.Call(v1::OPEN_SESSION);

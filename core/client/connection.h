@@ -63,6 +63,10 @@ class Connection {
   void Learn(const v1::Located& located) { locator_.Learn(located.members()); }
   // The stream is of no use: closes it, if there is one, and goes on to the next endpoint.
   void Abandon(Time now, CloseReason why, Effects& out);
+  // The next stream leads to a replica. Does nothing while there is one, or one is being dialled.
+  void SkipProxies() {
+    if (phase_ == Phase::kIdle) locator_.SkipProxies();
+  }
   // No stream is needed until the next Run.
   void Drop(Effects& out);
 

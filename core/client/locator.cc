@@ -43,6 +43,11 @@ bool Locator::NextProxy() {
   return true;
 }
 
+void Locator::SkipProxies() {
+  proxies_left_ = 0;
+  if (std::exchange(at_proxy_, false)) endpoint_ = list_[cursor_];
+}
+
 bool Locator::IsConfigured(const std::string& endpoint) const {
   return std::find(config_->endpoints.begin(), config_->endpoints.end(), endpoint) != config_->endpoints.end();
 }

@@ -43,6 +43,8 @@ class Locator {
   bool NotMaster(Time now, const std::string& hint);
   // Whether the latest hint was ignored because it is an inner endpoint.
   bool skipped_hint() const { return skipped_hint_; }
+  // The next endpoint is one of the list. REQUIRES: the present one has not been dialled.
+  void SkipProxies();
   // A serving master answered from the endpoint: the back-off starts afresh.
   void Succeed();
   // Endpoints of members, as a master says or as somebody else does.
