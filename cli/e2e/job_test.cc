@@ -18,9 +18,12 @@ namespace {
 namespace fs = std::filesystem;
 using nlohmann::json;
 
+// A file of /proc fails to read if its process ends meanwhile. Unlike a stream buffer's iterator, getline does not throw then.
 std::string Read(const std::string& path) {
   std::ifstream file(path);
-  return {std::istreambuf_iterator<char>(file), {}};
+  std::string all;
+  std::getline(file, all, '\0');
+  return all;
 }
 
 // 'R', 'S', 'T' (stopped), 'Z' (ended, and nobody has asked how); 0 if there is none.
