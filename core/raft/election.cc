@@ -14,7 +14,7 @@ namespace bramah::raft {
 
 void Raft::ArmElection(Context& ctx) {
   const uint64_t draw = Draw(seed_, /*stream=*/1, options_.self.value(), ++election_ordinal_);
-  election_at_ = ctx.now + Between(draw, ElectionMin(), 2 * ElectionMin());
+  election_at_ = ctx.now + Between(draw, ElectionMin(), ElectionMin() + options_.refinements.timeout_range.value_or(ElectionMin()));
   ctx.out.Arm(TimerId::kElection, election_at_);
 }
 
@@ -52,6 +52,7 @@ void Raft::OnElectionTimer(Context& ctx) {
     ctx.out.Arm(TimerId::kElection, earliest);
     return;
   }
+  if (!options_.refinements.pre_vote) return StartElection(ctx, /*transferred=*/false);
   StartPreVote(ctx);
 }
 
@@ -110,7 +111,7 @@ void Raft::OnVoteRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::Vo
   // before that of its predecessors has ended [L1]. The sender's term may be known here already, by another message of his that did
   // not wait for his disk.
   const bool released = request.transferred() && theirs >= term_ && theirs > promised_in_;
-  const bool promised = (ctx.now < no_vote_before_ && !released) || !clock_trusted_;
+  const bool promised = (options_.refinements.promise && ctx.now < no_vote_before_ && !released) || !clock_trusted_;
   SOMETIMES(ctx.out.probes(), kVoteRefusedByPromise, promised && !request.pre_vote());
   // While the promise lasts neither term nor vote changes: a replica that was away must not depose a leader [Diss §4.2.3].
   if (!promised && !request.pre_vote() && theirs > term_) BecomeFollower(ctx, theirs, ReplicaId());

@@ -129,6 +129,7 @@ void Raft::CountRound(Progress& progress, uint64_t round) {
   while (!round_starts_.empty() && round_starts_.front().first < confirmed) round_starts_.pop_front();
   BRAMAH_CHECK(!round_starts_.empty() && round_starts_.front().first == confirmed);
   confirmed_at_ = round_starts_.front().second;
+  if (!options_.refinements.promise) return;
   authority_until_ = confirmed_at_ + ShrinkByDrift(ElectionMin(), configuration().rho_ppm());
 }
 
@@ -192,6 +193,7 @@ void Raft::HeardFromLeader(Context& ctx, ReplicaId from) {
   heard_at_ = ctx.now;
   no_vote_before_ = std::max(no_vote_before_, ctx.now + ElectionMin() + 1);
   promised_in_ = term_;
+  if (!options_.refinements.turns) return ArmElection(ctx);
   election_at_ = ctx.now + ElectionMin() + turn_;
   ctx.out.Arm(TimerId::kElection, election_at_);
 }

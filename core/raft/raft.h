@@ -29,6 +29,15 @@ namespace bramah::raft {
 
 enum class Role : uint8_t { kFollower, kCandidate, kLeader };
 
+// How elections differ from those of the Raft paper. Only the experiments in papers/ change this; a replica has no setting for it.
+struct Refinements {
+  bool pre_vote = true;  // a term begins only if a majority would vote in it [Diss §9.6]
+  bool promise = true;   // no vote within the minimum timeout after hearing a leader; without it there is no leader lease
+  bool turns = true;     // the first timeout after a leader follows an order that all replicas know, and is not drawn
+  // Timeouts are drawn between the minimum and so much more; none: up to twice the minimum.
+  std::optional<Duration> timeout_range = {};
+};
+
 struct Options {
   ReplicaId self;
   Duration heartbeat = 50 * kMillisecond;
@@ -36,6 +45,7 @@ struct Options {
   uint64_t append_bytes_max = 1 << 20;
   uint32_t append_inflight_max = 8;
   uint32_t snapshot_chunk_bytes = 256 << 10;
+  Refinements refinements;
 };
 
 // What one call may use. Valid for the duration of the call.

@@ -8,7 +8,8 @@
 
 namespace bramah::raft {
 
-TestCluster::TestCluster(uint32_t size) {
+TestCluster::TestCluster(uint32_t size, const Refinements& refinements) {
+  raft_options_.refinements = refinements;
   storage_options_.segment_bytes = 64 << 10;
   for (uint32_t id = 1; id <= size; ++id) {
     v1::Member* member = configuration_.add_members();

@@ -30,7 +30,7 @@ class TestCluster {
  public:
   static constexpr Duration kElectionMin = 150 * kMillisecond;
 
-  explicit TestCluster(uint32_t size);
+  explicit TestCluster(uint32_t size, const Refinements& refinements = {});
   // One more node, of which no configuration knows yet, nor it of any.
   void AddStranger(uint32_t id);
 

@@ -1,0 +1,65 @@
+// Each refinement of elections, on and off.
+#include <cstdint>
+#include <set>
+
+#include "core/raft/testing/test_cluster.h"
+#include "gtest/gtest.h"
+
+namespace bramah::raft {
+namespace {
+
+TEST(RefinementsTest, WithoutThePromiseThereIsNoLeaderLease) {
+  for (const bool promise : {true, false}) {
+    TestCluster cluster(3, {.promise = promise});
+    cluster.Campaign(1);
+    ASSERT_EQ(cluster.raft(1).role(), Role::kLeader);
+    EXPECT_GT(cluster.raft(1).ConfirmedRound(), 0U);
+    EXPECT_EQ(cluster.raft(1).AuthorityUntil() != 0, promise);
+  }
+}
+
+TEST(RefinementsTest, WithoutThePromiseAReplicaThatWasCutOffDeposesTheLeader) {
+  for (const bool promise : {true, false}) {
+    TestCluster cluster(3, {.promise = promise});
+    cluster.Campaign(1);
+    for (int beat = 0; beat < 8; ++beat) {
+      cluster.Advance(TestCluster::kElectionMin / 3);
+      cluster.Heartbeat(1, TestCluster::Without({3}));
+    }
+    cluster.Do(3, [](Raft& raft, Context& ctx) { raft.OnElectionTimer(ctx); });
+    cluster.Run();
+    EXPECT_EQ(cluster.raft(promise ? 1 : 3).role(), Role::kLeader);
+  }
+}
+
+TEST(RefinementsTest, WithoutPreVoteALoneCandidateBeginsATerm) {
+  for (const bool pre_vote : {true, false}) {
+    TestCluster cluster(3, {.pre_vote = pre_vote});
+    cluster.Campaign(1, TestCluster::Without({1}));
+    EXPECT_EQ(cluster.raft(1).term(), Term(pre_vote ? 0 : 1));
+  }
+}
+
+TEST(RefinementsTest, WithoutTurnsEachHeartbeatDrawsATimeoutFromTheRange) {
+  for (const bool turns : {true, false}) {
+    TestCluster cluster(3, {.turns = turns, .timeout_range = 5 * kMillisecond});
+    cluster.Campaign(1);
+    std::set<Duration> timeouts;
+    for (int beat = 0; beat < 10; ++beat) {
+      v1::AppendRequest heartbeat;
+      heartbeat.set_term(cluster.raft(1).term().value());
+      cluster.Do(2, [&](Raft& raft, Context& ctx) {
+        raft.OnMessage(ctx, ReplicaId(1), ConnId(1), {MessageKind::kAppendRequest, &heartbeat});
+        for (const Effects::Ref ref : ctx.out.ops()) {
+          if (ref.op == Effects::Op::kArm) timeouts.insert(ctx.out.timer(ref).at - ctx.now);
+        }
+      });
+    }
+    ASSERT_EQ(timeouts.size(), turns ? 1U : 10U);
+    EXPECT_GE(*timeouts.begin(), TestCluster::kElectionMin);
+    EXPECT_EQ(*timeouts.rbegin() <= TestCluster::kElectionMin + 5 * kMillisecond, !turns);
+  }
+}
+
+}  // namespace
+}  // namespace bramah::raft
