@@ -1,14 +1,16 @@
 # The front door. Everything is built by Bazel; these targets are the commands worth remembering.
-.PHONY: help setup build install deb demo picture test test-all fuzz mutants bench bench-core bench-peers features sizes
+.PHONY: help setup build install deb archive demo papers picture test test-all fuzz mutants bench bench-core bench-peers features sizes
 
 help:
 	@echo 'make demo                  build, then a short tour: simulate, catch a planted bug, run a real cell'
 	@echo 'make build [BOLT=1]        build bin/bramah; BOLT=1 also optimises its code layout after linking'
 	@echo 'make test                  all tests, the commands in the manual, the demo, the cited rules'
+	@echo 'make papers                reproduce the figures of the papers: a CSV and an SVG for each in bin/papers'
 	@echo '.ci/run                    make test, then lint, a browser, ZooKeeper clients, sanitizers, trace hashes across compilers, mutants, fuzzing'
-	@echo 'make test-all              all of that, plus packages, another workspace, soak tests, Slurm, BOLT and more'
+	@echo 'make test-all              all of that, plus packages, conda-forge, arm64, all experiments, soak tests, Slurm, BOLT and more'
 	@echo 'make install               install the program and the C++ libraries under PREFIX (/usr/local); honours DESTDIR'
 	@echo 'make deb                   build Debian packages of them: bin/*.deb'
+	@echo 'make archive               build an archive of the program that needs only the C library: bin/*.tar.xz'
 	@echo 'make fuzz                  run each fuzz target for one minute, one target per core'
 	@echo 'make mutants [IDS="..."]   check that each bug in testdata/mutants is caught: bin/mutants.html; UNIT=1 adds unit tests'
 	@echo 'make bench                 measure the simulator on testdata/plans/bench.plan'
@@ -17,7 +19,7 @@ help:
 	@echo 'make picture               renew the picture in the README, from the page of the demo'
 	@echo 'make features              list the implemented features of the Chubby paper, each with its tests'
 	@echo 'make sizes                 list the largest files and functions'
-	@echo 'make setup                 install the Debian packages that the build, the tests and .ci/run need'
+	@echo 'make setup                 look for what the build, the tests and .ci/run need; on Debian 12, install it'
 
 BUILD_PACKAGES = tools/packages.txt $(if $(filter 1,$(BOLT)),tools/bolt_packages.txt)
 
@@ -35,6 +37,14 @@ deb:
 	@tools/setup $(BUILD_PACKAGES) packaging/packages.txt
 	@packaging/deb
 
+archive:
+	@tools/setup $(BUILD_PACKAGES) packaging/packages.txt
+	@packaging/archive
+
+papers:
+	@tools/setup tools/packages.txt papers/packages.txt
+	@papers/run
+
 demo: build
 	@tools/demo
 
@@ -47,7 +57,7 @@ test:
 	@tools/test
 
 test-all: setup
-	@tools/setup tools/bolt_packages.txt packaging/packages.txt tools/slurm/packages.txt tools/zookeeper/packages.txt
+	@tools/setup tools/bolt_packages.txt packaging/packages.txt tools/slurm/packages.txt tools/systems/packages.txt tools/zookeeper/packages.txt
 	@tools/test all
 
 fuzz: setup

@@ -1,10 +1,18 @@
-"""The external repositories of Bramah, for its own workspace and for those that use it."""
+"""The external repositories of Bramah, for its own WORKSPACE and for those that use it. MODULE.bazel does not need this."""
+
+load("//third_party/system:libraries.bzl", "system_libraries")
 
 def _rules_cc_impl(repository):
-    for file in ["WORKSPACE", "BUILD", "cc/BUILD", "cc/defs.bzl"]:
-        repository.symlink(Label("//:third_party/rules_cc/" + file), file)
+    repository.file("WORKSPACE")
+    for file in ["cc/BUILD", "cc/defs.bzl"]:
+        repository.symlink(Label("//:third_party/offline/rules_cc/" + file), file)
 
 _rules_cc = repository_rule(implementation = _rules_cc_impl)
+
+def _coverage_tools_impl(repository):
+    repository.file("BUILD", 'filegroup(name = "coverage_report_generator", visibility = ["//visibility:public"])')
+
+_coverage_tools = repository_rule(implementation = _coverage_tools_impl)
 
 def bramah_deps():
     """Names all that the workspace has not named before.
@@ -21,17 +29,16 @@ def bramah_deps():
         if name not in known:
             native.local_repository(name = name, path = path)
 
-    # Debian's bazel-rules-cc 0.0.4 does not load under Bazel 4.2.3 (use_cpp_toolchain is missing there): a stub that forwards to
-    # the native rules does.
-    if "rules_cc" not in known:
-        _rules_cc(name = "rules_cc")
-
-    # `bazel test` asks for this even when no coverage is collected.
-    for name, build_file in {
-        "com_google_protobuf": "protobuf.BUILD",
-        "debian": "debian.BUILD",
-        "remote_coverage_tools": "coverage.BUILD",
+    for name, rule in {
+        "system": system_libraries,
+        "debian": system_libraries,  # its name in workspaces that were written for earlier releases
+        "rules_cc": _rules_cc,  # Debian's does not load under Debian's Bazel
+        "remote_coverage_tools": _coverage_tools,  # `bazel test` asks for it even when no coverage is collected
     }.items():
         if name not in known:
-            build_label = str(Label("//:third_party/debian/" + build_file))
-            native.new_local_repository(name = name, path = "/usr", build_file = build_label)
+            rule(name = name)
+
+    # For the proto_library rules of other workspaces.
+    if "com_google_protobuf" not in known:
+        build_file = str(Label("//third_party/system:protobuf.BUILD"))
+        native.new_local_repository(name = "com_google_protobuf", path = "/usr", build_file = build_file)

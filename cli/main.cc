@@ -19,6 +19,11 @@
 #include "cli/global_options.h"
 #include "cli/misuse.h"
 #include "cli/subcommands.h"
+#include "google/protobuf/stubs/common.h"
+
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+#include "absl/log/globals.h"
+#endif
 
 // Read by jemalloc, if that is linked: a simulated run is all over its memory, so that huge pages are worth a few per cent.
 extern "C" {
@@ -158,4 +163,9 @@ int Main(int argc, char** argv) {
 }  // namespace
 }  // namespace bramah::cli
 
-int main(int argc, char** argv) { return bramah::cli::Main(argc, argv); }
+int main(int argc, char** argv) {
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+  absl::SetMinLogLevel(absl::LogSeverityAtLeast::kFatal);  // see core/wire/protobuf_log.h
+#endif
+  return bramah::cli::Main(argc, argv);
+}

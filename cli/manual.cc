@@ -62,7 +62,8 @@ std::string Item(const std::string& name, const std::string& meaning) {
 
 std::string Usage(const CLI::App& verb, const std::string& name) {
   const std::string usage = CLI::Formatter().make_usage(&verb, "");  // "Usage: [OPTIONS] path\n"
-  return Bold(name) + Troff(std::string_view(usage).substr(usage.find(':') + 1, usage.size() - usage.find(':') - 2));
+  const size_t start = usage.find(':') + 1;
+  return Bold(name) + Troff(std::string_view(usage).substr(start, usage.find_last_not_of('\n') + 1 - start));
 }
 
 std::string OptionItems(const CLI::App& verb) {

@@ -24,7 +24,7 @@ proxy: base wire api client
 backup: base wire api entry storage raft cell zk/store
 '
 
-# The edges of a graph, as `bazel query` prints it, that the layers do not have.
+# The edges of a graph that the layers do not have.
 strangers() {
   awk -v layers="$layers" '
     function package(label) { sub(/:.*/, "", label); return label }
@@ -39,19 +39,18 @@ strangers() {
     $2 == "->" {
       gsub(/"/, "")
       if ($1 !~ /^\/\/core\//) next
-      if ($3 == "//tools/cc:alone") next  # a build setting, not code
-      if ($3 ~ /^(@debian\/\/:(absl|xxhash)|@com_google_protobuf\/\/.*)$/) next
+      if ($3 ~ /^@system\/\/:(absl|protobuf|xxhash)$/) next
       if (!((package($1), package($3)) in allowed)) print $1, $2, $3
     }' "$1"
 }
 
 sample=$TEST_TMPDIR/sample
 printf '  "%s" -> "%s"\n' \
-  //core/raft:raft //core/storage:storage //core/raft:raft //core/raft:view //core/raft:raft @debian//:absl \
+  //core/raft:raft //core/storage:storage //core/raft:raft //core/raft:view //core/raft:raft @system//:absl \
   //core/storage:storage //core/raft:view //core/raft:raft //corepart:x //core/client:client //core/cell:view \
-  //core/cell:cell //core/cell/testing:steps //core/api:api //sim/base:base //core/base:base @debian//:asio > "$sample"
+  //core/cell:cell //core/cell/testing:steps //core/api:api //sim/base:base //core/base:base @system//:asio > "$sample"
 if [ "$(strangers "$sample" | cut -d' ' -f3 | paste -sd' ' -)" != \
-  "//core/raft:view //corepart:x //core/cell:view //core/cell/testing:steps //sim/base:base @debian//:asio" ]; then
+  "//core/raft:view //corepart:x //core/cell:view //core/cell/testing:steps //sim/base:base @system//:asio" ]; then
   echo "this test would not notice a stranger"
   exit 1
 fi

@@ -18,3 +18,17 @@ die() {
 
 # Number of processors: the default of every --jobs.
 cores() { nproc 2>/dev/null || echo 1; }
+
+# python_with MODULE: prints a Python that has the module: the one on PATH, or else the system's.
+python_with() {
+  local python
+  for python in python3 /usr/bin/python3; do
+    if "$python" -c "import $1" 2> /dev/null; then echo "$python"; return; fi
+  done
+  return 1
+}
+
+# Debian's own sources among those of this machine, in the words of sources.list.
+debian_sources() {
+  apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' 'Origin: Debian'
+}

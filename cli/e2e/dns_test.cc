@@ -23,6 +23,11 @@ constexpr char kUnbound[] = "/usr/sbin/unbound";
 
 class DnsTest : public CellTest {
  protected:
+  void SetUp() override {
+    CellTest::SetUp();
+    if (!HasDns()) GTEST_SKIP() << "built without ldns";
+    if (access("/usr/bin/dig", X_OK) != 0) GTEST_SKIP() << "there is no /usr/bin/dig";
+  }
   void Serve(std::vector<std::string> flags = {"--listen", "127.0.0.1:0"}) {
     flags.insert(flags.begin(), {"dns", "--zone", "demo.test", "--from", "/ls/local/dns"});
     server_ = Start(flags);

@@ -169,6 +169,7 @@ TEST_F(RightsTest, EachSubcommandNeedsItsRightAndOperatorsAreLogged) {
   places_["$SEQUENCER"] = WordAfter(holder->out(), " ");
 
   for (const ConnectingCommand& command : kConnectingCommands) {
+    if (command.subcommand == "dns" && !HasDns()) continue;
     SCOPED_TRACE(command.subcommand);
     const Finished revoked = Try(command, "eve");
     EXPECT_EQ(revoked.code, command.unusable) << revoked.err;

@@ -68,7 +68,8 @@ ConfigLine ParseLine(const std::string& line, size_t number) {
   CLI::ConfigTOML format;
   // Comments are gone already. Outside of [] the parser splits values too, at blanks and commas, unless lists have signs of their
   // own; this end no line has.
-  format.comment('\n')->arrayBounds('[', '\n');
+  format.comment('\n');
+  if (!ValueIn(line).starts_with('[')) format.arrayBounds('[', '\n');
   std::istringstream stream(KeyIn(line) + " = " + ValueIn(line));
   const std::vector<CLI::ConfigItem> items = format.from_config(stream);
   if (items.size() != 1 || line.find('=') == std::string::npos || items[0].name.empty())

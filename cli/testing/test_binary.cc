@@ -76,10 +76,13 @@ Finished Background::Wait() {
   return finished;
 }
 
+bool HasDns() { return Bramah({"dns", "--help"}).out.find("built without") == std::string::npos; }
+
 std::string BramahPath() {
   if (const char* other = getenv("TESTED_BRAMAH"); other != nullptr) return other;
   const char* runfiles = getenv("TEST_SRCDIR");
-  return std::string(runfiles == nullptr ? "." : runfiles) + "/bramah/cli/bramah";
+  const char* workspace = getenv("TEST_WORKSPACE");
+  return std::string(runfiles == nullptr ? "." : runfiles) + "/" + (workspace == nullptr ? "bramah" : workspace) + "/cli/bramah";
 }
 
 std::unique_ptr<Background> StartBramah(std::vector<std::string> args, Environment environment) {

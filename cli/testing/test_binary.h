@@ -39,6 +39,8 @@ class Background {
 
 // The binary under test: TESTED_BRAMAH in the environment, or the one that was built beside the test.
 std::string BramahPath();
+// False if that binary was built without ldns.
+bool HasDns();
 // `bramah ARGS...`, with no BRAMAH_* variables other than those given.
 Finished Bramah(std::vector<std::string> args, Environment environment = {}, const std::string& input = "");
 std::unique_ptr<Background> StartBramah(std::vector<std::string> args, Environment environment = {});

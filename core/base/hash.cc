@@ -1,6 +1,8 @@
 #include "core/base/hash.h"
 
+#ifdef __x86_64__
 #include <nmmintrin.h>
+#endif
 
 #include <array>
 #include <cstring>
@@ -29,6 +31,7 @@ uint32_t ByTable(const char* data, size_t size, uint32_t crc) {
   return crc;
 }
 
+#ifdef __x86_64__
 // The instruction computes the same function as the table, about thirty times faster.
 __attribute__((target("sse4.2"))) uint32_t ByInstruction(const char* data, size_t size, uint32_t crc) {
   uint64_t wide = crc;
@@ -41,13 +44,15 @@ __attribute__((target("sse4.2"))) uint32_t ByInstruction(const char* data, size_
   for (; size > 0; ++data, --size) crc = _mm_crc32_u8(crc, static_cast<uint8_t>(*data));
   return crc;
 }
+#endif
 
 }  // namespace
 
 uint32_t Crc32c(std::string_view bytes, uint32_t seed) {
-  const uint32_t start = ~seed;
-  return ~(__builtin_cpu_supports("sse4.2") ? ByInstruction(bytes.data(), bytes.size(), start)
-                                            : ByTable(bytes.data(), bytes.size(), start));
+#ifdef __x86_64__
+  if (__builtin_cpu_supports("sse4.2")) return ~ByInstruction(bytes.data(), bytes.size(), ~seed);
+#endif
+  return ~ByTable(bytes.data(), bytes.size(), ~seed);
 }
 
 uint64_t Hash64(std::string_view bytes) { return XXH3_64bits(bytes.data(), bytes.size()); }

@@ -5,7 +5,7 @@
 #include "core/base/bytes.h"
 #include "core/base/hash.h"
 #include "core/wire/payload.h"
-#include "google/protobuf/stubs/logging.h"
+#include "core/wire/protobuf_log.h"
 
 namespace bramah {
 namespace {
@@ -108,7 +108,7 @@ void EncodeFrame(MessageKind kind, const google::protobuf::Message& body, std::s
 }
 
 FrameResult DecodeFrame(std::string_view bytes, MessageSlots& slots, Sender sender) {
-  const google::protobuf::LogSilencer quiet;  // what a stranger sends must not fill anybody's log
+  const ProtobufLogSilencer quiet;
   slots.GiveBackAll();
   return Decode(bytes, slots, sender);
 }

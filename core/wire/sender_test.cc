@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "core/wire/frame.h"
+#include "core/wire/protobuf_log.h"
 #include "core/wire/utf8.h"
-#include "google/protobuf/stubs/logging.h"
 
 namespace bramah {
 namespace {
@@ -143,7 +143,7 @@ TEST(Sender, ABadTextInARequestBecomesABadName) {
   std::string bytes;
   {
     // Protocol Buffers writes what it would not read.
-    const google::protobuf::LogSilencer quiet;
+    const ProtobufLogSilencer quiet;
     request.mutable_command()->mutable_parts(0)->set_acl_read("b\xff");
     bytes = FrameOf(request);
   }
@@ -169,7 +169,7 @@ TEST(Utf8, IsCheckedAtEveryPositionOfALongText) {
 }
 
 TEST(Utf8, IsWhatProtocolBuffersTakes) {
-  const google::protobuf::LogSilencer quiet;
+  const ProtobufLogSilencer quiet;
   constexpr unsigned char kEdges[] = {0x00, 0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0, 0xff};
   int good = 0;
   v1::Farewell parsed;

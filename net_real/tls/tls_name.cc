@@ -55,7 +55,7 @@ std::string Decoded(std::string_view text) {
 
 bool IsPrincipal(std::string_view name) {
   if (name.empty() || name.size() > kPrincipalBytesMax || !IsUtf8(name)) return false;
-  if (std::any_of(name.begin(), name.end(), [](char c) { return (c >= 0 && c <= ' ') || c == '\x7f'; })) return false;
+  if (std::any_of(name.begin(), name.end(), [](unsigned char c) { return c <= ' ' || c == '\x7f'; })) return false;
   for (size_t at = name.find('\xc2'); at != name.npos; at = name.find('\xc2', at + 1)) {
     if (static_cast<unsigned char>(name[at + 1]) < 0xa0) return false;  // U+0080 to U+009F
   }

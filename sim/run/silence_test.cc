@@ -36,7 +36,7 @@ class Silence : public RunTrace {
     for (const Told& told : told_) {
       if (told.effect["effect"] != "reply" || told.at < masters_[0].at + kLossAfter - kSecond / 2) continue;
       v1::Outcome outcome;
-      EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(told.effect["outcome"], &outcome));
+      EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(told.effect["outcome"].get<std::string>(), &outcome));
       if (outcome.code() == v1::OK && outcome.seq() != 0) changes.push_back(told.at);
     }
     Duration longest = 0;

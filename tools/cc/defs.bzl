@@ -3,6 +3,8 @@
 Names in anonymous namespaces must therefore be unique among those files. With --config=alone each file is compiled by itself.
 """
 
+load("@system//:found.bzl", "WERROR")
+
 def write_unit(ctx, sources):
     """Writes `<target name>.cc`, which includes the .cc files among `sources` in order of their paths. Returns the providers."""
     out = ctx.actions.declare_file(ctx.label.name + ".cc")
@@ -53,6 +55,7 @@ def cc_unit(name, deps, srcs = None, hdrs = None, private_hdrs = [], visibility 
         name = name + "_object",
         srcs = hdrs + private_hdrs + select({"//tools/cc:alone": srcs, "//conditions:default": [name + ".unit"]}),
         textual_hdrs = select({"//tools/cc:alone": [], "//conditions:default": srcs}),
+        copts = WERROR,
         deps = deps,
         testonly = testonly,
         alwayslink = True,  # for cc_program, and for tests and benchmarks, which register themselves
@@ -61,6 +64,19 @@ def cc_unit(name, deps, srcs = None, hdrs = None, private_hdrs = [], visibility 
     # Keeps `srcs` out of the inputs of dependents, which a change to a .cc file would otherwise recompile.
     _link_only(name = name + "_code", deps = [name + "_object"], testonly = testonly)
     native.cc_library(name = name, hdrs = hdrs, deps = [name + "_code"] + deps, visibility = visibility, testonly = testonly)
+
+def cc_proto(name, src, **attributes):
+    """A cc_library of the code that the system's protoc generates from `src`, which imports no other file."""
+    outs = [src[:-len("proto")] + suffix for suffix in ["pb.cc", "pb.h"]]
+    native.genrule(
+        name = name + "_source",
+        srcs = [src],
+        outs = outs,
+        cmd = "src=$<; root=./$${src%%%s/%s}; " % (native.package_name(), src) +
+              "$(location @system//:bin/protoc) -I$$root --cpp_out=$(GENDIR)/$$root ./$<",
+        tools = ["@system//:bin/protoc"],
+    )
+    native.cc_library(name = name, srcs = outs[:1], hdrs = outs[1:], data = [src], deps = ["@system//:protobuf"], **attributes)
 
 def cc_program(name, deps, linkopts = [], testonly = None, visibility = None):
     """A cc_binary made of `deps`, with the product's allocator and the lowest layers linked first.
@@ -94,7 +110,7 @@ def cc_tests(deps, data = [], private_hdrs = [], groups = {}):
         srcs = srcs,
         hdrs = [],
         private_hdrs = private_hdrs,
-        deps = deps + ["@debian//:gtest"],
+        deps = deps + ["@system//:gtest"],
         visibility = ["//tools/unity:__pkg__"],
         testonly = True,
     )

@@ -7,7 +7,7 @@ unset XML_OUTPUT_FILE TESTBRIDGE_TEST_ONLY
 # runs STATUS TESTS ARGUMENT...
 runs() {
   local ran status=0
-  ran=$("$program" "${@:3}" | sed -n 's/^\[ RUN *\] //p' | paste -sd ' ') || status=$?
+  ran=$("$program" "${@:3}" | sed -n 's/^\[ RUN *\] //p' | LC_ALL=C sort -r | paste -sd ' ') || status=$?
   [ "$status $ran" = "$1 $2" ] || { echo "with '${*:3}': expected '$1 $2', got '$status $ran'"; exit 1; }
 }
 

@@ -2,6 +2,7 @@
 #include <string>
 
 #include "core/client/testing/client_harness.h"
+#include "core/wire/protobuf_log.h"
 #include "tools/fuzz/messages.h"
 #include "tools/fuzz/targets.h"
 
@@ -42,7 +43,7 @@ void Act(Input& in, client::Harness& client, MessageSlots& slots) {
     case 4: {
       v1::Command call;
       const std::string_view bytes = in.Bytes();
-      const google::protobuf::LogSilencer quiet;
+      const ProtobufLogSilencer quiet;
       if (call.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) client.Call(call, what < 128);
       return;
     }

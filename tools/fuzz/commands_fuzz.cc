@@ -7,7 +7,7 @@
 #include "core/base/check.h"
 #include "core/cell/cell.h"
 #include "core/cell/invariants.h"
-#include "google/protobuf/stubs/logging.h"
+#include "core/wire/protobuf_log.h"
 #include "tools/fuzz/input.h"
 #include "tools/fuzz/targets.h"
 
@@ -70,7 +70,7 @@ class Entries {
 }  // namespace
 
 void FuzzCommands(std::string_view bytes) {
-  const google::protobuf::LogSilencer quiet;
+  const ProtobufLogSilencer quiet;
   Input in(bytes);
   Entries entries;
   while (!in.done()) {

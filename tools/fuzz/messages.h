@@ -5,14 +5,14 @@
 #include <string_view>
 
 #include "core/wire/kinds.h"
-#include "google/protobuf/stubs/logging.h"
+#include "core/wire/protobuf_log.h"
 #include "tools/fuzz/input.h"
 
 namespace bramah::fuzz {
 
 // A kind and an encoded body. Null if there is no such kind, or the body is none of it: no frame would bring that.
 inline google::protobuf::Message* TakeMessage(Input& in, MessageSlots& slots, MessageKind* kind) {
-  const google::protobuf::LogSilencer quiet;
+  const ProtobufLogSilencer quiet;
   *kind = static_cast<MessageKind>(in.Byte());
   const std::string_view body = in.Bytes();
   google::protobuf::Message* slot = slots.Slot(*kind);

@@ -36,6 +36,7 @@ def _product_impl(target, ctx):
             for source in getattr(ctx.rule.attr, name):
                 sources += [f for f in source.files.to_list() if f.is_source]
     if mine:
+        sources += [f for f in getattr(ctx.rule.files, "data", []) if f.extension == "proto"]
         archives = _archives(target)
     deps = [dep[_Product] for dep in getattr(ctx.rule.attr, "deps", []) if _Product in dep]
     return [_Product(

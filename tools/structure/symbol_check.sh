@@ -19,7 +19,7 @@ cxx_banned+='|absl::([a-z0-9_]+::)?(Now|GetCurrentTimeNanos|SleepFor|Mutex|CondV
 # Undefined symbols of one archive or object, one "OBJECT SYMBOL" a line, demangled, without parameters.
 undefined() {
   nm --undefined-only --print-file-name "$1" 2> /dev/null | awk '{ object = $1; sub(/:[^:]*$/, "", object); sub(/.*[:\/]/, "", object)
-    print object, $NF }' | c++filt | sed -E 's/absl::debian[0-9]+::/absl::/g; s/@.*//; s/^([^ ]+) ([^(<]*[^(< ]).*/\1 \2/'
+    print object, $NF }' | c++filt | sed -E 's/absl::(debian|lts_)[0-9]+::/absl::/g; s/@.*//; s/^([^ ]+) ([^(<]*[^(< ]).*/\1 \2/'
 }
 
 # Exceptions, each with a reason.

@@ -104,8 +104,14 @@ std::string Canonicalize(const CLI::Option& option, std::string& text) {
 }
 
 void ApplyOptionTypes(CLI::App& app) {
-  for (CLI::Option* option : app.get_options())
+  for (CLI::Option* option : app.get_options()) {
     option->transform(CLI::Validator([option](std::string& text) { return Canonicalize(*option, text); }, ""));
+#if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206
+    // As in earlier versions, values are taken before required options are checked: --config may supply those.
+    if (option->get_callback_priority() == CLI::CallbackPriority::Normal)
+      option->callback_priority(CLI::CallbackPriority::PreRequirementsCheck);
+#endif
+  }
   for (CLI::App* verb : app.get_subcommands([](const CLI::App*) { return true; })) ApplyOptionTypes(*verb);
 }
 

@@ -32,7 +32,7 @@ struct Told {
   std::optional<M> Sent() const {
     if (effect["effect"] != "send" || effect["message"] != M::descriptor()->name()) return std::nullopt;
     M message;
-    EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(effect["body"], &message));
+    EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(effect["body"].template get<std::string>(), &message));
     return message;
   }
 };
@@ -82,7 +82,7 @@ class RunTrace : public testing::Test {
     for (const Told& told : told_) {
       if (told.process != client || told.effect["effect"] != "reply") continue;
       v1::Outcome outcome;
-      EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(told.effect["outcome"], &outcome));
+      EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(told.effect["outcome"].get<std::string>(), &outcome));
       answers.emplace_back(told.at, outcome);
     }
     return answers;

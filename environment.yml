@@ -1,0 +1,38 @@
+# The toolchain for Linux systems other than Debian 12. It needs no root; see docs/building.md.
+name: bramah
+channels:
+  - conda-forge
+dependencies:
+  # tools
+  - bazel=7.7
+  - binutils
+  - esbuild
+  - git
+  - gxx=16
+  - jq
+  - lld
+  - make
+  - openjdk=21  # later ones print warnings about Bazel
+  - pkg-config
+  - xz
+  # libraries
+  - asio=1.36
+  - cli11=2.7
+  - d3=5
+  - libabseil=20260107
+  - libevent
+  - libprotobuf=6.33
+  - nlohmann_json
+  - openssl=3
+  - prometheus-cpp
+  - snappy
+  - spdlog
+  - xxhash
+  - zlib
+  # make test
+  - benchmark
+  - gtest
+  - libedit
+  - rapidcheck
+  # make papers
+  - matplotlib-base
