@@ -7,6 +7,7 @@
 
 #include "CLI/Config.hpp"
 #include "CLI/Formatter.hpp"
+#include "bramah/internal/command_line/option_types.h"
 
 namespace bramah::cli {
 namespace {
@@ -17,8 +18,10 @@ std::vector<const CLI::App*> ShownVerbs(const CLI::App& app) {
 }
 
 std::vector<const CLI::Option*> ShownOptions(const CLI::App& verb, bool positional) {
-  return verb.get_options(
-      [positional](const CLI::Option* option) { return !option->get_group().empty() && option->get_positional() == positional; });
+  std::vector<const CLI::Option*> shown = OwnOptions(verb);
+  std::erase_if(shown,
+                [=](const CLI::Option* option) { return option->get_group().empty() || option->get_positional() != positional; });
+  return shown;
 }
 
 // ---------------------------------------------------------------------------------------------------------------------- man

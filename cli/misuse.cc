@@ -79,7 +79,8 @@ Failure Misuse(const CLI::App& app, const std::vector<std::string>& args, const 
     right.insert(right.begin() + static_cast<ptrdiff_t>(command), "--");
     return UsageFailure("'--' is missing before the command", "write: bramah " + QuotedLine(right));
   }
-  return UsageFailure(problem, "run '" + known + " --help'");
+  const std::string named = "bramah: ";  // recent versions of CLI11 begin so
+  return UsageFailure(problem.starts_with(named) ? problem.substr(named.size()) : problem, "run '" + known + " --help'");
 }
 
 }  // namespace bramah::cli

@@ -38,7 +38,7 @@ constexpr mode_t kForAll = 0644;
 
 Failure NoRandomness() {
   return {net_real::kExitInternal, "internal", "OpenSSL could not make a key or a certificate",
-          "see whether this machine has memory left"};
+          "check OpenSSL's configuration (openssl.cnf or OPENSSL_CONF), and whether memory is left"};
 }
 
 // There may be somebody's file behind an error, too.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <regex>
 #include <string>
 #include <vector>
 
@@ -118,8 +119,10 @@ TEST_F(ConfigOptionsTest, WithoutAFileEveryOptionIsPrintedWithItsHelp) {
   EXPECT_EQ(example.code, 0) << example.err;
   const std::string help = Bramah({"server", "--help"}).out;
   size_t keys = 0;
-  for (size_t at = help.find("\n  --"); at != std::string::npos; at = help.find("\n  --", at + 1)) {
-    const std::string key = help.substr(at + 5, help.find_first_of(" \n", at + 5) - at - 5);
+  const std::regex option("\n {2,10}--([a-z-]+)");  // the indentation depends on the version of CLI11
+  const std::string own = help.substr(0, help.find("--version"));  // and whether global options follow
+  for (auto at = std::sregex_iterator(own.begin(), own.end(), option); at != std::sregex_iterator(); ++at) {
+    const std::string key = (*at)[1];
     const bool only_here = key == "config" || key == "print-config" || key == "partition-fd";
     const bool printed = example.out.find("\n" + key + " = ") != std::string::npos ||
                          example.out.find("\n#" + key + " = ") != std::string::npos;

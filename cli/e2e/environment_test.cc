@@ -1,4 +1,8 @@
 // What the environment says: it never keeps anybody from reading the help, and a wrong variable is named. No cell runs here.
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
 #include <string>
 #include <vector>
 
@@ -26,6 +30,18 @@ TEST(EnvironmentTest, HelpAlwaysWorks) {
   }
 }
 
+TEST(EnvironmentTest, AnOpenSslWithoutAlgorithmsIsReported) {
+  const std::string folder = testing::TempDir() + "/without-algorithms-" + std::to_string(getpid());
+  ASSERT_EQ(Bramah({"cert", "ca", folder, "--cell", "demo"}).code, 0);
+  ASSERT_EQ(Bramah({"cert", "principal", folder, "ann", "--out", folder + "/ann"}).code, 0);
+  std::ofstream(folder + "/openssl.cnf") << "openssl_conf=i\n[i]\nalg_section=a\n[a]\ndefault_properties=provider=absent\n";
+  const Finished run =
+      Bramah({"--tls", folder + "/ann", "--endpoints", "127.0.0.1:1", "status"}, {{"OPENSSL_CONF", folder + "/openssl.cnf"}});
+  EXPECT_EQ(run.code, 78);
+  EXPECT_NE(run.err.find("OPENSSL_CONF"), std::string::npos) << run.err;
+  std::filesystem::remove_all(folder);
+}
+
 TEST(EnvironmentTest, HelpWorksBesideWrongFlagsToo) {
   for (const std::vector<std::string>& command :
        std::vector<std::vector<std::string>>{{"--timeout", "10", "--help"},
@@ -33,7 +49,7 @@ TEST(EnvironmentTest, HelpWorksBesideWrongFlagsToo) {
                                              {"put", "/ls/local/a", "--if-generation", "x", "-h"}}) {
     const Finished run = Bramah(command);
     EXPECT_EQ(run.code, 0) << run.err;
-    EXPECT_NE(run.out.find("Usage: "), std::string::npos) << run.out;
+    EXPECT_NE(run.out.find(" [OPTIONS] "), std::string::npos) << run.out;
   }
 }
 

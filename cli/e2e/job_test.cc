@@ -222,6 +222,8 @@ TEST_F(JobTest, SaysAtOnceThatItCannotStopWhatRunsAsAnotherUser) {
   const std::string as_root = "setpriv --reuid=0 --regid=0 --clear-groups ";
   if (Script(as_nobody + as_root + "true")->Wait().code != 0) GTEST_SKIP() << "only root can be two users, and not in a sandbox";
   // By descriptor, because other users may not enter the folder of the binary.
+  if (Script(as_nobody + "/proc/self/fd/9 9< $b --version")->Wait().code == 127)
+    GTEST_SKIP() << "others cannot read its libraries";
   const auto holder = Script(as_nobody + "/proc/self/fd/9 9< $b lock --lock-delay 1ms $l -- " + as_root +
                              "sh -c 'echo $$ > $w/pid; exec sleep 600'");
   const pid_t command = ProcessIn("pid");

@@ -1,4 +1,5 @@
 // Every subcommand against a cell that requires TLS and has operators: as an operator, as a user, and with a revoked certificate.
+#include <algorithm>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -77,7 +78,7 @@ std::vector<std::string> WordsOf(const std::string& line) { return absl::StrSpli
 void CollectConnecting(const std::string& command, std::set<std::string>& found) {
   if (kOfflineCommands.contains(command)) return;
   const std::string help = Bramah(WordsOf(command + " --help")).out;
-  const size_t list = help.find("\nSubcommands:\n");
+  const size_t list = std::min(help.find("\nSubcommands:\n"), help.find("\nSUBCOMMANDS:\n"));  // by version of CLI11
   if (list == std::string::npos) {
     found.insert(command);
     return;

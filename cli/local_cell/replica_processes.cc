@@ -80,7 +80,8 @@ std::optional<Failure> ReplicaProcesses::Start(uint32_t id) {
   spawn.own_group = true;  // a Ctrl-C reaches this process, which stops them in order
   const int error = replica.process->Start(spawn);
   if (error == 0) return std::nullopt;
-  return Failure{net_real::kExitInternal, "cannot_run", "cannot start " + program_ + ": " + std::strerror(error), "report it"};
+  return Failure{net_real::kExitInternal, "cannot_run", "cannot start " + program_ + ": " + std::strerror(error),
+                 "if the program was moved or removed, start the cell again"};
 }
 
 void ReplicaProcesses::Kill(uint32_t id) {

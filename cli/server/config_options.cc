@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/option_types.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/base/edit_distance.h"
 #include "net_real/base/input.h"
@@ -123,14 +124,15 @@ std::string ConfigOptions::Give(CLI::Option& option, const ConfigLine& line) {
 }
 
 void ConfigOptions::NothingIsMissing() {
-  for (CLI::Option* option : verb_.get_options()) {
+  for (CLI::Option* option : OwnOptions(verb_)) {
     if (option->get_required()) required_.insert(option);
     option->required(false);
   }
 }
 
 std::vector<CLI::Option*> ConfigOptions::Known() const {
-  std::vector<CLI::Option*> known = verb_.get_options([](const CLI::Option* option) { return option->get_configurable(); });
+  std::vector<CLI::Option*> known = OwnOptions(verb_);
+  std::erase_if(known, [](const CLI::Option* option) { return !option->get_configurable(); });
   known.push_back(verb_.get_parent()->get_option("--tls"));
   return known;
 }

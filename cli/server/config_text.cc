@@ -72,11 +72,16 @@ ConfigLine ParseLine(const std::string& line, size_t number) {
   if (!ValueIn(line).starts_with('[')) format.arrayBounds('[', '\n');
   std::istringstream stream(KeyIn(line) + " = " + ValueIn(line));
   const std::vector<CLI::ConfigItem> items = format.from_config(stream);
-  if (items.size() != 1 || line.find('=') == std::string::npos || items[0].name.empty())
+  if (items.size() != 1 || line.find('=') == std::string::npos || items[0].name.empty() || KeyIn(line).empty())
     return {number, "", "", "'" + line.substr(0, kQuotedBytesMax) + "' is no KEY = VALUE"};
+  const std::string written = ValueIn(line);
+  const std::string problem = ProblemOfValue(written);
+  // Quotes only enclose. Recent versions of the parser would interpret backslashes and brackets in them.
+  if (problem.empty() && (written[0] == '"' || written[0] == '\''))
+    return {number, items[0].fullname(), written.substr(1, written.size() - 2), ""};
   std::string value;
   for (const std::string& part : items[0].inputs) value += (value.empty() || part.empty() ? "" : ",") + part;
-  return {number, items[0].fullname(), value, ProblemOfValue(ValueIn(line))};
+  return {number, items[0].fullname(), value, problem};
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/option_types.h"
 #include "cli/global_options.h"
 #include "cli/subcommands.h"
 
@@ -45,7 +46,7 @@ struct OptionTable {
   }
 
   static void AddRows(CLI::App& verb, const std::string& prefix, std::vector<OptionRow>& rows) {
-    for (CLI::Option* option : verb.get_options()) {
+    for (CLI::Option* option : OwnOptions(verb)) {
       if (option != verb.get_help_ptr()) rows.push_back({prefix + option->get_name(), TypeOf(*option), option});
     }
     for (CLI::App* below : verb.get_subcommands([](const CLI::App*) { return true; }))

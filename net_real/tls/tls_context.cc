@@ -126,6 +126,10 @@ std::string MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL_CTX>* cont
   TlsIdentity self = IdentityOf(chain.found.front().get());
   if (self.cells.empty()) return "the certificate names no replica or principal of a cell; see 'bramah cert show', and issue another";
   std::shared_ptr<SSL_CTX> made(SSL_CTX_new(TLS_method()), SSL_CTX_free);
+  if (made == nullptr) {
+    ERR_clear_error();
+    return "OpenSSL offers no algorithms for TLS; check its configuration, openssl.cnf or the file that OPENSSL_CONF names";
+  }
   SetRules(made.get());
   SSL_CTX_set_ex_data(made.get(), RulesIndex(), new PeerRules{std::move(self.cells), texts.revoked, texts.grace});
   SSL_CTX_use_certificate(made.get(), chain.found.front().get());

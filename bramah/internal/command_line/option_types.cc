@@ -90,6 +90,14 @@ constexpr auto kOptionTypes = std::to_array<OptionType>({
     {"SEED|PLAN", AsSeedOrFile},
 });
 
+template <class App>
+auto WithoutInherited(App& app) {
+  auto options = app.get_options();
+  if (app.get_parent() == nullptr) return options;
+  for (const CLI::Option* inherited : app.get_parent()->get_options()) std::erase(options, inherited);
+  return options;
+}
+
 }  // namespace
 
 std::string Canonicalize(const CLI::Option& option, std::string& text) {
@@ -103,13 +111,17 @@ std::string Canonicalize(const CLI::Option& option, std::string& text) {
   return "";
 }
 
+std::vector<CLI::Option*> OwnOptions(CLI::App& app) { return WithoutInherited(app); }
+std::vector<const CLI::Option*> OwnOptions(const CLI::App& app) { return WithoutInherited(app); }
+
 void ApplyOptionTypes(CLI::App& app) {
-  for (CLI::Option* option : app.get_options()) {
+  for (CLI::Option* option : OwnOptions(app)) {
     option->transform(CLI::Validator([option](std::string& text) { return Canonicalize(*option, text); }, ""));
 #if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206
     // As in earlier versions, values are taken before required options are checked: --config may supply those.
     if (option->get_callback_priority() == CLI::CallbackPriority::Normal)
       option->callback_priority(CLI::CallbackPriority::PreRequirementsCheck);
+    app.get_formatter()->enable_footer_formatting(false);  // footers are wrapped already
 #endif
   }
   for (CLI::App* verb : app.get_subcommands([](const CLI::App*) { return true; })) ApplyOptionTypes(*verb);

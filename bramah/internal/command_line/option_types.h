@@ -4,6 +4,7 @@
 #define BRAMAH_BRAMAH_INTERNAL_COMMAND_LINE_OPTION_TYPES_H_
 
 #include <string>
+#include <vector>
 
 #include "CLI/App.hpp"
 
@@ -16,6 +17,10 @@ std::string Canonicalize(const CLI::Option& option, std::string& text);
 // Makes every option of `app` and its subcommands pass its values through Canonicalize before its own checks. Call it once, after
 // all options are added.
 void ApplyOptionTypes(CLI::App& app);
+
+// The options of `app` itself. Recent versions of CLI11 add those of its parents to get_options().
+std::vector<CLI::Option*> OwnOptions(CLI::App& app);
+std::vector<const CLI::Option*> OwnOptions(const CLI::App& app);
 
 }  // namespace bramah::cli
 

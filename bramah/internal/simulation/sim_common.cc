@@ -5,6 +5,7 @@
 #include "absl/strings/str_join.h"
 #include "bramah/internal/campaign/report.h"
 #include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/option_types.h"
 #include "bramah/internal/command_line/output_file.h"
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
@@ -24,7 +25,7 @@ std::string VersionFlag() { return std::string(" --from-version ") + Version(); 
 }  // namespace
 
 void AddPlanFlags(CLI::App& verb, SimArgs& args) {
-  const size_t others = verb.get_options().size();
+  const size_t others = OwnOptions(verb).size();
   verb.add_option("--replicas", args.replicas, "Number of replicas (default: 3 or 5, chosen by the seed)")
       ->check(CLI::Range(1, 15))
       ->type_name("N");
@@ -44,7 +45,7 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args) {
   AddDuration(verb, "--duration", &args.options.duration, "Simulated time until fault injection stops", /*may_be_zero=*/false,
               sim::kTimeMax);
   verb.add_option("--profile", args.options.profile, "Mix of faults and load; see below")->type_name("P");
-  const std::vector<CLI::Option*> all = verb.get_options();
+  const std::vector<CLI::Option*> all = OwnOptions(verb);
   for (size_t i = others; i < all.size(); ++i) {
     all[i]->each([&args, name = all[i]->get_name()](const std::string&) { args.shaping.push_back(name); });
   }
