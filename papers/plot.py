@@ -1,6 +1,7 @@
 """Writes a figure of //papers/experiments:measure as NAME.csv and NAME.svg. usage: plot.py NAME < FIGURE.json"""
 import csv
 import json
+import math
 import sys
 from typing import Any
 
@@ -11,7 +12,7 @@ from matplotlib.lines import Line2D
 from matplotlib.ticker import FuncFormatter, LogLocator, NullFormatter
 
 Json = dict[str, Any]
-COLUMNS = ["panel", "series", "x", "simulated", "published", "source", "tolerance"]
+COLUMNS = ["panel", "series", "x", "quantity", "simulated", "published", "source", "tolerance"]
 PUBLISHED: Json = {"linestyle": "none", "marker": "D", "markersize": 5, "markerfacecolor": "white", "zorder": 3}
 
 
@@ -22,7 +23,7 @@ def write_csv(figure: Json, path: str) -> None:
         for panel in figure["panels"]:
             for point in panel["points"]:
                 row = {name: f"{value:.6g}" if isinstance(value, float) else value for name, value in point.items()}
-                table.writerow({"panel": panel["title"], **row})
+                table.writerow({"panel": panel["title"], "quantity": panel["y_label"], **row})
 
 
 def distinct(points: list[Json], field: str) -> list[Any]:
@@ -69,7 +70,7 @@ def draw_panel(axes: Axes, panel: Json) -> None:
             set_scale("log")
             axis.set_major_locator(LogLocator(subs=(1, 2, 5) if max(numbers) < 200 * min(numbers) else (1,)))
         else:
-            set_scale("symlog", linthresh=min(number for number in numbers if number > 0))
+            set_scale("symlog", linthresh=10 ** math.floor(math.log10(min(number for number in numbers if number > 0))))
         axis.set_major_formatter(FuncFormatter(lambda value, _: f"{value:,.10g}"))
         axis.set_minor_formatter(NullFormatter())
     if panel["y_ticks"]:
@@ -79,7 +80,11 @@ def draw_panel(axes: Axes, panel: Json) -> None:
         handles.append(Line2D([], [], color="black", label="formula" if source == "formula" else "published", **PUBLISHED))
     if panel["kind"] == "bars":
         axes.margins(y=0.3)  # room for the legend
-    axes.legend(handles=handles, fontsize="x-small", loc="center right" if panel["kind"] == "distribution" else "best")
+    if panel["kind"] == "bars" and panel["y_label"].endswith("(%)"):
+        bottom, top = axes.get_ylim()
+        axes.set_yticks([tick for tick in axes.get_yticks() if bottom <= tick <= min(top, 100)])
+    beside = {"loc": "upper left", "bbox_to_anchor": (1, 1)} if panel["kind"] == "distribution" else {}
+    axes.legend(handles=handles, fontsize="x-small", **beside)
     axes.set_title(panel["title"], fontsize="medium")
     axes.set_axisbelow(True)
     axes.grid(alpha=0.3)
@@ -91,7 +96,7 @@ def write_svg(figure: Json, path: str) -> None:
     rows = count // columns
     # Text stays text, and the same figure gives the same bytes.
     with matplotlib.rc_context({"svg.fonttype": "none", "svg.hashsalt": "bramah", "font.size": 9}):
-        drawing = Figure(figsize=({1: 6, 2: 10}.get(columns, 12), 3.8 * rows), layout="constrained")
+        drawing = Figure(figsize=({1: 6, 2: 11}.get(columns, 12), 3.8 * rows), layout="constrained")
         drawing.suptitle(figure["title"])
         for number, panel in enumerate(figure["panels"]):
             draw_panel(drawing.add_subplot(rows, columns, number + 1), panel)

@@ -14,7 +14,8 @@ namespace bramah::raft {
 
 void Raft::ArmElection(Context& ctx) {
   const uint64_t draw = Draw(seed_, /*stream=*/1, options_.self.value(), ++election_ordinal_);
-  election_at_ = ctx.now + Between(draw, ElectionMin(), ElectionMin() + options_.refinements.timeout_range.value_or(ElectionMin()));
+  election_at_ =
+      ctx.now + Between(draw, ElectionMin(), ElectionMin() + options_.refinements.timeout_range.value_or(ElectionMin()));
   ctx.out.Arm(TimerId::kElection, election_at_);
 }
 

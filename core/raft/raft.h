@@ -29,7 +29,8 @@ namespace bramah::raft {
 
 enum class Role : uint8_t { kFollower, kCandidate, kLeader };
 
-// How elections differ from those of the Raft paper. Only the experiments in papers/ change this; a replica has no setting for it.
+// How elections differ from those of the Raft paper. Only the experiments in papers/ change this; a replica has no setting for
+// it.
 struct Refinements {
   bool pre_vote = true;  // a term begins only if a majority would vote in it [Diss §9.6]
   bool promise = true;   // no vote within the minimum timeout after hearing a leader; without it there is no leader lease

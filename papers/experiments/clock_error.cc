@@ -40,9 +40,10 @@ class ClockError : public Experiment {
         }
         all.Add(sum);
         const double percent = ppm / 10'000.0;
-        overlaps.points.push_back({.series = worst ? "cut as a KeepAlive reply arrives" : "cut at a random time",
-                                   .x = percent,
-                                   .simulated = InMilliseconds(sum.overlap)});
+        overlaps.points.push_back(
+            {.series = worst ? "holder cut off as a KeepAlive reply arrives" : "holder cut off at a random time",
+             .x = percent,
+             .simulated = InMilliseconds(sum.overlap)});
         if (ppm <= bound_ppm_) overlaps.points.back().published = Published{0, Source::kFormula, 0};
         if (!worst) continue;
         fencing.points.push_back({.series = "reach the resource", .x = percent, .simulated = sum.stale / parameters.trials()});

@@ -71,7 +71,7 @@ class RaftLan : public Experiment {
           (variant == Variant::kPaper ? published : defaults).points.push_back(point);
         }
         const auto bar = [&](double simulated, double value) {
-          Point point{.series = NameOf(variant), .category = name, .simulated = simulated};
+          Point point{.series = CurveName(NameOf(variant), sample), .category = name, .simulated = simulated};
           if (curve == nullptr) return point;
           // With a constant timeout only the jitter of the paper's machines separates candidates, and that is not published.
           point.published =
