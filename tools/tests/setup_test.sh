@@ -21,6 +21,7 @@ expect() {
 echo VERSION_CODENAME=noble > os-release
 expect 0 'is present' 'a program own-tool' 'b header own.h' 'c bazel only/in/debian'
 expect 1 'missing: absent-tool absent.h; create' 'a program absent-tool' 'b header absent.h' 'c header own.h'
+expect 1 'missing: cores' 'a program cores'  # a function of tools/lib.sh, as bazel is, and no program
 expect 0 'absent.h is missing; what needs it is left out' 'a header absent.h optional'
 echo VERSION_CODENAME=bookworm > os-release
 CONDA_PREFIX=$PWD expect 1 'missing: absent.h' 'a header absent.h'
