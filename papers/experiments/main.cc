@@ -38,11 +38,15 @@ void PrintNames() {
 int RunAndCompare(const std::string& name, const Experiment& experiment, const Parameters& parameters) {
   const Figure figure = experiment.Run(parameters);
   std::cout << ToJson(figure) << '\n';
+  if (!parameters.has_enough_trials()) {
+    std::cerr << name << ": plotted, with too few trials to check it\n";
+    return 0;
+  }
   const Comparison comparison = Compare(figure);
   for (const std::string& line : comparison.disagreements) std::cerr << name << ": " << line << '\n';
   if (!comparison.disagreements.empty()) return 1;
   std::cerr << name << ": "
-            << (comparison.checked > 0 ? std::to_string(comparison.checked) + " values and claims agree"
+            << (comparison.checked > 0 ? "all checks agree: " + std::to_string(comparison.checked)
                                        : "plotted, with no tolerance to check")
             << (parameters.as_published() ? "\n" : "; the set-up is not the default one\n");
   return 0;
@@ -68,7 +72,11 @@ int Main(int argc, char** argv) {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) return app.exit(error);
-    std::cerr << "papers/run: " << error.what() << "; see papers/run EXPERIMENT --help\n";
+    if (app.get_subcommands().empty()) {
+      std::cerr << "papers/run: the first word must be the name of an experiment; see papers/run --list\n";
+    } else {
+      std::cerr << "papers/run: " << error.what() << "; options follow the experiment; see papers/run EXPERIMENT --help\n";
+    }
     return 64;
   }
   return exit_code;

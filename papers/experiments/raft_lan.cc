@@ -98,12 +98,10 @@ class RaftLan : public Experiment {
                                .timeout = timeout,
                                .request_delay = request_delay_,
                                .reply_delay = reply_delay_};
-    // With a constant timeout the paper's candidates stand at the same instants for ever, whatever the seed.
-    const bool endless = variant == Variant::kPaper && timeout.low == timeout.high;
-    std::vector<double> sample(static_cast<size_t>(endless ? 1 : parameters.trials()));
-    for (size_t trial = 0; trial < sample.size(); ++trial) {
-      const uint64_t seed = Draw(parameters.seed(), 0, 0, trial);
-      sample[trial] = InMilliseconds(RunElection(set_up, seed).announced - Between(Scramble(seed), 0, timeout.low / 2));
+    std::vector<double> sample;
+    for (const Election& election : RunElections(set_up, parameters.seed(), parameters.trials())) {
+      const Duration failure = Between(Scramble(Draw(parameters.seed(), 0, 0, sample.size())), 0, timeout.low / 2);
+      sample.push_back(InMilliseconds(election.announced - failure));
     }
     return sample;
   }

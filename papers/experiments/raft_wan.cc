@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "core/base/keyed.h"
 #include "papers/experiments/experiments.h"
 #include "papers/harness/election.h"
 
@@ -84,9 +83,9 @@ class RaftWan : public Experiment {
                          .reply_delay = delay_};
     if (logs_differ) set_up.log_lengths.resize(static_cast<size_t>(replicas_));
     std::iota(set_up.log_lengths.begin(), set_up.log_lengths.end(), 0);
-    std::vector<double> sample(static_cast<size_t>(parameters.trials()));
-    for (size_t trial = 0; trial < sample.size(); ++trial) {
-      sample[trial] = InMilliseconds(RunElection(set_up, Draw(parameters.seed(), 0, 0, trial)).won);
+    std::vector<double> sample;
+    for (const Election& election : RunElections(set_up, parameters.seed(), parameters.trials())) {
+      sample.push_back(InMilliseconds(election.won));
     }
     return sample;
   }

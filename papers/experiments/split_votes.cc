@@ -1,11 +1,10 @@
 // The probability of a split vote against the delay of messages [Diss §9.2, Figures 9.5 and 9.6].
+#include <algorithm>
 #include <cmath>
-#include <cstdint>
 #include <memory>
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "core/base/keyed.h"
 #include "papers/experiments/experiments.h"
 #include "papers/harness/election.h"
 
@@ -71,11 +70,9 @@ class SplitVotes : public Experiment {
                                .timeout = {timeout_, 2 * timeout_},
                                .request_delay = delay,
                                .reply_delay = delay};
-    int split = 0;
-    for (int trial = 0; trial < parameters.trials(); ++trial) {
-      split += RunElection(set_up, Draw(parameters.seed(), 0, 0, static_cast<uint64_t>(trial))).terms == 1 ? 0 : 1;
-    }
-    return 100.0 * split / parameters.trials();
+    const auto elections = RunElections(set_up, parameters.seed(), parameters.trials());
+    const auto split = std::ranges::count_if(elections, [](const Election& election) { return election.terms != 1; });
+    return 100.0 * static_cast<double>(split) / static_cast<double>(elections.size());
   }
 
   int replicas_ = 5;

@@ -148,7 +148,7 @@ void Cell::Requested(Time /*at*/, const sim::ResourceRequest& request, bool acce
 }
 
 void Cell::Report(std::string_view /*checker*/, Time /*at*/, const std::string& message) {
-  throw std::runtime_error("the simulator gave up: " + message + "; choose a smaller load");
+  throw std::runtime_error("the simulator gave up: " + message + "; raise --delay or --sync, or use fewer clients");
 }
 
 }  // namespace bramah::papers

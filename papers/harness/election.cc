@@ -44,7 +44,8 @@ class Cluster {
 
   Election Run() {
     Election result;
-    while (!agenda_.empty() && agenda_.begin()->first < kElectionTimeMax) {
+    const Time end = std::min(kElectionTimeMax, 4'000 * set_up_.timeout.high);
+    while (!agenda_.empty() && agenda_.begin()->first < end) {
       const auto next = agenda_.extract(agenda_.begin());
       now_ = next.key();
       next.mapped()();
@@ -181,9 +182,16 @@ class Cluster {
 }  // namespace
 
 std::string CurveName(const std::string& name, const std::vector<double>& sample) {
-  return Percentile(sample, 100) > 0.9 * InMilliseconds(kElectionTimeMax) ? name + " (cut off at 10 min)" : name;
+  return Percentile(sample, 100) > 0.9 * InMilliseconds(kElectionTimeMax) ? name + " (no leader: cut off)" : name;
 }
 
-Election RunElection(const ElectionSetUp& set_up, uint64_t seed) { return Cluster(set_up, seed).Run(); }
+std::vector<Election> RunElections(const ElectionSetUp& set_up, uint64_t seed, int trials) {
+  std::vector<Election> elections;
+  for (uint64_t trial = 0; trial < static_cast<uint64_t>(trials); ++trial) {
+    elections.push_back(Cluster(set_up, Draw(seed, 0, 0, trial)).Run());
+    if (elections.back().announced == kElectionTimeMax) break;
+  }
+  return elections;
+}
 
 }  // namespace bramah::papers

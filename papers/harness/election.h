@@ -28,7 +28,7 @@ struct ElectionSetUp {
   Range reply_delay;
 };
 
-// An election is given up after this time.
+// An election is given up after 4,000 timeouts or after this time, and then counts as lasting this long.
 inline constexpr Duration kElectionTimeMax = 600 * kSecond;
 
 // Times count from the last heartbeat of the former leader, which all survivors receive at once.
@@ -41,8 +41,8 @@ struct Election {
 // The name of a curve of durations in milliseconds, with a warning if some of its elections were given up.
 std::string CurveName(const std::string& name, const std::vector<double>& sample);
 
-// The same arguments give the same result.
-Election RunElection(const ElectionSetUp& set_up, uint64_t seed);
+// Runs `trials` elections, or fewer: it stops after one that was given up. The same arguments give the same results.
+std::vector<Election> RunElections(const ElectionSetUp& set_up, uint64_t seed, int trials);
 
 }  // namespace bramah::papers
 

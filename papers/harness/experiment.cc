@@ -26,7 +26,7 @@ struct Limits {
       return absl::ToInt64Nanoseconds(parsed);
     }
     throw CLI::ValidationError(name, absl::StrCat("'", text, "' is not a duration from ", TextOf(least), " to ", TextOf(most),
-                                                  "; write it with its unit"));
+                                                  ", such as ", TextOf(most)));
   }
 
   Range ParseRange(const std::string& text) const {

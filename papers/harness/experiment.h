@@ -43,6 +43,8 @@ class Parameters {
 
   // ---- after parsing
   int trials() const { return trials_ > 0 ? trials_ : quick_ ? quick_trials_ : full_trials_; }
+  // With fewer trials than --quick has, a comparison with published values means nothing.
+  bool has_enough_trials() const { return trials() >= quick_trials_; }
   uint64_t seed() const { return seed_; }
   bool quick() const { return quick_; }
   // Whether the set-up has its default values, to which the published values belong.
