@@ -29,6 +29,7 @@ python_with() {
 }
 
 # Debian's own sources among those of this machine, in the words of sources.list.
+# shellcheck disable=SC2016  # apt-get expands them
 debian_sources() {
   apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' 'Origin: Debian'
 }
