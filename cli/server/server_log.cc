@@ -85,8 +85,8 @@ ServerLog::ServerLog(const std::string& cell, uint32_t replica, LogFormat format
 
 ServerLog::~ServerLog() {
   sink_->EndBy(net_real::Now() + kLastLines);
-  logger_.reset();
-  pool_.reset();  // ends its thread, which writes what is queued first
+  // Joins the thread, which first writes what is queued. Queued lines share the logger, so this thread is then its last owner.
+  pool_.reset();
 }
 
 void ServerLog::Write(const std::string& line, const ordered_json& event) {
