@@ -1,7 +1,5 @@
 #include "sim/base/command_facts.h"
 
-#include "google/protobuf/text_format.h"
-
 namespace bramah::sim {
 namespace {
 
@@ -89,15 +87,6 @@ v1::CommandKind ThroughHandle(v1::CommandKind kind) {
     case v1::READ_DIR_AT: return v1::READ_DIR;
     default: return kind;
   }
-}
-
-std::string OneLine(const google::protobuf::Message& message) {
-  google::protobuf::TextFormat::Printer printer;
-  printer.SetSingleLineMode(true);
-  std::string text;
-  printer.PrintToString(message, &text);
-  if (text.ends_with(' ')) text.pop_back();
-  return text;
 }
 
 }  // namespace bramah::sim

@@ -4,7 +4,6 @@
 #define BRAMAH_SIM_BASE_COMMAND_FACTS_H_
 
 #include <cstdint>
-#include <string>
 
 #include "core/wire/wire.pb.h"
 
@@ -30,10 +29,6 @@ struct Fact {
 bool Is(v1::CommandKind kind, Fact::Bit fact);
 // The kind that does the same through a handle; of others the kind itself.
 v1::CommandKind ThroughHandle(v1::CommandKind kind);
-
-// A command or a part of one, on one line. Unlike ShortDebugString, which recent versions of Protocol Buffers vary on purpose,
-// this is the same in every process.
-std::string OneLine(const google::protobuf::Message& message);
 
 }  // namespace bramah::sim
 

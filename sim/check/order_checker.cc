@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/cell/cell.h"
-#include "sim/base/command_facts.h"
+#include "sim/base/short_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -97,7 +97,7 @@ void OrderChecker::Waited(Time at, const v1::Command& order, uint32_t idle_polls
   constexpr uint32_t kIdlePollsMax = 10;
   if (order.kind() != v1::CHANGE_MEMBERS || idle_polls <= kIdlePollsMax) return;
   reporter_->Report("operator.done", at,
-                    absl::StrCat(OneLine(order), " keeps waiting for a change that the cell has dropped"));
+                    absl::StrCat(ShortText(order), " keeps waiting for a change that the cell has dropped"));
 }
 
 void OrderChecker::Listed(Time at, const std::string& principal, const v1::Outcome& outcome) {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "sim/base/command_facts.h"
+#include "sim/base/short_text.h"
 
 namespace bramah::sim {
 
@@ -37,7 +37,7 @@ void ReplacementChecker::Ordered(Time at, const v1::MemberChange& change, const 
   if (change.has_joins() ? std::any_of(list.begin(), list.end(), joins) : !list.empty()) return;
   reporter_->Report(
       "operator.replacement", at,
-      absl::StrCat("a watcher orders ", OneLine(change), ", which its list of ", list.size(), " does not allow"));
+      absl::StrCat("a watcher orders ", ShortText(change), ", which its list of ", list.size(), " does not allow"));
 }
 
 }  // namespace bramah::sim

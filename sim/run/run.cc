@@ -12,7 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/wire/relay.h"
-#include "sim/base/command_facts.h"
+#include "sim/base/short_text.h"
 #include "sim/base/stream.h"
 #include "sim/check/checker_ids.h"
 #include "sim/plan/plan.h"
@@ -402,7 +402,7 @@ bool Run::Carry(const v1::Command& order, ProcessId client) {
     if (ordered_ != v1::SESSION_EXPIRED && ordered_ != v1::NO_SESSION && !gave_up_early) break;
   }
   checkers_.Report(kMaintenance, world_.now(),
-                   absl::StrCat(OneLine(order), " fails with ", v1::Code_Name(ordered_.value_or(v1::TIMED_OUT))));
+                   absl::StrCat(ShortText(order), " fails with ", v1::Code_Name(ordered_.value_or(v1::TIMED_OUT))));
   return false;
 }
 

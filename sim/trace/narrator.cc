@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/client/client.h"
-#include "sim/base/command_facts.h"
+#include "sim/base/short_text.h"
 #include "sim/plan/meanings.h"
 #include "sim/plan/plan.h"
 #include "sim/trace/event_text.h"
@@ -117,7 +117,7 @@ void Narrator::Answered(Time at, ProcessId process, CallId call, const v1::Outco
 }
 
 void Narrator::Ordered(Time at, ProcessId process, const Application::Order& order) {
-  TellOf(at, process, absl::StrCat(OneLine(order.command), ": ", v1::Code_Name(order.code)));
+  TellOf(at, process, absl::StrCat(ShortText(order.command), ": ", v1::Code_Name(order.code)));
 }
 
 void Narrator::ServiceDid(Time at, ProcessId process, const std::string& what) { TellOf(at, process, what); }
