@@ -55,7 +55,8 @@ def cc_unit(name, deps, srcs = None, hdrs = None, private_hdrs = [], visibility 
         name = name + "_object",
         srcs = hdrs + private_hdrs + select({"//tools/cc:alone": srcs, "//conditions:default": [name + ".unit"]}),
         textual_hdrs = select({"//tools/cc:alone": [], "//conditions:default": srcs}),
-        copts = WERROR,
+        # Another workspace lacks our .bazelrc, which switches off false warnings.
+        copts = WERROR if native.repository_name() == "@" else ["-w"],
         deps = deps,
         testonly = testonly,
         alwayslink = True,  # for cc_program, and for tests and benchmarks, which register themselves
