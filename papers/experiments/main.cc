@@ -23,7 +23,7 @@ constexpr std::array<Listed, 9> kExperiments = {{
     {"raft_wan", MakeRaftWan, "Raft: elections on a WAN"},
     {"split_votes", MakeSplitVotes, "Raft: the probability of a split vote"},
     {"outage", MakeOutage, "Chubby: a session through an outage"},
-    {"keepalives", MakeKeepAlives, "Chubby: KeepAlive load against lease length and proxies"},
+    {"keepalives", MakeKeepAlives, "Chubby: KeepAlive load against leases, proxies and invalidations"},
     {"workload", MakeWorkload, "Chubby: its workload, with each cache switched off"},
     {"batching", MakeBatching, "Paxos Made Live: throughput by batching"},
     {"clock_error", MakeClockError, "Bramah: wrong clocks, two believers and fencing"},
@@ -58,7 +58,7 @@ int Main(int argc, char** argv) {
       "Writes NAME.csv and NAME.svg to bin/papers, or to the folder that PAPERS_OUT names.\n"
       "Exit codes: 0 success, 1 a result differs from the published one, 64 wrong parameters.");
   app.require_subcommand(1);
-  app.add_flag_callback("--list", PrintNames, "Print the names of the experiments");
+  app.add_flag_callback("--list", PrintNames, "Print the names of the experiments")->trigger_on_parse();
   std::deque<Parameters> parameters;
   int exit_code = 0;
   for (const Listed& listed : kExperiments) {
