@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/api/command_kinds.h"
 #include "core/api/frame_rights.h"
 #include "core/raft/members.h"
 #include "core/replica/evidence.h"

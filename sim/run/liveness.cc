@@ -8,6 +8,7 @@
 #include "core/cell/cell.h"
 #include "sim/check/checker_ids.h"
 #include "sim/check/event_delivery.h"
+#include "sim/plan/plan.h"
 
 namespace bramah::sim {
 namespace {
