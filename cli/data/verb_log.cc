@@ -14,7 +14,7 @@
 #include "cli/data/log_entry.h"
 #include "cli/data/verbs.h"
 #include "core/base/time.h"
-#include "core/replica/saved_cell.h"
+#include "core/replica/state/saved_cell.h"
 #include "core/storage/inspection.h"
 #include "net_real/base/clock.h"
 #include "net_real/disk/stored_files.h"

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/client/detailed.h"
+#include "bramah/internal/client/calls/detailed.h"
 #include "cli/mirror/claim.h"
 #include "cli/mirror/task.h"
 

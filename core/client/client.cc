@@ -7,11 +7,11 @@
 #include <variant>
 
 #include "core/api/path.h"
-#include "core/client/cache_lease.h"
-#include "core/client/calls.h"
-#include "core/client/connection.h"
-#include "core/client/session.h"
-#include "core/client/stale_reads.h"
+#include "core/client/calls/calls.h"
+#include "core/client/calls/stale_reads.h"
+#include "core/client/session/cache_lease.h"
+#include "core/client/session/connection.h"
+#include "core/client/session/session.h"
 #include "core/wire/utf8.h"
 
 namespace bramah::client {

@@ -139,7 +139,7 @@ struct Refusal {
   uint32_t times = 0;     // that clients were turned away in a row, by whomever
 };
 
-class Cache;  // core/client/cache.h
+class Cache;  // core/client/calls/cache.h
 
 struct ClientView {
   SessionState state = SessionState::kNone;

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "core/api/sequencer.h"
-#include "core/client/cache.h"
+#include "core/client/calls/cache.h"
 #include "core/client/testing/client_harness.h"
 
 namespace bramah::client {

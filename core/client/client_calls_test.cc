@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/api/path.h"
-#include "core/client/calls.h"
+#include "core/client/calls/calls.h"
 #include "core/client/testing/client_harness.h"
 
 namespace bramah::client {

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "core/client/calls.h"
+#include "core/client/calls/calls.h"
 #include "core/client/testing/client_harness.h"
 
 namespace bramah::client {

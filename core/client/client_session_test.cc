@@ -6,7 +6,7 @@
 
 #include "core/base/keyed.h"
 #include "core/base/time.h"
-#include "core/client/draws.h"
+#include "core/client/session/draws.h"
 #include "core/client/testing/client_harness.h"
 
 namespace bramah::client {

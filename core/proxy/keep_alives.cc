@@ -1,7 +1,7 @@
 // What a proxy does with KeepAlives: it relays them until the master parks the session, and then answers them itself [L11].
 #include <algorithm>
 
-#include "core/client/lease.h"
+#include "core/client/session/lease.h"
 #include "core/proxy/proxy.h"
 
 namespace bramah::proxy {

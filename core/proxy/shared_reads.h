@@ -12,7 +12,7 @@
 
 #include "core/base/ids.h"
 #include "core/base/time.h"
-#include "core/client/cache.h"
+#include "core/client/calls/cache.h"
 #include "core/proxy/config.h"
 
 namespace bramah::proxy {

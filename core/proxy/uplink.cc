@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/api/proven.h"
-#include "core/client/lease.h"
+#include "core/client/session/lease.h"
 
 namespace bramah::proxy {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "core/api/effects.h"
 #include "core/api/step.h"
-#include "core/client/locator.h"
+#include "core/client/session/locator.h"
 #include "core/proxy/config.h"
 
 namespace bramah::proxy {

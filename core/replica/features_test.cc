@@ -1,7 +1,7 @@
 // Calls that earlier releases do not know are taken when every member has been seen to know them [D-66].
 #include <gtest/gtest.h>
 
-#include "core/replica/greeting.h"
+#include "core/replica/peers/greeting.h"
 #include "core/replica/testing/lone_server.h"
 
 namespace bramah::replica {

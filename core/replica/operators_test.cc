@@ -3,7 +3,7 @@
 #include <string>
 
 #include "core/raft/members.h"
-#include "core/replica/greeting.h"
+#include "core/replica/peers/greeting.h"
 #include "core/replica/testing/lone_server.h"
 
 namespace bramah::replica {

@@ -11,8 +11,8 @@
 #include "absl/strings/str_join.h"
 #include "core/api/command_kinds.h"
 #include "core/raft/members.h"
-#include "core/replica/saved_cell.h"
 #include "core/replica/server_state.h"
+#include "core/replica/state/saved_cell.h"
 
 namespace bramah::replica {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "core/replica/rights.h"
+#include "core/replica/clients/rights.h"
 #include "core/replica/server_state.h"
 #include "core/replica/status.h"
 

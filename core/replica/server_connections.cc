@@ -8,7 +8,7 @@
 #include "core/api/command_kinds.h"
 #include "core/api/frame_rights.h"
 #include "core/raft/members.h"
-#include "core/replica/evidence.h"
+#include "core/replica/peers/evidence.h"
 #include "core/replica/server_state.h"
 
 namespace bramah::replica {

@@ -2,7 +2,7 @@
 #include <vector>
 
 #include "core/api/relayed.h"
-#include "core/replica/greeting.h"
+#include "core/replica/peers/greeting.h"
 #include "core/replica/server_state.h"
 #include "core/wire/relay.h"
 

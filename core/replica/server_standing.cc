@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/raft/members.h"
-#include "core/replica/evidence.h"
+#include "core/replica/peers/evidence.h"
 #include "core/replica/server_state.h"
 
 namespace bramah::replica {

@@ -1,7 +1,7 @@
 #include "core/replica/status.h"
 
 #include "core/raft/members.h"
-#include "core/replica/membership.h"
+#include "core/replica/peers/membership.h"
 
 namespace bramah::replica {
 

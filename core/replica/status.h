@@ -5,7 +5,7 @@
 #include "core/base/ids.h"
 #include "core/cell/cell.h"
 #include "core/raft/raft.h"
-#include "core/replica/master.h"
+#include "core/replica/master/master.h"
 #include "core/wire/wire.pb.h"
 
 namespace bramah::replica {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string>
 
-#include "core/replica/entry_size.h"
+#include "core/replica/master/entry_size.h"
 #include "core/replica/testing/lone_server.h"
 
 namespace bramah::replica {

@@ -7,7 +7,7 @@
 #include "core/base/rate_watch.h"
 #include "core/cell/cell.h"
 #include "sim/check/checker_ids.h"
-#include "sim/check/event_delivery.h"
+#include "sim/check/data/event_delivery.h"
 #include "sim/plan/plan.h"
 
 namespace bramah::sim {

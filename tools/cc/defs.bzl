@@ -32,7 +32,7 @@ def _bottom_up_impl(ctx):
 _bottom_up = rule(implementation = _bottom_up_impl, attrs = {"deps": attr.label_list(providers = [CcInfo])})
 
 def cc_unit(name, deps, srcs = None, hdrs = None, private_hdrs = [], visibility = None, testonly = None):
-    """A library that is compiled as one translation unit; by default the whole package without its tests.
+    """A library that is compiled as one translation unit; by default the package and its subfolders, without tests.
 
     Also declares `<name>_code`, the object code without headers. A cc_library that depends on it can show some of the headers to
     packages that must not see the rest.
@@ -47,9 +47,9 @@ def cc_unit(name, deps, srcs = None, hdrs = None, private_hdrs = [], visibility 
       testonly: as for cc_library.
     """
     if srcs == None:
-        srcs = native.glob(["*.cc"], exclude = ["*_test.cc"])
+        srcs = native.glob(["**/*.cc"], exclude = ["**/*_test.cc"])
     if hdrs == None:
-        hdrs = native.glob(["*.h"], exclude = private_hdrs)
+        hdrs = native.glob(["**/*.h"], exclude = private_hdrs)
     _unit_source(name = name + ".unit", srcs = srcs, testonly = testonly)
     native.cc_library(
         name = name + "_object",
@@ -103,9 +103,9 @@ def cc_tests(deps, data = [], private_hdrs = [], groups = {}):
       data: the files that the tests read.
       private_hdrs: generated files that the tests include.
       groups: tests that need a process or tags of their own, as {target name: attributes of sh_test}. A group runs the tests of
-        its "files", by default `<target name>.cc`. `:unit_test`, tagged "quick", runs those of all other files.
+        its "files" (base names), by default `<target name>.cc`. `:unit_test`, tagged "quick", runs those of all other files.
     """
-    srcs = native.glob(["*_test.cc"])
+    srcs = native.glob(["**/*_test.cc"])
     cc_unit(
         name = "tests",
         srcs = srcs,
@@ -119,7 +119,8 @@ def cc_tests(deps, data = [], private_hdrs = [], groups = {}):
 
     targets = {name: dict({"files": [name + ".cc"]}, **attributes) for name, attributes in groups.items()}
     grouped = [file for target in targets.values() for file in target["files"]]
-    others = [file for file in srcs if file not in grouped]
+    base_names = [path.rpartition("/")[2] for path in srcs]
+    others = [file for file in base_names if file not in grouped]
     if others:
         targets["unit_test"] = {"files": others, "tags": ["quick"]}
     for name, attributes in targets.items():

@@ -5,7 +5,7 @@
 
 #include "tools/core_bench/driven_cell.h"
 #include "tools/core_bench/meter.h"
-#include "core/replica/leases.h"
+#include "core/replica/master/leases.h"
 
 namespace bramah::bench {
 namespace {

@@ -1,0 +1,25 @@
+// What a Session does by path, for who may outlive the Session.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_FILES_H_
+#define BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_FILES_H_
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bramah/client.h"
+#include "bramah/internal/client/session_link.h"
+
+namespace bramah {
+
+// `read`: GET_CONTENTS_AT, GET_STAT_AT or READ_DIR_AT, with its path. In a cell that does not know these the node is opened
+// instead.
+void ReadByPath(const std::shared_ptr<SessionLink>& link, v1::Command&& read, std::string name, Deadline until,
+                SessionLink::Answered answered);
+
+Pending<std::vector<Entry>> ListAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const ReadOptions& options = {});
+Pending<void> RemoveAt(const std::shared_ptr<SessionLink>& link, std::string_view path);
+
+}  // namespace bramah
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_FILES_H_

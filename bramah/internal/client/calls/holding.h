@@ -1,0 +1,43 @@
+// Holding: the lock of a handle, from the moment at which it is asked for.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_HOLDING_H_
+#define BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_HOLDING_H_
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include "bramah/client.h"
+#include "bramah/internal/client/calls/open_handle.h"
+
+namespace bramah {
+
+struct Holding {
+  Holding(std::shared_ptr<OpenHandle> open, bool owns) : handle(std::move(open)), owns_handle(owns) {}
+  Holding(const Holding&) = delete;
+  ~Holding() { GiveBack(); }
+  // Ends the hold or the wait; only the first call counts.
+  void GiveBack();
+  bool over() const { return released || lost; }
+
+  const std::shared_ptr<OpenHandle> handle;
+  const bool owns_handle;  // it was opened for this lock alone
+  const std::shared_ptr<Callbacks> warnings = handle->link->MakeCallbacks();
+  uint64_t fence = 0;
+  uint32_t permit = 0;
+  std::atomic<bool> released = false;  // or to be
+  std::atomic<bool> lost = false;      // the program was told so, and it never counts as held again
+};
+
+// Acquires the lock of `handle`; `owns_handle` as in Holding.
+void AcquireOn(const std::shared_ptr<OpenHandle>& handle, bool owns_handle, const LockOptions& options, Deadline until,
+               const Pending<Lock>::Promise& promise);
+// Session::AcquireAsync, for who may outlive the Session.
+Pending<Lock> AcquireAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const LockOptions& options);
+// kInvalidArgument if it is negative.
+absl::Status JudgeLockDelay(absl::Duration lock_delay);
+
+}  // namespace bramah
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_HOLDING_H_

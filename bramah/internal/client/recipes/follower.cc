@@ -1,0 +1,184 @@
+#include "bramah/internal/client/recipes/follower.h"
+
+#include <optional>
+
+#include "absl/strings/str_cat.h"
+#include "bramah/internal/client/asking.h"
+#include "bramah/internal/client/calls/node_facts.h"
+#include "bramah/internal/client/outcome_status.h"
+#include "core/api/path.h"
+
+namespace bramah {
+namespace {
+
+// A cell of an earlier release does not tell when a lock is released.
+constexpr Duration kLeaderPoll = 1 * kSecond;
+
+// A status is copied, because the callback may run on another thread.
+template <class Facts>
+void TellLatest(Callbacks& callbacks, const std::function<void(const absl::StatusOr<Facts>&)>& tell,
+                absl::StatusOr<Facts> facts) {
+  if (tell == nullptr) return;
+  if (!facts.ok()) facts = CopyOf(facts.status());
+  callbacks.RunLatest([tell, facts = std::move(facts)] { tell(facts); });
+}
+
+}  // namespace
+
+std::shared_ptr<Follower> Follower::Begin(const std::shared_ptr<SessionLink>& link, Subject subject, const std::string& name,
+                                          Tell tell) {
+  const auto follower = std::make_shared<Follower>(link, subject, name, std::move(tell));
+  link->Run([follower] {
+    v1::Command named;
+    const absl::Status status = Prepare(follower->link_, follower->name_, &named);
+    follower->path_ = named.path();
+    status.ok() ? follower->Search() : follower->Say(status);
+  });
+  return follower;
+}
+
+void Follower::End() {
+  tell_ = nullptr;
+  Close(std::exchange(handle_, 0));
+}
+
+void Follower::Close(uint64_t handle) {
+  if (handle == 0) return;
+  link_->Listen(handle, nullptr);
+  link_->Tell(CommandOf(v1::CLOSE, handle));
+}
+
+void Follower::Say(const OutcomeView& found) {
+  if (tell_ == nullptr) return;
+  const bool missing = absl::IsNotFound(found.status());
+  if (std::exchange(missing_, missing) && missing) return;
+  const Tell tell = tell_;  // which may end this
+  if (!found.ok() && !missing) End();
+  tell(found);
+}
+
+void Follower::Search() {
+  if (tell_ == nullptr) return;
+  search_again_ = searching_;
+  if (!std::exchange(searching_, true)) Open(path_);
+}
+
+void Follower::Open(const std::string& path) {
+  v1::Command open = CommandOf(v1::OPEN);
+  open.set_path(path);
+  const bool file = path == path_ && subject_ != Subject::kDirectory;
+  const uint32_t releases = file && subject_ == Subject::kLeader && observes_ ? v1::EVENT_LOCK_RELEASED : 0;
+  open.set_events(v1::EVENT_HANDLE_INVALID | (file ? v1::EVENT_CONTENTS : v1::EVENT_CHILDREN) | releases);
+  if (observes_) open.set_open_flags(v1::OPEN_OBSERVE);
+  link_->Ask(open, name_, kInBackground, [self = shared_from_this(), path](const OutcomeView& opened) {
+    const bool again = absl::IsUnimplemented(opened.status()) && std::exchange(self->observes_, false);
+    again ? self->Open(path) : self->OnOpened(path, opened);
+  });
+}
+
+void Follower::OnOpened(const std::string& path, const OutcomeView& opened) {
+  if (!opened.ok()) {
+    const bool missing = absl::IsNotFound(opened.status());
+    if (path == path_ || !missing) Say(opened.status());
+    if (missing && tell_ != nullptr) return Open(std::string(ParentPath(path)));
+    searching_ = false;
+    return;
+  }
+  searching_ = false;
+  if (tell_ == nullptr) return Close(opened->handle());
+  const bool watched = handle_ != 0 && path == watched_;  // all the time, so nothing was missed
+  if (watched) {
+    Close(opened->handle());
+    if (std::exchange(search_again_, false)) Search();
+    return;
+  }
+  Watch(path, opened->handle());
+}
+
+void Follower::Watch(const std::string& path, uint64_t handle) {
+  Close(std::exchange(handle_, handle));
+  watched_ = path;
+  link_->Listen(handle, [self = shared_from_this()](const CoreEvent& event) { self->OnEvent(event); });
+  path == path_ ? Read() : Search();  // what is below may have been made before it was watched
+  if (path == path_ && subject_ == Subject::kLeader && !observes_) Poll(handle);
+}
+
+void Follower::Poll(uint64_t handle) {
+  link_->After(kLeaderPoll, [weak = weak_from_this(), handle] {
+    const std::shared_ptr<Follower> self = weak.lock();
+    if (self == nullptr || self->handle_ != handle) return;
+    self->Read();
+    self->Poll(handle);
+  });
+}
+
+void Follower::OnEvent(const CoreEvent& event) {
+  if (event.kind == CoreEvent::kSessionEnded) {
+    return Say(absl::FailedPreconditionError(name_ + " is followed no more, for the session has ended; open another"));
+  }
+  // What it may have missed is told yet, but for a release.
+  const bool released = event.kind == CoreEvent::kLockReleased || event.kind == CoreEvent::kMasterFailedOver ||
+                        event.kind == CoreEvent::kEventsLost;
+  const bool changed = event.kind == CoreEvent::kContentsModified || event.kind == CoreEvent::kChildrenChanged ||
+                       event.kind == CoreEvent::kHandleInvalid;
+  if (!changed && !(released && subject_ == Subject::kLeader && watched_ == path_)) return;
+  if (event.kind == CoreEvent::kHandleInvalid) Close(std::exchange(handle_, 0));
+  handle_ != 0 && watched_ == path_ ? Read() : Search();
+}
+
+void Follower::Read() {
+  read_again_ = reading_;
+  if (std::exchange(reading_, true)) return;
+  const auto read = [self = shared_from_this(), handle = handle_](const OutcomeView& outcome) {
+    self->OnRead(handle, outcome);
+  };
+  v1::Command question = CommandOf(subject_ == Subject::kDirectory ? v1::READ_DIR : v1::GET_CONTENTS, handle_);
+  question.set_with_stat(subject_ == Subject::kLeader);
+  link_->Ask(question, name_, kInBackground, read);
+}
+
+void Follower::OnRead(uint64_t handle, const OutcomeView& read) {
+  reading_ = false;
+  const bool again = std::exchange(read_again_, false);
+  if (handle != handle_) {  // it is gone, and looked for
+    if (again && handle_ != 0 && watched_ == path_) Read();
+    return;
+  }
+  if (!absl::IsAborted(read.status())) Say(read);  // if it was: removed, which an event tells
+  if (again && handle == handle_) Read();
+}
+
+Follower::Tell TellingOfFile(const std::shared_ptr<Callbacks>& callbacks, std::function<void(const absl::StatusOr<File>&)> tell) {
+  return [callbacks, tell = std::move(tell)](const OutcomeView& found) {
+    found.ok() ? TellLatest<File>(*callbacks, tell, FileOf(*found)) : TellLatest<File>(*callbacks, tell, found.status());
+  };
+}
+
+Follower::Tell TellingOfDirectory(const std::shared_ptr<Callbacks>& callbacks,
+                                  std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell) {
+  using Entries = std::vector<Entry>;
+  return [callbacks, tell = std::move(tell)](const OutcomeView& found) {
+    found.ok() ? TellLatest<Entries>(*callbacks, tell, EntriesOf(*found)) : TellLatest<Entries>(*callbacks, tell, found.status());
+  };
+}
+
+// Until a new holder has written the file, it names the one before.
+Follower::Tell TellingOfLeader(const std::shared_ptr<Callbacks>& callbacks, std::string name,
+                               std::function<void(const absl::StatusOr<Leader>&)> tell) {
+  const auto told = std::make_shared<std::optional<uint64_t>>();  // the position of the leader's write; 0: that there is none
+  return [callbacks, name = std::move(name), tell = std::move(tell), told](const OutcomeView& found) {
+    if (!found.ok() && !absl::IsNotFound(found.status())) {
+      told->reset();
+      return TellLatest<Leader>(*callbacks, tell, found.status());
+    }
+    const bool leads = found.ok() && found->lock_mode() == v1::EXCLUSIVE && found->content_changed() > found->lock_generation();
+    const uint64_t written = leads ? found->content_changed() : 0;
+    if (std::exchange(*told, written) == written) return;
+    if (leads) return TellLatest<Leader>(*callbacks, tell, Leader{found->contents(), found->lock_generation()});
+    TellLatest<Leader>(
+        *callbacks, tell,
+        StatusWith(absl::StatusCode::kNotFound, "no_leader", absl::StrCat(name, " has no leader now"), "wait for one"));
+  };
+}
+
+}  // namespace bramah

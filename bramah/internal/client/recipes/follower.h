@@ -1,0 +1,76 @@
+// Follower: tells of a file or directory whenever it is another one than before: made, written, removed. Lives on the library's thread.
+//
+// While there is none, the nearest directory above it is watched: there its making shows first.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_FOLLOWER_H_
+#define BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_FOLLOWER_H_
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "bramah/client.h"
+#include "bramah/internal/client/session_link.h"
+
+namespace bramah {
+
+class Follower : public std::enable_shared_from_this<Follower> {
+ public:
+  // What is read: the contents, the children, or the contents with the state of the lock.
+  enum class Subject : uint8_t { kFile, kDirectory, kLeader };
+  // kNotFound: there is none now. Any other status is the last word.
+  using Tell = SessionLink::Answered;
+
+  // Begins to follow `name`, a whole path; `tell` is not called before this has returned.
+  static std::shared_ptr<Follower> Begin(const std::shared_ptr<SessionLink>& link, Subject subject, const std::string& name,
+                                         Tell tell);
+  Follower(std::shared_ptr<SessionLink> link, Subject subject, std::string name, Tell tell)
+      : link_(std::move(link)), subject_(subject), name_(std::move(name)), tell_(std::move(tell)) {}
+  Follower(const Follower&) = delete;
+
+  // Nothing is told any more.
+  void End();
+
+ private:
+  // Finds the file, or the nearest directory above it, and watches that.
+  void Search();
+  void Open(const std::string& path);
+  void OnOpened(const std::string& path, const OutcomeView& opened);
+  void Watch(const std::string& path, uint64_t handle);
+  void Close(uint64_t handle);
+  void OnEvent(const CoreEvent& event);
+  void Read();
+  void Poll(uint64_t handle);
+  void OnRead(uint64_t handle, const OutcomeView& read);
+  // A status other than kNotFound is the last word.
+  void Say(const OutcomeView& found);
+
+  const std::shared_ptr<SessionLink> link_;
+  const Subject subject_;
+  const std::string name_;
+  std::string path_;       // within the cell
+  bool observes_ = true;   // the cell knows handles that keep no node; false before its upgrade
+  Tell tell_;              // null: ended
+  std::string watched_;    // where
+  uint64_t handle_ = 0;    // there; 0: nowhere
+  bool searching_ = false;
+  bool reading_ = false;
+  bool search_again_ = false;  // something has changed since the search that is under way began
+  bool read_again_ = false;    // likewise
+  bool missing_ = false;   // that there is none was said last
+};
+
+// Each passes what a Follower tells on to `tell`, through `callbacks`.
+Follower::Tell TellingOfFile(const std::shared_ptr<Callbacks>& callbacks, std::function<void(const absl::StatusOr<File>&)> tell);
+Follower::Tell TellingOfDirectory(const std::shared_ptr<Callbacks>& callbacks,
+                                  std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell);
+// Only what differs from the time before.
+Follower::Tell TellingOfLeader(const std::shared_ptr<Callbacks>& callbacks, std::string name,
+                               std::function<void(const absl::StatusOr<Leader>&)> tell);
+
+}  // namespace bramah
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_FOLLOWER_H_

@@ -1,0 +1,136 @@
+#include "bramah/internal/client/recipes/tree_copy.h"
+
+#include <utility>
+
+#include "bramah/internal/client/outcome_status.h"
+
+namespace bramah {
+namespace {
+
+absl::Status NotCurrent(std::string_view cause) {
+  return StatusWith(absl::StatusCode::kUnavailable, "unavailable", cause, "wait, or see 'bramah status'");
+}
+
+constexpr char kStillLoading[] = "the tree is still being loaded";
+// The first name that sorts behind everything below `name` ends in this.
+constexpr char kBehindSlash = '/' + 1;
+
+}  // namespace
+
+TreeCopy::TreeCopy(std::shared_ptr<Loop> loop, std::shared_ptr<const CallThreads> threads, Duration timeout,
+                   TreeCache::OnChange on_change, TreeCache::OnCaughtUp on_caught_up)
+    : loop_(std::move(loop)),
+      threads_(std::move(threads)),
+      timeout_(timeout),
+      on_change_(std::move(on_change)),
+      on_caught_up_(std::move(on_caught_up)),
+      callbacks_(std::make_shared<Callbacks>(threads_ == nullptr ? nullptr : threads_->program)) {}
+
+std::optional<TreeCopy::Node> TreeCopy::Find(std::string_view name) const {
+  if (inherited()) return std::nullopt;
+  const std::lock_guard lock(mutex_);
+  const auto found = nodes_.find(name);
+  return found == nodes_.end() ? std::nullopt : std::optional(found->second);
+}
+
+std::map<std::string, TreeCopy::Node> TreeCopy::All() const {
+  if (inherited()) return {};
+  const std::lock_guard lock(mutex_);
+  return {nodes_.begin(), nodes_.end()};
+}
+
+absl::Status TreeCopy::status() const {
+  if (inherited()) return InheritedByFork();
+  std::unique_lock lock(mutex_);
+  if (!status_.has_value()) return NotCurrent(kStillLoading);
+  if (!status_->ok()) return CopyOf(*status_);
+  const std::shared_ptr<SessionLink> link = link_.lock();
+  lock.unlock();
+  return link != nullptr && link->state() == SessionState::kActive ? absl::OkStatus() : NotCurrent("no master answers");
+}
+
+Pending<void> TreeCopy::AwaitLoaded() {
+  const bool has_thread = loop_ != nullptr && !inherited();
+  const Pending<void>::Promise promise(has_thread ? threads_ : nullptr);
+  if (!has_thread) {
+    promise.Set(status());
+    return Pending<void>(promise);
+  }
+  loop_->Post([self = shared_from_this(), promise] {
+    if (self->status_.has_value()) return promise.Set(self->status());
+    const uint64_t number = ++self->last_waiter_;
+    const Waiter& waiter = self->waiters_[number] = {promise, self->loop_->MakeAlarm()};
+    promise.OnCancel([self, number] { self->waiters_.erase(number); });
+    if (self->timeout_ >= kNever - self->loop_->Now()) return;
+    waiter.alarm->Set(self->loop_->Now() + self->timeout_, [self, number] {
+      if (const auto late = self->waiters_.extract(number)) late.mapped().promise.Set(NotCurrent(kStillLoading));
+    });
+  });
+  return Pending<void>(promise);
+}
+
+const TreeCopy::Node* TreeCopy::Peek(const std::string& name) const {
+  const auto found = nodes_.find(name);
+  return found == nodes_.end() ? nullptr : &found->second;
+}
+
+std::vector<std::string> TreeCopy::ChildrenOf(const std::string& directory) const {
+  const std::string prefix = directory.empty() ? "" : directory + "/";
+  std::vector<std::string> children;
+  for (auto at = nodes_.lower_bound(prefix); at != nodes_.end() && at->first.starts_with(prefix);) {
+    const size_t slash = at->first.find('/', prefix.size());
+    if (slash == std::string::npos) {
+      children.push_back(at++->first);
+    } else {
+      at = nodes_.lower_bound(at->first.substr(0, slash) + kBehindSlash);
+    }
+  }
+  return children;
+}
+
+void TreeCopy::Put(const std::string& name, Node node) {
+  {
+    const std::lock_guard lock(mutex_);
+    nodes_[name] = node;
+  }
+  Tell(name, std::move(node));
+}
+
+// Children are told before their directory.
+void TreeCopy::Remove(const std::string& name) {
+  std::vector<std::string> gone;
+  {
+    const std::lock_guard lock(mutex_);
+    if (nodes_.erase(name) > 0) gone.push_back(name);
+    const auto end = nodes_.lower_bound(name + kBehindSlash);
+    for (auto at = nodes_.lower_bound(name + "/"); at != end; at = nodes_.erase(at)) gone.push_back(at->first);
+  }
+  for (auto at = gone.rbegin(); at != gone.rend(); ++at) Tell(*at, std::nullopt);
+}
+
+void TreeCopy::Tell(const std::string& name, const std::optional<Node>& node) {
+  if (on_change_ != nullptr) callbacks_->Run([self = shared_from_this(), name, node] { self->on_change_(name, node); });
+}
+
+void TreeCopy::CaughtUp(const std::string& directory) {
+  if (on_caught_up_ != nullptr) callbacks_->Run([self = shared_from_this(), directory] { self->on_caught_up_(directory); });
+}
+
+void TreeCopy::Loading() {
+  const std::lock_guard lock(mutex_);
+  status_.reset();
+}
+
+void TreeCopy::Loaded(const std::shared_ptr<SessionLink>& link) { Settle(absl::OkStatus(), link); }
+void TreeCopy::Fail(const absl::Status& status) { Settle(status, nullptr); }
+
+void TreeCopy::Settle(const absl::Status& status, const std::shared_ptr<SessionLink>& link) {
+  {
+    const std::lock_guard lock(mutex_);
+    status_ = CopyOf(status);
+    link_ = link;
+  }
+  for (const auto& [number, waiter] : std::exchange(waiters_, {})) waiter.promise.Set(status);
+}
+
+}  // namespace bramah

@@ -1,0 +1,73 @@
+// TreeCopy: the nodes that a TreeCache has, through all its sessions. The library's thread changes it, and any thread reads it.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_TREE_COPY_H_
+#define BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_TREE_COPY_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bramah/internal/client/session_link.h"
+#include "bramah/tree_cache.h"
+
+namespace bramah {
+
+class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
+ public:
+  using Node = TreeCache::Node;
+
+  // `loop` null: it will never be loaded. `timeout` is that of AwaitLoaded.
+  TreeCopy(std::shared_ptr<Loop> loop, std::shared_ptr<const CallThreads> threads, Duration timeout,
+           TreeCache::OnChange on_change, TreeCache::OnCaughtUp on_caught_up);
+
+  // ---- any thread
+  const std::shared_ptr<Callbacks>& callbacks() const { return callbacks_; }
+  std::optional<Node> Find(std::string_view name) const;
+  std::map<std::string, Node> All() const;
+  absl::Status status() const;
+  Pending<void> AwaitLoaded();
+
+  // ---- the library's thread
+  // Null if there is none; valid until the next change.
+  const Node* Peek(const std::string& name) const;
+  // The names of the nodes directly in `directory`; "" is the top.
+  std::vector<std::string> ChildrenOf(const std::string& directory) const;
+  void Put(const std::string& name, Node node);
+  // With everything below it.
+  void Remove(const std::string& name);
+  void Loading();
+  void Loaded(const std::shared_ptr<SessionLink>& link);
+  void CaughtUp(const std::string& directory);
+  void Fail(const absl::Status& status);
+
+ private:
+  struct Waiter {
+    Pending<void>::Promise promise;
+    std::unique_ptr<Loop::Alarm> alarm;
+  };
+
+  bool inherited() const { return loop_ != nullptr && loop_->inherited(); }
+  void Settle(const absl::Status& status, const std::shared_ptr<SessionLink>& link);
+  void Tell(const std::string& name, const std::optional<Node>& node);
+
+  const std::shared_ptr<Loop> loop_;
+  const std::shared_ptr<const CallThreads> threads_;
+  const Duration timeout_;
+  const TreeCache::OnChange on_change_;
+  const TreeCache::OnCaughtUp on_caught_up_;
+  const std::shared_ptr<Callbacks> callbacks_;
+  mutable std::mutex mutex_;  // for readers of the next three on other threads
+  std::map<std::string, Node, std::less<>> nodes_;
+  std::optional<absl::Status> status_;  // none: it is loading
+  std::weak_ptr<SessionLink> link_;     // that it follows
+  std::map<uint64_t, Waiter> waiters_;
+  uint64_t last_waiter_ = 0;
+};
+
+}  // namespace bramah
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_TREE_COPY_H_

@@ -1,0 +1,164 @@
+#include "bramah/internal/client/recipes/tree_follower.h"
+
+#include "bramah/explanation.h"
+#include "bramah/internal/client/asking.h"
+#include "bramah/internal/client/calls/files.h"
+#include "bramah/internal/client/recipes/recipe_steps.h"
+
+namespace bramah {
+namespace {
+
+// The node has gone or become another one, which the next listing tells; or it may not be read.
+bool LeavesOut(const absl::Status& status) {
+  const std::string word = Explain(status).word;
+  return word == "not_found" || word == "removed" || word == "not_a_directory" || word == "is_a_directory" ||
+         word == "permission_denied";
+}
+
+// Erases `name` and what is below it from a map or a set, after `visit` has seen each.
+template <class Names, class Visit>
+void EraseTree(Names& names, const std::string& name, const Visit& visit) {
+  if (const auto at = names.find(name); at != names.end()) {
+    visit(*at);
+    names.erase(at);
+  }
+  const auto end = names.lower_bound(name + static_cast<char>('/' + 1));
+  for (auto at = names.lower_bound(name + "/"); at != end; at = names.erase(at)) visit(*at);
+}
+
+}  // namespace
+
+std::string TreeFollower::NameOf(const std::string& relative) const {
+  return relative.empty() ? name_ : MemberName(name_, relative);
+}
+
+void TreeFollower::Begin() {
+  copy_->Loading();
+  Follow("");
+}
+
+void TreeFollower::End() {
+  failed_ = nullptr;
+  for (const auto& [name, follower] : std::exchange(directories_, {})) follower->End();
+  wanted_.clear();
+}
+
+void TreeFollower::Fail(const absl::Status& status) {
+  const Failed failed = failed_;
+  End();
+  if (failed != nullptr) failed(status);
+}
+
+void TreeFollower::Follow(const std::string& directory) {
+  unlisted_.insert(directory);
+  const auto listed = [self = shared_from_this(), directory](const auto& listing) { self->OnListed(directory, listing); };
+  directories_[directory] = Follower::Begin(link_, Follower::Subject::kDirectory, NameOf(directory), listed);
+}
+
+void TreeFollower::OnListed(const std::string& directory, const OutcomeView& listing) {
+  const bool empty = directory.empty() ? absl::IsNotFound(listing.status()) : LeavesOut(listing.status());
+  if (!listing.ok() && !empty) return Fail(listing.status());
+  if (!listing.ok() && !absl::IsNotFound(listing.status())) directories_.erase(directory);  // its follower has ended
+  const std::string prefix = directory.empty() ? "" : directory + "/";
+  std::set<std::string> there;
+  if (listing.ok()) {
+    for (const v1::ChildStat& child : listing->children()) OnChild(*there.insert(prefix + child.name()).first, child);
+  }
+  std::vector<std::string> known = copy_->ChildrenOf(directory);
+  for (auto at = wanted_.lower_bound(prefix); at != wanted_.end() && at->first.starts_with(prefix); ++at) {
+    if (at->first.find('/', prefix.size()) == std::string::npos) known.push_back(at->first);
+  }
+  for (const std::string& name : known) {
+    if (!there.contains(name)) Forget(name);
+  }
+  unlisted_.erase(directory);
+  absl::IsNotFound(listing.status()) ? void(outdated_.insert(directory)) : void(outdated_.erase(directory));
+  NoteProgress(directory);
+}
+
+// A read may have been ahead of this listing.
+void TreeFollower::OnChild(const std::string& name, const v1::ChildStat& child) {
+  const Version listed(child.instance(), child.content_generation());
+  const TreeCopy::Node* known = copy_->Peek(name);
+  if (known != nullptr && known->instance < child.instance() && (known->directory || child.directory())) {
+    Forget(name);
+    known = nullptr;
+  }
+  if (known == nullptr || Version(known->instance, known->generation) < listed) {
+    // A directory is in the copy before its children, with contents of its own as soon as they are read.
+    const bool unread = child.content_length() > 0;
+    if (!unread || (child.directory() && known == nullptr)) {
+      copy_->Put(name, {child.directory(), "", unread ? 0 : child.content_generation(), child.instance()});
+    }
+    unread ? void(wanted_[name] = listed) : void(wanted_.erase(name));
+    if (unread) Read(name);
+  }
+  if (child.directory() && !directories_.contains(name)) Follow(name);
+}
+
+void TreeFollower::Read(const std::string& name) {
+  if (!reading_.insert(name).second) return;
+  v1::Command read = CommandOf(v1::GET_CONTENTS_AT);
+  const absl::Status named = Prepare(link_, NameOf(name), &read);
+  const auto done = [self = shared_from_this(), name, version = wanted_.at(name)](const OutcomeView& outcome) {
+    const auto kept = outcome.ok() ? absl::StatusOr<v1::Outcome>(*outcome) : outcome.status();
+    self->link_->Run([self, name, version, kept] { self->OnRead(name, version, kept); });
+  };
+  named.ok() ? ReadByPath(link_, std::move(read), NameOf(name), kInBackground, done) : done(named);
+}
+
+// Another instance than the listed one waits for its own listing.
+void TreeFollower::OnRead(const std::string& name, Version asked_for, const absl::StatusOr<v1::Outcome>& read) {
+  reading_.erase(name);
+  const size_t slash = name.rfind('/');
+  const std::string directory = slash == std::string::npos ? "" : name.substr(0, slash);
+  const auto wanted = wanted_.find(name);
+  if (wanted == wanted_.end()) return NoteProgress(directory);
+  if (!read.ok() && !LeavesOut(read.status())) return Fail(read.status());
+  const Version listed = wanted->second;
+  const bool same = read.ok() && read->instance() == listed.first;
+  if (same && read->content_generation() >= listed.second) {
+    wanted_.erase(wanted);
+    copy_->Put(name, {read->directory(), read->contents(), read->content_generation(), read->instance()});
+  } else if (listed != asked_for) {
+    Read(name);
+  } else if (absl::IsPermissionDenied(read.status()) && !directories_.contains(name)) {
+    Forget(name);
+  } else {
+    wanted_.erase(wanted);
+    if (!absl::IsPermissionDenied(read.status())) outdated_.insert(directory);
+  }
+  NoteProgress(directory);
+}
+
+void TreeFollower::Forget(const std::string& name) {
+  const auto nothing = [](const auto&) {};
+  EraseTree(directories_, name, [](const auto& entry) { entry.second->End(); });
+  EraseTree(unlisted_, name, nothing);
+  EraseTree(outdated_, name, nothing);
+  EraseTree(wanted_, name, nothing);
+  copy_->Remove(name);
+}
+
+bool TreeFollower::IsCaughtUp(const std::string& directory) const {
+  const std::string prefix = directory.empty() ? "" : directory + "/";
+  for (auto at = wanted_.lower_bound(prefix); at != wanted_.end() && at->first.starts_with(prefix); ++at) {
+    if (at->first.find('/', prefix.size()) == std::string::npos) return false;
+  }
+  return !unlisted_.contains(directory) && !outdated_.contains(directory);
+}
+
+void TreeFollower::NoteProgress(const std::string& directory) {
+  if (failed_ == nullptr || (!loaded_ && (!unlisted_.empty() || !wanted_.empty()))) return;
+  std::vector<std::string> candidates = {directory};
+  if (!std::exchange(loaded_, true)) {
+    candidates.clear();
+    for (const auto& [name, follower] : directories_) candidates.push_back(name);
+    copy_->Loaded(link_);
+  }
+  for (const std::string& name : candidates) {
+    if (failed_ != nullptr && IsCaughtUp(name)) copy_->CaughtUp(name);
+  }
+}
+
+}  // namespace bramah

@@ -1,0 +1,61 @@
+// TreeFollower: keeps a TreeCopy up to date in one session. Lives on the library's thread.
+//
+// It follows each directory. A listing names the instance and the generation of every child, so only what has changed is read.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_TREE_FOLLOWER_H_
+#define BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_TREE_FOLLOWER_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "bramah/internal/client/recipes/follower.h"
+#include "bramah/internal/client/recipes/tree_copy.h"
+
+namespace bramah {
+
+class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
+ public:
+  using Failed = std::function<void(const absl::Status&)>;
+
+  // `name`: the whole path of the top directory. `failed` hears once why it has stopped.
+  TreeFollower(std::shared_ptr<SessionLink> link, std::string name, std::shared_ptr<TreeCopy> copy, Failed failed)
+      : link_(std::move(link)), name_(std::move(name)), copy_(std::move(copy)), failed_(std::move(failed)) {}
+
+  void Begin();
+  void End();
+
+ private:
+  using Version = std::pair<uint64_t, uint64_t>;  // instance and generation; later ones are greater
+
+  std::string NameOf(const std::string& relative) const;
+  void Follow(const std::string& directory);
+  void OnListed(const std::string& directory, const OutcomeView& listing);
+  void OnChild(const std::string& name, const v1::ChildStat& child);
+  void Read(const std::string& name);
+  void OnRead(const std::string& name, Version asked_for, const absl::StatusOr<v1::Outcome>& read);
+  // With everything below it.
+  void Forget(const std::string& name);
+  void Fail(const absl::Status& status);
+  // Something of that directory has arrived.
+  void NoteProgress(const std::string& directory);
+  bool IsCaughtUp(const std::string& directory) const;
+
+  const std::shared_ptr<SessionLink> link_;
+  const std::string name_;
+  const std::shared_ptr<TreeCopy> copy_;
+  Failed failed_;                                                 // null: it has ended
+  std::map<std::string, std::shared_ptr<Follower>> directories_;  // "" is the top
+  std::set<std::string> unlisted_;                                // of those
+  std::set<std::string> outdated_;                                // of those: missing, or a child has gone since the listing
+  std::map<std::string, Version> wanted_;                         // by the latest listing, and not in the copy yet
+  std::set<std::string> reading_;
+  bool loaded_ = false;
+};
+
+}  // namespace bramah
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_TREE_FOLLOWER_H_

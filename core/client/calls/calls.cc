@@ -1,0 +1,523 @@
+#include "core/client/calls/calls.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/api/command_kinds.h"
+#include "core/api/path.h"
+#include "core/api/relayed.h"
+#include "core/api/sequencer.h"
+#include "core/client/calls/handle_ids.h"
+#include "core/wire/utf8.h"
+
+namespace bramah::client {
+namespace {
+
+// The memory of a call with more contents is not kept for the next one.
+constexpr size_t kSpareBytesMax = 1 << 10;
+
+// What the library fills in is not the caller's to say.
+void ClearLibraryFields(v1::Command& command) {
+  command.clear_session();
+  command.clear_seq();
+  command.clear_first_outstanding();
+  command.clear_gives_up();
+  command.clear_nonce_high();
+  command.clear_nonce_low();
+  command.clear_reason();
+  command.clear_acquire_seq();
+  command.clear_principal();
+  command.clear_covers();
+  command.clear_caches();
+  command.clear_check_digits();
+  command.clear_stale();
+  if (command.kind() != v1::GET_LOCKS) command.clear_after();
+  command.clear_page_bytes();
+  command.clear_untold();
+  command.clear_trusted_ns();
+  if (ActOf(command.kind()) == v1::READ_DIR) command.set_page_bytes(kPageBytes);
+  if (command.kind() == v1::CHECK_SEQUENCER) {
+    command.clear_handle();
+  } else {
+    command.clear_sequencer();
+  }
+}
+
+bool IsReadable(const v1::Command& command) {
+  const auto is_text = [](const std::string& text) { return text.empty() || IsUtf8(text); };
+  return is_text(command.path()) && is_text(command.acl_read()) && is_text(command.acl_write()) &&
+         is_text(command.acl_change()) && is_text(command.change().joins().endpoint()) &&
+         (command.kind() != v1::GET_LOCKS || is_text(command.after()));
+}
+
+// One text that is not UTF-8 makes a whole message unreadable, and the master would never answer.
+bool IsReadable(const google::protobuf::RepeatedPtrField<v1::Command>& parts) {
+  return std::all_of(parts.begin(), parts.end(), [](const v1::Command& part) { return IsReadable(part); });
+}
+
+}  // namespace
+
+// ------------------------------------------------------------------------------------------------------------- application
+
+void Calls::Accept(const Context& context, const bramah::Call& made) {
+  const CallId call = made.call;
+  const v1::Command& asked = *made.command;
+  if (Has(asked.kind(), Trait::kLeaves)) return AcceptLeave(context, call, asked);
+  if (asked.kind() == v1::OPEN && asked.handle() != 0) return AcceptRelative(context, made);
+  const v1::Code refusal = Judge(context, asked, made.wait);
+  if (refusal != v1::OK) {
+    context.out.Reply(call).set_code(refusal);
+    return;
+  }
+  if (asked.kind() == v1::END_SESSION) return AcceptEnd(context, call);
+  Handle* const handle = handles_.Find(HandleId(asked.handle()));
+  // A kept lock is of use only for an Acquire of its mode that nothing else is to judge.
+  const bool other = asked.kind() == v1::SET_SEQUENCER ||
+                     (asked.kind() == v1::ACQUIRE && handle->granted_mode != asked.mode());
+  if (other) GiveBackKeptLock(context, HandleId(asked.handle()), *handle);
+  if (asked.kind() == v1::SET_SEQUENCER) {
+    handle->sequencer = asked.sequencer();
+    context.out.Reply(call).set_handle(asked.handle());
+    return;
+  }
+  // What is known of a name says nothing of the directory that an Open starts from.
+  const bool whole = asked.kind() == v1::OPEN && asked.through() == 0;
+  if (whole && KnownAbsent(context, asked)) {
+    SOMETIMES(context.out.probes(), kAbsenceHit, true);
+    context.out.Reply(call).set_code(v1::NOT_FOUND);
+    return;
+  }
+  if (whole && OpenKeptHandle(context, call, asked)) return;
+  Pending& pending = spare_calls_.Append(calls_, ++last_id_);
+  static_cast<CallState&>(pending) = {};
+  if (RoadOf(asked.kind()) == Road::kEntry) last_change_ = last_id_;
+  ++pending_;
+  pending.call = call;
+  pending.command = asked;
+  if (asked.kind() == v1::BATCH) PrepareBatch(pending.command);
+  ClearLibraryFields(pending.command);
+  if (asked.kind() == v1::OPEN) {
+    PrepareOpen(pending.command);
+  } else if (handle != nullptr && Has(asked.kind(), Trait::kGuarded)) {
+    pending.command.set_sequencer(handle->sequencer);
+  } else if (Has(asked.kind(), Trait::kAtPath)) {
+    pending.command.clear_handle();
+    pending.command.clear_sequencer();  // which only handles have
+  }
+  Advance(context, HandleId(pending.command.handle()));
+  if (asked.kind() == v1::OPEN) CloseUselessHandles(context, asked.path());
+}
+
+// By the name that its directory had when that was opened: a directory keeps its name.
+void Calls::AcceptRelative(const Context& context, const bramah::Call& made) {
+  const HandleId id(made.command->handle());
+  if (const v1::Code code = handles_.Judge(id); code != v1::OK) {
+    context.out.Reply(made.call).set_code(code == v1::BAD_HANDLE && ending() ? v1::SESSION_CLOSING : code);
+    return;
+  }
+  const Handle* const base = handles_.Find(id);
+  v1::Command whole = *made.command;
+  whole.clear_handle();
+  whole.set_path(PathBelow(base->path, whole.path()));
+  whole.set_through(base->instance.value());
+  bramah::Call call = made;
+  call.command = &whole;
+  Accept(context, call);
+}
+
+void Calls::PrepareOpen(v1::Command& open) {
+  auto& [id, box] = *handles_.Add();
+  Handle& made = *box;
+  open.set_handle(id.value());
+  made.path = open.path();
+  made.open_flags = RightsOf(open);
+  made.lock_delay_ns = open.lock_delay_ns();
+  // One that is told of events would be told of them for nothing, and is not what is opened again and again.
+  made.may_be_kept = config_->cache && config_->cache_handles && open.events() == 0;
+  if (made.may_be_kept) open.set_caches(true);
+  made.keeps_lock = config_->cache_locks && open.lock_delay_ns() == 0 && (open.open_flags() & v1::OPEN_WRITE) != 0;
+  watches_.Add(id, open.events());
+  if (made.keeps_lock) open.set_events(open.events() | v1::EVENT_LOCK_REQUESTED);
+}
+
+// OK: the call may proceed.
+v1::Code Calls::Judge(const Context& context, const v1::Command& asked, bool may_wait) const {
+  const bool on_handle = Has(asked.kind(), Trait::kOnHandle);
+  const Road road = RoadOf(asked.kind());
+  if (road != Road::kEntry && road != Road::kRead && asked.kind() != v1::SET_SEQUENCER) return v1::MALFORMED;
+  const HandleId id(asked.handle());
+  if (on_handle && handles_.IsOver(id)) return v1::SESSION_EXPIRED;
+  if (context.state == SessionState::kNone) return context.without_session;
+  if (context.state == SessionState::kExpired && !on_handle) return v1::SESSION_EXPIRED;
+  if (ending()) return v1::SESSION_CLOSING;
+  if (on_handle) {
+    if (const v1::Code code = handles_.Judge(id); code != v1::OK) return code;
+  }
+  const bool readable =
+      IsReadable(asked) && IsReadable(asked.guards()) && IsReadable(asked.parts()) && IsReadable(asked.otherwise());
+  if (!readable) return v1::BAD_NAME;
+  const bool sequencer = asked.kind() == v1::SET_SEQUENCER || asked.kind() == v1::CHECK_SEQUENCER;
+  if (sequencer && !ParseSequencer(asked.sequencer())) return v1::BAD_SEQUENCER;
+  const bool names_path = asked.kind() == v1::OPEN || asked.kind() == v1::GET_LOCKS || Has(asked.kind(), Trait::kAtPath);
+  if (names_path && !IsCellPath(asked.path())) return FaultOfPath(asked.path());
+  if (const v1::Code code = JudgeBatch(asked); code != v1::OK) return code;
+  if (asked.contents().size() > kContentBytesMax) return v1::TOO_LARGE;
+  const bool waits = asked.kind() != v1::END_SESSION && asked.kind() != v1::SET_SEQUENCER;
+  if (waits && !may_wait && context.state == SessionState::kJeopardy) return v1::JEOPARDY;
+  if (!waits || pending_ < kCallsMax) return v1::OK;
+  // A lock that cannot be given back would be held for ever.
+  const auto same = [&](const auto& entry) {
+    return entry.second.command.kind() == v1::RELEASE && entry.second.command.handle() == asked.handle();
+  };
+  const bool first = asked.kind() == v1::RELEASE && std::none_of(calls_.begin(), calls_.end(), same);
+  return first ? v1::OK : v1::LIMIT_REACHED;
+}
+
+// Never fails: a handle that is not open is closed already [C-25]. A poisoned one is unknown to the master, so its Close stays
+// here.
+void Calls::AcceptLeave(const Context& context, CallId call, const v1::Command& asked) {
+  const HandleId id(asked.handle());
+  const bool close = asked.kind() == v1::CLOSE;
+  Handle* const handle = handles_.Find(id);
+  if (handle == nullptr || !handle->open || handle->poisoned) {
+    context.out.Reply(call).set_code(v1::OK);
+    if (handle != nullptr && handle->poisoned && close) handles_.Erase(id);
+    return;
+  }
+  if (close && KeepHandle(context, call, id, *handle)) return;
+  Pending leave;
+  leave.call = call;
+  leave.command.set_kind(asked.kind());
+  leave.command.set_handle(asked.handle());
+  leave.instance = handle->instance;
+  const Position instance = handle->instance;
+  leave.left = handle->path;
+  const uint64_t leave_id = last_change_ = ++last_id_;
+  const bool batches = GiveUp(context, id, close ? v1::CANCELLED : v1::POISONED, leave_id, leave.command);
+  beliefs_.End(context.session, id, context.out);
+  watches_.Remove(id);
+  if (close) {
+    handles_.Erase(id);
+  } else {
+    handle->poisoned = true;
+    handle->doubted = false;
+  }
+  handles_.NoteDoubts();
+  ++pending_;
+  const auto at = calls_.emplace(leave_id, std::move(leave)).first;
+  Issue(context, at);
+  if (context.state == SessionState::kJeopardy) Answer(context, at->second, v1::OK);
+  if (batches) Resume(context);  // what waited behind one that was not issued yet
+  SettleGrants(context, instance);  // it may have given up a Delete that others waited for
+}
+
+bool Calls::GiveUp(const Context& context, HandleId handle, v1::Code code, uint64_t id, v1::Command& leave) {
+  bool batches = false;
+  for (auto at = calls_.begin(); at != calls_.end();) {
+    Pending& pending = at->second;
+    if (!Uses(pending.command, handle)) {
+      ++at;
+      continue;
+    }
+    if (pending.command.kind() == v1::BATCH) {
+      handles_.PassIssued(at->first, id);
+      batches = true;
+    }
+    if (pending.command.seq() != 0) leave.add_gives_up(pending.command.seq());
+    if (pending.command.kind() == v1::DELETE && pending.stage == Stage::kIssued) handles_.RevokeAll(pending.instance);
+    Answer(context, pending, code);
+    at = Erase(at);
+  }
+  return batches;
+}
+
+void Calls::EndIdle(const Context& context) {
+  end_id_ = ++last_id_;
+  Pending& end = calls_[end_id_];
+  end.told = true;
+  end.command.set_kind(v1::END_SESSION);
+  end.command.set_reason(v1::END_IDLE);
+  Issue(context, calls_.find(end_id_));
+}
+
+// A Poison that the master may not have heard of makes the whole session lost: a clean end would free the lock at once.
+void Calls::AcceptEnd(const Context& context, CallId call) {
+  const bool poisoned = std::any_of(calls_.begin(), calls_.end(),
+                                    [](const auto& entry) { return entry.second.command.kind() == v1::POISON; });
+  GiveUpAll(context, v1::CANCELLED);
+  end_id_ = ++last_id_;
+  Pending& end = calls_[end_id_];
+  ++pending_;
+  end.call = call;
+  end.command.set_kind(v1::END_SESSION);
+  end.command.set_reason(poisoned ? v1::END_ABANDONED : v1::END_CLOSED);
+  Issue(context, calls_.find(end_id_));
+}
+
+// Answers the application unless it was told before.
+void Calls::Answer(const Context& context, Pending& pending, v1::Code code, const v1::Outcome* outcome) {
+  if (pending.told) return;
+  pending.told = true;
+  --pending_;
+  v1::Outcome& answer = context.out.Reply(pending.call);
+  if (outcome != nullptr) answer.MergeFrom(*outcome);
+  answer.set_code(code);
+  answer.set_seq(pending.command.seq());
+  answer.set_handle(pending.command.handle());
+}
+
+Calls::PendingMap::iterator Calls::Erase(PendingMap::iterator at) {
+  seqs_.Answered(at->second.command.seq());
+  const v1::Command& command = at->second.command;
+  const bool small =
+      command.kind() != v1::BATCH && command.contents().size() <= kSpareBytesMax && !at->second.listing.has_value();
+  return small ? spare_calls_.Erase(calls_, at) : calls_.erase(at);
+}
+
+// ------------------------------------------------------------------------------------------------------------------ issuing
+
+// No call is ever blocked again, so what was passed once need not be looked at any more.
+Calls::PendingMap::iterator Calls::FirstBlocked() {
+  auto at = calls_.upper_bound(issued_to_);
+  for (; at != calls_.end() && at->second.stage != Stage::kBlocked; ++at) issued_to_ = at->first;
+  return at;
+}
+
+void Calls::Advance(const Context& context, HandleId id) {
+  if (context.state != SessionState::kActive) return;
+  if (!id) return AdvanceUnbound(context);
+  Handle* const handle = handles_.Find(id);
+  if (handle == nullptr) return;
+  for (auto at = FirstBlocked(); at != calls_.end() && handle->issued == 0;) {
+    if (seqs_.full()) {
+      starved_ = true;
+      return;
+    }
+    if (at->second.stage != Stage::kBlocked || !Uses(at->second.command, id)) {
+      ++at;
+      continue;
+    }
+    const uint64_t call = at->first;
+    if (at->second.command.kind() == v1::BATCH) {
+      if (!TryBatch(context, at)) return;
+    } else if (Issue(context, at)) {
+      handle->issued = call;
+    }
+    at = calls_.upper_bound(call);
+  }
+}
+
+// Batches wait for calls on their handles, reads by path for changes, and the others for nothing but the session.
+void Calls::AdvanceUnbound(const Context& context) {
+  reads_wait_ = false;
+  for (auto next = FirstBlocked(); next != calls_.end();) {
+    const auto at = next++;  // an answer from the cache erases it
+    if (at->second.stage != Stage::kBlocked || at->second.command.handle() != 0) continue;
+    if (RoadOf(at->second.command.kind()) == Road::kEntry && seqs_.full()) {
+      starved_ = true;
+    } else if (at->second.command.kind() == v1::BATCH) {
+      TryBatch(context, at);
+    } else if (FollowsChange(at)) {
+      reads_wait_ = true;
+      context.out.probes().Reach(ProbeId::kReadWaitedForChange);
+    } else {
+      Issue(context, at);
+    }
+  }
+}
+
+// A program that drops a lock or begins a write, and then reads, expects to see that [D-84].
+bool Calls::FollowsChange(PendingMap::const_iterator read) const {
+  const v1::Command& question = read->second.command;
+  if (!IsReadByPath(question.kind()) && question.kind() != v1::GET_LOCKS) return false;
+  for (auto at = calls_.begin(); at != read && at->first <= last_change_; ++at) {
+    const Pending& earlier = at->second;
+    const bool open = earlier.stage == Stage::kBlocked || earlier.stage == Stage::kIssued;
+    if (!open || RoadOf(earlier.command.kind()) != Road::kEntry) continue;
+    if (earlier.command.kind() == v1::BATCH) return true;
+    const Handle* const handle = handles_.Find(HandleId(earlier.command.handle()));
+    const std::string& unbound = earlier.left.empty() ? earlier.command.path() : earlier.left;
+    const std::string& path = handle != nullptr ? handle->path : unbound;
+    if (!IsCellPath(path)) continue;
+    if (path == question.path() || IsBelow(path, question.path()) || IsBelow(question.path(), path)) return true;
+  }
+  return false;
+}
+
+bool Calls::Issue(const Context& context, PendingMap::iterator at) {
+  v1::Command& command = at->second.command;
+  if (const v1::Outcome* const known = FromCache(context, command)) {
+    SOMETIMES(context.out.probes(), kCacheHit, true);
+    CoreEvent& event = context.out.Event(CoreEvent::kCacheHit);
+    event.session = context.session;
+    event.handle = HandleId(command.handle());
+    event.command = command.kind();
+    Answer(context, at->second, known->code(), known);
+    Erase(at);
+    return false;
+  }
+  if (AnswerFromKeptLock(context, at->second)) {
+    Erase(at);
+    return false;
+  }
+  if (command.kind() == v1::RELEASE && !PrepareRelease(context, command)) {
+    Answer(context, at->second, v1::LOCK_NOT_HELD);
+    Erase(at);
+    return false;
+  }
+  // Whatever may free the lock ends the belief before it leaves.
+  if (command.kind() == v1::DELETE) EndBeliefsOf(context, HandleId(command.handle()));
+  if (RoadOf(command.kind()) == Road::kEntry) command.set_seq(seqs_.Next());
+  at->second.stage = Stage::kIssued;
+  if (const Handle* const handle = handles_.Find(HandleId(command.handle()))) at->second.instance = handle->instance;
+  DropOwn(at->second);
+  Transmit(context, at->first, at->second);
+  return true;
+}
+
+// Names the Acquire to undo: one that still waits, which is thereby given up, or the one by which the handle holds. False:
+// neither.
+bool Calls::PrepareRelease(const Context& context, v1::Command& command) {
+  const HandleId id(command.handle());
+  for (auto at = calls_.begin(); at != calls_.end(); ++at) {
+    if (at->second.stage != Stage::kQueued || at->second.command.handle() != id.value()) continue;
+    command.set_acquire_seq(at->second.command.seq());
+    Answer(context, at->second, v1::CANCELLED);
+    Erase(at);
+    return true;
+  }
+  Handle* const handle = handles_.Find(id);
+  if (handle == nullptr || !handle->hold) return false;
+  command.set_acquire_seq(handle->hold.value());
+  handle->hold = RequestSeq();
+  beliefs_.End(context.session, id, context.out);
+  return true;
+}
+
+void Calls::Transmit(const Context& context, uint64_t id, Pending& pending) {
+  pending.last_sent = context.now;
+  pending.confirmed = false;
+  if (!pending.sent) pending.cache_generation = cache_.generation();
+  if (Unanswered(pending)) retry_at_ = std::min(retry_at_, context.now + config_->keepalive_retry);
+  if (!context.conn) return;
+  SOMETIMES(context.out.probes(), kClientResent, pending.sent);
+  pending.sent = true;
+  v1::Request& request = context.out.Send<v1::Request>(context.conn);
+  request.set_epoch(context.epoch.value());
+  request.set_id(id);
+  v1::Command& command = *request.mutable_command();
+  command.MergeFrom(pending.command);
+  if (const Handle* const handle = handles_.Find(HandleId(command.handle()))) command.set_check_digits(handle->check_digits);
+  command.set_handle(AtMaster(HandleId(command.handle())).value());
+  command.set_session(context.session.value());
+  ForEachPart(command, [&](v1::Command& part) {
+    part.set_session(context.session.value());
+    part.set_handle(AtMaster(HandleId(part.handle())).value());
+  });
+  if (command.seq() != 0) command.set_first_outstanding(seqs_.first_outstanding());
+}
+
+bool Calls::Unanswered(const Pending& pending) {
+  return pending.stage == Stage::kIssued || (pending.stage == Stage::kQueued && !pending.confirmed);
+}
+
+bool Calls::waits() const {
+  return std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) { return Unanswered(entry.second); });
+}
+
+bool Calls::needs_replica() const {
+  return std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) { return !PassesProxy(entry.second.command.kind()); });
+}
+
+bool Calls::listens() const {
+  const bool keeps = config_->cache_by_session || config_->cache_locks || !kept_handles_.empty();
+  return keeps || !calls_.empty() || !held().empty() || !watches().empty();
+}
+
+void Calls::Resend(const Context& context) {
+  for (auto& [id, pending] : calls_) {
+    if (pending.stage == Stage::kIssued || pending.stage == Stage::kQueued) Transmit(context, id, pending);
+  }
+}
+
+void Calls::Retry(const Context& context) {
+  if (context.now < retry_at_) return;
+  retry_at_ = kNever;
+  for (auto& [id, pending] : calls_) {
+    if (!Unanswered(pending)) continue;
+    const Time due = pending.last_sent + config_->keepalive_retry;
+    if (context.now >= due) {
+      Transmit(context, id, pending);
+    } else {
+      retry_at_ = std::min(retry_at_, due);
+    }
+  }
+}
+
+void Calls::OnBroken(const Context& context) {
+  for (auto at = calls_.begin(); at != calls_.end();) {
+    const uint64_t id = at->first;
+    Pending& pending = at->second;
+    const bool listed = ActOf(pending.command.kind()) == v1::READ_DIR && pending.stage == Stage::kIssued && pending.sent;
+    if (listed && ++pending.broken_streams >= kBrokenStreamsMax) CompleteTooLarge(context, at);
+    at = calls_.upper_bound(id);
+  }
+}
+
+// ------------------------------------------------------------------------------------------------------------------ session
+
+void Calls::Pause(const Context& context) {
+  FlushCache(context);
+  for (auto& [id, pending] : calls_) {
+    if (Has(pending.command.kind(), Trait::kLeaves)) Answer(context, pending, v1::OK);
+  }
+}
+
+void Calls::Resume(const Context& context) {
+  starved_ = false;
+  bool unbound = false;  // those were advanced, all of them
+  for (auto at = calls_.begin(); at != calls_.end();) {
+    const uint64_t id = at->first;
+    const HandleId handle(at->second.command.handle());
+    if (at->second.stage == Stage::kGranted) {
+      OnGrant(context, at, at->second.grant);
+    } else if (at->second.stage == Stage::kBlocked && (handle || !std::exchange(unbound, true))) {
+      Advance(context, handle);
+    }
+    at = calls_.upper_bound(id);
+  }
+}
+
+void Calls::EndAll(const Context& context, v1::Code code) {
+  GiveUpAll(context, code);
+  handles_.End();
+}
+
+void Calls::GiveUpAll(const Context& context, v1::Code code) {
+  for (auto& [id, pending] : calls_) Answer(context, pending, Has(pending.command.kind(), Trait::kLeaves) ? v1::OK : code);
+  FlushCache(context);
+  beliefs_.EndAll(context.session, context.out);
+  watches_.RemoveAll();
+  calls_.clear();
+  handles_.Clear();
+  handles_.NoteDoubts();
+  kept_handles_.clear();
+  owns_ = false;
+  seqs_.AllAnswered();
+  end_id_ = 0;
+  starved_ = false;
+  retry_at_ = kNever;
+}
+
+void Calls::SendAbandoned(const Context& context) {
+  if (!context.conn) return;
+  Pending end;
+  end.command.set_kind(v1::END_SESSION);
+  end.command.set_reason(v1::END_ABANDONED);
+  seqs_.AllAnswered();
+  end.command.set_seq(seqs_.Next());
+  Transmit(context, ++last_id_, end);
+  seqs_.AllAnswered();
+}
+
+}  // namespace bramah::client

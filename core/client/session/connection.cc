@@ -1,0 +1,181 @@
+#include "core/client/session/connection.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace bramah::client {
+namespace {
+
+constexpr size_t kReasonBytesMax = 1'000;
+
+}  // namespace
+
+void Connection::Run(Time now, const Session& session, Need need, Effects& out) {
+  const bool began_to_wait = std::exchange(need_, need) != need && need == Need::kAnswers;
+  if (began_to_wait) ask_from_ = now + SilenceMax() / 8;  // most answers are here by then
+  if (need != Need::kAnswers) ask_from_ = need == Need::kLease ? session.OverdueAt() : INT64_MIN;
+  if (phase_ == Phase::kDialling && now >= DialAt()) {
+    slow_dials_ = std::min(slow_dials_ + 1, kSlowDials);
+    Abandon(now, CloseReason::kUnreachable, out);
+  }
+  if (phase_ == Phase::kUp && asked_at_ != kNever && now >= asked_at_ + SilenceMax() / 2) {
+    was_hasty_ = SilenceMax() < config_->stall;
+    Abandon(now, CloseReason::kStalled, out);
+  }
+  if (phase_ == Phase::kUp && now >= ProbeAt()) {
+    if (asked_at_ == kNever) asked_at_ = now;
+    pinged_at_ = now;
+    out.Send<v1::Ping>(conn_).set_number(++pings_);
+  }
+  if (phase_ != Phase::kIdle || now < DialAt()) return;
+  phase_ = Phase::kDialling;
+  dialled_at_ = now;
+  conn_ = ConnId(2 * dials_ + 1);
+  ++dials_;
+  v1::Hello& hello = out.Connect(conn_, locator_.endpoint());
+  hello.set_version(kProtocolVersion);
+  hello.set_cell(config_->cell);
+  hello.set_role(v1::Hello::CLIENT);
+  hello.set_principal(config_->principal);
+  hello.set_session(session.id().value());
+  hello.set_connection_number(dials_);
+  hello.set_epoch(session.epoch().value());
+  hello.set_nonce_high(session.nonce_high());
+  hello.set_nonce_low(session.nonce_low());
+  hello.set_features(v1::FEATURE_FAREWELL);
+  if (pinned_) hello.set_cell_id(cell_.id);
+}
+
+void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
+  if (survey_.OnUp(up, out) || phase_ != Phase::kDialling || up.conn != conn_) return;
+  if (!IsServer(up)) return Abandon(now, CloseReason::kForeign, out);
+  const CellIdentity peer{up.peer->cell(), up.peer->cell_id()};
+  survey_.Hear(locator_.endpoint(), peer);
+  proven_ = up.proven != nullptr;
+  if (!pinned_) AskOthers(now, out);
+  if (IsForeign(peer)) return Abandon(now, CloseReason::kForeign, out);
+  phase_ = Phase::kUp;
+  locator_.Greeted();
+  if (now - dialled_at_ < config_->stall >> kSlowDials) slow_dials_ = 0;
+  heard_at_ = now;
+  asked_at_ = kNever;
+  member_ = ReplicaId(up.peer->member());
+  peer_cell_ = peer;
+}
+
+// Without a session an endpoint of the list that contradicts the others makes the list mixed; a hint is only a wrong one.
+bool Connection::IsForeign(const CellIdentity& peer) const {
+  if (config_->cell != kAnyCell && peer.name != config_->cell) return true;
+  if (!pinned_ && survey_.Lists(locator_.endpoint())) return false;
+  const CellIdentity known = cell();
+  return !known.name.empty() && known.Contradicts(peer);
+}
+
+// The list may know more than the peer, which may be of an older release.
+void Connection::PinCell() {
+  if (!pinned_) cell_ = survey_.cell();
+  if (cell_.name.empty() || cell_.id == 0) cell_ = peer_cell_;
+  pinned_ = true;
+}
+
+void Connection::ChooseCell(Time now, Effects& out) {
+  pinned_ = false;
+  survey_.Begin(out);
+  if (phase_ != Phase::kUp) return;
+  survey_.Hear(locator_.endpoint(), peer_cell_);
+  AskOthers(now, out);
+}
+
+void Connection::AskOthers(Time now, Effects& out) { proven_ ? survey_.Trust() : survey_.Ask(now, dials_, out); }
+
+void Connection::RunSurvey(Time now, Effects& out) {
+  survey_.Run(now, out);
+  if (phase_ == Phase::kUp && !pinned_ && IsForeign(peer_cell_)) Abandon(now, CloseReason::kForeign, out);
+}
+
+void Connection::OnDown(Time now, const ConnDown& down) {
+  if (survey_.OnDown(down) || phase_ == Phase::kIdle || down.conn != conn_) return;
+  if (down.refusal != nullptr) Note(*down.refusal);
+  phase_ = Phase::kIdle;
+  locator_.Fail(now);
+}
+
+void Connection::Note(const v1::Farewell& refusal) {
+  const uint32_t before = refusal_.has_value() ? refusal_->times : 0;
+  refusal_ = {locator_.endpoint(), refusal.code(), refusal.reason().substr(0, kReasonBytesMax), before + 1};
+}
+
+bool Connection::Hear(Time now, ConnId conn) {
+  if (phase_ != Phase::kUp || conn != conn_) return false;
+  heard_at_ = now;
+  asked_at_ = kNever;
+  return true;
+}
+
+void Connection::OnPing(const v1::Ping& ping, Effects& out) const {
+  if (ping.reply()) return;
+  v1::Ping& answer = out.Send<v1::Ping>(conn_);
+  answer.set_number(ping.number());
+  answer.set_reply(true);
+}
+
+uint64_t Connection::AskForCache(const Session& session, Effects& out) {
+  v1::Ping& ping = out.Send<v1::Ping>(conn_);
+  ping.set_number(++pings_);
+  ping.set_session(session.id().value());
+  ping.set_epoch(session.epoch().value());
+  return pings_;
+}
+
+void Connection::OnFarewell(Time now, const v1::Farewell& farewell, Effects& out) {
+  Note(farewell);
+  Abandon(now, CloseReason::kPeerClosed, out);
+}
+
+void Connection::Succeed(Epoch epoch) {
+  const bool too_soon = std::exchange(was_hasty_, false) && epoch == epoch_;
+  if (too_soon) haste_ = std::max(haste_ / 2, 1);
+  if (epoch != epoch_) haste_ = kHaste;
+  epoch_ = epoch;
+  locator_.Succeed();
+  refusal_.reset();
+}
+
+void Connection::NotMaster(Time now, const v1::Located& located, Effects& out) {
+  if (phase_ != Phase::kUp) return;
+  phase_ = Phase::kIdle;
+  out.Close(conn_, CloseReason::kSuperseded);
+  locator_.HearOf(located.members());
+  const bool followed = locator_.NotMaster(now, located.endpoint());
+  SOMETIMES(out.probes(), kClientRedirected, followed);
+  SOMETIMES(out.probes(), kHintSkipped, locator_.skipped_hint());
+}
+
+void Connection::Abandon(Time now, CloseReason why, Effects& out) {
+  if (phase_ == Phase::kIdle) return;
+  phase_ = Phase::kIdle;
+  out.Close(conn_, why);
+  locator_.Fail(now);
+}
+
+void Connection::Drop(Effects& out) {
+  survey_.Stop(out);
+  if (phase_ == Phase::kIdle) return;
+  phase_ = Phase::kIdle;
+  out.Close(conn_, CloseReason::kShutdown);
+}
+
+Time Connection::DialAt() const {
+  if (locator_.endpoint().empty()) return kNever;
+  if (phase_ == Phase::kIdle) return locator_.dial_at();
+  return phase_ == Phase::kDialling ? dialled_at_ + DialMax() : kNever;
+}
+
+// The first question after half of the silence, another after three quarters, should the first have been lost.
+Time Connection::ProbeAt() const {
+  if (phase_ != Phase::kUp) return kNever;
+  if (asked_at_ == kNever) return std::max(heard_at_ + SilenceMax() / 2, ask_from_);
+  return std::min(pinged_at_ + SilenceMax() / 4, asked_at_ + SilenceMax() / 2);
+}
+
+}  // namespace bramah::client

@@ -1,0 +1,139 @@
+// Connection: the one stream to a replica that the client uses at a time - dialling, the greeting, and whether it is alive; and to
+// which cell it may lead.
+//
+// While there is no session it is used only once all endpoints of the list have been looked at (core/client/session/survey.h), unless a
+// certificate proves to which cell it leads. A session belongs to one cell for its life, by name and id: a replica of another one
+// is turned away before anything is asked there, so it can say nothing about the session.
+//
+// A stream that says nothing is asked (Ping) and then abandoned: TCP would take minutes to notice. Any byte counts as
+// life. While calls wait for an answer that happens four times as soon, unless that has turned out to be too soon here, because
+// the same master was found again. Most answers come before there is anything to ask. A client that could miss nothing but its
+// lease does not ask before the answer to its KeepAlive is overdue, so that many idle ones cost the master little.
+//
+// Every dial carries a higher connection number, so that a server can tell which copy of a request is the newest.
+#ifndef BRAMAH_CORE_CLIENT_SESSION_CONNECTION_H_
+#define BRAMAH_CORE_CLIENT_SESSION_CONNECTION_H_
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "core/api/effects.h"
+#include "core/api/step.h"
+#include "core/client/client.h"
+#include "core/client/session/locator.h"
+#include "core/client/session/session.h"
+#include "core/client/session/survey.h"
+
+namespace bramah::client {
+
+class Connection {
+ public:
+  // What the application would miss on a dead stream: only the lease, something that it may be told at any time, or answers.
+  enum class Need : uint8_t { kLease, kNews, kAnswers };
+
+  explicit Connection(const ClientConfig* config) : config_(config), locator_(config), survey_(config) {}
+  void Seed(uint64_t seed) { locator_.Seed(seed); }
+
+  // The stream on which messages may be sent; none while there is none, or its cell is in question.
+  ConnId up() const { return phase_ == Phase::kUp && (pinned_ || survey_.done()) ? conn_ : ConnId(); }
+  // Who is at the other end of it.
+  ReplicaId member() const { return member_; }
+
+  // Does what is due: dial, give up a dial or a silent stream, ask a quiet one. The greeting says whose stream it is,
+  // and proves it by the nonce of the session.
+  void Run(Time now, const Session& session, Need need, Effects& out);
+  // Strangers are turned away.
+  void OnUp(Time now, const ConnUp& up, Effects& out);
+  void OnDown(Time now, const ConnDown& down);
+  // Something arrived on `conn`. False: not on the present stream, to be ignored.
+  bool Hear(Time now, ConnId conn);
+  void OnPing(const v1::Ping& ping, Effects& out) const;
+  // Asks for how long the session may use its cache; returns the number of the Ping. REQUIRES: up().
+  uint64_t AskForCache(const Session& session, Effects& out);
+  // The peer says why it closes the stream: another endpoint is tried, as if it had said nothing.
+  void OnFarewell(Time now, const v1::Farewell& farewell, Effects& out);
+
+  // The peer answered as the serving master, of this epoch if there is a session.
+  void Succeed(Epoch epoch);
+  // The peer is not the master. Does nothing without a stream.
+  void NotMaster(Time now, const v1::Located& located, Effects& out);
+  // The master says who the members are.
+  void Learn(const v1::Located& located) { locator_.Learn(located.members()); }
+  // The stream is of no use: closes it, if there is one, and goes on to the next endpoint.
+  void Abandon(Time now, CloseReason why, Effects& out);
+  // The next stream leads to a replica. Does nothing while there is one, or one is being dialled.
+  void SkipProxies() {
+    if (phase_ == Phase::kIdle) locator_.SkipProxies();
+  }
+  // No stream is needed until the next Run.
+  void Drop(Effects& out);
+
+  // From now on only replicas of the present peer's cell will do, until ChooseCell.
+  void PinCell();
+  // There is no session: whatever cell the endpoints belong to, if it is one. They are asked anew.
+  void ChooseCell(Time now, Effects& out);
+  // They belong to several. ChooseCell asks them again.
+  bool mixed() const { return !pinned_ && survey_.mixed(); }
+  // Which it is, as far as that is known.
+  CellIdentity cell() const { return pinned_ ? cell_ : survey_.cell(); }
+  uint64_t cell_id() const { return pinned_ ? cell_.id : peer_cell_.id; }
+  // The master has named the id, which its greeting may have lacked.
+  void LearnCellId(uint64_t id) { peer_cell_.id = peer_cell_.id == 0 ? id : peer_cell_.id; }
+  // Whether PinCell was called since ChooseCell.
+  bool pinned() const { return pinned_; }
+  const std::vector<EndpointCell>& endpoints() const { return survey_.endpoints(); }
+  // The last one since a master answered; null: none.
+  const Refusal* refusal() const { return refusal_.has_value() ? &*refusal_ : nullptr; }
+
+  // Ends a survey that has taken long enough, and leaves a replica that is not of the cell which was found.
+  void RunSurvey(Time now, Effects& out);
+  Time SurveyAt() const { return survey_.ends_at(); }
+  // When Run has to do with dialling, and with a stream that is up; kNever: nothing to do.
+  Time DialAt() const;
+  Time ProbeAt() const;
+
+ private:
+  void AskOthers(Time now, Effects& out);
+  void Note(const v1::Farewell& refusal);
+
+  static constexpr int kHaste = 4;
+  static constexpr int kSlowDials = 3;
+  enum class Phase : uint8_t { kIdle, kDialling, kUp };
+
+  bool IsForeign(const CellIdentity& peer) const;
+  // A dial may take 250 ms, 500 ms, 1 s, 2 s: a machine that is off says nothing, and there are others; but to who is far away all
+  // are slow.
+  Duration DialMax() const { return std::max<Duration>(config_->stall >> (kSlowDials - slow_dials_), 1); }
+  // After so much silence a stream is abandoned.
+  Duration SilenceMax() const { return need_ == Need::kAnswers ? config_->stall / haste_ : config_->stall; }
+
+  const ClientConfig* config_;
+  Locator locator_;
+  Phase phase_ = Phase::kIdle;
+  ConnId conn_;                 // of the latest dial
+  uint64_t dials_ = 0;          // also the connection number
+  Time dialled_at_ = 0;
+  int slow_dials_ = 0;          // that took too long, since one was quick
+  Time heard_at_ = 0;           // last arrival on the stream
+  Time asked_at_ = kNever;      // first Ping since then
+  Time pinged_at_ = 0;          // latest Ping
+  uint64_t pings_ = 0;
+  Need need_ = Need::kLease;
+  Time ask_from_ = 0;           // a quiet stream is not asked before
+  int haste_ = kHaste;
+  bool was_hasty_ = false;      // the last stream was abandoned sooner than after `stall`
+  Epoch epoch_;                 // of the master that answered last
+  ReplicaId member_;
+  std::optional<Refusal> refusal_;
+  CellIdentity peer_cell_;
+  bool proven_ = false;         // by a certificate
+  Survey survey_;
+  bool pinned_ = false;
+  CellIdentity cell_;           // if pinned
+};
+
+}  // namespace bramah::client
+
+#endif  // BRAMAH_CORE_CLIENT_SESSION_CONNECTION_H_

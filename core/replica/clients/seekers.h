@@ -1,0 +1,52 @@
+// Seekers: clients that look for the master while this replica does not know it. What each asked last is kept until there is an
+// answer: so nobody asks again and again while a master is elected, nor is sent to one that has just died [D-69].
+#ifndef BRAMAH_CORE_REPLICA_CLIENTS_SEEKERS_H_
+#define BRAMAH_CORE_REPLICA_CLIENTS_SEEKERS_H_
+
+#include <type_traits>
+#include <utility>
+#include <variant>
+
+#include "absl/container/btree_map.h"
+#include "core/base/ids.h"
+#include "core/base/time.h"
+#include "core/wire/kinds.h"
+
+namespace bramah::replica {
+
+class Seekers {
+ public:
+  // False if it is no question for the master. A Request is not kept: its client sends a KeepAlive as well, and the Request again
+  // when it knows the master.
+  bool Keep(Time now, ConnId conn, const Message& message) {
+    const auto keep = [&](const auto& question) {
+      if (questions_.empty()) since_ = now;
+      questions_[conn] = question;
+      return true;
+    };
+    if (const auto* keepalive = message.As<v1::KeepAlive>()) return keep(*keepalive);
+    if (const auto* create = message.As<v1::CreateSession>()) return keep(*create);
+    return message.As<v1::Request>() != nullptr;
+  }
+  void Forget(ConnId conn) { questions_.erase(conn); }
+
+  bool empty() const { return questions_.empty(); }
+  // When the first of them came. REQUIRES: !empty().
+  Time since() const { return since_; }
+  // Calls `answer(ConnId, const Message&)` for each, and forgets them.
+  template <class Answer>
+  void AnswerAll(Answer&& answer) {
+    for (const auto& [conn, question] : std::exchange(questions_, {})) {
+      const ConnId from = conn;
+      std::visit([&](const auto& body) { answer(from, Message{KindOf<std::decay_t<decltype(body)>>::kKind, &body}); }, question);
+    }
+  }
+
+ private:
+  absl::btree_map<ConnId, std::variant<v1::KeepAlive, v1::CreateSession>> questions_;
+  Time since_ = 0;
+};
+
+}  // namespace bramah::replica
+
+#endif  // BRAMAH_CORE_REPLICA_CLIENTS_SEEKERS_H_

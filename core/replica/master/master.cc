@@ -1,0 +1,532 @@
+#include "core/replica/master/master.h"
+
+#include <algorithm>
+
+#include "core/api/command_kinds.h"
+#include "core/api/path.h"
+#include "core/replica/clients/channels.h"
+#include "core/replica/clients/rights.h"
+
+namespace bramah::replica {
+namespace {
+
+// A client takes no more at once.
+constexpr int kItemsPerReply = 256;
+
+v1::Code TooMuch(const v1::Command& command, uint64_t encoded_bytes) {
+  if (encoded_bytes > kCommandBytesMax) return v1::TOO_LARGE;
+  size_t bytes = command.contents().size();
+  for (const auto* parts : {&command.guards(), &command.parts(), &command.otherwise()}) {
+    if (parts->size() > kBatchPartsMax) return v1::TOO_MANY_PARTS;
+    size_t of_parts = 0;
+    for (const v1::Command& part : *parts) of_parts += part.contents().size();
+    bytes = std::max(bytes, of_parts);
+  }
+  return bytes > kContentBytesMax ? v1::TOO_LARGE : v1::OK;
+}
+
+// A command whose first copy was applied is not checked again: the right may have been withdrawn since.
+v1::Code CheckOperatorsRight(const MasterContext& m, const ServerConfig& config, const v1::Command& command) {
+  if (RowOf(command.kind()).right != Right::kOperate) return v1::OK;
+  const session::Session& session = *m.cell.FindSession(SessionId(command.session()));
+  if (session.results.Find(RequestSeq(command.seq())) != nullptr) return v1::OK;
+  const v1::Code code = IsOperator(config, m.cell, session.principal()) ? v1::OK : v1::PERMISSION_DENIED;
+  RecordOperator(session.principal(), session.id(), command.kind(), code, m.ctx.out);
+  return code;
+}
+
+// Without its feature a cell would delete whatever the generation is. Only the master refuses that: such entries of earlier
+// releases have to be applied as they were.
+uint64_t FeaturesToPropose(const v1::Command& command) {
+  const auto compares = [](const v1::Command& change) { return ActOf(change.kind()) == v1::DELETE && change.compare(); };
+  const bool any = compares(command) || std::any_of(command.parts().begin(), command.parts().end(), compares) ||
+                   std::any_of(command.otherwise().begin(), command.otherwise().end(), compares);
+  return FeaturesFor(command) | (any ? v1::FEATURE_LOCKS : 0);
+}
+
+// OK, or why no log entry is spent on the command. No copy of what is refused can be in the log: a cell keeps the features that
+// it had once.
+v1::Code WhyNoEntry(const MasterContext& m, const ServerConfig& config, const v1::Command& command, uint64_t bytes,
+                    RefusedCommands& refused) {
+  refused.Trim(RequestSeq(command.first_outstanding()));
+  const RequestSeq seq(command.seq());
+  if (const v1::Code before = refused.Find(seq); before != v1::OK) return before;
+  const bool supported = (FeaturesToPropose(command) & ~m.cell.features()) == 0;
+  v1::Code code = CheckOperatorsRight(m, config, command);
+  if (code == v1::OK) code = supported ? TooMuch(command, bytes) : v1::UNSUPPORTED;
+  if (code != v1::OK) refused.Add(seq, code);
+  return code;
+}
+
+v1::ItemKind ItemOf(v1::EventKind kind) {
+  switch (kind) {
+    case v1::EVENT_CONTENTS:
+      return v1::ITEM_CONTENTS;
+    case v1::EVENT_CHILDREN:
+      return v1::ITEM_CHILDREN;
+    case v1::EVENT_HANDLE_INVALID:
+      return v1::ITEM_HANDLE_INVALID;
+    case v1::EVENT_LOCK_ACQUIRED:
+      return v1::ITEM_LOCK_ACQUIRED;
+    case v1::EVENT_LOCK_REQUESTED:
+      return v1::ITEM_LOCK_REQUESTED;
+    case v1::EVENT_LOCK_RELEASED:
+      return v1::ITEM_LOCK_RELEASED;
+    default:
+      return v1::ITEM_UNKNOWN;
+  }
+}
+
+void AddMembers(const v1::Configuration& configuration, v1::Located& located) {
+  for (const v1::Member& member : configuration.members()) located.add_members(member.endpoint());
+}
+
+// Of the list of members, as clients name it; 1 would say that there is none.
+uint64_t MembersVersion(const raft::Raft& raft) { return raft.configured_at().value() + 2; }
+
+}  // namespace
+
+Duration LeaseMax(const raft::Raft& raft, const cell::Cell& cell) {
+  return std::max<Duration>(raft.configuration().lease_ns(), cell.lease_max());
+}
+
+Master::Master(const ServerConfig* config)
+    : config_(config),
+      length_(config->keepalive_spacing),
+      caches_(config->session_cache_max, config->cache_max),
+      shares_(config->writes_per_session_max, config->writes_bytes_max),
+      creations_(config->requests_inflight_max) {}
+
+void Master::Recover(Epoch epoch) {
+  phase_ = Phase::kRecovering;
+  epoch_ = epoch;
+}
+
+void Master::TakeOver(MasterContext& m) {
+  taken_over_ = true;
+  awake_at_ = m.ctx.now;
+  entry_bytes_max_ = EntryBytesMax(m.known_to_all, config_->frame_bytes_max);
+  const Duration least = m.raft.configuration().lease_ns();
+  leases_.Configure(least, config_->keepalive_margin, config_->session_items_max);
+  length_.TakeOver(m.ctx.now, least, leases_.margin(), LeaseMax(m.raft, m.cell));
+  // L3, L8: from now on, the longest lease that any predecessor may have granted.
+  leases_.SetLength(length_.granted());
+  m.ctx.out.Event(CoreEvent::kMasterRecovering).epoch = epoch_;
+  for (const SessionId session : m.cell.Sessions()) {
+    leases_.Open(m.ctx.now, session, m.cell.FindSession(session)->lease());
+    if (m.cell.Caches(session)) unflushed_.insert(session);
+    if (!m.cell.FindSession(session)->Is(session::Session::kClosing)) continue;
+    m.ctx.out.probes().Reach(ProbeId::kEvictionInherited);
+    CloseSession(m, session, v1::END_BY_OPERATOR);
+  }
+  SOMETIMES(m.ctx.out.probes(), kFailOverBarrier, !unflushed_.empty());
+  ServeIfFlushed(m);
+}
+
+void Master::NoticeStandstill(MasterContext& m) {
+  const Duration still = m.ctx.now - std::exchange(awake_at_, m.ctx.now);
+  if (!taken_over_ || still <= leases_.MarginOf(leases_.chosen_count() > 0 ? kLeaseShortest : 0) / 2) return;
+  // A client whose KeepAlive came in time has at least a margin left when it is answered, so it lost nothing before.
+  m.ctx.out.Event(CoreEvent::kStoodStill).time = still;
+  for (const SessionId session : m.cell.Sessions()) {
+    if (still > leases_.MarginOf(m.cell.FindSession(session)->lease()) / 2) leases_.Extend(session, m.ctx.now);
+  }
+  leases_.ExtendPark(m.ctx.now);
+}
+
+void Master::ServeIfFlushed(MasterContext& m) {
+  if (phase_ != Phase::kRecovering || !taken_over_ || !unflushed_.empty() || m.ctx.now < OpensAt(m)) return;
+  phase_ = Phase::kServing;
+  retry_held_ = true;
+  m.ctx.out.Event(CoreEvent::kMasterServing).epoch = epoch_;
+  AdmitFeatures(m);  // before sessions that need them
+  for (const Creation& early : creations_.TakeDeferred()) {
+    if (TakesOver(m, early)) Create(m, early);
+  }
+}
+
+Time Master::OpensAt(const MasterContext& m) const {
+  const Time opens_at = m.raft.configuration().opens_at_ns();
+  return opens_at == 0 ? INT64_MIN : m.raft.WhenClusterTime(opens_at);
+}
+
+void Master::FitLeases(MasterContext& m) {
+  const Duration lease_max = length_.Fit(m.ctx.now, leases_.size() - leases_.chosen_count() - leases_.parked_count());
+  leases_.SetLength(length_.granted());
+  if (lease_max == 0) return;
+  m.ctx.out.Event(CoreEvent::kLeaseMaxProposed).time = lease_max;
+  v1::Command command;
+  command.set_kind(v1::SET_LEASE_MAX);
+  command.set_lease_max_ns(lease_max);
+  m.raft.Propose(m.ctx, raft::EntryKind::kCommand, command.SerializeAsString());  // refused: the mastership is over
+}
+
+void Master::AdmitFeatures(MasterContext& m) {
+  const uint64_t more = m.known_to_all & FeaturesOfCalls() & ~m.cell.features() & ~features_asked_;
+  if (more == 0 || phase_ != Phase::kServing) return;
+  features_asked_ |= more;
+  v1::Command command;
+  command.set_kind(v1::SET_FEATURES);
+  command.set_features(more);
+  m.raft.Propose(m.ctx, raft::EntryKind::kCommand, command.SerializeAsString());  // refused: the mastership is over
+}
+
+void Master::Locate(const MasterContext& m, v1::Located& located) const {
+  const ReplicaId leader = m.raft.leader();
+  for (const v1::Member& member : m.raft.configuration().members()) {
+    if (ReplicaId(member.id()) != leader) continue;
+    located.set_master(member.id());
+    located.set_endpoint(member.endpoint());
+  }
+  located.set_epoch(epoch_.value());
+  AddMembers(m.raft.configuration(), located);
+}
+
+bool Master::HasAuthority(const MasterContext& m) const { return m.ctx.now < m.raft.AuthorityUntil(); }
+
+bool Master::AcceptStream(MasterContext& m, ClientConn from, SessionId session, Lease& lease) {
+  // The numbers of sessions are easily guessed, so whoever knows one could act for it otherwise [Chubby §2.3]. An honest message
+  // that came late may find that its connection speaks for the client's next session.
+  if (!m.cell.CreatedWith(session, from.nonce, from.principal)) {
+    m.ctx.out.probes().Reach(ProbeId::kStaleStreamDropped);
+    return false;
+  }
+  // A number that comes again on another connection is a replay: a client counts its connections. Only a proxy that has
+  // connected anew brings it again.
+  const bool reopened = IsChannel(lease.conn) && ProxyOf(from.conn) > ProxyOf(lease.conn);
+  if (from.stream < lease.stream || (from.stream == lease.stream && lease.conn && from.conn != lease.conn && !reopened)) {
+    m.ctx.out.probes().Reach(ProbeId::kStaleStreamDropped);
+    return false;
+  }
+  lease.stream = from.stream;
+  if (lease.conn == from.conn) return true;
+  leases_.Recall(session);
+  lease.conn = from.conn;
+  lease.address = from.address;
+  lease.process_id = from.process_id;
+  SessionId& speaks_for = streams_[from.conn];
+  if (speaks_for && speaks_for != session) leases_.HangUp(speaks_for, from.conn);
+  speaks_for = session;
+  return true;
+}
+
+// ------------------------------------------------------------------------------------------------------------------ sessions
+
+void Master::OnKeepAlive(MasterContext& m, ClientConn from, const v1::KeepAlive& request) {
+  const Epoch theirs(request.epoch());
+  if (!taken_over_ || theirs > epoch_) return RefuseKeepAlive(m, from.conn, request, v1::NOT_MASTER);
+  if (theirs < epoch_) {
+    m.ctx.out.probes().Reach(ProbeId::kOldEpochRefused);
+    return RefuseKeepAlive(m, from.conn, request, v1::WRONG_EPOCH);
+  }
+  const SessionId session(request.session());
+  Lease* lease = leases_.Find(session);
+  if (lease == nullptr) return RefuseKeepAlive(m, from.conn, request, v1::SESSION_EXPIRED, creations_.ReasonOf(session));
+  if (!AcceptStream(m, from, session, *lease)) return;
+  leases_.Recall(session);
+  if (m.ctx.now > lease->expires) ExpireLapsed(m, session);
+  leases_.Receive(m.ctx.now, session, request);
+  lease->caches = request.caches();
+  lease->members_version = request.members_version();
+  unflushed_.erase(session);
+  // What was never told cannot have been obeyed.
+  if (caches_.Acknowledge(session, std::min(request.acknowledged(), lease->items.sent()))) retry_held_ = true;
+  OnTimer(m);
+}
+
+Duration Master::LeaseCache(const MasterContext& m, ConnId conn, const v1::Ping& question) {
+  if (!taken_over_ || !may_cache_ || Epoch(question.epoch()) != epoch_) return 0;
+  const SessionId session(question.session());
+  Lease* const lease = leases_.Find(session);
+  const bool may = lease != nullptr && lease->conn == conn && lease->caches && !lease->closing && !caches_.Owes(session);
+  if (!may || !HasAuthority(m)) return 0;
+  lease->cache_until = std::max(lease->cache_until, m.raft.AuthorityUntil());
+  caches_until_ = std::max(caches_until_, m.raft.AuthorityUntil());
+  return m.raft.AuthorityUntil() - m.ctx.now;
+}
+
+void Master::RefuseKeepAlive(MasterContext& m, ConnId conn, const v1::KeepAlive& request, v1::Code code,
+                             v1::SessionEnd reason) {
+  v1::KeepAliveReply& reply = m.ctx.out.Send<v1::KeepAliveReply>(conn);
+  reply.set_session(request.session());
+  reply.set_nonce(request.nonce());
+  reply.set_code(code);
+  reply.set_epoch(epoch_.value());
+  if (code == v1::NOT_MASTER) Locate(m, *reply.mutable_located());
+  reply.set_reason(reason);
+}
+
+void Master::RefuseHeld(MasterContext& m, SessionId session, v1::Code code) {
+  const Lease* lease = leases_.Find(session);
+  v1::KeepAlive request;
+  request.set_session(session.value());
+  request.set_nonce(lease->held->nonce);
+  RefuseKeepAlive(m, lease->conn, request, code, lease->reason);
+  leases_.Answered(session);
+}
+
+// On this replica's clock; kNever if no entry is needed, or one is under way.
+Time Master::TimeEntryDue(const MasterContext& m) const {
+  if (phase_ != Phase::kServing) return kNever;
+  Time end = m.cell.next_delay_end();
+  // A failover loses the cluster time since the last entry [L6], which would make the locks of a quiet cell look young.
+  constexpr Duration kStampPeriod = 10 * kSecond;
+  if (m.cell.locked_count() > 0 && (m.cell.features() & v1::FEATURE_LOCKS) != 0)
+    end = std::min(end, m.cell.time() + kStampPeriod);
+  return end == kNever || recording_time_ ? kNever : m.raft.WhenClusterTime(end);
+}
+
+// The entry says the time, so all replicas end the same lock-delays by it [D-30].
+void Master::RecordTime(MasterContext& m) {
+  if (m.ctx.now < TimeEntryDue(m)) return;
+  recording_time_ = true;
+  v1::Command command;
+  command.set_kind(v1::EXPIRE_LOCK_DELAYS);
+  WriteOwn(m, std::move(command));
+}
+
+void Master::OnTimer(MasterContext& m) {
+  armed_at_ = kNever;
+  if (!taken_over_) return;
+  PassCaches(m);
+  RecordTime(m);
+  leases_.EndParks(m.ctx.now);
+  for (const SessionId session : leases_.Due(m.ctx.now)) {
+    Lease* lease = leases_.Find(session);
+    if (m.ctx.now > lease->expires) ExpireLapsed(m, session);
+    if (!lease->held.has_value()) continue;
+    if (lease->closing) {
+      m.ctx.out.probes().Reach(ProbeId::kSessionClosingSeen);
+      RefuseHeld(m, session, v1::SESSION_CLOSING);
+    } else if (config_->read_mode == ReadMode::kLease && HasAuthority(m)) {
+      AnswerKeepAlive(m, session, m.ctx.now);
+    } else {
+      leases_.SetProving(session, true);
+      Waiting waiting;
+      waiting.kind = Waiting::kKeepAlive;
+      waiting.session = session;
+      waiting_.Add(m.ctx.now, std::move(waiting));
+    }
+  }
+}
+
+void Master::AnswerKeepAlive(MasterContext& m, SessionId session, Time proven_at) {
+  Lease* lease = leases_.Find(session);
+  if (lease == nullptr || !lease->held.has_value() || lease->closing) return;
+  // An answer that only brings news does not extend: the client may be dead, and somebody may wait until it has read them. If it
+  // lives, its next KeepAlive follows at once, and extends [C-52].
+  if (lease->items.empty()) leases_.Extend(session, proven_at);
+  v1::KeepAliveReply& reply = m.ctx.out.Send<v1::KeepAliveReply>(lease->conn);
+  reply.set_session(session.value());
+  reply.set_epoch(epoch_.value());
+  reply.set_nonce(lease->held->nonce);
+  reply.set_code(v1::OK);
+  reply.set_hold_ns(m.ctx.now - lease->held->received);
+  const Time told = std::min(lease->expires, proven_at + leases_.LengthOf(*lease));
+  reply.set_lease_ns(std::max<Duration>(0, told - m.ctx.now));
+  reply.set_rho_ppm(m.raft.configuration().rho_ppm());
+  reply.set_applied_index(m.applied.value());
+  for (const ItemQueue::Entry& entry : lease->items.entries()) {
+    if (reply.items_size() == kItemsPerReply) break;  // the next KeepAlive is answered at once
+    *reply.add_items() = entry.item;
+    lease->items.Sent(entry.item.number());
+  }
+  if (const uint64_t version = MembersVersion(m.raft); lease->members_version != 0 && lease->members_version != version) {
+    reply.set_members_version(version);
+    AddMembers(m.raft.configuration(), *reply.mutable_located());
+  }
+  CoreEvent& event = m.ctx.out.Event(CoreEvent::kSessionLease);
+  event.session = session;
+  event.time = lease->expires;
+  reply.set_parking(leases_.Park(m.ctx.now, session));
+  leases_.Answered(session, told);
+}
+
+void Master::AnswerCreate(MasterContext& m, const Waiting& waiting, Time proven_at) {
+  Lease* lease = leases_.Find(waiting.session);
+  if (lease == nullptr) return;  // it ended meanwhile; the client's next question is answered so
+  leases_.Extend(waiting.session, proven_at);
+  v1::CreateSessionReply& reply = m.ctx.out.Send<v1::CreateSessionReply>(waiting.conn);
+  reply.set_code(v1::OK);
+  reply.set_nonce_high(waiting.command.nonce_high());
+  reply.set_nonce_low(waiting.command.nonce_low());
+  reply.set_session(waiting.session.value());
+  reply.set_cell_id(m.cell.id());
+  reply.set_epoch(epoch_.value());
+  reply.set_hold_ns(m.ctx.now - waiting.received);
+  reply.set_lease_ns(std::max<Duration>(0, std::min(lease->expires, proven_at + leases_.LengthOf(*lease)) - m.ctx.now));
+  reply.set_chosen_ns(lease->chosen);
+  reply.set_rho_ppm(m.raft.configuration().rho_ppm());
+}
+
+// ------------------------------------------------------------------------------------------------------------------ requests
+
+void Master::Refuse(MasterContext& m, ConnId conn, const v1::Request& request, v1::Code code) {
+  v1::Reply& reply = m.ctx.out.Send<v1::Reply>(conn);
+  reply.set_id(request.id());
+  reply.set_session(request.command().session());
+  reply.set_epoch(epoch_.value());
+  reply.mutable_outcome()->set_code(code);
+  reply.mutable_outcome()->set_seq(request.command().seq());
+  if (code == v1::NOT_MASTER) Locate(m, *reply.mutable_located());
+}
+
+void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& request) {
+  const v1::Command& command = request.command();
+  const Epoch theirs(request.epoch());
+  if (!taken_over_ || theirs > epoch_) return Refuse(m, from.conn, request, v1::NOT_MASTER);
+  if (theirs < epoch_) {
+    m.ctx.out.probes().Reach(ProbeId::kOldEpochRefused);
+    return Refuse(m, from.conn, request, v1::WRONG_EPOCH);
+  }
+  const SessionId session(command.session());
+  Lease* lease = leases_.Find(session);
+  if (lease == nullptr) return Refuse(m, from.conn, request, v1::SESSION_EXPIRED);
+  if (!AcceptStream(m, from, session, *lease)) return;
+  if (lease->closing) return Refuse(m, from.conn, request, v1::SESSION_CLOSING);
+  if (RoadOf(command.kind()) == Road::kRead) {
+    const bool authority = config_->read_mode == ReadMode::kLease && HasAuthority(m);
+    const bool at_once = phase_ == Phase::kServing && authority && m.raft.commit() <= m.applied;
+    if (at_once) return AnswerRead(m, from.conn, request.id(), command);
+    Waiting waiting;
+    waiting.kind = Waiting::kRead;
+    waiting.conn = from.conn;
+    waiting.id = request.id();
+    waiting.session = session;
+    waiting.read_index = m.raft.commit();
+    waiting.command = command;
+    if (phase_ != Phase::kServing) return waiting_.Defer(std::move(waiting), config_->requests_inflight_max);
+    if (authority) waiting.round = m.raft.ConfirmedRound();  // only what is committed has to be applied yet
+    SOMETIMES(m.ctx.out.probes(), kReadRefusedNoAuthority, !authority);
+    return waiting_.Add(m.ctx.now, std::move(waiting));
+  }
+  const bool good = RoadOf(command.kind()) == Road::kEntry && command.seq() != 0 && command.covers().empty() &&
+                    command.trusted_ns() == 0;
+  if (!good) return Refuse(m, from.conn, request, v1::MALFORMED);
+  const bool copy = RowOf(command.kind()).right == Right::kOperate && in_flight_.contains({session, RequestSeq(command.seq())});
+  const uint64_t bytes = command.ByteSizeLong();
+  const v1::Code code = copy ? v1::OK : WhyNoEntry(m, *config_, command, bytes, lease->refused);
+  if (code != v1::OK) return Refuse(m, from.conn, request, code);
+  WriteFor(m, from, request, bytes);
+}
+
+void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& command, const cell::Applied& applied) {
+  state_changed_ = true;
+  if (!taken_over_ || Settled(m, index, command, applied)) return;
+  if (command.kind() == v1::CLOSE_SESSION) CloseSession(m, SessionId(command.session()), v1::END_BY_OPERATOR);
+  if (command.kind() == v1::SET_LEASE_MAX) length_.Applied(LeaseMax(m.raft, m.cell));
+  const SessionId created(command.kind() == v1::CREATE_SESSION && applied.outcome.code() == v1::OK ? applied.outcome.session()
+                                                                                                   : 0);
+  if (created && leases_.Find(created) == nullptr) leases_.Open(m.ctx.now, created, m.cell.FindSession(created)->lease());
+  if (applied.ended) OnEnded(m, applied.ended, static_cast<v1::SessionEnd>(command.reason()));
+  for (const cell::Decision& decision : applied.decisions) {
+    const bool granted = decision.kind == cell::Decision::kGranted;
+    leases_.Queue(m.ctx.now, decision.session, granted ? v1::ITEM_LOCK_GRANTED : v1::ITEM_HANDLE_INVALID, decision.handle,
+                  decision.seq, decision.generation, decision.permit);
+  }
+  for (const cell::Notice& notice : applied.notices) {
+    const bool merged =
+        leases_.QueueEvent(m.ctx.now, notice.session, ItemOf(notice.kind), notice.handle, notice.generation);
+    SOMETIMES(m.ctx.out.probes(), kEventsMerged, merged);
+  }
+  if (command.kind() == v1::CREATE_SESSION) {
+    const std::optional<Creation> creation = creations_.Applied(command);
+    if (!creation.has_value()) return;
+    if (!created) return RefuseCreate(m, creation->conn, creation->request, applied.outcome.code());
+    return TellCreated(m, creation->conn, {command.nonce_high(), command.nonce_low()}, created, creation->received);
+  }
+  const auto it = pending_.find(index);
+  if (it == pending_.end()) return;
+  const Pending pending = it->second;
+  pending_.erase(it);
+  EndWrite(pending);
+  v1::Reply& reply = m.ctx.out.Send<v1::Reply>(pending.conn);
+  reply.set_id(pending.id);
+  reply.set_session(pending.session.value());
+  reply.set_epoch(epoch_.value());
+  reply.set_applied_index(m.applied.value());
+  reply.mutable_outcome()->MergeFrom(applied.outcome);
+  if (Lease* lease = leases_.Find(pending.session)) lease->items.AnsweredOtherwise();
+  if (!applied.duplicate) LetKeep(m, pending.conn, command, reply);  // a repeated answer says what was, not what is
+}
+
+void Master::LetKeep(MasterContext& m, ConnId conn, const v1::Command& command, v1::Reply& reply) {
+  const SessionId session(command.session());
+  Lease* lease = leases_.Find(session);
+  if (lease == nullptr || lease->closing || !(lease->caches || m.cell.Caches(session))) return;
+  if (lease->conn != conn || !streams_.contains(conn)) return;  // nobody reads it, and writes would wait for who does not know
+  const Touch touch = DependsOn(command, reply.outcome());
+  if (touch.classes == 0) return;
+  // A kept Open lets the handle be opened again: with rights that only the node itself can take away.
+  if (command.kind() == v1::OPEN && touch.id == reply.outcome().instance() && !m.cell.RightsAreItsOwn(Position(touch.id))) return;
+  reply.set_item_number(lease->items.last_number());
+  if (Register(m, session, touch, reply.outcome(), lease->items.last_number(), 0)) reply.set_classes(touch.classes);
+}
+
+bool Master::Register(MasterContext& m, SessionId cacher, const Touch& touch, const v1::Outcome& outcome, uint64_t number,
+                      uint32_t ids_max) {
+  CacheTable::Kept kept = caches_.Register(cacher, touch, number, ids_max);
+  const Touch acl_file = AclFileOf(outcome);
+  if (kept == CacheTable::Kept::kYes && acl_file.classes != 0) kept = caches_.Register(cacher, acl_file, number, ids_max);
+  if (kept == CacheTable::Kept::kFull) caches_.Flushing(cacher, Invalidate(m, cacher, Touch()));
+  return kept == CacheTable::Kept::kYes;
+}
+
+void Master::AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question) {
+  if (question.kind() == v1::EVICT_SESSION && RecordEviction(m, conn, id, question)) return;
+  v1::Reply& reply = m.ctx.out.Send<v1::Reply>(conn);
+  reply.set_id(id);
+  reply.set_session(question.session());
+  reply.set_epoch(epoch_.value());
+  reply.set_applied_index(m.applied.value());
+  v1::Outcome& outcome = *reply.mutable_outcome();
+  if (Has(question.kind(), Trait::kOfOperators)) return AnswerOperator(m, question, outcome);
+  if (question.kind() == v1::GET_LOCKS) return ListLocks(m, question, outcome);
+  m.cell.Read(question, outcome);
+  if (Lease* lease = leases_.Find(SessionId(question.session()))) lease->items.AnsweredOtherwise();
+  IsChannel(conn) && IsReadByPath(question.kind()) ? LetProxyKeep(m, conn, question, reply) : LetKeep(m, conn, question, reply);
+}
+
+// -------------------------------------------------------------------------------------------------------------------- proofs
+
+void Master::AnswerProven(MasterContext& m, const Waiting& waiting, Time proven_at) {
+  switch (waiting.kind) {
+    case Waiting::kRead:
+      m.ctx.out.probes().Reach(ProbeId::kReadConfirmedByRound);
+      return AnswerRead(m, waiting.conn, waiting.id, waiting.command);
+    case Waiting::kCreate:
+      return AnswerCreate(m, waiting, proven_at);
+    case Waiting::kKeepAlive: {
+      const Lease* lease = leases_.Find(waiting.session);
+      if (lease == nullptr || !lease->held.has_value()) return;
+      // The proof must not be older than the KeepAlive that it answers.
+      if (lease->held->received <= proven_at) return AnswerKeepAlive(m, waiting.session, proven_at);
+      return leases_.SetProving(waiting.session, false);
+    }
+  }
+}
+
+void Master::Settle(MasterContext& m) {
+  if (!taken_over_) return;
+  FitLeases(m);
+  ServeIfFlushed(m);
+  AdmitFeatures(m);
+  leases_.SetMembersVersion(m.ctx.now, MembersVersion(m.raft));
+  if (const uint64_t most = EntryBytesMax(m.known_to_all, config_->frame_bytes_max); most != entry_bytes_max_) {
+    entry_bytes_max_ = most;
+    retry_held_ = true;
+  }
+  if (retry_held_ || (patient_ && !StayPatient(m))) RetryHeld(m);
+  waiting_.AssignRound(phase_ == Phase::kServing, [&m] { return m.raft.StartRound(m.ctx); });
+  for (const Waiting& waiting : waiting_.TakeProven(m.raft.ConfirmedRound(), m.applied)) AnswerProven(m, waiting, waiting.asked);
+  SendRecalls(m);
+  const Time passing = awaited_.empty() ? kNever : awaited_.begin()->first + 1;
+  const Time opening = phase_ == Phase::kRecovering && OpensAt(m) > m.ctx.now ? OpensAt(m) : kNever;
+  const Time due = std::min({leases_.NextDue(), TimeEntryDue(m), length_.FitAt(), passing, patient_until_, opening});
+  // Moved only to an earlier instant: almost every step would move it a little later.
+  if (due >= armed_at_) return;
+  armed_at_ = due;
+  m.ctx.out.Arm(TimerId::kSessions, std::max(due, m.ctx.now));
+}
+
+}  // namespace bramah::replica

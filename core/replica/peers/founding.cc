@@ -1,0 +1,50 @@
+#include "core/replica/peers/founding.h"
+
+#include <string>
+
+#include "core/base/hash.h"
+
+namespace bramah::replica {
+
+uint64_t FoundersHash(const ServerConfig& config) {
+  if (config.bootstrap.members().empty()) return 0;
+  absl::btree_set<uint32_t> ids;
+  for (const v1::Member& member : config.bootstrap.members()) ids.insert(member.id());
+  uint64_t hash = 0;
+  for (const uint32_t id : ids) hash = FoldHash(hash, id);
+  for (const std::string& name : absl::btree_set<std::string>(config.operators.begin(), config.operators.end())) {
+    hash = FoldHash(hash, Hash64(name));
+  }
+  return hash | 1;
+}
+
+void Founding::Start(Time now, bool claimed) {
+  listens_until_ = now + config_->founding_wait;
+  claimed_ = claimed;
+}
+
+// A replica that expects another member at this endpoint has an outdated address, and claims nothing.
+void Founding::Hear(const v1::Hello& theirs, bool dialled) {
+  const ReplicaId other(theirs.member());
+  if (!dialled && theirs.dialled() != 0 && ReplicaId(theirs.dialled()) != config_->self) return;
+  if (theirs.cell_id() != 0 && !claimed_) {
+    claimed_ = true;
+    claimant_ = other;
+  }
+  if (theirs.founders() != 0 && theirs.founders() != FoundersHash(*config_)) {
+    dissenters_.insert(other);
+  } else {
+    dissenters_.erase(other);
+  }
+}
+
+v1::Standing Founding::standing(Time now) const {
+  if (claimed_) return v1::STANDING_CLAIMED;
+  if (!config_->may_found) return v1::STANDING_NEVER_FOUND;
+  if (!dissenters_.empty()) return v1::STANDING_OTHER_FOUNDERS;
+  return now < listens_until_ ? v1::STANDING_LISTENING : v1::STANDING_MEMBER;
+}
+
+ReplicaId Founding::met() const { return claimed_ || dissenters_.empty() ? claimant_ : *dissenters_.begin(); }
+
+}  // namespace bramah::replica

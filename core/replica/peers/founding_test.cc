@@ -1,0 +1,71 @@
+#include "core/replica/peers/founding.h"
+
+#include <gtest/gtest.h>
+
+#include <vector>
+
+namespace bramah::replica {
+namespace {
+
+ServerConfig FounderOf(const std::vector<uint32_t>& ids) {
+  ServerConfig config;
+  config.self = ReplicaId(1);
+  config.founding_wait = kSecond;
+  for (const uint32_t id : ids) config.bootstrap.add_members()->set_id(id);
+  return config;
+}
+
+class FoundingTest : public testing::Test {
+ protected:
+  FoundingTest() {
+    founding_.Start(0, /*claimed=*/false);
+    other_.set_member(2);
+  }
+
+  ServerConfig config_ = FounderOf({1, 2, 3});
+  Founding founding_{&config_};
+  v1::Hello other_;
+};
+
+TEST_F(FoundingTest, ListensFirst) {
+  EXPECT_EQ(founding_.standing(kSecond - 1), v1::STANDING_LISTENING);
+  EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_MEMBER);
+}
+
+TEST_F(FoundingTest, CanBeForbidden) {
+  config_.may_found = false;
+  EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_NEVER_FOUND);
+}
+
+TEST_F(FoundingTest, AClaimLastsAlsoAcrossARestart) {
+  other_.set_cell_id(7);
+  founding_.Hear(other_, /*dialled=*/true);
+  EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_CLAIMED);
+  EXPECT_EQ(founding_.met(), ReplicaId(2));
+  Founding restarted(&config_);
+  restarted.Start(0, /*claimed=*/true);
+  EXPECT_EQ(restarted.standing(kSecond), v1::STANDING_CLAIMED);
+}
+
+TEST_F(FoundingTest, ACellThatExpectsAnotherMemberHereClaimsNothing) {
+  other_.set_cell_id(7);
+  other_.set_dialled(5);
+  founding_.Hear(other_, /*dialled=*/false);
+  EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_MEMBER);
+}
+
+TEST_F(FoundingTest, WaitsUntilTheFoundersAgreeOnMembersAndOperators) {
+  ServerConfig with_operators = config_;
+  with_operators.operators = {"ann"};
+  for (const ServerConfig& theirs : {FounderOf({1, 2}), with_operators}) {
+    other_.set_founders(FoundersHash(theirs));
+    founding_.Hear(other_, /*dialled=*/true);
+    EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_OTHER_FOUNDERS);
+    other_.set_founders(FoundersHash(FounderOf({3, 2, 1})));
+    founding_.Hear(other_, /*dialled=*/true);
+    EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_MEMBER);
+  }
+}
+
+}  // namespace
+}  // namespace bramah::replica

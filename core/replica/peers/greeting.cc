@@ -1,0 +1,128 @@
+#include "core/replica/peers/greeting.h"
+
+#include "core/api/path.h"
+#include "core/base/mac.h"
+#include "core/cell/cell.h"
+#include "core/raft/members.h"
+
+namespace bramah::replica {
+namespace {
+
+// Who connects may be a member that is not in the log here yet: to a replica that is itself new everybody is, to others whoever has
+// a greater number than any they know of. He belongs to the same cell, unless so little of the log is here that it does not tell.
+Refusal JudgeStranger(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs) {
+  if (configuration.members().empty()) return {};
+  if (ReplicaId(theirs.member()) <= raft::LatestMember(configuration)) return WasRemoved();
+  if (ours.cell_id() == 0 || theirs.cell_id() == ours.cell_id()) return {};
+  return {v1::PERMISSION_DENIED, "that is no member of this cell; compare the members of both"};
+}
+
+Refusal JudgeMember(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs, ReplicaId dialled,
+                    uint64_t required) {
+  const v1::Member* const member = raft::FindMember(configuration, ReplicaId(theirs.member()));
+  if (dialled && dialled != ReplicaId(theirs.member())) {
+    return {v1::PERMISSION_DENIED, "that is another replica than the one this cell has there; compare the members of both"};
+  }
+  if (member == nullptr) return JudgeStranger(ours, configuration, theirs);
+  return JudgeFit(*member, required, theirs);
+}
+
+}  // namespace
+
+Refusal JudgeFit(const v1::Member& member, uint64_t required, const v1::Hello& theirs) {
+  if (IsOtherDisk(member, theirs.disk_high(), theirs.disk_low())) return OtherDisk(member);
+  if (member.seat() != v1::SEAT_VOTER) required |= v1::FEATURE_MEMBERS;
+  if ((required & ~theirs.features()) == 0) return {};
+  return {v1::UNSUPPORTED, "that replica is of an earlier release and lacks a feature that the cell uses; upgrade it"};
+}
+
+Refusal OtherCell() {
+  return {v1::MIXED_CELLS, "this replica belongs to another cell of the same name; name endpoints of one cell only"};
+}
+
+Refusal WasRemoved() {
+  return {v1::WAS_REMOVED, "that replica has left the cell; start a new one with a greater --id, on an empty directory"};
+}
+
+Refusal NotProven() {
+  return {v1::CERTIFICATE_REFUSED,
+          "the certificate is not of the replica or principal that the greeting names; use the one that was issued for it"};
+}
+
+Refusal OlderDirectory() {
+  return {v1::OLDER_DIRECTORY,
+          "the directory of that replica is an older copy, and what it promised since is lost; see 'bramah members replace'"};
+}
+
+Refusal OtherDisk(const v1::Member& member) {
+  if (member.disk_high() == kNoDisk && member.disk_low() == kNoDisk) return OlderDirectory();
+  return {v1::OTHER_DIRECTORY,
+          "this cell knows that replica by another directory; start it on that one, or if it is lost, see 'bramah members replace'"};
+}
+
+bool IsOtherDisk(const v1::Member& member, uint64_t disk_high, uint64_t disk_low) {
+  const bool any = member.disk_high() == 0 && member.disk_low() == 0;
+  return !any && (member.disk_high() != disk_high || member.disk_low() != disk_low);
+}
+
+Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs, ReplicaId dialled,
+              uint64_t required) {
+  if (theirs.version() != ours.version()) {
+    return {v1::MALFORMED, "this replica speaks another version of the protocol; use programs of one release"};
+  }
+  const bool client = !dialled && theirs.role() == v1::Hello::CLIENT;
+  if (!client && theirs.role() != (dialled ? v1::Hello::SERVER : v1::Hello::PEER)) {
+    return {v1::MALFORMED, "neither a client nor a replica says so; is this the right port?"};
+  }
+  // A client may say "local" for whatever cell it reached.
+  if (theirs.cell() != ours.cell() && !(client && theirs.cell() == "local")) {
+    return {v1::MIXED_CELLS, "this replica belongs to a cell of another name; correct the name or the endpoint"};
+  }
+  if (AreDifferent(ours.cell_id(), theirs.cell_id()) || AreDifferent(ours.incarnation(), theirs.incarnation()))
+    return OtherCell();
+  return client ? Refusal() : JudgeMember(ours, configuration, theirs, dialled, required);
+}
+
+void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out, const v1::Evidence& evidence) {
+  if ((features & v1::FEATURE_FAREWELL) != 0) {
+    v1::Farewell& farewell = out.Send<v1::Farewell>(conn);
+    farewell.set_code(refusal.code);
+    farewell.set_reason(refusal.reason);
+    if (evidence.cell_id() != 0) *farewell.mutable_evidence() = evidence;
+  }
+  out.Close(conn, CloseReason::kForeign);
+}
+
+uint64_t FeaturesIn(const raft::Log& log, LogIndex after) {
+  v1::Command command;
+  command.set_kind(v1::SET_FEATURES);
+  const std::string head = command.SerializeAsString();  // the kind comes first, so no other command has to be parsed
+  uint64_t features = 0;
+  for (LogIndex index = after.Next(); index <= log.last(); index = index.Next()) {
+    const std::string_view payload = log.At(index).payload();
+    if (log.At(index).kind() != raft::EntryKind::kCommand || !payload.starts_with(head)) continue;
+    if (command.ParseFromArray(payload.data(), static_cast<int>(payload.size()))) features |= command.features();
+  }
+  return features;
+}
+
+uint64_t CellIdIn(const raft::Log& log) {
+  MacKey secret;
+  v1::Command command;
+  for (LogIndex index = log.base().Next(); index <= log.last(); index = index.Next()) {
+    const raft::Entry& entry = log.At(index);
+    const std::string_view payload = entry.payload();
+    if (entry.kind() == raft::EntryKind::kConfiguration && secret) return cell::Secrets::IdOf(secret);
+    if (entry.kind() != raft::EntryKind::kCommand) continue;
+    if (!command.ParseFromArray(payload.data(), static_cast<int>(payload.size()))) continue;
+    if (command.kind() != v1::NEW_EPOCH) {
+      if (secret) return cell::Secrets::IdOf(secret);
+      continue;
+    }
+    const MacKey offered{command.nonce_low(), command.nonce_high()};
+    if (!secret && IsCellName(command.path())) secret = offered;
+  }
+  return 0;
+}
+
+}  // namespace bramah::replica

@@ -1,0 +1,27 @@
+// What operators ask about the members of the cell, answered by the master [C-68]. How a change goes on from there is Raft's
+// business (core/raft/members.h).
+#ifndef BRAMAH_CORE_REPLICA_PEERS_MEMBERSHIP_H_
+#define BRAMAH_CORE_REPLICA_PEERS_MEMBERSHIP_H_
+
+#include "core/raft/raft.h"
+#include "core/replica/peers/peers.h"
+#include "core/wire/wire.pb.h"
+
+namespace bramah::replica {
+
+// How the leader sees the members, in the order of its configuration; nothing unless `raft` leads.
+void DescribeMembers(const raft::Raft& raft, Time now, google::protobuf::RepeatedPtrField<v1::MemberState>& members);
+// The answer to GET_MEMBERS: of the committed configuration, so that what it shows cannot be undone.
+void DescribeMembers(const raft::Raft& raft, Time now, v1::Outcome& outcome);
+
+// Begins the change. OK: it is under way, or was made before, so a repeated question does no harm. Otherwise nothing has changed.
+v1::Code ChangeMembers(raft::Context& ctx, raft::Raft& raft, const v1::MemberChange& change);
+
+// For a cell that lacks the feature for removing `leaves` because members were never heard, that one among them: requires of all
+// members what the others know, after which the cell gets those features [D-79]. MEMBERS_CHANGING: ask again soon. UNSUPPORTED: a
+// member of an earlier release is in the way. `own`: the features of this replica.
+v1::Code RequireFeatures(raft::Context& ctx, raft::Raft& raft, const Peers& peers, uint64_t own, ReplicaId leaves);
+
+}  // namespace bramah::replica
+
+#endif  // BRAMAH_CORE_REPLICA_PEERS_MEMBERSHIP_H_

@@ -1,0 +1,202 @@
+#include "core/replica/peers/peers.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/raft/members.h"
+#include "core/replica/peers/greeting.h"
+
+namespace bramah::replica {
+
+void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t version, const v1::Configuration& given,
+                 const v1::Hello& hello, Duration retry, Effects& out) {
+  if (complete_ && version == dialled_) return;
+  dialled_ = version;
+  complete_ = true;
+  Time next = kNever;
+  for (const v1::Member& member : configuration.members()) {
+    if (member.id() == hello.member()) continue;
+    Peer& peer = peers_[ReplicaId(member.id())];
+    if (peer.conn) continue;
+    if (peer.dial_at > now) {
+      next = std::min(next, peer.dial_at);
+      complete_ = false;
+      continue;
+    }
+    peer.conn = ConnId(next_conn_);
+    next_conn_ += 2;
+    peer.dial_at = now + retry;
+    const v1::Member* const other = peer.as_given ? raft::FindMember(given, ReplicaId(member.id())) : nullptr;
+    SOMETIMES(out.probes(), kFallbackDialled, other != nullptr && other->endpoint() != member.endpoint());
+    v1::Hello& said = out.Connect(peer.conn, (other != nullptr ? *other : member).endpoint());
+    said = hello;
+    said.set_dialled(member.id());
+  }
+  if (next != kNever && next != armed_at_) out.Arm(TimerId::kConnect, next);
+  armed_at_ = next;
+}
+
+ReplicaId Peers::MemberOf(ConnId conn) const {
+  for (const auto& [id, peer] : peers_) {
+    if (peer.conn == conn) return id;
+  }
+  return ReplicaId();
+}
+
+void Peers::Up(ConnId conn, const v1::Hello& theirs) {
+  const ReplicaId id = MemberOf(conn);
+  if (!id) return;
+  Greeted(id, theirs);
+  Peer& peer = peers_[id];
+  peer.up = true;
+  peer.hello = theirs;
+  peer.answers_of = 0;
+}
+
+bool Peers::IsUp(ConnId conn) const {
+  return std::any_of(peers_.begin(), peers_.end(),
+                     [conn](const auto& entry) { return entry.second.conn == conn && entry.second.up; });
+}
+
+void Peers::TellAll(const v1::StateDigest& message, Effects& out) const {
+  for (const auto& [id, peer] : peers_) {
+    if (peer.up) out.Send<v1::StateDigest>(peer.conn) = message;
+  }
+}
+
+ReplicaId Peers::Down(Time now, ConnId conn, Duration retry) {
+  const ReplicaId id = MemberOf(conn);
+  if (!id) return id;
+  Peer& peer = peers_[id];
+  complete_ = false;
+  peer.conn = ConnId();
+  // One that had been of use is dialled again at once, if that was not done just before.
+  if (std::exchange(peer.up, false)) return id;
+  peer.dial_at = std::max(peer.dial_at, now + retry);
+  peer.as_given = !peer.as_given;
+  return id;
+}
+
+void Peers::Greeted(ReplicaId member, const v1::Hello& theirs) {
+  Peer& peer = peers_[member];
+  peer.features = theirs.features();
+  known_in_ = 0;
+}
+
+void Peers::IsOf(ReplicaId member, uint64_t cell_id) {
+  Peer* const peer = peers_.Find(member);
+  if (peer == nullptr || peer->answers_of == cell_id) return;
+  peer->answers_of = cell_id;
+  disks_known_in_ = 0;
+}
+
+void Peers::Held(ReplicaId member, uint64_t boot, uint64_t disk_low, LogIndex index) {
+  Peer& peer = peers_[member];
+  if (index <= peer.held) return;  // of an earlier life, and late
+  peer.held = index;
+  peer.held_in = boot;
+  peer.held_on = disk_low;
+}
+
+bool Peers::KnowsOnlyDisk(ReplicaId member, uint64_t disk_low) const {
+  const Peer* const peer = peers_.Find(member);
+  if (peer == nullptr) return true;
+  return (!peer->held || peer->held_on == disk_low) && (peer->hello.boot() == 0 || peer->hello.disk_low() == disk_low);
+}
+
+void Peers::CloseAll(Effects& out) {
+  for (auto& [id, peer] : peers_) {
+    if (peer.conn) out.Close(std::exchange(peer.conn, ConnId()), CloseReason::kShutdown);
+    peer.up = false;
+  }
+}
+
+LogIndex Peers::HeldBefore(ReplicaId member, uint64_t boot) const {
+  const Peer* const peer = peers_.Find(member);
+  return peer == nullptr || peer->held_in == boot ? LogIndex() : peer->held;
+}
+
+bool Peers::Doubted(ReplicaId member, uint64_t boot) { return std::exchange(peers_[member].doubted, boot) == boot; }
+
+std::optional<v1::Configuration> Peers::WithDisks(const v1::Configuration& configuration, uint64_t version,
+                                                  const v1::Hello& hello) {
+  if (disks_known_in_ == version) return std::nullopt;
+  disks_known_in_ = version;
+  std::optional<v1::Configuration> more;
+  for (int i = 0; i < configuration.members_size(); ++i) {
+    const v1::Member& member = configuration.members(i);
+    if (member.disk_high() != 0 || member.disk_low() != 0) continue;
+    const Peer* const peer = peers_.Find(ReplicaId(member.id()));
+    const bool self = member.id() == hello.member();
+    const bool known = peer != nullptr && peer->answers_of != 0 && peer->answers_of == hello.cell_id();
+    if (!self && (!known || (peer->hello.disk_high() == 0 && peer->hello.disk_low() == 0))) continue;
+    if (!more.has_value()) more = configuration;
+    more->mutable_members(i)->set_disk_high(self ? hello.disk_high() : peer->hello.disk_high());
+    more->mutable_members(i)->set_disk_low(self ? hello.disk_low() : peer->hello.disk_low());
+  }
+  return more;
+}
+
+uint64_t Peers::KnownToAll(const v1::Configuration& configuration, uint64_t version, ReplicaId self) {
+  if (known_in_ == version) return known_to_all_;
+  known_in_ = version;
+  known_to_all_ = ~uint64_t{0};
+  for (const v1::Member& member : configuration.members()) {
+    const ReplicaId id(member.id());
+    // A learner that was never heard holds nothing back: it is rejected later if it lacks a feature of the cell.
+    if (id != self && (member.seat() != v1::SEAT_LEARNER || FeaturesOf(id) != 0)) known_to_all_ &= FeaturesOf(id);
+  }
+  known_to_all_ |= configuration.features();  // a member without them receives no later entry
+  return known_to_all_;
+}
+
+uint64_t Peers::FeaturesOf(ReplicaId member) const {
+  const Peer* const peer = peers_.Find(member);
+  return peer == nullptr ? 0 : peer->features;
+}
+
+const v1::Hello* Peers::HelloOf(ReplicaId member) const {
+  const Peer* const peer = peers_.Find(member);
+  return peer != nullptr && peer->up ? &peer->hello : nullptr;
+}
+
+uint64_t Peers::BootOf(ReplicaId member) const {
+  const Peer* const peer = peers_.Find(member);
+  return peer == nullptr ? 0 : peer->hello.boot();
+}
+
+ConnId Peers::ConnOf(ReplicaId member) const {
+  const Peer* const peer = peers_.Find(member);
+  return peer == nullptr ? ConnId() : peer->conn;
+}
+
+std::vector<ReplicaId> Peers::OfOtherCells(uint64_t cell_id) const {
+  std::vector<ReplicaId> others;
+  for (const auto& [id, peer] : peers_) {
+    if (peer.up && AreDifferent(cell_id, peer.hello.cell_id())) others.push_back(id);
+  }
+  return others;
+}
+
+std::vector<ReplicaId> Peers::Lacking(uint64_t features) const {
+  std::vector<ReplicaId> lacking;
+  for (const auto& [id, peer] : peers_) {
+    if (peer.up && (features & ~peer.hello.features()) != 0) lacking.push_back(id);
+  }
+  return lacking;
+}
+
+bool Peers::Refused(ReplicaId member) {
+  Peer* const peer = peers_.Find(member);
+  if (peer == nullptr || std::exchange(peer->refused, true)) return false;
+  any_refused_ = true;
+  return true;
+}
+
+void Peers::Fits(ReplicaId member) {
+  if (!any_refused_) return;
+  peers_[member].refused = false;
+  any_refused_ = std::any_of(peers_.begin(), peers_.end(), [](const auto& entry) { return entry.second.refused; });
+}
+
+}  // namespace bramah::replica

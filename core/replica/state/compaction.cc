@@ -1,0 +1,76 @@
+#include "core/replica/state/compaction.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+namespace bramah::replica {
+namespace {
+
+// The log may take so many times as much room on the disk as the state: with few writes at a time each takes a block.
+constexpr uint64_t kRoomFactor = 4;
+constexpr uint64_t kRoomMin = 64 << 20;
+
+}  // namespace
+
+void Compaction::Restart(uint64_t state_bytes) {
+  *this = Compaction(config_);
+  state_bytes_ = state_bytes;
+}
+
+// The larger the state, the more it costs to save it, and the longer it takes to load it anyway.
+bool Compaction::IsDue(const raft::Context& ctx) const {
+  const uint64_t times = 1 + state_bytes_ / config_->snapshot_growth_bytes;
+  return entries_ / times >= config_->snapshot_after_entries || bytes_ / times >= config_->snapshot_after_bytes ||
+         ctx.storage.log_segments() * config_->storage.segment_bytes >= std::max(kRoomMin, kRoomFactor * state_bytes_);
+}
+
+void Compaction::Begin(Time now, const raft::Raft& raft, cell::Cell& cell, LogIndex index) {
+  const raft::Log& log = raft.log();
+  snapshot_.meta = {index, log.TermAt(index), log.TimeAt(index), raft.EncodedConfigurationAt(index)};
+  cell.BeginSaving();
+  stage_ = Stage::kSaving;
+  next_part_at_ = now;
+}
+
+void Compaction::OnApplied(raft::Context& ctx, const raft::Raft& raft, cell::Cell& cell, LogIndex index) {
+  ++entries_;
+  bytes_ += raft.log().At(index).bytes().size();
+  if (stage_ != Stage::kNone || !IsDue(ctx)) return;
+  entries_ = bytes_ = 0;
+  extra_ = false;
+  Begin(ctx.now, raft, cell, index);
+}
+
+void Compaction::Continue(raft::Context& ctx, raft::Raft& raft, cell::Cell& cell, LogIndex applied) {
+  raft.ForgetLog();
+  if (stage_ == Stage::kNone && wanted_ > raft.latest_snapshot().meta.index) {
+    extra_ = true;
+    Begin(ctx.now, raft, cell, applied);
+  }
+  if (stage_ == Stage::kSaving && ctx.now >= next_part_at_) {
+    next_part_at_ = ctx.now + config_->save_pause;
+    if (std::optional<Rope> state = cell.SaveMore(config_->save_work_max)) {
+      snapshot_.state = *std::move(state);
+      if (!extra_) state_bytes_ = snapshot_.state.size();
+      stage_ = Stage::kSaved;
+    }
+  }
+  if (stage_ == Stage::kStoring && !ctx.storage.saving()) {
+    raft.Compact(snapshot_);
+    snapshot_ = raft::Snapshot();
+    stage_ = Stage::kNone;
+  }
+  if (stage_ == Stage::kSaved) Store(ctx, raft);
+}
+
+// Only what is applied and durable here may stand for the log [ST-15].
+void Compaction::Store(raft::Context& ctx, const raft::Raft& raft) {
+  if (ctx.storage.saving() || raft.installing() || snapshot_.meta.index > ctx.storage.durable_index()) return;
+  ctx.storage.SaveSnapshot(ctx.now, snapshot_, ctx.out);
+  stage_ = Stage::kStoring;
+  ctx.out.probes().Reach(ProbeId::kSnapshotTaken);
+  ctx.out.Event(CoreEvent::kSnapshotTaken).index = snapshot_.meta.index;
+}
+
+}  // namespace bramah::replica

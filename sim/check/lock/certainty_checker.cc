@@ -1,0 +1,53 @@
+#include "sim/check/lock/certainty_checker.h"
+
+#include <iterator>
+
+#include "absl/strings/str_cat.h"
+#include "core/client/calls/handle_ids.h"
+#include "sim/base/command_facts.h"
+
+namespace bramah::sim {
+
+void CertaintyChecker::Applied(const CoreEvent& applied) {
+  const bool of_handle = applied.command == v1::RELEASE || Is(applied.command, Fact::kEndsHandle);
+  const bool of_session = Is(applied.command, Fact::kRemovesNode) || applied.command == v1::END_SESSION;
+  if (!applied.effect || (!of_handle && !of_session)) return;
+  for (auto at = promises_.begin(); at != promises_.end();) {
+    const bool ends = std::get<1>(at->first) == applied.session && (of_session || std::get<2>(at->first) == applied.handle);
+    at = ends ? promises_.erase(at) : std::next(at);
+  }
+}
+
+void CertaintyChecker::Stopped(uint32_t client) {
+  for (auto at = promises_.begin(); at != promises_.end();)
+    at = at->second.client == client ? promises_.erase(at) : std::next(at);
+}
+
+void CertaintyChecker::AfterStep(Time at, uint32_t client, const client::ClientView& view) {
+  if (view.state != client::SessionState::kActive || view.held == nullptr) return;
+  // After a pause, a step of the process's ZooKeeper client may come before the library has looked at its clock.
+  if (clocks_[client - 1].ToReal(view.lease_end) <= at) return;
+  for (const client::HeldLock& lock : *view.held) {
+    const Promise promise{client, lock.mode, lock.permit, view.lease_end};
+    if (promises_.insert_or_assign({lock.path, view.session, client::AtMaster(lock.handle)}, promise).second) {
+      Check(at, client, view.session, lock);
+    }
+  }
+}
+
+void CertaintyChecker::Check(Time at, uint32_t client, SessionId session, const client::HeldLock& lock) {
+  auto other = promises_.lower_bound({lock.path, SessionId(), HandleId()});
+  while (other != promises_.end() && std::get<0>(other->first) == lock.path) {
+    const Promise& promise = other->second;
+    const Time end = clocks_[promise.client - 1].ToReal(promise.local_end);
+    const bool beside = promise.mode == lock.mode && (lock.mode == v1::SHARED || promise.permit != lock.permit);
+    if (end > at && !beside && std::get<1>(other->first) != session) {
+      reporter_->Report(
+          "lock.certainty", at,
+          absl::StrCat("c", client, " holds ", lock.path, ", of which c", promise.client, " was certain until ", end, " ns"));
+    }
+    other = end <= at ? promises_.erase(other) : std::next(other);
+  }
+}
+
+}  // namespace bramah::sim

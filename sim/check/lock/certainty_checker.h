@@ -1,0 +1,53 @@
+// lock.certainty: for as long as a client was once certain of a lock, no other session holds it in a conflicting way, whoever
+// removes the node meanwhile [INV-33, D-86]. What the holder's own session does ends the promise: a release, a close, a removal,
+// its end or the death of its process. Needs clocks within rho, and a cell with FEATURE_LOCKS.
+#ifndef BRAMAH_SIM_CHECK_LOCK_CERTAINTY_CHECKER_H_
+#define BRAMAH_SIM_CHECK_LOCK_CERTAINTY_CHECKER_H_
+
+#include <cstdint>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "absl/container/btree_map.h"
+#include "core/api/event.h"
+#include "core/client/client.h"
+#include "sim/base/local_clock.h"
+#include "sim/check/reporter.h"
+
+namespace bramah::sim {
+
+class CertaintyChecker {
+ public:
+  CertaintyChecker(std::vector<LocalClock> client_clocks, Reporter* reporter)
+      : reporter_(reporter), clocks_(std::move(client_clocks)) {}
+
+  void ClockChanged(uint32_t client, const LocalClock& clock) { clocks_[client - 1] = clock; }
+  // At the first application of an entry, and of each part of a Batch.
+  void Applied(const CoreEvent& applied);
+  void AfterStep(Time at, uint32_t client, const client::ClientView& view);
+  // A dead process relies on nothing.
+  void Stopped(uint32_t client);
+  // The promises so far do not count.
+  void Forget() { promises_.clear(); }
+
+ private:
+  struct Promise {
+    uint32_t client = 0;
+    v1::LockMode mode = v1::FREE;
+    uint32_t permit = 0;
+    Time local_end = 0;
+  };
+  using Key = std::tuple<std::string, SessionId, HandleId>;  // path, and the holder as the master knows it
+
+  void Check(Time at, uint32_t client, SessionId session, const client::HeldLock& lock);
+
+  Reporter* reporter_;
+  std::vector<LocalClock> clocks_;
+  absl::btree_map<Key, Promise> promises_;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CHECK_LOCK_CERTAINTY_CHECKER_H_

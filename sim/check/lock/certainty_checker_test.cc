@@ -1,0 +1,71 @@
+#include "sim/check/lock/certainty_checker.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+namespace bramah::sim {
+namespace {
+
+// Client 1 was certain of the lock until 1,000, and has heard at 200 that it is gone.
+class CertaintyCheckerTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    Step(100, 1, {Held(v1::SHARED)});
+    Step(200, 1, {});
+  }
+  static client::HeldLock Held(v1::LockMode mode) { return {"/a", HandleId(1), mode, Position(1), RequestSeq(1)}; }
+  void Step(Time at, uint32_t client, const std::vector<client::HeldLock>& held, Duration lease_left = 900) {
+    client::ClientView view;
+    view.state = client::SessionState::kActive;
+    view.session = SessionId(client);
+    view.lease_end = at + lease_left;
+    view.held = &held;
+    checker_.AfterStep(at, client, view);
+  }
+  void Apply(v1::CommandKind kind, uint32_t client) {
+    CoreEvent applied;
+    applied.command = kind;
+    applied.effect = true;
+    applied.session = SessionId(client);
+    applied.handle = HandleId(1);
+    checker_.Applied(applied);
+  }
+  std::string Fired() const { return reporter_.first().value_or(Violation()).checker; }
+
+  Reporter reporter_;
+  CertaintyChecker checker_{{LocalClock(), LocalClock()}, &reporter_};
+};
+
+TEST_F(CertaintyCheckerTest, FindsASuccessorWithinThatTime) {
+  Apply(v1::DELETE_AT, 2);
+  Step(999, 2, {Held(v1::EXCLUSIVE)});
+  EXPECT_EQ(Fired(), "lock.certainty");
+}
+
+TEST_F(CertaintyCheckerTest, AcceptsOneAfterIt) {
+  Step(1'000, 2, {Held(v1::EXCLUSIVE)});
+  EXPECT_EQ(Fired(), "");
+}
+
+TEST_F(CertaintyCheckerTest, ALeaseIsAPromiseUntilItsLastInstant) {
+  Step(500, 2, {Held(v1::EXCLUSIVE)}, 0);
+  EXPECT_EQ(Fired(), "");
+  Step(500, 2, {Held(v1::EXCLUSIVE)}, 1);
+  EXPECT_EQ(Fired(), "lock.certainty");
+}
+
+TEST_F(CertaintyCheckerTest, AcceptsOneThatSharesTheLock) {
+  Step(300, 2, {Held(v1::SHARED)});
+  EXPECT_EQ(Fired(), "");
+}
+
+TEST_F(CertaintyCheckerTest, AcceptsOneAfterTheHoldersOwnRelease) {
+  Apply(v1::RELEASE, 1);
+  Step(300, 2, {Held(v1::EXCLUSIVE)});
+  EXPECT_EQ(Fired(), "");
+}
+
+}  // namespace
+}  // namespace bramah::sim

@@ -1,0 +1,117 @@
+#include "sim/check/operator/mistake_checker.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+
+namespace bramah::sim {
+
+MistakeChecker::MistakeChecker(uint32_t replicas, Duration founding_wait, Reporter* reporter)
+    : founding_wait_(founding_wait), reporter_(reporter), seen_(replicas) {
+  for (Seen& seen : seen_) seen.heard.resize(replicas);
+}
+
+void MistakeChecker::Made(ReplicaId replica, Mistake mistake) {
+  Of(replica).mistake = mistake;
+  Of(replica).stopped = false;
+}
+
+void MistakeChecker::Booted(Time at, ReplicaId replica, bool may_found) {
+  Of(replica).booted_at = at;
+  Of(replica).may_found = may_found;
+}
+
+// Evidence that a crash overtakes is lost: the replica had no time to record it.
+void MistakeChecker::Crashed(ReplicaId replica) {
+  Seen& seen = Of(replica);
+  std::fill(seen.heard.begin(), seen.heard.end(), LogIndex());
+  seen.ready = seen.exposed = seen.met_cell = false;
+}
+
+bool MistakeChecker::IsWitness(ReplicaId witness, ReplicaId replica) const {
+  const Seen& seen = Of(replica);
+  const bool stale = seen.mistake == Mistake::kOlderCopy && seen.ready && seen.cell_id != 0;
+  const Seen& other = Of(witness);
+  return stale && other.mistake == Mistake::kNone && other.cell_now == seen.cell_id &&
+         other.heard[replica.value() - 1] > seen.boot_last;
+}
+
+void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& message) {
+  Seen& seen = Of(to);
+  if (const auto* state = message.As<v1::StateDigest>(); state != nullptr && Of(from).mistake == Mistake::kNone) {
+    LogIndex& heard = seen.heard[from.value() - 1];
+    heard = std::max(heard, LogIndex(state->held()));
+  } else if (const auto* farewell = message.As<v1::Farewell>()) {
+    seen.exposed = seen.exposed || (farewell->code() == v1::OLDER_DIRECTORY && IsWitness(from, to));
+  } else if (const auto* hello = message.As<v1::Hello>(); hello != nullptr && hello->member() == from.value()) {
+    const bool other_list =
+        seen.mistake == Mistake::kWrongMembers && Of(from).mistake == Mistake::kNone && hello->founders() != 0;
+    seen.met_cell = seen.met_cell || (seen.mistake != Mistake::kNone && (hello->cell_id() != 0 || other_list));
+  }
+}
+
+void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
+  Seen& seen = Of(replica);
+  seen.cell_now = view.cell_id;
+  if (view.ready && !seen.ready) {
+    seen.ready = true;
+    seen.boot_last = view.log->last();
+    seen.cell_id = view.cell_id;
+    seen.empty = !seen.boot_last;
+    if (seen.stopped)
+      reporter_->Report("operator.stale_stops", at,
+                        absl::StrCat("r", replica.value(), " has stopped as stale, and starts again"));
+  }
+  for (const CoreEvent& event : effects.events()) {
+    if (event.kind == CoreEvent::kBecameLeader) seen.empty ? Founded(at, replica) : Acted(at, replica, "leads");
+  }
+  if (view.ready) seen.empty = !view.log->last();
+  if (!view.halted) return;
+  for (const Effects::Ref ref : effects.ops()) {
+    if (ref.op != Effects::Op::kHalt || effects.halt(ref).why != HaltReason::kStaleDirectory) continue;
+    seen.stopped = true;
+    if (seen.mistake != Mistake::kNone || forked_) continue;
+    reporter_->Report("operator.stale_stops", at,
+                      absl::StrCat("r", replica.value(), " stops as stale, but its directory is its own"));
+  }
+}
+
+void MistakeChecker::MessageLeft(Time at, ReplicaId from, const Claim& claim) {
+  if (claim.kind != Claim::kNone) Acted(at, from, claim.kind == Claim::kVote ? "votes" : "acknowledges entries");
+}
+
+// A replica with wrong members has forgotten nothing: it may join a cell like any other.
+void MistakeChecker::Acted(Time at, ReplicaId replica, const char* how) {
+  const Seen& seen = Of(replica);
+  if (seen.mistake != Mistake::kOlderCopy && seen.mistake != Mistake::kEmptied) return;
+  if (!seen.exposed) {
+    forked_ = true;
+    return;
+  }
+  reporter_->Report("operator.stale_stops", at,
+                    absl::StrCat("r", replica.value(), " ", how, " after it was shown that its directory is an older copy"));
+}
+
+void MistakeChecker::Founded(Time at, ReplicaId replica) {
+  const Seen& seen = Of(replica);
+  if (!seen.may_found) {
+    reporter_->Report("operator.founding", at,
+                      absl::StrCat("r", replica.value(), " founds a cell, although it was told never to"));
+  } else if (seen.met_cell) {
+    reporter_->Report("operator.founding", at, absl::StrCat("r", replica.value(), " founds a cell after it has met another"));
+  } else if (at - seen.booted_at < founding_wait_) {
+    reporter_->Report(
+        "operator.founding", at,
+        absl::StrCat("r", replica.value(), " founds a cell ", (at - seen.booted_at) / kMillisecond, " ms after its start"));
+  } else if (seen.mistake != Mistake::kNone) {
+    forked_ = true;
+  }
+}
+
+void MistakeChecker::ReportRunning(Time at, ReplicaId replica, ReplicaId witness) {
+  reporter_->Report("operator.stale_stops", at,
+                    absl::StrCat("r", replica.value(), " still runs on an older copy, although r", witness.value(),
+                                 " knows that it held more"));
+}
+
+}  // namespace bramah::sim

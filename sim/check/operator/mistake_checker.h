@@ -1,0 +1,89 @@
+// What replicas do after an operator's mistake [INV-19, INV-20].
+//
+//   operator.stale_stops  a replica on an older copy stops once a witness has rejected it, and stays stopped; a witness that runs
+//                         reaches it when faults have ended; no other replica stops as stale
+//   operator.founding     an empty replica founds no cell if that is forbidden, before its wait is over, or after it has met a
+//                         replica of a cell or a founder with other members
+//
+// A witness is a running replica that was told, before the mistake, of more than the copy holds. If a replica votes,
+// acknowledges, leads or founds before any such evidence has reached it, the mistake is one of those that cannot be detected: the
+// run is then *forked*, and the other checkers make no claim about that cell.
+#ifndef BRAMAH_SIM_CHECK_OPERATOR_MISTAKE_CHECKER_H_
+#define BRAMAH_SIM_CHECK_OPERATOR_MISTAKE_CHECKER_H_
+
+#include <cstdint>
+#include <vector>
+
+#include "core/api/effects.h"
+#include "core/replica/view.h"
+#include "sim/base/claim.h"
+#include "sim/check/reporter.h"
+
+namespace bramah::sim {
+
+class MistakeChecker {
+ public:
+  enum class Mistake : uint8_t { kNone, kOlderCopy, kEmptied, kWrongMembers };
+
+  // `founding_wait`: in real time, rounded down.
+  MistakeChecker(uint32_t replicas, Duration founding_wait, Reporter* reporter);
+
+  // From its next start on the replica runs with this mistake. kNone: the mistake was corrected.
+  void Made(ReplicaId replica, Mistake mistake);
+  // `may_found`: false if it was told never to found a cell.
+  void Booted(Time at, ReplicaId replica, bool may_found = true);
+  void Crashed(ReplicaId replica);
+  // A message or a greeting of one replica reaches another; AfterStep of that step follows.
+  void Delivered(ReplicaId from, ReplicaId to, const Message& message);
+  void AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
+  void MessageLeft(Time at, ReplicaId from, const Claim& claim);
+  // Faults have ended long ago. `dials(witness, replica)`: whether the first dials the second, and is admitted.
+  template <class Dials>
+  void CheckStopped(Time at, const Dials& dials) {
+    for (uint32_t replica = 1; replica <= seen_.size(); ++replica) {
+      for (uint32_t other = 1; other <= seen_.size(); ++other) {
+        if (IsWitness(ReplicaId(other), ReplicaId(replica)) && dials(ReplicaId(other), ReplicaId(replica))) {
+          ReportRunning(at, ReplicaId(replica), ReplicaId(other));
+        }
+      }
+    }
+  }
+
+  // An undetectable mistake has taken effect.
+  bool forked() const { return forked_; }
+  // A restore has replaced the cell.
+  void Restored() { forked_ = false; }
+
+ private:
+  struct Seen {
+    Mistake mistake = Mistake::kNone;
+    bool stopped = false;         // it has halted as stale
+    std::vector<LogIndex> heard;  // by replica: what this boot was told that it holds, while that one had made no mistake
+    // Of this boot.
+    bool ready = false;
+    Time booted_at = 0;
+    bool may_found = true;
+    LogIndex boot_last;    // of its log
+    uint64_t cell_id = 0;  // that it knew when it had recovered
+    uint64_t cell_now = 0;  // evidence has to name the cell of its receiver [D-78]
+    bool empty = true;     // its log, before the present step
+    bool exposed = false;  // evidence has reached it
+    bool met_cell = false;
+  };
+
+  Seen& Of(ReplicaId replica) { return seen_[replica.value() - 1]; }
+  const Seen& Of(ReplicaId replica) const { return seen_[replica.value() - 1]; }
+  bool IsWitness(ReplicaId witness, ReplicaId replica) const;
+  void Acted(Time at, ReplicaId replica, const char* how);
+  void Founded(Time at, ReplicaId replica);
+  void ReportRunning(Time at, ReplicaId replica, ReplicaId witness);
+
+  Duration founding_wait_;
+  Reporter* reporter_;
+  std::vector<Seen> seen_;
+  bool forked_ = false;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CHECK_OPERATOR_MISTAKE_CHECKER_H_

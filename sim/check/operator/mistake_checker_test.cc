@@ -1,0 +1,123 @@
+#include "sim/check/operator/mistake_checker.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "sim/check/testing/fake_replica.h"
+
+namespace bramah::sim {
+namespace {
+
+using Mistake = MistakeChecker::Mistake;
+
+class MistakeCheckerTest : public testing::Test {
+ protected:
+  void Step(Time at, const Effects& effects = Effects()) { checker_.AfterStep(at, kR1, replica_.Step(), effects); }
+  // r2 was told that r1 holds entry 5; r1 starts with one entry.
+  void StartOnOlderCopy(uint64_t cell_of_witness = 7) {
+    FakeReplica witness;
+    witness.view().cell_id = cell_of_witness;
+    checker_.AfterStep(0, kR2, witness.Step(), Effects());
+    v1::StateDigest state;
+    state.set_held(5);
+    checker_.Delivered(kR1, kR2, {MessageKind::kStateDigest, &state});
+    checker_.Made(kR1, Mistake::kOlderCopy);
+    replica_.view().cell_id = 7;
+    replica_.Append(1, "a");
+    Step(0);
+  }
+  void Reject() {
+    v1::Farewell farewell;
+    farewell.set_code(v1::OLDER_DIRECTORY);
+    checker_.Delivered(kR2, kR1, {MessageKind::kFarewell, &farewell});
+  }
+  void Vote() { checker_.MessageLeft(1, kR1, {Claim::kVote, Term(2), LogIndex()}); }
+  void Lead(Time at) {
+    Effects effects;
+    effects.Event(CoreEvent::kBecameLeader);
+    Step(at, effects);
+  }
+  void StopAsStale() {
+    Effects effects;
+    effects.Halt(HaltReason::kStaleDirectory, "");
+    replica_.view().halted = true;
+    Step(1, effects);
+  }
+  std::string Fired() const { return reporter_.first().value_or(Violation()).checker; }
+
+  Reporter reporter_;
+  MistakeChecker checker_{2, kSecond, &reporter_};
+  FakeReplica replica_;
+};
+
+TEST_F(MistakeCheckerTest, AVoteBeforeAnyEvidenceIsAnExcusedFork) {
+  StartOnOlderCopy();
+  Vote();
+  EXPECT_EQ(Fired(), "");
+  EXPECT_TRUE(checker_.forked());
+}
+
+TEST_F(MistakeCheckerTest, AVoteAfterEvidenceIsAViolation) {
+  StartOnOlderCopy();
+  Reject();
+  Vote();
+  EXPECT_EQ(Fired(), "operator.stale_stops");
+}
+
+TEST_F(MistakeCheckerTest, ARejectionByAReplicaThatKnowsNoCellIsNoEvidence) {
+  StartOnOlderCopy(0);
+  Reject();
+  Vote();
+  EXPECT_EQ(Fired(), "");
+}
+
+TEST_F(MistakeCheckerTest, ACopyMustNotOutliveItsWitness) {
+  StartOnOlderCopy();
+  checker_.CheckStopped(1, [](ReplicaId /*witness*/, ReplicaId /*replica*/) { return true; });
+  EXPECT_EQ(Fired(), "operator.stale_stops");
+}
+
+TEST_F(MistakeCheckerTest, AStoppedCopyMustNotStartAgain) {
+  StartOnOlderCopy();
+  StopAsStale();
+  EXPECT_EQ(Fired(), "");
+  checker_.Crashed(kR1);
+  replica_.view().halted = false;
+  Step(2);
+  EXPECT_EQ(Fired(), "operator.stale_stops");
+}
+
+TEST_F(MistakeCheckerTest, ACorrectReplicaMustNotStop) {
+  StopAsStale();
+  EXPECT_EQ(Fired(), "operator.stale_stops");
+}
+
+TEST_F(MistakeCheckerTest, FoundingHasToWait) {
+  Lead(kSecond);
+  EXPECT_EQ(Fired(), "");
+  checker_.Crashed(kR1);
+  checker_.Booted(2 * kSecond, kR1);
+  Lead(3 * kSecond - 1);
+  EXPECT_EQ(Fired(), "operator.founding");
+}
+
+TEST_F(MistakeCheckerTest, FoundingAfterMeetingACellIsAViolation) {
+  checker_.Made(kR1, Mistake::kEmptied);
+  v1::Hello hello;
+  hello.set_member(2);
+  hello.set_cell_id(7);
+  checker_.Delivered(kR2, kR1, {MessageKind::kHello, &hello});
+  Lead(kSecond);
+  EXPECT_EQ(Fired(), "operator.founding");
+}
+
+TEST_F(MistakeCheckerTest, FoundingThatIsForbiddenIsNeverExcused) {
+  checker_.Made(kR1, Mistake::kEmptied);
+  checker_.Booted(0, kR1, /*may_found=*/false);
+  Lead(kSecond);
+  EXPECT_EQ(Fired(), "operator.founding");
+}
+
+}  // namespace
+}  // namespace bramah::sim

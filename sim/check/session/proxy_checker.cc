@@ -1,0 +1,78 @@
+#include "sim/check/session/proxy_checker.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+
+namespace bramah::sim {
+
+void ProxyChecker::AfterStep(Time at, uint32_t number, const LocalClock& clock, const Input& input, const Effects& effects) {
+  Uplink& uplink = proxies_[number];
+  const Time now = clock.ToLocal(at);
+  if (const auto* const deliver = std::get_if<Deliver>(&input)) Received(now, *deliver, uplink);
+  const v1::Relay* renewal = nullptr;  // judged after the reports of the same step
+  for (const Effects::Ref ref : effects.ops()) {
+    if (ref.op != Effects::Op::kSend || effects.send(ref).to != uplink.conn) continue;
+    const auto* const relay = Message{effects.send(ref).kind, effects.send(ref).body}.As<v1::Relay>();
+    if (relay != nullptr && relay->has_renewal()) renewal = relay;
+    if (relay != nullptr && !relay->has_renewal()) Sent(at, now, number, *relay, uplink);
+  }
+  if (renewal != nullptr) Sent(at, now, number, *renewal, uplink);
+  for (const CoreEvent& event : effects.events()) {
+    if (event.kind != CoreEvent::kProxyLease) continue;
+    promised_[event.session] = std::max(promised_[event.session], clock.ToReal(event.time));
+    Compare(at, event.session);
+  }
+}
+
+void ProxyChecker::Received(Time now, const Deliver& deliver, Uplink& uplink) {
+  if (const auto heard = uplink.parked.find(deliver.conn.value()); heard != uplink.parked.end()) heard->second.heard_at = now;
+  const auto* const relay = deliver.message.As<v1::Relay>();
+  if (relay == nullptr) return;
+  if (deliver.conn != uplink.conn) uplink = {deliver.conn, 0, {}, {}};
+  const v1::KeepAliveReply& reply = relay->keep_alive_reply();
+  uplink.lease = std::max({uplink.lease, relay->renewal().lease_ns(), reply.lease_ns()});
+  if (reply.parking() != 0 && !uplink.closed.contains(relay->channel())) uplink.parked[relay->channel()] = {reply.parking(), now};
+  const auto parked = uplink.parked.find(relay->channel());
+  if (parked != uplink.parked.end() && (relay->close() || relay->recalled() == parked->second.parking))
+    uplink.parked.erase(parked);
+}
+
+void ProxyChecker::Sent(Time at, Time now, uint32_t number, const v1::Relay& relay, Uplink& uplink) {
+  if (relay.close()) uplink.closed.insert(relay.channel());
+  if (relay.close() || relay.lapsed() != 0) uplink.parked.erase(relay.channel());
+  if (!relay.has_renewal()) return;
+  for (const auto& [channel, parked] : uplink.parked) {
+    if (now - parked.heard_at <= 2 * uplink.lease) continue;
+    reporter_->Report("proxy.dead_client_ends", at,
+                      absl::StrCat("the proxy of c", number, " keeps a session parked whose client has been silent for ",
+                                   (now - parked.heard_at) / kMillisecond, " ms"));
+  }
+}
+
+// A session that was closing already keeps the reason that it had.
+void ProxyChecker::AfterClientStep(const Effects& effects) {
+  for (const Effects::Ref ref : effects.ops()) {
+    if (ref.op != Effects::Op::kSend) continue;
+    const auto* const create = Message{effects.send(ref).kind, effects.send(ref).body}.As<v1::CreateSession>();
+    if (create != nullptr && create->former_is_gone()) declared_gone_.insert(SessionId(create->takes_over()));
+  }
+}
+
+void ProxyChecker::Applied(Time at, const CoreEvent& applied) {
+  if (applied.command != v1::EXPIRE_SESSION || !applied.effect || applied.reason == v1::END_TAKEN_OVER) return;
+  if (declared_gone_.contains(applied.session)) return;
+  expired_.emplace(applied.session, at);
+  Compare(at, applied.session);
+}
+
+void ProxyChecker::Compare(Time at, SessionId session) {
+  const auto promised = promised_.find(session);
+  const auto expired = expired_.find(session);
+  if (promised == promised_.end() || expired == expired_.end() || promised->second <= expired->second) return;
+  reporter_->Report("proxy.lease_order", at,
+                    absl::StrCat("a proxy has promised session ", session.value(), " until ", promised->second,
+                                 " ns; it was expired at ", expired->second, " ns"));
+}
+
+}  // namespace bramah::sim
