@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "core/api/path.h"
+#include "core/base/check.h"
 #include "core/client/calls/calls.h"
 #include "core/client/calls/stale_reads.h"
 #include "core/client/session/cache_lease.h"
@@ -184,6 +185,7 @@ Time Client::State::AskForCacheAt() const {
 
 // The peer knows nothing yet of what waits for an answer.
 void Client::State::Introduce(Effects& out) {
+  BRAMAH_CHECK(connection.up());
   introduced = connection.up();
   cache_lease.Forget();
   stale.AskCell(connection.cell().id);
@@ -195,6 +197,7 @@ void Client::State::Introduce(Effects& out) {
 
 // Whoever went on would use one cell now and another one later.
 void Client::State::RefuseMixed(Effects& out) {
+  BRAMAH_CHECK(!session.alive());
   AnswerOpening(v1::MIXED_CELLS, out);
   stale.GiveUp(v1::MIXED_CELLS, out);
   calls.EndAll(Here(out), v1::MIXED_CELLS);
@@ -338,6 +341,7 @@ void Client::State::OpenSession(const Call& call, Effects& out) {
     out.Reply(call.call).set_code(calls.ending() ? v1::SESSION_CLOSING : v1::BUSY);
     return;
   }
+  BRAMAH_CHECK(!opening.has_value());
   opening = call.call;
   connection.ChooseCell(now, out);
   calls.Begin();
@@ -354,6 +358,7 @@ void Client::State::DescribeSession(v1::Outcome& outcome) const {
 }
 
 void Client::State::CancelOpening(CallId call, Effects& out) {
+  BRAMAH_CHECK(opening.has_value());
   out.Reply(call).set_code(v1::OK);
   AnswerOpening(v1::CANCELLED, out);
   calls.EndAll(Here(out), v1::CANCELLED);
@@ -511,6 +516,7 @@ void Client::State::Granted(SessionState before, Time lease_before, Effects& out
 }
 
 void Client::State::BeSafe(Effects& out) {
+  BRAMAH_CHECK(state() == SessionState::kActive);
   Tell(CoreEvent::kSessionSafe, out).time = session.lease_end();
   SOMETIMES(out.probes(), kClientSafe, true);
   calls.Resume(Here(out));
@@ -524,6 +530,7 @@ void Client::State::FoundMaster(Effects& out) {
 
 // Whatever the former master had not told yet is lost with it: the library looks for itself, in the new epoch [D-22].
 void Client::State::FailedOver(Effects& out) {
+  BRAMAH_CHECK(session.alive());
   calls.FlushCache(Here(out));  // before the next KeepAlive tells the master that this was done
   if (state() == SessionState::kJeopardy) calls.DoubtHolds();
   Tell(CoreEvent::kMasterFailedOver, out);
@@ -533,6 +540,7 @@ void Client::State::FailedOver(Effects& out) {
 
 // The session is over, whoever ended it. `code` answers END_SESSION if that is what happened, and every other call.
 void Client::State::EndSession(v1::SessionEnd reason, v1::Code code, Effects& out) {
+  BRAMAH_CHECK(session.alive());
   const bool asked = calls.ending();
   calls.EndAll(Here(out), asked && reason == v1::END_CLOSED ? v1::OK : code);
   Tell(CoreEvent::kSessionEnded, out).reason = reason;

@@ -1,5 +1,7 @@
 #include "core/proxy/backlog.h"
 
+#include "core/base/check.h"
+
 namespace bramah::proxy {
 namespace {
 
@@ -22,10 +24,12 @@ void Backlog::Push(ConnId client, const v1::Request& request) {
 }
 
 std::pair<ConnId, v1::Request> Backlog::Pop() {
+  BRAMAH_CHECK(!empty());
   auto next = queues_.upper_bound(served_);
   if (next == queues_.end()) next = queues_.begin();
   served_ = next->first;
   Queue& queue = next->second;
+  BRAMAH_CHECK(!queue.requests.empty() && bytes_ >= queue.bytes);
   v1::Request request = std::move(queue.requests.extract(queue.requests.begin()).mapped());
   queue.bytes -= QueuedBytesOf(request);
   bytes_ -= QueuedBytesOf(request);

@@ -1,6 +1,7 @@
 // What a proxy does with KeepAlives: it relays them until the master parks the session, and then answers them itself [L11].
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/client/session/lease.h"
 #include "core/proxy/proxy.h"
 
@@ -70,6 +71,7 @@ void Proxy::Attend(ConnId conn, Client& client, Effects& out) {
 }
 
 void Proxy::Absorb(ConnId conn, Client& client, Effects& out) {
+  BRAMAH_CHECK(client.parking.number != 0 && HasParkLease());
   const Time end = uplink_.park_end();
   v1::KeepAliveReply& reply = out.Send<v1::KeepAliveReply>(conn);
   reply.set_session(client.keep_alive.session());

@@ -6,6 +6,7 @@
 #include "core/api/command_kinds.h"
 #include "core/api/proven.h"
 #include "core/api/relayed.h"
+#include "core/base/check.h"
 #include "core/wire/frame.h"
 #include "core/wire/relay.h"
 
@@ -147,6 +148,7 @@ void Proxy::Remove(ConnId conn, Effects& out) {
 }
 
 v1::Relay& Proxy::ToMaster(ConnId conn, Client& client, Effects& out) {
+  BRAMAH_CHECK(uplink_.conn());
   v1::Relay& relay = out.Send<v1::Relay>(uplink_.conn());
   relay.set_channel(conn.value());
   if (std::exchange(client.open, true)) return relay;
@@ -208,6 +210,7 @@ void Proxy::OnRequest(ConnId conn, Client& client, const v1::Request& request, b
 }
 
 void Proxy::Forward(ConnId conn, Client& client, const v1::Request& request, Effects& out) {
+  BRAMAH_CHECK(uplink_.HasRoom());
   *ToMaster(conn, client, out).mutable_request() = request;
   uplink_.Charge(request.ByteSizeLong() + client.answer_bytes);
 }
@@ -233,6 +236,7 @@ void Proxy::Resume(const SharedReads::Waiters& waiters, Effects& out) {
 
 // A hint or a list of members would lead the client past the proxy, so neither is passed on.
 void Proxy::OnRelay(const v1::Relay& relay, Effects& out) {
+  BRAMAH_CHECK(uplink_.conn());
   if (relay.has_item()) {
     reads_.Invalidate(relay.item());
     return out.Send<v1::Relay>(uplink_.conn()).set_acknowledged(relay.item().number());

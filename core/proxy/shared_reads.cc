@@ -4,6 +4,7 @@
 
 #include "core/api/cache.h"
 #include "core/api/command_kinds.h"
+#include "core/base/check.h"
 
 namespace bramah::proxy {
 namespace {
@@ -57,6 +58,7 @@ SharedReads::Waiters SharedReads::Answered(const Asker& asker) {
   const auto asked = askers_.extract(asker);
   if (asked.empty()) return {};
   Waiters waiters = std::move(relayed_.extract(asked.mapped()).mapped().waiters);
+  BRAMAH_CHECK(waiting_ >= waiters.size());
   waiting_ -= waiters.size();
   return waiters;
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/api/proven.h"
+#include "core/base/check.h"
 #include "core/client/session/lease.h"
 
 namespace bramah::proxy {
@@ -48,6 +49,7 @@ void Uplink::Renew(Time now, Effects& out) {
 }
 
 void Uplink::Dial(Time now, Effects& out) {
+  BRAMAH_CHECK(!link_.conn);
   link_.conn = ConnId(config_->first_dial + 2 * dials_++);
   link_.heard_at = now;
   v1::Hello& hello = out.Connect(link_.conn, locator_.endpoint());
@@ -112,6 +114,7 @@ const v1::Relay* Uplink::OnDeliver(Time now, const Deliver& deliver, Effects& ou
 }
 
 void Uplink::OnRenewal(Time now, const v1::Renewal& renewal, Effects& out) {
+  BRAMAH_CHECK(link_.up);
   const Time asked_at = std::exchange(link_.asked_at, kNever);
   const bool sound = asked_at != kNever && client::IsGrant(renewal.margin_ns(), renewal.lease_ns(), renewal.rho_ppm()) &&
                      client::IsGrant(0, renewal.cache_ns(), 0) && (!link_.epoch || link_.epoch == Epoch(renewal.epoch()));
@@ -129,6 +132,7 @@ void Uplink::OnRenewal(Time now, const v1::Renewal& renewal, Effects& out) {
   cell_id_ = renewal.cell_id();
   link_.peer.set_cell_id(cell_id_);
   link_.epoch = Epoch(renewal.epoch());
+  BRAMAH_CHECK(link_.unconfirmed >= link_.confirming);
   link_.unconfirmed -= link_.confirming;
   link_.margin = renewal.margin_ns();
   link_.rho_ppm = renewal.rho_ppm();

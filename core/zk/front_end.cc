@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "core/base/check.h"
 #include "core/zk/words.h"
 
 namespace bramah::zk {
@@ -23,6 +24,7 @@ void FrontEnd::OnSegment(const Context& ctx, ConnId conn, const v1::ZkSegment& m
 }
 
 void FrontEnd::OnConnDown(const Context& ctx, ConnId conn) {
+  BRAMAH_CHECK(Owns(conn));
   if (gateway_.IsRelay(conn)) return gateway_.OnRelayDown(ctx);
   gateway_.OnClientDown(ctx, conn, service_);
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/zk/words.h"
 
 namespace bramah::zk {
@@ -49,6 +50,7 @@ void Gateway::ToClient(const Context& ctx, const Segment& segment) {
 }
 
 void Gateway::Forward(const Context& ctx, const Segment& segment, Service& service) const {
+  BRAMAH_CHECK(reaches_master_);
   relay_ ? Send(relay_, segment, ctx.out) : service.Receive(ctx, ConnId(), segment);
 }
 
@@ -98,6 +100,7 @@ void Gateway::LeaveMaster(const Context& ctx, Service* service) {
 }
 
 void Gateway::FindMaster(const Context& ctx, const Route& route) {
+  BRAMAH_CHECK(!master_ && !relay_);
   if (!route.master || (!route.here && ctx.now < dial_at_)) return;
   master_ = route.master;
   term_ = route.term;

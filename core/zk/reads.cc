@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/strings/escaping.h"
+#include "core/base/check.h"
 #include "core/zk/responses.h"
 #include "core/zk/store/acl.h"
 #include "core/zk/store/path.h"
@@ -147,6 +148,7 @@ Error Query::MultiRead() {
 }
 
 Error Query::GetEphemerals() {
+  BRAMAH_CHECK(scope_.store.sessions().Find(scope_.session) != nullptr);
   const std::string_view prefix = in_.Text();
   const size_t count_at = out_.size();
   out_.Count(0);

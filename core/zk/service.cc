@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/zk/reads.h"
 
 namespace bramah::zk {
@@ -59,6 +60,7 @@ void Service::Close(Connection& connection) {
   const auto current = connection_of_.find(connection.session);
   if (current != connection_of_.end() && current->second == connection.id) connection_of_.erase(current);
   watches_.RemoveAll(connection.id);
+  BRAMAH_CHECK(bytes_ >= connection.charged);
   bytes_ -= std::exchange(connection.charged, 0);
   MarkDirty(connection);
 }
@@ -152,6 +154,7 @@ void Service::Flush(Outlet outlet, uint64_t most) {
       outlet(connection.link, segment);
     });
     const uint64_t freed = std::min(connection.charged, before - connection.stream.bytes());
+    BRAMAH_CHECK(bytes_ >= freed);
     connection.charged -= freed;
     bytes_ -= freed;
     if (!closed) continue;

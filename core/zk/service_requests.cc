@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/zk/reads.h"
 #include "core/zk/responses.h"
 #include "core/zk/service.h"
@@ -47,6 +48,7 @@ void Service::Serve(const Context& ctx, Connection& connection) {
 }
 
 bool Service::TakeRequest(const Context& ctx, Connection& connection, std::string_view frame) {
+  BRAMAH_CHECK(connection.stage == Stage::kOpen && connection.session);
   JuteReader in(frame);
   WriteRequest request;
   request.xid = in.Int();
@@ -65,6 +67,7 @@ bool Service::TakeRequest(const Context& ctx, Connection& connection, std::strin
     return false;
   }
   JuteWriter out = connection.stream.writer();
+  BRAMAH_CHECK(ctx.replica.store() != nullptr);
   const ReadScope scope{*options_,        *ctx.replica.store(), ctx.replica.applied(), watches_,
                         ctx.out.probes(), connection.id,        connection.session,    connection.identities};
   if (!in.ok()) {
@@ -100,6 +103,7 @@ bool Service::AwaitProof(const Context& ctx, Connection& connection, std::string
 }
 
 Position Service::Propose(const Context& ctx, SessionId session, std::string_view transaction, Proposal proposal) {
+  BRAMAH_CHECK(MayPropose(ctx));
   proposal.position = ctx.replica.Propose(session, proposal.request.xid, transaction);
   proposal.session = session;
   proposal.bytes = transaction.size();
@@ -116,6 +120,7 @@ void Service::OnApplied(const Context& ctx, const Result& result) {
   if (proposals_.empty() || proposals_.front().position != ctx.replica.applied()) return;
   Proposal proposal = std::move(proposals_.front());
   proposals_.pop_front();
+  BRAMAH_CHECK(proposal_bytes_ >= proposal.bytes);
   proposal_bytes_ -= proposal.bytes;
   if (proposal.handshake && result.error == Error::kOk)
     BeginTimeout(ctx, proposal.session ? proposal.session : SessionId(proposal.position.value()));
@@ -141,6 +146,7 @@ bool Service::Tell(const Context& ctx, const Proposal& proposal, const Result& r
     Notify(ctx, result.changes[told]);
   }
   if (Connection* const connection = Find(proposal.connection)) {
+    BRAMAH_CHECK(connection->proposals > 0 && connection->proposal_bytes >= proposal.bytes);
     --connection->proposals;
     connection->proposal_bytes -= proposal.bytes;
     JuteWriter out = connection->stream.writer();

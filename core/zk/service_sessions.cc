@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/bytes.h"
+#include "core/base/check.h"
 #include "core/zk/responses.h"
 #include "core/zk/service.h"
 
@@ -60,6 +61,7 @@ std::string Encoded(const Transaction& transaction) {
 }  // namespace
 
 void Service::Start(const Context& ctx) {
+  BRAMAH_CHECK(!started_ && ctx.replica.serves());
   started_ = true;
   awake_at_ = ctx.now;
   reap_at_ = ctx.now + options_->reap_every;
@@ -70,6 +72,7 @@ void Service::Start(const Context& ctx) {
 }
 
 bool Service::TakeHandshake(const Context& ctx, Connection& connection, std::string_view frame) {
+  BRAMAH_CHECK(connection.stage == Stage::kHandshake && !connection.session);
   const std::optional<Handshake> handshake = ReadHandshake(JuteReader(frame));
   if (!handshake.has_value()) {
     Drop(ctx, connection, "its first request is no ZooKeeper handshake; check the client and the port");
@@ -110,10 +113,12 @@ bool Service::TakeHandshake(const Context& ctx, Connection& connection, std::str
 void Service::BeginTimeout(const Context& ctx, SessionId session) {
   const bool opened = session.value() == ctx.replica.applied().value();
   if (!opened && deadlines_.Of(session) == kNever) return;
+  BRAMAH_CHECK(ctx.replica.store()->sessions().Find(session) != nullptr);
   deadlines_.Begin(session, ctx.replica.store()->sessions().Find(session)->timeout_ms * kMillisecond, ctx.now);
 }
 
 void Service::FinishHandshake(const Context& ctx, Connection& connection, Error error) {
+  BRAMAH_CHECK(connection.stage == Stage::kHandshake || connection.stage == Stage::kLogging);
   if (error == Error::kSystemError)
     return Drop(ctx, connection, "the cell has as many sessions as it may; let programs share sessions");
   const Session* const session = error == Error::kOk ? ctx.replica.store()->sessions().Find(connection.session) : nullptr;
@@ -143,6 +148,7 @@ void Service::ExpireSessions(const Context& ctx) {
     ctx.out.probes().Reach(ProbeId::kZkSessionExpired);
     CoreEvent& event = ctx.out.Event(CoreEvent::kSessionClosing);
     event.session = session;
+    BRAMAH_CHECK(ctx.replica.store()->sessions().Find(session) != nullptr);
     event.reason = ctx.replica.store()->sessions().Find(session)->evicted ? v1::END_BY_OPERATOR : v1::END_NO_KEEPALIVE;
     Propose(ctx, session, Encoded({.kind = Transaction::kEnd}), {});
   }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
+
 namespace bramah::zk {
 namespace {
 
@@ -34,7 +36,10 @@ std::optional<std::string_view> Stream::Peek() const {
 
 bool Stream::malformed() const { return LengthAt(unpopped()) > kRequestBytesMax; }
 
-void Stream::Pop() { in_at_ += kLengthBytes + LengthAt(unpopped()); }
+void Stream::Pop() {
+  BRAMAH_CHECK(Peek().has_value());
+  in_at_ += kLengthBytes + LengthAt(unpopped());
+}
 
 void Stream::Flush(bool close, absl::FunctionRef<void(const Segment&)> send) {
   // The beginning of a request counts as consumed: the whole may be larger than the window.

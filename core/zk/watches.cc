@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "core/base/check.h"
 #include "core/zk/store/path.h"
 
 namespace bramah::zk {
@@ -21,6 +22,7 @@ uint8_t FiredBy(Change::Kind kind) {
 }  // namespace
 
 void Watches::Add(ConnectionId connection, std::string_view path, uint8_t kinds) {
+  BRAMAH_CHECK(kinds != 0);
   auto watchers = by_path_.find(path);
   if (watchers == by_path_.end()) watchers = by_path_.try_emplace(std::string(path)).first;
   uint8_t& set = watchers->second[connection];
@@ -50,6 +52,7 @@ void Watches::Remove(ConnectionId connection, std::string_view path, uint8_t kin
   if (set != 0) return;
   --size_;
   Owned& owned = by_connection_[connection];
+  BRAMAH_CHECK(owned.bytes >= WatchBytes(path));
   owned.bytes -= WatchBytes(path);
   owned.paths.erase(watchers->first);
   if (owned.paths.empty()) by_connection_.erase(connection);

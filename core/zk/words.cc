@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/check.h"
 #include "core/zk/gateway.h"
 #include "core/zk/watches.h"
 
@@ -93,6 +94,7 @@ bool IsWord(std::string_view bytes) { return std::find(std::begin(kWords), std::
 
 std::string AnswerWord(std::string_view word, const Options& options, const Replica& replica, const Gateway& gateway,
                        const Watches& watches) {
+  BRAMAH_CHECK(IsWord(word));
   const Route route = replica.route();
   const bool serves = route.master && !route.cut_off && (!route.here || replica.serves());
   if (word == "ruok") return "imok";

@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/zk/responses.h"
 #include "core/zk/store/acl.h"
 
@@ -73,6 +74,7 @@ bool IsWrite(OpCode op) {
 }
 
 std::string_view WriteEncoder::Encode(WriteRequest& request, JuteReader in, std::string_view identities, int64_t date_ms) {
+  BRAMAH_CHECK(IsWrite(request.op));
   transaction_.kind = request.op == OpCode::kCloseSession ? Transaction::kEnd : Transaction::kWrite;
   transaction_.date_ms = date_ms;
   transaction_.identities = identities;

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "core/api/command_kinds.h"
+#include "core/base/check.h"
 #include "core/client/calls/calls.h"
 #include "core/client/calls/handle_ids.h"
 
@@ -35,6 +36,7 @@ void Calls::OnOutcome(const Context& context, uint64_t id, const v1::Outcome& ou
 
 // If nothing changed since the first page, all names are as true as the last one, and may be kept like that [D-16].
 void Calls::OnPage(const Context& context, PendingMap::iterator at, const v1::Outcome& page, const Freshness& fresh) {
+  BRAMAH_CHECK(ActOf(at->second.command.kind()) == v1::READ_DIR);
   Pending& pending = at->second;
   if (!pending.listing.has_value()) pending.listing.emplace();
   const Listing::Progress progress = pending.listing->Take(page, pending.command);
@@ -77,6 +79,7 @@ void Calls::OnItem(const Context& context, const v1::SessionItem& item) {
 
 // To a release that does not know a call it is no call at all.
 void Calls::Complete(const Context& context, PendingMap::iterator at, const v1::Outcome& outcome) {
+  BRAMAH_CHECK(at != calls_.end() && at->second.stage != Stage::kBlocked);
   if (outcome.code() == v1::MALFORMED && FeaturesFor(at->second.command) != 0) {
     v1::Outcome unsupported = outcome;
     unsupported.set_code(v1::UNSUPPORTED);

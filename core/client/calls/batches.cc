@@ -10,6 +10,7 @@
 
 #include "core/api/command_kinds.h"
 #include "core/api/path.h"
+#include "core/base/check.h"
 #include "core/client/calls/calls.h"
 #include "core/client/calls/handle_ids.h"
 
@@ -73,6 +74,7 @@ void Calls::PrepareBatch(v1::Command& batch) const {
       return part.clear_check_digits();
     }
     part.clear_path();
+    BRAMAH_CHECK(handles_.Find(HandleId(part.handle())) != nullptr);
     const Handle& handle = *handles_.Find(HandleId(part.handle()));
     part.set_sequencer(handle.sequencer);
     part.set_check_digits(handle.check_digits);
@@ -80,6 +82,7 @@ void Calls::PrepareBatch(v1::Command& batch) const {
 }
 
 bool Calls::TryBatch(const Context& context, PendingMap::iterator at) {
+  BRAMAH_CHECK(at->second.command.kind() == v1::BATCH);
   std::vector<Handle*> handles;
   bool free = true;
   const uint64_t id = at->first;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/api/command_kinds.h"
+#include "core/base/check.h"
 
 namespace bramah::client {
 namespace {
@@ -87,6 +88,7 @@ bool Cache::Flush() {
 }
 
 Cache::Answers::iterator Cache::Erase(Answers::iterator at) {
+  BRAMAH_CHECK(at != answers_.end() && bytes_ >= at->second.bytes);
   ++version_;
   by_age_.erase({at->second.order, at->first});
   for (const Touch& other : at->second.others) by_other_.erase({other.id, at->first});

@@ -7,6 +7,7 @@
 #include "core/api/path.h"
 #include "core/api/relayed.h"
 #include "core/api/sequencer.h"
+#include "core/base/check.h"
 #include "core/client/calls/handle_ids.h"
 #include "core/wire/utf8.h"
 
@@ -15,6 +16,9 @@ namespace {
 
 // The memory of a call with more contents is not kept for the next one.
 constexpr size_t kSpareBytesMax = 1 << 10;
+
+// Whether the call is issued at once, even in jeopardy or with a full window.
+bool GivesUp(v1::CommandKind kind) { return Has(kind, Trait::kLeaves) || kind == v1::END_SESSION; }
 
 // What the library fills in is not the caller's to say.
 void ClearLibraryFields(v1::Command& command) {
@@ -71,6 +75,7 @@ void Calls::Accept(const Context& context, const bramah::Call& made) {
   }
   if (asked.kind() == v1::END_SESSION) return AcceptEnd(context, call);
   Handle* const handle = handles_.Find(HandleId(asked.handle()));
+  BRAMAH_CHECK(handle != nullptr || !Has(asked.kind(), Trait::kOnHandle));
   // A kept lock is of use only for an Acquire of its mode that nothing else is to judge.
   const bool other = asked.kind() == v1::SET_SEQUENCER ||
                      (asked.kind() == v1::ACQUIRE && handle->granted_mode != asked.mode());
@@ -116,6 +121,7 @@ void Calls::AcceptRelative(const Context& context, const bramah::Call& made) {
     return;
   }
   const Handle* const base = handles_.Find(id);
+  BRAMAH_CHECK(base != nullptr);
   v1::Command whole = *made.command;
   whole.clear_handle();
   whole.set_path(PathBelow(base->path, whole.path()));
@@ -232,6 +238,7 @@ bool Calls::GiveUp(const Context& context, HandleId handle, v1::Code code, uint6
 }
 
 void Calls::EndIdle(const Context& context) {
+  BRAMAH_CHECK(idle() && !ending());
   end_id_ = ++last_id_;
   Pending& end = calls_[end_id_];
   end.told = true;
@@ -242,6 +249,7 @@ void Calls::EndIdle(const Context& context) {
 
 // A Poison that the master may not have heard of makes the whole session lost: a clean end would free the lock at once.
 void Calls::AcceptEnd(const Context& context, CallId call) {
+  BRAMAH_CHECK(!ending());
   const bool poisoned = std::any_of(calls_.begin(), calls_.end(),
                                     [](const auto& entry) { return entry.second.command.kind() == v1::POISON; });
   GiveUpAll(context, v1::CANCELLED);
@@ -258,6 +266,7 @@ void Calls::AcceptEnd(const Context& context, CallId call) {
 void Calls::Answer(const Context& context, Pending& pending, v1::Code code, const v1::Outcome* outcome) {
   if (pending.told) return;
   pending.told = true;
+  BRAMAH_CHECK(pending_ > 0);
   --pending_;
   v1::Outcome& answer = context.out.Reply(pending.call);
   if (outcome != nullptr) answer.MergeFrom(*outcome);
@@ -345,7 +354,9 @@ bool Calls::FollowsChange(PendingMap::const_iterator read) const {
 }
 
 bool Calls::Issue(const Context& context, PendingMap::iterator at) {
+  BRAMAH_CHECK(at != calls_.end() && at->second.stage == Stage::kBlocked);
   v1::Command& command = at->second.command;
+  BRAMAH_CHECK(context.state == SessionState::kActive || GivesUp(command.kind()));
   if (const v1::Outcome* const known = FromCache(context, command)) {
     SOMETIMES(context.out.probes(), kCacheHit, true);
     CoreEvent& event = context.out.Event(CoreEvent::kCacheHit);
@@ -367,6 +378,7 @@ bool Calls::Issue(const Context& context, PendingMap::iterator at) {
   }
   // Whatever may free the lock ends the belief before it leaves.
   if (command.kind() == v1::DELETE) EndBeliefsOf(context, HandleId(command.handle()));
+  BRAMAH_CHECK(!seqs_.full() || RoadOf(command.kind()) != Road::kEntry || GivesUp(command.kind()));
   if (RoadOf(command.kind()) == Road::kEntry) command.set_seq(seqs_.Next());
   at->second.stage = Stage::kIssued;
   if (const Handle* const handle = handles_.Find(HandleId(command.handle()))) at->second.instance = handle->instance;

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "core/api/effects.h"
+#include "core/base/check.h"
 #include "core/base/spare_nodes.h"
 #include "core/client/calls/beliefs.h"
 #include "core/client/calls/cache.h"
@@ -122,7 +123,10 @@ class Calls {
 
   bool ending() const { return end_id_ != 0; }
   // Why the session is being ended. REQUIRES: ending().
-  v1::SessionEnd end_reason() const { return static_cast<v1::SessionEnd>(calls_.at(end_id_).command.reason()); }
+  v1::SessionEnd end_reason() const {
+    BRAMAH_CHECK(ending());
+    return static_cast<v1::SessionEnd>(calls_.at(end_id_).command.reason());
+  }
   // Whether the master owes an answer.
   bool waits() const;
   // Whether the master may have something to say that should not come late: the answer to a call or the grant of a lock, an event,

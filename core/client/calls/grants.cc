@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/base/check.h"
 #include "core/client/calls/calls.h"
 #include "core/client/calls/handle_ids.h"
 
@@ -25,6 +26,7 @@ void Calls::OnGrantItem(const Context& context, const v1::SessionItem& item) {
 // The lock is held in the cell, or was before the node went away. Only an active session may believe it, and only if no Delete of
 // the node is on its way; else it is told later.
 void Calls::OnGrant(const Context& context, PendingMap::iterator at, const Grant& grant) {
+  BRAMAH_CHECK(at->second.command.kind() == v1::ACQUIRE && at->second.stage != Stage::kBlocked);
   Pending& pending = at->second;
   const HandleId id(pending.command.handle());
   if (context.state != SessionState::kActive || Deletes(id)) {

@@ -10,6 +10,7 @@
 
 #include <cstdint>
 
+#include "core/base/check.h"
 #include "core/base/ids.h"
 
 namespace bramah::client {
@@ -22,7 +23,10 @@ constexpr HandleId AtMaster(HandleId id) { return HandleId(id.value() & ((uint64
 // Whether there is an id for another use of the handle, and which.
 constexpr bool MayBeUsedAgain(HandleId id) { return id.value() >> kMasterHandleBits != UINT64_MAX >> kMasterHandleBits; }
 // REQUIRES: MayBeUsedAgain(id).
-constexpr HandleId NextUse(HandleId id) { return HandleId(id.value() + (uint64_t{1} << kMasterHandleBits)); }
+constexpr HandleId NextUse(HandleId id) {
+  BRAMAH_CHECK(MayBeUsedAgain(id));
+  return HandleId(id.value() + (uint64_t{1} << kMasterHandleBits));
+}
 
 }  // namespace bramah::client
 

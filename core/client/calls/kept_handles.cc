@@ -18,6 +18,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/client/calls/calls.h"
 #include "core/client/calls/handle_ids.h"
 
@@ -90,6 +91,7 @@ void Calls::CloseUselessHandles(const Context& context, const std::string& path)
 
 // It holds nothing and its node is not ephemeral, so this changes nothing that anybody keeps: it names no instance.
 void Calls::CloseKeptHandle(const Context& context, std::vector<KeptHandle>::iterator at) {
+  BRAMAH_CHECK(at != kept_handles_.end() && !at->handle.hold);
   Pending leave;
   leave.told = true;
   leave.command.set_kind(v1::CLOSE);

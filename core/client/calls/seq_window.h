@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "absl/container/btree_set.h"
+#include "core/base/check.h"
 
 namespace bramah::client {
 
@@ -15,7 +16,10 @@ inline constexpr uint64_t kSeqWindow = 512;
 class SeqWindow {
  public:
   // A new session counts from 1. REQUIRES: nothing is unanswered.
-  void Begin() { last_ = 0; }
+  void Begin() {
+    BRAMAH_CHECK(unanswered_.empty());
+    last_ = 0;
+  }
   // The seq of the next command, which is unanswered from now on. REQUIRES: !full(), but for what gives something up.
   uint64_t Next() {
     unanswered_.insert(++last_);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/api/path.h"
+#include "core/base/check.h"
 #include "core/client/calls/calls.h"
 
 namespace bramah::client {
@@ -56,6 +57,7 @@ void StaleReads::Retry(Time now, ConnId conn, Effects& out) {
 
 // An answer that was overtaken by a newer one would go back: it is asked for again.
 bool StaleReads::OnReply(ConnId conn, const v1::Reply& reply, Effects& out) {
+  BRAMAH_CHECK(IsId(reply.id()));
   const auto at = reads_.find(reply.id());
   if (at == reads_.end()) return true;  // answered since
   if (reply.outcome().code() == v1::UNAVAILABLE || reply.outcome().code() == v1::NOT_MASTER) return false;
@@ -79,6 +81,7 @@ void StaleReads::OnPage(ConnId conn, Reads::iterator at, const v1::Outcome& page
 }
 
 void StaleReads::Answer(Reads::iterator at, const v1::Outcome& answer, Effects& out) {
+  BRAMAH_CHECK(at != reads_.end() && seen_ != 0);
   v1::Outcome& outcome = out.Reply(at->second.call);
   outcome = answer;
   outcome.set_applied_index(seen_);

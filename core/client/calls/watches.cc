@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace bramah::client {
 namespace {
 
@@ -85,6 +87,7 @@ void Watches::OnItem(SessionId session, const v1::SessionItem& item, Effects& ou
 }
 
 void Watches::OnLook(SessionId session, HandleId handle, const v1::Outcome& stat, Effects& out) {
+  BRAMAH_CHECK(stat.code() == v1::OK || stat.code() == v1::STALE_HANDLE);
   Watch* const watch = Find(handle);
   if (watch == nullptr || watch->gone) return;
   const size_t before = out.events().size();

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace bramah::client {
 namespace {
 
@@ -113,6 +115,7 @@ bool Connection::Hear(Time now, ConnId conn) {
 }
 
 void Connection::OnPing(const v1::Ping& ping, Effects& out) const {
+  BRAMAH_CHECK(phase_ == Phase::kUp);
   if (ping.reply()) return;
   v1::Ping& answer = out.Send<v1::Ping>(conn_);
   answer.set_number(ping.number());
@@ -120,6 +123,7 @@ void Connection::OnPing(const v1::Ping& ping, Effects& out) const {
 }
 
 uint64_t Connection::AskForCache(const Session& session, Effects& out) {
+  BRAMAH_CHECK(up());
   v1::Ping& ping = out.Send<v1::Ping>(conn_);
   ping.set_number(++pings_);
   ping.set_session(session.id().value());
@@ -128,6 +132,7 @@ uint64_t Connection::AskForCache(const Session& session, Effects& out) {
 }
 
 void Connection::OnFarewell(Time now, const v1::Farewell& farewell, Effects& out) {
+  BRAMAH_CHECK(phase_ == Phase::kUp);
   Note(farewell);
   Abandon(now, CloseReason::kPeerClosed, out);
 }

@@ -6,6 +6,7 @@
 #ifndef BRAMAH_CORE_CLIENT_SESSION_LEASE_H_
 #define BRAMAH_CORE_CLIENT_SESSION_LEASE_H_
 
+#include "core/base/check.h"
 #include "core/base/time.h"
 
 namespace bramah::client {
@@ -19,6 +20,7 @@ constexpr bool IsGrant(Duration hold, Duration lease, int64_t rho_ppm) {
 
 // Local instant before which the session may be trusted. REQUIRES: IsGrant(hold, lease, rho_ppm).
 constexpr Time LeaseEnd(Time first_sent, Duration hold, Duration lease, int64_t rho_ppm) {
+  BRAMAH_CHECK(IsGrant(hold, lease, rho_ppm));
   return first_sent + ShrinkByDrift(hold + lease, rho_ppm);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/keyed.h"
 #include "core/client/session/draws.h"
 
@@ -44,6 +45,7 @@ bool Locator::NextProxy() {
 }
 
 void Locator::SkipProxies() {
+  BRAMAH_CHECK(!at_proxy_ || cursor_ < list_.size());
   proxies_left_ = 0;
   if (std::exchange(at_proxy_, false)) endpoint_ = list_[cursor_];
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/bytes.h"
+#include "core/base/check.h"
 #include "core/base/keyed.h"
 #include "core/client/session/draws.h"
 #include "core/client/session/lease.h"
@@ -24,6 +25,7 @@ v1::SessionEnd ReasonOf(uint32_t reason) {
 }
 
 void Session::Open(const Former& former, Duration lease) {
+  BRAMAH_CHECK(!wanted());
   state_ = SessionState::kOpening;
   former_ = former;
   asked_lease_ = lease;
@@ -32,6 +34,7 @@ void Session::Open(const Former& former, Duration lease) {
 
 // A fresh 128-bit nonce: the next CreateSession, not before `at`, makes another session.
 void Session::StartOver(Time at) {
+  BRAMAH_CHECK(state_ == SessionState::kOpening);
   id_ = SessionId();
   epoch_ = Epoch();
   lease_end_ = INT64_MIN;
@@ -58,6 +61,7 @@ uint64_t Session::HalfNonce(uint64_t half) const {
 }
 
 void Session::End(SessionState state) {
+  BRAMAH_CHECK(state == SessionState::kNone || state == SessionState::kExpired);
   state_ = state;
   ask_ = Ask();
 }
@@ -161,6 +165,7 @@ Verdict Session::OnGrantedKeepAlive(Time now, const v1::KeepAliveReply& reply) {
 
 // The outstanding request was granted.
 Verdict Session::Grant(Time now, Duration hold, Duration lease, int64_t rho_ppm) {
+  BRAMAH_CHECK(wanted() && id_ && ask_.nonce != 0);
   const Time before = lease_end_;
   rho_ppm_ = rho_ppm;
   granted_at_ = now;

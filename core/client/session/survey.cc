@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
+
 namespace bramah::client {
 namespace {
 
@@ -61,6 +63,7 @@ void Survey::Ask(Time now, uint64_t& dials, Effects& out) {
 }
 
 void Survey::Finish(size_t at) {
+  BRAMAH_CHECK(conns_[at] && under_way_ > 0);
   conns_[at] = ConnId();
   --under_way_;
 }

@@ -1,5 +1,6 @@
 #include "core/zk/store/draft.h"
 
+#include "core/base/check.h"
 #include "core/zk/store/acl.h"
 #include "core/zk/store/path.h"
 
@@ -49,6 +50,7 @@ Error Draft::JudgeDelete(const Operation& operation) {
   if (!node.has_value()) return Error::kNoNode;
   if (!Fits(operation.version, node->version)) return Error::kBadVersion;
   if (node->children > 0) return Error::kNotEmpty;
+  BRAMAH_CHECK(parent->children > 0);
   --parent->children;
   Put(ParentOf(operation.path), parent);
   Put(operation.path, std::nullopt);

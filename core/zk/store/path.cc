@@ -1,6 +1,7 @@
 #include "core/zk/store/path.h"
 
 #include "absl/strings/str_cat.h"
+#include "core/base/check.h"
 
 namespace bramah::zk {
 namespace {
@@ -36,10 +37,14 @@ bool IsZnodePath(std::string_view path) {
 
 std::string_view ParentOf(std::string_view path) {
   const size_t slash = path.rfind('/');
+  BRAMAH_CHECK(slash != path.npos);
   return slash == 0 ? path.substr(0, 1) : path.substr(0, slash);
 }
 
-std::string_view NameOf(std::string_view path) { return path.substr(path.rfind('/') + 1); }
+std::string_view NameOf(std::string_view path) {
+  BRAMAH_CHECK(path.find('/') != path.npos);
+  return path.substr(path.rfind('/') + 1);
+}
 
 bool IsPermanent(std::string_view path) {
   return path == "/" || path == "/zookeeper" || path == "/zookeeper/config" || path == "/zookeeper/quota";

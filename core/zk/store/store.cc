@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/zk/store/acl.h"
 #include "core/zk/store/draft.h"
@@ -28,6 +29,7 @@ Store::Store() {
 
 void Store::Import(std::string_view path, Record record) {
   const Znode* const parent = tree_.Find(ParentOf(path));
+  BRAMAH_CHECK(parent != nullptr && !record.owner);
   record.acl = tree_.ShareAcl(record.acl.view(), parent->acl);
   record.name = Blob(NameOf(path));
   if (const Znode* const present = tree_.Find(path)) {
@@ -44,6 +46,7 @@ void Store::Import(std::string_view path, Record record) {
 
 template <class Edit>
 void Store::ChangeSession(SessionId id, const Edit& edit) {
+  BRAMAH_CHECK(std::as_const(sessions_).Find(id) != nullptr);
   Session& session = *sessions_.Find(id);
   sessions_digest_ -= HashOf(session);
   edit(session);
@@ -87,6 +90,7 @@ bool Store::Evict(SessionId session) {
 }
 
 void Store::End(Position zxid, SessionId session, Result& result) {
+  BRAMAH_CHECK(std::as_const(sessions_).Find(session) != nullptr);
   const Session& ending = *sessions_.Find(session);
   while (!ending.ephemerals.empty()) {
     const Znode& node = *tree_.Find(*ending.ephemerals.begin());
@@ -180,6 +184,7 @@ void Store::Delete(Position zxid, const Znode& node, std::string path, Result& r
   result.changes.push_back({Change::kChildrenChanged, std::move(above), parent.acl});
   if (node.owner) {
     sessions_.Find(node.owner)->ephemerals.erase(node.id);
+    BRAMAH_CHECK(ephemeral_count_ > 0);
     --ephemeral_count_;
   }
   empty_containers_.erase(node.id);
@@ -189,6 +194,7 @@ void Store::Delete(Position zxid, const Znode& node, std::string path, Result& r
 }
 
 const Znode& Store::Insert(Record record) {
+  BRAMAH_CHECK(!record.owner || std::as_const(sessions_).Find(record.owner) != nullptr);
   const Znode& node = tree_.Add(std::move(record));
   if (node.owner) {
     sessions_.Find(node.owner)->ephemerals.insert(node.id);

@@ -3,6 +3,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/check.h"
+
 namespace bramah::zk {
 namespace {
 
@@ -62,6 +64,7 @@ std::string Tree::PathOf(const Znode& node) const {
 }
 
 const Znode& Tree::Add(Record record) {
+  BRAMAH_CHECK(nodes_.size() == 0 ? !record.parent : record.id > nodes_.last() && Find(record.parent) != nullptr);
   Znode& node = *nodes_.Add({std::move(record)});
   node.data_hash = Hash64(node.data.view());
   Count(node);
@@ -71,13 +74,16 @@ const Znode& Tree::Add(Record record) {
   }
   Znode& parent = *nodes_.Find(node.parent);
   if (!parent.children) parent.children = Box<Znode::Children>(Znode::Children());
-  parent.children->emplace(node.name.view(), node.id);
+  const bool is_new = parent.children->emplace(node.name.view(), node.id).second;
+  BRAMAH_CHECK(is_new);
   AddDescendants(node.parent, 1);
   return node;
 }
 
 void Tree::Remove(ZnodeId id) {
+  BRAMAH_CHECK(Find(id) != nullptr);
   const Znode& node = *Find(id);
+  BRAMAH_CHECK(node.parent && !node.children);
   Znode& parent = *nodes_.Find(node.parent);
   parent.children->erase(node.name.view());
   if (parent.children->empty()) parent.children = {};

@@ -10,6 +10,7 @@
 #include "absl/container/btree_map.h"
 #include "core/base/blob.h"
 #include "core/base/box.h"
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/id_map.h"
 #include "core/base/ids.h"
@@ -114,6 +115,7 @@ class Tree {
 
 template <class Edit>
 void Tree::Change(ZnodeId id, const Edit& edit) {
+  BRAMAH_CHECK(Find(id) != nullptr);
   Znode& node = *nodes_.Find(id);
   const Blob data = node.data;
   Discount(node);
