@@ -17,8 +17,8 @@ namespace {
 // The memory of a call with more contents is not kept for the next one.
 constexpr size_t kSpareBytesMax = 1 << 10;
 
-// Whether the call is issued at once, even in jeopardy or with a full window.
-bool GivesUp(v1::CommandKind kind) { return Has(kind, Trait::kLeaves) || kind == v1::END_SESSION; }
+// Calls that give something up wait neither for the end of a jeopardy nor for room in the window.
+bool IsIssuedAtOnce(v1::CommandKind kind) { return Has(kind, Trait::kLeaves) || kind == v1::END_SESSION; }
 
 // What the library fills in is not the caller's to say.
 void ClearLibraryFields(v1::Command& command) {
@@ -356,7 +356,7 @@ bool Calls::FollowsChange(PendingMap::const_iterator read) const {
 bool Calls::Issue(const Context& context, PendingMap::iterator at) {
   BRAMAH_CHECK(at != calls_.end() && at->second.stage == Stage::kBlocked);
   v1::Command& command = at->second.command;
-  BRAMAH_CHECK(context.state == SessionState::kActive || GivesUp(command.kind()));
+  BRAMAH_CHECK(context.state == SessionState::kActive || IsIssuedAtOnce(command.kind()));
   if (const v1::Outcome* const known = FromCache(context, command)) {
     SOMETIMES(context.out.probes(), kCacheHit, true);
     CoreEvent& event = context.out.Event(CoreEvent::kCacheHit);
@@ -378,7 +378,7 @@ bool Calls::Issue(const Context& context, PendingMap::iterator at) {
   }
   // Whatever may free the lock ends the belief before it leaves.
   if (command.kind() == v1::DELETE) EndBeliefsOf(context, HandleId(command.handle()));
-  BRAMAH_CHECK(!seqs_.full() || RoadOf(command.kind()) != Road::kEntry || GivesUp(command.kind()));
+  BRAMAH_CHECK(!seqs_.full() || RoadOf(command.kind()) != Road::kEntry || IsIssuedAtOnce(command.kind()));
   if (RoadOf(command.kind()) == Road::kEntry) command.set_seq(seqs_.Next());
   at->second.stage = Stage::kIssued;
   if (const Handle* const handle = handles_.Find(HandleId(command.handle()))) at->second.instance = handle->instance;
