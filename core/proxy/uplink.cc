@@ -83,7 +83,8 @@ void Uplink::OnUp(Time now, const ConnUp& up, Effects& out) {
   const v1::Hello& peer = *up.peer;
   const bool replica = peer.role() == v1::Hello::SERVER && peer.proxy().empty() && MaySay(up.proven, peer);
   if (!replica || (peer.features() & v1::FEATURE_PROXIES) == 0) {
-    refusal_ = locator_.endpoint() + (replica ? " is of a release without proxies; upgrade it" : " is no replica; name replicas");
+    refusal_ = locator_.endpoint() +
+               (replica ? " runs a release without proxy support; upgrade it" : " is not a replica; list only replicas");
     return Abandon(now, CloseReason::kForeign, out);
   }
   link_.up = true;

@@ -83,7 +83,7 @@ void Service::Charge(const Context& ctx, Connection& connection) {
     const Connection* largest = &connection;
     for (const auto& [id, other] : connections_) largest = other->charged > largest->charged ? other : largest;
     Drop(ctx, *connections_.Find(largest->id),
-         "watches and unread responses of all clients take too much memory, and it had most; set fewer watches");
+         "watches and unread responses of all clients take too much memory, and it used the most; set fewer watches");
   }
 }
 

@@ -28,7 +28,7 @@ void Service::Serve(const Context& ctx, Connection& connection) {
       return Drop(ctx, connection,
                   connection.stage == Stage::kOpen
                       ? "it sent a request of 1 MiB or more; store less in a znode, and split large multis"
-                      : "it is no ZooKeeper client, or uses TLS on a port without; check the client's port and TLS settings");
+                      : "it is not a ZooKeeper client, or uses TLS on a plaintext port; check its port and TLS settings");
     }
     SOMETIMES(ctx.out.probes(), kZkWindowFull, frame.has_value() && connection.stream.full());
     if (!frame.has_value() || connection.stream.full()) break;
@@ -77,7 +77,7 @@ bool Service::TakeRequest(const Context& ctx, Connection& connection, std::strin
   } else if (!RespondToRead(scope, request.xid, request.op, in, out)) {
     Drop(ctx, connection,
          request.op == OpCode::kAuth ? "its authentication failed; use the scheme 'digest', with at most 30 users"
-                                     : "it sent an unknown opcode; use what ZooKeeper 3.8 offers");
+                                     : "it sent an unknown opcode; use only the operations of ZooKeeper 3.8");
   }
   return true;
 }

@@ -75,7 +75,7 @@ bool Service::TakeHandshake(const Context& ctx, Connection& connection, std::str
   BRAMAH_CHECK(connection.stage == Stage::kHandshake && !connection.session);
   const std::optional<Handshake> handshake = ReadHandshake(JuteReader(frame));
   if (!handshake.has_value()) {
-    Drop(ctx, connection, "its first request is no ZooKeeper handshake; check the client and the port");
+    Drop(ctx, connection, "its first request is not a ZooKeeper handshake; check the client and the port");
     return true;
   }
   if (!AwaitRoom(ctx, connection)) return false;
@@ -120,7 +120,7 @@ void Service::BeginTimeout(const Context& ctx, SessionId session) {
 void Service::FinishHandshake(const Context& ctx, Connection& connection, Error error) {
   BRAMAH_CHECK(connection.stage == Stage::kHandshake || connection.stage == Stage::kLogging);
   if (error == Error::kSystemError)
-    return Drop(ctx, connection, "the cell has as many sessions as it may; let programs share sessions");
+    return Drop(ctx, connection, "the cell has reached its session limit; let programs share sessions");
   const Session* const session = error == Error::kOk ? ctx.replica.store()->sessions().Find(connection.session) : nullptr;
   JuteWriter out = connection.stream.writer();
   WriteHandshake(session, connection.read_only_flag, out);
