@@ -68,13 +68,13 @@ uint32_t FirstIncarnation(const std::vector<raft::Entry>& entries) {
 
 Backup::Backup() : cell(&AnyLimits(), 0) {}
 
-std::optional<std::string> Read(std::string_view bytes, Backup& backup) {
+std::optional<Problem> Read(std::string_view bytes, Backup& backup) {
   const std::optional<storage::OwnedSnapshot> found = storage::ReadSnapshotFile(bytes);
-  if (!found.has_value()) return "is no backup, or is damaged or cut off; take another";
+  if (!found.has_value()) return Problem{"is not a backup, or is damaged or truncated", "use another backup"};
   backup.from = found->owner.member;
   backup.meta = found->snapshot.meta;
   if (!backup.configuration.ParseFromString(backup.meta.configuration) || !backup.cell.Load(found->snapshot.state.Whole().view())) {
-    return "holds no cell of this release; read it with the release that wrote it, or a later one";
+    return Problem{"holds state that this release cannot read", "read it with the release that wrote it, or a later one"};
   }
   return std::nullopt;
 }
@@ -111,14 +111,15 @@ std::string Write(const Backup& backup) {
   return HeaderOf(part, backup.cell.name(), backup.from) + state;
 }
 
-std::optional<std::string> OfReplica(const storage::Inspection& found, Backup& backup) {
-  if (!found.identity.has_value()) return "is no directory of a replica, or damaged; take another replica's";
+std::optional<Problem> OfReplica(const storage::Inspection& found, Backup& backup) {
+  if (!found.identity.has_value())
+    return Problem{"is not a replica's data directory, or is damaged", "use another replica's directory"};
   backup.from = found.identity->member;
   if (!found.snapshot.has_value()) backup.cell = cell::Cell(&AnyLimits(), FirstIncarnation(found.entries));
   if (found.snapshot.has_value()) {
     backup.meta = found.snapshot->meta;
     if (!backup.cell.Load(found.snapshot->state.Whole().view())) {
-      return "holds a snapshot of another release; use the release that wrote it, or a later one";
+      return Problem{"holds a snapshot that this release cannot read", "use the release that wrote it, or a later one"};
     }
   }
   Probes probes;
@@ -139,7 +140,7 @@ std::optional<std::string> OfReplica(const storage::Inspection& found, Backup& b
     index = index.Next();
   }
   if (!backup.meta.index || !backup.configuration.ParseFromString(backup.meta.configuration)) {
-    return "holds nothing of a cell yet; take another replica's";
+    return Problem{"holds no cell state yet", "use another replica's directory"};
   }
   return std::nullopt;
 }

@@ -14,6 +14,7 @@
 
 #include "absl/types/span.h"
 #include "core/api/files.h"
+#include "core/base/problem.h"
 #include "core/cell/cell.h"
 #include "core/entry/entry.h"
 #include "core/storage/inspection.h"
@@ -29,8 +30,8 @@ struct Backup {
   cell::Cell cell;
 };
 
-// Why `bytes` are no backup, in words that follow the name of the file, with "; " and what to do; none: `backup` is set.
-std::optional<std::string> Read(std::string_view bytes, Backup& backup);
+// Parses `bytes` into `backup`. The cause of a problem is worded to follow the file's name.
+std::optional<Problem> Read(std::string_view bytes, Backup& backup);
 
 // The incarnation of the backup that begins with `head`, which 64 KiB always suffice for; none if it is no backup of `cell`.
 std::optional<uint32_t> IncarnationOf(std::string_view head, std::string_view cell);
@@ -42,7 +43,7 @@ std::string HeaderOf(const v1::SnapshotChunk& part, std::string_view cell, Repli
 
 // The state of one replica after the last entry of its log, committed or not: whoever was told that something is done may have been
 // told so because of any of them. As Read.
-std::optional<std::string> OfReplica(const storage::Inspection& found, Backup& backup);
+std::optional<Problem> OfReplica(const storage::Inspection& found, Backup& backup);
 
 // A cell that has only these znodes, none with a zxid beyond `zxid`. `settings`: the times of its configuration. `operators`: as
 // in a cell's first NEW_EPOCH. Its secret is a placeholder, for a restored cell makes its own.

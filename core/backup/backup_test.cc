@@ -95,7 +95,7 @@ TEST_F(BackupTest, EveryDamagedByteAndEveryCutIsFound) {
 TEST_F(BackupTest, ARestoredCellHasTheNodesAndNothingOfThoseWhoUsedTheOldOne) {
   const Founder founder{"new", ReplicaId(4), "h:1", cell::kTestIncarnation + 1, 60 * kSecond};
   const storage::Inspection found = Directory(Restore(Saved(), founder, 7));
-  ASSERT_TRUE(found.refusals.empty()) << found.refusals.front().detail;
+  ASSERT_TRUE(found.refusals.empty()) << found.refusals.front().problem.Line();
   EXPECT_EQ(found.identity->cell, "new");
   Backup restored;
   ASSERT_EQ(OfReplica(found, restored), std::nullopt);

@@ -129,7 +129,7 @@ void Inspector::LookAtLog(Recovered recovered) {
   found_.entries = std::move(chain.entries);
   // Recover looks no further than at the votes if these are damaged.
   const bool unseen = found_.refusals[0].why == HaltReason::kCorruptVote && !chain.damage.empty();
-  if (unseen) found_.refusals.push_back({HaltReason::kCorruptLog, chain.damage});
+  if (unseen) found_.refusals.push_back({HaltReason::kCorruptLog, {chain.damage, ""}});
 }
 
 void Inspector::Describe(const SegmentScan& scan, const LogChain& chain) {

@@ -150,7 +150,7 @@ class Walker {
     chain_.end = at_;
     const SegmentScan& last = *chain_.segments.back();
     if (last.file_bytes < last.needs) {
-      return absl::StrCat(NameOf(last.seq), " is cut off at offset ", last.file_bytes, ", and the log went on behind it");
+      return absl::StrCat(NameOf(last.seq), " is truncated at offset ", last.file_bytes, ", but the log continues after it");
     }
     if (at_.place < mark_) {
       return absl::StrCat(NameOf(at_.place.seq), " is damaged at offset ", at_.place.offset, ", but ", NameOf(mark_.seq),
@@ -158,7 +158,8 @@ class Walker {
     }
     chain_.tail_first = tail_.first;
     if (!kept_.Parse(&chain_.entries) || !tail_.Parse(&chain_.tail)) {
-      return absl::StrCat("the log that ends in ", NameOf(at_.place.seq), " holds an entry of an unknown kind or a falling term");
+      return absl::StrCat("the log that ends in ", NameOf(at_.place.seq),
+                          " holds an entry of an unknown kind or with a decreasing term");
     }
     return {};
   }

@@ -100,7 +100,7 @@ class Model {
     std::vector<Blob> contents;
     for (const FileInfo& file : files) contents.emplace_back(disk_.Contents(file.id));
     const Inspection found = Inspect(files, contents);
-    EXPECT_TRUE(found.refusals.empty()) << seed_ << ": " << found.refusals[0].detail;
+    EXPECT_TRUE(found.refusals.empty()) << seed_ << ": " << found.refusals[0].problem.Line();
     for (const Remark& remark : found.remarks) {
       EXPECT_FALSE(IsDamage(remark.kind)) << seed_ << ": " << FileName(remark.file) << " at " << remark.offset;
     }

@@ -19,15 +19,15 @@ namespace {
 constexpr uint64_t kDiskIdStream = 0x6469736b;
 // Of a segment that a replica has to wait for when it starts; the next one is as large as they are otherwise.
 constexpr uint64_t kFirstSegmentBytes = 1 << 20;
-constexpr char kReplaceMember[] = "; keep the directory as evidence and replace this member";
+constexpr char kReplaceMember[] = "keep the directory as evidence and replace this member";
 
-StartingPoint Refuse(HaltReason why, std::string detail) {
+StartingPoint Refuse(HaltReason why, Problem problem) {
   StartingPoint refused;
-  refused.refusal = Refusal{why, std::move(detail)};
+  refused.refusal = Refusal{why, std::move(problem)};
   return refused;
 }
 
-StartingPoint RefuseDamaged(HaltReason why, const std::string& cause) { return Refuse(why, absl::StrCat(cause, kReplaceMember)); }
+StartingPoint RefuseDamaged(HaltReason why, const std::string& cause) { return Refuse(why, {cause, kReplaceMember}); }
 
 std::string Describe(const Identity& identity) {
   const bool any = identity.disk_high == 0 && identity.disk_low == 0;
@@ -130,21 +130,23 @@ StartingPoint Recoverer::Run() {
 bool Recoverer::ReadIdentity() {
   const Blob* bytes = Find({FileKind::kIdentity, 0});
   if (bytes == nullptr) {
-    return Refused(Refuse(HaltReason::kIncompleteFormat,
-                          "the directory has files but no identity: it was formatted only half, or the identity was removed; "
-                          "give this replica an empty directory if it never took part"));
+    return Refused(
+        Refuse(HaltReason::kIncompleteFormat,
+               {"the directory has files but no identity: formatting was interrupted, or the identity file was removed",
+                "give this replica an empty directory if it never joined the cell"}));
   }
   if (const uint32_t version = DirectoryVersionOf(bytes->view()); version > kDirectoryVersion) {
-    return Refused(Refuse(HaltReason::kForeignDirectory,
-                          absl::StrCat("the directory has format ", version, ", and this program knows up to ", kDirectoryVersion,
-                                       "; start the version that wrote it, or a later one")));
+    return Refused(Refuse(
+        HaltReason::kForeignDirectory,
+        {absl::StrCat("the directory has format ", version, ", but this program supports only formats up to ", kDirectoryVersion),
+         "start the version that wrote it, or a later one"}));
   }
   const std::optional<Identity> found = ParseIdentity(bytes->view());
   if (!found.has_value()) return Refused(RefuseDamaged(HaltReason::kIncompleteFormat, "the identity file is damaged"));
   if (!IsExpected(*found, expect_)) {
     return Refused(Refuse(HaltReason::kForeignDirectory,
-                          absl::StrCat("the directory belongs to ", Describe(*found), "; expected ", Describe(expect_),
-                                       "; start this replica with its own directory")));
+                          {absl::StrCat("the directory belongs to ", Describe(*found), ", but expected ", Describe(expect_)),
+                           "start this replica with its own directory"}));
   }
   result_.recovered.identity = *found;
   owner_ = OwnerOf(*found);
@@ -159,7 +161,7 @@ bool Recoverer::ReadVotes() {
   }
   std::optional<RecoveredVote> vote = RecoverVote(owner_, slots);
   if (!vote.has_value()) {
-    return Refused(RefuseDamaged(HaltReason::kCorruptVote, "both slots of term and vote are damaged"));
+    return Refused(RefuseDamaged(HaltReason::kCorruptVote, "both copies of the term and vote are damaged"));
   }
   SOMETIMES(result_.probes, kRecoveredOneVoteSlot, vote->one_only);
   result_.votes = vote->slots;
@@ -191,7 +193,7 @@ bool Recoverer::ReadLog() {
   chain_ = FollowLog(scans_, snapshot_index());
   if (!chain_.damage.empty()) return Refused(RefuseDamaged(HaltReason::kCorruptLog, chain_.damage));
   if (chain_.start.last <= snapshot_index()) return true;
-  const std::string gap = absl::StrCat("the log starts behind index ", chain_.start.last.value(), ", but the newest ",
+  const std::string gap = absl::StrCat("the log starts after index ", chain_.start.last.value(), ", but the newest ",
                                        bad_snapshot_ ? "readable " : "", "snapshot ends at ", snapshot_index().value());
   const bool no_snapshot = bad_snapshot_ || !snapshot_index();
   return Refused(RefuseDamaged(no_snapshot ? HaltReason::kCorruptSnapshot : HaltReason::kCorruptLog, gap));
@@ -307,11 +309,11 @@ namespace {
 // `snapshot`: null if the log begins at its beginning.
 StartingPoint FormatWith(const raft::Snapshot* snapshot, const Identity& expect, uint64_t seed, uint64_t segment_bytes) {
   if (expect.cell.size() > kCellNameBytesMax) {
-    return Refuse(HaltReason::kMisconfigured, "the cell's name is longer than 255 bytes; choose a shorter one");
+    return Refuse(HaltReason::kMisconfigured, {"the cell's name is longer than 255 bytes", "choose a shorter one"});
   }
   if (expect.disk_high != 0 || expect.disk_low != 0) {
-    return Refuse(HaltReason::kForeignDirectory, absl::StrCat("the directory is empty; expected ", Describe(expect),
-                                                              "; mount its disk, or replace this member"));
+    return Refuse(HaltReason::kForeignDirectory, {absl::StrCat("the directory is empty, but expected ", Describe(expect)),
+                                                  "mount its disk, or replace this member"});
   }
   StartingPoint result;
   Identity& identity = result.recovered.identity;
@@ -341,15 +343,21 @@ StartingPoint FormatBehind(const raft::Snapshot& snapshot, const Identity& expec
   return FormatWith(&snapshot, expect, seed, segment_bytes);
 }
 
+Problem StaleDirectoryProblem() {
+  return {"it lacks entries that this replica has acknowledged",
+          "replace the replica with 'bramah members replace', or if a majority has stopped, see 'bramah snapshot restore'"};
+}
+
 std::optional<Refusal> FindLostPromise(absl::Span<const FileInfo> files, uint64_t machine) {
   const FileId stale{FileKind::kMark, static_cast<uint64_t>(Mark::kStale)};
   if (std::any_of(files.begin(), files.end(), [stale](const FileInfo& file) { return file.id == stale; })) {
-    return Refusal{HaltReason::kStaleDirectory, kStaleAdvice};
+    return Refusal{HaltReason::kStaleDirectory, StaleDirectoryProblem()};
   }
   const auto tells = [machine](const FileInfo& file) { return file.id.kind == FileKind::kUnsynced && file.id.seq != machine; };
   if (std::none_of(files.begin(), files.end(), tells)) return std::nullopt;
-  return Refusal{HaltReason::kLostPromise,
-                 "the machine or its disk failed before everything was synced; replace this member, as if its disk were lost"};
+  return Refusal{
+      HaltReason::kLostPromise,
+      {"the machine or its disk failed before everything was synced", "replace this member, as if its disk were lost"}};
 }
 
 StartingPoint Recover(const Identity& expect, uint64_t segment_bytes, absl::Span<const FileInfo> files,

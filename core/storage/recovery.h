@@ -14,6 +14,7 @@
 #include "core/api/step.h"
 #include "core/base/blob.h"
 #include "core/base/probe.h"
+#include "core/base/problem.h"
 #include "core/entry/entry.h"
 #include "core/storage/vote_slots.h"
 #include "core/storage/wal_writer.h"
@@ -29,10 +30,10 @@ struct Recovered {
   std::vector<raft::Entry> entries;  // contiguous
 };
 
-// Why a directory cannot be used, with the line that says so. Nothing was changed: the files are evidence.
+// Why a directory cannot be used. Nothing was changed: the files are evidence.
 struct Refusal {
   HaltReason why;
-  std::string detail;
+  Problem problem;
 };
 
 // A state, and how to make it durable. Nothing may be promised before `ops` completed.
@@ -55,9 +56,7 @@ StartingPoint Format(const Identity& expect, uint64_t seed, uint64_t segment_byt
 StartingPoint FormatBehind(const raft::Snapshot& snapshot, const Identity& expect, uint64_t seed, uint64_t segment_bytes);
 
 // Cause and remedy of HaltReason::kStaleDirectory.
-inline constexpr char kStaleAdvice[] =
-    "it lacks entries that this replica has acknowledged; replace the replica with 'bramah members replace', or if a majority "
-    "has stopped, see 'bramah snapshot restore'";
+Problem StaleDirectoryProblem();
 
 // Whether what can be recovered may lack something that was confirmed: the directory is marked as stale, or the machine or its
 // disk failed while that was not synced. `machine`: as in Boot.

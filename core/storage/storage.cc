@@ -42,7 +42,7 @@ std::optional<size_t> DoneDespiteLack(absl::Span<const FileOp> ops, const DiskFa
   return done;
 }
 
-std::string DescribeFailure(absl::Span<const FileOp> ops, const DiskFailed& failed) {
+Problem DescribeFailure(absl::Span<const FileOp> ops, const DiskFailed& failed) {
   std::string what = "an operation on";
   std::string name = "the data directory";
   if (failed.op < ops.size()) {
@@ -51,9 +51,9 @@ std::string DescribeFailure(absl::Span<const FileOp> ops, const DiskFailed& fail
     if (op.kind != FileOp::kSyncDir) name = FileName(op.file);
   }
   if (failed.error == DiskError::kNoSpace) {
-    return absl::StrCat(what, " ", name, " failed for lack of space or memory; free some and start this replica again");
+    return {absl::StrCat(what, " ", name, " failed for lack of space or memory"), "free some and start this replica again"};
   }
-  return absl::StrCat(what, " ", name, " failed; check the disk and start this replica again");
+  return {absl::StrCat(what, " ", name, " failed"), "check the disk and start this replica again"};
 }
 
 }  // namespace
@@ -81,7 +81,7 @@ void Storage::Boot(Time, const bramah::Boot& boot, Effects& out) {
 void Storage::StartFrom(StartingPoint start, Effects& out) {
   if (!start.refusal.has_value()) start.refusal = FindLostPromise(files_, machine_);
   if (start.refusal.has_value()) {
-    Halt(start.refusal->why, std::move(start.refusal->detail), out);
+    Halt(start.refusal->why, start.refusal->problem, out);
     return;
   }
   MarkUnsynced(&start.ops);
@@ -140,15 +140,16 @@ Recovered Storage::TakeRecovered() {
 
 bool Storage::halted() const { return phase_ == Phase::kHalted; }
 
-void Storage::Halt(HaltReason why, std::string detail, Effects& out) {
+void Storage::Halt(HaltReason why, const Problem& problem, Effects& out) {
   phase_ = Phase::kHalted;
-  out.Halt(why, std::move(detail));
+  out.Halt(why, problem.Line());
 }
 
 void Storage::HaltReadsDifferently(LogIndex snapshot, Effects& out) {
   const FileId file{FileKind::kSnapshot, snapshot.value()};
   Halt(HaltReason::kDiskFailure,
-       absl::StrCat(FileName(file), " reads back differently; check the disk and start this replica again"), out);
+       {absl::StrCat(FileName(file), " does not contain what was written to it"), "check the disk and start this replica again"},
+       out);
 }
 
 // -------------------------------------------------------------------------------------------------------------- completions
@@ -192,7 +193,7 @@ void Storage::BulkDone(Time now, absl::Span<const Blob> reads, Effects& out) {
     case BulkJob::kRemoval:
       return;
     case BulkJob::kMarks:
-      if ((marks_written_ & BitOf(Mark::kStale)) != 0) Halt(HaltReason::kStaleDirectory, kStaleAdvice, out);
+      if ((marks_written_ & BitOf(Mark::kStale)) != 0) Halt(HaltReason::kStaleDirectory, StaleDirectoryProblem(), out);
       return;
   }
 }
@@ -225,16 +226,17 @@ void Storage::OnDiskFailed(Time now, const DiskFailed& failed, Effects& out) {
   const bool loses_promise = marked_unsynced_ && failed.op < lane.ops().size() && IsLogSync(lane.ops()[failed.op]);
   const std::optional<size_t> done = loses_promise ? std::nullopt : DoneDespiteLack(lane.ops(), failed);
   if (!done.has_value()) {
-    std::string detail = DescribeFailure(lane.ops(), failed);
+    Problem problem = DescribeFailure(lane.ops(), failed);
     if (loses_promise) {
-      detail = absl::StrCat("syncing ", FileName(lane.ops()[failed.op].file), " failed, and entries in it were confirmed already; "
-                            "replace this member, as if its disk were lost");
+      problem = {
+          absl::StrCat("syncing ", FileName(lane.ops()[failed.op].file), " failed, and entries in it were already acknowledged"),
+          "replace this member, as if its disk were lost"};
       // The next start would read what was never written [ST-02].
       lane.Done();
       lane.Next() = {CreateFile({FileKind::kUnsynced, 0}), SyncDirectory()};
       lane.Issue(out);
     }
-    Halt(HaltReason::kDiskFailure, std::move(detail), out);
+    Halt(HaltReason::kDiskFailure, problem, out);
     return;
   }
   SetLacks(lacks_ | PutOff(now, failed.lane, *done), out);

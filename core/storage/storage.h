@@ -123,7 +123,7 @@ class Storage {
   Lack PutOff(Time now, Lane lane, size_t done);
   void SetLacks(uint8_t lacks, Effects& out);
   void Schedule(Effects& out);
-  void Halt(HaltReason why, std::string detail, Effects& out);
+  void Halt(HaltReason why, const Problem& problem, Effects& out);
   void HaltReadsDifferently(LogIndex snapshot, Effects& out);
   LaneQueue& lane(Lane lane) { return lane == Lane::kLog ? log_ : bulk_; }
 

@@ -46,7 +46,7 @@ class RecoveryTest : public ::testing::Test {
     driver_.BootFully(3);
     ASSERT_TRUE(driver_.halt().has_value());
     EXPECT_EQ(driver_.halt()->why, why) << driver_.halt()->detail;
-    EXPECT_NE(driver_.halt()->detail.find("; "), std::string::npos);
+    EXPECT_NE(Problem::FromLine(driver_.halt()->detail).remedy, "");
     EXPECT_EQ(driver_.halt()->detail.find('\n'), std::string::npos);
     EXPECT_TRUE(storage().halted());
     for (size_t i = before; i < driver_.history().size(); ++i) EXPECT_EQ(driver_.history()[i].kind, FileOp::kRead);

@@ -26,13 +26,14 @@ size_t Importer::ReadAcl(JuteReader& in) {
     const std::optional<Scheme> scheme = SchemeNamed(name);
     entries.push_back({scheme.value_or(Scheme::kWorld), permissions, in.Text()});
     if (!scheme.has_value())
-      acl.problem = "its ACL has the scheme '" + std::string(name) + "'; change it to world, digest, ip or x509";
+      acl.problem = Problem{"its ACL has the scheme '" + std::string(name) + "'", "change it to world, digest, ip or x509"};
   }
   const auto [known, is_new] =
       acl_numbers_.try_emplace(std::string(before.substr(0, before.size() - in.rest().size())), acls_.size());
   if (!is_new) return known->second;
   const std::optional<std::string> encoded = entries.empty() ? "" : EncodeAcl(entries);
-  if (!encoded.has_value() && acl.problem.empty()) acl.problem = "its ACL is invalid or has more than 256 entries; change it";
+  if (!encoded.has_value() && !acl.problem.has_value())
+    acl.problem = Problem{"its ACL is invalid or has more than 256 entries", "change it"};
   acl.encoded = Blob(encoded.value_or(""));
   acls_.push_back(std::move(acl));
   return known->second;
@@ -48,24 +49,27 @@ void Importer::Put(std::string_view path, Node node) {
   nodes_.insert_or_assign(std::string(path), std::move(node));
 }
 
-std::string Importer::ProblemOf(const std::string& path, const Node& node, const Store& store, const Room& room) const {
-  if (!IsZnodePath(path)) return "its path is invalid, longer than 16 KiB or deeper than 255 levels; delete the znode";
+std::optional<Problem> Importer::ProblemOf(const std::string& path, const Node& node, const Store& store,
+                                           const Room& room) const {
+  if (!IsZnodePath(path)) return Problem{"its path is invalid, longer than 16 KiB or deeper than 255 levels", "delete the znode"};
   const Znode* const parent = store.tree().Find(ParentOf(path));
-  if (parent == nullptr) return "it has no parent; import another server's directory";
+  if (parent == nullptr) return Problem{"it has no parent", "import another server's directory"};
   if (parent->child_count() == room.children) {
-    return absl::StrCat("its parent has more than ", room.children, " children; spread them over several znodes");
+    return Problem{absl::StrCat("its parent has more than ", room.children, " children"), "spread them over several znodes"};
   }
-  if (node.record.owner.value() >> 40 == kTtlOwner.value() >> 40) return "it has a TTL; delete it, or create it without one";
-  if (node.record.data.size() > kRequestBytesMax) return "it has 1 MiB of data or more; shorten it";
+  if (node.record.owner.value() >> 40 == kTtlOwner.value() >> 40)
+    return Problem{"it has a TTL", "delete it, or create it without one"};
+  if (node.record.data.size() > kRequestBytesMax) return Problem{"it has 1 MiB of data or more", "shorten it"};
   return acls_[node.acl].problem;
 }
 
 std::optional<Imported> Importer::Finish(const Room& room) {
   if (problems_.empty() && snapshot_reaches_ > zxid_) {
-    problems_.push_back(absl::StrCat("the snapshot has parts of the transactions up to 0x", absl::Hex(snapshot_reaches_),
-                                     ", but the logs end at 0x", absl::Hex(zxid_), "; copy all files of dataLogDir"));
+    problems_.push_back({absl::StrCat("the snapshot contains changes from transactions up to 0x", absl::Hex(snapshot_reaches_),
+                                      ", but the logs end at 0x", absl::Hex(zxid_)),
+                         "copy all files of dataLogDir"});
   }
-  if (zxid_ >= kImportedZxidMax) problems_.push_back("the last zxid is too large; import another server's directory");
+  if (zxid_ >= kImportedZxidMax) problems_.push_back({"the last zxid is too large", "import another server's directory"});
   if (!problems_.empty()) return std::nullopt;
   Imported imported{Store(), Position(zxid_), 0, std::move(warnings_)};
   for (const auto& [session, path] : owned_) {
@@ -80,16 +84,17 @@ std::optional<Imported> Importer::Finish(const Room& room) {
     auto& [path, node] = *at;
     has_quotas = has_quotas || path.starts_with("/zookeeper/quota/");
     if (path == "/zookeeper" || path.starts_with("/zookeeper/")) continue;
-    const std::string problem = ProblemOf(path, node, imported.store, room);
-    if (!problem.empty()) problems_.push_back("znode " + path + ": " + problem);
+    const std::optional<Problem> problem = ProblemOf(path, node, imported.store, room);
+    if (problem.has_value()) problems_.push_back({"znode " + path + ": " + problem->cause, problem->remedy});
     if (!IsZnodePath(path) || imported.store.tree().Find(ParentOf(path)) == nullptr) continue;
     node.record.container = std::exchange(node.record.owner, SessionId()) == kContainerOwner && path != "/";
     node.record.acl = acls_[node.acl].encoded;
     imported.store.Import(path, std::move(node.record));
   }
-  if (has_quotas) imported.warnings.push_back("the quotas in /zookeeper/quota were left out; a cell has only its own limits");
+  if (has_quotas) imported.warnings.push_back({"the quotas in /zookeeper/quota were left out", "a cell has only its own limits"});
   if (imported.store.tree().bytes() > room.bytes) {
-    problems_.push_back(absl::StrCat("the znodes have more than ", room.bytes >> 20, " MiB of names and data; delete some"));
+    problems_.push_back(
+        Problem{absl::StrCat("the znodes have more than ", room.bytes >> 20, " MiB of names and data"), "delete some"});
   }
   return problems_.empty() ? std::optional(std::move(imported)) : std::nullopt;
 }

@@ -19,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/problem.h"
 #include "core/zk/jute.h"
 #include "core/zk/store/store.h"
 
@@ -28,10 +29,10 @@ struct Imported {
   Store store;
   Position zxid;  // none in the store is greater
   size_t ephemerals_left_out = 0;
-  std::vector<std::string> warnings;
+  std::vector<Problem> warnings;
 };
 
-// Problems and warnings are one line each: the place and the cause, "; " and the remedy.
+// The cause of a problem or warning names the file or znode concerned.
 class Importer {
  public:
   using Checksum = uint32_t (*)(std::string_view bytes);
@@ -46,7 +47,7 @@ class Importer {
   // Nothing if there are problems. Of `room`, only bytes and children count. Once.
   std::optional<Imported> Finish(const Room& room);
 
-  const std::vector<std::string>& problems() const { return problems_; }
+  const std::vector<Problem>& problems() const { return problems_; }
   size_t transactions() const { return transactions_; }
 
  private:
@@ -57,7 +58,7 @@ class Importer {
   // An ACL as it was stored, which may not be one that a Store can hold.
   struct StoredAcl {
     Blob encoded;
-    std::string problem = {};
+    std::optional<Problem> problem = {};
   };
   struct Node {
     Record record;   // its `owner` is ZooKeeper's field, which also marks containers and TTLs
@@ -74,15 +75,15 @@ class Importer {
   // The record at the front of `bytes`, if it is whole.
   std::optional<std::string_view> RecordAt(std::string_view bytes) const;
   bool IsTornTail(std::string_view bytes) const;
-  // These return why the transaction cannot be replayed; empty: it was.
-  std::string Replay(std::string_view record);
-  std::string Apply(const Header& header, int32_t type, JuteReader& in);
-  std::string ApplyMulti(const Header& header, JuteReader& in);
+  // These return why the transaction cannot be replayed; nullopt: it was.
+  std::optional<Problem> Replay(std::string_view record);
+  std::optional<Problem> Apply(const Header& header, int32_t type, JuteReader& in);
+  std::optional<Problem> ApplyMulti(const Header& header, JuteReader& in);
   void Create(const Header& header, int32_t type, JuteReader& in);
   void Delete(uint64_t zxid, std::string_view path);
   void CloseSession(const Header& header, JuteReader& in);
   Node* Find(std::string_view path);
-  std::string ProblemOf(const std::string& path, const Node& node, const Store& store, const Room& room) const;
+  std::optional<Problem> ProblemOf(const std::string& path, const Node& node, const Store& store, const Room& room) const;
 
   Checksum adler32_;
   std::map<std::string, Node, std::less<>> nodes_;    // a parent precedes its children
@@ -93,8 +94,8 @@ class Importer {
   uint64_t snapshot_reaches_ = 0;  // the greatest zxid in it
   uint64_t zxid_ = 0;              // the latest that was replayed
   size_t transactions_ = 0;
-  std::vector<std::string> problems_;
-  std::vector<std::string> warnings_;
+  std::vector<Problem> problems_;
+  std::vector<Problem> warnings_;
 };
 
 }  // namespace bramah::zk

@@ -56,32 +56,32 @@ bool Importer::IsTornTail(std::string_view bytes) const {
 
 bool Importer::ReadLog(const std::string& name, std::string_view bytes) {
   if (IsZeros(bytes.substr(std::min(bytes.size(), kLogHeaderBytes)))) {
-    warnings_.push_back(name + " has no transactions; that is normal after a crash, but check the last zxid");
+    warnings_.push_back({name + " has no transactions", "that is normal after a crash, but check the last zxid"});
     return true;
   }
-  const auto refuse = [&](size_t offset, const std::string& problem) {
-    problems_.push_back(absl::StrCat(name, ", byte ", offset, ": ", problem));
+  const auto refuse = [&](size_t offset, const Problem& problem) {
+    problems_.push_back({absl::StrCat(name, ", byte ", offset, ": ", problem.cause), problem.remedy});
     return false;
   };
   JuteReader header(bytes);
   if (header.Raw(4) != "ZKLG" || header.Int() != 2) {
-    return refuse(0, "this is no transaction log of ZooKeeper; import another server's directory");
+    return refuse(0, {"this is not a ZooKeeper transaction log", "import another server's directory"});
   }
   for (size_t offset = kLogHeaderBytes; !IsZeros(bytes.substr(offset));) {
     const std::optional<std::string_view> record = RecordAt(bytes.substr(offset));
     if (!record.has_value() && IsTornTail(bytes.substr(offset))) {
-      warnings_.push_back(absl::StrCat(name, ", byte ", offset, ": the last record is incomplete and was left out; ",
-                                       "that is normal after a crash, and its client got no response from this server"));
+      warnings_.push_back({absl::StrCat(name, ", byte ", offset, ": the last record is incomplete and was left out"),
+                           "that is normal after a crash, and its client got no response from this server"});
       return true;
     }
-    if (!record.has_value()) return refuse(offset, "a record is damaged or cut off; import another server's directory");
-    if (const std::string problem = Replay(*record); !problem.empty()) return refuse(offset, problem);
+    if (!record.has_value()) return refuse(offset, {"a record is damaged or truncated", "import another server's directory"});
+    if (const std::optional<Problem> problem = Replay(*record); problem.has_value()) return refuse(offset, *problem);
     offset += kRecordHeaderBytes + record->size() + 1;
   }
   return true;
 }
 
-std::string Importer::Replay(std::string_view record) {
+std::optional<Problem> Importer::Replay(std::string_view record) {
   JuteReader in(record);
   Header header;
   header.session = static_cast<uint64_t>(in.Long());
@@ -89,10 +89,11 @@ std::string Importer::Replay(std::string_view record) {
   header.zxid = static_cast<uint64_t>(in.Long());
   header.time = in.Long();
   const int32_t type = in.Int();
-  if (in.ok() && header.zxid <= snapshot_zxid_ && transactions_ == 0) return "";
+  if (in.ok() && header.zxid <= snapshot_zxid_ && transactions_ == 0) return std::nullopt;
   if (in.ok() && !Follows(header.zxid, zxid_)) {
-    return absl::StrCat("zxid 0x", absl::Hex(header.zxid), " follows 0x", absl::Hex(zxid_),
-                        ", so transactions are missing or out of order; copy all files, or import another server's directory");
+    return Problem{absl::StrCat("zxid 0x", absl::Hex(header.zxid), " follows 0x", absl::Hex(zxid_),
+                                ", so transactions are missing or out of order"),
+                   "copy all files, or import another server's directory"};
   }
   zxid_ = header.zxid;
   ++transactions_;
@@ -100,22 +101,22 @@ std::string Importer::Replay(std::string_view record) {
 }
 
 // One that failed is logged with its first parts intact.
-std::string Importer::ApplyMulti(const Header& header, JuteReader& in) {
+std::optional<Problem> Importer::ApplyMulti(const Header& header, JuteReader& in) {
   std::vector<std::pair<int32_t, std::string_view>> parts;
   for (size_t left = in.Count(); left > 0; --left) {
     const int32_t type = in.Int();
     parts.emplace_back(type, in.Text());
-    if (type == static_cast<int32_t>(OpCode::kError)) return "";
+    if (type == static_cast<int32_t>(OpCode::kError)) return std::nullopt;
   }
-  if (!in.ok()) return "a multi is too short; import another server's directory";
+  if (!in.ok()) return Problem{"a multi is too short", "import another server's directory"};
   for (const auto& [type, body] : parts) {
     JuteReader part(body);
-    if (std::string problem = Apply(header, type, part); !problem.empty()) return problem;
+    if (std::optional<Problem> problem = Apply(header, type, part); problem.has_value()) return problem;
   }
-  return "";
+  return std::nullopt;
 }
 
-std::string Importer::Apply(const Header& header, int32_t type, JuteReader& in) {
+std::optional<Problem> Importer::Apply(const Header& header, int32_t type, JuteReader& in) {
   switch (static_cast<OpCode>(type == kDeleteContainerType ? static_cast<int32_t>(OpCode::kDelete) : type)) {
     case OpCode::kCreate:
     case OpCode::kCreate2:
@@ -142,9 +143,10 @@ std::string Importer::Apply(const Header& header, int32_t type, JuteReader& in) 
     case OpCode::kReconfig: break;
     default:
       if (type != kCreateSessionType)
-        return absl::StrCat("a transaction has the unknown type ", type, "; import from ZooKeeper 3.4 to 3.9");
+        return Problem{absl::StrCat("a transaction has the unknown type ", type), "import from ZooKeeper 3.4 to 3.9"};
   }
-  return in.ok() ? "" : "a transaction is too short; import another server's directory";
+  if (in.ok()) return std::nullopt;
+  return Problem{"a transaction is too short", "import another server's directory"};
 }
 
 // A znode that is there already starts over: all that happened to it later follows in the log.

@@ -28,10 +28,10 @@ Record ReadStoredStat(JuteReader& in) {
 
 std::optional<std::string> Importer::ReadSnapshot(uint64_t zxid, std::string_view bytes) {
   *this = Importer(adler32_);
-  acls_ = {{}, {Blob(), "the snapshot lacks its ACL; set that again in ZooKeeper"}};
+  acls_ = {{}, {Blob(), Problem{"the snapshot lacks its ACL", "set the ACL again in ZooKeeper"}}};
   snapshot_zxid_ = zxid_ = zxid;
   JuteReader in(bytes);
-  if (in.Raw(4) != "ZKSN" || in.Int() != 2) return "it does not begin like a snapshot of ZooKeeper";
+  if (in.Raw(4) != "ZKSN" || in.Int() != 2) return "it does not have a ZooKeeper snapshot header";
   in.Long();
   in.Raw(12 * in.Count());
   std::map<int64_t, size_t> table = {{kOpenAclNumber, 0}};
@@ -56,8 +56,8 @@ std::optional<std::string> Importer::ReadSnapshot(uint64_t zxid, std::string_vie
   }
   const size_t sealed = bytes.size() - in.rest().size();
   const int64_t checksum = in.Long();
-  if (!in.ok()) return absl::StrCat("it is damaged or cut off behind byte ", offset);
-  if (checksum != adler32_(bytes.substr(0, sealed))) return absl::StrCat("the checksum at byte ", sealed, " does not fit");
+  if (!in.ok()) return absl::StrCat("it is damaged or truncated after byte ", offset);
+  if (checksum != adler32_(bytes.substr(0, sealed))) return absl::StrCat("the checksum at byte ", sealed, " does not match");
   return nodes_.contains("/") ? std::nullopt : std::optional<std::string>("it has no root");
 }
 
