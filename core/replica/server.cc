@@ -1,18 +1,15 @@
 #include "core/replica/server.h"
 
-#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
 #include <variant>
 
 #include "absl/container/btree_set.h"
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/api/command_kinds.h"
 #include "core/raft/members.h"
 #include "core/replica/server_state.h"
-#include "core/replica/state/saved_cell.h"
 
 namespace bramah::replica {
 namespace {
@@ -60,9 +57,6 @@ bool MayWait(const Input& input) {
   return kind == MessageKind::kRequest || kind == MessageKind::kZkSegment || kind == MessageKind::kRelay;
 }
 
-// What was written since would not be missed in an older copy of the directory, unless this leader remembers it.
-constexpr Duration kHeldToldEvery = kSecond;
-
 constexpr uint64_t MakeEpoch(uint32_t incarnation, Term term) { return uint64_t{incarnation} << 48 | term.value(); }
 
 }  // namespace
@@ -73,12 +67,10 @@ Server::State::State(const ServerConfig* c)
       raft(RaftOptions(*c), BootstrapOf(*c)),
       cell(&c->limits, c->bootstrap.incarnation()),
       master(c),
-      founding(c),
-      door(c->self.value(), c->admission),
-      channel_door(c->self.value(), {.clients = c->channels_max}),
-      pace(c->admission.rate),
-      zookeeper(&c->zookeeper),
-      compaction(c) {}
+      standing(c),
+      applier(c),
+      inbound(c),
+      zookeeper(&c->zookeeper) {}
 
 Server::Server(const ServerConfig* config) : state_(std::make_unique<State>(config)) {}
 Server::~Server() = default;
@@ -107,15 +99,14 @@ void Server::Step(Time now, const Input& input, Effects& out, bool followed) {
   } else if (!s.booted) {
     return;
   }
-  raft::Context ctx{now, out, s.storage, s.done, s.founding.standing(now) == v1::STANDING_MEMBER};
+  raft::Context ctx{now, out, s.storage, s.done, s.standing.MayFound(now)};
   const size_t first_effect = out.ops().size();
   if (!std::holds_alternative<Boot>(input)) s.Dispatch(ctx, input);
   if (!followed || !MayWait(input)) {
     if (!s.storage.halted() && !s.halted && !s.storage.HasMark(Mark::kStale)) s.Settle(ctx);
     s.storage.Flush(now, out);
   }
-  s.ChargeResponses(ctx, first_effect);
-  s.channels.Relay(out, first_effect);
+  s.inbound.FinishStep(now, out, first_effect);
   s.halted = s.halted || s.storage.halted();
   s.RefreshView();
 }
@@ -185,42 +176,21 @@ void Server::State::OnTimer(raft::Context& ctx, TimerId timer) {
 
 void Server::State::StartTakingPart(raft::Context& ctx) {
   storage::Recovered recovered = storage.TakeRecovered();
-  if (recovered.snapshot.has_value()) {
-    if (!LoadCell(*recovered.snapshot, cell)) {
-      halted = true;
-      storage::Refusal refusal = NoCellIn(recovered.snapshot->meta);
-      ctx.out.Halt(refusal.why, std::move(refusal.detail));
-      return;
-    }
-    applied = recovered.snapshot->meta.index;
-    compaction.Restart(recovered.snapshot->state.size());
+  if (!applier.Start(ctx, recovered.snapshot, cell)) {
+    halted = true;
+    return;
   }
   started = true;
-  hello.set_version(kProtocolVersion);
-  hello.set_cell(config->cell);
-  hello.set_member(config->self.value());
-  hello.set_disk_high(recovered.identity.disk_high);
-  hello.set_disk_low(recovered.identity.disk_low);
   const std::string operators = recovered.snapshot.has_value() ? "" : OperatorsOf(*config);
   raft.Start(ctx, recovered, seed, NewEpoch(KeyFor(secret, "the first"), config->cell, operators));
-  state_told_at = ctx.now;
-  hello.set_boot(seed);
   leader_known_at = ctx.now;
-  hello.set_last_term(raft.log().TermAt(raft.log().last()).value());
-  hello.set_last_index(raft.log().last().value());
-  boot_term = raft.term();
-  founding.Start(ctx.now, storage.HasMark(Mark::kClaimed));
   raft.OnClockRate(ctx, clock_trusted && !excluded());
-  hello.set_role(v1::Hello::PEER);
-  hello.set_features(kFeatures & config->features);
-  hello.set_cell_id(cell.id() != 0 ? cell.id() : CellIdIn(raft.log()));
-  if (hello.cell_id() == 0 && !recovered.snapshot.has_value()) hello.set_founders(FoundersHash(*config));
-  raft.SetCell(hello.cell_id());
-  Announce(ctx.out);
+  standing.Start(ctx, raft, cell, recovered, seed);
+  raft.SetCell(hello().cell_id());
   CoreEvent& event = ctx.out.Event(CoreEvent::kRecovered);
   event.term = raft.term();
   event.index = raft.log().last();
-  CompareMembers(ctx.out);
+  standing.CompareMembers(raft, ctx.out);
 }
 
 // ------------------------------------------------------------------------------------------------------------- consequences
@@ -231,27 +201,30 @@ void Server::State::Settle(raft::Context& ctx) {
     StartTakingPart(ctx);
     if (!started) return;
   }
-  InstallIncoming(ctx);
+  applier.InstallIncoming(ctx, raft, cell);
   FollowRole(ctx);
-  ApplyCommitted(ctx);
-  if (HasDiverged(ctx.out)) return;
+  applier.ApplyCommitted(ctx, raft, cell, peers, [&](Term term, const v1::Command& command, const cell::Applied& result) {
+    OnApplied(ctx, term, command, result);
+  });
+  if (applier.HaltIfDiverged(raft, ctx.out)) {
+    halted = true;
+    return;
+  }
   NameDisks(ctx);
   TurnAwayMisfits(ctx);
   MakeRoomIfRemoved(ctx);
   GoOnWithTransfer(ctx);
-  if (hello.cell_id() == 0 && cell.id() != 0) JoinCell(ctx, cell.id());
-  FollowStanding(ctx);
+  if (hello().cell_id() == 0 && cell.id() != 0) JoinCell(ctx, cell.id());
+  standing.Follow(ctx, raft);
   AnswerSeekers(ctx);
   MasterContext m = ForMaster(ctx);
   master.Settle(m);
   SettleZooKeeper(ctx);
   raft.Replicate(ctx);
-  compaction.Continue(ctx, raft, cell, applied);
-  handout.Settle(ctx.now);
   // More was committed than one step may apply, or is to be saved.
-  const Time next = applied < raft.commit() ? ctx.now : compaction.due();
+  const Time next = applier.Settle(ctx, raft, cell);
   if (next != kNever && next != std::exchange(continue_at, next)) ctx.out.Arm(TimerId::kContinue, next);
-  peers.Dial(ctx.now, raft.configuration(), raft.configuration_version(), config->bootstrap, hello, config->connect_retry,
+  peers.Dial(ctx.now, raft.configuration(), raft.configuration_version(), config->bootstrap, hello(), config->connect_retry,
              ctx.out);
 }
 
@@ -270,7 +243,7 @@ void Server::State::FollowRole(raft::Context& ctx) {
 // From then on nobody passes for a member because he has its number and its endpoint: a lost directory does not vote [D-31].
 void Server::State::NameDisks(raft::Context& ctx) {
   if (!raft.MayChangeMembers() || (cell.features() & v1::FEATURE_MEMBERS) == 0) return;
-  const auto named = peers.WithDisks(raft.configuration(), raft.configuration_version(), hello);
+  const auto named = peers.WithDisks(raft.configuration(), raft.configuration_version(), hello());
   if (named.has_value()) raft.ChangeMembers(ctx, *named);
 }
 
@@ -290,102 +263,20 @@ void Server::State::GoOnWithTransfer(raft::Context& ctx) {
   FollowRole(ctx);
 }
 
-void Server::State::ApplyCommitted(raft::Context& ctx) {
-  for (uint32_t work = 0; applied < raft.commit() && work < config->step_work_max; ++work) {
-    ApplyEntry(ctx, applied.Next());
-    compaction.OnApplied(ctx, raft, cell, applied);
-    if (applied.value() % Comparison::kEvery == 0) NoteState(ctx);
-  }
-  if (Held() > held_told && ctx.now >= state_told_at + kHeldToldEvery) TellState(ctx);
-}
-
-void Server::State::NoteState(raft::Context& ctx) {
-  comparison.Note({applied, cell.digest()});
-  TellState(ctx);
-}
-
-void Server::State::TellState(raft::Context& ctx) {
-  held_told = Held();
-  state_told_at = ctx.now;
-  v1::StateDigest state;
-  state.set_index(comparison.mine().index.value());
-  state.set_digest(comparison.mine().digest);
-  state.set_held(held_told.value());
-  peers.TellAll(state, ctx.out);
-}
-
-bool Server::State::HasDiverged(Effects& out) {
-  if (!comparison.Outvoted(raft.configuration().members_size())) return false;
-  halted = true;
-  out.Halt(HaltReason::kDivergedState,
-           absl::StrCat("the others agree on another state after index ", comparison.mine().index.value(),
-                        "; have the memory of this machine tested, and keep the directory for whoever looks into it"));
-  return true;
-}
-
-// So that whoever watches need not know what a Batch is.
-void Server::State::TellOfParts(raft::Context& ctx, CoreEvent event) {
-  event.kind = CoreEvent::kPartApplied;
-  const auto& parts = result.outcome.guarded() ? command.parts() : command.otherwise();
-  for (int i = 0; i < parts.size(); ++i) {
-    event.command = parts.Get(i).kind();
-    event.handle = HandleId(parts.Get(i).handle());
-    event.instance = Has(event.command, Trait::kAtPath) ? Position(result.outcome.parts(i).instance()) : Position();
-    ctx.out.Event(event.kind) = event;
-  }
-}
-
-void Server::State::ApplyEntry(raft::Context& ctx, LogIndex index) {
-  const raft::Entry& entry = raft.log().At(index);
-  CoreEvent& event = ctx.out.Event(CoreEvent::kApplied);
-  event.index = index;
-  event.term = entry.term();
-  event.time = entry.cluster_time();
-  applied = index;
-  const std::string_view payload = entry.payload();
-  if (entry.kind() != raft::EntryKind::kCommand) return;
-  // Bytes that are no command change nothing, on every replica alike.
-  if (!command.ParseFromArray(payload.data(), static_cast<int>(payload.size()))) command.Clear();
-  cell.Apply(index, entry.cluster_time(), command, result, ctx.out.probes());
-  event.command = command.kind();
-  event.session = SessionId(command.kind() == v1::CREATE_SESSION ? result.outcome.session() : command.session());
-  event.seq = RequestSeq(command.seq());
-  event.handle = HandleId(command.handle());
-  event.code = result.outcome.code();
-  if (Has(event.command, Trait::kAtPath)) event.instance = Position(result.outcome.instance());
-  event.generation = Position(result.outcome.lock_generation());
-  event.effect = result.effect;
-  event.reason = command.reason();
-  if (command.kind() == v1::BATCH && result.effect) TellOfParts(ctx, event);
+void Server::State::OnApplied(raft::Context& ctx, Term term, const v1::Command& command, const cell::Applied& result) {
   MasterContext m = ForMaster(ctx);
-  const bool own_epoch = command.kind() == v1::NEW_EPOCH && entry.term() == raft.term();
+  const bool own_epoch = command.kind() == v1::NEW_EPOCH && term == raft.term();
   if (own_epoch && master.phase() == Phase::kRecovering) master.TakeOver(m);
-  master.OnApplied(m, index, command, result);
+  master.OnApplied(m, applier.applied(), command, result);
   if (command.kind() == v1::ZOOKEEPER) zookeeper.service().OnApplied(ZkReplica(*this, ctx).context(), result.zookeeper);
   if (command.kind() == v1::CLOSE_SESSION) zookeeper.service().OnEvicted(SessionId(command.session()));
-}
-
-void Server::State::InstallIncoming(raft::Context& ctx) {
-  const raft::Snapshot* incoming = raft.Incoming();
-  if (incoming == nullptr || raft.installing() || storage.saving()) return;
-  cell::Cell fresh(&config->limits, config->bootstrap.incarnation());
-  const bool follows = raft.role() == raft::Role::kFollower;
-  if (!follows || raft.Holds(incoming->meta.index, incoming->meta.term) || !LoadCell(*incoming, fresh)) {
-    ctx.out.probes().Reach(ProbeId::kSnapshotRestarted);
-    raft.RefuseIncoming();
-    return;
-  }
-  cell = std::move(fresh);
-  applied = incoming->meta.index;
-  compaction.Restart(incoming->state.size());
-  raft.Install(ctx);
 }
 
 void Server::State::RefreshView() {
   view.ready = started;
   view.halted = halted;
-  view.standing = standing;
-  view.cell_id = hello.cell_id();
+  view.standing = standing.current();
+  view.cell_id = hello().cell_id();
   view.lets_cache = master.lets_cache();
   view.transferring = transfer.under_way() || storage.syncing_for_stop();
   view.role = static_cast<Role>(raft.role());
@@ -397,7 +288,7 @@ void Server::State::RefreshView() {
   view.held_since = master.HeldSince();
   view.lease_max = LeaseMax(raft, cell);
   view.commit = raft.commit();
-  view.applied = applied;
+  view.applied = applier.applied();
   view.sessions = cell.session_count();
   view.durable = started ? storage.durable_index() : LogIndex();
   view.changed_from = raft.TakeChangedFrom();

@@ -1,11 +1,9 @@
 // Who connects to a server and whom it connects to, and the frames of other replicas.
-#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "core/api/command_kinds.h"
 #include "core/api/frame_rights.h"
 #include "core/raft/members.h"
 #include "core/replica/peers/evidence.h"
@@ -28,49 +26,22 @@ v1::Configuration WithoutDisk(v1::Configuration configuration, ReplicaId id) {
 
 }  // namespace
 
-void Server::State::Announce(Effects& out) {
-  const v1::Configuration& configuration = raft.configuration();
-  const bool alone =
-      raft.log().last() && raft::IsVoter(configuration, config->self) && raft::DecidesAlone(configuration, config->self);
-  announced_in = raft.configuration_version();
-  hello.set_incarnation(raft.log().last() ? configuration.incarnation() : 0);
-  hello.set_alone_upto(alone ? raft::LatestMember(configuration).value() : 0);
-  v1::Hello& accept = out.Listen();
-  accept = hello;
-  accept.set_role(v1::Hello::SERVER);
-}
-
 void Server::State::JoinCell(raft::Context& ctx, uint64_t cell_id) {
-  hello.set_cell_id(cell_id);
-  hello.clear_founders();
   raft.SetCell(cell_id);
-  Announce(ctx.out);
+  standing.JoinCell(raft, cell_id, ctx.out);
   for (const ReplicaId member : peers.OfOtherCells(cell_id)) Refuse(ctx, member, peers.ConnOf(member), OtherCell());
   std::vector<ConnId> foreign;
-  for (const auto& [conn, from] : accepted) {
+  for (const auto& [conn, from] : inbound.accepted()) {
     if (AreDifferent(cell_id, from.cell_id)) foreign.push_back(conn);
   }
   for (const ConnId conn : foreign) {
-    if (accepted.contains(conn)) Disconnect(ctx, conn, OtherCell());  // a channel goes with its proxy
+    if (inbound.accepted().contains(conn)) Disconnect(ctx, conn, OtherCell());  // a channel goes with its proxy
   }
 }
 
-uint64_t Server::State::RequiredFeatures() const { return cell.features() | raft.configuration().features() | features_in_log; }
-
-// A leader sends its log before it has applied it: after a restart, all of it.
-void Server::State::ReadFeaturesInLog() {
-  const bool leads = raft.role() == raft::Role::kLeader;
-  if (!leads) features_in_log = 0;
-  if (leads && (FeaturesOfCalls() & ~cell.features()) != 0)
-    features_in_log |= FeaturesIn(raft.log(), std::max(features_read, applied));
-  features_read = leads ? raft.log().last() : LogIndex();
-}
-
 void Server::State::TurnAwayMisfits(raft::Context& ctx) {
-  ReadFeaturesInLog();
+  if (!standing.UpdateRequirements(raft, cell, applier.applied())) return;
   const uint64_t required = RequiredFeatures();
-  const std::pair state(raft.configuration_version(), required);
-  if (std::exchange(members_judged_in, state) == state) return;
   for (const v1::Member& member : raft.configuration().members()) {
     const ReplicaId id(member.id());
     const v1::Hello* const theirs = peers.HelloOf(id);
@@ -78,11 +49,11 @@ void Server::State::TurnAwayMisfits(raft::Context& ctx) {
     if (const Refusal refusal = JudgeFit(member, required, *theirs)) Refuse(ctx, id, peers.ConnOf(id), refusal);
   }
   // A leader goes on replicating to a former member, but no longer waits until that knows a feature [D-66].
-  for (const ReplicaId id : peers.Lacking(hello.features())) {
+  for (const ReplicaId id : peers.Lacking(hello().features())) {
     if (raft::FindMember(raft.configuration(), id) == nullptr) Refuse(ctx, id, peers.ConnOf(id), WasRemoved());
   }
   std::vector<std::pair<ConnId, Refusal>> misfits;
-  for (const auto& [conn, from] : accepted) {
+  for (const auto& [conn, from] : inbound.accepted()) {
     const v1::Member* const member = from.member ? raft::FindMember(raft.configuration(), from.member) : nullptr;
     if (member == nullptr) continue;
     v1::Hello theirs;
@@ -95,18 +66,15 @@ void Server::State::TurnAwayMisfits(raft::Context& ctx) {
 }
 
 void Server::State::Disconnect(raft::Context& ctx, ConnId conn, const Refusal& refusal) {
-  TurnAway(conn, accepted.at(conn).features, refusal, ctx.out);
+  TurnAway(conn, inbound.accepted().at(conn).features, refusal, ctx.out);
   Forget(conn);
 }
 
 void Server::State::Forget(ConnId conn) {
-  accepted.erase(conn);
+  inbound.Forget(conn);
   zookeeper.service().OnLinkDown(conn);
-  seekers.Forget(conn);
-  DoorOf(conn).Leave(conn);
-  pace.Leave(conn);
   master.OnConnDown(conn);
-  if (channels.ProxyAt(conn)) ForgetProxy(conn);
+  if (inbound.channels().ProxyAt(conn)) ForgetProxy(conn);
 }
 
 void Server::State::Disown(raft::Context& ctx, ReplicaId member) {
@@ -147,11 +115,11 @@ void Server::State::HangUp(raft::Context& ctx, ConnId dialled) {
 void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const ConnUp& up) {
   if (!MaySay(up.proven, *up.peer)) return Refuse(ctx, member, up.conn, NotProven());
   peers.Greeted(member, *up.peer);
-  const Refusal refusal = Judge(hello, raft.configuration(), *up.peer, member, RequiredFeatures());
-  if (refusal) return Refuse(ctx, member, up.conn, refusal, EvidenceAbout(raft, peers, hello, *up.peer));
-  if (HasForgotten(raft, peers, hello, *up.peer)) {
+  const Refusal refusal = Judge(hello(), raft.configuration(), *up.peer, member, RequiredFeatures());
+  if (refusal) return Refuse(ctx, member, up.conn, refusal, EvidenceAbout(raft, peers, hello(), *up.peer));
+  if (HasForgotten(raft, peers, hello(), *up.peer)) {
     if (peers.Doubted(member, up.peer->boot())) Disown(ctx, member);
-    return Refuse(ctx, member, up.conn, OlderDirectory(), EvidenceAbout(raft, peers, hello, *up.peer));
+    return Refuse(ctx, member, up.conn, OlderDirectory(), EvidenceAbout(raft, peers, hello(), *up.peer));
   }
   peers.Up(up.conn, *up.peer);
   raft.SetPeerConn(ctx, member, up.conn);
@@ -164,48 +132,35 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
   const ReplicaId dialled = peers.MemberOf(up.conn);
   const bool of_replica =
       theirs.role() != v1::Hello::CLIENT && theirs.proxy().empty() && theirs.cell() == config->cell && MaySay(up.proven, theirs);
-  if (of_replica && !raft.log().last()) founding.Hear(theirs, static_cast<bool>(dialled));
+  if (of_replica) standing.Hear(raft, theirs, static_cast<bool>(dialled));
   if (dialled) return OnDialledUp(ctx, dialled, up);
   if (!MaySay(up.proven, theirs)) return TurnAway(up.conn, theirs.features(), NotProven(), ctx.out);
   const ReplicaId member(theirs.role() == v1::Hello::PEER ? theirs.member() : 0);
-  if (const Refusal refusal = Judge(hello, raft.configuration(), theirs, ReplicaId(), RequiredFeatures())) {
+  if (const Refusal refusal = Judge(hello(), raft.configuration(), theirs, ReplicaId(), RequiredFeatures())) {
     TellOfRefusal(member, refusal.code, ctx.out);
-    return TurnAway(up.conn, theirs.features(), refusal, ctx.out, EvidenceAbout(raft, peers, hello, theirs));
+    return TurnAway(up.conn, theirs.features(), refusal, ctx.out, EvidenceAbout(raft, peers, hello(), theirs));
   }
-  if (member && HasForgotten(raft, peers, hello, theirs)) {
+  if (member && HasForgotten(raft, peers, hello(), theirs)) {
     TellOfRefusal(member, v1::OLDER_DIRECTORY, ctx.out);
-    return TurnAway(up.conn, theirs.features(), OlderDirectory(), ctx.out, EvidenceAbout(raft, peers, hello, theirs));
+    return TurnAway(up.conn, theirs.features(), OlderDirectory(), ctx.out, EvidenceAbout(raft, peers, hello(), theirs));
   }
   Admit(ctx, up.conn, theirs, member);
 }
 
 void Server::State::Admit(raft::Context& ctx, ConnId conn, const v1::Hello& theirs, ReplicaId member) {
-  if (const std::optional<v1::Farewell> full = DoorOf(conn).Enter(conn, theirs, SessionsAt(conn))) {
+  if (const std::optional<v1::Farewell> full = inbound.Admit(ctx.now, conn, theirs, member, cell.session_count())) {
     ctx.out.probes().Reach(ProbeId::kClientRejected);
     return TurnAway(conn, theirs.features(), {full->code(), full->reason()}, ctx.out);
   }
-  member ? peers.Greeted(member, theirs) : pace.Enter(ctx.now, conn, theirs.principal());
-  if (!member && !theirs.proxy().empty() && (hello.features() & v1::FEATURE_PROXIES) != 0) channels.Add(conn);
-  accepted[conn] = Accepted{.role = theirs.role(),
-                            .member = member,
-                            .stream = theirs.connection_number(),
-                            .nonce = {theirs.nonce_high(), theirs.nonce_low()},
-                            .principal = theirs.principal(),
-                            .address = theirs.address(),
-                            .process_id = theirs.process_id(),
-                            .features = theirs.features(),
-                            .cell_id = theirs.cell_id(),
-                            .disk_high = theirs.disk_high(),
-                            .disk_low = theirs.disk_low(),
-                            .boot = theirs.boot()};
+  if (member) peers.Greeted(member, theirs);
 }
 
 void Server::State::OnConnDown(raft::Context& ctx, const ConnDown& down) {
   if (zookeeper.Owns(down.conn)) {
-    door.Leave(down.conn);
+    inbound.ForgetZooKeeper(down.conn);
     return zookeeper.OnConnDown(ZkReplica(*this, ctx).context(), down.conn);
   }
-  accepted.contains(down.conn) ? Forget(down.conn) : HangUp(ctx, down.conn);
+  inbound.accepted().contains(down.conn) ? Forget(down.conn) : HangUp(ctx, down.conn);
 }
 
 void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
@@ -225,8 +180,8 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
     if (reply != nullptr && reply->cell_id() != 0) peers.IsOf(dialled, reply->cell_id());
     return raft.OnMessage(ctx, dialled, deliver.conn, deliver.message);
   }
-  const auto it = accepted.find(deliver.conn);
-  if (it == accepted.end()) return;
+  const auto it = inbound.accepted().find(deliver.conn);
+  if (it == inbound.accepted().end()) return;
   if (farewell != nullptr) return OnFarewell(ctx, it->second.member, *farewell);
   const Message& message = deliver.message;
   if (const auto* ping = message.As<v1::Ping>()) {
@@ -236,7 +191,7 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
     if (ping->session() != 0) pong.set_cache_ns(master.LeaseCache(ForMaster(ctx), deliver.conn, *ping));
     return;
   }
-  Accepted& from = it->second;
+  const Accepted& from = it->second;
   const FrameRight right = RightOf(message.kind);
   const bool of_replica = from.role == v1::Hello::PEER;
   const bool allowed =
@@ -255,8 +210,23 @@ void Server::State::OnFarewell(raft::Context& ctx, ReplicaId member, const v1::F
   OnEvidence(ctx, farewell.evidence());
 }
 
+void Server::State::OnEvidence(raft::Context& ctx, const v1::Evidence& evidence) {
+  const Finding finding = standing.OnEvidence(ctx, raft, evidence);
+  if (finding == Finding::kNothing) return;
+  raft.OnClockRate(ctx, /*trusted=*/false);  // the same as for a wrong clock: it steps down, and neither stands nor votes
+  FollowRole(ctx);
+  if (finding != Finding::kStale) return;
+  // Storage halts the replica when the mark is durable. Messages that still wait for the disk die with their connections.
+  peers.CloseAll(ctx.out);
+  while (!inbound.accepted().empty()) {
+    const ConnId conn = inbound.accepted().begin()->first;
+    ctx.out.Close(conn, CloseReason::kShutdown);
+    Forget(conn);
+  }
+}
+
 void Server::State::OnState(const Accepted& from, const v1::StateDigest& state) {
-  comparison.Hear(from.member, {LogIndex(state.index()), state.digest()});
+  applier.Hear(from.member, {LogIndex(state.index()), state.digest()});
   peers.Held(from.member, from.boot, from.disk_low, LogIndex(state.held()));
 }
 

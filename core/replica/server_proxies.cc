@@ -1,6 +1,4 @@
 // The connections of proxies, and the channels of their clients.
-#include <vector>
-
 #include "core/api/relayed.h"
 #include "core/replica/peers/greeting.h"
 #include "core/replica/server_state.h"
@@ -21,7 +19,7 @@ bool IsHelloOfClient(const v1::Hello& hello) {
 }  // namespace
 
 void Server::State::OnRelay(raft::Context& ctx, ConnId link, const v1::Relay& relay) {
-  const ConnId proxy = channels.ProxyAt(link);
+  const ConnId proxy = inbound.channels().ProxyAt(link);
   if (!proxy || relay.channel() > kChannelMax) return ctx.out.probes().Reach(ProbeId::kMalformedMessage);
   if (relay.channel() == 0) {
     if (relay.acknowledged() != 0) master.OnAcknowledged(proxy, relay.acknowledged());
@@ -30,8 +28,8 @@ void Server::State::OnRelay(raft::Context& ctx, ConnId link, const v1::Relay& re
     return;
   }
   const ConnId channel = ChannelOf(proxy, relay.channel());
-  if (relay.has_open() && !accepted.contains(channel)) OnChannelUp(ctx, channel, relay.open());
-  if (!accepted.contains(channel)) return;
+  if (relay.has_open() && !inbound.accepted().contains(channel)) OnChannelUp(ctx, channel, relay.open());
+  if (!inbound.accepted().contains(channel)) return;
   if (relay.lapsed() != 0) master.OnLapsed(channel, relay.lapsed());
   if (relay.close()) return Forget(channel);
   const Message message = Unwrap(relay);
@@ -41,32 +39,23 @@ void Server::State::OnRelay(raft::Context& ctx, ConnId link, const v1::Relay& re
 }
 
 void Server::State::OnChannelUp(raft::Context& ctx, ConnId channel, const v1::Hello& theirs) {
-  const Refusal refusal = IsHelloOfClient(theirs) ? Judge(hello, raft.configuration(), theirs, ReplicaId())
+  const Refusal refusal = IsHelloOfClient(theirs) ? Judge(hello(), raft.configuration(), theirs, ReplicaId())
                                                   : Refusal{v1::MALFORMED, "only clients may use a proxy; name a replica"};
   refusal ? TurnAway(channel, theirs.features(), refusal, ctx.out) : Admit(ctx, channel, theirs, ReplicaId());
 }
 
 void Server::State::ForgetProxy(ConnId link) {
-  const ConnId proxy = channels.ProxyAt(link);
-  channels.Remove(link);
-  std::vector<ConnId> gone;
-  for (auto at = accepted.upper_bound(proxy); at != accepted.end() && ProxyOf(at->first) == proxy; ++at)
-    gone.push_back(at->first);
-  for (const ConnId channel : gone) Forget(channel);
+  const ConnId proxy = inbound.channels().ProxyAt(link);
+  for (const ConnId channel : inbound.ForgetProxy(link)) Forget(channel);
   master.OnProxyDown(proxy);
 }
 
 void Server::State::DisconnectProxies(raft::Context& ctx) {
-  while (!channels.proxies().empty()) {
-    const ConnId link = channels.proxies().begin()->first;
+  while (!inbound.channels().proxies().empty()) {
+    const ConnId link = inbound.channels().proxies().begin()->first;
     ctx.out.Close(link, CloseReason::kSuperseded);
     Forget(link);
   }
-}
-
-uint64_t Server::State::SessionsAt(ConnId conn) const {
-  const uint64_t sessions = cell.session_count();
-  return IsChannel(conn) ? 0 : sessions - std::min<uint64_t>(sessions, channel_door.with_session());
 }
 
 }  // namespace bramah::replica

@@ -1,31 +1,22 @@
 // What a server consists of. Private to its files: server.cc (inputs, start-up, consequences), server_connections.cc
-// (handshakes, and the frames of other replicas), server_clients.cc (the frames of clients), server_standing.cc (whether the
-// replica takes part), server_proxies.cc and server_zookeeper.cc.
+// (handshakes, and the frames of other replicas), server_clients.cc (the frames of clients), server_proxies.cc and
+// server_zookeeper.cc. The parts own their state; these files route inputs to them and fix the order of their effects.
 #ifndef BRAMAH_CORE_REPLICA_SERVER_STATE_H_
 #define BRAMAH_CORE_REPLICA_SERVER_STATE_H_
 
-#include <algorithm>
 #include <cstdint>
-#include <optional>
 #include <string>
-#include <utility>
 
-#include "absl/container/btree_map.h"
-#include "core/admission/door.h"
-#include "core/admission/pace.h"
 #include "core/cell/cell.h"
 #include "core/raft/raft.h"
-#include "core/replica/clients/channels.h"
-#include "core/replica/clients/seekers.h"
+#include "core/replica/clients/inbound.h"
 #include "core/replica/master/master.h"
 #include "core/replica/master/transfer.h"
-#include "core/replica/peers/founding.h"
 #include "core/replica/peers/greeting.h"
 #include "core/replica/peers/peers.h"
+#include "core/replica/peers/standing.h"
 #include "core/replica/server.h"
-#include "core/replica/state/compaction.h"
-#include "core/replica/state/comparison.h"
-#include "core/replica/state/handout.h"
+#include "core/replica/state/applier.h"
 #include "core/storage/storage.h"
 #include "core/zk/front_end.h"
 
@@ -33,23 +24,6 @@ namespace bramah::replica {
 
 struct Server::State {
   explicit State(const ServerConfig* c);
-
-  // An accepted connection, by what its Hello said.
-  struct Accepted {
-    v1::Hello::Role role = v1::Hello::UNKNOWN;
-    ReplicaId member;     // PEER
-    uint64_t stream = 0;    // CLIENT, as the following
-    session::Nonce nonce;   // of the session that it speaks for
-    std::string principal;
-    std::string address;
-    uint64_t process_id = 0;
-    uint64_t features = 0;
-    uint64_t cell_id = 0;
-    uint64_t disk_high = 0;  // PEER
-    uint64_t disk_low = 0;
-    uint64_t boot = 0;
-    bool exports = false;  // CLIENT: its backup was logged
-  };
 
   // The replica as its ZooKeeper front end sees it, for one call.
   class ZkReplica final : public zk::Replica {
@@ -83,12 +57,10 @@ struct Server::State {
   void OnConnDown(raft::Context& ctx, const ConnDown& down);
   void OnDeliver(raft::Context& ctx, const Deliver& deliver);
   void OnState(const Accepted& from, const v1::StateDigest& state);
-  void OnClientFrame(raft::Context& ctx, ConnId conn, Accepted& from, const Message& message);
+  void OnClientFrame(raft::Context& ctx, ConnId conn, const Accepted& from, const Message& message);
   void OnRequest(raft::Context& ctx, ConnId conn, const Accepted& from, const v1::Request& request);
   // Takes up the requests that the rate limit has delayed for long enough.
   void ResumeRequests(raft::Context& ctx);
-  // Accounts for the responses among the effects from number `first` on.
-  void ChargeResponses(raft::Context& ctx, size_t first);
   bool KnowsMaster(Time now) const;
   // Goes on with what was postponed, as far as there is something to say.
   void AnswerSeekers(raft::Context& ctx);
@@ -101,21 +73,12 @@ struct Server::State {
   // ---- consequences, once per step
   void Settle(raft::Context& ctx);
   void StartTakingPart(raft::Context& ctx);
-  void InstallIncoming(raft::Context& ctx);
   void FollowRole(raft::Context& ctx);
   void NameDisks(raft::Context& ctx);
   void MakeRoomIfRemoved(raft::Context& ctx);
   void GoOnWithTransfer(raft::Context& ctx);
-  void ApplyCommitted(raft::Context& ctx);
-  // The state is to be compared with what the others say of theirs.
-  void NoteState(raft::Context& ctx);
-  // Tells the others of it, and what is on the disk here.
-  void TellState(raft::Context& ctx);
-  // The last committed entry on this disk. While a snapshot is installed, what is durable may be a tail that it replaces.
-  LogIndex Held() const { return raft.installing() ? held_told : std::min(raft.commit(), storage.durable_index()); }
-  bool HasDiverged(Effects& out);
-  void ApplyEntry(raft::Context& ctx, LogIndex index);
-  void TellOfParts(raft::Context& ctx, CoreEvent event);
+  // Passes a command that was just applied to the master and to the ZooKeeper service. `term`: of its entry.
+  void OnApplied(raft::Context& ctx, Term term, const v1::Command& command, const cell::Applied& result);
   void RefreshView();
 
   // ---- proxies
@@ -124,9 +87,6 @@ struct Server::State {
   // The connection of a proxy is gone, and its channels with it.
   void ForgetProxy(ConnId link);
   void DisconnectProxies(raft::Context& ctx);
-  admission::Door& DoorOf(ConnId conn) { return IsChannel(conn) ? channel_door : door; }
-  // The sessions for which that door keeps places.
-  uint64_t SessionsAt(ConnId conn) const;
 
   // ---- ZooKeeper clients
   void OnZkClientUp(raft::Context& ctx, const ConnUp& up);
@@ -135,22 +95,14 @@ struct Server::State {
   void DescribeZooKeeper(v1::StatusReply& reply);
 
   // ---- standing
-  // Brings `standing` and `hello` up to date with the log and with whom the replica has met. Once in each step.
-  void FollowStanding(raft::Context& ctx);
-  v1::Standing StandingAt(Time now) const;
-  // Warns if the members that the replica was started with contradict those of its log.
-  void CompareMembers(Effects& out) const;
+  const v1::Hello& hello() const { return standing.hello(); }
   void OnEvidence(raft::Context& ctx, const v1::Evidence& evidence);
   // It was removed, or is about to halt as stale: it takes no part in Raft any more.
   bool excluded() const { return storage.HasMark(Mark::kRemoved) || storage.HasMark(Mark::kStale); }
 
-  // Says to whoever connects from now on what this replica is.
-  void Announce(Effects& out);
   // The cell that this replica belongs to has become known: what belongs to another one goes.
   void JoinCell(raft::Context& ctx, uint64_t cell_id);
-  // Bits of v1::Feature that every member must know [D-79].
-  uint64_t RequiredFeatures() const;
-  void ReadFeaturesInLog();
+  uint64_t RequiredFeatures() const { return standing.RequiredFeatures(raft, cell); }
   // Disconnects members that have another disk than the cell knows, or lack a required feature. Once in each step.
   void TurnAwayMisfits(raft::Context& ctx);
   // The cell will know the member by no disk at all: what it promised is lost.
@@ -164,7 +116,7 @@ struct Server::State {
   // A leader tells, once, of members that have been silent for long.
   void MissMembers(raft::Context& ctx);
   void AnswerStale(raft::Context& ctx, ConnId conn, const std::string& principal, const v1::Request& request);
-  void AnswerBackup(raft::Context& ctx, ConnId conn, Accepted& from, const v1::SnapshotRequest& request);
+  void AnswerBackup(raft::Context& ctx, ConnId conn, const Accepted& from, const v1::SnapshotRequest& request);
   void DescribeSelf(raft::Context& ctx, v1::StatusReply& reply);
   // Takes an accepted connection or a channel whose Hello has been judged, unless there is no room.
   void Admit(raft::Context& ctx, ConnId conn, const v1::Hello& theirs, ReplicaId member);
@@ -173,7 +125,7 @@ struct Server::State {
   // Forgets an accepted connection that is gone.
   void Forget(ConnId conn);
   MasterContext ForMaster(raft::Context& ctx) {
-    return MasterContext{ctx, raft, cell, applied,
+    return MasterContext{ctx, raft, cell, applier.applied(),
                          peers.KnownToAll(raft.configuration(), raft.configuration_version(), config->self) & config->features,
                          secret, peers, zookeeper.service()};
   }
@@ -184,27 +136,12 @@ struct Server::State {
   cell::Cell cell;
   Master master;
   Peers peers;
-  Founding founding;
-  v1::Standing standing = v1::STANDING_MEMBER;
-  Term boot_term;
-  uint64_t announced_in = 0;  // version of the configuration that `hello` reflects
-  Comparison comparison;
-  LogIndex held_told;               // the last Held that the others were told
-  Time state_told_at = 0;           // or when this replica started
+  Standing standing;
+  Applier applier;
   Transfer transfer;
-  Handout handout;
-  absl::btree_map<ConnId, Accepted> accepted;
-  admission::Door door;
-  admission::Door channel_door;  // channels take no descriptors
-  Channels channels;
-  admission::Pace pace;
-  Seekers seekers;
+  Inbound inbound;
   zk::FrontEnd zookeeper;
-  zk::DropLog zk_drop_log;
   Time leader_known_at = 0;  // when this replica last led, heard a leader, or started
-  std::pair<uint64_t, uint64_t> members_judged_in;  // version of the configuration and features that TurnAwayMisfits saw last
-  uint64_t features_in_log = 0;  // of a leader: enabled by its entries up to `features_read`, applied or not
-  LogIndex features_read;
   Time leader_lost_at = INT64_MIN;  // when the connection to the present leader broke last
 
   bool booted = false;
@@ -214,16 +151,9 @@ struct Server::State {
   uint64_t seed = 0;
   MacKey secret;  // Boot::secret
   After done;            // tickets completed
-  v1::Hello hello;       // what this replica says of itself
-  LogIndex applied;
-  Compaction compaction;
   Time continue_at = kNever;  // for when kContinue is armed
   ServerView view;
-
-  // Reused from entry to entry.
-  v1::Command command;
-  v1::Command zk_command;
-  cell::Applied result;
+  v1::Command zk_command;  // reused from proposal to proposal
 };
 
 }  // namespace bramah::replica

@@ -18,19 +18,19 @@ zk::Route Server::State::ZkReplica::route() const {
   const bool known = s_.KnowsMaster(ctx_.now) && raft::FindMember(s_.raft.configuration(), s_.raft.leader()) != nullptr;
   if (known) route.master = s_.raft.leader();
   const bool silent = !route.here && ctx_.now - s_.leader_known_at > route.patience;
-  route.cut_off = silent || s_.standing != v1::STANDING_MEMBER;
+  route.cut_off = silent || s_.standing.current() != v1::STANDING_MEMBER;
   return route;
 }
 
 void Server::State::ZkReplica::Dial(ConnId conn, ReplicaId member) {
   v1::Hello& said = ctx_.out.Connect(conn, raft::FindMember(s_.raft.configuration(), member)->endpoint());
-  said = s_.hello;
+  said = s_.standing.hello();
   said.set_dialled(member.value());
 }
 
 const zk::Store* Server::State::ZkReplica::store() const { return s_.cell.zookeeper(); }
 
-Position Server::State::ZkReplica::applied() const { return s_.cell.PositionOf(s_.applied); }
+Position Server::State::ZkReplica::applied() const { return s_.cell.PositionOf(s_.applier.applied()); }
 
 bool Server::State::ZkReplica::leads() const { return s_.raft.role() == raft::Role::kLeader; }
 
@@ -73,15 +73,9 @@ Position Server::State::ZkReplica::Propose(SessionId session, int32_t xid, std::
 
 MacKey Server::State::ZkReplica::secret() const { return s_.secret; }
 
-// To the door it is a client without a session: the handshake is read only by the master.
 void Server::State::OnZkClientUp(raft::Context& ctx, const ConnUp& up) {
-  v1::Hello guest;
-  guest.set_role(v1::Hello::CLIENT);
-  guest.set_principal(up.peer->principal());
-  guest.set_nonce_low(1);
   ZkReplica replica(*this, ctx);
-  if (const std::optional<v1::Farewell> full = door.Enter(up.conn, guest, cell.session_count())) {
-    zk_drop_log.Note(replica.context(), up.peer->address(), full->reason());
+  if (!inbound.AdmitZooKeeper(replica.context(), up.conn, *up.peer, cell.session_count())) {
     return ctx.out.Close(up.conn, CloseReason::kForeign);
   }
   const bool certified = up.proven != nullptr && up.proven->principal == up.peer->principal();
@@ -90,7 +84,7 @@ void Server::State::OnZkClientUp(raft::Context& ctx, const ConnUp& up) {
 
 void Server::State::OnZkRelayUp(raft::Context& ctx, const ConnUp& up) {
   Refusal refusal =
-      MaySay(up.proven, *up.peer) ? Judge(hello, raft.configuration(), *up.peer, zookeeper.gateway().master()) : NotProven();
+      MaySay(up.proven, *up.peer) ? Judge(hello(), raft.configuration(), *up.peer, zookeeper.gateway().master()) : NotProven();
   if (!refusal && (up.peer->features() & v1::FEATURE_ZOOKEEPER) == 0) {
     refusal = {v1::UNSUPPORTED, "the master is of an earlier release; upgrade all replicas"};
   }
@@ -101,7 +95,7 @@ void Server::State::SettleZooKeeper(raft::Context& ctx) {
   leader_known_at = raft.role() == raft::Role::kLeader ? ctx.now : std::max(leader_known_at, raft.heard_at());
   if (zookeeper.idle() && cell.zookeeper() == nullptr) return;
   zookeeper.Settle(ZkReplica(*this, ctx).context());
-  for (const ConnId conn : zookeeper.gateway().TakeClosed()) door.Leave(conn);
+  for (const ConnId conn : zookeeper.gateway().TakeClosed()) inbound.ForgetZooKeeper(conn);
 }
 
 void Server::State::DescribeZooKeeper(v1::StatusReply& reply) {

@@ -94,7 +94,7 @@ Master::Master(const ServerConfig* config)
     : config_(config),
       length_(config->keepalive_spacing),
       caches_(config->session_cache_max, config->cache_max),
-      shares_(config->writes_per_session_max, config->writes_bytes_max),
+      writes_(config),
       creations_(config->requests_inflight_max) {}
 
 void Master::Recover(Epoch epoch) {
@@ -105,7 +105,7 @@ void Master::Recover(Epoch epoch) {
 void Master::TakeOver(MasterContext& m) {
   taken_over_ = true;
   awake_at_ = m.ctx.now;
-  entry_bytes_max_ = EntryBytesMax(m.known_to_all, config_->frame_bytes_max);
+  writes_.SetEntryBytesMax(EntryBytesMax(m.known_to_all, config_->frame_bytes_max));
   const Duration least = m.raft.configuration().lease_ns();
   leases_.Configure(least, config_->keepalive_margin, config_->session_items_max);
   length_.TakeOver(m.ctx.now, least, leases_.margin(), LeaseMax(m.raft, m.cell));
@@ -137,7 +137,7 @@ void Master::NoticeStandstill(MasterContext& m) {
 void Master::ServeIfFlushed(MasterContext& m) {
   if (phase_ != Phase::kRecovering || !taken_over_ || !unflushed_.empty() || m.ctx.now < OpensAt(m)) return;
   phase_ = Phase::kServing;
-  retry_held_ = true;
+  writes_.Wake();
   m.ctx.out.Event(CoreEvent::kMasterServing).epoch = epoch_;
   AdmitFeatures(m);  // before sessions that need them
   for (const Creation& early : creations_.TakeDeferred()) {
@@ -230,7 +230,7 @@ void Master::OnKeepAlive(MasterContext& m, ClientConn from, const v1::KeepAlive&
   lease->members_version = request.members_version();
   unflushed_.erase(session);
   // What was never told cannot have been obeyed.
-  if (caches_.Acknowledge(session, std::min(request.acknowledged(), lease->items.sent()))) retry_held_ = true;
+  if (caches_.Acknowledge(session, std::min(request.acknowledged(), lease->items.sent()))) writes_.Wake();
   OnTimer(m);
 }
 
@@ -403,7 +403,7 @@ void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& req
   const bool good = RoadOf(command.kind()) == Road::kEntry && command.seq() != 0 && command.covers().empty() &&
                     command.trusted_ns() == 0;
   if (!good) return Refuse(m, from.conn, request, v1::MALFORMED);
-  const bool copy = RowOf(command.kind()).right == Right::kOperate && in_flight_.contains({session, RequestSeq(command.seq())});
+  const bool copy = RowOf(command.kind()).right == Right::kOperate && writes_.InFlight(session, RequestSeq(command.seq()));
   const uint64_t bytes = command.ByteSizeLong();
   const v1::Code code = copy ? v1::OK : WhyNoEntry(m, *config_, command, bytes, lease->refused);
   if (code != v1::OK) return Refuse(m, from.conn, request, code);
@@ -411,7 +411,7 @@ void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& req
 }
 
 void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& command, const cell::Applied& applied) {
-  state_changed_ = true;
+  writes_.StateChanged();
   if (!taken_over_ || Settled(m, index, command, applied)) return;
   if (command.kind() == v1::CLOSE_SESSION) CloseSession(m, SessionId(command.session()), v1::END_BY_OPERATOR);
   if (command.kind() == v1::SET_LEASE_MAX) length_.Applied(LeaseMax(m.raft, m.cell));
@@ -435,11 +435,10 @@ void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& comm
     if (!created) return RefuseCreate(m, creation->conn, creation->request, applied.outcome.code());
     return TellCreated(m, creation->conn, {command.nonce_high(), command.nonce_low()}, created, creation->received);
   }
-  const auto it = pending_.find(index);
-  if (it == pending_.end()) return;
-  const Pending pending = it->second;
-  pending_.erase(it);
-  EndWrite(pending);
+  const std::optional<Pending> taken = writes_.TakeApplied(index);
+  if (!taken.has_value()) return;
+  const Pending& pending = *taken;
+  writes_.End(pending);
   v1::Reply& reply = m.ctx.out.Send<v1::Reply>(pending.conn);
   reply.set_id(pending.id);
   reply.set_session(pending.session.value());
@@ -512,17 +511,15 @@ void Master::Settle(MasterContext& m) {
   ServeIfFlushed(m);
   AdmitFeatures(m);
   leases_.SetMembersVersion(m.ctx.now, MembersVersion(m.raft));
-  if (const uint64_t most = EntryBytesMax(m.known_to_all, config_->frame_bytes_max); most != entry_bytes_max_) {
-    entry_bytes_max_ = most;
-    retry_held_ = true;
-  }
-  if (retry_held_ || (patient_ && !StayPatient(m))) RetryHeld(m);
+  writes_.SetEntryBytesMax(EntryBytesMax(m.known_to_all, config_->frame_bytes_max));
+  const auto would_queue = [&m](const v1::Command& command) { return m.cell.WouldQueue(command); };
+  if (writes_.RetryIsDue(m.ctx.now, creations_.proposed() > 0, would_queue)) RetryHeld(m);
   waiting_.AssignRound(phase_ == Phase::kServing, [&m] { return m.raft.StartRound(m.ctx); });
   for (const Waiting& waiting : waiting_.TakeProven(m.raft.ConfirmedRound(), m.applied)) AnswerProven(m, waiting, waiting.asked);
   SendRecalls(m);
   const Time passing = awaited_.empty() ? kNever : awaited_.begin()->first + 1;
   const Time opening = phase_ == Phase::kRecovering && OpensAt(m) > m.ctx.now ? OpensAt(m) : kNever;
-  const Time due = std::min({leases_.NextDue(), TimeEntryDue(m), length_.FitAt(), passing, patient_until_, opening});
+  const Time due = std::min({leases_.NextDue(), TimeEntryDue(m), length_.FitAt(), passing, writes_.patient_until(), opening});
   // Moved only to an earlier instant: almost every step would move it a little later.
   if (due >= armed_at_) return;
   armed_at_ = due;

@@ -13,7 +13,6 @@
 #define BRAMAH_CORE_REPLICA_MASTER_MASTER_H_
 
 #include <cstdint>
-#include <deque>
 #include <optional>
 #include <string>
 #include <utility>
@@ -32,7 +31,7 @@
 #include "core/replica/master/leases.h"
 #include "core/replica/master/pending_sessions.h"
 #include "core/replica/master/read_index_queue.h"
-#include "core/replica/master/write_shares.h"
+#include "core/replica/master/write_pipeline.h"
 #include "core/replica/peers/peers.h"
 #include "core/replica/view.h"
 
@@ -113,7 +112,7 @@ class Master {
   // Where the master is, as far as this replica knows.
   void Locate(const MasterContext& m, v1::Located& located) const;
   // Since when the oldest write waits for caches; kNever if none does.
-  Time HeldSince() const;
+  Time HeldSince() const { return writes_.HeldSince(); }
 
   // ---- proxies, by the ids of core/replica/clients/channels.h (master_proxies.cc)
   void OnRenewal(MasterContext& m, ConnId proxy, const v1::Renewal& request);
@@ -130,26 +129,8 @@ class Master {
   std::optional<ReplicaId> TakeSuccessorAsked() { return std::exchange(successor_asked_, std::nullopt); }
 
  private:
-  // A command that was proposed and not yet applied, and where its answer goes.
-  struct Pending {
-    ConnId conn;
-    uint64_t id = 0;
-    SessionId session;
-    RequestSeq seq;
-    Time received = 0;
-    uint64_t bytes = 0;
-  };
-  // A command that is not proposed yet: the master does not serve, somebody may still keep what it touches, not every member would
-  // take an entry that large, or it is patient.
-  struct Held {
-    Pending from;         // no connection: the master itself
-    v1::Command command;
-    bool prepared = false;  // what it touches was made uncachable, and whoever keeps it was told
-    bool patient = false;   // an Acquire that would only queue: it goes with the next command [D-71]
-    Touches touches;
-    Time since = 0;       // when it was prepared
-    uint64_t bytes = 0;   // prepared: that its entry takes at most
-  };
+  using Pending = WritePipeline::Pending;
+  using Held = WritePipeline::Held;
 
   // What is known of the cache of a proxy. To `caches_` the proxy is a session, named like its channel 0.
   struct ProxyCache {
@@ -200,20 +181,13 @@ class Master {
   // Goes on without whoever was told and may not answer from its cache any more.
   void PassCaches(MasterContext& m);
   bool Ready(const Held& write) const;
-  // Whether every member takes its entry.
-  bool Fits(const Held& write) const { return write.bytes <= entry_bytes_max_; }
-  // A client's command has an answer.
-  void EndWrite(const Pending& pending);
   void Propose(MasterContext& m, Held& write);
   void ProposeReserve(MasterContext& m);
   // For how long other sessions may still rely on locks whose nodes the command removes [D-86].
   Duration TrustedFor(const MasterContext& m, const Held& write);
   void RetryHeld(MasterContext& m);
-  // Whether the patient commands still have to wait for company. REQUIRES: there are some.
-  bool StayPatient(MasterContext& m);
   // Entry `index` of this mastership was applied; true if it had no effect and is on its way again.
   bool Settled(MasterContext& m, LogIndex index, const v1::Command& command, const cell::Applied& applied);
-  Held* FindHeld(SessionId session, RequestSeq seq);
 
   // ---- sessions that come and go (master_sessions.cc)
   void Create(MasterContext& m, const Creation& creation);
@@ -261,19 +235,10 @@ class Master {
   LeaseLength length_;
   CacheTable caches_;
   absl::btree_map<ConnId, ProxyCache> proxies_;
-  Held arrived_;                // the latest command of a client; used again, because filling costs less than constructing
-  std::deque<Held> held_;       // in order of arrival
-  bool retry_held_ = false;     // somebody keeps less than before, or larger entries are taken
-  bool patient_ = false;        // some of held_ are
-  Time patient_until_ = kNever;  // kNever: other commands are under way, or none is patient
-  bool state_changed_ = false;   // since the patient ones were looked at
+  WritePipeline writes_;
   bool may_cache_ = true;
   Time caches_until_ = 0;
   absl::btree_set<std::pair<Time, SessionId>> awaited_;  // sessions that were told, and until when they might use their caches
-  uint64_t entry_bytes_max_ = 0;
-  WriteShares shares_;          // of clients' commands that are held or pending
-  absl::btree_map<LogIndex, Pending> pending_;
-  absl::btree_map<std::pair<SessionId, RequestSeq>, LogIndex> in_flight_;  // a copy of these is not taken; 0: held
   PendingSessions creations_;
   ReadIndexQueue waiting_;
   bool recording_time_ = false;  // an EXPIRE_LOCK_DELAYS command is under way

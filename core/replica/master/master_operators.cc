@@ -106,7 +106,7 @@ void Master::Describe(const MasterContext& m, SessionId session, v1::SessionStat
   state.set_process_id(lease->process_id);
   state.set_lease_ns(std::max<Duration>(0, leases_.EndOf(*lease) - m.ctx.now));
   state.set_ending(lease->closing);
-  for (const Held& held : held_) {
+  for (const Held& held : writes_.held()) {
     const bool waits = held.prepared && !held.patient && caches_.Keeps(session, held.touches);
     if (!waits || SessionId(held.command.session()) == session) continue;
     state.set_holds_up_ns(std::max<Duration>(1, m.ctx.now - held.since));

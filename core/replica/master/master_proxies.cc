@@ -74,7 +74,7 @@ uint64_t Master::InvalidateAtProxy(MasterContext& m, ConnId proxy, const Touch& 
 }
 
 void Master::OnAcknowledged(ConnId proxy, uint64_t number) {
-  if (caches_.Acknowledge(SessionId(proxy.value()), number)) retry_held_ = true;
+  if (caches_.Acknowledge(SessionId(proxy.value()), number)) writes_.Wake();
 }
 
 void Master::PassProxy(Time now, ConnId proxy) {
@@ -83,7 +83,7 @@ void Master::PassProxy(Time now, ConnId proxy) {
     OnAcknowledged(proxy, at->second);
   }
   if (!cache.gone || cache.until >= now) return;
-  if (caches_.Forget(SessionId(proxy.value()))) retry_held_ = true;
+  if (caches_.Forget(SessionId(proxy.value()))) writes_.Wake();
   proxies_.erase(proxy);
 }
 

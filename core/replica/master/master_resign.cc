@@ -20,8 +20,8 @@ void Master::Resign(MasterContext& m) {
     request.set_nonce_low(nonce_low);
     RefuseCreate(m, conn, request, v1::NOT_MASTER);
   };
-  for (const auto& [index, pending] : pending_) send_elsewhere(pending.conn, pending.id, pending.session);
-  for (const Held& held : held_) {
+  for (const auto& [index, pending] : writes_.pending()) send_elsewhere(pending.conn, pending.id, pending.session);
+  for (const Held& held : writes_.held()) {
     if (held.from.session) send_elsewhere(held.from.conn, held.from.id, held.from.session);
   }
   for (const Waiting& waiting : waiting_.all()) {

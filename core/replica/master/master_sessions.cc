@@ -31,7 +31,7 @@ void Master::OnCreateSession(MasterContext& m, ClientConn from, const v1::Create
   const Creation creation{from.conn, from.principal, request, m.ctx.now};
   // The master may be waiting for a KeepAlive of this very session, which its client cannot send before it has the response.
   if (phase_ == Phase::kRecovering) return CreatedBefore(m.cell, creation) ? Create(m, creation) : creations_.Defer(creation);
-  if (creations_.Redirect(creation) || pending_.size() + creations_.proposed() >= config_->requests_inflight_max) return;
+  if (creations_.Redirect(creation) || writes_.pending().size() + creations_.proposed() >= config_->requests_inflight_max) return;
   if (request.takes_over() != 0 && !creations_.HasRoomForTakeover()) return;
   if (TakesOver(m, creation)) Create(m, creation);
 }
@@ -103,7 +103,7 @@ void Master::ExpireClosing(MasterContext& m, SessionId session) {
   leases_.SetEnding(session);
   unflushed_.erase(session);
   if (caches_.Forget(session)) {
-    retry_held_ = true;
+    writes_.Wake();
     const bool lapsed = m.ctx.now > lease->expires;
     SOMETIMES(m.ctx.out.probes(), kWriteOutlastedCacher, lapsed && HeldSince() != kNever);
   }
@@ -129,7 +129,7 @@ void Master::ExpireLapsed(MasterContext& m, SessionId session) {
 void Master::OnEnded(MasterContext& m, SessionId session, v1::SessionEnd reason) {
   leases_.End(session);
   unflushed_.erase(session);
-  if (caches_.Forget(session)) retry_held_ = true;
+  if (caches_.Forget(session)) writes_.Wake();
   SOMETIMES(m.ctx.out.probes(), kSessionTakenOver, reason == v1::END_TAKEN_OVER);
   if (const std::optional<Creation> creation = creations_.Ended(session, reason)) Create(m, *creation);
 }

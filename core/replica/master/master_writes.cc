@@ -15,13 +15,6 @@
 namespace bramah::replica {
 namespace {
 
-// More than any correct client says with a command that has no contents.
-constexpr uint64_t kSmallCommand = 64 << 10;
-// For how long a patient command waits for company when nothing is under way.
-constexpr Duration kPatience = kMillisecond;
-
-constexpr uint64_t Left(uint64_t places, uint64_t taken) { return places - std::min(places, taken); }
-
 // Leaves in `now` what it has beyond `before`.
 void KeepBeyond(const Touches& before, Touches& now) {
   if (before.empty() && (now.size() < 2 || (now.size() == 2 && now[0].id != now[1].id))) return;  // as with most commands
@@ -44,51 +37,15 @@ void MakeSecret(const MacKey& own, v1::Command& command) {
 
 }  // namespace
 
-Time Master::HeldSince() const {
-  for (const Held& held : held_) {
-    if (held.prepared && !held.patient && Fits(held)) return held.since;
-  }
-  return kNever;
-}
-
-Master::Held* Master::FindHeld(SessionId session, RequestSeq seq) {
-  for (Held& held : held_) {
-    if (held.from.session == session && held.from.seq == seq) return &held;
-  }
-  return nullptr;
-}
-
 void Master::WriteFor(MasterContext& m, ClientConn from, const v1::Request& request, uint64_t bytes) {
   const v1::Command& command = request.command();
-  const std::pair<SessionId, RequestSeq> key(SessionId(command.session()), RequestSeq(command.seq()));
-  const auto copy = in_flight_.find(key);
-  if (copy != in_flight_.end()) {
-    Held* const held = copy->second ? nullptr : FindHeld(key.first, key.second);
-    Pending& pending = held != nullptr ? held->from : pending_[copy->second];
-    pending.conn = from.conn;
-    pending.id = request.id();
-    return;
-  }
-  const uint64_t places =
-      std::min(Left(config_->requests_inflight_max, pending_.size()), Left(config_->writes_held_max, held_.size()));
-  const bool makes_room = Has(command.kind(), Trait::kGivesUp) && bytes <= kSmallCommand;
-  // Another copy may be in the log already, so it is not refused; the client asks again.
-  if (!makes_room && !shares_.Admits(key.first, bytes, places)) return;
-  shares_.Begin(key.first, bytes);
+  const SessionId session(command.session());
+  Held* const write = writes_.Admit({from.conn, request.id(), session, RequestSeq(command.seq()), m.ctx.now, bytes}, command);
+  if (write == nullptr) return;
   // Whoever ends his session keeps nothing any more.
-  if (command.kind() == v1::END_SESSION && caches_.Forget(key.first)) retry_held_ = true;
-  Held& write = arrived_;
-  write.from = Pending{from.conn, request.id(), key.first, key.second, m.ctx.now, bytes};
-  write.command = command;
-  write.prepared = write.patient = false;
-  write.touches.clear();
-  if (command.kind() == v1::NEW_SECRET) MakeSecret(m.secret, write.command);
-  Write(m, write);
-}
-
-void Master::EndWrite(const Pending& pending) {
-  in_flight_.erase({pending.session, pending.seq});
-  shares_.End(pending.session, pending.bytes);
+  if (command.kind() == v1::END_SESSION && caches_.Forget(session)) writes_.Wake();
+  if (command.kind() == v1::NEW_SECRET) MakeSecret(m.secret, write->command);
+  Write(m, *write);
 }
 
 void Master::WriteOwn(MasterContext& m, v1::Command command) {
@@ -101,21 +58,18 @@ void Master::Write(MasterContext& m, Held& write) {
   if (phase_ == Phase::kServing) {
     Prepare(m, write);
     write.patient = Ready(write) && m.cell.WouldQueue(write.command);
-    if (write.patient) {
-      patient_ = true;
-    } else if (Ready(write)) {
-      if (patient_) RetryHeld(m);
+    if (write.patient) return writes_.Hold(std::move(write));
+    if (Ready(write)) {
+      if (writes_.has_patient()) RetryHeld(m);
       return Propose(m, write);
-    } else {
-      m.ctx.out.probes().Reach(ProbeId::kWriteHeld);
-      CoreEvent& event = m.ctx.out.Event(CoreEvent::kWriteHeld);
-      event.session = SessionId(write.command.session());
-      event.seq = RequestSeq(write.command.seq());
-      event.command = write.command.kind();
     }
+    m.ctx.out.probes().Reach(ProbeId::kWriteHeld);
+    CoreEvent& event = m.ctx.out.Event(CoreEvent::kWriteHeld);
+    event.session = SessionId(write.command.session());
+    event.seq = RequestSeq(write.command.seq());
+    event.command = write.command.kind();
   }
-  if (write.from.session) in_flight_[{write.from.session, write.from.seq}] = LogIndex();
-  held_.push_back(std::move(write));
+  writes_.Hold(std::move(write));
 }
 
 // Makes uncachable what the command touches now and did not when it was prepared before, if it was.
@@ -133,7 +87,7 @@ void Master::Prepare(MasterContext& m, Held& write) {
   write.touches.insert(write.touches.end(), more.begin(), more.end());
   const bool measured = write.from.bytes != 0 && write.command.kind() != v1::NEW_SECRET;
   write.bytes = EntryBytes(measured ? write.from.bytes : write.command.ByteSizeLong(), write.touches);
-  if (!Fits(write)) {
+  if (!writes_.Fits(write)) {
     CoreEvent& event = m.ctx.out.Event(CoreEvent::kWriteTooLarge);
     event.session = SessionId(write.command.session());
     event.command = write.command.kind();
@@ -168,14 +122,14 @@ void Master::PassCaches(MasterContext& m) {
     if (const ConnId proxy(session.value()); proxies_.contains(proxy)) PassProxy(m.ctx.now, proxy);
     const Lease* lease = leases_.Find(session);
     if (lease == nullptr || lease->cache_until >= m.ctx.now || !caches_.Pass(session)) continue;
-    retry_held_ = true;
+    writes_.Wake();
     SOMETIMES(m.ctx.out.probes(), kWriteOutlastedCacher, HeldSince() != kNever);
   }
 }
 
 bool Master::Ready(const Held& write) const {
   const bool own = Has(write.command.kind(), Trait::kDropsOwn) && !write.touches.empty();
-  return Fits(write) && !caches_.Cached(write.touches, SessionId(write.command.session()), own ? write.touches.front().id : 0);
+  return writes_.Fits(write) && !caches_.Cached(write.touches, SessionId(write.command.session()), own ? write.touches.front().id : 0);
 }
 
 void Master::Propose(MasterContext& m, Held& write) {
@@ -186,9 +140,7 @@ void Master::Propose(MasterContext& m, Held& write) {
   for (uint32_t i = 1; i < positions; ++i) ProposeReserve(m);
   const auto index = m.raft.Propose(m.ctx, raft::EntryKind::kCommand, payload);
   if (!index.has_value()) return;  // no longer leader: everything of this mastership is about to be forgotten
-  if (!write.from.session) return;
-  in_flight_[{write.from.session, write.from.seq}] = *index;
-  pending_[*index] = write.from;
+  writes_.Proposed(write.from, *index);
 }
 
 // Every holder has dropped its belief or lapsed by now, so no lease that it relied on ends later than its present one [L2].
@@ -211,30 +163,10 @@ void Master::ProposeReserve(MasterContext& m) {
   m.raft.Propose(m.ctx, raft::EntryKind::kCommand, reserve.SerializeAsString());
 }
 
-bool Master::StayPatient(MasterContext& m) {
-  if (!pending_.empty() || creations_.proposed() > 0) {
-    patient_until_ = kNever;
-  } else if (patient_until_ == kNever) {
-    patient_until_ = m.ctx.now + kPatience;
-  }
-  if (m.ctx.now >= patient_until_) return false;
-  return !std::exchange(state_changed_, false) || std::all_of(held_.begin(), held_.end(), [&](const Held& held) {
-    return !held.patient || m.cell.WouldQueue(held.command);
-  });
-}
-
 void Master::RetryHeld(MasterContext& m) {
-  retry_held_ = false;
   if (phase_ != Phase::kServing) return;
-  patient_ = false;
-  patient_until_ = kNever;
-  for (Held& held : held_) {
-    held.patient = false;
-    if (!held.prepared || Ready(held)) Prepare(m, held);
-  }
-  const auto wait = std::stable_partition(held_.begin(), held_.end(), [this](const Held& held) { return Ready(held); });
-  for (auto at = held_.begin(); at != wait; ++at) Propose(m, *at);
-  held_.erase(held_.begin(), wait);
+  writes_.Retry([&](Held& held) { Prepare(m, held); }, [this](const Held& held) { return Ready(held); },
+                [&](Held& held) { Propose(m, held); });
 }
 
 bool Master::Settled(MasterContext& m, LogIndex index, const v1::Command& command, const cell::Applied& applied) {
@@ -244,11 +176,7 @@ bool Master::Settled(MasterContext& m, LogIndex index, const v1::Command& comman
     return false;
   }
   Held write;
-  const auto pending = pending_.find(index);
-  if (pending != pending_.end()) {
-    write.from = pending->second;
-    pending_.erase(pending);
-  }
+  write.from = writes_.TakeApplied(index).value_or(Pending());
   write.command = command;
   write.command.clear_covers();
   write.command.clear_trusted_ns();

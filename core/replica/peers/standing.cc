@@ -1,0 +1,127 @@
+#include "core/replica/peers/standing.h"
+
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "core/api/command_kinds.h"
+#include "core/base/check.h"
+#include "core/raft/members.h"
+#include "core/replica/peers/greeting.h"
+
+namespace bramah::replica {
+
+void Standing::Start(raft::Context& ctx, const raft::Raft& raft, const cell::Cell& cell, const storage::Recovered& recovered,
+                     uint64_t boot) {
+  hello_.set_version(kProtocolVersion);
+  hello_.set_cell(config_->cell);
+  hello_.set_member(config_->self.value());
+  hello_.set_disk_high(recovered.identity.disk_high);
+  hello_.set_disk_low(recovered.identity.disk_low);
+  hello_.set_boot(boot);
+  hello_.set_last_term(raft.log().TermAt(raft.log().last()).value());
+  hello_.set_last_index(raft.log().last().value());
+  boot_term_ = raft.term();
+  founding_.Start(ctx.now, ctx.storage.HasMark(Mark::kClaimed));
+  hello_.set_role(v1::Hello::PEER);
+  hello_.set_features(kFeatures & config_->features);
+  hello_.set_cell_id(cell.id() != 0 ? cell.id() : CellIdIn(raft.log()));
+  if (hello_.cell_id() == 0 && !recovered.snapshot.has_value()) hello_.set_founders(FoundersHash(*config_));
+  Announce(raft, ctx.out);
+}
+
+void Standing::Announce(const raft::Raft& raft, Effects& out) {
+  const v1::Configuration& configuration = raft.configuration();
+  const bool alone =
+      raft.log().last() && raft::IsVoter(configuration, config_->self) && raft::DecidesAlone(configuration, config_->self);
+  announced_in_ = raft.configuration_version();
+  hello_.set_incarnation(raft.log().last() ? configuration.incarnation() : 0);
+  hello_.set_alone_upto(alone ? raft::LatestMember(configuration).value() : 0);
+  v1::Hello& accept = out.Listen();
+  accept = hello_;
+  accept.set_role(v1::Hello::SERVER);
+}
+
+void Standing::JoinCell(const raft::Raft& raft, uint64_t cell_id, Effects& out) {
+  BRAMAH_CHECK(cell_id != 0 && hello_.cell_id() == 0);
+  hello_.set_cell_id(cell_id);
+  hello_.clear_founders();
+  Announce(raft, out);
+}
+
+void Standing::Hear(const raft::Raft& raft, const v1::Hello& theirs, bool dialled) {
+  if (!raft.log().last()) founding_.Hear(theirs, dialled);
+}
+
+v1::Standing Standing::StandingAt(const raft::Context& ctx, const raft::Raft& raft) const {
+  const v1::Configuration& configuration = raft.configuration();
+  if (ctx.storage.HasMark(Mark::kRemoved)) return v1::STANDING_REMOVED;
+  if (raft::FindMember(configuration, config_->self) != nullptr)
+    return raft.log().last() ? v1::STANDING_MEMBER : founding_.standing(ctx.now);
+  if (config_->self > raft::LatestMember(configuration)) return v1::STANDING_JOINING;
+  return raft.configured_at() <= raft.commit() ? v1::STANDING_REMOVED : v1::STANDING_MEMBER;
+}
+
+void Standing::Follow(raft::Context& ctx, const raft::Raft& raft) {
+  if (announced_in_ != raft.configuration_version()) Announce(raft, ctx.out);
+  const v1::Standing now = StandingAt(ctx, raft);
+  if (std::exchange(standing_, now) == now) return;
+  if (standing_ == v1::STANDING_CLAIMED) ctx.storage.SetMark(Mark::kClaimed);
+  SOMETIMES(ctx.out.probes(), kFoundingPrevented, standing_ == v1::STANDING_CLAIMED || standing_ == v1::STANDING_OTHER_FOUNDERS);
+  CoreEvent& event = ctx.out.Event(CoreEvent::kStandingChanged);
+  event.reason = standing_;
+  event.replica = founding_.met();
+}
+
+// An id that the cell has used and removed is no contradiction: command lines outlive changes of members.
+void Standing::CompareMembers(const raft::Raft& raft, Effects& out) const {
+  if (!raft.log().last()) return;
+  for (const v1::Member& given : config_->bootstrap.members()) {
+    const ReplicaId id(given.id());
+    const v1::Member* const recorded = raft::FindMember(raft.configuration(), id);
+    const std::string member = absl::StrCat(given.id(), "=", given.endpoint());
+    std::string text;
+    if (recorded != nullptr && recorded->endpoint() != given.endpoint()) {
+      text = absl::StrCat("the cell records member ", given.id(), " at ", recorded->endpoint(), ", but --members says ",
+                          given.endpoint(), "; if it has moved, run 'bramah members move ", member, "', else correct --members");
+    } else if (id > raft::LatestMember(raft.configuration())) {
+      text = absl::StrCat("--members names replica ", given.id(),
+                          ", which is no member of this cell; start it with --join, and run 'bramah members add ", member, "'");
+    }
+    if (text.empty()) continue;
+    CoreEvent& event = out.Event(CoreEvent::kMembersDiffer);
+    event.replica = id;
+    event.text = out.Keep(text);
+  }
+}
+
+Finding Standing::OnEvidence(raft::Context& ctx, const raft::Raft& raft, const v1::Evidence& evidence) const {
+  const Finding finding = Examine(evidence, {hello_, boot_term_, raft.configured_at()});
+  // A leader that has removed itself knows it, and is handing over.
+  const bool leaves = raft.role() == raft::Role::kLeader && raft::FindMember(raft.configuration(), config_->self) == nullptr;
+  if (finding == Finding::kNothing || (finding == Finding::kRemoved && leaves)) return Finding::kNothing;
+  ctx.out.probes().Reach(finding == Finding::kStale ? ProbeId::kStaleStopped : ProbeId::kRemovalLearned);
+  ctx.storage.SetMark(finding == Finding::kStale ? Mark::kStale : Mark::kRemoved);
+  return finding;
+}
+
+uint64_t Standing::RequiredFeatures(const raft::Raft& raft, const cell::Cell& cell) const {
+  return cell.features() | raft.configuration().features() | features_in_log_;
+}
+
+// A leader sends its log before it has applied it: after a restart, all of it.
+void Standing::ReadFeaturesInLog(const raft::Raft& raft, const cell::Cell& cell, LogIndex applied) {
+  const bool leads = raft.role() == raft::Role::kLeader;
+  if (!leads) features_in_log_ = 0;
+  if (leads && (FeaturesOfCalls() & ~cell.features()) != 0)
+    features_in_log_ |= FeaturesIn(raft.log(), std::max(features_read_, applied));
+  features_read_ = leads ? raft.log().last() : LogIndex();
+}
+
+bool Standing::UpdateRequirements(const raft::Raft& raft, const cell::Cell& cell, LogIndex applied) {
+  ReadFeaturesInLog(raft, cell, applied);
+  const std::pair state(raft.configuration_version(), RequiredFeatures(raft, cell));
+  return std::exchange(requirements_, state) != state;
+}
+
+}  // namespace bramah::replica
