@@ -8,7 +8,7 @@ fail() { echo "$*"; exit 1; }
 equal() { [ "$2" = "$3" ] || fail "$1: expected '$2', found '$3'"; }
 
 cat > page.md <<'END'
-Prose may name D-90 and explains nothing by it.
+Prose that names D-01 does not explain it.
 
 ### L2 Leases
 
@@ -64,4 +64,27 @@ refused "core/changed_test.cc:2: INV-7 is explained nowhere" '/INV-7/d' "" ""
 refused "D-01: explained by changed.md and by changed.md" 's/INV-7/D-01/' "" 's/INV-7/D-01/'
 refused 'names the test `Suite.Other`' "" "" 's/Other/Another/'
 refused "names the checker lock.order" "" 's/"lock.order"/"lock.disorder"/' ""
+refused "core/changed.cc:1: L13 is explained nowhere" "" 's/L2/L13/' ""
+refused "core/changed.cc:1: L2 is explained nowhere" 's/L2/L20/' "" ""
+refused "core/changed.cc:1: D-100 is explained nowhere" "" 's/D-01/D-100/' ""
+refused "core/changed_test.cc:1: D-100 is explained nowhere" "" "" 's/D01/D100/'
+refused "core/changed_test.cc:1: L3 is explained nowhere" "" "" 's/D01/L3/'
+refused "changed.md:1: D-90 is explained nowhere" '1s/D-01/D-90/' "" ""
 if check_rules "${pages[@]}" > /dev/null; then fail "accepted without files"; fi
+
+# Longer ids are listed and counted; names of standards are not ids.
+printf '%s\n' '### L12 Mirrors' '| D-100 | a rule |' > long.md
+printf '%s\n' '// [D-100, L12] SHA-256, P-256 and CVE-2024-1' 'TEST(Suite, D100Holds) {}' 'TEST(Suite, L12Holds) {}' > core/long_test.cc
+check_rules long.md -- core/long_test.cc || fail "longer ids were refused"
+equal "longer ids" "D-100      2  long.md
+L12        2  long.md
+2 explanations, 2 of them cited" "$(rules_table long.md -- core/long_test.cc)"
+
+# Every declared checker needs a table row; prose does not count.
+echo '    {"lock.order", "in order"},' > ids.cc
+check_checkers page.md ids.cc || fail "a listed checker was refused"
+printf '%s\n' '    {"dns.was_true",' '     "on two lines"},' >> ids.cc
+echo 'Prose names `dns.was_true`.' >> page.md
+if said=$(check_checkers page.md ids.cc); then fail "accepted an omitted checker"; fi
+equal omission "page.md omits the checker dns.was_true; add a row for it" "$said"
+if check_checkers page.md core/good.cc > /dev/null; then fail "accepted a source without checkers"; fi
