@@ -144,7 +144,10 @@ void Cell::ReadByPath(const session::Session& session, const v1::Command& questi
   if (!Knows(v1::FEATURE_READS)) return outcome.set_code(v1::UNSUPPORTED);
   if (!IsCellPath(question.path())) return outcome.set_code(FaultOfPath(question.path()));
   const lock::Node* node = tree_.Resolve(question.path());
-  if (node == nullptr) return outcome.set_code(v1::NOT_FOUND);
+  if (node == nullptr) {  // the same codes as OPEN
+    const lock::Node* const parent = tree_.Resolve(ParentPath(question.path()));
+    return outcome.set_code(parent != nullptr && !parent->directory ? v1::NOT_A_DIRECTORY : v1::NOT_FOUND);
+  }
   if (!Allows(node->acl->names.read, session)) return outcome.set_code(v1::PERMISSION_DENIED);
   if (const lock::Node* const file = AclFile(node->acl->names.read)) outcome.set_acl_file(file->instance.value());
   Answer(*node, question, outcome);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 
+#include "core/api/path.h"
 #include "core/api/sequencer.h"
 #include "core/base/hash.h"
 #include "core/cell/testing/naive_model.h"
@@ -67,7 +68,10 @@ v1::Outcome NaiveModel::Read(const v1::Command& command) const {
   if (command.kind() >= v1::GET_CONTENTS_AT && command.kind() <= v1::READ_DIR_AT) {
     if ((features_ & v1::FEATURE_READS) == 0) return fail(v1::UNSUPPORTED);
     if (!IsCellPath(command.path())) return fail(FaultOfPath(command.path()));
-    if (nodes_.count(command.path()) == 0) return fail(v1::NOT_FOUND);
+    if (nodes_.count(command.path()) == 0) {
+      const auto parent = nodes_.find(std::string(ParentPath(command.path())));
+      return fail(parent != nodes_.end() && !parent->second.directory ? v1::NOT_A_DIRECTORY : v1::NOT_FOUND);
+    }
     const std::string& acl = nodes_.at(command.path()).acl_read;
     if (!May(command.session(), acl)) return fail(v1::PERMISSION_DENIED);
     if (acl != "everyone") outcome.set_acl_file(nodes_.at("/acl/" + acl).instance);
