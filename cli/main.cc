@@ -34,6 +34,7 @@ namespace bramah::cli {
 namespace {
 
 constexpr const char* kFooter =
+    "Reference:\n"
     "Paths are /ls/<cell>/... or /ls/local/... (the cell at the endpoints). Durations: 500ms, 1.5s, 1m30s.\n"
     "A line of the --cells file is: NAME endpoints=HOST:PORT,... [proxies=HOST:PORT,...] [tls=DIR] [id=ID] [local]\n"
     "An error is one line on stderr, `bramah: CODE: cause; remedy`, or {\"error\":{code,message,remedy}} with -o json.\n"
@@ -113,7 +114,7 @@ bool ConnectsToCell(const CLI::App& app) {
 void WarnOfMisspellings(const Context& context) {
   if (context.json) return;
   for (const Misspelling& found : FindMisspellings(environ))
-    Warn(context, found.variable + " is set and means nothing here", "did you mean " + found.meant + "?");
+    Warn(context, found.variable + " is set but not recognized", "did you mean " + found.meant + "?");
 }
 
 // A command is not done before what it said has been written.
@@ -121,7 +122,7 @@ int Written(const Context& context, int code) {
   std::cout.flush();
   const bool whole = std::fflush(stdout) == 0 && std::ferror(stdout) == 0 && std::cout.good();
   if (whole || code != net_real::kExitOk) return code;
-  return Report(context, {net_real::kExitIo, "io", "cannot write standard output", "check where it goes"});
+  return Report(context, {net_real::kExitIo, "io", "cannot write standard output", "check the output file or pipe"});
 }
 
 int Main(int argc, char** argv) {

@@ -7,6 +7,7 @@
 
 #include "CLI/Config.hpp"
 #include "CLI/Formatter.hpp"
+#include "bramah/internal/command_line/help_format.h"
 #include "bramah/internal/command_line/option_types.h"
 
 namespace bramah::cli {
@@ -70,12 +71,12 @@ std::string Usage(const CLI::App& verb, const std::string& name) {
 }
 
 std::string OptionItems(const CLI::App& verb) {
-  const CLI::Formatter words;
+  const HelpFormat words;
   std::string out;
   for (const bool positional : {true, false}) {
     for (const CLI::Option* option : ShownOptions(verb, positional)) {
       const std::string name = Bold(words.make_option_name(option, positional)) + Troff(words.make_option_opts(option));
-      out += Item(name, option->get_description());
+      out += Item(name, words.make_option_desc(option));
     }
   }
   return out;

@@ -1,5 +1,8 @@
 #include "cli/subcommands.h"
 
+#include <initializer_list>
+#include <string>
+
 #include "bramah/internal/command_line/option_types.h"
 #include "cli/admin/verbs.h"
 #include "cli/bench/verbs.h"
@@ -17,31 +20,27 @@
 #include "cli/verbs.h"
 
 namespace bramah::cli {
+namespace {
+
+// Adds subcommands that `--help` lists under `heading`, in this order.
+void AddHelpGroup(CLI::App& app, Context& context, const std::string& heading,
+                  std::initializer_list<void (*)(CLI::App&, Context&)> adders) {
+  for (const auto add : adders) add(app, context);
+  // A new subcommand inherits its parent's group.
+  for (CLI::App* verb : app.get_subcommands([&app](const CLI::App* added) { return added->get_group() == app.get_group(); }))
+    verb->group(heading);
+}
+
+}  // namespace
 
 void AddSubcommands(CLI::App& app, Context& context) {
-  AddServerVerb(app, context);
-  AddCellVerbs(app, context);
-  AddStatusVerb(app, context);
-  AddDashboardVerb(app, context);
-  AddMembersVerbs(app, context);
-  AddSessionsVerbs(app, context);
-  AddSnapshotVerbs(app, context);
-  AddCertVerbs(app, context);
-  AddFileVerbs(app, context);
-  AddAclVerb(app, context);
-  AddBatchVerb(app, context);
-  AddLockVerb(app, context);
-  AddLocksVerbs(app, context);
-  AddElectVerb(app, context);
-  AddCheckVerb(app, context);
-  AddWatchVerb(app, context);
-  AddSessionVerb(app, context);
-  AddDnsVerb(app, context);
-  AddMirrorVerb(app, context);
-  AddProxyVerb(app, context);
-  AddBenchVerb(app, context);
-  AddLogVerbs(app, context);
-  AddSimVerbs(app, context);
+  AddHelpGroup(app, context, "Use a cell",
+               {AddLockVerb, AddElectVerb, AddCheckVerb, AddLocksVerbs, AddFileVerbs, AddAclVerb, AddBatchVerb, AddWatchVerb,
+                AddSessionVerb});
+  AddHelpGroup(app, context, "Operate a cell",
+               {AddServerVerb, AddCellVerbs, AddStatusVerb, AddDashboardVerb, AddMembersVerbs, AddSessionsVerbs, AddSnapshotVerbs,
+                AddCertVerbs, AddLogVerbs, AddBenchVerb, AddProxyVerb, AddMirrorVerb, AddDnsVerb});
+  AddHelpGroup(app, context, "Simulate", {AddSimVerbs});
   AddManualVerb(app, context);
   ApplyOptionTypes(app);
 }

@@ -249,5 +249,27 @@ TEST(SubcommandsTest, AKeyOfTheConfigurationMeansWhatItsOptionMeans) {
   }
 }
 
+TEST(SubcommandsTest, HelpListsEverySubcommandInAGroup) {
+  OptionTable table;
+  const std::set<std::string> headings = {"Use a cell", "Operate a cell", "Simulate"};
+  for (const CLI::App* verb : table.app.get_subcommands([](const CLI::App*) { return true; }))
+    EXPECT_EQ(headings.contains(verb->get_group()), verb->get_name() != "manual") << verb->get_name();
+  const std::string help = table.app.help();
+  EXPECT_NE(help.find("\nUse a cell:\n  lock "), std::string::npos) << help;
+  EXPECT_NE(help.find("\nOperate a cell:\n  server "), std::string::npos) << help;
+}
+
+TEST(SubcommandsTest, NoHelpShowsTheNotationOfTheParser) {
+  OptionTable table;
+  std::vector<const CLI::App*> verbs = {&table.app};
+  for (size_t i = 0; i < verbs.size(); ++i) {
+    const std::string help = verbs[i]->help();
+    for (const char* noise : {"REQUIRED", "UINT", ":INT", " TEXT", ":{", "4294967295", "Excludes:", "FILE FILE", "... ..."})
+      EXPECT_EQ(help.find(noise), std::string::npos) << noise << " in\n" << help;
+    for (const CLI::App* below : verbs[i]->get_subcommands([](const CLI::App*) { return true; })) verbs.push_back(below);
+  }
+  EXPECT_GT(verbs.size(), 60U);
+}
+
 }  // namespace
 }  // namespace bramah::cli

@@ -1,11 +1,13 @@
 #include "bramah/internal/command_line/option_types.h"
 
 #include <array>
+#include <memory>
 #include <optional>
 #include <string_view>
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "bramah/internal/command_line/help_format.h"
 #include "bramah/internal/command_line/text.h"
 #include "net_real/base/words.h"
 
@@ -115,6 +117,7 @@ std::vector<CLI::Option*> OwnOptions(CLI::App& app) { return WithoutInherited(ap
 std::vector<const CLI::Option*> OwnOptions(const CLI::App& app) { return WithoutInherited(app); }
 
 void ApplyOptionTypes(CLI::App& app) {
+  app.formatter(std::make_shared<HelpFormat>());
   for (CLI::Option* option : OwnOptions(app)) {
     option->transform(CLI::Validator([option](std::string& text) { return Canonicalize(*option, text); }, ""));
 #if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206

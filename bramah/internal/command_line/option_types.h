@@ -14,8 +14,8 @@ namespace bramah::cli {
 // string. Names, paths and contents stay as they are. Ranges and the syntax of endpoints are left to the option.
 std::string Canonicalize(const CLI::Option& option, std::string& text);
 
-// Makes every option of `app` and its subcommands pass its values through Canonicalize before its own checks. Call it once, after
-// all options are added.
+// Makes every option of `app` and its subcommands pass its values through Canonicalize before its own checks, and shows it in
+// HelpFormat. Call it once, after all options are added.
 void ApplyOptionTypes(CLI::App& app);
 
 // The options of `app` itself. Recent versions of CLI11 add those of its parents to get_options().
