@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/api/frame_rights.h"
+#include "core/base/check.h"
 #include "core/raft/members.h"
 #include "core/replica/peers/evidence.h"
 #include "core/replica/server_state.h"
@@ -66,6 +67,7 @@ void Server::State::TurnAwayMisfits(raft::Context& ctx) {
 }
 
 void Server::State::Disconnect(raft::Context& ctx, ConnId conn, const Refusal& refusal) {
+  BRAMAH_CHECK(inbound.accepted().contains(conn));
   TurnAway(conn, inbound.accepted().at(conn).features, refusal, ctx.out);
   Forget(conn);
 }

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/check.h"
 #include "core/raft/members.h"
 #include "core/replica/server_state.h"
 
@@ -23,7 +24,9 @@ zk::Route Server::State::ZkReplica::route() const {
 }
 
 void Server::State::ZkReplica::Dial(ConnId conn, ReplicaId member) {
-  v1::Hello& said = ctx_.out.Connect(conn, raft::FindMember(s_.raft.configuration(), member)->endpoint());
+  const v1::Member* const target = raft::FindMember(s_.raft.configuration(), member);
+  BRAMAH_CHECK(target != nullptr);
+  v1::Hello& said = ctx_.out.Connect(conn, target->endpoint());
   said = s_.standing.hello();
   said.set_dialled(member.value());
 }

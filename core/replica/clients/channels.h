@@ -8,6 +8,7 @@
 
 #include "absl/container/btree_map.h"
 #include "core/api/effects.h"
+#include "core/base/check.h"
 #include "core/base/ids.h"
 
 namespace bramah::replica {
@@ -20,7 +21,10 @@ inline constexpr uint64_t kChannelMax = (uint64_t{1} << kChannelBits) - 1;
 constexpr bool IsChannel(ConnId conn) { return conn.value() >> 63 != 0; }
 constexpr ConnId ProxyOf(ConnId channel) { return ConnId(channel.value() & ~(kChannelMax << 1)); }
 // REQUIRES: number <= kChannelMax.
-constexpr ConnId ChannelOf(ConnId proxy, uint64_t number) { return ConnId(proxy.value() | number << 1); }
+constexpr ConnId ChannelOf(ConnId proxy, uint64_t number) {
+  BRAMAH_CHECK(number <= kChannelMax);
+  return ConnId(proxy.value() | number << 1);
+}
 
 class Channels {
  public:

@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "absl/container/btree_map.h"
+#include "core/base/check.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/wire/kinds.h"
@@ -32,7 +33,10 @@ class Seekers {
 
   bool empty() const { return questions_.empty(); }
   // When the first of them came. REQUIRES: !empty().
-  Time since() const { return since_; }
+  Time since() const {
+    BRAMAH_CHECK(!empty());
+    return since_;
+  }
   // Calls `answer(ConnId, const Message&)` for each, and forgets them.
   template <class Answer>
   void AnswerAll(Answer&& answer) {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace bramah::replica {
 namespace {
 
@@ -198,6 +200,7 @@ void CacheTable::Drop(SessionId session, uint64_t which, uint32_t classes) {
   const auto cacher = id->second.cachers.find(session);
   if (cacher == id->second.cachers.end()) return;
   ForEachClass(cacher->second.classes & classes, [&](int c) {
+    BRAMAH_CHECK(id->second.cached[c] > 0);
     --id->second.cached[c];
     freed_ = freed_ || (id->second.cached[c] <= 1 && id->second.forbidden[c] > 0);
   });
@@ -208,6 +211,7 @@ void CacheTable::Drop(SessionId session, uint64_t which, uint32_t classes) {
   if (cacher->second.classes != 0) return;
   id->second.cachers.erase(cacher);
   sessions_[session].ids.erase(which);
+  BRAMAH_CHECK(total_ > 0);
   --total_;
   Sweep(id);
 }

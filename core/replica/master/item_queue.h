@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/check.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/wire/wire.pb.h"
@@ -42,7 +43,10 @@ class ItemQueue {
     return body_ == nullptr ? kNone : body_->entries;
   }
   // When the oldest was queued. REQUIRES: !empty().
-  Time oldest() const { return body_->entries.front().queued_at; }
+  Time oldest() const {
+    BRAMAH_CHECK(!empty());
+    return body_->entries.front().queued_at;
+  }
   uint64_t last_number() const { return body_ == nullptr ? 0 : body_->last_number; }
   // The highest that went out.
   uint64_t sent() const { return body_ == nullptr ? 0 : body_->sent; }

@@ -3,10 +3,12 @@
 #include <algorithm>
 
 #include "core/api/path.h"
+#include "core/base/check.h"
 
 namespace bramah::replica {
 
 void LeaseLength::TakeOver(Time now, Duration least, Duration margin, Duration lease_max) {
+  BRAMAH_CHECK(least <= lease_max);  // the other bounds depend on the configuration, which is input
   least_ = least;
   margin_ = margin;
   lease_max_ = lease_max;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
+
 namespace bramah::replica {
 
 void Leases::Configure(Duration lease, Duration margin, uint32_t items) {
@@ -29,6 +31,7 @@ void Leases::End(SessionId session) {
   const auto it = leases_.find(session);
   if (it == leases_.end()) return;
   due_.erase({it->second.scheduled, session});
+  BRAMAH_CHECK(it->second.lease.chosen == 0 || chosen_count_ > 0);
   if (it->second.lease.chosen != 0) --chosen_count_;
   leases_.erase(it);
 }
@@ -151,6 +154,7 @@ void Leases::Close(SessionId session, v1::SessionEnd reason) {
 void Leases::SetEnding(SessionId session) {
   Lease* lease = Find(session);
   if (lease == nullptr) return;
+  BRAMAH_CHECK(lease->closing);
   lease->ending = true;
   Schedule(session, *lease);
 }

@@ -1,6 +1,7 @@
 // The sessions whose KeepAlives a proxy answers [L11].
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/replica/clients/channels.h"
 #include "core/replica/master/leases.h"
 
@@ -43,6 +44,7 @@ void Leases::Lapse(SessionId session, uint64_t parking) {
 }
 
 void Leases::Unpark(SessionId session, Lease& lease) {
+  BRAMAH_CHECK(lease.parking != 0 && parked_count_ > 0);
   parks_.at(ProxyOf(lease.conn)).sessions.erase(session);
   --parked_count_;
   lease.parking = 0;

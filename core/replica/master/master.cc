@@ -4,6 +4,7 @@
 
 #include "core/api/command_kinds.h"
 #include "core/api/path.h"
+#include "core/base/check.h"
 #include "core/replica/clients/channels.h"
 #include "core/replica/clients/rights.h"
 
@@ -28,6 +29,7 @@ v1::Code TooMuch(const v1::Command& command, uint64_t encoded_bytes) {
 // A command whose first copy was applied is not checked again: the right may have been withdrawn since.
 v1::Code CheckOperatorsRight(const MasterContext& m, const ServerConfig& config, const v1::Command& command) {
   if (RowOf(command.kind()).right != Right::kOperate) return v1::OK;
+  BRAMAH_CHECK(m.cell.HasSession(SessionId(command.session())));
   const session::Session& session = *m.cell.FindSession(SessionId(command.session()));
   if (session.results.Find(RequestSeq(command.seq())) != nullptr) return v1::OK;
   const v1::Code code = IsOperator(config, m.cell, session.principal()) ? v1::OK : v1::PERMISSION_DENIED;
@@ -98,11 +100,13 @@ Master::Master(const ServerConfig* config)
       creations_(config->requests_inflight_max) {}
 
 void Master::Recover(Epoch epoch) {
+  BRAMAH_CHECK(phase_ == Phase::kNone);
   phase_ = Phase::kRecovering;
   epoch_ = epoch;
 }
 
 void Master::TakeOver(MasterContext& m) {
+  BRAMAH_CHECK(phase_ == Phase::kRecovering && m.raft.role() == raft::Role::kLeader);
   taken_over_ = true;
   awake_at_ = m.ctx.now;
   writes_.SetEntryBytesMax(EntryBytesMax(m.known_to_all, config_->frame_bytes_max));
@@ -258,6 +262,7 @@ void Master::RefuseKeepAlive(MasterContext& m, ConnId conn, const v1::KeepAlive&
 
 void Master::RefuseHeld(MasterContext& m, SessionId session, v1::Code code) {
   const Lease* lease = leases_.Find(session);
+  BRAMAH_CHECK(lease != nullptr && lease->held.has_value());
   v1::KeepAlive request;
   request.set_session(session.value());
   request.set_nonce(lease->held->nonce);
@@ -293,6 +298,7 @@ void Master::OnTimer(MasterContext& m) {
   leases_.EndParks(m.ctx.now);
   for (const SessionId session : leases_.Due(m.ctx.now)) {
     Lease* lease = leases_.Find(session);
+    BRAMAH_CHECK(lease != nullptr);
     if (m.ctx.now > lease->expires) ExpireLapsed(m, session);
     if (!lease->held.has_value()) continue;
     if (lease->closing) {
@@ -472,6 +478,7 @@ bool Master::Register(MasterContext& m, SessionId cacher, const Touch& touch, co
 }
 
 void Master::AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question) {
+  BRAMAH_CHECK(phase_ == Phase::kServing);
   if (question.kind() == v1::EVICT_SESSION && RecordEviction(m, conn, id, question)) return;
   v1::Reply& reply = m.ctx.out.Send<v1::Reply>(conn);
   reply.set_id(id);

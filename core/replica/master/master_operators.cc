@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/api/command_kinds.h"
+#include "core/base/check.h"
 #include "core/raft/members.h"
 #include "core/replica/clients/rights.h"
 #include "core/replica/master/master.h"
@@ -118,6 +119,7 @@ void Master::Describe(const MasterContext& m, SessionId session, v1::SessionStat
 void Master::ListLocks(const MasterContext& m, const v1::Command& question, v1::Outcome& outcome) {
   m.cell.ListLocks(question, m.raft.ClusterTime(m.ctx.now), outcome);
   if (outcome.code() != v1::OK) return;
+  BRAMAH_CHECK(m.cell.HasSession(SessionId(question.session())));
   const std::string& principal = m.cell.FindSession(SessionId(question.session()))->principal();
   const bool operates = IsOperator(*config_, m.cell, principal);
   for (v1::LockStatus& lock : *outcome.mutable_locks()) {

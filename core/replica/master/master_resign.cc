@@ -1,10 +1,12 @@
 // The end of a mastership: whoever waits for an answer is told to ask elsewhere, at once. A client that heard nothing would stay
 // until it doubts its lease, and a new master may have to wait for it before anything changes [D-10].
+#include "core/base/check.h"
 #include "core/replica/master/master.h"
 
 namespace bramah::replica {
 
 void Master::Resign(MasterContext& m) {
+  BRAMAH_CHECK(phase_ != Phase::kNone);
   phase_ = Phase::kNone;
   epoch_ = Epoch();
   const auto send_elsewhere = [&](ConnId conn, uint64_t id, SessionId session) {

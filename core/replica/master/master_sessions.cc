@@ -11,6 +11,7 @@
 // acknowledged this cannot be told from its next KeepAlive: an answer of before may have been the one that it read.
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/replica/master/master.h"
 
 namespace bramah::replica {
@@ -37,6 +38,7 @@ void Master::OnCreateSession(MasterContext& m, ClientConn from, const v1::Create
 }
 
 void Master::Create(MasterContext& m, const Creation& creation) {
+  BRAMAH_CHECK(taken_over_);
   const SessionId made = CreatedBefore(m.cell, creation);
   if (made) return TellCreated(m, creation.conn, NonceOf(creation), made, creation.received);
   v1::Command command;

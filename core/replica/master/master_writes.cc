@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/api/command_kinds.h"
+#include "core/base/check.h"
 #include "core/base/mac.h"
 #include "core/replica/master/master.h"
 
@@ -55,6 +56,7 @@ void Master::WriteOwn(MasterContext& m, v1::Command command) {
 }
 
 void Master::Write(MasterContext& m, Held& write) {
+  BRAMAH_CHECK(taken_over_);
   if (phase_ == Phase::kServing) {
     Prepare(m, write);
     write.patient = Ready(write) && m.cell.WouldQueue(write.command);
@@ -133,6 +135,7 @@ bool Master::Ready(const Held& write) const {
 }
 
 void Master::Propose(MasterContext& m, Held& write) {
+  BRAMAH_CHECK(write.prepared);
   SetCovers(write.touches, write.command);
   write.command.set_trusted_ns(TrustedFor(m, write));
   const std::string payload = write.command.SerializeAsString();

@@ -9,6 +9,7 @@
 #include <cstdint>
 
 #include "absl/container/btree_map.h"
+#include "core/base/check.h"
 #include "core/base/ids.h"
 
 namespace bramah::replica {
@@ -34,6 +35,7 @@ class WriteShares {
   // REQUIRES: Begin was called with the same.
   void End(SessionId session, uint64_t bytes) {
     const auto at = shares_.find(session);
+    BRAMAH_CHECK(at != shares_.end() && at->second.bytes >= bytes);
     at->second.bytes -= bytes;
     bytes_ -= bytes;
     if (--at->second.commands == 0) shares_.erase(at);

@@ -1,6 +1,7 @@
 #include "core/replica/peers/greeting.h"
 
 #include "core/api/path.h"
+#include "core/base/check.h"
 #include "core/base/mac.h"
 #include "core/cell/cell.h"
 #include "core/raft/members.h"
@@ -94,6 +95,7 @@ void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& o
 }
 
 uint64_t FeaturesIn(const raft::Log& log, LogIndex after) {
+  BRAMAH_CHECK(after >= log.base());
   v1::Command command;
   command.set_kind(v1::SET_FEATURES);
   const std::string head = command.SerializeAsString();  // the kind comes first, so no other command has to be parsed

@@ -4,6 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace bramah::replica {
 namespace {
 
@@ -26,6 +28,7 @@ bool Compaction::IsDue(const raft::Context& ctx) const {
 }
 
 void Compaction::Begin(Time now, const raft::Raft& raft, cell::Cell& cell, LogIndex index) {
+  BRAMAH_CHECK(stage_ == Stage::kNone);
   const raft::Log& log = raft.log();
   snapshot_.meta = {index, log.TermAt(index), log.TimeAt(index), raft.EncodedConfigurationAt(index)};
   cell.BeginSaving();
@@ -43,6 +46,7 @@ void Compaction::OnApplied(raft::Context& ctx, const raft::Raft& raft, cell::Cel
 }
 
 void Compaction::Continue(raft::Context& ctx, raft::Raft& raft, cell::Cell& cell, LogIndex applied) {
+  BRAMAH_CHECK(wanted_ <= applied);
   raft.ForgetLog();
   if (stage_ == Stage::kNone && wanted_ > raft.latest_snapshot().meta.index) {
     extra_ = true;
