@@ -20,9 +20,10 @@ std::string WithoutParticulars(std::string_view word) {
   if (word.starts_with('/')) return "PATH" + punctuation;
   if (word.size() >= kHashDigitsMin && std::all_of(word.begin(), word.end(), absl::ascii_isxdigit)) return "N" + punctuation;
   std::string general;
+  const bool may_be_time = word.ends_with('s');  // "2s" and "0.25s" are the same
   bool in_number = false;
   for (const char c : word) {
-    const bool digit = c >= '0' && c <= '9';
+    const bool digit = (c >= '0' && c <= '9') || (c == '.' && in_number && may_be_time);
     if (!digit || !in_number) general.push_back(digit ? 'N' : c);
     in_number = digit;
   }

@@ -11,6 +11,10 @@ TEST(CauseTest, IsTheSameForOtherProcessesPathsAndNumbers) {
             CauseOf({"state.digest", 2, "r4 have ffffffffffffffff"}));
 }
 
+TEST(CauseTest, IsTheSameForWholeAndFractionalTimes) {
+  EXPECT_EQ(CauseOf({"lock.delay", 1, "2s early, at 0.25s"}), "Ns early, at Ns");
+}
+
 TEST(CauseTest, OfLivenessIsTheObstacle) {
   EXPECT_EQ(CauseOf({"liveness.progress", 1, "300 ms after the last fault: no master"}), "no master");
   EXPECT_EQ(CauseOf({"liveness.progress", 1, "in a calm: no master"}), "no master");

@@ -18,14 +18,14 @@ void AclLine::Note(const Witnessed& witnessed) {
 
 Problem AclLine::Lay(Precedence& events) {
   const bool enough = latest_ <= 1 + sets_.size() + maybes_.size();
-  if (!enough) return absl::StrCat("ACL generation ", latest_, " takes more SetAcls than there were");
+  if (!enough) return absl::StrCat("ACL generation ", latest_, " requires more SetAcl calls than occurred");
   first_ = events.AddLine(latest_);
   makers_.resize(latest_);
   for (const auto& [set, number] : sets_) {
     const uint64_t generation = set->acl.generation;
-    if (generation < 2) return Describe(*set) + " made the first ACL generation, which the node had when it was made";
+    if (generation < 2) return Describe(*set) + " produced the first ACL generation, which the node had at creation";
     const Remark*& maker = makers_[generation - 1];
-    if (maker != nullptr) return absl::StrCat(Describe(*set), " and ", Describe(*maker), " made ACL generation ", generation);
+    if (maker != nullptr) return absl::StrCat(Describe(*set), " and ", Describe(*maker), " produced ACL generation ", generation);
     maker = set;
     events.NotBefore(first_ + generation - 1, set->called, number);
   }
@@ -61,7 +61,7 @@ Problem AclLine::CheckNames() const {
         const Remark& sight = *next->remark;
         if (sight.acl.names[which] == 0) continue;
         if (known != nullptr && known->acl.names[which] != sight.acl.names[which]) {
-          return absl::StrCat(Describe(sight), " saw other ACL names than ", Describe(*known), " saw or set");
+          return absl::StrCat(Describe(sight), " saw ACL names that differ from those that ", Describe(*known), " saw or set");
         }
         known = &sight;
       }
@@ -84,7 +84,7 @@ Problem AclLine::FindMakers(const Precedence& events) const {
     const uint64_t latest = events.latest(first_ + generation - 1);
     const auto compared = [&](const Remark* maybe) { return maybe->acl.generation == generation && maybe->called <= latest; };
     if (std::any_of(maybes_.begin(), maybes_.end(), compared)) continue;
-    if (next == any.end() || (*next)->called > latest) return absl::StrCat("nobody can have made ACL generation ", generation);
+    if (next == any.end() || (*next)->called > latest) return absl::StrCat("no call could have produced ACL generation ", generation);
     ++next;
   }
   return std::nullopt;

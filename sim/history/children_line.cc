@@ -19,7 +19,7 @@ void ChildrenLine::Note(const Remark& remark) {
   if (!children.told || problem_) return;
   ChildrenState& state = states_[children.changed];
   if (Agree(children.count, state.count) && Agree(children.made, state.made)) return;
-  problem_ = Describe(remark) + " counts other children than there were after the same change";
+  problem_ = Describe(remark) + " reports a different number of children for the same change";
 }
 
 Problem ChildrenLine::Lay(Precedence& events) {
@@ -29,7 +29,7 @@ Problem ChildrenLine::Lay(Precedence& events) {
   for (auto& [changed, state] : states_) {
     state.event = next++;
     const uint64_t now = state.made.value_or(made);
-    if (now < made) return absl::StrCat(now, " children were made after ", made, " had been");
+    if (now < made) return absl::StrCat(now, " children were created, down from an earlier count of ", made);
     made = now;
   }
   return std::nullopt;

@@ -124,7 +124,7 @@ History::Pending History::Asked(uint32_t client, const v1::Command& command, std
 std::optional<std::string> History::Answered(uint32_t client, CallId call, const v1::Outcome& outcome) {
   ++events_;
   const std::optional<Pending> asked = pending_.Take(client, call);
-  if (!asked.has_value()) return absl::StrCat("c", client, " call ", call.value(), " was answered twice, or never asked");
+  if (!asked.has_value()) return absl::StrCat("c", client, " call ", call.value(), " was answered twice, or never issued");
   const Pending& pending = *asked;
   if (OutcomeUnknown(outcome.code())) {
     Unknown(client, call, pending);
@@ -142,7 +142,7 @@ std::optional<std::string> History::Answered(uint32_t client, CallId call, const
   }
   Problem problem;
   if (outcome.instance() != 0 && pending.instance != 0 && outcome.instance() != pending.instance) {
-    problem = absl::StrCat("speaks of instance ", outcome.instance(), ", the handle belongs to ", pending.instance);
+    problem = absl::StrCat("refers to instance ", outcome.instance(), ", but the handle belongs to ", pending.instance);
   } else if (!reads_count_ && NeedsNoEntry(pending.kind, outcome)) {
     return std::nullopt;
   } else if (outcome.code() != v1::OK) {
@@ -152,7 +152,7 @@ std::optional<std::string> History::Answered(uint32_t client, CallId call, const
   }
   if (!problem.has_value()) problem = book_.Answered(pending.asked, {call, pending.path, operation.instance}, events_, outcome);
   if (!problem.has_value()) return problem;
-  return absl::StrCat("the answer to c", client, " call ", call.value(), " (", v1::CommandKind_Name(pending.kind), " ",
+  return absl::StrCat("the response to c", client, " call ", call.value(), " (", v1::CommandKind_Name(pending.kind), " ",
                       pending.path, ") ", *problem);
 }
 
@@ -345,14 +345,14 @@ History::Problem History::Refused(Operation operation, const Pending& pending, c
 
 // Says what it found: what is no number, or which number there is.
 History::Problem History::AddRefused(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
-  if (pending.kind != v1::ADD) return "refuses what only an Add can be refused for";
+  if (pending.kind != v1::ADD) return "has an error that only an Add can return";
   operation.kind = Operation::kRefusal;
   operation.legible = true;
   operation.add = pending.add;
   if (outcome.code() == v1::OUT_OF_BOUNDS) operation.number = outcome.value();
   if (operation.instance != 0) Add(pending.path, operation);
   if (!operation.number || !pending.add.To(*operation.number)) return {};
-  return absl::StrCat("says that ", pending.add.delta, " cannot be added to ", *operation.number, ", and it can");
+  return absl::StrCat("says that ", pending.add.delta, " cannot be added to ", *operation.number, ", but it can");
 }
 
 History::Problem History::Opened(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
@@ -361,9 +361,9 @@ History::Problem History::Opened(Operation operation, const Pending& pending, co
   operation.generation = outcome.content_generation();
   if (outcome.created()) operation.SetContents(pending.contents);
   if (pending.path != "/") Add(pending.path, operation);
-  if (outcome.created() && (pending.open_flags & kCreating) == 0) return "claims a creation that was not asked for";
+  if (outcome.created() && (pending.open_flags & kCreating) == 0) return "claims a creation that was not requested";
   if (outcome.created() && outcome.content_generation() != 1) return "creates with a content generation other than 1";
-  if (!outcome.created() && (pending.open_flags & v1::OPEN_MUST_CREATE) != 0) return "opens what had to be created";
+  if (!outcome.created() && (pending.open_flags & v1::OPEN_MUST_CREATE) != 0) return "opens an existing node despite an exclusive create";
   return std::nullopt;
 }
 
@@ -373,9 +373,9 @@ History::Problem History::Made(Operation operation, const Pending& pending, cons
   operation.generation = 1;
   operation.SetContents(pending.contents);
   Add(pending.path, operation);
-  if (!Creates(pending.kind, pending.named, pending.open_flags)) return "claims a creation that was not asked for";
+  if (!Creates(pending.kind, pending.named, pending.open_flags)) return "claims a creation that was not requested";
   if (outcome.content_generation() != 1) return "creates with a content generation other than 1";
-  if (outcome.checksum() != pending.value) return "has the checksum of other contents";
+  if (outcome.checksum() != pending.value) return "has a checksum that does not match the written contents";
   return std::nullopt;
 }
 
@@ -386,9 +386,9 @@ History::Problem History::Written(Operation operation, const Pending& pending, c
   operation.SetContents(pending.contents);
   Add(pending.path, operation);
   if (pending.compare && outcome.content_generation() != pending.generation + 1) {
-    return absl::StrCat("compared with generation ", pending.generation, " and made ", outcome.content_generation());
+    return absl::StrCat("compared with generation ", pending.generation, " and produced ", outcome.content_generation());
   }
-  if (outcome.checksum() != 0 && outcome.checksum() != pending.value) return "has the checksum of other contents";
+  if (outcome.checksum() != 0 && outcome.checksum() != pending.value) return "has a checksum that does not match the written contents";
   return std::nullopt;
 }
 
@@ -401,9 +401,9 @@ History::Problem History::Added(Operation operation, const Pending& pending, con
   operation.add = pending.add;
   Add(pending.path, operation);
   if (!pending.add.Before(outcome.value())) {
-    return absl::StrCat("makes ", outcome.value(), ", which is not within its bounds, by adding ", pending.add.delta);
+    return absl::StrCat("produces ", outcome.value(), ", which is not within its bounds, by adding ", pending.add.delta);
   }
-  if (outcome.checksum() != 0 && outcome.checksum() != operation.value) return "has the checksum of another number";
+  if (outcome.checksum() != 0 && outcome.checksum() != operation.value) return "has a checksum that does not match the number";
   return std::nullopt;
 }
 
@@ -414,7 +414,7 @@ History::Problem History::Read(Operation operation, const Pending& pending, cons
   const bool reads = pending.kind == v1::GET_CONTENTS;
   if (!outcome.directory()) operation.SetContents(reads ? ContentsOf(outcome.contents()) : Contents{outcome.checksum()});
   if (pending.path != "/") Add(pending.path, operation);
-  if (reads && outcome.checksum() != Hash64(outcome.contents())) return "carries contents of another checksum";
+  if (reads && outcome.checksum() != Hash64(outcome.contents())) return "has contents that do not match its checksum";
   return std::nullopt;
 }
 

@@ -81,13 +81,13 @@ class Judge {
     if (!makers_.Needed(place, false)) return;
     bounds.low_by = makers_.First(place);
     bounds.low = bounds.low_by == nullptr ? kForever : bounds.low_by->called;
-    if (bounds.low_by == nullptr && place < Last()) Fail(NobodyMade(place, "nobody"));
+    if (bounds.low_by == nullptr && place < Last()) Fail(NobodyMade(place, "no operation"));
   }
 
   std::string NobodyMade(size_t place, const char* who) const {
     const ChainState& state = chain_.states[place];
-    if (state.instance == 0) return absl::StrCat(who, " can have removed instance ", state.ends, ", and yet it was gone");
-    return absl::StrCat(who, " can have made instance ", state.instance, ", generation ", state.generation);
+    if (state.instance == 0) return absl::StrCat(who, " could have removed instance ", state.ends, ", but it no longer existed");
+    return absl::StrCat(who, " could have produced instance ", state.instance, ", generation ", state.generation);
   }
 
   void BoundObservation(const Operation& operation) {
@@ -217,11 +217,11 @@ class Judge {
   void Contradiction(const Operation* late, const Operation* early, size_t place) {
     const ChainState& state = chain_.states[place];
     if (late == nullptr || early == nullptr) {
-      Fail(absl::StrCat(early == nullptr ? "an answer" : Describe(*early), " tells of a state that nobody can have made"));
+      Fail(absl::StrCat(early == nullptr ? "a response" : Describe(*early), " reports a state that no operation could have produced"));
     } else if (late == state.maker || late->maybe) {
-      Fail(absl::StrCat(Describe(*early), " was answered before ", Describe(*late), ", which made that state, was asked"));
+      Fail(absl::StrCat(Describe(*early), " returned before ", Describe(*late), ", which produced that state, was issued"));
     } else {
-      Fail(absl::StrCat(Describe(*late), " was asked after the answer to ", Describe(*early), ", and tells of an older state"));
+      Fail(absl::StrCat(Describe(*late), " was issued after the response to ", Describe(*early), ", but reports an older state"));
     }
   }
 
@@ -263,7 +263,7 @@ class Judge {
       for (const Choice& choice : standing.choices) {
         const auto [low, high] = Candidates(choice);
         if (low >= high) {
-          Fail(absl::StrCat(Describe(*choice.operation), " fits no state of its time"));
+          Fail(absl::StrCat(Describe(*choice.operation), " matches no state that existed during the call"));
           return false;
         }
         if (Implied(choice)) continue;
@@ -297,7 +297,7 @@ class Judge {
   bool MakersSuffice(const std::vector<Finding>& findings) {
     const Makers::Answer answer = makers_.Suffice(latest_, findings);
     sums_unjudged_ = sums_unjudged_ || answer == Makers::kTooMany;
-    if (answer == Makers::kMissing) Fail(NobodyMade(makers_.missing(), "no operation is left that"));
+    if (answer == Makers::kMissing) Fail(NobodyMade(makers_.missing(), "no remaining operation"));
     return answer != Makers::kMissing;
   }
 

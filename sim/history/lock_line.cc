@@ -30,7 +30,7 @@ Problem LockLine::Collect(const Remark& remark) {
   if (lock.mode == v1::FREE) return std::nullopt;
   const v1::LockMode before = std::exchange(period.mode, lock.mode);
   if (before == v1::FREE || before == lock.mode) return CheckHolder(remark);
-  return absl::StrCat(Describe(remark), " and ", Describe(*period.seen), " tell of one lock generation in different modes");
+  return absl::StrCat(Describe(remark), " and ", Describe(*period.seen), " report the same lock generation in different modes");
 }
 
 // Of an exclusive one there is one holder, and it leaves once.
@@ -39,7 +39,7 @@ Problem LockLine::CheckHolder(const Remark& remark) {
   if (lock.mode != v1::EXCLUSIVE || lock.kind == LockRemark::kShown) return std::nullopt;
   LockPeriod& period = lines_[KeyOf(lock)][lock.generation];
   if (lock.kind == LockRemark::kReleased && std::exchange(period.released, true)) {
-    return absl::StrCat(Describe(remark), " and another one released the same hold, of generation ", lock.generation);
+    return absl::StrCat(Describe(remark), " and another call released the same acquisition, of generation ", lock.generation);
   }
   if (!lock.handle) return std::nullopt;
   if (period.holder == nullptr) period.holder = &remark;
@@ -133,7 +133,7 @@ Problem LockLine::FindAskers(const Precedence& events) const {
     const bool by_shared = period.mode != v1::EXCLUSIVE && may(shared);
     const bool by_exclusive = period.mode != v1::SHARED && !told && may(exclusive);
     if (!by_shared && !by_exclusive) {
-      return absl::StrCat(Describe(*period.seen), " tells of lock generation ", generation, ", which nobody had asked for");
+      return absl::StrCat(Describe(*period.seen), " reports lock generation ", generation, ", which no client had requested");
     }
     if (period.mode == v1::SHARED) shared.pop_back();
     if (period.mode == v1::EXCLUSIVE) exclusive.pop_back();
@@ -156,7 +156,7 @@ Problem LockLine::FindUsers(const Precedence& events) const {
     if (remark->lock.kind != LockRemark::kInUse) continue;
     const auto after = std::lower_bound(uses.begin(), uses.end(), std::pair(remark->answered, uint64_t{0}));
     if (after != uses.begin() && std::prev(after)->second >= remark->called) continue;
-    return Describe(*remark) + " was refused a lock that nobody can have held or waited for";
+    return Describe(*remark) + " was refused a lock that no client could have held or waited for";
   }
   return std::nullopt;
 }

@@ -63,7 +63,7 @@ HistoryVerdict RegisterHistory::JudgeThing(const std::string& thing, const std::
   }
   std::vector<std::string> values;
   for (const auto& [value, cluster] : clusters) {
-    if (!cluster.written) return Bad(thing, absl::StrCat("'", value, "' was read, and nobody had written that"));
+    if (!cluster.written) return Bad(thing, absl::StrCat("'", value, "' was read but never written"));
     if (cluster.first_answer != Operation::kForever) values.push_back(value);  // else it never has to have happened
   }
   const auto begins = [&](const std::string& value) { return clusters.find(value)->second.Begins(); };

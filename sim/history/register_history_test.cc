@@ -41,7 +41,7 @@ TEST(RegisterHistory, AWriteWithoutAnswerHappensLateOrNever) {
 TEST(RegisterHistory, NobodyReadsWhatNobodyWroteAndNobodyWritesTwice) {
   RegisterHistory made_up;
   made_up.Answered(made_up.Asked(1, "a"), "x");
-  EXPECT_EQ(made_up.Judge().message, "a: 'x' was read, and nobody had written that");
+  EXPECT_EQ(made_up.Judge().message, "a: 'x' was read but never written");
   RegisterHistory twice;
   twice.Writes(twice.Asked(1, "a"), "x");
   twice.Writes(twice.Asked(1, "a"), "x");

@@ -54,13 +54,13 @@ ChildrenRemark ChildrenOf(v1::CommandKind kind, const v1::Outcome& outcome) {
 std::optional<std::string> Impossible(v1::CommandKind kind, const v1::Outcome& outcome) {
   if (kind == v1::READ_DIR) {
     const bool all = outcome.child_count() == static_cast<uint64_t>(outcome.children_size());
-    return all ? std::nullopt : std::optional("counts other children than it lists");
+    return all ? std::nullopt : std::optional("has a child count that differs from its listing");
   }
   const bool stat = outcome.acl_generation() != 0;
   if (!stat) return std::nullopt;
-  if (outcome.children_made() < outcome.child_count()) return "shows more children than were ever made";
-  if (!HoldersFit(outcome)) return "shows as many holders of the lock as its mode cannot have";
-  if (outcome.lock_mode() != v1::FREE && outcome.lock_generation() == 0) return "shows a lock that is held and never was";
+  if (outcome.children_made() < outcome.child_count()) return "shows more children than were ever created";
+  if (!HoldersFit(outcome)) return "shows a number of holders that the lock mode does not allow";
+  if (outcome.lock_mode() != v1::FREE && outcome.lock_generation() == 0) return "shows a held lock that was never acquired";
   return std::nullopt;
 }
 

@@ -89,7 +89,7 @@ RemarkBook::Problem RemarkBook::Acquired(Remark remark, std::string_view path, c
   }
   if (outcome.code() != v1::OK) return std::nullopt;
   if (outcome.lock_generation() == 0) return "grants the lock without a generation";
-  if (outcome.lock_mode() != remark.lock.mode) return "grants the lock in another mode than was asked for";
+  if (outcome.lock_mode() != remark.lock.mode) return "grants the lock in a mode that was not requested";
   const bool again = handle->hold.generation == outcome.lock_generation();
   remark.lock.kind = LockRemark::kHeld;
   remark.lock.permit = outcome.permit();
@@ -108,9 +108,9 @@ RemarkBook::Problem RemarkBook::AclSet(Remark remark, std::string_view path, con
   remark.acl.generation = outcome.acl_generation();
   if (refused) remark.acl = {outcome.acl_generation(), false, {}};
   Add(path, remark);
-  if (refused) return wanted == outcome.acl_generation() + 1 ? Problem("refuses the ACL generation that there is") : std::nullopt;
+  if (refused) return wanted == outcome.acl_generation() + 1 ? Problem("rejects the current ACL generation") : std::nullopt;
   if (wanted != 0 && wanted != outcome.acl_generation()) {
-    return absl::StrCat("compared with ACL generation ", wanted - 1, " and made ", outcome.acl_generation());
+    return absl::StrCat("compared with ACL generation ", wanted - 1, " and produced ", outcome.acl_generation());
   }
   return std::nullopt;
 }

@@ -107,8 +107,8 @@ class RemarkJudge {
   Problem Say(const Precedence::Conflict& conflict) const {
     const std::string late = Name(conflict.late);
     const std::string early = Name(conflict.early);
-    if (conflict.circle) return absl::StrCat(late, " and ", early, " saw parts of states that cannot have been at one time");
-    return absl::StrCat(late, " was asked after the answer to ", early, ", and what they tell came to be the other way round");
+    if (conflict.circle) return absl::StrCat(late, " and ", early, " saw parts of states that cannot have coexisted");
+    return absl::StrCat(late, " was issued after the response to ", early, ", but the states that they report occurred in the opposite order");
   }
 
   const std::vector<Operation>& operations_;

@@ -55,7 +55,7 @@ class Builder {
     } else if (operation.generation < least) {
       Fail(kReply, absl::StrCat(Describe(operation), " names an impossible generation"));
     } else if (operation.generation > writes_) {
-      Fail(kLinearizable, absl::StrCat(Describe(operation), " names a generation that takes more writes than there were"));
+      Fail(kLinearizable, absl::StrCat(Describe(operation), " names a generation that requires more writes than occurred"));
     }
   }
 
@@ -117,7 +117,7 @@ class Builder {
     }
     const bool creations = state.maker->kind == Operation::kCreate && operation.kind == Operation::kCreate;
     Fail(creations ? kReply : kLinearizable,
-         absl::StrCat(Describe(operation), " and ", Describe(*state.maker), " claim to have done the same"));
+         absl::StrCat(Describe(operation), " and ", Describe(*state.maker), " claim the same change"));
   }
 
   void Seen(const Operation& operation) {
@@ -133,13 +133,13 @@ class Builder {
     if (operation.kind != Operation::kSee || !operation.has_value || Written(operation.value)) return;
     if (unknown_adds_ && (!operation.legible || operation.number)) return;
     const bool refused = std::binary_search(refused_.begin(), refused_.end(), operation.value);
-    Fail(kReply, absl::StrCat(Describe(operation), refused ? " saw what a refused write would have written"
-                                                           : " saw contents that nobody wrote"));
+    Fail(kReply, absl::StrCat(Describe(operation), refused ? " saw the contents of a rejected write"
+                                                           : " saw contents that were never written"));
   }
 
   void CheckContents(const ChainState& state) {
     if (state.seen == nullptr || state.maker == nullptr || state.maker->value == state.seen->value) return;
-    Fail(kLinearizable, absl::StrCat(Describe(*state.seen), " saw other contents than ", Describe(*state.maker), " wrote"));
+    Fail(kLinearizable, absl::StrCat(Describe(*state.seen), " saw contents that differ from what ", Describe(*state.maker), " wrote"));
   }
 
   // What adds must have found what was there before.
@@ -149,9 +149,9 @@ class Builder {
     const Operation* const known = before.maker != nullptr ? before.maker : before.seen;
     if (maker == nullptr || !maker->add || !maker->number) return;
     const std::optional<int64_t> over = maker->add->Before(*maker->number);
-    if (!over) return Fail(kReply, absl::StrCat(Describe(*maker), " made a number out of its bounds"));
+    if (!over) return Fail(kReply, absl::StrCat(Describe(*maker), " produced a number outside its bounds"));
     if (known == nullptr || ContentsOf(*over).Fits(known->contents())) return;
-    Fail(kLinearizable, absl::StrCat(Describe(*maker), " added to another number than ", Describe(*known), " left there"));
+    Fail(kLinearizable, absl::StrCat(Describe(*maker), " added to a number that differs from what ", Describe(*known), " stored"));
   }
 
   bool Written(uint64_t value) {

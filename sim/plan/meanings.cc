@@ -14,13 +14,13 @@ FaultMeaning MeaningOf(v1::Fault::Kind kind) {
     case v1::Fault::NO_SPACE: return {"disk full", "the disk is full", true};
     case v1::Fault::SLOW_DISK: return {"slow disk", "the disk is slow", true};
     case v1::Fault::BIT_FLIP: return {"bit flip", "a stored bit flips"};
-    case v1::Fault::STOP_CLIENT: return {"stopped", "the client stops for good"};
-    case v1::Fault::FREEZE_CLOCK: return {"clock frozen", "the clock stands still", true};
+    case v1::Fault::STOP_CLIENT: return {"stopped", "the client stops permanently"};
+    case v1::Fault::FREEZE_CLOCK: return {"clock frozen", "the clock stops", true};
     case v1::Fault::FAST_CLOCK: return {"fast clock", "the clock runs fast", true};
     case v1::Fault::SLOW_CLOCK: return {"slow clock", "the clock runs slow", true};
     case v1::Fault::CALM: return {"no faults", "a fault-free period, in which the cell has to settle", true};
     case v1::Fault::HOLD: return {"message held", "the next message is held back"};
-    case v1::Fault::STOP_REPLICA: return {"stopped", "the replica and its disk are gone for good"};
+    case v1::Fault::STOP_REPLICA: return {"stopped", "the replica and its disk are lost permanently"};
     case v1::Fault::STRANGER: return {"other cell", "the address leads to another cell of the same name", true};
     case v1::Fault::TRANSFER: return {"transfer", "the replica transfers leadership if it leads"};
     case v1::Fault::LOSE_DISK: return {"disk lost", "the replica restarts on an empty disk if the cell can spare it"};
@@ -55,7 +55,7 @@ std::string_view MeaningOf(v1::Operation::Kind kind) {
     case v1::Operation::MAKE_DIRECTORY: return "create a directory";
     case v1::Operation::BATCH: return "change several files atomically";
     case v1::Operation::ADD: return "add to the number in a file";
-    case v1::Operation::LEAK: return "open a file and forget the handle";
+    case v1::Operation::LEAK: return "open a file and leak the handle";
     case v1::Operation::TAKE_OVER: return "take over the session of the client `of`";
     case v1::Operation::CHANGE_MEMBERS: return "add, remove, replace or move a replica";
     case v1::Operation::ASK: return "make a request of the service under test";
@@ -70,7 +70,7 @@ std::string_view MeaningOf(v1::Operation::Kind kind) {
     case v1::Operation::ZK_RECONNECT: return "as a ZooKeeper client: write, abandon the connection, and resume after hold_ns";
     case v1::Operation::ZK_CLOSE: return "as a ZooKeeper client: close the session";
     case v1::Operation::ZK_EVICT: return "end the ZooKeeper session of the client `of`";
-    case v1::Operation::REPLACE: return "replace a dead member by a waiting replica of those `listed`";
+    case v1::Operation::REPLACE: return "replace a dead member with a spare replica from `listed`";
     default: return "";
   }
 }

@@ -443,7 +443,7 @@ constexpr Profile kProfiles[] = {
     {"compact", "tiny snapshots and log segments, lagging replicas", Compact},
     {"operator", "the default swarm, always with backups and restores, upgrades, moves or mistakes", Operated},
     {"zookeeper", "the default swarm, always with ZooKeeper clients, and with few other operations", ZooKeeperLoad},
-    {"zookeeper-lease", "the faults of authority, with busy ZooKeeper clients", ZooKeeperLease},
+    {"zookeeper-lease", "the faults of the authority profile, with busy ZooKeeper clients", ZooKeeperLease},
     {"proxies", "the default swarm, always with proxies, and with many reads by path", Proxied},
     {"replacement", "the default swarm, with a watcher that replaces dead members", Replacing},
 };

@@ -97,10 +97,10 @@ void CheckKnobs(const v1::Knobs& knobs, Complaints& bad) {
   bad.Time(knobs.grace_ns(), "knobs.grace_ns");
   bad.Time(knobs.keepalive_spacing_ns(), "knobs.keepalive_spacing_ns");
   bad.Time(knobs.cache_ready_ns(), "knobs.cache_ready_ns");
-  bad.Need(knobs.chosen_lease_ns() == 0 || IsChosenLease(knobs.chosen_lease_ns()), "knobs.chosen_lease_ns", "is not 2 s to 60 s");
+  bad.Need(knobs.chosen_lease_ns() == 0 || IsChosenLease(knobs.chosen_lease_ns()), "knobs.chosen_lease_ns", "must be between 2s and 60s");
   const bool timeout =
       knobs.zk_timeout_ns() == 0 || (knobs.zk_timeout_ns() >= 4 * kSecond && knobs.zk_timeout_ns() <= 40 * kSecond);
-  bad.Need(timeout, "knobs.zk_timeout_ns", "is not 4 s to 40 s");
+  bad.Need(timeout, "knobs.zk_timeout_ns", "must be between 4s and 40s");
   bad.Most(knobs.zk_window_bytes(), 256 << 10, "knobs.zk_window_bytes");
   bad.Need(knobs.zk_memory_bytes() == 0 || knobs.zk_memory_bytes() >= 1'024, "knobs.zk_memory_bytes", "is below 1,024");
   bad.Need(knobs.rho_ppm() >= 0 && knobs.rho_ppm() <= kDriftMax, "knobs.rho_ppm", knobs.rho_ppm(), " is not in 0..", kDriftMax);
@@ -119,11 +119,11 @@ void CheckOperatorsFault(const v1::Plan& plan, int i, Complaints& bad) {
   const auto at = [i](const char* name) { return Field("fault", i, name); };
   bad.Need(fault.process_size() == 1, at(".process"), "an operator acts on one replica at a time");
   bad.Need(!fault.between_effects(), at(".between_effects"), "an operator acts between steps");
-  bad.Need(plan.knobs().durability() == v1::Knobs::ALWAYS, at(".kind"), "is for plans whose logs are always synced");
+  bad.Need(plan.knobs().durability() == v1::Knobs::ALWAYS, at(".kind"), "requires a plan whose logs are always synced");
   if (fault.kind() != v1::Fault::WRONG_MEMBERS || fault.process_size() != 1) return;
   for (const std::string& name : fault.to()) bad.Process(name, false, false, at(".to"));
   const bool itself = std::find(fault.to().begin(), fault.to().end(), fault.process(0)) != fault.to().end();
-  bad.Need(itself, at(".to"), "the members of a replica include itself");
+  bad.Need(itself, at(".to"), "a replica's member list must include that replica");
 }
 
 void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
@@ -167,35 +167,35 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   const bool processes = !fault.process().empty();
   bad.Need(!link || !processes, at(".process"), "CUT, SLOW_LINK, HOLD, STRANGER and IMPOSTOR name links, not processes");
   const bool single = fault.to_size() == 1 && fault.to(0)[1] != '*';
-  bad.Need(!impostor || single, at(".to"), "an IMPOSTOR says to be one other");
-  bad.Need(!impostor || plan.certificates(), at(".kind"), "an IMPOSTOR is for plans with certificates: without them he would get in");
-  bad.Need(!hold || fault.for_ns() > 0, at(".for_ns"), "a HOLD has an end");
+  bad.Need(!impostor || single, at(".to"), "an IMPOSTOR must impersonate exactly one other process");
+  bad.Need(!impostor || plan.certificates(), at(".kind"), "an IMPOSTOR requires a plan with certificates; otherwise it would be accepted");
+  bad.Need(!hold || fault.for_ns() > 0, at(".for_ns"), "a HOLD needs a duration");
   for (const std::string& name : fault.to()) bad.Need(!stranger || name[0] == 'r', at(".to"), "only replicas have an address");
   const bool calm = fault.kind() == v1::Fault::CALM;
-  bad.Need(!calm || (!fault.has_on() && fault.process().empty()), at(""), "CALM is for everybody, and at its time");
-  bad.Need(!calm || fault.for_ns() > 0, at(".for_ns"), "a CALM has an end");
-  bad.Need(!calm || !plan.clocks_lie(), at(".kind"), "no CALM where clocks lie: nothing ends that");
+  bad.Need(!calm || (!fault.has_on() && fault.process().empty()), at(""), "CALM applies to all processes and cannot have a trigger");
+  bad.Need(!calm || fault.for_ns() > 0, at(".for_ns"), "a CALM needs a duration");
+  bad.Need(!calm || !plan.clocks_lie(), at(".kind"), "CALM cannot be combined with clocks_lie, which lasts for the whole run");
   const bool named = link ? !fault.from().empty() && !fault.to().empty() : !fault.process().empty();
-  bad.Need(named || calm || fault.has_on(), at(""), "names nobody");
+  bad.Need(named || calm || fault.has_on(), at(""), "names no process");
   for (const std::string& name : fault.process()) {
-    bad.Need(fault.kind() != v1::Fault::STOP_CLIENT || name[0] == 'c', at(".process"), "STOP_CLIENT is for clients");
-    bad.Need(fault.kind() != v1::Fault::STOP_REPLICA || name[0] != 'c', at(".process"), "STOP_REPLICA is for replicas");
-    bad.Need(fault.kind() != v1::Fault::TRANSFER || name[0] != 'c', at(".process"), "TRANSFER is for replicas");
+    bad.Need(fault.kind() != v1::Fault::STOP_CLIENT || name[0] == 'c', at(".process"), "STOP_CLIENT applies only to clients");
+    bad.Need(fault.kind() != v1::Fault::STOP_REPLICA || name[0] != 'c', at(".process"), "STOP_REPLICA applies only to replicas");
+    bad.Need(fault.kind() != v1::Fault::TRANSFER || name[0] != 'c', at(".process"), "TRANSFER applies only to replicas");
   }
   const bool freeze = fault.kind() == v1::Fault::FREEZE_CLOCK;
-  bad.Need(!freeze || plan.clocks_lie(), at(".kind"), "FREEZE_CLOCK is for plans with clocks_lie");
+  bad.Need(!freeze || plan.clocks_lie(), at(".kind"), "FREEZE_CLOCK requires clocks_lie");
   const bool slew = fault.kind() == v1::Fault::FAST_CLOCK || fault.kind() == v1::Fault::SLOW_CLOCK;
-  bad.Need(!slew || plan.clock_watch(), at(".kind"), "slews are for plans with clock_watch");
+  bad.Need(!slew || plan.clock_watch(), at(".kind"), "slews require clock_watch");
   if (slew) bad.Most(fault.amount(), kSlewMax, at(".amount"));
-  bad.Need(!slew || fault.amount() > 0, at(".amount"), "a slew of nothing");
+  bad.Need(!slew || fault.amount() > 0, at(".amount"), "a slew must not be zero");
   // What two slews make until they are noticed must fit into what the shortest promise has to spare, with drifts of at most half
   // of rho.
   const int64_t made = 2 * static_cast<int64_t>(std::min(fault.amount(), kSlewMax)) * kSlewNoticed / kMillion;
   const bool fits = !slew || plan.clocks_lie() || made <= RhoOf(plan) * (ShortestPromise(plan) / kMillion);
   bad.Need(fits, at(".amount"), fault.amount(),
-           " is too much for rho_ppm and the shortest of election_min_ns, lease_ns, lock-delays");
+           " is too large for rho_ppm and the shortest of election_min_ns, lease_ns, lock-delays");
   const bool unnoticed = slew && !plan.clocks_lie() && HasFault(plan, v1::Fault::PAUSE);
-  bad.Need(!unnoticed, at(".kind"), "no slew together with a PAUSE, in which nobody notices it, if no clock lies");
+  bad.Need(!unnoticed, at(".kind"), "a slew is undetectable during a PAUSE, so combining them requires clocks_lie");
   const bool time = freeze || slew || fault.kind() == v1::Fault::SLOW_LINK || fault.kind() == v1::Fault::SLOW_DISK;
   if (time) bad.Most(fault.amount(), kTimeMax, at(".amount"));
 }
@@ -210,21 +210,21 @@ void CheckLostDisks(const v1::Plan& plan, Complaints& bad) {
     const v1::Fault& fault = plan.fault(i);
     if (fault.kind() != v1::Fault::LOSE_DISK) continue;
     const auto at = [i](const char* name) { return Field("fault", i, name); };
-    bad.Need(!fault.process().empty(), at(".process"), "LOSE_DISK names whose disk is lost");
+    bad.Need(!fault.process().empty(), at(".process"), "LOSE_DISK must name a replica");
     const bool noticed = fault.for_ns() >= 2 * ElectionMinOf(plan);
-    bad.Need(noticed, at(".for_ns"), "a LOSE_DISK lasts two elections at least, so that the others notice it");
-    bad.Need(!fault.between_effects(), at(".between_effects"), "LOSE_DISK strikes between steps");
+    bad.Need(noticed, at(".for_ns"), "a LOSE_DISK must last at least two elections, so that the other replicas detect it");
+    bad.Need(!fault.between_effects(), at(".between_effects"), "LOSE_DISK can only be injected between steps");
     for (const std::string& name : fault.process()) {
       const bool one = name[0] == 'r' && name[1] != '*';
-      bad.Need(one, at(".process"), "LOSE_DISK is for single replicas");
+      bad.Need(one, at(".process"), "LOSE_DISK must name individual replicas");
       if (one && MakesTheCell(plan, name)) lost.insert(name);
     }
   }
   if (lost.empty()) return;
   const size_t founders = FoundersOf(plan);
-  bad.Need(2 * lost.size() < founders, "fault", "LOSE_DISK for ", lost.size(), " of the ", founders, " that make the cell");
+  bad.Need(2 * lost.size() < founders, "fault", "LOSE_DISK for ", lost.size(), " of the ", founders, " founding replicas");
   for (const v1::Fault::Kind kind : {v1::Fault::BIT_FLIP, v1::Fault::STOP_REPLICA, v1::Fault::STRANGER}) {
-    bad.Need(!HasFault(plan, kind), "fault", "no LOSE_DISK together with ", v1::Fault::Kind_Name(kind));
+    bad.Need(!HasFault(plan, kind), "fault", "LOSE_DISK cannot be combined with ", v1::Fault::Kind_Name(kind));
   }
 }
 
@@ -239,48 +239,48 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Time(operation.at_ns(), at(".at_ns"));
   bad.Time(operation.hold_ns(), at(".hold_ns"));
   bad.Time(operation.lock_delay_ns(), at(".lock_delay_ns"));
-  bad.Need(!operation.fenced() || IsLock(operation.kind()), at(".fenced"), "only LOCK and TRY_LOCK can be");
+  bad.Need(!operation.fenced() || IsLock(operation.kind()), at(".fenced"), "applies only to LOCK and TRY_LOCK");
   const bool read = operation.kind() == v1::Operation::GET || operation.kind() == v1::Operation::LIST;
-  bad.Need(!operation.stale() || read, at(".stale"), "only GET and LIST can be");
+  bad.Need(!operation.stale() || read, at(".stale"), "applies only to GET and LIST");
   const bool path = !NamesNode(operation.kind()) || IsCellPath(operation.path());
-  bad.Need(path, at(".path"), "\"", operation.path(), "\" is no name in a cell (write it as \"/dir/file\")");
+  bad.Need(path, at(".path"), "\"", operation.path(), "\" is not a path in a cell (write it as \"/dir/file\")");
   bad.Most(operation.bytes(), kContentBytesMax, at(".bytes"));
   bad.Most(operation.permits(), 1'024, at(".permits"));
   bad.Time(operation.patience_ns(), at(".patience_ns"));
   const bool waits = operation.kind() == v1::Operation::LOCK;
   bad.Need(operation.patience_ns() == 0 || waits, at(".patience_ns"), "only LOCK waits");
-  bad.Need(!operation.again() || IsLock(operation.kind()), at(".again"), "is for locks");
+  bad.Need(!operation.again() || IsLock(operation.kind()), at(".again"), "applies only to locks");
   const bool changes = operation.kind() == v1::Operation::SET || operation.kind() == v1::Operation::COMPARE_AND_SET ||
                        operation.kind() == v1::Operation::ADD || operation.kind() == v1::Operation::REMOVE;
   const bool looks = !operation.stale() && (read || operation.kind() == v1::Operation::STAT);
   bad.Need(!operation.at_path() || changes || looks, at(".at_path"),
-           "is for SET, COMPARE_AND_SET, ADD, REMOVE and current reads");
-  bad.Need(!operation.observe() || operation.kind() == v1::Operation::WATCH, at(".observe"), "is for WATCH");
-  bad.Need(!operation.if_seen() || operation.kind() == v1::Operation::REMOVE, at(".if_seen"), "is for REMOVE");
+           "applies only to SET, COMPARE_AND_SET, ADD, REMOVE and current reads");
+  bad.Need(!operation.observe() || operation.kind() == v1::Operation::WATCH, at(".observe"), "applies only to WATCH");
+  bad.Need(!operation.if_seen() || operation.kind() == v1::Operation::REMOVE, at(".if_seen"), "applies only to REMOVE");
   const bool takes_over = operation.kind() == v1::Operation::TAKE_OVER || operation.kind() == v1::Operation::EVICT ||
                           operation.kind() == v1::Operation::ZK_EVICT;
   if (takes_over) bad.Process(operation.of(), true, false, at(".of"));
-  bad.Need(!operation.forbidden() || operation.kind() == v1::Operation::BATCH, at(".forbidden"), "is for BATCH");
-  bad.Need(!operation.who_may() || operation.kind() == v1::Operation::SET_ACL, at(".who_may"), "is for SET_ACL");
-  bad.Need(takes_over == !operation.of().empty(), at(".of"), "is for TAKE_OVER, EVICT and ZK_EVICT");
+  bad.Need(!operation.forbidden() || operation.kind() == v1::Operation::BATCH, at(".forbidden"), "applies only to BATCH");
+  bad.Need(!operation.who_may() || operation.kind() == v1::Operation::SET_ACL, at(".who_may"), "applies only to SET_ACL");
+  bad.Need(takes_over == !operation.of().empty(), at(".of"), "applies only to TAKE_OVER, EVICT and ZK_EVICT");
   // The model of the checkers knows neither ZooKeeper's own znodes nor the characters that it forbids.
   const bool plain = operation.path().size() > 1 && !operation.path().starts_with("/zookeeper") &&
                      std::all_of(operation.path().begin(), operation.path().end(), [](char c) { return c >= ' ' && c <= '~'; });
   const bool names_znode = IsOfZooKeeper(operation.kind()) && NamesNode(operation.kind());
-  bad.Need(!names_znode || plain, at(".path"), "is a znode in ASCII, other than / and /zookeeper");
+  bad.Need(!names_znode || plain, at(".path"), "must be an ASCII znode path, other than / and /zookeeper");
   bad.Need(!takes_over || operation.of()[0] == 'c', at(".of"), "is not a client");
-  bad.Need(!operation.no_wait() || !operation.stale(), at(".no_wait"), "is for a session, which a stale read has none of");
+  bad.Need(!operation.no_wait() || !operation.stale(), at(".no_wait"), "requires a session, which a stale read does not have");
   bad.Most(operation.joins(), plan.replicas(), at(".joins"));
   const bool replaces = operation.kind() == v1::Operation::REPLACE;
   bad.Need(!replaces || plan.knobs().dead_for_ns() > 0, at(".kind"), "REPLACE needs knobs.dead_for_ns");
   for (const uint32_t listed : operation.listed()) {
-    bad.Need(replaces && listed >= 1 && listed <= plan.replicas(), at(".listed"), "is for REPLACE, and names replicas");
+    bad.Need(replaces && listed >= 1 && listed <= plan.replicas(), at(".listed"), "applies only to REPLACE, and must name replicas");
   }
   bad.Most(operation.leaves(), plan.replicas(), at(".leaves"));
   bad.Most(operation.moves(), plan.replicas(), at(".moves"));
   bad.Most(operation.successor(), operation.kind() == v1::Operation::TRANSFER ? plan.replicas() : 0, at(".successor"));
   const bool members = operation.joins() != 0 || operation.leaves() != 0 || operation.moves() != 0;
-  bad.Need(members == (operation.kind() == v1::Operation::CHANGE_MEMBERS), at(".joins"), "or leaves is for CHANGE_MEMBERS");
+  bad.Need(members == (operation.kind() == v1::Operation::CHANGE_MEMBERS), at(".joins"), "or leaves applies only to CHANGE_MEMBERS");
 }
 
 void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
@@ -289,23 +289,23 @@ void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Need(v1::Operation::Kind_IsValid(workload.kind()) && workload.kind() != v1::Operation::NONE, at(".kind"), "missing");
   bad.Most(workload.clients(), plan.clients(), at(".clients"));
   const bool evicts = workload.kind() == v1::Operation::EVICT || workload.kind() == v1::Operation::ZK_EVICT;
-  bad.Need(!evicts, at(".kind"), "EVICT names a client, so it is no workload");
-  bad.Need(workload.kind() != v1::Operation::REPLACE, at(".kind"), "REPLACE names replicas, so it is no workload");
+  bad.Need(!evicts, at(".kind"), "EVICT names a client, so it cannot be a workload");
+  bad.Need(workload.kind() != v1::Operation::REPLACE, at(".kind"), "REPLACE names replicas, so it cannot be a workload");
   bad.Need(!IsOfZooKeeper(workload.kind()) || !workload.prefix().empty(), at(".prefix"), "is needed to name znodes");
   const bool takes_over = workload.kind() == v1::Operation::TAKE_OVER;
-  bad.Need(!takes_over || workload.paths() <= plan.clients(), at(".paths"), "TAKE_OVER has as many as there are clients at most");
+  bad.Need(!takes_over || workload.paths() <= plan.clients(), at(".paths"), "must not exceed the number of clients for TAKE_OVER");
   const bool paced = workload.every_ns() >= 1'000 && workload.every_ns() <= kTimeMax;
   bad.Need(paced, at(".every_ns"), workload.every_ns(), " is not in 1000..", kTimeMax);
   bad.Most(workload.paths(), 1'000'000, at(".paths"));
-  bad.Need(IsCellPath(absl::StrCat("/", workload.prefix(), "0")), at(".prefix"), "does not make names");
+  bad.Need(IsCellPath(absl::StrCat("/", workload.prefix(), "0")), at(".prefix"), "does not produce valid paths");
   bad.Time(workload.hold_ns(), at(".hold_ns"));
   bad.Time(workload.lock_delay_ns(), at(".lock_delay_ns"));
-  bad.Need(!workload.fenced() || IsLock(workload.kind()), at(".fenced"), "only LOCK and TRY_LOCK can be");
+  bad.Need(!workload.fenced() || IsLock(workload.kind()), at(".fenced"), "applies only to LOCK and TRY_LOCK");
   bad.Time(workload.patience_ns(), at(".patience_ns"));
   const bool waits = workload.kind() == v1::Operation::LOCK;
   bad.Need(workload.patience_ns() == 0 || waits, at(".patience_ns"), "only LOCK waits");
-  bad.Need(!workload.again() || IsLock(workload.kind()), at(".again"), "is for locks");
-  bad.Need(!workload.no_wait() || !workload.stale(), at(".no_wait"), "is for a session, which a stale read has none of");
+  bad.Need(!workload.again() || IsLock(workload.kind()), at(".again"), "applies only to locks");
+  bad.Need(!workload.no_wait() || !workload.stale(), at(".no_wait"), "requires a session, which a stale read does not have");
   bad.Most(workload.bytes(), kContentBytesMax, at(".bytes"));
   bad.Most(workload.permits(), 1'024, at(".permits"));
 }
@@ -314,7 +314,7 @@ void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
 
 absl::Status ValidatePlan(const v1::Plan& plan) {
   Complaints bad(plan);
-  bad.Need(plan.version() == 1, "version", plan.version(), " is not 1, the only version there is");
+  bad.Need(plan.version() == 1, "version", plan.version(), " is not 1, the only supported version");
   bad.Need(plan.replicas() >= 1 && plan.replicas() <= kReplicasMax, "replicas", plan.replicas(), " is not in 1..", kReplicasMax);
   bad.Most(plan.founders(), plan.replicas(), "founders");
   bad.Most(plan.clients(), kClientsMax, "clients");
@@ -341,7 +341,7 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   bad.Share(uint64_t{disk.lost_ppm()} + disk.torn_ppm(), "disk.lost_ppm + torn_ppm");
   const uint32_t block = disk.block_bytes();
   const bool sectors = block >= 512 && block <= 4'096 && (block & (block - 1)) == 0;
-  bad.Need(block == 0 || sectors, "disk.block_bytes", block, " is no power of two from 512 to 4096");
+  bad.Need(block == 0 || sectors, "disk.block_bytes", block, " is not a power of two from 512 to 4096");
   for (int i = 0; i < plan.clock_size(); ++i) {
     const auto at = [i](const char* name) { return Field("clock", i, name); };
     bad.Process(plan.clock(i).process(), true, false, at(".process"));

@@ -70,7 +70,7 @@ void ClientRecorder::Draw(Time at, Client& client) {
   const bool has_session = client.state == client::SessionState::kActive || client.state == client::SessionState::kJeopardy;
   const Look without_lease = has_session ? Look{"unsure", "in jeopardy"} : Look();
   const bool frozen = client.lease_end == kNever;
-  const Look with_lease{"lease", frozen ? "trusts its lease for as long as its clock stands still" : "trusts its lease",
+  const Look with_lease{"lease", frozen ? "trusts its lease while its clock is frozen" : "trusts its lease",
                         frozen ? 0 : client.lease_end};
   client.lease.Set(at, trusts ? with_lease : without_lease);
   for (auto& [key, hold] : client.holds) {

@@ -103,7 +103,7 @@ TEST(RecordTest, OpensAtTheCallsThatContradictEachOther) {
   Recording recording = RecordRun(FrozenClockPlan(), {});
   const auto is_acquire = [](const RecordedCall& call) { return call.kind == v1::ACQUIRE; };
   const RecordedCall call = *std::find_if(recording.calls.begin(), recording.calls.end(), is_acquire);
-  const std::string message = "/l: c1 call " + std::to_string(call.id.value()) + " (present) fits no state of its time";
+  const std::string message = "/l: c1 call " + std::to_string(call.id.value()) + " (present) matches no state";
   recording.result.violations = {{"history.linearizable", recording.result.simulated, message}};
   const Focus focus = FocusOf(recording);
   EXPECT_EQ(focus.cursor, call.to);

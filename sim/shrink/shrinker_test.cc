@@ -157,7 +157,7 @@ TEST(ShrinkerTest, IsDeterministic) {
 TEST(ShrinkerTest, TriesOtherSeedsWhenNothingElseHelps) {
   const auto run = [](const v1::Plan& plan) -> std::optional<Failure> {
     const uint64_t items = CountItems(plan);
-    const bool lucky = items == 456 || Draw(plan.seed(), 1, items, 2) % 3 == 0;
+    const bool lucky = items == 456 || bramah::Draw(plan.seed(), 1, items, 2) % 3 == 0;
     return lucky ? PauseCrashLock(plan) : std::nullopt;
   };
   const ShrinkResult result = Shrinker(run, "lock.two_believers", {}).Shrink(BusyPlan());

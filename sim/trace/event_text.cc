@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -38,15 +39,6 @@ std::string SessionEventText(const CoreEvent& event, const std::string& session,
 
 std::string PositionText(uint64_t position) { return absl::StrCat(position >> 48, ".", position & 0xffff'ffff'ffffu); }
 
-std::string TimeText(Duration time) {
-  const bool in_seconds = time == 0 || time >= kSecond;
-  const Duration unit = in_seconds ? kSecond : kMillisecond;
-  std::string text = absl::StrCat(time / unit, ".", absl::Dec(time % unit / (unit / 1'000), absl::kZeroPad3));
-  text.erase(text.find_last_not_of('0') + 1);
-  if (text.ends_with('.')) text.pop_back();
-  return text + (in_seconds ? "s" : "ms");
-}
-
 std::string ReadableText(const std::string& message) {
   constexpr uint64_t kPositionMin = uint64_t{1} << 48;
   const std::vector<std::string> words = absl::StrSplit(message, ' ');
@@ -75,18 +67,18 @@ std::string EventText(const CoreEvent& event, const std::string& session, const 
     case CoreEvent::kBecameLeader: return absl::StrCat("became leader of term ", event.term.value());
     case CoreEvent::kSteppedDown: return absl::StrCat("stepped down in term ", event.term.value());
     case CoreEvent::kMasterServing: return absl::StrCat("serves as master in epoch ", PositionText(event.epoch.value()));
-    case CoreEvent::kLeaseMaxProposed: return absl::StrCat("wants leases of up to ", TimeText(event.time));
+    case CoreEvent::kLeaseMaxProposed: return absl::StrCat("proposes leases of up to ", TimeText(event.time));
     case CoreEvent::kSnapshotTaken: return absl::StrCat("took a snapshot at index ", event.index.value());
     case CoreEvent::kSnapshotInstalled: return absl::StrCat("installed a snapshot of index ", event.index.value());
-    case CoreEvent::kClockDoubted: return "doubts its clock";
+    case CoreEvent::kClockDoubted: return "distrusts its clock";
     case CoreEvent::kClockTrusted: return "trusts its clock again";
     case CoreEvent::kPeerRefused:
       return absl::StrCat("and r", event.replica.value(), " refuse each other: ", v1::Code_Name(event.code));
     case CoreEvent::kWriteTooLarge:
-      return absl::StrCat("holds back a ", v1::CommandKind_Name(event.command), " that not all members would take");
-    case CoreEvent::kStoodStill: return absl::StrCat("stood still for ", TimeText(event.time));
+      return absl::StrCat("holds back a ", v1::CommandKind_Name(event.command), " that is too large for some members");
+    case CoreEvent::kStoodStill: return absl::StrCat("was paused for ", TimeText(event.time));
     case CoreEvent::kStorageWaits: return "waits for disk space, descriptors or memory";
-    case CoreEvent::kStorageServes: return "has written what waited";
+    case CoreEvent::kStorageServes: return "has completed its delayed writes";
     case CoreEvent::kTransferred:
       return absl::StrCat("asks r", event.replica.value(), " to lead after term ", event.term.value());
     case CoreEvent::kMembersChanged: return absl::StrCat("changes the members with entry ", event.index.value());

@@ -1,4 +1,4 @@
-// Events, positions and times in words.
+// Events and positions in words.
 #ifndef BRAMAH_SIM_TRACE_EVENT_TEXT_H_
 #define BRAMAH_SIM_TRACE_EVENT_TEXT_H_
 
@@ -11,10 +11,8 @@ namespace bramah::sim {
 
 // "0.42": a session, epoch or generation as incarnation and counter.
 std::string PositionText(uint64_t position);
-// "17.25s", "250ms", "0s": to the millisecond, or below a second to the microsecond.
-std::string TimeText(Duration time);
 
-// A checker's message for people: positions and times that it has as raw numbers are written as above.
+// Formats the raw positions in a checker's message, and the nanoseconds in a message that release 0.3 recorded.
 std::string ReadableText(const std::string& message);
 
 // What a process did, without the subject: "became leader of term 3". Empty if `event` matters only to checkers. `session` and

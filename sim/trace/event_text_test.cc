@@ -5,13 +5,6 @@
 namespace bramah::sim {
 namespace {
 
-TEST(EventTextTest, WritesTimesWithoutNeedlessZeros) {
-  EXPECT_EQ(TimeText(0), "0s");
-  EXPECT_EQ(TimeText(10 * kSecond), "10s");
-  EXPECT_EQ(TimeText(17'250 * kMillisecond + 1), "17.25s");
-  EXPECT_EQ(TimeText(1'500 * kMicrosecond), "1.5ms");
-}
-
 TEST(EventTextTest, MakesRawPositionsAndTimesReadable) {
   EXPECT_EQ(ReadableText("generation 281474976710672, until 2500000000 ns, 7 times"), "generation 1.16, until 2.5s, 7 times");
   EXPECT_EQ(ReadableText("digest 12345678901234567890 is wrong"), "digest 12345678901234567890 is wrong");

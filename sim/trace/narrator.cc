@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "core/client/client.h"
 #include "sim/base/short_text.h"
+#include "sim/base/time_text.h"
 #include "sim/plan/meanings.h"
 #include "sim/plan/plan.h"
 #include "sim/trace/event_text.h"

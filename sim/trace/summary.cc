@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "sim/trace/event_text.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 
@@ -57,7 +57,7 @@ std::vector<std::string> Summary::NeverHappened(bool violated) const {
     const auto strike = strikes_.find(static_cast<uint32_t>(i));
     if (strike == strikes_.end() ? violated : strike->second.empty()) continue;
     never.push_back(
-        absl::StrCat("fault[", i, "], ", v1::Fault::Kind_Name(plan_.fault(i).kind()), ", never struck: ", WhyNever(i)));
+        absl::StrCat("fault[", i, "], ", v1::Fault::Kind_Name(plan_.fault(i).kind()), ", was never injected: ", WhyNever(i)));
   }
   const auto add_operations = [&](uint64_t count, const char* why) {
     if (count > 0) never.push_back(absl::StrCat(count, " of ", operations_, " operations never began: ", why));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -76,9 +77,9 @@ void ZkChecker::Look(const zk::Store& store) {
     const std::string path = store.tree().PathOf(*node);
     const auto known = expected.extract(path);
     if (known.empty() || known.mapped() != node->owner)
-      wrong = path + " is in the cell, but its session has ended or never made it";
+      wrong = path + " is in the cell, but its session has ended or never created it";
   }
-  if (!expected.empty()) wrong = expected.begin()->first + " is missing, although its session lives";
+  if (!expected.empty()) wrong = expected.begin()->first + " is missing, although its session is alive";
   if (!wrong.empty()) reporter_->Report("zk.ephemeral_lifetime", context_.now(), "the ephemeral znode " + wrong);
 }
 
@@ -101,7 +102,7 @@ void ZkChecker::Connected(uint32_t number, SessionId given) {
   if (!given) {
     client.believes_until = INT64_MIN;
     const bool lives = asked && !sessions_[asked].ended_at.has_value();
-    if (lives && context_.reads_are_current) Report(number, {"zk.session", "is told that its session has expired, but it lives"});
+    if (lives && context_.reads_are_current) Report(number, {"zk.session", "is notified that its session has expired, but the session is alive"});
     return;
   }
   if (asked && given != asked) Report(number, {"zk.session", "asked to resume its session, and was given another"});
@@ -125,7 +126,7 @@ void ZkChecker::Answered(uint32_t number, int32_t xid, Position zxid, const ZkAn
   if (ended_) return;
   Client& client = clients_[number];
   if (client.unanswered.empty() || client.unanswered.front() != xid) {
-    return Report(number, {"zk.order", "got a response that is not to its oldest request"});
+    return Report(number, {"zk.order", "got a response that does not match its oldest request"});
   }
   client.unanswered.pop_front();
   if (const auto finding = JudgeResponse(client, sent_[static_cast<size_t>(xid) - 1], zxid, answer)) Report(number, *finding);
@@ -151,7 +152,7 @@ std::optional<ZkFinding> ZkChecker::JudgeResponse(Client& client, const Sent& se
   const ZkAnswer expected = writes ? sent.answer : reads ? model_.Read(zxid, sent.authenticated, request) : answer;
   if (answer != expected) {
     return finding("zk.linearizable", answer.error == expected.error
-                                          ? " with other data or stats than there were"
+                                          ? " with the wrong data or stats"
                                           : absl::StrCat(" with the code ", static_cast<int>(answer.error), " instead of ",
                                                          static_cast<int>(expected.error)));
   }
@@ -174,7 +175,7 @@ void ZkChecker::CheckBeliefs(uint32_t number) {
   const std::optional<Time> ended_at = sessions_[client.session].ended_at;
   if (ended_at.has_value() && *ended_at < client.believes_until) {
     const Duration early = client.believes_until - *ended_at;
-    Report(number, {"zk.session", absl::StrCat("lost its session ", early / kMillisecond, " ms before its timeout")});
+    Report(number, {"zk.session", absl::StrCat("lost its session ", TimeText(early), " before its timeout")});
   }
   if (client.lock.empty() || client.believes_until <= context_.clock_of(number)) return;
   for (const auto& [other, rival] : clients_) {

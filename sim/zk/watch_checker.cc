@@ -31,7 +31,7 @@ std::optional<ZkFinding> ZkWatchChecker::Answered(const ZkModel& model, Position
   if (auto finding = Restore(model, zxid, request)) return finding;
   if (!received_.empty()) {
     return ZkFinding{request.watches.empty() ? "zk.watch_order" : "zk.watch_kept",
-                     absl::StrCat("got the event ", ZkEventText(received_.front()), ", which none of its watches calls for")};
+                     absl::StrCat("got the event ", ZkEventText(received_.front()), ", which matches none of its watches")};
   }
   Set(request, error);
   return std::nullopt;

@@ -76,7 +76,7 @@ class Pages(unittest.TestCase):
     def test_a_run_opens_at_its_violation_and_fetches_nothing(self):
         self.open_two_believers()
         self.assertIn("no two clients believe", self.text("h1"))
-        self.assertIn("the clock stands still", self.text(".reasons"))
+        self.assertIn("the clock stops", self.text(".reasons"))
         self.assertEqual(self.text("#state").count("believes that it holds it"), 2)
         self.assertEqual(self.browser.execute_script("return performance.getEntriesByType('resource')"), [])
 

@@ -30,6 +30,8 @@ Failure CannotUse(const char* verb, const std::string& path, const std::string& 
           "check the path and its permissions"};
 }
 
+}  // namespace
+
 std::optional<CampaignHeader> ParseHeader(std::string_view line) {
   try {
     const nlohmann::json json = nlohmann::json::parse(line);
@@ -43,8 +45,6 @@ std::optional<CampaignHeader> ParseHeader(std::string_view line) {
     return std::nullopt;
   }
 }
-
-}  // namespace
 
 std::optional<Failure> ForEachLine(const std::string& path, const std::function<bool(std::string_view)>& visit) {
   std::error_code error;

@@ -7,6 +7,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "bramah/internal/campaign/seed_result.h"
@@ -25,6 +26,9 @@ struct CampaignHeader {
   SeedSet seeds;
   std::string plan = {};  // a hash of the plan that the options name; empty: seeds generate plans
 };
+
+// Parses the first line of a result file. Returns nothing if it is not a valid header.
+std::optional<CampaignHeader> ParseHeader(std::string_view line);
 
 struct ResultFile {
   std::string directory;  // as the user named it

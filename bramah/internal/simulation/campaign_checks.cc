@@ -64,7 +64,7 @@ std::optional<Failure> RunCanary() {
   Sweep(sweep);
   if (noticed) return std::nullopt;
   return Failure{net_real::kExitInternal, "canary_passed",
-                 "a plan that has to fail was not reported, so this build may miss failures",
+                 "a plan that is known to fail passed, so this build may miss failures",
                  "check changes to the simulator and its checkers"};
 }
 

@@ -96,9 +96,9 @@ class PropertyJudge : public sim::Observer {
 // Why the property cannot be checked on the plan; empty if it can.
 std::string ProblemOfCheck(const FaultPlan& plan, const Property& property) {
   const absl::Status status = FaultPlanAccess::DataOf(plan).plan.status();
-  if (!status.ok()) return "no plan has this shape: " + std::string(status.message());
+  if (!status.ok()) return "invalid plan shape: " + std::string(status.message());
   for (const std::string& id : property.checkers.value_or(std::vector<std::string>())) {
-    if (!sim::IsChecker(id)) return "no checker is called '" + id + "'; see 'bramah sim checkers'";
+    if (!sim::IsChecker(id)) return "unknown checker '" + id + "'; see 'bramah sim checkers'";
   }
   return "";
 }

@@ -117,7 +117,7 @@ absl::StatusOr<v1::Plan> ParseWrittenPlan(std::string_view text) {
 
 std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args, const std::string& path, v1::Plan& plan) {
   if (!args.shaping.empty()) {
-    return UsageFailure(args.shaping.front() + " shapes the plan of a seed, and has no effect on a plan file",
+    return UsageFailure(args.shaping.front() + " applies to generated plans and has no effect on a plan file",
                         "leave it out, and edit " + path + " instead");
   }
   std::string text;
@@ -141,7 +141,7 @@ std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args,
     Warn(context, path + " has ASK operations, which do nothing without a service", "run it with that service's simulation");
   }
   if (parsed->expect_checker() == "lock.two_believers" && parsed->clocks_lie() && !args.run.judge_beliefs) {
-    Warn(context, path + " expects lock.two_believers, which is off where clocks lie", "pass --judge-beliefs");
+    Warn(context, path + " expects lock.two_believers, which is disabled when clocks exceed their error bound", "pass --judge-beliefs");
   }
   plan = *std::move(parsed);
   WarnOfOtherVersion(context, path, IsOtherVersion(writer) ? writer : args.from_version);
@@ -155,7 +155,7 @@ std::optional<Failure> LoadPlan(const Context& context, const SimArgs& args, v1:
   }
   const std::optional<uint64_t> seed = ParseNumber(args.subject);
   if (!seed.has_value())
-    return UsageFailure("'" + args.subject + "' is no 64-bit seed", "pass a decimal or 0x number, or a plan file");
+    return UsageFailure("'" + args.subject + "' is not a 64-bit seed", "pass a decimal or 0x number, or a plan file");
   if (!args.plan_file.empty()) {
     std::optional<Failure> failure = LoadPlanFile(context, args, args.plan_file, plan);
     plan.set_seed(*seed);

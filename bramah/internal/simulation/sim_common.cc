@@ -50,7 +50,7 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args) {
     all[i]->each([&args, name = all[i]->get_name()](const std::string&) { args.shaping.push_back(name); });
   }
   verb.add_option("--plan", args.plan_file, "Run this plan with the given seeds instead of generating plans")->type_name("FILE");
-  verb.footer("Profiles:\n" + sim::DescribeProfiles() + "  " + kEachProfile + ": seeds take the profiles above in turn\n");
+  verb.footer("Profiles:\n" + sim::DescribeProfiles() + "  " + kEachProfile + ": seeds cycle through the profiles above\n");
 }
 
 void AddCheckerFlags(CLI::App& verb, SimArgs& args) {
@@ -58,8 +58,8 @@ void AddCheckerFlags(CLI::App& verb, SimArgs& args) {
     args.run.ignored = SplitList(absl::StrJoin(lists, ","), ',');
     for (const std::string& id : args.run.ignored) {
       if (!sim::IsChecker(id))
-        throw CLI::ValidationError("--ignore", "no checker is called '" + id + "'; see 'bramah sim checkers'");
-      if (!sim::MayBeIgnored(id)) throw CLI::ValidationError("--ignore", "no run goes on after " + id + "; ignore another");
+        throw CLI::ValidationError("--ignore", "unknown checker '" + id + "'; see 'bramah sim checkers'");
+      if (!sim::MayBeIgnored(id)) throw CLI::ValidationError("--ignore", "a run cannot continue after " + id + "; remove it from --ignore");
     }
   };
   verb.add_option_function<std::vector<std::string>>("--ignore", set,

@@ -18,6 +18,8 @@
 #include "bramah/internal/simulation/verbs.h"
 #include "bramah/internal/version/version.h"
 #include "net_real/base/clock.h"
+#include "sim/base/time_text.h"
+#include "sim/trace/event_text.h"
 #include "sim/trace/subjects.h"
 #include "sim/trace/summary.h"
 
@@ -84,13 +86,13 @@ std::string CountsText(const std::map<std::string, uint64_t>& counts) {
 
 void PrintReplaySummary(const Replay& replay, const ReplayArgs& args) {
   constexpr size_t kNeverPrintedMax = 8;
-  absl::PrintF("faults that struck: %s\ncalls: %s\n", CountsText(replay.summary.faults()), CountsText(replay.summary.calls()));
+  absl::PrintF("faults injected: %s\ncalls: %s\n", CountsText(replay.summary.faults()), CountsText(replay.summary.calls()));
   const std::vector<std::string> never = replay.NeverHappened();
   for (size_t i = 0; i < std::min(never.size(), kNeverPrintedMax); ++i) absl::PrintF("note: %s\n", Escaped(never[i]));
   if (never.size() > kNeverPrintedMax) absl::PrintF("note: %d more such notes are in -o json\n", never.size() - kNeverPrintedMax);
   if (!args.html.empty()) absl::PrintF("page: %s\n", Escaped(args.html));
   for (const sim::Violation& violation : replay.result.violations) {
-    absl::PrintF("%s at %s: %s\n", violation.checker, FormatDuration(violation.at), Escaped(violation.message));
+    absl::PrintF("%s at %s: %s\n", violation.checker, sim::TimeText(violation.at), Escaped(sim::ReadableText(violation.message)));
   }
   const std::string note = replay.result.note.empty() ? "" : " (" + Escaped(replay.result.note) + ")";
   absl::PrintF("%s%s: %d events, %.1f simulated seconds, trace hash %s\n", VerdictName(replay.result.verdict), note,
@@ -159,13 +161,13 @@ std::optional<Failure> CheckReplayArgs(const Context& context, const ReplayArgs&
                       absl::StrFormat("name one of r1 to r%d or c1 to c%d", plan.replicas(), plan.clients()));
 }
 
+// Runs the plan even if its trace cannot be written, and returns that failure.
 std::optional<Failure> RunHere(const Context& context, const ReplayArgs& args, Replay& replay) {
   std::optional<LineWriter> trace;
   sim::RunOptions options = args.sim.run;
   options.version = Version();
   options.observers = {&replay.summary};
-  if (!args.trace.empty()) {
-    if (const auto& failure = trace.emplace(args.trace).failure()) return failure;
+  if (!args.trace.empty() && !trace.emplace(args.trace).failure().has_value()) {
     options.trace = [&trace](const std::string& line) { trace->Add(line); };
   }
   // A page replaces the timeline, unless a part of that is asked for.
@@ -191,14 +193,16 @@ int RunReplay(const Context& context, const ReplayArgs& args) {
     page = MakeRunPage(replay.plan, args.sim, ReproLine(args.sim), args.around_given ? std::optional(args.around) : std::nullopt);
     if (auto failure = WriteSimFile(args.html, page.html)) return Report(context, *failure);
   }
+  std::optional<Failure> trace_failure;
   if (page.fatal.has_value()) {
     replay.result = *page.fatal;
-  } else if (std::optional<Failure> failure = RunHere(context, args, replay)) {
-    failure->code = "io";
-    return Report(context, *failure);
+  } else {
+    trace_failure = RunHere(context, args, replay);
   }
   context.json ? PrintIndentedJson(ReplayJson(replay, args)) : PrintReplaySummary(replay, args);
-  return static_cast<int>(replay.result.verdict);
+  if (!trace_failure.has_value()) return static_cast<int>(replay.result.verdict);
+  trace_failure->code = "io";
+  return Report(context, *trace_failure);
 }
 
 }  // namespace
@@ -218,7 +222,7 @@ void AddSimReplayVerb(CLI::App& sim, Context& context, const SimArgs& defaults) 
   AddDuration(*verb, "--to", &args->filter.to, "Print the timeline, with calls, up to this simulated time")->default_str("");
   verb->add_option("--process", args->filter.process, "Print only lines about this process, such as r2, with calls")
       ->type_name("NAME");
-  verb->add_option("--path", args->filter.path, "Print only lines about this path and what is below it, with calls")
+  verb->add_option("--path", args->filter.path, "Print only lines about this path and its descendants, with calls")
       ->type_name("PATH");
   verb->add_option("--trace", args->trace, "Write every event as a JSON line")->type_name("FILE");
   verb->add_flag("--paranoid", args->sim.run.paranoid, "Run full checks at role changes, crashes and every 64th event");

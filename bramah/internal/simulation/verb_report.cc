@@ -13,6 +13,7 @@
 #include "bramah/internal/pages/page.h"
 #include "bramah/internal/simulation/progress_line.h"
 #include "bramah/internal/simulation/verbs.h"
+#include "sim/base/time_text.h"
 #include "sim/trace/event_text.h"
 
 namespace bramah::cli {
@@ -84,7 +85,7 @@ std::string RenderReport(nlohmann::ordered_json report, const char* page, const 
 int RunSimReport(const Context& context, const SimReportArgs& args) {
   const bool of_mutants = HasKillMatrix(args.directories.front());
   if (of_mutants && (args.directories.size() > 1 || !args.against.empty())) {
-    return Report(context, UsageFailure("results of mutants cannot be merged or compared", "name their directory alone"));
+    return Report(context, UsageFailure("results of mutants cannot be merged or compared", "pass only their directory"));
   }
   nlohmann::ordered_json report;
   if (auto failure = of_mutants ? ReadKillMatrix(args.directories.front(), report) : ReportCampaign(args, report)) {

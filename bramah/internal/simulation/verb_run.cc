@@ -48,11 +48,11 @@ uint32_t UsableCpus() {
 }
 
 std::optional<Failure> ParseSeedSet(const RunArgs& args, SeedSet& set) {
-  if (args.seeds.empty() && args.wall == 0) return UsageFailure("how many seeds?", "pass --seeds A..B, --for DURATION or both");
+  if (args.seeds.empty() && args.wall == 0) return UsageFailure("no seeds were specified", "pass --seeds A..B, --for DURATION or both");
   if (args.seeds.empty() && !args.out.empty()) return UsageFailure("a campaign needs a range of seeds", "add --seeds A..B");
   const auto range = args.seeds.empty() ? std::pair<uint64_t, uint64_t>(0, UINT64_MAX) : ParseSeedRange(args.seeds);
   if (!range.has_value())
-    return UsageFailure("'" + args.seeds + "' is no range of seeds", "write --seeds A..B with A < B; B is not run");
+    return UsageFailure("'" + args.seeds + "' is not a range of seeds", "write --seeds A..B with A < B; B is not run");
   set = {range->first, range->second};
   if (args.shard.empty()) return std::nullopt;
   const size_t slash = std::min(args.shard.find('/'), args.shard.size() - 1);
@@ -81,7 +81,7 @@ class SweepRun {
     }
     if (auto failure = IsCampaign() ? FinishShard() : std::nullopt) return Report(context_, *failure);
     const bool interrupted = end == SweepEnd::kStopped && Interrupted() != 0;
-    if (interrupted) std::fprintf(stderr, "interrupted: what follows is of the seeds that were done\n");
+    if (interrupted) std::fprintf(stderr, "interrupted: the results cover only the completed seeds\n");
     if (end == SweepEnd::kStopped && !interrupted && !args_.seeds.empty()) {
       absl::FPrintF(stderr, "stopped by %s before the end of the range\n", HasEnoughFailures() ? "--max-failures" : "--for");
     }
@@ -221,7 +221,7 @@ class SweepRun {
     for (int i = 0; i < given_->fault_size(); ++i) {
       const v1::Fault::Kind kind = given_->fault(i).kind();
       if (tally_.profiles().at("").struck[kind] > 0) continue;
-      absl::PrintF("note: fault[%d], %s, struck with no seed; replay one to see why\n", i, v1::Fault::Kind_Name(kind));
+      absl::PrintF("note: fault[%d], %s, was not injected with any seed; replay one to see why\n", i, v1::Fault::Kind_Name(kind));
     }
   }
 

@@ -58,7 +58,7 @@ void AclChecker::LookBefore(Time at, LogIndex applied, const cell::Cell& cell) {
   if (Permits(acl, access->principal)) return;
   reporter_->Report("acl.enforced", at,
                     absl::StrCat(access->principal, done, access->path, " at index ",
-                                 (applied + 1).value(), ", although the ACL ", acl.name, " did not list it any more"));
+                                 (applied + 1).value(), ", although the ACL ", acl.name, " no longer listed it"));
 }
 
 void AclChecker::CheckRead(Time at, const cell::Cell& cell, SessionId session, Position instance, std::string_view checker) {
@@ -66,7 +66,7 @@ void AclChecker::CheckRead(Time at, const cell::Cell& cell, SessionId session, P
   if (!access.has_value() || Permits(access->read, access->principal)) return;
   if (cell.FindSession(session)->Is(session::Session::kSuperuser)) return;
   reporter_->Report(checker, at,
-                    absl::StrCat(access->principal, " is shown ", access->path, " by its path, although the ACL ",
+                    absl::StrCat(access->principal, " reads ", access->path, " by its path, although the ACL ",
                                  access->read.name, " does not list it"));
 }
 

@@ -130,7 +130,7 @@ TEST_F(AclCheckOfCell, WhoMayNoLongerChangeAclsDoesNot) {
   ++index;
   Tell(v1::SET_ACL);  // as if another replica had applied one more
   checker.LookBefore(1, LogIndex(index - 1), cell);
-  EXPECT_EQ(Message(), "bar changed the ACLs of /f at index 4, although the ACL nobody did not list it any more");
+  EXPECT_EQ(Message(), "bar changed the ACLs of /f at index 4, although the ACL nobody no longer listed it");
 }
 
 TEST_F(AclCheckOfCell, WhoMayNoLongerWriteDoesNotDelete) {
@@ -141,7 +141,7 @@ TEST_F(AclCheckOfCell, WhoMayNoLongerWriteDoesNotDelete) {
   ++index;
   Tell(v1::DELETE);
   checker.LookBefore(1, LogIndex(index - 1), cell);
-  EXPECT_EQ(Message(), "bar deleted /f at index 4, although the ACL nobody did not list it any more");
+  EXPECT_EQ(Message(), "bar deleted /f at index 4, although the ACL nobody no longer listed it");
 }
 
 }  // namespace

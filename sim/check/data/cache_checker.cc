@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/command_facts.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -13,7 +14,7 @@ namespace {
 std::string Describe(const v1::Outcome& outcome) {
   return absl::StrCat("code ", v1::Code_Name(outcome.code()), ", content generation ", outcome.content_generation(),
                       ", ACL generation ", outcome.acl_generation(), ", lock generation ", outcome.lock_generation(), " (",
-                      outcome.lock_holders(), " hold, ", outcome.lock_waiters(), " wait), children changed at ",
+                      outcome.lock_holders(), " holders, ", outcome.lock_waiters(), " waiters), children changed at ",
                       outcome.children_changed());
 }
 
@@ -119,7 +120,7 @@ std::string CacheChecker::CheckOpen(Time at, uint32_t client, const client::Cach
   stat.set_kind(v1::GET_STAT);
   v1::Outcome now;
   newest.ReadNode(Position(key.first), stat, now);
-  if (now.code() != v1::OK) return what + ", which is gone";
+  if (now.code() != v1::OK) return what + ", which was deleted";
   const auto access = newest.AccessOf(clients_[client - 1].session, HandleId(answer.outcome.handle()));
   if (access.has_value()) {
     const bool same = access->path == answer.path && access->handle.instance.value() == key.first;
@@ -142,8 +143,7 @@ void WriteWaitChecker::AfterStep(Time at, ReplicaId replica, const replica::Serv
     late = Late{view.held_since, at};
   } else if (at > late.seen) {
     reporter_->Report("cache.write_wait", at,
-                      absl::StrCat("r", replica.value(), ": a write has waited for caches since ", view.held_since,
-                                   " (local), longer than a lease of ", lease, " ns"));
+                      absl::StrCat("r", replica.value(), ": a write has waited for caches since ", TimeText(view.held_since), " (local), longer than a lease of ", TimeText(lease)));
   }
 }
 

@@ -151,7 +151,7 @@ TEST_F(CacheCheck, AReadByPathThatTheAclNoLongerPermitsIsFound) {
   set.set_handle(1);
   set.set_acl_read("nobody");
   Apply();
-  EXPECT_NE(LookAt(3).find("is shown /f by its path"), std::string::npos) << LookAt(3);
+  EXPECT_NE(LookAt(3).find("reads /f by its path"), std::string::npos) << LookAt(3);
 }
 
 //
@@ -160,7 +160,7 @@ TEST_F(CacheCheck, AnOpenOfANodeThatIsGoneIsFound) {
   EXPECT_EQ(LookAt(2), "");
   Command(v1::DELETE).set_handle(1);
   Apply();
-  EXPECT_NE(LookAt(3).find("which is gone"), std::string::npos) << LookAt(3);
+  EXPECT_NE(LookAt(3).find("which was deleted"), std::string::npos) << LookAt(3);
 }
 
 TEST_F(CacheCheck, AnOpenWhoseRightsWereTakenAwayIsFound) {

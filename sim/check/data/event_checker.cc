@@ -24,7 +24,7 @@ void EventChecker::AfterStep(Time at, uint32_t client, absl::Span<const CoreEven
     if (event.kind == CoreEvent::kMasterFailedOver) {
       Epoch& last = epochs_[{client, event.session}];
       if (event.epoch <= last) {
-        reporter_->Report(kOrder, at, absl::StrCat("c", client, " was told twice of the master of epoch ", event.epoch.value()));
+        reporter_->Report(kOrder, at, absl::StrCat("c", client, " was notified twice of the master of epoch ", event.epoch.value()));
       }
       last = std::max(last, event.epoch);
     } else if ((event.kind >= CoreEvent::kContentsModified && event.kind <= CoreEvent::kLockRequested) ||
@@ -36,11 +36,11 @@ void EventChecker::AfterStep(Time at, uint32_t client, absl::Span<const CoreEven
 
 void EventChecker::Told(Time at, const Key& key, const CoreEvent& event) {
   const auto report = [&](const std::string& what) {
-    reporter_->Report(kOrder, at, absl::StrCat("c", std::get<0>(key), " was told ", std::string(EventName(event.kind)),
+    reporter_->Report(kOrder, at, absl::StrCat("c", std::get<0>(key), " received ", std::string(EventName(event.kind)),
                                                " of handle ", event.handle.value(), ", ", what));
   };
   ToldOfNode& told = told_[key];
-  if (told.gone) report("which it closed, or whose node it was told is gone");
+  if (told.gone) report("which it closed, or whose node was reported as deleted");
   // An event that comes with the answer of Open is told before the node is known here.
   const auto instance = instances_.find(key);
   ToldOfNode unknown;
@@ -109,8 +109,8 @@ void EventChecker::CheckWrite(Time at, const Asked& asked, const v1::Outcome& ou
   ToldOfNode& told = found->second;
   const uint64_t made = outcome.content_generation();
   if (told.contents + 1 < made) {
-    reporter_->Report(kOrder, at, absl::StrCat("c", std::get<0>(asked.key), " made content generation ", made,
-                                               " through a handle that watches, and had been told of ", told.contents, " only"));
+    reporter_->Report(kOrder, at, absl::StrCat("c", std::get<0>(asked.key), " wrote content generation ", made,
+                                               " through a watching handle, but had been notified of ", told.contents, " only"));
   }
   told.contents = std::max(told.contents, made);
 }
@@ -121,7 +121,7 @@ void EventChecker::CheckRead(Time at, const Asked& asked, const v1::Outcome& out
   if (!reads_count_ || (contents && children)) return;
   reporter_->Report(kOrder, at,
                     absl::StrCat("c", std::get<0>(asked.key), " read content generation ", outcome.content_generation(),
-                                 ", children as of ", outcome.children_changed(), ", after it was told of ", asked.told.contents,
+                                 ", children as of ", outcome.children_changed(), ", after it was notified of ", asked.told.contents,
                                  " and ", asked.told.children.value()));
 }
 

@@ -104,7 +104,7 @@ TEST_F(Events, AWriteThatJumpsOverNewsOfItsOwnHandle) {
   Ask(v1::SET_CONTENTS, 3, Saw(2));
   EXPECT_FALSE(reporter.failed());
   Ask(v1::SET_CONTENTS, 3, Saw(4));
-  EXPECT_TRUE(Reported("had been told of 2 only"));
+  EXPECT_TRUE(Reported("had been notified of 2 only"));
 }
 
 TEST_F(Events, ChildrenThatGoBack) {
@@ -123,7 +123,7 @@ TEST_F(Events, TheSameAcquisitionTwice) {
 TEST_F(Events, SomethingOfANodeThatIsGone) {
   Tell(CoreEvent::kHandleInvalid, 1);
   Tell(CoreEvent::kLockRequested, 1);
-  EXPECT_TRUE(Reported("is gone"));
+  EXPECT_TRUE(Reported("was reported as deleted"));
 }
 
 TEST_F(Events, AMasterTwice) {

@@ -22,7 +22,7 @@ std::optional<std::string> EventDelivery::FindUntold(const client::Watch& watch)
   const auto found = nodes_.find(watch.instance);
   if (found == nodes_.end()) {
     const bool told = watch.gone || (watch.events & v1::EVENT_HANDLE_INVALID) == 0;
-    return told ? std::nullopt : std::optional<std::string>("its node is gone");
+    return told ? std::nullopt : std::optional<std::string>("its node was deleted");
   }
   const cell::NodeView& node = found->second;
   if ((watch.events & v1::EVENT_CONTENTS) != 0 && watch.content_generation != node.content_generation) {

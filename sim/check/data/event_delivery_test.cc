@@ -76,7 +76,7 @@ TEST_F(Delivery, ChangedChildrenAreNoticed) {
 
 TEST_F(Delivery, ANodeThatIsGoneIsNoticed) {
   Apply(Command(v1::DELETE));
-  EXPECT_EQ(Untold({HandleId(4), kEverything, file, 2, Position(), false}), "through handle 4 that its node is gone");
+  EXPECT_EQ(Untold({HandleId(4), kEverything, file, 2, Position(), false}), "through handle 4 that its node was deleted");
   EXPECT_EQ(Untold({HandleId(4), kEverything, file, 2, Position(), true}), "");
   EXPECT_EQ(Untold({HandleId(4), v1::EVENT_CONTENTS, file, 2, Position(), false}), "");
 }

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/wire/relay.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 
@@ -51,7 +52,7 @@ void ReplyChecker::CheckListed(Time at, const cell::Cell& cell, const v1::LockSt
     return;
   }
   reporter_->Report("lock.listing", at,
-                    absl::StrCat(listed.path(), " is listed with other holders or waiters than its ", lock.holders.size(),
+                    absl::StrCat(listed.path(), " is listed with the wrong holders or waiters; the actual counts are ", lock.holders.size(),
                                  " and ", lock.waiters.size()));
 }
 
@@ -60,7 +61,7 @@ void ReplyChecker::CheckLease(Time at, const cell::Cell& cell, SessionId session
   if (known == nullptr || known->lease() == 0 || granted <= known->lease()) return;
   reporter_->Report(
       "session.chosen_lease", at,
-      absl::StrCat("session ", session.value(), " chose leases of ", known->lease(), " ns and was granted ", granted));
+      absl::StrCat("session ", session.value(), " chose leases of ", TimeText(known->lease()), " and was granted ", TimeText(granted - known->lease()), " more"));
 }
 
 }  // namespace bramah::sim

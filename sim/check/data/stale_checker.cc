@@ -59,11 +59,11 @@ void StaleChecker::Judge(Time at, ReplicaId replica, LogIndex applied, const cel
   const bool moved = Moved(effects) && reply.applied_index() < applied.value();
   if (!moved && reply.applied_index() != applied.value()) return report(absl::StrCat("but has applied ", applied.value()));
   if (reply.applied_index() < asked.applied_at_least()) {
-    return report(absl::StrCat("before ", asked.applied_at_least(), ", which was asked for"));
+    return report(absl::StrCat("before ", asked.applied_at_least(), ", the requested minimum"));
   }
-  if (reply.classes() != 0) return report("and let it be kept");
+  if (reply.classes() != 0) return report("and marked the response cacheable");
   const std::string answer = reply.outcome().SerializeAsString();
-  if (!moved && answer != Truth(cell, question).SerializeAsString()) return report("which is not what its state says");
+  if (!moved && answer != Truth(cell, question).SerializeAsString()) return report("but the response does not match its state");
   sent_.insert({{reply.applied_index(), question.kind(), question.path()}, answer});
 }
 
@@ -82,7 +82,7 @@ bool StaleChecker::Answered(Time at, uint32_t client, CallId call, const v1::Out
   if (index == 0 || outcome.code() == v1::PERMISSION_DENIED) return true;  // given up or refused
   const auto report = [&](const std::string& what) {
     reporter_->Report("read.stale", at,
-                      absl::StrCat("c", client, " was answered to a stale ", v1::CommandKind_Name(question.kind()), " of ",
+                      absl::StrCat("c", client, " got a response to a stale ", v1::CommandKind_Name(question.kind()), " of ",
                                    question.path(), " with index ", index, ", ", what));
   };
   uint64_t& seen = seen_[client];

@@ -94,21 +94,21 @@ TEST_F(StaleCheck, OtherContentsThanThoseOfTheState) {
   Effects effects;
   Answer(effects, "/f").mutable_outcome()->set_contents("two");
   AfterStep(effects);
-  EXPECT_NE(Message().find("not what its state says"), std::string::npos) << Message();
+  EXPECT_NE(Message().find("does not match its state"), std::string::npos) << Message();
 }
 
 TEST_F(StaleCheck, AStateBeforeTheOneThatWasAskedFor) {
   Effects effects;
   Answer(effects, "/f", index + 1);
   AfterStep(effects);
-  EXPECT_NE(Message().find("which was asked for"), std::string::npos) << Message();
+  EXPECT_NE(Message().find("the requested minimum"), std::string::npos) << Message();
 }
 
 TEST_F(StaleCheck, AnAnswerThatMayBeKept) {
   Effects effects;
   Answer(effects, "/f").set_classes(v1::CACHE_DATA);
   AfterStep(effects);
-  EXPECT_NE(Message().find("kept"), std::string::npos) << Message();
+  EXPECT_NE(Message().find("cacheable"), std::string::npos) << Message();
 }
 
 TEST_F(StaleCheck, AnAnswerThatNobodySent) {

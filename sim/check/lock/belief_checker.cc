@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -96,8 +97,8 @@ void BeliefChecker::CheckConflicts(Time at, uint32_t client, const HeldLock& loc
     reporter_->Report(
         "lock.two_believers", at,
         absl::StrCat("c", client, " believes it holds ", lock.path, " ", ModeName(lock.mode), " with generation ",
-                     lock.generation.value(), ", and c", other.client, " believes ", ModeName(other.mode), " with generation ",
-                     other.generation.value(), " until ", believers_[other.client - 1].end, " ns"));
+                     lock.generation.value(), ", and c", other.client, " believes it holds it ", ModeName(other.mode), " with generation ",
+                     other.generation.value(), " for another ", TimeText(believers_[other.client - 1].end - at)));
   }
 }
 

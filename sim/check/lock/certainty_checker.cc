@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/client/calls/handle_ids.h"
 #include "sim/base/command_facts.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 
@@ -44,7 +45,7 @@ void CertaintyChecker::Check(Time at, uint32_t client, SessionId session, const 
     if (end > at && !beside && std::get<1>(other->first) != session) {
       reporter_->Report(
           "lock.certainty", at,
-          absl::StrCat("c", client, " holds ", lock.path, ", of which c", promise.client, " was certain until ", end, " ns"));
+          absl::StrCat("c", client, " holds ", lock.path, ", which is guaranteed to c", promise.client, " for another ", TimeText(end - at)));
     }
     other = end <= at ? promises_.erase(other) : std::next(other);
   }

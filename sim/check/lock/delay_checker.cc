@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/command_facts.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -118,9 +119,9 @@ void DelayChecker::CheckGrant(Time at, const cell::LockView& lock, const LostHol
   const auto granted = applied_.find(LogIndex(lock.generation.value() & kIndexMask));
   if (granted == applied_.end() || granted->second >= loss.until) return;
   reporter_->Report("lock.delay", at,
-                    absl::StrCat("the lock of ", lock.path, " was granted by an entry proposed ",
-                                 (granted->second - loss.at) / kMicrosecond, " us after the one that lost it, ",
-                                 (loss.until - granted->second) / kMicrosecond, " us before its lock-delay was over"));
+                    absl::StrCat("the lock on ", lock.path, " was granted by an entry proposed ",
+                                 TimeText(granted->second - loss.at), " after the one that lost it, ",
+                                 TimeText(loss.until - granted->second), " before its lock-delay expired"));
 }
 
 }  // namespace bramah::sim

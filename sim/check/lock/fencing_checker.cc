@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/client/calls/handle_ids.h"
 #include "sim/base/command_facts.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 void FencingChecker::Look(Time at, const std::vector<cell::LockView>& locks) {
@@ -95,19 +96,19 @@ void FencingChecker::CheckToken(Time at, uint32_t client, const Asked& asked, co
   const bool holds = held != holding_.end() && held->second.from <= asked.at && held->second.until > at;
   if (outcome.code() == v1::LOCK_NOT_HELD || outcome.code() == v1::UNAVAILABLE) {
     const bool released = released_.contains({client, asked.session, asked.handle});
-    if (holds && !released) report("although it held all the while");
+    if (holds && !released) report("although it held the lock throughout");
     return;
   }
   if (outcome.code() != v1::OK) return;
   const std::optional<Sequencer> said = ParseSequencer(outcome.sequencer());
-  if (!said) return report("which is none");
+  if (!said) return report("which is malformed");
   const PeriodKey key(said->instance, said->generation, said->permit);
-  if (holds && held->second.period != key) return report("which is not of the lock that it held all the while");
+  if (holds && held->second.period != key) return report("which does not match the lock that it held throughout");
   const FencedPeriod* period = Find(*said);
   if (period == nullptr) return;
   if (period->path != said->path) report("which names another lock");
-  if (period->mode != said->mode) report("which says another mode than the lock was held in");
-  if (period->until < asked.at) report(absl::StrCat("which was over ", (asked.at - period->until) / kMicrosecond, " us before"));
+  if (period->mode != said->mode) report("which has the wrong lock mode");
+  if (period->until < asked.at) report(absl::StrCat("which became invalid ", TimeText(asked.at - period->until), " earlier"));
   // A shared holder may join and leave unseen.
   const bool known = period->mode != v1::EXCLUSIVE || holders_.contains({key, asked.session, client::AtMaster(asked.handle)});
   if (!known) report("which is another holder's");
@@ -119,20 +120,20 @@ void FencingChecker::CheckVerdict(Time at, const Asked& asked, v1::Code code) {
   const auto report = [&](const std::string& what) {
     reporter_->Report("sequencer.fencing", at,
                       absl::StrCat(v1::CommandKind_Name(asked.kind), " with the sequencer ", asked.sequencer, " was ",
-                                   refused ? "refused" : "let pass", ", although ", what));
+                                   refused ? "refused" : "accepted", ", although ", what));
   };
-  if (code == v1::BAD_SEQUENCER) return report("the cell gave it out");
+  if (code == v1::BAD_SEQUENCER) return report("the cell issued it");
   const std::optional<Sequencer> said = ParseSequencer(asked.sequencer);
   const FencedPeriod* period = said ? Find(*said) : nullptr;
   if (period == nullptr) return;
   const bool mode = asked.kind != v1::CHECK_SEQUENCER || asked.mode == v1::FREE || asked.mode == period->mode;
   if (refused) {
     const bool throughout = period->from <= asked.at && period->until > at;
-    if (mode && throughout) report("the lock was held all the while");
+    if (mode && throughout) report("the lock was held throughout");
   } else if (!mode) {
     report(absl::StrCat("the lock is not held in mode ", v1::LockMode_Name(asked.mode)));
   } else if (period->until < asked.at) {
-    report(absl::StrCat("the lock had been lost ", (asked.at - period->until) / kMicrosecond, " us before"));
+    report(absl::StrCat("the lock had been lost ", TimeText(asked.at - period->until), " earlier"));
   }
 }
 
@@ -148,7 +149,7 @@ void FencingChecker::Requested(Time at, const ResourceRequest& request, bool acc
   if (!accepted) {
     if (period.until != kNever) return;
     return reporter_->Report("sequencer.fencing", at,
-                             absl::StrCat("the resource refused the present holder of ", request.path, ", whose token is ",
+                             absl::StrCat("the resource refused the current holder of ", request.path, ", whose token is ",
                                           request.token.value()));
   }
   const Acted kind{std::get<0>(hold->second), period.mode, std::get<2>(hold->second), period.ordinal};
@@ -156,8 +157,8 @@ void FencingChecker::Requested(Time at, const ResourceRequest& request, bool acc
   for (const Acted& other : acted) {
     if (other.latest <= period.ordinal || !InConflict(kind, other)) continue;
     reporter_->Report("sequencer.fencing", at,
-                      absl::StrCat("the resource acted for a former holder of ", request.path,
-                                   " after it acted for a later one; the token is ", request.token.value()));
+                      absl::StrCat("the resource served a former holder of ", request.path,
+                                   " after it served a later one; the token is ", request.token.value()));
   }
   const auto same = std::find_if(acted.begin(), acted.end(), [&](const Acted& other) {
     return other.instance == kind.instance && other.mode == kind.mode && other.permit == kind.permit;

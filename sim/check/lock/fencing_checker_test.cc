@@ -104,7 +104,7 @@ TEST_F(Fencing, AFormerHolderAfterItsSuccessor) {
 TEST_F(Fencing, ThePresentHolderIsRefused) {
   SecondHolds();
   Request(320, kSuccessor, 4, false);
-  EXPECT_TRUE(Reported("refused the present holder"));
+  EXPECT_TRUE(Reported("refused the current holder"));
 }
 
 TEST_F(Fencing, HoldsThatWereNeverSeenAreNotJudged) {
@@ -133,12 +133,12 @@ TEST_F(Fencing, InvalidAlthoughTheLockWasHeldAllTheWhile) {
   Check(110, 190, Text(7), v1::OK);
   SecondHolds();
   Check(310, 320, Text(9), v1::SEQUENCER_INVALID);
-  EXPECT_TRUE(Reported("held all the while"));
+  EXPECT_TRUE(Reported("held throughout"));
 }
 
 TEST_F(Fencing, ForgedAlthoughTheCellGaveItOut) {
   Check(150, 160, Text(7), v1::BAD_SEQUENCER);
-  EXPECT_TRUE(Reported("gave it out"));
+  EXPECT_TRUE(Reported("issued it"));
 }
 
 TEST_F(Fencing, AReadersTokenWhereAWritersIsDemanded) {
@@ -163,7 +163,7 @@ TEST_F(Fencing, ATokenThatSaysWhatNeverWas) {
   Ask(310, 320, kHolder, Command(v1::GET_SEQUENCER), v1::OK, Text(10));  // perhaps it held and lost within a step
   EXPECT_FALSE(reporter.failed());
   Ask(310, 320, kSuccessor, Command(v1::GET_SEQUENCER), v1::OK, Text(10));
-  EXPECT_TRUE(Reported("not of the lock that it held"));
+  EXPECT_TRUE(Reported("does not match the lock that it held"));
 }
 
 TEST_F(Fencing, ATokenOfAnotherName) {
@@ -181,17 +181,17 @@ TEST_F(Fencing, NoTokenForTheHolder) {
   SecondHolds();
   EXPECT_FALSE(reporter.failed());
   Ask(310, 320, kSuccessor, Command(v1::GET_SEQUENCER), v1::UNAVAILABLE);
-  EXPECT_TRUE(Reported("although it held all the while"));
+  EXPECT_TRUE(Reported("although it held the lock throughout"));
 }
 
 TEST_F(Fencing, ATokenOfWhatIsOver) {
   Ask(250, 260, kHolder, Command(v1::GET_SEQUENCER), v1::OK, Text(7));
-  EXPECT_TRUE(Reported("was over"));
+  EXPECT_TRUE(Reported("became invalid"));
 }
 
 TEST_F(Fencing, WhatIsNoToken) {
   Ask(150, 160, kHolder, Command(v1::GET_SEQUENCER), v1::OK, "x");
-  EXPECT_TRUE(Reported("is none"));
+  EXPECT_TRUE(Reported("is malformed"));
 }
 
 TEST_F(Fencing, SQ06ATiedHandleWritesAfterTheLockWasLost) {

@@ -66,9 +66,9 @@ void FifoChecker::CheckLock(Time at, const cell::LockView& lock) const {
     for (const auto& [key, waiter] : waiting_) {
       if (waiter.instance != lock.instance || waiter.since > arrived->second) continue;
       reporter_->Report("lock.fifo", at,
-                        absl::StrCat("the lock of ", lock.path, " is held by session ", holder.session.value(),
+                        absl::StrCat("the lock on ", lock.path, " is held by session ", holder.session.value(),
                                      ", whose Acquire came with entry ", arrived->second.value(), ", while session ",
-                                     key.first.value(), " waits since entry ", waiter.since.value()));
+                                     key.first.value(), " has been waiting since entry ", waiter.since.value()));
     }
   }
 }

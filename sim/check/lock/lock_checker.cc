@@ -45,7 +45,7 @@ void LockChecker::CheckLocks(Time at, ReplicaId replica, const std::vector<cell:
     const auto report = [&](const std::string& what) {
       reporter_->Report(
           "lock.mutual_exclusion", at,
-          absl::StrCat("at r", replica.value(), " the lock of ", lock.path, " is ", v1::LockMode_Name(lock.mode), " and ", what));
+          absl::StrCat("at r", replica.value(), " the lock on ", lock.path, " is ", v1::LockMode_Name(lock.mode), " and ", what));
     };
     if (lock.mode == v1::EXCLUSIVE ? lock.holders.size() != 1 : (lock.mode == v1::FREE) != lock.holders.empty()) {
       report(absl::StrCat("has ", lock.holders.size(), " holders"));
@@ -67,12 +67,12 @@ void LockChecker::CheckGeneration(Time at, ReplicaId replica, const cell::LockVi
   const auto report = [&](const std::string& what) {
     reporter_->Report(
         "lock.generation", at,
-        absl::StrCat("at r", replica.value(), " the lock of ", lock.path, " has generation ", lock.generation.value(), what));
+        absl::StrCat("at r", replica.value(), " the lock on ", lock.path, " has generation ", lock.generation.value(), what));
   };
   if (lock.generation < last.generation) report(absl::StrCat(" after ", last.generation.value()));
   if (!lock.generation) report(" while it is held");
   const bool exclusive = lock.mode == v1::EXCLUSIVE || last.mode == v1::EXCLUSIVE;
-  if (lock.generation == last.generation && exclusive && lock.holders != last.holders) report(" for two different holds");
+  if (lock.generation == last.generation && exclusive && lock.holders != last.holders) report(" for two different acquisitions");
   last = {lock.generation, lock.mode, lock.holders};
 }
 
@@ -114,8 +114,8 @@ void LockChecker::CheckNodes(Time at, ReplicaId replica, const cell::CellView& v
     if (!early) continue;
     reporter_->Report("ephemeral.lifetime", at,
                       absl::StrCat("at r", replica.value(), " the ephemeral node of instance ", gone.value(),
-                                   " is gone, although ",
-                                   owned == owners_.end() ? "a handle refers to it" : "the session that owns it lives"));
+                                   " was deleted, although ",
+                                   owned == owners_.end() ? "a handle refers to it" : "its owning session is alive"));
   }
   ephemerals_ = std::move(ephemerals);
   owners_ = std::move(owners);

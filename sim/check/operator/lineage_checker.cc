@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/cell/cell.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -52,7 +53,7 @@ void LineageChecker::CheckMaster(Time at, ReplicaId replica, const replica::Serv
   if (at < closed_until_) {
     reporter_->Report(
         "cell.incarnation", at,
-        absl::StrCat("r", replica.value(), " opens a restored cell ", (closed_until_ - at) / kMillisecond, " ms early"));
+        absl::StrCat("r", replica.value(), " opens a restored cell ", TimeText(closed_until_ - at), " early"));
   }
   if (cell_id_ == 0) cell_id_ = view.cell->id();
   if (view.cell->id() != cell_id_) {

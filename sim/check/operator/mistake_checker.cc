@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 
@@ -60,7 +61,7 @@ void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::Server
     seen.empty = !seen.boot_last;
     if (seen.stopped)
       reporter_->Report("operator.stale_stops", at,
-                        absl::StrCat("r", replica.value(), " has stopped as stale, and starts again"));
+                        absl::StrCat("r", replica.value(), " restarts after it stopped because of a stale directory"));
   }
   for (const CoreEvent& event : effects.events()) {
     if (event.kind == CoreEvent::kBecameLeader) seen.empty ? Founded(at, replica) : Acted(at, replica, "leads");
@@ -72,7 +73,7 @@ void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::Server
     seen.stopped = true;
     if (seen.mistake != Mistake::kNone || forked_) continue;
     reporter_->Report("operator.stale_stops", at,
-                      absl::StrCat("r", replica.value(), " stops as stale, but its directory is its own"));
+                      absl::StrCat("r", replica.value(), " stops because of a stale directory, but its directory is current"));
   }
 }
 
@@ -89,20 +90,20 @@ void MistakeChecker::Acted(Time at, ReplicaId replica, const char* how) {
     return;
   }
   reporter_->Report("operator.stale_stops", at,
-                    absl::StrCat("r", replica.value(), " ", how, " after it was shown that its directory is an older copy"));
+                    absl::StrCat("r", replica.value(), " ", how, " despite evidence that its directory is an older copy"));
 }
 
 void MistakeChecker::Founded(Time at, ReplicaId replica) {
   const Seen& seen = Of(replica);
   if (!seen.may_found) {
     reporter_->Report("operator.founding", at,
-                      absl::StrCat("r", replica.value(), " founds a cell, although it was told never to"));
+                      absl::StrCat("r", replica.value(), " founds a cell, although it is configured never to"));
   } else if (seen.met_cell) {
-    reporter_->Report("operator.founding", at, absl::StrCat("r", replica.value(), " founds a cell after it has met another"));
+    reporter_->Report("operator.founding", at, absl::StrCat("r", replica.value(), " founds a cell after it has seen an existing one"));
   } else if (at - seen.booted_at < founding_wait_) {
     reporter_->Report(
         "operator.founding", at,
-        absl::StrCat("r", replica.value(), " founds a cell ", (at - seen.booted_at) / kMillisecond, " ms after its start"));
+        absl::StrCat("r", replica.value(), " founds a cell ", TimeText(at - seen.booted_at), " after its start"));
   } else if (seen.mistake != Mistake::kNone) {
     forked_ = true;
   }

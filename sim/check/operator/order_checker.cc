@@ -79,15 +79,15 @@ void OrderChecker::Ended(Time at, const std::string& principal, const v1::Comman
       absl::StrCat(order.kind() == v1::NONE ? "the backup" : v1::CommandKind_Name(order.kind()), " of ", principal);
   const bool own = order.kind() == v1::EVICT_SESSION && owner == principal;
   if (code == v1::OK && !IsOperator(principal) && !own)
-    reporter_->Report("operator.rights", at, what + " succeeds, but that is no operator");
+    reporter_->Report("operator.rights", at, what + " succeeds, but the caller is not an operator");
   if (code == v1::PERMISSION_DENIED && IsOperator(principal))
-    reporter_->Report("operator.rights", at, what + " is denied, but that is an operator");
+    reporter_->Report("operator.rights", at, what + " is denied, but the caller is an operator");
   if (code != v1::OK) return;
   if (order.kind() == v1::CHANGE_MEMBERS && !IsCommitted(order.change())) {
     reporter_->Report("operator.done", at, what + " is reported as done, but is not committed");
   }
   if (order.kind() == v1::HAND_OVER && order.successor() != 0 && led_at_[order.successor()] < began) {
-    reporter_->Report("operator.done", at, absl::StrCat(what, " is reported as done, but r", order.successor(), " has not led"));
+    reporter_->Report("operator.done", at, absl::StrCat(what, " is reported as done, but r", order.successor(), " has not become leader"));
   }
   if (order.kind() == v1::EVICT_SESSION && began > replicates_ends_since_)
     evicted_.emplace(SessionId(order.other()), mastered_in_);
@@ -104,7 +104,7 @@ void OrderChecker::Listed(Time at, const std::string& principal, const v1::Outco
   for (const v1::SessionState& session : outcome.sessions()) {
     if (session.principal() == principal || IsOperator(principal)) continue;
     reporter_->Report("operator.rights", at,
-                      absl::StrCat(principal, " is no operator, and is shown a session of ", session.principal()));
+                      absl::StrCat(principal, " is not an operator, but sees a session of ", session.principal()));
   }
 }
 

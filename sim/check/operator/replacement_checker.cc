@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/short_text.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 
@@ -28,8 +29,7 @@ void ReplacementChecker::AfterStep(Time at, ReplicaId replica, const replica::Se
   const bool recently = heard != heard_.end() && heard->second.term == view.term && at - heard->second.at < dead_for_;
   if (!recently && dead != replica) return;
   reporter_->Report("operator.replacement", at,
-                    absl::StrCat("r", replica.value(), " takes r", dead.value(), " for dead, which has answered within ",
-                                 dead_for_ / kMillisecond, " ms"));
+                    absl::StrCat("r", replica.value(), " considers r", dead.value(), " dead, although it responded within ", TimeText(dead_for_)));
 }
 
 void ReplacementChecker::Ordered(Time at, const v1::MemberChange& change, const std::vector<admin::Listed>& list) {
@@ -37,7 +37,7 @@ void ReplacementChecker::Ordered(Time at, const v1::MemberChange& change, const 
   if (change.has_joins() ? std::any_of(list.begin(), list.end(), joins) : !list.empty()) return;
   reporter_->Report(
       "operator.replacement", at,
-      absl::StrCat("a watcher orders ", ShortText(change), ", which its list of ", list.size(), " does not allow"));
+      absl::StrCat("a watcher requests ", ShortText(change), ", which its list of ", list.size(), " does not allow"));
 }
 
 }  // namespace bramah::sim

@@ -1,6 +1,7 @@
 #include "sim/check/raft/authority_checker.h"
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 
@@ -24,8 +25,8 @@ void AuthorityChecker::AfterStep(Time at, ReplicaId replica, const replica::Serv
     if (other + 1 == replica.value() || held_[other].until <= at) continue;
     reporter_->Report(
         "raft.authority_overlap", at,
-        absl::StrCat("r", replica.value(), " has authority in term ", own.term.value(), " until ", own.until, " ns, and r",
-                     other + 1, " in term ", held_[other].term.value(), " until ", held_[other].until, " ns"));
+        absl::StrCat("r", replica.value(), " has the leader lease in term ", own.term.value(), " for another ", TimeText(own.until - at), ", and r",
+                     other + 1, " in term ", held_[other].term.value(), " for another ", TimeText(held_[other].until - at)));
   }
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -65,7 +66,7 @@ void ChangeChecker::CheckChange(Time at, ReplicaId leader, LogIndex commit, cons
   for (const v1::Member& member : next.members()) {
     const auto learner = seen.learners.find(member.id());
     if (member.seat() != v1::SEAT_LEARNER && learner != seen.learners.end() && HeldBy(member.id()) < learner->second) {
-      report(absl::StrCat("gives a vote to r", member.id(), ", which has not caught up"));
+      report(absl::StrCat("promotes r", member.id(), ", which has not caught up"));
     }
     const auto heard = seen.heard_at.find(member.id());
     const bool responds =
@@ -94,8 +95,8 @@ void ChangeChecker::CheckTransfer(Time at, ReplicaId leader, const replica::Serv
   } else if (seen.transferring_since == kNever) {
     seen.transferring_since = at;
   } else if (at > stepped_at && stepped_at - seen.transferring_since > 3 * view.configuration->election_min_ns()) {
-    const Duration lasted = (at - seen.transferring_since) / kMillisecond;
-    reporter_->Report("raft.transfer", at, absl::StrCat("r", leader.value(), " has been transferring for ", lasted, " ms"));
+    const std::string lasted = TimeText(at - seen.transferring_since);
+    reporter_->Report("raft.transfer", at, absl::StrCat("r", leader.value(), " has been transferring for ", lasted));
   }
 }
 

@@ -38,8 +38,8 @@ void ConfigurationChecker::AfterStep(Time at, ReplicaId replica, const replica::
   --last;
   if (last->second == Hash64(view.configuration->SerializeAsString())) return;
   reporter_->Report("raft.configuration", at,
-                    absl::StrCat("r", replica.value(), " goes by other members than those of index ", last->first.value(),
-                                 ", which its log names last"));
+                    absl::StrCat("r", replica.value(), " does not use the membership at index ", last->first.value(),
+                                 ", the latest in its log"));
 }
 
 }  // namespace bramah::sim

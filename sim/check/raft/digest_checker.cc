@@ -25,8 +25,8 @@ void DigestChecker::Recheck(Time at, ReplicaId replica, const replica::ServerVie
   const uint64_t slow = view.cell->DigestSlow();
   if (slow == view.cell->digest()) return;
   reporter_->Report("state.digest", at,
-                    absl::StrCat("r", replica.value(), " keeps digest ", absl::Hex(view.cell->digest(), absl::kZeroPad16),
-                                 " of a state whose digest is ", absl::Hex(slow, absl::kZeroPad16), ", at index ",
+                    absl::StrCat("r", replica.value(), " has the incremental digest ", absl::Hex(view.cell->digest(), absl::kZeroPad16),
+                                 " for a state whose digest is ", absl::Hex(slow, absl::kZeroPad16), ", at index ",
                                  view.applied.value()));
 }
 

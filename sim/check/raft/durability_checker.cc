@@ -93,7 +93,7 @@ void DurabilityChecker::CheckCommit(Time at, ReplicaId replica, const ServerView
 void DurabilityChecker::MessageLeft(Time at, ReplicaId from, const Claim& claim) {
   if (Of(from).disk_lost) {
     const bool taken_back = claim.kind == Claim::kLog || claim.kind == Claim::kSnapshot;
-    if (taken_back) Fail(at, from, "acknowledged entries on an empty disk, though the cell knew it by the one that it lost");
+    if (taken_back) Fail(at, from, "acknowledged entries on an empty disk, though the cell has the id of its lost disk on record");
     return;
   }
   switch (claim.kind) {
@@ -118,7 +118,7 @@ void DurabilityChecker::OnVote(Time at, ReplicaId from, Term term) {
   Replica& own = Of(from);
   const ReplicaId vote = raft_->VoteIn(term, from);
   if (!(raft_->Remembers(term) ? own.disk.HoldsVote(term, vote) : own.disk.HoldsTerm(term))) {
-    Fail(at, from, absl::StrCat("told r", vote.value(), " of its vote in term ", term.value(), ", which is not durable"));
+    Fail(at, from, absl::StrCat("notified r", vote.value(), " of its vote in term ", term.value(), ", which is not durable"));
   }
   Told(own, term);
   if (term == own.term) own.vote = vote;
@@ -133,7 +133,7 @@ void DurabilityChecker::OnAppend(Time at, ReplicaId from, Term term, LogIndex in
   if (index <= log.base()) {
     // Likewise if the entry was replaced, and then all of the log by a snapshot.
     if (index && term >= own.seen_term && !own.disk.Covers(index)) {
-      Fail(at, from, absl::StrCat("acknowledged index ", index.value(), " behind a snapshot that is not durable"));
+      Fail(at, from, absl::StrCat("acknowledged index ", index.value(), " after a snapshot that is not durable"));
     }
     return;
   }

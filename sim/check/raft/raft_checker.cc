@@ -42,7 +42,7 @@ LogIndex RaftChecker::AfterStep(Time at, ReplicaId replica, const ServerView& vi
   }
   if (view.term < seen.term) {
     reporter_->Report("raft.election_safety", at,
-                      absl::StrCat(Name(replica), " fell from term ", seen.term.value(), " to ", view.term.value()));
+                      absl::StrCat(Name(replica), " went back from term ", seen.term.value(), " to ", view.term.value()));
   }
   if (view.vote && (view.vote != seen.vote || view.term != seen.term)) NoteVote(at, replica, seen, view);
   const LogIndex rewritten = SyncLog(at, replica, view);
@@ -152,14 +152,14 @@ void RaftChecker::CheckEntry(Time at, ReplicaId replica, LogIndex index, const E
     reporter_->Report("raft.log_matching", at,
                       absl::StrCat(Name(replica), " stored at index ", index.value(), ", term ", mark.term.value(), " ", what));
   };
-  if (mark.term < previous_term) report(absl::StrCat("behind an entry of the later term ", previous_term.value()));
+  if (mark.term < previous_term) report(absl::StrCat("after an entry of the later term ", previous_term.value()));
   Rows* rows = rows_.At(index.value());
   if (rows == nullptr) return;
   for (const Row& row : *rows) {
     if (row.mark.term != mark.term) continue;
     if (row.mark.hash != mark.hash) report("an entry that differs from the one of equal index and term elsewhere");
     if (row.previous_term != previous_term) {
-      report(absl::StrCat("behind an entry of term ", previous_term.value(), "; elsewhere it follows term ",
+      report(absl::StrCat("after an entry of term ", previous_term.value(), "; elsewhere it follows term ",
                           row.previous_term.value()));
     }
     return;
@@ -191,7 +191,7 @@ void RaftChecker::NoteCommit(Time at, ReplicaId replica, const ServerView& view)
   }
   if (view.commit > seen.log.last()) {
     reporter_->Report("raft.commit_monotonic", at,
-                      absl::StrCat(Name(replica), " calls index ", view.commit.value(), " committed; its log ends at ",
+                      absl::StrCat(Name(replica), " considers index ", view.commit.value(), " committed; its log ends at ",
                                    seen.log.last().value()));
     return;
   }
@@ -237,7 +237,7 @@ void RaftChecker::Recheck(Time at, ReplicaId replica, const ServerView& view) {
   const ShadowLog& shadow = Of(replica).log;
   const raft::Log& log = *view.log;
   if (log.base() != shadow.base() || log.last() != shadow.last()) {
-    reporter_->Report("raft.log_matching", at, absl::StrCat(Name(replica), " changed its log without telling"));
+    reporter_->Report("raft.log_matching", at, absl::StrCat(Name(replica), " changed its log without reporting it"));
     return;
   }
   for (LogIndex index = log.base().Next(); index <= log.last(); index = index.Next()) {
@@ -245,7 +245,7 @@ void RaftChecker::Recheck(Time at, ReplicaId replica, const ServerView& view) {
     const EntryMark mark{entry.term(), Hash64(entry.bytes().view())};
     if (!(shadow.At(index) == mark)) {
       reporter_->Report("raft.log_matching", at,
-                        absl::StrCat(Name(replica), " changed the entry at index ", index.value(), " without telling"));
+                        absl::StrCat(Name(replica), " changed the entry at index ", index.value(), " without reporting it"));
       return;
     }
     CheckEntry(at, replica, index, mark, log.TermAt(index.Prev()));

@@ -41,7 +41,7 @@ void EpochChecker::Applied(Time at, const CoreEvent& applied) {
   if (applied.term < present_) report(absl::StrCat("after the epoch of term ", present_.value(), " had begun"));
   const bool asked = asked_.erase({applied.term, applied.session, applied.seq}) > 0;  // it may happen only once
   if (Is(applied.command, Fact::kReplicated) && !asked) {
-    report(absl::StrCat("although nobody asked the master of that epoch for seq ", applied.seq.value()));
+    report(absl::StrCat("although the master of that epoch never received seq ", applied.seq.value()));
   }
   if (applied.command == v1::EXPIRE_SESSION && !closing_.contains({applied.term, applied.session})) {
     report("although the master of that epoch had not decided it");

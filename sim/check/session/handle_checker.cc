@@ -81,7 +81,7 @@ void HandleStateChecker::Judge(Time at, const CoreEvent& applied) {
   const bool refusable = (Is(applied.command, Fact::kTakesWriter) && !opened.writable) ||
                          (Is(applied.command, Fact::kTakesAclChanger) && !opened.changes_acl);
   if (refusable) {
-    report("which was not opened for that", "acl.enforced");
+    report("which was not opened for that operation", "acl.enforced");
   }
   if (!opened.instance) return;
   const auto deleted = deleted_.find(opened.instance);
@@ -140,7 +140,7 @@ void HandleChecker::Answered(Time at, uint32_t client, CallId call, const v1::Ou
 void HandleChecker::Open(Time at, uint32_t client, const Asked& asked, const v1::Outcome& outcome) {
   const HandleId handle(outcome.handle());
   if (bound_.Find(client, handle) != nullptr) {
-    Report(at, client, asked, outcome, "which was given out before");
+    Report(at, client, asked, outcome, "which was already issued");
   } else {
     bound_.Put(client, handle, {asked.session, outcome.instance()});
   }
@@ -153,7 +153,7 @@ void HandleChecker::Open(Time at, uint32_t client, const Asked& asked, const v1:
 void HandleChecker::Report(Time at, uint32_t client, const Asked& asked, const v1::Outcome& outcome, const std::string& what) {
   const HandleId handle(asked.kind == v1::OPEN ? outcome.handle() : asked.handle.value());
   reporter_->Report(kChecker, at,
-                    absl::StrCat("c", client, " was answered ", v1::Code_Name(outcome.code()), " to ",
+                    absl::StrCat("c", client, " got the response ", v1::Code_Name(outcome.code()), " to ",
                                  v1::CommandKind_Name(asked.kind), " of handle ", handle.value(), " in session ",
                                  asked.session.value(), ", ", what));
 }

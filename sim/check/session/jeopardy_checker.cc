@@ -15,10 +15,10 @@ void JeopardyChecker::Answered(Time at, uint32_t client, CallId call, v1::Code c
   if (code != v1::JEOPARDY) return;
   const auto report = [&](const char* what) {
     const std::string who = absl::StrCat("c", client, " call ", call.value());
-    reporter_->Report("history.reply", at, absl::StrCat(who, " was answered JEOPARDY, ", what));
+    reporter_->Report("history.reply", at, absl::StrCat(who, " returned JEOPARDY, ", what));
   };
-  if (!hasty) return report("although it was made to wait");
-  if (states_[client - 1] != client::SessionState::kJeopardy) report("in which its session is not");
+  if (!hasty) return report("although it was configured to wait");
+  if (states_[client - 1] != client::SessionState::kJeopardy) report("although its session is not in jeopardy");
 }
 
 }  // namespace bramah::sim

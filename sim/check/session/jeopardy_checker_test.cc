@@ -36,12 +36,12 @@ TEST_F(JeopardyCheckerTest, WhoDoesNotWaitMayBeRefusedInJeopardy) {
 
 TEST_F(JeopardyCheckerTest, WhoWaitsMayNot) {
   Ask(/*wait=*/true, SessionState::kJeopardy, v1::JEOPARDY);
-  ExpectViolation("although it was made to wait");
+  ExpectViolation("although it was configured to wait");
 }
 
 TEST_F(JeopardyCheckerTest, NobodyMayOutsideOfOne) {
   Ask(/*wait=*/false, SessionState::kActive, v1::JEOPARDY);
-  ExpectViolation("in which its session is not");
+  ExpectViolation("although its session is not in jeopardy");
 }
 
 // An answered call says nothing about the next of that number, nor does that of an earlier life.
@@ -50,7 +50,7 @@ TEST_F(JeopardyCheckerTest, EachCallIsItsOwn) {
   checker_.Called(2, CallId(7), /*wait=*/false);
   checker_.Stopped(2);
   checker_.Answered(9, 2, CallId(7), v1::JEOPARDY);
-  ExpectViolation("although it was made to wait");
+  ExpectViolation("although it was configured to wait");
 }
 
 }  // namespace

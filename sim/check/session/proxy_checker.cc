@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 
@@ -46,7 +47,7 @@ void ProxyChecker::Sent(Time at, Time now, uint32_t number, const v1::Relay& rel
     if (now - parked.heard_at <= 2 * uplink.lease) continue;
     reporter_->Report("proxy.dead_client_ends", at,
                       absl::StrCat("the proxy of c", number, " keeps a session parked whose client has been silent for ",
-                                   (now - parked.heard_at) / kMillisecond, " ms"));
+                                   TimeText(now - parked.heard_at)));
   }
 }
 
@@ -71,8 +72,7 @@ void ProxyChecker::Compare(Time at, SessionId session) {
   const auto expired = expired_.find(session);
   if (promised == promised_.end() || expired == expired_.end() || promised->second <= expired->second) return;
   reporter_->Report("proxy.lease_order", at,
-                    absl::StrCat("a proxy has promised session ", session.value(), " until ", promised->second,
-                                 " ns; it was expired at ", expired->second, " ns"));
+                    absl::StrCat("session ", session.value(), " expired at ", TimeText(expired->second), ", ", TimeText(promised->second - expired->second), " before the end of the lease that a proxy promised"));
 }
 
 }  // namespace bramah::sim

@@ -1,6 +1,7 @@
 #include "sim/check/session/session_checker.h"
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 
@@ -23,7 +24,7 @@ void SessionChecker::Applied(Time at, ReplicaId replica, const CoreEvent& applie
     if (belief.session != applied.session || belief.end <= at) continue;
     reporter_->Report("session.lease_order", at,
                       absl::StrCat("r", replica.value(), " expired session ", applied.session.value(), " of c", i + 1,
-                                   ", whose local lease runs until ", belief.end, " ns"));
+                                   ", whose local lease runs for another ", TimeText(belief.end - at)));
   }
 }
 
@@ -38,8 +39,7 @@ void SessionChecker::AfterStep(Time at, uint32_t client, const client::ClientVie
   const auto it = expired_.find(view.session);
   if (it == expired_.end() || belief.end <= it->second) return;
   reporter_->Report("session.lease_order", at,
-                    absl::StrCat("c", client, " relies on session ", view.session.value(), " until ", belief.end,
-                                 " ns; it was expired at ", it->second, " ns"));
+                    absl::StrCat("c", client, " relies on session ", view.session.value(), " for ", TimeText(belief.end - it->second), " after it expired at ", TimeText(it->second)));
 }
 
 }  // namespace bramah::sim

@@ -38,9 +38,9 @@ void SuffixChecker::Answered(Time at, uint32_t client, CallId call, const v1::Ou
   const auto lost = lost_.find(asked.session);
   if (lost == lost_.end() || outcome.code() == v1::NO_SESSION) return;
   reporter_->Report("session.suffix_loss", at,
-                    absl::StrCat("c", client, " call ", call.value(), " (", v1::CommandKind_Name(asked.kind), ") was answered ",
-                                 v1::Code_Name(outcome.code()), " after call ", lost->second.value(), " was told that session ",
-                                 asked.session.value(), " is over"));
+                    absl::StrCat("c", client, " call ", call.value(), " (", v1::CommandKind_Name(asked.kind), ") returned ",
+                                 v1::Code_Name(outcome.code()), " after call ", lost->second.value(), " reported that session ",
+                                 asked.session.value(), " had ended"));
 }
 
 void SuffixChecker::Stopped(uint32_t client) {

@@ -36,7 +36,7 @@ function heatMap(data) {
   ]);
   const map = table(["profile (seeds)", ...kinds.map((kind) => el("span", kind))], rows);
   map.classList.add("matrix");
-  return el("section", el("h2", "Percentage of seeds in which each fault struck"), el("div.scroll", map));
+  return el("section", el("h2", "Percentage of seeds in which each fault was injected"), el("div.scroll", map));
 }
 
 /** @param {CampaignData} data @returns {Element} probes reached against seeds run */
