@@ -11,12 +11,14 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
+#include "core/base/problem.h"
 #include "core/wire/relay.h"
 #include "sim/base/short_text.h"
 #include "sim/base/stream.h"
 #include "sim/check/checker_ids.h"
 #include "sim/plan/plan.h"
 #include "sim/run/calm.h"
+#include "sim/run/cell_group.h"
 #include "sim/run/lifecycle.h"
 #include "sim/run/liveness.h"
 #include "sim/run/maintenance.h"
@@ -83,9 +85,11 @@ Time MaintenanceFrom(const v1::Plan& plan) {
 // Passes what happens on to the checkers and the trace.
 class Run : public Observer {
  public:
-  Run(const v1::Plan& plan, const RunOptions& options)
+  // Adds itself to `group`.
+  Run(const v1::Plan& plan, const RunOptions& options, CellGroup<Run>& group)
       : plan_(plan),
         options_(options),
+        group_(group),
         nodes_(plan),
         checkers_(ContextOf(plan, MakeClocks(plan), options)),
         lifecycle_(plan, nodes_, checkers_),
@@ -97,13 +101,22 @@ class Run : public Observer {
                        [this](const v1::Fault& fault, ProcessId replica) { return operator_.WhyNot(fault, replica); });
     if (options.timeline != nullptr) world_.AddObserver(&narrator_.emplace(options.timeline, options.timeline_has_calls));
     for (Observer* observer : options.observers) world_.AddObserver(observer);
+    group.Add(*this);
   }
 
-  // Adds a cell whose clients are parts of the same processes. Its time passes together with this one's.
-  void AddCell(const v1::Plan& plan, const RunOptions& options);
   Application& ApplicationOf(uint32_t client) { return world_.ApplicationOf(plan_.replicas() + client - 1); }
 
+  // Runs the whole group. Call it on the first cell only.
   RunResult Execute();
+
+  // For CellGroup.
+  Time NextDue() const { return std::min(world_.next_time(), LookDue()); }
+  void RunDue(Time due) {
+    if (!world_.Advance(due)) ReportIf(calm_->Look(world_));
+  }
+  void GrantWishes(Time now) { world_.GrantAllWishes(now); }
+  void SkipTo(Time until) { world_.Advance(until); }
+  Checkers& checkers() { return checkers_; }
 
   void Booted(Time at, ProcessId process) override {
     if (IsOfFirstCell(process)) checkers_.ReplicaBooted(at, ReplicaId(process + 1));
@@ -186,31 +199,26 @@ class Run : public Observer {
     if (obstacle.has_value()) checkers_.Report(obstacle->checker, world_.now(), absl::StrCat("in a calm: ", obstacle->what));
   }
   Time LookDue() const { return calm_.has_value() ? calm_->due() : kNever; }
-  bool Proceeds() {
-    stopped_ = stopped_ || (options_.proceed != nullptr && !options_.proceed(++advances_));
-    return !stopped_;
-  }
   // Lets things happen up to `until`; false as soon as there is a violation.
   bool AdvanceTo(Time until) {
-    if (first_ != this || !others_.empty()) return first_->AdvanceAllTo(until);
+    if (!group_.others().empty()) return group_.AdvanceAllTo(until);
     for (;;) {
-      while (Proceeds() && world_.Advance(std::min(until, LookDue()))) {
+      while (group_.Proceeds() && world_.Advance(std::min(until, LookDue()))) {
         if (checkers_.violation().has_value()) return false;
       }
-      if (stopped_) return false;
+      if (group_.stopped()) return false;
       if (LookDue() > until) return !checkers_.violation().has_value();
       ReportIf(calm_->Look(world_));
       if (checkers_.violation().has_value()) return false;
     }
   }
-  // The same for all cells, in the order of time. Their violations become this one's.
-  bool AdvanceAllTo(Time until);
-  bool TakeViolations();
 
   bool SafetyPhase() { return AdvanceTo(plan_.duration_ns()); }
   void Lift();
   // These return false as soon as there is a violation.
   bool LivenessPhase();
+  // The part of that phase that concerns this cell alone.
+  bool CheckLiveness();
   // Until a restored cell serves, or has had the time to.
   bool AwaitOpening();
   // Until nothing is in the way of a settled world and `more` finds nothing either.
@@ -220,6 +228,7 @@ class Run : public Observer {
 
   const v1::Plan& plan_;
   const RunOptions& options_;
+  CellGroup<Run>& group_;
   Nodes nodes_;
   Checkers checkers_;
   Lifecycle lifecycle_;
@@ -229,23 +238,19 @@ class Run : public Observer {
   std::optional<Narrator> narrator_;
   uint64_t faults_struck_ = 0;
   uint64_t halts_ = 0;
-  uint64_t advances_ = 0;
-  bool stopped_ = false;  // by options_.proceed
   World world_;
   Operator operator_;
   ZooKeeperClients zookeeper_;
   std::optional<Maintenance> maintenance_;
   std::optional<v1::Code> ordered_;  // how the latest command of an operator has ended
   Duration renewed_ = 0;  // a lease for each command that may have changed the master, which renews the leases of dead clients
-  Run* first_ = this;                          // of the cells that one service uses
-  std::vector<std::unique_ptr<Run>> others_;  // only the first has them
 };
 
 std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
   const auto backed_up = [this, process](Time began, v1::Code code, const std::string& file) {
     backup::Backup saved;
-    const std::optional<std::string> problem = code == v1::OK ? backup::Read(file, saved) : std::nullopt;
-    if (problem.has_value()) return checkers_.Report("cell.acknowledged_writes", world_.now(), "a download " + *problem);
+    const std::optional<Problem> problem = code == v1::OK ? backup::Read(file, saved) : std::nullopt;
+    if (problem.has_value()) return checkers_.Report("cell.acknowledged_writes", world_.now(), "a download " + problem->Line());
     lifecycle_.BackedUp(world_.now(), process, began, code, code == v1::OK ? &saved : nullptr);
     if (code == v1::OK) operator_.Keep(file);
     Tell(world_.now(), [&] {
@@ -284,37 +289,6 @@ void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& v
   if (maintenance_.has_value()) ReportIf(maintenance_->Happened(at, effects.events()));
 }
 
-void Run::AddCell(const v1::Plan& plan, const RunOptions& options) {
-  others_.push_back(std::make_unique<Run>(plan, options));
-  others_.back()->first_ = this;
-}
-
-bool Run::TakeViolations() {
-  for (size_t i = 0; i < others_.size(); ++i) {
-    const std::optional<Violation>& found = others_[i]->checkers_.violation();
-    if (found.has_value()) checkers_.Report(found->checker, found->at, absl::StrCat("in cell ", i + 2, ": ", found->message));
-  }
-  return checkers_.violation().has_value();
-}
-
-bool Run::AdvanceAllTo(Time until) {
-  std::vector<Run*> all = {this};
-  for (const auto& other : others_) all.push_back(other.get());
-  const auto due_of = [](const Run* run) { return std::min(run->world_.next_time(), run->LookDue()); };
-  while (!TakeViolations() && Proceeds()) {
-    Run* const next =
-        *std::min_element(all.begin(), all.end(), [&](const Run* a, const Run* b) { return due_of(a) < due_of(b); });
-    const Time due = due_of(next);
-    if (due > until) {
-      for (Run* const run : all) run->world_.Advance(until);
-      return true;
-    }
-    if (!next->world_.Advance(due)) next->ReportIf(next->calm_->Look(next->world_));
-    for (Run* const run : all) run->world_.GrantAllWishes(due);
-  }
-  return false;
-}
-
 void Run::Lift() {
   world_.LiftFaults();
   operator_.Finish();
@@ -323,11 +297,15 @@ void Run::Lift() {
 }
 
 bool Run::LivenessPhase() {
-  if (first_ == this) Lift();
-  for (const auto& other : others_) other->Lift();
-  for (const auto& other : others_) {
-    if (!other->LivenessPhase()) return false;
+  Lift();
+  for (Run* const other : group_.others()) other->Lift();
+  for (Run* const other : group_.others()) {
+    if (!other->CheckLiveness()) return false;
   }
+  return CheckLiveness();
+}
+
+bool Run::CheckLiveness() {
   if (operator_.erred()) {
     if (!AdvanceTo(world_.now() + SettlingTime(plan_))) return false;
     lifecycle_.CheckMistakes(world_.now(), world_);
@@ -411,9 +389,9 @@ RunResult Run::Execute() {
   RunResult result;
   bool complete = true;
   try {
-    if (SafetyPhase() && LivenessPhase() && !stopped_) {
+    if (SafetyPhase() && LivenessPhase() && !group_.stopped()) {
       complete = checkers_.Finish(world_.now());
-      for (const auto& other : others_) complete = other->checkers_.Finish(world_.now()) && complete;
+      for (Run* const other : group_.others()) complete = other->checkers_.Finish(world_.now()) && complete;
       const std::string broken = options_.judge == nullptr ? "" : options_.judge();
       if (!broken.empty()) Report("service.promise", world_.now(), broken);
     }
@@ -421,12 +399,12 @@ RunResult Run::Execute() {
     checkers_.Report("core.check", world_.now(),
                      absl::StrCat(failed.failure.file, ":", failed.failure.line, ": ", failed.failure.condition));
   }
-  if (TakeViolations()) {
+  if (group_.TakeViolations()) {
     const Violation& violation = *checkers_.violation();
     result.verdict = Verdict::kViolation;
     result.violations.push_back(violation);
     Tell(violation.at, [&] { return absl::StrCat("VIOLATION of ", violation.checker, ": ", violation.message); });
-  } else if (stopped_) {
+  } else if (group_.stopped()) {
     result.verdict = Verdict::kInconclusive;
     result.note = "the run was stopped";
   } else if (!complete) {
@@ -439,7 +417,7 @@ RunResult Run::Execute() {
   result.events = world_.events();
   result.simulated = world_.now();
   result.probes = world_.probes();
-  for (const auto& other : others_) {
+  for (Run* const other : group_.others()) {
     result.trace_hash = FoldHash(result.trace_hash, other->world_.trace_hash());
     result.events += other->world_.events();
   }
@@ -450,7 +428,7 @@ RunResult Run::Execute() {
 }
 
 // Only the first cell has a trace and observers.
-RunResult RunCells(const v1::Plan& plan, const RunOptions& options) {
+RunResult RunCells(const v1::Plan& plan, const RunOptions& options, CellGroup<Run>& group) {
   if (options.application_elsewhere == nullptr) {
     RunResult result;
     result.verdict = Verdict::kInconclusive;
@@ -459,7 +437,8 @@ RunResult RunCells(const v1::Plan& plan, const RunOptions& options) {
   }
   std::deque<v1::Plan> plans = {PlanOfCell(plan, 0)};
   std::deque<RunOptions> others;
-  Run first(plans[0], options);
+  Run first(plans[0], options, group);
+  std::deque<Run> runs;  // destroyed before `first`, whose applications they use
   for (uint32_t cell = 1; cell <= plan.other_cells(); ++cell) {
     RunOptions& other = others.emplace_back();
     other.paranoid = options.paranoid;
@@ -473,7 +452,7 @@ RunResult RunCells(const v1::Plan& plan, const RunOptions& options) {
     other.application = [&options, &first, cell](uint32_t number, const std::vector<const v1::Operation*>&) {
       return options.application_elsewhere(cell, first.ApplicationOf(number));
     };
-    first.AddCell(plans.emplace_back(PlanOfCell(plan, cell)), other);
+    runs.emplace_back(plans.emplace_back(PlanOfCell(plan, cell)), other, group);
   }
   return first.Execute();
 }
@@ -489,8 +468,9 @@ RunResult RunPlan(const v1::Plan& plan, const RunOptions& options) {
   }
   const v1::Plan expanded = Expand(plan);
   const ScopedCheckHandler handler;
-  if (plan.other_cells() == 0) return Run(expanded, options).Execute();
-  return RunCells(expanded, options);
+  CellGroup<Run> group(options.proceed);
+  if (plan.other_cells() == 0) return Run(expanded, options, group).Execute();
+  return RunCells(expanded, options, group);
 }
 
 void CheckRepeatable(const v1::Plan& plan, const RunOptions& options, RunResult& result) {
