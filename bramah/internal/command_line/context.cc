@@ -27,7 +27,7 @@ void PrintLine(const Context& context, const std::string& kind, const std::strin
 int Report(const Context& context, const Failure& failure) {
   const bool nameless = failure.code == "permission_denied" && context.principal.empty();
   PrintLine(context, "error", failure.code, failure.cause,
-            nameless ? "say who you are with --principal, for no login name is known for this user" : failure.remedy);
+            nameless ? "pass --principal, because this user has no login name" : failure.remedy);
   return failure.exit_code;
 }
 
@@ -44,8 +44,8 @@ std::optional<Failure> OpenTls(Context& context) {
   if (auto failure = tls->Open(context.tls_directory, {})) return failure;
   const std::string& proven = tls->current().self.principal;
   if (context.principal_given && context.principal != net_real::Trimmed(proven)) {
-    return UsageFailure("the principal '" + context.principal + "' is not the one of the certificate, '" + proven + "'",
-                        "leave out --principal and BRAMAH_PRINCIPAL, or name another directory by --tls");
+    return UsageFailure("the principal '" + context.principal + "' differs from the certificate's, '" + proven + "'",
+                        "omit --principal and BRAMAH_PRINCIPAL, or pass another --tls directory");
   }
   context.principal = proven;
   context.tls = std::move(tls);

@@ -54,7 +54,7 @@ std::optional<Failure> FollowOwnLinks(std::filesystem::path& path) {
   for (int links = 0; links < kLinksMax && lstat(path.c_str(), &status) == 0; ++links) {
     const bool redirects = S_ISLNK(status.st_mode) || S_ISFIFO(status.st_mode);
     if (redirects && status.st_uid != geteuid() && status.st_uid != 0) {
-      return Failure{net_real::kExitIo, "cannot_write", Escaped(path.string()) + " is a link or pipe of another user",
+      return Failure{net_real::kExitIo, "cannot_write", Escaped(path.string()) + " is a link or pipe owned by another user",
                      "name the file itself, or remove it"};
     }
     std::error_code no_link;
@@ -68,14 +68,14 @@ std::optional<Failure> FollowOwnLinks(std::filesystem::path& path) {
 const char* RemedyOfWriteError(int error) {
   switch (error) {
     case ENOSPC:
-    case EDQUOT: return "make room there, or name another place";
+    case EDQUOT: return "free disk space, or choose another path";
     case ENOENT:
     case ENOTDIR: return "name a file in a directory that exists";
     case EACCES:
     case EPERM:
     case EROFS:
-    case EISDIR: return "name a file that you may write";
-    default: return "check that place, or name another";
+    case EISDIR: return "specify a writable file";
+    default: return "check the path, or choose another";
   }
 }
 
@@ -137,8 +137,8 @@ std::optional<Failure> OutputFile::OpenPart(mode_t mode) {
   fd_ = fd;
   // A new file is at most as open as `mode`, where the file system has modes at all.
   if (mode != kModeByUmask && fchmod(fd, mode) != 0 && !created) {
-    return Failure{net_real::kExitIo, "cannot_write", "cannot set the mode of " + Escaped(part) + ", which was left there",
-                   "remove it, and start the command again"};
+    return Failure{net_real::kExitIo, "cannot_write", "cannot set the mode of " + Escaped(part) + ", a leftover file",
+                   "remove it and retry"};
   }
   return ftruncate(fd, 0) == 0 ? std::nullopt : std::optional(Unwritable(errno));
 }
@@ -146,8 +146,8 @@ std::optional<Failure> OutputFile::OpenPart(mode_t mode) {
 std::optional<Failure> OutputFile::Begin(uint64_t size) {
   if (replaced_.empty()) {
     if (!written_) return std::nullopt;
-    return Failure{net_real::kExitIo, "cannot_write", "the output began anew, and " + Escaped(path_) + " cannot be rewound",
-                   "discard what it has received, and start the command again"};
+    return Failure{net_real::kExitIo, "cannot_write", "the output restarted, and " + Escaped(path_) + " cannot be rewound",
+                   "discard the partial output and retry"};
   }
   if (ftruncate(fd_, 0) != 0 || lseek(fd_, 0, SEEK_SET) != 0) return Unwritable(errno);
   const bool full = fallocate(fd_, FALLOC_FL_KEEP_SIZE, 0, static_cast<off_t>(size)) != 0 && errno == ENOSPC;

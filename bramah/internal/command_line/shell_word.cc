@@ -47,12 +47,12 @@ std::string TakeQuotedPart(char kind, std::string_view* text, std::string* word)
     if (c != '\\' || kind == '\'') {
       *word += c;
     } else if (kind == '$') {
-      if (!TakeEscape(text, word)) return "a backslash in $'...' stands before something that shells do not know";
+      if (!TakeEscape(text, word)) return "unknown escape sequence in $'...'";
     } else if (!text->empty() && std::string_view("\"\\$`").find(text->front()) != std::string_view::npos) {
       *word += text->front();
       text->remove_prefix(1);
     } else {
-      return "a backslash in \"...\" that stands for itself is written twice; $'...' knows \\n and \\t";
+      return "a literal backslash in \"...\" must be doubled; $'...' supports \\n and \\t";
     }
   }
   return std::string("a quote ") + closing + " is not closed";
@@ -101,7 +101,7 @@ std::string TakeShellWord(std::string_view* text, std::string* word) {
     } else if (c != '\\') {
       *word += c;
     } else if (text->empty()) {
-      return "a backslash with nothing behind it";
+      return "trailing backslash";
     } else {
       *word += text->front();
       text->remove_prefix(1);

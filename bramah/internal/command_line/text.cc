@@ -99,7 +99,7 @@ std::optional<Duration> ParseDuration(std::string_view text) {
 std::string ProblemOfDuration(std::string_view text, Duration longest, bool may_be_zero) {
   const std::optional<Duration> value = ReadDuration(text);
   const std::string quoted = "'" + std::string(text) + "'";
-  if (!value.has_value()) return quoted + " is no duration such as 500ms, 5s or 1m";
+  if (!value.has_value()) return quoted + " is not a duration such as 500ms, 5s or 1m";
   if (*value < (may_be_zero ? 0 : 1)) return quoted + (may_be_zero ? " is less than 0" : " is not above zero");
   return *value > longest ? quoted + " is more than the " + FormatDuration(longest) + " allowed" : "";
 }
@@ -116,6 +116,16 @@ std::string FormatDuration(Duration duration) {
   return text;
 }
 
+std::string FormatSeconds(Duration duration) {
+  const uint64_t magnitude = duration < 0 ? 0 - static_cast<uint64_t>(duration) : static_cast<uint64_t>(duration);
+  uint64_t step = kMillisecond;
+  while (magnitude != 0 && magnitude < step / 2) step /= 1000;
+  const uint64_t steps = (magnitude + step / 2) / step;
+  const uint64_t per_second = kSecond / step;
+  const std::string decimals = std::to_string(per_second + steps % per_second).substr(1);  // keeps the leading zeros
+  return (duration < 0 ? "-" : "") + std::to_string(steps / per_second) + "." + decimals + "s";
+}
+
 std::optional<int64_t> ParseInteger(std::string_view text) {
   const WrittenInteger integer = ReadInteger(text).value_or(WrittenInteger());
   const uint64_t largest = uint64_t{INT64_MAX} + (integer.negative ? 1 : 0);
@@ -130,11 +140,11 @@ std::optional<uint64_t> ParseNumber(std::string_view text) {
 
 std::string ProblemOfInteger(const std::string& text, bool may_be_negative) {
   const std::optional<WrittenInteger> integer = ReadInteger(text);
-  if (!integer.has_value()) return "'" + text + "' is no decimal integer";
+  if (!integer.has_value()) return "'" + text + "' is not a decimal integer";
   const std::optional<int64_t> value = ParseInteger(text);
   if (!value.has_value()) return "'" + text + "' does not fit into 64 bits";
   if (*value < 0 && !may_be_negative) return "'" + text + "' is less than 0";
-  return integer->differs_in_octal ? "'" + text + "' begins with a zero, which others take for octal" : "";
+  return integer->differs_in_octal ? "'" + text + "' has a leading zero and could be read as octal" : "";
 }
 
 std::optional<std::pair<uint64_t, uint64_t>> ParseSeedRange(std::string_view text) {
