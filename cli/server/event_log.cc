@@ -6,37 +6,36 @@
 namespace bramah::cli {
 namespace {
 
-std::string Milliseconds(Duration duration) { return std::to_string(duration / kMillisecond) + " ms"; }
-
 std::string WhyClosing(uint32_t reason) {
   switch (reason) {
-    case v1::END_NO_KEEPALIVE: return ": nothing was heard from its client until its lease ran out";
-    case v1::END_UNACKNOWLEDGED: return ": its client acknowledged nothing until its lease ran out";
-    case v1::END_BY_OPERATOR: return ": an operator ends it";
-    case v1::END_TAKEN_OVER: return ": a later run of its client takes over";
+    case v1::END_NO_KEEPALIVE: return ": its lease expired without a KeepAlive from its client";
+    case v1::END_UNACKNOWLEDGED: return ": its lease expired without an acknowledgement from its client";
+    case v1::END_BY_OPERATOR: return ": an operator ended it";
+    case v1::END_TAKEN_OVER: return ": its restarted client took over";
     default: return "";
   }
 }
 
-// Either may be the one that is wrong.
-std::string WhyRefused(v1::Code code) {
-  switch (code) {
-    case v1::MIXED_CELLS:
-      return " belongs to another cell: nothing is exchanged with it; correct its --members, or this one's";
+// The event does not say which of the two replicas is at fault.
+std::string WhyRefused(const CoreEvent& event) {
+  const std::string peer = "replica " + std::to_string(event.replica.value());
+  const std::string failed = "handshake with " + peer + " failed: ";
+  switch (event.code) {
+    case v1::MIXED_CELLS: return peer + " belongs to another cell and is ignored; correct --members there or here";
     case v1::OTHER_DIRECTORY:
-      return " and this one do not go together: the cell knows one of them by another directory, and lets it neither vote nor"
-             " serve; start it on that one, or if it is lost, see 'bramah members replace'";
-    case v1::CERTIFICATE_REFUSED:
-      return " and this one do not go together: one of them shows no certificate, or that of another; give each its own";
-    case v1::UNAVAILABLE: return " has not answered for half a minute: start it, or see 'bramah members replace'";
+      return failed +
+             "one side is not using its recorded data directory, so it cannot vote or serve; start it on that directory, or if "
+             "that is lost, see 'bramah members replace'";
+    case v1::CERTIFICATE_REFUSED: return failed + "missing or wrong certificate; give each replica its own";
+    case v1::UNAVAILABLE: return peer + " has not answered for half a minute; start it, or see 'bramah members replace'";
     case v1::OLDER_DIRECTORY:
-      return " and this one do not go together: the directory of one of them is an older copy, and what it promised since is lost;"
-             " see 'bramah members replace'";
-    case v1::WAS_REMOVED:
-      return " and this one do not go together: one of them has left the cell; stop it, and remove its directory";
-    case v1::UNSUPPORTED: return " or this one is of an earlier release and lacks a feature that the cell uses; upgrade it";
+      return failed + "one side's directory is an older copy that lacks later votes or writes; see 'bramah members replace'";
+    case v1::WAS_REMOVED: return failed + "one side has left the cell; stop it, and remove its directory";
+    case v1::UNSUPPORTED: return failed + "one side runs an earlier release and lacks a feature that the cell uses; upgrade it";
     default:
-      return " does not fit; see that --cell, --id and --members agree, unless a replacement at the same address is pending";
+      return failed +
+             "configuration mismatch; check that --cell, --id and --members agree, unless a replacement at the same address is "
+             "pending";
   }
 }
 
@@ -44,7 +43,7 @@ std::string WhyRefused(v1::Code code) {
 const char* ActionOf(v1::CommandKind kind) {
   switch (kind) {
     case v1::NEW_SECRET: return "cell new-secret";
-    case v1::CHANGE_MEMBERS: return "a change of members";
+    case v1::CHANGE_MEMBERS: return "a membership change";
     case v1::HAND_OVER: return "members transfer";
     case v1::GET_SESSIONS: return "sessions list";
     case v1::EVICT_SESSION: return "sessions end";
@@ -60,15 +59,16 @@ std::string StandingOf(const CoreEvent& event) {
     case v1::STANDING_REMOVED:
       return "this replica was removed from the cell and neither votes nor serves; stop it, and remove its directory";
     case v1::STANDING_NEVER_FOUND:
-      return "the directory is empty and --never-found is set, so this replica founds no cell; omit the option for a new cell, "
-             "or if a disk was lost, see 'bramah members replace'";
+      return "the directory is empty and --never-found is set, so this replica will not found a cell; omit the option for a new "
+             "cell, or if a disk was lost, see 'bramah members replace'";
     case v1::STANDING_CLAIMED:
-      return other + " belongs to an existing cell, so this empty replica founds none; unless that cell accepts it, see "
-                     "'bramah members add' or 'bramah members replace'";
+      return other +
+             " belongs to an existing cell, so this empty replica will not found one; unless that cell accepts it, see 'bramah "
+             "members add' or 'bramah members replace'";
     case v1::STANDING_OTHER_FOUNDERS:
       return other +
-             " would found a cell with other members or operators, so this replica founds none; give all the same --members "
-             "and --operators";
+             " would found a cell with different members or operators, so this replica will not found one; give all replicas the "
+             "same --members and --operators";
     default: return "";
   }
 }
@@ -85,22 +85,24 @@ std::string LineOf(const CoreEvent& event) {
     case CoreEvent::kSnapshotTaken: return "snapshot at " + std::to_string(event.index.value());
     case CoreEvent::kSnapshotInstalled: return "installed a snapshot at " + std::to_string(event.index.value());
     case CoreEvent::kSessionClosing: return "session " + Hex16(event.session.value()) + " is closing" + WhyClosing(event.reason);
-    case CoreEvent::kLeaseMaxProposed: return "leases: up to " + Milliseconds(event.time);
-    case CoreEvent::kClockDoubted: return "the machine slept: what was measured by the clock before is over";
-    case CoreEvent::kStoodStill: return "this process stood still for " + Milliseconds(event.time) + "; no session ends for that";
-    case CoreEvent::kPeerRefused: return "replica " + std::to_string(event.replica.value()) + WhyRefused(event.code);
+    case CoreEvent::kLeaseMaxProposed: return "leases: up to " + std::to_string(event.time / kMillisecond) + " ms";
+    case CoreEvent::kClockDoubted: return "resumed from suspend; earlier leases are no longer trusted";
+    case CoreEvent::kStoodStill:
+      return "this process was paused for " + FormatSeconds(event.time) + "; the pause does not expire any session";
+    case CoreEvent::kPeerRefused: return WhyRefused(event);
     case CoreEvent::kWriteTooLarge:
-      return "a change of session " + Hex16(event.session.value()) +
-             " waits: it is too large for replicas of an earlier release; update all of them";
+      return "a write of session " + Hex16(event.session.value()) +
+             " is blocked: it is too large for replicas of an earlier release; upgrade all replicas";
     case CoreEvent::kStorageWaits:
-      return "space on the disk, descriptors (ulimit -n) or memory are lacking: what needs them waits and is tried again";
-    case CoreEvent::kStorageServes: return "what waited for space, descriptors or memory is done";
-    case CoreEvent::kTransferred: return "replica " + std::to_string(event.replica.value()) + " is to lead now";
-    case CoreEvent::kMembersChanged: return "the members are changing, with entry " + std::to_string(event.index.value());
+      return "out of disk space, file descriptors (ulimit -n) or memory: storage operations are blocked and will be retried";
+    case CoreEvent::kStorageServes: return "storage operations have resumed";
+    case CoreEvent::kTransferred: return "replica " + std::to_string(event.replica.value()) + " is taking over as leader";
+    // Such an entry may only record a disk id, as in a new cell. kOperatorAction reports each request to change the members.
+    case CoreEvent::kMembersChanged: return "appended configuration entry " + std::to_string(event.index.value());
     case CoreEvent::kOperatorAction:
       return PrincipalOf(event) + " requested " + ActionOf(event.command) +
              (event.code == v1::OK ? "" : ": " + Code_Name(event.code));
-    case CoreEvent::kOperatorDenied: return PrincipalOf(event) + " is no operator and was denied " + ActionOf(event.command);
+    case CoreEvent::kOperatorDenied: return PrincipalOf(event) + " is not an operator and was denied " + ActionOf(event.command);
     case CoreEvent::kStandingChanged: return StandingOf(event);
     case CoreEvent::kZooKeeperDropped: return Escaped(std::string(event.text));
     case CoreEvent::kMembersDiffer: return "warning: " + Escaped(std::string(event.text));

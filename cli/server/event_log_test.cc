@@ -44,12 +44,22 @@ TEST_F(EventLogTest, WhatWasLeftOutIsToldAtTheEnd) {
   EXPECT_EQ(lines.back(), "1 more like this: snapshot at 0");
 }
 
+TEST(LineOfTest, ReportsAMembershipChangeOnlyIfOneWasRequested) {
+  CoreEvent disk_recorded = EventOf(CoreEvent::kMembersChanged);
+  disk_recorded.index = LogIndex(3);
+  EXPECT_EQ(LineOf(disk_recorded), "appended configuration entry 3");
+  CoreEvent request = EventOf(CoreEvent::kOperatorAction);
+  request.command = v1::CHANGE_MEMBERS;
+  request.text = "ann";
+  EXPECT_EQ(LineOf(request), "principal 'ann' requested a membership change");
+}
+
 TEST(LineOfTest, SaysWhyASessionEnds) {
   CoreEvent event = EventOf(CoreEvent::kSessionClosing, 5);
   event.reason = v1::END_NO_KEEPALIVE;
-  EXPECT_EQ(LineOf(event), "session 0000000000000005 is closing: nothing was heard from its client until its lease ran out");
+  EXPECT_EQ(LineOf(event), "session 0000000000000005 is closing: its lease expired without a KeepAlive from its client");
   event.reason = v1::END_TAKEN_OVER;
-  EXPECT_EQ(LineOf(event), "session 0000000000000005 is closing: a later run of its client takes over");
+  EXPECT_EQ(LineOf(event), "session 0000000000000005 is closing: its restarted client took over");
 }
 
 TEST(LineOfTest, ProgramsReadTheSameInFields) {
@@ -65,7 +75,7 @@ TEST(LineOfTest, ProgramsReadTheSameInFields) {
 TEST(LineOfTest, SaysHowLongTheProcessStoodStill) {
   CoreEvent event = EventOf(CoreEvent::kStoodStill);
   event.time = 16 * kSecond;
-  EXPECT_EQ(LineOf(event), "this process stood still for 16000 ms; no session ends for that");
+  EXPECT_EQ(LineOf(event), "this process was paused for 16.000s; the pause does not expire any session");
 }
 
 }  // namespace
