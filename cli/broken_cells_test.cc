@@ -120,14 +120,14 @@ const BrokenCell kBrokenCells[] = {
      [](FakeCell& c) {
        c.at = {{"h:2", c.at["h:2"]}};
      },
-     "unreachable unreachable no replica serves as master: 2 of 3 members cannot be asked", "unreachable unreachable", "",
+     "unreachable unreachable no replica serves as master: 2 of 3 members are unreachable", "unreachable unreachable", "",
      "BramahTargetDown"},
     {"the user is rejected",
      [](FakeCell& c) {
        c.at.erase("h:2");
        c.refusals["h:2"] = "revoked; issue another";
      },
-     "no replica can be asked: revoked", "refused", "", ""},
+     "no replica can be queried: revoked", "refused", "", ""},
     {"a member has moved",
      [](FakeCell& c) {
        c.at[c.asked[0] = "new:3"] = c.at["h:3"];
@@ -154,23 +154,23 @@ const BrokenCell kBrokenCells[] = {
      "BramahReplicaNotReady"},
     {"never found", [](FakeCell& c) { c.EmptyThird(v1::STANDING_NEVER_FOUND); }, "never_found", "(never_found)", "--never-found",
      "BramahReplicaNotReady"},
-    {"claimed", [](FakeCell& c) { c.EmptyThird(v1::STANDING_CLAIMED); }, "claimed", "(claimed)", "exists already",
+    {"claimed", [](FakeCell& c) { c.EmptyThird(v1::STANDING_CLAIMED); }, "claimed", "(claimed)", "already exists",
      "BramahReplicaNotReady"},
     {"other founders",
      [](FakeCell& c) {
        c.EmptyThird(v1::STANDING_OTHER_FOUNDERS);
        c.at["h:1"].status.clear_phase();
      },
-     "other_founders no replica serves as master: replica 3 founds no cell, because another replica has other --members or "
-     "--operators",
-     "(other_founders)", "other --members", "BramahReplicaNotReady"},
+     "other_founders no replica serves as master: replica 3 will not found a cell, because another replica has different "
+     "--members or --operators",
+     "(other_founders)", "different --members", "BramahReplicaNotReady"},
     {"a certificate expires soon", [](FakeCell& c) { c.third().mutable_tls()->set_end_s(InDays(2)); }, "ends_soon", "ends_soon",
      "", "BramahCertificateEnds"},
     {"a certificate has expired", [](FakeCell& c) { c.third().mutable_tls()->set_end_s(InDays(-2)); }, "ended", "ended",
      "has expired", "BramahReplicaNotReady BramahCertificateEnds"},
     {"new certificate files are wrong", [](FakeCell& c) { c.third().mutable_tls()->set_problem("no key; add it"); },
      "files_not_used", "files_not_used", "", "BramahCertificateFilesRejected"},
-    {"a disk is full", [](FakeCell& c) { c.third().set_lacks_room(true); }, "lacks_room", "", "space on the disk",
+    {"a disk is full", [](FakeCell& c) { c.third().set_lacks_room(true); }, "lacks_room", "", "out of disk space",
      "BramahReplicaNotReady BramahDiskNearlyFull"},
     {"a disk hangs",
      [](FakeCell& c) {
@@ -179,7 +179,7 @@ const BrokenCell kBrokenCells[] = {
        counter->set_name("disk_busy_seconds");
        counter->set_value(60);
      },
-     "disk_hangs", "", "at one write", "BramahReplicaNotReady BramahDiskHangs"},
+     "disk_hangs", "", "has been in flight", "BramahReplicaNotReady BramahDiskHangs"},
     {"everyone operates", [](FakeCell& c) { c.at["h:1"].status.set_everyone_operates(true); }, "everyone_operates",
      "(everyone_operates)", "", ""},
     {"a snapshot is in transit", [](FakeCell& c) { c.at["h:3"].receives_snapshot = true; }, "", "", "receiving a snapshot",
@@ -193,10 +193,10 @@ const BrokenCell kBrokenCells[] = {
        c.asked = {"h:1"};
        c.at["h:1"].status.clear_phase();
      },
-     "claimed unreachable no replica serves as master: 2 of 3 members are empty or cannot be asked", "unreachable (claimed)",
-     "exists already", "BramahReplicaNotReady"},
-    {"nobody operates", [](FakeCell& c) { c.at["h:1"].status.set_nobody_operates(true); }, "nobody_operates",
-     "(nobody_operates)", "", ""},
+     "claimed unreachable no replica serves as master: 2 of 3 members are empty or unreachable", "unreachable (claimed)",
+     "already exists", "BramahReplicaNotReady"},
+    {"nobody operates", [](FakeCell& c) { c.at["h:1"].status.set_nobody_operates(true); }, "nobody_operates", "(nobody_operates)",
+     "", ""},
     {"a superuser was forgotten", [](FakeCell& c) { c.third().set_has_superuser(true); }, "superuser", "(superuser)", "", ""},
     {"a wiped member joins",
      [](FakeCell& c) {

@@ -76,7 +76,7 @@ GlobalOptions::GlobalOptions(CLI::App& app, Context& context) {
         context.cells_file = text;
         return std::string();
       });
-  Add(app, "--local", "BRAMAH_LOCAL", "NAME", "", "The listed cell that /ls/local and commands without a path mean",
+  Add(app, "--local", "BRAMAH_LOCAL", "NAME", "", "The listed cell to use for /ls/local and for commands without a path",
       [&context](const std::string& text) {
         context.local = net_real::Trimmed(text);
         return std::string();
@@ -89,7 +89,7 @@ GlobalOptions::GlobalOptions(CLI::App& app, Context& context) {
         context.tls_directory = text;
         return std::string();
       });
-  app.add_flag("--plaintext", plaintext_, "Do not warn of endpoints beyond loopback without --tls [BRAMAH_PLAINTEXT]");
+  app.add_flag("--plaintext", plaintext_, "Do not warn about non-loopback endpoints without --tls [BRAMAH_PLAINTEXT]");
   context.principal = LoginName();
 }
 
@@ -117,7 +117,7 @@ std::optional<Failure> GlobalOptions::ReadEnvironment() const {
     std::string text = value;
     std::string problem = Canonicalize(*setting.option, text);
     if (problem.empty()) problem = setting.set(text);
-    if (!problem.empty()) return UsageFailure(setting.variable + ": " + problem, "set that variable right, or unset it");
+    if (!problem.empty()) return UsageFailure(setting.variable + ": " + problem, "correct or unset that variable");
   }
   return std::nullopt;
 }

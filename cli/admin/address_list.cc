@@ -30,8 +30,8 @@ std::optional<Failure> ReadAddressFile(const std::string& path, std::vector<std:
     }
     if (malformed.empty()) continue;
     return Failure{net_real::kExitBadData, "bad_list",
-                   path + ":" + std::to_string(number) + ": '" + Escaped(malformed) + "' is no endpoint",
-                   "write host:port, one on each line"};
+                   path + ":" + std::to_string(number) + ": '" + Escaped(malformed) + "' is not an endpoint",
+                   "write one host:port per line"};
   }
   endpoints->assign(found.begin(), found.end());
   return std::nullopt;
@@ -49,7 +49,7 @@ std::optional<Failure> LookUpAddresses(const std::string& name, Duration patienc
   io.run_for(std::chrono::nanoseconds(patience));
   endpoints->assign(found.begin(), found.end());
   if (!found.empty()) return std::nullopt;
-  return Failure{net_real::kExitUnavailable, "unknown_host", "DNS has no address of '" + Escaped(wanted.host) + "'",
+  return Failure{net_real::kExitUnavailable, "unknown_host", "DNS has no address for '" + Escaped(wanted.host) + "'",
                  "check the name and the resolver"};
 }
 

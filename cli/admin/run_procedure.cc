@@ -24,13 +24,13 @@ Failure RefusalOf(const Context& context, const v1::Command& order, v1::Code cod
   if (order.kind() == v1::HAND_OVER) {
     if (code != v1::NOT_FOUND && code != v1::QUORUM_AT_RISK) return FailureOfOutcome(outcome, "the master");
     const std::string who = order.successor() == 0 ? "no other replica can" : MemberName(order.successor()) + " cannot";
-    const std::string why = code == v1::NOT_FOUND ? ": it is no member of this cell" : "";
+    const std::string why = code == v1::NOT_FOUND ? ": it is not a member of this cell" : "";
     return {net_real::kExitConflict, "no_successor", who + " take over now" + why, kSeeMembers};
   }
   const v1::MemberChange& change = order.change();
   const uint32_t existing = change.has_moves() ? change.moves().id() : change.leaves();
   if (code != v1::NOT_FOUND) return FailureOfOutcome(outcome, MemberName(change.has_joins() ? change.joins().id() : existing));
-  return {net_real::kExitConflict, "not_found", MemberName(existing) + " is no member of this cell", kSeeMembers};
+  return {net_real::kExitConflict, "not_found", MemberName(existing) + " is not a member of this cell", kSeeMembers};
 }
 
 Failure Unfinished(const Context& context, const admin::Procedure& procedure) {
@@ -40,15 +40,15 @@ Failure Unfinished(const Context& context, const admin::Procedure& procedure) {
   };
   if (procedure.order().kind() == v1::HAND_OVER) {
     const std::string lag = ": the successor is " + std::to_string(procedure.behind()) + " entries behind";
-    return not_done(MemberName(procedure.master()) + " is master still" + (procedure.behind() == 0 ? "" : lag),
-                    std::string(kSeeMembers) + ", and start the command again");
+    return not_done(MemberName(procedure.master()) + " is still the master" + (procedure.behind() == 0 ? "" : lag),
+                    std::string(kSeeMembers) + ", then retry");
   }
   if (!procedure.accepted()) return RefusalOf(context, procedure.order(), v1::MEMBERS_CHANGING);
-  const std::string continues = std::string("that goes on by itself: ") + kSeeMembers;
+  const std::string continues = std::string("the change continues in the background: ") + kSeeMembers;
   if (change.has_moves()) return not_done("the move of " + MemberName(change.moves().id()) + " is not committed yet", continues);
   if (!change.has_joins()) return not_done(MemberName(change.leaves()) + " has not left yet", continues);
   return not_done(MemberName(change.joins().id()) + " has not caught up yet",
-                  continues + "; or take it back with 'bramah members remove " + std::to_string(change.joins().id()) + "'");
+                  continues + "; or cancel it with 'bramah members remove " + std::to_string(change.joins().id()) + "'");
 }
 
 }  // namespace
@@ -63,7 +63,7 @@ std::optional<Failure> ReadMembers(CellSession& session, v1::Outcome* cell) {
 
 Failure NoOperator(const Context& context) {
   return {net_real::kExitPermission, "permission_denied",
-          "the principal '" + Escaped(context.principal) + "' is no operator of this cell",
+          "the principal '" + Escaped(context.principal) + "' is not an operator of this cell",
           "use a principal that may change the ACL of the root; 'bramah acl /ls/local' names that list"};
 }
 
@@ -85,7 +85,7 @@ std::optional<Failure> RunProcedure(const Context& context, CellSession& session
     }
     if (!context.json && joins != 0 && procedure.accepted() && now - reported_at >= kProgressEvery) {
       reported_at = now;
-      std::fprintf(stderr, "%s catches up: %s entries behind\n", MemberName(joins).c_str(),
+      std::fprintf(stderr, "%s is catching up: %s entries behind\n", MemberName(joins).c_str(),
                    std::to_string(procedure.behind()).c_str());
     }
     if (now - progress_at > context.timeout) return Unfinished(context, procedure);

@@ -21,11 +21,11 @@ std::string Tenths(Duration duration) {
 
 std::string RemarkOn(const v1::SessionState& state) {
   if (state.zookeeper()) return ZooKeeperText(state);
-  if (state.holds_up_ns() > 0) return "holds up a write for " + Tenths(state.holds_up_ns());
+  if (state.holds_up_ns() > 0) return "delaying a write for " + Tenths(state.holds_up_ns());
   if (state.ending()) return "ends";
-  if (state.waits() > 0) return "waits for " + std::to_string(state.waits()) + (state.waits() == 1 ? " lock" : " locks");
+  if (state.waits() > 0) return "waiting for " + std::to_string(state.waits()) + (state.waits() == 1 ? " lock" : " locks");
   if (state.older_locks() > 0) return "holds " + std::to_string(state.older_locks()) + " from before 'cell new-secret'";
-  return state.address().empty() ? "not heard of yet" : "";
+  return state.address().empty() ? "no contact yet" : "";
 }
 
 }  // namespace

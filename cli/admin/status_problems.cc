@@ -5,6 +5,7 @@
 
 #include "bramah/internal/command_line/text.h"
 #include "cli/cert/tls_text.h"
+#include "core/base/problem.h"
 
 namespace bramah::cli {
 namespace {
@@ -17,13 +18,12 @@ void AddTlsProblems(const v1::StatusReply& reply, std::chrono::system_clock::tim
   const std::string replica = "replica " + std::to_string(reply.member());
   const v1::TlsState& tls = reply.tls();
   if (const int64_t days = DaysLeft(tls.end_s(), now); days < kExpiryNoticeDays) {
-    problems.push_back(
-        {days < 0 ? "ended" : "ends_soon", replica + ": its " + ExpiringPart(tls) + " " + EndText(tls.end_s(), now), "renew it"});
+    problems.push_back({days < 0 ? "ended" : "ends_soon",
+                        {replica + ": its " + ExpiringPart(tls) + " " + EndText(tls.end_s(), now), "renew it"}});
   }
   if (tls.problem().empty()) return;
-  const size_t end = tls.problem().find("; ");
-  problems.push_back({"files_not_used", replica + ": does not use its new files: " + tls.problem().substr(0, end),
-                      end == std::string::npos ? "see its log" : tls.problem().substr(end + 2)});
+  const Problem unused = Problem::FromLine(tls.problem(), "see its log");
+  problems.push_back({"files_not_used", {replica + ": has not loaded its new files: " + unused.cause, unused.remedy}});
 }
 
 }  // namespace
@@ -32,20 +32,21 @@ std::vector<CellProblem> StatusProblems(const CellSurvey& survey, std::chrono::s
   std::vector<CellProblem> problems = survey.problems;
   for (const v1::Member& member : survey.silent) {
     problems.push_back({"unreachable",
-                        "replica " + std::to_string(member.id()) + " cannot be asked at " + Escaped(member.endpoint()),
-                        "check that it runs and see its log, or see 'bramah members replace'"});
+                        {"replica " + std::to_string(member.id()) + " is unreachable at " + Escaped(member.endpoint()),
+                         "check its process and its log, or see 'bramah members replace'"}});
   }
   for (const net_real::ReplicaStatus& replica : survey.status.replicas) {
     if (replica.reply.lacks_room()) {
-      problems.push_back({"lacks_room", "replica " + std::to_string(replica.reply.member()) + ": waits for room on its disk",
-                          "free disk space, or see its log"});
+      problems.push_back({"lacks_room",
+                          {"replica " + std::to_string(replica.reply.member()) + ": is waiting for disk space",
+                           "free disk space, or see its log"}});
     }
     for (const v1::Counter& counter : replica.reply.counters()) {
       if (counter.name() != "disk_busy_seconds" || counter.value() < kDiskHangsSeconds) continue;
       problems.push_back({"disk_hangs",
-                          "replica " + std::to_string(replica.reply.member()) + ": a write to its disk has been in flight for " +
-                              std::to_string(counter.value()) + "s",
-                          "check the disk, and stop the replica if it is the master"});
+                          {"replica " + std::to_string(replica.reply.member()) + ": a write to its disk has been in flight for " +
+                               std::to_string(counter.value()) + "s",
+                           "check the disk, and stop the replica if it is the master"}});
     }
     AddTlsProblems(replica.reply, now, problems);
   }
@@ -68,19 +69,19 @@ std::optional<Failure> WhyNotServing(const CellSurvey& survey) {
   const auto all = voters(survey.members);
   const auto silent = voters(survey.silent);
   if (silent > 0 && 2 * silent >= all) {
-    return no_master(": " + std::to_string(silent) + " of " + std::to_string(all) + " members cannot be asked",
-                     "start replicas until a majority runs");
+    return no_master(": " + std::to_string(silent) + " of " + std::to_string(all) + " members are unreachable",
+                     "start a majority of the replicas");
   }
   const auto empty = std::count_if(survey.problems.begin(), survey.problems.end(), [](const CellProblem& problem) {
     return problem.code == "claimed" || problem.code == "lost_directory";
   });
   if (empty > 0 && 2 * (empty + silent) >= all) {
-    return no_master(
-        ": " + std::to_string(empty + silent) + " of " + std::to_string(all) + " members are empty or cannot be asked",
-        "start them on their own directories, or see \"Permanent loss of quorum\" in docs/replicas.md");
+    return no_master(": " + std::to_string(empty + silent) + " of " + std::to_string(all) + " members are empty or unreachable",
+                     "start them on their own directories, or see \"Permanent loss of quorum\" in docs/replicas.md");
   }
-  if (!survey.problems.empty()) return no_master(": " + survey.problems.front().cause, survey.problems.front().remedy);
-  return no_master("", "wait for an election, or check that a majority of the replicas run and can reach each other");
+  if (!survey.problems.empty())
+    return no_master(": " + survey.problems.front().problem.cause, survey.problems.front().problem.remedy);
+  return no_master("", "wait for an election, or check that a majority of the replicas are running and can reach each other");
 }
 
 }  // namespace bramah::cli

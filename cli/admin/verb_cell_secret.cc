@@ -33,7 +33,7 @@ int RunNewSecret(const Context& context) {
   }
   std::printf("the cell has a new secret\n");
   if (older > 0) {
-    std::printf("locks that were acquired before, and go by the old one until they are released: %llu; see 'bramah sessions list'\n",
+    std::printf("locks that use the old secret until they are released: %llu; see 'bramah sessions list'\n",
                 static_cast<unsigned long long>(older));
   }
   return net_real::kExitOk;

@@ -16,6 +16,7 @@
 #include "cli/client/cell_status.h"
 #include "cli/client/seat.h"
 #include "cli/client/session.h"
+#include "core/base/problem.h"
 #include "core/wire/wire.pb.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/query/status.h"
@@ -75,7 +76,7 @@ v1::Member ParseMember(const std::string& text) {
     throw CLI::ValidationError("MEMBER", "'" + text + "' is not ID=host:port");
   }
   if (IsWildcard(entry->second)) {
-    throw CLI::ValidationError("MEMBER", "'" + text + "' is a wildcard address, where no other machine reaches a replica");
+    throw CLI::ValidationError("MEMBER", "'" + text + "' is a wildcard address, which other machines cannot connect to");
   }
   v1::Member member;
   member.set_id(entry->first);
@@ -105,17 +106,17 @@ std::optional<Failure> CheckNewcomer(const Context& context, const v1::Member& n
     return Failure{net_real::kExitConfig, "no_tls", MemberName(newcomer.id()) + " at " + where + " runs without TLS",
                    "restart it with --tls and a certificate from 'bramah cert replica'"};
   }
-  if (const size_t remedy = found.refusal.find("; "); !found.reachable && remedy != std::string::npos) {
+  if (const Problem refusal = Problem::FromLine(found.refusal); !found.reachable && !refusal.remedy.empty()) {
     return Failure{net_real::kExitUnavailable, "refused",
-                   MemberName(newcomer.id()) + " at " + where + ": " + OneLine(found.refusal.substr(0, remedy)),
-                   OneLine(found.refusal.substr(remedy + 2))};
+                   MemberName(newcomer.id()) + " at " + where + ": " + OneLine(refusal.cause), OneLine(refusal.remedy)};
   }
   if (!found.reachable) {
     return Failure{net_real::kExitUnavailable, "unreachable", MemberName(newcomer.id()) + " does not answer at " + where,
                    "start it there first: bramah server --id " + std::to_string(newcomer.id()) + " --listen " + where + " ..."};
   }
   if (found.reply.member() != newcomer.id()) {
-    return Failure{net_real::kExitConfig, "other_replica", "at " + where + " answers " + MemberName(found.reply.member()),
+    return Failure{net_real::kExitConfig, "other_replica",
+                   "the endpoint " + where + " belongs to " + MemberName(found.reply.member()),
                    "name the endpoint of " + MemberName(newcomer.id())};
   }
   const CellStatus cell = AskCell(context.endpoints, patience, context.tls);
@@ -126,7 +127,8 @@ std::optional<Failure> CheckNewcomer(const Context& context, const v1::Member& n
                    "start it with --cell " + Escaped(cell.cell)};
   }
   if (cell.cell_id != 0 && found.reply.cell_id() != 0 && found.reply.cell_id() != cell.cell_id) {
-    return Failure{net_real::kExitConfig, "other_cell", MemberName(newcomer.id()) + " at " + where + " belongs to another cell of that name",
+    return Failure{net_real::kExitConfig, "other_cell",
+                   MemberName(newcomer.id()) + " at " + where + " belongs to another cell with the same name",
                    "name a replica of this cell, or start a new one on an empty directory"};
   }
   if (found.reply.term() == 0 && HasHeldEntries(cell, newcomer, moves)) {

@@ -28,7 +28,7 @@ namespace {
 constexpr Duration kDeadForMin = 2 * kSecond;
 constexpr Duration kWatchEveryMax = 10 * kSecond;
 constexpr char kStartSpare[] =
-    "start 'bramah server' there with this cell's name, --join, an empty directory, and a greater --id than any member had";
+    "start 'bramah server' there with this cell's name, --join, an empty directory, and an --id greater than any used before";
 
 struct WatchMembersArgs {
   std::string file;
@@ -99,11 +99,12 @@ class MemberWatcher {
     using Verdict = admin::Replacement::Verdict;
     const std::string dead = MemberName(plan.dead);
     if (plan.verdict == Verdict::kChanging) {
-      WarnOnce("a change of members is under way, so nothing is replaced", "see 'bramah members list' if it lasts");
+      WarnOnce("a membership change is in progress, so nothing is replaced", "see 'bramah members list' if this persists");
     } else if (plan.change.leaves() == 0) {
       const std::string state = plan.verdict == Verdict::kNobodyDead ? "" : dead + " is dead, but ";
       if (unlisted.has_value()) return Failure{unlisted->exit_code, unlisted->code, state + unlisted->cause, unlisted->remedy};
-      const Failure no_spare{net_real::kExitUnavailable, "no_spare", state + "no spare waits at a listed address", kStartSpare};
+      const Failure no_spare{net_real::kExitUnavailable, "no_spare", state + "no spare is waiting at a listed address",
+                             kStartSpare};
       if (plan.verdict != Verdict::kNobodyDead) return no_spare;
       has_spare ? warned_.clear() : WarnOnce(no_spare.cause, no_spare.remedy);
     } else {
@@ -137,14 +138,15 @@ class MemberWatcher {
 
 int WatchMembers(const Context& context, const WatchMembersArgs& args) {
   if (args.file.empty() == args.dns.empty()) {
-    return Report(context, UsageFailure("one list of addresses is needed", "pass --spares FILE or --spares-dns NAME:PORT"));
+    return Report(context, UsageFailure("exactly one address list is required", "pass --spares FILE or --spares-dns NAME:PORT"));
   }
-  if (args.file == "-" && !args.once) return Report(context, UsageFailure("--spares is read for each look", "name a file"));
+  if (args.file == "-" && !args.once) return Report(context, UsageFailure("--spares is reread for each check", "name a file"));
   if (!args.dns.empty() && !net_real::ParseEndpoint(args.dns).has_value()) {
     return Report(context, UsageFailure("--spares-dns: '" + args.dns + "' is not name:port", "add the port of the spares"));
   }
   if (args.dead_for < kDeadForMin) {
-    return Report(context, UsageFailure("--dead-for is shorter than a restart takes", "pass 2s or more; in production, minutes"));
+    return Report(context,
+                  UsageFailure("--dead-for is too short to allow for a restart", "pass 2s or more; in production, minutes"));
   }
   if (auto failure = NeedReplicas(context)) return Report(context, *failure);
   std::signal(SIGPIPE, SIG_IGN);  // the watcher outlives a reader of its output
@@ -154,19 +156,18 @@ int WatchMembers(const Context& context, const WatchMembersArgs& args) {
 }  // namespace
 
 void AddMembersWatchVerb(CLI::App& members, Context& context) {
-  CLI::App* verb = members.add_subcommand("watch", "Replace dead members by waiting replicas");
+  CLI::App* verb = members.add_subcommand("watch", "Replace dead members with spare replicas");
   auto args = std::make_shared<WatchMembersArgs>();
-  verb->add_option("--spares", args->file, "File with the addresses at which replicas may wait")->type_name("FILE");
-  verb->add_option("--spares-dns", args->dns, "Instead: a name in DNS that has those addresses, and their port")
-      ->type_name("HOST:PORT");
+  verb->add_option("--spares", args->file, "File with the addresses of the spares")->type_name("FILE");
+  verb->add_option("--spares-dns", args->dns, "DNS name and port of the spares, instead of --spares")->type_name("HOST:PORT");
   AddDuration(*verb, "--dead-for", &args->dead_for, "Time without a response to the master after which a member is replaced")
       ->required()
       ->default_str("");
-  verb->add_flag("--once", args->once, "Look once; exit 69 if a member is dead and cannot be replaced");
+  verb->add_flag("--once", args->once, "Check once; exit 69 if a member is dead and cannot be replaced");
   verb->footer(
       "A spare is a replica that was started with --join on an empty directory; the one with the lowest id joins.\n"
-      "The list is read again for each look. An empty or failed look-up changes nothing. One member is replaced at a time.\n"
-      "Needs an operator. SIGINT, SIGTERM and SIGHUP stop the command; a change that has begun goes on without it.");
+      "The list is reread for each check. An empty or failed lookup changes nothing. One member is replaced at a time.\n"
+      "Requires operator rights. SIGINT, SIGTERM and SIGHUP stop the command; a change in progress continues without it.");
   verb->callback([args, &context] { context.run = [args, &context] { return WatchMembers(context, *args); }; });
 }
 

@@ -51,7 +51,8 @@ int RunSessions(const Context& context, bool only_waited_for) {
 
 int RunEnd(const Context& context, const std::string& text) {
   const std::optional<uint64_t> id = ParseSessionId(text);
-  if (!id.has_value()) return Report(context, UsageFailure("'" + text + "' is no session", "name one as 'bramah sessions list' shows it"));
+  if (!id.has_value())
+    return Report(context, UsageFailure("'" + text + "' is not a session id", "pass an id from 'bramah sessions list'"));
   CellSession session(context, "local");
   if (auto failure = session.Open()) return Report(context, *failure);
   admin::Procedure procedure = admin::Procedure::EndSession(*id);
@@ -60,7 +61,7 @@ int RunEnd(const Context& context, const std::string& text) {
   if (context.json) {
     std::printf("%s\n", JsonText(ordered_json{{"session", Hex16(*id)}, {"ends_within_ms", left / kMillisecond}}).c_str());
   } else {
-    std::printf("session %s ends within %s; its client is told\n", Hex16(*id).c_str(), FormatDuration(left).c_str());
+    std::printf("session %s ends within %s; its client will be notified\n", Hex16(*id).c_str(), FormatDuration(left).c_str());
   }
   return net_real::kExitOk;
 }

@@ -55,7 +55,8 @@ std::string LimitsMet(const v1::StatusReply& reply) {
     }
   }
   for (const v1::PrincipalLoad& load : reply.busiest()) {
-    if (load.slowed() > 0) add(std::to_string(load.slowed()) + " requests a second of '" + Escaped(load.principal()) + "' wait");
+    if (load.slowed() > 0)
+      add(std::to_string(load.slowed()) + " requests per second from '" + Escaped(load.principal()) + "' are delayed");
   }
   return text;
 }
@@ -131,8 +132,8 @@ ordered_json JsonOf(const CellStatus& status) {
 
 ordered_json JsonOfProblems(const std::vector<CellProblem>& problems) {
   ordered_json list = ordered_json::array();
-  for (const CellProblem& problem : problems)
-    list.push_back({{"code", problem.code}, {"cause", problem.cause}, {"remedy", problem.remedy}});
+  for (const auto& [code, problem] : problems)
+    list.push_back({{"code", code}, {"cause", problem.cause}, {"remedy", problem.remedy}});
   return list;
 }
 
@@ -141,11 +142,13 @@ void PrintRecovery(const CellStatus& status) {
   if (master == nullptr) return;
   const std::string patience = FormatDuration((master->opens_ns() / kSecond + 1) * kSecond);
   if (master->awaited_count() == 0) {
-    std::printf("master %u serves within %s: leases of the cell that this one was restored from may last\n", status.master, patience.c_str());
+    std::printf("master %u serves within %s: leases granted before the restore may still be valid\n", status.master,
+                patience.c_str());
     return;
   }
-  std::printf("master %u serves within %s: it waits for %llu sessions of clients that may answer from their caches\n%s\n", status.master,
-              patience.c_str(), static_cast<unsigned long long>(master->awaited_count()), SessionHeading().c_str());
+  std::printf("master %u serves within %s: waiting for %llu sessions whose clients may still read from their caches\n%s\n",
+              status.master, patience.c_str(), static_cast<unsigned long long>(master->awaited_count()),
+              SessionHeading().c_str());
   for (const v1::SessionState& state : master->awaited()) std::printf("%s\n", SessionLine(state).c_str());
 }
 
@@ -170,12 +173,11 @@ void PrintZooKeeper(const CellStatus& status) {
 }
 
 void PrintProblems(const CellSurvey& survey) {
-  for (const CellProblem& problem : StatusProblems(survey, std::chrono::system_clock::now()))
-    std::printf("%s; %s\n", OneLine(problem.cause).c_str(), OneLine(problem.remedy).c_str());
+  for (const CellProblem& found : StatusProblems(survey, std::chrono::system_clock::now()))
+    std::printf("%s\n", OneLine(found.problem.Line()).c_str());
   const std::vector<v1::PlaintextPeer> peers = PlaintextPeers(survey.status.replicas);
   if (!peers.empty()) std::printf("connections without TLS: %s; see 'bramah cert check'\n", PlaintextText(peers).c_str());
-  for (const CellProblem& warning : survey.warnings)
-    std::printf("warning: %s; %s\n", warning.cause.c_str(), warning.remedy.c_str());
+  for (const CellProblem& warning : survey.warnings) std::printf("warning: %s\n", warning.problem.Line().c_str());
 }
 
 void PrintText(const CellStatus& status) {

@@ -6,9 +6,9 @@
 namespace bramah::cli {
 
 std::string ProblemOfCellName(const std::string& name) {
-  if (!IsCellName(name)) return "is no name for a cell: 1 to 255 bytes of UTF-8 without '/'";
-  if (HasControls(name)) return "is no name for a cell: it has control characters";
-  return name == "local" ? "is no name for a cell: it stands for any cell" : "";
+  if (!IsCellName(name)) return "is not a valid cell name: 1 to 255 bytes of UTF-8 without '/'";
+  if (HasControls(name)) return "is not a valid cell name: it has control characters";
+  return name == "local" ? "is not a valid cell name: it is reserved for the local cell" : "";
 }
 
 }  // namespace bramah::cli

@@ -5,14 +5,14 @@
 #include <optional>
 #include <string>
 
+#include "core/base/problem.h"
 #include "core/wire/wire.pb.h"
 
 namespace bramah::cli {
 
 struct StandingText {
-  std::string code;   // a lower-case word that scripts may compare
-  std::string cause;  // without a subject: "was removed from the cell"
-  std::string remedy;
+  std::string code;  // a lower-case word that scripts may compare
+  Problem problem;   // the cause has no subject: "was removed from the cell"
 };
 
 // Nothing for a member.

@@ -118,8 +118,8 @@ std::vector<const Workload*> Chosen(const BenchArgs& args) {
 // Whether there is room for all that is asked for: in the cell, and for the connection that each session has.
 std::optional<Failure> MakeRoom(const BenchArgs& args) {
   if (args.load.files * args.load.content_length > kBytesMax) {
-    return UsageFailure("the files would have " + std::to_string(args.load.files * args.load.content_length) + " bytes, of " +
-                            std::to_string(kBytesMax) + " allowed",
+    return UsageFailure("the files would total " + std::to_string(args.load.files * args.load.content_length) +
+                            " bytes, more than the " + std::to_string(kBytesMax) + " allowed",
                         "lower --files or --size");
   }
   const bool idle = std::count(args.workloads.begin(), args.workloads.end(), "sessions") > 0;
@@ -127,8 +127,8 @@ std::optional<Failure> MakeRoom(const BenchArgs& args) {
   const size_t most = net_real::RaiseDescriptorLimit();
   if (sessions + kOtherDescriptors <= most) return std::nullopt;
   return Failure{net_real::kExitConfig, "few_descriptors",
-                 std::to_string(sessions) + " sessions do not fit: this process may open " + std::to_string(most) + " files",
-                 "ask for fewer, or raise the limit (ulimit -Hn)"};
+                 std::to_string(sessions) + " sessions are too many: this process may open " + std::to_string(most) + " files",
+                 "use fewer, or raise the limit (ulimit -Hn)"};
 }
 
 // A directory of our own, which goes with the session, and with all that is made in it.

@@ -323,7 +323,7 @@ const std::vector<Workload>& Workloads() {
       {"handle-reads", "Handle::Read of a file that is open", false, RunLoad<FileLoad<FileCall::kHandleRead>>},
       {"cached-reads", "Session::Read with the consistent client cache", true, RunLoad<FileLoad<FileCall::kCachedRead>>},
       {"locks", "Handle::Acquire and Lock::Release of an uncontended lock", true, RunLoad<LockLoad>},
-      {"hand-overs", "the same of a contended lock, timed from release to the next grant", true, RunLoad<HandOverLoad>},
+      {"hand-overs", "the same for a contended lock, timed from release to the next grant", true, RunLoad<HandOverLoad>},
       {"events", "Session::Write, timed until another session has its event", true, RunLoad<EventLoad>},
       {"sessions", "open a session; all then stay open for --duration", false, RunSessionLoad},
   };

@@ -37,8 +37,8 @@ constexpr auto kEarlier = std::chrono::minutes(5);  // clocks of those who look 
 constexpr mode_t kForAll = 0644;
 
 Failure NoRandomness() {
-  return {net_real::kExitInternal, "internal", "OpenSSL could not make a key or a certificate",
-          "check OpenSSL's configuration (openssl.cnf or OPENSSL_CONF), and whether memory is left"};
+  return {net_real::kExitInternal, "internal", "OpenSSL could not create a key or a certificate",
+          "check OpenSSL's configuration (openssl.cnf or OPENSSL_CONF) and the free memory"};
 }
 
 // There may be somebody's file behind an error, too.
@@ -52,8 +52,8 @@ std::optional<Failure> MakeDirectory(const std::string& path) {
   std::error_code ignored;
   const int error = errno == EEXIST ? ENOTDIR : errno;
   if (std::filesystem::is_directory(path, ignored)) return std::nullopt;
-  return Failure{net_real::kExitIo, "cannot_write", "cannot make " + Escaped(path) + ": " + std::strerror(error),
-                 "name a directory that you may make"};
+  return Failure{net_real::kExitIo, "cannot_write", "cannot create " + Escaped(path) + ": " + std::strerror(error),
+                 "check the parent directory and its permissions"};
 }
 
 }  // namespace
@@ -64,12 +64,12 @@ std::optional<Failure> ReadCertificates(const std::string& path, std::vector<X50
   net_real::PemCertificates read = net_real::CertificatesOf(text);
   *found = std::move(read.found);
   if (!read.whole) {
-    return Failure{net_real::kExitBadData, "damaged", "a certificate in " + Escaped(path) + " is damaged or cut off",
-                   "put back a copy of it"};
+    return Failure{net_real::kExitBadData, "damaged", "a certificate in " + Escaped(path) + " is damaged or truncated",
+                   "restore it from a copy"};
   }
   if (!found->empty()) return std::nullopt;
-  return Failure{net_real::kExitBadData, "no_certificate", Escaped(path) + " holds no certificate",
-                 "name a PEM file that has one, and not that of a key alone"};
+  return Failure{net_real::kExitBadData, "no_certificate", Escaped(path) + " contains no certificate",
+                 "specify a PEM file with a certificate, not only a key"};
 }
 
 namespace {
@@ -88,11 +88,12 @@ std::optional<Failure> CheckPlace(const CertificateOrder& order) {
   if (auto failure = MakeDirectory(order.directory)) return failure;
   if (Exists(order.directory + "/ca.key")) {
     return Failure{net_real::kExitDirectory, "exists",
-                   Escaped(order.directory) + " holds the key of a CA, which belongs beside no other", "name another directory"};
+                   Escaped(order.directory) + " contains a CA key, which must be stored apart from other keys",
+                   "name another directory"};
   }
   for (const std::string& path : {self, order.directory + "/ca.pem"}) {
     if (!order.renew && Exists(path)) {
-      return Failure{net_real::kExitDirectory, "exists", Escaped(path) + " exists already",
+      return Failure{net_real::kExitDirectory, "exists", Escaped(path) + " already exists",
                      "name another directory, or replace it with --renew"};
     }
   }
@@ -126,9 +127,10 @@ std::optional<Failure> FindIssued(const std::string& path, const std::string& ur
     std::string end;
     std::string named;
     if (!(words >> serial >> end >> named) || !net_real::ParseTlsName(named).has_value()) {
-      return Failure{net_real::kExitBadData, "damaged",
-                     "line " + std::to_string(number) + " of " + Escaped(path) + " is not a serial number, an end and a URI",
-                     "repair it: what it does not say cannot be revoked"};
+      return Failure{
+          net_real::kExitBadData, "damaged",
+          "line " + std::to_string(number) + " of " + Escaped(path) + " is not a serial number, an expiry time and a URI",
+          "repair the file: unlisted certificates cannot be revoked"};
     }
     if (named == uri) serials->push_back(serial);
   }
@@ -141,7 +143,7 @@ std::optional<Failure> CertificateAuthority::Make(const std::string& directory, 
   if (auto failure = MakeDirectory(directory)) return failure;
   for (const char* name : {"/ca.pem", "/ca.key", "/issued", "/revoked"}) {
     if (!Exists(directory + name)) continue;
-    return Failure{net_real::kExitDirectory, "exists", Escaped(directory + name) + " exists already", "name another directory"};
+    return Failure{net_real::kExitDirectory, "exists", Escaped(directory + name) + " already exists", "name another directory"};
   }
   const KeyPtr key = net_real::NewKey();
   const net_real::Validity validity{now - kEarlier, now + hours(24) * kAuthorityDays};
@@ -159,8 +161,8 @@ CertificateAuthority::~CertificateAuthority() {
 std::optional<Failure> CertificateAuthority::Open(const std::string& directory) {
   directory_ = directory;
   if (!Exists(File("ca.pem"))) {
-    return Failure{net_real::kExitDirectory, "no_ca", Escaped(directory) + " holds no CA",
-                   "name the directory of one, or make one with 'bramah cert ca'"};
+    return Failure{net_real::kExitDirectory, "no_ca", Escaped(directory) + " contains no CA",
+                   "specify a CA directory, or create one with 'bramah cert ca'"};
   }
   lock_ = open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (lock_ < 0 || flock(lock_, LOCK_EX) != 0) {
@@ -176,19 +178,19 @@ std::optional<Failure> CertificateAuthority::Load() {
   certificate_ = std::move(found[0]);
   cell_ = net_real::CellOf(certificate_.get());
   if (cell_.empty()) {
-    return Failure{net_real::kExitDirectory, "no_ca", Escaped(File("ca.pem")) + " is no CA of a cell",
-                   "name the directory that 'bramah cert ca' has made"};
+    return Failure{net_real::kExitDirectory, "no_ca", Escaped(File("ca.pem")) + " is not a cell's CA",
+                   "specify a directory created by 'bramah cert ca'"};
   }
   std::string text;
   if (auto failure = net_real::ReadTextFile(File("ca.key"), kPemBytesMax, &text)) return failure;
   key_ = net_real::KeyOf(text);
   if (key_ == nullptr) {
     return Failure{net_real::kExitBadData, "damaged",
-                   Escaped(File("ca.key")) + " holds no key that can be read without a password", "put back a copy of it"};
+                   Escaped(File("ca.key")) + " contains no key that can be read without a password", "restore it from a copy"};
   }
   if (EVP_PKEY_eq(X509_get0_pubkey(certificate_.get()), key_.get()) == 1) return std::nullopt;
-  return Failure{net_real::kExitDirectory, "wrong_key", Escaped(File("ca.key")) + " is not the key of ca.pem beside it",
-                 "put back the one that belongs to it"};
+  return Failure{net_real::kExitDirectory, "wrong_key", Escaped(File("ca.key")) + " does not match the ca.pem in its directory",
+                 "restore the matching key"};
 }
 
 std::optional<Failure> CertificateAuthority::Note(const X509* made, const std::string& uri) const {
@@ -202,8 +204,8 @@ std::optional<Failure> CertificateAuthority::Note(const X509* made, const std::s
 std::optional<Failure> CertificateAuthority::Issue(const CertificateOrder& order, TimePoint now, X509Ptr* made) {
   const TimePoint last = net_real::EndOf(certificate_.get()).value_or(TimePoint::min());
   if (last < now) {
-    return Failure{net_real::kExitConfig, "expired", "the CA in " + Escaped(directory_) + " has ended",
-                   "make a new one in another directory"};
+    return Failure{net_real::kExitConfig, "expired", "the CA in " + Escaped(directory_) + " has expired",
+                   "create a new one in another directory"};
   }
   if (auto failure = CheckPlace(order)) return failure;
   const KeyPtr key = net_real::NewKey();
@@ -222,7 +224,7 @@ std::optional<Failure> CertificateAuthority::Revoke(const net_real::TlsName& nam
   const std::string uri = net_real::UriOf(name);
   if (auto failure = FindIssued(File("issued"), uri, &serials)) return failure;
   if (serials.empty()) {
-    return Failure{net_real::kExitUsage, "unknown_name", Escaped(directory_) + " has issued nothing to " + uri,
+    return Failure{net_real::kExitUsage, "unknown_name", Escaped(directory_) + " has issued no certificate to " + uri,
                    "look for the name in " + Escaped(File("issued"))};
   }
   std::string text;

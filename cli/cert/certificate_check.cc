@@ -57,13 +57,13 @@ class CertificateJudge {
 
  private:
   void Add(const char* code, std::string cause, std::string remedy, bool blocks = true) {
-    faults_.push_back({code, std::move(cause), std::move(remedy), blocks});
+    faults_.push_back({code, {std::move(cause), std::move(remedy)}, blocks});
   }
 
   // `text` is "cause; remedy", as replicas say it.
   void AddSaid(const char* code, const std::string& start, const std::string& text) {
-    const size_t end = text.find("; ");
-    Add(code, start + text.substr(0, end), end == std::string::npos ? "see its log" : text.substr(end + 2));
+    const Problem said = Problem::FromLine(text, "see its log");
+    Add(code, start + said.cause, said.remedy);
   }
 
   std::set<uint32_t> With(const std::function<bool(const v1::TlsState&)>& holds) const {
@@ -87,7 +87,7 @@ class CertificateJudge {
       if (replica.refusal.empty()) {
         Add("unreachable", replica.endpoint + " does not answer", "start that replica, or correct --endpoints");
       } else {
-        AddSaid("refused", replica.endpoint + " cannot be asked: ", replica.refusal);
+        AddSaid("refused", replica.endpoint + " cannot be queried: ", replica.refusal);
       }
     }
     std::set<uint32_t> without;
@@ -97,8 +97,8 @@ class CertificateJudge {
     if (without.empty()) return;
     Add("no_certificate",
         ReplicasText(without) + (without.size() == 1 ? " runs without --tls, or is" : " run without --tls, or are") +
-            " of an earlier release",
-        "issue a certificate, write accept into the file mode beside it, and restart with --tls, one replica at a time");
+            " from an earlier release",
+        "issue a certificate, write accept to the mode file beside it, and restart with --tls, one replica at a time");
   }
 
   // The master knows all members, and the endpoints that were given may be fewer.
@@ -112,7 +112,7 @@ class CertificateJudge {
       }
     }
     if (missing.size() <= silent) return;  // they are those that do not answer
-    Add("not_asked", "none of these endpoints is that of " + ReplicasText(missing),
+    Add("not_asked", "these endpoints do not include " + ReplicasText(missing),
         "name every replica in --endpoints; see 'bramah members list'");
   }
 
@@ -137,7 +137,7 @@ class CertificateJudge {
   void JudgeFiles() {
     for (const auto& [id, state] : states_) {
       if (!state->problem().empty())
-        AddSaid("files_not_used", ReplicasText({id}) + " does not use its new files: ", state->problem());
+        AddSaid("files_not_used", ReplicasText({id}) + " has not loaded its new files: ", state->problem());
     }
   }
 
@@ -183,12 +183,12 @@ class CertificateJudge {
         Add("unknown_ca", ReplicasText(without) + verb + name + ", from which " + owners, "add that CA to the ca.pem there");
       } else if (!without.empty()) {
         Add("unknown_ca", ReplicasText(without) + verb + name + ", which others trust",
-            "add it to the ca.pem there, or take it out of all, if no certificate comes from it any more");
+            "add it to the ca.pem there, or remove it everywhere if none of its certificates is in use");
       }
       if (user_ == nullptr) continue;
       const auto same = [&sha = sha256](const net_real::TlsAuthority& trusted) { return trusted.sha256 == sha; };
       if (std::none_of(user_->trusted.begin(), user_->trusted.end(), same)) {
-        Add("unknown_ca", "your ca.pem does not name " + name + ", which replicas trust",
+        Add("unknown_ca", "your ca.pem does not include " + name + ", which replicas trust",
             "add it to the ca.pem of every user before a replica gets a certificate from it");
       }
     }
@@ -203,10 +203,11 @@ class CertificateJudge {
     std::string text;
     for (const auto& [mode, ids] : modes) text += (text.empty() ? "" : ", ") + mode + " (" + ReplicasText(ids) + ")";
     if (modes.contains("accept") && modes.contains("require")) {
-      Add("modes_differ", "replicas with accept cannot dial those with require: " + text,
-          "write dial into the file mode of every replica");
+      Add("modes_differ", "replicas in accept mode cannot connect to those in require mode: " + text,
+          "write dial to the mode file of every replica");
     } else {
-      Add("modes_differ", "replicas have different modes: " + text, "write one word into the file mode of every replica", false);
+      Add("modes_differ", "replicas have different modes: " + text, "write the same mode to the mode file of every replica",
+          false);
     }
   }
 
@@ -226,7 +227,7 @@ class CertificateJudge {
     const bool expected = !InMode("accept").empty();  // the next step is dial, and needs nothing of them
     if (!replicas.empty()) {
       Add("plaintext_replicas", "replicas connect without TLS: " + PlaintextText(replicas),
-          expected ? "that ends with the mode dial" : "wait until they have connected again", !expected);
+          expected ? "switch to dial mode to encrypt these connections" : "wait until they have reconnected", !expected);
     }
     if (!clients.empty()) {
       Add("plaintext_clients", "clients connect without TLS: " + PlaintextText(clients),
@@ -236,10 +237,11 @@ class CertificateJudge {
 
   std::string Next() const {
     if (!InMode("accept").empty())
-      return "all replicas can dial each other with TLS: write dial into the file mode of " + EachIn("accept");
+      return "all replicas can dial each other with TLS: write dial to the mode file of " + EachIn("accept");
     if (!InMode("dial").empty()) {
-      return "nobody is connected without TLS: when programs that connect now and then have certificates, too, write "
-             "require into the file mode of " + EachIn("dial");
+      return "no plaintext connections remain: once occasional clients also have certificates, write require to the mode file "
+             "of " +
+             EachIn("dial");
     }
     return NextOfAuthorities();
   }
@@ -257,7 +259,7 @@ class CertificateJudge {
     if (!old.empty())
       return "all replicas trust the new CA " + name + ": renew the certificates of " + ReplicasText(old) + " with it";
     return "all replicas have certificates from the CA " + name +
-           ": when all users have, too, take the others out of every ca.pem";
+           ": once all users do too, remove the other CAs from every ca.pem";
   }
 
   const std::vector<ReplicaStatus>& replicas_;
@@ -282,7 +284,7 @@ CertificateVerdict JudgeCertificates(const std::vector<ReplicaStatus>& replicas,
 CertificateVerdict JudgeCertificates(const CellSurvey& survey, const net_real::TlsSetup* user, system_clock::time_point now) {
   CertificateVerdict verdict = JudgeCertificates(survey.status.replicas, user, now);
   for (const std::vector<CellProblem>* list : {&survey.problems, &survey.warnings}) {
-    for (const CellProblem& problem : *list) verdict.faults.push_back({problem.code, problem.cause, problem.remedy, false});
+    for (const CellProblem& found : *list) verdict.faults.push_back({found.code, found.problem, false});
   }
   return verdict;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cli/client/cell_survey.h"
+#include "core/base/problem.h"
 #include "net_real/query/status.h"
 #include "net_real/tls/tls_directory.h"
 
@@ -15,8 +16,7 @@ namespace bramah::cli {
 
 struct CertificateFault {
   std::string code;  // a lower-case word that scripts may compare
-  std::string cause;
-  std::string remedy;
+  Problem problem;
   bool blocks = true;  // the next step is not safe before this is mended
 };
 

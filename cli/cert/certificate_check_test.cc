@@ -53,8 +53,8 @@ class CertificateCheckTest : public testing::Test {
     const CertificateVerdict verdict = JudgeCertificates(cell_, user, now_);
     std::string text;
     for (const CertificateFault& fault : verdict.faults) {
-      EXPECT_NE(fault.remedy, "");
-      text += (fault.blocks ? fault.code : "(" + fault.code + ")") + ": " + fault.cause + "\n";
+      EXPECT_NE(fault.problem.remedy, "");
+      text += (fault.blocks ? fault.code : "(" + fault.code + ")") + ": " + fault.problem.cause + "\n";
     }
     return text + "next: " + verdict.next;
   }
@@ -69,7 +69,7 @@ TEST_F(CertificateCheckTest, ACellThatIsInOrderNeedsNothing) {
 
 TEST_F(CertificateCheckTest, LeadsFromPlaintextToTls) {
   SetModes("accept", "accept", "accept");
-  EXPECT_EQ(Judged(), "next: all replicas can dial each other with TLS: write dial into the file mode of every replica");
+  EXPECT_EQ(Judged(), "next: all replicas can dial each other with TLS: write dial to the mode file of every replica");
   SetModes("accept", "dial", "accept");
   Connect(2, 1, "");
   Connect(3, 1, "");
@@ -78,39 +78,43 @@ TEST_F(CertificateCheckTest, LeadsFromPlaintextToTls) {
             "(modes_differ): replicas have different modes: accept (replicas 1 and 3), dial (replica 2)\n"
             "(plaintext_replicas): replicas connect without TLS: replica 1 (4)\n"
             "(plaintext_clients): clients connect without TLS: 'ann' (2)\n"
-            "next: all replicas can dial each other with TLS: write dial into the file mode of replicas 1 and 3");
+            "next: all replicas can dial each other with TLS: write dial to the mode file of replicas 1 and 3");
   SetModes("dial", "dial", "dial");
   EXPECT_EQ(Judged(),
             "plaintext_replicas: replicas connect without TLS: replica 1 (4)\n"
             "plaintext_clients: clients connect without TLS: 'ann' (2)\n"
             "next: ");
   for (uint32_t id = 1; id <= 3; ++id) Tls(id).clear_plaintext();
-  EXPECT_NE(Judged().find("write require into the file mode of every replica"), std::string::npos) << Judged();
+  EXPECT_NE(Judged().find("write require to the mode file of every replica"), std::string::npos) << Judged();
 }
 
 TEST_F(CertificateCheckTest, ReplicasWithAcceptAreCutOffFromThoseWithRequire) {
   SetModes("accept", "require", "require");
   EXPECT_EQ(Judged(),
-            "modes_differ: replicas with accept cannot dial those with require: accept (replica 1), require (replicas 2 and "
-            "3)\nnext: ");
+            "modes_differ: replicas in accept mode cannot connect to those in require mode: accept (replica 1), require "
+            "(replicas 2 and 3)\n"
+            "next: ");
 }
 
 TEST_F(CertificateCheckTest, WhoCannotBeAskedOrHasNoCertificateKeepsOthersWaiting) {
   cell_[0].reachable = false;
   cell_[0].reply.Clear();
   cell_[1].reply.clear_tls();
-  EXPECT_EQ(
-      Judged(),
-      "unreachable: host:1 does not answer\nno_certificate: replica 2 runs without --tls, or is of an earlier release\nnext: ");
+  EXPECT_EQ(Judged(),
+            "unreachable: host:1 does not answer\n"
+            "no_certificate: replica 2 runs without --tls, or is from an earlier release\n"
+            "next: ");
   cell_[0].refusal = "it is full; wait";
-  EXPECT_EQ(Judged().substr(0, 41), "refused: host:1 cannot be asked: it is fu");
+  EXPECT_EQ(Judged().substr(0, 43), "refused: host:1 cannot be queried: it is fu");
 }
 
 TEST_F(CertificateCheckTest, MembersAtNoEndpointAreMissed) {
   for (uint32_t id = 1; id <= 3; ++id) cell_[0].reply.add_members()->set_id(id);
   EXPECT_EQ(Judged().substr(0, 6), "next: ");
   cell_.pop_back();
-  EXPECT_EQ(Judged(), "not_asked: none of these endpoints is that of replica 3\nnext: ");
+  EXPECT_EQ(Judged(),
+            "not_asked: these endpoints do not include replica 3\n"
+            "next: ");
 }
 
 TEST_F(CertificateCheckTest, ACertificateIsRenewedTwoWeeksBeforeItsEnd) {
@@ -120,13 +124,17 @@ TEST_F(CertificateCheckTest, ACertificateIsRenewedTwoWeeksBeforeItsEnd) {
   Tls(2).set_end_s(In(days(0)) - 1);
   Tls(3).set_end_s(INT64_MIN);
   EXPECT_EQ(Judged(),
-            "ends_soon: replica 1's certificate ends in 13 days\nended: replica 2's certificate has ended\n"
-            "ended: replica 3's certificate has ended\nnext: ");
+            "ends_soon: replica 1's certificate expires in 13 days\n"
+            "ended: replica 2's certificate has expired\n"
+            "ended: replica 3's certificate has expired\n"
+            "next: ");
 }
 
 TEST_F(CertificateCheckTest, NewFilesThatAreNotUsedAreNamed) {
   Tls(3).set_problem("there is no self.pem; see 'bramah cert'");
-  EXPECT_EQ(Judged(), "files_not_used: replica 3 does not use its new files: there is no self.pem\nnext: ");
+  EXPECT_EQ(Judged(),
+            "files_not_used: replica 3 has not loaded its new files: there is no self.pem\n"
+            "next: ");
 }
 
 TEST_F(CertificateCheckTest, LeadsFromOneCaToAnother) {
@@ -142,9 +150,8 @@ TEST_F(CertificateCheckTest, LeadsFromOneCaToAnother) {
             "next: all replicas trust the new CA bramah://demo (new-1111): renew the certificates of replicas 1 and 3 with it");
   for (uint32_t id = 1; id <= 3; ++id) Tls(id).set_authority("new-1111");
   EXPECT_EQ(Judged(),
-            "next: all replicas have certificates from the CA bramah://demo (new-1111): when all users have, too, take the "
-            "others out of "
-            "every ca.pem");
+            "next: all replicas have certificates from the CA bramah://demo (new-1111): once all users do too, remove the other "
+            "CAs from every ca.pem");
 }
 
 TEST_F(CertificateCheckTest, TheUsersCertificateCounts) {
@@ -153,17 +160,17 @@ TEST_F(CertificateCheckTest, TheUsersCertificateCounts) {
   user.authority = "new-1111";
   user.trusted = {{"bramah://demo", "new-1111", now_ + days(2000)}};
   EXPECT_EQ(Judged(&user),
-            "ends_soon: your certificate ends in 3 days\n"
+            "ends_soon: your certificate expires in 3 days\n"
             "unknown_ca: replicas 1, 2 and 3 do not trust the CA bramah://demo (new-1111), from which your certificate comes\n"
-            "unknown_ca: your ca.pem does not name the CA bramah://demo (old-0000), which replicas trust\nnext: ");
+            "unknown_ca: your ca.pem does not include the CA bramah://demo (old-0000), which replicas trust\n"
+            "next: ");
 }
 
 TEST_F(CertificateCheckTest, NamesOfOthersAreEscaped) {
   SetModes("accept", "accept", "accept");
   Connect(1, 0, "a\nb");
   Connect(1, 0, "");
-  EXPECT_NE(Judged().find("clients connect without TLS: clients without a name (2), 'a\\nb' (2)\n"), std::string::npos)
-      << Judged();
+  EXPECT_NE(Judged().find("clients connect without TLS: unnamed clients (2), 'a\\nb' (2)\n"), std::string::npos) << Judged();
 }
 
 }  // namespace

@@ -68,7 +68,8 @@ std::string TextOfCertificate(const ordered_json& certificate) {
   std::string names;
   for (const ordered_json& uri : certificate["uris"]) names += " " + Escaped(uri.get<std::string>());
   for (const ordered_json& host : certificate["hosts"]) names += " " + Escaped(host.get<std::string>());
-  const std::string left = certificate["expired"] == true ? "has ended" : "ends in " + certificate["days_left"].dump() + " days";
+  const std::string left =
+      certificate["expired"] == true ? "has expired" : "expires in " + certificate["days_left"].dump() + " days";
   return word("kind") + (names.empty() ? " without a name" : names) + ", " + left + "\n  valid from " + word("begin") + " to " +
          word("end") + ", serial " + word("serial") + ", issued by " + word("issuer");
 }

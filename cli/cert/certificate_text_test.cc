@@ -62,7 +62,7 @@ TEST_F(CertificateTextTest, OnePrincipalMayBeKnownToSeveralCells) {
 TEST_F(CertificateTextTest, NamesOfOthersDoNotReachTheTerminalAsTheyAre) {
   const std::string text = TextOfCertificate(Described("URI:a\x1b[2J"));
   EXPECT_EQ(text.find('\x1b'), text.npos);
-  EXPECT_EQ(text.find("other a\\x1b[2J, has ended\n"), 0u) << text;
+  EXPECT_EQ(text.find("other a\\x1b[2J, has expired\n"), 0u) << text;
 }
 
 }  // namespace

@@ -38,8 +38,8 @@ int64_t DaysLeft(int64_t end_s, system_clock::time_point now) {
 
 std::string EndText(int64_t end_s, system_clock::time_point now) {
   const int64_t days = DaysLeft(end_s, now);
-  if (days < 0) return "has ended";
-  return days == 0 ? "ends within a day" : "ends in " + std::to_string(days) + (days == 1 ? " day" : " days");
+  if (days < 0) return "has expired";
+  return days == 0 ? "expires within a day" : "expires in " + std::to_string(days) + (days == 1 ? " day" : " days");
 }
 
 bool HasExternalCa(const v1::TlsState& tls) {
@@ -88,7 +88,7 @@ std::string PlaintextText(const std::vector<v1::PlaintextPeer>& peers) {
   std::string text;
   for (size_t i = 0; i < std::min(peers.size(), kPeersTold); ++i) {
     const v1::PlaintextPeer& peer = peers[i];
-    const std::string client = peer.principal().empty() ? "clients without a name" : "'" + Escaped(peer.principal()) + "'";
+    const std::string client = peer.principal().empty() ? "unnamed clients" : "'" + Escaped(peer.principal()) + "'";
     text += (i == 0 ? "" : ", ") + (peer.member() == 0 ? client : "replica " + std::to_string(peer.member())) + " (" +
             std::to_string(peer.connections()) + ")";
   }

@@ -58,22 +58,21 @@ int RunCa(const Context& context, const CertArgs& args) {
   if (auto failure = CertificateAuthority::Make(args.directory, args.cell, system_clock::now())) return Report(context, *failure);
   CertificateAuthority authority;
   if (auto failure = authority.Open(args.directory)) return Report(context, *failure);
-  PrintCertificate(
-      context, args.directory + "/ca.pem", authority.certificate(),
-      "Whoever has " + Escaped(args.directory) + "/ca.key can be anybody in this cell: keep it away from the replicas.");
+  PrintCertificate(context, args.directory + "/ca.pem", authority.certificate(),
+                   "Anyone with " + Escaped(args.directory) +
+                       "/ca.key can assume any identity in this cell: do not store it on the replicas.");
   return net_real::kExitOk;
 }
 
 // Who is meant, in the cell of the CA.
 std::optional<Failure> FindName(const CertArgs& args, const std::string& cell, net_real::TlsName* name) {
   *name = {cell, args.replica.value_or(0), args.principal, args.proxy};
-  if (args.replica == 0u)
-    return UsageFailure("no replica has the number 0", "pass the number of one, as in 'bramah server --id'");
+  if (args.replica == 0u) return UsageFailure("0 is not a valid replica id", "pass the id given to 'bramah server --id'");
   if (net_real::ParseTlsName(net_real::UriOf(*name)).has_value()) return std::nullopt;
-  return UsageFailure(
-      "'" + args.principal + args.proxy + "' is no name for a " + (args.proxy.empty() ? "principal" : "proxy") +
-          ": 1 to 255 bytes of UTF-8 without blanks and control characters",
-      "pass another name");
+  return UsageFailure("'" + args.principal + args.proxy + "' is not a valid name for a " +
+                          (args.proxy.empty() ? "principal" : "proxy") +
+                          ": 1 to 255 bytes of UTF-8 without spaces or control characters",
+                      "pass another name");
 }
 
 // Opens the CA; users may have named it behind the principal.
@@ -97,13 +96,13 @@ std::vector<std::string> FormerHosts(const std::string& directory) {
 int RunIssue(const Context& context, const CertArgs& args) {
   CertificateOrder order = args.order;
   if (order.days == 0 || order.days > kAuthorityDays) {
-    return Report(context,
-                  UsageFailure("--days " + std::to_string(order.days) + " is not from 1 to " + std::to_string(kAuthorityDays),
-                               "pass another number, or leave it out"));
+    return Report(context, UsageFailure("--days " + std::to_string(order.days) + " is not in the range 1 to " +
+                                            std::to_string(kAuthorityDays),
+                                        "pass another number, or omit the option"));
   }
   for (const std::string& host : order.hosts) {
     if (net_real::IsCertificateHost(host)) continue;
-    return Report(context, UsageFailure("'" + host + "' is no DNS name or IP address", "pass --host without a port"));
+    return Report(context, UsageFailure("'" + host + "' is not a DNS name or IP address", "pass --host without a port"));
   }
   CertificateAuthority authority;
   if (auto failure = OpenAuthority(args, &authority)) return Report(context, *failure);
@@ -111,14 +110,14 @@ int RunIssue(const Context& context, const CertArgs& args) {
   if (order.renew && args.replica.has_value() && order.hosts.empty()) order.hosts = FormerHosts(order.directory);
   net_real::X509Ptr made;
   if (auto failure = authority.Issue(order, system_clock::now(), &made)) return Report(context, *failure);
-  PrintCertificate(context, order.directory + "/self.pem", made.get(), "The key is in that file: it is a secret of its owner.");
+  PrintCertificate(context, order.directory + "/self.pem", made.get(), "That file contains the private key: keep it secret.");
   return net_real::kExitOk;
 }
 
 int RunRevoke(const Context& context, const CertArgs& args) {
   if (args.replica.has_value() + !args.principal.empty() + !args.proxy.empty() != 1) {
     return Report(context,
-                  UsageFailure("one name is needed",
+                  UsageFailure("exactly one name is required",
                                "write 'bramah cert revoke DIR NAME' or 'bramah cert revoke DIR --replica N', or --proxy NAME"));
   }
   CertificateAuthority authority;
@@ -142,8 +141,8 @@ int RunRevoke(const Context& context, const CertArgs& args) {
 
 Failure Expired(const std::string& file, const ordered_json& certificate) {
   return {net_real::kExitConfig, "expired",
-          "a certificate in " + Escaped(file) + " has ended: " + certificate["end"].get<std::string>(),
-          certificate["kind"] == "ca" ? "make a new CA, and let all trust it" : "issue a new one with --renew"};
+          "a certificate in " + Escaped(file) + " has expired: " + certificate["end"].get<std::string>(),
+          certificate["kind"] == "ca" ? "create a new CA, and add it to every ca.pem" : "issue a new one with --renew"};
 }
 
 int RunShow(const Context& context, const CertArgs& args) {

@@ -35,8 +35,7 @@ void PrintCheck(const std::vector<net_real::ReplicaStatus>& replicas, const Cert
                 tls.mode().empty() ? "-" : Escaped(tls.mode()).c_str(), end.c_str(),
                 trusted.empty() ? "-" : OneLine(trusted).c_str());
   }
-  for (const CertificateFault& fault : verdict.faults)
-    std::printf("%s; %s\n", OneLine(fault.cause).c_str(), OneLine(fault.remedy).c_str());
+  for (const CertificateFault& fault : verdict.faults) std::printf("%s\n", OneLine(fault.problem.Line()).c_str());
   if (!verdict.blocked()) std::printf("next: %s\n", OneLine(verdict.next).c_str());
 }
 
@@ -52,7 +51,8 @@ void PrintCheckAsJson(const std::vector<net_real::ReplicaStatus>& replicas, cons
   }
   ordered_json faults = ordered_json::array();
   for (const CertificateFault& fault : verdict.faults)
-    faults.push_back({{"code", fault.code}, {"cause", fault.cause}, {"remedy", fault.remedy}, {"blocks", fault.blocks}});
+    faults.push_back(
+        {{"code", fault.code}, {"cause", fault.problem.cause}, {"remedy", fault.problem.remedy}, {"blocks", fault.blocks}});
   const ordered_json all = {
       {"replicas", shown}, {"faults", faults}, {"next", verdict.blocked() ? ordered_json() : ordered_json(verdict.next)}};
   std::printf("%s\n", JsonText(all, 2).c_str());
@@ -60,7 +60,7 @@ void PrintCheckAsJson(const std::vector<net_real::ReplicaStatus>& replicas, cons
 
 int RunCertCheck(const Context& context) {
   if (context.endpoints.empty()) {
-    return Report(context, {net_real::kExitConfig, "no_endpoints", "no endpoints of a cell are known",
+    return Report(context, {net_real::kExitConfig, "no_endpoints", "no endpoints are configured",
                             "pass --endpoints host:port,... or set BRAMAH_ENDPOINTS"});
   }
   const CellSurvey survey = SurveyCell(context);
@@ -72,8 +72,8 @@ int RunCertCheck(const Context& context) {
   const CertificateVerdict verdict = JudgeCertificates(survey, context.tls == nullptr ? nullptr : &context.tls->current(), now);
   context.json ? PrintCheckAsJson(replicas, verdict, now) : PrintCheck(replicas, verdict, now);
   if (!verdict.blocked()) return net_real::kExitOk;
-  return Report(context, {net_real::kExitConfig, "not_in_order", "the certificates of this cell are not in order",
-                          "do what is said of each fault, then check again"});
+  return Report(context, {net_real::kExitConfig, "not_in_order", "the certificates of this cell have problems",
+                          "fix each problem listed, then check again"});
 }
 
 }  // namespace

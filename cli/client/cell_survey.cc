@@ -105,13 +105,15 @@ class Surveyor {
       const bool has_disk = member != survey.members.end() && (member->disk_high() != 0 || member->disk_low() != 0);
       std::optional<StandingText> text = DescribeStanding(row.reply.standing());
       if (has_disk && row.reply.standing() == v1::STANDING_JOINING && row.reply.term() == 0) {
-        text = {"lost_directory", "is a member, but its directory is empty", "check its --dir, or see 'bramah members replace'"};
+        text = {"lost_directory",
+                {"is a member, but its directory is empty", "check its --dir, or see 'bramah members replace'"}};
       }
       if (!text.has_value() && unlisted) {  // it was down when the cell removed it, or has never been added
-        text = {"not_a_member", "is not a member of the cell", "stop it, or see 'bramah members add'"};
+        text = {"not_a_member", {"is not a member of the cell", "stop it, or see 'bramah members add'"}};
       }
       if (text.has_value())
-        survey.problems.push_back({text->code, "replica " + std::to_string(id) + " " + text->cause, text->remedy});
+        survey.problems.push_back(
+            {text->code, {"replica " + std::to_string(id) + " " + text->problem.cause, text->problem.remedy}});
     }
   }
 
@@ -119,17 +121,19 @@ class Surveyor {
     for (const ReplicaStatus& row : rows_) {
       if (!row.reachable || !row.reply.has_superuser()) continue;
       survey.warnings.push_back({"superuser",
-                                 "replica " + std::to_string(row.reply.member()) + " has a superuser, whom no ACL restricts",
-                                 "restart it without --superuser when the repair is done"});
+                                 {"replica " + std::to_string(row.reply.member()) + " has a superuser, whom no ACL restricts",
+                                  "restart it without --superuser when the repair is done"}});
     }
     const v1::StatusReply* const best = BestInformed();
     if (best != nullptr && best->nobody_operates()) {
-      survey.warnings.push_back({"nobody_operates", "no principal can back up or reconfigure this cell",
-                                 "restore access: see the section \"Operators\" of docs/certificates.md"});
+      survey.warnings.push_back({"nobody_operates",
+                                 {"no principal can back up or reconfigure this cell",
+                                  "restore access: see the section \"Operators\" of docs/certificates.md"}});
     }
     if (best == nullptr || !best->has_tls() || !best->everyone_operates()) return;
-    survey.warnings.push_back({"everyone_operates", "every principal can back up and reconfigure this cell",
-                               "name its operators: see the section \"Operators\" of docs/certificates.md"});
+    survey.warnings.push_back({"everyone_operates",
+                               {"every principal can back up and reconfigure this cell",
+                                "name its operators: see the section \"Operators\" of docs/certificates.md"}});
   }
 
   // A member that responds at its recorded endpoint may have any number of other addresses.
@@ -142,8 +146,8 @@ class Surveyor {
         const std::string at = Escaped(row->endpoint);
         survey.problems.push_back(
             {"endpoint_differs",
-             "replica " + id + " responds at " + at + ", but not at its recorded endpoint " + Escaped(member.endpoint()),
-             "if the other replicas cannot reach it there either, run 'bramah members move " + id + "=" + at + "'"});
+             {"replica " + id + " responds at " + at + ", but not at its recorded endpoint " + Escaped(member.endpoint()),
+              "if the other replicas cannot reach it there either, run 'bramah members move " + id + "=" + at + "'"}});
         continue;
       }
       survey.silent.push_back(member);
@@ -178,11 +182,11 @@ CellSurvey SurveyCell(const Context& context) {
 Failure WhyNoResponse(const std::vector<ReplicaStatus>& replicas) {
   for (const ReplicaStatus& replica : replicas) {
     if (replica.refusal.empty()) continue;
-    const size_t end = replica.refusal.find("; ");
-    return {net_real::kExitUnavailable, "unavailable", "no replica can be asked: " + replica.refusal.substr(0, end),
-            end == std::string::npos ? "see its log" : replica.refusal.substr(end + 2)};
+    const Problem refusal = Problem::FromLine(replica.refusal, "see its log");
+    return {net_real::kExitUnavailable, "unavailable", "no replica can be queried: " + refusal.cause, refusal.remedy};
   }
-  return {net_real::kExitUnavailable, "unavailable", "no replica answered", "check --endpoints and that the replicas run"};
+  return {net_real::kExitUnavailable, "unavailable", "no replica answered",
+          "check --endpoints and that the replicas are running"};
 }
 
 }  // namespace bramah::cli

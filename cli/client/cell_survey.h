@@ -8,14 +8,14 @@
 
 #include "bramah/internal/command_line/context.h"
 #include "cli/client/cell_status.h"
+#include "core/base/problem.h"
 #include "core/wire/wire.pb.h"
 
 namespace bramah::cli {
 
 struct CellProblem {
   std::string code;  // a lower-case word that scripts may compare
-  std::string cause;
-  std::string remedy;
+  Problem problem;
 };
 
 struct CellSurvey {

@@ -28,19 +28,19 @@ constexpr struct {
 constexpr struct {
   std::string_view library;
   const char* command_line;
-} kPhrases[] = {{"allow more time, or see", "raise --timeout, leave it out to wait, or see"},
+} kPhrases[] = {{"allow more time, or see", "raise --timeout, omit it to wait, or see"},
                 {"allow more time", "raise --timeout"},
-                {"set `permits` to 1,", "leave out --permits,"},
-                {"set `permits` to", "say --permits"},
-                {"or leave the lease unset", "or leave out --lease"},
-                {"wait longer", "wait by leaving out --try"},
-                {"widen the bounds", "allow more by --min and --max"},
+                {"set `permits` to 1,", "omit --permits,"},
+                {"set `permits` to", "pass --permits"},
+                {"or leave the lease unset", "or omit --lease"},
+                {"wait longer", "omit --try to wait"},
+                {"widen the bounds", "widen the bounds with --min and --max"},
                 {"write it without creating it", "use 'put' to change it"},
-                {"put one there first", "put one there without spaces or a line end, which echo adds: 'bramah put PATH 7'"},
+                {"write one to it first", "write one to it without spaces or the newline that echo adds: 'bramah put PATH 7'"},
                 {"and its directory first", "and its directory first (--parents of put, create, lock and elect does that)"},
                 {"or list it", "or use 'ls'"},
                 {"that cell's endpoints", "that cell's --endpoints"},
-                {"name some, or set BRAMAH_ENDPOINTS",
+                {"pass endpoints, or set BRAMAH_ENDPOINTS",
                  "pass --endpoints host:port,... or set BRAMAH_ENDPOINTS as 'bramah cell up' prints it"}};
 
 void TakeCell(const Options& cell, Context& context) {
@@ -71,7 +71,7 @@ std::optional<Failure> ParseTarget(const std::string& text, GlobalName* target) 
   if (!parsed.has_value()) {
     const v1::Code fault = FaultOfGlobalName(text);
     if (fault == v1::TOO_DEEP) return FailureOf(StatusOf(fault, "'" + text + "'"));
-    return Failure{net_real::kExitUsage, "bad_path", "'" + text + "' is no path",
+    return Failure{net_real::kExitUsage, "bad_path", "'" + text + "' is not a valid path",
                    "write /ls/<cell>/name/name: names of 1 to 255 bytes, no empty name, '.' or '..'"};
   }
   *target = *parsed;
@@ -93,7 +93,7 @@ int Finish(const Context& context, const absl::Status& status) {
 
 std::optional<Failure> LoadCells(Context& context) {
   if (context.cells_file.empty() && !context.local.empty()) {
-    return UsageFailure("--local chooses from a list of cells, and there is none", "pass --cells FILE, or set BRAMAH_CELLS");
+    return UsageFailure("--local requires a list of cells", "pass --cells FILE, or set BRAMAH_CELLS");
   }
   if (context.cells_file.empty()) return std::nullopt;
   const absl::StatusOr<Cells> cells = Cells::Load(context.cells_file, OptionsOf(context, context.local));
@@ -117,13 +117,13 @@ absl::Status CheckGlobals(const Context& context, const std::string& cell) {
   if (context.cells != nullptr) {
     if (absl::Status listed = context.cells->OptionsOf(cell).status(); !listed.ok()) return listed;
   } else if (context.endpoints.empty() && context.proxies.empty()) {
-    return StatusWith(absl::StatusCode::kInvalidArgument, "no_endpoints", "no endpoints of a cell are known",
-                      "name some, or set BRAMAH_ENDPOINTS");
+    return StatusWith(absl::StatusCode::kInvalidArgument, "no_endpoints", "no endpoints are configured",
+                      "pass endpoints, or set BRAMAH_ENDPOINTS");
   }
   if (!IsUtf8(context.principal)) {  // no server could read it
     return StatusWith(absl::StatusCode::kInvalidArgument, "bad_principal",
                       "the principal '" + Escaped(context.principal) + "' is not UTF-8",
-                      "write it in UTF-8: --principal or BRAMAH_PRINCIPAL");
+                      "set --principal or BRAMAH_PRINCIPAL to valid UTF-8");
   }
   return absl::OkStatus();
 }
@@ -131,8 +131,8 @@ absl::Status CheckGlobals(const Context& context, const std::string& cell) {
 std::optional<Failure> NeedReplicas(const Context& context, const std::string& cell) {
   if (const absl::Status status = CheckGlobals(context, cell); !status.ok()) return FailureOf(status);
   if (!context.endpoints.empty()) return std::nullopt;
-  return Failure{net_real::kExitConfig, "no_endpoints", "only proxies are known, and this command needs replicas",
-                 "name replicas by --endpoints, or in the list of cells"};
+  return Failure{net_real::kExitConfig, "no_endpoints", "only proxies are configured, but this command needs replicas",
+                 "specify replicas with --endpoints, or in the list of cells"};
 }
 
 std::optional<Failure> JudgeListed(const Context& context, const std::string& cell, const std::string& name, uint64_t id) {

@@ -47,7 +47,7 @@ TokenFile::~TokenFile() {
 
 std::optional<Failure> TokenFile::Unusable(const std::string& what, int error) const {
   return Failure{net_real::kExitIo, "io", "cannot " + what + " the token file " + path_ + ": " + std::strerror(error),
-                 "name a file on a local disk that may be written"};
+                 "specify a writable file on a local disk"};
 }
 
 // A process that was killed a moment ago may still be ending.
@@ -72,20 +72,20 @@ std::optional<Failure> TokenFile::Open(const std::string& path, Duration patienc
   fd_ = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOCTTY | O_NONBLOCK, 0600);
   if (fd_ < 0) return Unusable("open", errno);
   struct stat status;
-  if (fstat(fd_, &status) != 0) return Unusable("look at", errno);
-  if (!S_ISREG(status.st_mode)) return Unusable("use as", EINVAL);
+  if (fstat(fd_, &status) != 0) return Unusable("stat", errno);
+  if (!S_ISREG(status.st_mode)) return Unusable("use", EINVAL);
   if (status.st_uid != geteuid()) {
     return Failure{net_real::kExitPermission, "foreign_token", "the token file " + path + " belongs to another user",
-                   "name another file, or remove this one if nobody needs it"};
+                   "specify another file, or remove this one if it is unused"};
   }
   // Whoever reads the token can end the session that it names.
-  if ((status.st_mode & 077) != 0 && fchmod(fd_, 0600) != 0) return Unusable("keep others from", errno);
+  if ((status.st_mode & 077) != 0 && fchmod(fd_, 0600) != 0) return Unusable("restrict access to", errno);
   if (!Lock(patience)) {
     if (errno != EWOULDBLOCK) return Unusable("lock", errno);
     const pid_t user = UserOf(status);
     return Failure{net_real::kExitConflict, "token_in_use",
-                   (user == 0 ? "a command that still runs" : NameOf(user)) + " uses the token file " + path,
-                   "wait until it has ended, with all that it has started, or name another file"};
+                   (user == 0 ? "a running command" : NameOf(user)) + " uses the token file " + path,
+                   "wait until it and its descendants have exited, or specify another file"};
   }
   HandOn();
   std::string text;
@@ -96,13 +96,13 @@ std::optional<Failure> TokenFile::Open(const std::string& path, Duration patienc
     former_ = ParsePassedToken(std::string(net_real::Trimmed(text)));
   }
   if (former_.has_value()) return std::nullopt;
-  return Failure{net_real::kExitBadData, "bad_token", path + " does not hold the token of a session",
-                 "name another file, or remove this one: what its session held is then free when that has expired"};
+  return Failure{net_real::kExitBadData, "bad_token", path + " does not contain a session token",
+                 "specify another file, or remove this one: its session's locks are then released when the session expires"};
 }
 
 Failure TokenFile::Refused() const {
-  return {net_real::kExitPermission, "takeover_refused", path_ + " holds the token of a session that is not this principal's",
-          "say who you are with --principal, or remove the file if it is of another cell"};
+  return {net_real::kExitPermission, "takeover_refused", path_ + " contains the token of another principal's session",
+          "pass the right --principal, or remove the file if it belongs to another cell"};
 }
 
 // Every token has the same length, so that a crash leaves one or the other. Synced before the session holds anything.

@@ -8,6 +8,7 @@
 #include "cli/admin/status_problems.h"
 #include "cli/client/seat.h"
 #include "cli/dashboard/live_table.h"
+#include "core/base/problem.h"
 
 namespace bramah::cli {
 namespace {
@@ -39,7 +40,8 @@ std::pair<std::string, const char*> HeadlineOf(const CellSurvey& survey) {
   const std::string cell = survey.status.cell.empty() ? "The cell" : "Cell " + Escaped(survey.status.cell);
   std::optional<Failure> failure = FindMixture(survey.status.replicas);
   if (!failure.has_value()) failure = WhyNotServing(survey);
-  if (failure.has_value()) return {absl::StrCat(cell, " does not serve: ", failure->cause, "; ", failure->remedy), "bad"};
+  if (failure.has_value())
+    return {absl::StrCat(cell, " is not serving: ", Problem{failure->cause, failure->remedy}.Line()), "bad"};
   const std::string serves = absl::StrCat(cell, " serves, with replica ", survey.status.master, " as master");
   const std::optional<int> spare = FailuresTolerated(survey.status);
   if (!spare.has_value()) return {serves, "good"};
@@ -78,7 +80,7 @@ void CellHistory::Add(Time now, absl::Time wall, CellSurvey survey) {
     while (replica.roles.size() > 1 && replica.roles[1].from < now - kKeptFor) replica.roles.pop_front();
     if (!status.reachable) {
       if (replica.heard_at != kNever && replica.roles.back().from == now)
-        events_.insert({wall, {NameOfReplica(status.endpoint), "stops responding"}});
+        events_.insert({wall, {NameOfReplica(status.endpoint), "stopped responding"}});
       continue;
     }
     replica.id = status.reply.member();
@@ -125,7 +127,7 @@ nlohmann::ordered_json CellHistory::ReplicasJson(Time now) const {
       if (member.id() == replica.id && member.seat() != v1::SEAT_VOTER) absl::StrAppend(&role, ", ", SeatOf(member));
     }
     const v1::MemberState* const state = StateOfMember(MasterReply(survey_.status), replica.id);
-    if (state != nullptr && !state->leads() && !IsHeard(state)) role += ", not heard by the master";
+    if (state != nullptr && !state->leads() && !IsHeard(state)) role += ", no contact with the master";
     table.rows.push_back(
         {name, Escaped(status.endpoint), role, std::to_string(status.reply.term()), std::to_string(status.reply.applied_index()),
          state == nullptr || state->unheard() ? "" : std::to_string(state->behind()), Escaped(status.reply.version())});
@@ -171,7 +173,7 @@ nlohmann::ordered_json CellHistory::LanesJson(Time now) const {
 nlohmann::ordered_json CellHistory::Json(Time now) const {
   std::vector<std::string> problems;
   for (const auto& list : {StatusProblems(survey_, absl::ToChronoTime(wall_)), survey_.warnings}) {
-    for (const CellProblem& problem : list) problems.push_back(problem.cause + "; " + problem.remedy);
+    for (const CellProblem& found : list) problems.push_back(found.problem.Line());
   }
   LiveTable events{{"time (UTC)", "replica", "event"}, {}, surveyed_at_};
   for (auto event = events_.rbegin(); event != events_.rend(); ++event) {

@@ -50,7 +50,7 @@ TEST(CellHistoryTest, ShowsAReplicaThatStopsRespondingAndForgetsAfterTenMinutes)
   const nlohmann::ordered_json json = history.Json(4 * kSecond);
   EXPECT_EQ(json["level"], "bad");
   EXPECT_EQ(json["replicas"]["rows"][0][2], "no response for 3s");
-  EXPECT_EQ(json["events"]["rows"][0][2], "stops responding");
+  EXPECT_EQ(json["events"]["rows"][0][2], "stopped responding");
   EXPECT_EQ(json["lanes"][0]["spans"].size(), 2U);
   history.Add(700 * kSecond, absl::UnixEpoch(), survey);
   EXPECT_EQ(history.Json(700 * kSecond)["lanes"][0]["spans"].size(), 1U);

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "cli/base/zookeeper_text.h"
+#include "core/base/problem.h"
 #include "net_real/base/clock.h"
 
 namespace bramah::cli {
@@ -49,7 +50,7 @@ TableRows RowsOfSessions(const v1::Outcome& page, SessionId own) {
   TableRows rows;
   for (const v1::SessionState& state : page.sessions()) {
     if (state.session() == own.value()) continue;
-    const std::string holds_up = state.holds_up_ns() > 0 ? "holds up a write for " + SecondsText(state.holds_up_ns()) : "";
+    const std::string holds_up = state.holds_up_ns() > 0 ? "delaying a write for " + SecondsText(state.holds_up_ns()) : "";
     const std::string remark = state.ending() ? "ending" : holds_up;
     rows.push_back({Hex16(state.session()), Escaped(state.principal()), ClientText(state.address(), state.process_id()),
                     SecondsText(state.lease_ns()), std::to_string(state.handles()), std::to_string(state.locks()),
@@ -83,7 +84,7 @@ void MasterPoller::Run() {
     if (!failure.has_value()) failure = session.Open();
     if (failure.has_value()) {
       const std::lock_guard lock(mutex_);
-      locks_.problem = sessions_.problem = failure->cause + "; " + failure->remedy;
+      locks_.problem = sessions_.problem = Problem{failure->cause, failure->remedy}.Line();
     } else {
       Poll(session);
     }
@@ -119,12 +120,13 @@ bool MasterPoller::Read(CellSession& session, v1::CommandKind kind, LiveTable& t
   const std::lock_guard lock(mutex_);
   if (page.code() != v1::OK) {
     const bool unanswered = page.code() == v1::TIMED_OUT || page.code() == v1::UNAVAILABLE;
-    table.problem = unanswered ? "No master responds, so this is out of date." : FailureOfOutcome(page, "/ls/local").cause;
+    table.problem =
+        unanswered ? "No master is responding, so this list is out of date." : FailureOfOutcome(page, "/ls/local").cause;
     return !unanswered;
   }
   table.rows = of_locks ? RowsOfLocks(page) : RowsOfSessions(page, session.client().view().session);
   table.read_at = net_real::Now();
-  table.problem = page.own_only() ? "You are no operator, so only your own sessions are listed." : "";
+  table.problem = page.own_only() ? "You are not an operator, so only your own sessions are listed." : "";
   if (page.more()) table.problem = absl::StrCat("There are more; see 'bramah ", of_locks ? "locks" : "sessions", " list'.");
   return true;
 }

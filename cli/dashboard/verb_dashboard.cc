@@ -53,7 +53,7 @@ class Dashboard {
   int Run(uint32_t port) {
     if (const std::optional<Failure> refusal = Survey()) return Report(context_, *refusal);
     if (std::optional<Failure> failure = http_.Listen(absl::StrCat("127.0.0.1:", port), /*exposed=*/false)) {
-      failure->remedy = "pass another --port, or none";
+      failure->remedy = "pass another --port, or omit it";
       return Report(context_, *failure);
     }
     asio::io_context io(1);
@@ -129,11 +129,11 @@ class Dashboard {
   // On the listener's threads.
   net_real::HttpAnswer Answer(const net_real::HttpRequest& request) {
     const std::optional<std::string> path = AdmittedPath(request, token_);
-    if (!path.has_value()) return {kHttpForbidden, "open the whole address that 'bramah dashboard' printed\n"};
+    if (!path.has_value()) return {kHttpForbidden, "open the full URL that 'bramah dashboard' printed\n"};
     if (path->empty()) return {.text = RenderPage({{"page", "live"}}), .content_type = "text/html; charset=utf-8"};
     if (path->starts_with("tree/"))
       return {.text = JsonText(DirectoryJson(*StaleSession(), path->substr(4))), .content_type = "application/json"};
-    if (*path != "data") return {kHttpNotFound, "there is no such page\n"};
+    if (*path != "data") return {kHttpNotFound, "page not found\n"};
     const std::lock_guard lock(mutex_);
     nlohmann::ordered_json data = history_.Json(net_real::Now());
     master_.AddTo(net_real::Now(), data);
@@ -162,7 +162,7 @@ int RunDashboard(const Context& context, uint32_t port) {
 void AddDashboardVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand("dashboard", "Serve a live, read-only web page of the cell on the loopback address");
   auto port = std::make_shared<uint32_t>(0);
-  verb->add_option("--port", *port, "Port on 127.0.0.1 (default: any free one)")->check(CLI::Range(0, 65'535))->type_name("N");
+  verb->add_option("--port", *port, "Port on 127.0.0.1 (default: any free port)")->check(CLI::Range(0, 65'535))->type_name("N");
   verb->footer("Prints the address of the page, which contains a secret token. The page shows what your principal may read.");
   verb->callback([port, &context] { context.run = [port, &context] { return RunDashboard(context, *port); }; });
 }

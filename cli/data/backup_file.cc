@@ -4,6 +4,7 @@
 #include <new>
 
 #include "bramah/internal/command_line/text.h"
+#include "core/base/problem.h"
 #include "core/storage/format.h"
 #include "net_real/base/input.h"
 
@@ -17,20 +18,20 @@ constexpr size_t kBackupBytesMax = size_t{16} << 30;  // far more than a cell ma
 }  // namespace
 
 std::optional<Failure> ReadBackup(const std::string& path, backup::Backup& backup) {
-  std::optional<std::string> problem;
+  std::optional<Problem> problem;
   try {
     std::string bytes;
     if (auto failure = net_real::ReadInputFile(path, kBackupBytesMax, &bytes, storage::kSnapshotMagic)) return failure;
     problem = backup::Read(bytes, backup);
-    if (bytes.starts_with("\x1f\x8b")) problem = "is compressed with gzip; unpack it first";
-    if (bytes.starts_with("ZKSN")) problem = "is a snapshot of ZooKeeper; convert its directory with 'bramah snapshot import'";
+    if (bytes.starts_with("\x1f\x8b")) problem = Problem{"is compressed with gzip", "unpack it first"};
+    if (bytes.starts_with("ZKSN"))
+      problem = Problem{"is a ZooKeeper snapshot", "convert its directory with 'bramah snapshot import'"};
   } catch (const std::bad_alloc&) {
     return Failure{net_real::kExitBadData, "too_large", Escaped(path) + " does not fit into memory",
                    "check that it is the right file; if it is, give this process more memory"};
   }
   if (!problem.has_value()) return std::nullopt;
-  const size_t remedy = problem->find("; ");
-  return Failure{net_real::kExitBadData, "no_backup", Escaped(path) + " " + problem->substr(0, remedy), problem->substr(remedy + 2)};
+  return Failure{net_real::kExitBadData, "no_backup", Escaped(path) + " " + problem->cause, problem->remedy};
 }
 
 std::string NodesText(const backup::Backup& backup) {

@@ -95,7 +95,7 @@ std::optional<Failure> ChooseFounder(const RestoreArgs& args, const backup::Back
 }
 
 Failure CannotMake(const std::string& directory, const std::string& what) {
-  return {net_real::kExitIo, "cannot_write", "cannot make " + Escaped(directory) + ": " + what, "mend that, and start the command again"};
+  return {net_real::kExitIo, "cannot_write", "cannot create " + Escaped(directory) + ": " + what, "fix the cause and retry"};
 }
 
 // A directory that is empty, or holds what an interrupted command has left, and nobody's replica.
@@ -108,7 +108,8 @@ std::optional<Failure> TakeDirectory(const std::string& path, net_real::Director
   const bool whole = std::any_of(files.begin(), files.end(), [](const FileInfo& file) { return file.id.kind == FileKind::kIdentity; });
   const bool unfinished = faccessat(directory.fd(), kUnfinished, F_OK, 0) == 0;
   if (!files.empty() && (whole || !unfinished)) {
-    return Failure{net_real::kExitDirectory, "not_empty", Escaped(path) + " holds a replica already", "name an empty directory"};
+    return Failure{net_real::kExitDirectory, "not_empty", Escaped(path) + " already contains a replica",
+                   "name an empty directory"};
   }
   const int mark = openat(directory.fd(), kUnfinished, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
   if (mark < 0 || fsync(directory.fd()) != 0) return CannotMake(path, std::strerror(errno));
@@ -140,7 +141,7 @@ uint64_t RandomSeed() {
 
 int RunRestore(const Context& context, const RestoreArgs& args) {
   if (!net_real::ParseEndpoint(args.endpoint).has_value()) {
-    return Report(context, UsageFailure("'" + args.endpoint + "' is no host:port", "say where the new replica will listen"));
+    return Report(context, UsageFailure("'" + args.endpoint + "' is not host:port", "specify the endpoint of the new replica"));
   }
   backup::Backup backup;
   if (auto failure = ReadBackup(args.file, backup)) return Report(context, *failure);
@@ -153,7 +154,7 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   const uint64_t index = backup.meta.index.value();
   if (auto failure = Make(args.directory, backup::Restore(std::move(backup), founder, RandomSeed()))) return Report(context, *failure);
   if (!running.empty()) {
-    Warn(context, "a replica of the cell " + Escaped(founder.cell) + " still runs at " + Escaped(running),
+    Warn(context, "a replica of the cell " + Escaped(founder.cell) + " is still running at " + Escaped(running),
          "stop all replicas of the old cell before you start the new one");
   }
   const std::string incarnation = std::to_string(founder.incarnation);
@@ -188,7 +189,7 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
     const std::string wait = founder.wait < 70 * kSecond ? "a minute" : FormatDuration((founder.wait / kSecond + 1) * kSecond);
     std::printf("Stop all replicas of the old cell first. The new one serves %s after its start.\n", wait.c_str());
   }
-  std::printf("Then let others join: see 'bramah members add --help'.\n");
+  std::printf("Then add more replicas: see 'bramah members add --help'.\n");
   return net_real::kExitOk;
 }
 

@@ -23,6 +23,7 @@
 #include "cli/data/zookeeper_files.h"
 #include "core/api/path.h"
 #include "core/backup/backup.h"
+#include "core/base/problem.h"
 #include "core/zk/import/importer.h"
 #include "net_real/base/input.h"
 #include "net_real/server_options.h"
@@ -45,10 +46,8 @@ uint32_t Adler32(std::string_view bytes) {
   return static_cast<uint32_t>(adler32_z(1, reinterpret_cast<const Bytef*>(bytes.data()), bytes.size()));
 }
 
-// `line`: cause, "; " and remedy. The cause may quote a path.
-Failure FailureOfImport(const std::string& line) {
-  const size_t remedy = line.rfind("; ");
-  return {net_real::kExitBadData, "cannot_import", Escaped(line.substr(0, remedy)), line.substr(remedy + 2)};
+Failure FailureOfImport(const Problem& problem) {
+  return {net_real::kExitBadData, "cannot_import", Escaped(problem.cause), problem.remedy};
 }
 
 std::optional<Failure> ReadShowing(const Context& context, const ZooKeeperFile& file, std::string& bytes) {
@@ -65,14 +64,15 @@ std::optional<Failure> ReadNewestSnapshot(const Context& context, const ImportAr
     std::string bytes;
     if (auto failure = ReadShowing(context, *file, bytes)) return failure;
     zxid = file->zxid;
-    const std::optional<std::string> problem =
-        DecompressSnapshot(file->path, bytes) ? importer.ReadSnapshot(zxid, bytes) : "its compression is damaged or cut off";
+    const std::optional<std::string> problem = DecompressSnapshot(file->path, bytes)
+                                                   ? importer.ReadSnapshot(zxid, bytes)
+                                                   : "its compressed data is damaged or truncated";
     if (!problem.has_value()) return std::nullopt;
-    if (file + 1 == files.rend()) return FailureOfImport(file->path + ": " + *problem + "; import another server's directory");
+    if (file + 1 == files.rend()) return FailureOfImport({file->path + ": " + *problem, "import another server's directory"});
     Warn(context, Escaped(file->path) + ": " + *problem, "an older snapshot and the logs are used instead");
   }
-  return FailureOfImport(args.directory +
-                         " holds no snapshot of ZooKeeper; name the dataDir of zoo.cfg, with version-2/snapshot.*");
+  return FailureOfImport(
+      {args.directory + " contains no ZooKeeper snapshot", "specify the dataDir of zoo.cfg, with version-2/snapshot.*"});
 }
 
 // The log that has the first transaction after the snapshot usually begins before it.
@@ -80,7 +80,8 @@ std::optional<Failure> ReadLogs(const Context& context, const ImportArgs& args, 
   const std::string& directory = args.log_directory.empty() ? args.directory : args.log_directory;
   std::vector<ZooKeeperFile> files;
   if (auto failure = ListZooKeeperFiles(directory, "log", files)) return failure;
-  if (files.empty()) return FailureOfImport(directory + " holds no transaction log; name the server's dataLogDir with --log-dir");
+  if (files.empty())
+    return FailureOfImport({directory + " contains no transaction log", "pass the server's dataLogDir as --log-dir"});
   for (size_t i = 0; i < files.size(); ++i) {
     if (i + 1 < files.size() && files[i + 1].zxid <= snapshot + 1) continue;
     std::string bytes;
@@ -96,14 +97,14 @@ std::optional<Failure> CheckNames(const ImportArgs& args) {
   }
   for (const std::string& name : args.operators) {
     if (!name.empty() && name.size() <= kComponentBytesMax && name.find_first_of(" \t\r\n") == std::string::npos) continue;
-    return UsageFailure("'" + name + "' is not the name of one principal", "write --operators ann,bob");
+    return UsageFailure("'" + name + "' is not a valid principal name", "write --operators ann,bob");
   }
   if (IsAmongZooKeeperFiles(args.file, args.directory) || IsAmongZooKeeperFiles(args.file, args.log_directory)) {
     return UsageFailure(Escaped(args.file) + " is among ZooKeeper's files, which an import leaves unchanged",
                         "name a file elsewhere");
   }
   if (args.file == "-" && isatty(STDOUT_FILENO) != 0) {
-    return UsageFailure("a backup is not written to a terminal", "name a file, or redirect standard output");
+    return UsageFailure("cannot write a backup to a terminal", "name a file, or redirect standard output");
   }
   return std::nullopt;
 }
@@ -127,10 +128,9 @@ int RunImport(const Context& context, const ImportArgs& args) {
   if (auto failure = ReadLogs(context, args, snapshot, importer)) return Report(context, *failure);
   const cell::Limits limits;
   std::optional<zk::Imported> imported = importer.Finish({.bytes = limits.bytes_max, .children = limits.children_max});
-  for (const std::string& problem : importer.problems()) Report(context, FailureOfImport(problem));
+  for (const Problem& problem : importer.problems()) Report(context, FailureOfImport(problem));
   if (!imported.has_value()) return net_real::kExitBadData;
-  for (const std::string& warning : imported->warnings)
-    Warn(context, FailureOfImport(warning).cause, FailureOfImport(warning).remedy);
+  for (const Problem& warning : imported->warnings) Warn(context, Escaped(warning.cause), warning.remedy);
   const size_t znodes = imported->store.tree().nodes().size();
   const size_t left_out = imported->ephemerals_left_out;
   const std::string zxid = absl::StrCat("0x", absl::Hex(imported->zxid.value() - (left_out > 0 ? 1 : 0)));
@@ -146,7 +146,7 @@ int RunImport(const Context& context, const ImportArgs& args) {
   }
   std::printf("%s: %zu znodes as of zxid %s, without %zu ephemeral ones.\n", Escaped(args.file).c_str(), znodes, zxid.c_str(),
               left_out);
-  std::printf("Check that ZooKeeper is stopped and has shown no later zxid. Then make a cell of it:\n\n");
+  std::printf("Check that ZooKeeper is stopped and has reported no later zxid. Then create a cell from the backup:\n\n");
   std::printf("    bramah snapshot restore %s --dir DIR --listen HOST:PORT\n", Quoted(args.file).c_str());
   return net_real::kExitOk;
 }

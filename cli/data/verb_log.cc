@@ -40,12 +40,12 @@ struct LogArgs {
 Failure Unidentified(const std::string& directory, uint32_t version) {
   if (version != 0) {
     return {net_real::kExitDirectory, "later_version",
-            directory + " has format " + std::to_string(version) + ", which this program does not know",
-            "look with the release that wrote it, or a later one"};
+            directory + " has format " + std::to_string(version) + ", which this release does not support",
+            "use the release that wrote it, or a later one"};
   }
   return {net_real::kExitDirectory, "incomplete_directory",
-          directory + " has files but no identity that can be read: it was formatted only half, or that file is lost or damaged",
-          "if its replica never took part, empty the directory and start it again; else replace this member"};
+          directory + " has files but no readable identity: formatting was interrupted, or the identity file is lost or damaged",
+          "if its replica never joined a cell, empty the directory and restart it; otherwise replace this member"};
 }
 
 // Why nothing can be said about the directory, if so.
@@ -60,7 +60,7 @@ std::optional<Failure> LookInto(const std::string& directory, net_real::StoredFi
 std::vector<Failure> RefusalsOf(const Inspection& found, const std::string& directory) {
   std::vector<Failure> failures;
   for (const storage::Refusal& refusal : found.refusals) {
-    failures.push_back(net_real::FailureOfHalt(refusal.why, refusal.detail, directory));
+    failures.push_back(net_real::FailureOfHalt(refusal.why, refusal.problem, directory));
   }
   return failures;
 }
@@ -137,7 +137,7 @@ std::string TextOfVote(const ordered_json& found) {
 
 std::string TextOfSnapshot(const ordered_json& snapshot) {
   if (snapshot.is_null()) return "no snapshot";
-  const std::string time = FormatDuration(snapshot["cluster_time_ms"].get<int64_t>() * kMillisecond);
+  const std::string time = FormatSeconds(snapshot["cluster_time_ms"].get<int64_t>() * kMillisecond);
   return "snapshot at " + snapshot["index"].dump() + ": term " + snapshot["term"].dump() + ", cluster time " + time + ", " +
          snapshot["bytes"].dump() + " bytes, members " + TextOfMembers(snapshot["members"]);
 }
@@ -177,12 +177,12 @@ Failure FailureOfRemark(const Remark& remark, const std::string& directory, bool
   const std::string file = FileName(remark.file) + " in " + directory;
   if (remark.kind == Remark::Kind::kForeign) {
     return {net_real::kExitDirectory, "foreign_file", file + " belongs to another replica",
-            "move it away before this replica starts, for that would remove it or write over it"};
+            "move it elsewhere, because this replica would remove or overwrite it at startup"};
   }
   const std::string remedy = starts ? "check the disk; this replica can start without it"
                                     : "keep the directory as evidence and replace this member";
   if (remark.kind == Remark::Kind::kBadSnapshot) {
-    return {net_real::kExitBadData, "corrupt_snapshot", file + " is damaged or cut off", remedy};
+    return {net_real::kExitBadData, "corrupt_snapshot", file + " is damaged or truncated", remedy};
   }
   return {net_real::kExitBadData, "corrupt_log", file + " is damaged at offset " + std::to_string(remark.offset), remedy};
 }
@@ -190,11 +190,12 @@ Failure FailureOfRemark(const Remark& remark, const std::string& directory, bool
 void WarnOfRemark(const Context& context, const Remark& remark, const std::string& directory) {
   const std::string file = FileName(remark.file) + " in " + directory;
   if (remark.kind == Remark::Kind::kTornVote) {
-    return Warn(context, file + " is not whole, as a crash leaves it",
-                "a start writes it again from the other vote; if nothing has crashed, check the disk");
+    return Warn(context, file + " is incomplete, which is normal after a crash",
+                "startup rewrites it from the other vote file; if nothing has crashed, check the disk");
   }
-  Warn(context, file + " has an unfinished write behind offset " + std::to_string(remark.offset) + ", as a crash leaves it",
-       "a start drops it; if nothing has crashed, check the disk");
+  Warn(context,
+       file + " has an incomplete write after offset " + std::to_string(remark.offset) + ", which is normal after a crash",
+       "startup discards it; if nothing has crashed, check the disk");
 }
 
 int RunVerify(const Context& context, const LogArgs& args) {
@@ -205,7 +206,7 @@ int RunVerify(const Context& context, const LogArgs& args) {
   const bool starts = failures.empty();
   if (found.snapshot.has_value()) {
     const std::optional<storage::Refusal> refusal = replica::CheckSavedCell(*found.snapshot);
-    if (refusal.has_value()) failures.push_back(net_real::FailureOfHalt(refusal->why, refusal->detail, args.directory));
+    if (refusal.has_value()) failures.push_back(net_real::FailureOfHalt(refusal->why, refusal->problem, args.directory));
   }
   for (const Remark& remark : found.remarks) {
     if (IsDamage(remark.kind)) {

@@ -67,7 +67,7 @@ void PrintSummary(const Context& context, const std::string& file, const backup:
               static_cast<unsigned long long>(backup.meta.index.value()), static_cast<unsigned long long>(backup.meta.term.value()),
               backup.from.value(), backup.cell.node_count(), backup.cell.session_count());
   if (const zk::Store* const store = backup.cell.zookeeper()) {
-    std::printf("of ZooKeeper clients: %zu znodes, %zu sessions\n", store->tree().nodes().size(), store->sessions().size());
+    std::printf("ZooKeeper data: %zu znodes, %zu sessions\n", store->tree().nodes().size(), store->sessions().size());
   }
   for (const v1::Member& member : backup.configuration.members()) {
     std::printf("member %u at %s\n", member.id(), Escaped(member.endpoint()).c_str());
@@ -91,8 +91,9 @@ class Download {
     bytes_ = part.offset() + part.data().size();
     Tell(part.total());
     if (bytes_ < part.total() || hasher_.value() == part.checksum()) return std::nullopt;
-    return Failure{net_real::kExitBadData, "damaged", "what replica " + std::to_string(from_.value()) + " sent does not fit its checksum",
-                   "start the command again; if that does not help, have the memory of both machines tested"};
+    return Failure{net_real::kExitBadData, "damaged",
+                   "the backup from replica " + std::to_string(from_.value()) + " does not match its checksum",
+                   "retry; if the error persists, test the memory of both machines"};
   }
 
   const v1::SnapshotChunk& first() const { return first_; }
@@ -197,9 +198,7 @@ int SaveDirectory(const Context& context, const std::string& path, const std::st
   const storage::Inspection inspection = storage::Inspect(stored.files, stored.contents);
   backup::Backup backup;
   if (const auto problem = backup::OfReplica(inspection, backup)) {
-    const size_t remedy = problem->find("; ");
-    return Report(context, {net_real::kExitDirectory, "no_state", Escaped(directory) + " " + problem->substr(0, remedy),
-                            problem->substr(remedy + 2)});
+    return Report(context, {net_real::kExitDirectory, "no_state", Escaped(directory) + " " + problem->cause, problem->remedy});
   }
   for (const FileInfo& file : stored.files) {
     if (file.id != FileId{FileKind::kMark, static_cast<uint64_t>(Mark::kStale)}) continue;
@@ -207,13 +206,13 @@ int SaveDirectory(const Context& context, const std::string& path, const std::st
          "use a replica that has not stopped as stale");
   }
   for (const storage::Refusal& refusal : inspection.refusals) {
-    Warn(context, "damage was passed over: " + refusal.detail.substr(0, refusal.detail.find("; ")), "compare with another replica's directory");
+    Warn(context, "skipped damaged data: " + refusal.problem.cause, "compare with another replica's directory");
   }
   Warn(context,
-       "this is what replica " + std::to_string(backup.from.value()) + " had stored, up to entry " +
+       "this backup has the state of replica " + std::to_string(backup.from.value()) + " up to entry " +
            std::to_string(backup.meta.index.value()) + " of term " + std::to_string(backup.meta.term.value()) +
-           "; what the others acknowledged without it is missing",
-       "take the replica with the highest term, and of these the one with the highest entry");
+           ", and lacks any write that was acknowledged without that replica",
+       "use the replica with the highest term and, among those, the highest entry");
   if (auto failure = WriteWholeFile(path, backup::Write(backup))) return Report(context, *failure);
   PrintSummary(context, path, backup);
   return net_real::kExitOk;
@@ -233,13 +232,14 @@ int RunVerify(const Context& context, const std::string& path) {
   if (auto failure = ReadBackup(path, backup)) return Report(context, *failure);
   const std::optional<std::string> violation = cell::CheckSavedState(backup.cell.View());
   if (violation.has_value() || backup.cell.digest() != backup.cell.DigestSlow()) {
-    return Report(context, {net_real::kExitBadData, "inconsistent", Escaped(path) + " contradicts itself: " + violation.value_or("digest"),
-                            "keep it for whoever looks into it, and take another"});
+    return Report(context,
+                  {net_real::kExitBadData, "inconsistent", Escaped(path) + " is inconsistent: " + violation.value_or("digest"),
+                   "keep it for diagnosis, and use another backup"});
   }
   if (context.json) {
     std::printf("%s\n", JsonText(ordered_json{{"file", path}, {"good", true}}).c_str());
   } else {
-    std::printf("%s is whole: %s\n", Escaped(path).c_str(), NodesText(backup).c_str());
+    std::printf("%s is intact: %s\n", Escaped(path).c_str(), NodesText(backup).c_str());
   }
   return net_real::kExitOk;
 }
@@ -270,7 +270,7 @@ int RunDiff(const Context& context, const std::string& first, const std::string&
   for (size_t i = 0; i < std::min(differences.size(), kShownMax); ++i) {
     std::printf("%-8s %s\n", Word(differences[i].kind), Escaped(differences[i].path).c_str());
   }
-  if (differences.size() > kShownMax) std::printf("and %zu more; all with --json\n", differences.size() - kShownMax);
+  if (differences.size() > kShownMax) std::printf("and %zu more; -o json lists all\n", differences.size() - kShownMax);
   if (differences.empty()) std::printf("both have the same nodes\n");
   return net_real::kExitOk;
 }
@@ -293,7 +293,7 @@ void AddSnapshotVerbs(CLI::App& app, Context& context) {
   save->callback([to, directory, &context] {
     context.run = [to, directory, &context] {
       if (*to == "-" && isatty(STDOUT_FILENO) != 0)
-        return Report(context, UsageFailure("a backup is not written to a terminal", "name a file, or redirect standard output"));
+        return Report(context, UsageFailure("cannot write a backup to a terminal", "name a file, or redirect standard output"));
       return directory->empty() ? SaveCell(context, *to) : SaveDirectory(context, *to, *directory);
     };
   });

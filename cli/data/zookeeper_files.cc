@@ -72,7 +72,7 @@ std::optional<net_real::Failure> ListZooKeeperFiles(const std::string& directory
     if (kind == "log" && !suffix.empty() && !fs::exists(place / std::string(name.data(), end), error)) {
       return net_real::Failure{net_real::kExitBadData, "cannot_import",
                                Escaped(entry->path().string()) + " is a log that was compressed or renamed",
-                               "restore its form and name, or move it away"};
+                               "restore its original format and name, or move it elsewhere"};
     }
   }
   if (error) {

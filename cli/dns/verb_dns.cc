@@ -39,7 +39,7 @@ struct DnsSource {
   std::string PathOf(const std::string& below) const {
     return absl::StrCat(directory, directory.ends_with('/') ? "" : "/", below);
   }
-  std::string PlaceOf(const std::string& below, const dns::Problem& problem) const {
+  std::string PlaceOf(const std::string& below, const dns::BadLine& problem) const {
     return absl::StrCat(Escaped(PathOf(below)), problem.line == 0 ? "" : absl::StrCat(":", problem.line));
   }
 };
@@ -77,17 +77,18 @@ int CheckDnsFiles(const Context& context, const DnsSource& source) {
   const std::map<std::string, TreeCache::Node> nodes = tree.All();
   const std::vector<std::string> unreadable = FindUnreadable(*session, source, nodes);
   for (const std::string& path : unreadable) {
-    if (!context.json) std::printf("%s: left out, because this principal may not read it\n", Escaped(path).c_str());
+    if (!context.json) std::printf("%s: skipped, because this principal may not read it\n", Escaped(path).c_str());
   }
   for (const auto& [path, node] : nodes) {
     const dns::RecordFile file = dns::ParseRecordFile(source.zone, path, node.contents);
     records += file.records.size();
     if (!file.problems.empty()) ++bad_files;
-    for (const dns::Problem& found : file.problems) {
-      problems.push_back(
-          {{"path", source.PathOf(path)}, {"line", found.line}, {"message", found.cause}, {"remedy", found.remedy}});
-      if (!context.json)
-        std::printf("%s: %s; %s\n", source.PlaceOf(path, found).c_str(), found.cause.c_str(), found.remedy.c_str());
+    for (const dns::BadLine& found : file.problems) {
+      problems.push_back({{"path", source.PathOf(path)},
+                          {"line", found.line},
+                          {"message", found.problem.cause},
+                          {"remedy", found.problem.remedy}});
+      if (!context.json) std::printf("%s: %s\n", source.PlaceOf(path, found).c_str(), found.problem.Line().c_str());
     }
   }
   const std::string summary = absl::StrCat("records: ", records, ", files with problems: ", bad_files);
@@ -97,7 +98,7 @@ int CheckDnsFiles(const Context& context, const DnsSource& source) {
   std::fflush(stdout);
   if (bad_files == 0) return net_real::kExitOk;
   return Report(context,
-                {net_real::kExitBadData, "bad_records", "files with problems are not served", "correct the lines named"});
+                {net_real::kExitBadData, "bad_records", "files with problems are not served", "correct the listed lines"});
 }
 
 class DnsServer {
@@ -133,12 +134,12 @@ class DnsServer {
     std::fflush(stdout);
   }
 
-  void WarnOfFile(const std::string& path, const std::vector<dns::Problem>& problems) const {
-    const dns::Problem& first = problems.front();
+  void WarnOfFile(const std::string& path, const std::vector<dns::BadLine>& problems) const {
+    const dns::BadLine& first = problems.front();
     const std::string more =
-        problems.size() == 1 ? "" : absl::StrCat(" ('bramah dns check' names ", problems.size() - 1, " more)");
-    Warn(context_, absl::StrCat(source_.PlaceOf(path, first), ": ", first.cause, more, ", so the file is not served"),
-         first.remedy);
+        problems.size() == 1 ? "" : absl::StrCat(" ('bramah dns check' lists ", problems.size() - 1, " more)");
+    Warn(context_, absl::StrCat(source_.PlaceOf(path, first), ": ", first.problem.cause, more, ", so the file is not served"),
+         first.problem.remedy);
   }
 
   void NoteFreshness() {
@@ -186,8 +187,8 @@ int ServeDns(const Context& context, const DnsArgs& args, const DnsSource& sourc
                   UsageFailure("--stale-for is shorter than it takes to confirm that the zone is fresh", "pass 5s or more"));
   }
   if (!net_real::ParseEndpoint(args.listen).has_value()) {
-    return Report(
-        context, UsageFailure("--listen: '" + args.listen + "' is not host:port", "write it as in 127.0.0.1:5300 or [::1]:5300"));
+    return Report(context, UsageFailure("--listen: '" + args.listen + "' is not host:port",
+                                        "write an address such as 127.0.0.1:5300 or [::1]:5300"));
   }
   if (const absl::Status status = CheckGlobals(context, source.cell); !status.ok()) return Finish(context, status);
   std::signal(SIGPIPE, SIG_IGN);  // the server outlives a reader of its output
@@ -203,8 +204,8 @@ int ServeDns(const Context& context, const DnsArgs& args, const DnsSource& sourc
 int RunDns(const Context& context, const DnsArgs& args) {
   const std::optional<dns::Name> zone = dns::Name::FromText(net_real::Trimmed(args.zone));
   if (!zone.has_value()) {
-    return Report(context, UsageFailure("--zone: '" + Escaped(args.zone) + "' is no domain name",
-                                        "write labels of letters, digits, '-' and '_' with dots between them, as in demo.test"));
+    return Report(context, UsageFailure("--zone: '" + Escaped(args.zone) + "' is not a domain name",
+                                        "write dot-separated labels of letters, digits, '-' and '_', as in demo.test"));
   }
   GlobalName from;
   if (const std::optional<Failure> failure = ParseTarget(args.from, &from)) return Report(context, *failure);
@@ -218,13 +219,15 @@ void AddDnsVerb(CLI::App& app, Context& context) {
   CLI::App* verb =
       app.add_subcommand("dns", "Serve the files below a directory as a DNS zone: dns [check] --zone NAME --from PATH");
   auto args = std::make_shared<DnsArgs>();
-  verb->add_option("action", args->action, "check: print the bad lines of all files, and exit")->check(CLI::IsMember({"check"}));
+  verb->add_option("action", args->action, "check: print the invalid lines of all files, and exit")
+      ->check(CLI::IsMember({"check"}));
   verb->add_option("--zone", args->zone, "Domain name of the zone, such as demo.test")->required()->type_name("NAME");
   verb->add_option("--from", args->from, "Directory with the zone's files")->required()->type_name("PATH");
-  verb->add_option("--listen", args->listen, "Address for UDP and TCP; port 0 is any free one")
+  verb->add_option("--listen", args->listen, "Address for UDP and TCP; port 0 selects a free port")
       ->capture_default_str()
       ->type_name("HOST:PORT");
-  AddDuration(*verb, "--stale-for", &args->stale_for, "Age up to which the zone is served without the cell, at least 5s");
+  AddDuration(*verb, "--stale-for", &args->stale_for,
+              "How long to keep serving the zone while the cell is unreachable; at least 5s");
   verb->footer(
       "The file shop/web has the records of web.shop.ZONE, one on each line: NAME [TTL] TYPE DATA, such as '@ A 192.0.2.1'.\n"
       "NAME is '@' or a name below it. A file +anything adds to the name of its directory. The types are A, AAAA, CNAME,\n"

@@ -27,7 +27,7 @@ void ZoneFollower::OnChange(const std::string& path, const std::optional<TreeCac
     return;
   }
   leaving_.erase(path);
-  const std::vector<Problem> problems = zone_.Put(path, node->contents);
+  const std::vector<BadLine> problems = zone_.Put(path, node->contents);
   if (!problems.empty()) options_.on_problems(path, problems);
 }
 

@@ -29,7 +29,7 @@ class ZoneFollower {
     std::string directory;     // a whole path
     absl::Duration stale_for;  // for so long after it was last fresh, the zone is usable
     std::function<absl::Duration()> now;
-    std::function<void(const std::string& path, const std::vector<Problem>&)> on_problems;  // `path`: below the directory
+    std::function<void(const std::string& path, const std::vector<BadLine>&)> on_problems;  // `path`: below the directory
   };
 
   ZoneFollower(SessionKeeper& keeper, Options options);

@@ -55,7 +55,7 @@ std::string FalseBlankIn(std::string_view word) {
                                             {"\r", "a carriage return"},
                                             {"\xc2\xa0", "a no-break space"},
                                             {"\xe2\x80\xaf", "a narrow no-break space"},
-                                            {"\xe2\x80\x8b", "a space of no width"},
+                                            {"\xe2\x80\x8b", "a zero-width space"},
                                             {"\xe3\x80\x80", "an ideographic space"},
                                             {"\xef\xbb\xbf", "a byte-order mark"}}};
   for (const Known& known : kKnown) {
@@ -73,9 +73,9 @@ std::optional<Failure> SplitLines(std::string_view text, std::vector<std::string
     const bool returns = line.ends_with('\r');
     const bool ended = end < text.size();
     if (ended && returns != windows.value_or(returns)) {
-      return Malformed(
-          lines->size() + 1, std::string("ends ") + (returns ? "with" : "without") + " a carriage return, unlike those before",
-          "save the file with one kind of line ends; a value that ends so is written $'...\\r', behind a PATH in quotes");
+      return Malformed(lines->size() + 1,
+                       std::string("ends ") + (returns ? "with" : "without") + " a carriage return, unlike the previous lines",
+                       "use consistent line endings; to end a value with a carriage return, write $'...\\r' after a quoted PATH");
     }
     if (ended) windows = returns;
     if (returns && windows.value_or(true)) line.remove_suffix(1);
@@ -102,7 +102,7 @@ class LineReader {
       path = TakeWord(&rest_);
       if (auto failure = CheckPlain(word, path)) return failure;
     }
-    if (path.empty()) return Malformed(line_.number, "'" + std::string(word) + "' names no path");
+    if (path.empty()) return Malformed(line_.number, "'" + std::string(word) + "' requires a path");
     const std::optional<GlobalName> target = ParseGlobalName(path);
     if (target.has_value()) {
       line_.target = *target;
@@ -111,7 +111,7 @@ class LineReader {
     const std::string at = "line " + std::to_string(line_.number) + ": '" + path + "' ";
     if (FaultOfGlobalName(path) == v1::TOO_DEEP)
       return Failure{net_real::kExitUsage, "too_deep", at + "has more than 64 levels", "write a shorter path"};
-    return Failure{net_real::kExitUsage, "bad_path", at + "is no path",
+    return Failure{net_real::kExitUsage, "bad_path", at + "is not a valid path",
                    "write /ls/<cell>/name/name in UTF-8: names of 1 to 255 bytes, no empty name, '.' or '..'"};
   }
 
@@ -154,15 +154,15 @@ class LineReader {
     for (const std::string_view part : {word, path}) {
       if (const std::string found = FalseBlankIn(part); !found.empty())
         return Malformed(line_.number, found + " in '" + std::string(part) + "'",
-                         "type a blank, or write a PATH that has it in quotes");
+                         "use a plain space, or quote a PATH that contains this character");
     }
     const std::string in_quotes = "write the whole PATH in quotes";
     if (path.ends_with('\\') && !rest_.empty())
-      return Malformed(line_.number, "a backslash before a blank may belong to the name or not", in_quotes);
+      return Malformed(line_.number, "a backslash before a space is ambiguous", in_quotes);
     const std::string_view name = path.substr(std::min(path.rfind('/') + 1, path.size()));
     const bool opens = name.starts_with('"') || name.starts_with('\'');
     if (opens && !name.substr(1).ends_with(name[0]) && rest_.find(name[0]) != std::string_view::npos)
-      return Malformed(line_.number, "a quote within a PATH is part of the name, and this one seems to hold a blank together",
+      return Malformed(line_.number, "a quote inside a PATH is part of the name, but this one appears to quote a space",
                        in_quotes);
     return std::nullopt;
   }
@@ -174,14 +174,14 @@ class LineReader {
     }
     std::string value;
     if (const std::string problem = TakeShellWord(&rest_, &value); !problem.empty()) return Malformed(line_.number, problem);
-    if (!rest_.empty()) return Malformed(line_.number, "something follows a VALUE in quotes", "write all of it in the quotes");
+    if (!rest_.empty()) return Malformed(line_.number, "unexpected text after a quoted VALUE", "quote the whole VALUE");
     part->set_contents(value);
     return std::nullopt;
   }
 
   std::optional<Failure> Unexpected(std::string_view word) const {
-    return Malformed(line_.number, "'" + std::string(word) + "' cannot be followed by that",
-                     "see 'bramah batch --help'; a PATH with blanks stands in quotes");
+    return Malformed(line_.number, "'" + std::string(word) + "' has invalid arguments",
+                     "see 'bramah batch --help'; quote a PATH that contains spaces");
   }
 
   BatchLine line_;
@@ -204,19 +204,20 @@ std::optional<Failure> ParseBatch(std::string_view text, BatchScript* script) {
       continue;
     }
     if (std::find(kLineWords.begin(), kLineWords.end(), word) == kLineWords.end() && FalseBlankIn(word).empty()) {
-      return Malformed(
-          i + 1, word == "else" ? "'else' stands alone on its line, and only once" : "'" + std::string(word) + "' is unknown",
-          "begin a line with if, put, add, create, mkdir or rm");
+      return Malformed(i + 1,
+                       word == "else" ? "'else' must be alone on its line, and may appear only once"
+                                      : "'" + std::string(word) + "' is unknown",
+                       "begin a line with if, put, add, create, mkdir or rm");
     }
     LineReader reader(i + 1, line);
     if (auto failure = reader.ReadPath(word)) return failure;
     const bool guard = word == "if";
-    if (guard && changes != &script->parts) return Malformed(i + 1, "a guard behind 'else'");
+    if (guard && changes != &script->parts) return Malformed(i + 1, "a guard cannot follow 'else'");
     if (auto failure = guard ? reader.ReadGuard() : reader.ReadChange(word)) return failure;
     (guard ? script->guards : *changes).push_back(reader.TakeLine());
   }
   if (!script->guards.empty() || !script->parts.empty()) return std::nullopt;
-  return Failure{net_real::kExitUsage, "bad_batch", "nothing is to be done", "see 'bramah batch --help'"};
+  return Failure{net_real::kExitUsage, "bad_batch", "the script has no operations", "see 'bramah batch --help'"};
 }
 
 std::vector<std::string> OtherPaths(const BatchLine& line) {

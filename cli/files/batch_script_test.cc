@@ -61,16 +61,16 @@ TEST(BatchScriptTest, NamesInQuotesMayHaveAnything) {
   EXPECT_EQ(Parse("if '/ls/l/my file' is 'new text'\nrm '/ls/l/it'\\''s'"), "[/my file|new text][/it's|]");
   EXPECT_EQ(Parse("put $'/ls/l/a\\tb' $'one\\ntwo\\r'"), "[/a\tb|one\ntwo\r]");
   EXPECT_EQ(Parse("mkdir \"/ls/l/my file"), "bad_batch: line 1: a quote \" is not closed");
-  EXPECT_EQ(Parse("put '/ls/l/my file' 'a' b"), "bad_batch: line 1: something follows a VALUE in quotes");
+  EXPECT_EQ(Parse("put '/ls/l/my file' 'a' b"), "bad_batch: line 1: unexpected text after a quoted VALUE");
 }
 
 TEST(BatchScriptTest, WhatCouldBeMeantInTwoWaysIsRefused) {
-  EXPECT_EQ(Parse("put /ls/l/my\\ file new"), "bad_batch: line 1: a backslash before a blank may belong to the name or not");
-  EXPECT_EQ(Parse("put /ls/l/\"my file\" new").substr(0, 40), "bad_batch: line 1: a quote within a PATH");
+  EXPECT_EQ(Parse("put /ls/l/my\\ file new"), "bad_batch: line 1: a backslash before a space is ambiguous");
+  EXPECT_EQ(Parse("put /ls/l/\"my file\" new").substr(0, 40), "bad_batch: line 1: a quote inside a PATH");
   EXPECT_EQ(Parse("create /ls/l/a\tx"), "bad_batch: line 1: a tab in '/ls/l/a\tx'");
   EXPECT_EQ(Parse("put\t/ls/l/a x"), "bad_batch: line 1: a tab in 'put\t/ls/l/a'");
   EXPECT_EQ(Parse("create /ls/l/a\xc2\xa0x"), "bad_batch: line 1: a no-break space in '/ls/l/a\xc2\xa0x'");
-  EXPECT_EQ(Parse("mkdir /ls/l/my dir"), "bad_batch: line 1: 'mkdir' cannot be followed by that");
+  EXPECT_EQ(Parse("mkdir /ls/l/my dir"), "bad_batch: line 1: 'mkdir' has invalid arguments");
 }
 
 TEST(BatchScriptTest, ALongerNameCouldBeMeantUnlessThereAreQuotes) {
@@ -94,19 +94,21 @@ TEST(BatchScriptTest, LineEndsAreNoPartOfValues) {
   EXPECT_EQ(Parse("put /ls/l/a one\r\nput /ls/l/b two"), both);
   EXPECT_EQ(Parse("put /ls/l/a one\r"), "[/a|one]");
   EXPECT_EQ(Parse("put /ls/l/a o\rne\n"), "[/a|o\rne]");
-  EXPECT_EQ(Parse("put /ls/l/a one\nput /ls/l/b two\r\n"), "bad_batch: line 2: ends with a carriage return, unlike those before");
+  EXPECT_EQ(Parse("put /ls/l/a one\nput /ls/l/b two\r\n"),
+            "bad_batch: line 2: ends with a carriage return, unlike the previous lines");
   EXPECT_EQ(Parse("put /ls/l/a one\r\nput /ls/l/b two\n"),
-            "bad_batch: line 2: ends without a carriage return, unlike those before");
+            "bad_batch: line 2: ends without a carriage return, unlike the previous lines");
 }
 
 TEST(BatchScriptTest, RefusesWhatIsNoBatch) {
-  for (const char* text : {"", "\n \n", "# put /ls/l/a x"}) EXPECT_EQ(Parse(text), "bad_batch: nothing is to be done") << text;
-  EXPECT_EQ(Parse("put"), "bad_batch: line 1: 'put' names no path");
+  for (const char* text : {"", "\n \n", "# put /ls/l/a x"})
+    EXPECT_EQ(Parse(text), "bad_batch: the script has no operations") << text;
+  EXPECT_EQ(Parse("put"), "bad_batch: line 1: 'put' requires a path");
   EXPECT_EQ(Parse("frob /ls/l/a"), "bad_batch: line 1: 'frob' is unknown");
-  EXPECT_EQ(Parse("add /ls/l/a many"), "bad_batch: line 1: 'add' cannot be followed by that");
-  EXPECT_EQ(Parse("else\nif /ls/l/a exists"), "bad_batch: line 2: a guard behind 'else'");
-  EXPECT_EQ(Parse("rm /tmp"), "bad_path: line 1: '/tmp' is no path");
-  EXPECT_EQ(Parse("rm /ls/l/caf\xe9"), "bad_path: line 1: '/ls/l/caf\xe9' is no path");
+  EXPECT_EQ(Parse("add /ls/l/a many"), "bad_batch: line 1: 'add' has invalid arguments");
+  EXPECT_EQ(Parse("else\nif /ls/l/a exists"), "bad_batch: line 2: a guard cannot follow 'else'");
+  EXPECT_EQ(Parse("rm /tmp"), "bad_path: line 1: '/tmp' is not a valid path");
+  EXPECT_EQ(Parse("rm /ls/l/caf\xe9"), "bad_path: line 1: '/ls/l/caf\xe9' is not a valid path");
 }
 
 }  // namespace

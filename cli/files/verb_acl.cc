@@ -55,7 +55,10 @@ class AclLooker {
     if (acl == "everyone") return Standing::kListed;
     if (acl == "nobody") return Standing::kNobody;
     const absl::StatusOr<File> list = session_.Read(ListName(acl));
-    if (!list.ok()) return absl::IsNotFound(list.status()) ? Standing::kMissing : Standing::kUnknown;
+    if (!list.ok()) {
+      const bool missing = absl::IsNotFound(list.status()) || FailureOf(list.status()).code == "not_a_directory";
+      return missing ? Standing::kMissing : Standing::kUnknown;
+    }
     std::istringstream names(list->contents);
     bool any = false;
     for (std::string name; names >> name; any = true) {
@@ -134,12 +137,13 @@ class AclLooker {
       warned_ = true;
       Warn(context_,
            list + (standing == Standing::kMissing ? " does not exist" : " is empty") + ", so nobody may " + right + " " + name,
-           "list who may, separated by blanks: " + make + QuotedLine({"bramah", "put", list, context_.principal + " ..."}));
+           "list the allowed principals, separated by spaces: " + make +
+               QuotedLine({"bramah", "put", list, context_.principal + " ..."}));
     } else if (standing == Standing::kOthers && acl == args_.acl.change) {
       warned_ = true;
       Warn(context_,
-           "you may not change the ACL of " + name + " any more, for " + list + " does not list '" + context_.principal + "'",
-           "ask those whom it lists, or add yourself if you may write it");
+           "you may not change the ACL of " + name + " any more, because " + list + " does not list '" + context_.principal + "'",
+           "ask a listed principal, or add yourself if you can write the list");
     }
   }
 
@@ -175,7 +179,7 @@ absl::Status Show(const Context& context, Session& session, const AclArgs& args,
   if (context.json) {
     unreadable ? PrintJson(args.path, set, args.acl, false) : PrintJson(args.path, stat->acl_generation, stat->acl, true);
   } else if (unreadable) {
-    std::fprintf(stderr, "the names are set; %s may not read them any more\n", OneLine(context.principal).c_str());
+    std::fprintf(stderr, "the ACL names are set; %s can no longer read them\n", OneLine(context.principal).c_str());
   } else {
     std::printf("read %s\nwrite %s\nchange %s\ngeneration %llu\n", Escaped(stat->acl.read).c_str(),
                 Escaped(stat->acl.write).c_str(), Escaped(stat->acl.change).c_str(),
@@ -189,15 +193,17 @@ int RunAcl(const Context& context, const AclArgs& args) {
   GlobalName target;
   if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
   for (const std::string* acl : {&args.acl.read, &args.acl.write, &args.acl.change}) {
-    if (IsUtf8(*acl)) continue;
-    return Report(context, UsageFailure("'" + Escaped(*acl) + "' is no name of an ACL: it is not UTF-8", "write it in UTF-8"));
+    if (acl->empty() || IsCellName(*acl)) continue;
+    return Report(context, {net_real::kExitUsage, IsUtf8(*acl) ? "bad_path" : "usage",
+                            "'" + Escaped(*acl) + "' is not a valid ACL name", "use 1 to 255 bytes of UTF-8 without '/'"});
   }
   absl::StatusOr<Session> session = OpenSession(context, target.cell);
   if (!session.ok()) return Finish(context, session.status());
   AclLooker looker(context, *session, target, args);
   if (!args.acl.change.empty() && !args.force && looker.LocksOut()) {
     const std::string& change = args.acl.change;
-    const std::string list = change == "nobody" ? "'nobody' means nobody" : looker.ListName(change) + " lists nobody";
+    const std::string list =
+        change == "nobody" ? "the ACL 'nobody' denies all principals" : looker.ListName(change) + " lists nobody";
     return Report(context,
                   {net_real::kExitConflict, "locked_out", "nobody could ever change the ACL of " + args.path + " again: " + list,
                    "name an ACL that lists you, or add --force if that is what you want"});
@@ -216,14 +222,10 @@ void AddAclVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand("acl", "Show or set the ACL names of a node");
   auto args = std::make_shared<AclArgs>();
   verb->add_option("path", args->path, "/ls/<cell>/...")->required()->type_name("PATH");
-  const auto acl_name = [](const std::string& name) -> std::string {
-    return name.empty() || IsCellName(name) ? "" : "an ACL name has 1 to 255 bytes of UTF-8 and no '/'";
-  };
-  verb->add_option("--read", args->acl.read, "ACL for reading the node")->check(acl_name)->type_name("NAME");
+  verb->add_option("--read", args->acl.read, "ACL for reading the node")->type_name("NAME");
   verb->add_option("--write", args->acl.write, "ACL for writing, locking and removing the node, and creating children")
-      ->check(acl_name)
       ->type_name("NAME");
-  verb->add_option("--change", args->acl.change, "ACL for changing the node's ACL names")->check(acl_name)->type_name("NAME");
+  verb->add_option("--change", args->acl.change, "ACL for changing the node's ACL names")->type_name("NAME");
   verb->add_option("--if-generation", args->if_generation, "Apply only if the ACL generation is N")->type_name("N");
   verb->add_flag("--force", args->force, "Set --change even if no principal could change the ACL names again");
   verb->footer(

@@ -43,7 +43,7 @@ std::vector<const BatchLine*> AllOf(const BatchScript& script) {
 Failure WithHint(Failure failure, const BatchScript& script) {
   for (const BatchLine* line : AllOf(script)) {
     const bool hint = failure.code == "not_found" && !line->quoted && failure.cause.starts_with(Where(*line));
-    if (hint) failure.remedy += "; a PATH with blanks stands in quotes";
+    if (hint) failure.remedy += "; quote a PATH that contains spaces";
   }
   return failure;
 }
@@ -54,7 +54,7 @@ std::optional<Failure> FindAmbiguity(Session& session, const BatchLine& line) {
   for (const std::string& path : OtherPaths(line)) {
     const std::string name = FormatGlobalName(line.target.cell, path);
     if (!session.GetStat(name, {.stale = true}).ok()) continue;
-    return Failure{net_real::kExitUsage, "ambiguous_path", Where(line) + " could also be '" + name + "', which is there",
+    return Failure{net_real::kExitUsage, "ambiguous_path", Where(line) + " could also be '" + name + "', which exists",
                    "write the PATH in quotes"};
   }
   return std::nullopt;
@@ -140,7 +140,8 @@ std::optional<Failure> Make(const Context& context, const BatchScript& script) {
   for (const BatchLine* line : all) {
     if (line->target.cell == cell) continue;
     return Failure{net_real::kExitUsage, "bad_batch",
-                   "line " + std::to_string(line->number) + ": another cell than '" + cell + "'", "change one cell at a time"};
+                   "line " + std::to_string(line->number) + ": the path is not in cell '" + cell + "'",
+                   "change one cell at a time"};
   }
   absl::StatusOr<Session> session = OpenSession(context, cell);
   if (!session.ok()) return FailureOf(session.status());

@@ -99,10 +99,10 @@ constexpr char kOperatorsFile[] = "/acl/operators";
 void WarnOfOperatorList(const Context& context, const std::string& name, const std::string& contents) {
   if (ParseGlobalName(name).value_or(GlobalName()).path != kOperatorsFile) return;
   if (!lock::Lists(contents, context.principal)) {
-    Warn(context, "the list of operators does not name you, '" + Escaped(context.principal) + "'",
+    Warn(context, "the list of operators does not include you, '" + Escaped(context.principal) + "'",
          "if that is a mistake, ask an operator, or see the section \"Operators\" of docs/certificates.md");
   } else if (contents.find(',') != std::string::npos) {
-    Warn(context, "a comma in the list of operators is part of a name", "separate the names by blanks or line ends");
+    Warn(context, "a comma in the list of operators is part of a name", "separate the names with spaces or line breaks");
   }
 }
 
@@ -157,7 +157,7 @@ int Create(const Context& context, const FileArgs& args, const std::string& name
   }
   if (AwaitSignal(announce, [&session] { return session.state() == SessionState::kEnded; }) != 0) return net_real::kExitOk;
   const std::string cause = "the session that owns " + args.path + " expired";
-  return Report(context, {net_real::kExitLockLost, "session_expired", cause, "start again"});
+  return Report(context, {net_real::kExitLockLost, "session_expired", cause, "run the command again"});
 }
 
 int Remove(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
@@ -213,8 +213,8 @@ int Stat(const Context& context, const FileArgs& args, const std::string& name, 
 // The contents of an ACL are text, whatever the editor made of it: with a byte-order mark its first name would be another.
 std::optional<Failure> TakeContents(const GlobalName& target, FileArgs& args) {
   const Failure too_large{net_real::kExitBadData, "too_large",
-                          "the contents are more than " + std::to_string(kContentBytesMax) + " bytes",
-                          "store less, or a reference to it"};
+                          "the contents exceed " + std::to_string(kContentBytesMax) + " bytes",
+                          "store less data, or a reference to it"};
   if (!args.has_contents || args.contents == "-") {
     if (auto failure = net_real::ReadInput(STDIN_FILENO, "standard input", kContentBytesMax, &args.contents))
       return failure->code == too_large.code ? too_large : failure;
@@ -243,12 +243,12 @@ int RunPut(const Context& context, FileArgs args) {
 
 int RunCreate(const Context& context, FileArgs args) {
   if (args.directory && args.has_contents && !args.both)
-    return Report(context, UsageFailure("a directory has no contents", "leave out --dir or VALUE, or add --both"));
-  if (args.both && !args.directory) return Report(context, UsageFailure("--both without --dir is not offered", "add --dir"));
+    return Report(context, UsageFailure("a directory has no contents", "omit --dir or VALUE, or add --both"));
+  if (args.both && !args.directory) return Report(context, UsageFailure("--both requires --dir", "add --dir"));
   if (args.owned && (args.directory || args.ephemeral))
-    return Report(context, UsageFailure("--owned with --dir or --ephemeral is not offered", "leave out one of them"));
+    return Report(context, UsageFailure("--owned cannot be combined with --dir or --ephemeral", "omit one of them"));
   if (args.directory && args.ephemeral)
-    return Report(context, UsageFailure("--dir with --ephemeral is not offered", "leave out one of them"));
+    return Report(context, UsageFailure("--dir cannot be combined with --ephemeral", "omit one of them"));
   GlobalName target;
   if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
   if (args.has_contents) {

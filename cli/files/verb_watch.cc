@@ -89,8 +89,9 @@ int RunWatch(const Context& context, const WatchArgs& args) {
   if (!node.ok()) return Finish(context, node.status());
   AwaitSignal([&] { printer.Print("watching", node->generation()); }, [&printer] { return printer.done(); }, io);
   if (!printer.expired()) return net_real::kExitOk;
-  return Report(context, {net_real::kExitUnavailable, "session_expired", "the cell was not reached within lease and grace period",
-                          "check the cell with 'bramah status', then start again; what happened meanwhile was not shown"});
+  return Report(context,
+                {net_real::kExitUnavailable, "session_expired", "the cell was unreachable for the whole lease and grace period",
+                 "check the cell with 'bramah status', then retry; events may have been missed"});
 }
 
 }  // namespace

@@ -74,8 +74,8 @@ std::optional<Failure> CellCertificates::Make(TlsMode mode) const {
   std::error_code ignored;
   fs::remove_all(part, ignored);
   const auto unwritable = [&part] {
-    return Failure{net_real::kExitIo, "cannot_write", "cannot make " + part + ": " + std::strerror(errno),
-                   "let this user write the directory of the cell"};
+    return Failure{net_real::kExitIo, "cannot_write", "cannot create " + part + ": " + std::strerror(errno),
+                   "make the cell's directory writable for this user"};
   };
   if (mkdir(part.c_str(), 0700) != 0) return unwritable();
   const auto now = std::chrono::system_clock::now();
@@ -125,13 +125,14 @@ std::optional<Failure> CellCertificates::IssueToUser(const std::string& principa
   const std::string present = PrincipalIn(UserPath());
   const std::string name = !principal.empty() ? principal : !present.empty() ? present : login_;
   if (name.empty()) {
-    return Failure{net_real::kExitUsage, "usage", "no login name is known for this user, and a certificate needs one",
-                   "say who you are with --principal"};
+    return Failure{net_real::kExitUsage, "usage", "this user has no login name, which a certificate requires",
+                   "pass --principal"};
   }
   if (!net_real::ParseTlsName(net_real::UriOf({directory_.plan().name, 0, name})).has_value()) {
-    return Failure{net_real::kExitUsage, "usage",
-                   "'" + name + "' is no name for a certificate: 1 to 255 bytes of UTF-8 without blanks and control characters",
-                   "pass another --principal"};
+    return Failure{
+        net_real::kExitUsage, "usage",
+        "'" + name + "' is not a valid name for a certificate: 1 to 255 bytes of UTF-8 without spaces or control characters",
+        "pass another --principal"};
   }
   if (name != present) unlink((UserPath() + "/self.pem").c_str());  // the CA replaces nobody's certificate by another's
   return Issue(0, name, UserPath());

@@ -72,7 +72,7 @@ TEST_F(CellCertificatesTest, AUserWithoutALoginNameHasToSayWhoHeIs) {
   ASSERT_FALSE(nameless.Make(TlsMode::kRequire).has_value());
   const std::optional<net_real::Failure> refused = nameless.Renew("");
   ASSERT_TRUE(refused.has_value());
-  EXPECT_EQ(refused->remedy, "say who you are with --principal");
+  EXPECT_EQ(refused->remedy, "pass --principal");
 }
 
 TEST_F(CellCertificatesTest, ANewReplicaSpeaksAsTheOthersDo) {

@@ -31,7 +31,7 @@ constexpr size_t kReplicasMax = 15;
 constexpr size_t kCellPlanBytesMax = 64 << 10;  // 15 endpoints are far less
 
 Failure CannotWrite(const std::string& path, const std::string& why) {
-  return {net_real::kExitDirectory, "bad_directory", "cannot use " + path + ": " + why, "pass a --dir that this user may write"};
+  return {net_real::kExitDirectory, "bad_directory", "cannot use " + path + ": " + why, "pass a writable --dir"};
 }
 
 Failure CannotRead(const std::string& path, const std::string& why) {
@@ -46,7 +46,7 @@ std::string ParseMembers(const nlohmann::json& json, CellPlan* plan) {
     const std::string text = endpoint.is_string() ? endpoint.get<std::string>() : "";
     if (!net_real::ParseEndpoint(text).has_value() || HasControls(text)) return "'" + text + "' is not host:port";
     const std::optional<uint64_t> number = plan->changed ? ParseNumber(key) : plan->members.size() + 1;
-    if (number.value_or(0) == 0 || *number > UINT32_MAX) return "'" + key + "' is no number of a replica";
+    if (number.value_or(0) == 0 || *number > UINT32_MAX) return "'" + key + "' is not a replica id";
     plan->members[static_cast<uint32_t>(*number)] = text;
   }
   return "";
@@ -59,14 +59,14 @@ std::string ParsePlan(const std::string& text, CellPlan* plan) {
   const bool listed = changed || (json.is_object() && json.contains("endpoints") && json["endpoints"].is_array());
   const bool shaped =
       listed && json.contains("cell") && json["cell"].is_string() && json.value("served", nlohmann::json(false)).is_boolean();
-  if (!shaped) return "it is no JSON object with \"cell\", \"endpoints\" or \"members\", and \"served\"";
+  if (!shaped) return "it is not a JSON object with \"cell\", \"endpoints\" or \"members\", and \"served\"";
   plan->name = json["cell"].get<std::string>();
   plan->served = json.value("served", false);
   // A cell that exists keeps its name, also one that no new cell would get.
-  if (!IsCellName(plan->name)) return "'" + plan->name + "' is no name for a cell";
+  if (!IsCellName(plan->name)) return "'" + plan->name + "' is not a valid cell name";
   if (json.contains("zookeeper")) {
     CellPlan ports;
-    const std::string problem = json["zookeeper"].is_object() ? ParseMembers(json["zookeeper"], &ports) : "it is no object";
+    const std::string problem = json["zookeeper"].is_object() ? ParseMembers(json["zookeeper"], &ports) : "it is not an object";
     if (!problem.empty()) return "\"zookeeper\": " + problem;
     plan->zookeeper = ports.members;
   }
@@ -101,7 +101,7 @@ std::optional<Failure> CellDirectory::Open(const std::string& path, const std::s
   path_ = path;
   std::error_code made;
   fs::create_directory(path_, made);
-  if (!fs::is_directory(path_, error)) return CannotWrite(path_, made ? made.message() : "it is no directory");
+  if (!fs::is_directory(path_, error)) return CannotWrite(path_, made ? made.message() : "it is not a directory");
   if (auto failure = Lock()) return failure;
   const bool remembered = fs::exists(path_ + "/cell.json", error);
   if (error) return CannotRead(path_ + "/cell.json", error.message());
@@ -130,7 +130,7 @@ std::optional<Failure> CellDirectory::Create(const std::string& name, uint32_t r
     plan_.members[static_cast<uint32_t>(plan_.members.size() + 1)] = std::move(endpoint);
   }
   if (plan_.members.empty())
-    return Failure{net_real::kExitConfig, "no_ports", "no free loopback ports", "stop what uses them, or lower -n"};
+    return Failure{net_real::kExitConfig, "no_ports", "no free loopback ports", "free some ports, or lower -n"};
   return Save();
 }
 
@@ -177,7 +177,7 @@ std::string CellDirectory::FreeEndpoint(const std::string& avoid) const {
 std::optional<Failure> CellDirectory::AddZooKeeperEndpoint(uint32_t id, const std::string& avoid) {
   if (plan_.zookeeper.contains(id)) return std::nullopt;
   const std::string endpoint = FreeEndpoint(avoid);
-  if (endpoint.empty()) return Failure{net_real::kExitConfig, "no_ports", "no free loopback port", "stop what uses them"};
+  if (endpoint.empty()) return Failure{net_real::kExitConfig, "no_ports", "no free loopback port", "free some ports"};
   plan_.zookeeper[id] = endpoint;
   return Save();
 }
@@ -193,7 +193,7 @@ std::optional<Failure> CellDirectory::Save() const {
   for (const auto& [id, endpoint] : plan_.zookeeper) json["zookeeper"][std::to_string(id)] = endpoint;
   const std::optional<Failure> failure = WriteWholeFile(path_ + "/cell.json", JsonText(json, 2) + "\n", kModeByUmask);
   if (!failure.has_value()) return std::nullopt;
-  return Failure{net_real::kExitDirectory, "bad_directory", failure->cause, "pass a --dir that this user may write"};
+  return Failure{net_real::kExitDirectory, "bad_directory", failure->cause, "pass a writable --dir"};
 }
 
 std::optional<Failure> CellDirectory::Load(const std::string& name, uint32_t replicas) {
@@ -206,7 +206,7 @@ std::optional<Failure> CellDirectory::Load(const std::string& name, uint32_t rep
   if ((!name.empty() && name != plan.name) || (replicas != 0 && replicas != plan.members.size())) {
     return Failure{net_real::kExitDirectory, "foreign_directory",
                    path_ + " holds cell '" + plan.name + "' of " + std::to_string(plan.members.size()) + " replicas",
-                   "leave out --name and -n, or pass another --dir"};
+                   "omit --name and -n, or pass another --dir"};
   }
   plan_ = std::move(plan);
   const size_t all = plan_.members.size();
@@ -221,7 +221,7 @@ std::optional<Failure> CellDirectory::Load(const std::string& name, uint32_t rep
   return Failure{
       net_real::kExitDirectory, "lost_replica",
       "only " + std::to_string(kept) + " of " + std::to_string(all) + " replicas are left: no identity can be read in " + lost,
-      "put that back, or begin a new cell in another --dir"};
+      "restore the missing data, or start a new cell in another --dir"};
 }
 
 std::optional<Failure> CellDirectory::FindLost(size_t id) const {
@@ -230,12 +230,12 @@ std::optional<Failure> CellDirectory::FindLost(size_t id) const {
   if (!plan_.served || fs::exists(identity, error)) return std::nullopt;
   const std::string cause = "replica " + std::to_string(id) + " stays down: ";
   if (error) {
-    return Failure{net_real::kExitDirectory, "lost_replica", cause + "cannot look for " + identity + ": " + error.message(),
-                   "repair what keeps it from being read and start the cell again"};
+    return Failure{net_real::kExitDirectory, "lost_replica", cause + "cannot access " + identity + ": " + error.message(),
+                   "make it readable and restart the cell"};
   }
   return Failure{net_real::kExitDirectory, "lost_replica",
-                 cause + "no identity in " + ReplicaPath(id) + ", and a blank replica would not know what this one has promised",
-                 "put its directory back and start the cell again"};
+                 cause + "no identity in " + ReplicaPath(id) + ", and an empty replica would lack this one's votes and log",
+                 "restore its directory and restart the cell"};
 }
 
 }  // namespace bramah::cli

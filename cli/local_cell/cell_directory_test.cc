@@ -108,7 +108,7 @@ TEST_F(CellDirectoryTest, AnErrorIsNoAbsence) {
   CellDirectory directory;
   ASSERT_EQ(Open(directory), "");
   ASSERT_TRUE(directory.FindLost(3).has_value());
-  EXPECT_NE(directory.FindLost(3)->cause.find("cannot look for"), std::string::npos) << directory.FindLost(3)->cause;
+  EXPECT_NE(directory.FindLost(3)->cause.find("cannot access"), std::string::npos) << directory.FindLost(3)->cause;
 }
 
 TEST_F(CellDirectoryTest, APlanThatNobodyHasWrittenIsRefused) {

@@ -53,7 +53,7 @@ Failure NoReplica(uint32_t id) {
 }
 
 Failure LastReplica(uint32_t id) {
-  return {kExitConflict, "last_replica", NameOfReplica(id) + " is the only one left", "end the cell with 'bramah cell down'"};
+  return {kExitConflict, "last_replica", NameOfReplica(id) + " is the only one left", "stop the cell with 'bramah cell down'"};
 }
 
 CellOrders::CellOrders(CellDirectory& directory, const CellCertificates& certificates, ReplicaProcesses& replicas,
@@ -94,8 +94,8 @@ std::optional<Failure> CellOrders::DoTo(const std::string& what, uint32_t id) {
                                                     {"certify", &CellOrders::Certify}};
   const auto deed = deeds.find(what);
   if (deed == deeds.end()) {
-    return Failure{net_real::kExitUnavailable, "unsupported", "the 'bramah cell up' of this cell does not know that order",
-                   "end the cell, and start it with this release"};
+    return Failure{net_real::kExitUnavailable, "unsupported", "the 'bramah cell up' of this cell does not support this request",
+                   "restart the cell with this release"};
   }
   return replicas_.contains(id) ? (this->*deed->second)(id) : NoReplica(id);
 }
@@ -114,8 +114,8 @@ std::optional<Failure> CellOrders::Pause(uint32_t id) {
 std::optional<Failure> CellOrders::Resume(uint32_t id) {
   const ReplicaState state = replicas_.StateOf(id);
   if (state == ReplicaState::kRunning) {
-    return Failure{kExitConflict, "running", NameOfReplica(id) + " runs already",
-                   "see 'bramah cell status' for those that do not"};
+    return Failure{kExitConflict, "running", NameOfReplica(id) + " is already running",
+                   "see 'bramah cell status' for stopped replicas"};
   }
   if (state != ReplicaState::kPaused) return replicas_.Start(id);
   replicas_.Signal(id, SIGCONT);
@@ -135,7 +135,8 @@ std::optional<Failure> CellOrders::Split(const json& groups) {
   }
   const bool all = group_of.size() == replicas_.size();
   if (number == 0 || (number == 1 && all)) {
-    return Failure{net_real::kExitUsage, "usage", "nobody would be cut off", "name fewer replicas, or see 'bramah cell heal'"};
+    return Failure{net_real::kExitUsage, "usage", "this partition would isolate no replica",
+                   "name fewer replicas, or see 'bramah cell heal'"};
   }
   partition_.Set(group_of);
   return std::nullopt;
@@ -143,10 +144,10 @@ std::optional<Failure> CellOrders::Split(const json& groups) {
 
 std::optional<Failure> CellOrders::StartNewcomer(uint32_t id) {
   if (replicas_.size() >= kReplicasKept) {
-    return Failure{kExitConflict, "too_many_members", "this cell has 15 replicas already", "remove one first"};
+    return Failure{kExitConflict, "too_many_members", "this cell already has 15 replicas", "remove one first"};
   }
   const std::string endpoint = directory_.FreeEndpoint();
-  if (endpoint.empty()) return Failure{net_real::kExitConfig, "no_ports", "no free loopback port", "stop what uses them"};
+  if (endpoint.empty()) return Failure{net_real::kExitConfig, "no_ports", "no free loopback port", "free some ports"};
   replicas_.Add(id, endpoint);
   std::optional<Failure> failure = replicas_.Start(id);
   if (failure.has_value()) replicas_.Remove(id);
@@ -164,8 +165,8 @@ std::optional<Failure> CellOrders::Add(uint32_t id, uint32_t beside) {
   if (directory_.plan().members.contains(id)) return std::nullopt;
   if (!replicas_.process(id).running()) {
     replicas_.Remove(id);
-    return Failure{kExitConflict, "not_running", "the new " + NameOfReplica(id) + " has ended",
-                   "see its messages where 'bramah cell up' runs"};
+    return Failure{kExitConflict, "not_running", "the new " + NameOfReplica(id) + " has exited",
+                   "see the output of 'bramah cell up'"};
   }
   // Before that it has promised nothing, and need not be remembered.
   std::error_code error;
@@ -201,7 +202,7 @@ std::optional<Failure> CellOrders::Speak(const json& mode) {
   for (const TlsMode each : {TlsMode::kAccept, TlsMode::kDial, TlsMode::kRequire}) {
     if (mode == NameOf(each) && certificates_.exist()) return certificates_.SetMode(each);
   }
-  return Failure{kExitConflict, "no_certificates", "this cell has no certificates, or knows no such mode",
+  return Failure{kExitConflict, "no_certificates", "this cell has no certificates, or does not support this mode",
                  "see 'bramah cell tls --help'"};
 }
 

@@ -83,7 +83,7 @@ class CellUp {
     });
     if (const std::error_code error = control_->Listen()) {
       Warn(context_,
-           "'bramah cell status' and its like will not find this cell: no socket in " + directory_.path() + ": " +
+           "the other 'bramah cell' subcommands will not find this cell: no socket in " + directory_.path() + ": " +
                error.message(),
            "to use them, pass a --dir on another file system");
     }
@@ -159,8 +159,8 @@ class CellUp {
       if (!stopping_) Ended(id, replicas_.process(id));
     }
     if (!stopping_ && replicas_.running() == 0 && !replicas_.awaits()) {
-      exit_code_ = Report(context_, {net_real::kExitUnavailable, "cell_ended", "all replicas have ended",
-                                     "see their messages above, then start the cell again"});
+      exit_code_ = Report(context_, {net_real::kExitUnavailable, "cell_ended", "all replicas have exited",
+                                     "see their messages above, then restart the cell"});
       Stop();
     }
   }
@@ -176,7 +176,7 @@ class CellUp {
     }
     std::fprintf(stderr, "replica %u (process %d) ended: %s; %zu of %zu run%s\n", id, static_cast<int>(process.pid()),
                  process.DescribeEnd().c_str(), replicas_.running(), replicas_.size(),
-                 replicas_.WillRestart(id) ? "; it is started again" : "");
+                 replicas_.WillRestart(id) ? "; restarting it" : "");
   }
 
   void Stop() {

@@ -68,7 +68,8 @@ std::string TextOf(const json& object, const char* key) {
 
 // What an answer says that is an error; nothing if it is none.
 std::optional<Failure> FailureIn(const json& answer) {
-  if (!answer.is_object()) return Failure{net_real::kExitInternal, "internal", "'bramah cell up' answers no JSON", "report it"};
+  if (!answer.is_object())
+    return Failure{net_real::kExitInternal, "internal", "the response of 'bramah cell up' is not JSON", "report this bug"};
   if (!answer.contains("error")) return std::nullopt;
   const json& error = answer["error"];
   const bool coded = error.is_object() && error.contains("exit_code") && error["exit_code"].is_number_integer();
@@ -77,8 +78,8 @@ std::optional<Failure> FailureIn(const json& answer) {
 }
 
 Failure NoCell(const std::string& directory) {
-  return {net_real::kExitUnavailable, "no_cell", "no cell runs in " + directory,
-          "start it with 'bramah cell up --dir " + Quoted(directory) + "', or pass the --dir of another"};
+  return {net_real::kExitUnavailable, "no_cell", "no cell is running in " + directory,
+          "start it with 'bramah cell up --dir " + Quoted(directory) + "', or pass another --dir"};
 }
 
 }  // namespace
@@ -167,7 +168,7 @@ std::optional<Failure> ControlClient::Ask(const ordered_json& order, json* answe
     if (!done) {
       Abandon();
       return Failure{net_real::kExitUnavailable, "unavailable", "the 'bramah cell up' of " + directory_ + " does not answer",
-                     "continue it if it is stopped, or raise --timeout"};
+                     "resume it if it is suspended, or raise --timeout"};
     }
   }
   if (error) return NoCell(directory_);  // any more

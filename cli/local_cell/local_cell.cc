@@ -20,7 +20,7 @@ std::string DirectoryOf(const std::string& named) {
 
 std::optional<Failure> FindDirectory(const std::string& directory) {
   if (!directory.empty()) return std::nullopt;
-  return Failure{net_real::kExitConfig, "no_cell_dir", "no directory of a cell is known",
+  return Failure{net_real::kExitConfig, "no_cell_dir", "no cell directory is configured",
                  "pass --dir, or set BRAMAH_CELL_DIR as 'bramah cell up' prints it"};
 }
 
@@ -48,7 +48,7 @@ std::optional<Failure> LocalCell::TellUntil(const Order& order, const std::funct
     if (auto failure = Tell(order, cell)) return failure;
     if (done(*cell)) return std::nullopt;
     if (net_real::Now() >= deadline) {
-      return Failure{net_real::kExitConflict, "not_done", "that is under way and takes longer than --timeout",
+      return Failure{net_real::kExitConflict, "not_done", "the operation is still in progress after --timeout",
                      "see 'bramah cell status'"};
     }
     std::this_thread::sleep_for(kAskAgain);
@@ -60,7 +60,8 @@ std::optional<Failure> LocalCell::End(Json* cell) const {
   ControlClient client(directory_, net_real::Now() + patience_);
   if (auto failure = client.Ask({{"do", "down"}}, cell)) return failure;
   if (client.AwaitEnd()) return std::nullopt;
-  return Failure{net_real::kExitConflict, "not_done", "the cell has not ended yet", "that goes on by itself: ask again"};
+  return Failure{net_real::kExitConflict, "not_done", "the cell has not stopped yet",
+                 "the shutdown continues in the background: check again later"};
 }
 
 std::string StateIn(const LocalCell::Json& cell, uint32_t id) { return FieldOf(cell, id, "state"); }

@@ -62,7 +62,7 @@ std::vector<std::string> ReplicaProcesses::CommandLine(uint32_t id, const Replic
 
 std::optional<Failure> ReplicaProcesses::Start(uint32_t id) {
   if (force_at_ != kNever) {
-    return Failure{net_real::kExitUnavailable, "no_cell", "the cell is being ended", "start it again with 'bramah cell up'"};
+    return Failure{net_real::kExitUnavailable, "no_cell", "the cell is shutting down", "start it again with 'bramah cell up'"};
   }
   Replica& replica = replicas_.at(id);
   replica.restart_at = kNever;

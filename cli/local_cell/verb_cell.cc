@@ -17,12 +17,11 @@ int RunUp(const Context& context, const CellUpOptions& options, bool named) {
   const std::string problem = options.name.empty() ? "" : ProblemOfCellName(options.name);
   if (!problem.empty()) return Report(context, UsageFailure("'" + options.name + "' " + problem, "pass another --name"));
   if (!options.processes.server.empty() && !options.processes.server[0].starts_with("-")) {
-    return Report(context,
-                  UsageFailure("'" + options.processes.server[0] + "' is no option of a replica",
-                               "leave it out: --tls and --zookeeper take no value here, and those options stand after --"));
+    return Report(context, UsageFailure("'" + options.processes.server[0] + "' is not a replica option",
+                                        "omit it: --tls and --zookeeper take no value here, and replica options follow --"));
   }
   if (named && !options.tls) {
-    Warn(context, "--tls DIR is for clients, and this cell is not encrypted", "write 'bramah cell up --tls' for that");
+    Warn(context, "--tls DIR is for clients, and this cell is not encrypted", "use 'bramah cell up --tls' to encrypt it");
   }
   std::signal(SIGPIPE, SIG_IGN);  // nobody reading the output is no reason to stop
   return RunCellUp(context, options);

@@ -101,7 +101,7 @@ void TakeGroup(const std::string& text, std::set<uint64_t>* named, ordered_json*
   ordered_json group = ordered_json::array();
   for (const std::string& word : SplitList(text, ',')) {
     const std::optional<uint64_t> number = ParseNumber(word);
-    if (!number.has_value() || *number == 0) throw CLI::ValidationError("GROUP", "'" + text + "' is no list such as 1,2");
+    if (!number.has_value() || *number == 0) throw CLI::ValidationError("GROUP", "'" + text + "' is not a list such as 1,2");
     if (!named->insert(*number).second) throw CLI::ValidationError("GROUP", "replica " + word + " is named twice");
     group.push_back(*number);
   }
@@ -130,7 +130,7 @@ int RunPartition(const Context& context, const FaultArgs& args, const char* what
   }
   if (context.json) return PrintCell(ordered_json(cell));
   if (args.groups.empty()) {
-    std::printf("all replicas hear each other\n");
+    std::printf("all replicas can reach each other\n");
   } else {
     std::printf("cut off from each other: %s\n", GroupsIn(cell).c_str());
   }

@@ -34,7 +34,7 @@ class LocalMembers {
     if (auto failure = OpenTlsOf(cell_, context_)) return failure;
     context_.endpoints = RunningEndpoints(cell_);
     if (context_.endpoints.empty()) {
-      return Failure{net_real::kExitUnavailable, "unavailable", "no replica of this cell runs",
+      return Failure{net_real::kExitUnavailable, "unavailable", "no replica of this cell is running",
                      "start them with 'bramah cell resume'"};
     }
     session_ = std::make_unique<CellSession>(context_, "local");
@@ -112,7 +112,7 @@ std::optional<Failure> StartNewcomer(const LocalMembers& members, uint32_t id, u
   if (auto failure = members.local().TellUntil({{"do", "status"}}, answers, &cell)) return failure;
   if (StateIn(cell, id) == "running") return std::nullopt;
   return Failure{net_real::kExitConflict, "not_running", "the new " + MemberName(id) + " is " + StateIn(cell, id),
-                 "start it with 'bramah cell resume " + std::to_string(id) + "', then repeat this"};
+                 "start it with 'bramah cell resume " + std::to_string(id) + "', then retry"};
 }
 
 int RunAdd(const Context& context, const std::string& directory) {

@@ -34,9 +34,9 @@ struct Step {
 };
 
 // Replicas in neighbouring modes understand each other, those in the first and the last do not.
-const std::array<Step, 3> kSteps = {{{NameOf(TlsMode::kAccept), "take TLS beside plaintext"},
-                                     {NameOf(TlsMode::kDial), "speak TLS to each other, and still take plaintext"},
-                                     {NameOf(TlsMode::kRequire), "take nothing but TLS"}}};
+const std::array<Step, 3> kSteps = {{{NameOf(TlsMode::kAccept), "accept both TLS and plaintext"},
+                                     {NameOf(TlsMode::kDial), "use TLS with each other, and still accept plaintext"},
+                                     {NameOf(TlsMode::kRequire), "accept only TLS"}}};
 
 size_t PositionOf(const std::string& mode) {
   const auto step = std::find_if(kSteps.begin(), kSteps.end(), [&mode](const Step& each) { return each.mode == mode; });
@@ -110,7 +110,7 @@ class TlsMove {
       const auto certified = [id](const json& now) { return Runs(now, id) && IsCertified(now, id); };
       if (auto failure = local_.TellUntil({{"do", "certify"}, {"replica", id}}, certified, &cell_)) return failure;
       if (auto failure = AwaitWhole(&master)) return failure;
-      Tell("replica " + std::to_string(id) + " was started again, with a certificate");
+      Tell("replica " + std::to_string(id) + " was restarted with a certificate");
     }
     return std::nullopt;
   }
@@ -141,8 +141,8 @@ class TlsMove {
     };
     std::optional<Failure> failure = local_.TellUntil({{"do", "status"}}, whole, &cell_);
     if (failure.has_value() && failure->code == "not_done") {
-      failure->cause = "no master serves that reaches all replicas which run, so that none of them is started again";
-      failure->remedy = "see 'bramah cell status', then repeat this";
+      failure->cause = "cannot restart a replica safely: no serving master reaches all running replicas";
+      failure->remedy = "see 'bramah cell status', then retry";
     }
     return failure;
   }
@@ -162,7 +162,7 @@ class TlsMove {
       };
       std::optional<Failure> failure = local_.TellUntil({{"do", "speak"}, {"mode", mode}}, follows, &cell_);
       if (failure.has_value() && !problem.empty()) {
-        failure->cause = "replica " + std::to_string(id) + " goes on as before: " + problem;
+        failure->cause = "replica " + std::to_string(id) + " keeps its previous settings: " + problem;
       }
       if (failure.has_value()) return failure;
     }

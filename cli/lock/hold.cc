@@ -96,7 +96,7 @@ class Attempt {
     char text[16];
     std::strftime(text, sizeof(text), "%H:%M:%S", std::localtime(&when));
     Warn(context_, "no master answers at " + EndpointList(context_) + " since " + text,
-         "this goes on when one does: see 'bramah status', or give a --timeout");
+         "the command continues when one does: see 'bramah status', or pass --timeout");
   }
 
   const Context& context_;
@@ -143,7 +143,8 @@ void AddLockOptions(CLI::App& verb, Duration lock_delay, const std::shared_ptr<L
   AddDuration(verb, "--lease", &wish->lease, "Time until a dead process's session is lost, 2s to 1m (default: the cell's, 12s)",
               /*may_be_zero=*/false, kLeaseLongest)
       ->default_str("");
-  verb.add_flag("--ephemeral", wish->ephemeral, "Remove a file that this creates once nobody holds its lock or waits for it");
+  verb.add_flag("--ephemeral", wish->ephemeral,
+                "If this command creates the file, remove it once its lock has no holders or waiters");
   verb.add_flag("--parents", wish->parents, "Create missing parent directories");
 }
 

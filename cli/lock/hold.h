@@ -86,7 +86,7 @@ std::optional<typename Pending<T>::Result> Await(Pending<T> pending, const std::
 std::string EndpointList(const Context& context);
 
 // The lock is not certain any more.
-inline constexpr char kUnreached[] = "the cell was not reached before the local lease ended";
+inline constexpr char kUnreached[] = "the local lease expired while the cell was unreachable";
 Failure LockLost(const std::string& name, const std::string& what);
 
 }  // namespace bramah::cli

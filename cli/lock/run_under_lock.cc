@@ -107,7 +107,7 @@ class Run {
     if (error == 0) error = command_.Start(Describe(argv));
     if (error != 0) {
       return Report(context_, {error == ENOENT ? 127 : 126, "cannot_run", "cannot run '" + argv[0] + "': " + std::strerror(error),
-                               "name a program that exists and may be executed"});
+                               "check that the program exists and is executable"});
     }
     const Signals ended(io, {SIGCHLD}, [](int) {});
     const Ticker looks(io, times_.look);
@@ -154,7 +154,7 @@ class Run {
     const Duration left = absl::ToInt64Seconds(holding_.lock->certain_for()) * kSecond;
     if (isatty(STDERR_FILENO) && IsJobOfAShell()) {
       Warn(context_, "the lock on " + wish_.name + " will be lost in " + FormatDuration(left),
-           "continue with 'fg' or 'bg' before that");
+           "resume with 'fg' or 'bg' before then");
     }
     // An interactive shell has made a group of its own and taken the terminal, which is then given to this process's group.
     const pid_t group = getpgid(command_.pid());
@@ -191,7 +191,7 @@ class Run {
       }
     }
     if (out_of_reach == 0 || std::exchange(warned_, true)) return;
-    Warn(context_, NameOf(out_of_reach) + " runs as another user and will go on if the lock on " + wish_.name + " is lost",
+    Warn(context_, NameOf(out_of_reach) + " runs as another user and will keep running if the lock on " + wish_.name + " is lost",
          "run bramah itself as that user: 'sudo bramah --endpoints " + EndpointList(context_) + " lock ...'");
   }
 
@@ -214,7 +214,7 @@ class Run {
   size_t Kill() {
     command_.Signal(SIGKILL);
     if (command_.IsOutOfReach() && !std::exchange(told_, true)) {
-      Report(context_, LockLost(wish_.name, NameOf(command_.pid()) + " still runs and can be stopped only by its user"));
+      Report(context_, LockLost(wish_.name, NameOf(command_.pid()) + " is still running and can be stopped only by its user"));
     }
     survey_at_ = 0;
     leave_at_ = std::min(leave_at_, Now() + kLastWords);

@@ -25,8 +25,8 @@ struct CheckArgs {
 int RunCheck(const Context& context, const CheckArgs& args) {
   const std::optional<Sequencer> said = ParseSequencer(args.sequencer);
   if (!said) {
-    return Report(context, {net_real::kExitBadData, "bad_sequencer", "'" + OneLine(args.sequencer) + "' is no sequencer",
-                            "pass on what BRAMAH_SEQUENCER says, unchanged"});
+    return Report(context, {net_real::kExitBadData, "bad_sequencer", "'" + OneLine(args.sequencer) + "' is not a sequencer",
+                            "pass the value of BRAMAH_SEQUENCER unchanged"});
   }
   absl::StatusOr<Session> session = OpenSession(context, said->cell);
   if (!session.ok()) return Finish(context, session.status());

@@ -98,8 +98,8 @@ int RunSession(const Context& context, const std::string& token) {
   client.RunUntil([&] { return signal != 0 || client.view().state == net_real::SessionState::kExpired; }, kNever);
   if (signal != 0) return net_real::kExitOk;
   return Report(context, {net_real::kExitLockLost, "session_expired",
-                          "the session expired: the cell was not reached within lease and grace period",
-                          "check the cell with 'bramah status', then start again"});
+                          "the session expired: the cell was unreachable for the whole lease and grace period",
+                          "check the cell with 'bramah status', then retry"});
 }
 
 }  // namespace

@@ -93,7 +93,7 @@ void Claim::CheckAncestors(const std::string& path) {
   target().GetStatAsync(above + kStatusSuffix).Then(WhileAlive([this, parent, above](const absl::StatusOr<Stat>& status) {
     if (absl::IsNotFound(status.status()) || absl::IsInvalidArgument(status.status())) return CheckAncestors(parent);
     if (!status.ok() && !absl::IsPermissionDenied(status.status())) return Fail(status.status());
-    Fail(Refusal("overlap", absl::StrCat(PathOf(settings().target), " lies within the copy ", above), "name a target outside it"),
+    Fail(Refusal("overlap", absl::StrCat(PathOf(settings().target), " is inside the copy ", above), "name a target outside it"),
          true);
   }));
 }
@@ -117,7 +117,7 @@ void Claim::CreateStatus() {
     if (top.ok() && top->children > 0 && !settings().adopt) {
       return target().GetStatAsync(StatusPath()).Then(WhileAlive([this](const absl::StatusOr<Stat>& status) {
         if (!absl::IsNotFound(status.status())) return FindStatus();
-        Fail(Refusal("foreign_target", PathOf(settings().target) + " is not empty and is no copy", kAdopt), true);
+        Fail(Refusal("foreign_target", PathOf(settings().target) + " is not empty and is not a copy", kAdopt), true);
       }));
     }
     const OpenOptions create{.create = Create::kIfMissing, .contents = StatusText(nullptr), .parents = true};
@@ -168,7 +168,7 @@ void Claim::Verify(const std::function<void()>& next) {
     const Origin origin(status.contents);
     const std::string copy = PathOf(settings().target);
     if (origin.cell_id.empty())
-      return Fail(Refusal("foreign_target", StatusPath() + " is no status file of a mirror", kAdopt), true);
+      return Fail(Refusal("foreign_target", StatusPath() + " is not a mirror status file", kAdopt), true);
     if (origin.path != settings().source.path)
       return Fail(Refusal("foreign_target", copy + " is a copy of " + origin.source, kAdopt), true);
     if (origin.cell_id != source().cell_id()) {

@@ -122,7 +122,8 @@ void Copier::Missed(const std::string& directory, const absl::Status& status) {
 void Copier::Compare(const std::string& directory, const Listing& wanted, const Listing& present) {
   const auto is_plain = [](const DetailedEntry& entry) { return entry.read_acl.empty(); };
   if (std::any_of(wanted.begin(), wanted.end(), is_plain) || std::any_of(present.begin(), present.end(), is_plain)) {
-    return Fail(StatusWith(absl::StatusCode::kUnimplemented, "unsupported", "a master lists no checksums", "upgrade both cells"));
+    return Fail(
+        StatusWith(absl::StatusCode::kUnimplemented, "unsupported", "a master does not report checksums", "upgrade both cells"));
   }
   std::map<std::string, const DetailedEntry*> unmatched;
   for (const DetailedEntry& entry : present) unmatched[entry.name] = &entry;

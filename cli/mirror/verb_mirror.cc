@@ -65,9 +65,9 @@ class MirrorRun {
 
   void OnStandby() {
     started_ = true;
-    if (!args_.once) return Print({{"standby", args_.target}}, "standby: another mirror keeps this copy");
-    End(Failure{net_real::kExitConflict, "lock_conflict", "another mirror keeps " + args_.target,
-                "leave it to that one, or stop it"});
+    if (!args_.once) return Print({{"standby", args_.target}}, "standby: another mirror maintains this copy");
+    End(Failure{net_real::kExitConflict, "lock_conflict", "another mirror maintains " + args_.target,
+                "let that mirror continue, or stop it"});
   }
 
   void OnEqual(const mirror::Tally& tally) {
@@ -79,7 +79,7 @@ class MirrorRun {
     Print(
         {{"equal", {{"read", tally.read}, {"written", tally.written}, {"removed", tally.removed}, {"left_out", tally.left_out}}}},
         absl::StrCat("equal: ", tally.read, " read, ", tally.written, " written, ", tally.removed, " removed",
-                     tally.left_out == 0 ? "" : absl::StrCat(", ", tally.left_out, " left out for another read ACL")));
+                     tally.left_out == 0 ? "" : absl::StrCat(", ", tally.left_out, " skipped for a different read ACL")));
   }
 
   // A mirror that has begun outlasts any problem but the loss of its target. Before that, it outlasts only an outage.
@@ -92,7 +92,7 @@ class MirrorRun {
     if (args_.once || needs_person || (!outage && !started_ && !mirror_->has_claimed())) return End(failure);
     equal_ = false;
     if (std::exchange(warned_, failure.cause) != failure.cause)
-      Warn(context_, "the copy stays as it is: " + failure.cause, failure.remedy);
+      Warn(context_, "the copy is unchanged: " + failure.cause, failure.remedy);
   }
 
   // A quiet mirror makes no call that could fail.
@@ -105,7 +105,7 @@ class MirrorRun {
       if (status.state != SessionState::kJeopardy || args_.once) return;
       equal_ = false;
       if (std::exchange(warned_, path) != path)
-        Warn(context_, "the copy stays as it is: the cell of " + path + " does not answer", "see 'bramah status'");
+        Warn(context_, "the copy is unchanged: the cell of " + path + " does not answer", "see 'bramah status'");
     });
   }
 
@@ -140,11 +140,12 @@ int RunMirror(const Context& context, const MirrorArgs& args) {
   if (auto failure = ParseTarget(std::string(absl::StripSuffix(args.target, "/")), &settings.target))
     return Report(context, *failure);
   if (settings.target.path == "/") {
-    return Report(context,
-                  UsageFailure("the root of a cell cannot be a copy: its status file lies beside it", "name a directory below"));
+    return Report(context, UsageFailure("the root of a cell cannot be a copy: the status file needs a parent directory",
+                                        "specify a subdirectory"));
   }
   if (args.rescan < kSecond)
-    return Report(context, UsageFailure("--rescan is too short", "pass 1s or more; events bring changes at once"));
+    return Report(context,
+                  UsageFailure("--rescan is too short", "pass 1s or more; events already propagate changes immediately"));
   // A keeper would try again for ever, whatever is wrong.
   for (const GlobalName* const name : {&settings.source, &settings.target}) {
     const absl::Status status = OpenSession(context, name->cell).status();
@@ -164,19 +165,19 @@ int RunMirror(const Context& context, const MirrorArgs& args) {
 }  // namespace
 
 void AddMirrorVerb(CLI::App& app, Context& context) {
-  CLI::App* verb = app.add_subcommand("mirror", "Keep a copy of a directory, usually in another cell");
+  CLI::App* verb = app.add_subcommand("mirror", "Maintain a copy of a directory, usually in another cell");
   auto args = std::make_shared<MirrorArgs>();
   verb->add_option("SOURCE", args->source, "Directory to copy")->required()->type_name("PATH");
   verb->add_option("TARGET", args->target, "The copy: missing, empty, or an earlier copy of SOURCE")
       ->required()
       ->type_name("PATH");
-  verb->add_flag("--once", args->once, "Exit when the copy is equal, or at the first problem");
-  verb->add_flag("--adopt", args->adopt, "Take over TARGET whatever it holds, and remove what SOURCE lacks");
+  verb->add_flag("--once", args->once, "Exit when the copy is up to date, or at the first problem");
+  verb->add_flag("--adopt", args->adopt, "Take over TARGET regardless of its contents, and remove nodes that are not in SOURCE");
   AddDuration(*verb, "--rescan", &args->rescan, "Time between comparisons of the whole trees");
   verb->footer(
-      "--cells tells where the two cells are. TARGET.mirror names the source and when the copy was last equal; its lock\n"
-      "elects one of several mirrors. Nodes whose read ACL differs from that of SOURCE are left out. A source that cannot\n"
-      "be read leaves the copy as it is.\n\n"
+      "--cells locates the two cells. TARGET.mirror records the source and when the copy was last up to date; its lock\n"
+      "elects one of several mirrors. Nodes whose read ACL differs from that of SOURCE are skipped. If the source cannot\n"
+      "be read, the copy is unchanged.\n\n"
       "Prints 'equal: ...' whenever it has caught up. Exit 78 for trees that overlap and for a foreign target.\n"
       "SIGINT, SIGTERM and SIGHUP stop the mirror.");
   verb->callback([args, &context] { context.run = [args, &context] { return RunMirror(context, *args); }; });

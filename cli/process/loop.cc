@@ -64,7 +64,7 @@ Signals::Signals(asio::io_context& io, const std::vector<int>& numbers, std::fun
     : state_(new State(io)) {
   state_->on_signal = std::move(on_signal);
   int ends[2];
-  if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) throw std::system_error(errno, std::system_category(), "cannot make a pipe");
+  if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) throw std::system_error(errno, std::system_category(), "cannot create a pipe");
   state_->reader.assign(ends[0]);
   state_->writer = ends[1];
   struct sigaction note {};

@@ -11,6 +11,7 @@
 #include "cli/client/library.h"
 #include "cli/process/loop.h"
 #include "cli/proxy/verbs.h"
+#include "core/base/problem.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/proxy.h"
 #include "nlohmann/json.hpp"
@@ -29,16 +30,14 @@ void PrintServing(const Context& context, const std::string& address, uint32_t m
   std::fflush(stdout);
 }
 
-// `text`: cause, "; " and remedy.
-void WarnOfProxy(const Context& context, const std::string& prefix, const std::string& text) {
-  const size_t remedy = text.find("; ");
-  Warn(context, prefix + OneLine(text.substr(0, remedy)),
-       remedy == std::string::npos ? "no action is needed" : OneLine(text.substr(remedy + 2)));
+void WarnOfProxy(const Context& context, const std::string& prefix, const Problem& problem) {
+  Warn(context, prefix + OneLine(problem.cause), problem.remedy.empty() ? "no action is needed" : problem.remedy);
 }
 
 int RunProxy(Context context, const ProxyArgs& args) {
   if (!net_real::ParseEndpoint(args.listen).has_value()) {
-    return Report(context, UsageFailure("--listen: '" + args.listen + "' is not host:port", "write it as in 127.0.0.1:7100"));
+    return Report(context,
+                  UsageFailure("--listen: '" + args.listen + "' is not host:port", "write an address such as 127.0.0.1:7100"));
   }
   const std::string own_tls = context.tls_directory;  // a list of cells names the certificates of principals
   if (auto failure = LoadCells(context)) return Report(context, *failure);
@@ -53,13 +52,14 @@ int RunProxy(Context context, const ProxyArgs& args) {
     if (event.kind == CoreEvent::kProxyServing) {
       PrintServing(context, proxy->endpoint(), event.replica.value());
     } else if (event.kind == CoreEvent::kProxyClosed) {
-      WarnOfProxy(context, "clients are sent away: ",
-                  event.text.empty() ? "no master answers; see 'bramah status'" : std::string(event.text));
+      WarnOfProxy(context, "rejecting clients: ",
+                  event.text.empty() ? Problem{"no master answers", "see 'bramah status'"} : Problem::FromLine(event.text));
     }
   };
   const auto on_line = [&context](const std::string& line) {
-    if (!context.json && line.find("; ") == std::string::npos) return void(std::fprintf(stderr, "%s\n", OneLine(line).c_str()));
-    WarnOfProxy(context, "", line.starts_with("warning: ") ? line.substr(line.find(' ') + 1) : line);
+    const Problem problem = Problem::FromLine(line.starts_with("warning: ") ? line.substr(line.find(' ') + 1) : line);
+    if (!context.json && problem.remedy.empty()) return void(std::fprintf(stderr, "%s\n", OneLine(line).c_str()));
+    WarnOfProxy(context, "", problem);
   };
   proxy.emplace(io, net_real::ProxyOptions{.cell = cell.cell,
                                            .cell_id = std::strtoull(cell.cell_id.c_str(), nullptr, 16),
@@ -80,10 +80,10 @@ int RunProxy(Context context, const ProxyArgs& args) {
 void AddProxyVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand("proxy", "Relay clients to the master, and answer their KeepAlives and repeated reads");
   auto args = std::make_shared<ProxyArgs>();
-  verb->add_option("--listen", args->listen, "Address for clients; port 0 is any free one")
+  verb->add_option("--listen", args->listen, "Address for clients; port 0 selects a free port")
       ->capture_default_str()
       ->type_name("HOST:PORT");
-  verb->add_flag("--plaintext", args->plaintext, "Allow an address beyond loopback without --tls");
+  verb->add_flag("--plaintext", args->plaintext, "Allow a non-loopback address without --tls");
   verb->footer(
       "--endpoints names the replicas, and --tls a directory of 'bramah cert proxy'. Clients name the proxy in --proxies.\n"
       "Prints 'serving ADDRESS for replica N' whenever it has found the master; the port opens the first time.\n"

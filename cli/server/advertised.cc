@@ -22,8 +22,8 @@ std::optional<net_real::Failure> ResolveWildcards(bool is_new, net_real::ServerO
   const auto left = std::find_if(members.begin(), members.end(), is_wildcard);
   if (left == members.end() || !is_new) return std::nullopt;
   return net_real::Failure{net_real::kExitConfig, "bad_configuration",
-                           "--members has the wildcard address " + left->second + ", where no other machine reaches replica " +
-                               std::to_string(left->first),
+                           "--members has the wildcard address " + left->second +
+                               ", at which other machines cannot reach replica " + std::to_string(left->first),
                            "name its machine in --members, and pass the wildcard to --listen"};
 }
 

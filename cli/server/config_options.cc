@@ -79,14 +79,14 @@ void ConfigOptions::Take(const ConfigLine& line) {
     problems_.emplace(line.number, At(line.number, (line.key.empty() ? "" : line.key + ": ") + cause, remedy));
   };
   CLI::Option* const option = line.key.empty() ? nullptr : Find(line.key);
-  if (option == nullptr && !line.key.empty()) return refuse("there is no such key", Nearest(line.key));
-  if (!line.problem.empty()) return refuse(line.problem, "write KEY = VALUE, with quotes round the value or none");
+  if (option == nullptr && !line.key.empty()) return refuse("unknown key", Nearest(line.key));
+  if (!line.problem.empty()) return refuse(line.problem, "write KEY = VALUE, optionally with quotes around the value");
   const auto [first, is_first] = lines_.emplace(option, line.number);
-  if (!is_first) return refuse("line " + std::to_string(first->second) + " has it too", "leave out one of them");
+  if (!is_first) return refuse("line " + std::to_string(first->second) + " already sets it", "remove one of them");
   for (const CLI::Option* other : option->get_excludes()) {
     if (const auto rival = taken_.find(other); rival != taken_.end())
-      return refuse("it cannot stand beside " + other->get_single_name() + " in line " + std::to_string(rival->second),
-                    "leave out one of them");
+      return refuse("it conflicts with " + other->get_single_name() + " in line " + std::to_string(rival->second),
+                    "remove one of them");
     if (other->count() > 0) return;
   }
   // The service unit passes --dir, where an operator does not see it.
@@ -225,8 +225,8 @@ int ConfigOptions::Print() const {
     std::string line = setting.key + " = " + ConfigValue(setting.value);
     if (const auto back = ParseConfig(line); back.size() != 1 || back[0].value != setting.value) {
       return Report(context_, {net_real::kExitConfig, "bad_configuration",
-                               "no file can hold this --" + setting.key + ": " + setting.value,
-                               "choose one without line breaks and quotes"});
+                               "a configuration file cannot represent this --" + setting.key + ": " + setting.value,
+                               "choose a value without line breaks or quotes"});
     }
     const bool unset = setting.origin.empty();
     if (unset) line = "#" + setting.key + " = " + option->get_type_name() + (required_.contains(option) ? "  # required" : "");

@@ -54,7 +54,7 @@ std::string KeyIn(const std::string& line) {
 }
 
 std::string ProblemOfValue(const std::string& value) {
-  if (value.empty()) return "there is no value";
+  if (value.empty()) return "the value is missing";
   for (const char* typographic : {"\u2018", "\u201c", "\u201e"}) {
     if (value.starts_with(typographic)) return value + " begins with a typographic quote, which would be part of the value";
   }
@@ -73,7 +73,7 @@ ConfigLine ParseLine(const std::string& line, size_t number) {
   std::istringstream stream(KeyIn(line) + " = " + ValueIn(line));
   const std::vector<CLI::ConfigItem> items = format.from_config(stream);
   if (items.size() != 1 || line.find('=') == std::string::npos || items[0].name.empty() || KeyIn(line).empty())
-    return {number, "", "", "'" + line.substr(0, kQuotedBytesMax) + "' is no KEY = VALUE"};
+    return {number, "", "", "'" + line.substr(0, kQuotedBytesMax) + "' is not KEY = VALUE"};
   const std::string written = ValueIn(line);
   const std::string problem = ProblemOfValue(written);
   // Quotes only enclose. Recent versions of the parser would interpret backslashes and brackets in them.

@@ -185,18 +185,17 @@ std::string MetricsText(const Metrics& metrics) {
 }
 
 std::string WhyNotReady(const std::optional<ReplicaMetrics>& metrics, std::chrono::system_clock::time_point now) {
-  if (!metrics.has_value()) return "its thread does not answer: the machine is overloaded, or the process was stopped";
-  if (metrics->status.member() == 0) return "it still reads what is in its directory";
-  if (metrics->status.lacks_room()) return "space on the disk, descriptors or memory are lacking; see its log";
+  if (!metrics.has_value()) return "its thread is not responding: the machine is overloaded, or the process was stopped";
+  if (metrics->status.member() == 0) return "it is still loading its data directory";
+  if (metrics->status.lacks_room()) return "it is out of disk space, file descriptors or memory; see its log";
   if (metrics->disk_busy > kDiskPatience) {
-    return "its disk has been at one write for " + FormatDuration(metrics->disk_busy / kSecond * kSecond);
+    return "a write to its disk has been in flight for " + FormatDuration(metrics->disk_busy / kSecond * kSecond);
   }
-  if (const auto standing = DescribeStanding(metrics->status.standing()))
-    return "it " + standing->cause + "; " + standing->remedy;
+  if (const auto standing = DescribeStanding(metrics->status.standing())) return "it " + standing->problem.Line();
   if (metrics->status.has_tls() && metrics->status.tls().end_s() < std::chrono::system_clock::to_time_t(now)) {
     return "its certificate, or a CA in its chain, has expired, so clients reject it; renew it";
   }
-  if (!metrics->has_master) return "it knows no master: a majority of the cell has to run and to reach each other";
+  if (!metrics->has_master) return "it knows no master: a majority of the replicas must be running and able to reach each other";
   if (metrics->receives_snapshot) return "it is receiving a snapshot from the master; wait until it has caught up";
   if (const Duration wait = metrics->status.opens_ns(); wait > 0 && metrics->status.awaited_count() == 0) {
     return "its cell was restored, and opens in " + FormatDuration((wait / kSecond + 1) * kSecond);

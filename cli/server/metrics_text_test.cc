@@ -77,11 +77,11 @@ TEST(WhyNotReadyTest, NamesWhatAReplicaLacks) {
   metrics.has_master = false;
   EXPECT_NE(WhyNotReady(metrics).find("no master"), std::string::npos);
   metrics.disk_busy = 7 * kSecond;
-  EXPECT_EQ(WhyNotReady(metrics), "its disk has been at one write for 7s");
+  EXPECT_EQ(WhyNotReady(metrics), "a write to its disk has been in flight for 7s");
   metrics.status.set_lacks_room(true);
-  EXPECT_NE(WhyNotReady(metrics).find("lacking"), std::string::npos);
+  EXPECT_NE(WhyNotReady(metrics).find("out of disk space"), std::string::npos);
   metrics.status.set_member(0);
-  EXPECT_NE(WhyNotReady(metrics).find("reads"), std::string::npos);
+  EXPECT_NE(WhyNotReady(metrics).find("loading"), std::string::npos);
 }
 
 TEST(MonitorTest, TellsOfTheProcessWhenTheReplicaDoesNotAnswer) {

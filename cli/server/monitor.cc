@@ -30,9 +30,9 @@ Monitor::Monitor(const net_real::ServerOptions& options, Measure measure)
 std::optional<net_real::Failure> Monitor::Listen(const std::string& endpoint) { return http_.Listen(endpoint, exposed_); }
 
 HttpAnswer Monitor::AnswerTo(const std::string& path) const {
-  if (path == "/livez") return Verdict(measure_(kPatience).has_value() ? "" : "the replica's thread does not answer");
+  if (path == "/livez") return Verdict(measure_(kPatience).has_value() ? "" : "the replica's thread is not responding");
   if (path == "/readyz") return Verdict(WhyNotReady(measure_(kPatience)));
-  if (path != "/metrics") return {kNotFound, "there are /livez, /readyz and /metrics\n"};
+  if (path != "/metrics") return {kNotFound, "not found; use /livez, /readyz or /metrics\n"};
   Metrics metrics{cell_, replica_, measure_(kPatience), {}, net_real::MeasureProcess()};
   if (metrics.own.has_value()) metrics.disk = net_real::MeasureDisk(directory_);
   return {.text = MetricsText(metrics)};

@@ -49,7 +49,7 @@ void SetMembers(net_real::ServerOptions& options, const std::string& text) {
 // An ACL file separates names by white space.
 std::string Principal(const char* option, const std::string& name) {
   if (!name.empty() && name.size() <= kComponentBytesMax && name.find_first_of(" \t\r\n,") == std::string::npos) return name;
-  throw CLI::ValidationError(option, "'" + OneLine(name) + "' is not the name of one principal");
+  throw CLI::ValidationError(option, "'" + OneLine(name) + "' is not a valid principal name");
 }
 
 std::vector<std::string> Principals(const char* option, const std::string& text) {
@@ -63,7 +63,7 @@ std::vector<std::string> Principals(const char* option, const std::string& text)
 std::string Invitation(const net_real::ServerOptions& options, const std::string& join) {
   const size_t colon = options.listen.rfind(':');
   const std::string port = options.listen.ends_with(":0") ? ":PORT" : options.listen.substr(colon);
-  return "this replica waits to be let into the cell: bramah members add " + std::to_string(options.id) + "=" +
+  return "this replica is waiting to be added to the cell: bramah members add " + std::to_string(options.id) + "=" +
          (IsWildcard(options.listen) ? "HOST" : OneLine(options.listen.substr(0, colon))) + port + " --endpoints " +
          OneLine(join);
 }
@@ -114,7 +114,7 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
   const Signals signals(server.io(), {SIGTERM, SIGINT, SIGHUP}, [&](int signal) {
     if (signal != SIGHUP) return server.RequestStop();
     log.Write(
-        "SIGHUP: the replica keeps running; it reloads changed certificates by itself, and other options at its next start");
+        "SIGHUP: the replica keeps running; it reloads changed certificates automatically, and other options at its next start");
   });
   log.Write("replica " + std::to_string(options.id) + " of cell " + name + " on port " + std::to_string(server.port()) +
             ", process " + std::to_string(getpid()) + ", version " + Version());
@@ -139,8 +139,7 @@ std::optional<net_real::Failure> InheritPartition(int fd, net_real::ServerOption
   const std::shared_ptr<const Partition> partition = Partition::Inherit(fd);
   if (partition == nullptr) {
     return net_real::Failure{net_real::kExitConfig, "bad_configuration",
-                             "descriptor " + std::to_string(fd) + " was not made by 'bramah cell up'",
-                             "leave out --partition-fd"};
+                             "descriptor " + std::to_string(fd) + " was not created by 'bramah cell up'", "omit --partition-fd"};
   }
   options.cut_off = [partition, self = options.id](uint32_t member) { return partition->Separates(self, member); };
   return std::nullopt;
@@ -160,7 +159,7 @@ int RunServer(const Context& context, net_real::ServerOptions options, const std
 // Why a replica would not start with a printed configuration. A file that replicas share may lack the directory and the id.
 std::optional<Failure> ProblemOfPrinted(net_real::ServerOptions options, const Outlook& outlook) {
   if (!outlook.metrics.empty() && !net_real::ParseEndpoint(outlook.metrics).has_value())
-    return UsageFailure("'" + outlook.metrics + "' is no endpoint", "write --metrics host:port");
+    return UsageFailure("'" + outlook.metrics + "' is not an endpoint", "write --metrics host:port");
   if (options.members.empty() && options.listen.empty()) return std::nullopt;
   if (options.directory.empty()) options.directory = ".";
   if (options.id == 0) options.id = options.members.empty() ? 1 : options.members.begin()->first;
@@ -178,7 +177,7 @@ void AddServerVerb(CLI::App& app, Context& context) {
   verb->add_option("--dir", options->directory, "Data directory; created if missing")->required()->type_name("DIR");
   verb->add_option_function<std::string>(
           "--members", [options](const std::string& text) { SetMembers(*options, text); },
-          "All replicas; identical on each replica of a new cell; later the cell's own list counts")
+          "All replicas; identical on each replica of a new cell; afterwards the cell's own list takes precedence")
       ->type_name("ID=HOST:PORT,...");
   auto join = std::make_shared<std::string>();
   verb->add_option("--join", *join, "Endpoints of a running cell, instead of --members; see 'bramah members add'")

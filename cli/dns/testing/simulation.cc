@@ -63,7 +63,7 @@ class Server : public SimulatedProcess {
   explicit Server(SimulatedHost& host)
       : host_(host),
         follower_(keeper_, {Name::FromText("demo.test").value_or(Name()), kTop, kStaleFor, [&host] { return host.Now(); },
-                            [](const std::string&, const std::vector<Problem>&) {}}) {
+                            [](const std::string&, const std::vector<BadLine>&) {}}) {
     Tick();
   }
 

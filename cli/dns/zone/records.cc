@@ -75,20 +75,20 @@ std::optional<std::string> WithoutComment(const std::string& line) {
 
 // ldns takes unknown types and directives for type 0, and a TTL of "5x" for 5.
 std::variant<RecordLine, Problem> CutLine(std::string text) {
-  if (text.starts_with('$')) return Problem{0, "directives such as $TTL and $ORIGIN are not supported", kRecordForm};
+  if (text.starts_with('$')) return Problem{"directives such as $TTL and $ORIGIN are not supported", kRecordForm};
   RecordLine line{TakeWord(text)};
   std::string word = TakeWord(text);
   if (absl::EqualsIgnoreCase(word, "IN")) word = TakeWord(text);
   if (FindType(line.name) != nullptr && FindType(word) == nullptr && text.empty())
-    return Problem{0, "the name is missing", kRecordForm};
+    return Problem{"the name is missing", kRecordForm};
   if (!word.empty() && absl::ascii_isdigit(word.front()) && !text.empty()) {
     if (!absl::SimpleAtoi(word, &line.ttl) || line.ttl > kTtlMax)
-      return Problem{0, "the TTL is no number of seconds", "write one such as 60"};
+      return Problem{"the TTL is not a number of seconds", "write a number such as 60"};
     word = TakeWord(text);
   }
   if (absl::EqualsIgnoreCase(word, "IN")) word = TakeWord(text);
   line.type = FindType(word);
-  if (line.type == nullptr) return Problem{0, "it has none of the types A, AAAA, CNAME, PTR, SRV and TXT", kRecordForm};
+  if (line.type == nullptr) return Problem{"the record type is not A, AAAA, CNAME, PTR, SRV or TXT", kRecordForm};
   line.data = std::move(text);
   return line;
 }
@@ -114,26 +114,27 @@ std::variant<Record, Problem> ParseRecord(const Name& zone, const Name& origin, 
   const std::string text = absl::StrCat(line.name, " ", line.ttl, " IN ", type, " ", line.data);
   ldns_rr* parsed = nullptr;
   if (!IsPlainData(line) || ldns_rr_new_frm_str(&parsed, text.c_str(), line.ttl, base.get(), nullptr) != LDNS_STATUS_OK) {
-    return Problem{0, "it is no valid " + type + " record", absl::StrCat("write a name, ", type, ", and ", line.type->data)};
+    return Problem{"invalid " + type + " record", absl::StrCat("write a name, ", type, ", and ", line.type->data)};
   }
   const LdnsPtr<ldns_rr> record(parsed);
   if (ldns_rr_get_type(parsed) != ldns_get_rr_type_by_name(type.c_str()) || ldns_rr_rd_count(parsed) == 0) {
-    return Problem{0, "it is no record", kRecordForm};  // the name has quotes or brackets
+    return Problem{"the line is not a record", kRecordForm};  // the name has quotes or brackets
   }
   const std::optional<Name> owner = Name::FromWire(BytesOf(ldns_rr_owner(parsed)));
   if (!owner.has_value() || !owner->IsAtOrBelow(origin)) {
-    return Problem{0, "its name is not a valid name at or below " + origin.Text(), "write '@', or a name without a final dot"};
+    return Problem{"the record's name is not a valid name at or below " + origin.Text(),
+                   "write '@', or a name without a final dot"};
   }
-  if (ldns_dname_is_wildcard(ldns_rr_owner(parsed)) != 0) return Problem{0, "wildcards are not supported", "list each name"};
+  if (ldns_dname_is_wildcard(ldns_rr_owner(parsed)) != 0) return Problem{"wildcards are not supported", "list each name"};
   if (LacksFinalDot(zone, line.name) ||
       (type != "TXT" && LacksFinalDot(zone, line.data.substr(line.data.find_last_of(" \t") + 1)))) {
-    return Problem{0, "a name ends with the zone's, but has no final dot", "add the dot, or the file's name is appended"};
+    return Problem{"a name ends with the zone name, but has no final dot", "add the dot, or the file's name is appended"};
   }
   Record result{*owner, static_cast<uint16_t>(ldns_rr_get_type(parsed)), line.ttl, ""};
   for (size_t i = 0; i < ldns_rr_rd_count(parsed); ++i) {
     const ldns_rdf* const field = ldns_rr_rdf(parsed, i);
     if (ldns_rdf_get_type(field) == LDNS_RDF_TYPE_DNAME && !Name::FromWire(BytesOf(field)).has_value()) {
-      return Problem{0, "its target is longer than 255 bytes", "shorten it, or end it with a dot"};
+      return Problem{"the record's target is longer than 255 bytes", "shorten it, or end it with a dot"};
     }
     result.data += BytesOf(field);
   }
@@ -143,15 +144,15 @@ std::variant<Record, Problem> ParseRecord(const Name& zone, const Name& origin, 
 // Adds the record of one line to `records`, unless the line has none, or a problem.
 std::optional<Problem> AddLine(const Name& zone, const Name& origin, const std::string& text, std::vector<Record>& records) {
   const auto is_control = [](char c) { return c != '\t' && absl::ascii_iscntrl(c); };
-  if (text.size() > kRecordLineMax) return Problem{0, "the line is longer than 16 KiB", "put one record on each line"};
+  if (text.size() > kRecordLineMax) return Problem{"the line is longer than 16 KiB", "put one record on each line"};
   if (std::any_of(text.begin(), text.end(), is_control))
-    return Problem{0, "the line has control characters", "save it as UTF-8, with line feeds"};
+    return Problem{"the line has control characters", "save it as UTF-8, with line feeds"};
   if (absl::StartsWith(absl::StripLeadingAsciiWhitespace(text), "#")) return std::nullopt;
   const std::optional<std::string> bare = WithoutComment(text);
-  if (!bare.has_value()) return Problem{0, "a quote is not closed", "close it on the same line"};
+  if (!bare.has_value()) return Problem{"a quote is not closed", "close it on the same line"};
   if (bare->empty()) return std::nullopt;
   if (absl::ascii_isspace(text.front()) && !bare->starts_with('@')) {
-    return Problem{0, "the line is indented", "begin each line with a name; that of the previous line is not repeated"};
+    return Problem{"the line is indented", "begin each line with a name; the previous line's name is not inherited"};
   }
   const std::variant<RecordLine, Problem> line = CutLine(*bare);
   if (const auto* const problem = std::get_if<Problem>(&line)) return *problem;
@@ -166,8 +167,8 @@ std::optional<Problem> AddLine(const Name& zone, const Name& origin, const std::
 RecordFile ParseRecordFile(const Name& zone, std::string_view path, std::string_view contents) {
   const std::optional<Name> origin = OriginOf(zone, path);
   if (!origin.has_value()) {
-    const char* const remedy = "use names of up to 63 of a-z, 0-9, '-' and '_', and a directory for each dot";
-    return {std::nullopt, {}, {{0, "the path is no domain name", remedy}}};
+    const char* const remedy = "use names of up to 63 characters from a-z, 0-9, '-' and '_', and a directory for each dot";
+    return {std::nullopt, {}, {{0, {"the path is not a domain name", remedy}}}};
   }
   RecordFile file{origin, {}, {}};
   std::map<Name, bool> is_alias = {{zone, false}};
@@ -178,16 +179,15 @@ RecordFile ParseRecordFile(const Name& zone, std::string_view path, std::string_
     const size_t before = file.records.size();
     if (std::optional<Problem> problem =
             AddLine(zone, *origin, std::string(absl::StripTrailingAsciiWhitespace(padded)), file.records)) {
-      problem->line = number;
-      file.problems.push_back(*std::move(problem));
+      file.problems.push_back({number, *std::move(problem)});
     }
     if (file.records.size() == before) continue;
     const Record& record = file.records.back();
     const bool alias = record.type == LDNS_RR_TYPE_CNAME;
     const auto [earlier, first] = is_alias.emplace(record.owner, alias);
     if (first || (!alias && !earlier->second)) continue;
-    const char* const remedy = record.owner == zone ? "give the zone's own name addresses instead" : "keep only one of them";
-    file.problems.push_back({number, "a CNAME must be the only record of " + record.owner.Text(), remedy});
+    const char* const remedy = record.owner == zone ? "use A or AAAA records at the zone apex" : "keep only one of them";
+    file.problems.push_back({number, {"a CNAME must be the only record of " + record.owner.Text(), remedy}});
   }
   if (!file.problems.empty()) file.records.clear();
   return file;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "cli/dns/zone/name.h"
+#include "core/base/problem.h"
 
 namespace bramah::dns {
 
@@ -23,16 +24,15 @@ struct Record {
   std::string data;  // as in a message, uncompressed
 };
 
-struct Problem {
+struct BadLine {
   size_t line = 0;  // from 1; 0: the name of the file
-  std::string cause;
-  std::string remedy;
+  Problem problem;
 };
 
 struct RecordFile {
   std::optional<Name> origin;   // none: its path is no domain name
   std::vector<Record> records;  // at or below `origin`; none if there is a problem
-  std::vector<Problem> problems;
+  std::vector<BadLine> problems;
 };
 
 // `path`: of a file or directory below the zone's directory, such as "shop/web". Takes any bytes.

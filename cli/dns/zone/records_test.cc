@@ -59,24 +59,24 @@ TEST(Records, ABadLineIsNamedAndSpoilsItsFile) {
   const std::string label(60, 'a');
   const std::string too_long = label + "." + label + "." + label + "." + label;
   for (const auto& [line, cause] :
-       std::vector<std::pair<std::string, std::string>>{{"192.0.2.1", "none of the types"},
+       std::vector<std::pair<std::string, std::string>>{{"192.0.2.1", "type is not A, AAAA"},
                                                         {"A 192.0.2.1", "name is missing"},
                                                         {"  60 A 192.0.2.1", "indented"},
-                                                        {"@ A", "no valid A"},
-                                                        {"@ A 192.0.2", "no valid A"},
-                                                        {"@ A 192.0.2.1:80", "no valid A"},
-                                                        {"@ A 192.0.2.1 192.0.2.2", "no valid A"},
-                                                        {"@ A ::1", "no valid A"},
-                                                        {"@ A \\# 0", "no valid A"},
-                                                        {"@ FOO", "none of the types"},
-                                                        {"@ MX 1 mail", "none of the types"},
-                                                        {"@ CH A 192.0.2.1", "none of the types"},
-                                                        {"@ TXT " + std::string(256, 'x'), "no valid TXT"},
+                                                        {"@ A", "invalid A"},
+                                                        {"@ A 192.0.2", "invalid A"},
+                                                        {"@ A 192.0.2.1:80", "invalid A"},
+                                                        {"@ A 192.0.2.1 192.0.2.2", "invalid A"},
+                                                        {"@ A ::1", "invalid A"},
+                                                        {"@ A \\# 0", "invalid A"},
+                                                        {"@ FOO", "type is not A, AAAA"},
+                                                        {"@ MX 1 mail", "type is not A, AAAA"},
+                                                        {"@ CH A 192.0.2.1", "type is not A, AAAA"},
+                                                        {"@ TXT " + std::string(256, 'x'), "invalid TXT"},
                                                         {"@ TXT \"abc", "not closed"},
                                                         {"$INCLUDE /etc/passwd", "directives"},
-                                                        {"@ SRV 0 80 @", "no valid SRV"},
-                                                        {"@ SRV 0 0 65536 @", "no valid SRV"},
-                                                        {"@ SRV 0 -1 80 @", "no valid SRV"},
+                                                        {"@ SRV 0 80 @", "invalid SRV"},
+                                                        {"@ SRV 0 0 65536 @", "invalid SRV"},
+                                                        {"@ SRV 0 -1 80 @", "invalid SRV"},
                                                         {"@ 2147483648 A 192.0.2.1", "TTL"},
                                                         {"@ 5m A 192.0.2.1", "TTL"},
                                                         {"web.demo.test A 192.0.2.1", "no final dot"},
@@ -94,7 +94,7 @@ TEST(Records, ABadLineIsNamedAndSpoilsItsFile) {
     EXPECT_TRUE(file.records.empty()) << line;
     ASSERT_EQ(file.problems.size(), 1U) << line;
     EXPECT_EQ(file.problems[0].line, 3U);
-    EXPECT_THAT(file.problems[0].cause, HasSubstr(cause)) << line;
+    EXPECT_THAT(file.problems[0].problem.cause, HasSubstr(cause)) << line;
   }
 }
 

@@ -26,7 +26,7 @@ Zone::Zone(Name apex) : apex_(std::move(apex)) {
   records_[{apex_, ""}] = {soa_, {apex_, LDNS_RR_TYPE_NS, kDefaultTtl, server}};
 }
 
-std::vector<Problem> Zone::Put(const std::string& path, std::string_view contents) {
+std::vector<BadLine> Zone::Put(const std::string& path, std::string_view contents) {
   Remove(path);
   RecordFile file = ParseRecordFile(apex_, path, contents);
   const auto records_of = [&](const Name& owner) -> std::vector<Record>& {

@@ -20,7 +20,7 @@ class Zone {
   explicit Zone(Name apex);
 
   // Replaces what the file or directory at `path` contributes. Returns why that is no record at all, if so.
-  std::vector<Problem> Put(const std::string& path, std::string_view contents);
+  std::vector<BadLine> Put(const std::string& path, std::string_view contents);
   void Remove(const std::string& path);
 
   // Whether there is a file, a directory or a record at or below `name`.
