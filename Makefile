@@ -12,7 +12,7 @@ help:
 	@echo 'make deb                   build Debian packages of them: bin/*.deb'
 	@echo 'make archive               build an archive of the program that needs only the C library: bin/*.tar.xz'
 	@echo 'make fuzz                  run each fuzz target for one minute, one target per core'
-	@echo 'make mutants [IDS="..."]   check that each bug in testdata/mutants is caught: bin/mutants.html; UNIT=1 adds unit tests'
+	@echo 'make mutants [IDS="..."]   build all bugs of testdata/mutants at once and hunt each: bin/mutants.html'
 	@echo 'make bench                 measure the simulator on testdata/plans/bench.plan'
 	@echo 'make bench-core            measure throughput and memory of the core'
 	@echo 'make bench-peers           compare throughput and latency with etcd and ZooKeeper: a table and a plot'
@@ -63,8 +63,11 @@ test-all: setup
 fuzz: setup
 	@tools/fuzz/run 60
 
-mutants: setup build
-	@tools/mutants --out bin/mutants $(IDS); hunted=$$?; bin/bramah sim report bin/mutants --html bin/mutants.html && exit $$hunted
+mutants: build
+	@tools/setup tools/check_packages.txt
+	@rm -f bin/mutants.html bin/mutants/mutants.jsonl
+	@tools/mutants --out bin/mutants $(IDS); hunted=$$?; \
+	  [ -e bin/mutants/mutants.jsonl ] && bin/bramah sim report bin/mutants --html bin/mutants.html && exit $$hunted
 
 bench: build
 	@tools/bench

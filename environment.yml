@@ -14,6 +14,7 @@ dependencies:
   - make
   - openjdk=21  # later ones print warnings about Bazel
   - pkg-config
+  - python
   - xz
   # libraries
   - asio=1.36
@@ -34,5 +35,6 @@ dependencies:
   - gtest
   - libedit
   - rapidcheck
+  - universal-ctags
   # make papers
   - matplotlib-base

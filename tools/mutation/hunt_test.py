@@ -1,0 +1,77 @@
+import tempfile
+import unittest
+from pathlib import Path
+
+from hunt import KeptKill, Result, hunt, hunt_without_target
+from mutant import Mutant
+from simulator import Run, Simulator
+
+MUTANT = Mutant("X", expect=("lock.fifo",), budget=5)
+KILL = Run(checker="lock.fifo", repro=("SEED",))
+
+
+class FakeSimulator(Simulator):
+    """Only the seeds in `mutated` reach the mutant."""
+
+    def __init__(self, mutated, clean_checker="", replays="lock.fifo"):
+        super().__init__(["sim"])
+        self.mutated, self.clean_checker, self.replays, self.runs = mutated, clean_checker, replays, []
+
+    def run(self, mutant, profile, seed, flags=()):
+        self.runs.append(f"{mutant}{seed}")
+        if not mutant:
+            return Run(checker=self.clean_checker, reached=frozenset("X" if seed in self.mutated else ""))
+        return Run() if self.mutated[seed].checker in flags else self.mutated[seed]
+
+    def replay(self, mutant, repro):
+        return self.replays if mutant else self.clean_checker
+
+    def shrink(self, mutant, repro):
+        return "version: 1\n"
+
+
+class HuntTest(unittest.TestCase):
+    def setUp(self):
+        self.path = Path(self.enterContext(tempfile.TemporaryDirectory()), "X.plan")
+
+    def hunt(self, simulator, keep=False):
+        return hunt(MUTANT, simulator, KeptKill(self.path), keep)
+
+    def test_runs_only_seeds_that_reach_the_mutant_and_each_clean_seed_once(self):
+        simulator = FakeSimulator({2: KILL, 3: KILL})
+        for _ in range(2):
+            self.assertEqual(self.hunt(simulator), Result(True, "lock.fifo", 2, "BRAMAH_MUTANT=X sim replay SEED"))
+        self.assertEqual(simulator.runs, ["0", "1", "2", "X2", "X2"])
+        self.assertFalse(self.path.exists())
+
+    def test_tries_the_kept_seed_first(self):
+        self.hunt(FakeSimulator({3: KILL}), keep=True)
+        simulator = FakeSimulator({0: KILL, 3: KILL})
+        self.assertEqual(self.hunt(simulator).seed, 3)
+        self.assertEqual(simulator.runs, ["3", "X3"])
+
+    def test_a_kill_by_the_kept_plan_alone_does_not_count(self):
+        self.hunt(FakeSimulator({3: KILL}), keep=True)
+        result = self.hunt(FakeSimulator({}))
+        self.assertEqual((result.caught, result.verdict), (False, "only its kept plan kills it; not reached in 5 seeds"))
+
+    def test_a_survivor_has_a_reason(self):
+        for simulator, reason in [(FakeSimulator({5: KILL}), "not reached"),
+                                  (FakeSimulator({1: Run()}), "trace unchanged"),
+                                  (FakeSimulator({1: Run(), 2: Run("other")}), "trace changed in 1 of the 2"),
+                                  (FakeSimulator({1: Run("other", excuses=2)}), "more excuses: 2"),
+                                  (FakeSimulator({1: Run(checker="core.check")}), "only by core.check"),
+                                  (FakeSimulator({0: KILL}, replays=""), "does not replay")]:
+            with self.subTest(reason):
+                result = self.hunt(simulator)
+                self.assertFalse(result.caught)
+                self.assertIn(reason, result.verdict)
+
+    def test_a_seed_that_fails_by_itself_is_reported_and_kills_nothing(self):
+        simulator = FakeSimulator({0: KILL}, clean_checker="lock.fifo")
+        self.assertFalse(self.hunt(simulator).caught)
+        self.assertEqual(simulator.clean_failures(), 5 * ["lock.fifo: BRAMAH_MUTANT= sim replay"])
+
+    def test_without_the_target_only_other_checkers_count(self):
+        self.assertFalse(hunt_without_target(MUTANT, FakeSimulator({0: KILL})).caught)
+        self.assertEqual(hunt_without_target(MUTANT, FakeSimulator({0: KILL, 1: Run(checker="core.check")})).seed, 1)

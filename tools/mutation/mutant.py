@@ -1,0 +1,77 @@
+"""A mutant as its file describes it. testdata/mutants/README.md defines the format."""
+import re
+from collections.abc import Collection
+from dataclasses import dataclass
+from pathlib import Path
+
+BRAMAH = "cli:bramah"
+BUDGET_MAX = 500
+ALWAYS = ("id", "what", "seen-in")
+UNLESS_TESTED = ("expect", "profile", "budget-seeds")
+OPTIONAL = ("program", "test", "property")
+
+
+class MutationError(Exception):
+    """Ends the tool. Its text gives the cause and the remedy."""
+
+
+@dataclass(frozen=True)
+class Mutant:
+    id: str
+    what: str = ""
+    diff: str = ""
+    expect: tuple[str, ...] = ()  # checkers whose reports are a kill; the first is the target
+    profile: str = "default"
+    budget: int = 0  # seeds, from 0
+    program: str = BRAMAH
+    test: str = ""  # a Bazel target and optionally a GoogleTest filter; replaces the hunt
+    guarantee: str = ""  # the header's `property`
+
+    @property
+    def target(self) -> str:
+        return self.test.split()[0] if self.test else self.expect[0]
+
+
+def parse(name: str, text: str, checkers: Collection[str]) -> Mutant:
+    """Parses the text of `name`.patch, which may expect only `checkers`."""
+    def require(condition: object, problem: str) -> None:
+        if not condition:
+            raise MutationError(f"{name}.patch: {problem}; see testdata/mutants/README.md")
+
+    head = re.split(r"^(?=diff |--- )", text, maxsplit=1, flags=re.M)[0]
+    diff = text[len(head):]
+    header = {key: " ".join(value.split()) for key, value in re.findall(r"^# ([a-z_-]+):(.*)", head.replace("\n#   ", " "), re.M)}
+    for key in header:
+        require(key in ALWAYS + UNLESS_TESTED + OPTIONAL, f"'{key}' is not a key of the header")
+    for key in ALWAYS + (() if header.get("test") else UNLESS_TESTED):
+        require(header.get(key), f"the header lacks '# {key}:'")
+    require(header["id"] == name, f"its id is '{header['id']}'")
+    require(set(re.findall(r'MUTA(?:NT|TED)\("(.*?)"', diff)) == {name}, f'it must use MUTANT("{name}") and no other switch')
+    if header.get("test"):
+        return Mutant(name, header["what"], diff, test=header["test"], guarantee=header.get("property", ""))
+    expect = tuple(checker.strip() for checker in header["expect"].split(","))
+    for checker in expect:
+        require(checker in checkers, f"'expect' names '{checker}', which is not a checker")
+    require(re.fullmatch(r"[a-z][a-z0-9-]*", header["profile"]), "'profile' must be one name")
+    budget = header["budget-seeds"]
+    require(budget.isdecimal() and 1 <= int(budget) <= BUDGET_MAX, f"'budget-seeds' must be 1..{BUDGET_MAX}")
+    return Mutant(name, header["what"], diff, expect, header["profile"], int(budget), header.get("program", BRAMAH),
+                  guarantee=header.get("property", ""))
+
+
+def load(folder: Path, ids: Collection[str]) -> list[Mutant]:
+    """Reads the mutants `ids` of `folder`, or all if there are no ids."""
+    checkers = re.findall(r'\{"(\w+\.\w+)",', Path("sim/check/checker_ids.cc").read_text())
+    files = {path.stem: path for path in sorted(folder.glob("*.patch"))}
+    if not files:
+        raise MutationError(f"{folder} has no *.patch; name a folder of mutants")
+    for name in ids:
+        if name not in files:
+            raise MutationError(f"there is no mutant '{name}'; see tools/mutants --list")
+    return [parse(name, files[name].read_text("utf-8-sig"), checkers) for name in dict.fromkeys(ids or files)]
+
+
+def due_at(commit: str, ids: list[str]) -> list[str]:
+    """Selects two neighbours by the hash of a commit. A count of commits would be equal in all shallow clones."""
+    first = 2 * int(commit[:8], 16)
+    return list(dict.fromkeys(ids[turn % len(ids)] for turn in (first, first + 1)))
