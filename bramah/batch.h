@@ -1,4 +1,4 @@
-// Batch: several changes of which all are made or none, perhaps only if something is so [PML §5.6]:
+// Batch: several changes that are applied atomically, optionally under conditions [PML §5.6]:
 //
 //   absl::StatusOr<bramah::Batch::Result> moved = bramah::Batch()
 //       .IfAbsent("/ls/local/done/42")
@@ -6,7 +6,8 @@
 //       .Create("/ls/local/done/42", "by ann")
 //       .Commit(*session);
 //
-// At most 64 conditions and 64 changes. No file is changed twice.
+// A batch has at most 64 conditions and 64 changes, and may change each file once. All conditions are evaluated before any
+// change. Nothing is sent, and no error is reported, before Commit.
 #ifndef BRAMAH_BRAMAH_BATCH_H_
 #define BRAMAH_BRAMAH_BATCH_H_
 
@@ -24,10 +25,10 @@ namespace bramah {
 class Batch {
  public:
   struct Result {
-    bool as_wished = true;              // false: what stands behind Otherwise was done
-    std::vector<uint64_t> generations;  // of what each change wrote, in order; 0 of others
-    std::vector<int64_t> values;        // the number that each Add left, in order; 0 of others
-    std::vector<uint64_t> instances;    // of what each change made or changed, in order; see Stat
+    bool as_wished = true;              // False if the changes after Otherwise were applied.
+    std::vector<uint64_t> generations;  // For each change in order, the generation that it wrote, or 0.
+    std::vector<int64_t> values;        // For each change in order, the sum if it is an Add, or 0.
+    std::vector<uint64_t> instances;    // For each change in order, the Stat::instance that it created or changed.
   };
 
   Batch();
@@ -35,30 +36,38 @@ class Batch {
   Batch& operator=(const Batch& other);
   ~Batch();
 
-  // Conditions, all judged before anything is changed. Of a handle: there still is what it stands for, and it is as named.
+  // Requires that `path` does not exist.
   Batch& IfAbsent(std::string_view path);
+  // Requires that the handle's node still exists.
   Batch& IfThere(const Handle& handle);
+  // Requires that the handle's node still exists and has this generation.
   Batch& IfUnchanged(const Handle& handle, uint64_t generation);
+  // Requires that the handle's node still exists and has exactly these contents.
   Batch& IfContains(const Handle& handle, std::string_view contents);
 
-  // Changes.
+  // Creates a file, which must not exist.
   Batch& Create(std::string_view path, std::string_view contents = {});
+  // Creates a directory, which must not exist.
   Batch& CreateDirectory(std::string_view path);
+  // Replaces a file's contents. WriteOptions::parents is not supported.
   Batch& Write(std::string_view path, std::string_view contents, const WriteOptions& options = {});
+  // Adds `delta` to the decimal integer in a file. The batch fails if the sum is outside `bounds`.
   Batch& Add(std::string_view path, int64_t delta, const Bounds& bounds = {});
+  // Removes a file or an empty directory.
   Batch& Remove(std::string_view path);
-  // The same of what is open: nothing is made, and nothing else is meant that has the name by then.
+  // Write, add to or remove the handle's node. They never create a node, or affect a newer node with the same path.
   Batch& Write(const Handle& handle, std::string_view contents, const WriteOptions& options = {});
   Batch& Add(const Handle& handle, int64_t delta, const Bounds& bounds = {});
   Batch& Remove(const Handle& handle);
-  // What follows is done instead if a condition is false. Without this nothing is done then, and the result is kAborted.
+  // Starts the changes that are applied instead if a condition is false. Without them, Commit then changes nothing and returns
+  // kAborted.
   Batch& Otherwise();
 
-  // What a refusal calls the last condition or change, instead of its path.
+  // Sets the name that errors use for the preceding condition or change, instead of its path.
   Batch& Named(std::string_view name);
 
-  // kInvalidArgument for a bad path or one of another cell, kFailedPrecondition for a handle of another session. Other refusals
-  // name the condition or change that they are about.
+  // Applies the batch. Returns kInvalidArgument for a malformed path or a path in another cell, and kFailedPrecondition for a
+  // handle of another session. Other errors name the condition or change that failed.
   absl::StatusOr<Result> Commit(Session& session) const;
   Pending<Result> CommitAsync(Session& session) const;
 

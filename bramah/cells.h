@@ -1,4 +1,4 @@
-// Cells: for a program that uses several cells. A list names them, and a path leads to the session of its cell [Chubby §2.3]:
+// Cells: sessions with several cells. A list names the cells, and a path selects the session of its cell [Chubby §2.3]:
 //
 //   absl::StatusOr<bramah::Cells> cells = bramah::Cells::Load("/etc/bramah/cells");
 //   if (!cells.ok()) return cells.status();
@@ -6,11 +6,11 @@
 //   if (!session.ok()) return session.status();
 //   absl::StatusOr<bramah::File> limit = (*session)->Read("/ls/global/limit");
 //
-// The list has one cell on each line; `#` begins a comment. All but the name and one of `endpoints` and `proxies` is optional:
+// The list has one cell per line; `#` starts a comment. Only the name and one of `endpoints` and `proxies` are required:
 //
 //   east    endpoints=a:7000,b:7000,c:7000  proxies=p:7100  tls=certificates/east  id=5c0ffee0ddba11ad  local
 //
-// Nothing is atomic or ordered across cells. Threads and results are as in bramah/client.h.
+// Nothing is atomic or ordered across cells. See bramah/client.h for threads and errors.
 #ifndef BRAMAH_BRAMAH_CELLS_H_
 #define BRAMAH_BRAMAH_CELLS_H_
 
@@ -28,27 +28,27 @@ namespace bramah {
 // Copies share their sessions, which end with the last copy.
 class Cells {
  public:
-  // `file`: empty: $BRAMAH_CELLS. A relative `tls` in it starts from its directory. kInvalidArgument (`bad_cells`) if it cannot
-  // be read, with the line that is wrong.
+  // Reads the list from `file`, or from $BRAMAH_CELLS if `file` is empty. A relative `tls` path is resolved against the file's
+  // directory. Returns kInvalidArgument (`bad_cells`) if the file is unreadable or malformed, and names the faulty line.
   //
-  // `options` are those of every session; `tls` counts for cells that name none. /ls/local is, in this order: the listed cell
-  // that `options.cell` names, the cell at `options.endpoints` or $BRAMAH_ENDPOINTS, or the one that is marked `local`. If such
-  // an endpoint is listed, `local` and the name of its cell share one session.
+  // `options` apply to every session; `options.tls` is the default for cells without their own. /ls/local is the first of: the
+  // listed cell named by `options.cell`, the cell at `options.endpoints` or $BRAMAH_ENDPOINTS, and the cell marked `local`. If
+  // such an endpoint is listed, `local` and that cell's name share one session.
   static absl::StatusOr<Cells> Load(const std::string& file = "", const Options& options = {});
-  // The same of a list in memory.
+  // Parses a list held in memory. Options and errors are those of Load.
   static absl::StatusOr<Cells> Parse(std::string_view list, const Options& options = {});
 
-  // Of the listed cells, sorted.
+  // Returns the names of the listed cells, sorted.
   std::vector<std::string> names() const;
 
-  // For Session::Open. A name that is not listed can only be that of an unlisted local cell; without one it is kInvalidArgument
-  // (`unknown_cell`).
+  // Returns the options with which Session::Open reaches `cell`. An unlisted name is taken to mean the local cell if that is
+  // unlisted too; otherwise it fails with kInvalidArgument (`unknown_cell`).
   absl::StatusOr<Options> OptionsOf(std::string_view cell) const;
 
-  // The session with the cell of `path`. It is opened at first use, and again whenever it has ended.
+  // Returns the session with the cell of `path`. The session is opened on first use, and reopened whenever it ends.
   absl::StatusOr<std::shared_ptr<Session>> SessionFor(std::string_view path);
   Pending<std::shared_ptr<Session>> SessionForAsync(std::string_view path);
-  // What keeps that session; valid for as long as the sessions.
+  // Returns the SessionKeeper for the cell of `path`. The pointer is valid until the last copy of this object is destroyed.
   absl::StatusOr<SessionKeeper*> KeeperFor(std::string_view path);
 
  private:
@@ -56,7 +56,7 @@ class Cells {
   explicit Cells(std::shared_ptr<State> state) : state_(std::move(state)) {}
   static absl::StatusOr<Cells> Parse(std::string_view list, const Options& options, const std::string& file);
 
-  std::shared_ptr<State> state_;  // null: moved away
+  std::shared_ptr<State> state_;  // Null after a move.
 };
 
 }  // namespace bramah

@@ -6,19 +6,21 @@
 //   if (!lock.ok()) return lock.status();
 //   while (lock->held() && !report.done()) report.WriteNext(lock->fence());
 //
-// Threads: any thread may use any object at any time, as long as none destroys or moves it meanwhile. Calls block the thread that
-// makes them, never for longer than their timeout; those that end in Async do not, see bramah/pending.h.
+// Threads: every object is thread-safe, provided that no thread destroys or moves it while another uses it. A call blocks the
+// calling thread for at most its timeout. Its twin whose name ends in Async returns at once and has the same result; see
+// bramah/pending.h. An output pointer passed to an Async call must stay valid until the result arrives.
 //
 // Callbacks run on Options::executor. Without one they run on the library's own thread and must not block it.
 //
-// Paths are /ls/<cell>/name/name, as for the `bramah` command; /ls/local is whatever cell the endpoints belong to. A path of
-// another cell is refused with kInvalidArgument (`wrong_cell`); bramah/cells.h uses several by name.
+// Paths have the form /ls/<cell>/name/name, as in the `bramah` command; /ls/local is the cell that the endpoints belong to. A
+// path in another cell fails with kInvalidArgument (`wrong_cell`). To use several cells, see bramah/cells.h.
 //
-// Every object belongs to one session and one process. In the child of a fork, what the parent had is ended: its calls fail and
-// its locks are not held. The child may open sessions of its own.
+// Every object belongs to one session and one process. In the child of a fork, calls on inherited objects fail and inherited
+// locks are not held. The child may open its own sessions.
 //
-// Results: a status tells cause and remedy in one line; bramah/explanation.h takes it apart. kDeadlineExceeded and kUnavailable
-// mean of a change that it may still have taken place, or may yet do so.
+// Errors: a status message gives the cause and the remedy in one line; bramah/explanation.h separates them. After
+// kDeadlineExceeded or kUnavailable the outcome of a write is unknown: it may have taken effect, or may do so later. A call that
+// an ACL forbids fails with kPermissionDenied.
 #ifndef BRAMAH_BRAMAH_CLIENT_H_
 #define BRAMAH_BRAMAH_CLIENT_H_
 
@@ -38,162 +40,195 @@
 
 namespace bramah {
 
-class SessionLink;  // what a session and all that came of it share
+class SessionLink;  // State shared by a session and the objects created from it.
 struct Holding;
 struct Subscriber;
-struct Internal;    // the library's own way to these
+struct Internal;  // Gives the implementation access to private members.
 
+// Options for opening a session.
 struct Options {
-  std::vector<std::string> endpoints = {};     // host:port of replicas of one cell; none: those of $BRAMAH_ENDPOINTS
-  std::string principal = {};                  // who the program says it is, for ACLs; unused with `tls`
-  std::string tls = {};                        // a directory of `bramah cert principal`, which proves it; empty: $BRAMAH_TLS
-  absl::Duration timeout = absl::Seconds(10);  // of every call that does not say otherwise
-  absl::Duration total_timeout = absl::InfiniteDuration();  // of all calls together, from Open on: for who must have done by then
-  std::optional<absl::Duration> open_timeout = {};  // of Open, if another; absl::InfiniteDuration() waits for a cell that is down
-  bool cache = false;                          // keep what was read for as long as it is true; for who reads the same again and again
-  // The token of a session that an earlier life of this program had, and kept in a file, say. That session ends first, with its
-  // locks: when its lease has run out, or at once if that process is surely gone.
+  // host:port of one cell's replicas. Empty: $BRAMAH_ENDPOINTS.
+  std::vector<std::string> endpoints = {};
+  // The unverified name that ACLs are checked against. Ignored with `tls`.
+  std::string principal = {};
+  // A certificate directory from `bramah cert principal`, which authenticates the client. Empty: $BRAMAH_TLS.
+  std::string tls = {};
+  // The default timeout of each call.
+  absl::Duration timeout = absl::Seconds(10);
+  // A deadline for all calls together, measured from Open.
+  absl::Duration total_timeout = absl::InfiniteDuration();
+  // The timeout of Open. Unset: `timeout`. absl::InfiniteDuration() waits for a cell that is down.
+  std::optional<absl::Duration> open_timeout = {};
+  // Caches reads. The master invalidates an entry before it changes [Chubby §2.7].
+  bool cache = false;
+  // The Session::token that an earlier run of this program saved. That session ends, and loses its locks, before the new one
+  // starts. This waits for its lease to expire, unless `former_is_gone` is set.
   std::string takes_over = {};
+  // Ends the session in `takes_over` at once. Safe only if its process is certainly dead.
   bool former_is_gone = false;
-  std::string cell = {};    // its name: endpoints of other cells are passed over. Empty: whatever cell the endpoints belong to
-  bool only_stale = false;  // opens no session: stale reads work without a master then, and nothing else does
-  // The length of the session's lease, from 2 s to 60 s; none: the cell's, 12 s by default. The locks of a process that dies are
-  // free after it. A short one costs the cell more messages, and tolerates only shorter pauses and outages.
+  // The cell's name; endpoints of other cells are skipped. Empty: the cell that the endpoints belong to.
+  std::string cell = {};
+  // Connects without a session. Only stale reads work, and they need no master.
+  bool only_stale = false;
+  // The session's lease, from 2 s to 60 s. Unset: the cell's, 12 s by default. The locks of a dead process are released when it
+  // expires. A shorter lease costs more messages and tolerates only shorter pauses and outages.
   std::optional<absl::Duration> lease = {};
-  // Runs all callbacks and coroutines of the session, which may then make blocking calls. Those of one Subscription, Handle or
-  // Lock run one at a time and in order. It has to accept work for as long as anything that came of the session lives.
+  // Runs the session's callbacks and coroutines, which may then make blocking calls. The callbacks of one Subscription, Handle
+  // or Lock run one at a time, in order. It must accept work until the session and all objects created from it are destroyed.
   Executor executor = {};
   // host:port of the cell's proxies (`bramah proxy`), which are tried before `endpoints`. If both are empty: $BRAMAH_PROXIES.
   std::vector<std::string> proxies = {};
-  std::string cell_id = {};  // as Session::cell_id: another cell of the same name is refused (`wrong_cell`). Empty: any
+  // The expected Session::cell_id. A cell with another id is rejected (`wrong_cell`). Empty: any id.
+  std::string cell_id = {};
 };
 
 enum class SessionState {
-  kActive,    // what it holds, it holds
-  kJeopardy,  // no master answers: nothing is certain, and calls wait; it may come back within a minute [Chubby §2.8]
-  kEnded,     // for ever, with all locks
+  kActive,  // The lease is valid, and the session's locks are held.
+  // The local lease has expired: locks are uncertain and calls wait. The session recovers if a master responds within the grace
+  // period [Chubby §2.8].
+  kJeopardy,
+  kEnded,  // The session has ended permanently and has lost its locks.
 };
 
+// A session's state at one moment.
 struct SessionStatus {
   SessionState state = SessionState::kEnded;
-  absl::Duration left = absl::ZeroDuration();  // kActive: so long at least; kJeopardy: then it has ended, if no master answers
-  std::string why = {};                        // kJeopardy, kEnded: cause and remedy in one line
-  bool late = false;                           // kActive: the cell should have been heard of by now. It still can be in time
-  absl::Duration lease = absl::ZeroDuration();  // kActive: the longest that it was granted
+  // In kActive, the minimum time that the session stays active. In kJeopardy, the time until it ends unless a master responds.
+  absl::Duration left = absl::ZeroDuration();
+  // In kJeopardy and kEnded, the cause and remedy in one line.
+  std::string why = {};
+  // In kActive, whether the lease renewal is overdue. It may still arrive in time.
+  bool late = false;
+  // In kActive, the longest lease granted so far.
+  absl::Duration lease = absl::ZeroDuration();
 };
 
+// Options for acquiring a lock.
 struct LockOptions {
-  bool shared = false;                              // with others that share it
-  // So many may have it at a time: a semaphore. The first to ask decides; others get `other_permits` if they name another number.
-  // 0: one, or through a Handle whatever number the lock has.
+  // Acquires the lock in shared (reader) mode instead of exclusive mode.
+  bool shared = false;
+  // The number of simultaneous holders; more than one makes a semaphore. It is fixed when the file is created, and a different
+  // number fails with `other_permits`. 0 means one permit, or, through a Handle, however many the lock has.
   uint32_t permits = 0;
-  absl::Duration lock_delay = absl::ZeroDuration();  // nobody gets it for so long after this process was lost; a minute at most
-  std::optional<absl::Duration> timeout = {};       // zero: only if it is free now. absl::InfiniteDuration() waits for ever
-  bool ephemeral = false;  // a file that this makes is removed when nobody holds its lock, waits for it or has it open
-  bool parents = false;    // missing directories above the file are made
+  // How long the lock stays unavailable after its holder's session is lost. Capped at one minute [Chubby §2.4].
+  absl::Duration lock_delay = absl::ZeroDuration();
+  // How long to wait. Unset: Options::timeout. Zero: succeed only if the lock is free. absl::InfiniteDuration(): no limit.
+  std::optional<absl::Duration> timeout = {};
+  // If the call creates the file, the cell removes it once no session holds its lock, waits for it or has it open.
+  bool ephemeral = false;
+  // Creates missing parent directories.
+  bool parents = false;
 };
 
-// A lock that was acquired. Released when this object goes, or is assigned to.
+// An acquired lock. Destroying the object, or assigning to it, releases the lock.
 class Lock {
  public:
   Lock(Lock&&) noexcept;
   Lock& operator=(Lock&&) noexcept;
   ~Lock();
 
-  // Whether this process surely has it now. Once false, always false, unless the session was only in jeopardy.
+  // Returns whether this process certainly holds the lock now. False is final, unless the session is only in jeopardy.
   bool held() const;
-  // For how long it surely has it if nothing is heard from the cell any more. Work that takes longer has to ask again. No other
-  // session gets the lock within that time, not even by removing its file.
+  // Returns how long the lock remains held even if the cell stops responding; zero if it is not held. No other session can get
+  // the lock within that time, even by removing its file. Work that takes longer must check again.
   absl::Duration certain_for() const;
-  // Rises with every holder: whatever the lock protects can refuse who comes with a smaller one [Chubby §2.4].
+  // Returns the fencing token, which increases each time the lock goes from free to held. A protected resource should reject a
+  // token smaller than the largest that it has seen [Chubby §2.4].
   uint64_t fence() const;
-  // Calls `tell` once: as soon as the lock is certain for no longer than `before`, which includes that it is lost. In a session that goes
-  // well it is certain for five seconds and more, or for about 7/8 of a shorter Options::lease. Not after Release or ~Lock.
+  // Calls `tell` once, as soon as certain_for() is at most `before`, which includes losing the lock. In a healthy session
+  // certain_for() is at least five seconds, or about 7/8 of a shorter Options::lease. Release and ~Lock cancel the callback.
   void WarnBefore(absl::Duration before, std::function<void()> tell);
-  // Which of the permits it is, from 0; the fence rises with every holder of that one.
+  // Returns the index of the held permit, from 0. The fencing token increases with each holder of that permit.
   uint32_t permit() const;
-  // Writes into the file whose lock it is, which nobody can do for a former holder: an address where the leader is found, say.
+  // Replaces the contents of the lock's file, for example with the leader's address. Fails if the lock was released or lost.
   absl::Status Write(std::string_view contents);
   Pending<void> WriteAsync(std::string_view contents);
-  // What shows a server that this process acts for the holder, and of which lock [Chubby §2.4]: see Session::Check.
+  // Returns a sequencer: an opaque string that identifies the lock and this acquisition. Send it with requests, so that a server
+  // can verify it with Session::Check [Chubby §2.4]. Fails if the lock was released or lost.
   absl::StatusOr<std::string> Sequencer();
   Pending<std::string> SequencerAsync();
 
-  // Gives it back, and tells whether that arrived. kFailedPrecondition if it was lost before.
+  // Releases the lock and waits for the cell to confirm. Returns kFailedPrecondition if it was already released or lost.
   absl::Status Release();
   Pending<void> ReleaseAsync();
 
  private:
   friend struct Internal;
   explicit Lock(std::shared_ptr<Holding> holding);
-  std::shared_ptr<Holding> holding_;  // null: moved away
+  std::shared_ptr<Holding> holding_;  // Null after a move.
 };
 
+// The result of reading a file.
 struct File {
   std::string contents;
-  uint64_t generation = 0;  // rises with every write
-  uint64_t checksum = 0;    // XXH3-64 of the contents
+  uint64_t generation = 0;  // Starts at 1 and increases with every write.
+  uint64_t checksum = 0;    // XXH3-64 of the contents.
 };
 
 struct ReadOptions {
-  bool stale = false;  // by any replica, at once: perhaps not the latest, but never older than what this session has seen
-  // If not null: set to how many changes of the cell the answer to a stale read knows. It is there before the result is.
+  // Lets any replica respond at once. The result may be out of date, but is never older than what this session has seen.
+  bool stale = false;
+  // If not null, receives the log position that a stale read reflects. It is set before the result is delivered.
   uint64_t* as_of = nullptr;
 };
 
-// Whose names are in which file of /acl decides who may read, write, and change these names. Empty: as the directory has it.
+// A node's ACL names [Chubby §2.3]. Each names a file in /acl that lists the principals that may read the node, write it, or
+// change these names. A new node inherits its directory's name for each one that is empty.
 struct Acl {
   std::string read = {};
   std::string write = {};
   std::string change = {};
 };
 
-// What is known of a file or directory beside its contents.
+// The metadata of a node, which is a file or a directory.
 struct Stat {
   bool directory = false;
-  bool ephemeral = false;      // gone when nobody has it open
-  uint64_t size = 0;           // of the contents, in bytes
-  uint64_t generation = 0;     // of the contents
-  uint64_t instance = 0;       // another one if it is removed and made again
-  uint64_t children = 0;       // of a directory
+  bool ephemeral = false;   // The node is removed once no session has it open.
+  uint64_t size = 0;        // The length of the contents, in bytes.
+  uint64_t generation = 0;  // Increases with every write of the contents.
+  uint64_t instance = 0;    // Distinguishes the node from earlier nodes with the same path.
+  uint64_t children = 0;    // The number of a directory's children.
   uint32_t lock_holders = 0;
   uint32_t lock_waiters = 0;
-  absl::Time changed = {};     // the contents, by a clock of the cell
+  // When the contents were last written, in cluster time [L6]. This is not calendar time: the cell's clock starts at zero, which
+  // appears as absl::UnixEpoch(), so it prints as a date near 1970. Compare it only with values from the same cell.
+  absl::Time changed = {};
   Acl acl = {};
-  uint64_t acl_generation = 0;
-  uint64_t checksum = 0;         // XXH3-64 of the contents
-  bool lock_shared = false;      // by those who hold it now
-  uint64_t fence = 0;            // of who got the lock last
-  uint32_t permits = 1;          // of the lock
-  bool both = false;             // a directory that has contents, too
-  uint64_t owner = 0;            // the session that it goes with; 0: none
-  // Positions in the order of all changes of the cell:
-  uint64_t written_at = 0;           // the contents
-  uint64_t children_changed_at = 0;  // a child of a directory was made, removed or written
-  uint64_t children_made = 0;        // how many a directory ever had
+  uint64_t acl_generation = 0;       // Increases with every change of `acl`.
+  uint64_t checksum = 0;             // XXH3-64 of the contents.
+  bool lock_shared = false;          // The lock is currently held in shared mode.
+  uint64_t fence = 0;                // The lock's latest fencing token; 0 if it was never held.
+  uint32_t permits = 1;              // The lock's number of permits.
+  bool both = false;                 // The node is a directory that also has contents.
+  uint64_t owner = 0;                // The session whose end removes the node; 0 if there is none.
+  uint64_t written_at = 0;           // The log position of the last write. Log positions order all changes in a cell.
+  uint64_t children_changed_at = 0;  // The log position at which a child was last created, removed or written.
+  uint64_t children_made = 0;        // The number of children ever created in a directory.
 };
 
-// What a directory says of a child.
+// One child in a directory listing. The fields after `name` have the same meaning as in Stat.
 struct Entry {
   std::string name;
   bool directory = false;
   bool ephemeral = false;
   uint64_t size = 0;
   uint64_t generation = 0;
-  uint64_t instance = 0;  // as in Stat
+  uint64_t instance = 0;
 };
 
+// Inclusive limits on the result of an Add.
 struct Bounds {
   int64_t least = INT64_MIN;
   int64_t most = INT64_MAX;
 };
 
 struct WriteOptions {
-  std::optional<uint64_t> generation = {};  // only if the file is of this generation: kAborted otherwise. A new file is made without
-  bool parents = false;                     // Session::Write: missing directories above a new file are made
+  // Writes only if the file has this generation, and fails with kAborted otherwise. If set, a missing file is not created.
+  std::optional<uint64_t> generation = {};
+  bool parents = false;  // Creates missing parent directories. Only Session::Write supports this.
 };
 
-// The holder of a lock, as it published itself with Lead or Lock::Write.
+// A lock's holder: the address that it published with Lead or Lock::Write, and its fencing token.
 struct Leader {
   std::string address;
   uint64_t fence = 0;
@@ -201,128 +236,143 @@ struct Leader {
 
 // A session that holds a lock or waits for it.
 struct LockParty {
-  std::string session;    // as Session::id
+  std::string session;  // Its Session::id.
   std::string principal;
   bool shared = false;
-  uint64_t fence = 0;     // of a holder
-  uint32_t permit = 0;    // of a holder
-  std::optional<absl::Duration> age = {};  // since it got the lock or began to wait; none: that was before an upgrade of the cell
-  std::string address = {};                // of its client; only operators and its own principal are told
-  uint64_t process_id = 0;                 // likewise
+  uint64_t fence = 0;   // A holder's Lock::fence.
+  uint32_t permit = 0;  // A holder's Lock::permit.
+  // The time since it acquired the lock or began to wait. Unset if that happened under a release that did not record it.
+  std::optional<absl::Duration> age = {};
+  std::string address = {};  // The client's address. Visible only to operators and to the same principal.
+  uint64_t process_id = 0;   // The client's process id. Visible only to operators and to the same principal.
 };
 
 // A lock that is held, waited for or delayed.
 struct LockInfo {
   std::string path;
-  uint32_t permits = 0;  // 0: its file is gone
+  uint32_t permits = 0;  // 0 if the lock's file was removed.
   uint32_t holder_count = 0;
   uint32_t waiter_count = 0;
-  std::vector<LockParty> holders = {};          // the first 100
-  std::vector<LockParty> waiters = {};          // the first 100, in the order of the queue
-  absl::Duration delay = absl::ZeroDuration();  // what is left of its lock-delay
+  std::vector<LockParty> holders = {};          // The first 100 holders.
+  std::vector<LockParty> waiters = {};          // The first 100 waiters, in queue order.
+  absl::Duration delay = absl::ZeroDuration();  // The remaining lock-delay.
 };
 
-// While it lives, a program is told of a file or directory; see Session::Follow.
+// Keeps a callback registered until it is destroyed; see Session::Follow.
 class Subscription {
  public:
   Subscription(Subscription&&) noexcept;
   Subscription& operator=(Subscription&&) noexcept;
-  // No callback begins after this has returned. It waits for one that runs on another thread, but for a second at most.
+  // Unsubscribes: no callback starts after this returns. Waits up to one second for a callback running on another thread.
   ~Subscription();
 
  private:
   friend struct Internal;
   explicit Subscription(std::shared_ptr<Subscriber> subscriber);
-  std::shared_ptr<Subscriber> subscriber_;  // null: moved away
+  std::shared_ptr<Subscriber> subscriber_;  // Null after a move.
 };
 
-// A session with a cell. Ends when this object goes or is assigned to, and with it all locks. What came of it may live longer:
-// calls that are under way end with kAborted then, and later ones fail with kFailedPrecondition.
+// A session with a cell [Chubby §2.8]. Destroying the object, or assigning to it, ends the session and releases its locks.
+// Objects created from it may outlive it: their calls in flight fail with kAborted, and later calls with kFailedPrecondition.
 //
-// More than these calls can do by path, bramah/handle.h does with what is open; several changes at once: bramah/batch.h; what
-// many programs would write with both: bramah/recipes.h. A service that has to outlive its session uses bramah/session_keeper.h.
+// See also bramah/handle.h for open nodes and events, bramah/batch.h for atomic changes, bramah/recipes.h for leader election
+// and group membership, and bramah/session_keeper.h for services that must outlive a session.
 class Session {
  public:
-  // kUnavailable or kDeadlineExceeded if no master answers, kInvalidArgument for options that make no sense,
-  // kResourceExhausted without descriptors or threads, kUnimplemented for a lease that the cell cannot grant before an upgrade.
+  // Opens a session. Returns kUnavailable or kDeadlineExceeded if no master responds, kInvalidArgument for invalid options,
+  // kPermissionDenied if a certificate is rejected, kResourceExhausted if the process is out of file descriptors or threads, and
+  // kUnimplemented if the cell needs an upgrade to support Options::lease.
   static absl::StatusOr<Session> Open(const Options& options = {});
   static Pending<Session> OpenAsync(const Options& options = Defaults<Options>());
   Session(Session&&) noexcept;
   Session& operator=(Session&&) noexcept;
   ~Session();
 
+  // Returns the current state, without contacting the cell.
   SessionState state() const;
+  // Returns the current state with its remaining time and cause, without contacting the cell.
   SessionStatus status() const;
-  // Tells the status now, and again whenever the state is another one. kEnded is the last word.
+  // Calls `tell` with the current status, and again whenever the state changes. kEnded is the last notification.
   [[nodiscard]] Subscription FollowState(std::function<void(const SessionStatus&)> tell);
-  // For Options::takes_over.
+  // Returns the token that a later run of this program can pass as Options::takes_over.
   std::string token() const;
-  // As `bramah sessions list` has it: 16 hexadecimal digits.
+  // Returns the session's id as `bramah sessions list` prints it: 16 hexadecimal digits.
   std::string id() const;
-  // What tells its cell from others of the same name, as `bramah status` has it: 16 hexadecimal digits.
+  // Returns the id that distinguishes the cell from others of the same name, as `bramah status` prints it: 16 hexadecimal
+  // digits.
   std::string cell_id() const;
 
-  // Waits for its turn. Makes the file if there is none. kDeadlineExceeded: others had it all the time, and nothing is held.
-  // Pending::Cancel ends the wait earlier. Locks are not re-entrant: a session waits for its own like any other.
+  // Acquires the lock on `path`, creating the file if it is missing. Waiters are served in order. Returns kDeadlineExceeded, and
+  // holds nothing, if the lock is not granted in time; Pending::Cancel ends the wait earlier. Locks are not re-entrant: a
+  // session waits for its own lock as for any other.
   absl::StatusOr<Lock> Acquire(std::string_view path, const LockOptions& options = {});
   Pending<Lock> AcquireAsync(std::string_view path, const LockOptions& options = {});
 
-  // kNotFound if there is no such file. Reads take no log entry, and see what this session has begun to change before.
+  // Reads a file. Returns kNotFound if it does not exist. A read adds no log entry, and sees the changes that this session
+  // started before it.
   absl::StatusOr<File> Read(std::string_view path, const ReadOptions& options = {});
   Pending<File> ReadAsync(std::string_view path, const ReadOptions& options = {});
+  // Returns a node's metadata, or kNotFound if it does not exist.
   absl::StatusOr<Stat> GetStat(std::string_view path, const ReadOptions& options = {});
   Pending<Stat> GetStatAsync(std::string_view path, const ReadOptions& options = {});
-  // In order of names. One of thousands is read in pieces, between which it may change.
+  // Lists a directory, sorted by name. Returns kNotFound if it does not exist, and kFailedPrecondition for a file. A directory
+  // with thousands of children is read in pages, and may change between them.
   absl::StatusOr<std::vector<Entry>> List(std::string_view path, const ReadOptions& options = {});
   Pending<std::vector<Entry>> ListAsync(std::string_view path, const ReadOptions& options = {});
-  // Returns the new generation, which is 1 if it made the file.
+  // Replaces a file's contents, creating the file if it is missing. Returns the new generation, which is 1 for a new file. Fails
+  // with kNotFound if the directory is missing, and with kInvalidArgument if `contents` exceed 256 KiB.
   absl::StatusOr<uint64_t> Write(std::string_view path, std::string_view contents, const WriteOptions& options = {});
   Pending<uint64_t> WriteAsync(std::string_view path, std::string_view contents, const WriteOptions& options = {});
-  // Adds to the decimal number in a file, and returns what it is then; a new one begins with 0. kOutOfRange, and nothing is changed, if
-  // it would leave its bounds, however many programs add at a time. `generation`: set to the new one, if not null.
+  // Atomically adds `delta` to the decimal integer in a file and returns the sum. A missing file is created and starts at 0.
+  // Changes nothing and returns kOutOfRange if the sum would be outside `bounds`, or kFailedPrecondition if the contents are not
+  // a number. `generation`, if not null, receives the new generation.
   absl::StatusOr<int64_t> Add(std::string_view path, int64_t delta, const Bounds& bounds = {}, uint64_t* generation = nullptr);
   Pending<int64_t> AddAsync(std::string_view path, int64_t delta, const Bounds& bounds = {}, uint64_t* generation = nullptr);
 
-  // Tells what is in the file now, and again after every change, of which several may be told as one. kNotFound: there is none now. Any
-  // other status is the last word, as when the session ends. Following does not keep an ephemeral file. Like a Handle it keeps
-  // its right to read when the ACL changes.
+  // Watches a file: calls `tell` with its current contents, and again after each change. Changes may be coalesced. kNotFound
+  // means that the file does not exist at present. Any other error, such as the end of the session, ends the subscription. A
+  // watch does not keep an ephemeral file alive. Like a Handle, it keeps its read access if the ACL changes.
   Subscription Follow(std::string_view path, std::function<void(const absl::StatusOr<File>&)> tell);
 
-  // The same of a directory and its children: who is there, if each member has an ephemeral file in it.
+  // Watches a directory: calls `tell` with its current listing, and again after each change. Use it to track a group whose
+  // members have one ephemeral file each. Any error but kNotFound ends the subscription.
   Subscription FollowDirectory(std::string_view path, std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell);
 
-  // The same of the leader: the lock is held exclusively, and the file has been written since it was granted. kNotFound: there is
-  // none now. Locks are advisory, so let only candidates write the file.
+  // Watches an election: calls `tell` with the current leader, and again after each change. There is a leader if the lock is
+  // held exclusively and the file has been written since it was granted; otherwise `tell` gets kNotFound. Any other error ends
+  // the subscription. Locks are advisory, so allow only candidates to write the file.
   [[nodiscard]] Subscription FollowLeader(std::string_view path, std::function<void(const absl::StatusOr<Leader>&)> tell);
 
-  // The locks at or below `path` whose files this principal may read, in order of their paths. Many are read in pieces, between
-  // which they may change. kUnimplemented before all replicas are upgraded.
+  // Lists the locks at or below `path` whose files this principal may read, sorted by path. A long list is read in pages, and
+  // may change between them. Returns kUnimplemented until all replicas support the call.
   absl::StatusOr<std::vector<LockInfo>> ListLocks(std::string_view path);
   Pending<std::vector<LockInfo>> ListLocksAsync(std::string_view path);
 
-  // Of a file, or of a directory without children. If another session holds its lock, the name cannot be locked until the lease
-  // of that one has passed, and its lock-delay.
+  // Removes a file or an empty directory. Returns kNotFound if it does not exist, and kFailedPrecondition if it has children. If
+  // another session holds its lock, the path cannot be locked until that session's lease and lock-delay have passed.
   absl::Status Remove(std::string_view path);
   Pending<void> RemoveAsync(std::string_view path);
-  // Only if the file is of this generation: kAborted otherwise.
+  // Removes a file if it has this generation. Returns kAborted if it has another.
   absl::Status RemoveIf(std::string_view path, uint64_t generation);
   Pending<void> RemoveIfAsync(std::string_view path, uint64_t generation);
 
-  // Of whoever showed a sequencer: OK if the lock is still held as it says. kFailedPrecondition: no longer. kInvalidArgument: it is none.
+  // Checks a sequencer from Lock::Sequencer [Chubby §2.4]. Returns OK if the lock is still held as it states,
+  // kFailedPrecondition if not, and kInvalidArgument if the sequencer is malformed or forged.
   absl::Status Check(std::string_view sequencer);
   Pending<void> CheckAsync(std::string_view sequencer);
 
-  // Ends it and tells whether that arrived.
+  // Ends the session, releasing its locks, and waits for the cell to confirm. `timeout` defaults to Options::timeout.
   absl::Status Close(std::optional<absl::Duration> timeout = {});
   Pending<void> CloseAsync(std::optional<absl::Duration> timeout = {});
-  // Leaves it to its lease instead, as if this process had been killed: for who has lost a lock, while what was done under it may
-  // not have arrived yet. Its locks are free when their lock-delay is over. Calls fail from now on.
+  // Stops renewing the session without notifying the cell, as if this process had been killed. Its locks become free after the
+  // lease and their lock-delay. Use it after losing a lock, while requests sent under that lock may still be in flight. All
+  // later calls fail.
   void Abandon();
 
  private:
   friend struct Internal;
   explicit Session(std::shared_ptr<SessionLink> link);
-  std::shared_ptr<SessionLink> link_;  // null: moved away
+  std::shared_ptr<SessionLink> link_;  // Null after a move.
 };
 
 }  // namespace bramah

@@ -1,4 +1,4 @@
-// Explanation: a status of this library in parts, for programs that tell their users of it in a form of their own.
+// Explanation: the parts of an error from this library, for programs that format errors themselves.
 #ifndef BRAMAH_BRAMAH_EXPLANATION_H_
 #define BRAMAH_BRAMAH_EXPLANATION_H_
 
@@ -9,13 +9,14 @@
 namespace bramah {
 
 struct Explanation {
-  // Says most exactly what went wrong, and stays the same from release to release: "not_found", "generation_mismatch". It is what
-  // `bramah` prints first. Empty: the status is none of the cell's.
+  // The most specific error code, such as "not_found" or "generation_mismatch". It is stable across releases, and `bramah`
+  // prints it first. Empty if the status has no such code.
   std::string word;
-  std::string cause;   // without a full stop
-  std::string remedy;  // imperative; perhaps empty
+  std::string cause;   // What happened, without a full stop.
+  std::string remedy;  // What to do, in the imperative. May be empty.
 };
 
+// Splits `status` into its parts. Accepts any status; all parts of OK are empty.
 Explanation Explain(const absl::Status& status);
 
 }  // namespace bramah

@@ -1,5 +1,5 @@
 // Fault plans as values: generate one, run it, check a property of the run, and shrink a plan that fails. bramah/properties.h
-// joins these to rapidcheck and GoogleTest. Runs are deterministic and use the calling thread; make one at a time.
+// integrates these with rapidcheck and GoogleTest. Runs are deterministic and use the calling thread; run one at a time.
 #ifndef BRAMAH_BRAMAH_FAULT_PLANS_H_
 #define BRAMAH_BRAMAH_FAULT_PLANS_H_
 
@@ -15,34 +15,36 @@
 
 namespace bramah {
 
+// The families of faults that a plan can contain.
 enum class Faults {
   kCrashes,      // crashes and pauses of replicas and clients
-  kPartitions,   // cut, slow and misled links
+  kPartitions,   // cut, slow and misrouted links
   kClockSkew,    // drifting clocks
   kMessageLoss,  // lost, duplicated and late messages, and broken connections
   kDisks,        // failing, full, slow and lost disks; lost and torn writes
   kOperators,    // membership changes, transfers, restores, upgrades and mistakes
 };
 
-// Which plans are generated.
+// Constraints on generated plans.
 struct PlanShape {
-  // Each plan has some of these, and no others.
+  // The allowed families. Each plan uses a subset.
   std::vector<Faults> faults = {Faults::kCrashes,     Faults::kPartitions, Faults::kClockSkew,
                                 Faults::kMessageLoss, Faults::kDisks,      Faults::kOperators};
-  int replicas = 0;                             // 0: three or five, and those that join later
-  int clients = 0;                              // 0: 1 to 20. A service has its own number
-  absl::Duration duration = absl::Seconds(30);  // of simulated time with faults
-  bool wrong_clocks = false;                    // clocks exceed the error bound on which leases rest
-  std::string profile = {};                     // as for `bramah sim run --profile`; empty: every plan has its own mix
-  const SimulatedService* service = nullptr;    // borrowed; runs at the clients. Null: the simulator's own workloads
+  int replicas = 0;                             // The initial number of replicas. 0: three or five.
+  int clients = 0;                              // 0: from 1 to 20. A service sets its own number.
+  absl::Duration duration = absl::Seconds(30);  // The simulated time during which faults occur.
+  bool wrong_clocks = false;                    // Lets clocks exceed the error bound that leases depend on.
+  std::string profile = {};                     // A profile of `bramah sim run --profile`. Empty: each plan has its own mix.
+  // The service that the clients run; not owned. Null: the simulator's own workloads.
+  const SimulatedService* service = nullptr;
 };
 
-// All that decides a run. Cheap to copy.
+// Everything that determines a run. Cheap to copy.
 class FaultPlan {
  public:
-  // The same arguments give the same plan. A shape that makes no sense gives a plan that fails every check, with the reason.
+  // Generates a plan deterministically. An invalid shape yields a plan that fails every check and reports why.
   static FaultPlan Generate(uint64_t seed, const PlanShape& shape);
-  // As `bramah sim replay` reads it.
+  // Returns the plan in the format that `bramah sim replay` reads.
   std::string text() const;
 
  private:
@@ -51,43 +53,46 @@ class FaultPlan {
   std::shared_ptr<const Data> data_;
 };
 
-// What the clients of a run saw. Times are simulated real time since its start; what was not over at its end lasts for ever.
+// What the clients observed in a run. Times are true simulated time since its start. An interval that is still open when the run
+// ends lasts forever.
 struct RunHistory {
   // A period in which a client was sure that it held a lock.
   struct Hold {
-    int client = 0;  // from 1
+    int client = 0;  // Numbered from 1.
     std::string path;
     bool shared = false;
     uint32_t permit = 0;
     uint64_t fence = 0;
     absl::Duration from;
-    absl::Duration to;  // not included
+    absl::Duration to;  // Exclusive.
   };
+  // One call, from its request to its response.
   struct Call {
     int client = 0;
-    std::string kind;  // "ACQUIRE"
+    std::string kind;  // For example "ACQUIRE".
     std::string path;
-    std::string code;  // "OK"; empty: there was no response
+    std::string code;  // For example "OK". Empty if there was no response.
     absl::Duration from;
     absl::Duration to;
   };
-  std::vector<Hold> holds;  // in order of their beginnings
-  std::vector<Call> calls;  // likewise
+  std::vector<Hold> holds;  // Sorted by start time.
+  std::vector<Call> calls;  // Sorted by start time.
 };
 
+// What a run must satisfy.
 struct Property {
-  // Returns how the run breaks the property, or "" if it holds. Write clients as "c2" and paths with their slash: the page then
-  // shows their lanes first. Null: only the checkers and the service judge.
+  // Returns a description of the violation, or "" if the property holds. Write clients as "c2" and paths with their leading
+  // slash, so that the HTML page shows their lanes first. If null, only the checkers and the service check the run.
   std::function<std::string(const RunHistory&)> check = {};
-  // The ids of the checkers (`bramah sim checkers`) that have to stay silent as well; none: all of them.
+  // The ids of the checkers (`bramah sim checkers`) that must also pass. Unset: all of them.
   std::optional<std::vector<std::string>> checkers = {};
 };
 
-// Runs `plan`, and returns how it fails, or "" if the property holds.
+// Runs `plan`. Returns a description of the failure, or "" if the property holds.
 std::string CheckProperty(const FaultPlan& plan, const Property& property);
 
-// Shrinks a plan that fails, and writes it to `stem`.plan and its page to `stem`.html. Returns a few lines for a person: the
-// failure, the files, and the command that replays the plan.
+// Shrinks a failing plan, and writes it to `stem`.plan and its page to `stem`.html. Returns a short report with the failure, the
+// files and the command that replays the plan.
 std::string ShrinkAndSave(const FaultPlan& plan, const Property& property, const std::string& stem);
 
 }  // namespace bramah

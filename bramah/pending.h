@@ -1,14 +1,14 @@
-// Pending<T>: the result of a call that has begun, to be waited for, heard of, or awaited in a coroutine:
+// Pending<T>: the future result of an asynchronous call. Wait for it, attach a callback, or await it in a coroutine:
 //
 //   absl::StatusOr<Lock> lock = session.AcquireAsync(path).Get();
 //   session.AcquireAsync(path).Then([](absl::StatusOr<Lock> lock) { ... });
 //   absl::StatusOr<Lock> lock = co_await session.AcquireAsync(path);
 //
-// What nobody asks for is dropped when it comes: a Lock is given back then. Copies of a Pending stand for the same call.
+// An unclaimed result is discarded when it arrives, which releases a Lock. Copies of a Pending refer to the same call.
 //
-// A callback must not throw: an exception that leaves it on the library's thread ends the process, as with any std::thread.
+// A callback must not throw: on the library's thread, an uncaught exception terminates the process.
 //
-// g++ 12 destroys a temporary struct with strings twice if it is made within a co_await. Name the options before:
+// g++ 12 destroys a temporary struct with strings twice if it is created inside a co_await. Declare the options first:
 //
 //   const Options options{.cache = true};
 //   absl::StatusOr<Session> session = co_await Session::OpenAsync(options);
@@ -23,7 +23,7 @@
 #include <optional>
 #include <utility>
 
-// Clang before 15 knows them under other names.
+// Clang before 15 uses other names for the coroutine types.
 #if defined(__cpp_impl_coroutine) && (!defined(__clang__) || __clang_major__ >= 15)
 #define BRAMAH_COROUTINES
 #include <coroutine>
@@ -34,45 +34,47 @@
 
 namespace bramah {
 
-// Runs the function once, later, on a thread of the program; see Options::executor. It is called from the library's thread and
-// must not block.
+// Schedules a function to run once, later, on one of the program's threads; see Options::executor. The library calls it from its
+// own thread, so it must not block.
 using Executor = std::function<void(std::function<void()>)>;
 
-// Rises by one in the child of a fork. Objects of the library work only in the process that made them.
+// Returns a number that increases by one in the child of a fork. Objects work only in the process that created them.
 int ProcessNumber();
-// Of a call on an object that a child has inherited.
+// Returns the error for a call on an object inherited through a fork.
 absl::Status InheritedByFork();
-// Of a call that Pending::Cancel has ended.
+// Returns the error for a call ended by Pending::Cancel.
 absl::Status CancelledByProgram();
-// Of Get after Then.
+// Returns the error for calling Get after Then.
 absl::Status ResultGoesToCallback();
 
 // The threads that the calls of one session use.
 struct CallThreads {
-  Executor library;  // the library's own
-  Executor program;  // for callbacks; null: they run on the library's
+  Executor library;  // Runs work on the library's thread.
+  Executor program;  // Runs callbacks. If null, they run on the library's thread.
 };
 
-// Options that are all default. As a default argument it makes no temporary, which g++ 12 would mishandle in a co_await.
+// Returns default options. As a default argument it avoids a temporary, which g++ 12 would mishandle in a co_await.
 template <class Options>
 const Options& Defaults() {
   static const Options* const defaults = new Options();
   return *defaults;
 }
 
-// Whether this is the library's own thread, where callbacks and coroutines run unless there is an executor.
+// Returns whether the caller is on the library's thread, which runs callbacks and coroutines unless there is an executor.
 bool OnLibraryThread();
-// Of a call that blocks, there.
+// Returns the error for a blocking call on the library's thread.
 absl::Status WouldBlockItself();
-// One that shares nothing with `status`. Two threads may share one, but ThreadSanitizer cannot know that of an Abseil that was
-// built without it.
+// Returns a deep copy of `status`. Sharing a status between threads is safe, but ThreadSanitizer reports it unless Abseil is
+// instrumented too.
 absl::Status CopyOf(const absl::Status& status);
+// Returns the status of either kind of result.
 inline const absl::Status& StatusIn(const absl::Status& result) { return result; }
 template <class T>
 const absl::Status& StatusIn(const absl::StatusOr<T>& result) {
   return result.status();
 }
 
+// Maps T to absl::StatusOr<T>, and void to absl::Status.
 template <class T>
 struct ResultOf {
   using Type = absl::StatusOr<T>;
@@ -90,12 +92,13 @@ class Pending {
   using Result = typename ResultOf<T>::Type;
   using Callback = std::function<void(Result)>;
 
-  // Where the library puts the result, on its own thread. Only the first one counts.
+  // The producer's side of a Pending. The library uses it on its own thread.
   class Promise {
    public:
     Promise() = default;
     explicit Promise(std::shared_ptr<const CallThreads> threads) { state_->threads = std::move(threads); }
 
+    // Delivers the result. Only the first call has an effect.
     void Set(Result result) const {
       if (!result.ok()) result = CopyOf(StatusIn(result));
       std::unique_lock lock(state_->mutex);
@@ -111,12 +114,12 @@ class Pending {
       lock.unlock();
       Deliver(threads, std::move(callback), std::move(result));
     }
-    // Whether there is a result: the call has been cancelled, if its maker has set none.
+    // Returns whether there is a result. If the producer has set none, true means that the call was cancelled.
     bool done() const {
       const std::lock_guard lock(state_->mutex);
       return state_->done;
     }
-    // What Cancel does first, on the library's thread, instead of what was named before.
+    // Sets the function that Cancel runs first, on the library's thread. Replaces any earlier one.
     void OnCancel(std::function<void()> withdraw) const {
       const std::lock_guard lock(state_->mutex);
       if (!state_->done) state_->withdraw.swap(withdraw);
@@ -136,8 +139,8 @@ class Pending {
   };
   explicit Pending(const Promise& promise) : state_(promise.state_) {}
 
-  // Blocks until it is there, which the timeout of the call bounds. kFailedPrecondition at once on the library's own thread. This and
-  // the next: once, and one of them.
+  // Blocks until the result arrives, for at most the call's timeout. On the library's thread it returns kFailedPrecondition
+  // instead of blocking. Call either Get or Then, and only once.
   Result Get() {
     if (state_->process != ProcessNumber()) return InheritedByFork();
     std::unique_lock lock(state_->mutex);
@@ -146,8 +149,8 @@ class Pending {
     state_->came.wait(lock, [this] { return state_->result.has_value(); });
     return std::move(*state_->result);
   }
-  // `callback` runs on the session's executor. Without one it runs on the library's own thread and must not block it; or at once
-  // on this one, if the result is there already.
+  // Passes the result to `callback` on the session's executor. Without an executor, `callback` runs on the library's thread and
+  // must not block, or runs at once on the calling thread if the result has already arrived.
   void Then(Callback callback) {
     if (state_->process != ProcessNumber()) return callback(InheritedByFork());
     std::unique_lock lock(state_->mutex);
@@ -161,7 +164,7 @@ class Pending {
     lock.unlock();
     Deliver(threads, std::move(callback), std::move(result));
   }
-  // Before Then or co_await: uses this executor instead of the session's; null: none.
+  // Replaces the session's executor for this call; null means no executor. Call it before Then or co_await.
   Pending Via(Executor executor) const {
     if (state_->process != ProcessNumber()) return *this;
     const std::lock_guard lock(state_->mutex);
@@ -169,8 +172,8 @@ class Pending {
     state_->threads = std::make_shared<CallThreads>(CallThreads{library, std::move(executor)});
     return *this;
   }
-  // From any thread: ends the call with kCancelled, unless its result comes first. A wait for a lock leaves the queue, and a
-  // session or handle that is opened all the same is closed. A change may still take place, as after a timeout.
+  // Ends the call with kCancelled, unless its result arrives first. Any thread may call it. A lock request leaves the queue, and
+  // a session or handle that still gets opened is closed. A write may still take effect, as after a timeout.
   void Cancel() const {
     if (state_->process != ProcessNumber()) return;
     std::unique_lock lock(state_->mutex);
@@ -181,7 +184,7 @@ class Pending {
   }
 
 #ifdef BRAMAH_COROUTINES
-  // The coroutine goes on where Then would call back.
+  // Awaits the result. The coroutine resumes on the thread on which Then would run its callback.
   auto operator co_await() {
     struct Awaiter {
       Pending pending;

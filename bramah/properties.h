@@ -22,18 +22,18 @@
 
 namespace bramah {
 
-// Combines with other generators, as in rc::gen::oneOf or rc::gen::mapcat. Its values have no shrinks of rapidcheck's, because
-// the simulator's shrinker does that work.
+// Returns a generator of plans, which composes with others through rc::gen::oneOf or rc::gen::mapcat, for example. The simulator
+// shrinks its values; rapidcheck does not.
 inline rc::Gen<FaultPlan> FaultPlans(const PlanShape& shape = {}) {
   const rc::Gen<uint64_t> seeds = rc::gen::noShrink(rc::gen::resize(rc::kNominalSize, rc::gen::arbitrary<uint64_t>()));
   return rc::gen::map(seeds, [shape](uint64_t seed) { return FaultPlan::Generate(seed, shape); });
 }
 
-// How rapidcheck prints a plan.
+// Prints a plan for rapidcheck.
 inline void showValue(const FaultPlan& plan, std::ostream& out) { out << plan.text(); }
 
-// Whether `property` holds for `count` plans. They are the same in every run of the test, unless $BRAMAH_PROPERTY_SEED has
-// another number. A failure is saved as SUITE.TEST.plan and .html, in $TEST_UNDECLARED_OUTPUTS_DIR or else the working directory.
+// Checks `property` on `count` plans. Every run of the test uses the same plans; set $BRAMAH_PROPERTY_SEED to get others. A
+// failure is saved as SUITE.TEST.plan and .html, in $TEST_UNDECLARED_OUTPUTS_DIR or else the working directory.
 inline testing::AssertionResult ForAll(const rc::Gen<FaultPlan>& plans, const Property& property, int count = 100) {
   const char* const seed = std::getenv("BRAMAH_PROPERTY_SEED");
   rc::Random random(seed == nullptr ? 0 : std::strtoull(seed, nullptr, 0));

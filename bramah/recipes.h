@@ -1,5 +1,5 @@
-// What many programs would otherwise write themselves, out of bramah/client.h and bramah/handle.h. Each step may take as long as the
-// session's timeout.
+// Common patterns built on bramah/client.h and bramah/handle.h. A recipe makes several calls, each of which may take as long as
+// the session's timeout.
 #ifndef BRAMAH_BRAMAH_RECIPES_H_
 #define BRAMAH_BRAMAH_RECIPES_H_
 
@@ -11,23 +11,23 @@
 
 namespace bramah {
 
-// Waits to become the leader, and writes into the file of the lock where the leader is to be found. Others Session::FollowLeader
-// that file.
+// Acquires the lock on `path` and writes `address` to its file, where Session::FollowLeader finds it. The caller leads while the
+// Lock is held. Returns kDeadlineExceeded if the lock is not granted in time.
 absl::StatusOr<Lock> Lead(Session& session, std::string_view path, std::string_view address, const LockOptions& options = {});
 Pending<Lock> LeadAsync(Session& session, std::string_view path, std::string_view address, const LockOptions& options = {});
 
-// Is a member of a group until the session ends or the handle is told to Remove: so long there is a file of that name in the directory,
-// which is made if missing. Others Session::FollowDirectory it. kAlreadyExists if another session has that name; who repeats a call whose
-// outcome is unknown gets what that made.
+// Joins a group by creating the file `name` in `directory`, which is created if missing. The file exists until the session ends
+// or Handle::Remove is called; watch the group with Session::FollowDirectory. Returns kAlreadyExists if another session has the
+// name. Retrying after an unknown outcome is safe, and returns the file that the first attempt created.
 absl::StatusOr<Handle> Join(Session& session, std::string_view directory, std::string_view name, std::string_view contents = {});
 Pending<Handle> JoinAsync(Session& session, std::string_view directory, std::string_view name, std::string_view contents = {});
 
-// Makes the directory and all that are missing above it. OK if it is there already; kFailedPrecondition if a file is in the way.
+// Creates a directory and its missing parents. Returns OK if it exists, and kFailedPrecondition if a component is a file.
 absl::Status MakeDirectories(Session& session, std::string_view path);
 Pending<void> MakeDirectoriesAsync(Session& session, std::string_view path);
 
-// Removes a directory with everything below it, one by one; returns how many there were. What others make there meanwhile may stay, and
-// then so does the directory: kFailedPrecondition.
+// Removes a directory and everything below it, one node at a time, and returns the number removed. Nodes created concurrently
+// may remain; the directory then remains too, and the result is kFailedPrecondition.
 absl::StatusOr<uint64_t> RemoveTree(Session& session, std::string_view path);
 Pending<uint64_t> RemoveTreeAsync(Session& session, std::string_view path);
 

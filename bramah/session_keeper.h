@@ -1,5 +1,5 @@
-// SessionKeeper: for a service that runs for longer than any session. It keeps a session open, opens another one whenever that
-// has ended, and takes up leadership, membership and subscriptions in each:
+// SessionKeeper: keeps a session open for a long-running service. Whenever the session ends, it opens another and resumes
+// elections, memberships and subscriptions:
 //
 //   absl::StatusOr<bramah::SessionKeeper> keeper = bramah::SessionKeeper::Start();
 //   if (!keeper.ok()) return keeper.status();
@@ -7,8 +7,8 @@
 //     lock.ok() ? server.Serve(*lock) : server.Stop();
 //   });
 //
-// Locks and handles that the program takes through GetSession end with their session and are not taken again. Threads, paths and
-// results are as in bramah/client.h.
+// Locks and handles obtained through GetSession end with their session and are not restored. See bramah/client.h for threads,
+// paths and errors.
 #ifndef BRAMAH_BRAMAH_SESSION_KEEPER_H_
 #define BRAMAH_BRAMAH_SESSION_KEEPER_H_
 
@@ -23,57 +23,60 @@ namespace bramah {
 
 class Keeper;
 
-// OK: this process is the leader from now on, for as long as the lock is held(). Anything else: it is not, and why.
+// If OK, this process leads for as long as the lock is held(). Otherwise the status says why it does not lead.
 using Leadership = absl::StatusOr<std::shared_ptr<Lock>>;
 
-// What a Subscription of a keeper does lasts until it or the keeper is destroyed. A failure is told, that of opening a
-// session too, and the step is tried again after a pause of up to 10 s; only kInvalidArgument is the last word.
+// A keeper's Subscription stays active until it or the keeper is destroyed. Each failure, including a failure to open a session,
+// is reported to the callback and retried after a backoff of up to 10 s. Only kInvalidArgument ends the subscription.
 class SessionKeeper {
  public:
-  // Returns at once; sessions are opened in the background, however long the cell is down. Each takes over the one before it, so
-  // nothing of that is left when it begins. kInvalidArgument for options that make no sense, `total_timeout` and `only_stale`
-  // too.
+  // Starts a keeper and returns at once. It opens sessions in the background, retrying for as long as the cell is down. Each
+  // session takes over its predecessor, which has therefore ended completely. Returns kInvalidArgument for invalid options,
+  // which here include `total_timeout` and `only_stale`.
   static absl::StatusOr<SessionKeeper> Start(const Options& options = {});
   SessionKeeper(SessionKeeper&&) noexcept;
   SessionKeeper& operator=(SessionKeeper&&) noexcept;
-  // Ends the session at once. A leader is told that it has lost its lock, but a successor may lead before that: stop it first.
+  // Ends the session at once. A successor may be elected before the leader's callback reports the loss, so stop leading first.
   ~SessionKeeper();
 
-  // The present session. While there is none, this waits for Options::timeout; then kUnavailable, with the reason.
+  // Returns the current session. If there is none, waits up to Options::timeout, then returns kUnavailable with the cause.
   absl::StatusOr<std::shared_ptr<Session>> GetSession();
   Pending<std::shared_ptr<Session>> GetSessionAsync();
-  // Of the present session; kEnded while there is none.
+  // Returns the status of the current session, or kEnded while there is none.
   SessionStatus status() const;
-  // Ends the present session, once the callbacks have returned from hearing of that, and opens another one. No change that was
-  // asked for in the former takes place after that has begun.
+  // Replaces the session: notifies the callbacks, ends the session when they have returned, and opens another. No write of the
+  // old session takes effect after the new one has started.
   void Renew();
 
-  // Tells the status now, whenever the state is another one, and when opening a session fails for a new reason.
+  // Calls `tell` with the current status, whenever the state changes, and when opening a session fails for a new reason.
   [[nodiscard]] Subscription FollowState(std::function<void(const SessionStatus&)> tell);
-  // Tells the present session and every later one, for what the program takes up again by itself.
+  // Calls `tell` with the current session and every later one, so that the program can restore its own locks and handles.
   [[nodiscard]] Subscription FollowSession(std::function<void(const std::shared_ptr<Session>&)> tell);
 
-  // Competes for the lock as bramah::Lead does, again and again; `options` must not have a timeout, `shared` or several permits.
-  // Every election is followed by a loss (kFailedPrecondition, `lock_lost`) before the next one, which has a greater fence. The
-  // lock counts as lost as soon as it is not certain, in jeopardy too, and is given up when `tell` has returned from that.
-  // Lock::Release resigns and joins the queue again; destroying the Subscription resigns for good.
+  // Runs for leader repeatedly, as bramah::Lead does once. `options` must not set a timeout, `shared` or several permits. After
+  // each election, `tell` gets a loss (kFailedPrecondition, `lock_lost`) before the next election, which has a greater fencing
+  // token. The lock counts as lost as soon as it is uncertain, including in jeopardy, and is released after `tell` returns.
+  // Lock::Release resigns and rejoins the queue; destroying the Subscription resigns permanently.
   [[nodiscard]] Subscription Lead(std::string_view path, std::string_view address, std::function<void(const Leadership&)> tell,
                                   const LockOptions& options = {});
-  // Is a member as with bramah::Join, and makes all missing directories. `tell`, if not null, hears OK when the file is there,
-  // and why whenever it is not. Destroying the Subscription removes the file. Join once for each name.
+  // Joins a group in every session, as bramah::Join does once, and creates missing directories. `tell`, if not null, gets OK
+  // when the member's file exists and the cause whenever it does not. Destroying the Subscription removes the file. Call it only
+  // once for each name.
   [[nodiscard]] Subscription Join(std::string_view directory, std::string_view name, std::string_view contents = {},
                                   std::function<void(const absl::Status&)> tell = nullptr);
 
-  // As those of Session. In each new session the first two tell what there is, whether that has changed or not.
+  // Watches a file across sessions; see Session::Follow. Each new session reports the contents, even if unchanged.
   [[nodiscard]] Subscription Follow(std::string_view path, std::function<void(const absl::StatusOr<File>&)> tell);
+  // Watches a directory across sessions; see Session::FollowDirectory. Each new session reports the listing, even if unchanged.
   [[nodiscard]] Subscription FollowDirectory(std::string_view path,
                                              std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell);
+  // Watches an election across sessions; see Session::FollowLeader.
   [[nodiscard]] Subscription FollowLeader(std::string_view path, std::function<void(const absl::StatusOr<Leader>&)> tell);
 
  private:
   friend struct Internal;
   explicit SessionKeeper(std::shared_ptr<Keeper> keeper);
-  std::shared_ptr<Keeper> keeper_;  // null: moved away
+  std::shared_ptr<Keeper> keeper_;  // Null after a move.
 };
 
 }  // namespace bramah

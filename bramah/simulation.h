@@ -1,6 +1,6 @@
-// Your own service under simulated faults: processes that use bramah/client.h and bramah/handle.h as they do in production,
-// beside the replicas of a cell, all in one program with simulated clocks and a simulated network. Machines stall, messages are
-// late or lost, processes die and come back, masters change; a seed repeats every run, and a failing one shrinks to a few lines.
+// Tests your own service under simulated faults. Its processes use bramah/client.h and bramah/handle.h as in production, and run
+// in one program with a cell's replicas, simulated clocks and a simulated network. Machines stall, messages are delayed or lost,
+// processes crash and restart, and masters change. A seed reproduces each run, and a failing run shrinks to a few lines.
 //
 //   class Worker : public bramah::SimulatedProcess { ... };
 //   int main(int argc, char** argv) {
@@ -9,9 +9,9 @@
 //
 //   ./worker_simulation run --seeds 0..100
 //
-// One thread does everything, so calls of the library that would block it fail at once; those that end in Async do not. A process
-// has one session at a time with each cell. Whatever decides something has to come from here: who asks the real clock, or for
-// random numbers, makes runs that no seed repeats, and is told so.
+// Everything runs on one thread, so blocking calls fail at once: use the Async calls. A process has one session at a time with
+// each cell. Take time and randomness only from SimulatedHost. Any other source makes runs irreproducible, which the simulator
+// reports.
 #ifndef BRAMAH_BRAMAH_SIMULATION_H_
 #define BRAMAH_BRAMAH_SIMULATION_H_
 
@@ -30,76 +30,82 @@ namespace sim {
 class RegisterHistory;
 }
 
-// What a process finds where it runs. Outlives it.
+// The environment of a simulated process. It outlives the process.
 class SimulatedHost {
  public:
   virtual ~SimulatedHost() = default;
-  virtual int number() const = 0;  // from 1
-  // What its clock shows: time since some start, at a rate of its own.
+  // Returns the number of this process, from 1.
+  virtual int number() const = 0;
+  // Returns the local clock, which has an arbitrary origin and its own rate.
   virtual absl::Duration Now() const = 0;
+  // Runs `work` after `wait`, unless the process dies first.
   virtual void After(absl::Duration wait, std::function<void()> work) = 0;
-  // Any number: another one each time, and the same ones when the seed is run again.
+  // Returns the next pseudo-random number. The seed determines the sequence.
   virtual uint64_t Random() = 0;
-  // To another process. It may come late, twice or never.
+  // Sends a message to process `to`. It may be delayed, duplicated or lost.
   virtual void Send(int to, std::string message) = 0;
-  // Says in the timeline of the run what this process does.
+  // Adds a line to the run's timeline.
   virtual void Tell(std::string what) = 0;
-  // The service has broken its promise: the run ends with that.
+  // Reports that the service violated a guarantee, which ends the run as a failure.
   virtual void Broken(std::string how) = 0;
 };
 
-// Made whenever the process starts, and destroyed when it dies.
+// One process of the service. It is created at every start and destroyed when the process dies.
 class SimulatedProcess {
  public:
   virtual ~SimulatedProcess() = default;
+  // Handles a message that process `from` sent with SimulatedHost::Send.
   virtual void Heard(int /*from*/, const std::string& /*message*/) {}
-  // Somebody wants something of the service; `what` is drawn. Shrinking leaves out the questions that a failure does not need.
+  // Handles a simulated user's request; `what` is a random number. Shrinking drops the requests that a failure does not need.
   virtual void Asked(uint64_t /*what*/) {}
-  // What it still owes somebody, in words; empty: nothing. At the end of a run all faults are lifted, and it goes on until nobody waits.
-  // If that takes minutes, the run has failed.
+  // Describes the process's unfinished work, or returns "" if there is none. At the end of a run all faults are lifted, and the
+  // run continues until no process has any. It fails if that takes minutes of simulated time.
   virtual std::string Owes() const { return ""; }
 };
 
-// What the users of a service were told, if it keeps things that are written and read as a whole: files, settings, values of keys.
-// Whoever plays the users notes it here, and the history checker of the simulator judges it.
+// A linearizability checker for services whose objects are read and written whole, such as files, settings or values of keys.
+// The code that simulates the users records their operations here.
 class SimulatedHistory {
  public:
   SimulatedHistory();
   ~SimulatedHistory();
 
-  // Before each run.
+  // Discards all operations. Call it before each run.
   void Clear();
-  // `user` begins to read or write `thing`, which contains "" at first. Returns the number of this question.
+  // Records that `user` starts to read or write `thing`, whose initial value is "". Returns the operation's id.
   uint64_t Asked(int user, std::string_view thing);
-  // It is to write `value`, which nobody else ever writes there. To be said before that can happen.
+  // Records that operation `question` writes `value`, which must be unique for its object. Call it before the write can take
+  // effect.
   void Writes(uint64_t question, std::string_view value);
-  // What he asked for is written. Of whom that is never said it may have happened, or may yet.
+  // Records that a write was acknowledged. An unacknowledged write may take effect at any later time, or never.
   void Written(uint64_t question);
+  // Records that a read returned `value`.
   void Read(uint64_t question, std::string_view value);
-  // Whether one copy of each thing, in one place, could have answered like that: whether all was linearizable. Empty if so, or what
-  // contradicts it.
+  // Returns "" if the recorded operations are linearizable, and otherwise a description of the violation.
   std::string Contradiction() const;
 
  private:
   std::unique_ptr<sim::RegisterHistory> history_;
 };
 
+// Describes the service to simulate.
 struct SimulatedService {
   int processes = 1;
+  // Creates a process, at its first start and at every restart.
   std::function<std::unique_ptr<SimulatedProcess>(SimulatedHost& host)> start;
-  // Before each run, of which a program makes many. For who keeps something beside the processes, to judge them all by.
+  // Runs before each of the program's many runs. Use it to reset state outside the processes, such as a SimulatedHistory.
   std::function<void()> begin = {};
-  // After each run, when all faults have been lifted for a while: how the promise was broken, or nothing.
+  // Runs after each run, once all faults have been lifted for a while. Returns a description of a violation, or "".
   std::function<std::string()> end = {};
-  // The first so many processes are Asked, one after `every` on average; 0: all.
+  // Processes 1 to `asked` receive SimulatedProcess::Asked calls. 0: all processes.
   int asked = 0;
-  absl::Duration every = absl::Seconds(1);
-  // The names of its cells, if it uses several. Each has faults and checkers of its own. A session reaches the cell "east" by
-  // the endpoint "east:1", and the first cell by any other.
+  absl::Duration every = absl::Seconds(1);  // The mean interval between those calls.
+  // The names of the cells, if the service uses several. Each has its own faults and checkers. The endpoint "east:1" reaches the
+  // cell "east"; any other endpoint reaches the first cell.
   std::vector<std::string> cells = {};
 };
 
-// The whole program: run, replay, shrink and plan, as `bramah sim` has them. Returns its exit code.
+// Runs a command line with the subcommands run, replay, shrink and plan of `bramah sim`. Returns the exit code for main.
 int Simulate(int argc, char** argv, const SimulatedService& service);
 
 }  // namespace bramah

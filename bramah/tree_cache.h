@@ -1,13 +1,13 @@
-// TreeCache: a copy in memory of everything below a directory, which follows the cell:
+// TreeCache: a continuously updated in-memory copy of everything below a directory:
 //
 //   bramah::TreeCache settings(*keeper, "/ls/local/settings");
 //   if (absl::Status loaded = settings.AwaitLoaded(); !loaded.ok()) return loaded;
 //   std::optional<bramah::TreeCache::Node> limit = settings.Find("web/limit");
 //
-// It lags the cell by a few round trips; unlike Options::cache it never holds up a write. Each node only moves forward, but
-// changes of different nodes may show in another order, and several of one node as one. It takes a handle for each directory.
-// What the principal may not read is left out; what becomes readable shows with the next change in its directory, or the next
-// session.
+// The copy lags the cell by a few round trips and, unlike Options::cache, never delays a write. A node never goes back to an
+// older version, but changes to different nodes may be reordered, and changes to one node coalesced. The cache uses one handle
+// per directory. It omits nodes that the principal may not read; a node that becomes readable appears with the next change in
+// its directory, or with the next session.
 #ifndef BRAMAH_BRAMAH_TREE_CACHE_H_
 #define BRAMAH_BRAMAH_TREE_CACHE_H_
 
@@ -31,31 +31,35 @@ class TreeCache {
   struct Node {
     bool directory = false;
     std::string contents = {};
-    uint64_t generation = 0;  // as in Stat
-    uint64_t instance = 0;
+    uint64_t generation = 0;  // See Stat::generation.
+    uint64_t instance = 0;    // See Stat::instance.
   };
-  // Hears of each change after it was made in the copy, the first load included. Nothing: the node is gone. Names are relative to
-  // the directory, "web/limit".
+  // Receives each change after it is applied to the copy, including the initial load. `node` is nullopt after a removal. `name`
+  // is relative to the cached directory, such as "web/limit".
   using OnChange = std::function<void(const std::string& name, const std::optional<Node>& node)>;
-  // Hears, in order with OnChange, that all children of a directory's latest listing are in the copy: a child that has replaced
-  // another shows by then. "" is the top. In each session the calls begin when all is loaded; there are none for a missing one.
+  // Reports, in order with OnChange, that the copy has all children in a directory's latest listing, including any that replaced
+  // another. "" is the cached directory itself. In each session the calls start once everything is loaded. A missing directory
+  // is not reported.
   using OnCaughtUp = std::function<void(const std::string& directory)>;
 
-  // A directory that is missing counts as empty. The first one follows the cell until the session ends, the second for ever.
+  // Caches `path` until the session ends. Loads in the background. A missing directory counts as empty.
   TreeCache(Session& session, std::string_view path, OnChange on_change = nullptr, OnCaughtUp on_caught_up = nullptr);
+  // Caches `path` across all of the keeper's sessions.
   TreeCache(SessionKeeper& keeper, std::string_view path, OnChange on_change = nullptr, OnCaughtUp on_caught_up = nullptr);
 
-  // These three answer from memory, whatever status() says.
+  // Returns the node with this relative name, or nullopt. Reads from memory, regardless of status().
   std::optional<Node> Find(std::string_view name) const;
+  // Returns all nodes by relative name. Reads from memory, regardless of status().
   std::map<std::string, Node> All() const;
-  // OK: the copy is loaded and follows the cell. kUnavailable while it is loading or no master answers; else why it has stopped.
+  // Returns OK if the copy is loaded and being updated, and kUnavailable while it is loading or no master responds. Any other
+  // error says why updates have stopped. Does not contact the cell.
   absl::Status status() const;
   // Waits until status() is OK or loading has failed, for the session's timeout at most.
   absl::Status AwaitLoaded();
   Pending<void> AwaitLoadedAsync();
 
  private:
-  std::shared_ptr<TreeCopy> copy_;  // null: moved away
+  std::shared_ptr<TreeCopy> copy_;  // Null after a move.
   std::optional<Subscription> subscription_;
 };
 
