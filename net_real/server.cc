@@ -82,7 +82,7 @@ class RealServer::Host : public Node {
 
   std::optional<Failure> Prepare() {
     if (options_.durability != Durability::kAlways && MachineStart() == 0) {
-      return Failure{kExitConfig, "unknown_machine", "nothing tells whether this machine was restarted: /proc is not readable",
+      return Failure{kExitConfig, "unknown_machine", "cannot detect whether this machine was restarted: /proc is not readable",
                      "start this replica with --durability always"};
     }
     if (std::optional<Failure> failure = directory_.Open(options_.directory)) return failure;
@@ -129,8 +129,8 @@ class RealServer::Host : public Node {
  private:
   // The cell's secrets are in it. Who encrypts has others to fear; without that it has always been allowed.
   std::optional<Failure> JudgeOpenDirectory() const {
-    const std::string cause = "other users may enter data directory " + options_.directory + ", which holds the cell's secrets";
-    const std::string remedy = "run 'chmod 700' on it, or name a new directory";
+    const std::string cause = "other users can access data directory " + options_.directory + ", which holds the cell's secrets";
+    const std::string remedy = "run 'chmod 700' on it, or use a new directory";
     if (!options_.tls.empty()) return Failure{kExitDirectory, "open_directory", cause, remedy};
     if (options_.on_line != nullptr) options_.on_line("warning: " + cause + "; " + remedy);
     return std::nullopt;

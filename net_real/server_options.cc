@@ -16,8 +16,8 @@ Failure BadFlag(std::string cause, std::string remedy) {
 
 std::optional<Failure> ValidateMembers(const ServerOptions& options) {
   if (options.members.empty()) {
-    if (options.id == 0) return BadFlag("no replica has the number 0", "pass an --id that no member has or had");
-    return options.listen.empty() ? BadFlag("a replica that is to join needs an endpoint", "pass --listen host:port")
+    if (options.id == 0) return BadFlag("0 is not a valid replica id", "pass an --id that no member has or had");
+    return options.listen.empty() ? BadFlag("a joining replica needs an endpoint", "pass --listen host:port")
                                   : std::optional<Failure>();
   }
   if (!options.members.contains(options.id) || options.id == 0) {
@@ -27,12 +27,12 @@ std::optional<Failure> ValidateMembers(const ServerOptions& options) {
   for (const auto& [id, text] : options.members) {
     const std::optional<HostPort> endpoint = ParseEndpoint(text);
     if (!endpoint.has_value()) {
-      return BadFlag("'" + text + "' is no endpoint", "write members as --members 1=host:port,2=host:port");
+      return BadFlag("'" + text + "' is not an endpoint", "write members as --members 1=host:port,2=host:port");
     }
     if (!endpoints.insert(text).second) return BadFlag("two members share " + text, "give each member its own endpoint");
     if (!options.plaintext && options.tls.empty() && !IsLoopback(*endpoint)) {
       return BadFlag(text + " can be reached by other machines and connections are not encrypted",
-                     "name a directory of certificates with --tls, or accept the risk with --plaintext");
+                     "pass a certificate directory with --tls, or accept the risk with --plaintext");
     }
   }
   return std::nullopt;
@@ -46,16 +46,16 @@ std::optional<Failure> ValidateZooKeeper(const ServerOptions& options) {
   const std::set<std::string> switches = {"true", "false", "yes", "no", "on", "off", "1", "0"};
   if (switches.contains(name) || name.starts_with('-') || ParseEndpoint(name).has_value()) {
     return BadFlag("--zookeeper-plaintext takes the name of a principal, not '" + options.zookeeper_plaintext + "'",
-                   "name one, such as zookeeper, or leave the option out");
+                   "pass a name such as zookeeper, or omit the option");
   }
   const std::optional<HostPort> endpoint = ParseEndpoint(options.zookeeper);
-  if (!endpoint.has_value()) return BadFlag("'" + options.zookeeper + "' is no endpoint", "write --zookeeper host:port");
+  if (!endpoint.has_value()) return BadFlag("'" + options.zookeeper + "' is not an endpoint", "write --zookeeper host:port");
   if (options.zookeeper == ListenEndpoint(options)) {
     return BadFlag("--zookeeper " + options.zookeeper + " is the replica's own endpoint", "pass another port, such as 2181");
   }
   if (MayExposeZooKeeper(options) || IsLoopback(*endpoint)) return std::nullopt;
   return BadFlag("--zookeeper " + options.zookeeper + " can be reached by other machines and connections are not encrypted",
-                 options.tls.empty() ? "name a directory of certificates with --tls, or accept the risk with --plaintext"
+                 options.tls.empty() ? "pass a certificate directory with --tls, or accept the risk with --plaintext"
                                      : "leave out --zookeeper-plaintext, or accept the risk with --plaintext");
 }
 
@@ -72,25 +72,25 @@ bool MayExposeZooKeeper(const ServerOptions& options) {
 std::vector<Failure> ProblemsOfTimes(const ServerOptions& options) {
   std::vector<Failure> problems;
   if (options.heartbeat <= 0 || options.heartbeat >= options.election_min / 2) {
-    problems.push_back(BadFlag("the heartbeat must be shorter than half of the election time-out",
-                               "lower --heartbeat or raise --election-min"));
+    problems.push_back(
+        BadFlag("the heartbeat must be shorter than half of the election timeout", "lower --heartbeat or raise --election-min"));
   }
   if (options.keepalive_margin <= 0 || options.keepalive_margin >= options.lease || options.lease > 3600 * kSecond) {
     problems.push_back(BadFlag("the KeepAlive margin must be shorter than the lease, and the lease at most an hour",
                                "change --lease or --keepalive-margin"));
   }
   if (options.rho_ppm < 0 || options.rho_ppm > 100'000) {
-    problems.push_back(BadFlag("a clock rate error is 0 to 100000 parts per million", "change --rho-ppm"));
+    problems.push_back(BadFlag("the clock rate error must be 0 to 100000 parts per million", "change --rho-ppm"));
   }
   return problems;
 }
 
 std::optional<Failure> Validate(const ServerOptions& options) {
-  if (!IsCellName(options.cell)) return BadFlag("'" + options.cell + "' is no cell name", "pass a --cell without '/'");
+  if (!IsCellName(options.cell)) return BadFlag("'" + options.cell + "' is not a valid cell name", "pass a --cell without '/'");
   if (options.directory.empty()) return BadFlag("no data directory", "pass --dir");
   if (std::optional<Failure> failure = ValidateMembers(options)) return failure;
   const std::optional<HostPort> listen = ParseEndpoint(ListenEndpoint(options));
-  if (!listen.has_value()) return BadFlag("'" + options.listen + "' is no endpoint", "write --listen host:port");
+  if (!listen.has_value()) return BadFlag("'" + options.listen + "' is not an endpoint", "write --listen host:port");
   if (!options.plaintext && options.tls.empty() && !IsLoopback(*listen)) {
     return BadFlag("--listen " + options.listen + " can be reached by other machines and connections are not encrypted",
                    "listen on loopback, or accept the risk with --plaintext");

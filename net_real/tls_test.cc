@@ -112,10 +112,10 @@ TEST_F(TlsTest, ACellServesPrincipalsThatProveWhoTheyAre) {
 
 TEST_F(TlsTest, WhoDoesNotHearsWhy) {
   ASSERT_NO_FATAL_FAILURE(StartCell(1));
-  EXPECT_EQ(Try(nullptr, "ann"), "this replica takes encrypted connections only; name a directory with a certificate by --tls");
+  EXPECT_EQ(Try(nullptr, "ann"), "this replica accepts only encrypted connections; pass a certificate directory with --tls");
   const std::string expired = MakeDirectory({"demo", 0, "ann"}, -3 * kDay, -2 * kDay);
   EXPECT_EQ(TlsDirectory().Open(expired, {})->cause,
-            expired + ": the certificate in self.pem has expired by the clock of this machine");
+            expired + ": the certificate in self.pem has expired according to this machine's clock");
   const TestAuthority other;
   const std::string unknown = MakeDirectory({"demo", 0, "ann"});
   Write(unknown + "/self.pem", other.Issue({"demo", 0, "ann"}));
@@ -124,17 +124,20 @@ TEST_F(TlsTest, WhoDoesNotHearsWhy) {
   const TestAuthority tests("test");
   Write(unknown + "/self.pem", tests.Issue({"test", 0, "ann"}));
   Write(unknown + "/ca.pem", tests.certificate() + authority_.certificate());
-  EXPECT_EQ(Try(Open(unknown)), "the peer's certificate is of another cell; use endpoints and certificates of one cell");
-  EXPECT_NE(Lines().find("127.0.0.1 was turned away: the peer's certificate is of a CA that ca.pem does not name"), std::string::npos)
+  EXPECT_EQ(Try(Open(unknown)), "the peer's certificate belongs to another cell; use endpoints and certificates of one cell");
+  EXPECT_NE(Lines().find("127.0.0.1 was rejected: the peer's certificate was issued by a CA that is not in ca.pem"),
+            std::string::npos)
       << Lines();
 }
 
 TEST_F(TlsTest, AReplicaHasToBeTheOneOfItsCertificate) {
   const std::string second = MakeDirectory({"demo", 2, ""});
-  EXPECT_EQ(TlsDirectory().Open(second, {"demo", 1})->cause, second + ": self.pem is of replica 2 of demo, not of replica 1 of demo");
+  EXPECT_EQ(TlsDirectory().Open(second, {"demo", 1})->cause,
+            second + ": self.pem belongs to replica 2 of demo, not to replica 1 of demo");
   const std::string ann = MakeDirectory({"demo", 0, "ann"});
-  EXPECT_EQ(TlsDirectory().Open(ann, {"demo", 1})->cause, ann + ": self.pem is of a principal, not of replica 1 of demo");
-  EXPECT_EQ(TlsDirectory().Open(second, {})->cause, second + ": self.pem is of a replica, and clients are principals");
+  EXPECT_EQ(TlsDirectory().Open(ann, {"demo", 1})->cause, ann + ": self.pem belongs to a principal, not to replica 1 of demo");
+  EXPECT_EQ(TlsDirectory().Open(second, {})->cause,
+            second + ": self.pem belongs to a replica, but a client needs a principal's certificate");
 }
 
 TEST_F(TlsTest, ADataDirectoryThatOthersMayEnterIsRefusedAndWithoutTlsWarnedOf) {
@@ -146,7 +149,7 @@ TEST_F(TlsTest, ADataDirectoryThatOthersMayEnterIsRefusedAndWithoutTlsWarnedOf) 
   options.on_line = [this](const std::string& line) { lines_.push_back(line); };
   chmod(options.directory.c_str(), 0750);
   EXPECT_FALSE(RealServer(options).Prepare().has_value());
-  EXPECT_EQ(Lines().find("warning: other users may enter data directory " + options.directory), 0u) << Lines();
+  EXPECT_EQ(Lines().find("warning: other users can access data directory " + options.directory), 0u) << Lines();
   options.tls = options.directory;
   const auto refused = RealServer(options).Prepare();
   ASSERT_TRUE(refused.has_value());
@@ -256,7 +259,7 @@ TEST_F(TlsTest, AStatusQueryDoesNotTakeAUserForAReplica) {
   const ExternalCertificate root = ExternalCa("root", nullptr);
   const ExternalCertificate eve = ExternalLeaf("URI:bramah://demo/principal/eve", root);
   std::shared_ptr<SSL_CTX> context;
-  ASSERT_EQ(MakeTlsContext({eve.KeyPem() + eve.Pem(), root.Pem() + authority_.certificate()}, &context), "");
+  ASSERT_EQ(MakeTlsContext({eve.KeyPem() + eve.Pem(), root.Pem() + authority_.certificate()}, &context), std::nullopt);
   asio::ip::tcp::acceptor port(io_, {asio::ip::address_v4::loopback(), 0});
   std::thread impostor([&] {
     asio::ip::tcp::socket socket = port.accept();
@@ -281,7 +284,7 @@ TEST_F(TlsTest, AStatusQueryDoesNotTakeAUserForAReplica) {
   const ReplicaStatus status = AskStatus({"127.0.0.1:" + std::to_string(port.local_endpoint().port())}, kDeadline, Open(ann))[0];
   impostor.join();
   EXPECT_FALSE(status.reachable);
-  EXPECT_TRUE(status.refusal.starts_with("the peer's certificate is not that of the replica")) << status.refusal;
+  EXPECT_TRUE(status.refusal.starts_with("the peer's certificate does not match the replica")) << status.refusal;
 }
 
 // One cell for three cases, because each waits for the next check of the files.

@@ -1,5 +1,7 @@
 #include "net_real/base/failure.h"
 
+#include <utility>
+
 namespace bramah::net_real {
 namespace {
 
@@ -9,7 +11,7 @@ Failure Describe(HaltReason why, const std::string& directory) {
   switch (why) {
     case HaltReason::kForeignDirectory:
       return {kExitDirectory, "foreign_directory", directory + " belongs to another replica",
-              "pass the --cell, --id and --dir that belong together"};
+              "pass the --cell and --id that match this --dir"};
     case HaltReason::kIncompleteFormat:
       return {kExitDirectory, "incomplete_directory", directory + " has files but no identity",
               "if the replica never ran, empty the directory and start again"};
@@ -27,7 +29,7 @@ Failure Describe(HaltReason why, const std::string& directory) {
       return {kExitConfig, "misconfigured", "the flags contradict the log in " + directory,
               "pass the --members that the cell was created with"};
     case HaltReason::kLostPromise:
-      return {kExitDirectory, "lost_promise", directory + " may lack what this replica has confirmed", evidence};
+      return {kExitDirectory, "lost_promise", directory + " may lack entries that this replica has acknowledged", evidence};
     case HaltReason::kStaleDirectory:
       return {kExitDirectory, "stale_directory", directory + " is an older copy of this replica's directory", evidence};
   }
@@ -36,14 +38,20 @@ Failure Describe(HaltReason why, const std::string& directory) {
 
 }  // namespace
 
-Failure FailureOfHalt(HaltReason why, const std::string& detail, const std::string& directory, const std::string& system) {
+Failure Failure::From(int exit_code, std::string code, Problem problem) {
+  return {exit_code, std::move(code), std::move(problem.cause), std::move(problem.remedy)};
+}
+
+Failure FailureOfHalt(HaltReason why, const Problem& found, const std::string& directory, const std::string& system) {
   Failure failure = Describe(why, directory);
-  const size_t split = detail.rfind("; ");
-  const std::string found = detail.substr(0, split);
-  if (!found.empty()) failure.cause += ": " + found;
+  if (!found.cause.empty()) failure.cause += ": " + found.cause;
   if (!system.empty()) failure.cause += " (" + system + ")";
-  if (split != std::string::npos) failure.remedy = detail.substr(split + 2);
+  if (!found.remedy.empty()) failure.remedy = found.remedy;
   return failure;
+}
+
+Failure FailureOfHalt(HaltReason why, const std::string& detail, const std::string& directory, const std::string& system) {
+  return FailureOfHalt(why, Problem::FromLine(detail), directory, system);
 }
 
 }  // namespace bramah::net_real

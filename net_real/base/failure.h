@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/api/effects.h"
+#include "core/base/problem.h"
 
 namespace bramah::net_real {
 
@@ -28,11 +29,15 @@ struct Failure {
   std::string code;    // one lower-case word that scripts may compare, "port_in_use"
   std::string cause;   // one line, without a full stop
   std::string remedy;  // one line, imperative; never empty
+
+  // Returns a failure with the cause and remedy of `problem`, which must have a remedy.
+  static Failure From(int exit_code, std::string code, Problem problem);
 };
 
-// What a halted replica tells its operator. `detail` is what the core says, "what was found" or "what was found; remedy"; a
-// remedy of the core's wins. `directory` is the replica's; `system` the operating system's words for a failed operation, if there
-// was one.
+// Describes why a replica halted. `found` is the core's report; its remedy, if any, replaces the default for `why`. `directory`
+// is the replica's data directory, and `system` the operating system's error text, if an operation failed.
+Failure FailureOfHalt(HaltReason why, const Problem& found, const std::string& directory, const std::string& system = "");
+// Does the same for the `detail` of Effects::Halt, which is a Problem::Line().
 Failure FailureOfHalt(HaltReason why, const std::string& detail, const std::string& directory, const std::string& system = "");
 
 }  // namespace bramah::net_real

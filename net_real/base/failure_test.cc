@@ -27,9 +27,15 @@ TEST(FailureTest, ReasonsKeepTheDocumentedCodes) {
 }
 
 TEST(FailureTest, RemedyOfTheCoreWins) {
-  const Failure failure = FailureOfHalt(HaltReason::kCorruptLog, "damaged; at 7; call the smith", "d");
+  const Failure failure = FailureOfHalt(HaltReason::kCorruptLog, Problem{"damaged; at 7", "call the smith"}, "d");
   EXPECT_EQ(failure.cause, "the log in d is damaged: damaged; at 7");
   EXPECT_EQ(failure.remedy, "call the smith");
+}
+
+TEST(FailureTest, ParsesTheDetailOfAHalt) {
+  const Failure failure = FailureOfHalt(HaltReason::kCorruptLog, "bad checksum; replace it", "d");
+  EXPECT_EQ(failure.cause, "the log in d is damaged: bad checksum");
+  EXPECT_EQ(failure.remedy, "replace it");
 }
 
 TEST(FailureTest, SystemsWordsBelongToTheCause) {

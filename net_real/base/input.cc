@@ -16,7 +16,7 @@ namespace bramah::net_real {
 namespace {
 
 Failure CannotRead(const std::string& name, int error) {
-  return {kExitIo, "io", "cannot read " + name + ": " + std::strerror(error), "check what it is and who may read it"};
+  return {kExitIo, "io", "cannot read " + name + ": " + std::strerror(error), "check its type and permissions"};
 }
 
 // Nothing if it is no UTF-16.
@@ -96,7 +96,7 @@ std::optional<Failure> DecodeText(const std::string& name, std::string* text) {
   const bool big_endian = bytes[0] == (marked ? '\xfe' : '\0');
   const std::optional<std::string> decoded = Utf8OfUtf16(bytes.substr(marked ? 2 : 0), big_endian);
   if (!decoded.has_value() || decoded->find('\0') != std::string::npos)
-    return Failure{kExitBadData, "bad_encoding", name + " begins like UTF-16 or UTF-32, but is no such text",
+    return Failure{kExitBadData, "bad_encoding", name + " looks like UTF-16 or UTF-32, but cannot be decoded",
                    "save it as UTF-8"};
   *text = *decoded;
   return std::nullopt;

@@ -30,7 +30,7 @@ TEST(InputTest, ReadsTextAsEditorsSaveIt) {
 }
 
 TEST(InputTest, SaysThatAnEncodingIsNotKnown) {
-  const std::string refusal = "bad_encoding: x.txt begins like UTF-16 or UTF-32, but is no such text";
+  const std::string refusal = "bad_encoding: x.txt looks like UTF-16 or UTF-32, but cannot be decoded";
   for (const std::string& text : {"\xff\xfe"
                                   "a"s,
                                   "\xff\xfe\x3d\xd8"s, "\xff\xfe\0\0a\0\0\0"s, "a\0b"s,

@@ -24,9 +24,9 @@ Failure CannotUse(const std::string& path, int error) {
 Failure CannotList(const std::string& path, const std::string& what, int error) {
   const bool lack = error == EMFILE || error == ENFILE || error == ENOMEM;
   return {kExitDirectory, "unreadable_directory",
-          "cannot tell which files " + path + " holds: " + what + ": " + std::strerror(error) + ", and nothing was changed",
-          lack ? "free what is lacking (see ulimit -n) and try again"
-               : "check the disk and what the name stands for, then try again"};
+          "cannot determine which files " + path + " holds: " + what + ": " + std::strerror(error) + ", and nothing was changed",
+          lack ? "free memory or file descriptors (see ulimit -n) and try again"
+               : "check the disk and the file's type, then try again"};
 }
 
 // `remedy` is for who wants it.
@@ -81,7 +81,7 @@ std::optional<Failure> ListFiles(const std::string& path, int directory, std::ve
     const bool read_whole = id->kind != FileKind::kIdentityTmp && id->kind != FileKind::kSnapshotTmp;
     if (read_whole && !FitsInMemory(size)) {
       return Failure{kExitBadData, "too_large",
-                     path + "/" + entry->d_name + " has " + std::to_string(size) + " bytes, more than fit into memory",
+                     path + "/" + entry->d_name + " has " + std::to_string(size) + " bytes and does not fit into memory",
                      "check that the replica wrote this file; if it did, give this process more memory"};
     }
     files->push_back({*id, size});
@@ -115,7 +115,7 @@ std::optional<Failure> Directory::Open(const std::string& path) {
   }
   if (std::optional<Failure> failure = ListFiles(path, opened.fd_, &opened.files_)) return failure;
   if (opened.files_.empty() && IsOfZooKeeper(opened.fd_)) {
-    return Failure{kExitDirectory, "bad_directory", path + " is a data directory of ZooKeeper",
+    return Failure{kExitDirectory, "bad_directory", path + " is a ZooKeeper data directory",
                    "convert it with 'bramah snapshot import', and pass another --dir"};
   }
   // Whoever made an empty directory may have ended before it was durable.
@@ -151,7 +151,7 @@ std::optional<Failure> Directory::FindUser(const std::string& path) const {
   if (flock(fd_, LOCK_SH | LOCK_NB) == 0) {
     flock(fd_, LOCK_UN);
   } else if (errno == EWOULDBLOCK) {
-    return IsInUse(path, "stop that replica first, for its files change while it runs");
+    return IsInUse(path, "stop that replica first, because its files change while it runs");
   }
   return std::nullopt;
 }

@@ -26,7 +26,7 @@ std::optional<Failure> ReadStoredFiles(const std::string& path, StoredFiles* fou
   Directory directory;
   if (std::optional<Failure> failure = directory.OpenToRead(path)) return failure;
   if (directory.List().empty()) {
-    return Failure{kExitDirectory, "empty_directory", path + " holds no files of a replica",
+    return Failure{kExitDirectory, "empty_directory", path + " contains no replica files",
                    "pass a replica's --dir; those of 'bramah cell up --dir DIR' are DIR/r1, DIR/r2 and so on"};
   }
   const std::vector<FileOp> ops = ReadsOf(directory.List());
@@ -35,7 +35,7 @@ std::optional<Failure> ReadStoredFiles(const std::string& path, StoredFiles* fou
   // A replica that has started meanwhile has changed them.
   if (std::optional<Failure> failure = directory.FindUser(path)) return failure;
   if (!result.ok) {
-    return Failure{kExitIo, "io", "cannot look into " + path + ": " + result.what,
+    return Failure{kExitIo, "io", "cannot inspect " + path + ": " + result.what,
                    "check the disk, and that this user may read the files"};
   }
   *found = {directory.List(), std::move(result.reads)};

@@ -37,20 +37,19 @@ constexpr size_t kHttpThreads = 16;
 constexpr size_t kHttpReadingMax = 32;
 constexpr size_t kHttpPendingMax = 32;
 constexpr int kHttpBacklog = 128;
-constexpr Duration kHttpRequestWithin = kSecond;
 constexpr timeval kHttpSweepEvery{0, 500'000};
 constexpr int kHttpWriteSeconds = 5;
 constexpr ev_ssize_t kHttpRequestBytesMax = 16 << 10;
 
 Failure CannotAnswer(const std::string& endpoint, const std::string& why) {
-  return {kExitConfig, "cannot_listen", "cannot answer HTTP on " + endpoint + ": " + why,
+  return {kExitConfig, "cannot_listen", "cannot serve HTTP on " + endpoint + ": " + why,
           "pass a --metrics HOST:PORT whose address this machine owns and whose port is free"};
 }
 
 Failure HttpIsExposed(const std::string& endpoint) {
   return {kExitConfig, "bad_configuration",
           "--metrics " + endpoint + " can be reached by other machines, and HTTP is not encrypted",
-          "name a loopback address, or accept the risk with --plaintext"};
+          "use a loopback address, or accept the risk with --plaintext"};
 }
 
 // Threads that are made while it lives get no signals: those are for the loop.
@@ -95,7 +94,7 @@ HttpRequest RequestOf(evhttp_request* request) {
 class HttpListener::Loop {
  public:
   // `answer` is borrowed.
-  explicit Loop(const Answer& answer) : answer_(answer) {}
+  Loop(const Answer& answer, Duration request_timeout) : answer_(answer), request_timeout_(request_timeout) {}
   Loop(const Loop&) = delete;
   ~Loop() {
     if (!thread_.joinable()) return;
@@ -116,7 +115,7 @@ class HttpListener::Loop {
     listener_ = evhttp_bound_socket_get_listener(bound);
     // Without descriptors, accepting would spin. The next sweep tries again.
     evconnlistener_set_error_cb(listener_, [](evconnlistener* listener, void*) { evconnlistener_disable(listener); });
-    evhttp_set_timeout(http_.get(), kHttpWriteSeconds);
+    evhttp_set_timeout(http_.get(), std::max(kHttpWriteSeconds, static_cast<int>(request_timeout_ / kSecond)));
     evhttp_set_max_headers_size(http_.get(), kHttpRequestBytesMax);
     evhttp_set_max_body_size(http_.get(), kHttpRequestBytesMax);
     evhttp_set_bevcb(http_.get(), OnConnection, this);
@@ -147,7 +146,7 @@ class HttpListener::Loop {
     bufferevent* const connection = bufferevent_socket_new(base, -1, BEV_OPT_CLOSE_ON_FREE);
     if (connection == nullptr) return nullptr;
     bufferevent_incref(connection);
-    loop.reading_.emplace_back(Now() + kHttpRequestWithin, connection);
+    loop.reading_.emplace_back(Now() + loop.request_timeout_, connection);
     return connection;
   }
 
@@ -168,7 +167,8 @@ class HttpListener::Loop {
   static void OnRequest(evhttp_request* request, void* self) {
     Loop& loop = *static_cast<Loop*>(self);
     const evhttp_cmd_type method = evhttp_request_get_command(request);
-    if (method != EVHTTP_REQ_GET && method != EVHTTP_REQ_HEAD) return SendHttp(request, {405, "only GET is answered here\n"});
+    if (method != EVHTTP_REQ_GET && method != EVHTTP_REQ_HEAD)
+      return SendHttp(request, {405, "only GET and HEAD are supported\n"});
     if (loop.pending_.size() == kHttpPendingMax) return SendHttp(request, {503, "too many requests are in flight; try again\n"});
     Pending* const pending = &loop.pending_.emplace_back(Pending{&loop, request, {}});
     asio::post(loop.workers_, [&loop, pending, asked = RequestOf(request)] {
@@ -184,6 +184,7 @@ class HttpListener::Loop {
   }
 
   const Answer& answer_;
+  const Duration request_timeout_;
   std::unique_ptr<event_base, void (*)(event_base*)> base_{nullptr, event_base_free};
   std::unique_ptr<evhttp, void (*)(evhttp*)> http_{nullptr, evhttp_free};
   std::unique_ptr<event, void (*)(event*)> sweep_{nullptr, event_free};
@@ -194,12 +195,13 @@ class HttpListener::Loop {
   std::thread thread_;
 };
 
-HttpListener::HttpListener(Answer answer) : answer_(std::move(answer)) {}
+HttpListener::HttpListener(Answer answer, Duration request_timeout)
+    : answer_(std::move(answer)), request_timeout_(request_timeout) {}
 HttpListener::~HttpListener() = default;
 
 std::optional<Failure> HttpListener::Listen(const std::string& endpoint, bool exposed) {
   const std::optional<HostPort> parsed = ParseEndpoint(endpoint);
-  if (!parsed.has_value()) return CannotAnswer("'" + endpoint + "'", "it is no endpoint");
+  if (!parsed.has_value()) return CannotAnswer("'" + endpoint + "'", "it is not an endpoint");
   asio::io_context io;
   std::error_code error;
   const std::vector<tcp::endpoint> addresses = AddressesToListen(io, *parsed, error);
@@ -217,9 +219,9 @@ std::optional<Failure> HttpListener::Listen(const std::string& endpoint, bool ex
   if (error) return CannotAnswer(endpoint, error.message());
   address_ = FormatEndpoint({address->address().to_string(), acceptor.local_endpoint(error).port()});
   const WithoutSignals without_signals;
-  loop_ = std::make_unique<Loop>(answer_);
+  loop_ = std::make_unique<Loop>(answer_, request_timeout_);
   if (loop_->Start(acceptor)) return std::nullopt;
-  return CannotAnswer(endpoint, "descriptors or memory are lacking");
+  return CannotAnswer(endpoint, "out of file descriptors or memory");
 }
 
 }  // namespace bramah::net_real

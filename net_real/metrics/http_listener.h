@@ -1,5 +1,5 @@
 // HttpListener: answers HTTP requests on threads of its own. For those who look after a process, not for its clients.
-// A connection that sends no request occupies no thread, and is closed after a second or to make room for a newer one.
+// A connection that sends no request occupies no thread, and is closed after a timeout or to make room for a newer one.
 #ifndef BRAMAH_NET_REAL_METRICS_HTTP_LISTENER_H_
 #define BRAMAH_NET_REAL_METRICS_HTTP_LISTENER_H_
 
@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/time.h"
 #include "net_real/base/failure.h"
 
 namespace bramah::net_real {
@@ -28,7 +29,8 @@ class HttpListener {
   // Called on several threads at once, for GET and HEAD only.
   using Answer = std::function<HttpAnswer(const HttpRequest& request)>;
 
-  explicit HttpListener(Answer answer);
+  // A connection has `request_timeout` to send its request.
+  explicit HttpListener(Answer answer, Duration request_timeout = kSecond);
   HttpListener(const HttpListener&) = delete;
   // Waits for answers that are being made.
   ~HttpListener();
@@ -42,6 +44,7 @@ class HttpListener {
   class Loop;
 
   const Answer answer_;
+  const Duration request_timeout_;
   std::string address_;
   std::unique_ptr<Loop> loop_;  // last: its threads use `answer_`
 };

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "net_real/base/clock.h"
 #include "net_real/testing/http_exchange.h"
 
 namespace bramah::net_real {
@@ -49,27 +48,33 @@ TEST_F(HttpListenerTest, GoesOnWhateverStrangersSend) {
   }
 }
 
-TEST_F(HttpListenerTest, ConnectionsWithoutARequestDelayNoResponseAndAreClosed) {
-  ASSERT_NO_FATAL_FAILURE(Listen());
+// No connection times out here, so a listener that waited for the idle ones would never respond.
+TEST_F(HttpListenerTest, ConnectionsWithoutARequestDelayNoResponse) {
+  HttpListener patient([](const HttpRequest&) { return HttpAnswer(); }, 3600 * kSecond);
+  ASSERT_FALSE(patient.Listen("127.0.0.1:0", /*exposed=*/false).has_value());
   asio::io_context io;
   std::vector<asio::ip::tcp::socket> idle;
   for (int i = 0; i < 100; ++i) {
-    idle.push_back(ConnectTo(io, listener_.address()));
+    idle.push_back(ConnectTo(io, patient.address()));
     if (i % 2 == 0) asio::write(idle.back(), asio::buffer("G", 1));
   }
-  const Time asked = Now();
-  EXPECT_TRUE(Answers());
-  EXPECT_LT(Now() - asked, 3 * kSecond) << "waiting for 16 of them at a time would take six seconds";
+  EXPECT_TRUE(HttpGet(patient.address(), "/a").starts_with("HTTP/1.1 200 "));
+}
+
+TEST_F(HttpListenerTest, ClosesAConnectionWithoutARequest) {
+  ASSERT_NO_FATAL_FAILURE(Listen());
+  asio::io_context io;
+  asio::ip::tcp::socket idle = ConnectTo(io, listener_.address());
   std::string rest;
   std::error_code closed;
-  asio::read(idle.back(), asio::dynamic_buffer(rest), closed);
+  asio::read(idle, asio::dynamic_buffer(rest), closed);
   EXPECT_EQ(closed, asio::error::eof);
 }
 
 TEST_F(HttpListenerTest, SaysWhyItCannotListen) {
   ASSERT_NO_FATAL_FAILURE(Listen());
   EXPECT_NE(Refusal(listener_.address()).find("Address already in use"), std::string::npos) << Refusal(listener_.address());
-  EXPECT_NE(Refusal("nonsense").find("'nonsense': it is no endpoint; pass a --metrics HOST:PORT"), std::string::npos);
+  EXPECT_NE(Refusal("nonsense").find("'nonsense': it is not an endpoint; pass a --metrics HOST:PORT"), std::string::npos);
   EXPECT_NE(Refusal("[::1]:0").find("it has no IPv4 address"), std::string::npos);
 }
 

@@ -35,7 +35,7 @@ void ServerTls::Accept(tcp::socket socket, Handshakes::Done done, TlsFilter::End
   const std::string address = error ? "somebody" : from.address().to_string();
   const auto judge = [this, address, done = std::move(done)](tcp::socket taken, Security security) {
     if (security.fault.empty()) return done(std::move(taken), std::move(security));
-    TellOfRefusal(address + " was turned away: " + security.fault);
+    TellOfRefusal(address + " was rejected: " + security.fault);
   };
   handshakes_.Accept(std::move(socket), directory_.current().context, judge, end);
 }
@@ -54,7 +54,7 @@ std::optional<v1::Farewell> ServerTls::Enter(ConnId conn, const v1::Hello& hello
   }
   const std::string who = member == 0 ? "a client" : "replica " + std::to_string(member);
   TellOfRefusal(who + " at " + hello.address().substr(0, hello.address().rfind(':')) +
-                " was turned away: it does not speak TLS; give it a certificate");
+                " was rejected: it does not speak TLS; give it a certificate");
   v1::Farewell why;
   why.set_code(v1::CERTIFICATE_REFUSED);
   why.set_reason(refusal);
@@ -88,19 +88,19 @@ void ServerTls::WarnOfEnd(system_clock::time_point now) {
   const std::string& issuer = directory_.current().self.expiring_issuer;
   const std::string whose = self().proxy.empty() ? "this replica's" : "this proxy's";
   const std::string what = issuer.empty() ? whose + " certificate" : "the CA " + issuer + " in " + whose + " chain";
-  if (*step > 0) return tell_("warning: " + what + " ends in less than " + std::to_string(*step) + " days; renew it");
-  tell_("error: " + what + " has ended; renew it: clients refuse it, and so do replicas" +
-        (issuer.empty() ? " without days of grace" : ""));
+  if (*step > 0) return tell_("warning: " + what + " expires in less than " + std::to_string(*step) + " days; renew it");
+  tell_("error: " + what + " has expired; renew it: clients refuse it, and so do replicas" +
+        (issuer.empty() ? " without a grace period" : ""));
 }
 
 std::string ServerTls::Judge(const TlsIdentity& peer, system_clock::time_point now) const {
   if (directory_.current().revoked.contains(peer.serial)) return "this side's certificate has been revoked; issue another one";
   if (!directory_.current().Trusts(peer.authority)) {
-    return "the peer no longer trusts the CA of this side's certificate; connect with a certificate of a trusted CA";
+    return "the peer no longer trusts the CA of this side's certificate; connect with a certificate from a trusted CA";
   }
   if (now > peer.issuers_end) return "a CA in the chain of this side's certificate has expired; renew that CA, and connect again";
   const std::chrono::days grace = peer.replica == 0 ? std::chrono::days(0) : grace_;
-  return now - grace > peer.end ? "this side's certificate has ended; renew it, and connect again" : "";
+  return now - grace > peer.end ? "this side's certificate has expired; renew it, and connect again" : "";
 }
 
 bool ServerTls::IsBetterMaster(const TlsIdentity& peer, system_clock::time_point now) const {
@@ -109,7 +109,7 @@ bool ServerTls::IsBetterMaster(const TlsIdentity& peer, system_clock::time_point
 
 std::string ServerTls::JudgePlaintext(bool dialled) const {
   const bool refused = dialled ? DialContext() != nullptr : directory_.current().mode == TlsMode::kRequire;
-  return refused ? "this replica takes encrypted connections only; name a directory with a certificate by --tls" : "";
+  return refused ? "this replica accepts only encrypted connections; pass a certificate directory with --tls" : "";
 }
 
 void ServerTls::Report(v1::TlsState* state, ConnId asker) const {

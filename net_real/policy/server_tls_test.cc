@@ -57,7 +57,7 @@ class ServerTlsTest : public testing::Test {
 TEST_F(ServerTlsTest, WarnsBeforeTheCertificateEndsAndComplainsEveryHourAfterwards) {
   Open();
   const auto warning = [](const std::string& days) {
-    return std::vector<std::string>{"warning: this replica's certificate ends in less than " + days + " days; renew it"};
+    return std::vector<std::string>{"warning: this replica's certificate expires in less than " + days + " days; renew it"};
   };
   EXPECT_TRUE(LookAfter(69 * kDay).empty());
   EXPECT_EQ(LookAfter(71 * kDay), warning("30"));
@@ -65,7 +65,7 @@ TEST_F(ServerTlsTest, WarnsBeforeTheCertificateEndsAndComplainsEveryHourAfterwar
   EXPECT_EQ(LookAfter(94 * kDay), warning("7"));
   const std::chrono::hours end = 100 * kDay;
   EXPECT_EQ(LookAfter(end + std::chrono::hours(1)).size(), 1u);
-  EXPECT_EQ(lines_.back().substr(0, 48), "error: this replica's certificate has ended; ren");
+  EXPECT_TRUE(lines_.back().starts_with("error: this replica's certificate has expired; renew it")) << lines_.back();
   EXPECT_EQ(LookAfter(end + std::chrono::hours(2)).size(), 1u);
 }
 
@@ -74,7 +74,7 @@ TEST_F(ServerTlsTest, LiveConnectionsEndWithTheirCertificates) {
   const auto now = system_clock::now();
   TlsIdentity peer = Peer();
   peer.end = now - std::chrono::hours(1);
-  EXPECT_EQ(tls_.Judge(peer, now), "this side's certificate has ended; renew it, and connect again");
+  EXPECT_EQ(tls_.Judge(peer, now), "this side's certificate has expired; renew it, and connect again");
   peer.replica = 2;
   EXPECT_EQ(tls_.Judge(peer, now), "") << "replicas have days of grace here";
   EXPECT_NE(tls_.Judge(peer, now + 8 * kDay), "");
@@ -108,7 +108,7 @@ TEST_F(ServerTlsTest, CountsPlaintextWhileItIsTakenAndRefusesItAfterwards) {
   LookAfter(kDay);
   EXPECT_NE(tls_.DialContext(), nullptr);
   EXPECT_TRUE(tls_.Enter(ConnId(8), Client("ann"), false).has_value());
-  EXPECT_EQ(lines_.back(), "a client at 10.0.0.1 was turned away: it does not speak TLS; give it a certificate");
+  EXPECT_EQ(lines_.back(), "a client at 10.0.0.1 was rejected: it does not speak TLS; give it a certificate");
 }
 
 TEST_F(ServerTlsTest, ConnectionsInPlaintextEndWhenTheModeSaysSo) {

@@ -5,6 +5,7 @@
 
 #include "asio/io_context.hpp"
 #include "core/admin/download.h"
+#include "core/base/problem.h"
 #include "core/wire/frame.h"
 #include "net_real/query/visitor.h"
 #include "net_real/transport/connection.h"
@@ -40,8 +41,9 @@ class StateReader : public ConnectionOwner {
  private:
   void OnUp(ConnId, const v1::Hello& hello) override {
     if ((hello.features() & v1::FEATURE_BACKUP) != 0) return Ask();
-    Finish(Failure{kExitConfig, "unsupported", "the replica at " + endpoint_ + " is of a release that gives no backups",
-                   "update the replicas first, or save the directory of one that is stopped, with --dir"});
+    Finish(Failure{kExitConfig, "unsupported",
+                   "the replica at " + endpoint_ + " runs a release that does not support online backups",
+                   "upgrade the replicas first, or back up a stopped replica with --dir"});
   }
 
   void OnMessage(ConnId, const Message& message) override {
@@ -88,11 +90,11 @@ class StateReader : public ConnectionOwner {
   }
 
   Failure Lost(std::string cause) const {
-    const size_t remedy = refusal_.find("; ");
-    if (remedy == std::string::npos)
-      return {kExitUnavailable, "unreachable", std::move(cause), "see 'bramah status', and start the command again"};
-    if (denied_) return {kExitPermission, "permission_denied", refusal_.substr(0, remedy), refusal_.substr(remedy + 2)};
-    return {kExitUnavailable, "refused", refusal_.substr(0, remedy), refusal_.substr(remedy + 2)};
+    const Problem refusal = Problem::FromLine(refusal_);
+    if (refusal.remedy.empty())
+      return {kExitUnavailable, "unreachable", std::move(cause), "see 'bramah status', and run the command again"};
+    if (denied_) return Failure::From(kExitPermission, "permission_denied", refusal);
+    return Failure::From(kExitUnavailable, "refused", refusal);
   }
 
   void Finish(std::optional<Failure> failure) {

@@ -34,6 +34,7 @@ class RealCell : public testing::Test {
       options.members = members;
       options.id = id;
       options.directory = testing::TempDir() + "/replica-" + std::to_string(id) + "-" + std::to_string(Now());
+      options.election_min = kSecond;  // so that a busy machine does not depose the master
       tell(options);
       ASSERT_NO_FATAL_FAILURE(StartAgain(id));
     }

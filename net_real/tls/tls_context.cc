@@ -114,21 +114,23 @@ int VerifyOwnFor(int purpose, SSL_CTX* context, TlsIdentity* self) {
 
 }  // namespace
 
-std::string MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL_CTX>* context) {
+std::optional<Problem> MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL_CTX>* context) {
   const KeyPtr key = KeyOf(texts.self);
-  if (key == nullptr) return "there is no private key without a password; put one there, in PEM";
+  if (key == nullptr) return Problem{"no unencrypted private key was found", "add one in PEM format"};
   PemCertificates chain = CertificatesOf(texts.self);
   const PemCertificates trusted = CertificatesOf(texts.trusted);
-  if (!chain.whole || !trusted.whole) return "a certificate is damaged or cut off; copy the file again";
-  if (chain.found.empty()) return "there is no certificate beside the private key; put it there, in PEM";
-  if (trusted.found.empty()) return "no CA is named whose certificates are trusted; put its certificate there, in PEM";
+  if (!chain.whole || !trusted.whole) return Problem{"a certificate is damaged or truncated", "copy the file again"};
+  if (chain.found.empty()) return Problem{"the private key has no certificate", "add it in PEM format"};
+  if (trusted.found.empty()) return Problem{"no trusted CA was found", "add its certificate to ca.pem"};
   MoveOwnToFront(key.get(), chain.found);
   TlsIdentity self = IdentityOf(chain.found.front().get());
-  if (self.cells.empty()) return "the certificate names no replica or principal of a cell; see 'bramah cert show', and issue another";
+  if (self.cells.empty())
+    return Problem{"the certificate names no replica or principal of a cell", "see 'bramah cert show', and issue another"};
   std::shared_ptr<SSL_CTX> made(SSL_CTX_new(TLS_method()), SSL_CTX_free);
   if (made == nullptr) {
     ERR_clear_error();
-    return "OpenSSL offers no algorithms for TLS; check its configuration, openssl.cnf or the file that OPENSSL_CONF names";
+    return Problem{"OpenSSL offers no algorithms for TLS",
+                   "check its configuration, openssl.cnf or the file that OPENSSL_CONF names"};
   }
   SetRules(made.get());
   SSL_CTX_set_ex_data(made.get(), RulesIndex(), new PeerRules{std::move(self.cells), texts.revoked, texts.grace});
@@ -137,9 +139,10 @@ std::string MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL_CTX>* cont
   TrustAuthorities(trusted.found, SSL_CTX_get_cert_store(made.get()));
   const bool fits = SSL_CTX_use_PrivateKey(made.get(), key.get()) == 1 && SSL_CTX_check_private_key(made.get()) == 1;
   ERR_clear_error();
-  if (!fits) return "the private key does not fit the certificate; put both of one issue there";
+  if (!fits)
+    return Problem{"the private key does not match the certificate", "use a key and certificate that were issued together"};
   *context = std::move(made);
-  return {};
+  return std::nullopt;
 }
 
 // Expiry comes last, because a grace period may excuse it.

@@ -9,10 +9,12 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 
+#include "core/base/problem.h"
 #include "net_real/tls/openssl_ptr.h"
 #include "net_real/tls/tls_identity.h"
 
@@ -28,8 +30,8 @@ struct TlsTexts {
   std::chrono::days grace{0};     // for so long the certificate of a replica is accepted although it has ended
 };
 
-// Returns what is wrong with the texts, cause and remedy; empty: nothing, and `context` is made.
-std::string MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL_CTX>* context);
+// Creates `context` from the texts, or returns what is wrong with them.
+std::optional<Problem> MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL_CTX>* context);
 
 // Whether others that trust the same CAs would accept the certificate of `context` now: why not, as a number of X509_verify_cert;
 // X509_V_OK: they would. A replica's has to be valid for both ends of a connection. `self` gets what is known of its chain.

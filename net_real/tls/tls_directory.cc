@@ -31,7 +31,7 @@ struct File {
   std::string text;
   bool exists = false;
   bool open_to_others = false;
-  std::string problem;
+  std::optional<Problem> problem;
 };
 
 File ReadFile(const std::string& path) {
@@ -39,15 +39,15 @@ File ReadFile(const std::string& path) {
   const int fd = open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
   file.exists = fd >= 0 || errno != ENOENT;
   if (fd < 0) {
-    if (file.exists) file.problem = path + ": " + std::strerror(errno) + "; let this process read it";
+    if (file.exists) file.problem = Problem{path + ": " + std::strerror(errno), "give this process permission to read it"};
     return file;
   }
   struct stat status {};
   fstat(fd, &status);
   file.open_to_others = (status.st_mode & (S_IRWXG | S_IRWXO)) != 0;
   if (const std::optional<Failure> failure = ReadText(fd, path, kFileBytesMax, &file.text)) {
-    file.problem = failure->code == "too_large" ? path + " is larger than 1 MiB; is it the right file?"
-                                                : failure->cause + "; " + failure->remedy;
+    file.problem = failure->code == "too_large" ? Problem{path + " is larger than 1 MiB", "check that it is the right file"}
+                                                : Problem{failure->cause, failure->remedy};
   }
   close(fd);
   return file;
@@ -99,11 +99,11 @@ struct TlsDirectory::Texts {
     if (!self.exists) {
       const File key = ReadFile(path + "/tls.key");
       self = ReadFile(path + "/tls.crt");
-      if (self.exists && !key.exists) self.problem = "there is tls.crt but no tls.key; put the private key there";
-      if (!self.exists && key.exists) self.problem = "there is tls.key but no tls.crt; put the certificate there";
+      if (self.exists && !key.exists) self.problem = Problem{"there is tls.crt but no tls.key", "put the private key there"};
+      if (!self.exists && key.exists) self.problem = Problem{"there is tls.key but no tls.crt", "put the certificate there"};
       self.text = key.text + "\n" + self.text;
       self.open_to_others = key.open_to_others;
-      if (self.problem.empty()) self.problem = key.problem;
+      if (!self.problem.has_value()) self.problem = key.problem;
     }
     if (!trusted.exists) trusted = ReadFile(path + "/ca.crt");
   }
@@ -111,7 +111,8 @@ struct TlsDirectory::Texts {
   std::string All() const {
     std::string all;
     for (const File* file : {&self, &trusted, &mode, &revoked})
-      all += std::to_string(file->text.size()) + (file->exists ? " " : "-") + file->problem + file->text;
+      all +=
+          std::to_string(file->text.size()) + (file->exists ? " " : "-") + file->problem.value_or(Problem()).Line() + file->text;
     return all;
   }
 
@@ -121,45 +122,49 @@ struct TlsDirectory::Texts {
   File trusted;
 };
 
-std::string TlsDirectory::ProblemOfSelf(const TlsSetup& setup, int verdict) const {
+std::optional<Problem> TlsDirectory::ProblemOfSelf(const TlsSetup& setup, int verdict) const {
   const TlsIdentity& self = setup.self;
-  if (owner_.proxy && self.proxy.empty()) return "self.pem is not of a proxy; use a directory of 'bramah cert proxy'";
+  if (owner_.proxy && self.proxy.empty())
+    return Problem{"self.pem does not belong to a proxy", "use a directory created by 'bramah cert proxy'"};
   if (!owner_.proxy && !self.proxy.empty())
-    return "self.pem is of a proxy; use a directory of 'bramah cert principal' or 'replica'";
+    return Problem{"self.pem belongs to a proxy", "use a directory created by 'bramah cert principal' or 'replica'"};
   if (owner_.proxy && setup.mode != TlsMode::kRequire)
-    return "a proxy vouches for its clients, so it admits none in plaintext; remove the file mode";
+    return Problem{"a proxy vouches for its clients, so it cannot accept plaintext connections", "remove the file 'mode'"};
   if (owner_.replica == 0 && self.replica != 0)
-    return "self.pem is of a replica, and clients are principals; use a directory of 'bramah cert principal'";
+    return Problem{"self.pem belongs to a replica, but a client needs a principal's certificate",
+                   "use a directory created by 'bramah cert principal'"};
   if (owner_.replica != 0 && (self.replica != owner_.replica || !self.IsIn(owner_.cell))) {
     const std::string who = self.replica == 0 ? "a principal" : "replica " + std::to_string(self.replica) + " of " + self.cells.front();
-    return "self.pem is of " + who + ", not of replica " + std::to_string(owner_.replica) + " of " + owner_.cell +
-           "; use a directory of 'bramah cert replica'";
+    return Problem{"self.pem belongs to " + who + ", not to replica " + std::to_string(owner_.replica) + " of " + owner_.cell,
+                   "use a directory created by 'bramah cert replica'"};
   }
   switch (verdict) {
-    case X509_V_OK: return "";
+    case X509_V_OK: return std::nullopt;
     case X509_V_ERR_INVALID_PURPOSE:
-      return std::string("the certificate in self.pem, or one of its CAs, is not valid for TLS ") +
-             (!self.serves() ? "clients; issue one with the extended key usage clientAuth"
-                                : "servers and clients; issue one with the extended key usages serverAuth and clientAuth");
+      return Problem{std::string("the certificate in self.pem, or one of its CAs, is not valid for TLS ") +
+                         (self.serves() ? "servers and clients" : "clients"),
+                     self.serves() ? "issue one with the extended key usages serverAuth and clientAuth"
+                                   : "issue one with the extended key usage clientAuth"};
     case X509_V_ERR_CERT_HAS_EXPIRED:
       if (!self.expiring_issuer.empty() && system_clock::now() >= self.issuers_end) {
-        return "the CA " + self.expiring_issuer + " in the chain of self.pem has expired by the clock of this machine" +
-               "; renew that CA, or set the clock right";
+        return Problem{
+            "the CA " + self.expiring_issuer + " in the chain of self.pem has expired according to this machine's clock",
+            "renew that CA, or correct the clock"};
       }
       if (self.replica != 0 && system_clock::now() - owner_.grace <= self.end && system_clock::now() < self.issuers_end)
-        return "";
-      return "the certificate in self.pem has expired by the clock of this machine; renew it, or set the clock right";
+        return std::nullopt;
+      return Problem{"the certificate in self.pem has expired according to this machine's clock",
+                     "renew it, or correct the clock"};
     case X509_V_ERR_CERT_NOT_YET_VALID:
-      return "the certificate in self.pem is not valid yet by the clock of this machine; set the clock right";
+      return Problem{"the certificate in self.pem is not valid yet according to this machine's clock", "correct the clock"};
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
-    case X509_V_ERR_CERT_SIGNATURE_FAILURE:
-      return "ca.pem does not name the CA of self.pem, so that others would not know it either; add that CA";
+    case X509_V_ERR_CERT_SIGNATURE_FAILURE: return Problem{"ca.pem does not contain the CA that issued self.pem", "add that CA"};
     default:
-      return std::string("nobody would accept the certificate in self.pem: ") + X509_verify_cert_error_string(verdict) +
-             "; issue another";
+      return Problem{std::string("peers would reject the certificate in self.pem: ") + X509_verify_cert_error_string(verdict),
+                     "issue another"};
   }
 }
 
@@ -172,29 +177,30 @@ std::string TlsDirectory::KeepRevocations(TlsSetup* setup) const {
     if (setup->revoked.insert(serial).second) dropped = serial;
   }
   if (dropped.empty()) return "";
-  return "the file revoked has lost serial numbers such as " + dropped +
+  return "the file 'revoked' has lost serial numbers such as " + dropped +
          ", which stay revoked only until a restart; put the lists of all trusted CAs into that file";
 }
 
-std::string TlsDirectory::Load(const Texts& texts, TlsSetup* setup) const {
+std::optional<Problem> TlsDirectory::Load(const Texts& texts, TlsSetup* setup) const {
   for (const File* file : {&texts.self, &texts.trusted, &texts.mode, &texts.revoked}) {
-    if (!file->problem.empty()) return file->problem;
+    if (file->problem.has_value()) return file->problem;
   }
-  if (!texts.self.exists) return "there is no self.pem; see 'bramah cert'";
-  if (!texts.trusted.exists) return "there is no ca.pem; put the certificates of the CAs there that are trusted";
+  if (!texts.self.exists) return Problem{"there is no self.pem", "see 'bramah cert'"};
+  if (!texts.trusted.exists) return Problem{"there is no ca.pem", "create it with the certificates of the trusted CAs"};
   const bool gone = setup_.has_value() && setup_->mode != TlsMode::kRequire && !texts.mode.exists;
-  if (gone) return "the file mode is gone, and without it nobody could come in plaintext any more; write accept, dial or require";
+  if (gone)
+    return Problem{"the file 'mode' was removed, which would lock out plaintext connections", "write accept, dial or require"};
   const std::optional<TlsMode> mode = texts.mode.exists ? ParseMode(Trimmed(texts.mode.text)) : TlsMode::kRequire;
-  if (!mode.has_value()) return "the file mode has another word than accept, dial and require; write one of them";
+  if (!mode.has_value()) return Problem{"the file 'mode' does not contain accept, dial or require", "write one of them"};
   setup->mode = *mode;
   if (!ParseRevoked(texts.revoked.text, &setup->revoked))
-    return "a line of the file revoked is no serial number; write one hexadecimal number on each line";
+    return Problem{"a line of the file 'revoked' is not a serial number", "write one hexadecimal number on each line"};
   for (const X509Ptr& authority : CertificatesOf(texts.trusted.text).found)
     setup->trusted.push_back(AuthorityOf(authority.get()));
   setup->unused = KeepRevocations(setup);
-  std::string problem =
+  std::optional<Problem> problem =
       MakeTlsContext({texts.self.text, texts.trusted.text, setup->revoked, owner_.grace}, &setup->context);
-  if (!problem.empty()) return problem;
+  if (problem.has_value()) return problem;
   if (texts.self.open_to_others) setup->warning = "others can read the private key; chmod 600 it, and issue a new one";
   const int verdict = JudgeOwnCertificate(setup->context.get(), &setup->self);
   setup->authority = setup->self.authority;
@@ -207,13 +213,12 @@ std::optional<Failure> TlsDirectory::Open(const std::string& path, const Owner& 
   const Texts texts(path_);
   seen_ = texts.All();
   TlsSetup setup;
-  const std::string problem = Load(texts, &setup);
-  if (problem.empty()) {
+  const std::optional<Problem> problem = Load(texts, &setup);
+  if (!problem.has_value()) {
     setup_ = std::move(setup);
     return std::nullopt;
   }
-  const size_t remedy = problem.find("; ");
-  return Failure{kExitConfig, "bad_certificate", path + ": " + problem.substr(0, remedy), problem.substr(remedy + 2)};
+  return Failure{kExitConfig, "bad_certificate", path + ": " + problem->cause, problem->remedy};
 }
 
 // A problem may end without a change, as when a certificate becomes valid.
@@ -226,12 +231,12 @@ std::string TlsDirectory::Refresh(Time now) {
   if (!changed && problem_.empty()) return "";
   seen_ = std::move(seen);
   TlsSetup setup;
-  const std::string fault = Load(texts, &setup);
-  const std::string problem = fault.empty() ? setup.unused : fault;
+  const std::optional<Problem> fault = Load(texts, &setup);
+  const std::string problem = fault.has_value() ? fault->Line() : setup.unused;
   const bool told = problem == std::exchange(problem_, problem);
-  if (fault.empty()) setup_ = std::move(setup);
+  if (!fault.has_value()) setup_ = std::move(setup);
   if (told && !changed) return "";
-  if (!fault.empty()) return "the new files in " + path_ + " are not used: " + fault;
+  if (fault.has_value()) return "the new files in " + path_ + " are not used: " + problem;
   return "the new files in " + path_ + " are in force, mode " + NameOf(setup_->mode) +
          (problem.empty() ? "" : ", but " + problem);
 }

@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/problem.h"
 #include "core/base/time.h"
 #include "net_real/base/failure.h"
 #include "net_real/tls/tls_identity.h"
@@ -79,11 +80,11 @@ class TlsDirectory {
  private:
   struct Texts;
   // Returns what is wrong.
-  std::string Load(const Texts& texts, TlsSetup* setup) const;
+  std::optional<Problem> Load(const Texts& texts, TlsSetup* setup) const;
   // Adds to `setup` the revocations in force that its files have dropped, and returns a warning if there are any.
   std::string KeepRevocations(TlsSetup* setup) const;
   // `verdict` is JudgeOwnCertificate's.
-  std::string ProblemOfSelf(const TlsSetup& setup, int verdict) const;
+  std::optional<Problem> ProblemOfSelf(const TlsSetup& setup, int verdict) const;
 
   std::string path_;
   Owner owner_;

@@ -66,19 +66,20 @@ TEST_F(TlsDirectoryTest, TakesFilesAsKubernetesMountsThem) {
 
 TEST_F(TlsDirectoryTest, NamesWhatIsWrong) {
   Write("mode", "maybe");
-  EXPECT_EQ(Fault(), "the file mode has another word than accept, dial and require");
+  EXPECT_EQ(Fault(), "the file 'mode' does not contain accept, dial or require");
   Write("mode", " accept\n");
   Write("revoked", "0A1B\r\n\nann\n");
-  EXPECT_EQ(Fault(), "a line of the file revoked is no serial number");
+  EXPECT_EQ(Fault(), "a line of the file 'revoked' is not a serial number");
   Write("revoked", "0A1B\r\n\n");
   EXPECT_EQ(Fault(), "");
   Write("self.pem", authority_.Issue({"demo", 1, ""}, 364 * kDay, 365 * kDay));
-  EXPECT_EQ(Fault(), "the certificate in self.pem is not valid yet by the clock of this machine") << "a clock that is a year behind";
+  EXPECT_EQ(Fault(), "the certificate in self.pem is not valid yet according to this machine's clock")
+      << "a clock that is a year behind";
   Write("self.pem", authority_.Issue({"demo", 1, ""}, -366 * kDay, -365 * kDay));
-  EXPECT_EQ(Fault(), "the certificate in self.pem has expired by the clock of this machine") << "or a year ahead";
+  EXPECT_EQ(Fault(), "the certificate in self.pem has expired according to this machine's clock") << "or a year ahead";
   EXPECT_EQ(Fault({"demo", 1, std::chrono::days(366)}), "") << "the operator asked for it";
   Write("self.pem", TestAuthority().Issue({"demo", 1, ""}));
-  EXPECT_EQ(Fault(), "ca.pem does not name the CA of self.pem, so that others would not know it either");
+  EXPECT_EQ(Fault(), "ca.pem does not contain the CA that issued self.pem");
   std::filesystem::remove(path_ + "/self.pem");
   EXPECT_EQ(Fault(), "there is no self.pem");
   Write("self.pem", std::string(2 << 20, 'x'));
@@ -99,7 +100,7 @@ TEST_F(TlsDirectoryTest, NewFilesComeIntoForceOnlyIfTheyAreGood) {
   EXPECT_EQ(directory.Refresh(Next()), "") << "nothing has changed";
   Write("self.pem", authority_.Issue({"demo", 2, ""}));
   const std::string refusal = directory.Refresh(Next());
-  EXPECT_NE(refusal.find("are not used: self.pem is of replica 2 of demo"), std::string::npos) << refusal;
+  EXPECT_NE(refusal.find("are not used: self.pem belongs to replica 2 of demo"), std::string::npos) << refusal;
   EXPECT_EQ(directory.current().self.serial, first);
   EXPECT_NE(directory.problem(), "");
   EXPECT_EQ(directory.Refresh(Next()), "") << "told once";
@@ -116,7 +117,7 @@ TEST_F(TlsDirectoryTest, WhoCopiesADirectoryWithoutItsModeLocksNobodyOut) {
   TlsDirectory directory;
   ASSERT_FALSE(directory.Open(path_, kFirst).has_value());
   std::filesystem::remove(path_ + "/mode");
-  EXPECT_NE(directory.Refresh(Next()).find("are not used: the file mode is gone"), std::string::npos);
+  EXPECT_NE(directory.Refresh(Next()).find("are not used: the file 'mode' was removed"), std::string::npos);
   EXPECT_EQ(directory.current().mode, TlsMode::kAccept);
 }
 
@@ -152,7 +153,7 @@ TEST_F(TlsDirectoryTest, AcceptsTheUsualFormsOfAnExternalCasFiles) {
     EXPECT_EQ(Fault(), "") << form;
   }
   Write("ca.pem", ExternalCa("sibling", &root).Pem());
-  EXPECT_TRUE(Fault().starts_with("ca.pem does not name the CA")) << "trust in an intermediate does not extend to its root";
+  EXPECT_TRUE(Fault().starts_with("ca.pem does not contain the CA")) << "trust in an intermediate does not extend to its root";
 }
 
 TEST_F(TlsDirectoryTest, ACertificateMustServeEveryEndThatItsOwnerTakes) {
@@ -188,7 +189,7 @@ TEST_F(TlsDirectoryTest, TheEarliestExpiryInTheChainCounts) {
   EXPECT_EQ(directory.current().self.expiring_issuer, "/CN=issuing");
   write_with_issuer_until(-kDay);
   EXPECT_EQ(Fault({"demo", 1, std::chrono::days(7)}),
-            "the CA /CN=issuing in the chain of self.pem has expired by the clock of this machine");
+            "the CA /CN=issuing in the chain of self.pem has expired according to this machine's clock");
 }
 
 TEST_F(TlsDirectoryTest, SerialNumbersAreComparedAsNumbers) {

@@ -18,25 +18,23 @@ constexpr size_t kRecordBytes = 16 << 10;  // as much as the peer may say at a t
 // Why this end does not accept the peer's certificate.
 std::string JudgmentOf(long verdict) {
   switch (verdict) {
-    case X509_V_ERR_CERT_HAS_EXPIRED:
-      return "the peer's certificate has expired; renew it, or set the clock of this machine right";
-    case X509_V_ERR_CERT_NOT_YET_VALID:
-      return "the peer's certificate is not valid yet; set the clocks of both machines right";
+    case X509_V_ERR_CERT_HAS_EXPIRED: return "the peer's certificate has expired; renew it, or correct this machine's clock";
+    case X509_V_ERR_CERT_NOT_YET_VALID: return "the peer's certificate is not valid yet; synchronize the clocks of both machines";
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:  // of another one of the same name
-      return "the peer's certificate is of a CA that ca.pem does not name; add that CA, or give the peer another certificate";
+      return "the peer's certificate was issued by a CA that is not in ca.pem; add that CA, or give the peer another certificate";
     case X509_V_ERR_HOSTNAME_MISMATCH:
-      return "the peer's certificate is of another cell; use endpoints and certificates of one cell";
+      return "the peer's certificate belongs to another cell; use endpoints and certificates of one cell";
     case X509_V_ERR_APPLICATION_VERIFICATION:
       return "the peer's certificate names no replica or principal of a cell; see 'bramah cert show', and issue another";
     case X509_V_ERR_CERT_REVOKED:
       return "the peer's certificate has been revoked; issue another one";
     case X509_V_ERR_INVALID_PURPOSE:
-      return "the peer's certificate is for the other end of connections; replicas need one of 'bramah cert replica'";
+      return "the peer's certificate has the wrong extended key usage; replicas need a certificate from 'bramah cert replica'";
     default:
       return std::string("the peer's certificate is refused: ") + X509_verify_cert_error_string(verdict) + "; issue another one";
   }
@@ -46,35 +44,33 @@ std::string JudgmentOf(long verdict) {
 std::string ComplaintOf(unsigned long error) {
   switch (ERR_GET_REASON(error)) {
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
-      return "the peer refuses this side's certificate, which has expired by its clock; renew it, or set the clocks right";
+      return "the peer refuses this side's certificate, which has expired by its clock; renew it, or synchronize the clocks";
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
     case SSL_R_TLSV1_ALERT_DECRYPT_ERROR:  // it knows another one of the same name
       return "the peer does not know the CA of this side's certificate; add that CA to its ca.pem";
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
-      return "the peer refuses this side's certificate, which is of another cell or not valid yet by the peer's clock; use "
-             "endpoints and certificates of one cell, or set the clocks right";
+      return "the peer refuses this side's certificate, which belongs to another cell or is not valid yet by the peer's clock; "
+             "use endpoints and certificates of one cell, or synchronize the clocks";
     case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:
       return "the peer refuses the name in this side's certificate; see 'bramah cert show', and issue another";
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
-      return "the peer refuses this side's certificate, which is for the other end of connections; issue another";
+      return "the peer refuses this side's certificate, which has the wrong extended key usage; issue another";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
       return "this side's certificate has been revoked; issue another one";
     case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
     case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE:
-      return "one side has shown no certificate; name a directory with one by --tls";
+      return "one side presented no certificate; pass a certificate directory with --tls";
     case SSL_R_UNSUPPORTED_PROTOCOL:
-    case SSL_R_TLSV1_ALERT_PROTOCOL_VERSION:
-      return "one side speaks an older TLS than 1.3; update its program";
+    case SSL_R_TLSV1_ALERT_PROTOCOL_VERSION: return "one side does not support TLS 1.3; upgrade it";
     case SSL_R_NO_APPLICATION_PROTOCOL:
-    case SSL_R_TLSV1_ALERT_NO_APPLICATION_PROTOCOL:
-      return "one side speaks TLS, but not Bramah; is this the right port?";
+    case SSL_R_TLSV1_ALERT_NO_APPLICATION_PROTOCOL: return "one side speaks TLS, but not Bramah; check the port";
     case SSL_R_WRONG_VERSION_NUMBER:
     case SSL_R_HTTP_REQUEST:
       return "one side does not speak TLS; give it a certificate, or let the other one accept plaintext";
     default: {
       std::array<char, 256> text;
       ERR_error_string_n(error, text.data(), text.size());
-      return std::string("the connection failed: ") + text.data() + "; look into the log of the other side";
+      return std::string("the connection failed: ") + text.data() + "; see the peer's log";
     }
   }
 }
@@ -139,8 +135,7 @@ std::string TlsFilter::Handshake() {
   ERR_clear_error();
   const int result = SSL_do_handshake(ssl_.get());
   if (result != 1) return Judge(result);
-  if (end_ != End::kAcceptsZooKeeper && !SpeaksBramah(ssl_.get()))
-    return "the peer speaks TLS, but not Bramah; is this the right port?";
+  if (end_ != End::kAcceptsZooKeeper && !SpeaksBramah(ssl_.get())) return "the peer speaks TLS, but not Bramah; check the port";
   ready_ = true;
   Seal(std::exchange(early_, std::string()));
   return {};
@@ -149,7 +144,7 @@ std::string TlsFilter::Handshake() {
 std::string TlsFilter::Judge(int result) {
   const int kind = SSL_get_error(ssl_.get(), result);
   if (kind == SSL_ERROR_WANT_READ || kind == SSL_ERROR_WANT_WRITE) return {};
-  if (kind == SSL_ERROR_ZERO_RETURN) return "the peer has ended the connection; connect again";
+  if (kind == SSL_ERROR_ZERO_RETURN) return "the peer closed the connection; connect again";
   const unsigned long error = ERR_peek_last_error();
   ERR_clear_error();
   if (ERR_GET_REASON(error) == SSL_R_WRONG_VERSION_NUMBER && SSL_is_server(ssl_.get()) == 0) return std::string(kPeerSpeaksNoTls);

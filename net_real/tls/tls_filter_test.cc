@@ -18,7 +18,7 @@ const TlsName kPrincipal{"demo", 0, "ann"};
 
 std::shared_ptr<SSL_CTX> ContextOf(const std::string& self, const std::string& trusted) {
   std::shared_ptr<SSL_CTX> context;
-  EXPECT_EQ(MakeTlsContext({self, trusted}, &context), "");
+  EXPECT_EQ(MakeTlsContext({self, trusted}, &context), std::nullopt);
   return context;
 }
 
@@ -85,17 +85,18 @@ TEST_F(TlsFilterTest, WhatIsSaidBeforeTheHandshakeWaitsForIt) {
 
 TEST_F(TlsFilterTest, CertificatesOfTheWrongTimeAreRefused) {
   Connect(ContextOf(authority_.Issue(kPrincipal, -2 * kDay, -kDay), authority_.certificate()), Of(kReplica));
-  EXPECT_EQ(server_.fault, "the peer's certificate has expired; renew it, or set the clock of this machine right");
-  EXPECT_EQ(client_.fault, "the peer refuses this side's certificate, which has expired by its clock; renew it, or set the clocks right");
+  EXPECT_EQ(server_.fault, "the peer's certificate has expired; renew it, or correct this machine's clock");
+  EXPECT_EQ(client_.fault,
+            "the peer refuses this side's certificate, which has expired by its clock; renew it, or synchronize the clocks");
   EXPECT_EQ(client_.heard + server_.heard, "");
   Connect(Of(kPrincipal), ContextOf(authority_.Issue(kReplica, kDay, 2 * kDay), authority_.certificate()));
-  EXPECT_EQ(client_.fault, "the peer's certificate is not valid yet; set the clocks of both machines right");
+  EXPECT_EQ(client_.fault, "the peer's certificate is not valid yet; synchronize the clocks of both machines");
 }
 
 TEST_F(TlsFilterTest, CertificatesOfAnUnknownCaAreRefused) {
   const TestAuthority other;
   Connect(ContextOf(other.Issue(kPrincipal), authority_.certificate()), Of(kReplica));
-  EXPECT_EQ(server_.fault.substr(0, 51), "the peer's certificate is of a CA that ca.pem does ") << server_.fault;
+  EXPECT_TRUE(server_.fault.starts_with("the peer's certificate was issued by a CA that is not in ca.pem")) << server_.fault;
   EXPECT_EQ(client_.fault, "the peer does not know the CA of this side's certificate; add that CA to its ca.pem");
 }
 
@@ -103,15 +104,15 @@ TEST_F(TlsFilterTest, CertificatesOfAnotherCellAreRefused) {
   const TestAuthority tests("test");
   const std::string both = authority_.certificate() + tests.certificate();
   Connect(ContextOf(tests.Issue({"test", 0, "ann"}), both), ContextOf(authority_.Issue(kReplica), both));
-  EXPECT_EQ(client_.fault, "the peer's certificate is of another cell; use endpoints and certificates of one cell");
-  EXPECT_NE(server_.fault.find("this side's certificate, which is of another cell"), std::string::npos) << server_.fault;
+  EXPECT_EQ(client_.fault, "the peer's certificate belongs to another cell; use endpoints and certificates of one cell");
+  EXPECT_NE(server_.fault.find("this side's certificate, which belongs to another cell"), std::string::npos) << server_.fault;
 }
 
 TEST_F(TlsFilterTest, RevokedCertificatesAreRefused) {
   const std::string lost = authority_.Issue(kPrincipal);
   std::shared_ptr<SSL_CTX> server;
   const std::set<std::string> revoked = {SerialOf(CertificatesOf(lost).found.front().get())};
-  ASSERT_EQ(MakeTlsContext({authority_.Issue(kReplica), authority_.certificate(), revoked}, &server), "");
+  ASSERT_EQ(MakeTlsContext({authority_.Issue(kReplica), authority_.certificate(), revoked}, &server), std::nullopt);
   Connect(ContextOf(lost, authority_.certificate()), server);
   EXPECT_EQ(server_.fault, "the peer's certificate has been revoked; issue another one");
   EXPECT_EQ(client_.fault, "this side's certificate has been revoked; issue another one");
@@ -120,12 +121,12 @@ TEST_F(TlsFilterTest, RevokedCertificatesAreRefused) {
 TEST_F(TlsFilterTest, ReplicasMayGrantEachOtherDaysOfGrace) {
   const auto with_grace = [&](std::chrono::days grace) {
     std::shared_ptr<SSL_CTX> context;
-    EXPECT_EQ(MakeTlsContext({authority_.Issue(kReplica), authority_.certificate(), {}, grace}, &context), "");
+    EXPECT_EQ(MakeTlsContext({authority_.Issue(kReplica), authority_.certificate(), {}, grace}, &context), std::nullopt);
     return context;
   };
   const std::shared_ptr<SSL_CTX> ended = ContextOf(authority_.Issue({"demo", 2, ""}, -3 * kDay, -2 * kDay), authority_.certificate());
   Connect(ended, with_grace(std::chrono::days(1)));
-  EXPECT_EQ(server_.fault, "the peer's certificate has expired; renew it, or set the clock of this machine right");
+  EXPECT_EQ(server_.fault, "the peer's certificate has expired; renew it, or correct this machine's clock");
   Connect(ended, with_grace(std::chrono::days(3)));
   EXPECT_TRUE(server_.filter->ready()) << server_.fault;
   Connect(ContextOf(authority_.Issue(kPrincipal, -3 * kDay, -2 * kDay), authority_.certificate()), with_grace(std::chrono::days(3)));
@@ -134,7 +135,8 @@ TEST_F(TlsFilterTest, ReplicasMayGrantEachOtherDaysOfGrace) {
 
 TEST_F(TlsFilterTest, AClientsCertificateIsNoneForTheOneWhoAccepts) {
   Connect(Of(kPrincipal), Of({"demo", 0, "bob"}));
-  EXPECT_EQ(client_.fault, "the peer's certificate is for the other end of connections; replicas need one of 'bramah cert replica'");
+  EXPECT_EQ(client_.fault,
+            "the peer's certificate has the wrong extended key usage; replicas need a certificate from 'bramah cert replica'");
 }
 
 TEST_F(TlsFilterTest, WhoShowsNoCertificateIsRefused) {
@@ -142,7 +144,7 @@ TEST_F(TlsFilterTest, WhoShowsNoCertificateIsRefused) {
   const std::string offer = static_cast<char>(kTlsProtocol.size()) + std::string(kTlsProtocol);
   SSL_CTX_set_alpn_protos(nobody.get(), reinterpret_cast<const unsigned char*>(offer.data()), static_cast<unsigned>(offer.size()));
   Connect(nobody, Of(kReplica));
-  EXPECT_EQ(server_.fault, "one side has shown no certificate; name a directory with one by --tls");
+  EXPECT_EQ(server_.fault, "one side presented no certificate; pass a certificate directory with --tls");
   EXPECT_EQ(client_.fault, server_.fault);
   EXPECT_EQ(server_.filter->peer(), nullptr);
 }
@@ -152,11 +154,11 @@ TEST_F(TlsFilterTest, OlderTlsAndOtherProtocolsAreRefused) {
   SSL_CTX_set_min_proto_version(old.get(), TLS1_2_VERSION);
   SSL_CTX_set_max_proto_version(old.get(), TLS1_2_VERSION);
   Connect(old, Of(kReplica));
-  EXPECT_EQ(server_.fault, "one side speaks an older TLS than 1.3; update its program");
+  EXPECT_EQ(server_.fault, "one side does not support TLS 1.3; upgrade it");
   const std::shared_ptr<SSL_CTX> browser = Of(kPrincipal);
   SSL_CTX_set_alpn_protos(browser.get(), reinterpret_cast<const unsigned char*>("\x02h2"), 3);
   Connect(browser, Of(kReplica));
-  EXPECT_EQ(server_.fault, "one side speaks TLS, but not Bramah; is this the right port?");
+  EXPECT_EQ(server_.fault, "one side speaks TLS, but not Bramah; check the port");
 }
 
 TEST_F(TlsFilterTest, BytesThatAreNoTlsEndIt) {
@@ -179,14 +181,16 @@ TEST_F(TlsFilterTest, TextsThatDoNotFitTogetherMakeNoContext) {
   const std::string other = authority_.Issue(kReplica);
   const size_t end_of_key = self.find("-----BEGIN CERTIFICATE");
   std::shared_ptr<SSL_CTX> context;
-  const auto fault = [&](const std::string& own, const std::string& trusted) { return MakeTlsContext({own, trusted}, &context); };
+  const auto fault = [&](const std::string& own, const std::string& trusted) {
+    return MakeTlsContext({own, trusted}, &context).value_or(Problem()).Line();
+  };
   EXPECT_EQ(fault(self.substr(0, end_of_key) + other.substr(other.find("-----BEGIN CERTIFICATE")), authority_.certificate()),
-            "the private key does not fit the certificate; put both of one issue there");
+            "the private key does not match the certificate; use a key and certificate that were issued together");
   EXPECT_EQ(fault(self.substr(end_of_key), authority_.certificate()),
-            "there is no private key without a password; put one there, in PEM");
+            "no unencrypted private key was found; add one in PEM format");
   EXPECT_EQ(fault(self.substr(0, end_of_key), authority_.certificate()),
-            "there is no certificate beside the private key; put it there, in PEM");
-  EXPECT_EQ(fault(self, "nothing"), "no CA is named whose certificates are trusted; put its certificate there, in PEM");
+            "the private key has no certificate; add it in PEM format");
+  EXPECT_EQ(fault(self, "nothing"), "no trusted CA was found; add its certificate to ca.pem");
   EXPECT_EQ(context, nullptr);
 }
 

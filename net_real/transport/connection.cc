@@ -154,7 +154,7 @@ bool Connection::TakeMessage(const Message& message) {
 void Connection::TakeHello(const v1::Hello& hello) {
   if (share_->only_replicas && peer_.has_value() && (peer_->replica == 0 || peer_->replica != hello.member())) {
     return Mistrust(
-        "the peer's certificate is not that of the replica it claims to be; check the endpoint, and who listens there");
+        "the peer's certificate does not match the replica it claims to be; check the endpoint, and which process listens there");
   }
   up_ = true;
   limit_.cancel();
@@ -195,7 +195,7 @@ void Connection::Queue(std::string_view frame) {
   overflowed_ = true;
   filling_.clear();
   asio::post(socket_.get_executor(), [self = shared_from_this()] {
-    self->Fail(CloseReason::kStalled, "too many answers wait to be read; read them, or ask for less at a time");
+    self->Fail(CloseReason::kStalled, "too many responses are unread; read them, or send fewer requests at a time");
   });
 }
 

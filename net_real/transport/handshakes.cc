@@ -85,7 +85,7 @@ class Handshakes::Handshake : public std::enable_shared_from_this<Handshake> {
     socket_.non_blocking(true, ignored);
     limit_.expires_at(ToTimePoint(Now() + kPatience));
     limit_.async_wait([self = shared_from_this()](std::error_code error) {
-      if (!error) self->Fail("the handshake was begun and not finished; is the other side overloaded, or cut off?");
+      if (!error) self->Fail("the handshake timed out; check whether the peer is overloaded or unreachable");
     });
     if (end != TlsFilter::End::kDials) {
       socket_.async_wait(tcp::socket::wait_read, [self = shared_from_this()](std::error_code error) {
@@ -115,7 +115,7 @@ class Handshakes::Handshake : public std::enable_shared_from_this<Handshake> {
     if (end_ != TlsFilter::End::kDials && waiting.size() > kWaitingMax) {
       const std::shared_ptr<Handshake> oldest = std::move(waiting.front());
       waiting.pop_front();
-      oldest->Fail("too many others wanted to connect at that moment; no matter, clients try again");
+      oldest->Fail("too many handshakes were in progress; no action is needed, because clients retry");
     }
     TakeTurns(io_, queue_);
   }
@@ -133,7 +133,8 @@ class Handshakes::Handshake : public std::enable_shared_from_this<Handshake> {
 
   void TakeTurn() {
     pollfd state{socket_.native_handle(), POLLRDHUP, 0};
-    if (poll(&state, 1, 0) > 0) return Fail("the other side gave up before its turn; no matter, clients try again");
+    if (poll(&state, 1, 0) > 0)
+      return Fail("the peer disconnected while its handshake was queued; no action is needed, because clients retry");
     slow_.expires_at(ToTimePoint(Now() + kSlow));
     slow_.async_wait([self = shared_from_this()](std::error_code error) {
       if (!error) self->EndTurn();
@@ -164,7 +165,7 @@ class Handshakes::Handshake : public std::enable_shared_from_this<Handshake> {
     std::error_code error;
     const size_t got = socket_.read_some(asio::buffer(input), error);
     if (error == asio::error::would_block || error == asio::error::interrupted) return Read();
-    if (error) return Fail("the other side closed the connection before it said who it is; see its log");
+    if (error) return Fail("the peer closed the connection before identifying itself; see its log");
     if (done_ == nullptr) return Read();  // a peer that is refused may have more to say
     const std::string_view bytes(input.data(), got);
     security_.filter == nullptr ? TakeFirst(bytes) : TakeSealed(bytes);

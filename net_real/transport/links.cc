@@ -142,8 +142,8 @@ void Links::LookAround() {
   }
   counters_.silent += silent.size();
   counters_.unfinished += unfinished.size();
-  for (const ConnId conn : silent) Dismiss(conn, "nothing was heard from this client for minutes; connect again");
-  for (const ConnId conn : unfinished) Dismiss(conn, "a message was begun and not finished for half a minute; connect again");
+  for (const ConnId conn : silent) Dismiss(conn, "this client has sent nothing for several minutes; connect again");
+  for (const ConnId conn : unfinished) Dismiss(conn, "a message was still incomplete after 30 seconds; connect again");
   look_timer_.expires_at(ToTimePoint(now + share_->limits.look));
   look_timer_.async_wait([this, alive = std::weak_ptr<char>(alive_)](std::error_code error) {
     if (!error && !alive.expired()) LookAround();
@@ -158,7 +158,8 @@ void Links::DismissLargest() {
                                           [&rank](const auto& a, const auto& b) { return rank(a) < rank(b); });
     if (largest == links_.end() || !largest->second.client) return;
     ++counters_.overflowed;
-    Dismiss(largest->first, "clients have too many answers to read, and this one most; read them, or ask for less at a time");
+    Dismiss(largest->first,
+            "the send buffers are full, and this client has the most unread data; read them, or send fewer requests at a time");
   }
 }
 

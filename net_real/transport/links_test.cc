@@ -110,7 +110,7 @@ TEST_F(LinksTest, AClientThatSaysNothingIsToldAndSentAway) {
   Listen(limits);
   tcp::socket replica = Connect(v1::Hello::PEER);  // speaks only if there is something to say
   tcp::socket client = Connect(v1::Hello::CLIENT);
-  EXPECT_EQ(ReasonAtEnd(client), "nothing was heard from this client for minutes; connect again");
+  EXPECT_EQ(ReasonAtEnd(client), "this client has sent nothing for several minutes; connect again");
   EXPECT_EQ(down_, std::vector<ConnId>{up_[1]});
   EXPECT_EQ(left_, down_);
   EXPECT_EQ(links_->counters().silent, 1u);
@@ -148,7 +148,7 @@ TEST_F(LinksTest, AMessageThatIsNotFinishedEndsTheLinkThoughItsBytesTrickle) {
     if (down_.empty()) asio::write(whole, asio::buffer(FrameOf(v1::Ping())), ignored);
     return !down_.empty();
   }));
-  EXPECT_EQ(ReasonAtEnd(half), "a message was begun and not finished for half a minute; connect again");
+  EXPECT_EQ(ReasonAtEnd(half), "a message was still incomplete after 30 seconds; connect again");
   EXPECT_EQ(down_, std::vector<ConnId>{up_[1]});
   EXPECT_EQ(links_->counters().unfinished, 1u);
 }

@@ -20,12 +20,12 @@ Failure Exposed(const std::string& endpoint, const tcp::endpoint& address) {
   return {
       kExitConfig, "bad_configuration",
       endpoint + " is " + address.address().to_string() + ", which other machines can reach, and connections are not encrypted",
-      "name a directory of certificates with --tls, or accept the risk with --plaintext"};
+      "pass a certificate directory with --tls, or accept the risk with --plaintext"};
 }
 
 std::string OnlyHere(const std::string& host, const tcp::endpoint& address) {
   return host + " is " + address.address().to_string() +
-         " on this machine, so that no other can reach this replica; correct /etc/hosts" +
+         " on this machine, so other machines cannot reach this replica; correct /etc/hosts" +
          " or pass --listen ADDRESS:" + std::to_string(address.port());
 }
 
