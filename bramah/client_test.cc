@@ -171,6 +171,24 @@ TEST_F(SessionTest, ANameStaysClosedAfterARemovalThroughAFailoverAndThenForItsLo
   EXPECT_GE(wired_.Now(), promised + absl::Seconds(5));
 }
 
+// The cell knows only the handle's lock-delay, so granting this lock would drop the protection that the caller asked for.
+TEST_F(SessionTest, AHandleRefusesALongerLockDelayThanItWasOpenedWith) {
+  const OpenOptions options{.create = Create::kMust, .lock_delay = absl::Seconds(5)};
+  Handle handle = wired_.Await(Handle::OpenAsync(ann_, "/ls/local/l", options)).value();
+  const absl::Status longer = wired_.Await(handle.AcquireAsync({.lock_delay = absl::Seconds(6)})).status();
+  EXPECT_TRUE(absl::IsInvalidArgument(longer)) << longer;
+  EXPECT_EQ(Explain(longer).remedy, "set `lock_delay` in OpenOptions");
+  EXPECT_TRUE(wired_.Await(handle.AcquireAsync({.lock_delay = absl::Seconds(5)})).ok());
+}
+
+TEST_F(SessionTest, AReadBelowAFileFailsWithNotADirectory) {
+  Put("/file", "1");
+  EXPECT_EQ(Read(bob_, "/file/below"), "not_a_directory");
+  EXPECT_EQ(Explain(wired_.Await(bob_.GetStatAsync("/ls/local/file/below")).status()).word, "not_a_directory");
+  EXPECT_EQ(Explain(wired_.Await(bob_.ListAsync("/ls/local/file/below")).status()).word, "not_a_directory");
+  EXPECT_EQ(Read(bob_, "/missing/below"), "not_found");
+}
+
 TEST_F(SessionTest, TheHoldersOwnRemovalLeavesNoDelay) {
   const Lock lock = wired_.Await(ann_.AcquireAsync("/ls/local/l")).value();
   ASSERT_TRUE(wired_.Await(ann_.RemoveAsync("/ls/local/l")).ok());

@@ -104,7 +104,7 @@ absl::StatusOr<Ring> Cluster::ReadRing() {
   if (const absl::Status there = Connect(); !there.ok()) return there;
   const absl::StatusOr<bool> runs = Runs();
   if (!runs.ok()) return runs.status();
-  if (!*runs) return absl::NotFoundError("nothing runs yet; start does that");
+  if (!*runs) return absl::NotFoundError("nothing is running yet; use start");
   const absl::StatusOr<std::string> file = ContentsOf(kRoot + "/Ring");
   if (!file.ok()) return file.status();
   return FromFile<Ring>(*file);
@@ -175,7 +175,8 @@ Report Cluster::Start(int workers) {
   if (!lock.ok()) return lock.status();
   const absl::StatusOr<bool> runs = Runs();
   if (!runs.ok()) return runs.status();
-  if (*runs) return absl::AlreadyExistsError("GIKV runs already, or did a moment ago; add -m adds a master, add -v a worker");
+  if (*runs)
+    return absl::AlreadyExistsError("GIKV is already running, or was a moment ago; add -m adds a master, add -v a worker");
   if (const absl::Status cleared = Clear(); !cleared.ok()) return cleared;
   for (int i = 0; i < kMasters + workers; ++i) {
     if (const absl::Status launched = Launch(i < kMasters ? "master" : "view-server"); !launched.ok()) return launched;
@@ -219,7 +220,8 @@ absl::Status Cluster::Kill(const std::string& path, const std::string& who) {
   if (!card.ok()) return card.status();
   pid_t pid = 0;
   if (absl::SimpleAtoi(card->substr(card->find(' ') + 1), &pid) && KillProgram(pid)) return absl::OkStatus();
-  return absl::NotFoundError(absl::StrCat(who, " is dead already, or no process of this program; ls shows how things are"));
+  return absl::NotFoundError(
+      absl::StrCat(who, " is already dead, or was not started by this program; ls shows the current state"));
 }
 
 Report Cluster::KillMaster() {
@@ -273,7 +275,7 @@ Report Cluster::Forget(int worker) {
     if (!ring.ok()) return ring.status();
     const absl::StatusOr<bool> led = IsLocked(DirectoryOf(worker) + "/Primary");
     if (!led.ok() || (!*led && absl::c_linear_search(ring->leaving(), worker))) return led.status();
-    return absl::FailedPreconditionError("only a worker that leaves and has no primary can be forgotten; ls shows them");
+    return absl::FailedPreconditionError("only a worker that is leaving and has no primary can be forgotten; ls shows them");
   };
   if (const absl::Status dead = check_dead(ReadRing()); !dead.ok()) return dead;
   absl::StatusOr<bramah::Lock> lock = session_->Acquire(kRoot + "/Ring", {.timeout = absl::Seconds(30)});

@@ -58,7 +58,7 @@ int main(int argc, char** argv) {
   const auto is_lease = [](const std::string& text) -> std::string {
     absl::Duration lease;
     const bool possible = absl::ParseDuration(text, &lease) && lease >= absl::Seconds(2) && lease <= absl::Minutes(1);
-    return possible ? "" : "'" + text + "' is no lease; write a duration from 2s to 60s";
+    return possible ? "" : "'" + text + "' is not a valid lease; write a duration from 2s to 60s";
   };
   app.add_option("--lease", "Time until a dead process is replaced, 2s to 60s (default: the cell's lease)")
       ->check(is_lease)

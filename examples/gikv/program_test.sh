@@ -4,7 +4,7 @@
 source examples/gikv/testing/prompt.sh
 start_cell 1
 open_prompt
-say 'get a' '^nothing runs yet; start does that'
+say 'get a' '^nothing is running yet; use start'
 
 echo "== of two prompts that start at once, one does"
 mkfifo other_typed other_shown
@@ -15,8 +15,8 @@ echo 'start 2' >&6
 say 'start 2'
 read -r other <&7
 case $other in
-  '2 workers serve after'*) hear '^GIKV runs already' ;;
-  'GIKV runs already'*) hear '^2 workers serve after' ;;
+  '2 workers serve after'*) hear '^GIKV is already running' ;;
+  'GIKV is already running'*) hear '^2 workers serve after' ;;
   *) echo "the other prompt says: $other"; exit 1 ;;
 esac
 say ls '^master +127' '^slave' '^slave' '^worker 1 +primary .*, 2 backups' '^worker 2 +primary .*, 2 backups'
@@ -29,7 +29,7 @@ say 'start 2 3' '^start takes a number'
 say 'kill -v 7' "^there is no worker '7' on the ring, only 1, 2"
 say 'kill -m 1' '^kill takes -m, or'
 say add '^add -m adds a master, add -v a worker'
-say 'forget 1' '^only a worker that leaves and has no primary'
+say 'forget 1' '^only a worker that is leaving and has no primary'
 
 echo "== text stays text"
 say 'put 鍵 grüß'

@@ -24,7 +24,7 @@ absl::StatusOr<std::string> WaitFor(const std::string& what, const std::function
   }
   if (watched) std::cout << "\r\x1b[K";
   if (!is_done.ok()) return is_done.status();
-  if (!*is_done) return absl::DeadlineExceededError(absl::StrCat("gave up waiting for ", what, "; ls shows how things are"));
+  if (!*is_done) return absl::DeadlineExceededError(absl::StrCat("gave up waiting for ", what, "; ls shows the current state"));
   return absl::StrFormat("%.1fs", absl::ToDoubleSeconds(waited()));
 }
 

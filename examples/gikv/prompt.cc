@@ -50,15 +50,15 @@ struct Prompt::Command {
 
 const std::vector<Prompt::Command>& Prompt::Commands() {
   static const std::vector<Command> commands = {
-      {"start", "[WORKERS]", "starts three masters and ten workers, or so many", &Prompt::Begin},
+      {"start", "[WORKERS]", "starts three masters and the workers (default: ten)", &Prompt::Begin},
       {"ls", "", "shows the masters and the workers", &Prompt::List},
       {"put", "KEY VALUE", "the value is the rest of the line", &Prompt::Put},
       {"get", "KEY", "shows the value", &Prompt::Get},
       {"delete", "KEY", "removes the value", &Prompt::Delete},
       {"add", "-m | -v", "adds a master, or a worker", &Prompt::Add},
-      {"kill", "-m | -p WORKER | -v WORKER", "kills the master, the primary of a worker, or its view server, and with it the worker",
-       &Prompt::Kill},
-      {"forget", "WORKER", "gives up what only this worker knew, which is dead", &Prompt::ForgetWorker},
+      {"kill", "-m | -p WORKER | -v WORKER",
+       "kills the master, the primary of a worker, or its view server, and with it the worker", &Prompt::Kill},
+      {"forget", "WORKER", "discards the records that only this dead worker had", &Prompt::ForgetWorker},
       {"bench", "[SECONDS]", "measures puts and gets", &Prompt::Bench},
       {"help", "", "shows this", &Prompt::Help},
       {"exit", "", "ends everything that was started here", nullptr},
@@ -103,7 +103,7 @@ Report Prompt::Begin(const Words& words) {
 }
 
 Report Prompt::List(const Words& words) {
-  if (words.size() != 1) return Wrong("ls takes nothing; 'bramah ls /ls/local/GIKV' in a shell shows the files in the cell");
+  if (words.size() != 1) return Wrong("ls takes no arguments; 'bramah ls /ls/local/GIKV' in a shell shows the files in the cell");
   return cluster_.List();
 }
 
@@ -125,7 +125,8 @@ Report Prompt::Kill(const Words& words) {
 
 Report Prompt::ForgetWorker(const Words& words) {
   int worker = 0;
-  if (words.size() != 2 || !absl::SimpleAtoi(words[1], &worker)) return Wrong("forget takes the number of a worker that leaves");
+  if (words.size() != 2 || !absl::SimpleAtoi(words[1], &worker))
+    return Wrong("forget takes the number of a worker that is leaving");
   return cluster_.Forget(worker);
 }
 

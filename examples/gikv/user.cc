@@ -49,7 +49,7 @@ void User::AskAnybody(Message::Kind kind, const Record& record, absl::Duration u
   After(until - host().Now(), [this, asked, told] {
     if (*asked == 0) return;
     Forget(std::exchange(*asked, 0));
-    told(absl::DeadlineExceededError("nobody who keeps this key has answered; a change may still happen"));
+    told(absl::DeadlineExceededError("no store for this key responded; a write may still take effect"));
   });
 }
 

@@ -46,7 +46,7 @@ TEST(Failure, OfAServiceIsFoundToo) {
 TEST(Failure, ComesOfAShapeOrACheckerThatDoesNotExist) {
   EXPECT_THAT(bramah::ForAll(bramah::FaultPlans({.profile = "none"}), {}).message(), HasSubstr("unknown profile"));
   EXPECT_THAT(bramah::ForAll(bramah::FaultPlans({.replicas = -1}), {}).message(), HasSubstr("replicas"));
-  EXPECT_THAT(bramah::ForAll(bramah::FaultPlans(), {.checkers = {{"lock.none"}}}).message(), HasSubstr("no checker is called"));
+  EXPECT_THAT(bramah::ForAll(bramah::FaultPlans(), {.checkers = {{"lock.none"}}}).message(), HasSubstr("unknown checker"));
 }
 
 }  // namespace

@@ -33,7 +33,7 @@ absl::Status BadOption(std::string_view cause, std::string_view remedy) {
 }
 
 absl::Status NothingLeft() {
-  return absl::FailedPreconditionError("this object was moved away or closed; use the one that took its place, or make another");
+  return absl::FailedPreconditionError("this object was moved from or closed; use the object it was moved to, or create another");
 }
 
 }  // namespace bramah

@@ -41,21 +41,21 @@ std::optional<std::vector<std::string>> WordsOfLine(const std::string& line) {
 
 std::optional<BadLine> TakeSetting(const std::string& key, const std::string& value, ListedCell& cell) {
   if (key != "endpoints" && key != "proxies" && key != "tls" && key != "id")
-    return BadLine{"'" + key + "' is no setting", kLineOfCell};
+    return BadLine{"'" + key + "' is not a known setting", kLineOfCell};
   if (value.empty()) return BadLine{"'" + key + "' has no value", kLineOfCell};
   if (key == "tls") {
     cell.tls = value;
   } else if (key == "id") {
     cell.id = absl::AsciiStrToLower(value);
     if (cell.id.size() != 16 || !std::all_of(cell.id.begin(), cell.id.end(), absl::ascii_isxdigit)) {
-      return BadLine{"'" + value + "' is no id of a cell", "copy the 16 hexadecimal digits that 'bramah status' prints"};
+      return BadLine{"'" + value + "' is not a cell id", "copy the 16 hexadecimal digits that 'bramah status' prints"};
     }
   } else {
     const net_real::EndpointList list = net_real::ParseEndpointList(value);
     const auto is_setting = [](const std::string& endpoint) { return endpoint.find_first_of("=/") != std::string::npos; };
     const auto odd = std::find_if(list.endpoints.begin(), list.endpoints.end(), is_setting);
     const std::string& malformed = odd == list.endpoints.end() ? list.malformed : *odd;
-    if (!malformed.empty()) return BadLine{"'" + malformed + "' is no endpoint", "write host:port, with commas between several"};
+    if (!malformed.empty()) return BadLine{"'" + malformed + "' is not an endpoint", "write a comma-separated list of host:port"};
     (key == "endpoints" ? cell.endpoints : cell.proxies) = list.endpoints;
   }
   return std::nullopt;
@@ -64,9 +64,9 @@ std::optional<BadLine> TakeSetting(const std::string& key, const std::string& va
 std::optional<BadLine> TakeCell(const std::vector<std::string>& words, CellList& list) {
   const std::string& name = words.front();
   if (name == "local")
-    return BadLine{"'local' is no name of its own", "write the cell's name, and end its line with the word local"};
+    return BadLine{"'local' is a reserved name", "write the cell's name, and end its line with the word local"};
   if (!IsCellName(name) || name.find_first_of("=[:") != std::string::npos)
-    return BadLine{"'" + name + "' is no name of a cell", kLineOfCell};
+    return BadLine{"'" + name + "' is not a valid cell name", kLineOfCell};
   if (list.cells.contains(name)) return BadLine{"the cell '" + name + "' is listed twice", "put all its endpoints on one line"};
   ListedCell cell;
   std::set<std::string> keys;
@@ -76,7 +76,7 @@ std::optional<BadLine> TakeCell(const std::vector<std::string>& words, CellList&
     if (*word != "local") {
       if (std::optional<BadLine> bad = TakeSetting(key, value, cell)) return bad;
     } else if (const std::string former = std::exchange(list.local, name); !former.empty()) {
-      return BadLine{"'" + former + "' is local already", "mark one cell"};
+      return BadLine{"'" + former + "' is already marked local", "mark one cell"};
     }
   }
   if (cell.endpoints.empty() && cell.proxies.empty()) return BadLine{"the cell '" + name + "' has no endpoints", kLineOfCell};

@@ -29,17 +29,17 @@ TEST(CellListTest, NamesTheLineThatIsWrong) {
   const std::pair<std::string, std::string> cases[] = {
       {"east endpoints=b:1", "listed twice"},
       {"west endpoints=a:1", "an endpoint of 'east'"},
-      {"west endpoints=b:1 local", "is local already"},
-      {"local endpoints=b:1", "no name of its own"},
+      {"west endpoints=b:1 local", "is already marked local"},
+      {"local endpoints=b:1", "is a reserved name"},
       {"west", "has no endpoints"},
-      {"west b:1", "no setting"},
+      {"west b:1", "not a known setting"},
       {"west endpoints=", "has no value"},
-      {"west endpoints=b", "no endpoint"},
-      {"west endpoints=b:1, proxies=p:1", "no endpoint"},
+      {"west endpoints=b", "not an endpoint"},
+      {"west endpoints=b:1, proxies=p:1", "not an endpoint"},
       {"west endpoints=b:1 endpoints=c:1", "given twice"},
-      {"west endpoints=b:1 id=12", "no id"},
+      {"west endpoints=b:1 id=12", "not a cell id"},
       {"west endpoints=b:1 tls=\"x", "quote"},
-      {"[west]", "no name of a cell"},
+      {"[west]", "not a valid cell name"},
   };
   for (const auto& [line, cause] : cases) {
     const std::string message(ParseCellList("east endpoints=a:1 local\n" + line, "f").status().message());

@@ -65,8 +65,8 @@ absl::StatusOr<Cells> Cells::Load(const std::string& file, const Options& option
   const char* const variable = std::getenv("BRAMAH_CELLS");
   const std::string path = !file.empty() || variable == nullptr ? file : variable;
   if (path.empty()) {
-    return StatusWith(absl::StatusCode::kInvalidArgument, "bad_cells", "no list of cells is known",
-                      "name a file, or set BRAMAH_CELLS");
+    return StatusWith(absl::StatusCode::kInvalidArgument, "bad_cells", "no cell list was given",
+                      "pass a file, or set BRAMAH_CELLS");
   }
   std::string text;
   if (const std::optional<net_real::Failure> failure = net_real::ReadTextFile(path, kCellListBytesMax, &text)) {

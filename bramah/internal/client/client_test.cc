@@ -318,7 +318,7 @@ TEST_F(LibraryCell, ManyThreadsShareASession) {
 }
 
 TEST(ClientLibrary, SaysWhatIsWrongWithItsOptions) {
-  EXPECT_EQ(Session::Open({.endpoints = {"nowhere"}}).status().message(), "'nowhere' is no endpoint; write host:port");
+  EXPECT_EQ(Session::Open({.endpoints = {"nowhere"}}).status().message(), "'nowhere' is not an endpoint; write host:port");
   const absl::Status status = Session::Open({.endpoints = {"127.0.0.1:1"}, .timeout = absl::Milliseconds(50)}).status();
   EXPECT_TRUE(absl::IsDeadlineExceeded(status)) << status;
   EXPECT_EQ(Explain(status).cause, "no master answered at 127.0.0.1:1 within 50ms");

@@ -40,7 +40,7 @@ absl::Status ResultGoesToCallback() {
 
 absl::Status CancelledByProgram() {
   return StatusWith(absl::StatusCode::kCancelled, "cancelled", "the call was cancelled by this program",
-                    "look at the state if it was a change");
+                    "if it was a write, check whether it took effect");
 }
 
 absl::StatusOr<std::shared_ptr<Loop>> Loop::Get() { return instead != nullptr ? instead : RealLoop::Get(); }

@@ -35,12 +35,13 @@ absl::StatusOr<net_real::ClientOptions> ClientOptionsOf(const Options& options) 
   const net_real::EndpointList proxies =
       net_real::ParseEndpointList(named ? absl::StrJoin(options.proxies, ",") : Environment("BRAMAH_PROXIES"));
   const std::string& malformed = list.malformed.empty() ? proxies.malformed : list.malformed;
-  if (!malformed.empty()) return absl::InvalidArgumentError("'" + malformed + "' is no endpoint; write host:port");
+  if (!malformed.empty())
+    return StatusWith(absl::StatusCode::kInvalidArgument, "", "'" + malformed + "' is not an endpoint", "write host:port");
   wanted.endpoints = list.endpoints;
   (wanted.endpoints.empty() ? wanted.endpoints : wanted.proxies) = proxies.endpoints;
   if (wanted.endpoints.empty()) {
-    return StatusWith(absl::StatusCode::kInvalidArgument, "no_endpoints", "no endpoints of a cell are known",
-                      "name some, or set BRAMAH_ENDPOINTS");
+    return StatusWith(absl::StatusCode::kInvalidArgument, "no_endpoints", "no endpoints were given",
+                      "pass endpoints, or set BRAMAH_ENDPOINTS");
   }
   const std::string tls = options.tls.empty() ? Environment("BRAMAH_TLS") : options.tls;
   if (tls.empty()) return wanted;
@@ -51,7 +52,7 @@ absl::StatusOr<net_real::ClientOptions> ClientOptionsOf(const Options& options) 
 }
 
 absl::Status LeaseUnsupported() {
-  return StatusWith(absl::StatusCode::kUnimplemented, "unsupported", "the cell cannot grant a chosen lease yet",
+  return StatusWith(absl::StatusCode::kUnimplemented, "unsupported", "the cell does not support custom lease lengths yet",
                     "upgrade all replicas and let each run once, or leave the lease unset");
 }
 
@@ -66,14 +67,14 @@ absl::StatusOr<Opening> OpeningOf(const Options& options) {
       options.open_timeout};
   if (options.lease.has_value()) {
     if (!IsChosenLease(DurationOf(*options.lease))) {
-      return BadOption(absl::StrCat("a lease of ", absl::FormatDuration(*options.lease), " is not possible"), "choose 2s to 60s");
+      return BadOption(absl::StrCat("a lease of ", absl::FormatDuration(*options.lease), " is out of range"), "choose 2s to 60s");
     }
     opening.link.client.lease = DurationOf(*options.lease);
     opening.command.set_lease_ns(opening.link.client.lease);
   }
   if (!options.takes_over.empty() && !TakeOver(options.takes_over, options.former_is_gone, opening.command)) {
-    return StatusWith(absl::StatusCode::kInvalidArgument, "bad_token", "takes_over is no token of a session",
-                      "pass what Session::token gave, or nothing");
+    return StatusWith(absl::StatusCode::kInvalidArgument, "bad_token", "takes_over is not a session token",
+                      "pass the result of Session::token, or leave it empty");
   }
   return opening;
 }

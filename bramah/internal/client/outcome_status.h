@@ -16,7 +16,7 @@ absl::Status StatusOf(v1::Code code, std::string_view name, v1::CommandKind kind
 // Of a v1::SessionEnd: cause and remedy in one line.
 std::string WhyEnded(uint32_t reason);
 
-// A status that Explain takes apart again.
+// A status that Explain takes apart again. `word` may be empty.
 absl::Status StatusWith(absl::StatusCode code, std::string_view word, std::string_view cause, std::string_view remedy);
 
 }  // namespace bramah

@@ -44,7 +44,9 @@ Pending<Session> Session::OpenAsync(const Options& options) {
 }
 
 SessionState Session::state() const { return status().state; }
-SessionStatus Session::status() const { return link_ == nullptr ? SessionStatus{.why = "this object was moved away"} : link_->status(); }
+SessionStatus Session::status() const {
+  return link_ == nullptr ? SessionStatus{.why = "this object was moved from"} : link_->status();
+}
 std::string Session::token() const { return link_ == nullptr ? "" : link_->token(); }
 
 std::string Session::id() const {

@@ -158,7 +158,7 @@ TEST_F(LibraryThreadsTest, AChildOpensASessionOfItsOwn) {
   EXPECT_EQ(session.Read("/ls/local/f")->contents, "of the child");
 }
 
-TEST_F(LibraryThreadsTest, OpenWithoutDescriptorsIsAnError) {
+TEST_F(LibraryThreadsTest, OpenFailsWithoutDescriptorsAndWorksOnceTheyAreFree) {
   for (int spare = 0; spare < 6; ++spare) {
     const int code = InChild([&] {
       const rlimit few{256, 256};
@@ -167,7 +167,12 @@ TEST_F(LibraryThreadsTest, OpenWithoutDescriptorsIsAnError) {
       for (int fd = 0; (fd = open("/dev/null", O_RDONLY | O_CLOEXEC)) >= 0;) taken.push_back(fd);
       for (int i = 0; i < spare; ++i) close(taken.at(static_cast<size_t>(i)));
       const absl::Status status = Session::Open({.endpoints = endpoints_, .timeout = absl::Milliseconds(200)}).status();
-      return spare > 0 || absl::IsResourceExhausted(status) ? 0 : 1;
+      // The event loop needs at least two descriptors. With a few more, the socket may be the one that is missing.
+      const bool no_loop = absl::IsResourceExhausted(status) && Explain(status).word == "no_resources";
+      const bool no_socket = absl::IsDeadlineExceeded(status) && Explain(status).word == "unavailable";
+      if (!no_loop && (spare < 2 || (!no_socket && !status.ok()))) return 1;
+      for (size_t i = static_cast<size_t>(spare); i < taken.size(); ++i) close(taken[i]);
+      return Session::Open({.endpoints = endpoints_}).ok() ? 0 : 2;
     });
     EXPECT_EQ(code, 0) << spare;
   }

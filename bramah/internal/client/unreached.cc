@@ -10,6 +10,7 @@
 #include "bramah/explanation.h"
 #include "bramah/internal/client/asking.h"
 #include "bramah/internal/client/outcome_status.h"
+#include "core/base/problem.h"
 
 namespace bramah {
 namespace {
@@ -26,12 +27,6 @@ bool IsOtherCell(const Sought& sought, const client::ClientView& view) {
 
 bool IsMistrusted(const client::ClientView& view) {
   return view.refusal != nullptr && view.refusal->code == v1::CERTIFICATE_REFUSED;
-}
-
-// What a server says is "cause; what to do".
-std::pair<std::string, std::string> PartsOf(const client::Refusal& refusal) {
-  const size_t end = refusal.reason.find("; ");
-  return {refusal.reason.substr(0, end), end == std::string::npos ? "" : refusal.reason.substr(end + 2)};
 }
 
 // "1s500ms"
@@ -58,10 +53,9 @@ absl::Status Unreached(const Sought& sought, const client::ClientView& view, con
                       absl::StrCat("write /ls/", peer, "/... or pass that cell's endpoints"));
   }
   if (IsMistrusted(view)) {
-    const auto [reason, remedy] = PartsOf(*view.refusal);
+    const auto [reason, remedy] = Problem::FromLine(view.refusal->reason, "see 'bramah cert show'");
     const std::string cause = absl::StrCat(view.refusal->endpoint, " cannot be used: ", reason);
-    return StatusWith(absl::StatusCode::kPermissionDenied, "certificate_refused", cause,
-                      remedy.empty() ? "see 'bramah cert show'" : remedy);
+    return StatusWith(absl::StatusCode::kPermissionDenied, "certificate_refused", cause, remedy);
   }
   const std::string where = absl::StrJoin(sought.endpoints, ",");
   const std::string cause = absl::StrCat("no ", who, " answered at ", where, " within ", TextOf(sought.patience));
@@ -100,10 +94,10 @@ absl::Status MixedCells(const client::ClientView& view) {
 
 absl::Status WithRefusal(const absl::Status& status, const client::ClientView& view) {
   if (view.refusal == nullptr || view.refusal->reason.empty()) return status;
-  const auto [cause, remedy] = PartsOf(*view.refusal);
   const Explanation before = Explain(status);
+  const auto [cause, remedy] = Problem::FromLine(view.refusal->reason, before.remedy);
   return StatusWith(status.code(), before.word, absl::StrCat(before.cause, ", and ", view.refusal->endpoint, " says: ", cause),
-                    remedy.empty() ? before.remedy : remedy);
+                    remedy);
 }
 
 absl::Status JudgeCellId(uint64_t id, const std::string& wanted) {

@@ -158,7 +158,7 @@ Batch& Batch::CreateDirectory(std::string_view path) {
 Batch& Batch::Write(std::string_view path, std::string_view contents, const WriteOptions& options) {
   v1::Command write = WriteOf(v1::SET_CONTENTS_AT, contents, options);
   if (!options.generation.has_value()) write.set_open_flags(v1::OPEN_MAY_CREATE);
-  if (options.parents) state_->Note(BadOption("a batch makes no parent directories", "call MakeDirectories before"));
+  if (options.parents) state_->Note(BadOption("a batch cannot create parent directories", "call MakeDirectories first"));
   state_->ChangePath(std::move(write), path);
   return *this;
 }

@@ -57,7 +57,7 @@ Pending<T> AskThrough(const std::shared_ptr<OpenHandle>& open, v1::Command comma
 absl::Status JudgeOpen(const OpenOptions& options) {
   if (options.create == Create::kNever) return JudgeLockDelay(options.lock_delay);
   if ((options.directory || options.both) && options.lifetime == Lifetime::kWithSession) {
-    return BadOption("only a file can go with its session", "use Lifetime::kWhileOpen for a directory");
+    return BadOption("only a file can have Lifetime::kWithSession", "use Lifetime::kWhileOpen for a directory");
   }
   if (options.directory && !options.both && !options.contents.empty()) {
     return BadOption("a directory has no contents", "leave them out, or set `both`");

@@ -124,7 +124,7 @@ TEST_F(LibraryCell, ABatchIsDoneWholeOrNotAtAll) {
   EXPECT_TRUE(moved->as_wished);
   const absl::Status again = move.Commit(session).status();
   EXPECT_TRUE(absl::IsAborted(again));
-  EXPECT_EQ(again.message(), "/ls/local/done is not as the guard says; read it again and retry");
+  EXPECT_EQ(again.message(), "/ls/local/done does not satisfy the guard; read it again and retry");
   EXPECT_TRUE(absl::IsNotFound(Batch().Create("/ls/local/b").Remove("/ls/local/todo").Commit(session).status()));
   EXPECT_TRUE(absl::IsNotFound(session.Read("/ls/local/b").status()));
   const absl::StatusOr<Batch::Result> counted =
@@ -154,7 +154,7 @@ TEST_F(LibraryCell, ABatchChangesWhatIsOpenAndCallsItAsItIsTold) {
   EXPECT_EQ(done->generations, (std::vector<uint64_t>{2, 2, 0}));
   EXPECT_EQ(done->values[1], 42);
   EXPECT_EQ(done->instances, (std::vector<uint64_t>{text->instance(), number->instance(), old->instance()}));
-  EXPECT_EQ(batch.Commit(session).status().message(), "the old one is not as the guard says; read it again and retry");
+  EXPECT_EQ(batch.Commit(session).status().message(), "the old one does not satisfy the guard; read it again and retry");
 }
 
 TEST_F(LibraryCell, MembersAreSeenAsLongAsTheyLive) {

@@ -33,7 +33,7 @@ absl::Status NotAcquired(const OpenHandle& handle, const absl::Status& status) {
 // Who expects to be alone must not find others beside it, and who counts on so many must not wait for ever.
 absl::Status OtherPermits(const std::string& name, uint32_t permits) {
   return StatusWith(absl::StatusCode::kFailedPrecondition, "other_permits",
-                    absl::StrCat("the lock on ", name, " was made with ", permits, permits == 1 ? " permit" : " permits"),
+                    absl::StrCat("the lock on ", name, " was created with ", permits, permits == 1 ? " permit" : " permits"),
                     absl::StrCat("set `permits` to ", permits, permits == 1 ? ", or use another name" : ""));
 }
 
@@ -82,8 +82,9 @@ void AcquireOn(const std::shared_ptr<OpenHandle>& handle, bool owns_handle, cons
     return promise.Set(status);
   }
   if (handle->locks.exchange(true)) {
-    return promise.Set(absl::FailedPreconditionError(
-        absl::StrCat("this handle on ", handle->name, " has its lock, or waits for it; open another one for a second")));
+    return promise.Set(StatusWith(absl::StatusCode::kFailedPrecondition, "",
+                                  absl::StrCat("this handle on ", handle->name, " already holds or awaits the lock"),
+                                  "open another handle to acquire it again"));
   }
   const auto holding = std::make_shared<Holding>(handle, owns_handle);
   v1::Command acquire = CommandOf(v1::ACQUIRE, handle->id);

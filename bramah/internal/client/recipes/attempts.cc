@@ -7,6 +7,7 @@
 #include "bramah/internal/client/calls/holding.h"
 #include "bramah/internal/client/internal.h"
 #include "bramah/internal/client/outcome_status.h"
+#include "core/base/problem.h"
 
 namespace bramah {
 namespace {
@@ -67,7 +68,7 @@ class Candidacy : public std::enable_shared_from_this<Candidacy> {
     const SessionStatus session = link_->status();
     std::string why = holding_->released ? "this program released it" : "its file was removed";
     if (link_->ending()) why = "its session has ended";
-    if (session.state == SessionState::kJeopardy) why = Explain(absl::UnavailableError(session.why)).cause;
+    if (session.state == SessionState::kJeopardy) why = Problem::FromLine(session.why).cause;
     Lose(why, /*delayed=*/true);
     failed_();
   }
@@ -114,8 +115,8 @@ class Member : public std::enable_shared_from_this<Member> {
   void Stop() {
     stopped_ = true;
     if (file_ == nullptr) return;
-    tell_(StatusWith(absl::StatusCode::kUnavailable, "session_expired", absl::StrCat(file_->name, " is gone with its session"),
-                     "wait for the next session"));
+    tell_(StatusWith(absl::StatusCode::kUnavailable, "session_expired",
+                     absl::StrCat(file_->name, " was removed when its session ended"), "wait for the next session"));
     Leave(std::exchange(file_, nullptr));
   }
 

@@ -114,7 +114,8 @@ void Follower::Poll(uint64_t handle) {
 
 void Follower::OnEvent(const CoreEvent& event) {
   if (event.kind == CoreEvent::kSessionEnded) {
-    return Say(absl::FailedPreconditionError(name_ + " is followed no more, for the session has ended; open another"));
+    return Say(StatusWith(absl::StatusCode::kFailedPrecondition, "", "the watch on " + name_ + " ended with its session",
+                          "open another"));
   }
   // What it may have missed is told yet, but for a release.
   const bool released = event.kind == CoreEvent::kLockReleased || event.kind == CoreEvent::kMasterFailedOver ||

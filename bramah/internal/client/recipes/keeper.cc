@@ -8,6 +8,7 @@
 #include "bramah/internal/client/asking.h"
 #include "bramah/internal/client/internal.h"
 #include "bramah/internal/client/outcome_status.h"
+#include "core/base/problem.h"
 
 namespace bramah {
 namespace {
@@ -22,7 +23,7 @@ Duration NextPause(Duration before, Duration lasted) {
 }
 
 absl::Status NoSession(const std::string& why) {
-  const Explanation parts = Explain(absl::UnavailableError(why));
+  const Problem parts = Problem::FromLine(why);
   return StatusWith(absl::StatusCode::kUnavailable, "unavailable", parts.cause, parts.remedy);
 }
 
@@ -108,7 +109,7 @@ void Keeper::OnOpened(absl::StatusOr<Session> opened) {
 
 void Keeper::OnState(const SessionStatus& status) {
   if (status.state != SessionState::kEnded) return TellListeners(status);
-  End(Drop(Explain(absl::UnavailableError(status.why)).cause + "; wait for the next one"));
+  End(Drop(Problem::FromLine(status.why).cause + "; wait for the next one"));
   OpenLater();
 }
 

@@ -102,7 +102,7 @@ void JoinAt(const std::shared_ptr<SessionLink>& link, const Membership& member, 
     if (!absl::IsAlreadyExists(made.status())) return joined(std::move(made));
     OpenNode(link, open, name, 0, until, [link, joined, name](auto there) {
       if (there.ok() && (*there)->owner == link->id()) return joined(std::move(there));
-      joined(StatusWith(absl::StatusCode::kAlreadyExists, "exists", absl::StrCat(name, " exists already"),
+      joined(StatusWith(absl::StatusCode::kAlreadyExists, "exists", absl::StrCat(name, " already exists"),
                         "choose another name, or wait until the session of that member has ended"));
     });
   });

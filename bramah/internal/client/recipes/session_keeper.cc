@@ -42,9 +42,9 @@ Subscription KeepFollowing(const std::shared_ptr<Keeper>& keeper, const std::sha
 
 absl::Status JudgeCandidacy(const LockOptions& options) {
   if (options.shared || options.permits > 1)
-    return BadOption("there is one leader at a time", "leave `shared` and `permits` unset");
+    return BadOption("a leader needs an exclusive lock", "leave `shared` and `permits` unset");
   const bool patient = options.timeout.value_or(absl::InfiniteDuration()) == absl::InfiniteDuration();
-  return patient ? absl::OkStatus() : BadOption("a SessionKeeper waits for the lock for ever", "leave `timeout` unset");
+  return patient ? absl::OkStatus() : BadOption("a SessionKeeper waits for the lock indefinitely", "leave `timeout` unset");
 }
 
 }  // namespace
@@ -54,7 +54,7 @@ absl::StatusOr<SessionKeeper> SessionKeeper::Start(const Options& options) {
     return BadOption("a SessionKeeper keeps sessions without a time limit", "leave `only_stale` and `total_timeout` unset");
   }
   if (std::min(options.timeout, options.open_timeout.value_or(options.timeout)) <= absl::ZeroDuration()) {
-    return BadOption("no session can be opened within a timeout of zero", "allow some seconds");
+    return BadOption("no session can be opened within a timeout of zero", "set a timeout of a few seconds");
   }
   absl::StatusOr<Opening> opening = OpeningOf(options);
   const absl::StatusOr<std::shared_ptr<Loop>> loop = opening.ok() ? Loop::Get() : opening.status();
@@ -139,9 +139,9 @@ Subscription SessionKeeper::Join(std::string_view directory, std::string_view na
   };
   const Membership member{MemberName(directory, name), std::string(contents), kPathDepthMax};
   return KeepOrRefuse(keeper_, callbacks, JoinAttempt(member, told), told,
-                      IsCellName(name)
-                          ? absl::OkStatus()
-                          : BadOption("a member's name is no path component", "leave out slashes and keep it to 1 to 255 bytes"));
+                      IsCellName(name) ? absl::OkStatus()
+                                       : BadOption("the member's name is not a valid path component",
+                                                   "leave out slashes and keep it to 1 to 255 bytes"));
 }
 
 Subscription SessionKeeper::Follow(std::string_view path, std::function<void(const absl::StatusOr<File>&)> tell) {

@@ -17,7 +17,7 @@ std::shared_ptr<TreeCopy> UnusableCopy(const absl::Status& why) {
   return copy;
 }
 
-absl::Status TreeCacheGone() { return absl::AbortedError("the TreeCache or its SessionKeeper was destroyed; make another"); }
+absl::Status TreeCacheGone() { return absl::AbortedError("the TreeCache or its SessionKeeper was destroyed; create another"); }
 
 }  // namespace
 
