@@ -9,9 +9,9 @@ namespace {
 constexpr Duration kElectionMin = kSecond;  // of a LoneServer
 
 // One of three replicas, which has just heard from its leader r3.
-class Seekers : public testing::Test {
+class SeekersTest : public testing::Test {
  protected:
-  Seekers() { Hear(); }
+  SeekersTest() { Hear(); }
   void Hear() {
     v1::AppendRequest append;
     append.set_term(5);
@@ -32,12 +32,12 @@ class Seekers : public testing::Test {
   ConnId client_ = server_.Connect();
 };
 
-TEST_F(Seekers, AreToldAtOnceWhoTheMasterIs) {
+TEST_F(SeekersTest, AreToldAtOnceWhoTheMasterIs) {
   Ask();
   EXPECT_EQ(Told(), "r3:1");
 }
 
-TEST_F(Seekers, AreNotSentToAMasterThatMayHaveDied) {
+TEST_F(SeekersTest, AreNotSentToAMasterThatMayHaveDied) {
   server_.Run(kElectionMin / 2);
   Ask();
   EXPECT_EQ(Told(), "");
@@ -45,7 +45,7 @@ TEST_F(Seekers, AreNotSentToAMasterThatMayHaveDied) {
   EXPECT_EQ(Told(), "r3:1");
 }
 
-TEST_F(Seekers, GoElsewhereWhenNobodyIsElected) {
+TEST_F(SeekersTest, GoElsewhereWhenNobodyIsElected) {
   server_.Run(kElectionMin / 2);
   Ask();
   server_.Run(2 * kElectionMin);
@@ -54,7 +54,7 @@ TEST_F(Seekers, GoElsewhereWhenNobodyIsElected) {
   EXPECT_EQ(Told(), "nobody");
 }
 
-TEST_F(Seekers, GetTheirSessionWhenThisReplicaBecomesMaster) {
+TEST_F(SeekersTest, GetTheirSessionWhenThisReplicaBecomesMaster) {
   server_.Run(kElectionMin / 2);
   Ask();
   server_.Follow();
@@ -64,7 +64,7 @@ TEST_F(Seekers, GetTheirSessionWhenThisReplicaBecomesMaster) {
   EXPECT_EQ(replies[0].code(), v1::OK);
 }
 
-TEST_F(Seekers, WhoHasGoneIsForgotten) {
+TEST_F(SeekersTest, WhoHasGoneIsForgotten) {
   server_.Run(kElectionMin / 2);
   Ask();
   server_.HangUp(client_);

@@ -1,0 +1,115 @@
+#include "core/replica/master/write_pipeline.h"
+
+#include <gtest/gtest.h>
+
+#include <stdexcept>
+#include <utility>
+#include <vector>
+
+#include "core/base/check.h"
+
+namespace bramah::replica {
+namespace {
+
+class WritePipelineTest : public testing::Test {
+ protected:
+  using Held = WritePipeline::Held;
+
+  static WritePipeline::Pending From(uint64_t seq, uint64_t conn = 2) {
+    return {ConnId(conn), seq, SessionId(1), RequestSeq(seq), 0, 10};
+  }
+  void Hold(uint64_t seq, bool patient = false) {
+    Held* const write = writes_.Admit(From(seq), command_);
+    ASSERT_NE(write, nullptr);
+    write->patient = patient;
+    writes_.Hold(std::move(*write));
+  }
+  // Proposes all but `blocked`, each at the index that equals its sequence number, and returns these numbers.
+  std::vector<uint64_t> Retry(uint64_t blocked = 0) {
+    std::vector<uint64_t> proposed;
+    const auto propose = [&](Held& write) {
+      proposed.push_back(write.from.id);
+      writes_.Proposed(write.from, LogIndex(write.from.id));
+    };
+    writes_.Retry([](Held& write) { write.prepared = true; }, [&](const Held& write) { return write.from.id != blocked; },
+                  propose);
+    return proposed;
+  }
+  bool IsDue(Time now, bool queues = true) {
+    return writes_.RetryIsDue(now, /*creating=*/false, [&](const v1::Command&) { return queues; });
+  }
+
+  const ServerConfig config_ = [] {
+    ServerConfig config;
+    config.writes_per_session_max = 3;
+    return config;
+  }();
+  WritePipeline writes_{&config_};
+  v1::Command command_;
+};
+
+TEST_F(WritePipelineTest, ProposesReadyCommandsInOrderOfArrival) {
+  for (const uint64_t seq : {3, 2, 1}) Hold(seq);
+  EXPECT_EQ(Retry(/*blocked=*/2), (std::vector<uint64_t>{3, 1}));
+  EXPECT_NE(writes_.HeldSince(), kNever);
+  EXPECT_EQ(Retry(), std::vector<uint64_t>{2});
+  EXPECT_EQ(writes_.HeldSince(), kNever);
+}
+
+TEST_F(WritePipelineTest, ARetransmissionOnlyRedirectsTheResponse) {
+  Hold(1);
+  EXPECT_EQ(writes_.Admit(From(1, 4), command_), nullptr);
+  EXPECT_EQ(writes_.held().front().from.conn, ConnId(4));
+  Retry();
+  EXPECT_EQ(writes_.Admit(From(1, 6), command_), nullptr);
+  EXPECT_EQ(writes_.TakeApplied(LogIndex(1)).value().conn, ConnId(6));
+}
+
+TEST_F(WritePipelineTest, AFullSessionMayOnlyGiveUpUntilACommandEnds) {
+  for (const uint64_t seq : {1, 2, 3}) Hold(seq);
+  Retry();
+  EXPECT_EQ(writes_.Admit(From(4), command_), nullptr);
+  writes_.End(writes_.TakeApplied(LogIndex(1)).value());
+  Hold(4);
+  command_.set_kind(v1::RELEASE);
+  EXPECT_NE(writes_.Admit(From(5), command_), nullptr);
+}
+
+TEST_F(WritePipelineTest, PatienceRunsOnlyWhileNothingIsInFlight) {
+  Hold(1);
+  Retry();
+  Hold(2, /*patient=*/true);
+  EXPECT_FALSE(IsDue(0));
+  writes_.End(writes_.TakeApplied(LogIndex(1)).value());
+  EXPECT_FALSE(IsDue(kSecond));
+  EXPECT_TRUE(IsDue(kSecond + WritePipeline::kPatience));
+}
+
+TEST_F(WritePipelineTest, PatienceEndsWhenAnEntryFreesTheLock) {
+  Hold(1, /*patient=*/true);
+  writes_.StateChanged();
+  EXPECT_FALSE(IsDue(0));
+  writes_.StateChanged();
+  EXPECT_TRUE(IsDue(0, /*queues=*/false));
+}
+
+TEST_F(WritePipelineTest, OnlyAChangedEntryLimitMakesARetryDue) {
+  writes_.SetEntryBytesMax(100);
+  EXPECT_TRUE(IsDue(0));
+  Retry();
+  writes_.SetEntryBytesMax(100);
+  EXPECT_FALSE(IsDue(0));
+}
+
+TEST_F(WritePipelineTest, MisuseFailsAnAssertion) {
+  Hold(1);
+  Retry();
+  const CheckHandler previous = SetCheckHandler([](const CheckFailure& failure) { throw std::logic_error(failure.condition); });
+  EXPECT_THROW(writes_.Admit({}, command_), std::logic_error);
+  EXPECT_THROW(writes_.End(From(2)), std::logic_error);
+  EXPECT_THROW(writes_.Proposed(From(2), LogIndex(1)), std::logic_error);
+  SetCheckHandler(previous);
+}
+
+}  // namespace
+}  // namespace bramah::replica
