@@ -50,7 +50,7 @@ std::optional<Obstacle> FindLeaderObstacle(const World& world) {
     const replica::ServerView* const view = ServerAt(world, id.value() - 1);
     return view != nullptr && view->ready && !world.HasLostDisk(id.value() - 1);
   };
-  if (newest == nullptr || !MayDecide(newest->configuration, world.replicas(), is_ready)) return Obstacle{kProgress, "no replica serves as master, for most are lost"};
+  if (newest == nullptr || !MayDecide(newest->configuration, world.replicas(), is_ready)) return Obstacle{kProgress, "no replica serves as master: a majority is lost"};
   return Obstacle{kStable, "there is no leader"};
 }
 
@@ -73,8 +73,8 @@ std::optional<Obstacle> Calm::Happened(Time at, absl::Span<const CoreEvent> even
     if (event.kind == CoreEvent::kTransferred && at > asked_) renewed_ = true;
     if (event.kind == CoreEvent::kTransferred) MakeRoom(at);  // an operator asked for it, or the master has left the cell
     if (event.kind != CoreEvent::kBecameCandidate || (asked_for_ > 0 && asked_for_-- > 0)) continue;
-    if (at > settled_) return Obstacle{kStable, absl::StrCat("an election in term ", event.term.value(), ", though nothing is wrong")};
-    if (++elections_ > kElectionsMax) return Obstacle{kStable, absl::StrCat(elections_, " elections, though nothing is wrong")};
+    if (at > settled_) return Obstacle{kStable, absl::StrCat("an election in term ", event.term.value(), " without a fault")};
+    if (++elections_ > kElectionsMax) return Obstacle{kStable, absl::StrCat(elections_, " elections without a fault")};
   }
   return std::nullopt;
 }
@@ -107,7 +107,7 @@ std::optional<Obstacle> Calm::Look(const World& world) {
     const std::vector<CallId> now = world.ApplicationOf(id).Unanswered();
     if (std::find(now.begin(), now.end(), call) == now.end()) continue;
     if (renewed_ && MayWaitForLease(plan_, world, id)) continue;
-    return Obstacle{kProgress, absl::StrCat(world.NameOf(id), " waits since ", (until_ - asked_) / kMillisecond, " ms: ",
+    return Obstacle{kProgress, absl::StrCat(world.NameOf(id), " has waited for ", (until_ - asked_) / kMillisecond, " ms: ",
                                             world.ApplicationOf(id).Describe())};
   }
   return std::nullopt;

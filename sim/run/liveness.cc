@@ -34,7 +34,7 @@ std::optional<Obstacle> FindReplicaObstacle(const World& world) {
   for (ProcessId id = 0; id < world.replicas(); ++id) {
     if (!IsExpected(world, id)) continue;
     const replica::ServerView* view = ServerAt(world, id);
-    if (view == nullptr || !view->ready) return Obstacle{kProgress, absl::StrCat(world.NameOf(id), " did not come back")};
+    if (view == nullptr || !view->ready) return Obstacle{kProgress, absl::StrCat(world.NameOf(id), " did not restart")};
   }
   const replica::ServerView* const master = MasterOf(world);
   if (master == nullptr) return Obstacle{kProgress, "no replica serves as master"};
@@ -62,7 +62,7 @@ std::optional<Obstacle> FindConvergenceObstacle(const World& world) {
 std::optional<Obstacle> FindClientObstacle(const World& world) {
   for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
     if (world.GoneForGood(id)) continue;
-    if (world.NodeOf(id) == nullptr) return Obstacle{kProgress, absl::StrCat(world.NameOf(id), " did not come back")};
+    if (world.NodeOf(id) == nullptr) return Obstacle{kProgress, absl::StrCat(world.NameOf(id), " did not restart")};
     const Application& actor = world.ApplicationOf(id);
     if (actor.idle()) continue;
     std::string what = actor.Describe();
@@ -81,7 +81,7 @@ std::optional<Obstacle> FindSessionObstacle(const World& world, const std::set<S
   }
   for (SessionId session : sessions) {
     if (wanted.count(session) > 0) continue;
-    return Obstacle{kDrain, absl::StrCat("session ", session.value() & 0xffff'ffff'ffffu, " of no live client still exists")};
+    return Obstacle{kDrain, absl::StrCat("session ", session.value() & 0xffff'ffff'ffffu, " has outlived its client")};
   }
   return std::nullopt;
 }
@@ -104,7 +104,7 @@ std::optional<Obstacle> FindZooKeeperObstacle(const World& world) {
   for (const auto& [session, state] : store->sessions()) {
     if (wanted.contains(session)) continue;
     return Obstacle{kDrain,
-                    absl::StrCat("ZooKeeper session ", session.value() & 0xffff'ffff'ffffu, " of no live client still exists")};
+                    absl::StrCat("ZooKeeper session ", session.value() & 0xffff'ffff'ffffu, " has outlived its client")};
   }
   return std::nullopt;
 }

@@ -114,7 +114,7 @@ TEST_F(LivenessTest, ASessionThatNoLiveClientHasIsInTheWay) {
   const auto obstacle = Find();
   ASSERT_TRUE(obstacle.has_value());
   EXPECT_EQ(obstacle->checker, "liveness.drain");
-  EXPECT_EQ(obstacle->what, "session 77 of no live client still exists");
+  EXPECT_EQ(obstacle->what, "session 77 has outlived its client");
 }
 
 TEST_F(LivenessTest, ACalmDemandsALeader) {
@@ -161,7 +161,7 @@ TEST_F(LivenessTest, ACalmDemandsThatElectionsEnd) {
   calm_.emplace(plan_, 0, kNever);
   AdvanceTo(calm_->due());
   ASSERT_TRUE(found_.has_value());
-  EXPECT_NE(found_->what.find("elections, though nothing is wrong"), std::string::npos) << found_->what;
+  EXPECT_NE(found_->what.find("elections without a fault"), std::string::npos) << found_->what;
 }
 
 TEST_F(LivenessTest, ACalmDemandsAnswers) {

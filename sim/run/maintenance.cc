@@ -90,8 +90,8 @@ std::optional<Obstacle> Maintenance::Happened(Time at, absl::Span<const CoreEven
     const Time transferred_at = std::exchange(transferred_at_, kNever);
     if (transferred_at == kNever) return Obstacle{kMaintenance, "the master has changed without a transfer"};
     if (event.term == transferred_in_.Next() && at - transferred_at < ElectionMinOf(plan_)) continue;
-    return Obstacle{kMaintenance, absl::StrCat("a transfer has taken ", (at - transferred_at) / kMillisecond, " ms and ",
-                                               event.term - transferred_in_, " terms, no less than an election")};
+    return Obstacle{kMaintenance, absl::StrCat("a transfer took ", (at - transferred_at) / kMillisecond, " ms and ",
+                                               event.term - transferred_in_, " terms, no faster than an election")};
   }
   return std::nullopt;
 }

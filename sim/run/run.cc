@@ -411,7 +411,7 @@ RunResult Run::Execute() {
     result.verdict = Verdict::kInconclusive;
     result.note = "the search through the history reached its limit";
   } else if (checkers_.sums_unjudged() > 0) {
-    result.note = absl::StrCat("the Adds on ", checkers_.sums_unjudged(), " names were not all judged: too many of unknown outcome");
+    result.note = absl::StrCat("the Adds on ", checkers_.sums_unjudged(), " names were not all checked: too many unknown outcomes");
   }
   result.trace_hash = world_.trace_hash();
   result.events = world_.events();
@@ -432,7 +432,7 @@ RunResult RunCells(const v1::Plan& plan, const RunOptions& options, CellGroup<Ru
   if (options.application_elsewhere == nullptr) {
     RunResult result;
     result.verdict = Verdict::kInconclusive;
-    result.note = "other_cells: only the simulation of a service that uses several cells runs such a plan";
+    result.note = "other_cells: this plan needs a service that uses several cells; run it with that service's simulator";
     return result;
   }
   std::deque<v1::Plan> plans = {PlanOfCell(plan, 0)};
@@ -485,7 +485,7 @@ void CheckRepeatable(const v1::Plan& plan, const RunOptions& options, RunResult&
   result.verdict = Verdict::kViolation;
   result.violations.push_back({"trace.repeatable", result.simulated,
                                absl::StrCat("the same plan had ", result.events, " events the first time and ", again.events,
-                                            " the second, and another trace hash")});
+                                            " the second, and a different trace hash")});
 }
 
 }  // namespace bramah::sim

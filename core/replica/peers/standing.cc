@@ -86,7 +86,7 @@ void Standing::CompareMembers(const raft::Raft& raft, Effects& out) const {
                           given.endpoint(), "; if it has moved, run 'bramah members move ", member, "', else correct --members");
     } else if (id > raft::LatestMember(raft.configuration())) {
       text = absl::StrCat("--members names replica ", given.id(),
-                          ", which is no member of this cell; start it with --join, and run 'bramah members add ", member, "'");
+                          ", which is not a member of this cell; start it with --join and run 'bramah members add ", member, "'");
     }
     if (text.empty()) continue;
     CoreEvent& event = out.Event(CoreEvent::kMembersDiffer);

@@ -120,8 +120,8 @@ void Applier::SendState(raft::Context& ctx, const raft::Raft& raft, const Peers&
 bool Applier::HaltIfDiverged(const raft::Raft& raft, Effects& out) const {
   if (!comparison_.Outvoted(raft.configuration().members_size())) return false;
   out.Halt(HaltReason::kDivergedState,
-           absl::StrCat("the others agree on another state after index ", comparison_.mine().index.value(),
-                        "; have the memory of this machine tested, and keep the directory for whoever looks into it"));
+           absl::StrCat("this replica's state differs from the majority's after index ", comparison_.mine().index.value(),
+                        "; test this machine's memory, and keep the directory for diagnosis"));
   return true;
 }
 

@@ -11,8 +11,8 @@ bool LoadCell(const raft::Snapshot& snapshot, cell::Cell& cell) {
 
 storage::Refusal NoCellIn(const raft::SnapshotMeta& meta) {
   return {HaltReason::kCorruptSnapshot,
-          {absl::StrCat("the snapshot at index ", meta.index.value(), " holds no cell state of this version"),
-           "restore this replica's directory from another's"}};
+          {absl::StrCat("the snapshot at index ", meta.index.value(), " contains no cell state that this release can read"),
+           "run the release that wrote it, or see 'bramah members replace'"}};
 }
 
 std::optional<storage::Refusal> CheckSavedCell(const raft::Snapshot& snapshot) {
