@@ -34,7 +34,7 @@ Failure CannotUse(const char* verb, const std::string& path, const std::string& 
 
 std::optional<CampaignHeader> ParseHeader(std::string_view line) {
   try {
-    const nlohmann::json json = nlohmann::json::parse(line);
+    const nlohmann::json json = ParseWithoutFloats(line);
     const auto range = ParseSeedRange(json.at("seeds").get<std::string>());
     if (json.at("format") != kCampaignFormat || json.at("format_version") != kCampaignVersion || !range.has_value())
       return std::nullopt;

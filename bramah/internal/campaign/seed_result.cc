@@ -2,6 +2,7 @@
 
 #include <charconv>
 #include <stdexcept>
+#include <vector>
 
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
@@ -71,6 +72,19 @@ sim::RunResult ResultOfEnd(const WorkerEnd& end) {
   return run;
 }
 
+nlohmann::json ParseWithoutFloats(std::string_view line) {
+  nlohmann::json json = nlohmann::json::parse(line);
+  std::vector<const nlohmann::json*> pending = {&json};
+  while (!pending.empty()) {
+    const nlohmann::json& value = *pending.back();
+    pending.pop_back();
+    if (value.is_number_float()) return nullptr;
+    if (!value.is_structured()) continue;
+    for (const nlohmann::json& child : value) pending.push_back(&child);
+  }
+  return json;
+}
+
 std::string FormatSeedResult(const SeedResult& result) {
   const sim::RunResult& run = result.run;
   std::string probes;
@@ -94,7 +108,7 @@ std::string FormatSeedResult(const SeedResult& result) {
 std::optional<SeedResult> ParseSeedResult(std::string_view line) {
   if (!line.ends_with(ChecksumEnd(line.substr(0, line.rfind(kChecksumKey))))) return std::nullopt;
   try {
-    return SeedResultOf(nlohmann::json::parse(line));
+    return SeedResultOf(ParseWithoutFloats(line));
   } catch (const nlohmann::json::exception&) {
     return std::nullopt;
   } catch (const std::invalid_argument&) {

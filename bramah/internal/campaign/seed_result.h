@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "bramah/internal/campaign/worker_pool.h"
+#include "nlohmann/json_fwd.hpp"
 #include "sim/run/run.h"
 
 namespace bramah::cli {
@@ -23,6 +24,10 @@ const char* VerdictName(sim::Verdict verdict);
 
 // What the early end of its worker means for a run: a crash and a hang are violations, and a kill is inconclusive.
 sim::RunResult ResultOfEnd(const WorkerEnd& end);
+
+// Parses a line of a campaign. Returns null if it has a floating-point number, whose conversion to an integer could be undefined.
+// Throws if the line is not JSON.
+nlohmann::json ParseWithoutFloats(std::string_view line);
 
 // Without a line feed; the last field is the CRC32C of what comes before it. Bytes that are not UTF-8 are replaced.
 std::string FormatSeedResult(const SeedResult& result);
