@@ -39,3 +39,28 @@ for mistake in 's/$/\r/' 's/^/  /' 's/run -->/& /' 's/d -->/& /' '1a text' '11,$
   sed "$mistake" good.md > marker.md
   if readme_script marker.md > /dev/null 2>&1; then fail "a check was skipped unnoticed after: sed '$mistake'"; fi
 done
+
+cat > prints.md <<'END'
+<!-- run -->
+```sh
+printf "token 281474976710668\nit's 1"
+```
+<!-- prints -->
+```text
+token 281474976710669
+it's 1
+```
+END
+said=$(readme_script prints.md | bash) || fail "the right output was rejected: $said"
+for mistake in '8s/1/2/' '8d' '8a more' '9d' '5s/$/ /'; do
+  sed "$mistake" prints.md > misprints.md
+  if readme_script misprints.md 2> /dev/null | bash > /dev/null; then fail "wrong output was accepted after: sed '$mistake'"; fi
+done
+
+printf '%s\n' '| | ours | floor |' '| puts/s | 730 | 900 |' > speed.md
+printf '%s\n' '<!-- quotes: speed.md -->' '| | ours |' '| puts/s | 730 |' '' '| another table |' > quotes.md
+check_quoted_tables quotes.md || fail "a true quotation was rejected"
+for mistake in 's/730/73/' 's/730/900/' 's/ours/floor/' 's/speed/missing/'; do
+  sed "$mistake" quotes.md > misquotes.md
+  if (check_quoted_tables misquotes.md) 2> /dev/null; then fail "a wrong figure was accepted after: sed '$mistake'"; fi
+done
