@@ -34,11 +34,30 @@ excerpt() {
     tail -n 200 | sed 's/^/      /'
 }
 
+# cpu_ticks PID: the CPU time of that process and of all children that it has waited for; 0 if there is no such process.
+cpu_ticks() { sed 's/.*) //' "/proc/$1/stat" 2> /dev/null | awk '{ sum = $12 + $13 + $14 + $15 } END { print sum + 0 }' || true; }
+
+# The process id of this workspace's Bazel server. Unlike `bazel info`, this does not start one.
+bazel_server() { cat bazel-out/../../../server/server.pid.txt 2> /dev/null || echo none; }
+
 # check NAME COMMAND...: one counted check; fails if COMMAND does. Its output is shown only then. `set -e` is off in COMMAND.
+# Compilers and tests are children of Bazel's server, so the CPU time that the server gains meanwhile counts too.
 check() {
-  local name=$1 log="$work/running/$stage: ${1//\// }" start=$SECONDS status=0
+  local server before after status=0
+  server=$(bazel_server)
+  before=$(cpu_ticks "$server")
+  (run_check "$@") || status=$?
+  [ "$(bazel_server)" = "$server" ] || before=0
+  after=$(cpu_ticks "$(bazel_server)")
+  echo "$stage $SECONDS $SECONDS $((after > before ? after - before : 0))" >> "$work/times"
+  return "$status"
+}
+
+# Needs a subshell of its own, whose CPU time is then that of the check alone.
+run_check() {
+  local name=$1 log="$work/running/$stage: ${1//\// }" start=$SECONDS shell=$BASHPID status=0
   "${@:2}" > "$log" 2>&1 || status=$?
-  echo "$stage $start $SECONDS" >> "$work/times"
+  echo "$stage $start $SECONDS $(cpu_ticks "$shell")" >> "$work/times"
   if [ "$status" -eq 0 ]; then
     record passed "$name"
     printf 'ok    %-11s %-60s %4d s\n' "$stage" "$name" $((SECONDS - start))
@@ -59,7 +78,7 @@ spawn() {
 
 # check_in_background NAME COMMAND...: `check`, while later checks go on. COMMAND must not call Bazel in this workspace.
 check_in_background() {
-  spawn check "$@"
+  spawn run_check "$@"
   background+=($!)
 }
 
@@ -83,10 +102,16 @@ summary() {
   local log
   for log in "$work"/running/*; do [ ! -e "$log" ] || record failed "${log##*/}: was killed"; done
   printf '\n== summary after %d s; stages overlap\n' "$SECONDS"
-  sort -s -k 2,2n "$work/times" | awk '
+  sort -s -k 2,2n "$work/times" | awk -v hertz="$(getconf CLK_TCK)" '
     !($1 in first) { order[++count] = $1; first[$1] = $2 }
     $3 > last[$1] { last[$1] = $3 }
-    END { for (i = 1; i <= count; ++i) printf "%-11s %4d s\n", order[i], last[order[i]] - first[order[i]] }'
+    { cpu[$1] += $4 / hertz }
+    END {
+      for (i = 1; i <= count; ++i) {
+        name = order[i]
+        printf "%-11s %4d s %7.1f CPU s\n", name, last[name] - first[name], cpu[name]
+      }
+    }'
   sed 's/^/skipped: /' "$work/skipped"
   sed 's/^/failed: /' "$work/failed"
   echo "$(wc -l < "$work/passed") passed, $(wc -l < "$work/failed") failed, $(wc -l < "$work/skipped") skipped"

@@ -30,7 +30,7 @@ stub bazel 0 << 'END'
 //core/base:hash_test                                                    PASSED in 0.1s
 END
 counts "3 passed, 0 failed, 0 skipped" bazel
-shows '^bazel +[0-9]+ s$'
+shows '^bazel +[0-9]+ s +[0-9.]+ CPU s$'
 
 mkdir -p bazel-testlogs/core/base/hash_test
 cat > bazel-testlogs/core/base/hash_test/test.log << 'END'
@@ -76,3 +76,17 @@ counts "1 passed, 1 failed, 0 skipped" features rules
 # A program that does not build is built once, and nothing runs with an older one.
 stub tools/build 1 < /dev/null
 counts "0 passed, 1 failed, 0 skipped" readme demo
+
+# CPU time goes to the stage that used it: a second in the background, and a second in a server that is no child of the run.
+printf '%s\n' '#!/bin/sh' '(ulimit -t 1; while :; do :; done)' 'echo > "${DONE:-features_done}"' > tools/features
+printf '%s\n' '#!/bin/sh' 'echo > request; cat response features_done' > bazel
+mkfifo request response features_done
+mkdir -p base/{server,execroot/bramah/bazel-out}
+ln -s base/execroot/bramah/bazel-out .
+while read -r < request; do DONE=/dev/null tools/features 2> /dev/null; echo > response; done &
+trap 'kill $!' EXIT
+echo $! > base/server/server.pid.txt
+echo > request && cat response  # what the server used before the run does not count
+counts "3 passed, 0 failed, 0 skipped" features rules bazel
+for stage in features bazel; do shows "^$stage .* (0\.[6-9]|1\.[0-5]) CPU s$"; done
+shows '^rules .* 0\.[0-4] CPU s$'
