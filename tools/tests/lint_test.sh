@@ -31,6 +31,17 @@ if said=$(tools/lint 2>&1); then fail "mistakes of one program were accepted: $s
 for line in core/second.cc:3: core/same.h:3:; do grep -q "^$line" <<< "$said" || fail "$line is not named: $said"; done
 rm -r core
 
+# So are the programs of a tool.
+mkdir tools/{pair,mutation}
+echo 'int main() { return 0; }' | tee tools/pair/a.cc > tools/pair/b.cc
+said=$(tools/lint tools/pair/*) && [[ $said == *'and 1 more'* ]] || fail "two programs were not read together: $said"
+echo 'int main(int count, char**) { return count - count; }' > tools/pair/b.cc
+if said=$(tools/lint tools/pair/*); then fail "a mistake in the second program was accepted"; fi
+grep -q '^tools/pair/b.cc:1:' <<< "$said" || fail "the second program is not named: $said"
+echo 'count: int = "text"' > tools/mutation/typed.py
+if tools/lint tools/mutation/typed.py > /dev/null; then fail "a wrong type was accepted"; fi
+rm -r tools/{pair,mutation}
+
 # The front end: a wrong type, and markup made of text.
 mkdir web
 cp -L "$OLDPWD"/bramah/internal/pages/web/{tsconfig.json,.eslintrc.json} web
