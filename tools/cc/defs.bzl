@@ -5,6 +5,21 @@ Names in anonymous namespaces must therefore be unique among those files. With -
 
 load("@system//:found.bzl", "WERROR")
 
+# Packages whose tests are too small to be worth a program each, by the program that they share: //tools/cc:<key>. Test suites and
+# anonymous namespaces need unique names within a program.
+_SHARED_TESTS = {
+    "cli_tests": ["bramah/internal/campaign", "bramah/internal/command_line"] +
+                 ["cli/" + name for name in "bench cert client dashboard data files local_cell lock process server".split(" ")],
+    "core_tests": ["core/" + name for name in "admin admission api backup base entry lock proxy session wire".split(" ")] +
+                  ["core/cell/testing", "core/zk", "core/zk/import", "core/zk/store"],
+    "net_real_tests": ["net_real/base", "net_real/policy", "net_real/tls"],
+    "sim_tests": ["sim/" + name for name in "app base disk plan record shrink trace zk".split(" ")] + ["papers/harness"],
+}
+
+# Another workspace lacks our .bazelrc, which switches off false warnings.
+def _warnings():
+    return WERROR if native.repository_name() == "@" else ["-w"]
+
 def write_unit(ctx, sources):
     """Writes `<target name>.cc`, which includes the .cc files among `sources` in order of their paths. Returns the providers."""
     out = ctx.actions.declare_file(ctx.label.name + ".cc")
@@ -55,8 +70,7 @@ def cc_unit(name, deps, srcs = None, hdrs = None, private_hdrs = [], visibility 
         name = name + "_object",
         srcs = hdrs + private_hdrs + select({"//tools/cc:alone": srcs, "//conditions:default": [name + ".unit"]}),
         textual_hdrs = select({"//tools/cc:alone": [], "//conditions:default": srcs}),
-        # Another workspace lacks our .bazelrc, which switches off false warnings.
-        copts = WERROR if native.repository_name() == "@" else ["-w"],
+        copts = _warnings(),
         deps = deps,
         testonly = testonly,
         alwayslink = True,  # for cc_program, and for tests and benchmarks, which register themselves
@@ -95,8 +109,39 @@ def cc_program(name, deps, linkopts = [], testonly = None, visibility = None):
         visibility = visibility,
     )
 
+def shared_test_programs():
+    """Declares the programs of _SHARED_TESTS, each as one translation unit."""
+    for name, packages in _SHARED_TESTS.items():
+        _unit_source(name = name + ".unit", srcs = ["//%s:test_sources" % package for package in packages], testonly = True)
+        native.cc_library(
+            name = name + "_object",
+            srcs = select({"//tools/cc:alone": [], "//conditions:default": [name + ".unit"]}),
+            copts = _warnings(),
+            deps = ["//%s:tests" % package for package in packages],
+            testonly = True,
+            alwayslink = True,
+        )
+        cc_program(name = name, deps = ["//tools/cc:test_main", name + "_object"], testonly = True)
+
+def _join_test_program(program, srcs, private_hdrs, deps):
+    native.filegroup(name = "test_sources", srcs = srcs, visibility = ["//tools/cc:__pkg__"], testonly = True)
+    native.cc_library(
+        name = "tests",
+        srcs = private_hdrs + select({"//tools/cc:alone": srcs, "//conditions:default": []}),
+        textual_hdrs = select({"//tools/cc:alone": [], "//conditions:default": srcs}),
+        copts = _warnings(),
+        deps = deps,
+        visibility = ["//tools/cc:__pkg__"],
+        testonly = True,
+    )
+    native.alias(name = "test_program", actual = "//tools/cc:" + program, testonly = True)
+
+def _own_test_program(**attributes):
+    cc_unit(name = "tests", hdrs = [], visibility = ["//tools/unity:__pkg__"], testonly = True, **attributes)
+    cc_program(name = "test_program", deps = ["//tools/cc:test_main", "tests"], testonly = True)
+
 def cc_tests(deps, data = [], private_hdrs = [], groups = {}):
-    """All `*_test.cc` of the package as one program, `:test_program`, and the test targets that run it.
+    """All `*_test.cc` of the package in one program, `:test_program`, and the test targets that run them. See also _SHARED_TESTS.
 
     Args:
       deps: all libraries whose headers the tests include, besides GoogleTest.
@@ -106,16 +151,11 @@ def cc_tests(deps, data = [], private_hdrs = [], groups = {}):
         its "files" (base names), by default `<target name>.cc`. `:unit_test`, tagged "quick", runs those of all other files.
     """
     srcs = native.glob(["**/*_test.cc"])
-    cc_unit(
-        name = "tests",
-        srcs = srcs,
-        hdrs = [],
-        private_hdrs = private_hdrs,
-        deps = deps + ["@system//:gtest"],
-        visibility = ["//tools/unity:__pkg__"],
-        testonly = True,
-    )
-    cc_program(name = "test_program", deps = ["//tools/cc:test_main", "tests"], testonly = True)
+    shared = [program for program, packages in _SHARED_TESTS.items() if native.package_name() in packages]
+    if shared:
+        _join_test_program(shared[0], srcs, private_hdrs, deps + ["@system//:gtest"])
+    else:
+        _own_test_program(srcs = srcs, private_hdrs = private_hdrs, deps = deps + ["@system//:gtest"])
 
     targets = {name: dict({"files": [name + ".cc"]}, **attributes) for name, attributes in groups.items()}
     grouped = [file for target in targets.values() for file in target["files"]]
@@ -125,4 +165,6 @@ def cc_tests(deps, data = [], private_hdrs = [], groups = {}):
         targets["unit_test"] = {"files": others, "tags": ["quick"]}
     for name, attributes in targets.items():
         files = attributes.pop("files")
+        if shared:  # another package may have a file of the same base name
+            files = [native.package_name() + "/" + path for path, file in zip(srcs, base_names) if file in files] or files
         native.sh_test(name = name, srcs = ["test_program"], args = files, data = data, **attributes)

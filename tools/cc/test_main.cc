@@ -1,5 +1,6 @@
 // The main function of every test program. usage: test_program [GTEST_FLAG...] [FILE...]
-// Runs the tests defined in the FILEs (base names such as log_test.cc), or all tests. Exit code 64 if a FILE defines no test.
+// Runs the tests defined in the FILEs (log_test.cc or core/raft/log_test.cc), or all tests. Exit code 64 if a FILE defines no test.
+#include <algorithm>
 #include <cstdio>
 #include <set>
 #include <string>
@@ -17,10 +18,11 @@ int main(int argc, char** argv) {
     const testing::TestSuite& suite = *all.GetTestSuite(i);
     for (int k = 0; k < suite.total_test_count(); ++k) {
       const testing::TestInfo& test = *suite.GetTestInfo(k);
-      const std::string path = test.file();
-      const std::string file = path.substr(path.rfind('/') + 1);
-      without_tests.erase(file);
-      (selected.contains(file) ? included : excluded).append(suite.name()).append(".").append(test.name()).append(":");
+      const std::string path = std::string("/") + test.file();
+      const auto names_it = [&path](const std::string& file) { return path.ends_with("/" + file); };
+      std::erase_if(without_tests, names_it);
+      const bool runs = std::any_of(selected.begin(), selected.end(), names_it);
+      (runs ? included : excluded).append(suite.name()).append(".").append(test.name()).append(":");
     }
   }
   if (!without_tests.empty()) {

@@ -17,3 +17,6 @@ runs 1 'Shared.Fails' bad_test.cc
 runs 0 'Shared.Passes' good_test.cc '--gtest_filter=Shared.*'
 runs 0 'One/Values.Passes/0' good_test.cc --gtest_filter=-Shared.Passes
 runs 64 '' good_test.cc missing_test.cc
+runs 1 'Shared.Fails' folder/bad_test.cc
+runs 64 '' other/bad_test.cc
+runs 64 '' older/bad_test.cc
