@@ -51,8 +51,8 @@ class Directory {
     const storage::Inspection seen = storage::Inspect(infos, contents);
     BRAMAH_CHECK(seen.identity.has_value() || !seen.refusals.empty());
     if (start.refusal.has_value()) {
-      BRAMAH_CHECK(start.refusal->detail.find("; ") != std::string::npos);
-      BRAMAH_CHECK(start.refusal->detail.find('\n') == std::string::npos);
+      BRAMAH_CHECK(!start.refusal->problem.remedy.empty());
+      BRAMAH_CHECK(start.refusal->problem.Line().find('\n') == std::string::npos);
       BRAMAH_CHECK(start.ops.empty() && start.leftovers.empty());
       return;
     }

@@ -22,6 +22,10 @@ void FuzzZooKeeper(std::string_view bytes);  // core/zk: the bytes of ZooKeeper 
 void FuzzImport(std::string_view bytes);     // core/zk/import: the files of a ZooKeeper server
 void FuzzDns(std::string_view bytes);        // cli/dns/zone: queries, and files of records
 void FuzzProxy(std::string_view bytes);      // core/proxy, core/replica: any messages on either side of a proxy
+void FuzzConfig(std::string_view bytes);     // cli/server: configuration files
+void FuzzBatch(std::string_view bytes);      // cli/files: batch scripts
+void FuzzCells(std::string_view bytes);      // bramah/internal/client: cell lists
+void FuzzCampaign(std::string_view bytes);   // bramah/internal/campaign: the lines of result files
 
 struct Target {
   std::string_view name;  // of its folder in testdata/fuzz
@@ -31,7 +35,8 @@ inline constexpr Target kTargets[] = {
     {"frames", FuzzFrames},     {"stream", FuzzStream}, {"server", FuzzServer}, {"client", FuzzClient},
     {"commands", FuzzCommands}, {"state", FuzzState},   {"disk", FuzzDisk},     {"text", FuzzText},
     {"pem", FuzzPem},           {"tls", FuzzTls},       {"plans", FuzzPlans},   {"zookeeper", FuzzZooKeeper},
-    {"import", FuzzImport},     {"dns", FuzzDns},       {"proxy", FuzzProxy},
+    {"import", FuzzImport},     {"dns", FuzzDns},       {"proxy", FuzzProxy},   {"config", FuzzConfig},
+    {"batch", FuzzBatch},       {"cells", FuzzCells},   {"campaign", FuzzCampaign},
 };
 
 }  // namespace bramah::fuzz

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/base/check.h"
+#include "core/base/problem.h"
 #include "net_real/tls/new_certificate.h"
 #include "net_real/tls/pem.h"
 #include "net_real/tls/tls_context.h"
@@ -25,9 +26,9 @@ std::shared_ptr<SSL_CTX> MakeContext() {
   const net_real::KeyPtr key = net_real::NewKey();
   const net_real::X509Ptr self = net_real::NewCertificate({"demo", 1, ""}, validity, key.get(), authority.get(), authority_key.get());
   std::shared_ptr<SSL_CTX> context;
-  const std::string fault = net_real::MakeTlsContext(
+  const auto problem = net_real::MakeTlsContext(
       {net_real::PemOf(key.get()) + net_real::PemOf(self.get()), net_real::PemOf(authority.get())}, &context);
-  BRAMAH_CHECK(fault.empty());
+  BRAMAH_CHECK(!problem.has_value());
   return context;
 }
 
@@ -48,7 +49,7 @@ void FuzzTls(std::string_view bytes) {
     filter.Sealed();
   }
   BRAMAH_CHECK(!filter.ready() && filter.peer() == nullptr);
-  BRAMAH_CHECK(fault.empty() || fault.find("; ") != std::string::npos);
+  BRAMAH_CHECK(fault.empty() || !Problem::FromLine(fault).remedy.empty());
 }
 
 }  // namespace bramah::fuzz

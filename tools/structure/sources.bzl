@@ -73,7 +73,13 @@ def _sources_of(targets):
 
 def _unity_impl(ctx):
     excluded = {f: True for f in _sources_of(ctx.attr.without)}
-    return write_unit(ctx, [f for f in _sources_of(ctx.attr.deps) if f not in excluded and _in_folders(f.owner, ctx.attr.folders)])
+    sources = {f.owner.package + "/" + f.owner.name: f for f in _sources_of(ctx.attr.deps)}
+    kept = [f for f in sources.values() if f not in excluded and _in_folders(f.owner, ctx.attr.folders)]
+    return write_unit(ctx, kept + [sources[path] for path in ctx.attr.also])
 
-# One source file that includes all .cc files below `deps` that lie in `folders`, except those below `without`.
-unity_source = rule(implementation = _unity_impl, attrs = dict(_attrs, without = attr.label_list(aspects = [_product])))
+# One source file that includes all .cc files below `deps` that lie in `folders`, except those below `without`. `also` lists
+# further files below `deps` by path.
+unity_source = rule(
+    implementation = _unity_impl,
+    attrs = dict(_attrs, also = attr.string_list(), without = attr.label_list(aspects = [_product])),
+)
