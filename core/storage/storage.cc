@@ -193,7 +193,7 @@ void Storage::BulkDone(Time now, absl::Span<const Blob> reads, Effects& out) {
     case BulkJob::kRemoval:
       return;
     case BulkJob::kMarks:
-      if ((marks_written_ & BitOf(Mark::kStale)) != 0) Halt(HaltReason::kStaleDirectory, StaleDirectoryProblem(), out);
+      if ((marks_.written & BitOf(Mark::kStale)) != 0) Halt(HaltReason::kStaleDirectory, StaleDirectoryProblem(), out);
       return;
   }
 }
@@ -401,12 +401,12 @@ void Storage::FlushBulk(Time now, Effects& out) {
 
 // A mark that was found at the start is written again: its name may not be durable yet [ST-01].
 bool Storage::WriteMarks(std::vector<FileOp>* ops) {
-  if (marks_written_ == marks_wanted_) return false;
+  if (marks_.written == marks_.wanted) return false;
   for (const Mark mark : {Mark::kStale, Mark::kRemoved, Mark::kClaimed}) {
     if (HasMark(mark)) ops->push_back(CreateFile({FileKind::kMark, static_cast<uint64_t>(mark)}));
   }
   ops->push_back(SyncDirectory());
-  marks_written_ = marks_wanted_;
+  marks_.written = marks_.wanted;
   return true;
 }
 

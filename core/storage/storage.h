@@ -75,9 +75,9 @@ class Storage {
   bool saving() const;
 
   // Records `mark` in the directory for good. kStale halts the replica as soon as it is durable, and at every later start.
-  void SetMark(Mark mark) { marks_wanted_ |= BitOf(mark); }
+  void SetMark(Mark mark) { marks_.wanted |= BitOf(mark); }
   // Whether it was set, in this boot or an earlier one.
-  bool HasMark(Mark mark) const { return (marks_wanted_ & BitOf(mark)) != 0; }
+  bool HasMark(Mark mark) const { return (marks_.wanted & BitOf(mark)) != 0; }
 
   // ---- what is durable
   // What a claim about (term and vote, log up to `upto`) has to wait for. `upto` may be 0: only term and vote.
@@ -167,8 +167,11 @@ class Storage {
   Time snapshot_at_ = kNever;  // until then the snapshot is not begun anew, or gone on with
   Time snapshot_began_ = 0;    // its latest batch
   uint8_t lacks_ = 0;          // of Lack
-  uint8_t marks_wanted_ = 0;   // a bit for each Mark
-  uint8_t marks_written_ = 0;  // durable, or being written
+  struct Marks {
+    uint8_t wanted = 0;   // a bit for each Mark
+    uint8_t written = 0;  // durable, or being written
+  };
+  Marks marks_;
 };
 
 }  // namespace bramah::storage
