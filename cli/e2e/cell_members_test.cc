@@ -6,6 +6,7 @@
 
 #include "cli/local_cell/control_socket.h"
 #include "cli/testing/test_cell.h"
+#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "net_real/base/clock.h"
 #include "nlohmann/json.hpp"
@@ -36,6 +37,20 @@ class CellMembersTest : public CellTest {
     return voters;
   }
 };
+
+TEST_F(CellMembersTest, AMembershipChangeIsLoggedOnlyWhenThereIsOne) {
+  const auto reports_change = testing::ContainsRegex("members(hip)? (are |is )?chang");
+  const std::string directory = scratch_ + "/cell";
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "3", "--dir", directory}));
+  ASSERT_EQ(Run({"put", "/ls/demo/a", "1"}).code, 0);
+  ASSERT_EQ(Run({"cell", "down"}).code, 0);
+  EXPECT_THAT(cell_->Wait().err, testing::Not(reports_change));
+
+  ASSERT_NO_FATAL_FAILURE(Up({"--dir", directory}));
+  ASSERT_EQ(Run({"cell", "add"}).code, 0);
+  ASSERT_EQ(Run({"cell", "down"}).code, 0);
+  EXPECT_THAT(cell_->Wait().err, reports_change);
+}
 
 TEST_F(CellMembersTest, ARestartStartsThePresentMembersAtTheirOwnEndpoints) {
   const std::string directory = scratch_ + "/cell";

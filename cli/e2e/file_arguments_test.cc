@@ -14,12 +14,14 @@
 namespace bramah::cli {
 namespace {
 
-enum class FileUse { kReadsText, kReadsBytes, kWrites, kKeepsToken, kDirectory };
+enum class FileUse { kReadsText, kReadsBytes, kWrites, kKeepsToken, kDirectory, kRunningCell };
 
 struct FileArgument {
   FileUse use;
   std::string command;  // names the file or directory `x`
   std::string sample;   // what `x` is a copy of, among those that SetUp makes
+  // The exit code and error code with that sample. A failure must be one that comes only after `x` has been read.
+  std::string outcome = "0";
 };
 
 // A new FILE or DIR argument needs a row here.
@@ -33,7 +35,7 @@ std::map<std::string, FileArgument> FileArguments() {
       {"members watch --spares", {kReadsText, "members watch --once --dead-for 1h --spares x", "spares"}},
       {"cert show FILE", {kReadsText, "cert show x", "ca/ca.pem"}},
       {"sim plan subject", {kReadsText, "sim plan x", "plan"}},
-      {"sim replay subject", {kReadsText, "sim replay x", "plan"}},
+      {"sim replay subject", {kReadsText, "sim replay x", "plan", "1"}},
       {"sim shrink subject", {kReadsText, "sim shrink x --out out --budget 1ms", "plan"}},
       {"snapshot info FILE", {kReadsBytes, "snapshot info x", "backup"}},
       {"snapshot verify FILE", {kReadsBytes, "snapshot verify x", "backup"}},
@@ -49,17 +51,18 @@ std::map<std::string, FileArgument> FileArguments() {
       {"sim replay --html", {kWrites, "sim replay --html x" + violating, ""}},
       {"sim report --html", {kWrites, "sim report ../results --html x", ""}},
       {"sim plan --plan", {kReadsText, "sim plan 0 --plan x", "plan"}},
-      {"sim replay --plan", {kReadsText, "sim replay 0 --plan x", "plan"}},
+      {"sim replay --plan", {kReadsText, "sim replay 0 --plan x", "plan", "1"}},
       {"sim shrink --plan", {kReadsText, "sim shrink 0 --plan x --out out --budget 1ms", "plan"}},
-      {"sim run --plan", {kReadsText, "sim run --seeds 0..1 --plan x", "plan"}},
+      {"sim run --plan", {kReadsText, "sim run --seeds 0..1 --plan x", "plan", "1"}},
       {"sim run --out", {kDirectory, "sim run --seeds 0..1 --duration 1s --out x", "empty"}},
-      {"sim report DIR", {kDirectory, "sim report x", "empty"}},
-      {"sim report --against", {kDirectory, "sim report ../results --against x", "empty"}},
+      {"sim report DIR", {kDirectory, "sim report x", "results"}},
+      {"sim report --against", {kDirectory, "sim report ../results --against x", "results"}},
       {"lock --token", {kKeepsToken, "lock /ls/local/l --token x -- true", "token"}},
       {"elect --token", {kKeepsToken, "elect /ls/local/e --value v --token x -- true", "token"}},
       {"session --token", {kKeepsToken, "session --token x", ""}},
-      {"--tls", {kDirectory, "ls /ls/local --tls x --endpoints ''", "tls"}},
-      {"server --dir", {kDirectory, "server --cell other --id 9 --members 9=127.0.0.1:0 --dir x", "replica"}},
+      {"--tls", {kDirectory, "ls /ls/local --tls x --endpoints ''", "tls", "78 no_endpoints"}},
+      {"server --dir",
+       {kDirectory, "server --cell other --id 9 --members 9=127.0.0.1:0 --dir x", "replica", "73 foreign_directory"}},
       {"snapshot save --dir", {kDirectory, "snapshot save out --dir x", "replica"}},
       {"snapshot restore --dir", {kDirectory, "snapshot restore ../backup --listen 127.0.0.1:1 --dir x", "empty"}},
       {"log inspect DIR", {kDirectory, "log inspect x", "replica"}},
@@ -72,12 +75,13 @@ std::map<std::string, FileArgument> FileArguments() {
       {"cert revoke DIR", {kDirectory, "cert revoke x ann", "ca"}},
       {"cert replica --out", {kDirectory, "cert replica ../ca --id 1 --out x", "empty"}},
       {"cert principal --out", {kDirectory, "cert principal ../ca ann --renew --out x", "tls"}},
-      {"cell up --dir", {kDirectory, "cell up --name other --dir x", "cell"}},
+      {"cell up --dir", {kDirectory, "cell up --name other --dir x", "cell", "73 foreign_directory"}},
       {"manual directory", {kDirectory, "manual x", "empty"}},
   };
-  for (const std::string control :
-       {"status", "kill 1", "pause 1", "resume 1", "partition 1", "heal", "down", "add", "remove 1", "tls accept"})
-    all["cell " + control.substr(0, control.find(' ')) + " --dir"] = {kDirectory, "cell " + control + " --dir x", "empty"};
+  for (const std::string control : {"status", "heal", "down", "add", "tls accept"})
+    all["cell " + control.substr(0, control.find(' ')) + " --dir"] = {kRunningCell, "cell " + control + " --dir x", ""};
+  for (const std::string control : {"kill", "pause", "resume", "partition", "remove"})
+    all["cell " + control + " --dir"] = {kRunningCell, "cell " + control + " 9 --dir x", "", "75 not_found"};
   return all;
 }
 
@@ -140,8 +144,9 @@ class FileArgumentsTest : public ServersTest {
   std::string Outcome(const FileArgument& argument, const std::string& setup) {
     const Finished run = Script(absl::StrCat("S=../", argument.sample, "; ", setup, "\nb ", argument.command));
     const size_t error = run.err.rfind("bramah: ");
-    return absl::StrCat(run.code, " ",
-                        run.code == 0 || error == std::string::npos ? "" : WordAfter(run.err.substr(error), "bramah: "));
+    if (run.code == 0 || error == std::string::npos) return absl::StrCat(run.code);
+    const std::string code = WordAfter(run.err.substr(error), "bramah: ");
+    return absl::StrCat(run.code, " ", code.substr(0, code.find(':')));
   }
 
   // The command must fail with one line that names `x` and a remedy.
@@ -168,19 +173,17 @@ class FileArgumentsTest : public ServersTest {
 TEST_F(FileArgumentsTest, TextIsReadAsEditorsSaveIt) {
   for (const FileArgument& argument : With({FileUse::kReadsText, FileUse::kKeepsToken})) {
     if (argument.sample.empty()) continue;  // `session` runs until it is stopped
-    const std::string plain = Outcome(argument, "cp $S x");
-    EXPECT_TRUE(plain == "0 " || plain == "1 ") << argument.command << ": " << plain;
+    EXPECT_EQ(Outcome(argument, "cp $S x"), argument.outcome) << argument.command;
     for (const std::string& form : TextForms())
-      EXPECT_EQ(Outcome(argument, "cat $S | " + form + " > x"), plain) << argument.command << ": " << form;
+      EXPECT_EQ(Outcome(argument, "cat $S | " + form + " > x"), argument.outcome) << argument.command << ": " << form;
   }
 }
 
 TEST_F(FileArgumentsTest, TextInADirectoryIsReadAsEditorsSaveIt) {
   for (const FileArgument& argument : With({FileUse::kDirectory})) {
-    if (argument.sample == "replica" || argument.sample == "zookeeper" || argument.sample == "empty") continue;
-    const std::string plain = Outcome(argument, "cp -r $S x");
+    if (argument.sample != "ca" && argument.sample != "tls" && argument.sample != "cell") continue;
     for (const std::string& form : TextForms()) {
-      EXPECT_EQ(Outcome(argument, "mkdir x; for f in $(ls $S); do cat $S/$f | " + form + " > x/$f; done"), plain)
+      EXPECT_EQ(Outcome(argument, "mkdir x; for f in $(ls $S); do cat $S/$f | " + form + " > x/$f; done"), argument.outcome)
           << argument.command << ": " << form;
     }
   }
@@ -188,11 +191,11 @@ TEST_F(FileArgumentsTest, TextInADirectoryIsReadAsEditorsSaveIt) {
 
 TEST_F(FileArgumentsTest, InputMayBeALinkAPipeOrStandardInput) {
   for (FileArgument argument : With({FileUse::kReadsText, FileUse::kReadsBytes})) {
-    const std::string plain = Outcome(argument, "cp $S x");
-    EXPECT_EQ(Outcome(argument, "cp $S real; ln -s real x"), plain) << argument.command;
-    EXPECT_EQ(Outcome(argument, "mkfifo x; timeout 20 cp $S x &"), plain) << argument.command;
+    EXPECT_EQ(Outcome(argument, "cp $S x"), argument.outcome) << argument.command;
+    EXPECT_EQ(Outcome(argument, "cp $S real; ln -s real x"), argument.outcome) << argument.command;
+    EXPECT_EQ(Outcome(argument, "mkfifo x; timeout 20 cp $S x &"), argument.outcome) << argument.command;
     argument.command = WithDash(argument.command);
-    EXPECT_EQ(Outcome(argument, "exec < $S"), plain) << argument.command;
+    EXPECT_EQ(Outcome(argument, "exec < $S"), argument.outcome) << argument.command;
     EXPECT_FALSE(std::filesystem::exists(scratch_ + "/work/bramah-restores.txt")) << argument.command;
   }
 }
@@ -215,12 +218,27 @@ TEST_F(FileArgumentsTest, OutputGoesThroughALinkAPipeOrStandardOutput) {
 TEST_F(FileArgumentsTest, ADirectoryOrATokenFileMayBeALink) {
   for (const FileArgument& argument : With({FileUse::kDirectory, FileUse::kKeepsToken})) {
     if (argument.sample.empty()) continue;
-    EXPECT_EQ(Outcome(argument, "cp -r $S real; ln -s real x"), Outcome(argument, "cp -r $S x")) << argument.command;
+    EXPECT_EQ(Outcome(argument, "cp -r $S real; ln -s real x"), argument.outcome) << argument.command;
+    EXPECT_EQ(Outcome(argument, "cp -r $S x"), argument.outcome) << argument.command;
+    if (argument.outcome == "0") continue;
+    EXPECT_NE(Outcome(argument, "ln -s missing x"), argument.outcome) << argument.command;
+  }
+}
+
+TEST_F(FileArgumentsTest, TheDirectoryOfARunningCellMayBeALink) {
+  const auto cell = StartBramah({"cell", "up", "-n", "1", "--dir", scratch_ + "/running"});
+  ASSERT_TRUE(WaitFor([&] { return cell->out().find("master: ") != std::string::npos; })) << cell->err();
+  std::vector<FileArgument> controls = With({FileUse::kRunningCell});
+  std::stable_partition(controls.begin(), controls.end(), [](const auto& row) { return !row.command.starts_with("cell down"); });
+  for (const FileArgument& argument : controls) {
+    EXPECT_EQ(Outcome(argument, "ln -s missing x"), "69 no_cell") << argument.command;
+    EXPECT_EQ(Outcome(argument, "ln -s ../running x"), argument.outcome) << argument.command;
   }
 }
 
 TEST_F(FileArgumentsTest, APipeIsRejectedAsADirectoryOrATokenFile) {
-  for (const FileArgument& argument : With({FileUse::kDirectory, FileUse::kKeepsToken})) ExpectRejected(argument, "mkfifo x");
+  for (const FileArgument& argument : With({FileUse::kDirectory, FileUse::kRunningCell, FileUse::kKeepsToken}))
+    ExpectRejected(argument, "mkfifo x");
 }
 
 // One size is below the limit of a backup, and one above.
@@ -228,7 +246,8 @@ TEST_F(FileArgumentsTest, AHugeFileIsRejectedWithoutBeingRead) {
   for (const FileArgument& argument : With({FileUse::kReadsText, FileUse::kReadsBytes, FileUse::kKeepsToken})) {
     for (const std::string size : {"10G", "20G"}) ExpectRejected(argument, "seq 100000 > x; truncate -s " + size + " x");
   }
-  for (const FileArgument& argument : With({FileUse::kDirectory})) ExpectRejected(argument, "truncate -s 20G x");
+  for (const FileArgument& argument : With({FileUse::kDirectory, FileUse::kRunningCell}))
+    ExpectRejected(argument, "truncate -s 20G x");
 }
 
 TEST_F(FileArgumentsTest, ABackupThatDoesNotFitIntoMemoryIsRejected) {
@@ -237,7 +256,7 @@ TEST_F(FileArgumentsTest, ABackupThatDoesNotFitIntoMemoryIsRejected) {
 
 TEST_F(FileArgumentsTest, HugeFilesInADirectoryAreRejectedWithoutBeingRead) {
   for (const FileArgument& argument : With({FileUse::kDirectory})) {
-    if (argument.sample == "empty") continue;
+    if (argument.sample == "empty" || argument.sample == "results") continue;
     ExpectRejected(argument,
                    argument.sample == "replica" ? "cp -r $S x; truncate -s 20G x/snap*" : "cp -r $S x; truncate -s 20G x/*");
   }

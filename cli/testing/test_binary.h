@@ -14,6 +14,9 @@ namespace bramah::cli {
 
 using Environment = std::map<std::string, std::string>;
 
+// The --election-min of the fixtures' cells. With the server's default, a busy machine can cause an election that no test expects.
+inline constexpr const char* kTestElectionMin = "1s";
+
 struct Finished {
   int code = -1;  // 128 + n for a signal; -1 if the deadline passed
   std::string out;

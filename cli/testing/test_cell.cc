@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <stdlib.h>
 
+#include <algorithm>
 #include <filesystem>
 
 namespace bramah::cli {
@@ -38,6 +39,11 @@ void CellTest::TearDown() {
 
 void CellTest::Up(std::vector<std::string> flags) {
   flags.insert(flags.begin(), {"cell", "up"});
+  const auto count = std::find(flags.begin(), flags.end(), "-n");
+  if (count == flags.end() || count[1] != "1") {  // a single replica stays the master, and would only start later
+    if (std::find(flags.begin(), flags.end(), "--") == flags.end()) flags.emplace_back("--");
+    flags.insert(flags.end(), {"--election-min", kTestElectionMin});
+  }
   cell_ = StartBramah(flags, {{"TMPDIR", scratch_}});  // a killed cell leaves its temporary directory behind
   ASSERT_TRUE(WaitFor([&] { return !LineAfter(cell_->out(), "master: ").empty() || cell_->process().Poll(); }));
   ASSERT_TRUE(cell_->process().running()) << cell_->err();

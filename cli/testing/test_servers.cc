@@ -56,6 +56,9 @@ void ServersTest::StartThree(const std::vector<std::string>& flags) {
   }
   std::vector<std::string> args = {"--members", members};
   args.insert(args.end(), flags.begin(), flags.end());
+  if (std::find(args.begin(), args.end(), "--election-min") == args.end()) {
+    args.insert(args.end(), {"--election-min", kTestElectionMin});
+  }
   for (int id = 1; id <= 3; ++id) StartServer("trio", id, args);
   environment_["BRAMAH_ENDPOINTS"] = endpoints;
   ASSERT_TRUE(WaitFor([&] { return Run({"status"}).code == 0; }));
