@@ -153,7 +153,7 @@ TEST(RunPlanTest, LocksAndSessionsOfStoppedClientsGoAway) {
 TEST(RunPlanTest, APlanThatCannotBeRunIsInconclusive) {
   const RunResult result = RunPlan(v1::Plan());
   EXPECT_EQ(result.verdict, Verdict::kInconclusive);
-  EXPECT_EQ(result.note, "version: 0 is not 1, the only version there is");
+  EXPECT_EQ(result.note, "version: 0 is not 1, the only supported version");
 }
 
 TEST(RunPlanTest, TheCheckHandlerIsRestored) {
