@@ -24,8 +24,8 @@ TEST_F(AclTest, AMissingListIsPointedOutWithTheWayOutOfIt) {
   EXPECT_EQ(set.code, 0) << set.err;
   EXPECT_EQ(
       set.err,
-      "bramah: warning: /ls/demo/acl/ann does not exist, so nobody may write or change the ACL of /ls/demo/f; list who may, "
-      "separated by blanks: bramah create --dir /ls/demo/acl && bramah put /ls/demo/acl/ann 'ann ...'\n");
+      "bramah: warning: /ls/demo/acl/ann does not exist, so nobody may write or change the ACL of /ls/demo/f; list the allowed "
+      "principals, separated by spaces: bramah create --dir /ls/demo/acl && bramah put /ls/demo/acl/ann 'ann ...'\n");
   EXPECT_EQ(As("ann", {"put", "/ls/demo/f", "2"}).code, 77);
   ASSERT_EQ(As("ann", {"create", "--dir", "/ls/demo/acl"}).code, 0);
   ASSERT_EQ(As("ann", {"put", "/ls/demo/acl/ann", "ann"}).code, 0);
@@ -67,8 +67,9 @@ TEST_F(AclTest, WhoHandsANodeOverIsToldSo) {
   ASSERT_EQ(Run({"put", "/ls/demo/f", "1"}).code, 0);
   const Finished given = As("ann", {"acl", "/ls/demo/f", "--change", "team"});
   EXPECT_EQ(given.code, 0);
-  EXPECT_EQ(given.err.find("bramah: warning: you may not change the ACL of /ls/demo/f any more, for /ls/demo/acl/team does not"),
-            0u)
+  EXPECT_EQ(
+      given.err.find("bramah: warning: you may not change the ACL of /ls/demo/f any more, because /ls/demo/acl/team does not"),
+      0u)
       << given.err;
   EXPECT_EQ(As("bob", {"acl", "/ls/demo/f", "--change", "everyone"}).code, 0);
 }

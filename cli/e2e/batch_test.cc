@@ -31,7 +31,7 @@ TEST_F(BatchTest, ANameWithABlankIsNeverTakenForAnother) {
   EXPECT_EQ(Run({"cat", "/ls/local/my"}).out, "file new");
   const Finished gone = Run({"batch"}, "rm /ls/local/no\n");
   EXPECT_EQ(gone.code, 75);
-  EXPECT_NE(gone.err.find("a PATH with blanks stands in quotes"), std::string::npos) << gone.err;
+  EXPECT_NE(gone.err.find("quote a PATH that contains spaces"), std::string::npos) << gone.err;
 }
 
 TEST_F(BatchTest, AFileMeansTheSameHoweverItWasSaved) {

@@ -95,7 +95,7 @@ TEST_F(BenchTest, WorksOnlyWhereItMay) {
   ASSERT_EQ(Run({"acl", "/ls/local", "--write", "nobody"}).code, 0);
   const Finished refused = Run({"bench", "puts"});
   EXPECT_EQ(refused.code, 77);
-  EXPECT_EQ(refused.err.find("bramah: permission_denied: /ls/local does not permit "), 0u) << refused.err;
+  EXPECT_EQ(refused.err.find("bramah: permission_denied: /ls/local denies this operation "), 0u) << refused.err;
   const Finished below = Run({"bench", "puts", "--duration", "1ms", "--below", "/ls/demo/open"});
   EXPECT_EQ(below.code, 0) << below.err;
   EXPECT_EQ(Run({"bench", "--below", "/ls/local/none"}).code, 75);

@@ -56,10 +56,10 @@ TEST_F(CellFaultsTest, ReplicasArePausedKilledAndResumed) {
   EXPECT_EQ(ReplicaNow(2)["pid"], 0);
   Refuses({"cell", "pause", "2"}, 75, "not_running: replica 2 is down; start it first: 'bramah cell resume 2'");
   Do("resume", 2, "running");
-  Refuses({"cell", "resume", "2"}, 75, "running: replica 2 runs already; ");
+  Refuses({"cell", "resume", "2"}, 75, "running: replica 2 is already running; ");
   Refuses({"cell", "kill", "7"}, 75, "not_found: this cell has no replica 7; see 'bramah cell status'");
   Refuses({"cell", "partition", "1,7"}, 75, "not_found: this cell has no replica 7; ");
-  Refuses({"cell", "partition", "1,2,3"}, 64, "usage: nobody would be cut off; ");
+  Refuses({"cell", "partition", "1,2,3"}, 64, "usage: this partition would isolate no replica; ");
 }
 
 TEST_F(CellFaultsTest, WhoIsKilledStaysDownWhileOthersAreRestarted) {
@@ -94,7 +94,7 @@ TEST_F(CellFaultsTest, AMasterThatIsCutOffIsReplacedAndClientsReachEverybody) {
   };
   EXPECT_EQ(applied(), 0u);
   EXPECT_EQ(Run({"cat", "/ls/demo/a"}).out, "after") << "it says where the others are";
-  EXPECT_EQ(Run({"cell", "heal"}).out, "all replicas hear each other\n");
+  EXPECT_EQ(Run({"cell", "heal"}).out, "all replicas can reach each other\n");
   EXPECT_TRUE(WaitFor([&] { return applied() > 0; }));
 }
 
@@ -108,7 +108,7 @@ TEST_F(CellFaultsTest, DownReturnsWhenTheDirectoryIsFree) {
   const Finished ended = cell_->Wait();
   EXPECT_EQ(ended.code, 0);
   EXPECT_EQ(CountLines(ended.err, "replica 1 (process"), 0u) << "it ended in order: " << ended.err;
-  Refuses({"cell", "down"}, 69, "no_cell: no cell runs in " + environment_["BRAMAH_CELL_DIR"]);
+  Refuses({"cell", "down"}, 69, "no_cell: no cell is running in " + environment_["BRAMAH_CELL_DIR"]);
   ASSERT_NO_FATAL_FAILURE(Up({"--dir", directory}));
   EXPECT_EQ(Run({"cat", "/ls/demo/a"}).out, "kept");
 }

@@ -110,7 +110,7 @@ TEST_F(CellMembersTest, TheLastReplicaStaysAndNumbersThatNobodyHasAreRefused) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
   const Finished last = Run({"cell", "remove", "1"});
   EXPECT_EQ(last.code, 75);
-  EXPECT_EQ(last.err, "bramah: last_replica: replica 1 is the only one left; end the cell with 'bramah cell down'\n");
+  EXPECT_EQ(last.err, "bramah: last_replica: replica 1 is the only one left; stop the cell with 'bramah cell down'\n");
   const Finished unknown = Run({"cell", "remove", "2"});
   EXPECT_EQ(unknown.code, 75);
   EXPECT_EQ(unknown.err, "bramah: not_found: this cell has no replica 2; see 'bramah cell status'\n");

@@ -379,7 +379,7 @@ TEST_F(CellTest, AclsDecideWhoMayDoWhat) {
   ASSERT_EQ(Run({"create", "/ls/demo/mine", "1"}).code, 0);
   const Finished last = Run({"acl", "/ls/demo/mine", "--read", "nobody"});
   EXPECT_EQ(last.code, 0) << last.err;
-  EXPECT_NE(last.err.find("the names are set; "), std::string::npos) << last.err;
+  EXPECT_NE(last.err.find("the ACL names are set; "), std::string::npos) << last.err;
 }
 
 // What was set, and null for what may not be read any more, under the same names.

@@ -52,7 +52,7 @@ TEST_F(CellTlsTest, ALockIsHeldWhileTheCellMoves) {
   const Finished moved = Move("dial");
   ASSERT_EQ(moved.code, 0) << moved.err;
   EXPECT_EQ(CountLines(moved.out, "replica "), 3u) << moved.out;
-  EXPECT_EQ(CountLines(moved.out, "the replicas now speak TLS to each other, and still take plaintext\n"), 1u) << moved.out;
+  EXPECT_EQ(CountLines(moved.out, "the replicas now use TLS with each other, and still accept plaintext\n"), 1u) << moved.out;
   environment_["BRAMAH_TLS"] = LineAfter(moved.out, "export BRAMAH_TLS=");
   const json lock = json::parse(Run({"stat", "-o", "json", "/ls/local/l"}).out);
   EXPECT_EQ(lock["lock_generation"].dump(), LineAfter(holder->out(), ""));
@@ -67,9 +67,9 @@ TEST_F(CellTlsTest, EachStepIsTakenInItsTurnAndCanBeUndone) {
   ASSERT_EQ(there.code, 0) << there.err;
   environment_["BRAMAH_TLS"] = LineAfter(there.out, "export BRAMAH_TLS=");
   EXPECT_EQ(there.out,
-            "replica 1 was started again, with a certificate\n"
-            "the replicas now speak TLS to each other, and still take plaintext\n"
-            "the replicas now take nothing but TLS\n"
+            "replica 1 was restarted with a certificate\n"
+            "the replicas now use TLS with each other, and still accept plaintext\n"
+            "the replicas now accept only TLS\n"
             "export BRAMAH_TLS=" + environment_["BRAMAH_TLS"] + "\n");
   EXPECT_EQ(Run({"put", "/ls/local/a", "1"}).code, 0);
   EXPECT_NE(CodeInPlaintext({"cat", "/ls/local/a"}), 0);

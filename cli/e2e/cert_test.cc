@@ -98,15 +98,15 @@ TEST_F(CertTest, ReplicasGetAYearAndPrincipalsNinetyDays) {
 TEST_F(CertTest, NoCertificateOutlivesItsCa) {
   ASSERT_EQ(Ann({"--days", "3652"}).code, 0);
   EXPECT_LE(Shown(File("ann/self.pem")).at(0)["end"], Shown(ca_ + "/ca.pem").at(0)["end"]);
-  ExpectRefused(Ann({"--days", "3653"}), 64, "bramah: usage: --days 3653 is not from 1 to 3652; ");
-  ExpectRefused(Ann({"--days", "0"}), 64, "bramah: usage: --days 0 is not from 1 to 3652; ");
+  ExpectRefused(Ann({"--days", "3653"}), 64, "bramah: usage: --days 3653 is not in the range 1 to 3652; ");
+  ExpectRefused(Ann({"--days", "0"}), 64, "bramah: usage: --days 0 is not in the range 1 to 3652; ");
 }
 
 TEST_F(CertTest, FilesAreReplacedOnlyWhenAsked) {
   ASSERT_EQ(Ann().code, 0);
   const std::string first = Text(File("ann/self.pem"));
-  ExpectRefused(Ann(), 73, "bramah: exists: " + File("ann/self.pem") + " exists already; ");
-  ExpectRefused(Cert({"ca", ca_, "--cell", "demo"}), 73, "bramah: exists: " + ca_ + "/ca.pem exists already; ");
+  ExpectRefused(Ann(), 73, "bramah: exists: " + File("ann/self.pem") + " already exists; ");
+  ExpectRefused(Cert({"ca", ca_, "--cell", "demo"}), 73, "bramah: exists: " + ca_ + "/ca.pem already exists; ");
   EXPECT_EQ(Text(File("ann/self.pem")), first);
   ASSERT_EQ(Ann({"--renew"}).code, 0);
   EXPECT_NE(Text(File("ann/self.pem")), first);
@@ -126,7 +126,7 @@ TEST_F(CertTest, ACellCanGoFromOneCaToAnother) {
 
 TEST_F(CertTest, TheKeyOfACaIsNeverBesideAReplica) {
   ExpectRefused(Cert({"replica", ca_, "--id", "1", "--out", ca_, "--renew"}), 73,
-                "bramah: exists: " + ca_ + " holds the key of a CA");
+                "bramah: exists: " + ca_ + " contains a CA key");
 }
 
 TEST_F(CertTest, RevokesAllCertificatesOfSomebodyOnce) {
@@ -143,8 +143,8 @@ TEST_F(CertTest, RevokesAllCertificatesOfSomebodyOnce) {
   EXPECT_EQ(Text(ca_ + "/revoked"),
             first + "\n" + second + "\n" + Shown(File("2/self.pem")).at(0)["serial"].get<std::string>() + "\n");
   ExpectRefused(Cert({"revoke", ca_, "eve"}), 64, "bramah: unknown_name: ");
-  ExpectRefused(Cert({"revoke", ca_}), 64, "bramah: usage: one name is needed; ");
-  ExpectRefused(Cert({"revoke", ca_, "ann", "--replica", "2"}), 64, "bramah: usage: one name is needed; ");
+  ExpectRefused(Cert({"revoke", ca_}), 64, "bramah: usage: exactly one name is required; ");
+  ExpectRefused(Cert({"revoke", ca_, "ann", "--replica", "2"}), 64, "bramah: usage: exactly one name is required; ");
 }
 
 TEST_F(CertTest, AListThatIsDamagedRevokesNothing) {
@@ -161,13 +161,13 @@ TEST_F(CertTest, WhatHasEndedIsShownAndSaid) {
       net_real::NewAuthority("old", {now - std::chrono::hours(49), now - std::chrono::hours(25)}, key.get());
   Write(File("past"), net_real::PemOf(past.get()) + Text(ca_ + "/ca.pem"));
   const Finished run = Cert({"show", File("past")});
-  ExpectRefused(run, 78, "bramah: expired: a certificate in " + File("past") + " has ended: ");
-  EXPECT_NE(run.out.find("ca bramah://old, has ended\n"), std::string::npos) << run.out;
+  ExpectRefused(run, 78, "bramah: expired: a certificate in " + File("past") + " has expired: ");
+  EXPECT_NE(run.out.find("ca bramah://old, has expired\n"), std::string::npos) << run.out;
   EXPECT_EQ(Shown(File("past")).at(0)["days_left"], -2);
   EXPECT_EQ(Shown(File("past")).size(), 2u);
   Write(ca_ + "/ca.pem", net_real::PemOf(past.get()));
   Write(ca_ + "/ca.key", net_real::PemOf(key.get()));
-  ExpectRefused(Ann(), 78, "bramah: expired: the CA in " + ca_ + " has ended; ");
+  ExpectRefused(Ann(), 78, "bramah: expired: the CA in " + ca_ + " has expired; ");
 }
 
 // ------------------------------------------------------------------------------------------------------------- bad input
@@ -175,45 +175,45 @@ TEST_F(CertTest, WhatHasEndedIsShownAndSaid) {
 TEST_F(CertTest, ADirectoryWithoutACaIsSaidToBeOne) {
   fs::create_directory(File("empty"));
   ExpectRefused(Cert({"principal", File("empty"), "ann", "--out", File("x")}), 73,
-                "bramah: no_ca: " + File("empty") + " holds no CA; ");
-  ExpectRefused(Cert({"revoke", File("none"), "ann"}), 73, "bramah: no_ca: " + File("none") + " holds no CA; ");
+                "bramah: no_ca: " + File("empty") + " contains no CA; ");
+  ExpectRefused(Cert({"revoke", File("none"), "ann"}), 73, "bramah: no_ca: " + File("none") + " contains no CA; ");
   EXPECT_FALSE(fs::exists(File("x")));
 }
 
 TEST_F(CertTest, TheOrderOfDirectoryAndNameIsSaid) {
   for (const Finished& run : {Cert({"principal", "ann", ca_, "--out", File("x")}), Cert({"revoke", "ann", ca_})}) {
-    ExpectRefused(run, 73, "bramah: no_ca: ann holds no CA; name the directory of the CA first: " + ca_ + " ann\n");
+    ExpectRefused(run, 73, "bramah: no_ca: ann contains no CA; name the directory of the CA first: " + ca_ + " ann\n");
   }
 }
 
 TEST_F(CertTest, AKeyOfAnotherCaIsRefused) {
   ASSERT_EQ(Cert({"ca", File("other"), "--cell", "demo"}).code, 0);
   fs::copy_file(File("other/ca.key"), ca_ + "/ca.key", fs::copy_options::overwrite_existing);
-  ExpectRefused(Ann(), 73, "bramah: wrong_key: " + ca_ + "/ca.key is not the key of ca.pem beside it; ");
+  ExpectRefused(Ann(), 73, "bramah: wrong_key: " + ca_ + "/ca.key does not match the ca.pem in its directory; ");
 }
 
 TEST_F(CertTest, KeyAndCertificateThatChangedPlacesAreRefused) {
   fs::rename(ca_ + "/ca.key", File("key"));
   fs::rename(ca_ + "/ca.pem", ca_ + "/ca.key");
   fs::rename(File("key"), ca_ + "/ca.pem");
-  ExpectRefused(Ann(), 65, "bramah: no_certificate: " + ca_ + "/ca.pem holds no certificate; ");
+  ExpectRefused(Ann(), 65, "bramah: no_certificate: " + ca_ + "/ca.pem contains no certificate; ");
 }
 
 TEST_F(CertTest, TruncatedFilesAreRefused) {
   const std::string certificate = Text(ca_ + "/ca.pem");
   const std::string key = Text(ca_ + "/ca.key");
   Write(ca_ + "/ca.key", key.substr(0, key.size() / 2));
-  ExpectRefused(Ann(), 65, "bramah: damaged: " + ca_ + "/ca.key holds no key ");
+  ExpectRefused(Ann(), 65, "bramah: damaged: " + ca_ + "/ca.key contains no key ");
   Write(ca_ + "/ca.pem", certificate.substr(0, certificate.size() / 2));
-  ExpectRefused(Ann(), 65, "bramah: damaged: a certificate in " + ca_ + "/ca.pem is damaged or cut off; ");
+  ExpectRefused(Ann(), 65, "bramah: damaged: a certificate in " + ca_ + "/ca.pem is damaged or truncated; ");
   ExpectRefused(Cert({"show", ca_ + "/ca.pem"}), 65,
-                "bramah: damaged: a certificate in " + ca_ + "/ca.pem is damaged or cut off; ");
+                "bramah: damaged: a certificate in " + ca_ + "/ca.pem is damaged or truncated; ");
 }
 
 TEST_F(CertTest, ACertificateOfAReplicaIsNoCa) {
   ASSERT_EQ(Cert({"replica", ca_, "--id", "2", "--out", File("2")}).code, 0);
   fs::copy_file(File("2/self.pem"), ca_ + "/ca.pem", fs::copy_options::overwrite_existing);
-  ExpectRefused(Ann(), 73, "bramah: no_ca: " + ca_ + "/ca.pem is no CA of a cell; ");
+  ExpectRefused(Ann(), 73, "bramah: no_ca: " + ca_ + "/ca.pem is not a cell's CA; ");
 }
 
 TEST_F(CertTest, NamesThatNobodyMayHaveAreRefused) {
@@ -221,7 +221,7 @@ TEST_F(CertTest, NamesThatNobodyMayHaveAreRefused) {
     ExpectRefused(Cert({"principal", ca_, name, "--out", File("x")}), 64, "bramah: usage: '");
   }
   ExpectRefused(Cert({"principal", ca_, std::string(256, 'x'), "--out", File("x")}), 64, "bramah: usage: 'xxx");
-  ExpectRefused(Cert({"replica", ca_, "--id", "0", "--out", File("x")}), 64, "bramah: usage: no replica has the number 0; ");
+  ExpectRefused(Cert({"replica", ca_, "--id", "0", "--out", File("x")}), 64, "bramah: usage: 0 is not a valid replica id; ");
   ExpectRefused(Cert({"replica", ca_, "--id", "4294967296", "--out", File("x")}), 64, "bramah: usage: ");
   for (const std::string cell : {"", "a/b", "local", "..", "a\nb"}) {
     ExpectRefused(Cert({"ca", File("new"), "--cell", cell}), 64, "bramah: usage: '");
@@ -231,10 +231,11 @@ TEST_F(CertTest, NamesThatNobodyMayHaveAreRefused) {
 
 TEST_F(CertTest, PlacesThatCannotBeWrittenAreNamed) {
   Write(File("file"), "");
-  ExpectRefused(Cert({"ca", "/proc/none", "--cell", "demo"}), 74, "bramah: cannot_write: cannot make /proc/none: ");
+  ExpectRefused(Cert({"ca", "/proc/none", "--cell", "demo"}), 74, "bramah: cannot_write: cannot create /proc/none: ");
   ExpectRefused(Cert({"ca", File("file"), "--cell", "demo"}), 74,
-                "bramah: cannot_write: cannot make " + File("file") + ": Not a directory; ");
-  ExpectRefused(Cert({"replica", ca_, "--id", "1", "--out", "/proc/none"}), 74, "bramah: cannot_write: cannot make /proc/none: ");
+                "bramah: cannot_write: cannot create " + File("file") + ": Not a directory; ");
+  ExpectRefused(Cert({"replica", ca_, "--id", "1", "--out", "/proc/none"}), 74,
+                "bramah: cannot_write: cannot create /proc/none: ");
   EXPECT_EQ(Text(ca_ + "/issued"), "");
 }
 

@@ -110,7 +110,8 @@ TEST_F(ConfigOptionsTest, AValueThatNoFileCanHoldIsNotPrintedAsAnother) {
   const Finished run = Bramah({"server", "--dir", "one\ntwo = 2", "--print-config"});
   EXPECT_EQ(run.code, 78);
   EXPECT_EQ(run.out, "");
-  EXPECT_EQ(run.err.find("bramah: bad_configuration: no file can hold this --dir: one two = 2; "), 0u) << run.err;
+  EXPECT_EQ(run.err.find("bramah: bad_configuration: a configuration file cannot represent this --dir: one two = 2; "), 0u)
+      << run.err;
 }
 
 // So that it serves as an example, which cannot be older than the program.
@@ -135,34 +136,34 @@ TEST_F(ConfigOptionsTest, WithoutAFileEveryOptionIsPrintedWithItsHelp) {
 }
 
 TEST_F(ConfigOptionsTest, EveryProblemIsToldWithItsLine) {
-  const std::string form = "; write KEY = VALUE, with quotes round the value or none";
+  const std::string form = "; write KEY = VALUE, optionally with quotes around the value";
   ExpectProblems("cell = demo\r\nheartbeat = 3x\r\nhart-beat = 5ms\r\nid = 5000000000\r\ncell = other\r\nplaintext = perhaps\r\n"
                  "[server]\r\npartition-fd = 3\r\nrho-ppm = 010\r\ndir = \"a\r\nmembers = 1=a:1\r\njoin = b:1",
-                 {"2: heartbeat: '3x' is no duration such as 500ms, 5s or 1m; write heartbeat = \"50ms\", for example",
-                  "3: hart-beat: there is no such key; did you mean heartbeat?",
+                 {"2: heartbeat: '3x' is not a duration such as 500ms, 5s or 1m; write heartbeat = \"50ms\", for example",
+                  "3: hart-beat: unknown key; did you mean heartbeat?",
                   "4: id: '5000000000' is out of range; see 'bramah server --help'",
-                  "5: cell: line 1 has it too; leave out one of them",
+                  "5: cell: line 1 already sets it; remove one of them",
                   "6: plaintext: 'perhaps' is neither true nor false; write plaintext = false, for example",
-                  "7: '[server]' is no KEY = VALUE" + form,
-                  "8: partition-fd: there is no such key; 'bramah server --print-config' lists them all",
-                  "9: rho-ppm: '010' begins with a zero, which others take for octal; write rho-ppm = 1000, for example",
+                  "7: '[server]' is not KEY = VALUE" + form,
+                  "8: partition-fd: unknown key; 'bramah server --print-config' lists them all",
+                  "9: rho-ppm: '010' has a leading zero and could be read as octal; write rho-ppm = 1000, for example",
                   "10: dir: '\"a' begins with \" and does not end with \"" + form,
-                  "12: join: it cannot stand beside members in line 11; leave out one of them"});
+                  "12: join: it conflicts with members in line 11; remove one of them"});
 }
 
 TEST_F(ConfigOptionsTest, ValuesOutOfRangeAreToldAmongTheOthers) {
   const std::string lease = "the KeepAlive margin must be shorter than the lease, and the lease at most an hour";
   ExpectProblems("rho-ppm = 200000\nidd = 1\nlease = 2h",
-                 {"1: rho-ppm: a clock rate error is 0 to 100000 parts per million; change --rho-ppm",
-                  "2: idd: there is no such key; did you mean id?",
+                 {"1: rho-ppm: the clock rate error must be 0 to 100000 parts per million; change --rho-ppm",
+                  "2: idd: unknown key; did you mean id?",
                   "3: lease: " + lease + "; change --lease or --keepalive-margin"});
   // The election time-out fits the heartbeat that was meant, not the one by default.
   ExpectProblems("election-min = 60ms\nheartbeat = 10",
-                 {"2: heartbeat: '10' is no duration such as 500ms, 5s or 1m; write heartbeat = \"50ms\", for example"});
+                 {"2: heartbeat: '10' is not a duration such as 500ms, 5s or 1m; write heartbeat = \"50ms\", for example"});
 }
 
 TEST_F(ConfigOptionsTest, WhatDoesNotFitTogetherIsToldWithItsLineToo) {
-  const std::string heartbeat = "the heartbeat must be shorter than half of the election time-out";
+  const std::string heartbeat = "the heartbeat must be shorter than half of the election timeout";
   ExpectProblems("cell = demo\nid = 3\ndir = never-made\nmembers = 1=127.0.0.1:1",
                  {"2: id: replica 3 is not among the members; pass --id and --members that agree"});
   ExpectProblems("cell = demo\nid = 1\ndir = never-made\nmembers = 1=127.0.0.1:1\nelection-min = 60ms",
@@ -173,7 +174,7 @@ TEST_F(ConfigOptionsTest, WhatDoesNotFitTogetherIsToldWithItsLineToo) {
 TEST_F(ConfigOptionsTest, AWrongValueIsToldThoughTheCommandLineOverrulesIt) {
   const Finished run = Server("heartbeat = 3x", {"--heartbeat", "20ms", "--print-config"});
   EXPECT_EQ(run.code, 78);
-  EXPECT_NE(run.err.find(":1: heartbeat: '3x' is no duration"), std::string::npos) << run.err;
+  EXPECT_NE(run.err.find(":1: heartbeat: '3x' is not a duration"), std::string::npos) << run.err;
 }
 
 TEST_F(ConfigOptionsTest, AFileThatCannotBeReadIsBadConfiguration) {
@@ -208,8 +209,8 @@ TEST_F(ConfigOptionsTest, ProgramsGetAllProblemsInOneObject) {
   EXPECT_EQ(run.code, 78);
   const json error = json::parse(run.err)["error"];
   EXPECT_EQ(error["code"], "bad_configuration");
-  EXPECT_EQ(error["message"], path_ + ":1: idd: there is no such key; " + path_ +
-                                  ":2: heartbeat: '3x' is no duration such as 500ms, 5s or 1m");
+  EXPECT_EQ(error["message"], path_ + ":1: idd: unknown key; " + path_ +
+                                  ":2: heartbeat: '3x' is not a duration such as 500ms, 5s or 1m");
   EXPECT_EQ(error.size(), 3u);
 }
 

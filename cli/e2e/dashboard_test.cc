@@ -58,7 +58,7 @@ TEST_F(DashboardTest, ShowsLocksSessionsTheTreeAndAFailover) {
   EXPECT_TRUE(Shows("headline", "1 more replica may fail"));
   kill(MasterProcess(), SIGKILL);
   EXPECT_TRUE(Shows("headline", "no more replicas may fail"));
-  EXPECT_TRUE(Shows("events", "stops responding"));
+  EXPECT_TRUE(Shows("events", "stopped responding"));
   EXPECT_TRUE(Shows("events", "master: serving"));
 }
 

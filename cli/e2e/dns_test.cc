@@ -109,10 +109,10 @@ TEST_F(DnsTest, ABadLineIsNamedAndSpoilsOnlyItsFile) {
   EXPECT_EQ(Run(check).out, "records: 1, files with problems: 0\n");
   Put("bad", "@ A 192.0.2.2\n@ A 192.0.2\n");
   EXPECT_EQ(Run(check).code, 65);
-  EXPECT_THAT(Run(check).out, HasSubstr("/ls/local/dns/bad:2: it is no valid A record"));
+  EXPECT_THAT(Run(check).out, HasSubstr("/ls/local/dns/bad:2: invalid A record"));
   Put("secret", "@ A 192.0.2.3");
   ASSERT_EQ(Run({"acl", "/ls/local/dns/secret", "--read", "nobody"}).code, 0);
-  EXPECT_THAT(Run(check).out, HasSubstr("/ls/local/dns/secret: left out"));
+  EXPECT_THAT(Run(check).out, HasSubstr("/ls/local/dns/secret: skipped"));
   ASSERT_NO_FATAL_FAILURE(Serve());
   EXPECT_TRUE(Warns("/ls/local/dns/bad:2: ")) << server_->err();
   EXPECT_TRUE(Resolves("good.demo.test", "192.0.2.1\n"));

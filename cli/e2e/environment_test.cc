@@ -70,7 +70,7 @@ TEST(EnvironmentTest, AMisspeltVariableIsPointedOut) {
   EXPECT_EQ(run.err, "");  // BRAMAH_TIMEOUT is set, though empty: see test_binary.cc
   const Finished principal = Bramah({"sim", "checkers"}, {{"BRAMAH_PRINCIPLE", "ann"}});
   EXPECT_EQ(principal.code, 0);
-  EXPECT_EQ(principal.err, "bramah: warning: BRAMAH_PRINCIPLE is set and means nothing here; did you mean BRAMAH_PRINCIPAL?\n");
+  EXPECT_EQ(principal.err, "bramah: warning: BRAMAH_PRINCIPLE is set but not recognized; did you mean BRAMAH_PRINCIPAL?\n");
   EXPECT_EQ(Bramah({"sim", "checkers", "-o", "json"}, {{"BRAMAH_PRINCIPLE", "ann"}}).err, "");
 }
 

@@ -266,7 +266,7 @@ TEST_F(FileArgumentsTest, ANumberWithALineEndGetsARemedyThatNamesIt) {
   for (const std::string add : {"b add /ls/local/n 1", "echo 'add /ls/local/n 1' | b batch"}) {
     const Finished run = Script("echo 7 | b put /ls/local/n; " + add);
     EXPECT_EQ(run.code, 65);
-    EXPECT_NE(run.err.find("line end"), std::string::npos) << run.err;
+    EXPECT_NE(run.err.find("newline"), std::string::npos) << run.err;
   }
 }
 

@@ -21,7 +21,8 @@ class MembersTest : public ServersTest {
     const std::string directory = scratch_ + "/new-" + std::to_string(id);
     Background& server = StartServer(
         cell, id, {"--dir", directory, "--join", environment_["BRAMAH_ENDPOINTS"], "--listen", endpoint});
-    EXPECT_TRUE(WaitFor([&] { return server.err().find("waits to be let into the cell") != std::string::npos; })) << server.err();
+    EXPECT_TRUE(WaitFor([&] { return server.err().find("is waiting to be added to the cell") != std::string::npos; }))
+        << server.err();
     return endpoint;
   }
   static std::string MemberAt(int id, const std::string& endpoint) { return std::to_string(id) + "=" + endpoint; }
@@ -64,7 +65,7 @@ TEST_F(MembersTest, AWatcherReplacesADeadMemberOnlyByAListedSpare) {
   const auto warns = [&](const std::string& text) {
     return WaitFor([&] { return watcher->err().find(text) != std::string::npos; });
   };
-  ASSERT_TRUE(warns("no spare waits")) << watcher->err();
+  ASSERT_TRUE(warns("no spare is waiting")) << watcher->err();
   Kill(3);
   ASSERT_TRUE(warns("replica 3 is dead, but no spare")) << watcher->err();
   EXPECT_EQ(Run({"members", "watch", "--once", "--spares", list, "--dead-for", "2s"}).code, 69);
@@ -164,10 +165,10 @@ TEST_F(MembersTest, WhatCannotBeDoneIsRefusedAndChangesNothing) {
   const std::string second = environment_["BRAMAH_ENDPOINTS"].substr(environment_["BRAMAH_ENDPOINTS"].find(',') + 1);
   const std::map<std::string, std::vector<std::string>> refusals = {
       {"unreachable: replica 4 does not answer at " + free, {"members", "add", MemberAt(4, free)}},
-      {"other_replica: at ", {"members", "add", MemberAt(4, second.substr(0, second.find(',')))}},
+      {"other_replica: the endpoint ", {"members", "add", MemberAt(4, second.substr(0, second.find(',')))}},
       {"number_used: replica 2 cannot join", {"members", "add", MemberAt(2, StartNewcomer(2))}},
       {"other_cell: replica 5 was started for the cell 'duo', not for 'trio'", {"members", "add", MemberAt(5, StartNewcomer(5, "duo"))}},
-      {"not_found: replica 7 is no member", {"members", "remove", "7"}},
+      {"not_found: replica 7 is not a member", {"members", "remove", "7"}},
   };
   for (const auto& [line, command] : refusals) {
     const Finished refused = Run(command);

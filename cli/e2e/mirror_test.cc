@@ -147,7 +147,7 @@ TEST_F(TwoCellsTest, AMirrorLeavesOutWhatFewerMayRead) {
   Put("/ls/global/m/open", "1");
   Put("/ls/global/m/secret", "1");
   ASSERT_EQ(Run({"acl", "/ls/global/m/secret", "--read", "few"}).code, 0);
-  EXPECT_THAT(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m", "--principal", "ann"}).out, HasSubstr("1 left out"));
+  EXPECT_THAT(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m", "--principal", "ann"}).out, HasSubstr("1 skipped"));
   EXPECT_EQ(Run({"ls", "/ls/east/m"}).out, "open\n");
 }
 

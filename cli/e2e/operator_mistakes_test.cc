@@ -48,7 +48,7 @@ class OperatorMistakesTest : public ServersTest {
     Must({"put", "/ls/demo/f", "kept"});
   }
   void Join(int id, const std::string& endpoint, const std::string& member) {
-    EXPECT_TRUE(Logs(Start(id, {"--listen", endpoint, "--join", member}), "waits to be let into the cell"));
+    EXPECT_TRUE(Logs(Start(id, {"--listen", endpoint, "--join", member}), "is waiting to be added to the cell"));
   }
   // From one replica to three, with replica 2 as the master.
   void Grow() {

@@ -97,9 +97,9 @@ TEST_F(ProxyCommandTest, MistakesAreNamed) {
   EXPECT_EQ(Run({"proxy", "--listen", "7100"}).code, 64);
   EXPECT_THAT(Run({"proxy", "--listen", "0.0.0.0:0"}).err, HasSubstr("--plaintext"));
   EXPECT_THAT(Run({"proxy", "--listen", behind_["BRAMAH_PROXIES"]}).err, HasSubstr("in use"));
-  EXPECT_THAT(Behind({"cell", "new-secret"}).err, HasSubstr("name replicas"));
+  EXPECT_THAT(Behind({"cell", "new-secret"}).err, HasSubstr("specify replicas"));
   const auto chained = StartBramah({"proxy", "--listen", "127.0.0.1:0", "--endpoints", behind_["BRAMAH_PROXIES"]});
-  EXPECT_TRUE(Says(*chained, "is no replica")) << chained->err();
+  EXPECT_TRUE(Says(*chained, "is not a replica")) << chained->err();
 }
 
 }  // namespace

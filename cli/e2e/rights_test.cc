@@ -5,12 +5,12 @@
 #include <fstream>
 #include <map>
 #include <set>
-#include <sstream>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "cli/testing/option_table.h"
 #include "cli/testing/test_binary.h"
 #include "cli/testing/test_servers.h"
 #include "gtest/gtest.h"
@@ -56,12 +56,12 @@ const ConnectingCommand kConnectingCommands[] = {
     {"snapshot save", "$DIR/$WHO.backup", "snapshot save"},
     {"cell new-secret", "", "cell new-secret"},
     {"sessions end", "$SESSION", "sessions end"},
-    {"members watch", "--once --dead-for 1h --spares $DIR/spares", "a change of members"},
-    {"members add", "2=$SECOND", "a change of members"},
-    {"members move", "2=$ALIAS", "a change of members"},
-    {"members replace", "2 3=$THIRD", "a change of members"},
+    {"members watch", "--once --dead-for 1h --spares $DIR/spares", "a membership change"},
+    {"members add", "2=$SECOND", "a membership change"},
+    {"members move", "2=$ALIAS", "a membership change"},
+    {"members replace", "2 3=$THIRD", "a membership change"},
     {"members transfer", "3", "members transfer"},
-    {"members remove", "1", "a change of members"},
+    {"members remove", "1", "a membership change"},
 };
 
 // These use no cell at --endpoints as a principal. Those of `cell` control a local cell, with that cell's own certificates.
@@ -70,28 +70,23 @@ const std::set<std::string> kOfflineCommands = {
     "cert revoke", "cert show",   "snapshot info", "snapshot diff", "snapshot verify", "snapshot restore",
     "cell up",     "cell status", "cell kill",     "cell pause",    "cell resume",     "cell partition",
     "cell heal",   "cell down",   "cell add",      "cell remove",   "cell tls",      "snapshot import",
-    "cert proxy",  "proxy"};
+    "cert proxy",  "proxy",       "manual"};
 
 std::vector<std::string> WordsOf(const std::string& line) { return absl::StrSplit(line, ' ', absl::SkipEmpty()); }
 
-// Adds the subcommands at and below `command` that are not offline, as --help lists them.
-void CollectConnecting(const std::string& command, std::set<std::string>& found) {
+// Adds the subcommands at and below `verb`, whose full name is `command`, that are not offline.
+void CollectConnecting(const CLI::App& verb, const std::string& command, std::set<std::string>& found) {
   if (kOfflineCommands.contains(command)) return;
-  const std::string help = Bramah(WordsOf(command + " --help")).out;
-  const size_t list = std::min(help.find("\nSubcommands:\n"), help.find("\nSUBCOMMANDS:\n"));  // by version of CLI11
-  if (list == std::string::npos) {
-    found.insert(command);
-    return;
-  }
-  std::istringstream lines(help.substr(help.find('\n', list + 1) + 1));
-  for (std::string line; std::getline(lines, line) && !line.empty();) {
-    if (line.find_first_not_of(' ') == 2) CollectConnecting((command.empty() ? "" : command + " ") + WordsOf(line)[0], found);
+  const std::vector<const CLI::App*> children = verb.get_subcommands([](const CLI::App*) { return true; });
+  if (children.empty()) found.insert(command);
+  for (const CLI::App* child : children) {
+    CollectConnecting(*child, (command.empty() ? "" : command + " ") + child->get_name(), found);
   }
 }
 
 TEST(RightsTableTest, HasEverySubcommandThatIsNotOffline) {
   std::set<std::string> offered;
-  CollectConnecting("", offered);
+  CollectConnecting(OptionTable().app, "", offered);
   std::set<std::string> listed;
   for (const ConnectingCommand& command : kConnectingCommands) listed.insert(command.subcommand);
   EXPECT_EQ(offered, listed);
@@ -176,7 +171,7 @@ TEST_F(RightsTest, EachSubcommandNeedsItsRightAndOperatorsAreLogged) {
     EXPECT_EQ(revoked.code, command.unusable) << revoked.err;
     EXPECT_NE(revoked.err.find("has been revoked"), std::string::npos) << revoked.err;
 
-    const std::string denied = "principal 'bob' is no operator and was denied " + command.logged;
+    const std::string denied = "principal 'bob' is not an operator and was denied " + command.logged;
     const std::string requested = "principal 'ann' requested " + command.logged;
     const size_t denials = TimesLogged(denied);
     const size_t requests = TimesLogged(requested);
@@ -218,7 +213,7 @@ TEST_F(RightsTest, ASuperuserLetsALockedOutOperatorBackIn) {
   EXPECT_EQ(CodeOf("ann", "cell new-secret"), 0);
   EXPECT_EQ(CodeOf("bob", "cell new-secret"), 77);
   EXPECT_NE(Run({"put", "/ls/solo/acl/operators", "ann bob,eve"}).err.find("a comma"), std::string::npos);
-  EXPECT_NE(Run(Arguments("rm /ls/solo/acl/operators")).err.find("does not name you"), std::string::npos);
+  EXPECT_NE(Run(Arguments("rm /ls/solo/acl/operators")).err.find("does not include you"), std::string::npos);
   EXPECT_EQ(warnings(), "nobody_operates ");
 }
 

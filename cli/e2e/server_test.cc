@@ -71,7 +71,7 @@ TEST_F(ServerFlagsTest, SessionsLiveAsLongAsLeaseSays) {
   holder->process().Signal(SIGKILL);
   EXPECT_EQ(Run({"lock", "/ls/solo/job", "--timeout", "60s", "--", "true"}).code, 0);
   const std::string log = servers_[0]->err();
-  EXPECT_NE(log.find("is closing: nothing was heard from its client until its lease ran out"), std::string::npos) << log;
+  EXPECT_NE(log.find("is closing: its lease expired without a KeepAlive from its client"), std::string::npos) << log;
 }
 
 // [D-25]

@@ -36,7 +36,7 @@ TEST_F(ServersTest, ALockFromBeforeANewSecretIsCountedUntilItIsReleased) {
   EXPECT_EQ(sessions()[0]["older_locks"], 0);
   const Finished changed = Run({"cell", "new-secret"});
   EXPECT_EQ(changed.code, 0) << changed.err;
-  EXPECT_EQ(changed.out.find("the cell has a new secret\nlocks that were acquired before"), 0u) << changed.out;
+  EXPECT_EQ(changed.out.find("the cell has a new secret\nlocks that use the old secret"), 0u) << changed.out;
   EXPECT_EQ(sessions()[0]["older_locks"], 1);
   EXPECT_EQ(json::parse(Run({"cell", "new-secret", "-o", "json"}).out)["older_locks"], 1) << "the lock is older than both";
   holder->process().Signal(SIGTERM);

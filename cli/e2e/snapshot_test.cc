@@ -77,7 +77,7 @@ TEST_F(SnapshotTest, ACellGoesOnFromTheDirectoryOfOneReplica) {
   KillAll();
   const Finished saved = Run({"snapshot", "save", File("last"), "--dir", survivor});
   ASSERT_EQ(saved.code, 0) << saved.err;
-  EXPECT_NE(saved.err.find("what the others acknowledged without it is missing"), std::string::npos) << saved.err;
+  EXPECT_NE(saved.err.find("lacks any write that was acknowledged without that replica"), std::string::npos) << saved.err;
   ASSERT_NO_FATAL_FAILURE(Restore(File("last")));
   EXPECT_EQ(Run({"cat", "/ls/trio/a"}).out, "kept");
 }

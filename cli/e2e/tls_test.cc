@@ -101,7 +101,7 @@ TEST_F(TlsCellTest, TheCertificateSaysWhoTheUserIs) {
   ExpectRefused(RunAs(bob, {"put", "/ls/solo/a", "3"}), 77, "bramah: permission_denied: /ls/solo/a ");
   EXPECT_EQ(RunAs(bob, {"cat", "/ls/solo/a"}).out, "2");
   ExpectRefused(RunAs(bob, {"put", "/ls/solo/a", "3", "--principal", "ann"}), 64,
-                "bramah: usage: the principal 'ann' is not the one of the certificate, 'bob'; leave out --principal");
+                "bramah: usage: the principal 'ann' differs from the certificate's, 'bob'; omit --principal");
 }
 
 TEST_F(TlsCellTest, UsersHearWhyTheirCertificateIsNoGood) {
@@ -113,18 +113,19 @@ TEST_F(TlsCellTest, UsersHearWhyTheirCertificateIsNoGood) {
     ExpectRefused(RunAs(path, {"cat", "/ls/solo/a"}), 78, "bramah: bad_certificate: " + path + ": " + problem);
   };
   refuse(authority_.Issue(ann, -3 * kOneDay, -2 * kOneDay), trusted,
-         "the certificate in self.pem has expired by the clock of this machine; ");
+         "the certificate in self.pem has expired according to this machine's clock; ");
   refuse(authority_.Issue(ann, kOneDay, 2 * kOneDay), trusted,
-         "the certificate in self.pem is not valid yet by the clock of this machine; ");
-  refuse(TestAuthority("solo").Issue(ann), trusted, "ca.pem does not name the CA of self.pem");
-  refuse(authority_.Issue({"solo", 1, ""}), trusted, "self.pem is of a replica, and clients are principals; ");
+         "the certificate in self.pem is not valid yet according to this machine's clock; ");
+  refuse(TestAuthority("solo").Issue(ann), trusted, "ca.pem does not contain the CA that issued self.pem");
+  refuse(authority_.Issue({"solo", 1, ""}), trusted,
+         "self.pem belongs to a replica, but a client needs a principal's certificate; ");
   const std::string one = authority_.Issue(ann);
   const std::string other = authority_.Issue(ann);
   const size_t key_end = one.find("-----BEGIN CERTIFICATE");
   refuse(one.substr(0, key_end) + other.substr(other.find("-----BEGIN CERTIFICATE")), trusted,
-         "the private key does not fit the certificate; ");
-  refuse(one.substr(0, key_end), trusted, "there is no certificate beside the private key; ");
-  refuse("", trusted, "there is no private key without a password; ");
+         "the private key does not match the certificate; ");
+  refuse(one.substr(0, key_end), trusted, "the private key has no certificate; ");
+  refuse("", trusted, "no unencrypted private key was found; ");
   const std::string nothing = scratch_ + "/nothing";
   ExpectRefused(RunAs(nothing, {"status"}), 78, "bramah: bad_certificate: " + nothing + ": there is no self.pem; ");
 }
@@ -140,11 +141,11 @@ TEST_F(TlsCellTest, UsersHearWhatTheCellHasAgainstThem) {
   const TestAuthority tests("test");
   const std::string neighbour =
       Make("neighbour", tests.Issue({"test", 0, "ann"}), tests.certificate() + authority_.certificate());
-  ExpectRefused(RunAs(neighbour, {"cat", "/ls/solo/a"}), 77, refused + "the peer's certificate is of another cell; ");
+  ExpectRefused(RunAs(neighbour, {"cat", "/ls/solo/a"}), 77, refused + "the peer's certificate belongs to another cell; ");
   environment_.erase("BRAMAH_TLS");
-  ExpectRefused(Run({"cat", "/ls/solo/a"}), 77, refused + "this replica takes encrypted connections only; ");
+  ExpectRefused(Run({"cat", "/ls/solo/a"}), 77, refused + "this replica accepts only encrypted connections; ");
   ExpectRefused(Run({"cert", "check"}), 69,
-                "bramah: unavailable: no replica can be asked: this replica takes encrypted connections only; ");
+                "bramah: unavailable: no replica can be queried: this replica accepts only encrypted connections; ");
 }
 
 TEST_F(TlsCellTest, AReplicaDoesNotStartWithWrongFiles) {
@@ -154,15 +155,15 @@ TEST_F(TlsCellTest, AReplicaDoesNotStartWithWrongFiles) {
     ExpectRefused(Serve(path), 78, "bramah: bad_certificate: " + path + ": " + problem);
   };
   const TlsName first{"solo", 1, ""};
-  refuse(authority_.Issue({"solo", 2, ""}), "", "self.pem is of replica 2 of solo, not of replica 1 of solo; ");
-  refuse(authority_.Issue({"test", 1, ""}), "", "self.pem is of replica 1 of test, not of replica 1 of solo; ");
-  refuse(authority_.Issue({"solo", 0, "ann"}), "", "self.pem is of a principal, not of replica 1 of solo; ");
+  refuse(authority_.Issue({"solo", 2, ""}), "", "self.pem belongs to replica 2 of solo, not to replica 1 of solo; ");
+  refuse(authority_.Issue({"test", 1, ""}), "", "self.pem belongs to replica 1 of test, not to replica 1 of solo; ");
+  refuse(authority_.Issue({"solo", 0, "ann"}), "", "self.pem belongs to a principal, not to replica 1 of solo; ");
   refuse(authority_.Issue(first, -3 * kOneDay, -2 * kOneDay), "",
-         "the certificate in self.pem has expired by the clock of this machine; ");
+         "the certificate in self.pem has expired according to this machine's clock; ");
   refuse(authority_.Issue(first, kOneDay, 2 * kOneDay), "",
-         "the certificate in self.pem is not valid yet by the clock of this machine; ");
-  refuse(TestAuthority("solo").Issue(first), "", "ca.pem does not name the CA of self.pem");
-  refuse(authority_.Issue(first), "perhaps", "the file mode has another word than accept, dial and require; ");
+         "the certificate in self.pem is not valid yet according to this machine's clock; ");
+  refuse(TestAuthority("solo").Issue(first), "", "ca.pem does not contain the CA that issued self.pem");
+  refuse(authority_.Issue(first), "perhaps", "the file 'mode' does not contain accept, dial or require; ");
   ExpectRefused(Serve(scratch_ + "/nothing"), 78, "bramah: bad_certificate: " + scratch_ + "/nothing: there is no self.pem; ");
 }
 
@@ -171,17 +172,17 @@ TEST_F(TlsCellTest, NewFilesAreUsedUnlessTheyAreWrongAndStatusSaysSo) {
   EXPECT_EQ(Run({"status"}).out.find("replica 1:"), std::string::npos) << "nothing is worth saying";
   Write(scratch_ + "/tls-1/self.pem", authority_.Issue({"solo", 2, ""}));
   const std::string problem =
-      "self.pem is of replica 2 of solo, not of replica 1 of solo; use a directory of 'bramah cert replica'";
+      "self.pem belongs to replica 2 of solo, not to replica 1 of solo; use a directory created by 'bramah cert replica'";
   ASSERT_TRUE(WaitFor([&] { return Status()["replicas"][0]["tls"]["problem"] == problem; }));
-  EXPECT_NE(Run({"status"}).out.find("replica 1: does not use its new files: " + problem + "\n"), std::string::npos);
+  EXPECT_NE(Run({"status"}).out.find("replica 1: has not loaded its new files: " + problem + "\n"), std::string::npos);
   EXPECT_EQ(Run({"put", "/ls/solo/a", "1"}).code, 0);
   Write(scratch_ + "/tls-1/self.pem", authority_.Issue({"solo", 1, ""}, -kOneDay, 10 * kOneDay));
   ASSERT_TRUE(WaitFor([&] { return Status()["replicas"][0]["tls"]["problem"].is_null(); }));
   EXPECT_EQ(Status()["replicas"][0]["tls"]["days_left"], 9);
-  EXPECT_NE(Run({"status"}).out.find("replica 1: its certificate ends in 9 days; renew it\n"), std::string::npos);
+  EXPECT_NE(Run({"status"}).out.find("replica 1: its certificate expires in 9 days; renew it\n"), std::string::npos);
   const Finished check = Run({"cert", "check"});
   ExpectRefused(check, 78, "bramah: not_in_order: ");
-  EXPECT_NE(check.out.find("replica 1's certificate ends in 9 days; renew it: "), std::string::npos) << check.out;
+  EXPECT_NE(check.out.find("replica 1's certificate expires in 9 days; renew it: "), std::string::npos) << check.out;
 }
 
 // Nobody who has a certificate or may do without notices.
@@ -200,7 +201,7 @@ TEST_F(TlsCellTest, ACellGoesFromPlaintextToTlsAsCertCheckSays) {
   const auto bob = hold("bob");
   ASSERT_TRUE(WaitFor([&] { return bob->out() == "held\n"; }));
   EXPECT_TRUE(says("clients connect without TLS: 'bob' ("));
-  EXPECT_TRUE(says("next: all replicas can dial each other with TLS: write dial into the file mode of every replica\n"));
+  EXPECT_TRUE(says("next: all replicas can dial each other with TLS: write dial to the mode file of every replica\n"));
 
   set_modes("dial");
   ASSERT_TRUE(WaitFor([&] {
@@ -212,7 +213,7 @@ TEST_F(TlsCellTest, ACellGoesFromPlaintextToTlsAsCertCheckSays) {
   EXPECT_TRUE(bob->process().running());
   bob->process().Signal(SIGTERM);
   bob->Wait();
-  EXPECT_TRUE(says("write require into the file mode of every replica\n"));
+  EXPECT_TRUE(says("write require to the mode file of every replica\n"));
 
   const auto carol = hold("carol");
   ASSERT_TRUE(WaitFor([&] { return carol->out() == "held\n"; }));
