@@ -5,6 +5,7 @@
 #include "bramah/internal/command_line/text.h"
 #include "cli/client/seat.h"
 #include "core/base/time.h"
+#include "core/base/time_text.h"
 #include "core/wire/wire.pb.h"
 
 namespace bramah::cli {
@@ -88,7 +89,7 @@ std::string LineOfEntry(const ordered_json& entry) {
   char start[128];
   std::snprintf(start, sizeof(start), "%-8llu %-6llu %-14s %-18s ", entry["index"].get<unsigned long long>(),
                 entry["term"].get<unsigned long long>(),
-                FormatSeconds(entry["cluster_time_ms"].get<int64_t>() * kMillisecond).c_str(),
+                TimeText(entry["cluster_time_ms"].get<int64_t>() * kMillisecond).c_str(),
                 entry["kind"].get<std::string>().c_str());
   std::string line = start + WhatOf(entry);
   line.erase(line.find_last_not_of(' ') + 1);

@@ -28,7 +28,7 @@ TEST(LogEntryTest, TellsKindPathAndSession) {
   const ordered_json entry = Told(command);
   EXPECT_EQ(entry.dump(), R"({"index":7,"term":2,"cluster_time_ms":1250,"kind":"OPEN","path":"/a\n\u001b[2J",)"
                           R"("session":"0001000000000005"})");
-  EXPECT_EQ(LineOfEntry(entry), R"(7        2      1.250s         OPEN               /a\n\x1b[2J, session 0001000000000005)");
+  EXPECT_EQ(LineOfEntry(entry), R"(7        2      1.25s          OPEN               /a\n\x1b[2J, session 0001000000000005)");
 }
 
 TEST(LogEntryTest, TellsNoContentsSecretsOrNonces) {

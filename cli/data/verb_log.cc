@@ -14,6 +14,7 @@
 #include "cli/data/log_entry.h"
 #include "cli/data/verbs.h"
 #include "core/base/time.h"
+#include "core/base/time_text.h"
 #include "core/replica/state/saved_cell.h"
 #include "core/storage/inspection.h"
 #include "net_real/base/clock.h"
@@ -137,7 +138,7 @@ std::string TextOfVote(const ordered_json& found) {
 
 std::string TextOfSnapshot(const ordered_json& snapshot) {
   if (snapshot.is_null()) return "no snapshot";
-  const std::string time = FormatSeconds(snapshot["cluster_time_ms"].get<int64_t>() * kMillisecond);
+  const std::string time = TimeText(snapshot["cluster_time_ms"].get<int64_t>() * kMillisecond);
   return "snapshot at " + snapshot["index"].dump() + ": term " + snapshot["term"].dump() + ", cluster time " + time + ", " +
          snapshot["bytes"].dump() + " bytes, members " + TextOfMembers(snapshot["members"]);
 }

@@ -1,6 +1,7 @@
 #include "cli/server/event_log.h"
 
 #include "bramah/internal/command_line/text.h"
+#include "core/base/time_text.h"
 #include "core/wire/wire.pb.h"
 
 namespace bramah::cli {
@@ -88,7 +89,7 @@ std::string LineOf(const CoreEvent& event) {
     case CoreEvent::kLeaseMaxProposed: return "leases: up to " + std::to_string(event.time / kMillisecond) + " ms";
     case CoreEvent::kClockDoubted: return "resumed from suspend; earlier leases are no longer trusted";
     case CoreEvent::kStoodStill:
-      return "this process was paused for " + FormatSeconds(event.time) + "; the pause does not expire any session";
+      return "this process was paused for " + TimeText(event.time) + "; the pause does not expire any session";
     case CoreEvent::kPeerRefused: return WhyRefused(event);
     case CoreEvent::kWriteTooLarge:
       return "a write of session " + Hex16(event.session.value()) +

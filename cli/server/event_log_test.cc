@@ -75,7 +75,7 @@ TEST(LineOfTest, ProgramsReadTheSameInFields) {
 TEST(LineOfTest, SaysHowLongTheProcessStoodStill) {
   CoreEvent event = EventOf(CoreEvent::kStoodStill);
   event.time = 16 * kSecond;
-  EXPECT_EQ(LineOf(event), "this process was paused for 16.000s; the pause does not expire any session");
+  EXPECT_EQ(LineOf(event), "this process was paused for 16s; the pause does not expire any session");
 }
 
 }  // namespace

@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
-#include "sim/base/time_text.h"
+#include "core/base/time_text.h"
 #include "sim/check/checker_ids.h"
 #include "sim/trace/event_text.h"
 #include "sim/trace/subjects.h"

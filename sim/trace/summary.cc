@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "sim/base/time_text.h"
+#include "core/base/time_text.h"
 
 namespace bramah::sim {
 

@@ -11,7 +11,7 @@
 #include "absl/strings/str_replace.h"
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
-#include "sim/base/time_text.h"
+#include "core/base/time_text.h"
 #include "sim/plan/plan.h"
 #include "sim/trace/event_text.h"
 
@@ -123,7 +123,7 @@ void PrintGroups(const ordered_json& groups) {
   for (const ordered_json& group : groups) {
     absl::PrintF("%s%d x %s: %s\n    shortest: seed %s at %s\n    %s\n", group.value("new", false) ? "new: " : "",
                  group["count"].get<uint64_t>(), TextAt(group, "checker"), TextAt(group, "cause"), TextAt(group, "seed_text"),
-                 sim::TimeText(group["at_ns"].get<Time>()), TextAt(group, "repro"));
+                 TimeText(group["at_ns"].get<Time>()), TextAt(group, "repro"));
     for (const char* file : {"plan", "page"}) {
       if (!TextAt(group, file).empty()) absl::PrintF("    %s: %s\n", file, TextAt(group, file));
     }
@@ -213,7 +213,7 @@ void PrintFailure(std::FILE* out, const CampaignHeader& header, const SeedResult
     std::fflush(out);
   };
   for (const sim::Violation& found : result.run.violations)
-    print(found.checker + " at " + sim::TimeText(found.at) + ": " + sim::ReadableText(found.message));
+    print(found.checker + " at " + TimeText(found.at) + ": " + sim::ReadableText(found.message));
   if (result.run.verdict == sim::Verdict::kInconclusive) print("inconclusive: " + result.run.note);
 }
 

@@ -116,16 +116,6 @@ std::string FormatDuration(Duration duration) {
   return text;
 }
 
-std::string FormatSeconds(Duration duration) {
-  const uint64_t magnitude = duration < 0 ? 0 - static_cast<uint64_t>(duration) : static_cast<uint64_t>(duration);
-  uint64_t step = kMillisecond;
-  while (magnitude != 0 && magnitude < step / 2) step /= 1000;
-  const uint64_t steps = (magnitude + step / 2) / step;
-  const uint64_t per_second = kSecond / step;
-  const std::string decimals = std::to_string(per_second + steps % per_second).substr(1);  // keeps the leading zeros
-  return (duration < 0 ? "-" : "") + std::to_string(steps / per_second) + "." + decimals + "s";
-}
-
 std::optional<int64_t> ParseInteger(std::string_view text) {
   const WrittenInteger integer = ReadInteger(text).value_or(WrittenInteger());
   const uint64_t largest = uint64_t{INT64_MAX} + (integer.negative ? 1 : 0);

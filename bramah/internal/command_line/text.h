@@ -23,9 +23,6 @@ std::optional<Duration> ParseDuration(std::string_view text);
 std::string ProblemOfDuration(std::string_view text, Duration longest = kDurationMax, bool may_be_zero = false);
 // The shortest form with integers that is exact: "1m30s", "250ms"; "0s" for zero.
 std::string FormatDuration(Duration duration);
-// Formats a measured time for people, rounded to three decimals: "0.909s". A nonzero time that would read "0.000s" gets six
-// decimals, or nine. For settings, which must be exact, use FormatDuration.
-std::string FormatSeconds(Duration duration);
 
 // Decimal or 0x hexadecimal, with an optional sign. Nothing if `text` is no integer or the result type cannot hold it.
 std::optional<int64_t> ParseInteger(std::string_view text);

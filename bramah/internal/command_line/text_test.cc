@@ -16,17 +16,6 @@ TEST(TextTest, ReadsDurations) {
   EXPECT_EQ(ParseDuration("1 hour 2 mins 3 msec"), 3720 * kSecond + 3 * kMillisecond);
 }
 
-TEST(TextTest, RoundsMeasuredTimesButNeverToZero) {
-  EXPECT_EQ(FormatSeconds(0), "0.000s");
-  EXPECT_EQ(FormatSeconds(909'318'520), "0.909s");
-  EXPECT_EQ(FormatSeconds(59'999'500'000), "60.000s");
-  EXPECT_EQ(FormatSeconds(500'000), "0.001s");
-  EXPECT_EQ(FormatSeconds(318'520), "0.000319s");
-  EXPECT_EQ(FormatSeconds(-7), "-0.000000007s");
-  EXPECT_EQ(FormatSeconds(INT64_MAX), "9223372036.855s");
-  EXPECT_EQ(FormatSeconds(INT64_MIN), "-9223372036.855s");
-}
-
 TEST(TextTest, RefusesWhatIsNoDuration) {
   for (const char* text :
        {"", "5", "s", "-5s", "1 5s", "1,5s", "0.1ns", "inf", "5x", "0s", "5s!", "99999999999999999999s", "9999h"}) {

@@ -17,8 +17,8 @@
 #include "bramah/internal/simulation/run_page.h"
 #include "bramah/internal/simulation/verbs.h"
 #include "bramah/internal/version/version.h"
+#include "core/base/time_text.h"
 #include "net_real/base/clock.h"
-#include "sim/base/time_text.h"
 #include "sim/trace/event_text.h"
 #include "sim/trace/subjects.h"
 #include "sim/trace/summary.h"
@@ -92,7 +92,7 @@ void PrintReplaySummary(const Replay& replay, const ReplayArgs& args) {
   if (never.size() > kNeverPrintedMax) absl::PrintF("note: %d more such notes are in -o json\n", never.size() - kNeverPrintedMax);
   if (!args.html.empty()) absl::PrintF("page: %s\n", Escaped(args.html));
   for (const sim::Violation& violation : replay.result.violations) {
-    absl::PrintF("%s at %s: %s\n", violation.checker, sim::TimeText(violation.at), Escaped(sim::ReadableText(violation.message)));
+    absl::PrintF("%s at %s: %s\n", violation.checker, TimeText(violation.at), Escaped(sim::ReadableText(violation.message)));
   }
   const std::string note = replay.result.note.empty() ? "" : " (" + Escaped(replay.result.note) + ")";
   absl::PrintF("%s%s: %d events, %.1f simulated seconds, trace hash %s\n", VerdictName(replay.result.verdict), note,

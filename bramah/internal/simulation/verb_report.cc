@@ -13,7 +13,7 @@
 #include "bramah/internal/pages/page.h"
 #include "bramah/internal/simulation/progress_line.h"
 #include "bramah/internal/simulation/verbs.h"
-#include "sim/base/time_text.h"
+#include "core/base/time_text.h"
 #include "sim/trace/event_text.h"
 
 namespace bramah::cli {
@@ -73,7 +73,7 @@ std::string RenderReport(nlohmann::ordered_json report, const char* page, const 
   const std::filesystem::path folder = std::filesystem::absolute(path, error).parent_path();
   for (nlohmann::ordered_json& group : report["groups"]) {
     group["message"] = sim::ReadableText(group["message"]);
-    group["at"] = sim::TimeText(group["at_ns"]);
+    group["at"] = TimeText(group["at_ns"]);
     for (const char* key : {"plan", "page"}) {
       const std::string file = group[key];
       if (!file.empty()) group[key] = std::filesystem::relative(file, folder, error).string();

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/time_text.h"
 #include "sim/base/command_facts.h"
-#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 namespace {

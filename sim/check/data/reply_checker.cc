@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/time_text.h"
 #include "core/wire/relay.h"
-#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 

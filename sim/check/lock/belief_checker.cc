@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "sim/base/time_text.h"
+#include "core/base/time_text.h"
 
 namespace bramah::sim {
 namespace {

@@ -3,9 +3,9 @@
 #include <iterator>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/time_text.h"
 #include "core/client/calls/handle_ids.h"
 #include "sim/base/command_facts.h"
-#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 

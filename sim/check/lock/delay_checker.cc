@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/time_text.h"
 #include "sim/base/command_facts.h"
-#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 namespace {

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/time_text.h"
 #include "core/cell/cell.h"
-#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 namespace {

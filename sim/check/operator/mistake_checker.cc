@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "sim/base/time_text.h"
+#include "core/base/time_text.h"
 
 namespace bramah::sim {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/time_text.h"
 #include "sim/base/short_text.h"
-#include "sim/base/time_text.h"
 
 namespace bramah::sim {
 

@@ -1,7 +1,7 @@
 #include "sim/check/session/session_checker.h"
 
 #include "absl/strings/str_cat.h"
-#include "sim/base/time_text.h"
+#include "core/base/time_text.h"
 
 namespace bramah::sim {
 

@@ -1,8 +1,8 @@
-#include "sim/base/time_text.h"
+#include "core/base/time_text.h"
 
 #include "gtest/gtest.h"
 
-namespace bramah::sim {
+namespace bramah {
 namespace {
 
 TEST(TimeTextTest, WritesSecondsWithoutTrailingZeros) {
@@ -24,4 +24,4 @@ TEST(TimeTextTest, NamesAnUnboundedTime) {
 }
 
 }  // namespace
-}  // namespace bramah::sim
+}  // namespace bramah

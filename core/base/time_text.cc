@@ -1,8 +1,8 @@
-#include "sim/base/time_text.h"
+#include "core/base/time_text.h"
 
 #include <cstdlib>
 
-namespace bramah::sim {
+namespace bramah {
 
 std::string TimeText(Duration time) {
   if (time >= kNever / 2) return "eternity";
@@ -19,4 +19,4 @@ std::string TimeText(Duration time) {
   return text + "s";
 }
 
-}  // namespace bramah::sim
+}  // namespace bramah
