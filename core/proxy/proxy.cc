@@ -19,7 +19,7 @@ constexpr size_t kOpeningsPerWindow = 128;
 // What a Relay and a Hello add must not make a frame that the master refuses: that would end the connection of all clients.
 constexpr size_t kRelayedBytesMax = kRequestLengthMax - (16 << 10);
 
-constexpr char kNoMaster[] = "the proxy reaches no master; see its log, or name replicas as well";
+constexpr char kNoMaster[] = "the proxy cannot reach a master; see its log, or list replicas too";
 
 bool IsDialled(ConnId conn) { return conn.value() % 2 == 1; }
 
@@ -119,13 +119,13 @@ void Proxy::OnClientUp(const ConnUp& up, Effects& out) {
   const v1::Hello& theirs = *up.peer;
   const auto refuse = [&](v1::Code code, const std::string& reason) { SendAway(up.conn, theirs, code, reason, out); };
   if (theirs.role() != v1::Hello::CLIENT || !theirs.proxy().empty()) {
-    return refuse(v1::MALFORMED, "that is a proxy, which only clients may use; name a replica");
+    return refuse(v1::MALFORMED, "the endpoint is a proxy, which only clients may use; connect to a replica");
   }
   if (up.proven == nullptr && config_->requires_certificates) {
-    return refuse(v1::CERTIFICATE_REFUSED, "this proxy takes encrypted connections only; name a certificate by --tls");
+    return refuse(v1::CERTIFICATE_REFUSED, "this proxy accepts only TLS connections; pass a certificate with --tls");
   }
   if (!MaySay(up.proven, theirs)) {
-    return refuse(v1::CERTIFICATE_REFUSED, "the certificate is not of the principal that the client names; use its own");
+    return refuse(v1::CERTIFICATE_REFUSED, "the certificate does not match the client's principal; use its own certificate");
   }
   if (closed_) return refuse(v1::UNAVAILABLE, kNoMaster);
   if (clients_.size() >= config_->clients_max) {

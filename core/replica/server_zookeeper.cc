@@ -89,7 +89,7 @@ void Server::State::OnZkRelayUp(raft::Context& ctx, const ConnUp& up) {
   Refusal refusal =
       MaySay(up.proven, *up.peer) ? Judge(hello(), raft.configuration(), *up.peer, zookeeper.gateway().master()) : NotProven();
   if (!refusal && (up.peer->features() & v1::FEATURE_ZOOKEEPER) == 0) {
-    refusal = {v1::UNSUPPORTED, "the master is of an earlier release; upgrade all replicas"};
+    refusal = {v1::UNSUPPORTED, "the master runs an earlier release; upgrade all replicas"};
   }
   zookeeper.gateway().OnRelayUp(ZkReplica(*this, ctx).context(), refusal.reason);
 }

@@ -16,10 +16,10 @@ constexpr uint32_t kSmallLengthMax = 64 << 10;  // of what clients send besides 
 constexpr size_t kObjectsMax = 1'024;
 constexpr size_t kRelayObjects = 8;  // that a Relay may add to the message of a client
 
-constexpr std::string_view kTooLong = "a frame is longer than its sender may make it; send less at once";
-constexpr std::string_view kDamaged = "bytes are no frame, or were changed on the way; speak this protocol";
-constexpr std::string_view kNoHello = "the first frame is no Hello; say who you are first";
-constexpr std::string_view kNoMessage = "a message cannot be read; send what core/wire/wire.proto describes, and texts in UTF-8";
+constexpr std::string_view kTooLong = "a frame exceeds the size limit; send less at once";
+constexpr std::string_view kDamaged = "a frame is malformed or corrupted; check the port and the protocol";
+constexpr std::string_view kNoHello = "the first frame is not a Hello; send a Hello first";
+constexpr std::string_view kNoMessage = "a message cannot be parsed; follow core/wire/wire.proto, with strings in UTF-8";
 constexpr std::string_view kTooMany = "a message has too many parts; send less at once";
 constexpr std::string_view kLongName = "a name in a Hello has more than 255 bytes; use a shorter one";
 

@@ -15,14 +15,14 @@ Refusal JudgeStranger(const v1::Hello& ours, const v1::Configuration& configurat
   if (configuration.members().empty()) return {};
   if (ReplicaId(theirs.member()) <= raft::LatestMember(configuration)) return WasRemoved();
   if (ours.cell_id() == 0 || theirs.cell_id() == ours.cell_id()) return {};
-  return {v1::PERMISSION_DENIED, "that is no member of this cell; compare the members of both"};
+  return {v1::PERMISSION_DENIED, "that replica is not a member of this cell; compare the member lists of both"};
 }
 
 Refusal JudgeMember(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs, ReplicaId dialled,
                     uint64_t required) {
   const v1::Member* const member = raft::FindMember(configuration, ReplicaId(theirs.member()));
   if (dialled && dialled != ReplicaId(theirs.member())) {
-    return {v1::PERMISSION_DENIED, "that is another replica than the one this cell has there; compare the members of both"};
+    return {v1::PERMISSION_DENIED, "a different replica listens at that member's endpoint; compare the member lists of both"};
   }
   if (member == nullptr) return JudgeStranger(ours, configuration, theirs);
   return JudgeFit(*member, required, theirs);
@@ -34,11 +34,11 @@ Refusal JudgeFit(const v1::Member& member, uint64_t required, const v1::Hello& t
   if (IsOtherDisk(member, theirs.disk_high(), theirs.disk_low())) return OtherDisk(member);
   if (member.seat() != v1::SEAT_VOTER) required |= v1::FEATURE_MEMBERS;
   if ((required & ~theirs.features()) == 0) return {};
-  return {v1::UNSUPPORTED, "that replica is of an earlier release and lacks a feature that the cell uses; upgrade it"};
+  return {v1::UNSUPPORTED, "that replica runs an earlier release and lacks a feature that the cell uses; upgrade it"};
 }
 
 Refusal OtherCell() {
-  return {v1::MIXED_CELLS, "this replica belongs to another cell of the same name; name endpoints of one cell only"};
+  return {v1::MIXED_CELLS, "this replica belongs to another cell of the same name; list the endpoints of only one cell"};
 }
 
 Refusal WasRemoved() {
@@ -47,18 +47,18 @@ Refusal WasRemoved() {
 
 Refusal NotProven() {
   return {v1::CERTIFICATE_REFUSED,
-          "the certificate is not of the replica or principal that the greeting names; use the one that was issued for it"};
+          "the certificate does not match the replica or principal in the handshake; use the one that was issued for it"};
 }
 
 Refusal OlderDirectory() {
   return {v1::OLDER_DIRECTORY,
-          "the directory of that replica is an older copy, and what it promised since is lost; see 'bramah members replace'"};
+          "the directory of that replica is an older copy and lacks acknowledged writes; see 'bramah members replace'"};
 }
 
 Refusal OtherDisk(const v1::Member& member) {
   if (member.disk_high() == kNoDisk && member.disk_low() == kNoDisk) return OlderDirectory();
   return {v1::OTHER_DIRECTORY,
-          "this cell knows that replica by another directory; start it on that one, or if it is lost, see 'bramah members replace'"};
+          "that replica joined with a different directory; start it on that one or, if it is lost, see 'bramah members replace'"};
 }
 
 bool IsOtherDisk(const v1::Member& member, uint64_t disk_high, uint64_t disk_low) {
@@ -69,15 +69,15 @@ bool IsOtherDisk(const v1::Member& member, uint64_t disk_high, uint64_t disk_low
 Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs, ReplicaId dialled,
               uint64_t required) {
   if (theirs.version() != ours.version()) {
-    return {v1::MALFORMED, "this replica speaks another version of the protocol; use programs of one release"};
+    return {v1::MALFORMED, "this replica uses a different protocol version; use programs of the same release"};
   }
   const bool client = !dialled && theirs.role() == v1::Hello::CLIENT;
   if (!client && theirs.role() != (dialled ? v1::Hello::SERVER : v1::Hello::PEER)) {
-    return {v1::MALFORMED, "neither a client nor a replica says so; is this the right port?"};
+    return {v1::MALFORMED, "the handshake is from neither a client nor a replica; check the port"};
   }
   // A client may say "local" for whatever cell it reached.
   if (theirs.cell() != ours.cell() && !(client && theirs.cell() == "local")) {
-    return {v1::MIXED_CELLS, "this replica belongs to a cell of another name; correct the name or the endpoint"};
+    return {v1::MIXED_CELLS, "this replica belongs to a cell with a different name; correct the name or the endpoint"};
   }
   if (AreDifferent(ours.cell_id(), theirs.cell_id()) || AreDifferent(ours.incarnation(), theirs.incarnation()))
     return OtherCell();
