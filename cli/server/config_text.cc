@@ -107,7 +107,8 @@ std::vector<ConfigLine> ParseConfig(const std::string& text) {
 
 std::string ConfigValue(const std::string& value) {
   if (value == "true" || value == "false" || value == std::to_string(ParseInteger(value).value_or(0))) return value;
-  const char quote = value.find_first_of("\"\\") == std::string::npos ? '"' : '\'';
+  const auto has = [&value](char c) { return value.find(c) != std::string::npos; };
+  const char quote = has('"') || (has('\\') && !has('\'')) ? '\'' : '"';
   return quote + value + quote;
 }
 
