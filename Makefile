@@ -49,8 +49,7 @@ demo: build
 	@tools/demo
 
 picture: setup build
-	@tools/demo catch_a_bug
-	@tools/browser/screenshot bin/demo.html docs/demo.png
+	@tools/demo catch_a_bug take_picture
 
 test:
 	@tools/setup tools/packages.txt tools/check_packages.txt
