@@ -16,6 +16,7 @@
 #include "cli/client/cell_status.h"
 #include "cli/client/cell_survey.h"
 #include "cli/client/library.h"
+#include "core/base/time_text.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
@@ -183,9 +184,9 @@ void PrintProblems(const CellSurvey& survey) {
 void PrintText(const CellStatus& status) {
   const std::string master = status.master == 0 ? "none" : std::to_string(status.master);
   const std::string id = status.cell_id == 0 ? "" : ", id " + Hex16(status.cell_id);
-  std::printf("cell %s: master %s, phase %s, epoch %llu, leases up to %lld ms%s\n",
+  std::printf("cell %s: master %s, phase %s, epoch %llu, leases up to %s%s\n",
               status.cell.empty() ? "?" : Escaped(status.cell).c_str(), master.c_str(), Escaped(status.phase).c_str(),
-              static_cast<unsigned long long>(status.epoch), static_cast<long long>(status.lease_max / kMillisecond), id.c_str());
+              static_cast<unsigned long long>(status.epoch), TimeText(status.lease_max).c_str(), id.c_str());
   std::printf("%-4s %-22s %-8s %-10s %-6s %-8s %-8s %s\n", "ID", "ENDPOINT", "PID", "ROLE", "TERM", "COMMIT", "APPLIED", "VERSION");
   for (const net_real::ReplicaStatus& replica : status.replicas) {
     const std::string endpoint = Escaped(replica.endpoint);

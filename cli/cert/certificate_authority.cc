@@ -94,7 +94,7 @@ std::optional<Failure> CheckPlace(const CertificateOrder& order) {
   for (const std::string& path : {self, order.directory + "/ca.pem"}) {
     if (!order.renew && Exists(path)) {
       return Failure{net_real::kExitDirectory, "exists", Escaped(path) + " already exists",
-                     "name another directory, or replace it with --renew"};
+                     "use another directory, or pass --renew to renew that certificate"};
     }
   }
   return Exists(self) ? CheckFormer(self, net_real::UriOf(order.name)) : std::nullopt;

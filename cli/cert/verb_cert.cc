@@ -132,7 +132,8 @@ int RunRevoke(const Context& context, const CertArgs& args) {
         {"file", file}, {"uri", net_real::UriOf(name)}, {"certificates", done.serials}, {"added", done.added}};
     std::printf("%s\n", JsonText(line).c_str());
   } else {
-    std::printf("%s has every certificate of %s: %zu, %zu of them new.\nCopy it to every replica and proxy, beside its self.pem. "
+    std::printf("%s revokes the certificates of %s (%zu in total, %zu added now).\n"
+                "Copy it to every replica and proxy, beside its self.pem. "
                 "If a replica trusts several CAs, append it to the file there instead.\n",
                 Escaped(file).c_str(), net_real::UriOf(name).c_str(), done.serials, done.added);
   }

@@ -37,7 +37,7 @@ constexpr struct {
                 {"widen the bounds", "widen the bounds with --min and --max"},
                 {"write it without creating it", "use 'put' to change it"},
                 {"write one to it first", "write one to it without spaces or the newline that echo adds: 'bramah put PATH 7'"},
-                {"and its directory first", "and its directory first (--parents of put, create, lock and elect does that)"},
+                {"and its directory first", "and its directory first (put, create, lock and elect accept --parents)"},
                 {"or list it", "or use 'ls'"},
                 {"that cell's endpoints", "that cell's --endpoints"},
                 {"pass endpoints, or set BRAMAH_ENDPOINTS",
@@ -72,7 +72,7 @@ std::optional<Failure> ParseTarget(const std::string& text, GlobalName* target) 
     const v1::Code fault = FaultOfGlobalName(text);
     if (fault == v1::TOO_DEEP) return FailureOf(StatusOf(fault, "'" + text + "'"));
     return Failure{net_real::kExitUsage, "bad_path", "'" + text + "' is not a valid path",
-                   "write /ls/<cell>/name/name: names of 1 to 255 bytes, no empty name, '.' or '..'"};
+                   "write /ls/<cell>/name/name in UTF-8: names of 1 to 255 bytes, no '.', '..' or trailing '/'"};
   }
   *target = *parsed;
   return std::nullopt;

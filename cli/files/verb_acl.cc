@@ -195,7 +195,8 @@ int RunAcl(const Context& context, const AclArgs& args) {
   for (const std::string* acl : {&args.acl.read, &args.acl.write, &args.acl.change}) {
     if (acl->empty() || IsCellName(*acl)) continue;
     return Report(context, {net_real::kExitUsage, IsUtf8(*acl) ? "bad_path" : "usage",
-                            "'" + Escaped(*acl) + "' is not a valid ACL name", "use 1 to 255 bytes of UTF-8 without '/'"});
+                            "'" + Escaped(*acl) + "' is not a valid ACL name",
+                            "pass only NAME of the file /ls/<cell>/acl/NAME: 1 to 255 bytes of UTF-8, not '.' or '..'"});
   }
   absl::StatusOr<Session> session = OpenSession(context, target.cell);
   if (!session.ok()) return Finish(context, session.status());

@@ -38,7 +38,7 @@ void AddLockVerb(CLI::App& app, Context& context) {
       "If the lock may be lost, the command receives SIGTERM, and SIGKILL 3 s later, so that it and its descendants exit\n"
       "before another client can acquire the lock. The exit code is then 76. The same applies to a command that is\n"
       "suspended (Ctrl-Z) for longer than the session lease (12 s by default). A command that runs as another user (sudo)\n"
-      "cannot be signalled: use 'sudo bramah lock ...' instead.\n\n"
+      "cannot be signalled: use 'sudo bramah lock ...' instead. If the file is removed, SIGKILL is sent at once.\n\n"
       "With a --lease below 12s, a killed holder is replaced sooner and the 3 s shrink in proportion. The lock is then lost\n"
       "in any pause or outage of more than about half the lease. The --lock-delay still follows the lease.\n\n"
       "If bramah itself is killed, so is the command, but not its descendants. --lock-delay allows time for them and for\n"

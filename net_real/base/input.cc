@@ -16,7 +16,8 @@ namespace bramah::net_real {
 namespace {
 
 Failure CannotRead(const std::string& name, int error) {
-  return {kExitIo, "io", "cannot read " + name + ": " + std::strerror(error), "check its type and permissions"};
+  const char* const remedy = error == ENOENT ? "check the path" : "check its type and permissions";
+  return {kExitIo, "io", "cannot read " + name + ": " + std::strerror(error), remedy};
 }
 
 // Nothing if it is no UTF-16.

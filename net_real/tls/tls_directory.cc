@@ -39,7 +39,8 @@ File ReadFile(const std::string& path) {
   const int fd = open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
   file.exists = fd >= 0 || errno != ENOENT;
   if (fd < 0) {
-    if (file.exists) file.problem = Problem{path + ": " + std::strerror(errno), "give this process permission to read it"};
+    const char* const remedy = errno == ENOTDIR ? "pass the directory, not a file in it" : "give this process permission to read it";
+    if (file.exists) file.problem = Problem{path + ": " + std::strerror(errno), remedy};
     return file;
   }
   struct stat status {};

@@ -33,7 +33,8 @@ def parse_arguments() -> argparse.Namespace:
     mode.add_argument("--keep", action="store_true", help=f"record new killing seeds and their shrunk plans in {MUTANTS}/kills")
     mode.add_argument("--sole", action="store_true", help="ignore the target checker, to see whether another reports the bug")
     mode.add_argument("--properties", action="store_true", help="run the property that a header names; it must fail")
-    mode.add_argument("--check", nargs="?", const=MUTANTS, type=Path, metavar="DIR", help="only check that all patches apply")
+    mode.add_argument("--check", nargs="?", const=MUTANTS, type=Path, metavar="DIR",
+                      help="only check that all patches, or those in DIR, apply together")
     mode.add_argument("--list", action="store_true", help="only print the ids")
     mode.add_argument("--due", action="store_true", help="only print the two ids that CI hunts at this commit")
     return parser.parse_intermixed_args()
@@ -154,7 +155,7 @@ def main() -> int:
             raise MutationError(f"none of these mutants has '# {key}:' in its header; name others")
     sources = overlay(mutants, lambda path: Path(path).read_text())
     if arguments.check:
-        print(f"ok: {len(mutants)} patches apply together, to {len(sources)} files")
+        print(f"ok: the patches apply together ({len(mutants)} in total)")
         return 0
     return build_and_hunt(mutants, sources, arguments)
 

@@ -32,8 +32,8 @@ class Mutant:
         return self.test.split()[0] if self.test else self.expect[0]
 
 
-def parse(name: str, text: str, checkers: Collection[str]) -> Mutant:
-    """Parses the text of `name`.patch, which may expect only `checkers`."""
+def parse(name: str, text: str, checkers: Collection[str], profiles: Collection[str]) -> Mutant:
+    """Parses the text of `name`.patch, which may name only these checkers and profiles."""
     def require(condition: object, problem: str) -> None:
         if not condition:
             raise MutationError(f"{name}.patch: {problem}; see testdata/mutants/README.md")
@@ -52,7 +52,7 @@ def parse(name: str, text: str, checkers: Collection[str]) -> Mutant:
     expect = tuple(checker.strip() for checker in header["expect"].split(","))
     for checker in expect:
         require(checker in checkers, f"'expect' names '{checker}', which is not a checker")
-    require(re.fullmatch(r"[a-z][a-z0-9-]*", header["profile"]), "'profile' must be one name")
+    require(header["profile"] in ("default", *profiles), f"'{header['profile']}' is not a profile")
     budget = header["budget-seeds"]
     require(budget.isdecimal() and 1 <= int(budget) <= BUDGET_MAX, f"'budget-seeds' must be 1..{BUDGET_MAX}")
     return Mutant(name, header["what"], diff, expect, header["profile"], int(budget), header.get("program", BRAMAH),
@@ -62,13 +62,14 @@ def parse(name: str, text: str, checkers: Collection[str]) -> Mutant:
 def load(folder: Path, ids: Collection[str]) -> list[Mutant]:
     """Reads the mutants `ids` of `folder`, or all if there are no ids."""
     checkers = re.findall(r'\{"(\w+\.\w+)",', Path("sim/check/checker_ids.cc").read_text())
+    profiles = re.findall(r'^ *\{"([a-z0-9-]+)",', Path("sim/plan/profiles.cc").read_text(), re.M)
     files = {path.stem: path for path in sorted(folder.glob("*.patch"))}
     if not files:
-        raise MutationError(f"{folder} has no *.patch; name a folder of mutants")
+        raise MutationError(f"{folder} is not a folder with *.patch files; check the path")
     for name in ids:
         if name not in files:
             raise MutationError(f"there is no mutant '{name}'; see tools/mutants --list")
-    return [parse(name, files[name].read_text("utf-8-sig"), checkers) for name in dict.fromkeys(ids or files)]
+    return [parse(name, files[name].read_text("utf-8-sig"), checkers, profiles) for name in dict.fromkeys(ids or files)]
 
 
 def due_at(commit: str, ids: list[str]) -> list[str]:

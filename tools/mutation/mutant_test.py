@@ -13,30 +13,30 @@ diff --git a/f b/f
 +if (MUTANT("X-1")) return;
 # what: not a part of the header
 """
-CHECKERS = ["lock.delay", "lock.fifo"]
+KNOWN = (["lock.delay", "lock.fifo"], ["lease"])
 
 
 class MutantTest(unittest.TestCase):
     def test_reads_the_header_up_to_the_diff(self):
-        mutant = parse("X-1", TEXT, CHECKERS)
+        mutant = parse("X-1", TEXT, *KNOWN)
         self.assertEqual((mutant.what, mutant.profile, mutant.budget), ("a bug on two lines", "lease", 500))
         self.assertEqual((mutant.target, mutant.expect), ("lock.fifo", ("lock.fifo", "lock.delay")))
 
     def test_a_test_replaces_the_hunt(self):
-        self.assertEqual(parse("X-1", TEXT.replace("expect: lock.fifo, lock.delay", "test: //a:b Suite.*"), []).target, "//a:b")
+        self.assertEqual(parse("X-1", TEXT.replace("expect: lock.fifo, lock.delay", "test: //a:b S.*"), *KNOWN).target, "//a:b")
 
     def test_names_what_is_wrong(self):
         for old, new, problem in [("# seen-in: nowhere\n", "", "lacks '# seen-in:'"),
                                   ("# profile", "# profil", "'profil' is not a key"),
                                   ("id: X-1", "id: X-2", "its id is 'X-2'"),
                                   ("lock.delay", "lock.late", "'lock.late', which is not a checker"),
-                                  ("lease", "lease power", "one name"),
+                                  ("lease", "lease power", "not a profile"),
                                   ("500", "501", "1..500"),
                                   ("500", "many", "1..500"),
                                   ('MUTANT("X-1")', "true", "must use MUTANT"),
                                   ("return", 'return MUTATED("X-2", 1, 2)', "no other switch")]:
             with self.subTest(new), self.assertRaisesRegex(MutationError, problem):
-                parse("X-1", TEXT.replace(old, new), CHECKERS)
+                parse("X-1", TEXT.replace(old, new), *KNOWN)
 
     def test_every_mutant_is_due_at_some_commit(self):
         self.assertEqual([due_at(f"{turn:08x}ff", list("abc")) for turn in range(3)], [["a", "b"], ["c", "a"], ["b", "c"]])

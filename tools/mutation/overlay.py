@@ -37,7 +37,8 @@ def edits_of(mutant: str, path: str, source: str, hunk: str) -> Iterator[Edit]:
     places = [found.start() for found in re.finditer(f"^(?={re.escape(side(lines, ' -'))})", source, re.M)]
     if len(places) != 1:
         remedy = "give it more context" if places else "update the patch"
-        raise MutationError(f"{mutant}.patch: a hunk matches {len(places)} places in {path}; {remedy}")
+        first = side(lines, " -").strip().partition("\n")[0]
+        raise MutationError(f"{mutant}.patch: the hunk at '{first}' matches {len(places)} places in {path}; {remedy}")
     at = places[0]
     for changed, group in groupby(lines, lambda line: line[0] in "+-"):
         block = list(group)

@@ -7,7 +7,7 @@ SOURCE = "begin();\n\nif (a && b) f();\nend();\nend();\n"
 
 
 def merge(*hunks):
-    mutants = [Mutant(f"X-{n}", diff=f"diff --git a/f b/f\n--- a/f\n+++ b/f\n@@ -9 +9 @@\n{hunk}") for n, hunk in enumerate(hunks)]
+    mutants = [Mutant(f"X-{n}", diff=f"--- a/f\n+++ b/f\n@@ -9 +9 @@\n{hunk}") for n, hunk in enumerate(hunks)]
     return overlay(mutants, lambda path: SOURCE)["f"]
 
 
