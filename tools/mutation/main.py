@@ -145,7 +145,7 @@ def main() -> int:
         print(*(mutant.id for mutant in mutants), sep="\n")
         return 0
     if arguments.due:
-        killed = [mutant.id for mutant in mutants if mutant.test or kept_kill(mutant).seed is not None]
+        killed = [mutant.id for mutant in mutants if kept_kill(mutant).seed is not None]
         print(*due_at(subprocess.check_output(["git", "rev-parse", "HEAD"], text=True), killed), sep="\n")
         return 0
     if arguments.properties or arguments.sole:
