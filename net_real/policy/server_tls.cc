@@ -32,7 +32,7 @@ std::optional<Failure> ServerTls::Open(const std::string& path, const TlsDirecto
 void ServerTls::Accept(tcp::socket socket, Handshakes::Done done, TlsFilter::End end) {
   std::error_code error;
   const tcp::endpoint from = socket.remote_endpoint(error);
-  const std::string address = error ? "somebody" : from.address().to_string();
+  const std::string address = error ? "an unknown address" : from.address().to_string();
   const auto judge = [this, address, done = std::move(done)](tcp::socket taken, Security security) {
     if (security.fault.empty()) return done(std::move(taken), std::move(security));
     TellOfRefusal(address + " was rejected: " + security.fault);

@@ -108,7 +108,8 @@ class RemarkJudge {
     const std::string late = Name(conflict.late);
     const std::string early = Name(conflict.early);
     if (conflict.circle) return absl::StrCat(late, " and ", early, " saw parts of states that cannot have coexisted");
-    return absl::StrCat(late, " was issued after the response to ", early, ", but the states that they report occurred in the opposite order");
+    return absl::StrCat(late, " was issued after the response to ", early,
+                        ", but the states that they report occurred in the opposite order");
   }
 
   const std::vector<Operation>& operations_;

@@ -50,7 +50,8 @@ std::optional<Obstacle> FindLeaderObstacle(const World& world) {
     const replica::ServerView* const view = ServerAt(world, id.value() - 1);
     return view != nullptr && view->ready && !world.HasLostDisk(id.value() - 1);
   };
-  if (newest == nullptr || !MayDecide(newest->configuration, world.replicas(), is_ready)) return Obstacle{kProgress, "no replica serves as master: a majority is lost"};
+  if (newest == nullptr || !MayDecide(newest->configuration, world.replicas(), is_ready))
+    return Obstacle{kProgress, "no replica serves as master: a majority is lost"};
   return Obstacle{kStable, "there is no leader"};
 }
 

@@ -102,7 +102,8 @@ void ZkChecker::Connected(uint32_t number, SessionId given) {
   if (!given) {
     client.believes_until = INT64_MIN;
     const bool lives = asked && !sessions_[asked].ended_at.has_value();
-    if (lives && context_.reads_are_current) Report(number, {"zk.session", "is notified that its session has expired, but the session is alive"});
+    if (lives && context_.reads_are_current)
+      Report(number, {"zk.session", "is notified that its session has expired, but the session is alive"});
     return;
   }
   if (asked && given != asked) Report(number, {"zk.session", "asked to resume its session, and was given another"});

@@ -59,7 +59,8 @@ void AddCheckerFlags(CLI::App& verb, SimArgs& args) {
     for (const std::string& id : args.run.ignored) {
       if (!sim::IsChecker(id))
         throw CLI::ValidationError("--ignore", "unknown checker '" + id + "'; see 'bramah sim checkers'");
-      if (!sim::MayBeIgnored(id)) throw CLI::ValidationError("--ignore", "a run cannot continue after " + id + "; remove it from --ignore");
+      if (!sim::MayBeIgnored(id))
+        throw CLI::ValidationError("--ignore", "a run cannot continue after " + id + "; remove it from --ignore");
     }
   };
   verb.add_option_function<std::vector<std::string>>("--ignore", set,

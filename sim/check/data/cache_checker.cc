@@ -143,7 +143,8 @@ void WriteWaitChecker::AfterStep(Time at, ReplicaId replica, const replica::Serv
     late = Late{view.held_since, at};
   } else if (at > late.seen) {
     reporter_->Report("cache.write_wait", at,
-                      absl::StrCat("r", replica.value(), ": a write has waited for caches since ", TimeText(view.held_since), " (local), longer than a lease of ", TimeText(lease)));
+                      absl::StrCat("r", replica.value(), ": a write has waited for caches since ", TimeText(view.held_since),
+                                   " (local), longer than a lease of ", TimeText(lease)));
   }
 }
 

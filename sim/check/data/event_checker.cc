@@ -24,7 +24,8 @@ void EventChecker::AfterStep(Time at, uint32_t client, absl::Span<const CoreEven
     if (event.kind == CoreEvent::kMasterFailedOver) {
       Epoch& last = epochs_[{client, event.session}];
       if (event.epoch <= last) {
-        reporter_->Report(kOrder, at, absl::StrCat("c", client, " was notified twice of the master of epoch ", event.epoch.value()));
+        reporter_->Report(kOrder, at,
+                          absl::StrCat("c", client, " was notified twice of the master of epoch ", event.epoch.value()));
       }
       last = std::max(last, event.epoch);
     } else if ((event.kind >= CoreEvent::kContentsModified && event.kind <= CoreEvent::kLockRequested) ||
@@ -121,8 +122,8 @@ void EventChecker::CheckRead(Time at, const Asked& asked, const v1::Outcome& out
   if (!reads_count_ || (contents && children)) return;
   reporter_->Report(kOrder, at,
                     absl::StrCat("c", std::get<0>(asked.key), " read content generation ", outcome.content_generation(),
-                                 ", children as of ", outcome.children_changed(), ", after it was notified of ", asked.told.contents,
-                                 " and ", asked.told.children.value()));
+                                 ", children as of ", outcome.children_changed(), ", after it was notified of ",
+                                 asked.told.contents, " and ", asked.told.children.value()));
 }
 
 void EventChecker::Stopped(uint32_t client) {

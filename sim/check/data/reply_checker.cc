@@ -52,16 +52,16 @@ void ReplyChecker::CheckListed(Time at, const cell::Cell& cell, const v1::LockSt
     return;
   }
   reporter_->Report("lock.listing", at,
-                    absl::StrCat(listed.path(), " is listed with the wrong holders or waiters; the actual counts are ", lock.holders.size(),
-                                 " and ", lock.waiters.size()));
+                    absl::StrCat(listed.path(), " is listed with the wrong holders or waiters; the actual counts are ",
+                                 lock.holders.size(), " and ", lock.waiters.size()));
 }
 
 void ReplyChecker::CheckLease(Time at, const cell::Cell& cell, SessionId session, Duration granted) {
   const auto* const known = cell.FindSession(session);
   if (known == nullptr || known->lease() == 0 || granted <= known->lease()) return;
-  reporter_->Report(
-      "session.chosen_lease", at,
-      absl::StrCat("session ", session.value(), " chose leases of ", TimeText(known->lease()), " and was granted ", TimeText(granted - known->lease()), " more"));
+  reporter_->Report("session.chosen_lease", at,
+                    absl::StrCat("session ", session.value(), " chose leases of ", TimeText(known->lease()), " and was granted ",
+                                 TimeText(granted - known->lease()), " more"));
 }
 
 }  // namespace bramah::sim

@@ -94,11 +94,11 @@ void BeliefChecker::CheckConflicts(Time at, uint32_t client, const HeldLock& loc
     if (other.client == client && other.handle == lock.handle) continue;
     if (other.mode == lock.mode && (lock.mode == v1::SHARED || other.permit != lock.permit)) continue;
     if (other.client != client && believers_[other.client - 1].end <= at) continue;
-    reporter_->Report(
-        "lock.two_believers", at,
-        absl::StrCat("c", client, " believes it holds ", lock.path, " ", ModeName(lock.mode), " with generation ",
-                     lock.generation.value(), ", and c", other.client, " believes it holds it ", ModeName(other.mode), " with generation ",
-                     other.generation.value(), " for another ", TimeText(believers_[other.client - 1].end - at)));
+    reporter_->Report("lock.two_believers", at,
+                      absl::StrCat("c", client, " believes it holds ", lock.path, " ", ModeName(lock.mode), " with generation ",
+                                   lock.generation.value(), ", and c", other.client, " believes it holds it ",
+                                   ModeName(other.mode), " with generation ", other.generation.value(),
+                                   " (lease left: ", TimeText(believers_[other.client - 1].end - at), ")"));
   }
 }
 

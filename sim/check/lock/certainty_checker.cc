@@ -45,7 +45,8 @@ void CertaintyChecker::Check(Time at, uint32_t client, SessionId session, const 
     if (end > at && !beside && std::get<1>(other->first) != session) {
       reporter_->Report(
           "lock.certainty", at,
-          absl::StrCat("c", client, " holds ", lock.path, ", which is guaranteed to c", promise.client, " for another ", TimeText(end - at)));
+          absl::StrCat("c", client, " holds ", lock.path, ", which is guaranteed to c", promise.client, " for another ",
+                       TimeText(end - at)));
     }
     other = end <= at ? promises_.erase(other) : std::next(other);
   }

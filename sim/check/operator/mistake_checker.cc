@@ -99,7 +99,8 @@ void MistakeChecker::Founded(Time at, ReplicaId replica) {
     reporter_->Report("operator.founding", at,
                       absl::StrCat("r", replica.value(), " founds a cell, although it is configured never to"));
   } else if (seen.met_cell) {
-    reporter_->Report("operator.founding", at, absl::StrCat("r", replica.value(), " founds a cell after it has seen an existing one"));
+    reporter_->Report("operator.founding", at,
+                      absl::StrCat("r", replica.value(), " founds a cell after it has seen an existing one"));
   } else if (at - seen.booted_at < founding_wait_) {
     reporter_->Report(
         "operator.founding", at,

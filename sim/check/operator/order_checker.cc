@@ -87,7 +87,8 @@ void OrderChecker::Ended(Time at, const std::string& principal, const v1::Comman
     reporter_->Report("operator.done", at, what + " is reported as done, but is not committed");
   }
   if (order.kind() == v1::HAND_OVER && order.successor() != 0 && led_at_[order.successor()] < began) {
-    reporter_->Report("operator.done", at, absl::StrCat(what, " is reported as done, but r", order.successor(), " has not become leader"));
+    reporter_->Report("operator.done", at,
+                      absl::StrCat(what, " is reported as done, but r", order.successor(), " has not become leader"));
   }
   if (order.kind() == v1::EVICT_SESSION && began > replicates_ends_since_)
     evicted_.emplace(SessionId(order.other()), mastered_in_);

@@ -29,7 +29,8 @@ void ReplacementChecker::AfterStep(Time at, ReplicaId replica, const replica::Se
   const bool recently = heard != heard_.end() && heard->second.term == view.term && at - heard->second.at < dead_for_;
   if (!recently && dead != replica) return;
   reporter_->Report("operator.replacement", at,
-                    absl::StrCat("r", replica.value(), " considers r", dead.value(), " dead, although it responded within ", TimeText(dead_for_)));
+                    absl::StrCat("r", replica.value(), " considers r", dead.value(), " dead, although it responded within ",
+                                 TimeText(dead_for_)));
 }
 
 void ReplacementChecker::Ordered(Time at, const v1::MemberChange& change, const std::vector<admin::Listed>& list) {

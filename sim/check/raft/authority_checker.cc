@@ -25,8 +25,9 @@ void AuthorityChecker::AfterStep(Time at, ReplicaId replica, const replica::Serv
     if (other + 1 == replica.value() || held_[other].until <= at) continue;
     reporter_->Report(
         "raft.authority_overlap", at,
-        absl::StrCat("r", replica.value(), " has the leader lease in term ", own.term.value(), " for another ", TimeText(own.until - at), ", and r",
-                     other + 1, " in term ", held_[other].term.value(), " for another ", TimeText(held_[other].until - at)));
+        absl::StrCat("r", replica.value(), " has the leader lease in term ", own.term.value(), " for another ",
+                     TimeText(own.until - at), ", and r", other + 1, " in term ", held_[other].term.value(), " for another ",
+                     TimeText(held_[other].until - at)));
   }
 }
 

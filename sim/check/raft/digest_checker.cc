@@ -24,10 +24,10 @@ void DigestChecker::Recheck(Time at, ReplicaId replica, const replica::ServerVie
   if (view.cell == nullptr) return;
   const uint64_t slow = view.cell->DigestSlow();
   if (slow == view.cell->digest()) return;
-  reporter_->Report("state.digest", at,
-                    absl::StrCat("r", replica.value(), " has the incremental digest ", absl::Hex(view.cell->digest(), absl::kZeroPad16),
-                                 " for a state whose digest is ", absl::Hex(slow, absl::kZeroPad16), ", at index ",
-                                 view.applied.value()));
+  reporter_->Report(
+      "state.digest", at,
+      absl::StrCat("r", replica.value(), " has the incremental digest ", absl::Hex(view.cell->digest(), absl::kZeroPad16),
+                   " for a state whose digest is ", absl::Hex(slow, absl::kZeroPad16), ", at index ", view.applied.value()));
 }
 
 }  // namespace bramah::sim

@@ -93,7 +93,8 @@ void DurabilityChecker::CheckCommit(Time at, ReplicaId replica, const ServerView
 void DurabilityChecker::MessageLeft(Time at, ReplicaId from, const Claim& claim) {
   if (Of(from).disk_lost) {
     const bool taken_back = claim.kind == Claim::kLog || claim.kind == Claim::kSnapshot;
-    if (taken_back) Fail(at, from, "acknowledged entries on an empty disk, though the cell has the id of its lost disk on record");
+    if (taken_back)
+      Fail(at, from, "acknowledged entries on an empty disk, though the cell has the id of its lost disk on record");
     return;
   }
   switch (claim.kind) {

@@ -41,8 +41,8 @@ void TrafficChecker::AfterStep(Time at, ReplicaId replica, const Effects& effect
     append != nullptr ? Count(*append, flow) : Count(*chunk, flow);
     if (flow.repeated <= kRepeatedFreely + flow.needed / 100 * kRepeatedPercentMax) continue;
     reporter_->Report("liveness.traffic", at,
-                      absl::StrCat("r", replica.value(), " has retransmitted ", flow.repeated, " bytes to a follower, compared with ",
-                                   flow.needed, " that it needed"));
+                      absl::StrCat("r", replica.value(), " has retransmitted ", flow.repeated,
+                                   " bytes to a follower, compared with ", flow.needed, " that it needed"));
   }
 }
 

@@ -60,8 +60,8 @@ void ExactlyOnceChecker::Answered(Time at, uint32_t client, SessionId session, v
   if (OutcomeUnknown(code)) return;
   const auto report = [&](const std::string& what) {
     reporter_->Report("session.exactly_once", at,
-                      absl::StrCat("c", client, " got the response ", v1::Code_Name(code), " to ", v1::CommandKind_Name(kind), ", ",
-                                   Name(session, seq), ", ", what));
+                      absl::StrCat("c", client, " got the response ", v1::Code_Name(code), " to ", v1::CommandKind_Name(kind),
+                                   ", ", Name(session, seq), ", ", what));
   };
   const Result* known = Find(session, seq);
   if (known == nullptr) {
@@ -74,7 +74,8 @@ void ExactlyOnceChecker::Answered(Time at, uint32_t client, SessionId session, v
   if (code != result.code && !granted_later) report(absl::StrCat("which was applied with ", v1::Code_Name(result.code)));
   if (code == v1::OK && kind == v1::ACQUIRE && result.generation && !granted_later &&
       outcome.lock_generation() != result.generation.value()) {
-    report(absl::StrCat("with generation ", outcome.lock_generation(), "; the applied generation was ", result.generation.value()));
+    report(
+        absl::StrCat("with generation ", outcome.lock_generation(), "; the applied generation was ", result.generation.value()));
   }
 }
 

@@ -71,8 +71,10 @@ void ProxyChecker::Compare(Time at, SessionId session) {
   const auto promised = promised_.find(session);
   const auto expired = expired_.find(session);
   if (promised == promised_.end() || expired == expired_.end() || promised->second <= expired->second) return;
-  reporter_->Report("proxy.lease_order", at,
-                    absl::StrCat("session ", session.value(), " expired at ", TimeText(expired->second), ", ", TimeText(promised->second - expired->second), " before the end of the lease that a proxy promised"));
+  reporter_->Report(
+      "proxy.lease_order", at,
+      absl::StrCat("session ", session.value(), " expired at ", TimeText(expired->second), ", ",
+                   TimeText(promised->second - expired->second), " before the end of the lease that a proxy promised"));
 }
 
 }  // namespace bramah::sim

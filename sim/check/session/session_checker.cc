@@ -39,7 +39,8 @@ void SessionChecker::AfterStep(Time at, uint32_t client, const client::ClientVie
   const auto it = expired_.find(view.session);
   if (it == expired_.end() || belief.end <= it->second) return;
   reporter_->Report("session.lease_order", at,
-                    absl::StrCat("c", client, " relies on session ", view.session.value(), " for ", TimeText(belief.end - it->second), " after it expired at ", TimeText(it->second)));
+                    absl::StrCat("c", client, " relies on session ", view.session.value(), " for ",
+                                 TimeText(belief.end - it->second), " after it expired at ", TimeText(it->second)));
 }
 
 }  // namespace bramah::sim
