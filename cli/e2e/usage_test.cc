@@ -111,7 +111,7 @@ INSTANTIATE_TEST_SUITE_P(
         Case{{"status", "--timeout", "721h"}, 64, "bramah: usage: --timeout: '721h' is more than the 720h allowed"},
         Case{{"acl", "/ls/local/a", "--write", "acl/writers"},
              64,
-             "bramah: bad_path: 'acl/writers' is not a valid ACL name; use 1 to 255 bytes"},
+             "bramah: bad_path: 'acl/writers' is not a valid ACL name; pass only NAME"},
         Case{{"bench", "--below", "/tmp"}, 64, "bramah: bad_path: '/tmp' is not a valid path"},
         Case{{"bench"}, 78, "bramah: no_endpoints: "},
         Case{{"log"}, 64, "bramah: usage: A subcommand is required; run 'bramah log --help'"},
