@@ -34,7 +34,8 @@ rm -r core
 # So are the programs of a tool.
 mkdir tools/{pair,mutation}
 echo 'int main() { return 0; }' | tee tools/pair/a.cc > tools/pair/b.cc
-said=$(tools/lint tools/pair/*) && [[ $said == *'and 1 more'* ]] || fail "two programs were not read together: $said"
+said=$(tools/lint tools/pair/*) || fail "two programs were rejected: $said"
+[[ $said == *'and 1 more'* ]] || fail "two programs were not read together: $said"
 echo 'int main(int count, char**) { return count - count; }' > tools/pair/b.cc
 if said=$(tools/lint tools/pair/*); then fail "a mistake in the second program was accepted"; fi
 grep -q '^tools/pair/b.cc:1:' <<< "$said" || fail "the second program is not named: $said"
