@@ -97,7 +97,7 @@ TEST_F(JobTest, CtrlZStopsTheCommandAndGivesTheShellBack) {
 // The lease runs out while everybody is stopped: the command is dead before anybody continues it.
 TEST_F(JobTest, WhatWasStoppedForLongerThanItsLeaseDoesNotGoOn) {
   Terminal terminal(environment_);
-  terminal.Type("$b lock $l -- sh -c 'echo $$ > $w/pid; while :; do echo >> $w/work; sleep 0.01; done'\n");
+  terminal.Type("$b lock $l -- sh -c ': > $w/work; echo $$ > $w/pid; while :; do echo >> $w/work; sleep 0.01; done'\n");
   const pid_t command = ProcessIn("pid");
   terminal.Type(kCtrlZ);
   ASSERT_TRUE(terminal.Shows("Stopped")) << terminal.screen();
