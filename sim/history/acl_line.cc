@@ -16,7 +16,7 @@ void AclLine::Note(const Witnessed& witnessed) {
   latest_ = std::max(latest_, remark.acl.generation);
 }
 
-Problem AclLine::Lay(Precedence& events) {
+Anomaly AclLine::Lay(Precedence& events) {
   const bool enough = latest_ <= 1 + sets_.size() + maybes_.size();
   if (!enough) return absl::StrCat("ACL generation ", latest_, " requires more SetAcl calls than occurred");
   first_ = events.AddLine(latest_);
@@ -39,13 +39,13 @@ void AclLine::Put(const Remark& remark, size_t event, Precedence& events) const 
   if (generation < latest_) events.Before(event, first_ + generation);
 }
 
-Problem AclLine::Judge(const Precedence& events) const {
-  if (const Problem problem = CheckNames()) return problem;
+Anomaly AclLine::Judge(const Precedence& events) const {
+  if (const Anomaly problem = CheckNames()) return problem;
   return FindMakers(events);
 }
 
 // A name is what was seen or set last, until somebody unknown may have set it.
-Problem AclLine::CheckNames() const {
+Anomaly AclLine::CheckNames() const {
   std::vector<Witnessed> seen = seen_;
   std::stable_sort(seen.begin(), seen.end(), [](const Witnessed& a, const Witnessed& b) {
     return a.remark->acl.generation < b.remark->acl.generation;
@@ -72,7 +72,7 @@ Problem AclLine::CheckNames() const {
 
 // One that compared can have made one generation only, and the others any: so these are taken in the order in which they were
 // asked, for generations that rise.
-Problem AclLine::FindMakers(const Precedence& events) const {
+Anomaly AclLine::FindMakers(const Precedence& events) const {
   std::vector<const Remark*> any;
   for (const Remark* maybe : maybes_) {
     if (maybe->acl.generation == 0) any.push_back(maybe);

@@ -22,7 +22,7 @@ void ChildrenLine::Note(const Remark& remark) {
   problem_ = Describe(remark) + " reports a different number of children for the same change";
 }
 
-Problem ChildrenLine::Lay(Precedence& events) {
+Anomaly ChildrenLine::Lay(Precedence& events) {
   if (problem_) return problem_;
   size_t next = events.AddLine(states_.size());
   uint64_t made = 0;

@@ -140,7 +140,7 @@ std::optional<std::string> History::Answered(uint32_t client, CallId call, const
     opened_.Put(client, HandleId(outcome.handle()), {outcome.instance(), pending.path});
     book_.Opened(client, outcome);
   }
-  Problem problem;
+  Anomaly problem;
   if (outcome.instance() != 0 && pending.instance != 0 && outcome.instance() != pending.instance) {
     problem = absl::StrCat("refers to instance ", outcome.instance(), ", but the handle belongs to ", pending.instance);
   } else if (!reads_count_ && NeedsNoEntry(pending.kind, outcome)) {
@@ -157,7 +157,7 @@ std::optional<std::string> History::Answered(uint32_t client, CallId call, const
 }
 
 // What success says of existence and contents. Without a default, so that the compiler names a kind that nobody has thought of.
-History::Problem History::Done(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
+History::Anomaly History::Done(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
   switch (pending.kind) {
     case v1::OPEN:
       return Opened(operation, pending, outcome);
@@ -227,11 +227,11 @@ History::Problem History::Done(Operation operation, const Pending& pending, cons
 }
 
 // All parts of the branch that was taken happened, at one instant; here each is a change of its own name at that time.
-History::Problem History::Batched(const Operation& operation, const Pending& pending, const v1::Outcome& outcome) {
+History::Anomaly History::Batched(const Operation& operation, const Pending& pending, const v1::Outcome& outcome) {
   const std::vector<Pending>& done = outcome.guarded() ? pending.parts : pending.otherwise;
   RefusedParts(outcome.guarded() ? pending.otherwise : pending.parts);
   if (outcome.parts_size() != static_cast<int>(done.size())) return "does not answer all of its parts";
-  Problem problem;
+  Anomaly problem;
   for (size_t i = 0; i < done.size() && !problem.has_value(); ++i) {
     const v1::Outcome& answer = outcome.parts(static_cast<int>(i));
     Operation part = operation;
@@ -296,7 +296,7 @@ void History::Unknown(uint32_t client, CallId call, const Pending& pending) {
   Add(pending.path, operation);
 }
 
-History::Problem History::Refused(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
+History::Anomaly History::Refused(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
   if (pending.kind == v1::SET_CONTENTS) refused_.push_back(pending.value);
   RefusedParts(pending.parts);
   RefusedParts(pending.otherwise);
@@ -344,7 +344,7 @@ History::Problem History::Refused(Operation operation, const Pending& pending, c
 }
 
 // Says what it found: what is no number, or which number there is.
-History::Problem History::AddRefused(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
+History::Anomaly History::AddRefused(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
   if (pending.kind != v1::ADD) return "has an error that only an Add can return";
   operation.kind = Operation::kRefusal;
   operation.legible = true;
@@ -355,7 +355,7 @@ History::Problem History::AddRefused(Operation operation, const Pending& pending
   return absl::StrCat("says that ", pending.add.delta, " cannot be added to ", *operation.number, ", but it can");
 }
 
-History::Problem History::Opened(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
+History::Anomaly History::Opened(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
   operation.kind = outcome.created() ? Operation::kCreate : Operation::kSee;
   operation.ephemeral = MayVanish(outcome);
   operation.generation = outcome.content_generation();
@@ -368,7 +368,7 @@ History::Problem History::Opened(Operation operation, const Pending& pending, co
 }
 
 // The file was not there: it began with what was written.
-History::Problem History::Made(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
+History::Anomaly History::Made(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
   operation.kind = Operation::kCreate;
   operation.generation = 1;
   operation.SetContents(pending.contents);
@@ -379,7 +379,7 @@ History::Problem History::Made(Operation operation, const Pending& pending, cons
   return std::nullopt;
 }
 
-History::Problem History::Written(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
+History::Anomaly History::Written(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
   if (outcome.created()) return Made(operation, pending, outcome);
   operation.kind = Operation::kWrite;
   operation.generation = outcome.content_generation();
@@ -393,7 +393,7 @@ History::Problem History::Written(Operation operation, const Pending& pending, c
 }
 
 // Says what it found as well: what is there now, without what was added.
-History::Problem History::Added(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
+History::Anomaly History::Added(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
   if (outcome.created()) return Made(operation, pending, outcome);
   operation.kind = Operation::kWrite;
   operation.generation = outcome.content_generation();
@@ -407,7 +407,7 @@ History::Problem History::Added(Operation operation, const Pending& pending, con
   return std::nullopt;
 }
 
-History::Problem History::Read(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
+History::Anomaly History::Read(Operation operation, const Pending& pending, const v1::Outcome& outcome) {
   operation.kind = Operation::kSee;
   operation.ephemeral = MayVanish(outcome);
   operation.generation = outcome.content_generation();

@@ -108,20 +108,20 @@ class History {
     Operation operation;
     std::vector<std::string> names;  // rising
   };
-  using Problem = std::optional<std::string>;
+  using Anomaly = std::optional<std::string>;
 
   Pending Asked(uint32_t client, const v1::Command& command, std::string_view path) const;
   void Unknown(uint32_t client, CallId call, const Pending& pending);
   void RefusedParts(const std::vector<Pending>& parts);
-  Problem Done(Operation operation, const Pending& pending, const v1::Outcome& outcome);
-  Problem Batched(const Operation& operation, const Pending& pending, const v1::Outcome& outcome);
-  Problem Refused(Operation operation, const Pending& pending, const v1::Outcome& outcome);
-  Problem AddRefused(Operation operation, const Pending& pending, const v1::Outcome& outcome);
-  Problem Opened(Operation operation, const Pending& pending, const v1::Outcome& outcome);
-  Problem Made(Operation operation, const Pending& pending, const v1::Outcome& outcome);
-  Problem Written(Operation operation, const Pending& pending, const v1::Outcome& outcome);
-  Problem Added(Operation operation, const Pending& pending, const v1::Outcome& outcome);
-  Problem Read(Operation operation, const Pending& pending, const v1::Outcome& outcome);
+  Anomaly Done(Operation operation, const Pending& pending, const v1::Outcome& outcome);
+  Anomaly Batched(const Operation& operation, const Pending& pending, const v1::Outcome& outcome);
+  Anomaly Refused(Operation operation, const Pending& pending, const v1::Outcome& outcome);
+  Anomaly AddRefused(Operation operation, const Pending& pending, const v1::Outcome& outcome);
+  Anomaly Opened(Operation operation, const Pending& pending, const v1::Outcome& outcome);
+  Anomaly Made(Operation operation, const Pending& pending, const v1::Outcome& outcome);
+  Anomaly Written(Operation operation, const Pending& pending, const v1::Outcome& outcome);
+  Anomaly Added(Operation operation, const Pending& pending, const v1::Outcome& outcome);
+  Anomaly Read(Operation operation, const Pending& pending, const v1::Outcome& outcome);
   void Listed(Operation operation, const Pending& pending, const v1::Outcome& outcome);
   void AddAbsences();
   void AddPresences();

@@ -20,7 +20,7 @@ uint32_t LockLine::KeyOf(const LockRemark& lock) const {
 }
 
 // Which periods there were.
-Problem LockLine::Collect(const Remark& remark) {
+Anomaly LockLine::Collect(const Remark& remark) {
   const LockRemark& lock = remark.lock;
   if (lock.kind == LockRemark::kOver || lock.generation == 0) return std::nullopt;
   lines_[KeyOf(lock)][lock.generation];
@@ -34,7 +34,7 @@ Problem LockLine::Collect(const Remark& remark) {
 }
 
 // Of an exclusive one there is one holder, and it leaves once.
-Problem LockLine::CheckHolder(const Remark& remark) {
+Anomaly LockLine::CheckHolder(const Remark& remark) {
   const LockRemark& lock = remark.lock;
   if (lock.mode != v1::EXCLUSIVE || lock.kind == LockRemark::kShown) return std::nullopt;
   LockPeriod& period = lines_[KeyOf(lock)][lock.generation];
@@ -48,9 +48,9 @@ Problem LockLine::CheckHolder(const Remark& remark) {
   return absl::StrCat(Describe(remark), " and ", Describe(*period.holder), " held the lock exclusively in one generation");
 }
 
-Problem LockLine::Lay(Precedence& events) {
+Anomaly LockLine::Lay(Precedence& events) {
   for (const Remark* remark : noted_) {
-    if (const Problem problem = Collect(*remark)) return problem;
+    if (const Anomaly problem = Collect(*remark)) return problem;
   }
   Periods& latest = lines_[kLatest];
   size_t next = events.AddLine(2 * latest.size());
@@ -116,7 +116,7 @@ void LockLine::EndPermits(uint64_t generation, size_t event, Precedence& events)
 
 // An exclusive period was made by its holder; if that was never told, by an Acquire that was not answered, and each of these made
 // one at most. Of those who hold together any may have been the first. What nobody asked for in time was made by nobody.
-Problem LockLine::FindAskers(const Precedence& events) const {
+Anomaly LockLine::FindAskers(const Precedence& events) const {
   std::vector<uint64_t> exclusive;  // that were not answered: when they were called
   std::vector<uint64_t> shared;
   for (const Remark* remark : noted_) {
@@ -143,7 +143,7 @@ Problem LockLine::FindAskers(const Precedence& events) const {
 
 // Whoever was refused the lock found somebody who had asked for it and had not left it. When those leave who were not answered,
 // nobody knows.
-Problem LockLine::FindUsers(const Precedence& events) const {
+Anomaly LockLine::FindUsers(const Precedence& events) const {
   std::vector<std::pair<uint64_t, uint64_t>> uses;  // from when, until when at the latest
   for (const Remark* remark : noted_) {
     const LockRemark& lock = remark->lock;
@@ -161,8 +161,8 @@ Problem LockLine::FindUsers(const Precedence& events) const {
   return std::nullopt;
 }
 
-Problem LockLine::Judge(const Precedence& events) const {
-  if (const Problem problem = FindAskers(events)) return problem;
+Anomaly LockLine::Judge(const Precedence& events) const {
+  if (const Anomaly problem = FindAskers(events)) return problem;
   return FindUsers(events);
 }
 

@@ -47,7 +47,7 @@ void RemarkBook::Opened(uint32_t client, const v1::Outcome& outcome) {
   handles_.Put(client, HandleId(outcome.handle()), std::move(handle));
 }
 
-RemarkBook::Problem RemarkBook::Answered(const Asked& asked, const About& about, uint64_t now, const v1::Outcome& outcome) {
+RemarkBook::Anomaly RemarkBook::Answered(const Asked& asked, const About& about, uint64_t now, const v1::Outcome& outcome) {
   Remark remark = asked.remark;
   remark.call = about.call;
   remark.answered = now;
@@ -77,7 +77,7 @@ RemarkBook::Problem RemarkBook::Answered(const Asked& asked, const About& about,
 
 // A hold that the handle has already may be the library's to give again [C-49], so it counts like a read. A node that is gone may
 // have been so only since the lock was granted.
-RemarkBook::Problem RemarkBook::Acquired(Remark remark, std::string_view path, const v1::Outcome& outcome) {
+RemarkBook::Anomaly RemarkBook::Acquired(Remark remark, std::string_view path, const v1::Outcome& outcome) {
   Handle* const handle = handles_.Find(remark.client, remark.lock.handle);
   if (handle == nullptr) return std::nullopt;
   const uint64_t asked = handle->asked;
@@ -101,14 +101,14 @@ RemarkBook::Problem RemarkBook::Acquired(Remark remark, std::string_view path, c
   return std::nullopt;
 }
 
-RemarkBook::Problem RemarkBook::AclSet(Remark remark, std::string_view path, const v1::Outcome& outcome) {
+RemarkBook::Anomaly RemarkBook::AclSet(Remark remark, std::string_view path, const v1::Outcome& outcome) {
   const uint64_t wanted = remark.acl.generation;  // if it compared
   const bool refused = outcome.code() == v1::GENERATION_MISMATCH;
   if (!refused && outcome.code() != v1::OK) return std::nullopt;
   remark.acl.generation = outcome.acl_generation();
   if (refused) remark.acl = {outcome.acl_generation(), false, {}};
   Add(path, remark);
-  if (refused) return wanted == outcome.acl_generation() + 1 ? Problem("rejects the current ACL generation") : std::nullopt;
+  if (refused) return wanted == outcome.acl_generation() + 1 ? Anomaly("rejects the current ACL generation") : std::nullopt;
   if (wanted != 0 && wanted != outcome.acl_generation()) {
     return absl::StrCat("compared with ACL generation ", wanted - 1, " and produced ", outcome.acl_generation());
   }
@@ -116,7 +116,7 @@ RemarkBook::Problem RemarkBook::AclSet(Remark remark, std::string_view path, con
 }
 
 // What an Open shows of the ACLs is what it asked for, if it made the node.
-RemarkBook::Problem RemarkBook::Read(Remark remark, std::string_view path, const v1::Outcome& outcome) {
+RemarkBook::Anomaly RemarkBook::Read(Remark remark, std::string_view path, const v1::Outcome& outcome) {
   const v1::CommandKind kind = remark.kind;
   const bool stat = kind == v1::GET_STAT || kind == v1::GET_CONTENTS;
   if (kind == v1::OPEN || stat) remark.content_generation = outcome.content_generation();

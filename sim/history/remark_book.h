@@ -16,7 +16,7 @@ namespace bramah::sim {
 
 class RemarkBook {
  public:
-  using Problem = std::optional<std::string>;
+  using Anomaly = std::optional<std::string>;
 
   // `reads_count`: as for History.
   explicit RemarkBook(bool reads_count) : reads_count_(reads_count) {}
@@ -38,7 +38,7 @@ class RemarkBook {
     uint64_t instance = 0;  // 0: not known
   };
   // It was answered, so that the outcome is known. Returns what cannot be an answer to it.
-  Problem Answered(const Asked& asked, const About& about, uint64_t now, const v1::Outcome& outcome);
+  Anomaly Answered(const Asked& asked, const About& about, uint64_t now, const v1::Outcome& outcome);
   void Unknown(const Asked& asked, const About& about);
   void Stopped(uint32_t client) { handles_.Forget(client); }
 
@@ -54,9 +54,9 @@ class RemarkBook {
     std::string tied;          // sequencer
   };
 
-  Problem Acquired(Remark remark, std::string_view path, const v1::Outcome& outcome);
-  Problem AclSet(Remark remark, std::string_view path, const v1::Outcome& outcome);
-  Problem Read(Remark remark, std::string_view path, const v1::Outcome& outcome);
+  Anomaly Acquired(Remark remark, std::string_view path, const v1::Outcome& outcome);
+  Anomaly AclSet(Remark remark, std::string_view path, const v1::Outcome& outcome);
+  Anomaly Read(Remark remark, std::string_view path, const v1::Outcome& outcome);
   void Sequenced(const std::string& sequencer, Remark remark, v1::Code code);
   void Add(std::string_view path, const Remark& remark);
 

@@ -15,19 +15,19 @@ class RemarkJudge {
   RemarkJudge(const std::vector<Operation>& operations, const StateChain& chain, absl::Span<const Remark> remarks)
       : operations_(operations), chain_(chain), remarks_(remarks), states_(events_.AddLine(chain.states.size())) {}
 
-  Problem Run() {
+  Anomaly Run() {
     for (size_t i = 0; i < operations_.size(); ++i) Bound(operations_[i], i + 1);
     for (size_t i = 0; i < remarks_.size(); ++i) Note({&remarks_[i], operations_.size() + i + 1});
     for (auto& [instance, lines] : instances_) {
-      if (const Problem problem = lines.acl.Lay(events_)) return problem;
-      if (const Problem problem = lines.lock.Lay(events_)) return problem;
-      if (const Problem problem = lines.children.Lay(events_)) return problem;
+      if (const Anomaly problem = lines.acl.Lay(events_)) return problem;
+      if (const Anomaly problem = lines.lock.Lay(events_)) return problem;
+      if (const Anomaly problem = lines.children.Lay(events_)) return problem;
     }
     for (size_t i = 0; i < remarks_.size(); ++i) Put({&remarks_[i], operations_.size() + i + 1});
     if (const auto conflict = events_.Settle()) return Say(*conflict);
     for (const auto& [instance, lines] : instances_) {
-      if (const Problem problem = lines.acl.Judge(events_)) return problem;
-      if (const Problem problem = lines.lock.Judge(events_)) return problem;
+      if (const Anomaly problem = lines.acl.Judge(events_)) return problem;
+      if (const Anomaly problem = lines.lock.Judge(events_)) return problem;
     }
     return std::nullopt;
   }
@@ -104,7 +104,7 @@ class RemarkJudge {
     if (number == 0) return "somebody";
     return number <= operations_.size() ? Describe(operations_[number - 1]) : Describe(remarks_[number - operations_.size() - 1]);
   }
-  Problem Say(const Precedence::Conflict& conflict) const {
+  Anomaly Say(const Precedence::Conflict& conflict) const {
     const std::string late = Name(conflict.late);
     const std::string early = Name(conflict.early);
     if (conflict.circle) return absl::StrCat(late, " and ", early, " saw parts of states that cannot have coexisted");

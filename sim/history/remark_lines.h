@@ -18,7 +18,7 @@
 namespace bramah::sim {
 
 // What is wrong, if something is.
-using Problem = std::optional<std::string>;
+using Anomaly = std::optional<std::string>;
 
 // A remark and its number as a witness.
 struct Witnessed {
@@ -30,13 +30,13 @@ struct Witnessed {
 class AclLine {
  public:
   void Note(const Witnessed& witnessed);
-  Problem Lay(Precedence& events);
+  Anomaly Lay(Precedence& events);
   void Put(const Remark& remark, size_t event, Precedence& events) const;
-  Problem Judge(const Precedence& events) const;
+  Anomaly Judge(const Precedence& events) const;
 
  private:
-  Problem CheckNames() const;
-  Problem FindMakers(const Precedence& events) const;
+  Anomaly CheckNames() const;
+  Anomaly FindMakers(const Precedence& events) const;
 
   std::vector<Witnessed> sets_;  // answered
   std::vector<Witnessed> seen_;
@@ -62,22 +62,22 @@ struct LockPeriod {
 class LockLine {
  public:
   void Note(const Remark& remark);
-  Problem Lay(Precedence& events);
+  Anomaly Lay(Precedence& events);
   void Put(const Witnessed& witnessed, size_t event, Precedence& events) const;
-  Problem Judge(const Precedence& events) const;
+  Anomaly Judge(const Precedence& events) const;
 
  private:
   static constexpr uint32_t kLatest = UINT32_MAX;  // the line of the lock itself
   using Periods = absl::btree_map<uint64_t, LockPeriod>;  // by generation
 
   uint32_t KeyOf(const LockRemark& lock) const;
-  Problem Collect(const Remark& remark);
-  Problem CheckHolder(const Remark& remark);
+  Anomaly Collect(const Remark& remark);
+  Anomaly CheckHolder(const Remark& remark);
   void LayPermit(Periods& periods, Precedence& events) const;
   void PutShown(const LockRemark& lock, size_t event, Precedence& events) const;
   void EndPermits(uint64_t generation, size_t event, Precedence& events) const;
-  Problem FindAskers(const Precedence& events) const;
-  Problem FindUsers(const Precedence& events) const;
+  Anomaly FindAskers(const Precedence& events) const;
+  Anomaly FindUsers(const Precedence& events) const;
 
   std::vector<const Remark*> noted_;
   uint32_t permits_ = 0;
@@ -95,11 +95,11 @@ struct ChildrenState {
 class ChildrenLine {
  public:
   void Note(const Remark& remark);
-  Problem Lay(Precedence& events);
+  Anomaly Lay(Precedence& events);
   void Put(const Remark& remark, size_t event, Precedence& events) const;
 
  private:
-  Problem problem_;
+  Anomaly problem_;
   absl::btree_map<uint64_t, ChildrenState> states_;  // by position
 };
 
