@@ -178,6 +178,9 @@ class Cell {
   // Gives the cell imported znodes. REQUIRES: it has FEATURE_ZOOKEEPER, and none of their zxids is beyond last().
   void Import(zk::Store znodes) { zookeeper_ = Box<zk::Store>(std::move(znodes)); }
 
+  // For checkers that look at single nodes; valid until the next Apply.
+  const lock::Tree& tree() const { return tree_; }
+  const lock::Delays& delays() const { return delays_; }
   // Everything that invariants are stated about, copied out; O(state).
   CellView View() const;
   // The part of View() about the life of ephemeral nodes and of those with an owner: these nodes, the handles that refer to one
