@@ -294,6 +294,7 @@ void Server::State::RefreshView() {
   view.changed_from = raft.TakeChangedFrom();
   view.rho_ppm = raft.configuration().rho_ppm();
   view.authority_until = raft.AuthorityUntil();
+  view.raft = &raft;
   view.log = &raft.log();
   view.configuration = &raft.configuration();
   view.configured_at = raft.configured_at();

@@ -13,6 +13,10 @@ namespace bramah::cell {
 class Cell;
 }
 
+namespace bramah::raft {
+class Raft;
+}
+
 namespace bramah::replica {
 
 enum class Role : uint8_t { kFollower, kCandidate, kLeader };
@@ -44,6 +48,7 @@ struct ServerView {
   Duration lease_max = 0;
   int64_t rho_ppm = 0;       // bound on the rate error of clocks that the cell works by; 0 before it is ready
   Time authority_until = 0;  // local; the leader may act strictly before this instant [L1]; 0: no authority
+  const raft::Raft* raft = nullptr;  // for a leader's match indexes
   const raft::Log* log = nullptr;
   const v1::Configuration* configuration = nullptr;  // that it goes by
   LogIndex configured_at;  // the entry that holds it; none: it was started with it

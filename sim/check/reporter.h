@@ -1,9 +1,9 @@
-// Where checkers report: the first violation of a run is kept, later ones may be its consequences. Reports of checkers that are
-// to be ignored do not count; so one can ask whether any other checker would have noticed.
+// Where checkers report, and the only place where a report is dropped: for an excuse that is in force, or because the user ignores
+// its checker. The first report that remains is the violation of the run; later ones may be its consequences.
 #ifndef BRAMAH_SIM_CHECK_REPORTER_H_
 #define BRAMAH_SIM_CHECK_REPORTER_H_
 
-#include <algorithm>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,24 +12,35 @@
 
 #include "core/base/check.h"
 #include "sim/check/checker_ids.h"
+#include "sim/check/excuses.h"
 #include "sim/check/violation.h"
 
 namespace bramah::sim {
 
 class Reporter {
  public:
-  explicit Reporter(std::vector<std::string> ignored = {}) : ignored_(std::move(ignored)) {}
+  // `ignored`: ids of checkers. `refused`: ids of excuses that are never granted.
+  explicit Reporter(std::vector<std::string> ignored = {}, std::vector<std::string> refused = {})
+      : ignored_(std::move(ignored)), refused_(std::move(refused)) {}
 
   bool failed() const { return first_.has_value(); }
   const std::optional<Violation>& first() const { return first_; }
-  void Report(std::string_view checker, Time at, std::string message) {
-    BRAMAH_CHECK(IsChecker(checker));
-    if (std::find(ignored_.begin(), ignored_.end(), checker) != ignored_.end()) return;
-    if (!first_.has_value()) first_ = Violation{std::string(checker), at, std::move(message)};
-  }
+  // `subjects`: the processes whose excuses may explain it, beside those of the cell. REQUIRES: IsChecker(checker).
+  void Report(std::string_view checker, Time at, std::string message, std::initializer_list<Subject> subjects = {});
+
+  // The excuse is in force until it is revoked. No effect if it already is. `at` never decreases in these three.
+  void Grant(Excuse excuse, Subject subject, Time at);
+  void Revoke(Excuse excuse, Subject subject, Time at);
+  Excused ExcusedUntil(Time at) const;
 
  private:
+  void CountTime(Time at);
+
   std::vector<std::string> ignored_;
+  std::vector<std::string> refused_;
+  std::vector<std::pair<Excuse, Subject>> grants_;  // in force
+  Excused excused_;
+  Time counted_until_ = 0;
   std::optional<Violation> first_;
 };
 

@@ -91,6 +91,7 @@ void Lifecycle::NoteFork(Time at) {
   ++excuses_.undetectable_mistakes;
   EndFirstCell(at);
   checkers_.JudgeBeliefs(false);
+  checkers_.reporter()->Grant(Excuse::kUndetectableMistake, Subject::Cell(), at);
 }
 
 void Lifecycle::EndFirstCell(Time at) {
@@ -126,6 +127,7 @@ void Lifecycle::Lifted() {
 void Lifecycle::Restored(Time at, uint32_t incarnation, const backup::Backup& from, bool at_once) {
   EndFirstCell(at);
   mistakes_.Restored();
+  checkers_.reporter()->Revoke(Excuse::kUndetectableMistake, Subject::Cell(), at);
   restored_at_ = at;
   restored_ = std::make_unique<ReplicaCheckers>(clocks_, KeepsTime(plan_), checkers_.reporter());
   // A fork that was founded by replicas with wrong members has no operators.

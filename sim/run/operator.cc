@@ -10,6 +10,7 @@
 #include "sim/base/decision.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
+#include "sim/run/lifecycle.h"
 
 namespace bramah::sim {
 namespace {
@@ -145,9 +146,12 @@ void Operator::Restore(backup::Backup from, ProcessId founder, Duration at_once_
   world_.Restart(founder, down_for);
   lifecycle_.Erred(founder, Mistake::kNone);
   lifecycle_.Restored(world_.now(), chosen.incarnation, from, at_once_after != 0);
+  world_.TellRestored(from.cell);
   const uint64_t seed = Draw(plan_.seed(), Stream::kRestore, founder, 0);
   world_.ReplaceDisk(founder, DiskAfter(backup::Restore(std::move(from), chosen, seed)), /*lost=*/false);
 }
+
+void Operator::CheckMistakes() { lifecycle_.CheckMistakes(world_.now(), world_); }
 
 bool Operator::NeedsRestore() const {
   if (!erred_) return false;
@@ -184,6 +188,7 @@ bool Operator::RestoreFromDirectory() {
   const ProcessId founder = world_.replicas() - 1;
   if (!best.has_value() || backup::NextMember(*best).value() > founder + 1 || world_.GoneForGood(founder)) return false;
   Restore(*std::move(best), founder, 0);
+  world_.Note("the operator restores the cell from a directory");
   return true;
 }
 

@@ -9,12 +9,14 @@
 #include <vector>
 
 #include "core/backup/backup.h"
+#include "sim/check/operator/mistake_checker.h"
 #include "sim/plan/plan.pb.h"
-#include "sim/run/lifecycle.h"
 #include "sim/run/nodes.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
+
+class Lifecycle;
 
 class Operator {
  public:
@@ -41,8 +43,8 @@ class Operator {
   Time opens_at() const { return opens_at_; }
   // How long its opening wait lasts at most, in real time. A restart during the wait starts it again [D-80].
   Duration opening_wait() const { return opening_wait_; }
-  // How many cells were restored.
-  size_t restores() const { return restored_.size(); }
+  // Has the effects of mistakes judged. REQUIRES: faults have ended so long ago that every replica has met the others.
+  void CheckMistakes();
 
  private:
   using Files = std::map<FileId, std::string>;

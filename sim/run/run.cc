@@ -17,11 +17,12 @@
 #include "sim/base/stream.h"
 #include "sim/check/checker_ids.h"
 #include "sim/plan/plan.h"
-#include "sim/run/calm.h"
+#include "sim/causes/causes.h"
+#include "sim/rules/rules.h"
 #include "sim/run/cell_group.h"
 #include "sim/run/lifecycle.h"
-#include "sim/run/liveness.h"
-#include "sim/run/maintenance.h"
+#include "sim/run/liveness_phase.h"
+#include "sim/run/outcome.h"
 #include "sim/run/nodes.h"
 #include "sim/run/operator.h"
 #include "sim/run/spare_disk.h"
@@ -32,15 +33,6 @@
 
 namespace bramah::sim {
 namespace {
-
-// How often the liveness phase looks whether everything has settled.
-constexpr Duration kLook = 50 * kMillisecond;
-// Replicas redial at intervals, so a transfer right after the faults would wait for that.
-constexpr Duration kReconnected = 500 * kMillisecond;
-// A command of the maintenance is given again if its session has ended, which short leases allow even without faults.
-constexpr int kOrderAttempts = 5;
-// So is one that adds a member, once, if tiny windows make the log take longer to send than the operator polls.
-constexpr Duration kCatchUpAwaited = 30 * kSecond;
 
 // A failed BRAMAH_CHECK ends the run, not the program.
 struct CheckFailed {
@@ -73,15 +65,6 @@ CheckContext ContextOf(const v1::Plan& plan, const std::vector<LocalClock>& cloc
   return context;
 }
 
-// A plan may have membership commands after its duration, which would interfere.
-Time MaintenanceFrom(const v1::Plan& plan) {
-  Time from = plan.duration_ns() + kReconnected;
-  for (const v1::Operation& operation : plan.operation()) {
-    if (operation.kind() == v1::Operation::CHANGE_MEMBERS) from = std::max<Time>(from, operation.at_ns());
-  }
-  return from;
-}
-
 // Passes what happens on to the checkers and the trace.
 class Run : public Observer {
  public:
@@ -95,7 +78,15 @@ class Run : public Observer {
         lifecycle_(plan, nodes_, checkers_),
         world_(plan, [this](ProcessId process) { return MakeNode(process); }, this, options.application),
         operator_(plan, world_, nodes_, lifecycle_),
-        zookeeper_(plan, world_, checkers_.reporter(), options.timeline_has_calls || !options.observers.empty()) {
+        zookeeper_(plan, world_, checkers_.reporter(), options.timeline_has_calls || !options.observers.empty()),
+        liveness_(world_, operator_, checkers_.reporter(), [this](Time until) { return AdvanceTo(until); }),
+        outcome_(plan, options) {
+    if (plan.clocks_lie()) checkers_.reporter()->Grant(Excuse::kClockBeyondBound, Subject::Cell(), 0);
+    observers_ = MakeRuleCheckers(world_, checkers_.reporter());
+    for (auto& checker : MakeCauseCheckers(world_, checkers_.reporter())) observers_.push_back(std::move(checker));
+    for (const auto& observer : observers_) world_.AddObserver(observer.get());
+    world_.AddObserver(&liveness_);
+    world_.AddObserver(&outcome_);
     world_.SpareDisksIf([this](ProcessId process) { return CanSpareDisk(world_, process); });
     world_.OperateWith([this](const v1::Fault& fault, ProcessId replica) { operator_.Act(fault, replica); },
                        [this](const v1::Fault& fault, ProcessId replica) { return operator_.WhyNot(fault, replica); });
@@ -112,7 +103,7 @@ class Run : public Observer {
   // For CellGroup.
   Time NextDue() const { return std::min(world_.next_time(), LookDue()); }
   void RunDue(Time due) {
-    if (!world_.Advance(due)) ReportIf(calm_->Look(world_));
+    if (!world_.Advance(due)) liveness_.Look();
   }
   void GrantWishes(Time now) { world_.GrantAllWishes(now); }
   void SkipTo(Time until) { world_.Advance(until); }
@@ -137,9 +128,6 @@ class Run : public Observer {
     } else {
       ServerStepped(at, process, static_cast<const ServerNode&>(node).view(), input, effects);
     }
-    for (const CoreEvent& event : effects.events()) {
-      if (event.kind == CoreEvent::kApplied && world_.IsReplica(process)) sessions_.Applied(event);
-    }
     if (options_.trace != nullptr) options_.trace(TraceLine(at, world_.NameOf(process), input, effects));
   }
   void Delivered(Time at, ProcessId from, ProcessId to, const Message& message) override {
@@ -161,27 +149,24 @@ class Run : public Observer {
   }
   void Ordered(Time at, ProcessId process, const Application::Order& order) override {
     lifecycle_.Ordered(at, process, order);
-    ordered_ = order.code;
-    if (order.command.kind() != v1::EVICT_SESSION) renewed_ += TimingOf(plan_).lease_max + 2 * ZkTimeoutOf(plan_);
   }
   void Requested(Time at, const ResourceRequest& request, bool accepted) override { checkers_.Requested(at, request, accepted); }
   void ClockChanged(Time at, ProcessId process, const LocalClock& clock) override {
     if (world_.IsReplica(process)) return checkers_.ReplicaClockChanged(ReplicaId(process + 1), clock);
     checkers_.ClientClockChanged(at, ClientNumber(process), clock);
   }
-  void Struck(Time, const Strike& strike) override {
-    if (strike.skipped.empty()) faults_struck_ |= uint64_t{1} << strike.fault->kind();
+  void DiskRotted(Time at, ProcessId process) override {
+    checkers_.reporter()->Grant(Excuse::kDamagedDisk, Subject::Replica(process + 1), at);
   }
-  void Halted(Time, ProcessId, const Effects::HaltOp& halt) override {
-    if (halt.why != HaltReason::kDiskFailure) halts_ |= uint64_t{1} << static_cast<int>(halt.why);
+  void HaltedForGood(Time at, ProcessId process, HaltReason why, const std::string& detail) override {
+    if (why == HaltReason::kLostPromise && world_.HasLostDisk(process)) return;
+    checkers_.reporter()->Report("cause.halt", at, detail, {Subject::Replica(process + 1)});
   }
-  void Calmed(Time at, Time until) override { calm_.emplace(plan_, at, until); }
   void Report(std::string_view checker, Time at, const std::string& message) override {
     std::string what = message;
     const std::string_view named = checker == "service.promise" ? TakeChecker(what, checker) : checker;
     checkers_.Report(named, at, what);
   }
-  bool Forked() const override { return lifecycle_.forked(); }
 
  private:
   uint32_t ClientNumber(ProcessId process) const { return process - plan_.replicas() + 1; }
@@ -195,10 +180,7 @@ class Run : public Observer {
   void Tell(Time at, Render&& render) {
     if (options_.timeline != nullptr) options_.timeline(at, render());
   }
-  void ReportIf(const std::optional<Obstacle>& obstacle) {
-    if (obstacle.has_value()) checkers_.Report(obstacle->checker, world_.now(), absl::StrCat("in a calm: ", obstacle->what));
-  }
-  Time LookDue() const { return calm_.has_value() ? calm_->due() : kNever; }
+  Time LookDue() const { return liveness_.due(); }
   // Lets things happen up to `until`; false as soon as there is a violation.
   bool AdvanceTo(Time until) {
     if (!group_.others().empty()) return group_.AdvanceAllTo(until);
@@ -208,7 +190,7 @@ class Run : public Observer {
       }
       if (group_.stopped()) return false;
       if (LookDue() > until) return !checkers_.violation().has_value();
-      ReportIf(calm_->Look(world_));
+      liveness_.Look();
       if (checkers_.violation().has_value()) return false;
     }
   }
@@ -216,15 +198,7 @@ class Run : public Observer {
   bool SafetyPhase() { return AdvanceTo(plan_.duration_ns()); }
   void Lift();
   // These return false as soon as there is a violation.
-  bool LivenessPhase();
-  // The part of that phase that concerns this cell alone.
   bool CheckLiveness();
-  // Until a restored cell serves, or has had the time to.
-  bool AwaitOpening();
-  // Until nothing is in the way of a settled world and `more` finds nothing either.
-  bool Settle(const std::function<std::optional<Obstacle>()>& more = nullptr);
-  bool Maintain();
-  bool Carry(const v1::Command& order, ProcessId client);
 
   const v1::Plan& plan_;
   const RunOptions& options_;
@@ -232,18 +206,13 @@ class Run : public Observer {
   Nodes nodes_;
   Checkers checkers_;
   Lifecycle lifecycle_;
-  LiveSessions sessions_;
-  size_t sessions_of_ = 0;  // the number of restores before the cell of sessions_
-  std::optional<Calm> calm_;  // the latest; one that is over has no more to say
   std::optional<Narrator> narrator_;
-  uint64_t faults_struck_ = 0;
-  uint64_t halts_ = 0;
   World world_;
   Operator operator_;
   ZooKeeperClients zookeeper_;
-  std::optional<Maintenance> maintenance_;
-  std::optional<v1::Code> ordered_;  // how the latest command of an operator has ended
-  Duration renewed_ = 0;  // a lease for each command that may have changed the master, which renews the leases of dead clients
+  LivenessPhase liveness_;
+  Outcome outcome_;
+  std::vector<std::unique_ptr<Observer>> observers_;
 };
 
 std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
@@ -273,7 +242,6 @@ void Run::ClientStepped(Time at, uint32_t client, const ClientNode& node, const 
 void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Input& input, const Effects& effects) {
   lifecycle_.Stepped(at, process, view, effects);
   if (!world_.IsReplica(process)) return;
-  if (std::exchange(sessions_of_, operator_.restores()) != operator_.restores()) sessions_ = LiveSessions();
   if (lifecycle_.first_cell()) {
     const Deliver* const delivered = std::get_if<Deliver>(&input);
     const v1::Request* const request = delivered == nullptr ? nullptr : Unwrapped(delivered->message).As<v1::Request>();
@@ -284,104 +252,21 @@ void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& v
   } else {
     zookeeper_.checker().End();
   }
-  if (lifecycle_.forked()) return;
-  if (calm_.has_value()) ReportIf(calm_->Happened(at, effects.events()));
-  if (maintenance_.has_value()) ReportIf(maintenance_->Happened(at, effects.events()));
 }
 
 void Run::Lift() {
   world_.LiftFaults();
   operator_.Finish();
   lifecycle_.Lifted();
-  calm_.reset();
-}
-
-bool Run::LivenessPhase() {
-  Lift();
-  for (Run* const other : group_.others()) other->Lift();
-  for (Run* const other : group_.others()) {
-    if (!other->CheckLiveness()) return false;
-  }
-  return CheckLiveness();
 }
 
 bool Run::CheckLiveness() {
-  if (operator_.erred()) {
-    if (!AdvanceTo(world_.now() + SettlingTime(plan_))) return false;
-    lifecycle_.CheckMistakes(world_.now(), world_);
+  Lift();
+  for (Run* const other : group_.others()) other->Lift();
+  for (Run* const other : group_.others()) {
+    if (!other->liveness_.Check()) return false;
   }
-  if (operator_.NeedsRestore()) {
-    if (!plan_.maintenance() || !operator_.RestoreFromDirectory())
-      return AdvanceTo(world_.now());  // nothing can be expected of it
-    Tell(world_.now(), [] { return std::string("the operator restores the cell from a directory"); });
-  }
-  if (!AwaitOpening()) return false;
-  if (!plan_.clocks_lie()) calm_.emplace(plan_, world_.now(), kNever);
-  if (!plan_.maintenance()) return Settle();
-  return AdvanceTo(MaintenanceFrom(plan_)) && Settle() && Maintain();
-}
-
-bool Run::AwaitOpening() {
-  const Time latest = world_.now() + operator_.opening_wait();
-  if (operator_.opens_at() > world_.now() && !AdvanceTo(operator_.opens_at())) return false;
-  while (world_.now() < latest && MasterOf(world_) == nullptr) {
-    if (!AdvanceTo(std::min(latest, world_.now() + kSecond))) return false;
-  }
-  return true;
-}
-
-bool Run::Settle(const std::function<std::optional<Obstacle>()>& more) {
-  const Time deadline = world_.now() + SettlingBound(plan_, world_);
-  renewed_ = 0;
-  for (Time look = world_.now();; look += kLook) {
-    if (!AdvanceTo(look)) return false;
-    std::optional<Obstacle> obstacle = FindObstacle(world_, sessions_, !plan_.clocks_lie());
-    if (!obstacle && more != nullptr) obstacle = more();
-    if (!obstacle || lifecycle_.forked()) return true;
-    if (look < deadline + renewed_) continue;
-    const Duration waited = (look - plan_.duration_ns()) / kMillisecond;
-    checkers_.Report(obstacle->checker, look, absl::StrCat(waited, " ms after the last fault: ", obstacle->what));
-    return !checkers_.violation().has_value();  // one that is ignored leaves the history to be judged
-  }
-}
-
-bool Run::Maintain() {
-  ProcessId client = world_.replicas();
-  const ProcessId end = plan_.operators() == 0 ? world_.processes() : std::min(client + plan_.operators(), world_.processes());
-  while (client < end && world_.GoneForGood(client)) ++client;
-  if (client == end) return true;
-  const auto is_settled = [this] {
-    return !lifecycle_.forked() && !FindObstacle(world_, sessions_, !plan_.clocks_lie()).has_value();
-  };
-  // A master that is about to leave, or that was just told to, would spoil the count of elections.
-  const auto is_transferring = [this] {
-    return MasterOf(world_)->transferring ? std::optional(Obstacle{kMaintenance, "the master is still transferring leadership"})
-                                          : std::nullopt;
-  };
-  if (!is_settled() || !Settle(is_transferring)) return !checkers_.violation().has_value();
-  Maintenance& maintenance = maintenance_.emplace(plan_, world_);
-  while (is_settled()) {
-    const std::optional<v1::Command> order = maintenance.Next();
-    if (!order.has_value()) return Settle([&maintenance] { return maintenance.FindSwitchedOff(); });
-    if (!Carry(*order, client)) return !checkers_.violation().has_value();
-  }
-  return true;
-}
-
-bool Run::Carry(const v1::Command& order, ProcessId client) {
-  for (int attempt = 0; attempt < kOrderAttempts; ++attempt) {
-    ordered_.reset();
-    if (!world_.Command(client, order)) return false;
-    if (!Settle()) return false;
-    if (ordered_ == v1::OK) return true;
-    const replica::ServerView* const master = MasterOf(world_);
-    const bool slow_log = master != nullptr && EntriesTime(plan_, master->log->last().value()) > kCatchUpAwaited;
-    const bool gave_up_early = ordered_ == v1::TIMED_OUT && order.change().has_joins() && slow_log && attempt == 0;
-    if (ordered_ != v1::SESSION_EXPIRED && ordered_ != v1::NO_SESSION && !gave_up_early) break;
-  }
-  checkers_.Report(kMaintenance, world_.now(),
-                   absl::StrCat(ShortText(order), " fails with ", v1::Code_Name(ordered_.value_or(v1::TIMED_OUT))));
-  return false;
+  return liveness_.Check();
 }
 
 RunResult Run::Execute() {
@@ -389,7 +274,7 @@ RunResult Run::Execute() {
   RunResult result;
   bool complete = true;
   try {
-    if (SafetyPhase() && LivenessPhase() && !group_.stopped()) {
+    if (SafetyPhase() && CheckLiveness() && !group_.stopped()) {
       complete = checkers_.Finish(world_.now());
       for (Run* const other : group_.others()) complete = other->checkers_.Finish(world_.now()) && complete;
       const std::string broken = options_.judge == nullptr ? "" : options_.judge();
@@ -421,9 +306,9 @@ RunResult Run::Execute() {
     result.trace_hash = FoldHash(result.trace_hash, other->world_.trace_hash());
     result.events += other->world_.events();
   }
-  result.faults_struck = faults_struck_;
-  result.halts = halts_;
   result.excuses = lifecycle_.excuses();
+  result.excused = checkers_.reporter()->ExcusedUntil(world_.now());
+  outcome_.Finish(result);
   return result;
 }
 

@@ -10,7 +10,9 @@
 
 #include "core/base/probe.h"
 #include "sim/app/application.h"
-#include "sim/check/checkers.h"
+#include "sim/check/checker_ids.h"
+#include "sim/check/excuses.h"
+#include "sim/check/violation.h"
 #include "sim/plan/plan.pb.h"
 
 namespace bramah::sim {
@@ -25,6 +27,8 @@ struct RunOptions {
   bool judge_beliefs = false;
   // Checkers whose reports do not count, by id.
   std::vector<std::string> ignored;
+  // Excuses that are never granted, by id.
+  std::vector<std::string> refused_excuses;
   // Receives one line per notable thing (elections, faults, leases, locks, the violation); null: no timeline.
   std::function<void(Time at, const std::string& line)> timeline;
   bool timeline_has_calls = false;  // and one for each call and its response
@@ -59,6 +63,11 @@ struct RunResult {
   uint64_t faults_struck = 0;  // bit 1 << kind for each v1::Fault::Kind
   uint64_t halts = 0;          // bit 1 << reason for each HaltReason with which a replica refused its directory
   Excuses excuses;
+  Excused excused;
+  Duration longest_outage = 0;  // without a master
+  Duration slowest_call = 0;
+  uint64_t elections = 0;
+  std::vector<std::string> weakened;  // the faults that struck with less than their full strength, a sentence each
   std::string note;           // why inconclusive; with kOk: what was not judged
 };
 

@@ -154,8 +154,7 @@ void World::OnReply(Host& host, const Effects::ReplyOp& op) {
 }
 
 // A replica whose disk failed is restarted, as an init system would do. One that stopped in the middle of formatting is formatted
-// anew: it has promised nothing yet. Any other halt but that of a stale replica is final, and an error unless the plan rotted its
-// disk, took away what was not synced, or forked the cell.
+// anew: it has promised nothing yet. Any other halt but that of a stale replica is final.
 void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   Fold(static_cast<uint64_t>(op.why));
   const std::string detail = host.name + " halted: " + op.detail;
@@ -173,13 +172,9 @@ void World::OnHalt(Host& host, const Effects::HaltOp& op) {
     return Crash(host, false, host.halted ? kNever : restart);
   }
   host.halted = true;
-  const bool rot = op.why == HaltReason::kCorruptLog || op.why == HaltReason::kCorruptVote ||
-                   op.why == HaltReason::kCorruptSnapshot || op.why == HaltReason::kForeignDirectory ||
-                   op.why == HaltReason::kIncompleteFormat;
-  const bool forked = op.why == HaltReason::kDivergedState && observer_ != nullptr && observer_->Forked();
-  const bool excused = forked || (rot && host.rotted) || (op.why == HaltReason::kLostPromise && host.disk_lost);
+  const HaltReason why = op.why;
   Crash(host, false, kNever);
-  if (!excused && observer_ != nullptr) observer_->Report("liveness.progress", now_, detail);
+  Notify(&Observer::HaltedForGood, host.id, why, detail);
 }
 
 }  // namespace bramah::sim

@@ -97,10 +97,10 @@ void World::ApplyFault(uint32_t number, ProcessId trigger) {
     strike.processes = Resolve(fault.process(), trigger);
   }
   strike.skipped = WhySkipped(strike);
+  if (SpareCore(strike)) return;
   Notify(&Observer::Struck, strike);
   if (fault.kind() == v1::Fault::CALM) {
-    LiftFaults();
-    Notify(&Observer::Calmed, now_ + fault.for_ns());
+    BeginCalm(strike);
   } else if (IsOfLinks(fault.kind())) {
     ChangeLinks(strike, 1);
   } else {
@@ -112,13 +112,6 @@ void World::ApplyFault(uint32_t number, ProcessId trigger) {
   const uint32_t ending = static_cast<uint32_t>(strikes_.size());
   strikes_.push_back(std::move(strike));
   Schedule(now_ + fault.for_ns(), {.kind = Happening::kFaultEnd, .incarnation = lifts_, .a = ending});
-}
-
-// Faults may strike again; what was in force before the calm stays lifted.
-void World::EndCalm() {
-  lifted_ = false;
-  links_.Follow(plan_.network());
-  disk_times_ = plan_.disk();
 }
 
 // From now on the clock runs at the rate that its drift and the faults in force make, and shows `jump` more than it would.
@@ -162,7 +155,7 @@ void World::StrikeProcess(const v1::Fault& fault, Host& host) {
     case v1::Fault::BIT_FLIP: {
       const auto flipped = host.disk.FlipBit(fault.amount());
       if (!flipped) return;
-      host.rotted = true;
+      Notify(&Observer::DiskRotted, host.id);
       Notify(&Observer::Noted, host.name + ": flipped " + *flipped);
       return;
     }

@@ -32,6 +32,10 @@ class Links {
   Duration Delay(ProcessId from, ProcessId to, uint64_t key) const;
 
   bool IsCut(ProcessId from, ProcessId to) const { return paths_[Index(from, to)].cuts > 0; }
+  // What faults add to the delay of each message.
+  Duration SlownessOf(ProcessId from, ProcessId to) const { return paths_[Index(from, to)].slow; }
+  // How messages fare at present.
+  const v1::Network& network() const { return network_; }
   void Cut(ProcessId from, ProcessId to, int by) { paths_[Index(from, to)].cuts += by; }
   void Slow(ProcessId from, ProcessId to, Duration by) { paths_[Index(from, to)].slow += by; }
   // The next message that is not cut off takes this long.

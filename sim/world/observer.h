@@ -17,6 +17,10 @@
 #include "sim/plan/plan.pb.h"
 #include "sim/world/event_queue.h"
 
+namespace bramah::cell {
+class Cell;
+}
+
 namespace bramah::sim {
 
 class Node;
@@ -60,6 +64,10 @@ class Observer {
   virtual void Halted(Time, ProcessId, const Effects::HaltOp&) {}
   // What was on its disk is gone, too.
   virtual void DiskLost(Time, ProcessId) {}
+  // A stored bit has flipped.
+  virtual void DiskRotted(Time, ProcessId) {}
+  // After Crashed: the halt is not one that a restart repairs, and the process stays down.
+  virtual void HaltedForGood(Time, ProcessId, HaltReason, const std::string& /*detail*/) {}
   // After every Step, before its effects are carried out.
   virtual void Stepped(Time, ProcessId, const Node&, const Input&, const Effects&) {}
   // A crash interrupts the latest step after this number of its effects.
@@ -98,14 +106,16 @@ class Observer {
   virtual void Lifted(Time) {}
   // A stretch without faults begins.
   virtual void Calmed(Time, Time /*until*/) {}
+  // A fault has struck with less than its full strength, as a sentence that names the process.
+  virtual void Weakened(Time, const std::string& /*what*/) {}
+  // An operator has stopped all replicas of the cell, and makes the next one of this saved state, whose sessions will end.
+  virtual void Restored(Time, const cell::Cell& /*from*/) {}
   // A consequence of a fault, as a sentence that names the process.
   virtual void Noted(Time, const std::string& /*what*/) {}
 
   // ---- only for the observer with which the world was made
-  // The run has to end: resource.bounded, or a halt that nothing excuses.
+  // The run has to end: resource.bounded, or a service has broken its promise.
   virtual void Report(std::string_view /*checker*/, Time, const std::string& /*message*/) {}
-  // Whether replicas may rightly differ in their states.
-  virtual bool Forked() const { return false; }
 };
 
 }  // namespace bramah::sim

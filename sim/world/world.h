@@ -113,6 +113,9 @@ class World {
   void SetEndpoint(ProcessId replica, const std::string& endpoint);
   // Has the application of a client carry out an operator's command; false if it cannot now.
   bool Command(ProcessId client, const v1::Command& order);
+  // Tells the observers that the cell is restored.
+  void TellRestored(const cell::Cell& from) { Notify(&Observer::Restored, from); }
+  void Note(const std::string& what) { Notify(&Observer::Noted, what); }
   // Tells the observers what a client does.
   void Tell(ProcessId client, const std::string& what) { Notify(&Observer::ServiceDid, client, what); }
 
@@ -142,6 +145,19 @@ class World {
   Application& ApplicationOf(ProcessId process) { return *hosts_[process]->actor; }
   Disk& DiskOf(ProcessId process) { return hosts_[process]->disk; }
   const LocalClock& ClockOf(ProcessId process) const { return hosts_[process]->clock; }
+  bool IsPaused(ProcessId process) const { return hosts_[process]->paused; }
+  // What faults add to each disk batch of the process.
+  Duration DiskDelayOf(ProcessId process) const { return hosts_[process]->slow_disk; }
+  // Whether its disk is full, or a write or sync is due to fail.
+  bool IsDiskFailing(ProcessId process) const {
+    return hosts_[process]->no_space + hosts_[process]->sync_failures + hosts_[process]->write_failures > 0;
+  }
+  // As the process was last told.
+  bool IsClockTrusted(ProcessId process) const { return hosts_[process]->clock_trusted; }
+  bool IsImpostor(ProcessId process) const { return hosts_[process]->impostures > 0; }
+  const Links& links() const { return links_; }
+  // The speed of disks at present.
+  const v1::Disk& disk_times() const { return disk_times_; }
   // Connections that exist at a process.
   size_t ConnectionsOf(ProcessId process) const { return hosts_[process]->connections.size(); }
 
@@ -194,7 +210,6 @@ class World {
     bool stopped = false;
     bool halted = false;
     bool recovered_once = false;
-    bool rotted = false;         // the plan flipped a bit of it
     bool loses_disk = false;     // when it starts again, if it can be spared then
     bool disk_lost = false;       // or what it had confirmed
     uint64_t machine_starts = 1;
@@ -317,11 +332,16 @@ class World {
   Proven ProvenBy(const Host& host) const;
   bool KnowsCell(FrameId hello);
 
+  // ---- calms.cc
+  void BeginCalm(const Strike& strike);
+  void EndCalm();
+  // Takes the core of the present calm out of a fault. Returns whether nothing is left of the fault.
+  bool SpareCore(Strike& strike);
+
   // ---- faults.cc
   void WatchEvents(Host& host, absl::Span<const CoreEvent> events);
   void ApplyFault(uint32_t number, ProcessId trigger);
   void EndFault(const Strike& strike);
-  void EndCalm();
   void SetClock(Host& host, Duration jump);
   void StrikeProcess(const v1::Fault& fault, Host& host);
   void LoseDisk(Host& host);
@@ -350,6 +370,7 @@ class World {
   std::vector<Strike> strikes_;  // of the faults that end by themselves
   MessageId messages_sent_ = 0;
   bool lifted_ = false;
+  std::vector<ProcessId> core_;  // of the present calm; empty: none
   uint32_t lifts_ = 0;  // how often faults were lifted; what struck before has no end of its own
   FencedResource resource_;
   std::vector<ResourceRequest> requests_;  // all that were sent to it

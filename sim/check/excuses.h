@@ -1,0 +1,59 @@
+// The excuses: the only reasons for which a checker's report does not count. Each is a broken assumption of the product. The world
+// grants it for one subject and a time (sim/run/grants.h), and Reporter applies it.
+#ifndef BRAMAH_SIM_CHECK_EXCUSES_H_
+#define BRAMAH_SIM_CHECK_EXCUSES_H_
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "absl/types/span.h"
+#include "core/base/time.h"
+
+namespace bramah::sim {
+
+enum class Excuse : uint8_t { kUndetectableMistake, kLossyRestore, kClockBeyondBound, kDamagedDisk, kLateSync };
+inline constexpr size_t kExcuseCount = 5;
+
+struct ExcuseInfo {
+  std::string_view id;        // stable: "late_sync"
+  std::string_view meaning;   // when it is granted, in a line
+  std::string_view checkers;  // ids separated by spaces; "raft.*" stands for a group
+  uint32_t ceiling_percent;   // of the default swarm's seeds that may use it
+};
+
+// In the order of Excuse.
+absl::Span<const ExcuseInfo> KnownExcuses();
+std::optional<Excuse> FindExcuse(std::string_view id);
+bool Covers(Excuse excuse, std::string_view checker);
+
+// What a report is about, and what an excuse is granted for. A grant for the cell covers all its processes.
+struct Subject {
+  enum Kind : uint8_t { kCell, kReplica, kClient };
+  static Subject Cell() { return {}; }
+  static Subject Replica(uint32_t id) { return {kReplica, id}; }
+  // M of "cM", with its proxy and its ZooKeeper client.
+  static Subject Client(uint32_t number) { return {kClient, number}; }
+  friend bool operator==(const Subject&, const Subject&) = default;
+
+  Kind kind = kCell;
+  uint32_t number = 0;
+};
+
+struct ExcuseCount {
+  uint64_t grants = 0;
+  uint64_t uses = 0;  // reports that it dropped
+  Duration time = 0;  // simulated, with at least one grant in force
+};
+
+// What was excused in a run.
+struct Excused {
+  std::array<ExcuseCount, kExcuseCount> counts;  // by Excuse
+  Duration safety_off = 0;                       // simulated time in which a safety checker was excused for any subject
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CHECK_EXCUSES_H_

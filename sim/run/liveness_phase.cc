@@ -1,0 +1,128 @@
+#include "sim/run/liveness_phase.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "sim/base/short_text.h"
+#include "sim/plan/plan.h"
+
+namespace bramah::sim {
+namespace {
+
+// How often the liveness phase looks whether everything has settled.
+constexpr Duration kLook = 50 * kMillisecond;
+// Replicas redial at intervals, so a transfer right after the faults would wait for that.
+constexpr Duration kReconnected = 500 * kMillisecond;
+// A command of the maintenance is given again if its session has ended, which short leases allow even without faults.
+constexpr int kOrderAttempts = 5;
+// So is one that adds a member, once, if tiny windows make the log take longer to send than the operator polls.
+constexpr Duration kCatchUpAwaited = 30 * kSecond;
+
+// A plan may have membership commands after its duration, which would interfere.
+Time MaintenanceFrom(const v1::Plan& plan) {
+  Time from = plan.duration_ns() + kReconnected;
+  for (const v1::Operation& operation : plan.operation()) {
+    if (operation.kind() == v1::Operation::CHANGE_MEMBERS) from = std::max<Time>(from, operation.at_ns());
+  }
+  return from;
+}
+
+}  // namespace
+
+void LivenessPhase::Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects& effects) {
+  if (!world_.IsReplica(process)) return;
+  if (calm_.has_value()) ReportIf(calm_->Happened(at, effects.events()));
+  if (maintenance_.has_value()) ReportIf(maintenance_->Happened(at, effects.events()));
+  for (const CoreEvent& event : effects.events()) {
+    if (event.kind == CoreEvent::kApplied) sessions_.Applied(event);
+  }
+}
+
+void LivenessPhase::Ordered(Time, ProcessId, const Application::Order& order) {
+  ordered_ = order.code;
+  if (order.command.kind() != v1::EVICT_SESSION) renewed_ += TimingOf(plan_).lease_max + 2 * ZkTimeoutOf(plan_);
+}
+
+void LivenessPhase::ReportIf(const std::optional<Obstacle>& obstacle) {
+  if (obstacle.has_value()) reporter_->Report(obstacle->checker, world_.now(), absl::StrCat("in a calm: ", obstacle->what));
+}
+
+bool LivenessPhase::Check() {
+  if (operator_.erred()) {
+    if (!advance_(world_.now() + SettlingTime(plan_))) return false;
+    operator_.CheckMistakes();
+  }
+  if (operator_.NeedsRestore()) {
+    if (!plan_.maintenance() || !operator_.RestoreFromDirectory())
+      return advance_(world_.now());  // nothing can be expected of it
+  }
+  if (!AwaitOpening()) return false;
+  if (!plan_.clocks_lie()) calm_.emplace(plan_, world_.now(), kNever);
+  if (!plan_.maintenance()) return Settle();
+  return advance_(MaintenanceFrom(plan_)) && Settle() && Maintain();
+}
+
+bool LivenessPhase::AwaitOpening() {
+  const Time latest = world_.now() + operator_.opening_wait();
+  if (operator_.opens_at() > world_.now() && !advance_(operator_.opens_at())) return false;
+  while (world_.now() < latest && MasterOf(world_) == nullptr) {
+    if (!advance_(std::min(latest, world_.now() + kSecond))) return false;
+  }
+  return true;
+}
+
+bool LivenessPhase::Settle(const std::function<std::optional<Obstacle>()>& more) {
+  const Time deadline = world_.now() + SettlingBound(plan_, world_);
+  renewed_ = 0;
+  for (Time look = world_.now();; look += kLook) {
+    if (!advance_(look)) return false;
+    std::optional<Obstacle> obstacle = FindObstacle(world_, sessions_, !plan_.clocks_lie());
+    if (!obstacle && more != nullptr) obstacle = more();
+    if (!obstacle) return true;
+    if (look < deadline + renewed_) continue;
+    const Duration waited = (look - plan_.duration_ns()) / kMillisecond;
+    reporter_->Report(obstacle->checker, look, absl::StrCat(waited, " ms after the last fault: ", obstacle->what));
+    return !reporter_->failed();  // one that is ignored leaves the history to be judged
+  }
+}
+
+bool LivenessPhase::Maintain() {
+  ProcessId client = world_.replicas();
+  const ProcessId end = plan_.operators() == 0 ? world_.processes() : std::min(client + plan_.operators(), world_.processes());
+  while (client < end && world_.GoneForGood(client)) ++client;
+  if (client == end) return true;
+  const auto is_settled = [this] {
+    return !FindObstacle(world_, sessions_, !plan_.clocks_lie()).has_value();
+  };
+  // A master that is about to leave, or that was just told to, would spoil the count of elections.
+  const auto is_transferring = [this] {
+    return MasterOf(world_)->transferring ? std::optional(Obstacle{kMaintenance, "the master is still transferring leadership"})
+                                          : std::nullopt;
+  };
+  if (!is_settled() || !Settle(is_transferring)) return !reporter_->failed();
+  Maintenance& maintenance = maintenance_.emplace(plan_, world_);
+  while (is_settled()) {
+    const std::optional<v1::Command> order = maintenance.Next();
+    if (!order.has_value()) return Settle([&maintenance] { return maintenance.FindSwitchedOff(); });
+    if (!Carry(*order, client)) return !reporter_->failed();
+  }
+  return true;
+}
+
+bool LivenessPhase::Carry(const v1::Command& order, ProcessId client) {
+  for (int attempt = 0; attempt < kOrderAttempts; ++attempt) {
+    ordered_.reset();
+    if (!world_.Command(client, order)) return false;
+    if (!Settle()) return false;
+    if (ordered_ == v1::OK) return true;
+    const replica::ServerView* const master = MasterOf(world_);
+    const bool slow_log = master != nullptr && EntriesTime(plan_, master->log->last().value()) > kCatchUpAwaited;
+    const bool gave_up_early = ordered_ == v1::TIMED_OUT && order.change().has_joins() && slow_log && attempt == 0;
+    if (ordered_ != v1::SESSION_EXPIRED && ordered_ != v1::NO_SESSION && !gave_up_early) break;
+  }
+  reporter_->Report(kMaintenance, world_.now(),
+                   absl::StrCat(ShortText(order), " fails with ", v1::Code_Name(ordered_.value_or(v1::TIMED_OUT))));
+  return false;
+}
+
+}  // namespace bramah::sim

@@ -1,0 +1,57 @@
+// The end of faults: for a calm, or for good.
+#include <algorithm>
+
+#include "sim/world/world.h"
+
+namespace bramah::sim {
+
+void World::BeginCalm(const Strike& strike) {
+  LiftFaults();
+  Notify(&Observer::Calmed, now_ + strike.fault->for_ns());
+}
+
+bool World::SpareCore(Strike&) { return false; }
+
+// Faults may strike again; what was in force before the calm stays lifted.
+void World::EndCalm() {
+  lifted_ = false;
+  links_.Follow(plan_.network());
+  disk_times_ = plan_.disk();
+}
+
+void World::LiftFaults() {
+  lifted_ = true;
+  ++lifts_;
+  Notify(&Observer::Lifted);
+  const Duration election = plan_.knobs().election_min_ns();
+  const Duration prompt = election > 0 ? std::max<Duration>(2, election / 20) : 5 * kMillisecond;
+  links_.Heal(prompt);
+  BreakMisled();
+  if (plan_.maintenance() || plan_.knobs().clients_max() > 0) EndStaleConnections();
+  disk_times_.set_write_max_ns(std::min<int64_t>(disk_times_.write_max_ns(), prompt / 2));
+  disk_times_.set_write_min_ns(std::min(disk_times_.write_min_ns(), disk_times_.write_max_ns()));
+  disk_times_.set_sync_max_ns(std::min<int64_t>(disk_times_.sync_max_ns(), prompt / 2));
+  disk_times_.set_sync_min_ns(std::min(disk_times_.sync_min_ns(), disk_times_.sync_max_ns()));
+  for (const auto& host : hosts_) {
+    host->sync_failures = host->write_failures = host->no_space = 0;
+    host->slow_disk = 0;
+    // A cell most of whose clocks are known to be wrong has no master.
+    if (plan_.clock_watch() && plan_.clocks_lie()) host->drift_ppm = 0;
+    host->freezes = 0;
+    host->slews = 0;
+    host->slew_ppm = 0;
+    SetClock(*host, 0);
+    host->between_effects = {};
+    host->loses_disk = false;
+    host->impostures = 0;
+    if (host->node == nullptr && !GoneForGood(host->id)) {
+      host->down_until = std::max(now_, host->kept_down_until);
+      ScheduleBoot(*host, now_);
+    }
+    if (!host->paused) continue;
+    host->paused_until = now_;
+    Schedule(now_, {.kind = Happening::kResume, .process = host->id, .incarnation = host->incarnation});
+  }
+}
+
+}  // namespace bramah::sim
