@@ -37,6 +37,8 @@ struct ServerConfig {
   // Raft timing, this replica's own. An election timeout is drawn from [election_min, 2 * election_min] of the configuration in
   // force; REQUIRES heartbeat < election_min / 2.
   Duration heartbeat = 50 * kMillisecond;
+  bool pre_vote = true;                   // see raft::Refinements, as for the next; only simulations turn them off
+  bool vote_promise = true;
   uint32_t append_entries_max = 64;       // per message, >= 1
   uint64_t append_bytes_max = 1 << 20;    // payload per message; one larger entry still travels alone
   uint32_t append_inflight_max = 8;       // messages per follower before an acknowledgement is needed

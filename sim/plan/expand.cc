@@ -70,6 +70,8 @@ void Write(const Draft& draft, v1::Operation* operation) {
   operation->set_at_path(workload.at_path());
   operation->set_observe(workload.observe());
   operation->set_if_seen(workload.if_seen());
+  operation->set_relative(workload.relative());
+  operation->set_deletes(workload.deletes());
   if (workload.fenced()) operation->set_fenced(draft.fenced);
 }
 

@@ -36,6 +36,7 @@ proxy::ProxyConfig MakeProxyConfig(const v1::Plan& plan, uint32_t number) {
   config.cell = MakeClientConfig(plan, /*number=*/4);  // of one that chooses no lease and uses no proxy
   config.requires_certificates = plan.certificates();
   SetIf(config.cached_answers_max, 2 * plan.knobs().session_cache_max());
+  SetIf(config.clients_max, plan.knobs().proxy_clients_max());
   if ((plan.seed() + number) % 2 == 0) config.window_bytes = 64;  // a request or two
   config.first_dial = kFirstProxyConn;
   return config;
@@ -96,6 +97,8 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   config.bootstrap.set_lease_ns(timing.lease);
   config.bootstrap.set_incarnation(1);
   config.heartbeat = timing.heartbeat;
+  config.pre_vote = !knobs.no_pre_vote();
+  config.vote_promise = !knobs.no_vote_promise();
   const bool has_superuser = plan.superuser() && plan.operators() > 1;
   if (has_superuser) config.superuser = absl::StrCat("c", plan.operators());
   for (uint32_t number = 1; number <= plan.operators() - (has_superuser ? 1 : 0) && self.value() <= founders; ++number) {
@@ -122,6 +125,7 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   SetIf(config.session_cache_max, knobs.session_cache_max());
   SetIf(config.proxy_cache_max, knobs.session_cache_max());
   SetIf(config.limits.handles_per_session_max, knobs.session_handles_max());
+  SetIf(config.limits.sessions_max, knobs.sessions_max());
   SetIf(config.keepalive_spacing, knobs.keepalive_spacing_ns());
   config.zookeeper.sha1 = SimulatedSha1;
   config.zookeeper.reap_every = 2 * kSecond;
