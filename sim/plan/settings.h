@@ -19,6 +19,8 @@ struct Span {
 };
 
 struct Settings {
+  // Of the default swarm, in which all features meet. Named profiles and services have fewer, so that they stay focused.
+  bool mixed = false;
   // ---- processes
   Duration crash_process_every = 0;
   Duration crash_machine_every = 0;

@@ -12,12 +12,18 @@ std::string EntryText(Position zxid) { return absl::StrCat("entry ", zxid.value(
 
 }  // namespace
 
-void ZkChecker::Report(uint32_t client, const ZkFinding& finding) {
-  if (!ended_)
-    reporter_->Report(finding.checker, context_.now(), absl::StrCat("the ZooKeeper client c", client, " ", finding.what));
+void ZkChecker::Report(uint32_t client, const ZkFinding& finding, uint32_t rival) {
+  if (ended_) return;
+  reporter_->Report(finding.checker, context_.now(), absl::StrCat("the ZooKeeper client c", client, " ", finding.what),
+                    {Subject::Client(client), Subject::Client(rival == 0 ? client : rival)});
 }
 
 // ------------------------------------------------------------------------------------------------------------------ the cell
+
+void ZkChecker::Restored(const zk::Store* from) {
+  models_.push_back(from == nullptr ? ZkModel() : ZkModel(from->tree()));
+  connections_before_restore_ = connections_;
+}
 
 void ZkChecker::Applied(Position zxid, const v1::Command& command) {
   const SessionId id(command.session());
@@ -27,9 +33,9 @@ void ZkChecker::Applied(Position zxid, const v1::Command& command) {
   zk::Transaction transaction;
   if (command.kind() != v1::ZOOKEEPER || !zk::Decode(command.contents(), transaction)) return;
   if (transaction.kind == zk::Transaction::kOpen) {
-    sessions_[SessionId(zxid.value())] = {};
+    sessions_[SessionId(zxid.value())] = {.cell = models_.size() - 1};
   } else if (transaction.kind == zk::Transaction::kReap) {
-    for (const zk::Operation& operation : transaction.operations) model_.Reap(zxid, std::string(operation.path));
+    for (const zk::Operation& operation : transaction.operations) models_.back().Reap(zxid, std::string(operation.path));
   } else if (command.seq() != 0) {
     ApplyWrite(zxid, id, static_cast<int32_t>(command.seq()), transaction.date_ms);
   } else if (transaction.kind == zk::Transaction::kEnd) {
@@ -53,22 +59,23 @@ void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, int64_t dat
   if (sent.connection < session.connection) report(" applied after it was answered on a newer connection");
   session.latest_write = xid;
   if (sent.request.op == zk::OpCode::kCloseSession) return EndSession(zxid, id);
-  sent.answer = model_.Write({zxid, id, sent.authenticated, date_ms}, sent.request);
+  sent.answer = models_.back().Write({zxid, id, sent.authenticated, date_ms}, sent.request);
 }
 
 void ZkChecker::EndSession(Position zxid, SessionId id) {
   Session& session = sessions_[id];
   if (session.ended_at.has_value()) return;
   session.ended_at = session.client == 0 ? kNever : context_.clock_of(session.client);
-  model_.EndSession(zxid, id);
+  models_.back().EndSession(zxid, id);
   const auto client = clients_.find(session.client);
   if (client != clients_.end() && client->second.session == id) CheckBeliefs(session.client);
 }
 
 void ZkChecker::Look(const zk::Store& store) {
   if (ended_) return;
+  models_.back().LearnRestoreZxids(store.tree());
   std::map<std::string, SessionId> expected;
-  for (const auto& [path, node] : model_.nodes()) {
+  for (const auto& [path, node] : models_.back().nodes()) {
     if (node.owner) expected[path] = node.owner;
   }
   std::string wrong;
@@ -101,12 +108,13 @@ void ZkChecker::Connected(uint32_t number, SessionId given) {
   const SessionId asked = std::exchange(client.session, given);
   if (!given) {
     client.believes_until = INT64_MIN;
-    const bool lives = asked && !sessions_[asked].ended_at.has_value();
-    if (lives && context_.reads_are_current)
-      Report(number, {"zk.session", "is notified that its session has expired, but the session is alive"});
+    const bool lives = asked && IsOfCurrentCell(asked) && !sessions_[asked].ended_at.has_value();
+    if (lives) Report(number, {"zk.session", "is notified that its session has expired, but the session is alive"});
     return;
   }
   if (asked && given != asked) Report(number, {"zk.session", "asked to resume its session, and was given another"});
+  if (!IsOfCurrentCell(given) && client.connection > connections_before_restore_)
+    Report(number, {"zk.session", "has resumed a session from before the restore"});
   sessions_[given].client = number;
   sessions_[given].connection = client.connection;
 }
@@ -144,20 +152,21 @@ std::optional<ZkFinding> ZkChecker::JudgeResponse(Client& client, const Sent& se
   const bool writes = IsZkWrite(request.op);
   if (zxid < client.seen) return finding("zk.order", ", after a response as of " + EntryText(client.seen));
   if (writes && zxid != sent.applied) return finding("zk.linearizable", ", which is not that write");
-  if (zxid < sent.shown && context_.reads_are_current) {
+  if (zxid < sent.shown) {
     return finding("zk.linearizable", ", although a client had seen " + EntryText(sent.shown) + " before it was sent");
   }
   const Position evicted_at = sessions_[client.session].evicted_at;
   if (evicted_at && zxid >= evicted_at) return finding("zk.session", ", although an operator had ended the session");
+  const ZkModel& model = models_[sessions_[client.session].cell];
   const bool reads = request.op == OpCode::kExists || request.op == OpCode::kGetData || request.op == OpCode::kGetChildren2;
-  const ZkAnswer expected = writes ? sent.answer : reads ? model_.Read(zxid, sent.authenticated, request) : answer;
+  const ZkAnswer expected = writes ? sent.answer : reads ? model.Read(zxid, sent.authenticated, request) : answer;
   if (answer != expected) {
     return finding("zk.linearizable", answer.error == expected.error
                                           ? " with the wrong data or stats"
                                           : absl::StrCat(" with the code ", static_cast<int>(answer.error), " instead of ",
                                                          static_cast<int>(expected.error)));
   }
-  return client.watches.Answered(model_, zxid, sent.authenticated, request, answer.error);
+  return client.watches.Answered(model, zxid, sent.authenticated, request, answer.error);
 }
 
 void ZkChecker::Believes(uint32_t client, Time until) {
@@ -172,7 +181,7 @@ void ZkChecker::Holds(uint32_t client, const std::string& lock) {
 
 void ZkChecker::CheckBeliefs(uint32_t number) {
   const Client& client = clients_[number];
-  if (!context_.keeps_time || !client.session) return;
+  if (!client.session) return;
   const std::optional<Time> ended_at = sessions_[client.session].ended_at;
   if (ended_at.has_value() && *ended_at < client.believes_until) {
     const Duration early = client.believes_until - *ended_at;
@@ -181,7 +190,7 @@ void ZkChecker::CheckBeliefs(uint32_t number) {
   if (client.lock.empty() || client.believes_until <= context_.clock_of(number)) return;
   for (const auto& [other, rival] : clients_) {
     if (other == number || rival.lock != client.lock || rival.believes_until <= context_.clock_of(other)) continue;
-    Report(number, {"zk.lock_exclusion", absl::StrCat("believes that it holds ", client.lock, ", and so does c", other)});
+    Report(number, {"zk.lock_exclusion", absl::StrCat("believes that it holds ", client.lock, ", and so does c", other)}, other);
   }
 }
 

@@ -36,6 +36,7 @@ class ZkChecker {
     bool keeps_time = true;                         // all clocks stay within their bound
     bool reads_are_current = true;                  // that, or reads ask a quorum
     uint32_t superuser = 0;                         // the client that passes every ACL as if it had authenticated
+    bool certificates = false;                      // each client has one
   };
 
   // Clients are M of "cM". `reporter` outlives the checker.
@@ -46,6 +47,9 @@ class ZkChecker {
   void Applied(Position zxid, const v1::Command& command);
   // The state after the latest of these.
   void Look(const zk::Store& store);
+  // A restored cell takes the place of the former one, with the znodes of the backup `from` (null: it has none) and no sessions.
+  // Responses of the former cell that are still under way are judged by its own model.
+  void Restored(const zk::Store* from);
   // The cell is forked or replaced: nothing is judged from now on.
   void End() { ended_ = true; }
 
@@ -87,6 +91,7 @@ class ZkChecker {
     std::string lock;
   };
   struct Session {
+    size_t cell = 0;           // index of its model
     uint32_t client = 0;       // 0: none has been told of it
     uint64_t connection = 0;   // the newest on which its client was answered
     int32_t latest_write = 0;  // that was applied
@@ -98,16 +103,18 @@ class ZkChecker {
   void EndSession(Position zxid, SessionId session);
   std::optional<ZkFinding> JudgeResponse(Client& client, const Sent& sent, Position zxid, const ZkAnswer& answer);
   void CheckBeliefs(uint32_t number);
-  void Report(uint32_t client, const ZkFinding& finding);
+  void Report(uint32_t client, const ZkFinding& finding, uint32_t rival = 0);
+  bool IsOfCurrentCell(SessionId session) { return sessions_[session].cell + 1 == models_.size(); }
 
   Context context_;
   Reporter* reporter_;
   bool ended_ = false;
-  ZkModel model_;
+  std::vector<ZkModel> models_{1};  // of each cell, the current one last
   std::map<uint32_t, Client> clients_;
   std::map<SessionId, Session> sessions_;
   std::vector<Sent> sent_;  // by xid - 1
   uint64_t connections_ = 0;
+  uint64_t connections_before_restore_ = 0;
   Position shown_;  // the newest state that a response has shown
 };
 

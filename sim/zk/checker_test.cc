@@ -99,6 +99,31 @@ TEST_F(ZkCheckerTest, ReportsAMissingEphemeral) {
   EXPECT_EQ(Reported(), "zk.ephemeral_lifetime");
 }
 
+TEST_F(ZkCheckerTest, ReportsASessionThatOutlivesARestore) {
+  Create();
+  checker_.Restored(nullptr);
+  checker_.Look(zk::Store());
+  checker_.Connecting(1, SessionId(1));
+  checker_.Connected(1, SessionId());
+  EXPECT_EQ(Reported(), "");
+  checker_.Connecting(2, SessionId(2));
+  checker_.Connected(2, SessionId(2));
+  EXPECT_EQ(Reported(), "zk.session");
+}
+
+TEST_F(ZkCheckerTest, ReportsAZnodeThatARestoreLost) {
+  zk::Store backup;
+  backup.Import("/kept", {});
+  checker_.Restored(&backup);
+  Ask({.op = OpCode::kExists, .path = "/kept"}, zk::Error::kNoNode);  // answered by the former cell
+  checker_.Connecting(2, SessionId());
+  Apply({.kind = zk::Transaction::kOpen, .password = "0123456789abcdef", .timeout_ms = zk::kTimeoutMinMs}, 0, 0);
+  checker_.Connected(2, SessionId(zxid_.value()));
+  EXPECT_EQ(Reported(), "");
+  Ask({.op = OpCode::kExists, .path = "/kept"}, zk::Error::kNoNode);
+  EXPECT_EQ(Reported(), "zk.linearizable");
+}
+
 TEST_F(ZkCheckerTest, ReportsTwoHoldersThatBothBelieveInTheirSessions) {
   checker_.Believes(1, kSecond);
   checker_.Holds(1, "/lock");

@@ -41,6 +41,42 @@ ZkModel::ZkModel() {
   Remember(Position());
 }
 
+ZkModel::ZkModel(const zk::Tree& backup) {
+  for (const auto& [id, saved] : backup.nodes()) {  // parents come first
+    const std::string path = backup.PathOf(*saved);
+    if (saved->owner) {
+      ++nodes_[ModelParent(path)].cversion;
+      undated_.insert(ModelParent(path));
+      continue;
+    }
+    nodes_[path] = {.data = saved->null_data ? std::nullopt : std::optional(std::string(saved->data.view())),
+                    .czxid = saved->czxid,
+                    .mzxid = saved->mzxid,
+                    .pzxid = saved->pzxid,
+                    .ctime = saved->ctime,
+                    .mtime = saved->mtime,
+                    .version = static_cast<int32_t>(saved->version),
+                    .cversion = static_cast<int32_t>(zk::StatOf(*saved).cversion),
+                    .aversion = static_cast<int32_t>(saved->aversion),
+                    .children_made = static_cast<int32_t>(saved->children_made),
+                    .container = saved->container,
+                    .guarded = saved->acl.size() > 0};
+    if (path != "/") nodes_[ModelParent(path)].children.insert(ModelName(path));
+    touched_.insert(path);
+  }
+  Remember(Position());
+}
+
+void ZkModel::LearnRestoreZxids(const zk::Tree& restored) {
+  for (const std::string& path : std::exchange(undated_, {})) {
+    const zk::Znode* const found = restored.Find(path);
+    if (found == nullptr || histories_[path].size() > 1) continue;
+    nodes_[path].pzxid = std::max(found->pzxid, nodes_[path].pzxid.Next());
+    touched_.insert(path);
+  }
+  Remember(Position());
+}
+
 ZkAnswer ZkModel::Write(const Writer& writer, const ZkRequest& request) {
   ZkAnswer answer;
   zk::JuteWriter out(&answer.body);

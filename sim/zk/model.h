@@ -14,6 +14,7 @@
 #include "core/base/ids.h"
 #include "core/zk/jute.h"
 #include "core/zk/store/error.h"
+#include "core/zk/store/tree.h"
 #include "sim/zk/request.h"
 
 namespace bramah::sim {
@@ -65,6 +66,10 @@ class ZkModel {
   };
 
   ZkModel();
+  // What a restore keeps of a backup: everything but the ephemeral znodes.
+  explicit ZkModel(const zk::Tree& backup);
+  // A restore deletes those at zxids of its own choice, which are in no log. Takes them from the restored tree, if they are new.
+  void LearnRestoreZxids(const zk::Tree& restored);
 
   ZkAnswer Write(const Writer& writer, const ZkRequest& request);
   void EndSession(Position zxid, SessionId session);
@@ -89,6 +94,7 @@ class ZkModel {
   std::map<std::string, Node> nodes_;
   std::map<std::string, std::vector<std::pair<Position, std::optional<Node>>>> histories_;
   std::set<std::string> touched_;
+  std::set<std::string> undated_;  // parents of the znodes that a restore deleted
   std::vector<Change> changes_;
   uint64_t created_ = 0;
 };
