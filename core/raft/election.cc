@@ -12,10 +12,10 @@
 
 namespace bramah::raft {
 
-void Raft::ArmElection(Context& ctx) {
+void Raft::ArmElection(Context& ctx, int factor) {
   const uint64_t draw = Draw(seed_, /*stream=*/1, options_.self.value(), ++election_ordinal_);
-  election_at_ =
-      ctx.now + Between(draw, ElectionMin(), ElectionMin() + options_.refinements.timeout_range.value_or(ElectionMin()));
+  const Duration range = options_.refinements.timeout_range.value_or(ElectionMin());
+  election_at_ = ctx.now + factor * Between(draw, ElectionMin(), ElectionMin() + range);
   ctx.out.Arm(TimerId::kElection, election_at_);
 }
 

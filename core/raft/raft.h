@@ -37,6 +37,7 @@ struct Refinements {
   bool turns = true;     // the first timeout after a leader follows an order that all replicas know, and is not drawn
   // Timeouts are drawn between the minimum and so much more; none: up to twice the minimum.
   std::optional<Duration> timeout_range = {};
+  bool backoff = true;  // the timeout after a vote grows while terms pass without a leader
 };
 
 struct Options {
@@ -187,7 +188,9 @@ class Raft {
   void CountRound(Progress& progress, uint64_t round);
 
   // ---- election.cc
-  void ArmElection(Context& ctx);
+  void ArmElection(Context& ctx, int factor = 1);
+  // The factor for the timeout that follows a vote.
+  int Backoff() const;
   // How long this replica lets others go first when the present leader falls silent.
   Duration TurnAfter(ReplicaId leader) const;
   bool HasVote() const;

@@ -37,7 +37,8 @@ Fate Links::Next(ProcessId from, ProcessId to, uint64_t hash) {
   const uint64_t key = FoldHash(hash, link);
   const uint64_t draw = Draw(seed_, Stream::kFate, link, FoldHash(key, Count(key)));
   Fate fate;
-  if (paths_[link].hold > 0 && paths_[link].cuts == 0) {
+  const Path path = InForce(link);
+  if (path.hold > 0 && path.cuts == 0) {
     fate.delay = std::exchange(paths_[link].hold, 0);
     fate.late = true;
     return fate;
@@ -50,15 +51,22 @@ Fate Links::Next(ProcessId from, ProcessId to, uint64_t hash) {
     fate.breaks = !fate.lost && point < broken;
     fate.duplicate = !fate.lost && !fate.breaks && point < broken + network_.duplicate_ppm();
   }
-  fate.delay = paths_[link].slow + DrawDelay(Scramble(draw ^ 3));
-  fate.late = fate.delay > paths_[link].slow + network_.delay_max_ns();
-  if (fate.duplicate) fate.second_delay = paths_[link].slow + DrawDelay(Scramble(draw ^ 4));
+  fate.delay = path.slow + DrawDelay(Scramble(draw ^ 3));
+  fate.late = fate.delay > path.slow + network_.delay_max_ns();
+  if (fate.duplicate) fate.second_delay = path.slow + DrawDelay(Scramble(draw ^ 4));
   return fate;
 }
 
 Duration Links::Delay(ProcessId from, ProcessId to, uint64_t key) const {
   const size_t link = Index(from, to);
-  return paths_[link].slow + DrawDelay(Draw(seed_, Stream::kDial, link, key));
+  return InForce(link).slow + DrawDelay(Draw(seed_, Stream::kDial, link, key));
+}
+
+void Links::Spare(const std::vector<ProcessId>& core) {
+  for (Path& path : paths_) path.spared = false;
+  for (const ProcessId from : core) {
+    for (const ProcessId to : core) paths_[Index(from, to)].spared = true;
+  }
 }
 
 void Links::Heal(Duration delay_max) {

@@ -31,9 +31,9 @@ class Links {
   // The delay of a packet that is no message: opening, end or reset of a connection; `key` says which.
   Duration Delay(ProcessId from, ProcessId to, uint64_t key) const;
 
-  bool IsCut(ProcessId from, ProcessId to) const { return paths_[Index(from, to)].cuts > 0; }
+  bool IsCut(ProcessId from, ProcessId to) const { return InForce(Index(from, to)).cuts > 0; }
   // What faults add to the delay of each message.
-  Duration SlownessOf(ProcessId from, ProcessId to) const { return paths_[Index(from, to)].slow; }
+  Duration SlownessOf(ProcessId from, ProcessId to) const { return InForce(Index(from, to)).slow; }
   // How messages fare at present.
   const v1::Network& network() const { return network_; }
   void Cut(ProcessId from, ProcessId to, int by) { paths_[Index(from, to)].cuts += by; }
@@ -41,10 +41,12 @@ class Links {
   // The next message that is not cut off takes this long.
   void Hold(ProcessId from, ProcessId to, Duration length) { paths_[Index(from, to)].hold = length; }
   // Whether `from` takes the address of `to` for that of a replica of another cell.
-  bool IsMistaken(ProcessId from, ProcessId to) const { return paths_[Index(from, to)].mistaken > 0; }
+  bool IsMistaken(ProcessId from, ProcessId to) const { return InForce(Index(from, to)).mistaken > 0; }
   void Mistake(ProcessId from, ProcessId to, int by) { paths_[Index(from, to)].mistaken += by; }
   // No cuts, no slow links, no loss, nothing mistaken; delays of at most `delay_max`.
   void Heal(Duration delay_max);
+  // Suspends the faults of the links among `core`, and of no others.
+  void Spare(const std::vector<ProcessId>& core);
   // From now on messages fare as `network` says.
   void Follow(const v1::Network& network) { network_ = network; }
 
@@ -54,6 +56,7 @@ class Links {
     int32_t mistaken = 0;  // likewise
     Duration slow = 0;
     Duration hold = 0;  // of the next message; 0: its time is drawn
+    bool spared = false;
   };
   struct Repeat {
     uint32_t key = 0;  // the upper half
@@ -66,6 +69,7 @@ class Links {
     if (from < processes_ && to < processes_) return size_t{from} * processes_ + to;
     return size_t{processes_} * processes_ + size_t{from} * all_ + to;
   }
+  Path InForce(size_t link) const { return paths_[link].spared ? Path() : paths_[link]; }
   uint64_t Count(uint64_t key);
   Duration DrawDelay(uint64_t draw) const;
 
