@@ -18,12 +18,12 @@ FaultMeaning MeaningOf(v1::Fault::Kind kind) {
     case v1::Fault::FREEZE_CLOCK: return {"clock frozen", "the clock stops", true};
     case v1::Fault::FAST_CLOCK: return {"fast clock", "the clock runs fast", true};
     case v1::Fault::SLOW_CLOCK: return {"slow clock", "the clock runs slow", true};
-    case v1::Fault::CALM: return {"no faults", "a fault-free period, in which the cell has to settle", true};
+    case v1::Fault::CALM: return {"no faults", "a fault-free period for all processes, or for its core", true};
     case v1::Fault::HOLD: return {"message held", "the next message is held back"};
     case v1::Fault::STOP_REPLICA: return {"stopped", "the replica and its disk are lost permanently"};
     case v1::Fault::STRANGER: return {"other cell", "the address leads to another cell of the same name", true};
     case v1::Fault::TRANSFER: return {"transfer", "the replica transfers leadership if it leads"};
-    case v1::Fault::LOSE_DISK: return {"disk lost", "the replica restarts on an empty disk if the cell can spare it"};
+    case v1::Fault::LOSE_DISK: return {"disk lost", "the replica restarts on an empty disk"};
     case v1::Fault::IMPOSTOR: return {"impostor", "the sender claims the identity of the receiver", true};
     case v1::Fault::UPGRADE: return {"upgrade", "the replica restarts with this release"};
     case v1::Fault::MOVE: return {"move", "the replica restarts at another endpoint"};

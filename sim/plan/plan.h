@@ -45,7 +45,7 @@ struct PlanOptions {
   uint32_t service_asked = 0;
   Duration service_every = kSecond;  // mean time between two questions, whoever is asked
   uint32_t service_cells = 1;        // that the service uses
-  Duration duration = 60 * kSecond;
+  Duration duration = 60 * kSecond;  // the swarm shortens some plans of this default duration, and keeps any other
   bool clocks_lie = false;  // whatever the profile: clocks beyond their bound, and what needs it is not checked
   // A named mix of settings: "" (the swarm), "bench", and those that make a class of bug likely: see PROFILES in plan.cc.
   std::string profile;
@@ -91,6 +91,8 @@ inline bool IsOfLinks(v1::Fault::Kind kind) {
 }
 // As the target of a fault: the replica that leads when it strikes, or nobody.
 inline constexpr std::string_view kMaster = "master";
+// Likewise the first running replica that follows it.
+inline constexpr std::string_view kFollower = "follower";
 
 // The endpoint of a replica before a MOVE and after it, and that of the load balancer.
 inline std::string EndpointOf(uint32_t replica, bool moved = false) { return "r" + std::to_string(replica) + (moved ? "m" : ""); }

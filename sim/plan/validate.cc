@@ -5,9 +5,9 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "core/api/event.h"
 #include "core/api/path.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/trigger_names.h"
 
 namespace bramah::sim {
 namespace {
@@ -78,7 +78,7 @@ class Complaints {
         digits && ((replica && number <= plan_.replicas()) || (clients && name[0] == 'c' && number <= plan_.clients()));
     if (known) return;
     const std::string others = clients && plan_.clients() > 0 ? absl::StrCat(", c1 to c", plan_.clients()) : "";
-    const std::string choices = absl::StrCat("r1 to r", plan_.replicas(), others, groups ? ", r*, c*, master" : "");
+    const std::string choices = absl::StrCat("r1 to r", plan_.replicas(), others, groups ? ", r*, c*, master, follower" : "");
     Need(false, field, "unknown process \"", name, "\" (here: ", choices, ")");
   }
   const absl::Status& status() const { return status_; }
@@ -114,6 +114,47 @@ void CheckKnobs(const v1::Knobs& knobs, Complaints& bad) {
            " is not in 4096..1073741824");
 }
 
+bool NamesRole(const std::string& name) { return name == kMaster || name == kFollower; }
+
+// `list`: "fault" or "operation".
+void CheckTrigger(const v1::Trigger& on, const char* list, int i, Complaints& bad) {
+  const auto at = [list, i](const char* name) { return Field(list, i, name); };
+  const int signs = int{!on.event().empty()} + int{!on.probe().empty()} + int{!on.message().empty()};
+  bad.Need(signs == 1, at(".on"), "needs exactly one of event, probe and message");
+  bad.Need(on.event().empty() || EventNamed(on.event()).has_value(), at(".on.event"), "unknown event \"", on.event(), "\"");
+  bad.Need(on.probe().empty() || ProbeNamed(on.probe()).has_value(), at(".on.probe"), "unknown probe \"", on.probe(), "\"");
+  const bool message = on.message().empty() || MessageNamed(on.message()).has_value();
+  bad.Need(message, at(".on.message"), "unknown message \"", on.message(), "\"");
+  if (!on.process().empty()) bad.Process(on.process(), true, false, at(".on.process"));
+  bad.Time(on.after_ns(), at(".on.after_ns"));
+  bad.Time(on.since_ns(), at(".on.since_ns"));
+}
+
+void CheckExpectationFields(const v1::Plan& plan, Complaints& bad) {
+  int violations = 0;
+  for (int i = 0; i < plan.expect_size(); ++i) {
+    const v1::Expectation& expect = plan.expect(i);
+    const auto at = [i](const char* name) { return Field("expect", i, name); };
+    const int fields = int{!expect.probe().empty()} + int{expect.outage_max_ns() != 0} + int{!expect.violation().empty()};
+    bad.Need(fields == 1, at(""), "needs exactly one of probe, violation and an outage_max_ns above 0");
+    const bool probe = expect.probe().empty() || ProbeNamed(expect.probe()).has_value();
+    bad.Need(probe, at(".probe"), "unknown probe \"", expect.probe(), "\"");
+    bad.Time(expect.outage_max_ns(), at(".outage_max_ns"));
+    violations += int{!expect.violation().empty()};
+    bad.Need(violations <= 1, at(".violation"), "a run ends at its first violation, so a plan can expect only one");
+  }
+}
+
+void CheckScopeOfFault(const v1::Fault& fault, int i, Complaints& bad) {
+  const auto at = [i](const char* name) { return Field("fault", i, name); };
+  const bool reversible = IsOfLinks(fault.kind()) && fault.kind() != v1::Fault::STRANGER && fault.kind() != v1::Fault::IMPOSTOR;
+  bad.Need(!fault.both_ways() || reversible, at(".both_ways"), "applies only to CUT, SLOW_LINK and HOLD");
+  bad.Need(fault.core().empty() || fault.kind() == v1::Fault::CALM, at(".core"), "applies only to CALM");
+  for (const std::string& name : fault.core()) {
+    if (!NamesRole(name)) bad.Process(name, true, true, at(".core"));
+  }
+}
+
 void CheckOperatorsFault(const v1::Plan& plan, int i, Complaints& bad) {
   const v1::Fault& fault = plan.fault(i);
   const auto at = [i](const char* name) { return Field("fault", i, name); };
@@ -133,14 +174,8 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Time(fault.at_ns(), at(".at_ns"));
   bad.Time(fault.for_ns(), at(".for_ns"));
   bad.Need(!fault.has_on() || fault.at_ns() == 0, at(".at_ns"), "a fault has either at_ns or on");
-  if (fault.has_on()) {
-    bool known = false;
-    for (int kind = 0; kind <= CoreEvent::kLast; ++kind)
-      known |= EventName(static_cast<CoreEvent::Kind>(kind)) == fault.on().event();
-    bad.Need(known, at(".on.event"), "unknown event \"", fault.on().event(), "\"");
-    if (!fault.on().process().empty()) bad.Process(fault.on().process(), true, false, at(".on.process"));
-    bad.Time(fault.on().after_ns(), at(".on.after_ns"));
-  }
+  if (fault.has_on()) CheckTrigger(fault.on(), "fault", i, bad);
+  CheckScopeOfFault(fault, i, bad);
   const bool hold = fault.kind() == v1::Fault::HOLD;
   const bool stranger = fault.kind() == v1::Fault::STRANGER;
   const bool impostor = fault.kind() == v1::Fault::IMPOSTOR;
@@ -151,16 +186,16 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   // The rules for these kinds need to know the replica in advance.
   const bool needs_name =
       stranger || impostor || fault.kind() == v1::Fault::LOSE_DISK || fault.kind() == v1::Fault::WRONG_MEMBERS;
-  const auto is_master = [needs_name](const std::string& name) { return name == kMaster && !needs_name; };
+  const auto is_role = [needs_name](const std::string& name) { return NamesRole(name) && !needs_name; };
   for (const std::string& name : fault.process()) {
-    if (!is_master(name)) bad.Process(name, !disk && !of_operator, !of_operator, at(".process"), strikes_strangers);
+    if (!is_role(name)) bad.Process(name, !disk && !of_operator, !of_operator, at(".process"), strikes_strangers);
   }
   if (of_operator) CheckOperatorsFault(plan, i, bad);
   for (const std::string& name : fault.from()) {
-    if (!is_master(name)) bad.Process(name, true, true, at(".from"));
+    if (!is_role(name)) bad.Process(name, true, true, at(".from"));
   }
   for (const std::string& name : fault.to()) {
-    if (!is_master(name)) bad.Process(name, true, true, at(".to"));
+    if (!is_role(name)) bad.Process(name, true, true, at(".to"));
   }
   const bool ends = !fault.from().empty() || (!fault.to().empty() && fault.kind() != v1::Fault::WRONG_MEMBERS);
   bad.Need(link || !ends, at(".from"), "only CUT, SLOW_LINK, HOLD, STRANGER and IMPOSTOR have links");
@@ -237,6 +272,8 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Process(operation.client(), true, false, at(".client"));
   bad.Need(operation.client()[0] == 'c', at(".client"), "is not a client");
   bad.Time(operation.at_ns(), at(".at_ns"));
+  bad.Need(!operation.has_on() || operation.at_ns() == 0, at(".at_ns"), "an operation has either at_ns or on");
+  if (operation.has_on()) CheckTrigger(operation.on(), "operation", i, bad);
   bad.Time(operation.hold_ns(), at(".hold_ns"));
   bad.Time(operation.lock_delay_ns(), at(".lock_delay_ns"));
   bad.Need(!operation.fenced() || IsLock(operation.kind()), at(".fenced"), "applies only to LOCK and TRY_LOCK");
@@ -261,6 +298,7 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
                           operation.kind() == v1::Operation::ZK_EVICT;
   if (takes_over) bad.Process(operation.of(), true, false, at(".of"));
   bad.Need(!operation.forbidden() || operation.kind() == v1::Operation::BATCH, at(".forbidden"), "applies only to BATCH");
+  bad.Need(!operation.deletes() || operation.kind() == v1::Operation::BATCH, at(".deletes"), "applies only to BATCH");
   bad.Need(!operation.who_may() || operation.kind() == v1::Operation::SET_ACL, at(".who_may"), "applies only to SET_ACL");
   bad.Need(takes_over == !operation.of().empty(), at(".of"), "applies only to TAKE_OVER, EVICT and ZK_EVICT");
   // The model of the checkers knows neither ZooKeeper's own znodes nor the characters that it forbids.
@@ -329,6 +367,7 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
     bad.Process(plan.release(i).process(), false, false, Field("release", i, ".process"));
   bad.Time(plan.duration_ns(), "duration_ns");
   CheckKnobs(plan.knobs(), bad);
+  CheckExpectationFields(plan, bad);
   const v1::Network& network = plan.network();
   bad.Range(network.delay_min_ns(), network.delay_max_ns(), "network.delay_min_ns", "network.delay_max_ns");
   bad.Time(network.late_max_ns(), "network.late_max_ns");

@@ -1,18 +1,92 @@
 #include "sim/run/outcome.h"
 
-namespace bramah::sim {
+#include <utility>
 
-void Outcome::Struck(Time, const Strike& strike) {
-  if (strike.skipped.empty()) faults_struck_ |= uint64_t{1} << strike.fault->kind();
+#include "absl/algorithm/container.h"
+#include "absl/strings/str_cat.h"
+#include "core/base/time_text.h"
+#include "sim/plan/trigger_names.h"
+#include "sim/world/world.h"
+
+namespace bramah::sim {
+namespace {
+
+// Empty if the run meets the expectation.
+std::string WhyUnmet(const v1::Expectation& expect, const RunResult& result) {
+  if (const auto probe = ProbeNamed(expect.probe())) {
+    return result.probes.Reached(*probe) ? "" : "the plan expects the probe " + expect.probe() + ", which was not reached";
+  }
+  if (!expect.violation().empty()) {
+    const char* const why = IsChecker(expect.violation()) ? "which did not occur" : "which is no checker";
+    return result.expected.has_value() ? "" : absl::StrCat("the plan expects a violation of ", expect.violation(), ", ", why);
+  }
+  if (result.longest_outage <= expect.outage_max_ns()) return "";
+  return absl::StrCat("the cell had no master for ", TimeText(result.longest_outage), ", and the plan expects at most ",
+                      TimeText(expect.outage_max_ns()));
+}
+
+void CheckExpectations(const v1::Plan& plan, RunResult& result) {
+  for (const v1::Expectation& expect : plan.expect()) {
+    if (result.violations.empty() || result.violations.front().checker != expect.violation()) continue;
+    result.expected = result.violations.front();
+    result.violations.clear();
+    result.verdict = Verdict::kOk;
+  }
+  if (result.verdict != Verdict::kOk) return;
+  for (const v1::Expectation& expect : plan.expect()) {
+    std::string why = WhyUnmet(expect, result);
+    if (why.empty()) continue;
+    result.verdict = Verdict::kViolation;
+    result.violations.push_back({"plan.expectation", result.simulated, std::move(why)});
+    return;
+  }
+}
+
+}  // namespace
+
+void Outcome::Booted(Time at, ProcessId process) {
+  if (losing_disk_.erase(process) == 0 || world().HasLostDisk(process)) return;
+  Weakened(at, "LOSE_DISK left " + world().NameOf(process) + " its disk: the cell cannot spare it, or faults ended first");
+}
+
+void Outcome::Struck(Time at, const Strike& strike) {
+  Availability::Struck(at, strike);
+  if (!strike.skipped.empty()) return;
+  const v1::Fault::Kind kind = strike.fault->kind();
+  faults_struck_ |= uint64_t{1} << kind;
+  if (kind == v1::Fault::LOSE_DISK) losing_disk_.insert(strike.processes.begin(), strike.processes.end());
+  const bool of_replica = !strike.processes.empty() && world().IsReplica(strike.processes.front());
+  if (kind == v1::Fault::CRASH_MACHINE && of_replica && plan_.disk().lost_ppm() + plan_.disk().torn_ppm() == 0) {
+    Weakened(at, "CRASH_MACHINE lost no unsynced sector, because disk.lost_ppm and torn_ppm are 0");
+  }
+}
+
+void Outcome::Lifted(Time at) {
+  Availability::Lifted(at);
+  for (ProcessId replica = 0; replica < world().replicas(); ++replica) {
+    const std::string& name = world().NameOf(replica);
+    if (world().IsSyncDueToFail(replica)) Weakened(at, "FAIL_SYNC was lifted before a sync of " + name + " failed");
+    if (world().IsWriteDueToFail(replica)) Weakened(at, "FAIL_WRITE was lifted before a write of " + name + " failed");
+  }
 }
 
 void Outcome::Halted(Time, ProcessId, const Effects::HaltOp& halt) {
   if (halt.why != HaltReason::kDiskFailure) halts_ |= uint64_t{1} << static_cast<int>(halt.why);
 }
 
+void Outcome::Weakened(Time, const std::string& what) {
+  if (!absl::c_linear_search(weakened_, what)) weakened_.push_back(what);
+}
+
 void Outcome::Finish(RunResult& result) {
   result.faults_struck = faults_struck_;
   result.halts = halts_;
+  result.longest_outage = LongestOutage(result.simulated);
+  result.slowest_call = SlowestCall(result.simulated);
+  result.elections = elections();
+  result.weakened = weakened_;
+  result.ignored = options_.ignored;
+  if (!absl::c_linear_search(options_.ignored, "plan.expectation")) CheckExpectations(plan_, result);
 }
 
 }  // namespace bramah::sim

@@ -1,28 +1,36 @@
-// Outcome: collects the figures of a run for its result.
+// Outcome: collects the figures of a run for its result, and checks the plan's expectations.
 #ifndef BRAMAH_SIM_RUN_OUTCOME_H_
 #define BRAMAH_SIM_RUN_OUTCOME_H_
 
 #include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
 
 #include "sim/run/run.h"
-#include "sim/world/observer.h"
+#include "sim/trace/availability.h"
 
 namespace bramah::sim {
 
-class Outcome : public Observer {
+class Outcome : public Availability {
  public:
   // Both outlive it.
   Outcome(const v1::Plan& plan, const RunOptions& options) : plan_(plan), options_(options) {}
-  void Struck(Time, const Strike& strike) override;
+  void Booted(Time at, ProcessId process) override;
+  void Struck(Time at, const Strike& strike) override;
+  void Lifted(Time at) override;
   void Halted(Time, ProcessId, const Effects::HaltOp& halt) override;
-  // Completes a result that has its verdict.
+  void Weakened(Time, const std::string& what) override;
+  // Completes a result that has the checkers' verdict, its probes and its simulated time.
   void Finish(RunResult& result);
 
  private:
-  [[maybe_unused]] const v1::Plan& plan_;
-  [[maybe_unused]] const RunOptions& options_;
+  const v1::Plan& plan_;
+  const RunOptions& options_;
   uint64_t faults_struck_ = 0;
   uint64_t halts_ = 0;
+  std::set<ProcessId> losing_disk_;  // struck by LOSE_DISK, and not restarted yet
+  std::vector<std::string> weakened_;
 };
 
 }  // namespace bramah::sim

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -64,10 +65,12 @@ struct RunResult {
   uint64_t halts = 0;          // bit 1 << reason for each HaltReason with which a replica refused its directory
   Excuses excuses;
   Excused excused;
-  Duration longest_outage = 0;  // without a master
+  Duration longest_outage = 0;  // these three: see sim/trace/availability.h
   Duration slowest_call = 0;
   uint64_t elections = 0;
-  std::vector<std::string> weakened;  // the faults that struck with less than their full strength, a sentence each
+  std::vector<std::string> weakened;  // faults that struck with less than their full strength: sentences that begin with the kind
+  std::vector<std::string> ignored;   // as in RunOptions
+  std::optional<Violation> expected;  // the violation that ended the run, as its plan expects; the verdict is then kOk
   std::string note;           // why inconclusive; with kOk: what was not judged
 };
 

@@ -29,14 +29,15 @@ void Summary::Answered(Time, ProcessId process, CallId call, const v1::Outcome& 
 }
 
 void Summary::Struck(Time, const Strike& strike) {
-  strikes_[strike.number] = strike.skipped;
-  if (strike.skipped.empty()) ++faults_[v1::Fault::Kind_Name(strike.fault->kind())];
+  const bool is_first = strikes_.emplace(strike.number, strike.skipped).second;  // a two-way fault strikes twice
+  if (is_first && strike.skipped.empty()) ++faults_[v1::Fault::Kind_Name(strike.fault->kind())];
 }
 
 std::string Summary::WhyNever(int number) const {
   const v1::Fault& fault = plan_.fault(number);
   if (const auto strike = strikes_.find(static_cast<uint32_t>(number)); strike != strikes_.end()) return strike->second;
-  if (fault.has_on()) return absl::StrCat("its trigger, ", fault.on().event(), ", did not fire while faults were injected");
+  const std::string trigger = fault.on().event() + fault.on().probe() + fault.on().message();
+  if (fault.has_on()) return absl::StrCat("its trigger, ", trigger, ", did not fire while faults were injected");
   if (fault.at_ns() <= plan_.duration_ns()) return "its time lies in a fault-free period";
   return absl::StrCat("its time, ", TimeText(fault.at_ns()), ", is after the duration, ", TimeText(plan_.duration_ns()));
 }
@@ -63,7 +64,7 @@ std::vector<std::string> Summary::NeverHappened(bool violated) const {
     if (count > 0) never.push_back(absl::StrCat(count, " of ", operations_, " operations never began: ", why));
   };
   add_operations(operations_skipped_, "their clients were down");
-  if (!violated) add_operations(operations_ - operations_due_, "the run ended before their time");
+  if (!violated) add_operations(operations_ - operations_due_, "the run ended before their time or trigger");
   return never;
 }
 

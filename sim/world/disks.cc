@@ -28,14 +28,36 @@ void World::OnDiskTime(Host& host, Lane lane) {
   Dispatch(ready);
 }
 
+// The replica then loses what it has confirmed. Short of full strength, the cell must be able to spare it, and the process must
+// get to record the loss.
+bool World::MayFailLateSync(const Host& host, bool running) const {
+  if (plan_.full_strength()) return true;
+  return plan_.late_syncs_fail() && running && !host.paused && !host.between_effects.armed && MayLoseMachine(host);
+}
+
+// A replica that halts because a late sync failed marks its directory, and its driver waits for that. Returns whether it did.
+bool World::FinishLossMark(Host& host) {
+  for (Batch& batch : host.lanes) {
+    if (!batch.busy || batch.ran || batch.ops.empty()) continue;
+    if (batch.ops[0].file.kind != FileKind::kUnsynced || batch.ops[0].file.seq != 0) continue;
+    for (const FileOp& op : batch.ops) host.disk.Apply(op, &batch.reads);
+    batch.ran = true;
+    return true;
+  }
+  return false;
+}
+
 // The first thing that is wrong with `op`, if a fault of the plan is due.
-std::optional<DiskError> World::InjectedError(Host& host, const FileOp& op) {
+std::optional<DiskError> World::InjectedError(Host& host, const FileOp& op, bool running) {
   switch (op.kind) {
     case FileOp::kSyncData:
     case FileOp::kSyncDir:
-      // A cell cannot spare every replica that would lose what it has confirmed.
-      if (op.file.kind == FileKind::kSegment && plan_.knobs().durability() != v1::Knobs::ALWAYS) return std::nullopt;
       if (host.sync_failures == 0) return std::nullopt;
+      if (op.file.kind == FileKind::kSegment && plan_.knobs().durability() != v1::Knobs::ALWAYS &&
+          !MayFailLateSync(host, running)) {
+        Notify(&Observer::Weakened, "FAIL_SYNC spared the log of " + host.name + ", which is synced late");
+        return std::nullopt;
+      }
       --host.sync_failures;
       host.disk.FailSync(op);
       return DiskError::kSyncIo;
@@ -53,7 +75,7 @@ std::optional<DiskError> World::InjectedError(Host& host, const FileOp& op) {
 void World::RunBatch(Host& host, Batch& batch) {
   for (size_t i = 0; i < batch.ops.size(); ++i) {
     const FileOp& op = batch.ops[i];
-    std::optional<DiskError> error = InjectedError(host, op);
+    std::optional<DiskError> error = InjectedError(host, op, /*running=*/batch.busy);
     if (!error) error = host.disk.Apply(op, &batch.reads);
     if (error) {
       batch.failed = true;
@@ -106,6 +128,7 @@ void World::CutBatches(Host& host) {
     const size_t done = Below(draw, batch.ops.size() + 1);
     const FileOp next = done < batch.ops.size() ? batch.ops[done] : FileOp();
     batch.ops.resize(done);
+    batch.busy = false;
     RunBatch(host, batch);
     if (!batch.failed) host.disk.ApplyPrefix(next, Below(Scramble(draw), next.bytes.size() + 1));
   }

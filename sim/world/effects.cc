@@ -1,5 +1,6 @@
 // Carrying out what a step asked for, in order.
 #include <algorithm>
+#include <utility>
 
 #include "core/base/check.h"
 #include "sim/plan/streams.h"
@@ -161,7 +162,12 @@ void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   Notify(&Observer::Halted, host.id, op);
   const uint64_t draw = Draw(plan_.seed(), Stream::kRestart, host.id, host.incarnation);
   const Duration restart = Between(draw, 10 * kMillisecond, 500 * kMillisecond);
-  if (op.why == HaltReason::kDiskFailure) return Crash(host, false, restart);
+  if (op.why == HaltReason::kDiskFailure) {
+    const bool lost = FinishLossMark(host);
+    Crash(host, false, restart);
+    if (lost && !std::exchange(host.disk_lost, true)) Notify(&Observer::DiskLost, host.id);
+    return;
+  }
   if (op.why == HaltReason::kIncompleteFormat && !host.recovered_once) {
     host.disk.Wipe();
     return Crash(host, false, restart);

@@ -29,7 +29,7 @@ struct Happening {
     kMessage,    // a: number of the message in flight to the application
     kBackup,     // a: number of the application's order
     kZooKeeper,  // a: number of the plan's operation, for the ZooKeeper client
-    kOperation,  // a: number of the plan's operation
+    kOperation,  // a: number of the client's operation
     kBoot,
     kResume,     // end of a pause
     kFault,      // a: number of the plan's fault, b: process of the event that triggered it

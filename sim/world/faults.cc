@@ -26,22 +26,17 @@ int64_t SlewOf(const v1::Fault& fault) {
 }  // namespace
 
 // A crash in the middle of effects that follows its event at once cuts the very step that told of the event.
-void World::WatchEvents(Host& host, absl::Span<const CoreEvent> events) {
-  if (lifted_ || watches_.empty() || IsStranger(host.id)) return;
-  for (const CoreEvent& event : events) {
-    for (Watch& watch : watches_) {
-      if (watch.left == 0 || watch.kind != event.kind || (watch.process != kAnybody && watch.process != host.id)) continue;
-      if (--watch.left > 0) continue;
-      const v1::Fault& fault = plan_.fault(static_cast<int>(watch.fault));
-      const Duration after = fault.on().after_ns();
-      if (after == 0 && fault.between_effects()) {
-        ApplyFault(watch.fault, host.id);
-      } else {
-        Schedule(now_ + after, {.kind = Happening::kFault, .a = watch.fault, .b = host.id});
-      }
-    }
+void World::FireTriggers(const Host& host, const Effects& effects, const Probes& probes) {
+  if (IsStranger(host.id)) return;
+  if (!operation_triggers_.empty() && now_ < plan_.duration_ns()) {
+    for (const auto& [what, after] : operation_triggers_.Count(now_, host.name, effects, probes)) Schedule(now_ + after, what);
   }
-  std::erase_if(watches_, [](const Watch& watch) { return watch.left == 0; });
+  if (lifted_ || fault_triggers_.empty()) return;
+  for (auto [what, after] : fault_triggers_.Count(now_, host.name, effects, probes)) {
+    what.b = host.id;
+    const bool at_once = after == 0 && plan_.fault(static_cast<int>(what.a)).between_effects();
+    at_once ? ApplyFault(what.a, what.b) : Schedule(now_ + after, what);
+  }
 }
 
 // The running replica that leads the highest term, if any leads.
@@ -57,12 +52,24 @@ std::optional<ProcessId> World::FindMaster() const {
   return master;
 }
 
+std::optional<ProcessId> World::FindFollower() const {
+  const std::optional<ProcessId> master = FindMaster();
+  if (!master.has_value()) return std::nullopt;
+  for (ProcessId replica = 0; replica < replicas_; ++replica) {
+    if (replica == *master || NodeOf(replica) == nullptr || IsPaused(replica)) continue;
+    const replica::ServerView* const view = NodeOf(replica)->server_view();
+    if (view != nullptr && view->leader == ReplicaId(*master + 1)) return replica;
+  }
+  return std::nullopt;
+}
+
 // An empty list stands for the process whose event triggered the fault; "r*" and "c*" for all replicas and all clients.
 std::vector<ProcessId> World::Resolve(const google::protobuf::RepeatedPtrField<std::string>& names, ProcessId trigger) const {
   std::vector<ProcessId> found;
   if (names.empty() && trigger != kAnybody) found = SiblingsOf(trigger);
   for (const std::string& name : names) {
     if (const std::optional<ProcessId> master = name == kMaster ? FindMaster() : std::nullopt) found.push_back(*master);
+    if (const std::optional<ProcessId> follower = name == kFollower ? FindFollower() : std::nullopt) found.push_back(*follower);
     for (const auto& host : hosts_) {
       if (host->name != name && (name.size() != 2 || name[1] != '*' || name[0] != host->name[0])) continue;
       for (const ProcessId sibling : SiblingsOf(host->id)) found.push_back(sibling);
@@ -76,7 +83,9 @@ std::vector<ProcessId> World::Resolve(const google::protobuf::RepeatedPtrField<s
 std::string_view World::WhySkipped(const Strike& strike) const {
   const v1::Fault& fault = *strike.fault;
   if (fault.kind() == v1::Fault::CALM) return "";
-  if (strike.processes.empty() && (strike.from.empty() || strike.to.empty())) return "no replica leads";
+  if (strike.processes.empty() && (strike.from.empty() || strike.to.empty())) {
+    return FindMaster().has_value() ? "no replica follows the leader" : "no replica leads";
+  }
   if (strike.from.size() == 1 && strike.from == strike.to) return "both ends of its link are one process";
   const bool slows = fault.kind() == v1::Fault::SLOW_LINK || fault.kind() == v1::Fault::SLOW_DISK;
   if (slows && fault.amount() == 0) return "it has no amount";
@@ -97,6 +106,14 @@ void World::ApplyFault(uint32_t number, ProcessId trigger) {
     strike.processes = Resolve(fault.process(), trigger);
   }
   strike.skipped = WhySkipped(strike);
+  Inject(strike);
+  if (!fault.both_ways() || !strike.skipped.empty() || strike.from == strike.to) return;
+  strike.from.swap(strike.to);
+  Inject(std::move(strike));
+}
+
+void World::Inject(Strike strike) {
+  const v1::Fault& fault = *strike.fault;
   if (SpareCore(strike)) return;
   Notify(&Observer::Struck, strike);
   if (fault.kind() == v1::Fault::CALM) {
@@ -203,7 +220,7 @@ void World::StrikeProcess(const v1::Fault& fault, Host& host) {
 // Before it starts. Until then whoever leads has noticed that it is down, and counts on it for nothing.
 void World::LoseDisk(Host& host) {
   if (!std::exchange(host.loses_disk, false) || host.disk_lost) return;
-  if (can_spare_ != nullptr && !can_spare_(host.id)) {
+  if (!plan_.full_strength() && can_spare_ != nullptr && !can_spare_(host.id)) {
     return Notify(&Observer::Noted, host.name + " keeps its disk, which the cell cannot spare");
   }
   host.disk_lost = true;

@@ -74,7 +74,7 @@ void World::OnConnect(Host& host, const Effects::ConnectOp& op) {
   const ConnectionEnd end = connections_.Add(host.id, host.incarnation, op.conn, to, hello);
   connections_.of(end).zookeeper = zookeeper;
   Attach(host, op.conn, end);
-  const bool unreachable = plan_.balancer() && host.actor != nullptr && endpoint != kBalancer;
+  const bool unreachable = plan_.balancer() && host.actor != nullptr && endpoint != kBalancer && !endpoint.starts_with('c');
   if (unreachable) frames_.Release(hello);
   if (unreachable || links_.IsCut(host.id, to)) return TellDown(end, now_ + kDialTimeout, CloseReason::kUnreachable);
   Schedule(now_ + links_.Delay(host.id, to, PacketKey(end, 0)), {.kind = Happening::kDialed, .process = to, .a = end.connection});

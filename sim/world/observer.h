@@ -106,7 +106,7 @@ class Observer {
   virtual void Lifted(Time) {}
   // A stretch without faults begins.
   virtual void Calmed(Time, Time /*until*/) {}
-  // A fault has struck with less than its full strength, as a sentence that names the process.
+  // A fault has struck with less than its full strength. The sentence begins with its kind, and may be repeated.
   virtual void Weakened(Time, const std::string& /*what*/) {}
   // An operator has stopped all replicas of the cell, and makes the next one of this saved state, whose sessions will end.
   virtual void Restored(Time, const cell::Cell& /*from*/) {}

@@ -75,11 +75,12 @@ World::World(const v1::Plan& plan, NodeFactory factory, Observer* observer, cons
   for (uint32_t number = 1; number <= plan.clients(); ++number) {
     Host& host = *hosts_[replicas_ + number - 1];
     auto& mine = operations[number];
-    std::stable_sort(mine.begin(), mine.end(), [](const auto* a, const auto* b) { return a->at_ns() < b->at_ns(); });
-    if (!mine.empty()) Schedule(mine[0]->at_ns(), {.kind = Happening::kOperation, .process = host.id});
+    const auto rank = [](const v1::Operation* operation) -> Time { return operation->has_on() ? -1 : operation->at_ns(); };
+    std::stable_sort(mine.begin(), mine.end(), [&rank](const auto* a, const auto* b) { return rank(a) < rank(b); });
     host.actor = application == nullptr
                      ? std::make_unique<Actor>(plan.seed(), number, std::move(mine), ChosenLeaseOf(plan, number))
                      : application(number, std::move(mine));
+    ScheduleOperations(host);
   }
   ScheduleFaults();
   for (const auto& host : hosts_) ScheduleBoot(*host, 0);
@@ -106,18 +107,18 @@ void World::AddHost(ProcessId id, const LocalClock& clock) {
 void World::ScheduleFaults() {
   for (int i = 0; i < plan_.fault_size(); ++i) {
     const v1::Fault& fault = plan_.fault(i);
-    if (!fault.has_on()) {
-      Schedule(fault.at_ns(), {.kind = Happening::kFault, .a = static_cast<uint32_t>(i), .b = kAnybody});
-      continue;
-    }
-    Watch watch{static_cast<uint32_t>(i), CoreEvent::kRecovered, kAnybody, std::max<uint32_t>(1, fault.on().ordinal())};
-    for (int kind = 0; kind <= CoreEvent::kLast; ++kind) {
-      if (EventName(static_cast<CoreEvent::Kind>(kind)) == fault.on().event()) watch.kind = static_cast<CoreEvent::Kind>(kind);
-    }
-    for (const auto& host : hosts_) {
-      if (host->name == fault.on().process()) watch.process = host->id;
-    }
-    watches_.push_back(watch);
+    const Happening what{.kind = Happening::kFault, .a = static_cast<uint32_t>(i), .b = kAnybody};
+    fault.has_on() ? fault_triggers_.Add(fault.on(), what) : Schedule(fault.at_ns(), what);
+  }
+}
+
+// Operations with a trigger come first in a client's list. Each of the others schedules the next.
+void World::ScheduleOperations(const Host& host) {
+  const auto& operations = host.actor->operations();
+  for (uint32_t number = 0; number < operations.size(); ++number) {
+    const Happening what{.kind = Happening::kOperation, .process = host.id, .a = number};
+    if (!operations[number]->has_on()) return Schedule(operations[number]->at_ns(), what);
+    operation_triggers_.Add(operations[number]->on(), what);
   }
 }
 
@@ -175,7 +176,7 @@ void World::Dispatch(const Happening& what) {
     if (host.node == nullptr && now_ >= host.down_until && !GoneForGood(what.process)) Boot(host);
     return;
   }
-  if (what.kind == Happening::kOperation) return OnOperation(host);
+  if (what.kind == Happening::kOperation) return OnOperation(host, what.a);
   const bool for_anybody = what.kind == Happening::kMessage;  // whoever runs there when it arrives
   if (host.node == nullptr && for_anybody) Notify(&Observer::Fared, what.message, MessageFate::kReceiverGone);
   if (host.node == nullptr || (what.incarnation != host.incarnation && !for_anybody)) return;
@@ -258,6 +259,7 @@ void World::Boot(Host& host) {
 // other ways, too, or let another one leave before they have noticed it, the rest could be no majority.
 bool World::MayLoseMachine(const Host& host) const {
   if (!IsReplica(host.id) || host.disk_lost || plan_.knobs().durability() == v1::Knobs::ALWAYS) return true;
+  if (plan_.full_strength()) return true;
   const bool others_go =
       std::any_of(plan_.operation().begin(), plan_.operation().end(),
                   [](const v1::Operation& operation) { return operation.kind() == v1::Operation::CHANGE_MEMBERS; }) ||
@@ -274,7 +276,12 @@ bool World::HasLostPromise(const Host& host) const {
 }
 
 void World::Crash(Host& host, bool machine, Duration down_for) {
-  machine = machine && MayLoseMachine(host);
+  if (machine && !MayLoseMachine(host)) {
+    machine = false;
+    if (!host.stopped && !host.loses_disk) {
+      Notify(&Observer::Weakened, "CRASH_MACHINE crashed only the process of " + host.name + ", whose log the cell cannot spare");
+    }
+  }
   const Time until = down_for == kNever ? kNever : now_ + std::max<Duration>(1, down_for);
   if (host.node != nullptr || machine) {
     const uint32_t crash = ++host.crashes;
@@ -359,7 +366,7 @@ void World::Step(Host& host, const Input& input, uint64_t input_hash) {
   probes_.Merge(effects_.probes());
   Notify(&Observer::Stepped, host.id, *host.node, input, effects_);
   if (host.actor != nullptr) ApplicationAt(host).Stepped();
-  if (!effects_.events().empty()) WatchEvents(host, effects_.events());
+  FireTriggers(host, effects_, effects_.probes());
   if (!host.between_effects.armed) return CarryOut(host, effects_.ops().size());
   const CrashOrder order = host.between_effects;
   const uint64_t draw = Draw(plan_.seed(), Stream::kCrashCut, host.id, uint64_t{host.crashes} << 8);
@@ -405,11 +412,10 @@ void World::OnClockLook(Host& host) {
   Step(host, ClockRate{trusted}, trusted);
 }
 
-void World::OnOperation(Host& host) {
+void World::OnOperation(Host& host, uint32_t number) {
   const auto& operations = host.actor->operations();
-  const uint32_t number = static_cast<uint32_t>(host.next_operation++);
-  if (host.next_operation < operations.size()) {
-    Schedule(operations[host.next_operation]->at_ns(), {.kind = Happening::kOperation, .process = host.id});
+  if (!operations[number]->has_on() && number + 1 < operations.size()) {
+    Schedule(operations[number + 1]->at_ns(), {.kind = Happening::kOperation, .process = host.id, .a = number + 1});
   }
   Notify(&Observer::Due, host.id, *operations[number], host.node != nullptr);
   if (host.node == nullptr) return;  // nobody there to do it
@@ -519,7 +525,12 @@ void World::SendToResource(Host& host, const ResourceRequest& request) {
 void World::OnRequest(const Happening& what) {
   const ResourceRequest& request = requests_[what.a];
   const bool accepted = resource_.Accept(request);
-  SOMETIMES(probes_, kFencedOff, !accepted);
+  if (!accepted) {
+    Probes fenced_off;
+    fenced_off.Reach(ProbeId::kFencedOff);
+    probes_.Merge(fenced_off);
+    FireTriggers(*hosts_[what.process], Effects(), fenced_off);
+  }
   Fold(uint64_t{what.a} << 1 | (accepted ? 1 : 0));
   Notify(&Observer::Requested, request, accepted);
   Host& checker = *hosts_[what.process + 1 < processes_ ? what.process + 1 : replicas_];

@@ -35,6 +35,7 @@
 #include "sim/world/frames.h"
 #include "sim/world/links.h"
 #include "sim/world/observer.h"
+#include "sim/world/triggers.h"
 
 namespace bramah::sim {
 
@@ -152,6 +153,9 @@ class World {
   bool IsDiskFailing(ProcessId process) const {
     return hosts_[process]->no_space + hosts_[process]->sync_failures + hosts_[process]->write_failures > 0;
   }
+  // Whether a FAIL_SYNC or a FAIL_WRITE still waits for its operation.
+  bool IsSyncDueToFail(ProcessId process) const { return hosts_[process]->sync_failures > 0; }
+  bool IsWriteDueToFail(ProcessId process) const { return hosts_[process]->write_failures > 0; }
   // As the process was last told.
   bool IsClockTrusted(ProcessId process) const { return hosts_[process]->clock_trusted; }
   bool IsImpostor(ProcessId process) const { return hosts_[process]->impostures > 0; }
@@ -235,13 +239,6 @@ class World {
     Duration slow_disk = 0;
     CrashOrder between_effects;      // in the middle of the next step
     std::unique_ptr<Application> actor;  // clients
-    size_t next_operation = 0;
-  };
-  struct Watch {  // a fault that waits for an event
-    uint32_t fault = 0;
-    CoreEvent::Kind kind = CoreEvent::kRecovered;
-    ProcessId process = 0;  // kAnybody
-    uint32_t left = 0;      // events to go
   };
   static constexpr ProcessId kAnybody = UINT32_MAX;
 
@@ -249,6 +246,7 @@ class World {
   void AddHost(ProcessId id, const LocalClock& clock);
   void Schedule(Time at, const Happening& what) { queue_.Push(at, what); }
   void ScheduleFaults();
+  void ScheduleOperations(const Host& host);
   void Dispatch(const Happening& what);
   void Boot(Host& host);
   Application& ApplicationAt(Host& host);
@@ -264,7 +262,7 @@ class World {
   std::vector<ProcessId> SiblingsOf(ProcessId process) const;
   bool WithinBudget();
   void OnTimer(Host& host, const Happening& what);
-  void OnOperation(Host& host);
+  void OnOperation(Host& host, uint32_t number);
   void LookUp(Host& host, const v1::Operation& operation);
   void OnClockLook(Host& host);
   void OnCall(Host& host, uint32_t slot);
@@ -297,7 +295,9 @@ class World {
   Duration OperationTime(FileOp::Kind kind, uint64_t draw) const;
   void OnDiskTime(Host& host, Lane lane);
   void RunBatch(Host& host, Batch& batch);
-  std::optional<DiskError> InjectedError(Host& host, const FileOp& op);
+  std::optional<DiskError> InjectedError(Host& host, const FileOp& op, bool running);
+  bool MayFailLateSync(const Host& host, bool running) const;
+  bool FinishLossMark(Host& host);
   void OnDiskReady(Host& host, Lane lane);
   void ReleaseHeld(Host& host);
   void CutBatches(Host& host);
@@ -339,7 +339,8 @@ class World {
   bool SpareCore(Strike& strike);
 
   // ---- faults.cc
-  void WatchEvents(Host& host, absl::Span<const CoreEvent> events);
+  void FireTriggers(const Host& host, const Effects& effects, const Probes& probes);
+  void Inject(Strike strike);
   void ApplyFault(uint32_t number, ProcessId trigger);
   void EndFault(const Strike& strike);
   void SetClock(Host& host, Duration jump);
@@ -348,6 +349,7 @@ class World {
   void Pretend(Host& host, ProcessId other, int sign);
   void ChangeLinks(const Strike& strike, int sign);
   std::optional<ProcessId> FindMaster() const;
+  std::optional<ProcessId> FindFollower() const;
   std::string_view WhySkipped(const Strike& strike) const;
   std::vector<ProcessId> Resolve(const google::protobuf::RepeatedPtrField<std::string>& names, ProcessId trigger) const;
 
@@ -366,7 +368,8 @@ class World {
   Connections connections_;
   v1::Disk disk_times_;
   std::vector<std::unique_ptr<Host>> hosts_;
-  std::vector<Watch> watches_;
+  Triggers fault_triggers_;
+  Triggers operation_triggers_;
   std::vector<Strike> strikes_;  // of the faults that end by themselves
   MessageId messages_sent_ = 0;
   bool lifted_ = false;

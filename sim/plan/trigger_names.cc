@@ -1,0 +1,27 @@
+#include "sim/plan/trigger_names.h"
+
+namespace bramah::sim {
+
+std::optional<CoreEvent::Kind> EventNamed(std::string_view name) {
+  for (int kind = 0; kind <= CoreEvent::kLast; ++kind) {
+    if (EventName(static_cast<CoreEvent::Kind>(kind)) == name) return static_cast<CoreEvent::Kind>(kind);
+  }
+  return std::nullopt;
+}
+
+std::optional<ProbeId> ProbeNamed(std::string_view name) {
+  for (size_t id = 0; id < kProbeCount; ++id) {
+    if (ProbeName(static_cast<ProbeId>(id)) == name) return static_cast<ProbeId>(id);
+  }
+  return std::nullopt;
+}
+
+std::optional<MessageKind> MessageNamed(std::string_view name) {
+#define BRAMAH_FIND_KIND(Type, number) \
+  if (name == #Type) return MessageKind::k##Type;
+  BRAMAH_MESSAGES(BRAMAH_FIND_KIND)
+#undef BRAMAH_FIND_KIND
+  return std::nullopt;
+}
+
+}  // namespace bramah::sim

@@ -1,0 +1,44 @@
+#include "sim/world/triggers.h"
+
+#include <algorithm>
+
+#include "sim/plan/trigger_names.h"
+
+namespace bramah::sim {
+
+void Triggers::Add(const v1::Trigger& on, const Happening& what) {
+  Sign sign;
+  if (const auto event = EventNamed(on.event())) sign = *event;
+  if (const auto message = MessageNamed(on.message())) sign = *message;
+  if (const auto probe = ProbeNamed(on.probe())) sign = *probe;
+  only_events_ = only_events_ && !on.event().empty();
+  waiting_.push_back({&on, sign, std::max<uint32_t>(1, on.ordinal()), what});
+}
+
+std::vector<Triggers::Fired> Triggers::Count(Time now, const std::string& process, const Effects& effects, const Probes& probes) {
+  std::vector<Fired> fired;
+  const auto count = [&](Waiting& waiting) {
+    const v1::Trigger& on = *waiting.on;
+    if (waiting.left == 0 || now < on.since_ns() || (!on.process().empty() && on.process() != process)) return;
+    if (--waiting.left == 0) fired.push_back({waiting.what, on.after_ns()});
+  };
+  const auto count_all = [&](const Sign& sign) {
+    for (Waiting& waiting : waiting_) {
+      if (waiting.sign == sign) count(waiting);
+    }
+  };
+  for (const CoreEvent& event : effects.events()) count_all(event.kind);
+  if (!only_events_) {
+    for (const Effects::Ref ref : effects.ops()) {
+      if (ref.op == Effects::Op::kSend) count_all(effects.send(ref).kind);
+    }
+    for (Waiting& waiting : waiting_) {
+      const ProbeId* const probe = std::get_if<ProbeId>(&waiting.sign);
+      if (probe != nullptr && probes.Reached(*probe)) count(waiting);
+    }
+  }
+  if (!fired.empty()) std::erase_if(waiting_, [](const Waiting& waiting) { return waiting.left == 0; });
+  return fired;
+}
+
+}  // namespace bramah::sim
