@@ -2,8 +2,8 @@
 // than the newest it has seen of a hold in conflict with that [Chubby §2.4, C-37]. It needs no session and no clock.
 //
 // Generations rise over all holds of a lock, whichever permit they have. So who shares must come after all that were seen;
-// who has a permit, after those of the same permit and all who shared. Nobody of an earlier instance of the node is served, for
-// its permits need not be those of today.
+// who has a permit, after those of the same permit and all who shared. A holder of another instance of the node must come after
+// all, because its permits may be others. That instance may be an older one, which a restore has brought back.
 #ifndef BRAMAH_SIM_APP_RESOURCE_H_
 #define BRAMAH_SIM_APP_RESOURCE_H_
 
@@ -37,8 +37,8 @@ class FencedResource {
     const std::optional<Sequencer> said = ParseSequencer(request.sequencer);
     if (!said) return false;
     Seen& seen = seen_[request.path];
-    if (said->instance < seen.instance) return false;
-    if (said->instance > seen.instance) seen = {said->instance, {}, {}, {}};
+    if (said->instance != seen.instance && request.token < seen.newest) return false;
+    if (said->instance != seen.instance) seen = {said->instance, {}, {}, {}};
     Position& own = said->mode == v1::SHARED ? seen.shared : seen.permits[said->permit];
     const Position before = said->mode == v1::SHARED ? seen.newest : std::max(own, seen.shared);
     if (request.token < before) return false;

@@ -47,6 +47,12 @@ TEST_F(Resource, A01NobodyOfAnEarlierInstanceIsServed) {
   EXPECT_FALSE(Acts(5, v1::EXCLUSIVE, 3, 17));
 }
 
+TEST_F(Resource, ARestoredInstanceIsServedWithANewerToken) {
+  EXPECT_TRUE(Acts(40, v1::EXCLUSIVE, 0, 50));
+  EXPECT_TRUE(Acts(5, v1::EXCLUSIVE, 0, 60));
+  EXPECT_FALSE(Acts(40, v1::EXCLUSIVE, 0, 50));
+}
+
 TEST_F(Resource, WhatIsNoSequencerIsRefused) { EXPECT_FALSE(resource_.Accept(ResourceRequest())); }
 
 }  // namespace

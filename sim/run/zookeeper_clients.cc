@@ -12,9 +12,7 @@ namespace {
 
 ZkChecker::Context ZkContextOf(const v1::Plan& plan, const World& world) {
   const auto clock_of = [&world](uint32_t client) { return world.ClockOf(world.replicas() + client - 1).ToLocal(world.now()); };
-  const bool keeps_time = !plan.clocks_lie() && !plan.clock_watch();
-  return {[&world] { return world.now(); }, clock_of, keeps_time, !plan.clocks_lie() || plan.knobs().quorum_reads(),
-          plan.knobs().zk_superuser()};
+  return {[&world] { return world.now(); }, clock_of, plan.knobs().zk_superuser(), plan.certificates()};
 }
 
 }  // namespace
@@ -45,6 +43,11 @@ ZooKeeperClients::ZooKeeperClients(const v1::Plan& plan, World& world, Reporter*
 const ZkClientConfig* ZooKeeperClients::ConfigOf(uint32_t client) const {
   const auto config = configs_.find(client);
   return config == configs_.end() ? nullptr : &config->second;
+}
+
+void ZooKeeperClients::Restored(const cell::Cell& from) {
+  checker_.Restored(from.zookeeper());
+  applied_ = LogIndex();
 }
 
 void ZooKeeperClients::AfterStep(const replica::ServerView& view, const Effects& effects) {

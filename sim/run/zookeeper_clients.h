@@ -20,7 +20,9 @@ class ZooKeeperClients {
 
   // Of client M of "cM"; null if the plan has no ZooKeeper operation for it.
   const ZkClientConfig* ConfigOf(uint32_t client) const;
-  // After a step of a replica of the first cell.
+  // A cell that is restored from this state takes the place of the former one.
+  void Restored(const cell::Cell& from);
+  // After a step of a replica.
   void AfterStep(const replica::ServerView& view, const Effects& effects);
   ZkChecker& checker() { return checker_; }
 

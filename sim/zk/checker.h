@@ -33,8 +33,6 @@ class ZkChecker {
   struct Context {
     std::function<Time()> now;                      // real
     std::function<Time(uint32_t client)> clock_of;  // what its clock shows now
-    bool keeps_time = true;                         // all clocks stay within their bound
-    bool reads_are_current = true;                  // that, or reads ask a quorum
     uint32_t superuser = 0;                         // the client that passes every ACL as if it had authenticated
     bool certificates = false;                      // each client has one
   };
