@@ -22,6 +22,8 @@ raft::Options RaftOptions(const ServerConfig& config) {
   options.append_bytes_max = config.append_bytes_max;
   options.append_inflight_max = config.append_inflight_max;
   options.snapshot_chunk_bytes = config.snapshot_chunk_bytes;
+  options.refinements.pre_vote = config.pre_vote;
+  options.refinements.promise = config.vote_promise;
   return options;
 }
 
@@ -279,6 +281,7 @@ void Server::State::RefreshView() {
   view.cell_id = hello().cell_id();
   view.lets_cache = master.lets_cache();
   view.transferring = transfer.under_way() || storage.syncing_for_stop();
+  view.hands_over = transfer.under_way();
   view.role = static_cast<Role>(raft.role());
   view.phase = master.phase();
   view.term = raft.term();

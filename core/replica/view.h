@@ -29,6 +29,7 @@ struct ServerView {
   uint64_t cell_id = 0;    // that it announces; 0: it does not know yet
   bool lets_cache = true;  // as master it grants cache leases; false only during a transfer
   bool transferring = false;  // about to be stopped, it had better not be yet: another is to lead first, and all is to be synced
+  bool hands_over = false;    // the part of that in which a leader makes room for a successor
   Role role = Role::kFollower;
   Phase phase = Phase::kNone;
   Term term;
