@@ -335,6 +335,7 @@ class World {
   // ---- calms.cc
   void BeginCalm(const Strike& strike);
   void EndCalm();
+  void EndFaultsOf(Host& host);
   // Takes the core of the present calm out of a fault. Returns whether nothing is left of the fault.
   bool SpareCore(Strike& strike);
 
