@@ -1,6 +1,8 @@
 #include "sim/check/checkers.h"
 
+#include <algorithm>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -8,9 +10,11 @@
 #include "core/cell/invariants.h"
 #include "core/client/calls/handle_ids.h"
 #include "sim/base/by_client.h"
+#include "sim/base/incarnation.h"
 #include "sim/check/data/acl_checker.h"
 #include "sim/check/data/cache_checker.h"
 #include "sim/check/data/event_checker.h"
+#include "sim/check/data/history_checker.h"
 #include "sim/check/data/reply_checker.h"
 #include "sim/check/data/stale_checker.h"
 #include "sim/check/lock/belief_checker.h"
@@ -32,52 +36,85 @@
 #include "sim/check/session/proxy_checker.h"
 #include "sim/check/session/session_checker.h"
 #include "sim/check/session/suffix_checker.h"
-#include "sim/history/history.h"
-#include "sim/history/linearizability.h"
 
 namespace bramah::sim {
 namespace {
 
 constexpr uint64_t kRecheckEvery = 64;  // steps, in paranoid mode
 
+// The checkers that start anew with each incarnation of the cell.
+struct IncarnationCheckers {
+  IncarnationCheckers(const CheckContext& c, Reporter* reporter)
+      : raft(c.replicas, reporter),
+        durability(c.replicas, c.synced_late, &raft, reporter),
+        configurations(c.replicas, reporter),
+        authority(c.replica_clocks, reporter),
+        digest(c.replicas, reporter),
+        epochs(c.replicas, reporter),
+        locks(reporter),
+        fifo(reporter),
+        delays(c.rho_ppm, reporter),
+        handle_states(reporter),
+        acls(reporter),
+        waits(c.replica_clocks, reporter, c.chosen_lease),
+        replies(reporter) {}
+
+  RaftChecker raft;
+  DurabilityChecker durability;
+  ConfigurationChecker configurations;
+  AuthorityChecker authority;
+  DigestChecker digest;
+  EpochChecker epochs;
+  LockChecker locks;
+  FifoChecker fifo;
+  DelayChecker delays;
+  HandleStateChecker handle_states;
+  AclChecker acls;
+  WriteWaitChecker waits;
+  ReplyChecker replies;
+  LogIndex applied_max;  // highest index that any replica was seen to apply
+  ReplicaId newest;      // the first that did
+  bool inherits = false;  // it is restored, and no replica has started on its files yet
+  bool open = false;      // a master has served; until then caches may show the cell before
+};
+
+// What a replica brings into a later incarnation.
+struct SpareDisk {
+  bool used = false;  // it has a log, so it cannot join one
+  bool lost = false;
+  std::vector<FileOp> ops;  // until it was used
+};
+
 }  // namespace
 
 struct Checkers::State {
   explicit State(const CheckContext& c)
       : context(c),
-        reporter(c.ignored),
-        raft(c.replicas, &reporter),
-        durability(c.replicas, c.synced_late, &raft, &reporter),
-        configurations(c.replicas, &reporter),
-        authority(c.replica_clocks, &reporter),
-        digest(c.replicas, &reporter),
-        beliefs(c.client_clocks, c.clocks_within_rho || c.judge_beliefs, &reporter),
+        reporter(c.ignored, c.refused_excuses),
+        present(std::make_unique<IncarnationCheckers>(c, &reporter)),
+        beliefs(c.client_clocks, &reporter),
         sessions(c.client_clocks, &reporter),
         exactly_once(&reporter),
-        epochs(c.replicas, &reporter),
-        locks(&reporter),
-        fifo(&reporter),
-        delays(c.rho_ppm, &reporter),
-        fencing(c.clocks_within_rho, &reporter),
-        handle_states(&reporter),
-        handles(c.clocks_within_rho, &reporter),
+        fencing(&reporter),
+        handles(&reporter),
         suffixes(&reporter),
         jeopardies(c.clients, &reporter),
-        events(c.clocks_within_rho, &reporter),
-        acls(&reporter),
+        events(&reporter),
         caches(c.client_clocks, &reporter),
         proxy_caches(c.client_clocks, &reporter, "the proxy of c"),
         proxies(&reporter),
-        waits(c.replica_clocks, &reporter, c.chosen_lease),
-        replies(&reporter),
         certainties(c.client_clocks, &reporter),
         stale(&reporter),
-        history(c.clocks_within_rho),
+        disks(c.replicas),
         roles(c.replicas, {replica::Role::kFollower, false}),
         session_of(c.clients) {
+    histories.emplace_back(/*reads=*/true, c.ignored, &reporter);
+    if (c.entries_apart) histories.emplace_back(/*reads=*/false, c.ignored, &reporter);
     if (!c.has_operators) return;
-    history.MayBeFoundedWith("/acl");
-    history.MayBeFoundedWith("/acl/operators");
+    for (HistoryChecker& history : histories) {
+      history.MayBeFoundedWith("/acl");
+      history.MayBeFoundedWith("/acl/operators");
+    }
   }
 
   void Applied(Time at, ReplicaId replica, const CoreEvent& event);
@@ -85,50 +122,38 @@ struct Checkers::State {
   void PartApplied(ReplicaId replica, const CoreEvent& event);
   void Changed(const CoreEvent& event);
   void Recheck(Time at, ReplicaId replica, const replica::ServerView& view);
+  void Inherit(const cell::Cell& restored);
+  bool IsOfReplacedFork(SessionId session) const { return forks.contains(IncarnationOf(session)); }
 
   CheckContext context;
   Reporter reporter;
-  RaftChecker raft;
-  DurabilityChecker durability;
-  ConfigurationChecker configurations;
-  AuthorityChecker authority;
-  DigestChecker digest;
+  std::unique_ptr<IncarnationCheckers> present;
   BeliefChecker beliefs;
   SessionChecker sessions;
   ExactlyOnceChecker exactly_once;
-  EpochChecker epochs;
-  LockChecker locks;
-  FifoChecker fifo;
-  DelayChecker delays;
   FencingChecker fencing;
-  HandleStateChecker handle_states;
   HandleChecker handles;
   SuffixChecker suffixes;
   JeopardyChecker jeopardies;
   EventChecker events;
-  AclChecker acls;
   CacheChecker caches;
   CacheChecker proxy_caches;
   ProxyChecker proxies;
-  WriteWaitChecker waits;
-  ReplyChecker replies;
   CertaintyChecker certainties;
   StaleChecker stale;
-  History history;
-  uint64_t sums_unjudged = 0;
-  bool cell_ended = false;
-  bool history_complete = true;  // as Finish found
-  bool beliefs_judged = true;
-  uint64_t features = 0;  // of the newest state
+  std::vector<HistoryChecker> histories;
+  std::vector<SpareDisk> disks;  // by id - 1
 
-  LogIndex applied_max;  // highest index that any replica was seen to apply
-  ReplicaId newest;      // the first that did
+  uint32_t incarnation = 1;
+  std::set<uint32_t> forks;  // incarnations that were forked when a restore replaced them
+  uint64_t features = 0;     // of the newest state
   uint64_t steps = 0;
   std::vector<std::pair<replica::Role, bool>> roles;  // role and readiness after the last step, for paranoid mode
   std::vector<SessionId> session_of;                  // of a client, by its last step
   struct Asked {
     v1::CommandKind kind = v1::NONE;
     SessionId session;
+    uint32_t incarnation = 0;
   };
   ByClient<CallId, Asked> asked;  // calls without an answer
 };
@@ -137,90 +162,94 @@ Checkers::Checkers(const CheckContext& context) : state_(std::make_unique<State>
 Checkers::~Checkers() = default;
 
 void Checkers::ReplicaBooted(Time, ReplicaId replica) {
-  state_->raft.Booted(replica);
-  state_->digest.Booted(replica);
-  state_->configurations.Booted(replica);
-  state_->authority.Stopped(replica);
+  state_->present->raft.Booted(replica);
+  state_->present->digest.Booted(replica);
+  state_->present->configurations.Booted(replica);
+  state_->present->authority.Stopped(replica);
 }
 
 void Checkers::ReplicaCrashed(Time, ReplicaId replica, bool machine) {
-  state_->durability.Crashed(replica, machine);
-  state_->raft.Crashed(replica);
-  state_->authority.Stopped(replica);
+  state_->present->durability.Crashed(replica, machine);
+  state_->present->raft.Crashed(replica);
+  state_->present->authority.Stopped(replica);
 }
 
 void Checkers::DiskLost(ReplicaId replica) {
-  state_->durability.DiskLost(replica);
-  state_->raft.DiskLost(replica);
+  state_->disks[replica.value() - 1].lost = true;
+  state_->present->durability.DiskLost(replica);
+  state_->present->raft.DiskLost(replica);
 }
 
 void Checkers::RequestArrived(ReplicaId replica, const v1::Request& request, ConnId conn) {
   if (state_->reporter.failed()) return;
   if (request.stale()) return state_->stale.Arrived(request, conn);
-  state_->epochs.Arrived(replica, request);
+  state_->present->epochs.Arrived(replica, request);
 }
 
 void Checkers::AfterReplicaStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   State& s = *state_;
   ++s.steps;
   if (s.reporter.failed()) return;
-  const LogIndex rewritten = s.raft.AfterStep(at, replica, view);
-  s.configurations.AfterStep(at, replica, view);
-  if (s.context.clocks_within_rho) s.authority.AfterStep(at, replica, view);
-  s.epochs.AfterStep(replica, view.epoch, effects.events());
-  const LogIndex before = s.applied_max;
+  if (view.durable) s.disks[replica.value() - 1].used = true;
+  if (view.ready && view.applied && std::exchange(s.present->inherits, false)) s.Inherit(*view.cell);
+  const LogIndex rewritten = s.present->raft.AfterStep(at, replica, view);
+  s.present->configurations.AfterStep(at, replica, view);
+  s.present->authority.AfterStep(at, replica, view);
+  s.present->epochs.AfterStep(replica, view.epoch, effects.events());
+  const LogIndex before = s.present->applied_max;
   bool recovered = false;
   for (const CoreEvent& event : effects.events()) {
     if (event.kind == CoreEvent::kApplied) s.Applied(at, replica, event);
     if (event.kind == CoreEvent::kPartApplied) s.PartApplied(replica, event);
-    if (event.kind == CoreEvent::kEntryAppended) s.delays.Appended(at, event.index, event.term);
+    if (event.kind == CoreEvent::kEntryAppended) s.present->delays.Appended(at, event.index, event.term);
     recovered = recovered || event.kind == CoreEvent::kRecovered;
   }
-  s.durability.AfterStep(at, replica, view, rewritten, recovered);
-  if (view.ready) s.digest.AfterStep(at, replica, view);
-  if (s.applied_max != before && view.cell != nullptr) {
+  s.present->durability.AfterStep(at, replica, view, rewritten, recovered);
+  if (view.ready) s.present->digest.AfterStep(at, replica, view);
+  if (s.present->applied_max != before && view.cell != nullptr) {
     s.features = view.cell->features();
-    const auto held = s.locks.AfterStep(at, replica, *view.cell);
-    s.acls.AfterStep(at, *view.cell);
-    s.handle_states.AfterStep(at, *view.cell);
-    if (held.has_value()) s.fifo.Look(at, *view.cell, *held);
+    const auto held = s.present->locks.AfterStep(at, replica, *view.cell);
+    s.present->acls.AfterStep(at, *view.cell);
+    s.present->handle_states.AfterStep(at, *view.cell);
+    if (held.has_value()) s.present->fifo.Look(at, *view.cell, *held);
     if (held.has_value()) s.fencing.Look(at, *held);
-    if (held.has_value() && s.context.clocks_within_rho) s.delays.Look(at, *held);
+    if (held.has_value()) s.present->delays.Look(at, *held);
   }
-  if (s.context.clocks_within_rho && view.cell != nullptr && view.applied == s.applied_max) {
+  s.present->open = s.present->open || view.phase == replica::Phase::kServing;
+  if (s.present->open && view.cell != nullptr && view.applied == s.present->applied_max) {
     s.caches.Look(at, *view.cell);
     s.proxy_caches.Look(at, *view.cell);
   }
-  if (view.cell != nullptr) s.acls.LookBefore(at, view.applied, *view.cell);
+  if (view.cell != nullptr) s.present->acls.LookBefore(at, view.applied, *view.cell);
   if (view.cell != nullptr) s.stale.AfterStep(at, replica, view.applied, *view.cell, effects);
-  if (view.cell != nullptr && view.phase != replica::Phase::kNone) s.replies.AfterStep(at, view.applied, *view.cell, effects);
-  if (view.held_since != kNever) s.waits.AfterStep(at, replica, view);
+  if (view.cell != nullptr && view.phase != replica::Phase::kNone) s.present->replies.AfterStep(at, view.applied, *view.cell, effects);
+  if (view.held_since != kNever) s.present->waits.AfterStep(at, replica, view);
   if (s.context.paranoid) s.Recheck(at, replica, view);
 }
 
 void Checkers::State::Applied(Time at, ReplicaId replica, const CoreEvent& event) {
-  if (event.index <= applied_max) return;
-  applied_max = event.index;
-  if (event.index.value() % 1'024 == 0) digest.TrimBelow(raft.floor());
-  if (context.clocks_within_rho) sessions.Applied(at, replica, event);
-  if (context.clocks_within_rho) proxies.Applied(at, event);
-  newest = replica;
+  if (event.index <= present->applied_max) return;
+  present->applied_max = event.index;
+  if (event.index.value() % 1'024 == 0) present->digest.TrimBelow(present->raft.floor());
+  sessions.Applied(at, replica, event);
+  proxies.Applied(at, event);
+  present->newest = replica;
   exactly_once.Applied(at, event);
-  epochs.Applied(at, event);
+  present->epochs.Applied(at, event);
   Changed(event);
 }
 
 void Checkers::State::PartApplied(ReplicaId replica, const CoreEvent& event) {
-  if (event.index == applied_max && replica == newest) Changed(event);
+  if (event.index == present->applied_max && replica == present->newest) Changed(event);
 }
 
 void Checkers::State::Changed(const CoreEvent& event) {
-  locks.Applied(event);
-  fifo.Applied(event);
-  delays.Applied(event);
-  acls.Applied(event);
+  present->locks.Applied(event);
+  present->fifo.Applied(event);
+  present->delays.Applied(event);
+  present->acls.Applied(event);
   certainties.Applied(event);
-  handle_states.Applied(event);
+  present->handle_states.Applied(event);
 }
 
 void Checkers::State::Recheck(Time at, ReplicaId replica, const replica::ServerView& view) {
@@ -228,20 +257,23 @@ void Checkers::State::Recheck(Time at, ReplicaId replica, const replica::ServerV
   const std::pair<replica::Role, bool> now{view.role, view.ready};
   if (std::exchange(known, now) == now && steps % kRecheckEvery != 0) return;
   if (!view.ready || view.cell == nullptr) return;
-  raft.Recheck(at, replica, view);
-  digest.Recheck(at, replica, view);
+  present->raft.Recheck(at, replica, view);
+  present->digest.Recheck(at, replica, view);
   const cell::CellView cell_view = view.cell->View();
   // Generations are followed along the newest state; what a replica that lags behind holds was looked at when it was new.
-  if (view.applied == applied_max) locks.CheckLocks(at, replica, view.cell->HeldLocks(), view.cell);
+  if (view.applied == present->applied_max) present->locks.CheckLocks(at, replica, view.cell->HeldLocks(), view.cell);
   if (const auto broken = cell::CheckInvariants(cell_view)) {
     reporter.Report("core.check", at, "r" + std::to_string(replica.value()) + ": " + *broken);
   }
 }
 
-void Checkers::DiskOperation(Time, ReplicaId replica, const FileOp& op) { state_->durability.Carried(replica, op); }
+void Checkers::DiskOperation(Time, ReplicaId replica, const FileOp& op) {
+  state_->present->durability.Carried(replica, op);
+  if (SpareDisk& disk = state_->disks[replica.value() - 1]; !disk.used) disk.ops.push_back(op);
+}
 
 void Checkers::MessageLeft(Time at, ReplicaId from, const Claim& claim) {
-  if (!state_->reporter.failed()) state_->durability.MessageLeft(at, from, claim);
+  if (!state_->reporter.failed()) state_->present->durability.MessageLeft(at, from, claim);
 }
 
 void Checkers::AfterClientStep(Time at, uint32_t client, const client::ClientView& view, const Effects& effects) {
@@ -249,25 +281,23 @@ void Checkers::AfterClientStep(Time at, uint32_t client, const client::ClientVie
   if (s.reporter.failed()) return;
   s.session_of[client - 1] = view.session;
   s.jeopardies.AfterStep(client, view.state);
-  if (s.beliefs_judged) s.beliefs.AfterStep(at, client, view);
-  if (s.cell_ended) return;
-  if (s.context.clocks_within_rho) s.caches.AfterStep(at, client, view);
-  if (s.context.clocks_within_rho && s.beliefs_judged && (s.features & v1::FEATURE_LOCKS) != 0) {
-    s.certainties.AfterStep(at, client, view);
-  }
+  if (s.IsOfReplacedFork(view.session)) return;
+  s.beliefs.AfterStep(at, client, view);
+  s.caches.AfterStep(at, client, view);
+  if ((s.features & v1::FEATURE_LOCKS) != 0) s.certainties.AfterStep(at, client, view);
   s.proxies.AfterClientStep(effects);
   s.events.AfterStep(at, client, effects.events());
   for (const CoreEvent& event : effects.events()) {
     if (event.kind != CoreEvent::kLockHeld) continue;
-    s.delays.Believed(event.session, client::AtMaster(event.handle), event.generation);
+    s.present->delays.Believed(event.session, client::AtMaster(event.handle), event.generation);
   }
-  if (s.context.clocks_within_rho) s.sessions.AfterStep(at, client, view);
+  s.sessions.AfterStep(at, client, view);
 }
 
 void Checkers::AfterProxyStep(Time at, uint32_t client, const client::ClientView& view, const Input& input,
                               const Effects& effects) {
   State& s = *state_;
-  if (s.reporter.failed() || s.cell_ended || !s.context.clocks_within_rho) return;
+  if (s.reporter.failed()) return;
   s.proxy_caches.AfterStep(at, client, view);
   s.proxies.AfterStep(at, client, s.context.client_clocks[client - 1], input, effects);
   for (const CoreEvent& event : effects.events()) {
@@ -278,13 +308,12 @@ void Checkers::AfterProxyStep(Time at, uint32_t client, const client::ClientView
 void Checkers::ClientStopped(Time, uint32_t client) {
   State& s = *state_;
   s.beliefs.Stopped(client);
-  if (s.cell_ended) return;
   s.caches.Stopped(client);
   s.proxy_caches.Stopped(client);
   s.proxies.Stopped(client);
   s.certainties.Stopped(client);
   s.sessions.Stopped(client);
-  s.history.Stopped(client);
+  for (HistoryChecker& history : s.histories) history.Stopped(client);
   s.fencing.Stopped(client);
   s.events.Stopped(client);
   s.handles.Stopped(client);
@@ -297,48 +326,52 @@ void Checkers::ClientStopped(Time, uint32_t client) {
 
 void Checkers::Called(Time at, uint32_t client, const Call& made, std::string_view path) {
   State& s = *state_;
-  if (s.cell_ended) return;
   const CallId call = made.call;
   const v1::Command& command = *made.command;
   if (command.stale()) return s.stale.Called(client, call, command);
-  s.asked.Put(client, call, {command.kind(), s.session_of[client - 1]});
+  const uint32_t incarnation = s.session_of[client - 1] ? IncarnationOf(s.session_of[client - 1]) : s.incarnation;
+  s.asked.Put(client, call, {command.kind(), s.session_of[client - 1], incarnation});
+  if (s.IsOfReplacedFork(s.session_of[client - 1])) return;
   s.jeopardies.Called(client, call, made.wait);
   s.handles.Called(client, s.session_of[client - 1], call, command);
   s.suffixes.Called(client, s.session_of[client - 1], call, command);
-  s.history.Called(client, call, command, path);
+  for (HistoryChecker& history : s.histories) history.Called(incarnation, client, call, command, path);
   s.fencing.Called(at, client, s.session_of[client - 1], call, command);
   s.events.Called(client, s.session_of[client - 1], call, command);
 }
 
 void Checkers::Answered(Time at, uint32_t client, CallId call, const v1::Outcome& outcome) {
   State& s = *state_;
-  if (s.reporter.failed() || s.cell_ended || s.stale.Answered(at, client, call, outcome)) return;
+  if (s.reporter.failed() || s.stale.Answered(at, client, call, outcome)) return;
+  const std::optional<State::Asked> asked = s.asked.Take(client, call);
+  if (asked.has_value() && s.forks.contains(asked->incarnation)) return;
   s.jeopardies.Answered(at, client, call, outcome.code());
   s.handles.Answered(at, client, call, outcome);
   s.suffixes.Answered(at, client, call, outcome);
-  if (const auto problem = s.history.Answered(client, call, outcome)) s.reporter.Report("history.reply", at, *problem);
+  for (HistoryChecker& history : s.histories) history.Answered(at, client, call, outcome);
   s.fencing.Answered(at, client, call, outcome);
   s.events.Answered(at, client, call, outcome);
-  const std::optional<State::Asked> asked = s.asked.Take(client, call);
   // The numbers of a session that has ended meanwhile mean nothing in the next one.
   if (!asked.has_value() || asked->session != s.session_of[client - 1]) return;
   s.exactly_once.Answered(at, client, asked->session, asked->kind, outcome);
   if (outcome.code() == v1::OK && !MayBeAnsweredLocally(asked->kind)) {
-    s.stale.Confirmed(client, s.exactly_once.EffectOf(asked->session, RequestSeq(outcome.seq())));
+    s.stale.Confirmed(client, asked->incarnation, s.exactly_once.EffectOf(asked->session, RequestSeq(outcome.seq())));
   }
 }
 
 void Checkers::Requested(Time at, const ResourceRequest& request, bool accepted) {
-  if (!state_->reporter.failed() && !state_->cell_ended) state_->fencing.Requested(at, request, accepted);
+  if (!state_->IsOfReplacedFork(request.session)) state_->fencing.Requested(at, request, accepted);
 }
 
 void Checkers::ReplicaClockChanged(ReplicaId replica, const LocalClock& clock) {
-  state_->waits.ClockChanged(replica, clock);
-  state_->authority.ClockChanged(replica, clock);
+  state_->context.replica_clocks[replica.value() - 1] = clock;
+  state_->present->waits.ClockChanged(replica, clock);
+  state_->present->authority.ClockChanged(replica, clock);
 }
 
 void Checkers::ClientClockChanged(Time at, uint32_t client, const LocalClock& clock) {
   if (state_->reporter.failed()) return;
+  state_->context.client_clocks[client - 1] = clock;
   state_->beliefs.ClockChanged(at, client, clock);
   state_->sessions.ClockChanged(client, clock);
   state_->caches.ClockChanged(client, clock);
@@ -346,16 +379,28 @@ void Checkers::ClientClockChanged(Time at, uint32_t client, const LocalClock& cl
   state_->certainties.ClockChanged(client, clock);
 }
 
-void Checkers::EndCell(Time at) {
-  state_->history_complete = Finish(at);
-  state_->cell_ended = true;
+void Checkers::Restored(Time at, uint32_t incarnation, ReplicaId founder, const std::vector<FileOp>& ops, bool forked) {
+  State& s = *state_;
+  if (forked) {
+    s.forks.insert(s.incarnation);
+    for (HistoryChecker& history : s.histories) history.Judge(at, s.incarnation);
+  }
+  s.incarnation = incarnation;
+  s.present = std::make_unique<IncarnationCheckers>(s.context, &s.reporter);
+  s.present->inherits = true;
+  s.disks[founder.value() - 1] = {.ops = ops};
+  for (uint32_t id = 1; id <= s.context.replicas; ++id) {
+    const SpareDisk& disk = s.disks[id - 1];
+    if (disk.lost) DiskLost(ReplicaId(id));
+    if (disk.used) continue;
+    for (const FileOp& op : disk.ops) s.present->durability.Carried(ReplicaId(id), op);
+  }
 }
 
-void Checkers::JudgeBeliefs(bool judge) {
-  State& s = *state_;
-  if (std::exchange(s.beliefs_judged, judge) || !judge) return;
-  s.certainties.Forget();
-  s.beliefs = BeliefChecker(s.context.client_clocks, s.context.clocks_within_rho || s.context.judge_beliefs, &s.reporter);
+// LineageChecker compares this state with the backup.
+void Checkers::State::Inherit(const cell::Cell& restored) {
+  const std::vector<SavedFile> files = SavedFilesOf(restored);
+  for (HistoryChecker& history : histories) history.Restored(incarnation, files);
 }
 
 Reporter* Checkers::reporter() { return &state_->reporter; }
@@ -366,17 +411,13 @@ void Checkers::Report(std::string_view checker, Time at, std::string message) {
   state_->reporter.Report(checker, at, std::move(message));
 }
 
-uint64_t Checkers::sums_unjudged() const { return state_->sums_unjudged; }
+uint64_t Checkers::sums_unjudged() const { return state_->histories.front().sums_unjudged(); }
 
 bool Checkers::Finish(Time at) {
   State& s = *state_;
   if (s.reporter.failed()) return true;
-  if (s.cell_ended) return s.history_complete;
-  s.history.Close();
-  const HistoryVerdict verdict = JudgeHistory(s.history, kSearchSteps, s.context.ignored);
-  s.sums_unjudged = verdict.sums_unjudged;
-  if (verdict.kind == HistoryVerdict::kBad) s.reporter.Report(verdict.checker, at, verdict.message);
-  return verdict.kind != HistoryVerdict::kInconclusive;
+  for (HistoryChecker& history : s.histories) history.Judge(at);
+  return std::all_of(s.histories.begin(), s.histories.end(), [](const HistoryChecker& history) { return history.complete(); });
 }
 
 }  // namespace bramah::sim

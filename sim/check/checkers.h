@@ -1,6 +1,8 @@
 // Checkers: watch a run from outside and report violations under stable ids. They see views and effects only, never decide
 // anything, and are incremental: a step in which nothing changed costs next to nothing.
 //
+// Each incarnation of the cell has its own checkers of replicas and state. Those of clients go on across a restore.
+//
 // All times here are simulated real time unless they say local.
 #ifndef BRAMAH_SIM_CHECK_CHECKERS_H_
 #define BRAMAH_SIM_CHECK_CHECKERS_H_
@@ -31,12 +33,12 @@ struct CheckContext {
   std::vector<LocalClock> client_clocks;   // by number - 1
   int64_t rho_ppm = 0;
   Duration chosen_lease = 0;               // the longest that any client chooses
-  bool clocks_within_rho = true;           // else the checkers that need the bound are off
+  bool entries_apart = false;              // the history is judged once more without reads, which a wrong clock may excuse
   bool synced_late = false;                // replicas may confirm what is written and not synced
-  bool judge_beliefs = false;              // lock.two_believers is on nevertheless
   bool has_operators = false;              // the cell is founded with a list of operators
   bool paranoid = false;                   // full re-checks at role changes, crashes and every 64th event
   std::vector<std::string> ignored;        // checkers whose reports do not count
+  std::vector<std::string> refused_excuses;
 };
 
 class Checkers {
@@ -74,12 +76,10 @@ class Checkers {
   void ReplicaClockChanged(ReplicaId replica, const LocalClock& clock);
   void ClientClockChanged(Time at, uint32_t client, const LocalClock& clock);
 
-  // ---- the end of the cell
-  // The cell is replaced or forked: its history is judged up to here, as by Finish. From now on only what clients believe about
-  // locks is checked, in whichever cell, and the caller reports nothing else of replicas.
-  void EndCell(Time at);
-  // Whether clients' beliefs are checked; they are until told otherwise. Those from before an excused period are forgotten.
-  void JudgeBeliefs(bool judge);
+  // ---- restores
+  // All replicas of the cell have been stopped, and `founder` starts the next incarnation on a disk made by `ops`. If the cell was
+  // `forked`, its history is judged now, and what remains of its sessions is not followed.
+  void Restored(Time at, uint32_t incarnation, ReplicaId founder, const std::vector<FileOp>& ops, bool forked);
 
   // ---- what the run asks
   // For the checkers that the run holds itself.

@@ -2,17 +2,25 @@
 
 #include <algorithm>
 
-#include "sim/check/checker_ids.h"
-
 namespace bramah::sim {
 namespace {
 
 constexpr ExcuseInfo kExcuses[kExcuseCount] = {
-    {"undetectable_mistake", "an operator's mistake took effect where no replica could expose it", "*", 6},
-    {"lossy_restore", "a cell is restored from a backup that lacks acknowledged writes", "cell.acknowledged_writes", 10},
-    {"clock_beyond_bound", "a clock runs faster or slower than the cell's bound allows", "lease.* cause.* liveness.majority", 0},
-    {"damaged_disk", "a stored bit has flipped", "cause.halt", 15},
-    {"late_sync", "a machine crashed while its log was not synced", "cause.halt", 10},
+    {"undetectable_mistake", "an operator's mistake took effect before evidence of it could arrive",
+     "raft.* state.* lock.* sequencer.* session.* ephemeral.* handle.* acl.* cache.* event.* read.* history.* cell.* proxy.* "
+     "zk.* lease.* cause.* liveness.* operator.rights operator.done operator.features operator.replacement "
+     "operator.stale_stops/sound",
+     7},
+    {"lossy_restore", "an operator restores a backup, which lacks later writes", "cell.acknowledged_writes/restore", 15},
+    {"clock_beyond_bound", "a plan with clocks_lie has driven a clock beyond the cell's bound",
+     "lock.two_believers lock.certainty lock.delay lock.generation/belief session.lease_order proxy.* cache.no_stale_read "
+     "acl.enforced/read event.order/read event.delivery handle.instance/read sequencer.fencing/read history.linearizable/read "
+     "history.reply/read raft.authority_overlap raft.pre_vote raft.transfer/time raft.member_change/time cell.incarnation/time "
+     "operator.founding/time operator.replacement zk.linearizable zk.session zk.lock_exclusion lease.* cause.session "
+     "cause.lock cause.refusal cause.timeout cause.feature liveness.majority liveness.stable",
+     0},
+    {"damaged_disk", "a stored bit of a replica has flipped", "cause.halt/corruption", 15},
+    {"late_sync", "the machine of a replica that syncs late has crashed", "cause.halt/lost_promise", 10},
 };
 
 }  // namespace
@@ -27,7 +35,6 @@ std::optional<Excuse> FindExcuse(std::string_view id) {
 }
 
 bool Covers(Excuse excuse, std::string_view checker) {
-  if (!MayBeIgnored(checker)) return false;
   for (std::string_view rest = kExcuses[static_cast<size_t>(excuse)].checkers; !rest.empty();) {
     const std::string_view name = rest.substr(0, rest.find(' '));
     if (name.ends_with('*') ? checker.starts_with(name.substr(0, name.size() - 1)) : checker == name) return true;

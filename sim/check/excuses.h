@@ -20,13 +20,14 @@ inline constexpr size_t kExcuseCount = 5;
 struct ExcuseInfo {
   std::string_view id;        // stable: "late_sync"
   std::string_view meaning;   // when it is granted, in a line
-  std::string_view checkers;  // ids separated by spaces; "raft.*" stands for a group
+  std::string_view checkers;  // separated by spaces: ids, groups ("lease.*") and clauses ("event.order/read")
   uint32_t ceiling_percent;   // of the default swarm's seeds that may use it
 };
 
 // In the order of Excuse.
 absl::Span<const ExcuseInfo> KnownExcuses();
 std::optional<Excuse> FindExcuse(std::string_view id);
+// `checker`: an id, or one with a clause.
 bool Covers(Excuse excuse, std::string_view checker);
 
 // What a report is about, and what an excuse is granted for. A grant for the cell covers all its processes.
@@ -36,6 +37,8 @@ struct Subject {
   static Subject Replica(uint32_t id) { return {kReplica, id}; }
   // M of "cM", with its proxy and its ZooKeeper client.
   static Subject Client(uint32_t number) { return {kClient, number}; }
+  // For a report that cannot tell which client is at fault.
+  static Subject AnyClient() { return {kClient, 0}; }
   friend bool operator==(const Subject&, const Subject&) = default;
 
   Kind kind = kCell;

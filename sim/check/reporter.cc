@@ -7,19 +7,25 @@
 namespace bramah::sim {
 
 void Reporter::Report(std::string_view checker, Time at, std::string message, std::initializer_list<Subject> subjects) {
-  BRAMAH_CHECK(IsChecker(checker));
-  if (failed() || absl::c_linear_search(ignored_, checker)) return;
+  const std::string_view id = checker.substr(0, checker.find('/'));
+  BRAMAH_CHECK(IsChecker(id));
+  if (failed() || absl::c_linear_search(ignored_, id)) return;
+  const auto concerns = [subjects](Subject granted) {
+    return granted == Subject::Cell() || absl::c_linear_search(subjects, granted) ||
+           (granted.kind == Subject::kClient && absl::c_linear_search(subjects, Subject::AnyClient()));
+  };
   for (const auto& [excuse, subject] : grants_) {
-    if (!Covers(excuse, checker) || (subject != Subject::Cell() && !absl::c_linear_search(subjects, subject))) continue;
+    if (!concerns(subject) || !Covers(excuse, checker) || absl::c_linear_search(exceptions_, std::pair(excuse, id))) continue;
     ++excused_.counts[static_cast<size_t>(excuse)].uses;
     return;
   }
-  first_ = Violation{std::string(checker), at, std::move(message)};
+  first_ = Violation{std::string(id), at, std::move(message)};
 }
 
 void Reporter::Grant(Excuse excuse, Subject subject, Time at) {
   const auto index = static_cast<size_t>(excuse);
-  if (absl::c_linear_search(grants_, std::pair(excuse, subject)) || absl::c_linear_search(refused_, KnownExcuses()[index].id)) return;
+  if (absl::c_linear_search(grants_, std::pair(excuse, subject))) return;
+  if (absl::c_linear_search(refused_, KnownExcuses()[index].id)) return;
   CountTime(at);
   grants_.emplace_back(excuse, subject);
   ++excused_.counts[index].grants;
@@ -41,7 +47,7 @@ Excused Reporter::ExcusedUntil(Time at) const {
     const auto index = static_cast<size_t>(excuse);
     excused.counts[index].time = excused_.counts[index].time + at - counted_until_;
     // A replica that halts puts no guarantee at risk.
-    if (KnownExcuses()[index].checkers != "cause.halt") excused.safety_off = excused_.safety_off + at - counted_until_;
+    if (!KnownExcuses()[index].checkers.starts_with("cause.halt")) excused.safety_off = excused_.safety_off + at - counted_until_;
   }
   return excused;
 }

@@ -25,13 +25,16 @@ class Reporter {
 
   bool failed() const { return first_.has_value(); }
   const std::optional<Violation>& first() const { return first_; }
-  // `subjects`: the processes whose excuses may explain it, beside those of the cell. REQUIRES: IsChecker(checker).
+  // `subjects`: the processes whose excuses may explain it, beside those of the cell.
+  // `checker`: an id, followed by "/" and the name of a clause if an excuse covers only that part of the checker.
   void Report(std::string_view checker, Time at, std::string message, std::initializer_list<Subject> subjects = {});
 
   // The excuse is in force until it is revoked. No effect if it already is. `at` never decreases in these three.
   void Grant(Excuse excuse, Subject subject, Time at);
   void Revoke(Excuse excuse, Subject subject, Time at);
   Excused ExcusedUntil(Time at) const;
+  // The excuse does not cover this checker, whatever the table says. `checker` outlives the reporter.
+  void Except(Excuse excuse, std::string_view checker) { exceptions_.emplace_back(excuse, checker); }
 
  private:
   void CountTime(Time at);
@@ -39,6 +42,7 @@ class Reporter {
   std::vector<std::string> ignored_;
   std::vector<std::string> refused_;
   std::vector<std::pair<Excuse, Subject>> grants_;  // in force
+  std::vector<std::pair<Excuse, std::string_view>> exceptions_;
   Excused excused_;
   Time counted_until_ = 0;
   std::optional<Violation> first_;

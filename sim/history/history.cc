@@ -77,6 +77,21 @@ void History::MayBeFoundedWith(const std::string& path) {
   Add(path, creation);
 }
 
+// As if a client c0 had made each generation.
+void History::Inherit(const std::string& path, const v1::Outcome& node) {
+  Operation made;
+  made.instance = node.instance();
+  made.ephemeral = MayVanish(node);
+  made.SetContents(ContentsOf(node.contents()));
+  made.called = ++events_;
+  made.answered = ++events_;
+  for (made.generation = 1; made.generation <= node.content_generation() && path != "/"; ++made.generation) {
+    made.kind = made.generation == 1 ? Operation::kCreate : Operation::kWrite;
+    Add(path, made);
+  }
+  book_.Inherit(path, node, made.called, made.answered);
+}
+
 void History::Called(uint32_t client, CallId call, const v1::Command& command, std::string_view path) {
   ++events_;
   Pending pending = Asked(client, command, path);

@@ -73,6 +73,8 @@ class History {
 
   // The founding of the cell, which is no call, may create this node. Call it before the first Called.
   void MayBeFoundedWith(const std::string& path);
+  // The cell was restored with this node, as GET_CONTENTS with a stat or GET_STAT describes it. Before any call on its name.
+  void Inherit(const std::string& path, const v1::Outcome& node);
   void Called(uint32_t client, CallId call, const v1::Command& command, std::string_view path);
   // Returns what is wrong with an answer that does not fit its question, nothing if it may be right [history.reply].
   std::optional<std::string> Answered(uint32_t client, CallId call, const v1::Outcome& outcome);

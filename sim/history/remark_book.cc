@@ -41,6 +41,19 @@ void RemarkBook::Called(uint32_t client, const v1::Command& command, uint64_t no
   if (command.kind() == v1::ACQUIRE && handle->under_way++ == 0) handle->asked = now;
 }
 
+void RemarkBook::Inherit(std::string_view path, const v1::Outcome& node, uint64_t called, uint64_t answered) {
+  Remark remark;
+  remark.called = called;
+  remark.answered = answered;
+  remark.instance = node.instance();
+  remark.acl.set = true;
+  for (remark.acl.generation = 2; remark.acl.generation <= node.acl_generation(); ++remark.acl.generation) Add(path, remark);
+  remark.acl = AclOf(node);
+  remark.lock = LockOf(node);
+  if (node.lock_generation() != 0) remark.lock.asked = called;
+  Add(path, remark);
+}
+
 void RemarkBook::Opened(uint32_t client, const v1::Outcome& outcome) {
   Handle handle;
   handle.permits = outcome.permits();

@@ -29,6 +29,8 @@ class RemarkBook {
   Asked Ask(uint32_t client, const v1::Command& command, uint64_t now) const;
   // It was made, just after Ask. Not for parts.
   void Called(uint32_t client, const v1::Command& command, uint64_t now);
+  // As History::Inherit, by calls between these two numbers.
+  void Inherit(std::string_view path, const v1::Outcome& node, uint64_t called, uint64_t answered);
   // Any Open that succeeded.
   void Opened(uint32_t client, const v1::Outcome& outcome);
   // Of which call and node an answer tells.

@@ -1,9 +1,5 @@
-// Lifecycle: follows the cells of a run through founding, mistakes and restores. It decides which checkers see a replica's step,
-// and which violations are excused.
-//
-// The first cell has all checkers until it is restored or forked. A restored cell and a foreign one have those of their replicas.
-// What clients believe about locks, and what holds from one cell to the next, is checked throughout, except while a cell is
-// forked.
+// Lifecycle: follows the cells of a run through founding, mistakes and restores. It holds the checkers of what
+// operators do, and those of a foreign cell.
 #ifndef BRAMAH_SIM_RUN_LIFECYCLE_H_
 #define BRAMAH_SIM_RUN_LIFECYCLE_H_
 
@@ -24,22 +20,22 @@
 #include "sim/check/raft/replica_checkers.h"
 #include "sim/check/raft/traffic_checker.h"
 #include "sim/plan/plan.pb.h"
+#include "sim/run/grants.h"
 #include "sim/run/nodes.h"
-#include "sim/run/run.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
 
 class Lifecycle {
  public:
-  // All three outlive it.
-  Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers);
+  // All outlive it.
+  Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Grants& grants);
 
   // ---- what the world reports; of replicas and strangers unless it says otherwise
   void Booted(Time at, ProcessId process);
   void Crashed(ProcessId process);
   void Delivered(Time at, ProcessId from, ProcessId to, const Message& message);
-  // Before the checkers of the first cell see the step: it may end that cell.
+  // Before the other checkers see the step, which may fork the cell.
   void Stepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects);
   void MessageLeft(Time at, ProcessId process, const Claim& claim);
   // Of a client.
@@ -52,40 +48,31 @@ class Lifecycle {
 
   // ---- what the operator does
   void Erred(ProcessId replica, MistakeChecker::Mistake mistake) { mistakes_.Made(ReplicaId(replica + 1), mistake); }
-  // All replicas of the cell have been stopped, and `from` becomes the next cell.
-  void Restored(Time at, uint32_t incarnation, const backup::Backup& from, bool at_once);
+  // All replicas of the cell have been stopped, and `from` becomes the next cell, on a disk made by `ops`.
+  void Restored(Time at, const backup::Backup& from, const backup::Founder& founder, const std::vector<FileOp>& ops,
+                bool at_once);
 
   // Faults have ended so long ago that every replica has met the others.
   void CheckMistakes(Time at, const World& world);
 
-  // Whether Checkers still follows the replicas.
-  bool first_cell() const { return first_cell_; }
   bool forked() const { return mistakes_.forked(); }
   // The latest that was committed in the present cell; without members if none was.
   const v1::Configuration& members() const { return orders_->committed(); }
-  const Excuses& excuses() const { return excuses_; }
 
  private:
-  void NoteFork(Time at);
-  void EndFirstCell(Time at);
-
   const v1::Plan& plan_;
   Nodes& nodes_;
   Checkers& checkers_;
-  std::vector<LocalClock> clocks_;  // of the replicas
+  Grants& grants_;
   MistakeChecker mistakes_;
   ChangeChecker changes_;
   LineageChecker lineage_;
-  std::unique_ptr<OrderChecker> orders_;       // of the present cell
-  std::unique_ptr<ReplicaCheckers> restored_;  // null: the present cell is the first
+  std::unique_ptr<OrderChecker> orders_;  // of the present cell
   std::unique_ptr<ReplicaCheckers> strangers_;
   std::optional<TrafficChecker> traffic_;  // none: messages may be lost or overtake
   std::optional<ReplacementChecker> replacements_;  // while only watchers change the members
   std::map<SessionId, std::string> principals_;
-  bool first_cell_ = true;
-  bool excusing_ = false;  // from a fork until a restored cell serves
   Time restored_at_ = -1;
-  Excuses excuses_;
 };
 
 }  // namespace bramah::sim

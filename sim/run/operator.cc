@@ -78,7 +78,7 @@ void Operator::Act(const v1::Fault& fault, ProcessId replica) {
   if (fault.kind() == v1::Fault::RESTORE) {
     backup::Backup from;
     BRAMAH_CHECK(!backup::Read(backups_[fault.amount() % backups_.size()], from).has_value());
-    Restore(std::move(from), replica, fault.for_ns());
+    Restore(from, replica, fault.for_ns());
   }
 }
 
@@ -128,7 +128,7 @@ void Operator::Finish() {
   }
 }
 
-void Operator::Restore(backup::Backup from, ProcessId founder, Duration at_once_after) {
+void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after) {
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
     if (replica < founder || (replica > founder && !IsEmpty(replica))) world_.Restart(replica, kNever);
   }
@@ -145,10 +145,10 @@ void Operator::Restore(backup::Backup from, ProcessId founder, Duration at_once_
   restored_.push_back(chosen.incarnation);
   world_.Restart(founder, down_for);
   lifecycle_.Erred(founder, Mistake::kNone);
-  lifecycle_.Restored(world_.now(), chosen.incarnation, from, at_once_after != 0);
+  const std::vector<FileOp> ops = backup::Restore(from, chosen, Draw(plan_.seed(), Stream::kRestore, founder, 0));
   world_.TellRestored(from.cell);
-  const uint64_t seed = Draw(plan_.seed(), Stream::kRestore, founder, 0);
-  world_.ReplaceDisk(founder, DiskAfter(backup::Restore(std::move(from), chosen, seed)), /*lost=*/false);
+  lifecycle_.Restored(world_.now(), from, chosen, ops, at_once_after != 0);
+  world_.ReplaceDisk(founder, DiskAfter(ops), /*lost=*/false);
 }
 
 void Operator::CheckMistakes() { lifecycle_.CheckMistakes(world_.now(), world_); }
@@ -187,7 +187,7 @@ bool Operator::RestoreFromDirectory() {
   }
   const ProcessId founder = world_.replicas() - 1;
   if (!best.has_value() || backup::NextMember(*best).value() > founder + 1 || world_.GoneForGood(founder)) return false;
-  Restore(*std::move(best), founder, 0);
+  Restore(*best, founder, 0);
   world_.Note("the operator restores the cell from a directory");
   return true;
 }

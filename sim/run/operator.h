@@ -51,7 +51,7 @@ class Operator {
 
   void Upgrade(ProcessId replica, Duration down_for);
   void Readdress(ProcessId replica, Duration down_for);
-  void Restore(backup::Backup from, ProcessId founder, Duration at_once_after);
+  void Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after);
   void Lose(ProcessId replica, Duration down_for, const Files& files, MistakeChecker::Mistake mistake);
   void GiveWrongMembers(const v1::Fault& fault, ProcessId replica);
   Files FilesOf(ProcessId replica) const;

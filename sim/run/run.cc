@@ -13,18 +13,19 @@
 #include "core/base/check.h"
 #include "core/base/problem.h"
 #include "core/wire/relay.h"
-#include "sim/base/short_text.h"
 #include "sim/base/stream.h"
-#include "sim/check/checker_ids.h"
-#include "sim/plan/plan.h"
 #include "sim/causes/causes.h"
+#include "sim/check/checker_ids.h"
+#include "sim/check/checkers.h"
+#include "sim/plan/plan.h"
 #include "sim/rules/rules.h"
 #include "sim/run/cell_group.h"
+#include "sim/run/grants.h"
 #include "sim/run/lifecycle.h"
 #include "sim/run/liveness_phase.h"
-#include "sim/run/outcome.h"
 #include "sim/run/nodes.h"
 #include "sim/run/operator.h"
+#include "sim/run/outcome.h"
 #include "sim/run/spare_disk.h"
 #include "sim/run/zookeeper_clients.h"
 #include "sim/trace/narrator.h"
@@ -56,13 +57,25 @@ CheckContext ContextOf(const v1::Plan& plan, const std::vector<LocalClock>& cloc
   context.client_clocks.assign(clocks.begin() + plan.replicas(), clocks.end());
   context.rho_ppm = TimingOf(plan).rho_ppm;
   context.chosen_lease = plan.knobs().chosen_lease_ns();
-  context.clocks_within_rho = !plan.clocks_lie();
+  context.entries_apart = plan.clocks_lie();
   context.synced_late = plan.knobs().durability() != v1::Knobs::ALWAYS && !plan.held_to_always();
-  context.judge_beliefs = options.judge_beliefs;
   context.has_operators = plan.operators() > 0;
   context.paranoid = options.paranoid;
   context.ignored = options.ignored;
+  context.refused_excuses = options.refused_excuses;
   return context;
+}
+
+std::string_view CheckerOfHalt(HaltReason why) {
+  switch (why) {
+    case HaltReason::kCorruptLog:
+    case HaltReason::kCorruptVote:
+    case HaltReason::kCorruptSnapshot:
+    case HaltReason::kForeignDirectory:
+    case HaltReason::kIncompleteFormat: return "cause.halt/corruption";
+    case HaltReason::kLostPromise: return "cause.halt/lost_promise";
+    default: return "cause.halt";
+  }
 }
 
 // Passes what happens on to the checkers and the trace.
@@ -75,13 +88,14 @@ class Run : public Observer {
         group_(group),
         nodes_(plan),
         checkers_(ContextOf(plan, MakeClocks(plan), options)),
-        lifecycle_(plan, nodes_, checkers_),
+        grants_(plan, checkers_.reporter()),
+        lifecycle_(plan, nodes_, checkers_, grants_),
         world_(plan, [this](ProcessId process) { return MakeNode(process); }, this, options.application),
         operator_(plan, world_, nodes_, lifecycle_),
         zookeeper_(plan, world_, checkers_.reporter(), options.timeline_has_calls || !options.observers.empty()),
         liveness_(world_, operator_, checkers_.reporter(), [this](Time until) { return AdvanceTo(until); }),
         outcome_(plan, options) {
-    if (plan.clocks_lie()) checkers_.reporter()->Grant(Excuse::kClockBeyondBound, Subject::Cell(), 0);
+    if (options.judge_beliefs) checkers_.reporter()->Except(Excuse::kClockBeyondBound, "lock.two_believers");
     observers_ = MakeRuleCheckers(world_, checkers_.reporter());
     for (auto& checker : MakeCauseCheckers(world_, checkers_.reporter())) observers_.push_back(std::move(checker));
     for (const auto& observer : observers_) world_.AddObserver(observer.get());
@@ -110,17 +124,17 @@ class Run : public Observer {
   Checkers& checkers() { return checkers_; }
 
   void Booted(Time at, ProcessId process) override {
-    if (IsOfFirstCell(process)) checkers_.ReplicaBooted(at, ReplicaId(process + 1));
+    if (world_.IsReplica(process)) checkers_.ReplicaBooted(at, ReplicaId(process + 1));
     lifecycle_.Booted(at, process);
   }
   void Crashed(Time at, ProcessId process, bool machine) override {
-    if (IsOfFirstCell(process)) checkers_.ReplicaCrashed(at, ReplicaId(process + 1), machine);
+    if (world_.IsReplica(process)) checkers_.ReplicaCrashed(at, ReplicaId(process + 1), machine);
     if (IsClient(process)) zookeeper_.checker().Stopped(ClientNumber(process));
-    if (!lifecycle_.first_cell()) zookeeper_.checker().End();
+    if (world_.IsReplica(process) && machine) grants_.MachineCrashed(at, process);
     IsClient(process) ? checkers_.ClientStopped(at, ClientNumber(process)) : lifecycle_.Crashed(process);
   }
   void DiskLost(Time, ProcessId process) override {
-    if (IsOfFirstCell(process)) checkers_.DiskLost(ReplicaId(process + 1));
+    if (world_.IsReplica(process)) checkers_.DiskLost(ReplicaId(process + 1));
   }
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override {
     if (IsClient(process)) {
@@ -134,11 +148,11 @@ class Run : public Observer {
     lifecycle_.Delivered(at, from, to, message);
   }
   void DiskOperation(Time at, ProcessId process, const FileOp& op) override {
-    if (IsOfFirstCell(process)) checkers_.DiskOperation(at, ReplicaId(process + 1), op);
+    if (world_.IsReplica(process)) checkers_.DiskOperation(at, ReplicaId(process + 1), op);
   }
   void MessageLeft(Time at, ProcessId process, const Claim& claim) override {
     lifecycle_.MessageLeft(at, process, claim);
-    if (IsOfFirstCell(process)) checkers_.MessageLeft(at, ReplicaId(process + 1), claim);
+    if (world_.IsReplica(process)) checkers_.MessageLeft(at, ReplicaId(process + 1), claim);
   }
   void Called(Time at, ProcessId process, const Call& made, std::string_view path) override {
     checkers_.Called(at, ClientNumber(process), made, path);
@@ -152,16 +166,15 @@ class Run : public Observer {
   }
   void Requested(Time at, const ResourceRequest& request, bool accepted) override { checkers_.Requested(at, request, accepted); }
   void ClockChanged(Time at, ProcessId process, const LocalClock& clock) override {
+    grants_.ClockChanged(at, process, clock);
     if (world_.IsReplica(process)) return checkers_.ReplicaClockChanged(ReplicaId(process + 1), clock);
     checkers_.ClientClockChanged(at, ClientNumber(process), clock);
   }
-  void DiskRotted(Time at, ProcessId process) override {
-    checkers_.reporter()->Grant(Excuse::kDamagedDisk, Subject::Replica(process + 1), at);
-  }
+  void DiskRotted(Time at, ProcessId process) override { grants_.DiskRotted(at, process); }
   void HaltedForGood(Time at, ProcessId process, HaltReason why, const std::string& detail) override {
-    if (why == HaltReason::kLostPromise && world_.HasLostDisk(process)) return;
-    checkers_.reporter()->Report("cause.halt", at, detail, {Subject::Replica(process + 1)});
+    checkers_.reporter()->Report(CheckerOfHalt(why), at, detail, {Subject::Replica(process + 1)});
   }
+  void Restored(Time, const cell::Cell& from) override { zookeeper_.Restored(from); }
   void Report(std::string_view checker, Time at, const std::string& message) override {
     std::string what = message;
     const std::string_view named = checker == "service.promise" ? TakeChecker(what, checker) : checker;
@@ -171,7 +184,6 @@ class Run : public Observer {
  private:
   uint32_t ClientNumber(ProcessId process) const { return process - plan_.replicas() + 1; }
   bool IsClient(ProcessId process) const { return !world_.IsReplica(process) && !world_.IsStranger(process); }
-  bool IsOfFirstCell(ProcessId process) const { return world_.IsReplica(process) && lifecycle_.first_cell(); }
   std::unique_ptr<Node> MakeNode(ProcessId process);
   void ClientStepped(Time at, uint32_t client, const ClientNode& node, const Input& input, const Effects& effects);
   void ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Input& input, const Effects& effects);
@@ -205,6 +217,7 @@ class Run : public Observer {
   CellGroup<Run>& group_;
   Nodes nodes_;
   Checkers checkers_;
+  Grants grants_;
   Lifecycle lifecycle_;
   std::optional<Narrator> narrator_;
   World world_;
@@ -242,16 +255,12 @@ void Run::ClientStepped(Time at, uint32_t client, const ClientNode& node, const 
 void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Input& input, const Effects& effects) {
   lifecycle_.Stepped(at, process, view, effects);
   if (!world_.IsReplica(process)) return;
-  if (lifecycle_.first_cell()) {
-    const Deliver* const delivered = std::get_if<Deliver>(&input);
-    const v1::Request* const request = delivered == nullptr ? nullptr : Unwrapped(delivered->message).As<v1::Request>();
-    if (request != nullptr)
-      checkers_.RequestArrived(ReplicaId(process + 1), *request, StreamOf(delivered->conn, delivered->message));
-    checkers_.AfterReplicaStep(at, ReplicaId(process + 1), view, effects);
-    zookeeper_.AfterStep(view, effects);
-  } else {
-    zookeeper_.checker().End();
-  }
+  const Deliver* const delivered = std::get_if<Deliver>(&input);
+  const v1::Request* const request = delivered == nullptr ? nullptr : Unwrapped(delivered->message).As<v1::Request>();
+  if (request != nullptr)
+    checkers_.RequestArrived(ReplicaId(process + 1), *request, StreamOf(delivered->conn, delivered->message));
+  checkers_.AfterReplicaStep(at, ReplicaId(process + 1), view, effects);
+  zookeeper_.AfterStep(view, effects);
 }
 
 void Run::Lift() {
@@ -306,8 +315,10 @@ RunResult Run::Execute() {
     result.trace_hash = FoldHash(result.trace_hash, other->world_.trace_hash());
     result.events += other->world_.events();
   }
-  result.excuses = lifecycle_.excuses();
   result.excused = checkers_.reporter()->ExcusedUntil(world_.now());
+  const auto count = [&result](Excuse excuse) { return result.excused.counts[static_cast<size_t>(excuse)]; };
+  result.excuses = {static_cast<uint32_t>(count(Excuse::kUndetectableMistake).grants),
+                    static_cast<uint32_t>(count(Excuse::kLossyRestore).uses)};
   outcome_.Finish(result);
   return result;
 }
@@ -328,6 +339,7 @@ RunResult RunCells(const v1::Plan& plan, const RunOptions& options, CellGroup<Ru
     RunOptions& other = others.emplace_back();
     other.paranoid = options.paranoid;
     other.ignored = options.ignored;
+    other.refused_excuses = options.refused_excuses;
     other.timeline_has_calls = options.timeline_has_calls;
     if (options.timeline != nullptr) {
       other.timeline = [&options, cell](Time at, const std::string& line) {

@@ -67,15 +67,17 @@ void AclChecker::CheckRead(Time at, const cell::Cell& cell, SessionId session, P
   if (cell.FindSession(session)->Is(session::Session::kSuperuser)) return;
   reporter_->Report(checker, at,
                     absl::StrCat(access->principal, " reads ", access->path, " by its path, although the ACL ",
-                                 access->read.name, " does not list it"));
+                                 access->read.name, " does not list it"),
+                    {Subject::AnyClient()});
 }
 
-void AclChecker::CheckAccess(Time at, const cell::AccessView& access) {
+void AclChecker::CheckAccess(Time at, const cell::AccessView& access, std::string_view checker) {
   const auto check = [&](bool has, const cell::AccessView::List& acl, const char* right) {
     if (!has || Permits(acl, access.principal)) return;
-    reporter_->Report("acl.enforced", at,
+    reporter_->Report(checker, at,
                       absl::StrCat(access.principal, " may ", right, " ", access.path, " through handle ",
-                                   access.handle.handle.value(), ", although the ACL ", acl.name, " does not list it"));
+                                   access.handle.handle.value(), ", although the ACL ", acl.name, " does not list it"),
+                      {Subject::AnyClient()});
   };
   check(access.handle.readable, access.read, "read");
   check(access.handle.writable, access.write, "write");

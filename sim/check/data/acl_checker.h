@@ -26,7 +26,7 @@ class AclChecker {
   void Applied(const CoreEvent& applied);
   // After the step that applied.
   void AfterStep(Time at, const cell::Cell& cell);
-  void CheckAccess(Time at, const cell::AccessView& access);
+  void CheckAccess(Time at, const cell::AccessView& access, std::string_view checker = "acl.enforced");
   // The session is shown the node without a handle, so the read ACL has to list it now.
   void CheckRead(Time at, const cell::Cell& cell, SessionId session, Position instance,
                  std::string_view checker = "acl.enforced");

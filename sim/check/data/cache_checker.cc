@@ -50,7 +50,7 @@ void CacheChecker::Look(Time at, const cell::Cell& newest) {
   const bool moved = newest.last() != looked_;
   looked_ = newest.last();
   for (const auto& [session, instance] : std::exchange(shown_, {})) {
-    if (!moved) acls_.CheckRead(at, newest, session, instance);
+    if (!moved) acls_.CheckRead(at, newest, session, instance, "acl.enforced/read");
   }
   if (!moved && !any_fresh_) return;
   any_fresh_ = false;
@@ -83,7 +83,7 @@ void CacheChecker::Look(Time at, const cell::Cell& newest) {
 void CacheChecker::Check(Time at, uint32_t client, const client::Cache::Key& key, const client::Cache::Answer& answer,
                          const cell::Cell& newest) {
   const auto report = [&](const std::string& what) {
-    reporter_->Report("cache.no_stale_read", at, absl::StrCat(who_, client, " would still answer ", what));
+    reporter_->Report("cache.no_stale_read", at, absl::StrCat(who_, client, " would still answer ", what), {Subject::Client(client)});
   };
   if (answer.kind == v1::OPEN && answer.outcome.code() == v1::OK) {
     const std::string wrong = CheckOpen(at, client, key, answer, newest);
@@ -125,7 +125,7 @@ std::string CacheChecker::CheckOpen(Time at, uint32_t client, const client::Cach
   if (access.has_value()) {
     const bool same = access->path == answer.path && access->handle.instance.value() == key.first;
     if (!same) return what + ", which is another node";
-    acls_.CheckAccess(at, *access);
+    acls_.CheckAccess(at, *access, "acl.enforced/read");
   }
   const v1::Outcome& kept = answer.outcome;
   const bool same = kept.content_generation() == now.content_generation() && kept.directory() == now.directory() &&

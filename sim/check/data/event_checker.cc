@@ -119,11 +119,12 @@ void EventChecker::CheckWrite(Time at, const Asked& asked, const v1::Outcome& ou
 void EventChecker::CheckRead(Time at, const Asked& asked, const v1::Outcome& outcome) {
   const bool contents = outcome.content_generation() >= asked.told.contents;
   const bool children = Position(outcome.children_changed()) >= asked.told.children;
-  if (!reads_count_ || (contents && children)) return;
-  reporter_->Report(kOrder, at,
+  if (contents && children) return;
+  reporter_->Report("event.order/read", at,
                     absl::StrCat("c", std::get<0>(asked.key), " read content generation ", outcome.content_generation(),
                                  ", children as of ", outcome.children_changed(), ", after it was notified of ",
-                                 asked.told.contents, " and ", asked.told.children.value()));
+                                 asked.told.contents, " and ", asked.told.children.value()),
+                    {Subject::Client(std::get<0>(asked.key))});
 }
 
 void EventChecker::Stopped(uint32_t client) {

@@ -34,8 +34,7 @@ struct ToldOfNode {
 
 class EventChecker {
  public:
-  // `clocks_within_rho`: reads may be believed to be current.
-  EventChecker(bool clocks_within_rho, Reporter* reporter) : reads_count_(clocks_within_rho), reporter_(reporter) {}
+  explicit EventChecker(Reporter* reporter) : reporter_(reporter) {}
 
   void AfterStep(Time at, uint32_t client, absl::Span<const CoreEvent> events);
   void Called(uint32_t client, SessionId session, CallId call, const v1::Command& command);
@@ -56,7 +55,6 @@ class EventChecker {
   void CheckWrite(Time at, const Asked& asked, const v1::Outcome& outcome);
   void CheckRead(Time at, const Asked& asked, const v1::Outcome& outcome);
 
-  bool reads_count_;
   Reporter* reporter_;
   absl::btree_map<Key, ToldOfNode> told_;
   absl::btree_map<Key, Position> instances_;  // of handles

@@ -58,7 +58,7 @@ class Events : public ::testing::Test {
   }
 
   Reporter reporter;
-  EventChecker checker{true, &reporter};
+  EventChecker checker{&reporter};
   uint64_t calls = 0;
 };
 
@@ -159,7 +159,8 @@ TEST_F(Events, AListIsOlderThanWhatWasTold) {
 }
 
 TEST_F(Events, ReadsProveNothingWhenClocksLie) {
-  EventChecker lying(false, &reporter);
+  EventChecker lying(&reporter);
+  reporter.Grant(Excuse::kClockBeyondBound, Subject::Cell(), 0);
   v1::Command command;
   command.set_kind(v1::OPEN);
   lying.Called(1, kWatcher, CallId(1), command);

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/wire/relay.h"
+#include "sim/base/incarnation.h"
 #include "sim/base/stream.h"
 
 namespace bramah::sim {
@@ -64,11 +65,11 @@ void StaleChecker::Judge(Time at, ReplicaId replica, LogIndex applied, const cel
   if (reply.classes() != 0) return report("and marked the response cacheable");
   const std::string answer = reply.outcome().SerializeAsString();
   if (!moved && answer != Truth(cell, question).SerializeAsString()) return report("but the response does not match its state");
-  sent_.insert({{reply.applied_index(), question.kind(), question.path()}, answer});
+  sent_[{{reply.applied_index(), question.kind(), question.path()}, answer}] = IncarnationOf(cell.last());
 }
 
-void StaleChecker::Confirmed(uint32_t client, LogIndex index) {
-  uint64_t& seen = seen_[client];
+void StaleChecker::Confirmed(uint32_t client, uint32_t incarnation, LogIndex index) {
+  uint64_t& seen = seen_[{client, incarnation}];
   seen = std::max(seen, index.value());
 }
 
@@ -85,18 +86,18 @@ bool StaleChecker::Answered(Time at, uint32_t client, CallId call, const v1::Out
                       absl::StrCat("c", client, " got a response to a stale ", v1::CommandKind_Name(question.kind()), " of ",
                                    question.path(), " with index ", index, ", ", what));
   };
-  uint64_t& seen = seen_[client];
-  if (index < seen) report(absl::StrCat("after it had seen ", seen));
-  seen = std::max(seen, index);
   v1::Outcome answer = outcome;
   answer.clear_applied_index();
-  const bool known = sent_.contains({{index, question.kind(), question.path()}, answer.SerializeAsString()});
-  if (!known) report("which no replica has sent");
+  const auto sent = sent_.find({{index, question.kind(), question.path()}, answer.SerializeAsString()});
+  uint64_t& seen = seen_[{client, sent == sent_.end() ? 0 : sent->second}];
+  if (index < seen) report(absl::StrCat("after it had seen ", seen));
+  seen = std::max(seen, index);
+  if (sent == sent_.end()) report("which no replica has sent");
   return true;
 }
 
 void StaleChecker::Stopped(uint32_t client) {
-  seen_.erase(client);
+  seen_.erase(seen_.lower_bound({client, 0}), seen_.lower_bound({client + 1, 0}));
   called_.Forget(client);
 }
 

@@ -14,7 +14,6 @@
 #include <utility>
 
 #include "absl/container/btree_map.h"
-#include "absl/container/btree_set.h"
 #include "core/api/effects.h"
 #include "core/cell/cell.h"
 #include "core/wire/wire.pb.h"
@@ -34,7 +33,7 @@ class StaleChecker {
   void AfterStep(Time at, ReplicaId replica, LogIndex applied, const cell::Cell& cell, const Effects& effects);
 
   // A change of the client, executed by entry `index`, was confirmed to it.
-  void Confirmed(uint32_t client, LogIndex index);
+  void Confirmed(uint32_t client, uint32_t incarnation, LogIndex index);
   void Called(uint32_t client, CallId call, const v1::Command& command);
   // Whether the call was one of these.
   bool Answered(Time at, uint32_t client, CallId call, const v1::Outcome& outcome);
@@ -47,9 +46,9 @@ class StaleChecker {
 
   Reporter* reporter_;
   absl::btree_multimap<std::pair<ConnId, uint64_t>, v1::Request> asked_;  // unanswered, by connection and id
-  absl::btree_set<std::pair<Question, std::string>> sent_;  // with the answers
+  absl::btree_map<std::pair<Question, std::string>, uint32_t> sent_;  // with the answers: by which incarnation
   ByClient<CallId, v1::Command> called_;  // unanswered
-  absl::btree_map<uint32_t, uint64_t> seen_;  // by client: highest index
+  absl::btree_map<std::pair<uint32_t, uint32_t>, uint64_t> seen_;  // by client and incarnation: highest index
 };
 
 }  // namespace bramah::sim

@@ -23,8 +23,8 @@ const char* ModeName(v1::LockMode mode) { return mode == v1::SHARED ? "shared" :
 
 }  // namespace
 
-BeliefChecker::BeliefChecker(const std::vector<LocalClock>& clocks, bool clocks_within_rho, Reporter* reporter)
-    : reporter_(reporter), clocks_(clocks), clocks_within_rho_(clocks_within_rho), believers_(clocks.size()) {}
+BeliefChecker::BeliefChecker(const std::vector<LocalClock>& clocks, Reporter* reporter)
+    : reporter_(reporter), clocks_(clocks), believers_(clocks.size()) {}
 
 bool BeliefChecker::SameLocks(const std::vector<HeldLock>& a, const std::vector<HeldLock>* b) {
   if (b == nullptr) return a.empty();
@@ -89,7 +89,6 @@ void BeliefChecker::Unindex(uint32_t client, const Believer& believer) {
 }
 
 void BeliefChecker::CheckConflicts(Time at, uint32_t client, const HeldLock& lock) {
-  if (!clocks_within_rho_) return;
   for (const Claim& other : claims_[lock.path]) {
     if (other.client == client && other.handle == lock.handle) continue;
     if (other.mode == lock.mode && (lock.mode == v1::SHARED || other.permit != lock.permit)) continue;
@@ -98,7 +97,8 @@ void BeliefChecker::CheckConflicts(Time at, uint32_t client, const HeldLock& loc
                       absl::StrCat("c", client, " believes it holds ", lock.path, " ", ModeName(lock.mode), " with generation ",
                                    lock.generation.value(), ", and c", other.client, " believes it holds it ",
                                    ModeName(other.mode), " with generation ", other.generation.value(),
-                                   " (lease left: ", TimeText(believers_[other.client - 1].end - at), ")"));
+                                   " (lease left: ", TimeText(believers_[other.client - 1].end - at), ")"),
+                      {Subject::Client(client), Subject::Client(other.client)});
   }
 }
 
@@ -118,10 +118,11 @@ void BeliefChecker::CheckGeneration(Time at, uint32_t client, const HeldLock& lo
   }
   const auto newest = std::prev(known.end());
   const bool both_shared = newest->second.mode == v1::SHARED && lock.mode == v1::SHARED;
-  if (newest != it && !both_shared && clocks_within_rho_) {
-    reporter_->Report("lock.generation", at,
+  if (newest != it && !both_shared) {
+    reporter_->Report("lock.generation/belief", at,
                       absl::StrCat("c", client, " starts to hold ", lock.path, " with generation ", lock.generation.value(),
-                                   " after c", newest->second.client, " held it with generation ", newest->first.value()));
+                                   " after c", newest->second.client, " held it with generation ", newest->first.value()),
+                      {Subject::Client(client)});
   }
   if (known.size() > kGenerationsKept) known.erase(known.begin());
 }

@@ -23,7 +23,7 @@ namespace bramah::sim {
 
 class BeliefChecker {
  public:
-  BeliefChecker(const std::vector<LocalClock>& clocks, bool clocks_within_rho, Reporter* reporter);
+  BeliefChecker(const std::vector<LocalClock>& clocks, Reporter* reporter);
 
   void AfterStep(Time at, uint32_t client, const client::ClientView& view);
   void Stopped(uint32_t client);
@@ -61,7 +61,6 @@ class BeliefChecker {
 
   Reporter* reporter_;
   std::vector<LocalClock> clocks_;
-  bool clocks_within_rho_;
   std::vector<Believer> believers_;  // by number - 1
   absl::btree_map<std::string, std::vector<Claim>> claims_;
   absl::btree_map<std::pair<std::string, uint32_t>, absl::btree_map<Position, Owner>> generations_;  // by path and permit

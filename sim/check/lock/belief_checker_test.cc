@@ -16,7 +16,7 @@ constexpr v1::LockMode kExclusive = v1::EXCLUSIVE;
 
 class BeliefCheckerTest : public testing::Test {
  protected:
-  explicit BeliefCheckerTest(bool within_rho = true) : checker_({{0, 0}, {0, 1'000'000}, {1'000, 0}}, within_rho, &reporter_) {}
+  BeliefCheckerTest() : checker_({{0, 0}, {0, 1'000'000}, {1'000, 0}}, &reporter_) {}
 
   // Client `client` steps at `at` and relies on its lease until the local instant `lease_end`.
   void Step(Time at, uint32_t client, Time lease_end, SessionState state = SessionState::kActive) {
@@ -40,7 +40,7 @@ class BeliefCheckerTest : public testing::Test {
 
 class LyingClocksTest : public BeliefCheckerTest {
  protected:
-  LyingClocksTest() : BeliefCheckerTest(false) {}
+  LyingClocksTest() { reporter_.Grant(Excuse::kClockBeyondBound, Subject::Cell(), 0); }
 };
 
 TEST_F(BeliefCheckerTest, AcceptsAHandOver) {

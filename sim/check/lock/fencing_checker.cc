@@ -6,6 +6,7 @@
 #include "core/base/time_text.h"
 #include "core/client/calls/handle_ids.h"
 #include "sim/base/command_facts.h"
+#include "sim/base/incarnation.h"
 
 namespace bramah::sim {
 void FencingChecker::Look(Time at, const std::vector<cell::LockView>& locks) {
@@ -68,9 +69,8 @@ void FencingChecker::Answered(Time at, uint32_t client, CallId call, const v1::O
     if (outcome.code() == v1::OK) tied_[{client, asked.session, asked.handle}] = asked.sequencer;
     return;
   }
-  if (Is(asked.kind, Fact::kQuestion) && !reads_count_) return;
   if (asked.kind == v1::GET_SEQUENCER) CheckToken(at, client, asked, outcome);
-  if (!asked.sequencer.empty()) CheckVerdict(at, asked, outcome.code());
+  if (!asked.sequencer.empty()) CheckVerdict(at, client, asked, outcome.code());
 }
 
 void FencingChecker::Stopped(uint32_t client) {
@@ -90,7 +90,7 @@ void FencingChecker::CheckToken(Time at, uint32_t client, const Asked& asked, co
   const auto report = [&](const std::string& what) {
     const std::string who = absl::StrCat("handle ", asked.handle.value(), " of session ", asked.session.value());
     const std::string given = outcome.code() == v1::OK ? "given the sequencer " + outcome.sequencer() : "refused one";
-    reporter_->Report("sequencer.fencing", at, absl::StrCat(who, " was ", given, ", ", what));
+    reporter_->Report("sequencer.fencing/read", at, absl::StrCat(who, " was ", given, ", ", what), {Subject::Client(client)});
   };
   const auto held = holding_.find({asked.session, client::AtMaster(asked.handle)});
   const bool holds = held != holding_.end() && held->second.from <= asked.at && held->second.until > at;
@@ -114,16 +114,21 @@ void FencingChecker::CheckToken(Time at, uint32_t client, const Asked& asked, co
   if (!known) report("which is another holder's");
 }
 
-void FencingChecker::CheckVerdict(Time at, const Asked& asked, v1::Code code) {
+void FencingChecker::CheckVerdict(Time at, uint32_t client, const Asked& asked, v1::Code code) {
   const bool refused = code == v1::SEQUENCER_INVALID;
   if (code != v1::OK && !refused && code != v1::BAD_SEQUENCER) return;
   const auto report = [&](const std::string& what) {
-    reporter_->Report("sequencer.fencing", at,
+    reporter_->Report(Is(asked.kind, Fact::kQuestion) ? "sequencer.fencing/read" : "sequencer.fencing", at,
                       absl::StrCat(v1::CommandKind_Name(asked.kind), " with the sequencer ", asked.sequencer, " was ",
-                                   refused ? "refused" : "accepted", ", although ", what));
+                                   refused ? "refused" : "accepted", ", although ", what),
+                      {Subject::Client(client)});
   };
-  if (code == v1::BAD_SEQUENCER) return report("the cell issued it");
   const std::optional<Sequencer> said = ParseSequencer(asked.sequencer);
+  if (said && IncarnationOf(said->generation) < IncarnationOf(asked.session)) {
+    if (code == v1::OK) report("it is from before a restore");
+    return;
+  }
+  if (code == v1::BAD_SEQUENCER) return report("the cell issued it");
   const FencedPeriod* period = said ? Find(*said) : nullptr;
   if (period == nullptr) return;
   const bool mode = asked.kind != v1::CHECK_SEQUENCER || asked.mode == v1::FREE || asked.mode == period->mode;

@@ -43,8 +43,7 @@ struct FencedPeriod {
 
 class FencingChecker {
  public:
-  // `clocks_within_rho`: reads may be believed to be current.
-  FencingChecker(bool clocks_within_rho, Reporter* reporter) : reads_count_(clocks_within_rho), reporter_(reporter) {}
+  explicit FencingChecker(Reporter* reporter) : reporter_(reporter) {}
 
   // The locks that are held after the step at `at`.
   void Look(Time at, const std::vector<cell::LockView>& locks);
@@ -86,9 +85,8 @@ class FencingChecker {
   const FencedPeriod* Find(const Sequencer& sequencer) const;
   void LookAtHolders(Time at, const std::vector<cell::LockView>& locks);
   void CheckToken(Time at, uint32_t client, const Asked& asked, const v1::Outcome& outcome);
-  void CheckVerdict(Time at, const Asked& asked, v1::Code code);
+  void CheckVerdict(Time at, uint32_t client, const Asked& asked, v1::Code code);
 
-  bool reads_count_;
   Reporter* reporter_;
   uint64_t periods_seen_ = 0;
   absl::btree_map<PeriodKey, FencedPeriod> periods_;

@@ -66,7 +66,7 @@ class Fencing : public ::testing::Test {
   }
 
   Reporter reporter;
-  FencingChecker checker{true, &reporter};
+  FencingChecker checker{&reporter};
   uint64_t calls = 0;
 };
 
@@ -207,7 +207,8 @@ TEST_F(Fencing, SQ06ATiedHandleWritesAfterTheLockWasLost) {
 }
 
 TEST_F(Fencing, ReadsProveNothingWhenClocksLie) {
-  FencingChecker lying(false, &reporter);
+  FencingChecker lying(&reporter);
+  reporter.Grant(Excuse::kClockBeyondBound, Subject::Cell(), 0);
   lying.Look(100, {Lock(7, kHolder, 3)});
   lying.Look(200, {});
   lying.Called(210, 1, kHolder, CallId(1), Command(v1::CHECK_SEQUENCER, Text(7)));

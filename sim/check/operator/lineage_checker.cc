@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <tuple>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -15,6 +16,20 @@ constexpr char kAcknowledgedWrites[] = "cell.acknowledged_writes";
 
 // Ephemeral and owned nodes go with their sessions.
 bool SurvivesRestore(const cell::NodeView& node) { return !node.ephemeral && !node.owner; }
+
+// Not its lock or its children, which change as the sessions end.
+auto KeptByRestore(const SavedFile& file) {
+  const cell::NodeView& node = file.node;
+  return std::tie(node.instance, node.directory, node.content_changed, node.content_generation, file.read.contents(),
+                  node.acl_read, node.acl_write, node.acl_change, node.acl_generation, node.lock.permits);
+}
+
+// `files`: in the order of paths.
+bool HasFile(const std::vector<SavedFile>& files, const SavedFile& file) {
+  const auto found =
+      std::lower_bound(files.begin(), files.end(), file, [](const auto& a, const auto& b) { return a.node.path < b.node.path; });
+  return found != files.end() && found->node.path == file.node.path && KeptByRestore(*found) == KeptByRestore(file);
+}
 
 bool InheritsDelay(const cell::NodeView& saved, const cell::CellView& restored) {
   const auto& holders = saved.lock.holders;
@@ -52,7 +67,7 @@ void LineageChecker::CheckRecovered(Time at, ReplicaId replica, const replica::S
 void LineageChecker::CheckMaster(Time at, ReplicaId replica, const replica::ServerView& view) {
   if (at < closed_until_) {
     reporter_->Report(
-        "cell.incarnation", at,
+        "cell.incarnation/time", at,
         absl::StrCat("r", replica.value(), " opens a restored cell ", TimeText(closed_until_ - at), " early"));
   }
   if (cell_id_ == 0) cell_id_ = view.cell->id();
@@ -74,37 +89,35 @@ void LineageChecker::BackedUp(Time at, Time began, uint64_t cell_id, LogIndex in
                                  " was acknowledged before it began"));
 }
 
-bool LineageChecker::Restored(Time at, uint32_t incarnation, uint64_t cell_id, LogIndex index,
-                              std::vector<cell::NodeView> files) {
+void LineageChecker::Restored(Time at, uint32_t incarnation, uint64_t cell_id, LogIndex index, std::vector<SavedFile> files) {
   if (incarnation <= incarnation_) {
     reporter_->Report("cell.incarnation", at,
                       absl::StrCat("a cell is restored as incarnation ", incarnation, " after incarnation ", incarnation_));
   }
   const bool loses = !acknowledged_.empty() && (cell_id != cell_id_ || acknowledged_.rbegin()->second > index);
+  if (loses) reporter_->Report("cell.acknowledged_writes/restore", at, "the restored backup lacks acknowledged writes");
   incarnation_ = incarnation;
   cell_id_ = 0;
   acknowledged_.clear();
   restored_ = std::move(files);
-  return loses;
 }
 
 void LineageChecker::CheckRestored(Time at, ReplicaId replica, const replica::ServerView& view) {
   const cell::CellView state = view.cell->View();
-  const std::vector<cell::NodeView>& now = state.nodes;  // in order of paths
-  const std::optional<std::vector<cell::NodeView>> saved = std::exchange(restored_, std::nullopt);
-  for (const cell::NodeView& before : saved.value_or(std::vector<cell::NodeView>())) {
-    if (!InheritsDelay(before, state)) {
-      reporter_->Report("lock.delay", at,
-                        absl::StrCat("r", replica.value(), " was restored without the lock-delay of ", before.path));
-    }
-    const auto found =
-        std::lower_bound(now.begin(), now.end(), before, [](const auto& a, const auto& b) { return a.path < b.path; });
-    const bool same = found != now.end() && found->path == before.path && found->content_changed == before.content_changed &&
-                      found->content_length == before.content_length && found->acl_change == before.acl_change;
-    if (same || !SurvivesRestore(before)) continue;
-    reporter_->Report(kAcknowledgedWrites, at,
-                      absl::StrCat("r", replica.value(), " was restored without ", before.path, " as it was saved"));
+  const std::vector<SavedFile> now = SavedFilesOf(*view.cell);
+  const std::vector<SavedFile> saved = std::exchange(restored_, std::nullopt).value_or(std::vector<SavedFile>());
+  const auto report = [&](const char* checker, const std::string& how) {
+    reporter_->Report(checker, at, absl::StrCat("r", replica.value(), " was restored ", how));
+  };
+  for (const SavedFile& file : saved) {
+    const std::string& path = file.node.path;
+    if (!InheritsDelay(file.node, state)) report("lock.delay", "without the lock-delay of " + path);
+    if (SurvivesRestore(file.node) && !HasFile(now, file)) report(kAcknowledgedWrites, "without " + path + " as it was saved");
   }
+  for (const SavedFile& file : now) {
+    if (!HasFile(saved, file)) report(kAcknowledgedWrites, "with " + file.node.path + ", which was not saved");
+  }
+  if (!state.sessions.empty()) report("cell.incarnation", "with a session of the old cell");
   if (view.cell->next_delay_end() > view.configuration->opens_at_ns()) return;
   reporter_->Report("lock.delay", at, absl::StrCat("a lock-delay on r", replica.value(), " ends before the restored cell opens"));
 }

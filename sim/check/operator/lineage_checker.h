@@ -1,7 +1,8 @@
 // What holds from one master to the next, and from a cell to the one that is restored from it [INV-21, INV-22].
 //
 //   cell.acknowledged_writes  a master that serves belongs to the one cell and has applied all that was acknowledged; a
-//                             backup holds all that was acknowledged before it began; a restored cell has the files of its backup
+//                             backup holds all that was acknowledged before it began; a restored cell has the files of its
+//                             backup, no others, and no session
 //   cell.incarnation          the incarnation of a restored cell, and so each fencing token, exceeds all earlier ones; the
 //                             cell opens only after its wait; a replica that holds an acknowledged write knows its cell
 //   lock.delay                a restored cell has a lock-delay for each lock that was held with one, and it begins when the
@@ -15,8 +16,8 @@
 #include <vector>
 
 #include "core/api/effects.h"
-#include "core/cell/view.h"
 #include "core/replica/view.h"
+#include "sim/check/data/saved_files.h"
 #include "sim/check/reporter.h"
 
 namespace bramah::sim {
@@ -28,9 +29,8 @@ class LineageChecker {
   void AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   // A download that an operator ordered at `began` has ended with the state of cell `cell_id` after entry `index`.
   void BackedUp(Time at, Time began, uint64_t cell_id, LogIndex index);
-  // The cell is replaced by one made of `files`, the state of cell `cell_id` after entry `index`. Returns whether that loses an
-  // acknowledged write, which is excused.
-  bool Restored(Time at, uint32_t incarnation, uint64_t cell_id, LogIndex index, std::vector<cell::NodeView> files);
+  // The cell is replaced by one made of `files`, the state of cell `cell_id` after entry `index`.
+  void Restored(Time at, uint32_t incarnation, uint64_t cell_id, LogIndex index, std::vector<SavedFile> files);
   // No master may serve before that.
   void StaysClosed(Time until) { closed_until_ = until; }
 
@@ -46,7 +46,7 @@ class LineageChecker {
   std::map<Time, LogIndex> acknowledged_;  // the entries of acknowledged commands, by time of their responses; both rise
   Term acknowledged_in_;                   // of the master that acknowledged the last
   Term first_acknowledged_in_;
-  std::optional<std::vector<cell::NodeView>> restored_;  // until a replica has started on them
+  std::optional<std::vector<SavedFile>> restored_;  // until a replica has started on them
 };
 
 }  // namespace bramah::sim

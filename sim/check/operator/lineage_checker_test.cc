@@ -56,16 +56,28 @@ TEST_F(LineageCheckerTest, ABackupHasWhatWasAcknowledgedBeforeItBegan) {
 }
 
 TEST_F(LineageCheckerTest, ARestoreMayLoseWritesButNotRepeatAnIncarnation) {
-  EXPECT_TRUE(checker_.Restored(30, 2, 0, LogIndex(4), {}));
+  reporter_.Grant(Excuse::kLossyRestore, Subject::Cell(), 0);
+  checker_.Restored(30, 2, 0, LogIndex(4), {});
   EXPECT_EQ(Fired(), "");
-  EXPECT_FALSE(checker_.Restored(40, 2, 0, LogIndex(4), {}));
+  checker_.Restored(40, 2, 0, LogIndex(4), {});
   EXPECT_EQ(Fired(), "cell.incarnation");
 }
 
 TEST_F(LineageCheckerTest, ARestoredCellHasTheFilesOfItsBackup) {
   cell::NodeView file;
   file.path = "/saved";
-  checker_.Restored(30, 2, 0, LogIndex(5), {file});
+  checker_.Restored(30, 2, 0, LogIndex(5), {SavedFile{file}});
+  Serve(1, 5);
+  EXPECT_EQ(Fired(), "cell.acknowledged_writes");
+}
+
+TEST_F(LineageCheckerTest, ARestoredCellKeepsItsReadAcls) {
+  std::vector<SavedFile> files = SavedFilesOf(cell_);
+  checker_.Restored(30, 2, 0, LogIndex(5), files);
+  Serve(1, 5);
+  EXPECT_EQ(Fired(), "");
+  files[0].node.acl_read = "staff";
+  checker_.Restored(40, 3, 0, LogIndex(5), files);
   Serve(1, 5);
   EXPECT_EQ(Fired(), "cell.acknowledged_writes");
 }
@@ -81,7 +93,7 @@ TEST_F(LineageCheckerTest, ARestoredCellInheritsLockDelays) {
   lock.path = "/held";
   lock.ephemeral = true;
   lock.lock.holders.push_back({SessionId(1), HandleId(1), RequestSeq(1), kSecond});
-  checker_.Restored(30, 2, 0, LogIndex(5), {lock});
+  checker_.Restored(30, 2, 0, LogIndex(5), {SavedFile{lock}});
   Serve(1, 5);
   EXPECT_EQ(Fired(), "lock.delay");
 }

@@ -1,6 +1,7 @@
 #include "sim/check/operator/mistake_checker.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
@@ -48,6 +49,7 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
     const bool other_list =
         seen.mistake == Mistake::kWrongMembers && Of(from).mistake == Mistake::kNone && hello->founders() != 0;
     seen.met_cell = seen.met_cell || (seen.mistake != Mistake::kNone && (hello->cell_id() != 0 || other_list));
+    if (Of(from).mistake != Mistake::kNone && hello->boot() == Of(from).boot) greeting_ = hello;
   }
 }
 
@@ -67,13 +69,31 @@ void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::Server
     if (event.kind == CoreEvent::kBecameLeader) seen.empty ? Founded(at, replica) : Acted(at, replica, "leads");
   }
   if (view.ready) seen.empty = !view.log->last();
-  if (!view.halted) return;
+  if (greeting_ != nullptr) CheckRejection(at, replica, view, effects);
+  if (!view.halted && seen.mistake == Mistake::kNone) return;
   for (const Effects::Ref ref : effects.ops()) {
+    if (ref.op == Effects::Op::kListen) seen.boot = effects.connect(ref).hello.boot();
     if (ref.op != Effects::Op::kHalt || effects.halt(ref).why != HaltReason::kStaleDirectory) continue;
     seen.stopped = true;
-    if (seen.mistake != Mistake::kNone || forked_) continue;
-    reporter_->Report("operator.stale_stops", at,
+    if (seen.mistake != Mistake::kNone) continue;
+    reporter_->Report("operator.stale_stops/sound", at,
                       absl::StrCat("r", replica.value(), " stops because of a stale directory, but its directory is current"));
+  }
+}
+
+// Otherwise a bug in detection would only earn the excuse.
+void MistakeChecker::CheckRejection(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
+  const v1::Hello& hello = *std::exchange(greeting_, nullptr);
+  const auto closes = [](Effects::Ref ref) { return ref.op == Effects::Op::kClose; };
+  if (!view.ready || view.halted || std::any_of(effects.ops().begin(), effects.ops().end(), closes)) return;
+  const auto report = [&](const char* why) {
+    reporter_->Report("operator.stale_stops", at, absl::StrCat("r", replica.value(), " admits r", hello.member(), why));
+  };
+  if (IsWitness(replica, ReplicaId(hello.member()))) return report(", although it knows that the replica held more");
+  for (const v1::Member& member : view.configuration->members()) {
+    if (member.id() == hello.member() && member.disk_low() != 0 && member.disk_low() != hello.disk_low()) {
+      report(" on another disk than the recorded one");
+    }
   }
 }
 
@@ -103,7 +123,7 @@ void MistakeChecker::Founded(Time at, ReplicaId replica) {
                       absl::StrCat("r", replica.value(), " founds a cell after it has seen an existing one"));
   } else if (at - seen.booted_at < founding_wait_) {
     reporter_->Report(
-        "operator.founding", at,
+        "operator.founding/time", at,
         absl::StrCat("r", replica.value(), " founds a cell ", TimeText(at - seen.booted_at), " after its start"));
   } else if (seen.mistake != Mistake::kNone) {
     forked_ = true;

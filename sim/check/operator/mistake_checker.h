@@ -1,13 +1,14 @@
 // What replicas do after an operator's mistake [INV-19, INV-20].
 //
 //   operator.stale_stops  a replica on an older copy stops once a witness has rejected it, and stays stopped; a witness that runs
-//                         reaches it when faults have ended; no other replica stops as stale
+//                         reaches it when faults have ended; no other replica stops as stale; a witness rejects the copy's
+//                         greeting, and every replica that of a member on another disk than the recorded one
 //   operator.founding     an empty replica founds no cell if that is forbidden, before its wait is over, or after it has met a
 //                         replica of a cell or a founder with other members
 //
 // A witness is a running replica that was told, before the mistake, of more than the copy holds. If a replica votes,
 // acknowledges, leads or founds before any such evidence has reached it, the mistake is one of those that cannot be detected: the
-// run is then *forked*, and the other checkers make no claim about that cell.
+// run is then *forked*, which the excuse undetectable_mistake covers.
 #ifndef BRAMAH_SIM_CHECK_OPERATOR_MISTAKE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_OPERATOR_MISTAKE_CHECKER_H_
 
@@ -63,6 +64,7 @@ class MistakeChecker {
     bool ready = false;
     Time booted_at = 0;
     bool may_found = true;
+    uint64_t boot = 0;     // as its greetings name it
     LogIndex boot_last;    // of its log
     uint64_t cell_id = 0;  // that it knew when it had recovered
     uint64_t cell_now = 0;  // evidence has to name the cell of its receiver [D-78]
@@ -74,6 +76,7 @@ class MistakeChecker {
   Seen& Of(ReplicaId replica) { return seen_[replica.value() - 1]; }
   const Seen& Of(ReplicaId replica) const { return seen_[replica.value() - 1]; }
   bool IsWitness(ReplicaId witness, ReplicaId replica) const;
+  void CheckRejection(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   void Acted(Time at, ReplicaId replica, const char* how);
   void Founded(Time at, ReplicaId replica);
   void ReportRunning(Time at, ReplicaId replica, ReplicaId witness);
@@ -81,6 +84,7 @@ class MistakeChecker {
   Duration founding_wait_;
   Reporter* reporter_;
   std::vector<Seen> seen_;
+  const v1::Hello* greeting_ = nullptr;  // of a replica with a mistake, during the step that takes it
   bool forked_ = false;
 };
 

@@ -72,6 +72,21 @@ TEST_F(MistakeCheckerTest, ARejectionByAReplicaThatKnowsNoCellIsNoEvidence) {
   EXPECT_EQ(Fired(), "");
 }
 
+TEST_F(MistakeCheckerTest, AWitnessMustRejectTheGreetingOfACopy) {
+  StartOnOlderCopy();
+  FakeReplica witness;
+  witness.view().cell_id = 7;
+  v1::Hello hello;
+  hello.set_member(1);
+  for (const bool rejects : {true, false}) {
+    Effects effects;
+    if (rejects) effects.Close(ConnId(2), CloseReason::kForeign);
+    checker_.Delivered(kR1, kR2, {MessageKind::kHello, &hello});
+    checker_.AfterStep(1, kR2, witness.Step(), effects);
+    EXPECT_EQ(Fired(), rejects ? "" : "operator.stale_stops");
+  }
+}
+
 TEST_F(MistakeCheckerTest, ACopyMustNotOutliveItsWitness) {
   StartOnOlderCopy();
   checker_.CheckStopped(1, [](ReplicaId /*witness*/, ReplicaId /*replica*/) { return true; });

@@ -51,13 +51,13 @@ void ChangeChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerV
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op == Effects::Op::kSend) CheckSent(at, replica, view, {effects.send(ref).kind, effects.send(ref).body});
   }
-  if (timely_) CheckTransfer(at, replica, view);
+  CheckTransfer(at, replica, view);
 }
 
 void ChangeChecker::CheckChange(Time at, ReplicaId leader, LogIndex commit, const v1::Configuration& next) {
   const Seen& seen = seen_[leader.value() - 1];
-  const auto report = [&](const std::string& what) {
-    reporter_->Report("raft.member_change", at, absl::StrCat("r", leader.value(), " ", what));
+  const auto report = [&](const std::string& what, const char* checker = "raft.member_change") {
+    reporter_->Report(checker, at, absl::StrCat("r", leader.value(), " ", what));
   };
   if (commit < seen.configured_at) report("proposes a configuration before the previous one is committed");
   if (GreatestId(next) < GreatestId(seen.members))
@@ -75,8 +75,8 @@ void ChangeChecker::CheckChange(Time at, ReplicaId leader, LogIndex commit, cons
   }
   const bool removes =
       CountSeats(next, v1::SEAT_LEAVING) > CountSeats(seen.members, v1::SEAT_LEAVING) && CountSeats(next, v1::SEAT_JOINING) == 0;
-  if (timely_ && removes && 2 * responding <= CountSeats(next, v1::SEAT_VOTER))
-    report("removes a voter that the cell needs for its quorum");
+  if (removes && 2 * responding <= CountSeats(next, v1::SEAT_VOTER))
+    report("removes a voter that the cell needs for its quorum", "raft.member_change/time");
 }
 
 void ChangeChecker::CheckSuccessor(Time at, const CoreEvent& transferred, LogIndex last) {
@@ -90,13 +90,13 @@ void ChangeChecker::CheckSuccessor(Time at, const CoreEvent& transferred, LogInd
 void ChangeChecker::CheckTransfer(Time at, ReplicaId leader, const replica::ServerView& view) {
   Seen& seen = seen_[leader.value() - 1];
   const Time stepped_at = std::exchange(seen.stepped_at, at);
-  if (!view.ready || view.role != replica::Role::kLeader || !view.transferring) {
+  if (!view.ready || view.role != replica::Role::kLeader || !view.hands_over) {
     seen.transferring_since = kNever;
   } else if (seen.transferring_since == kNever) {
     seen.transferring_since = at;
   } else if (at > stepped_at && stepped_at - seen.transferring_since > 3 * view.configuration->election_min_ns()) {
     const std::string lasted = TimeText(at - seen.transferring_since);
-    reporter_->Report("raft.transfer", at, absl::StrCat("r", leader.value(), " has been transferring for ", lasted));
+    reporter_->Report("raft.transfer/time", at, absl::StrCat("r", leader.value(), " has been transferring for ", lasted));
   }
 }
 
@@ -112,7 +112,7 @@ void ChangeChecker::CheckSent(Time at, ReplicaId replica, const replica::ServerV
     report("raft.transfer", "campaigns as a successor, but no leader has asked it to");
   } else if (const auto* vote = message.As<v1::VoteReply>()) {
     const bool follows = seen.followed_at > at - view.configuration->election_min_ns() / 2;
-    if (timely_ && follows && vote->pre_vote() && vote->granted())
+    if (follows && vote->pre_vote() && vote->granted())
       report("raft.pre_vote", "grants a pre-vote while it has a leader");
   } else if (const auto* pong = message.As<v1::Ping>()) {
     if (pong->cache_ns() > 0 && seen.transferring_since != kNever)

@@ -23,8 +23,7 @@ namespace bramah::sim {
 
 class ChangeChecker {
  public:
-  // `timely`: clocks keep their bound and every log is synced at once, so that only a transfer makes a replica `transferring`.
-  ChangeChecker(uint32_t replicas, bool timely, Reporter* reporter) : timely_(timely), reporter_(reporter), seen_(replicas) {}
+  ChangeChecker(uint32_t replicas, Reporter* reporter) : reporter_(reporter), seen_(replicas) {}
 
   // A message of one replica reaches another.
   void Delivered(Time at, ReplicaId from, ReplicaId to) { seen_[to.value() - 1].heard_at[from.value()] = at; }
@@ -50,7 +49,6 @@ class ChangeChecker {
   void CheckSuccessor(Time at, const CoreEvent& transferred, LogIndex last);
   void CheckTransfer(Time at, ReplicaId leader, const replica::ServerView& view);
 
-  bool timely_;
   Reporter* reporter_;
   std::vector<Seen> seen_;
 };

@@ -52,7 +52,7 @@ class ChangeCheckerTest : public testing::Test {
   const Seats promotion_ = {{1, v1::SEAT_VOTER}, {2, v1::SEAT_VOTER}, {3, v1::SEAT_VOTER}, {4, v1::SEAT_JOINING}};
   const Seats removal_ = {{1, v1::SEAT_VOTER}, {2, v1::SEAT_VOTER}, {3, v1::SEAT_LEAVING}, {4, v1::SEAT_LEARNER}};
   Reporter reporter_;
-  ChangeChecker checker_{4, true, &reporter_};
+  ChangeChecker checker_{4, &reporter_};
   FakeReplica leader_;
   v1::Configuration members_;
   bool commits_ = true;  // its log, before it proposes a configuration
@@ -97,7 +97,7 @@ TEST_F(ChangeCheckerTest, ASuccessorHasTheWholeLog) {
 }
 
 TEST_F(ChangeCheckerTest, ATransferEnds) {
-  leader_.view().transferring = true;
+  leader_.view().hands_over = true;
   Step(0);
   Step(3 * kSecond);
   Step(3 * kSecond + 1);
@@ -108,7 +108,7 @@ TEST_F(ChangeCheckerTest, ATransferEnds) {
 }
 
 TEST_F(ChangeCheckerTest, NoCacheLeaseIsGrantedDuringATransfer) {
-  leader_.view().transferring = true;
+  leader_.view().hands_over = true;
   Step(0);
   Effects effects;
   effects.Send<v1::Ping>(ConnId(1)).set_cache_ns(1);

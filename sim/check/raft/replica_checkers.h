@@ -1,5 +1,5 @@
 // The checkers that need nothing but the replicas of one cell: Raft's properties, configurations, leader leases and digests. A
-// cell other than the first one of a run, restored or foreign, has these.
+// foreign cell, which has no clients and no faults, has these.
 #ifndef BRAMAH_SIM_CHECK_RAFT_REPLICA_CHECKERS_H_
 #define BRAMAH_SIM_CHECK_RAFT_REPLICA_CHECKERS_H_
 
@@ -15,12 +15,11 @@ namespace bramah::sim {
 class ReplicaCheckers {
  public:
   // `clocks`: by id - 1. `reporter` outlives the checkers.
-  ReplicaCheckers(const std::vector<LocalClock>& clocks, bool clocks_within_rho, Reporter* reporter)
+  ReplicaCheckers(const std::vector<LocalClock>& clocks, Reporter* reporter)
       : raft_(static_cast<uint32_t>(clocks.size()), reporter),
         configurations_(static_cast<uint32_t>(clocks.size()), reporter),
         authority_(clocks, reporter),
-        digest_(static_cast<uint32_t>(clocks.size()), reporter),
-        clocks_within_rho_(clocks_within_rho) {}
+        digest_(static_cast<uint32_t>(clocks.size()), reporter) {}
 
   // Its process has ended.
   void Crashed(ReplicaId replica) {
@@ -33,7 +32,7 @@ class ReplicaCheckers {
   void AfterStep(Time at, ReplicaId replica, const replica::ServerView& view) {
     raft_.AfterStep(at, replica, view);
     configurations_.AfterStep(at, replica, view);
-    if (clocks_within_rho_) authority_.AfterStep(at, replica, view);
+    authority_.AfterStep(at, replica, view);
     if (view.ready) digest_.AfterStep(at, replica, view);
   }
 
@@ -42,7 +41,6 @@ class ReplicaCheckers {
   ConfigurationChecker configurations_;
   AuthorityChecker authority_;
   DigestChecker digest_;
-  bool clocks_within_rho_;
 };
 
 }  // namespace bramah::sim

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/sequencer.h"
 #include "sim/base/command_facts.h"
+#include "sim/base/incarnation.h"
 
 namespace bramah::sim {
 namespace {
@@ -100,8 +101,8 @@ void HandleChecker::Called(uint32_t client, SessionId session, CallId call, cons
   if (on_handle && (handle == nullptr || handle->closed)) {
     asked.doubt = handle == nullptr ? "which was never opened" : "which had been closed";
   } else if (on_handle) {
-    const bool counts = (reads_count_ || !Is(asked.kind, Fact::kQuestion)) && !AsksNobody(asked.kind);
-    const bool stale = counts && removed_.contains(handle->instance);
+    const bool stale = !AsksNobody(asked.kind) && removed_.contains({IncarnationOf(session), handle->instance});
+    asked.stale_read = Is(asked.kind, Fact::kQuestion) && handle->session == session;
     if (stale) asked.doubt = "whose node had been deleted";
     if (handle->session != session) asked.doubt = absl::StrCat("which session ", handle->session.value(), " had opened");
     handle->closed = Is(asked.kind, Fact::kEndsHandle);
@@ -119,10 +120,10 @@ void HandleChecker::Answered(Time at, uint32_t client, CallId call, const v1::Ou
     return;
   }
   if (!Is(asked.kind, Fact::kThroughHandle)) {
-    if (good) removed_.try_emplace(outcome.instance(), removed_.size());
+    if (good) removed_.try_emplace({IncarnationOf(asked.session), outcome.instance()}, removed_.size());
     return;
   }
-  if (good && !asked.doubt.empty()) Report(at, client, asked, outcome, asked.doubt);
+  if (good && !asked.doubt.empty()) Report(at, client, asked, outcome, asked.doubt, asked.stale_read);
   const Bound* bound = bound_.Find(client, asked.handle);
   if (bound == nullptr || bound->closed) return;
   const uint64_t instance = bound->instance;
@@ -134,7 +135,7 @@ void HandleChecker::Answered(Time at, uint32_t client, CallId call, const v1::Ou
     const std::optional<Sequencer> said = ParseSequencer(outcome.sequencer());
     if (said.has_value() && said->instance.value() != instance) mismatch(said->instance.value());
   }
-  if (good && Is(asked.kind, Fact::kRemovesNode)) removed_.try_emplace(instance, removed_.size());
+  if (good && Is(asked.kind, Fact::kRemovesNode)) removed_.try_emplace({IncarnationOf(asked.session), instance}, removed_.size());
 }
 
 void HandleChecker::Open(Time at, uint32_t client, const Asked& asked, const v1::Outcome& outcome) {
@@ -145,17 +146,20 @@ void HandleChecker::Open(Time at, uint32_t client, const Asked& asked, const v1:
     bound_.Put(client, handle, {asked.session, outcome.instance()});
   }
   // Which the library may answer by itself, like a read.
-  const auto removed = removed_.find(outcome.instance());
-  const bool gone = reads_count_ && removed != removed_.end() && removed->second < asked.removals;
-  if (gone) Report(at, client, asked, outcome, absl::StrCat("of instance ", outcome.instance(), ", which had been deleted"));
+  const auto removed = removed_.find({IncarnationOf(asked.session), outcome.instance()});
+  const bool gone = removed != removed_.end() && removed->second < asked.removals;
+  if (!gone) return;
+  Report(at, client, asked, outcome, absl::StrCat("of instance ", outcome.instance(), ", which had been deleted"), true);
 }
 
-void HandleChecker::Report(Time at, uint32_t client, const Asked& asked, const v1::Outcome& outcome, const std::string& what) {
+void HandleChecker::Report(Time at, uint32_t client, const Asked& asked, const v1::Outcome& outcome, const std::string& what,
+                           bool stale_read) {
   const HandleId handle(asked.kind == v1::OPEN ? outcome.handle() : asked.handle.value());
-  reporter_->Report(kChecker, at,
+  reporter_->Report(stale_read ? "handle.instance/read" : kChecker, at,
                     absl::StrCat("c", client, " got the response ", v1::Code_Name(outcome.code()), " to ",
                                  v1::CommandKind_Name(asked.kind), " of handle ", handle.value(), " in session ",
-                                 asked.session.value(), ", ", what));
+                                 asked.session.value(), ", ", what),
+                    {Subject::Client(client)});
 }
 
 void HandleChecker::Stopped(uint32_t client) {

@@ -55,8 +55,7 @@ class HandleStateChecker {
 // What was answered.
 class HandleChecker {
  public:
-  // `reads_count`: clocks are within rho, so reads may be believed to be current.
-  HandleChecker(bool reads_count, Reporter* reporter) : reads_count_(reads_count), reporter_(reporter) {}
+  explicit HandleChecker(Reporter* reporter) : reporter_(reporter) {}
 
   // `session`: of the client when it was called.
   void Called(uint32_t client, SessionId session, CallId call, const v1::Command& command);
@@ -75,15 +74,17 @@ class HandleChecker {
     HandleId handle;
     std::string doubt;  // why it cannot be answered OK; empty: it can
     uint64_t removals = 0;  // that were known when it was called
+    bool stale_read = false;  // the doubt is only that a read would be out of date
   };
   void Open(Time at, uint32_t client, const Asked& asked, const v1::Outcome& outcome);
-  void Report(Time at, uint32_t client, const Asked& asked, const v1::Outcome& outcome, const std::string& what);
+  void Report(Time at, uint32_t client, const Asked& asked, const v1::Outcome& outcome, const std::string& what,
+              bool stale_read = false);
 
-  bool reads_count_;
   Reporter* reporter_;
   ByClient<HandleId, Bound> bound_;  // all handles that there ever were
   ByClient<CallId, Asked> asked_;    // unanswered
-  absl::btree_map<uint64_t, uint64_t> removed_;  // instances, as somebody was told, and how many came before
+  // Instances, as somebody was told, and how many came before. By incarnation too, because a restore brings nodes back.
+  absl::btree_map<std::pair<uint32_t, uint64_t>, uint64_t> removed_;
 };
 
 }  // namespace bramah::sim

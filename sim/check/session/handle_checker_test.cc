@@ -141,7 +141,7 @@ class HandleCheckerTest : public testing::Test {
   void Delete(uint64_t handle) { Tell(Ask(v1::DELETE, handle), Answer(v1::OK)); }
   std::string Fired() const { return reporter_.failed() ? reporter_.first()->checker : ""; }
   Reporter reporter_;
-  HandleChecker checker_{true, &reporter_};
+  HandleChecker checker_{&reporter_};
   uint64_t calls_ = 0;
 };
 
@@ -216,7 +216,8 @@ TEST_F(HandleCheckerTest, AClientThatStartsAnewCountsAnew) {
 TEST(LyingHandleCheckerTest, ReadsAreNotJudgedByTimeIfClocksLie) {
   for (const auto kind : {v1::GET_CONTENTS, v1::SET_CONTENTS}) {
     Reporter reporter;
-    HandleChecker checker(false, &reporter);
+    HandleChecker checker(&reporter);
+    reporter.Grant(Excuse::kClockBeyondBound, Subject::Cell(), 0);
     v1::Command command;
     v1::Outcome outcome;
     uint64_t calls = 0;

@@ -24,7 +24,8 @@ void SessionChecker::Applied(Time at, ReplicaId replica, const CoreEvent& applie
     if (belief.session != applied.session || belief.end <= at) continue;
     reporter_->Report("session.lease_order", at,
                       absl::StrCat("r", replica.value(), " expired session ", applied.session.value(), " of c", i + 1,
-                                   ", whose local lease runs for another ", TimeText(belief.end - at)));
+                                   ", whose local lease runs for another ", TimeText(belief.end - at)),
+                      {Subject::Client(static_cast<uint32_t>(i + 1))});
   }
 }
 
@@ -40,7 +41,8 @@ void SessionChecker::AfterStep(Time at, uint32_t client, const client::ClientVie
   if (it == expired_.end() || belief.end <= it->second) return;
   reporter_->Report("session.lease_order", at,
                     absl::StrCat("c", client, " relies on session ", view.session.value(), " for ",
-                                 TimeText(belief.end - it->second), " after it expired at ", TimeText(it->second)));
+                                 TimeText(belief.end - it->second), " after it expired at ", TimeText(it->second)),
+                    {Subject::Client(client)});
 }
 
 }  // namespace bramah::sim

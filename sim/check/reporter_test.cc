@@ -1,0 +1,64 @@
+#include "sim/check/reporter.h"
+
+#include <gtest/gtest.h>
+
+#include <sstream>
+#include <string>
+
+namespace bramah::sim {
+namespace {
+
+constexpr Excuse kWrongClock = Excuse::kClockBeyondBound;
+
+TEST(ReporterTest, AGrantCoversOnlyItsSubjectAndItsCheckers) {
+  struct Case {
+    Subject granted;
+    const char* checker;
+    Subject reported;
+    bool excused;
+  };
+  for (const Case& each : {Case{Subject::Client(1), "lock.two_believers", Subject::Client(1), true},
+                           Case{Subject::Client(1), "lock.two_believers", Subject::AnyClient(), true},
+                           Case{Subject::Client(1), "lock.two_believers", Subject::Client(2), false},
+                           Case{Subject::Client(1), "lock.two_believers", Subject::Replica(1), false},
+                           Case{Subject::Cell(), "proxy.lease_order", Subject::Client(2), true},
+                           Case{Subject::Cell(), "event.order/read", Subject::Client(2), true},
+                           Case{Subject::Cell(), "event.order", Subject::Client(2), false},
+                           Case{Subject::Cell(), "lock.mutual_exclusion", Subject::Cell(), false}}) {
+    Reporter reporter;
+    reporter.Grant(kWrongClock, each.granted, 0);
+    reporter.Report(each.checker, 1, "", {each.reported});
+    EXPECT_EQ(reporter.failed(), !each.excused) << each.checker;
+  }
+}
+
+TEST(ReporterTest, ARevokedGrantIsCountedAndExcusesNothingMore) {
+  Reporter reporter;
+  reporter.Grant(Excuse::kDamagedDisk, Subject::Replica(1), 0);
+  reporter.Grant(kWrongClock, Subject::Cell(), 10);
+  reporter.Grant(kWrongClock, Subject::Cell(), 15);
+  reporter.Grant(kWrongClock, Subject::Client(1), 20);
+  reporter.Report("event.order/read", 25, "");
+  reporter.Revoke(kWrongClock, Subject::Cell(), 30);
+  reporter.Revoke(kWrongClock, Subject::Client(1), 40);
+  EXPECT_FALSE(reporter.failed());
+  reporter.Report("event.order/read", 50, "");
+  EXPECT_EQ(reporter.first().value_or(Violation()).checker, "event.order");
+  const Excused excused = reporter.ExcusedUntil(100);
+  const ExcuseCount count = excused.counts[static_cast<size_t>(kWrongClock)];
+  EXPECT_EQ(count.grants, 2U);
+  EXPECT_EQ(count.uses, 1U);
+  EXPECT_EQ(count.time, 30);
+  EXPECT_EQ(excused.safety_off, 30);
+}
+
+TEST(ReporterTest, ExcusesNameOnlyCheckersThatExistAndNoAssertion) {
+  for (size_t i = 0; i < kExcuseCount; ++i) {
+    EXPECT_FALSE(Covers(static_cast<Excuse>(i), "core.check"));
+    std::istringstream names{std::string(KnownExcuses()[i].checkers)};
+    for (std::string name; names >> name;) EXPECT_TRUE(name.ends_with(".*") || IsChecker(name.substr(0, name.find('/')))) << name;
+  }
+}
+
+}  // namespace
+}  // namespace bramah::sim

@@ -1,0 +1,33 @@
+// Grants: grants the excuses of sim/check/excuses.h, for what the plan and the world have done. Nothing else grants one.
+#ifndef BRAMAH_SIM_RUN_GRANTS_H_
+#define BRAMAH_SIM_RUN_GRANTS_H_
+
+#include "sim/base/local_clock.h"
+#include "sim/check/reporter.h"
+#include "sim/plan/plan.pb.h"
+#include "sim/world/event_queue.h"
+
+namespace bramah::sim {
+
+class Grants {
+ public:
+  // Both outlive it.
+  Grants(const v1::Plan& plan, Reporter* reporter);
+
+  void ClockChanged(Time at, ProcessId process, const LocalClock& clock);
+  void DiskRotted(Time at, ProcessId replica) { reporter_->Grant(Excuse::kDamagedDisk, Subject::Replica(replica + 1), at); }
+  void MachineCrashed(Time at, ProcessId replica);
+  // A replica has acted on an operator's mistake before the world delivered any evidence to it.
+  void Forked(Time at) { reporter_->Grant(Excuse::kUndetectableMistake, Subject::Cell(), at); }
+  // The old cell is over, and its backup is about to be judged; then it has been.
+  void Restoring(Time at);
+  void Restored(Time at) { reporter_->Revoke(Excuse::kLossyRestore, Subject::Cell(), at); }
+
+ private:
+  const v1::Plan& plan_;
+  Reporter* reporter_;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_RUN_GRANTS_H_
