@@ -6,6 +6,9 @@ from pathlib import Path
 from mutant import Mutant
 from simulator import Run, Simulator
 
+EXCUSE_PLANS = Path("testdata/excuses")
+FATAL = ("core.check", "resource.bounded")  # checkers that cannot be ignored
+
 
 @dataclass(frozen=True)
 class Result:
@@ -45,14 +48,27 @@ def why_survived(runs: list[tuple[Run, Run]], budget: int) -> str:
     return f"trace unchanged in all {of_reached}"
 
 
+def run_until_expected(mutant: Mutant, simulator: Simulator, seed: int) -> Run:
+    """Ignores each checker that reports before an expected one. Returns the first run if none of these ever does."""
+    first = run = simulator.run(mutant.id, mutant.profile, seed)
+    flags: list[str] = []
+    while run.checker not in ("", *FATAL, *mutant.expect, *flags):
+        flags += ["--ignore", run.checker]
+        run = simulator.run(mutant.id, mutant.profile, seed, flags)
+    return run if run.checker in mutant.expect else first
+
+
 def hunt(mutant: Mutant, simulator: Simulator, kept: KeptKill, keep: bool = False) -> Result:
     """Tries the kept seed, then the others that reach the mutant, then the kept plan. With `keep`, renews `kept`."""
+    excused = [str(EXCUSE_PLANS / f"{mutant.excuse}.plan")]
+    if mutant.excuse and not simulator.replay(mutant.id, excused):
+        return Result(False, f"the excuse {mutant.excuse} hides it", repro=simulator.repro_line(mutant.id, excused))
     runs = []
     for seed in sorted(range(mutant.budget), key=lambda seed: seed != kept.seed):
         clean = simulator.clean(mutant.profile, seed)
         if clean.checker or mutant.id not in clean.reached:
             continue
-        mutated = simulator.run(mutant.id, mutant.profile, seed)
+        mutated = run_until_expected(mutant, simulator, seed)
         if mutated.checker not in mutant.expect:
             runs.append((clean, mutated))
             continue
@@ -64,17 +80,28 @@ def hunt(mutant: Mutant, simulator: Simulator, kept: KeptKill, keep: bool = Fals
         return Result(True, mutated.checker, seed, repro)
     reason = why_survived(runs, mutant.budget)
     plan = [str(kept.path)]
-    if kept.has_plan and simulator.replay(mutant.id, plan) in mutant.expect and not simulator.replay("", plan):
+    if kept.has_plan and simulator.replay(mutant.id, plan) and not simulator.replay("", plan):
         return Result(False, f"only its kept plan kills it; {reason}", repro=simulator.repro_line(mutant.id, plan))
     return Result(False, reason, repro=next((simulator.repro_line(mutant.id, run.repro) for _, run in runs if run.checker), ""))
 
 
-def hunt_without_target(mutant: Mutant, simulator: Simulator) -> Result:
-    """Finds another checker that reports the mutant while its target is ignored."""
-    for seed in range(mutant.budget):
-        clean = simulator.clean(mutant.profile, seed)
+def first_report(mutant: Mutant, simulator: Simulator, profile: str, seeds: int, flags: list[str]) -> Result | None:
+    """Finds the first seed in which any checker reports the mutant."""
+    for seed in range(seeds):
+        clean = simulator.clean(profile, seed)
         if mutant.id in clean.reached and not clean.checker:
-            run = simulator.run(mutant.id, mutant.profile, seed, ["--ignore", mutant.target])
+            run = simulator.run(mutant.id, profile, seed, flags)
             if run.checker:
                 return Result(True, run.checker, seed, simulator.repro_line(mutant.id, run.repro))
-    return Result(False, f"no checker but {mutant.target} reports it")
+    return None
+
+
+def hunt_without_target(mutant: Mutant, simulator: Simulator) -> Result:
+    """Finds another checker that reports the mutant while its target is ignored."""
+    found = first_report(mutant, simulator, mutant.profile, mutant.budget, ["--ignore", mutant.target])
+    return found or Result(False, f"no checker but {mutant.target} reports it")
+
+
+def hunt_in_swarm(mutant: Mutant, simulator: Simulator, seeds: int) -> Result:
+    """Hunts as a user would: with the default swarm, and without the mutant's profile or kept seed."""
+    return first_report(mutant, simulator, "default", seeds, []) or Result(False, f"not reported in {seeds} default seeds")

@@ -1,8 +1,9 @@
 import tempfile
 import unittest
+from dataclasses import replace
 from pathlib import Path
 
-from hunt import KeptKill, Result, hunt, hunt_without_target
+from hunt import KeptKill, Result, hunt, hunt_in_swarm, hunt_without_target
 from mutant import Mutant
 from simulator import Run, Simulator
 
@@ -13,15 +14,16 @@ KILL = Run(checker="lock.fifo", repro=("SEED",))
 class FakeSimulator(Simulator):
     """Only the seeds in `mutated` reach the mutant."""
 
-    def __init__(self, mutated, clean_checker="", replays="lock.fifo"):
+    def __init__(self, mutated, clean_checker="", replays="lock.fifo", second=Run()):
         super().__init__(["sim"])
+        self.second = second  # the run in which the first checker is ignored
         self.mutated, self.clean_checker, self.replays, self.runs = mutated, clean_checker, replays, []
 
     def run(self, mutant, profile, seed, flags=()):
         self.runs.append(f"{mutant}{seed}")
         if not mutant:
             return Run(checker=self.clean_checker, reached=frozenset("X" if seed in self.mutated else ""))
-        return Run() if self.mutated[seed].checker in flags else self.mutated[seed]
+        return self.second if self.mutated[seed].checker in flags else self.mutated[seed]
 
     def replay(self, mutant, repro):
         return self.replays if mutant else self.clean_checker
@@ -71,6 +73,20 @@ class HuntTest(unittest.TestCase):
         simulator = FakeSimulator({0: KILL}, clean_checker="lock.fifo")
         self.assertFalse(self.hunt(simulator).caught)
         self.assertEqual(simulator.clean_failures(), 5 * ["lock.fifo: BRAMAH_MUTANT= sim replay"])
+
+    def test_a_checker_that_reports_first_does_not_hide_the_expected_one(self):
+        early = {1: Run(checker="lease.cache")}
+        self.assertTrue(self.hunt(FakeSimulator(early, second=KILL)).caught)
+        self.assertIn("only by lease.cache", self.hunt(FakeSimulator(early)).verdict)
+
+    def test_a_mutant_of_an_excuse_must_die_in_its_plan(self):
+        mutant, kept = replace(MUTANT, excuse="late_sync"), KeptKill(self.path)
+        self.assertTrue(hunt(mutant, FakeSimulator({0: KILL}), kept).caught)
+        self.assertIn("late_sync hides it", hunt(mutant, FakeSimulator({0: KILL}, replays=""), kept).verdict)
+
+    def test_in_the_swarm_any_checker_counts_within_the_given_seeds(self):
+        simulator = FakeSimulator({7: Run(checker="lease.cache")})
+        self.assertEqual([hunt_in_swarm(MUTANT, simulator, seeds).seed for seeds in (7, 8)], [None, 7])
 
     def test_without_the_target_only_other_checkers_count(self):
         self.assertFalse(hunt_without_target(MUTANT, FakeSimulator({0: KILL})).caught)

@@ -12,7 +12,7 @@ import sys
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from pathlib import Path
 
-from hunt import KeptKill, Result, hunt, hunt_without_target
+from hunt import KeptKill, Result, hunt, hunt_in_swarm, hunt_without_target
 from mutant import BRAMAH, Mutant, MutationError, due_at, load
 from overlay import overlay
 from scratch import Scratch
@@ -32,6 +32,7 @@ def parse_arguments() -> argparse.Namespace:
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument("--keep", action="store_true", help=f"record new killing seeds and their shrunk plans in {MUTANTS}/kills")
     mode.add_argument("--sole", action="store_true", help="ignore the target checker, to see whether another reports the bug")
+    mode.add_argument("--swarm", type=int, metavar="SEEDS", help="hunt with so many default seeds alone; any checker counts")
     mode.add_argument("--properties", action="store_true", help="run the property that a header names; it must fail")
     mode.add_argument("--check", nargs="?", const=MUTANTS, type=Path, metavar="DIR",
                       help="only check that all patches, or those in DIR, apply together")
@@ -116,6 +117,8 @@ def build_and_hunt(mutants: list[Mutant], sources: dict[str, str], arguments: ar
         try:
             if tests[mutant]:
                 return run_test(scratch, mutant, tests[mutant])
+            if arguments.swarm:
+                return hunt_in_swarm(mutant, simulators[mutant.program], arguments.swarm)
             if arguments.sole:
                 return hunt_without_target(mutant, simulators[mutant.program])
             return hunt(mutant, simulators[mutant.program], kept_kill(mutant), arguments.keep)
@@ -153,6 +156,10 @@ def main() -> int:
         mutants = [mutant for mutant in mutants if (mutant.guarantee if arguments.properties else mutant.expect)]
         if not mutants:
             raise MutationError(f"none of these mutants has '# {key}:' in its header; name others")
+    if arguments.swarm:
+        mutants = [mutant for mutant in mutants if mutant.expect and mutant.program == BRAMAH]
+        if not mutants:
+            raise MutationError("'bramah sim' hunts none of these mutants; name others")
     sources = overlay(mutants, lambda path: Path(path).read_text())
     if arguments.check:
         print(f"ok: the patches apply together ({len(mutants)} in total)")
