@@ -106,6 +106,7 @@ struct Checkers::State {
         certainties(c.client_clocks, &reporter),
         stale(&reporter),
         disks(c.replicas),
+        client_clocks(c.client_clocks),
         roles(c.replicas, {replica::Role::kFollower, false}),
         session_of(c.clients) {
     histories.emplace_back(/*reads=*/true, c.ignored, &reporter);
@@ -143,6 +144,7 @@ struct Checkers::State {
   StaleChecker stale;
   std::vector<HistoryChecker> histories;
   std::vector<SpareDisk> disks;  // by id - 1
+  std::vector<LocalClock> client_clocks;  // as they run now
 
   uint32_t incarnation = 1;
   std::set<uint32_t> forks;  // incarnations that were forked when a restore replaced them
@@ -299,7 +301,8 @@ void Checkers::AfterProxyStep(Time at, uint32_t client, const client::ClientView
   State& s = *state_;
   if (s.reporter.failed()) return;
   s.proxy_caches.AfterStep(at, client, view);
-  s.proxies.AfterStep(at, client, s.context.client_clocks[client - 1], input, effects);
+  const Time now = s.client_clocks[client - 1].ToLocal(at);
+  s.proxies.AfterStep(at, client, s.context.client_clocks[client - 1], now, input, effects);
   for (const CoreEvent& event : effects.events()) {
     if (event.kind == CoreEvent::kProxyHit) s.proxy_caches.Shown(event.session, event.instance);
   }
@@ -371,7 +374,7 @@ void Checkers::ReplicaClockChanged(ReplicaId replica, const LocalClock& clock) {
 
 void Checkers::ClientClockChanged(Time at, uint32_t client, const LocalClock& clock) {
   if (state_->reporter.failed()) return;
-  state_->context.client_clocks[client - 1] = clock;
+  state_->client_clocks[client - 1] = clock;
   state_->beliefs.ClockChanged(at, client, clock);
   state_->sessions.ClockChanged(client, clock);
   state_->caches.ClockChanged(client, clock);

@@ -8,7 +8,7 @@ namespace {
 constexpr ExcuseInfo kExcuses[kExcuseCount] = {
     {"undetectable_mistake", "an operator's mistake took effect before evidence of it could arrive",
      "raft.* state.* lock.* sequencer.* session.* ephemeral.* handle.* acl.* cache.* event.* read.* history.* cell.* proxy.* "
-     "zk.* lease.* cause.* liveness.* operator.rights operator.done operator.features operator.replacement "
+     "zk.* cause.* liveness.* operator.rights operator.done operator.features operator.replacement "
      "operator.stale_stops/sound",
      7},
     {"lossy_restore", "an operator restores a backup, which lacks later writes", "cell.acknowledged_writes/restore", 15},
@@ -16,11 +16,12 @@ constexpr ExcuseInfo kExcuses[kExcuseCount] = {
      "lock.two_believers lock.certainty lock.delay lock.generation/belief session.lease_order proxy.* cache.no_stale_read "
      "acl.enforced/read event.order/read event.delivery handle.instance/read sequencer.fencing/read history.linearizable/read "
      "history.reply/read raft.authority_overlap raft.pre_vote raft.transfer/time raft.member_change/time cell.incarnation/time "
-     "operator.founding/time operator.replacement zk.linearizable zk.session zk.lock_exclusion lease.* cause.session "
+     "operator.founding/time operator.replacement zk.linearizable zk.session zk.lock_exclusion cause.session "
      "cause.lock cause.refusal cause.timeout cause.feature liveness.majority liveness.stable",
      0},
     {"damaged_disk", "a stored bit of a replica has flipped", "cause.halt/corruption", 15},
-    {"late_sync", "the machine of a replica that syncs late has crashed", "cause.halt/lost_promise", 10},
+    {"late_sync", "a replica that syncs late has lost unsynced entries, in a machine crash or a failed sync",
+     "cause.halt/lost_promise", 10},
 };
 
 }  // namespace

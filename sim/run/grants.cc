@@ -19,7 +19,7 @@ void Grants::ClockChanged(Time at, ProcessId process, const LocalClock& clock) {
   reporter_->Grant(Excuse::kClockBeyondBound, serves ? Subject::Cell() : Subject::Client(process + 1 - plan_.replicas()), at);
 }
 
-void Grants::MachineCrashed(Time at, ProcessId replica) {
+void Grants::DiskLost(Time at, ProcessId replica) {
   if (plan_.knobs().durability() != v1::Knobs::ALWAYS) reporter_->Grant(Excuse::kLateSync, Subject::Replica(replica + 1), at);
 }
 

@@ -16,7 +16,7 @@ class Grants {
 
   void ClockChanged(Time at, ProcessId process, const LocalClock& clock);
   void DiskRotted(Time at, ProcessId replica) { reporter_->Grant(Excuse::kDamagedDisk, Subject::Replica(replica + 1), at); }
-  void MachineCrashed(Time at, ProcessId replica);
+  void DiskLost(Time at, ProcessId replica);
   // A replica has acted on an operator's mistake before the world delivered any evidence to it.
   void Forked(Time at) { reporter_->Grant(Excuse::kUndetectableMistake, Subject::Cell(), at); }
   // The old cell is over, and its backup is about to be judged; then it has been.

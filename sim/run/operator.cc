@@ -138,7 +138,8 @@ void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration a
   chosen.endpoint = world_.EndpointAt(founder);
   // A clock may be slow or fast by rho; twice that is allowed for.
   const auto at_most = [this](Duration local) { return local + local / kMillion * 4 * RhoOf(plan_) + kMillisecond; };
-  const Duration down_for = at_once_after == 0 ? 0 : at_once_after + at_most(TimingOf(plan_).lease_max);
+  const Duration zookeeper = plan_.knobs().zk_timeout_ns() == 0 ? 0 : ZkTimeoutOf(plan_) * 3 / 2;
+  const Duration down_for = at_once_after == 0 ? 0 : at_once_after + at_most(std::max(TimingOf(plan_).lease_max, zookeeper));
   if (at_once_after != 0) chosen.wait = 0;
   opening_wait_ = at_most(chosen.wait);
   opens_at_ = world_.now() + down_for + opening_wait_;

@@ -130,10 +130,10 @@ class Run : public Observer {
   void Crashed(Time at, ProcessId process, bool machine) override {
     if (world_.IsReplica(process)) checkers_.ReplicaCrashed(at, ReplicaId(process + 1), machine);
     if (IsClient(process)) zookeeper_.checker().Stopped(ClientNumber(process));
-    if (world_.IsReplica(process) && machine) grants_.MachineCrashed(at, process);
     IsClient(process) ? checkers_.ClientStopped(at, ClientNumber(process)) : lifecycle_.Crashed(process);
   }
-  void DiskLost(Time, ProcessId process) override {
+  void DiskLost(Time at, ProcessId process) override {
+    grants_.DiskLost(at, process);
     if (world_.IsReplica(process)) checkers_.DiskLost(ReplicaId(process + 1));
   }
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override {

@@ -7,9 +7,9 @@
 
 namespace bramah::sim {
 
-void ProxyChecker::AfterStep(Time at, uint32_t number, const LocalClock& clock, const Input& input, const Effects& effects) {
+void ProxyChecker::AfterStep(Time at, uint32_t number, const LocalClock& steady, Time now, const Input& input,
+                             const Effects& effects) {
   Uplink& uplink = proxies_[number];
-  const Time now = clock.ToLocal(at);
   if (const auto* const deliver = std::get_if<Deliver>(&input)) Received(now, *deliver, uplink);
   const v1::Relay* renewal = nullptr;  // judged after the reports of the same step
   for (const Effects::Ref ref : effects.ops()) {
@@ -21,7 +21,7 @@ void ProxyChecker::AfterStep(Time at, uint32_t number, const LocalClock& clock, 
   if (renewal != nullptr) Sent(at, now, number, *renewal, uplink);
   for (const CoreEvent& event : effects.events()) {
     if (event.kind != CoreEvent::kProxyLease) continue;
-    promised_[event.session] = std::max(promised_[event.session], clock.ToReal(event.time));
+    promised_[event.session] = std::max(promised_[event.session], steady.ToReal(steady.ToLocal(at) + event.time - now));
     Compare(at, event.session);
   }
 }

@@ -22,8 +22,8 @@ class ProxyChecker {
  public:
   explicit ProxyChecker(Reporter* reporter) : reporter_(reporter) {}
 
-  // After a step of the process that runs proxy `number`.
-  void AfterStep(Time at, uint32_t number, const LocalClock& clock, const Input& input, const Effects& effects);
+  // After a step of the process that runs proxy `number`, whose clock shows `now`. `steady`: that clock without any slew.
+  void AfterStep(Time at, uint32_t number, const LocalClock& steady, Time now, const Input& input, const Effects& effects);
   void AfterClientStep(const Effects& effects);
   void Stopped(uint32_t number) { proxies_.erase(number); }
   // At the first application of an index.

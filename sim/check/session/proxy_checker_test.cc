@@ -12,7 +12,7 @@ class ProxyCheckerTest : public testing::Test {
     CoreEvent& event = out.Event(CoreEvent::kProxyLease);
     event.session = SessionId(7);
     event.time = end;
-    checker_.AfterStep(0, 1, {}, TimerFired{}, out);
+    checker_.AfterStep(0, 1, {}, 0, TimerFired{}, out);
   }
   void Expire(Time at) {
     CoreEvent applied;
@@ -26,12 +26,12 @@ class ProxyCheckerTest : public testing::Test {
     relay.set_channel(2);
     relay.mutable_keep_alive_reply()->set_parking(1);
     relay.mutable_keep_alive_reply()->set_lease_ns(lease);
-    checker_.AfterStep(0, 1, {}, Deliver{ConnId(1), {MessageKind::kRelay, &relay}}, Effects());
+    checker_.AfterStep(0, 1, {}, 0, Deliver{ConnId(1), {MessageKind::kRelay, &relay}}, Effects());
   }
   void Renew(Time at) {
     Effects out;
     out.Send<v1::Relay>(ConnId(1)).mutable_renewal();
-    checker_.AfterStep(at, 1, {}, TimerFired{}, out);
+    checker_.AfterStep(at, 1, {}, at, TimerFired{}, out);
   }
 
   Reporter reporter_;
