@@ -13,7 +13,6 @@ std::string EntryText(Position zxid) { return absl::StrCat("entry ", zxid.value(
 }  // namespace
 
 void ZkChecker::Report(uint32_t client, const ZkFinding& finding, uint32_t rival) {
-  if (ended_) return;
   reporter_->Report(finding.checker, context_.now(), absl::StrCat("the ZooKeeper client c", client, " ", finding.what),
                     {Subject::Client(client), Subject::Client(rival == 0 ? client : rival)});
 }
@@ -59,7 +58,7 @@ void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, int64_t dat
   if (sent.connection < session.connection) report(" applied after it was answered on a newer connection");
   session.latest_write = xid;
   if (sent.request.op == zk::OpCode::kCloseSession) return EndSession(zxid, id);
-  sent.answer = models_.back().Write({zxid, id, sent.authenticated, date_ms}, sent.request);
+  sent.answer = models_.back().Write({zxid, id, sent.caller, date_ms}, sent.request);
 }
 
 void ZkChecker::EndSession(Position zxid, SessionId id) {
@@ -72,7 +71,6 @@ void ZkChecker::EndSession(Position zxid, SessionId id) {
 }
 
 void ZkChecker::Look(const zk::Store& store) {
-  if (ended_) return;
   models_.back().LearnRestoreZxids(store.tree());
   std::map<std::string, SessionId> expected;
   for (const auto& [path, node] : models_.back().nodes()) {
@@ -97,7 +95,7 @@ void ZkChecker::Connecting(uint32_t number, SessionId session) {
   if (!session) client = Client();
   client.session = session;
   client.connection = ++connections_;
-  client.authenticated = number == context_.superuser;
+  client.caller = {number, context_.certificates, number == context_.superuser};
   client.latest_write = 0;
   client.unanswered.clear();
   client.watches = ZkWatchChecker();
@@ -121,18 +119,17 @@ void ZkChecker::Connected(uint32_t number, SessionId given) {
 
 int32_t ZkChecker::Sending(uint32_t number, const ZkRequest& request) {
   Client& client = clients_[number];
-  sent_.push_back({number, request, client.connection, client.authenticated, client.latest_write, shown_});
+  sent_.push_back({number, request, client.connection, client.caller, client.latest_write, shown_});
   const auto xid = static_cast<int32_t>(sent_.size());
   client.unanswered.push_back(xid);
-  if (IsZkWrite(request.op)) client.latest_write = xid;
-  if (request.op == zk::OpCode::kAuth) client.authenticated = true;
+  if (IsZkWrite(request)) client.latest_write = xid;
+  if (request.op == zk::OpCode::kAuth) client.caller.authenticated = true;
   return xid;
 }
 
 void ZkChecker::Received(uint32_t client, ZkEvent event) { clients_[client].watches.Received(std::move(event)); }
 
 void ZkChecker::Answered(uint32_t number, int32_t xid, Position zxid, const ZkAnswer& answer) {
-  if (ended_) return;
   Client& client = clients_[number];
   if (client.unanswered.empty() || client.unanswered.front() != xid) {
     return Report(number, {"zk.order", "got a response that does not match its oldest request"});
@@ -144,12 +141,11 @@ void ZkChecker::Answered(uint32_t number, int32_t xid, Position zxid, const ZkAn
 }
 
 std::optional<ZkFinding> ZkChecker::JudgeResponse(Client& client, const Sent& sent, Position zxid, const ZkAnswer& answer) {
-  using zk::OpCode;
   const ZkRequest& request = sent.request;
   const auto finding = [&](std::string_view checker, const std::string& what) {
     return ZkFinding{checker, absl::StrCat("had its ", ZkRequestText(request), " answered as of ", EntryText(zxid), what)};
   };
-  const bool writes = IsZkWrite(request.op);
+  const bool writes = IsZkWrite(request);
   if (zxid < client.seen) return finding("zk.order", ", after a response as of " + EntryText(client.seen));
   if (writes && zxid != sent.applied) return finding("zk.linearizable", ", which is not that write");
   if (zxid < sent.shown) {
@@ -158,15 +154,22 @@ std::optional<ZkFinding> ZkChecker::JudgeResponse(Client& client, const Sent& se
   const Position evicted_at = sessions_[client.session].evicted_at;
   if (evicted_at && zxid >= evicted_at) return finding("zk.session", ", although an operator had ended the session");
   const ZkModel& model = models_[sessions_[client.session].cell];
-  const bool reads = request.op == OpCode::kExists || request.op == OpCode::kGetData || request.op == OpCode::kGetChildren2;
-  const ZkAnswer expected = writes ? sent.answer : reads ? model.Read(zxid, sent.authenticated, request) : answer;
+  const ZkAnswer expected = writes ? sent.answer : model.Read(zxid, client.session, sent.caller, request).value_or(answer);
   if (answer != expected) {
     return finding("zk.linearizable", answer.error == expected.error
                                           ? " with the wrong data or stats"
                                           : absl::StrCat(" with the code ", static_cast<int>(answer.error), " instead of ",
                                                          static_cast<int>(expected.error)));
   }
-  return client.watches.Answered(model, zxid, sent.authenticated, request, answer.error);
+  return client.watches.Answered(model, zxid, sent.caller, request, answer.error);
+}
+
+void ZkChecker::Visited(uint32_t client, std::string_view sent, std::string_view response) {
+  if (sent.size() != 4) return Report(client, {"zk.order", "got a response to bytes that are no request"});
+  const bool right = sent == "ruok"   ? response == "imok"
+                     : sent == "isro" ? response == "rw" || response == "null"
+                                      : response.ends_with('\n');
+  if (!right) Report(client, {"zk.linearizable", "got a malformed response to " + std::string(sent)});
 }
 
 void ZkChecker::Believes(uint32_t client, Time until) {

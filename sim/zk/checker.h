@@ -15,6 +15,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -48,8 +49,6 @@ class ZkChecker {
   // A restored cell takes the place of the former one, with the znodes of the backup `from` (null: it has none) and no sessions.
   // Responses of the former cell that are still under way are judged by its own model.
   void Restored(const zk::Store* from);
-  // The cell is forked or replaced: nothing is judged from now on.
-  void End() { ended_ = true; }
 
   // ---- clients
   // It is about to send a handshake on a new connection.
@@ -60,6 +59,8 @@ class ZkChecker {
   int32_t Sending(uint32_t client, const ZkRequest& request);
   void Received(uint32_t client, ZkEvent event);
   void Answered(uint32_t client, int32_t xid, Position zxid, const ZkAnswer& answer);
+  // The response to `sent`, which was the first on a connection and no handshake.
+  void Visited(uint32_t client, std::string_view sent, std::string_view response);
   // It believes in its session until this instant of its own clock.
   void Believes(uint32_t client, Time until);
   // Empty: it holds no lock any more.
@@ -71,7 +72,7 @@ class ZkChecker {
     uint32_t client = 0;
     ZkRequest request;
     uint64_t connection = 0;
-    bool authenticated = false;
+    ZkCaller caller;
     int32_t write_before = 0;  // the xid of the previous write on its connection; 0: none
     Position shown;            // to any client, when it was sent
     Position applied = {};     // a write
@@ -80,7 +81,7 @@ class ZkChecker {
   struct Client {
     SessionId session;
     uint64_t connection = 0;
-    bool authenticated = false;
+    ZkCaller caller;
     int32_t latest_write = 0;
     std::deque<int32_t> unanswered;
     Position seen;
@@ -106,7 +107,6 @@ class ZkChecker {
 
   Context context_;
   Reporter* reporter_;
-  bool ended_ = false;
   std::vector<ZkModel> models_{1};  // of each cell, the current one last
   std::map<uint32_t, Client> clients_;
   std::map<SessionId, Session> sessions_;

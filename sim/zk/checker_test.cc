@@ -124,6 +124,23 @@ TEST_F(ZkCheckerTest, ReportsAZnodeThatARestoreLost) {
   EXPECT_EQ(Reported(), "zk.linearizable");
 }
 
+TEST_F(ZkCheckerTest, ReportsAnotherSessionsEphemeralInAListing) {
+  Create();
+  const ZkRequest request{.op = OpCode::kGetEphemerals, .path = "/"};
+  const ZkAnswer listed{zk::Error::kOk, std::string("\0\0\0\1\0\0\0\2/a", 10)};
+  checker_.Answered(1, checker_.Sending(1, request), zxid_, listed);
+  EXPECT_EQ(Reported(), "");
+  checker_.Answered(2, checker_.Sending(2, request), zxid_, listed);
+  EXPECT_EQ(Reported(), "zk.linearizable");
+}
+
+TEST_F(ZkCheckerTest, ReportsAResponseToBytesThatAreNoRequest) {
+  checker_.Visited(1, "ruok", "imok");
+  EXPECT_EQ(Reported(), "");
+  checker_.Visited(1, "GET / HTTP/1.1", "imok");
+  EXPECT_EQ(Reported(), "zk.order");
+}
+
 TEST_F(ZkCheckerTest, ReportsTwoHoldersThatBothBelieveInTheirSessions) {
   checker_.Believes(1, kSecond);
   checker_.Holds(1, "/lock");

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/keyed.h"
+#include "sim/base/stream.h"
 
 namespace bramah::sim {
 namespace {
@@ -15,6 +16,8 @@ namespace {
 using zk::OpCode;
 
 constexpr std::string_view kLockMark = "-lock-";
+// Above the connections of the session.
+constexpr uint64_t kFirstVisitConn = (uint64_t{1} << 55) + 1;
 
 }  // namespace
 
@@ -25,6 +28,7 @@ std::string ZkClient::Describe() const {
 
 void ZkClient::Begin(Time now, const v1::Operation& operation, Effects& out) {
   now_ = now;
+  rare_ = operation.rare();
   const std::string& top = operation.path();
   switch (operation.kind()) {
     case v1::Operation::ZK_READ:
@@ -44,6 +48,7 @@ void ZkClient::Begin(Time now, const v1::Operation& operation, Effects& out) {
       break;
     case v1::Operation::ZK_RECONNECT:
       SubmitWrites(top);
+      if (rare_) BeginVisit(out);
       session_.Abandon(now, now + operation.hold_ns(), out);
       break;
     default:
@@ -57,6 +62,8 @@ bool ZkClient::Step(Time now, const Input& input, Effects& out) {
   const auto* const timer = std::get_if<TimerFired>(&input);
   if (timer != nullptr && timer->timer == TimerId::kZooKeeper) {
     armed_at_ = kNever;
+  } else if (ConnOf(input).value() >= kFirstVisitConn) {
+    ContinueVisit(input, out);
   } else if (!session_.Step(now, input, out)) {
     return false;
   }
@@ -84,7 +91,46 @@ std::string ZkClient::DrawPath(const std::string& top) {
   return top + kBelow[Below(session_.Draw(), std::size(kBelow))];
 }
 
+void ZkClient::BeginVisit(Effects& out) {
+  static constexpr std::string_view kVisits[] = {"ruok", "isro", "envi", "conf",           "cons",           "wchs",
+                                                 "mntr", "stat", "srvr", "GET / HTTP/1.1", {"\0\0\0\2no", 6}};
+  ConnectZkClient(config_, Below(session_.Draw(), config_.endpoints.size()), ConnId(kFirstVisitConn + 2 * visits_.size()), out);
+  visits_.push_back(kVisits[Below(session_.Draw(), std::size(kVisits))]);
+}
+
+void ZkClient::ContinueVisit(const Input& input, Effects& out) {
+  const std::string_view sent = visits_.at((ConnOf(input).value() - kFirstVisitConn) / 2);
+  if (std::holds_alternative<ConnUp>(input)) out.Send<v1::ZkSegment>(ConnOf(input)).set_data(std::string(sent));
+  const auto* const deliver = std::get_if<Deliver>(&input);
+  if (deliver == nullptr) return;
+  const std::string& response = deliver->message.As<v1::ZkSegment>()->data();
+  if (!response.empty()) config_.checker->Visited(config_.number, sent, response);
+}
+
+ZkAcl ZkClient::DrawAcl() {
+  const ZkAclEntry digest{"digest", ZkDigestId()};
+  if (!rare_) return {digest};
+  if (session_.Draw() % 4 == 0) return {ZkAclEntry{"auth", ""}};
+  ZkAcl acl = {digest, {"ip", ZkAddressOf(2) + "/31"}, {"ip", ZkAddressOf(4)}, {"x509", "CN=" + ZkPrincipalOf(2)}, {"world", "anyone"}};
+  for (ZkAclEntry& entry : acl) entry.permissions = static_cast<int32_t>(session_.Draw() % (ZkAclEntry::kAll + 1));
+  return acl;
+}
+
+ZkRequest ZkClient::DrawRareRead(const std::string& top) {
+  static constexpr OpCode kReads[] = {OpCode::kSync,      OpCode::kGetAcl, OpCode::kGetChildren, OpCode::kGetEphemerals,
+                                      OpCode::kMultiRead, OpCode::kWhoAmI, OpCode::kSetData,     OpCode::kGetAllChildrenNumber};
+  ZkRequest request{kReads[Below(session_.Draw(), std::size(kReads))]};
+  if (request.op == OpCode::kMultiRead) {
+    for (const OpCode op : {OpCode::kGetData, OpCode::kGetChildren, OpCode::kGetData}) request.parts.push_back({op, DrawPath(top)});
+  } else if (request.op != OpCode::kWhoAmI) {
+    request.path = DrawPath(top);
+    request.truncated = request.op == OpCode::kSetData || session_.Draw() % 16 == 0;
+  }
+  return request;
+}
+
 ZkRequest ZkClient::DrawRead(const std::string& top) {
+  if (rare_ && session_.Draw() % 2 == 0) return DrawRareRead(top);
   static constexpr OpCode kReads[] = {OpCode::kExists, OpCode::kGetData, OpCode::kGetChildren2};
   ZkRequest request{kReads[Below(session_.Draw(), std::size(kReads))]};
   request.path = DrawPath(top);
@@ -104,12 +150,12 @@ ZkRequest ZkClient::DrawWrite(const std::string& top, bool in_multi) {
     request.op = kind == 0 ? OpCode::kCreateContainer : kind < 4 ? OpCode::kCreate : OpCode::kCreate2;
     request.ephemeral = kind != 0 && request.path != top && one_in(2);
     request.sequential = request.ephemeral && one_in(3);
-    request.guarded = one_in(12);
+    if (one_in(rare_ ? 4 : 12)) request.acl = DrawAcl();
   } else if (kind < 15) {
     request.op = kind < 11 ? OpCode::kSetData : OpCode::kDelete;
   } else {
     request.op = in_multi ? OpCode::kCheck : OpCode::kSetAcl;
-    request.guarded = !in_multi && one_in(3);
+    if (!in_multi && one_in(3)) request.acl = DrawAcl();
   }
   return request;
 }

@@ -4,6 +4,8 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "core/api/effects.h"
 #include "sim/plan/plan.pb.h"
@@ -49,6 +51,11 @@ class ZkClient final : private ZkSession::Listener {
   std::string DrawPath(const std::string& top);
   ZkRequest DrawRead(const std::string& top);
   ZkRequest DrawWrite(const std::string& top, bool in_multi);
+  ZkRequest DrawRareRead(const std::string& top);
+  ZkAcl DrawAcl();
+  // Sends a four-letter word or a malformed handshake on a connection of its own, which the replica closes.
+  void BeginVisit(Effects& out);
+  void ContinueVisit(const Input& input, Effects& out);
   void SubmitWrites(const std::string& top);
   // Sends the next request of the lock: a listing, or the deletion.
   void ContinueLock();
@@ -60,6 +67,8 @@ class ZkClient final : private ZkSession::Listener {
   Time armed_at_ = kNever;
   Lock lock_;
   uint64_t tags_ = 0;
+  bool rare_ = false;                     // of the latest operation
+  std::vector<std::string_view> visits_;  // what each sends
 };
 
 }  // namespace bramah::sim

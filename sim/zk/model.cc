@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "core/zk/store/acl.h"
 
 namespace bramah::sim {
 namespace {
@@ -33,6 +34,41 @@ void WriteModelPart(OpCode op, bool done, int32_t error, zk::JuteWriter& out) {
   out.Int(error);
 }
 
+// The scheme `auth` stands for the identities that the caller has proven. Nothing if there are none.
+std::optional<ZkAcl> ResolvedAcl(const ZkAcl& asked, const ZkCaller& caller) {
+  if (asked.empty() || asked[0].scheme != "auth") return asked;
+  ZkAcl own = caller.Identities();
+  std::erase_if(own, [](const ZkAclEntry& identity) { return identity.scheme != "digest" && identity.scheme != "x509"; });
+  return own.empty() ? std::nullopt : std::optional(own);
+}
+
+// Only a caller who may change the ACL sees hashes of passwords.
+ZkAcl ShownAcl(ZkAcl acl, const ZkCaller& caller) {
+  if (caller.May(ZkAclEntry::kAdminister, acl)) return acl;
+  for (ZkAclEntry& entry : acl) {
+    if (entry.scheme == "digest") entry.id = "user:x";
+  }
+  return acl;
+}
+
+ZkAcl SavedAcl(std::string_view saved) {
+  ZkAcl acl;
+  if (saved.empty()) return acl;
+  for (const zk::AclEntry& entry : zk::DecodeAcl(saved))
+    acl.push_back({std::string(zk::SchemeName(entry.scheme)), std::string(entry.id), entry.permissions});
+  return acl;
+}
+
+int32_t PermissionsFor(OpCode op) {
+  switch (op) {
+    case OpCode::kDelete: return ZkAclEntry::kDelete;
+    case OpCode::kSetData: return ZkAclEntry::kWrite;
+    case OpCode::kSetAcl: return ZkAclEntry::kAdminister;
+    case OpCode::kGetAcl: return ZkAclEntry::kRead | ZkAclEntry::kAdminister;
+    default: return ZkAclEntry::kRead;
+  }
+}
+
 }  // namespace
 
 ZkModel::ZkModel() {
@@ -60,7 +96,8 @@ ZkModel::ZkModel(const zk::Tree& backup) {
                     .aversion = static_cast<int32_t>(saved->aversion),
                     .children_made = static_cast<int32_t>(saved->children_made),
                     .container = saved->container,
-                    .guarded = saved->acl.size() > 0};
+                    .acl = SavedAcl(saved->acl.view()),
+                    .ordinal = ++created_};
     if (path != "/") nodes_[ModelParent(path)].children.insert(ModelName(path));
     touched_.insert(path);
   }
@@ -114,12 +151,14 @@ ZkAnswer ZkModel::Multi(const Writer& writer, const ZkRequest& request) {
 }
 
 Error ZkModel::Do(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out) {
+  const std::optional<ZkAcl> acl = ResolvedAcl(request.acl, writer.caller);
+  if (!acl.has_value()) return Error::kInvalidAcl;
   if (request.op == OpCode::kCreate || request.op == OpCode::kCreate2 || request.op == OpCode::kCreateContainer) {
-    return Create(writer, request, out);
+    return Create(writer, request, *acl, out);
   }
   const std::string ruler = request.op == OpCode::kDelete ? ModelParent(request.path) : request.path;
   if (!nodes_.contains(ruler)) return Error::kNoNode;
-  if (nodes_[ruler].guarded && !writer.authenticated) return Error::kNoAuth;
+  if (!writer.caller.May(PermissionsFor(request.op), nodes_[ruler].acl)) return Error::kNoAuth;
   if (!nodes_.contains(request.path)) return Error::kNoNode;
   Node& node = nodes_[request.path];
   if (request.version != -1 && request.version != (request.op == OpCode::kSetAcl ? node.aversion : node.version))
@@ -131,25 +170,25 @@ Error ZkModel::Do(const Writer& writer, const ZkRequest& request, zk::JuteWriter
     return Error::kOk;
   }
   if (request.op == OpCode::kSetAcl) {
-    node.guarded = request.guarded;
+    node.acl = *acl;
     ++node.aversion;
   } else {
     node.data = request.data;
     node.mzxid = writer.zxid;
     node.mtime = writer.date_ms;
     ++node.version;
-    changes_.push_back({writer.zxid, {ZkEvent::kDataChanged, request.path}, node.guarded});
+    changes_.push_back({writer.zxid, {ZkEvent::kDataChanged, request.path}, node.acl});
   }
   touched_.insert(request.path);
   WriteModelStat(node, out);
   return Error::kOk;
 }
 
-Error ZkModel::Create(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out) {
+Error ZkModel::Create(const Writer& writer, const ZkRequest& request, const ZkAcl& acl, zk::JuteWriter& out) {
   const std::string above = ModelParent(request.path);
   if (!nodes_.contains(above)) return Error::kNoNode;
   Node& parent = nodes_[above];
-  if (parent.guarded && !writer.authenticated) return Error::kNoAuth;
+  if (!writer.caller.May(ZkAclEntry::kCreate, parent.acl)) return Error::kNoAuth;
   const std::string number = request.sequential ? absl::StrCat(absl::Dec(parent.children_made, absl::kZeroPad10)) : "";
   const std::string path = request.path + number;
   if (nodes_.contains(path)) return Error::kNodeExists;
@@ -166,10 +205,10 @@ Error ZkModel::Create(const Writer& writer, const ZkRequest& request, zk::JuteWr
                   .mtime = writer.date_ms,
                   .owner = request.ephemeral ? writer.session : SessionId(),
                   .container = request.op == OpCode::kCreateContainer,
-                  .guarded = request.guarded,
+                  .acl = acl,
                   .ordinal = ++created_};
-  changes_.push_back({writer.zxid, {ZkEvent::kCreated, path}, request.guarded});
-  changes_.push_back({writer.zxid, {ZkEvent::kChildrenChanged, above}, parent.guarded});
+  changes_.push_back({writer.zxid, {ZkEvent::kCreated, path}, acl});
+  changes_.push_back({writer.zxid, {ZkEvent::kChildrenChanged, above}, parent.acl});
   touched_.insert({path, above});
   out.Text(path);
   if (request.op != OpCode::kCreate) WriteModelStat(nodes_[path], out);
@@ -182,8 +221,8 @@ void ZkModel::Erase(Position zxid, const std::string& path) {
   parent.children.erase(ModelName(path));
   parent.pzxid = zxid;
   ++parent.cversion;
-  changes_.push_back({zxid, {ZkEvent::kDeleted, path}, nodes_[path].guarded});
-  changes_.push_back({zxid, {ZkEvent::kChildrenChanged, above}, parent.guarded});
+  changes_.push_back({zxid, {ZkEvent::kDeleted, path}, nodes_[path].acl});
+  changes_.push_back({zxid, {ZkEvent::kChildrenChanged, above}, parent.acl});
   touched_.insert({path, above});
   nodes_.erase(path);
 }
@@ -220,19 +259,74 @@ const ZkModel::Node* ZkModel::At(Position zxid, const std::string& path) const {
   return nullptr;
 }
 
-ZkAnswer ZkModel::Read(Position zxid, bool authenticated, const ZkRequest& request) const {
+std::map<uint64_t, std::string> ZkModel::Below(Position zxid, const std::string& prefix) const {
+  std::map<uint64_t, std::string> paths;
+  for (auto at = histories_.lower_bound(prefix); at != histories_.end() && at->first.starts_with(prefix); ++at) {
+    if (const Node* const node = At(zxid, at->first)) paths[node->ordinal] = at->first;
+  }
+  return paths;
+}
+
+std::optional<ZkAnswer> ZkModel::Read(Position zxid, SessionId session, const ZkCaller& caller, const ZkRequest& request) const {
+  if (request.truncated) return ZkAnswer{Error::kMarshallingError};
+  ZkAnswer answer;
+  zk::JuteWriter out(&answer.body);
+  switch (request.op) {
+    case OpCode::kExists:
+    case OpCode::kGetData:
+    case OpCode::kGetChildren:
+    case OpCode::kGetChildren2:
+    case OpCode::kGetAcl:
+    case OpCode::kGetAllChildrenNumber: return ReadNode(zxid, caller, request);
+    case OpCode::kSync: out.Text(request.path); return answer;
+    case OpCode::kMultiRead: return ZkAnswer{Error::kOk, MultiRead(zxid, caller, request)};
+    case OpCode::kGetEphemerals: {
+      std::map<uint64_t, std::string> owned = Below(zxid, request.path);
+      std::erase_if(owned, [&](const auto& each) { return At(zxid, each.second)->owner != session; });
+      out.Count(owned.size());
+      for (const auto& [ordinal, path] : owned) out.Text(path);
+      return answer;
+    }
+    case OpCode::kWhoAmI:
+      out.Count(caller.Identities().size());
+      for (const ZkAclEntry& identity : caller.Identities()) {
+        out.Text(identity.scheme);
+        out.Text(identity.scheme == "digest" ? "user" : identity.id);
+      }
+      return answer;
+    default: return std::nullopt;
+  }
+}
+
+ZkAnswer ZkModel::ReadNode(Position zxid, const ZkCaller& caller, const ZkRequest& request) const {
   const Node* const node = At(zxid, request.path);
   if (node == nullptr) return {Error::kNoNode};
-  if (request.op != OpCode::kExists && node->guarded && !authenticated) return {Error::kNoAuth};
+  if (request.op != OpCode::kExists && !caller.May(PermissionsFor(request.op), node->acl)) return {Error::kNoAuth};
   ZkAnswer answer;
   zk::JuteWriter out(&answer.body);
   if (request.op == OpCode::kGetData) node->data ? out.Text(*node->data) : out.Null();
-  if (request.op == OpCode::kGetChildren2) {
+  if (request.op == OpCode::kGetAcl) EncodeZkAcl(ShownAcl(node->acl, caller), out);
+  if (request.op == OpCode::kGetAllChildrenNumber) out.Count(Below(zxid, request.path + "/").size());
+  if (request.op == OpCode::kGetChildren || request.op == OpCode::kGetChildren2) {
     out.Count(node->children.size());
     for (const std::string& name : node->children) out.Text(name);
   }
-  WriteModelStat(*node, out);
+  if (request.op != OpCode::kGetChildren && request.op != OpCode::kGetAllChildrenNumber) WriteModelStat(*node, out);
   return answer;
+}
+
+std::string ZkModel::MultiRead(Position zxid, const ZkCaller& caller, const ZkRequest& request) const {
+  std::string body;
+  zk::JuteWriter out(&body);
+  for (const ZkRequest& part : request.parts) {
+    const ZkAnswer answer = ReadNode(zxid, caller, part);
+    const auto code = static_cast<int32_t>(answer.error);
+    WriteModelPart(answer.error == Error::kOk ? part.op : OpCode::kError, false, code, out);
+    if (answer.error != Error::kOk) out.Int(code);
+    body += answer.body;
+  }
+  WriteModelPart(OpCode::kError, true, -1, out);
+  return body;
 }
 
 }  // namespace bramah::sim

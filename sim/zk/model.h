@@ -48,20 +48,20 @@ class ZkModel {
     int32_t children_made = 0;
     SessionId owner = {};
     bool container = false;
-    bool guarded = false;
+    ZkAcl acl = {};
     uint64_t ordinal = 0;  // of its creation
     std::set<std::string> children = {};
   };
   struct Change {
     Position zxid;
     ZkEvent event;
-    bool guarded = false;
+    ZkAcl acl = {};
   };
   // Who writes, and when.
   struct Writer {
     Position zxid;
     SessionId session;
-    bool authenticated = false;
+    ZkCaller caller;
     int64_t date_ms = 0;
   };
 
@@ -76,8 +76,8 @@ class ZkModel {
   // Deletes it if it is a container that had children and has none.
   void Reap(Position zxid, const std::string& path);
 
-  // exists, getData and getChildren2 after the entry at `zxid`.
-  ZkAnswer Read(Position zxid, bool authenticated, const ZkRequest& request) const;
+  // The response after the entry at `zxid`; nothing for requests that only manage the connection or its watches.
+  std::optional<ZkAnswer> Read(Position zxid, SessionId session, const ZkCaller& caller, const ZkRequest& request) const;
   // Null if it did not exist then.
   const Node* At(Position zxid, const std::string& path) const;
   const std::map<std::string, Node>& nodes() const { return nodes_; }
@@ -85,8 +85,12 @@ class ZkModel {
 
  private:
   zk::Error Do(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out);
-  zk::Error Create(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out);
+  zk::Error Create(const Writer& writer, const ZkRequest& request, const ZkAcl& acl, zk::JuteWriter& out);
   ZkAnswer Multi(const Writer& writer, const ZkRequest& request);
+  ZkAnswer ReadNode(Position zxid, const ZkCaller& caller, const ZkRequest& request) const;
+  std::string MultiRead(Position zxid, const ZkCaller& caller, const ZkRequest& request) const;
+  // The znodes whose paths begin with `prefix`, by their ordinals.
+  std::map<uint64_t, std::string> Below(Position zxid, const std::string& prefix) const;
   void Erase(Position zxid, const std::string& path);
   // Adds the touched znodes to their histories.
   void Remember(Position zxid);

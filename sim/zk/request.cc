@@ -2,10 +2,8 @@
 
 #include <algorithm>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "core/base/hash.h"
 #include "core/zk/jute.h"
 
 namespace bramah::sim {
@@ -13,16 +11,7 @@ namespace {
 
 using zk::OpCode;
 
-constexpr std::string_view kZkCredentials = "user:password";
-
 void EncodeZkData(const ZkRequest& request, zk::JuteWriter& out) { request.data ? out.Text(*request.data) : out.Null(); }
-
-void EncodeZkAcl(const ZkRequest& request, zk::JuteWriter& out) {
-  out.Count(1);
-  out.Int(31);
-  out.Text(request.guarded ? "digest" : "world");
-  out.Text(request.guarded ? "user:" + absl::Base64Escape(SimulatedSha1(kZkCredentials)) : "anyone");
-}
 
 void EncodeZkWatches(const ZkRequest& request, zk::JuteWriter& out) {
   out.Long(static_cast<int64_t>(request.seen.value()));
@@ -42,14 +31,15 @@ void EncodeZkBody(const ZkRequest& request, zk::JuteWriter& out) {
     case OpCode::kCreate2:
     case OpCode::kCreateContainer:
       EncodeZkData(request, out);
-      EncodeZkAcl(request, out);
+      EncodeZkAcl(request.acl, out);
       return out.Int(request.op == OpCode::kCreateContainer ? 4 : (request.ephemeral ? 1 : 0) + (request.sequential ? 2 : 0));
     case OpCode::kSetData: EncodeZkData(request, out); return out.Int(request.version);
-    case OpCode::kSetAcl: EncodeZkAcl(request, out); return out.Int(request.version);
+    case OpCode::kSetAcl: EncodeZkAcl(request.acl, out); return out.Int(request.version);
     case OpCode::kDelete:
     case OpCode::kCheck: return out.Int(request.version);
     case OpCode::kExists:
     case OpCode::kGetData:
+    case OpCode::kGetChildren:
     case OpCode::kGetChildren2: return out.Bool(request.watch);
     case OpCode::kAddWatch: return out.Int(request.watch ? 1 : 0);
     case OpCode::kRemoveWatches: return out.Int(3);  // of any kind
@@ -59,6 +49,7 @@ void EncodeZkBody(const ZkRequest& request, zk::JuteWriter& out) {
       out.Text("digest");
       return out.Text(kZkCredentials);
     case OpCode::kMulti:
+    case OpCode::kMultiRead:
       for (const ZkRequest& part : request.parts) {
         out.Int(static_cast<int32_t>(part.op));
         out.Bool(false);
@@ -90,13 +81,28 @@ const char* ZkOpName(OpCode op) {
     case OpCode::kAuth: return "auth";
     case OpCode::kMulti: return "multi";
     case OpCode::kCloseSession: return "closeSession";
+    case OpCode::kGetChildren: return "getChildren";
+    case OpCode::kSync: return "sync";
+    case OpCode::kGetAcl: return "getACL";
+    case OpCode::kMultiRead: return "multiRead";
+    case OpCode::kGetEphemerals: return "getEphemerals";
+    case OpCode::kGetAllChildrenNumber: return "getAllChildrenNumber";
+    case OpCode::kWhoAmI: return "whoAmI";
     default: return "ping";
   }
 }
 
 }  // namespace
 
-std::string SimulatedSha1(std::string_view bytes) { return absl::StrCat(Hash64(bytes)); }
+void EncodeZkAcl(const ZkAcl& acl, zk::JuteWriter& out) {
+  if (acl.empty()) return EncodeZkAcl({ZkAclEntry{"world", "anyone"}}, out);
+  out.Count(acl.size());
+  for (const ZkAclEntry& entry : acl) {
+    out.Int(entry.permissions);
+    out.Text(entry.scheme);
+    out.Text(entry.id);
+  }
+}
 
 std::string EncodeZkRequest(int32_t xid, const ZkRequest& request) {
   std::string bytes;
@@ -105,6 +111,7 @@ std::string EncodeZkRequest(int32_t xid, const ZkRequest& request) {
   out.Int(xid);
   out.Int(static_cast<int32_t>(request.op));
   EncodeZkBody(request, out);
+  if (request.truncated) bytes.pop_back();
   out.EndFrame(frame);
   return bytes;
 }
@@ -122,7 +129,9 @@ std::string EncodeZkHandshake(Position seen, uint32_t timeout_ms, SessionId sess
   return bytes;
 }
 
-bool IsZkWrite(OpCode op) {
+bool IsZkWrite(const ZkRequest& request) {
+  if (request.truncated) return false;
+  const OpCode op = request.op;
   return op == OpCode::kCreate || op == OpCode::kCreate2 || op == OpCode::kCreateContainer || op == OpCode::kSetData ||
          op == OpCode::kSetAcl || op == OpCode::kDelete || op == OpCode::kMulti || op == OpCode::kCloseSession;
 }
@@ -131,7 +140,7 @@ std::string ZkRequestText(const ZkRequest& request) {
   std::vector<std::string> parts;
   for (const ZkRequest& part : request.parts) parts.push_back(ZkRequestText(part));
   return absl::StrCat(ZkOpName(request.op), request.path.empty() ? "" : " ", request.path, request.ephemeral ? " ephemeral" : "",
-                      request.sequential ? " sequential" : "",
+                      request.sequential ? " sequential" : "", request.truncated ? " truncated" : "",
                       request.watch ? (request.op == OpCode::kAddWatch ? " recursive" : " watch") : "",
                       parts.empty() ? "" : absl::StrCat(" [", absl::StrJoin(parts, ", "), "]"));
 }

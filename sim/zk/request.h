@@ -11,7 +11,9 @@
 #include <vector>
 
 #include "core/base/ids.h"
+#include "core/zk/jute.h"
 #include "core/zk/protocol.h"
+#include "sim/zk/access.h"
 
 namespace bramah::sim {
 
@@ -26,21 +28,22 @@ struct ZkRequest {
   int32_t version = -1;
   bool ephemeral = false;
   bool sequential = false;
-  bool guarded = false;               // create, setACL: only clients that have authenticated may do anything with it
+  bool truncated = false;             // its last byte is missing
+  ZkAcl acl = {};                     // create, setACL
   bool watch = false;                 // reads; addWatch: recursively
-  std::vector<ZkRequest> parts = {};  // multi
+  std::vector<ZkRequest> parts = {};  // multi, multiRead
   ZkWatches watches = {};             // setWatches2, with the next
   Position seen = {};
 };
-
-// What simulated replicas and clients use for SHA-1: any hash will do.
-std::string SimulatedSha1(std::string_view bytes);
 
 // Whole frames.
 std::string EncodeZkRequest(int32_t xid, const ZkRequest& request);
 std::string EncodeZkHandshake(Position seen, uint32_t timeout_ms, SessionId session, const std::string& password);
 
-bool IsZkWrite(zk::OpCode op);
+void EncodeZkAcl(const ZkAcl& acl, zk::JuteWriter& out);
+
+// Whether it goes through the log.
+bool IsZkWrite(const ZkRequest& request);
 
 // "setData /a", "multi [create /a, check /b]"
 std::string ZkRequestText(const ZkRequest& request);

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/stream.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
 
@@ -14,16 +15,14 @@ namespace {
 constexpr uint64_t kFirstZkConn = (uint64_t{1} << 50) + 1;
 constexpr Duration kZkRedialMin = 10 * kMillisecond;
 
-ConnId ConnOfInput(const Input& input) {
-  if (const auto* up = std::get_if<ConnUp>(&input)) return up->conn;
-  if (const auto* down = std::get_if<ConnDown>(&input)) return down->conn;
-  const auto* const deliver = std::get_if<Deliver>(&input);
-  return deliver == nullptr ? ConnId() : deliver->conn;
-}
-
 }  // namespace
 
-std::string ZkPrincipalOf(uint32_t number) { return absl::StrCat("z", number); }
+void ConnectZkClient(const ZkClientConfig& config, size_t endpoint, ConnId conn, Effects& out) {
+  v1::Hello& hello = out.Connect(conn, config.endpoints[endpoint] + kZooKeeperPort);
+  hello.set_role(v1::Hello::CLIENT);
+  hello.set_principal(ZkPrincipalOf(config.number));
+  hello.set_address(ZkAddressOf(config.number) + ":1");
+}
 
 uint64_t ZkSession::Draw() { return sim::Draw(config_.seed, Stream::kZkClient, config_.number, draws_++); }
 
@@ -59,10 +58,7 @@ void ZkSession::Dial(Time now, Effects& out) {
   stage_ = Stage::kDialling;
   heard_at_ = now;
   endpoint_ = endpoint_.has_value() ? (*endpoint_ + 1) % config_.endpoints.size() : Below(Draw(), config_.endpoints.size());
-  v1::Hello& hello = out.Connect(conn_, config_.endpoints[*endpoint_] + kZooKeeperPort);
-  hello.set_role(v1::Hello::CLIENT);
-  hello.set_principal(ZkPrincipalOf(config_.number));
-  hello.set_address(absl::StrCat("10.0.0.", config_.number % 256, ":1"));
+  ConnectZkClient(config_, *endpoint_, conn_, out);
 }
 
 // A session whose closeSession got no response is left to expire.
@@ -120,7 +116,7 @@ void ZkSession::Flush(Effects& out) {
 }
 
 bool ZkSession::Step(Time now, const Input& input, Effects& out) {
-  const ConnId conn = ConnOfInput(input);
+  const ConnId conn = ConnOf(input);
   if (conn.value() < kFirstZkConn) return false;
   if (conn != conn_ || stage_ == Stage::kApart) return true;
   if (const auto* deliver = std::get_if<Deliver>(&input)) {

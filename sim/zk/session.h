@@ -31,8 +31,8 @@ struct ZkClientConfig {
   std::function<void(const std::string&)> tell;  // what it does, in words; may be null
 };
 
-// Of the ZooKeeper client of "cM".
-std::string ZkPrincipalOf(uint32_t number);
+// Dials the ZooKeeper port of config.endpoints[endpoint].
+void ConnectZkClient(const ZkClientConfig& config, size_t endpoint, ConnId conn, Effects& out);
 
 class ZkSession {
  public:

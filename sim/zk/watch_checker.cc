@@ -18,14 +18,14 @@ bool IsAtOrBelow(const std::string& path, const std::string& top) {
 
 }  // namespace
 
-std::optional<ZkFinding> ZkWatchChecker::Answered(const ZkModel& model, Position zxid, bool authenticated,
+std::optional<ZkFinding> ZkWatchChecker::Answered(const ZkModel& model, Position zxid, const ZkCaller& caller,
                                                   const ZkRequest& request, zk::Error error) {
   // A session is told nothing of its own end.
   const Position upto = request.op == zk::OpCode::kCloseSession ? zxid.Prev() : zxid;
   for (; next_change_ < model.changes().size() && model.changes()[next_change_].zxid <= upto; ++next_change_) {
     const ZkModel::Change& change = model.changes()[next_change_];
     bool restored = false;
-    if (!Fire(change, authenticated, restored)) continue;
+    if (!Fire(change, caller, restored)) continue;
     if (auto finding = Expect(change.event, restored)) return finding;
   }
   if (auto finding = Restore(model, zxid, request)) return finding;
@@ -37,9 +37,8 @@ std::optional<ZkFinding> ZkWatchChecker::Answered(const ZkModel& model, Position
   return std::nullopt;
 }
 
-bool ZkWatchChecker::Fire(const ZkModel::Change& change, bool authenticated, bool& restored) {
+bool ZkWatchChecker::Fire(const ZkModel::Change& change, const ZkCaller& caller, bool& restored) {
   const bool of_children = change.event.kind == ZkEvent::kChildrenChanged;
-  const bool readable = authenticated || !change.guarded;
   bool fired = false;
   for (auto watch = watches_.begin(); watch != watches_.end();) {
     const auto& [kind, path] = watch->first;
@@ -48,7 +47,7 @@ bool ZkWatchChecker::Fire(const ZkModel::Change& change, bool authenticated, boo
                                (kind == ZkWatch::kChildren && (of_children || change.event.kind == ZkEvent::kDeleted)));
     const bool lasting = (kind == ZkWatch::kPersistent && here) ||
                          (kind == ZkWatch::kRecursive && !of_children && IsAtOrBelow(change.event.path, path));
-    if (once || (lasting && readable)) {
+    if (once || (lasting && caller.May(ZkAclEntry::kRead, change.acl))) {
       fired = true;
       restored = restored || watch->second;
     }

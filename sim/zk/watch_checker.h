@@ -26,15 +26,15 @@ struct ZkFinding {
 class ZkWatchChecker {
  public:
   void Received(ZkEvent event) { received_.push_back(std::move(event)); }
-  // A response that shows the state after `zxid`. `authenticated`: the connection was, before this request.
-  std::optional<ZkFinding> Answered(const ZkModel& model, Position zxid, bool authenticated, const ZkRequest& request,
+  // A response that shows the state after `zxid`. `caller`: the connection as it was before this request.
+  std::optional<ZkFinding> Answered(const ZkModel& model, Position zxid, const ZkCaller& caller, const ZkRequest& request,
                                     zk::Error error);
 
  private:
   using Key = std::pair<ZkWatch, std::string>;
 
   // Whether the change calls for an event; `restored`: because of a watch from an earlier connection.
-  bool Fire(const ZkModel::Change& change, bool authenticated, bool& restored);
+  bool Fire(const ZkModel::Change& change, const ZkCaller& caller, bool& restored);
   std::optional<ZkFinding> Expect(const ZkEvent& event, bool restored);
   std::optional<ZkFinding> Restore(const ZkModel& model, Position zxid, const ZkRequest& request);
   void Set(const ZkRequest& request, zk::Error error);

@@ -1,0 +1,45 @@
+// Who a simulated ZooKeeper client is, and what an ACL lets it do; written without the core's code.
+#ifndef BRAMAH_SIM_ZK_ACCESS_H_
+#define BRAMAH_SIM_ZK_ACCESS_H_
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace bramah::sim {
+
+struct ZkAclEntry {
+  enum Permission : uint8_t { kRead = 1, kWrite = 2, kCreate = 4, kDelete = 8, kAdminister = 16, kAll = 31 };
+  std::string scheme;
+  std::string id;
+  int32_t permissions = kAll;
+};
+// Empty: everyone may do everything.
+using ZkAcl = std::vector<ZkAclEntry>;
+
+// Of every client that authenticates.
+inline constexpr std::string_view kZkCredentials = "user:password";
+std::string ZkDigestId();
+// What simulated replicas and clients use for SHA-1: any hash will do.
+std::string SimulatedSha1(std::string_view bytes);
+// Of the ZooKeeper client of "cM".
+std::string ZkPrincipalOf(uint32_t number);
+std::string ZkAddressOf(uint32_t number);
+
+// One connection of a client.
+struct ZkCaller {
+  // In the order in which the connection got them.
+  std::vector<ZkAclEntry> Identities() const;
+  // Whether it has one of `permissions`.
+  bool May(int32_t permissions, const ZkAcl& acl) const;
+
+  uint32_t number = 0;
+  bool certified = false;
+  bool superuser = false;
+  bool authenticated = false;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_ZK_ACCESS_H_
