@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/api/path.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
 
@@ -181,6 +182,10 @@ void Actor::Woken(uint32_t tag) {
     if (session_ == Session::kNone) OpenSession();
     return;
   }
+  if (tag == kCancelTag) {
+    if (session_ == Session::kOpening) NewCall(kNoTask, v1::END_SESSION, "");
+    return;
+  }
   if ((tag & kPatienceTag) != 0) return GiveUp(tag & ~kPatienceTag);
   following_.contains(tag) ? CallForOrder(tag) : LetGo(tag);
 }
@@ -300,11 +305,23 @@ void Actor::UseKept(uint32_t task, bool writable) {
   kept.opening = true;
   tasks_[task].stage = Stage::kOpening;
   const bool creates = writable && OperationOf(tasks_[task]).kind() != v1::Operation::REMOVE;
-  v1::Command& open = NewCall(task, v1::OPEN, path);
-  open.set_path(path);
-  open.set_lock_delay_ns(OperationOf(tasks_[task]).lock_delay_ns());
-  open.set_permits(OperationOf(tasks_[task]).permits());
-  open.set_open_flags((writable ? v1::OPEN_WRITE : v1::OPEN_READ) | (creates ? v1::OPEN_MAY_CREATE : 0));
+  NewOpen(task, (writable ? v1::OPEN_WRITE : v1::OPEN_READ) | (creates ? v1::OPEN_MAY_CREATE : 0));
+}
+
+// A `relative` operation starts from the handle that is kept for the directory, if there is one.
+v1::Command& Actor::NewOpen(uint32_t task, uint32_t flags) {
+  const v1::Operation& operation = OperationOf(tasks_[task]);
+  v1::Command& open = NewCall(task, v1::OPEN, operation.path());
+  open.set_path(operation.path());
+  open.set_lock_delay_ns(operation.lock_delay_ns());
+  open.set_permits(operation.permits());
+  open.set_open_flags(flags);
+  if (!operation.relative() || operation.path() == "/") return open;
+  const auto directory = kept_.find(std::string(ParentPath(operation.path())));
+  if (directory == kept_.end() || !directory->second.handle) return open;
+  open.set_handle(directory->second.handle.value());
+  open.set_path(std::string(BaseName(operation.path())));
+  return open;
 }
 
 void Actor::OnKeptOpened(uint32_t task, const v1::Outcome& outcome) {
@@ -333,14 +350,9 @@ void Actor::OnKeptOpened(uint32_t task, const v1::Outcome& outcome) {
 }
 
 void Actor::OpenOwn(uint32_t task, uint32_t flags) {
-  const std::string& path = OperationOf(tasks_[task]).path();
   tasks_[task].stage = Stage::kOpening;
   tasks_[task].own_handle = true;
-  v1::Command& open = NewCall(task, v1::OPEN, path);
-  open.set_path(path);
-  open.set_lock_delay_ns(OperationOf(tasks_[task]).lock_delay_ns());
-  open.set_permits(OperationOf(tasks_[task]).permits());
-  open.set_open_flags(flags);
+  v1::Command& open = NewOpen(task, flags);
   if (OperationOf(tasks_[task]).kind() == v1::Operation::WATCH) open.set_events(kEverything);
   if (OperationOf(tasks_[task]).observe()) open.set_events(kEverything | v1::EVENT_LOCK_RELEASED);
 }
@@ -363,7 +375,7 @@ void Actor::Perform(uint32_t id) {
       call(v1::GET_STAT);
       return;
     case v1::Operation::LIST:
-      call(v1::READ_DIR);
+      call(v1::READ_DIR).set_page_bytes(operation.bytes());
       return;
     case v1::Operation::REMOVE:
       if (v1::Command& command = call(v1::DELETE); operation.if_seen()) CompareWithSeen(operation.path(), command);
@@ -436,6 +448,7 @@ void Actor::OnPerformed(uint32_t id, const v1::Outcome& outcome) {
   const v1::Operation& operation = OperationOf(task);
   if (!NamesNode(operation.kind())) {
     if (session_ == Session::kEnding) ForgetSession();
+    if (operation.hold_ns() > 0) wishes_.push_back({Wish::kWake, kCancelTag, operation.hold_ns()});
     return EndTask(id);
   }
   if (task.session != session_ordinal_) return EndTask(id);

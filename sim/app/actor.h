@@ -101,6 +101,7 @@ class Actor : public Application {
   static constexpr uint32_t kNoTask = UINT32_MAX;
   static constexpr uint32_t kSessionTask = UINT32_MAX - 1;
   static constexpr uint32_t kOpenTag = UINT32_MAX;
+  static constexpr uint32_t kCancelTag = UINT32_MAX - 1;
   static constexpr uint32_t kPatienceTag = 1u << 31;  // with the number of a task
 
   static constexpr uint32_t kUnplanned = UINT32_MAX;  // as the operation of a task
@@ -123,6 +124,7 @@ class Actor : public Application {
   bool UseWatch(uint32_t task);
   void OnWatchOpened(uint32_t task, HandleId handle);
   void UseKept(uint32_t task, bool writable);
+  v1::Command& NewOpen(uint32_t task, uint32_t flags);
   void OpenOwn(uint32_t task, uint32_t flags);
   void Perform(uint32_t task);
   void OnKeptOpened(uint32_t task, const v1::Outcome& outcome);
@@ -140,6 +142,7 @@ class Actor : public Application {
 
   // ---- batch.cc
   void FillBatch(const Task& task, v1::Command& batch);
+  void FillDeletingBatch(const Task& task, v1::Command& batch) const;
   void ForbiddenPart(const Task& task, v1::Command& part) const;
 
   // ---- acls.cc

@@ -96,6 +96,46 @@ TEST_F(ActorTest, AfterARestartMostlyTakesItsFormerSessionOver) {
   EXPECT_GT(waiting, 2);
 }
 
+TEST_F(ActorTest, ListsInPagesAndOpensRelativeToThatHandle) {
+  Add(v1::Operation::LIST, 1, "/d").set_bytes(40);
+  Add(v1::Operation::GET, 2, "/d/f").set_relative(true);
+  Start();
+  actor_->Due(0);
+  Answer(Next(v1::OPEN), v1::OK, 7);
+  EXPECT_EQ(Next(v1::READ_DIR).command.page_bytes(), 40U);
+  actor_->Due(1);
+  const auto open = Next(v1::OPEN);
+  EXPECT_EQ(open.command.handle(), 7U);
+  EXPECT_EQ(open.command.path(), "f");
+  EXPECT_EQ(open.path, "/d/f");
+}
+
+TEST_F(ActorTest, ADeletingBatchCreatesTheNameWhoseAbsenceItGuards) {
+  Add(v1::Operation::BATCH).set_deletes(true);
+  Start();
+  actor_->Due(0);
+  Answer(Next(v1::OPEN), v1::OK, 7);
+  const v1::Command batch = Next(v1::BATCH).command;
+  ASSERT_EQ(batch.parts_size(), 2);
+  EXPECT_EQ(batch.guards(0).path(), batch.parts(0).path());
+  EXPECT_EQ(batch.parts(1).kind(), v1::DELETE);
+  EXPECT_EQ(batch.parts(1).handle(), 7U);
+}
+
+TEST_F(ActorTest, CancelsAnOpeningThatTakesTooLongAndOpensAgain) {
+  Add(v1::Operation::END_SESSION);
+  Start();
+  actor_->Due(0);
+  Answer(Next(v1::END_SESSION), v1::OK);
+  const auto open = Next(v1::OPEN_SESSION);
+  actor_->Woken(wakes_.at(0).id);
+  Answer(Next(v1::END_SESSION), v1::OK);
+  Answer(open, v1::CANCELLED);
+  ExpectNoCall();
+  actor_->Woken(wakes_.at(1).id);
+  Next(v1::OPEN_SESSION);
+}
+
 TEST_F(ActorTest, CountsMostlyAndNowAndThenWritesANumberOrNone) {
   for (Time at = 1; at <= 400; ++at) Add(v1::Operation::ADD, at, "/n0");
   Start();

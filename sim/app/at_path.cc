@@ -32,6 +32,7 @@ void Actor::ReadAtPath(uint32_t id) {
   v1::Command& command = NewCall(id, kind, operation.path());
   command.set_path(operation.path());
   command.set_with_stat(operation.with_stat());
+  if (kind == v1::READ_DIR_AT) command.set_page_bytes(operation.bytes());
 }
 
 void Actor::CompareWithSeen(const std::string& path, v1::Command& command) const {

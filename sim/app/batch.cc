@@ -12,6 +12,7 @@ void Actor::FillBatch(const Task& task, v1::Command& batch) {
   const v1::Operation& operation = OperationOf(task);
   const uint64_t draw = Scramble(static_cast<uint64_t>(operation.at_ns()));
   batch.clear_handle();
+  if (operation.deletes()) return FillDeletingBatch(task, batch);
   const auto add = [&](google::protobuf::RepeatedPtrField<v1::Command>& parts, v1::CommandKind kind, HandleId handle) {
     v1::Command& part = *parts.Add();
     part.set_kind(kind);
@@ -40,6 +41,21 @@ void Actor::FillBatch(const Task& task, v1::Command& batch) {
   for (int i = 0; draw % 8 < 2 && i < 2; ++i) {
     add(*batch.mutable_parts(), v1::CREATE, HandleId())->set_path("/" + Value(task.operation) + "-" + std::to_string(i));
   }
+}
+
+// Replaces the node by a file with another name if that name is free; otherwise it frees the name.
+void Actor::FillDeletingBatch(const Task& task, v1::Command& batch) const {
+  const auto of_other_name = [&](v1::Command& part, v1::CommandKind kind) -> v1::Command& {
+    part.set_kind(kind);
+    part.set_path(OperationOf(task).path() + "moved");
+    return part;
+  };
+  of_other_name(*batch.add_guards(), v1::GUARD);
+  of_other_name(*batch.add_parts(), v1::CREATE).set_contents(Value(task.operation));
+  v1::Command& removal = *batch.add_parts();
+  removal.set_kind(v1::DELETE);
+  removal.set_handle(task.handle.value());
+  of_other_name(*batch.add_otherwise(), v1::DELETE_AT);
 }
 
 // What the kept handle was not opened for: none is for ACLs, and some are for reading only. So the whole Batch must come to nothing.

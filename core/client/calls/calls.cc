@@ -36,10 +36,10 @@ void ClearLibraryFields(v1::Command& command) {
   command.clear_check_digits();
   command.clear_stale();
   if (command.kind() != v1::GET_LOCKS) command.clear_after();
-  command.clear_page_bytes();
   command.clear_untold();
   command.clear_trusted_ns();
-  if (ActOf(command.kind()) == v1::READ_DIR) command.set_page_bytes(kPageBytes);
+  const uint32_t page_bytes = command.page_bytes() == 0 ? kPageBytes : std::min(command.page_bytes(), kPageBytes);
+  command.set_page_bytes(ActOf(command.kind()) == v1::READ_DIR ? page_bytes : 0);
   if (command.kind() == v1::CHECK_SEQUENCER) {
     command.clear_handle();
   } else {

@@ -14,7 +14,8 @@
 
 namespace bramah::client {
 
-// How large a page may be, about: far below the largest message, and few enough for any directory.
+// How large a page may be, about: far below the largest message, and few enough for any directory. A call in a session
+// may ask for smaller ones.
 inline constexpr uint32_t kPageBytes = 1 << 20;
 // How often a listing starts over.
 inline constexpr int kListingRestartsMax = 3;
