@@ -140,7 +140,7 @@ TEST_F(StaleCheck, GoingBackBehindAnOwnChange) {
   Effects effects;
   const v1::Reply reply = Answer(effects, "/f");
   AfterStep(effects);
-  checker.Confirmed(1, 1, LogIndex(index + 1));
+  checker.Confirmed(1, 0, LogIndex(index + 1));
   Hear(CallId(1), reply);
   EXPECT_NE(Message().find("after it had seen"), std::string::npos) << Message();
 }
@@ -149,7 +149,7 @@ TEST_F(StaleCheck, ANewProcessHasSeenNothing) {
   Effects effects;
   const v1::Reply reply = Answer(effects, "/f");
   AfterStep(effects);
-  checker.Confirmed(1, 1, LogIndex(index + 1));
+  checker.Confirmed(1, 0, LogIndex(index + 1));
   checker.Stopped(1);
   Hear(CallId(1), reply);
   EXPECT_EQ(Message(), "");
