@@ -19,6 +19,14 @@ void Raft::ArmElection(Context& ctx, int factor) {
   ctx.out.Arm(TimerId::kElection, election_at_);
 }
 
+// A vote takes two syncs at the candidate and then two at the voter [ST-08], where an entry takes one. With four times the timeout,
+// disks that are fast enough to serve can therefore elect. The first retry is not delayed: its usual cause is a split vote.
+int Raft::Backoff() const {
+  const uint64_t leaderless = term_ - std::max(turn_in_, log_.last_term());
+  if (!options_.refinements.backoff || leaderless <= 2) return 1;
+  return leaderless == 3 ? 2 : 4;
+}
+
 // After a leader they stand for election in an order that all know and that differs from term to term: so one of them asks for
 // votes as soon as the others' promises have ended, and the next only if nothing has come of that. Later tries are drawn.
 Duration Raft::TurnAfter(ReplicaId leader) const {
@@ -79,7 +87,7 @@ void Raft::StartElection(Context& ctx, bool transferred) {
   SaveHardState(ctx);
   ctx.out.Event(CoreEvent::kTermChanged).term = term_;
   ctx.out.Event(CoreEvent::kBecameCandidate).term = term_;
-  ArmElection(ctx);
+  ArmElection(ctx, Backoff());
   SendVoteRequests(ctx);
   CountVotes(ctx);
 }
@@ -133,7 +141,7 @@ void Raft::OnVoteRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::Vo
       vote_ = from;
       SaveHardState(ctx);
     }
-    ArmElection(ctx);
+    ArmElection(ctx, Backoff());
     CoreEvent& event = ctx.out.Event(CoreEvent::kVoteGranted);
     event.term = term_;
     event.replica = from;

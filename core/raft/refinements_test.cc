@@ -61,5 +61,26 @@ TEST(RefinementsTest, WithoutTurnsEachHeartbeatDrawsATimeoutFromTheRange) {
   }
 }
 
+TEST(RefinementsTest, TheTimeoutAfterAVoteGrowsUntilThereIsALeader) {
+  for (const bool backoff : {true, false}) {
+    TestCluster cluster(3, {.pre_vote = false, .timeout_range = 0, .backoff = backoff});
+    const auto campaign = [&cluster](uint32_t id) {
+      Duration timeout = 0;
+      cluster.Advance(4 * TestCluster::kElectionMin);
+      cluster.Do(id, [&timeout](Raft& raft, Context& ctx) {
+        raft.OnElectionTimer(ctx);
+        for (const Effects::Ref ref : ctx.out.ops()) {
+          if (ref.op == Effects::Op::kArm) timeout = ctx.out.timer(ref).at - ctx.now;
+        }
+      });
+      return timeout / TestCluster::kElectionMin;
+    };
+    for (const int factor : {1, 1, 2, 4, 4}) EXPECT_EQ(campaign(1), backoff ? factor : 1);
+    cluster.Run();
+    ASSERT_EQ(cluster.raft(1).role(), Role::kLeader);
+    EXPECT_EQ(campaign(2), 1);
+  }
+}
+
 }  // namespace
 }  // namespace bramah::raft

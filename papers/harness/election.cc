@@ -81,7 +81,7 @@ class Cluster {
     options.self = ReplicaId(static_cast<uint32_t>(replicas_.size() + 1));
     options.heartbeat = set_up_.timeout.low / 2;
     if (set_up_.variant == Variant::kPaper)
-      options.refinements.pre_vote = options.refinements.promise = options.refinements.turns = false;
+      options.refinements = {.pre_vote = false, .promise = false, .turns = false, .backoff = false};
     options.refinements.timeout_range = set_up_.timeout.high - set_up_.timeout.low;
     Replica& replica = replicas_.emplace_back(&storage_options_, options, configuration_);
     const Identity identity{.cell = "papers", .member = options.self};
