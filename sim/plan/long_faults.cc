@@ -21,6 +21,9 @@ enum LongFamily : uint64_t {
   kMet = 2'005,
   kLeaving = 2'006,
   kStopped = 2'007,
+  kCore = 2'008,
+  kMasterCut = 2'009,
+  kSlowSyncs = 2'010,
 };
 
 std::string Replica(const v1::Plan& plan, Dice& dice) { return absl::StrCat("r", dice.In(1, plan.replicas())); }
@@ -41,6 +44,56 @@ void PlaceCalms(const Settings& settings, v1::Plan& plan) {
     Add(plan, v1::Fault::CALM, at, length);
     at += length;
   }
+}
+
+// Longer than a majority may take to begin an election.
+Duration DrawLasting(const v1::Plan& plan, Dice& dice) {
+  return 3 * kSecond + plan.knobs().founding_wait_ns() + dice.In(25, 60) * ElectionMinOf(plan);
+}
+
+// A bare majority and the clients have a calm. Each other replica is cut off in one direction or both, or has a slow disk.
+void SpareMajority(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kFaultTimes, kCore);
+  const uint32_t founders = FoundersOf(plan);
+  const Duration length = DrawLasting(plan, dice);
+  if (!dice.Hit(200'000) || founders < 3 || plan.clocks_lie() || 2 * length > plan.duration_ns()) return;
+  const Time at = dice.In(kSecond, plan.duration_ns() - length);
+  const int64_t first = dice.In(0, founders - 1);
+  const auto name = [&](uint32_t i) { return absl::StrCat("r", (first + i) % founders + 1); };
+  v1::Fault& calm = Add(plan, v1::Fault::CALM, at, length);
+  if (plan.clients() > 0) calm.add_core("c*");
+  for (uint32_t i = 0; i <= founders / 2; ++i) calm.add_core(name(i));
+  for (uint32_t i = founders / 2 + 1; i < founders; ++i) {
+    const int64_t how = dice.In(0, 3);
+    v1::Fault& fault = Add(plan, how == 0 ? v1::Fault::SLOW_DISK : v1::Fault::CUT, at, length);
+    if (how == 0) {
+      fault.add_process(name(i));
+      fault.set_amount(static_cast<uint64_t>(dice.LogIn(ElectionMinOf(plan) / 4, 10 * ElectionMinOf(plan))));
+      continue;
+    }
+    fault.add_from(how == 1 ? name(i) : "r*");
+    fault.add_to(how == 1 ? "r*" : name(i));
+    fault.set_both_ways(how == 3);
+  }
+}
+
+// The master hears no replica, while they all hear it and therefore do not campaign.
+void CutMasterForLong(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kFaultTimes, kMasterCut);
+  const Duration length = DrawLasting(plan, dice);
+  if (!dice.Hit(300'000) || FoundersOf(plan) < 3 || length + kSecond > plan.duration_ns()) return;
+  v1::Fault& cut = Add(plan, v1::Fault::CUT, dice.LogIn(kSecond, plan.duration_ns() - length), length);
+  cut.add_from("r*");
+  cut.add_to(std::string(kMaster));
+}
+
+// Fast enough to serve, but the four syncs of a vote take longer than an election timeout.
+void SlowAllSyncs(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kFaultTimes, kSlowSyncs);
+  const Duration election = ElectionMinOf(plan);
+  if (!dice.Hit(60'000) || plan.network().delay_max_ns() > election / 20 || plan.duration_ns() < 100 * election) return;
+  plan.mutable_disk()->set_sync_min_ns(election / 2);
+  plan.mutable_disk()->set_sync_max_ns(election * 3 / 5);
 }
 
 // Single messages that are several leaders late: votes, entries, their acknowledgements, and what clients are told.
@@ -216,6 +269,10 @@ void AddLongFaults(const Settings& settings, v1::Plan& plan) {
   SendImpostors(settings, plan);
   StopMachines(settings, plan);
   LetMastersLeave(settings, plan);
+  if (!settings.mixed) return;
+  SpareMajority(plan);
+  CutMasterForLong(plan);
+  SlowAllSyncs(plan);
 }
 
 }  // namespace bramah::sim

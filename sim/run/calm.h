@@ -1,11 +1,9 @@
 // Calm: judges a stretch of a run in which no fault is in force. The cell has to settle by itself: after few elections it has a
-// leader who stays, and what applications ask is answered.
+// leader who stays.
 #ifndef BRAMAH_SIM_RUN_CALM_H_
 #define BRAMAH_SIM_RUN_CALM_H_
 
 #include <optional>
-#include <utility>
-#include <vector>
 
 #include "absl/types/span.h"
 #include "core/api/event.h"
@@ -17,9 +15,6 @@
 
 namespace bramah::sim {
 
-// How long after the end of its faults a cell may take to have a leader that stays.
-Duration SettlingTime(const v1::Plan& plan);
-
 class Calm {
  public:
   // Faults were lifted at `from` and may be back at `until`; kNever: they never are. `plan` outlives the calm.
@@ -29,21 +24,18 @@ class Calm {
   std::optional<Obstacle> Happened(Time at, absl::Span<const CoreEvent> events);
   // When to look next; kNever: not again.
   Time due() const { return due_; }
-  // What is wrong at due(), which then moves on.
+  // What is wrong at due().
   std::optional<Obstacle> Look(const World& world);
 
  private:
-  void MakeRoom(Time at);
+  void AwaitLeaderUntil(Time at);
 
   const v1::Plan& plan_;
   Time settled_;  // by then there is a leader who stays
-  Time asked_;    // what is not answered then has to be answered before the calm is over; kNever: it is too short to say so
   Time until_;
   Time due_;
   uint32_t elections_ = 0;
   uint32_t asked_for_ = 0;  // elections that a leader asked for
-  bool renewed_ = false;    // since asked_ a transfer has renewed all leases
-  std::vector<std::pair<ProcessId, CallId>> unanswered_;  // at asked_
 };
 
 }  // namespace bramah::sim

@@ -3,20 +3,26 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "core/api/path.h"
-#include "core/base/rate_watch.h"
 #include "core/cell/cell.h"
 #include "sim/check/checker_ids.h"
 #include "sim/check/data/event_delivery.h"
 #include "sim/plan/plan.h"
+#include "sim/run/liveness_deadlines.h"
 
 namespace bramah::sim {
 namespace {
 
 constexpr std::string_view kDelivery = "event.delivery";
 
-// Of one operation: a handle, a lock, and both given back.
-constexpr uint64_t kEntriesPerTask = 4;
+// An operator's restart and a slow disk batch outlast the end of all faults.
+Duration LongestFaultTail(const v1::Plan& plan) {
+  Duration longest = 0;
+  for (const v1::Fault& fault : plan.fault()) {
+    if (IsOfOperator(fault.kind())) longest = std::max<Duration>(longest, fault.for_ns());
+    if (fault.kind() == v1::Fault::SLOW_DISK) longest = std::max(longest, static_cast<Duration>(fault.amount()));
+  }
+  return longest;
+}
 
 // Nothing is expected of who is gone, or came back without his disk.
 bool IsExpected(const World& world, ProcessId id) { return !world.GoneForGood(id) && !world.HasLostDisk(id); }
@@ -34,10 +40,11 @@ std::optional<Obstacle> FindReplicaObstacle(const World& world) {
   for (ProcessId id = 0; id < world.replicas(); ++id) {
     if (!IsExpected(world, id)) continue;
     const replica::ServerView* view = ServerAt(world, id);
-    if (view == nullptr || !view->ready) return Obstacle{kProgress, absl::StrCat(world.NameOf(id), " did not restart")};
+    if (view == nullptr || !view->ready)
+      return Obstacle{kProgress, absl::StrCat(world.NameOf(id), " did not restart"), Awaited::kRestart};
   }
   const replica::ServerView* const master = MasterOf(world);
-  if (master == nullptr) return Obstacle{kProgress, "no replica serves as master"};
+  if (master == nullptr) return Obstacle{kProgress, "no replica serves as master", Awaited::kMaster};
   for (const v1::Member& member : master->configuration->members()) {
     if (member.seat() == v1::SEAT_VOTER) continue;
     return Obstacle{kProgress, absl::StrCat("r", member.id(), " is still a ", v1::Seat_Name(member.seat()))};
@@ -54,7 +61,7 @@ std::optional<Obstacle> FindConvergenceObstacle(const World& world) {
     if (first == nullptr) first = view;
     if (view->applied == view->commit && view->applied == first->applied) continue;
     return Obstacle{kDrain, absl::StrCat(world.NameOf(id), " has applied ", view->applied.value(), " of ", view->commit.value(),
-                                         ", another replica ", first->applied.value())};
+                                    ", another replica ", first->applied.value())};
   }
   return std::nullopt;
 }
@@ -62,12 +69,14 @@ std::optional<Obstacle> FindConvergenceObstacle(const World& world) {
 std::optional<Obstacle> FindClientObstacle(const World& world) {
   for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
     if (world.GoneForGood(id)) continue;
-    if (world.NodeOf(id) == nullptr) return Obstacle{kProgress, absl::StrCat(world.NameOf(id), " did not restart")};
+    if (world.NodeOf(id) == nullptr)
+      return Obstacle{kProgress, absl::StrCat(world.NameOf(id), " did not restart"), Awaited::kRestart};
     const Application& actor = world.ApplicationOf(id);
     if (actor.idle()) continue;
     std::string what = actor.Describe();
     const std::string_view checker = TakeChecker(what, kProgress);
-    return Obstacle{checker, absl::StrCat(world.NameOf(id), ": ", what)};
+    const bool of_plan = actor.tasks() > 0 || !actor.Unanswered().empty();
+    return Obstacle{checker, absl::StrCat(world.NameOf(id), ": ", what), of_plan ? Awaited::kWork : Awaited::kService};
   }
   return std::nullopt;
 }
@@ -81,7 +90,8 @@ std::optional<Obstacle> FindSessionObstacle(const World& world, const std::set<S
   }
   for (SessionId session : sessions) {
     if (wanted.count(session) > 0) continue;
-    return Obstacle{kDrain, absl::StrCat("session ", session.value() & 0xffff'ffff'ffffu, " has outlived its client")};
+    return Obstacle{kDrain, absl::StrCat("session ", session.value() & 0xffff'ffff'ffffu, " has outlived its client"),
+                    Awaited::kLapse};
   }
   return std::nullopt;
 }
@@ -96,15 +106,16 @@ std::optional<Obstacle> FindZooKeeperObstacle(const World& world) {
     const auto* const client = static_cast<const ClientNode*>(world.NodeOf(id));
     if (client == nullptr) continue;
     const std::string left = client->DescribeZooKeeper();
-    if (!left.empty()) return Obstacle{kProgress, absl::StrCat("the ZooKeeper client ", world.NameOf(id), ": ", left)};
+    if (!left.empty())
+      return Obstacle{kProgress, absl::StrCat("the ZooKeeper client ", world.NameOf(id), ": ", left), Awaited::kZooKeeper};
     wanted.insert(client->zookeeper_session());
   }
   const zk::Store* const store = master.cell->zookeeper();
   if (store == nullptr) return std::nullopt;
   for (const auto& [session, state] : store->sessions()) {
     if (wanted.contains(session)) continue;
-    return Obstacle{kDrain,
-                    absl::StrCat("ZooKeeper session ", session.value() & 0xffff'ffff'ffffu, " has outlived its client")};
+    return Obstacle{kDrain, absl::StrCat("ZooKeeper session ", session.value() & 0xffff'ffff'ffffu, " has outlived its client"),
+                    Awaited::kZooKeeper};
   }
   return std::nullopt;
 }
@@ -115,12 +126,24 @@ std::optional<Obstacle> FindEventObstacle(const World& world) {
     const client::ClientView* view = ClientAt(world, id);
     if (view == nullptr || view->state != client::SessionState::kActive) continue;
     const auto untold = delivery.FindUntold(*view);
-    if (untold) return Obstacle{kDelivery, absl::StrCat(world.NameOf(id), " was not told ", *untold)};
+    if (untold) return Obstacle{kDelivery, absl::StrCat(world.NameOf(id), " was not told ", *untold), Awaited::kEvents};
   }
   return std::nullopt;
 }
 
 }  // namespace
+
+std::optional<ProcessId> LeaderOf(const World& world) {
+  std::optional<ProcessId> leader;
+  Term latest;
+  for (ProcessId id = 0; id < world.replicas(); ++id) {
+    const replica::ServerView* view = ServerAt(world, id);
+    if (view == nullptr || view->role != replica::Role::kLeader || view->term <= latest) continue;
+    leader = id;
+    latest = view->term;
+  }
+  return leader;
+}
 
 const replica::ServerView* MasterOf(const World& world) {
   const replica::ServerView* master = nullptr;
@@ -141,59 +164,44 @@ void LiveSessions::Applied(const CoreEvent& event) {
 }
 
 // Cheapest first: this is asked many times before everything has settled.
-std::optional<Obstacle> FindObstacle(const World& world, const LiveSessions& sessions, bool clocks_within_rho) {
+std::optional<Obstacle> FindObstacle(const World& world, const LiveSessions& sessions) {
   if (auto obstacle = FindReplicaObstacle(world)) return obstacle;
   if (auto obstacle = FindClientObstacle(world)) return obstacle;
   if (auto obstacle = FindConvergenceObstacle(world)) return obstacle;
   if (auto obstacle = FindSessionObstacle(world, sessions.sessions())) return obstacle;
   if (auto obstacle = FindZooKeeperObstacle(world)) return obstacle;
-  return clocks_within_rho ? FindEventObstacle(world) : std::nullopt;
+  return FindEventObstacle(world);
 }
 
-Duration EntriesTime(const v1::Plan& plan, uint64_t entries) {
-  const replica::ServerConfig config = MakeServerConfig(plan, ReplicaId(1));
-  const Duration round_trip = TimingOf(plan).election_min / 5;  // with both disks, as World::LiftFaults makes them
-  const uint64_t window = uint64_t{config.append_entries_max} * config.append_inflight_max;
-  return static_cast<Duration>((entries + window - 1) / window) * round_trip;
-}
-
-uint64_t EntriesUncommitted(const World& world) {
-  uint64_t most = 0;
-  for (ProcessId id = 0; id < world.replicas(); ++id) {
-    const replica::ServerView* view = ServerAt(world, id);
-    if (view == nullptr || view->role != replica::Role::kLeader) continue;
-    most = std::max(most, view->log->last().value() - view->commit.value());
-  }
-  return most;
-}
-
-Duration SettlingBound(const v1::Plan& plan, const World& world) {
+Duration DeadlineOf(Awaited awaited, const World& world) {
+  const v1::Plan& plan = world.plan();
   const Timing timing = TimingOf(plan);
-  Duration bound = 10 * kSecond + 60 * timing.election_min + 4 * timing.lease_max + 2 * timing.grace;
-  if (plan.clock_watch()) bound += (RateWatch::kCalm + 2) * RateWatch::kLook;
-  uint64_t entries = EntriesUncommitted(world);
-  for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
-    if (world.GoneForGood(id)) continue;
-    bound += world.ApplicationOf(id).HoldsLeft();
-    entries += kEntriesPerTask * world.ApplicationOf(id).tasks();
+  switch (awaited) {
+    case Awaited::kRestart:
+      return SettlingTime(plan) + LongestFaultTail(plan);
+    case Awaited::kMaster:  // it commits its first entry, and waits for the caches of dead clients [D-10]
+      return SettlingTime(plan) + CatchUpTime(world) + LapseTime(world);
+    case Awaited::kCatchUp:
+      return CatchUpTime(world) + LongestFaultTail(plan);
+    case Awaited::kWork:
+    case Awaited::kEvents:
+      return WorkTime(world);
+    case Awaited::kService:  // the world cannot see what it waits for; it may lose two sessions in a row
+      return WorkTime(world) + 2 * (SettlingTime(plan) + 2 * timing.lease_max + timing.grace);
+    case Awaited::kLapse:
+      return SettlingTime(plan) + LapseTime(world);
+    case Awaited::kZooKeeper:
+      return ZooKeeperTime(world);
   }
-  bound += EntriesTime(plan, entries);
-  if (plan.knobs().request_rate() > 0) bound += static_cast<Duration>(entries) * kSecond / plan.knobs().request_rate();
-  if (plan.network().bytes_per_second() > 0) {
-    uint64_t bytes = 0;  // of all files, which may have to reach a master and then a follower, in a snapshot and in the log
-    for (const v1::Operation& operation : plan.operation()) bytes += operation.bytes();
-    bound += static_cast<Duration>(4 * bytes / plan.network().bytes_per_second() + 1) * kSecond;
-  }
-  // Of holders that were lost while faults could strike.
-  Duration delay = 0;
-  // Each ZooKeeper client may stay away once and hold a lock once, and the session of a dead one has to expire.
-  Duration zookeeper = 0;
-  for (const v1::Operation& operation : plan.operation()) {
-    delay = std::max<Duration>(delay, operation.lock_delay_ns());
-    if (IsOfZooKeeper(operation.kind()))
-      zookeeper = std::max(zookeeper, operation.hold_ns() * (plan.clients() + 1) + 4 * ZkTimeoutOf(plan));
-  }
-  return bound + std::min(delay, kLockDelayMax) + zookeeper;
+  return 0;
+}
+
+const char* NameOf(Awaited awaited) {
+  constexpr const char* kNames[] = {"processes to restart",        "a master to take over",
+                                    "replicas to catch up",        "operations to finish",
+                                    "the service to finish",       "the sessions of departed clients to lapse",
+                                    "ZooKeeper clients to finish", "events to arrive"};
+  return kNames[static_cast<size_t>(awaited)];
 }
 
 }  // namespace bramah::sim

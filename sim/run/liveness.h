@@ -1,7 +1,8 @@
-// Liveness: after all faults were lifted everything pending must finish within a bound that follows from the plan's settings.
+// Liveness: after all faults were lifted everything pending must finish, each kind of work within its own deadline.
 #ifndef BRAMAH_SIM_RUN_LIVENESS_H_
 #define BRAMAH_SIM_RUN_LIVENESS_H_
 
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
@@ -25,32 +26,33 @@ class LiveSessions {
   std::set<SessionId> sessions_;
 };
 
+inline constexpr std::string_view kMajority = "liveness.majority";
 inline constexpr std::string_view kProgress = "liveness.progress";
 inline constexpr std::string_view kStable = "liveness.stable";
 inline constexpr std::string_view kDrain = "liveness.drain";
+
+enum class Awaited : uint8_t { kRestart, kMaster, kCatchUp, kWork, kService, kLapse, kZooKeeper, kEvents };
 
 // What is still in the way of a settled world.
 struct Obstacle {
   std::string_view checker;  // one of these, event.delivery, or one that a service names
   std::string what;
+  Awaited awaited = Awaited::kCatchUp;
 };
 
+// Of the replicas that lead, the one with the latest term.
+std::optional<ProcessId> LeaderOf(const World& world);
 // Of the replicas that serve, the one with the latest term; null: none does.
 const replica::ServerView* MasterOf(const World& world);
 
 // Nothing if a master serves, every live application got its answers and is done, all live replicas have applied the same, only
 // live clients have sessions, and whoever watches a node was told of its latest state [EV-02, EV-05].
-// If clocks lie, nobody has to have been told.
-std::optional<Obstacle> FindObstacle(const World& world, const LiveSessions& sessions, bool clocks_within_rho);
+std::optional<Obstacle> FindObstacle(const World& world, const LiveSessions& sessions);
 
-// How long the log needs for so many entries more while no fault is in force: its followers take a window of them in a round trip.
-Duration EntriesTime(const v1::Plan& plan, uint64_t entries);
-// Entries of leaders that are not committed.
-uint64_t EntriesUncommitted(const World& world);
-
-// How long the world may take to settle from now on: a generous sum of elections, leases, grace periods, of what applications
-// mean to hold and of the entries that they still make.
-Duration SettlingBound(const v1::Plan& plan, const World& world);
+// How long an obstacle of this kind may last from now on.
+Duration DeadlineOf(Awaited awaited, const World& world);
+// "the sessions of departed clients to lapse"
+const char* NameOf(Awaited awaited);
 
 }  // namespace bramah::sim
 

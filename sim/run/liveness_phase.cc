@@ -5,18 +5,22 @@
 #include "absl/strings/str_cat.h"
 #include "sim/base/short_text.h"
 #include "sim/plan/plan.h"
+#include "sim/run/liveness_deadlines.h"
 
 namespace bramah::sim {
 namespace {
 
 // How often the liveness phase looks whether everything has settled.
 constexpr Duration kLook = 50 * kMillisecond;
+// How often the majority and the calls are judged, beside whenever a fault begins or ends.
+constexpr Duration kHealthLook = 200 * kMillisecond;
 // Replicas redial at intervals, so a transfer right after the faults would wait for that.
 constexpr Duration kReconnected = 500 * kMillisecond;
 // A command of the maintenance is given again if its session has ended, which short leases allow even without faults.
 constexpr int kOrderAttempts = 5;
 // So is one that adds a member, once, if tiny windows make the log take longer to send than the operator polls.
 constexpr Duration kCatchUpAwaited = 30 * kSecond;
+constexpr Duration kOperatorPoll = 100 * kMillisecond;
 
 // A plan may have membership commands after its duration, which would interfere.
 Time MaintenanceFrom(const v1::Plan& plan) {
@@ -35,12 +39,62 @@ void LivenessPhase::Stepped(Time at, ProcessId process, const Node&, const Input
   if (maintenance_.has_value()) ReportIf(maintenance_->Happened(at, effects.events()));
   for (const CoreEvent& event : effects.events()) {
     if (event.kind == CoreEvent::kApplied) sessions_.Applied(event);
+    if (event.kind == CoreEvent::kBecameCandidate) majority_.Campaigned(process, event.term);
   }
 }
 
 void LivenessPhase::Ordered(Time, ProcessId, const Application::Order& order) {
   ordered_ = order.code;
-  if (order.command.kind() != v1::EVICT_SESSION) renewed_ += TimingOf(plan_).lease_max + 2 * ZkTimeoutOf(plan_);
+  ordering_ = 0;
+  left_.clear();  // it may have changed the master, which renews the leases of dead clients
+}
+
+void LivenessPhase::Lifted(Time) {
+  calm_.reset();
+  calm_until_ = kNever;
+  LookAtFaults();
+}
+
+void LivenessPhase::Calmed(Time at, Time until) {
+  calm_.emplace(plan_, at, until);
+  calm_until_ = until;
+}
+
+void LivenessPhase::Struck(Time, const Strike& strike) {
+  LookAtFaults();
+  const auto has_replica = [this](const std::vector<ProcessId>& ids) { return !ids.empty() && world_.IsReplica(ids.front()); };
+  if (!has_replica(strike.processes) && !(has_replica(strike.from) && has_replica(strike.to))) return;
+  for (const auto* const struck : {&strike.processes, &strike.from, &strike.to}) {
+    for (const ProcessId id : *struck) {
+      if (world_.IsReplica(id)) majority_.Disturbed(id);
+    }
+  }
+}
+
+void LivenessPhase::Crashed(Time at, ProcessId process, bool) {
+  look_at_ = at;
+  if (world_.IsReplica(process)) majority_.Disturbed(process);
+}
+
+void LivenessPhase::Delivered(Time, ProcessId from, ProcessId, const Message& message) {
+  const auto* const reply = message.As<v1::SnapshotReply>();
+  if (reply != nullptr && world_.IsReplica(from)) majority_.SnapshotAcknowledged(from, reply->next_offset());
+}
+
+// Observers hear of a fault before it takes effect.
+void LivenessPhase::LookAtFaults() {
+  faults_changed_ = true;
+  look_at_ = world_.now();
+}
+
+void LivenessPhase::Look() {
+  const Time now = world_.now();
+  if (calm_.has_value() && calm_->due() <= now) ReportIf(calm_->Look(world_));
+  look_at_ = now + kHealthLook;
+  health_.Update(std::exchange(faults_changed_, false));
+  const std::string_view checker = now < calm_until_ ? kProgress : kMajority;
+  if (const auto overdue = majority_.Look(/*may_found=*/!operator_.erred())) reporter_->Report(checker, now, *overdue);
+  if (const auto overdue = calls_.Look(operator_.opening_wait())) reporter_->Report(checker, now, *overdue);
 }
 
 void LivenessPhase::ReportIf(const std::optional<Obstacle>& obstacle) {
@@ -53,13 +107,15 @@ bool LivenessPhase::Check() {
     operator_.CheckMistakes();
   }
   if (operator_.NeedsRestore()) {
-    if (!plan_.maintenance() || !operator_.RestoreFromDirectory())
-      return advance_(world_.now());  // nothing can be expected of it
+    if (!plan_.maintenance() || !operator_.RestoreFromDirectory()) {
+      world_.Note("the cell need not settle: mistakes have stopped it, and nobody can restore it");
+      return advance_(world_.now());
+    }
   }
   if (!AwaitOpening()) return false;
-  if (!plan_.clocks_lie()) calm_.emplace(plan_, world_.now(), kNever);
-  if (!plan_.maintenance()) return Settle();
-  return advance_(MaintenanceFrom(plan_)) && Settle() && Maintain();
+  calm_.emplace(plan_, world_.now(), kNever);
+  if (!plan_.maintenance()) return Settle() && StayQuiet();
+  return advance_(MaintenanceFrom(plan_)) && Settle() && Maintain() && StayQuiet();
 }
 
 bool LivenessPhase::AwaitOpening() {
@@ -72,27 +128,40 @@ bool LivenessPhase::AwaitOpening() {
 }
 
 bool LivenessPhase::Settle(const std::function<std::optional<Obstacle>()>& more) {
-  const Time deadline = world_.now() + SettlingBound(plan_, world_);
-  renewed_ = 0;
+  left_.clear();
   for (Time look = world_.now();; look += kLook) {
     if (!advance_(look)) return false;
-    std::optional<Obstacle> obstacle = FindObstacle(world_, sessions_, !plan_.clocks_lie());
+    std::optional<Obstacle> obstacle = FindObstacle(world_, sessions_);
     if (!obstacle && more != nullptr) obstacle = more();
     if (!obstacle) return true;
-    if (look < deadline + renewed_) continue;
-    const Duration waited = (look - plan_.duration_ns()) / kMillisecond;
-    reporter_->Report(obstacle->checker, look, absl::StrCat(waited, " ms after the last fault: ", obstacle->what));
+    const auto [left, begins] = left_.try_emplace(obstacle->awaited);
+    if (begins) left->second = DeadlineOf(obstacle->awaited, world_) + ordering_;
+    left->second -= kLook;
+    if (left->second >= 0) continue;
+    reporter_->Report(obstacle->checker, look,
+                      absl::StrCat("the deadline for ", NameOf(obstacle->awaited), " has passed ",
+                                   (look - plan_.duration_ns()) / kMillisecond, " ms after the last fault: ", obstacle->what));
     return !reporter_->failed();  // one that is ignored leaves the history to be judged
   }
+}
+
+bool LivenessPhase::StayQuiet() {
+  while (calm_.has_value() && calm_->due() != kNever) {
+    if (!advance_(calm_->due())) return false;
+  }
+  return advance_(world_.now() + 3 * ElectionMinOf(plan_)) && Settle();
 }
 
 bool LivenessPhase::Maintain() {
   ProcessId client = world_.replicas();
   const ProcessId end = plan_.operators() == 0 ? world_.processes() : std::min(client + plan_.operators(), world_.processes());
   while (client < end && world_.GoneForGood(client)) ++client;
-  if (client == end) return true;
+  if (client == end) {
+    world_.Note("there is no maintenance: all operators' clients are stopped");
+    return true;
+  }
   const auto is_settled = [this] {
-    return !FindObstacle(world_, sessions_, !plan_.clocks_lie()).has_value();
+    return !FindObstacle(world_, sessions_).has_value();
   };
   // A master that is about to leave, or that was just told to, would spoil the count of elections.
   const auto is_transferring = [this] {
@@ -112,11 +181,15 @@ bool LivenessPhase::Maintain() {
 bool LivenessPhase::Carry(const v1::Command& order, ProcessId client) {
   for (int attempt = 0; attempt < kOrderAttempts; ++attempt) {
     ordered_.reset();
-    if (!world_.Command(client, order)) return false;
+    if (!world_.Command(client, order)) {
+      world_.Note(absl::StrCat("there is no maintenance: the application of ", world_.NameOf(client), " takes no commands"));
+      return false;
+    }
+    ordering_ = kCatchUpAwaited + EntriesTime(world_, 1) * (kCatchUpAwaited / kOperatorPoll);
     if (!Settle()) return false;
     if (ordered_ == v1::OK) return true;
     const replica::ServerView* const master = MasterOf(world_);
-    const bool slow_log = master != nullptr && EntriesTime(plan_, master->log->last().value()) > kCatchUpAwaited;
+    const bool slow_log = master != nullptr && EntriesTime(world_, master->log->last().value()) > kCatchUpAwaited;
     const bool gave_up_early = ordered_ == v1::TIMED_OUT && order.change().has_joins() && slow_log && attempt == 0;
     if (ordered_ != v1::SESSION_EXPIRED && ordered_ != v1::NO_SESSION && !gave_up_early) break;
   }

@@ -1,14 +1,19 @@
-// LivenessPhase: judges the progress of one cell, in calms and after all faults have ended.
+// LivenessPhase: judges the progress of one cell, while faults last, in calms, and after all faults have ended.
 #ifndef BRAMAH_SIM_RUN_LIVENESS_PHASE_H_
 #define BRAMAH_SIM_RUN_LIVENESS_PHASE_H_
 
+#include <algorithm>
 #include <functional>
+#include <map>
 #include <optional>
 #include <utility>
 
 #include "sim/check/reporter.h"
 #include "sim/run/calm.h"
 #include "sim/run/liveness.h"
+#include "sim/run/liveness_calls.h"
+#include "sim/run/liveness_health.h"
+#include "sim/run/liveness_majority.h"
 #include "sim/run/maintenance.h"
 #include "sim/run/operator.h"
 #include "sim/world/world.h"
@@ -24,24 +29,32 @@ class LivenessPhase : public Observer {
   LivenessPhase(World& world, Operator& machines, Reporter* reporter, Advance advance)
       : plan_(world.plan()), world_(world), operator_(machines), reporter_(reporter), advance_(std::move(advance)) {}
 
-  // When the run has to call Look; kNever: not again.
-  Time due() const { return calm_.has_value() ? calm_->due() : kNever; }
-  void Look() { ReportIf(calm_->Look(world_)); }
+  // When the run has to call Look.
+  Time due() const { return std::min(look_at_, calm_.has_value() ? calm_->due() : kNever); }
+  void Look();
   // Runs the phase; false as soon as there is a violation. REQUIRES: all faults are lifted.
   bool Check();
 
   void Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects& effects) override;
   void Ordered(Time, ProcessId, const Application::Order& order) override;
-  void Lifted(Time) override { calm_.reset(); }
-  void Calmed(Time at, Time until) override { calm_.emplace(plan_, at, until); }
+  void Lifted(Time) override;
+  void Calmed(Time at, Time until) override;
+  void Struck(Time, const Strike& strike) override;
+  void FaultEnded(Time, const Strike&) override { LookAtFaults(); }
+  void Crashed(Time at, ProcessId process, bool) override;
+  void Delivered(Time, ProcessId from, ProcessId, const Message& message) override;
+  void Due(Time, ProcessId, const v1::Operation&, bool) override { left_.clear(); }
   void Restored(Time, const cell::Cell&) override { sessions_ = LiveSessions(); }
 
  private:
+  void LookAtFaults();
   void ReportIf(const std::optional<Obstacle>& obstacle);
   // Until a restored cell serves, or has had the time to.
   bool AwaitOpening();
   // Until nothing is in the way of a settled world and `more` finds nothing either.
   bool Settle(const std::function<std::optional<Obstacle>()>& more = nullptr);
+  // Until a leader has to stay, and then for longer than any follower waits for one.
+  bool StayQuiet();
   bool Maintain();
   bool Carry(const v1::Command& order, ProcessId client);
 
@@ -54,7 +67,14 @@ class LivenessPhase : public Observer {
   std::optional<Calm> calm_;  // the latest; one that is over has no more to say
   std::optional<Maintenance> maintenance_;
   std::optional<v1::Code> ordered_;  // how the latest command of an operator has ended
-  Duration renewed_ = 0;  // a lease for each command that may have changed the master, which renews the leases of dead clients
+  Duration ordering_ = 0;            // for so long the present command of the maintenance may poll
+  Health health_{world_};
+  MajorityChecker majority_{world_, health_};
+  CallChecker calls_{world_, health_};
+  Time look_at_ = 0;
+  bool faults_changed_ = true;  // since the last look
+  Time calm_until_ = 0;         // no fault is in force before
+  std::map<Awaited, Duration> left_;  // of the deadlines that have begun; each runs while its obstacle is the first
 };
 
 }  // namespace bramah::sim

@@ -13,6 +13,9 @@
 #include "core/wire/kinds.h"
 #include "sim/plan/plan.h"
 #include "sim/run/calm.h"
+#include "sim/run/liveness_calls.h"
+#include "sim/run/liveness_deadlines.h"
+#include "sim/run/liveness_majority.h"
 #include "sim/run/nodes.h"
 
 namespace bramah::sim {
@@ -46,9 +49,8 @@ class Deaf : public ServerNode {
 
 class LivenessTest : public testing::Test, public Observer {
  protected:
-  void Run(Time until, Hears hears, void (*change)(v1::Plan&) = nullptr) {
-    plan_ = *ParsePlan(kLivenessCell);
-    if (change != nullptr) change(plan_);
+  void Run(Time until, Hears hears, const std::string& more = "") {
+    plan_ = *ParsePlan(kLivenessCell + more);
     hears_ = std::move(hears);
     for (uint32_t id = 1; id <= plan_.replicas(); ++id) configs_.push_back(MakeServerConfig(plan_, ReplicaId(id)));
     client_ = MakeClientConfig(plan_, 1);
@@ -63,11 +65,28 @@ class LivenessTest : public testing::Test, public Observer {
     while (world_->Advance(until)) {
     }
   }
-  std::optional<Obstacle> Find() { return FindObstacle(*world_, sessions_, /*clocks_within_rho=*/true); }
+  // The first report of the checkers that judge while faults last; empty: none.
+  std::string WatchUntil(Time until) {
+    Health health(*world_);
+    MajorityChecker majority(*world_, health);
+    CallChecker calls(*world_, health);
+    majority_ = &majority;
+    std::optional<std::string> overdue;
+    while (!overdue.has_value() && world_->now() < until) {
+      AdvanceTo(world_->now() + 100 * kMillisecond);
+      health.Update(/*faults_changed=*/true);
+      overdue = majority.Look(/*may_found=*/true);
+      if (!overdue.has_value()) overdue = calls.Look(/*opening_wait=*/0);
+    }
+    majority_ = nullptr;
+    return overdue.value_or("");
+  }
+  std::optional<Obstacle> Find() { return FindObstacle(*world_, sessions_); }
 
   void Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects& effects) override {
     for (const CoreEvent& event : effects.events()) {
       if (event.kind == CoreEvent::kApplied) sessions_.Applied(event);
+      if (event.kind == CoreEvent::kBecameCandidate && majority_ != nullptr) majority_->Campaigned(process, event.term);
     }
     if (calm_.has_value() && process < plan_.replicas() && !found_) found_ = calm_->Happened(at, effects.events());
   }
@@ -78,6 +97,7 @@ class LivenessTest : public testing::Test, public Observer {
   client::ClientConfig client_;
   std::unique_ptr<World> world_;
   LiveSessions sessions_;
+  MajorityChecker* majority_ = nullptr;
   std::optional<Calm> calm_;
   std::optional<Obstacle> found_;  // by calm_
 };
@@ -159,39 +179,71 @@ TEST_F(LivenessTest, ACalmDemandsThatElectionsEnd) {
     return vote == nullptr || vote->pre_vote();
   });
   calm_.emplace(plan_, 0, kNever);
-  AdvanceTo(calm_->due());
+  AdvanceTo(30 * kSecond);
   ASSERT_TRUE(found_.has_value());
   EXPECT_NE(found_->what.find("elections without a fault"), std::string::npos) << found_->what;
 }
 
-TEST_F(LivenessTest, ACalmDemandsAnswers) {
-  for (const bool heard : {true, false}) {
-    Run(9 * kSecond, [heard](ProcessId, const Message& message) { return heard || message.kind != MessageKind::kRequest; });
-    calm_.emplace(plan_, 0, 40 * kSecond);
-    int looks = 0;
-    std::optional<Obstacle> obstacle;
-    for (; calm_->due() < kNever; ++looks) {
-      AdvanceTo(calm_->due());
-      obstacle = calm_->Look(*world_);
-    }
-    EXPECT_EQ(looks, 3);
-    EXPECT_EQ(obstacle.has_value() ? obstacle->checker : "", heard ? "" : "liveness.progress");
-  }
+bool NoVotes(ProcessId, const Message& message) { return message.kind != MessageKind::kVoteReply; }
+bool NoRequests(ProcessId, const Message& message) { return message.kind != MessageKind::kRequest; }
+
+TEST_F(LivenessTest, AMajorityReplacesAMasterThatHearsNobody) {
+  Run(0, Everything, R"(fault { kind: CUT at_ns: 2000000000 from: "r*" to: "master" })");
+  EXPECT_EQ(WatchUntil(30 * kSecond), "");
 }
 
-TEST_F(LivenessTest, ANarrowLogIsGivenMoreTime) {
-  const auto narrow = [](v1::Plan& plan) {
-    plan.mutable_knobs()->set_election_min_ns(400 * kMillisecond);
-    plan.mutable_knobs()->set_append_entries_max(2);
-    plan.mutable_knobs()->set_append_inflight_max(1);
-    for (int i = 0; i < 200; ++i) *plan.add_operation() = plan.operation(0);
-  };
-  Run(kSecond, Everything, narrow);
-  EXPECT_EQ(EntriesTime(plan_, 0), 0);
-  EXPECT_EQ(EntriesTime(plan_, 3), 2 * 80 * kMillisecond);
-  const Duration slow = SettlingBound(plan_, *world_);
-  plan_.mutable_knobs()->set_append_entries_max(64);
-  EXPECT_GT(slow, SettlingBound(plan_, *world_) + 10 * kSecond);
+TEST_F(LivenessTest, AMajorityHasToCampaignWhileTheRestIsCutOff) {
+  Run(0, NoVotes, R"(fault { kind: CUT from: "r1" to: "r*" })");
+  const std::string overdue = WatchUntil(30 * kSecond);
+  EXPECT_TRUE(overdue.starts_with("the majority r2 r3 ") && overdue.ends_with("no election begins")) << overdue;
+}
+
+TEST_F(LivenessTest, AMajorityHasToWinAnElection) {
+  Run(0, [](ProcessId, const Message& message) { return NoVotes(0, message) || message.As<v1::VoteReply>()->pre_vote(); });
+  EXPECT_TRUE(WatchUntil(60 * kSecond).ends_with("20 elections have failed"));
+}
+
+TEST_F(LivenessTest, ReplicasBeyondTheLimitsAreNoMajority) {
+  Run(0, NoVotes, R"(fault { kind: CUT from: "r1" to: "r*" } fault { kind: SLOW_DISK process: "r2" amount: 300000000 })");
+  EXPECT_EQ(WatchUntil(30 * kSecond), "");
+}
+
+TEST_F(LivenessTest, AClientThatReachesTheMasterHasToBeAnswered) {
+  Run(0, NoRequests, R"(fault { kind: CUT from: "r1" to: "r*" })");
+  const std::string overdue = WatchUntil(30 * kSecond);
+  EXPECT_NE(overdue.find("call OPEN /a is not answered"), std::string::npos) << overdue;
+}
+
+TEST_F(LivenessTest, AClientThatIsCutOffMayWait) {
+  Run(0, NoRequests, R"(fault { kind: CUT from: "r*" to: "c1" })");
+  EXPECT_EQ(WatchUntil(30 * kSecond), "");
+}
+
+TEST_F(LivenessTest, ACalmWithACoreSparesOnlyTheCore) {
+  Run(3 * kSecond, Everything, R"(
+    fault { kind: CUT from: "r*" to: "r*" }
+    fault { kind: SLOW_DISK process: "r*" amount: 1000 for_ns: 4000000000 }
+    fault { kind: CALM at_ns: 1000000000 for_ns: 4000000000 core: "r1" core: "r2" }
+    fault { kind: PAUSE at_ns: 2000000000 process: "r*" })");
+  EXPECT_NE(MasterOf(*world_), nullptr);
+  for (const ProcessId id : {1U, 2U}) {
+    EXPECT_EQ(world_->links().IsCut(0, id), id == 2);
+    EXPECT_EQ(world_->IsPaused(id), id == 2);
+    EXPECT_EQ(world_->DiskDelayOf(id), id == 2 ? 1000 : 0);
+  }
+  AdvanceTo(6 * kSecond);
+  EXPECT_TRUE(world_->links().IsCut(0, 1));
+  EXPECT_EQ(world_->DiskDelayOf(1), 0);
+}
+
+TEST_F(LivenessTest, ADeadlineGrowsOnlyWithItsOwnCause) {
+  Run(5 * kSecond, Everything);
+  const Duration catch_up = DeadlineOf(Awaited::kCatchUp, *world_);
+  const Duration lapse = DeadlineOf(Awaited::kLapse, *world_);
+  plan_.mutable_knobs()->set_append_entries_max(1);
+  plan_.mutable_knobs()->set_append_inflight_max(1);
+  EXPECT_GT(DeadlineOf(Awaited::kCatchUp, *world_), catch_up);
+  EXPECT_EQ(DeadlineOf(Awaited::kLapse, *world_), lapse);
 }
 
 }  // namespace

@@ -1,20 +1,40 @@
 // The end of faults: for a calm, or for good.
 #include <algorithm>
+#include <utility>
+#include <vector>
 
+#include "sim/plan/plan.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
 
 void World::BeginCalm(const Strike& strike) {
-  LiftFaults();
-  Notify(&Observer::Calmed, now_ + strike.fault->for_ns());
+  if (strike.fault->core().empty()) {
+    LiftFaults();
+    return Notify(&Observer::Calmed, now_ + strike.fault->for_ns());
+  }
+  core_ = Resolve(strike.fault->core(), kAnybody);
+  for (Strike& earlier : strikes_) SpareCore(earlier);  // so that their ends leave the core alone
+  links_.Spare(core_);
+  BreakMisled();
+  for (const ProcessId process : core_) EndFaultsOf(*hosts_[process]);
 }
 
-bool World::SpareCore(Strike&) { return false; }
+// Links spares the links itself. What operators do and what is for good still happens, because later steps of a plan rely on it.
+bool World::SpareCore(Strike& strike) {
+  const v1::Fault::Kind kind = strike.fault->kind();
+  if (core_.empty() || IsOfOperator(kind) || kind == v1::Fault::STOP_REPLICA || kind == v1::Fault::STOP_CLIENT) return false;
+  if (kind == v1::Fault::CALM) return !strike.fault->core().empty();
+  std::vector<ProcessId>& struck = kind == v1::Fault::IMPOSTOR ? strike.from : strike.processes;
+  const auto in_core = [this](ProcessId id) { return std::binary_search(core_.begin(), core_.end(), id); };
+  return std::erase_if(struck, in_core) > 0 && struck.empty();
+}
 
-// Faults may strike again; what was in force before the calm stays lifted.
+// Faults may strike again; what was in force before the calm stays lifted, except on the links of a core.
 void World::EndCalm() {
   lifted_ = false;
+  links_.Spare({});
+  if (!std::exchange(core_, {}).empty()) BreakMisled();
   links_.Follow(plan_.network());
   disk_times_ = plan_.disk();
 }
@@ -22,6 +42,7 @@ void World::EndCalm() {
 void World::LiftFaults() {
   lifted_ = true;
   ++lifts_;
+  core_.clear();
   Notify(&Observer::Lifted);
   const Duration election = plan_.knobs().election_min_ns();
   const Duration prompt = election > 0 ? std::max<Duration>(2, election / 20) : 5 * kMillisecond;
@@ -32,26 +53,28 @@ void World::LiftFaults() {
   disk_times_.set_write_min_ns(std::min(disk_times_.write_min_ns(), disk_times_.write_max_ns()));
   disk_times_.set_sync_max_ns(std::min<int64_t>(disk_times_.sync_max_ns(), prompt / 2));
   disk_times_.set_sync_min_ns(std::min(disk_times_.sync_min_ns(), disk_times_.sync_max_ns()));
-  for (const auto& host : hosts_) {
-    host->sync_failures = host->write_failures = host->no_space = 0;
-    host->slow_disk = 0;
-    // A cell most of whose clocks are known to be wrong has no master.
-    if (plan_.clock_watch() && plan_.clocks_lie()) host->drift_ppm = 0;
-    host->freezes = 0;
-    host->slews = 0;
-    host->slew_ppm = 0;
-    SetClock(*host, 0);
-    host->between_effects = {};
-    host->loses_disk = false;
-    host->impostures = 0;
-    if (host->node == nullptr && !GoneForGood(host->id)) {
-      host->down_until = std::max(now_, host->kept_down_until);
-      ScheduleBoot(*host, now_);
-    }
-    if (!host->paused) continue;
-    host->paused_until = now_;
-    Schedule(now_, {.kind = Happening::kResume, .process = host->id, .incarnation = host->incarnation});
+  for (const auto& host : hosts_) EndFaultsOf(*host);
+}
+
+void World::EndFaultsOf(Host& host) {
+  host.sync_failures = host.write_failures = host.no_space = 0;
+  host.slow_disk = 0;
+  // A cell most of whose clocks are known to be wrong has no master.
+  if (plan_.clock_watch() && plan_.clocks_lie()) host.drift_ppm = 0;
+  host.freezes = 0;
+  host.slews = 0;
+  host.slew_ppm = 0;
+  SetClock(host, 0);
+  host.between_effects = {};
+  host.loses_disk = false;
+  host.impostures = 0;
+  if (host.node == nullptr && !GoneForGood(host.id)) {
+    host.down_until = std::max(now_, host.kept_down_until);
+    ScheduleBoot(host, now_);
   }
+  if (!host.paused) return;
+  host.paused_until = now_;
+  Schedule(now_, {.kind = Happening::kResume, .process = host.id, .incarnation = host.incarnation});
 }
 
 }  // namespace bramah::sim

@@ -1,0 +1,51 @@
+// Health: since when each process and link has been within the limits under which the cell promises progress.
+//
+// With E the minimum election timeout, the limits are:
+//   process  it runs, is not paused, and its clock goes and is trusted
+//   replica  also: it has recovered, its disk is intact and writable, and one sync and one round trip take at most 3/4 E
+//   link     it is open in both directions and slowed by at most E/20, and at most 5 % of all messages are lost or late
+#ifndef BRAMAH_SIM_RUN_LIVENESS_HEALTH_H_
+#define BRAMAH_SIM_RUN_LIVENESS_HEALTH_H_
+
+#include <cstdint>
+#include <vector>
+
+#include "core/base/time.h"
+#include "sim/world/world.h"
+
+namespace bramah::sim {
+
+class Health {
+ public:
+  // `world` outlives it.
+  explicit Health(const World& world);
+
+  // Call it regularly, and with `faults_changed` right after each fault has begun or ended.
+  void Update(bool faults_changed);
+  // kNever: it is outside the limits now.
+  Time Since(ProcessId process) const { return processes_[process].since; }
+  // Of both processes and their link. REQUIRES: `server` is a replica or runs a proxy.
+  Time Since(ProcessId process, ProcessId server) const;
+
+ private:
+  struct State {
+    // `delay`: how long work that begins now may be under way, even if the fault ends at once.
+    void Set(Time now, bool healthy, Duration delay);
+
+    Time since = kNever;
+    Duration lingers = 0;
+  };
+
+  bool IsHealthy(ProcessId process) const;
+  void UpdateLinks();
+
+  const World& world_;
+  Duration election_;
+  uint32_t servers_;
+  std::vector<State> processes_;
+  std::vector<State> links_;  // by process, then server
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_RUN_LIVENESS_HEALTH_H_

@@ -1,0 +1,109 @@
+#include "sim/run/liveness_majority.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/base/decision.h"
+#include "sim/run/liveness.h"
+#include "sim/run/liveness_deadlines.h"
+#include "sim/run/nodes.h"
+
+namespace bramah::sim {
+
+MajorityChecker::MajorityChecker(const World& world, const Health& health)
+    : world_(world),
+      health_(health),
+      campaign_time_(CampaignTime(world.plan())),
+      snapshot_offsets_(world.replicas()),
+      campaigned_(world.replicas()) {}
+
+void MajorityChecker::Campaigned(ProcessId replica, Term term) {
+  campaigned_[replica] = true;
+  if (elections_.empty() || term > elections_.back().term) elections_.push_back({world_.now(), term});
+}
+
+void MajorityChecker::Disturbed(ProcessId replica) {
+  if (campaigned_[replica]) Restart();
+}
+
+void MajorityChecker::Restart() {
+  progress_at_ = world_.now();
+  elections_.clear();
+  campaigned_.assign(campaigned_.size(), false);
+}
+
+// A leader without work counts only if it could commit: its own word is not enough.
+bool MajorityChecker::Progresses() {
+  const std::optional<ProcessId> leader = LeaderOf(world_);
+  if (!leader.has_value()) return false;
+  const replica::ServerView& view = *ServerAt(world_, *leader);
+  if (std::exchange(term_, view.term) != view.term) needed_ = view.log->last();
+  needed_ = std::max(needed_, view.commit);
+  uint64_t position = view.commit.value();
+  const auto answers = [&](ReplicaId member) {
+    const ProcessId id = member.value() - 1;
+    const replica::ServerView* const follower = ServerAt(world_, id);
+    if (follower == nullptr || world_.IsPaused(id)) return false;
+    if (world_.links().IsCut(id, *leader) || world_.links().IsCut(*leader, id)) return false;
+    if (id != *leader && follower->durable < needed_) position += follower->durable.value() + snapshot_offsets_[id];
+    return true;
+  };
+  if (world_.IsPaused(*leader) || !MayDecide(view.configuration, world_.replicas(), answers)) return false;
+  return std::exchange(position_, position) != position || view.commit == view.log->last();
+}
+
+std::optional<std::string> MajorityChecker::Look(bool may_found) {
+  if (Progresses()) Restart();
+  const Time latest = elections_.empty() ? progress_at_ : elections_.back().at;
+  const bool silent = world_.now() - latest > campaign_time_;
+  if (!silent && elections_.size() <= kElectionsMax) return std::nullopt;
+  const Time since = silent ? world_.now() - campaign_time_ : elections_[elections_.size() - kElectionsMax - 1].at;
+  std::string names;
+  for (const ProcessId id : FindMajority(since, may_found)) absl::StrAppend(&names, names.empty() ? "" : " ", world_.NameOf(id));
+  if (names.empty()) return std::nullopt;
+  Restart();
+  return absl::StrCat("the majority ", names, " has been connected for ", (world_.now() - since) / kMillisecond,
+                      " ms, but no leader commits and ",
+                      silent ? "no election begins" : absl::StrCat(kElectionsMax, " elections have failed"));
+}
+
+// A replica can be elected by the members that it knows, if their logs are no newer than its own.
+std::vector<ProcessId> MajorityChecker::FindMajority(Time since, bool may_found) const {
+  const auto log_of = [this](ProcessId id) {
+    const raft::Log& log = *ServerAt(world_, id)->log;
+    return std::pair(log.last_term(), log.last());
+  };
+  for (ProcessId candidate = 0; candidate < world_.replicas(); ++candidate) {
+    if (health_.Since(candidate) > since || (!may_found && !log_of(candidate).second)) continue;
+    std::vector<ProcessId> voters;
+    for (const v1::Member& member : ServerAt(world_, candidate)->configuration->members()) {
+      const ProcessId id = member.id() - 1;
+      if (member.seat() == v1::SEAT_LEARNER || member.endpoint() != world_.EndpointAt(id)) continue;
+      if (health_.Since(candidate, id) <= since && log_of(id) <= log_of(candidate)) voters.push_back(id);
+    }
+    if (std::vector<ProcessId> found = FindClique(voters, candidate, since); !found.empty()) return found;
+  }
+  return {};
+}
+
+// Of two replicas without a healthy link, one has to be left out.
+std::vector<ProcessId> MajorityChecker::FindClique(const std::vector<ProcessId>& among, ProcessId candidate, Time since) const {
+  const auto has = [&among](ReplicaId id) { return std::find(among.begin(), among.end(), id.value() - 1) != among.end(); };
+  if (!has(ReplicaId(candidate + 1)) || !MayDecide(ServerAt(world_, candidate)->configuration, world_.replicas(), has)) return {};
+  const auto without = [&](ProcessId id) {
+    std::vector<ProcessId> rest = among;
+    std::erase(rest, id);
+    return FindClique(rest, candidate, since);
+  };
+  for (const ProcessId a : among) {
+    for (const ProcessId b : among) {
+      if (health_.Since(a, b) <= since) continue;
+      const std::vector<ProcessId> found = without(a);
+      return found.empty() ? without(b) : found;
+    }
+  }
+  return among;
+}
+
+}  // namespace bramah::sim
