@@ -25,11 +25,13 @@ void CertaintyChecker::Stopped(uint32_t client) {
 }
 
 void CertaintyChecker::AfterStep(Time at, uint32_t client, const client::ClientView& view) {
-  if (view.state != client::SessionState::kActive || view.held == nullptr) return;
+  if (view.state != client::SessionState::kActive || view.held == nullptr || view.held->empty()) return;
+  const LocalClock& unadjusted = unadjusted_[client - 1];
+  const Time end = unadjusted.ToReal(unadjusted.ToLocal(at) + view.lease_end - clocks_[client - 1].ToLocal(at));
   // After a pause, a step of the process's ZooKeeper client may come before the library has looked at its clock.
-  if (clocks_[client - 1].ToReal(view.lease_end) <= at) return;
+  if (end <= at) return;
   for (const client::HeldLock& lock : *view.held) {
-    const Promise promise{client, lock.mode, lock.permit, view.lease_end};
+    const Promise promise{client, lock.mode, lock.permit, end};
     if (promises_.insert_or_assign({lock.path, view.session, client::AtMaster(lock.handle)}, promise).second) {
       Check(at, client, view.session, lock);
     }
@@ -40,13 +42,14 @@ void CertaintyChecker::Check(Time at, uint32_t client, SessionId session, const 
   auto other = promises_.lower_bound({lock.path, SessionId(), HandleId()});
   while (other != promises_.end() && std::get<0>(other->first) == lock.path) {
     const Promise& promise = other->second;
-    const Time end = clocks_[promise.client - 1].ToReal(promise.local_end);
+    const Time end = promise.end;
     const bool beside = promise.mode == lock.mode && (lock.mode == v1::SHARED || promise.permit != lock.permit);
     if (end > at && !beside && std::get<1>(other->first) != session) {
       reporter_->Report(
           "lock.certainty", at,
           absl::StrCat("c", client, " holds ", lock.path, ", which is guaranteed to c", promise.client, " for another ",
-                       TimeText(end - at)));
+                       TimeText(end - at)),
+          {Subject::Client(client), Subject::Client(promise.client)});
     }
     other = end <= at ? promises_.erase(other) : std::next(other);
   }

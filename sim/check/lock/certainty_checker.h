@@ -1,6 +1,8 @@
 // lock.certainty: for as long as a client was once certain of a lock, no other session holds it in a conflicting way, whoever
 // removes the node meanwhile [INV-33, D-86]. What the holder's own session does ends the promise: a release, a close, a removal,
 // its end or the death of its process. Needs clocks within rho, and a cell with FEATURE_LOCKS.
+//
+// The promise is a duration (Lock::certain_for), which passes at the clock's unadjusted rate. A later slew does not prolong it.
 #ifndef BRAMAH_SIM_CHECK_LOCK_CERTAINTY_CHECKER_H_
 #define BRAMAH_SIM_CHECK_LOCK_CERTAINTY_CHECKER_H_
 
@@ -21,7 +23,7 @@ namespace bramah::sim {
 class CertaintyChecker {
  public:
   CertaintyChecker(std::vector<LocalClock> client_clocks, Reporter* reporter)
-      : reporter_(reporter), clocks_(std::move(client_clocks)) {}
+      : reporter_(reporter), unadjusted_(client_clocks), clocks_(std::move(client_clocks)) {}
 
   void ClockChanged(uint32_t client, const LocalClock& clock) { clocks_[client - 1] = clock; }
   // At the first application of an entry, and of each part of a Batch.
@@ -29,21 +31,20 @@ class CertaintyChecker {
   void AfterStep(Time at, uint32_t client, const client::ClientView& view);
   // A dead process relies on nothing.
   void Stopped(uint32_t client);
-  // The promises so far do not count.
-  void Forget() { promises_.clear(); }
 
  private:
   struct Promise {
     uint32_t client = 0;
     v1::LockMode mode = v1::FREE;
     uint32_t permit = 0;
-    Time local_end = 0;
+    Time end = 0;  // in real time
   };
   using Key = std::tuple<std::string, SessionId, HandleId>;  // path, and the holder as the master knows it
 
   void Check(Time at, uint32_t client, SessionId session, const client::HeldLock& lock);
 
   Reporter* reporter_;
+  std::vector<LocalClock> unadjusted_;
   std::vector<LocalClock> clocks_;
   absl::btree_map<Key, Promise> promises_;
 };

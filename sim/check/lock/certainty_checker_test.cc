@@ -49,6 +49,18 @@ TEST_F(CertaintyCheckerTest, AcceptsOneAfterIt) {
   EXPECT_EQ(Fired(), "");
 }
 
+TEST_F(CertaintyCheckerTest, AClockThatIsSlowedLaterDoesNotProlongThePromise) {
+  checker_.ClockChanged(1, {.drift_ppm = -500'000, .offset = 100});
+  Step(1'000, 2, {Held(v1::EXCLUSIVE)});
+  EXPECT_EQ(Fired(), "");
+}
+
+TEST_F(CertaintyCheckerTest, AClockThatIsSpedUpLaterDoesNotShortenIt) {
+  checker_.ClockChanged(1, {.drift_ppm = 500'000, .offset = -100});
+  Step(999, 2, {Held(v1::EXCLUSIVE)});
+  EXPECT_EQ(Fired(), "lock.certainty");
+}
+
 TEST_F(CertaintyCheckerTest, ALeaseIsAPromiseUntilItsLastInstant) {
   Step(500, 2, {Held(v1::EXCLUSIVE)}, 0);
   EXPECT_EQ(Fired(), "");
