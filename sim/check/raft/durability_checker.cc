@@ -1,6 +1,9 @@
 #include "sim/check/raft/durability_checker.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
+#include "core/raft/raft.h"
 #include "sim/base/decision.h"
 
 namespace bramah::sim {
@@ -14,7 +17,8 @@ DurabilityChecker::DurabilityChecker(uint32_t replicas, bool synced_late, const 
 }
 
 void DurabilityChecker::Fail(Time at, ReplicaId replica, const std::string& what) {
-  reporter_->Report("raft.durable_before_ack", at, absl::StrCat("r", replica.value(), " ", what));
+  reporter_->Report("raft.durable_before_ack", at, absl::StrCat("r", replica.value(), " ", what),
+                    {Subject::Replica(replica.value())});
 }
 
 void DurabilityChecker::Carried(ReplicaId replica, const FileOp& op) {
@@ -40,14 +44,26 @@ void DurabilityChecker::AfterStep(Time at, ReplicaId replica, const ServerView& 
     own.acked = log.Holds(rewritten.Prev()) ? rewritten.Prev() : LogIndex();
     if (own.acked) own.acked_mark = log.At(own.acked);
   }
-  if (view.role == Role::kLeader && (own.role != Role::kLeader || view.term != own.seen_term)) CheckElected(at, replica, view);
-  if (view.role == Role::kLeader && view.commit > own.commit) CheckCommit(at, replica, view);
-  if (view.configuration != nullptr && (view.configured_at != own.configured_at || view.term != own.seen_term)) {
+  const bool leads = view.role == Role::kLeader;
+  if (leads && (own.role != Role::kLeader || view.term != own.seen_term)) {
+    own.matches.assign(replicas_.size(), LogIndex());
+    CheckElected(at, replica, view);
+  }
+  own.seen_term = view.term;
+  for (uint32_t id = 1; leads && view.raft != nullptr && id <= replicas_.size(); ++id) {
+    const LogIndex match = view.raft->MatchOf(ReplicaId(id));
+    if (std::exchange(own.matches[id - 1], match) != match && match) Counted(at, replica, ReplicaId(id), match);
+  }
+  if (leads && view.commit > own.commit && raft_->log(replica).Holds(view.commit)) {
+    CheckCommit(at, replica, view);
+    CheckElectable(at, replica, view);
+  }
+  const bool replaced = recovered || (view.changed_from && view.changed_from <= view.configured_at.Next());
+  if (view.ready && view.configuration != nullptr && (view.configured_at != own.configured_at || replaced)) {
     own.configured_at = view.configured_at;
     own.configuration = *view.configuration;
   }
   own.role = view.role;
-  own.seen_term = view.term;
   own.commit = view.commit;
 }
 
@@ -76,18 +92,64 @@ void DurabilityChecker::CheckElected(Time at, ReplicaId replica, const ServerVie
 
 void DurabilityChecker::CheckCommit(Time at, ReplicaId replica, const ServerView& view) {
   const ShadowLog& log = raft_->log(replica);
-  if (!log.Holds(view.commit)) return;
   const auto covers = [&](ReplicaId id) { return Of(id).disk.Covers(view.commit, log.At(view.commit)); };
   const auto count = static_cast<uint32_t>(replicas_.size());
   // What is committed may change the members in the same step.
-  const v1::Configuration& before = Of(replica).configuration;
+  const std::optional<v1::Configuration>& before = Of(replica).configuration;
   if (MayDecide(view.configuration, count, covers)) return;
-  if (!before.members().empty() && MayDecide(&before, count, covers)) return;
+  if (before.has_value() && MayDecide(&*before, count, covers)) return;
   std::string disks;
   for (uint32_t id = 1; id <= count; ++id) {
     if (covers(ReplicaId(id))) absl::StrAppend(&disks, " r", id);
   }
   Fail(at, replica, absl::StrCat("committed index ", view.commit.value(), ", which is durable on too few disks:", disks));
+}
+
+void DurabilityChecker::CheckElectable(Time at, ReplicaId leader, const ServerView& view) {
+  const EntryMark& mark = raft_->log(leader).At(view.commit);
+  const auto fail = [&](const auto&... why) {
+    reporter_->Report("raft.electable", at, absl::StrCat("r", leader.value(), " committed index ", view.commit.value(), why...),
+                      {Subject::Replica(leader.value())});
+  };
+  for (uint32_t id = 1; id <= replicas_.size(); ++id) {
+    const ShadowLog& log = raft_->log(ReplicaId(id));
+    const bool has = view.commit <= log.base() || (log.Holds(view.commit) && log.At(view.commit) == mark);
+    if (!has && CouldWin(ReplicaId(id))) fail("; r", id, " lacks that entry and could still win an election");
+  }
+  if (mark.term != view.term) fail(" of term ", mark.term.value(), " without an entry of its own term ", view.term.value());
+}
+
+// A replica that has lost its disk neither campaigns nor votes [D-31]. An empty one can only found a cell.
+bool DurabilityChecker::CouldWin(ReplicaId candidate) {
+  const Replica& own = Of(candidate);
+  const ShadowLog& log = raft_->log(candidate);
+  if (own.disk_lost || !log.last()) return false;
+  const std::pair end(log.TermAt(log.last()), log.last());
+  return MayDecide(own.configuration.has_value() ? &*own.configuration : nullptr, static_cast<uint32_t>(replicas_.size()),
+                   [&](ReplicaId voter) { return !Of(voter).disk_lost && DurableEnd(voter) <= end; });
+}
+
+// While a newer snapshot is being installed, the term of the durable one is known only by its upper bound.
+std::pair<Term, LogIndex> DurabilityChecker::DurableEnd(ReplicaId replica) {
+  const ShadowLog& log = raft_->log(replica);
+  const DurableState& disk = Of(replica).disk;
+  return disk.End(log.TermAt(std::clamp(disk.snapshot(), log.base(), log.last())));
+}
+
+void DurabilityChecker::Counted(Time at, ReplicaId leader, ReplicaId follower, LogIndex match) {
+  const Term term = Of(leader).seen_term;
+  const auto fail = [&](const char* what) {
+    reporter_->Report("raft.true_match", at,
+                      absl::StrCat("r", leader.value(), ", leader of term ", term.value(), ", counts index ", match.value(),
+                                   " for r", follower.value(), ", which ", what),
+                      {Subject::Replica(leader.value()), Subject::Replica(follower.value())});
+  };
+  Replica& other = Of(follower);
+  if (other.acked_in[term] < match) return fail("has not acknowledged it in that term");
+  if (other.seen_term > term || other.disk.HoldsTerm(term.Next())) return;
+  const ShadowLog& log = raft_->log(leader);
+  const bool stored = log.Holds(match) ? other.disk.Covers(match, log.At(match)) : other.disk.Covers(match);
+  if (!stored) fail("lacks that entry on its disk");
 }
 
 void DurabilityChecker::MessageLeft(Time at, ReplicaId from, const Claim& claim) {
@@ -96,6 +158,10 @@ void DurabilityChecker::MessageLeft(Time at, ReplicaId from, const Claim& claim)
     if (taken_back)
       Fail(at, from, "acknowledged entries on an empty disk, though the cell has the id of its lost disk on record");
     return;
+  }
+  if (claim.index) {
+    LogIndex& acked = Of(from).acked_in[claim.term];
+    acked = std::max(acked, claim.index);
   }
   switch (claim.kind) {
     case Claim::kNone:
@@ -118,7 +184,7 @@ void DurabilityChecker::Told(Replica& replica, Term term) {
 void DurabilityChecker::OnVote(Time at, ReplicaId from, Term term) {
   Replica& own = Of(from);
   const ReplicaId vote = raft_->VoteIn(term, from);
-  if (!(raft_->Remembers(term) ? own.disk.HoldsVote(term, vote) : own.disk.HoldsTerm(term))) {
+  if (!own.disk.HoldsVote(term, vote)) {
     Fail(at, from, absl::StrCat("notified r", vote.value(), " of its vote in term ", term.value(), ", which is not durable"));
   }
   Told(own, term);

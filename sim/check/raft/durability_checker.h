@@ -5,12 +5,21 @@
 //   - a leader counts its own vote and its own entries only when they are durable: what it commits is on a majority of the disks
 //   - what was told is still there after every recovery
 //   - who lost his disk never acknowledges anything again: nobody takes him for the member that he was [D-31]
+//
+// Two more invariants rest on the same knowledge of the disks. They break at the mistake, several elections before Raft's five.
+//
+//   raft.electable   a leader commits only up to an entry of its own term, and then no replica that lacks the entry could
+//                    win an election in its own configuration, even if all voters fell back to their durable logs
+//   raft.true_match  a follower has acknowledged its match index in the leader's term, and has that entry or a later term
 #ifndef BRAMAH_SIM_CHECK_RAFT_DURABILITY_CHECKER_H_
 #define BRAMAH_SIM_CHECK_RAFT_DURABILITY_CHECKER_H_
 
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "absl/container/btree_map.h"
 #include "core/api/files.h"
 #include "core/replica/view.h"
 #include "sim/base/claim.h"
@@ -33,6 +42,8 @@ class DurabilityChecker {
   // recovery.
   void AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, LogIndex rewritten, bool recovered);
   void MessageLeft(Time at, ReplicaId from, const Claim& claim);
+  // `leader` counts the log of `follower` up to `match`. AfterStep calls it for a view that shows match indexes.
+  void Counted(Time at, ReplicaId leader, ReplicaId follower, LogIndex match);
 
  private:
   struct Replica {
@@ -42,12 +53,14 @@ class DurabilityChecker {
     ReplicaId vote;       // in `term`, none if no vote was told
     LogIndex acked;       // highest index that was acknowledged and not replaced since
     EntryMark acked_mark;
+    absl::btree_map<Term, LogIndex> acked_in;  // highest index that was acknowledged in each term
     // What the last step showed.
     replica::Role role = replica::Role::kFollower;
     Term seen_term;
     LogIndex commit;
-    v1::Configuration configuration;  // no members: all replicas vote
+    std::optional<v1::Configuration> configuration;  // none: all replicas vote
     LogIndex configured_at;
+    std::vector<LogIndex> matches;  // as leader, by follower
     bool halted = false;
     bool disk_lost = false;
   };
@@ -57,6 +70,9 @@ class DurabilityChecker {
   void CheckRecovery(Time at, ReplicaId replica, const replica::ServerView& view);
   void CheckElected(Time at, ReplicaId replica, const replica::ServerView& view);
   void CheckCommit(Time at, ReplicaId replica, const replica::ServerView& view);
+  void CheckElectable(Time at, ReplicaId leader, const replica::ServerView& view);
+  bool CouldWin(ReplicaId candidate);
+  std::pair<Term, LogIndex> DurableEnd(ReplicaId replica);
   void Told(Replica& replica, Term term);
   void OnVote(Time at, ReplicaId from, Term term);
   void OnAppend(Time at, ReplicaId from, Term term, LogIndex index);

@@ -276,16 +276,98 @@ TEST_F(DurabilityCheckerTest, AVoteSavedForAnother) {
   EXPECT_EQ(Fired(), kId);
 }
 
-TEST_F(DurabilityCheckerTest, AVoteInAForgottenTermStillNeedsADurableTerm) {
-  for (uint64_t term = 2; raft_.Remembers(Term(1)); ++term) Vote(kR1, term, kR1);
+TEST_F(DurabilityCheckerTest, AVoteIsJudgedHoweverOldItsTermIs) {
+  for (uint64_t term = 2; term < 200; ++term) Vote(kR1, term, kR1);
   const ReplicaId careful(3);
   Vote(careful, 1, kR1);
   SaveVote(careful, 1, 1);
   TellVote(careful, 1);
   EXPECT_EQ(Fired(), "");
   Vote(kR2, 1, kR1);
+  SaveVote(kR2, 1, 3);
   TellVote(kR2, 1);
   EXPECT_EQ(Fired(), kId);
+}
+
+// Figure 8 of the Raft paper: r1 leads term 3 and shares an entry of term 1 with r2, where r3 has one of term 2.
+class FigureEightTest : public DurabilityCheckerTest {
+ protected:
+  static constexpr ReplicaId kRival{3};
+
+  FigureEightTest() {
+    Store(kRival, 2);
+    for (const ReplicaId id : {kR1, kR2}) {
+      Store(id, 1);
+      Vote(id, 3, kR1);
+      SaveVote(id, 3, 1);
+    }
+    At(kR1).Lead(3, kR1);
+    Step(kR1);
+  }
+  void Store(ReplicaId id, uint64_t term) {
+    Append(id, term, "a");
+    Save(id, At(id).log().last().value(), {MakeEntry(term, "a")});
+  }
+  std::string Commit(uint64_t index) {
+    At(kR1).Commit(index);
+    Step(kR1);
+    return reporter_.first().value_or(Violation()).message;
+  }
+  // r3 takes itself for a voter, and r1 for a member with this seat.
+  void ConfigureRival(v1::Seat seat) {
+    for (const uint32_t id : {1, 3}) {
+      v1::Member& member = *configuration_.add_members();
+      member.set_id(id);
+      member.set_seat(id == 1 ? seat : v1::SEAT_VOTER);
+    }
+    At(kRival).view().configuration = &configuration_;
+    Step(kRival, true);
+  }
+
+  v1::Configuration configuration_;
+};
+
+TEST_F(FigureEightTest, FindsTheRivalThatCouldReplaceACommittedEntry) {
+  EXPECT_EQ(Commit(1), "r1 committed index 1; r3 lacks that entry and could still win an election");
+  EXPECT_EQ(Fired(), "raft.electable");
+}
+
+TEST_F(FigureEightTest, TheCommitRuleHoldsWithoutARival) {
+  LoseDisk(kRival);
+  EXPECT_EQ(Commit(1), "r1 committed index 1 of term 1 without an entry of its own term 3");
+}
+
+TEST_F(FigureEightTest, AnEntryOfTheLeadersTermShutsTheRivalOut) {
+  for (const ReplicaId id : {kR1, kR2}) Store(id, 3);
+  EXPECT_EQ(Commit(2), "");
+}
+
+TEST_F(FigureEightTest, ARivalCountsVotesInItsOwnConfiguration) {
+  ConfigureRival(v1::SEAT_LEARNER);
+  for (const ReplicaId id : {kR1, kR2}) Store(id, 3);
+  EXPECT_EQ(Commit(2), "r1 committed index 2; r3 lacks that entry and could still win an election");
+}
+
+TEST_F(FigureEightTest, ARivalInAJointConfigurationNeedsBothMajorities) {
+  ConfigureRival(v1::SEAT_LEAVING);
+  for (const ReplicaId id : {kR1, kR2}) Store(id, 3);
+  EXPECT_EQ(Commit(2), "");
+}
+
+TEST_F(FigureEightTest, AnAcknowledgementOfAnEarlierTermIsNoMatch) {
+  Acknowledge(kR2, 1, 1);
+  checker_.Counted(now_, kR1, kR2, LogIndex(1));
+  EXPECT_EQ(Fired(), "raft.true_match");
+}
+
+TEST_F(FigureEightTest, AMatchNeedsTheLeadersEntry) {
+  Acknowledge(kR2, 3, 1);
+  checker_.Counted(now_, kR1, kR2, LogIndex(1));
+  SaveVote(kRival, 3, 0);
+  Acknowledge(kRival, 3, 1);
+  EXPECT_EQ(Fired(), "");
+  checker_.Counted(now_, kR1, kRival, LogIndex(1));
+  EXPECT_EQ(Fired(), "raft.true_match");
 }
 
 TEST_F(DurabilityCheckerTest, PreVotesAndRefusalsPromiseNothing) {

@@ -154,4 +154,9 @@ bool DurableState::Covers(LogIndex index, const EntryMark& mark) const {
   return index <= snapshot() || entries_[index - first_].mark == mark;
 }
 
+std::pair<Term, LogIndex> DurableState::End(Term snapshot_term) const {
+  const std::pair end(snapshot_term, snapshot());
+  return Covers(snapshot().Next()) ? std::max(end, std::pair(entries_.back().mark.term, last())) : end;
+}
+
 }  // namespace bramah::sim

@@ -39,6 +39,8 @@ class DurableState {
   // Covers(index), and if the log holds it, with this mark.
   bool Covers(LogIndex index, const EntryMark& mark) const;
   LogIndex snapshot() const { return snapshots_.empty() ? LogIndex() : *snapshots_.rbegin(); }
+  // Term and index of the last entry that a recovery finds at least. `snapshot_term`: of the entry at snapshot().
+  std::pair<Term, LogIndex> End(Term snapshot_term) const;
 
  private:
   struct Write {

@@ -12,7 +12,6 @@ namespace {
 using replica::Role;
 using replica::ServerView;
 
-constexpr size_t kTermsKept = 64;       // ballots of so many newest terms
 constexpr uint64_t kTrimEvery = 1'024;  // entries
 constexpr uint64_t kSlack = 64;         // indexes kept below every base
 
@@ -68,10 +67,7 @@ void RaftChecker::NoteVote(Time at, ReplicaId replica, const Seen& seen, const S
   if (seen.disk_lost) return;
   auto& ballots = ballots_[view.term];
   if (ballots.empty()) ballots.resize(seen_.size());
-  if (ballots_.size() > kTermsKept) ballots_.erase(ballots_.begin());
-  const auto it = ballots_.find(view.term);
-  if (it == ballots_.end()) return;
-  Ballot& ballot = it->second[replica.value() - 1];
+  Ballot& ballot = ballots[replica.value() - 1];
   // A vote that died in memory with its process was never told to anybody: the next incarnation may vote again.
   if (ballot.candidate && ballot.candidate != view.vote && ballot.incarnation == seen.incarnation) {
     reporter_->Report("raft.election_safety", at,
@@ -93,7 +89,7 @@ void RaftChecker::NoteLeader(Time at, ReplicaId replica, const ServerView& view)
     if (voted) absl::StrAppend(&voters, " ", Name(voter));
     return voted;
   });
-  if (!elected && ballots_.contains(view.term)) {
+  if (!elected) {
     reporter_->Report("raft.election_safety", at,
                       absl::StrCat(Name(replica), " leads term ", view.term.value(), " with too few votes:", voters));
   }

@@ -36,10 +36,8 @@ class RaftChecker {
 
   // The log of `replica` as its memory holds it, or held it when it crashed.
   const ShadowLog& log(ReplicaId replica) const { return Of(replica).log; }
-  // Whom `replica` was seen to vote for in `term`; none if it was not seen, or is long ago.
+  // Whom `replica` was seen to vote for in `term`; none if it was not seen.
   ReplicaId VoteIn(Term term, ReplicaId replica) const;
-  // False for a term so far below the latest that its votes are not kept.
-  bool Remembers(Term term) const { return ballots_.empty() || term >= ballots_.begin()->first; }
   // The whole log of `replica` against the table, entry by entry.
   void Recheck(Time at, ReplicaId replica, const replica::ServerView& view);
   // No replica needs anything below this index again.
@@ -88,7 +86,7 @@ class RaftChecker {
   Reporter* reporter_;
   std::vector<Seen> seen_;
   absl::btree_map<Term, ReplicaId> leaders_;
-  absl::btree_map<Term, std::vector<Ballot>> ballots_;  // by voter; the newest terms only
+  absl::btree_map<Term, std::vector<Ballot>> ballots_;  // by voter
   // By the term in which it was committed. Both the terms and the indexes rise.
   absl::btree_map<Term, Committed> committed_;
   IndexTable<Rows> rows_;
