@@ -1,0 +1,35 @@
+// lease.session and lease.cache at a client [L2, L7, A-12]. A local lease rests on a delivered response, counts from the first
+// transmission of its request, and is shortened by the drift. No time counts that an unreliable clock may have measured. The
+// cache is used only within these leases.
+#ifndef BRAMAH_SIM_RULES_CLIENT_RULES_H_
+#define BRAMAH_SIM_RULES_CLIENT_RULES_H_
+
+#include "core/client/client.h"
+#include "sim/rules/observed_step.h"
+#include "sim/rules/request_times.h"
+
+namespace bramah::sim {
+
+class ClientRules {
+ public:
+  explicit ClientRules(const LeaseSettings& settings) : settings_(settings) {}
+
+  void AfterStep(const ObservedStep& step, const client::ClientView& view);
+
+ private:
+  void Received(const Message& message);
+  void Sent(const ObservedStep& step, const Message& message);
+  Time CacheEnd() const;
+
+  LeaseSettings settings_;
+  RequestTimes sent_;
+  SessionId session_;
+  // The latest ends that the delivered responses justify.
+  Time lease_end_ = kLongAgo;
+  Time cache_lease_end_ = kLongAgo;
+  bool needs_cache_lease_ = false;  // it has said so to the master
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_RULES_CLIENT_RULES_H_

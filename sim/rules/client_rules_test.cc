@@ -1,0 +1,69 @@
+#include "sim/rules/client_rules.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "sim/rules/testing/step_script.h"
+
+namespace bramah::sim {
+namespace {
+
+using testing::StartsWith;
+
+// A KeepAlive was sent at 1,000 and again at 1,100.
+class ClientRulesTest : public testing::Test, protected StepScript {
+ protected:
+  ClientRulesTest() {
+    view_.session = SessionId(7);
+    for (const Time now : {1'000, 1'100}) {
+      Send<v1::KeepAlive>("session: 7 nonce: 1 caches: true");
+      EXPECT_EQ(At(now), "");
+    }
+  }
+  std::string At(Time now) { return Play(now, rules_, view_); }
+  std::string Believe(Time until, const std::string& request = "session: 7 nonce: 1") {
+    Receive<v1::KeepAliveReply>(request + " hold_ns: 100 lease_ns: 900");
+    view_.lease_end = until;
+    return At(1'200);
+  }
+
+  ClientRules rules_{kHalvingSettings};
+  client::ClientView view_;
+};
+
+TEST_F(ClientRulesTest, ALeaseCountsFromTheFirstTransmissionLessTheDrift) {
+  EXPECT_EQ(Believe(1'500), "");
+  EXPECT_THAT(Believe(1'501), StartsWith("lease.session"));
+}
+
+TEST_F(ClientRulesTest, AResponseToAnotherRequestJustifiesNothing) {
+  EXPECT_THAT(Believe(1'201, "session: 7 nonce: 2"), StartsWith("lease.session"));
+}
+
+TEST_F(ClientRulesTest, AnUnreliableClockEndsTheLeaseAndVoidsEarlierRequests) {
+  EXPECT_EQ(Believe(1'500), "");
+  TrustClock(false);
+  EXPECT_THAT(At(1'200), StartsWith("lease.session"));
+  view_.lease_end = 1'200;
+  TrustClock(true);
+  EXPECT_EQ(At(1'200), "");
+  EXPECT_THAT(Believe(1'500), StartsWith("lease.session"));
+}
+
+TEST_F(ClientRulesTest, TheCacheIsUsedOnlyWithinItsLease) {
+  Send<v1::Ping>("number: 1 session: 7");
+  EXPECT_EQ(Believe(1'500), "");
+  Receive<v1::Ping>("number: 1 reply: true cache_ns: 40");
+  view_.cache_end = 1'221;
+  EXPECT_THAT(At(1'210), StartsWith("lease.cache: relies"));
+  view_.cache_end = 1'220;
+  Happen(CoreEvent::kCacheHit);
+  EXPECT_EQ(At(1'219), "");
+  Happen(CoreEvent::kCacheHit);
+  EXPECT_THAT(At(1'220), StartsWith("lease.cache: answers"));
+}
+
+}  // namespace
+}  // namespace bramah::sim

@@ -1,0 +1,71 @@
+// Builds the steps of a process by hand, for tests of the lease rules.
+#ifndef BRAMAH_SIM_RULES_TESTING_STEP_SCRIPT_H_
+#define BRAMAH_SIM_RULES_TESTING_STEP_SCRIPT_H_
+
+#include <string>
+#include <string_view>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/check.h"
+#include "google/protobuf/text_format.h"
+#include "sim/rules/observed_step.h"
+
+namespace bramah::sim {
+
+// A claim is half as long as its promise, for durations below 100,000 ns.
+inline constexpr LeaseSettings kHalvingSettings{.election_min = 100, .rho_ppm = 333'333};
+
+template <class M>
+M MessageFromText(const std::string& text) {
+  M message;
+  BRAMAH_CHECK(google::protobuf::TextFormat::ParseFromString(text, &message));
+  return message;
+}
+
+class StepScript {
+ public:
+  // These describe the next step.
+  template <class M>
+  void Receive(const std::string& text, uint64_t conn = 2, uint32_t sender = 2) {
+    google::protobuf::Message* const body = slots_.Slot(KindOf<M>::kKind);
+    body->CopyFrom(MessageFromText<M>(text));
+    received_ = {ConnId(conn), {KindOf<M>::kKind, body}};
+    input_ = Deliver{received_.conn, received_.message};
+    sender_ = ReplicaId(sender);
+  }
+  template <class M>
+  void Send(const std::string& text, uint64_t conn = 2) {
+    effects_.Send<M>(ConnId(conn)) = MessageFromText<M>(text);
+  }
+  CoreEvent& Happen(CoreEvent::Kind kind) { return effects_.Event(kind); }
+  void TrustClock(bool trusted) {
+    input_ = ClockRate{trusted};
+    doubted_ = !trusted;
+  }
+
+  // Passes the step to `rules`. Returns the first report as "checker: sentence", or "".
+  template <class Rules, class... View>
+  std::string Play(Time now, Rules& rules, const View&... view) {
+    std::string first;
+    const auto report = [&first](std::string_view checker, const std::string& what) {
+      if (first.empty()) first = absl::StrCat(std::string(checker), ": ", what);
+    };
+    rules.AfterStep({now, doubted_, input_, effects_, received_, sender_, report}, view...);
+    effects_.Clear();
+    received_ = Transmission();
+    input_ = Writable();
+    return first;
+  }
+
+ private:
+  MessageSlots slots_;
+  Input input_ = Writable();
+  Effects effects_;
+  Transmission received_;
+  ReplicaId sender_;
+  bool doubted_ = false;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_RULES_TESTING_STEP_SCRIPT_H_

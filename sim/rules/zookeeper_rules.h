@@ -1,0 +1,48 @@
+// lease.session at a ZooKeeper front end [L9]. A master answers a read or a ping only with proof that it has led since the
+// request arrived. It expires a session no sooner than a timeout after its election, and after the arrival of the latest request
+// that it has answered.
+#ifndef BRAMAH_SIM_RULES_ZOOKEEPER_RULES_H_
+#define BRAMAH_SIM_RULES_ZOOKEEPER_RULES_H_
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "absl/container/btree_map.h"
+#include "sim/rules/leader_rules.h"
+#include "sim/rules/observed_step.h"
+
+namespace bramah::sim {
+
+class ZooKeeperRules {
+ public:
+  void Received(Time now, ConnId conn, const v1::ZkSegment& segment);
+  // `leader`: null if the replica does not lead, and so only relays.
+  void Sent(const ObservedStep& step, ConnId conn, const v1::ZkSegment& segment, const LeaderRules* leader);
+  void Expires(const ObservedStep& step, SessionId session, Duration timeout, Time elected_at) const;
+
+ private:
+  struct Pending {
+    uint64_t xid = 0;
+    bool reads = false;
+    Time arrived_at = 0;
+  };
+  struct Conversation {
+    std::string requests;  // the incomplete frame of each direction
+    std::string responses;
+    bool greeted = false;  // the handshake has arrived
+    SessionId session;     // none until that is answered
+    std::vector<Pending> pending;
+  };
+
+  void Responded(const ObservedStep& step, Conversation& conversation, std::string_view frame, const LeaderRules* leader);
+
+  absl::btree_map<std::pair<ConnId, uint64_t>, Conversation> conversations_;  // by connection and stream
+  absl::btree_map<SessionId, Time> renewed_at_;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_RULES_ZOOKEEPER_RULES_H_

@@ -1,0 +1,65 @@
+#include "sim/rules/zookeeper_rules.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "sim/rules/testing/step_script.h"
+
+namespace bramah::sim {
+namespace {
+
+using testing::HasSubstr;
+
+// Session 7, with a timeout of 1,000, was opened at 100 by a leader that has no proof of its authority.
+class ZooKeeperRulesTest : public testing::Test, protected StepScript {
+ public:
+  void AfterStep(const ObservedStep& step, Time elected_at) {
+    if (const auto* segment = step.received.As<v1::ZkSegment>()) rules_.Received(step.now, step.received.conn, *segment);
+    step.ForEachEffect([&](const Transmission& sent) { rules_.Sent(step, sent.conn, *sent.As<v1::ZkSegment>(), &leader_); },
+                       [&](const CoreEvent&) { rules_.Expires(step, SessionId(7), 1'000, elected_at); });
+  }
+
+ protected:
+  ZooKeeperRulesTest() { EXPECT_EQ(Exchange(100, {4, 0}, {16, 0, 1, 0, 7}), ""); }
+  // Of 32-bit numbers below 256.
+  static std::string Bytes(const std::vector<int>& numbers) {
+    std::string text = "data: '";
+    for (const int number : numbers) absl::StrAppend(&text, R"(\0\0\0\x)", absl::Hex(number, absl::kZeroPad2));
+    return text + "'";
+  }
+  std::string Exchange(Time now, const std::vector<int>& received, const std::vector<int>& sent) {
+    Receive<v1::ZkSegment>(Bytes(received));
+    Send<v1::ZkSegment>(Bytes(sent));
+    return Play(now, *this, 0);
+  }
+  std::string Expire(Time now, Time elected_at = 0) {
+    Happen(CoreEvent::kSessionClosing);
+    return Play(now, *this, elected_at);
+  }
+
+  static constexpr int kSetData = 5;
+  static constexpr int kGetData = 4;
+  LeaderRules leader_{kHalvingSettings, ReplicaId(1), Term(1), 0};
+  ZooKeeperRules rules_;
+};
+
+TEST_F(ZooKeeperRulesTest, TheTimeoutCountsFromTheLatestRequestThatWasAnswered) {
+  EXPECT_EQ(Exchange(200, {8, 1}, {}), "");
+  EXPECT_EQ(Exchange(300, {kSetData}, {}), "");
+  EXPECT_EQ(Exchange(400, {8, 2, kSetData}, {4, 1}), "");
+  EXPECT_THAT(Expire(1'299), HasSubstr("before its timeout"));
+  EXPECT_EQ(Expire(1'300), "");
+}
+
+TEST_F(ZooKeeperRulesTest, ANewMasterWaitsAFullTimeout) {
+  EXPECT_THAT(Expire(2'999, /*elected_at=*/2'000), HasSubstr("before its timeout"));
+}
+
+TEST_F(ZooKeeperRulesTest, AReadNeedsAuthority) {
+  EXPECT_THAT(Exchange(200, {8, 1, kGetData}, {4, 1}), HasSubstr("without proof"));
+}
+
+}  // namespace
+}  // namespace bramah::sim
