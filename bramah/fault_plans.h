@@ -44,6 +44,9 @@ class FaultPlan {
  public:
   // Generates a plan deterministically. An invalid shape yields a plan that fails every check and reports why.
   static FaultPlan Generate(uint64_t seed, const PlanShape& shape);
+  // Reads a plan in the format of `bramah sim replay`, such as a saved failure. `service` is as in PlanShape. An invalid text
+  // yields a plan that fails every check and reports why.
+  static FaultPlan Parse(const std::string& text, const SimulatedService* service = nullptr);
   // Returns the plan in the format that `bramah sim replay` reads.
   std::string text() const;
 
@@ -77,6 +80,10 @@ struct RunHistory {
   };
   std::vector<Hold> holds;  // Sorted by start time.
   std::vector<Call> calls;  // Sorted by start time.
+
+  absl::Duration longest_outage = {};  // The longest time in which no master served.
+  absl::Duration slowest_call = {};    // Waiting for a lock does not count.
+  uint64_t elections = 0;              // Won or not.
 };
 
 // What a run must satisfy.
@@ -86,13 +93,15 @@ struct Property {
   std::function<std::string(const RunHistory&)> check = {};
   // The ids of the checkers (`bramah sim checkers`) that must also pass. Unset: all of them.
   std::optional<std::vector<std::string>> checkers = {};
+  // The ids of the excuses (`bramah sim list excuses`) that are never granted.
+  std::vector<std::string> refused_excuses = {};
 };
 
 // Runs `plan`. Returns a description of the failure, or "" if the property holds.
 std::string CheckProperty(const FaultPlan& plan, const Property& property);
 
 // Shrinks a failing plan, and writes it to `stem`.plan and its page to `stem`.html. Returns a short report with the failure, the
-// files and the command that replays the plan.
+// availability and caveats of its run, the files and the command that replays the plan.
 std::string ShrinkAndSave(const FaultPlan& plan, const Property& property, const std::string& stem);
 
 }  // namespace bramah

@@ -61,6 +61,7 @@ const std::map<std::string, Spellings>& SpellingsByType() {
       {"PRINCIPAL", {{"Ann"}, {std::string(256, 'a')}}},
       {"PRINCIPAL,...", {ListSpellings("Ann", "bob"), {","}}},
       {"CHECKER,...", {ListSpellings("raft.durable_before_ack", "raft.configuration"), {"raft.none"}}},
+      {"EXCUSE,...", {ListSpellings("late_sync", "damaged_disk"), {"none"}}},
       {"FORM", {{"json", "JSON"}, {"xml"}}},
       {"P", {{"power", "Power"}, {}}},
       {"ID", {{"00000000000000ab", "00000000000000AB", "0x00000000000000ab"}, {}}},

@@ -1,6 +1,7 @@
 // `sim replay` and `sim shrink` on plan files.
 
 #include <filesystem>
+#include <fstream>
 #include <string>
 
 #include "cli/testing/test_servers.h"
@@ -37,6 +38,29 @@ TEST_F(ReplayTest, NoOutputOverwritesThePlan) {
   std::filesystem::copy_file(kFrozenClock, plan);
   for (const char* option : {"--html", "--trace"}) EXPECT_EQ(Run({"sim", "replay", plan, option, scratch_ + "/./plan"}).code, 64);
   EXPECT_EQ(Run({"sim", "replay", plan}).code, 0);
+}
+
+TEST_F(ReplayTest, AWrittenPlanHasTheDefaultsOfTheServer) {
+  const std::string help = Run({"server", "--help"}).out;
+  const auto of = [&help](const std::string& option) {
+    const size_t begin = help.find('=', help.find("\n  " + option + " ")) + 1;
+    return help.substr(begin, help.find_first_of(" \n", begin) - begin);
+  };
+  std::ofstream(scratch_ + "/unset") << "replicas: 3";
+  std::ofstream(scratch_ + "/set") << "replicas: 3 knobs { election_min: " << of("--election-min")
+                                   << " heartbeat: " << of("--heartbeat") << " founding_wait: " << of("--founding-wait") << " }";
+  const std::string plan = Run({"sim", "plan", scratch_ + "/unset"}).out;
+  EXPECT_THAT(plan, HasSubstr("election_min_ns"));
+  EXPECT_EQ(plan, Run({"sim", "plan", scratch_ + "/set"}).out);
+}
+
+TEST_F(ReplayTest, AnExcuseIsNamedAndCanBeRefused) {
+  EXPECT_THAT(Run({"sim", "replay", kFrozenClock}).out, HasSubstr("\nexcused: clock_beyond_bound"));
+  const Finished refused = Run({"sim", "replay", kFrozenClock, "--no-excuse", "clock_beyond_bound"});
+  EXPECT_EQ(refused.code, 1);
+  EXPECT_THAT(refused.out, HasSubstr(" --no-excuse clock_beyond_bound --from-version"));
+  EXPECT_EQ(Run({"sim", "replay", kFrozenClock, "--no-excuse", "none"}).code, 64);
+  EXPECT_THAT(Run({"sim", "checkers"}).out, HasSubstr("clock_beyond_bound"));
 }
 
 TEST_F(ReplayTest, TheTimelineIsFiltered) {

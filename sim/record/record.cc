@@ -25,6 +25,8 @@ void RecordInto(const v1::Plan& plan, RunOptions options, Recording& recording) 
   options.observers.insert(options.observers.end(), {&steps, &replicas, &clients, &cell, &faults, &calls});
   options.timeline = [&recording](Time at, const std::string& line) { recording.story.push_back({at, line}); };
   recording.result = RunPlan(plan, options);
+  // The page explains an expected violation like any other.
+  if (const auto& expected = recording.result.expected) recording.result.violations.push_back(*expected);
   replicas.Finish(recording.result.simulated);
   clients.Finish(recording.result.simulated);
   recording.focus = FocusOf(recording);

@@ -52,7 +52,8 @@ bool Rename(const Renaming& renaming, v1::Fault* fault) {
   const bool process = renaming.RenameAll(fault->mutable_process());
   const bool from = renaming.RenameAll(fault->mutable_from());
   const bool to = renaming.RenameAll(fault->mutable_to());
-  return event && process && from && to;
+  const bool core = renaming.RenameAll(fault->mutable_core());
+  return event && process && from && to && core;
 }
 
 v1::Plan KeepProcesses(const v1::Plan& plan, char letter, const std::vector<uint32_t>& kept) {
@@ -70,7 +71,8 @@ v1::Plan KeepProcesses(const v1::Plan& plan, char letter, const std::vector<uint
   for (int i = 0; i < out.operation_size(); ++i) {
     const bool client = renaming.Rename(out.mutable_operation(i)->mutable_client());
     const bool of = renaming.Rename(out.mutable_operation(i)->mutable_of());
-    if (client && of) operations.push_back(i);
+    const bool event = !out.operation(i).has_on() || renaming.Rename(out.mutable_operation(i)->mutable_on()->mutable_process());
+    if (client && of && event) operations.push_back(i);
   }
   std::vector<int> releases;
   for (int i = 0; i < out.release_size(); ++i) {
@@ -116,6 +118,7 @@ void AddFaultEdits(const v1::Plan& plan, int i, std::vector<Edit>* edits) {
     });
   }
   edits->push_back([i](v1::Plan& p) { p.mutable_fault(i)->set_between_effects(false); });
+  edits->push_back([i](v1::Plan& p) { p.mutable_fault(i)->set_both_ways(false); });
   edits->push_back([i](v1::Plan& p) { p.mutable_fault(i)->set_amount(0); });
   edits->push_back([i](v1::Plan& p) {
     if (p.fault(i).has_on()) p.mutable_fault(i)->mutable_on()->set_after_ns(0);
@@ -145,6 +148,9 @@ void AddOperationEdits(int i, std::vector<Edit>* edits) {
   edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_who_may(false); });
   edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_observe(false); });
   edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_if_seen(false); });
+  edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_relative(false); });
+  edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_deletes(false); });
+  edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_rare(false); });
   edits->push_back([i](v1::Plan& p) { p.mutable_operation(i)->set_bytes(0); });
   for (const Duration unit : {kSecond, 100 * kMillisecond, 10 * kMillisecond, kMillisecond}) {
     edits->push_back([i, unit](v1::Plan& p) { RoundTimes(p.mutable_operation(i), unit); });
@@ -205,12 +211,12 @@ v1::Plan CutAfter(const v1::Plan& plan, Time end) {
 
 v1::Plan MoveEarlier(const v1::Plan& plan, Time from, Duration by) {
   v1::Plan out = plan;
-  for (v1::Fault& fault : *out.mutable_fault()) {
-    if (!fault.has_on() && fault.at_ns() >= from) fault.set_at_ns(std::max<Time>(0, fault.at_ns() - by));
-  }
-  for (v1::Operation& operation : *out.mutable_operation()) {
-    if (operation.at_ns() >= from) operation.set_at_ns(std::max<Time>(0, operation.at_ns() - by));
-  }
+  const auto moved = [from, by](Time time) { return time >= from ? std::max<Time>(0, time - by) : time; };
+  const auto move = [&moved](auto& item) {
+    item.has_on() ? item.mutable_on()->set_since_ns(moved(item.on().since_ns())) : item.set_at_ns(moved(item.at_ns()));
+  };
+  for (v1::Fault& fault : *out.mutable_fault()) move(fault);
+  for (v1::Operation& operation : *out.mutable_operation()) move(operation);
   out.set_duration_ns(std::max<Time>(0, plan.duration_ns() - by));
   return out;
 }

@@ -22,7 +22,10 @@ ShrinkResult Shrink(const v1::Plan& plan, const std::string& checker, const Shri
     if (CauseOf(violation) != cause || (result.halts & ~whole.halts) != 0) return std::nullopt;
     return Failure{violation.checker, violation.at};
   };
-  ShrinkResult result = Shrinker(run, checker, options).Shrink(Expand(plan));
+  v1::Plan start = Expand(plan);
+  // A part of the plan need not meet the expectations of the whole.
+  if (checker != "plan.expectation") start.clear_expect();
+  ShrinkResult result = Shrinker(run, checker, options).Shrink(start);
   const RunResult last = RunPlan(result.plan, options.run);
   result.plan.set_expect_checker(checker);
   result.plan.set_trace_hash(absl::StrCat(absl::Hex(last.trace_hash, absl::kZeroPad16)));

@@ -198,6 +198,7 @@ ordered_json ReportJson(const Tally& tally, const ReportArgs& args) {
                        {"partly_judged", tally.totals().partly_judged},
                        {"undetectable_mistakes", tally.totals().undetectable_mistakes},
                        {"lossy_restores", tally.totals().lossy_restores}};
+  tally.figures().AddTo(json);
   AddCoverageJson(tally, json);
   return json;
 }
@@ -240,7 +241,9 @@ void PrintReport(const ordered_json& report, bool with_groups) {
     absl::PrintF("%d seeds had paths whose Adds were only partly checked: too many outcomes were unknown\n",
                  number("partly_judged"));
   }
-  if (number("undetectable_mistakes") + number("lossy_restores") > 0) {
+  absl::PrintF("%s", FiguresText(report));
+  // The files of earlier releases count excuses only in this way.
+  if (report["caveats"].empty() && number("undetectable_mistakes") + number("lossy_restores") > 0) {
     absl::PrintF("excused: %d mistakes that took effect before any evidence, %d restores that lost later writes\n",
                  number("undetectable_mistakes"), number("lossy_restores"));
   }

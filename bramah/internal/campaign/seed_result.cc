@@ -1,6 +1,7 @@
 #include "bramah/internal/campaign/seed_result.h"
 
 #include <charconv>
+#include <set>
 #include <stdexcept>
 #include <vector>
 
@@ -27,6 +28,38 @@ uint64_t NumberIn(std::string_view text) {
   return number;
 }
 
+// The lines of earlier releases lack these fields.
+void ReadFigures(const nlohmann::json& json, sim::RunResult& run) {
+  run.longest_outage = json.value("outage_ns", Duration{0});
+  run.slowest_call = json.value("call_ns", Duration{0});
+  run.elections = json.value("elections", uint64_t{0});
+  run.weakened = json.value("weakened", std::vector<std::string>());
+  run.ignored = json.value("ignored", std::vector<std::string>());
+  if (json.contains("expected")) run.expected = sim::Violation{json.at("expected"), 0, ""};
+  run.excused.safety_off = json.value("safety_off_ns", Duration{0});
+  for (size_t i = 0; i < sim::kExcuseCount; ++i) {
+    const auto count = json.find(std::string(sim::KnownExcuses()[i].id));
+    if (count != json.end()) run.excused.counts[i] = {count->at("grants"), count->at("uses"), count->at("ns")};
+  }
+}
+
+void WriteFigures(const sim::RunResult& run, nlohmann::ordered_json& json) {
+  json["outage_ns"] = run.longest_outage;
+  json["call_ns"] = run.slowest_call;
+  json["elections"] = run.elections;
+  std::set<std::string> kinds;
+  for (const std::string& what : run.weakened) kinds.insert(what.substr(0, what.find(' ')));
+  if (!kinds.empty()) json["weakened"] = kinds;
+  if (!run.ignored.empty()) json["ignored"] = run.ignored;
+  if (run.expected.has_value()) json["expected"] = run.expected->checker;
+  if (run.excused.safety_off > 0) json["safety_off_ns"] = run.excused.safety_off;
+  for (size_t i = 0; i < sim::kExcuseCount; ++i) {
+    const sim::ExcuseCount& count = run.excused.counts[i];
+    if (count.grants == 0) continue;
+    json[std::string(sim::KnownExcuses()[i].id)] = {{"grants", count.grants}, {"uses", count.uses}, {"ns", count.time}};
+  }
+}
+
 // Throws unless the fields exist with their types.
 SeedResult SeedResultOf(const nlohmann::json& json) {
   const auto text = [&json](const char* key) -> const std::string& { return json.at(key).get_ref<const std::string&>(); };
@@ -44,6 +77,7 @@ SeedResult SeedResultOf(const nlohmann::json& json) {
   }
   run.probes = Probes(words);
   run.excuses = {json.value("undetectable_mistakes", 0U), json.value("lossy_restores", 0U)};
+  ReadFigures(json, run);
   run.note = json.value("note", "");
   if (text("verdict") == VerdictName(sim::Verdict::kOk)) return result;
   run.verdict = sim::Verdict::kInconclusive;
@@ -96,6 +130,7 @@ std::string FormatSeedResult(const SeedResult& result) {
   if (!result.profile.empty()) json["profile"] = result.profile;
   if (run.excuses.undetectable_mistakes > 0) json["undetectable_mistakes"] = run.excuses.undetectable_mistakes;
   if (run.excuses.lossy_restores > 0) json["lossy_restores"] = run.excuses.lossy_restores;
+  WriteFigures(run, json);
   if (!run.note.empty()) json["note"] = run.note;
   for (const sim::Violation& found : run.violations) {
     json["violations"].push_back({{"checker", found.checker}, {"at_ns", found.at}, {"message", found.message}});

@@ -30,6 +30,7 @@ sim::RunResult ResultOfEnd(const WorkerEnd& end);
 nlohmann::json ParseWithoutFloats(std::string_view line);
 
 // Without a line feed; the last field is the CRC32C of what comes before it. Bytes that are not UTF-8 are replaced.
+// Of weakened faults only the kinds are kept, and of an expected violation only the checker.
 std::string FormatSeedResult(const SeedResult& result);
 // Nothing for any text that FormatSeedResult does not produce, such as a part of a line.
 std::optional<SeedResult> ParseSeedResult(std::string_view line);

@@ -17,6 +17,7 @@ void Tally::Add(const SeedResult& result) {
     known->second = std::min(known->second, run.trace_hash);
     return AddViolation(result.seed, {"trace.repeatable", 0, "two runs of this seed have different trace hashes"});
   }
+  figures_.Add(result.seed, run);
   totals_.events += run.events;
   totals_.simulated_seconds += static_cast<double>(run.simulated) / kSecond;
   totals_.undetectable_mistakes += run.excuses.undetectable_mistakes;

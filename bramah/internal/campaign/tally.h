@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "bramah/internal/campaign/figures.h"
 #include "bramah/internal/campaign/seed_result.h"
 #include "bramah/internal/campaign/sweep.h"
 
@@ -54,6 +55,7 @@ class Tally {
   uint64_t SuiteHash() const;
 
   const Totals& totals() const { return totals_; }
+  const Figures& figures() const { return figures_; }
   const std::multimap<uint64_t, sim::Violation>& violations() const { return violations_; }
   const std::map<uint64_t, std::string>& inconclusive() const { return inconclusive_; }  // with their notes
   const std::map<GroupKey, FailureGroup>& groups() const { return groups_; }
@@ -66,6 +68,7 @@ class Tally {
 
   absl::flat_hash_map<uint64_t, uint64_t> hashes_;  // by seed
   Totals totals_;
+  Figures figures_;
   std::multimap<uint64_t, sim::Violation> violations_;
   std::map<uint64_t, std::string> inconclusive_;
   std::map<GroupKey, FailureGroup> groups_;

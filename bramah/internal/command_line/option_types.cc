@@ -83,6 +83,7 @@ constexpr auto kOptionTypes = std::to_array<OptionType>({
     {"P", AsKeyword},
     {"N,...", AsList},
     {"CHECKER,...", AsList},
+    {"EXCUSE,...", AsList},
     {"HOST:PORT,...", AsList},
     {"PRINCIPAL,...", AsList},
     {"ID=HOST:PORT", AsMembers},

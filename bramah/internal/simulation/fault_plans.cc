@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "bramah/internal/campaign/figures.h"
 #include "bramah/internal/simulation/plan_file.h"
 #include "bramah/internal/simulation/run_page.h"
 #include "bramah/internal/simulation/use_service.h"
@@ -13,12 +14,14 @@
 #include "sim/record/call_recorder.h"
 #include "sim/record/client_recorder.h"
 #include "sim/shrink/shrink.h"
+#include "sim/trace/availability.h"
 
 namespace bramah {
 
 struct FaultPlan::Data {
   absl::StatusOr<v1::Plan> plan;
   sim::RunOptions run;
+  const char* source = "plan shape";
 };
 
 struct FaultPlanAccess {
@@ -53,10 +56,12 @@ class PropertyJudge : public sim::Observer {
     for (const sim::CheckerInfo& checker : sim::KnownCheckers()) {
       const bool is_named =
           !property_.checkers.has_value() || std::count(property_.checkers->begin(), property_.checkers->end(), checker.id) > 0;
-      if (!is_named && sim::MayBeIgnored(checker.id) && checker.id != "service.promise") options.ignored.emplace_back(checker.id);
+      const bool is_own = checker.id == "service.promise" || checker.id == "plan.expectation";
+      if (!is_named && !is_own && sim::MayBeIgnored(checker.id)) options.ignored.emplace_back(checker.id);
     }
+    options.refused_excuses = property_.refused_excuses;
     if (property_.check == nullptr) return options;
-    options.observers = {this, &clients_, &calls_};
+    options.observers = {this, &clients_, &calls_, &availability_};
     options.judge = [this, service = options.judge] {
       const std::string broken = service == nullptr ? "" : service();
       return broken.empty() ? property_.check(History()) : broken;
@@ -83,6 +88,9 @@ class PropertyJudge : public sim::Observer {
                                call.code.has_value() ? v1::Code_Name(*call.code) : "", PublicTime(call.from),
                                PublicTime(call.to)});
     }
+    history.longest_outage = PublicTime(availability_.LongestOutage(world_->now()));
+    history.slowest_call = PublicTime(availability_.SlowestCall(world_->now()));
+    history.elections = availability_.elections();
     return history;
   }
 
@@ -91,12 +99,19 @@ class PropertyJudge : public sim::Observer {
   sim::Recording recording_;
   sim::ClientRecorder clients_{&recording_};
   sim::CallRecorder calls_{&recording_};
+  sim::Availability availability_;
 };
 
 // Why the property cannot be checked on the plan; empty if it can.
 std::string ProblemOfCheck(const FaultPlan& plan, const Property& property) {
-  const absl::Status status = FaultPlanAccess::DataOf(plan).plan.status();
-  if (!status.ok()) return "invalid plan shape: " + std::string(status.message());
+  const auto& data = FaultPlanAccess::DataOf(plan);
+  if (!data.plan.ok()) return absl::StrCat("invalid ", data.source, ": ", data.plan.status().message());
+  if (data.plan->other_cells() > 0 && data.run.application_elsewhere == nullptr) {
+    return "the plan has several cells; pass the service that uses them to FaultPlan::Parse";
+  }
+  for (const std::string& id : property.refused_excuses) {
+    if (!sim::FindExcuse(id).has_value()) return "unknown excuse '" + id + "'; see 'bramah sim list excuses'";
+  }
   for (const std::string& id : property.checkers.value_or(std::vector<std::string>())) {
     if (!sim::IsChecker(id)) return "unknown checker '" + id + "'; see 'bramah sim checkers'";
   }
@@ -121,6 +136,15 @@ FaultPlan FaultPlan::Generate(uint64_t seed, const PlanShape& shape) {
   return plan;
 }
 
+FaultPlan FaultPlan::Parse(const std::string& text, const SimulatedService* service) {
+  sim::PlanOptions unused;
+  sim::RunOptions run;
+  if (service != nullptr) cli::UseService(*service, unused, run);
+  FaultPlan plan;
+  plan.data_ = std::make_shared<const Data>(Data{cli::ParseWrittenPlan(text), std::move(run), "plan"});
+  return plan;
+}
+
 std::string FaultPlan::text() const { return data_->plan.ok() ? cli::PlanFileText(*data_->plan) : ""; }
 
 std::string CheckProperty(const FaultPlan& plan, const Property& property) {
@@ -141,7 +165,12 @@ std::string ShrinkAndSave(const FaultPlan& plan, const Property& property, const
   const sim::RunResult before = sim::RunPlan(*data.plan, options.run);
   if (before.violations.empty()) return "the plan did not fail again, so the property or the service is not deterministic";
   const sim::ShrinkResult shrunk = sim::Shrink(*data.plan, before.violations.front().checker, options);
+  sim::RunResult after = sim::RunPlan(shrunk.plan, options.run);
+  if (property.checkers.has_value()) after.ignored = {"the checkers that the property does not name"};
+  nlohmann::ordered_json figures;
+  cli::Figures::Of(after).AddTo(figures);
   cli::SimArgs args;
+  args.run.refused_excuses = property.refused_excuses;
   if (data.run.application != nullptr) args.program = "YOUR_SIMULATION";
   const std::string repro = cli::ReplayLine(args, std::filesystem::path(stem + ".plan").filename());
   std::optional<cli::Failure> failure = cli::WriteSimFile(stem + ".plan", cli::PlanFileText(shrunk.plan));
@@ -149,7 +178,7 @@ std::string ShrinkAndSave(const FaultPlan& plan, const Property& property, const
   const std::string files =
       failure.has_value() ? failure->cause + "; " + failure->remedy : "saved: " + stem + ".plan and .html\n" + repro;
   return absl::StrCat(shrunk.checker, ": ", shrunk.plan.comment(), "\nthe plan was shrunk from ", shrunk.items_before, " to ",
-                      shrunk.items_after, " items\n", files);
+                      shrunk.items_after, " items\n", cli::FiguresText(figures), files);
 }
 
 }  // namespace bramah

@@ -8,6 +8,7 @@
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
 #include "net_real/base/input.h"
+#include "sim/check/checker_ids.h"
 
 namespace bramah::cli {
 namespace {
@@ -90,9 +91,24 @@ absl::StatusOr<std::string> WithNanoseconds(std::string_view text) {
   return plain;
 }
 
+// The settings whose default in the simulator is not that of `bramah server`.
+void AddServerDefaults(v1::Knobs& knobs) {
+  if (knobs.election_min_ns() == 0) knobs.set_election_min_ns(300 * kMillisecond);
+  if (knobs.heartbeat_ns() == 0) knobs.set_heartbeat_ns(std::min<Duration>(50 * kMillisecond, knobs.election_min_ns() / 3));
+  if (knobs.keepalive_margin_ns() == 0 && knobs.lease_ns() > 12 * kSecond) knobs.set_keepalive_margin_ns(5 * kSecond);
+  if (knobs.founding_wait_ns() == 0) knobs.set_founding_wait_ns(kSecond);
+  if (knobs.segment_bytes() == 0) knobs.set_segment_bytes(8 << 20);
+}
+
 void AddWrittenDefaults(v1::Plan& plan) {
   if (plan.version() != 0) return;
   plan.set_version(1);
+  plan.set_full_strength(true);
+  AddServerDefaults(*plan.mutable_knobs());
+  if (plan.disk().lost_ppm() == 0 && plan.disk().torn_ppm() == 0) {
+    plan.mutable_disk()->set_lost_ppm(500'000);
+    plan.mutable_disk()->set_torn_ppm(100'000);
+  }
   for (v1::Workload& workload : *plan.mutable_workload()) {
     if (workload.clients() == 0) workload.set_clients(plan.clients());
     if (workload.prefix().empty() && workload.kind() != v1::Operation::LIST) workload.set_prefix("f");
@@ -112,7 +128,13 @@ void AddWrittenDefaults(v1::Plan& plan) {
 absl::StatusOr<v1::Plan> ParseWrittenPlan(std::string_view text) {
   const absl::StatusOr<std::string> plain = WithNanoseconds(text);
   if (!plain.ok()) return plain.status();
-  return sim::ParsePlan(*plain, AddWrittenDefaults);
+  absl::StatusOr<v1::Plan> plan = sim::ParsePlan(*plain, AddWrittenDefaults);
+  for (int i = 0; plan.ok() && i < plan->expect_size(); ++i) {
+    const std::string& checker = plan->expect(i).violation();
+    if (checker.empty() || sim::IsChecker(checker)) continue;
+    return absl::InvalidArgumentError("expect[" + std::to_string(i) + "].violation: unknown checker \"" + checker + "\"");
+  }
+  return plan;
 }
 
 std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args, const std::string& path, v1::Plan& plan) {
@@ -140,7 +162,8 @@ std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args,
   if (args.run.application == nullptr && std::any_of(parsed->operation().begin(), parsed->operation().end(), asks)) {
     Warn(context, path + " has ASK operations, which do nothing without a service", "run it with that service's simulation");
   }
-  if (parsed->expect_checker() == "lock.two_believers" && parsed->clocks_lie() && !args.run.judge_beliefs) {
+  if (parsed->expect_checker() == "lock.two_believers" && parsed->clocks_lie() && !args.run.judge_beliefs &&
+      args.run.refused_excuses.empty()) {
     Warn(context, path + " expects lock.two_believers, which is disabled when clocks exceed their error bound", "pass --judge-beliefs");
   }
   plan = *std::move(parsed);

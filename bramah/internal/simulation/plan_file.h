@@ -12,7 +12,8 @@
 namespace bramah::cli {
 
 // As sim::ParsePlan, with two conveniences. A field NAME_ns may be written as `NAME: 5s` or `NAME: "5s"`. A plan without a
-// version gets the current one, and a network and disks with ordinary delays unless it describes them.
+// version gets the current one, faults at full strength, and, unless it sets them, the server's default settings and an
+// ordinary network and disks.
 absl::StatusOr<v1::Plan> ParseWrittenPlan(std::string_view text);
 
 // The plan in a file; exit 65 for a bad one, 74 for one that cannot be read, 64 if `args` has flags that shape generated plans.

@@ -27,6 +27,11 @@ TEST(PlanFileTest, OnlyAPlanWithoutAVersionGetsDelays) {
   EXPECT_FALSE(ParseWrittenPlan("version: 1 replicas: 3")->has_network());
 }
 
+TEST(PlanFileTest, ASavedPlanKeepsItsSettings) {
+  const std::string saved = "version: 1 replicas: 3";
+  EXPECT_EQ(ParseWrittenPlan(saved)->SerializeAsString(), sim::ParsePlan(saved)->SerializeAsString());
+}
+
 TEST(PlanFileTest, NamesTheLineOfADurationWithoutAUnit) {
   EXPECT_THAT(std::string(ParseWrittenPlan("replicas: 3\nduration: 5").status().message()),
               testing::StartsWith("line 2: duration: "));

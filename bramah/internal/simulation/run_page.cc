@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "bramah/internal/campaign/figures.h"
 #include "bramah/internal/campaign/seed_result.h"
 #include "bramah/internal/campaign/worker_pool.h"
 #include "bramah/internal/command_line/text.h"
@@ -24,6 +25,7 @@ std::string RenderRecording(const sim::Recording& recording, const v1::Plan& pla
   const std::string plan_text = PlanFileText(plan);
   for (size_t items = kPageItemsMax;; items /= 2) {
     nlohmann::ordered_json data = sim::RecordingJson(recording, items);
+    Figures::Of(recording.result).AddTo(data);
     data["version"] = Version();
     data["repro"] = repro;
     data["trace_hash"] = Hex16(recording.result.trace_hash);

@@ -17,6 +17,7 @@ namespace {
 
 std::string CheckerFlags(const SimArgs& args) {
   std::string flags = args.run.judge_beliefs ? " --judge-beliefs" : "";
+  if (!args.run.refused_excuses.empty()) flags += " --no-excuse " + absl::StrJoin(args.run.refused_excuses, ",");
   return args.run.ignored.empty() ? flags : flags + " --ignore " + absl::StrJoin(args.run.ignored, ",");
 }
 
@@ -42,8 +43,8 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args) {
       ->check(CLI::IsMember({"always", "everysec", "no"}))
       ->type_name("always|everysec|no");
   verb.add_flag("--held-to-always", args.options.held_to_always, "Check the guarantees of --durability always in any mode");
-  AddDuration(verb, "--duration", &args.options.duration, "Simulated time until fault injection stops", /*may_be_zero=*/false,
-              sim::kTimeMax);
+  AddDuration(verb, "--duration", &args.options.duration, "Simulated time until faults stop; some seeds shorten the default",
+              /*may_be_zero=*/false, sim::kTimeMax);
   verb.add_option("--profile", args.options.profile, "Mix of faults and load; see below")->type_name("P");
   const std::vector<CLI::Option*> all = OwnOptions(verb);
   for (size_t i = others; i < all.size(); ++i) {
@@ -66,6 +67,15 @@ void AddCheckerFlags(CLI::App& verb, SimArgs& args) {
   verb.add_option_function<std::vector<std::string>>("--ignore", set,
                                                      "Checkers to ignore, to see whether another detects the bug")
       ->type_name("CHECKER,...");
+  const auto refuse = [&args](const std::vector<std::string>& lists) {
+    args.run.refused_excuses = SplitList(absl::StrJoin(lists, ","), ',');
+    for (const std::string& id : args.run.refused_excuses) {
+      if (!sim::FindExcuse(id).has_value())
+        throw CLI::ValidationError("--no-excuse", "unknown excuse '" + id + "'; see 'bramah sim list excuses'");
+    }
+  };
+  verb.add_option_function<std::vector<std::string>>("--no-excuse", refuse, "Excuses never to grant, to see what they hide")
+      ->type_name("EXCUSE,...");
   verb.add_flag("--judge-beliefs", args.run.judge_beliefs, "Check lock.two_believers even if clocks exceed their error bound");
 }
 

@@ -36,7 +36,7 @@ void AddSimulatorVerbs(CLI::App& sim, Context& context, const SimArgs& defaults)
 
 // Adds the options that shape the plan of a seed, and --plan.
 void AddPlanFlags(CLI::App& verb, SimArgs& args);
-// Adds --ignore and --judge-beliefs.
+// Adds --ignore, --no-excuse and --judge-beliefs.
 void AddCheckerFlags(CLI::App& verb, SimArgs& args);
 // Adds --hang-after.
 void AddHangFlag(CLI::App& verb, SimArgs& args);

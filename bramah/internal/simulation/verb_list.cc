@@ -10,7 +10,9 @@
 #include "core/api/event.h"
 #include "core/base/probe.h"
 #include "sim/check/checker_ids.h"
+#include "sim/check/excuses.h"
 #include "sim/plan/meanings.h"
+#include "sim/plan/trigger_names.h"
 
 namespace bramah::cli {
 namespace {
@@ -64,20 +66,38 @@ Meanings ListCheckers() {
   return list;
 }
 
-constexpr std::array<std::pair<const char*, Meanings (*)()>, 5> kTopics = {{{"faults", ListFaults},
+Meanings ListExcuses() {
+  Meanings list;
+  for (const sim::ExcuseInfo& excuse : sim::KnownExcuses()) list.emplace_back(excuse.id, excuse.meaning);
+  return list;
+}
+
+Meanings ListMessages() {
+  Meanings list;
+  for (int number = 0; number <= UINT8_MAX; ++number) {
+    const std::string_view name = KindName(static_cast<MessageKind>(number));
+    if (sim::MessageNamed(name).has_value()) list.emplace_back(name, "when it is sent");
+  }
+  return list;
+}
+
+constexpr std::array<std::pair<const char*, Meanings (*)()>, 7> kTopics = {{{"faults", ListFaults},
                                                                             {"operations", ListOperations},
                                                                             {"events", ListEvents},
+                                                                            {"messages", ListMessages},
                                                                             {"checkers", ListCheckers},
+                                                                            {"excuses", ListExcuses},
                                                                             {"probes", ListProbes}}};
 
-// `only`: a topic, or empty for all.
+// `only`: a topic, or empty for all. The excuses come with the checkers.
 int RunList(const Context& context, const std::string& only) {
   nlohmann::ordered_json json;
   for (const auto& [topic, list] : kTopics) {
-    if (!only.empty() && only != topic) continue;
-    if (only.empty() && !context.json) absl::PrintF("%s%s:\n", json.empty() ? "" : "\n", topic);
+    const bool titled = only.empty() || (only == "checkers" && list == ListExcuses);
+    if (!titled && only != topic) continue;
+    if (titled && !context.json) absl::PrintF("%s%s:\n", json.empty() ? "" : "\n", topic);
     for (const auto& [id, meaning] : list()) {
-      if (!context.json) absl::PrintF("%s%-28s%s\n", only.empty() ? "  " : "", id, meaning);
+      if (!context.json) absl::PrintF("%s%-28s%s\n", titled ? "  " : "", id, meaning);
       json[topic].push_back({{"id", id}, {"meaning", meaning}});
     }
   }
@@ -88,14 +108,14 @@ int RunList(const Context& context, const std::string& only) {
 }  // namespace
 
 void AddSimListVerbs(CLI::App& sim, Context& context) {
-  CLI::App* list = sim.add_subcommand("list", "List the faults, operations and trigger events of plans, checkers and probes");
+  CLI::App* list = sim.add_subcommand("list", "List the faults, operations and triggers of plans, checkers, excuses and probes");
   auto topic = std::make_shared<std::string>();
   std::vector<std::string> topics;
   topics.reserve(kTopics.size());
   for (const auto& [name, of] : kTopics) topics.emplace_back(name);
   list->add_option("topic", *topic, "List only this (default: everything)")->check(CLI::IsMember(topics))->type_name("TOPIC");
   list->callback([topic, &context] { context.run = [topic, &context] { return RunList(context, *topic); }; });
-  sim.add_subcommand("checkers", "List the checkers and their invariants")->callback([&context] {
+  sim.add_subcommand("checkers", "List the checkers with their invariants, and the excuses")->callback([&context] {
     context.run = [&context] { return RunList(context, "checkers"); };
   });
 }

@@ -65,19 +65,22 @@ nlohmann::ordered_json ReplayJson(const Replay& replay, const ReplayArgs& args) 
   for (const sim::Violation& violation : replay.result.violations)
     violations.push_back(ViolationJson(violation, replay.plan.seed(), ReproLine(args.sim)));
   const double wall = Seconds(replay.wall);
-  return {{"verdict", VerdictName(replay.result.verdict)},
-          {"trace_hash", Hex16(replay.result.trace_hash)},
-          {"violations", violations},
-          {"events", replay.result.events},
-          {"events_per_second", Ratio(static_cast<double>(replay.result.events), wall)},
-          {"simulated_seconds", Seconds(replay.result.simulated)},
-          {"wall_seconds", wall},
-          {"simulated_to_wall", Ratio(Seconds(replay.result.simulated), wall)},
-          {"note", replay.result.note},
-          {"faults", replay.summary.faults()},
-          {"calls", replay.summary.calls()},
-          {"never_happened", replay.NeverHappened()},
-          {"version", Version()}};
+  nlohmann::ordered_json json = {
+      {"verdict", VerdictName(replay.result.verdict)},
+      {"trace_hash", Hex16(replay.result.trace_hash)},
+      {"violations", violations},
+      {"events", replay.result.events},
+      {"events_per_second", Ratio(static_cast<double>(replay.result.events), wall)},
+      {"simulated_seconds", Seconds(replay.result.simulated)},
+      {"wall_seconds", wall},
+      {"simulated_to_wall", Ratio(Seconds(replay.result.simulated), wall)},
+      {"note", replay.result.note},
+      {"faults", replay.summary.faults()},
+      {"calls", replay.summary.calls()},
+      {"never_happened", replay.NeverHappened()},
+      {"version", Version()}};
+  Figures::Of(replay.result).AddTo(json);
+  return json;
 }
 
 std::string CountsText(const std::map<std::string, uint64_t>& counts) {
@@ -87,6 +90,7 @@ std::string CountsText(const std::map<std::string, uint64_t>& counts) {
 void PrintReplaySummary(const Replay& replay, const ReplayArgs& args) {
   constexpr size_t kNeverPrintedMax = 8;
   absl::PrintF("faults injected: %s\ncalls: %s\n", CountsText(replay.summary.faults()), CountsText(replay.summary.calls()));
+  absl::PrintF("%s", FiguresText(ReplayJson(replay, args)));
   const std::vector<std::string> never = replay.NeverHappened();
   for (size_t i = 0; i < std::min(never.size(), kNeverPrintedMax); ++i) absl::PrintF("note: %s\n", Escaped(never[i]));
   if (never.size() > kNeverPrintedMax) absl::PrintF("note: %d more such notes are in -o json\n", never.size() - kNeverPrintedMax);

@@ -2,7 +2,7 @@
 import { axisBottom, axisLeft } from "d3-axis";
 import { scaleLinear, scaleLog } from "d3-scale";
 import { create } from "d3-selection";
-import { el, headline, levelOf, table } from "./dom.js";
+import { el, figures, headline, levelOf, table } from "./dom.js";
 import { countText, plural } from "./numbers.js";
 
 /** @param {string} label @param {string} path relative; empty: there is no such file */
@@ -98,6 +98,7 @@ export function showCampaign(data) {
     headline(summary(data), levelOf(data.verdict)),
     el("p", `Seeds ${data.seeds.join(", ")} with `, el("code", data.options), `: ${time} of simulated time.`),
     el("p.faint", `Bramah ${data.version}, suite hash ${data.suite_hash}.`),
+    figures(data),
     data.dropped_lines > 0 ? el("p.faint", `${plural(data.dropped_lines, "torn or damaged line")} ignored.`) : "",
     section("Failures", data.groups_count, ["seeds", "checker and cause", "shortest run", "shrunk"], groups),
     section("Missing seeds", data.missing_count, ["shard", "missing", "first", "to run them"], missing),

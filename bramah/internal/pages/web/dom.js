@@ -66,3 +66,9 @@ export function headline(text, level) {
 
 /** @type {(verdict: string) => string} */
 export const levelOf = (verdict) => (verdict === "ok" ? "good" : verdict === "violation" ? "bad" : "warn");
+
+/** @param {Figures} data @returns {HTMLElement} */
+export function figures(data) {
+  const caveats = data.caveats.map((line) => el("p.warn", line));
+  return el("div", el("p.faint", `availability: ${data.availability}`), ...caveats);
+}

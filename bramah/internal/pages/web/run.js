@@ -1,5 +1,5 @@
 // The page of a run.
-import { button, download, el, headline, table } from "./dom.js";
+import { button, download, el, figures, headline, table } from "./dom.js";
 import { LaneChart } from "./lanes.js";
 import { covers, leaseText } from "./layout.js";
 import { describeLogs } from "./logs.js";
@@ -18,14 +18,15 @@ const titled = (title, content) => el("section", el("h2", title), content);
 /** @param {RunData} data @returns {HTMLElement} */
 function header(data) {
   const { violation } = data;
+  const limits = data.caveats.length > 0 ? ", with the caveats below" : "";
   const opening = violation
     ? [headline(`Violated: ${violation.rule}`, "bad"), el("p", el("b", `At ${timeText(violation.at)}: `), violation.message)]
-    : [headline(`No violation in ${timeText(data.end, 1)} of simulated time`, data.note ? "warn" : "good")];
+    : [headline(`No violation in ${timeText(data.end, 1)} of simulated time${limits}`, data.note || limits ? "warn" : "good")];
   const tools = el("div.controls", el("code.command", data.repro));
   if (data.plan) tools.append(download("save the plan", "run.plan", () => data.plan));
   tools.append(download("export for Perfetto", "run.trace.json", () => chromeTrace(data)));
   if (violation) tools.append(el("span.faint", `checker ${violation.checker}`));
-  return el("header", ...opening, data.note ? el("p.warn", data.note) : "", tools);
+  return el("header", ...opening, data.note ? el("p.warn", data.note) : "", figures(data), tools);
 }
 
 class RunPage {

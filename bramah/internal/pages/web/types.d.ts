@@ -22,8 +22,14 @@ type LogSample = [number, number, number, number, number, number, [number, numbe
 /** Input, effects, the step that caused it, and the number of effects that were carried out. */
 type StepDetail = [string, string[], number, number];
 
+/** From bramah/internal/campaign/figures.cc. */
+interface Figures {
+  availability: string;
+  caveats: string[];
+}
+
 /** From sim/record/recording_json.cc. */
-interface RunData {
+interface RunData extends Figures {
   page: "run";
   version: string;
   repro: string;
@@ -85,7 +91,7 @@ interface Probe {
 }
 
 /** From bramah/internal/campaign/report.cc. */
-interface CampaignData {
+interface CampaignData extends Figures {
   page: "campaign";
   verdict: string;
   seeds: string[];

@@ -1,0 +1,117 @@
+#include "bramah/internal/campaign/figures.h"
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "bramah/internal/command_line/text.h"
+#include "core/base/time_text.h"
+#include "nlohmann/json.hpp"
+
+namespace bramah::cli {
+namespace {
+
+uint64_t WholeMicroseconds(Duration time) { return static_cast<uint64_t>(time / kMicrosecond); }
+double SecondsOfMicroseconds(uint64_t microseconds) { return static_cast<double>(microseconds) / 1e6; }
+std::string CountWithNoun(uint64_t count, const char* noun) { return absl::StrCat(count, " ", noun, count == 1 ? "" : "s"); }
+
+}  // namespace
+
+void Figures::Longest::Add(uint64_t other_seed, Duration other_time) {
+  if (other_time < time || (other_time == time && other_seed > seed)) return;
+  time = other_time;
+  seed = other_seed;
+}
+
+Figures Figures::Of(const sim::RunResult& run) {
+  Figures figures;
+  figures.single_ = true;
+  figures.Add(0, run);
+  return figures;
+}
+
+void Figures::Add(uint64_t seed, const sim::RunResult& run) {
+  outage_.Add(seed, run.longest_outage);
+  call_.Add(seed, run.slowest_call);
+  elections_ += run.elections;
+  for (const std::string& what : run.weakened) ++weakened_[what];
+  if (run.expected.has_value()) ++expected_[run.expected->checker];
+  ignored_.insert(run.ignored.begin(), run.ignored.end());
+  for (size_t i = 0; i < sim::kExcuseCount; ++i) {
+    const sim::ExcuseCount& count = run.excused.counts[i];
+    excuses_[i].grants += count.grants;
+    excuses_[i].uses += count.uses;
+    excuses_[i].seeds += count.uses > 0 ? 1 : 0;
+    excuses_[i].microseconds += WholeMicroseconds(count.time);
+  }
+  simulated_microseconds_ += WholeMicroseconds(run.simulated);
+  safety_off_microseconds_ += WholeMicroseconds(run.excused.safety_off);
+}
+
+std::string Figures::InSeeds(uint64_t seeds) const { return single_ ? "" : " in " + CountWithNoun(seeds, "seed"); }
+
+double Figures::SafetyExcusedShare() const {
+  if (simulated_microseconds_ == 0) return 0;
+  return static_cast<double>(safety_off_microseconds_) / static_cast<double>(simulated_microseconds_);
+}
+
+std::string Figures::AvailabilityLine() const {
+  // The results are those of an earlier release, or of runs that ended before the first election.
+  if (elections_ == 0 && outage_.time == 0) return "not measured";
+  const auto text = [this](const Longest& longest) {
+    return TimeText(longest.time) + (single_ || longest.time == 0 ? "" : absl::StrCat(" (seed ", longest.seed, ")"));
+  };
+  return absl::StrCat("longest outage ", text(outage_), ", slowest call ", text(call_), ", ",
+                      CountWithNoun(elections_, "election"));
+}
+
+std::vector<std::string> Figures::Caveats() const {
+  std::vector<std::string> lines;
+  if (!ignored_.empty()) lines.push_back("ignored: " + absl::StrJoin(ignored_, ", "));
+  const auto counted = [this](std::string* out, const auto& item) { absl::StrAppend(out, item.first, InSeeds(item.second)); };
+  if (single_) {
+    for (const auto& [what, seeds] : weakened_) lines.push_back("weakened: " + what);
+  } else if (!weakened_.empty()) {
+    lines.push_back("weakened: " + absl::StrJoin(weakened_, ", ", counted));
+  }
+  for (size_t i = 0; i < sim::kExcuseCount; ++i) {
+    const ExcuseTotal& total = excuses_[i];
+    if (total.grants == 0) continue;
+    const sim::ExcuseInfo& info = sim::KnownExcuses()[i];
+    lines.push_back(absl::StrFormat("excused: %s: %s for %.1f s, %s%s; covers %s", info.id, CountWithNoun(total.grants, "grant"),
+                                    SecondsOfMicroseconds(total.microseconds), CountWithNoun(total.uses, "use"),
+                                    total.uses == 0 ? "" : InSeeds(total.seeds),
+                                    info.checkers == "*" ? "all checkers" : info.checkers));
+  }
+  if (safety_off_microseconds_ > 0) {
+    lines.push_back(absl::StrFormat("excused: a safety checker, for %.2f %% of the simulated time", 100 * SafetyExcusedShare()));
+  }
+  if (!expected_.empty()) lines.push_back("expected: a violation of " + absl::StrJoin(expected_, ", ", counted));
+  return lines;
+}
+
+void Figures::AddTo(nlohmann::ordered_json& json) const {
+  json["longest_outage_ns"] = outage_.time;
+  json["slowest_call_ns"] = call_.time;
+  json["elections"] = elections_;
+  json["weakened"] = weakened_;
+  json["ignored"] = ignored_;
+  json["expected"] = expected_;
+  for (size_t i = 0; i < sim::kExcuseCount; ++i) {
+    json["excuses"].push_back({{"id", sim::KnownExcuses()[i].id},
+                               {"grants", excuses_[i].grants},
+                               {"uses", excuses_[i].uses},
+                               {"seeds", excuses_[i].seeds},
+                               {"seconds", SecondsOfMicroseconds(excuses_[i].microseconds)}});
+  }
+  json["safety_excused_share"] = SafetyExcusedShare();
+  json["availability"] = AvailabilityLine();
+  json["caveats"] = Caveats();
+}
+
+std::string FiguresText(const nlohmann::ordered_json& json) {
+  std::string text = "availability: " + json.at("availability").get<std::string>() + "\n";
+  for (const nlohmann::ordered_json& line : json.at("caveats")) text += Escaped(line.get<std::string>()) + "\n";
+  return text;
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,63 @@
+// Figures: what every summary says beside its verdict, of one run or many. That is how available the cell was, and the caveats:
+// faults that were weakened, checkers that were ignored or excused, and violations that a plan expects.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_FIGURES_H_
+#define BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_FIGURES_H_
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "nlohmann/json_fwd.hpp"
+#include "sim/run/run.h"
+
+namespace bramah::cli {
+
+class Figures {
+ public:
+  // Of a single run: it names no seeds.
+  static Figures Of(const sim::RunResult& run);
+  // The order of seeds does not matter.
+  void Add(uint64_t seed, const sim::RunResult& run);
+  // Adds the fields that docs/plans.md lists to an object.
+  void AddTo(nlohmann::ordered_json& json) const;
+
+ private:
+  struct Longest {
+    void Add(uint64_t other_seed, Duration other_time);
+    Duration time = 0;
+    uint64_t seed = UINT64_MAX;  // the lowest with that time
+  };
+  struct ExcuseTotal {
+    uint64_t grants = 0;
+    uint64_t uses = 0;
+    uint64_t seeds = 0;  // that used it
+    uint64_t microseconds = 0;
+  };
+
+  std::string AvailabilityLine() const;
+  std::vector<std::string> Caveats() const;
+  std::string InSeeds(uint64_t seeds) const;
+  double SafetyExcusedShare() const;
+
+  bool single_ = false;
+  Longest outage_;
+  Longest call_;
+  uint64_t elections_ = 0;
+  std::map<std::string, uint64_t> weakened_;  // seeds by sentence
+  std::map<std::string, uint64_t> expected_;  // seeds by checker
+  std::set<std::string> ignored_;
+  std::array<ExcuseTotal, sim::kExcuseCount> excuses_;
+  // Nanoseconds would overflow in a long campaign.
+  uint64_t simulated_microseconds_ = 0;
+  uint64_t safety_off_microseconds_ = 0;
+};
+
+// The figures in `json`, which has passed through AddTo, as lines for a terminal.
+std::string FiguresText(const nlohmann::ordered_json& json);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_FIGURES_H_

@@ -1,0 +1,188 @@
+// A written plan runs as it is written, and its summary says where it did not.
+#include <fstream>
+#include <sstream>
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "bramah/fault_plans.h"
+#include "bramah/internal/campaign/figures.h"
+#include "bramah/internal/simulation/plan_file.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "sim/shrink/shrink.h"
+
+namespace bramah::cli {
+namespace {
+
+using testing::ContainsRegex;
+using testing::HasSubstr;
+using testing::Not;
+
+class WrittenPlanTest : public testing::Test {
+ protected:
+  static constexpr char kCell[] = "duration: 10s replicas: 3 clients: 1 ";
+  static constexpr char kSaved[] = "version: 1 network { delay_min: 1ms delay_max: 2ms } ";
+
+  static std::string Scenario(const std::string& name) {
+    std::stringstream text;
+    text << std::ifstream("testdata/plans/" + name + ".plan").rdbuf();
+    return text.str();
+  }
+
+  // These return the violation, or "ok".
+  std::string Run(const std::string& items) { return RunText(kCell + items); }
+  std::string RunText(const std::string& text) {
+    const absl::StatusOr<v1::Plan> plan = ParseWrittenPlan(text);
+    if (!plan.ok()) return std::string(plan.status().message());
+    timeline_.clear();
+    options_.timeline_has_calls = true;
+    options_.timeline = [this](Time at, const std::string& line) { absl::StrAppend(&timeline_, at / kSecond, "s ", line, "\n"); };
+    result_ = sim::RunPlan(*plan, options_);
+    nlohmann::ordered_json json;
+    Figures::Of(result_).AddTo(json);
+    summary_ = FiguresText(json);
+    return result_.violations.empty() ? "ok" : result_.violations[0].checker + ": " + result_.violations[0].message;
+  }
+
+  sim::RunOptions options_;
+  sim::RunResult result_;
+  std::string timeline_;
+  std::string summary_;
+};
+
+TEST_F(WrittenPlanTest, WithoutFaultsThereIsNoOutageAndNoCaveat) {
+  EXPECT_EQ(Run(""), "ok");
+  EXPECT_THAT(summary_, testing::MatchesRegex("availability: longest outage 0s, slowest call [0-9.]+s, 1 election\n"));
+  EXPECT_EQ(RunText("duration: 5s replicas: 1 expect { outage_max: 1ns }"), "ok");
+}
+
+TEST_F(WrittenPlanTest, AnOutageShowsAlthoughEveryCallSucceeds) {
+  EXPECT_EQ(Run("fault { kind: CUT from: 'r*' to: 'r*' at: 3s for: 5s } operation { kind: SET client: 'c1' path: '/a' at: 4s }"),
+            "ok");
+  EXPECT_GT(result_.longest_outage, 4'700 * kMillisecond);
+  EXPECT_LT(result_.longest_outage, 7 * kSecond);
+  EXPECT_GT(result_.slowest_call, 4 * kSecond);
+  EXPECT_GE(result_.elections, 2U);
+}
+
+TEST_F(WrittenPlanTest, APausedMasterAndADelayedFirstElectionAreOutages) {
+  EXPECT_EQ(Run("fault { kind: PAUSE process: 'master' at: 3s for: 100ms }"), "ok");
+  EXPECT_EQ(result_.longest_outage, 100 * kMillisecond);
+  EXPECT_EQ(Run("fault { kind: CUT from: 'r*' to: 'r*' for: 5s }"), "ok");
+  EXPECT_GT(result_.longest_outage, 5 * kSecond);
+}
+
+TEST_F(WrittenPlanTest, APowerLossStrikesEveryMachineUnlessThePlanWasSaved) {
+  const std::string items = "knobs { durability: NO } fault { kind: CRASH_MACHINE process: 'r*' at: 5s for: 1s }";
+  EXPECT_THAT(Run(items), HasSubstr("liveness."));
+  EXPECT_THAT(timeline_, HasSubstr("r3's machine is down"));
+  EXPECT_THAT(summary_, Not(HasSubstr("weakened")));
+  EXPECT_EQ(Run(kSaved + items), "ok");
+  EXPECT_THAT(summary_, HasSubstr("weakened: CRASH_MACHINE crashed only the process of r3"));
+}
+
+TEST_F(WrittenPlanTest, AMachineCrashLosesSectorsUnlessThePlanWasSaved) {
+  const std::string items = "fault { kind: CRASH_MACHINE process: 'r1' at: 5s for: 1s }";
+  EXPECT_GT(ParseWrittenPlan(kCell + items)->disk().lost_ppm(), 0U);
+  EXPECT_EQ(Run(kSaved + items), "ok");
+  EXPECT_THAT(summary_, HasSubstr("weakened: CRASH_MACHINE lost no unsynced sector"));
+}
+
+TEST_F(WrittenPlanTest, ALateSyncFailsUnlessThePlanWasSaved) {
+  const std::string items = R"(knobs { durability: EVERY_SECOND } fault { kind: FAIL_SYNC process: "r2" at: 4s }
+                               operation { kind: SET client: "c1" path: "/a" at: 5s })";
+  for (const std::string& start : {std::string(), absl::StrCat(kSaved, "late_syncs_fail: true ")}) {
+    EXPECT_EQ(Run(start + items), "ok");
+    EXPECT_THAT(timeline_, HasSubstr("r2's disk is lost"));
+  }
+  EXPECT_EQ(Run(kSaved + items), "ok");
+  EXPECT_THAT(summary_, HasSubstr("weakened: FAIL_SYNC spared the log of r2"));
+}
+
+TEST_F(WrittenPlanTest, ADiskIsLostUnlessThePlanWasSaved) {
+  const std::string items = R"(fault { kind: CRASH_PROCESS process: "r1" at: 3s for: 4s }
+                               fault { kind: LOSE_DISK process: "r2" at: 4s for: 1s })";
+  EXPECT_EQ(Run(items), "ok");
+  EXPECT_THAT(timeline_, HasSubstr("r2's disk is lost"));
+  EXPECT_EQ(Run(kSaved + items), "ok");
+  EXPECT_THAT(summary_, HasSubstr("weakened: LOSE_DISK left r2 its disk"));
+}
+
+TEST_F(WrittenPlanTest, TheSummaryNamesIgnoredAndExcusedCheckers) {
+  options_.ignored = {"raft.election_safety"};
+  EXPECT_EQ(RunText(Scenario("frozen_clock")), "ok");
+  EXPECT_THAT(summary_, HasSubstr("ignored: raft.election_safety\n"));
+  EXPECT_THAT(summary_, ContainsRegex("excused: clock_beyond_bound: 1 grant.*covers .*excused: a safety checker"));
+}
+
+TEST_F(WrittenPlanTest, AnUnmetExpectationIsAViolation) {
+  EXPECT_THAT(Run("expect { probe: 'kFencedOff' }"), HasSubstr("plan.expectation: the plan expects the probe"));
+  EXPECT_THAT(Run("expect { violation: 'core.check' }"), HasSubstr("plan.expectation: the plan expects a violation"));
+  EXPECT_THAT(Run("expect { outage_max: 200ms } fault { kind: CRASH_MACHINE process: 'master' at: 3s }"),
+              HasSubstr("plan.expectation: the cell had no master for"));
+  EXPECT_THAT(Run("expect { violation: 'lock.none' }"), HasSubstr("expect[0].violation: unknown checker"));
+}
+
+TEST_F(WrittenPlanTest, OnlyTheExpectedViolationPasses) {
+  const std::string items = "knobs { durability: NO } held_to_always: true ";
+  EXPECT_EQ(Run(items + "expect { violation: 'raft.durable_before_ack' }"), "ok");
+  EXPECT_THAT(summary_, HasSubstr("expected: a violation of raft.durable_before_ack"));
+  EXPECT_THAT(Run(items + "expect { violation: 'core.check' }"), HasSubstr("raft.durable_before_ack: "));
+}
+
+TEST_F(WrittenPlanTest, ATwoWayCutSeparatesTheMasterFromAFollower) {
+  EXPECT_EQ(Run(R"(operation { kind: TRANSFER client: "c1" successor: 1 at: 3s }
+                   fault { kind: CRASH_PROCESS process: "follower" at: 4s for: 3s }
+                   fault { kind: CUT from: "master" to: "follower" both_ways: true at: 5s for: 1s })"),
+            "ok");
+  EXPECT_THAT(timeline_, HasSubstr("4s fault: CRASH_PROCESS r2"));
+  EXPECT_THAT(timeline_, HasSubstr("6s fault ends: CUT from r1 to r3\n6s fault ends: CUT from r3 to r1\n"));
+}
+
+TEST_F(WrittenPlanTest, TriggersCountMessagesAndProbesFromAGivenTime) {
+  EXPECT_EQ(Run(R"(fault { kind: CRASH_MACHINE on { message: "AppendRequest" since: 4s ordinal: 3 } }
+                   operation { kind: SET client: "c1" path: "/timed" at: 9s }
+                   operation { kind: SET client: "c1" path: "/triggered" on { probe: "kElectionWon" since: 4s after: 3s } })"),
+            "ok");
+  EXPECT_THAT(timeline_, HasSubstr("4s fault: CRASH_MACHINE"));
+  EXPECT_THAT(timeline_, ContainsRegex("7s c1 call [0-9]+ [A-Z_]+ /triggered begins.*9s c1 call [0-9]+ [A-Z_]+ /timed begins"));
+}
+
+TEST_F(WrittenPlanTest, ShrinkingRenamesTheProcessOfATrigger) {
+  const v1::Plan plan = ParseWrittenPlan(R"(duration: 6s replicas: 3 clients: 3 expect { outage_max: 2s }
+      operation { kind: SET client: "c3" path: "/a" at: 2s }
+      operation { kind: LOCK client: "c3" path: "/l" on { event: "SessionOpened" process: "c3" } }
+      fault { kind: PAUSE process: "r*" on { event: "LockHeld" } for: 3s })").value();
+  sim::ShrinkOptions options;
+  options.budget = 300 * kSecond;
+  const v1::Plan shrunk = sim::Shrink(plan, "plan.expectation", options).plan;
+  EXPECT_EQ(shrunk.clients(), 1U);
+  EXPECT_THAT(RunText(PlanFileText(shrunk)), HasSubstr("the cell had no master for"));
+}
+
+TEST_F(WrittenPlanTest, TheScenariosMeetTheirExpectations) {
+  for (const char* name : {"partial_partition", "figure_8", "paused_holder", "competing_changes"}) {
+    for (int seed = 0; seed < 5; ++seed) EXPECT_EQ(RunText(absl::StrCat(Scenario(name), "seed: ", seed)), "ok") << name << seed;
+  }
+}
+
+TEST_F(WrittenPlanTest, APartialPartitionDeposesTheMasterWithoutPreVote) {
+  EXPECT_THAT(RunText(Scenario("partial_partition") + "knobs { no_pre_vote: true no_vote_promise: true }"),
+              HasSubstr("plan.expectation: the cell had no master"));
+  EXPECT_GT(result_.elections, 5U);
+}
+
+TEST_F(WrittenPlanTest, APropertyRunsAParsedPlan) {
+  const FaultPlan generated = FaultPlan::Generate(3, {});
+  EXPECT_EQ(FaultPlan::Parse(generated.text()).text(), generated.text());
+  const FaultPlan plan = FaultPlan::Parse(absl::StrCat(kCell, "fault { kind: PAUSE process: 'master' at: 3s for: 100ms }"));
+  const auto figures = [](const RunHistory& run) {
+    return absl::StrCat(absl::FormatDuration(run.longest_outage), " ", run.elections);
+  };
+  EXPECT_EQ(CheckProperty(plan, {figures}), "service.promise: 100ms 1");
+  EXPECT_THAT(CheckProperty(plan, {.refused_excuses = {"none"}}), HasSubstr("unknown excuse"));
+  EXPECT_THAT(CheckProperty(FaultPlan::Parse("replicas: 0"), {}), HasSubstr("invalid plan: replicas"));
+}
+
+}  // namespace
+}  // namespace bramah::cli
