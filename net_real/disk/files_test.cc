@@ -256,6 +256,16 @@ TEST_F(FilesTest, LaneRunsBatchesInOrderAndLetsTheLastOneEnd) {
   EXPECT_EQ(done, (std::vector<Ticket>{1, 2, 3}));
 }
 
+TEST_F(FilesTest, LaneFinishesTheBatchesThatItGotJustBeforeItsEnd) {
+  Ticket last = 0;
+  const std::vector<FileOp> ops = {Do(FileOp::kCreate, kSegment), Do(FileOp::kSyncData, kSegment)};
+  {
+    LaneThread lane(directory_.fd(), nullptr, [&last](const BatchResult& result) { last = result.ticket; });
+    for (Ticket ticket = 1; ticket <= 3; ++ticket) lane.Push({Lane::kLog, ticket, ops});
+  }
+  EXPECT_EQ(last, 3U);
+}
+
 TEST_F(FilesTest, DirectoryIsHeldByOneAtATime) {
   Directory second;
   const auto failure = second.Open(path_);

@@ -35,7 +35,7 @@ void LaneThread::Run() {
     {
       std::unique_lock<std::mutex> lock(mutex_);
       wake_.wait(lock, [this] { return stop_ || !queue_.empty(); });
-      if (stop_) return;
+      if (queue_.empty()) return;
       batch = std::move(queue_.front());
       queue_.pop_front();
     }

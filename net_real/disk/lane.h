@@ -16,7 +16,7 @@ class LaneThread {
  public:
   // `done` is called on the lane's thread, once per batch, in order. `directory` is borrowed.
   LaneThread(int directory, FileRunner::Fault fault, std::function<void(BatchResult)> done);
-  // Lets the batch in flight end; batches that have not begun are dropped, as in a crash.
+  // Waits for all batches: the last one of a replica that halts may mark its directory as damaged [ST-02].
   ~LaneThread();
 
   void Push(Batch batch);
