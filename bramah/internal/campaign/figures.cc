@@ -25,6 +25,7 @@ void Figures::Longest::Add(uint64_t other_seed, Duration other_time) {
 Figures Figures::Of(const sim::RunResult& run) {
   Figures figures;
   figures.single_ = true;
+  figures.names_checkers_ = run.violations.empty();
   figures.Add(0, run);
   return figures;
 }
@@ -77,10 +78,10 @@ std::vector<std::string> Figures::Caveats() const {
     const ExcuseTotal& total = excuses_[i];
     if (total.grants == 0) continue;
     const sim::ExcuseInfo& info = sim::KnownExcuses()[i];
-    lines.push_back(absl::StrFormat("excused: %s: %s for %.1f s, %s%s; covers %s", info.id, CountWithNoun(total.grants, "grant"),
+    lines.push_back(absl::StrFormat("excused: %s: %s for %.1f s, %s%s", info.id, CountWithNoun(total.grants, "grant"),
                                     SecondsOfMicroseconds(total.microseconds), CountWithNoun(total.uses, "use"),
-                                    total.uses == 0 ? "" : InSeeds(total.seeds),
-                                    info.checkers == "*" ? "all checkers" : info.checkers));
+                                    total.uses == 0 ? "" : InSeeds(total.seeds)));
+    if (names_checkers_) lines.back().append("; covers ").append(info.checkers);
   }
   if (safety_off_microseconds_ > 0) {
     lines.push_back(absl::StrFormat("excused: a safety checker, for %.2f %% of the simulated time", 100 * SafetyExcusedShare()));
@@ -98,6 +99,7 @@ void Figures::AddTo(nlohmann::ordered_json& json) const {
   json["expected"] = expected_;
   for (size_t i = 0; i < sim::kExcuseCount; ++i) {
     json["excuses"].push_back({{"id", sim::KnownExcuses()[i].id},
+                               {"checkers", sim::KnownExcuses()[i].checkers},
                                {"grants", excuses_[i].grants},
                                {"uses", excuses_[i].uses},
                                {"seeds", excuses_[i].seeds},

@@ -17,7 +17,7 @@ namespace bramah::cli {
 
 class Figures {
  public:
-  // Of a single run: it names no seeds.
+  // Of a single run: it names no seeds, and, if the run passed, the checkers that each excuse covers.
   static Figures Of(const sim::RunResult& run);
   // The order of seeds does not matter.
   void Add(uint64_t seed, const sim::RunResult& run);
@@ -43,6 +43,7 @@ class Figures {
   double SafetyExcusedShare() const;
 
   bool single_ = false;
+  bool names_checkers_ = false;
   Longest outage_;
   Longest call_;
   uint64_t elections_ = 0;

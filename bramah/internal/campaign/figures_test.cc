@@ -42,7 +42,7 @@ TEST(FiguresTest, AddUpFromTheLinesOfACampaignInAnyOrder) {
   EXPECT_EQ(text, FiguresOfLines({excused, plain}));
   EXPECT_THAT(text, testing::StartsWith("availability: longest outage 2s (seed 4), slowest call 5s (seed 9), 6 elections\n"
                                         "ignored: lock.fifo\nweakened: LOSE_DISK in 1 seed\n"
-                                        "excused: late_sync: 2 grants for 3.0 s, 7 uses in 1 seed; covers "));
+                                        "excused: late_sync: 2 grants for 3.0 s, 7 uses in 1 seed\n"));
   EXPECT_THAT(text, testing::EndsWith("for 5.00 % of the simulated time\nexpected: a violation of core.check in 1 seed\n"));
 }
 

@@ -68,7 +68,8 @@ Meanings ListCheckers() {
 
 Meanings ListExcuses() {
   Meanings list;
-  for (const sim::ExcuseInfo& excuse : sim::KnownExcuses()) list.emplace_back(excuse.id, excuse.meaning);
+  for (const sim::ExcuseInfo& excuse : sim::KnownExcuses())
+    list.emplace_back(excuse.id, absl::StrFormat("%s; covers %s", excuse.meaning, excuse.checkers));
   return list;
 }
 

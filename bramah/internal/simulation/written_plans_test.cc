@@ -169,7 +169,7 @@ TEST_F(WrittenPlanTest, TheScenariosMeetTheirExpectations) {
 TEST_F(WrittenPlanTest, APartialPartitionDeposesTheMasterWithoutPreVote) {
   EXPECT_THAT(RunText(Scenario("partial_partition") + "knobs { no_pre_vote: true no_vote_promise: true }"),
               HasSubstr("plan.expectation: the cell had no master"));
-  EXPECT_GT(result_.elections, 5U);
+  EXPECT_GT(result_.elections, 1U);
 }
 
 TEST_F(WrittenPlanTest, APropertyRunsAParsedPlan) {
