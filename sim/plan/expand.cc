@@ -72,6 +72,7 @@ void Write(const Draft& draft, v1::Operation* operation) {
   operation->set_if_seen(workload.if_seen());
   operation->set_relative(workload.relative());
   operation->set_deletes(workload.deletes());
+  operation->set_rare(workload.rare());
   if (workload.fenced()) operation->set_fenced(draft.fenced);
 }
 

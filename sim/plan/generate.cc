@@ -240,19 +240,6 @@ void AddClocks(const Settings& settings, v1::Plan& plan) {
   }
 }
 
-// So many of all the operations that there are about.
-v1::Workload& AddWorkload(const Settings& settings, v1::Plan& plan, v1::Operation::Kind kind, const char* prefix, uint64_t ppm) {
-  v1::Workload& workload = *plan.add_workload();
-  workload.set_kind(kind);
-  workload.set_clients(plan.clients());
-  const uint64_t count = std::max<uint64_t>(1, settings.operations * ppm / 1'000'000);
-  const uint64_t every = static_cast<uint64_t>(plan.duration_ns()) * plan.clients() / count;
-  workload.set_every_ns(std::clamp<int64_t>(static_cast<int64_t>(every), kMillisecond, kEveryMax));
-  workload.set_paths(settings.paths);
-  workload.set_prefix(prefix);
-  return workload;
-}
-
 // A workload of each kind, so that all operations together come to `settings.operations` in the plan's duration.
 void AddWorkloads(const Settings& settings, v1::Plan& plan) {
   if (plan.clients() == 0 || settings.operations == 0) return;
@@ -364,7 +351,7 @@ void AddLibraryWorkloads(const Settings& settings, v1::Plan& plan) {
     removal.set_at_path(true);
   }
   const bool acls = dice.Hit(settings.proxies ? 800'000 : 200'000);
-  if (!acls || plan.operators() > 0) return;  // their cell has an /acl that is closed
+  if (!acls || (plan.operators() > 0 && !settings.mixed)) return;  // their cell has an /acl that is closed
   add(v1::Operation::MAKE_DIRECTORY, "acl", 10'000);
   add(v1::Operation::GRANT, "acl/a", 40'000);
   add(v1::Operation::SET_ACL, "f", 20'000);
@@ -398,13 +385,6 @@ void AskService(const PlanOptions& options, v1::Plan& plan) {
   asked.set_prefix("ask");
 }
 
-const Profile* FindProfile(std::string_view name) {
-  for (const Profile& profile : Profiles()) {
-    if (profile.name == name) return &profile;
-  }
-  return nullptr;
-}
-
 void SetFixed(const PlanOptions& options, v1::Plan& plan) {
   if (options.replicas) plan.set_replicas(*options.replicas);
   if (options.clients) plan.set_clients(*options.clients);
@@ -416,6 +396,18 @@ void SetFixed(const PlanOptions& options, v1::Plan& plan) {
 }
 
 }  // namespace
+
+v1::Workload& AddWorkload(const Settings& settings, v1::Plan& plan, v1::Operation::Kind kind, const char* prefix, uint64_t ppm) {
+  v1::Workload& workload = *plan.add_workload();
+  workload.set_kind(kind);
+  workload.set_clients(plan.clients());
+  const uint64_t count = std::max<uint64_t>(1, settings.operations * ppm / 1'000'000);
+  const uint64_t every = static_cast<uint64_t>(plan.duration_ns()) * plan.clients() / count;
+  workload.set_every_ns(std::clamp<int64_t>(static_cast<int64_t>(every), kMillisecond, kEveryMax));
+  workload.set_paths(settings.paths);
+  workload.set_prefix(prefix);
+  return workload;
+}
 
 absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   const Profile* profile = FindProfile(options.profile);
@@ -433,6 +425,8 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   DrawDisk(plan);
   Settings settings = DrawSettings(plan);
   if (profile->apply != nullptr) profile->apply(dice, settings, plan);
+  if (options.profile.empty() && options.service == 0) ApplyDrawnProfile(dice, settings, plan);
+  if (settings.mixed && options.replicas) settings.clients_mistaken = false;  // in a small cell they may hear only a stranger
   Dice lies(seed, Stream::kLies, 0);
   if (options.clocks_lie && !plan.clocks_lie()) LetClocksLie(lies, settings, plan);
   SetFixed(options, plan);
@@ -461,8 +455,10 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
     AddLibraryWorkloads(settings, plan);
     DrawChosenLease(plan);
   }
+  if (settings.mixed) AddCrossedWorkloads(settings, plan);
   if (settings.operations > 0) HurrySome(plan);
   if ((operated || settings.zk_operations > 0) && options.service == 0) AddZooKeeperClients(settings, plan);
+  if (settings.mixed) DrawLimits(plan);
   if (options.service != 0) AskService(options, plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   return settings.operations == 0 ? plan : Expand(plan);

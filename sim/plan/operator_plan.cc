@@ -37,18 +37,27 @@ Story DrawStory(Dice& dice) { return kStories.at(static_cast<size_t>(dice.In(0, 
 
 bool IsMistake(Story story) { return story >= Story::kRollBack; }
 
+// A story takes time, and would displace what some profiles are about.
+bool HasRoomForStory(const Settings& settings, const v1::Plan& plan) {
+  const bool displaces = settings.clients_mistaken || settings.rotten_replicas > 1 || settings.slew_every > 0;
+  return !settings.mixed || (!displaces && plan.duration_ns() > 5 * kSecond);
+}
+
 void DrawInstallation(Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kOperator, kInstallationDraw);
   v1::Knobs& knobs = *plan.mutable_knobs();
   const Duration election = knobs.election_min_ns();
   knobs.set_founding_wait_ns(dice.In(0, 4) * election);
   const auto operators = static_cast<uint32_t>(dice.In(1, std::min(2U, plan.clients())));
-  if (dice.Hit(250'000) && settings.principals == 0 && settings.story != Story::kUpgrade) plan.set_operators(operators);
+  if (dice.Hit(250'000) && (settings.mixed || settings.principals == 0) && settings.story != Story::kUpgrade)
+    plan.set_operators(operators);
   const auto sessions = static_cast<uint32_t>(dice.In(2, 4));
   if (dice.Hit(100'000)) plan.set_sessions_per_process(sessions);
-  plan.set_balancer(dice.Hit(50'000) && !IsMistake(settings.story) && settings.stranger_every == 0);
+  const bool balancer = dice.Hit(settings.mixed ? 100'000 : 50'000);
+  plan.set_balancer(balancer && (settings.mixed || !IsMistake(settings.story)) && settings.stranger_every == 0);
   const auto spare_clients = static_cast<uint32_t>(dice.In(1, 3));
-  if (dice.Hit(50'000) && settings.principals == 0) knobs.set_clients_max(std::max(4U, plan.clients() + spare_clients));
+  if (dice.Hit(50'000) && settings.principals == 0 && !settings.mixed)  // see DrawLimits
+    knobs.set_clients_max(std::max(4U, plan.clients() + spare_clients));
   const auto rate = static_cast<uint32_t>(dice.LogIn(5, 100));
   if (dice.Hit(100'000)) knobs.set_request_rate(rate);
   const Duration late = dice.LogIn(4 * election, 60 * election);
@@ -56,11 +65,12 @@ void DrawInstallation(Settings& settings, v1::Plan& plan) {
   const Duration stopped_every = dice.LogIn(2 * kSecond, 20 * kSecond);
   if (dice.Hit(100'000)) settings.machine_stopped_every = stopped_every;
   const auto durability = dice.Hit(500'000) ? v1::Knobs::EVERY_SECOND : v1::Knobs::NO;
-  if (dice.Hit(60'000) && settings.story == Story::kNone && settings.stranger_every == 0) knobs.set_durability(durability);
+  const bool synced_late = dice.Hit(settings.mixed ? 30'000 : 60'000);
+  if (synced_late && settings.story == Story::kNone && settings.stranger_every == 0) knobs.set_durability(durability);
   // A large file takes a fraction of a heartbeat interval, as with the default settings on 20 Mbit/s to 1 Gbit/s.
   const auto bandwidth = static_cast<uint64_t>(dice.LogIn(8, 400) * kLargeFileBytes * kSecond / election);
   const auto state = static_cast<uint64_t>(dice.LogIn(256 << 10, 4 << 20));
-  const bool large = dice.Hit(200'000);
+  const bool large = dice.Hit(settings.mixed ? 400'000 : 200'000);
   if (!dice.Hit(120'000)) return;
   plan.mutable_network()->set_bytes_per_second(bandwidth);
   if (!large) return;
@@ -144,6 +154,7 @@ void AddMoves(Author& author, v1::Plan& plan) {
 void AddRestores(const Settings& settings, Author& author, v1::Plan& plan) {
   for (int i = 0; i < 6; ++i) author.Order(v1::Operation::BACKUP, author.During(3, i < 3 ? 20 : 90));
   Time at = author.During(20, 40);
+  for (int i = 0; i < 4 && settings.mixed; ++i) author.Order(v1::Operation::BACKUP, at / 5 * (i + 1));  // so that one succeeds
   for (uint32_t founder = plan.replicas() - settings.spares + 1; founder + 3 <= plan.replicas(); founder += 3) {
     v1::Fault& restore = author.Act(v1::Fault::RESTORE, founder, at);
     restore.set_amount(static_cast<uint64_t>(author.dice().In(0, 5)));
@@ -239,8 +250,10 @@ void AddRiskyRemoval(const Settings& settings, v1::Plan& plan) {
 
 void AddLargeFiles(const Settings& settings, v1::Plan& plan) {
   Author author(plan, kStateTimes);
+  Time at = 0;
   for (uint64_t file = 0; file < settings.state_bytes / kLargeFileBytes; ++file) {
-    v1::Operation& write = author.Order(v1::Operation::SET, author.During(2, 50));
+    at = settings.mixed && file % 4 != 0 ? at + 1 : author.During(2, 50);  // four at once fill a leader's window
+    v1::Operation& write = author.Order(v1::Operation::SET, at);
     write.set_path(absl::StrCat("/large", file));
     write.set_bytes(kLargeFileBytes);
   }
@@ -257,7 +270,7 @@ void StrikeStrangers(const Settings& settings, v1::Plan& plan) {
   }
 }
 
-// The history checkers assume a cell that starts empty and open to all.
+// Such workloads are mostly denied in a cell with operators.
 bool NeedsEmptyCell(const v1::Workload& workload) {
   const v1::Operation::Kind kind = workload.kind();
   const bool of_root = workload.prefix().empty() && (kind == v1::Operation::LIST || kind == v1::Operation::WATCH);
@@ -272,7 +285,9 @@ void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kOperator, kStoryDraw);
   plan.set_maintenance(true);
   const Story story = DrawStory(dice);
-  if (dice.Hit(300'000) && settings.story == Story::kNone) settings.story = story;
+  if (dice.Hit(300'000) && settings.story == Story::kNone && HasRoomForStory(settings, plan)) settings.story = story;
+  const bool may_restore = settings.mixed && HasRoomForStory(settings, plan) && plan.duration_ns() >= 30 * kSecond;
+  if (may_restore && dice.Hit(100'000) && settings.story == Story::kNone) settings.story = Story::kRestore;
   if (!more_replicas || plan.knobs().durability() != v1::Knobs::ALWAYS) settings.story = Story::kNone;
   const Duration orders_every = dice.LogIn(kSecond / 2, 15 * kSecond);
   if (dice.Hit(400'000)) settings.orders_every = orders_every;
@@ -282,7 +297,8 @@ void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan) {
   const auto restores = static_cast<uint32_t>(dice.In(1, 3));
   const bool has_spare = dice.Hit(500'000);
   if (settings.story != Story::kNone) {
-    settings.rotten_replicas = settings.replicas_away = settings.disks_lost_ppm = 0;
+    const bool bears_losses = settings.mixed && (settings.story == Story::kUpgrade || settings.story == Story::kRestore);
+    if (!bears_losses) settings.rotten_replicas = settings.replicas_away = settings.disks_lost_ppm = 0;
     settings.stranger_every = settings.calm_every = 0;
   }
   if (settings.story == Story::kMoves || settings.story == Story::kAbsentFounder) {
@@ -295,7 +311,9 @@ void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan) {
   if (settings.story == Story::kRestore) settings.spares = 3 * restores + 1;
   if (IsMistake(settings.story)) settings.spares = 3;
   const bool loses_replica = settings.story == Story::kAbsentFounder || settings.replicas_away > 0;
-  if (loses_replica && more_replicas && has_spare && settings.stranger_every == 0) settings.spares = 1;
+  if (loses_replica && more_replicas && has_spare && settings.stranger_every == 0) settings.spares = std::max(settings.spares, 1U);
+  // A restored cell stays closed for the longest lease, which is a minute if leases adapt.
+  if (settings.mixed && settings.story == Story::kRestore && dice.Hit(600'000)) plan.mutable_knobs()->clear_keepalive_spacing_ns();
   DrawInstallation(settings, plan);
   DrawServerOptions(settings, plan);
 }
@@ -310,7 +328,7 @@ void AddOperator(const Settings& settings, v1::Plan& plan) {
   AddRiskyRemoval(settings, plan);
   AddLargeFiles(settings, plan);
   StrikeStrangers(settings, plan);
-  if (plan.operators() == 0) return;
+  if (plan.operators() == 0 || settings.mixed) return;
   auto& workloads = *plan.mutable_workload();
   workloads.erase(std::remove_if(workloads.begin(), workloads.end(), NeedsEmptyCell), workloads.end());
 }

@@ -1,6 +1,7 @@
 // The named mixes of settings.
 #include <algorithm>
 
+#include "sim/plan/plan.h"
 #include "sim/plan/profile_parts.h"
 
 namespace bramah::sim {
@@ -419,8 +420,43 @@ void ZooKeeperLease(Dice& dice, Settings& settings, v1::Plan& plan) {
   settings.zk_operations = 6'000;
 }
 
+// A few seconds in which many messages outlast several elections: for votes, acknowledgements and responses of earlier terms.
+void Dense(Dice& dice, Settings& settings, v1::Plan& plan) {
+  settings = Quiet(settings);
+  const Duration duration = dice.In(3, 5) * kSecond;
+  if (plan.duration_ns() == PlanOptions().duration) plan.set_duration_ns(duration);
+  plan.set_replicas(3);
+  plan.set_clients(static_cast<uint32_t>(dice.In(2, 3)));
+  v1::Knobs& knobs = *plan.mutable_knobs();
+  const Duration election = dice.In(30, 40) * kMillisecond;
+  knobs.set_election_min_ns(election);
+  knobs.set_heartbeat_ns(election / 3);
+  knobs.set_append_entries_max(static_cast<uint32_t>(dice.LogIn(1, 2)));
+  knobs.set_lease_ns(dice.In(20, 60) * election);
+  knobs.set_keepalive_margin_ns(knobs.lease_ns() / 2);
+  knobs.set_grace_ns(dice.LogIn(knobs.lease_ns() / 2, 4 * knobs.lease_ns()));
+  knobs.clear_keepalive_spacing_ns();
+  v1::Network& network = *plan.mutable_network();
+  Lan(network);
+  network.set_delay_max_ns(election / 10);
+  network.set_late_ppm(static_cast<uint32_t>(dice.LogIn(150'000, 600'000)));
+  network.set_late_max_ns(dice.LogIn(4 * election, 40 * election));
+  network.set_duplicate_ppm(dice.Hit(500'000) ? 100'000 : 0);
+  OrdinaryDisk(*plan.mutable_disk());
+  settings.down = {0, election};
+  settings.paused = settings.cut = {election, 6 * election};
+  settings.triggered_crashes = dice.Hit(500'000) ? 8 : 0;
+  settings.masters_struck = dice.Hit(300'000) ? 6 : 0;
+  settings.reign_max = 20 * election;
+  settings.transfer_every /= 10;
+  settings.members_change_every /= 10;
+  settings.operations = 200;
+  settings.paths = 1;
+  settings.hold_max = settings.lock_delay_max = 4 * election;
+}
+
 constexpr Profile kProfiles[] = {
-    {"", "swarm testing: the seed turns each fault type on or off and chooses all rates and parameters", nullptr},
+    {"", "swarm testing: the seed picks a profile or its own mix of faults, and adds operators, proxies and more", nullptr},
     {"bench", "the benchmark load: 5 replicas, 100 clients at 1 operation/s, all faults at moderate rates", Bench},
     {"short-reigns", "frequent leader changes, one entry per message, latency near the election timeout", ShortReigns},
     {"power", "power failures of one, several or all machines, slow syncs", Power},
@@ -441,11 +477,12 @@ constexpr Profile kProfiles[] = {
     {"members", "replicas are added, removed and replaced while masters crash", Members},
     {"unsynced", "delayed log syncs, machine crashes that lose unsynced entries", Unsynced},
     {"compact", "tiny snapshots and log segments, lagging replicas", Compact},
-    {"operator", "the default swarm, always with backups and restores, upgrades, moves or mistakes", Operated},
-    {"zookeeper", "the default swarm, always with ZooKeeper clients, and with few other operations", ZooKeeperLoad},
+    {"operator", "a random mix of faults, always with backups and restores, upgrades, moves or mistakes", Operated},
+    {"zookeeper", "a random mix of faults, always with ZooKeeper clients, and with few other operations", ZooKeeperLoad},
     {"zookeeper-lease", "the faults of the authority profile, with busy ZooKeeper clients", ZooKeeperLease},
-    {"proxies", "the default swarm, always with proxies, and with many reads by path", Proxied},
-    {"replacement", "the default swarm, with a watcher that replaces dead members", Replacing},
+    {"proxies", "a random mix of faults, always with proxies, and with many reads by path", Proxied},
+    {"replacement", "a random mix of faults, with a watcher that replaces dead members", Replacing},
+    {"dense", "3 to 5 s, 3 replicas, one path, 15 to 60 % of messages late by up to 40 election timeouts", Dense},
 };
 
 }  // namespace
@@ -463,5 +500,12 @@ void LetClocksLie(Dice& dice, Settings& settings, v1::Plan& plan) {
 }
 
 absl::Span<const Profile> Profiles() { return kProfiles; }
+
+const Profile* FindProfile(std::string_view name) {
+  for (const Profile& profile : Profiles()) {
+    if (profile.name == name) return &profile;
+  }
+  return nullptr;
+}
 
 }  // namespace bramah::sim

@@ -9,6 +9,11 @@
 namespace bramah::sim {
 namespace {
 
+// A paused process could not notice that its clock is slewed.
+v1::Fault::Kind SilenceIn(const v1::Plan& plan) {
+  return plan.clock_watch() && !plan.clocks_lie() ? v1::Fault::CRASH_MACHINE : v1::Fault::PAUSE;
+}
+
 // The other faults of a client process strike its proxy too. These add cuts and delays on either side of a proxy, and clients
 // that die without a word.
 void StrikeProxies(Dice& dice, v1::Plan& plan) {
@@ -22,7 +27,7 @@ void StrikeProxies(Dice& dice, v1::Plan& plan) {
     fault.set_at_ns(at);
     fault.set_for_ns(dice.LogIn(lease / 8, 4 * lease));
     if (shape < 2) {
-      fault.set_kind(shape == 0 ? v1::Fault::CRASH_MACHINE : v1::Fault::PAUSE);
+      fault.set_kind(shape == 0 ? v1::Fault::CRASH_MACHINE : SilenceIn(plan));
       fault.add_process(client);
       continue;
     }
@@ -49,7 +54,7 @@ void DriveToProxies(Dice& dice, Duration every, v1::Plan& plan) {
       cut.add_to("r*");
       if (!dice.Hit(400'000) || at + 3 * lease >= plan.duration_ns()) continue;
       v1::Fault& silence = *plan.add_fault();
-      silence.set_kind(v1::Fault::PAUSE);
+      silence.set_kind(SilenceIn(plan));
       silence.set_at_ns(at + dice.In(lease, 3 * lease));
       silence.set_for_ns(dice.In(lease / 2, 3 * lease));
       silence.add_process("c" + std::to_string(number));
@@ -89,14 +94,15 @@ void Proxied(Dice& dice, Settings& settings, v1::Plan& plan) {
   settings.paths = std::min(settings.paths, 3U);
 }
 
-// A proxy takes a connection of a tiny limit, and cannot reach replicas behind a load balancer.
 void AddProxies(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kProxies, 0);
-  if (!(dice.Hit(250'000) || settings.proxies) || plan.clients() < 2 || plan.knobs().clients_max() > 0 || plan.balancer()) return;
+  if (!(dice.Hit(250'000) || settings.proxies) || plan.clients() < 2) return;
+  if (!settings.mixed && (plan.knobs().clients_max() > 0 || plan.balancer())) return;
   plan.set_proxies(static_cast<uint32_t>(dice.In(1, 2)));
+  if (settings.clients_mistaken) return;  // a client that is cut off may hear only a stranger
   StrikeProxies(dice, plan);
   if (settings.proxies) AddReadBursts(dice, plan);
-  DriveToProxies(dice, dice.In(settings.proxies ? 4 : 8, 16) * plan.knobs().lease_ns(), plan);
+  DriveToProxies(dice, dice.In(settings.proxies || settings.mixed ? 4 : 8, settings.mixed ? 10 : 16) * plan.knobs().lease_ns(), plan);
   const int64_t reads = dice.LogIn(20, settings.proxies ? 4'000 : 600);
   v1::Workload& workload = *plan.add_workload();
   workload.set_kind(v1::Operation::GET);

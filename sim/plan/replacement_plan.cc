@@ -37,6 +37,15 @@ void AddAbsences(Dice& dice, v1::Plan& plan) {
   }
 }
 
+// For long enough that it is replaced in spite of other faults.
+void AddDeadMember(Dice& dice, v1::Plan& plan) {
+  v1::Fault& fault = *plan.add_fault();
+  fault.set_kind(v1::Fault::CRASH_PROCESS);
+  fault.add_process(EndpointOf(static_cast<uint32_t>(dice.In(1, plan.founders()))));
+  fault.set_at_ns(dice.In(plan.duration_ns() / 8, plan.duration_ns() / 2));
+  fault.set_for_ns(dice.In(4, 16) * plan.knobs().dead_for_ns());
+}
+
 // The first spare answers the watcher but not the cell, and a watcher's order is slow to arrive.
 void AddHindrances(Dice& dice, v1::Plan& plan) {
   const auto add = [&plan](v1::Fault::Kind kind, const std::string& from) -> v1::Fault& {
@@ -61,12 +70,16 @@ void Replacing(Dice& /*dice*/, Settings& settings, v1::Plan& /*plan*/) {
 
 void AddReplacements(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kReplacement, 0);
-  if (!(dice.Hit(200'000) || settings.replaces) || !LeavesMembersAlone(settings, plan) || FoundersOf(plan) < 3) return;
+  if (!(dice.Hit(200'000) || settings.replaces) || FoundersOf(plan) < 3) return;
+  // A stranger without a cell might take the place of a spare.
+  if (settings.mixed ? settings.stranger_every > 0 : !LeavesMembersAlone(settings, plan)) return;
+  const uint32_t reserved = settings.story >= Settings::Story::kRestore ? settings.spares : 0;  // for restores
   plan.set_founders(FoundersOf(plan));
-  plan.set_replicas(plan.founders() + kWatchedSpares);
-  const Duration dead_for = dice.LogIn(4 * ElectionMinOf(plan), 8 * kSecond);
+  if (reserved == 0) plan.set_replicas(std::max(plan.replicas(), plan.founders() + kWatchedSpares));
+  const Duration dead_for = dice.LogIn(4 * ElectionMinOf(plan), std::max(4 * ElectionMinOf(plan), (settings.mixed ? 3 : 8) * kSecond));
   plan.mutable_knobs()->set_dead_for_ns(dead_for);
   AddAbsences(dice, plan);
+  if (settings.mixed) AddDeadMember(dice, plan);
   AddHindrances(dice, plan);
   const Duration every = std::max<Duration>(dice.LogIn(dead_for / 8, dead_for), plan.duration_ns() / 200);
   const int64_t watchers = dice.In(1, std::min(2U, plan.operators() > 0 ? plan.operators() : plan.clients()));
@@ -76,7 +89,7 @@ void AddReplacements(const Settings& settings, v1::Plan& plan) {
     look.set_client("c" + std::to_string(dice.In(1, watchers)));
     look.set_at_ns(at);
     const bool fails = dice.Hit(300'000);
-    for (uint32_t id = 1; id <= plan.replicas() && !fails; ++id) {
+    for (uint32_t id = 1; id <= plan.replicas() - reserved && !fails; ++id) {
       if (dice.Hit(800'000)) look.add_listed(id);
     }
   }

@@ -121,6 +121,20 @@ struct Profile {
 
 // The swarm first.
 absl::Span<const Profile> Profiles();
+// Null if there is none of this name.
+const Profile* FindProfile(std::string_view name);
+
+// swarm.cc. Applies the profile that the default swarm has for the plan's seed, and names it in the plan's comment. Only a plan
+// of the default duration may become shorter.
+void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan);
+
+// Sets limits on connections, sessions and handles that the plan's clients reach now and then. After all workloads.
+void DrawLimits(v1::Plan& plan);
+
+// A workload of all clients, with `ppm` of settings.operations.
+v1::Workload& AddWorkload(const Settings& settings, v1::Plan& plan, v1::Operation::Kind kind, const char* prefix, uint64_t ppm);
+// crossed_workloads.cc. In most seeds, many kinds of operations on one or two kinds of node.
+void AddCrossedWorkloads(const Settings& settings, v1::Plan& plan);
 
 // Rates wrong by up to five per cent, clocks that stand still and fall behind or jump ahead, masters that hold on to their
 // authority beyond its end.
@@ -149,7 +163,7 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan);
 // proxy_plan.cc. Unless the settings ask for them, about a quarter of the seeds get some.
 void AddProxies(const Settings& settings, v1::Plan& plan);
 
-// replacement_plan.cc. A watcher with spares, in some of the plans in which nothing else changes the members. After AddOperator.
+// replacement_plan.cc. A watcher with spares, in some plans. After AddOperator.
 void AddReplacements(const Settings& settings, v1::Plan& plan);
 
 }  // namespace bramah::sim

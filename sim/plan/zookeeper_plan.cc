@@ -13,9 +13,11 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
   const bool always = settings.zk_operations > 0;
   Dice dice(plan.seed(), Stream::kZooKeeper, 0);
   if (!(dice.Hit(350'000) || always) || plan.clients() == 0 || plan.knobs().clients_max() > 0) return;
+  if (settings.slew_every > 0) return;  // ZooKeeper's clients do not watch their clocks
   const auto clients = static_cast<uint32_t>(std::min<int64_t>(plan.clients(), dice.In(2, 5)));
   const int64_t operations = always ? dice.LogIn(settings.zk_operations / 10, settings.zk_operations) : dice.LogIn(60, 200);
   const auto paths = static_cast<uint32_t>(dice.In(1, 2));
+  const bool rare = settings.mixed && dice.Hit(500'000);
   const auto add = [&](v1::Operation::Kind kind, const char* prefix, int64_t percent, Duration hold) {
     v1::Workload& workload = *plan.add_workload();
     workload.set_kind(kind);
@@ -25,6 +27,7 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
     workload.set_paths(paths);
     workload.set_prefix(prefix);
     workload.set_hold_ns(hold);
+    workload.set_rare(rare && (kind == v1::Operation::ZK_READ || kind == v1::Operation::ZK_WRITE || kind == v1::Operation::ZK_RECONNECT));
   };
   v1::Knobs& knobs = *plan.mutable_knobs();
   knobs.set_zk_timeout_ns(

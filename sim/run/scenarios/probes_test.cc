@@ -1,79 +1,67 @@
-// Probes mark rare situations in the core (core/base/probe.h). A suite that stops reaching one has become weaker without anybody
-// noticing, so the first seeds of the profiles must reach each of them, but for those that are listed here with a reason.
+// Probes mark rare situations in the core (core/base/probe.h). A swarm that reaches one less often has become weaker without
+// anybody noticing, so each has a floor.
 #include <gtest/gtest.h>
 
-#include <string>
-#include <vector>
+#include <array>
+#include <map>
+#include <set>
+#include <utility>
 
-#include "absl/strings/str_cat.h"
-#include "absl/types/span.h"
 #include "core/base/probe.h"
 #include "sim/plan/plan.h"
 #include "sim/run/run.h"
+#include "sim/world/observer.h"
 
 namespace bramah::sim {
 namespace {
 
-constexpr uint64_t kSeedsMost = 20;  // of each profile
+constexpr uint64_t kProbedSeeds = 300;
 
-struct Beyond {
-  ProbeId probe;
-  const char* why;
+// The number of those seeds that must reach the probe.
+uint64_t FloorOf(ProbeId probe) {
+  switch (probe) {
+    case ProbeId::kMalformedMessage: return 0;  // simulated processes are honest; tests of forged frames and fuzz targets are not
+    default: return kProbedSeeds * 3 / 100;
+  }
+}
+
+class WorkAfterRestore : public Observer {
+ public:
+  bool ReadWroteAndLocked() const {
+    return done_.contains(v1::GET_CONTENTS) && done_.contains(v1::SET_CONTENTS) && done_.contains(v1::ACQUIRE);
+  }
+
+  void Restored(Time, const cell::Cell&) override { restored_ = true; }
+  void Called(Time, ProcessId process, const Call& made, std::string_view) override {
+    if (restored_) asked_[{process, made.call}] = made.command->kind();
+  }
+  void Answered(Time, ProcessId process, CallId call, const v1::Outcome& outcome) override {
+    if (restored_ && outcome.code() == v1::OK) done_.insert(asked_[{process, call}]);
+  }
+
+ private:
+  bool restored_ = false;
+  std::map<std::pair<ProcessId, CallId>, v1::CommandKind> asked_;
+  std::set<v1::CommandKind> done_;
 };
 
-constexpr Beyond kBeyondTheSimulator[] = {
-    {ProbeId::kMalformedMessage, "simulated processes are honest; tests of forged frames and the fuzz targets are not"},
-};
-
-// What is wrong with these probes being the ones that were reached.
-std::vector<std::string> Complaints(Probes reached, absl::Span<const Beyond> beyond) {
-  std::vector<std::string> complaints;
+TEST(ProbesTest, TheDefaultSwarmReachesEachProbeAndWorksInRestoredCells) {
+  std::array<uint64_t, kProbeCount> reached{};
+  uint64_t worked = 0;
+  for (uint64_t seed = 0; seed < kProbedSeeds; ++seed) {
+    WorkAfterRestore work;
+    RunOptions options;
+    options.observers.push_back(&work);
+    const RunResult result = RunPlan(*MakePlan(seed, {}), options);
+    EXPECT_EQ(result.verdict, Verdict::kOk) << "seed " << seed;
+    for (size_t i = 0; i < kProbeCount; ++i) reached[i] += result.probes.Reached(static_cast<ProbeId>(i));
+    worked += work.ReadWroteAndLocked();
+  }
   for (size_t i = 0; i < kProbeCount; ++i) {
-    const ProbeId id = static_cast<ProbeId>(i);
-    const Beyond* listed = nullptr;
-    for (const Beyond& entry : beyond) {
-      if (entry.probe == id) listed = &entry;
-    }
-    const std::string name = absl::StrCat(std::string(ProbeName(id)), " (", std::string(ProbeMeaning(id)), ")");
-    if (reached.Reached(id) && listed != nullptr) {
-      complaints.push_back(absl::StrCat(name, " was reached; take it off the list"));
-    } else if (!reached.Reached(id) && listed == nullptr) {
-      complaints.push_back(absl::StrCat(name, " was never reached; find out what stopped that, or add seeds that do"));
-    }
+    const auto probe = static_cast<ProbeId>(i);
+    EXPECT_GE(reached[i], FloorOf(probe)) << ProbeName(probe) << ": " << ProbeMeaning(probe);
   }
-  return complaints;
-}
-
-// One seed of each profile after the other, and no more than it takes.
-TEST(ProbesTest, TheFirstSeedsReachAllButTheListed) {
-  Probes reached;
-  // Seeds of the default swarm with a connection limit and with a load balancer, which few have.
-  for (const uint64_t seed : {173, 42}) reached.Merge(RunPlan(*MakePlan(seed, PlanOptions())).probes);
-  std::vector<std::string> complaints = Complaints(reached, kBeyondTheSimulator);
-  for (uint64_t seed = 0; seed < kSeedsMost && !complaints.empty(); ++seed) {
-    for (const std::string& profile : ProfileNames()) {
-      PlanOptions options;
-      options.profile = profile;
-      reached.Merge(RunPlan(*MakePlan(seed, options)).probes);
-    }
-    complaints = Complaints(reached, kBeyondTheSimulator);
-  }
-  for (const std::string& complaint : complaints) ADD_FAILURE() << complaint;
-}
-
-TEST(ProbesTest, AProbeThatIsNeverReachedAndAListedOneThatIsAreComplaints) {
-  Probes::Words words{};
-  words.fill(~uint64_t{0});
-  const Probes all(words);
-  const Beyond listed[] = {{ProbeId::kSnapshotSent, "a sample"}};
-  EXPECT_TRUE(Complaints(all, {}).empty());
-  ASSERT_EQ(Complaints(all, listed).size(), 1u);
-  EXPECT_NE(Complaints(all, listed)[0].find("kSnapshotSent (a leader sent a snapshot) was reached"), std::string::npos);
-  words[0] = ~(uint64_t{1} << static_cast<int>(ProbeId::kSnapshotSent));
-  const Probes but_one(words);
-  EXPECT_TRUE(Complaints(but_one, listed).empty());
-  ASSERT_EQ(Complaints(but_one, {}).size(), 1u);
-  EXPECT_NE(Complaints(but_one, {})[0].find("kSnapshotSent (a leader sent a snapshot) was never reached"), std::string::npos);
+  EXPECT_GE(worked, kProbedSeeds * 5 / 100);
 }
 
 }  // namespace

@@ -1,0 +1,115 @@
+// Every kind of operation on every kind of node. The other workloads keep each kind of node for a few operations.
+#include <array>
+#include <string>
+
+#include "sim/plan/settings.h"
+
+namespace bramah::sim {
+namespace {
+
+struct CrossedNode {
+  const char* prefix;
+  v1::Operation::Kind maker;  // makes the node what it is
+};
+
+constexpr std::array<CrossedNode, 9> kCrossedNodes = {{{"f", v1::Operation::SET},
+                                                       {"l", v1::Operation::LOCK},
+                                                       {"s", v1::Operation::LOCK},
+                                                       {"e", v1::Operation::EPHEMERAL},
+                                                       {"n", v1::Operation::ADD},
+                                                       {"d", v1::Operation::MAKE_DIRECTORY},
+                                                       {"d0/f", v1::Operation::SET},
+                                                       {"acl/a", v1::Operation::GRANT},
+                                                       {"", v1::Operation::LIST}}};
+
+constexpr std::array kCrossedKinds = {
+    v1::Operation::GET,       v1::Operation::STAT,  v1::Operation::LIST,    v1::Operation::LIST_LOCKS,
+    v1::Operation::SET,       v1::Operation::ADD,   v1::Operation::BATCH,   v1::Operation::COMPARE_AND_SET,
+    v1::Operation::REMOVE,    v1::Operation::CLOSE, v1::Operation::LOCK,    v1::Operation::TRY_LOCK,
+    v1::Operation::EPHEMERAL, v1::Operation::WATCH, v1::Operation::SET_ACL, v1::Operation::MAKE_DIRECTORY};
+
+class Crossing {
+ public:
+  Crossing(const Settings& settings, v1::Plan& plan) : settings_(settings), plan_(plan), dice_(plan.seed(), Stream::kMixed, 0) {}
+
+  void AddAll() {
+    for (const CrossedNode& node : kCrossedNodes) {
+      if (dice_.Hit(110'000)) Cross(node);
+    }
+    if (dice_.Hit(200'000)) Add(v1::Operation::BATCH, "f", 15'000).set_deletes(true);
+    if (dice_.Hit(200'000)) Add(v1::Operation::LIST, "", 20'000);
+    if (dice_.Hit(150'000)) Add(v1::Operation::END_SESSION, "", 10'000).set_hold_ns(6 * plan_.network().delay_max_ns());
+  }
+
+ private:
+  void Cross(const CrossedNode& node) {
+    const std::string prefix = node.prefix;
+    if (prefix.starts_with("acl")) AddWorkload(settings_, plan_, v1::Operation::MAKE_DIRECTORY, "acl", 20'000);
+    if (prefix.starts_with('d')) AddDirectory();
+    AddWorkload(settings_, plan_, v1::Operation::STAT, prefix.starts_with('d') ? "d" : "", 10'000).set_paths(1);  // for `relative`
+    Add(node.maker, prefix, 50'000);
+    for (const v1::Operation::Kind kind : kCrossedKinds) {
+      if (dice_.Hit(550'000)) Add(kind, prefix, kind == v1::Operation::SET_ACL ? 5'000 : 20'000);
+    }
+  }
+
+  // One that comes and goes, as its children do.
+  void AddDirectory() {
+    Add(v1::Operation::MAKE_DIRECTORY, "d", 40'000);
+    Add(v1::Operation::EPHEMERAL, "d0/f", 20'000).set_paths(3);
+    Add(v1::Operation::LIST, "d", 20'000);
+    Add(v1::Operation::REMOVE, "d", 15'000);
+  }
+
+  v1::Workload& Add(v1::Operation::Kind kind, const std::string& prefix, uint64_t ppm) {
+    v1::Workload& workload = AddWorkload(settings_, plan_, kind, prefix.c_str(), ppm);
+    if (kind == v1::Operation::MAKE_DIRECTORY && !prefix.empty()) workload.set_prefix(prefix + "0");
+    workload.set_paths(1);
+    if (prefix == "s") workload.set_permits(settings_.permits);
+    Vary(workload);
+    const bool opens = !workload.at_path() && !workload.stale() && kind != v1::Operation::LIST_LOCKS && kind != v1::Operation::CLOSE;
+    workload.set_relative(dice_.Hit(400'000) && opens && !prefix.empty());
+    return workload;
+  }
+
+  void Vary(v1::Workload& workload) {
+    const bool first = dice_.Hit(400'000);
+    const bool second = dice_.Hit(400'000);
+    switch (workload.kind()) {
+      case v1::Operation::GET:
+        workload.set_with_stat(dice_.Hit(500'000));
+        workload.set_stale(!first && second);
+        return workload.set_at_path(first);
+      case v1::Operation::LIST:
+        workload.set_bytes(static_cast<uint32_t>(dice_.LogIn(16, 512)));
+        return workload.set_at_path(first);
+      case v1::Operation::REMOVE: workload.set_if_seen(second); return workload.set_at_path(first);
+      case v1::Operation::STAT:
+      case v1::Operation::SET:
+      case v1::Operation::COMPARE_AND_SET:
+      case v1::Operation::ADD: return workload.set_at_path(first);
+      case v1::Operation::BATCH: return workload.set_deletes(first);
+      case v1::Operation::WATCH: return workload.set_observe(first);
+      case v1::Operation::LOCK:
+      case v1::Operation::TRY_LOCK:
+        workload.set_shared(first);
+        workload.set_fenced(second);
+        workload.set_lock_delay_ns(settings_.lock_delay_max);
+        return workload.set_hold_ns(settings_.hold_max);
+      case v1::Operation::EPHEMERAL: return workload.set_hold_ns(settings_.hold_max);
+      default: return;
+    }
+  }
+
+  const Settings& settings_;
+  v1::Plan& plan_;
+  Dice dice_;
+};
+
+}  // namespace
+
+void AddCrossedWorkloads(const Settings& settings, v1::Plan& plan) {
+  if (plan.clients() > 0) Crossing(settings, plan).AddAll();
+}
+
+}  // namespace bramah::sim

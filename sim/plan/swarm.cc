@@ -1,0 +1,100 @@
+// The default swarm: which profile a seed gets, and how that is adjusted so that all features can be layered on it.
+#include <algorithm>
+#include <string>
+
+#include "sim/plan/plan.h"
+#include "sim/plan/profile_parts.h"
+
+namespace bramah::sim {
+namespace {
+
+struct SwarmShare {
+  std::string_view profile;
+  uint64_t percent;  // of the seeds
+  int64_t seconds;   // instead of the default duration; the more a simulated second costs, the fewer
+};
+
+// All but "lying-clock", which breaks an assumption, and "bench", which is a fixed load.
+constexpr SwarmShare kSwarmShares[] = {
+    {"", 14, 60},         {"dense", 8, 60},     {"cache", 8, 30},        {"operator", 8, 60},  {"short-reigns", 4, 35},
+    {"members", 5, 40},   {"proxies", 8, 45},   {"failover", 3, 30},     {"compact", 3, 30},   {"lease", 3, 40},
+    {"zookeeper", 5, 45}, {"authority", 3, 20}, {"slew", 4, 60},         {"overload", 3, 50},  {"replacement", 5, 45},
+    {"transfers", 2, 25}, {"power", 2, 30},     {"unsynced", 2, 25},     {"strangers", 2, 25}, {"stalls", 2, 15},
+    {"lapse", 2, 50},     {"bitrot", 1, 30},    {"zookeeper-lease", 1, 20}, {"rounds", 2, 30},
+};
+
+// Any 100 consecutive seeds have exactly these shares. The stride spreads shorter ranges evenly.
+const SwarmShare& ShareOfSeed(uint64_t seed) {
+  uint64_t slot = seed % 100 * 39 % 100;
+  for (const SwarmShare& share : kSwarmShares) {
+    if (slot < share.percent) return share;
+    slot -= share.percent;
+  }
+  return kSwarmShares[0];
+}
+
+// A cell that never has a master tests little, so few seeds keep a latency near the election timeout, or replicas that crash
+// faster than they restart.
+void TemperFaults(Dice& dice, Settings& settings, v1::Plan& plan) {
+  if (dice.Hit(200'000)) return;
+  v1::Network& network = *plan.mutable_network();
+  network.set_delay_max_ns(std::min(network.delay_max_ns(), ElectionMinOf(plan) / 4));
+  network.set_delay_min_ns(std::min(network.delay_min_ns(), network.delay_max_ns() / 2));
+  for (const Duration every : {settings.crash_process_every, settings.crash_machine_every, settings.power_cut_every / 2}) {
+    if (every > 0) settings.down.max = std::min(settings.down.max, every);
+  }
+  settings.leaders_struck = std::min(settings.leaders_struck, static_cast<uint32_t>(3 * kSecond / ElectionMinOf(plan)));
+}
+
+// A profile resets these, although they do not interfere with its faults.
+void KeepApplications(const Settings& drawn, Settings& settings) {
+  settings.rights_ppm = drawn.rights_ppm;
+  settings.patience_max = drawn.patience_max;
+  settings.permits = drawn.permits;
+  settings.locks_again = settings.locks_again || drawn.locks_again;
+  if (settings.principals == 0) settings.principals = drawn.principals;
+}
+
+// Operations keep their rate.
+void ShortenTo(Duration duration, Settings& settings, v1::Plan& plan) {
+  if (plan.duration_ns() != PlanOptions().duration) return;
+  settings.operations = static_cast<uint32_t>(settings.operations * duration / plan.duration_ns());
+  settings.zk_operations = static_cast<uint32_t>(settings.zk_operations * duration / plan.duration_ns());
+  plan.set_duration_ns(duration);
+}
+
+}  // namespace
+
+void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
+  const SwarmShare& share = ShareOfSeed(plan.seed());
+  plan.set_comment("default swarm, profile " + std::string(share.profile.empty() ? "none" : share.profile));
+  const auto several = static_cast<uint32_t>(dice.In(2, 6));
+  if (dice.Hit(850'000) && plan.clients() == 1) plan.set_clients(several);
+  TemperFaults(dice, settings, plan);
+  const Settings drawn = settings;
+  if (const auto apply = FindProfile(share.profile)->apply) apply(dice, settings, plan);
+  KeepApplications(drawn, settings);
+  // Clients get nothing done until the last of these has been struck.
+  settings.leaders_struck = std::min(settings.leaders_struck, static_cast<uint32_t>(dice.In(12, 60)));
+  if (share.profile == "compact") settings.no_space_every = 5 * kSecond;  // only new files need space
+  if (settings.proxies && dice.Hit(700'000)) ShortLeases(dice, *plan.mutable_knobs());  // so that a proxy's promises lapse
+  ShortenTo(share.seconds * kSecond, settings, plan);
+  settings.mixed = true;
+  plan.set_late_syncs_fail(true);
+}
+
+// Living clients always fit; what crashed ones leave behind fills the rest.
+void DrawLimits(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kMixed, 1);
+  v1::Knobs& knobs = *plan.mutable_knobs();
+  uint32_t sessions = plan.clients();
+  for (const v1::Workload& workload : plan.workload()) sessions += workload.kind() == v1::Operation::ZK_WRITE ? workload.clients() : 0;
+  const auto spare = static_cast<uint32_t>(dice.In(1, 3));
+  const uint32_t connections = std::max(4U, sessions + plan.proxies() + spare);
+  if (dice.Hit(120'000)) knobs.set_clients_max(plan.principals() > 0 ? 2 * connections : connections);  // a principal gets a part
+  if (dice.Hit(100'000)) knobs.set_sessions_max(sessions + spare - 1);
+  if (dice.Hit(200'000) && plan.proxies() > 0) knobs.set_proxy_clients_max(spare);
+  if (dice.Hit(80'000)) knobs.set_session_handles_max(4 * spare);
+}
+
+}  // namespace bramah::sim
