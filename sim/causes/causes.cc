@@ -1,7 +1,204 @@
 #include "sim/causes/causes.h"
 
-namespace bramah::sim {
+#include <memory>
+#include <string_view>
+#include <utility>
+#include <vector>
 
-std::vector<std::unique_ptr<Observer>> MakeCauseCheckers(const World&, Reporter*) { return {}; }
+#include "sim/app/actor.h"
+#include "sim/causes/admission_causes.h"
+#include "sim/causes/cache_duty.h"
+#include "sim/causes/cell_replay.h"
+#include "sim/causes/hindrances.h"
+#include "sim/causes/intents.h"
+#include "sim/causes/lock_causes.h"
+#include "sim/causes/proxy_duty.h"
+#include "sim/causes/refusal_causes.h"
+#include "sim/causes/replacement_duty.h"
+#include "sim/causes/session_causes.h"
+#include "sim/causes/snapshot_duty.h"
+#include "sim/world/world.h"
+
+namespace bramah::sim {
+namespace {
+
+// Hands what happens in the world to the checkers of this package, in the order that they need.
+class CauseCheckers : public Observer {
+ public:
+  CauseCheckers(const World& world, Reporter* reporter)
+      : world_(world),
+        reporter_(reporter),
+        hindrances_(&world),
+        intents_(world.plan().clients()),
+        sessions_(world.plan(), &intents_, Hindered(), reporter),
+        locks_(&intents_, reporter),
+        refusals_(world.plan(), &intents_, reporter),
+        processes_(world.processes(), Fresh()) {
+    // The plan's own calls are well formed; those of a service under test need not be.
+    const bool service =
+        world.plan().clients() > 0 && dynamic_cast<const Actor*>(&world.ApplicationOf(world.replicas())) == nullptr;
+    if (service) refusals_.Allow(v1::MALFORMED);
+  }
+
+  void Booted(Time at, ProcessId process) override { hindrances_.Interrupted(at, process); }
+
+  void Crashed(Time at, ProcessId process, bool) override {
+    if (world_.IsStranger(process)) return;
+    hindrances_.Interrupted(at, process);
+    processes_[process] = Fresh();
+    if (!world_.IsReplica(process)) intents_.Stopped(NumberOf(process));
+  }
+
+  void Resumed(Time at, ProcessId process) override {
+    if (world_.IsStranger(process)) return;
+    hindrances_.Interrupted(at, process);
+    processes_[process].snapshots.Resumed();
+    processes_[process].replacements = Fresh().replacements;
+  }
+
+  void Restored(Time, const cell::Cell&) override { replay_.Restored(); }
+
+  void Sent(Time at, MessageId id, ProcessId from, ProcessId to, MessageKind kind) override {
+    hindrances_.Sent(at, id, from, to, kind);
+  }
+
+  void Fared(Time at, MessageId id, MessageFate fate) override { hindrances_.Fared(at, id, fate); }
+
+  void Delivered(Time, ProcessId from, ProcessId to, const Message& message) override {
+    sender_ = from;
+    if (const auto* const hello = message.As<v1::Hello>(); hello != nullptr && hello->cell_id() != 0) {
+      const uint64_t before = std::exchange(cell_id_, hello->cell_id());
+      if (before != 0 && before != cell_id_) refusals_.Allow(v1::MIXED_CELLS);
+    }
+    const auto* const request = Unwrapped(message).As<v1::Request>();
+    if (request != nullptr && request->stale() && world_.IsReplica(to)) ConsiderBacklog(*world_.NodeOf(to)->server_view());
+  }
+
+  void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override {
+    if (world_.IsStranger(process) || reporter_->failed()) return;
+    const SeenStep step{
+        at, world_.ClockOf(process).ToLocal(at), NumberOf(process), input, effects, node.server_view(), node.client_view()};
+    hindrances_.AfterStep(process, step);
+    step.server != nullptr ? AfterReplicaStep(step, processes_[process]) : AfterClientStep(step, processes_[process]);
+  }
+
+  void Due(Time at, ProcessId process, const v1::Operation& operation, bool running) override {
+    if (operation.kind() != v1::Operation::REPLACE || !running || operation.at_ns() != at) return;
+    std::vector<v1::Member> spares;
+    for (const uint32_t id : operation.listed()) {
+      const Node* const node = world_.NodeOf(id - 1);
+      if (node == nullptr || world_.links().IsCut(process, id - 1)) continue;
+      const replica::ServerView& view = *node->server_view();
+      if (!view.ready || view.standing != v1::STANDING_JOINING || view.cell_id != 0) continue;
+      spares.emplace_back().set_id(id);
+      spares.back().set_endpoint(world_.EndpointAt(id - 1));
+    }
+    processes_[process].replacements.Looks(at, std::move(spares));
+  }
+
+  void Called(Time at, ProcessId process, const Call& call, std::string_view) override {
+    intents_.Called(NumberOf(process), world_.ClockOf(process).ToLocal(at), call);
+  }
+
+  void Answered(Time at, ProcessId process, CallId call, const v1::Outcome& outcome) override {
+    const uint32_t client = NumberOf(process);
+    refusals_.Answered(at, client, call, outcome, replay_.CellOf(intents_.Of(client).session));
+    processes_[process].replacements.Answered(at, call, outcome);
+    intents_.Answered(client, call, outcome);
+  }
+
+ private:
+  // What starts anew with a process.
+  struct OfProcess {
+    AdmissionCauses admission;
+    SnapshotDuty snapshots;
+    ProxyDuty proxy;
+    CacheDuty cache;
+    ReplacementDuty replacements;
+  };
+
+  LastHindered Hindered() const {
+    return [this](uint32_t client) { return hindrances_.Latest(client); };
+  }
+
+  OfProcess Fresh() const {
+    const v1::Plan& plan = world_.plan();
+    return {{&plan, reporter_},
+            {plan.knobs(), reporter_},
+            {&plan, Hindered(), reporter_},
+            CacheDuty(reporter_),
+            {plan.knobs().dead_for_ns(), reporter_}};
+  }
+
+  uint32_t NumberOf(ProcessId process) const { return process + 1 - (world_.IsReplica(process) ? 0 : world_.replicas()); }
+
+  // The replica's next step may answer a stale read from this state, and then leave it.
+  void ConsiderBacklog(const replica::ServerView& view) {
+    if (view.ready && view.applied < view.commit) refusals_.Consider(*view.cell, SessionId());
+  }
+
+  void ConsiderNewest(const SeenStep& step) {
+    refusals_.ConsiderRefused(step, [this](SessionId session) { return replay_.CellOf(session); });
+  }
+
+  void AfterReplicaStep(const SeenStep& step, OfProcess& own) {
+    own.admission.AfterStep(step);
+    own.snapshots.AfterStep(step);
+    if (!step.server->ready) return;
+    sessions_.AfterReplicaStep(step);
+    refusals_.AfterReplicaStep(step, sender_ + 1);
+    if (world_.plan().knobs().request_rate() != 0) ConsiderBacklog(*step.server);
+    bool first = true;
+    size_t sessions = 0;
+    const auto before = [&](const cell::Cell& cell, const v1::Command&, const CoreEvent& applied) {
+      if (std::exchange(first, false)) ConsiderNewest(step);
+      if (applied.code != v1::OK && applied.code != v1::QUEUED) refusals_.Consider(cell, applied.session);
+      locks_.BeforeEntry(cell);
+      sessions = cell.session_count();
+    };
+    const auto after = [&](const cell::Cell& cell, const v1::Command& command, const CoreEvent& applied) {
+      if (cell.session_count() < sessions) sessions_.Applied(step.at, command, sessions - cell.session_count());
+      locks_.AfterEntry(step.at, cell, command);
+      if (command.kind() == v1::OPEN && applied.effect) refusals_.Opened(step.at, cell, command);
+      // An Acquire first grants the lock to those whose lock-delay has passed.
+      if (command.kind() == v1::ACQUIRE && applied.effect && command.try_only()) refusals_.Consider(cell, applied.session);
+    };
+    replay_.Follow(step, before, after);
+  }
+
+  void AfterClientStep(const SeenStep& step, OfProcess& own) {
+    const ClientIntent& intent = intents_.Of(step.number);
+    if (step.number <= world_.plan().proxies()) {
+      own.admission.AfterStep(step);
+      own.proxy.AfterStep(step);
+      ConsiderNewest(step);
+    }
+    if (world_.plan().knobs().client_cache()) own.cache.AfterStep(step, intent);
+    own.replacements.AfterStep(step);
+    sessions_.AfterClientStep(step, replay_.CellOf(intent.session));
+    locks_.AfterClientStep(step);
+    intents_.AfterStep(step);
+  }
+
+  const World& world_;
+  Reporter* reporter_;
+  Hindrances hindrances_;
+  CellReplay replay_;
+  Intents intents_;
+  SessionCauses sessions_;
+  LockCauses locks_;
+  RefusalCauses refusals_;
+  std::vector<OfProcess> processes_;
+  ProcessId sender_ = 0;  // of the latest message that was delivered
+  uint64_t cell_id_ = 0;  // in the latest handshake
+};
+
+}  // namespace
+
+std::vector<std::unique_ptr<Observer>> MakeCauseCheckers(const World& world, Reporter* reporter) {
+  std::vector<std::unique_ptr<Observer>> checkers;
+  checkers.push_back(std::make_unique<CauseCheckers>(world, reporter));
+  return checkers;
+}
 
 }  // namespace bramah::sim

@@ -1,0 +1,41 @@
+#include "sim/causes/cell_replay.h"
+
+#include <string_view>
+
+#include "core/replica/view.h"
+
+namespace bramah::sim {
+
+void CellReplay::Follow(const SeenStep& step, Visit before, Visit after) {
+  const replica::ServerView& view = *step.server;
+  if (view.applied <= applied_ || view.cell == nullptr) return;
+  if (!applied_) {
+    cells_.push_back(*view.cell);
+    applied_ = view.applied;
+  }
+  cell::Cell& cell = cells_.back();
+  Probes unused;
+  for (const CoreEvent& event : step.effects.events()) {
+    if (event.kind != CoreEvent::kApplied || event.index != applied_.Next() || event.index <= view.log->base()) continue;
+    applied_ = event.index;
+    const raft::Entry& entry = view.log->At(event.index);
+    const std::string_view payload = entry.payload();
+    if (entry.kind() != raft::EntryKind::kCommand) continue;
+    if (!command_.ParseFromArray(payload.data(), static_cast<int>(payload.size()))) continue;
+    before(cell, command_, event);
+    cell.Apply(event.index, entry.cluster_time(), command_, result_, unused);
+    after(cell, command_, event);
+  }
+  applied_ = view.applied;
+  if (cell.digest() != view.cell->digest()) cell = *view.cell;  // the cell has forked, which others report
+}
+
+const cell::Cell* CellReplay::CellOf(SessionId session) const {
+  constexpr int kIndexBits = 48;
+  for (auto cell = cells_.rbegin(); cell != cells_.rend(); ++cell) {
+    if (cell->last().value() >> kIndexBits == session.value() >> kIndexBits) return &*cell;
+  }
+  return nullptr;
+}
+
+}  // namespace bramah::sim

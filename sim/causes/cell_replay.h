@@ -1,0 +1,34 @@
+// CellReplay: a copy of the newest state of each incarnation, which takes committed entries one at a time. So checkers also see
+// the states that a replica passes within one step.
+#ifndef BRAMAH_SIM_CAUSES_CELL_REPLAY_H_
+#define BRAMAH_SIM_CAUSES_CELL_REPLAY_H_
+
+#include <deque>
+
+#include "absl/functional/function_ref.h"
+#include "core/cell/cell.h"
+#include "sim/causes/seen_step.h"
+
+namespace bramah::sim {
+
+class CellReplay {
+ public:
+  // Gets the state, the entry's command, and the replica's event about it.
+  using Visit = absl::FunctionRef<void(const cell::Cell&, const v1::Command&, const CoreEvent&)>;
+
+  // Applies the entries that this replica is the first to apply, each between `before` and `after`.
+  void Follow(const SeenStep& step, Visit before, Visit after);
+  void Restored() { applied_ = LogIndex(); }
+  // The newest state of the incarnation that made the session; null if there is none.
+  const cell::Cell* CellOf(SessionId session) const;
+
+ private:
+  std::deque<cell::Cell> cells_;  // the last is the present one
+  LogIndex applied_;              // none: the present cell has not been seen yet
+  v1::Command command_;
+  cell::Applied result_;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CAUSES_CELL_REPLAY_H_

@@ -1,0 +1,133 @@
+#include "sim/causes/intents.h"
+
+#include <algorithm>
+
+#include "core/api/path.h"
+#include "sim/base/command_facts.h"
+
+namespace bramah::sim {
+namespace {
+
+// [D-56]
+constexpr size_t kOpenCallsMax = 512;
+
+bool GoesThrough(const v1::Command& command, uint64_t handle) {
+  for (const auto* parts : {&command.guards(), &command.parts(), &command.otherwise()}) {
+    for (const v1::Command& part : *parts) {
+      if (part.handle() == handle) return true;
+    }
+  }
+  return command.handle() == handle;
+}
+
+}  // namespace
+
+bool ClientIntent::Asks(v1::CommandKind kind, uint64_t handle) const {
+  return std::any_of(calls.begin(), calls.end(), [&](const auto& call) {
+    return call.second.command.kind() == kind && call.second.command.handle() == handle;
+  });
+}
+
+void Intents::Called(uint32_t client, Time local, const Call& call) {
+  ClientIntent& intent = Of(client);
+  GiveUp(intent, *call.command);
+  OpenCall& open = intent.calls[call.call];
+  v1::Command& command = open.command = *call.command;
+  open.local = local;
+  open.waits = call.wait;
+  Resolve(intent, command, open.causes);
+  for (auto* parts : {command.mutable_guards(), command.mutable_parts(), command.mutable_otherwise()}) {
+    for (v1::Command& part : *parts) Resolve(intent, part, open.causes);
+  }
+  const bool has_session = intent.state != client::SessionState::kNone && intent.state != client::SessionState::kExpired;
+  open.causes.AddIf(command.kind() == v1::OPEN_SESSION && has_session, v1::BUSY);
+  open.causes.AddIf(intent.ending, v1::SESSION_CLOSING);
+  open.causes.AddIf(intent.calls.size() > kOpenCallsMax, v1::LIMIT_REACHED);
+  if (command.kind() == v1::END_SESSION && has_session) AskEnd(client);
+  if (command.kind() == v1::EVICT_SESSION) ends_.emplace(command.other());
+  if (command.takes_over() != 0) ends_.emplace(command.takes_over());
+}
+
+void Intents::Resolve(const ClientIntent& intent, v1::Command& command, CodeSet& causes) {
+  if (command.kind() == v1::DELETE_AT) removed_paths_.insert(command.path());
+  const bool needs_handle = Is(command.kind(), Fact::kThroughHandle) && !command.stale();
+  if (const auto found = intent.handles.find(command.handle()); found != intent.handles.end()) {
+    const OwnedHandle& handle = found->second;
+    causes.AddIf(handle.poisoned, v1::POISONED);
+    if (command.kind() == v1::DELETE) removed_nodes_.insert(handle.instance);
+    const bool fenced = Is(command.kind(), Fact::kFenced) || command.kind() == v1::GUARD;
+    if (fenced && !handle.sequencer.empty()) command.set_sequencer(handle.sequencer);
+    if (command.kind() == v1::OPEN) {
+      command.set_path(PathBelow(handle.path, command.path()));
+      command.set_through(handle.instance.value());
+      command.clear_handle();
+    }
+  } else if (needs_handle || command.handle() != 0) {  // closed, or of an earlier session
+    causes.Add(v1::BAD_HANDLE);
+    causes.Add(v1::SESSION_EXPIRED);
+  }
+  if ((command.open_flags() & v1::OPEN_SESSION_OWNED) != 0) removed_paths_.insert(command.path());
+}
+
+void Intents::GiveUp(ClientIntent& intent, const v1::Command& command) {
+  const v1::CommandKind kind = command.kind();
+  if (kind != v1::END_SESSION && kind != v1::RELEASE && !Is(kind, Fact::kEndsHandle)) return;
+  for (auto& [id, call] : intent.calls) {
+    if (kind == v1::RELEASE && call.command.kind() != v1::ACQUIRE) continue;
+    const bool given_up = kind == v1::END_SESSION || GoesThrough(call.command, command.handle());
+    call.causes.AddIf(given_up, kind == v1::POISON ? v1::POISONED : v1::CANCELLED);
+  }
+  const auto handle = intent.handles.find(command.handle());
+  if (handle == intent.handles.end()) return;
+  if (kind == v1::POISON) handle->second.poisoned = true;
+  if (kind == v1::CLOSE) intent.handles.erase(handle);
+}
+
+void Intents::AskEnd(uint32_t client) {
+  ClientIntent& intent = Of(client);
+  intent.ending = true;
+  intent.handles.clear();
+  ends_.insert(intent.session);
+}
+
+void Intents::AfterStep(const SeenStep& step) {
+  ClientIntent& intent = Of(step.number);
+  intent.session = step.client->session;
+  intent.state = step.client->state;
+  if (step.Has(CoreEvent::kSessionEnded)) {
+    intent.handles.clear();
+    intent.ending = false;
+    for (auto& [id, call] : intent.calls) call.causes.AddIf(!call.command.stale(), v1::SESSION_EXPIRED);
+  }
+  if (intent.state == client::SessionState::kNone) intent.ending = false;
+  if (!intent.principal.empty()) return;
+  for (const Effects::Ref ref : step.effects.ops()) {
+    const bool of_library = ref.op == Effects::Op::kConnect && step.effects.connect(ref).hello.connection_number() != 0;
+    if (of_library) intent.principal = step.effects.connect(ref).hello.principal();
+  }
+}
+
+void Intents::Answered(uint32_t client, CallId call, const v1::Outcome& outcome) {
+  ClientIntent& intent = Of(client);
+  const auto answered = intent.calls.extract(call);
+  if (answered.empty()) return;
+  const v1::Command& command = answered.mapped().command;
+  const bool ok = outcome.code() == v1::OK;
+  const bool local = command.stale() || command.kind() == v1::OPEN_SESSION || Is(command.kind(), Fact::kEndsHandle);
+  if (ok && !local) intent.used_at = std::max(intent.used_at, answered.mapped().local);
+  if (ok && command.kind() == v1::OPEN) intent.handles[outcome.handle()] = {command.path(), Position(outcome.instance())};
+  const auto handle = intent.handles.find(command.handle());
+  if (handle == intent.handles.end()) return;
+  if (ok && command.kind() == v1::SET_SEQUENCER) handle->second.sequencer = command.sequencer();
+  if (ok && command.kind() == v1::ACQUIRE) handle->second.holds = true;
+  if (command.kind() == v1::RELEASE && outcome.code() != v1::JEOPARDY) handle->second.holds = false;
+}
+
+uint32_t Intents::ClientOf(SessionId session) const {
+  for (uint32_t client = 1; client <= size(); ++client) {
+    if (clients_[client - 1].session == session) return client;
+  }
+  return 0;
+}
+
+}  // namespace bramah::sim

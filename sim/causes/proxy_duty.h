@@ -1,0 +1,54 @@
+// cause.feature, for proxies: one that nothing hinders finds the master, accepts clients, answers KeepAlives itself, and serves a
+// repeated read from its cache.
+#ifndef BRAMAH_SIM_CAUSES_PROXY_DUTY_H_
+#define BRAMAH_SIM_CAUSES_PROXY_DUTY_H_
+
+#include <cstdint>
+#include <map>
+#include <utility>
+
+#include "sim/causes/seen_step.h"
+
+namespace bramah::sim {
+
+// Of one proxy, from its start.
+class ProxyDuty {
+ public:
+  ProxyDuty(const v1::Plan* plan, LastHindered hindered, Reporter* reporter)
+      : plan_(plan), hindered_(std::move(hindered)), reporter_(reporter) {}
+
+  void AfterStep(const SeenStep& step);
+
+ private:
+  struct Channel {
+    uint64_t session = 0;     // that the master has confirmed
+    uint64_t nonce = 0;       // of the KeepAlive that it answered last
+    uint32_t relayed = 0;     // KeepAlives in a row that the master answered without news
+    Time relayed_since = 0;   // real
+  };
+  // What ends with the connection to the master.
+  struct Link {
+    ConnId conn;
+    uint64_t epoch = 0;
+    Time cache_end = 0;  // local
+    std::map<uint64_t, Channel> channels;
+    v1::Command kept;  // the latest read that it may cache, until any invalidation
+  };
+
+  void OnRelay(const SeenStep& step, const v1::Relay& relay);
+  void OnRenewed(const SeenStep& step, Channel& channel, const v1::KeepAliveReply& reply);
+  void CheckRead(const SeenStep& step, const v1::Request& request);
+  void CheckServes(const SeenStep& step);
+
+  const v1::Plan* plan_;
+  LastHindered hindered_;
+  Reporter* reporter_;
+  Link link_;
+  bool listens_ = false;
+  Time asked_at_ = 0;    // local: its latest request for leases
+  Time excused_at_ = 0;  // real: it served or was hindered then
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CAUSES_PROXY_DUTY_H_

@@ -1,0 +1,58 @@
+#include "sim/causes/proxy_duty.h"
+
+#include <string>
+
+#include "gtest/gtest.h"
+#include "sim/causes/testing/scripted_steps.h"
+
+namespace bramah::sim {
+namespace {
+
+class ProxyDutyTest : public ScriptedSteps {
+ protected:
+  std::string Step(Time at, const Input& input = TimerFired{}) {
+    duty_.AfterStep(OfClient(at, input));
+    return Reported();
+  }
+
+  std::string MasterRenewsSession(uint64_t nonce) {
+    v1::Relay relay;
+    relay.set_channel(2);
+    relay.mutable_keep_alive_reply()->set_session(session_);
+    relay.mutable_keep_alive_reply()->set_nonce(nonce);
+    relay.mutable_keep_alive_reply()->set_lease_ns(12 * kSecond);
+    return Step(0, Arrival(1, relay));
+  }
+
+  ProxyDuty duty_{&plan_, hindered_, &reporter_};
+};
+
+TEST_F(ProxyDutyTest, FindsTheMasterWithinALeaseOfTheLastHindrance) {
+  hindered_at_ = 10 * kSecond;
+  EXPECT_EQ(Step(22 * kSecond), "");
+  EXPECT_EQ(Step(23 * kSecond), "cause.feature");
+}
+
+TEST_F(ProxyDutyTest, AnswersTheThirdKeepAliveItself) {
+  EXPECT_EQ(MasterRenewsSession(1), "");
+  EXPECT_EQ(MasterRenewsSession(2), "");
+  EXPECT_EQ(MasterRenewsSession(3), "cause.feature");
+}
+
+TEST_F(ProxyDutyTest, ServesARepeatedReadWhileItsCacheLeaseRuns) {
+  MasterRenewsSession(1);
+  v1::Request request;
+  request.set_epoch(1);
+  *request.mutable_command() = cell::ReadAt(v1::GET_STAT_AT, session_, "/f");
+  v1::Relay relay;
+  relay.mutable_renewal()->set_epoch(1);
+  relay.mutable_renewal()->set_cache_ns(kSecond);
+  *relay.mutable_reply()->mutable_question() = request.command();
+  out().Send<v1::Reply>(ConnId(2));
+  Step(0, Arrival(1, relay));
+  EXPECT_EQ(Step(1, Arrival(2, request)), "cause.feature");
+  EXPECT_EQ(Step(kSecond, Arrival(2, request)), "");
+}
+
+}  // namespace
+}  // namespace bramah::sim

@@ -1,0 +1,62 @@
+// cause.refusal: each refusal that an application gets had a cause at some instant of its call. Causes are collected for an open
+// call only at the instants at which somebody refuses something of its session, which keeps the check cheap. A code for which
+// nothing here names a cause is always a violation.
+#ifndef BRAMAH_SIM_CAUSES_REFUSAL_CAUSES_H_
+#define BRAMAH_SIM_CAUSES_REFUSAL_CAUSES_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/cell/cell.h"
+#include "sim/causes/intents.h"
+#include "sim/causes/seen_step.h"
+
+namespace bramah::sim {
+
+class RefusalCauses {
+ public:
+  RefusalCauses(const v1::Plan& plan, Intents* intents, Reporter* reporter);
+
+  // From now on the code has a cause in every call.
+  void Allow(v1::Code code) { always_.Add(code); }
+  // Collects the causes that this state gives to the calls of a session; without one, to stale reads and to openings.
+  void Consider(const cell::Cell& cell, SessionId session);
+  // The same for each session to which the step sends a refusal.
+  void ConsiderRefused(const SeenStep& step, const std::function<const cell::Cell*(SessionId)>& cell_of);
+  // `from`: the replica whose message the step takes, if it takes one.
+  void AfterReplicaStep(const SeenStep& step, uint32_t from);
+  // A handle that may not read makes later refusals, so that needs a cause too. `cell`: after the Open.
+  void Opened(Time at, const cell::Cell& cell, const v1::Command& open);
+  // `cell`: the newest state of the cell that made the client's session, or null. Before Intents::Answered.
+  void Answered(Time at, uint32_t client, CallId id, const v1::Outcome& outcome, const cell::Cell* cell);
+
+ private:
+  // Times are by the leader's clock.
+  struct Leadership {
+    Term term;
+    Time began = 0;
+    Time link_lost = 0;
+    std::map<uint32_t, Time> heard;  // by member
+    v1::Configuration configuration;  // before the step, as the next
+    LogIndex configured_at;
+  };
+
+  void FollowLeader(const SeenStep& step, uint32_t from);
+  void ConsiderMembers(const SeenStep& step, const v1::Configuration& configuration, SessionId session);
+  CodeSet CausesInClient(const ClientIntent& intent, const OpenCall& call) const;
+
+  cell::Limits limits_;
+  Intents* intents_;
+  Reporter* reporter_;
+  CodeSet always_;
+  std::set<std::string> sequencers_;  // that a cell has given out
+  std::vector<Leadership> leaders_;   // by number
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CAUSES_REFUSAL_CAUSES_H_

@@ -1,0 +1,79 @@
+#include "sim/causes/refusal_causes.h"
+
+#include <string>
+#include <string_view>
+
+#include "gtest/gtest.h"
+#include "sim/causes/testing/scripted_steps.h"
+
+namespace bramah::sim {
+namespace {
+
+class RefusalCausesTest : public ScriptedSteps {
+ protected:
+  RefusalCausesTest() {
+    cell_.Apply(cell::SetFeatures(v1::FEATURE_READS | v1::FEATURE_PATHS));
+    Do(cell::OpenPath(session_, 1, 1, "/f", cell::kFile, "text"));
+  }
+
+  // The names of all refusals of the call that pass.
+  std::string Accepted(CallId call) {
+    std::string names;
+    for (int code = 1; code <= v1::Code_MAX; ++code) {
+      if (!v1::Code_IsValid(code)) continue;
+      v1::Outcome outcome;
+      outcome.set_code(static_cast<v1::Code>(code));
+      causes_.Answered(0, 1, call, outcome, &cell_.cell());
+      if (Reported().empty()) names += (names.empty() ? "" : " ") + v1::Code_Name(outcome.code());
+    }
+    return names;
+  }
+
+  CallId Read(std::string_view path) { return Ask(cell::ReadAt(v1::GET_CONTENTS_AT, session_, path)); }
+
+  RefusalCauses causes_{plan_, &intents_, &reporter_};
+};
+
+TEST_F(RefusalCausesTest, NoCodeHasACauseInACallThatCanSucceed) {
+  EXPECT_EQ(Accepted(Read("/f")), "");
+  EXPECT_EQ(Accepted(Ask(cell::Set(session_, 2, 1, "x"))), "");
+  EXPECT_EQ(Accepted(Ask(cell::AcquireOf(session_, 2, 1, v1::EXCLUSIVE, true))), "");
+}
+
+TEST_F(RefusalCausesTest, AcceptsOnlyTheCodeThatTheStateExplains) {
+  EXPECT_EQ(Accepted(Read("/g")), "NOT_FOUND");
+  EXPECT_EQ(Accepted(Read("/")), "IS_A_DIRECTORY");
+  EXPECT_EQ(Accepted(Ask(cell::AddOf(session_, 2, 1, 1))), "NOT_A_NUMBER");
+  EXPECT_EQ(Accepted(Ask(cell::CompareAndSet(session_, 2, 1, "x", 7))), "GENERATION_MISMATCH");
+  const v1::Command set = cell::Set(session_, 0, 1, "x");
+  EXPECT_EQ(Accepted(Ask(cell::BatchOf(session_, 2, {cell::AbsenceOf(session_, "/f")}, {set}))), "GUARD_FAILED");
+  EXPECT_EQ(Accepted(Ask(cell::BatchOf(session_, 2, {}, {set, set}))), "PARTS_OVERLAP");
+}
+
+TEST_F(RefusalCausesTest, ADenialNeedsAnAclThatOmitsThePrincipal) {
+  Do(cell::OpenPath(session_, 2, 2, "/acl", cell::kFile | v1::OPEN_DIRECTORY));
+  Do(cell::OpenPath(session_, 3, 3, "/acl/few", cell::kFile, "you me"));
+  Do(cell::WithAcl(cell::OpenPath(session_, 4, 4, "/g", cell::kFile), {"few", "", ""}));
+  EXPECT_EQ(Accepted(Read("/g")), "");
+  Do(cell::Set(session_, 5, 3, "you"));
+  EXPECT_EQ(Accepted(Read("/g")), "PERMISSION_DENIED");
+}
+
+TEST_F(RefusalCausesTest, ACauseCountsOnlyForCallsThatWereOpenThen) {
+  const CallId early = Read("/g");
+  causes_.Consider(cell_.cell(), SessionId(session_));
+  Do(cell::OpenPath(session_, 2, 2, "/g", cell::kFile));
+  EXPECT_EQ(Accepted(early), "NOT_FOUND");
+  EXPECT_EQ(Accepted(Read("/g")), "");
+}
+
+TEST_F(RefusalCausesTest, ACloseCancelsTheCallsOfItsHandle) {
+  const CallId write = Ask(cell::Set(session_, 2, 1, "x"));
+  const CallId read = Read("/f");
+  Ask(cell::CloseOf(session_, 3, 1));
+  EXPECT_EQ(Accepted(write), "CANCELLED");
+  EXPECT_EQ(Accepted(read), "");
+}
+
+}  // namespace
+}  // namespace bramah::sim

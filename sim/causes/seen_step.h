@@ -1,0 +1,84 @@
+// What the cause checkers share: one step of a process, and the times that a plan sets.
+#ifndef BRAMAH_SIM_CAUSES_SEEN_STEP_H_
+#define BRAMAH_SIM_CAUSES_SEEN_STEP_H_
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "absl/strings/str_cat.h"
+#include "core/api/effects.h"
+#include "core/api/step.h"
+#include "core/client/client.h"
+#include "core/replica/view.h"
+#include "core/wire/relay.h"
+#include "sim/check/reporter.h"
+#include "sim/plan/plan.pb.h"
+
+namespace bramah::sim {
+
+struct SeenStep {
+  // The message that the step takes, if it is of this type.
+  template <class M>
+  const M* Received() const {
+    const auto* const deliver = std::get_if<Deliver>(&input);
+    return deliver == nullptr ? nullptr : deliver->message.As<M>();
+  }
+  // Calls visit(connection, message) for each message of this type that the step sends, also inside a Relay.
+  template <class M, class Visit>
+  void ForEachSent(const Visit& visit) const {
+    for (const Effects::Ref ref : effects.ops()) {
+      if (ref.op != Effects::Op::kSend) continue;
+      const Effects::SendOp& send = effects.send(ref);
+      const Message whole{send.kind, send.body};
+      if (const M* const message = (send.kind == KindOf<M>::kKind ? whole : Unwrapped(whole)).template As<M>()) {
+        visit(send.to, *message);
+      }
+    }
+  }
+  bool Has(CoreEvent::Kind kind) const {
+    const auto events = effects.events();
+    return std::any_of(events.begin(), events.end(), [kind](const CoreEvent& event) { return event.kind == kind; });
+  }
+  // Reports about this process; `what` follows its name.
+  void Blame(Reporter* reporter, std::string_view checker, const std::string& what) const {
+    reporter->Report(checker, at, absl::StrCat(server != nullptr ? "r" : "c", number, " ", what),
+                     {server != nullptr ? Subject::Replica(number) : Subject::Client(number)});
+  }
+
+  Time at;          // real
+  Time local;       // by the clock of the process
+  uint32_t number;  // N of "rN" or "cN"
+  const Input& input;
+  const Effects& effects;
+  const replica::ServerView* server;  // after the step; one of the two is null
+  const client::ClientView* client;
+};
+
+// "session 1.313", as in the timeline.
+inline std::string SessionWords(SessionId session) {
+  return absl::StrCat("session ", session.value() >> 48, ".", session.value() & ((uint64_t{1} << 48) - 1));
+}
+
+struct LeaseTimes {
+  explicit LeaseTimes(const v1::Knobs& knobs)
+      : lease(knobs.lease_ns() > 0 ? knobs.lease_ns() : 12 * kSecond),
+        margin(std::min<Duration>(knobs.keepalive_margin_ns() > 0 ? knobs.keepalive_margin_ns() : lease * 5 / 12, lease / 2)),
+        grace(knobs.grace_ns() > 0 ? knobs.grace_ns() : 45 * kSecond) {
+    if (knobs.chosen_lease_ns() > 0) margin = std::min<Duration>(margin, knobs.chosen_lease_ns() / 2);
+  }
+
+  Duration lease;   // the shortest that the cell grants unless a client chooses
+  Duration margin;  // at least so much of a lease is left when it is renewed
+  Duration grace;
+};
+
+// The latest real instant at which the world stood between client or proxy "cN" and a master.
+using LastHindered = std::function<Time(uint32_t)>;
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CAUSES_SEEN_STEP_H_

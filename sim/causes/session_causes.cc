@@ -1,0 +1,141 @@
+#include "sim/causes/session_causes.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/time_text.h"
+#include "sim/plan/plan.h"
+
+namespace bramah::sim {
+namespace {
+
+// [D-57]
+constexpr Duration kIdleSessionEnd = 60 * kSecond;
+
+}  // namespace
+
+SessionCauses::SessionCauses(const v1::Plan& plan, Intents* intents, LastHindered hindered, Reporter* reporter)
+    : times_(plan.knobs()),
+      rho_ppm_(RhoOf(plan)),
+      intents_(intents),
+      hindered_(std::move(hindered)),
+      reporter_(reporter),
+      masters_(plan.replicas() + 1),
+      leases_(plan.clients() + 1) {}
+
+Duration SessionCauses::LeaseOf(const SeenStep& step, SessionId session) const {
+  const auto* const found = step.server->cell->FindSession(session);
+  return found != nullptr && found->lease() != 0 ? found->lease() : times_.lease;
+}
+
+// The plan's clocks hinder too, if they can use up half of the margin: of a hold and a lease, a client deducts 2 rho and may lose
+// 2 rho more to drift [L2].
+bool SessionCauses::WasHindered(uint32_t client, Time since) const {
+  return 2 * leases_[client].length / kMillion * 4 * rho_ppm_ > times_.margin / 2 || hindered_(client) >= since;
+}
+
+void SessionCauses::AfterReplicaStep(const SeenStep& step) {
+  Mastership& master = masters_[step.number];
+  const auto keep = [&master](SessionId session, Time until) {
+    Time& kept = master.keeps_until.try_emplace(session, until).first->second;
+    kept = std::max(kept, until);
+  };
+  for (const CoreEvent& event : step.effects.events()) {
+    if (event.kind == CoreEvent::kMasterRecovering) master = {step.local, {}};
+    if (event.kind == CoreEvent::kSessionClosing) CheckClosing(step, event.session);
+    const bool created = event.kind == CoreEvent::kApplied && event.command == v1::CREATE_SESSION && event.effect;
+    if (created) keep(event.session, step.local + LeaseOf(step, event.session));
+  }
+  if (step.server->phase == replica::Phase::kNone) return;
+  step.ForEachSent<v1::KeepAliveReply>([&](ConnId, const v1::KeepAliveReply& reply) {
+    if (reply.code() != v1::OK) return;
+    const SessionId session(reply.session());
+    if (reply.lease_ns() > 0) keep(session, step.local + reply.lease_ns());
+    // A KeepAlive that leaves nothing unacknowledged earns a whole lease.
+    if (reply.items().empty()) keep(session, step.local - reply.hold_ns() + LeaseOf(step, session));
+  });
+}
+
+void SessionCauses::CheckClosing(const SeenStep& step, SessionId session) {
+  if (step.server->cell->zookeeper() != nullptr && !step.server->cell->HasSession(session)) return;  // zk.session checks it
+  closed_.insert(session);
+  if (intents_->IsEndAsked(session)) return;
+  const Mastership& master = masters_[step.number];
+  const Duration lease = LeaseOf(step, session);
+  Time until = master.began + lease;
+  if (const auto kept = master.keeps_until.find(session); kept != master.keeps_until.end()) until = std::max(until, kept->second);
+  if (step.local < until) {
+    return step.Blame(reporter_, "cause.session",
+                      absl::StrCat("closes ", SessionWords(session), " unasked, ", TimeText(until - step.local),
+                                   " before its lease ends"));
+  }
+  const uint32_t client = intents_->ClientOf(session);
+  // The last eighth of a lease is not counted, because a new master's own arrival is no hindrance.
+  if (client == 0 || WasHindered(client, step.at - lease * 7 / 8)) return;
+  reporter_->Report("cause.session", step.at,
+                    absl::StrCat("r", step.number, " closes ", SessionWords(session), ", although nothing has kept c", client,
+                                 " from it for ", TimeText(step.at - hindered_(client))),
+                    {Subject::Replica(step.number), Subject::Client(client)});
+}
+
+void SessionCauses::Applied(Time at, const v1::Command& command, size_t ended) {
+  const SessionId session(command.session());
+  const bool caused = command.kind() == v1::EXPIRE_SESSION ? closed_.contains(session)
+                                                           : command.kind() == v1::END_SESSION && intents_->IsEndAsked(session);
+  if (ended <= (caused ? 1 : 0)) return;
+  reporter_->Report("cause.session", at,
+                    absl::StrCat(v1::CommandKind_Name(command.kind()), " of ", SessionWords(session),
+                                 " ends a session that no client gave up and no master closed"));
+}
+
+void SessionCauses::AfterClientStep(const SeenStep& step, const cell::Cell* cell) {
+  const ClientIntent& intent = intents_->Of(step.number);
+  if (step.Has(CoreEvent::kSessionJeopardy)) CheckJeopardy(step);
+  bool gives_up = step.Has(CoreEvent::kSessionEnded) && cell != nullptr && cell->HasSession(intent.session);
+  step.ForEachSent<v1::Request>([&](ConnId, const v1::Request& request) {
+    const v1::Command& command = request.command();
+    gives_up = gives_up || (command.kind() == v1::END_SESSION && command.session() == intent.session.value());
+  });
+  if (gives_up && !intent.ending) CheckGivingUp(step);
+  LocalLease& lease = leases_[step.number];
+  if (step.client->lease_end > lease.end) lease.asked_at = std::exchange(lease.renewed_at, step.at);
+  lease.end = step.client->lease_end;
+  lease.length = step.client->lease_length;
+}
+
+void SessionCauses::CheckJeopardy(const SeenStep& step) {
+  const SessionId session = intents_->Of(step.number).session;
+  if (intents_->IsEndAsked(session) || closed_.contains(session) || std::holds_alternative<ClockRate>(step.input)) return;
+  const LocalLease& lease = leases_[step.number];
+  if (step.local < lease.end) {
+    step.Blame(reporter_, "cause.timeout",
+               absl::StrCat("goes into jeopardy ", TimeText(lease.end - step.local), " before its lease ends"));
+  } else if (!WasHindered(step.number, std::min(lease.asked_at, step.at - lease.length))) {
+    step.Blame(reporter_, "cause.timeout",
+               absl::StrCat("goes into jeopardy, although nothing has kept it from the master for ",
+                            TimeText(step.at - hindered_(step.number))));
+  }
+}
+
+void SessionCauses::CheckGivingUp(const SeenStep& step) {
+  const ClientIntent& intent = intents_->Of(step.number);
+  const LocalLease& lease = leases_[step.number];
+  const auto usable = [](const auto& handle) { return !handle.second.poisoned; };
+  const bool idle = step.local - intent.used_at >= kIdleSessionEnd &&
+                    std::none_of(intent.handles.begin(), intent.handles.end(), usable) &&
+                    step.client->state == client::SessionState::kActive;
+  const bool closing = intents_->IsEndAsked(intent.session) || closed_.contains(intent.session);
+  const bool lost = step.local >= lease.end + times_.grace &&
+                    (closing || WasHindered(step.number, std::min(lease.asked_at, step.at - times_.grace - lease.length)));
+  if (!idle && !lost) {
+    step.Blame(reporter_, "cause.session",
+               absl::StrCat("gives up ", SessionWords(intent.session),
+                            ", which is not idle and was not cut off for its grace period"));
+  }
+  intents_->AskEnd(step.number);
+}
+
+}  // namespace bramah::sim

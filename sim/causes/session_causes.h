@@ -1,0 +1,57 @@
+// cause.session: a session ends only on request, or after a whole lease or grace period in which the world hindered its client.
+// cause.timeout: a session goes into jeopardy, where calls wait or fail, only for such a cause too.
+#ifndef BRAMAH_SIM_CAUSES_SESSION_CAUSES_H_
+#define BRAMAH_SIM_CAUSES_SESSION_CAUSES_H_
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "sim/causes/cell_replay.h"
+#include "sim/causes/intents.h"
+#include "sim/causes/seen_step.h"
+
+namespace bramah::sim {
+
+class SessionCauses {
+ public:
+  SessionCauses(const v1::Plan& plan, Intents* intents, LastHindered hindered, Reporter* reporter);
+
+  void AfterReplicaStep(const SeenStep& step);
+  // `cell`: the newest state of the cell that made the client's session, or null. Before Intents::AfterStep.
+  void AfterClientStep(const SeenStep& step, const cell::Cell* cell);
+  // An entry has taken `ended` sessions away.
+  void Applied(Time at, const v1::Command& command, size_t ended);
+
+ private:
+  struct Mastership {
+    Time began = 0;                         // local, as the next
+    std::map<SessionId, Time> keeps_until;  // at least
+  };
+  struct LocalLease {
+    Time end = 0;         // local
+    Duration length = 0;  // the longest
+    Time renewed_at = 0;  // real, as the next
+    Time asked_at = 0;    // the renewal before: the request for the latest one followed it
+  };
+
+  Duration LeaseOf(const SeenStep& step, SessionId session) const;
+  bool WasHindered(uint32_t client, Time since) const;
+  void CheckClosing(const SeenStep& step, SessionId session);
+  void CheckJeopardy(const SeenStep& step);
+  void CheckGivingUp(const SeenStep& step);
+
+  LeaseTimes times_;
+  int64_t rho_ppm_;
+  Intents* intents_;
+  LastHindered hindered_;
+  Reporter* reporter_;
+  std::vector<Mastership> masters_;  // by number, as the next
+  std::vector<LocalLease> leases_;
+  std::set<SessionId> closed_;  // by any master
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CAUSES_SESSION_CAUSES_H_

@@ -1,0 +1,90 @@
+// For tests: steps of the replica r1 and the client c1, written by hand. The client has a session in a real cell.
+#ifndef BRAMAH_SIM_CAUSES_TESTING_SCRIPTED_STEPS_H_
+#define BRAMAH_SIM_CAUSES_TESTING_SCRIPTED_STEPS_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "core/cell/testing/test_cell.h"
+#include "core/replica/view.h"
+#include "gtest/gtest.h"
+#include "sim/causes/intents.h"
+#include "sim/causes/seen_step.h"
+
+namespace bramah::sim {
+
+class ScriptedSteps : public testing::Test {
+ protected:
+  ScriptedSteps() {
+    plan_.set_replicas(1);
+    plan_.set_clients(1);
+    server_.ready = true;
+    server_.phase = replica::Phase::kServing;
+    server_.cell = &cell_.cell();
+    server_.log = &log_;
+    intents_.Of(1).session = client_.session = SessionId(session_);
+    intents_.Of(1).state = client_.state = client::SessionState::kActive;
+    intents_.Of(1).principal = "me";
+  }
+
+  // A step with what was written to out() since the last one. Valid until the next.
+  SeenStep OfReplica(Time at, const Input& input = TimerFired{}) { return Next(at, input, &server_, nullptr); }
+  SeenStep OfClient(Time at, const Input& input = TimerFired{}) { return Next(at, input, nullptr, &client_); }
+  Effects& out() { return effects_[steps_ % 2]; }
+
+  template <class M>
+  static Deliver Arrival(uint64_t conn, const M& message) {
+    return {ConnId(conn), {KindOf<M>::kKind, &message}};
+  }
+
+  CallId Ask(const v1::Command& command, Time at = 0) {
+    intents_.Called(1, at, {CallId(++calls_), &command});
+    return CallId(calls_);
+  }
+
+  // The application's call succeeds in the cell.
+  void Do(const v1::Command& command) {
+    v1::Command asked = command;
+    if (command.kind() == v1::OPEN) asked.clear_handle();
+    const CallId call = Ask(asked);
+    ASSERT_EQ(cell_.Do(command), v1::OK);
+    intents_.Answered(1, call, cell_.applied().outcome);
+  }
+
+  // The checker that has reported since the last look; empty: none.
+  std::string Reported() {
+    const std::optional<Violation> first = std::exchange(reporter_, Reporter()).first();
+    return first.has_value() ? first->checker : "";
+  }
+
+  v1::Plan plan_;
+  Reporter reporter_;
+  Intents intents_{1};
+  cell::TestCell cell_;
+  uint64_t session_ = cell_.Session();
+  raft::Log log_;
+  replica::ServerView server_;
+  client::ClientView client_;
+  Time hindered_at_ = -1;
+  LastHindered hindered_ = [this](uint32_t) { return hindered_at_; };
+
+ private:
+  SeenStep Next(Time at, const Input& input, const replica::ServerView* server, const client::ClientView* client) {
+    const Effects& effects = out();
+    ++steps_;
+    out().Clear();
+    input_ = input;
+    return {at, at, 1, input_, effects, server, client};
+  }
+
+  Effects effects_[2];
+  Input input_;
+  uint64_t steps_ = 0;
+  uint64_t calls_ = 0;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CAUSES_TESTING_SCRIPTED_STEPS_H_
