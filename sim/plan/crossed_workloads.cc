@@ -34,7 +34,7 @@ class Crossing {
 
   void AddAll() {
     for (const CrossedNode& node : kCrossedNodes) {
-      if (dice_.Hit(110'000) && node.prefix[0] != 0) Cross(node);
+      if (dice_.Hit(110'000)) Cross(node);
     }
     if (dice_.Hit(200'000)) Add(v1::Operation::BATCH, "f", 15'000).set_deletes(true);
     if (dice_.Hit(200'000)) Add(v1::Operation::LIST, "", 20'000);
@@ -81,6 +81,7 @@ class Crossing {
         workload.set_stale(!first && second);
         return workload.set_at_path(first);
       case v1::Operation::LIST:
+        workload.set_bytes(static_cast<uint32_t>(dice_.LogIn(16, 512)));
         return workload.set_at_path(first);
       case v1::Operation::REMOVE: workload.set_if_seen(second); return workload.set_at_path(first);
       case v1::Operation::STAT:

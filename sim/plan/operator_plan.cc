@@ -82,7 +82,7 @@ void DrawInstallation(Settings& settings, v1::Plan& plan) {
 void DrawServerOptions(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kOperator, kOptionsDraw);
   plan.set_never_found(dice.Hit(400'000) && settings.story == Story::kEmpty);
-  plan.set_superuser(dice.Hit(500'000) && plan.operators() > 1 && !settings.mixed);
+  plan.set_superuser(dice.Hit(500'000) && plan.operators() > 1);
 }
 
 // Writes faults and operations into a plan.

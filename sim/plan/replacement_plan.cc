@@ -72,7 +72,7 @@ void AddReplacements(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kReplacement, 0);
   if (!(dice.Hit(200'000) || settings.replaces) || FoundersOf(plan) < 3) return;
   // A stranger without a cell might take the place of a spare.
-  if (!LeavesMembersAlone(settings, plan)) return;
+  if (settings.mixed ? settings.stranger_every > 0 : !LeavesMembersAlone(settings, plan)) return;
   const uint32_t reserved = settings.story >= Settings::Story::kRestore ? settings.spares : 0;  // for restores
   plan.set_founders(FoundersOf(plan));
   if (reserved == 0) plan.set_replicas(std::max(plan.replicas(), plan.founders() + kWatchedSpares));
