@@ -493,6 +493,7 @@ void History::Close() {
   pending_.ForEach([this](uint32_t client, CallId call, const Pending& pending) { Unknown(client, call, pending); });
   pending_ = {};
   AddAbsences();
+  operations_.erase("/");  // it always exists, and has no contents
   AddPresences();
   std::sort(refused_.begin(), refused_.end());
 }

@@ -16,6 +16,7 @@ AclRemark Sets(const v1::Command& set) { return {set.compare() ? set.generation(
 RemarkBook::Asked RemarkBook::Ask(uint32_t client, const v1::Command& command, uint64_t now) const {
   const v1::CommandKind kind = Is(command.kind(), Fact::kQuestion) ? ThroughHandle(command.kind()) : command.kind();
   Asked asked;
+  asked.paged = command.page_bytes() != 0;
   Remark& remark = asked.remark;
   remark.client = client;
   remark.kind = kind;
@@ -84,7 +85,7 @@ RemarkBook::Anomaly RemarkBook::Answered(const Asked& asked, const About& about,
     case v1::SET_ACL:
       return AclSet(remark, about.path, outcome);
     default:
-      return ok ? Read(remark, about.path, outcome) : std::nullopt;
+      return ok ? Read(remark, asked.paged, about.path, outcome) : std::nullopt;
   }
 }
 
@@ -129,7 +130,7 @@ RemarkBook::Anomaly RemarkBook::AclSet(Remark remark, std::string_view path, con
 }
 
 // What an Open shows of the ACLs is what it asked for, if it made the node.
-RemarkBook::Anomaly RemarkBook::Read(Remark remark, std::string_view path, const v1::Outcome& outcome) {
+RemarkBook::Anomaly RemarkBook::Read(Remark remark, bool paged, std::string_view path, const v1::Outcome& outcome) {
   const v1::CommandKind kind = remark.kind;
   const bool stat = kind == v1::GET_STAT || kind == v1::GET_CONTENTS;
   if (kind == v1::OPEN || stat) remark.content_generation = outcome.content_generation();
@@ -148,7 +149,7 @@ RemarkBook::Anomaly RemarkBook::Read(Remark remark, std::string_view path, const
   }
   if (kind == v1::OPEN || kind == v1::READ_DIR) remark.children = ChildrenOf(kind, outcome);
   Add(path, remark);
-  return stat || kind == v1::READ_DIR ? Impossible(kind, outcome) : std::nullopt;
+  return stat || (kind == v1::READ_DIR && !paged) ? Impossible(kind, outcome) : std::nullopt;
 }
 
 void RemarkBook::Sequenced(const std::string& sequencer, Remark remark, v1::Code code) {

@@ -25,6 +25,7 @@ class RemarkBook {
   struct Asked {
     Remark remark;
     std::string sequencer;  // that it is about, or that has to be valid for it to succeed
+    bool paged = false;     // a listing, whose names need not be of one moment then
   };
   Asked Ask(uint32_t client, const v1::Command& command, uint64_t now) const;
   // It was made, just after Ask. Not for parts.
@@ -58,7 +59,7 @@ class RemarkBook {
 
   Anomaly Acquired(Remark remark, std::string_view path, const v1::Outcome& outcome);
   Anomaly AclSet(Remark remark, std::string_view path, const v1::Outcome& outcome);
-  Anomaly Read(Remark remark, std::string_view path, const v1::Outcome& outcome);
+  Anomaly Read(Remark remark, bool paged, std::string_view path, const v1::Outcome& outcome);
   void Sequenced(const std::string& sequencer, Remark remark, v1::Code code);
   void Add(std::string_view path, const Remark& remark);
 

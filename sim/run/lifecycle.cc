@@ -47,6 +47,10 @@ Lifecycle::Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Gra
       orders_(NewOrderChecker(plan.operators(), checkers.reporter())),
       strangers_(std::make_unique<ReplicaCheckers>(std::vector<LocalClock>(plan.replicas()), checkers.reporter())) {
   if (plan.knobs().dead_for_ns() > 0) replacements_.emplace(AtLeast(plan, plan.knobs().dead_for_ns()), checkers.reporter());
+  for (const v1::Operation& operation : plan.operation()) {
+    if (replacements_.has_value() && operation.leaves() != 0)
+      replacements_->OrderedByHand(ReplicaId(operation.joins()), ReplicaId(operation.leaves()));
+  }
 }
 
 void Lifecycle::Booted(Time at, ProcessId process) {

@@ -22,6 +22,8 @@ bool Permits(const cell::AccessView::List& acl, const std::string& principal) {
   return false;
 }
 
+bool IsSuperuser(const cell::Cell& cell, SessionId id) { return cell.FindSession(id)->Is(session::Session::kSuperuser); }
+
 }  // namespace
 
 void AclChecker::Applied(const CoreEvent& applied) {
@@ -39,7 +41,7 @@ void AclChecker::Applied(const CoreEvent& applied) {
 void AclChecker::AfterStep(Time at, const cell::Cell& cell) {
   for (const auto& [session, handle] : opened_) {
     const auto access = cell.AccessOf(session, handle);
-    if (access.has_value()) CheckAccess(at, *access);
+    if (access.has_value() && !IsSuperuser(cell, session)) CheckAccess(at, *access);
   }
   opened_.clear();
 }
@@ -50,7 +52,7 @@ void AclChecker::LookBefore(Time at, LogIndex applied, const cell::Cell& cell) {
   const Change& change = next->second;
   const auto access =
       change.instance ? cell.AccessTo(change.session, change.instance) : cell.AccessOf(change.session, change.handle);
-  if (!access.has_value()) return;
+  if (!access.has_value() || IsSuperuser(cell, change.session)) return;
   const char* const done = Is(change.kind, Fact::kRemovesNode)    ? " deleted "
                            : Is(change.kind, Fact::kSetsContents) ? " wrote "
                                                                   : " changed the ACLs of ";
@@ -63,8 +65,7 @@ void AclChecker::LookBefore(Time at, LogIndex applied, const cell::Cell& cell) {
 
 void AclChecker::CheckRead(Time at, const cell::Cell& cell, SessionId session, Position instance, std::string_view checker) {
   const auto access = cell.AccessTo(session, instance);
-  if (!access.has_value() || Permits(access->read, access->principal)) return;
-  if (cell.FindSession(session)->Is(session::Session::kSuperuser)) return;
+  if (!access.has_value() || Permits(access->read, access->principal) || IsSuperuser(cell, session)) return;
   reporter_->Report(checker, at,
                     absl::StrCat(access->principal, " reads ", access->path, " by its path, although the ACL ",
                                  access->read.name, " does not list it"),

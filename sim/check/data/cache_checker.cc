@@ -125,7 +125,8 @@ std::string CacheChecker::CheckOpen(Time at, uint32_t client, const client::Cach
   if (access.has_value()) {
     const bool same = access->path == answer.path && access->handle.instance.value() == key.first;
     if (!same) return what + ", which is another node";
-    acls_.CheckAccess(at, *access, "acl.enforced/read");
+    const bool superuser = newest.FindSession(clients_[client - 1].session)->Is(session::Session::kSuperuser);
+    if (!superuser) acls_.CheckAccess(at, *access, "acl.enforced/read");
   }
   const v1::Outcome& kept = answer.outcome;
   const bool same = kept.content_generation() == now.content_generation() && kept.directory() == now.directory() &&

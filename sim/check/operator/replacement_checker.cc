@@ -27,7 +27,7 @@ void ReplacementChecker::AfterStep(Time at, ReplicaId replica, const replica::Se
   const ReplicaId dead = now ? ReplicaId(learner->replaces()) : before;
   const auto heard = heard_.find({replica, dead});
   const bool recently = heard != heard_.end() && heard->second.term == view.term && at - heard->second.at < dead_for_;
-  if (!recently && dead != replica) return;
+  if ((!recently && dead != replica) || by_hand_.contains({now, dead})) return;
   reporter_->Report("operator.replacement", at,
                     absl::StrCat("r", replica.value(), " considers r", dead.value(), " dead, although it responded within ",
                                  TimeText(dead_for_)));

@@ -6,6 +6,7 @@
 #define BRAMAH_SIM_CHECK_OPERATOR_REPLACEMENT_CHECKER_H_
 
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -18,9 +19,11 @@ namespace bramah::sim {
 
 class ReplacementChecker {
  public:
-  // `dead_for`: the least real time that the stated one takes. REQUIRES: only watchers change the members.
+  // `dead_for`: the least real time that the stated one takes.
   ReplacementChecker(Duration dead_for, Reporter* reporter) : dead_for_(dead_for), reporter_(reporter) {}
 
+  // A person may order this change, for which `leaves` need not be dead. `joins` may be none.
+  void OrderedByHand(ReplicaId joins, ReplicaId leaves) { by_hand_.emplace(joins, leaves); }
   // Before the step in which `to` takes the message.
   void Delivered(Time at, ReplicaId from, ReplicaId to, const Message& message);
   void AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
@@ -35,6 +38,7 @@ class ReplacementChecker {
 
   Duration dead_for_;
   Reporter* reporter_;
+  std::set<std::pair<ReplicaId, ReplicaId>> by_hand_;
   std::map<std::pair<ReplicaId, ReplicaId>, Heard> heard_;  // by leader and follower
   std::map<ReplicaId, ReplicaId> learners_;  // in each replica's configuration after its last step; none: no learner
 };
