@@ -12,7 +12,8 @@ namespace {
 
 ZkChecker::Context ZkContextOf(const v1::Plan& plan, const World& world) {
   const auto clock_of = [&world](uint32_t client) { return world.ClockOf(world.replicas() + client - 1).ToLocal(world.now()); };
-  return {[&world] { return world.now(); }, clock_of, plan.knobs().zk_superuser(), plan.certificates()};
+  return {[&world] { return world.now(); }, clock_of, plan.knobs().zk_superuser(), plan.certificates(),
+          MakeServerConfig(plan, ReplicaId(1)).limits.handles_per_session_max};
 }
 
 }  // namespace

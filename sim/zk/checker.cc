@@ -58,7 +58,7 @@ void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, int64_t dat
   if (sent.connection < session.connection) report(" applied after it was answered on a newer connection");
   session.latest_write = xid;
   if (sent.request.op == zk::OpCode::kCloseSession) return EndSession(zxid, id);
-  sent.answer = models_.back().Write({zxid, id, sent.caller, date_ms}, sent.request);
+  sent.answer = models_.back().Write({zxid, id, sent.caller, date_ms, context_.ephemerals_max}, sent.request);
 }
 
 void ZkChecker::EndSession(Position zxid, SessionId id) {

@@ -36,6 +36,7 @@ class ZkChecker {
     std::function<Time(uint32_t client)> clock_of;  // what its clock shows now
     uint32_t superuser = 0;                         // the client that passes every ACL as if it had authenticated
     bool certificates = false;                      // each client has one
+    uint32_t ephemerals_max = UINT32_MAX;           // of one session
   };
 
   // Clients are M of "cM". `reporter` outlives the checker.

@@ -115,6 +115,8 @@ void ZkModel::LearnRestoreZxids(const zk::Tree& restored) {
 }
 
 ZkAnswer ZkModel::Write(const Writer& writer, const ZkRequest& request) {
+  const auto is_own = [&writer](const auto& each) { return each.second.owner == writer.session; };
+  ephemerals_left_ = writer.ephemerals_max - std::count_if(nodes_.begin(), nodes_.end(), is_own);
   ZkAnswer answer;
   zk::JuteWriter out(&answer.body);
   if (request.op == OpCode::kMulti) {
@@ -193,6 +195,7 @@ Error ZkModel::Create(const Writer& writer, const ZkRequest& request, const ZkAc
   const std::string path = request.path + number;
   if (nodes_.contains(path)) return Error::kNodeExists;
   if (parent.owner) return Error::kNoChildrenForEphemerals;
+  if (request.ephemeral && --ephemerals_left_ < 0) return Error::kSystemError;
   parent.children.insert(ModelName(path));
   parent.pzxid = writer.zxid;
   ++parent.cversion;

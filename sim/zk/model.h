@@ -63,6 +63,7 @@ class ZkModel {
     SessionId session;
     ZkCaller caller;
     int64_t date_ms = 0;
+    int64_t ephemerals_max = 0;  // of its session
   };
 
   ZkModel();
@@ -101,6 +102,7 @@ class ZkModel {
   std::set<std::string> undated_;  // parents of the znodes that a restore deleted
   std::vector<Change> changes_;
   uint64_t created_ = 0;
+  int64_t ephemerals_left_ = 0;  // for the current write; what a multi deletes makes no room in it
 };
 
 }  // namespace bramah::sim
