@@ -69,8 +69,8 @@ void DrawInstallation(Settings& settings, v1::Plan& plan) {
   if (synced_late && settings.story == Story::kNone && settings.stranger_every == 0) knobs.set_durability(durability);
   // A large file takes a fraction of a heartbeat interval, as with the default settings on 20 Mbit/s to 1 Gbit/s.
   const auto bandwidth = static_cast<uint64_t>(dice.LogIn(8, 400) * kLargeFileBytes * kSecond / election);
-  const auto state = static_cast<uint64_t>(dice.LogIn(256 << 10, 4 << 20));
-  const bool large = dice.Hit(settings.mixed ? 400'000 : 200'000);
+  const auto state = static_cast<uint64_t>(dice.LogIn(256 << 10, (settings.mixed ? 2 : 4) << 20));
+  const bool large = dice.Hit(settings.mixed ? 600'000 : 200'000);
   if (!dice.Hit(120'000)) return;
   plan.mutable_network()->set_bytes_per_second(bandwidth);
   if (!large) return;
@@ -286,8 +286,10 @@ void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan) {
   plan.set_maintenance(true);
   const Story story = DrawStory(dice);
   if (dice.Hit(300'000) && settings.story == Story::kNone && HasRoomForStory(settings, plan)) settings.story = story;
-  const bool may_restore = settings.mixed && HasRoomForStory(settings, plan) && plan.duration_ns() >= 30 * kSecond;
-  if (may_restore && dice.Hit(100'000) && settings.story == Story::kNone) settings.story = Story::kRestore;
+  if (settings.mixed && dice.Hit(180'000) && settings.story == Story::kNone && HasRoomForStory(settings, plan)) {
+    const bool restores = dice.Hit(700'000) && plan.duration_ns() >= 30 * kSecond;
+    settings.story = restores ? Story::kRestore : dice.Hit(700'000) ? Story::kMoves : Story::kUpgrade;
+  }
   if (!more_replicas || plan.knobs().durability() != v1::Knobs::ALWAYS) settings.story = Story::kNone;
   const Duration orders_every = dice.LogIn(kSecond / 2, 15 * kSecond);
   if (dice.Hit(400'000)) settings.orders_every = orders_every;

@@ -86,6 +86,7 @@ TEST(MakePlanTest, OnlyProcessesOfAServiceAreCutFromEachOtherAndDieWithTheirNeig
     for (uint64_t seed = 0; seed < 40; ++seed) {
       const v1::Plan plan = MakePlan(seed, options).value();
       if (plan.proxies() > 0) continue;  // those run in the clients' processes
+      if (plan.comment().ends_with("overload")) continue;  // its crowds leave together
       for (const v1::Fault& fault : plan.fault()) {
         if (fault.has_on()) continue;
         splits += fault.kind() == v1::Fault::CUT && fault.from(0)[0] == 'c' && fault.to(0)[0] == 'c';
@@ -122,9 +123,9 @@ TEST(MakePlanTest, TheSwarmSwitchesFamiliesOnAndOff) {
     blocks += plan.disk().block_bytes() == 4'096;
     EXPECT_GE(plan.clients(), 1u);
     EXPECT_LE(plan.clients(), 20u);
-    EXPECT_LE(plan.operation_size(), 3'000);
+    EXPECT_LE(plan.operation_size(), 5'000);
   }
-  EXPECT_EQ(seen.size(), 25u);
+  EXPECT_EQ(seen.size(), 27u);
   EXPECT_NEAR(quiet_of_crashes, 50, 30);
   EXPECT_GT(triggered, 100);
   EXPECT_GT(in_step, 100);

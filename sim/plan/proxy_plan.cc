@@ -62,6 +62,22 @@ void DriveToProxies(Dice& dice, Duration every, v1::Plan& plan) {
   }
 }
 
+// Right after a proxy has extended a lease, it loses its clients or the cell until that promise has passed.
+void OutlastPromises(Dice& dice, v1::Plan& plan) {
+  for (int64_t left = dice.In(0, 3); left > 0; --left) {
+    v1::Fault& cut = *plan.add_fault();
+    cut.set_kind(v1::Fault::CUT);
+    cut.mutable_on()->set_probe("kKeepAliveAbsorbed");
+    cut.mutable_on()->set_ordinal(static_cast<uint32_t>(dice.LogIn(1, 16)));
+    cut.set_for_ns(dice.In(plan.knobs().lease_ns(), 2 * plan.knobs().lease_ns()));
+    cut.add_from(dice.Hit(700'000) ? "c*" : "r*");
+    if (cut.from(0) == "r*") continue;
+    v1::Fault& fallback = *plan.add_fault() = cut;
+    fallback.set_from(0, "c" + std::to_string(dice.In(std::min(plan.proxies() + 1, plan.clients()), plan.clients())));
+    fallback.add_to("r*");
+  }
+}
+
 // While answers are slow to reach a proxy, all clients read and write one file in quick succession.
 void AddReadBursts(Dice& dice, v1::Plan& plan) {
   for (int64_t left = dice.In(0, 3); left > 0; --left) {
@@ -101,6 +117,7 @@ void AddProxies(const Settings& settings, v1::Plan& plan) {
   plan.set_proxies(static_cast<uint32_t>(dice.In(1, 2)));
   if (settings.clients_mistaken) return;  // a client that is cut off may hear only a stranger
   StrikeProxies(dice, plan);
+  if (settings.mixed) OutlastPromises(dice, plan);
   if (settings.proxies) AddReadBursts(dice, plan);
   DriveToProxies(dice, dice.In(settings.proxies || settings.mixed ? 4 : 8, settings.mixed ? 10 : 16) * plan.knobs().lease_ns(), plan);
   const int64_t reads = dice.LogIn(20, settings.proxies ? 4'000 : 600);

@@ -16,10 +16,10 @@ struct SwarmShare {
 
 // All but "lying-clock", which breaks an assumption, and "bench", which is a fixed load.
 constexpr SwarmShare kSwarmShares[] = {
-    {"", 14, 60},         {"dense", 8, 60},     {"cache", 8, 30},        {"operator", 8, 60},  {"short-reigns", 4, 35},
+    {"", 13, 50},         {"dense", 8, 60},     {"cache", 8, 25},        {"operator", 8, 50},  {"short-reigns", 4, 35},
     {"members", 5, 40},   {"proxies", 8, 45},   {"failover", 3, 30},     {"compact", 3, 30},   {"lease", 3, 40},
-    {"zookeeper", 5, 45}, {"authority", 3, 20}, {"slew", 4, 60},         {"overload", 3, 50},  {"replacement", 5, 45},
-    {"transfers", 2, 25}, {"power", 2, 30},     {"unsynced", 2, 25},     {"strangers", 2, 25}, {"stalls", 2, 15},
+    {"zookeeper", 5, 45}, {"authority", 3, 20}, {"slew", 4, 50},         {"overload", 3, 40},  {"replacement", 5, 45},
+    {"transfers", 2, 25}, {"power", 2, 30},     {"unsynced", 2, 25},     {"strangers", 3, 20}, {"stalls", 2, 15},
     {"lapse", 2, 50},     {"bitrot", 1, 30},    {"zookeeper-lease", 1, 20}, {"rounds", 2, 30},
 };
 
@@ -91,7 +91,7 @@ void DrawLimits(v1::Plan& plan) {
   for (const v1::Workload& workload : plan.workload()) sessions += workload.kind() == v1::Operation::ZK_WRITE ? workload.clients() : 0;
   const auto spare = static_cast<uint32_t>(dice.In(1, 3));
   const uint32_t connections = std::max(4U, sessions + plan.proxies() + spare);
-  if (dice.Hit(120'000)) knobs.set_clients_max(plan.principals() > 0 ? 2 * connections : connections);  // a principal gets a part
+  if (dice.Hit(160'000)) knobs.set_clients_max(plan.principals() > 0 ? 2 * connections : connections);  // a principal gets a part
   if (dice.Hit(100'000)) knobs.set_sessions_max(sessions + spare - 1);
   if (dice.Hit(200'000) && plan.proxies() > 0) knobs.set_proxy_clients_max(spare);
   if (dice.Hit(80'000)) knobs.set_session_handles_max(4 * spare);

@@ -45,9 +45,12 @@ class WorkAfterRestore : public Observer {
   std::set<v1::CommandKind> done_;
 };
 
-TEST(ProbesTest, TheDefaultSwarmReachesEachProbeAndWorksInRestoredCells) {
+TEST(ProbesTest, TheDefaultSwarmReachesEachProbeWorksInRestoredCellsAndNeedsFewExcuses) {
   std::array<uint64_t, kProbeCount> reached{};
+  std::array<uint64_t, kExcuseCount> excused{};
   uint64_t worked = 0;
+  Duration simulated = 0;
+  Duration safety_off = 0;
   for (uint64_t seed = 0; seed < kProbedSeeds; ++seed) {
     WorkAfterRestore work;
     RunOptions options;
@@ -55,6 +58,9 @@ TEST(ProbesTest, TheDefaultSwarmReachesEachProbeAndWorksInRestoredCells) {
     const RunResult result = RunPlan(*MakePlan(seed, {}), options);
     EXPECT_EQ(result.verdict, Verdict::kOk) << "seed " << seed;
     for (size_t i = 0; i < kProbeCount; ++i) reached[i] += result.probes.Reached(static_cast<ProbeId>(i));
+    for (size_t i = 0; i < kExcuseCount; ++i) excused[i] += result.excused.counts[i].uses > 0;
+    simulated += result.simulated;
+    safety_off += result.excused.safety_off;
     worked += work.ReadWroteAndLocked();
   }
   for (size_t i = 0; i < kProbeCount; ++i) {
@@ -62,6 +68,9 @@ TEST(ProbesTest, TheDefaultSwarmReachesEachProbeAndWorksInRestoredCells) {
     EXPECT_GE(reached[i], FloorOf(probe)) << ProbeName(probe) << ": " << ProbeMeaning(probe);
   }
   EXPECT_GE(worked, kProbedSeeds * 5 / 100);
+  for (size_t i = 0; i < kExcuseCount; ++i)
+    EXPECT_LE(excused[i], kProbedSeeds * KnownExcuses()[i].ceiling_percent / 100) << KnownExcuses()[i].id;
+  EXPECT_LE(safety_off, simulated / 100 * 3);
 }
 
 }  // namespace
