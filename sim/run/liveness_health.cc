@@ -13,6 +13,7 @@ Health::Health(const World& world)
       election_(ElectionMinOf(world.plan())),
       servers_(world.replicas() + world.plan().proxies()),
       processes_(world.processes()),
+      disks_(world.processes()),
       links_(size_t{world.processes()} * servers_) {}
 
 void Health::State::Set(Time now, bool healthy, Duration delay) {
@@ -25,19 +26,25 @@ void Health::State::Set(Time now, bool healthy, Duration delay) {
 }
 
 void Health::Update(bool faults_changed) {
-  for (ProcessId id = 0; id < world_.processes(); ++id) processes_[id].Set(world_.now(), IsHealthy(id), world_.DiskDelayOf(id));
+  for (ProcessId id = 0; id < world_.processes(); ++id) {
+    processes_[id].Set(world_.now(), Runs(id), 0);
+    disks_[id].Set(world_.now(), !world_.IsReplica(id) || HasSoundDisk(id), world_.DiskDelayOf(id));
+  }
   if (faults_changed) UpdateLinks();
 }
 
 Time Health::Since(ProcessId process, ProcessId server) const {
-  return std::max({Since(process), Since(server), links_[size_t{process} * servers_ + server].since});
+  return std::max({Since(process), processes_[server].since, links_[size_t{process} * servers_ + server].since});
 }
 
-bool Health::IsHealthy(ProcessId process) const {
+bool Health::Runs(ProcessId process) const {
   if (world_.NodeOf(process) == nullptr || world_.IsPaused(process) || world_.IsImpostor(process)) return false;
   if (!world_.IsClockTrusted(process) || world_.ClockOf(process).drift_ppm <= -kMillion) return false;
-  if (!world_.IsReplica(process)) return true;
-  if (!ServerAt(world_, process)->ready || world_.HasLostDisk(process) || world_.IsDiskFailing(process)) return false;
+  return !world_.IsReplica(process) || ServerAt(world_, process)->ready;
+}
+
+bool Health::HasSoundDisk(ProcessId process) const {
+  if (world_.HasLostDisk(process) || world_.IsDiskFailing(process)) return false;
   const Duration sync = world_.disk_times().write_max_ns() + world_.disk_times().sync_max_ns() + world_.DiskDelayOf(process);
   return sync + 2 * world_.links().network().delay_max_ns() <= election_ * 3 / 4;
 }

@@ -7,6 +7,7 @@
 #ifndef BRAMAH_SIM_RUN_LIVENESS_HEALTH_H_
 #define BRAMAH_SIM_RUN_LIVENESS_HEALTH_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -23,8 +24,9 @@ class Health {
   // Call it regularly, and with `faults_changed` right after each fault has begun or ended.
   void Update(bool faults_changed);
   // kNever: it is outside the limits now.
-  Time Since(ProcessId process) const { return processes_[process].since; }
-  // Of both processes and their link. REQUIRES: `server` is a replica or runs a proxy.
+  Time Since(ProcessId process) const { return std::max(processes_[process].since, disks_[process].since); }
+  // Of both processes and their link, whatever the state of the server's disk.
+  // REQUIRES: `server` is a replica or runs a proxy.
   Time Since(ProcessId process, ProcessId server) const;
 
  private:
@@ -36,13 +38,15 @@ class Health {
     Duration lingers = 0;
   };
 
-  bool IsHealthy(ProcessId process) const;
+  bool Runs(ProcessId process) const;
+  bool HasSoundDisk(ProcessId process) const;
   void UpdateLinks();
 
   const World& world_;
   Duration election_;
   uint32_t servers_;
   std::vector<State> processes_;
+  std::vector<State> disks_;
   std::vector<State> links_;  // by process, then server
 };
 

@@ -80,7 +80,7 @@ std::vector<ProcessId> MajorityChecker::FindMajority(Time since, bool may_found)
     for (const v1::Member& member : ServerAt(world_, candidate)->configuration->members()) {
       const ProcessId id = member.id() - 1;
       if (member.seat() == v1::SEAT_LEARNER || member.endpoint() != world_.EndpointAt(id)) continue;
-      if (health_.Since(candidate, id) <= since && log_of(id) <= log_of(candidate)) voters.push_back(id);
+      if (health_.Since(id, candidate) <= since && log_of(id) <= log_of(candidate)) voters.push_back(id);
     }
     if (std::vector<ProcessId> found = FindClique(voters, candidate, since); !found.empty()) return found;
   }
