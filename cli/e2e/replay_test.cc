@@ -43,8 +43,8 @@ TEST_F(ReplayTest, NoOutputOverwritesThePlan) {
 TEST_F(ReplayTest, AWrittenPlanHasTheDefaultsOfTheServer) {
   const std::string help = Run({"server", "--help"}).out;
   const auto of = [&help](const std::string& option) {
-    const size_t begin = help.find('=', help.find("\n  " + option + " ")) + 1;
-    return help.substr(begin, help.find_first_of(" \n", begin) - begin);
+    const std::string value = WordAfter(help.substr(help.find("\n  " + option + " ")), "(default: ");
+    return value.substr(0, value.find(')'));
   };
   std::ofstream(scratch_ + "/unset") << "replicas: 3";
   std::ofstream(scratch_ + "/set") << "replicas: 3 knobs { election_min: " << of("--election-min")
