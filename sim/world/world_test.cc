@@ -528,7 +528,7 @@ TEST_F(WorldTest, ACalmLiftsFaultsAndThenTheyStrikeAgain) {
 
 // ------------------------------------------------------------------------------------------------------------------------- halts
 
-TEST_F(WorldTest, ADiskFailureIsARestartAnUnexcusedCorruptionAReport) {
+TEST_F(WorldTest, ADiskFailureIsARestartACorruptionIsFinal) {
   for (const HaltReason why : {HaltReason::kDiskFailure, HaltReason::kCorruptLog}) {
     int boots = 0;
     Run(TwoReplicas(), [&](ProcessId process, Time now, const Input& input, Effects& out) {
@@ -538,7 +538,7 @@ TEST_F(WorldTest, ADiskFailureIsARestartAnUnexcusedCorruptionAReport) {
     });
     const bool failure = why == HaltReason::kDiskFailure;
     EXPECT_EQ(boots, failure ? 2 : 1);
-    EXPECT_EQ(diary_.reports, failure ? std::vector<std::string>{} : std::vector<std::string>{"liveness.progress"});
+    EXPECT_EQ(diary_.reports, failure ? std::vector<std::string>{} : std::vector<std::string>{"r2 halted: detail"});
     EXPECT_EQ(world_->GoneForGood(1), !failure);
   }
 }

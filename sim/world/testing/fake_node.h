@@ -35,6 +35,7 @@ class Diary : public Observer {
   }
   void MessageLeft(Time, ProcessId, const Claim&) override { ++left; }
   void DiskOperation(Time, ProcessId, const FileOp&) override { ++disk_operations; }
+  void HaltedForGood(Time, ProcessId, HaltReason, const std::string& detail) override { reports.push_back(detail); }
   void Report(std::string_view checker, Time, const std::string&) override { reports.emplace_back(checker); }
 
   std::vector<std::string> lines;
