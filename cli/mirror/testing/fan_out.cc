@@ -41,7 +41,7 @@ class Publisher : public SimulatedProcess {
   std::shared_ptr<Session> session_;
   Subscription sessions_ = keeper_.FollowSession([this](const std::shared_ptr<Session>& session) {
     session_ = session;
-    Write("old");
+    if (!spread.written_at.has_value()) Write("old");
   });
 };
 
