@@ -12,6 +12,7 @@
 #include "sim/causes/hindrances.h"
 #include "sim/causes/intents.h"
 #include "sim/causes/lock_causes.h"
+#include "sim/causes/master_duty.h"
 #include "sim/causes/proxy_duty.h"
 #include "sim/causes/refusal_causes.h"
 #include "sim/causes/replacement_duty.h"
@@ -112,6 +113,7 @@ class CauseCheckers : public Observer {
   struct OfProcess {
     AdmissionCauses admission;
     SnapshotDuty snapshots;
+    MasterDuty master;
     ProxyDuty proxy;
     CacheDuty cache;
     ReplacementDuty replacements;
@@ -125,6 +127,7 @@ class CauseCheckers : public Observer {
     const v1::Plan& plan = world_.plan();
     return {{&plan, reporter_},
             {plan.knobs(), reporter_},
+            {&plan.knobs(), reporter_},
             {&plan, Hindered(), reporter_},
             CacheDuty(reporter_),
             {plan.knobs().dead_for_ns(), reporter_}};
@@ -145,6 +148,7 @@ class CauseCheckers : public Observer {
     own.admission.AfterStep(step);
     own.snapshots.AfterStep(step);
     if (!step.server->ready) return;
+    own.master.AfterStep(step);
     sessions_.AfterReplicaStep(step);
     refusals_.AfterReplicaStep(step, sender_ + 1);
     if (world_.plan().knobs().request_rate() != 0) ConsiderBacklog(*step.server);
@@ -159,6 +163,7 @@ class CauseCheckers : public Observer {
     const auto after = [&](const cell::Cell& cell, const v1::Command& command, const CoreEvent& applied) {
       if (cell.session_count() < sessions) sessions_.Applied(step.at, command, sessions - cell.session_count());
       locks_.AfterEntry(step.at, cell, command);
+      intents_.Applied(cell.last());
       if (command.kind() == v1::OPEN && applied.effect) refusals_.Opened(step.at, cell, command);
       // An Acquire first grants the lock to those whose lock-delay has passed.
       if (command.kind() == v1::ACQUIRE && applied.effect && command.try_only()) refusals_.Consider(cell, applied.session);

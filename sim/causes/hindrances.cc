@@ -41,7 +41,7 @@ void Hindrances::Fared(Time at, MessageId id, MessageFate fate) {
 
 void Hindrances::AfterStep(ProcessId process, const SeenStep& step) {
   if (const replica::ServerView* const view = step.server) {
-    const bool serves = view->phase != replica::Phase::kNone && step.local < view->authority_until && view->lets_cache;
+    const bool serves = view->phase != replica::Phase::kNone && step.local < view->authority_until && !view->hands_over;
     if (!serves && process != master_) return;
     if (process != master_ || view->epoch != epoch_ || step.local >= authority_until_) masterless_at_ = step.at;
     master_ = process;

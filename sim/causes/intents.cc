@@ -20,6 +20,10 @@ bool GoesThrough(const v1::Command& command, uint64_t handle) {
   return command.handle() == handle;
 }
 
+bool DoomsPath(const v1::Command& change) {
+  return change.kind() == v1::DELETE_AT || (change.open_flags() & v1::OPEN_SESSION_OWNED) != 0;
+}
+
 }  // namespace
 
 bool ClientIntent::Asks(v1::CommandKind kind, uint64_t handle) const {
@@ -49,7 +53,6 @@ void Intents::Called(uint32_t client, Time local, const Call& call) {
 }
 
 void Intents::Resolve(const ClientIntent& intent, v1::Command& command, CodeSet& causes) {
-  if (command.kind() == v1::DELETE_AT) removed_paths_.insert(command.path());
   const bool needs_handle = Is(command.kind(), Fact::kThroughHandle) && !command.stale();
   if (const auto found = intent.handles.find(command.handle()); found != intent.handles.end()) {
     const OwnedHandle& handle = found->second;
@@ -66,7 +69,20 @@ void Intents::Resolve(const ClientIntent& intent, v1::Command& command, CodeSet&
     causes.Add(v1::BAD_HANDLE);
     causes.Add(v1::SESSION_EXPIRED);
   }
-  if ((command.open_flags() & v1::OPEN_SESSION_OWNED) != 0) removed_paths_.insert(command.path());
+  if (DoomsPath(command)) ++removed_paths_[command.path()].unsettled;
+}
+
+void Intents::Settle(const v1::Command& change) {
+  if (!DoomsPath(change)) return;
+  RemovalsByPath& removals = removed_paths_[change.path()];
+  --removals.unsettled;
+  removals.upto = applied_;
+}
+
+bool Intents::IsRemovalAsked(Position instance, const std::string& path) const {
+  const auto by_path = removed_paths_.find(path);
+  if (by_path != removed_paths_.end() && (by_path->second.unsettled > 0 || instance <= by_path->second.upto)) return true;
+  return removed_nodes_.contains(instance);
 }
 
 void Intents::GiveUp(ClientIntent& intent, const v1::Command& command) {
@@ -113,6 +129,11 @@ void Intents::Answered(uint32_t client, CallId call, const v1::Outcome& outcome)
   if (answered.empty()) return;
   const v1::Command& command = answered.mapped().command;
   const bool ok = outcome.code() == v1::OK;
+  if (outcome.code() != v1::CANCELLED && outcome.code() != v1::POISONED && outcome.code() != v1::SESSION_EXPIRED) {
+    Settle(command);
+    for (const v1::Command& part : command.parts()) Settle(part);
+    for (const v1::Command& part : command.otherwise()) Settle(part);
+  }
   const bool local = command.stale() || command.kind() == v1::OPEN_SESSION || Is(command.kind(), Fact::kEndsHandle);
   if (ok && !local) intent.used_at = std::max(intent.used_at, answered.mapped().local);
   if (ok && command.kind() == v1::OPEN) intent.handles[outcome.handle()] = {command.path(), Position(outcome.instance())};

@@ -50,6 +50,7 @@ class Intents {
   // These two follow the checks of a step and of a response.
   void AfterStep(const SeenStep& step);
   void Answered(uint32_t client, CallId call, const v1::Outcome& outcome);
+  void Applied(Position entry) { applied_ = entry; }
   void Stopped(uint32_t client) { Of(client) = {}; }
 
   uint32_t size() const { return static_cast<uint32_t>(clients_.size()); }
@@ -61,18 +62,23 @@ class Intents {
   // The library of the client ends its session for a cause.
   void AskEnd(uint32_t client);
   // Whether anybody has asked to remove the node, or has made it to go with a session.
-  bool IsRemovalAsked(Position instance, const std::string& path) const {
-    return removed_nodes_.contains(instance) || removed_paths_.contains(path);
-  }
+  bool IsRemovalAsked(Position instance, const std::string& path) const;
 
  private:
+  struct RemovalsByPath {
+    uint32_t unsettled = 0;  // calls that may still take effect
+    Position upto;           // the others could reach only nodes that existed then
+  };
+
+  void Settle(const v1::Command& change);
   void Resolve(const ClientIntent& intent, v1::Command& command, CodeSet& causes);
   void GiveUp(ClientIntent& intent, const v1::Command& command);
 
   std::vector<ClientIntent> clients_;
   std::set<SessionId> ends_;
   std::set<Position> removed_nodes_;
-  std::set<std::string> removed_paths_;
+  std::map<std::string, RemovalsByPath> removed_paths_;
+  Position applied_;
 };
 
 }  // namespace bramah::sim

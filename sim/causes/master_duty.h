@@ -1,0 +1,43 @@
+// What a master owes a client that has reached it, and whose library would hide the failure by asking again.
+// cause.refusal: it does not send away a request of its own epoch.
+// cause.feature: it lets a client cache a read while no write is under way, and grants a cache lease to one that owes nothing.
+#ifndef BRAMAH_SIM_CAUSES_MASTER_DUTY_H_
+#define BRAMAH_SIM_CAUSES_MASTER_DUTY_H_
+
+#include <cstdint>
+#include <map>
+
+#include "sim/causes/seen_step.h"
+
+namespace bramah::sim {
+
+// Of one replica, from its start.
+class MasterDuty {
+ public:
+  MasterDuty(const v1::Knobs* knobs, Reporter* reporter) : knobs_(knobs), reporter_(reporter) {}
+
+  void AfterStep(const SeenStep& step);
+
+ private:
+  struct Cacher {
+    ConnId conn;           // on which the master has renewed its lease
+    uint64_t nonce = 0;    // of that renewal
+    bool settled = false;  // the master holds its next KeepAlive, so it has nothing to tell
+  };
+
+  void FollowCachers(const SeenStep& step);
+  bool IsSettled(const SeenStep& step, uint64_t session) const;
+  void CheckRedirects(const SeenStep& step) const;
+  void CheckCaching(const SeenStep& step) const;
+
+  const v1::Knobs* knobs_;
+  Reporter* reporter_;
+  // Before the step.
+  Time serves_until_ = INT64_MIN;  // local
+  bool writing_ = false;
+  std::map<uint64_t, Cacher> cachers_;  // by session
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CAUSES_MASTER_DUTY_H_
