@@ -329,6 +329,7 @@ void Client::State::On(const Call& call, Effects& out) {
   }
   if (call.command->kind() == v1::END_SESSION) stale.GiveUp(v1::CANCELLED, out);
   if (call.command->kind() == v1::END_SESSION && session.state() == SessionState::kOpening) return CancelOpening(call.call, out);
+  used_at = now;  // also if the cache answers, and no call is ever pending
   calls.Accept(Here(out), call);
 }
 

@@ -35,6 +35,24 @@ TEST(ClientPaths, AreCalledWithoutOpeningAnything) {
   EXPECT_EQ(h.CodeOf(call), v1::OK);
 }
 
+TEST(ClientPaths, ReadsFromTheCacheKeepASessionFromEndingAsIdle) {
+  ClientConfig config = DefaultConfig();
+  config.cache_by_session = true;
+  Harness h(config);
+  h.OpenSession();
+  const v1::Command read = AtPath(v1::GET_STAT_AT, "/f");
+  h.Call(read);
+  v1::Reply absent = h.Replied(h.Last<v1::Request>(), v1::NOT_FOUND);
+  absent.set_classes(v1::CACHE_ABSENCE);
+  h.Deliver(absent);
+  for (int second = 0; second < 70; ++second) {
+    h.Run(kSecond);
+    h.Deliver(h.Kept());
+    ASSERT_EQ(h.CodeOf(h.Call(read)), v1::NOT_FOUND) << second;
+  }
+  EXPECT_EQ(h.Requests(v1::GET_STAT_AT).size(), 1u);
+}
+
 TEST(ClientPaths, InheritNothingFromAnAnsweredCall) {
   Harness h;
   h.OpenSession();
