@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "core/replica/view.h"
+#include "sim/base/incarnation.h"
 
 namespace bramah::sim {
 
@@ -31,9 +32,8 @@ void CellReplay::Follow(const SeenStep& step, Visit before, Visit after) {
 }
 
 const cell::Cell* CellReplay::CellOf(SessionId session) const {
-  constexpr int kIndexBits = 48;
   for (auto cell = cells_.rbegin(); cell != cells_.rend(); ++cell) {
-    if (cell->last().value() >> kIndexBits == session.value() >> kIndexBits) return &*cell;
+    if (IncarnationOf(cell->last()) == IncarnationOf(session)) return &*cell;
   }
   return nullptr;
 }

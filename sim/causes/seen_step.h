@@ -15,6 +15,7 @@
 #include "core/client/client.h"
 #include "core/replica/view.h"
 #include "core/wire/relay.h"
+#include "sim/base/incarnation.h"
 #include "sim/check/reporter.h"
 #include "sim/plan/plan.pb.h"
 
@@ -60,7 +61,7 @@ struct SeenStep {
 
 // "session 1.313", as in the timeline.
 inline std::string SessionWords(SessionId session) {
-  return absl::StrCat("session ", session.value() >> 48, ".", session.value() & ((uint64_t{1} << 48) - 1));
+  return absl::StrCat("session ", IncarnationOf(session), ".", session.value() & ((uint64_t{1} << 48) - 1));
 }
 
 struct LeaseTimes {

@@ -45,14 +45,17 @@ void SnapshotDuty::AfterStep(const SeenStep& step) {
   if (!view.ready) return;
   state_bytes_ = std::max(state_bytes_, view.cell->tree().bytes());
   // A snapshot begins when an entry is applied, and not while the one before is under way.
-  if (compacted > compacted_ || failed) {
+  const bool idle = batches_ == 0 && step.local >= retry_at_;
+  const bool forgot = std::exchange(base_, view.log->base()) != view.log->base();
+  if (compacted > compacted_ || forgot || failed || storing_) {
+    storing_ = !idle;
     compacted_ = std::max(compacted_, compacted);
     applied_then_ = view.applied;
     waited_ = next_look_ = 0;
   } else if (idle_since_ != kNever) {
     waited_ += step.local - idle_since_;
   }
-  idle_since_ = batches_ == 0 && step.local >= retry_at_ && IsDue(view) ? step.local : kNever;
+  idle_since_ = idle && IsDue(view) ? step.local : kNever;
   if (waited_ > kLateSyncWaits + next_look_) CheckOverdue(step);
 }
 

@@ -27,7 +27,9 @@ class SnapshotDuty {
   Duration pause_;
   Reporter* reporter_;
   LogIndex compacted_;
-  LogIndex applied_then_;     // when it compacted last
+  LogIndex base_;             // of its log
+  bool storing_ = false;      // the disk has not been idle since its latest snapshot
+  LogIndex applied_then_;     // when that ended
   int batches_ = 0;           // under way
   uint64_t state_bytes_ = 0;  // the most that was seen
   Time idle_since_ = kNever;  // local, as the next
