@@ -7,7 +7,10 @@ namespace bramah::sim {
 
 // A client that waits for a response leaves a connection after a twentieth of the margin, in which a round trip has to fit.
 Hindrances::Hindrances(const World* world)
-    : world_(world), late_(LeaseTimes(world->plan().knobs()).margin / 40), hindered_(world->processes_with_strangers()) {}
+    : world_(world),
+      late_(LeaseTimes(world->plan().knobs()).margin / 40),
+      hindered_(world->processes_with_strangers()),
+      dials_(world->processes()) {}
 
 void Hindrances::Interrupted(Time at, ProcessId process) {
   hindered_[process] = at;
@@ -31,7 +34,7 @@ void Hindrances::Sent(Time at, MessageId id, ProcessId from, ProcessId to, Messa
 }
 
 void Hindrances::Fared(Time at, MessageId id, MessageFate fate) {
-  if (fate == MessageFate::kLeft || flights_.empty()) return;
+  if (fate == MessageFate::kLeft || flights_.empty() || id > flights_.back().id) return;
   const auto before = [](const Flight& flight, MessageId wanted) { return flight.id < wanted; };
   const auto flight = std::lower_bound(flights_.begin(), flights_.end(), id, before);
   if (flight == flights_.end() || flight->id != id) return;
@@ -52,11 +55,16 @@ void Hindrances::AfterStep(ProcessId process, const SeenStep& step) {
   // The causes of a Farewell are checked where it is sent.
   bool hindered = std::holds_alternative<ConnDown>(step.input) || std::holds_alternative<ClockRate>(step.input) ||
                   step.Received<v1::Farewell>() != nullptr;
+  std::set<ConnId>& dials = dials_[process];
+  if (std::holds_alternative<Boot>(step.input)) dials.clear();
+  if (const auto* const up = std::get_if<ConnUp>(&step.input)) dials.erase(up->conn);
+  if (const auto* const down = std::get_if<ConnDown>(&step.input)) dials.erase(down->conn);
   for (const Effects::Ref ref : step.effects.ops()) {
+    if (ref.op == Effects::Op::kConnect) dials.insert(step.effects.connect(ref).conn);
     if (ref.op != Effects::Op::kClose) continue;
     const Effects::CloseOp& close = step.effects.close(ref);
-    const bool dialled = close.conn.value() % 2 == 1;
-    hindered = hindered || (dialled && (close.why == CloseReason::kUnreachable || close.why == CloseReason::kForeign));
+    const bool unanswered = dials.erase(close.conn) != 0;
+    hindered = hindered || unanswered || (close.conn.value() % 2 == 1 && close.why == CloseReason::kForeign);
   }
   if (hindered) hindered_[process] = step.at;
 }

@@ -5,7 +5,7 @@
 #define BRAMAH_SIM_CAUSES_HINDRANCES_H_
 
 #include <cstdint>
-#include <deque>
+#include <set>
 #include <vector>
 
 #include "sim/causes/seen_step.h"
@@ -41,7 +41,8 @@ class Hindrances {
   const World* world_;
   Duration late_;                // a message that takes longer hinders
   std::vector<Time> hindered_;   // by process
-  std::deque<Flight> flights_;   // to and from clients, by id
+  std::vector<std::set<ConnId>> dials_;  // by process: not answered yet
+  std::vector<Flight> flights_;  // to and from clients, by id
   ProcessId master_ = 0;
   Epoch epoch_;
   Time authority_until_ = 0;  // by the master's clock

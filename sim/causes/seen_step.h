@@ -21,6 +21,15 @@
 
 namespace bramah::sim {
 
+// A bit for each kind of message among the effects.
+inline uint64_t SentKindsOf(const Effects& effects) {
+  uint64_t kinds = 0;
+  for (const Effects::Ref ref : effects.ops()) {
+    if (ref.op == Effects::Op::kSend) kinds |= uint64_t{1} << static_cast<int>(effects.send(ref).kind);
+  }
+  return kinds;
+}
+
 struct SeenStep {
   // The message that the step takes, if it is of this type.
   template <class M>
@@ -31,6 +40,7 @@ struct SeenStep {
   // Calls visit(connection, message) for each message of this type that the step sends, also inside a Relay.
   template <class M, class Visit>
   void ForEachSent(const Visit& visit) const {
+    if (!Sends(KindOf<M>::kKind) && !Sends(MessageKind::kRelay)) return;
     for (const Effects::Ref ref : effects.ops()) {
       if (ref.op != Effects::Op::kSend) continue;
       const Effects::SendOp& send = effects.send(ref);
@@ -40,6 +50,7 @@ struct SeenStep {
       }
     }
   }
+  bool Sends(MessageKind kind) const { return (sent_kinds >> static_cast<int>(kind) & 1) != 0; }
   bool Has(CoreEvent::Kind kind) const {
     const auto events = effects.events();
     return std::any_of(events.begin(), events.end(), [kind](const CoreEvent& event) { return event.kind == kind; });
@@ -57,6 +68,7 @@ struct SeenStep {
   const Effects& effects;
   const replica::ServerView* server;  // after the step; one of the two is null
   const client::ClientView* client;
+  uint64_t sent_kinds = SentKindsOf(effects);
 };
 
 // "session 1.313", as in the timeline.
