@@ -42,6 +42,7 @@ bool BackupClient::Step(Time now, const Input& input, Effects& out) {
   if (conn != conn_ || !download_.has_value()) return true;
   if (const auto* up = std::get_if<ConnUp>(&input)) {
     source_ = ReplicaId(up->peer->member());
+    out.Send<v1::StatusRequest>(conn_);  // for ReplyChecker
     Request(now, out);
   } else if (const auto* deliver = std::get_if<Deliver>(&input)) {
     OnMessage(now, deliver->message, out);

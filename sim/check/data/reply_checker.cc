@@ -20,6 +20,10 @@ void ReplyChecker::AfterStep(Time at, LogIndex applied, const cell::Cell& cell, 
       CheckLease(at, cell, SessionId(kept->session()), kept->lease_ns());
     } else if (const auto* created = sent.As<v1::CreateSessionReply>()) {
       CheckLease(at, cell, SessionId(created->session()), created->lease_ns());
+    } else if (const auto* status = sent.As<v1::StatusReply>(); status != nullptr && status->applied_index() >= applied.value()) {
+      const bool same = status->applied_index() == applied.value() && status->state_digest() == cell.digest() &&
+                        status->sessions() == cell.session_count() && status->nodes() == cell.node_count();
+      if (!same) reporter_->Report("state.digest", at, "the master's status does not describe its state");
     }
   }
 }

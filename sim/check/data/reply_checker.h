@@ -3,6 +3,7 @@
 //   acl.enforced          a read by path and a list of locks show only what the read ACL permits [D-84]
 //   lock.listing          a list of locks names exactly the holders and waiters that there are [INV-31]
 //   session.chosen_lease  no lease is longer than its client chose [INV-32, L8]
+//   state.digest          a status has the digest and the counts of the state
 #ifndef BRAMAH_SIM_CHECK_DATA_REPLY_CHECKER_H_
 #define BRAMAH_SIM_CHECK_DATA_REPLY_CHECKER_H_
 

@@ -72,6 +72,17 @@ class ReplyCheckerTest : public testing::Test {
   uint64_t session_ = 0;
 };
 
+TEST_F(ReplyCheckerTest, AStatusDescribesTheState) {
+  Effects effects;
+  auto& status = effects.Send<v1::StatusReply>(ConnId(1));
+  status.set_applied_index(index_);
+  status.set_sessions(1);
+  status.set_nodes(cell_.node_count());
+  EXPECT_EQ(Judge(effects), "state.digest");
+  status.set_state_digest(cell_.digest());
+  EXPECT_EQ(Judge(effects), "");
+}
+
 TEST_F(ReplyCheckerTest, FindsWhatIsShownAgainstTheReadAcl) {
   const v1::Outcome read = Ask(v1::GET_CONTENTS_AT);
   const v1::Outcome listed = Ask(v1::GET_LOCKS);
