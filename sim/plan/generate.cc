@@ -455,7 +455,10 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
     AddLibraryWorkloads(settings, plan);
     DrawChosenLease(plan);
   }
-  if (settings.mixed) AddCrossedWorkloads(settings, plan);
+  if (settings.mixed) {
+    AddCrossedWorkloads(settings, plan);
+    DivideWork(plan);
+  }
   if (settings.operations > 0) HurrySome(plan);
   if ((operated || settings.zk_operations > 0) && options.service == 0) AddZooKeeperClients(settings, plan);
   if (settings.mixed) DrawLimits(plan);

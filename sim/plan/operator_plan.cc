@@ -69,9 +69,9 @@ void DrawInstallation(Settings& settings, v1::Plan& plan) {
   if (synced_late && settings.story == Story::kNone && settings.stranger_every == 0) knobs.set_durability(durability);
   // A large file takes a fraction of a heartbeat interval, as with the default settings on 20 Mbit/s to 1 Gbit/s.
   const auto bandwidth = static_cast<uint64_t>(dice.LogIn(8, 400) * kLargeFileBytes * kSecond / election);
-  const auto state = static_cast<uint64_t>(dice.LogIn(256 << 10, (settings.mixed ? 2 : 4) << 20));
+  const auto state = static_cast<uint64_t>(dice.LogIn(256 << 10, (settings.mixed ? 1 : 4) << 20));
   const bool large = dice.Hit(settings.mixed ? 600'000 : 200'000);
-  if (!dice.Hit(120'000)) return;
+  if (!dice.Hit(settings.mixed ? 160'000 : 120'000)) return;
   plan.mutable_network()->set_bytes_per_second(bandwidth);
   if (!large) return;
   settings.state_bytes = state;

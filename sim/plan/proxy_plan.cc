@@ -62,19 +62,15 @@ void DriveToProxies(Dice& dice, Duration every, v1::Plan& plan) {
   }
 }
 
-// Right after a proxy has extended a lease, it loses its clients or the cell until that promise has passed.
+// Right after a proxy has extended a lease, it loses the cell, or the last client falls silent, until that promise has passed.
 void OutlastPromises(Dice& dice, v1::Plan& plan) {
-  for (int64_t left = dice.In(0, 3); left > 0; --left) {
-    v1::Fault& cut = *plan.add_fault();
-    cut.set_kind(v1::Fault::CUT);
-    cut.mutable_on()->set_probe("kKeepAliveAbsorbed");
-    cut.mutable_on()->set_ordinal(static_cast<uint32_t>(dice.LogIn(1, 16)));
-    cut.set_for_ns(dice.In(plan.knobs().lease_ns(), 2 * plan.knobs().lease_ns()));
-    cut.add_from(dice.Hit(700'000) ? "c*" : "r*");
-    if (cut.from(0) == "r*") continue;
-    v1::Fault& fallback = *plan.add_fault() = cut;
-    fallback.set_from(0, "c" + std::to_string(dice.In(std::min(plan.proxies() + 1, plan.clients()), plan.clients())));
-    fallback.add_to("r*");
+  for (int64_t left = dice.In(1, 3); left > 0; --left) {
+    v1::Fault& fault = *plan.add_fault();
+    fault.mutable_on()->set_probe("kKeepAliveAbsorbed");
+    fault.mutable_on()->set_ordinal(static_cast<uint32_t>(dice.LogIn(1, 16)));
+    fault.set_for_ns(dice.In(plan.knobs().lease_ns(), 2 * plan.knobs().lease_ns()));
+    fault.set_kind(dice.Hit(750'000) ? SilenceIn(plan) : v1::Fault::CUT);
+    fault.kind() == v1::Fault::CUT ? fault.add_from("r*") : fault.add_process("c" + std::to_string(plan.clients()));
   }
 }
 
@@ -118,7 +114,7 @@ void AddProxies(const Settings& settings, v1::Plan& plan) {
   if (settings.clients_mistaken) return;  // a client that is cut off may hear only a stranger
   StrikeProxies(dice, plan);
   if (settings.mixed) OutlastPromises(dice, plan);
-  if (settings.proxies) AddReadBursts(dice, plan);
+  if (settings.proxies || (settings.mixed && dice.Hit(500'000))) AddReadBursts(dice, plan);
   DriveToProxies(dice, dice.In(settings.proxies || settings.mixed ? 4 : 8, settings.mixed ? 10 : 16) * plan.knobs().lease_ns(), plan);
   const int64_t reads = dice.LogIn(20, settings.proxies ? 4'000 : 600);
   v1::Workload& workload = *plan.add_workload();

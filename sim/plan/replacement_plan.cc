@@ -19,9 +19,9 @@ bool LeavesMembersAlone(const Settings& settings, const v1::Plan& plan) {
 }
 
 // Members and spares are away for about the time after which they count as dead.
-void AddAbsences(Dice& dice, v1::Plan& plan) {
+void AddAbsences(Dice& dice, int64_t most, v1::Plan& plan) {
   const Duration dead_for = plan.knobs().dead_for_ns();
-  for (int64_t left = dice.In(2, 10); left > 0; --left) {
+  for (int64_t left = dice.In(2, most); left > 0; --left) {
     const std::string replica = EndpointOf(static_cast<uint32_t>(dice.In(1, plan.replicas())));
     v1::Fault& fault = *plan.add_fault();
     fault.set_at_ns(dice.In(0, plan.duration_ns()));
@@ -76,9 +76,10 @@ void AddReplacements(const Settings& settings, v1::Plan& plan) {
   const uint32_t reserved = settings.story >= Settings::Story::kRestore ? settings.spares : 0;  // for restores
   plan.set_founders(FoundersOf(plan));
   if (reserved == 0) plan.set_replicas(std::max(plan.replicas(), plan.founders() + kWatchedSpares));
-  const Duration dead_for = dice.LogIn(4 * ElectionMinOf(plan), std::max(4 * ElectionMinOf(plan), (settings.mixed ? 3 : 8) * kSecond));
+  const Duration longest = std::min(8 * kSecond, settings.mixed ? plan.duration_ns() / 16 : kTimeMax);
+  const Duration dead_for = dice.LogIn(4 * ElectionMinOf(plan), std::max(4 * ElectionMinOf(plan), longest));
   plan.mutable_knobs()->set_dead_for_ns(dead_for);
-  AddAbsences(dice, plan);
+  AddAbsences(dice, settings.mixed && !settings.replaces ? 3 : 10, plan);
   if (settings.mixed) AddDeadMember(dice, plan);
   AddHindrances(dice, plan);
   const Duration every = std::max<Duration>(dice.LogIn(dead_for / 8, dead_for), plan.duration_ns() / 200);

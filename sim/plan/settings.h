@@ -128,6 +128,9 @@ const Profile* FindProfile(std::string_view name);
 // of the default duration may become shorter.
 void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan);
 
+// Half of the clients never end their sessions, and the last one may do nothing but hold locks and files: only a long, quiet
+// session is left to a proxy. After the native workloads.
+void DivideWork(v1::Plan& plan);
 // Sets limits on connections, sessions and handles that the plan's clients reach now and then. After all workloads.
 void DrawLimits(v1::Plan& plan);
 

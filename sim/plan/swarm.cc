@@ -83,13 +83,23 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
   plan.set_late_syncs_fail(true);
 }
 
+void DivideWork(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kMixed, 2);
+  const bool one_is_quiet = dice.Hit(plan.proxies() > 0 ? 700'000 : 150'000) && plan.clients() > 2;
+  for (v1::Workload& workload : *plan.mutable_workload()) {
+    const bool holds = workload.kind() == v1::Operation::EPHEMERAL || workload.kind() == v1::Operation::TRY_LOCK;
+    if (one_is_quiet && !holds) workload.set_clients(std::min(workload.clients(), plan.clients() - 1));
+    if (workload.kind() == v1::Operation::END_SESSION) workload.set_clients((workload.clients() + 1) / 2);
+  }
+}
+
 // Living clients always fit; what crashed ones leave behind fills the rest.
 void DrawLimits(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kMixed, 1);
   v1::Knobs& knobs = *plan.mutable_knobs();
   uint32_t sessions = plan.clients();
   for (const v1::Workload& workload : plan.workload()) sessions += workload.kind() == v1::Operation::ZK_WRITE ? workload.clients() : 0;
-  const auto spare = static_cast<uint32_t>(dice.In(1, 3));
+  const auto spare = static_cast<uint32_t>(dice.LogIn(1, 3));
   const uint32_t connections = std::max(4U, sessions + plan.proxies() + spare);
   if (dice.Hit(160'000)) knobs.set_clients_max(plan.principals() > 0 ? 2 * connections : connections);  // a principal gets a part
   if (dice.Hit(100'000)) knobs.set_sessions_max(sessions + spare - 1);
