@@ -73,7 +73,6 @@ struct IncarnationCheckers {
   WriteWaitChecker waits;
   ReplyChecker replies;
   LogIndex applied_max;  // highest index that any replica was seen to apply
-  ReplicaId newest;      // the first that did
   bool inherits = false;  // it is restored, and no replica has started on its files yet
   bool open = false;      // a master has served; until then caches may show the cell before
 };
@@ -119,8 +118,6 @@ struct Checkers::State {
   }
 
   void Applied(Time at, ReplicaId replica, const CoreEvent& event);
-  // A change by the Batch that was applied just before: to who watches the state, the same as one that is alone.
-  void PartApplied(ReplicaId replica, const CoreEvent& event);
   void Changed(const CoreEvent& event);
   void Recheck(Time at, ReplicaId replica, const replica::ServerView& view);
   void Inherit(const cell::Cell& restored);
@@ -202,7 +199,7 @@ void Checkers::AfterReplicaStep(Time at, ReplicaId replica, const replica::Serve
   bool recovered = false;
   for (const CoreEvent& event : effects.events()) {
     if (event.kind == CoreEvent::kApplied) s.Applied(at, replica, event);
-    if (event.kind == CoreEvent::kPartApplied) s.PartApplied(replica, event);
+    if (event.kind == CoreEvent::kPartApplied && event.index > before) s.Changed(event);
     if (event.kind == CoreEvent::kEntryAppended) s.present->delays.Appended(at, event.index, event.term);
     recovered = recovered || event.kind == CoreEvent::kRecovered;
   }
@@ -235,14 +232,9 @@ void Checkers::State::Applied(Time at, ReplicaId replica, const CoreEvent& event
   if (event.index.value() % 1'024 == 0) present->digest.TrimBelow(present->raft.floor());
   sessions.Applied(at, replica, event);
   proxies.Applied(at, event);
-  present->newest = replica;
   exactly_once.Applied(at, event);
   present->epochs.Applied(at, event);
   Changed(event);
-}
-
-void Checkers::State::PartApplied(ReplicaId replica, const CoreEvent& event) {
-  if (event.index == present->applied_max && replica == present->newest) Changed(event);
 }
 
 void Checkers::State::Changed(const CoreEvent& event) {
