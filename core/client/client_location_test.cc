@@ -99,6 +99,14 @@ TEST_F(SilentStream, WhoFoundTheSameMasterAgainWaitsLongerTheNextTime) {
   EXPECT_EQ(Silence(), h_.config.stall);
 }
 
+TEST_F(SilentStream, WaitsLongerAfterTwoSilentStreamsInARow) {
+  for (const int haste : {4, 4, 2, 1}) {
+    EXPECT_EQ(Silence(), h_.config.stall / haste);
+    if (h_.conn() == h_.closes.back().conn) h_.AwaitDial();
+    h_.Accept(2);
+  }
+}
+
 TEST_F(SilentStream, AnotherMasterMakesItHastyAgain) {
   Silence();
   FindMaster();

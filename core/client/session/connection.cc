@@ -21,7 +21,8 @@ void Connection::Run(Time now, const Session& session, Need need, Effects& out) 
     Abandon(now, CloseReason::kUnreachable, out);
   }
   if (phase_ == Phase::kUp && asked_at_ != kNever && now >= asked_at_ + SilenceMax() / 2) {
-    was_hasty_ = SilenceMax() < config_->stall;
+    const bool again = std::exchange(was_hasty_, SilenceMax() < config_->stall);
+    if (again) haste_ = std::max(haste_ / 2, 1);  // a round trip may take longer than this, and then no master is ever heard
     Abandon(now, CloseReason::kStalled, out);
   }
   if (phase_ == Phase::kUp && now >= ProbeAt()) {
