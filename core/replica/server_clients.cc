@@ -40,10 +40,11 @@ void Server::State::OnClientFrame(raft::Context& ctx, ConnId conn, const Accepte
   if (KnowsMaster(ctx.now) || !inbound.Postpone(ctx.now, conn, message)) AnswerClient(ctx, conn, from, message);
 }
 
-// Without a master the request is dropped: its client also sends a KeepAlive, and the request again when that is answered.
+// Without a master the request is not carried out. Its client sends it again, unless AnswerSeekers sends the client elsewhere.
 void Server::State::OnRequest(raft::Context& ctx, ConnId conn, const Accepted& from, const v1::Request& request) {
   if (request.stale()) return AnswerStale(ctx, conn, from.principal, request);
-  if (KnowsMaster(ctx.now)) AnswerClient(ctx, conn, from, {MessageKind::kRequest, &request});
+  const Message message{MessageKind::kRequest, &request};
+  if (KnowsMaster(ctx.now) || !inbound.Postpone(ctx.now, conn, message)) AnswerClient(ctx, conn, from, message);
 }
 
 void Server::State::ResumeRequests(raft::Context& ctx) {
@@ -71,8 +72,9 @@ void Server::State::AnswerSeekers(raft::Context& ctx) {
   const Time since = inbound.postponed_since();
   if (since == kNever) return;
   if (!KnowsMaster(ctx.now) && ctx.now - since <= 2 * raft.configuration().election_min_ns()) return;
-  inbound.AnswerPostponed(
-      [&](ConnId conn, const Accepted& from, const Message& question) { AnswerClient(ctx, conn, from, question); });
+  inbound.AnswerPostponed([&](ConnId conn, const Accepted& from, const Message& question) {
+    if (question.kind != MessageKind::kRequest || !master.taken_over()) AnswerClient(ctx, conn, from, question);
+  });
 }
 
 // From what is applied here, whoever is master. Who has seen more than that is told to ask another replica: waiting here

@@ -17,8 +17,8 @@ namespace bramah::replica {
 
 class Seekers {
  public:
-  // False if it is no question for the master. A Request is not kept: its client sends a KeepAlive as well, and the Request again
-  // when it knows the master.
+  // False if it is no question for the master. Of a Request only enough is kept to refuse it, and only if its client asks nothing
+  // else: the client sends it again when it knows the master.
   bool Keep(Time now, ConnId conn, const Message& message) {
     const auto keep = [&](const auto& question) {
       if (questions_.empty()) since_ = now;
@@ -27,7 +27,12 @@ class Seekers {
     };
     if (const auto* keepalive = message.As<v1::KeepAlive>()) return keep(*keepalive);
     if (const auto* create = message.As<v1::CreateSession>()) return keep(*create);
-    return message.As<v1::Request>() != nullptr;
+    const auto* const request = message.As<v1::Request>();
+    if (request == nullptr || questions_.contains(conn)) return request != nullptr;
+    v1::Request header;
+    header.set_id(request->id());
+    header.mutable_command()->set_session(request->command().session());
+    return keep(header);
   }
   void Forget(ConnId conn) { questions_.erase(conn); }
 
@@ -47,7 +52,7 @@ class Seekers {
   }
 
  private:
-  absl::btree_map<ConnId, std::variant<v1::KeepAlive, v1::CreateSession>> questions_;
+  absl::btree_map<ConnId, std::variant<v1::KeepAlive, v1::CreateSession, v1::Request>> questions_;
   Time since_ = 0;
 };
 

@@ -54,6 +54,19 @@ TEST_F(SeekersTest, GoElsewhereWhenNobodyIsElected) {
   EXPECT_EQ(Told(), "nobody");
 }
 
+TEST_F(SeekersTest, AClientThatSendsOnlyRequestsGoesElsewhereToo) {
+  server_.Run(kElectionMin / 2);
+  v1::Request request;
+  request.set_id(7);
+  server_.Send(client_, request);
+  EXPECT_TRUE(server_.Take<v1::Reply>(client_).empty());
+  server_.Run(4 * kElectionMin);
+  const auto replies = server_.Take<v1::Reply>(client_);
+  ASSERT_EQ(replies.size(), 1u);
+  EXPECT_EQ(replies[0].id(), 7u);
+  EXPECT_EQ(replies[0].outcome().code(), v1::NOT_MASTER);
+}
+
 TEST_F(SeekersTest, GetTheirSessionWhenThisReplicaBecomesMaster) {
   server_.Run(kElectionMin / 2);
   Ask();
