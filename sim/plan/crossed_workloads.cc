@@ -46,7 +46,8 @@ class Crossing {
     const std::string prefix = node.prefix;
     if (prefix.starts_with("acl")) AddWorkload(settings_, plan_, v1::Operation::MAKE_DIRECTORY, "acl", 20'000);
     if (prefix.starts_with('d')) AddDirectory();
-    AddWorkload(settings_, plan_, v1::Operation::STAT, prefix.starts_with('d') ? "d" : "", 10'000).set_paths(1);  // for `relative`
+    // Keeps a handle for relative opens.
+    AddWorkload(settings_, plan_, v1::Operation::STAT, prefix.starts_with('d') ? "d" : "", 10'000).set_paths(1);
     Add(node.maker, prefix, 50'000);
     for (const v1::Operation::Kind kind : kCrossedKinds) {
       if (dice_.Hit(550'000)) Add(kind, prefix, kind == v1::Operation::SET_ACL ? 5'000 : 20'000);
@@ -67,7 +68,8 @@ class Crossing {
     workload.set_paths(1);
     if (prefix == "s") workload.set_permits(settings_.permits);
     Vary(workload);
-    const bool opens = !workload.at_path() && !workload.stale() && kind != v1::Operation::LIST_LOCKS && kind != v1::Operation::CLOSE;
+    const bool opens =
+        !workload.at_path() && !workload.stale() && kind != v1::Operation::LIST_LOCKS && kind != v1::Operation::CLOSE;
     workload.set_relative(dice_.Hit(400'000) && opens && !prefix.empty());
     return workload;
   }

@@ -286,7 +286,7 @@ void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan) {
   plan.set_maintenance(true);
   const Story story = DrawStory(dice);
   if (dice.Hit(300'000) && settings.story == Story::kNone && HasRoomForStory(settings, plan)) settings.story = story;
-  if (settings.mixed && dice.Hit(180'000) && settings.story == Story::kNone && HasRoomForStory(settings, plan)) {
+  if (settings.mixed && dice.Hit(220'000) && settings.story == Story::kNone && HasRoomForStory(settings, plan)) {
     const bool restores = dice.Hit(700'000) && plan.duration_ns() >= 30 * kSecond;
     settings.story = restores ? Story::kRestore : dice.Hit(700'000) ? Story::kMoves : Story::kUpgrade;
   }
@@ -313,9 +313,13 @@ void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan) {
   if (settings.story == Story::kRestore) settings.spares = 3 * restores + 1;
   if (IsMistake(settings.story)) settings.spares = 3;
   const bool loses_replica = settings.story == Story::kAbsentFounder || settings.replicas_away > 0;
-  if (loses_replica && more_replicas && has_spare && settings.stranger_every == 0) settings.spares = std::max(settings.spares, 1U);
+  if (loses_replica && more_replicas && has_spare && settings.stranger_every == 0)
+    settings.spares = std::max(settings.spares, 1U);
   // A restored cell stays closed for the longest lease, which is a minute if leases adapt.
-  if (settings.mixed && settings.story == Story::kRestore && dice.Hit(600'000)) plan.mutable_knobs()->clear_keepalive_spacing_ns();
+  if (settings.mixed && settings.story == Story::kRestore && dice.Hit(700'000)) {
+    plan.mutable_knobs()->clear_keepalive_spacing_ns();
+    if (plan.knobs().lease_ns() > 6 * kSecond) ShortLeases(dice, *plan.mutable_knobs());
+  }
   DrawInstallation(settings, plan);
   DrawServerOptions(settings, plan);
 }

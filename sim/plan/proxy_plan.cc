@@ -108,7 +108,7 @@ void Proxied(Dice& dice, Settings& settings, v1::Plan& plan) {
 
 void AddProxies(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kProxies, 0);
-  if (!(dice.Hit(250'000) || settings.proxies) || plan.clients() < 2) return;
+  if (!(dice.Hit(settings.mixed ? 300'000 : 250'000) || settings.proxies) || plan.clients() < 2) return;
   if (!settings.mixed && (plan.knobs().clients_max() > 0 || plan.balancer())) return;
   plan.set_proxies(static_cast<uint32_t>(dice.In(1, 2)));
   if (settings.clients_mistaken) return;  // a client that is cut off may hear only a stranger

@@ -16,11 +16,12 @@ struct SwarmShare {
 
 // All but "lying-clock", which breaks an assumption, and "bench", which is a fixed load.
 constexpr SwarmShare kSwarmShares[] = {
-    {"", 13, 50},         {"dense", 8, 60},     {"cache", 8, 25},        {"operator", 8, 50},  {"short-reigns", 4, 35},
-    {"members", 5, 40},   {"proxies", 8, 45},   {"failover", 3, 30},     {"compact", 3, 30},   {"lease", 3, 40},
-    {"zookeeper", 5, 45}, {"authority", 3, 20}, {"slew", 4, 50},         {"overload", 3, 40},  {"replacement", 5, 45},
-    {"transfers", 2, 25}, {"power", 2, 30},     {"unsynced", 2, 25},     {"strangers", 3, 20}, {"stalls", 2, 15},
-    {"lapse", 2, 50},     {"bitrot", 1, 30},    {"zookeeper-lease", 1, 20}, {"rounds", 2, 30},
+    {"", 13, 50},               {"dense", 8, 60},           {"cache", 8, 25},           {"operator", 8, 50},
+    {"short-reigns", 4, 35},    {"members", 5, 40},         {"proxies", 8, 45},         {"failover", 3, 30},
+    {"compact", 3, 30},         {"lease", 3, 40},           {"zookeeper", 5, 45},       {"authority", 3, 20},
+    {"slew", 4, 50},            {"overload", 3, 40},        {"replacement", 5, 45},     {"transfers", 2, 25},
+    {"power", 2, 30},           {"unsynced", 2, 25},        {"strangers", 3, 20},       {"stalls", 2, 15},
+    {"lapse", 2, 50},           {"bitrot", 1, 30},          {"zookeeper-lease", 1, 20}, {"rounds", 2, 30},
 };
 
 // Any 100 consecutive seeds have exactly these shares. The stride spreads shorter ranges evenly.
@@ -77,7 +78,8 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
   // Clients get nothing done until the last of these has been struck.
   settings.leaders_struck = std::min(settings.leaders_struck, static_cast<uint32_t>(dice.In(12, 60)));
   if (share.profile == "compact") settings.no_space_every = 5 * kSecond;  // only new files need space
-  if (settings.proxies && dice.Hit(700'000)) ShortLeases(dice, *plan.mutable_knobs());  // so that a proxy's promises lapse
+  if (settings.proxies && plan.clients() % 4 == 0) plan.set_clients(plan.clients() - 1);  // so that the last one uses a proxy
+  if (settings.proxies && dice.Hit(850'000)) ShortLeases(dice, *plan.mutable_knobs());  // so that a proxy's promises lapse
   ShortenTo(share.seconds * kSecond, settings, plan);
   settings.mixed = true;
   plan.set_late_syncs_fail(true);
@@ -98,7 +100,8 @@ void DrawLimits(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kMixed, 1);
   v1::Knobs& knobs = *plan.mutable_knobs();
   uint32_t sessions = plan.clients();
-  for (const v1::Workload& workload : plan.workload()) sessions += workload.kind() == v1::Operation::ZK_WRITE ? workload.clients() : 0;
+  for (const v1::Workload& workload : plan.workload())
+    sessions += workload.kind() == v1::Operation::ZK_WRITE ? workload.clients() : 0;
   const auto spare = static_cast<uint32_t>(dice.LogIn(1, 3));
   const uint32_t connections = std::max(4U, sessions + plan.proxies() + spare);
   if (dice.Hit(160'000)) knobs.set_clients_max(plan.principals() > 0 ? 2 * connections : connections);  // a principal gets a part

@@ -121,7 +121,8 @@ TEST(SwarmTest, FewPlansHaveASingleClient) {
 
 TEST(SwarmTest, EachPairOfCommonFeaturesMeets) {
   for (const auto& [one, with_one] : Surveyed().common) {
-    for (const auto& [other, with_other] : Surveyed().common) EXPECT_GE(PerMille(with_one & with_other), 30U) << one << ", " << other;
+    for (const auto& [other, with_other] : Surveyed().common)
+      EXPECT_GE(PerMille(with_one & with_other), 30U) << one << ", " << other;
   }
 }
 

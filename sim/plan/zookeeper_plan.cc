@@ -27,7 +27,8 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
     workload.set_paths(paths);
     workload.set_prefix(prefix);
     workload.set_hold_ns(hold);
-    workload.set_rare(rare && (kind == v1::Operation::ZK_READ || kind == v1::Operation::ZK_WRITE || kind == v1::Operation::ZK_RECONNECT));
+    workload.set_rare(rare &&
+                      (kind == v1::Operation::ZK_READ || kind == v1::Operation::ZK_WRITE || kind == v1::Operation::ZK_RECONNECT));
   };
   v1::Knobs& knobs = *plan.mutable_knobs();
   knobs.set_zk_timeout_ns(

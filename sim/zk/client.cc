@@ -111,7 +111,8 @@ ZkAcl ZkClient::DrawAcl() {
   const ZkAclEntry digest{"digest", ZkDigestId()};
   if (!rare_) return {digest};
   if (session_.Draw() % 4 == 0) return {ZkAclEntry{"auth", ""}};
-  ZkAcl acl = {digest, {"ip", ZkAddressOf(2) + "/31"}, {"ip", ZkAddressOf(4)}, {"x509", "CN=" + ZkPrincipalOf(2)}, {"world", "anyone"}};
+  ZkAcl acl = {
+      digest, {"ip", ZkAddressOf(2) + "/31"}, {"ip", ZkAddressOf(4)}, {"x509", "CN=" + ZkPrincipalOf(2)}, {"world", "anyone"}};
   for (ZkAclEntry& entry : acl) entry.permissions = static_cast<int32_t>(session_.Draw() % (ZkAclEntry::kAll + 1));
   return acl;
 }
@@ -121,7 +122,8 @@ ZkRequest ZkClient::DrawRareRead(const std::string& top) {
                                       OpCode::kMultiRead, OpCode::kWhoAmI, OpCode::kSetData,     OpCode::kGetAllChildrenNumber};
   ZkRequest request{kReads[Below(session_.Draw(), std::size(kReads))]};
   if (request.op == OpCode::kMultiRead) {
-    for (const OpCode op : {OpCode::kGetData, OpCode::kGetChildren, OpCode::kGetData}) request.parts.push_back({op, DrawPath(top)});
+    for (const OpCode op : {OpCode::kGetData, OpCode::kGetChildren, OpCode::kGetData})
+      request.parts.push_back({op, DrawPath(top)});
   } else if (request.op != OpCode::kWhoAmI) {
     request.path = DrawPath(top);
     request.truncated = request.op == OpCode::kSetData || session_.Draw() % 16 == 0;

@@ -21,6 +21,7 @@ constexpr uint64_t kProbedSeeds = 300;
 uint64_t FloorOf(ProbeId probe) {
   switch (probe) {
     case ProbeId::kMalformedMessage: return 0;  // simulated processes are honest; tests of forged frames and fuzz targets are not
+    case ProbeId::kParkingLapsed: return kProbedSeeds / 100;  // needs a whole lease without an event, an election or a reconnect
     default: return kProbedSeeds * 3 / 100;
   }
 }
