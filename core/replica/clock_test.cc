@@ -53,5 +53,13 @@ TEST(ServerClock, AMasterThatStoodStillHoldsThatAgainstNobody) {
   EXPECT_TRUE(Said(server, CoreEvent::kSessionClosing)) << "a client that is gone is given no more than a lease for it";
 }
 
+TEST(ServerClock, TheTimeBetweenTwoHeartbeatsIsNoStandstill) {
+  LoneServer server(1, true, [](ServerConfig& config) { config.keepalive_margin = config.heartbeat; });
+  server.Create(server.Connect(), 1);
+  server.Run(2 * kTestLease);
+  EXPECT_FALSE(Said(server, CoreEvent::kStoodStill));
+  EXPECT_TRUE(Said(server, CoreEvent::kSessionClosing));
+}
+
 }  // namespace
 }  // namespace bramah::replica

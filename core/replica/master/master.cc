@@ -129,6 +129,7 @@ void Master::TakeOver(MasterContext& m) {
 
 void Master::NoticeStandstill(MasterContext& m) {
   const Duration still = m.ctx.now - std::exchange(awake_at_, m.ctx.now);
+  if (still <= config_->heartbeat + config_->heartbeat / 2) return;  // an idle master takes no step between two heartbeats
   if (!taken_over_ || still <= leases_.MarginOf(leases_.chosen_count() > 0 ? kLeaseShortest : 0) / 2) return;
   // A client whose KeepAlive came in time has at least a margin left when it is answered, so it lost nothing before.
   m.ctx.out.Event(CoreEvent::kStoodStill).time = still;
