@@ -48,7 +48,7 @@ void PlaceCalms(const Settings& settings, v1::Plan& plan) {
 
 // Longer than a majority may take to begin an election.
 Duration DrawLasting(const v1::Plan& plan, Dice& dice) {
-  return 3 * kSecond + plan.knobs().founding_wait_ns() + dice.In(25, 60) * ElectionMinOf(plan);
+  return 3 * kSecond + plan.knobs().founding_wait_ns() + dice.In(25, 40) * ElectionMinOf(plan);
 }
 
 // A bare majority and the clients have a calm. Each other replica is cut off in one direction or both, or has a slow disk.
@@ -77,23 +77,51 @@ void SpareMajority(v1::Plan& plan) {
   }
 }
 
-// The master hears no replica, while they all hear it and therefore do not campaign.
+// Whether the network is well within the limits under which a majority has to make progress.
+bool HasSoundNetwork(const v1::Plan& plan) {
+  const v1::Network& network = plan.network();
+  return network.loss_ppm() + network.late_ppm() + network.break_ppm() <= 50'000 &&
+         network.delay_max_ns() <= ElectionMinOf(plan) / 4;
+}
+
+// Whether the fault strikes replicas for a while, and nothing else in a plan relies on it.
+bool IsPassingReplicaFault(const v1::Fault& fault) {
+  const auto has_replica = [](const auto& names) { return !names.empty() && !names.Get(0).starts_with('c'); };
+  if (IsOfLinks(fault.kind())) return has_replica(fault.from()) && has_replica(fault.to());
+  return has_replica(fault.process()) && (fault.kind() <= v1::Fault::SLOW_DISK || fault.kind() == v1::Fault::TRANSFER);
+}
+
+// After a calm in which it is elected, the master hears no replica. They all hear it, and therefore do not campaign. No timed
+// fault ends that for them. In half of these plans it is the first master.
 void CutMasterForLong(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kFaultTimes, kMasterCut);
   const Duration length = DrawLasting(plan, dice);
-  if (!dice.Hit(300'000) || FoundersOf(plan) < 3 || length + kSecond > plan.duration_ns()) return;
-  v1::Fault& cut = Add(plan, v1::Fault::CUT, dice.LogIn(kSecond, plan.duration_ns() - length), length);
+  const Duration calm = plan.knobs().founding_wait_ns() + 6 * ElectionMinOf(plan);
+  if (!dice.Hit(300'000) || FoundersOf(plan) < 3 || plan.clocks_lie() || !HasSoundNetwork(plan)) return;
+  if (2 * (calm + length) > plan.duration_ns()) return;
+  const Time from = dice.Hit(500'000) ? 0 : dice.In(0, plan.duration_ns() - calm - length);
+  const auto interferes = [&](const v1::Fault& fault) {
+    return !fault.has_on() && fault.at_ns() >= from && fault.at_ns() < from + calm + length && IsPassingReplicaFault(fault);
+  };
+  auto& faults = *plan.mutable_fault();
+  faults.erase(std::remove_if(faults.begin(), faults.end(), interferes), faults.end());
+  Add(plan, v1::Fault::CALM, from, calm).add_core("r*");
+  v1::Fault& cut = Add(plan, v1::Fault::CUT, from + calm, length);
   cut.add_from("r*");
   cut.add_to(std::string(kMaster));
 }
 
-// Fast enough to serve, but the four syncs of a vote take longer than an election timeout.
+// Fast enough to serve, but the four syncs of a vote take longer than an election timeout. The replicas first have a calm
+// that is long enough for all the elections that may fail.
 void SlowAllSyncs(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kFaultTimes, kSlowSyncs);
   const Duration election = ElectionMinOf(plan);
-  if (!dice.Hit(60'000) || plan.network().delay_max_ns() > election / 20 || plan.duration_ns() < 100 * election) return;
+  const Duration calm = plan.knobs().founding_wait_ns() + 80 * election;
+  if (!dice.Hit(80'000) || plan.clocks_lie() || !HasSoundNetwork(plan)) return;
+  if (plan.network().delay_max_ns() > election / 20 || 2 * calm > plan.duration_ns()) return;
   plan.mutable_disk()->set_sync_min_ns(election / 2);
   plan.mutable_disk()->set_sync_max_ns(election * 3 / 5);
+  Add(plan, v1::Fault::CALM, 0, calm).add_core("r*");
 }
 
 // Single messages that are several leaders late: votes, entries, their acknowledgements, and what clients are told.
@@ -270,9 +298,9 @@ void AddLongFaults(const Settings& settings, v1::Plan& plan) {
   StopMachines(settings, plan);
   LetMastersLeave(settings, plan);
   if (!settings.mixed) return;
-  SpareMajority(plan);
-  CutMasterForLong(plan);
   SlowAllSyncs(plan);
+  CutMasterForLong(plan);
+  SpareMajority(plan);
 }
 
 }  // namespace bramah::sim

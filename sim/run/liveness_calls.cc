@@ -31,7 +31,8 @@ bool CallChecker::HasWay(ProcessId client, ProcessId leader, Time since) const {
   // These clients do not choose their server, or have to learn of the master from another.
   const ProcessId first = plan.balancer() || plan.seed_list() ? 0 : world_.replicas();
   for (ProcessId server = first; server < world_.replicas() + plan.proxies(); ++server) {
-    if (!world_.GoneForGood(server) && std::max(health_.Since(client, server), health_.Since(server, leader)) > since) return false;
+    if (!world_.GoneForGood(server) && std::max(health_.Since(client, server), health_.Since(server, leader)) > since)
+      return false;
   }
   return true;
 }

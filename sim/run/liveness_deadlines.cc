@@ -19,7 +19,8 @@ Duration RoundTime(const World& world) {
   Duration slowest = 0;
   for (ProcessId id = 0; id < world.replicas(); ++id) slowest = std::max(slowest, world.DiskDelayOf(id));
   const Timing timing = TimingOf(world.plan());
-  const Duration sync = world.disk_times().write_max_ns() + world.disk_times().sync_max_ns() + std::min(slowest, timing.election_min);
+  const Duration sync =
+      world.disk_times().write_max_ns() + world.disk_times().sync_max_ns() + std::min(slowest, timing.election_min);
   return 2 * world.links().network().delay_max_ns() + 2 * sync + timing.heartbeat;
 }
 
@@ -41,7 +42,8 @@ Duration FindMasterTime(const World& world, ProcessId client) {
   const v1::Plan& plan = world.plan();
   const client::ClientConfig config = MakeClientConfig(plan, client - world.replicas() + 1);
   const Duration one_try = config.retry_max + 4 * world.links().network().delay_max_ns();
-  const auto servers = static_cast<int64_t>(config.endpoints.size() + config.proxies.size() + (plan.seed_list() ? plan.replicas() : 0));
+  const auto servers =
+      static_cast<int64_t>(config.endpoints.size() + config.proxies.size() + (plan.seed_list() ? plan.replicas() : 0));
   const Duration search = 2 * servers * (one_try + config.stall) + (plan.balancer() ? one_try * 14 * plan.replicas() : 0);
   return 5 * config.stall + search + (plan.knobs().request_rate() > 0 ? kSecond : 0);
 }
