@@ -22,7 +22,7 @@
 #include "sim/run/cell_group.h"
 #include "sim/run/grants.h"
 #include "sim/run/lifecycle.h"
-#include "sim/run/liveness_phase.h"
+#include "sim/run/liveness/phase.h"
 #include "sim/run/nodes.h"
 #include "sim/run/operator.h"
 #include "sim/run/outcome.h"

@@ -1,6 +1,6 @@
 // Liveness: after all faults were lifted everything pending must finish, each kind of work within its own deadline.
-#ifndef BRAMAH_SIM_RUN_LIVENESS_H_
-#define BRAMAH_SIM_RUN_LIVENESS_H_
+#ifndef BRAMAH_SIM_RUN_LIVENESS_OBSTACLES_H_
+#define BRAMAH_SIM_RUN_LIVENESS_OBSTACLES_H_
 
 #include <cstdint>
 #include <optional>
@@ -56,4 +56,4 @@ const char* NameOf(Awaited awaited);
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_RUN_LIVENESS_H_
+#endif  // BRAMAH_SIM_RUN_LIVENESS_OBSTACLES_H_

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/liveness_health.h"
+#include "sim/run/liveness/health.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {

@@ -1,4 +1,4 @@
-#include "sim/run/maintenance.h"
+#include "sim/run/liveness/maintenance.h"
 
 #include <gtest/gtest.h>
 

@@ -9,12 +9,12 @@
 #include <utility>
 
 #include "sim/check/reporter.h"
-#include "sim/run/calm.h"
-#include "sim/run/liveness.h"
-#include "sim/run/liveness_calls.h"
-#include "sim/run/liveness_health.h"
-#include "sim/run/liveness_majority.h"
-#include "sim/run/maintenance.h"
+#include "sim/run/liveness/calls.h"
+#include "sim/run/liveness/calm.h"
+#include "sim/run/liveness/health.h"
+#include "sim/run/liveness/maintenance.h"
+#include "sim/run/liveness/majority.h"
+#include "sim/run/liveness/obstacles.h"
 #include "sim/run/operator.h"
 #include "sim/world/world.h"
 

@@ -1,7 +1,7 @@
 // Calm: judges a stretch of a run in which no fault is in force. The cell has to settle by itself: after few elections it has a
 // leader who stays.
-#ifndef BRAMAH_SIM_RUN_CALM_H_
-#define BRAMAH_SIM_RUN_CALM_H_
+#ifndef BRAMAH_SIM_RUN_LIVENESS_CALM_H_
+#define BRAMAH_SIM_RUN_LIVENESS_CALM_H_
 
 #include <optional>
 
@@ -10,7 +10,7 @@
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "sim/plan/plan.pb.h"
-#include "sim/run/liveness.h"
+#include "sim/run/liveness/obstacles.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
@@ -40,4 +40,4 @@ class Calm {
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_RUN_CALM_H_
+#endif  // BRAMAH_SIM_RUN_LIVENESS_CALM_H_

@@ -1,6 +1,4 @@
 // Cells that do not settle, though no fault is in force: their replicas do not hear everything that they are told.
-#include "sim/run/liveness.h"
-
 #include <gtest/gtest.h>
 
 #include <functional>
@@ -12,10 +10,11 @@
 
 #include "core/wire/kinds.h"
 #include "sim/plan/plan.h"
-#include "sim/run/calm.h"
-#include "sim/run/liveness_calls.h"
-#include "sim/run/liveness_deadlines.h"
-#include "sim/run/liveness_majority.h"
+#include "sim/run/liveness/calls.h"
+#include "sim/run/liveness/calm.h"
+#include "sim/run/liveness/deadlines.h"
+#include "sim/run/liveness/majority.h"
+#include "sim/run/liveness/obstacles.h"
 #include "sim/run/nodes.h"
 
 namespace bramah::sim {

@@ -1,4 +1,4 @@
-#include "sim/run/liveness_health.h"
+#include "sim/run/liveness/health.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "sim/run/liveness_deadlines.h"
+#include "sim/run/liveness/deadlines.h"
 
 #include <algorithm>
 

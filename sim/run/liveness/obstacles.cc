@@ -1,4 +1,4 @@
-#include "sim/run/liveness.h"
+#include "sim/run/liveness/obstacles.h"
 
 #include <algorithm>
 
@@ -7,7 +7,7 @@
 #include "sim/check/checker_ids.h"
 #include "sim/check/data/event_delivery.h"
 #include "sim/plan/plan.h"
-#include "sim/run/liveness_deadlines.h"
+#include "sim/run/liveness/deadlines.h"
 
 namespace bramah::sim {
 namespace {

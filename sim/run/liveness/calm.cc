@@ -1,10 +1,10 @@
-#include "sim/run/calm.h"
+#include "sim/run/liveness/calm.h"
 
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/decision.h"
-#include "sim/run/liveness_deadlines.h"
+#include "sim/run/liveness/deadlines.h"
 #include "sim/run/nodes.h"
 
 namespace bramah::sim {

@@ -1,11 +1,11 @@
-#include "sim/run/liveness_phase.h"
+#include "sim/run/liveness/phase.h"
 
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/short_text.h"
 #include "sim/plan/plan.h"
-#include "sim/run/liveness_deadlines.h"
+#include "sim/run/liveness/deadlines.h"
 
 namespace bramah::sim {
 namespace {

@@ -1,12 +1,12 @@
-#include "sim/run/liveness_calls.h"
+#include "sim/run/liveness/calls.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/decision.h"
-#include "sim/run/liveness.h"
-#include "sim/run/liveness_deadlines.h"
+#include "sim/run/liveness/deadlines.h"
+#include "sim/run/liveness/obstacles.h"
 #include "sim/run/nodes.h"
 
 namespace bramah::sim {

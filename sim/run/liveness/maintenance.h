@@ -3,8 +3,8 @@
 //
 // In this order: every member is recorded at its present endpoint; every lost member is replaced at its endpoint, or removed; one
 // waiting replica joins; leadership is transferred to a named member; the master is removed.
-#ifndef BRAMAH_SIM_RUN_MAINTENANCE_H_
-#define BRAMAH_SIM_RUN_MAINTENANCE_H_
+#ifndef BRAMAH_SIM_RUN_LIVENESS_MAINTENANCE_H_
+#define BRAMAH_SIM_RUN_LIVENESS_MAINTENANCE_H_
 
 #include <cstdint>
 #include <optional>
@@ -13,7 +13,7 @@
 #include "absl/types/span.h"
 #include "core/api/event.h"
 #include "sim/plan/plan.pb.h"
-#include "sim/run/liveness.h"
+#include "sim/run/liveness/obstacles.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
@@ -48,4 +48,4 @@ class Maintenance {
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_RUN_MAINTENANCE_H_
+#endif  // BRAMAH_SIM_RUN_LIVENESS_MAINTENANCE_H_
