@@ -19,8 +19,9 @@ void Raft::ArmElection(Context& ctx, int factor) {
   ctx.out.Arm(TimerId::kElection, election_at_);
 }
 
-// A vote takes two syncs at the candidate and then two at the voter [ST-08], where an entry takes one. With four times the timeout,
-// disks that are fast enough to serve can therefore elect. The first retry is not delayed: its usual cause is a split vote.
+// A vote takes two syncs at the candidate and then two at the voter [ST-08], where an entry takes one. With four times the
+// timeout, disks that are fast enough to serve can therefore elect. The first retry is not delayed:
+// its usual cause is a split vote.
 int Raft::Backoff() const {
   const uint64_t leaderless = term_ - std::max(turn_in_, log_.last_term());
   if (!options_.refinements.backoff || leaderless <= 2) return 1;

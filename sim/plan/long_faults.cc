@@ -84,29 +84,17 @@ bool HasSoundNetwork(const v1::Plan& plan) {
          network.delay_max_ns() <= ElectionMinOf(plan) / 4;
 }
 
-// Whether the fault strikes replicas for a while, and nothing else in a plan relies on it.
-bool IsPassingReplicaFault(const v1::Fault& fault) {
-  const auto has_replica = [](const auto& names) { return !names.empty() && !names.Get(0).starts_with('c'); };
-  if (IsOfLinks(fault.kind())) return has_replica(fault.from()) && has_replica(fault.to());
-  return has_replica(fault.process()) && (fault.kind() <= v1::Fault::SLOW_DISK || fault.kind() == v1::Fault::TRANSFER);
-}
-
-// After a calm in which it is elected, the master hears no replica. They all hear it, and therefore do not campaign. No timed
-// fault ends that for them. In half of these plans it is the first master.
+// In a calm, the master comes to hear no replica. They all hear it, and therefore do not campaign. In half of these plans it
+// is the first master.
 void CutMasterForLong(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kFaultTimes, kMasterCut);
   const Duration length = DrawLasting(plan, dice);
-  const Duration calm = plan.knobs().founding_wait_ns() + 6 * ElectionMinOf(plan);
+  const Duration elected = plan.knobs().founding_wait_ns() + 6 * ElectionMinOf(plan);
   if (!dice.Hit(300'000) || FoundersOf(plan) < 3 || plan.clocks_lie() || !HasSoundNetwork(plan)) return;
-  if (2 * (calm + length) > plan.duration_ns()) return;
-  const Time from = dice.Hit(500'000) ? 0 : dice.In(0, plan.duration_ns() - calm - length);
-  const auto interferes = [&](const v1::Fault& fault) {
-    return !fault.has_on() && fault.at_ns() >= from && fault.at_ns() < from + calm + length && IsPassingReplicaFault(fault);
-  };
-  auto& faults = *plan.mutable_fault();
-  faults.erase(std::remove_if(faults.begin(), faults.end(), interferes), faults.end());
-  Add(plan, v1::Fault::CALM, from, calm).add_core("r*");
-  v1::Fault& cut = Add(plan, v1::Fault::CUT, from + calm, length);
+  if (2 * (elected + length) > plan.duration_ns()) return;
+  const Time from = dice.Hit(500'000) ? 0 : dice.In(0, plan.duration_ns() - elected - length);
+  Add(plan, v1::Fault::CALM, from, elected + length).add_core("r*");
+  v1::Fault& cut = Add(plan, v1::Fault::CUT, from + elected, length);
   cut.add_from("r*");
   cut.add_to(std::string(kMaster));
 }

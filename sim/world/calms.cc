@@ -7,6 +7,16 @@
 #include "sim/world/world.h"
 
 namespace bramah::sim {
+namespace {
+
+// Returns whether the fault struck only processes of the core.
+bool LeaveOutCore(const std::vector<ProcessId>& core, Strike& strike) {
+  std::vector<ProcessId>& struck = strike.fault->kind() == v1::Fault::IMPOSTOR ? strike.from : strike.processes;
+  const auto in_core = [&core](ProcessId id) { return std::binary_search(core.begin(), core.end(), id); };
+  return std::erase_if(struck, in_core) > 0 && struck.empty();
+}
+
+}  // namespace
 
 void World::BeginCalm(const Strike& strike) {
   if (strike.fault->core().empty()) {
@@ -14,20 +24,29 @@ void World::BeginCalm(const Strike& strike) {
     return Notify(&Observer::Calmed, now_ + strike.fault->for_ns());
   }
   core_ = Resolve(strike.fault->core(), kAnybody);
-  for (Strike& earlier : strikes_) SpareCore(earlier);  // so that their ends leave the core alone
+  for (Strike& earlier : strikes_) LeaveOutCore(core_, earlier);  // so that their ends leave it alone
   links_.Spare(core_);
   BreakMisled();
   for (const ProcessId process : core_) EndFaultsOf(*hosts_[process]);
 }
 
-// Links spares the links itself. What operators do and what is for good still happens, because later steps of a plan rely on it.
+// What operators do and what is for good still happens, because later steps of a plan rely on it.
 bool World::SpareCore(Strike& strike) {
   const v1::Fault::Kind kind = strike.fault->kind();
   if (core_.empty() || IsOfOperator(kind) || kind == v1::Fault::STOP_REPLICA || kind == v1::Fault::STOP_CLIENT) return false;
   if (kind == v1::Fault::CALM) return !strike.fault->core().empty();
-  std::vector<ProcessId>& struck = kind == v1::Fault::IMPOSTOR ? strike.from : strike.processes;
-  const auto in_core = [this](ProcessId id) { return std::binary_search(core_.begin(), core_.end(), id); };
-  return std::erase_if(struck, in_core) > 0 && struck.empty();
+  if (!IsOfLinks(kind) || kind == v1::Fault::IMPOSTOR) return LeaveOutCore(core_, strike);
+  const auto& from = strike.fault->from();
+  const auto& to = strike.fault->to();
+  if (std::count(from.begin(), from.end(), kMaster) + std::count(to.begin(), to.end(), kMaster) == 0) {
+    return std::includes(core_.begin(), core_.end(), strike.from.begin(), strike.from.end()) &&
+           std::includes(core_.begin(), core_.end(), strike.to.begin(), strike.to.end());
+  }
+  // A plan cannot know who leads, so it could not leave the master's links out of the core.
+  std::vector<ProcessId> others = core_;
+  std::erase(others, FindMaster().value_or(kAnybody));
+  links_.Spare(others);
+  return false;
 }
 
 // Faults may strike again; what was in force before the calm stays lifted, except on the links of a core.

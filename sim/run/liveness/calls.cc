@@ -46,8 +46,8 @@ std::optional<std::string> CallChecker::Judge(ProcessId client, ProcessId leader
     wait = {oldest, world_.now()};
     return std::nullopt;
   }
-  // A session may have to lapse first: for its cache [D-10], to be taken over, for its place in a full cell, or because it is this
-  // client's own and is being closed.
+  // A session may have to lapse first: for its cache [D-10], to be taken over, for its place in a full cell, or because it is
+  // this client's own and is being closed.
   const replica::ServerView& master = *ServerAt(world_, leader);
   const client::ClientView& view = *ClientAt(world_, client);
   const bool recovers = master.phase != replica::Phase::kServing;

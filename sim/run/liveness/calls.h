@@ -1,7 +1,7 @@
 // CallChecker: a leader with a healthy majority answers the clients that can reach it, with or without faults elsewhere.
 //
-// Calls may wait for earlier ones of their client, so each has a deadline from when it is the oldest. That is the time to find the
-// master, and more only for what the call was seen to wait for: a lease, the opening of a restored cell, or a backlog in the log.
+// Calls may wait for earlier ones of their client, so each has a deadline from when it is the oldest. That is the time to find
+// the master, and more only for what the call was seen to wait for: a lease, the opening of a restored cell, or a full log.
 #ifndef BRAMAH_SIM_RUN_LIVENESS_CALLS_H_
 #define BRAMAH_SIM_RUN_LIVENESS_CALLS_H_
 

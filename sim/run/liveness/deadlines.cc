@@ -26,8 +26,8 @@ Duration RoundTime(const World& world) {
 
 }  // namespace
 
-// Dials time out and are repeated within 2 s. A leader steps down within two minimum timeouts, the timer of an earlier vote
-// runs for up to eight, and five pre-votes of up to two each allow for lost messages.
+// Dials time out and are repeated within 2 s. A leader steps down within two minimum timeouts, the timer of an earlier
+// vote runs for up to eight, and five pre-votes of up to two each allow for lost messages.
 Duration CampaignTime(const v1::Plan& plan) {
   return 2 * kSecond + (2 + 8 + 5 * 2) * ElectionMinOf(plan) + plan.knobs().founding_wait_ns();
 }
@@ -36,8 +36,8 @@ Duration SettlingTime(const v1::Plan& plan) {
   return CampaignTime(plan) + (plan.clock_watch() ? (RateWatch::kCalm + 2) * RateWatch::kLook : 0);
 }
 
-// The client gives up a server that does not serve it after five stall times, and then goes through its list twice. Behind a
-// load balancer, so many tries all miss the master once in a million times. The rate limiter adds up to a second.
+// The client gives up a server that does not serve it after five stall times, and then goes through its list twice. Behind
+// a load balancer, so many tries all miss the master once in a million times. The rate limiter adds up to a second.
 Duration FindMasterTime(const World& world, ProcessId client) {
   const v1::Plan& plan = world.plan();
   const client::ClientConfig config = MakeClientConfig(plan, client - world.replicas() + 1);

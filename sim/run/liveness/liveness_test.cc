@@ -235,6 +235,16 @@ TEST_F(LivenessTest, ACalmWithACoreSparesOnlyTheCore) {
   EXPECT_EQ(world_->DiskDelayOf(1), 0);
 }
 
+TEST_F(LivenessTest, ACalmWithACoreLetsTheMastersLinksBeCut) {
+  Run(2 * kSecond, Everything, R"(
+    fault { kind: CALM for_ns: 4000000000 core: "r*" }
+    fault { kind: CUT at_ns: 1000000000 from: "r*" to: "r*" }
+    fault { kind: CUT at_ns: 2000000000 from: "r*" to: "master" })");
+  const ProcessId master = LeaderOf(*world_).value_or(0);
+  EXPECT_TRUE(world_->links().IsCut((master + 1) % 3, master));
+  EXPECT_FALSE(world_->links().IsCut(master, (master + 1) % 3));
+}
+
 TEST_F(LivenessTest, ADeadlineGrowsOnlyWithItsOwnCause) {
   Run(5 * kSecond, Everything);
   const Duration catch_up = DeadlineOf(Awaited::kCatchUp, *world_);
