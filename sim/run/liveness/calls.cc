@@ -11,6 +11,13 @@
 
 namespace bramah::sim {
 
+void CallChecker::Rechecked(SessionId session) {
+  for (ProcessId client = world_.replicas(); client < world_.processes(); ++client) {
+    const client::ClientView* const view = ClientAt(world_, client);
+    if (view != nullptr && view->session == session) ++waits_[client - world_.replicas()].passes;
+  }
+}
+
 std::optional<std::string> CallChecker::Look(Duration opening_wait) {
   const std::optional<ProcessId> leader = LeaderOf(world_);
   const Term term = leader.has_value() ? ServerAt(world_, *leader)->term : Term();
@@ -54,16 +61,15 @@ std::optional<std::string> CallChecker::Judge(ProcessId client, ProcessId leader
   if (recovers || master.held_since != kNever || view.state != client::SessionState::kActive || view.reason != v1::END_UNKNOWN)
     wait.lease = std::max(wait.lease, LapseTime(world_));
   if (recovers) wait.opening = opening_wait;
-  wait.entries = std::max(wait.entries, EntriesUncommitted(world_));
-  const Duration waited = world_.now() - wait.since;
-  if (waited <= wait.lease + wait.opening) return std::nullopt;
-  const Duration find = FindMasterTime(world_, client);
-  const Duration log = EntriesTime(world_, wait.entries + 1) + BytesTime(plan);
-  if (waited <= find + log + wait.lease + wait.opening) return std::nullopt;
+  wait.find = std::max(wait.find, FindMasterTime(world_, client));
+  wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
+  const Duration log = (wait.passes + (wait.lease > 0 ? 1 : 0)) * wait.log + BytesTime(plan);  // a lapse is an entry, too
+  if (world_.now() - wait.since <= wait.find + log + wait.lease + wait.opening) return std::nullopt;
   const Wait late = std::exchange(wait, Wait());
   return absl::StrCat(world_.NameOf(client), " can reach the leader ", world_.NameOf(leader), ", but ",
-                      world_.ApplicationOf(client).Describe(), " (allowed: ", find / kMillisecond, " ms to find the master, ",
-                      log / kMillisecond, " ms for the log, ", (late.lease + late.opening) / kMillisecond, " ms for leases)");
+                      world_.ApplicationOf(client).Describe(), " (allowed: ", late.find / kMillisecond,
+                      " ms to find the master, ", log / kMillisecond, " ms for the log, ",
+                      (late.lease + late.opening) / kMillisecond, " ms for leases)");
 }
 
 }  // namespace bramah::sim

@@ -20,16 +20,21 @@ class CallChecker {
   // Both outlive it.
   CallChecker(const World& world, const Health& health) : world_(world), health_(health), waits_(world.plan().clients()) {}
 
+  // A command of the session was overtaken by other entries, and goes through the log again.
+  void Rechecked(SessionId session);
   // What is overdue now. `opening_wait`: of a restored cell.
   std::optional<std::string> Look(Duration opening_wait);
 
  private:
+  // Each duration is the longest that was seen, because speeds change.
   struct Wait {
     CallId call;
     Time since = 0;
     Duration lease = 0;
     Duration opening = 0;
-    uint64_t entries = 0;
+    Duration find = 0;
+    Duration log = 0;    // for one pass through it
+    int64_t passes = 1;
   };
 
   bool HasWay(ProcessId client, ProcessId leader, Time since) const;

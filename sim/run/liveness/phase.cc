@@ -39,6 +39,8 @@ void LivenessPhase::Stepped(Time at, ProcessId process, const Node&, const Input
   if (maintenance_.has_value()) ReportIf(maintenance_->Happened(at, effects.events()));
   for (const CoreEvent& event : effects.events()) {
     if (event.kind == CoreEvent::kApplied) sessions_.Applied(event);
+    if (event.kind == CoreEvent::kApplied && event.code == v1::RECHECK && LeaderOf(world_) == process)
+      calls_.Rechecked(event.session);
     if (event.kind == CoreEvent::kBecameCandidate) majority_.Campaigned(process, event.term);
   }
 }
