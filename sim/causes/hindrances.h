@@ -39,10 +39,10 @@ class Hindrances {
   Time LatestOf(ProcessId process) const;
 
   const World* world_;
-  Duration late_;                // a message that takes longer hinders
-  std::vector<Time> hindered_;   // by process
+  Duration late_;                        // a message that takes longer hinders
+  std::vector<Time> hindered_;           // by process
   std::vector<std::set<ConnId>> dials_;  // by process: not answered yet
-  std::vector<Flight> flights_;  // to and from clients, by id
+  std::vector<Flight> flights_;          // to and from clients, by id
   ProcessId master_ = 0;
   Epoch epoch_;
   Time authority_until_ = 0;  // by the master's clock

@@ -21,10 +21,10 @@ class ProxyDuty {
 
  private:
   struct Channel {
-    uint64_t session = 0;     // that the master has confirmed
-    uint64_t nonce = 0;       // of the KeepAlive that it answered last
-    uint32_t relayed = 0;     // KeepAlives in a row that the master answered without news
-    Time relayed_since = 0;   // real
+    uint64_t session = 0;    // that the master has confirmed
+    uint64_t nonce = 0;      // of the KeepAlive that it answered last
+    uint32_t relayed = 0;    // KeepAlives in a row that the master answered without news
+    Time relayed_since = 0;  // real
   };
   // What ends with the connection to the master.
   struct Link {

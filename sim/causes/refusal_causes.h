@@ -40,7 +40,7 @@ class RefusalCauses {
     Term term;
     Time began = 0;
     Time link_lost = 0;
-    std::map<uint32_t, Time> heard;  // by member
+    std::map<uint32_t, Time> heard;   // by member
     v1::Configuration configuration;  // before the step, as the next
     LogIndex configured_at;
   };

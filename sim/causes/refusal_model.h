@@ -20,9 +20,9 @@ CodeSet RefusalsInState(const cell::Cell& cell, const cell::Limits& limits, Sess
 // What a master can know of the members.
 struct MemberFacts {
   const v1::Configuration* configuration = nullptr;
-  bool committed = true;        // the configuration, and the feature that changes need
-  bool all_respond = true;      // within an election timeout
-  Duration leaver_silent = 0;   // for how long the member that is to leave has not responded, at least
+  bool committed = true;       // the configuration, and the feature that changes need
+  bool all_respond = true;     // within an election timeout
+  Duration leaver_silent = 0;  // for how long the member that is to leave has not responded, at least
 };
 
 // Of CHANGE_MEMBERS and HAND_OVER.

@@ -85,7 +85,7 @@ void SessionCauses::Applied(Time at, const v1::Command& command, size_t ended) {
   const SessionId session(command.session());
   const bool caused = command.kind() == v1::EXPIRE_SESSION ? closed_.contains(session)
                                                            : command.kind() == v1::END_SESSION && intents_->IsEndAsked(session);
-  if (ended <= (caused ? 1 : 0)) return;
+  if (ended <= (caused ? 1U : 0U)) return;
   reporter_->Report("cause.session", at,
                     absl::StrCat(v1::CommandKind_Name(command.kind()), " of ", SessionWords(session),
                                  " ends a session that no client gave up and no master closed"));
