@@ -115,7 +115,8 @@ void AddProxies(const Settings& settings, v1::Plan& plan) {
   StrikeProxies(dice, plan);
   if (settings.mixed) OutlastPromises(dice, plan);
   if (settings.proxies || (settings.mixed && dice.Hit(500'000))) AddReadBursts(dice, plan);
-  DriveToProxies(dice, dice.In(settings.proxies || settings.mixed ? 4 : 8, settings.mixed ? 10 : 16) * plan.knobs().lease_ns(), plan);
+  const int64_t leases = settings.mixed ? dice.In(4, 10) : dice.In(settings.proxies ? 4 : 8, 16);
+  DriveToProxies(dice, leases * plan.knobs().lease_ns(), plan);
   const int64_t reads = dice.LogIn(20, settings.proxies ? 4'000 : 600);
   v1::Workload& workload = *plan.add_workload();
   workload.set_kind(v1::Operation::GET);

@@ -163,7 +163,7 @@ void AddMemberChanges(const Settings& settings, v1::Plan& plan);
 // zookeeper_plan.cc. Unless the settings ask for them, about a third of the seeds get some.
 void AddZooKeeperClients(const Settings& settings, v1::Plan& plan);
 
-// proxy_plan.cc. Unless the settings ask for them, about a quarter of the seeds get some.
+// proxy_plan.cc. Unless the settings ask for them, a quarter to a third of the seeds get some.
 void AddProxies(const Settings& settings, v1::Plan& plan);
 
 // replacement_plan.cc. A watcher with spares, in some plans. After AddOperator.
