@@ -15,6 +15,7 @@ void ClientRules::AfterStep(const ObservedStep& step, const client::ClientView& 
   const bool clock_news = std::holds_alternative<ClockRate>(step.input);
   if (clock_news) sent_ = RequestTimes();
   if (std::exchange(session_, view.session) != view.session || clock_news) lease_end_ = cache_lease_end_ = kLongAgo;
+  CheckBeliefs(step, view);
   Received(step.received.message);
   const auto happened = [&](const CoreEvent& event) {
     if (event.kind != CoreEvent::kCacheHit || step.now < CacheEnd()) return;
@@ -29,6 +30,20 @@ void ClientRules::AfterStep(const ObservedStep& step, const client::ClientView& 
   };
   check("lease.session", "session", view.lease_end, lease_end_);
   check("lease.cache", "cache", view.cache_end, CacheEnd());
+}
+
+// Before the message of the step extends the lease.
+void ClientRules::CheckBeliefs(const ObservedStep& step, const client::ClientView& view) {
+  if (view.held == nullptr) return;
+  const auto* reply = step.received.As<v1::Reply>();
+  if (view.held->empty() || (reply != nullptr && Epoch(reply->epoch()) >= epoch_)) unverified_.clear();
+  const bool lapsed_into_failover = std::exchange(epoch_, view.epoch) != view.epoch && step.now >= lease_end_;
+  for (const client::HeldLock& lock : *view.held) {
+    if (lapsed_into_failover) unverified_.push_back(lock.generation);
+    const bool verified = std::find(unverified_.begin(), unverified_.end(), lock.generation) == unverified_.end();
+    if (verified || view.state != client::SessionState::kActive) continue;
+    step.report("lease.session", absl::StrCat("believes in ", lock.path, " after a lapse, without having asked the new master"));
+  }
 }
 
 void ClientRules::Received(const Message& message) {

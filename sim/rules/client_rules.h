@@ -1,8 +1,11 @@
 // lease.session and lease.cache at a client [L2, L7, A-12]. A local lease rests on a delivered response, counts from the first
 // transmission of its request, and is shortened by the drift. No time counts that an unreliable clock may have measured. The
-// cache is used only within these leases.
+// cache is used only within these leases. A holder that learns of a failover while lapsed believes in a lock again only after a
+// response of the new master [L5].
 #ifndef BRAMAH_SIM_RULES_CLIENT_RULES_H_
 #define BRAMAH_SIM_RULES_CLIENT_RULES_H_
+
+#include <vector>
 
 #include "core/client/client.h"
 #include "sim/rules/observed_step.h"
@@ -19,11 +22,14 @@ class ClientRules {
  private:
   void Received(const Message& message);
   void Sent(const ObservedStep& step, const Message& message);
+  void CheckBeliefs(const ObservedStep& step, const client::ClientView& view);
   Time CacheEnd() const;
 
   LeaseSettings settings_;
   RequestTimes sent_;
   SessionId session_;
+  Epoch epoch_;
+  std::vector<Position> unverified_;  // generations of locks that an earlier master may have removed
   // The latest ends that the delivered responses justify.
   Time lease_end_ = kLongAgo;
   Time cache_lease_end_ = kLongAgo;

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <vector>
 
 #include "sim/rules/testing/step_script.h"
 
@@ -50,6 +51,17 @@ TEST_F(ClientRulesTest, AnUnreliableClockEndsTheLeaseAndVoidsEarlierRequests) {
   TrustClock(true);
   EXPECT_EQ(At(1'200), "");
   EXPECT_THAT(Believe(1'500), StartsWith("lease.session"));
+}
+
+TEST_F(ClientRulesTest, ALapsedHolderAsksTheNewMasterBeforeItBelieves) {
+  const std::vector<client::HeldLock> held = {{"/a", HandleId(1), v1::EXCLUSIVE, Position(1), RequestSeq(1)}};
+  view_.held = &held;
+  view_.epoch = Epoch(2);
+  EXPECT_EQ(At(1'150), "");
+  view_.state = client::SessionState::kActive;
+  EXPECT_THAT(Believe(1'500), StartsWith("lease.session: believes"));
+  Receive<v1::Reply>("epoch: 2");
+  EXPECT_EQ(At(1'250), "");
 }
 
 TEST_F(ClientRulesTest, TheCacheIsUsedOnlyWithinItsLease) {
