@@ -24,6 +24,18 @@ enum class ReadMode : uint8_t {
   kQuorum,  // ReadIndex: one majority round that starts after the request arrived [Diss §6.4]
 };
 
+// See raft::Refinements. Only simulations turn them off.
+struct ElectionRules {
+  bool pre_vote = true;
+  bool promise = true;
+};
+
+// How fast the state is saved for a snapshot.
+struct SavePace {
+  uint32_t work_max = 1'000;          // small nodes, or as much work, that are saved at a time
+  Duration pause = 2 * kMillisecond;  // between two such parts
+};
+
 struct ServerConfig {
   std::string cell = "local";
   ReplicaId self;
@@ -37,16 +49,14 @@ struct ServerConfig {
   // Raft timing, this replica's own. An election timeout is drawn from [election_min, 2 * election_min] of the configuration in
   // force; REQUIRES heartbeat < election_min / 2.
   Duration heartbeat = 50 * kMillisecond;
-  bool pre_vote = true;                   // see raft::Refinements, as for the next; only simulations turn them off
-  bool vote_promise = true;
+  ElectionRules elections;
   uint32_t append_entries_max = 64;       // per message, >= 1
   uint64_t append_bytes_max = 1 << 20;    // payload per message; one larger entry still travels alone
   uint32_t append_inflight_max = 8;       // messages per follower before an acknowledgement is needed
   uint64_t snapshot_after_bytes = 1 << 20;   // log bytes since the last snapshot that trigger the next
   uint64_t snapshot_after_entries = 10'000;  // or that many entries
   uint64_t snapshot_growth_bytes = 768 << 10;  // for each so many bytes of the state both allow as much again
-  uint32_t save_work_max = 1'000;            // small nodes, or as much work, that are saved at a time
-  Duration save_pause = 2 * kMillisecond;    // between two such parts
+  SavePace save;
   uint32_t snapshot_chunk_bytes = 256 << 10;
   uint32_t step_work_max = 256;           // entries applied per Step; the rest is resumed by kContinue
   Duration connect_retry = 100 * kMillisecond;

@@ -97,8 +97,8 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   config.bootstrap.set_lease_ns(timing.lease);
   config.bootstrap.set_incarnation(1);
   config.heartbeat = timing.heartbeat;
-  config.pre_vote = !knobs.no_pre_vote();
-  config.vote_promise = !knobs.no_vote_promise();
+  config.elections.pre_vote = !knobs.no_pre_vote();
+  config.elections.promise = !knobs.no_vote_promise();
   const bool has_superuser = plan.superuser() && plan.operators() > 1;
   if (has_superuser) config.superuser = absl::StrCat("c", plan.operators());
   for (uint32_t number = 1; number <= plan.operators() - (has_superuser ? 1 : 0) && self.value() <= founders; ++number) {
@@ -119,8 +119,8 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   SetIf(config.snapshot_after_bytes, knobs.snapshot_after_bytes());
   SetIf(config.snapshot_chunk_bytes, knobs.snapshot_chunk_bytes());
   SetIf(config.step_work_max, knobs.step_work_max());
-  SetIf(config.save_work_max, knobs.save_work_max());
-  SetIf(config.save_pause, knobs.save_pause_ns());
+  SetIf(config.save.work_max, knobs.save_work_max());
+  SetIf(config.save.pause, knobs.save_pause_ns());
   SetIf(config.session_items_max, knobs.session_items_max());
   SetIf(config.session_cache_max, knobs.session_cache_max());
   SetIf(config.proxy_cache_max, knobs.session_cache_max());

@@ -53,8 +53,8 @@ void Compaction::Continue(raft::Context& ctx, raft::Raft& raft, cell::Cell& cell
     Begin(ctx.now, raft, cell, applied);
   }
   if (stage_ == Stage::kSaving && ctx.now >= next_part_at_) {
-    next_part_at_ = ctx.now + config_->save_pause;
-    if (std::optional<Rope> state = cell.SaveMore(config_->save_work_max)) {
+    next_part_at_ = ctx.now + config_->save.pause;
+    if (std::optional<Rope> state = cell.SaveMore(config_->save.work_max)) {
       snapshot_.state = *std::move(state);
       if (!extra_) state_bytes_ = snapshot_.state.size();
       stage_ = Stage::kSaved;

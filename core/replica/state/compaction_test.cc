@@ -15,8 +15,8 @@ constexpr uint64_t kAfter = 100;  // entries
 void InSmallParts(ServerConfig& config) {
   config.snapshot_after_entries = kAfter;
   config.snapshot_growth_bytes = 8 << 10;
-  config.save_work_max = 10;
-  config.save_pause = kMillisecond;
+  config.save.work_max = 10;
+  config.save.pause = kMillisecond;
 }
 
 class ServerCompaction : public testing::Test {
