@@ -424,6 +424,7 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   DrawNetwork(plan);
   DrawDisk(plan);
   Settings settings = DrawSettings(plan);
+  settings.may_shorten = !options.exact_duration && options.duration == PlanOptions().duration;
   if (profile->apply != nullptr) profile->apply(dice, settings, plan);
   if (options.profile.empty() && options.service == 0) ApplyDrawnProfile(dice, settings, plan);
   if (settings.mixed && options.replicas) settings.clients_mistaken = false;  // in a small cell they may hear only a stranger

@@ -46,6 +46,7 @@ struct PlanOptions {
   Duration service_every = kSecond;  // mean time between two questions, whoever is asked
   uint32_t service_cells = 1;        // that the service uses
   Duration duration = 60 * kSecond;  // the swarm shortens some plans of this default duration, and keeps any other
+  bool exact_duration = false;       // it keeps the default too
   bool clocks_lie = false;  // whatever the profile: clocks beyond their bound, and what needs it is not checked
   // A named mix of settings: "" (the swarm), "bench", and those that make a class of bug likely: see PROFILES in plan.cc.
   std::string profile;

@@ -7,6 +7,7 @@ namespace bramah::sim {
 Settings Quiet(const Settings& drawn) {
   Settings settings;
   settings.operations = std::max<uint32_t>(drawn.operations, 300);
+  settings.may_shorten = drawn.may_shorten;
   settings.paths = drawn.paths;
   settings.transfer_every = drawn.transfer_every;
   settings.certificates = drawn.certificates;

@@ -424,7 +424,7 @@ void ZooKeeperLease(Dice& dice, Settings& settings, v1::Plan& plan) {
 void Dense(Dice& dice, Settings& settings, v1::Plan& plan) {
   settings = Quiet(settings);
   const Duration duration = dice.In(3, 5) * kSecond;
-  if (plan.duration_ns() == PlanOptions().duration) plan.set_duration_ns(duration);
+  if (settings.may_shorten) plan.set_duration_ns(duration);
   plan.set_replicas(3);
   plan.set_clients(static_cast<uint32_t>(dice.In(2, 3)));
   v1::Knobs& knobs = *plan.mutable_knobs();

@@ -19,6 +19,7 @@ struct Span {
 };
 
 struct Settings {
+  bool may_shorten = false;        // the user has not chosen the duration
   // Of the default swarm, in which all features meet. Named profiles and services have fewer, so that they stay focused.
   bool mixed = false;
   // ---- processes

@@ -58,7 +58,7 @@ void KeepApplications(const Settings& drawn, Settings& settings) {
 
 // Operations keep their rate.
 void ShortenTo(Duration duration, Settings& settings, v1::Plan& plan) {
-  if (plan.duration_ns() != PlanOptions().duration) return;
+  if (!settings.may_shorten || duration >= plan.duration_ns()) return;
   settings.operations = static_cast<uint32_t>(settings.operations * duration / plan.duration_ns());
   settings.zk_operations = static_cast<uint32_t>(settings.zk_operations * duration / plan.duration_ns());
   plan.set_duration_ns(duration);

@@ -157,7 +157,8 @@ TEST(SwarmTest, EveryDrawnProfileKeepsWhatTheUserFixed) {
     PlanOptions options;
     options.replicas = 1 + seed % 7;
     options.clients = seed % 3;
-    options.duration = seed % 11 == 0 ? kMillisecond : 70 * kSecond;
+    options.duration = seed % 11 == 0 ? kMillisecond : options.duration;
+    options.exact_duration = true;
     options.durability = seed < 200 ? v1::Knobs::ALWAYS : v1::Knobs::NO;
     options.clocks_lie = seed % 13 == 0;
     const absl::StatusOr<v1::Plan> plan = MakePlan(seed, options);

@@ -125,6 +125,7 @@ FaultPlan FaultPlan::Generate(uint64_t seed, const PlanShape& shape) {
   if (shape.replicas != 0) options.replicas = static_cast<uint32_t>(shape.replicas);
   if (shape.clients != 0) options.clients = static_cast<uint32_t>(shape.clients);
   options.duration = absl::ToInt64Nanoseconds(shape.duration);
+  options.exact_duration = true;
   options.clocks_lie = shape.wrong_clocks;
   options.profile = shape.profile;
   uint32_t families = shape.wrong_clocks ? sim::Family::kClockSkew : 0;

@@ -36,7 +36,7 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args) {
   verb.add_option("--reads", args.reads, "Serve reads by leader lease or by quorum (default: chosen by the seed)")
       ->check(CLI::IsMember({"lease", "quorum"}))
       ->type_name("lease|quorum");
-  verb.add_option("--clocks", args.clocks, "Exceed the clock error bound in any profile; skip checks that rely on it")
+  verb.add_option("--clocks", args.clocks, "Exceed the clock error bound in any profile; what relies on it is excused")
       ->check(CLI::IsMember({"lie"}))
       ->type_name("lie");
   verb.add_option("--durability", args.durability, "Log sync mode (default: always, unless the profile sets it)")
@@ -44,7 +44,8 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args) {
       ->type_name("always|everysec|no");
   verb.add_flag("--held-to-always", args.options.held_to_always, "Check the guarantees of --durability always in any mode");
   AddDuration(verb, "--duration", &args.options.duration, "Simulated time until faults stop; some seeds shorten the default",
-              /*may_be_zero=*/false, sim::kTimeMax);
+              /*may_be_zero=*/false, sim::kTimeMax)
+      ->each([&args](const std::string&) { args.options.exact_duration = true; });
   verb.add_option("--profile", args.options.profile, "Mix of faults and load; see below")->type_name("P");
   const std::vector<CLI::Option*> all = OwnOptions(verb);
   for (size_t i = others; i < all.size(); ++i) {
@@ -111,7 +112,8 @@ bool IsSeed(const std::string& subject) {
 
 std::string SeedFlags(const SimArgs& args) {
   if (!args.plan_file.empty()) return " --plan " + Quoted(args.plan_file) + CheckerFlags(args);
-  std::string flags = " --duration " + FormatDuration(args.options.duration);
+  const bool chosen = args.options.exact_duration || args.options.duration != sim::PlanOptions().duration;
+  std::string flags = chosen ? " --duration " + FormatDuration(args.options.duration) : "";
   if (args.replicas != 0) flags += " --replicas " + std::to_string(args.replicas);
   if (args.clients != 0) flags += " --clients " + std::to_string(args.clients);
   if (!args.reads.empty()) flags += " --reads " + args.reads;
