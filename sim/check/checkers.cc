@@ -221,7 +221,8 @@ void Checkers::AfterReplicaStep(Time at, ReplicaId replica, const replica::Serve
   }
   if (view.cell != nullptr) s.present->acls.LookBefore(at, view.applied, *view.cell);
   if (view.cell != nullptr) s.stale.AfterStep(at, replica, view.applied, *view.cell, effects);
-  if (view.cell != nullptr && view.phase != replica::Phase::kNone) s.present->replies.AfterStep(at, view.applied, *view.cell, effects);
+  if (view.cell != nullptr && view.phase != replica::Phase::kNone)
+    s.present->replies.AfterStep(at, view.applied, *view.cell, effects);
   if (view.held_since != kNever) s.present->waits.AfterStep(at, replica, view);
   if (s.context.paranoid) s.Recheck(at, replica, view);
 }

@@ -1,5 +1,5 @@
-// The excuses: the only reasons for which a checker's report does not count. Each is a broken assumption of the product. The world
-// grants it for one subject and a time (sim/run/grants.h), and Reporter applies it.
+// The excuses: the only reasons for which a checker's report does not count. Each is a broken assumption of the product. The
+// world grants it for one subject and a time (sim/run/grants.h), and Reporter applies it.
 #ifndef BRAMAH_SIM_CHECK_EXCUSES_H_
 #define BRAMAH_SIM_CHECK_EXCUSES_H_
 

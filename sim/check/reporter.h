@@ -1,4 +1,4 @@
-// Where checkers report, and the only place where a report is dropped: for an excuse that is in force, or because the user ignores
+// Where checkers report, and the only place where a report is dropped: for an excuse in force, or because the user ignores
 // its checker. The first report that remains is the violation of the run; later ones may be its consequences.
 #ifndef BRAMAH_SIM_CHECK_REPORTER_H_
 #define BRAMAH_SIM_CHECK_REPORTER_H_

@@ -64,16 +64,20 @@ class Builder {
     struct Life {
       uint64_t generations = 1;
       bool ephemeral = false;
+      bool described = false;   // its creation or a read has said whether it is ephemeral
       bool refused = false;     // an Add
       uint64_t unknown = 0;     // writes of unknown outcome
     };
     absl::btree_map<uint64_t, Life> lives;
     uint64_t nameless = 0;  // writes of unknown outcome, of any instance
+    bool unknown_ephemeral = false;  // a creation of unknown outcome may have made one
     for (const Operation& operation : operations_) {
+      unknown_ephemeral = unknown_ephemeral || (operation.maybe && operation.ephemeral && operation.instance == 0);
       if (operation.instance == 0) nameless += operation.maybe && operation.kind == Operation::kWrite ? 1 : 0;
       if (operation.instance == 0) continue;
       Life& life = lives[operation.instance];
       life.ephemeral = life.ephemeral || operation.ephemeral;
+      life.described |= operation.kind == Operation::kCreate || (operation.kind == Operation::kSee && operation.has_value);
       life.refused = life.refused || operation.kind == Operation::kRefusal;
       life.unknown += operation.maybe && operation.kind == Operation::kWrite ? 1 : 0;
       if (NamesGeneration(operation)) life.generations = std::max(life.generations, operation.generation);
@@ -82,7 +86,8 @@ class Builder {
     chain.states.emplace_back();
     for (const auto& [instance, life] : lives) {
       const uint64_t most = life.generations + (life.refused ? life.unknown + nameless : 0);
-      chain.instances.push_back({instance, {chain.states.size(), chain.states.size() + most - 1}, life.ephemeral});
+      const bool ephemeral = life.ephemeral || (unknown_ephemeral && !life.described);
+      chain.instances.push_back({instance, {chain.states.size(), chain.states.size() + most - 1}, ephemeral});
       for (uint64_t generation = 1; generation <= most; ++generation) {
         ChainState& state = chain.states.emplace_back();
         state.instance = instance;

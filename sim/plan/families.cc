@@ -9,6 +9,8 @@ namespace bramah::sim {
 namespace {
 
 constexpr int kFamilyDrawsMax = 100;
+// Few of the default swarm's plans have no operator.
+constexpr int kSwarmFamilyDrawsMax = 2'000;
 
 // 0 for a fault-free period.
 uint32_t FamilyOfFault(v1::Fault::Kind kind) {
@@ -20,7 +22,11 @@ uint32_t FamilyOfFault(v1::Fault::Kind kind) {
 }
 
 void RemoveFamilies(uint32_t families, v1::Plan& plan) {
-  const auto is_removed = [families](const v1::Fault& fault) { return (FamilyOfFault(fault.kind()) & families) != 0; };
+  const auto is_removed = [families](const v1::Fault& fault) {
+    // A foreign cell exists only while links lead to it.
+    const bool of_stranger = !fault.process().empty() && fault.process(0).starts_with('s');
+    return ((FamilyOfFault(fault.kind()) | (of_stranger ? Family::kPartitions : 0)) & families) != 0;
+  };
   auto& faults = *plan.mutable_fault();
   faults.erase(std::remove_if(faults.begin(), faults.end(), is_removed), faults.end());
   if ((families & Family::kClockSkew) != 0) plan.clear_clock();
@@ -53,7 +59,8 @@ uint32_t FamiliesOf(const v1::Plan& plan) {
 
 absl::StatusOr<v1::Plan> MakePlanOf(uint32_t families, uint64_t seed, const PlanOptions& options) {
   absl::StatusOr<v1::Plan> fallback = absl::InvalidArgumentError("all plans of this profile have an operator");
-  for (int draw = 0; draw < kFamilyDrawsMax; ++draw, seed = FoldHash(seed, families)) {
+  const int draws = options.profile.empty() ? kSwarmFamilyDrawsMax : kFamilyDrawsMax;
+  for (int draw = 0; draw < draws; ++draw, seed = FoldHash(seed, families)) {
     absl::StatusOr<v1::Plan> plan = MakePlan(seed, options);
     if (!plan.ok()) return plan;
     // Other faults rely on the operator: without one, a cell whose members are lost one by one never recovers.

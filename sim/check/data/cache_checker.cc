@@ -83,7 +83,8 @@ void CacheChecker::Look(Time at, const cell::Cell& newest) {
 void CacheChecker::Check(Time at, uint32_t client, const client::Cache::Key& key, const client::Cache::Answer& answer,
                          const cell::Cell& newest) {
   const auto report = [&](const std::string& what) {
-    reporter_->Report("cache.no_stale_read", at, absl::StrCat(who_, client, " would still answer ", what), {Subject::Client(client)});
+    reporter_->Report("cache.no_stale_read", at, absl::StrCat(who_, client, " would still answer ", what),
+                      {Subject::Client(client)});
   };
   if (answer.kind == v1::OPEN && answer.outcome.code() == v1::OK) {
     const std::string wrong = CheckOpen(at, client, key, answer, newest);

@@ -44,5 +44,30 @@ TEST(HistoryCheckerTest, ARestoredCellShowsExactlyWhatWasSaved) {
   EXPECT_TRUE(MayReadAfterRestore(1, absent));
 }
 
+// An Open with these flags is never answered, a write by path finds its file, and then the file is gone.
+bool MayVanishAfterUnknownOpen(uint32_t flags) {
+  Reporter reporter;
+  HistoryChecker checker(/*reads=*/true, {}, &reporter);
+  v1::Command command;
+  command.set_kind(v1::OPEN);
+  command.set_open_flags(v1::OPEN_MAY_CREATE | flags);
+  checker.Called(1, 1, CallId(1), command, "/f");
+  command.Clear();
+  command.set_kind(v1::SET_CONTENTS_AT);
+  checker.Called(1, 2, CallId(1), command, "/f");
+  checker.Answered(1, 2, CallId(1), FileWith(2, ""));
+  v1::Outcome absent;
+  absent.set_code(v1::NOT_FOUND);
+  checker.Called(1, 2, CallId(2), command, "/f");
+  checker.Answered(2, 2, CallId(2), absent);
+  checker.Judge(3);
+  return !reporter.failed();
+}
+
+TEST(HistoryCheckerTest, AFileOfUnknownOriginVanishesOnlyIfItMayBeEphemeral) {
+  EXPECT_TRUE(MayVanishAfterUnknownOpen(v1::OPEN_EPHEMERAL));
+  EXPECT_FALSE(MayVanishAfterUnknownOpen(0));
+}
+
 }  // namespace
 }  // namespace bramah::sim
