@@ -111,7 +111,7 @@ void Shrinker::Drop(int count, const std::function<v1::Plan(const std::vector<in
   const size_t finest = std::max<size_t>(1, kept.size() / parts_);
   for (size_t chunk = std::max<size_t>(1, kept.size() / 2); chunk >= finest && !spent(); chunk /= 2) {
     // From the end: what comes late is most likely not needed.
-    for (size_t end = kept.size(); end > 0;) {
+    for (size_t end = kept.size(); end > 0 && !spent();) {
       const size_t first = end > chunk ? end - chunk : 0;
       std::vector<int> rest = Without(kept, first, end - first);
       if (Try(keep(rest))) kept = std::move(rest);
@@ -208,6 +208,7 @@ void Shrinker::CloseGaps() {
 bool Shrinker::Apply(const std::vector<Edit>& edits) {
   bool any = false;
   for (const Edit& edit : edits) {
+    if (spent()) break;
     v1::Plan candidate = best_;
     edit(candidate);
     if (candidate.SerializeAsString() != best_.SerializeAsString()) any = Try(candidate) || any;
