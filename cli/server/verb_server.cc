@@ -210,7 +210,7 @@ void AddServerVerb(CLI::App& app, Context& context) {
       ->type_name("N");
   AddDuration(*verb, "--heartbeat", &options->heartbeat, "Interval between the leader's heartbeats");
   AddDuration(*verb, "--election-min", &options->election_min,
-              "Minimum election timeout of a new cell; the maximum is twice this");
+              "Minimum election timeout of a new cell; it grows after failed elections");
   AddDuration(*verb, "--lease", &options->lease, "Session lease duration of a new cell");
   AddDuration(*verb, "--keepalive-margin", &options->keepalive_margin,
               "Remaining lease time at which the master responds to a KeepAlive");

@@ -465,7 +465,7 @@ constexpr Profile kProfiles[] = {
     {"failover", "lost responses, master crashes, many writes", Failover},
     {"bitrot", "bit flips on the disks of a minority of replicas", BitRot},
     {"cache", "many reads of few files, short leases, partitioned and paused clients, delayed responses", CacheLoad},
-    {"lying-clock", "clocks drift by up to 5 %, freeze or jump; checks that rely on the bound are skipped", LyingClock},
+    {"lying-clock", "clocks drift by up to 5 %, freeze or jump; what relies on the bound is excused", LyingClock},
     {"slew", "time daemons slew clocks by up to 25 %; the slew is detected, so all invariants must hold", Slew},
     {"overload", "bursts of clients, leases that grow and shrink, master faults during those changes, leaked handles",
      Overload},

@@ -164,7 +164,7 @@ std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args,
   }
   if (parsed->expect_checker() == "lock.two_believers" && parsed->clocks_lie() && !args.run.judge_beliefs &&
       args.run.refused_excuses.empty()) {
-    Warn(context, path + " expects lock.two_believers, which is disabled when clocks exceed their error bound", "pass --judge-beliefs");
+    Warn(context, path + " expects lock.two_believers, which is excused when clocks exceed their error bound", "pass --judge-beliefs");
   }
   plan = *std::move(parsed);
   WarnOfOtherVersion(context, path, IsOtherVersion(writer) ? writer : args.from_version);
