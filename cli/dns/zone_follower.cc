@@ -1,5 +1,6 @@
 #include "cli/dns/zone_follower.h"
 
+#include <algorithm>
 #include <iterator>
 #include <set>
 #include <utility>
@@ -17,7 +18,7 @@ ZoneFollower::ZoneFollower(SessionKeeper& keeper, Options options)
 void ZoneFollower::OnSession(const std::shared_ptr<Session>& session) {
   session_ = session;
   loaded_ = false;
-  next_fresh_at_ = options_.now();
+  next_fresh_at_ = steady_since_ = options_.now();
 }
 
 // A removal waits, because it shows before the file that has replaced the removed one is read.
@@ -64,9 +65,13 @@ void ZoneFollower::OnProbed(absl::Duration sent_at, const absl::StatusOr<Stat>& 
   probing_ = false;
   probed_ = directory.status();
   if (!directory.ok() || !loaded_ || !tree_.status().ok()) return;
-  fresh_at_ = std::exchange(next_fresh_at_, sent_at);
-  // A directory whose files come and go faster than they are read may never catch up.
-  RemoveIf("", [this](const std::string&, absl::Duration since) { return fresh_at_ - since >= options_.stale_for; });
+  const absl::Duration vouched_at = std::exchange(next_fresh_at_, sent_at);
+  if (options_.now() - vouched_at > kStaleForMin) steady_since_ = options_.now();
+  // A directory whose files come and go faster than they are read may never catch up. After an outage it first gets the time to.
+  const auto overdue = [&](const std::string&, absl::Duration since) { return vouched_at - since >= options_.stale_for; };
+  if (vouched_at - steady_since_ >= kStaleForMin) RemoveIf("", overdue);
+  const auto stays = [&](const auto& file) { return overdue(file.first, file.second); };
+  if (std::none_of(leaving_.begin(), leaving_.end(), stays)) fresh_at_ = vouched_at;
 }
 
 }  // namespace bramah::dns

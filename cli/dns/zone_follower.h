@@ -62,6 +62,7 @@ class ZoneFollower {
   absl::Status probed_;  // the result of the latest probe
   absl::Duration fresh_at_ = -absl::InfiniteDuration();
   absl::Duration next_fresh_at_;  // once a probe succeeds
+  absl::Duration steady_since_;   // probes have succeeded without a long gap
   const std::shared_ptr<char> alive_ = std::make_shared<char>();
   Subscription sessions_;
   TreeCache tree_;

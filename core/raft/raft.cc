@@ -8,6 +8,12 @@
 #include "core/raft/quorum.h"
 
 namespace bramah::raft {
+namespace {
+
+// In minimum election timeouts. A shorter stall costs clients less than an election that may find no majority.
+constexpr int kDiskStallTimeouts = 8;
+
+}  // namespace
 
 Raft::Raft(const Options& options, const v1::Configuration& bootstrap) : options_(options), configurations_(bootstrap) {}
 
@@ -91,6 +97,13 @@ void Raft::OnHeartbeatTimer(Context& ctx) {
     ctx.out.probes().Reach(ProbeId::kLeaderLostQuorum);
     BecomeFollower(ctx, term_, ReplicaId());
     return;
+  }
+  // So does one whose own disk keeps it from committing: its followers may have a majority without it.
+  const LogIndex awaited = std::max(commit_.Next(), term_start_);
+  const bool unwritten = awaited <= log_.last() && ctx.storage.durable_index() < awaited;
+  if (unwritten && ClusterTime(ctx.now) - log_.TimeAt(awaited) > kDiskStallTimeouts * ElectionMin() &&
+      ReachedByQuorum<int>(configuration(), [this](ReplicaId id) { return id != options_.self; })) {
+    return BecomeFollower(ctx, term_, ReplicaId());
   }
   StartRound(ctx);
 }

@@ -82,5 +82,27 @@ TEST(RefinementsTest, TheTimeoutAfterAVoteGrowsUntilThereIsALeader) {
   }
 }
 
+//
+TEST(RefinementsTest, ALeaderWithAStalledDiskStepsDownOnlyIfThatBlocksCommitsAndOthersCouldLead) {
+  struct Case {
+    uint32_t size;
+    uint32_t unreachable;
+    Role role;
+  };
+  for (const Case& each : {Case{3, 3, Role::kFollower}, Case{3, 0, Role::kLeader}, Case{2, 0, Role::kLeader}}) {
+    TestCluster cluster(each.size);
+    cluster.Campaign(1);
+    cluster.HoldDisk(1, true);
+    cluster.Propose(1, "x");
+    for (int beat = 0; beat <= 16; ++beat) {
+      ASSERT_EQ(cluster.raft(1).role(), Role::kLeader) << beat;
+      cluster.Advance(TestCluster::kElectionMin / 2);
+      cluster.Do(1, [](Raft& raft, Context& ctx) { raft.OnHeartbeatTimer(ctx); });
+      cluster.Run(TestCluster::Without({each.unreachable}));
+    }
+    EXPECT_EQ(cluster.raft(1).role(), each.role) << each.size << " " << each.unreachable;
+  }
+}
+
 }  // namespace
 }  // namespace bramah::raft

@@ -67,11 +67,14 @@ bool Server::State::KnowsMaster(Time now) const {
   return raft.leader() && raft.heard_at() > leader_lost_at && now - raft.heard_at() <= kHeartbeatsMissed * config->heartbeat;
 }
 
-// After the time of an election they may find more elsewhere: this replica may be cut off.
+// After the time of an election they may find more elsewhere: this replica may be cut off. One that is no member does not hear of
+// elections, so it keeps nobody waiting.
 void Server::State::AnswerSeekers(raft::Context& ctx) {
   const Time since = inbound.postponed_since();
   if (since == kNever) return;
-  if (!KnowsMaster(ctx.now) && ctx.now - since <= 2 * raft.configuration().election_min_ns()) return;
+  const bool outside = standing.current() == v1::STANDING_JOINING || standing.current() == v1::STANDING_REMOVED;
+  const bool may_learn = !outside || raft.role() == raft::Role::kLeader || transfer.under_way();
+  if (!KnowsMaster(ctx.now) && may_learn && ctx.now - since <= 2 * raft.configuration().election_min_ns()) return;
   inbound.AnswerPostponed([&](ConnId conn, const Accepted& from, const Message& question) {
     if (question.kind != MessageKind::kRequest || !master.taken_over()) AnswerClient(ctx, conn, from, question);
   });

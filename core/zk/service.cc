@@ -177,7 +177,8 @@ void Service::Resign(Outlet outlet) {
 Time Service::due() const {
   const Time handshake = handshakes_.empty() ? kNever : handshakes_.front().first;
   const Time delayed = delayed_.empty() ? kNever : delayed_.begin()->first;
-  return std::min({next_turn_at_, handshake, delayed, overdue_ ? kNever : std::min(deadlines_.next(), reap_at_)});
+  const Time tick = deadlines_.next() == kNever ? kNever : awake_at_ + kStandstill / 2;
+  return std::min({next_turn_at_, handshake, delayed, tick, overdue_ ? kNever : std::min(deadlines_.next(), reap_at_)});
 }
 
 void Service::Describe(Time now, SessionId session, v1::SessionState& state) const {

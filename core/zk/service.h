@@ -64,6 +64,9 @@ class Service {
   void Describe(Time now, SessionId session, v1::SessionState& state) const;
 
  private:
+  // The service asks for a step twice as often, so after a longer gap the master was held up itself.
+  static constexpr Duration kStandstill = kSecond;
+
   enum class Stage : uint8_t {
     kHandshake,  // its first request has not been taken
     kLogging,    // its handshake or its closeSession is in the log, and nothing behind that is taken

@@ -14,8 +14,6 @@
 namespace bramah::zk {
 namespace {
 
-// A master takes a step with every heartbeat, so after a longer gap it was held up itself.
-constexpr Duration kStandstill = kSecond;
 constexpr size_t kReapBytesMax = 256 << 10;
 
 struct Handshake {

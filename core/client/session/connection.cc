@@ -60,6 +60,8 @@ void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
   phase_ = Phase::kUp;
   locator_.Greeted();
   if (now - dialled_at_ < config_->stall >> kSlowDials) slow_dials_ = 0;
+  round_trip_ = std::min(now - dialled_at_, config_->stall);
+  pinged_at_ = dialled_at_;
   heard_at_ = now;
   asked_at_ = kNever;
   member_ = ReplicaId(up.peer->member());
@@ -115,8 +117,9 @@ bool Connection::Hear(Time now, ConnId conn) {
   return true;
 }
 
-void Connection::OnPing(const v1::Ping& ping, Effects& out) const {
+void Connection::OnPing(const v1::Ping& ping, Effects& out) {
   BRAMAH_CHECK(phase_ == Phase::kUp);
+  if (ping.reply() && ping.number() == pings_) round_trip_ = std::min(round_trip_, heard_at_ - pinged_at_);
   if (ping.reply()) return;
   v1::Ping& answer = out.Send<v1::Ping>(conn_);
   answer.set_number(ping.number());

@@ -49,7 +49,7 @@ class Connection {
   void OnDown(Time now, const ConnDown& down);
   // Something arrived on `conn`. False: not on the present stream, to be ignored.
   bool Hear(Time now, ConnId conn);
-  void OnPing(const v1::Ping& ping, Effects& out) const;
+  void OnPing(const v1::Ping& ping, Effects& out);
   // Asks for how long the session may use its cache; returns the number of the Ping. REQUIRES: up().
   uint64_t AskForCache(const Session& session, Effects& out);
   // The peer says why it closes the stream: another endpoint is tried, as if it had said nothing.
@@ -106,8 +106,8 @@ class Connection {
   // A dial may take 250 ms, 500 ms, 1 s, 2 s: a machine that is off says nothing, and there are others; but to who is far away all
   // are slow.
   Duration DialMax() const { return std::max<Duration>(config_->stall >> (kSlowDials - slow_dials_), 1); }
-  // After so much silence a stream is abandoned.
-  Duration SilenceMax() const { return need_ == Need::kAnswers ? config_->stall / haste_ : config_->stall; }
+  // After so much silence a stream is abandoned. The answer to a Ping has half of it, which must exceed a round trip.
+  Duration SilenceMax() const { return std::max(config_->stall / (need_ == Need::kAnswers ? haste_ : 1), 3 * round_trip_); }
 
   const ClientConfig* config_;
   Locator locator_;
@@ -116,6 +116,7 @@ class Connection {
   uint64_t dials_ = 0;          // also the connection number
   Time dialled_at_ = 0;
   int slow_dials_ = 0;          // that took too long, since one was quick
+  Duration round_trip_ = 0;     // the shortest on the stream, of its handshake or a Ping
   Time heard_at_ = 0;           // last arrival on the stream
   Time asked_at_ = kNever;      // first Ping since then
   Time pinged_at_ = 0;          // latest Ping

@@ -85,5 +85,14 @@ TEST_F(SeekersTest, WhoHasGoneIsForgotten) {
   EXPECT_EQ(Told(), "");
 }
 
+TEST_F(SeekersTest, AreNotKeptWaitingByASpare) {
+  LoneServer spare(3, true, [](ServerConfig& config) { config.bootstrap.clear_members(); });
+  const ConnId client = spare.Connect();
+  spare.Send(client, LoneServer::CreateOf(1));
+  const auto replies = spare.Take<v1::CreateSessionReply>(client);
+  ASSERT_EQ(replies.size(), 1U);
+  EXPECT_EQ(replies[0].code(), v1::NOT_MASTER);
+}
+
 }  // namespace
 }  // namespace bramah::replica
