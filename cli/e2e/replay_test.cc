@@ -43,8 +43,7 @@ TEST_F(ReplayTest, NoOutputOverwritesThePlan) {
 TEST_F(ReplayTest, AWrittenPlanHasTheDefaultsOfTheServer) {
   const std::string help = Run({"server", "--help"}).out;
   const auto of = [&help](const std::string& option) {
-    const std::string value = WordAfter(help.substr(help.find("\n  " + option + " ")), "(default: ");
-    return value.substr(0, value.find(')'));
+    return WordAfter(help.substr(help.find("\n  " + option + " ")), "=");
   };
   std::ofstream(scratch_ + "/unset") << "replicas: 3";
   std::ofstream(scratch_ + "/set") << "replicas: 3 knobs { election_min: " << of("--election-min")

@@ -41,7 +41,7 @@ std::vector<std::string> NotesOnOption(const CLI::Option& option) {
   std::set<std::string> excluded;  // CLI11 orders them by address
   for (const CLI::Option* other : option.get_excludes()) excluded.insert(other->get_name());
   if (!excluded.empty()) notes.push_back("not with " + absl::StrJoin(excluded, " or "));
-  if (option.get_expected_min() > 0 && !option.get_default_str().empty()) notes.push_back("default: " + option.get_default_str());
+  if (option.get_positional() && !option.get_default_str().empty()) notes.push_back("default: " + option.get_default_str());
   std::erase(notes, "");
   return notes;
 }
@@ -50,9 +50,11 @@ std::vector<std::string> NotesOnOption(const CLI::Option& option) {
 
 std::string HelpFormat::make_option_opts(const CLI::Option* option) const {
   if (option->get_positional() || option->get_expected_min() == 0) return "";
-  if (const std::string choices = ChoicesOfOption(*option); !choices.empty()) return " " + choices;
+  // Scripts read defaults in this form.
+  const std::string preset = option->get_default_str().empty() ? "" : "=" + option->get_default_str();
+  if (const std::string choices = ChoicesOfOption(*option); !choices.empty()) return " " + choices + preset;
   const std::string type = option->get_type_name();
-  return " " + (RangeOfOption(*option).empty() ? type : type.substr(0, type.rfind(':')));
+  return " " + (RangeOfOption(*option).empty() ? type : type.substr(0, type.rfind(':'))) + preset;
 }
 
 std::string HelpFormat::make_option_desc(const CLI::Option* option) const {
