@@ -244,6 +244,7 @@ void Actor::Begin(uint32_t task) {
     case v1::Operation::TRY_LOCK:
       return BeginLock(task);
     case v1::Operation::EPHEMERAL:
+      if (operation.directory()) return OpenOwn(task, v1::OPEN_MAY_CREATE | v1::OPEN_DIRECTORY | v1::OPEN_EPHEMERAL);
       return OpenOwn(task, v1::OPEN_WRITE | v1::OPEN_MAY_CREATE | OwnedOr(v1::OPEN_EPHEMERAL, operation));
     case v1::Operation::WATCH:
       return BeginWatch(task);
@@ -489,15 +490,6 @@ std::string Actor::Value(uint32_t number) const {
 }
 
 // ------------------------------------------------------------------------------------------------------------------- liveness
-
-std::vector<CallId> Actor::Unanswered() const {
-  std::vector<CallId> unanswered;
-  for (const PendingCall& call : calls_) {
-    const bool waits = call.command.kind() == v1::ACQUIRE && !call.command.try_only();
-    if (call.id && !waits) unanswered.push_back(call.id);
-  }
-  return unanswered;
-}
 
 std::string Actor::Describe() const {
   for (const PendingCall& call : calls_) {

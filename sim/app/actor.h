@@ -51,7 +51,7 @@ class Actor : public Application {
   // ---- for the liveness phase
   bool idle() const override { return tasks_in_use_ == 0 && calls_in_flight_ == 0 && session_ == Session::kOpen; }
   // Calls without an answer, but for those that wait for a lock: that may take as long as its holder likes.
-  std::vector<CallId> Unanswered() const override;
+  bool calling() const override { return calls_in_flight_ > 0; }
   // What it still waits for, in words.
   std::string Describe() const override;
   // Sum of the times that unfinished tasks mean to hold something.

@@ -106,8 +106,8 @@ class Application {
 
   // ---- for the liveness phase
   virtual bool idle() const { return true; }
-  // Calls without an answer, but for those that wait for a lock: that may take as long as its holder likes.
-  virtual std::vector<CallId> Unanswered() const { return {}; }
+  // Whether a call of the plan is unanswered.
+  virtual bool calling() const { return false; }
   // What it still waits for, in words.
   virtual std::string Describe() const { return {}; }
   // Sum of the times that unfinished tasks mean to hold something.

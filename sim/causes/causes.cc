@@ -9,6 +9,7 @@
 #include "sim/causes/admission_causes.h"
 #include "sim/causes/cache_duty.h"
 #include "sim/causes/cell_replay.h"
+#include "sim/causes/detection_duty.h"
 #include "sim/causes/hindrances.h"
 #include "sim/causes/intents.h"
 #include "sim/causes/lock_causes.h"
@@ -26,8 +27,9 @@ namespace {
 // Hands what happens in the world to the checkers of this package, in the order that they need.
 class CauseCheckers : public Observer {
  public:
-  CauseCheckers(const World& world, Reporter* reporter)
+  CauseCheckers(const World& world, EntryObserver* entries, Reporter* reporter)
       : world_(world),
+        entries_(entries),
         reporter_(reporter),
         hindrances_(&world),
         intents_(world.plan().clients()),
@@ -59,6 +61,8 @@ class CauseCheckers : public Observer {
 
   void Restored(Time, const cell::Cell&) override { replay_.Restored(); }
 
+  void Garbled(Time, ProcessId process) override { processes_[process].detection.Garbled(); }
+
   void Sent(Time at, MessageId id, ProcessId from, ProcessId to, MessageKind kind) override {
     hindrances_.Sent(at, id, from, to, kind);
   }
@@ -67,9 +71,9 @@ class CauseCheckers : public Observer {
 
   void Delivered(Time, ProcessId from, ProcessId to, const Message& message) override {
     sender_ = from;
-    if (const auto* const hello = message.As<v1::Hello>(); hello != nullptr && hello->cell_id() != 0) {
-      const uint64_t before = std::exchange(cell_id_, hello->cell_id());
-      if (before != 0 && before != cell_id_) refusals_.Allow(v1::MIXED_CELLS);
+    const auto* const hello = message.As<v1::Hello>();
+    if (hello != nullptr && hello->cell_id() != 0 && !world_.IsReplica(to) && !world_.IsStranger(to)) {
+      intents_.Of(NumberOf(to)).cells.insert(hello->cell_id());
     }
     const auto* const request = Unwrapped(message).As<v1::Request>();
     if (request != nullptr && request->stale() && world_.IsReplica(to)) ConsiderBacklog(*world_.NodeOf(to)->server_view());
@@ -117,6 +121,7 @@ class CauseCheckers : public Observer {
     ProxyDuty proxy;
     CacheDuty cache;
     ReplacementDuty replacements;
+    DetectionDuty detection;
   };
 
   LastHindered Hindered() const {
@@ -130,7 +135,8 @@ class CauseCheckers : public Observer {
             {&plan.knobs(), reporter_},
             {&plan, Hindered(), reporter_},
             CacheDuty(reporter_),
-            {plan.knobs().dead_for_ns(), reporter_}};
+            {plan.knobs().dead_for_ns(), reporter_},
+            DetectionDuty(reporter_)};
   }
 
   uint32_t NumberOf(ProcessId process) const { return process + 1 - (world_.IsReplica(process) ? 0 : world_.replicas()); }
@@ -147,6 +153,7 @@ class CauseCheckers : public Observer {
   void AfterReplicaStep(const SeenStep& step, OfProcess& own) {
     own.admission.AfterStep(step);
     own.snapshots.AfterStep(step);
+    own.detection.AfterStep(step, sender_ + 1);
     if (!step.server->ready) return;
     own.master.AfterStep(step);
     sessions_.AfterReplicaStep(step);
@@ -154,13 +161,18 @@ class CauseCheckers : public Observer {
     if (world_.plan().knobs().request_rate() != 0) ConsiderBacklog(*step.server);
     bool first = true;
     size_t sessions = 0;
-    const auto before = [&](const cell::Cell& cell, const v1::Command&, const CoreEvent& applied) {
+    const auto before = [&](const AppliedEntry& entry, const cell::Cell& cell) {
+      const CoreEvent& applied = entry.event;
+      entries_->BeforeEntry(entry, cell);
       if (std::exchange(first, false)) ConsiderNewest(step);
       if (applied.code != v1::OK && applied.code != v1::QUEUED) refusals_.Consider(cell, applied.session);
       locks_.BeforeEntry(cell);
       sessions = cell.session_count();
     };
-    const auto after = [&](const cell::Cell& cell, const v1::Command& command, const CoreEvent& applied) {
+    const auto after = [&](const AppliedEntry& entry, const cell::Cell& cell) {
+      const v1::Command& command = entry.command;
+      const CoreEvent& applied = entry.event;
+      entries_->AfterEntry(entry, cell);
       if (cell.session_count() < sessions) sessions_.Applied(step.at, command, sessions - cell.session_count());
       locks_.AfterEntry(step.at, cell, command);
       intents_.Applied(cell.last());
@@ -186,6 +198,7 @@ class CauseCheckers : public Observer {
   }
 
   const World& world_;
+  EntryObserver* entries_;
   Reporter* reporter_;
   Hindrances hindrances_;
   CellReplay replay_;
@@ -195,15 +208,12 @@ class CauseCheckers : public Observer {
   RefusalCauses refusals_;
   std::vector<OfProcess> processes_;
   ProcessId sender_ = 0;  // of the latest message that was delivered
-  uint64_t cell_id_ = 0;  // in the latest handshake
 };
 
 }  // namespace
 
-std::vector<std::unique_ptr<Observer>> MakeCauseCheckers(const World& world, Reporter* reporter) {
-  std::vector<std::unique_ptr<Observer>> checkers;
-  checkers.push_back(std::make_unique<CauseCheckers>(world, reporter));
-  return checkers;
+std::unique_ptr<Observer> MakeCauseCheckers(const World& world, EntryObserver* entries, Reporter* reporter) {
+  return std::make_unique<CauseCheckers>(world, entries, reporter);
 }
 
 }  // namespace bramah::sim

@@ -3,15 +3,15 @@
 #define BRAMAH_SIM_CAUSES_CAUSES_H_
 
 #include <memory>
-#include <vector>
 
+#include "sim/check/entry_observer.h"
 #include "sim/check/reporter.h"
 #include "sim/world/observer.h"
 
 namespace bramah::sim {
 
-// Both arguments outlive the result.
-std::vector<std::unique_ptr<Observer>> MakeCauseCheckers(const World& world, Reporter* reporter);
+// They replay each entry on a copy of the state, and show that to `entries` too. All arguments outlive the result.
+std::unique_ptr<Observer> MakeCauseCheckers(const World& world, EntryObserver* entries, Reporter* reporter);
 
 }  // namespace bramah::sim
 

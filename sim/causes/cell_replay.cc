@@ -16,16 +16,22 @@ void CellReplay::Follow(const SeenStep& step, Visit before, Visit after) {
   }
   cell::Cell& cell = cells_.back();
   Probes unused;
-  for (const CoreEvent& event : step.effects.events()) {
+  const auto events = step.effects.events();
+  for (size_t i = 0; i < events.size(); ++i) {
+    const CoreEvent& event = events[i];
     if (event.kind != CoreEvent::kApplied || event.index != applied_.Next() || event.index <= view.log->base()) continue;
     applied_ = event.index;
     const raft::Entry& entry = view.log->At(event.index);
     const std::string_view payload = entry.payload();
     if (entry.kind() != raft::EntryKind::kCommand) continue;
     if (!command_.ParseFromArray(payload.data(), static_cast<int>(payload.size()))) continue;
-    before(cell, command_, event);
+    size_t parts = 0;
+    while (i + parts + 1 < events.size() && events[i + parts + 1].kind == CoreEvent::kPartApplied) ++parts;
+    const auto changes = parts == 0 ? events.subspan(i, 1) : events.subspan(i + 1, parts);
+    const AppliedEntry applied{step.at, ReplicaId(step.number), command_, event, changes, step.effects};
+    before(applied, cell);
     cell.Apply(event.index, entry.cluster_time(), command_, result_, unused);
-    after(cell, command_, event);
+    after(applied, cell);
   }
   applied_ = view.applied;
   if (cell.digest() != view.cell->digest()) cell = *view.cell;  // the cell has forked, which others report

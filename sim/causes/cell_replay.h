@@ -8,13 +8,13 @@
 #include "absl/functional/function_ref.h"
 #include "core/cell/cell.h"
 #include "sim/causes/seen_step.h"
+#include "sim/check/entry_observer.h"
 
 namespace bramah::sim {
 
 class CellReplay {
  public:
-  // Gets the state, the entry's command, and the replica's event about it.
-  using Visit = absl::FunctionRef<void(const cell::Cell&, const v1::Command&, const CoreEvent&)>;
+  using Visit = absl::FunctionRef<void(const AppliedEntry&, const cell::Cell&)>;
 
   // Applies the entries that this replica is the first to apply, each between `before` and `after`.
   void Follow(const SeenStep& step, Visit before, Visit after);

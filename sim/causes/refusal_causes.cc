@@ -116,6 +116,7 @@ CodeSet RefusalCauses::CausesInClient(const ClientIntent& intent, const OpenCall
   const v1::Command& command = call.command;
   const v1::CommandKind kind = command.kind();
   CodeSet codes = RefusalsOfForm(command);
+  codes.AddIf(intent.cells.size() > 1, v1::MIXED_CELLS);
   if (command.stale() || kind == v1::OPEN_SESSION) return codes;
   codes.AddIf(intent.state == SessionState::kNone, v1::NO_SESSION);
   codes.AddIf(intent.state == SessionState::kExpired, v1::SESSION_EXPIRED);

@@ -12,6 +12,7 @@
 #include "core/api/sequencer.h"
 #include "core/client/calls/handle_ids.h"
 #include "sim/base/command_facts.h"
+#include "sim/base/incarnation.h"
 
 namespace bramah::sim {
 namespace {
@@ -120,7 +121,7 @@ class RefusalModel {
     const bool held = node != nullptr && node->lock.mode() == sequencer.mode &&
                       std::any_of(node->lock.holders().begin(), node->lock.holders().end(), is_it);
     codes_.AddIf(!held || (mode != v1::FREE && mode != sequencer.mode), v1::SEQUENCER_INVALID);
-    codes_.AddIf(!held, v1::BAD_SEQUENCER);  // a restore or changes of the secret may have taken the key that signed it
+    codes_.AddIf(IncarnationOf(sequencer.generation) != IncarnationOf(cell_.last()), v1::BAD_SEQUENCER);  // of another key
   }
 
   // Of a path without a node. Returns the directory in which the command would create one.

@@ -9,10 +9,12 @@
 #include "core/cell/cell.h"
 #include "core/cell/invariants.h"
 #include "core/client/calls/handle_ids.h"
+#include "core/raft/raft.h"
 #include "sim/base/by_client.h"
 #include "sim/base/incarnation.h"
 #include "sim/check/data/acl_checker.h"
 #include "sim/check/data/cache_checker.h"
+#include "sim/check/data/ephemeral_checker.h"
 #include "sim/check/data/event_checker.h"
 #include "sim/check/data/history_checker.h"
 #include "sim/check/data/reply_checker.h"
@@ -23,11 +25,7 @@
 #include "sim/check/lock/fencing_checker.h"
 #include "sim/check/lock/fifo_checker.h"
 #include "sim/check/lock/lock_checker.h"
-#include "sim/check/raft/authority_checker.h"
-#include "sim/check/raft/configuration_checker.h"
-#include "sim/check/raft/digest_checker.h"
-#include "sim/check/raft/durability_checker.h"
-#include "sim/check/raft/raft_checker.h"
+#include "sim/check/raft/replica_checkers.h"
 #include "sim/check/reporter.h"
 #include "sim/check/session/epoch_checker.h"
 #include "sim/check/session/exactly_once_checker.h"
@@ -43,15 +41,12 @@ namespace {
 constexpr uint64_t kRecheckEvery = 64;  // steps, in paranoid mode
 
 // The checkers that start anew with each incarnation of the cell.
-struct IncarnationCheckers {
+struct IncarnationCheckers : ReplicaCheckers {
   IncarnationCheckers(const CheckContext& c, Reporter* reporter)
-      : raft(c.replicas, reporter),
-        durability(c.replicas, c.synced_late, &raft, reporter),
-        configurations(c.replicas, reporter),
-        authority(c.replica_clocks, reporter),
-        digest(c.replicas, reporter),
+      : ReplicaCheckers(c.replica_clocks, c.synced_late, reporter),
         epochs(c.replicas, reporter),
         locks(reporter),
+        ephemerals(reporter),
         fifo(reporter),
         delays(c.rho_ppm, reporter),
         handle_states(reporter),
@@ -59,13 +54,9 @@ struct IncarnationCheckers {
         waits(c.replica_clocks, reporter, c.chosen_lease),
         replies(reporter) {}
 
-  RaftChecker raft;
-  DurabilityChecker durability;
-  ConfigurationChecker configurations;
-  AuthorityChecker authority;
-  DigestChecker digest;
   EpochChecker epochs;
   LockChecker locks;
+  EphemeralChecker ephemerals;
   FifoChecker fifo;
   DelayChecker delays;
   HandleStateChecker handle_states;
@@ -118,7 +109,6 @@ struct Checkers::State {
   }
 
   void Applied(Time at, ReplicaId replica, const CoreEvent& event);
-  void Changed(const CoreEvent& event);
   void Recheck(Time at, ReplicaId replica, const replica::ServerView& view);
   void Inherit(const cell::Cell& restored);
   bool IsOfReplacedFork(SessionId session) const { return forks.contains(IncarnationOf(session)); }
@@ -160,18 +150,9 @@ struct Checkers::State {
 Checkers::Checkers(const CheckContext& context) : state_(std::make_unique<State>(context)) {}
 Checkers::~Checkers() = default;
 
-void Checkers::ReplicaBooted(Time, ReplicaId replica) {
-  state_->present->raft.Booted(replica);
-  state_->present->digest.Booted(replica);
-  state_->present->configurations.Booted(replica);
-  state_->present->authority.Stopped(replica);
-}
+void Checkers::ReplicaBooted(Time, ReplicaId replica) { state_->present->Booted(replica); }
 
-void Checkers::ReplicaCrashed(Time, ReplicaId replica, bool machine) {
-  state_->present->durability.Crashed(replica, machine);
-  state_->present->raft.Crashed(replica);
-  state_->present->authority.Stopped(replica);
-}
+void Checkers::ReplicaCrashed(Time, ReplicaId replica, bool machine) { state_->present->Crashed(replica, machine); }
 
 void Checkers::DiskLost(ReplicaId replica) {
   state_->disks[replica.value() - 1].lost = true;
@@ -185,41 +166,29 @@ void Checkers::RequestArrived(ReplicaId replica, const v1::Request& request, Con
   state_->present->epochs.Arrived(replica, request);
 }
 
+void Checkers::BeforeStaleReads(const replica::ServerView& view) {
+  if (view.ready && (view.applied < view.commit || view.raft->Incoming() != nullptr)) {
+    state_->stale.BeforeStep(view.applied, *view.cell);
+  }
+}
+
 void Checkers::AfterReplicaStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   State& s = *state_;
   ++s.steps;
   if (s.reporter.failed()) return;
   if (view.durable) s.disks[replica.value() - 1].used = true;
   if (view.ready && view.applied && std::exchange(s.present->inherits, false)) s.Inherit(*view.cell);
-  const LogIndex rewritten = s.present->raft.AfterStep(at, replica, view);
-  s.present->configurations.AfterStep(at, replica, view);
-  s.present->authority.AfterStep(at, replica, view);
+  s.present->AfterStep(at, replica, view, effects);
   s.present->epochs.AfterStep(replica, view.epoch, effects.events());
-  const LogIndex before = s.present->applied_max;
-  bool recovered = false;
   for (const CoreEvent& event : effects.events()) {
     if (event.kind == CoreEvent::kApplied) s.Applied(at, replica, event);
-    if (event.kind == CoreEvent::kPartApplied && event.index > before) s.Changed(event);
     if (event.kind == CoreEvent::kEntryAppended) s.present->delays.Appended(at, event.index, event.term);
-    recovered = recovered || event.kind == CoreEvent::kRecovered;
-  }
-  s.present->durability.AfterStep(at, replica, view, rewritten, recovered);
-  if (view.ready) s.present->digest.AfterStep(at, replica, view);
-  if (s.present->applied_max != before && view.cell != nullptr) {
-    s.features = view.cell->features();
-    const auto held = s.present->locks.AfterStep(at, replica, *view.cell);
-    s.present->acls.AfterStep(at, *view.cell);
-    s.present->handle_states.AfterStep(at, *view.cell);
-    if (held.has_value()) s.present->fifo.Look(at, *view.cell, *held);
-    if (held.has_value()) s.fencing.Look(at, *held);
-    if (held.has_value()) s.present->delays.Look(at, *held);
   }
   s.present->open = s.present->open || view.phase == replica::Phase::kServing;
   if (s.present->open && view.cell != nullptr && view.applied == s.present->applied_max) {
     s.caches.Look(at, *view.cell);
     s.proxy_caches.Look(at, *view.cell);
   }
-  if (view.cell != nullptr) s.present->acls.LookBefore(at, view.applied, *view.cell);
   if (view.cell != nullptr) s.stale.AfterStep(at, replica, view.applied, *view.cell, effects);
   if (view.cell != nullptr && view.phase != replica::Phase::kNone)
     s.present->replies.AfterStep(at, view.applied, *view.cell, effects);
@@ -235,16 +204,34 @@ void Checkers::State::Applied(Time at, ReplicaId replica, const CoreEvent& event
   proxies.Applied(at, event);
   exactly_once.Applied(at, event);
   present->epochs.Applied(at, event);
-  Changed(event);
 }
 
-void Checkers::State::Changed(const CoreEvent& event) {
-  present->locks.Applied(event);
-  present->fifo.Applied(event);
-  present->delays.Applied(event);
-  present->acls.Applied(event);
-  certainties.Applied(event);
-  present->handle_states.Applied(event);
+void Checkers::BeforeEntry(const AppliedEntry& entry, const cell::Cell& cell) {
+  IncarnationCheckers& present = *state_->present;
+  present.replies.CheckReads(entry.at, entry.event.index.Prev(), cell, entry.effects);
+  present.ephemerals.BeforeEntry(entry, cell);
+  for (const CoreEvent& change : entry.changes) present.acls.BeforeChange(entry.at, change, cell);
+}
+
+void Checkers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
+  IncarnationCheckers& present = *state_->present;
+  state_->features = cell.features();
+  for (const CoreEvent& change : entry.changes) {
+    present.fifo.Applied(change);
+    present.delays.Applied(change);
+    state_->certainties.Applied(change);
+    present.handle_states.Applied(change);
+    present.acls.AfterChange(entry.at, change, cell);
+  }
+  present.handle_states.AfterEntry(entry.at, cell);
+  present.ephemerals.AfterEntry(entry, cell);
+  present.delays.LookAtPending(entry.at, cell.time(), cell.delays());
+  if (std::none_of(entry.changes.begin(), entry.changes.end(), LockChecker::MayChangeLocks)) return;
+  const std::vector<cell::LockView> held = cell.HeldLocks();
+  present.locks.CheckLocks(entry.at, entry.replica, held, &cell);
+  present.fifo.Look(entry.at, cell, held);
+  state_->fencing.Look(entry.at, held);
+  present.delays.Look(entry.at, held);
 }
 
 void Checkers::State::Recheck(Time at, ReplicaId replica, const replica::ServerView& view) {
@@ -255,8 +242,6 @@ void Checkers::State::Recheck(Time at, ReplicaId replica, const replica::ServerV
   present->raft.Recheck(at, replica, view);
   present->digest.Recheck(at, replica, view);
   const cell::CellView cell_view = view.cell->View();
-  // Generations are followed along the newest state; what a replica that lags behind holds was looked at when it was new.
-  if (view.applied == present->applied_max) present->locks.CheckLocks(at, replica, view.cell->HeldLocks(), view.cell);
   if (const auto broken = cell::CheckInvariants(cell_view)) {
     reporter.Report("core.check", at, "r" + std::to_string(replica.value()) + ": " + *broken);
   }
@@ -266,6 +251,8 @@ void Checkers::DiskOperation(Time, ReplicaId replica, const FileOp& op) {
   state_->present->durability.Carried(replica, op);
   if (SpareDisk& disk = state_->disks[replica.value() - 1]; !disk.used) disk.ops.push_back(op);
 }
+
+void Checkers::SyncFailed(ReplicaId replica, FileId file) { state_->present->durability.SyncFailed(replica, file); }
 
 void Checkers::MessageLeft(Time at, ReplicaId from, const Claim& claim) {
   if (!state_->reporter.failed()) state_->present->durability.MessageLeft(at, from, claim);
@@ -397,6 +384,7 @@ void Checkers::Restored(Time at, uint32_t incarnation, ReplicaId founder, const 
 void Checkers::State::Inherit(const cell::Cell& restored) {
   const std::vector<SavedFile> files = SavedFilesOf(restored);
   for (HistoryChecker& history : histories) history.Restored(incarnation, files);
+  present->ephemerals.Inherit(restored);
 }
 
 Reporter* Checkers::reporter() { return &state_->reporter; }

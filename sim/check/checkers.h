@@ -21,6 +21,7 @@
 #include "sim/app/resource.h"
 #include "sim/base/claim.h"
 #include "sim/base/local_clock.h"
+#include "sim/check/entry_observer.h"
 #include "sim/check/reporter.h"
 #include "sim/check/violation.h"
 
@@ -41,7 +42,7 @@ struct CheckContext {
   std::vector<std::string> refused_excuses;
 };
 
-class Checkers {
+class Checkers final : public EntryObserver {
  public:
   explicit Checkers(const CheckContext& context);
   ~Checkers();
@@ -54,10 +55,16 @@ class Checkers {
   void DiskLost(ReplicaId replica);
   // A Request is given to a live replica; AfterReplicaStep of that step follows.
   void RequestArrived(ReplicaId replica, const v1::Request& request, ConnId conn = ConnId());
+  // Before a step in which the replica may answer stale reads.
+  void BeforeStaleReads(const replica::ServerView& view);
   // After every Step of a live replica, before its effects are carried out.
   void AfterReplicaStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
+  // These two follow AfterReplicaStep.
+  void BeforeEntry(const AppliedEntry& entry, const cell::Cell& cell) override;
+  void AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) override;
   // The disk under a replica carried out an operation (kSyncData, kSyncDir: completed; kWrite: in the page cache).
   void DiskOperation(Time at, ReplicaId replica, const FileOp& op);
+  void SyncFailed(ReplicaId replica, FileId file);
   // A message of a replica leaves for the network; all its `after` were satisfied according to the world.
   void MessageLeft(Time at, ReplicaId from, const Claim& claim);
   void AfterClientStep(Time at, uint32_t client, const client::ClientView& view, const Effects& effects);

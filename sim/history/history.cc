@@ -318,8 +318,7 @@ History::Anomaly History::Refused(Operation operation, const Pending& pending, c
   if (pending.kind == v1::BATCH) return {};  // a correct one, too, is about any of its parts
   switch (outcome.code()) {
     case v1::NOT_FOUND:
-      // Below a directory that may come and go, the missing name may as well be the directory's.
-      if ((pending.kind != v1::OPEN && !pending.named) || ParentPath(pending.path) != "/") return {};
+      if (pending.kind != v1::OPEN && !pending.named) return {};
       operation.kind = Operation::kAbsent;
       operation.instance = 0;
       break;

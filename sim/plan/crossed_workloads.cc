@@ -1,4 +1,5 @@
 // Every kind of operation on every kind of node. The other workloads keep each kind of node for a few operations.
+#include <algorithm>
 #include <array>
 #include <string>
 
@@ -39,6 +40,8 @@ class Crossing {
     if (dice_.Hit(200'000)) Add(v1::Operation::BATCH, "f", 15'000).set_deletes(true);
     if (dice_.Hit(200'000)) Add(v1::Operation::LIST, "", 20'000);
     if (dice_.Hit(150'000)) Add(v1::Operation::END_SESSION, "", 10'000).set_hold_ns(6 * plan_.network().delay_max_ns());
+    if (dice_.Hit(200'000)) AddEphemeralDirectory();
+    if (dice_.Hit(100'000) && settings_.lock_delay_max > 0) AddLostReaders();
   }
 
  private:
@@ -60,6 +63,39 @@ class Crossing {
     Add(v1::Operation::EPHEMERAL, "d0/f", 20'000).set_paths(3);
     Add(v1::Operation::LIST, "d", 20'000);
     Add(v1::Operation::REMOVE, "d", 15'000);
+  }
+
+  // It outlives its last handle, and vanishes with its last child while clients cache it.
+  void AddEphemeralDirectory() {
+    const Duration gap = 8 * (plan_.network().delay_max_ns() + plan_.disk().sync_max_ns());
+    for (int round = 0; round < 8; ++round) {
+      const Time at = dice_.In(0, plan_.duration_ns());
+      if (at + 6 * gap > plan_.duration_ns()) continue;
+      AddOne(v1::Operation::EPHEMERAL, "/g", at, 2 * gap).set_directory(true);
+      AddOne(v1::Operation::EPHEMERAL, "/g/f", at + gap, dice_.In(0, 5 * gap));
+      AddOne(v1::Operation::STAT, "/g", at + 3 * gap).set_at_path(round > 0);
+      AddOne(v1::Operation::LIST, "/", at + 3 * gap);
+      AddOne(v1::Operation::LIST, "/", at + 4 * gap);
+    }
+  }
+
+  v1::Operation& AddOne(v1::Operation::Kind kind, const char* path, Time at, Duration hold = 0) {
+    v1::Operation& operation = *plan_.add_operation();
+    operation.set_kind(kind);
+    operation.set_client("c" + std::to_string(dice_.In(1, plan_.clients())));
+    operation.set_path(path);
+    operation.set_at_ns(at);
+    operation.set_hold_ns(hold);
+    return operation;
+  }
+
+  // Several shared holders lose a lock together, each with its own lock-delay.
+  void AddLostReaders() {
+    v1::Workload& readers = Add(v1::Operation::LOCK, "r", 80'000);
+    readers.set_shared(true);
+    readers.set_hold_ns(std::min(4 * kSecond, 8 * readers.every_ns() / plan_.clients()));
+    Add(v1::Operation::REMOVE, "r", 15'000).set_if_seen(false);
+    Add(v1::Operation::TRY_LOCK, "r", 20'000).set_shared(false);
   }
 
   v1::Workload& Add(v1::Operation::Kind kind, const std::string& prefix, uint64_t ppm) {

@@ -73,6 +73,7 @@ void Write(const Draft& draft, v1::Operation* operation) {
   operation->set_relative(workload.relative());
   operation->set_deletes(workload.deletes());
   operation->set_rare(workload.rare());
+  operation->set_directory(workload.directory());
   if (workload.fenced()) operation->set_fenced(draft.fenced);
 }
 

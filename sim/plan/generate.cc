@@ -459,6 +459,7 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   if (settings.mixed) {
     AddCrossedWorkloads(settings, plan);
     DivideWork(plan);
+    AddHardwareFaults(plan);
   }
   if (settings.operations > 0) HurrySome(plan);
   if ((operated || settings.zk_operations > 0) && options.service == 0) AddZooKeeperClients(settings, plan);

@@ -259,6 +259,17 @@ void AddLargeFiles(const Settings& settings, v1::Plan& plan) {
   }
 }
 
+// A write that replicas of the earliest release cannot take. It waits for all members, so none may be gone for good.
+void AddOversizedWrite(const Settings& settings, v1::Plan& plan) {
+  const bool all_stay = settings.rotten_replicas + settings.replicas_away == 0 && settings.members_change_every == 0;
+  if (settings.story != Story::kUpgrade || !all_stay || settings.state_bytes > 0) return;
+  Author author(plan, kStateTimes);
+  plan.mutable_knobs()->set_frame_bytes_max(kLargeFileBytes / 2);
+  v1::Operation& write = author.Order(v1::Operation::SET, author.During(5, 40));
+  write.set_path("/oversized");
+  write.set_bytes(kLargeFileBytes / 2);
+}
+
 // The other cell of the same name loses replicas, too.
 void StrikeStrangers(const Settings& settings, v1::Plan& plan) {
   const auto is_stranger = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::STRANGER; };
@@ -333,6 +344,7 @@ void AddOperator(const Settings& settings, v1::Plan& plan) {
   AddOrders(settings, plan);
   AddRiskyRemoval(settings, plan);
   AddLargeFiles(settings, plan);
+  AddOversizedWrite(settings, plan);
   StrikeStrangers(settings, plan);
   if (plan.operators() == 0 || settings.mixed) return;
   auto& workloads = *plan.mutable_workload();

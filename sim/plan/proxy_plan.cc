@@ -97,10 +97,37 @@ void AddReadBursts(Dice& dice, v1::Plan& plan) {
   }
 }
 
+// While all clients read one file through their proxies, its ACL names and the ACL files change.
+void AddAclBurst(Dice& dice, v1::Plan& plan) {
+  Time at = dice.In(plan.duration_ns() / 4, plan.duration_ns() * 3 / 4);
+  const Duration gap = 2 * (plan.network().delay_max_ns() + plan.disk().sync_max_ns());
+  const auto add = [&](v1::Operation::Kind kind, const std::string& path) {
+    at += dice.In(gap, 2 * gap);
+    if (at >= plan.duration_ns()) return;
+    v1::Operation& operation = *plan.add_operation();
+    operation.set_kind(kind);
+    operation.set_at_ns(at);
+    operation.set_client("c" + std::to_string(kind == v1::Operation::GET ? dice.In(2, plan.clients()) : 1));
+    operation.set_path(path);
+    operation.set_at_path(kind == v1::Operation::GET);
+  };
+  add(v1::Operation::MAKE_DIRECTORY, "/acl");
+  add(v1::Operation::SET, "/guarded");
+  for (int round = 0; round < 12; ++round) {
+    if (round % 3 == 0) add(v1::Operation::SET_ACL, "/guarded");
+    add(v1::Operation::GRANT, "/acl/a" + std::to_string(round % 3));
+    for (int read = 0; read < 4; ++read) add(v1::Operation::GET, "/guarded");
+  }
+}
+
 }  // namespace
 
 void Proxied(Dice& dice, Settings& settings, v1::Plan& plan) {
   plan.set_clients(static_cast<uint32_t>(dice.In(3, 8)));
+  if (dice.Hit(400'000)) {  // parkings and cached reads last only as long as a reign
+    settings = Quiet(settings);
+    Lan(*plan.mutable_network());
+  }
   settings.proxies = true;
   if (dice.Hit(300'000)) settings.principals = 1;
   settings.paths = std::min(settings.paths, 3U);
@@ -115,6 +142,7 @@ void AddProxies(const Settings& settings, v1::Plan& plan) {
   StrikeProxies(dice, plan);
   if (settings.mixed) OutlastPromises(dice, plan);
   if (settings.proxies || (settings.mixed && dice.Hit(500'000))) AddReadBursts(dice, plan);
+  if (settings.proxies) AddAclBurst(dice, plan);
   const int64_t leases = settings.mixed ? dice.In(4, 10) : dice.In(settings.proxies ? 4 : 8, 16);
   DriveToProxies(dice, leases * plan.knobs().lease_ns(), plan);
   const int64_t reads = dice.LogIn(20, settings.proxies ? 4'000 : 600);

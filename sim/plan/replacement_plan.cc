@@ -61,9 +61,43 @@ void AddHindrances(Dice& dice, v1::Plan& plan) {
   if (dice.Hit(300'000)) add(v1::Fault::SLOW_LINK, "c1").set_amount(static_cast<uint64_t>(delay));
 }
 
+// A member comes back while the news of its death is on its way to the watcher.
+void AddLateReturn(Dice& dice, uint32_t listed, v1::Plan& plan) {
+  const Duration away = plan.knobs().dead_for_ns() + 2 * ElectionMinOf(plan);
+  const Time back = dice.In(8, 16) * ElectionMinOf(plan) + away;
+  const Duration delay = ElectionMinOf(plan) / 2;
+  if (back >= plan.duration_ns()) return;
+  const auto add = [&plan](v1::Fault::Kind kind, const char* from, Time at, Duration length) -> v1::Fault& {
+    v1::Fault& fault = *plan.add_fault();
+    fault.set_kind(kind);
+    fault.set_at_ns(at);
+    fault.set_for_ns(length);
+    fault.add_from(from);
+    fault.add_to("r*");
+    return fault;
+  };
+  add(v1::Fault::CUT, "follower", back - away, away);
+  add(v1::Fault::SLOW_LINK, "c1", back - 2 * delay, 4 * delay).set_amount(static_cast<uint64_t>(delay));
+  auto& operations = *plan.mutable_operation();
+  const auto looks_sooner = [&](const v1::Operation& other) {
+    return other.kind() == v1::Operation::REPLACE && other.at_ns() > back - 4 * delay && other.at_ns() < back;
+  };
+  operations.erase(std::remove_if(operations.begin(), operations.end(), looks_sooner), operations.end());
+  v1::Operation& look = *plan.add_operation();
+  look.set_kind(v1::Operation::REPLACE);
+  look.set_client("c1");
+  look.set_at_ns(back - delay - dice.In(0, delay / 4));
+  for (uint32_t id = 1; id <= listed; ++id) look.add_listed(id);
+}
+
 }  // namespace
 
-void Replacing(Dice& /*dice*/, Settings& settings, v1::Plan& /*plan*/) {
+// A member counts as dead only in a long reign, so half of the seeds have no other faults.
+void Replacing(Dice& dice, Settings& settings, v1::Plan& plan) {
+  if (dice.Hit(500'000)) {
+    settings = Quiet(settings);
+    Lan(*plan.mutable_network());
+  }
   settings.replaces = true;
   settings.stranger_every = settings.members_change_every = 0;
 }
@@ -94,6 +128,7 @@ void AddReplacements(const Settings& settings, v1::Plan& plan) {
       if (dice.Hit(800'000)) look.add_listed(id);
     }
   }
+  if (dice.Hit(500'000)) AddLateReturn(dice, plan.replicas() - reserved, plan);
 }
 
 }  // namespace bramah::sim

@@ -134,6 +134,8 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan);
 void DivideWork(v1::Plan& plan);
 // Sets limits on connections, sessions and handles that the plan's clients reach now and then. After all workloads.
 void DrawLimits(v1::Plan& plan);
+// Garbled inputs, and syncs that fail on a full disk.
+void AddHardwareFaults(v1::Plan& plan);
 
 // A workload of all clients, with `ppm` of settings.operations.
 v1::Workload& AddWorkload(const Settings& settings, v1::Plan& plan, v1::Operation::Kind kind, const char* prefix, uint64_t ppm);

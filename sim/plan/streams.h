@@ -38,7 +38,7 @@ enum class Stream : uint64_t {
   kZooKeeper = 43,    // whether a plan has ZooKeeper clients, and what they do
   kProxies = 45,      // whether a plan has proxies, and what strikes them
   kReplacement = 46,  // whether dead members of a plan are replaced without a person
-  kMixed = 50,        // entity 0: which operations meet which kinds of node; 1: limits; 2: a quiet client
+  kMixed = 50,        // entity 0: which operations meet which kinds of node; 1: limits; 2: a quiet client; 3: hardware
   // ---- while a plan runs
   kBoot = 20,         // entity: process, ordinal: boot
   kFate = 21,         // entity: link, ordinal: hash of the bytes and how often they were seen

@@ -95,6 +95,19 @@ void DivideWork(v1::Plan& plan) {
   }
 }
 
+void AddHardwareFaults(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kMixed, 3);
+  plan.mutable_disk()->set_syncs_need_space(dice.Hit(400'000) && plan.knobs().durability() == v1::Knobs::ALWAYS);
+  for (int input = 0; input <= v1::Fault::Input_MAX; ++input) {
+    if (!dice.Hit(150'000)) continue;
+    v1::Fault& fault = *plan.add_fault();
+    fault.set_kind(v1::Fault::GARBLE);
+    fault.set_input(static_cast<v1::Fault::Input>(input));
+    fault.set_at_ns(dice.In(0, plan.duration_ns() / 2));
+    fault.add_process(input == v1::Fault::TERM ? "r*" : EndpointOf(static_cast<uint32_t>(dice.In(1, FoundersOf(plan)))));
+  }
+}
+
 // Living clients always fit; what crashed ones leave behind fills the rest.
 void DrawLimits(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kMixed, 1);

@@ -83,6 +83,7 @@ void SwarmSurvey::NoteOperation(size_t seed, const v1::Operation& operation) {
   operations[operation.path()][operation.kind()].set(seed);
   if (operation.relative()) variants["relative open"].set(seed);
   if (operation.deletes()) variants["deleting batch"].set(seed);
+  if (operation.directory()) variants["ephemeral directory"].set(seed);
   if (operation.rare()) variants["rare ZooKeeper request"].set(seed);
   if (operation.kind() == v1::Operation::LIST && operation.bytes() > 0) variants["paged listing"].set(seed);
   if (operation.kind() == v1::Operation::END_SESSION && operation.hold_ns() > 0) variants["cancelled opening"].set(seed);
@@ -148,7 +149,7 @@ TEST(SwarmTest, EachOperationMeetsEachKindOfNode) {
 }
 
 TEST(SwarmTest, EachVariantOfAnOperationIsDrawn) {
-  EXPECT_EQ(Surveyed().variants.size(), 5U);
+  EXPECT_EQ(Surveyed().variants.size(), 6U);
   for (const auto& [variant, seeds] : Surveyed().variants) EXPECT_GE(PerMille(seeds), 100U) << variant;
 }
 

@@ -103,6 +103,9 @@ void CheckKnobs(const v1::Knobs& knobs, Complaints& bad) {
   bad.Need(timeout, "knobs.zk_timeout_ns", "must be between 4s and 40s");
   bad.Most(knobs.zk_window_bytes(), 256 << 10, "knobs.zk_window_bytes");
   bad.Need(knobs.zk_memory_bytes() == 0 || knobs.zk_memory_bytes() >= 1'024, "knobs.zk_memory_bytes", "is below 1,024");
+  const uint32_t all_memory = knobs.zk_all_memory_bytes();
+  bad.Need(all_memory == 0 || all_memory >= 1'024, "knobs.zk_all_memory_bytes", "is below 1,024");
+  bad.Need(knobs.frame_bytes_max() == 0 || knobs.frame_bytes_max() >= 4'096, "knobs.frame_bytes_max", "is below 4,096");
   bad.Need(knobs.rho_ppm() >= 0 && knobs.rho_ppm() <= kDriftMax, "knobs.rho_ppm", knobs.rho_ppm(), " is not in 0..", kDriftMax);
   const bool both = knobs.election_min_ns() > 0 && knobs.heartbeat_ns() > 0;
   bad.Need(!both || knobs.heartbeat_ns() < knobs.election_min_ns() / 2, "knobs.heartbeat_ns",
@@ -150,6 +153,12 @@ void CheckScopeOfFault(const v1::Fault& fault, int i, Complaints& bad) {
   const bool reversible = IsOfLinks(fault.kind()) && fault.kind() != v1::Fault::STRANGER && fault.kind() != v1::Fault::IMPOSTOR;
   bad.Need(!fault.both_ways() || reversible, at(".both_ways"), "applies only to CUT, SLOW_LINK and HOLD");
   bad.Need(fault.core().empty() || fault.kind() == v1::Fault::CALM, at(".core"), "applies only to CALM");
+  const bool garbles = fault.kind() == v1::Fault::GARBLE;
+  bad.Need(garbles || fault.input() == v1::Fault::SNAPSHOT, at(".input"), "applies only to GARBLE");
+  bad.Need(v1::Fault::Input_IsValid(fault.input()), at(".input"), "unknown value; plan.proto lists them");
+  for (const std::string& name : fault.process()) {
+    bad.Need(!garbles || name[0] != 'c', at(".process"), "GARBLE applies only to replicas");
+  }
   for (const std::string& name : fault.core()) {
     if (!NamesRole(name)) bad.Process(name, true, true, at(".core"));
   }
@@ -188,6 +197,7 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
       stranger || impostor || fault.kind() == v1::Fault::LOSE_DISK || fault.kind() == v1::Fault::WRONG_MEMBERS;
   const auto is_role = [needs_name](const std::string& name) { return NamesRole(name) && !needs_name; };
   for (const std::string& name : fault.process()) {
+    bad.Need(!disk || name[0] != 'c' || name == "c*", at(".process"), "clients have no disk; name a replica");
     if (!is_role(name)) bad.Process(name, !disk && !of_operator, !of_operator, at(".process"), strikes_strangers);
   }
   if (of_operator) CheckOperatorsFault(plan, i, bad);
@@ -220,7 +230,7 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   const bool freeze = fault.kind() == v1::Fault::FREEZE_CLOCK;
   bad.Need(!freeze || plan.clocks_lie(), at(".kind"), "FREEZE_CLOCK requires clocks_lie");
   const bool slew = fault.kind() == v1::Fault::FAST_CLOCK || fault.kind() == v1::Fault::SLOW_CLOCK;
-  bad.Need(!slew || plan.clock_watch(), at(".kind"), "slews require clock_watch");
+  bad.Need(!slew || plan.clock_watch(), at(".kind"), "slews require clock_watch; add 'clock_watch: true' to the plan");
   if (slew) bad.Most(fault.amount(), kSlewMax, at(".amount"));
   bad.Need(!slew || fault.amount() > 0, at(".amount"), "a slew must not be zero");
   // What two slews make until they are noticed must fit into what the shortest promise has to spare, with drifts of at most half
@@ -228,7 +238,8 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   const int64_t made = 2 * static_cast<int64_t>(std::min(fault.amount(), kSlewMax)) * kSlewNoticed / kMillion;
   const bool fits = !slew || plan.clocks_lie() || made <= RhoOf(plan) * (ShortestPromise(plan) / kMillion);
   bad.Need(fits, at(".amount"), fault.amount(),
-           " is too large for rho_ppm and the shortest of election_min_ns, lease_ns, lock-delays");
+           " is too large for rho_ppm and the shortest of election_min_ns, lease_ns, lock-delays; use at most ",
+           RhoOf(plan) * (ShortestPromise(plan) / kMillion) / (2 * kSlewNoticed / kMillion), ", or add 'clocks_lie: true'");
   const bool unnoticed = slew && !plan.clocks_lie() && HasFault(plan, v1::Fault::PAUSE);
   bad.Need(!unnoticed, at(".kind"), "a slew is undetectable during a PAUSE, so combining them requires clocks_lie");
   const bool time = freeze || slew || fault.kind() == v1::Fault::SLOW_LINK || fault.kind() == v1::Fault::SLOW_DISK;
@@ -257,7 +268,8 @@ void CheckLostDisks(const v1::Plan& plan, Complaints& bad) {
   }
   if (lost.empty()) return;
   const size_t founders = FoundersOf(plan);
-  bad.Need(2 * lost.size() < founders, "fault", "LOSE_DISK for ", lost.size(), " of the ", founders, " founding replicas");
+  bad.Need(2 * lost.size() < founders, "fault", "LOSE_DISK for ", lost.size(), " of the ", founders,
+           " founding replicas is no minority; use EMPTY_DIRECTORY, which is an operator's mistake");
   for (const v1::Fault::Kind kind : {v1::Fault::BIT_FLIP, v1::Fault::STOP_REPLICA, v1::Fault::STRANGER}) {
     bad.Need(!HasFault(plan, kind), "fault", "LOSE_DISK cannot be combined with ", v1::Fault::Kind_Name(kind));
   }
@@ -299,6 +311,7 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   if (takes_over) bad.Process(operation.of(), true, false, at(".of"));
   bad.Need(!operation.forbidden() || operation.kind() == v1::Operation::BATCH, at(".forbidden"), "applies only to BATCH");
   bad.Need(!operation.deletes() || operation.kind() == v1::Operation::BATCH, at(".deletes"), "applies only to BATCH");
+  bad.Need(!operation.directory() || operation.kind() == v1::Operation::EPHEMERAL, at(".directory"), "applies only to EPHEMERAL");
   bad.Need(!operation.who_may() || operation.kind() == v1::Operation::SET_ACL, at(".who_may"), "applies only to SET_ACL");
   bad.Need(takes_over == !operation.of().empty(), at(".of"), "applies only to TAKE_OVER, EVICT and ZK_EVICT");
   // The model of the checkers knows neither ZooKeeper's own znodes nor the characters that it forbids.
@@ -378,6 +391,8 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   bad.Range(disk.write_min_ns(), disk.write_max_ns(), "disk.write_min_ns", "disk.write_max_ns");
   bad.Range(disk.sync_min_ns(), disk.sync_max_ns(), "disk.sync_min_ns", "disk.sync_max_ns");
   bad.Share(uint64_t{disk.lost_ppm()} + disk.torn_ppm(), "disk.lost_ppm + torn_ppm");
+  bad.Need(!disk.syncs_need_space() || plan.knobs().durability() == v1::Knobs::ALWAYS, "disk.syncs_need_space",
+           "requires a plan whose logs are always synced");
   const uint32_t block = disk.block_bytes();
   const bool sectors = block >= 512 && block <= 4'096 && (block & (block - 1)) == 0;
   bad.Need(block == 0 || sectors, "disk.block_bytes", block, " is not a power of two from 512 to 4096");

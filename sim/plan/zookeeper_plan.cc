@@ -51,6 +51,7 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
   if (dice.Hit(250'000)) knobs.set_zk_superuser(2);  // which does not authenticate
   const int64_t memory = dice.LogIn(1'024, 4'096);
   if (dice.Hit(200'000)) knobs.set_zk_memory_bytes(static_cast<uint32_t>(memory));
+  if (dice.Hit(500'000)) knobs.set_zk_all_memory_bytes(knobs.zk_memory_bytes());
 }
 
 }  // namespace bramah::sim

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "sim/plan/plan.h"
@@ -86,10 +87,8 @@ class LeaseRulesObserver : public Observer {
 
 }  // namespace
 
-std::vector<std::unique_ptr<Observer>> MakeRuleCheckers(const World& world, Reporter* reporter) {
-  std::vector<std::unique_ptr<Observer>> checkers;
-  checkers.push_back(std::make_unique<LeaseRulesObserver>(world, reporter));
-  return checkers;
+std::unique_ptr<Observer> MakeRuleCheckers(const World& world, Reporter* reporter) {
+  return std::make_unique<LeaseRulesObserver>(world, reporter);
 }
 
 }  // namespace bramah::sim

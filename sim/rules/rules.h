@@ -3,7 +3,6 @@
 #define BRAMAH_SIM_RULES_RULES_H_
 
 #include <memory>
-#include <vector>
 
 #include "sim/check/reporter.h"
 #include "sim/world/observer.h"
@@ -11,7 +10,7 @@
 namespace bramah::sim {
 
 // Both arguments outlive the result.
-std::vector<std::unique_ptr<Observer>> MakeRuleCheckers(const World& world, Reporter* reporter);
+std::unique_ptr<Observer> MakeRuleCheckers(const World& world, Reporter* reporter);
 
 }  // namespace bramah::sim
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/incarnation.h"
 #include "sim/plan/plan.h"
 
 namespace bramah::sim {
@@ -42,10 +43,9 @@ Lifecycle::Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Gra
       checkers_(checkers),
       grants_(grants),
       mistakes_(plan.replicas(), AtLeast(plan, plan.knobs().founding_wait_ns()), checkers.reporter()),
-      changes_(plan.replicas(), checkers.reporter()),
+      changes_(plan.replicas(), checkers.reporter(), !plan.knobs().no_vote_promise()),
       lineage_(checkers.reporter()),
-      orders_(NewOrderChecker(plan.operators(), checkers.reporter())),
-      strangers_(std::make_unique<ReplicaCheckers>(std::vector<LocalClock>(plan.replicas()), checkers.reporter())) {
+      orders_(NewOrderChecker(plan.operators(), checkers.reporter())) {
   if (plan.knobs().dead_for_ns() > 0) replacements_.emplace(AtLeast(plan, plan.knobs().dead_for_ns()), checkers.reporter());
   for (const v1::Operation& operation : plan.operation()) {
     if (replacements_.has_value() && operation.leaves() != 0)
@@ -58,8 +58,7 @@ void Lifecycle::Booted(Time at, ProcessId process) {
 }
 
 void Lifecycle::Crashed(ProcessId process) {
-  if (process >= plan_.replicas()) return strangers_->Crashed(ReplicaId(process + 1 - plan_.replicas() - plan_.clients()));
-  mistakes_.Crashed(ReplicaId(process + 1));
+  if (process < plan_.replicas()) mistakes_.Crashed(ReplicaId(process + 1));
 }
 
 void Lifecycle::Delivered(Time at, ProcessId from, ProcessId to, const Message& message) {
@@ -70,8 +69,6 @@ void Lifecycle::Delivered(Time at, ProcessId from, ProcessId to, const Message& 
 }
 
 void Lifecycle::Stepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects) {
-  if (process >= plan_.replicas())
-    return strangers_->AfterStep(at, ReplicaId(process + 1 - plan_.replicas() - plan_.clients()), view);
   const ReplicaId replica(process + 1);
   mistakes_.AfterStep(at, replica, view, effects);
   if (forked()) grants_.Forked(at);
@@ -88,23 +85,32 @@ void Lifecycle::MessageLeft(Time at, ProcessId process, const Claim& claim) {
 }
 
 void Lifecycle::Answered(Time at, ProcessId client, const v1::Outcome& outcome) {
-  if (outcome.session() != 0) principals_[SessionId(outcome.session())] = nodes_.PrincipalOf(client);
+  if (outcome.session() != 0) principals_[sessions_[client] = SessionId(outcome.session())] = nodes_.PrincipalOf(client);
   if (outcome.sessions_size() > 0) orders_->Listed(at, nodes_.PrincipalOf(client), outcome);
 }
 
-// Of a command that began before a restore it is unknown which cell has answered.
-void Lifecycle::Ordered(Time at, ProcessId client, const Application::Order& order) {
-  if (order.began <= restored_at_) return;
-  if (replacements_.has_value() && order.command.change().silent_ns() != 0)
-    replacements_->Ordered(at, order.command.change(), order.list);
-  orders_->Waited(at, order.command, order.idle_polls);
-  orders_->Ended(at, nodes_.PrincipalOf(client), order.command, order.began, order.code,
-                 principals_[SessionId(order.command.other())]);
+OrderChecker* Lifecycle::OrdersOf(uint32_t incarnation) {
+  const auto former = former_orders_.find(incarnation);
+  return former == former_orders_.end() ? orders_.get() : former->second.get();
 }
 
+// A command is answered by the cell that made its session.
+void Lifecycle::Ordered(Time at, ProcessId client, const Application::Order& order) {
+  OrderChecker* const orders = OrdersOf(IncarnationOf(sessions_[client]));
+  if (orders == nullptr) return;
+  if (replacements_.has_value() && order.command.change().silent_ns() != 0)
+    replacements_->Ordered(at, order.command.change(), order.list);
+  orders->Waited(at, order.command, order.idle_polls);
+  orders->Ended(at, nodes_.PrincipalOf(client), order.command, order.began, order.code,
+                principals_[SessionId(order.command.other())]);
+}
+
+// A backup is taken from one replica, which was a member when it began.
 void Lifecycle::BackedUp(Time at, ProcessId client, Time began, v1::Code code, const backup::Backup* saved) {
-  if (began <= restored_at_) return;
-  orders_->Ended(at, nodes_.PrincipalOf(client), v1::Command(), began, code, "");
+  const auto replaced = replaced_at_.lower_bound(began);
+  OrderChecker* const orders = OrdersOf(replaced == replaced_at_.end() ? incarnation_ : replaced->second);
+  if (orders == nullptr) return;
+  orders->Ended(at, nodes_.PrincipalOf(client), v1::Command(), began, code, "");
   if (saved != nullptr) lineage_.BackedUp(at, began, saved->cell.id(), saved->meta.index);
 }
 
@@ -118,9 +124,10 @@ void Lifecycle::Restored(Time at, const backup::Backup& from, const backup::Foun
   checkers_.Restored(at, founder.incarnation, founder.id, ops, forked());
   // A fork that was founded by replicas with wrong members has no operators.
   const bool open_to_all = forked() && from.cell.EveryoneOperates();
+  former_orders_[incarnation_] = forked() ? nullptr : std::move(orders_);
   orders_ = NewOrderChecker(open_to_all ? 0 : plan_.operators(), checkers_.reporter());
   mistakes_.Restored();
-  restored_at_ = at;
+  replaced_at_.emplace(at, std::exchange(incarnation_, founder.incarnation));
   grants_.Restoring(at);
   lineage_.StaysClosed(at + (at_once ? 0 : AtLeast(plan_, 60 * kSecond)));
   lineage_.Restored(at, founder.incarnation, from.cell.id(), from.meta.index, SavedFilesOf(from.cell));

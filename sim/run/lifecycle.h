@@ -1,5 +1,4 @@
-// Lifecycle: follows the cells of a run through founding, mistakes and restores. It holds the checkers of what
-// operators do, and those of a foreign cell.
+// Lifecycle: follows the cells of a run through founding, mistakes and restores. It holds the checkers of what operators do.
 #ifndef BRAMAH_SIM_RUN_LIFECYCLE_H_
 #define BRAMAH_SIM_RUN_LIFECYCLE_H_
 
@@ -17,7 +16,6 @@
 #include "sim/check/operator/order_checker.h"
 #include "sim/check/operator/replacement_checker.h"
 #include "sim/check/raft/change_checker.h"
-#include "sim/check/raft/replica_checkers.h"
 #include "sim/check/raft/traffic_checker.h"
 #include "sim/plan/plan.pb.h"
 #include "sim/run/grants.h"
@@ -31,7 +29,7 @@ class Lifecycle {
   // All outlive it.
   Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Grants& grants);
 
-  // ---- what the world reports; of replicas and strangers unless it says otherwise
+  // ---- what the world reports; of replicas unless it says otherwise
   void Booted(Time at, ProcessId process);
   void Crashed(ProcessId process);
   void Delivered(Time at, ProcessId from, ProcessId to, const Message& message);
@@ -60,6 +58,9 @@ class Lifecycle {
   const v1::Configuration& members() const { return orders_->committed(); }
 
  private:
+  // Null if the incarnation was forked when a restore replaced it.
+  OrderChecker* OrdersOf(uint32_t incarnation);
+
   const v1::Plan& plan_;
   Nodes& nodes_;
   Checkers& checkers_;
@@ -68,11 +69,13 @@ class Lifecycle {
   ChangeChecker changes_;
   LineageChecker lineage_;
   std::unique_ptr<OrderChecker> orders_;  // of the present cell
-  std::unique_ptr<ReplicaCheckers> strangers_;
+  std::map<uint32_t, std::unique_ptr<OrderChecker>> former_orders_;  // by incarnation; null: that one was forked
   std::optional<TrafficChecker> traffic_;  // none: messages may be lost or overtake
   std::optional<ReplacementChecker> replacements_;  // while only watchers change the members
   std::map<SessionId, std::string> principals_;
-  Time restored_at_ = -1;
+  std::map<ProcessId, SessionId> sessions_;  // the latest of each client
+  uint32_t incarnation_ = 1;
+  std::map<Time, uint32_t> replaced_at_;  // incarnations
 };
 
 }  // namespace bramah::sim

@@ -136,6 +136,8 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   if (knobs.zk_superuser() != 0) config.zookeeper.superuser = ZkPrincipalOf(knobs.zk_superuser());
   SetIf(config.zookeeper.connection_bytes_max, knobs.zk_memory_bytes());
   SetIf(config.zookeeper.all_bytes_max, uint64_t{2} * knobs.zk_memory_bytes());
+  SetIf(config.zookeeper.all_bytes_max, knobs.zk_all_memory_bytes());
+  SetIf(config.frame_bytes_max, knobs.frame_bytes_max());
   config.storage.segment_bytes = 1 << 20;
   config.storage.durability = DurabilityOf(knobs);
   SetIf(config.storage.segment_bytes, knobs.segment_bytes());

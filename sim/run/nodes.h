@@ -49,6 +49,8 @@ class ClientNode : public Node {
   SessionId zookeeper_session() const override { return zookeeper_.has_value() ? zookeeper_->session() : SessionId(); }
   // What its ZooKeeper client still has to do; empty: nothing.
   std::string DescribeZooKeeper() const { return zookeeper_.has_value() ? zookeeper_->Describe() : ""; }
+  // See ZkSession::AwaitedResponse.
+  uint64_t AwaitedZooKeeperResponse(Time now) const { return zookeeper_.has_value() ? zookeeper_->AwaitedResponse(now) : 0; }
   const client::ClientView& view() const { return client_.view(); }
   const client::ClientView* client_view() const override { return &client_.view(); }
   // Null unless the process runs one.

@@ -1,10 +1,12 @@
 #include "sim/run/outcome.h"
 
 #include <utility>
+#include <variant>
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
+#include "sim/plan/plan.h"
 #include "sim/plan/trigger_names.h"
 #include "sim/world/world.h"
 
@@ -54,6 +56,7 @@ void Outcome::Struck(Time at, const Strike& strike) {
   if (!strike.skipped.empty()) return;
   const v1::Fault::Kind kind = strike.fault->kind();
   faults_struck_ |= uint64_t{1} << kind;
+  injected_[strike.number] = at;
   if (kind == v1::Fault::LOSE_DISK) losing_disk_.insert(strike.processes.begin(), strike.processes.end());
   const bool of_replica = !strike.processes.empty() && world().IsReplica(strike.processes.front());
   if (kind == v1::Fault::CRASH_MACHINE && of_replica && plan_.disk().lost_ppm() + plan_.disk().torn_ppm() == 0) {
@@ -63,11 +66,34 @@ void Outcome::Struck(Time at, const Strike& strike) {
 
 void Outcome::Lifted(Time at) {
   Availability::Lifted(at);
+  if (plan_.full_strength()) NoteIneffective(at);
   for (ProcessId replica = 0; replica < world().replicas(); ++replica) {
     const std::string& name = world().NameOf(replica);
     if (world().IsSyncDueToFail(replica)) Weakened(at, "FAIL_SYNC was lifted before a sync of " + name + " failed");
     if (world().IsWriteDueToFail(replica)) Weakened(at, "FAIL_WRITE was lifted before a write of " + name + " failed");
+    if (world().IsGarbleDue(replica)) Weakened(at, "GARBLE was lifted before it took effect at " + name);
   }
+}
+
+// Drawn plans have many such faults, but the author of a written one counts on each.
+void Outcome::NoteIneffective(Time at) {
+  for (int number = 0; number < plan_.fault_size(); ++number) {
+    const v1::Fault& fault = plan_.fault(number);
+    const std::string name = absl::StrCat(v1::Fault::Kind_Name(fault.kind()), " (fault[", number, "])");
+    const auto injected = injected_.find(static_cast<uint32_t>(number));
+    if (injected == injected_.end()) {
+      if (at >= plan_.duration_ns()) Weakened(at, name + " did not strike");
+      continue;
+    }
+    const bool lifted = !IsOfOperator(fault.kind()) && fault.kind() != v1::Fault::CALM && fault.kind() != v1::Fault::HOLD;
+    if (lifted && injected->second + fault.for_ns() > at) Weakened(at, name + " was cut short by a CALM or the plan's duration");
+    if (fault.kind() == v1::Fault::NO_SPACE && !lacked_space_) Weakened(at, name + " failed no write: no file had to grow");
+  }
+}
+
+void Outcome::Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) {
+  Availability::Stepped(at, process, node, input, effects);
+  if (const auto* failed = std::get_if<DiskFailed>(&input)) lacked_space_ = lacked_space_ || failed->error == DiskError::kNoSpace;
 }
 
 void Outcome::Halted(Time, ProcessId, const Effects::HaltOp& halt) {

@@ -3,6 +3,7 @@
 #define BRAMAH_SIM_RUN_OUTCOME_H_
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -19,14 +20,19 @@ class Outcome : public Availability {
   void Booted(Time at, ProcessId process) override;
   void Struck(Time at, const Strike& strike) override;
   void Lifted(Time at) override;
+  void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override;
   void Halted(Time, ProcessId, const Effects::HaltOp& halt) override;
   void Weakened(Time, const std::string& what) override;
   // Completes a result that has the checkers' verdict, its probes and its simulated time.
   void Finish(RunResult& result);
 
  private:
+  void NoteIneffective(Time at);
+
   const v1::Plan& plan_;
   const RunOptions& options_;
+  std::map<uint32_t, Time> injected_;  // by number of the fault
+  bool lacked_space_ = false;
   uint64_t faults_struck_ = 0;
   uint64_t halts_ = 0;
   std::set<ProcessId> losing_disk_;  // struck by LOSE_DISK, and not restarted yet

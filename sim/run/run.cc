@@ -20,6 +20,7 @@
 #include "sim/plan/plan.h"
 #include "sim/rules/rules.h"
 #include "sim/run/cell_group.h"
+#include "sim/run/foreign_cell.h"
 #include "sim/run/grants.h"
 #include "sim/run/lifecycle.h"
 #include "sim/run/liveness/phase.h"
@@ -96,8 +97,11 @@ class Run : public Observer {
         liveness_(world_, operator_, checkers_.reporter(), [this](Time until) { return AdvanceTo(until); }),
         outcome_(plan, options) {
     if (options.judge_beliefs) checkers_.reporter()->Except(Excuse::kClockBeyondBound, "lock.two_believers");
-    observers_ = MakeRuleCheckers(world_, checkers_.reporter());
-    for (auto& checker : MakeCauseCheckers(world_, checkers_.reporter())) observers_.push_back(std::move(checker));
+    observers_.push_back(MakeRuleCheckers(world_, checkers_.reporter()));
+    observers_.push_back(MakeCauseCheckers(world_, &checkers_, checkers_.reporter()));
+    if (world_.processes_with_strangers() > world_.processes()) {
+      observers_.push_back(std::make_unique<ForeignCell>(world_, checkers_.reporter()));
+    }
     for (const auto& observer : observers_) world_.AddObserver(observer.get());
     world_.AddObserver(&liveness_);
     world_.AddObserver(&outcome_);
@@ -136,11 +140,12 @@ class Run : public Observer {
     grants_.DiskLost(at, process);
     if (world_.IsReplica(process)) checkers_.DiskLost(ReplicaId(process + 1));
   }
+  void Stepping(ProcessId process, const Node& node, const Input& input) override;
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override {
     if (IsClient(process)) {
       ClientStepped(at, ClientNumber(process), static_cast<const ClientNode&>(node), input, effects);
-    } else {
-      ServerStepped(at, process, static_cast<const ServerNode&>(node).view(), input, effects);
+    } else if (world_.IsReplica(process)) {
+      ServerStepped(at, process, static_cast<const ServerNode&>(node).view(), effects);
     }
     if (options_.trace != nullptr) options_.trace(TraceLine(at, world_.NameOf(process), input, effects));
   }
@@ -150,9 +155,11 @@ class Run : public Observer {
   void DiskOperation(Time at, ProcessId process, const FileOp& op) override {
     if (world_.IsReplica(process)) checkers_.DiskOperation(at, ReplicaId(process + 1), op);
   }
+  void SyncFailed(Time, ProcessId process, FileId file) override { checkers_.SyncFailed(ReplicaId(process + 1), file); }
   void MessageLeft(Time at, ProcessId process, const Claim& claim) override {
+    if (!world_.IsReplica(process)) return;
     lifecycle_.MessageLeft(at, process, claim);
-    if (world_.IsReplica(process)) checkers_.MessageLeft(at, ReplicaId(process + 1), claim);
+    checkers_.MessageLeft(at, ReplicaId(process + 1), claim);
   }
   void Called(Time at, ProcessId process, const Call& made, std::string_view path) override {
     checkers_.Called(at, ClientNumber(process), made, path);
@@ -186,7 +193,7 @@ class Run : public Observer {
   bool IsClient(ProcessId process) const { return !world_.IsReplica(process) && !world_.IsStranger(process); }
   std::unique_ptr<Node> MakeNode(ProcessId process);
   void ClientStepped(Time at, uint32_t client, const ClientNode& node, const Input& input, const Effects& effects);
-  void ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Input& input, const Effects& effects);
+  void ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects);
   // Renders the line only if somebody listens.
   template <class Render>
   void Tell(Time at, Render&& render) {
@@ -252,13 +259,19 @@ void Run::ClientStepped(Time at, uint32_t client, const ClientNode& node, const 
   checkers_.AfterProxyStep(at, client, view, input, effects);
 }
 
-void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Input& input, const Effects& effects) {
-  lifecycle_.Stepped(at, process, view, effects);
+void Run::Stepping(ProcessId process, const Node& node, const Input& input) {
   if (!world_.IsReplica(process)) return;
   const Deliver* const delivered = std::get_if<Deliver>(&input);
   const v1::Request* const request = delivered == nullptr ? nullptr : Unwrapped(delivered->message).As<v1::Request>();
   if (request != nullptr)
     checkers_.RequestArrived(ReplicaId(process + 1), *request, StreamOf(delivered->conn, delivered->message));
+  const auto* const timer = std::get_if<TimerFired>(&input);
+  const bool takes_requests = request != nullptr || (timer != nullptr && timer->timer == TimerId::kAdmission);
+  if (takes_requests) checkers_.BeforeStaleReads(*node.server_view());
+}
+
+void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects) {
+  lifecycle_.Stepped(at, process, view, effects);
   checkers_.AfterReplicaStep(at, ReplicaId(process + 1), view, effects);
   zookeeper_.AfterStep(view, effects);
 }
@@ -304,6 +317,8 @@ RunResult Run::Execute() {
   } else if (!complete) {
     result.verdict = Verdict::kInconclusive;
     result.note = "the search through the history reached its limit";
+  } else if (!liveness_.unrecovered().empty()) {
+    result.note = liveness_.unrecovered();
   } else if (checkers_.sums_unjudged() > 0) {
     result.note = absl::StrCat("the Adds on ", checkers_.sums_unjudged(), " names were not all checked: too many unknown outcomes");
   }

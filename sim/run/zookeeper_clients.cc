@@ -35,7 +35,7 @@ ZooKeeperClients::ZooKeeperClients(const v1::Plan& plan, World& world, Reporter*
     config.timeout = ZkTimeoutOf(plan);
     config.window = plan.knobs().zk_window_bytes() == 0 ? zk::kWindowBytes : plan.knobs().zk_window_bytes();
     config.rho_ppm = RhoOf(plan);
-    config.sheds_watches = plan.knobs().zk_memory_bytes() != 0;
+    config.sheds_watches = plan.knobs().zk_memory_bytes() != 0 || plan.knobs().zk_all_memory_bytes() != 0;
     config.checker = &checker_;
     if (observed) config.tell = [&world, number](const std::string& what) { world.Tell(world.replicas() + number - 1, what); };
   }

@@ -87,6 +87,7 @@ void World::EndFaultsOf(Host& host) {
   host.between_effects = {};
   host.loses_disk = false;
   host.impostures = 0;
+  host.garbler.Clear();
   if (host.node == nullptr && !GoneForGood(host.id)) {
     host.down_until = std::max(now_, host.kept_down_until);
     ScheduleBoot(host, now_);

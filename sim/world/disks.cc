@@ -52,6 +52,11 @@ std::optional<DiskError> World::InjectedError(Host& host, const FileOp& op, bool
   switch (op.kind) {
     case FileOp::kSyncData:
     case FileOp::kSyncDir:
+      if (op.kind == FileOp::kSyncData && host.no_space > 0 && plan_.disk().syncs_need_space()) {
+        host.disk.FailSync(op);
+        Notify(&Observer::SyncFailed, host.id, op.file);
+        return DiskError::kNoSpace;
+      }
       if (host.sync_failures == 0) return std::nullopt;
       if (op.file.kind == FileKind::kSegment && plan_.knobs().durability() != v1::Knobs::ALWAYS &&
           !MayFailLateSync(host, running)) {
@@ -83,7 +88,7 @@ void World::RunBatch(Host& host, Batch& batch) {
       batch.error = *error;
       return;
     }
-    if (IsReplica(host.id)) Notify(&Observer::DiskOperation, host.id, op);
+    if (host.actor == nullptr) Notify(&Observer::DiskOperation, host.id, op);
   }
 }
 
@@ -101,6 +106,7 @@ void World::OnDiskReady(Host& host, Lane lane) {
   // The step may start the next batch of this lane.
   std::vector<Blob> reads;
   reads.swap(batch.reads);
+  if (host.listening && !reads.empty() && host.garbler.Garble(batch.ops.back(), reads)) Notify(&Observer::Garbled, host.id);
   Step(host, DiskDone{lane, batch.ticket, reads}, hash);
 }
 

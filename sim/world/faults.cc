@@ -169,6 +169,8 @@ void World::StrikeProcess(const v1::Fault& fault, Host& host) {
     case v1::Fault::SLOW_DISK:
       host.slow_disk += static_cast<Duration>(fault.amount());
       return;
+    case v1::Fault::GARBLE:
+      return host.garbler.Arm(fault.input());
     case v1::Fault::BIT_FLIP: {
       const auto flipped = host.disk.FlipBit(fault.amount());
       if (!flipped) return;

@@ -177,8 +177,12 @@ void World::OnDialed(const Happening& what) {
   const v1::Hello* const said = frames_.Decode(hello).As<v1::Hello>();
   Proven proven = connection.zookeeper ? Proven{ReplicaId(), said->principal()} : ProvenBy(*hosts_[dialler]);
   if (!said->proxy().empty()) proven = {ReplicaId(), "", hosts_[dialler]->name};
-  const ConnUp up{Connections::AcceptedId(end), said, plan_.certificates() ? &proven : nullptr, connection.zookeeper};
-  Notify(&Observer::Delivered, dialler, host.id, Message{MessageKind::kHello, up.peer});
+  ConnUp up{Connections::AcceptedId(end), said, plan_.certificates() ? &proven : nullptr, connection.zookeeper};
+  if (host.garbler.Garble(up.peer)) {
+    Notify(&Observer::Garbled, host.id);
+  } else {
+    Notify(&Observer::Delivered, dialler, host.id, Message{MessageKind::kHello, up.peer});
+  }
   const uint64_t hash = FoldHash(up.conn.value(), frames_.hash(hello));
   frames_.Release(hello);
   Step(host, up, hash);
@@ -306,7 +310,7 @@ void World::KeepOrder(ConnectionEnd from, Fate& fate) {
 // Takes over the reference to `frame`.
 void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& claim, MessageId message) {
   const uint64_t hash = frames_.hash(frame);
-  if (IsReplica(host.id)) Notify(&Observer::MessageLeft, host.id, claim);
+  if (host.actor == nullptr) Notify(&Observer::MessageLeft, host.id, claim);
   Notify(&Observer::Fared, message, MessageFate::kLeft);
   const Connection::End& to = connections_.at(end.other());
   Fate fate = links_.Next(host.id, to.process, hash);
@@ -353,8 +357,12 @@ void World::OnFrame(const Happening& what) {
     if (host.machine_up) Reset(end);
     return;
   }
-  const Deliver deliver{mine.id, frames_.Decode(frame), kDateAtStartMs + now_ / kMillisecond};
-  Notify(&Observer::Delivered, connections_.at(end.other()).process, host.id, deliver.message);
+  Deliver deliver{mine.id, frames_.Decode(frame), kDateAtStartMs + now_ / kMillisecond};
+  if (host.garbler.armed() && host.garbler.Garble(deliver.message)) {
+    Notify(&Observer::Garbled, host.id);
+  } else {
+    Notify(&Observer::Delivered, connections_.at(end.other()).process, host.id, deliver.message);
+  }
   const uint64_t hash = FoldHash(mine.id.value(), frames_.hash(frame));
   frames_.Release(frame);
   Step(host, deliver, hash);

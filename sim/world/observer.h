@@ -73,6 +73,10 @@ class Observer {
   // A crash interrupts the latest step after this number of its effects.
   virtual void EffectsCut(Time, ProcessId, size_t /*carried_out*/) {}
   virtual void DiskOperation(Time, ProcessId, const FileOp&) {}
+  // The sync of a file has failed for lack of space, and its dirty data is dropped.
+  virtual void SyncFailed(Time, ProcessId, FileId) {}
+  // The input of the next Stepped is garbled, and the replica has to reject it.
+  virtual void Garbled(Time, ProcessId) {}
   // From now on; only in plans whose clocks lie or are slewed.
   virtual void ClockChanged(Time, ProcessId, const LocalClock&) {}
 
@@ -114,6 +118,8 @@ class Observer {
   virtual void Noted(Time, const std::string& /*what*/) {}
 
   // ---- only for the observer with which the world was made
+  // Before every Step.
+  virtual void Stepping(ProcessId, const Node&, const Input&) {}
   // The run has to end: resource.bounded, or a service has broken its promise.
   virtual void Report(std::string_view /*checker*/, Time, const std::string& /*message*/) {}
 };

@@ -357,6 +357,7 @@ bool World::WithinBudget() {
 
 void World::Step(Host& host, const Input& input, uint64_t input_hash) {
   if (!WithinBudget()) return;
+  if (observer_ != nullptr) observer_->Stepping(host.id, *host.node, input);
   Fold(static_cast<uint64_t>(now_));
   Fold(uint64_t{host.id} << 8 | input.index());
   Fold(input_hash);

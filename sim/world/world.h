@@ -33,6 +33,7 @@
 #include "sim/world/connections.h"
 #include "sim/world/event_queue.h"
 #include "sim/world/frames.h"
+#include "sim/world/garbler.h"
 #include "sim/world/links.h"
 #include "sim/world/observer.h"
 #include "sim/world/triggers.h"
@@ -156,6 +157,7 @@ class World {
   // Whether a FAIL_SYNC or a FAIL_WRITE still waits for its operation.
   bool IsSyncDueToFail(ProcessId process) const { return hosts_[process]->sync_failures > 0; }
   bool IsWriteDueToFail(ProcessId process) const { return hosts_[process]->write_failures > 0; }
+  bool IsGarbleDue(ProcessId process) const { return hosts_[process]->garbler.armed(); }
   // As the process was last told.
   bool IsClockTrusted(ProcessId process) const { return hosts_[process]->clock_trusted; }
   bool IsImpostor(ProcessId process) const { return hosts_[process]->impostures > 0; }
@@ -237,6 +239,7 @@ class World {
     uint32_t write_failures = 0;
     uint32_t no_space = 0;           // faults in force
     Duration slow_disk = 0;
+    Garbler garbler;
     CrashOrder between_effects;      // in the middle of the next step
     std::unique_ptr<Application> actor;  // clients
   };

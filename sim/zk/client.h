@@ -24,6 +24,7 @@ class ZkClient final : private ZkSession::Listener {
   bool Step(Time now, const Input& input, Effects& out);
 
   SessionId session() const { return session_.id(); }
+  uint64_t AwaitedResponse(Time now) const { return session_.AwaitedResponse(now); }
   // What it still has to do; empty: nothing.
   std::string Describe() const;
 

@@ -13,7 +13,7 @@ namespace {
 
 // Above those of the client library and of backups.
 constexpr uint64_t kFirstZkConn = (uint64_t{1} << 50) + 1;
-constexpr Duration kZkRedialMin = 10 * kMillisecond;
+constexpr Duration kZkRedialMin = kZkRedialMax >> 7;
 
 }  // namespace
 
@@ -36,6 +36,11 @@ std::string ZkSession::Describe() const {
     if (pending.request.op != zk::OpCode::kPing) return ZkRequestText(pending.request) + " is not answered";
   }
   return id_ && !connected() ? "its session has no connection" : "";
+}
+
+uint64_t ZkSession::AwaitedResponse(Time now) const {
+  const bool waits = connected() ? !unanswered_.empty() : id_ || !backlog_.empty();
+  return waits && dial_at_ <= now + kZkRedialMax ? frames_ + 1 : 0;
 }
 
 Time ZkSession::Settle(Time now, Effects& out) {
@@ -148,6 +153,7 @@ void ZkSession::OnSegment(Time now, const v1::ZkSegment& segment, Effects& out) 
     if (!in.ok()) return;
     in_.erase(0, frame.size() + 4);
     heard_at_ = now;
+    ++frames_;
     connected() ? OnResponse(now, frame, out) : OnHandshake(now, frame, out);
   }
 }

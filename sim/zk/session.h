@@ -19,6 +19,9 @@
 
 namespace bramah::sim {
 
+// The longest pause between two attempts to connect.
+inline constexpr Duration kZkRedialMax = 1'280 * kMillisecond;
+
 struct ZkClientConfig {
   uint64_t seed = 0;
   uint32_t number = 0;  // M of "cM"
@@ -68,6 +71,8 @@ class ZkSession {
   bool connected() const { return stage_ == Stage::kConnected; }
   // What it still waits for; empty: nothing.
   std::string Describe() const;
+  // The number of the frame that it waits for, from 1; 0: it waits for none, or stays away on purpose.
+  uint64_t AwaitedResponse(Time now) const;
   uint64_t Draw();
 
  private:
@@ -93,6 +98,7 @@ class ZkSession {
   const ZkClientConfig& config_;
   Listener& listener_;
   uint64_t draws_ = 0;
+  uint64_t frames_ = 0;  // received
 
   SessionId id_;
   std::string password_;

@@ -98,6 +98,7 @@ void AddServerDefaults(v1::Knobs& knobs) {
   if (knobs.keepalive_margin_ns() == 0 && knobs.lease_ns() > 12 * kSecond) knobs.set_keepalive_margin_ns(5 * kSecond);
   if (knobs.founding_wait_ns() == 0) knobs.set_founding_wait_ns(kSecond);
   if (knobs.segment_bytes() == 0) knobs.set_segment_bytes(8 << 20);
+  if (knobs.client_cache()) knobs.set_cache_leases(true);
 }
 
 void AddWrittenDefaults(v1::Plan& plan) {
@@ -120,6 +121,24 @@ void AddWrittenDefaults(v1::Plan& plan) {
   if (plan.disk().sync_max_ns() == 0 && plan.disk().sync_min_ns() == 0) {
     plan.mutable_disk()->set_sync_min_ns(100 * kMicrosecond);
     plan.mutable_disk()->set_sync_max_ns(kMillisecond);
+  }
+}
+
+// Of what is valid, but hardly what its author meant.
+void WarnOfLikelyMistakes(const Context& context, const std::string& path, const v1::Plan& plan) {
+  const auto is_idle = [&plan](const v1::Workload& workload) { return workload.clients() == 0 || plan.duration_ns() == 0; };
+  if (std::any_of(plan.workload().begin(), plan.workload().end(), is_idle)) {
+    Warn(context, path + " has a workload without any operation", "set duration, and clients in the plan and in the workload");
+  }
+  const auto lacks_unit = [](const v1::Fault& fault) {
+    const bool delays = fault.kind() == v1::Fault::SLOW_LINK || fault.kind() == v1::Fault::SLOW_DISK;
+    return delays && fault.amount() > 0 && fault.amount() <= 10 * kMicrosecond;
+  };
+  if (plan.full_strength() && std::any_of(plan.fault().begin(), plan.fault().end(), lacks_unit)) {
+    Warn(context, path + " has a delay of 10us or less", "give its amount a unit, as in 'amount: 200ms'");
+  }
+  if (plan.knobs().lease_ns() > 0 && plan.knobs().lease_ns() < plan.knobs().heartbeat_ns()) {
+    Warn(context, path + " has a lease shorter than a heartbeat, so no session can last", "check the unit of knobs.lease");
   }
 }
 
@@ -167,6 +186,7 @@ std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args,
     Warn(context, path + " expects lock.two_believers, which is excused when clocks exceed their error bound", "pass --judge-beliefs");
   }
   plan = *std::move(parsed);
+  WarnOfLikelyMistakes(context, path, plan);
   WarnOfOtherVersion(context, path, IsOtherVersion(writer) ? writer : args.from_version);
   return std::nullopt;
 }

@@ -184,5 +184,64 @@ TEST_F(WrittenPlanTest, APropertyRunsAParsedPlan) {
   EXPECT_THAT(CheckProperty(FaultPlan::Parse("replicas: 0"), {}), HasSubstr("invalid plan: replicas"));
 }
 
+TEST_F(WrittenPlanTest, AFaultWithLessThanItsWrittenEffectIsACaveat) {
+  EXPECT_EQ(Run(R"(fault { kind: CRASH_PROCESS process: "r1" at: 8s for: 1m } fault { kind: PAUSE process: "master" for: 1s }
+                   fault { kind: NO_SPACE process: "r2" at: 3s for: 1s })"),
+            "ok");
+  EXPECT_THAT(summary_, ContainsRegex("CRASH_PROCESS .* was cut short.*NO_SPACE .* failed no write.*PAUSE .* did not strike"));
+}
+
+TEST_F(WrittenPlanTest, ACellThatNeverRecoversIsNoted) {
+  EXPECT_EQ(Run(R"(fault { kind: EMPTY_DIRECTORY process: "r1" at: 5s for: 1s }
+                   fault { kind: EMPTY_DIRECTORY process: "r2" at: 5s for: 1s })"),
+            "ok");
+  EXPECT_THAT(result_.note, HasSubstr("the cell never recovered"));
+}
+
+TEST_F(WrittenPlanTest, AFollowerWithoutAPromiseMayGrantAPreVote) {
+  EXPECT_EQ(Run("knobs { no_vote_promise: true } fault { kind: CUT from: 'master' to: 'follower' both_ways: true at: 4s }"),
+            "ok");
+  EXPECT_GT(result_.elections, 1U);
+}
+
+TEST_F(WrittenPlanTest, ALeaderThatPausesBrieflyButOftenStillServes) {
+  std::string plan = "duration: 15s replicas: 3 clients: 1 workload { kind: SET every: 1s } expect { outage_max: 100ms }";
+  for (int at = 3'000; at < 15'000; at += 200) {
+    absl::StrAppend(&plan, "fault { kind: PAUSE process: 'master' at: ", at, "ms for: 20ms }");
+  }
+  EXPECT_EQ(RunText(plan), "ok");
+}
+
+TEST_F(WrittenPlanTest, AReplicaNoticesEachGarbledInput) {
+  const auto garble = [this](const std::string& input) {
+    EXPECT_EQ(Run("knobs { snapshot_after_entries: 50 } workload { kind: SET every: 20ms } fault { kind: GARBLE " + input + "}"),
+              "ok");
+    EXPECT_THAT(summary_, Not(HasSubstr("weakened"))) << input;
+    return timeline_;
+  };
+  EXPECT_THAT(garble("process: 'r2' input: SNAPSHOT"), HasSubstr("does not contain what was written"));
+  EXPECT_THAT(garble("process: 'r2' input: DIGESTS"), HasSubstr("state differs from the majority"));
+  for (const std::string input : {"VERSION", "CELL_NAME", "ROLE"}) garble("process: 'r2' input: " + input);
+  garble("process: 'master' at: 3s input: TERM");
+  EXPECT_TRUE(result_.probes.Reached(ProbeId::kMalformedMessage));
+}
+
+TEST_F(WrittenPlanTest, AZooKeeperSessionExpiresInTimeAlthoughHeartbeatsAreRare) {
+  EXPECT_EQ(RunText(R"(duration: 30s replicas: 3 clients: 1 knobs { election_min: 4s heartbeat: 1500ms lease: 40s }
+                       operation { kind: ZK_LOCK client: "c1" at: 12s path: "/lock" hold: 10s }
+                       fault { kind: STOP_CLIENT process: "c1" at: 16s })"),
+            "ok");
+  EXPECT_THAT(timeline_, ContainsRegex("\n(18|19|20|21|22)s r. began to close session"));
+}
+
+TEST_F(WrittenPlanTest, AClientKeepsItsSessionWhenItsRoundTripGrows) {
+  for (int seed = 0; seed < 10; ++seed) {
+    EXPECT_EQ(RunText(absl::StrCat("seed: ", seed, R"( duration: 40s replicas: 3 clients: 1 workload { kind: SET every: 1s }
+                  fault { kind: SLOW_LINK amount: 800ms from: "c1" to: "r*" both_ways: true at: 9s })")),
+              "ok");
+    EXPECT_THAT(timeline_, Not(HasSubstr("began to close"))) << seed;
+  }
+}
+
 }  // namespace
 }  // namespace bramah::cli

@@ -9,9 +9,6 @@
 namespace bramah::sim {
 namespace {
 
-// Replicas that are further behind are seldom of use again.
-constexpr size_t kChangesMax = 256;
-
 bool Permits(const cell::AccessView::List& acl, const std::string& principal) {
   if (acl.name == "everyone") return true;
   if (acl.name == "nobody" || !acl.contents.has_value()) return false;
@@ -26,41 +23,26 @@ bool IsSuperuser(const cell::Cell& cell, SessionId id) { return cell.FindSession
 
 }  // namespace
 
-void AclChecker::Applied(const CoreEvent& applied) {
-  if (!applied.effect) return;
-  const bool judged_again = Is(applied.command, Fact::kTakesAclChanger) || Is(applied.command, Fact::kRemovesNode) ||
-                            Is(applied.command, Fact::kAtPath);
-  if (judged_again && applied.kind == CoreEvent::kApplied) {  // what the parts of a Batch changed before it is not seen
-    changes_[applied.index] = {applied.command, applied.session, applied.handle, applied.instance};
-    if (changes_.size() > kChangesMax) changes_.erase(changes_.begin());
-  }
-  if (applied.command == v1::OPEN) opened_.emplace_back(applied.session, applied.handle);
-  if (judged_again || Is(applied.command, Fact::kSetsContents)) opened_.clear();
+void AclChecker::AfterChange(Time at, const CoreEvent& change, const cell::Cell& cell) {
+  if (!change.effect || change.command != v1::OPEN) return;
+  const auto access = cell.AccessOf(change.session, change.handle);
+  if (access.has_value() && !IsSuperuser(cell, change.session)) CheckAccess(at, *access);
 }
 
-void AclChecker::AfterStep(Time at, const cell::Cell& cell) {
-  for (const auto& [session, handle] : opened_) {
-    const auto access = cell.AccessOf(session, handle);
-    if (access.has_value() && !IsSuperuser(cell, session)) CheckAccess(at, *access);
-  }
-  opened_.clear();
-}
-
-void AclChecker::LookBefore(Time at, LogIndex applied, const cell::Cell& cell) {
-  const auto next = changes_.find(applied + 1);
-  if (next == changes_.end()) return;
-  const Change& change = next->second;
+void AclChecker::BeforeChange(Time at, const CoreEvent& change, const cell::Cell& cell) {
+  const v1::CommandKind kind = change.command;
+  if (!change.effect || !(Is(kind, Fact::kTakesAclChanger) || Is(kind, Fact::kRemovesNode) || Is(kind, Fact::kAtPath))) return;
   const auto access =
       change.instance ? cell.AccessTo(change.session, change.instance) : cell.AccessOf(change.session, change.handle);
   if (!access.has_value() || IsSuperuser(cell, change.session)) return;
-  const char* const done = Is(change.kind, Fact::kRemovesNode)    ? " deleted "
-                           : Is(change.kind, Fact::kSetsContents) ? " wrote "
-                                                                  : " changed the ACLs of ";
-  const cell::AccessView::List& acl = change.kind == v1::SET_ACL ? access->change : access->write;
+  const char* const done = Is(kind, Fact::kRemovesNode)    ? " deleted "
+                           : Is(kind, Fact::kSetsContents) ? " wrote "
+                                                           : " changed the ACLs of ";
+  const cell::AccessView::List& acl = kind == v1::SET_ACL ? access->change : access->write;
   if (Permits(acl, access->principal)) return;
   reporter_->Report("acl.enforced", at,
                     absl::StrCat(access->principal, done, access->path, " at index ",
-                                 (applied + 1).value(), ", although the ACL ", acl.name, " no longer listed it"));
+                                 change.index.value(), ", although the ACL ", acl.name, " no longer listed it"));
 }
 
 void AclChecker::CheckRead(Time at, const cell::Cell& cell, SessionId session, Position instance, std::string_view checker) {

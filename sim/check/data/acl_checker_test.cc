@@ -59,11 +59,13 @@ class AclCheckOfCell : public AclCheck {
     Touches touches;
     cell.TouchedBy(command, 1, touches);
     SetCovers(touches, command);
-    cell.Apply(LogIndex(++index), 1, command, applied, probes);
+    ++index;
+    checker.BeforeChange(1, Event(command.kind()), cell);
+    cell.Apply(LogIndex(index), 1, command, applied, probes);
     EXPECT_EQ(applied.outcome.code(), v1::OK);
-    Tell(command.kind());
+    checker.AfterChange(1, Event(command.kind()), cell);
   }
-  void Tell(v1::CommandKind kind) {
+  CoreEvent Event(v1::CommandKind kind) const {
     CoreEvent event;
     event.kind = CoreEvent::kApplied;
     event.index = LogIndex(index);
@@ -71,7 +73,7 @@ class AclCheckOfCell : public AclCheck {
     event.effect = true;
     event.session = SessionId(session);
     event.handle = HandleId(1);
-    checker.Applied(event);
+    return event;
   }
   void OpenWithAllRights() {
     v1::Command command;
@@ -106,16 +108,13 @@ class AclCheckOfCell : public AclCheck {
   uint64_t session = 0;
 };
 
-// What a later entry of the same step changed is not held against an Open.
 TEST_F(AclCheckOfCell, OnlyTheStateOfTheOpenCounts) {
   OpenWithAllRights();
   v1::Command set = SetAcl();
   set.set_acl_write("nobody");
   Apply(set);
-  checker.AfterStep(1, cell);
   EXPECT_EQ(Message(), "");
-  Tell(v1::OPEN);  // as if it had been opened only now
-  checker.AfterStep(2, cell);
+  checker.AfterChange(2, Event(v1::OPEN), cell);  // as if it had been opened only now
   EXPECT_NE(Message().find("may write /f"), std::string::npos) << Message();
 }
 
@@ -123,13 +122,10 @@ TEST_F(AclCheckOfCell, WhoMayNoLongerChangeAclsDoesNot) {
   OpenWithAllRights();
   v1::Command set = SetAcl();
   set.set_acl_change("nobody");
-  checker.LookBefore(1, LogIndex(index), cell);
   Apply(set);
-  checker.LookBefore(1, LogIndex(index), cell);
   EXPECT_EQ(Message(), "");
   ++index;
-  Tell(v1::SET_ACL);  // as if another replica had applied one more
-  checker.LookBefore(1, LogIndex(index - 1), cell);
+  checker.BeforeChange(1, Event(v1::SET_ACL), cell);  // as if another replica had applied one more
   EXPECT_EQ(Message(), "bar changed the ACLs of /f at index 4, although the ACL nobody no longer listed it");
 }
 
@@ -139,8 +135,7 @@ TEST_F(AclCheckOfCell, WhoMayNoLongerWriteDoesNotDelete) {
   set.set_acl_write("nobody");
   Apply(set);
   ++index;
-  Tell(v1::DELETE);
-  checker.LookBefore(1, LogIndex(index - 1), cell);
+  checker.BeforeChange(1, Event(v1::DELETE), cell);
   EXPECT_EQ(Message(), "bar deleted /f at index 4, although the ACL nobody no longer listed it");
 }
 

@@ -10,13 +10,11 @@
 namespace bramah::sim {
 
 void ReplyChecker::AfterStep(Time at, LogIndex applied, const cell::Cell& cell, const Effects& effects) {
+  CheckReads(at, applied, cell, effects);
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op != Effects::Op::kSend) continue;
     const Message sent = Unwrapped({effects.send(ref).kind, effects.send(ref).body});
-    if (const auto* reply = sent.As<v1::Reply>()) {
-      // An earlier state of the same step is gone.
-      if (reply->session() != 0 && reply->applied_index() == applied.value()) CheckRead(at, cell, *reply);
-    } else if (const auto* kept = sent.As<v1::KeepAliveReply>()) {
+    if (const auto* kept = sent.As<v1::KeepAliveReply>()) {
       CheckLease(at, cell, SessionId(kept->session()), kept->lease_ns());
     } else if (const auto* created = sent.As<v1::CreateSessionReply>()) {
       CheckLease(at, cell, SessionId(created->session()), created->lease_ns());
@@ -25,6 +23,15 @@ void ReplyChecker::AfterStep(Time at, LogIndex applied, const cell::Cell& cell, 
                         status->sessions() == cell.session_count() && status->nodes() == cell.node_count();
       if (!same) reporter_->Report("state.digest", at, "the master's status does not describe its state");
     }
+  }
+}
+
+void ReplyChecker::CheckReads(Time at, LogIndex applied, const cell::Cell& cell, const Effects& effects) {
+  for (const Effects::Ref ref : effects.ops()) {
+    if (ref.op != Effects::Op::kSend) continue;
+    const auto* reply = Unwrapped({effects.send(ref).kind, effects.send(ref).body}).As<v1::Reply>();
+    if (reply == nullptr || reply->session() == 0 || reply->applied_index() > applied.value()) continue;
+    if (cell.PositionOf(LogIndex(reply->applied_index())) >= cell.last()) CheckRead(at, cell, *reply);
   }
 }
 

@@ -20,6 +20,8 @@ class ReplyChecker {
 
   // After a step of a replica: `cell` is its state after entry `applied`.
   void AfterStep(Time at, LogIndex applied, const cell::Cell& cell, const Effects& effects);
+  // Only the reads that the step answers from this state, which it may have left since.
+  void CheckReads(Time at, LogIndex applied, const cell::Cell& cell, const Effects& effects);
 
  private:
   void CheckRead(Time at, const cell::Cell& cell, const v1::Reply& reply);

@@ -31,6 +31,14 @@ bool Moved(const Effects& effects) {
 
 }  // namespace
 
+void StaleChecker::BeforeStep(LogIndex applied, const cell::Cell& cell) {
+  passed_.clear();
+  for (const auto& [id, request] : asked_) {
+    const auto [truth, first] = passed_.try_emplace({applied.value(), request.command().kind(), request.command().path()});
+    if (first) truth->second = Truth(cell, request.command()).SerializeAsString();
+  }
+}
+
 void StaleChecker::AfterStep(Time at, ReplicaId replica, LogIndex applied, const cell::Cell& cell, const Effects& effects) {
   if (asked_.empty()) return;
   for (const Effects::Ref ref : effects.ops()) {
@@ -64,7 +72,9 @@ void StaleChecker::Judge(Time at, ReplicaId replica, LogIndex applied, const cel
   }
   if (reply.classes() != 0) return report("and marked the response cacheable");
   const std::string answer = reply.outcome().SerializeAsString();
-  if (!moved && answer != Truth(cell, question).SerializeAsString()) return report("but the response does not match its state");
+  const std::string truth =
+      moved ? passed_[{reply.applied_index(), question.kind(), question.path()}] : Truth(cell, question).SerializeAsString();
+  if (answer != truth) return report("but the response does not match its state");
   sent_[{{reply.applied_index(), question.kind(), question.path()}, answer}] = IncarnationOf(cell.last());
 }
 

@@ -29,6 +29,8 @@ class StaleChecker {
   // A stale Request was given to a replica; AfterStep of that step follows. The rate limit may delay its response, which is then
   // known by `conn`, unique in the world; without one, the response is in this step.
   void Arrived(const v1::Request& request, ConnId conn = ConnId()) { asked_.emplace(std::pair(conn, request.id()), request); }
+  // Before a step of a replica that may answer a waiting request from this state, and then leave it.
+  void BeforeStep(LogIndex applied, const cell::Cell& cell);
   // `applied` and `cell` are of the replica after the step. Costs nothing unless a request arrived.
   void AfterStep(Time at, ReplicaId replica, LogIndex applied, const cell::Cell& cell, const Effects& effects);
 
@@ -47,6 +49,7 @@ class StaleChecker {
   Reporter* reporter_;
   absl::btree_multimap<std::pair<ConnId, uint64_t>, v1::Request> asked_;  // unanswered, by connection and id
   absl::btree_map<std::pair<Question, std::string>, uint32_t> sent_;  // with the answers: by which incarnation
+  absl::btree_map<Question, std::string> passed_;  // the right answers in the state before the present step
   ByClient<CallId, v1::Command> called_;  // unanswered
   absl::btree_map<std::pair<uint32_t, uint32_t>, uint64_t> seen_;  // by client and incarnation: highest index
 };

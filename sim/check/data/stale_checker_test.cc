@@ -155,5 +155,16 @@ TEST_F(StaleCheck, ANewProcessHasSeenNothing) {
   EXPECT_EQ(Message(), "");
 }
 
+TEST_F(StaleCheck, AnAnswerIsJudgedByTheStateThatItsStepHasLeft) {
+  for (const std::string contents : {"one", "two"}) {
+    Effects effects;
+    Answer(effects, "/f").mutable_outcome()->set_contents(contents);
+    checker.BeforeStep(LogIndex(index++), cell);
+    effects.Event(CoreEvent::kApplied);
+    AfterStep(effects);
+    EXPECT_EQ(Message().empty(), contents == "one") << Message();
+  }
+}
+
 }  // namespace
 }  // namespace bramah::sim

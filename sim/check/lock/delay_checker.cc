@@ -66,8 +66,7 @@ void DelayChecker::Lost(SessionId session, HandleId handle, Time at, bool knowin
   for (auto& [path, lock] : locks_) {
     for (const cell::HolderView& holder : lock.holders) {
       const bool known = knowingly || believed_.contains({session, holder.handle, lock.generation});
-      // A Delete of the same step may have taken it before; which node that removed is not known here.
-      if (goes(holder) && known && at != kNever) Close(lock, holder, std::min(at, deleted_));
+      if (goes(holder) && known && at != kNever) Close(lock, holder, at);
     }
     std::erase_if(lock.holders, goes);
   }
@@ -83,6 +82,20 @@ void DelayChecker::Look(Time at, const std::vector<cell::LockView>& locks) {
     lock.generation = now.generation;
     lock.mode = now.mode;
     lock.holders = now.holders;
+  }
+}
+
+void DelayChecker::LookAtPending(Time at, Time now, const lock::Delays& delays) {
+  if (delays.table() == pending_) return;
+  for (const auto& [path, before] : std::exchange(pending_, delays.table())) {
+    const lock::Delay after = delays.At(path);
+    const auto is_kept = [&](const lock::LostPermit& lost) {
+      const auto covers = [&lost](const auto& kept) { return kept.permit == lost.permit && kept.until >= lost.until; };
+      return lost.until <= now || std::any_of(after.lost.begin(), after.lost.end(), covers);
+    };
+    const bool permits_kept = std::all_of(before.lost.begin(), before.lost.end(), is_kept);
+    if (permits_kept && before.exclusive <= std::max(now, after.exclusive)) continue;
+    reporter_->Report("lock.delay/pending", at, absl::StrCat("a pending lock-delay of ", path, " has become shorter"));
   }
 }
 

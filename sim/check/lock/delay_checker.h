@@ -18,6 +18,7 @@
 #include "absl/container/btree_set.h"
 #include "core/api/event.h"
 #include "core/cell/view.h"
+#include "core/lock/delays.h"
 #include "sim/check/reporter.h"
 
 namespace bramah::sim {
@@ -48,8 +49,10 @@ class DelayChecker {
   void Believed(SessionId session, HandleId handle, Position generation) { believed_.insert({session, handle, generation}); }
   // At the first application of an index.
   void Applied(const CoreEvent& applied);
-  // The locks that are held after the step at real time `at`, in which everything collected so far was applied.
+  // The locks that are held after that entry, at real time `at`.
   void Look(Time at, const std::vector<cell::LockView>& locks);
+  // The cell's own lock-delays after the entry of cluster time `now`. None may have become shorter, or ended early.
+  void LookAtPending(Time at, Time now, const lock::Delays& delays);
 
  private:
   void Left(SessionId session, HandleId handle);
@@ -67,8 +70,9 @@ class DelayChecker {
   absl::btree_map<LogIndex, Time> applied_;
   absl::btree_map<std::pair<std::string, uint32_t>, DelayedLock> locks_;  // by path and permit; shared holders have permit 0
   absl::btree_set<std::tuple<SessionId, HandleId, Position>> believed_;  // of sessions that live
-  // When the first entry was proposed that may have taken nodes away, of those applied since the last look.
+  // When the present entry was proposed, if it may have taken nodes away.
   Time deleted_ = kNever;
+  lock::Delays::Table pending_;
 };
 
 }  // namespace bramah::sim

@@ -155,5 +155,18 @@ TEST_F(DelayCheckerTest, AReaderTooSoonAfterALostWriter) {
   EXPECT_EQ(Fired(), "lock.delay");
 }
 
+TEST_F(DelayCheckerTest, APendingDelayEndsOnlyWhenItsTimeHasPassed) {
+  for (const v1::LockMode mode : {v1::SHARED, v1::EXCLUSIVE}) {
+    reporter_ = Reporter();
+    lock::Delays pending;
+    pending.Add("/a", mode, {.until = kDelay});
+    for (const Time now : {kDelay, kDelay - 1}) {
+      checker_.LookAtPending(1, 0, pending);
+      checker_.LookAtPending(1, now, lock::Delays());
+      EXPECT_EQ(Fired(), now == kDelay ? "" : "lock.delay");
+    }
+  }
+}
+
 }  // namespace
 }  // namespace bramah::sim

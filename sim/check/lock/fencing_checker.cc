@@ -105,13 +105,11 @@ void FencingChecker::CheckToken(Time at, uint32_t client, const Asked& asked, co
   const PeriodKey key(said->instance, said->generation, said->permit);
   if (holds && held->second.period != key) return report("which does not match the lock that it held throughout");
   const FencedPeriod* period = Find(*said);
-  if (period == nullptr) return;
+  if (period == nullptr) return report("although the lock was never held in that generation");
   if (period->path != said->path) report("which names another lock");
   if (period->mode != said->mode) report("which has the wrong lock mode");
   if (period->until < asked.at) report(absl::StrCat("which became invalid ", TimeText(asked.at - period->until), " earlier"));
-  // A shared holder may join and leave unseen.
-  const bool known = period->mode != v1::EXCLUSIVE || holders_.contains({key, asked.session, client::AtMaster(asked.handle)});
-  if (!known) report("which is another holder's");
+  if (!holders_.contains({key, asked.session, client::AtMaster(asked.handle)})) report("which is another holder's");
 }
 
 void FencingChecker::CheckVerdict(Time at, uint32_t client, const Asked& asked, v1::Code code) {
@@ -130,7 +128,7 @@ void FencingChecker::CheckVerdict(Time at, uint32_t client, const Asked& asked, 
   }
   if (code == v1::BAD_SEQUENCER) return report("the cell issued it");
   const FencedPeriod* period = said ? Find(*said) : nullptr;
-  if (period == nullptr) return;
+  if (period == nullptr) return refused ? void() : report("the lock was never held in that generation");
   const bool mode = asked.kind != v1::CHECK_SEQUENCER || asked.mode == v1::FREE || asked.mode == period->mode;
   if (refused) {
     const bool throughout = period->from <= asked.at && period->until > at;

@@ -9,8 +9,7 @@
 //   SetSequencer     a call on a tied handle succeeds, or is refused for the sequencer's sake, by the same two rules
 //
 // Periods are known from the replicated state, as of its first application anywhere, and are told apart by the order in which
-// they were seen, not by their generations, which are under test. What began and ended within one step is not seen, hence not
-// judged.
+// they were seen, not by their generations, which are under test.
 #ifndef BRAMAH_SIM_CHECK_LOCK_FENCING_CHECKER_H_
 #define BRAMAH_SIM_CHECK_LOCK_FENCING_CHECKER_H_
 
@@ -45,7 +44,7 @@ class FencingChecker {
  public:
   explicit FencingChecker(Reporter* reporter) : reporter_(reporter) {}
 
-  // The locks that are held after the step at `at`.
+  // The locks that are held after an entry that was first applied at `at`.
   void Look(Time at, const std::vector<cell::LockView>& locks);
   void Called(Time at, uint32_t client, SessionId session, CallId call, const v1::Command& command);
   void Answered(Time at, uint32_t client, CallId call, const v1::Outcome& outcome);

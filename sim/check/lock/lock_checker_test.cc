@@ -1,4 +1,4 @@
-// What is checked of the replicated state: lock.mutual_exclusion, lock.generation, ephemeral.lifetime and state.digest.
+// What is checked of the replicated state: lock.mutual_exclusion, lock.generation and state.digest.
 #include "sim/check/lock/lock_checker.h"
 
 #include <gtest/gtest.h>
@@ -35,13 +35,6 @@ class LockCheckerTest : public testing::Test {
     }
   }
   void Check(const std::vector<LockView>& locks) { checker_.CheckLocks(1, ReplicaId(1), locks, &cell_); }
-  void CheckNodes(const cell::CellView& view) { checker_.CheckNodes(1, ReplicaId(1), view); }
-  void Apply(v1::CommandKind kind) {
-    CoreEvent event;
-    event.command = kind;
-    event.effect = true;
-    checker_.Applied(event);
-  }
   std::string Fired() const { return reporter_.failed() ? reporter_.first()->checker : ""; }
 
   Reporter reporter_;
@@ -89,84 +82,6 @@ TEST_F(LockCheckerTest, AGenerationForTwoHolds) {
 }
 
 // ------------------------------------------------------------------------------------------------------------- ephemerals
-
-cell::CellView WithEphemeral(bool there, bool referred) {
-  cell::CellView view;
-  if (there) {
-    cell::NodeView& node = view.nodes.emplace_back();
-    node.path = "/e";
-    node.instance = Position(5);
-    node.ephemeral = true;
-  }
-  if (referred) view.sessions.emplace_back().handles.push_back({HandleId(1), Position(5), true, true, false, 0, 0, Position()});
-  return view;
-}
-
-TEST_F(LockCheckerTest, AcceptsAnEphemeralThatLivesAndDiesWithItsHandle) {
-  CheckNodes(WithEphemeral(true, true));
-  CheckNodes(WithEphemeral(false, false));
-  EXPECT_EQ(Fired(), "");
-}
-
-TEST_F(LockCheckerTest, AnEphemeralWithoutAHandle) {
-  CheckNodes(WithEphemeral(true, false));
-  EXPECT_EQ(Fired(), "ephemeral.lifetime");
-}
-
-TEST_F(LockCheckerTest, AnEphemeralThatVanishesBeforeItsHandle) {
-  CheckNodes(WithEphemeral(true, true));
-  Apply(v1::CLOSE);
-  CheckNodes(WithEphemeral(false, true));
-  EXPECT_EQ(Fired(), "ephemeral.lifetime");
-}
-
-TEST_F(LockCheckerTest, AnEphemeralThatSomebodyDeletedLeavesItsHandles) {
-  CheckNodes(WithEphemeral(true, true));
-  Apply(v1::DELETE);
-  CheckNodes(WithEphemeral(false, true));
-  EXPECT_EQ(Fired(), "");
-}
-
-TEST_F(LockCheckerTest, AnEphemeralDirectoryMayLiveByItsChildren) {
-  cell::CellView view = WithEphemeral(true, false);
-  view.nodes[0].directory = true;
-  view.nodes[0].children = 1;
-  CheckNodes(view);
-  EXPECT_EQ(Fired(), "");
-}
-
-cell::CellView WithOwned(bool there, bool owner_lives) {
-  cell::CellView view = WithEphemeral(there, false);
-  if (there) view.nodes[0].ephemeral = false;
-  if (there) view.nodes[0].owner = SessionId(4);
-  if (owner_lives) view.sessions.emplace_back().session = SessionId(4);
-  return view;
-}
-
-TEST_F(LockCheckerTest, AcceptsAnOwnedNodeThatLivesAndDiesWithItsSession) {
-  CheckNodes(WithOwned(true, true));
-  CheckNodes(WithOwned(false, false));
-  EXPECT_EQ(Fired(), "");
-}
-
-TEST_F(LockCheckerTest, AnOwnedNodeWithoutItsSession) {
-  CheckNodes(WithOwned(true, false));
-  EXPECT_EQ(Fired(), "ephemeral.lifetime");
-}
-
-TEST_F(LockCheckerTest, AnOwnedNodeThatVanishesBeforeItsSession) {
-  CheckNodes(WithOwned(true, true));
-  Apply(v1::CLOSE);
-  CheckNodes(WithOwned(false, true));
-  EXPECT_EQ(Fired(), "ephemeral.lifetime");
-}
-
-TEST_F(LockCheckerTest, AnOwnedNodeThatSomebodyDeletedLeavesItsSession) {
-  CheckNodes(WithOwned(true, true));
-  Apply(v1::DELETE);
-  CheckNodes(WithOwned(false, true));
-  EXPECT_EQ(Fired(), "");
-}
 
 // ----------------------------------------------------------------------------------------------------------------- digest
 

@@ -85,7 +85,16 @@ void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::Server
 void MistakeChecker::CheckRejection(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   const v1::Hello& hello = *std::exchange(greeting_, nullptr);
   const auto closes = [](Effects::Ref ref) { return ref.op == Effects::Op::kClose; };
-  if (!view.ready || view.halted || std::any_of(effects.ops().begin(), effects.ops().end(), closes)) return;
+  if (!view.ready || view.halted) return;
+  if (std::any_of(effects.ops().begin(), effects.ops().end(), closes)) {
+    const auto says_why = [&effects](Effects::Ref ref) {
+      return ref.op == Effects::Op::kSend && effects.send(ref).kind == MessageKind::kFarewell;
+    };
+    const bool owes_evidence = IsWitness(replica, ReplicaId(hello.member())) && (hello.features() & v1::FEATURE_FAREWELL) != 0;
+    if (!owes_evidence || std::any_of(effects.ops().begin(), effects.ops().end(), says_why)) return;
+    return reporter_->Report("operator.stale_stops", at,
+                             absl::StrCat("r", replica.value(), " rejects the copy r", hello.member(), " without saying why"));
+  }
   const auto report = [&](const char* why) {
     reporter_->Report("operator.stale_stops", at, absl::StrCat("r", replica.value(), " admits r", hello.member(), why));
   };

@@ -134,5 +134,22 @@ TEST_F(MistakeCheckerTest, FoundingThatIsForbiddenIsNeverExcused) {
   EXPECT_EQ(Fired(), "operator.founding");
 }
 
+TEST_F(MistakeCheckerTest, AWitnessMustSayWhyItRejectsACopy) {
+  StartOnOlderCopy();
+  FakeReplica witness;
+  witness.view().cell_id = 7;
+  v1::Hello hello;
+  hello.set_member(1);
+  hello.set_features(v1::FEATURE_FAREWELL);
+  for (const bool says : {true, false}) {
+    Effects effects;
+    if (says) effects.Send<v1::Farewell>(ConnId(2));
+    effects.Close(ConnId(2), CloseReason::kForeign);
+    checker_.Delivered(kR1, kR2, {MessageKind::kHello, &hello});
+    checker_.AfterStep(1, kR2, witness.Step(), effects);
+    EXPECT_EQ(Fired(), says ? "" : "operator.stale_stops");
+  }
+}
+
 }  // namespace
 }  // namespace bramah::sim

@@ -29,6 +29,7 @@ void OrderChecker::AfterStep(Time at, ReplicaId replica, uint64_t features, cons
                              const Effects& effects) {
   if (!view.ready) return;
   if (view.commit > scanned_) NoteCommitted(view);
+  if (view.changed_from && features != ~uint64_t{0}) CheckStored(at, replica, features, view);
   if (view.role == replica::Role::kLeader) led_at_[replica.value()] = at;
   if (replicates_ends_since_ == kNever && (view.cell->features() & v1::FEATURE_OPERATORS) != 0) replicates_ends_since_ = at;
   for (const CoreEvent& event : effects.events()) {
@@ -44,6 +45,19 @@ void OrderChecker::AfterStep(Time at, ReplicaId replica, uint64_t features, cons
           "operator.done", at,
           absl::StrCat("r", replica.value(), " extends session ", event.session.value(), ", which an operator has ended"));
     }
+  }
+}
+
+// Any later leader may tell it that such an entry is committed.
+void OrderChecker::CheckStored(Time at, ReplicaId replica, uint64_t features, const replica::ServerView& view) {
+  v1::Command command;
+  for (LogIndex index = std::max(view.changed_from, view.log->base().Next()); index <= view.log->last(); index = index.Next()) {
+    const raft::Entry& entry = view.log->At(index);
+    if (entry.kind() != raft::EntryKind::kCommand || !command.ParseFromString(std::string(entry.payload()))) continue;
+    if (((FeatureOfEntry(command.kind()) | command.features()) & ~features) == 0) continue;
+    reporter_->Report("operator.features", at,
+                      absl::StrCat("r", replica.value(), " stores entry ", index.value(), ", a ",
+                                   v1::CommandKind_Name(command.kind()), " that needs a later release"));
   }
 }
 

@@ -3,7 +3,7 @@
 //   operator.rights    what needs an operator succeeds only for one, and is denied only to others
 //   operator.done      a change of members that is reported as done is committed; a named successor has led; no later master
 //                      extends the lease of a session whose end was reported; no command waits for a dropped change
-//   operator.features  no replica applies a command of a feature that its release lacks
+//   operator.features  no replica stores or applies a command of a feature that its release lacks
 #ifndef BRAMAH_SIM_CHECK_OPERATOR_ORDER_CHECKER_H_
 #define BRAMAH_SIM_CHECK_OPERATOR_ORDER_CHECKER_H_
 
@@ -41,6 +41,7 @@ class OrderChecker {
 
  private:
   bool IsOperator(const std::string& principal) const { return operators_.empty() || operators_.contains(principal); }
+  void CheckStored(Time at, ReplicaId replica, uint64_t features, const replica::ServerView& view);
   void NoteCommitted(const replica::ServerView& view);
   void Note(const v1::Configuration& configuration);
   bool IsCommitted(const v1::MemberChange& change) const;

@@ -89,5 +89,12 @@ TEST_F(OrderCheckerTest, NoCommandWaitsForADroppedChange) {
   EXPECT_EQ(Fired(), "operator.done");
 }
 
+TEST_F(OrderCheckerTest, AnEarlierReleaseMustNotStoreALaterCommand) {
+  order_.set_kind(v1::ZOOKEEPER);
+  replica_.Append(1, order_.SerializeAsString());
+  checker_.AfterStep(1, kR1, v1::FEATURE_PATHS, replica_.Step(), Effects());
+  EXPECT_EQ(Fired(), "operator.features");
+}
+
 }  // namespace
 }  // namespace bramah::sim

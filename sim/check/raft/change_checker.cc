@@ -112,7 +112,7 @@ void ChangeChecker::CheckSent(Time at, ReplicaId replica, const replica::ServerV
     report("raft.transfer", "campaigns as a successor, but no leader has asked it to");
   } else if (const auto* vote = message.As<v1::VoteReply>()) {
     const bool follows = seen.followed_at > at - view.configuration->election_min_ns() / 2;
-    if (follows && vote->pre_vote() && vote->granted())
+    if (promising_ && follows && vote->pre_vote() && vote->granted())
       report("raft.pre_vote", "grants a pre-vote while it has a leader");
   } else if (const auto* pong = message.As<v1::Ping>()) {
     if (pong->cache_ns() > 0 && seen.transferring_since != kNever)

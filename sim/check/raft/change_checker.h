@@ -23,7 +23,9 @@ namespace bramah::sim {
 
 class ChangeChecker {
  public:
-  ChangeChecker(uint32_t replicas, Reporter* reporter) : reporter_(reporter), seen_(replicas) {}
+  // `promising`: followers promise their leader not to vote.
+  ChangeChecker(uint32_t replicas, Reporter* reporter, bool promising = true)
+      : reporter_(reporter), promising_(promising), seen_(replicas) {}
 
   // A message of one replica reaches another.
   void Delivered(Time at, ReplicaId from, ReplicaId to) { seen_[to.value() - 1].heard_at[from.value()] = at; }
@@ -50,6 +52,7 @@ class ChangeChecker {
   void CheckTransfer(Time at, ReplicaId leader, const replica::ServerView& view);
 
   Reporter* reporter_;
+  bool promising_;
   std::vector<Seen> seen_;
 };
 

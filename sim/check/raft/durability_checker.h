@@ -35,6 +35,7 @@ class DurabilityChecker {
   DurabilityChecker(uint32_t replicas, bool synced_late, const RaftChecker* raft, Reporter* reporter);
 
   void Carried(ReplicaId replica, const FileOp& op);
+  void SyncFailed(ReplicaId replica, FileId file) { Of(replica).disk.DropUnsynced(file); }
   void Crashed(ReplicaId replica, bool machine);
   // What was on the disk still counts for what was committed with its help; what another one holds does not.
   void DiskLost(ReplicaId replica) { Of(replica).disk_lost = true; }

@@ -29,6 +29,7 @@ class DurableState {
   void MachineCrashed();
   // A sync failed: what it should have made durable never will be.
   void DropUnsynced();
+  void DropUnsynced(FileId file) { files_[file].unsynced.clear(); }
 
   // ---- what a claim may rest on
   // Both vote slots say so, or speak of a later term [ST-08].

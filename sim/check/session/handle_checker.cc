@@ -30,7 +30,7 @@ void HandleStateChecker::Applied(const CoreEvent& applied) {
   if (ends || removes || applied.command == v1::OPEN || ActsThroughHandle(applied.command)) effects_.push_back(applied);
 }
 
-void HandleStateChecker::AfterStep(Time at, const cell::Cell& cell) {
+void HandleStateChecker::AfterEntry(Time at, const cell::Cell& cell) {
   for (const CoreEvent& applied : effects_) {
     if (applied.command == v1::OPEN) Bind(at, applied, cell);
   }

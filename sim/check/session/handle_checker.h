@@ -32,8 +32,7 @@ class HandleStateChecker {
 
   // At the first application of an index; only collects.
   void Applied(const CoreEvent& applied);
-  // After the step that applied.
-  void AfterStep(Time at, const cell::Cell& cell);
+  void AfterEntry(Time at, const cell::Cell& cell);
 
  private:
   using Key = std::pair<SessionId, HandleId>;
@@ -47,7 +46,7 @@ class HandleStateChecker {
   void Bind(Time at, const CoreEvent& open, const cell::Cell& cell);
 
   Reporter* reporter_;
-  std::vector<CoreEvent> effects_;  // on handles, of this step
+  std::vector<CoreEvent> effects_;  // on handles, of this entry
   absl::btree_map<Key, Opened> opened_;
   absl::btree_map<Position, LogIndex> deleted_;  // instances, and the entries that deleted them
 };

@@ -47,7 +47,7 @@ class HandleStateCheckerTest : public testing::Test {
     event.handle = HandleId(handle);
     event.effect = true;
     checker_.Applied(event);
-    checker_.AfterStep(1, cell_);
+    checker_.AfterEntry(1, cell_);
   }
   std::string Fired() const { return reporter_.failed() ? reporter_.first()->checker : ""; }
   Reporter reporter_;

@@ -11,20 +11,38 @@
 
 namespace bramah::sim {
 
+void CallChecker::Called(ProcessId client, const Call& made, std::string_view path) {
+  const v1::Command& command = *made.command;
+  if (command.kind() == v1::ACQUIRE && !command.try_only()) return;
+  constexpr size_t kAroundCommand = 2 << 10;  // in a frame
+  const uint32_t frame = world_.plan().knobs().frame_bytes_max();
+  const bool oversized = frame != 0 && command.ByteSizeLong() + kAroundCommand > frame;
+  Of(client).calls.push_back({made.call, command.kind(), std::string(path), oversized});
+}
+
+void CallChecker::Answered(ProcessId client, CallId call) {
+  std::deque<Unanswered>& calls = Of(client).calls;
+  const auto found = std::find_if(calls.begin(), calls.end(), [call](const Unanswered& each) { return each.id == call; });
+  if (found != calls.end()) calls.erase(found);
+}
+
 void CallChecker::Rechecked(SessionId session) {
   for (ProcessId client = world_.replicas(); client < world_.processes(); ++client) {
     const client::ClientView* const view = ClientAt(world_, client);
-    if (view != nullptr && view->session == session) ++waits_[client - world_.replicas()].passes;
+    if (view != nullptr && view->session == session) ++Of(client).wait.passes;
   }
 }
 
 std::optional<std::string> CallChecker::Look(Duration opening_wait) {
   const std::optional<ProcessId> leader = LeaderOf(world_);
   const Term term = leader.has_value() ? ServerAt(world_, *leader)->term : Term();
-  if (std::exchange(term_, term) != term) waits_.assign(waits_.size(), Wait());
+  if (std::exchange(term_, term) != term) {
+    for (Client& client : clients_) client.wait = client.zookeeper = Wait();
+  }
   if (!leader.has_value()) return std::nullopt;
   for (ProcessId client = world_.replicas(); client < world_.processes(); ++client) {
     if (auto overdue = Judge(client, *leader, opening_wait)) return overdue;
+    if (auto overdue = JudgeZooKeeper(client, *leader, opening_wait)) return overdue;
   }
   return std::nullopt;
 }
@@ -44,12 +62,43 @@ bool CallChecker::HasWay(ProcessId client, ProcessId leader, Time since) const {
   return true;
 }
 
+// A leader learns a member's release from its handshake.
+bool CallChecker::AreAllUpgraded(ProcessId leader, Time since) const {
+  const replica::ServerView& view = *ServerAt(world_, leader);
+  const auto is_heard = [&](const v1::Member& member) { return health_.Since(member.id() - 1, leader) <= since; };
+  const auto& members = view.configuration->members();
+  return view.cell->features() != 0 && std::all_of(members.begin(), members.end(), is_heard);
+}
+
+std::optional<std::string> CallChecker::JudgeZooKeeper(ProcessId client, ProcessId leader, Duration opening_wait) {
+  const auto* const node = static_cast<const ClientNode*>(world_.NodeOf(client));
+  const CallId awaited(node == nullptr ? 0 : node->AwaitedZooKeeperResponse(world_.ClockOf(client).ToLocal(world_.now())));
+  const replica::ServerView& master = *ServerAt(world_, leader);
+  Wait& wait = Of(client).zookeeper;
+  const bool enabled = (master.cell->features() & v1::FEATURE_ZOOKEEPER) != 0;
+  if (!awaited || awaited != wait.call || !enabled || !HasWay(client, leader, wait.since)) {
+    wait = {awaited, world_.now()};
+    return std::nullopt;
+  }
+  const v1::Knobs& knobs = world_.plan().knobs();
+  const bool recovers = master.phase != replica::Phase::kServing;
+  if (recovers || knobs.sessions_max() + knobs.clients_max() > 0) wait.lease = std::max(wait.lease, LapseTime(world_));
+  if (recovers) wait.opening = opening_wait;
+  wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
+  const Duration allowed = ZooKeeperConnectTime(world_, client) + wait.log + wait.lease + wait.opening;
+  if (world_.now() - wait.since <= allowed) return std::nullopt;
+  wait = Wait();
+  return absl::StrCat("the ZooKeeper client ", world_.NameOf(client), " can reach the leader ", world_.NameOf(leader),
+                      ", but has had no response for ", allowed / kMillisecond, " ms: ", node->DescribeZooKeeper());
+}
+
 std::optional<std::string> CallChecker::Judge(ProcessId client, ProcessId leader, Duration opening_wait) {
   const v1::Plan& plan = world_.plan();
-  Wait& wait = waits_[client - world_.replicas()];
-  const std::vector<CallId> calls = world_.ApplicationOf(client).Unanswered();
-  const CallId oldest = calls.empty() ? CallId() : *std::min_element(calls.begin(), calls.end());
-  if (!oldest || oldest != wait.call || !HasWay(client, leader, wait.since)) {
+  Wait& wait = Of(client).wait;
+  const std::deque<Unanswered>& calls = Of(client).calls;
+  const CallId oldest = calls.empty() ? CallId() : calls.front().id;
+  if (!oldest || oldest != wait.call || !HasWay(client, leader, wait.since) ||
+      (calls.front().oversized && !AreAllUpgraded(leader, wait.since))) {
     wait = {oldest, world_.now()};
     return std::nullopt;
   }
@@ -66,8 +115,9 @@ std::optional<std::string> CallChecker::Judge(ProcessId client, ProcessId leader
   const Duration log = (wait.passes + (wait.lease > 0 ? 1 : 0)) * wait.log + BytesTime(plan);  // a lapse is an entry, too
   if (world_.now() - wait.since <= wait.find + log + wait.lease + wait.opening) return std::nullopt;
   const Wait late = std::exchange(wait, Wait());
-  return absl::StrCat(world_.NameOf(client), " can reach the leader ", world_.NameOf(leader), ", but ",
-                      world_.ApplicationOf(client).Describe(), " (allowed: ", late.find / kMillisecond,
+  return absl::StrCat(world_.NameOf(client), " can reach the leader ", world_.NameOf(leader), ", but call ",
+                      v1::CommandKind_Name(calls.front().kind), calls.front().path.empty() ? "" : " ", calls.front().path,
+                      " is not answered (allowed: ", late.find / kMillisecond,
                       " ms to find the master, ", log / kMillisecond, " ms for the log, ",
                       (late.lease + late.opening) / kMillisecond, " ms for leases)");
 }

@@ -6,8 +6,10 @@
 #define BRAMAH_SIM_RUN_LIVENESS_CALLS_H_
 
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/run/liveness/health.h"
@@ -18,8 +20,13 @@ namespace bramah::sim {
 class CallChecker {
  public:
   // Both outlive it.
-  CallChecker(const World& world, const Health& health) : world_(world), health_(health), waits_(world.plan().clients()) {}
+  CallChecker(const World& world, const Health& health)
+      : world_(world), health_(health), clients_(world.plan().clients()) {}
 
+  // Of a plan's own operations and of services alike.
+  void Called(ProcessId client, const Call& made, std::string_view path);
+  void Answered(ProcessId client, CallId call);
+  void Crashed(ProcessId client) { Of(client) = {}; }
   // A command of the session was overtaken by other entries, and goes through the log again.
   void Rechecked(SessionId session);
   // What is overdue now. `opening_wait`: of a restored cell.
@@ -37,13 +44,28 @@ class CallChecker {
     int64_t passes = 1;
   };
 
+  struct Unanswered {
+    CallId id;
+    v1::CommandKind kind;
+    std::string path;
+    bool oversized;  // for the frames of the earliest release
+  };
+  struct Client {
+    std::deque<Unanswered> calls;  // oldest first; without those that wait for a lock, which takes as long as its holder likes
+    Wait wait;
+    Wait zookeeper;  // for the next response on any connection
+  };
+
+  Client& Of(ProcessId client) { return clients_[client - world_.replicas()]; }
   bool HasWay(ProcessId client, ProcessId leader, Time since) const;
+  bool AreAllUpgraded(ProcessId leader, Time since) const;
   std::optional<std::string> Judge(ProcessId client, ProcessId leader, Duration opening_wait);
+  std::optional<std::string> JudgeZooKeeper(ProcessId client, ProcessId leader, Duration opening_wait);
 
   const World& world_;
   const Health& health_;
   Term term_;  // a new master renews all leases, and has to be found
-  std::vector<Wait> waits_;  // by client
+  std::vector<Client> clients_;
 };
 
 }  // namespace bramah::sim

@@ -48,6 +48,14 @@ Duration FindMasterTime(const World& world, ProcessId client) {
   return 5 * config.stall + search + (plan.knobs().request_rate() > 0 ? kSecond : 0);
 }
 
+// The client leaves a silent server within its timeout. Then it tries each endpoint in turn, for up to as long, and pauses.
+Duration ZooKeeperConnectTime(const World& world, ProcessId client) {
+  const v1::Plan& plan = world.plan();
+  const size_t endpoints = MakeClientConfig(plan, client - world.replicas() + 1).endpoints.size();
+  const auto tries = static_cast<int64_t>(plan.seed_list() || plan.balancer() ? endpoints + plan.replicas() : endpoints);
+  return ZkTimeoutOf(plan) + tries * (ZkTimeoutOf(plan) + kZkRedialMax);
+}
+
 // The master may hold a KeepAlive of the client and extend the lease once more.
 Duration LapseTime(const World& world) {
   Duration lease = std::max<Duration>(TimingOf(world.plan()).lease, world.plan().knobs().chosen_lease_ns());

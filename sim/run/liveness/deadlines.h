@@ -20,6 +20,8 @@ Duration CampaignTime(const v1::Plan& plan);
 Duration SettlingTime(const v1::Plan& plan);
 // Until a client has a connection to the master and has repeated its request there.
 Duration FindMasterTime(const World& world, ProcessId client);
+// The same for its ZooKeeper client.
+Duration ZooKeeperConnectTime(const World& world, ProcessId client);
 // Until a session whose client is silent has ended.
 Duration LapseTime(const World& world);
 // Until the log has carried so many entries more.

@@ -16,6 +16,7 @@
 #include "sim/run/liveness/majority.h"
 #include "sim/run/liveness/obstacles.h"
 #include "sim/run/nodes.h"
+#include "sim/run/zookeeper_clients.h"
 
 namespace bramah::sim {
 namespace {
@@ -55,9 +56,12 @@ class LivenessTest : public testing::Test, public Observer {
     client_ = MakeClientConfig(plan_, 1);
     const auto make = [this](ProcessId id) -> std::unique_ptr<Node> {
       if (id < plan_.replicas()) return std::make_unique<Deaf>(&configs_[id], id, &hears_);
-      return std::make_unique<ClientNode>(&client_);
+      return std::make_unique<ClientNode>(&client_, nullptr, zookeeper_->ConfigOf(1));
     };
     world_ = std::make_unique<World>(plan_, make, this);
+    health_ = std::make_unique<Health>(*world_);
+    calls_ = std::make_unique<CallChecker>(*world_, *health_);
+    zookeeper_ = std::make_unique<ZooKeeperClients>(plan_, *world_, &reporter_, /*observed=*/false);
     AdvanceTo(until);
   }
   void AdvanceTo(Time until) {
@@ -66,22 +70,23 @@ class LivenessTest : public testing::Test, public Observer {
   }
   // The first report of the checkers that judge while faults last; empty: none.
   std::string WatchUntil(Time until) {
-    Health health(*world_);
+    Health& health = *health_;
     MajorityChecker majority(*world_, health);
-    CallChecker calls(*world_, health);
     majority_ = &majority;
     std::optional<std::string> overdue;
     while (!overdue.has_value() && world_->now() < until) {
       AdvanceTo(world_->now() + 100 * kMillisecond);
       health.Update(/*faults_changed=*/true);
       overdue = majority.Look(/*may_found=*/true);
-      if (!overdue.has_value()) overdue = calls.Look(/*opening_wait=*/0);
+      if (!overdue.has_value()) overdue = calls_->Look(/*opening_wait=*/0);
     }
     majority_ = nullptr;
     return overdue.value_or("");
   }
   std::optional<Obstacle> Find() { return FindObstacle(*world_, sessions_); }
 
+  void Called(Time, ProcessId process, const Call& made, std::string_view path) override { calls_->Called(process, made, path); }
+  void Answered(Time, ProcessId process, CallId call, const v1::Outcome&) override { calls_->Answered(process, call); }
   void Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects& effects) override {
     for (const CoreEvent& event : effects.events()) {
       if (event.kind == CoreEvent::kApplied) sessions_.Applied(event);
@@ -95,6 +100,10 @@ class LivenessTest : public testing::Test, public Observer {
   std::vector<replica::ServerConfig> configs_;
   client::ClientConfig client_;
   std::unique_ptr<World> world_;
+  std::unique_ptr<Health> health_;
+  std::unique_ptr<CallChecker> calls_;
+  Reporter reporter_;
+  std::unique_ptr<ZooKeeperClients> zookeeper_;
   LiveSessions sessions_;
   MajorityChecker* majority_ = nullptr;
   std::optional<Calm> calm_;
@@ -253,6 +262,12 @@ TEST_F(LivenessTest, ADeadlineGrowsOnlyWithItsOwnCause) {
   plan_.mutable_knobs()->set_append_inflight_max(1);
   EXPECT_GT(DeadlineOf(Awaited::kCatchUp, *world_), catch_up);
   EXPECT_EQ(DeadlineOf(Awaited::kLapse, *world_), lapse);
+}
+
+TEST_F(LivenessTest, AZooKeeperClientThatReachesTheLeaderNeedsAResponse) {
+  const auto no_zookeeper = [](ProcessId, const Message& message) { return message.kind != MessageKind::kZkSegment; };
+  Run(kSecond, no_zookeeper, R"(operation { kind: ZK_READ client: "c1" at_ns: 11000000000 path: "/z" })");
+  EXPECT_TRUE(WatchUntil(40 * kSecond).starts_with("the ZooKeeper client c1"));
 }
 
 }  // namespace

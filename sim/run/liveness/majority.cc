@@ -39,6 +39,7 @@ bool MajorityChecker::Progresses() {
   if (!leader.has_value()) return false;
   const replica::ServerView& view = *ServerAt(world_, *leader);
   if (std::exchange(term_, view.term) != view.term) needed_ = view.log->last();
+  const bool committed = std::exchange(commit_, view.commit) < view.commit && view.log->TermAt(view.commit) == view.term;
   needed_ = std::max(needed_, view.commit);
   uint64_t position = view.commit.value();
   const auto answers = [&](ReplicaId member) {
@@ -49,7 +50,7 @@ bool MajorityChecker::Progresses() {
     if (id != *leader && follower->durable < needed_) position += follower->durable.value() + snapshot_offsets_[id];
     return true;
   };
-  if (world_.IsPaused(*leader) || !MayDecide(view.configuration, world_.replicas(), answers)) return false;
+  if (world_.IsPaused(*leader) || !MayDecide(view.configuration, world_.replicas(), answers)) return committed;
   return std::exchange(position_, position) != position || view.commit == view.log->last();
 }
 

@@ -43,6 +43,7 @@ class MajorityChecker {
   Duration campaign_time_;
   Time progress_at_ = 0;
   Term term_;              // of the latest leader
+  LogIndex commit_;        // of that leader, at the last look
   LogIndex needed_;        // its followers need the log up to here before it can commit more
   uint64_t position_ = 0;  // changes when the leader commits or a follower catches up
   std::vector<uint64_t> snapshot_offsets_;

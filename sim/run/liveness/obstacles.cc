@@ -78,7 +78,7 @@ std::optional<Obstacle> FindClientObstacle(const World& world) {
     if (actor.idle()) continue;
     std::string what = actor.Describe();
     const std::string_view checker = TakeChecker(what, kProgress);
-    const bool of_plan = actor.tasks() > 0 || !actor.Unanswered().empty();
+    const bool of_plan = actor.tasks() > 0 || actor.calling();
     return Obstacle{checker, absl::StrCat(world.NameOf(id), ": ", what), of_plan ? Awaited::kWork : Awaited::kService};
   }
   return std::nullopt;

@@ -75,7 +75,8 @@ void LivenessPhase::Struck(Time, const Strike& strike) {
 
 void LivenessPhase::Crashed(Time at, ProcessId process, bool) {
   look_at_ = at;
-  if (world_.IsReplica(process)) majority_.Disturbed(process);
+  if (world_.IsReplica(process)) return majority_.Disturbed(process);
+  if (!world_.IsStranger(process)) calls_.Crashed(process);
 }
 
 void LivenessPhase::Delivered(Time, ProcessId from, ProcessId, const Message& message) {
@@ -110,7 +111,8 @@ bool LivenessPhase::Check() {
   }
   if (operator_.NeedsRestore()) {
     if (!plan_.maintenance() || !operator_.RestoreFromDirectory()) {
-      world_.Note("the cell need not settle: mistakes have stopped it, and nobody can restore it");
+      unrecovered_ = "the cell never recovered: an operator's mistakes have stopped or forked it, and nobody restores it";
+      world_.Note(std::string(unrecovered_));
       return advance_(world_.now());
     }
   }

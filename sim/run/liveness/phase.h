@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 #include "sim/check/reporter.h"
@@ -34,13 +35,18 @@ class LivenessPhase : public Observer {
   void Look();
   // Runs the phase; false as soon as there is a violation. REQUIRES: all faults are lifted.
   bool Check();
+  // After Check: why the cell has not recovered and need not; empty: it has.
+  std::string_view unrecovered() const { return unrecovered_; }
 
   void Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects& effects) override;
   void Ordered(Time, ProcessId, const Application::Order& order) override;
+  void Called(Time, ProcessId process, const Call& made, std::string_view path) override { calls_.Called(process, made, path); }
+  void Answered(Time, ProcessId process, CallId call, const v1::Outcome&) override { calls_.Answered(process, call); }
   void Lifted(Time) override;
   void Calmed(Time at, Time until) override;
   void Struck(Time, const Strike& strike) override;
   void FaultEnded(Time, const Strike&) override { LookAtFaults(); }
+  void Resumed(Time at, ProcessId) override { look_at_ = at; }
   void Crashed(Time at, ProcessId process, bool) override;
   void Delivered(Time, ProcessId from, ProcessId, const Message& message) override;
   void Due(Time, ProcessId, const v1::Operation&, bool) override { left_.clear(); }
@@ -71,6 +77,7 @@ class LivenessPhase : public Observer {
   Health health_{world_};
   MajorityChecker majority_{world_, health_};
   CallChecker calls_{world_, health_};
+  std::string_view unrecovered_;
   Time look_at_ = 0;
   bool faults_changed_ = true;  // since the last look
   Time calm_until_ = 0;         // no fault is in force before

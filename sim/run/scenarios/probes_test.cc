@@ -16,15 +16,7 @@ namespace bramah::sim {
 namespace {
 
 constexpr uint64_t kProbedSeeds = 300;
-
-// The number of those seeds that must reach the probe.
-uint64_t FloorOf(ProbeId probe) {
-  switch (probe) {
-    case ProbeId::kMalformedMessage: return 0;  // simulated processes are honest; tests of forged frames and fuzz targets are not
-    case ProbeId::kParkingLapsed: return kProbedSeeds / 100;  // needs a whole lease without an event, an election or a reconnect
-    default: return kProbedSeeds * 3 / 100;
-  }
-}
+constexpr uint64_t kProbeFloor = kProbedSeeds * 3 / 100;
 
 class WorkAfterRestore : public Observer {
  public:
@@ -66,7 +58,7 @@ TEST(ProbesTest, TheDefaultSwarmReachesEachProbeWorksInRestoredCellsAndNeedsFewE
   }
   for (size_t i = 0; i < kProbeCount; ++i) {
     const auto probe = static_cast<ProbeId>(i);
-    EXPECT_GE(reached[i], FloorOf(probe)) << ProbeName(probe) << ": " << ProbeMeaning(probe);
+    EXPECT_GE(reached[i], kProbeFloor) << ProbeName(probe) << ": " << ProbeMeaning(probe);
   }
   EXPECT_GE(worked, kProbedSeeds * 5 / 100);
   for (size_t i = 0; i < kExcuseCount; ++i)

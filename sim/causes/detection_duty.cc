@@ -1,0 +1,77 @@
+#include "sim/causes/detection_duty.h"
+
+#include <algorithm>
+#include <tuple>
+#include <variant>
+
+#include "core/raft/raft.h"
+#include "sim/base/stream.h"
+
+namespace bramah::sim {
+
+void DetectionDuty::AfterStep(const SeenStep& step, uint32_t from) {
+  const bool garbled = std::exchange(garbled_, false);
+  const replica::ServerView& view = *step.server;
+  if (const LogIndex held = std::min(view.commit, view.durable); held > held_) {
+    held_ = held;
+    if (!unreported_ && peer_) std::tie(unreported_, report_by_) = std::pair(held, step.local + kSecond);
+  }
+  FollowEffects(step, garbled);
+  if (view.halted) return;
+  if (garbled) CheckRejected(step);
+  if (const auto* theirs = step.Received<v1::StateDigest>()) CheckDigests(step, from, *theirs);
+  if (unreported_) CheckReported(step);
+}
+
+void DetectionDuty::FollowEffects(const SeenStep& step, bool garbled) {
+  closed_input_ = false;
+  if (std::holds_alternative<ConnDown>(step.input) && ConnOf(step.input) == peer_) peer_ = ConnId();
+  for (const Effects::Ref ref : step.effects.ops()) {
+    if (ref.op == Effects::Op::kClose) {
+      closed_input_ = closed_input_ || step.effects.close(ref).conn == ConnOf(step.input);
+      if (step.effects.close(ref).conn == peer_) peer_ = ConnId();
+    } else if (ref.op == Effects::Op::kHalt && step.effects.halt(ref).why == HaltReason::kDiskFailure) {
+      if (garbled || std::holds_alternative<DiskFailed>(step.input)) continue;
+      step.Blame(reporter_, "cause.halt/corruption", "halts although no operation has failed: " + step.effects.halt(ref).detail);
+    } else if (ref.op == Effects::Op::kSend) {
+      const Effects::SendOp& send = step.effects.send(ref);
+      const auto* const state = Message{send.kind, send.body}.As<v1::StateDigest>();
+      if (!peer_ && (state != nullptr || send.kind == MessageKind::kAppendRequest)) peer_ = send.to;
+      if (state == nullptr) continue;
+      own_ = {state->index(), state->digest()};
+      if (LogIndex(state->held()) >= unreported_) unreported_ = LogIndex();
+    }
+  }
+}
+
+// A replica that is about to halt as stale ignores all connections; it has no peer then.
+void DetectionDuty::CheckRejected(const SeenStep& step) const {
+  if (std::holds_alternative<DiskDone>(step.input)) {
+    step.Blame(reporter_, "cause.feature", "goes on although its snapshot has read back differently");
+  } else if (const auto* reply = step.Received<v1::AppendReply>(); reply != nullptr && Term(reply->term()) == step.server->term) {
+    step.Blame(reporter_, "cause.feature", "adopts an impossible term");
+  } else if (std::holds_alternative<ConnUp>(step.input) && !closed_input_ && peer_) {
+    step.Blame(reporter_, "cause.feature", "admits a replica whose handshake has the wrong version, cell name or role");
+  }
+}
+
+void DetectionDuty::CheckDigests(const SeenStep& step, uint32_t from, const v1::StateDigest& theirs) {
+  constexpr uint64_t kComparedEvery = 256;
+  const Digest digest = heard_[from] = {theirs.index(), theirs.digest()};
+  const bool latest = peer_ && step.server->applied.value() < own_.first + kComparedEvery;
+  if (!latest || digest.first != own_.first || digest == own_) return;
+  const auto agree = std::count_if(heard_.begin(), heard_.end(), [&](const auto& other) { return other.second == digest; });
+  if (agree <= step.server->configuration->members_size() / 2) return;
+  step.Blame(reporter_, "cause.feature", absl::StrCat("goes on although a majority has another state at entry ", digest.first));
+}
+
+// While a snapshot is installed, the durable log may be one that it replaces.
+void DetectionDuty::CheckReported(const SeenStep& step) {
+  if (!peer_ || (step.server->raft != nullptr && step.server->raft->installing())) unreported_ = LogIndex();
+  const bool replicates = step.Received<v1::AppendRequest>() != nullptr || step.Received<v1::AppendReply>() != nullptr;
+  if (!unreported_ || step.local <= report_by_ || !replicates) return;
+  step.Blame(reporter_, "cause.feature",
+             absl::StrCat("has not told its peers that it holds entry ", std::exchange(unreported_, LogIndex()).value()));
+}
+
+}  // namespace bramah::sim

@@ -1,0 +1,69 @@
+#include "sim/causes/detection_duty.h"
+
+#include <string>
+
+#include "gtest/gtest.h"
+#include "sim/causes/testing/scripted_steps.h"
+
+namespace bramah::sim {
+namespace {
+
+// r1 of three replicas has sent the digest 7 of entry 256.
+class DetectionDutyTest : public ScriptedSteps {
+ protected:
+  DetectionDutyTest() {
+    for (int i = 0; i < 3; ++i) members_.add_members();
+    server_.configuration = &members_;
+    out().Send<v1::StateDigest>(ConnId(1)) = StateOf(7);
+    Take(TimerFired{});
+  }
+
+  static v1::StateDigest StateOf(uint64_t digest) {
+    v1::StateDigest state;
+    state.set_index(256);
+    state.set_digest(digest);
+    return state;
+  }
+
+  std::string Take(const Input& input, uint32_t from = 2, Time at = 0) {
+    duty_.AfterStep(OfReplica(at, input), from);
+    return Reported();
+  }
+
+  v1::Configuration members_;
+  DetectionDuty duty_{&reporter_};
+};
+
+TEST_F(DetectionDutyTest, AReplicaMustHaltWhenAMajorityHasAnotherState) {
+  EXPECT_EQ(Take(Arrival(2, StateOf(8)), 2), "");
+  EXPECT_EQ(Take(Arrival(4, StateOf(9)), 3), "");
+  EXPECT_EQ(Take(Arrival(4, StateOf(8)), 3), "cause.feature");
+}
+
+TEST_F(DetectionDutyTest, AGarbledInputMustBeRejected) {
+  const v1::Hello hello;
+  const v1::AppendReply reply;
+  for (const Input& input : {Input(DiskDone{}), Input(ConnUp{ConnId(2), &hello}), Input(Arrival(1, reply))}) {
+    EXPECT_EQ(Take(input), "");
+    duty_.Garbled();
+    EXPECT_EQ(Take(input), "cause.feature");
+  }
+}
+
+TEST_F(DetectionDutyTest, AHaltForTheDiskNeedsAFailedOperation) {
+  out().Halt(HaltReason::kDiskFailure, "");
+  EXPECT_EQ(Take(DiskFailed{}), "");
+  out().Halt(HaltReason::kDiskFailure, "");
+  EXPECT_EQ(Take(DiskDone{}), "cause.halt");
+}
+
+TEST_F(DetectionDutyTest, WhatAReplicaHoldsMustBeReportedWithinASecond) {
+  const v1::AppendRequest append;
+  server_.commit = server_.durable = LogIndex(300);
+  EXPECT_EQ(Take(Arrival(2, append), 2, kSecond), "");
+  EXPECT_EQ(Take(Arrival(2, append), 2, 2 * kSecond), "");
+  EXPECT_EQ(Take(Arrival(2, append), 2, 2 * kSecond + 1), "cause.feature");
+}
+
+}  // namespace
+}  // namespace bramah::sim
