@@ -163,6 +163,7 @@ void Client::State::RunDue(Effects& out) {
   calls.AdvanceReads(Here(out));
   EndIfIdle(out);
   if (!connection.up() && calls.needs_replica()) connection.SkipProxies();
+  connection.AllowForSending(calls.sending_time());
   connection.Run(now, session, NeedOfStream(), out);
   if (connection.up()) stale.Retry(now, connection.up(), out);
   const bool repeated = session.Transmit(now, connection.up(), out);

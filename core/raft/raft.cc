@@ -13,6 +13,22 @@ namespace {
 // In minimum election timeouts. A shorter stall costs clients less than an election that may find no majority.
 constexpr int kDiskStallTimeouts = 8;
 
+// Check quorum: a leader that no majority answers lets others try, even if they still hear it.
+bool HasLostQuorum(const Raft& leader, Duration unanswered_for) {
+  const Duration timeout = leader.configuration().election_min_ns();
+  if (unanswered_for <= timeout + timeout / 2) return false;
+  return !DecidesAlone(leader.configuration(), leader.self());
+}
+
+// So does one whose own disk keeps it from committing, if the others are a majority without it.
+bool IsStalledByDisk(const Raft& leader, const Context& ctx) {
+  const LogIndex awaited = std::max(leader.commit().Next(), leader.term_start());
+  if (awaited > leader.log().last() || awaited <= ctx.storage.durable_index()) return false;
+  const Duration waited = leader.ClusterTime(ctx.now) - leader.log().TimeAt(awaited);
+  return waited > kDiskStallTimeouts * leader.configuration().election_min_ns() &&
+         ReachedByQuorum<int>(leader.configuration(), [&leader](ReplicaId id) { return id != leader.self(); }) == 1;
+}
+
 }  // namespace
 
 Raft::Raft(const Options& options, const v1::Configuration& bootstrap) : options_(options), configurations_(bootstrap) {}
@@ -92,19 +108,9 @@ void Raft::OnDurable(Context& ctx) {
 
 void Raft::OnHeartbeatTimer(Context& ctx) {
   if (role_ != Role::kLeader) return;
-  // Check quorum: a leader that no majority answers lets others try, even if they still hear it.
-  if (!DecidesAlone(configuration(), options_.self) && ctx.now - confirmed_at_ > ElectionMin() + ElectionMin() / 2) {
-    ctx.out.probes().Reach(ProbeId::kLeaderLostQuorum);
-    BecomeFollower(ctx, term_, ReplicaId());
-    return;
-  }
-  // So does one whose own disk keeps it from committing: its followers may have a majority without it.
-  const LogIndex awaited = std::max(commit_.Next(), term_start_);
-  const bool unwritten = awaited <= log_.last() && ctx.storage.durable_index() < awaited;
-  if (unwritten && ClusterTime(ctx.now) - log_.TimeAt(awaited) > kDiskStallTimeouts * ElectionMin() &&
-      ReachedByQuorum<int>(configuration(), [this](ReplicaId id) { return id != options_.self; })) {
-    return BecomeFollower(ctx, term_, ReplicaId());
-  }
+  const bool unanswered = HasLostQuorum(*this, ctx.now - confirmed_at_);
+  SOMETIMES(ctx.out.probes(), kLeaderLostQuorum, unanswered);
+  if (unanswered || IsStalledByDisk(*this, ctx)) return BecomeFollower(ctx, term_, ReplicaId());
   StartRound(ctx);
 }
 
@@ -126,6 +132,8 @@ void Raft::BeginRound(Context& ctx) {
   no_vote_before_ = std::max(no_vote_before_, ctx.now + ElectionMin() + 1);
   promised_in_ = term_;
   if (DecidesAlone(configuration(), options_.self)) CountRound(progress_[options_.self], round_);
+  // Reads and writes begin rounds too. They put off the next heartbeat, but not the timer at which this leader steps down.
+  if (HasLostQuorum(*this, ctx.now - confirmed_at_) || IsStalledByDisk(*this, ctx)) return;
   ctx.out.Arm(TimerId::kHeartbeat, ctx.now + options_.heartbeat);
 }
 

@@ -14,6 +14,7 @@ namespace {
 
 constexpr Duration kRetryAfter = 100 * kMillisecond;
 constexpr Duration kSnapshotRetryAfter = 5 * kSecond;  // it may have written much before it found no space
+constexpr Duration kInstallRetryAfter = kSecond;       // the log waits for that snapshot, and the quorum may too
 constexpr Duration kLogSyncEvery = kSecond;
 constexpr uint64_t kSegmentBytesMin = 4 * kBlockBytes;
 constexpr size_t kRemovedMax = 2;  // files of one batch: giving back much at once keeps a disk from the log
@@ -256,7 +257,7 @@ Storage::Lack Storage::PutOff(Time now, Lane lane, size_t done) {
     bulk_.Done();
     removals_.push_back(SnapshotTemporary(snapshot_writer_->meta().index));
     snapshot_writer_->BeginAnew();
-    snapshot_at_ = now + kSnapshotRetryAfter;
+    snapshot_at_ = now + (install_ == Install::kNo ? kSnapshotRetryAfter : kInstallRetryAfter);
     return kSnapshotLacks;
   }
   this->lane(lane).WaitForRetry(done);

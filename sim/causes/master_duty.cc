@@ -43,7 +43,9 @@ void MasterDuty::FollowCachers(const SeenStep& step) {
     const auto* const request = message.As<v1::Request>();
     const uint64_t of_request = request != nullptr ? request->command().session() : 0;
     const auto cacher = cachers_.find(alive != nullptr ? alive->session() : of_request);
-    if (cacher != cachers_.end() && cacher->second.conn != deliver->conn) {
+    // An Acquire invalidates its own session's cache, and may then wait unseen.
+    const bool acquires = request != nullptr && request->command().kind() == v1::ACQUIRE;
+    if (cacher != cachers_.end() && (cacher->second.conn != deliver->conn || acquires)) {
       cachers_.erase(cacher);
     } else if (cacher != cachers_.end() && alive != nullptr && alive->nonce() > cacher->second.nonce) {
       cacher->second.settled = true;

@@ -189,6 +189,7 @@ void ZkChecker::CheckBeliefs(uint32_t number) {
   if (ended_at.has_value() && *ended_at < client.believes_until) {
     const Duration early = client.believes_until - *ended_at;
     Report(number, {"zk.session", absl::StrCat("lost its session ", TimeText(early), " before its timeout")});
+    sessions_[client.session].ended_at = kNever;  // reported once, under the excuses that are in force now
   }
   if (client.lock.empty() || client.believes_until <= context_.clock_of(number)) return;
   for (const auto& [other, rival] : clients_) {

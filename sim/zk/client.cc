@@ -194,7 +194,8 @@ void ZkClient::OnEvent(const ZkEvent& event) {
 
 void ZkClient::OnAnswer(uint64_t tag, const ZkRequest& request, const ZkAnswer& answer) {
   if (tag == 0 || tag != lock_.tag) return;
-  if (request.op == OpCode::kDelete || answer.error == zk::Error::kNoAuth) {
+  const bool refused = answer.error == zk::Error::kNoAuth || answer.error == zk::Error::kSystemError;  // by an ACL or a limit
+  if (request.op == OpCode::kDelete || refused) {
     lock_ = Lock();
   } else if (request.op == OpCode::kGetChildren2) {
     JudgeContenders(answer);

@@ -4,7 +4,7 @@
 //   MUTATED("ID", right, wrong)  evaluates both; yields `wrong` if they differ and MUTANT("ID") holds, else `right`
 //
 // A switch appends its id to the file BRAMAH_MUTANT_LOG when it is first evaluated. A run that logs no switch of a mutant is the
-// same with and without that mutant.
+// same with that mutant and without it.
 #ifndef BRAMAH_TOOLS_MUTATION_SWITCH_H_
 #define BRAMAH_TOOLS_MUTATION_SWITCH_H_
 

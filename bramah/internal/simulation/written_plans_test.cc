@@ -243,5 +243,19 @@ TEST_F(WrittenPlanTest, AClientKeepsItsSessionWhenItsRoundTripGrows) {
   }
 }
 
+//
+TEST_F(WrittenPlanTest, NoLoadKeepsALeaderThatCannotCommitFromSteppingDown) {
+  for (const char* fault : {"fault { kind: CUT from: 'r*' to: 'master' at: 3s }",
+                            "fault { kind: CUT from: 'master' to: 'follower' at: 3s } "
+                            "fault { kind: SLOW_DISK process: 'master' at: 3s amount: 6s }"}) {
+    for (const char* load : {"workload { kind: STAT every: 10ms at_path: true }", "workload { kind: SET every: 20ms }"}) {
+      for (const char* knobs : {"", "knobs { quorum_reads: true }"}) {
+        EXPECT_EQ(Run(absl::StrCat(fault, load, knobs, "operation { kind: SET client: 'c1' path: '/a' at: 3100ms }")), "ok");
+        EXPECT_THAT(timeline_, ContainsRegex("\n[3-5]s r. stepped down")) << fault << load << knobs;
+      }
+    }
+  }
+}
+
 }  // namespace
 }  // namespace bramah::cli

@@ -452,12 +452,16 @@ void Calls::Resend(const Context& context) {
   }
 }
 
+// A copy of a large request would only queue up behind it.
 void Calls::Retry(const Context& context) {
   if (context.now < retry_at_) return;
   retry_at_ = kNever;
+  sending_time_ = 0;
   for (auto& [id, pending] : calls_) {
     if (!Unanswered(pending)) continue;
-    const Time due = pending.last_sent + config_->keepalive_retry;
+    const Duration sending = static_cast<Duration>(pending.command.ByteSizeLong() >> 14) * kSecond / 4;  // at 64 KiB/s
+    sending_time_ = std::max(sending_time_, sending);
+    const Time due = pending.last_sent + config_->keepalive_retry + sending;
     if (context.now >= due) {
       Transmit(context, id, pending);
     } else {

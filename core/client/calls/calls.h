@@ -99,6 +99,8 @@ class Calls {
   void Resend(const Context& context);
   // Sends again what has waited for keepalive_retry.
   void Retry(const Context& context);
+  // How long the largest unanswered request takes on a slow link, as of the last Retry; 0 below 16 KiB.
+  Duration sending_time() const { return sending_time_; }
   // Issues the reads by path that waited for earlier changes, if these are answered.
   void AdvanceReads(const Context& context) {
     if (reads_wait_) Advance(context, HandleId());
@@ -298,6 +300,7 @@ class Calls {
   bool starved_ = false;  // something was not issued because the window was full
   uint64_t end_id_ = 0;   // END_SESSION, while it is unanswered
   Time retry_at_ = kNever;
+  Duration sending_time_ = 0;
 };
 
 }  // namespace bramah::client

@@ -44,6 +44,8 @@ class Connection {
   // Does what is due: dial, give up a dial or a silent stream, ask a quiet one. The greeting says whose stream it is,
   // and proves it by the nonce of the session.
   void Run(Time now, const Session& session, Need need, Effects& out);
+  // A Ping may queue for so long behind a large request. This counts only once haste has turned out to be wrong here.
+  void AllowForSending(Duration time) { sending_time_ = time; }
   // Strangers are turned away.
   void OnUp(Time now, const ConnUp& up, Effects& out);
   void OnDown(Time now, const ConnDown& down);
@@ -107,7 +109,10 @@ class Connection {
   // are slow.
   Duration DialMax() const { return std::max<Duration>(config_->stall >> (kSlowDials - slow_dials_), 1); }
   // After so much silence a stream is abandoned. The answer to a Ping has half of it, which must exceed a round trip.
-  Duration SilenceMax() const { return std::max(config_->stall / (need_ == Need::kAnswers ? haste_ : 1), 3 * round_trip_); }
+  Duration SilenceMax() const {
+    const Duration waiting = haste_ == 1 ? config_->stall + sending_time_ : config_->stall / haste_;
+    return std::max(need_ == Need::kAnswers ? waiting : config_->stall, 3 * round_trip_);
+  }
 
   const ClientConfig* config_;
   Locator locator_;
@@ -123,6 +128,7 @@ class Connection {
   uint64_t pings_ = 0;
   Need need_ = Need::kLease;
   Time ask_from_ = 0;           // a quiet stream is not asked before
+  Duration sending_time_ = 0;
   int haste_ = kHaste;
   bool was_hasty_ = false;      // the last stream was abandoned sooner than after `stall`
   Epoch epoch_;                 // of the master that answered last

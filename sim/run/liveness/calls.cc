@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/command_facts.h"
 #include "sim/base/decision.h"
+#include "sim/base/incarnation.h"
 #include "sim/run/liveness/deadlines.h"
 #include "sim/run/liveness/obstacles.h"
 #include "sim/run/nodes.h"
@@ -24,6 +26,16 @@ void CallChecker::Answered(ProcessId client, CallId call) {
   std::deque<Unanswered>& calls = Of(client).calls;
   const auto found = std::find_if(calls.begin(), calls.end(), [call](const Unanswered& each) { return each.id == call; });
   if (found != calls.end()) calls.erase(found);
+}
+
+void CallChecker::Delivered(ProcessId from, ProcessId client, const Message& message) {
+  Client& receiver = Of(client);
+  if (receiver.calls.empty()) return;
+  const auto* const reply = message.As<v1::Reply>();
+  const auto* const farewell = message.As<v1::Farewell>();
+  const bool page = reply != nullptr && reply->outcome().more() && ThroughHandle(receiver.calls.front().kind) == v1::READ_DIR;
+  const bool full = farewell != nullptr && farewell->code() == v1::LIMIT_REACHED && LeaderOf(world_) == from;
+  if (page || full) receiver.wait = Wait();
 }
 
 void CallChecker::Rechecked(SessionId session) {
@@ -109,6 +121,9 @@ std::optional<std::string> CallChecker::Judge(ProcessId client, ProcessId leader
   const bool recovers = master.phase != replica::Phase::kServing;
   if (recovers || master.held_since != kNever || view.state != client::SessionState::kActive || view.reason != v1::END_UNKNOWN)
     wait.lease = std::max(wait.lease, LapseTime(world_));
+  // The client of a cell that a restore has replaced waits for that cell until its grace period ends.
+  if (view.session && IncarnationOf(view.session) != master.configuration->incarnation())
+    wait.lease = std::max(wait.lease, TimingOf(plan).lease_max + TimingOf(plan).grace);
   if (recovers) wait.opening = opening_wait;
   wait.find = std::max(wait.find, FindMasterTime(world_, client));
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));

@@ -26,6 +26,8 @@ class CallChecker {
   // Of a plan's own operations and of services alike.
   void Called(ProcessId client, const Call& made, std::string_view path);
   void Answered(ProcessId client, CallId call);
+  // Each page of a listing has its own deadline. The refusal of a full replica is a response, which cause.refusal judges.
+  void Delivered(ProcessId from, ProcessId client, const Message& message);
   void Crashed(ProcessId client) { Of(client) = {}; }
   // A command of the session was overtaken by other entries, and goes through the log again.
   void Rechecked(SessionId session);

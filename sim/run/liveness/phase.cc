@@ -79,7 +79,8 @@ void LivenessPhase::Crashed(Time at, ProcessId process, bool) {
   if (!world_.IsStranger(process)) calls_.Crashed(process);
 }
 
-void LivenessPhase::Delivered(Time, ProcessId from, ProcessId, const Message& message) {
+void LivenessPhase::Delivered(Time, ProcessId from, ProcessId to, const Message& message) {
+  if (!world_.IsReplica(to) && !world_.IsStranger(to)) calls_.Delivered(from, to, message);
   const auto* const reply = message.As<v1::SnapshotReply>();
   if (reply != nullptr && world_.IsReplica(from)) majority_.SnapshotAcknowledged(from, reply->next_offset());
 }

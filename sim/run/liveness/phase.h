@@ -48,7 +48,7 @@ class LivenessPhase : public Observer {
   void FaultEnded(Time, const Strike&) override { LookAtFaults(); }
   void Resumed(Time at, ProcessId) override { look_at_ = at; }
   void Crashed(Time at, ProcessId process, bool) override;
-  void Delivered(Time, ProcessId from, ProcessId, const Message& message) override;
+  void Delivered(Time, ProcessId from, ProcessId to, const Message& message) override;
   void Due(Time, ProcessId, const v1::Operation&, bool) override { left_.clear(); }
   void Restored(Time, const cell::Cell&) override { sessions_ = LiveSessions(); }
 
