@@ -3,6 +3,7 @@
 #include <array>
 #include <string>
 
+#include "sim/plan/plan.h"
 #include "sim/plan/settings.h"
 
 namespace bramah::sim {
@@ -42,6 +43,7 @@ class Crossing {
     if (dice_.Hit(150'000)) Add(v1::Operation::END_SESSION, "", 10'000).set_hold_ns(6 * plan_.network().delay_max_ns());
     if (dice_.Hit(200'000)) AddEphemeralDirectory();
     if (dice_.Hit(100'000) && settings_.lock_delay_max > 0) AddLostReaders();
+    if (dice_.Hit(100'000) && plan_.clients() > 1 && plan_.proxies() == 0 && !settings_.clients_mistaken) AddUnconfirmedWatch();
   }
 
  private:
@@ -77,6 +79,26 @@ class Crossing {
       AddOne(v1::Operation::LIST, "/", at + 3 * gap);
       AddOne(v1::Operation::LIST, "/", at + 4 * gap);
     }
+  }
+
+  // The response to a watch is lost, its file changes for the last time, and the master dies with the event. Late in the run, so
+  // that the session is likely to last until events are checked.
+  void AddUnconfirmedWatch() {
+    const Duration gap = 8 * (plan_.network().delay_max_ns() + plan_.disk().sync_max_ns());
+    const Time at = plan_.duration_ns() - 4 * gap;
+    if (at < plan_.duration_ns() / 2) return;
+    AddOne(v1::Operation::SET, "/w", at / 2).set_client("c2");
+    AddOne(v1::Operation::WATCH, "/w", at).set_client("c1");
+    AddOne(v1::Operation::SET, "/w", at + gap).set_client("c2");
+    v1::Fault& cut = *plan_.add_fault();
+    cut.set_kind(v1::Fault::CUT);
+    cut.set_at_ns(at);
+    cut.add_from("r*");
+    cut.add_to("c1");
+    v1::Fault& crash = *plan_.add_fault();
+    crash.set_kind(v1::Fault::CRASH_PROCESS);
+    crash.set_at_ns(at + 3 * gap);
+    crash.add_process(std::string(kMaster));
   }
 
   v1::Operation& AddOne(v1::Operation::Kind kind, const char* path, Time at, Duration hold = 0) {

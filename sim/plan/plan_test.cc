@@ -125,7 +125,7 @@ TEST(MakePlanTest, TheSwarmSwitchesFamiliesOnAndOff) {
     EXPECT_LE(plan.clients(), 20u);
     EXPECT_LE(plan.operation_size(), 5'000);
   }
-  EXPECT_EQ(seen.size(), 27u);
+  EXPECT_EQ(seen.size(), 28u);
   EXPECT_NEAR(quiet_of_crashes, 50, 30);
   EXPECT_GT(triggered, 100);
   EXPECT_GT(in_step, 100);
@@ -241,7 +241,7 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
       {"fault { kind: CRASH_PROCESS process: \"c3\" }", "fault[0].process: unknown process \"c3\""},
       {"fault { kind: CRASH_PROCESS process: \"r01\" }", "fault[0].process: unknown process \"r01\""},
       {"fault { kind: CRASH_PROCESS process: \"\" }", "fault[0].process: unknown process \"\""},
-      {"fault { kind: FAIL_SYNC process: \"c1\" }", "fault[0].process: unknown process \"c1\""},
+      {"fault { kind: FAIL_SYNC process: \"c1\" }", "fault[0].process: clients have no disk"},
       {"fault { kind: STOP_CLIENT process: \"r1\" }", "fault[0].process: STOP_CLIENT applies only to clients"},
       {"fault { kind: PAUSE on { ordinal: 2 } }", "fault[0].on: needs exactly one of event, probe and message"},
       {"fault { kind: PAUSE on { event: 'Applied' message: 'Ping' } }",
@@ -291,7 +291,7 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
       {"fault { kind: LOSE_DISK process: \"r1\" for_ns: 1000000000 between_effects: true }",
        "fault[0].between_effects: LOSE_DISK can only be injected between steps"},
       {"fault { kind: LOSE_DISK process: \"r1\" process: \"r3\" for_ns: 1000000000 }",
-       "fault: LOSE_DISK for 2 of the 3 founding replicas"},
+       "fault: LOSE_DISK for 2 of the 3 founding replicas is no minority"},
       {"fault { kind: LOSE_DISK process: \"r1\" for_ns: 1000000000 } fault { kind: STOP_REPLICA process: \"r2\" }",
        "fault: LOSE_DISK cannot be combined with STOP_REPLICA"},
       {"fault { kind: CALM }", "fault[0].for_ns: a CALM needs a duration"},
@@ -333,7 +333,8 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
     ASSERT_FALSE(plan.ok()) << bad.text;
     const std::string message(plan.status().message());
     const size_t hint = std::min(message.find(" (here: "), message.find(" (write it as "));
-    EXPECT_EQ(message.substr(0, hint), bad.message) << bad.text;
+    const size_t remedy = message.find("; ", std::string(bad.message).size());
+    EXPECT_EQ(message.substr(0, std::min(hint, remedy)), bad.message) << bad.text;
   }
 }
 

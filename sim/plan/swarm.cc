@@ -16,12 +16,12 @@ struct SwarmShare {
 
 // All but "lying-clock", which breaks an assumption, and "bench", which is a fixed load.
 constexpr SwarmShare kSwarmShares[] = {
-    {"", 13, 50},               {"dense", 8, 60},           {"cache", 8, 25},           {"operator", 8, 50},
-    {"short-reigns", 4, 35},    {"members", 5, 40},         {"proxies", 8, 45},         {"failover", 3, 30},
-    {"compact", 3, 30},         {"lease", 3, 40},           {"zookeeper", 5, 45},       {"authority", 3, 20},
-    {"slew", 4, 50},            {"overload", 3, 40},        {"replacement", 5, 45},     {"transfers", 2, 25},
-    {"power", 2, 30},           {"unsynced", 2, 25},        {"strangers", 3, 20},       {"stalls", 2, 15},
-    {"lapse", 2, 50},           {"bitrot", 1, 30},          {"zookeeper-lease", 1, 20}, {"rounds", 2, 30},
+    {"", 13, 40},               {"dense", 8, 60},           {"cache", 8, 18},           {"operator", 8, 45},
+    {"short-reigns", 4, 30},    {"members", 5, 35},         {"proxies", 8, 45},         {"failover", 3, 30},
+    {"compact", 3, 30},         {"lease", 3, 35},           {"zookeeper", 5, 35},       {"authority", 3, 15},
+    {"slew", 4, 50},            {"overload", 3, 30},        {"replacement", 5, 35},     {"transfers", 2, 18},
+    {"power", 2, 30},           {"unsynced", 2, 25},        {"strangers", 3, 15},       {"stalls", 2, 15},
+    {"lapse", 2, 50},           {"bitrot", 1, 30},          {"zookeeper-lease", 1, 15}, {"rounds", 2, 30},
 };
 
 // Any 100 consecutive seeds have exactly these shares. The stride spreads shorter ranges evenly.

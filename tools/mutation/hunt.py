@@ -19,7 +19,7 @@ class Result:
 
 
 class KeptKill:
-    """The file with a mutant's last killing seed, in a comment, and the shrunk plan of that seed, if it has one."""
+    """The file with a mutant's last killing seed, in a comment, and a shrunk plan that kills it, if it has one."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
@@ -27,6 +27,11 @@ class KeptKill:
         found = re.search(r"^# killing-seed: (\d+)$", text, re.M)
         self.seed = int(found[1]) if found else None
         self.has_plan = bool(re.search(r"^\w", text, re.M))
+        self.plan = re.sub(r"^# killing-seed: .*\n", "", text, flags=re.M)
+
+    def plan_kills(self, mutant: Mutant, simulator: Simulator) -> bool:
+        plan = [str(self.path)]
+        return self.has_plan and bool(simulator.replay(mutant.id, plan)) and not simulator.replay("", plan)
 
     def replace(self, seed: int, plan: str) -> None:
         self.path.parent.mkdir(exist_ok=True)
@@ -76,11 +81,11 @@ def hunt(mutant: Mutant, simulator: Simulator, kept: KeptKill, keep: bool = Fals
         if simulator.replay(mutant.id, mutated.repro) != mutated.checker:
             return Result(False, f"the report of {mutated.checker} does not replay", seed, repro)
         if keep and seed != kept.seed:
-            kept.replace(seed, simulator.shrink(mutant.id, mutated.repro))
+            kept.replace(seed, kept.plan if kept.plan_kills(mutant, simulator) else simulator.shrink(mutant.id, mutated.repro))
         return Result(True, mutated.checker, seed, repro)
     reason = why_survived(runs, mutant.budget)
     plan = [str(kept.path)]
-    if kept.has_plan and simulator.replay(mutant.id, plan) and not simulator.replay("", plan):
+    if kept.plan_kills(mutant, simulator):
         return Result(False, f"only its kept plan kills it; {reason}", repro=simulator.repro_line(mutant.id, plan))
     return Result(False, reason, repro=next((simulator.repro_line(mutant.id, run.repro) for _, run in runs if run.checker), ""))
 

@@ -52,6 +52,11 @@ class HuntTest(unittest.TestCase):
         self.assertEqual(self.hunt(simulator).seed, 3)
         self.assertEqual(simulator.runs, ["3", "X3"])
 
+    def test_a_new_seed_leaves_a_plan_that_still_kills(self):
+        self.path.write_text("replicas: 9\n# killing-seed: 1\n")
+        self.hunt(FakeSimulator({3: KILL}), keep=True)
+        self.assertEqual(self.path.read_text(), "replicas: 9\n# killing-seed: 3\n")
+
     def test_a_kill_by_the_kept_plan_alone_does_not_count(self):
         self.hunt(FakeSimulator({3: KILL}), keep=True)
         result = self.hunt(FakeSimulator({}))
