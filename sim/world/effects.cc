@@ -154,8 +154,8 @@ void World::OnReply(Host& host, const Effects::ReplyOp& op) {
   host.actor->Answered(op.call, *op.outcome);
 }
 
-// A replica whose disk or memory failed is restarted. One that stopped in the middle of formatting is formatted anew: it has promised
-// nothing yet. Any other halt but that of a stale replica is final.
+// A replica whose disk or memory failed is restarted. One that stopped in the middle of formatting is formatted anew: it has
+// promised nothing yet. Any other halt but that of a stale replica is final.
 void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   Fold(static_cast<uint64_t>(op.why));
   const std::string detail = host.name + " halted: " + op.detail;

@@ -9,7 +9,7 @@ set -euo pipefail
 waivers=${WAIVERS:-tools/structure/waivers.txt}
 
 # Standard headers that compute. One line of blanks-separated names; what is missing here is refused.
-standard=" algorithm array bit cassert charconv climits compare concepts cstddef cstdint cstdlib cstring deque functional
+standard=" algorithm array bit bitset cassert charconv climits compare concepts cstddef cstdint cstdlib cstring deque functional
  initializer_list iterator limits list map memory new numeric optional queue set span stdexcept string string_view tuple type_traits
  utility variant vector inttypes.h cinttypes "
 

@@ -120,8 +120,9 @@ TEST_F(Fencing, C32CheckSequencerIsJudgedByWhatHeldBetweenQuestionAndAnswer) {
   Check(150, 250, Text(7), v1::SEQUENCER_INVALID);
   Check(90, 110, Text(7), v1::SEQUENCER_INVALID);
   Check(210, 220, Text(7), v1::SEQUENCER_INVALID);
-  Check(210, 220, Text(8), v1::OK);  // never seen
   EXPECT_FALSE(reporter.failed());
+  Check(210, 220, Text(8), v1::OK);
+  EXPECT_TRUE(Reported("never held"));
 }
 
 TEST_F(Fencing, ValidAlthoughTheLockHadBeenLost) {
@@ -160,8 +161,12 @@ TEST_F(Fencing, SQ04AFormerHolderGetsItsSuccessorsToken) {
 
 TEST_F(Fencing, ATokenThatSaysWhatNeverWas) {
   SecondHolds();
-  Ask(310, 320, kHolder, Command(v1::GET_SEQUENCER), v1::OK, Text(10));  // perhaps it held and lost within a step
-  EXPECT_FALSE(reporter.failed());
+  Ask(310, 320, kHolder, Command(v1::GET_SEQUENCER), v1::OK, Text(10));
+  EXPECT_TRUE(Reported("never held"));
+}
+
+TEST_F(Fencing, ATokenOfAnotherGenerationThanTheHolderHas) {
+  SecondHolds();
   Ask(310, 320, kSuccessor, Command(v1::GET_SEQUENCER), v1::OK, Text(10));
   EXPECT_TRUE(Reported("does not match the lock that it held"));
 }
