@@ -52,12 +52,16 @@ void ZoneFollower::RemoveIf(const std::string& prefix, const std::function<bool(
   }
 }
 
+void ZoneFollower::Probe(Session& session, const std::string& directory, Probed done) {
+  session.GetStatAsync(directory).Then(std::move(done));
+}
+
 void ZoneFollower::Tick() {
   if (session_ == nullptr || std::exchange(probing_, true)) return;
-  session_->GetStatAsync(options_.directory)
-      .Then([this, alive = std::weak_ptr(alive_), sent_at = options_.now()](const absl::StatusOr<Stat>& directory) {
-        if (!alive.expired()) OnProbed(sent_at, directory);
-      });
+  options_.probe(*session_, options_.directory,
+                 [this, alive = std::weak_ptr(alive_), sent_at = options_.now()](const absl::StatusOr<Stat>& directory) {
+                   if (!alive.expired()) OnProbed(sent_at, directory);
+                 });
 }
 
 // After a failover a probe may succeed before the missed changes are read, so it vouches only for the time of the one before it.

@@ -24,12 +24,17 @@ class ZoneFollower {
   // It takes two ticks and their round trips to confirm that the zone is fresh.
   static constexpr absl::Duration kStaleForMin = absl::Seconds(5);
 
+  using Probed = std::function<void(const absl::StatusOr<Stat>&)>;
+  static void Probe(Session& session, const std::string& directory, Probed done);
+
   struct Options {
     Name zone;
     std::string directory;     // a whole path
     absl::Duration stale_for;  // for so long after it was last fresh, the zone is usable
     std::function<absl::Duration()> now;
     std::function<void(const std::string& path, const std::vector<BadLine>&)> on_problems;  // `path`: below the directory
+    // Makes the linearizable read that proves freshness. The simulation wraps it to see each probe.
+    std::function<void(Session&, const std::string& directory, Probed)> probe = Probe;
   };
 
   ZoneFollower(SessionKeeper& keeper, Options options);
@@ -43,6 +48,8 @@ class ZoneFollower {
   bool fresh() const { return Age() <= kStaleForMin; }
   // Why the directory cannot be followed at the moment; OK if no reason is known.
   absl::Status status() const { return probed_.ok() ? tree_.status() : probed_; }
+  // When the zone was last proven fresh, by Options::now; minus infinity if never.
+  absl::Duration fresh_at() const { return fresh_at_; }
 
  private:
   absl::Duration Age() const { return options_.now() - fresh_at_; }

@@ -33,6 +33,17 @@ TEST_F(ReplayTest, NoOptionIsIgnored) {
   EXPECT_EQ(Run({"sim", "run", "--plan", kFrozenClock, "--seeds", "0..1", "--replicas=5"}).code, 64);
 }
 
+TEST_F(ReplayTest, WarnsOfAValidPlanThatIsProbablyAMistake) {
+  const auto warning = [this](const char* items) {
+    std::ofstream(scratch_ + "/plan") << "duration: 1s replicas: 1 " << items;
+    return Run({"sim", "plan", scratch_ + "/plan"}).err;
+  };
+  EXPECT_EQ(warning("fault { kind: SLOW_DISK process: 'r1' amount: 200ms }"), "");
+  EXPECT_THAT(warning("fault { kind: SLOW_DISK process: 'r1' amount: 200 }"), HasSubstr("give its amount a unit"));
+  EXPECT_THAT(warning("workload { kind: SET every: 1s }"), HasSubstr("a workload without any operation"));
+  EXPECT_THAT(warning("knobs { lease: 12ms }"), HasSubstr("a lease shorter than a heartbeat"));
+}
+
 TEST_F(ReplayTest, NoOutputOverwritesThePlan) {
   const std::string plan = scratch_ + "/plan";
   std::filesystem::copy_file(kFrozenClock, plan);

@@ -1,14 +1,8 @@
 #include "sim/base/local_clock.h"
 
+#include <cstdlib>
+
 namespace bramah::sim {
-namespace {
-
-// real * ppm / 1,000,000 without overflow, rounded towards zero: never falls as `real` rises while |ppm| <= 1,000,000.
-int64_t Drift(Time real, int64_t ppm) { return real / kMillion * ppm + real % kMillion * ppm / kMillion; }
-
-}  // namespace
-
-Time LocalClock::ToLocal(Time real) const { return offset + real + Drift(real, drift_ppm); }
 
 Time LocalClock::ToReal(Time local) const {
   if (local == kNever) return kNever;
@@ -16,7 +10,9 @@ Time LocalClock::ToReal(Time local) const {
   const int64_t scale = kMillion + drift_ppm;
   if (scale == 0) return local <= offset ? 0 : kNever;  // it stands still
   const Time since = local - offset;
-  Time real = since / scale * kMillion + since % scale * kMillion / scale;
+  if (drift_ppm == 0) return since;
+  const bool fits = std::abs(since) < INT64_MAX / kMillion;  // then one division is enough
+  Time real = fits ? since * kMillion / scale : since / scale * kMillion + since % scale * kMillion / scale;
   while (ToLocal(real) < local) ++real;
   while (ToLocal(real - 1) >= local) --real;
   return real;

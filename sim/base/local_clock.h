@@ -13,7 +13,8 @@ namespace bramah::sim {
 struct LocalClock {
   int64_t drift_ppm = 0;
   Time offset = 0;
-  Time ToLocal(Time real) const;
+  // The drift is computed without overflow and rounded towards zero, so this never falls as `real` rises.
+  Time ToLocal(Time real) const { return offset + real + real / kMillion * drift_ppm + real % kMillion * drift_ppm / kMillion; }
   Time ToReal(Time local) const;  // rounded up: the first real instant at which the local clock shows at least `local`
 };
 

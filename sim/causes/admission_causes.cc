@@ -54,6 +54,7 @@ void AdmissionCauses::CheckFarewell(const SeenStep& step, ConnId conn, v1::Code 
   const Inbound& client = found->second;
   CodeSet codes = step.server != nullptr ? CausesAtReplica(step, client) : CausesAtProxy(step);
   codes.AddIf(!client.proven, v1::CERTIFICATE_REFUSED);
+  reporter_->Judged("cause.refusal");
   if (code == v1::OK ? !codes.empty() : codes.Has(code)) return;
   step.Blame(reporter_, "cause.refusal",
              absl::StrCat("turns a client away", code == v1::OK ? "" : " with " + v1::Code_Name(code), " without a cause"));

@@ -42,8 +42,9 @@ void CacheDuty::AfterStep(const SeenStep& step, const ClientIntent& intent) {
                        reply->outcome().child_count() == static_cast<uint64_t>(reply->outcome().children_size());
     if (whole && reply->classes() != 0 && reply->epoch() == epoch_.value() && call.local > disturbed_at_) kept_.insert(read);
   }
-  if (!std::holds_alternative<Call>(step.input) || answered) return;
-  if (step.local >= step.client->cache_end || !kept_.contains(read)) return;
+  if (!std::holds_alternative<Call>(step.input) || step.local >= step.client->cache_end || !kept_.contains(read)) return;
+  reporter_->Judged("cause.feature");
+  if (answered) return;
   step.Blame(reporter_, "cause.feature",
              absl::StrCat("does not serve ", v1::CommandKind_Name(command.kind()), " from its cache, although it is valid"));
 }

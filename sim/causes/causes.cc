@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/app/actor.h"
 #include "sim/causes/admission_causes.h"
 #include "sim/causes/cache_duty.h"
 #include "sim/causes/cell_replay.h"
@@ -36,12 +35,7 @@ class CauseCheckers : public Observer {
         sessions_(world.plan(), &intents_, Hindered(), reporter),
         locks_(&intents_, reporter),
         refusals_(world.plan(), &intents_, reporter),
-        processes_(world.processes(), Fresh()) {
-    // The plan's own calls are well formed; those of a service under test need not be.
-    const bool service =
-        world.plan().clients() > 0 && dynamic_cast<const Actor*>(&world.ApplicationOf(world.replicas())) == nullptr;
-    if (service) refusals_.Allow(v1::MALFORMED);
-  }
+        processes_(world.processes(), Fresh()) {}
 
   void Booted(Time at, ProcessId process) override { hindrances_.Interrupted(at, process); }
 

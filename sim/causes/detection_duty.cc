@@ -16,8 +16,10 @@ void DetectionDuty::AfterStep(const SeenStep& step, uint32_t from) {
     held_ = held;
     if (!unreported_ && peer_) std::tie(unreported_, report_by_) = std::pair(held, step.local + kSecond);
   }
+  if (garbled) reporter_->Judged("cause.feature");
   FollowEffects(step, garbled);
   if (view.halted) return;
+  CheckAllTold(step);
   if (garbled) CheckRejected(step);
   if (const auto* theirs = step.Received<v1::StateDigest>()) CheckDigests(step, from, *theirs);
   if (unreported_) CheckReported(step);
@@ -25,12 +27,13 @@ void DetectionDuty::AfterStep(const SeenStep& step, uint32_t from) {
 
 void DetectionDuty::FollowEffects(const SeenStep& step, bool garbled) {
   closed_input_ = false;
-  if (std::holds_alternative<ConnDown>(step.input) && ConnOf(step.input) == peer_) peer_ = ConnId();
+  if (std::holds_alternative<ConnDown>(step.input)) Closed(ConnOf(step.input));
   for (const Effects::Ref ref : step.effects.ops()) {
     if (ref.op == Effects::Op::kClose) {
       closed_input_ = closed_input_ || step.effects.close(ref).conn == ConnOf(step.input);
-      if (step.effects.close(ref).conn == peer_) peer_ = ConnId();
+      Closed(step.effects.close(ref).conn);
     } else if (ref.op == Effects::Op::kHalt && step.effects.halt(ref).why == HaltReason::kDiskFailure) {
+      reporter_->Judged("cause.halt");
       if (garbled || std::holds_alternative<DiskFailed>(step.input)) continue;
       step.Blame(reporter_, "cause.halt/corruption", "halts although no operation has failed: " + step.effects.halt(ref).detail);
     } else if (ref.op == Effects::Op::kSend) {
@@ -44,6 +47,22 @@ void DetectionDuty::FollowEffects(const SeenStep& step, bool garbled) {
   }
 }
 
+void DetectionDuty::Closed(ConnId conn) {
+  if (conn == peer_) peer_ = ConnId();
+  peers_.erase(conn);
+}
+
+// A peer that is left out could not be a witness, and a fork would then be excused.
+void DetectionDuty::CheckAllTold(const SeenStep& step) {
+  if (step.Sends(MessageKind::kStateDigest)) {
+    std::set<ConnId> untold = peers_;
+    step.ForEachSent<v1::StateDigest>([&](ConnId to, const v1::StateDigest&) { untold.erase(to); });
+    reporter_->Judged("cause.feature");
+    if (!untold.empty()) step.Blame(reporter_, "cause.feature", "tells only some of its peers how much of the log it holds");
+  }
+  step.ForEachSent<v1::VoteRequest>([this](ConnId to, const v1::VoteRequest&) { peers_.insert(to); });
+}
+
 // A replica that is about to halt as stale ignores all connections; it has no peer then.
 void DetectionDuty::CheckRejected(const SeenStep& step) const {
   if (std::holds_alternative<DiskDone>(step.input)) {
@@ -52,6 +71,10 @@ void DetectionDuty::CheckRejected(const SeenStep& step) const {
     step.Blame(reporter_, "cause.feature", "adopts an impossible term");
   } else if (std::holds_alternative<ConnUp>(step.input) && !closed_input_ && peer_) {
     step.Blame(reporter_, "cause.feature", "admits a replica whose handshake has the wrong version, cell name or role");
+  } else if (const auto* relay = step.Received<v1::Relay>(); relay != nullptr && !closed_input_) {
+    bool closes = false;
+    step.ForEachSent<v1::Relay>([&](ConnId, const auto& own) { closes |= own.close() && own.channel() == relay->channel(); });
+    if (!closes) step.Blame(reporter_, "cause.feature", "admits a proxy's client that names another cell");
   }
 }
 

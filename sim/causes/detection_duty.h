@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "sim/causes/seen_step.h"
@@ -28,6 +29,8 @@ class DetectionDuty {
   using Digest = std::pair<uint64_t, uint64_t>;  // with its index first
 
   void FollowEffects(const SeenStep& step, bool garbled);
+  void Closed(ConnId conn);
+  void CheckAllTold(const SeenStep& step);
   void CheckRejected(const SeenStep& step) const;
   void CheckDigests(const SeenStep& step, uint32_t from, const v1::StateDigest& theirs);
   void CheckReported(const SeenStep& step);
@@ -38,6 +41,7 @@ class DetectionDuty {
   Digest own_;
   std::map<uint32_t, Digest> heard_;  // by replica
   ConnId peer_;                       // an open connection on which it sends requests to another replica
+  std::set<ConnId> peers_;            // all on which it has campaigned
   LogIndex held_;                     // committed and durable
   LogIndex unreported_;               // none: it owes no report
   Time report_by_ = 0;                // local

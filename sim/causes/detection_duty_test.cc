@@ -43,11 +43,22 @@ TEST_F(DetectionDutyTest, AReplicaMustHaltWhenAMajorityHasAnotherState) {
 TEST_F(DetectionDutyTest, AGarbledInputMustBeRejected) {
   const v1::Hello hello;
   const v1::AppendReply reply;
-  for (const Input& input : {Input(DiskDone{}), Input(ConnUp{ConnId(2), &hello}), Input(Arrival(1, reply))}) {
+  const v1::Relay relay;
+  for (const Input& input :
+       {Input(DiskDone{}), Input(ConnUp{ConnId(2), &hello}), Input(Arrival(1, reply)), Input(Arrival(2, relay))}) {
     EXPECT_EQ(Take(input), "");
     duty_.Garbled();
     EXPECT_EQ(Take(input), "cause.feature");
   }
+}
+
+TEST_F(DetectionDutyTest, AReportMustGoToEveryConnectedPeer) {
+  out().Send<v1::VoteRequest>(ConnId(3));
+  EXPECT_EQ(Take(TimerFired{}), "");
+  out().Send<v1::StateDigest>(ConnId(1));
+  EXPECT_EQ(Take(TimerFired{}), "cause.feature");
+  out().Send<v1::StateDigest>(ConnId(1));
+  EXPECT_EQ(Take(ConnDown{ConnId(3), CloseReason::kUnreachable}), "");
 }
 
 TEST_F(DetectionDutyTest, AHaltForTheDiskNeedsAFailedOperation) {

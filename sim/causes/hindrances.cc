@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <variant>
 
+#include "sim/plan/timing.h"
+
 namespace bramah::sim {
 
 // A client that waits for a response leaves a connection after a twentieth of the margin, in which a round trip has to fit.
 Hindrances::Hindrances(const World* world)
     : world_(world),
-      late_(LeaseTimes(world->plan().knobs()).margin / 40),
+      late_(TimingOf(world->plan()).margin_min / 40),
       hindered_(world->processes_with_strangers()),
       dials_(world->processes()) {}
 

@@ -46,7 +46,9 @@ bool LockCauses::IsLostForCause(const Holding& holding, const cell::Cell& cell, 
 void LockCauses::AfterEntry(Time at, const cell::Cell& cell, const v1::Command& command) {
   for (const Holding& holding : holdings_) {
     const lock::Node* const node = cell.tree().Find(holding.instance);
-    if ((node != nullptr && node->lock.HoldOf(holding.owner) != nullptr) || IsLostForCause(holding, cell, command)) continue;
+    if (node != nullptr && node->lock.HoldOf(holding.owner) != nullptr) continue;
+    reporter_->Judged("cause.lock");
+    if (IsLostForCause(holding, cell, command)) continue;
     reporter_->Report("cause.lock", at,
                       absl::StrCat(v1::CommandKind_Name(command.kind()), " takes the lock of ", std::string(holding.path.view()),
                                    " from ", SessionWords(holding.owner.session), ", which did not give it up"));
@@ -63,6 +65,7 @@ void LockCauses::AfterClientStep(const SeenStep& step) {
   const ClientIntent& intent = intents_->Of(step.number);
   for (const CoreEvent& event : step.effects.events()) {
     if (event.kind != CoreEvent::kLockDropped || step.Has(CoreEvent::kSessionEnded)) continue;
+    reporter_->Judged("cause.lock");
     if (!WantsLock(intent, event.handle.value())) continue;
     step.Blame(reporter_, "cause.lock",
                absl::StrCat("drops the lock of ", intent.handles.at(event.handle.value()).path,

@@ -70,6 +70,7 @@ void MasterDuty::CheckCaching(const SeenStep& step) const {
   const auto* const ping = step.Received<v1::Ping>();
   if (ping != nullptr && ping->epoch() == step.server->epoch.value() && IsSettled(step, ping->session())) {
     step.ForEachSent<v1::Ping>([&](ConnId, const v1::Ping& pong) {
+      reporter_->Judged("cause.feature");
       if (pong.cache_ns() > 0) return;
       step.Blame(reporter_, "cause.feature", "grants no cache lease to " + SessionWords(SessionId(ping->session())));
     });
@@ -81,6 +82,7 @@ void MasterDuty::CheckCaching(const SeenStep& step) const {
   if (ThroughHandle(read.kind()) != v1::GET_CONTENTS || read.with_stat() || !read.sequencer().empty()) return;
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
     const bool answers = reply.id() == request->id() && reply.session() == read.session() && reply.outcome().code() == v1::OK;
+    if (answers) reporter_->Judged("cause.feature");
     if (!answers || reply.classes() != 0) return;
     step.Blame(reporter_, "cause.feature",
                "does not let " + SessionWords(SessionId(read.session())) + " cache a read, although no write is under way");

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "core/base/time_text.h"
+#include "sim/plan/timing.h"
 
 namespace bramah::sim {
 
@@ -68,12 +69,13 @@ void ProxyDuty::CheckRead(const SeenStep& step, const v1::Request& request) {
   if (link_.channels[std::get<Deliver>(step.input).conn.value()].session != read.session()) return;
   bool answered = false;
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) { answered = answered || reply.id() == request.id(); });
+  reporter_->Judged("cause.feature");
   if (!answered) step.Blame(reporter_, "cause.feature", "does not serve " + read.path() + " from the cache of its proxy");
 }
 
 // A proxy that needs longer than a lease is of no use to the sessions behind it.
 void ProxyDuty::CheckServes(const SeenStep& step) {
-  const Duration lease = LeaseTimes(plan_->knobs()).lease;
+  const Duration lease = TimingOf(*plan_).lease;
   if (listens_ && link_.conn) excused_at_ = step.at;
   if (step.at - excused_at_ <= lease) return;
   excused_at_ = std::max(excused_at_, hindered_(step.number));

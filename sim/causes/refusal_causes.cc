@@ -134,10 +134,12 @@ CodeSet RefusalCauses::CausesInClient(const ClientIntent& intent, const OpenCall
 void RefusalCauses::Answered(Time at, uint32_t client, CallId id, const v1::Outcome& outcome, const cell::Cell* cell) {
   const v1::Code code = outcome.code();
   if (!outcome.sequencer().empty()) sequencers_.insert(outcome.sequencer());
-  if (code == v1::OK || always_.Has(code)) return;
+  if (code == v1::OK) return;
   const ClientIntent& intent = intents_->Of(client);
   const auto found = intent.calls.find(id);
-  if (found == intent.calls.end()) return;
+  if (found == intent.calls.end()) return reporter_->NotJudged("cause.refusal");
+  const bool timeout = code == v1::TIMED_OUT || code == v1::JEOPARDY;
+  timeout ? reporter_->Judged("cause.timeout") : reporter_->Judged("cause.refusal");
   const OpenCall& call = found->second;
   const v1::Command& command = call.command;
   if (call.causes.Has(code) || CausesInClient(intent, call).Has(code)) return;
@@ -147,7 +149,7 @@ void RefusalCauses::Answered(Time at, uint32_t client, CallId id, const v1::Outc
   const bool open = handle != intent.handles.end();
   if (code == v1::STALE_HANDLE && open && cell != nullptr && cell->tree().Find(handle->second.instance) == nullptr) return;
   const std::string& path = open ? handle->second.path : command.path();
-  reporter_->Report(code == v1::TIMED_OUT || code == v1::JEOPARDY ? "cause.timeout" : "cause.refusal", at,
+  reporter_->Report(timeout ? "cause.timeout" : "cause.refusal", at,
                     absl::StrCat("c", client, " gets ", v1::Code_Name(code), " for ", v1::CommandKind_Name(command.kind()),
                                  path.empty() ? "" : " of ", path, ", which had no cause at any instant of the call"),
                     {Subject::Client(client)});

@@ -21,8 +21,6 @@ class RefusalCauses {
  public:
   RefusalCauses(const v1::Plan& plan, Intents* intents, Reporter* reporter);
 
-  // From now on the code has a cause in every call.
-  void Allow(v1::Code code) { always_.Add(code); }
   // Collects the causes that this state gives to the calls of a session; without one, to stale reads and to openings.
   void Consider(const cell::Cell& cell, SessionId session);
   // The same for each session to which the step sends a refusal.
@@ -52,7 +50,6 @@ class RefusalCauses {
   cell::Limits limits_;
   Intents* intents_;
   Reporter* reporter_;
-  CodeSet always_;
   std::set<std::string> sequencers_;  // that a cell has given out
   std::vector<Leadership> leaders_;   // by number
 };

@@ -50,6 +50,11 @@ TEST_F(RefusalCausesTest, AcceptsOnlyTheCodeThatTheStateExplains) {
   EXPECT_EQ(Accepted(Ask(cell::BatchOf(session_, 2, {}, {set, set}))), "PARTS_OVERLAP");
 }
 
+TEST_F(RefusalCausesTest, OnlyContradictoryOptionsAreMalformed) {
+  EXPECT_EQ(Accepted(Ask(cell::OpenPath(session_, 2, 0, "/g", cell::kFile | v1::OPEN_DIRECTORY))), "");
+  EXPECT_EQ(Accepted(Ask(cell::OpenPath(session_, 2, 0, "/g", cell::kFile | v1::OPEN_DIRECTORY, "text"))), "MALFORMED");
+}
+
 TEST_F(RefusalCausesTest, ADenialNeedsAnAclThatOmitsThePrincipal) {
   Do(cell::OpenPath(session_, 2, 2, "/acl", cell::kFile | v1::OPEN_DIRECTORY));
   Do(cell::OpenPath(session_, 3, 3, "/acl/few", cell::kFile, "you me"));

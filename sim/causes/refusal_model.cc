@@ -31,6 +31,17 @@ uint64_t FeaturesOfCall(const v1::Command& command) {
   return features;
 }
 
+// Options that exclude each other [D-46] or are out of range. The library's API cannot express other malformed commands.
+bool HasBadOptions(const v1::Command& command) {
+  const auto has = [&command](uint32_t flags) { return (command.open_flags() & flags) != 0; };
+  const bool bad_kind = has(v1::OPEN_DIRECTORY) ? !has(v1::OPEN_BOTH) && !command.contents().empty() : has(v1::OPEN_BOTH);
+  return bad_kind || (has(v1::OPEN_SESSION_OWNED) && has(v1::OPEN_DIRECTORY | v1::OPEN_EPHEMERAL)) ||
+         (has(v1::OPEN_OBSERVE) && command.open_flags() != v1::OPEN_OBSERVE) || command.lock_delay_ns() < 0 ||
+         command.events() >= 2 * v1::EVENT_LOCK_RELEASED || command.sequencer().size() > kSequencerBytesMax ||
+         (command.kind() == v1::ACQUIRE && command.mode() == v1::FREE) ||
+         (command.lease_ns() != 0 && !IsChosenLease(command.lease_ns()));
+}
+
 void AddFaultsOfForm(const v1::Command& command, CodeSet& codes) {
   const v1::CommandKind kind = command.kind();
   const bool named = kind == v1::OPEN || kind == v1::CREATE || kind == v1::GET_LOCKS || Is(kind, Fact::kAtPath) ||
@@ -42,6 +53,7 @@ void AddFaultsOfForm(const v1::Command& command, CodeSet& codes) {
   for (const std::string* name : {&command.acl_read(), &command.acl_write(), &command.acl_change()}) {
     codes.AddIf(!name->empty() && !IsCellName(*name), v1::BAD_NAME);
   }
+  codes.AddIf(HasBadOptions(command), v1::MALFORMED);
   codes.AddIf(command.contents().size() > kContentBytesMax, v1::TOO_LARGE);
   codes.AddIf(command.permits() > lock::kPermitsMax, v1::TOO_MANY_PERMITS);
 }

@@ -37,6 +37,7 @@ void ReplacementDuty::Answered(Time at, CallId call, const v1::Outcome& outcome)
       return member.seat() != v1::SEAT_VOTER || member.id() >= spare.id() || member.endpoint() == spare.endpoint();
     };
     if (spare.id() <= outcome.configuration().latest_member() || std::any_of(members.begin(), members.end(), blocks)) continue;
+    reporter_->Judged("cause.feature");
     due_ = at;
     owed_ = absl::StrCat("does not replace the dead member r", dead->id(), ", although the spare r", spare.id(), " is listed");
   }

@@ -1,4 +1,4 @@
-// What the cause checkers share: one step of a process, and the times that a plan sets.
+// What the cause checkers share: one step of a process.
 #ifndef BRAMAH_SIM_CAUSES_SEEN_STEP_H_
 #define BRAMAH_SIM_CAUSES_SEEN_STEP_H_
 
@@ -75,19 +75,6 @@ struct SeenStep {
 inline std::string SessionWords(SessionId session) {
   return absl::StrCat("session ", IncarnationOf(session), ".", session.value() & ((uint64_t{1} << 48) - 1));
 }
-
-struct LeaseTimes {
-  explicit LeaseTimes(const v1::Knobs& knobs)
-      : lease(knobs.lease_ns() > 0 ? knobs.lease_ns() : 12 * kSecond),
-        margin(std::min<Duration>(knobs.keepalive_margin_ns() > 0 ? knobs.keepalive_margin_ns() : lease * 5 / 12, lease / 2)),
-        grace(knobs.grace_ns() > 0 ? knobs.grace_ns() : 45 * kSecond) {
-    if (knobs.chosen_lease_ns() > 0) margin = std::min<Duration>(margin, knobs.chosen_lease_ns() / 2);
-  }
-
-  Duration lease;   // the shortest that the cell grants unless a client chooses
-  Duration margin;  // at least so much of a lease is left when it is renewed
-  Duration grace;
-};
 
 // The latest real instant at which the world stood between client or proxy "cN" and a master.
 using LastHindered = std::function<Time(uint32_t)>;

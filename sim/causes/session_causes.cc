@@ -7,7 +7,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
-#include "sim/plan/plan.h"
 
 namespace bramah::sim {
 namespace {
@@ -18,8 +17,7 @@ constexpr Duration kIdleSessionEnd = 60 * kSecond;
 }  // namespace
 
 SessionCauses::SessionCauses(const v1::Plan& plan, Intents* intents, LastHindered hindered, Reporter* reporter)
-    : times_(plan.knobs()),
-      rho_ppm_(RhoOf(plan)),
+    : times_(TimingOf(plan)),
       intents_(intents),
       hindered_(std::move(hindered)),
       reporter_(reporter),
@@ -34,7 +32,7 @@ Duration SessionCauses::LeaseOf(const SeenStep& step, SessionId session) const {
 // The plan's clocks hinder too, if they can use up half of the margin: of a hold and a lease, a client deducts 2 rho and may lose
 // 2 rho more to drift [L2].
 bool SessionCauses::WasHindered(uint32_t client, Time since) const {
-  return 2 * leases_[client].length / kMillion * 4 * rho_ppm_ > times_.margin / 2 || hindered_(client) >= since;
+  return 2 * leases_[client].length / kMillion * 4 * times_.rho_ppm > times_.margin_min / 2 || hindered_(client) >= since;
 }
 
 void SessionCauses::AfterReplicaStep(const SeenStep& step) {
@@ -61,6 +59,7 @@ void SessionCauses::AfterReplicaStep(const SeenStep& step) {
 
 void SessionCauses::CheckClosing(const SeenStep& step, SessionId session) {
   if (step.server->cell->zookeeper() != nullptr && !step.server->cell->HasSession(session)) return;  // zk.session checks it
+  reporter_->Judged("cause.session");
   closed_.insert(session);
   if (intents_->IsEndAsked(session)) return;
   const Mastership& master = masters_[step.number];
@@ -85,6 +84,7 @@ void SessionCauses::Applied(Time at, const v1::Command& command, size_t ended) {
   const SessionId session(command.session());
   const bool caused = command.kind() == v1::EXPIRE_SESSION ? closed_.contains(session)
                                                            : command.kind() == v1::END_SESSION && intents_->IsEndAsked(session);
+  reporter_->Judged("cause.session");
   if (ended <= (caused ? 1U : 0U)) return;
   reporter_->Report("cause.session", at,
                     absl::StrCat(v1::CommandKind_Name(command.kind()), " of ", SessionWords(session),
@@ -107,6 +107,7 @@ void SessionCauses::AfterClientStep(const SeenStep& step, const cell::Cell* cell
 }
 
 void SessionCauses::CheckJeopardy(const SeenStep& step) {
+  reporter_->Judged("cause.timeout");
   const SessionId session = intents_->Of(step.number).session;
   if (intents_->IsEndAsked(session) || closed_.contains(session) || std::holds_alternative<ClockRate>(step.input)) return;
   const LocalLease& lease = leases_[step.number];
@@ -130,6 +131,7 @@ void SessionCauses::CheckGivingUp(const SeenStep& step) {
   const bool closing = intents_->IsEndAsked(intent.session) || closed_.contains(intent.session);
   const bool lost = step.local >= lease.end + times_.grace &&
                     (closing || WasHindered(step.number, std::min(lease.asked_at, step.at - times_.grace - lease.length)));
+  reporter_->Judged("cause.session");
   if (!idle && !lost) {
     step.Blame(reporter_, "cause.session",
                absl::StrCat("gives up ", SessionWords(intent.session),

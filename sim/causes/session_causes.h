@@ -11,6 +11,7 @@
 #include "sim/causes/cell_replay.h"
 #include "sim/causes/intents.h"
 #include "sim/causes/seen_step.h"
+#include "sim/plan/timing.h"
 
 namespace bramah::sim {
 
@@ -42,8 +43,7 @@ class SessionCauses {
   void CheckJeopardy(const SeenStep& step);
   void CheckGivingUp(const SeenStep& step);
 
-  LeaseTimes times_;
-  int64_t rho_ppm_;
+  Timing times_;
   Intents* intents_;
   LastHindered hindered_;
   Reporter* reporter_;

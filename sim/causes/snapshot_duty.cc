@@ -40,6 +40,7 @@ void SnapshotDuty::AfterStep(const SeenStep& step) {
     if (ref.op == Effects::Op::kDisk) ++batches_;
     // A leader may keep the entries for a follower.
     const bool taken = ref.op == Effects::Op::kEvent && step.effects.event(ref).kind == CoreEvent::kSnapshotTaken;
+    if (taken) reporter_->Judged("cause.feature");
     if (taken && view.role == replica::Role::kLeader) compacted = step.effects.event(ref).index;
   }
   if (!view.ready) return;

@@ -2,10 +2,10 @@
 #ifndef BRAMAH_SIM_CHECK_CHECKER_IDS_H_
 #define BRAMAH_SIM_CHECK_CHECKER_IDS_H_
 
+#include <cstddef>
+#include <iterator>
 #include <string>
 #include <string_view>
-
-#include "absl/types/span.h"
 
 namespace bramah::sim {
 
@@ -14,8 +14,105 @@ struct CheckerInfo {
   std::string_view meaning;  // what it holds true of every run, in a line
 };
 
-// All of them, in the order of what they look at.
-absl::Span<const CheckerInfo> KnownCheckers();
+// Add new ones at the end: the files of campaigns store counts by position.
+inline constexpr CheckerInfo kCheckers[] = {
+    {"raft.election_safety", "each term has at most one leader, elected by a majority, and one vote per voter"},
+    {"raft.leader_append_only", "a leader never rewrites its own log"},
+    {"raft.log_matching", "logs that share an entry also share all earlier entries"},
+    {"raft.leader_completeness", "a leader has every entry that was committed in an earlier term"},
+    {"raft.state_machine_safety", "no two replicas apply different entries at the same index"},
+    {"raft.commit_monotonic", "the commit index never decreases or passes the end of the log"},
+    {"raft.durable_before_ack", "state is durable before a message that acknowledges it is sent"},
+    {"raft.electable", "a replica whose durable log could win an election has every committed entry"},
+    {"raft.true_match", "a follower has the entries that its leader counts for it, or is in a later term"},
+    {"raft.configuration", "a replica uses the latest membership in its log"},
+    {"raft.authority_overlap", "no two replicas hold a leader lease at the same time"},
+    {"state.digest", "replicas that have applied the same entries are in the same state"},
+    {"trace.repeatable", "two runs of the same plan produce the same trace"},
+    {"core.check", "no assertion fails and no run crashes"},
+    {"resource.bounded", "a run stays within its step limits per instant and per simulated second"},
+    {"service.promise", "the service under test satisfies its own invariants"},
+    {"lock.mutual_exclusion", "a lock has no conflicting holders of any permit, and every holder has a session"},
+    {"lock.two_believers", "no two clients believe that they hold conflicting locks at the same time"},
+    {"lock.generation", "the generation increases exactly when a lock goes from free to held"},
+    {"lock.delay", "a lost lock is not granted before its lock-delay expires"},
+    {"lock.fifo", "a lock is granted in request order"},
+    {"lock.certainty", "no other session gets a lock within the time for which its holder was certain of it"},
+    {"lock.listing", "a list of locks shows exactly the current holders and waiters"},
+    {"sequencer.fencing", "a resource that has seen the highest fencing token rejects former holders"},
+    {"session.lease_order", "no session ends before its client's local lease expires"},
+    {"session.chosen_lease", "no lease is longer than its client chose"},
+    {"session.exactly_once", "a call with a sequence number takes effect at most once"},
+    {"session.epoch_fence", "no request for an earlier master takes effect after a later epoch begins"},
+    {"session.suffix_loss", "once a call fails because its session has expired, all later calls of that session fail"},
+    {"ephemeral.lifetime", "an ephemeral node exists exactly as long as it is referenced"},
+    {"handle.instance", "a handle acts only on the node instance that it opened, and only for its session"},
+    {"acl.enforced", "handles and calls by path have only the rights that the ACLs granted"},
+    {"cache.no_stale_read", "every response that a client could serve from its cache matches the latest state"},
+    {"cache.write_wait", "no write waits longer than a lease for cache invalidation"},
+    {"event.order", "events report changes that have happened, in order and without duplicates"},
+    {"event.delivery", "every required event is eventually delivered"},
+    {"read.stale", "a stale read returns the state at the index that it reports, and a client's reads are monotonic"},
+    {"history.reply", "each response is valid for its request"},
+    {"history.linearizable", "the history of calls on each path is linearizable"},
+    {"raft.member_change", "no id is reused, a learner votes only when it has caught up, and no removal breaks the quorum"},
+    {"raft.transfer", "a successor has the leader's whole log, and a transfer ends in time"},
+    {"raft.pre_vote", "a follower of a live leader grants no pre-vote"},
+    {"cell.acknowledged_writes", "no master, backup or restored cell lacks a write that was acknowledged before it"},
+    {"cell.incarnation", "a restored cell waits out old leases, and its fencing tokens exceed all earlier ones"},
+    {"operator.rights", "a command that needs an operator succeeds only for one, and is denied only to others"},
+    {"operator.done", "the effect of an acknowledged command survives any failure"},
+    {"operator.features", "no replica stores an entry that its release does not know"},
+    {"operator.founding",
+     "an empty replica listens before it founds a cell, and never founds one after it has seen an existing cell"},
+    {"operator.stale_stops", "a replica stops permanently if and only if it has evidence that its directory is stale"},
+    {"operator.replacement",
+     "a watcher replaces only a member that has been silent for the timeout, and only with a listed replica"},
+    {"proxy.lease_order", "no session expires before the lease that a proxy has promised for it"},
+    {"proxy.dead_client_ends", "a proxy keeps no session alive whose client has been silent for two leases"},
+    {"name.right_cell", "bramah::Cells: a path reaches the cell that it names"},
+    {"mirror.was_true", "bramah mirror: a copy holds only what its source once held, and lacks only what the source once lacked"},
+    {"mirror.monotonic", "bramah mirror: no file of a copy goes back to an earlier state"},
+    {"mirror.converges", "bramah mirror: without faults and changes, a copy becomes equal to its source"},
+    {"dns.was_true", "bramah dns: an answer shows what its file once held"},
+    {"dns.age", "bramah dns: an answer is no older than its bound, and without faults the zone is served"},
+    {"dns.size", "bramah dns: a response over UDP fits its limit"},
+    {"dns.member", "bramah dns: without faults, answers list exactly the live members"},
+    {"zk.order", "the requests of a ZooKeeper session take effect and are answered in order, also across connections"},
+    {"zk.linearizable", "each ZooKeeper response matches the model, in a state no older than any seen before its request"},
+    {"zk.watch_order", "a ZooKeeper client gets the events of its watches, each before a response that shows the change"},
+    {"zk.watch_kept", "a ZooKeeper watch that is set again after a reconnect fires for what was missed, or stays set"},
+    {"zk.session", "a ZooKeeper session ends no sooner than its timeout, and is reported as expired only when it has ended"},
+    {"zk.ephemeral_lifetime", "an ephemeral znode exists until it is deleted or its session ends"},
+    {"zk.lock_exclusion", "under ZooKeeper's lock recipe, no two clients believe that they hold the lock at the same time"},
+    {"lease.leader", "a leader lease rests on acknowledgements of a majority, whose members keep their promises"},
+    {"lease.session", "each premise of a session lease holds when the lease is granted or accepted"},
+    {"lease.cache", "each premise of a cache lease holds when the lease is granted or accepted"},
+    {"lease.proxy", "a proxy promises no more than the master has promised to it"},
+    {"cause.halt", "a replica halts only if its disk or memory fails, and for good only if its disk is damaged"},
+    {"cause.session", "a session ends only on request, or if its client could not reach a master for long enough"},
+    {"cause.lock", "a lock is lost only with its handle, its node or its session"},
+    {"cause.refusal", "each refusal agrees with the ACLs, the state and the limits"},
+    {"cause.timeout", "a call times out only if a fault or its own limit explains that"},
+    {"cause.feature", "each feature that is on does its work unless a fault prevents it"},
+    {"plan.expectation", "a run shows what its plan expects"},
+    {"liveness.majority", "a connected majority elects a master and serves its clients, whatever happens to the rest"},
+    {"liveness.progress", "without faults, a master serves within a time bound and every call completes"},
+    {"liveness.stable", "without faults, a leader is elected within a few elections and stays leader"},
+    {"liveness.drain", "without faults, all replicas apply the same entries and the sessions of departed clients end"},
+    {"liveness.maintenance",
+     "without faults, all features are on and an operator can repair the members and transfer leadership"},
+    {"liveness.traffic", "without faults, a leader sends a follower little more than the follower is missing"},
+};
+inline constexpr size_t kCheckerCount = std::size(kCheckers);
+
+// A position in kCheckers, found at compile time. An unknown id does not compile.
+struct CheckerIndex {
+  consteval CheckerIndex(const char* id) {  // NOLINT(google-explicit-constructor): callers write the id as a literal
+    while (kCheckers[value].id != id) ++value;
+  }
+  size_t value = 0;
+};
 
 bool IsChecker(std::string_view id);
 // Whether a run can go on after it has fired: not behind a failed check, nor without the steps that were too many.

@@ -11,6 +11,7 @@
 #include "core/client/calls/handle_ids.h"
 #include "core/raft/raft.h"
 #include "sim/base/by_client.h"
+#include "sim/base/command_facts.h"
 #include "sim/base/incarnation.h"
 #include "sim/check/data/acl_checker.h"
 #include "sim/check/data/cache_checker.h"
@@ -109,9 +110,8 @@ struct Checkers::State {
   }
 
   void Applied(Time at, ReplicaId replica, const CoreEvent& event);
-  void Recheck(Time at, ReplicaId replica, const replica::ServerView& view);
+  bool IsRecheckDue(ReplicaId replica, const replica::ServerView& view);
   void Inherit(const cell::Cell& restored);
-  bool IsOfReplacedFork(SessionId session) const { return forks.contains(IncarnationOf(session)); }
 
   CheckContext context;
   Reporter reporter;
@@ -193,7 +193,7 @@ void Checkers::AfterReplicaStep(Time at, ReplicaId replica, const replica::Serve
   if (view.cell != nullptr && view.phase != replica::Phase::kNone)
     s.present->replies.AfterStep(at, view.applied, *view.cell, effects);
   if (view.held_since != kNever) s.present->waits.AfterStep(at, replica, view);
-  if (s.context.paranoid) s.Recheck(at, replica, view);
+  if (s.context.paranoid && s.IsRecheckDue(replica, view)) Recheck(at, replica, view);
 }
 
 void Checkers::State::Applied(Time at, ReplicaId replica, const CoreEvent& event) {
@@ -210,7 +210,13 @@ void Checkers::BeforeEntry(const AppliedEntry& entry, const cell::Cell& cell) {
   IncarnationCheckers& present = *state_->present;
   present.replies.CheckReads(entry.at, entry.event.index.Prev(), cell, entry.effects);
   present.ephemerals.BeforeEntry(entry, cell);
-  for (const CoreEvent& change : entry.changes) present.acls.BeforeChange(entry.at, change, cell);
+  for (const CoreEvent& change : entry.changes) {
+    present.acls.BeforeChange(entry.at, change, cell);
+    if (!change.effect || !Is(change.command, Fact::kRemovesNode)) continue;
+    const auto access =
+        change.instance ? cell.AccessTo(change.session, change.instance) : cell.AccessOf(change.session, change.handle);
+    if (access.has_value()) state_->certainties.Removed(change.session, access->path);
+  }
 }
 
 void Checkers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
@@ -234,16 +240,19 @@ void Checkers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
   present.delays.Look(entry.at, held);
 }
 
-void Checkers::State::Recheck(Time at, ReplicaId replica, const replica::ServerView& view) {
+bool Checkers::State::IsRecheckDue(ReplicaId replica, const replica::ServerView& view) {
   auto& known = roles[replica.value() - 1];
   const std::pair<replica::Role, bool> now{view.role, view.ready};
-  if (std::exchange(known, now) == now && steps % kRecheckEvery != 0) return;
+  return std::exchange(known, now) != now || steps % kRecheckEvery == 0;
+}
+
+void Checkers::Recheck(Time at, ReplicaId replica, const replica::ServerView& view) {
   if (!view.ready || view.cell == nullptr) return;
-  present->raft.Recheck(at, replica, view);
-  present->digest.Recheck(at, replica, view);
+  state_->present->raft.Recheck(at, replica, view);
+  state_->present->digest.Recheck(at, replica, view);
   const cell::CellView cell_view = view.cell->View();
   if (const auto broken = cell::CheckInvariants(cell_view)) {
-    reporter.Report("core.check", at, "r" + std::to_string(replica.value()) + ": " + *broken);
+    Report("core.check", at, "r" + std::to_string(replica.value()) + ": " + *broken);
   }
 }
 
@@ -263,7 +272,7 @@ void Checkers::AfterClientStep(Time at, uint32_t client, const client::ClientVie
   if (s.reporter.failed()) return;
   s.session_of[client - 1] = view.session;
   s.jeopardies.AfterStep(client, view.state);
-  if (s.IsOfReplacedFork(view.session)) return;
+  if (IsOfReplacedFork(view.session)) return s.reporter.NotJudged("session.lease_order");
   s.beliefs.AfterStep(at, client, view);
   s.caches.AfterStep(at, client, view);
   if ((s.features & v1::FEATURE_LOCKS) != 0) s.certainties.AfterStep(at, client, view);
@@ -314,7 +323,7 @@ void Checkers::Called(Time at, uint32_t client, const Call& made, std::string_vi
   if (command.stale()) return s.stale.Called(client, call, command);
   const uint32_t incarnation = s.session_of[client - 1] ? IncarnationOf(s.session_of[client - 1]) : s.incarnation;
   s.asked.Put(client, call, {command.kind(), s.session_of[client - 1], incarnation});
-  if (s.IsOfReplacedFork(s.session_of[client - 1])) return;
+  if (IsOfReplacedFork(s.session_of[client - 1])) return;
   s.jeopardies.Called(client, call, made.wait);
   s.handles.Called(client, s.session_of[client - 1], call, command);
   s.suffixes.Called(client, s.session_of[client - 1], call, command);
@@ -327,7 +336,7 @@ void Checkers::Answered(Time at, uint32_t client, CallId call, const v1::Outcome
   State& s = *state_;
   if (s.reporter.failed() || s.stale.Answered(at, client, call, outcome)) return;
   const std::optional<State::Asked> asked = s.asked.Take(client, call);
-  if (asked.has_value() && s.forks.contains(asked->incarnation)) return;
+  if (asked.has_value() && s.forks.contains(asked->incarnation)) return s.reporter.NotJudged("history.reply");
   s.jeopardies.Answered(at, client, call, outcome.code());
   s.handles.Answered(at, client, call, outcome);
   s.suffixes.Answered(at, client, call, outcome);
@@ -343,7 +352,8 @@ void Checkers::Answered(Time at, uint32_t client, CallId call, const v1::Outcome
 }
 
 void Checkers::Requested(Time at, const ResourceRequest& request, bool accepted) {
-  if (!state_->IsOfReplacedFork(request.session)) state_->fencing.Requested(at, request, accepted);
+  if (IsOfReplacedFork(request.session)) return state_->reporter.NotJudged("sequencer.fencing");
+  state_->fencing.Requested(at, request, accepted);
 }
 
 void Checkers::ReplicaClockChanged(ReplicaId replica, const LocalClock& clock) {
@@ -386,6 +396,8 @@ void Checkers::State::Inherit(const cell::Cell& restored) {
   for (HistoryChecker& history : histories) history.Restored(incarnation, files);
   present->ephemerals.Inherit(restored);
 }
+
+bool Checkers::IsOfReplacedFork(SessionId session) const { return state_->forks.contains(IncarnationOf(session)); }
 
 Reporter* Checkers::reporter() { return &state_->reporter; }
 

@@ -95,6 +95,10 @@ class Checkers final : public EntryObserver {
   const std::optional<Violation>& violation() const;
   // Records a violation found by the run itself: resource.bounded, core.check, liveness.*.
   void Report(std::string_view checker, Time at, std::string message);
+  // Whether the session is of an incarnation that was forked when a restore replaced it.
+  bool IsOfReplacedFork(SessionId session) const;
+  // Recomputes the digest of a running replica from scratch, and checks its whole log and state.
+  void Recheck(Time at, ReplicaId replica, const replica::ServerView& view);
   // End of the run: history checks (history.linearizable, history.reply, session.exactly_once over the whole history). Returns
   // false if a search limit was hit: the verdict is then inconclusive unless there is a violation.
   bool Finish(Time at);

@@ -10,19 +10,33 @@ constexpr ExcuseInfo kExcuses[kExcuseCount] = {
      "raft.* state.* lock.* sequencer.* session.* ephemeral.* handle.* acl.* cache.* event.* read.* history.* cell.* proxy.* "
      "zk.* cause.* liveness.* operator.rights operator.done operator.features operator.replacement "
      "operator.stale_stops/sound",
-     7},
-    {"lossy_restore", "an operator restores a backup, which lacks later writes", "cell.acknowledged_writes/restore", 15},
+     7, true},
+    {"lossy_restore", "an operator restores a backup, which lacks later writes", "cell.acknowledged_writes/restore", 15, true},
     {"clock_beyond_bound", "a plan with clocks_lie has driven a clock beyond the cell's bound",
      "lock.two_believers lock.certainty lock.delay lock.generation/belief session.lease_order proxy.* cache.no_stale_read "
      "acl.enforced/read event.order/read event.delivery handle.instance/read sequencer.fencing/read history.linearizable/read "
      "history.reply/read raft.authority_overlap raft.pre_vote raft.transfer/time raft.member_change/time cell.incarnation/time "
      "operator.founding/time operator.replacement zk.linearizable zk.session zk.lock_exclusion cause.session "
      "cause.lock cause.refusal cause.timeout cause.feature liveness.majority liveness.stable",
-     0},
+     0, true},
     {"damaged_disk", "a stored bit of a replica has flipped", "cause.halt/corruption", 15},
     {"late_sync", "a replica that syncs late has lost unsynced entries, in a machine crash or a failed sync",
      "cause.halt/lost_promise", 10},
+    {"lost_quorum", "an operator's mistakes have destroyed directories that a quorum needs, and nobody restores the cell",
+     "liveness.progress/recovery", 2},
+    {"no_operator", "no client can run the maintenance: the plan has stopped all operators, or they run a service",
+     "liveness.maintenance/operator", 7},
 };
+
+bool IsListed(Excuse excuse, std::string_view checker, bool any_clause) {
+  for (std::string_view rest = kExcuses[static_cast<size_t>(excuse)].checkers; !rest.empty();) {
+    std::string_view name = rest.substr(0, rest.find(' '));
+    rest.remove_prefix(std::min(rest.size(), name.size() + 1));
+    if (any_clause) name = name.substr(0, name.find('/'));
+    if (name.ends_with('*') ? checker.starts_with(name.substr(0, name.size() - 1)) : checker == name) return true;
+  }
+  return false;
+}
 
 }  // namespace
 
@@ -35,13 +49,17 @@ std::optional<Excuse> FindExcuse(std::string_view id) {
   return std::nullopt;
 }
 
-bool Covers(Excuse excuse, std::string_view checker) {
-  for (std::string_view rest = kExcuses[static_cast<size_t>(excuse)].checkers; !rest.empty();) {
-    const std::string_view name = rest.substr(0, rest.find(' '));
-    if (name.ends_with('*') ? checker.starts_with(name.substr(0, name.size() - 1)) : checker == name) return true;
-    rest.remove_prefix(std::min(rest.size(), name.size() + 1));
+bool Covers(Excuse excuse, std::string_view checker) { return IsListed(excuse, checker, /*any_clause=*/false); }
+
+bool CoversPartOf(Excuse excuse, std::string_view id) { return IsListed(excuse, id, /*any_clause=*/true); }
+
+void Excused::AddCell(const Excused& other) {
+  for (size_t i = 0; i < kExcuseCount; ++i) {
+    counts[i].grants += other.counts[i].grants;
+    counts[i].uses += other.counts[i].uses;
+    counts[i].time = std::max(counts[i].time, other.counts[i].time);
   }
-  return false;
+  safety_off = std::max(safety_off, other.safety_off);
 }
 
 }  // namespace bramah::sim

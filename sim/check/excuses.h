@@ -14,14 +14,23 @@
 
 namespace bramah::sim {
 
-enum class Excuse : uint8_t { kUndetectableMistake, kLossyRestore, kClockBeyondBound, kDamagedDisk, kLateSync };
-inline constexpr size_t kExcuseCount = 5;
+enum class Excuse : uint8_t {
+  kUndetectableMistake,
+  kLossyRestore,
+  kClockBeyondBound,
+  kDamagedDisk,
+  kLateSync,
+  kLostQuorum,
+  kNoOperator,
+};
+inline constexpr size_t kExcuseCount = 7;
 
 struct ExcuseInfo {
   std::string_view id;        // stable: "late_sync"
   std::string_view meaning;   // when it is granted, in a line
   std::string_view checkers;  // separated by spaces: ids, groups ("lease.*") and clauses ("event.order/read")
   uint32_t ceiling_percent;   // of the default swarm's seeds that may use it
+  bool of_safety = false;     // it covers more than halts and liveness
 };
 
 // In the order of Excuse.
@@ -29,16 +38,20 @@ absl::Span<const ExcuseInfo> KnownExcuses();
 std::optional<Excuse> FindExcuse(std::string_view id);
 // `checker`: an id, or one with a clause.
 bool Covers(Excuse excuse, std::string_view checker);
+// Whether it covers the checker `id` or any of its clauses.
+bool CoversPartOf(Excuse excuse, std::string_view id);
 
 // What a report is about, and what an excuse is granted for. A grant for the cell covers all its processes.
 struct Subject {
-  enum Kind : uint8_t { kCell, kReplica, kClient };
+  enum Kind : uint8_t { kCell, kReplica, kClient, kForkedSession };
   static Subject Cell() { return {}; }
   static Subject Replica(uint32_t id) { return {kReplica, id}; }
   // M of "cM", with its proxy and its ZooKeeper client.
   static Subject Client(uint32_t number) { return {kClient, number}; }
   // For a report that cannot tell which client is at fault.
   static Subject AnyClient() { return {kClient, 0}; }
+  // The session that "cM" still has with a forked cell after a restore. No history fits it, so its cases count as not judged.
+  static Subject ForkedSession(uint32_t number) { return {kForkedSession, number}; }
   friend bool operator==(const Subject&, const Subject&) = default;
 
   Kind kind = kCell;
@@ -53,6 +66,9 @@ struct ExcuseCount {
 
 // What was excused in a run.
 struct Excused {
+  // Adds another cell of the same run. Times become those of the cell that was excused for longest.
+  void AddCell(const Excused& other);
+
   std::array<ExcuseCount, kExcuseCount> counts;  // by Excuse
   Duration safety_off = 0;                       // simulated time in which a safety checker was excused for any subject
 };

@@ -6,6 +6,11 @@
 
 namespace bramah::sim {
 
+Reporter::Reporter(std::vector<std::string> ignored, std::vector<std::string> refused)
+    : ignored_(std::move(ignored)), refused_(std::move(refused)) {
+  FindMuted();
+}
+
 void Reporter::Report(std::string_view checker, Time at, std::string message, std::initializer_list<Subject> subjects) {
   const std::string_view id = checker.substr(0, checker.find('/'));
   BRAMAH_CHECK(IsChecker(id));
@@ -28,12 +33,31 @@ void Reporter::Grant(Excuse excuse, Subject subject, Time at) {
   if (absl::c_linear_search(refused_, KnownExcuses()[index].id)) return;
   CountTime(at);
   grants_.emplace_back(excuse, subject);
-  ++excused_.counts[index].grants;
+  if (subject.kind != Subject::kForkedSession) ++excused_.counts[index].grants;  // that only prolongs the grant of its cell
+  FindMuted();
 }
 
 void Reporter::Revoke(Excuse excuse, Subject subject, Time at) {
+  if (!absl::c_linear_search(grants_, std::pair(excuse, subject))) return;
   CountTime(at);
   std::erase(grants_, std::pair(excuse, subject));
+  FindMuted();
+}
+
+void Reporter::Except(Excuse excuse, std::string_view checker) {
+  exceptions_.emplace_back(excuse, checker);
+  FindMuted();
+}
+
+void Reporter::FindMuted() {
+  for (size_t i = 0; i < kCheckerCount; ++i) {
+    const std::string_view id = kCheckers[i].id;
+    const auto mutes = [&](const std::pair<Excuse, Subject>& grant) {
+      return grant.second.kind != Subject::kForkedSession && CoversPartOf(grant.first, id) &&
+             !absl::c_linear_search(exceptions_, std::pair(grant.first, id));
+    };
+    muted_[i] = absl::c_linear_search(ignored_, id) || absl::c_any_of(grants_, mutes);
+  }
 }
 
 void Reporter::CountTime(Time at) {
@@ -46,8 +70,7 @@ Excused Reporter::ExcusedUntil(Time at) const {
   for (const auto& [excuse, subject] : grants_) {
     const auto index = static_cast<size_t>(excuse);
     excused.counts[index].time = excused_.counts[index].time + at - counted_until_;
-    // A replica that halts puts no guarantee at risk.
-    if (!KnownExcuses()[index].checkers.starts_with("cause.halt")) excused.safety_off = excused_.safety_off + at - counted_until_;
+    if (KnownExcuses()[index].of_safety) excused.safety_off = excused_.safety_off + at - counted_until_;
   }
   return excused;
 }

@@ -3,6 +3,8 @@
 #ifndef BRAMAH_SIM_CHECK_REPORTER_H_
 #define BRAMAH_SIM_CHECK_REPORTER_H_
 
+#include <array>
+#include <cstdint>
 #include <initializer_list>
 #include <optional>
 #include <string>
@@ -11,6 +13,7 @@
 #include <vector>
 
 #include "core/base/check.h"
+#include "sim/check/cases.h"
 #include "sim/check/checker_ids.h"
 #include "sim/check/excuses.h"
 #include "sim/check/violation.h"
@@ -20,8 +23,7 @@ namespace bramah::sim {
 class Reporter {
  public:
   // `ignored`: ids of checkers. `refused`: ids of excuses that are never granted.
-  explicit Reporter(std::vector<std::string> ignored = {}, std::vector<std::string> refused = {})
-      : ignored_(std::move(ignored)), refused_(std::move(refused)) {}
+  explicit Reporter(std::vector<std::string> ignored = {}, std::vector<std::string> refused = {});
 
   bool failed() const { return first_.has_value(); }
   const std::optional<Violation>& first() const { return first_; }
@@ -29,21 +31,32 @@ class Reporter {
   // `checker`: an id, followed by "/" and the name of a clause if an excuse covers only that part of the checker.
   void Report(std::string_view checker, Time at, std::string message, std::initializer_list<Subject> subjects = {});
 
+  // Counts cases that a checker has compared with its rule, whatever it found.
+  void Judged(CheckerIndex checker, uint64_t count = 1) {
+    (muted_[checker.value] ? cases_.not_judged : cases_.judged)[checker.value] += count;
+  }
+  // Counts cases that it could not compare.
+  void NotJudged(CheckerIndex checker, uint64_t count = 1) { cases_.not_judged[checker.value] += count; }
+  const Cases& cases() const { return cases_; }
+
   // The excuse is in force until it is revoked. No effect if it already is. `at` never decreases in these three.
   void Grant(Excuse excuse, Subject subject, Time at);
   void Revoke(Excuse excuse, Subject subject, Time at);
   Excused ExcusedUntil(Time at) const;
   // The excuse does not cover this checker, whatever the table says. `checker` outlives the reporter.
-  void Except(Excuse excuse, std::string_view checker) { exceptions_.emplace_back(excuse, checker); }
+  void Except(Excuse excuse, std::string_view checker);
 
  private:
   void CountTime(Time at);
+  void FindMuted();
 
   std::vector<std::string> ignored_;
   std::vector<std::string> refused_;
   std::vector<std::pair<Excuse, Subject>> grants_;  // in force
   std::vector<std::pair<Excuse, std::string_view>> exceptions_;
   Excused excused_;
+  Cases cases_;
+  std::array<bool, kCheckerCount> muted_{};  // a report of the checker might be dropped now
   Time counted_until_ = 0;
   std::optional<Violation> first_;
 };

@@ -52,6 +52,30 @@ TEST(ReporterTest, ARevokedGrantIsCountedAndExcusesNothingMore) {
   EXPECT_EQ(excused.safety_off, 30);
 }
 
+TEST(ReporterTest, ACaseCountsAsJudgedOnlyIfNoReportOfItsCheckerCouldBeDropped) {
+  Reporter reporter({"lock.fifo"});
+  const auto counts = [&reporter](CheckerIndex checker) {
+    reporter.Judged(checker);
+    const Cases& cases = reporter.cases();
+    return std::to_string(cases.judged[checker.value]) + " " + std::to_string(cases.not_judged[checker.value]);
+  };
+  EXPECT_EQ(counts("lock.fifo"), "0 1");
+  EXPECT_EQ(counts("event.order"), "1 0");
+  reporter.Grant(kWrongClock, Subject::Client(1), 0);
+  EXPECT_EQ(counts("event.order"), "1 1");
+  EXPECT_EQ(counts("state.digest"), "1 0");
+  reporter.Revoke(kWrongClock, Subject::Client(1), 1);
+  EXPECT_EQ(counts("event.order"), "2 1");
+}
+
+TEST(ReporterTest, TheSessionOfAForkCountsAsExcusedTimeButExcusesNothingInTheRestoredCell) {
+  Reporter reporter;
+  reporter.Grant(Excuse::kUndetectableMistake, Subject::ForkedSession(1), 0);
+  reporter.Report("lock.two_believers", 1, "", {Subject::Client(1), Subject::AnyClient()});
+  EXPECT_TRUE(reporter.failed());
+  EXPECT_EQ(reporter.ExcusedUntil(9).safety_off, 9);
+}
+
 TEST(ReporterTest, ExcusesNameOnlyCheckersThatExistAndNoAssertion) {
   for (size_t i = 0; i < kExcuseCount; ++i) {
     EXPECT_FALSE(Covers(static_cast<Excuse>(i), "core.check"));

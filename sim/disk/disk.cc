@@ -20,6 +20,7 @@ Loss DrawLoss(uint64_t draw, const CrashRules& rules) {
 uint64_t NameKey(FileId file) { return FoldHash(static_cast<uint64_t>(file.kind), file.seq); }
 
 auto FindUndo(auto& list, uint64_t sector) {
+  if (list.empty() || list.back().sector < sector) return list.end();  // most writes append
   return std::lower_bound(list.begin(), list.end(), sector, [](const auto& undo, uint64_t s) { return undo.sector < s; });
 }
 
@@ -27,7 +28,7 @@ auto FindUndo(auto& list, uint64_t sector) {
 void CopySector(std::string_view stored, uint64_t within, uint64_t length, char* to) {
   const uint64_t kept = within < stored.size() ? std::min<uint64_t>(length, stored.size() - within) : 0;
   if (kept > 0) std::memcpy(to, stored.data() + within, kept);
-  std::memset(to + kept, 0, length - kept);
+  if (kept < length) std::memset(to + kept, 0, length - kept);
 }
 
 }  // namespace
@@ -114,8 +115,8 @@ void Disk::Write(Inode& inode, uint64_t offset, std::string_view bytes) {
     const uint64_t within = offset % kSectorBytes;
     const uint64_t length = std::min<uint64_t>(bytes.size(), kSectorBytes - within);
     std::string& sector = Touch(inode, offset / kSectorBytes).bytes;
-    if (sector.size() < within + length) sector.resize(within + length);
-    std::memcpy(sector.data() + within, bytes.data(), length);
+    if (sector.size() < within) sector.resize(within);
+    sector.replace(within, length, bytes.data(), length);
     bytes.remove_prefix(length);
     offset += length;
     inode.size = std::max(inode.size, offset);

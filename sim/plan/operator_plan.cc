@@ -230,6 +230,7 @@ void AddOrders(const Settings& settings, v1::Plan& plan) {
 void AddRiskyRemoval(const Settings& settings, v1::Plan& plan) {
   Author author(plan, kRemovalTimes);
   const bool needs_all = settings.rotten_replicas > 0 || settings.replicas_away > 0 || settings.stranger_every > 0;
+  if (settings.members_stay) return;
   const bool changes = settings.story != Story::kNone || settings.members_change_every > 0;
   if (!plan.maintenance() || needs_all || changes || FoundersOf(plan) < 3 || !author.dice().Hit(500'000)) return;
   const Duration election = plan.knobs().election_min_ns();
@@ -314,7 +315,7 @@ void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan) {
     if (!bears_losses) settings.rotten_replicas = settings.replicas_away = settings.disks_lost_ppm = 0;
     settings.stranger_every = settings.calm_every = 0;
   }
-  if (settings.story == Story::kMoves || settings.story == Story::kAbsentFounder) {
+  if (settings.story == Story::kMoves || settings.story == Story::kAbsentFounder || settings.members_stay) {
     settings.members_change_every = 0;
   } else if (grows && more_replicas && settings.stranger_every == 0) {
     settings.members_change_every = change_every;

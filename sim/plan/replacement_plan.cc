@@ -104,7 +104,7 @@ void Replacing(Dice& dice, Settings& settings, v1::Plan& plan) {
 
 void AddReplacements(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kReplacement, 0);
-  if (!(dice.Hit(200'000) || settings.replaces) || FoundersOf(plan) < 3) return;
+  if (!(dice.Hit(200'000) || settings.replaces) || FoundersOf(plan) < 3 || settings.members_stay) return;
   // A stranger without a cell might take the place of a spare.
   if (settings.mixed ? settings.stranger_every > 0 : !LeavesMembersAlone(settings, plan)) return;
   const uint32_t reserved = settings.story >= Settings::Story::kRestore ? settings.spares : 0;  // for restores

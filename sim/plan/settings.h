@@ -22,6 +22,7 @@ struct Settings {
   bool may_shorten = false;        // the user has not chosen the duration
   // Of the default swarm, in which all features meet. Named profiles and services have fewer, so that they stay focused.
   bool mixed = false;
+  bool members_stay = false;  // while faults last, nobody adds, removes or replaces a member
   // ---- processes
   Duration crash_process_every = 0;
   Duration crash_machine_every = 0;

@@ -56,6 +56,15 @@ void KeepApplications(const Settings& drawn, Settings& settings) {
   if (settings.principals == 0) settings.principals = drawn.principals;
 }
 
+// A late sync fails only at a replica that the cell can spare. Machine crashes and changes of members would leave none.
+void FailLateSyncs(Settings& settings, v1::Plan& plan) {
+  plan.mutable_knobs()->set_durability(v1::Knobs::EVERY_SECOND);
+  settings.sync_failure_every = 2 * kSecond;
+  settings.members_stay = true;
+  settings.crash_machine_every = settings.machine_stopped_every = settings.members_change_every = 0;
+  settings.masters_struck = settings.triggered_crashes = 0;
+}
+
 // Operations keep their rate.
 void ShortenTo(Duration duration, Settings& settings, v1::Plan& plan) {
   if (!settings.may_shorten || duration >= plan.duration_ns()) return;
@@ -80,6 +89,7 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
   if (share.profile == "compact") settings.no_space_every = 5 * kSecond;  // only new files need space
   if (settings.proxies && plan.clients() % 4 == 0) plan.set_clients(plan.clients() - 1);  // so that the last one uses a proxy
   if (settings.proxies && dice.Hit(850'000)) ShortLeases(dice, *plan.mutable_knobs());  // so that a proxy's promises lapse
+  if (share.profile == "unsynced" && dice.Hit(500'000)) FailLateSyncs(settings, plan);
   ShortenTo(share.seconds * kSecond, settings, plan);
   settings.mixed = true;
   plan.set_late_syncs_fail(true);
@@ -99,12 +109,13 @@ void AddHardwareFaults(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kMixed, 3);
   plan.mutable_disk()->set_syncs_need_space(dice.Hit(400'000) && plan.knobs().durability() == v1::Knobs::ALWAYS);
   for (int input = 0; input <= v1::Fault::Input_MAX; ++input) {
-    if (!dice.Hit(150'000)) continue;
+    if (!dice.Hit(150'000) || (input == v1::Fault::CHANNEL && plan.proxies() == 0)) continue;
     v1::Fault& fault = *plan.add_fault();
     fault.set_kind(v1::Fault::GARBLE);
     fault.set_input(static_cast<v1::Fault::Input>(input));
     fault.set_at_ns(dice.In(0, plan.duration_ns() / 2));
-    fault.add_process(input == v1::Fault::TERM ? "r*" : EndpointOf(static_cast<uint32_t>(dice.In(1, FoundersOf(plan)))));
+    const bool of_leader = input == v1::Fault::TERM || input == v1::Fault::CHANNEL;
+    fault.add_process(of_leader ? "r*" : EndpointOf(static_cast<uint32_t>(dice.In(1, FoundersOf(plan)))));
   }
 }
 

@@ -192,7 +192,7 @@ ordered_json ViolationOfPage(const Recording& recording) {
   if (recording.result.violations.empty()) return nullptr;
   const Violation& violation = recording.result.violations.front();
   std::string rule;
-  for (const CheckerInfo& checker : KnownCheckers()) {
+  for (const CheckerInfo& checker : kCheckers) {
     if (checker.id == violation.checker) rule = checker.meaning;
   }
   ordered_json reasons = ordered_json::array();

@@ -52,6 +52,7 @@ void CacheRules::Sent(const ObservedStep& step, const Message& message) {
 void CacheRules::Granted(const ObservedStep& step, Duration length) {
   leased_until_ = std::max(leased_until_, step.now + length);
   const Duration left = std::max<Duration>(leader_->lease_end() - step.now, 0);
+  step.judged("lease.cache");
   if (length <= left) return;
   step.report("lease.cache",
               absl::StrCat("grants a cache lease of ", TimeText(length), " with ", TimeText(left), " of its leader lease left"));
@@ -59,6 +60,7 @@ void CacheRules::Granted(const ObservedStep& step, Duration length) {
 
 void CacheRules::Proposed(const ObservedStep& step, const cell::Cell& cell, const v1::Command& command, LeaseLeft lease_left) {
   if (command.covers().empty()) return;
+  step.judged("lease.cache");
   for (const SessionId session : unflushed_) {
     if (lease_left(session) <= 0) continue;
     step.report("lease.cache", absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), " while session ", session.value(),

@@ -18,6 +18,7 @@ void ClientRules::AfterStep(const ObservedStep& step, const client::ClientView& 
   CheckBeliefs(step, view);
   Received(step.received.message);
   const auto happened = [&](const CoreEvent& event) {
+    if (event.kind == CoreEvent::kCacheHit) step.judged("lease.cache");
     if (event.kind != CoreEvent::kCacheHit || step.now < CacheEnd()) return;
     step.report("lease.cache", absl::StrCat("answers ", v1::CommandKind_Name(event.command), " from its cache without a lease"));
   };

@@ -55,6 +55,7 @@ void LeaderRules::Confirm(Time now) {
 
 void LeaderRules::CheckClaim(const ObservedStep& step) const {
   if (claimed_until_ == 0 || claimed_until_ <= step.now) return;
+  step.judged("lease.leader");
   if (step.doubted) step.report("lease.leader", "has a leader lease while its clock is unreliable");
   if (transferred_) step.report("lease.leader", "has a leader lease after it asked a successor to campaign");
   if (claimed_until_ <= lease_end()) return;

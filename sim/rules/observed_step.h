@@ -11,6 +11,7 @@
 #include "absl/numeric/int128.h"
 #include "core/api/effects.h"
 #include "core/api/step.h"
+#include "sim/check/checker_ids.h"
 
 namespace bramah::sim {
 
@@ -49,6 +50,8 @@ struct ObservedStep {
   ReplicaId sender;       // of that message, if it is a replica
   // Takes a checker id and a sentence without its subject, the process.
   absl::FunctionRef<void(std::string_view, const std::string&)> report;
+  // Counts a case of that checker.
+  absl::FunctionRef<void(CheckerIndex)> judged;
 
   // Calls `sent` with each Transmission and `happened` with each CoreEvent, in the order of the effects.
   template <class Sent, class Happened>

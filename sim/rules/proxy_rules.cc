@@ -56,6 +56,7 @@ void ProxyRules::Granted(const ObservedStep& step, const Transmission& sent, con
                 absl::StrCat("grants proxied session ", grant.session.value(), " a lease of ", TimeText(grant.length), why...));
   };
   Parking& parking = uplink_.parkings[sent.conn];
+  step.judged("lease.proxy");
   if (parking.session != grant.session) fail(", although the session is not parked there");
   const Duration left = std::max<Duration>(uplink_.park_end - step.now, 0);
   if (grant.length > left) fail(" with ", TimeText(left), " of its park lease left");

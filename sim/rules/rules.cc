@@ -37,6 +37,7 @@ class LeaseRulesObserver : public Observer {
     const auto report = [&](std::string_view checker, const std::string& what) {
       reporter_->Report(checker, at, absl::StrCat(world_.NameOf(id), " ", what), {SubjectOf(id)});
     };
+    const auto judged = [this](CheckerIndex checker) { reporter_->Judged(checker); };
     const auto* deliver = std::get_if<Deliver>(&input);
     const ObservedStep step{.now = world_.ClockOf(id).ToLocal(at),
                             .doubted = process.doubted,
@@ -44,7 +45,8 @@ class LeaseRulesObserver : public Observer {
                             .effects = effects,
                             .received = deliver == nullptr ? Transmission() : Transmission{deliver->conn, deliver->message},
                             .sender = ReplicaIdOf(sender_),
-                            .report = report};
+                            .report = report,
+                            .judged = judged};
     if (process.replica.has_value()) process.replica->AfterStep(step, *node.server_view());
     if (process.client.has_value()) process.client->AfterStep(step, *node.client_view());
     if (process.proxy.has_value()) process.proxy->AfterStep(step);

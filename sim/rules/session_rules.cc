@@ -35,6 +35,7 @@ void SessionRules::Granted(const ObservedStep& step, const replica::ServerView& 
     step.report("lease.session",
                 absl::StrCat("grants session ", grant.session.value(), " a lease of ", TimeText(grant.length), why...));
   };
+  step.judged("lease.session");
   if (!asked_at.has_value()) return fail(" without a request");
   if (grant.hold > step.now - *asked_at) {
     fail(" and reports a hold of ", TimeText(grant.hold), "; the request arrived ", TimeText(step.now - *asked_at), " ago");
@@ -68,6 +69,7 @@ void SessionRules::SentToProxy(const ObservedStep& step, const replica::ServerVi
 }
 
 void SessionRules::Renewed(const ObservedStep& step, const replica::ServerView& view, ConnId proxy, Duration length) {
+  step.judged("lease.proxy");
   if (step.now >= leader_->lease_end()) step.report("lease.proxy", "grants a park lease without a leader lease");
   if (length > LeaseMax(view)) {
     step.report("lease.proxy", absl::StrCat("grants a park lease of ", TimeText(length), "; the next master has to honour only ",
@@ -92,6 +94,7 @@ void SessionRules::ProposedLeaseMax(const ObservedStep& step, Duration lease_max
 void SessionRules::ProposedExpiry(const ObservedStep& step, SessionId session, bool awaited) {
   sessions_[session].expired = true;
   const Duration left = PromisedUntil(session) - step.now;
+  step.judged("lease.session");
   if (!awaited || left <= 0) return;
   step.report(sessions_[session].direct > step.now ? "lease.session" : "lease.proxy",
               absl::StrCat("proposes to expire session ", session.value(), ", whose lease may last another ", TimeText(left)));

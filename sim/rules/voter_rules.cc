@@ -38,6 +38,7 @@ void VoterRules::Promise(Time since, Term term) {
 }
 
 void VoterRules::CheckFree(const ObservedStep& step, Term transfer_to, const char* act) const {
+  step.judged("lease.leader");
   if (step.doubted) step.report("lease.leader", absl::StrCat(act, " while its clock is unreliable"));
   if (step.now >= promised_until_ || transfer_to > promised_in_) return;
   step.report("lease.leader", absl::StrCat(act, " ", TimeText(promised_until_ - step.now), " before its promise of term ",

@@ -74,6 +74,7 @@ void ZooKeeperRules::Responded(const ObservedStep& step, Conversation& conversat
 void ZooKeeperRules::Expires(const ObservedStep& step, SessionId session, Duration timeout, Time elected_at) const {
   const auto renewed = renewed_at_.find(session);
   const Time end = std::max(elected_at, renewed == renewed_at_.end() ? kLongAgo : renewed->second) + timeout;
+  step.judged("lease.session");
   if (step.now >= end) return;
   step.report("lease.session",
               absl::StrCat("expires ZooKeeper session ", session.value(), " ", TimeText(end - step.now), " before its timeout"));

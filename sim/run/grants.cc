@@ -23,6 +23,12 @@ void Grants::DiskLost(Time at, ProcessId replica) {
   if (plan_.knobs().durability() != v1::Knobs::ALWAYS) reporter_->Grant(Excuse::kLateSync, Subject::Replica(replica + 1), at);
 }
 
+void Grants::ReliesOnFork(Time at, uint32_t client, bool relies) {
+  const Subject session = Subject::ForkedSession(client);
+  if (relies) return reporter_->Grant(Excuse::kUndetectableMistake, session, at);
+  reporter_->Revoke(Excuse::kUndetectableMistake, session, at);
+}
+
 void Grants::Restoring(Time at) {
   reporter_->Grant(Excuse::kLossyRestore, Subject::Cell(), at);
   reporter_->Revoke(Excuse::kUndetectableMistake, Subject::Cell(), at);

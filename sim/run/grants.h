@@ -22,6 +22,12 @@ class Grants {
   // The old cell is over, and its backup is about to be judged; then it has been.
   void Restoring(Time at);
   void Restored(Time at) { reporter_->Revoke(Excuse::kLossyRestore, Subject::Cell(), at); }
+  // Whether the client still has a lease from a forked cell that a restore has replaced.
+  void ReliesOnFork(Time at, uint32_t client, bool relies);
+  // Faults have ended, the cell needs a restore because of the plan's mistakes, and it gets none.
+  void NobodyRestores(Time at) { reporter_->Grant(Excuse::kLostQuorum, Subject::Cell(), at); }
+  // Maintenance is due, and no client takes an operator's commands.
+  void NobodyOperates(Time at) { reporter_->Grant(Excuse::kNoOperator, Subject::Cell(), at); }
 
  private:
   const v1::Plan& plan_;

@@ -37,11 +37,12 @@ bool HasRemoved(const v1::Configuration& cell, ReplicaId id) {
 
 }  // namespace
 
-Lifecycle::Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Grants& grants)
+Lifecycle::Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Grants& grants, const Timeline& timeline)
     : plan_(plan),
       nodes_(nodes),
       checkers_(checkers),
       grants_(grants),
+      timeline_(timeline),
       mistakes_(plan.replicas(), AtLeast(plan, plan.knobs().founding_wait_ns()), checkers.reporter()),
       changes_(plan.replicas(), checkers.reporter(), !plan.knobs().no_vote_promise()),
       lineage_(checkers.reporter()),
@@ -71,7 +72,7 @@ void Lifecycle::Delivered(Time at, ProcessId from, ProcessId to, const Message& 
 void Lifecycle::Stepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects) {
   const ReplicaId replica(process + 1);
   mistakes_.AfterStep(at, replica, view, effects);
-  if (forked()) grants_.Forked(at);
+  ExcuseFork(at);
   changes_.AfterStep(at, replica, view, effects);
   lineage_.AfterStep(at, replica, view, effects);
   orders_->AfterStep(at, replica, nodes_.ConfigOf(process).features, view, effects);
@@ -81,7 +82,13 @@ void Lifecycle::Stepped(Time at, ProcessId process, const replica::ServerView& v
 
 void Lifecycle::MessageLeft(Time at, ProcessId process, const Claim& claim) {
   mistakes_.MessageLeft(at, ReplicaId(process + 1), claim);
-  if (forked()) grants_.Forked(at);
+  ExcuseFork(at);
+}
+
+void Lifecycle::ExcuseFork(Time at) {
+  if (!forked() || std::exchange(excused_, true)) return;
+  grants_.Forked(at);
+  if (timeline_ != nullptr) timeline_(at, "an undetectable mistake: " + mistakes_.fork());
 }
 
 void Lifecycle::Answered(Time at, ProcessId client, const v1::Outcome& outcome) {
@@ -127,6 +134,7 @@ void Lifecycle::Restored(Time at, const backup::Backup& from, const backup::Foun
   former_orders_[incarnation_] = forked() ? nullptr : std::move(orders_);
   orders_ = NewOrderChecker(open_to_all ? 0 : plan_.operators(), checkers_.reporter());
   mistakes_.Restored();
+  excused_ = false;
   replaced_at_.emplace(at, std::exchange(incarnation_, founder.incarnation));
   grants_.Restoring(at);
   lineage_.StaysClosed(at + (at_once ? 0 : AtLeast(plan_, 60 * kSecond)));

@@ -3,6 +3,7 @@
 #define BRAMAH_SIM_RUN_LIFECYCLE_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -26,8 +27,10 @@ namespace bramah::sim {
 
 class Lifecycle {
  public:
-  // All outlive it.
-  Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Grants& grants);
+  using Timeline = std::function<void(Time, const std::string&)>;
+
+  // All outlive it. `timeline` may be empty.
+  Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Grants& grants, const Timeline& timeline);
 
   // ---- what the world reports; of replicas unless it says otherwise
   void Booted(Time at, ProcessId process);
@@ -58,6 +61,7 @@ class Lifecycle {
   const v1::Configuration& members() const { return orders_->committed(); }
 
  private:
+  void ExcuseFork(Time at);
   // Null if the incarnation was forked when a restore replaced it.
   OrderChecker* OrdersOf(uint32_t incarnation);
 
@@ -65,6 +69,8 @@ class Lifecycle {
   Nodes& nodes_;
   Checkers& checkers_;
   Grants& grants_;
+  const Timeline& timeline_;
+  bool excused_ = false;  // the fork of the present cell
   MistakeChecker mistakes_;
   ChangeChecker changes_;
   LineageChecker lineage_;

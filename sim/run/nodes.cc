@@ -63,24 +63,6 @@ const client::ClientView* ClientAt(const World& world, ProcessId process) {
   return node == nullptr ? nullptr : &static_cast<const ClientNode*>(node)->view();
 }
 
-Timing TimingOf(const v1::Plan& plan) {
-  const v1::Knobs& knobs = plan.knobs();
-  Timing timing{};
-  timing.election_min = ElectionMinOf(plan);
-  timing.heartbeat = timing.election_min / 3;
-  SetIf(timing.heartbeat, knobs.heartbeat_ns());
-  timing.lease = 12 * kSecond;
-  SetIf(timing.lease, knobs.lease_ns());
-  timing.margin = timing.lease * 5 / 12;
-  SetIf(timing.margin, knobs.keepalive_margin_ns());
-  timing.lease_max = knobs.keepalive_spacing_ns() > 0 ? std::max(timing.lease, kLeaseLongest) : timing.lease;
-  timing.lease_max = std::max<Duration>(timing.lease_max, knobs.chosen_lease_ns());
-  timing.grace = 45 * kSecond;
-  SetIf(timing.grace, knobs.grace_ns());
-  timing.rho_ppm = RhoOf(plan);
-  return timing;
-}
-
 replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   const v1::Knobs& knobs = plan.knobs();
   const Timing timing = TimingOf(plan);

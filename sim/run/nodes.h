@@ -13,6 +13,7 @@
 #include "core/replica/config.h"
 #include "core/replica/server.h"
 #include "sim/plan/plan.pb.h"
+#include "sim/plan/timing.h"
 #include "sim/run/backup_client.h"
 #include "sim/world/world.h"
 #include "sim/zk/client.h"
@@ -74,19 +75,6 @@ class ClientNode : public Node {
 // Null while the process is down. REQUIRES: a replica; a client; of a world whose nodes are these.
 const replica::ServerView* ServerAt(const World& world, ProcessId process);
 const client::ClientView* ClientAt(const World& world, ProcessId process);
-
-// Times that follow from a plan's knobs, with the simulator's defaults where a knob is 0: election time-outs of a LAN, everything
-// else as in the core's configuration. Client times scale with the keep-alive margin, so that short leases can be kept up.
-struct Timing {
-  Duration election_min;
-  Duration heartbeat;
-  Duration lease;
-  Duration lease_max;  // no load and no client makes leases longer
-  Duration margin;
-  Duration grace;
-  int64_t rho_ppm;
-};
-Timing TimingOf(const v1::Plan& plan);
 
 replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self);
 // `number` is M of "cM", which is also its principal unless the plan has fewer.

@@ -8,6 +8,7 @@
 #include "core/base/time_text.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/trigger_names.h"
+#include "sim/run/nodes.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
@@ -58,6 +59,13 @@ void Outcome::Struck(Time at, const Strike& strike) {
   faults_struck_ |= uint64_t{1} << kind;
   injected_[strike.number] = at;
   if (kind == v1::Fault::LOSE_DISK) losing_disk_.insert(strike.processes.begin(), strike.processes.end());
+  const auto leads = [this](ProcessId id) {
+    const replica::ServerView* const view = ServerAt(world(), id);
+    return view != nullptr && view->role == replica::Role::kLeader && !world().IsPaused(id);
+  };
+  if (kind == v1::Fault::TRANSFER && plan_.full_strength() && absl::c_none_of(strike.processes, leads)) {
+    Weakened(at, absl::StrCat("TRANSFER (fault[", strike.number, "]) struck no leader"));
+  }
   const bool of_replica = !strike.processes.empty() && world().IsReplica(strike.processes.front());
   if (kind == v1::Fault::CRASH_MACHINE && of_replica && plan_.disk().lost_ppm() + plan_.disk().torn_ppm() == 0) {
     Weakened(at, "CRASH_MACHINE lost no unsynced sector, because disk.lost_ppm and torn_ppm are 0");
@@ -105,6 +113,9 @@ void Outcome::Weakened(Time, const std::string& what) {
 }
 
 void Outcome::Finish(RunResult& result) {
+  if (plan_.full_strength() && result.verdict == Verdict::kOk && operations_begun_ < plan_.operation_size()) {
+    Weakened(result.simulated, absl::StrCat("operations that never began: ", plan_.operation_size() - operations_begun_));
+  }
   result.faults_struck = faults_struck_;
   result.halts = halts_;
   result.longest_outage = LongestOutage(result.simulated);

@@ -19,6 +19,7 @@ class Outcome : public Availability {
   Outcome(const v1::Plan& plan, const RunOptions& options) : plan_(plan), options_(options) {}
   void Booted(Time at, ProcessId process) override;
   void Struck(Time at, const Strike& strike) override;
+  void Due(Time, ProcessId, const v1::Operation&, bool running) override { operations_begun_ += running ? 1 : 0; }
   void Lifted(Time at) override;
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override;
   void Halted(Time, ProcessId, const Effects::HaltOp& halt) override;
@@ -32,6 +33,7 @@ class Outcome : public Availability {
   const v1::Plan& plan_;
   const RunOptions& options_;
   std::map<uint32_t, Time> injected_;  // by number of the fault
+  int operations_begun_ = 0;
   bool lacked_space_ = false;
   uint64_t faults_struck_ = 0;
   uint64_t halts_ = 0;

@@ -90,11 +90,11 @@ class Run : public Observer {
         nodes_(plan),
         checkers_(ContextOf(plan, MakeClocks(plan), options)),
         grants_(plan, checkers_.reporter()),
-        lifecycle_(plan, nodes_, checkers_, grants_),
+        lifecycle_(plan, nodes_, checkers_, grants_, options.timeline),
         world_(plan, [this](ProcessId process) { return MakeNode(process); }, this, options.application),
         operator_(plan, world_, nodes_, lifecycle_),
         zookeeper_(plan, world_, checkers_.reporter(), options.timeline_has_calls || !options.observers.empty()),
-        liveness_(world_, operator_, checkers_.reporter(), [this](Time until) { return AdvanceTo(until); }),
+        liveness_(world_, operator_, grants_, checkers_.reporter(), [this](Time until) { return AdvanceTo(until); }),
         outcome_(plan, options) {
     if (options.judge_beliefs) checkers_.reporter()->Except(Excuse::kClockBeyondBound, "lock.two_believers");
     observers_.push_back(MakeRuleCheckers(world_, checkers_.reporter()));
@@ -133,8 +133,10 @@ class Run : public Observer {
   }
   void Crashed(Time at, ProcessId process, bool machine) override {
     if (world_.IsReplica(process)) checkers_.ReplicaCrashed(at, ReplicaId(process + 1), machine);
-    if (IsClient(process)) zookeeper_.checker().Stopped(ClientNumber(process));
-    IsClient(process) ? checkers_.ClientStopped(at, ClientNumber(process)) : lifecycle_.Crashed(process);
+    if (!IsClient(process)) return lifecycle_.Crashed(process);
+    zookeeper_.checker().Stopped(ClientNumber(process));
+    checkers_.ClientStopped(at, ClientNumber(process));
+    grants_.ReliesOnFork(at, ClientNumber(process), /*relies=*/false);
   }
   void DiskLost(Time at, ProcessId process) override {
     grants_.DiskLost(at, process);
@@ -179,6 +181,7 @@ class Run : public Observer {
   }
   void DiskRotted(Time at, ProcessId process) override { grants_.DiskRotted(at, process); }
   void HaltedForGood(Time at, ProcessId process, HaltReason why, const std::string& detail) override {
+    checkers_.reporter()->Judged("cause.halt");
     checkers_.reporter()->Report(CheckerOfHalt(why), at, detail, {Subject::Replica(process + 1)});
   }
   void Restored(Time, const cell::Cell& from) override { zookeeper_.Restored(from); }
@@ -218,6 +221,8 @@ class Run : public Observer {
   void Lift();
   // These return false as soon as there is a violation.
   bool CheckLiveness();
+  // The checks at the end of a run; false if one has reached a limit.
+  bool Finish();
 
   const v1::Plan& plan_;
   const RunOptions& options_;
@@ -250,7 +255,9 @@ std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
 }
 
 void Run::ClientStepped(Time at, uint32_t client, const ClientNode& node, const Input& input, const Effects& effects) {
-  checkers_.AfterClientStep(at, client, node.view(), effects);
+  const client::ClientView& own = node.view();
+  grants_.ReliesOnFork(at, client, own.state == client::SessionState::kActive && checkers_.IsOfReplacedFork(own.session));
+  checkers_.AfterClientStep(at, client, own, effects);
   if (node.proxy() == nullptr) return;
   client::ClientView view;
   view.state = client::SessionState::kActive;
@@ -291,14 +298,21 @@ bool Run::CheckLiveness() {
   return liveness_.Check();
 }
 
+bool Run::Finish() {
+  for (ProcessId id = 0; id < world_.replicas(); ++id) {
+    if (const replica::ServerView* const view = ServerAt(world_, id)) checkers_.Recheck(world_.now(), ReplicaId(id + 1), *view);
+  }
+  return checkers_.Finish(world_.now());
+}
+
 RunResult Run::Execute() {
   if (options_.trace != nullptr) options_.trace(TraceHeader(plan_, options_.version));
   RunResult result;
   bool complete = true;
   try {
     if (SafetyPhase() && CheckLiveness() && !group_.stopped()) {
-      complete = checkers_.Finish(world_.now());
-      for (Run* const other : group_.others()) complete = other->checkers_.Finish(world_.now()) && complete;
+      complete = Finish();
+      for (Run* const other : group_.others()) complete = other->Finish() && complete;
       const std::string broken = options_.judge == nullptr ? "" : options_.judge();
       if (!broken.empty()) Report("service.promise", world_.now(), broken);
     }
@@ -326,11 +340,14 @@ RunResult Run::Execute() {
   result.events = world_.events();
   result.simulated = world_.now();
   result.probes = world_.probes();
+  result.cases = checkers_.reporter()->cases();
+  result.excused = checkers_.reporter()->ExcusedUntil(world_.now());
   for (Run* const other : group_.others()) {
     result.trace_hash = FoldHash(result.trace_hash, other->world_.trace_hash());
     result.events += other->world_.events();
+    result.cases.Add(other->checkers_.reporter()->cases());
+    result.excused.AddCell(other->checkers_.reporter()->ExcusedUntil(other->world_.now()));
   }
-  result.excused = checkers_.reporter()->ExcusedUntil(world_.now());
   const auto count = [&result](Excuse excuse) { return result.excused.counts[static_cast<size_t>(excuse)]; };
   result.excuses = {static_cast<uint32_t>(count(Excuse::kUndetectableMistake).grants),
                     static_cast<uint32_t>(count(Excuse::kLossyRestore).uses)};

@@ -11,6 +11,7 @@
 
 #include "core/base/probe.h"
 #include "sim/app/application.h"
+#include "sim/check/cases.h"
 #include "sim/check/checker_ids.h"
 #include "sim/check/excuses.h"
 #include "sim/check/violation.h"
@@ -65,6 +66,7 @@ struct RunResult {
   uint64_t halts = 0;          // bit 1 << reason for each HaltReason with which a replica refused its directory
   Excuses excuses;
   Excused excused;
+  Cases cases;
   Duration longest_outage = 0;  // these three: see sim/trace/availability.h
   Duration slowest_call = 0;
   uint64_t elections = 0;

@@ -35,10 +35,20 @@ bool World::SpareCore(Strike& strike) {
   const v1::Fault::Kind kind = strike.fault->kind();
   if (core_.empty() || IsOfOperator(kind) || kind == v1::Fault::STOP_REPLICA || kind == v1::Fault::STOP_CLIENT) return false;
   if (kind == v1::Fault::CALM) return !strike.fault->core().empty();
-  if (!IsOfLinks(kind) || kind == v1::Fault::IMPOSTOR) return LeaveOutCore(core_, strike);
+  const auto touches_core = [this](const std::vector<ProcessId>& ids) {
+    return std::find_first_of(ids.begin(), ids.end(), core_.begin(), core_.end()) != ids.end();
+  };
+  const auto note_if = [&](bool spared) {
+    if (spared && plan_.full_strength()) Notify(&Observer::Weakened, v1::Fault::Kind_Name(kind) + " spared the core of a CALM");
+  };
+  if (!IsOfLinks(kind) || kind == v1::Fault::IMPOSTOR) {
+    note_if(touches_core(strike.processes));
+    return LeaveOutCore(core_, strike);
+  }
   const auto& from = strike.fault->from();
   const auto& to = strike.fault->to();
   if (std::count(from.begin(), from.end(), kMaster) + std::count(to.begin(), to.end(), kMaster) == 0) {
+    note_if(touches_core(strike.from) && touches_core(strike.to));
     return std::includes(core_.begin(), core_.end(), strike.from.begin(), strike.from.end()) &&
            std::includes(core_.begin(), core_.end(), strike.to.begin(), strike.to.end());
   }

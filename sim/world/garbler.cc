@@ -25,6 +25,12 @@ bool Garbler::Garble(Message& message) {
     message.body = &state_;
     digests_garbled_ = true;
   }
+  if (const auto* relay = message.As<v1::Relay>(); relay != nullptr && relay->has_open() && Disarm(v1::Fault::CHANNEL)) {
+    relay_ = *relay;
+    relay_.mutable_open()->mutable_cell()->push_back('x');
+    message.body = &relay_;
+    return true;
+  }
   const auto* const reply = message.As<v1::AppendReply>();
   if (reply == nullptr || !Disarm(v1::Fault::TERM)) return false;
   reply_ = *reply;

@@ -34,6 +34,7 @@ class Garbler {
   v1::StateDigest state_;
   v1::AppendReply reply_;
   v1::Hello hello_;
+  v1::Relay relay_;
 };
 
 }  // namespace bramah::sim

@@ -8,7 +8,10 @@ namespace bramah::sim {
 
 void Triggers::Add(const v1::Trigger& on, const Happening& what) {
   Sign sign;
-  if (const auto event = EventNamed(on.event())) sign = *event;
+  if (const auto event = EventNamed(on.event())) {
+    sign = *event;
+    awaited_events_.set(*event);
+  }
   if (const auto message = MessageNamed(on.message())) sign = *message;
   if (const auto probe = ProbeNamed(on.probe())) sign = *probe;
   only_events_ = only_events_ && !on.event().empty();
@@ -27,7 +30,9 @@ std::vector<Triggers::Fired> Triggers::Count(Time now, const std::string& proces
       if (waiting.sign == sign) count(waiting);
     }
   };
-  for (const CoreEvent& event : effects.events()) count_all(event.kind);
+  for (const CoreEvent& event : effects.events()) {
+    if (awaited_events_[event.kind]) count_all(event.kind);
+  }
   if (!only_events_) {
     for (const Effects::Ref ref : effects.ops()) {
       if (ref.op == Effects::Op::kSend) count_all(effects.send(ref).kind);

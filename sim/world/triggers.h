@@ -2,6 +2,7 @@
 #ifndef BRAMAH_SIM_WORLD_TRIGGERS_H_
 #define BRAMAH_SIM_WORLD_TRIGGERS_H_
 
+#include <bitset>
 #include <cstdint>
 #include <string>
 #include <variant>
@@ -37,6 +38,7 @@ class Triggers {
   };
 
   std::vector<Waiting> waiting_;
+  std::bitset<256> awaited_events_;  // by kind; most events are of no trigger
   bool only_events_ = true;
 };
 

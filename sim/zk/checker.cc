@@ -85,6 +85,7 @@ void ZkChecker::Look(const zk::Store& store) {
       wrong = path + " is in the cell, but its session has ended or never created it";
   }
   if (!expected.empty()) wrong = expected.begin()->first + " is missing, although its session is alive";
+  reporter_->Judged("zk.ephemeral_lifetime");
   if (!wrong.empty()) reporter_->Report("zk.ephemeral_lifetime", context_.now(), "the ephemeral znode " + wrong);
 }
 
@@ -127,10 +128,14 @@ int32_t ZkChecker::Sending(uint32_t number, const ZkRequest& request) {
   return xid;
 }
 
-void ZkChecker::Received(uint32_t client, ZkEvent event) { clients_[client].watches.Received(std::move(event)); }
+void ZkChecker::Received(uint32_t client, ZkEvent event) {
+  reporter_->Judged("zk.watch_order");
+  clients_[client].watches.Received(std::move(event));
+}
 
 void ZkChecker::Answered(uint32_t number, int32_t xid, Position zxid, const ZkAnswer& answer) {
   Client& client = clients_[number];
+  reporter_->Judged("zk.order");
   if (client.unanswered.empty() || client.unanswered.front() != xid) {
     return Report(number, {"zk.order", "got a response that does not match its oldest request"});
   }
@@ -147,6 +152,7 @@ std::optional<ZkFinding> ZkChecker::JudgeResponse(Client& client, const Sent& se
   };
   const bool writes = IsZkWrite(request);
   if (zxid < client.seen) return finding("zk.order", ", after a response as of " + EntryText(client.seen));
+  reporter_->Judged("zk.linearizable");
   if (writes && zxid != sent.applied) return finding("zk.linearizable", ", which is not that write");
   if (zxid < sent.shown) {
     return finding("zk.linearizable", ", although a client had seen " + EntryText(sent.shown) + " before it was sent");
@@ -161,6 +167,7 @@ std::optional<ZkFinding> ZkChecker::JudgeResponse(Client& client, const Sent& se
                                           : absl::StrCat(" with the code ", static_cast<int>(answer.error), " instead of ",
                                                          static_cast<int>(expected.error)));
   }
+  reporter_->Judged("zk.watch_kept", request.watches.size());
   return client.watches.Answered(model, zxid, sent.caller, request, answer.error);
 }
 
@@ -186,12 +193,14 @@ void ZkChecker::CheckBeliefs(uint32_t number) {
   const Client& client = clients_[number];
   if (!client.session) return;
   const std::optional<Time> ended_at = sessions_[client.session].ended_at;
+  reporter_->Judged("zk.session");
   if (ended_at.has_value() && *ended_at < client.believes_until) {
     const Duration early = client.believes_until - *ended_at;
     Report(number, {"zk.session", absl::StrCat("lost its session ", TimeText(early), " before its timeout")});
     sessions_[client.session].ended_at = kNever;  // reported once, under the excuses that are in force now
   }
   if (client.lock.empty() || client.believes_until <= context_.clock_of(number)) return;
+  reporter_->Judged("zk.lock_exclusion");
   for (const auto& [other, rival] : clients_) {
     if (other == number || rival.lock != client.lock || rival.believes_until <= context_.clock_of(other)) continue;
     Report(number, {"zk.lock_exclusion", absl::StrCat("believes that it holds ", client.lock, ", and so does c", other)}, other);

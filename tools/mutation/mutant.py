@@ -62,7 +62,7 @@ def parse(name: str, text: str, checkers: Collection[str], profiles: Collection[
 
 def load(folder: Path, ids: Collection[str]) -> list[Mutant]:
     """Reads the mutants `ids` of `folder`, or all if there are no ids."""
-    checkers = re.findall(r'\{"(\w+\.\w+)",', Path("sim/check/checker_ids.cc").read_text())
+    checkers = re.findall(r'\{"(\w+\.\w+)",', Path("sim/check/checker_ids.h").read_text())
     profiles = re.findall(r'^ *\{"([a-z0-9-]+)",', Path("sim/plan/profiles.cc").read_text(), re.M)
     files = {path.stem: path for path in sorted(folder.glob("*.patch"))}
     if not files:

@@ -36,6 +36,9 @@ waived() { grep -qE "^$1 +$2 " "$waivers"; }
 
 check_include() {
   local file=$1 name=$2 bracket=$3
+  if [[ $file == sim/check/* && $name == sim/plan/* ]]; then
+    complain "$file: includes $name, but no knob may turn a checker off; grant an excuse in sim/run/grants.h"
+  fi
   if [ "$bracket" = '"' ]; then
     case "$name" in
       core/* | google/protobuf/*) return ;;
@@ -70,6 +73,10 @@ while read -r file; do
     waived "${file#*samples/}" "$word" || complain "${file#*samples/}: uses $word"
   done < <(code_of "$file" | grep -oE "$banned" | sort -u)
 done < <(grep -lE "$banned" "${judged[@]}" || true)
+
+while read -r file; do
+  [[ $file == *sim/run/grants.* ]] || complain "${file#*samples/}: grants an excuse; move that to sim/run/grants.h"
+done < <(grep -lF 'Grant(Excuse::' "${judged[@]}" || true)
 
 echo "${#judged[@]} files judged"
 exit "$bad"

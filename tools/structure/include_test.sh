@@ -16,4 +16,10 @@ for word in chrono thread unordered_map flat_hash_map.h net_real/clock.h sim/pla
 done
 if grep -q cstdlib <<< "$said"; then echo "the check refused cstdlib: $said"; exit 1; fi
 
+lenient=$TEST_TMPDIR/samples/sim/check/lenient.cc
+mkdir -p "${lenient%/*}"
+printf '%s\n' '#include "sim/plan/plan.h"' 'reporter.Grant(Excuse::kLateSync, Subject::Cell(), 0);' > "$lenient"
+said=$("$check" "$lenient" || true)
+[[ $said == *"no knob"*"grants an excuse"* ]] || { echo "the check accepted a checker that excuses itself: $said"; exit 1; }
+
 "$check" "$@"

@@ -1,5 +1,6 @@
 #include "bramah/internal/campaign/figures.h"
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -34,6 +35,7 @@ void Figures::Add(uint64_t seed, const sim::RunResult& run) {
   outage_.Add(seed, run.longest_outage);
   call_.Add(seed, run.slowest_call);
   elections_ += run.elections;
+  cases_.Add(run.cases);
   for (const std::string& what : run.weakened) ++weakened_[what];
   if (run.expected.has_value()) ++expected_[run.expected->checker];
   ignored_.insert(run.ignored.begin(), run.ignored.end());
@@ -63,6 +65,14 @@ std::string Figures::AvailabilityLine() const {
   };
   return absl::StrCat("longest outage ", text(outage_), ", slowest call ", text(call_), ", ",
                       CountWithNoun(elections_, "election"));
+}
+
+std::string Figures::CasesLine() const {
+  const uint64_t judged = absl::c_accumulate(cases_.judged, uint64_t{0});
+  const uint64_t not_judged = absl::c_accumulate(cases_.not_judged, uint64_t{0});
+  if (judged + not_judged == 0) return "not counted";
+  const auto checkers = static_cast<uint64_t>(absl::c_count_if(cases_.judged, [](uint64_t count) { return count > 0; }));
+  return absl::StrCat(judged, " judged by ", CountWithNoun(checkers, "checker"), ", ", not_judged, " not judged");
 }
 
 std::vector<std::string> Figures::Caveats() const {
@@ -106,12 +116,20 @@ void Figures::AddTo(nlohmann::ordered_json& json) const {
                                {"seconds", SecondsOfMicroseconds(excuses_[i].microseconds)}});
   }
   json["safety_excused_share"] = SafetyExcusedShare();
+  json["cases"] = nlohmann::ordered_json::array();
+  for (size_t i = 0; i < sim::kCheckerCount; ++i) {
+    if (cases_.judged[i] + cases_.not_judged[i] == 0) continue;
+    json["cases"].push_back(
+        {{"checker", sim::kCheckers[i].id}, {"judged", cases_.judged[i]}, {"not_judged", cases_.not_judged[i]}});
+  }
+  json["cases_total"] = CasesLine();
   json["availability"] = AvailabilityLine();
   json["caveats"] = Caveats();
 }
 
 std::string FiguresText(const nlohmann::ordered_json& json) {
   std::string text = "availability: " + json.at("availability").get<std::string>() + "\n";
+  text += "cases: " + json.at("cases_total").get<std::string>() + "\n";
   for (const nlohmann::ordered_json& line : json.at("caveats")) text += Escaped(line.get<std::string>()) + "\n";
   return text;
 }

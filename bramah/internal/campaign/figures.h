@@ -1,5 +1,5 @@
-// Figures: what every summary says beside its verdict, of one run or many. That is how available the cell was, and the caveats:
-// faults that were weakened, checkers that were ignored or excused, and violations that a plan expects.
+// Figures: what every summary says beside its verdict, of one run or many. That is how available the cell was, how much was
+// judged, and the caveats: weakened faults, ignored or excused checkers, and violations that a plan expects.
 #ifndef BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_FIGURES_H_
 #define BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_FIGURES_H_
 
@@ -38,6 +38,7 @@ class Figures {
   };
 
   std::string AvailabilityLine() const;
+  std::string CasesLine() const;
   std::vector<std::string> Caveats() const;
   std::string InSeeds(uint64_t seeds) const;
   double SafetyExcusedShare() const;
@@ -51,6 +52,7 @@ class Figures {
   std::map<std::string, uint64_t> expected_;  // seeds by checker
   std::set<std::string> ignored_;
   std::array<ExcuseTotal, sim::kExcuseCount> excuses_;
+  sim::Cases cases_;
   // Nanoseconds would overflow in a long campaign.
   uint64_t simulated_microseconds_ = 0;
   uint64_t safety_off_microseconds_ = 0;

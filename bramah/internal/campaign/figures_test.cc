@@ -30,7 +30,10 @@ TEST(FiguresTest, AddUpFromTheLinesOfACampaignInAnyOrder) {
   run.longest_outage = 2 * kSecond;
   run.elections = 3;
   run.ignored = {"lock.fifo"};
+  run.cases.judged[1] = 20;
   const std::string plain = FormatSeedResult({4, "", run});
+  run.cases.judged.back() = 2;
+  run.cases.not_judged[1] = 5;
   run.slowest_call = 5 * kSecond;
   run.weakened = {"LOSE_DISK of r1", "LOSE_DISK of r2"};
   run.excused.counts[static_cast<size_t>(sim::Excuse::kLateSync)] = {2, 7, 3 * kSecond};
@@ -41,6 +44,7 @@ TEST(FiguresTest, AddUpFromTheLinesOfACampaignInAnyOrder) {
   const std::string text = FiguresOfLines({plain, excused});
   EXPECT_EQ(text, FiguresOfLines({excused, plain}));
   EXPECT_THAT(text, testing::StartsWith("availability: longest outage 2s (seed 4), slowest call 5s (seed 9), 6 elections\n"
+                                        "cases: 42 judged by 2 checkers, 5 not judged\n"
                                         "ignored: lock.fifo\nweakened: LOSE_DISK in 1 seed\n"
                                         "excused: late_sync: 2 grants for 3.0 s, 7 uses in 1 seed\n"));
   EXPECT_THAT(text, testing::EndsWith("for 5.00 % of the simulated time\nexpected: a violation of core.check in 1 seed\n"));
@@ -48,7 +52,8 @@ TEST(FiguresTest, AddUpFromTheLinesOfACampaignInAnyOrder) {
 
 TEST(FiguresTest, AreNotMadeUpForTheLineOfAnEarlierRelease) {
   const std::string line = R"({"seed":"1","verdict":"ok","hash":"a1","events":9,"simulated_ns":5,"probes":"03","faults":6)";
-  EXPECT_EQ(FiguresOfLines({line + R"(,"crc":)" + std::to_string(Crc32c(line)) + "}"}), "availability: not measured\n");
+  EXPECT_EQ(FiguresOfLines({line + R"(,"crc":)" + std::to_string(Crc32c(line)) + "}"}),
+            "availability: not measured\ncases: not counted\n");
 }
 
 }  // namespace

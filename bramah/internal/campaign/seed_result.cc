@@ -28,6 +28,12 @@ uint64_t NumberIn(std::string_view text) {
   return number;
 }
 
+// Another release may have fewer or more checkers.
+void ReadCounts(const nlohmann::json& json, const char* key, sim::Cases::Counts& counts) {
+  const auto found = json.value(key, std::vector<uint64_t>());
+  for (size_t i = 0; i < found.size() && i < counts.size(); ++i) counts[i] = found[i];
+}
+
 // The lines of earlier releases lack these fields.
 void ReadFigures(const nlohmann::json& json, sim::RunResult& run) {
   run.longest_outage = json.value("outage_ns", Duration{0});
@@ -36,6 +42,8 @@ void ReadFigures(const nlohmann::json& json, sim::RunResult& run) {
   run.weakened = json.value("weakened", std::vector<std::string>());
   run.ignored = json.value("ignored", std::vector<std::string>());
   if (json.contains("expected")) run.expected = sim::Violation{json.at("expected"), 0, ""};
+  ReadCounts(json, "judged", run.cases.judged);
+  ReadCounts(json, "not_judged", run.cases.not_judged);
   run.excused.safety_off = json.value("safety_off_ns", Duration{0});
   for (size_t i = 0; i < sim::kExcuseCount; ++i) {
     const auto count = json.find(std::string(sim::KnownExcuses()[i].id));
@@ -52,6 +60,8 @@ void WriteFigures(const sim::RunResult& run, nlohmann::ordered_json& json) {
   if (!kinds.empty()) json["weakened"] = kinds;
   if (!run.ignored.empty()) json["ignored"] = run.ignored;
   if (run.expected.has_value()) json["expected"] = run.expected->checker;
+  if (run.cases.judged != sim::Cases::Counts{}) json["judged"] = run.cases.judged;
+  if (run.cases.not_judged != sim::Cases::Counts{}) json["not_judged"] = run.cases.not_judged;
   if (run.excused.safety_off > 0) json["safety_off_ns"] = run.excused.safety_off;
   for (size_t i = 0; i < sim::kExcuseCount; ++i) {
     const sim::ExcuseCount& count = run.excused.counts[i];

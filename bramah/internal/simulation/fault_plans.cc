@@ -53,7 +53,7 @@ class PropertyJudge : public sim::Observer {
 
   // `options` with this judge, which must outlive their runs.
   sim::RunOptions Join(sim::RunOptions options) {
-    for (const sim::CheckerInfo& checker : sim::KnownCheckers()) {
+    for (const sim::CheckerInfo& checker : sim::kCheckers) {
       const bool is_named =
           !property_.checkers.has_value() || std::count(property_.checkers->begin(), property_.checkers->end(), checker.id) > 0;
       const bool is_own = checker.id == "service.promise" || checker.id == "plan.expectation";

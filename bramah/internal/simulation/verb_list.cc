@@ -62,7 +62,7 @@ Meanings ListProbes() {
 
 Meanings ListCheckers() {
   Meanings list;
-  for (const sim::CheckerInfo& checker : sim::KnownCheckers()) list.emplace_back(checker.id, checker.meaning);
+  for (const sim::CheckerInfo& checker : sim::kCheckers) list.emplace_back(checker.id, checker.meaning);
   return list;
 }
 

@@ -52,7 +52,8 @@ class WrittenPlanTest : public testing::Test {
 
 TEST_F(WrittenPlanTest, WithoutFaultsThereIsNoOutageAndNoCaveat) {
   EXPECT_EQ(Run(""), "ok");
-  EXPECT_THAT(summary_, testing::MatchesRegex("availability: longest outage 0s, slowest call [0-9.]+s, 1 election\n"));
+  EXPECT_THAT(summary_, testing::MatchesRegex("availability: longest outage 0s, slowest call [0-9.]+s, 1 election\n"
+                                              "cases: [0-9]+ judged by [0-9]+ checkers, 0 not judged\n"));
   EXPECT_EQ(RunText("duration: 5s replicas: 1 expect { outage_max: 1ns }"), "ok");
 }
 
@@ -189,6 +190,22 @@ TEST_F(WrittenPlanTest, AFaultWithLessThanItsWrittenEffectIsACaveat) {
                    fault { kind: NO_SPACE process: "r2" at: 3s for: 1s })"),
             "ok");
   EXPECT_THAT(summary_, ContainsRegex("CRASH_PROCESS .* was cut short.*NO_SPACE .* failed no write.*PAUSE .* did not strike"));
+}
+
+TEST_F(WrittenPlanTest, AFaultThatFindsTheWrongTargetIsACaveat) {
+  EXPECT_EQ(Run("fault { kind: TRANSFER process: 'follower' at: 3s }"), "ok");
+  EXPECT_THAT(summary_, HasSubstr("weakened: TRANSFER (fault[0]) struck no leader"));
+  EXPECT_EQ(Run("fault { kind: TRANSFER process: 'r*' at: 3s }"), "ok");
+  EXPECT_THAT(summary_, Not(HasSubstr("weakened")));
+  for (const std::string fault : {"PAUSE process: 'r*'", "CUT from: 'r1' to: 'r*'"}) {
+    EXPECT_EQ(Run("fault { kind: CALM at: 2s for: 5s core: 'r1' core: 'r2' } fault { at: 3s for: 1s kind: " + fault + "}"), "ok");
+    EXPECT_THAT(summary_, HasSubstr("spared the core of a CALM")) << fault;
+  }
+}
+
+TEST_F(WrittenPlanTest, AnOperationThatNeverBeginsIsACaveat) {
+  EXPECT_EQ(Run("operation { kind: SET client: 'c1' path: '/a' on { event: 'LockHeld' } }"), "ok");
+  EXPECT_THAT(summary_, HasSubstr("weakened: operations that never began: 1"));
 }
 
 TEST_F(WrittenPlanTest, ACellThatNeverRecoversIsNoted) {

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -63,7 +64,7 @@ class Server : public SimulatedProcess {
   explicit Server(SimulatedHost& host)
       : host_(host),
         follower_(keeper_, {Name::FromText("demo.test").value_or(Name()), kTop, kStaleFor, [&host] { return host.Now(); },
-                            [](const std::string&, const std::vector<BadLine>&) {}}) {
+                            [](const std::string&, const std::vector<BadLine>&) {}, std::bind_front(&Server::Probe, this)}) {
     Tick();
   }
 
@@ -84,8 +85,25 @@ class Server : public SimulatedProcess {
     host_.After(ZoneFollower::kTickEvery, [this] { Tick(); });
   }
 
+  void Probe(Session& session, const std::string& directory, const ZoneFollower::Probed& done) {
+    const auto probed = [this, done, alive = std::weak_ptr(alive_), sent_at = host_.Now()](const absl::StatusOr<Stat>& stat) {
+      if (alive.expired()) return;
+      if (stat.ok()) proven_at_ = std::exchange(provable_at_, std::max(provable_at_, sent_at));
+      done(stat);
+      CheckPremises();
+    };
+    ZoneFollower::Probe(session, directory, probed);
+  }
+
+  // A probe that succeeds proves freshness as of the one before it, or of the start of its session [L10].
+  void CheckPremises() const {
+    if (follower_.fresh_at() > proven_at_) host_.Broken("dns.age: it takes its zone for fresher than its probes prove");
+    if (follower_.usable() && host_.Now() > proven_at_ + kStaleFor) host_.Broken("dns.age: it serves without a recent probe");
+  }
+
   // The zone lags by a lease and a second at most, and is then served for kStaleFor [L10].
   void Check() {
+    CheckPremises();
     longest_lease_ = std::max(longest_lease_, keeper_.status().lease);
     const absl::Duration oldest = host_.Now() - longest_lease_ - ZoneFollower::kTickEvery - kStaleFor;
     while (moments_.size() > 1 && moments_[1].first <= oldest) moments_.pop_front();
@@ -120,6 +138,10 @@ class Server : public SimulatedProcess {
 
   SimulatedHost& host_;
   SessionKeeper keeper_ = *SessionKeeper::Start();
+  absl::Duration proven_at_ = -absl::InfiniteDuration();
+  absl::Duration provable_at_ = proven_at_;  // by the next probe
+  const std::shared_ptr<char> alive_ = std::make_shared<char>();
+  Subscription sessions_ = keeper_.FollowSession([this](const std::shared_ptr<Session>&) { provable_at_ = host_.Now(); });
   ZoneFollower follower_;
   std::deque<std::pair<absl::Duration, NameHistory::Moment>> moments_;  // by its clock
   absl::Duration longest_lease_;

@@ -39,6 +39,7 @@ void AclChecker::BeforeChange(Time at, const CoreEvent& change, const cell::Cell
                            : Is(kind, Fact::kSetsContents) ? " wrote "
                                                            : " changed the ACLs of ";
   const cell::AccessView::List& acl = kind == v1::SET_ACL ? access->change : access->write;
+  reporter_->Judged("acl.enforced");
   if (Permits(acl, access->principal)) return;
   reporter_->Report("acl.enforced", at,
                     absl::StrCat(access->principal, done, access->path, " at index ",
@@ -47,6 +48,7 @@ void AclChecker::BeforeChange(Time at, const CoreEvent& change, const cell::Cell
 
 void AclChecker::CheckRead(Time at, const cell::Cell& cell, SessionId session, Position instance, std::string_view checker) {
   const auto access = cell.AccessTo(session, instance);
+  if (access.has_value()) reporter_->Judged("acl.enforced");
   if (!access.has_value() || Permits(access->read, access->principal) || IsSuperuser(cell, session)) return;
   reporter_->Report(checker, at,
                     absl::StrCat(access->principal, " reads ", access->path, " by its path, although the ACL ",
@@ -62,6 +64,7 @@ void AclChecker::CheckAccess(Time at, const cell::AccessView& access, std::strin
                                    access.handle.handle.value(), ", although the ACL ", acl.name, " does not list it"),
                       {Subject::AnyClient()});
   };
+  reporter_->Judged("acl.enforced");
   check(access.handle.readable, access.read, "read");
   check(access.handle.writable, access.write, "write");
   check(access.handle.changes_acl, access.change, "change the ACLs of");

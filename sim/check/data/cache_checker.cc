@@ -86,6 +86,7 @@ void CacheChecker::Check(Time at, uint32_t client, const client::Cache::Key& key
     reporter_->Report("cache.no_stale_read", at, absl::StrCat(who_, client, " would still answer ", what),
                       {Subject::Client(client)});
   };
+  reporter_->Judged("cache.no_stale_read");
   if (answer.kind == v1::OPEN && answer.outcome.code() == v1::OK) {
     const std::string wrong = CheckOpen(at, client, key, answer, newest);
     if (!wrong.empty()) report(wrong);
@@ -140,6 +141,7 @@ void WriteWaitChecker::AfterStep(Time at, ReplicaId replica, const replica::Serv
   Late& late = late_[replica.value() - 1];
   const Time now = clocks_[replica.value() - 1].ToLocal(at);
   const Duration lease = std::max(view.lease_max, chosen_lease_);
+  reporter_->Judged("cache.write_wait");
   if (now <= view.held_since + lease + 1) return;
   if (late.since != view.held_since) {
     late = Late{view.held_since, at};

@@ -50,6 +50,7 @@ bool EphemeralChecker::Check(const AppliedEntry& entry, Position instance, const
   const lock::Node* const node = cell.tree().Find(instance);
   const bool has_children = node != nullptr && !node->children().empty();
   const bool needed = lifetime.owner ? cell.HasSession(lifetime.owner) : !lifetime.handles.empty() || has_children;
+  reporter_->Judged("ephemeral.lifetime");
   if (needed != (node != nullptr)) {
     reporter_->Report("ephemeral.lifetime", entry.at,
                       absl::StrCat("with entry ", entry.event.index.value(), ", ", lifetime.path,

@@ -23,6 +23,7 @@ void EventChecker::AfterStep(Time at, uint32_t client, absl::Span<const CoreEven
   for (const CoreEvent& event : events) {
     if (event.kind == CoreEvent::kMasterFailedOver) {
       Epoch& last = epochs_[{client, event.session}];
+      reporter_->Judged("event.order");
       if (event.epoch <= last) {
         reporter_->Report(kOrder, at,
                           absl::StrCat("c", client, " was notified twice of the master of epoch ", event.epoch.value()));
@@ -41,6 +42,7 @@ void EventChecker::Told(Time at, const Key& key, const CoreEvent& event) {
                                                " of handle ", event.handle.value(), ", ", what));
   };
   ToldOfNode& told = told_[key];
+  reporter_->Judged("event.order");
   if (told.gone) report("which it closed, or whose node was reported as deleted");
   // An event that comes with the answer of Open is told before the node is known here.
   const auto instance = instances_.find(key);
@@ -109,6 +111,7 @@ void EventChecker::CheckWrite(Time at, const Asked& asked, const v1::Outcome& ou
   if (found == told_.end() || !found->second.watched) return;
   ToldOfNode& told = found->second;
   const uint64_t made = outcome.content_generation();
+  reporter_->Judged("event.order");
   if (told.contents + 1 < made) {
     reporter_->Report(kOrder, at, absl::StrCat("c", std::get<0>(asked.key), " wrote content generation ", made,
                                                " through a watching handle, but had been notified of ", told.contents, " only"));
@@ -119,6 +122,7 @@ void EventChecker::CheckWrite(Time at, const Asked& asked, const v1::Outcome& ou
 void EventChecker::CheckRead(Time at, const Asked& asked, const v1::Outcome& outcome) {
   const bool contents = outcome.content_generation() >= asked.told.contents;
   const bool children = Position(outcome.children_changed()) >= asked.told.children;
+  reporter_->Judged("event.order");
   if (contents && children) return;
   reporter_->Report("event.order/read", at,
                     absl::StrCat("c", std::get<0>(asked.key), " read content generation ", outcome.content_generation(),

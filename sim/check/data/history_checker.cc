@@ -16,6 +16,7 @@ void HistoryChecker::Called(uint32_t incarnation, uint32_t client, CallId call, 
 
 void HistoryChecker::Answered(Time at, uint32_t client, CallId call, const v1::Outcome& outcome) {
   History& history = Of(incarnations_.Take(client, call).value_or(0));
+  reporter_->Judged("history.reply");
   if (const auto anomaly = history.Answered(client, call, outcome)) Report("history.reply", at, *anomaly);
 }
 
@@ -28,6 +29,8 @@ void HistoryChecker::Judge(Time at, uint32_t first) {
   for (auto next = histories_.lower_bound(first); next != histories_.end(); next = histories_.erase(next)) {
     next->second.Close();
     const HistoryVerdict verdict = JudgeHistory(next->second, kSearchSteps, ignored_);
+    reporter_->Judged("history.linearizable", next->second.operations().size() - verdict.sums_unjudged);
+    reporter_->NotJudged("history.linearizable", verdict.sums_unjudged);
     if (verdict.kind == HistoryVerdict::kBad) Report(verdict.checker, at, verdict.message);
     complete_ = complete_ && verdict.kind != HistoryVerdict::kInconclusive;
     sums_unjudged_ += verdict.sums_unjudged;

@@ -58,6 +58,7 @@ void ReplyChecker::CheckListed(Time at, const cell::Cell& cell, const v1::LockSt
     return count == parties.size() && static_cast<size_t>(said.size()) <= count && said.empty() == parties.empty() &&
            std::equal(said.begin(), said.end(), parties.begin(), same);
   };
+  reporter_->Judged("lock.listing");
   if (agree(listed.holders(), listed.holder_count(), lock.holders) &&
       agree(listed.waiters(), listed.waiter_count(), lock.waiters)) {
     return;
@@ -69,7 +70,9 @@ void ReplyChecker::CheckListed(Time at, const cell::Cell& cell, const v1::LockSt
 
 void ReplyChecker::CheckLease(Time at, const cell::Cell& cell, SessionId session, Duration granted) {
   const auto* const known = cell.FindSession(session);
-  if (known == nullptr || known->lease() == 0 || granted <= known->lease()) return;
+  if (known == nullptr || known->lease() == 0) return;
+  reporter_->Judged("session.chosen_lease");
+  if (granted <= known->lease()) return;
   reporter_->Report("session.chosen_lease", at,
                     absl::StrCat("session ", session.value(), " chose leases of ", TimeText(known->lease()), " and was granted ",
                                  TimeText(granted - known->lease()), " more"));

@@ -64,6 +64,7 @@ void StaleChecker::Judge(Time at, ReplicaId replica, LogIndex applied, const cel
   };
   const v1::Code code = reply.outcome().code();
   if (code == v1::UNAVAILABLE || code == v1::PERMISSION_DENIED) return;  // it shows nothing
+  reporter_->Judged("read.stale");
   // What it answered from it may have left behind in the same step.
   const bool moved = Moved(effects) && reply.applied_index() < applied.value();
   if (!moved && reply.applied_index() != applied.value()) return report(absl::StrCat("but has applied ", applied.value()));
@@ -100,6 +101,7 @@ bool StaleChecker::Answered(Time at, uint32_t client, CallId call, const v1::Out
   answer.clear_applied_index();
   const auto sent = sent_.find({{index, question.kind(), question.path()}, answer.SerializeAsString()});
   uint64_t& seen = seen_[{client, sent == sent_.end() ? 0 : sent->second}];
+  reporter_->Judged("read.stale");
   if (index < seen) report(absl::StrCat("after it had seen ", seen));
   seen = std::max(seen, index);
   if (sent == sent_.end()) report("which no replica has sent");

@@ -89,6 +89,7 @@ void BeliefChecker::Unindex(uint32_t client, const Believer& believer) {
 }
 
 void BeliefChecker::CheckConflicts(Time at, uint32_t client, const HeldLock& lock) {
+  reporter_->Judged("lock.two_believers");
   for (const Claim& other : claims_[lock.path]) {
     if (other.client == client && other.handle == lock.handle) continue;
     if (other.mode == lock.mode && (lock.mode == v1::SHARED || other.permit != lock.permit)) continue;

@@ -11,12 +11,16 @@ namespace bramah::sim {
 
 void CertaintyChecker::Applied(const CoreEvent& applied) {
   const bool of_handle = applied.command == v1::RELEASE || Is(applied.command, Fact::kEndsHandle);
-  const bool of_session = Is(applied.command, Fact::kRemovesNode) || applied.command == v1::END_SESSION;
+  const bool of_session = applied.command == v1::END_SESSION;
   if (!applied.effect || (!of_handle && !of_session)) return;
   for (auto at = promises_.begin(); at != promises_.end();) {
     const bool ends = std::get<1>(at->first) == applied.session && (of_session || std::get<2>(at->first) == applied.handle);
     at = ends ? promises_.erase(at) : std::next(at);
   }
+}
+
+void CertaintyChecker::Removed(SessionId session, const std::string& path) {
+  promises_.erase(promises_.lower_bound({path, session, HandleId()}), promises_.lower_bound({path, session.Next(), HandleId()}));
 }
 
 void CertaintyChecker::Stopped(uint32_t client) {
@@ -39,6 +43,7 @@ void CertaintyChecker::AfterStep(Time at, uint32_t client, const client::ClientV
 }
 
 void CertaintyChecker::Check(Time at, uint32_t client, SessionId session, const client::HeldLock& lock) {
+  reporter_->Judged("lock.certainty");
   auto other = promises_.lower_bound({lock.path, SessionId(), HandleId()});
   while (other != promises_.end() && std::get<0>(other->first) == lock.path) {
     const Promise& promise = other->second;

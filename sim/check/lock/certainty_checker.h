@@ -28,6 +28,8 @@ class CertaintyChecker {
   void ClockChanged(uint32_t client, const LocalClock& clock) { clocks_[client - 1] = clock; }
   // At the first application of an entry, and of each part of a Batch.
   void Applied(const CoreEvent& applied);
+  // An entry of the session has removed that node.
+  void Removed(SessionId session, const std::string& path);
   void AfterStep(Time at, uint32_t client, const client::ClientView& view);
   // A dead process relies on nothing.
   void Stopped(uint32_t client);

@@ -39,9 +39,16 @@ class CertaintyCheckerTest : public testing::Test {
 };
 
 TEST_F(CertaintyCheckerTest, FindsASuccessorWithinThatTime) {
-  Apply(v1::DELETE_AT, 2);
+  checker_.Removed(SessionId(2), "/a");
+  checker_.Removed(SessionId(1), "/b");
   Step(999, 2, {Held(v1::EXCLUSIVE)});
   EXPECT_EQ(Fired(), "lock.certainty");
+}
+
+TEST_F(CertaintyCheckerTest, AcceptsOneAfterTheHolderHasRemovedTheNode) {
+  checker_.Removed(SessionId(1), "/a");
+  Step(300, 2, {Held(v1::EXCLUSIVE)});
+  EXPECT_EQ(Fired(), "");
 }
 
 TEST_F(CertaintyCheckerTest, AcceptsOneAfterIt) {

@@ -130,7 +130,10 @@ void DelayChecker::CheckGrants(Time at, const cell::LockView& lock) {
 
 void DelayChecker::CheckGrant(Time at, const cell::LockView& lock, const LostHold& loss) {
   const auto granted = applied_.find(LogIndex(lock.generation.value() & kIndexMask));
-  if (granted == applied_.end() || granted->second >= loss.until) return;
+  if (loss.until == 0) return;
+  if (granted == applied_.end()) return reporter_->NotJudged("lock.delay");
+  reporter_->Judged("lock.delay");
+  if (granted->second >= loss.until) return;
   reporter_->Report("lock.delay", at,
                     absl::StrCat("the lock on ", lock.path, " was granted by an entry proposed ",
                                  TimeText(granted->second - loss.at), " after the one that lost it, ",

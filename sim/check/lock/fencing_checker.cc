@@ -92,6 +92,7 @@ void FencingChecker::CheckToken(Time at, uint32_t client, const Asked& asked, co
     const std::string given = outcome.code() == v1::OK ? "given the sequencer " + outcome.sequencer() : "refused one";
     reporter_->Report("sequencer.fencing/read", at, absl::StrCat(who, " was ", given, ", ", what), {Subject::Client(client)});
   };
+  reporter_->Judged("sequencer.fencing");
   const auto held = holding_.find({asked.session, client::AtMaster(asked.handle)});
   const bool holds = held != holding_.end() && held->second.from <= asked.at && held->second.until > at;
   if (outcome.code() == v1::LOCK_NOT_HELD || outcome.code() == v1::UNAVAILABLE) {
@@ -121,6 +122,7 @@ void FencingChecker::CheckVerdict(Time at, uint32_t client, const Asked& asked, 
                                    refused ? "refused" : "accepted", ", although ", what),
                       {Subject::Client(client)});
   };
+  reporter_->Judged("sequencer.fencing");
   const std::optional<Sequencer> said = ParseSequencer(asked.sequencer);
   if (said && IncarnationOf(said->generation) < IncarnationOf(asked.session)) {
     if (code == v1::OK) report("it is from before a restore");
@@ -147,7 +149,8 @@ bool FencingChecker::InConflict(const Acted& a, const Acted& b) {
 
 void FencingChecker::Requested(Time at, const ResourceRequest& request, bool accepted) {
   const auto hold = holds_.find({request.session, client::AtMaster(request.handle), request.acquire});
-  if (hold == holds_.end()) return;
+  if (hold == holds_.end()) return reporter_->NotJudged("sequencer.fencing");
+  reporter_->Judged("sequencer.fencing");
   const FencedPeriod& period = periods_.at(hold->second);
   if (!accepted) {
     if (period.until != kNever) return;

@@ -62,7 +62,11 @@ void FifoChecker::LookUp(const cell::Cell& cell) {
 void FifoChecker::CheckLock(Time at, const cell::LockView& lock) const {
   for (const cell::HolderView& holder : lock.holders) {
     const auto arrived = arrived_.find({holder.session, holder.seq});
-    if (arrived == arrived_.end()) continue;
+    if (arrived == arrived_.end()) {
+      reporter_->NotJudged("lock.fifo");
+      continue;
+    }
+    reporter_->Judged("lock.fifo");
     for (const auto& [key, waiter] : waiting_) {
       if (waiter.instance != lock.instance || waiter.since > arrived->second) continue;
       reporter_->Report("lock.fifo", at,

@@ -14,6 +14,7 @@ bool LockChecker::MayChangeLocks(const CoreEvent& change) {
 }
 
 void LockChecker::CheckLocks(Time at, ReplicaId replica, const std::vector<cell::LockView>& locks, const cell::Cell* cell) {
+  reporter_->Judged("lock.mutual_exclusion", locks.size());
   const cell::LockView* previous = nullptr;
   for (const cell::LockView& lock : locks) {
     const auto report = [&](const std::string& what) {
@@ -43,6 +44,7 @@ void LockChecker::CheckGeneration(Time at, ReplicaId replica, const cell::LockVi
         "lock.generation", at,
         absl::StrCat("at r", replica.value(), " the lock on ", lock.path, " has generation ", lock.generation.value(), what));
   };
+  reporter_->Judged("lock.generation");
   if (lock.generation < last.generation) report(absl::StrCat(" after ", last.generation.value()));
   if (!lock.generation) report(" while it is held");
   const bool exclusive = lock.mode == v1::EXCLUSIVE || last.mode == v1::EXCLUSIVE;

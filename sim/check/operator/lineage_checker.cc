@@ -70,6 +70,7 @@ void LineageChecker::CheckMaster(Time at, ReplicaId replica, const replica::Serv
         "cell.incarnation/time", at,
         absl::StrCat("r", replica.value(), " opens a restored cell ", TimeText(closed_until_ - at), " early"));
   }
+  reporter_->Judged("cell.acknowledged_writes");
   if (cell_id_ == 0) cell_id_ = view.cell->id();
   if (view.cell->id() != cell_id_) {
     reporter_->Report(kAcknowledgedWrites, at, absl::StrCat("r", replica.value(), " serves a second cell of the same name"));
@@ -83,13 +84,18 @@ void LineageChecker::CheckMaster(Time at, ReplicaId replica, const replica::Serv
 
 void LineageChecker::BackedUp(Time at, Time began, uint64_t cell_id, LogIndex index) {
   const auto later = acknowledged_.lower_bound(began);
-  if (cell_id != cell_id_ || later == acknowledged_.begin() || std::prev(later)->second <= index) return;
+  if (later == acknowledged_.begin()) return;
+  if (cell_id != cell_id_) return reporter_->NotJudged("cell.acknowledged_writes");
+  reporter_->Judged("cell.acknowledged_writes");
+  if (std::prev(later)->second <= index) return;
   reporter_->Report(kAcknowledgedWrites, at,
                     absl::StrCat("a backup ends at entry ", index.value(), ", but entry ", std::prev(later)->second.value(),
                                  " was acknowledged before it began"));
 }
 
 void LineageChecker::Restored(Time at, uint32_t incarnation, uint64_t cell_id, LogIndex index, std::vector<SavedFile> files) {
+  reporter_->Judged("cell.incarnation");
+  reporter_->Judged("cell.acknowledged_writes");
   if (incarnation <= incarnation_) {
     reporter_->Report("cell.incarnation", at,
                       absl::StrCat("a cell is restored as incarnation ", incarnation, " after incarnation ", incarnation_));
@@ -109,6 +115,7 @@ void LineageChecker::CheckRestored(Time at, ReplicaId replica, const replica::Se
   const auto report = [&](const char* checker, const std::string& how) {
     reporter_->Report(checker, at, absl::StrCat("r", replica.value(), " was restored ", how));
   };
+  reporter_->Judged("cell.acknowledged_writes", saved.size());
   for (const SavedFile& file : saved) {
     const std::string& path = file.node.path;
     if (!InheritsDelay(file.node, state)) report("lock.delay", "without the lock-delay of " + path);

@@ -27,6 +27,7 @@ void MistakeChecker::Booted(Time at, ReplicaId replica, bool may_found) {
 void MistakeChecker::Crashed(ReplicaId replica) {
   Seen& seen = Of(replica);
   std::fill(seen.heard.begin(), seen.heard.end(), LogIndex());
+  seen.witnesses_greeted.clear();
   seen.ready = seen.exposed = seen.met_cell = false;
 }
 
@@ -43,13 +44,16 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
   if (const auto* state = message.As<v1::StateDigest>(); state != nullptr && Of(from).mistake == Mistake::kNone) {
     LogIndex& heard = seen.heard[from.value() - 1];
     heard = std::max(heard, LogIndex(state->held()));
-  } else if (const auto* farewell = message.As<v1::Farewell>()) {
-    seen.exposed = seen.exposed || (farewell->code() == v1::OLDER_DIRECTORY && IsWitness(from, to));
+  } else if (message.kind == MessageKind::kFarewell) {
+    seen.exposed = seen.exposed || seen.witnesses_greeted.contains(from);
   } else if (const auto* hello = message.As<v1::Hello>(); hello != nullptr && hello->member() == from.value()) {
     const bool other_list =
         seen.mistake == Mistake::kWrongMembers && Of(from).mistake == Mistake::kNone && hello->founders() != 0;
     seen.met_cell = seen.met_cell || (seen.mistake != Mistake::kNone && (hello->cell_id() != 0 || other_list));
-    if (Of(from).mistake != Mistake::kNone && hello->boot() == Of(from).boot) greeting_ = hello;
+    if (Of(from).mistake != Mistake::kNone && hello->boot() == Of(from).boot) {
+      greeting_ = hello;
+      if (IsWitness(to, from)) Of(from).witnesses_greeted.insert(to);
+    }
   }
 }
 
@@ -74,6 +78,7 @@ void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::Server
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op == Effects::Op::kListen) seen.boot = effects.connect(ref).hello.boot();
     if (ref.op != Effects::Op::kHalt || effects.halt(ref).why != HaltReason::kStaleDirectory) continue;
+    reporter_->Judged("operator.stale_stops");
     seen.stopped = true;
     if (seen.mistake != Mistake::kNone) continue;
     reporter_->Report("operator.stale_stops/sound", at,
@@ -86,6 +91,7 @@ void MistakeChecker::CheckRejection(Time at, ReplicaId replica, const replica::S
   const v1::Hello& hello = *std::exchange(greeting_, nullptr);
   const auto closes = [](Effects::Ref ref) { return ref.op == Effects::Op::kClose; };
   if (!view.ready || view.halted) return;
+  reporter_->Judged("operator.stale_stops");
   if (std::any_of(effects.ops().begin(), effects.ops().end(), closes)) {
     const auto says_why = [&effects](Effects::Ref ref) {
       return ref.op == Effects::Op::kSend && effects.send(ref).kind == MessageKind::kFarewell;
@@ -114,16 +120,14 @@ void MistakeChecker::MessageLeft(Time at, ReplicaId from, const Claim& claim) {
 void MistakeChecker::Acted(Time at, ReplicaId replica, const char* how) {
   const Seen& seen = Of(replica);
   if (seen.mistake != Mistake::kOlderCopy && seen.mistake != Mistake::kEmptied) return;
-  if (!seen.exposed) {
-    forked_ = true;
-    return;
-  }
+  if (!seen.exposed) return Fork(replica, how);
   reporter_->Report("operator.stale_stops", at,
                     absl::StrCat("r", replica.value(), " ", how, " despite evidence that its directory is an older copy"));
 }
 
 void MistakeChecker::Founded(Time at, ReplicaId replica) {
   const Seen& seen = Of(replica);
+  reporter_->Judged("operator.founding");
   if (!seen.may_found) {
     reporter_->Report("operator.founding", at,
                       absl::StrCat("r", replica.value(), " founds a cell, although it is configured never to"));
@@ -135,8 +139,20 @@ void MistakeChecker::Founded(Time at, ReplicaId replica) {
         "operator.founding/time", at,
         absl::StrCat("r", replica.value(), " founds a cell ", TimeText(at - seen.booted_at), " after its start"));
   } else if (seen.mistake != Mistake::kNone) {
-    forked_ = true;
+    Fork(replica, "founds a cell");
   }
+}
+
+// The cases are those of docs/replicas.md.
+void MistakeChecker::Fork(ReplicaId replica, const char* how) {
+  if (forked()) return;
+  bool witnessed = false;
+  for (uint32_t other = 1; other <= seen_.size(); ++other) witnessed = witnessed || IsWitness(ReplicaId(other), replica);
+  const char* const of_copy =
+      witnessed ? "case 3, an older copy before the evidence arrives" : "case 2, an older copy that no running replica can expose";
+  const char* const of_empty = Of(replica).met_cell ? "case 4, an empty replica and a member that does not know its disk"
+                                                    : "case 1, empty replicas that have met no cell";
+  fork_ = absl::StrCat("r", replica.value(), " ", how, ": ", Of(replica).mistake == Mistake::kOlderCopy ? of_copy : of_empty);
 }
 
 void MistakeChecker::ReportRunning(Time at, ReplicaId replica, ReplicaId witness) {

@@ -13,6 +13,8 @@
 #define BRAMAH_SIM_CHECK_OPERATOR_MISTAKE_CHECKER_H_
 
 #include <cstdint>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "core/api/effects.h"
@@ -51,9 +53,11 @@ class MistakeChecker {
   }
 
   // An undetectable mistake has taken effect.
-  bool forked() const { return forked_; }
+  bool forked() const { return !fork_.empty(); }
+  // Which, in a line.
+  const std::string& fork() const { return fork_; }
   // A restore has replaced the cell.
-  void Restored() { forked_ = false; }
+  void Restored() { fork_.clear(); }
 
  private:
   struct Seen {
@@ -71,6 +75,7 @@ class MistakeChecker {
     bool empty = true;     // its log, before the present step
     bool exposed = false;  // evidence has reached it
     bool met_cell = false;
+    std::set<ReplicaId> witnesses_greeted;  // their rejection is evidence, whatever it says
   };
 
   Seen& Of(ReplicaId replica) { return seen_[replica.value() - 1]; }
@@ -79,13 +84,14 @@ class MistakeChecker {
   void CheckRejection(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   void Acted(Time at, ReplicaId replica, const char* how);
   void Founded(Time at, ReplicaId replica);
+  void Fork(ReplicaId replica, const char* how);
   void ReportRunning(Time at, ReplicaId replica, ReplicaId witness);
 
   Duration founding_wait_;
   Reporter* reporter_;
   std::vector<Seen> seen_;
   const v1::Hello* greeting_ = nullptr;  // of a replica with a mistake, during the step that takes it
-  bool forked_ = false;
+  std::string fork_;
 };
 
 }  // namespace bramah::sim

@@ -28,8 +28,9 @@ class MistakeCheckerTest : public testing::Test {
     Step(0);
   }
   void Reject() {
-    v1::Farewell farewell;
-    farewell.set_code(v1::OLDER_DIRECTORY);
+    hello_.set_member(1);
+    checker_.Delivered(kR1, kR2, {MessageKind::kHello, &hello_});
+    const v1::Farewell farewell;
     checker_.Delivered(kR2, kR1, {MessageKind::kFarewell, &farewell});
   }
   void Vote() { checker_.MessageLeft(1, kR1, {Claim::kVote, Term(2), LogIndex()}); }
@@ -46,6 +47,7 @@ class MistakeCheckerTest : public testing::Test {
   }
   std::string Fired() const { return reporter_.first().value_or(Violation()).checker; }
 
+  v1::Hello hello_;
   Reporter reporter_;
   MistakeChecker checker_{2, kSecond, &reporter_};
   FakeReplica replica_;
@@ -55,7 +57,7 @@ TEST_F(MistakeCheckerTest, AVoteBeforeAnyEvidenceIsAnExcusedFork) {
   StartOnOlderCopy();
   Vote();
   EXPECT_EQ(Fired(), "");
-  EXPECT_TRUE(checker_.forked());
+  EXPECT_EQ(checker_.fork(), "r1 votes: case 3, an older copy before the evidence arrives");
 }
 
 TEST_F(MistakeCheckerTest, AVoteAfterEvidenceIsAViolation) {

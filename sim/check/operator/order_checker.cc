@@ -54,6 +54,7 @@ void OrderChecker::CheckStored(Time at, ReplicaId replica, uint64_t features, co
   for (LogIndex index = std::max(view.changed_from, view.log->base().Next()); index <= view.log->last(); index = index.Next()) {
     const raft::Entry& entry = view.log->At(index);
     if (entry.kind() != raft::EntryKind::kCommand || !command.ParseFromString(std::string(entry.payload()))) continue;
+    reporter_->Judged("operator.features");
     if (((FeatureOfEntry(command.kind()) | command.features()) & ~features) == 0) continue;
     reporter_->Report("operator.features", at,
                       absl::StrCat("r", replica.value(), " stores entry ", index.value(), ", a ",
@@ -92,11 +93,13 @@ void OrderChecker::Ended(Time at, const std::string& principal, const v1::Comman
   const std::string what =
       absl::StrCat(order.kind() == v1::NONE ? "the backup" : v1::CommandKind_Name(order.kind()), " of ", principal);
   const bool own = order.kind() == v1::EVICT_SESSION && owner == principal;
+  reporter_->Judged("operator.rights");
   if (code == v1::OK && !IsOperator(principal) && !own)
     reporter_->Report("operator.rights", at, what + " succeeds, but the caller is not an operator");
   if (code == v1::PERMISSION_DENIED && IsOperator(principal))
     reporter_->Report("operator.rights", at, what + " is denied, but the caller is an operator");
   if (code != v1::OK) return;
+  reporter_->Judged("operator.done");
   if (order.kind() == v1::CHANGE_MEMBERS && !IsCommitted(order.change())) {
     reporter_->Report("operator.done", at, what + " is reported as done, but is not committed");
   }

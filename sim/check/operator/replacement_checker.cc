@@ -27,6 +27,7 @@ void ReplacementChecker::AfterStep(Time at, ReplicaId replica, const replica::Se
   const ReplicaId dead = now ? ReplicaId(learner->replaces()) : before;
   const auto heard = heard_.find({replica, dead});
   const bool recently = heard != heard_.end() && heard->second.term == view.term && at - heard->second.at < dead_for_;
+  reporter_->Judged("operator.replacement");
   if ((!recently && dead != replica) || by_hand_.contains({now, dead})) return;
   reporter_->Report("operator.replacement", at,
                     absl::StrCat("r", replica.value(), " considers r", dead.value(), " dead, although it responded within ",
@@ -35,6 +36,7 @@ void ReplacementChecker::AfterStep(Time at, ReplicaId replica, const replica::Se
 
 void ReplacementChecker::Ordered(Time at, const v1::MemberChange& change, const std::vector<admin::Listed>& list) {
   const auto joins = [&change](const admin::Listed& listed) { return listed.endpoint == change.joins().endpoint(); };
+  reporter_->Judged("operator.replacement");
   if (change.has_joins() ? std::any_of(list.begin(), list.end(), joins) : !list.empty()) return;
   reporter_->Report(
       "operator.replacement", at,

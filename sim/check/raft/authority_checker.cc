@@ -21,6 +21,7 @@ void AuthorityChecker::AfterStep(Time at, ReplicaId replica, const replica::Serv
   own.term = view.term;
   own.until = view.authority_until == 0 ? 0 : clocks_[replica.value() - 1].ToReal(view.authority_until);
   if (own.until <= at) return;
+  reporter_->Judged("raft.authority_overlap");
   for (size_t other = 0; other < held_.size(); ++other) {
     if (other + 1 == replica.value() || held_[other].until <= at) continue;
     reporter_->Report(

@@ -59,6 +59,7 @@ void ChangeChecker::CheckChange(Time at, ReplicaId leader, LogIndex commit, cons
   const auto report = [&](const std::string& what, const char* checker = "raft.member_change") {
     reporter_->Report(checker, at, absl::StrCat("r", leader.value(), " ", what));
   };
+  reporter_->Judged("raft.member_change");
   if (commit < seen.configured_at) report("proposes a configuration before the previous one is committed");
   if (GreatestId(next) < GreatestId(seen.members))
     report(absl::StrCat("frees the id ", GreatestId(seen.members), " for another replica"));
@@ -81,6 +82,7 @@ void ChangeChecker::CheckChange(Time at, ReplicaId leader, LogIndex commit, cons
 
 void ChangeChecker::CheckSuccessor(Time at, const CoreEvent& transferred, LogIndex last) {
   const uint32_t id = transferred.replica.value();
+  reporter_->Judged("raft.transfer");
   if (HeldBy(id) < last)
     return reporter_->Report("raft.transfer", at, absl::StrCat("r", id, " is asked to lead, but lacks entries"));
   seen_[id - 1].successor_in.insert(transferred.term);
@@ -112,6 +114,7 @@ void ChangeChecker::CheckSent(Time at, ReplicaId replica, const replica::ServerV
     report("raft.transfer", "campaigns as a successor, but no leader has asked it to");
   } else if (const auto* vote = message.As<v1::VoteReply>()) {
     const bool follows = seen.followed_at > at - view.configuration->election_min_ns() / 2;
+    if (promising_ && vote->pre_vote()) reporter_->Judged("raft.pre_vote");
     if (promising_ && follows && vote->pre_vote() && vote->granted())
       report("raft.pre_vote", "grants a pre-vote while it has a leader");
   } else if (const auto* pong = message.As<v1::Ping>()) {

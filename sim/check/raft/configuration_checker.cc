@@ -36,6 +36,7 @@ void ConfigurationChecker::AfterStep(Time at, ReplicaId replica, const replica::
   auto last = seen.named.empty() ? committed_.upper_bound(log.base()) : seen.named.end();
   if (seen.named.empty() && last == committed_.begin()) return;  // its log names none: it goes by what it was started with
   --last;
+  reporter_->Judged("raft.configuration");
   if (last->second == Hash64(view.configuration->SerializeAsString())) return;
   reporter_->Report("raft.configuration", at,
                     absl::StrCat("r", replica.value(), " does not use the membership at index ", last->first.value(),

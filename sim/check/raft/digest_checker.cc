@@ -13,6 +13,7 @@ void DigestChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerV
   if (known == nullptr) return;
   const uint64_t digest = view.cell->digest();
   if (!known->by) *known = {digest, replica};
+  reporter_->Judged("state.digest");
   if (known->value == digest) return;
   reporter_->Report("state.digest", at,
                     absl::StrCat("after index ", view.applied.value(), " r", replica.value(), " is in state ",
@@ -23,6 +24,7 @@ void DigestChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerV
 void DigestChecker::Recheck(Time at, ReplicaId replica, const replica::ServerView& view) {
   if (view.cell == nullptr) return;
   const uint64_t slow = view.cell->DigestSlow();
+  reporter_->Judged("state.digest");
   if (slow == view.cell->digest()) return;
   reporter_->Report(
       "state.digest", at,

@@ -69,6 +69,7 @@ void DurabilityChecker::AfterStep(Time at, ReplicaId replica, const ServerView& 
 
 void DurabilityChecker::CheckRecovery(Time at, ReplicaId replica, const ServerView& view) {
   const Replica& own = Of(replica);
+  reporter_->Judged("raft.durable_before_ack");
   if (view.term < own.term) {
     Fail(at, replica, absl::StrCat("recovered in term ", view.term.value(), "; it had answered in term ", own.term.value()));
   } else if (view.term == own.term && own.vote && view.vote != own.vote) {
@@ -111,6 +112,7 @@ void DurabilityChecker::CheckElectable(Time at, ReplicaId leader, const ServerVi
     reporter_->Report("raft.electable", at, absl::StrCat("r", leader.value(), " committed index ", view.commit.value(), why...),
                       {Subject::Replica(leader.value())});
   };
+  reporter_->Judged("raft.electable");
   for (uint32_t id = 1; id <= replicas_.size(); ++id) {
     const ShadowLog& log = raft_->log(ReplicaId(id));
     const bool has = view.commit <= log.base() || (log.Holds(view.commit) && log.At(view.commit) == mark);
@@ -145,6 +147,7 @@ void DurabilityChecker::Counted(Time at, ReplicaId leader, ReplicaId follower, L
                       {Subject::Replica(leader.value()), Subject::Replica(follower.value())});
   };
   Replica& other = Of(follower);
+  reporter_->Judged("raft.true_match");
   if (other.acked_in[term] < match) return fail("has not acknowledged it in that term");
   if (other.seen_term > term || other.disk.HoldsTerm(term.Next())) return;
   const ShadowLog& log = raft_->log(leader);
@@ -163,6 +166,7 @@ void DurabilityChecker::MessageLeft(Time at, ReplicaId from, const Claim& claim)
     LogIndex& acked = Of(from).acked_in[claim.term];
     acked = std::max(acked, claim.index);
   }
+  if (claim.kind != Claim::kNone) reporter_->Judged("raft.durable_before_ack");
   switch (claim.kind) {
     case Claim::kNone:
       return;

@@ -45,6 +45,7 @@ LogIndex RaftChecker::AfterStep(Time at, ReplicaId replica, const ServerView& vi
   }
   if (view.vote && (view.vote != seen.vote || view.term != seen.term)) NoteVote(at, replica, seen, view);
   const LogIndex rewritten = SyncLog(at, replica, view);
+  if (view.changed_from && view.role == Role::kLeader) reporter_->Judged("raft.leader_append_only");
   if (rewritten) NoteRewrite(at, replica, view, rewritten);
   if (view.role == Role::kLeader && (seen.role != Role::kLeader || view.term != seen.term)) NoteLeader(at, replica, view);
   if (view.commit != seen.commit) NoteCommit(at, replica, view);
@@ -68,6 +69,7 @@ void RaftChecker::NoteVote(Time at, ReplicaId replica, const Seen& seen, const S
   auto& ballots = ballots_[view.term];
   if (ballots.empty()) ballots.resize(seen_.size());
   Ballot& ballot = ballots[replica.value() - 1];
+  reporter_->Judged("raft.election_safety");
   // A vote that died in memory with its process was never told to anybody: the next incarnation may vote again.
   if (ballot.candidate && ballot.candidate != view.vote && ballot.incarnation == seen.incarnation) {
     reporter_->Report("raft.election_safety", at,
@@ -79,6 +81,7 @@ void RaftChecker::NoteVote(Time at, ReplicaId replica, const Seen& seen, const S
 
 void RaftChecker::NoteLeader(Time at, ReplicaId replica, const ServerView& view) {
   const auto [it, first] = leaders_.try_emplace(view.term, replica);
+  reporter_->Judged("raft.election_safety");
   if (!first && it->second != replica) {
     reporter_->Report("raft.election_safety", at,
                       absl::StrCat(Name(it->second), " and ", Name(replica), " are both leaders of term ", view.term.value()));
@@ -102,6 +105,7 @@ void RaftChecker::NoteLeader(Time at, ReplicaId replica, const ServerView& view)
 
 void RaftChecker::CheckComplete(Time at, ReplicaId leader, Term leader_term, Term commit_term, const Committed& committed) {
   const ShadowLog& log = Of(leader).log;
+  reporter_->Judged("raft.leader_completeness");
   if (committed.index <= log.base()) return;
   if (log.Holds(committed.index) && log.At(committed.index).term == committed.term) return;
   reporter_->Report("raft.leader_completeness", at,
@@ -148,6 +152,7 @@ void RaftChecker::CheckEntry(Time at, ReplicaId replica, LogIndex index, const E
     reporter_->Report("raft.log_matching", at,
                       absl::StrCat(Name(replica), " stored at index ", index.value(), ", term ", mark.term.value(), " ", what));
   };
+  reporter_->Judged("raft.log_matching");
   if (mark.term < previous_term) report(absl::StrCat("after an entry of the later term ", previous_term.value()));
   Rows* rows = rows_.At(index.value());
   if (rows == nullptr) return;
@@ -179,6 +184,7 @@ void RaftChecker::NoteRewrite(Time at, ReplicaId replica, const ServerView& view
 
 void RaftChecker::NoteCommit(Time at, ReplicaId replica, const ServerView& view) {
   const Seen& seen = Of(replica);
+  reporter_->Judged("raft.commit_monotonic");
   if (view.commit < seen.commit) {
     reporter_->Report("raft.commit_monotonic", at,
                       absl::StrCat(Name(replica), " moved its commit index back from ", seen.commit.value(), " to ",
@@ -221,6 +227,7 @@ void RaftChecker::NoteApplied(Time at, ReplicaId replica, const ServerView& view
     if (known == nullptr) continue;
     const EntryMark& mark = seen.log.At(index);
     if (!known->by) *known = {mark, replica};
+    reporter_->Judged("raft.state_machine_safety");
     if (known->mark == mark) continue;
     reporter_->Report("raft.state_machine_safety", at,
                       absl::StrCat(Name(replica), " applied an entry of term ", mark.term.value(), " at index ", index.value(),

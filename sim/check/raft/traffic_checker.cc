@@ -39,6 +39,7 @@ void TrafficChecker::AfterStep(Time at, ReplicaId replica, const Effects& effect
     if (append == nullptr && (chunk == nullptr || chunk->term() == 0)) continue;  // without a term it is part of a backup
     Flow& flow = flows_[{replica, send.to, append != nullptr ? append->term() : chunk->term()}];
     append != nullptr ? Count(*append, flow) : Count(*chunk, flow);
+    reporter_->Judged("liveness.traffic");
     if (flow.repeated <= kRepeatedFreely + flow.needed / 100 * kRepeatedPercentMax) continue;
     reporter_->Report("liveness.traffic", at,
                       absl::StrCat("r", replica.value(), " has retransmitted ", flow.repeated,

@@ -38,6 +38,7 @@ void EpochChecker::Applied(Time at, const CoreEvent& applied) {
   };
   if (applied.command == v1::NEW_EPOCH) return Begin(applied.term);
   if (!applied.effect) return;
+  reporter_->Judged("session.epoch_fence");
   if (applied.term < present_) report(absl::StrCat("after the epoch of term ", present_.value(), " had begun"));
   const bool asked = asked_.erase({applied.term, applied.session, applied.seq}) > 0;  // it may happen only once
   if (Is(applied.command, Fact::kReplicated) && !asked) {

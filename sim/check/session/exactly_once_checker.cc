@@ -18,10 +18,17 @@ bool MayBeAnsweredLocally(v1::CommandKind kind) {
 }
 
 void ExactlyOnceChecker::Applied(Time at, const CoreEvent& applied) {
+  if (applied.effect && ended_.contains(applied.session)) {
+    reporter_->Report("session.exactly_once", at,
+                      absl::StrCat(Name(applied.session, applied.seq), " took effect at index ", applied.index.value(),
+                                   ", after the session and its record of responses had ended"));
+  }
+  if (applied.effect && Is(applied.command, Fact::kEndsSession)) ended_.insert(applied.session);
   if (!Is(applied.command, Fact::kReplicated) || !applied.session || !applied.seq) return;
   // A command too far ahead of the answered ones is turned away without a record, and one that would touch more than its master
   // had covered is as if it had not come: a copy may succeed later.
   if (applied.code == v1::LIMIT_REACHED || applied.code == v1::RECHECK) return;
+  reporter_->Judged("session.exactly_once");
   std::vector<Result>& results = results_[applied.session];
   if (results.size() <= applied.seq.value()) results.resize(applied.seq.value() + 1);
   Result& result = results[applied.seq.value()];
@@ -63,6 +70,7 @@ void ExactlyOnceChecker::Answered(Time at, uint32_t client, SessionId session, v
                       absl::StrCat("c", client, " got the response ", v1::Code_Name(code), " to ", v1::CommandKind_Name(kind),
                                    ", ", Name(session, seq), ", ", what));
   };
+  reporter_->Judged("session.exactly_once");
   const Result* known = Find(session, seq);
   if (known == nullptr) {
     // A refusal needs no entry: the master may decide it by itself.

@@ -1,5 +1,5 @@
 // session.exactly_once: each (session, seq) changes the state at most once, and the answer that a client got is the outcome that
-// was applied [INV-12, D-56].
+// was applied [INV-12, D-56]. No command takes effect after its session has ended.
 #ifndef BRAMAH_SIM_CHECK_SESSION_EXACTLY_ONCE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_SESSION_EXACTLY_ONCE_CHECKER_H_
 
@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/container/btree_map.h"
+#include "absl/container/btree_set.h"
 #include "core/api/event.h"
 #include "sim/check/reporter.h"
 
@@ -39,6 +40,7 @@ class ExactlyOnceChecker {
   Reporter* reporter_;
   // By seq: a session numbers its requests one by one, and the cell turns away what is far ahead of the others.
   absl::btree_map<SessionId, std::vector<Result>> results_;
+  absl::btree_set<SessionId> ended_;
 };
 
 }  // namespace bramah::sim

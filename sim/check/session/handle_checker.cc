@@ -70,6 +70,7 @@ void HandleStateChecker::Judge(Time at, const CoreEvent& applied) {
     return;
   }
   const auto found = opened_.find({applied.session, applied.handle});
+  reporter_->Judged("handle.instance");
   if (found == opened_.end()) {
     return report(absl::StrCat("which session ", applied.session.value(), " does not have"));
   }
@@ -123,6 +124,7 @@ void HandleChecker::Answered(Time at, uint32_t client, CallId call, const v1::Ou
     if (good) removed_.try_emplace({IncarnationOf(asked.session), outcome.instance()}, removed_.size());
     return;
   }
+  reporter_->Judged("handle.instance");
   if (good && !asked.doubt.empty()) Report(at, client, asked, outcome, asked.doubt, asked.stale_read);
   const Bound* bound = bound_.Find(client, asked.handle);
   if (bound == nullptr || bound->closed) return;

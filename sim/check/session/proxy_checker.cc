@@ -44,6 +44,7 @@ void ProxyChecker::Sent(Time at, Time now, uint32_t number, const v1::Relay& rel
   if (relay.close() || relay.lapsed() != 0) uplink.parked.erase(relay.channel());
   if (!relay.has_renewal()) return;
   for (const auto& [channel, parked] : uplink.parked) {
+    reporter_->Judged("proxy.dead_client_ends");
     if (now - parked.heard_at <= 2 * uplink.lease) continue;
     reporter_->Report("proxy.dead_client_ends", at,
                       absl::StrCat("the proxy of c", number, " keeps a session parked whose client has been silent for ",
@@ -70,6 +71,7 @@ void ProxyChecker::Applied(Time at, const CoreEvent& applied) {
 void ProxyChecker::Compare(Time at, SessionId session) {
   const auto promised = promised_.find(session);
   const auto expired = expired_.find(session);
+  if (promised != promised_.end()) reporter_->Judged("proxy.lease_order");
   if (promised == promised_.end() || expired == expired_.end() || promised->second <= expired->second) return;
   reporter_->Report(
       "proxy.lease_order", at,

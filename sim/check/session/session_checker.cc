@@ -19,6 +19,7 @@ void SessionChecker::ClockChanged(uint32_t client, const LocalClock& clock) {
 void SessionChecker::Applied(Time at, ReplicaId replica, const CoreEvent& applied) {
   if (applied.command != v1::EXPIRE_SESSION || !applied.effect) return;
   if (!expired_.try_emplace(applied.session, at).second) return;
+  reporter_->Judged("session.lease_order");
   for (size_t i = 0; i < beliefs_.size(); ++i) {
     const Belief& belief = beliefs_[i];
     if (belief.session != applied.session || belief.end <= at) continue;
@@ -37,6 +38,7 @@ void SessionChecker::AfterStep(Time at, uint32_t client, const client::ClientVie
   const bool relies = view.state == client::SessionState::kActive || doubts;
   belief = {view.state, view.session, view.lease_end, relies ? clocks_[client - 1].ToReal(view.lease_end) : 0};
   if (!relies || belief.end <= at) return;
+  reporter_->Judged("session.lease_order");
   const auto it = expired_.find(view.session);
   if (it == expired_.end() || belief.end <= it->second) return;
   reporter_->Report("session.lease_order", at,

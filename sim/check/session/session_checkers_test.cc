@@ -123,6 +123,18 @@ TEST_F(ExactlyOnceCheckerTest, AcceptsRepetitionsWithoutEffectAndTrueAnswers) {
   EXPECT_EQ(Fired(), "");
 }
 
+TEST_F(ExactlyOnceCheckerTest, AnEffectAfterTheSessionHasEnded) {
+  CoreEvent expired;
+  expired.command = v1::EXPIRE_SESSION;
+  expired.session = kWatched;
+  expired.effect = true;
+  checker_.Applied(1, expired);
+  Apply(5, 1, v1::SESSION_EXPIRED, false);
+  EXPECT_EQ(Fired(), "");
+  Apply(6, 2, v1::OK, true);
+  EXPECT_EQ(Fired(), "session.exactly_once");
+}
+
 TEST_F(ExactlyOnceCheckerTest, ASecondEffect) {
   Apply(5, 1, v1::OK, true);
   Apply(9, 1, v1::OK, true);

@@ -29,6 +29,7 @@ void SuffixChecker::Answered(Time at, uint32_t client, CallId call, const v1::Ou
   const std::optional<Asked> found = asked_.Take(client, call);
   if (!found.has_value()) return;
   const Asked asked = *found;
+  if (lost_.contains(asked.session)) reporter_->Judged("session.suffix_loss");
   if (outcome.code() == v1::SESSION_EXPIRED) {
     lost_.try_emplace(asked.session, call);
     return;

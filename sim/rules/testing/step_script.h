@@ -50,7 +50,7 @@ class StepScript {
     const auto report = [&first](std::string_view checker, const std::string& what) {
       if (first.empty()) first = absl::StrCat(std::string(checker), ": ", what);
     };
-    rules.AfterStep({now, doubted_, input_, effects_, received_, sender_, report}, view...);
+    rules.AfterStep({now, doubted_, input_, effects_, received_, sender_, report, [](auto /*checker*/) {}}, view...);
     effects_.Clear();
     received_ = Transmission();
     input_ = Writable();

@@ -16,7 +16,7 @@ constexpr Duration kLook = 50 * kMillisecond;
 constexpr Duration kHealthLook = 200 * kMillisecond;
 // Replicas redial at intervals, so a transfer right after the faults would wait for that.
 constexpr Duration kReconnected = 500 * kMillisecond;
-// A command of the maintenance is given again if its session has ended, which short leases allow even without faults.
+// A command of the maintenance is given again if its session has ended. cause.session judges that end.
 constexpr int kOrderAttempts = 5;
 // So is one that adds a member, once, if tiny windows make the log take longer to send than the operator polls.
 constexpr Duration kCatchUpAwaited = 30 * kSecond;
@@ -93,10 +93,14 @@ void LivenessPhase::LookAtFaults() {
 
 void LivenessPhase::Look() {
   const Time now = world_.now();
-  if (calm_.has_value() && calm_->due() <= now) ReportIf(calm_->Look(world_));
+  if (calm_.has_value() && calm_->due() <= now) {
+    reporter_->Judged("liveness.stable");
+    ReportIf(calm_->Look(world_));
+  }
   look_at_ = now + kHealthLook;
   health_.Update(std::exchange(faults_changed_, false));
   const std::string_view checker = now < calm_until_ ? kProgress : kMajority;
+  now < calm_until_ ? reporter_->Judged("liveness.progress") : reporter_->Judged("liveness.majority");
   if (const auto overdue = majority_.Look(/*may_found=*/!operator_.erred())) reporter_->Report(checker, now, *overdue);
   if (const auto overdue = calls_.Look(operator_.opening_wait())) reporter_->Report(checker, now, *overdue);
 }
@@ -114,6 +118,9 @@ bool LivenessPhase::Check() {
     if (!plan_.maintenance() || !operator_.RestoreFromDirectory()) {
       unrecovered_ = "the cell never recovered: an operator's mistakes have stopped or forked it, and nobody restores it";
       world_.Note(std::string(unrecovered_));
+      grants_.NobodyRestores(world_.now());
+      reporter_->Judged("liveness.progress");
+      reporter_->Report("liveness.progress/recovery", world_.now(), std::string(unrecovered_));
       return advance_(world_.now());
     }
   }
@@ -138,7 +145,11 @@ bool LivenessPhase::Settle(const std::function<std::optional<Obstacle>()>& more)
     if (!advance_(look)) return false;
     std::optional<Obstacle> obstacle = FindObstacle(world_, sessions_);
     if (!obstacle && more != nullptr) obstacle = more();
-    if (!obstacle) return true;
+    if (!obstacle) {
+      reporter_->Judged("liveness.drain");
+      reporter_->Judged("event.delivery");
+      return true;
+    }
     const auto [left, begins] = left_.try_emplace(obstacle->awaited);
     if (begins) left->second = DeadlineOf(obstacle->awaited, world_) + ordering_;
     left->second -= kLook;
@@ -157,13 +168,21 @@ bool LivenessPhase::StayQuiet() {
   return advance_(world_.now() + 3 * ElectionMinOf(plan_)) && Settle();
 }
 
+void LivenessPhase::SkipMaintenance(const std::string& why) {
+  const std::string what = "there is no maintenance: " + why;
+  world_.Note(what);
+  grants_.NobodyOperates(world_.now());
+  reporter_->Judged("liveness.maintenance");
+  reporter_->Report("liveness.maintenance/operator", world_.now(), what);
+}
+
 bool LivenessPhase::Maintain() {
   ProcessId client = world_.replicas();
   const ProcessId end = plan_.operators() == 0 ? world_.processes() : std::min(client + plan_.operators(), world_.processes());
   while (client < end && world_.GoneForGood(client)) ++client;
   if (client == end) {
-    world_.Note("there is no maintenance: all operators' clients are stopped");
-    return true;
+    SkipMaintenance("all operators' clients are stopped");
+    return !reporter_->failed();
   }
   const auto is_settled = [this] {
     return !FindObstacle(world_, sessions_).has_value();
@@ -187,11 +206,12 @@ bool LivenessPhase::Carry(const v1::Command& order, ProcessId client) {
   for (int attempt = 0; attempt < kOrderAttempts; ++attempt) {
     ordered_.reset();
     if (!world_.Command(client, order)) {
-      world_.Note(absl::StrCat("there is no maintenance: the application of ", world_.NameOf(client), " takes no commands"));
+      SkipMaintenance(absl::StrCat("the application of ", world_.NameOf(client), " takes no commands"));
       return false;
     }
     ordering_ = kCatchUpAwaited + EntriesTime(world_, 1) * (kCatchUpAwaited / kOperatorPoll);
     if (!Settle()) return false;
+    reporter_->Judged("liveness.maintenance");
     if (ordered_ == v1::OK) return true;
     const replica::ServerView* const master = MasterOf(world_);
     const bool slow_log = master != nullptr && EntriesTime(world_, master->log->last().value()) > kCatchUpAwaited;

@@ -6,10 +6,12 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 
 #include "sim/check/reporter.h"
+#include "sim/run/grants.h"
 #include "sim/run/liveness/calls.h"
 #include "sim/run/liveness/calm.h"
 #include "sim/run/liveness/health.h"
@@ -27,8 +29,13 @@ class LivenessPhase : public Observer {
   using Advance = std::function<bool(Time until)>;
 
   // All outlive it.
-  LivenessPhase(World& world, Operator& machines, Reporter* reporter, Advance advance)
-      : plan_(world.plan()), world_(world), operator_(machines), reporter_(reporter), advance_(std::move(advance)) {}
+  LivenessPhase(World& world, Operator& machines, Grants& grants, Reporter* reporter, Advance advance)
+      : plan_(world.plan()),
+        world_(world),
+        operator_(machines),
+        grants_(grants),
+        reporter_(reporter),
+        advance_(std::move(advance)) {}
 
   // When the run has to call Look.
   Time due() const { return std::min(look_at_, calm_.has_value() ? calm_->due() : kNever); }
@@ -61,12 +68,14 @@ class LivenessPhase : public Observer {
   bool Settle(const std::function<std::optional<Obstacle>()>& more = nullptr);
   // Until a leader has to stay, and then for longer than any follower waits for one.
   bool StayQuiet();
+  void SkipMaintenance(const std::string& why);
   bool Maintain();
   bool Carry(const v1::Command& order, ProcessId client);
 
   const v1::Plan& plan_;
   World& world_;
   Operator& operator_;
+  Grants& grants_;
   Reporter* reporter_;
   Advance advance_;
   LiveSessions sessions_;

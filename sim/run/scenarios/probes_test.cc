@@ -1,10 +1,12 @@
 // Probes mark rare situations in the core (core/base/probe.h). A swarm that reaches one less often has become weaker without
-// anybody noticing, so each has a floor.
+// anybody noticing, so each has a floor. So has each checker.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <set>
+#include <string_view>
 #include <utility>
 
 #include "core/base/probe.h"
@@ -38,9 +40,35 @@ class WorkAfterRestore : public Observer {
   std::set<v1::CommandKind> done_;
 };
 
-TEST(ProbesTest, TheDefaultSwarmReachesEachProbeWorksInRestoredCellsAndNeedsFewExcuses) {
+// The others belong to services, or judge a run as a whole.
+bool HasCasesInSwarm(std::string_view checker) {
+  const std::set<std::string_view> others = {"service", "name", "mirror", "dns", "trace", "core", "resource", "plan"};
+  return !others.contains(checker.substr(0, checker.find('.')));
+}
+
+class CheckerFloors {
+ public:
+  void Add(uint64_t seed, const RunResult& result) {
+    const auto& counts = result.excused.counts;
+    const bool excused = std::any_of(counts.begin(), counts.end(), [](const ExcuseCount& count) { return count.grants > 0; });
+    for (size_t i = 0; i < kCheckerCount; ++i) {
+      seeds_[i] += result.cases.judged[i] > 0;
+      EXPECT_TRUE(excused || result.cases.not_judged[i] == 0) << kCheckers[i].id << " skips a case in seed " << seed;
+    }
+  }
+  void Check() const {
+    for (size_t i = 0; i < kCheckerCount; ++i)
+      EXPECT_GE(seeds_[i], HasCasesInSwarm(kCheckers[i].id) ? kProbeFloor : 0) << kCheckers[i].id;
+  }
+
+ private:
+  std::array<uint64_t, kCheckerCount> seeds_{};  // with a judged case
+};
+
+TEST(ProbesTest, TheDefaultSwarmReachesEachProbeAndCheckerWorksInRestoredCellsAndNeedsFewExcuses) {
   std::array<uint64_t, kProbeCount> reached{};
   std::array<uint64_t, kExcuseCount> excused{};
+  CheckerFloors checkers;
   uint64_t worked = 0;
   Duration simulated = 0;
   Duration safety_off = 0;
@@ -52,6 +80,7 @@ TEST(ProbesTest, TheDefaultSwarmReachesEachProbeWorksInRestoredCellsAndNeedsFewE
     EXPECT_EQ(result.verdict, Verdict::kOk) << "seed " << seed;
     for (size_t i = 0; i < kProbeCount; ++i) reached[i] += result.probes.Reached(static_cast<ProbeId>(i));
     for (size_t i = 0; i < kExcuseCount; ++i) excused[i] += result.excused.counts[i].uses > 0;
+    checkers.Add(seed, result);
     simulated += result.simulated;
     safety_off += result.excused.safety_off;
     worked += work.ReadWroteAndLocked();
@@ -60,6 +89,7 @@ TEST(ProbesTest, TheDefaultSwarmReachesEachProbeWorksInRestoredCellsAndNeedsFewE
     const auto probe = static_cast<ProbeId>(i);
     EXPECT_GE(reached[i], kProbeFloor) << ProbeName(probe) << ": " << ProbeMeaning(probe);
   }
+  checkers.Check();
   EXPECT_GE(worked, kProbedSeeds * 5 / 100);
   for (size_t i = 0; i < kExcuseCount; ++i)
     EXPECT_LE(excused[i], kProbedSeeds * KnownExcuses()[i].ceiling_percent / 100) << KnownExcuses()[i].id;

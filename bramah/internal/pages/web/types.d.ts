@@ -25,6 +25,8 @@ type StepDetail = [string, string[], number, number];
 /** From bramah/internal/campaign/figures.cc. */
 interface Figures {
   availability: string;
+  cases: { checker: string; judged: number; not_judged: number }[];
+  cases_total: string;
   caveats: string[];
 }
 

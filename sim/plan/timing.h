@@ -1,0 +1,27 @@
+// Times that follow from a plan's knobs, with the simulator's defaults where a knob is 0: election time-outs of a LAN, everything
+// else as in the core's configuration. Client times scale with the keep-alive margin, so that short leases can be kept up.
+#ifndef BRAMAH_SIM_PLAN_TIMING_H_
+#define BRAMAH_SIM_PLAN_TIMING_H_
+
+#include <cstdint>
+
+#include "core/base/time.h"
+#include "sim/plan/plan.pb.h"
+
+namespace bramah::sim {
+
+struct Timing {
+  Duration election_min;
+  Duration heartbeat;
+  Duration lease;
+  Duration lease_max;  // no load and no client makes leases longer
+  Duration margin;
+  Duration margin_min;  // at least so much of any lease is left when it is renewed
+  Duration grace;
+  int64_t rho_ppm;
+};
+Timing TimingOf(const v1::Plan& plan);
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_PLAN_TIMING_H_
