@@ -32,7 +32,7 @@ FaultMeaning MeaningOf(v1::Fault::Kind kind) {
     case v1::Fault::ROLL_BACK: return {"rolled back", "the replica restarts on an old copy of its directory"};
     case v1::Fault::EMPTY_DIRECTORY: return {"directory emptied", "the replica restarts on an empty directory"};
     case v1::Fault::WRONG_MEMBERS: return {"wrong members", "an empty replica restarts with a wrong member list"};
-    case v1::Fault::GARBLE: return {"input garbled", "the replica misreads the next `input` of one kind"};
+    case v1::Fault::GARBLE: return {"input garbled", "the replica misreads its next input of one kind"};
     default: return {};
   }
 }

@@ -59,6 +59,7 @@ storage::Inspection InspectFiles(const std::map<FileId, std::string>& files) {
 
 std::string_view Operator::WhyNot(const v1::Fault& fault, ProcessId replica) {
   if (fault.kind() == v1::Fault::RESTORE && backups_.empty()) return "no BACKUP has been taken";
+  if (fault.kind() == v1::Fault::EMPTY_DIRECTORY && plan_.full_strength() && IsEmpty(replica)) return "its log is still empty";
   const bool lacks_copy = fault.kind() == v1::Fault::ROLL_BACK && !copies_[replica].contains({FileKind::kIdentity, 0});
   return lacks_copy ? "there was no COPY_DIRECTORY" : "";
 }
@@ -153,6 +154,14 @@ void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration a
 }
 
 void Operator::CheckMistakes() { lifecycle_.CheckMistakes(world_.now(), world_); }
+
+bool Operator::forked() const { return lifecycle_.forked(); }
+
+bool Operator::HasQuorumBesides(const std::set<ProcessId>& stopped) const {
+  const v1::Configuration& members = lifecycle_.members();
+  const auto runs = [&stopped](ReplicaId id) { return !stopped.contains(id.value() - 1); };
+  return members.members().empty() ? MayDecide(nullptr, FoundersOf(plan_), runs) : MayDecide(&members, world_.replicas(), runs);
+}
 
 bool Operator::NeedsRestore() const {
   if (!erred_) return false;

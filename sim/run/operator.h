@@ -35,6 +35,10 @@ class Operator {
 
   // Whether a mistake was made.
   bool erred() const { return erred_; }
+  // Whether one has taken effect undetected.
+  bool forked() const;
+  // Whether the members that are not `stopped` would be a quorum without the mistakes.
+  bool HasQuorumBesides(const std::set<ProcessId>& stopped) const;
   // Whether mistakes have left a cell that is forked, or that cannot go on with the replicas that it has.
   bool NeedsRestore() const;
   // Restores the cell on the last replica from the directory with the latest entry. False if no directory holds a cell.

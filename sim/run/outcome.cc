@@ -23,6 +23,8 @@ std::string WhyUnmet(const v1::Expectation& expect, const RunResult& result) {
     const char* const why = IsChecker(expect.violation()) ? "which did not occur" : "which is no checker";
     return result.expected.has_value() ? "" : absl::StrCat("the plan expects a violation of ", expect.violation(), ", ", why);
   }
+  if (result.excused.counts[static_cast<size_t>(Excuse::kLostQuorum)].grants > 0)
+    return "the cell has lost its quorum for good, and the plan expects an outage of at most " + TimeText(expect.outage_max_ns());
   if (result.longest_outage <= expect.outage_max_ns()) return "";
   return absl::StrCat("the cell had no master for ", TimeText(result.longest_outage), ", and the plan expects at most ",
                       TimeText(expect.outage_max_ns()));
@@ -85,6 +87,8 @@ void Outcome::Lifted(Time at) {
 
 // Drawn plans have many such faults, but the author of a written one counts on each.
 void Outcome::NoteIneffective(Time at) {
+  if (at >= plan_.duration_ns() && plan_.proxies() > 0 && !proxied_)
+    Weakened(at, "proxies that no client used: clients that start before there is a master bypass them; restart one later");
   for (int number = 0; number < plan_.fault_size(); ++number) {
     const v1::Fault& fault = plan_.fault(number);
     const std::string name = absl::StrCat(v1::Fault::Kind_Name(fault.kind()), " (fault[", number, "])");
@@ -102,6 +106,13 @@ void Outcome::NoteIneffective(Time at) {
 void Outcome::Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) {
   Availability::Stepped(at, process, node, input, effects);
   if (const auto* failed = std::get_if<DiskFailed>(&input)) lacked_space_ = lacked_space_ || failed->error == DiskError::kNoSpace;
+  if (!world().IsReplica(process)) return;
+  const auto* const deliver = std::get_if<Deliver>(&input);
+  const auto* const relay = deliver == nullptr ? nullptr : deliver->message.As<v1::Relay>();
+  proxied_ = proxied_ || (relay != nullptr && relay->has_open());
+  for (const CoreEvent& event : effects.events()) {
+    if (event.kind == CoreEvent::kSessionClosing) closed_sessions_.insert(event.session);
+  }
 }
 
 void Outcome::Halted(Time, ProcessId, const Effects::HaltOp& halt) {
@@ -121,6 +132,7 @@ void Outcome::Finish(RunResult& result) {
   result.longest_outage = LongestOutage(result.simulated);
   result.slowest_call = SlowestCall(result.simulated);
   result.elections = elections();
+  result.sessions_closed = closed_sessions_.size();
   result.weakened = weakened_;
   result.ignored = options_.ignored;
   if (!absl::c_linear_search(options_.ignored, "plan.expectation")) CheckExpectations(plan_, result);

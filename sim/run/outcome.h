@@ -34,6 +34,8 @@ class Outcome : public Availability {
   const RunOptions& options_;
   std::map<uint32_t, Time> injected_;  // by number of the fault
   int operations_begun_ = 0;
+  bool proxied_ = false;  // a client has used a proxy
+  std::set<SessionId> closed_sessions_;
   bool lacked_space_ = false;
   uint64_t faults_struck_ = 0;
   uint64_t halts_ = 0;

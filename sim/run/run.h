@@ -70,7 +70,8 @@ struct RunResult {
   Duration longest_outage = 0;  // these three: see sim/trace/availability.h
   Duration slowest_call = 0;
   uint64_t elections = 0;
-  std::vector<std::string> weakened;  // faults that struck with less than their full strength: sentences that begin with the kind
+  uint64_t sessions_closed = 0;       // native and ZooKeeper sessions that a master began to close
+  std::vector<std::string> weakened;  // what had less than its written effect: "FAULT_KIND why", or "what else: why"
   std::vector<std::string> ignored;   // as in RunOptions
   std::optional<Violation> expected;  // the violation that ended the run, as its plan expects; the verdict is then kOk
   std::string note;           // why inconclusive; with kOk: what was not judged

@@ -82,7 +82,11 @@ std::string EventText(const CoreEvent& event, const std::string& session, const 
     case CoreEvent::kTransferred:
       return absl::StrCat("asks r", event.replica.value(), " to lead after term ", event.term.value());
     case CoreEvent::kMembersChanged: return absl::StrCat("changes the members with entry ", event.index.value());
-    case CoreEvent::kMasterFound: return absl::StrCat("found master r", event.replica.value());
+    case CoreEvent::kMasterFound:
+      return event.replica ? absl::StrCat("found master r", event.replica.value()) : "found master through a proxy";
+    case CoreEvent::kProxyServing: return absl::StrCat("(proxy) found master r", event.replica.value());
+    case CoreEvent::kProxyLostMaster: return "(proxy) lost the master";
+    case CoreEvent::kProxyClosed: return "(proxy) has no master and sends clients away";
     default: return SessionEventText(event, session, lock);
   }
 }

@@ -156,6 +156,7 @@ void World::StrikeProcess(const v1::Fault& fault, Host& host) {
       return Crash(host, machine, LengthOf(fault));
     }
     case v1::Fault::PAUSE:
+      if (host.node == nullptr && plan_.full_strength()) Notify(&Observer::Weakened, "PAUSE found " + host.name + " not running");
       return Pause(host, LengthOf(fault));
     case v1::Fault::FAIL_SYNC:
       ++host.sync_failures;
@@ -173,6 +174,7 @@ void World::StrikeProcess(const v1::Fault& fault, Host& host) {
       return host.garbler.Arm(fault.input());
     case v1::Fault::BIT_FLIP: {
       const auto flipped = host.disk.FlipBit(fault.amount());
+      if (!flipped && plan_.full_strength()) Notify(&Observer::Weakened, "BIT_FLIP found no data at " + host.name);
       if (!flipped) return;
       Notify(&Observer::DiskRotted, host.id);
       Notify(&Observer::Noted, host.name + ": flipped " + *flipped);

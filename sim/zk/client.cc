@@ -218,6 +218,8 @@ void ZkClient::JudgeContenders(const ZkAnswer& listing) {
     if (name.starts_with(lock_.prefix)) lock_.znode = lock_.path + "/" + name;
   }
   if (own.empty()) {
+    for (size_t end = lock_.path.find('/', 1); end != std::string::npos; end = lock_.path.find('/', end + 1))
+      session_.Submit({.op = OpCode::kCreateContainer, .path = lock_.path.substr(0, end)});
     session_.Submit({.op = OpCode::kCreateContainer, .path = lock_.path});
     session_.Submit({.op = OpCode::kCreate, .path = lock_.path + "/" + lock_.prefix, .ephemeral = true, .sequential = true},
                     lock_.tag);

@@ -35,6 +35,7 @@ void Figures::Add(uint64_t seed, const sim::RunResult& run) {
   outage_.Add(seed, run.longest_outage);
   call_.Add(seed, run.slowest_call);
   elections_ += run.elections;
+  sessions_closed_ += run.sessions_closed;
   cases_.Add(run.cases);
   for (const std::string& what : run.weakened) ++weakened_[what];
   if (run.expected.has_value()) ++expected_[run.expected->checker];
@@ -64,7 +65,8 @@ std::string Figures::AvailabilityLine() const {
     return TimeText(longest.time) + (single_ || longest.time == 0 ? "" : absl::StrCat(" (seed ", longest.seed, ")"));
   };
   return absl::StrCat("longest outage ", text(outage_), ", slowest call ", text(call_), ", ",
-                      CountWithNoun(elections_, "election"));
+                      CountWithNoun(elections_, "election"),
+                      sessions_closed_ == 0 ? "" : ", " + CountWithNoun(sessions_closed_, "session") + " closed by a master");
 }
 
 std::string Figures::CasesLine() const {
@@ -104,6 +106,7 @@ void Figures::AddTo(nlohmann::ordered_json& json) const {
   json["longest_outage_ns"] = outage_.time;
   json["slowest_call_ns"] = call_.time;
   json["elections"] = elections_;
+  json["sessions_closed"] = sessions_closed_;
   json["weakened"] = weakened_;
   json["ignored"] = ignored_;
   json["expected"] = expected_;

@@ -48,6 +48,7 @@ class Figures {
   Longest outage_;
   Longest call_;
   uint64_t elections_ = 0;
+  uint64_t sessions_closed_ = 0;
   std::map<std::string, uint64_t> weakened_;  // seeds by sentence
   std::map<std::string, uint64_t> expected_;  // seeds by checker
   std::set<std::string> ignored_;

@@ -238,7 +238,7 @@ void PrintReport(const ordered_json& report, bool with_groups) {
   }
   absl::PrintF("\n");
   if (number("partly_judged") > 0) {
-    absl::PrintF("%d seeds were only partly judged: mistakes left no cell, or too many Adds had unknown outcomes\n",
+    absl::PrintF("%d seeds were only partly judged: a damaged cell was not restored, or too many Adds had unknown outcomes\n",
                  number("partly_judged"));
   }
   absl::PrintF("%s", FiguresText(report));

@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
 #include "core/base/hash.h"
@@ -39,6 +40,7 @@ void ReadFigures(const nlohmann::json& json, sim::RunResult& run) {
   run.longest_outage = json.value("outage_ns", Duration{0});
   run.slowest_call = json.value("call_ns", Duration{0});
   run.elections = json.value("elections", uint64_t{0});
+  run.sessions_closed = json.value("closed", uint64_t{0});
   run.weakened = json.value("weakened", std::vector<std::string>());
   run.ignored = json.value("ignored", std::vector<std::string>());
   if (json.contains("expected")) run.expected = sim::Violation{json.at("expected"), 0, ""};
@@ -55,8 +57,10 @@ void WriteFigures(const sim::RunResult& run, nlohmann::ordered_json& json) {
   json["outage_ns"] = run.longest_outage;
   json["call_ns"] = run.slowest_call;
   json["elections"] = run.elections;
+  json["closed"] = run.sessions_closed;
   std::set<std::string> kinds;
-  for (const std::string& what : run.weakened) kinds.insert(what.substr(0, what.find(' ')));
+  for (const std::string& what : run.weakened)
+    kinds.insert(what.substr(0, what.find(absl::ascii_isupper(what[0]) ? ' ' : ':')));
   if (!kinds.empty()) json["weakened"] = kinds;
   if (!run.ignored.empty()) json["ignored"] = run.ignored;
   if (run.expected.has_value()) json["expected"] = run.expected->checker;

@@ -215,6 +215,43 @@ TEST_F(WrittenPlanTest, ACellThatNeverRecoversIsNoted) {
   EXPECT_THAT(result_.note, HasSubstr("the cell never recovered"));
 }
 
+TEST_F(WrittenPlanTest, ALostQuorumExcusesNeitherAStoppedMajorityNorAnExpectedOutage) {
+  const std::string emptied = "fault { kind: EMPTY_DIRECTORY process: 'r3' at: 5s for: 1s } ";
+  EXPECT_THAT(Run(emptied + "fault { kind: STOP_REPLICA process: 'r1' process: 'r2' at: 3s }"), HasSubstr("stopped a majority"));
+  EXPECT_THAT(Run(emptied + "fault { kind: STOP_REPLICA process: 'r1' at: 3s } expect { outage_max: 1m }"),
+              HasSubstr("plan.expectation: the cell has lost its quorum"));
+}
+
+TEST_F(WrittenPlanTest, AFaultBeforeTheFirstStartIsACaveatAndExcusesNothing) {
+  for (const std::string kind : {"PAUSE", "BIT_FLIP", "EMPTY_DIRECTORY"}) {
+    EXPECT_EQ(Run("fault { process: 'r3' for: 1s kind: " + kind + "}"), "ok");
+    EXPECT_THAT(summary_, HasSubstr("weakened: " + kind));
+    EXPECT_THAT(summary_, Not(HasSubstr("excused")));
+  }
+}
+
+TEST_F(WrittenPlanTest, AProxyWithoutAClientIsACaveat) {
+  const std::string plan = "duration: 10s replicas: 3 clients: 2 proxies: 1 ";
+  EXPECT_EQ(RunText(plan), "ok");
+  EXPECT_THAT(summary_, HasSubstr("weakened: proxies that no client used"));
+  EXPECT_EQ(RunText(plan + "fault { kind: CRASH_PROCESS process: 'c2' at: 100ms for: 3s }"), "ok");
+  EXPECT_THAT(summary_, Not(HasSubstr("weakened")));
+  EXPECT_THAT(timeline_, HasSubstr("c2 found master through a proxy"));
+}
+
+TEST_F(WrittenPlanTest, ADiskBatchMayOutlastItsFault) {
+  EXPECT_EQ(Run("workload { kind: SET every: 200ms } fault { kind: SLOW_DISK process: 'r*' amount: 20s at: 5s for: 2s }"), "ok");
+  EXPECT_GT(result_.slowest_call, 19 * kSecond);
+}
+
+TEST_F(WrittenPlanTest, TheSummaryCountsTheLostSessionsOfBothProtocols) {
+  EXPECT_EQ(Run(R"(operation { kind: ZK_LOCK client: "c1" path: "/locks/l" at: 3s hold: 5s }
+                   fault { kind: STOP_CLIENT process: "c1" at: 6s })"),
+            "ok");
+  EXPECT_THAT(timeline_, HasSubstr("holds /locks/l"));
+  EXPECT_THAT(summary_, HasSubstr("2 sessions closed by a master"));
+}
+
 TEST_F(WrittenPlanTest, AFollowerWithoutAPromiseMayGrantAPreVote) {
   EXPECT_EQ(Run("knobs { no_vote_promise: true } fault { kind: CUT from: 'master' to: 'follower' both_ways: true at: 4s }"),
             "ok");

@@ -57,12 +57,17 @@ void LivenessPhase::Lifted(Time) {
   LookAtFaults();
 }
 
-void LivenessPhase::Calmed(Time at, Time until) {
-  calm_.emplace(plan_, at, until);
+void LivenessPhase::Calmed(Time, Time until) {
+  calm_.emplace(plan_, DisksDoneAt(), until);
   calm_until_ = until;
 }
 
-void LivenessPhase::Struck(Time, const Strike& strike) {
+void LivenessPhase::Struck(Time at, const Strike& strike) {
+  const v1::Fault& fault = *strike.fault;
+  if (fault.kind() == v1::Fault::STOP_REPLICA) stopped_.insert(strike.processes.begin(), strike.processes.end());
+  // The delays of drawn plans are short enough for the time that a calm has to settle.
+  if (fault.kind() == v1::Fault::SLOW_DISK && plan_.full_strength())
+    slow_disks_.emplace_back(fault.for_ns() == 0 ? kNever : at + fault.for_ns(), fault.amount());
   LookAtFaults();
   const auto has_replica = [this](const std::vector<ProcessId>& ids) { return !ids.empty() && world_.IsReplica(ids.front()); };
   if (!has_replica(strike.processes) && !(has_replica(strike.from) && has_replica(strike.to))) return;
@@ -110,24 +115,37 @@ void LivenessPhase::ReportIf(const std::optional<Obstacle>& obstacle) {
 }
 
 bool LivenessPhase::Check() {
+  if (DisksDoneAt() > world_.now() && !advance_(DisksDoneAt())) return false;
   if (operator_.erred()) {
     if (!advance_(world_.now() + SettlingTime(plan_))) return false;
     operator_.CheckMistakes();
   }
-  if (operator_.NeedsRestore()) {
-    if (!plan_.maintenance() || !operator_.RestoreFromDirectory()) {
-      unrecovered_ = "the cell never recovered: an operator's mistakes have stopped or forked it, and nobody restores it";
-      world_.Note(std::string(unrecovered_));
-      grants_.NobodyRestores(world_.now());
-      reporter_->Judged("liveness.progress");
-      reporter_->Report("liveness.progress/recovery", world_.now(), std::string(unrecovered_));
-      return advance_(world_.now());
-    }
-  }
+  if (operator_.NeedsRestore() && !(plan_.maintenance() && operator_.RestoreFromDirectory())) return EndUnrestored();
   if (!AwaitOpening()) return false;
   calm_.emplace(plan_, world_.now(), kNever);
   if (!plan_.maintenance()) return Settle() && StayQuiet();
   return advance_(MaintenanceFrom(plan_)) && Settle() && Maintain() && StayQuiet();
+}
+
+bool LivenessPhase::EndUnrestored() {
+  if (operator_.forked()) {
+    unrecovered_ = "an operator's mistake has forked the cell, which may have lost acknowledged writes, and nobody restores it";
+  } else if (operator_.HasQuorumBesides(stopped_)) {
+    unrecovered_ = "the cell never recovered: an operator's mistakes have cost its quorum, and nobody restores it";
+    grants_.NobodyRestores(world_.now());
+  } else {
+    unrecovered_ = "the cell never recovered: the plan has stopped a majority";
+  }
+  world_.Note(std::string(unrecovered_));
+  reporter_->Judged("liveness.progress");
+  reporter_->Report("liveness.progress/recovery", world_.now(), std::string(unrecovered_));
+  return advance_(world_.now());
+}
+
+Time LivenessPhase::DisksDoneAt() const {
+  Time done = world_.now();
+  for (const auto& [until, delay] : slow_disks_) done = std::max(done, std::min(until, world_.now()) + delay);
+  return done;
 }
 
 bool LivenessPhase::AwaitOpening() {

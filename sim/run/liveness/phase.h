@@ -6,9 +6,11 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "sim/check/reporter.h"
 #include "sim/run/grants.h"
@@ -62,6 +64,10 @@ class LivenessPhase : public Observer {
  private:
   void LookAtFaults();
   void ReportIf(const std::optional<Obstacle>& obstacle);
+  // Ends the run of a cell that needs a restore and gets none.
+  bool EndUnrestored();
+  // If all faults end now: when the last disk batch that one has delayed completes.
+  Time DisksDoneAt() const;
   // Until a restored cell serves, or has had the time to.
   bool AwaitOpening();
   // Until nothing is in the way of a settled world and `more` finds nothing either.
@@ -87,6 +93,8 @@ class LivenessPhase : public Observer {
   MajorityChecker majority_{world_, health_};
   CallChecker calls_{world_, health_};
   std::string_view unrecovered_;
+  std::set<ProcessId> stopped_;                        // by STOP_REPLICA
+  std::vector<std::pair<Time, Duration>> slow_disks_;  // the end and the delay of each such fault
   Time look_at_ = 0;
   bool faults_changed_ = true;  // since the last look
   Time calm_until_ = 0;         // no fault is in force before

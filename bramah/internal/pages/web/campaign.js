@@ -99,6 +99,7 @@ export function showCampaign(data) {
     el("p", `Seeds ${data.seeds.join(", ")} with `, el("code", data.options), `: ${time} of simulated time.`),
     el("p.faint", `Bramah ${data.version}, suite hash ${data.suite_hash}.`),
     figures(data),
+    data.partly_judged > 0 ? el("p.warn", `only partly judged: ${plural(data.partly_judged, "seed")}`) : "",
     data.dropped_lines > 0 ? el("p.faint", `${plural(data.dropped_lines, "torn or damaged line")} ignored.`) : "",
     section("Failures", data.groups_count, ["seeds", "checker and cause", "shortest run", "shrunk"], groups),
     section("Missing seeds", data.missing_count, ["shard", "missing", "first", "to run them"], missing),

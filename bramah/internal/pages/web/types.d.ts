@@ -100,6 +100,7 @@ interface CampaignData extends Figures {
   options: string;
   version: string;
   seeds_run: number;
+  partly_judged: number;
   simulated_seconds: number;
   suite_hash: string;
   dropped_lines: number;
