@@ -148,8 +148,8 @@ void MistakeChecker::Fork(ReplicaId replica, const char* how) {
   if (forked()) return;
   bool witnessed = false;
   for (uint32_t other = 1; other <= seen_.size(); ++other) witnessed = witnessed || IsWitness(ReplicaId(other), replica);
-  const char* const of_copy =
-      witnessed ? "case 3, an older copy before the evidence arrives" : "case 2, an older copy that no running replica can expose";
+  const char* const of_copy = witnessed ? "case 3, an older copy before the evidence arrives"
+                                        : "case 2, an older copy that no running replica can expose";
   const char* const of_empty = Of(replica).met_cell ? "case 4, an empty replica and a member that does not know its disk"
                                                     : "case 1, empty replicas that have met no cell";
   fork_ = absl::StrCat("r", replica.value(), " ", how, ": ", Of(replica).mistake == Mistake::kOlderCopy ? of_copy : of_empty);

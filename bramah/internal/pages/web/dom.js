@@ -71,6 +71,7 @@ export const levelOf = (verdict) => (verdict === "ok" ? "good" : verdict === "vi
 export function figures(data) {
   const caveats = data.caveats.map((line) => el("p.warn", line));
   const rows = data.cases.map((row) => [row.checker, String(row.judged), String(row.not_judged)]);
-  const cases = el("details", el("summary.faint", `cases: ${data.cases_total}`), table(["checker", "judged", "not judged"], rows));
+  const total = el("summary.faint", `cases: ${data.cases_total}`);
+  const cases = el("details", total, table(["checker", "judged", "not judged"], rows));
   return el("div", el("p.faint", `availability: ${data.availability}`), cases, ...caveats);
 }
