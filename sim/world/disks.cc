@@ -97,7 +97,12 @@ void World::OnDiskReady(Host& host, Lane lane) {
   batch.busy = false;
   if (batch.failed) {
     const uint64_t hash = FoldHash(batch.ticket, uint64_t{batch.failed_op} << 8 | static_cast<uint64_t>(batch.error));
-    return Step(host, DiskFailed{lane, batch.ticket, batch.failed_op, batch.error}, hash);
+    const FileOp& op = batch.ops[batch.failed_op];
+    host.late_sync_failed =
+        op.kind == FileOp::kSyncData && op.file.kind == FileKind::kSegment && host.listening && HasLostPromise(host);
+    Step(host, DiskFailed{lane, batch.ticket, batch.failed_op, batch.error}, hash);
+    host.late_sync_failed = false;
+    return;
   }
   host.done[static_cast<size_t>(lane)] = batch.ticket;
   ReleaseHeld(host);

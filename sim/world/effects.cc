@@ -163,7 +163,10 @@ void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   const uint64_t draw = Draw(plan_.seed(), Stream::kRestart, host.id, host.incarnation);
   const Duration restart = Between(draw, 10 * kMillisecond, 500 * kMillisecond);
   if (op.why == HaltReason::kDiskFailure) {
-    const bool lost = FinishLossMark(host);
+    const bool lost = host.late_sync_failed;
+    if (!FinishLossMark(host) && lost && observer_ != nullptr) {
+      observer_->Report("raft.durable_before_ack", now_, host.name + " halts without recording that a late sync failed");
+    }
     Crash(host, false, restart);
     if (lost && !std::exchange(host.disk_lost, true)) Notify(&Observer::DiskLost, host.id);
     return;

@@ -218,6 +218,7 @@ class World {
     bool recovered_once = false;
     bool loses_disk = false;     // when it starts again, if it can be spared then
     bool disk_lost = false;       // or what it had confirmed
+    bool late_sync_failed = false;  // during the step that learns it
     uint64_t machine_starts = 1;
     Time down_until = 0;
     Time kept_down_until = 0;    // by an operator
