@@ -32,6 +32,7 @@ void ProxyDuty::OnRelay(const SeenStep& step, const v1::Relay& relay) {
   if (const v1::Renewal& renewal = relay.renewal(); renewal.epoch() != 0) {
     link_.conn = std::get<Deliver>(step.input).conn;
     link_.epoch = renewal.epoch();
+    link_.refused_at = renewal.lease_ns() == 0 ? step.at : kNever;
     link_.cache_end = std::max(link_.cache_end, asked_at_ + ShrinkByDrift(renewal.cache_ns(), renewal.rho_ppm()));
   }
   if (relay.has_item()) link_.kept.Clear();
@@ -53,7 +54,10 @@ void ProxyDuty::OnRenewed(const SeenStep& step, Channel& channel, const v1::Keep
     channel.relayed = 0;
     return;
   }
-  if (channel.relayed++ == 0) channel.relayed_since = step.at;
+  // A proxy that a hindered master has refused a park lease pauses before it asks again.
+  constexpr Duration kAsksAgain = 100 * kMillisecond;
+  const bool pauses = link_.refused_at != kNever && step.at - link_.refused_at <= kAsksAgain;
+  if (channel.relayed++ == 0) channel.relayed_since = pauses ? link_.refused_at - kAsksAgain : step.at;
   if (channel.relayed < 3) return;
   channel.relayed = 0;
   if (hindered_(step.number) >= channel.relayed_since) return;

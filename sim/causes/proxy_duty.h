@@ -31,6 +31,7 @@ class ProxyDuty {
     ConnId conn;
     uint64_t epoch = 0;
     Time cache_end = 0;  // local
+    Time refused_at = kNever;  // real: of the latest renewal, if it had no park lease
     std::map<uint64_t, Channel> channels;
     v1::Command kept;  // the latest read that it may cache, until any invalidation
   };

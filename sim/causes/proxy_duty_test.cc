@@ -15,13 +15,13 @@ class ProxyDutyTest : public ScriptedSteps {
     return Reported();
   }
 
-  std::string MasterRenewsSession(uint64_t nonce) {
+  std::string MasterRenewsSession(uint64_t nonce, Time at = 0) {
     v1::Relay relay;
     relay.set_channel(2);
     relay.mutable_keep_alive_reply()->set_session(session_);
     relay.mutable_keep_alive_reply()->set_nonce(nonce);
     relay.mutable_keep_alive_reply()->set_lease_ns(12 * kSecond);
-    return Step(0, Arrival(1, relay));
+    return Step(at, Arrival(1, relay));
   }
 
   ProxyDuty duty_{&plan_, hindered_, &reporter_};
@@ -37,6 +37,21 @@ TEST_F(ProxyDutyTest, AnswersTheThirdKeepAliveItself) {
   EXPECT_EQ(MasterRenewsSession(1), "");
   EXPECT_EQ(MasterRenewsSession(2), "");
   EXPECT_EQ(MasterRenewsSession(3), "cause.feature");
+}
+
+TEST_F(ProxyDutyTest, MayRelayOnlyBrieflyAfterAHinderedMasterHasRefusedAParkLease) {
+  v1::Relay refusal;
+  refusal.mutable_renewal()->set_epoch(1);
+  Step(kSecond, Arrival(1, refusal));
+  const auto relays_three = [this](Time at) {
+    MasterRenewsSession(1, at);
+    MasterRenewsSession(2, at);
+    return MasterRenewsSession(3, at);
+  };
+  EXPECT_EQ(relays_three(kSecond + 1), "cause.feature");
+  hindered_at_ = kSecond;
+  EXPECT_EQ(relays_three(kSecond + 1), "");
+  EXPECT_EQ(relays_three(2 * kSecond), "cause.feature");
 }
 
 TEST_F(ProxyDutyTest, ServesARepeatedReadWhileItsCacheLeaseRuns) {
