@@ -13,10 +13,20 @@ namespace {
 // In minimum election timeouts. A shorter stall costs clients less than an election that may find no majority.
 constexpr int kDiskStallTimeouts = 8;
 
+// Whether several terms have committed nothing, and a majority now takes entries from this leader. Such followers write without a
+// pause, and are silent for up to four syncs whenever they begin a log segment. A successor would fare no better.
+bool IsCatchingUpMajority(const Raft& leader) {
+  constexpr uint64_t kFruitlessTerms = 4;
+  const auto follows = [&leader](ReplicaId id) { return id == leader.self() || leader.MatchOf(id) > LogIndex(); };
+  return leader.term() - leader.log().TermAt(std::max(leader.commit(), leader.log().base())) > kFruitlessTerms &&
+         ReachedByQuorum<int>(leader.configuration(), follows) == 1;
+}
+
 // Check quorum: a leader that no majority answers lets others try, even if they still hear it.
 bool HasLostQuorum(const Raft& leader, Duration unanswered_for) {
   const Duration timeout = leader.configuration().election_min_ns();
   if (unanswered_for <= timeout + timeout / 2) return false;
+  if (unanswered_for <= 4 * timeout && IsCatchingUpMajority(leader)) return false;
   return !DecidesAlone(leader.configuration(), leader.self());
 }
 
