@@ -54,12 +54,12 @@ void RefusalCauses::AfterReplicaStep(const SeenStep& step, uint32_t from) {
     ConsiderMembers(step, *view.configuration, SessionId(reply.session()));
     if (reconfigured) ConsiderMembers(step, leader.configuration, SessionId(reply.session()));
   });
-  if (view.role != replica::Role::kLeader) return;
-  if (reconfigured) leader.configuration = *view.configuration;
-  leader.configured_at = view.configured_at;
   step.ForEachSent<v1::CreateSessionReply>([&](ConnId, const v1::CreateSessionReply& reply) {
     if (ReachesApplication(reply.code())) Consider(*view.cell, SessionId());
   });
+  if (view.role != replica::Role::kLeader) return;
+  if (reconfigured) leader.configuration = *view.configuration;
+  leader.configured_at = view.configured_at;
 }
 
 void RefusalCauses::FollowLeader(const SeenStep& step, uint32_t from) {
