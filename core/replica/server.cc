@@ -153,7 +153,7 @@ void Server::State::OnDiskDone(raft::Context& ctx, const DiskDone& input) {
   (input.lane == Lane::kLog ? done.log : done.bulk) = input.ticket;
   ctx.done = done;
   storage.OnDiskDone(ctx.now, input, ctx.out);
-  if (started) raft.OnDurable(ctx);
+  if (started && !storage.halted()) raft.OnDurable(ctx);
 }
 
 void Server::State::OnTimer(raft::Context& ctx, TimerId timer) {
