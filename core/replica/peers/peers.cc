@@ -26,14 +26,20 @@ void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t vers
     peer.conn = ConnId(next_conn_);
     next_conn_ += 2;
     peer.dial_at = now + retry;
-    const v1::Member* const other = peer.as_given ? raft::FindMember(given, ReplicaId(member.id())) : nullptr;
-    SOMETIMES(out.probes(), kFallbackDialled, other != nullptr && other->endpoint() != member.endpoint());
-    v1::Hello& said = out.Connect(peer.conn, (other != nullptr ? *other : member).endpoint());
+    const std::string& endpoint = EndpointOf(member, given);
+    SOMETIMES(out.probes(), kFallbackDialled, endpoint != member.endpoint());
+    v1::Hello& said = out.Connect(peer.conn, endpoint);
     said = hello;
     said.set_dialled(member.id());
   }
   if (next != kNever && next != armed_at_) out.Arm(TimerId::kConnect, next);
   armed_at_ = next;
+}
+
+const std::string& Peers::EndpointOf(const v1::Member& member, const v1::Configuration& given) const {
+  const Peer* const peer = peers_.Find(ReplicaId(member.id()));
+  const v1::Member* const other = peer != nullptr && peer->as_given ? raft::FindMember(given, ReplicaId(member.id())) : nullptr;
+  return (other != nullptr ? *other : member).endpoint();
 }
 
 ReplicaId Peers::MemberOf(ConnId conn) const {

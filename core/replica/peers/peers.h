@@ -4,6 +4,7 @@
 #define BRAMAH_CORE_REPLICA_PEERS_PEERS_H_
 
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -21,6 +22,8 @@ class Peers {
   // two are tried in turn: so a cell whose replicas have all moved finds together again [D-82].
   void Dial(Time now, const v1::Configuration& configuration, uint64_t version, const v1::Configuration& given,
             const v1::Hello& hello, Duration retry, Effects& out);
+  // Of those two, the endpoint at which `member` is connected, or else is tried next. Borrowed from the arguments.
+  const std::string& EndpointOf(const v1::Member& member, const v1::Configuration& given) const;
 
   // The member that `conn` was dialled for; none if it is not one of ours.
   ReplicaId MemberOf(ConnId conn) const;
