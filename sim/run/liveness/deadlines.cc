@@ -24,6 +24,12 @@ Duration RoundTime(const World& world) {
   return 2 * world.links().network().delay_max_ns() + 2 * sync + timing.heartbeat;
 }
 
+// With the wait for the rate limiter.
+Duration PacedRoundTime(const World& world) {
+  const uint32_t rate = world.plan().knobs().request_rate();
+  return RoundTime(world) + (rate > 0 ? kSecond / rate : 0);
+}
+
 }  // namespace
 
 // Dials time out and are repeated within 2 s. A leader steps down within two minimum timeouts, the timer of an earlier
@@ -104,12 +110,11 @@ Duration WorkTime(const World& world) {
   }
   Duration delay = 0;
   for (const v1::Operation& operation : plan.operation()) delay = std::max<Duration>(delay, operation.lock_delay_ns());
-  const Duration one_call = RoundTime(world) + (plan.knobs().request_rate() > 0 ? kSecond / plan.knobs().request_rate() : 0);
-  return find + LapseTime(world) + std::min(delay, kLockDelayMax) + holds + static_cast<Duration>(calls) * one_call +
+  return find + LapseTime(world) + std::min(delay, kLockDelayMax) + holds + static_cast<Duration>(calls) * PacedRoundTime(world) +
          EntriesTime(world, EntriesUncommitted(world)) + BytesTime(plan);
 }
 
-// Each may stay away once and hold a lock once.
+// Each may stay away once, hold a lock once, and try every replica once.
 Duration ZooKeeperTime(const World& world) {
   const v1::Plan& plan = world.plan();
   Duration hold = 0;
@@ -119,7 +124,8 @@ Duration ZooKeeperTime(const World& world) {
     hold = std::max<Duration>(hold, operation.hold_ns());
     ++operations;
   }
-  return hold * (plan.clients() + 1) + 4 * ZkTimeoutOf(plan) + operations * RoundTime(world);
+  const Duration search = plan.replicas() * (kZkRedialMax + ZkTimeoutOf(plan) / 2);
+  return hold * (plan.clients() + 1) + 4 * ZkTimeoutOf(plan) + search + operations * PacedRoundTime(world);
 }
 
 uint64_t EntriesUncommitted(const World& world) {
