@@ -65,9 +65,12 @@ class CauseCheckers : public Observer {
 
   void Delivered(Time, ProcessId from, ProcessId to, const Message& message) override {
     sender_ = from;
-    const auto* const hello = message.As<v1::Hello>();
-    if (hello != nullptr && hello->cell_id() != 0 && !world_.IsReplica(to) && !world_.IsStranger(to)) {
-      intents_.Of(NumberOf(to)).cells.insert(hello->cell_id());
+    if (!world_.IsReplica(to) && !world_.IsStranger(to)) {
+      // A replica greets without an id until its cell is founded.
+      uint64_t cell = 0;
+      if (const auto* const hello = message.As<v1::Hello>()) cell = hello->cell_id();
+      if (const auto* const created = message.As<v1::CreateSessionReply>()) cell = created->cell_id();
+      if (cell != 0) intents_.Of(NumberOf(to)).cells.insert(cell);
     }
     const auto* const request = Unwrapped(message).As<v1::Request>();
     if (request != nullptr && request->stale() && world_.IsReplica(to)) ConsiderBacklog(*world_.NodeOf(to)->server_view());

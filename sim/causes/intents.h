@@ -39,7 +39,7 @@ struct ClientIntent {
   Time used_at = 0;     // local: the latest call in the session that succeeded
   std::map<CallId, OpenCall> calls;
   std::map<uint64_t, OwnedHandle> handles;  // open, by the application's id
-  std::set<uint64_t> cells;                 // ids of those that have greeted the process
+  std::set<uint64_t> cells;                 // ids of those that have named themselves to the process
 };
 
 class Intents {
