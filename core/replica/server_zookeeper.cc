@@ -5,6 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/raft/members.h"
+#include "core/replica/peers/evidence.h"
 #include "core/replica/server_state.h"
 
 namespace bramah::replica {
@@ -90,6 +91,10 @@ void Server::State::OnZkRelayUp(raft::Context& ctx, const ConnUp& up) {
       MaySay(up.proven, *up.peer) ? Judge(hello(), raft.configuration(), *up.peer, zookeeper.gateway().master()) : NotProven();
   if (!refusal && (up.peer->features() & v1::FEATURE_ZOOKEEPER) == 0) {
     refusal = {v1::UNSUPPORTED, "the master runs an earlier release; upgrade all replicas"};
+  }
+  if (MaySay(up.proven, *up.peer) && HasForgotten(raft, peers, hello(), *up.peer)) {
+    if (!refusal) refusal = OlderDirectory();
+    SendFarewell(up.conn, up.peer->features(), refusal, ctx.out, EvidenceAbout(raft, peers, hello(), *up.peer));
   }
   zookeeper.gateway().OnRelayUp(ZkReplica(*this, ctx).context(), refusal.reason);
 }

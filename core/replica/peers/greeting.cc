@@ -84,13 +84,16 @@ Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, con
   return client ? Refusal() : JudgeMember(ours, configuration, theirs, dialled, required);
 }
 
+void SendFarewell(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out, const v1::Evidence& evidence) {
+  if ((features & v1::FEATURE_FAREWELL) == 0) return;
+  v1::Farewell& farewell = out.Send<v1::Farewell>(conn);
+  farewell.set_code(refusal.code);
+  farewell.set_reason(refusal.reason);
+  if (evidence.cell_id() != 0) *farewell.mutable_evidence() = evidence;
+}
+
 void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out, const v1::Evidence& evidence) {
-  if ((features & v1::FEATURE_FAREWELL) != 0) {
-    v1::Farewell& farewell = out.Send<v1::Farewell>(conn);
-    farewell.set_code(refusal.code);
-    farewell.set_reason(refusal.reason);
-    if (evidence.cell_id() != 0) *farewell.mutable_evidence() = evidence;
-  }
+  SendFarewell(conn, features, refusal, out, evidence);
   out.Close(conn, CloseReason::kForeign);
 }
 

@@ -48,6 +48,8 @@ Refusal OlderDirectory();
 
 // Closes the connection, and says why if whoever is at the other end knows how to listen; `features`: of his greeting.
 void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out, const v1::Evidence& evidence = {});
+// The same, but the caller closes the connection.
+void SendFarewell(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out, const v1::Evidence& evidence);
 
 // Which cell the log is of, cell::Cell::id(), before any of it is applied; 0: it does not tell. REQUIRES: the state before the
 // log has no secret, as in a new or a restored cell.
