@@ -10,6 +10,12 @@
 // calling thread for at most its timeout. Its twin whose name ends in Async returns at once and has the same result; see
 // bramah/pending.h. An output pointer passed to an Async call must stay valid until the result arrives.
 //
+// Order: a call that names a path starts when the session's earlier changes at, above and below that path have ended. Only
+// consecutive Adds to one file run concurrently. Stale reads, Acquire and calls through a Handle do not wait in this way.
+//
+// Cells: sessions with the same `cell` and `endpoints` share a record of their cell, for as long as one of these Session or
+// SessionKeeper objects exists. A new session finds the latest members, and uses only that cell or one restored from a backup.
+//
 // Callbacks run on Options::executor. Without one they run on the library's own thread and must not block it.
 //
 // Paths have the form /ls/<cell>/name/name, as in the `bramah` command; /ls/local is the cell that the endpoints belong to. A
@@ -161,7 +167,7 @@ class Lock {
 // The result of reading a file.
 struct File {
   std::string contents;
-  uint64_t generation = 0;  // Starts at 1 and increases with every write.
+  uint64_t generation = 0;  // Starts at 1, and increases with every write and with a restore of the cell.
   uint64_t checksum = 0;    // XXH3-64 of the contents.
 };
 

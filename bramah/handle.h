@@ -78,7 +78,8 @@ struct OpenOptions {
 };
 
 // Copies share one handle, which closes when the last copy and its Lock are destroyed. A handle refers to one instance of a
-// node: once that is removed, calls fail even if the path is created again.
+// node: once that is removed, calls fail even if the path is created again. Destroying the last copy aborts an Acquire that
+// waits.
 class Handle {
  public:
   // Opens the node at `path` and checks its ACLs. Returns kNotFound if it is missing and cannot be created, kAlreadyExists if it

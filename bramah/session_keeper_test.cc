@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -290,6 +291,24 @@ TEST(SessionKeeperFootprint, AThousandLostSessionsLeaveAsManyHandlesAndAsMuchMem
   EXPECT_GT(first.bytes, 0);
   EXPECT_EQ(last.handles, first.handles);
   EXPECT_EQ(last.bytes, first.bytes);
+}
+
+TEST_F(SessionKeeperTest, ACallbackThatThrowsOnAnExecutorIsCalledAgain) {
+  std::deque<std::function<void()>> queue;
+  SessionKeeper keeper =
+      StartKeeper("cy", {.executor = [&queue](std::function<void()> work) { queue.push_back(std::move(work)); }});
+  const Subscription sessions = keeper.FollowSession([](const std::shared_ptr<Session>&) { throw std::runtime_error("failed"); });
+  wired_.Settle();
+  LoseSessionOf(wired_, "cy");
+  int thrown = 0;
+  for (; !queue.empty(); queue.pop_front()) {
+    try {
+      queue.front()();
+    } catch (const std::runtime_error&) {
+      if (++thrown == 1) LoseSessionOf(wired_, "cy");
+    }
+  }
+  EXPECT_GE(thrown, 2);
 }
 
 }  // namespace

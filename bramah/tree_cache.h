@@ -5,9 +5,8 @@
 //   std::optional<bramah::TreeCache::Node> limit = settings.Find("web/limit");
 //
 // The copy lags the cell by a few round trips and, unlike Options::cache, never delays a write. A node never goes back to an
-// older version, but changes to different nodes may be reordered, and changes to one node coalesced. The cache uses one handle
-// per directory. It omits nodes that the principal may not read; a node that becomes readable appears with the next change in
-// its directory, or with the next session.
+// older version unless the cell is restored, but changes to different nodes may be reordered, and changes to one node
+// coalesced. The cache uses one handle per directory. It omits nodes that the principal may not read; see RecheckAcls.
 #ifndef BRAMAH_BRAMAH_TREE_CACHE_H_
 #define BRAMAH_BRAMAH_TREE_CACHE_H_
 
@@ -57,6 +56,10 @@ class TreeCache {
   // Waits until status() is OK or loading has failed, for the session's timeout at most.
   absl::Status AwaitLoaded();
   Pending<void> AwaitLoadedAsync();
+  // Drops the nodes that the principal may no longer read, and loads those that it now may, in the background. A change of ACLs
+  // raises no event, so call this periodically to follow them. It costs a listing per directory, and a read per node whose read
+  // ACL differs from its directory's. Does nothing while the previous check is in flight.
+  void RecheckAcls();
 
  private:
   std::shared_ptr<TreeCopy> copy_;  // Null after a move.

@@ -79,6 +79,8 @@ struct FakeCell {
 
 // Evaluates `METRIC == N`, `METRIC > N` and `METRIC - time() < DAYS * 86400` on a page of metrics. Other conditions never hold.
 bool ConditionHolds(const std::string& condition, const std::string& page) {
+  if (const size_t unless = condition.find(" unless "); unless != std::string::npos)
+    return ConditionHolds(condition.substr(0, unless), page) && !ConditionHolds(condition.substr(unless + 8), page);
   const std::vector<std::string> words = absl::StrSplit(condition, ' ');
   const size_t line = page.find("\n" + words[0].substr(0, words[0].find('{')) + "{");
   if (line == std::string::npos || words.size() < 3) return false;
@@ -128,6 +130,15 @@ const BrokenCell kBrokenCells[] = {
        c.refusals["h:2"] = "revoked; issue another";
      },
      "no replica can be queried: revoked", "refused", "", ""},
+    {"two histories", [](FakeCell& c) { c.third().set_conflict_index(9); }, "history_conflict", "", "", ""},
+    {"a revocation is missing",
+     [](FakeCell& c) {
+       for (auto& [endpoint, replica] : c.at) {
+         replica.status.mutable_tls()->set_revoked_count(endpoint == "h:3" ? 0 : 1);
+         replica.status.mutable_tls()->set_revoked_hash(endpoint == "h:3" ? 1 : 2);
+       }
+     },
+     "", "revoked_differs", "", ""},
     {"a member has moved",
      [](FakeCell& c) {
        c.at[c.asked[0] = "new:3"] = c.at["h:3"];
@@ -148,8 +159,7 @@ const BrokenCell kBrokenCells[] = {
        c.at["h:3"].has_master = false;
      },
      "not_a_member", "(not_a_member)", "knows no master", "BramahReplicaNotReady"},
-    {"joining", [](FakeCell& c) { c.EmptyThird(v1::STANDING_JOINING); }, "joining", "(joining)", "members add",
-     "BramahReplicaNotReady"},
+    {"joining", [](FakeCell& c) { c.EmptyThird(v1::STANDING_JOINING); }, "joining", "(joining)", "members add", ""},
     {"listening", [](FakeCell& c) { c.EmptyThird(v1::STANDING_LISTENING); }, "listening", "(listening)", "empty directory",
      "BramahReplicaNotReady"},
     {"never found", [](FakeCell& c) { c.EmptyThird(v1::STANDING_NEVER_FOUND); }, "never_found", "(never_found)", "--never-found",
@@ -203,7 +213,7 @@ const BrokenCell kBrokenCells[] = {
        c.EmptyThird(v1::STANDING_JOINING);
        c.at["h:1"].status.mutable_configuration()->mutable_members(2)->set_disk_low(5);
      },
-     "lost_directory", "(lost_directory)", "members add", "BramahReplicaNotReady"},
+     "lost_directory", "(lost_directory)", "members add", ""},  // it takes itself for a spare; the leader reports it as down
 };
 
 class BrokenCellsTest : public testing::TestWithParam<BrokenCell> {

@@ -107,7 +107,8 @@ bool ConnectsToCell(const CLI::App& app) {
   const std::string& verb = group.get_name();
   if (verb == "cell") return group.got_subcommand("new-secret");
   if (verb == "cert") return group.got_subcommand("check");
-  return verb != "server" && verb != "proxy" && verb != "sim" && verb != "log";
+  if (verb == "snapshot") return group.got_subcommand("save") && group.get_subcommand("save")->count("--dir") == 0;
+  return verb != "manual" && verb != "server" && verb != "proxy" && verb != "sim" && verb != "log";
 }
 
 // Programs that read JSON expect one object on stderr, the error.
@@ -149,7 +150,7 @@ int Main(int argc, char** argv) {
   }
   if (auto failure = globals.ReadEnvironment()) return Report(context, *failure);
   WarnOfMisspellings(context);
-  if (ConnectsToCell(app)) {
+  if (!context.offline && ConnectsToCell(app)) {
     if (auto failure = LoadCells(context)) return Report(context, *failure);
     if (auto failure = OpenTls(context)) return Report(context, *failure);
     globals.WarnOfPlaintext(context);

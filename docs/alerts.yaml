@@ -22,7 +22,7 @@ groups:
           summary: The replica at {{ $labels.instance }} does not respond to Prometheus.
           description: Start the replica, or remove the target if the replica has left its cell.
       - alert: BramahReplicaNotReady
-        expr: bramah_up == 0 or bramah_ready == 0 or bramah_has_master == 0
+        expr: bramah_up == 0 or bramah_ready == 0 unless bramah_is_spare == 1 or bramah_has_master == 0 unless bramah_is_spare == 1
         for: 1m
         annotations:
           summary: Replica {{ $labels.replica }} of cell {{ $labels.cell }} is running but not ready.

@@ -47,10 +47,20 @@ class RealProxy::Host : public Node {
   }
 
   std::string endpoint() const { return FormatEndpoint({listener_.address().to_string(), listener_.port()}); }
+  size_t clients() const { return core_.has_value() ? core_->clients() : 0; }
 
  private:
   void Step(Time now, const Input& input, Effects& out) override { core_->Step(now, input, out); }
   void OnEvent(const CoreEvent& event) override { options_.on_event(event); }
+
+  // `cert check` asks the master for the state of its proxies.
+  void Encode(ConnId to, MessageKind kind, google::protobuf::Message* body, std::string* frame) override {
+    auto* const relay = kind == MessageKind::kRelay ? static_cast<v1::Relay*>(body) : nullptr;
+    if (relay != nullptr && relay->has_renewal() && tls_.has_value() && std::exchange(reported_on_, to) != to) {
+      tls_->Report(relay->mutable_renewal()->mutable_tls());
+    }
+    Node::Encode(to, kind, body, frame);
+  }
 
   void OnListen(const v1::Hello& hello) override {
     hello_ = hello;
@@ -66,6 +76,7 @@ class RealProxy::Host : public Node {
   void LookAtCertificates() {
     const auto now = std::chrono::system_clock::now();
     tls_->Look(now);
+    reported_on_ = ConnId();
     DismissIf([this, now](const TlsIdentity* peer, bool /*dialled*/) { return peer == nullptr ? "" : tls_->Judge(*peer, now); });
     tls_timer_.expires_at(ToTimePoint(Now() + TlsDirectory::kLookEvery));
     tls_timer_.async_wait([this](std::error_code cancelled) {
@@ -81,6 +92,7 @@ class RealProxy::Host : public Node {
   Listener listener_;
   std::optional<ServerTls> tls_;  // none: nothing is encrypted
   BootTimer tls_timer_;
+  ConnId reported_on_;  // the uplink that has the present state of `tls_`
   v1::Hello hello_;
   bool listening_ = false;
 };
@@ -90,5 +102,6 @@ RealProxy::~RealProxy() = default;
 
 std::optional<Failure> RealProxy::Start() { return host_->Start(); }
 std::string RealProxy::endpoint() const { return host_->endpoint(); }
+size_t RealProxy::clients() const { return host_->clients(); }
 
 }  // namespace bramah::net_real

@@ -40,6 +40,8 @@ class RealProxy {
 
   // Where it listens, with the port that was taken.
   std::string endpoint() const;
+  // The number of connected clients.
+  size_t clients() const;
 
  private:
   class Host;

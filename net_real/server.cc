@@ -17,6 +17,7 @@
 #include "core/wire/relay.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/base/loop_question.h"
+#include "net_real/base/warning_limiter.h"
 #include "net_real/disk/directory.h"
 #include "net_real/disk/lane.h"
 #include "net_real/node.h"
@@ -44,6 +45,8 @@ replica::ServerConfig ConfigOf(const ServerOptions& options, const Limits& limit
   config.bootstrap.set_rho_ppm(options.rho_ppm);
   config.bootstrap.set_lease_ns(options.lease);
   config.bootstrap.set_incarnation(1);
+  const auto own = options.members.find(options.id);
+  config.dialling.at_given_endpoint = own != options.members.end() && (options.listen.empty() || options.listen == own->second);
   config.operators = options.operators;
   config.superuser = options.superuser;
   config.may_found = !options.never_found;
@@ -198,8 +201,14 @@ class RealServer::Host : public Node {
 
   // ---- Node
   void Step(Time now, const Input& input, Effects& out) override {
+    if (const auto* const down = std::get_if<ConnDown>(&input)) WarnOfUnknownHost(down->refusal);
     core_.Step(now, input, out, followed());
     if (leaving_ && !core_.view().transferring) asio::post(io_, [this] { Shutdown(); });  // what it says now is sent before
+  }
+
+  void WarnOfUnknownHost(const v1::Farewell* refusal) {
+    if (refusal == nullptr || refusal->code() != v1::UNKNOWN_HOST || options_.on_line == nullptr) return;
+    if (warnings_.Admits(now(), refusal->reason())) options_.on_line("warning: a member is unreachable: " + refusal->reason());
   }
 
   void OnDisk(Lane lane, Ticket ticket, absl::Span<const FileOp> ops) override {
@@ -251,6 +260,7 @@ class RealServer::Host : public Node {
       if (tls_.has_value()) tls_->Leave(conn);
       return refusal;
     }
+    if (const TlsIdentity* const peer = PeerOf(conn); peer != nullptr && !peer->proxy.empty()) tls_->EnterProxy(conn, *peer);
     ++guests_;
     return std::nullopt;
   }
@@ -263,7 +273,10 @@ class RealServer::Host : public Node {
 
   void OnMessage(ConnId conn, const Message& message) override {
     tally_.Hear(Unwrapped(message));
-    if (message.kind == MessageKind::kRelay) ++proxy_messages_;
+    if (const auto* const relay = message.As<v1::Relay>()) {
+      ++proxy_messages_;
+      if (relay->renewal().has_tls() && tls_.has_value()) tls_->HearProxy(conn, relay->renewal().tls());
+    }
     if (message.kind == MessageKind::kAppendRequest || message.kind == MessageKind::kSnapshotChunk) {
       leader_heard_ = now();
       heard_chunk_ = message.kind == MessageKind::kSnapshotChunk;
@@ -294,6 +307,7 @@ class RealServer::Host : public Node {
     add("closed_malformed", counters().malformed);
     add("disk_busy_seconds", log_asked_ == kNever ? 0 : static_cast<uint64_t>((Now() - log_asked_) / kSecond));
     if (tls_.has_value()) tls_->Report(reply->mutable_tls(), to);
+    if (tls_.has_value()) tls_->ReportProxies(*reply);
     if (zookeeper_.has_value()) zookeeper_->Report(*reply->mutable_zookeeper());
     if (options_.on_status != nullptr) options_.on_status(*reply);
     const auto wanted = events_wanted_.extract(to);
@@ -329,6 +343,7 @@ class RealServer::Host : public Node {
   v1::Hello hello_;
   Time log_asked_ = kNever;            // when the log was given what is in flight
   uint64_t guests_ = 0;
+  WarningLimiter warnings_;
   uint64_t proxy_messages_ = 0;  // received
   std::map<ConnId, uint64_t> events_wanted_;  // by status requests that have no response yet
   Tally tally_;

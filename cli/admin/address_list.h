@@ -2,11 +2,13 @@
 #ifndef BRAMAH_CLI_ADMIN_ADDRESS_LIST_H_
 #define BRAMAH_CLI_ADMIN_ADDRESS_LIST_H_
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "bramah/internal/command_line/context.h"
+#include "net_real/query/status.h"
 
 namespace bramah::cli {
 
@@ -17,6 +19,13 @@ std::optional<Failure> ReadAddressFile(const std::string& path, std::vector<std:
 
 // Each address of the host in `name`, with its port. Waits for `patience` at most. REQUIRES: `name` is host:port.
 std::optional<Failure> LookUpAddresses(const std::string& name, Duration patience, std::vector<std::string>* endpoints);
+
+// The status of the replicas at `endpoints`, a few hundred at a time, until `abandoned` returns true. Names are resolved first,
+// within --timeout.
+std::vector<net_real::ReplicaStatus> AskListed(const Context& context, const std::vector<std::string>& endpoints,
+                                               const std::function<bool()>& abandoned);
+// Why `found` may not be a spare of `cell`, beginning with its endpoint.
+std::string WhyNoSpare(const net_real::ReplicaStatus& found, const std::string& cell);
 
 }  // namespace bramah::cli
 

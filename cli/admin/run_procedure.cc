@@ -67,7 +67,8 @@ Failure NoOperator(const Context& context) {
           "use a principal that may change the ACL of the root; 'bramah acl /ls/local' names that list"};
 }
 
-std::optional<Failure> RunProcedure(const Context& context, CellSession& session, admin::Procedure& procedure) {
+std::optional<Failure> RunProcedure(const Context& context, CellSession& session, admin::Procedure& procedure,
+                                    const std::function<bool()>& abandoned) {
   using Next = admin::Procedure::Next;
   const uint32_t joins = procedure.order().change().joins().id();
   Time progress_at = net_real::Now();
@@ -88,7 +89,7 @@ std::optional<Failure> RunProcedure(const Context& context, CellSession& session
       std::fprintf(stderr, "%s is catching up: %s entries behind\n", MemberName(joins).c_str(),
                    std::to_string(procedure.behind()).c_str());
     }
-    if (now - progress_at > context.timeout) return Unfinished(context, procedure);
+    if (now - progress_at > context.timeout || (abandoned != nullptr && abandoned())) return Unfinished(context, procedure);
     session.client().RunUntil([] { return false; }, now + kPollEvery);
   }
 }

@@ -22,8 +22,9 @@ std::optional<Failure> ReadMembers(CellSession& session, v1::Outcome* cell);
 Failure NoOperator(const Context& context);
 
 // Makes the procedure's calls until it is done or refused, or makes no progress for as long as --timeout. Reports on standard
-// error how a joining member catches up. REQUIRES: `session` is open.
-std::optional<Failure> RunProcedure(const Context& context, CellSession& session, admin::Procedure& procedure);
+// error how a joining member catches up. Gives up once `abandoned` returns true. REQUIRES: `session` is open.
+std::optional<Failure> RunProcedure(const Context& context, CellSession& session, admin::Procedure& procedure,
+                                    const std::function<bool()>& abandoned = nullptr);
 
 }  // namespace bramah::cli
 

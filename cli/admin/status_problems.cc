@@ -36,6 +36,13 @@ std::vector<CellProblem> StatusProblems(const CellSurvey& survey, std::chrono::s
                          "check its process and its log, or see 'bramah members replace'"}});
   }
   for (const net_real::ReplicaStatus& replica : survey.status.replicas) {
+    if (!replica.unresolved.empty()) problems.push_back({"unknown_host", Problem::FromLine(replica.unresolved)});
+    if (const uint64_t index = replica.reply.conflict_index(); index != 0) {
+      problems.push_back({"history_conflict",
+                          {"replica " + std::to_string(replica.reply.member()) + ": a leader contradicts its committed entry " +
+                               std::to_string(index) + ", so some replicas run on older copies",
+                           "stop the other replicas, and see \"Lost replicas\" in docs/replicas.md"}});
+    }
     if (replica.reply.lacks_room()) {
       problems.push_back({"lacks_room",
                           {"replica " + std::to_string(replica.reply.member()) + ": is waiting for disk space",

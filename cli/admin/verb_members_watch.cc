@@ -1,13 +1,11 @@
 // bramah members watch: replaces dead members by waiting replicas (core/admin/replacement.h).
 #include <algorithm>
-#include <csignal>
-#include <cstdio>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/json_text.h"
+#include "absl/strings/str_join.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/admin/address_list.h"
 #include "cli/admin/run_procedure.h"
@@ -15,6 +13,7 @@
 #include "cli/client/cell_status.h"
 #include "cli/client/library.h"
 #include "cli/client/session.h"
+#include "cli/daemon/daemon.h"
 #include "cli/process/loop.h"
 #include "core/admin/replacement.h"
 #include "net_real/base/clock.h"
@@ -27,6 +26,7 @@ namespace {
 
 constexpr Duration kDeadForMin = 2 * kSecond;
 constexpr Duration kWatchEveryMax = 10 * kSecond;
+constexpr size_t kReasonsShown = 5;
 constexpr char kStartSpare[] =
     "start 'bramah server' there with this cell's name, --join, an empty directory, and an --id greater than any used before";
 
@@ -39,33 +39,50 @@ struct WatchMembersArgs {
 
 class MemberWatcher {
  public:
-  MemberWatcher(const Context& context, const WatchMembersArgs& args) : context_(context), args_(args) {}
+  MemberWatcher(const Context& context, const WatchMembersArgs& args, const DaemonOptions& options)
+      : context_(context), args_(args), daemon_(context, "members-watch", options) {}
 
   // Mistakes that would show only when a member dies end the command now. An outage does not.
   int Run() {
     if (args_.once) {
       const std::optional<Failure> failure = Look();
+      if (daemon_.stopped() != 0) return 128 + daemon_.stopped();
       return failure.has_value() ? Report(context_, *failure) : net_real::kExitOk;
     }
     std::vector<std::string> endpoints;
     if (auto failure = args_.file.empty() ? std::nullopt : ReadAddressFile(args_.file, &endpoints))
       return Report(context_, *failure);
-    for (bool stop = false; !stop;) {
+    if (auto failure = daemon_.Start([this](MetricList& list) { Measure(list); })) return Report(context_, *failure);
+    while (daemon_.stopped() == 0) {
       const std::optional<Failure> failure = Look();
+      if (daemon_.stopped() != 0) break;
       if (failure.has_value() && !operates_ && failure->exit_code != net_real::kExitUnavailable)
         return Report(context_, *failure);
-      if (failure.has_value()) WarnOnce(failure->cause, failure->remedy);
-      const Signals signals(session_->client().io(), {SIGINT, SIGTERM, SIGHUP}, [&stop](int) { stop = true; });
-      session_->client().RunUntil([&stop] { return stop; }, net_real::Now() + std::min(args_.dead_for / 4, kWatchEveryMax));
+      failure.has_value() ? daemon_.SetUnready({failure->cause, failure->remedy}) : daemon_.SetReady();
+      daemon_.Run([next = net_real::Now() + std::min(args_.dead_for / 4, kWatchEveryMax)] { return net_real::Now() >= next; });
     }
     return net_real::kExitOk;
   }
 
  private:
+  void Measure(MetricList& list) const {
+    list.Gauge("bramah_watch_spares", "Replicas that waited at listed addresses at the last check").Value(spares_);
+    list.Counter("bramah_watch_replacements_total", "Members that this process has replaced").Value(replacements_);
+  }
+
+  // A session that failed to open may be one with the wrong cell, so neither it nor its record is kept.
+  std::optional<Failure> Reopen() {
+    if (session_ != nullptr) record_ = *session_->client().view().record;
+    session_ = std::make_unique<CellSession>(context_, *daemon_.io());
+    session_->StartFrom(record_);
+    std::optional<Failure> failure = session_->Open([this] { return daemon_.stopped() != 0; });
+    if (failure.has_value()) session_.reset();
+    return failure;
+  }
+
   std::optional<Failure> Call(v1::CommandKind kind, v1::Outcome* outcome) {
     if (session_ == nullptr || session_->client().view().state != net_real::SessionState::kActive) {
-      session_ = std::make_unique<CellSession>(context_, "local");
-      if (auto failure = session_->Open()) return failure;
+      if (auto failure = Reopen()) return failure;
     }
     v1::Command command;
     command.set_kind(kind);
@@ -81,21 +98,30 @@ class MemberWatcher {
     v1::Outcome cell;
     // An empty change is refused, but only after the principal's right was checked.
     if (auto failure = operates_ ? std::nullopt : Call(v1::CHANGE_MEMBERS, &cell)) return failure;
-    if (!std::exchange(operates_, true)) Print("watching", "cell " + Escaped(session_->client().peer_cell()));
+    if (!std::exchange(operates_, true)) daemon_.Print("watching", "cell " + Escaped(CellName()));
     std::vector<std::string> endpoints;
     std::optional<Failure> unlisted =
         args_.file.empty() ? LookUpAddresses(args_.dns, context_.timeout, &endpoints) : ReadAddressFile(args_.file, &endpoints);
-    std::vector<admin::Listed> list;
-    for (const net_real::ReplicaStatus& found :
-         net_real::AskStatus(endpoints, kStatusPatience, context_.tls, context_.principal)) {
-      const bool ours = found.reachable && found.cell == session_->client().peer_cell();
-      list.push_back({found.endpoint, ours ? found.reply : v1::StatusReply()});
-    }
+    const std::vector<net_real::ReplicaStatus> asked = AskListed(context_, endpoints, [this] {
+      daemon_.io()->poll();
+      return daemon_.stopped() != 0;
+    });
     if (auto failure = Call(v1::GET_MEMBERS, &cell)) return failure;
-    return Act(admin::PlanReplacement(cell, list, args_.dead_for), admin::HasSpare(cell, list), unlisted);
+    std::vector<admin::Listed> list;
+    std::vector<std::string> reasons;
+    spares_ = 0;
+    for (const net_real::ReplicaStatus& found : asked) {
+      list.push_back({found.endpoint, found.reachable && found.cell == CellName() ? found.reply : v1::StatusReply()});
+      spares_ += admin::HasSpare(cell, {list.back()}) ? 1 : 0;
+      if (reasons.size() < kReasonsShown) reasons.push_back(WhyNoSpare(found, CellName()));
+    }
+    const std::string details = reasons.empty() ? "" : " (" + absl::StrJoin(reasons, ", ") + ")";
+    return Act(admin::PlanReplacement(cell, list, args_.dead_for), details, unlisted);
   }
 
-  std::optional<Failure> Act(const admin::Replacement& plan, bool has_spare, const std::optional<Failure>& unlisted) {
+  const std::string& CellName() const { return session_->client().view().record->name(); }
+
+  std::optional<Failure> Act(const admin::Replacement& plan, const std::string& details, const std::optional<Failure>& unlisted) {
     using Verdict = admin::Replacement::Verdict;
     const std::string dead = MemberName(plan.dead);
     if (plan.verdict == Verdict::kChanging) {
@@ -103,40 +129,40 @@ class MemberWatcher {
     } else if (plan.change.leaves() == 0) {
       const std::string state = plan.verdict == Verdict::kNobodyDead ? "" : dead + " is dead, but ";
       if (unlisted.has_value()) return Failure{unlisted->exit_code, unlisted->code, state + unlisted->cause, unlisted->remedy};
-      const Failure no_spare{net_real::kExitUnavailable, "no_spare", state + "no spare is waiting at a listed address",
+      const Failure no_spare{net_real::kExitUnavailable, "no_spare", state + "no spare is waiting at a listed address" + details,
                              kStartSpare};
       if (plan.verdict != Verdict::kNobodyDead) return no_spare;
-      has_spare ? warned_.clear() : WarnOnce(no_spare.cause, no_spare.remedy);
+      spares_ > 0 ? warned_.clear() : WarnOnce(no_spare.cause, no_spare.remedy);
     } else {
       const v1::Member& joins = plan.change.joins();
       const std::string what =
           dead + (plan.change.has_joins() ? " by " + MemberName(joins.id()) + " at " + Escaped(joins.endpoint()) : "");
-      if (announced_ != what) Print(plan.change.has_joins() ? "replacing" : "withdrawing", announced_ = what);
+      if (announced_ != what) daemon_.Print(plan.change.has_joins() ? "replacing" : "withdrawing", announced_ = what);
       admin::Procedure procedure = admin::Procedure::ChangeMembers(plan.change);
-      if (auto failure = RunProcedure(context_, *session_, procedure)) return failure;
-      Print(plan.change.has_joins() ? "replaced" : "withdrawn", what);
+      if (auto failure = RunProcedure(context_, *session_, procedure, [this] { return daemon_.stopped() != 0; })) return failure;
+      replacements_ += plan.change.has_joins() ? 1 : 0;
+      daemon_.Print(plan.change.has_joins() ? "replaced" : "withdrawn", what);
     }
     return std::nullopt;
   }
 
-  void Print(const char* event, const std::string& what) const {
-    std::printf("%s\n", (context_.json ? JsonText({{event, what}}) : event + (" " + what)).c_str());
-    std::fflush(stdout);
-  }
-
   void WarnOnce(const std::string& cause, const std::string& remedy) {
-    if (std::exchange(warned_, cause) != cause) Warn(context_, cause, remedy);
+    if (std::exchange(warned_, cause) != cause) daemon_.Warn({cause, remedy});
   }
 
   const Context& context_;
   const WatchMembersArgs& args_;
+  Daemon daemon_;
+  uint64_t spares_ = 0;
+  uint64_t replacements_ = 0;
+  v1::CellRecord record_;  // as of the session before `session_`
   std::unique_ptr<CellSession> session_;
   bool operates_ = false;  // the principal was seen to be an operator
   std::string warned_;     // the cause of the latest warning, while it holds
   std::string announced_;
 };
 
-int WatchMembers(const Context& context, const WatchMembersArgs& args) {
+int WatchMembers(const Context& context, const WatchMembersArgs& args, const DaemonOptions& options) {
   if (args.file.empty() == args.dns.empty()) {
     return Report(context, UsageFailure("exactly one address list is required", "pass --spares FILE or --spares-dns NAME:PORT"));
   }
@@ -149,8 +175,7 @@ int WatchMembers(const Context& context, const WatchMembersArgs& args) {
                   UsageFailure("--dead-for is too short to allow for a restart", "pass 2s or more; in production, minutes"));
   }
   if (auto failure = NeedReplicas(context)) return Report(context, *failure);
-  std::signal(SIGPIPE, SIG_IGN);  // the watcher outlives a reader of its output
-  return MemberWatcher(context, args).Run();
+  return MemberWatcher(context, args, options).Run();
 }
 
 }  // namespace
@@ -158,17 +183,18 @@ int WatchMembers(const Context& context, const WatchMembersArgs& args) {
 void AddMembersWatchVerb(CLI::App& members, Context& context) {
   CLI::App* verb = members.add_subcommand("watch", "Replace dead members with spare replicas");
   auto args = std::make_shared<WatchMembersArgs>();
+  MakeDaemonVerb(*verb, context,
+                 [args, &context](const DaemonOptions& options) { return WatchMembers(context, *args, options); });
   verb->add_option("--spares", args->file, "File with the addresses of the spares")->type_name("FILE");
   verb->add_option("--spares-dns", args->dns, "DNS name and port of the spares, instead of --spares")->type_name("HOST:PORT");
   AddDuration(*verb, "--dead-for", &args->dead_for, "Time without a response to the master after which a member is replaced")
       ->required()
       ->default_str("");
-  verb->add_flag("--once", args->once, "Check once; exit 69 if a member is dead and cannot be replaced");
+  verb->add_flag("--once", args->once, "Check once; exit 69 if a member is dead and cannot be replaced")->configurable(false);
   verb->footer(
       "A spare is a replica that was started with --join on an empty directory; the one with the lowest id joins.\n"
       "The list is reread for each check. An empty or failed lookup changes nothing. One member is replaced at a time.\n"
-      "Requires operator rights. SIGINT, SIGTERM and SIGHUP stop the command; a change in progress continues without it.");
-  verb->callback([args, &context] { context.run = [args, &context] { return WatchMembers(context, *args); }; });
+      "Requires operator rights. SIGINT and SIGTERM stop the command; a change in progress continues without it.");
 }
 
 }  // namespace bramah::cli

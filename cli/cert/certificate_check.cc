@@ -39,6 +39,7 @@ class CertificateJudge {
     for (const ReplicaStatus& replica : replicas_) {
       if (!replica.reachable) continue;
       asked_.insert(replica.reply.member());
+      for (const v1::ProxyTls& proxy : replica.reply.proxies()) proxies_.emplace("proxy " + Escaped(proxy.name()), &proxy.tls());
       if (replica.reply.has_tls()) states_.emplace(replica.reply.member(), &replica.reply.tls());
     }
   }
@@ -49,6 +50,8 @@ class CertificateJudge {
     JudgeEnds();
     JudgeFiles();
     JudgeAuthorities();
+    JudgeProxies();
+    JudgeRevocations();
     JudgeModes();
     JudgePlaintext();
     const bool blocked = std::any_of(faults_.begin(), faults_.end(), [](const CertificateFault& fault) { return fault.blocks; });
@@ -138,6 +141,35 @@ class CertificateJudge {
     for (const auto& [id, state] : states_) {
       if (!state->problem().empty())
         AddSaid("files_not_used", ReplicasText({id}) + " has not loaded its new files: ", state->problem());
+    }
+  }
+
+  void JudgeProxies() {
+    for (const auto& [name, state] : proxies_) {
+      JudgeEnd(name + "'s certificate ", state->end_s(), "renew it: bramah cert proxy CA NAME --out DIR --renew");
+      if (!state->problem().empty()) AddSaid("files_not_used", name + " has not loaded its new files: ", state->problem());
+      if (state->mode().empty()) {
+        Add("not_reported", name + " does not report its CAs and revocations", "upgrade it", /*blocks=*/false);
+        continue;
+      }
+      for (const auto& [sha256, authority] : Authorities()) {
+        if (Trusts(*state, sha256)) continue;
+        Add("unknown_ca", name + " does not trust the CA " + NameOfAuthority(authority), "add that CA to the ca.pem there");
+      }
+    }
+  }
+
+  // Each process that admits clients goes by its own list.
+  void JudgeRevocations() {
+    std::multimap<std::string, const v1::TlsState*> all = proxies_;
+    for (const auto& [id, state] : states_) all.emplace(ReplicasText({id}), state);
+    std::erase_if(all, [](const auto& process) { return process.second->revoked_hash() == 0; });
+    const auto fewer = [](const auto& a, const auto& b) { return a.second->revoked_count() < b.second->revoked_count(); };
+    const auto longest = std::max_element(all.begin(), all.end(), fewer);
+    for (const auto& [name, state] : all) {
+      if (state->revoked_hash() == longest->second->revoked_hash()) continue;
+      Add("revoked_differs", name + " admits a certificate that " + longest->first + " rejects as revoked",
+          "copy the CA's file 'revoked' to every replica and proxy");
     }
   }
 
@@ -267,6 +299,7 @@ class CertificateJudge {
   const system_clock::time_point now_;
   std::set<uint32_t> asked_;                        // who has answered
   std::map<uint32_t, const v1::TlsState*> states_;  // of those with a certificate
+  std::multimap<std::string, const v1::TlsState*> proxies_;  // by "proxy NAME"
   std::vector<CertificateFault> faults_;
 };
 

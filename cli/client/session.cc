@@ -21,13 +21,22 @@ Failure FailureOfOutcome(const v1::Outcome& outcome, const std::string& name) {
 
 CellSession::CellSession(const Context& context, const std::string& cell, std::function<void(const CoreEvent&)> on_event)
     : context_(context), cell_(OptionsOf(context, cell).cell) {
+  if (!context.endpoints.empty()) client_ = std::make_unique<net_real::RealClient>(ClientOptions(std::move(on_event)));
+}
+
+CellSession::CellSession(const Context& context, asio::io_context& io)
+    : context_(context), cell_(OptionsOf(context, "local").cell) {
+  if (!context.endpoints.empty()) client_ = std::make_unique<net_real::RealClient>(io, ClientOptions(nullptr));
+}
+
+net_real::ClientOptions CellSession::ClientOptions(std::function<void(const CoreEvent&)> on_event) const {
   net_real::ClientOptions options;
   options.cell = cell_;
-  options.principal = context.principal;
-  options.tls = context.tls;
-  options.endpoints = context.endpoints;
+  options.principal = context_.principal;
+  options.tls = context_.tls;
+  options.endpoints = context_.endpoints;
   options.on_event = std::move(on_event);
-  if (!options.endpoints.empty()) client_ = std::make_unique<net_real::RealClient>(std::move(options));
+  return options;
 }
 
 // What is left to its lease may be taken over by the next life, as if this process had been killed.
@@ -49,6 +58,7 @@ std::optional<Failure> CellSession::Open(const std::function<bool()>& abandoned)
   deadline_ = net_real::Now() + context_.timeout;
   v1::Command command;
   command.set_kind(v1::OPEN_SESSION);
+  *command.mutable_known_cell() = record_;
   if (!token_path_.empty()) {
     const Duration left = std::clamp<Duration>(deadline_ - net_real::Now(), 0, TokenFile::kPatience);
     if (auto failure = token_.Open(token_path_, left)) return failure;

@@ -25,12 +25,16 @@ class CellSession {
  public:
   // `context` is borrowed. Nothing is sent before Open.
   CellSession(const Context& context, const std::string& cell, std::function<void(const CoreEvent&)> on_event = nullptr);
+  // On a loop that others share. `io` outlives it.
+  CellSession(const Context& context, asio::io_context& io);
   // Ends the session, so that nothing of it lingers until its lease ends.
   ~CellSession();
 
   // The token of the session is kept in this file. If it holds that of a process which is gone, what that has left ends before
   // the new session begins. Before Open.
   void KeepTokenIn(const std::string& path) { token_path_ = path; }
+  // Uses only the cell of `record`, from an earlier session of this process [D-100]. Before Open.
+  void StartFrom(const v1::CellRecord& record) { record_ = record; }
   // Opens a session; exit 78 without endpoints or with those of several cells, 69 if no master answers in time, or once
   // `abandoned` returns true.
   std::optional<Failure> Open(const std::function<bool()>& abandoned = [] { return false; });
@@ -49,6 +53,7 @@ class CellSession {
 
  private:
   Sought WhatIsSought() const { return {cell_, context_.endpoints, context_.timeout}; }
+  net_real::ClientOptions ClientOptions(std::function<void(const CoreEvent&)> on_event) const;
   Duration Goodbye() const;
 
   const Context& context_;
@@ -56,6 +61,7 @@ class CellSession {
   Time deadline_ = 0;
   std::string token_path_;
   TokenFile token_;
+  v1::CellRecord record_;
   std::unique_ptr<net_real::RealClient> client_;
 };
 

@@ -20,6 +20,7 @@
 #include "cli/base/cell_name.h"
 #include "cli/base/wildcard.h"
 #include "cli/client/cell_status.h"
+#include "cli/client/library.h"
 #include "cli/data/backup_file.h"
 #include "cli/data/incarnations.h"
 #include "core/backup/backup.h"
@@ -44,6 +45,15 @@ struct RestoreArgs {
 // Lies in the directory until it is whole.
 constexpr char kUnfinished[] = "unfinished-restore";
 
+// A restore is often needed when nothing else works, so an unusable certificate or list of cells does not prevent it.
+CellStatus AskOldCell(Context context) {
+  std::optional<Failure> failure = LoadCells(context);
+  if (!failure.has_value() && !context.endpoints.empty()) failure = OpenTls(context);
+  if (!failure.has_value()) return AskCell(context.endpoints, std::min(context.timeout, kStatusPatience), context.tls);
+  Warn(context, "the old cell was not asked for its incarnation: " + failure->cause, "make sure that it is stopped");
+  return {};
+}
+
 // Beside the backup, and at --endpoints. `running`: set to an endpoint at which the old cell still answers.
 std::vector<KnownIncarnation> DiscoverIncarnations(const Context& context, const RestoreArgs& args, const std::string& old_name,
                                                    std::string& running) {
@@ -51,7 +61,7 @@ std::vector<KnownIncarnation> DiscoverIncarnations(const Context& context, const
   std::vector<KnownIncarnation> known = IncarnationsBeside(args.file, names);
   if (context.endpoints.empty()) return known;
   for (const net_real::ReplicaStatus& replica :
-       AskCell(context.endpoints, std::min(context.timeout, kStatusPatience), context.tls).replicas) {
+       AskOldCell(context).replicas) {
     if (!replica.reachable || replica.reply.cell_id() == 0 || std::find(names.begin(), names.end(), replica.cell) == names.end())
       continue;
     const auto of_epoch = static_cast<uint32_t>(replica.reply.epoch() >> 48);  // earlier releases report no configuration

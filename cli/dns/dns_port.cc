@@ -19,6 +19,14 @@ constexpr int kDatagramsPerTurn = 64;
 constexpr int kReceiveBufferBytes = 4 << 20;
 constexpr int kPortAttempts = 10;
 
+// Keeps the source address, but lets the routing table choose the interface. Only a link-local address needs its own.
+void ClearInterface(cmsghdr* control) {
+  if (control == nullptr) return;
+  if (control->cmsg_level == IPPROTO_IP) return void(reinterpret_cast<in_pktinfo*>(CMSG_DATA(control))->ipi_ifindex = 0);
+  auto* const info = reinterpret_cast<in6_pktinfo*>(CMSG_DATA(control));
+  if (!IN6_IS_ADDR_LINKLOCAL(&info->ipi6_addr)) info->ipi6_ifindex = 0;
+}
+
 // One TCP client: a length of two bytes and a query, then the same of the response, and again.
 class DnsConnection : public std::enable_shared_from_this<DnsConnection> {
  public:
@@ -116,6 +124,7 @@ bool DnsPort::AnswerDatagram() {
   if (size < 0) return false;
   std::string response = respond_({datagram_.data(), static_cast<size_t>(size)}, Transport::kUdp);
   bytes = {response.data(), response.size()};
+  ClearInterface(CMSG_FIRSTHDR(&header));
   if (!response.empty()) sendmsg(udp_.native_handle(), &header, MSG_DONTWAIT);
   return true;
 }

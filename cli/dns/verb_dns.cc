@@ -1,6 +1,4 @@
 // bramah dns: serves the files below a directory as a DNS zone, or checks them.
-#include <csignal>
-#include <cstdio>
 #include <map>
 #include <memory>
 #include <string>
@@ -8,8 +6,9 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "bramah/internal/command_line/json_text.h"
 #include "cli/client/library.h"
+#include "cli/daemon/daemon.h"
+#include "cli/dns/dns_check.h"
 #include "cli/dns/dns_port.h"
 #include "cli/dns/verbs.h"
 #include "cli/dns/zone_follower.h"
@@ -28,124 +27,65 @@ struct DnsArgs {
   std::string from;
   std::string listen = "127.0.0.1:5300";
   Duration stale_for = 600 * kSecond;
+  Duration recheck_acls = 10 * kSecond;
+  std::string file;  // a local one to check
+  std::string as;    // its path below `from`
 };
-
-// What the arguments name.
-struct DnsSource {
-  dns::Name zone;
-  std::string cell;
-  std::string directory;  // a whole path
-
-  std::string PathOf(const std::string& below) const {
-    return absl::StrCat(directory, directory.ends_with('/') ? "" : "/", below);
-  }
-  std::string PlaceOf(const std::string& below, const dns::BadLine& problem) const {
-    return absl::StrCat(Escaped(PathOf(below)), problem.line == 0 ? "" : absl::StrCat(":", problem.line));
-  }
-};
-
-// The paths that the copy leaves out.
-std::vector<std::string> FindUnreadable(Session& session, const DnsSource& source,
-                                        const std::map<std::string, TreeCache::Node>& nodes) {
-  std::vector<std::string> unreadable;
-  const auto look = [&](const std::string& path, const std::string& prefix) {
-    const absl::StatusOr<std::vector<Entry>> children = session.List(path);
-    if (absl::IsPermissionDenied(children.status())) unreadable.push_back(path);
-    for (const Entry& child : children.value_or(std::vector<Entry>())) {
-      const std::string below = prefix + child.name;
-      if (!nodes.contains(below) && absl::IsPermissionDenied(session.Read(source.PathOf(below)).status()))
-        unreadable.push_back(source.PathOf(below));
-    }
-  };
-  look(source.directory, "");
-  for (const auto& [path, node] : nodes) {
-    if (node.directory) look(source.PathOf(path), path + "/");
-  }
-  return unreadable;
-}
-
-int CheckDnsFiles(const Context& context, const DnsSource& source) {
-  absl::StatusOr<Session> session = OpenSession(context, source.cell);
-  if (!session.ok()) return Finish(context, session.status());
-  // To a TreeCache a missing directory is an empty one.
-  if (const absl::StatusOr<Stat> top = session->GetStat(source.directory); !top.ok()) return Finish(context, top.status());
-  TreeCache tree(*session, source.directory);
-  if (const absl::Status status = tree.AwaitLoaded(); !status.ok()) return Finish(context, status);
-  size_t records = 0;
-  size_t bad_files = 0;
-  nlohmann::ordered_json problems = nlohmann::ordered_json::array();
-  const std::map<std::string, TreeCache::Node> nodes = tree.All();
-  const std::vector<std::string> unreadable = FindUnreadable(*session, source, nodes);
-  for (const std::string& path : unreadable) {
-    if (!context.json) std::printf("%s: skipped, because this principal may not read it\n", Escaped(path).c_str());
-  }
-  for (const auto& [path, node] : nodes) {
-    const dns::RecordFile file = dns::ParseRecordFile(source.zone, path, node.contents);
-    records += file.records.size();
-    if (!file.problems.empty()) ++bad_files;
-    for (const dns::BadLine& found : file.problems) {
-      problems.push_back({{"path", source.PathOf(path)},
-                          {"line", found.line},
-                          {"message", found.problem.cause},
-                          {"remedy", found.problem.remedy}});
-      if (!context.json) std::printf("%s: %s\n", source.PlaceOf(path, found).c_str(), found.problem.Line().c_str());
-    }
-  }
-  const std::string summary = absl::StrCat("records: ", records, ", files with problems: ", bad_files);
-  std::printf(
-      "%s\n",
-      (context.json ? JsonText({{"records", records}, {"problems", problems}, {"unreadable", unreadable}}) : summary).c_str());
-  std::fflush(stdout);
-  if (bad_files == 0) return net_real::kExitOk;
-  return Report(context,
-                {net_real::kExitBadData, "bad_records", "files with problems are not served", "correct the listed lines"});
-}
 
 class DnsServer {
  public:
-  DnsServer(const Context& context, const DnsSource& source, Duration stale_for, SessionKeeper& keeper, asio::io_context& io)
+  DnsServer(const Context& context, const DnsSource& source, const DnsArgs& args, SessionKeeper& keeper, Daemon& daemon)
       : context_(context),
         source_(source),
         keeper_(keeper),
-        io_(io),
-        follower_(keeper,
-                  {source.zone, source.directory, absl::Nanoseconds(stale_for), [] { return absl::Nanoseconds(net_real::Now()); },
-                   [this](const std::string& path, const auto& problems) { WarnOfFile(path, problems); }}),
-        port_(io, [this](std::string_view query, dns::Transport transport) {
+        daemon_(daemon),
+        follower_(keeper, {.zone = source.zone,
+                           .directory = source.directory,
+                           .stale_for = absl::Nanoseconds(args.stale_for),
+                           .now = [] { return absl::Nanoseconds(net_real::Now()); },
+                           .on_problems = [this](const std::string& path, const auto& problems) { WarnOfFile(path, problems); },
+                           .recheck_acls = absl::Nanoseconds(args.recheck_acls)}),
+        port_(*daemon.io(), [this](std::string_view query, dns::Transport transport) {
+          ++queries_;
           return dns::Respond(follower_.zone(), follower_.usable(), query, transport);
         }) {}
 
   int Run(const std::string& endpoint) {
     if (const std::optional<Failure> failure = port_.Listen(endpoint)) return Report(context_, *failure);
-    const Ticker ticker(io_, absl::ToInt64Nanoseconds(dns::ZoneFollower::kTickEvery), [this] { Tick(); });
+    const Ticker ticker(*daemon_.io(), absl::ToInt64Nanoseconds(dns::ZoneFollower::kTickEvery), [this] { Tick(); });
     const auto over = [this] {
       if (state_ != State::kFresh) NoteFreshness();
       return !fatal_.ok();
     };
-    AwaitSignal([this] { Print("listening", port_.endpoint()); }, over, io_);
+    if (auto failure = daemon_.Start([this](MetricList& list) { Measure(list); })) return Report(context_, *failure);
+    daemon_.Print("listening", port_.endpoint());
+    daemon_.Run(over);
     return Finish(context_, fatal_);
   }
 
  private:
   enum class State : uint8_t { kLoading, kFresh, kStale, kUnusable };
 
-  void Print(const char* event, const std::string& what) const {
-    std::printf("%s\n", (context_.json ? JsonText({{event, what}}) : absl::StrCat(event, " ", what)).c_str());
-    std::fflush(stdout);
+  void Measure(MetricList& list) const {
+    list.Counter("bramah_dns_queries_total", "Queries received").Value(queries_);
+    list.Gauge("bramah_dns_bad_files", "Files with bad lines").Value(uint64_t{follower_.zone().bad_files()});
+    list.Gauge("bramah_dns_answering", "1 unless queries get SERVFAIL for lack of a recent zone")
+        .Value(uint64_t{follower_.usable()});
   }
 
   void WarnOfFile(const std::string& path, const std::vector<dns::BadLine>& problems) const {
     const dns::BadLine& first = problems.front();
     const std::string more =
         problems.size() == 1 ? "" : absl::StrCat(" ('bramah dns check' lists ", problems.size() - 1, " more)");
-    Warn(context_, absl::StrCat(source_.PlaceOf(path, first), ": ", first.problem.cause, more, ", so the file is not served"),
-         first.problem.remedy);
+    const std::string place = PlaceOfLine(source_.PathOf(path), first.line);
+    daemon_.Warn({absl::StrCat(place, ": ", first.problem.cause, more, ", so this version is not served"), first.problem.remedy});
   }
 
   void NoteFreshness() {
     if (!follower_.fresh()) return;
     state_ = State::kFresh;
-    Print("serving", source_.zone.Text());
+    daemon_.SetReady();
+    daemon_.Print("serving", source_.zone.Text());
   }
 
   // Says what keeps the zone from being fresh, whenever that or its consequence changes.
@@ -166,13 +106,15 @@ class DnsServer {
     if (state_ == next && warned_of_ == failure.remedy) return;
     state_ = next;
     warned_of_ = failure.remedy;
-    Warn(context_, (next == State::kStale ? "answers may be stale: " : "queries get SERVFAIL: ") + failure.cause, failure.remedy);
+    daemon_.SetUnready(
+        {(next == State::kStale ? "answers may be stale: " : "queries get SERVFAIL: ") + failure.cause, failure.remedy});
   }
 
   const Context& context_;
   const DnsSource& source_;
   const SessionKeeper& keeper_;
-  asio::io_context& io_;
+  Daemon& daemon_;
+  uint64_t queries_ = 0;
   dns::ZoneFollower follower_;
   dns::DnsPort port_;
   const Time started_at_ = net_real::Now();
@@ -181,7 +123,7 @@ class DnsServer {
   absl::Status fatal_;
 };
 
-int ServeDns(const Context& context, const DnsArgs& args, const DnsSource& source) {
+int ServeDns(const Context& context, const DnsArgs& args, const DnsSource& source, const DaemonOptions& service) {
   if (args.stale_for < absl::ToInt64Nanoseconds(dns::ZoneFollower::kStaleForMin)) {
     return Report(context,
                   UsageFailure("--stale-for is shorter than it takes to confirm that the zone is fresh", "pass 5s or more"));
@@ -191,26 +133,30 @@ int ServeDns(const Context& context, const DnsArgs& args, const DnsSource& sourc
                                         "write an address such as 127.0.0.1:5300 or [::1]:5300"));
   }
   if (const absl::Status status = CheckGlobals(context, source.cell); !status.ok()) return Finish(context, status);
-  std::signal(SIGPIPE, SIG_IGN);  // the server outlives a reader of its output
-  const auto io = std::make_shared<asio::io_context>(1);
+  Daemon daemon(context, "dns", service);
   Options options = OptionsOf(context, source.cell);
   options.total_timeout = absl::InfiniteDuration();
-  options.executor = ExecutorOf(io);
+  options.executor = ExecutorOf(daemon.io());
   absl::StatusOr<SessionKeeper> keeper = SessionKeeper::Start(options);
   if (!keeper.ok()) return Finish(context, keeper.status());
-  return DnsServer(context, source, args.stale_for, *keeper, *io).Run(args.listen);
+  return DnsServer(context, source, args, *keeper, daemon).Run(args.listen);
 }
 
-int RunDns(const Context& context, const DnsArgs& args) {
+int RunDns(const Context& context, const DnsArgs& args, const DaemonOptions& options) {
   const std::optional<dns::Name> zone = dns::Name::FromText(net_real::Trimmed(args.zone));
   if (!zone.has_value()) {
     return Report(context, UsageFailure("--zone: '" + Escaped(args.zone) + "' is not a domain name",
                                         "write dot-separated labels of letters, digits, '-' and '_', as in demo.test"));
   }
+  if (!args.file.empty()) {
+    if (args.action.empty()) return Report(context, UsageFailure("--file is only for checking", "write 'bramah dns check'"));
+    const bool whole = !args.from.empty() && args.as.starts_with(args.from + "/");
+    return CheckLocalDnsFile(context, *zone, args.file, args.as.substr(whole ? args.from.size() + 1 : 0));
+  }
   GlobalName from;
   if (const std::optional<Failure> failure = ParseTarget(args.from, &from)) return Report(context, *failure);
   const DnsSource source{*zone, from.cell, FormatGlobalName(from.cell, from.path)};
-  return args.action.empty() ? ServeDns(context, args, source) : CheckDnsFiles(context, source);
+  return args.action.empty() ? ServeDns(context, args, source, options) : CheckDnsFiles(context, source);
 }
 
 }  // namespace
@@ -219,8 +165,20 @@ void AddDnsVerb(CLI::App& app, Context& context) {
   CLI::App* verb =
       app.add_subcommand("dns", "Serve the files below a directory as a DNS zone: dns [check] --zone NAME --from PATH");
   auto args = std::make_shared<DnsArgs>();
+  MakeDaemonVerb(*verb, context, [args, &context](const DaemonOptions& options) { return RunDns(context, *args, options); });
   verb->add_option("action", args->action, "check: print the invalid lines of all files, and exit")
-      ->check(CLI::IsMember({"check"}));
+      ->check(CLI::IsMember({"check"}))
+      ->configurable(false);
+  const auto check_file = [args, verb, &context](const std::string& file) {
+    args->file = file;
+    context.offline = true;
+    verb->get_option("--from")->required(false);
+  };
+  CLI::Option* const file =
+      verb->add_option_function<std::string>("--file", check_file, "With check: a local file, instead of the cell's");
+  CLI::Option* const as = verb->add_option("--as", args->as, "The path that --file will have below --from, such as shop/web");
+  file->type_name("FILE")->configurable(false)->needs(as);
+  as->type_name("NAME")->configurable(false)->needs(file);
   verb->add_option("--zone", args->zone, "Domain name of the zone, such as demo.test")->required()->type_name("NAME");
   verb->add_option("--from", args->from, "Directory with the zone's files")->required()->type_name("PATH");
   verb->add_option("--listen", args->listen, "Address for UDP and TCP; port 0 selects a free port")
@@ -228,14 +186,14 @@ void AddDnsVerb(CLI::App& app, Context& context) {
       ->type_name("HOST:PORT");
   AddDuration(*verb, "--stale-for", &args->stale_for,
               "How long to keep serving the zone while the cell is unreachable; at least 5s");
+  AddDuration(*verb, "--recheck-acls", &args->recheck_acls, "Time between checks of which files the principal may read");
   verb->footer(
       "The file shop/web has the records of web.shop.ZONE, one on each line: NAME [TTL] TYPE DATA, such as '@ A 192.0.2.1'.\n"
       "NAME is '@' or a name below it. A file +anything adds to the name of its directory. The types are A, AAAA, CNAME,\n"
-      "PTR, SRV and TXT. A file with a bad line is not served.\n\n"
+      "PTR, SRV and TXT. A file with a bad line keeps its earlier records.\n\n"
       "Prints 'listening ADDRESS', then 'serving ZONE' once it is loaded. Until then, and after --stale-for without the\n"
       "cell, queries get SERVFAIL. Whoever reaches the address can query all records that your principal may read.\n"
-      "SIGINT, SIGTERM and SIGHUP stop the server. `check` exits with 65 if it finds a bad line.");
-  verb->callback([args, &context] { context.run = [args, &context] { return RunDns(context, *args); }; });
+      "SIGINT and SIGTERM stop the server. `check` exits with 65 if it finds a bad line.");
 }
 
 }  // namespace bramah::cli

@@ -57,6 +57,10 @@ void ZoneFollower::Probe(Session& session, const std::string& directory, Probed 
 }
 
 void ZoneFollower::Tick() {
+  if (options_.now() - rechecked_at_ >= options_.recheck_acls) {
+    rechecked_at_ = options_.now();
+    tree_.RecheckAcls();
+  }
   if (session_ == nullptr || std::exchange(probing_, true)) return;
   options_.probe(*session_, options_.directory,
                  [this, alive = std::weak_ptr(alive_), sent_at = options_.now()](const absl::StatusOr<Stat>& directory) {

@@ -35,6 +35,7 @@ class ZoneFollower {
     std::function<void(const std::string& path, const std::vector<BadLine>&)> on_problems;  // `path`: below the directory
     // Makes the linearizable read that proves freshness. The simulation wraps it to see each probe.
     std::function<void(Session&, const std::string& directory, Probed)> probe = Probe;
+    absl::Duration recheck_acls = absl::Seconds(10);  // between two checks of what the principal may read
   };
 
   ZoneFollower(SessionKeeper& keeper, Options options);
@@ -66,6 +67,7 @@ class ZoneFollower {
   std::shared_ptr<Session> session_;
   bool loaded_ = false;  // in this session
   bool probing_ = false;
+  absl::Duration rechecked_at_ = options_.now();
   absl::Status probed_;  // the result of the latest probe
   absl::Duration fresh_at_ = -absl::InfiniteDuration();
   absl::Duration next_fresh_at_;  // once a probe succeeds

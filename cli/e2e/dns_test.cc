@@ -146,5 +146,24 @@ TEST_F(DnsTest, UnboundResolvesInnerNamesWithStrictMinimisationAndMixedCase) {
   EXPECT_THAT(Dig({"nothing.shop.demo.test"}), HasSubstr("NXDOMAIN"));
 }
 
+TEST_F(DnsTest, ARunningServerFollowsAcls) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
+  Put("web", "@ A 192.0.2.1");
+  ASSERT_NO_FATAL_FAILURE(Serve({"--listen", "127.0.0.1:0", "--recheck-acls", "1s"}));
+  ASSERT_TRUE(Resolves("web.demo.test", "192.0.2.1\n"));
+  ASSERT_EQ(Run({"acl", "/ls/local/dns/web", "--read", "nobody"}).code, 0);
+  EXPECT_TRUE(Resolves("web.demo.test", ""));
+  ASSERT_EQ(Run({"acl", "/ls/local/dns/web", "--read", "everyone"}).code, 0);
+  EXPECT_TRUE(Resolves("web.demo.test", "192.0.2.1\n"));
+}
+
+TEST_F(DnsTest, ALocalFileIsCheckedWithoutACell) {
+  const std::vector<std::string> check = {"dns", "check", "--zone=demo.test", "--from=/ls/local/dns", "--file=-", "--as=web"};
+  EXPECT_EQ(Run(check, "@ A 192.0.2.1\n").code, 0);
+  const Finished bad = Run(check, "@ A 192.0.2.1\n@ A 192.0.2\n");
+  EXPECT_EQ(bad.code, 65);
+  EXPECT_THAT(bad.out, HasSubstr(":2: invalid A record"));
+}
+
 }  // namespace
 }  // namespace bramah::cli

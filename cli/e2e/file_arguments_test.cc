@@ -78,6 +78,10 @@ std::map<std::string, FileArgument> FileArguments() {
       {"cell up --dir", {kDirectory, "cell up --name other --dir x", "cell", "73 foreign_directory"}},
       {"manual directory", {kDirectory, "manual x", "empty"}},
   };
+  for (const std::string daemon : {"dns", "mirror", "proxy", "members watch"})
+    all[daemon + " --config"] = {kReadsText, daemon + " --config x --print-config", "daemon"};
+  all["dns --file"] = {kReadsBytes, "dns check --zone demo.test --from /ls/local/dns --as web --file x", "records"};
+  if (!HasDns()) std::erase_if(all, [](const auto& row) { return row.first.starts_with("dns"); });
   for (const std::string control : {"status", "heal", "down", "add", "tls accept"})
     all["cell " + control.substr(0, control.find(' ')) + " --dir"] = {kRunningCell, "cell " + control + " --dir x", ""};
   for (const std::string control : {"kill", "pause", "resume", "partition", "remove"})
@@ -115,6 +119,8 @@ class FileArgumentsTest : public ServersTest {
         echo 'bramah session 00000000000000ff 0123456789abcdef0123456789abcdef' > token
         printf '# mine\nsolo endpoints=%s\n' "$BRAMAH_ENDPOINTS" > cells
         printf '# mine\n%s\n' "$BRAMAH_ENDPOINTS" > spares
+        printf '# mine\ntimeout = 5s\n' > daemon
+        echo '@ A 192.0.2.1' > records
         mkdir empty cell
         echo '{"cell": "demo", "endpoints": ["127.0.0.1:1"]}' > cell/cell.json
         b put /ls/local/f 1

@@ -151,5 +151,26 @@ TEST_F(TwoCellsTest, AMirrorLeavesOutWhatFewerMayRead) {
   EXPECT_EQ(Run({"ls", "/ls/east/m"}).out, "open\n");
 }
 
+TEST_F(TwoCellsTest, ADryRunListsEachChangeAndMakesNone) {
+  Put("/ls/global/m/d/a", "1");
+  Put("/ls/east/m/mine/b", "1");
+  EXPECT_EQ(Run({"mirror", "--dry-run", "/ls/global/m", "/ls/east/m"}).code, 78);
+  const std::string out = Run({"mirror", "--dry-run", "--adopt", "/ls/global/m", "/ls/east/m"}).out;
+  for (const char* const line : {"would write /ls/east/m/d/a\n", "would remove /ls/east/m/mine/b\n", "2 to write, 2 to remove"})
+    EXPECT_THAT(out, HasSubstr(line));
+  EXPECT_EQ(Run({"ls", "/ls/east/m/mine"}).out, "b\n");
+  for (const char* const path : {"/ls/east/m.mirror", "/ls/east/m/d"})
+    EXPECT_THAT(Run({"stat", path}).err, HasSubstr("not_found"));
+}
+
+TEST_F(TwoCellsTest, AnUnwritableFileDoesNotStallTheOthers) {
+  Put("/ls/global/m/a", "1");
+  ASSERT_EQ(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/east/m/a", "--write", "nobody"}).code, 0);
+  for (const char* const path : {"/ls/global/m/a", "/ls/global/m/b"}) Put(path, "2");
+  EXPECT_THAT(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).err, HasSubstr("permission_denied"));
+  EXPECT_EQ(Run({"cat", "/ls/east/m/b"}).out, "2");
+}
+
 }  // namespace
 }  // namespace bramah::cli

@@ -6,7 +6,6 @@
 #include "absl/strings/str_cat.h"
 #include "bramah/explanation.h"
 #include "bramah/internal/client/outcome_status.h"
-#include "nlohmann/json.hpp"
 
 namespace bramah::mirror {
 namespace {
@@ -17,67 +16,37 @@ absl::Status Refusal(const char* word, const std::string& cause, const std::stri
   return StatusWith(absl::StatusCode::kFailedPrecondition, word, cause, remedy);
 }
 
-bool Overlap(const std::string& one, const std::string& other) {
-  return one == other || IsBelow(one, other) || IsBelow(other, one);
-}
-
-// What a status file says of its source. All is empty if the text is none.
-struct Origin {
-  explicit Origin(const std::string& text) {
-    const nlohmann::json status = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
-    const auto field = [&status](const char* name) {
-      return status.is_object() && status.contains(name) && status[name].is_string() ? status[name].get<std::string>() : "";
-    };
-    source = field("source");
-    path = ParseGlobalName(source).value_or(GlobalName()).path;
-    cell_id = field("cell_id");
-    read_acl = field("read_acl");
-  }
-  std::string source;
-  std::string path;  // within its cell
-  std::string cell_id;
-  std::string read_acl;
-};
-
-absl::Status OtherAcl(const std::string& source, const std::string& now, const std::string& recorded) {
-  return Refusal("other_acl",
-                 absl::StrCat("the read ACL of ", source, " is '", now, "', but was '", recorded, "' when it was copied"),
-                 absl::StrCat("set it back, or pass --adopt to copy only what has the ACL '", now, "'"));
-}
+constexpr char kEveryone[] = "everyone";
 
 }  // namespace
 
-void Claim::Begin(std::function<void()> claimed) {
+void Claim::Begin(Next claimed) {
   claimed_ = std::move(claimed);
-  Await(source().GetStatAsync(PathOf(settings().source)), [this](const Stat& top) {
-    if (!top.directory) {
-      return Fail(Refusal("not_a_directory", PathOf(settings().source) + " is a file", "name a directory as the source"), true);
-    }
-    read_acl_ = top.acl.read;
-    CheckOverlap();
+  Check([this] { settings().dry_run != nullptr ? Next(claimed_)() : OpenStatus(); });
+}
+
+void Claim::Check(const Next& next) {
+  Await(source().GetStatAsync(PathOf(settings().source)), [this, next](const Stat& top) {
+    const std::string from = PathOf(settings().source);
+    if (!top.directory) return Fail(Refusal("not_a_directory", from + " is a file", "name a directory as the source"), true);
+    const StatusFile before = std::exchange(found_, {from, source().cell_id(), top.acl.read});
+    // The copier goes by read_acl() meanwhile.
+    if (top_.has_value() && !JudgeSource(before).ok()) return Fail(JudgeSource(before), true);
+    if (!found_.Overlaps(target().cell_id(), settings().target.path)) return CheckOrigins(settings().source.path, next);
+    Fail(Refusal("overlap", from + " and " + PathOf(settings().target) + " overlap", "name a target outside the source"), true);
   });
 }
 
-void Claim::CheckOverlap() {
-  if (source().cell_id() != target().cell_id() || !Overlap(settings().source.path, settings().target.path)) {
-    return CheckOrigins(settings().source.path);
-  }
-  Fail(Refusal("overlap", absl::StrCat(PathOf(settings().source), " and ", PathOf(settings().target), " overlap"),
-               "name a target outside the source"),
-       true);
-}
-
 // The source may be a copy, or lie within one. Copying that back would overwrite the original, or make it grow without end.
-void Claim::CheckOrigins(const std::string& path) {
-  if (path == "/") return CheckAncestors(settings().target.path);
+void Claim::CheckOrigins(const std::string& path, const Next& next) {
+  if (path == "/") return CheckAncestors(settings().target.path, next);
   const std::string copy = PathOf({settings().source.cell, path});
-  source().ReadAsync(copy + kStatusSuffix).Then(WhileAlive([this, path, copy](const absl::StatusOr<File>& status) {
+  source().ReadAsync(copy + kStatusSuffix).Then(WhileAlive([this, path, copy, next](const absl::StatusOr<File>& status) {
     if (absl::IsDeadlineExceeded(status.status()) || absl::IsUnavailable(status.status())) return Fail(status.status());
-    const Origin origin(status.ok() ? status->contents : "");
+    const StatusFile origin = StatusFile::Parse(status.ok() ? status->contents : "");
     const std::string& whole = settings().source.path;
-    const std::string original = whole == path ? origin.path : PathBelow(origin.path, whole.substr(path.size() + 1));
-    if (origin.cell_id != target().cell_id() || !Overlap(original, settings().target.path)) {
-      return CheckOrigins(std::string(ParentPath(path)));
+    if (!origin.Overlaps(target().cell_id(), settings().target.path, whole == path ? "" : whole.substr(path.size() + 1))) {
+      return CheckOrigins(std::string(ParentPath(path)), next);
     }
     Fail(Refusal("overlap", absl::StrCat(copy, " is itself a copy of ", origin.source, ", which overlaps the target"),
                  "swap the two, or remove " + copy + kStatusSuffix + " once that mirror is stopped"),
@@ -86,46 +55,117 @@ void Claim::CheckOrigins(const std::string& path) {
 }
 
 // The mirror of an enclosing copy would remove whatever this one writes.
-void Claim::CheckAncestors(const std::string& path) {
+void Claim::CheckAncestors(const std::string& path, const Next& next) {
   const std::string parent(ParentPath(path));
-  if (parent == "/") return FindStatus();
+  if (parent == "/") return LookAtTarget(next);
   const std::string above = PathOf({settings().target.cell, parent});
-  target().GetStatAsync(above + kStatusSuffix).Then(WhileAlive([this, parent, above](const absl::StatusOr<Stat>& status) {
-    if (absl::IsNotFound(status.status()) || absl::IsInvalidArgument(status.status())) return CheckAncestors(parent);
+  target().GetStatAsync(above + kStatusSuffix).Then(WhileAlive([this, parent, above, next](const absl::StatusOr<Stat>& status) {
+    if (absl::IsNotFound(status.status()) || absl::IsInvalidArgument(status.status())) return CheckAncestors(parent, next);
     if (!status.ok() && !absl::IsPermissionDenied(status.status())) return Fail(status.status());
     Fail(Refusal("overlap", absl::StrCat(PathOf(settings().target), " is inside the copy ", above), "name a target outside it"),
          true);
   }));
 }
 
-void Claim::FindStatus() {
-  Handle::OpenAsync(target(), StatusPath()).Then(WhileAlive([this](absl::StatusOr<Handle> status) {
-    if (absl::IsNotFound(status.status())) return CreateStatus();
-    if (!status.ok()) return Fail(status.status());
-    status_ = *std::move(status);
-    CheckTop([this](bool /*newer*/) { Verify([this] { Acquire(/*waits=*/false); }); });
+// Before the status file, which another mirror writes no later than it creates the top.
+void Claim::LookAtTarget(const Next& next) {
+  target().GetStatAsync(PathOf(settings().target)).Then(WhileAlive([this, next](const absl::StatusOr<Stat>& top) {
+    if (!top.ok() && !absl::IsNotFound(top.status())) return Fail(top.status());
+    top_stat_ = top.value_or(Stat());
+    found_.target_instance = top_stat_.instance;
+    found_.target_acl = top_stat_.acl.read;
+    if (!top.ok()) return FindInheritedAcl(settings().target.path, next);
+    if (top->directory) return LookAtStatus(next);
+    Fail(Refusal("not_a_directory", PathOf(settings().target) + " is a file", "name a directory as the target"), true);
   }));
 }
 
-// Another candidate may be faster. It creates the status file before anything else, so a second look tells.
-void Claim::CreateStatus() {
-  target().GetStatAsync(PathOf(settings().target)).Then(WhileAlive([this](const absl::StatusOr<Stat>& top) {
-    if (!top.ok() && !absl::IsNotFound(top.status())) return Fail(top.status());
-    if (top.ok() && !top->directory) {
-      return Fail(Refusal("not_a_directory", PathOf(settings().target) + " is a file", "name a directory as the target"), true);
-    }
-    if (top.ok() && top->children > 0 && !settings().adopt) {
-      return target().GetStatAsync(StatusPath()).Then(WhileAlive([this](const absl::StatusOr<Stat>& status) {
-        if (!absl::IsNotFound(status.status())) return FindStatus();
-        Fail(Refusal("foreign_target", PathOf(settings().target) + " is not empty and is not a copy", kAdopt), true);
-      }));
-    }
-    const OpenOptions create{.create = Create::kIfMissing, .contents = StatusText(nullptr), .parents = true};
-    Await(Handle::OpenAsync(target(), StatusPath(), create), [this](Handle status) {
-      status_ = std::move(status);
-      Verify([this] { Acquire(/*waits=*/false); });
-    });
+void Claim::FindInheritedAcl(const std::string& path, const Next& next) {
+  const GlobalName parent{settings().target.cell, std::string(ParentPath(path))};
+  target().GetStatAsync(PathOf(parent)).Then(WhileAlive([this, parent, next](const absl::StatusOr<Stat>& stat) {
+    if (absl::IsNotFound(stat.status())) return FindInheritedAcl(parent.path, next);
+    if (!stat.ok()) return Fail(stat.status());
+    found_.target_acl = stat->acl.read;
+    LookAtStatus(next);
   }));
+}
+
+void Claim::LookAtStatus(const Next& next) {
+  target().GetStatAsync(StatusPath()).Then(WhileAlive([this, next](const absl::StatusOr<Stat>& stat) {
+    status_stat_ = stat.value_or(Stat());
+    if (absl::IsNotFound(stat.status())) return Judge(std::nullopt, next);
+    if (!stat.ok()) return Fail(stat.status());
+    if (stat->directory) {
+      return Fail(Refusal("foreign_target", StatusPath() + " is a directory", "name another target, or remove it"), true);
+    }
+    Await(target().ReadAsync(StatusPath()), [this, next](const File& file) { Judge(StatusFile::Parse(file.contents), next); });
+  }));
+}
+
+void Claim::Judge(std::optional<StatusFile> recorded, const Next& next) {
+  const bool starts = binding_.target_cell_id.empty();
+  const std::string record = recorded.has_value() ? recorded->Text() : "";
+  if (starts) binding_ = {found_, target().cell_id(), settings().adopt, record};
+  const bool restored = binding_.target_cell_id != target().cell_id();
+  recorded_ = record == found_.Text();
+  const bool as_at_start = !restored && record == binding_.overridden && binding_.status.Text() == found_.Text();
+  binding_.adopts = binding_.adopts && !recorded_ && as_at_start;
+  if (binding_.adopts) return next();
+  absl::Status refusal;
+  if (!recorded.has_value() && top_stat_.children > 0) {
+    refusal = Refusal("foreign_target", PathOf(settings().target) + " is not empty and is not a copy", kAdopt);
+  }
+  StatusFile bound = std::move(recorded).value_or(binding_.status);
+  if (restored && binding_.status.target_acl != kEveryone) bound.target_acl = binding_.status.target_acl;
+  refusal.Update(JudgeSource(bound));
+  refusal.Update(JudgeTarget(bound));
+  if (!refusal.ok() && starts) binding_ = {};
+  if (!refusal.ok()) return Fail(refusal, true);
+  binding_ = {found_, target().cell_id()};
+  next();
+}
+
+absl::Status Claim::JudgeSource(const StatusFile& recorded) const {
+  const std::string copy = PathOf(settings().target);
+  if (recorded.cell_id.empty()) return Refusal("foreign_target", StatusPath() + " is not a mirror status file", kAdopt);
+  if (recorded.source_path() != settings().source.path)
+    return Refusal("foreign_target", copy + " is a copy of " + recorded.source, kAdopt);
+  if (recorded.cell_id != found_.cell_id) {
+    return Refusal("other_source",
+                   absl::StrCat(copy, " is a copy from the cell with the id ", recorded.cell_id, ", but the source has the id ",
+                                found_.cell_id),
+                   "check the source's endpoints, or pass --adopt if that cell was restored");
+  }
+  if (recorded.read_acl == found_.read_acl) return absl::OkStatus();
+  return Refusal("other_acl",
+                 absl::StrCat("the read ACL of ", found_.source, " is '", found_.read_acl, "', but was '", recorded.read_acl,
+                              "' when it was copied"),
+                 absl::StrCat("set it back, or pass --adopt to copy only what has the ACL '", found_.read_acl, "'"));
+}
+
+absl::Status Claim::JudgeTarget(const StatusFile& recorded) const {
+  const std::string copy = PathOf(settings().target);
+  const uint64_t top = top_stat_.instance;
+  const bool accepted = top == binding_.status.target_instance && top_stat_.children == 0;  // as prepared before the start
+  // Instances are log positions. An older top was replaced by another mirror after this one had looked.
+  if (!accepted && top > recorded.target_instance.value_or(status_stat_.written_at)) {
+    return Refusal("foreign_target", copy + " was created after the last copy", kAdopt);
+  }
+  const std::string& former = recorded.target_acl;
+  if (former.empty() || former == kEveryone || former == found_.target_acl) return absl::OkStatus();
+  return Refusal(
+      "other_acl",
+      absl::StrCat("the read ACL of ", copy, top == 0 ? " would be '" : " is '", found_.target_acl, "', but the copy had '",
+                   former, "'"),
+      top == 0 ? "create the target with that ACL and restart the mirror, or pass --adopt" : "set it back, or pass --adopt");
+}
+
+void Claim::OpenStatus() {
+  const OpenOptions create{.create = Create::kIfMissing, .contents = found_.Text(), .parents = true};
+  Await(Handle::OpenAsync(target(), StatusPath(), create), [this](Handle status) {
+    status_ = std::move(status);
+    Acquire(/*waits=*/false);
+  });
 }
 
 void Claim::Acquire(bool waits) {
@@ -137,81 +177,60 @@ void Claim::Acquire(bool waits) {
     }
     if (!lock.ok()) return Fail(lock.status());
     lock_ = *std::move(lock);
-    CheckTop([this](bool newer) {
-      Verify([this, newer] {  // its former holder may have adopted it
-        if (!settings().adopt && !newer) return claimed_();
-        Await(Marked().CommitAsync(target()), [this](const Batch::Result&) { claimed_(); });
-      });
-    });
+    Check([this] { TakeTop(); });
   }));
 }
 
-// A mirror writes the status file whenever it creates the top or takes an empty one, so a newer top is not its own.
-void Claim::CheckTop(const std::function<void(bool newer)>& next) {
-  target().GetStatAsync(PathOf(settings().target)).Then(WhileAlive([this, next](const absl::StatusOr<Stat>& top) {
-    if (!top.ok() && !absl::IsNotFound(top.status())) return Fail(top.status());
-    Await(status_->GetStatAsync(), [this, top, next](const Stat& status) {
-      if (status.directory) {
-        return Fail(Refusal("foreign_target", StatusPath() + " is a directory", "name another target, or remove it"), true);
-      }
-      const bool newer = top.ok() && top->instance > status.written_at;
-      if (!newer || top->children == 0 || settings().adopt) return next(newer);
-      Fail(Refusal("foreign_target", PathOf(settings().target) + " is not empty, and was created after the last copy", kAdopt),
-           true);
-    });
+void Claim::TakeTop() {
+  if (top_stat_.instance == 0) {
+    found_.target_instance.reset();
+    Batch create = Guarded().Write(*status_, found_.Text()).CreateDirectory(PathOf(settings().target));
+    return Await(create.CommitAsync(target()), [this](const Batch::Result&) { Check([this] { TakeTop(); }); });
+  }
+  Await(Handle::OpenAsync(target(), PathOf(settings().target), {.write = false}), [this](Handle top) {
+    if (top.instance() != top_stat_.instance) return Check([this] { TakeTop(); });
+    top_ = std::move(top);
+    Record(claimed_);
+  });
+}
+
+void Claim::Recheck(const Next& next) {
+  Check([this, next] {
+    if (top_->instance() == top_stat_.instance) return Record(next);
+    Fail(StatusOf(v1::STALE_HANDLE, PathOf(settings().target)));
+  });
+}
+
+void Claim::Record(const Next& next) {
+  if (recorded_) return ProtectStatus(next);
+  Await(Guarded().Write(*status_, found_.Text()).CommitAsync(target()), [this, next](const Batch::Result&) {
+    binding_.adopts = false;
+    ProtectStatus(next);
+  });
+}
+
+// Whoever may write the status file can stop the mirror. A principal that may not restrict it mirrors all the same.
+void Claim::ProtectStatus(const Next& next) {
+  const std::string writers = top_stat_.acl.write;
+  if (writers == kEveryone || status_stat_.acl.write != kEveryone) return Next(next)();
+  Handle::OpenAsync(target(), StatusPath(), {.change_acl = true}).Then(WhileAlive([this, writers, next](auto status) {
+    if (!status.ok()) return next();
+    status->SetAclAsync({.write = writers, .change = writers}).Then(WhileAlive([status, next](const absl::Status&) { next(); }));
   }));
-}
-
-void Claim::Verify(const std::function<void()>& next) {
-  if (settings().adopt) return next();
-  Await(status_->ReadAsync(), [this, next](const File& status) {
-    const Origin origin(status.contents);
-    const std::string copy = PathOf(settings().target);
-    if (origin.cell_id.empty())
-      return Fail(Refusal("foreign_target", StatusPath() + " is not a mirror status file", kAdopt), true);
-    if (origin.path != settings().source.path)
-      return Fail(Refusal("foreign_target", copy + " is a copy of " + origin.source, kAdopt), true);
-    if (origin.cell_id != source().cell_id()) {
-      return Fail(Refusal("other_source",
-                          absl::StrCat(copy, " is a copy from the cell with the id ", origin.cell_id,
-                                       ", but the source has the id ", source().cell_id()),
-                          "check the source's endpoints, or pass --adopt if that cell was restored"),
-                  true);
-    }
-    origin.read_acl == read_acl_ ? next() : Fail(OtherAcl(PathOf(settings().source), read_acl_, origin.read_acl), true);
-  });
-}
-
-void Claim::CheckSource(const std::function<void()>& next) {
-  Await(source().GetStatAsync(PathOf(settings().source)), [this, next](const Stat& top) {
-    top.acl.read == read_acl_ ? next() : Fail(OtherAcl(PathOf(settings().source), top.acl.read, read_acl_), true);
-  });
 }
 
 Batch Claim::Guarded() const {
   Batch batch;
   batch.IfThere(*status_);
+  if (top_.has_value()) batch.IfThere(*top_);
   return batch;
 }
 
-Batch Claim::Marked() const {
-  Batch batch = Guarded();
-  batch.Write(*status_, StatusText(nullptr));
-  return batch;
-}
-
-void Claim::WriteStatus(const Tally& tally, const std::function<void()>& next) {
-  Await(Guarded().Write(*status_, StatusText(&tally)).CommitAsync(target()), [next](const Batch::Result&) { next(); });
-}
-
-std::string Claim::StatusText(const Tally* equal) const {
-  nlohmann::ordered_json status = {
-      {"source", PathOf(settings().source)}, {"cell_id", source().cell_id()}, {"read_acl", read_acl_}};
-  if (equal != nullptr) {
-    status["equal_at"] = absl::FormatTime("%Y-%m-%dT%H:%M:%SZ", settings().date(), absl::UTCTimeZone());
-    status["left_out"] = equal->left_out;
-  }
-  return status.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
+void Claim::WriteStatus(const Tally& tally, const Next& next) {
+  StatusFile status = found_;
+  status.equal_at = settings().date();
+  status.left_out = tally.left_out;
+  Await(Guarded().Write(*status_, status.Text()).CommitAsync(target()), [next](const Batch::Result&) { next(); });
 }
 
 }  // namespace bramah::mirror

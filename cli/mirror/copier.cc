@@ -12,6 +12,8 @@ namespace {
 // The limits of a Batch.
 constexpr size_t kChangesPerBatch = 64;
 constexpr size_t kBytesPerBatch = 256 << 10;
+constexpr size_t kReadsMax = 128;  // in flight
+constexpr absl::Duration kBusyPause = absl::Milliseconds(20);
 
 std::string ChildOf(const std::string& directory, const std::string& name) {
   return directory.empty() ? name : directory + "/" + name;
@@ -32,22 +34,14 @@ bool HasChanged(const absl::Status& status) {
 
 void Copier::Begin() {
   directories_.try_emplace("");
-  Rescan();
+  Scan();
 }
 
 // No event tells of a changed ACL, or of a change that somebody else has made in the copy.
-void Copier::Rescan() {
-  claim_.CheckSource(WhileAlive([this] {
-    settings().after(settings().rescan, WhileAlive([this] { Rescan(); }));
-    reports_ = true;
-    for (const auto& [name, directory] : directories_) MarkDirty(name);
-    Continue();
-  }));
-}
-
-void Copier::MarkDirty(const std::string& directory) {
-  const auto found = directories_.find(directory);
-  if (found != directories_.end() && !std::exchange(found->second.dirty, true)) dirty_.push_back(directory);
+void Copier::Scan() {
+  scans_ = true;
+  for (const auto& [name, directory] : directories_) queue_.Push({name, /*scans=*/true});
+  Continue();
 }
 
 void Copier::Forget(const std::string& directory) {
@@ -56,173 +50,247 @@ void Copier::Forget(const std::string& directory) {
 }
 
 void Copier::Continue() {
-  if (busy_) return;
-  while (!dirty_.empty()) {
-    const std::string name = std::move(dirty_.front());
-    dirty_.pop_front();
-    const auto directory = directories_.find(name);
-    if (directory == directories_.end() || !std::exchange(directory->second.dirty, false)) continue;
-    busy_ = true;
-    return directory->second.watch.has_value() ? List(name) : Watch(name);
+  while (const std::optional<Job> job = queue_.Pop()) {
+    const auto directory = directories_.find(job->directory);
+    if (directory == directories_.end()) {
+      queue_.Finish(*job);
+      continue;
+    }
+    const Next more = WhileAlive([this] { Continue(); });  // a call that fails at once destroys this object
+    directory->second.watch.has_value() || dry() ? List(*job) : Watch(*job);
+    return more();
   }
-  const bool compared_all = std::exchange(reports_, false);
-  Tally tally = std::exchange(tally_, Tally());
-  for (const auto& [name, directory] : directories_) tally.left_out += directory.left_out;
-  if (!compared_all) return tally.written + tally.removed == 0 ? void() : settings().on_equal(tally);
-  busy_ = true;
-  claim_.WriteStatus(tally, WhileAlive([this, tally] {
-                       settings().on_equal(tally);
-                       Finish();
-                     }));
+  if (scans_ ? !queue_.scanning() : queue_.idle() && tally_.written + tally_.removed > 0) Report(std::exchange(scans_, false));
 }
 
-void Copier::Finish() {
-  busy_ = false;
+void Copier::Report(bool scanned) {
+  Tally tally = std::exchange(tally_, Tally());
+  absl::Status denied;
+  for (const auto& [name, directory] : directories_) {
+    tally.left_out += directory.left_out;
+    denied.Update(directory.denied);
+  }
+  const Next tell = WhileAlive([this, tally, denied, scanned] {
+    if (scanned && !dry()) settings().after(settings().rescan, WhileAlive([this] { claim_.Recheck([this] { Scan(); }); }));
+    denied.ok() ? settings().on_equal(tally) : settings().on_problem(denied, /*refused=*/false);
+  });
+  if (scanned && denied.ok() && !dry()) return claim_.WriteStatus(tally, tell);
+  tell();
+}
+
+void Copier::Finish(const Job& job) {
+  queue_.Finish(job);
   Continue();
 }
 
-void Copier::Watch(const std::string& directory) {
-  const auto on_event = [this, directory](const Happening& happening) {
+void Copier::Watch(const Job& job) {
+  const auto on_event = [this, directory = job.directory](const Happening& happening) {
     const auto found = directories_.find(directory);
     if (happening.event == kRemoved && found != directories_.end()) found->second.watch.reset();
-    MarkDirty(directory);
+    queue_.Push({.directory = directory, .urgent = true});
     Continue();
   };
   const OpenOptions options{
       .write = false, .events = kChildrenChanged | kRemoved, .on_event = WhileAlive(on_event), .observe = true};
-  Handle::OpenAsync(source(), PathOf(settings().source, directory), options)
-      .Then(WhileAlive([this, directory](absl::StatusOr<Handle> watch) {
-        if (!watch.ok()) return Missed(directory, watch.status());
-        directories_.at(directory).watch = *std::move(watch);
-        List(directory);
+  Handle::OpenAsync(source(), PathOf(settings().source, job.directory), options)
+      .Then(WhileAlive([this, job](absl::StatusOr<Handle> watch) {
+        // Starting over would only reach the limit again, so scans alone keep such a directory equal.
+        const bool limited = Explain(watch.status()).word == "too_many_handles";
+        if (!watch.ok() && !limited) return Missed(job, watch.status());
+        if (watch.ok() && directories_.contains(job.directory)) directories_.at(job.directory).watch = *std::move(watch);
+        List(job);
       }));
 }
 
-void Copier::List(const std::string& directory) {
-  Pending<Listing> copy = ListDetailed(target(), PathOf(settings().target, directory));
-  ListDetailed(source(), PathOf(settings().source, directory))
-      .Then(WhileAlive([this, directory, copy](absl::StatusOr<Listing> wanted) {
-        if (!wanted.ok()) return Missed(directory, wanted.status());
-        Pending(copy).Then(WhileAlive([this, directory, wanted = *std::move(wanted)](const absl::StatusOr<Listing>& present) {
-          if (present.ok()) return Compare(directory, wanted, *present);
-          if (!directory.empty() || !absl::IsNotFound(present.status())) return Missed(directory, present.status());
-          Await(claim_.Marked().CreateDirectory(PathOf(settings().target)).CommitAsync(target()),
-                [this, wanted](const Batch::Result&) { Compare("", wanted, {}); });
+void Copier::List(const Job& job) {
+  Pending<Listing> copy = ListDetailed(target(), PathOf(settings().target, job.directory));
+  ListDetailed(source(), PathOf(settings().source, job.directory))
+      .Then(WhileAlive([this, job, copy](absl::StatusOr<Listing> listed) {
+        if (!listed.ok()) return Missed(job, listed.status());
+        const auto wanted = std::make_shared<Listing>(*std::move(listed));
+        Pending(copy).Then(WhileAlive([this, job, wanted](const absl::StatusOr<Listing>& present) {
+          if (!present.ok() && !(dry() && HasChanged(present.status()))) return Missed(job, present.status());
+          FindCopies(job, wanted, 0, [this, job, wanted, present] { Compare(job, *wanted, present.value_or(Listing())); });
         }));
       }));
 }
 
-void Copier::Missed(const std::string& directory, const absl::Status& status) {
-  if (directory.empty() || !HasChanged(status)) return Fail(status);
-  Forget(directory);
-  MarkDirty(ParentOf(directory));
-  Finish();
+void Copier::Missed(const Job& job, const absl::Status& status) {
+  if (job.directory.empty() || (!HasChanged(status) && !absl::IsPermissionDenied(status))) return Fail(status);
+  const auto parent = directories_.find(ParentOf(job.directory));
+  if (absl::IsPermissionDenied(status)) {
+    NoteDenied(job, status);
+  } else {
+    Forget(job.directory);
+    // If the parent's job may not create it, another one would not either.
+    if (parent != directories_.end() && parent->second.denied.ok()) queue_.Push({parent->first, job.scans, job.urgent});
+  }
+  Finish(job);
 }
 
-void Copier::Compare(const std::string& directory, const Listing& wanted, const Listing& present) {
+void Copier::NoteDenied(const Job& job, const absl::Status& status) {
+  if (const auto found = directories_.find(job.directory); found != directories_.end()) found->second.denied.Update(status);
+}
+
+// Mirrors that copied each other's copies would never end. Status files are copied too, so this also ends longer cycles.
+void Copier::FindCopies(const Job& job, const std::shared_ptr<Listing>& wanted, size_t next, const Next& found) {
+  while (next < wanted->size() && ((*wanted)[next].directory || !(*wanted)[next].name.ends_with(kStatusSuffix))) ++next;
+  if (next == wanted->size()) return found();
+  const std::string name = (*wanted)[next].name;
+  source().ReadAsync(PathOf(settings().source, ChildOf(job.directory, name))).Then(WhileAlive([=, this](const auto& file) {
+    if (!file.ok() && !HasChanged(file.status()) && !absl::IsPermissionDenied(file.status())) return Fail(file.status());
+    const bool loops = file.ok() && StatusFile::Parse(file->contents).Overlaps(target().cell_id(), settings().target.path);
+    for (DetailedEntry& entry : *wanted) {
+      if (loops && (entry.name == name || entry.name + kStatusSuffix == name)) entry.read_acl = "/";  // matches no ACL
+    }
+    FindCopies(job, wanted, next + 1, found);
+  }));
+}
+
+void Copier::Compare(const Job& job, const Listing& wanted, const Listing& present) {
   const auto is_plain = [](const DetailedEntry& entry) { return entry.read_acl.empty(); };
   if (std::any_of(wanted.begin(), wanted.end(), is_plain) || std::any_of(present.begin(), present.end(), is_plain)) {
     return Fail(
         StatusWith(absl::StatusCode::kUnimplemented, "unsupported", "a master does not report checksums", "upgrade both cells"));
   }
+  if (!directories_.contains(job.directory)) return Finish(job);
+  directories_.at(job.directory).denied = absl::OkStatus();
+  uint64_t& left_out = directories_.at(job.directory).left_out = 0;
   std::map<std::string, const DetailedEntry*> unmatched;
   for (const DetailedEntry& entry : present) unmatched[entry.name] = &entry;
   const auto changes = std::make_shared<Changes>();
-  uint64_t& left_out = directories_.at(directory).left_out = 0;
+  Changes replacements;  // of nodes of the other kind, which are removed first
+  std::vector<std::string> to_compare;
   for (const DetailedEntry& entry : wanted) {
-    const std::string name = ChildOf(directory, entry.name);
+    const std::string name = ChildOf(job.directory, entry.name);
     const auto copy = unmatched.find(entry.name);
     if (entry.read_acl != claim_.read_acl()) {
       ++left_out;
-    } else if (copy != unmatched.end() && copy->second->directory != entry.directory) {
-      MarkDirty(directory);  // it is removed now, and made in the next round
-    } else {
-      const bool missing = copy == unmatched.end();
-      const bool differs = missing || copy->second->checksum != entry.checksum || copy->second->size != entry.size;
-      if (entry.directory ? missing : differs)
-        changes->push_back({entry.directory ? Change::kMakeDirectory : Change::kCopy, name, entry.size});
-      if (entry.directory && (directories_.try_emplace(name).second || missing)) MarkDirty(name);
-      if (!missing) unmatched.erase(copy);
+      continue;
     }
+    const bool replaces = copy != unmatched.end() && copy->second->directory != entry.directory;
+    const bool missing = copy == unmatched.end() || replaces;
+    const bool differs = missing || copy->second->checksum != entry.checksum || copy->second->size != entry.size;
+    const Change change{entry.directory ? Change::kMakeDirectory : Change::kCopy, name, entry.size};
+    if (entry.directory ? missing : differs) (replaces ? replacements : *changes).push_back(change);
+    if (entry.directory && (missing || !directories_.contains(name))) to_compare.push_back(name);
+    if (!missing) unmatched.erase(copy);
   }
   for (const auto& [child, entry] : unmatched) {
-    Forget(ChildOf(directory, child));
-    changes->push_back({entry->directory ? Change::kRemoveTree : Change::kRemove, ChildOf(directory, child)});
+    Forget(ChildOf(job.directory, child));
+    changes->push_back({entry->directory ? Change::kRemoveTree : Change::kRemove, ChildOf(job.directory, child)});
   }
-  Apply(directory, changes, [this] { Finish(); });
+  const Next descend = [this, job, to_compare] {
+    for (const std::string& name : directories_.contains(job.directory) ? to_compare : std::vector<std::string>()) {
+      directories_.try_emplace(name);
+      queue_.Push({name, job.scans, job.urgent && !job.scans});
+    }
+    Finish(job);
+  };
+  Apply(job, changes, [this, job, replacements, descend] { Apply(job, std::make_shared<Changes>(replacements), descend); });
 }
 
-void Copier::Apply(const std::string& directory, const std::shared_ptr<Changes>& changes, const Next& next) {
+void Copier::Apply(const Job& job, const std::shared_ptr<Changes>& changes, const Next& next) {
+  for (; dry() && !changes->empty() && changes->front().kind != Change::kRemoveTree; changes->pop_front()) {
+    const Change::Kind kind = changes->front().kind;
+    ++(kind == Change::kRemove ? tally_.removed : tally_.written);
+    settings().dry_run(kind == Change::kRemove ? "remove" : "write", PathOf(settings().target, changes->front().name));
+  }
   if (changes->empty()) return next();
-  const Next go_on = [this, directory, changes, next] { Apply(directory, changes, next); };
+  const Next go_on = [this, job, changes, next] { Apply(job, changes, next); };
   if (changes->front().kind == Change::kRemoveTree) {
+    // A job in that tree could bring a file back. It is forgotten, so no other one starts there.
+    if (queue_.IsBusyAt(changes->front().name)) return settings().after(kBusyPause, WhileAlive(go_on));
     changes->front().kind = Change::kRemove;
-    return Empty(changes->front().name, go_on);
+    return Empty(job, changes->front().name, go_on);
   }
-  struct Chunk {
-    Changes changes;
-    std::vector<absl::StatusOr<DetailedFile>> files;  // by change
-    size_t unread = 1;
-  };
-  const auto chunk = std::make_shared<Chunk>();
-  for (size_t bytes = 0; !changes->empty() && chunk->changes.size() < kChangesPerBatch; changes->pop_front()) {
+  const auto chunk = std::make_shared<Changes>();
+  for (size_t bytes = 0; !changes->empty() && chunk->size() < kChangesPerBatch; changes->pop_front()) {
     bytes += changes->front().size;
-    if (changes->front().kind == Change::kRemoveTree || (bytes > kBytesPerBatch && !chunk->changes.empty())) break;
-    chunk->changes.push_back(changes->front());
+    if (changes->front().kind == Change::kRemoveTree || (bytes > kBytesPerBatch && !chunk->empty())) break;
+    chunk->push_back(changes->front());
   }
-  chunk->files.resize(chunk->changes.size());
-  const Next count_down = WhileAlive([this, directory, chunk, go_on] {
-    if (--chunk->unread == 0) Commit(directory, chunk->changes, chunk->files, go_on);
-  });
-  for (size_t i = 0; i < chunk->changes.size(); ++i) {
-    if (chunk->changes[i].kind != Change::kCopy) continue;
-    ++chunk->unread;
-    ++tally_.read;
-    ReadDetailed(source(), PathOf(settings().source, chunk->changes[i].name))
-        .Then([chunk, i, count_down](absl::StatusOr<DetailedFile> file) {
-          chunk->files[i] = std::move(file);
-          count_down();
-        });
-  }
-  count_down();
+  Read(job, chunk, [this, job, chunk, go_on] { Commit(job, *chunk, go_on); });
 }
 
 // A Batch is judged by the state before it, so children go in earlier ones than their directory.
-void Copier::Empty(const std::string& directory, const Next& next) {
-  Await(ListDetailed(target(), PathOf(settings().target, directory)), [this, directory, next](const Listing& present) {
+void Copier::Empty(const Job& job, const std::string& directory, const Next& next) {
+  ListDetailed(target(), PathOf(settings().target, directory)).Then(WhileAlive([=, this](const absl::StatusOr<Listing>& present) {
+    if (!present.ok() && !absl::IsPermissionDenied(present.status())) return Fail(present.status());
+    NoteDenied(job, present.status());
     const auto changes = std::make_shared<Changes>();
-    for (const DetailedEntry& entry : present) {
+    for (const DetailedEntry& entry : present.value_or(Listing())) {
       changes->push_back({entry.directory ? Change::kRemoveTree : Change::kRemove, ChildOf(directory, entry.name)});
     }
-    Apply(directory, changes, next);
-  });
+    Apply(job, changes, next);
+  }));
+}
+
+void Copier::Read(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next) {
+  const auto unread = std::make_shared<size_t>(0);
+  for (Change& change : *chunk) {
+    if (change.kind != Change::kCopy) continue;
+    ++*unread;
+    const auto done = WhileAlive([this, chunk, &change, unread, next](absl::StatusOr<DetailedFile> file) {
+      const Next more = WhileAlive([this] { StartReads(); });
+      change.file = std::move(file);
+      --reading_;
+      if (--*unread == 0) next();
+      more();
+    });
+    const Next read = [this, &change, done] { ReadDetailed(source(), PathOf(settings().source, change.name)).Then(done); };
+    reads_.insert(job.urgent ? reads_.begin() : reads_.end(), read);
+  }
+  *unread == 0 ? next() : StartReads();
+}
+
+void Copier::StartReads() {
+  std::vector<Next> due;
+  for (; reading_ < kReadsMax && !reads_.empty(); reads_.pop_front(), ++reading_) due.emplace_back(WhileAlive(reads_.front()));
+  tally_.read += due.size();
+  for (const Next& read : due) read();
 }
 
 // A file that is no longer as it was listed waits for the next listing.
-void Copier::Commit(const std::string& directory, const Changes& changes, const std::vector<absl::StatusOr<DetailedFile>>& files,
-                    const Next& next) {
+void Copier::Commit(const Job& job, const Changes& changes, const Next& next) {
   Batch batch = claim_.Guarded();
   size_t bytes = 0;
-  bool any = false;
-  for (size_t i = 0; i < changes.size(); ++i) {
-    const std::string path = PathOf(settings().target, changes[i].name);
-    const absl::StatusOr<DetailedFile>& file = files[i];
-    if (changes[i].kind == Change::kCopy) {
+  Changes made;
+  for (const Change& change : changes) {
+    const std::string path = PathOf(settings().target, change.name);
+    const absl::StatusOr<DetailedFile>& file = change.file;
+    if (change.kind == Change::kCopy) {
       if (!file.ok() && !HasChanged(file.status())) return Fail(file.status());
       if (!file.ok() || file->read_acl != claim_.read_acl() || bytes + file->contents.size() > kBytesPerBatch) {
-        MarkDirty(directory);
+        queue_.Push(job);
         continue;
       }
       bytes += file->contents.size();
       batch.Write(path, file->contents);
     } else {
-      changes[i].kind == Change::kRemove ? batch.Remove(path) : batch.CreateDirectory(path);
+      change.kind == Change::kRemove ? batch.Remove(path) : batch.CreateDirectory(path);
     }
-    ++(changes[i].kind == Change::kRemove ? tally_.removed : tally_.written);
-    any = true;
+    made.push_back(change);
   }
-  if (!any) return next();
-  Await(batch.CommitAsync(target()), [next](const Batch::Result&) { next(); });
+  if (made.empty()) return next();
+  batch.CommitAsync(target()).Then(WhileAlive([this, job, made, next](const absl::StatusOr<Batch::Result>& result) {
+    if (!result.ok()) return OnRefused(job, made, result.status(), next);
+    for (const Change& change : made) ++(change.kind == Change::kRemove ? tally_.removed : tally_.written);
+    next();
+  }));
+}
+
+// Halves the Batch until the denied changes stand alone. A node that stays also keeps its directory, and its name.
+void Copier::OnRefused(const Job& job, const Changes& changes, const absl::Status& status, const Next& next) {
+  const bool follows = directories_.contains(job.directory) && !directories_.at(job.directory).denied.ok();
+  const std::string word = Explain(status).word;
+  if (!absl::IsPermissionDenied(status) && !(follows && (word == "not_empty" || word == "exists" || HasChanged(status)))) {
+    return Fail(status);
+  }
+  NoteDenied(job, status);
+  if (changes.size() == 1) return next();
+  const auto middle = changes.begin() + static_cast<ptrdiff_t>(changes.size() / 2);
+  Commit(job, {changes.begin(), middle}, [this, job, rest = Changes(middle, changes.end()), next] { Commit(job, rest, next); });
 }
 
 }  // namespace bramah::mirror

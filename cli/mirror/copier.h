@@ -1,8 +1,8 @@
-// Copier: makes the target equal to the source, one directory and one Batch at a time, and keeps it so.
+// Copier: makes the target equal to the source, and keeps it so.
 //
 // It watches a directory before it lists it, so no change is missed. Listings have checksums, so it reads only what differs. All
-// its reads begin after the claim and after its previous Batch, so no file goes back [L12]. It removes only what a listing of the
-// source lacks: any error ends the attempt.
+// its reads begin after the claim and after its previous Batch in that directory, so no file goes back [L12]. It removes only
+// what a listing of the source lacks. A node that it may not write is skipped and reported; any other error ends the attempt.
 #ifndef BRAMAH_CLI_MIRROR_COPIER_H_
 #define BRAMAH_CLI_MIRROR_COPIER_H_
 
@@ -17,6 +17,7 @@
 
 #include "bramah/internal/client/calls/detailed.h"
 #include "cli/mirror/claim.h"
+#include "cli/mirror/directory_queue.h"
 #include "cli/mirror/task.h"
 
 namespace bramah::mirror {
@@ -32,43 +33,55 @@ class Copier final : public Task {
   using Listing = std::vector<DetailedEntry>;
   using Next = std::function<void()>;
 
+  using Job = DirectoryQueue::Job;
+
   // One of the source, by its name relative to the top.
   struct Directory {
     std::optional<Handle> watch;
-    bool dirty = false;  // it is in `dirty_`
     uint64_t left_out = 0;
+    absl::Status denied;  // the first change that its latest job could not make
   };
   struct Change {
     enum Kind : uint8_t { kRemove, kRemoveTree, kMakeDirectory, kCopy };
     Kind kind;
     std::string name;
-    uint64_t size = 0;  // kCopy: as listed
+    uint64_t size = 0;                                   // kCopy: as listed
+    absl::StatusOr<DetailedFile> file = DetailedFile();  // kCopy: as read
   };
   using Changes = std::deque<Change>;
 
-  void Rescan();
-  void MarkDirty(const std::string& directory);
+  void Scan();
   // With all below it.
   void Forget(const std::string& directory);
-  // Compares the next dirty directory, unless one is under way.
+  // Starts the jobs that have room, and reports when a scan has ended or nothing is left to do.
   void Continue();
-  void Finish();
-  void Watch(const std::string& directory);
-  void List(const std::string& directory);
+  void Report(bool scanned);
+  void Finish(const Job& job);
+
+  // The steps of a job.
+  void Watch(const Job& job);
+  void List(const Job& job);
+  // Leaves out copies of the target, by the status files in `wanted` from index `next` on.
+  void FindCopies(const Job& job, const std::shared_ptr<Listing>& wanted, size_t next, const Next& found);
+  void Compare(const Job& job, const Listing& wanted, const Listing& present);
+  // Carries out the changes in their order, and then calls `next`.
+  void Apply(const Job& job, const std::shared_ptr<Changes>& changes, const Next& next);
+  void Empty(const Job& job, const std::string& directory, const Next& next);
+  void Read(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next);
+  void StartReads();
+  void Commit(const Job& job, const Changes& changes, const Next& next);
+  void OnRefused(const Job& job, const Changes& changes, const absl::Status& status, const Next& next);
   // A listing has failed. The directory may have been removed since its parent was compared.
-  void Missed(const std::string& directory, const absl::Status& status);
-  void Compare(const std::string& directory, const Listing& wanted, const Listing& present);
-  // Carries out the changes in their order, and then calls `next`. They are about children of `directory`.
-  void Apply(const std::string& directory, const std::shared_ptr<Changes>& changes, const Next& next);
-  void Empty(const std::string& directory, const Next& next);
-  void Commit(const std::string& directory, const Changes& changes, const std::vector<absl::StatusOr<DetailedFile>>& files,
-              const Next& next);
+  void Missed(const Job& job, const absl::Status& status);
+  void NoteDenied(const Job& job, const absl::Status& status);
+  bool dry() const { return settings().dry_run != nullptr; }
 
   Claim& claim_;
   std::map<std::string, Directory> directories_;
-  std::deque<std::string> dirty_;
-  bool busy_ = false;
-  bool reports_ = true;  // that the copy is equal, even if nothing had to be changed
+  DirectoryQueue queue_;
+  std::deque<Next> reads_;  // that wait for room
+  size_t reading_ = 0;
+  bool scans_ = false;  // a scan has not been reported yet
   Tally tally_;
 };
 

@@ -34,9 +34,8 @@ void Mirror::Attempt() {
   if (source_ == nullptr || target_ == nullptr) return;
   const Task::Shared shared{&settings_, source_, target_,
                             [this](const absl::Status& status, bool refused) { Fail(status, refused); }};
-  claim_.emplace(shared).Begin([this, shared] {
+  claim_.emplace(shared, binding_).Begin([this, shared] {
     has_claimed_ = true;
-    settings_.adopt = false;  // it means the source as it was at the start
     copier_.emplace(shared, *claim_).Begin();
   });
 }

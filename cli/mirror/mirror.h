@@ -33,6 +33,7 @@ class Mirror {
   Settings settings_;
   std::shared_ptr<Session> source_;  // the latest
   std::shared_ptr<Session> target_;
+  Binding binding_;
   std::optional<Claim> claim_;
   std::optional<Copier> copier_;
   bool has_claimed_ = false;

@@ -20,7 +20,7 @@ struct Tally {
   uint64_t read = 0;  // files
   uint64_t written = 0;
   uint64_t removed = 0;
-  uint64_t left_out = 0;  // at present: nodes with another read ACL than the source's top
+  uint64_t left_out = 0;  // at present: nodes with another read ACL than the source's top, and copies of the target
 };
 
 struct Settings {
@@ -36,6 +36,8 @@ struct Settings {
   std::function<void(const Tally&)> on_equal;
   // The copy stays as it is for now. `refused`: only a person can change that.
   std::function<void(const absl::Status&, bool refused)> on_problem;
+  // If set, nothing is written or locked, and each change is reported here instead.
+  std::function<void(const char* change, const std::string& path)> dry_run = nullptr;
 };
 
 // A part of one attempt to mirror, which lasts until the first failure. When the task is destroyed, its calls come to nothing.

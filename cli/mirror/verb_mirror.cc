@@ -1,6 +1,6 @@
 // bramah mirror: runs a mirror until a signal stops it, or until the copy is equal.
+#include <algorithm>
 #include <csignal>
-#include <cstdio>
 #include <memory>
 #include <optional>
 #include <set>
@@ -10,8 +10,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "absl/time/clock.h"
-#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
 #include "cli/client/library.h"
+#include "cli/daemon/daemon.h"
 #include "cli/mirror/mirror.h"
 #include "cli/mirror/verbs.h"
 #include "cli/process/loop.h"
@@ -26,13 +27,15 @@ struct MirrorArgs {
   std::string target;
   bool once = false;
   bool adopt = false;
+  bool dry_run = false;
   Duration rescan = 60 * kSecond;
 };
 
 // Says what a mirror does, and decides when the command ends.
 class MirrorRun {
  public:
-  MirrorRun(const Context& context, const MirrorArgs& args, asio::io_context& io) : context_(context), args_(args), io_(io) {}
+  MirrorRun(const Context& context, const MirrorArgs& args, Daemon& daemon)
+      : context_(context), args_(args), daemon_(daemon), io_(*daemon.io()) {}
 
   int Run(SessionKeeper& source, SessionKeeper& target, mirror::Settings settings) {
     settings.after = [this](absl::Duration wait, std::function<void()> work) {
@@ -46,26 +49,36 @@ class MirrorRun {
     settings.on_standby = [this] { OnStandby(); };
     settings.on_equal = [this](const mirror::Tally& tally) { OnEqual(tally); };
     settings.on_problem = [this](const absl::Status& status, bool refused) { OnProblem(status, refused); };
+    if (args_.dry_run) {
+      settings.dry_run = [this](const char* change, const std::string& path) {
+        daemon_.Print({{change, path}}, absl::StrCat("would ", change, " ", Escaped(path)));
+      };
+    }
+    if (auto failure = daemon_.Start([this](MetricList& list) { Measure(list); })) return Report(context_, *failure);
     mirror_.emplace(source, target, std::move(settings));
     const Ticker ticker(io_, kSecond, [&] {
       LookAt(source, args_.source);
       LookAt(target, args_.target);
+      const bool reached = source.status().state == SessionState::kActive && target.status().state == SessionState::kActive;
+      if (reached && (equal_ || standby_)) daemon_.SetReady();
     });
-    const int signal = AwaitSignal([] {}, [this] { return result_.has_value(); }, io_);
+    daemon_.Run([this] { return result_.has_value(); });
     mirror_.reset();
     if (result_.has_value()) return result_->has_value() ? Report(context_, **result_) : net_real::kExitOk;
-    return args_.once ? 128 + signal : net_real::kExitOk;
+    return args_.once ? 128 + daemon_.stopped() : net_real::kExitOk;
   }
 
  private:
-  void Print(const nlohmann::ordered_json& json, const std::string& text) const {
-    std::printf("%s\n", (context_.json ? JsonText(json) : text).c_str());
-    std::fflush(stdout);
+  void Measure(MetricList& list) const {
+    list.Gauge("bramah_mirror_standby", "1 while another mirror maintains the copy").Value(uint64_t{standby_});
+    list.Gauge("bramah_mirror_equal_timestamp_seconds", "When the copy was last equal, in Unix time").Value(equal_at_);
+    list.Gauge("bramah_mirror_left_out", "Nodes that are not copied").Value(left_out_);
+    list.Counter("bramah_mirror_changes_total", "Nodes written or removed").Value(changes_);
   }
 
   void OnStandby() {
-    started_ = true;
-    if (!args_.once) return Print({{"standby", args_.target}}, "standby: another mirror maintains this copy");
+    started_ = standby_ = true;
+    if (!args_.once) return daemon_.Print({{"standby", args_.target}}, "standby: another mirror maintains this copy");
     End(Failure{net_real::kExitConflict, "lock_conflict", "another mirror maintains " + args_.target,
                 "let that mirror continue, or stop it"});
   }
@@ -73,13 +86,23 @@ class MirrorRun {
   void OnEqual(const mirror::Tally& tally) {
     const bool news = !std::exchange(equal_, true) || tally.written + tally.removed > 0 || tally.left_out != left_out_;
     left_out_ = tally.left_out;
-    warned_.clear();
+    changes_ += tally.written + tally.removed;
+    equal_at_ = static_cast<uint64_t>(absl::ToUnixSeconds(absl::Now()));
+    standby_ = false;
+    daemon_.SetReady();
     if (args_.once) End(std::nullopt);
+    if (args_.dry_run) {
+      return daemon_.Print(
+          {{"dry_run", {{"written", tally.written}, {"removed", tally.removed}, {"left_out", tally.left_out}}}},
+          absl::StrCat("dry run: ", tally.written, " to write, ", tally.removed, " to remove, ", tally.left_out, " skipped"));
+    }
     if (!news) return;
-    Print(
+    daemon_.Print(
         {{"equal", {{"read", tally.read}, {"written", tally.written}, {"removed", tally.removed}, {"left_out", tally.left_out}}}},
         absl::StrCat("equal: ", tally.read, " read, ", tally.written, " written, ", tally.removed, " removed",
-                     tally.left_out == 0 ? "" : absl::StrCat(", ", tally.left_out, " skipped for a different read ACL")));
+                     tally.left_out == 0
+                         ? ""
+                         : absl::StrCat(", ", tally.left_out, " skipped for a different read ACL or as copies of the target")));
   }
 
   // A mirror that has begun outlasts any problem but the loss of its target. Before that, it outlasts only an outage.
@@ -90,9 +113,8 @@ class MirrorRun {
                         failure.exit_code == net_real::kExitUnavailable;
     const bool needs_person = failure.code == "foreign_target";
     if (args_.once || needs_person || (!outage && !started_ && !mirror_->has_claimed())) return End(failure);
-    equal_ = false;
-    if (std::exchange(warned_, failure.cause) != failure.cause)
-      Warn(context_, "the copy is unchanged: " + failure.cause, failure.remedy);
+    equal_ = standby_ = false;
+    daemon_.SetUnready({"the copy is not up to date: " + failure.cause, failure.remedy});
   }
 
   // A quiet mirror makes no call that could fail.
@@ -103,9 +125,8 @@ class MirrorRun {
       if (!session.ok()) return OnProblem(session.status(), /*refused=*/false);
       const SessionStatus status = (*session)->status();
       if (status.state != SessionState::kJeopardy || args_.once) return;
-      equal_ = false;
-      if (std::exchange(warned_, path) != path)
-        Warn(context_, "the copy is unchanged: the cell of " + path + " does not answer", "see 'bramah status'");
+      const Problem why = Problem::FromLine(status.why);
+      daemon_.SetUnready({"the copy is not up to date: in the cell of " + path + ", " + why.cause, why.remedy});
     });
   }
 
@@ -115,13 +136,16 @@ class MirrorRun {
 
   const Context& context_;
   const MirrorArgs& args_;
+  Daemon& daemon_;
   asio::io_context& io_;
   std::optional<mirror::Mirror> mirror_;
   std::optional<std::optional<Failure>> result_;  // none: it goes on
   bool started_ = false;                          // as a standby
   bool equal_ = false;                            // as it said last
   uint64_t left_out_ = 0;
-  std::string warned_;
+  bool standby_ = false;
+  uint64_t changes_ = 0;
+  uint64_t equal_at_ = 0;  // Unix time
   std::set<std::string> asking_;
 };
 
@@ -133,7 +157,9 @@ absl::StatusOr<SessionKeeper> KeepSession(const Context& context, const std::str
   return SessionKeeper::Start(options);
 }
 
-int RunMirror(const Context& context, const MirrorArgs& args) {
+int RunMirror(const Context& context, MirrorArgs args, DaemonOptions options) {
+  args.once = args.once || args.dry_run;
+  if (args.once) options.metrics.clear();  // the service of the same configuration file may have that port
   mirror::Settings settings;
   if (auto failure = ParseTarget(std::string(absl::StripSuffix(args.source, "/")), &settings.source))
     return Report(context, *failure);
@@ -146,20 +172,25 @@ int RunMirror(const Context& context, const MirrorArgs& args) {
   if (args.rescan < kSecond)
     return Report(context,
                   UsageFailure("--rescan is too short", "pass 1s or more; events already propagate changes immediately"));
-  // A keeper would try again for ever, whatever is wrong.
+  // A keeper would try again for ever, whatever is wrong. A service does not wait here for a cell that is down.
+  Context first_try = context;
+  if (!args.once) {
+    first_try.timeout = std::min(context.timeout, kSecond);
+    std::signal(SIGHUP, SIG_IGN);
+  }
   for (const GlobalName* const name : {&settings.source, &settings.target}) {
-    const absl::Status status = OpenSession(context, name->cell).status();
+    const absl::Status status = OpenSession(first_try, name->cell).status();
     if (!status.ok() && (args.once || !absl::IsDeadlineExceeded(status))) return Finish(context, status);
   }
   settings.adopt = args.adopt;
   settings.rescan = absl::Nanoseconds(args.rescan);
-  std::signal(SIGPIPE, SIG_IGN);  // the mirror outlives a reader of its output
-  const auto io = std::make_shared<asio::io_context>(1);
+  Daemon daemon(context, "mirror", options);
+  const std::shared_ptr<asio::io_context>& io = daemon.io();
   absl::StatusOr<SessionKeeper> source = KeepSession(context, settings.source.cell, io);
   if (!source.ok()) return Finish(context, source.status());
   absl::StatusOr<SessionKeeper> target = KeepSession(context, settings.target.cell, io);
   if (!target.ok()) return Finish(context, target.status());
-  return MirrorRun(context, args, *io).Run(*source, *target, std::move(settings));
+  return MirrorRun(context, args, daemon).Run(*source, *target, std::move(settings));
 }
 
 }  // namespace
@@ -167,20 +198,22 @@ int RunMirror(const Context& context, const MirrorArgs& args) {
 void AddMirrorVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand("mirror", "Maintain a copy of a directory, usually in another cell");
   auto args = std::make_shared<MirrorArgs>();
-  verb->add_option("SOURCE", args->source, "Directory to copy")->required()->type_name("PATH");
-  verb->add_option("TARGET", args->target, "The copy: missing, empty, or an earlier copy of SOURCE")
+  MakeDaemonVerb(*verb, context, [args, &context](const DaemonOptions& options) { return RunMirror(context, *args, options); });
+  verb->add_option("SOURCE,--source", args->source, "Directory to copy")->required()->type_name("PATH");
+  verb->add_option("TARGET,--target", args->target, "The copy: missing, empty, or an earlier copy of SOURCE")
       ->required()
       ->type_name("PATH");
-  verb->add_flag("--once", args->once, "Exit when the copy is up to date, or at the first problem");
-  verb->add_flag("--adopt", args->adopt, "Take over TARGET regardless of its contents, and remove nodes that are not in SOURCE");
+  verb->add_flag("--once", args->once, "Exit when the copy is up to date, or at the first problem")->configurable(false);
+  verb->add_flag("--dry-run", args->dry_run, "Print what --once would write and remove, and change nothing")->configurable(false);
+  verb->add_flag("--adopt", args->adopt, "Take over TARGET regardless of its contents, and remove nodes that are not in SOURCE")
+      ->configurable(false);  // a service would adopt again at each restart
   AddDuration(*verb, "--rescan", &args->rescan, "Time between comparisons of the whole trees");
   verb->footer(
       "--cells locates the two cells. TARGET.mirror records the source and when the copy was last up to date; its lock\n"
       "elects one of several mirrors. Nodes whose read ACL differs from that of SOURCE are skipped. If the source cannot\n"
       "be read, the copy is unchanged.\n\n"
       "Prints 'equal: ...' whenever it has caught up. Exit 78 for trees that overlap and for a foreign target.\n"
-      "SIGINT, SIGTERM and SIGHUP stop the mirror.");
-  verb->callback([args, &context] { context.run = [args, &context] { return RunMirror(context, *args); }; });
+      "SIGINT and SIGTERM stop the mirror.");
 }
 
 }  // namespace bramah::cli

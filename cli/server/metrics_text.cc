@@ -8,54 +8,14 @@
 #include "absl/strings/strip.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/base/standing_text.h"
-#include "prometheus/text_serializer.h"
+#include "cli/daemon/metric_list.h"
 
 namespace bramah::cli {
 namespace {
 
 using net_real::ReplicaMetrics;
-using prometheus::MetricType;
 
 constexpr Duration kDiskPatience = 5 * kSecond;
-
-using Labels = std::vector<prometheus::ClientMetric::Label>;
-
-// Metrics in the order in which they are told.
-class MetricList {
- public:
-  explicit MetricList(Labels common) : common_(std::move(common)) {}
-
-  // Each begins a metric; Value adds to the latest.
-  MetricList& Gauge(std::string name, std::string help) { return Begin(std::move(name), std::move(help), MetricType::Gauge); }
-  MetricList& Counter(std::string name, std::string help) { return Begin(std::move(name), std::move(help), MetricType::Counter); }
-  void Histogram(std::string name, std::string help, prometheus::ClientMetric::Histogram histogram) {
-    Begin(std::move(name), std::move(help), MetricType::Histogram);
-    Add({}).histogram = std::move(histogram);
-  }
-  MetricList& Value(double value, Labels labels = {}) {
-    prometheus::ClientMetric& metric = Add(std::move(labels));
-    metric.gauge.value = metric.counter.value = value;
-    return *this;
-  }
-  MetricList& Value(uint64_t value, Labels labels = {}) { return Value(static_cast<double>(value), std::move(labels)); }
-
-  std::string Text() const { return prometheus::TextSerializer().Serialize(families_); }
-
- private:
-  MetricList& Begin(std::string name, std::string help, MetricType type) {
-    families_.push_back({std::move(name), std::move(help), type, {}});
-    return *this;
-  }
-  prometheus::ClientMetric& Add(Labels labels) {
-    prometheus::ClientMetric& metric = families_.back().metric.emplace_back();
-    metric.label = common_;
-    metric.label.insert(metric.label.end(), labels.begin(), labels.end());
-    return metric;
-  }
-
-  const Labels common_;
-  std::vector<prometheus::MetricFamily> families_;
-};
 
 double Seconds(Duration duration) { return static_cast<double>(duration) / kSecond; }
 
@@ -72,6 +32,8 @@ void AddState(const ReplicaMetrics& own, MetricList& list) {
   const v1::StatusReply& status = own.status;
   list.Gauge("bramah_build_info", "Always 1; the label version has the release and the commit")
       .Value(uint64_t{1}, {{"version", status.version()}});
+  list.Gauge("bramah_is_spare", "1 if the replica waits to be added to a cell")
+      .Value(uint64_t{status.standing() == v1::STANDING_JOINING});
   list.Gauge("bramah_ready", "1 if /readyz returns 200").Value(uint64_t{WhyNotReady(own).empty()});
   list.Gauge("bramah_has_master", "1 if this replica knows the leader, or is the leader and a quorum confirms it")
       .Value(uint64_t{own.has_master && status.standing() != v1::STANDING_REMOVED});
@@ -155,17 +117,6 @@ void AddDisk(const ReplicaMetrics& own, const net_real::DiskMetrics& disk, Metri
   }
   list.Counter("bramah_log_lines_dropped_total", "Log lines dropped because standard error was not read fast enough")
       .Value(CounterOf(own.status, "log_lines_dropped"));
-}
-
-std::string ProcessText(const net_real::ProcessMetrics& process) {
-  MetricList list({});
-  list.Counter("process_cpu_seconds_total", "Total CPU time in seconds").Value(process.cpu_seconds);
-  list.Gauge("process_start_time_seconds", "Start of the process, in Unix time").Value(process.start_seconds);
-  list.Gauge("process_resident_memory_bytes", "Resident memory size in bytes").Value(process.resident_bytes);
-  list.Gauge("process_virtual_memory_bytes", "Virtual memory size in bytes").Value(process.virtual_bytes);
-  list.Gauge("process_open_fds", "Number of open file descriptors").Value(process.open_files);
-  list.Gauge("process_max_fds", "Maximum number of open file descriptors").Value(process.open_files_max);
-  return list.Text();
 }
 
 }  // namespace

@@ -15,15 +15,16 @@
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
 #include "cli/base/wildcard.h"
+#include "cli/daemon/config_options.h"
+#include "cli/daemon/daemon_log.h"
+#include "cli/daemon/daemon_options.h"
+#include "cli/daemon/readiness.h"
 #include "cli/process/loop.h"
 #include "cli/server/advertised.h"
-#include "cli/server/config_options.h"
 #include "cli/server/event_log.h"
 #include "cli/server/monitor.h"
 #include "cli/server/partition.h"
-#include "cli/server/readiness.h"
 #include "cli/server/recent_events.h"
-#include "cli/server/server_log.h"
 #include "cli/server/verbs.h"
 #include "core/api/path.h"
 #include "net_real/base/clock.h"
@@ -68,23 +69,15 @@ std::string Invitation(const net_real::ServerOptions& options, const std::string
          OneLine(join);
 }
 
-// How operators follow what the replica does.
-struct Outlook {
-  std::string metrics;  // endpoint; empty: none
-  std::string log_format = "text";
-
-  bool LogsJson() const { return log_format == "json"; }
-};
-
 // `join`: endpoints of the cell that the replica is to join; empty: it is a founder.
-std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const std::string& join, const Outlook& outlook) {
+std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const std::string& join, const DaemonOptions& outlook) {
   const std::string name = OneLine(options.cell);
   std::error_code unreadable;  // the replica reports that itself
   const bool is_new =
       !std::filesystem::exists(std::filesystem::path(options.directory) / FileName({FileKind::kIdentity, 0}), unreadable);
   std::string wildcard_warning;
   if (auto failure = ResolveWildcards(is_new, options, wildcard_warning)) return failure;
-  ServerLog log(options.cell, options.id, outlook.LogsJson() ? LogFormat::kJson : LogFormat::kText);
+  DaemonLog log(name + "/" + std::to_string(options.id), {{"cell", options.cell}, {"replica", options.id}}, outlook.format());
   RecentEvents recent;
   EventLog events(net_real::Now, [&](const std::string& line, const CoreEvent& event) {
     log.Write(line, cli::JsonOf(event));
@@ -146,7 +139,7 @@ std::optional<net_real::Failure> InheritPartition(int fd, net_real::ServerOption
 }
 
 int RunServer(const Context& context, net_real::ServerOptions options, const std::string& join, std::optional<int> partition_fd,
-              const Outlook& outlook) {
+              const DaemonOptions& outlook) {
   if (partition_fd.has_value()) {
     if (const auto failure = InheritPartition(*partition_fd, options)) return Report(context, *failure);
   }
@@ -157,7 +150,7 @@ int RunServer(const Context& context, net_real::ServerOptions options, const std
 }
 
 // Why a replica would not start with a printed configuration. A file that replicas share may lack the directory and the id.
-std::optional<Failure> ProblemOfPrinted(net_real::ServerOptions options, const Outlook& outlook) {
+std::optional<Failure> ProblemOfPrinted(net_real::ServerOptions options, const DaemonOptions& outlook) {
   if (!outlook.metrics.empty() && !net_real::ParseEndpoint(outlook.metrics).has_value())
     return UsageFailure("'" + outlook.metrics + "' is not an endpoint", "write --metrics host:port");
   if (options.members.empty() && options.listen.empty()) return std::nullopt;
@@ -170,7 +163,7 @@ std::optional<Failure> ProblemOfPrinted(net_real::ServerOptions options, const O
 
 void AddServerVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand("server", "Run one replica in the foreground until SIGTERM or SIGINT");
-  auto config = std::make_shared<ConfigOptions>(*verb, context);
+  auto config = std::make_shared<ConfigOptions>(*verb, context, std::vector<std::string>{"--tls"});
   auto options = std::make_shared<net_real::ServerOptions>();
   verb->add_option("--cell", options->cell, "Name of the cell")->required()->type_name("NAME");
   verb->add_option("--id", options->id, "This replica's member id")->required()->type_name("N");
@@ -232,12 +225,8 @@ void AddServerVerb(CLI::App& app, Context& context) {
       ->check(CLI::IsMember({"always", "everysec", "no"}))
       ->default_str("always");
   verb->add_flag("--quorum-reads", options->quorum_reads, "Confirm each read with a quorum instead of the leader lease");
-  auto outlook = std::make_shared<Outlook>();
-  verb->add_option("--metrics", outlook->metrics, "HTTP address for /livez, /readyz and Prometheus /metrics")
-      ->type_name("HOST:PORT");
-  verb->add_option("--log-format", outlook->log_format, "Format of the log on standard error")
-      ->check(CLI::IsMember({"text", "json"}))
-      ->capture_default_str();
+  auto outlook = std::make_shared<DaemonOptions>();
+  AddDaemonOptions(*verb, *outlook);
   verb->footer(
       "--durability: 'always' syncs before every acknowledgement, 'everysec' within a second, and 'no' relies on kernel\n"
       "writeback. With the last two, a replica whose machine crashes must be replaced as if its disk were lost. If a\n"
@@ -249,7 +238,7 @@ void AddServerVerb(CLI::App& app, Context& context) {
   verb->callback([config, options, join, grace, outlook, partition_fd, &context] {
     if (config->serves() && options->members.empty() && join->empty()) throw CLI::RequiredError("--members or --join");
     options->certificate_grace = std::chrono::days(*grace);
-    context.json |= outlook->LogsJson();  // the line that says why it stopped, too
+    context.json |= outlook->format() == LogFormat::kJson;  // the line that says why it stopped, too
     context.run = [config, options, join, outlook, partition_fd, &context] {
       options->tls = context.tls_directory;
       if (const auto code = config->Finish(net_real::ProblemsOfTimes(*options))) {

@@ -5,12 +5,15 @@
 
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/simulation/sim_common.h"
+#include "cli/sim/programs/programs.h"
 
 namespace bramah::cli {
 
 // Adds the subcommand to `app`, which `context` must outlive.
 inline void AddSimVerbs(CLI::App& app, Context& context) {
-  AddSimulatorVerbs(*app.add_subcommand("sim", "Run the simulator (exit 0: ok, 1: violation, 2: inconclusive)"), context, {});
+  SimArgs args;
+  programs::UsePrograms(args.options, args.run);
+  AddSimulatorVerbs(*app.add_subcommand("sim", "Run the simulator (exit 0: ok, 1: violation, 2: inconclusive)"), context, args);
 }
 
 }  // namespace bramah::cli

@@ -45,6 +45,13 @@ LogIndex Cell::BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes, D
     index = index.Next();
     zookeeper_->End(PositionOf(index), zookeeper_->sessions().last(), applied.zookeeper);
   }
+  for (const auto& [instance, unchanged] : tree_.nodes()) {
+    lock::Node& node = *tree_.Find(instance);
+    for (uint64_t* const generation : {&node.content_generation, &node.acl_generation}) {
+      *generation = incarnation * kGenerationsPerIncarnation + *generation % kGenerationsPerIncarnation;
+    }
+    tree_.Refresh(node);
+  }
   if (wait > 0) delays_ = Postponed(delays_, time_, wait);
   last_ = PositionOf(index);
   return index;

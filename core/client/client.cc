@@ -252,6 +252,7 @@ void Client::State::UpdateView() {
   view.refusal = connection.refusal();
   view.lease_length = session.lease_length();
   view.cell_id = connection.cell_id();
+  view.record = &connection.record();
 }
 
 CoreEvent& Client::State::Tell(CoreEvent::Kind kind, Effects& out) {
@@ -345,6 +346,7 @@ void Client::State::OpenSession(const Call& call, Effects& out) {
   }
   BRAMAH_CHECK(!opening.has_value());
   opening = call.call;
+  if (command.has_known_cell()) connection.StartFrom(command.known_cell(), out);
   connection.ChooseCell(now, out);
   calls.Begin();
   cache_lease = CacheLease();
@@ -380,6 +382,8 @@ void Client::State::AnswerOpening(v1::Code code, Effects& out) {
 
 void Client::State::OnCreateReply(const v1::CreateSessionReply& reply, Effects& out) {
   const SessionState before = session.state();
+  const bool serves = session.creating() && reply.code() == v1::OK;
+  if (serves && !connection.RecordCell(now, reply.cell_id(), Epoch(reply.epoch()), out)) return;
   switch (session.OnCreateReply(now, reply)) {
     case Verdict::kGranted:
       stale.OnSession(connection.cell().id, session.epoch());
@@ -478,6 +482,7 @@ void Client::State::OnStaleReply(const v1::Reply& reply, Effects& out) {
   if (session.wanted()) return;
   if (!answered) return connection.NotMaster(now, reply.located(), out);
   connection.Succeed(session.epoch());
+  connection.RecordCell(now, 0, Epoch(), out);
   if (!stale.wanted()) connection.Drop(out);
 }
 

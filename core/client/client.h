@@ -48,7 +48,8 @@
 // missed.
 // All endpoints must belong to one cell. They are asked before a session is made, and before a read without one; if they belong to
 // several, that call and every other is answered MIXED_CELLS until the next OPEN_SESSION or stale read, which asks again. Who names
-// his cell may list endpoints of cells with other names, too: they are passed over.
+// his cell may list endpoints of cells with other names, too: they are passed over. Once a cell has served the client, only that
+// cell and its later incarnations are used; OPEN_SESSION with `known_cell` starts from another client's record [D-100].
 // Answers are kept in a cache for as long as they are true [Chubby §2.7]: reads of what was read a moment before, and the NOT_FOUND
 // of an OPEN that creates nothing, cost no message then. A GET_CONTENTS that asks for metadata too (`with_stat`) and GET_STAT depend
 // on the lock's state as well, and are asked again more often than a plain GET_CONTENTS.
@@ -164,6 +165,7 @@ struct ClientView {
   const Refusal* refusal = nullptr;  // null: no server has said anything since a master answered last
   Duration lease_length = 0;         // the longest lease that this session was granted
   uint64_t cell_id = 0;              // of the cell that has answered; 0: not known
+  const v1::CellRecord* record = nullptr;  // for Command.known_cell of a later client in this process
 };
 
 class Client {

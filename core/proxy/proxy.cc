@@ -92,16 +92,20 @@ void Proxy::FollowUplink(Effects& out) {
   hello.set_version(uplink_.peer().version());
   hello.set_cell(uplink_.peer().cell());
   hello.set_cell_id(uplink_.peer().cell_id());
+  hello.set_incarnation(uplink_.peer().incarnation());
   hello.set_role(v1::Hello::SERVER);
   hello.set_proxy(config_->name);
   hello.set_features(v1::FEATURE_FAREWELL);
 }
 
 void Proxy::RunDue(Effects& out) {
+  if (closed_ && reported_refusal_ != uplink_.refusal()) {
+    out.Event(CoreEvent::kProxyClosed).text = out.Keep(reported_refusal_ = uplink_.refusal());
+  }
   if (now_ >= close_at_) {
     close_at_ = kNever;
     closed_ = true;
-    out.Event(CoreEvent::kProxyClosed).text = out.Keep(uplink_.refusal());
+    out.Event(CoreEvent::kProxyClosed).text = out.Keep(reported_refusal_ = uplink_.refusal());
     for (const auto& [conn, client] : std::exchange(clients_, {})) SendAway(conn, client.hello, v1::UNAVAILABLE, kNoMaster, out);
     due_.clear();
     leases_.clear();

@@ -99,6 +99,7 @@ class Proxy {
   ConnId served_by_;        // the uplink's connection, as of the last input
   Time close_at_ = kNever;  // without a master: when it sends its clients away
   bool closed_ = false;     // it has done so, and admits nobody
+  std::string reported_refusal_;
 };
 
 }  // namespace bramah::proxy

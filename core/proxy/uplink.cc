@@ -5,6 +5,7 @@
 
 #include "core/api/proven.h"
 #include "core/base/check.h"
+#include "core/client/session/cell_record.h"
 #include "core/client/session/lease.h"
 
 namespace bramah::proxy {
@@ -68,6 +69,14 @@ void Uplink::Abandon(Time now, CloseReason why, Effects& out) {
   locator_.Fail(now);
 }
 
+bool Uplink::Rejects(Time now, const v1::CellRecord& met, Effects& out) {
+  const std::string why = client::WhyForeign(record_, met);
+  if (why.empty()) return false;
+  refusal_ = locator_.endpoint() + " cannot be used: " + why;
+  Abandon(now, CloseReason::kForeign, out);
+  return true;
+}
+
 void Uplink::EndLink(Time now) {
   link_ = Link();
   ended_at_ = now;
@@ -87,6 +96,7 @@ void Uplink::OnUp(Time now, const ConnUp& up, Effects& out) {
                (replica ? " runs a release without proxy support; upgrade it" : " is not a replica; list only replicas");
     return Abandon(now, CloseReason::kForeign, out);
   }
+  if (Rejects(now, client::CellOf(peer), out)) return;
   link_.up = true;
   link_.peer = peer;
   link_.heard_at = now;
@@ -127,11 +137,16 @@ void Uplink::OnRenewal(Time now, const v1::Renewal& renewal, Effects& out) {
     locator_.NotMaster(now, renewal.located().endpoint());
     return;
   }
+  const v1::CellRecord cell = client::CellOf(link_.peer.cell(), renewal.cell_id(), Epoch(renewal.epoch()));
+  if (Rejects(now, cell, out)) return;
+  client::Adopt(cell, record_);
+  if (renewal.has_located()) locator_.Learn(renewal.located().members());
   round_trip_ = now - asked_at;
   locator_.Succeed();
   refusal_.clear();
   cell_id_ = renewal.cell_id();
   link_.peer.set_cell_id(cell_id_);
+  link_.peer.set_incarnation(cell.incarnation());
   link_.epoch = Epoch(renewal.epoch());
   BRAMAH_CHECK(link_.unconfirmed >= link_.confirming);
   link_.unconfirmed -= link_.confirming;

@@ -48,7 +48,7 @@ class Uplink {
   // The shortest lease of any client, or kNever. A silent master is given up, and the next one sought, early enough for it.
   // Without a master it only falls: such a client soon connects anew, and only a master's response tells its lease.
   void SetShortestLease(Duration lease) { shortest_lease_ = conn() ? lease : std::min(shortest_lease_, lease); }
-  // No client is left. Until this is called, only the cell of the latest master is accepted.
+  // No client is left. Only then is a later incarnation of the cell accepted [D-100].
   void ForgetClients();
 
   // The window: the response to a renewal confirms all that was sent before it.
@@ -86,6 +86,8 @@ class Uplink {
   void Dial(Time now, Effects& out);
   void OnRenewal(Time now, const v1::Renewal& renewal, Effects& out);
   void Abandon(Time now, CloseReason why, Effects& out);
+  // Abandons the link if the record rejects `met`, and returns whether it does.
+  bool Rejects(Time now, const v1::CellRecord& met, Effects& out);
   void EndLink(Time now);
 
   const ProxyConfig* config_;
@@ -93,7 +95,8 @@ class Uplink {
   Link link_;
   Time ended_at_ = 0;  // of the latest link
   uint64_t dials_ = 0;
-  uint64_t cell_id_;  // 0: any
+  v1::CellRecord record_;
+  uint64_t cell_id_;  // 0: any that the record admits
   Duration shortest_lease_ = kNever;
   Duration round_trip_ = 0;  // of the latest renewal
   bool clock_trusted_ = true;

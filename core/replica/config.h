@@ -30,6 +30,12 @@ struct ElectionRules {
   bool promise = true;
 };
 
+// How a replica connects to the other members.
+struct PeerDialling {
+  Duration retry = 100 * kMillisecond;
+  bool at_given_endpoint = true;  // it is known to listen at its endpoint in ServerConfig::bootstrap [D-82]
+};
+
 // How fast the state is saved for a snapshot.
 struct SavePace {
   uint32_t work_max = 1'000;          // small nodes, or as much work, that are saved at a time
@@ -59,7 +65,7 @@ struct ServerConfig {
   SavePace save;
   uint32_t snapshot_chunk_bytes = 256 << 10;
   uint32_t step_work_max = 256;           // entries applied per Step; the rest is resumed by kContinue
-  Duration connect_retry = 100 * kMillisecond;
+  PeerDialling dialling;
 
   ReadMode read_mode = ReadMode::kLease;
   Duration keepalive_margin = 5 * kSecond;  // a KeepAlive is answered when so much of the lease is left [D-24]

@@ -109,7 +109,7 @@ void Server::State::MissMembers(raft::Context& ctx) {
 }
 
 void Server::State::HangUp(raft::Context& ctx, ConnId dialled) {
-  const ReplicaId peer = peers.Down(ctx.now, dialled, config->connect_retry);
+  const ReplicaId peer = peers.Down(ctx.now, dialled, config->dialling.retry);
   if (peer && peer == raft.leader()) leader_lost_at = ctx.now;
   if (peer) raft.SetPeerConn(ctx, peer, ConnId());
 }
@@ -124,6 +124,7 @@ void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const Conn
     return Refuse(ctx, member, up.conn, OlderDirectory(), EvidenceAbout(raft, peers, hello(), *up.peer));
   }
   peers.Up(up.conn, *up.peer);
+  peers.Remind(member, applier.ToldState(raft), ctx.out);
   raft.SetPeerConn(ctx, member, up.conn);
 }
 
@@ -202,18 +203,21 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   if (const auto* relay = message.As<v1::Relay>()) return OnRelay(ctx, deliver.conn, *relay);
   if (right != FrameRight::kReplica) return OnClientFrame(ctx, deliver.conn, from, message);
   if (segment != nullptr) return take_segment();
-  if (const auto* state = message.As<v1::StateDigest>()) return OnState(from, *state);
-  if (!excluded()) raft.OnMessage(ctx, from.member, deliver.conn, message);
+  if (const auto* state = message.As<v1::StateDigest>()) return OnState(ctx, from, *state);
+  if (excluded()) return;
+  if (!divergence.Admits(raft.log(), raft.commit(), raft.term(), message)) {
+    return peers.Remind(from.member, applier.ToldState(raft), ctx.out);
+  }
+  raft.OnMessage(ctx, from.member, deliver.conn, message);
 }
 
 void Server::State::OnFarewell(raft::Context& ctx, ReplicaId member, const v1::Farewell& farewell) {
   if (!member) return;  // of a client
   TellOfRefusal(member, farewell.code(), ctx.out);
-  OnEvidence(ctx, farewell.evidence());
+  OnFinding(ctx, standing.OnEvidence(ctx, raft, farewell.evidence()));
 }
 
-void Server::State::OnEvidence(raft::Context& ctx, const v1::Evidence& evidence) {
-  const Finding finding = standing.OnEvidence(ctx, raft, evidence);
+void Server::State::OnFinding(raft::Context& ctx, Finding finding) {
   if (finding == Finding::kNothing) return;
   raft.OnClockRate(ctx, /*trusted=*/false);  // the same as for a wrong clock: it steps down, and neither stands nor votes
   FollowRole(ctx);
@@ -227,9 +231,10 @@ void Server::State::OnEvidence(raft::Context& ctx, const v1::Evidence& evidence)
   }
 }
 
-void Server::State::OnState(const Accepted& from, const v1::StateDigest& state) {
+void Server::State::OnState(raft::Context& ctx, const Accepted& from, const v1::StateDigest& state) {
   applier.Hear(from.member, {LogIndex(state.index()), state.digest()});
-  peers.Held(from.member, from.boot, from.disk_low, LogIndex(state.held()));
+  peers.Held(from.member, from.boot, from.disk_low, LogIndex(state.held()), state.held_fingerprint());
+  OnFinding(ctx, Standing::OnReminder(ctx, raft, state));
 }
 
 }  // namespace bramah::replica

@@ -12,6 +12,7 @@
 #include "core/replica/clients/inbound.h"
 #include "core/replica/master/master.h"
 #include "core/replica/master/transfer.h"
+#include "core/replica/peers/divergence.h"
 #include "core/replica/peers/greeting.h"
 #include "core/replica/peers/peers.h"
 #include "core/replica/peers/standing.h"
@@ -56,7 +57,7 @@ struct Server::State {
   void OnConnUp(raft::Context& ctx, const ConnUp& up);
   void OnConnDown(raft::Context& ctx, const ConnDown& down);
   void OnDeliver(raft::Context& ctx, const Deliver& deliver);
-  void OnState(const Accepted& from, const v1::StateDigest& state);
+  void OnState(raft::Context& ctx, const Accepted& from, const v1::StateDigest& state);
   void OnClientFrame(raft::Context& ctx, ConnId conn, const Accepted& from, const Message& message);
   void OnRequest(raft::Context& ctx, ConnId conn, const Accepted& from, const v1::Request& request);
   // Takes up the requests that the rate limit has delayed for long enough.
@@ -96,7 +97,7 @@ struct Server::State {
 
   // ---- standing
   const v1::Hello& hello() const { return standing.hello(); }
-  void OnEvidence(raft::Context& ctx, const v1::Evidence& evidence);
+  void OnFinding(raft::Context& ctx, Finding finding);
   // It was removed, or is about to halt as stale: it takes no part in Raft any more.
   bool excluded() const { return storage.HasMark(Mark::kRemoved) || storage.HasMark(Mark::kStale); }
 
@@ -135,7 +136,8 @@ struct Server::State {
   raft::Raft raft;
   cell::Cell cell;
   Master master;
-  Peers peers;
+  Peers peers{config->self, config->dialling.at_given_endpoint};
+  Divergence divergence;
   Standing standing;
   Applier applier;
   Transfer transfer;

@@ -146,6 +146,7 @@ class HttpListener::Loop {
     bufferevent* const connection = bufferevent_socket_new(base, -1, BEV_OPT_CLOSE_ON_FREE);
     if (connection == nullptr) return nullptr;
     bufferevent_incref(connection);
+    bufferevent_setwatermark(connection, EV_READ, 0, size_t{4} * kHttpRequestBytesMax);  // or it reads on after a refusal
     loop.reading_.emplace_back(Now() + loop.request_timeout_, connection);
     return connection;
   }

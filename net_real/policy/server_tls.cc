@@ -4,6 +4,7 @@
 #include <system_error>
 #include <vector>
 
+#include "core/base/hash.h"
 #include "net_real/base/clock.h"
 
 namespace bramah::net_real {
@@ -13,8 +14,6 @@ using asio::ip::tcp;
 using std::chrono::system_clock;
 
 constexpr std::array<int64_t, 5> kWarnDays = {1, 3, 7, 14, 30};
-constexpr Duration kSameRefusal = 60 * kSecond;
-constexpr size_t kRefusalsKept = 100;
 
 int64_t SecondsOf(system_clock::time_point time) {
   return std::chrono::floor<std::chrono::seconds>(time.time_since_epoch()).count();
@@ -62,10 +61,25 @@ std::optional<v1::Farewell> ServerTls::Enter(ConnId conn, const v1::Hello& hello
 }
 
 void ServerTls::TellOfRefusal(const std::string& line) {
-  const Time now = Now();
-  std::erase_if(refusals_, [now](const auto& told) { return now - told.second > kSameRefusal; });
-  if (refusals_.size() >= kRefusalsKept || !refusals_.emplace(line, now).second) return;
-  tell_(line);
+  if (refusals_.Admits(Now(), line)) tell_(line);
+}
+
+void ServerTls::Leave(ConnId conn) {
+  plaintext_.erase(conn);
+  proxies_.erase(conn);
+}
+
+void ServerTls::EnterProxy(ConnId conn, const TlsIdentity& proxy) {
+  proxies_[conn].set_name(proxy.proxy);
+  proxies_[conn].mutable_tls()->set_end_s(SecondsOf(proxy.end));
+}
+
+void ServerTls::HearProxy(ConnId conn, const v1::TlsState& state) {
+  if (const auto proxy = proxies_.find(conn); proxy != proxies_.end()) *proxy->second.mutable_tls() = state;
+}
+
+void ServerTls::ReportProxies(v1::StatusReply& status) const {
+  for (const auto& [conn, proxy] : proxies_) *status.add_proxies() = proxy;
 }
 
 void ServerTls::Look(system_clock::time_point now) {
@@ -118,6 +132,10 @@ void ServerTls::Report(v1::TlsState* state, ConnId asker) const {
   state->set_end_s(SecondsOf(setup.self.end));
   state->set_problem(directory_.problem());
   state->set_authority(setup.authority);
+  uint64_t revoked = 1;
+  for (const std::string& serial : setup.revoked) revoked = FoldHash(revoked, Hash64(serial));
+  state->set_revoked_hash(revoked);
+  state->set_revoked_count(setup.revoked.size());
   for (const TlsAuthority& authority : setup.trusted) {
     v1::TrustedAuthority* const told = state->add_trusted();
     told->set_name(authority.name);

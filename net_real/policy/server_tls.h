@@ -19,6 +19,7 @@
 #include "core/base/time.h"
 #include "core/wire/wire.pb.h"
 #include "net_real/base/failure.h"
+#include "net_real/base/warning_limiter.h"
 #include "net_real/tls/tls_directory.h"
 #include "net_real/transport/handshakes.h"
 #include "net_real/transport/listener.h"
@@ -43,7 +44,11 @@ class ServerTls {
 
   // Somebody said who he is; `proven`: his certificate says so, too. A reason sends him away; else Leave follows.
   std::optional<v1::Farewell> Enter(ConnId conn, const v1::Hello& hello, bool proven);
-  void Leave(ConnId conn) { plaintext_.erase(conn); }
+  void Leave(ConnId conn);
+  // Keep the state of each connected proxy, which admits clients by its own files. Leave follows.
+  void EnterProxy(ConnId conn, const TlsIdentity& proxy);
+  void HearProxy(ConnId conn, const v1::TlsState& state);
+  void ReportProxies(v1::StatusReply& status) const;
   size_t plaintext_connections() const { return plaintext_.size(); }
 
   // To be called every TlsDirectory::kLookEvery.
@@ -69,7 +74,8 @@ class ServerTls {
   const std::function<void(const std::string& line)> tell_;
   std::map<ConnId, std::pair<uint32_t, std::string>> plaintext_;  // a replica's number, or 0 and a principal
   std::optional<int64_t> warned_;                                 // of how many days, or hours since the end, as negative numbers
-  std::map<std::string, Time> refusals_;                          // when they were told
+  std::map<ConnId, v1::ProxyTls> proxies_;
+  WarningLimiter refusals_;
 };
 
 // For a Listener: passes each socket to `accept`, after its handshake if there is `tls`, which must outlive the result.

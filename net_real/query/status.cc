@@ -64,7 +64,9 @@ class Asker : public ConnectionOwner {
   void OnWritable(ConnId) override {}
   void OnDown(ConnId conn, CloseReason) override {
     ReplicaStatus& answer = answers_[conn.value() - 1];
-    if (visitor_.refusal() != nullptr) answer.refusal = visitor_.refusal()->reason();
+    if (const v1::Farewell* const why = visitor_.refusal()) {
+      (why->code() == v1::UNKNOWN_HOST ? answer.unresolved : answer.refusal) = why->reason();
+    }
     answer.speaks_no_tls = answer.refusal == kPeerSpeaksNoTls;
     Finish();
   }

@@ -22,6 +22,7 @@ struct ReplicaStatus {
   v1::StatusReply reply;
   std::string refusal;  // why it did not answer, if it said so: cause, "; " and what to do
   bool speaks_no_tls = false;  // it was asked with TLS and responded in plaintext; `refusal` says so too
+  std::string unresolved = {};  // why its name has no address, if so
 };
 
 // One answer per endpoint, in their order. Blocks until all have answered or failed, at most `timeout`.

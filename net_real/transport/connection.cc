@@ -56,9 +56,13 @@ void Connection::Dial(std::string_view endpoint, const v1::Hello& hello) {
     if (!error && !self->up_) self->Fail(CloseReason::kUnreachable);
   });
   dialer_ = std::make_shared<Dialer>(io_);
-  dialer_->Dial(endpoint, Now() + kHandshakeMax, [self = shared_from_this()](std::error_code error, tcp::socket socket) {
+  const auto done = [self = shared_from_this(), name = std::string(endpoint)](std::error_code error, tcp::socket socket) {
+    if (error == asio::error::host_not_found) {
+      return self->FailWith(Refusal(v1::UNKNOWN_HOST, "the name in " + name + " does not resolve; check it and the resolver"));
+    }
     error ? self->Fail(CloseReason::kUnreachable) : self->OnDialled(std::move(socket));
-  });
+  };
+  dialer_->Dial(endpoint, Now() + kHandshakeMax, done);
 }
 
 void Connection::OnDialled(tcp::socket socket) {
@@ -268,11 +272,12 @@ void Connection::Fail(CloseReason why, const std::string& reason) {
   owner->OnDown(id_, why);
 }
 
-void Connection::Mistrust(const std::string& reason) {
+void Connection::Mistrust(const std::string& reason) { FailWith(Refusal(v1::CERTIFICATE_REFUSED, reason)); }
+
+void Connection::FailWith(const v1::Farewell& refusal) {
   if (owner_ == nullptr) return;
   ConnectionOwner* owner = owner_;
   Close();
-  const v1::Farewell refusal = Refusal(v1::CERTIFICATE_REFUSED, reason);
   share_->refusal = &refusal;
   owner->OnDown(id_, CloseReason::kUnreachable);
   share_->refusal = nullptr;

@@ -125,6 +125,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void Fail(CloseReason why, const std::string& reason = {});
   // Ends it because one side does not accept how the other proves who it is; `reason` as above.
   void Mistrust(const std::string& reason);
+  void FailWith(const v1::Farewell& refusal);
   // Keeps the sum of all clients right.
   void CountUnread();
   void Release();

@@ -34,7 +34,8 @@ void Dialer::DialAny(std::vector<tcp::endpoint> targets, Time deadline, Done don
   targets_ = std::move(targets);
   deadline_ = deadline;
   done_ = std::move(done);
-  asio::post(io_, [self = shared_from_this()] { self->TryNext(asio::error::host_not_found); });
+  const std::error_code none = targets_.empty() ? std::error_code(asio::error::host_not_found) : asio::error::timed_out;
+  asio::post(io_, [self = shared_from_this(), none] { self->TryNext(none); });
 }
 
 void Dialer::TryNext(std::error_code last) {

@@ -52,9 +52,16 @@ void DetectionDuty::Closed(ConnId conn) {
   peers_.erase(conn);
 }
 
-// A peer that is left out could not be a witness, and a fork would then be excused.
+// A peer that is left out could not be a witness, and a fork would then be excused. A reminder is for one peer [D-101].
 void DetectionDuty::CheckAllTold(const SeenStep& step) {
-  if (step.Sends(MessageKind::kStateDigest)) {
+  const bool may_remind = std::holds_alternative<ConnUp>(step.input) || step.Received<v1::AppendRequest>() != nullptr ||
+                          step.Received<v1::SnapshotChunk>() != nullptr;
+  int reports = 0;
+  bool reminds = false;
+  step.ForEachSent<v1::StateDigest>([&](ConnId, const v1::StateDigest& state) {
+    reminds = ++reports == 1 && may_remind && state.you_held() != 0;
+  });
+  if (reports > 0 && !reminds) {
     std::set<ConnId> untold = peers_;
     step.ForEachSent<v1::StateDigest>([&](ConnId to, const v1::StateDigest&) { untold.erase(to); });
     reporter_->Judged("cause.feature");
@@ -85,6 +92,7 @@ void DetectionDuty::CheckDigests(const SeenStep& step, uint32_t from, const v1::
   if (!latest || digest.first != own_.first || digest == own_) return;
   const auto agree = std::count_if(heard_.begin(), heard_.end(), [&](const auto& other) { return other.second == digest; });
   if (agree <= step.server->configuration->members_size() / 2) return;
+  if (agree == 1 && step.server->role == replica::Role::kLeader) return;  // it is leaving a cell of two
   step.Blame(reporter_, "cause.feature", absl::StrCat("goes on although a majority has another state at entry ", digest.first));
 }
 

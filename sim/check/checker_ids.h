@@ -103,6 +103,15 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"liveness.maintenance",
      "without faults, all features are on and an operator can repair the members and transfer leadership"},
     {"liveness.traffic", "without faults, a leader sends a follower little more than the follower is missing"},
+    {"name.same_cell", "a process that a cell has served uses no other cell at its addresses"},
+    {"name.latest_members", "a process that seeks its cell dials the members that it has learnt, also in a later session"},
+    {"operator.relocated", "a replica that was started with new addresses for all members does not dial the recorded ones"},
+    {"library.leader", "SessionKeeper::Lead: one leader at a time, with rising fencing tokens and a loss between elections"},
+    {"library.guard", "bramah lock: a command is dead before another one gets its lock"},
+    {"library.order", "pipelined calls on a path take effect in order, and a call that is given up ends"},
+    {"library.tree", "a TreeCache holds only what the cell once held, and goes back only with a restore"},
+    {"library.converges", "without faults, a keeper has a session, and its subscriptions and caches show the cell's state"},
+    {"mirror.claim", "bramah mirror: it keeps to the source, the target and the ACL that it has claimed, and copies no own copy"},
 };
 inline constexpr size_t kCheckerCount = std::size(kCheckers);
 

@@ -24,11 +24,15 @@ v1::Plan PlanOfCell(const v1::Plan& plan, uint32_t cell) {
     derived.clear_operation();
     derived.set_seed(FoldHash(plan.seed(), cell));
   }
+  // The operator of a plan with programs looks after its first cell only.
+  const bool unattended = cell != 0 && plan.program_size() > 0;
+  if (unattended) derived.clear_maintenance();
   derived.set_clock_seed(plan.seed() + 1);
   const Duration shift = plan.duration_ns() / (plan.other_cells() + 1) * cell;
   for (const v1::Fault& fault : plan.fault()) {
     // An event or a step of one cell has no counterpart in the others.
     if (MayStrikeClient(fault) && fault.has_on()) continue;
+    if (unattended && (IsOfOperator(fault.kind()) || fault.kind() == v1::Fault::STRANGER)) continue;
     v1::Fault& copy = *derived.add_fault() = fault;
     if (MayStrikeClient(fault)) copy.clear_between_effects();
     const bool shared = MayStrikeClient(fault) || fault.kind() == v1::Fault::CALM || fault.for_ns() == 0;

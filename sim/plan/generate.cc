@@ -395,6 +395,23 @@ void SetFixed(const PlanOptions& options, v1::Plan& plan) {
   for (v1::Workload& workload : *plan.mutable_workload()) workload.set_clients(std::min(workload.clients(), plan.clients()));
 }
 
+absl::StatusOr<v1::Plan> WithPrograms(const std::string& profile, const PlanOptions& options, Settings& settings,
+                                      v1::Plan& plan) {
+  if (FixesCell(options)) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("the profile \"", profile, "\" sets its own processes, durability and clocks"));
+  }
+  if (options.profile.empty()) plan.set_comment("default swarm, profile " + profile);
+  if (options.quorum_reads) plan.mutable_knobs()->set_quorum_reads(*options.quorum_reads);
+  DrawPrograms(profile, settings, plan);
+  if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
+  AddClocks(settings, plan);
+  AddFaults(settings, plan);
+  AddProgramStory(settings, plan);
+  if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
+  return Expand(plan);
+}
+
 }  // namespace
 
 v1::Workload& AddWorkload(const Settings& settings, v1::Plan& plan, v1::Operation::Kind kind, const char* prefix, uint64_t ppm) {
@@ -410,7 +427,8 @@ v1::Workload& AddWorkload(const Settings& settings, v1::Plan& plan, v1::Operatio
 }
 
 absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
-  const Profile* profile = FindProfile(options.profile);
+  const std::string programs = ProgramProfileOf(seed, options);
+  const Profile* profile = FindProfile(programs.empty() ? options.profile : "");
   if (profile == nullptr) return absl::InvalidArgumentError(absl::StrCat("unknown profile \"", options.profile, "\""));
   v1::Plan plan;
   plan.set_version(1);
@@ -425,6 +443,7 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   DrawDisk(plan);
   Settings settings = DrawSettings(plan);
   settings.may_shorten = !options.exact_duration && options.duration == PlanOptions().duration;
+  if (!programs.empty()) return WithPrograms(programs, options, settings, plan);
   if (profile->apply != nullptr) profile->apply(dice, settings, plan);
   if (options.profile.empty() && options.service == 0) ApplyDrawnProfile(dice, settings, plan);
   if (settings.mixed && options.replicas) settings.clients_mistaken = false;  // in a small cell they may hear only a stranger

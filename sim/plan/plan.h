@@ -50,6 +50,9 @@ struct PlanOptions {
   bool clocks_lie = false;  // whatever the profile: clocks beyond their bound, and what needs it is not checked
   // A named mix of settings: "" (the swarm), "bench", and those that make a class of bug likely: see PROFILES in plan.cc.
   std::string profile;
+  // The profiles with programs that the caller can run (RunOptions::programs), of "library", "dns" and "mirror". They take every
+  // seventh seed of the swarm, unless the user has fixed the topology, the durability or the clocks.
+  std::vector<std::string> programs = {};
 };
 
 // The plan of a seed: a pure function of both arguments. Errors: unknown profile.

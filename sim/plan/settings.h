@@ -8,6 +8,7 @@
 
 #include "absl/types/span.h"
 #include "core/base/time.h"
+#include "sim/plan/plan.h"
 #include "sim/plan/plan.pb.h"
 #include "sim/plan/streams.h"
 
@@ -172,6 +173,15 @@ void AddProxies(const Settings& settings, v1::Plan& plan);
 
 // replacement_plan.cc. A watcher with spares, in some plans. After AddOperator.
 void AddReplacements(const Settings& settings, v1::Plan& plan);
+
+// program_plan.cc. Whether the user has chosen something that a profile with programs must choose itself.
+bool FixesCell(const PlanOptions& options);
+// The profile with programs that the seed gets; empty if it gets none.
+std::string ProgramProfileOf(uint64_t seed, const PlanOptions& options);
+// Adds the programs of that profile, and adjusts the drawn settings. Before clocks and faults.
+void DrawPrograms(const std::string& profile, Settings& settings, v1::Plan& plan);
+// Adds their work, and what happens to their cell. After the faults.
+void AddProgramStory(const Settings& settings, v1::Plan& plan);
 
 }  // namespace bramah::sim
 

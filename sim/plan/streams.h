@@ -56,6 +56,7 @@ enum class Stream : uint64_t {
   kResource = 31,     // entity: client, ordinal: token and number of a request to the resource
   kBalancer = 40,     // entity: client, ordinal: boot and connection
   kRestore = 41,      // entity: replica
+  kPrograms = 60,     // entity: part of the plan
   kZkClient = 44,     // entity: client, ordinal: draw since its process started
 };
 

@@ -361,6 +361,23 @@ void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Most(workload.permits(), 1'024, at(".permits"));
 }
 
+void CheckPrograms(const v1::Plan& plan, Complaints& bad) {
+  std::set<std::string> clients;
+  for (int i = 0; i < plan.program_size(); ++i) {
+    const v1::Program& program = plan.program(i);
+    const auto at = [i](const char* name) { return Field("program", i, name); };
+    bad.Need(program.kind() != v1::Program::NONE && v1::Program::Kind_IsValid(program.kind()), at(".kind"), "is missing");
+    bad.Process(program.client(), true, false, at(".client"));
+    bad.Need(program.client().starts_with('c') && clients.insert(program.client()).second, at(".client"), "is not a free client");
+    bad.Most(program.cell(), plan.other_cells(), at(".cell"));
+    bad.Most(program.target_cell(), plan.other_cells(), at(".target_cell"));
+    bad.Time(program.rescan_ns(), at(".rescan_ns"));
+    const bool mirrors = program.kind() == v1::Program::MIRROR || program.kind() == v1::Program::MIRROR_BACK;
+    bad.Need(!mirrors || program.cell() != program.target_cell(), at(".target_cell"), "is the same as its cell");
+    bad.Need(program.kind() != v1::Program::TRAVELLER || plan.other_cells() > 0, at(".kind"), "needs other_cells");
+  }
+}
+
 }  // namespace
 
 absl::Status ValidatePlan(const v1::Plan& plan) {
@@ -378,6 +395,7 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   bad.Need(bandwidth == 0 || bandwidth >= 1'000, "network.bytes_per_second", bandwidth, " is less than 1000");
   for (int i = 0; i < plan.release_size(); ++i)
     bad.Process(plan.release(i).process(), false, false, Field("release", i, ".process"));
+  CheckPrograms(plan, bad);
   bad.Time(plan.duration_ns(), "duration_ns");
   CheckKnobs(plan.knobs(), bad);
   CheckExpectationFields(plan, bad);

@@ -143,12 +143,20 @@ void Lifecycle::Restored(Time at, const backup::Backup& from, const backup::Foun
 }
 
 void Lifecycle::CheckMistakes(Time at, const World& world) {
-  mistakes_.CheckStopped(at, [&world](ReplicaId witness, ReplicaId replica) {
+  const auto reaches = [&world](ReplicaId witness, ReplicaId replica) {
     const replica::ServerView* const dials = ServerAt(world, witness.value() - 1);
     const replica::ServerView* const admits = ServerAt(world, replica.value() - 1);
     return dials != nullptr && dials->ready && HasMember(*dials->configuration, replica) && admits != nullptr &&
            !HasRemoved(*admits->configuration, witness);
-  });
+  };
+  mistakes_.CheckStopped(at, reaches);
+  for (uint32_t id = 1; id <= plan_.replicas(); ++id) {
+    const replica::ServerView* const leader = ServerAt(world, id - 1);
+    for (uint32_t other = 1; leader != nullptr && leader->role == replica::Role::kLeader && other <= plan_.replicas(); ++other) {
+      if (!reaches(ReplicaId(other), ReplicaId(id))) continue;
+      mistakes_.CheckHistory(at, ReplicaId(other), *ServerAt(world, other - 1)->log, ReplicaId(id), *leader->log);
+    }
+  }
 }
 
 }  // namespace bramah::sim

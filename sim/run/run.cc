@@ -19,6 +19,7 @@
 #include "sim/check/checkers.h"
 #include "sim/plan/plan.h"
 #include "sim/rules/rules.h"
+#include "sim/run/address_checker.h"
 #include "sim/run/cell_group.h"
 #include "sim/run/foreign_cell.h"
 #include "sim/run/grants.h"
@@ -27,6 +28,7 @@
 #include "sim/run/nodes.h"
 #include "sim/run/operator.h"
 #include "sim/run/outcome.h"
+#include "sim/run/program_runner.h"
 #include "sim/run/spare_disk.h"
 #include "sim/run/zookeeper_clients.h"
 #include "sim/trace/narrator.h"
@@ -80,10 +82,10 @@ std::string_view CheckerOfHalt(HaltReason why) {
 }
 
 // Passes what happens on to the checkers and the trace.
-class Run : public Observer {
+class Run : public Observer, public EntryObserver {
  public:
-  // Adds itself to `group`.
-  Run(const v1::Plan& plan, const RunOptions& options, CellGroup<Run>& group)
+  // Adds itself to `group`. `first`: of that group, unless this is it.
+  Run(const v1::Plan& plan, const RunOptions& options, CellGroup<Run>& group, Run* first = nullptr)
       : plan_(plan),
         options_(options),
         group_(group),
@@ -91,14 +93,21 @@ class Run : public Observer {
         checkers_(ContextOf(plan, MakeClocks(plan), options)),
         grants_(plan, checkers_.reporter()),
         lifecycle_(plan, nodes_, checkers_, grants_, options.timeline),
-        world_(plan, [this](ProcessId process) { return MakeNode(process); }, this, options.application),
+        number_(first == nullptr ? 0 : static_cast<uint32_t>(group.others().size()) + 1),
+        programs_(first == nullptr ? MakePrograms() : first->programs_),
+        world_(plan, [this](ProcessId process) { return MakeNode(process); }, this,
+               programs_ == nullptr ? options.application : programs_->ApplicationsOf(number_, plan)),
         operator_(plan, world_, nodes_, lifecycle_),
         zookeeper_(plan, world_, checkers_.reporter(), options.timeline_has_calls || !options.observers.empty()),
         liveness_(world_, operator_, grants_, checkers_.reporter(), [this](Time until) { return AdvanceTo(until); }),
         outcome_(plan, options) {
     if (options.judge_beliefs) checkers_.reporter()->Except(Excuse::kClockBeyondBound, "lock.two_believers");
     observers_.push_back(MakeRuleCheckers(world_, checkers_.reporter()));
-    observers_.push_back(MakeCauseCheckers(world_, &checkers_, checkers_.reporter()));
+    observers_.push_back(MakeCauseCheckers(world_, this, checkers_.reporter()));
+    const auto moves = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::MOVE; };
+    if (plan.seed_list() || plan.strangers_come_later() || std::any_of(plan.fault().begin(), plan.fault().end(), moves)) {
+      observers_.push_back(std::make_unique<AddressChecker>(world_, nodes_, checkers_.reporter()));
+    }
     if (world_.processes_with_strangers() > world_.processes()) {
       observers_.push_back(std::make_unique<ForeignCell>(world_, checkers_.reporter()));
     }
@@ -126,6 +135,12 @@ class Run : public Observer {
   void GrantWishes(Time now) { world_.GrantAllWishes(now); }
   void SkipTo(Time until) { world_.Advance(until); }
   Checkers& checkers() { return checkers_; }
+
+  void BeforeEntry(const AppliedEntry& entry, const cell::Cell& cell) override { checkers_.BeforeEntry(entry, cell); }
+  void AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) override {
+    checkers_.AfterEntry(entry, cell);
+    if (programs_ != nullptr && entry.event.effect) programs_->Observe(number_, cell, entry.event.session);
+  }
 
   void Booted(Time at, ProcessId process) override {
     if (world_.IsReplica(process)) checkers_.ReplicaBooted(at, ReplicaId(process + 1));
@@ -194,6 +209,7 @@ class Run : public Observer {
  private:
   uint32_t ClientNumber(ProcessId process) const { return process - plan_.replicas() + 1; }
   bool IsClient(ProcessId process) const { return !world_.IsReplica(process) && !world_.IsStranger(process); }
+  std::shared_ptr<ProgramRunner> MakePrograms();
   std::unique_ptr<Node> MakeNode(ProcessId process);
   void ClientStepped(Time at, uint32_t client, const ClientNode& node, const Input& input, const Effects& effects);
   void ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects);
@@ -232,6 +248,8 @@ class Run : public Observer {
   Grants grants_;
   Lifecycle lifecycle_;
   std::optional<Narrator> narrator_;
+  const uint32_t number_;                    // in its group
+  std::shared_ptr<ProgramRunner> programs_;  // of the group; null if the plan has none
   World world_;
   Operator operator_;
   ZooKeeperClients zookeeper_;
@@ -239,6 +257,15 @@ class Run : public Observer {
   Outcome outcome_;
   std::vector<std::unique_ptr<Observer>> observers_;
 };
+
+std::shared_ptr<ProgramRunner> Run::MakePrograms() {
+  if (plan_.program().empty()) return nullptr;
+  return std::make_shared<ProgramRunner>(plan_, options_, checkers_.reporter(), [this] {
+    Time now = world_.now();
+    for (const Run* const other : group_.others()) now = std::max(now, other->world_.now());
+    return now;
+  });
+}
 
 std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
   const auto backed_up = [this, process](Time began, v1::Code code, const std::string& file) {
@@ -267,8 +294,12 @@ void Run::ClientStepped(Time at, uint32_t client, const ClientNode& node, const 
 }
 
 void Run::Stepping(ProcessId process, const Node& node, const Input& input) {
-  if (!world_.IsReplica(process)) return;
   const Deliver* const delivered = std::get_if<Deliver>(&input);
+  if (IsClient(process) && delivered != nullptr && delivered->message.kind == MessageKind::kZkSegment) {
+    const SessionId session = static_cast<const ClientNode&>(node).zookeeper_session();
+    if (session && checkers_.IsOfReplacedFork(session)) grants_.ReliesOnFork(world_.now(), ClientNumber(process), true);
+  }
+  if (!world_.IsReplica(process)) return;
   const v1::Request* const request = delivered == nullptr ? nullptr : Unwrapped(delivered->message).As<v1::Request>();
   if (request != nullptr)
     checkers_.RequestArrived(ReplicaId(process + 1), *request, StreamOf(delivered->conn, delivered->message));
@@ -281,6 +312,9 @@ void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& v
   lifecycle_.Stepped(at, process, view, effects);
   checkers_.AfterReplicaStep(at, ReplicaId(process + 1), view, effects);
   zookeeper_.AfterStep(view, effects);
+  // The replay of entries follows only one side of a fork, and programs may read either.
+  const bool serves_fork = programs_ != nullptr && lifecycle_.forked() && view.phase == replica::Phase::kServing;
+  if (serves_fork) programs_->Observe(number_, *view.cell, SessionId());
 }
 
 void Run::Lift() {
@@ -357,7 +391,7 @@ RunResult Run::Execute() {
 
 // Only the first cell has a trace and observers.
 RunResult RunCells(const v1::Plan& plan, const RunOptions& options, CellGroup<Run>& group) {
-  if (options.application_elsewhere == nullptr) {
+  if (options.application_elsewhere == nullptr && plan.program().empty()) {
     RunResult result;
     result.verdict = Verdict::kInconclusive;
     result.note = "other_cells: this plan needs a service that uses several cells; run it with that service's simulator";
@@ -381,7 +415,7 @@ RunResult RunCells(const v1::Plan& plan, const RunOptions& options, CellGroup<Ru
     other.application = [&options, &first, cell](uint32_t number, const std::vector<const v1::Operation*>&) {
       return options.application_elsewhere(cell, first.ApplicationOf(number));
     };
-    runs.emplace_back(plans.emplace_back(PlanOfCell(plan, cell)), other, group);
+    runs.emplace_back(plans.emplace_back(PlanOfCell(plan, cell)), other, group, &first);
   }
   return first.Execute();
 }
@@ -389,7 +423,11 @@ RunResult RunCells(const v1::Plan& plan, const RunOptions& options, CellGroup<Ru
 }  // namespace
 
 RunResult RunPlan(const v1::Plan& plan, const RunOptions& options) {
-  if (const absl::Status status = ValidatePlan(plan); !status.ok()) {
+  absl::Status status = ValidatePlan(plan);
+  if (plan.program_size() > 0 && options.programs == nullptr) {
+    status.Update(absl::InvalidArgumentError("program: this simulator has no programs; run the plan with 'bramah sim'"));
+  }
+  if (!status.ok()) {
     RunResult result;
     result.verdict = Verdict::kInconclusive;
     result.note = std::string(status.message());

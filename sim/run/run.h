@@ -20,6 +20,8 @@
 namespace bramah::sim {
 
 class Observer;  // sim/world/observer.h
+class Programs;  // sim/run/programs.h
+struct ProgramWorld;
 
 enum class Verdict : uint8_t { kOk = 0, kViolation = 1, kInconclusive = 2 };
 
@@ -47,6 +49,8 @@ struct RunOptions {
   std::vector<Observer*> observers;
   // Asked before each step of the world, with its number from 1; false ends the run as inconclusive. Null: the run goes on.
   std::function<bool(uint64_t number)> proceed;
+  // Runs Plan.program; null: such a plan is inconclusive.
+  std::function<std::unique_ptr<Programs>(const ProgramWorld&)> programs;
 };
 
 // How often the world has excused what would otherwise be a violation.

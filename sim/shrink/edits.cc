@@ -78,6 +78,11 @@ v1::Plan KeepProcesses(const v1::Plan& plan, char letter, const std::vector<uint
   for (int i = 0; i < out.release_size(); ++i) {
     if (renaming.Rename(out.mutable_release(i)->mutable_process())) releases.push_back(i);
   }
+  std::vector<int> programs;
+  for (int i = 0; i < out.program_size(); ++i) {
+    if (renaming.Rename(out.mutable_program(i)->mutable_client())) programs.push_back(i);
+  }
+  Keep(out.mutable_program(), programs);
   Keep(out.mutable_release(), releases);
   Keep(out.mutable_clock(), clocks);
   Keep(out.mutable_fault(), faults);

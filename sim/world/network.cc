@@ -12,6 +12,8 @@ namespace bramah::sim {
 namespace {
 
 constexpr Duration kDialTimeout = 500 * kMillisecond;
+// Each way of a handshake that net_real::Connection::kHandshakeMax allows. Clients give up a dial by their own timers.
+constexpr Duration kHandshakeLegMax = kSecond;
 // Of one connection, as net_real::Limits::unread.
 constexpr uint64_t kQueuedBytesMax = 8 << 20;
 // What TCP makes of a lost packet of a stream, and of a path that stays cut.
@@ -22,6 +24,10 @@ constexpr int64_t kDateAtStartMs = 1'700'000'000'000;
 auto Locate(auto& connections, ConnId conn) {
   return std::lower_bound(connections.begin(), connections.end(), conn,
                           [](const auto& entry, ConnId id) { return entry.first < id; });
+}
+
+bool IsTooLate(const Links& links, ProcessId from, ProcessId to, Duration delay) {
+  return delay > links.SlownessOf(from, to) + links.network().delay_max_ns() + kHandshakeLegMax;
 }
 
 uint64_t PacketKey(ConnectionEnd end, uint64_t what) { return uint64_t{end.connection} << 3 | uint64_t{end.side} << 2 | what; }
@@ -75,9 +81,12 @@ void World::OnConnect(Host& host, const Effects::ConnectOp& op) {
   connections_.of(end).zookeeper = zookeeper;
   Attach(host, op.conn, end);
   const bool unreachable = plan_.balancer() && host.actor != nullptr && endpoint != kBalancer && !endpoint.starts_with('c');
-  if (unreachable) frames_.Release(hello);
+  const Duration delay = links_.Delay(host.id, to, PacketKey(end, 0));
+  const bool late = host.actor == nullptr && IsTooLate(links_, host.id, to, delay);
+  if (unreachable || late) frames_.Release(hello);
   if (unreachable || links_.IsCut(host.id, to)) return TellDown(end, now_ + kDialTimeout, CloseReason::kUnreachable);
-  Schedule(now_ + links_.Delay(host.id, to, PacketKey(end, 0)), {.kind = Happening::kDialed, .process = to, .a = end.connection});
+  if (late) return TellDown(end, now_ + 2 * kHandshakeLegMax, CloseReason::kUnreachable);
+  Schedule(now_ + delay, {.kind = Happening::kDialed, .process = to, .a = end.connection});
 }
 
 // An endpoint that does not exist refuses, as the dialler's own does. So does a load balancer without a healthy replica.
@@ -126,6 +135,8 @@ void World::HangUp(const Host& host) {
 // Who answers at the address of `replica`. Where one of ours is mistaken, the stranger of the same number is, too: each reaches
 // the other cell.
 ProcessId World::Reached(ProcessId from, ProcessId replica) const {
+  const Host& host = *hosts_[from];
+  if (plan_.strangers_come_later() && host.actor != nullptr && !(host.client_served && host.proxy_served)) return replica;
   const bool mistaken = links_.IsMistaken(IsStranger(from) ? from - processes_ : from, replica);
   return IsStranger(from) == mistaken ? replica : processes_ + replica;
 }
@@ -162,10 +173,12 @@ void World::OnDialed(const Happening& what) {
   if (astray && !(KnowsCell(hello) && KnowsCell(host.hello))) return Refuse(end.other(), false);
   connection.end[1] = {Connection::kUp, host.id, host.incarnation, Connections::AcceptedId(end), 0, false};
   Attach(host, connection.end[1].id, end);
+  const Time back = now_ + links_.Delay(host.id, dialler, PacketKey(end, 1));
   if (links_.IsCut(host.id, dialler)) {
     TellDown(end.other(), now_ + kDialTimeout, CloseReason::kUnreachable);
+  } else if (IsReplica(dialler) && IsTooLate(links_, host.id, dialler, back - now_)) {
+    TellDown(end.other(), now_ + 2 * kHandshakeLegMax, CloseReason::kUnreachable);
   } else {
-    const Time back = now_ + links_.Delay(host.id, dialler, PacketKey(end, 1));
     frames_.Share(host.hello);
     connection.end[0].usable_at = back;
     Schedule(back, {.kind = Happening::kUp,

@@ -225,6 +225,8 @@ void World::ScheduleBoot(Host& host, Time at) {
 void World::Boot(Host& host) {
   LoseDisk(host);
   host.machine_up = true;
+  host.client_served = false;
+  host.proxy_served = host.number > plan_.proxies();
   host.timers.fill(Timer());
   host.lanes = {};
   host.done.fill(0);
@@ -366,6 +368,12 @@ void World::Step(Host& host, const Input& input, uint64_t input_hash) {
   followed_ ? host.node->StepFollowed(now, input, effects_) : host.node->Step(now, input, effects_);
   probes_.Merge(effects_.probes());
   Notify(&Observer::Stepped, host.id, *host.node, input, effects_);
+  if (plan_.strangers_come_later()) {
+    for (const CoreEvent& event : effects_.events()) {
+      host.client_served = host.client_served || event.kind == CoreEvent::kSessionOpened;
+      host.proxy_served = host.proxy_served || event.kind == CoreEvent::kProxyServing;
+    }
+  }
   if (host.actor != nullptr) ApplicationAt(host).Stepped();
   FireTriggers(host, effects_, effects_.probes());
   if (!host.between_effects.armed) return CarryOut(host, effects_.ops().size());

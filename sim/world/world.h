@@ -229,6 +229,8 @@ class World {
     bool listening = false;
     FrameId hello = 0;               // valid while listening
     std::string principal;           // as it said itself when it dialled last
+    bool client_served = false;      // these two: by its cell, since it started
+    bool proxy_served = false;
     uint32_t impostures = 0;         // faults in force
     ProcessId claims = 0;            // if there are: whom it says to be
     std::vector<std::pair<ConnId, ConnectionEnd>> connections;  // sorted by id

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "absl/strings/str_replace.h"
-#include "cli/server/config_text.h"
+#include "cli/daemon/config_text.h"
 #include "core/base/check.h"
 #include "tools/fuzz/targets.h"
 

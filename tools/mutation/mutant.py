@@ -64,6 +64,7 @@ def load(folder: Path, ids: Collection[str]) -> list[Mutant]:
     """Reads the mutants `ids` of `folder`, or all if there are no ids."""
     checkers = re.findall(r'\{"(\w+\.\w+)",', Path("sim/check/checker_ids.h").read_text())
     profiles = re.findall(r'^ *\{"([a-z0-9-]+)",', Path("sim/plan/profiles.cc").read_text(), re.M)
+    profiles += ["library", "dns", "mirror"]  # of cli/sim/programs
     files = {path.stem: path for path in sorted(folder.glob("*.patch"))}
     if not files:
         raise MutationError(f"{folder} is not a folder with *.patch files; check the path")

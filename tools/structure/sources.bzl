@@ -75,11 +75,12 @@ def _unity_impl(ctx):
     excluded = {f: True for f in _sources_of(ctx.attr.without)}
     sources = {f.owner.package + "/" + f.owner.name: f for f in _sources_of(ctx.attr.deps)}
     kept = [f for f in sources.values() if f not in excluded and _in_folders(f.owner, ctx.attr.folders)]
+    kept = [f for f in kept if not _in_folders(f.owner, ctx.attr.skipped)]
     return write_unit(ctx, kept + [sources[path] for path in ctx.attr.also])
 
-# One source file that includes all .cc files below `deps` that lie in `folders`, except those below `without`. `also` lists
-# further files below `deps` by path.
+# One source file that includes all .cc files below `deps` that lie in `folders`, except those below `without` and those
+# in the `skipped` folders. `also` lists further files below `deps` by path.
 unity_source = rule(
     implementation = _unity_impl,
-    attrs = dict(_attrs, also = attr.string_list(), without = attr.label_list(aspects = [_product])),
+    attrs = dict(_attrs, also = attr.string_list(), skipped = attr.string_list(), without = attr.label_list(aspects = [_product])),
 )

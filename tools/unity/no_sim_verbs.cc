@@ -1,5 +1,8 @@
 // In place of verb_sim.cc: a program without the simulator.
 #include "bramah/internal/simulation/sim_common.h"
+#include "cli/sim/programs/programs.h"
+
+void bramah::programs::UsePrograms(sim::PlanOptions&, sim::RunOptions&) {}
 
 namespace bramah::cli {
 

@@ -36,4 +36,8 @@ absl::Status NothingLeft() {
   return absl::FailedPreconditionError("this object was moved from or closed; use the object it was moved to, or create another");
 }
 
+void EndTurn(const std::shared_ptr<SessionLink>& link, const CallOrder::Turn& turn) {
+  for (CallOrder::Start& start : link->order().Leave(turn)) link->Run(std::move(start));
+}
+
 }  // namespace bramah

@@ -7,10 +7,12 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/client/session_link.h"
 #include "bramah/pending.h"
 #include "core/base/time.h"
@@ -65,6 +67,32 @@ Pending<T> Ask(const std::shared_ptr<SessionLink>& link, v1::Command&& command, 
   const auto promise = PromiseOf<T>(link);
   link->Ask(command, name, link->Until(), Keeping(promise, read));
   return Pending<T>(promise);
+}
+
+// Lets the calls start that wait for `turn`.
+void EndTurn(const std::shared_ptr<SessionLink>& link, const CallOrder::Turn& turn);
+
+// `next`, after the end of `turn`.
+template <class Next>
+auto Ending(const std::shared_ptr<SessionLink>& link, const CallOrder::Turn& turn, Next next) {
+  return [link, turn, next = std::move(next)](auto&& result) {
+    EndTurn(link, turn);
+    next(std::forward<decltype(result)>(result));
+  };
+}
+
+// Calls `start(turn)` when the session's earlier calls on `paths` allow it. `start` sees to it that the turn ends. It is not
+// called if the call of `promise` is cancelled, or the session closed, while it waits.
+template <class Promise, class Start>
+void InTurn(const std::shared_ptr<SessionLink>& link, std::vector<std::string> paths, CallOrder::Access access,
+            const Promise& promise, Start&& start) {
+  const CallOrder::Turn turn = link->loop()->inherited() ? nullptr : link->order().Enter(std::move(paths), access);
+  if (CallOrder::IsDue(turn)) return start(turn);
+  const CallOrder::Start later = [link, turn, promise, start = std::forward<Start>(start)]() mutable {
+    if (link->closed()) promise.Set(StatusOf(v1::CANCELLED, "the call"));
+    promise.done() ? EndTurn(link, turn) : start(turn);
+  };
+  if (!link->order().Defer(turn, later)) link->Run(later);
 }
 
 // For what has no result but that it was done.

@@ -2,7 +2,6 @@
 
 #include <chrono>
 
-#include "absl/cleanup/cleanup.h"
 
 namespace bramah {
 namespace {
@@ -45,22 +44,29 @@ void Callbacks::Close() {
   returned_.wait_for(lock, kCallbackPatience, [this] { return running_on_ == std::thread::id() && !submits_; });
 }
 
-// An executor may catch what a callback throws; the next Run goes on then.
+// An executor may catch what a callback throws. The remaining callbacks then get a task of their own.
 void Callbacks::Drain() {
-  const auto returned = [this](bool more) {
+  try {
+    RunQueued();
+  } catch (...) {
+    std::unique_lock lock(mutex_);
     running_on_ = std::thread::id();
-    draining_ = more;
+    const bool more = draining_ = executor_ != nullptr && !queue_.empty();
     returned_.notify_all();
-  };
-  absl::Cleanup thrown = [this, &returned] {
-    const std::lock_guard lock(mutex_);
-    returned(false);
-  };
+    lock.unlock();
+    if (more) executor_([self = shared_from_this()] { self->Drain(); });
+    throw;
+  }
+}
+
+void Callbacks::RunQueued() {
   for (;;) {
     std::function<void()> callback;
     {
       const std::lock_guard lock(mutex_);
-      returned(!queue_.empty());
+      running_on_ = std::thread::id();
+      draining_ = !queue_.empty();
+      returned_.notify_all();
       if (queue_.empty()) break;
       callback = std::move(queue_.front());
       queue_.pop_front();
@@ -68,7 +74,6 @@ void Callbacks::Drain() {
     }
     callback();
   }
-  std::move(thrown).Cancel();
 }
 
 }  // namespace bramah

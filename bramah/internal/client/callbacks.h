@@ -28,6 +28,7 @@ class Callbacks : public std::enable_shared_from_this<Callbacks> {
 
  private:
   void Drain();
+  void RunQueued();
 
   const Executor executor_;
   const int process_ = ProcessNumber();

@@ -61,7 +61,9 @@ std::optional<BadLine> TakeSetting(const std::string& key, const std::string& va
   return std::nullopt;
 }
 
-std::optional<BadLine> TakeCell(const std::vector<std::string>& words, CellList& list) {
+// `owners`: the names of the listed cells, by endpoint.
+std::optional<BadLine> TakeCell(const std::vector<std::string>& words, CellList& list,
+                                std::map<std::string, std::string>& owners) {
   const std::string& name = words.front();
   if (name == "local")
     return BadLine{"'local' is a reserved name", "write the cell's name, and end its line with the word local"};
@@ -80,9 +82,12 @@ std::optional<BadLine> TakeCell(const std::vector<std::string>& words, CellList&
     }
   }
   if (cell.endpoints.empty() && cell.proxies.empty()) return BadLine{"the cell '" + name + "' has no endpoints", kLineOfCell};
-  for (const std::string& other : {CellAt(list, cell.endpoints), CellAt(list, cell.proxies)}) {
-    if (!other.empty())
-      return BadLine{"'" + name + "' has an endpoint of '" + other + "'", "list each cell once, by its own name"};
+  for (const std::vector<std::string>* const listed : {&cell.endpoints, &cell.proxies}) {
+    for (const std::string& endpoint : *listed) {
+      const std::string& other = owners.emplace(endpoint, name).first->second;
+      if (other == name) continue;
+      return BadLine{absl::StrCat("'", name, "' has an endpoint of '", other, "'"), "list each cell once, by its own name"};
+    }
   }
   list.cells.emplace(name, std::move(cell));
   return std::nullopt;
@@ -92,15 +97,19 @@ std::optional<BadLine> TakeCell(const std::vector<std::string>& words, CellList&
 
 absl::StatusOr<CellList> ParseCellList(std::string_view text, const std::string& file) {
   CellList list;
+  std::map<std::string, std::string> owners;
   int number = 0;
   for (const std::string& line : std::vector<std::string>(absl::StrSplit(std::string(text), '\n'))) {
     ++number;
     const std::optional<std::vector<std::string>> words = WordsOfLine(line);
     if (words.has_value() && words->empty()) continue;
-    const std::optional<BadLine> bad = words.has_value() ? TakeCell(*words, list) : BadLine{"a quote is not closed", "add \""};
+    const std::optional<BadLine> bad =
+        words.has_value() ? TakeCell(*words, list, owners) : BadLine{"a quote is not closed", "add \""};
     if (!bad.has_value()) continue;
-    return StatusWith(absl::StatusCode::kInvalidArgument, "bad_cells", absl::StrCat(file, ":", number, ": ", bad->cause),
-                      bad->remedy);
+    constexpr size_t kEndBytes = 150;  // of a cause that quotes a long word
+    std::string cause = bad->cause;
+    if (cause.size() > 3 * kEndBytes) cause.replace(kEndBytes, cause.size() - 2 * kEndBytes, "...");
+    return StatusWith(absl::StatusCode::kInvalidArgument, "bad_cells", absl::StrCat(file, ":", number, ": ", cause), bad->remedy);
   }
   if (list.cells.empty())
     return StatusWith(absl::StatusCode::kInvalidArgument, "bad_cells", file + " lists no cell", kLineOfCell);

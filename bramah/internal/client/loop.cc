@@ -1,5 +1,6 @@
 #include "bramah/internal/client/loop.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -44,6 +45,17 @@ absl::Status CancelledByProgram() {
 }
 
 absl::StatusOr<std::shared_ptr<Loop>> Loop::Get() { return instead != nullptr ? instead : RealLoop::Get(); }
+
+std::shared_ptr<v1::CellRecord> Loop::RecordOf(const net_real::ClientOptions& options) {
+  std::vector<std::string> key = options.endpoints;
+  std::sort(key.begin(), key.end());
+  key.push_back(options.cell);
+  const std::lock_guard lock(records_mutex_);
+  std::erase_if(records_, [](const auto& entry) { return entry.second.expired(); });
+  std::shared_ptr<v1::CellRecord> record = records_[key].lock();
+  if (record == nullptr) records_[key] = record = std::make_shared<v1::CellRecord>();
+  return record;
+}
 
 std::shared_ptr<const CallThreads> ThreadsOf(const std::shared_ptr<Loop>& loop, Executor program) {
   const auto library = [weak = std::weak_ptr(loop)](std::function<void()> work) {

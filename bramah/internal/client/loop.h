@@ -3,9 +3,12 @@
 #define BRAMAH_BRAMAH_INTERNAL_CLIENT_LOOP_H_
 
 #include <functional>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "bramah/pending.h"
@@ -49,6 +52,10 @@ class Loop {
   // for a cell that does not answer.
   virtual void Count(int sessions) = 0;
 
+  // The record of the cell that `options` name [D-100]. All who pass the same name and endpoints share it, for as long as one
+  // of them keeps it. Use it only on the loop's thread.
+  std::shared_ptr<v1::CellRecord> RecordOf(const net_real::ClientOptions& options);
+
   // ---- on its thread
   class Alarm {
    public:
@@ -70,6 +77,8 @@ class Loop {
 
  private:
   const int process_ = ProcessNumber();
+  std::mutex records_mutex_;
+  std::map<std::vector<std::string>, std::weak_ptr<v1::CellRecord>> records_;
 };
 
 // For the calls of a session on `loop`; they do not keep it alive.

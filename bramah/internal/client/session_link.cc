@@ -34,6 +34,7 @@ SessionLink::SessionLink(const std::shared_ptr<Loop>& loop, const LinkOptions& o
       sought_{options.client.cell, options.client.endpoints, options.timeout},
       end_(options.total >= kNever - loop->Now() ? kNever : loop->Now() + options.total),
       wanted_cell_id_(options.cell_id),
+      record_(loop->RecordOf(options.client)),
       cell_(options.client.cell == "local" ? "" : options.client.cell) {}
 
 std::shared_ptr<SessionLink> SessionLink::Make(const std::shared_ptr<Loop>& loop, const LinkOptions& options) {
@@ -137,6 +138,11 @@ void SessionLink::Submit(const v1::Command& command, Question&& question, bool b
 
 void SessionLink::Start(const v1::Command& command, Question&& question) {
   if (parts_->client == nullptr) return question.heard(StatusOf(v1::NO_SESSION, question.name));
+  if (command.kind() == v1::OPEN_SESSION && !command.has_known_cell()) {
+    v1::Command open = command;
+    *open.mutable_known_cell() = *record_;
+    return Start(open, std::move(question));
+  }
   const uint64_t number = ++questions_;
   if (question.kind == v1::END_SESSION) closed_by_ = number;
   LimitTo(question.until);

@@ -20,6 +20,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "bramah/client.h"
+#include "bramah/internal/client/call_order.h"
 #include "bramah/internal/client/callbacks.h"
 #include "bramah/internal/client/loop.h"
 #include "bramah/internal/client/outcome_view.h"
@@ -83,6 +84,9 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   // Whether the cell is known to have the feature that such commands need. A cell never loses a feature [D-66].
   bool Serves(v1::CommandKind kind) const;
 
+  // Of the calls by path.
+  CallOrder& order() { return order_; }
+
   // ---- its threads
   const std::shared_ptr<Loop>& loop() const { return loop_; }
   const std::shared_ptr<const CallThreads>& threads() const { return threads_; }
@@ -101,14 +105,19 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   void ForgetStateListener(uint64_t number) { state_listeners_.erase(number); }
   // Does `work` after `wait`, unless the session has ended by then.
   void After(Duration wait, std::function<void()> work);
-  // Calls `tell` on the library's thread as soon as CertainFor(handle) is no more than `before`.
-  void Warn(uint64_t handle, Duration before, std::function<void()> tell);
+  // Calls `tell` on the library's thread as soon as CertainFor(handle) is no more than `before`, or,
+  // with `or_evicted`, as soon as evicted().
+  void Warn(uint64_t handle, Duration before, std::function<void()> tell, bool or_evicted = false);
 
   // ---- what is believed (session_link_status.cc)
   SessionState state() const { return status().state; }
   SessionStatus status() const;
   // Only on the library's thread: it has ended, or the program has asked for that.
   bool ending() const { return closed_by_ != 0 || state() == SessionState::kEnded; }
+  // Only on the library's thread: an operator is ending it. Its locks stay certain for the rest of its lease.
+  bool evicted() const { return reason_ == v1::END_BY_OPERATOR; }
+  // Only on the library's thread: the program has asked for its end.
+  bool closed() const { return closed_by_ != 0; }
   // Only on the library's thread: the session was opened with this answer.
   void Opened(const v1::Outcome& opened);
   // What the session is called by who takes it over; empty and 0 before it is open.
@@ -157,6 +166,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
     uint64_t handle = 0;
     Duration before = 0;
     std::function<void()> tell;
+    bool or_evicted = false;
   };
 
   SessionLink(const std::shared_ptr<Loop>& loop, const LinkOptions& options);
@@ -188,12 +198,16 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   // Tells whoever is to be warned by now, and comes again when the next one is.
   void LookAtWarnings();
   void Publish();
+  // Passes what this session knows of its cell on to later ones.
+  void UpdateRecord();
 
   const std::shared_ptr<Loop> loop_;
   const std::shared_ptr<const CallThreads> threads_;
   const Sought sought_;  // its patience is that of a call
   const Time end_;       // of all calls
   const std::string wanted_cell_id_;
+  const std::shared_ptr<v1::CellRecord> record_;  // of the process
+  CallOrder order_;
   std::atomic<Time> reads_by_path_from_ = INT64_MIN;
   std::atomic<uint64_t> features_ = 0;  // bits of v1::Feature that a successful command has needed
 
@@ -222,6 +236,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   SessionState told_state_ = SessionState::kEnded;
   std::vector<Warning> warnings_;
   bool late_ = false;  // as published last
+  v1::SessionEnd reason_ = v1::END_UNKNOWN;  // likewise
   // What belongs to the loop, and is made and destroyed on its thread.
   struct Parts {
     std::unique_ptr<Loop::Alarm> limit_alarm;

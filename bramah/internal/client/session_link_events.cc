@@ -10,9 +10,11 @@ namespace bramah {
 void SessionLink::OnStep() {
   if (parts_->client == nullptr) return;
   const net_real::ClientView& view = parts_->client->view();
-  if (view.keepalive_overdue != late_) {
+  if (view.keepalive_overdue != late_ || view.reason != reason_) {
+    reason_ = view.reason;
     late_ = view.keepalive_overdue;
     Publish();
+    if (evicted()) Run(IfAlive(&SessionLink::LookAtWarnings));
   }
   const bool seeks = view.state != net_real::SessionState::kActive && !asked_.empty();
   if (seeks && IsHopeless(sought_, view)) Run([link = shared_from_this()] { link->GiveUp(true); });
@@ -21,6 +23,7 @@ void SessionLink::OnStep() {
 // Who hears may listen to something else then, or end other listeners.
 void SessionLink::OnEvent(const CoreEvent& event) {
   if (event.kind == CoreEvent::kCacheHit) return;
+  if (event.kind == CoreEvent::kSessionActive || event.kind == CoreEvent::kSessionSafe) UpdateRecord();
   Publish();
   LookAtWarnings();
   TellState();
@@ -81,8 +84,8 @@ void SessionLink::After(Duration wait, std::function<void()> work) {
   });
 }
 
-void SessionLink::Warn(uint64_t handle, Duration before, std::function<void()> tell) {
-  Run([link = shared_from_this(), warning = Warning{handle, std::max<Duration>(before, 0), std::move(tell)}] {
+void SessionLink::Warn(uint64_t handle, Duration before, std::function<void()> tell, bool or_evicted) {
+  Run([link = shared_from_this(), warning = Warning{handle, std::max<Duration>(before, 0), std::move(tell), or_evicted}] {
     link->warnings_.push_back(warning);
     link->LookAtWarnings();
   });
@@ -92,7 +95,7 @@ void SessionLink::LookAtWarnings() {
   std::vector<Warning> due;
   Duration next = kNever;
   std::erase_if(warnings_, [&](Warning& warning) {
-    const Duration left = CertainFor(warning.handle) - warning.before;
+    const Duration left = warning.or_evicted && evicted() ? 0 : CertainFor(warning.handle) - warning.before;
     if (left > 0) next = std::min(next, left);
     if (left <= 0) due.push_back(std::move(warning));
     return left <= 0;

@@ -5,6 +5,7 @@
 #include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/client/session_link.h"
 #include "bramah/internal/client/session_token.h"
+#include "core/client/session/cell_record.h"
 
 namespace bramah {
 
@@ -18,10 +19,19 @@ void SessionLink::Publish() {
   belief_.lease_length = view.lease_length;
   belief_.reason = static_cast<uint32_t>(view.reason);
   belief_.refusal = view.refusal == nullptr ? "" : view.refusal->reason;
+  if (view.refusal != nullptr && view.refusal->code == v1::MIXED_CELLS) {
+    belief_.refusal = view.refusal->endpoint + " belongs to another cell than this session; after a restore, wait for the " +
+                      "next session, and otherwise correct the endpoints or restart this process";
+  }
   belief_.late = view.keepalive_overdue;
   belief_.held.clear();
   if (view.held == nullptr) return;
   for (const auto& held : *view.held) belief_.held.push_back(held.handle.value());
+}
+
+void SessionLink::UpdateRecord() {
+  const v1::CellRecord* const known = parts_->client == nullptr ? nullptr : parts_->client->view().record;
+  if (known != nullptr && JudgeCellId(known->id(), wanted_cell_id_).ok()) client::Adopt(*known, *record_);
 }
 
 SessionStatus SessionLink::status() const {
@@ -34,7 +44,8 @@ SessionStatus SessionLink::status() const {
     return {SessionState::kEnded, absl::ZeroDuration(), WhyEnded(belief_.reason)};
   }
   const Duration grace = client::ClientConfig().grace;
-  const std::string why = belief_.refusal.empty() ? "no master answers; see 'bramah status'" : belief_.refusal;
+  std::string why = belief_.refusal.empty() ? "no master answers; see 'bramah status'" : belief_.refusal;
+  if (belief_.reason != v1::END_UNKNOWN) why = WhyEnded(belief_.reason);
   return {SessionState::kJeopardy, absl::Nanoseconds(std::max<Duration>(left + grace, 0)), why};
 }
 

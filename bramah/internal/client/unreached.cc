@@ -96,8 +96,8 @@ absl::Status WithRefusal(const absl::Status& status, const client::ClientView& v
   if (view.refusal == nullptr || view.refusal->reason.empty()) return status;
   const Explanation before = Explain(status);
   const auto [cause, remedy] = Problem::FromLine(view.refusal->reason, before.remedy);
-  return StatusWith(status.code(), before.word, absl::StrCat(before.cause, ", and ", view.refusal->endpoint, " says: ", cause),
-                    remedy);
+  const std::string who = view.refusal->code == v1::UNKNOWN_HOST ? "" : view.refusal->endpoint + " says: ";
+  return StatusWith(status.code(), before.word, absl::StrCat(before.cause, ", and ", who, cause), remedy);
 }
 
 absl::Status JudgeCellId(uint64_t id, const std::string& wanted) {

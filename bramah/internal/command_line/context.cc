@@ -12,12 +12,16 @@
 namespace bramah::cli {
 namespace {
 
-void PrintLine(const Context& context, const std::string& kind, const std::string& code, const std::string& cause,
-               const std::string& remedy) {
+std::string ErrorLine(const Context& context, const std::string& kind, const std::string& code, const std::string& cause,
+                      const std::string& remedy) {
   // A carriage return at the end of a name is often the cause itself, and OneLine would show it as a space.
   const std::string message = OneLine(absl::StrReplaceAll(cause, {{"\r", "\\r"}}));
   std::string line = "bramah: " + code + ": " + message + "; " + OneLine(remedy);
   if (context.json) line = JsonText({{kind, {{"code", code}, {"message", message}, {"remedy", OneLine(remedy)}}}});
+  return line;
+}
+
+void PrintLine(const std::string& line) {
   std::fflush(stdout);
   std::fprintf(stderr, "%s\n", line.c_str());
 }
@@ -26,13 +30,17 @@ void PrintLine(const Context& context, const std::string& kind, const std::strin
 
 int Report(const Context& context, const Failure& failure) {
   const bool nameless = failure.code == "permission_denied" && context.principal.empty();
-  PrintLine(context, "error", failure.code, failure.cause,
-            nameless ? "pass --principal, because this user has no login name" : failure.remedy);
+  PrintLine(ErrorLine(context, "error", failure.code, failure.cause,
+                      nameless ? "pass --principal, because this user has no login name" : failure.remedy));
   return failure.exit_code;
 }
 
 void Warn(const Context& context, const std::string& cause, const std::string& remedy) {
-  PrintLine(context, "warning", "warning", cause, remedy);
+  PrintLine(WarningLine(context, cause, remedy));
+}
+
+std::string WarningLine(const Context& context, const std::string& cause, const std::string& remedy) {
+  return ErrorLine(context, "warning", "warning", cause, remedy);
 }
 
 std::optional<Failure> OpenTls(Context& context) {

@@ -31,6 +31,7 @@ struct Context {
   Duration timeout = 10 * kSecond;
   bool timeout_given = false;
   bool json = false;
+  bool offline = false;   // with these options, the subcommand connects to no cell
   std::string principal;  // who the user is, for ACLs
   bool principal_given = false;
   std::string tls_directory;  // of the certificate that proves it; empty: nothing is encrypted
@@ -46,6 +47,8 @@ int Report(const Context& context, const Failure& failure);
 
 // Prints what the user should know although the command goes on: `bramah: warning: cause; remedy`, or {"warning":{...}} as JSON.
 void Warn(const Context& context, const std::string& cause, const std::string& remedy);
+// That line, without a line feed.
+std::string WarningLine(const Context& context, const std::string& cause, const std::string& remedy);
 
 // Reads the certificate that --tls or BRAMAH_TLS names, if one does. Its principal is who the user is. For verbs that connect to a cell.
 std::optional<Failure> OpenTls(Context& context);

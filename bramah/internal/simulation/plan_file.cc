@@ -178,7 +178,8 @@ std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args,
                                           : "repair the plan; see docs/plans.md and '" + args.program + " list'"};
   }
   const auto asks = [](const auto& item) { return item.kind() == v1::Operation::ASK; };
-  if (args.run.application == nullptr && std::any_of(parsed->operation().begin(), parsed->operation().end(), asks)) {
+  if (args.run.application == nullptr && parsed->program().empty() &&
+      std::any_of(parsed->operation().begin(), parsed->operation().end(), asks)) {
     Warn(context, path + " has ASK operations, which do nothing without a service", "run it with that service's simulation");
   }
   if (parsed->expect_checker() == "lock.two_believers" && parsed->clocks_lie() && !args.run.judge_beliefs &&

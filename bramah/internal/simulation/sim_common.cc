@@ -52,7 +52,9 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args) {
     all[i]->each([&args, name = all[i]->get_name()](const std::string&) { args.shaping.push_back(name); });
   }
   verb.add_option("--plan", args.plan_file, "Run this plan with the given seeds instead of generating plans")->type_name("FILE");
-  verb.footer("Profiles:\n" + sim::DescribeProfiles() + "  " + kEachProfile + ": seeds cycle through the profiles above\n");
+  std::string profiles = sim::DescribeProfiles() + "  " + kEachProfile + ": seeds cycle through the profiles above\n";
+  if (!args.options.programs.empty()) profiles += "  library, dns, mirror: programs on the client library, on three replicas\n";
+  verb.footer("Profiles:\n" + profiles);
 }
 
 void AddCheckerFlags(CLI::App& verb, SimArgs& args) {

@@ -64,7 +64,8 @@ class SimulatedApplication::Client : public bramah::Loop::Client {
     const client::ClientView& whole = *cell_->view();
     view_ = whole;
     if (Refusals() <= refused_before_) view_.refusal = nullptr;
-    if (!cell_->name().empty()) view_.endpoints = nullptr;  // they do not know the name that the service gives their cell
+    static const std::vector<client::EndpointCell> kNoEndpoints;
+    if (!cell_->name().empty()) view_.endpoints = &kNoEndpoints;  // they do not know the name that the service gives their cell
     return view_;
   }
   std::string cell() const override { return IsLatest() ? cell_->name() : ""; }

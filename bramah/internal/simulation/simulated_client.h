@@ -43,6 +43,7 @@ class SimulatedClient : public sim::Application {
   void Due(uint32_t /*operation*/) override {}
   void Woken(uint32_t /*tag*/) override {}
   void Answered(CallId call, const v1::Outcome& outcome) final;
+  Token token() const final { return {running_ ? view()->session.value() : 0}; }
   void Stepped() final;
   void Told(const CoreEvent& event) final;
   const PendingCall& Issue(uint32_t slot) final;

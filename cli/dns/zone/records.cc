@@ -19,6 +19,7 @@ namespace {
 
 constexpr char kRecordForm[] = "write NAME [TTL] TYPE DATA, such as '@ A 192.0.2.1'";
 constexpr uint32_t kTtlMax = INT32_MAX;  // [RFC 2181 §8]
+constexpr uint32_t kUsualTtlMin = 30;    // smaller numbers are more often names, as of shards
 constexpr size_t kRecordLineMax = 16 << 10;
 
 struct ServedType {
@@ -78,7 +79,14 @@ std::variant<RecordLine, Problem> CutLine(std::string text) {
   if (text.starts_with('$')) return Problem{"directives such as $TTL and $ORIGIN are not supported", kRecordForm};
   RecordLine line{TakeWord(text)};
   std::string word = TakeWord(text);
-  if (absl::EqualsIgnoreCase(word, "IN")) word = TakeWord(text);
+  const bool has_class = absl::EqualsIgnoreCase(word, "IN");
+  if (has_class) word = TakeWord(text);
+  if (line.name == "IN") return Problem{"the name is missing", kRecordForm};
+  const bool is_ttl = absl::SimpleAtoi(line.name, &line.ttl) && (has_class || line.ttl >= kUsualTtlMin);
+  line.ttl = kDefaultTtl;
+  if (is_ttl && FindType(word) != nullptr && FindType(word)->name != "PTR") {
+    return Problem{"the line begins with a number, which may be a TTL", "put '@' before a TTL, or a TTL after such a name"};
+  }
   if (FindType(line.name) != nullptr && FindType(word) == nullptr && text.empty())
     return Problem{"the name is missing", kRecordForm};
   if (!word.empty() && absl::ascii_isdigit(word.front()) && !text.empty()) {
@@ -93,6 +101,17 @@ std::variant<RecordLine, Problem> CutLine(std::string text) {
   return line;
 }
 
+// Outside quotes, ldns drops brackets, and serves what was meant as a comment after '#'.
+bool IsPlainText(const std::string& data) {
+  bool quoted = false;
+  for (size_t at = 0; at < data.size(); at += data[at] == '\\' ? 2 : 1) {
+    const bool remark = data[at] == '#' && at > 0 && absl::ascii_isspace(data[at - 1]);
+    if (!quoted && (remark || data[at] == '(' || data[at] == ')')) return false;
+    quoted ^= data[at] == '"';
+  }
+  return true;
+}
+
 // ldns lets numbers wrap around, and takes any bytes in the form of RFC 3597.
 bool IsPlainData(const RecordLine& line) {
   std::string rest = line.data;
@@ -100,7 +119,20 @@ bool IsPlainData(const RecordLine& line) {
     uint32_t number = 0;
     if (!absl::SimpleAtoi(TakeWord(rest), &number) || number > UINT16_MAX) return false;
   }
-  return !rest.empty() && rest.find("\\#") == rest.npos;
+  return !rest.empty() && rest.find("\\#") == rest.npos && (line.type->name != "TXT" || IsPlainText(rest));
+}
+
+// ldns takes nearly any bytes for a name, and reads every word that begins with '@' as the origin.
+std::optional<Problem> JudgeNames(const RecordLine& line) {
+  constexpr char kRemedy[] = "write '@', or dot-separated labels of letters, digits, '-' and '_', without quotes";
+  const auto is_name = [](const std::string& word) { return word == "@" || Name::FromText(word).has_value(); };
+  if (!is_name(line.name)) return Problem{"the record's name is not a domain name", kRemedy};
+  if (line.type->name != "CNAME" && line.type->name != "PTR" && line.type->name != "SRV") return std::nullopt;
+  const std::string target = line.data.substr(line.data.find_last_of(" \t") + 1);
+  if (target != "." && !is_name(target)) return Problem{"the record's target is not a domain name", kRemedy};
+  const bool is_address = target.find_first_not_of("0123456789.") == target.npos && std::ranges::count(target, '.') >= 3;
+  if (!is_address) return std::nullopt;
+  return Problem{"the record's target is an address", "write a name that has an A record"};
 }
 
 bool LacksFinalDot(const Name& zone, const std::string& word) {
@@ -138,6 +170,7 @@ std::variant<Record, Problem> ParseRecord(const Name& zone, const Name& origin, 
     }
     result.data += BytesOf(field);
   }
+  if (std::optional<Problem> problem = JudgeNames(line)) return *std::move(problem);
   return result;
 }
 

@@ -29,14 +29,15 @@ Resolution Resolve(const Zone& zone, Name name, uint16_t type) {
     const std::vector<const Record*> records = zone.Find(name, type);
     found.negative = records.empty();
     if (found.negative && !zone.Exists(name)) found.code = LDNS_RCODE_NXDOMAIN;
+    if (found.negative && zone.IsInDoubt(name) && zone.Find(name, LDNS_RR_TYPE_ANY).empty()) found.code = LDNS_RCODE_SERVFAIL;
     if (found.negative || records[0]->type != LDNS_RR_TYPE_CNAME || type == LDNS_RR_TYPE_CNAME || type == LDNS_RR_TYPE_ANY) {
       found.records = records;
       return found;
     }
-    if (std::ranges::count(found.aliases, records[0]) > 0) return found;
+    if (std::ranges::count(found.aliases, records[0]) > 0 || found.aliases.size() == kAliasesMax) return found;
     found.aliases.push_back(records[0]);
     name = Name::FromWire(records[0]->data).value_or(Name());
-    if (!name.IsAtOrBelow(zone.apex()) || found.aliases.size() == kAliasesMax) return found;
+    if (!name.IsAtOrBelow(zone.apex())) return found;
   }
 }
 
@@ -68,6 +69,7 @@ class Response {
 
   // Over TCP, records beyond 64 KiB are left out.
   std::string Answer(const Resolution& found, const Record& soa) {
+    if (found.code == LDNS_RCODE_SERVFAIL) return Refuse(found.code);
     ldns_pkt_set_aa(message(), true);
     ldns_pkt_set_rcode(message(), found.code);
     for (const Record* alias : found.aliases) Add(LDNS_SECTION_ANSWER, *alias, alias->ttl);
@@ -128,12 +130,15 @@ std::string Respond(const Zone& zone, bool usable, std::string_view query, Trans
   const auto* const bytes = reinterpret_cast<const uint8_t*>(query.data());
   if (query.size() < LDNS_HEADER_SIZE || LDNS_QR_WIRE(bytes) != 0) return "";  // two servers must not answer each other for ever
   // A query has one question and at most OPT and TSIG; thousands of compressed names would be expensive to parse.
-  const bool plain = LDNS_QDCOUNT(bytes) == 1 && LDNS_ANCOUNT(bytes) + LDNS_NSCOUNT(bytes) + LDNS_ARCOUNT(bytes) <= 3;
+  const bool plain = LDNS_QDCOUNT(bytes) <= 1 && LDNS_ANCOUNT(bytes) + LDNS_NSCOUNT(bytes) + LDNS_ARCOUNT(bytes) <= 3;
   ldns_pkt* parsed = nullptr;
   const LdnsPtr<ldns_pkt> owner(plain && ldns_wire2pkt(&parsed, bytes, query.size()) == LDNS_STATUS_OK ? parsed : nullptr);
   Response response(query, owner.get(), transport);
   if (LDNS_OPCODE_WIRE(bytes) != LDNS_PACKET_QUERY) return response.Refuse(LDNS_RCODE_NOTIMPL);
-  if (owner == nullptr) return response.Refuse(LDNS_RCODE_FORMERR);
+  if (owner == nullptr || LDNS_QDCOUNT(bytes) == 0) return response.Refuse(LDNS_RCODE_FORMERR);
+  if (ldns_pkt_tsig(parsed) != nullptr) return response.Refuse(LDNS_RCODE_NOTAUTH);  // it has no keys [RFC 8945 §5.2]
+  // ldns takes each OPT out of the section [RFC 6891 §6.1.1].
+  if (LDNS_ARCOUNT(bytes) > ldns_rr_list_rr_count(ldns_pkt_additional(parsed)) + 1) return response.Refuse(LDNS_RCODE_FORMERR);
   if (ldns_pkt_edns_version(parsed) != 0) return response.Refuse(LDNS_RCODE_NOERROR, kBadVersionHigh);
   const ldns_rr* const question = ldns_rr_list_rr(ldns_pkt_question(parsed), 0);
   const std::optional<Name> name = Name::FromWire(BytesOf(ldns_rr_owner(question)));

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "cli/dns/testing/query.h"
+#include "cli/dns/zone/query.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
@@ -57,13 +57,23 @@ TEST_F(ResponseTest, ANameWithOnlyDescendantsOrOtherTypesExists) {
   EXPECT_EQ(Ask("shop.demo.test").code, "NXDOMAIN");
 }
 
-TEST_F(ResponseTest, FilesOfOneNameAreMergedAndABadOneSpoilsOnlyItself) {
+TEST_F(ResponseTest, FilesOfOneNameAreMergedAndABadOneKeepsItsRecords) {
   Put("pool/+a", "@ 9 A 192.0.2.1");
   Put("pool/+b", "@ 7 A 192.0.2.2\n@ 9 A 192.0.2.1");
   EXPECT_THAT(Ask("pool.demo.test").answers, ElementsAre("pool.demo.test. 7 IN A 192.0.2.1", "pool.demo.test. 7 IN A 192.0.2.2"));
   EXPECT_EQ(Send(MakeQuery("pool.demo.test", "A", 0, 1)).answers.at(0), "pool.demo.test. 7 IN A 192.0.2.2");
   EXPECT_EQ(zone_.Put("pool/+b", "@ A 192.0.2.2\nnonsense").size(), 1U);
-  EXPECT_THAT(Ask("pool.demo.test").answers, ElementsAre("pool.demo.test. 9 IN A 192.0.2.1"));
+  EXPECT_EQ(Ask("pool.demo.test").answers.size(), 2U);
+}
+
+TEST_F(ResponseTest, TheNamesOfAFileThatWasNeverGoodAreNotDenied) {
+  zone_.Put("new", "@ A 192.0.2");
+  for (const char* const name : {"new.demo.test", "below.new.demo.test"}) EXPECT_EQ(Ask(name).code, "SERVFAIL");
+  Put("+hosts", "good.new A 192.0.2.1");
+  EXPECT_EQ(Ask("good.new.demo.test", "AAAA").code, "NOERROR");
+  zone_.Remove("+hosts");
+  zone_.Remove("new");
+  EXPECT_EQ(Ask("new.demo.test").code, "NXDOMAIN");
 }
 
 TEST_F(ResponseTest, FollowsAliasesWithinTheZone) {

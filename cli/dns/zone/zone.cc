@@ -27,8 +27,12 @@ Zone::Zone(Name apex) : apex_(std::move(apex)) {
 }
 
 std::vector<BadLine> Zone::Put(const std::string& path, std::string_view contents) {
-  Remove(path);
   RecordFile file = ParseRecordFile(apex_, path, contents);
+  if (!file.problems.empty()) {
+    bad_[path] = owners_.contains(path) ? std::nullopt : file.origin;
+    return std::move(file.problems);
+  }
+  Remove(path);
   const auto records_of = [&](const Name& owner) -> std::vector<Record>& {
     const auto [entry, added] = records_.try_emplace({owner, path});
     if (added) owners_[path].push_back(owner);
@@ -36,13 +40,18 @@ std::vector<BadLine> Zone::Put(const std::string& path, std::string_view content
   };
   if (file.origin.has_value()) records_of(*file.origin);
   for (Record& record : file.records) records_of(record.owner).push_back(std::move(record));
-  return std::move(file.problems);
+  return {};
 }
 
 void Zone::Remove(const std::string& path) {
+  bad_.erase(path);
   const auto file = owners_.extract(path);
   if (file.empty()) return;
   for (const Name& owner : file.mapped()) records_.erase({owner, path});
+}
+
+bool Zone::IsInDoubt(const Name& name) const {
+  return std::ranges::any_of(bad_, [&name](const auto& file) { return file.second && name.IsAtOrBelow(*file.second); });
 }
 
 bool Zone::Exists(const Name& name) const {

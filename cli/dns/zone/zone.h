@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,12 +20,15 @@ class Zone {
   // It has an SOA and an NS record at `apex`.
   explicit Zone(Name apex);
 
-  // Replaces what the file or directory at `path` contributes. Returns why that is no record at all, if so.
+  // Replaces what the file or directory at `path` contributes. If it has bad lines, returns them and keeps its earlier records.
   std::vector<BadLine> Put(const std::string& path, std::string_view contents);
   void Remove(const std::string& path);
 
   // Whether there is a file, a directory or a record at or below `name`.
   bool Exists(const Name& name) const;
+  // Whether a file with bad lines, and without earlier records, may be meant to define `name`.
+  bool IsInDoubt(const Name& name) const;
+  size_t bad_files() const { return bad_.size(); }
   // The distinct records of that name and type, ordered by their data. ANY stands for one type that the name has. A name that has
   // nothing but CNAMEs, of several files, gives one of them for every type. Valid until the next change.
   std::vector<const Record*> Find(const Name& name, uint16_t type) const;
@@ -37,6 +41,7 @@ class Zone {
   Record soa_;
   std::map<std::pair<Name, std::string>, std::vector<Record>> records_;  // by owner and path
   std::map<std::string, std::vector<Name>> owners_;                      // by path
+  std::map<std::string, std::optional<Name>> bad_;  // by path; with its origin if it has no earlier records
 };
 
 }  // namespace bramah::dns

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/client/session/cell_record.h"
 
 namespace bramah::client {
 namespace {
@@ -50,8 +51,9 @@ void Connection::Run(Time now, const Session& session, Need need, Effects& out) 
 }
 
 void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
-  if (survey_.OnUp(up, out) || phase_ != Phase::kDialling || up.conn != conn_) return;
+  if (survey_.OnUp(up, record_, out) || phase_ != Phase::kDialling || up.conn != conn_) return;
   if (!IsServer(up)) return Abandon(now, CloseReason::kForeign, out);
+  if (Rejects(now, CellOf(*up.peer), out)) return;
   const CellIdentity peer{up.peer->cell(), up.peer->cell_id()};
   survey_.Hear(locator_.endpoint(), peer);
   proven_ = up.proven != nullptr;
@@ -66,6 +68,32 @@ void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
   asked_at_ = kNever;
   member_ = ReplicaId(up.peer->member());
   peer_cell_ = peer;
+  peer_incarnation_ = up.peer->incarnation();
+}
+
+bool Connection::Rejects(Time now, const v1::CellRecord& met, Effects& out) {
+  const std::string why = WhyForeign(record_, met);
+  if (why.empty()) return false;
+  Note(v1::MIXED_CELLS, why);
+  Abandon(now, CloseReason::kForeign, out);
+  return true;
+}
+
+bool Connection::RecordCell(Time now, uint64_t id, Epoch epoch, Effects& out) {
+  v1::CellRecord met = CellOf(peer_cell_.name, id != 0 ? id : peer_cell_.id, epoch);
+  if (!epoch) met.set_incarnation(peer_incarnation_);
+  return !Rejects(now, met, out) && Adopt(met, record_);
+}
+
+void Connection::StartFrom(const v1::CellRecord& record, Effects& out) {
+  Drop(out);
+  record_ = record;
+  locator_.StartFrom(record.members());
+}
+
+void Connection::Learn(const v1::Located& located) {
+  locator_.Learn(located.members());
+  if (!located.members().empty()) *record_.mutable_members() = located.members();
 }
 
 // Without a session an endpoint of the list that contradicts the others makes the list mixed; a hint is only a wrong one.
@@ -76,9 +104,9 @@ bool Connection::IsForeign(const CellIdentity& peer) const {
   return !known.name.empty() && known.Contradicts(peer);
 }
 
-// The list may know more than the peer, which may be of an older release.
+// The list may know more than a peer of an older release. But it may also show the cell that the peer was restored from.
 void Connection::PinCell() {
-  if (!pinned_) cell_ = survey_.cell();
+  if (!pinned_) cell_ = peer_cell_.id != 0 ? peer_cell_ : survey_.cell();
   if (cell_.name.empty() || cell_.id == 0) cell_ = peer_cell_;
   pinned_ = true;
 }
@@ -100,14 +128,14 @@ void Connection::RunSurvey(Time now, Effects& out) {
 
 void Connection::OnDown(Time now, const ConnDown& down) {
   if (survey_.OnDown(down) || phase_ == Phase::kIdle || down.conn != conn_) return;
-  if (down.refusal != nullptr) Note(*down.refusal);
+  if (down.refusal != nullptr) Note(down.refusal->code(), down.refusal->reason());
   phase_ = Phase::kIdle;
   locator_.Fail(now);
 }
 
-void Connection::Note(const v1::Farewell& refusal) {
+void Connection::Note(v1::Code code, const std::string& reason) {
   const uint32_t before = refusal_.has_value() ? refusal_->times : 0;
-  refusal_ = {locator_.endpoint(), refusal.code(), refusal.reason().substr(0, kReasonBytesMax), before + 1};
+  refusal_ = {locator_.endpoint(), code, reason.substr(0, kReasonBytesMax), before + 1};
 }
 
 bool Connection::Hear(Time now, ConnId conn) {
@@ -137,7 +165,7 @@ uint64_t Connection::AskForCache(const Session& session, Effects& out) {
 
 void Connection::OnFarewell(Time now, const v1::Farewell& farewell, Effects& out) {
   BRAMAH_CHECK(phase_ == Phase::kUp);
-  Note(farewell);
+  Note(farewell.code(), farewell.reason());
   Abandon(now, CloseReason::kPeerClosed, out);
 }
 

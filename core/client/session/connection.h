@@ -62,7 +62,7 @@ class Connection {
   // The peer is not the master. Does nothing without a stream.
   void NotMaster(Time now, const v1::Located& located, Effects& out);
   // The master says who the members are.
-  void Learn(const v1::Located& located) { locator_.Learn(located.members()); }
+  void Learn(const v1::Located& located);
   // The stream is of no use: closes it, if there is one, and goes on to the next endpoint.
   void Abandon(Time now, CloseReason why, Effects& out);
   // The next stream leads to a replica. Does nothing while there is one, or one is being dialled.
@@ -72,9 +72,15 @@ class Connection {
   // No stream is needed until the next Run.
   void Drop(Effects& out);
 
+  // Starts over, as a new client that knows nothing but `record`.
+  void StartFrom(const v1::CellRecord& record, Effects& out);
+  const v1::CellRecord& record() const { return record_; }
+  // The peer has served this client, as the master of cell `id` in `epoch` unless these are 0. Records its cell; if the record
+  // rejects that, abandons the stream and returns false.
+  bool RecordCell(Time now, uint64_t id, Epoch epoch, Effects& out);
   // From now on only replicas of the present peer's cell will do, until ChooseCell.
   void PinCell();
-  // There is no session: whatever cell the endpoints belong to, if it is one. They are asked anew.
+  // There is no session: whatever cell the endpoints belong to, if it is one and the record admits it. They are asked anew.
   void ChooseCell(Time now, Effects& out);
   // They belong to several. ChooseCell asks them again.
   bool mixed() const { return !pinned_ && survey_.mixed(); }
@@ -98,7 +104,9 @@ class Connection {
 
  private:
   void AskOthers(Time now, Effects& out);
-  void Note(const v1::Farewell& refusal);
+  void Note(v1::Code code, const std::string& reason);
+  // Abandons the stream if the record rejects `met`, and returns whether it does.
+  bool Rejects(Time now, const v1::CellRecord& met, Effects& out);
 
   static constexpr int kHaste = 4;
   static constexpr int kSlowDials = 3;
@@ -135,6 +143,8 @@ class Connection {
   ReplicaId member_;
   std::optional<Refusal> refusal_;
   CellIdentity peer_cell_;
+  uint32_t peer_incarnation_ = 0;
+  v1::CellRecord record_;
   bool proven_ = false;         // by a certificate
   Survey survey_;
   bool pinned_ = false;

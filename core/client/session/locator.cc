@@ -128,6 +128,15 @@ void Locator::Learn(const Members& members) {
   cursor_ = at == list_.end() ? 0 : at - list_.begin();
 }
 
+void Locator::StartFrom(const Members& members) {
+  const uint64_t seed = seed_ + draws_;
+  *this = Locator(config_);
+  Seed(seed);
+  if (members.empty()) return;
+  Learn(members);
+  if (list_.size() > config_->endpoints.size()) cursor_ = list_.size() - 1;  // the members follow the first try
+}
+
 void Locator::HearOf(const Members& members) {
   for (const std::string& member : members) AddNew(member, list_);
 }

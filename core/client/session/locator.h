@@ -51,6 +51,8 @@ class Locator {
   using Members = google::protobuf::RepeatedPtrField<std::string>;
   void Learn(const Members& members);
   void HearOf(const Members& members);
+  // Forgets all but the configuration, and learns `members`.
+  void StartFrom(const Members& members);
 
  private:
   Duration Backoff();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/client/session/cell_record.h"
 
 namespace bramah::client {
 namespace {
@@ -68,14 +69,14 @@ void Survey::Finish(size_t at) {
   --under_way_;
 }
 
-bool Survey::OnUp(const ConnUp& up, Effects& out) {
+bool Survey::OnUp(const ConnUp& up, const v1::CellRecord& record, Effects& out) {
   const auto found = std::find(conns_.begin(), conns_.end(), up.conn);
   if (!up.conn || found == conns_.end()) return false;
   const size_t at = found - conns_.begin();
   out.Close(up.conn, CloseReason::kSuperseded);
   Finish(at);
-  endpoints_[at].silent = !IsServer(up);
-  if (IsServer(up)) Hear(endpoints_[at].endpoint, {up.peer->cell(), up.peer->cell_id()});
+  endpoints_[at].silent = !IsServer(up) || !WhyForeign(record, CellOf(*up.peer)).empty();
+  if (!endpoints_[at].silent) Hear(endpoints_[at].endpoint, {up.peer->cell(), up.peer->cell_id()});
   return true;
 }
 

@@ -51,8 +51,8 @@ class Survey {
   // Nobody has to be asked: a certificate proves the cell, and those of others cannot be reached.
   void Trust() { asked_ = true; }
 
-  // A connection of the survey is up or down. False: it is none of these.
-  bool OnUp(const ConnUp& up, Effects& out);
+  // A connection of the survey is up or down. False: it is none of these. A server that `record` rejects counts as silent.
+  bool OnUp(const ConnUp& up, const v1::CellRecord& record, Effects& out);
   bool OnDown(const ConnDown& down);
   // Whoever has not answered in time is not waited for.
   void Run(Time now, Effects& out);

@@ -119,7 +119,10 @@ void Master::TakeOver(MasterContext& m) {
   for (const SessionId session : m.cell.Sessions()) {
     leases_.Open(m.ctx.now, session, m.cell.FindSession(session)->lease());
     if (m.cell.Caches(session)) unflushed_.insert(session);
-    if (!m.cell.FindSession(session)->Is(session::Session::kClosing)) continue;
+    const session::Session& inherited = *m.cell.FindSession(session);
+    // Its rights are in the log and in its handles, so they end only with it [D-75].
+    const bool demoted = inherited.Is(session::Session::kSuperuser) && inherited.principal() != config_->superuser;
+    if (!inherited.Is(session::Session::kClosing) && !demoted) continue;
     m.ctx.out.probes().Reach(ProbeId::kEvictionInherited);
     CloseSession(m, session, v1::END_BY_OPERATOR);
   }

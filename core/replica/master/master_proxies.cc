@@ -12,7 +12,8 @@ namespace bramah::replica {
 void Master::OnRenewal(MasterContext& m, ConnId proxy, const v1::Renewal& request) {
   SendRecalls(m);
   v1::Renewal& renewal = *m.ctx.out.Send<v1::Relay>(proxy).mutable_renewal();
-  if (!taken_over_) return Locate(m, *renewal.mutable_located());
+  Locate(m, *renewal.mutable_located());
+  if (!taken_over_) return;
   ProxyCache& cache = proxies_[proxy];
   renewal.set_epoch(epoch_.value());
   renewal.set_cell_id(m.cell.id());

@@ -36,10 +36,22 @@ bool IsTaken(const v1::Configuration& now, const std::string& endpoint, uint32_t
                      [&](const v1::Member& member) { return member.endpoint() == endpoint && member.id() != leaves; });
 }
 
+bool IsLoopbackEndpoint(std::string_view endpoint) {
+  const bool numeric = endpoint.find_first_not_of("0123456789.:") == endpoint.npos;
+  return (numeric && endpoint.starts_with("127.")) || endpoint.starts_with("[::1]:") || endpoint.starts_with("localhost:");
+}
+
+// The master may reach such an endpoint on its own machine, but the other members cannot.
+bool IsOnlyLoopback(const v1::Configuration& now, const std::string& endpoint) {
+  const auto is_loopback = [](const v1::Member& member) { return IsLoopbackEndpoint(member.endpoint()); };
+  return IsLoopbackEndpoint(endpoint) && std::none_of(now.members().begin(), now.members().end(), is_loopback);
+}
+
 v1::Code JudgeNewcomer(const v1::Configuration& now, const v1::Member& newcomer, uint32_t leaves) {
   if (!HasPlace(newcomer)) return v1::MALFORMED;
   if (newcomer.id() <= raft::LatestMember(now).value()) return v1::NUMBER_USED;
   if (IsTaken(now, newcomer.endpoint(), leaves)) return v1::ENDPOINT_TAKEN;
+  if (IsOnlyLoopback(now, newcomer.endpoint())) return v1::LOOPBACK_ENDPOINT;
   return now.members_size() < static_cast<int>(raft::kMembersMax) ? v1::OK : v1::TOO_MANY_MEMBERS;
 }
 
@@ -62,6 +74,7 @@ v1::Code MoveMember(raft::Context& ctx, raft::Raft& raft, const v1::MemberChange
   if (member == nullptr) return v1::NOT_FOUND;
   if (member->endpoint() == change.moves().endpoint()) return v1::OK;
   if (IsTaken(now, change.moves().endpoint())) return v1::ENDPOINT_TAKEN;
+  if (now.members_size() > 1 && IsOnlyLoopback(now, change.moves().endpoint())) return v1::LOOPBACK_ENDPOINT;
   if (!raft.MayChangeMembers() || !raft::IsSettled(now)) return v1::MEMBERS_CHANGING;
   raft.ChangeMembers(ctx, raft::WithEndpoint(now, change.moves()));
   return v1::OK;

@@ -26,6 +26,7 @@ void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t vers
     peer.conn = ConnId(next_conn_);
     next_conn_ += 2;
     peer.dial_at = now + retry;
+    if (IsRelocated(configuration, given)) peer.as_given = true;
     const std::string& endpoint = EndpointOf(member, given);
     SOMETIMES(out.probes(), kFallbackDialled, endpoint != member.endpoint());
     v1::Hello& said = out.Connect(peer.conn, endpoint);
@@ -34,6 +35,15 @@ void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t vers
   }
   if (next != kNever && next != armed_at_) out.Arm(TimerId::kConnect, next);
   armed_at_ = next;
+}
+
+bool Peers::IsRelocated(const v1::Configuration& configuration, const v1::Configuration& given) const {
+  const auto has_moved = [&given](const v1::Member& recorded) {
+    const v1::Member* const started = raft::FindMember(given, ReplicaId(recorded.id()));
+    return started != nullptr && started->endpoint() != recorded.endpoint();
+  };
+  return at_given_endpoint_ && raft::FindMember(configuration, self_) != nullptr &&
+         std::all_of(configuration.members().begin(), configuration.members().end(), has_moved);
 }
 
 const std::string& Peers::EndpointOf(const v1::Member& member, const v1::Configuration& given) const {
@@ -66,8 +76,23 @@ bool Peers::IsUp(ConnId conn) const {
 
 void Peers::TellAll(const v1::StateDigest& message, Effects& out) const {
   for (const auto& [id, peer] : peers_) {
-    if (peer.up) out.Send<v1::StateDigest>(peer.conn) = message;
+    if (peer.up) out.Send<v1::StateDigest>(peer.conn) = WithReminder(peer, message);
   }
+}
+
+void Peers::Remind(ReplicaId member, const v1::StateDigest& message, Effects& out) const {
+  if (HelloOf(member) == nullptr) return;
+  const Peer& peer = *peers_.Find(member);
+  const v1::StateDigest reminder = WithReminder(peer, message);
+  if (reminder.you_held() != 0) out.Send<v1::StateDigest>(peer.conn) = reminder;
+}
+
+v1::StateDigest Peers::WithReminder(const Peer& peer, v1::StateDigest message) {
+  if (peer.held_on != peer.hello.disk_low()) return message;
+  const bool restarted = peer.held_in != peer.hello.boot();
+  message.set_you_held((restarted ? peer.held : peer.held_earlier).value());
+  message.set_your_fingerprint(restarted ? peer.held_fingerprint : peer.earlier_fingerprint);
+  return message;
 }
 
 ReplicaId Peers::Down(Time now, ConnId conn, Duration retry) {
@@ -96,10 +121,15 @@ void Peers::IsOf(ReplicaId member, uint64_t cell_id) {
   disks_known_in_ = 0;
 }
 
-void Peers::Held(ReplicaId member, uint64_t boot, uint64_t disk_low, LogIndex index) {
+void Peers::Held(ReplicaId member, uint64_t boot, uint64_t disk_low, LogIndex index, uint64_t fingerprint) {
   Peer& peer = peers_[member];
   if (index <= peer.held) return;  // of an earlier life, and late
+  if (boot != peer.held_in) {
+    peer.held_earlier = disk_low == peer.held_on ? peer.held : LogIndex();
+    peer.earlier_fingerprint = peer.held_fingerprint;
+  }
   peer.held = index;
+  peer.held_fingerprint = fingerprint;
   peer.held_in = boot;
   peer.held_on = disk_low;
 }

@@ -16,10 +16,15 @@ namespace bramah::replica {
 
 class Peers {
  public:
+  Peers() = default;
+  // `at_given_endpoint`: this replica is known to listen at the endpoint that it was started with.
+  Peers(ReplicaId self, bool at_given_endpoint) : self_(self), at_given_endpoint_(at_given_endpoint) {}
+
   // Dials every member of `configuration` but `self` that is not connected or being dialled and whose pause is over; arms
   // kConnect for the rest. `version` changes whenever `configuration` does: in most steps there is nobody to dial and nobody new.
   // `hello` is what we say. If `given`, the members that this replica was started with, has another endpoint for a member, the
-  // two are tried in turn: so a cell whose replicas have all moved finds together again [D-82].
+  // two are tried in turn: so a cell whose replicas have all moved finds together again [D-82]. If all endpoints differ, only the
+  // given ones are tried, because this may be a copy whose original still runs at the recorded ones.
   void Dial(Time now, const v1::Configuration& configuration, uint64_t version, const v1::Configuration& given,
             const v1::Hello& hello, Duration retry, Effects& out);
   // Of those two, the endpoint at which `member` is connected, or else is tried next. Borrowed from the arguments.
@@ -30,8 +35,10 @@ class Peers {
   // The member answered the dial, and fits.
   void Up(ConnId conn, const v1::Hello& theirs);
   bool IsUp(ConnId conn) const;
-  // Sends every member that is connected a copy of `message`.
+  // Sends every member that is connected a copy of `message`, with what that member reported in an earlier boot.
   void TellAll(const v1::StateDigest& message, Effects& out) const;
+  // The same for one member, and only if it has reported something in an earlier boot.
+  void Remind(ReplicaId member, const v1::StateDigest& message, Effects& out) const;
   // The connection is gone or was refused: the next Dial tries again, `retry` after the last time at the earliest. Returns whose it
   // was.
   ReplicaId Down(Time now, ConnId conn, Duration retry);
@@ -58,7 +65,7 @@ class Peers {
   // Which life of its process answered a dial last; 0: none that said so.
   uint64_t BootOf(ReplicaId member) const;
   // In that life of its process the member had all committed entries up to `index` on its disk.
-  void Held(ReplicaId member, uint64_t boot, uint64_t disk_low, LogIndex index);
+  void Held(ReplicaId member, uint64_t boot, uint64_t disk_low, LogIndex index, uint64_t fingerprint = 0);
   // Whether all that is remembered of the member's log is about the disk with this id.
   bool KnowsOnlyDisk(ReplicaId member, uint64_t disk_low) const;
   // Ends every connection that was dialled.
@@ -84,11 +91,19 @@ class Peers {
     LogIndex held;            // as of Held
     uint64_t held_in = 0;     // which life of its process
     uint64_t held_on = 0;     // the low half of the id of that disk
+    uint64_t held_fingerprint = 0;
+    LogIndex held_earlier;    // these two: in the life before `held_in`, on the same disk
+    uint64_t earlier_fingerprint = 0;
     bool as_given = false;    // the endpoint to dial is the given one
     uint64_t doubted = 0;     // as of Doubted
     bool refused = false;
   };
 
+  static v1::StateDigest WithReminder(const Peer& peer, v1::StateDigest message);
+  bool IsRelocated(const v1::Configuration& configuration, const v1::Configuration& given) const;
+
+  ReplicaId self_;
+  bool at_given_endpoint_ = false;
   SmallMap<ReplicaId, Peer> peers_;
   uint64_t next_conn_ = 1;  // odd: ours to choose
   bool any_refused_ = false;

@@ -7,6 +7,7 @@
 #include "core/api/command_kinds.h"
 #include "core/base/check.h"
 #include "core/raft/members.h"
+#include "core/replica/peers/divergence.h"
 #include "core/replica/peers/greeting.h"
 
 namespace bramah::replica {
@@ -103,6 +104,14 @@ Finding Standing::OnEvidence(raft::Context& ctx, const raft::Raft& raft, const v
   ctx.out.probes().Reach(finding == Finding::kStale ? ProbeId::kStaleStopped : ProbeId::kRemovalLearned);
   ctx.storage.SetMark(finding == Finding::kStale ? Mark::kStale : Mark::kRemoved);
   return finding;
+}
+
+Finding Standing::OnReminder(raft::Context& ctx, const raft::Raft& raft, const v1::StateDigest& state) {
+  const uint64_t own = FingerprintAt(raft.log(), LogIndex(state.you_held()));
+  if (own == 0 || state.your_fingerprint() == 0 || own == state.your_fingerprint()) return Finding::kNothing;
+  ctx.out.probes().Reach(ProbeId::kStaleStopped);
+  ctx.storage.SetMark(Mark::kStale);
+  return Finding::kStale;
 }
 
 uint64_t Standing::RequiredFeatures(const raft::Raft& raft, const cell::Cell& cell) const {

@@ -44,6 +44,8 @@ class Standing {
   bool MayFound(Time now) const { return founding_.standing(now) == v1::STANDING_MEMBER; }
   // Checks another replica's evidence that this one is stale or removed, and if it holds, marks the directory.
   Finding OnEvidence(raft::Context& ctx, const raft::Raft& raft, const v1::Evidence& evidence) const;
+  // Likewise with the committed entry that this replica has reported to another in an earlier boot [D-101].
+  static Finding OnReminder(raft::Context& ctx, const raft::Raft& raft, const v1::StateDigest& state);
 
   // Returns whether the members or RequiredFeatures have changed since the last call. `cell` is the state after entry `applied`.
   bool UpdateRequirements(const raft::Raft& raft, const cell::Cell& cell, LogIndex applied);

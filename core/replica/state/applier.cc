@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/api/command_kinds.h"
 #include "core/base/check.h"
+#include "core/replica/peers/divergence.h"
 #include "core/replica/state/saved_cell.h"
 
 namespace bramah::replica {
@@ -110,15 +111,22 @@ LogIndex Applier::Held(const raft::Context& ctx, const raft::Raft& raft) const {
 void Applier::SendState(raft::Context& ctx, const raft::Raft& raft, const Peers& peers) {
   held_told_ = Held(ctx, raft);
   state_told_at_ = ctx.now;
+  peers.TellAll(ToldState(raft), ctx.out);
+}
+
+v1::StateDigest Applier::ToldState(const raft::Raft& raft) const {
   v1::StateDigest state;
   state.set_index(comparison_.mine().index.value());
   state.set_digest(comparison_.mine().digest);
   state.set_held(held_told_.value());
-  peers.TellAll(state, ctx.out);
+  state.set_held_fingerprint(FingerprintAt(raft.log(), held_told_));
+  return state;
 }
 
 bool Applier::HaltIfDiverged(const raft::Raft& raft, Effects& out) const {
-  if (!comparison_.Outvoted(raft.configuration().members_size())) return false;
+  // For a leader that is leaving a cell of two, it is one against one.
+  const int least = raft.role() == raft::Role::kLeader ? 2 : 1;
+  if (!comparison_.Outvoted(std::max(raft.configuration().members_size(), least))) return false;
   out.Halt(HaltReason::kDivergedState,
            absl::StrCat("this replica's state differs from the majority's after index ", comparison_.mine().index.value(),
                         "; test this machine's memory, and keep the directory for diagnosis"));

@@ -48,6 +48,8 @@ class Applier {
   void Export(raft::Context& ctx, const raft::Raft& raft, ConnId conn, const v1::SnapshotRequest& request) {
     handout_.Answer(ctx, raft, applied_, compaction_, conn, request);
   }
+  // What it has sent to the other replicas last.
+  v1::StateDigest ToldState(const raft::Raft& raft) const;
 
  private:
   void ApplyEntry(raft::Context& ctx, const raft::Raft& raft, cell::Cell& cell, LogIndex index, OnCommand on_command);

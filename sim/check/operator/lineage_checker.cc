@@ -20,8 +20,8 @@ bool SurvivesRestore(const cell::NodeView& node) { return !node.ephemeral && !no
 // Not its lock or its children, which change as the sessions end.
 auto KeptByRestore(const SavedFile& file) {
   const cell::NodeView& node = file.node;
-  return std::tie(node.instance, node.directory, node.content_changed, node.content_generation, file.read.contents(),
-                  node.acl_read, node.acl_write, node.acl_change, node.acl_generation, node.lock.permits);
+  return std::tie(node.instance, node.directory, node.content_changed, file.read.contents(),
+                  node.acl_read, node.acl_write, node.acl_change, node.lock.permits);
 }
 
 // `files`: in the order of paths.
@@ -41,6 +41,7 @@ bool InheritsDelay(const cell::NodeView& saved, const cell::CellView& restored) 
 
 void LineageChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   if (restored_.has_value() && view.ready && view.applied) CheckRestored(at, replica, view);
+  if (view.ready) generation_bound_ = std::max(generation_bound_, restored_generation_ + view.applied.value());
   for (const CoreEvent& event : effects.events()) {
     if (event.kind == CoreEvent::kRecovered) CheckRecovered(at, replica, view);
   }
@@ -123,6 +124,9 @@ void LineageChecker::CheckRestored(Time at, ReplicaId replica, const replica::Se
   }
   for (const SavedFile& file : now) {
     if (!HasFile(saved, file)) report(kAcknowledgedWrites, "with " + file.node.path + ", which was not saved");
+    const auto [least, most] = std::minmax(file.node.content_generation, file.node.acl_generation);
+    if (least <= generation_bound_) report("cell.incarnation", "with a generation of " + file.node.path + " that can repeat");
+    restored_generation_ = std::max(restored_generation_, most);
   }
   if (!state.sessions.empty()) report("cell.incarnation", "with a session of the old cell");
   if (view.cell->next_delay_end() > view.configuration->opens_at_ns()) return;

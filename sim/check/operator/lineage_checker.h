@@ -4,7 +4,8 @@
 //                             backup holds all that was acknowledged before it began; a restored cell has the files of its
 //                             backup, no others, and no session
 //   cell.incarnation          the incarnation of a restored cell, and so each fencing token, exceeds all earlier ones; the
-//                             cell opens only after its wait; a replica that holds an acknowledged write knows its cell
+//                             cell opens only after its wait; a replica that holds an acknowledged write knows its cell;
+//                             the generations of restored nodes exceed all earlier ones
 //   lock.delay                a restored cell has a lock-delay for each lock that was held with one, and it begins when the
 //                             cell opens
 #ifndef BRAMAH_SIM_CHECK_OPERATOR_LINEAGE_CHECKER_H_
@@ -42,6 +43,8 @@ class LineageChecker {
   Reporter* reporter_;
   uint64_t cell_id_ = 0;  // 0: no master has served yet
   uint32_t incarnation_ = 1;
+  uint64_t restored_generation_ = 0;  // the greatest with which a node was restored
+  uint64_t generation_bound_ = 0;     // no node has had a greater one, because an entry adds one at most
   Time closed_until_ = 0;
   std::map<Time, LogIndex> acknowledged_;  // the entries of acknowledged commands, by time of their responses; both rise
   Term acknowledged_in_;                   // of the master that acknowledged the last

@@ -60,6 +60,7 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
 void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   Seen& seen = Of(replica);
   seen.cell_now = view.cell_id;
+  seen.commit = view.commit;
   if (view.ready && !seen.ready) {
     seen.ready = true;
     seen.boot_last = view.log->last();
@@ -153,6 +154,14 @@ void MistakeChecker::Fork(ReplicaId replica, const char* how) {
   const char* const of_empty = Of(replica).met_cell ? "case 4, an empty replica and a member that does not know its disk"
                                                     : "case 1, empty replicas that have met no cell";
   fork_ = absl::StrCat("r", replica.value(), " ", how, ": ", Of(replica).mistake == Mistake::kOlderCopy ? of_copy : of_empty);
+}
+
+void MistakeChecker::CheckHistory(Time at, ReplicaId witness, const raft::Log& known, ReplicaId replica, const raft::Log& log) {
+  const LogIndex held = Of(witness).heard[replica.value() - 1];
+  if (Of(replica).mistake != Mistake::kOlderCopy || Of(witness).mistake != Mistake::kNone) return;
+  if (Of(witness).cell_now != Of(replica).cell_now || held > Of(witness).commit || !known.Knows(held) || !log.Knows(held)) return;
+  reporter_->Judged("operator.stale_stops");
+  if (known.TermAt(held) != log.TermAt(held)) ReportRunning(at, replica, witness);
 }
 
 void MistakeChecker::ReportRunning(Time at, ReplicaId replica, ReplicaId witness) {

@@ -52,6 +52,9 @@ class MistakeChecker {
     }
   }
 
+  // Likewise for a copy that leads, and whose log has grown past what the witness knows, with other entries.
+  void CheckHistory(Time at, ReplicaId witness, const raft::Log& known, ReplicaId replica, const raft::Log& log);
+
   // An undetectable mistake has taken effect.
   bool forked() const { return !fork_.empty(); }
   // Which, in a line.
@@ -69,6 +72,7 @@ class MistakeChecker {
     Time booted_at = 0;
     bool may_found = true;
     uint64_t boot = 0;     // as its greetings name it
+    LogIndex commit;
     LogIndex boot_last;    // of its log
     uint64_t cell_id = 0;  // that it knew when it had recovered
     uint64_t cell_now = 0;  // evidence has to name the cell of its receiver [D-78]

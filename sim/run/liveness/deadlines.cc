@@ -33,7 +33,8 @@ Duration PacedRoundTime(const World& world) {
 }  // namespace
 
 // Dials time out and are repeated within 2 s. A leader steps down within two minimum timeouts, the timer of an earlier
-// vote runs for up to eight, and five pre-votes of up to two each allow for lost messages.
+// vote runs for up to eight, and five pre-votes of up to two each allow for lost messages. That allowance also
+// covers a leader that waits up to four timeouts for followers that catch up.
 Duration CampaignTime(const v1::Plan& plan) {
   return 2 * kSecond + (2 + 8 + 5 * 2) * ElectionMinOf(plan) + plan.knobs().founding_wait_ns();
 }

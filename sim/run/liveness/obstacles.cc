@@ -166,13 +166,13 @@ void LiveSessions::Applied(const CoreEvent& event) {
   if (event.command == v1::EXPIRE_SESSION || event.command == v1::END_SESSION) sessions_.erase(event.session);
 }
 
-// Cheapest first: this is asked many times before everything has settled.
+// Replicas converge only when all clients have stopped writing.
 std::optional<Obstacle> FindObstacle(const World& world, const LiveSessions& sessions) {
   if (auto obstacle = FindReplicaObstacle(world)) return obstacle;
   if (auto obstacle = FindClientObstacle(world)) return obstacle;
-  if (auto obstacle = FindConvergenceObstacle(world)) return obstacle;
   if (auto obstacle = FindSessionObstacle(world, sessions.sessions())) return obstacle;
   if (auto obstacle = FindZooKeeperObstacle(world)) return obstacle;
+  if (auto obstacle = FindConvergenceObstacle(world)) return obstacle;
   return FindEventObstacle(world);
 }
 

@@ -208,9 +208,15 @@ Pending<Batch::Result> Batch::CommitAsync(Session& session) const {
   const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
   if (const absl::Status status = state_->Judge(link); !status.ok()) return Failed<Result>(link, status);
   const auto promise = PromiseOf<Result>(link);
-  link->AskRaw(state_->command, "the batch", link->Until(), [promise, state = *state_](const OutcomeView& outcome) {
+  const auto state = std::make_shared<const State>(*state_);
+  const auto done = [promise, state](const OutcomeView& outcome) {
     if (!outcome.ok()) return promise.Set(outcome.status());
-    outcome->code() == v1::OK ? promise.Set(Describe(*outcome)) : promise.Set(StatusOf(outcome->code(), state.NameOf(*outcome)));
+    outcome->code() == v1::OK ? promise.Set(Describe(*outcome)) : promise.Set(StatusOf(outcome->code(), state->NameOf(*outcome)));
+  };
+  std::vector<std::string> paths = state->paths;
+  for (std::string& path : paths) path = ParseGlobalName(path).value_or(GlobalName()).path;
+  InTurn(link, std::move(paths), CallOrder::Access::kChange, promise, [=, until = link->Until()](const CallOrder::Turn& turn) {
+    link->AskRaw(state->command, "the batch", until, Ending(link, turn, done));
   });
   return Pending<Result>(promise);
 }

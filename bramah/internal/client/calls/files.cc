@@ -75,8 +75,38 @@ Pending<T> Look(const std::shared_ptr<SessionLink>& link, v1::CommandKind questi
   if (const absl::Status status = Prepare(link, path, &look); !status.ok()) return Failed<T>(link, status);
   if (options.stale) return LookStale<T>(link, std::move(look), path, options.as_of, read);
   const auto promise = PromiseOf<T>(link);
-  ReadByPath(link, std::move(look), std::string(path), link->Until(), Keeping(promise, read));
+  if (link->order().idle()) {
+    ReadByPath(link, std::move(look), std::string(path), link->Until(), Keeping(promise, read));
+    return Pending<T>(promise);
+  }
+  InTurn(link, {look.path()}, CallOrder::Access::kRead, promise,
+         [=, name = std::string(path), until = link->Until()](const CallOrder::Turn& turn) mutable {
+           ReadByPath(link, std::move(look), name, until, Ending(link, turn, Keeping(promise, read)));
+         });
   return Pending<T>(promise);
+}
+
+void ChangeByPath(const std::shared_ptr<SessionLink>& link, const v1::Command& change, const std::string& name, size_t parents,
+                  Deadline until, SessionLink::Answered answered) {
+  if (link->Serves(change.kind())) return AskCreating(link, change, name, parents, until, std::move(answered));
+  AskCreating(link, change, name, parents, until, [=](const OutcomeView& done) {
+    absl::IsUnimplemented(done.status()) ? AskOpened(link, change, name, parents, until, answered) : answered(done);
+  });
+}
+
+// By a guard, which every release honours: a master of an earlier one would ignore the comparison of a Delete.
+void RemoveIfAt(const std::shared_ptr<OpenHandle>& handle, uint64_t generation, Deadline until,
+                const std::function<void(const absl::Status&)>& done) {
+  v1::Command batch = CommandOf(v1::BATCH);
+  v1::Command& guard = *batch.add_guards() = CommandOf(v1::GUARD, handle->id);
+  guard.set_compare(true);
+  guard.set_generation(generation);
+  *batch.add_parts() = CommandOf(v1::DELETE, handle->id);
+  handle->link->AskRaw(batch, handle->name, until, [done, handle](const OutcomeView& heard) {
+    handle->Close();
+    if (!heard.ok()) return done(heard.status());
+    done(StatusOf(heard->code() == v1::GUARD_FAILED ? v1::GENERATION_MISMATCH : heard->code(), handle->name));
+  });
 }
 
 template <class T, class Read>
@@ -84,16 +114,13 @@ Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command&& chan
                     size_t parents = 0) {
   if (const absl::Status status = Prepare(link, path, &change); !status.ok()) return Failed<T>(link, status);
   const auto promise = PromiseOf<T>(link);
-  const Deadline until = link->Until();
-  const std::string name(path);
-  if (link->Serves(change.kind())) {
-    AskCreating(link, change, name, parents, until, Keeping(promise, read));
-    return Pending<T>(promise);
-  }
-  const auto kept = std::make_shared<const v1::Command>(std::move(change));
-  AskCreating(link, *kept, name, parents, until, [=, keep = Keeping(promise, read)](const OutcomeView& done) {
-    absl::IsUnimplemented(done.status()) ? AskOpened(link, *kept, name, parents, until, keep) : keep(done);
-  });
+  using enum CallOrder::Access;
+  const auto access = change.kind() == v1::ADD_AT ? kAdd : change.kind() == v1::DELETE_AT ? kRemove : kChange;
+  std::vector<std::string> paths = {change.path()};
+  InTurn(link, std::move(paths), access, promise,
+         [=, change = std::move(change), name = std::string(path), until = link->Until()](const CallOrder::Turn& turn) {
+           ChangeByPath(link, change, name, parents, until, Ending(link, turn, Keeping(promise, read)));
+         });
   return Pending<T>(promise);
 }
 
@@ -197,27 +224,19 @@ absl::Status Session::RemoveIf(std::string_view path, uint64_t generation) {
   return Wait([&] { return RemoveIfAsync(path, generation); });
 }
 
-// By a guard, which every release honours: a master of an earlier one would ignore the comparison of a Delete.
 Pending<void> Session::RemoveIfAsync(std::string_view path, uint64_t generation) {
   v1::Command open = CommandOf(v1::OPEN);
   if (const absl::Status status = Prepare(link_, path, &open); !status.ok()) return Failed<void>(link_, status);
   open.set_open_flags(v1::OPEN_WRITE);
   const auto promise = PromiseOf<void>(link_);
   const Deadline until = link_->Until();
-  OpenNode(link_, open, std::string(path), 0, until, [=](const absl::StatusOr<std::shared_ptr<OpenHandle>>& opened) {
-    if (!opened.ok() || promise.done()) return promise.Set(opened.status());
-    const std::shared_ptr<OpenHandle>& handle = *opened;
-    v1::Command batch = CommandOf(v1::BATCH);
-    v1::Command& guard = *batch.add_guards() = CommandOf(v1::GUARD, handle->id);
-    guard.set_compare(true);
-    guard.set_generation(generation);
-    *batch.add_parts() = CommandOf(v1::DELETE, handle->id);
-    handle->link->AskRaw(batch, handle->name, until, [promise, handle](const OutcomeView& heard) {
-      handle->Close();
-      if (!heard.ok()) return promise.Set(heard.status());
-      promise.Set(StatusOf(heard->code() == v1::GUARD_FAILED ? v1::GENERATION_MISMATCH : heard->code(), handle->name));
+  const auto start = [=, link = link_, name = std::string(path)](const CallOrder::Turn& turn) {
+    const auto done = Ending(link, turn, [promise](const absl::Status& status) { promise.Set(status); });
+    OpenNode(link, open, name, 0, until, [=](const absl::StatusOr<std::shared_ptr<OpenHandle>>& opened) {
+      !opened.ok() || promise.done() ? done(opened.status()) : RemoveIfAt(*opened, generation, until, done);
     });
-  });
+  };
+  InTurn(link_, {open.path()}, CallOrder::Access::kChange, promise, start);
   return Pending<void>(promise);
 }
 

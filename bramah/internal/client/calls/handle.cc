@@ -86,17 +86,32 @@ Pending<Handle> OpenAs(const std::shared_ptr<SessionLink>& link, v1::Command ope
   open.set_permits(options.permits);
   SetAclNames(options.acl, &open);
   const auto promise = PromiseOf<Handle>(link);
-  OpenNode(link, open, name, options.parents ? kPathDepthMax : 0, link->Until(),
-           [promise, events = options.events, on_event = options.on_event](absl::StatusOr<std::shared_ptr<OpenHandle>> opened) {
-             if (!opened.ok()) return promise.Set(opened.status());
-             if (on_event != nullptr) ListenTo(**opened, events, on_event);
-             const bool created = (*opened)->created;
-             promise.Set(Internal::MakeHandle(*std::move(opened), created));
-           });
+  const auto done = [promise, events = options.events, on_event = options.on_event](auto opened) {
+    if (!opened.ok()) return promise.Set(opened.status());
+    if (on_event != nullptr) ListenTo(**opened, events, on_event);
+    const bool created = (*opened)->created;
+    promise.Set(Internal::MakeHandle(*std::move(opened), created));
+  };
+  const std::string path = ParseGlobalName(name).value_or(GlobalName{"", name}).path;
+  const size_t parents = options.parents ? kPathDepthMax : 0;
+  const auto access = options.create == Create::kNever ? CallOrder::Access::kRead : CallOrder::Access::kChange;
+  InTurn(link, {path}, access, promise, [=, until = link->Until()](const CallOrder::Turn& turn) {
+    OpenNode(link, open, name, parents, until, Ending(link, turn, done));
+  });
   return Pending<Handle>(promise);
 }
 
 }  // namespace
+
+// The program's copies have a count of their own, because a wait for the lock also refers to the handle.
+Handle Internal::MakeHandle(std::shared_ptr<OpenHandle> open, bool created) {
+  OpenHandle* const node = open.get();
+  auto dropped = [open = std::move(open)](OpenHandle* /*same*/) mutable {
+    if (open->waits.exchange(false)) open->Close();
+    open = nullptr;
+  };
+  return {std::shared_ptr<OpenHandle>(node, std::move(dropped)), created};
+}
 
 absl::StatusOr<Handle> Handle::Open(Session& session, std::string_view path, const OpenOptions& options) {
   return Wait([&] { return OpenAsync(session, path, options); });
@@ -184,7 +199,7 @@ absl::StatusOr<Lock> Handle::Acquire(const LockOptions& options) {
 Pending<Lock> Handle::AcquireAsync(const LockOptions& options) {
   if (open_ == nullptr) return Failed<Lock>(nullptr, NothingLeft());
   const auto promise = PromiseOf<Lock>(open_->link);
-  AcquireOn(open_, /*owns_handle=*/false, options, open_->link->UntilLock(options.timeout), promise);
+  AcquireOn(open_->shared_from_this(), /*owns_handle=*/false, options, open_->link->UntilLock(options.timeout), promise);
   return Pending<Lock>(promise);
 }
 

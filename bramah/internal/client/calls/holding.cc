@@ -67,6 +67,7 @@ void GiveBackIfRevoked(const std::shared_ptr<Holding>& holding) {
 
 void Holding::GiveBack() {
   if (released.exchange(true)) return;
+  handle->waits = false;
   owns_handle ? handle->Close() : handle->link->Tell(CommandOf(v1::RELEASE, handle->id));
   handle->locks = false;
 }
@@ -90,11 +91,15 @@ void AcquireOn(const std::shared_ptr<OpenHandle>& handle, bool owns_handle, cons
   v1::Command acquire = CommandOf(v1::ACQUIRE, handle->id);
   acquire.set_mode(options.shared ? v1::SHARED : v1::EXCLUSIVE);
   acquire.set_try_only(options.timeout == absl::ZeroDuration());
+  handle->waits = true;
   promise.OnCancel([holding] { holding->GiveBack(); });
   handle->link->Ask(acquire, handle->name, until, [holding, promise](const OutcomeView& outcome) {
     if (!outcome.ok()) {
       holding->GiveBack();  // first: whoever hears of this may ask again at once
       return promise.Set(NotAcquired(*holding->handle, outcome.status()));
+    }
+    if (!holding->released && !holding->handle->waits.exchange(false)) {
+      return promise.Set(StatusOf(v1::CANCELLED, holding->handle->name));
     }
     holding->fence = outcome->lock_generation();
     holding->permit = outcome->permit();

@@ -14,7 +14,7 @@
 
 namespace bramah {
 
-struct OpenHandle {
+struct OpenHandle : std::enable_shared_from_this<OpenHandle> {
   OpenHandle(std::shared_ptr<SessionLink> session, std::string path, const v1::Command& open, const v1::Outcome& opened);
   OpenHandle(const OpenHandle&) = delete;
   ~OpenHandle() { Close(); }
@@ -34,6 +34,7 @@ struct OpenHandle {
   const Duration lock_delay;
   std::shared_ptr<Callbacks> callbacks;  // of its events, if it has any; set before anybody else has the handle
   std::atomic<bool> locks = false;       // there is a Holding
+  std::atomic<bool> waits = false;       // for its lock; whoever resets this decides between the grant and an abort
   std::atomic<bool> closed = false;
 };
 

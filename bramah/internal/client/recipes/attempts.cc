@@ -56,9 +56,10 @@ class Candidacy : public std::enable_shared_from_this<Candidacy> {
     }
     if (!result->held()) return failed_();
     lock_ = std::make_shared<Lock>(*std::move(result));
-    link_->Warn(Internal::HoldingOf(*lock_)->handle->id, 0, [weak = weak_from_this()] {
+    const auto uncertain = [weak = weak_from_this()] {
       if (const std::shared_ptr<Candidacy> self = weak.lock()) self->OnUncertain();
-    });
+    };
+    link_->Warn(Internal::HoldingOf(*lock_)->handle->id, 0, uncertain, /*or_evicted=*/true);
     holding_ = Internal::HoldingOf(*lock_);
     callbacks_->Run([tell = tell_, lock = lock_] { tell(lock); });
   }
@@ -69,6 +70,7 @@ class Candidacy : public std::enable_shared_from_this<Candidacy> {
     std::string why = holding_->released ? "this program released it" : "its file was removed";
     if (link_->ending()) why = "its session has ended";
     if (session.state == SessionState::kJeopardy) why = Problem::FromLine(session.why).cause;
+    if (link_->evicted()) why = "an operator ended the session";
     Lose(why, /*delayed=*/true);
     failed_();
   }

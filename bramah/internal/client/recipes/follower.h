@@ -33,6 +33,10 @@ class Follower : public std::enable_shared_from_this<Follower> {
 
   // Nothing is told any more.
   void End();
+  // Reads and tells again, as after an event.
+  void Refresh() {
+    if (handle_ != 0 && watched_ == path_) Read();
+  }
 
  private:
   // Finds the file, or the nearest directory above it, and watches that.

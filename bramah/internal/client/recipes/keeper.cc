@@ -48,7 +48,8 @@ Keeper::Keeper(std::shared_ptr<Loop> loop, Opening opening)
     : loop_(std::move(loop)),
       threads_(ThreadsOf(loop_, opening.link.executor)),
       timeout_(opening.link.timeout),
-      opening_(std::move(opening)) {}
+      opening_(std::move(opening)),
+      record_(loop_->RecordOf(opening_.link.client)) {}
 
 // ------------------------------------------------------------------------------------------------------------------ sessions
 
@@ -77,6 +78,7 @@ void Keeper::OpenLater() {
 void Keeper::OnOpened(absl::StatusOr<Session> opened) {
   opens_.reset();
   if (stopped_) return;
+  unopened_ = !opened.ok();
   if (!opened.ok()) {
     if (Explain(opened.status()).word == "takeover_refused") opening_.command.clear_takes_over();
     const std::string why(opened.status().message());
@@ -93,9 +95,8 @@ void Keeper::OnOpened(absl::StatusOr<Session> opened) {
     return OpenLater();
   }
   link_ = Internal::LinkOf(*opened);
-  // The next session begins only when this one has ended here, so nobody relies on it then. It has to be of the same cell.
+  // The next session begins only when this one has ended here, so nobody relies on it then.
   TakeOver(link_->token(), /*former_is_gone=*/true, opening_.command);
-  if (!link_->cell().empty()) opening_.link.client.cell = link_->cell();
   const auto session = std::make_shared<Session>(*std::move(opened));
   {
     const std::lock_guard lock(mutex_);
@@ -109,7 +110,7 @@ void Keeper::OnOpened(absl::StatusOr<Session> opened) {
 
 void Keeper::OnState(const SessionStatus& status) {
   if (status.state != SessionState::kEnded) return TellListeners(status);
-  End(Drop(Problem::FromLine(status.why).cause + "; wait for the next one"));
+  End(Drop(Problem::FromLine(status.why).cause + "; wait for the next session"));
   OpenLater();
 }
 
@@ -135,7 +136,7 @@ void Keeper::Renew() {
   loop_->Post([self = shared_from_this()] {
     if (self->link_ == nullptr) return;  // another one is on its way
     self->pause_ = 0;
-    const std::shared_ptr<Session> session = self->Drop("this program has renewed its session; wait for the next one");
+    const std::shared_ptr<Session> session = self->Drop("this program has renewed its session; wait for the next session");
     const std::shared_ptr<void> all_heard(nullptr, [self, session](void* /*nothing*/) {
       self->loop_->Post([self, session] { End(session).Then([self](const absl::Status&) { self->OpenLater(); }); });
     });
@@ -207,6 +208,7 @@ Subscription Keeper::Keep(const std::shared_ptr<Callbacks>& callbacks, Attempt a
   const Task task{callbacks, std::move(attempt), std::move(ended), std::move(unopened)};
   return Subscribe(callbacks, [this, task](uint64_t number) {
     tasks_.emplace(number, task);
+    if (unopened_ && task.unopened != nullptr) task.unopened(NoSession(why_));
     Begin(number);
   });
 }

@@ -42,7 +42,7 @@ class Keeper : public std::enable_shared_from_this<Keeper> {
   // The present session or the next one; kUnavailable after the timeout.
   Pending<std::shared_ptr<Session>> AwaitSession();
   // Until the subscription or the keeper ends; `ended`, if not null, is called then. `unopened`, if not null, hears when opening
-  // a session fails for a new reason.
+  // a session fails for a new reason, and at once if the latest try has failed.
   Subscription Keep(const std::shared_ptr<Callbacks>& callbacks, Attempt attempt, std::function<void()> ended = nullptr,
                     std::function<void(const absl::Status&)> unopened = nullptr);
   Subscription Listen(const std::shared_ptr<Callbacks>& callbacks, std::function<void(const SessionStatus&)> listener);
@@ -78,6 +78,7 @@ class Keeper : public std::enable_shared_from_this<Keeper> {
   const std::shared_ptr<const CallThreads> threads_;
   const Duration timeout_;
   Opening opening_;
+  const std::shared_ptr<v1::CellRecord> record_;  // keeps it from one session to the next
   mutable std::mutex mutex_;  // for readers of the next two on other threads
   std::shared_ptr<Session> session_;
   std::string why_ = "no session has been opened yet; wait for one";
@@ -87,6 +88,7 @@ class Keeper : public std::enable_shared_from_this<Keeper> {
   std::unique_ptr<Loop::Alarm> alarm_;
   Time opened_at_ = 0;  // when the latest Open began
   Duration pause_ = 0;  // before that
+  bool unopened_ = false;  // the latest Open has failed
   bool stopped_ = false;
   uint64_t last_number_ = 0;  // of the next three
   std::map<uint64_t, Task> tasks_;

@@ -129,12 +129,15 @@ Pending<Handle> JoinAsync(Session& session, std::string_view directory, std::str
   const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
   if (link == nullptr) return Failed<Handle>(link, NothingLeft());
   const auto promise = PromiseOf<Handle>(link);
-  JoinAt(link, {MemberName(directory, name), std::string(contents), 1}, link->Until(), [promise](auto joined) {
+  const Membership member{MemberName(directory, name), std::string(contents), 1};
+  const auto done = [promise](auto joined) {
     if (!joined.ok()) return promise.Set(joined.status());
     const bool created = (*joined)->created;
     if (promise.done() && created) return Leave(*joined);
     promise.Set(Internal::MakeHandle(*std::move(joined), created));
-  });
+  };
+  InTurn(link, {ParseGlobalName(member.name).value_or(GlobalName{"", member.name}).path}, CallOrder::Access::kChange, promise,
+         [=, until = link->Until()](const CallOrder::Turn& turn) { JoinAt(link, member, until, Ending(link, turn, done)); });
   return Pending<Handle>(promise);
 }
 
@@ -148,8 +151,11 @@ Pending<void> MakeDirectoriesAsync(Session& session, std::string_view path) {
   if (const absl::Status status = Prepare(link, path, &open); !status.ok()) return Failed<void>(link, status);
   open.set_open_flags(v1::OPEN_MAY_CREATE | v1::OPEN_DIRECTORY);
   const auto promise = PromiseOf<void>(link);
-  OpenNode(link, open, std::string(path), kPathDepthMax, link->Until(),
-           [promise](const auto& made) { promise.Set(made.status()); });
+  const auto done = [promise](const auto& made) { promise.Set(made.status()); };
+  InTurn(link, {open.path()}, CallOrder::Access::kChange, promise,
+         [=, name = std::string(path), until = link->Until()](const CallOrder::Turn& turn) {
+           OpenNode(link, open, name, kPathDepthMax, until, Ending(link, turn, done));
+         });
   return Pending<void>(promise);
 }
 

@@ -59,7 +59,16 @@ TreeCache::TreeCache(SessionKeeper& keeper, std::string_view path, OnChange on_c
       copy->Loading();
     };
   };
-  subscription_ = kept->Keep(copy_->callbacks(), attempt, [copy = copy_] { copy->Fail(TreeCacheGone()); });
+  subscription_ = kept->Keep(
+      copy_->callbacks(), attempt, [copy = copy_] { copy->Fail(TreeCacheGone()); },
+      [copy = copy_](const absl::Status& why) { copy->Unreached(why); });
+}
+
+void TreeCache::RecheckAcls() {
+  if (copy_ == nullptr || copy_->loop() == nullptr) return;
+  copy_->loop()->Post([copy = copy_] {
+    if (const std::shared_ptr<TreeFollower> follower = copy->follower().lock()) follower->RecheckAcls();
+  });
 }
 
 std::optional<TreeCache::Node> TreeCache::Find(std::string_view name) const {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "bramah/internal/client/outcome_status.h"
+#include "core/base/problem.h"
 
 namespace bramah {
 namespace {
@@ -42,11 +43,14 @@ std::map<std::string, TreeCopy::Node> TreeCopy::All() const {
 absl::Status TreeCopy::status() const {
   if (inherited()) return InheritedByFork();
   std::unique_lock lock(mutex_);
+  if (!unreached_.ok()) return CopyOf(unreached_);
   if (!status_.has_value()) return NotCurrent(kStillLoading);
   if (!status_->ok()) return CopyOf(*status_);
   const std::shared_ptr<SessionLink> link = link_.lock();
   lock.unlock();
-  return link != nullptr && link->state() == SessionState::kActive ? absl::OkStatus() : NotCurrent("no master answers");
+  if (link == nullptr) return NotCurrent(kStillLoading);
+  const SessionStatus session = link->status();
+  return session.state == SessionState::kActive ? absl::OkStatus() : NotCurrent(Problem::FromLine(session.why).cause);
 }
 
 Pending<void> TreeCopy::AwaitLoaded() {
@@ -63,7 +67,7 @@ Pending<void> TreeCopy::AwaitLoaded() {
     promise.OnCancel([self, number] { self->waiters_.erase(number); });
     if (self->timeout_ >= kNever - self->loop_->Now()) return;
     waiter.alarm->Set(self->loop_->Now() + self->timeout_, [self, number] {
-      if (const auto late = self->waiters_.extract(number)) late.mapped().promise.Set(NotCurrent(kStillLoading));
+      if (const auto late = self->waiters_.extract(number)) late.mapped().promise.Set(self->status());
     });
   });
   return Pending<void>(promise);
@@ -89,6 +93,10 @@ std::vector<std::string> TreeCopy::ChildrenOf(const std::string& directory) cons
 }
 
 void TreeCopy::Put(const std::string& name, Node node) {
+  const Node* const old = Peek(name);
+  if (old != nullptr && old->instance == node.instance && old->generation == node.generation && old->contents == node.contents) {
+    return;
+  }
   {
     const std::lock_guard lock(mutex_);
     nodes_[name] = node;
@@ -118,16 +126,27 @@ void TreeCopy::CaughtUp(const std::string& directory) {
 
 void TreeCopy::Loading() {
   const std::lock_guard lock(mutex_);
-  status_.reset();
+  if (status_.has_value() && status_->ok()) status_.reset();
+  unreached_ = absl::OkStatus();
 }
 
-void TreeCopy::Loaded(const std::shared_ptr<SessionLink>& link) { Settle(absl::OkStatus(), link); }
+void TreeCopy::Unreached(const absl::Status& why) {
+  const std::lock_guard lock(mutex_);
+  unreached_ = CopyOf(why);
+}
+
+void TreeCopy::Loaded(const std::shared_ptr<SessionLink>& link) {
+  cell_id_ = link->cell_id();
+  Settle(absl::OkStatus(), link);
+}
+
 void TreeCopy::Fail(const absl::Status& status) { Settle(status, nullptr); }
 
 void TreeCopy::Settle(const absl::Status& status, const std::shared_ptr<SessionLink>& link) {
   {
     const std::lock_guard lock(mutex_);
     status_ = CopyOf(status);
+    unreached_ = absl::OkStatus();
     link_ = link;
   }
   for (const auto& [number, waiter] : std::exchange(waiters_, {})) waiter.promise.Set(status);

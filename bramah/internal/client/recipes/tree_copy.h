@@ -16,6 +16,8 @@
 
 namespace bramah {
 
+class TreeFollower;
+
 class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
  public:
   using Node = TreeCache::Node;
@@ -30,6 +32,8 @@ class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
   std::map<std::string, Node> All() const;
   absl::Status status() const;
   Pending<void> AwaitLoaded();
+  // Null if it is never loaded.
+  const std::shared_ptr<Loop>& loop() const { return loop_; }
 
   // ---- the library's thread
   // Null if there is none; valid until the next change.
@@ -39,7 +43,14 @@ class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
   void Put(const std::string& name, Node node);
   // With everything below it.
   void Remove(const std::string& name);
+  // Whether the copy was last loaded from another cell, as before a restore.
+  bool IsOfOtherCell(uint64_t cell_id) const { return cell_id_ != cell_id; }
+  // Who keeps it up to date at present.
+  std::weak_ptr<TreeFollower>& follower() { return follower_; }
+  // An earlier failure stays the status until the load has ended.
   void Loading();
+  // While no session can be opened, status() and AwaitLoaded give this cause.
+  void Unreached(const absl::Status& why);
   void Loaded(const std::shared_ptr<SessionLink>& link);
   void CaughtUp(const std::string& directory);
   void Fail(const absl::Status& status);
@@ -60,12 +71,15 @@ class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
   const TreeCache::OnChange on_change_;
   const TreeCache::OnCaughtUp on_caught_up_;
   const std::shared_ptr<Callbacks> callbacks_;
-  mutable std::mutex mutex_;  // for readers of the next three on other threads
+  mutable std::mutex mutex_;  // for readers of the next four on other threads
   std::map<std::string, Node, std::less<>> nodes_;
   std::optional<absl::Status> status_;  // none: it is loading
+  absl::Status unreached_;
   std::weak_ptr<SessionLink> link_;     // that it follows
   std::map<uint64_t, Waiter> waiters_;
   uint64_t last_waiter_ = 0;
+  uint64_t cell_id_ = 0;
+  std::weak_ptr<TreeFollower> follower_;
 };
 
 }  // namespace bramah

@@ -8,6 +8,9 @@
 namespace bramah {
 namespace {
 
+constexpr size_t kRechecksInFlight = 8;  // so that changes need not queue behind them
+constexpr Duration kHandleRetry = 2 * kSecond;
+
 // The node has gone or become another one, which the next listing tells; or it may not be read.
 bool LeavesOut(const absl::Status& status) {
   const std::string word = Explain(status).word;
@@ -34,6 +37,11 @@ std::string TreeFollower::NameOf(const std::string& relative) const {
 
 void TreeFollower::Begin() {
   copy_->Loading();
+  copy_->follower() = weak_from_this();
+  // Versions of two histories cannot be compared.
+  if (copy_->IsOfOtherCell(link_->cell_id())) {
+    for (const auto& [name, node] : copy_->All()) doubted_.insert(name);
+  }
   Follow("");
 }
 
@@ -55,7 +63,70 @@ void TreeFollower::Follow(const std::string& directory) {
   directories_[directory] = Follower::Begin(link_, Follower::Subject::kDirectory, NameOf(directory), listed);
 }
 
+void TreeFollower::RecheckAcls() {
+  if (failed_ == nullptr || rechecking_ > 0) return;
+  to_recheck_ = {""};
+  RecheckNext();
+}
+
+// By path, because a handle keeps the rights with which it was opened.
+void TreeFollower::RecheckNext() {
+  while (failed_ != nullptr && rechecking_ < kRechecksInFlight && !to_recheck_.empty()) {
+    const std::string directory = std::move(to_recheck_.back());
+    to_recheck_.pop_back();
+    v1::Command list = CommandOf(v1::READ_DIR_AT);
+    list.set_with_stat(true);
+    if (!Prepare(link_, NameOf(directory), &list).ok()) continue;
+    ++rechecking_;
+    ReadByPath(link_, std::move(list), NameOf(directory), kInBackground,
+               [self = shared_from_this(), directory](const auto& heard) {
+                 --self->rechecking_;
+                 self->OnRechecked(directory, heard);
+                 self->RecheckNext();
+               });
+  }
+}
+
+// This listing may be older than the follower's latest, so it only decides what to look at again.
+void TreeFollower::OnRechecked(const std::string& directory, const OutcomeView& listing) {
+  const auto followed = directories_.find(directory);
+  if (followed == directories_.end()) return;
+  if (absl::IsPermissionDenied(listing.status())) {
+    followed->second->End();
+    return Follow(directory);
+  }
+  if (!listing.ok()) return;
+  bool differs = false;
+  for (const v1::ChildStat& child : listing->children()) {
+    const std::string name = directory.empty() ? child.name() : directory + "/" + child.name();
+    const bool has_own_acl = child.checksum() == 0 && child.content_length() > 0;
+    if (child.directory()) to_recheck_.push_back(name);
+    if (has_own_acl) doubted_.insert(name);
+    differs = differs || has_own_acl || (child.directory() ? !directories_.contains(name) : copy_->Peek(name) == nullptr);
+  }
+  if (differs) followed->second->Refresh();
+}
+
+void TreeFollower::OnOutOfHandles(const std::string& directory, const absl::Status& status) {
+  unopened_.insert(directory);
+  unlisted_.insert(directory);
+  loaded_ = false;
+  copy_->Fail(StatusWith(status.code(), "too_many_handles", name_ + " has more directories than the session has handles left",
+                         "use fewer directories, or close other handles"));
+  if (std::exchange(retries_, true)) return;
+  link_->After(kHandleRetry, [self = shared_from_this()] {
+    self->retries_ = false;
+    self->RetryUnopened();
+  });
+}
+
+void TreeFollower::RetryUnopened() {
+  if (failed_ != nullptr && !retries_ && !unopened_.empty()) Follow(unopened_.extract(unopened_.begin()).value());
+}
+
 void TreeFollower::OnListed(const std::string& directory, const OutcomeView& listing) {
+  if (!listing.ok() && Explain(listing.status()).word == "too_many_handles") return OnOutOfHandles(directory, listing.status());
+  RetryUnopened();
   const bool empty = directory.empty() ? absl::IsNotFound(listing.status()) : LeavesOut(listing.status());
   if (!listing.ok() && !empty) return Fail(listing.status());
   if (!listing.ok() && !absl::IsNotFound(listing.status())) directories_.erase(directory);  // its follower has ended
@@ -80,13 +151,15 @@ void TreeFollower::OnListed(const std::string& directory, const OutcomeView& lis
 void TreeFollower::OnChild(const std::string& name, const v1::ChildStat& child) {
   const Version listed(child.instance(), child.content_generation());
   const TreeCopy::Node* known = copy_->Peek(name);
-  if (known != nullptr && known->instance < child.instance() && (known->directory || child.directory())) {
+  const bool doubted = doubted_.erase(name) > 0;
+  // Within one history, only a read gets ahead of a listing, and it never brings another instance.
+  if (known != nullptr && known->instance != child.instance() && (known->directory || child.directory())) {
     Forget(name);
     known = nullptr;
   }
-  if (known == nullptr || Version(known->instance, known->generation) < listed) {
+  if (known == nullptr || doubted || Version(known->instance, known->generation) < listed) {
     // A directory is in the copy before its children, with contents of its own as soon as they are read.
-    const bool unread = child.content_length() > 0;
+    const bool unread = child.content_length() > 0 || (doubted && known != nullptr && !child.directory());
     if (!unread || (child.directory() && known == nullptr)) {
       copy_->Put(name, {child.directory(), "", unread ? 0 : child.content_generation(), child.instance()});
     }
@@ -126,6 +199,7 @@ void TreeFollower::OnRead(const std::string& name, Version asked_for, const absl
     Forget(name);
   } else {
     wanted_.erase(wanted);
+    doubted_.insert(name);
     if (!absl::IsPermissionDenied(read.status())) outdated_.insert(directory);
   }
   NoteProgress(directory);
@@ -136,7 +210,9 @@ void TreeFollower::Forget(const std::string& name) {
   EraseTree(directories_, name, [](const auto& entry) { entry.second->End(); });
   EraseTree(unlisted_, name, nothing);
   EraseTree(outdated_, name, nothing);
+  EraseTree(unopened_, name, nothing);
   EraseTree(wanted_, name, nothing);
+  EraseTree(doubted_, name, nothing);
   copy_->Remove(name);
 }
 

@@ -27,6 +27,8 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
 
   void Begin();
   void End();
+  // See TreeCache::RecheckAcls.
+  void RecheckAcls();
 
  private:
   using Version = std::pair<uint64_t, uint64_t>;  // instance and generation; later ones are greater
@@ -34,6 +36,11 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   std::string NameOf(const std::string& relative) const;
   void Follow(const std::string& directory);
   void OnListed(const std::string& directory, const OutcomeView& listing);
+  void RecheckNext();
+  void OnRechecked(const std::string& directory, const OutcomeView& listing);
+  // Starting over would only reach the limit again. The other directories stay followed, and one of these is retried at a time.
+  void OnOutOfHandles(const std::string& directory, const absl::Status& status);
+  void RetryUnopened();
   void OnChild(const std::string& name, const v1::ChildStat& child);
   void Read(const std::string& name);
   void OnRead(const std::string& name, Version asked_for, const absl::StatusOr<v1::Outcome>& read);
@@ -53,6 +60,11 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   std::set<std::string> outdated_;                                // of those: missing, or a child has gone since the listing
   std::map<std::string, Version> wanted_;                         // by the latest listing, and not in the copy yet
   std::set<std::string> reading_;
+  std::set<std::string> doubted_;   // nodes that are read again after their next listing, whatever their version
+  std::set<std::string> unopened_;  // of `unlisted_`: the session had no handle left
+  std::vector<std::string> to_recheck_;
+  size_t rechecking_ = 0;  // listings in flight
+  bool retries_ = false;   // RetryUnopened is scheduled
   bool loaded_ = false;
 };
 

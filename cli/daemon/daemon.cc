@@ -1,0 +1,115 @@
+#include "cli/daemon/daemon.h"
+
+#include <csignal>
+#include <cstdio>
+#include <utility>
+
+#include "bramah/internal/command_line/json_text.h"
+#include "bramah/internal/command_line/text.h"
+#include "bramah/internal/version/version.h"
+#include "cli/daemon/health.h"
+#include "cli/daemon/readiness.h"
+#include "net_real/base/clock.h"
+
+namespace bramah::cli {
+
+Daemon::Daemon(const Context& context, const std::string& name, const DaemonOptions& options)
+    : context_(context),
+      name_(name),
+      options_(options),
+      log_("", {{"daemon", name}}, options.format()),
+      signals_(*io_, {SIGINT, SIGTERM, SIGHUP}, [this](int number) { OnSignal(number); }),
+      http_([this](const net_real::HttpRequest& request) {
+        const Health health{[this] { return WhyNotLive(); }, [this] { return WhyNotReady(); }, [this] { return MetricsPage(); }};
+        return health.AnswerTo(request.path);
+      }) {
+  std::signal(SIGPIPE, SIG_IGN);  // a daemon outlives a reader of its output
+}
+
+std::optional<Failure> Daemon::Start(std::function<void(MetricList&)> measure) {
+  if (!options_.metrics.empty()) {
+    measure_ = std::move(measure);
+    Measure();
+    ticker_.emplace(*io_, kSecond, [this] { Measure(); });
+    if (std::optional<Failure> failure = http_.Listen(options_.metrics, options_.plaintext)) return failure;
+    Log("health and metrics on http://" + http_.address());
+  }
+  TellReady();
+  return std::nullopt;
+}
+
+void Daemon::Run(const std::function<bool()>& over) {
+  RunUntil([&] { return signal_ != 0 || over(); }, *io_);
+}
+
+void Daemon::OnSignal(int number) {
+  if (number != SIGHUP) return void(signal_ = number);
+  Log("SIGHUP: the daemon keeps running; it reloads changed certificates automatically, and other options at its next start");
+}
+
+void Daemon::Print(const char* event, const std::string& what) const { Print({{event, what}}, event + (" " + what)); }
+
+void Daemon::Print(const nlohmann::ordered_json& json, const std::string& text) const {
+  std::printf("%s\n", (context_.json ? JsonText(json) : text).c_str());
+  std::fflush(stdout);
+}
+
+// With -o json, programs expect each line to be an error or a warning.
+void Daemon::Log(const std::string& line) {
+  log_.Write(context_.json && options_.format() == LogFormat::kText ? WarningLine(context_, line, "no action is needed") : line);
+}
+
+void Daemon::Warn(const Problem& problem) {
+  ++warnings_;
+  if (!limiter_.Admits(net_real::Now(), problem.Line())) return;
+  const bool json = options_.format() == LogFormat::kJson;
+  log_.Write(json ? "warning: " + problem.Line() : WarningLine(context_, problem.cause, problem.remedy));
+}
+
+void Daemon::SetReady() {
+  const std::lock_guard lock(mutex_);
+  unready_.clear();
+}
+
+void Daemon::SetUnready(const Problem& problem) {
+  const std::string line = OneLine(problem.Line());
+  std::unique_lock lock(mutex_);
+  if (std::exchange(unready_, line) == line) return;
+  lock.unlock();
+  Warn(problem);
+}
+
+void Daemon::Measure() {
+  MetricList list({{"daemon", name_}});
+  list.Counter("bramah_daemon_warnings_total", "Warnings, including those that the rate limit kept out of the log")
+      .Value(warnings_);
+  measure_(list);
+  const std::lock_guard lock(mutex_);
+  measured_ = list.Text();
+  measured_at_ = net_real::Now();
+}
+
+// Look-ups and opening a session block the loop, each for --timeout at most.
+std::string Daemon::WhyNotLive() const {
+  const std::lock_guard lock(mutex_);
+  const bool stuck = net_real::Now() - measured_at_ > 5 * kSecond + 2 * context_.timeout;
+  return stuck ? "its thread is not responding; check that its output is being read, or restart it" : "";
+}
+
+std::string Daemon::WhyNotReady() const {
+  if (std::string why = WhyNotLive(); !why.empty()) return why;
+  const std::lock_guard lock(mutex_);
+  return unready_;
+}
+
+std::string Daemon::MetricsPage() const {
+  MetricList list({{"daemon", name_}});
+  list.Gauge("bramah_daemon_build_info", "Always 1; the label version has the release and the commit")
+      .Value(uint64_t{1}, {{"version", Version()}});
+  list.Gauge("bramah_daemon_ready", "1 if /readyz returns 200").Value(uint64_t{WhyNotReady().empty()});
+  const std::string process = ProcessText(net_real::MeasureProcess());
+  const std::lock_guard lock(mutex_);
+  return list.Text() + measured_ + process;
+}
+
+}  // namespace bramah::cli

@@ -1,0 +1,31 @@
+// The options that all long-running subcommands have.
+#ifndef BRAMAH_CLI_DAEMON_DAEMON_OPTIONS_H_
+#define BRAMAH_CLI_DAEMON_DAEMON_OPTIONS_H_
+
+#include <functional>
+#include <string>
+
+#include "bramah/internal/command_line/context.h"
+#include "cli/daemon/daemon_log.h"
+
+namespace bramah::cli {
+
+// How operators follow what a daemon does.
+struct DaemonOptions {
+  std::string metrics;  // endpoint; empty: none
+  std::string log_format = "text";
+  bool plaintext = false;  // allows unencrypted ports that other machines can reach
+
+  LogFormat format() const { return log_format == "json" ? LogFormat::kJson : LogFormat::kText; }
+};
+
+// Adds --metrics and --log-format. `options` outlives `verb`.
+void AddDaemonOptions(CLI::App& verb, DaemonOptions& options);
+
+// Completes a daemon that is a client of a cell: adds those options and the configuration file, and makes `run` its action.
+// Call it before adding required options, which the file may supply.
+void MakeDaemonVerb(CLI::App& verb, Context& context, std::function<int(const DaemonOptions&)> run);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_DAEMON_DAEMON_OPTIONS_H_

@@ -1,0 +1,30 @@
+// The HTTP endpoints of every daemon: /livez, /readyz and /metrics.
+#ifndef BRAMAH_CLI_DAEMON_HEALTH_H_
+#define BRAMAH_CLI_DAEMON_HEALTH_H_
+
+#include <functional>
+#include <string>
+
+#include "net_real/metrics/http_listener.h"
+
+namespace bramah::cli {
+
+// Each is called on the listener's threads. The first two return an empty string if all is well.
+struct Health {
+  std::function<std::string()> why_not_live;
+  std::function<std::string()> why_not_ready;
+  std::function<std::string()> metrics;
+
+  net_real::HttpAnswer AnswerTo(const std::string& path) const {
+    constexpr int kNotFound = 404;
+    constexpr int kServiceUnavailable = 503;
+    if (path == "/metrics") return {.text = metrics()};
+    if (path != "/livez" && path != "/readyz") return {kNotFound, "not found; use /livez, /readyz or /metrics\n"};
+    const std::string fault = path == "/livez" ? why_not_live() : why_not_ready();
+    return fault.empty() ? net_real::HttpAnswer{.text = "ok\n"} : net_real::HttpAnswer{kServiceUnavailable, fault + "\n"};
+  }
+};
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_DAEMON_HEALTH_H_

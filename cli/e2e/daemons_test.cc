@@ -1,0 +1,106 @@
+// What `server`, `proxy`, `dns`, `mirror` and `members watch` have in common as services.
+#include <unistd.h>
+
+#include <array>
+#include <csignal>
+#include <fstream>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_split.h"
+#include "asio/local/datagram_protocol.hpp"
+#include "cli/testing/test_servers.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "net_real/testing/http_exchange.h"
+
+namespace bramah::cli {
+namespace {
+
+using testing::HasSubstr;
+
+class DaemonsTest : public ServersTest {
+ protected:
+  struct Running {
+    std::string verb;
+    std::string metric;  // one of its own
+    std::unique_ptr<Background> process;
+  };
+
+  // From a configuration file, and until it has notified the service manager.
+  void StartDaemon(const std::string& verb, const std::string& config, const std::string& metric) {
+    const std::string name = "bramah-test-" + std::to_string(getpid()) + metric;
+    asio::local::datagram_protocol::socket manager(io_, std::string(1, '\0') + name);
+    std::ofstream(scratch_ + "/" + metric) << "metrics = 127.0.0.1:0\nlog-format = json\n" << config;
+    std::vector<std::string> args = absl::StrSplit(verb, ' ');
+    args.insert(args.end(), {"--config", scratch_ + "/" + metric});
+    daemons_.push_back({verb, metric, StartBramah(args, {{"NOTIFY_SOCKET", "@" + name}})});
+    ASSERT_TRUE(WaitFor([&] { return manager.available() > 0; })) << verb << ": " << daemons_.back().process->err();
+    std::array<char, 100> told{};
+    EXPECT_EQ(std::string(told.data(), manager.receive(asio::buffer(told))), "READY=1") << verb;
+  }
+
+  // The cell has two replicas, so it needs the one that is not under test.
+  void StartAll() {
+    const std::string first = TakePort();
+    const std::string second = TakePort();
+    const std::string members = "1=" + first + ",2=" + second;
+    StartServer("duo", 2, {"--members", members, "--lease", "6s"});
+    StartDaemon(
+        "server",
+        "cell = duo\nid = 1\nlease = 6s\ndir = " + scratch_ + "/1\nmembers = " + members + "\nelection-min = " + kTestElectionMin,
+        "bramah_is_spare");
+    environment_ = {{"BRAMAH_ENDPOINTS", first + "," + second}};
+    ASSERT_EQ(Run({"put", "--timeout", "60s", "--parents", "/ls/local/dns/web", "@ A 192.0.2.1"}).code, 0);
+    std::ofstream(scratch_ + "/spares") << "# none yet\n";
+    const std::string cell = "timeout = 5s\nendpoints = " + environment_["BRAMAH_ENDPOINTS"] + "\n";
+    StartDaemon("proxy", cell + "listen = 127.0.0.1:0", "bramah_proxy_clients");
+    StartDaemon("mirror", cell + "source = /ls/local/dns\ntarget = /ls/local/copy", "bramah_mirror_standby");
+    StartDaemon("members watch", cell + "dead-for = 10s\nspares = " + scratch_ + "/spares", "bramah_watch_spares");
+    if (HasDns()) StartDaemon("dns", cell + "zone = a.test\nfrom = /ls/local/dns\nlisten = 127.0.0.1:0", "bramah_dns_answering");
+  }
+
+  static bool Logs(const Running& daemon, const std::string& text) {
+    return WaitFor([&] { return daemon.process->err().find(text) != std::string::npos; });
+  }
+  static std::string Get(const Running& daemon, const std::string& path) {
+    const std::string address = WordAfter(daemon.process->err(), "on http://");
+    return net_real::HttpGet(address.substr(0, address.find('"')), path);
+  }
+  void AwaitReadiness(const std::string& code, const std::string& text) const {
+    for (const Running& daemon : daemons_) {
+      ASSERT_TRUE(Logs(daemon, "on http://")) << daemon.verb;
+      std::string response;
+      EXPECT_TRUE(WaitFor([&] { return (response = Get(daemon, "/readyz")).starts_with("HTTP/1.1 " + code); })) << daemon.verb;
+      EXPECT_THAT(response.substr(response.find("\r\n\r\n") + 1), testing::ContainsRegex(text)) << daemon.verb;
+      EXPECT_THAT(Get(daemon, "/livez"), HasSubstr("HTTP/1.1 200")) << daemon.verb;
+    }
+  }
+
+  std::vector<Running> daemons_;
+};
+
+TEST_F(DaemonsTest, EachIsConfiguredMonitoredAndSignalledAlike) {
+  ASSERT_NO_FATAL_FAILURE(StartAll());
+  AwaitReadiness("200", "ok");
+  for (const Running& daemon : daemons_) {
+    EXPECT_THAT(Get(daemon, "/metrics"), HasSubstr("\n" + daemon.metric + "{"));
+    daemon.process->process().Signal(SIGHUP);
+    EXPECT_TRUE(Logs(daemon, "SIGHUP")) << daemon.verb;
+  }
+  servers_[0]->process().Signal(SIGSTOP);
+  AwaitReadiness("503", "master|cell");
+  servers_[0]->process().Signal(SIGCONT);
+  AwaitReadiness("200", "ok");
+  for (auto daemon = daemons_.rbegin(); daemon != daemons_.rend(); ++daemon) {
+    daemon->process->process().Signal(SIGTERM);
+    const Finished ended = daemon->process->Wait();
+    EXPECT_EQ(ended.code, 0) << daemon->verb;
+    const std::vector<std::string> lines = absl::StrSplit(ended.err, '\n', absl::SkipEmpty());
+    for (const std::string& line : lines) EXPECT_TRUE(nlohmann::json::accept(line)) << daemon->verb << ": " << line;
+  }
+}
+
+}  // namespace
+}  // namespace bramah::cli

@@ -1,0 +1,224 @@
+#include "cli/sim/programs/dns.h"
+
+#include <algorithm>
+#include <deque>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "bramah/batch.h"
+#include "bramah/recipes.h"
+#include "cli/dns/zone/query.h"
+#include "cli/dns/zone/response.h"
+#include "cli/dns/zone_follower.h"
+
+namespace bramah::programs {
+namespace {
+
+using dns::ZoneFollower;
+
+// Writer N has the file shop/webN, which also names a host two labels below, and the directory poolN with one file at a time.
+// The ACL of the file `secret` changes.
+constexpr char kZone[] = "/ls/local/dns";
+constexpr char kBadLine[] = " ; bad";
+constexpr absl::Duration kStaleFor = ZoneFollower::kStaleForMin;
+
+std::string AddressesIn(const sim::NodeState& file) {
+  std::set<std::string> addresses;
+  for (const absl::string_view line : absl::StrSplit(file.contents, '\n')) {
+    if (line.substr(0, 4) == "@ A ") addresses.emplace(line.substr(4));
+  }
+  return absl::StrJoin(addresses, " ");
+}
+
+// Whether a file has given `answer` at the moment `oldest` or later. With a bad line, it gives the answers of earlier versions.
+bool FileGave(const std::vector<sim::NodeState>& states, uint64_t oldest, const std::string& answer, bool below) {
+  bool bad_since = false;
+  for (auto state = states.rbegin(); state != states.rend() && (state->to > oldest || bad_since); ++state) {
+    const bool bad = state->contents.ends_with(kBadLine);
+    bad_since = bad_since || bad;
+    if (state->instance == 0 && state->to <= oldest) continue;
+    if (answer == (state->instance == 0 ? "NXDOMAIN" : bad ? "SERVFAIL" : below ? "NODATA" : AddressesIn(*state))) return true;
+  }
+  return false;
+}
+
+// Each file of a directory may lag by itself.
+bool DirectoryGave(const sim::NodeHistory& history, const std::string& path, uint64_t oldest, const std::string& answer) {
+  const auto is_negative = [&](const sim::NodeState& state) {
+    return state.to > oldest && !state.has_children && answer == (state.instance == 0 ? "NXDOMAIN" : "NODATA");
+  };
+  if (answer.starts_with('N')) return std::ranges::any_of(history.Of(path), is_negative);
+  const std::vector<std::string> files = history.Below(path);
+  return std::ranges::all_of(std::vector<std::string>(absl::StrSplit(answer, ' ')), [&](const std::string& address) {
+    return std::ranges::any_of(files,
+                               [&](const std::string& file) { return FileGave(history.Of(file), oldest, address, false); });
+  });
+}
+
+class DnsServer : public Program {
+ public:
+  explicit DnsServer(const Setting& setting) : Program(setting) {
+    Every(ZoneFollower::kTickEvery, [this] {
+      moments_.emplace_back(host_.Now(), history().moment());
+      follower_.Tick();
+      Check();
+    });
+  }
+
+  void Asked(uint64_t /*what*/) override { Check(); }
+
+  std::string Owes() const override {
+    if (history().Now("/dns").instance == 0) return "";
+    if (!follower_.usable()) return Await("dns.age", false, "it still answers SERVFAIL");
+    const sim::NodeState& secret = history().Now("/dns/secret");
+    std::string wrong = FindWrong(history().moment());
+    if (Ask("secret") != (secret.read_acl == kEveryone ? AddressesIn(secret) : "NXDOMAIN")) wrong = "it does not follow an ACL";
+    if (!wrong.empty()) return Await("dns.age", false, wrong);
+    const std::string members = Ask("members");
+    return Await("dns.member", DirectoryGave(history(), "/dns/members", history().moment(), members),
+                 "members is answered with " + members);
+  }
+
+ private:
+  // A probe that succeeds proves freshness as of the one before it, or of the start of its session [L10].
+  void Probe(Session& session, const std::string& directory, const ZoneFollower::Probed& done) {
+    ZoneFollower::Probe(session, directory, [this, done, sent_at = host_.Now()](const absl::StatusOr<Stat>& stat) {
+      if (stat.ok()) proven_at_ = std::exchange(provable_at_, std::max(provable_at_, sent_at));
+      done(stat);
+      Expect(world_, "dns.age", follower_.fresh_at() <= proven_at_, "a server takes its zone for fresher than its probes prove");
+      Check();
+    });
+  }
+
+  // The zone lags by a lease and a second at most, and is then served for kStaleFor [L10].
+  void Check() {
+    longest_lease_ = std::max(longest_lease_, keeper_.status().lease);
+    if (!follower_.usable()) return;
+    Expect(world_, "dns.age", host_.Now() <= proven_at_ + kStaleFor, program_.client() + " serves without a recent probe");
+    const absl::Duration oldest = host_.Now() - longest_lease_ - ZoneFollower::kTickEvery - kStaleFor;
+    while (moments_.size() > 1 && moments_[1].first <= oldest) moments_.pop_front();
+    const std::string outdated = FindWrong(moments_.front().second);
+    const std::string untrue = outdated.empty() ? "" : FindWrong(0);
+    Expect(world_, "dns.was_true", untrue.empty(), untrue + ", which nobody has written");
+    Expect(world_, "dns.age", outdated.empty(), outdated + ", which was replaced too long ago");
+  }
+
+  // An answer that was not true at `oldest` or later.
+  std::string FindWrong(uint64_t oldest) const {
+    for (const char* const writer : {"0", "1"}) {
+      const std::string web = absl::StrCat("web", writer);
+      const std::string pool = absl::StrCat("pool", writer);
+      for (const std::string& name : {web + ".shop", "rack." + web + ".shop", pool}) {
+        const std::string answer = Ask(name);
+        const bool gave = name == pool ? DirectoryGave(history(), "/dns/" + pool, oldest, answer)
+                                       : FileGave(history().Of("/dns/shop/" + web), oldest, answer, name.starts_with("rack"));
+        if (!gave) return absl::StrCat(program_.client(), " answers ", name, " with ", answer.substr(0, 80));
+      }
+    }
+    return "";
+  }
+
+  // As a resolver without EDNS does.
+  std::string Ask(const std::string& name) const {
+    const std::string query = dns::MakeQuery(name + ".demo.test", "A");
+    const std::string datagram = Respond(follower_.zone(), follower_.usable(), query, dns::Transport::kUdp);
+    Expect(world_, "dns.size", datagram.size() <= 512, "the response for " + name + " has more than 512 bytes");
+    dns::ParsedResponse response = dns::ParseResponse(datagram);
+    if (response.truncated)
+      response = dns::ParseResponse(Respond(follower_.zone(), follower_.usable(), query, dns::Transport::kTcp));
+    if (response.answers.empty()) return response.code == "NOERROR" ? "NODATA" : response.code;
+    std::set<std::string> addresses;
+    for (const std::string& answer : response.answers) addresses.insert(answer.substr(answer.rfind(' ') + 1));
+    return absl::StrJoin(addresses, " ");
+  }
+
+  absl::Duration proven_at_ = -absl::InfiniteDuration();
+  absl::Duration provable_at_ = proven_at_;                  // by the next probe
+  std::deque<std::pair<absl::Duration, uint64_t>> moments_;  // by its clock
+  absl::Duration longest_lease_;
+  Subscription openings_ = keeper_.FollowSession([this](const std::shared_ptr<Session>&) { provable_at_ = host_.Now(); });
+  ZoneFollower follower_{
+      keeper_,
+      {dns::Name::FromText("demo.test").value_or(dns::Name()), kZone, kStaleFor, [this] { return host_.Now(); },
+       [](const std::string&, const std::vector<dns::BadLine>&) {}, std::bind_front(&DnsServer::Probe, this), absl::Seconds(3)}};
+};
+
+class DnsWriter : public Program {
+ public:
+  using Program::Program;
+
+  void Asked(uint64_t what) override {
+    if (session_ == nullptr) return;
+    if (what % 8 < 3) return ReplacePoolMember();
+    if (what % 8 < 7) return ChangeWeb(what / 8 % 8);
+    const std::string secret = absl::StrCat(kZone, "/secret");
+    if (what / 8 % 3 != 0) return SetReadAcl(*session_, secret, what / 8 % 3 == 1 ? kNobody : kEveryone);
+    session_->WriteAsync(secret, NewRecord(), {.parents = true});
+  }
+
+ private:
+  std::string NewRecord() {
+    const uint64_t number = host_.Random();
+    return absl::StrCat("@ A 10.", number >> 16 & 255, ".", number >> 8 & 255, ".", number & 255, "\n");
+  }
+
+  void ChangeWeb(uint64_t how) {
+    const std::string path = absl::StrCat(kZone, "/shop/web", number_);
+    if (how == 0) return void(session_->RemoveAsync(path));
+    std::string contents = "host.rack A 192.0.2.2\n";
+    for (int left = how == 1 ? 31 : how == 2 ? 60 : 1; left > 0; --left) contents += NewRecord();
+    if (how == 3) absl::StrAppend(&contents, "web", 1 - number_, ".shop.demo.test. A 192.0.2.3", kBadLine);
+    if (how == 4) absl::StrAppend(&contents, "@ A 192.0.2", kBadLine);
+    session_->WriteAsync(path, contents, {.parents = true});
+  }
+
+  // In one batch, so the pool is never empty. It fails if the pool has changed since it was listed.
+  void ReplacePoolMember() {
+    const std::string pool = absl::StrCat(kZone, "/pool", number_);
+    session_->ListAsync(pool).Then([this, session = session_, pool](const absl::StatusOr<std::vector<Entry>>& members) {
+      if (absl::IsNotFound(members.status())) MakeDirectoriesAsync(*session, pool);
+      if (!members.ok()) return;
+      const std::string file = absl::StrCat(pool, "/+", members->empty() ? 0 : host_.Random());
+      Batch batch;
+      if (!members->empty()) batch.Remove(pool + "/" + members->front().name);
+      batch.Create(file, NewRecord()).CommitAsync(*session);
+    });
+  }
+
+  const int number_ = host_.number() % 2;
+};
+
+class DnsMember : public Program {
+ public:
+  using Program::Program;
+
+  void Asked(uint64_t what) override {
+    if (what % 4 != 0) return;
+    if (joined_.has_value()) return joined_.reset();
+    joined_ = keeper_.Join(absl::StrCat(kZone, "/members"), "+" + program_.client(), "@ A 192.0.2.1");
+  }
+
+  std::string Owes() const override {
+    const bool listed = history().Now("/dns/members/+" + program_.client()).is_file();
+    return Await("dns.member", listed == joined_.has_value(), listed ? "its file has stayed" : "its file is missing");
+  }
+
+ private:
+  std::optional<Subscription> joined_;
+};
+
+}  // namespace
+
+bool HasDns() { return true; }
+
+std::unique_ptr<SimulatedProcess> StartDnsProgram(const Setting& setting) {
+  if (setting.program.kind() == v1::Program::DNS_SERVER) return std::make_unique<DnsServer>(setting);
+  if (setting.program.kind() == v1::Program::DNS_WRITER) return std::make_unique<DnsWriter>(setting);
+  return std::make_unique<DnsMember>(setting);
+}
+
+}  // namespace bramah::programs

@@ -1,0 +1,162 @@
+#include "cli/sim/programs/holders.h"
+
+#include <optional>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "bramah/explanation.h"
+#include "cli/lock/child_guard.h"
+#include "sim/plan/plan.h"
+
+namespace bramah::programs {
+namespace {
+
+class Holder : public Program {
+ public:
+  Holder(const Setting& setting, Holders& holders) : Program(setting), holders_(holders) {}
+  ~Holder() override { RelyFor(0); }
+
+ protected:
+  // `local`: on its own clock, which may be fast.
+  void RelyFor(Duration local) {
+    if (local <= 0) return void(holders_.until.erase(program_.client()));
+    holders_.until[program_.client()] = world_.now() + ShrinkByDrift(local, sim::RhoOf(world_.plan));
+  }
+
+  void CheckAlone(sim::CheckerIndex checker, const Lock& lock) {
+    for (const auto& [other, until] : holders_.until) {
+      Expect(world_, checker, until <= world_.now(),
+             absl::StrCat(program_.client(), " gets the lock while ", other, " relies on it"));
+    }
+    const uint64_t before = std::exchange(holders_.fence, lock.fence());
+    Expect(world_, checker, lock.fence() > before,
+           absl::StrCat(program_.client(), " gets the fencing token ", lock.fence(), " after ", before));
+  }
+
+ private:
+  Holders& holders_;
+};
+
+class Candidate : public Holder {
+ public:
+  Candidate(const Setting& setting, Holders& holders) : Holder(setting, holders) {
+    Stand();
+    Every(absl::Milliseconds(250), [this] { RelyFor(lock_ == nullptr ? 0 : absl::ToInt64Nanoseconds(lock_->certain_for())); });
+  }
+
+  void Asked(uint64_t what) override {
+    if (what % 16 == 0) return keeper_.Renew();
+    if (what % 16 == 1) return Stand();
+    if (lock_ == nullptr) return;
+    if (what % 4 == 2) {
+      RelyFor(0);
+      lock_->ReleaseAsync();
+      return;
+    }
+    lock_->SequencerAsync().Then([session = session_](const absl::StatusOr<std::string>& sequencer) {
+      if (sequencer.ok()) session->CheckAsync(*sequencer);
+    });
+  }
+
+  std::string Owes() const override {
+    size_t members = 0;
+    for (const std::string& path : history().Below("/group")) members += history().Now(path).is_file() ? 1 : 0;
+    const std::string& leader = history().Now("/primary").contents;
+    const bool joined = history().Now("/group/" + program_.client()).is_file();
+    const bool current = !leader_.empty() && leader_ == leader && file_ == leader && members_ == members;
+    return Await("library.converges", active_ && joined && current && (leader == program_.client()) == (lock_ != nullptr),
+                 absl::StrCat("it sees the leader '", leader_, "' and ", members_, " members, and the cell has '", leader,
+                              "' and ", members, " ", keeper_.status().why));
+  }
+
+ private:
+  static constexpr char kPrimary[] = "/ls/local/primary";
+  static constexpr char kGroup[] = "/ls/local/group";
+
+  void Stand() {
+    RelyFor(0);
+    lock_ = nullptr;
+    candidacy_ = keeper_.Lead(kPrimary, program_.client(), [this](const Leadership& lock) { OnLeadership(lock); });
+  }
+
+  void OnLeadership(const Leadership& lock) {
+    const bool lost = Explain(lock.status()).word == "lock_lost";
+    Expect(world_, "library.leader", lost == (lock_ != nullptr),
+           program_.client() + " does not hear of elections and losses in turn");
+    lock_ = lock.value_or(nullptr);
+    if (lock.ok() || lost) host_.Tell(lost ? std::string(lock.status().message()) : "leads");
+    if (lock.ok()) CheckAlone("library.leader", *lock_);
+    RelyFor(lock.ok() ? absl::ToInt64Nanoseconds(lock_->certain_for()) : 0);
+  }
+
+  std::shared_ptr<Lock> lock_;
+  std::string leader_;
+  std::string file_;
+  size_t members_ = 0;
+  bool active_ = false;
+  std::optional<Subscription> candidacy_;
+  Subscription membership_ = keeper_.Join(kGroup, program_.client());
+  Subscription states_ = keeper_.FollowState([this](const SessionStatus& now) { active_ = now.state == SessionState::kActive; });
+  Subscription leaders_ = keeper_.FollowLeader(kPrimary, [this](const auto& now) { leader_ = now.ok() ? now->address : ""; });
+  Subscription files_ = keeper_.Follow(kPrimary, [this](const auto& now) { file_ = now.ok() ? now->contents : ""; });
+  Subscription groups_ = keeper_.FollowDirectory(kGroup, [this](const auto& now) { members_ = now.ok() ? now->size() : 0; });
+};
+
+// The command ignores SIGTERM. The watchdog counts only where the guard cannot act: in a pause, or if no response is overdue.
+class LockCommand : public Holder {
+ public:
+  using Holder::Holder;
+
+  void Asked(uint64_t what) override {
+    if (session_ == nullptr || std::exchange(busy_, true)) return;
+    session_->AcquireAsync("/ls/local/job", {.timeout = absl::Seconds(6)}).Then([this, what](absl::StatusOr<Lock> lock) {
+      busy_ = lock.ok() && lock->held();
+      if (!busy_) return;
+      host_.Tell("starts its command");
+      CheckAlone("library.guard", *lock);
+      lock_ = *std::move(lock);
+      times_ = cli::GuardTimes::For(absl::ToInt64Nanoseconds(session_->status().lease));
+      guard_ = cli::ChildGuard(times_);
+      Look(Now() + static_cast<Duration>(what % 5'000) * kMillisecond);
+    });
+  }
+
+  std::string Owes() const override { return Await("library.converges", !busy_, "its command has not ended"); }
+
+ private:
+  Time Now() const { return absl::ToInt64Nanoseconds(host_.Now()); }
+
+  void Look(Time ends_at) {
+    const Duration left = absl::ToInt64Nanoseconds(lock_->certain_for());
+    const bool late = session_->status().late;
+    const bool killed = guard_.Look(Now(), {left > 0, Now() + left, late}) == cli::ChildGuard::Action::kKill;
+    if (killed || Now() >= ends_at) {
+      host_.Tell(killed ? "kills its command" : "its command ends");
+      RelyFor(0);
+      lock_.reset();
+      busy_ = false;
+      return;
+    }
+    Expect(world_, "library.guard", left > (late ? times_.look : 0),
+           program_.client() + " lets its command run beyond its lease");
+    RelyFor(left - times_.margin / 2);
+    host_.After(absl::Nanoseconds(times_.look), [this, ends_at] { Look(ends_at); });
+  }
+
+  bool busy_ = false;
+  std::optional<Lock> lock_;
+  cli::GuardTimes times_;
+  cli::ChildGuard guard_;
+};
+
+}  // namespace
+
+std::unique_ptr<SimulatedProcess> StartCandidate(const Setting& setting, Holders& holders) {
+  return std::make_unique<Candidate>(setting, holders);
+}
+
+std::unique_ptr<SimulatedProcess> StartLockCommand(const Setting& setting, Holders& holders) {
+  return std::make_unique<LockCommand>(setting, holders);
+}
+
+}  // namespace bramah::programs

@@ -1,0 +1,25 @@
+// Programs that rely on a lock: candidates for leadership, and commands under `bramah lock`.
+#ifndef BRAMAH_CLI_SIM_PROGRAMS_HOLDERS_H_
+#define BRAMAH_CLI_SIM_PROGRAMS_HOLDERS_H_
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "cli/sim/programs/program.h"
+
+namespace bramah::programs {
+
+// Who relies on one lock.
+struct Holders {
+  std::map<std::string, Time> until;  // by client, in real time
+  uint64_t fence = 0;                 // the latest
+};
+
+// `holders` outlives the process.
+std::unique_ptr<SimulatedProcess> StartCandidate(const Setting& setting, Holders& holders);
+std::unique_ptr<SimulatedProcess> StartLockCommand(const Setting& setting, Holders& holders);
+
+}  // namespace bramah::programs
+
+#endif  // BRAMAH_CLI_SIM_PROGRAMS_HOLDERS_H_

@@ -1,0 +1,97 @@
+#include "cli/sim/programs/mirrors.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "bramah/explanation.h"
+#include "bramah/recipes.h"
+#include "cli/mirror/mirror.h"
+#include "cli/sim/programs/trees.h"
+
+namespace bramah::programs {
+namespace {
+
+class MirrorProgram : public Program {
+ public:
+  MirrorProgram(const Setting& setting, CopyChecker* checker)
+      : Program(setting), checker_(checker), mirror_(keeper_, target_, MakeSettings()) {
+    if (checker_ != nullptr) checker_->Started(program_);
+  }
+
+  std::string Owes() const override {
+    const std::string path = checker_ == nullptr || refuses_ ? "" : checker_->FindDifference();
+    return Await("mirror.converges", path.empty(), "the copy differs at " + path);
+  }
+
+ private:
+  mirror::Settings MakeSettings() {
+    const bool back = program_.kind() == v1::Program::MIRROR_BACK;
+    return {
+        .source = {CellName(program_.cell()), back ? kMirrors : kTop},
+        .target = {CellName(program_.target_cell()), back ? kCopyBack : kCopy},
+        .adopt = program_.adopt(),
+        .rescan = program_.rescan_ns() == 0 ? absl::Hours(24) : absl::Nanoseconds(program_.rescan_ns()),
+        .after = [this](absl::Duration wait, std::function<void()> work) { host_.After(wait, std::move(work)); },
+        .date = [this] { return absl::UnixEpoch() + host_.Now(); },
+        .on_standby = [this] { OnAccepted("stands by"); },
+        .on_equal =
+            [this](const mirror::Tally& tally) { OnAccepted(absl::StrCat("the copy is equal: ", tally.written, " written")); },
+        .on_problem = [this](const absl::Status& status, bool refused) { OnProblem(status, refused); }};
+  }
+
+  void OnAccepted(const std::string& what) {
+    host_.Tell(what);
+    refuses_ = false;
+    if (checker_ != nullptr) checker_->Bound(program_, session_->cell_id());
+  }
+
+  void OnProblem(const absl::Status& status, bool refused) {
+    const std::string what = absl::StrCat(refused ? "refuses: " : "fails: ", status.message());
+    host_.Tell(what);
+    refuses_ = refused;
+    if (!refused || checker_ == nullptr) return;
+    Expect(world_, "mirror.converges", checker_->Explains(Explain(status).word), program_.client() + " " + what);
+  }
+
+  CopyChecker* const checker_;
+  bool refuses_ = false;
+  SessionKeeper target_ = KeeperIn(program_.target_cell());
+  mirror::Mirror mirror_;
+};
+
+// It first restricts the copy, and later removes it or puts a directory of its own there.
+class CopyOwner : public Program {
+ public:
+  using Program::Program;
+
+  void Asked(uint64_t what) override {
+    if (session_ == nullptr) return;
+    const std::string copy = absl::StrCat("/ls/local", kCopy);
+    if (world_.now() < world_.plan.duration_ns() * 2 / 3) {
+      if (what % 16 == 0) Restrict(copy);
+      return;
+    }
+    RemoveTreeAsync(*session_, copy).Then([session = session_, copy, replaces = what % 2 == 0](const auto& removed) {
+      if (removed.ok() && replaces) session->WriteAsync(copy + "/mine", "precious", {.parents = true});
+    });
+  }
+
+ private:
+  void Restrict(const std::string& copy) {
+    std::string team;
+    for (const v1::Program& program : world_.plan.program()) absl::StrAppend(&team, program.client(), "\n");
+    session_->WriteAsync("/ls/local/acl/team", team, {.parents = true}).Then([session = session_, copy](const auto& written) {
+      if (written.ok()) SetReadAcl(*session, copy, "team");
+    });
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<SimulatedProcess> StartMirror(const Setting& setting, CopyChecker* checker) {
+  return std::make_unique<MirrorProgram>(setting, checker);
+}
+
+std::unique_ptr<SimulatedProcess> StartCopyOwner(const Setting& setting) { return std::make_unique<CopyOwner>(setting); }
+
+}  // namespace bramah::programs

@@ -1,0 +1,96 @@
+#include "cli/sim/programs/programs.h"
+
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "cli/sim/programs/dns.h"
+#include "gtest/gtest.h"
+#include "sim/plan/plan.h"
+#include "sim/run/run.h"
+
+namespace bramah::programs {
+namespace {
+
+class ProgramsTest : public testing::Test {
+ protected:
+  ProgramsTest() { UsePrograms(plans_, options_); }
+
+  static std::string TextOf(const std::string& path) {
+    std::stringstream text;
+    text << std::ifstream(path).rdbuf();
+    return text.str();
+  }
+  sim::RunResult RunClean(const v1::Plan& plan) const {
+    sim::RunResult result = sim::RunPlan(plan, options_);
+    EXPECT_EQ(result.verdict, sim::Verdict::kOk) << "seed " << plan.seed();
+    return result;
+  }
+  // The times, from `since` on, at which a mirror became equal by writing so many nodes.
+  std::vector<Duration> TimesToWrite(int nodes, Time since, const std::string& plan) {
+    std::vector<Duration> times;
+    options_.timeline = [&](Time at, const std::string& line) {
+      if (at >= since && line.ends_with(absl::StrCat("equal: ", nodes, " written"))) times.push_back(at - since);
+    };
+    RunClean(sim::ParsePlan(plan).value());
+    return times;
+  }
+
+  sim::PlanOptions plans_;
+  sim::RunOptions options_;
+};
+
+TEST_F(ProgramsTest, TheDefaultSwarmGivesEachOfTheirCheckersCases) {
+  sim::Cases cases;
+  for (uint64_t seed = 0; seed < 500; ++seed) {
+    const v1::Plan plan = sim::MakePlan(seed, plans_).value();
+    if (plan.program_size() > 0) cases.Add(RunClean(plan).cases);
+  }
+  for (size_t i = 0; i < sim::kCheckerCount; ++i) {
+    const std::string_view id = sim::kCheckers[i].id;
+    const std::string_view group = id.substr(0, id.find('.'));
+    const bool theirs = group == "name" || group == "library" || group == "mirror" || (group == "dns" && HasDns());
+    EXPECT_GE(cases.judged[i], theirs || id == "operator.relocated" ? 1U : 0U) << id;
+  }
+}
+
+TEST_F(ProgramsTest, ARunIsRepeatable) {
+  for (const std::string& profile : plans_.programs) {
+    plans_.profile = profile;
+    const v1::Plan plan = sim::MakePlan(1, plans_).value();
+    EXPECT_EQ(RunClean(plan).trace_hash, RunClean(plan).trace_hash) << profile;
+  }
+}
+
+TEST_F(ProgramsTest, KeptPlansAreClean) {
+  if (!HasDns()) GTEST_SKIP() << "built without ldns";
+  for (const auto& file : std::filesystem::directory_iterator("testdata/seeds/programs"))
+    RunClean(sim::ParsePlan(TextOf(file.path())).value());
+}
+
+TEST_F(ProgramsTest, AChangeReaches24DistantCopiesWithinASecond) {
+  const std::vector<Duration> times = TimesToWrite(1, 8 * kSecond, TextOf("testdata/plans/fan_out.plan"));
+  ASSERT_EQ(times.size(), 24U);
+  EXPECT_LE(times.back(), kSecond);
+}
+
+TEST_F(ProgramsTest, ADistantMirrorCopies700DirectoriesWithin30Seconds) {
+  std::string plan = R"(version: 1 duration_ns: 40000000000 replicas: 3 clients: 2 other_cells: 1
+      network { delay_min_ns: 100000 delay_max_ns: 500000 }
+      fault { kind: SLOW_LINK from: "c2" to: "r*" amount: 100000000 }
+      fault { kind: PAUSE process: "c2" at_ns: 1000000 for_ns: 10000000000 }
+      program { kind: MIRROR client: "c2" target_cell: 1 }
+      operation { kind: MAKE_DIRECTORY client: "c1" at_ns: 1000000 path: "/top" })";
+  for (int i = 0; i < 700; ++i)
+    absl::StrAppend(&plan, " operation { kind: MAKE_DIRECTORY client: 'c1' at_ns: ", 2'000 + 10 * i, "000000 path: '/top/", i,
+                    "' }");
+  const std::vector<Duration> times = TimesToWrite(700, 10 * kSecond, plan);
+  ASSERT_EQ(times.size(), 1U);
+  EXPECT_LE(times[0], 30 * kSecond);
+}
+
+}  // namespace
+}  // namespace bramah::programs

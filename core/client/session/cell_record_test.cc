@@ -1,0 +1,37 @@
+#include "core/client/session/cell_record.h"
+
+#include "gtest/gtest.h"
+
+namespace bramah::client {
+namespace {
+
+v1::CellRecord CellNamed(const char* name, uint64_t id, uint64_t incarnation) {
+  return CellOf(name, id, Epoch(incarnation << 48));
+}
+
+TEST(CellRecordTest, AdmitsOnlyTheRecordedCellAndLaterIncarnations) {
+  const struct {
+    v1::CellRecord met;
+    bool admitted;
+    uint64_t id_afterwards;
+  } rows[] = {{CellNamed("prod", 7, 2), true, 7},  {CellNamed("prod", 8, 3), true, 8},  {CellNamed("prod", 0, 0), true, 7},
+              {CellNamed("prod", 8, 0), true, 7},  {CellNamed("prod", 8, 2), false, 7}, {CellNamed("prod", 8, 1), false, 7},
+              {CellNamed("prod", 0, 1), false, 7}, {CellNamed("test", 8, 3), false, 7}};
+  for (const auto& row : rows) {
+    v1::CellRecord record = CellNamed("prod", 7, 2);
+    EXPECT_EQ(Adopt(row.met, record), row.admitted) << row.met.ShortDebugString();
+    EXPECT_EQ(record.id(), row.id_afterwards) << row.met.ShortDebugString();
+  }
+}
+
+TEST(CellRecordTest, KeepsTheMembersUntilItLearnsOthers) {
+  v1::CellRecord record;
+  v1::CellRecord met = CellNamed("prod", 7, 1);
+  met.add_members("a:1");
+  ASSERT_TRUE(Adopt(met, record));
+  ASSERT_TRUE(Adopt(CellNamed("prod", 7, 1), record));
+  EXPECT_EQ(record.SerializeAsString(), met.SerializeAsString());
+}
+
+}  // namespace
+}  // namespace bramah::client

@@ -1,0 +1,200 @@
+// Plans in which programs on the client library and daemons meet what can happen to a cell in its life.
+#include <algorithm>
+#include <array>
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "sim/plan/profile_parts.h"
+#include "sim/plan/settings.h"
+
+namespace bramah::sim {
+namespace {
+
+// c1 and c2 carry out the operator's commands, and c1 may run a proxy. The programs follow.
+constexpr uint32_t kPlainClients = 2;
+constexpr uint32_t kProgramFounders = 3;
+constexpr uint64_t kProgramsEvery = 7;  // seeds; coprime to the 100 shares of the other profiles
+
+enum class CellFate : uint8_t { kFaultsOnly, kRestored, kMembersReplaced, kAddressesTaken, kMoved, kRolledBack };
+
+CellFate FateOfCell(const v1::Plan& plan) {
+  constexpr std::array kFates = {CellFate::kFaultsOnly,     CellFate::kRestored,   CellFate::kMembersReplaced,
+                                 CellFate::kAddressesTaken, CellFate::kMoved,      CellFate::kRestored,
+                                 CellFate::kRolledBack,     CellFate::kFaultsOnly};
+  return plan.duration_ns() < 20 * kSecond ? CellFate::kFaultsOnly : kFates.at(plan.seed() % kFates.size());
+}
+
+v1::Program& AddProgram(v1::Plan& plan, v1::Program::Kind kind, uint32_t cell = 0) {
+  plan.set_clients(plan.clients() + 1);
+  v1::Program& program = *plan.add_program();
+  program.set_kind(kind);
+  program.set_client(absl::StrCat("c", plan.clients()));
+  program.set_cell(cell);
+  return program;
+}
+
+// Without rescans, a missed event stays missed.
+void AddMirrors(Dice& dice, v1::Plan& plan) {
+  plan.set_other_cells(1);
+  const uint32_t source = dice.Hit(700'000) ? 0 : 1;
+  const bool adopt = dice.Hit(600'000);
+  const bool rescans = dice.Hit(600'000);
+  const auto add_mirror = [&](v1::Program::Kind kind, uint32_t from) {
+    v1::Program& mirror = AddProgram(plan, kind, from);
+    mirror.set_target_cell(1 - from);
+    mirror.set_adopt(adopt && kind == v1::Program::MIRROR);
+    mirror.set_rescan_ns(rescans ? 2 * kSecond : 0);
+  };
+  AddProgram(plan, v1::Program::TREE_WRITER, source).set_changes_acls(rescans);
+  add_mirror(v1::Program::MIRROR, source);
+  add_mirror(v1::Program::MIRROR, source);
+  if (dice.Hit(700'000) && rescans) AddProgram(plan, v1::Program::COPY_OWNER, 1 - source);
+  if (dice.Hit(300'000)) add_mirror(v1::Program::MIRROR_BACK, 1 - source);
+  if (dice.Hit(300'000)) AddProgram(plan, v1::Program::TRAVELLER);
+}
+
+// The mean time between two ASKs; 0: it only reacts.
+Duration PaceOf(v1::Program::Kind kind) {
+  if (kind == v1::Program::TREE_WRITER) return 150 * kMillisecond;
+  if (kind == v1::Program::DNS_WRITER) return 400 * kMillisecond;
+  return kind == v1::Program::MIRROR || kind == v1::Program::MIRROR_BACK ? 0 : kSecond;
+}
+
+v1::Operation& AddOperationAt(v1::Plan& plan, v1::Operation::Kind kind, const std::string& client, Time at) {
+  v1::Operation& operation = *plan.add_operation();
+  operation.set_kind(kind);
+  operation.set_client(client);
+  operation.set_at_ns(at);
+  return operation;
+}
+
+v1::Fault& AddFaultAt(v1::Plan& plan, v1::Fault::Kind kind, const std::string& process, Time at, Duration length) {
+  v1::Fault& fault = *plan.add_fault();
+  fault.set_kind(kind);
+  if (!process.empty()) fault.add_process(process);
+  fault.set_at_ns(at);
+  fault.set_for_ns(length);
+  return fault;
+}
+
+// When the founders are down, sessions end and the master changes. Only the learnt members lead to the cell then.
+void ReplaceAllMembers(v1::Plan& plan) {
+  const Duration step = plan.duration_ns() / 40;
+  for (uint32_t id = 1; id <= kProgramFounders; ++id) {
+    for (uint32_t attempt = 0; attempt < 4; ++attempt) {
+      v1::Operation& change = AddOperationAt(plan, v1::Operation::CHANGE_MEMBERS, "c2", step * (4 * id - 2 + attempt));
+      change.set_leaves(id);
+      change.set_joins(id + kProgramFounders);
+    }
+    AddFaultAt(plan, v1::Fault::CRASH_PROCESS, EndpointOf(id), 18 * step, 0);
+  }
+  for (const v1::Program& program : plan.program())
+    AddOperationAt(plan, v1::Operation::EVICT, "c2", 19 * step).set_of(program.client());
+  AddFaultAt(plan, v1::Fault::CRASH_PROCESS, std::string(kMaster), 21 * step, 10 * step);
+}
+
+// Long enough for sessions to expire.
+void TakeAddresses(Dice& dice, v1::Plan& plan) {
+  plan.set_strangers_come_later(true);
+  const Duration length = 2 * plan.knobs().lease_ns() + plan.knobs().grace_ns();
+  v1::Fault& fault = AddFaultAt(plan, v1::Fault::STRANGER, "", dice.In(plan.duration_ns() / 6, plan.duration_ns() / 2), length);
+  fault.add_from("c*");
+  fault.add_to("r*");
+}
+
+// To a replica, this looks like a copy of the cell at other addresses.
+void MoveWholeCell(v1::Plan& plan) {
+  const Time at = plan.duration_ns() / 2;
+  for (uint32_t id = 1; id <= kProgramFounders; ++id) {
+    AddFaultAt(plan, v1::Fault::MOVE, EndpointOf(id), at, kMillisecond);
+    AddOperationAt(plan, v1::Operation::CHANGE_MEMBERS, "c2", at + (id + 1) * kSecond).set_moves(id);
+  }
+}
+
+// While r3 is paused, the others go back to copies, write until their logs are longer than before, and restart.
+void RollBackQuorum(v1::Plan& plan) {
+  const Time back = plan.duration_ns() - 8 * kSecond;
+  AddFaultAt(plan, v1::Fault::PAUSE, "r3", back - kMillisecond, 7 * kSecond);
+  for (const char* const replica : {"r1", "r2"}) {
+    AddFaultAt(plan, v1::Fault::COPY_DIRECTORY, replica, back - 3 * kSecond / 2, 0);
+    AddFaultAt(plan, v1::Fault::ROLL_BACK, replica, back, kMillisecond);
+    AddFaultAt(plan, v1::Fault::CRASH_PROCESS, replica, back + 6 * kSecond, kMillisecond);
+  }
+}
+
+}  // namespace
+
+bool FixesCell(const PlanOptions& options) {
+  return options.replicas || options.clients || options.durability || options.clocks_lie || options.held_to_always;
+}
+
+std::string ProgramProfileOf(uint64_t seed, const PlanOptions& options) {
+  const std::vector<std::string>& known = options.programs;
+  if (std::find(known.begin(), known.end(), options.profile) != known.end()) return options.profile;
+  if (FixesCell(options) || known.empty() || !options.profile.empty() || seed % kProgramsEvery != kProgramsEvery - 1) return "";
+  return known[seed / kProgramsEvery % known.size()];
+}
+
+void DrawPrograms(const std::string& profile, Settings& settings, v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kPrograms, 0);
+  if (settings.may_shorten) plan.set_duration_ns(30 * kSecond);
+  const CellFate fate = FateOfCell(plan);
+  plan.set_replicas(kProgramFounders);
+  plan.set_clients(kPlainClients);
+  using P = v1::Program;
+  if (profile == "mirror") {
+    AddMirrors(dice, plan);
+  } else if (profile == "dns") {
+    for (const P::Kind kind : {P::DNS_SERVER, P::DNS_SERVER, P::DNS_WRITER, P::DNS_WRITER, P::DNS_MEMBER}) AddProgram(plan, kind);
+  } else {
+    for (const P::Kind kind : {P::CANDIDATE, P::CANDIDATE, P::LOCK_COMMAND, P::LOCK_COMMAND, P::CALLER, P::TREE_CACHE})
+      AddProgram(plan, kind);
+    AddProgram(plan, P::TREE_WRITER).set_changes_acls(true);
+  }
+  plan.set_proxies(dice.Hit(500'000) ? 1 : 0);
+  v1::Knobs& knobs = *plan.mutable_knobs();
+  v1::Network& network = *plan.mutable_network();
+  knobs.clear_keepalive_spacing_ns();
+  ShortLeases(dice, knobs);
+  network.set_delay_max_ns(std::min(network.delay_max_ns(), ElectionMinOf(plan) / 8));
+  network.set_delay_min_ns(std::min(network.delay_min_ns(), network.delay_max_ns() / 2));
+  // Most stories need a cell that gets through them.
+  if (dice.Hit(750'000) && fate != CellFate::kFaultsOnly) settings = Quiet(settings);
+  settings.down.max = std::min(settings.down.max, kSecond);
+  settings.rotten_replicas = settings.replicas_away = settings.clients_stopped = 0;
+  settings.members_change_every = settings.stranger_every = settings.calm_every = 0;
+  settings.certificates = settings.certificates && fate != CellFate::kAddressesTaken;
+  settings.mixed = settings.members_stay = true;
+  if (fate == CellFate::kRestored) settings.story = Settings::Story::kRestore;
+  settings.spares = fate == CellFate::kRestored          ? 4
+                    : fate == CellFate::kMembersReplaced ? 3
+                    : fate == CellFate::kRolledBack      ? 1
+                                                         : 0;
+  if (fate == CellFate::kRolledBack) knobs.set_snapshot_after_entries(10'000);
+  plan.set_maintenance(fate == CellFate::kRolledBack);
+  plan.set_seed_list(fate == CellFate::kMembersReplaced);
+}
+
+void AddProgramStory(const Settings& settings, v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kPrograms, 1);
+  const uint32_t clients = plan.clients();
+  plan.set_clients(kPlainClients);
+  AddOperator(settings, plan);
+  AddStream(plan, v1::Operation::SET, 100, "f", 1, 0);
+  plan.set_clients(clients);
+  for (const v1::Program& program : plan.program()) {
+    const Duration pace = PaceOf(program.kind());
+    for (Time at = dice.In(0, pace); pace > 0 && at < plan.duration_ns(); at += dice.LogIn(pace / 100, 6 * pace)) {
+      AddOperationAt(plan, v1::Operation::ASK, program.client(), at);
+    }
+    const Time evicted = dice.In(0, 4 * plan.duration_ns());
+    if (evicted < plan.duration_ns()) AddOperationAt(plan, v1::Operation::EVICT, "c2", evicted).set_of(program.client());
+  }
+  const CellFate fate = FateOfCell(plan);
+  if (fate == CellFate::kMembersReplaced) ReplaceAllMembers(plan);
+  if (fate == CellFate::kAddressesTaken) TakeAddresses(dice, plan);
+  if (fate == CellFate::kMoved) MoveWholeCell(plan);
+  if (fate == CellFate::kRolledBack) RollBackQuorum(plan);
+}
+
+}  // namespace bramah::sim

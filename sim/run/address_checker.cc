@@ -1,0 +1,73 @@
+#include "sim/run/address_checker.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+
+namespace bramah::sim {
+
+void AddressChecker::Delivered(Time at, ProcessId from, ProcessId to, const Message& message) {
+  if (world_.IsReplica(to) || world_.IsStranger(to)) return;
+  if (world_.IsStranger(from) && world_.plan().strangers_come_later()) {
+    reporter_->Judged("name.same_cell");
+    if (message.kind == MessageKind::kHello || message.kind == MessageKind::kFarewell) return;
+    return reporter_->Report("name.same_cell", at,
+                             absl::StrCat(world_.NameOf(to), " is served by ", world_.NameOf(from), " of another cell"));
+  }
+  if (!world_.IsReplica(from) || !world_.plan().seed_list()) return;
+  const auto* const relay = message.As<v1::Relay>();
+  if (message.kind != MessageKind::kHello) seekers_[to][relay != nullptr ? 1 : 0].misses = 0;
+  const replica::ServerView* const master = relay != nullptr && relay->renewal().epoch() != 0 ? ServerAt(world_, from) : nullptr;
+  if (master == nullptr || !master->ready) return;
+  std::set<std::string>& members = seekers_[to][1].members = {};
+  for (const v1::Member& member : master->configuration->members()) members.insert(member.endpoint());
+}
+
+void AddressChecker::Stepped(Time at, ProcessId process, const Node& node, const Input&, const Effects& effects) {
+  const bool seeks = world_.plan().seed_list() && node.client_view() != nullptr;
+  if (!seeks && !world_.IsReplica(process)) return;
+  for (const Effects::Ref ref : effects.ops()) {
+    if (seeks && ref.op == Effects::Op::kEvent && effects.event(ref).kind == CoreEvent::kSessionActive) {
+      const auto& members = node.client_view()->record->members();
+      if (!members.empty()) seekers_[process][0].members = {members.begin(), members.end()};
+    }
+    if (ref.op != Effects::Op::kConnect) continue;
+    const auto& dial = effects.connect(ref);
+    const std::string endpoint(dial.endpoint);
+    const bool by_proxy = !dial.hello.proxy().empty();
+    if (dial.hello.dialled() != 0) CheckPeerDial(at, process, *node.server_view()->configuration, endpoint);
+    if (seeks && endpoint.starts_with('r') && (by_proxy || dial.hello.connection_number() != 0)) {
+      CheckDial(at, process, seekers_[process][by_proxy ? 1 : 0], endpoint);
+    }
+  }
+}
+
+// A client goes through its list, and may try a configured endpoint between any two others [D-83].
+void AddressChecker::CheckDial(Time at, ProcessId process, Seeker& seeker, const std::string& endpoint) {
+  if (seeker.members.empty()) return;
+  reporter_->Judged("name.latest_members");
+  seeker.misses = seeker.members.contains(endpoint) ? 0 : seeker.misses + 1;
+  if (seeker.misses <= 3 * world_.replicas()) return;
+  reporter_->Report("name.latest_members", at,
+                    absl::StrCat(world_.NameOf(process), " has dialled ", seeker.misses, " times, but no member of its cell"));
+}
+
+void AddressChecker::CheckPeerDial(Time at, ProcessId process, const v1::Configuration& recorded, const std::string& endpoint) {
+  const auto& given = nodes_.ConfigOf(process).bootstrap.members();
+  bool is_member = false;
+  bool is_recorded = false;
+  for (const v1::Member& member : recorded.members()) {
+    const auto moved = [&member](const v1::Member& other) {
+      return other.id() == member.id() && other.endpoint() != member.endpoint();
+    };
+    if (std::none_of(given.begin(), given.end(), moved)) return;
+    is_member = is_member || member.id() == process + 1;
+    is_recorded = is_recorded || member.endpoint() == endpoint;
+  }
+  reporter_->Judged("operator.relocated");
+  if (!is_member || !is_recorded) return;
+  reporter_->Report("operator.relocated", at,
+                    absl::StrCat(world_.NameOf(process), " dials ", endpoint, ", where the original of a copied cell would run"));
+}
+
+}  // namespace bramah::sim

@@ -1,0 +1,43 @@
+// Which addresses processes dial, and whom they accept there [D-82, D-100]: name.same_cell, name.latest_members and
+// operator.relocated.
+#ifndef BRAMAH_SIM_RUN_ADDRESS_CHECKER_H_
+#define BRAMAH_SIM_RUN_ADDRESS_CHECKER_H_
+
+#include <array>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/check/reporter.h"
+#include "sim/run/nodes.h"
+
+namespace bramah::sim {
+
+class AddressChecker : public Observer {
+ public:
+  // All outlive it.
+  AddressChecker(const World& world, Nodes& nodes, Reporter* reporter)
+      : world_(world), nodes_(nodes), reporter_(reporter), seekers_(world.processes_with_strangers()) {}
+
+  void Booted(Time, ProcessId process) override { seekers_[process] = {}; }
+  void Delivered(Time at, ProcessId from, ProcessId to, const Message& message) override;
+  void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override;
+
+ private:
+  struct Seeker {
+    std::set<std::string> members;  // that a master has told it
+    uint32_t misses = 0;            // dials elsewhere, since it last dialled one of them or reached a replica
+  };
+
+  void CheckDial(Time at, ProcessId process, Seeker& seeker, const std::string& endpoint);
+  void CheckPeerDial(Time at, ProcessId process, const v1::Configuration& recorded, const std::string& endpoint);
+
+  const World& world_;
+  Nodes& nodes_;
+  Reporter* reporter_;
+  std::vector<std::array<Seeker, 2>> seekers_;  // by process: its client, and its proxy
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_RUN_ADDRESS_CHECKER_H_
