@@ -20,9 +20,21 @@ ends_for_good "an unusable directory" "$work/missing/data"
 "$bramah" server --config packaging/examples/replica.conf --print-config | grep '^operators = ' > /dev/null ||
   fail "the example founds a cell without operators"
 
+packaging/units "$work/units" /usr
+echo 'timeout = 7s' > "$work/daemon.conf"
+for kind in proxy dns mirror watch; do
+  file=$work/units/bramah-$kind@.service
+  grep -qx NoNewPrivileges=yes "$file" || fail "the unit of $kind has no sandbox"
+  read -r -a words < <(sed -n "s,^ExecStart=/usr/bin/bramah \(.*\) /etc/bramah/$kind/%i.conf,\1,p" "$file")
+  [ "$kind" != dns ] || "$bramah" dns --help | grep -e --zone > /dev/null || continue  # built without ldns
+  "$bramah" "${words[@]}" "$work/daemon.conf" --print-config | grep '^timeout = "7s"' > /dev/null ||
+    fail "the unit of $kind does not read its configuration"
+done
+
 readonly wants=$work/root/etc/systemd/system/multi-user.target.wants
 mkdir -p "$wants"
 ln -s nowhere "$wants/bramah@demo.service"
+ln -s nowhere "$wants/bramah-dns@demo.service"
 ln -s nowhere "$wants/other.service"
 DPKG_ROOT=$work/root sh packaging/debian/postrm remove
 [ -L "$wants/bramah@demo.service" ] || fail "removing the package has disabled a replica"
