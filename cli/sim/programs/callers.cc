@@ -22,8 +22,8 @@ class Burst : public std::enable_shared_from_this<Burst> {
 
   // `call` has to succeed, and `right` to accept its result. `right` may add calls.
   template <class T, class Right>
-  void Gives(const char* what, Pending<T> call, Right right) {
-    Ends(what, std::move(call), [right](auto& result) mutable { return result.ok() && right(*result); });
+  void Gives(const char* what, Pending<T> call, const Right& right) {
+    Ends(what, std::move(call), [right = right](auto& result) mutable { return result.ok() && right(*result); });
   }
   template <class T>
   void Succeeds(const char* what, Pending<T> call) {
@@ -42,7 +42,7 @@ class Burst : public std::enable_shared_from_this<Burst> {
   template <class T, class Right>
   void Ends(const char* what, Pending<T> call, Right right) {
     ++open_;
-    call.Then([self = shared_from_this(), what, right](auto result) mutable {
+    call.Then([self = shared_from_this(), what, right](auto&& result) mutable {
       const absl::Status status = StatusIn(result);
       const std::string word = Explain(status).word;
       self->unknown_ = self->unknown_ || word == "timed_out" || word == "unsupported" || absl::IsUnavailable(status);

@@ -82,7 +82,7 @@ Pending<T> Look(const std::shared_ptr<SessionLink>& link, v1::CommandKind questi
   InTurn(link, {look.path()}, CallOrder::Access::kRead, promise,
          [=, name = std::string(path), until = link->Until()](const CallOrder::Turn& turn) mutable {
            ReadByPath(link, std::move(look), name, until, Ending(link, turn, Keeping(promise, read)));
-         });
+         });  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function owns it
   return Pending<T>(promise);
 }
 
@@ -120,7 +120,7 @@ Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command&& chan
   InTurn(link, std::move(paths), access, promise,
          [=, change = std::move(change), name = std::string(path), until = link->Until()](const CallOrder::Turn& turn) {
            ChangeByPath(link, change, name, parents, until, Ending(link, turn, Keeping(promise, read)));
-         });
+         });  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function owns it
   return Pending<T>(promise);
 }
 
