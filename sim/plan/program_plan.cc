@@ -48,7 +48,7 @@ void AddMirrors(Dice& dice, v1::Plan& plan) {
   AddProgram(plan, v1::Program::TREE_WRITER, source).set_changes_acls(rescans);
   add_mirror(v1::Program::MIRROR, source);
   add_mirror(v1::Program::MIRROR, source);
-  if (dice.Hit(700'000) && rescans) AddProgram(plan, v1::Program::COPY_OWNER, 1 - source);
+  if (dice.Hit(900'000) && rescans) AddProgram(plan, v1::Program::COPY_OWNER, 1 - source);
   if (dice.Hit(300'000)) add_mirror(v1::Program::MIRROR_BACK, 1 - source);
   if (dice.Hit(300'000)) AddProgram(plan, v1::Program::TRAVELLER);
 }
@@ -77,16 +77,18 @@ v1::Fault& AddFaultAt(v1::Plan& plan, v1::Fault::Kind kind, const std::string& p
   return fault;
 }
 
-// When the founders are down, sessions end and the master changes. Only the learnt members lead to the cell then.
+// The last founder crashes as master, and so redirects nobody. Then sessions end and the master changes again. Only the learnt
+// members lead to the cell.
 void ReplaceAllMembers(v1::Plan& plan) {
   const Duration step = plan.duration_ns() / 40;
+  AddOperationAt(plan, v1::Operation::TRANSFER, "c2", step).set_successor(kProgramFounders);
   for (uint32_t id = 1; id <= kProgramFounders; ++id) {
     for (uint32_t attempt = 0; attempt < 4; ++attempt) {
       v1::Operation& change = AddOperationAt(plan, v1::Operation::CHANGE_MEMBERS, "c2", step * (4 * id - 2 + attempt));
       change.set_leaves(id);
       change.set_joins(id + kProgramFounders);
     }
-    AddFaultAt(plan, v1::Fault::CRASH_PROCESS, EndpointOf(id), 18 * step, 0);
+    AddFaultAt(plan, v1::Fault::CRASH_PROCESS, EndpointOf(id), 10 * step - kMillisecond, 0);
   }
   for (const v1::Program& program : plan.program())
     AddOperationAt(plan, v1::Operation::EVICT, "c2", 19 * step).set_of(program.client());

@@ -68,10 +68,10 @@ class CopyOwner : public Program {
     if (session_ == nullptr) return;
     const std::string copy = absl::StrCat("/ls/local", kCopy);
     if (world_.now() < world_.plan.duration_ns() * 2 / 3) {
-      if (what % 16 == 0) Restrict(copy);
+      if (what % 8 == 0) Restrict(copy);
       return;
     }
-    RemoveTreeAsync(*session_, copy).Then([session = session_, copy, replaces = what % 2 == 0](const auto& removed) {
+    RemoveTreeAsync(*session_, copy).Then([session = session_, copy, replaces = what % 4 == 0](const auto& removed) {
       if (removed.ok() && replaces) session->WriteAsync(copy + "/mine", "precious", {.parents = true});
     });
   }
