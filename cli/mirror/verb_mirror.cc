@@ -176,7 +176,7 @@ int RunMirror(const Context& context, MirrorArgs args, DaemonOptions options) {
   Context first_try = context;
   if (!args.once) {
     first_try.timeout = std::min(context.timeout, kSecond);
-    std::signal(SIGHUP, SIG_IGN);
+    std::signal(SIGHUP, [](int /*number*/) {});  // the Daemon would leave an ignored signal ignored
   }
   for (const GlobalName* const name : {&settings.source, &settings.target}) {
     const absl::Status status = OpenSession(first_try, name->cell).status();

@@ -35,7 +35,8 @@ void AddressChecker::Stepped(Time at, ProcessId process, const Node& node, const
     const auto& dial = effects.connect(ref);
     const std::string endpoint(dial.endpoint);
     const bool by_proxy = !dial.hello.proxy().empty();
-    if (dial.hello.dialled() != 0) CheckPeerDial(at, process, *node.server_view()->configuration, endpoint);
+    const bool relays = dial.conn.value() >> 62 != 0;  // ZooKeeper's clients, to where the master is connected already
+    if (dial.hello.dialled() != 0 && !relays) CheckPeerDial(at, process, *node.server_view()->configuration, endpoint);
     if (seeks && endpoint.starts_with('r') && (by_proxy || dial.hello.connection_number() != 0)) {
       CheckDial(at, process, seekers_[process][by_proxy ? 1 : 0], endpoint);
     }

@@ -9,6 +9,7 @@ namespace bramah {
 namespace {
 
 constexpr size_t kRechecksInFlight = 8;  // so that changes need not queue behind them
+constexpr size_t kRelistingsMax = 64;    // so that a load ends even if files are replaced faster than they are read
 constexpr Duration kHandleRetry = 2 * kSecond;
 
 // The node has gone or become another one, which the next listing tells; or it may not be read.
@@ -201,6 +202,9 @@ void TreeFollower::OnRead(const std::string& name, Version asked_for, const absl
     wanted_.erase(wanted);
     doubted_.insert(name);
     if (!absl::IsPermissionDenied(read.status())) outdated_.insert(directory);
+    // Its only child may have been replaced, so the load waits for the next listing.
+    const bool seems_empty = !loaded_ && outdated_.contains(directory) && copy_->ChildrenOf(directory).empty();
+    if (seems_empty && directories_.contains(directory) && ++relistings_ <= kRelistingsMax) unlisted_.insert(directory);
   }
   NoteProgress(directory);
 }

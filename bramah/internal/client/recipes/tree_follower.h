@@ -66,6 +66,7 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   size_t rechecking_ = 0;  // listings in flight
   bool retries_ = false;   // RetryUnopened is scheduled
   bool loaded_ = false;
+  size_t relistings_ = 0;  // that the load has waited for
 };
 
 }  // namespace bramah
