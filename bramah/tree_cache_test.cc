@@ -152,5 +152,40 @@ TEST(TreeCache, OfAFileOrOfAnotherCellSaysSo) {
   EXPECT_EQ(Explain(wired.Await(foreign.AwaitLoadedAsync())).word, "wrong_cell");
 }
 
+TEST(TreeCache, WithMoreDirectoriesThanHandlesSaysSoAndDoesNotStartOver) {
+  WiredLibrary wired;
+  Session writer = wired.Open("bob");
+  const auto path = [](int i) { return "/ls/local/t/" + std::to_string(i / 100) + "/" + std::to_string(i); };
+  for (int i = 0; i < 9'950; ++i) ASSERT_TRUE(wired.Await(MakeDirectoriesAsync(writer, path(i))).ok());
+  SessionKeeper keeper = SessionKeeper::Start(WiredLibrary::OptionsOf("ann")).value();
+  TreeCache tree(keeper, "/ls/local/t");
+  wired.Pass(absl::Seconds(10));
+  const uint64_t before = wired.position();
+  wired.Pass(absl::Minutes(1));
+  EXPECT_LE(wired.position() - before, 60U);
+  EXPECT_EQ(Explain(tree.status()).word, "too_many_handles");
+  ASSERT_TRUE(wired.Await(RemoveTreeAsync(writer, "/ls/local/t/0")).ok());
+  wired.Pass(absl::Seconds(10));
+  EXPECT_TRUE(tree.status().ok()) << tree.status();
+}
+
+TEST(TreeCache, IsBehindUntilEachLevelOfANewSubtreeIsListed) {
+  WiredLibrary wired;
+  Session writer = wired.Open("bob");
+  Session reader = wired.Open("ann");
+  TreeCache tree(reader, "/ls/local");
+  wired.Settle();
+  wired.loop().Cut("ann", true);
+  ASSERT_TRUE(wired.Await(MakeDirectoriesAsync(writer, "/ls/local/a/b")).ok());
+  wired.loop().Cut("ann", false);
+  for (const char* const level : {"a", "a/b"}) {
+    wired.loop().RunUntil([&] { return tree.Find(level).has_value(); }, kSecond);
+    wired.CutFor("ann", absl::Milliseconds(500));
+  }
+  EXPECT_GE(tree.behind_for(), absl::Seconds(1));
+  wired.Settle();
+  EXPECT_EQ(tree.behind_for(), absl::ZeroDuration());
+}
+
 }  // namespace
 }  // namespace bramah

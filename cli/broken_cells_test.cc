@@ -139,6 +139,18 @@ const BrokenCell kBrokenCells[] = {
        }
      },
      "", "revoked_differs", "", ""},
+    {"a proxy lacks a revocation and expires soon",
+     [](FakeCell& c) {
+       for (auto& [endpoint, replica] : c.at) {
+         replica.status.mutable_tls()->set_revoked_count(1);
+         replica.status.mutable_tls()->set_revoked_hash(2);
+       }
+       v1::TlsState& proxy = *c.at["h:1"].status.add_proxies()->mutable_tls();
+       proxy.set_mode("require");
+       proxy.set_revoked_hash(1);
+       proxy.set_end_s(InDays(2));
+     },
+     "", "ends_soon revoked_differs", "", ""},
     {"a member has moved",
      [](FakeCell& c) {
        c.at[c.asked[0] = "new:3"] = c.at["h:3"];

@@ -96,9 +96,10 @@ std::vector<net_real::ReplicaStatus> AskListed(const Context& context, const std
       addresses.insert(addresses.end(), resolved[endpoints[next]].begin(), resolved[endpoints[next]].end());
       owners.resize(addresses.size(), next);
     }
-    const auto asked = net_real::AskStatus(addresses, kStatusPatience, context.tls, context.principal);
+    const auto asked = net_real::AskStatus(addresses, std::min(context.timeout, kStatusPatience), context.tls, context.principal);
     for (size_t i = 0; i < asked.size(); ++i) {
-      if (!answers[owners[i]].reachable) answers[owners[i]] = asked[i];
+      if (!answers[owners[i]].reachable && (asked[i].reachable || answers[owners[i]].refusal.empty()))
+        answers[owners[i]] = asked[i];
     }
   }
   for (size_t i = 0; i < endpoints.size(); ++i) answers[i].endpoint = endpoints[i];

@@ -10,6 +10,7 @@
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
+#include "cli/admin/address_list.h"
 #include "cli/admin/run_procedure.h"
 #include "cli/admin/verbs.h"
 #include "cli/base/wildcard.h"
@@ -99,9 +100,11 @@ bool HasHeldEntries(const CellStatus& cell, const v1::Member& named, bool moves)
 // A member that never answers would be a learner for ever, or lost, so a typing error is found before anything is changed.
 std::optional<Failure> CheckNewcomer(const Context& context, const v1::Member& newcomer, bool moves) {
   const Duration patience = std::min(context.timeout, kStatusPatience);
-  const net_real::ReplicaStatus found =
-      net_real::AskStatus({newcomer.endpoint()}, patience, context.tls, context.principal).front();
+  const net_real::ReplicaStatus found = AskListed(context, {newcomer.endpoint()}, [] { return false; }).front();
   const std::string where = Escaped(newcomer.endpoint());
+  if (!found.unresolved.empty()) {
+    return Failure{net_real::kExitUnavailable, "unreachable", where + " " + found.unresolved, "check the name and the resolver"};
+  }
   if (found.speaks_no_tls) {
     return Failure{net_real::kExitConfig, "no_tls", MemberName(newcomer.id()) + " at " + where + " runs without TLS",
                    "restart it with --tls and a certificate from 'bramah cert replica'"};

@@ -185,6 +185,11 @@ Failure WhyNoResponse(const std::vector<ReplicaStatus>& replicas) {
     const Problem refusal = Problem::FromLine(replica.refusal, "see its log");
     return {net_real::kExitUnavailable, "unavailable", "no replica can be queried: " + refusal.cause, refusal.remedy};
   }
+  for (const ReplicaStatus& replica : replicas) {
+    if (replica.unresolved.empty()) continue;
+    const Problem lookup = Problem::FromLine(replica.unresolved);
+    return {net_real::kExitUnavailable, "unavailable", "no replica answered, and " + lookup.cause, lookup.remedy};
+  }
   return {net_real::kExitUnavailable, "unavailable", "no replica answered",
           "check --endpoints and that the replicas are running"};
 }

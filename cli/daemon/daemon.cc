@@ -27,10 +27,10 @@ Daemon::Daemon(const Context& context, const std::string& name, const DaemonOpti
 }
 
 std::optional<Failure> Daemon::Start(std::function<void(MetricList&)> measure) {
+  ticker_.emplace(*io_, kSecond, [this] { Tick(); });
   if (!options_.metrics.empty()) {
     measure_ = std::move(measure);
     Measure();
-    ticker_.emplace(*io_, kSecond, [this] { Measure(); });
     if (std::optional<Failure> failure = http_.Listen(options_.metrics, options_.plaintext)) return failure;
     Log("health and metrics on http://" + http_.address());
   }
@@ -61,12 +61,18 @@ void Daemon::Log(const std::string& line) {
 
 void Daemon::Warn(const Problem& problem) {
   ++warnings_;
-  if (!limiter_.Admits(net_real::Now(), problem.Line())) return;
+  LogWarning(problem);
+}
+
+bool Daemon::LogWarning(const Problem& problem) {
+  if (!limiter_.Admits(net_real::Now(), problem.Line())) return false;
   const bool json = options_.format() == LogFormat::kJson;
   log_.Write(json ? "warning: " + problem.Line() : WarningLine(context_, problem.cause, problem.remedy));
+  return true;
 }
 
 void Daemon::SetReady() {
+  unlogged_.reset();
   const std::lock_guard lock(mutex_);
   unready_.clear();
 }
@@ -76,7 +82,13 @@ void Daemon::SetUnready(const Problem& problem) {
   std::unique_lock lock(mutex_);
   if (std::exchange(unready_, line) == line) return;
   lock.unlock();
-  Warn(problem);
+  ++warnings_;
+  unlogged_ = LogWarning(problem) ? std::nullopt : std::optional(problem);
+}
+
+void Daemon::Tick() {
+  if (unlogged_.has_value() && LogWarning(*unlogged_)) unlogged_.reset();
+  if (measure_ != nullptr) Measure();
 }
 
 void Daemon::Measure() {

@@ -49,6 +49,9 @@ class Daemon {
 
  private:
   void OnSignal(int number);
+  // Returns false if the rate limit keeps it out of the log.
+  bool LogWarning(const Problem& problem);
+  void Tick();
   void Measure();
   std::string WhyNotLive() const;
   std::string WhyNotReady() const;
@@ -61,6 +64,7 @@ class Daemon {
   DaemonLog log_;
   net_real::WarningLimiter limiter_;
   uint64_t warnings_ = 0;
+  std::optional<Problem> unlogged_;  // why it is not ready, until the rate limit admits that
   int signal_ = 0;
   Signals signals_;
   std::function<void(MetricList&)> measure_;

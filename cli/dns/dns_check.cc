@@ -60,7 +60,7 @@ class DnsFindings {
     std::printf("%s\n", summary.c_str());
     if (bad_files_ == 0) return net_real::kExitOk;
     return Report(context_,
-                  {net_real::kExitBadData, "bad_records", "files with problems are not served", "correct the listed lines"});
+                  {net_real::kExitBadData, "bad_records", "these versions would not be served", "correct the listed lines"});
   }
 
  private:

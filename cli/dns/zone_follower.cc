@@ -73,6 +73,7 @@ void ZoneFollower::OnProbed(absl::Duration sent_at, const absl::StatusOr<Stat>& 
   probing_ = false;
   probed_ = directory.status();
   if (!directory.ok() || !loaded_ || !tree_.status().ok()) return;
+  if (tree_.behind_for() > kTickEvery) return;  // probes can overtake the reads that a change needs [L10]
   const absl::Duration vouched_at = std::exchange(next_fresh_at_, sent_at);
   if (options_.now() - vouched_at > kStaleForMin) steady_since_ = options_.now();
   // A directory whose files come and go faster than they are read may never catch up. After an outage it first gets the time to.

@@ -64,9 +64,17 @@ class DaemonsTest : public ServersTest {
   static bool Logs(const Running& daemon, const std::string& text) {
     return WaitFor([&] { return daemon.process->err().find(text) != std::string::npos; });
   }
-  static std::string Get(const Running& daemon, const std::string& path) {
+  static std::string AddressOf(const Running& daemon) {
     const std::string address = WordAfter(daemon.process->err(), "on http://");
-    return net_real::HttpGet(address.substr(0, address.find('"')), path);
+    return address.substr(0, address.find('"'));
+  }
+  static std::string Get(const Running& daemon, const std::string& path) { return net_real::HttpGet(AddressOf(daemon), path); }
+  static int64_t PeakKibibytes(const Running& daemon) {
+    std::ifstream status("/proc/" + std::to_string(daemon.process->process().pid()) + "/status");
+    std::string word;
+    while (status >> word && word != "VmHWM:") continue;
+    status >> word;
+    return std::stoll(word);
   }
   void AwaitReadiness(const std::string& code, const std::string& text) const {
     for (const Running& daemon : daemons_) {
@@ -99,6 +107,19 @@ TEST_F(DaemonsTest, EachIsConfiguredMonitoredAndSignalledAlike) {
     EXPECT_EQ(ended.code, 0) << daemon->verb;
     const std::vector<std::string> lines = absl::StrSplit(ended.err, '\n', absl::SkipEmpty());
     for (const std::string& line : lines) EXPECT_TRUE(nlohmann::json::accept(line)) << daemon->verb << ": " << line;
+  }
+}
+
+TEST_F(DaemonsTest, NoneKeepsAnUploadThatItRefuses) {
+  ASSERT_NO_FATAL_FAILURE(StartAll());
+  AwaitReadiness("200", "ok");
+  constexpr size_t kBytes = 200 << 20;
+  std::string upload = "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + std::to_string(kBytes) + "\r\n\r\n";
+  upload.append(kBytes, 'x');
+  for (const Running& daemon : daemons_) {
+    const int64_t before = PeakKibibytes(daemon);
+    net_real::Exchange(AddressOf(daemon), upload);
+    EXPECT_LT(PeakKibibytes(daemon) - before, 50 << 10) << daemon.verb;
   }
 }
 

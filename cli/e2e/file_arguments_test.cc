@@ -256,6 +256,33 @@ TEST_F(FileArgumentsTest, AHugeFileIsRejectedWithoutBeingRead) {
     ExpectRejected(argument, "truncate -s 20G x");
 }
 
+// The sizes are just below the limits of the various inputs. The time is CPU time.
+TEST_F(FileArgumentsTest, ALargeWrongFileCostsLittleMemoryTimeAndOutput) {
+  for (const FileArgument& argument : With({FileUse::kReadsText, FileUse::kReadsBytes, FileUse::kKeepsToken})) {
+    for (const char* const lines : {"yes x", "seq -f 'c%g endpoints=127.0.0.1:1' 99999", R"(tr '\0' x)", R"(tr '\0' '{')"}) {
+      for (const int size : {60'000, 250'000, 1'000'000}) {
+        const std::string script =
+            absl::StrCat(lines, " < /dev/zero | head -c ", size, " > x; ulimit -t 3; b ", argument.command);
+        const Finished run = Script(script);
+        EXPECT_TRUE(run.code >= 64 && run.code <= 78 && run.code != 70) << script << ": exit " << run.code;
+        EXPECT_LT(run.out.size() + run.err.size(), 16U << 10) << script;
+      }
+    }
+  }
+}
+
+// One that has the same outcome without a cell does not connect.
+TEST_F(FileArgumentsTest, OnlyACommandThatConnectsNeedsACertificate) {
+  int offline = 0;
+  for (const auto& [name, argument] : FileArguments()) {
+    if (argument.sample.empty() || name == "--cells" || name == "server --dir") continue;  // these two use it in other ways
+    if (Outcome(argument, "cp -r $S x; unset BRAMAH_ENDPOINTS") != argument.outcome) continue;
+    ++offline;
+    EXPECT_EQ(Outcome(argument, "cp -r $S x; export BRAMAH_TLS=missing"), argument.outcome) << argument.command;
+  }
+  EXPECT_GE(offline, 30);
+}
+
 TEST_F(FileArgumentsTest, ABackupThatDoesNotFitIntoMemoryIsRejected) {
   ExpectRejected(FileArguments().at("snapshot info FILE"), "cp $S x; truncate -s 10G x");
 }

@@ -208,7 +208,10 @@ TEST_F(RightsTest, ASuperuserLetsALockedOutOperatorBackIn) {
   EXPECT_EQ(CodeOf("bob", "acl /ls/solo --change operators"), 77);
   EXPECT_EQ(CodeOf("ann", "acl /ls/solo --change operators"), 0);
   EXPECT_EQ(warnings(), "superuser ");
+  const auto privileged = StartBramah({"session"}, As("ann"));
+  ASSERT_TRUE(WaitFor([&] { return privileged->out().find("active") != std::string::npos; }));
   ASSERT_NO_FATAL_FAILURE(restart({"--tls", tls}));
+  EXPECT_NE(privileged->Wait().err.find("operator"), std::string::npos) << "a superuser's session ends with the option";
   EXPECT_EQ(warnings(), "");
   EXPECT_EQ(CodeOf("ann", "cell new-secret"), 0);
   EXPECT_EQ(CodeOf("bob", "cell new-secret"), 77);

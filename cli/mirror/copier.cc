@@ -1,6 +1,7 @@
 #include "cli/mirror/copier.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "bramah/explanation.h"
@@ -176,9 +177,11 @@ void Copier::Compare(const Job& job, const Listing& wanted, const Listing& prese
     if (entry.directory && (missing || !directories_.contains(name))) to_compare.push_back(name);
     if (!missing) unmatched.erase(copy);
   }
+  Changes trees;
   for (const auto& [child, entry] : unmatched) {
     Forget(ChildOf(job.directory, child));
-    changes->push_back({entry->directory ? Change::kRemoveTree : Change::kRemove, ChildOf(job.directory, child)});
+    if (entry->directory) trees.push_back({Change::kRemoveTree, ChildOf(job.directory, child)});
+    if (!entry->directory) changes->push_back({Change::kRemove, ChildOf(job.directory, child)});
   }
   const Next descend = [this, job, to_compare] {
     for (const std::string& name : directories_.contains(job.directory) ? to_compare : std::vector<std::string>()) {
@@ -187,7 +190,30 @@ void Copier::Compare(const Job& job, const Listing& wanted, const Listing& prese
     }
     Finish(job);
   };
-  Apply(job, changes, [this, job, replacements, descend] { Apply(job, std::make_shared<Changes>(replacements), descend); });
+  Apply(job, changes, [=, this] { RemoveTrees(job, trees, replacements, descend); });
+}
+
+// A job in such a tree may have copied a newer state than the listing that lacks the tree. So the source is listed again when
+// those jobs have ended. The trees are forgotten, and no other job starts there.
+void Copier::RemoveTrees(const Job& job, const Changes& trees, const Changes& replacements, const Next& next) {
+  if (trees.empty()) return Apply(job, std::make_shared<Changes>(replacements), next);
+  if (std::any_of(trees.begin(), trees.end(), [this](const Change& tree) { return queue_.IsBusyAt(tree.name); }))
+    return settings().after(kBusyPause, WhileAlive([=, this] { RemoveTrees(job, trees, replacements, next); }));
+  ListDetailed(source(), PathOf(settings().source, job.directory)).Then(WhileAlive([=, this](const absl::StatusOr<Listing>& now) {
+    if (!now.ok()) return Missed(job, now.status());
+    const auto wanted = std::make_shared<Listing>(*now);
+    FindCopies(job, wanted, 0, [=, this] {
+      std::set<std::string> kept;
+      for (const DetailedEntry& entry : *wanted) {
+        if (entry.directory && entry.read_acl == claim_.read_acl()) kept.insert(ChildOf(job.directory, entry.name));
+      }
+      const auto is_back = [&kept](const Change& one) { return one.kind != Change::kMakeDirectory && kept.contains(one.name); };
+      const auto gone = std::make_shared<Changes>(trees);
+      const auto instead = std::make_shared<Changes>(replacements);
+      if (std::erase_if(*gone, is_back) + std::erase_if(*instead, is_back) > 0) queue_.Push(job);
+      Apply(job, gone, [=, this] { Apply(job, instead, next); });
+    });
+  }));
 }
 
 void Copier::Apply(const Job& job, const std::shared_ptr<Changes>& changes, const Next& next) {
@@ -199,8 +225,6 @@ void Copier::Apply(const Job& job, const std::shared_ptr<Changes>& changes, cons
   if (changes->empty()) return next();
   const Next go_on = [this, job, changes, next] { Apply(job, changes, next); };
   if (changes->front().kind == Change::kRemoveTree) {
-    // A job in that tree could bring a file back. It is forgotten, so no other one starts there.
-    if (queue_.IsBusyAt(changes->front().name)) return settings().after(kBusyPause, WhileAlive(go_on));
     changes->front().kind = Change::kRemove;
     return Empty(job, changes->front().name, go_on);
   }

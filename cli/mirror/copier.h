@@ -66,6 +66,7 @@ class Copier final : public Task {
   void Compare(const Job& job, const Listing& wanted, const Listing& present);
   // Carries out the changes in their order, and then calls `next`.
   void Apply(const Job& job, const std::shared_ptr<Changes>& changes, const Next& next);
+  void RemoveTrees(const Job& job, const Changes& trees, const Changes& replacements, const Next& next);
   void Empty(const Job& job, const std::string& directory, const Next& next);
   void Read(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next);
   void StartReads();

@@ -113,6 +113,7 @@ class MirrorRun {
                         failure.exit_code == net_real::kExitUnavailable;
     const bool needs_person = failure.code == "foreign_target";
     if (args_.once || needs_person || (!outage && !started_ && !mirror_->has_claimed())) return End(failure);
+    if (failure.code == "session_expired" && !equal_ && !standby_) return;  // LookAt says why there is no new session
     equal_ = standby_ = false;
     daemon_.SetUnready({"the copy is not up to date: " + failure.cause, failure.remedy});
   }

@@ -5,9 +5,11 @@
 
 #include "asio/io_context.hpp"
 #include "core/wire/frame.h"
+#include "net_real/base/endpoint.h"
 #include "net_real/query/visitor.h"
 #include "net_real/tls/tls_filter.h"
 #include "net_real/transport/connection.h"
+#include "net_real/transport/lookup.h"
 
 namespace bramah::net_real {
 namespace {
@@ -33,6 +35,11 @@ class Asker : public ConnectionOwner {
     limit.async_wait([this](std::error_code) { io_.stop(); });
     if (pending_ > 0) io_.run();
     for (auto& connection : connections_) connection->Close();
+    for (ReplicaStatus& answer : answers_) {
+      const std::string host = ParseEndpoint(answer.endpoint).value_or(HostPort()).host;
+      if (answer.reachable || !Lookup::IsPending(host)) continue;
+      answer.unresolved = "the resolver has not answered for '" + host + "'; check the name servers, or pass addresses";
+    }
     return std::move(answers_);
   }
 

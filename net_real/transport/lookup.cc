@@ -53,6 +53,11 @@ struct Lookup::Desk {
   std::map<std::string, std::vector<std::shared_ptr<Question>>> waiting;
   std::map<std::string, size_t> turns;  // guarded by mutex; how often each name was looked up
 
+  static Desk& Get() {
+    static Desk& desk = *new Desk;  // never destroyed: threads may use it to the very end
+    return desk;
+  }
+
   void Ask(const std::string& host, std::shared_ptr<Question> question) {
     const std::lock_guard lock(mutex);
     std::vector<std::shared_ptr<Question>>& same = waiting[host];
@@ -71,10 +76,14 @@ struct Lookup::Desk {
 };
 
 Lookup::Lookup(asio::io_context& io, const std::string& host, Answer answer) : question_(std::make_shared<Question>()) {
-  static Desk& desk = *new Desk;  // never destroyed: threads may use it to the very end
   question_->loop.emplace(io.get_executor());
   question_->answer = std::move(answer);
-  desk.Ask(host, question_);
+  Desk::Get().Ask(host, question_);
+}
+
+bool Lookup::IsPending(const std::string& host) {
+  const std::lock_guard lock(Desk::Get().mutex);
+  return Desk::Get().waiting.contains(host);
 }
 
 Lookup::~Lookup() {

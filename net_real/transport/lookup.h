@@ -24,6 +24,9 @@ class Lookup {
   Lookup(const Lookup&) = delete;
   ~Lookup();
 
+  // Whether the resolver owes this process an answer about `host`.
+  static bool IsPending(const std::string& host);
+
  private:
   struct Question;
   struct Desk;  // where questions about the same name meet

@@ -38,7 +38,7 @@ class FencedResource {
     if (!said) return false;
     Seen& seen = seen_[request.path];
     if (said->instance != seen.instance && request.token < seen.newest) return false;
-    if (said->instance != seen.instance) seen = {said->instance, {}, {}, {}};
+    if (said->instance != seen.instance) seen = {said->instance, seen.newest, seen.newest, {}};
     Position& own = said->mode == v1::SHARED ? seen.shared : seen.permits[said->permit];
     const Position before = said->mode == v1::SHARED ? seen.newest : std::max(own, seen.shared);
     if (request.token < before) return false;
@@ -52,7 +52,7 @@ class FencedResource {
   struct Seen {
     Position instance;
     Position newest;
-    Position shared;
+    Position shared;  // or of an instance before
     std::map<uint32_t, Position> permits;
   };
   std::map<std::string, Seen> seen_;  // by path

@@ -50,6 +50,7 @@ TEST_F(Resource, A01NobodyOfAnEarlierInstanceIsServed) {
 TEST_F(Resource, ARestoredInstanceIsServedWithANewerToken) {
   EXPECT_TRUE(Acts(40, v1::EXCLUSIVE, 0, 50));
   EXPECT_TRUE(Acts(5, v1::EXCLUSIVE, 0, 60));
+  EXPECT_FALSE(Acts(5, v1::EXCLUSIVE, 1, 17)) << "a late request from before the restore";
   EXPECT_FALSE(Acts(40, v1::EXCLUSIVE, 0, 50));
 }
 

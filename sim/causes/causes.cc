@@ -37,7 +37,10 @@ class CauseCheckers : public Observer {
         refusals_(world.plan(), &intents_, reporter),
         processes_(world.processes(), Fresh()) {}
 
-  void Booted(Time at, ProcessId process) override { hindrances_.Interrupted(at, process); }
+  void Booted(Time at, ProcessId process) override {
+    hindrances_.Interrupted(at, process);
+    if (world_.IsReplica(process)) sessions_.ReplicaBooted(at, NumberOf(process));
+  }
 
   void Crashed(Time at, ProcessId process, bool) override {
     if (world_.IsStranger(process)) return;

@@ -62,6 +62,8 @@ class Intents {
   bool IsEndAsked(SessionId session) const { return ends_.contains(session); }
   // The library of the client ends its session for a cause.
   void AskEnd(uint32_t client);
+  // The operator has taken away the rights that the session was opened with.
+  void Demote(SessionId session) { ends_.insert(session); }
   // Whether anybody has asked to remove the node, or has made it to go with a session.
   bool IsRemovalAsked(Position instance, const std::string& path) const;
 

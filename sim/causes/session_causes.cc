@@ -18,6 +18,7 @@ constexpr Duration kIdleSessionEnd = 60 * kSecond;
 
 SessionCauses::SessionCauses(const v1::Plan& plan, Intents* intents, LastHindered hindered, Reporter* reporter)
     : times_(TimingOf(plan)),
+      superuser_until_(plan.superuser_until_ns()),
       intents_(intents),
       hindered_(std::move(hindered)),
       reporter_(reporter),
@@ -35,7 +36,24 @@ bool SessionCauses::WasHindered(uint32_t client, Time since) const {
   return 2 * leases_[client].length / kMillion * 4 * times_.rho_ppm > times_.margin_min / 2 || hindered_(client) >= since;
 }
 
+void SessionCauses::ReplicaBooted(Time at, uint32_t replica) {
+  if (superuser_until_ > 0 && at >= superuser_until_) without_superuser_.insert(replica);
+}
+
+void SessionCauses::CheckSuperusers(const SeenStep& step) {
+  for (const SessionId id : step.server->cell->Sessions()) {
+    if (!step.server->cell->FindSession(id)->Is(session::Session::kSuperuser)) continue;
+    intents_->Demote(id);
+    reporter_->Judged("acl.enforced");
+    const auto closes = [id](const CoreEvent& event) { return event.kind == CoreEvent::kSessionClosing && event.session == id; };
+    const auto events = step.effects.events();
+    if (std::any_of(events.begin(), events.end(), closes)) continue;
+    step.Blame(reporter_, "acl.enforced", "has no superuser, but leaves those rights to " + SessionWords(id));
+  }
+}
+
 void SessionCauses::AfterReplicaStep(const SeenStep& step) {
+  if (without_superuser_.contains(step.number) && step.Has(CoreEvent::kMasterRecovering)) CheckSuperusers(step);
   Mastership& master = masters_[step.number];
   const auto keep = [&master](SessionId session, Time until) {
     Time& kept = master.keeps_until.try_emplace(session, until).first->second;

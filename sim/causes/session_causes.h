@@ -1,5 +1,6 @@
 // cause.session: a session ends only on request, or after a whole lease or grace period in which the world hindered its client.
 // cause.timeout: a session goes into jeopardy, where calls wait or fail, only for such a cause too.
+// acl.enforced: a master that was restarted without its superuser closes that principal's sessions.
 #ifndef BRAMAH_SIM_CAUSES_SESSION_CAUSES_H_
 #define BRAMAH_SIM_CAUSES_SESSION_CAUSES_H_
 
@@ -19,6 +20,7 @@ class SessionCauses {
  public:
   SessionCauses(const v1::Plan& plan, Intents* intents, LastHindered hindered, Reporter* reporter);
 
+  void ReplicaBooted(Time at, uint32_t replica);
   void AfterReplicaStep(const SeenStep& step);
   // `cell`: the newest state of the cell that made the client's session, or null. Before Intents::AfterStep.
   void AfterClientStep(const SeenStep& step, const cell::Cell* cell);
@@ -39,17 +41,20 @@ class SessionCauses {
 
   Duration LeaseOf(const SeenStep& step, SessionId session) const;
   bool WasHindered(uint32_t client, Time since) const;
+  void CheckSuperusers(const SeenStep& step);
   void CheckClosing(const SeenStep& step, SessionId session);
   void CheckJeopardy(const SeenStep& step);
   void CheckGivingUp(const SeenStep& step);
 
   Timing times_;
+  Time superuser_until_;
   Intents* intents_;
   LastHindered hindered_;
   Reporter* reporter_;
   std::vector<Mastership> masters_;  // by number, as the next
   std::vector<LocalLease> leases_;
-  std::set<SessionId> closed_;  // by any master
+  std::set<SessionId> closed_;           // by any master
+  std::set<uint32_t> without_superuser_;  // replicas that were restarted without the option
 };
 
 }  // namespace bramah::sim

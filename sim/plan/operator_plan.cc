@@ -83,6 +83,8 @@ void DrawServerOptions(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kOperator, kOptionsDraw);
   plan.set_never_found(dice.Hit(400'000) && settings.story == Story::kEmpty);
   plan.set_superuser(dice.Hit(500'000) && plan.operators() > 1);
+  const Time until = dice.LogIn(kMillisecond, 10 * kSecond);
+  if (dice.Hit(500'000) && plan.operators() > 0 && !plan.superuser()) plan.set_superuser_until_ns(until);
 }
 
 // Writes faults and operations into a plan.

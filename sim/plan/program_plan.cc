@@ -18,8 +18,8 @@ constexpr uint64_t kProgramsEvery = 7;  // seeds; coprime to the 100 shares of t
 enum class CellFate : uint8_t { kFaultsOnly, kRestored, kMembersReplaced, kAddressesTaken, kMoved, kRolledBack };
 
 CellFate FateOfCell(const v1::Plan& plan) {
-  constexpr std::array kFates = {CellFate::kFaultsOnly,     CellFate::kRestored,   CellFate::kMembersReplaced,
-                                 CellFate::kAddressesTaken, CellFate::kMoved,      CellFate::kRestored,
+  constexpr std::array kFates = {CellFate::kFaultsOnly,     CellFate::kRestored,  CellFate::kMembersReplaced,
+                                 CellFate::kAddressesTaken, CellFate::kMoved,     CellFate::kRestored,
                                  CellFate::kRolledBack,     CellFate::kFaultsOnly};
   return plan.duration_ns() < 20 * kSecond ? CellFate::kFaultsOnly : kFates.at(plan.seed() % kFates.size());
 }
@@ -85,8 +85,9 @@ void ReplaceAllMembers(v1::Plan& plan) {
   for (uint32_t id = 1; id <= kProgramFounders; ++id) {
     for (uint32_t attempt = 0; attempt < 4; ++attempt) {
       v1::Operation& change = AddOperationAt(plan, v1::Operation::CHANGE_MEMBERS, "c2", step * (4 * id - 2 + attempt));
-      change.set_leaves(id);
-      change.set_joins(id + kProgramFounders);
+      // A replacement in one step comes with a transfer, and each redirection names the members.
+      if (id == kProgramFounders || attempt < 2) change.set_joins(id + kProgramFounders);
+      if (id == kProgramFounders || attempt >= 2) change.set_leaves(id);
     }
     AddFaultAt(plan, v1::Fault::CRASH_PROCESS, EndpointOf(id), 10 * step - kMillisecond, 0);
   }
@@ -157,6 +158,7 @@ void DrawPrograms(const std::string& profile, Settings& settings, v1::Plan& plan
   v1::Knobs& knobs = *plan.mutable_knobs();
   v1::Network& network = *plan.mutable_network();
   knobs.clear_keepalive_spacing_ns();
+  knobs.clear_cache_locks();  // the library has no such option: its Release waits for the cell
   ShortLeases(dice, knobs);
   network.set_delay_max_ns(std::min(network.delay_max_ns(), ElectionMinOf(plan) / 8));
   network.set_delay_min_ns(std::min(network.delay_min_ns(), network.delay_max_ns() / 2));

@@ -388,6 +388,7 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   bad.Most(plan.clients(), kClientsMax, "clients");
   bad.Most(plan.operators(), kClientsMax, "operators");
   bad.Most(plan.proxies(), plan.clients(), "proxies");
+  bad.Need(plan.superuser_until_ns() == 0 || !plan.superuser(), "superuser_until_ns", "excludes superuser");
   bad.Most(plan.other_cells(), kReplicasMax, "other_cells");
   bad.Time(plan.knobs().dead_for_ns(), "knobs.dead_for_ns");
   bad.Time(plan.knobs().founding_wait_ns(), "knobs.founding_wait_ns");

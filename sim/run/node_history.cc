@@ -9,6 +9,7 @@ namespace bramah::sim {
 std::vector<std::string> NodeHistory::Observe(const cell::Cell& cell, const std::string& author) {
   ++moment_;
   incarnation_ = IncarnationOf(cell.last());
+  if (forked_incarnation_ != 0 && incarnation_ == forked_incarnation_) fork_end_ = moment_ + 1;
   std::vector<std::string> changed;
   const auto add = [&](const std::string& path, NodeState state) {
     std::vector<NodeState>& states = states_.try_emplace(path, never_).first->second;

@@ -28,6 +28,10 @@ class NodeHistory {
  public:
   // Records the present state as the next moment. Returns the paths that have changed.
   std::vector<std::string> Observe(const cell::Cell& cell, const std::string& author);
+  // The present incarnation has forked, by a mistake that cannot be detected.
+  void NoteFork() { forked_incarnation_ = incarnation_; }
+  // Whether a fork lasted until `moment` or later. Its branches have no order, so its states have no age.
+  bool HasForkSince(uint64_t moment) const { return moment < fork_end_; }
 
   uint64_t moment() const { return moment_; }
   uint32_t incarnation() const { return incarnation_; }
@@ -43,6 +47,8 @@ class NodeHistory {
   std::vector<NodeState> never_ = {NodeState()};
   uint64_t moment_ = 0;
   uint32_t incarnation_ = 0;
+  uint32_t forked_incarnation_ = 0;
+  uint64_t fork_end_ = 0;  // the first moment after it
 };
 
 }  // namespace bramah::sim

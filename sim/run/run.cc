@@ -268,6 +268,9 @@ std::shared_ptr<ProgramRunner> Run::MakePrograms() {
 }
 
 std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
+  const Time superuser_until = world_.plan().superuser_until_ns();
+  if (superuser_until > 0 && world_.IsReplica(process))
+    nodes_.ConfigOf(process).superuser = world_.now() < superuser_until ? "c1" : "";
   const auto backed_up = [this, process](Time began, v1::Code code, const std::string& file) {
     backup::Backup saved;
     const std::optional<Problem> problem = code == v1::OK ? backup::Read(file, saved) : std::nullopt;
@@ -314,7 +317,7 @@ void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& v
   zookeeper_.AfterStep(view, effects);
   // The replay of entries follows only one side of a fork, and programs may read either.
   const bool serves_fork = programs_ != nullptr && lifecycle_.forked() && view.phase == replica::Phase::kServing;
-  if (serves_fork) programs_->Observe(number_, *view.cell, SessionId());
+  if (serves_fork) programs_->ObserveFork(number_, *view.cell);
 }
 
 void Run::Lift() {

@@ -9,7 +9,8 @@ load("@system//:found.bzl", "WERROR")
 # anonymous namespaces need unique names within a program.
 _SHARED_TESTS = {
     "cli_tests": ["bramah/internal/campaign", "bramah/internal/command_line"] +
-                 ["cli/" + name for name in "bench cert client daemon dashboard data files local_cell lock process server".split(" ")],
+                 ["cli/" + name for name in "bench cert client daemon dashboard data files local_cell lock".split(" ")] +
+                 ["cli/process", "cli/server"],
     "core_tests": ["core/" + name for name in "admin admission api backup base entry lock proxy session wire".split(" ")] +
                   ["core/cell/testing", "core/zk", "core/zk/store"],
     "net_real_tests": ["net_real/base", "net_real/policy", "net_real/tls"],

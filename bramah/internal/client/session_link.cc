@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "bramah/explanation.h"
 #include "bramah/internal/client/asking.h"
 #include "bramah/internal/client/outcome_status.h"
 #include "core/api/command_kinds.h"
+#include "core/base/problem.h"
 
 namespace bramah {
 namespace {
@@ -241,7 +243,11 @@ absl::Status SessionLink::Meaning(const Question& question, v1::Code code) const
   const net_real::ClientView& view = parts_->client->view();
   if (code == v1::MIXED_CELLS) return MixedCells(view);
   if (question.seeks()) return Unreached(sought_, view, question.stale ? "replica with any state" : "master");
-  return WithRefusal(StatusOf(code, question.name), view);
+  const absl::Status meant = StatusOf(code, question.name);
+  const SessionStatus session = status();
+  if (session.state != SessionState::kJeopardy || view.refusal != nullptr) return WithRefusal(meant, view);
+  const Explanation parts = Explain(meant);
+  return StatusWith(meant.code(), parts.word, parts.cause + ": " + Problem::FromLine(session.why).cause, parts.remedy);
 }
 
 absl::Status SessionLink::Silence() const {

@@ -12,10 +12,17 @@
 namespace bramah::cli {
 namespace {
 
+// A cause may quote a word of any length from a wrong file.
+std::string Abridged(const std::string& cause) {
+  constexpr size_t kWholeMax = 8 << 10;  // bytes: room for two paths
+  constexpr size_t kKept = 200;          // of a longer one, at each end
+  return cause.size() <= kWholeMax ? cause : cause.substr(0, kKept) + " ... " + cause.substr(cause.size() - kKept);
+}
+
 std::string ErrorLine(const Context& context, const std::string& kind, const std::string& code, const std::string& cause,
                       const std::string& remedy) {
   // A carriage return at the end of a name is often the cause itself, and OneLine would show it as a space.
-  const std::string message = OneLine(absl::StrReplaceAll(cause, {{"\r", "\\r"}}));
+  const std::string message = OneLine(absl::StrReplaceAll(Abridged(cause), {{"\r", "\\r"}}));
   std::string line = "bramah: " + code + ": " + message + "; " + OneLine(remedy);
   if (context.json) line = JsonText({{kind, {{"code", code}, {"message", message}, {"remedy", OneLine(remedy)}}}});
   return line;

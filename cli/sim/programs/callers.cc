@@ -3,6 +3,7 @@
 #include <array>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "bramah/batch.h"
@@ -10,6 +11,7 @@
 #include "bramah/explanation.h"
 #include "bramah/handle.h"
 #include "bramah/recipes.h"
+#include "bramah/tree_cache.h"
 
 namespace bramah::programs {
 namespace {
@@ -33,26 +35,42 @@ class Burst : public std::enable_shared_from_this<Burst> {
   void Fails(const char* what, Pending<T> call, const char* word) {
     Ends(what, std::move(call), [word](const auto& result) { return Explain(StatusIn(result)).word == word; });
   }
+  // `next` runs if `call` has succeeded, which it has to.
+  template <class T>
+  void After(const char* what, Pending<T> call, const std::function<void()>& next) {
+    Ends(what, std::move(call), [next = next](const auto& result) {
+      if (result.ok()) next();
+      return result.ok();
+    });
+  }
+  // `right` judges any result of `call`.
+  template <class T, class Right>
+  void Ends(const char* what, Pending<T> call, Right right) {
+    ++open_;
+    call.Then([weak = weak_from_this(), what, right](auto&& result) mutable {
+      const std::shared_ptr<Burst> self = weak.lock();
+      if (self == nullptr) return;
+      const absl::Status status = StatusIn(result);
+      const std::string word = Explain(status).word;
+      self->unknown_ = self->unknown_ || absl::IsDeadlineExceeded(status) || word == "unsupported" || absl::IsUnavailable(status);
+      if (!right(result) && self->wrong_.empty())
+        self->wrong_ = absl::StrCat(what, " has a wrong result: ", status.ok() ? "OK" : status.message());
+      self->Close();
+    });
+  }
+  // Keeps `object` alive as long as the burst.
+  template <class T>
+  std::shared_ptr<T> Keep(T object) {
+    return std::static_pointer_cast<T>(kept_.emplace_back(std::make_shared<T>(std::move(object))));
+  }
   // After the last call that is not added by another.
   void Close() {
     if (--open_ == 0) done_(unknown_ ? std::nullopt : std::optional(wrong_));
   }
 
  private:
-  template <class T, class Right>
-  void Ends(const char* what, Pending<T> call, Right right) {
-    ++open_;
-    call.Then([self = shared_from_this(), what, right](auto&& result) mutable {
-      const absl::Status status = StatusIn(result);
-      const std::string word = Explain(status).word;
-      self->unknown_ = self->unknown_ || word == "timed_out" || word == "unsupported" || absl::IsUnavailable(status);
-      if (!right(result) && self->wrong_.empty())
-        self->wrong_ = absl::StrCat(what, " has a wrong result: ", status.ok() ? "OK" : status.message());
-      self->Close();
-    });
-  }
-
   const std::function<void(std::optional<std::string>)> done_;
+  std::vector<std::shared_ptr<void>> kept_;
   int open_ = 1;
   bool unknown_ = false;
   std::string wrong_;
@@ -127,6 +145,70 @@ void GiveUpWaits(Burst& burst, Session& session, const std::string& top) {
   });
 }
 
+void UseSequencer(Burst& burst, Session& session, const std::string& top) {
+  const auto use = [&burst](const std::shared_ptr<Lock>& lock, Handle& file, const std::string& sequencer) {
+    burst.After("GuardBy", file.GuardByAsync(sequencer), [&burst, lock, file]() mutable {
+      burst.After("a guarded Write", file.WriteAsync("1"), [&burst, lock, file] {
+        burst.After("Release", lock->ReleaseAsync(), [&burst, file] {
+          burst.Fails("a guarded Write after Release", Handle(file).WriteAsync("2"), "sequencer_invalid");
+        });
+      });
+    });
+    return true;
+  };
+  burst.Gives("Acquire", session.AcquireAsync(top + "/lock", {.parents = true}), [=, &burst, &session](Lock& acquired) {
+    const auto lock = burst.Keep(std::move(acquired));
+    burst.Gives("Open", Handle::OpenAsync(session, top + "/f", {.create = Create::kMust}), [=, &burst](Handle& opened) {
+      burst.Gives("Sequencer", lock->SequencerAsync(), std::bind_front(use, lock, *burst.Keep(opened)));
+      return true;
+    });
+    return true;
+  });
+}
+
+// The first value that a subscription reports.
+template <class T, class Follow>
+Pending<T> FirstTold(Burst& burst, Session& session, Follow follow, const std::string& path) {
+  const typename Pending<T>::Promise promise;
+  burst.Keep((session.*follow)(path, [promise](const absl::StatusOr<T>& told) { promise.Set(told); }));
+  return Pending<T>(promise);
+}
+
+// Each begins with the present state.
+void UseSubscriptions(Burst& burst, Session& session, const std::string& top) {
+  const std::string path = top + "/primary";
+  burst.Gives("Lead", LeadAsync(session, path, "me", {.parents = true}), [=, &burst, &session](Lock& lock) {
+    const uint64_t fence = burst.Keep(std::move(lock))->fence();
+    burst.Gives("Follow", FirstTold<File>(burst, session, &Session::Follow, path), Holds("me"));
+    burst.Gives("FollowLeader", FirstTold<Leader>(burst, session, &Session::FollowLeader, path),
+                [fence](const Leader& leader) { return leader.address == "me" && leader.fence == fence; });
+    burst.Gives("FollowDirectory", FirstTold<std::vector<Entry>>(burst, session, &Session::FollowDirectory, top),
+                [](const std::vector<Entry>& entries) { return entries.size() == 1; });
+    const auto tree = burst.Keep(TreeCache(session, top));
+    burst.Ends("a TreeCache", tree->AwaitLoadedAsync(),
+               [tree](const absl::Status& loaded) { return loaded.ok() && tree->All()["primary"].contents == "me"; });
+    return true;
+  });
+}
+
+void RemoveThroughHandles(Burst& burst, Session& session, const std::string& top) {
+  const OpenOptions create{.create = Create::kMust, .directory = true, .parents = true};
+  burst.Gives("Open", Handle::OpenAsync(session, top, create), [&burst, &session](Handle& opened) {
+    const auto directory = burst.Keep(opened);
+    burst.Gives("OpenBelow", directory->OpenBelowAsync("f", {.create = Create::kMust}), [=, &burst, &session](Handle& file) {
+      burst.After("Batch::Remove", Batch().Remove(*burst.Keep(file)).CommitAsync(session), [&burst, directory] {
+        burst.Gives("Handle::List", directory->ListAsync(), [&burst, directory](const std::vector<Entry>& entries) {
+          directory->Poison();
+          burst.Fails("a poisoned handle", directory->RemoveAsync(), "poisoned");
+          return entries.empty();
+        });
+      });
+      return true;
+    });
+    return true;
+  });
+}
+
 class Caller : public Program {
  public:
   using Program::Program;
@@ -134,24 +216,27 @@ class Caller : public Program {
   void Asked(uint64_t what) override {
     if (session_ == nullptr || std::exchange(busy_, true)) return;
     const std::string top = absl::StrCat("/ls/local/calls/", what % 1'000'000'000);
-    const auto burst = std::make_shared<Burst>([this, top, session = session_](const std::optional<std::string>& wrong) {
+    burst_ = std::make_shared<Burst>([this, top, session = session_](const std::optional<std::string>& wrong) {
       // The end of a session fails its calls before it shows.
       host_.After(absl::ZeroDuration(), [=, this] {
         const bool known = wrong.has_value() && session->state() != SessionState::kEnded;
         known ? Expect(world_, "library.order", wrong->empty(), "in " + top + ", " + *wrong)
               : world_.reporter->NotJudged("library.order");
+        burst_ = nullptr;
         RemoveTreeAsync(*session, top).Then([this](const auto&) { busy_ = false; });
       });
     });
-    constexpr std::array kBursts = {PipelineWrites, PipelineRecipes, UseHandles, GiveUpWaits};
-    kBursts.at(what % kBursts.size())(*burst, *session_, top);
-    burst->Close();
+    constexpr std::array kBursts = {PipelineWrites, PipelineRecipes,  UseHandles,          GiveUpWaits,
+                                    UseSequencer,   UseSubscriptions, RemoveThroughHandles};
+    kBursts.at(what % kBursts.size())(*burst_, *session_, top);
+    burst_->Close();
   }
 
   std::string Owes() const override { return Await("library.order", !busy_, "a call has not ended"); }
 
  private:
   bool busy_ = false;
+  std::shared_ptr<Burst> burst_;
 };
 
 class Traveller : public SimulatedProcess {

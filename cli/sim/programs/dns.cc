@@ -104,6 +104,7 @@ class DnsServer : public Program {
     const std::string outdated = FindWrong(moments_.front().second);
     const std::string untrue = outdated.empty() ? "" : FindWrong(0);
     Expect(world_, "dns.was_true", untrue.empty(), untrue + ", which nobody has written");
+    if (history().HasForkSince(moments_.front().second)) return world_.reporter->NotJudged("dns.age");
     Expect(world_, "dns.age", outdated.empty(), outdated + ", which was replaced too long ago");
   }
 

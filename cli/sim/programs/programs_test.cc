@@ -1,12 +1,15 @@
 #include "cli/sim/programs/programs.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <sstream>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "cli/sim/programs/copy_checker.h"
 #include "cli/sim/programs/dns.h"
 #include "gtest/gtest.h"
 #include "sim/plan/plan.h"
@@ -77,17 +80,45 @@ TEST_F(ProgramsTest, AChangeReaches24DistantCopiesWithinASecond) {
   EXPECT_LE(times.back(), kSecond);
 }
 
-TEST_F(ProgramsTest, ADistantMirrorCopies700DirectoriesWithin30Seconds) {
+// The source is 100 ms away from a mirror that starts at 10 s, and that scans again a second after each scan.
+std::string PlanOf700Directories() {
   std::string plan = R"(version: 1 duration_ns: 40000000000 replicas: 3 clients: 2 other_cells: 1
       network { delay_min_ns: 100000 delay_max_ns: 500000 }
       fault { kind: SLOW_LINK from: "c2" to: "r*" amount: 100000000 }
       fault { kind: PAUSE process: "c2" at_ns: 1000000 for_ns: 10000000000 }
-      program { kind: MIRROR client: "c2" target_cell: 1 }
+      program { kind: MIRROR client: "c2" target_cell: 1 rescan_ns: 1000000000 }
       operation { kind: MAKE_DIRECTORY client: "c1" at_ns: 1000000 path: "/top" })";
   for (int i = 0; i < 700; ++i)
     absl::StrAppend(&plan, " operation { kind: MAKE_DIRECTORY client: 'c1' at_ns: ", 2'000 + 10 * i, "000000 path: '/top/", i,
                     "' }");
-  const std::vector<Duration> times = TimesToWrite(700, 10 * kSecond, plan);
+  return plan;
+}
+
+TEST_F(ProgramsTest, AChangeReachesTheCopyWithinASecondDuringAScan) {
+  std::string plan = PlanOf700Directories();
+  std::map<std::string, Time> written;  // by its path in the copy
+  for (int i = 0; i < 20; ++i) {
+    const std::string name = absl::StrCat("/", 35 * i, "/f");
+    const Time at = written[kCopy + name] = 20 * kSecond + i * (700 * kMillisecond);
+    absl::StrAppend(&plan, " operation { kind: SET client: 'c1' at_ns: ", at, " path: '/top", name, "' }");
+  }
+  const sim::ProgramWorld* world = nullptr;
+  options_.programs = [&world, make = options_.programs](const sim::ProgramWorld& made) { return make(*(world = &made)); };
+  Duration slowest = 0;
+  options_.trace = [&](const std::string& /*step*/) {
+    std::erase_if(written, [&](const auto& file) {
+      slowest = std::max(slowest, world->now() - file.second);
+      return !world->cells[1].Now(file.first).contents.empty();
+    });
+  };
+  RunClean(sim::ParsePlan(plan).value());
+  EXPECT_TRUE(written.empty());
+  EXPECT_LE(slowest, kSecond);
+  RecordProperty("slowest_ms", static_cast<int>(slowest / kMillisecond));
+}
+
+TEST_F(ProgramsTest, ADistantMirrorCopies700DirectoriesWithin30Seconds) {
+  const std::vector<Duration> times = TimesToWrite(700, 10 * kSecond, PlanOf700Directories());
   ASSERT_EQ(times.size(), 1U);
   EXPECT_LE(times[0], 30 * kSecond);
 }

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <optional>
+#include <string>
 
+#include "absl/strings/ascii.h"
 #include "core/api/command_kinds.h"
 #include "core/raft/members.h"
 #include "core/raft/quorum.h"
@@ -36,9 +38,15 @@ bool IsTaken(const v1::Configuration& now, const std::string& endpoint, uint32_t
                      [&](const v1::Member& member) { return member.endpoint() == endpoint && member.id() != leaves; });
 }
 
-bool IsLoopbackEndpoint(std::string_view endpoint) {
-  const bool numeric = endpoint.find_first_not_of("0123456789.:") == endpoint.npos;
-  return (numeric && endpoint.starts_with("127.")) || endpoint.starts_with("[::1]:") || endpoint.starts_with("localhost:");
+// Wildcards count too, because they lead to the machine that dials them.
+bool IsLoopbackEndpoint(const std::string& endpoint) {
+  std::string host = absl::AsciiStrToLower(endpoint.substr(0, endpoint.rfind(':')));
+  std::erase_if(host, [](char c) { return c == '[' || c == ']'; });
+  if (host.starts_with("::ffff:")) host.erase(0, sizeof "::ffff:" - 1);
+  if (host.ends_with('.')) host.pop_back();
+  if (host == "localhost" || host.ends_with(".localhost")) return true;
+  if (host.ends_with(":1")) host.pop_back();
+  return host.find_first_not_of(host.starts_with("127.") ? "0123456789." : "0.:") == host.npos;
 }
 
 // The master may reach such an endpoint on its own machine, but the other members cannot.

@@ -208,7 +208,8 @@ Subscription Keeper::Keep(const std::shared_ptr<Callbacks>& callbacks, Attempt a
   const Task task{callbacks, std::move(attempt), std::move(ended), std::move(unopened)};
   return Subscribe(callbacks, [this, task](uint64_t number) {
     tasks_.emplace(number, task);
-    if (unopened_ && task.unopened != nullptr) task.unopened(NoSession(why_));
+    const SessionStatus now = status();
+    if ((unopened_ || now.state == SessionState::kJeopardy) && task.unopened != nullptr) task.unopened(NoSession(now.why));
     Begin(number);
   });
 }

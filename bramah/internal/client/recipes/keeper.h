@@ -42,7 +42,7 @@ class Keeper : public std::enable_shared_from_this<Keeper> {
   // The present session or the next one; kUnavailable after the timeout.
   Pending<std::shared_ptr<Session>> AwaitSession();
   // Until the subscription or the keeper ends; `ended`, if not null, is called then. `unopened`, if not null, hears when opening
-  // a session fails for a new reason, and at once if the latest try has failed.
+  // a session fails for a new reason, and at once if the latest try has failed or the session is in jeopardy.
   Subscription Keep(const std::shared_ptr<Callbacks>& callbacks, Attempt attempt, std::function<void()> ended = nullptr,
                     std::function<void(const absl::Status&)> unopened = nullptr);
   Subscription Listen(const std::shared_ptr<Callbacks>& callbacks, std::function<void(const SessionStatus&)> listener);

@@ -56,7 +56,7 @@ TreeCache::TreeCache(SessionKeeper& keeper, std::string_view path, OnChange on_c
     follower->Begin();
     return [follower, copy] {
       follower->End();
-      copy->Loading();
+      copy->Loading(nullptr);
     };
   };
   subscription_ = kept->Keep(
@@ -80,6 +80,8 @@ std::map<std::string, TreeCache::Node> TreeCache::All() const {
 }
 
 absl::Status TreeCache::status() const { return copy_ == nullptr ? NothingLeft() : copy_->status(); }
+
+absl::Duration TreeCache::behind_for() const { return absl::Nanoseconds(copy_ == nullptr ? 0 : copy_->behind_for()); }
 
 absl::Status TreeCache::AwaitLoaded() {
   return Wait([this] { return AwaitLoadedAsync(); });

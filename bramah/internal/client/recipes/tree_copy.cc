@@ -44,13 +44,19 @@ absl::Status TreeCopy::status() const {
   if (inherited()) return InheritedByFork();
   std::unique_lock lock(mutex_);
   if (!unreached_.ok()) return CopyOf(unreached_);
-  if (!status_.has_value()) return NotCurrent(kStillLoading);
-  if (!status_->ok()) return CopyOf(*status_);
+  const bool loaded = status_.has_value();
+  if (loaded && !status_->ok()) return CopyOf(*status_);
   const std::shared_ptr<SessionLink> link = link_.lock();
   lock.unlock();
   if (link == nullptr) return NotCurrent(kStillLoading);
   const SessionStatus session = link->status();
-  return session.state == SessionState::kActive ? absl::OkStatus() : NotCurrent(Problem::FromLine(session.why).cause);
+  if (session.state != SessionState::kActive) return NotCurrent(Problem::FromLine(session.why).cause);
+  return loaded ? absl::OkStatus() : NotCurrent(kStillLoading);
+}
+
+Duration TreeCopy::behind_for() const {
+  const Time since = behind_since_;
+  return since == kNever ? 0 : loop_->Now() - since;
 }
 
 Pending<void> TreeCopy::AwaitLoaded() {
@@ -124,8 +130,10 @@ void TreeCopy::CaughtUp(const std::string& directory) {
   if (on_caught_up_ != nullptr) callbacks_->Run([self = shared_from_this(), directory] { self->on_caught_up_(directory); });
 }
 
-void TreeCopy::Loading() {
+void TreeCopy::Loading(const std::shared_ptr<SessionLink>& link) {
+  behind_since_ = kNever;
   const std::lock_guard lock(mutex_);
+  link_ = link;
   if (status_.has_value() && status_->ok()) status_.reset();
   unreached_ = absl::OkStatus();
 }

@@ -2,6 +2,7 @@
 #ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_TREE_COPY_H_
 #define BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_TREE_COPY_H_
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -31,6 +32,7 @@ class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
   std::optional<Node> Find(std::string_view name) const;
   std::map<std::string, Node> All() const;
   absl::Status status() const;
+  Duration behind_for() const;
   Pending<void> AwaitLoaded();
   // Null if it is never loaded.
   const std::shared_ptr<Loop>& loop() const { return loop_; }
@@ -48,7 +50,9 @@ class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
   // Who keeps it up to date at present.
   std::weak_ptr<TreeFollower>& follower() { return follower_; }
   // An earlier failure stays the status until the load has ended.
-  void Loading();
+  void Loading(const std::shared_ptr<SessionLink>& link);
+  // The start of TreeCache::behind_for; kNever: it is not behind.
+  std::atomic<Time>& behind_since() { return behind_since_; }
   // While no session can be opened, status() and AwaitLoaded give this cause.
   void Unreached(const absl::Status& why);
   void Loaded(const std::shared_ptr<SessionLink>& link);
@@ -79,6 +83,7 @@ class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
   std::map<uint64_t, Waiter> waiters_;
   uint64_t last_waiter_ = 0;
   uint64_t cell_id_ = 0;
+  std::atomic<Time> behind_since_ = kNever;
   std::weak_ptr<TreeFollower> follower_;
 };
 

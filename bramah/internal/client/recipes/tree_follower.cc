@@ -1,5 +1,7 @@
 #include "bramah/internal/client/recipes/tree_follower.h"
 
+#include <algorithm>
+
 #include "bramah/explanation.h"
 #include "bramah/internal/client/asking.h"
 #include "bramah/internal/client/calls/files.h"
@@ -8,8 +10,9 @@
 namespace bramah {
 namespace {
 
-constexpr size_t kRechecksInFlight = 8;  // so that changes need not queue behind them
-constexpr size_t kRelistingsMax = 64;    // so that a load ends even if files are replaced faster than they are read
+constexpr size_t kRechecksInFlight = 8;   // so that changes need not queue behind them
+constexpr size_t kRelistingsMax = 64;     // so that a load ends even if files are replaced faster than they are read
+constexpr size_t kListingsBehindMax = 8;  // so that such a directory does not make the tree fall behind without end
 constexpr Duration kHandleRetry = 2 * kSecond;
 
 // The node has gone or become another one, which the next listing tells; or it may not be read.
@@ -17,6 +20,11 @@ bool LeavesOut(const absl::Status& status) {
   const std::string word = Explain(status).word;
   return word == "not_found" || word == "removed" || word == "not_a_directory" || word == "is_a_directory" ||
          word == "permission_denied";
+}
+
+std::string ParentInTree(const std::string& name) {
+  const size_t slash = name.rfind('/');
+  return slash == std::string::npos ? "" : name.substr(0, slash);
 }
 
 // Erases `name` and what is below it from a map or a set, after `visit` has seen each.
@@ -37,7 +45,7 @@ std::string TreeFollower::NameOf(const std::string& relative) const {
 }
 
 void TreeFollower::Begin() {
-  copy_->Loading();
+  copy_->Loading(link_);
   copy_->follower() = weak_from_this();
   // Versions of two histories cannot be compared.
   if (copy_->IsOfOtherCell(link_->cell_id())) {
@@ -59,6 +67,8 @@ void TreeFollower::Fail(const absl::Status& status) {
 }
 
 void TreeFollower::Follow(const std::string& directory) {
+  const auto parent = behind_.find(ParentInTree(directory));
+  behind_.emplace(directory, Lag{parent == behind_.end() ? link_->loop()->Now() : parent->second.since});
   unlisted_.insert(directory);
   const auto listed = [self = shared_from_this(), directory](const auto& listing) { self->OnListed(directory, listing); };
   directories_[directory] = Follower::Begin(link_, Follower::Subject::kDirectory, NameOf(directory), listed);
@@ -132,6 +142,8 @@ void TreeFollower::OnListed(const std::string& directory, const OutcomeView& lis
   if (!listing.ok() && !empty) return Fail(listing.status());
   if (!listing.ok() && !absl::IsNotFound(listing.status())) directories_.erase(directory);  // its follower has ended
   const std::string prefix = directory.empty() ? "" : directory + "/";
+  Lag& lag = behind_.try_emplace(directory, Lag{link_->loop()->Now()}).first->second;
+  if (++lag.listings > kListingsBehindMax || !listing.ok()) behind_.erase(directory);
   std::set<std::string> there;
   if (listing.ok()) {
     for (const v1::ChildStat& child : listing->children()) OnChild(*there.insert(prefix + child.name()).first, child);
@@ -184,8 +196,7 @@ void TreeFollower::Read(const std::string& name) {
 // Another instance than the listed one waits for its own listing.
 void TreeFollower::OnRead(const std::string& name, Version asked_for, const absl::StatusOr<v1::Outcome>& read) {
   reading_.erase(name);
-  const size_t slash = name.rfind('/');
-  const std::string directory = slash == std::string::npos ? "" : name.substr(0, slash);
+  const std::string directory = ParentInTree(name);
   const auto wanted = wanted_.find(name);
   if (wanted == wanted_.end()) return NoteProgress(directory);
   if (!read.ok() && !LeavesOut(read.status())) return Fail(read.status());
@@ -213,6 +224,7 @@ void TreeFollower::Forget(const std::string& name) {
   const auto nothing = [](const auto&) {};
   EraseTree(directories_, name, [](const auto& entry) { entry.second->End(); });
   EraseTree(unlisted_, name, nothing);
+  EraseTree(behind_, name, nothing);
   EraseTree(outdated_, name, nothing);
   EraseTree(unopened_, name, nothing);
   EraseTree(wanted_, name, nothing);
@@ -228,14 +240,27 @@ bool TreeFollower::IsCaughtUp(const std::string& directory) const {
   return !unlisted_.contains(directory) && !outdated_.contains(directory);
 }
 
+// The earliest time never goes back, so the search can stop at the former one.
+void TreeFollower::PublishLag(const std::string& progressed) {
+  if (IsCaughtUp(progressed)) behind_.erase(progressed);
+  Time since = kNever;
+  for (const auto& [name, lag] : behind_) {
+    since = std::min(since, lag.since);
+    if (since == copy_->behind_since()) break;
+  }
+  copy_->behind_since() = since;
+}
+
 void TreeFollower::NoteProgress(const std::string& directory) {
   if (failed_ == nullptr || (!loaded_ && (!unlisted_.empty() || !wanted_.empty()))) return;
   std::vector<std::string> candidates = {directory};
   if (!std::exchange(loaded_, true)) {
+    behind_.clear();
     candidates.clear();
     for (const auto& [name, follower] : directories_) candidates.push_back(name);
     copy_->Loaded(link_);
   }
+  PublishLag(directory);
   for (const std::string& name : candidates) {
     if (failed_ != nullptr && IsCaughtUp(name)) copy_->CaughtUp(name);
   }

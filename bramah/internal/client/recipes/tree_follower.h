@@ -32,6 +32,10 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
 
  private:
   using Version = std::pair<uint64_t, uint64_t>;  // instance and generation; later ones are greater
+  struct Lag {
+    Time since;
+    size_t listings = 0;  // since then
+  };
 
   std::string NameOf(const std::string& relative) const;
   void Follow(const std::string& directory);
@@ -49,6 +53,7 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   void Fail(const absl::Status& status);
   // Something of that directory has arrived.
   void NoteProgress(const std::string& directory);
+  void PublishLag(const std::string& progressed);
   bool IsCaughtUp(const std::string& directory) const;
 
   const std::shared_ptr<SessionLink> link_;
@@ -58,6 +63,7 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   std::map<std::string, std::shared_ptr<Follower>> directories_;  // "" is the top
   std::set<std::string> unlisted_;                                // of those
   std::set<std::string> outdated_;                                // of those: missing, or a child has gone since the listing
+  std::map<std::string, Lag> behind_;                             // of those: not caught up
   std::map<std::string, Version> wanted_;                         // by the latest listing, and not in the copy yet
   std::set<std::string> reading_;
   std::set<std::string> doubted_;   // nodes that are read again after their next listing, whatever their version
