@@ -101,7 +101,7 @@ struct SessionStatus {
   SessionState state = SessionState::kEnded;
   // In kActive, the minimum time that the session stays active. In kJeopardy, the time until it ends unless a master responds.
   absl::Duration left = absl::ZeroDuration();
-  // In kJeopardy and kEnded, the cause and remedy in one line.
+  // In kJeopardy and kEnded, the cause and remedy in one line. Also in kActive once an operator has asked to end the session.
   std::string why = {};
   // In kActive, whether the lease renewal is overdue. It may still arrive in time.
   bool late = false;

@@ -113,7 +113,7 @@ std::string WhyNoSpare(const net_real::ReplicaStatus& found, const std::string& 
   if (!found.reachable) return who + "does not answer";
   if (found.cell != cell) return who + "belongs to cell '" + Escaped(found.cell) + "'";
   const bool waits = found.reply.standing() == v1::STANDING_JOINING && found.reply.cell_id() == 0;
-  return who + (waits ? "has an id or an address that the cell has used" : "is not waiting to join");
+  return who + (waits ? "has a member's address, or an id that is not above all former ones" : "is not waiting to join");
 }
 
 }  // namespace bramah::cli

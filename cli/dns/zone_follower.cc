@@ -24,10 +24,12 @@ void ZoneFollower::OnSession(const std::shared_ptr<Session>& session) {
 // A removal waits, because it shows before the file that has replaced the removed one is read.
 void ZoneFollower::OnChange(const std::string& path, const std::optional<TreeCache::Node>& node) {
   if (!node.has_value()) {
-    leaving_.emplace(path, options_.now());
+    leaving_.emplace(path, fresh_at_);
     return;
   }
   leaving_.erase(path);
+  // A new file with a bad line must not keep the records of a removed one.
+  if (std::exchange(instances_[path], node->instance) != node->instance) zone_.Remove(path);
   const std::vector<BadLine> problems = zone_.Put(path, node->contents);
   if (!problems.empty()) options_.on_problems(path, problems);
 }
@@ -48,6 +50,7 @@ void ZoneFollower::RemoveIf(const std::string& prefix, const std::function<bool(
   for (auto file = leaving_.lower_bound(prefix); file != leaving_.end() && file->first.starts_with(prefix);) {
     const bool goes = due(file->first, file->second);
     if (goes) zone_.Remove(file->first);
+    if (goes) instances_.erase(file->first);
     file = goes ? leaving_.erase(file) : std::next(file);
   }
 }

@@ -63,7 +63,8 @@ class ZoneFollower {
 
   const Options options_;
   Zone zone_;
-  std::map<std::string, absl::Duration> leaving_;  // paths that are still in the zone, and when they were found removed
+  std::map<std::string, absl::Duration> leaving_;  // removed paths that are still in the zone, and fresh_at_ at the time
+  std::map<std::string, uint64_t> instances_;      // by path
   std::shared_ptr<Session> session_;
   bool loaded_ = false;  // in this session
   bool probing_ = false;

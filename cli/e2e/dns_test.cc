@@ -121,6 +121,18 @@ TEST_F(DnsTest, ABadLineIsNamedAndSpoilsOnlyItsFile) {
               HasSubstr("port_in_use"));
 }
 
+TEST_F(DnsTest, ABadFileDoesNotInheritTheRecordsOfARemovedOne) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
+  Put("web", "@ A 192.0.2.1");
+  ASSERT_NO_FATAL_FAILURE(Serve());
+  server_->process().Signal(SIGSTOP);
+  ASSERT_EQ(Run({"rm", "/ls/local/dns/web"}).code, 0);
+  Put("web", "@ A 192.0.2");
+  server_->process().Signal(SIGCONT);
+  EXPECT_TRUE(Warns("/ls/local/dns/web:1: ")) << server_->err();
+  EXPECT_THAT(Dig({"web.demo.test"}), HasSubstr("SERVFAIL"));
+}
+
 TEST_F(DnsTest, ALargeAnswerArrivesOverTcp) {
   ASSERT_NO_FATAL_FAILURE(ServeLargeAnswer());
   for (const char* option : {"+tcp", "+noedns", "+edns"}) EXPECT_TRUE(GetsLargeAnswer(option)) << option;

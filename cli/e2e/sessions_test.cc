@@ -1,5 +1,7 @@
 // `bramah sessions`, against a real cell.
+#include <memory>
 #include <string>
+#include <vector>
 
 #include "cli/testing/test_servers.h"
 
@@ -23,6 +25,24 @@ TEST_F(ServersTest, ASessionIsListedWithItsLockAndCanBeEnded) {
   EXPECT_EQ(holder->Wait().code, 76) << "it lost its lock";
   EXPECT_TRUE(WaitFor([&] { return sessions().empty(); }));
   EXPECT_EQ(Run({"sessions", "end", held["session"]}).err.find("bramah: not_found: "), 0u);
+}
+
+TEST_F(ServersTest, EachCommandThatWaitsSaysThatAnOperatorEndedItsSession) {
+  ASSERT_NO_FATAL_FAILURE(StartOne({"--lease", "6s"}));
+  const std::vector<std::vector<std::string>> commands = {{"session"},
+                                                          {"watch", "/ls/solo"},
+                                                          {"create", "--ephemeral", "/ls/solo/f", "1"},
+                                                          {"elect", "/ls/solo/e", "--value", "1"},
+                                                          {"lock", "/ls/solo/l", "--", "sh", "-c", "echo; exec sleep 600"}};
+  std::vector<std::unique_ptr<Background>> waiting;
+  for (const std::vector<std::string>& command : commands) {
+    waiting.push_back(StartBramah(command, environment_));
+    ASSERT_TRUE(WaitFor([&] { return !waiting.back()->out().empty(); })) << waiting.back()->err();
+  }
+  const json listed = json::parse(Run({"sessions", "list", "-o", "json"}).out);
+  std::vector<std::unique_ptr<Background>> ending;
+  for (const json& row : listed["sessions"]) ending.push_back(StartBramah({"sessions", "end", row["session"]}, environment_));
+  for (const auto& command : waiting) EXPECT_NE(command->Wait().err.find("an operator"), std::string::npos) << command->err();
 }
 
 TEST_F(ServersTest, ALockFromBeforeANewSecretIsCountedUntilItIsReleased) {

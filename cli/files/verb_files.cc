@@ -14,6 +14,7 @@
 #include "cli/client/library.h"
 #include "cli/files/verbs.h"
 #include "cli/process/loop.h"
+#include "core/base/problem.h"
 #include "core/lock/acl.h"
 #include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
@@ -156,7 +157,7 @@ int Create(const Context& context, const FileArgs& args, const std::string& name
     return net_real::kExitOk;
   }
   if (AwaitSignal(announce, [&session] { return session.state() == SessionState::kEnded; }) != 0) return net_real::kExitOk;
-  const std::string cause = "the session that owns " + args.path + " expired";
+  const std::string cause = "the session that owns " + args.path + " expired: " + Problem::FromLine(session.status().why).cause;
   return Report(context, {net_real::kExitLockLost, "session_expired", cause, "run the command again"});
 }
 

@@ -12,6 +12,7 @@
 #include "cli/client/library.h"
 #include "cli/files/verbs.h"
 #include "cli/process/loop.h"
+#include "core/base/problem.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
@@ -90,7 +91,7 @@ int RunWatch(const Context& context, const WatchArgs& args) {
   AwaitSignal([&] { printer.Print("watching", node->generation()); }, [&printer] { return printer.done(); }, io);
   if (!printer.expired()) return net_real::kExitOk;
   return Report(context,
-                {net_real::kExitUnavailable, "session_expired", "the cell was unreachable for the whole lease and grace period",
+                {net_real::kExitUnavailable, "session_expired", Problem::FromLine(session->status().why).cause,
                  "check the cell with 'bramah status', then retry; events may have been missed"});
 }
 

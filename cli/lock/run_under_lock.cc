@@ -21,6 +21,7 @@
 #include "cli/process/descendants.h"
 #include "cli/process/loop.h"
 #include "cli/process/process.h"
+#include "core/base/problem.h"
 #include "net_real/base/clock.h"
 
 namespace bramah::cli {
@@ -225,10 +226,11 @@ class Run {
     const bool killed = watchdog_.Stop() && command_.exit_code() == 128 + SIGKILL;
     if (!killed && !guard_.fired()) return command_.exit_code();
     const bool removed = holding_.CertainUntil() == 0 && holding_.session->state() == SessionState::kActive;
+    const std::string why = removed ? "the file was removed" : Problem::FromLine(holding_.session->status().why).cause;
     holding_.session->Abandon();
     if (told_) return net_real::kExitLockLost;
     const std::string stopped = "the command was stopped (" + command_.DescribeEnd() + ")";
-    return Report(context_, LockLost(wish_.name, removed ? stopped + ", because the file was removed" : stopped));
+    return Report(context_, LockLost(wish_.name, why.empty() ? stopped : stopped + ", because " + why));
   }
 
   const Context& context_;

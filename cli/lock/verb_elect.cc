@@ -14,6 +14,7 @@
 #include "cli/lock/verbs.h"
 #include "cli/process/loop.h"
 #include "core/api/path.h"
+#include "core/base/problem.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
@@ -50,8 +51,9 @@ int Serve(const Context& context, Holding& holding, const LockWish& wish, const 
     return RunUnderLock(context, holding, wish, context.command);
   }
   if (AwaitSignal(announce, [&holding] { return !holding.lock->held(); }) != 0) return net_real::kExitOk;
-  const bool active = holding.session->state() == SessionState::kActive;
-  return Report(context, LockLost(wish.name, active ? "its node was deleted" : kUnreached));
+  const SessionStatus session = holding.session->status();
+  const bool active = session.state == SessionState::kActive;
+  return Report(context, LockLost(wish.name, active ? "its node was deleted" : Problem::FromLine(session.why).cause));
 }
 
 int RunElect(const Context& context, LockWish wish, const std::string& value) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
@@ -13,6 +14,7 @@
 #include "cli/lock/hold.h"
 #include "cli/lock/verbs.h"
 #include "cli/process/loop.h"
+#include "core/base/problem.h"
 #include "core/wire/wire.pb.h"
 #include "net_real/base/clock.h"
 #include "nlohmann/json.hpp"
@@ -97,8 +99,8 @@ int RunSession(const Context& context, const std::string& token) {
     return signal != 0 ? 128 + signal : Report(context, *failure);
   client.RunUntil([&] { return signal != 0 || client.view().state == net_real::SessionState::kExpired; }, kNever);
   if (signal != 0) return net_real::kExitOk;
-  return Report(context, {net_real::kExitLockLost, "session_expired",
-                          "the session expired: the cell was unreachable for the whole lease and grace period",
+  const std::string cause = Problem::FromLine(WhyEnded(client.view().reason)).cause;
+  return Report(context, {net_real::kExitLockLost, "session_expired", "the session expired: " + cause,
                           "check the cell with 'bramah status', then retry"});
 }
 

@@ -39,7 +39,10 @@ SessionStatus SessionLink::status() const {
   const std::lock_guard lock(mutex_);
   const Duration left = belief_.lease_end - loop_->Now();
   const bool active = belief_.state == net_real::SessionState::kActive && left > 0;
-  if (active) return {SessionState::kActive, absl::Nanoseconds(left), "", belief_.late, absl::Nanoseconds(belief_.lease_length)};
+  if (active) {
+    return {SessionState::kActive, absl::Nanoseconds(left), belief_.reason == v1::END_BY_OPERATOR ? WhyEnded(belief_.reason) : "",
+            belief_.late, absl::Nanoseconds(belief_.lease_length)};
+  }
   if (belief_.state == net_real::SessionState::kExpired || belief_.state == net_real::SessionState::kNone) {
     return {SessionState::kEnded, absl::ZeroDuration(), WhyEnded(belief_.reason)};
   }
