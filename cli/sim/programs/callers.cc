@@ -45,9 +45,9 @@ class Burst : public std::enable_shared_from_this<Burst> {
   }
   // `right` judges any result of `call`.
   template <class T, class Right>
-  void Ends(const char* what, Pending<T> call, Right right) {
+  void Ends(const char* what, Pending<T> call, const Right& right) {
     ++open_;
-    call.Then([weak = weak_from_this(), what, right](auto&& result) mutable {
+    call.Then([weak = weak_from_this(), what, right = right](auto&& result) mutable {
       const std::shared_ptr<Burst> self = weak.lock();
       if (self == nullptr) return;
       const absl::Status status = StatusIn(result);
