@@ -17,6 +17,14 @@ void AddressChecker::Delivered(Time at, ProcessId from, ProcessId to, const Mess
   if (!world_.IsReplica(from) || !world_.plan().seed_list()) return;
   const auto* const relay = message.As<v1::Relay>();
   if (message.kind != MessageKind::kHello) seekers_[to][relay != nullptr ? 1 : 0].misses = 0;
+  if (relay != nullptr && relay->has_renewal()) {
+    std::map<std::string, uint32_t>& passed_over = seekers_[to][1].passed_over;
+    for (auto& [member, dials] : passed_over) dials = 0;
+    if (relay->renewal().epoch() != 0) {
+      passed_over.clear();
+      for (const std::string& member : relay->renewal().located().members()) passed_over[member] = 0;
+    }
+  }
   const replica::ServerView* const master = relay != nullptr && relay->renewal().epoch() != 0 ? ServerAt(world_, from) : nullptr;
   if (master == nullptr || !master->ready) return;
   std::set<std::string>& members = seekers_[to][1].members = {};
@@ -39,6 +47,7 @@ void AddressChecker::Stepped(Time at, ProcessId process, const Node& node, const
     if (dial.hello.dialled() != 0 && !relays) CheckPeerDial(at, process, *node.server_view()->configuration, endpoint);
     if (seeks && endpoint.starts_with('r') && (by_proxy || dial.hello.connection_number() != 0)) {
       CheckDial(at, process, seekers_[process][by_proxy ? 1 : 0], endpoint);
+      if (by_proxy) CheckProxyDial(at, process, endpoint);
     }
   }
 }
@@ -51,6 +60,16 @@ void AddressChecker::CheckDial(Time at, ProcessId process, Seeker& seeker, const
   if (seeker.misses <= 3 * world_.replicas()) return;
   reporter_->Report("name.latest_members", at,
                     absl::StrCat(world_.NameOf(process), " has dialled ", seeker.misses, " times, but no member of its cell"));
+}
+
+// A proxy never starts its search over, so each member has its turn. Up to eight configured endpoints come between two [D-83].
+void AddressChecker::CheckProxyDial(Time at, ProcessId process, const std::string& endpoint) {
+  for (auto& [member, dials] : seekers_[process][1].passed_over) {
+    dials = member == endpoint ? 0 : dials + 1;
+    if (dials <= 9 * world_.replicas()) continue;
+    reporter_->Report("name.latest_members", at,
+                      absl::StrCat(world_.NameOf(process), " has dialled ", dials, " times, but never its member ", member));
+  }
 }
 
 void AddressChecker::CheckPeerDial(Time at, ProcessId process, const v1::Configuration& recorded, const std::string& endpoint) {

@@ -4,6 +4,7 @@
 #define BRAMAH_SIM_RUN_ADDRESS_CHECKER_H_
 
 #include <array>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -27,9 +28,12 @@ class AddressChecker : public Observer {
   struct Seeker {
     std::set<std::string> members;  // that a master has told it
     uint32_t misses = 0;            // dials elsewhere, since it last dialled one of them or reached a replica
+    // Of a proxy: the same count for each member that its latest renewal has named.
+    std::map<std::string, uint32_t> passed_over;
   };
 
   void CheckDial(Time at, ProcessId process, Seeker& seeker, const std::string& endpoint);
+  void CheckProxyDial(Time at, ProcessId process, const std::string& endpoint);
   void CheckPeerDial(Time at, ProcessId process, const v1::Configuration& recorded, const std::string& endpoint);
 
   const World& world_;

@@ -59,7 +59,7 @@ class MirrorProgram : public Program {
   mirror::Mirror mirror_;
 };
 
-// It first restricts the copy, and later removes it or puts a directory of its own there.
+// It either restricts the copy and later removes it, or puts a directory of its own there.
 class CopyOwner : public Program {
  public:
   using Program::Program;
@@ -68,10 +68,10 @@ class CopyOwner : public Program {
     if (session_ == nullptr) return;
     const std::string copy = absl::StrCat("/ls/local", kCopy);
     if (world_.now() < world_.plan.duration_ns() * 2 / 3) {
-      if (what % 8 == 0) Restrict(copy);
+      if (what % 4 == 0 && !replaces_) Restrict(copy);
       return;
     }
-    RemoveTreeAsync(*session_, copy).Then([session = session_, copy, replaces = what % 4 == 0](const auto& removed) {
+    RemoveTreeAsync(*session_, copy).Then([session = session_, copy, replaces = replaces_](const auto& removed) {
       if (removed.ok() && replaces) session->WriteAsync(copy + "/mine", "precious", {.parents = true});
     });
   }
@@ -84,6 +84,8 @@ class CopyOwner : public Program {
       if (written.ok()) SetReadAcl(*session, copy, "team");
     });
   }
+
+  const bool replaces_ = world_.plan.seed() % 2 == 0;
 };
 
 }  // namespace
