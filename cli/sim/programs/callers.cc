@@ -52,7 +52,7 @@ class Burst : public std::enable_shared_from_this<Burst> {
       if (self == nullptr) return;
       const absl::Status status = StatusIn(result);
       const std::string word = Explain(status).word;
-      self->unknown_ = self->unknown_ || absl::IsDeadlineExceeded(status) || word == "unsupported" || absl::IsUnavailable(status);
+      self->unknown_ = self->unknown_ || word == "timed_out" || word == "unsupported" || absl::IsUnavailable(status);
       if (!right(result) && self->wrong_.empty())
         self->wrong_ = absl::StrCat(what, " has a wrong result: ", status.ok() ? "OK" : status.message());
       self->Close();
@@ -75,6 +75,8 @@ class Burst : public std::enable_shared_from_this<Burst> {
   bool unknown_ = false;
   std::string wrong_;
 };
+
+const LockOptions kPatientLock{.timeout = absl::InfiniteDuration(), .parents = true};
 
 auto Holds(const char* contents) {
   return [contents](const File& file) { return file.contents == contents; };
@@ -128,13 +130,12 @@ void UseHandles(Burst& burst, Session& session, const std::string& top) {
 // The session waits for its own lock, so only giving up can end these waits.
 void GiveUpWaits(Burst& burst, Session& session, const std::string& top) {
   const std::string path = top + "/lock";
-  const LockOptions patient{.timeout = absl::InfiniteDuration(), .parents = true};
-  burst.Gives("Lead", LeadAsync(session, path, "me", patient), [=, &burst, &session](Lock& lock) {
+  burst.Gives("Lead", LeadAsync(session, path, "me", kPatientLock), [=, &burst, &session](Lock& lock) {
     const auto held = std::make_shared<Lock>(std::move(lock));
-    const Pending<Lock> waiting = session.AcquireAsync(path, patient);
+    const Pending<Lock> waiting = session.AcquireAsync(path, kPatientLock);
     burst.Fails("a cancelled Acquire", waiting, "cancelled");
     burst.Gives("Open", Handle::OpenAsync(session, path), [=, &burst, &session](Handle& handle) {
-      burst.Fails("the Acquire of a dropped handle", handle.AcquireAsync(patient), "cancelled");
+      burst.Fails("the Acquire of a dropped handle", handle.AcquireAsync(kPatientLock), "cancelled");
       burst.Gives("ListLocks", session.ListLocksAsync(top), [held, waiting](const std::vector<LockInfo>& locks) {
         waiting.Cancel();
         return locks.size() == 1 && locks[0].holder_count == 1;
@@ -156,7 +157,7 @@ void UseSequencer(Burst& burst, Session& session, const std::string& top) {
     });
     return true;
   };
-  burst.Gives("Acquire", session.AcquireAsync(top + "/lock", {.parents = true}), [=, &burst, &session](Lock& acquired) {
+  burst.Gives("Acquire", session.AcquireAsync(top + "/lock", kPatientLock), [=, &burst, &session](Lock& acquired) {
     const auto lock = burst.Keep(std::move(acquired));
     burst.Gives("Open", Handle::OpenAsync(session, top + "/f", {.create = Create::kMust}), [=, &burst](Handle& opened) {
       burst.Gives("Sequencer", lock->SequencerAsync(), std::bind_front(use, lock, *burst.Keep(opened)));
@@ -177,7 +178,7 @@ Pending<T> FirstTold(Burst& burst, Session& session, Follow follow, const std::s
 // Each begins with the present state.
 void UseSubscriptions(Burst& burst, Session& session, const std::string& top) {
   const std::string path = top + "/primary";
-  burst.Gives("Lead", LeadAsync(session, path, "me", {.parents = true}), [=, &burst, &session](Lock& lock) {
+  burst.Gives("Lead", LeadAsync(session, path, "me", kPatientLock), [=, &burst, &session](Lock& lock) {
     const uint64_t fence = burst.Keep(std::move(lock))->fence();
     burst.Gives("Follow", FirstTold<File>(burst, session, &Session::Follow, path), Holds("me"));
     burst.Gives("FollowLeader", FirstTold<Leader>(burst, session, &Session::FollowLeader, path),

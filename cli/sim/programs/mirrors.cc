@@ -59,7 +59,7 @@ class MirrorProgram : public Program {
   mirror::Mirror mirror_;
 };
 
-// It either restricts the copy and later removes it, or puts a directory of its own there.
+// It removes the copy. It restricts it before, puts a directory of its own there afterwards, or both.
 class CopyOwner : public Program {
  public:
   using Program::Program;
@@ -68,7 +68,7 @@ class CopyOwner : public Program {
     if (session_ == nullptr) return;
     const std::string copy = absl::StrCat("/ls/local", kCopy);
     if (world_.now() < world_.plan.duration_ns() * 2 / 3) {
-      if (what % 4 == 0 && !replaces_) Restrict(copy);
+      if (what % 4 == 0 && restricts_) Restrict(copy);
       return;
     }
     RemoveTreeAsync(*session_, copy).Then([session = session_, copy, replaces = replaces_](const auto& removed) {
@@ -85,7 +85,8 @@ class CopyOwner : public Program {
     });
   }
 
-  const bool replaces_ = world_.plan.seed() % 2 == 0;
+  const bool restricts_ = host_.Random() % 3 != 0;
+  const bool replaces_ = !restricts_ || host_.Random() % 3 == 0;
 };
 
 }  // namespace
