@@ -5,14 +5,14 @@
 #include <optional>
 #include <string>
 
+#include "core/api/host.h"
 #include "net_real/base/endpoint.h"
 
 namespace bramah::cli {
 
 inline bool IsWildcard(const std::string& endpoint) {
   const std::optional<net_real::HostPort> parsed = net_real::ParseEndpoint(endpoint);
-  // 0, 0.0.0.0, ::, 0:0:0:0:0:0:0:0 and the like.
-  return parsed.has_value() && parsed->host.find_first_not_of("0.:") == std::string::npos;
+  return parsed.has_value() && KindOfHost(parsed->host) == HostKind::kWildcard;
 }
 
 // Where the same machine reaches what listens on `wildcard`. REQUIRES: IsWildcard(wildcard).

@@ -2,7 +2,7 @@
 
 #include <charconv>
 
-#include "asio/ip/address.hpp"
+#include "core/api/host.h"
 #include "net_real/base/words.h"
 
 namespace bramah::net_real {
@@ -37,11 +37,6 @@ EndpointList ParseEndpointList(std::string_view text) {
   return {words, ""};
 }
 
-bool IsLoopback(const HostPort& endpoint) {
-  if (endpoint.host == "localhost") return true;
-  std::error_code error;
-  const asio::ip::address address = asio::ip::make_address(endpoint.host, error);
-  return !error && address.is_loopback();
-}
+bool IsLoopback(const HostPort& endpoint) { return KindOfHost(endpoint.host) == HostKind::kLoopback; }
 
 }  // namespace bramah::net_real

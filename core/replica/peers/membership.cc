@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "absl/strings/ascii.h"
 #include "core/api/command_kinds.h"
+#include "core/api/host.h"
 #include "core/raft/members.h"
 #include "core/raft/quorum.h"
 
@@ -40,13 +40,7 @@ bool IsTaken(const v1::Configuration& now, const std::string& endpoint, uint32_t
 
 // Wildcards count too, because they lead to the machine that dials them.
 bool IsLoopbackEndpoint(const std::string& endpoint) {
-  std::string host = absl::AsciiStrToLower(endpoint.substr(0, endpoint.rfind(':')));
-  std::erase_if(host, [](char c) { return c == '[' || c == ']'; });
-  if (host.starts_with("::ffff:")) host.erase(0, sizeof "::ffff:" - 1);
-  if (host.ends_with('.')) host.pop_back();
-  if (host == "localhost" || host.ends_with(".localhost")) return true;
-  if (host.ends_with(":1")) host.pop_back();
-  return host.find_first_not_of(host.starts_with("127.") ? "0123456789." : "0.:") == host.npos;
+  return KindOfHost(std::string_view(endpoint).substr(0, endpoint.rfind(':'))) != HostKind::kOther;
 }
 
 // The master may reach such an endpoint on its own machine, but the other members cannot.
