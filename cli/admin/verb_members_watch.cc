@@ -97,7 +97,7 @@ class MemberWatcher {
   std::optional<Failure> Look() {
     v1::Outcome cell;
     // An empty change is refused, but only after the principal's right was checked.
-    if (auto failure = operates_ ? std::nullopt : Call(v1::CHANGE_MEMBERS, &cell)) return failure;
+    if (auto failure = Call(v1::CHANGE_MEMBERS, &cell)) return failure;
     if (!std::exchange(operates_, true)) daemon_.Print("watching", "cell " + Escaped(CellName()));
     std::vector<std::string> endpoints;
     std::optional<Failure> unlisted =

@@ -14,6 +14,7 @@
 #include "cli/testing/test_binary.h"
 #include "cli/testing/test_servers.h"
 #include "gtest/gtest.h"
+#include "net_real/testing/http_exchange.h"
 
 namespace bramah::cli {
 namespace {
@@ -25,6 +26,7 @@ struct ConnectingCommand {
   std::string logged = {};
   int unusable = 77;       // the exit code with an unusable certificate
   std::string until = {};  // output after which it has to be stopped; empty: it ends by itself
+  bool orders = true;      // false: it only tests the principal's rights, so only a denial is logged
 };
 
 // In an order in which each can succeed.
@@ -56,7 +58,7 @@ const ConnectingCommand kConnectingCommands[] = {
     {"snapshot save", "$DIR/$WHO.backup", "snapshot save"},
     {"cell new-secret", "", "cell new-secret"},
     {"sessions end", "$SESSION", "sessions end"},
-    {"members watch", "--once --dead-for 1h --spares $DIR/spares", "a membership change"},
+    {"members watch", "--once --dead-for 1h --spares $DIR/spares", "a membership change", 77, "", /*orders=*/false},
     {"members add", "2=$SECOND", "a membership change"},
     {"members move", "2=$ALIAS", "a membership change"},
     {"members replace", "2 3=$THIRD", "a membership change"},
@@ -180,9 +182,27 @@ TEST_F(RightsTest, EachSubcommandNeedsItsRightAndOperatorsAreLogged) {
     const Finished by_operator = Try(command, "ann");
     EXPECT_EQ(by_operator.code, 0) << by_operator.err;
     if (command.logged.empty() || HasFailure()) continue;
-    EXPECT_TRUE(WaitFor([&] { return TimesLogged(denied) > denials && TimesLogged(requested) > requests; }))
+    EXPECT_TRUE(WaitFor([&] { return TimesLogged(denied) > denials && (TimesLogged(requested) > requests) == command.orders; }))
         << servers_[0]->err();
   }
+}
+
+TEST_F(RightsTest, AWatcherIsNotReadyWhileItLacksOperatorRights) {
+  ASSERT_NO_FATAL_FAILURE(StartOne({"--tls", Certify(1), "--operators", "ann,bob"}, "solo", TakePort()));
+  std::ofstream(scratch_ + "/spares") << "# none\n";
+  const auto watcher =
+      StartBramah(Arguments("members watch --dead-for 2s --spares $DIR/spares --metrics 127.0.0.1:0"), As("bob"));
+  ASSERT_TRUE(WaitFor([&] { return watcher->err().find("no spare") != std::string::npos; })) << watcher->err();
+  const auto says = [&](const std::string& text) {
+    const std::string address = WordAfter(watcher->err(), "on http://");
+    return WaitFor([&] { return net_real::HttpGet(address, "/readyz").find(text) != std::string::npos; });
+  };
+  EXPECT_TRUE(says("200 OK"));
+  ASSERT_EQ(CodeOf("ann", "put /ls/solo/acl/operators ann"), 0);
+  EXPECT_TRUE(says("is not an operator"));
+  ASSERT_EQ(Run({"put", "/ls/solo/acl/operators", "ann bob"}).code, 0);
+  EXPECT_TRUE(says("200 OK"));
+  EXPECT_EQ(TimesLogged("MALFORMED"), 0U);
 }
 
 TEST_F(RightsTest, ASuperuserLetsALockedOutOperatorBackIn) {

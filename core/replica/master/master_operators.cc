@@ -58,7 +58,9 @@ void Master::AnswerOperator(MasterContext& m, const v1::Command& question, v1::O
     outcome.set_code(JudgeSuccessor(m.raft, successor));
     if (outcome.code() == v1::OK && successor != m.raft.self()) successor_asked_ = successor;
   }
-  RecordOperator(principal, asker->id(), question.kind(), outcome.code(), m.ctx.out);
+  // An empty change only tests the principal's rights.
+  const bool tests_rights = question.kind() == v1::CHANGE_MEMBERS && question.change().ByteSizeLong() == 0;
+  if (!operates || !tests_rights) RecordOperator(principal, asker->id(), question.kind(), outcome.code(), m.ctx.out);
 }
 
 // Until the cell has the feature, the order lasts only as long as this mastership [D-76].
