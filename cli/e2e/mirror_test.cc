@@ -99,6 +99,27 @@ TEST_F(TwoCellsTest, AMirrorFollowsItsSourceAndAStandbyTakesOver) {
   EXPECT_TRUE(Becomes("/ls/east/m/b/now-a-directory", "3")) << second->err();
 }
 
+TEST_F(TwoCellsTest, MirrorsThatLoseTheirRightMakeWayForAStandby) {
+  Put("/ls/global/m/a", "1");
+  Put("/ls/east/acl/w", "active waiting allowed");
+  ASSERT_EQ(Run({"create", "--dir", "/ls/east/m"}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/east/m", "--write", "w"}).code, 0);
+  std::vector<std::unique_ptr<Background>> mirrors;
+  const auto says = [&](size_t which, const char* text) {
+    return WaitFor([&] { return (mirrors[which]->out() + mirrors[which]->err()).find(text) != std::string::npos; });
+  };
+  for (const char* const principal : {"active", "waiting", "allowed"}) {
+    mirrors.push_back(
+        StartBramah({"--principal", principal, "mirror", "--rescan", "1s", "/ls/global/m", "/ls/east/m"}, environment_));
+    ASSERT_TRUE(says(mirrors.size() - 1, mirrors.size() == 1 ? "equal" : "standby")) << mirrors.back()->err();
+  }
+  Put("/ls/east/acl/w", "active allowed");
+  EXPECT_TRUE(says(1, "/ls/east/m.mirror")) << mirrors[1]->err();
+  Put("/ls/east/acl/w", "allowed");
+  Put("/ls/global/m/a", "2");
+  EXPECT_TRUE(Becomes("/ls/east/m/a", "2"));
+}
+
 TEST_F(TwoCellsTest, AMirrorRemovesNothingThatIsNotItsOwnOrWhoseSourceIsMissing) {
   Put("/ls/global/m/a", "1");
   Put("/ls/east/m/mine", "1");
@@ -161,6 +182,44 @@ TEST_F(TwoCellsTest, ADryRunListsEachChangeAndMakesNone) {
   EXPECT_EQ(Run({"ls", "/ls/east/m/mine"}).out, "b\n");
   for (const char* const path : {"/ls/east/m.mirror", "/ls/east/m/d"})
     EXPECT_THAT(Run({"stat", path}).err, HasSubstr("not_found"));
+}
+
+TEST_F(TwoCellsTest, ADryRunIsDeniedWhatTheMirrorIs) {
+  int trees = 0;
+  for (const char* const name : {"/changed", "/removed", "/d", "", ".mirror"}) {
+    SCOPED_TRACE(name);
+    const std::string source = "/ls/global/m" + std::to_string(++trees);
+    const std::string target = "/ls/east/m" + std::to_string(trees);
+    for (const char* const file : {"/changed", "/removed", "/d/kept"}) Put(source + file, "1");
+    ASSERT_EQ(Run({"mirror", "--once", source, target}).code, 0);
+    for (const char* const file : {"/changed", "/d/new/deep", "/new"}) Put(source + file, "2");
+    ASSERT_EQ(Run({"rm", source + "/removed"}).code, 0);
+    EXPECT_EQ(Run({"mirror", "--dry-run", source, target}).code, 0);
+    ASSERT_EQ(Run({"acl", target + name, "--write", "nobody"}).code, 0);
+    const Finished dry = Run({"mirror", "--dry-run", source, target});
+    EXPECT_EQ(dry.code, 77);
+    EXPECT_THAT(dry.err, HasSubstr(target + name));
+    EXPECT_EQ(Run({"mirror", "--once", source, target}).code, 77);
+  }
+}
+
+TEST_F(TwoCellsTest, ADryRunOmitsWhatADeniedChangePrevents) {
+  for (const char* const file : {"/a", "/replaced"}) Put(std::string("/ls/global/m") + file, "1");
+  ASSERT_EQ(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).code, 0);
+  ASSERT_EQ(Run({"rm", "/ls/global/m/replaced"}).code, 0);
+  for (const char* const path : {"/ls/global/m/replaced/new", "/ls/east/m/x/y/stays", "/ls/east/m/x/goes"}) Put(path, "1");
+  for (const char* const path : {"/ls/east/m/replaced", "/ls/east/m/x/y/stays"})
+    ASSERT_EQ(Run({"acl", path, "--write", "nobody"}).code, 0);
+  EXPECT_EQ(Run({"mirror", "--dry-run", "/ls/global/m", "/ls/east/m"}).out, "would remove /ls/east/m/x/goes\n");
+}
+
+TEST_F(TwoCellsTest, ADeniedMirrorWorksOnceTheTargetsAclIsCorrected) {
+  Put("/ls/global/m/a", "1");
+  ASSERT_EQ(Run({"create", "--dir", "/ls/east/m"}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/east/m", "--write", "nobody"}).code, 0);
+  EXPECT_EQ(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).code, 77);
+  ASSERT_EQ(Run({"acl", "/ls/east/m", "--write", "everyone"}).code, 0);
+  EXPECT_EQ(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).code, 0);
 }
 
 TEST_F(TwoCellsTest, AnUnwritableFileDoesNotStallTheOthers) {

@@ -22,7 +22,28 @@ constexpr char kEveryone[] = "everyone";
 
 void Claim::Begin(Next claimed) {
   claimed_ = std::move(claimed);
-  Check([this] { settings().dry_run != nullptr ? Next(claimed_)() : OpenStatus(); });
+  Check([this] { settings().dry_run != nullptr ? CheckRight(claimed_) : OpenStatus(); });
+}
+
+// A handle keeps the rights with which it was opened. A mirror that has lost its right must leave the lock to another.
+void Claim::CheckRight(const Next& next) {
+  CheckWritable(settings().target.path + kStatusSuffix,
+                [this, next](const absl::Status& denial) { denial.ok() ? next() : Fail(denial); });
+}
+
+void Claim::CheckRightWhileWaiting() {
+  settings().after(settings().rescan, WhileAlive([this] {
+                     if (!lock_.has_value()) CheckRight([this] { CheckRightWhileWaiting(); });
+                   }));
+}
+
+// A new node inherits the ACLs of its nearest ancestor.
+void Claim::CheckWritable(const std::string& path, const std::function<void(const absl::Status&)>& done) {
+  Handle::OpenAsync(target(), PathOf({settings().target.cell, path})).Then(WhileAlive([this, path, done](const auto& node) {
+    if (node.ok() || absl::IsPermissionDenied(node.status())) return done(node.status());
+    const bool missing = absl::IsNotFound(node.status()) || Explain(node.status()).word == "not_a_directory";
+    missing ? CheckWritable(std::string(ParentPath(path)), done) : Fail(node.status());
+  }));
 }
 
 void Claim::Check(const Next& next) {
@@ -172,6 +193,7 @@ void Claim::Acquire(bool waits) {
   const LockOptions options{.timeout = waits ? absl::InfiniteDuration() : absl::ZeroDuration()};
   status_->AcquireAsync(options).Then(WhileAlive([this, waits](absl::StatusOr<Lock> lock) {
     if (!waits && Explain(lock.status()).word == "lock_conflict") {
+      CheckRightWhileWaiting();
       settings().on_standby();
       return Acquire(/*waits=*/true);
     }
@@ -196,7 +218,7 @@ void Claim::TakeTop() {
 
 void Claim::Recheck(const Next& next) {
   Check([this, next] {
-    if (top_->instance() == top_stat_.instance) return Record(next);
+    if (top_->instance() == top_stat_.instance) return CheckRight([this, next] { Record(next); });
     Fail(StatusOf(v1::STALE_HANDLE, PathOf(settings().target)));
   });
 }
@@ -209,14 +231,18 @@ void Claim::Record(const Next& next) {
   });
 }
 
-// Whoever may write the status file can stop the mirror. A principal that may not restrict it mirrors all the same.
+// Whoever may write the status file can stop the mirror. A principal that may not restrict it mirrors all the same, and one that
+// may not write the target would lock itself out.
 void Claim::ProtectStatus(const Next& next) {
   const std::string writers = top_stat_.acl.write;
   if (writers == kEveryone || status_stat_.acl.write != kEveryone) return Next(next)();
-  Handle::OpenAsync(target(), StatusPath(), {.change_acl = true}).Then(WhileAlive([this, writers, next](auto status) {
+  const auto restrict = WhileAlive([this, writers, next](auto status) {
     if (!status.ok()) return next();
     status->SetAclAsync({.write = writers, .change = writers}).Then(WhileAlive([status, next](const absl::Status&) { next(); }));
-  }));
+  });
+  CheckWritable(settings().target.path, [this, restrict, next](const absl::Status& denial) {
+    denial.ok() ? Handle::OpenAsync(target(), StatusPath(), {.change_acl = true}).Then(restrict) : next();
+  });
 }
 
 Batch Claim::Guarded() const {

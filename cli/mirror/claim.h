@@ -45,6 +45,8 @@ class Claim final : public Task {
   Batch Guarded() const;
   // Records that the copy is equal now.
   void WriteStatus(const Tally& tally, const Next& next);
+  // Tests the right to change `path` in the target's cell, or to create it. `done` gets OK or the denial.
+  void CheckWritable(const std::string& path, const std::function<void(const absl::Status&)>& done);
 
  private:
   // Each step of a check calls the following one.
@@ -59,6 +61,9 @@ class Claim final : public Task {
   absl::Status JudgeSource(const StatusFile& recorded) const;
   absl::Status JudgeTarget(const StatusFile& recorded) const;
 
+  // Fails unless the principal may write the status file.
+  void CheckRight(const Next& next);
+  void CheckRightWhileWaiting();
   void OpenStatus();
   void Acquire(bool waits);
   void TakeTop();

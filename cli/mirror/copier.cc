@@ -172,7 +172,7 @@ void Copier::Compare(const Job& job, const Listing& wanted, const Listing& prese
     const bool replaces = copy != unmatched.end() && copy->second->directory != entry.directory;
     const bool missing = copy == unmatched.end() || replaces;
     const bool differs = missing || copy->second->checksum != entry.checksum || copy->second->size != entry.size;
-    const Change change{entry.directory ? Change::kMakeDirectory : Change::kCopy, name, entry.size};
+    const Change change{entry.directory ? Change::kMakeDirectory : Change::kCopy, name, entry.size, missing};
     if (entry.directory ? missing : differs) (replaces ? replacements : *changes).push_back(change);
     if (entry.directory && (missing || !directories_.contains(name))) to_compare.push_back(name);
     if (!missing) unmatched.erase(copy);
@@ -217,11 +217,6 @@ void Copier::RemoveTrees(const Job& job, const Changes& trees, const Changes& re
 }
 
 void Copier::Apply(const Job& job, const std::shared_ptr<Changes>& changes, const Next& next) {
-  for (; dry() && !changes->empty() && changes->front().kind != Change::kRemoveTree; changes->pop_front()) {
-    const Change::Kind kind = changes->front().kind;
-    ++(kind == Change::kRemove ? tally_.removed : tally_.written);
-    settings().dry_run(kind == Change::kRemove ? "remove" : "write", PathOf(settings().target, changes->front().name));
-  }
   if (changes->empty()) return next();
   const Next go_on = [this, job, changes, next] { Apply(job, changes, next); };
   if (changes->front().kind == Change::kRemoveTree) {
@@ -234,7 +229,45 @@ void Copier::Apply(const Job& job, const std::shared_ptr<Changes>& changes, cons
     if (changes->front().kind == Change::kRemoveTree || (bytes > kBytesPerBatch && !chunk->empty())) break;
     chunk->push_back(changes->front());
   }
+  if (dry()) return Rehearse(job, chunk, go_on);
   Read(job, chunk, [this, job, chunk, go_on] { Commit(job, *chunk, go_on); });
+}
+
+// Creating a node needs the right to write its directory; any other change, the right to write the node.
+void Copier::Rehearse(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next) {
+  const auto guard_of = [this](const Change& change) {
+    const std::string path = PathBelow(settings().target.path, change.name);
+    return change.creates ? std::string(ParentPath(path)) : path;
+  };
+  std::set<std::string> guards;
+  for (const Change& change : *chunk) guards.insert(guard_of(change));
+  const auto denials = std::make_shared<std::map<std::string, absl::Status>>();
+  const auto on_checked = [=, this, all = guards.size()](const std::string& guard, const absl::Status& denial) {
+    denials->emplace(guard, denial);
+    if (denials->size() < all) return;
+    for (const Change& change : *chunk) {
+      NoteDenied(job, denials->at(guard_of(change)));
+      if (!denials->at(guard_of(change)).ok()) denied_names_.insert(change.name);
+      if (IsBlocked(change.name)) continue;
+      ++(change.kind == Change::kRemove ? tally_.removed : tally_.written);
+      settings().dry_run(change.kind == Change::kRemove ? "remove" : "write", PathOf(settings().target, change.name));
+    }
+    next();
+  };
+  // A call that fails at once destroys this object.
+  const auto check = WhileAlive([this, on_checked](const std::string& guard) {
+    claim_.CheckWritable(guard, WhileAlive(std::bind_front(on_checked, guard)));
+  });
+  for (const std::string& guard : guards) check(guard);
+}
+
+// A node that stays keeps its directories and its name, and nothing is created below one that cannot be created.
+bool Copier::IsBlocked(const std::string& name) const {
+  for (std::string above = name; !above.empty(); above = ParentOf(above)) {
+    if (denied_names_.contains(above)) return true;
+  }
+  const auto below = denied_names_.lower_bound(name + "/");
+  return below != denied_names_.end() && below->starts_with(name + "/");
 }
 
 // A Batch is judged by the state before it, so children go in earlier ones than their directory.
@@ -242,6 +275,7 @@ void Copier::Empty(const Job& job, const std::string& directory, const Next& nex
   ListDetailed(target(), PathOf(settings().target, directory)).Then(WhileAlive([=, this](const absl::StatusOr<Listing>& present) {
     if (!present.ok() && !absl::IsPermissionDenied(present.status())) return Fail(present.status());
     NoteDenied(job, present.status());
+    if (dry() && !present.ok()) denied_names_.insert(directory);
     const auto changes = std::make_shared<Changes>();
     for (const DetailedEntry& entry : present.value_or(Listing())) {
       changes->push_back({entry.directory ? Change::kRemoveTree : Change::kRemove, ChildOf(directory, entry.name)});

@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -46,6 +47,7 @@ class Copier final : public Task {
     Kind kind;
     std::string name;
     uint64_t size = 0;                                   // kCopy: as listed
+    bool creates = false;                                // the target lacks such a node
     absl::StatusOr<DetailedFile> file = DetailedFile();  // kCopy: as read
   };
   using Changes = std::deque<Change>;
@@ -70,6 +72,10 @@ class Copier final : public Task {
   void Empty(const Job& job, const std::string& directory, const Next& next);
   void Read(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next);
   void StartReads();
+  // Instead of Read and Commit in a dry run.
+  void Rehearse(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next);
+  // Whether a denied change of a dry run prevents a change of `name`.
+  bool IsBlocked(const std::string& name) const;
   void Commit(const Job& job, const Changes& changes, const Next& next);
   void OnRefused(const Job& job, const Changes& changes, const absl::Status& status, const Next& next);
   // A listing has failed. The directory may have been removed since its parent was compared.
@@ -84,6 +90,7 @@ class Copier final : public Task {
   size_t reading_ = 0;
   bool scans_ = false;  // a scan has not been reported yet
   Tally tally_;
+  std::set<std::string> denied_names_;  // in a dry run
 };
 
 }  // namespace bramah::mirror
