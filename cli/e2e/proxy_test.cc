@@ -73,6 +73,22 @@ TEST_F(ProxyCommandTest, ClientsOfADeadProxyKeepTheirLocksAtTheReplicas) {
   EXPECT_EQ(Run({"check", holder->out().substr(0, holder->out().find(' '))}).code, 0);
 }
 
+TEST_F(ProxyCommandTest, OnlyClientsThatKnowAReplicaLearnTheMembersFromTheProxy) {
+  ASSERT_NO_FATAL_FAILURE(StartOne({}, "solo", TakePort()));
+  ASSERT_NO_FATAL_FAILURE(StartProxy());
+  const std::vector<std::string> watch = {"watch", "/ls/solo"};
+  const auto confined = StartBramah(watch, behind_);
+  behind_["BRAMAH_ENDPOINTS"] = TakePort();  // of a former member
+  const auto watcher = StartBramah(watch, behind_);
+  ASSERT_TRUE(Says(*confined, "watching") && Says(*watcher, "watching")) << confined->err() << watcher->err();
+  ASSERT_EQ(Run({"put", "/ls/solo/first", "1"}).code, 0);
+  ASSERT_TRUE(Says(*confined, "children") && Says(*watcher, "children"));
+  proxy_->process().Signal(SIGKILL);
+  ASSERT_EQ(Run({"put", "/ls/solo/second", "1"}).code, 0);
+  EXPECT_TRUE(WaitFor([&] { return watcher->out().find("children") != watcher->out().rfind("children"); })) << watcher->err();
+  EXPECT_EQ(confined->out().find("children"), confined->out().rfind("children"));
+}
+
 TEST_F(ProxyCommandTest, EachClientHasItsOwnRightsAndOnlyAProxyMayRelay) {
   ASSERT_EQ(Run({"cert", "ca", scratch_ + "/ca", "--cell", "solo"}).code, 0);
   const std::string ann = environment_["BRAMAH_TLS"] = Certify("principal", "ann");

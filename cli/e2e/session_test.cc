@@ -49,6 +49,7 @@ TEST(CellSessionTest, EndpointsOfTwoCellsAreRefusedAndNamed) {
     EXPECT_NE(put.err.find(one.endpoint() + " to 'same'"), std::string::npos) << put.err;
     EXPECT_NE(put.err.find(two.endpoint() + " to 'same'"), std::string::npos) << put.err;
   }
+  EXPECT_NE(Bramah({"proxy", "--listen", "127.0.0.1:0"}, same).err.find("mixed_cells"), std::string::npos);
   const Environment names = {{"BRAMAH_ENDPOINTS", one.endpoint() + "," + other.endpoint()}};
   EXPECT_EQ(Bramah({"cat", "--read", "stale", "/ls/local/f"}, names).code, 78);
   EXPECT_EQ(Bramah({"put", "/ls/same/f", "x"}, names).code, 0) << "who names the cell means that one";

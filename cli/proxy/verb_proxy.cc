@@ -1,9 +1,11 @@
 // bramah proxy: runs a proxy until a signal stops it.
+#include <algorithm>
 #include <cstdlib>
 #include <memory>
 #include <optional>
 #include <string>
 
+#include "bramah/explanation.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/client/library.h"
 #include "cli/daemon/daemon.h"
@@ -32,6 +34,16 @@ void OnProxyEvent(Daemon& daemon, const std::string& address, const CoreEvent& e
   }
 }
 
+// A proxy serves the first cell that answers, so the library surveys the endpoints. With TLS, the certificate names the cell.
+std::optional<Failure> CheckEndpoints(const Context& context) {
+  if (context.endpoints.size() < 2 || !context.tls_directory.empty()) return std::nullopt;
+  Options options = OptionsOf(context, "local");
+  options.proxies.clear();
+  options.timeout = options.total_timeout = std::min(options.timeout, absl::Seconds(1));
+  const absl::Status status = Session::Open(options).status();
+  return Explain(status).word == "mixed_cells" ? std::optional(FailureOf(status)) : std::nullopt;
+}
+
 int RunProxy(Context context, const ProxyArgs& args, const DaemonOptions& options) {
   if (!net_real::ParseEndpoint(args.listen).has_value()) {
     return Report(context,
@@ -42,11 +54,13 @@ int RunProxy(Context context, const ProxyArgs& args, const DaemonOptions& option
   if (auto failure = NeedReplicas(context)) return Report(context, *failure);
   const Options cell = OptionsOf(context, "local");
   Daemon daemon(context, "proxy", options);
+  if (auto failure = CheckEndpoints(context)) return Report(context, *failure);
   asio::io_context& io = *daemon.io();
   std::optional<Failure> fatal;
   std::optional<net_real::RealProxy> proxy;
   uint64_t hits = 0;
   const auto on_event = [&](const CoreEvent& event) {
+    if (fatal.has_value()) return;
     event.kind == CoreEvent::kProxyHit ? void(++hits) : OnProxyEvent(daemon, proxy->endpoint(), event);
   };
   const auto on_line = [&daemon](const std::string& line) {

@@ -410,6 +410,7 @@ void Client::State::OnKeepAliveReply(const v1::KeepAliveReply& reply, Effects& o
   switch (session.OnKeepAliveReply(now, reply)) {
     case Verdict::kGranted:
       stale.Saw(reply.applied_index());
+      connection.LearnFromProxy(reply.located());
       if (reply.members_version() != 0) connection.Learn(reply.located());
       if (session.epoch() != epoch_before) calls.FlushCache(Here(out));
       if (session.epoch() != epoch_before && before == SessionState::kJeopardy) calls.DoubtHolds();

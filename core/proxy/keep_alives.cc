@@ -23,6 +23,7 @@ void Proxy::OnKeepAliveReply(ConnId conn, Client& client, const v1::KeepAliveRep
   v1::KeepAliveReply& passed = out.Send<v1::KeepAliveReply>(conn) = reply;
   passed.clear_located();
   passed.clear_parking();
+  if (reply.code() == v1::OK) *passed.mutable_located()->mutable_members() = uplink_.members();
   const bool latest = reply.nonce() == client.keep_alive.nonce();
   if (latest) client.stage = Client::Stage::kAnswered;
   client.session = SessionId(reply.code() == v1::OK ? reply.session() : 0);
@@ -80,6 +81,7 @@ void Proxy::Absorb(ConnId conn, Client& client, Effects& out) {
   reply.set_hold_ns(now_ - client.received);
   reply.set_lease_ns(end - now_);
   reply.set_rho_ppm(uplink_.rho_ppm());
+  *reply.mutable_located()->mutable_members() = uplink_.members();
   client.stage = Client::Stage::kAnswered;
   client.parking.promised = std::max(client.parking.promised, end);
   CoreEvent& event = out.Event(CoreEvent::kProxyLease);

@@ -238,7 +238,7 @@ void Proxy::Resume(const SharedReads::Waiters& waiters, Effects& out) {
   }
 }
 
-// A hint or a list of members would lead the client past the proxy, so neither is passed on.
+// A hint would lead the client past the proxy, so none is passed on.
 void Proxy::OnRelay(const v1::Relay& relay, Effects& out) {
   BRAMAH_CHECK(uplink_.conn());
   if (relay.has_item()) {

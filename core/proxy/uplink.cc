@@ -142,6 +142,7 @@ void Uplink::OnRenewal(Time now, const v1::Renewal& renewal, Effects& out) {
   client::Adopt(cell, record_);
   if (renewal.has_located()) locator_.Learn(renewal.located().members());
   round_trip_ = now - asked_at;
+  *record_.mutable_members() = renewal.located().members();
   locator_.Succeed();
   refusal_.clear();
   cell_id_ = renewal.cell_id();

@@ -32,6 +32,8 @@ class Uplink {
   // As in v1::Renewal.
   Duration margin() const { return link_.margin; }
   int64_t rho_ppm() const { return link_.rho_ppm; }
+  // The endpoints of the members, as of the latest renewal.
+  const client::Locator::Members& members() const { return record_.members(); }
   // Why a replica has refused the proxy last, cause and remedy; empty if none has since a master answered.
   const std::string& refusal() const { return refusal_; }
 

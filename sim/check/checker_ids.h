@@ -104,7 +104,7 @@ inline constexpr CheckerInfo kCheckers[] = {
      "without faults, all features are on and an operator can repair the members and transfer leadership"},
     {"liveness.traffic", "without faults, a leader sends a follower little more than the follower is missing"},
     {"name.same_cell", "a process that a cell has served uses no other cell at its addresses"},
-    {"name.latest_members", "a process that seeks its cell dials the members that it has learnt, also in a later session"},
+    {"name.latest_members", "a process learns the members, also through a proxy, and dials them, also in a later session"},
     {"operator.relocated", "a replica that was started with new addresses for all members does not dial the recorded ones"},
     {"library.leader", "SessionKeeper::Lead: one leader at a time, with rising fencing tokens and a loss between elections"},
     {"library.guard", "bramah lock: a command is dead before another one gets its lock"},

@@ -1,6 +1,8 @@
 #include "sim/run/address_checker.h"
 
 #include <algorithm>
+#include <utility>
+#include <variant>
 
 #include "absl/strings/str_cat.h"
 
@@ -14,7 +16,13 @@ void AddressChecker::Delivered(Time at, ProcessId from, ProcessId to, const Mess
     return reporter_->Report("name.same_cell", at,
                              absl::StrCat(world_.NameOf(to), " is served by ", world_.NameOf(from), " of another cell"));
   }
-  if (!world_.IsReplica(from) || !world_.plan().seed_list()) return;
+  if (!world_.plan().seed_list()) return;
+  if (const auto* const reply = message.As<v1::KeepAliveReply>(); reply != nullptr && !world_.IsReplica(from)) {
+    if (reply->code() != v1::OK || !reply->located().members().empty()) return;
+    return reporter_->Report("name.latest_members", at,
+                             absl::StrCat(world_.NameOf(from), " does not tell ", world_.NameOf(to), " the members"));
+  }
+  if (!world_.IsReplica(from)) return;
   const auto* const relay = message.As<v1::Relay>();
   if (message.kind != MessageKind::kHello) seekers_[to][relay != nullptr ? 1 : 0].misses = 0;
   if (relay != nullptr && relay->has_renewal()) {
@@ -31,9 +39,10 @@ void AddressChecker::Delivered(Time at, ProcessId from, ProcessId to, const Mess
   for (const v1::Member& member : master->configuration->members()) members.insert(member.endpoint());
 }
 
-void AddressChecker::Stepped(Time at, ProcessId process, const Node& node, const Input&, const Effects& effects) {
+void AddressChecker::Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) {
   const bool seeks = world_.plan().seed_list() && node.client_view() != nullptr;
   if (!seeks && !world_.IsReplica(process)) return;
+  if (seeks) CheckRecord(at, process, *node.client_view(), input);
   for (const Effects::Ref ref : effects.ops()) {
     if (seeks && ref.op == Effects::Op::kEvent && effects.event(ref).kind == CoreEvent::kSessionActive) {
       const auto& members = node.client_view()->record->members();
@@ -50,6 +59,20 @@ void AddressChecker::Stepped(Time at, ProcessId process, const Node& node, const
       if (by_proxy) CheckProxyDial(at, process, endpoint);
     }
   }
+}
+
+// A client that takes a lease from a KeepAlive's response also takes the members that it names.
+void AddressChecker::CheckRecord(Time at, ProcessId process, const client::ClientView& view, const Input& input) {
+  Seeker& seeker = seekers_[process][0];
+  const bool extended = std::exchange(seeker.lease_end, view.lease_end) < view.lease_end;
+  const auto* const deliver = extended ? std::get_if<Deliver>(&input) : nullptr;
+  const auto* const reply = deliver != nullptr ? deliver->message.As<v1::KeepAliveReply>() : nullptr;
+  if (reply == nullptr || reply->located().members().empty()) return;
+  const auto& told = reply->located().members();
+  seeker.members = {told.begin(), told.end()};
+  reporter_->Judged("name.latest_members");
+  if (std::equal(told.begin(), told.end(), view.record->members().begin(), view.record->members().end())) return;
+  reporter_->Report("name.latest_members", at, absl::StrCat(world_.NameOf(process), " ignores the members that it is told"));
 }
 
 // A client goes through its list, and may try a configured endpoint between any two others [D-83].

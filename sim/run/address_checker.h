@@ -28,10 +28,12 @@ class AddressChecker : public Observer {
   struct Seeker {
     std::set<std::string> members;  // that a master has told it
     uint32_t misses = 0;            // dials elsewhere, since it last dialled one of them or reached a replica
+    Time lease_end = 0;             // of a client, after its latest step
     // Of a proxy: the same count for each member that its latest renewal has named.
     std::map<std::string, uint32_t> passed_over;
   };
 
+  void CheckRecord(Time at, ProcessId process, const client::ClientView& view, const Input& input);
   void CheckDial(Time at, ProcessId process, Seeker& seeker, const std::string& endpoint);
   void CheckProxyDial(Time at, ProcessId process, const std::string& endpoint);
   void CheckPeerDial(Time at, ProcessId process, const v1::Configuration& recorded, const std::string& endpoint);

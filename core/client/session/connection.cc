@@ -96,6 +96,10 @@ void Connection::Learn(const v1::Located& located) {
   if (!located.members().empty()) *record_.mutable_members() = located.members();
 }
 
+void Connection::LearnFromProxy(const v1::Located& located) {
+  if (locator_.at_proxy() && !located.members().empty()) Learn(located);
+}
+
 // Without a session an endpoint of the list that contradicts the others makes the list mixed; a hint is only a wrong one.
 bool Connection::IsForeign(const CellIdentity& peer) const {
   if (config_->cell != kAnyCell && peer.name != config_->cell) return true;

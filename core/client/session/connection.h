@@ -63,6 +63,8 @@ class Connection {
   void NotMaster(Time now, const v1::Located& located, Effects& out);
   // The master says who the members are.
   void Learn(const v1::Located& located);
+  // A proxy says so. Ignored unless the peer is one of ClientConfig.proxies: a client that knows only proxies stays behind them.
+  void LearnFromProxy(const v1::Located& located);
   // The stream is of no use: closes it, if there is one, and goes on to the next endpoint.
   void Abandon(Time now, CloseReason why, Effects& out);
   // The next stream leads to a replica. Does nothing while there is one, or one is being dialled.

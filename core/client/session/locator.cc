@@ -123,6 +123,7 @@ void Locator::Learn(const Members& members) {
   for (const std::string& endpoint : config_->endpoints) {
     if (std::find(list.begin(), list.end(), endpoint) == list.end()) list.push_back(endpoint);
   }
+  if (at_proxy_ && list == list_) return;  // a proxy repeats it, and its clients keep their drawn positions
   list_ = std::move(list);
   const auto at = std::find(list_.begin(), list_.end(), endpoint_);
   cursor_ = at == list_.end() ? 0 : at - list_.begin();

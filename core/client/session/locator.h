@@ -32,6 +32,8 @@ class Locator {
 
   // What to dial next; empty if nothing is configured.
   const std::string& endpoint() const { return endpoint_; }
+  // Whether that is one of ClientConfig.proxies.
+  bool at_proxy() const { return at_proxy_; }
   // Not before this local instant.
   Time dial_at() const { return dial_at_; }
 

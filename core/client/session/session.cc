@@ -159,7 +159,8 @@ Verdict Session::OnGrantedKeepAlive(Time now, const v1::KeepAliveReply& reply) {
     epoch_ = Epoch(reply.epoch());
     processed_ = 0;
   }
-  if (reply.members_version() != 0) members_version_ = reply.members_version();
+  // A proxy's list has no version, so the next master sends its own.
+  if (reply.members_version() != 0 || reply.has_located()) members_version_ = std::max(reply.members_version(), kNoMembers);
   return Grant(now, reply.hold_ns(), reply.lease_ns(), reply.rho_ppm());
 }
 
