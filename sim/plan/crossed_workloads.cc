@@ -44,6 +44,7 @@ class Crossing {
     if (dice_.Hit(200'000)) AddEphemeralDirectory();
     if (dice_.Hit(100'000) && settings_.lock_delay_max > 0) AddLostReaders();
     if (dice_.Hit(100'000) && plan_.clients() > 1 && plan_.proxies() == 0 && !settings_.clients_mistaken) AddUnconfirmedWatch();
+    if (dice_.Hit(100'000) && plan_.clients() > 1 && plan_.knobs().client_cache()) AddRevokedReader();
   }
 
  private:
@@ -99,6 +100,26 @@ class Crossing {
     crash.set_kind(v1::Fault::CRASH_PROCESS);
     crash.set_at_ns(at + 3 * gap);
     crash.add_process(std::string(kMaster));
+  }
+
+  // A client reads a file again and again, and caches it, while only the ACL files change.
+  void AddRevokedReader() {
+    const Duration gap = 4 * (plan_.network().delay_max_ns() + plan_.disk().sync_max_ns());
+    Time at = dice_.In(0, plan_.duration_ns() / 2);
+    const auto add = [&](v1::Operation::Kind kind, const char* path) {
+      at += dice_.In(gap, 2 * gap);
+      if (at >= plan_.duration_ns()) return;
+      v1::Operation& operation = AddOne(kind, path, at);
+      operation.set_client(kind == v1::Operation::GET ? "c2" : "c1");
+      operation.set_at_path(kind == v1::Operation::GET);
+    };
+    add(v1::Operation::MAKE_DIRECTORY, "/acl");
+    add(v1::Operation::SET, "/revoked");
+    for (int round = 0; round < 12; ++round) {
+      if (round % 3 == 0) add(v1::Operation::SET_ACL, "/revoked");
+      for (const char* const acl : {"/acl/a0", "/acl/a1", "/acl/a2"}) add(v1::Operation::GRANT, acl);
+      add(v1::Operation::GET, "/revoked");
+    }
   }
 
   v1::Operation& AddOne(v1::Operation::Kind kind, const char* path, Time at, Duration hold = 0) {
