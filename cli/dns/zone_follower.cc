@@ -5,6 +5,8 @@
 #include <set>
 #include <utility>
 
+#include "bramah/internal/client/outcome_status.h"
+
 namespace bramah::dns {
 
 ZoneFollower::ZoneFollower(SessionKeeper& keeper, Options options)
@@ -15,7 +17,17 @@ ZoneFollower::ZoneFollower(SessionKeeper& keeper, Options options)
           keeper, options_.directory, [this](const std::string& path, const auto& node) { OnChange(path, node); },
           [this](const std::string& directory) { OnCaughtUp(directory); }) {}
 
+absl::Status ZoneFollower::status() const {
+  if (!probed_.ok()) return probed_;
+  if (!tree_.status().ok() || tree_.behind_for() <= kTickEvery) return tree_.status();
+  return StatusWith(absl::StatusCode::kUnavailable, "behind", "reads of changed files are taking over a second",
+                    "check the network to the cell, or change fewer files at a time");
+}
+
 void ZoneFollower::OnSession(const std::shared_ptr<Session>& session) {
+  restored_ = restored_ || (session_ != nullptr && cell_id_ != session->cell_id());
+  cell_id_ = session->cell_id();
+  if (restored_) zone_.DropEarlierRecords();  // they may come from writes that the restore has undone
   session_ = session;
   loaded_ = false;
   next_fresh_at_ = steady_since_ = options_.now();
@@ -28,8 +40,8 @@ void ZoneFollower::OnChange(const std::string& path, const std::optional<TreeCac
     return;
   }
   leaving_.erase(path);
-  // A new file with a bad line must not keep the records of a removed one.
-  if (std::exchange(instances_[path], node->instance) != node->instance) zone_.Remove(path);
+  // A file with a bad line must not keep the records of a removed one, or of another history.
+  if (std::exchange(instances_[path], node->instance) != node->instance || restored_) zone_.Remove(path);
   const std::vector<BadLine> problems = zone_.Put(path, node->contents);
   if (!problems.empty()) options_.on_problems(path, problems);
 }
@@ -43,6 +55,7 @@ void ZoneFollower::OnCaughtUp(const std::string& directory) {
     if (slash == std::string::npos) children.insert(path);
     return children.contains(path.substr(0, slash));
   });
+  restored_ = false;
   if (!std::exchange(loaded_, true)) Tick();
 }
 

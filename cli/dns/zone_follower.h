@@ -48,7 +48,7 @@ class ZoneFollower {
   bool usable() const { return Age() <= options_.stale_for; }
   bool fresh() const { return Age() <= kStaleForMin; }
   // Why the directory cannot be followed at the moment; OK if no reason is known.
-  absl::Status status() const { return probed_.ok() ? tree_.status() : probed_; }
+  absl::Status status() const;
   // When the zone was last proven fresh, by Options::now; minus infinity if never.
   absl::Duration fresh_at() const { return fresh_at_; }
 
@@ -66,7 +66,9 @@ class ZoneFollower {
   std::map<std::string, absl::Duration> leaving_;  // removed paths that are still in the zone, and fresh_at_ at the time
   std::map<std::string, uint64_t> instances_;      // by path
   std::shared_ptr<Session> session_;
-  bool loaded_ = false;  // in this session
+  std::string cell_id_;    // of that session
+  bool loaded_ = false;    // in this session
+  bool restored_ = false;  // the cell was, since the zone was last loaded
   bool probing_ = false;
   absl::Duration rechecked_at_ = options_.now();
   absl::Status probed_;  // the result of the latest probe

@@ -20,11 +20,27 @@ void Reporter::Report(std::string_view checker, Time at, std::string message, st
            (granted.kind == Subject::kClient && absl::c_linear_search(subjects, Subject::AnyClient()));
   };
   for (const auto& [excuse, subject] : grants_) {
-    if (!concerns(subject) || !Covers(excuse, checker) || absl::c_linear_search(exceptions_, std::pair(excuse, id))) continue;
+    if (!concerns(subject) || !Applies(excuse, checker)) continue;
     ++excused_.counts[static_cast<size_t>(excuse)].uses;
     return;
   }
   first_ = Violation{std::string(id), at, std::move(message)};
+}
+
+void Reporter::JudgePeriod(CheckerIndex checker, Time since, Time at, std::string violation) {
+  const std::string_view id = kCheckers[checker.value].id;
+  for (const auto& [excuse, until] : revoked_) {
+    if (until < since || !Applies(excuse, id)) continue;
+    if (!violation.empty()) ++excused_.counts[static_cast<size_t>(excuse)].uses;
+    return NotJudged(checker);
+  }
+  Judged(checker);
+  if (!violation.empty()) Report(id, at, std::move(violation));
+}
+
+bool Reporter::Applies(Excuse excuse, std::string_view checker) const {
+  const std::string_view id = checker.substr(0, checker.find('/'));
+  return Covers(excuse, checker) && !absl::c_linear_search(exceptions_, std::pair(excuse, id));
 }
 
 void Reporter::Grant(Excuse excuse, Subject subject, Time at) {
@@ -41,6 +57,7 @@ void Reporter::Revoke(Excuse excuse, Subject subject, Time at) {
   if (!absl::c_linear_search(grants_, std::pair(excuse, subject))) return;
   CountTime(at);
   std::erase(grants_, std::pair(excuse, subject));
+  if (subject == Subject::Cell()) revoked_.emplace_back(excuse, at);
   FindMuted();
 }
 

@@ -37,6 +37,9 @@ class Reporter {
   }
   // Counts cases that it could not compare.
   void NotJudged(CheckerIndex checker, uint64_t count = 1) { cases_.not_judged[checker.value] += count; }
+  // Counts one case that depends on the whole period from `since` to `at`, and reports `violation` unless it is empty. An excuse
+  // that the cell had at any time of that period applies.
+  void JudgePeriod(CheckerIndex checker, Time since, Time at, std::string violation);
   const Cases& cases() const { return cases_; }
 
   // The excuse is in force until it is revoked. No effect if it already is. `at` never decreases in these three.
@@ -47,12 +50,14 @@ class Reporter {
   void Except(Excuse excuse, std::string_view checker);
 
  private:
+  bool Applies(Excuse excuse, std::string_view checker) const;
   void CountTime(Time at);
   void FindMuted();
 
   std::vector<std::string> ignored_;
   std::vector<std::string> refused_;
   std::vector<std::pair<Excuse, Subject>> grants_;  // in force
+  std::vector<std::pair<Excuse, Time>> revoked_;    // the cell's former grants, and when each ended
   std::vector<std::pair<Excuse, std::string_view>> exceptions_;
   Excused excused_;
   Cases cases_;

@@ -32,6 +32,28 @@ TEST(ReporterTest, AGrantCoversOnlyItsSubjectAndItsCheckers) {
   }
 }
 
+TEST(ReporterTest, APeriodIsExcusedOnlyByAGrantForTheCellThatOverlapsIt) {
+  struct Case {
+    Excuse excuse;
+    Subject granted;
+    Time since;
+    bool excused;
+  };
+  constexpr Excuse kFork = Excuse::kUndetectableMistake;
+  constexpr CheckerIndex kAge = "dns.age";
+  for (const Case& each :
+       {Case{kFork, Subject::Cell(), 5, true}, Case{kFork, Subject::Cell(), 20, true}, Case{kFork, Subject::Cell(), 21, false},
+        Case{kFork, Subject::ForkedSession(1), 5, false}, Case{Excuse::kLossyRestore, Subject::Cell(), 5, false}}) {
+    Reporter reporter;
+    reporter.Grant(each.excuse, each.granted, 10);
+    reporter.Revoke(each.excuse, each.granted, 20);
+    reporter.JudgePeriod(kAge, each.since, 30, "too old");
+    EXPECT_EQ(reporter.failed(), !each.excused) << each.since;
+    EXPECT_EQ(reporter.cases().not_judged[kAge.value], each.excused ? 1U : 0U) << each.since;
+    EXPECT_EQ(reporter.ExcusedUntil(30).counts[static_cast<size_t>(each.excuse)].uses, each.excused ? 1U : 0U) << each.since;
+  }
+}
+
 TEST(ReporterTest, ARevokedGrantIsCountedAndExcusesNothingMore) {
   Reporter reporter;
   reporter.Grant(Excuse::kDamagedDisk, Subject::Replica(1), 0);

@@ -8,13 +8,13 @@ namespace bramah::sim {
 
 std::vector<std::string> NodeHistory::Observe(const cell::Cell& cell, const std::string& author) {
   ++moment_;
-  incarnation_ = IncarnationOf(cell.last());
-  if (forked_incarnation_ != 0 && incarnation_ == forked_incarnation_) fork_end_ = moment_ + 1;
+  const uint32_t former = std::exchange(incarnation_, IncarnationOf(cell.last()));
   std::vector<std::string> changed;
   const auto add = [&](const std::string& path, NodeState state) {
     std::vector<NodeState>& states = states_.try_emplace(path, never_).first->second;
     states.back().to = state.from = moment_;
     state.author = author;
+    state.restored = former != incarnation_;
     states.push_back(std::move(state));
     changed.push_back(path);
   };

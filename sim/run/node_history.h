@@ -20,6 +20,7 @@ struct NodeState {
   std::string author = {};  // the principal whose command led to this state; empty: the cell itself, or a restore
   uint64_t from = 0;        // these two are moments; the state lasts until before `to`
   uint64_t to = UINT64_MAX;
+  bool restored = false;  // a restore has led to this state
 
   bool is_file() const { return instance != 0 && !directory; }
 };
@@ -28,10 +29,6 @@ class NodeHistory {
  public:
   // Records the present state as the next moment. Returns the paths that have changed.
   std::vector<std::string> Observe(const cell::Cell& cell, const std::string& author);
-  // The present incarnation has forked, by a mistake that cannot be detected.
-  void NoteFork() { forked_incarnation_ = incarnation_; }
-  // Whether a fork lasted until `moment` or later. Its branches have no order, so its states have no age.
-  bool HasForkSince(uint64_t moment) const { return moment < fork_end_; }
 
   uint64_t moment() const { return moment_; }
   uint32_t incarnation() const { return incarnation_; }
@@ -47,8 +44,6 @@ class NodeHistory {
   std::vector<NodeState> never_ = {NodeState()};
   uint64_t moment_ = 0;
   uint32_t incarnation_ = 0;
-  uint32_t forked_incarnation_ = 0;
-  uint64_t fork_end_ = 0;  // the first moment after it
 };
 
 }  // namespace bramah::sim

@@ -27,9 +27,4 @@ void ProgramRunner::Observe(uint32_t cell, const cell::Cell& state, SessionId se
   }
 }
 
-void ProgramRunner::ObserveFork(uint32_t cell, const cell::Cell& state) {
-  world_.cells[cell].NoteFork();
-  Observe(cell, state, SessionId());
-}
-
 }  // namespace bramah::sim

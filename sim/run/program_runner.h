@@ -21,8 +21,6 @@ class ProgramRunner {
   MakeApplication ApplicationsOf(uint32_t cell, const v1::Plan& plan);
   // `cell` has reached this state, through a command of `session` if there is one.
   void Observe(uint32_t cell, const cell::Cell& state, SessionId session);
-  // A master of a forked `cell` serves this state.
-  void ObserveFork(uint32_t cell, const cell::Cell& state);
 
  private:
   ProgramWorld world_;

@@ -317,7 +317,7 @@ void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& v
   zookeeper_.AfterStep(view, effects);
   // The replay of entries follows only one side of a fork, and programs may read either.
   const bool serves_fork = programs_ != nullptr && lifecycle_.forked() && view.phase == replica::Phase::kServing;
-  if (serves_fork) programs_->ObserveFork(number_, *view.cell);
+  if (serves_fork) programs_->Observe(number_, *view.cell, SessionId());
 }
 
 void Run::Lift() {

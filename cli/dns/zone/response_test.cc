@@ -76,6 +76,15 @@ TEST_F(ResponseTest, TheNamesOfAFileThatWasNeverGoodAreNotDenied) {
   EXPECT_EQ(Ask("new.demo.test").code, "NXDOMAIN");
 }
 
+// An election creates its file empty, and then writes the value.
+TEST_F(ResponseTest, AVersionWithoutRecordsDoesNotDenyTheNamesOfABadOne) {
+  for (const char* const first : {"", "; no records yet\n"}) {
+    Put("new", first);
+    zone_.Put("new", "@ A 192.0.2\napi A 192.0.2.8");
+    for (const char* const name : {"new.demo.test", "api.new.demo.test"}) EXPECT_EQ(Ask(name).code, "SERVFAIL") << name;
+  }
+}
+
 TEST_F(ResponseTest, FollowsAliasesWithinTheZone) {
   Put("+aliases", "www CNAME web.shop\nfar CNAME example.org.\nlost CNAME nothing\nping CNAME pong\npong CNAME ping");
   EXPECT_THAT(Ask("www.demo.test").answers,

@@ -29,7 +29,7 @@ Zone::Zone(Name apex) : apex_(std::move(apex)) {
 std::vector<BadLine> Zone::Put(const std::string& path, std::string_view contents) {
   RecordFile file = ParseRecordFile(apex_, path, contents);
   if (!file.problems.empty()) {
-    bad_[path] = owners_.contains(path) ? std::nullopt : file.origin;
+    bad_[path] = HasRecords(path) ? std::nullopt : file.origin;
     return std::move(file.problems);
   }
   Remove(path);
@@ -48,6 +48,19 @@ void Zone::Remove(const std::string& path) {
   const auto file = owners_.extract(path);
   if (file.empty()) return;
   for (const Name& owner : file.mapped()) records_.erase({owner, path});
+}
+
+void Zone::DropEarlierRecords() {
+  for (const auto& [path, origin] : std::exchange(bad_, {})) {
+    Remove(path);
+    bad_[path] = ParseRecordFile(apex_, path, "").origin;
+  }
+}
+
+bool Zone::HasRecords(const std::string& path) const {
+  const auto file = owners_.find(path);
+  const auto owns_records = [&](const Name& owner) { return !records_.at({owner, path}).empty(); };
+  return file != owners_.end() && std::ranges::any_of(file->second, owns_records);
 }
 
 bool Zone::IsInDoubt(const Name& name) const {

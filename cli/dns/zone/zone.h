@@ -23,6 +23,8 @@ class Zone {
   // Replaces what the file or directory at `path` contributes. If it has bad lines, returns them and keeps its earlier records.
   std::vector<BadLine> Put(const std::string& path, std::string_view contents);
   void Remove(const std::string& path);
+  // The files that have bad lines lose their earlier records.
+  void DropEarlierRecords();
 
   // Whether there is a file, a directory or a record at or below `name`.
   bool Exists(const Name& name) const;
@@ -37,6 +39,8 @@ class Zone {
   const Record& soa() const { return soa_; }
 
  private:
+  bool HasRecords(const std::string& path) const;
+
   Name apex_;
   Record soa_;
   std::map<std::pair<Name, std::string>, std::vector<Record>> records_;  // by owner and path

@@ -34,7 +34,8 @@ std::string AddressesIn(const sim::NodeState& file) {
   return absl::StrJoin(addresses, " ");
 }
 
-// Whether a file has given `answer` at the moment `oldest` or later. With a bad line, it gives the answers of earlier versions.
+// Whether a file has given `answer` at the moment `oldest` or later. With a bad line, it gives the answers of earlier versions,
+// unless a restore has undone them.
 bool FileGave(const std::vector<sim::NodeState>& states, uint64_t oldest, const std::string& answer, bool below) {
   bool bad_since = false;
   for (auto state = states.rbegin(); state != states.rend() && (state->to > oldest || bad_since); ++state) {
@@ -42,6 +43,7 @@ bool FileGave(const std::vector<sim::NodeState>& states, uint64_t oldest, const 
     bad_since = bad_since || bad;
     if (state->instance == 0 && state->to <= oldest) continue;
     if (answer == (state->instance == 0 ? "NXDOMAIN" : bad ? "SERVFAIL" : below ? "NODATA" : AddressesIn(*state))) return true;
+    if (state->restored && state->from <= oldest) break;
   }
   return false;
 }
@@ -63,8 +65,10 @@ class DnsServer : public Program {
  public:
   explicit DnsServer(const Setting& setting) : Program(setting) {
     Every(ZoneFollower::kTickEvery, [this] {
-      moments_.emplace_back(host_.Now(), history().moment());
+      ticks_.push_back({host_.Now(), world_.now(), history().moment()});
       follower_.Tick();
+      if (const absl::Status why = follower_.status(); std::exchange(told_, why) != why && !why.ok())
+        host_.Tell(absl::StrCat("cannot follow: ", why.message()));
       Check();
     });
   }
@@ -84,6 +88,12 @@ class DnsServer : public Program {
   }
 
  private:
+  struct Tick {
+    absl::Duration local;  // by the server's clock
+    Time real;
+    uint64_t moment;  // of the history
+  };
+
   // A probe that succeeds proves freshness as of the one before it, or of the start of its session [L10].
   void Probe(Session& session, const std::string& directory, const ZoneFollower::Probed& done) {
     ZoneFollower::Probe(session, directory, [this, done, sent_at = host_.Now()](const absl::StatusOr<Stat>& stat) {
@@ -100,12 +110,12 @@ class DnsServer : public Program {
     if (!follower_.usable()) return;
     Expect(world_, "dns.age", host_.Now() <= proven_at_ + kStaleFor, program_.client() + " serves without a recent probe");
     const absl::Duration oldest = host_.Now() - longest_lease_ - ZoneFollower::kTickEvery - kStaleFor;
-    while (moments_.size() > 1 && moments_[1].first <= oldest) moments_.pop_front();
-    const std::string outdated = FindWrong(moments_.front().second);
+    while (ticks_.size() > 1 && ticks_[1].local <= oldest) ticks_.pop_front();
+    const std::string outdated = FindWrong(ticks_.front().moment);
     const std::string untrue = outdated.empty() ? "" : FindWrong(0);
     Expect(world_, "dns.was_true", untrue.empty(), untrue + ", which nobody has written");
-    if (history().HasForkSince(moments_.front().second)) return world_.reporter->NotJudged("dns.age");
-    Expect(world_, "dns.age", outdated.empty(), outdated + ", which was replaced too long ago");
+    world_.reporter->JudgePeriod("dns.age", ticks_.front().real, world_.now(),
+                                 outdated.empty() ? "" : outdated + ", which was replaced too long ago");
   }
 
   // An answer that was not true at `oldest` or later.
@@ -138,9 +148,10 @@ class DnsServer : public Program {
   }
 
   absl::Duration proven_at_ = -absl::InfiniteDuration();
-  absl::Duration provable_at_ = proven_at_;                  // by the next probe
-  std::deque<std::pair<absl::Duration, uint64_t>> moments_;  // by its clock
+  absl::Duration provable_at_ = proven_at_;  // by the next probe
+  std::deque<Tick> ticks_;
   absl::Duration longest_lease_;
+  absl::Status told_;
   Subscription openings_ = keeper_.FollowSession([this](const std::shared_ptr<Session>&) { provable_at_ = host_.Now(); });
   ZoneFollower follower_{
       keeper_,

@@ -74,6 +74,14 @@ TEST_F(ProgramsTest, KeptPlansAreClean) {
     RunClean(sim::ParsePlan(TextOf(file.path())).value());
 }
 
+TEST_F(ProgramsTest, ADnsServerWhoseReadsLagNamesThatCause) {
+  if (!HasDns()) GTEST_SKIP() << "built without ldns";
+  bool named = false;
+  options_.timeline = [&](Time, const std::string& line) { named = named || line.find("reads of changed files") != line.npos; };
+  RunClean(sim::ParsePlan(TextOf("testdata/seeds/programs/new_directory_in_failovers.plan")).value());
+  EXPECT_TRUE(named);
+}
+
 TEST_F(ProgramsTest, AChangeReaches24DistantCopiesWithinASecond) {
   const std::vector<Duration> times = TimesToWrite(1, 8 * kSecond, TextOf("testdata/plans/fan_out.plan"));
   ASSERT_EQ(times.size(), 24U);

@@ -164,7 +164,9 @@ void TreeFollower::OnListed(const std::string& directory, const OutcomeView& lis
 void TreeFollower::OnChild(const std::string& name, const v1::ChildStat& child) {
   const Version listed(child.instance(), child.content_generation());
   const TreeCopy::Node* known = copy_->Peek(name);
-  const bool doubted = doubted_.erase(name) > 0;
+  // An older version than in the former session: the replicas were rolled back.
+  const bool went_back = !loaded_ && known != nullptr && !known->directory && listed < Version(known->instance, known->generation);
+  const bool doubted = doubted_.erase(name) > 0 || went_back;
   // Within one history, only a read gets ahead of a listing, and it never brings another instance.
   if (known != nullptr && known->instance != child.instance() && (known->directory || child.directory())) {
     Forget(name);
