@@ -84,6 +84,8 @@ void ConfigOptions::Take(const ConfigLine& line) {
     problems_.emplace(line.number, At(line.number, (line.key.empty() ? "" : line.key + ": ") + cause, remedy));
   };
   CLI::Option* const option = line.key.empty() ? nullptr : Find(line.key);
+  if (option == nullptr && verb_.get_option_no_throw("--" + line.key) != nullptr)
+    return refuse("unknown key", "pass --" + line.key + " on the command line instead");
   if (option == nullptr && !line.key.empty()) return refuse("unknown key", Nearest(line.key));
   if (!line.problem.empty()) return refuse(line.problem, "write KEY = VALUE, optionally with quotes around the value");
   const auto [first, is_first] = lines_.emplace(option, line.number);
@@ -206,6 +208,12 @@ int ConfigOptions::Refuse() const {
   return context_.json ? Report(context_, all) : all.exit_code;
 }
 
+// --endpoints overrules the cell of the environment, and a listed local cell overrules BRAMAH_ENDPOINTS.
+bool ConfigOptions::IsOverruled(const std::string& key) const {
+  if (key == "endpoints") return !context_.local.empty();
+  return (key == "local" || key == "proxies") && Find("endpoints")->count() > 0;
+}
+
 ConfigOptions::Setting ConfigOptions::Describe(const CLI::Option& option) const {
   Setting setting{option.get_single_name(), DefaultOf(option), "default", option.get_description()};
   const auto taken = taken_.find(&option);
@@ -216,7 +224,7 @@ ConfigOptions::Setting ConfigOptions::Describe(const CLI::Option& option) const 
   if (setting.key == "tls") setting.help = "Use mutual TLS with this certificate directory; see 'bramah cert --help'";
   if (option.count() == 0 && std::count(globals_.begin(), globals_.end(), option.get_name()) > 0) {
     const std::string variable = "BRAMAH_" + absl::AsciiStrToUpper(setting.key);
-    const char* const value = std::getenv(variable.c_str());
+    const char* const value = IsOverruled(setting.key) ? nullptr : std::getenv(variable.c_str());
     setting.value = value == nullptr ? "" : value;
     setting.origin = "environment, " + variable;
   }

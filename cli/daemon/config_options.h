@@ -25,6 +25,7 @@ class ConfigOptions {
 
   // Whether the verb is to do its work, as far as that is known while the command line is parsed. If not, no option is missing.
   bool serves() const { return !prints_ && problems_.empty(); }
+  bool prints() const { return prints_; }
 
   // To be called when all is parsed, with what is wrong with values that are well written. Tells every problem of the file, or
   // prints what is in force, and returns the exit code; nothing: the verb may go on.
@@ -47,6 +48,8 @@ class ConfigOptions {
   std::pair<size_t, Failure> Locate(const Failure& failure) const;
   Failure At(size_t line, const std::string& cause, const std::string& remedy) const;
   int Refuse() const;
+  // Whether another setting makes the environment variable of a global option void.
+  bool IsOverruled(const std::string& key) const;
   Setting Describe(const CLI::Option& option) const;
   int Print() const;
 

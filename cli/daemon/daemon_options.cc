@@ -26,7 +26,7 @@ void MakeDaemonVerb(CLI::App& verb, Context& context, std::function<int(const Da
   verb.add_flag("--plaintext", options->plaintext, "Allow unencrypted connections on non-loopback addresses");
   verb.callback([config, options, run = std::move(run), &context] {
     if (options->plaintext) setenv("BRAMAH_PLAINTEXT", "1", 1);  // as the global option does
-    context.json |= options->format() == LogFormat::kJson && config->serves();
+    context.json |= options->format() == LogFormat::kJson && !config->prints();
     context.offline = context.offline || !config->serves();
     context.run = [config, options, run] {
       const std::optional<int> code = config->Finish({});

@@ -145,7 +145,7 @@ TEST_F(ConfigOptionsTest, EveryProblemIsToldWithItsLine) {
                   "5: cell: line 1 already sets it; remove one of them",
                   "6: plaintext: 'perhaps' is neither true nor false; write plaintext = false, for example",
                   "7: '[server]' is not KEY = VALUE" + form,
-                  "8: partition-fd: unknown key; 'bramah server --print-config' lists them all",
+                  "8: partition-fd: unknown key; pass --partition-fd on the command line instead",
                   "9: rho-ppm: '010' has a leading zero and could be read as octal; write rho-ppm = 1000, for example",
                   "10: dir: '\"a' begins with \" and does not end with \"" + form,
                   "12: join: it conflicts with members in line 11; remove one of them"});

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <csignal>
+#include <filesystem>
 #include <fstream>
 #include <memory>
 #include <string>
@@ -108,6 +109,51 @@ TEST_F(DaemonsTest, EachIsConfiguredMonitoredAndSignalledAlike) {
     const std::vector<std::string> lines = absl::StrSplit(ended.err, '\n', absl::SkipEmpty());
     for (const std::string& line : lines) EXPECT_TRUE(nlohmann::json::accept(line)) << daemon->verb << ": " << line;
   }
+}
+
+TEST_F(DaemonsTest, ADnsServerReadsWhatARolledBackCellHolds) {
+  if (!HasDns()) GTEST_SKIP() << "built without ldns";
+  const std::string endpoint = TakePort();
+  const auto restart_from = [&](const std::string& directory) {
+    if (!servers_.empty()) {
+      servers_.back()->process().Signal(SIGTERM);
+      servers_.back()->Wait();
+      if (directory == "new") std::filesystem::copy(scratch_ + "/old", scratch_ + "/new");
+    }
+    StartOne({"--dir", scratch_ + "/" + directory, "--founding-wait", "0s"}, "solo", endpoint);
+  };
+  ASSERT_NO_FATAL_FAILURE(restart_from("old"));
+  ASSERT_EQ(Run({"put", "--parents", "/ls/local/dns/web", "@ A 192.0.2"}).code, 0);
+  ASSERT_NO_FATAL_FAILURE(restart_from("new"));
+  ASSERT_EQ(Run({"put", "/ls/local/dns/web", "@ A 192.0.2.1"}).code, 0);
+  const auto dns = StartBramah({"dns", "--zone", "a.test", "--from", "/ls/local/dns", "--listen", "127.0.0.1:0"}, environment_);
+  ASSERT_TRUE(WaitFor([&] { return dns->out().find("serving") != std::string::npos; })) << dns->err();
+  ASSERT_NO_FATAL_FAILURE(restart_from("old"));
+  EXPECT_TRUE(WaitFor([&] { return dns->err().find("/ls/local/dns/web:1: ") != std::string::npos; })) << dns->err();
+}
+
+TEST_F(DaemonsTest, APrintedConfigurationHasOnlyTheCellThatIsInForce) {
+  const std::string file = scratch_ + "/printed";
+  const Environment environment = {{"BRAMAH_CELLS", "cells"},
+                                   {"BRAMAH_LOCAL", "east"},
+                                   {"BRAMAH_ENDPOINTS", "127.0.0.1:1"},
+                                   {"BRAMAH_PROXIES", "127.0.0.1:2"}};
+  for (const auto& [option, kept, omitted] : {std::tuple{"--endpoints=127.0.0.1:3", "\nendpoints = \"127.0.0.1:3", "\n#proxies"},
+                                              std::tuple{"--local=west", "\nlocal = \"west", "\n#endpoints"},
+                                              std::tuple{"--timeout=1s", "\nlocal = \"east", "\n#endpoints"}}) {
+    const std::string printed = Bramah({"proxy", option, "--print-config"}, environment).out;
+    EXPECT_THAT(printed, testing::AllOf(HasSubstr(kept), HasSubstr(omitted)));
+    std::ofstream(file) << printed;
+    EXPECT_EQ(Bramah({"proxy", "--config", file, "--print-config"}).err, "") << option;
+  }
+}
+
+TEST_F(DaemonsTest, AKeyOfTheCommandLineAloneIsRefusedInTheLogFormat) {
+  std::ofstream(scratch_ + "/mirror.conf") << "log-format = json\nadopt = true\n";
+  const Finished refused = Bramah({"mirror", "--config", scratch_ + "/mirror.conf"});
+  EXPECT_EQ(refused.code, 78);
+  EXPECT_TRUE(nlohmann::json::accept(refused.err)) << refused.err;
+  EXPECT_THAT(refused.err, HasSubstr("pass --adopt on the command line"));
 }
 
 TEST_F(DaemonsTest, NoneKeepsAnUploadThatItRefuses) {
