@@ -11,10 +11,27 @@ namespace {
 constexpr uint64_t kRepeatedFreely = 512 << 10;
 constexpr uint64_t kRepeatedPercentMax = 30;
 
+// Merges the bytes from `begin` to `end` into `parts`, and returns how many of them are new.
+uint64_t AddPart(uint64_t begin, uint64_t end, std::map<uint64_t, uint64_t>& parts) {
+  uint64_t known = 0;
+  std::erase_if(parts, [&](const auto& part) {
+    if (part.second < begin || part.first > end) return false;
+    begin = std::min(begin, part.first);
+    end = std::max(end, part.second);
+    known += part.second - part.first;
+    return true;
+  });
+  parts[begin] = end;
+  return end - begin - known;
+}
+
 }  // namespace
 
 void TrafficChecker::Count(const v1::AppendRequest& append, Flow& flow) {
-  if (append.entries_size() > 0) flow.snapshot = flow.sent = 0;
+  if (append.entries_size() > 0) {
+    flow.snapshot = 0;
+    flow.sent.clear();
+  }
   uint64_t index = append.prev_index();
   for (const std::string& entry : append.entries()) (flow.entries[++index]++ == 0 ? flow.needed : flow.repeated) += entry.size();
 }
@@ -22,11 +39,10 @@ void TrafficChecker::Count(const v1::AppendRequest& append, Flow& flow) {
 void TrafficChecker::Count(const v1::SnapshotChunk& chunk, Flow& flow) {
   if (chunk.data().empty()) return;  // a heartbeat
   if (flow.snapshot == 0) flow.snapshot = chunk.last_index();
-  const uint64_t end = flow.snapshot == chunk.last_index() ? chunk.offset() + chunk.data().size() : chunk.offset();
-  const uint64_t fresh = end - std::clamp(flow.sent, chunk.offset(), end);
+  const bool first = flow.snapshot == chunk.last_index();
+  const uint64_t fresh = first ? AddPart(chunk.offset(), chunk.offset() + chunk.data().size(), flow.sent) : 0;
   flow.needed += fresh;
   flow.repeated += chunk.data().size() - fresh;
-  flow.sent = std::max(flow.sent, end);
 }
 
 void TrafficChecker::AfterStep(Time at, ReplicaId replica, const Effects& effects) {

@@ -24,7 +24,7 @@ class TrafficChecker {
     uint64_t needed = 0;  // bytes
     uint64_t repeated = 0;
     uint64_t snapshot = 0;                 // last index of the first one since the latest entry; 0: none
-    uint64_t sent = 0;                     // of that snapshot: up to which offset
+    std::map<uint64_t, uint64_t> sent;     // of that snapshot: the end of each part, by its offset; they are disjoint
     std::map<uint64_t, uint32_t> entries;  // by index: how often each was sent
   };
 

@@ -41,6 +41,13 @@ TEST_F(TrafficCheckerTest, ChunksAreRarelyRepeated) {
   EXPECT_EQ(Fired(), "liveness.traffic");
 }
 
+TEST_F(TrafficCheckerTest, ATransferThatResumesAndThenStartsOverRepeatsOnlyItsEnd) {
+  for (const uint64_t number : {5, 0, 1, 2, 3, 4, 5}) SendChunk(number);
+  EXPECT_EQ(Fired(), "");
+  for (const uint64_t number : {0, 1, 2}) SendChunk(number);
+  EXPECT_EQ(Fired(), "liveness.traffic");
+}
+
 TEST_F(TrafficCheckerTest, EntriesAreRarelyRepeated) {
   for (const uint64_t number : {0, 1, 1, 2, 2, 3}) SendEntry(number);
   EXPECT_EQ(Fired(), "");
