@@ -23,11 +23,12 @@ void MistakeChecker::Booted(Time at, ReplicaId replica, bool may_found) {
   Of(replica).may_found = may_found;
 }
 
-// Evidence that a crash overtakes is lost: the replica had no time to record it.
+// Evidence that a crash overtakes is lost: a copy had no time to record it, and a witness keeps it only in memory.
 void MistakeChecker::Crashed(ReplicaId replica) {
   Seen& seen = Of(replica);
   std::fill(seen.heard.begin(), seen.heard.end(), LogIndex());
   seen.witnesses_greeted.clear();
+  for (Seen& other : seen_) other.witnesses_greeted.erase(replica);
   seen.ready = seen.exposed = seen.met_cell = false;
 }
 

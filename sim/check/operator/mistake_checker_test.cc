@@ -74,6 +74,25 @@ TEST_F(MistakeCheckerTest, ARejectionByAReplicaThatKnowsNoCellIsNoEvidence) {
   EXPECT_EQ(Fired(), "");
 }
 
+TEST_F(MistakeCheckerTest, ARejectionByAWitnessThatHasRestartedIsNoEvidence) {
+  StartOnOlderCopy();
+  hello_.set_member(1);
+  checker_.Delivered(kR1, kR2, {MessageKind::kHello, &hello_});
+  checker_.Crashed(kR2);
+  Reject();
+  Vote();
+  EXPECT_EQ(Fired(), "");
+  EXPECT_EQ(checker_.fork(), "r1 votes: case 2, an older copy that no running replica can expose");
+}
+
+TEST_F(MistakeCheckerTest, EvidenceThatHasArrivedOutlastsItsWitness) {
+  StartOnOlderCopy();
+  Reject();
+  checker_.Crashed(kR2);
+  Vote();
+  EXPECT_EQ(Fired(), "operator.stale_stops");
+}
+
 TEST_F(MistakeCheckerTest, AWitnessMustRejectTheGreetingOfACopy) {
   StartOnOlderCopy();
   FakeReplica witness;

@@ -45,6 +45,14 @@ void CallChecker::Rechecked(SessionId session) {
   }
 }
 
+void CallChecker::BeganToClose(ProcessId master, SessionId session) {
+  const replica::ServerView* const server = ServerAt(world_, master);
+  for (ProcessId client = world_.replicas(); server != nullptr && client < world_.processes(); ++client) {
+    const client::ClientView* const view = ClientAt(world_, client);
+    if (view != nullptr && view->session == session) Of(client).closing = {session, server->term};
+  }
+}
+
 std::optional<std::string> CallChecker::Look(Duration opening_wait) {
   const std::optional<ProcessId> leader = LeaderOf(world_);
   const Term term = leader.has_value() ? ServerAt(world_, *leader)->term : Term();
@@ -119,7 +127,8 @@ std::optional<std::string> CallChecker::Judge(ProcessId client, ProcessId leader
   const replica::ServerView& master = *ServerAt(world_, leader);
   const client::ClientView& view = *ClientAt(world_, client);
   const bool recovers = master.phase != replica::Phase::kServing;
-  if (recovers || master.held_since != kNever || view.state != client::SessionState::kActive || view.reason != v1::END_UNKNOWN)
+  const bool closing = view.reason != v1::END_UNKNOWN || Of(client).closing == std::pair(view.session, master.term);
+  if (recovers || master.held_since != kNever || view.state != client::SessionState::kActive || closing)
     wait.lease = std::max(wait.lease, LapseTime(world_));
   // The client of a cell that a restore has replaced waits for that cell until its grace period ends.
   if (view.session && IncarnationOf(view.session) != master.configuration->incarnation())

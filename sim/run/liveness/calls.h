@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/run/liveness/health.h"
@@ -31,6 +32,8 @@ class CallChecker {
   void Crashed(ProcessId client) { Of(client) = {}; }
   // A command of the session was overtaken by other entries, and goes through the log again.
   void Rechecked(SessionId session);
+  // The session's calls now wait for its end, even if its client has not heard of that.
+  void BeganToClose(ProcessId master, SessionId session);
   // What is overdue now. `opening_wait`: of a restored cell.
   std::optional<std::string> Look(Duration opening_wait);
 
@@ -56,6 +59,7 @@ class CallChecker {
     std::deque<Unanswered> calls;  // oldest first; without those that wait for a lock, which takes as long as its holder likes
     Wait wait;
     Wait zookeeper;  // for the next response on any connection
+    std::pair<SessionId, Term> closing;  // by the master of that term
   };
 
   Client& Of(ProcessId client) { return clients_[client - world_.replicas()]; }

@@ -23,6 +23,11 @@ void MajorityChecker::Campaigned(ProcessId replica, Term term) {
   if (elections_.empty() || term > elections_.back().term) elections_.push_back({world_.now(), term});
 }
 
+void MajorityChecker::Committed(ProcessId replica) {
+  const replica::ServerView* const view = elections_.empty() ? nullptr : ServerAt(world_, replica);
+  if (view != nullptr && view->role == replica::Role::kLeader && view->term >= elections_.back().term) Restart();
+}
+
 void MajorityChecker::Disturbed(ProcessId replica) {
   if (campaigned_[replica]) Restart();
 }

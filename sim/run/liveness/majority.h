@@ -19,6 +19,8 @@ class MajorityChecker {
   MajorityChecker(const World& world, const Health& health);
 
   void Campaigned(ProcessId replica, Term term);
+  // The replica's commit index has advanced. A leader's term may begin and end between two looks.
+  void Committed(ProcessId replica);
   // A fault has struck the replica or one of its links. If it has campaigned, the elections begin anew.
   void Disturbed(ProcessId replica);
   // A leader has heard how much of its snapshot a follower has.

@@ -42,6 +42,8 @@ void LivenessPhase::Stepped(Time at, ProcessId process, const Node&, const Input
     if (event.kind == CoreEvent::kApplied && event.code == v1::RECHECK && LeaderOf(world_) == process)
       calls_.Rechecked(event.session);
     if (event.kind == CoreEvent::kBecameCandidate) majority_.Campaigned(process, event.term);
+    if (event.kind == CoreEvent::kCommitAdvanced) majority_.Committed(process);
+    if (event.kind == CoreEvent::kSessionClosing) calls_.BeganToClose(process, event.session);
   }
 }
 
