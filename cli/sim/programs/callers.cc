@@ -52,7 +52,8 @@ class Burst : public std::enable_shared_from_this<Burst> {
       if (self == nullptr) return;
       const absl::Status status = StatusIn(result);
       const std::string word = Explain(status).word;
-      self->unknown_ = self->unknown_ || word == "timed_out" || word == "unsupported" || absl::IsUnavailable(status);
+      const bool unanswered = word == "timed_out" || word == "unavailable" || absl::IsUnavailable(status);
+      self->unknown_ = self->unknown_ || unanswered || word == "unsupported";
       if (!right(result) && self->wrong_.empty())
         self->wrong_ = absl::StrCat(what, " has a wrong result: ", status.ok() ? "OK" : status.message());
       self->Close();
