@@ -32,7 +32,7 @@ bool Hindrances::LeadsToMaster(ProcessId replica) const {
 void Hindrances::Sent(Time at, MessageId id, ProcessId from, ProcessId to, MessageKind kind) {
   if ((world_->IsReplica(from) && world_->IsReplica(to)) || world_->IsStranger(from) || kind == MessageKind::kZkSegment) return;
   flights_.push_back({id, from, to, at});
-  if (world_->IsReplica(to) && !LeadsToMaster(to)) hindered_[from] = at;
+  if (world_->IsStranger(to) || (world_->IsReplica(to) && !LeadsToMaster(to))) hindered_[from] = at;
 }
 
 void Hindrances::Fared(Time at, MessageId id, MessageFate fate) {

@@ -1,6 +1,6 @@
 // Hindrances: when the world last stood between a client and a master. A client is hindered while no master holds a leader lease,
-// while it, a proxy or the master does not run, and whenever one of its messages is lost, is late or goes to a replica that
-// cannot name the master. Whether there has to be a master is for the liveness checkers to judge.
+// while it, a proxy or the master does not run, and whenever one of its messages is lost, is late, or goes to another cell
+// or to a replica that cannot name the master. Whether there has to be a master is for the liveness checkers to judge.
 #ifndef BRAMAH_SIM_CAUSES_HINDRANCES_H_
 #define BRAMAH_SIM_CAUSES_HINDRANCES_H_
 
