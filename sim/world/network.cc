@@ -208,7 +208,8 @@ void World::Refuse(ConnectionEnd dialler, bool silently) {
   frames_.Release(connections_.of(dialler).hello);
   const bool silent = silently || links_.IsCut(from, to);
   const Duration delay = silent ? kDialTimeout : links_.Delay(from, to, PacketKey(dialler.other(), 1));
-  TellDown(dialler, now_ + delay, CloseReason::kUnreachable);
+  const bool gives_up = IsReplica(to) && IsTooLate(links_, from, to, delay);
+  TellDown(dialler, now_ + (gives_up ? std::min(delay, 2 * kHandshakeLegMax) : delay), CloseReason::kUnreachable);
 }
 
 void World::OnUp(const Happening& what) {
