@@ -11,7 +11,7 @@ bool IsChecker(std::string_view id) {
 
 std::string_view TakeChecker(std::string& message, std::string_view otherwise) {
   for (const CheckerInfo& known : kCheckers) {
-    if (!message.starts_with(std::string(known.id) + ": ")) continue;
+    if (!message.starts_with(known.id) || message.compare(known.id.size(), 2, ": ") != 0) continue;
     message.erase(0, known.id.size() + 2);
     return known.id;
   }

@@ -347,8 +347,8 @@ bool Calls::FollowsChange(PendingMap::const_iterator read) const {
     const Handle* const handle = handles_.Find(HandleId(earlier.command.handle()));
     const std::string& unbound = earlier.left.empty() ? earlier.command.path() : earlier.left;
     const std::string& path = handle != nullptr ? handle->path : unbound;
-    if (!IsCellPath(path)) continue;
-    if (path == question.path() || IsBelow(path, question.path()) || IsBelow(question.path(), path)) return true;
+    const bool related = path == question.path() || IsBelow(path, question.path()) || IsBelow(question.path(), path);
+    if (related && IsCellPath(path)) return true;
   }
   return false;
 }
