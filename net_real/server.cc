@@ -59,7 +59,11 @@ replica::ServerConfig ConfigOf(const ServerOptions& options, const Limits& limit
   config.read_mode = options.quorum_reads ? replica::ReadMode::kQuorum : replica::ReadMode::kLease;
   config.zookeeper.sha1 = Sha1;
   config.zookeeper.superuser = options.superuser;
-  config.zookeeper.rate = limits.rate;
+  config.zookeeper.request_bytes_max = options.zookeeper_request_max;
+  config.zookeeper.timeout_min = options.zookeeper_timeout_min;
+  config.zookeeper.timeout_max = options.zookeeper_timeout_max;
+  config.zookeeper.allows_ttl = options.zookeeper_ttl;
+  config.zookeeper.built_on = options.built_on;
   config.zookeeper.version = options.version;
   config.zookeeper.directory = options.directory;
   config.zookeeper.port = ParseEndpoint(options.zookeeper).value_or(HostPort()).port;
@@ -203,7 +207,17 @@ class RealServer::Host : public Node {
   void Step(Time now, const Input& input, Effects& out) override {
     if (const auto* const down = std::get_if<ConnDown>(&input)) WarnOfUnknownHost(down->refusal);
     core_.Step(now, input, out, followed());
+    CompareWithCell();
     if (leaving_ && !core_.view().transferring) asio::post(io_, [this] { Shutdown(); });  // what it says now is sent before
+  }
+
+  // Once, when the replica has learnt the settings that its cell has recorded.
+  void CompareWithCell() {
+    const replica::ServerView& view = core_.view();
+    if (compared_ || !view.ready || !view.configured_at || options_.on_line == nullptr) return;
+    compared_ = true;
+    for (const Failure& unused : OverriddenOptions(options_, *view.configuration))
+      options_.on_line("warning: " + unused.cause + "; " + unused.remedy);
   }
 
   void WarnOfUnknownHost(const v1::Farewell* refusal) {
@@ -339,6 +353,7 @@ class RealServer::Host : public Node {
   std::optional<ZkPort> zookeeper_;
   bool listening_ = false;
   bool leaving_ = false;
+  bool compared_ = false;     // its options, with the cell's settings
   bool heard_chunk_ = false;  // the latest message of a leader was part of a snapshot
   v1::Hello hello_;
   Time log_asked_ = kNever;            // when the log was given what is in flight

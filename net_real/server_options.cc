@@ -5,6 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "core/api/path.h"
+#include "core/base/time_text.h"
 #include "net_real/base/endpoint.h"
 
 namespace bramah::net_real {
@@ -82,7 +83,36 @@ std::vector<Failure> ProblemsOfTimes(const ServerOptions& options) {
   if (options.rho_ppm < 0 || options.rho_ppm > 100'000) {
     problems.push_back(BadFlag("the clock rate error must be 0 to 100000 parts per million", "change --rho-ppm"));
   }
+  if (options.zookeeper_timeout_min < 200 * kMillisecond || options.zookeeper_timeout_max > 24 * 3600 * kSecond ||
+      options.zookeeper_timeout_min > options.zookeeper_timeout_max) {
+    problems.push_back(BadFlag("ZooKeeper's session timeouts must be from 200ms to 24h, and the minimum not above the maximum",
+                               "change --zookeeper-timeout-min or --zookeeper-timeout-max"));
+  }
+  if (options.zookeeper_request_max < 1'024 || options.zookeeper_request_max > 16 << 20) {
+    problems.push_back(BadFlag("the size of a ZooKeeper request must be limited to between 1024 and 16777216 bytes",
+                               "change --zookeeper-request-max"));
+  }
   return problems;
+}
+
+std::vector<Failure> OverriddenOptions(const ServerOptions& options, const v1::Configuration& cell) {
+  const ServerOptions defaults;
+  std::vector<Failure> overridden;
+  const auto compare = [&](const char* option, int64_t given, int64_t usual, int64_t recorded, const std::string& text) {
+    if (given == usual || given == recorded) return;
+    overridden.push_back(BadFlag(std::string(option) + " is ignored, because the cell has recorded " + text,
+                                 "omit the option, or choose the value with 'bramah snapshot restore'"));
+  };
+  compare("--election-min", options.election_min, defaults.election_min, cell.election_min_ns(),
+          TimeText(cell.election_min_ns()));
+  compare("--lease", options.lease, defaults.lease, cell.lease_ns(), TimeText(cell.lease_ns()));
+  compare("--rho-ppm", options.rho_ppm, defaults.rho_ppm, cell.rho_ppm(), std::to_string(cell.rho_ppm()));
+  if (options.heartbeat > cell.election_min_ns() / 2) {
+    overridden.push_back(BadFlag("--heartbeat is too long for the cell's election timeout of " +
+                                     TimeText(cell.election_min_ns()) + ", so a third of that is used",
+                                 "lower --heartbeat"));
+  }
+  return overridden;
 }
 
 std::optional<Failure> Validate(const ServerOptions& options) {

@@ -36,6 +36,11 @@ struct ServerOptions {
   std::string zookeeper;                   // endpoint for ZooKeeper clients; empty: none
   std::string zookeeper_plaintext;         // principal of those without a certificate, in any TLS mode; see ZkPort
   std::string version;                     // of the program, for ZooKeeper's four-letter words
+  std::string built_on = "1970-01-01 00:00 UTC";   // likewise
+  uint32_t zookeeper_request_max = (1 << 20) - 1;  // bytes, up to 16 MiB
+  Duration zookeeper_timeout_min = 4 * kSecond;    // of a session, as the next
+  Duration zookeeper_timeout_max = 40 * kSecond;
+  bool zookeeper_ttl = false;  // clients may create znodes with a TTL
 
   Duration heartbeat = 50 * kMillisecond;
   Duration election_min = 300 * kMillisecond;  // elections start after one to two of these; E_min of L1
@@ -61,8 +66,11 @@ struct ServerOptions {
 // Whether the flags make sense together; nothing if they do.
 std::optional<Failure> Validate(const ServerOptions& options);
 
-// The part of it that is about times and rates, each problem by itself.
+// The part of it that is about times, rates and sizes, each problem by itself.
 std::vector<Failure> ProblemsOfTimes(const ServerOptions& options);
+
+// The options that have no effect, or another one, in a cell with these settings. Options with their default values are left out.
+std::vector<Failure> OverriddenOptions(const ServerOptions& options, const v1::Configuration& cell);
 
 // Where it listens. REQUIRES: `listen` is set, or it is among the members.
 std::string ListenEndpoint(const ServerOptions& options);

@@ -97,6 +97,7 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
     dropped->set_value(log.dropped());
   };
   options.version = Version();
+  options.built_on = CommitDate();
   net_real::RealServer server(options);
   if (auto failure = server.Prepare()) return failure;
   Monitor monitor(options, [&server](Duration patience) { return server.Measure(patience); });
@@ -196,6 +197,14 @@ void AddServerVerb(CLI::App& app, Context& context) {
           [options](const std::string& text) { options->zookeeper_plaintext = Principal("--zookeeper-plaintext", text); },
           "Admit ZooKeeper clients without a certificate as this principal, even if the cell requires TLS")
       ->type_name("PRINCIPAL");
+  verb->add_option("--zookeeper-request-max", options->zookeeper_request_max,
+                   "Largest request of a ZooKeeper client in bytes, as jute.maxbuffer; up to 16777216")
+      ->capture_default_str()
+      ->type_name("N");
+  AddDuration(*verb, "--zookeeper-timeout-min", &options->zookeeper_timeout_min,
+              "Shortest session timeout of a ZooKeeper client");
+  AddDuration(*verb, "--zookeeper-timeout-max", &options->zookeeper_timeout_max, "Longest session timeout of a ZooKeeper client");
+  verb->add_flag("--zookeeper-ttl", options->zookeeper_ttl, "Let ZooKeeper clients create znodes with a TTL");
   auto grace = std::make_shared<uint32_t>(0);
   verb->add_option("--certificate-grace", *grace,
                    "Days for which replicas accept each other's expired certificates; logs a warning every hour")

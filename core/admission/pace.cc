@@ -124,6 +124,23 @@ void Pace::Answered(Time now, ConnId conn, size_t bytes) {
   if (owner != owners_.end()) Pay(now, bytes / kAnswerUnit, owner->second.account->second);
 }
 
+Time Pace::Charge(Time now, const std::string& principal, Time arrived) {
+  if (now >= tidied_at_ + kPeriod) Tidy(now);
+  Account& account = accounts_[principal];
+  Load& load = LoadOf(now, account);
+  ++load.requests;
+  Pay(now, 1, account);
+  const Time due = std::min(account.paid_until - kBurst, arrived + kWaitMax);
+  if (due <= now) return now;
+  ++load.slowed;
+  ++slowed_;
+  return due;
+}
+
+void Pace::Answered(Time now, const std::string& principal, size_t bytes) {
+  if (bytes >= kAnswerUnit) Pay(now, bytes / kAnswerUnit, accounts_[principal]);
+}
+
 Pace::Load& Pace::LoadOf(Time now, Account& account) {
   const int64_t period = now / kPeriod;
   if (account.load.period != period) account.before = std::exchange(account.load, {period, 0, 0});

@@ -52,6 +52,11 @@ class Pace {
   // `bytes` were answered on `conn`.
   void Answered(Time now, ConnId conn, size_t bytes);
 
+  // The same accounts for a caller that queues requests itself. Charges a request that arrived at `arrived`, and returns when it
+  // may go on: a second after its arrival at the latest.
+  Time Charge(Time now, const std::string& principal, Time arrived);
+  void Answered(Time now, const std::string& principal, size_t bytes);
+
   uint64_t slowed() const { return slowed_; }
   // Who asked most in the last seconds, the busiest first.
   std::vector<v1::PrincipalLoad> Busiest(Time now, size_t count) const;

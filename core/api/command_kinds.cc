@@ -66,7 +66,7 @@ constexpr std::array<CommandKindRow, kKindsMax> ByKind() {
 }
 
 constexpr uint64_t AllFeatures() {
-  uint64_t features = v1::FEATURE_LOCKS | v1::FEATURE_LEASES;  // of fields, not of kinds
+  uint64_t features = v1::FEATURE_LOCKS | v1::FEATURE_LEASES | v1::FEATURE_ZOOKEEPER_EXTRAS;  // of fields, not of kinds
   for (const CommandKindRow& row : kRows) features |= row.feature;
   return features;
 }

@@ -91,7 +91,7 @@ struct ConnDown {
 struct Writable {
   ConnId conn;
 };
-// `date_ms`: with a ZkSegment, the Unix time in milliseconds. Znodes record it, and nothing is decided by it.
+// `date_ms`: with a ZkSegment, the Unix time in milliseconds. Znodes record it, and only their TTLs run by it.
 struct Deliver {
   ConnId conn;
   Message message;

@@ -188,7 +188,7 @@ Saver Cell::SaverOf() const {
   uint32_t version = features_ != 0 ? kStateVersionOfFeatures : kStateVersion;
   if (changed) version = kStateVersionOfSecrets;
   if ((features_ & kFeaturesOfVersion13) != 0) version = kStateVersionOfLeases;
-  if (zookeeper_) version = kStateVersionOfZnodes;
+  if (zookeeper_) version = zookeeper_->has_extras() ? kStateVersionOfExtras : kStateVersionOfZnodes;
   out.U32(version);
   out.U32(incarnation_);
   out.U64(last_.value());

@@ -147,7 +147,7 @@ bool Cell::Load(std::string_view bytes) {
   ByteReader in(bytes);
   if (in.U32() != kStateMagic) return false;
   const uint32_t version = in.U32();
-  if (version < kStateVersion || version > kStateVersionOfZnodes) return false;
+  if (version < kStateVersion || version > kStateVersionOfExtras) return false;
   incarnation_ = in.U32();
   last_ = Take<Position>(in);
   time_ = static_cast<Time>(in.U64());
@@ -168,8 +168,9 @@ bool Cell::Load(std::string_view bytes) {
   sessions_ = session::SessionTable();
   if (!LoadNodes(in) || last_.value() < tree_.nodes().last().value() + reserved_) return false;  // the latter are free
   if (!LoadSessions(in) || !LoadDelays(in)) return false;
-  zookeeper_ = version == kStateVersionOfZnodes ? Box<zk::Store>(zk::Store()) : Box<zk::Store>();
-  if (zookeeper_ && !(Knows(v1::FEATURE_ZOOKEEPER) && zookeeper_->Load(in, last_))) return false;
+  zookeeper_ = version >= kStateVersionOfZnodes ? Box<zk::Store>(zk::Store()) : Box<zk::Store>();
+  if (zookeeper_ && !(Knows(v1::FEATURE_ZOOKEEPER) && zookeeper_->Load(in, last_, version == kStateVersionOfExtras)))
+    return false;
   return in.Finished() && Derive() && !CheckSavedState(ViewByInstance());
 }
 

@@ -144,7 +144,7 @@ void Raft::BeginRound(Context& ctx) {
   if (DecidesAlone(configuration(), options_.self)) CountRound(progress_[options_.self], round_);
   // Reads and writes begin rounds too. They put off the next heartbeat, but not the timer at which this leader steps down.
   if (HasLostQuorum(*this, ctx.now - confirmed_at_) || IsStalledByDisk(*this, ctx)) return;
-  ctx.out.Arm(TimerId::kHeartbeat, ctx.now + options_.heartbeat);
+  ctx.out.Arm(TimerId::kHeartbeat, ctx.now + HeartbeatInterval());
 }
 
 void Raft::CountRound(Progress& progress, uint64_t round) {

@@ -101,6 +101,10 @@ class Raft {
   // It is s + E_min / R, where s is when the latest round began that a majority has answered: no voter of these elects another
   // leader before [L1, A-09].
   Time AuthorityUntil() const { return authority_until_; }
+  // Of a leader: when the latest round began that a majority has confirmed; at first its election. No later leader precedes it.
+  Time confirmed_at() const { return confirmed_at_; }
+  // The interval of the options; a third of the election timeout if that interval exceeds half of it.
+  Duration HeartbeatInterval() const { return options_.heartbeat <= ElectionMin() / 2 ? options_.heartbeat : ElectionMin() / 3; }
 
   // Whether that member has all of this leader's log on its disk, and can be reached.
   bool HasAll(ReplicaId peer) const;

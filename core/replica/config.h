@@ -53,7 +53,7 @@ struct ServerConfig {
   uint64_t features = ~uint64_t{0};    // bits of v1::Feature that it may announce; a simulated earlier release has fewer
 
   // Raft timing, this replica's own. An election timeout is drawn from [election_min, 2 * election_min] of the configuration in
-  // force; REQUIRES heartbeat < election_min / 2.
+  // force. A heartbeat that is too slow for that is shortened.
   Duration heartbeat = 50 * kMillisecond;
   ElectionRules elections;
   uint32_t append_entries_max = 64;       // per message, >= 1

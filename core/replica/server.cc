@@ -131,7 +131,7 @@ void Server::State::OnClockRate(raft::Context& ctx, const ClockRate& rate) {
 void Server::State::Dispatch(raft::Context& ctx, const Input& input) {
   if (master.phase() != Phase::kNone) {
     MasterContext m = ForMaster(ctx);
-    master.NoticeStandstill(m);
+    if (const Duration pause = master.NoticeStandstill(m)) zookeeper.service().OnPause(ctx.now, pause);
   }
   if (const auto* done_input = std::get_if<DiskDone>(&input)) return OnDiskDone(ctx, *done_input);
   if (const auto* failed = std::get_if<DiskFailed>(&input)) return storage.OnDiskFailed(ctx.now, *failed, ctx.out);

@@ -64,7 +64,8 @@ void Server::State::AnswerClient(raft::Context& ctx, ConnId conn, const Accepted
 // It is this replica, or one that has been heard of lately, and since the connection to it broke, if it did.
 bool Server::State::KnowsMaster(Time now) const {
   if (raft.role() == raft::Role::kLeader) return master.taken_over() && !transfer.closed();
-  return raft.leader() && raft.heard_at() > leader_lost_at && now - raft.heard_at() <= kHeartbeatsMissed * config->heartbeat;
+  return raft.leader() && raft.heard_at() > leader_lost_at &&
+         now - raft.heard_at() <= kHeartbeatsMissed * raft.HeartbeatInterval();
 }
 
 // After the time of an election they may find more elsewhere: this replica may be cut off. One that is no member does not hear of

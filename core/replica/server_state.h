@@ -43,6 +43,14 @@ struct Server::State {
     bool HasLease() const override;
     uint64_t StartRound() override;
     uint64_t ConfirmedRound() const override;
+    bool has_extras() const override;
+    Duration authority_margin() const override;
+    bool LedRecently() const override;
+    Time ChargeRequest(const std::string& principal, Time arrived) override;
+    void ChargeResponse(const std::string& principal, size_t bytes) override;
+    bool HasRoom(SessionId session, uint64_t bytes) const override;
+    void BeginWrite(SessionId session, uint64_t bytes) override;
+    void EndWrite(SessionId session, uint64_t bytes) override;
     bool MayPropose() const override;
     Position Propose(SessionId session, int32_t xid, std::string_view transaction) override;
     MacKey secret() const override;

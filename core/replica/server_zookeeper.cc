@@ -51,9 +51,36 @@ zk::Followers Server::State::ZkReplica::followers() const {
   return followers;
 }
 
+// A restored cell waits a minute for the clients of its predecessor, which is too short for a longer session timeout.
 bool Server::State::ZkReplica::serves() const {
-  return s_.master.phase() == Phase::kServing && (s_.cell.features() & v1::FEATURE_ZOOKEEPER) != 0;
+  if (s_.master.phase() != Phase::kServing || (s_.cell.features() & v1::FEATURE_ZOOKEEPER) == 0) return false;
+  const Time opens_at = s_.raft.configuration().opens_at_ns();
+  const Duration longer = s_.config->zookeeper.timeout_max - 60 * kSecond;
+  return opens_at == 0 || longer <= 0 || ctx_.now >= s_.raft.WhenClusterTime(opens_at + longer);
 }
+
+bool Server::State::ZkReplica::has_extras() const { return (s_.cell.features() & v1::FEATURE_ZOOKEEPER_EXTRAS) != 0; }
+
+// Longer than a leader that commits entries stays without a majority.
+Duration Server::State::ZkReplica::authority_margin() const { return 2 * s_.raft.configuration().election_min_ns(); }
+
+bool Server::State::ZkReplica::LedRecently() const { return ctx_.now - s_.raft.confirmed_at() <= authority_margin(); }
+
+Time Server::State::ZkReplica::ChargeRequest(const std::string& principal, Time arrived) {
+  return s_.inbound.pace().Charge(ctx_.now, principal, arrived);
+}
+
+void Server::State::ZkReplica::ChargeResponse(const std::string& principal, size_t bytes) {
+  s_.inbound.pace().Answered(ctx_.now, principal, bytes);
+}
+
+bool Server::State::ZkReplica::HasRoom(SessionId session, uint64_t bytes) const {
+  return s_.master.writes().HasRoom(session, bytes);
+}
+
+void Server::State::ZkReplica::BeginWrite(SessionId session, uint64_t bytes) { s_.master.writes().BeginExternal(session, bytes); }
+
+void Server::State::ZkReplica::EndWrite(SessionId session, uint64_t bytes) { s_.master.writes().EndExternal(session, bytes); }
 
 bool Server::State::ZkReplica::HasLease() const {
   return s_.config->read_mode == ReadMode::kLease && ctx_.now < s_.raft.AuthorityUntil();
@@ -96,7 +123,8 @@ void Server::State::OnZkRelayUp(raft::Context& ctx, const ConnUp& up) {
     if (!refusal) refusal = OlderDirectory();
     SendFarewell(up.conn, up.peer->features(), refusal, ctx.out, EvidenceAbout(raft, peers, hello(), *up.peer));
   }
-  zookeeper.gateway().OnRelayUp(ZkReplica(*this, ctx).context(), refusal.reason);
+  const bool keeps_window = (up.peer->features() & hello().features() & v1::FEATURE_ZOOKEEPER_EXTRAS) != 0;
+  zookeeper.gateway().OnRelayUp(ZkReplica(*this, ctx).context(), refusal.reason, keeps_window);
 }
 
 void Server::State::SettleZooKeeper(raft::Context& ctx) {

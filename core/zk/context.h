@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/api/effects.h"
 #include "core/base/ids.h"
@@ -19,21 +20,27 @@ struct Options {
   // SHA-1, which the core does not link. Null: `digest` authentication fails.
   std::string (*sha1)(std::string_view bytes) = nullptr;
   std::string superuser;  // a principal that no ACL restricts; empty: none
-  uint32_t rate = 0;      // requests, and 4 KiB units of responses, per second and principal; 0: no limit
+
+  // Only those of the master count, and the log records what it made of them. The defaults hold until the cell has
+  // FEATURE_ZOOKEEPER_EXTRAS, unless they are less strict.
+  uint64_t request_bytes_max = kRequestBytesDefault;  // at most kRequestBytesMax
+  Duration timeout_min = kTimeoutMinMs * kMillisecond;
+  Duration timeout_max = kTimeoutMaxMs * kMillisecond;
+  bool allows_ttl = false;
 
   uint64_t window_bytes = kWindowBytes;
-  uint64_t turn_bytes = 2 << 20;  // of responses and events, after which the service lets the driver do other work
+  uint64_t link_window_bytes = kLinkWindowBytes;
+  uint64_t entry_bytes_max = 3 << 20;  // a longer transaction is proposed in parts of an eighth of this
+  uint64_t turn_bytes = 2 << 20;       // of responses and events, after which the service lets the driver do other work
   // Of the master's memory, for requests, unread responses and watches.
   uint64_t connection_bytes_max = 64 << 20;
   uint64_t all_bytes_max = 1 << 30;
   uint64_t response_bytes_max = 32 << 20;
-  // Of proposals that are not applied yet. One connection may have a quarter.
-  uint32_t proposals_max = 4'096;
-  uint64_t proposal_bytes_max = 32 << 20;
   Duration reap_every = 30 * kSecond;  // an empty container is deleted after one to two of these
 
   // For the four-letter words.
   std::string version;
+  std::string built_on = "1970-01-01 00:00 UTC";
   std::string directory;
   uint16_t port = 0;
   uint64_t connections_max = 0;
@@ -66,6 +73,15 @@ class Replica {
 
   virtual bool leads() const = 0;
   virtual Followers followers() const = 0;
+  // Whether the cell has FEATURE_ZOOKEEPER_EXTRAS.
+  virtual bool has_extras() const = 0;
+  // Whether a majority has confirmed this replica's latest leadership within the margin, so no other master began before that.
+  virtual Duration authority_margin() const = 0;
+  virtual bool LedRecently() const = 0;
+  // The rate limiter of both ports; see admission::Pace.
+  virtual Time ChargeRequest(const std::string& principal, Time arrived) = 0;
+  virtual void ChargeResponse(const std::string& principal, size_t bytes) = 0;
+
   // It is the master, and the cell has FEATURE_ZOOKEEPER. The rest REQUIRES that.
   virtual bool serves() const = 0;
   // Whether it may answer now without asking a majority [L1].
@@ -73,6 +89,10 @@ class Replica {
   // As in Raft.
   virtual uint64_t StartRound() = 0;
   virtual uint64_t ConfirmedRound() const = 0;
+  // The budget of writes in flight of both ports [D-65]. It starts anew with each mastership.
+  virtual bool HasRoom(SessionId session, uint64_t bytes) const = 0;
+  virtual void BeginWrite(SessionId session, uint64_t bytes) = 0;
+  virtual void EndWrite(SessionId session, uint64_t bytes) = 0;
   // False while leadership is being transferred [D-70].
   virtual bool MayPropose() const = 0;
   // Returns the position of the new entry. REQUIRES: MayPropose().
@@ -98,13 +118,14 @@ struct Origin {
   bool certified = false;
 };
 
-// A v1::ZkSegment, borrowed.
+// A v1::ZkSegment, whose data is borrowed.
 struct Segment {
   uint64_t stream = 0;
   std::string_view data = {};
   uint64_t consumed = 0;
   bool close = false;
   const Origin* open = nullptr;
+  std::vector<v1::SaslStep> sasl = {};
 };
 
 // Emits the segment as a message on `conn`.
@@ -115,6 +136,8 @@ class DropLog {
  public:
   // `reason`: cause, "; " and remedy.
   void Note(const Context& ctx, std::string_view address, std::string_view reason);
+  // Any other line about a client.
+  void Write(const Context& ctx, const std::string& text);
 
  private:
   Time quiet_until_ = INT64_MIN;

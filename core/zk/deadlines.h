@@ -1,5 +1,4 @@
-// Deadlines: when the master may expire each ZooKeeper session. A deadline is the timeout after the latest bytes of the client,
-// or after this master began, so it is never earlier than the client believes [L9].
+// Deadlines: when the master may expire each ZooKeeper session. A deadline is never earlier than the client believes [L9].
 #ifndef BRAMAH_CORE_ZK_DEADLINES_H_
 #define BRAMAH_CORE_ZK_DEADLINES_H_
 
@@ -13,20 +12,34 @@
 
 namespace bramah::zk {
 
+// For so long a session outlasts the bytes that a master sends it: its client's two thirds, and a sixth for their way.
+constexpr Duration PromiseOf(Duration timeout) { return timeout - timeout / 6; }
+
 class Deadlines {
  public:
-  // The session ends no sooner than `timeout` after `now`, and after each later Extend.
-  void Begin(SessionId session, Duration timeout, Time now) {
-    sessions_[session] = {timeout, now + timeout};
-    queue_.insert({now + timeout, session});
+  // The session ends no sooner than `at`, and than `timeout` after each later Extend. An earlier deadline stays in force.
+  void Begin(SessionId session, Duration timeout, Time at) {
+    const auto [known, is_new] = sessions_.insert({session, {timeout, at}});
+    known->second = {timeout, std::max(known->second.at, at)};
+    if (is_new) queue_.insert({at, session});
   }
   // Does nothing for a session that has lapsed or ended. `least`: counts instead of a shorter timeout.
   void Extend(SessionId session, Time now, Duration least = 0) {
     const auto found = sessions_.find(session);
     if (found != sessions_.end()) found->second.at = std::max(found->second.at, now + std::max(least, found->second.timeout));
   }
-  void ExtendAll(Time now) {
-    for (auto& [session, deadline] : sessions_) deadline.at = std::max(deadline.at, now + deadline.timeout);
+  // False for a session that has lapsed or ended.
+  bool ExtendTo(SessionId session, Time at) {
+    const auto found = sessions_.find(session);
+    if (found != sessions_.end()) found->second.at = std::max(found->second.at, at);
+    return found != sessions_.end();
+  }
+  // The master did not run for `pause`. Sessions for which that is long get it back, but no more, so dead ones still expire.
+  void Postpone(Time now, Duration pause) {
+    for (auto& [session, deadline] : sessions_) {
+      if (pause > deadline.timeout / 16)
+        deadline.at = std::max(deadline.at, std::min(deadline.at + pause, now + deadline.timeout));
+    }
   }
   void End(SessionId session) { sessions_.erase(session); }
 

@@ -11,7 +11,8 @@ namespace bramah::zk {
 void FrontEnd::OnSegment(const Context& ctx, ConnId conn, const v1::ZkSegment& message, int64_t date_ms) {
   service_.SetDate(date_ms);
   Segment segment{message.stream(), message.data(), message.consumed(), message.close()};
-  if (gateway_.IsRelay(conn)) return gateway_.ToClient(ctx, segment);
+  segment.sasl.assign(message.sasl().begin(), message.sasl().end());
+  if (gateway_.IsRelay(conn)) return gateway_.FromMaster(ctx, segment);
   if (!Owns(conn)) {
     const Origin origin{message.address(), message.principal(), message.certified()};
     if (message.open()) segment.open = &origin;
@@ -46,7 +47,7 @@ void FrontEnd::Settle(const Context& ctx) {
 }
 
 void FrontEnd::Resign(const Context& ctx) {
-  service_.Resign([&](ConnId link, const Segment& segment) { Emit(ctx, link, segment); });
+  service_.Resign(ctx, [&](ConnId link, const Segment& segment) { Emit(ctx, link, segment); });
 }
 
 }  // namespace bramah::zk

@@ -15,7 +15,7 @@ namespace bramah::zk {
 class FrontEnd {
  public:
   // `options` outlives it.
-  explicit FrontEnd(const Options* options) : options_(options), service_(options) {}
+  explicit FrontEnd(const Options* options) : options_(options), gateway_(options), service_(options) {}
 
   // Whether `conn` is a client's, or the gateway's connection to the master.
   bool Owns(ConnId conn) const { return gateway_.clients().contains(conn) || gateway_.IsRelay(conn); }

@@ -247,14 +247,178 @@ TEST_F(FrontEndTest, UnreadEventsCloseTheirConnection) {
   EXPECT_FALSE(cell_.IsOpen(deaf.conn));
 }
 
-TEST_F(FrontEndTest, TheRateOfAPrincipalDelaysOnlyItsRequests) {
-  cell_.options.rate = 10;
+TEST_F(FrontEndTest, TheRateOfAPrincipalDelaysItsRequestsForASecondAtMostAndNoPing) {
+  cell_.LimitRate(10);
   const Client eager = Open(HandshakeFrame(), {"127.0.0.1:1", "eager"});
-  for (int i = 0; i < 30; ++i) cell_.Send(eager.conn, Framed(1, OpCode::kPing));
-  EXPECT_EQ(Received(eager), "0 0 0 0 0 0 0 0 0 0");
-  EXPECT_EQ(Ask(Open(), Jute(OpCode::kPing)), "0");
+  const Client idle = Open(HandshakeFrame(), {"127.0.0.1:2", "eager"});
+  for (int i = 0; i < 30; ++i) cell_.Send(eager.conn, Framed(1, OpCode::kExists, "/x", false));
+  const size_t each = cell_.unread(eager.conn) / 10;
+  ASSERT_EQ(each, 20U) << "ten responses without a body";
+  EXPECT_EQ(Ask(idle, Jute(OpCode::kPing)), "0");
+  EXPECT_EQ(Ask(Open(), Jute(OpCode::kExists, "/", false)), "0");
+  cell_.Pass(500 * kMillisecond);
+  EXPECT_NEAR(cell_.unread(eager.conn), 15 * each, 2 * each);
   cell_.Pass(550 * kMillisecond);
-  EXPECT_EQ(Received(eager), "0 0 0 0 0");
+  EXPECT_EQ(cell_.unread(eager.conn), 30 * each);
+}
+
+TEST_F(FrontEndTest, WritesBeyondTheBudgetWaitInTheirOrder) {
+  const Client first = Open();
+  const Client second = Open();
+  cell_.writes_max = 0;
+  EXPECT_EQ(Ask(first, Create("/a")), "");
+  EXPECT_EQ(Ask(second, Create("/a/b")), "");
+  cell_.writes_max = 1;
+  cell_.Pass(100 * kMillisecond);
+  EXPECT_EQ(Received(first) + Received(second), "00");
+}
+
+// [L9]
+TEST_F(FrontEndTest, AClientThatOnlyReadsItsBacklogKeepsItsSession) {
+  const Client slow = Open();
+  ASSERT_EQ(Ask(slow, Create("/lock", 1, OpenAcl(), std::string(100'000, 'x'))), "0");
+  for (int i = 0; i < 100; ++i) cell_.Send(slow.conn, Framed(1, OpCode::kGetData, "/lock", false));
+  for (int second = 0; second < 20; ++second) {
+    cell_.Pass(kSecond);
+    cell_.Send(slow.conn, "", /*consumed=*/1'000);
+  }
+  EXPECT_TRUE(Exists("/lock"));
+  cell_.Pass(4'100 * kMillisecond);
+  EXPECT_FALSE(Exists("/lock"));
+}
+
+// [L9]
+TEST_F(FrontEndTest, EventsPromiseTheSessionButKeepNoSilentClientAlive) {
+  const Client silent = Open();
+  const Client writer = Open(HandshakeFrame(0, "", 40'000));
+  ASSERT_EQ(Ask(silent, Create("/lock", 1)), "0");
+  ASSERT_EQ(Ask(silent, Jute(OpCode::kAddWatch, "/lock", 0)), "0");
+  int heard_ms = 0;
+  int now_ms = 0;
+  for (; Exists("/lock") && now_ms < 60'000; now_ms += 100) {
+    Ask(writer, Jute(OpCode::kSetData, "/lock", "", -1));
+    if (!cell_.Read(silent.conn).empty()) heard_ms = now_ms;
+    cell_.Pass(100 * kMillisecond);
+  }
+  EXPECT_EQ(heard_ms, 2'000);
+  EXPECT_EQ(now_ms, 5'400) << "five sixths of the timeout later";
+  EXPECT_EQ(cell_.unread(silent.conn), 0U) << "withheld events do not come with the close";
+}
+
+TEST_F(FrontEndTest, WithheldEventsFollowTheNextPing) {
+  const Client late = Open();
+  ASSERT_EQ(Ask(late, Jute(OpCode::kExists, "/a", true)), "-101");
+  cell_.Pass(3 * kSecond);
+  ASSERT_EQ(Ask(Open(), Create("/a")), "0");
+  EXPECT_EQ(Received(late), "");
+  EXPECT_EQ(Ask(late, Jute(OpCode::kPing)), "1/a 0");
+}
+
+TEST_F(FrontEndTest, AMasterWithoutARecentMajoritySendsNothing) {
+  const Client client = Open();
+  cell_.confirmed = false;
+  EXPECT_EQ(Ask(client, Jute(OpCode::kPing)), "");
+  cell_.confirmed = true;
+  cell_.Pass(50 * kMillisecond);
+  EXPECT_EQ(Received(client), "0");
+}
+
+TEST_F(FrontEndTest, RepeatedPausesKeepNoDeadClientAlive) {
+  ASSERT_EQ(Ask(Open(), Create("/lock", 1)), "0");
+  for (int pause = 0; pause < 5; ++pause) {
+    EXPECT_EQ(Exists("/lock"), pause < 4) << pause;
+    cell_.Freeze(5 * kSecond);
+    cell_.Pass(kSecond);
+  }
+}
+
+TEST_F(FrontEndTest, TheRangeOfTimeoutsIsASettingOnceTheCellHasTheFeature) {
+  cell_.options.timeout_min = kSecond;
+  cell_.options.timeout_max = 90 * kSecond;
+  for (const bool extras : {false, true}) {
+    cell_.extras = extras;
+    EXPECT_EQ(Open(HandshakeFrame(0, "", 1)).timeout_ms, extras ? 1'000 : 4'000);
+    EXPECT_EQ(Open(HandshakeFrame(0, "", 999'000)).timeout_ms, extras ? 90'000 : 40'000);
+    EXPECT_EQ(cell_.store()->has_extras(), extras);
+  }
+}
+
+TEST_F(FrontEndTest, TheRequestSizeIsASettingOnceTheCellHasTheFeature) {
+  cell_.options.request_bytes_max = kRequestBytesMax;
+  const size_t most = kRequestBytesMax - Jute(1, Create("/big")).bytes.size();
+  for (const auto& [extras, bytes] : {std::pair(false, size_t{1} << 20), {true, most + 1}}) {
+    cell_.extras = extras;
+    const Client client = Open();
+    EXPECT_EQ(Ask(client, Create("/big", 0, OpenAcl(), std::string(bytes, 'x'))), "");
+    EXPECT_FALSE(cell_.IsOpen(client.conn));
+  }
+  EXPECT_EQ(Ask(Open(), Create("/big", 0, OpenAcl(), std::string(most, 'x'))), "0");
+  EXPECT_EQ(cell_.store()->tree().Find("/big")->data.size(), most);
+}
+
+TEST_F(FrontEndTest, AZnodeWithATtlGoesWhenItIsUnchangedAndChildless) {
+  cell_.options.allows_ttl = true;
+  const Client client = Open(HandshakeFrame(0, "", 40'000));
+  for (const char* path : {"/idle", "/written", "/parent"})
+    ASSERT_EQ(Ask(client, Jute(OpCode::kCreateTtl, path, "", OpenAcl(), 5, int64_t{1'000})), "0");
+  ASSERT_EQ(Ask(client, Create("/parent/child")), "0");
+  cell_.Pass(kSecond);
+  ASSERT_EQ(Ask(client, Jute(OpCode::kSetData, "/written", "", -1)), "0");
+  EXPECT_TRUE(Exists("/idle"));
+  cell_.Pass(50 * kMillisecond);
+  Ask(client, Jute(OpCode::kPing));
+  EXPECT_FALSE(Exists("/idle"));
+  EXPECT_TRUE(Exists("/written") && Exists("/parent"));
+  ASSERT_EQ(Ask(client, Jute(OpCode::kDelete, "/parent/child", -1)), "0");
+  EXPECT_FALSE(Exists("/parent"));
+}
+
+TEST_F(FrontEndTest, ATtlNeedsItsModeAndItsRange) {
+  cell_.options.allows_ttl = true;
+  const Client client = Open();
+  for (const auto& [mode, ttl] : {std::pair(5, int64_t{0}), {6, -1}, {5, int64_t{1} << 40}, {0, 1'000}, {1, 1'000}, {7, 1'000}})
+    EXPECT_EQ(Ask(client, Jute(OpCode::kCreateTtl, "/t", "", OpenAcl(), mode, ttl)), Code(Error::kBadArguments)) << mode << ttl;
+  EXPECT_EQ(Ask(client, Create("/t", 5)), Code(Error::kBadArguments));
+  cell_.extras = false;
+  EXPECT_EQ(Ask(client, Jute(OpCode::kCreateTtl, "/t", "", OpenAcl(), 5, int64_t{1})), Code(Error::kUnimplemented));
+}
+
+TEST_F(FrontEndTest, OnlyTheDriverGivesASaslIdentity) {
+  const Client ann = Open();
+  const Client impostor = Open();
+  v1::SaslStep step;
+  step.set_identity("ann");
+  cell_.Send(ann.conn, Framed(1, OpCode::kSasl), 0, &step);
+  ASSERT_EQ(Received(ann), "0");
+  cell_.Send(impostor.conn, Framed(1, OpCode::kSasl, step.SerializeAsString()));
+  EXPECT_EQ(cell_.Read(impostor.conn), Framed(1, int64_t{0}, 0, -1)) << "a null token, as from ZooKeeper without SASL";
+  EXPECT_NE(cell_.log().at(0).find("SASL"), std::string::npos);
+  for (const auto& [path, acl] : {std::pair("/named", AclOf("sasl", "ann")), {"/own", AclOf("auth", "")}}) {
+    ASSERT_EQ(Ask(ann, Create(path, 0, acl)), "0");
+    EXPECT_EQ(Ask(ann, Jute(OpCode::kGetData, path, false)), "0");
+    EXPECT_EQ(Ask(impostor, Jute(OpCode::kGetData, path, false)), Code(Error::kNoAuth));
+  }
+  cell_.extras = false;
+  EXPECT_EQ(Ask(ann, Create("/early", 0, AclOf("sasl", "ann"))), Code(Error::kInvalidAcl));
+}
+
+TEST_F(FrontEndTest, AFailedSaslExchangeClosesOnlyItsConnection) {
+  const Client client = Open();
+  v1::SaslStep step;
+  step.set_failed(true);
+  cell_.Send(client.conn, Framed(1, OpCode::kSasl), 0, &step);
+  EXPECT_EQ(Received(client), Code(Error::kAuthFailed));
+  EXPECT_FALSE(cell_.IsOpen(client.conn));
+  EXPECT_EQ(Open(HandshakeFrame(client.session, client.password)).session, client.session);
+}
+
+TEST_F(FrontEndTest, ANameThatIsNoUtf8IsRefusedAfterItsParentIsChecked) {
+  const Client client = Open();
+  for (const std::string name : {"caf\xe9", "\xa3", "cut\xe4\xb8", "\xc0\xaf"}) {
+    EXPECT_EQ(Ask(client, Create("/" + name)), Code(Error::kBadArguments));
+    EXPECT_EQ(Ask(client, Create("/missing/" + name)), Code(Error::kNoNode));
+  }
+  EXPECT_EQ(Ask(client, Create("/caf\xc3\xa9")), "0");
 }
 
 TEST_F(FrontEndTest, EachRequestNeedsItsOwnPermission) {
@@ -301,18 +465,19 @@ TEST_F(FrontEndTest, EachSchemeAdmitsItsOwnClientsAndTheSuperuser) {
   }
 }
 
-TEST_F(FrontEndTest, APersistentWatchTellsNothingOfWhatItsClientMayNotRead) {
+TEST_F(FrontEndTest, AWatchTellsNothingOfWhatItsClientMayNotRead) {
   const Client spy = Open();
   const Client writer = Open();
   ASSERT_EQ(Ask(spy, Jute(OpCode::kAddWatch, "/", 1)), "0");
+  ASSERT_EQ(Ask(spy, Jute(OpCode::kExists, "/secret", true)), "-101");
   ASSERT_EQ(Ask(writer, Create("/secret", 0, AclOf("ip", "10.0.0.1"))), "0");
   ASSERT_EQ(Ask(writer, Create("/public")), "0");
   EXPECT_EQ(Received(spy), "1/public");
 }
 
 TEST_F(FrontEndTest, WhatIsLeftOutAnswersUnimplemented) {
-  for (const Fields& request : {Jute(OpCode::kCreateTtl, "/t", "", OpenAcl(), 5, int64_t{1'000}),
-                                Jute(OpCode::kReconfig, "", "", "", int64_t{-1}), Jute(OpCode::kSasl, "")}) {
+  for (const Fields& request :
+       {Jute(OpCode::kCreateTtl, "/t", "", OpenAcl(), 5, int64_t{1'000}), Jute(OpCode::kReconfig, "", "", "", int64_t{-1})}) {
     const Client client = Open();
     EXPECT_EQ(Ask(client, request), Code(Error::kUnimplemented));
     EXPECT_TRUE(cell_.IsOpen(client.conn));

@@ -10,6 +10,7 @@ namespace {
 
 constexpr Duration kFirstBytesWithin = 10 * kSecond;
 constexpr Duration kRedialAfter = 20 * kMillisecond;
+constexpr size_t kIdleHeldBytes = 1 << 10;
 // Odd, as all that are dialled, and far from Raft's.
 constexpr uint64_t kFirstRelay = (uint64_t{1} << 62) + 1;
 
@@ -22,11 +23,16 @@ void Gateway::OnClientUp(const Context& ctx, ConnId conn, Origin origin) {
 std::string_view Gateway::FromClient(const Context& ctx, ConnId conn, const Segment& segment, Service& service) {
   Client& client = clients_.at(conn);
   client.meter.Receive(ctx.now, segment.data, traffic_);
-  if (client.deadline == kNever) {
-    Forward(ctx, {.stream = conn.value(), .data = segment.data, .consumed = segment.consumed}, service);
+  if (client.deadline == kNever && !relay_) {
+    Forward(ctx, {.stream = conn.value(), .data = segment.data, .consumed = segment.consumed, .sasl = segment.sasl}, service);
     return {};
   }
   client.held.append(segment.data);
+  if (client.deadline == kNever) {
+    ForwardHeld(ctx, client, {.stream = conn.value(), .consumed = segment.consumed, .sasl = segment.sasl}, service);
+    return {};
+  }
+  client.sasl.insert(client.sasl.end(), segment.sasl.begin(), segment.sasl.end());
   if (client.held.size() < kWordBytes || waiting_.contains(conn)) return {};
   const std::string_view first = std::string_view(client.held).substr(0, kWordBytes);
   if (IsWord(first)) return first;
@@ -36,8 +42,14 @@ std::string_view Gateway::FromClient(const Context& ctx, ConnId conn, const Segm
 }
 
 void Gateway::OnClientDown(const Context& ctx, ConnId conn, Service& service) {
-  if (clients_.at(conn).deadline == kNever) Forward(ctx, {.stream = conn.value(), .close = true}, service);
+  Client& client = clients_.at(conn);
+  if (client.deadline == kNever) ForwardHeld(ctx, client, {.stream = conn.value(), .close = true}, service);
   Forget(conn);
+}
+
+void Gateway::FromMaster(const Context& ctx, const Segment& segment) {
+  link_.Receive(segment, relay_, ctx.out);
+  ToClient(ctx, segment);
 }
 
 void Gateway::ToClient(const Context& ctx, const Segment& segment) {
@@ -52,6 +64,14 @@ void Gateway::ToClient(const Context& ctx, const Segment& segment) {
 void Gateway::Forward(const Context& ctx, const Segment& segment, Service& service) const {
   BRAMAH_CHECK(reaches_master_);
   relay_ ? Send(relay_, segment, ctx.out) : service.Receive(ctx, ConnId(), segment);
+}
+
+void Gateway::ForwardHeld(const Context& ctx, Client& client, Segment segment, Service& service) {
+  segment.data = std::string_view(client.held).substr(0, link_.Grant(segment.stream, client.held.size()));
+  const bool says_more = segment.consumed > 0 || segment.close || segment.open != nullptr || !segment.sasl.empty();
+  if (!segment.data.empty() || says_more) Forward(ctx, segment, service);
+  client.held.erase(0, segment.data.size());
+  if (client.held.empty() && client.held.capacity() > kIdleHeldBytes) client.held.shrink_to_fit();
 }
 
 void Gateway::SetDeadline(ConnId conn, Client& client, Time deadline) {
@@ -72,8 +92,12 @@ void Gateway::Forget(ConnId conn) {
   clients_.erase(conn);
 }
 
-void Gateway::OnRelayUp(const Context& ctx, std::string_view problem) {
+void Gateway::OnRelayUp(const Context& ctx, std::string_view problem, bool keeps_window) {
   reaches_master_ = problem.empty();
+  if (reaches_master_ && keeps_window) {
+    link_ = Link(options_->link_window_bytes);
+    Send(relay_, {}, ctx.out);  // which tells the master so
+  }
   if (reaches_master_) return;
   while (!waiting_.empty()) {
     drop_log_.Note(ctx, clients_.at(*waiting_.begin()).origin.address, problem);
@@ -95,6 +119,7 @@ void Gateway::LeaveMaster(const Context& ctx, Service* service) {
   for (const ConnId conn : routed) Close(ctx, conn);
   if (service != nullptr) service->OnLinkDown(ConnId());
   if (relay_) ctx.out.Close(std::exchange(relay_, ConnId()), CloseReason::kShutdown);
+  link_ = Link();
   master_ = ReplicaId();
   reaches_master_ = false;
 }
@@ -117,13 +142,17 @@ void Gateway::Settle(const Context& ctx, Service& service) {
   const bool deposed = route.term != term_ || (!relay_ && !ctx.replica.leads());
   if (master_ && (deposed || route.cut_off)) LeaveMaster(ctx, &service);
   if (!master_ && !waiting_.empty() && !route.cut_off) FindMaster(ctx, route);
-  while (!waiting_.empty() && reaches_master_ && route.master == master_) {
+  while (const uint64_t stream = link_.NextTurn()) {
+    const auto client = clients_.find(ConnId(stream));
+    if (client != clients_.end()) ForwardHeld(ctx, client->second, {.stream = stream}, service);
+  }
+  while (!waiting_.empty() && reaches_master_ && route.master == master_ && link_.has_room()) {
     const ConnId conn = *waiting_.begin();
     waiting_.erase(conn);
     Client& client = clients_.at(conn);
     SetDeadline(conn, client, kNever);
     SOMETIMES(ctx.out.probes(), kZkRelayed, static_cast<bool>(relay_));
-    Forward(ctx, {.stream = conn.value(), .data = std::exchange(client.held, {}), .open = &client.origin}, service);
+    ForwardHeld(ctx, client, {.stream = conn.value(), .open = &client.origin, .sasl = std::exchange(client.sasl, {})}, service);
   }
   while (!waiting_.empty() && route.cut_off) Close(ctx, *waiting_.begin());
   while (!deadlines_.empty() && deadlines_.begin()->first <= ctx.now) Close(ctx, deadlines_.begin()->second);

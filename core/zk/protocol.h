@@ -43,13 +43,21 @@ enum class OpCode : int32_t {
 inline constexpr int32_t kEventXid = -1;
 inline constexpr int32_t kSyncConnected = 3;  // the state that every event names
 
-// Of a request without its length: ZooKeeper's default jute.maxbuffer.
-inline constexpr size_t kRequestBytesMax = (1 << 20) - 1;
+// Of a request without its length: ZooKeeper's default jute.maxbuffer, and the most that a setting allows.
+inline constexpr size_t kRequestBytesDefault = (1 << 20) - 1;
+inline constexpr size_t kRequestBytesMax = 16 << 20;
 
 // Each end of a stream stops sending when so many of its bytes have not been reported as consumed, and reports what it has
 // consumed when that is a quarter of this [D-89]. Replicas of different releases must agree on it.
 inline constexpr size_t kWindowBytes = 256 << 10;
 constexpr bool IsWorthReporting(uint64_t consumed, uint64_t window = kWindowBytes) { return 4 * consumed >= window; }
+// A driver that has stopped reading its client reports any progress, because the master hears no pings meanwhile [L9].
+constexpr bool DriverReports(uint64_t consumed, uint64_t unconsumed, uint64_t window = kWindowBytes) {
+  return IsWorthReporting(consumed, window) || (consumed > 0 && unconsumed >= window);
+}
+
+// The same for all streams of one relay link together.
+inline constexpr size_t kLinkWindowBytes = 1 << 20;
 
 }  // namespace bramah::zk
 

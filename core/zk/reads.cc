@@ -81,7 +81,7 @@ Error Query::Dispatch(OpCode op) {
     case OpCode::kRemoveWatches: return FindWatches(op == OpCode::kRemoveWatches);
     case OpCode::kAuth: return Authenticate();
     case OpCode::kWhoAmI: return WhoAmI();
-    default: known_ = op == OpCode::kReconfig || op == OpCode::kSasl; return Error::kUnimplemented;
+    default: known_ = op == OpCode::kReconfig; return Error::kUnimplemented;
   }
 }
 
@@ -191,7 +191,7 @@ Error Query::FindWatches(bool remove) {
   return Error::kOk;
 }
 
-// A connection has its `ip` and `x509` identities from the start.
+// A connection has its `ip` and `x509` identities from the start, and gets a `sasl` one only by SASL.
 Error Query::Authenticate() {
   in_.Int();
   const std::optional<Scheme> scheme = SchemeNamed(in_.Text());
@@ -201,8 +201,8 @@ Error Query::Authenticate() {
     known_ = AddIdentity(Scheme::kDigest, id, scope_.identities);
   } else {
     const std::vector<AclEntry> identities = DecodeIdentities(scope_.identities);
-    known_ = scheme != Scheme::kDigest && std::any_of(identities.begin(), identities.end(),
-                                                      [&](const AclEntry& identity) { return identity.scheme == scheme; });
+    known_ = (scheme == Scheme::kIp || scheme == Scheme::kX509) &&
+             std::ranges::any_of(identities, [&](const AclEntry& identity) { return identity.scheme == scheme; });
   }
   return known_ ? Error::kOk : Error::kAuthFailed;
 }

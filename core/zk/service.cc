@@ -10,10 +10,14 @@ namespace bramah::zk {
 namespace {
 
 constexpr Duration kHandshakeWithin = 10 * kSecond;
+constexpr Duration kStepEveryMax = 500 * kMillisecond;
 
 }  // namespace
 
 void Service::Receive(const Context& ctx, ConnId link, const Segment& segment) {
+  // A replica that keeps a window begins with a segment about the link.
+  if (link && segment.stream == 0) links_.try_emplace(link, options_->link_window_bytes);
+  if (const auto known = links_.find(link); known != links_.end()) known->second.Receive(segment, link, ctx.out);
   const std::pair key(link, segment.stream);
   if (segment.open != nullptr && !streams_.contains(key)) {
     streams_[key] = latest_connection_ = latest_connection_.Next();
@@ -27,8 +31,14 @@ void Service::Receive(const Context& ctx, ConnId link, const Segment& segment) {
   const auto known = streams_.find(key);
   Connection* const connection = known == streams_.end() ? nullptr : Find(known->second);
   if (connection == nullptr) return;
-  connection->stream.Receive(segment);
-  if (!segment.data.empty()) deadlines_.Extend(connection->session, ctx.now);
+  // While its requests wait, its pings may be stuck behind them. That it reads the responses then shows that it lives.
+  const bool progresses = segment.consumed > 0 && connection->stream.Peek().has_value();
+  connection->stream.Receive(ctx.now, segment);
+  connection->sasl.insert(connection->sasl.end(), segment.sasl.begin(), segment.sasl.end());
+  if (!segment.data.empty() || progresses) {
+    connection->active_at = ctx.now;
+    deadlines_.Extend(connection->session, ctx.now);
+  }
   Wake(*connection);
   if (!segment.close) return;
   // A client may send closeSession and leave at once.
@@ -37,6 +47,7 @@ void Service::Receive(const Context& ctx, ConnId link, const Segment& segment) {
 }
 
 void Service::OnLinkDown(ConnId link) {
+  links_.erase(link);
   for (auto at = streams_.lower_bound({link, 0}); at != streams_.end() && at->first.first == link; ++at) {
     Close(*connections_.Find(at->second));
   }
@@ -88,7 +99,7 @@ void Service::Charge(const Context& ctx, Connection& connection) {
 }
 
 void Service::Settle(const Context& ctx, Outlet outlet) {
-  if (!ctx.replica.leads()) return Resign(outlet);
+  if (!ctx.replica.leads()) return Resign(ctx, outlet);
   if (!started_ && ctx.replica.serves()) Start(ctx);
   for (; !handshakes_.empty() && handshakes_.front().first <= ctx.now; handshakes_.pop_front()) {
     Connection* const late = Find(handshakes_.front().second);
@@ -102,6 +113,7 @@ void Service::Settle(const Context& ctx, Outlet outlet) {
     TellUntold(ctx);
     ExpireSessions(ctx);
     ReapContainers(ctx);
+    ReapExpired(ctx);
     WakeWaiting(ctx);
   }
   while (!ready_.empty() && MayRespond()) {
@@ -116,7 +128,7 @@ void Service::Settle(const Context& ctx, Outlet outlet) {
     for (auto proof = proofs_.rbegin(); proof != proofs_.rend() && proof->round == 0; ++proof) proof->round = round;
     if (round <= ctx.replica.ConfirmedRound()) return Settle(ctx, outlet);  // it is the only voter
   }
-  Flush(outlet, options_->turn_bytes);
+  Flush(ctx, outlet);
   next_turn_at_ = std::max(produced_, sent_) >= options_->turn_bytes ? ctx.now : kNever;
 }
 
@@ -132,52 +144,40 @@ void Service::WakeWaiting(const Context& ctx) {
   for (; !delayed_.empty() && delayed_.begin()->first <= ctx.now; delayed_.erase(delayed_.begin())) {
     if (Connection* const connection = Find(delayed_.begin()->second)) Wake(*connection);
   }
-  // In the order in which they stalled, and before all others.
-  for (size_t left = stalled_.size(); left > 0 && MayPropose(ctx); --left) {
+  // In the order in which they stalled, and before all others, until one stalls again.
+  for (size_t left = stalled_.size(); left > 0; --left) {
     Connection* const connection = Find(stalled_.front());
     stalled_.pop_front();
     if (connection == nullptr) continue;
+    const uint64_t taken = connection->stream.popped();
     connection->stalled = false;
     Serve(ctx, *connection);
+    if (!connection->stalled || connection->stream.popped() > taken) continue;
+    stalled_.pop_back();
+    return stalled_.push_front(connection->id);
   }
 }
 
-void Service::Flush(Outlet outlet, uint64_t most) {
-  for (; !dirty_.empty() && sent_ < most; dirty_.pop_front()) {
-    const ConnectionId id = dirty_.front();
-    Connection& connection = *connections_.Find(id);
-    connection.dirty = false;
-    const bool closed = connection.stage == Stage::kClosed;
-    const uint64_t before = connection.stream.bytes();
-    connection.stream.Flush(closed, [&](const Segment& segment) {
-      sent_ += segment.data.size();
-      outlet(connection.link, segment);
-    });
-    const uint64_t freed = std::min(connection.charged, before - connection.stream.bytes());
-    BRAMAH_CHECK(bytes_ >= freed);
-    connection.charged -= freed;
-    bytes_ -= freed;
-    if (!closed) continue;
-    streams_.erase({connection.link, connection.stream.number()});
-    connections_.Remove(id);
-  }
-}
-
-void Service::Resign(Outlet outlet) {
+void Service::Resign(const Context& ctx, Outlet outlet) {
   for (const auto& [key, id] : streams_) Close(*connections_.Find(id));
-  Flush(outlet, UINT64_MAX);
+  while (!dirty_.empty()) FlushNextDirty(ctx, outlet);
   Service next(options_);
+  next.links_ = std::move(links_);
   next.dropped_ = dropped_;
   next.passwords_ = passwords_;
   next.date_ms_ = date_ms_;
   *this = std::move(next);
 }
 
+Duration Service::step_every() const {
+  return deadlines_.next() == kNever ? kNever : std::min(kStepEveryMax, options_->timeout_min / 8);
+}
+
 // While something is overdue, proposals are under way or leadership is being transferred, so steps follow anyway.
 Time Service::due() const {
   const Time handshake = handshakes_.empty() ? kNever : handshakes_.front().first;
   const Time delayed = delayed_.empty() ? kNever : delayed_.begin()->first;
-  const Time tick = deadlines_.next() == kNever ? kNever : awake_at_ + kStandstill / 2;
+  const Time tick = deadlines_.next() == kNever ? kNever : awake_at_ + step_every();
   return std::min({next_turn_at_, handshake, delayed, tick, overdue_ ? kNever : std::min(deadlines_.next(), reap_at_)});
 }
 

@@ -8,7 +8,7 @@
 // Turns [D-93]. A few requests can call for gigabytes of responses and events. The service produces and sends only so much in one
 // turn, then waits for its timer, so that the driver runs Raft's timers and connections in between.
 //
-// Files: service.cc (connections), service_requests.cc, service_sessions.cc.
+// Files: service.cc (connections), service_requests.cc, service_sessions.cc, service_output.cc, service_reaping.cc.
 #ifndef BRAMAH_CORE_ZK_SERVICE_H_
 #define BRAMAH_CORE_ZK_SERVICE_H_
 
@@ -27,6 +27,7 @@
 #include "core/wire/wire.pb.h"
 #include "core/zk/context.h"
 #include "core/zk/deadlines.h"
+#include "core/zk/link.h"
 #include "core/zk/stream.h"
 #include "core/zk/watches.h"
 #include "core/zk/writes.h"
@@ -48,15 +49,19 @@ class Service {
   // A ZOOKEEPER entry was applied; or a CLOSE_SESSION.
   void OnApplied(const Context& ctx, const Result& result);
   void OnEvicted(SessionId session);
+  // The replica did not run for so long, until now.
+  void OnPause(Time now, Duration pause);
   // The timer has fired.
   void BeginTurn() { produced_ = sent_ = 0; }
   // Once at the end of a step.
   void Settle(const Context& ctx, Outlet outlet);
-  // Leadership is gone: sends the responses that are ready, closes all connections and forgets everything.
-  void Resign(Outlet outlet);
+  // Leadership is gone: sends the responses that are ready and fresh, closes all connections and forgets them.
+  void Resign(const Context& ctx, Outlet outlet);
 
   // When Settle has something to do without any other input.
   Time due() const;
+  // The longest interval between the steps that it asks for, so that a pause shows; kNever while there is no session.
+  Duration step_every() const;
   bool idle() const { return connections_.size() == 0 && !started_; }
   const Watches& watches() const { return watches_; }
   uint64_t dropped() const { return dropped_; }
@@ -64,9 +69,6 @@ class Service {
   void Describe(Time now, SessionId session, v1::SessionState& state) const;
 
  private:
-  // The service asks for a step twice as often, so after a longer gap the master was held up itself.
-  static constexpr Duration kStandstill = kSecond;
-
   enum class Stage : uint8_t {
     kHandshake,  // its first request has not been taken
     kLogging,    // its handshake or its closeSession is in the log, and nothing behind that is taken
@@ -79,14 +81,18 @@ class Service {
     Origin origin;
     Stream stream;
     std::string identities;
+    std::vector<v1::SaslStep> sasl = {};  // for requests that have not been taken
     SessionId session = {};
+    Duration timeout = 0;      // that its client was told
+    Time active_at = 0;        // when it last sent bytes, made progress, or was served
+    bool sessionless = false;  // its last response says that it has no session, so sending promises nothing
+    Time paid_at = kNever;     // when the rate limit lets its next request go on; kNever: that is not charged yet
     Stage stage = Stage::kHandshake;
     bool read_only_flag = false;
     bool ready = false;  // it is in ready_, as the next in theirs
     bool stalled = false;
     bool dirty = false;
     uint32_t proposals = 0;
-    uint64_t proposal_bytes = 0;
     uint64_t proven = 0;  // requests that end at or before this offset arrived before a round that is confirmed
     bool proving = false;
     uint64_t charged = 0;  // of bytes_
@@ -100,6 +106,8 @@ class Service {
     uint64_t bytes = 0;
     bool handshake = false;
     WriteRequest request = {};
+
+    SessionId share() const { return connection && !handshake ? session : SessionId(); }
   };
   // An applied entry whose events or response had no room in their turn.
   struct Untold {
@@ -123,14 +131,23 @@ class Service {
   void Charge(const Context& ctx, Connection& connection);
   void MarkDirty(Connection& connection);
   void WakeWaiting(const Context& ctx);
-  // Until `sent_` has reached `most`.
-  void Flush(Outlet outlet, uint64_t most);
+
+  // ---- service_output.cc
+  // Until the turn ends.
+  void Flush(const Context& ctx, Outlet outlet);
+  void FlushNextDirty(const Context& ctx, Outlet outlet);
+  void FlushOne(const Context& ctx, Connection& connection, Outlet outlet);
+  // Extends the session for bytes that are sent now. False if none may be sent.
+  bool Promise(const Context& ctx, Connection& connection);
 
   // ---- service_requests.cc. Those that return a bool return false if the request has to wait.
   void Serve(const Context& ctx, Connection& connection);
   bool TakeRequest(const Context& ctx, Connection& connection, std::string_view frame);
-  bool MayPropose(const Context& ctx) const;
-  bool AwaitRoom(const Context& ctx, Connection& connection);
+  bool AwaitRate(const Context& ctx, Connection& connection, std::string_view frame);
+  void RespondToSasl(const Context& ctx, Connection& connection, int32_t xid);
+  // `share`: whose part of the write budget it takes; none: that of handshakes and the service itself.
+  bool MayPropose(const Context& ctx, SessionId share, uint64_t bytes) const;
+  bool AwaitRoom(const Context& ctx, Connection& connection, uint64_t bytes);
   // Whether this replica is known to have been the master since the next request arrived [D-03].
   bool AwaitProof(const Context& ctx, Connection& connection, std::string_view frame);
   Position Propose(const Context& ctx, SessionId session, std::string_view transaction, Proposal proposal);
@@ -148,8 +165,12 @@ class Service {
   void BeginTimeout(const Context& ctx, SessionId session);
   void FinishHandshake(const Context& ctx, Connection& connection, Error error);
   void ExpireSessions(const Context& ctx);
-  void ReapContainers(const Context& ctx);
   void Disconnect(SessionId session);
+
+  // ---- service_reaping.cc
+  void ReapContainers(const Context& ctx);
+  void ReapExpired(const Context& ctx);
+  Position ProposeReap(const Context& ctx, const std::vector<std::string>& paths);
 
   const Options* options_;
   bool started_ = false;
@@ -158,6 +179,7 @@ class Service {
 
   IdMap<ConnectionId, Connection> connections_;
   absl::btree_map<std::pair<ConnId, uint64_t>, ConnectionId> streams_;
+  std::map<ConnId, Link> links_;  // of the relaying replicas that keep a window
   absl::btree_map<SessionId, ConnectionId> connection_of_;
   ConnectionId latest_connection_;
   uint64_t bytes_ = 0;
@@ -170,10 +192,8 @@ class Service {
   std::deque<Proof> proofs_;                                // by round
   absl::btree_set<std::pair<Time, ConnectionId>> delayed_;  // by the rate limit
   std::deque<std::pair<Time, ConnectionId>> handshakes_;    // by their deadlines
-  std::map<std::string, Time> paid_until_;                  // by principal: the rate allows until then what it has asked for
 
   std::deque<Proposal> proposals_;
-  uint64_t proposal_bytes_ = 0;
   std::deque<Untold> untold_;
   uint64_t produced_ = 0;  // bytes in this turn, as the next
   uint64_t sent_ = 0;
@@ -184,7 +204,8 @@ class Service {
   bool overdue_ = false;  // a deadline or reap_at_ may have passed, but nothing can be proposed
   uint64_t passwords_ = 0;
   Time reap_at_ = kNever;
-  Position reap_upto_;  // containers that were empty after this entry go next
+  Position reap_upto_;    // containers that were empty after this entry go next
+  Position expiring_at_;  // the latest entry that deletes expired znodes
 };
 
 }  // namespace bramah::zk

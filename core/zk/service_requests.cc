@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/zk/reads.h"
 #include "core/zk/responses.h"
@@ -11,40 +12,62 @@
 namespace bramah::zk {
 namespace {
 
-constexpr size_t kRateUnitBytes = 4 << 10;
-constexpr Duration kRateBurst = kSecond;  // what nobody asked for is saved up so long
 constexpr Duration kRateDelayMin = kMillisecond;
 constexpr uint64_t kEventCostBytes = 256;  // finding its watchers, and each of them, counts so much of a turn
+
+// Returns the position of the last part [D-104].
+Position ProposeInParts(const Context& ctx, SessionId session, int32_t xid, std::string_view transaction, size_t part_bytes) {
+  ctx.out.probes().Reach(ProbeId::kZkWriteInParts);
+  Position position;
+  for (size_t at = 0; at < transaction.size(); at += part_bytes) {
+    Transaction part{.kind = Transaction::kPart, .part = transaction.substr(at, part_bytes)};
+    if (at == 0) part.place |= Transaction::kFirstPart;
+    if (at + part_bytes >= transaction.size()) part.place |= Transaction::kLastPart;
+    position = ctx.replica.Propose(session, xid, Encoded(part));
+  }
+  return position;
+}
 
 }  // namespace
 
 void Service::Serve(const Context& ctx, Connection& connection) {
-  const Duration cost = options_->rate == 0 ? 0 : kSecond / options_->rate;
-  Time& paid_until = paid_until_.try_emplace(connection.origin.principal, INT64_MIN).first->second;
-  paid_until = std::max(paid_until, ctx.now - kRateBurst);
   while (connection.stage == Stage::kHandshake || connection.stage == Stage::kOpen) {
     const std::optional<std::string_view> frame = connection.stream.Peek();
     if (connection.stream.malformed() && connection.proposals == 0) {
       return Drop(ctx, connection,
                   connection.stage == Stage::kOpen
-                      ? "it sent a request of 1 MiB or more; store less in a znode, and split large multis"
+                      ? absl::StrCat("it sent a request of more than ", connection.stream.request_bytes_max(),
+                                     " bytes; store less in a znode, split large multis, or raise --zookeeper-request-max")
                       : "it is not a ZooKeeper client, or uses TLS on a plaintext port; check its port and TLS settings");
     }
     SOMETIMES(ctx.out.probes(), kZkWindowFull, frame.has_value() && connection.stream.full());
     if (!frame.has_value() || connection.stream.full()) break;
-    if (paid_until > ctx.now) {
-      delayed_.insert({(paid_until / kRateDelayMin + 1) * kRateDelayMin, connection.id});
-      break;
-    }
     const uint64_t before = connection.stream.bytes();
-    const bool handshake = connection.stage == Stage::kHandshake;
-    if (!(handshake ? TakeHandshake(ctx, connection, *frame) : TakeRequest(ctx, connection, *frame))) break;
+    const bool taken = connection.stage == Stage::kHandshake
+                           ? TakeHandshake(ctx, connection, *frame)
+                           : AwaitRate(ctx, connection, *frame) && TakeRequest(ctx, connection, *frame);
+    if (!taken) break;
     connection.stream.Pop();
+    connection.paid_at = kNever;
+    connection.active_at = ctx.now;
     const uint64_t written = connection.stream.bytes() - before;
     produced_ += written;
-    paid_until += cost * static_cast<Duration>(1 + written / kRateUnitBytes);
+    ctx.replica.ChargeResponse(connection.origin.principal, written);
   }
   Charge(ctx, connection);
+}
+
+// What keeps or ends a session is free, as on the other port.
+bool Service::AwaitRate(const Context& ctx, Connection& connection, std::string_view frame) {
+  JuteReader header(frame);
+  header.Int();
+  const auto op = static_cast<OpCode>(header.Int());
+  if (op == OpCode::kPing || op == OpCode::kCloseSession) return true;
+  if (connection.paid_at == kNever)
+    connection.paid_at = ctx.replica.ChargeRequest(connection.origin.principal, connection.stream.arrived_at());
+  if (connection.paid_at <= ctx.now) return true;
+  delayed_.insert({(connection.paid_at / kRateDelayMin + 1) * kRateDelayMin, connection.id});
+  return false;
 }
 
 bool Service::TakeRequest(const Context& ctx, Connection& connection, std::string_view frame) {
@@ -54,8 +77,9 @@ bool Service::TakeRequest(const Context& ctx, Connection& connection, std::strin
   request.xid = in.Int();
   request.op = static_cast<OpCode>(in.Int());
   const bool writes = in.ok() && IsWrite(request.op);
-  if (writes && !AwaitRoom(ctx, connection)) return false;
-  const std::string_view transaction = writes ? encoder_.Encode(request, in, connection.identities, date_ms_) : "";
+  if (writes && !AwaitRoom(ctx, connection, frame.size())) return false;
+  const WriteRules rules{.ttl = options_->allows_ttl && ctx.replica.has_extras(), .sasl_acls = ctx.replica.has_extras()};
+  const std::string_view transaction = writes ? encoder_.Encode(request, in, connection.identities, date_ms_, rules) : "";
   if (!transaction.empty()) {
     if (request.op == OpCode::kCloseSession) connection.stage = Stage::kLogging;
     Propose(ctx, connection.session, transaction, {.connection = connection.id, .request = std::move(request)});
@@ -72,8 +96,10 @@ bool Service::TakeRequest(const Context& ctx, Connection& connection, std::strin
                         ctx.out.probes(), connection.id,        connection.session,    connection.identities};
   if (!in.ok()) {
     Drop(ctx, connection, "it sent a request without a header; check the client");
-  } else if (writes) {
+  } else if (writes || frame.size() > kRequestBytesDefault) {  // a larger read could hold up the master for too long
     Respond(request.xid, scope.zxid, out, [] { return Error::kMarshallingError; });
+  } else if (request.op == OpCode::kSasl) {
+    RespondToSasl(ctx, connection, request.xid);
   } else if (!RespondToRead(scope, request.xid, request.op, in, out)) {
     Drop(ctx, connection,
          request.op == OpCode::kAuth ? "its authentication failed; use the scheme 'digest', with at most 30 users"
@@ -82,17 +108,40 @@ bool Service::TakeRequest(const Context& ctx, Connection& connection, std::strin
   return true;
 }
 
-bool Service::MayPropose(const Context& ctx) const {
-  return started_ && untold_.empty() && ctx.replica.MayPropose() && proposals_.size() < options_->proposals_max &&
-         proposal_bytes_ < options_->proposal_bytes_max;
+// Without a step from the driver, that replica has no SASL. ZooKeeper then responds with a null token, and its clients give up.
+void Service::RespondToSasl(const Context& ctx, Connection& connection, int32_t xid) {
+  v1::SaslStep step;
+  if (connection.sasl.empty()) {
+    drop_log_.Write(ctx, "the ZooKeeper client at " + connection.origin.address +
+                             " asked for SASL, which its replica does not offer; set up SASL on every replica, or remove the "
+                             "client's JAAS section");
+  } else {
+    step = std::move(connection.sasl.front());
+    connection.sasl.erase(connection.sasl.begin());
+  }
+  const bool fails =
+      step.failed() || (!step.identity().empty() && !AddIdentity(Scheme::kSasl, step.identity(), connection.identities));
+  JuteWriter out = connection.stream.writer();
+  const size_t frame = out.BeginFrame();
+  out.Int(xid);
+  out.Long(0);  // as ZooKeeper's
+  out.Int(static_cast<int32_t>(fails ? Error::kAuthFailed : Error::kOk));
+  step.has_token() && !fails ? out.Text(step.token()) : out.Null();
+  out.EndFrame(frame);
+  if (!fails) return;
+  if (!step.failed()) return Drop(ctx, connection, "it has too many identities; authenticate as at most 30 users");
+  ++dropped_;  // its replica has logged the cause
+  Close(connection);
 }
 
-// A connection that has used up its own share is woken by its next response.
-bool Service::AwaitRoom(const Context& ctx, Connection& connection) {
-  if (4 * connection.proposals >= options_->proposals_max || 4 * connection.proposal_bytes >= options_->proposal_bytes_max)
-    return false;
-  if (MayPropose(ctx)) return true;
-  if (!std::exchange(connection.stalled, true)) stalled_.push_back(connection.id);
+bool Service::MayPropose(const Context& ctx, SessionId share, uint64_t bytes) const {
+  return started_ && untold_.empty() && ctx.replica.MayPropose() && ctx.replica.HasRoom(share, bytes);
+}
+
+// A connection with writes in flight is woken by its next response.
+bool Service::AwaitRoom(const Context& ctx, Connection& connection, uint64_t bytes) {
+  if (MayPropose(ctx, connection.session, bytes)) return true;
+  if (connection.proposals == 0 && !std::exchange(connection.stalled, true)) stalled_.push_back(connection.id);
   return false;
 }
 
@@ -103,15 +152,16 @@ bool Service::AwaitProof(const Context& ctx, Connection& connection, std::string
 }
 
 Position Service::Propose(const Context& ctx, SessionId session, std::string_view transaction, Proposal proposal) {
-  BRAMAH_CHECK(MayPropose(ctx));
-  proposal.position = ctx.replica.Propose(session, proposal.request.xid, transaction);
+  BRAMAH_CHECK(started_ && ctx.replica.MayPropose());
   proposal.session = session;
   proposal.bytes = transaction.size();
-  proposal_bytes_ += proposal.bytes;
-  if (Connection* const connection = Find(proposal.connection)) {
-    ++connection->proposals;
-    connection->proposal_bytes += proposal.bytes;
+  if (transaction.size() <= options_->entry_bytes_max || !ctx.replica.has_extras()) {
+    proposal.position = ctx.replica.Propose(session, proposal.request.xid, transaction);
+  } else {
+    proposal.position = ProposeInParts(ctx, session, proposal.request.xid, transaction, options_->entry_bytes_max / 8 + 1);
   }
+  ctx.replica.BeginWrite(proposal.share(), proposal.bytes);
+  if (Connection* const connection = Find(proposal.connection)) ++connection->proposals;
   return proposals_.emplace_back(std::move(proposal)).position;
 }
 
@@ -120,8 +170,7 @@ void Service::OnApplied(const Context& ctx, const Result& result) {
   if (proposals_.empty() || proposals_.front().position != ctx.replica.applied()) return;
   Proposal proposal = std::move(proposals_.front());
   proposals_.pop_front();
-  BRAMAH_CHECK(proposal_bytes_ >= proposal.bytes);
-  proposal_bytes_ -= proposal.bytes;
+  ctx.replica.EndWrite(proposal.share(), proposal.bytes);
   if (proposal.handshake && result.error == Error::kOk)
     BeginTimeout(ctx, proposal.session ? proposal.session : SessionId(proposal.position.value()));
   deadlines_.End(result.ended);
@@ -146,9 +195,10 @@ bool Service::Tell(const Context& ctx, const Proposal& proposal, const Result& r
     Notify(ctx, result.changes[told]);
   }
   if (Connection* const connection = Find(proposal.connection)) {
-    BRAMAH_CHECK(connection->proposals > 0 && connection->proposal_bytes >= proposal.bytes);
+    BRAMAH_CHECK(connection->proposals > 0);
     --connection->proposals;
-    connection->proposal_bytes -= proposal.bytes;
+    connection->active_at = ctx.now;
+    connection->sessionless = static_cast<bool>(result.ended);
     JuteWriter out = connection->stream.writer();
     proposal.handshake ? FinishHandshake(ctx, *connection, result.error)
                        : RespondToWrite(proposal.request, proposal.position, result, out);
@@ -158,13 +208,13 @@ bool Service::Tell(const Context& ctx, const Proposal& proposal, const Result& r
   return true;
 }
 
-// A persistent watch is set without a permission, so each of its events needs one. A one-shot watch tells no more than `exists`.
+// A watch can be set without a permission, so each event needs one.
 void Service::Notify(const Context& ctx, const Change& change) {
   produced_ += kEventCostBytes;
-  for (const Watches::Hit& hit : watches_.Fire(change)) {
+  for (const ConnectionId watcher : watches_.Fire(change)) {
     produced_ += kEventCostBytes + change.path.size();
-    Connection* const connection = Find(hit.connection);
-    if (connection == nullptr || !(hit.once || Permits(change.acl.view(), kMayRead, connection->identities))) continue;
+    Connection* const connection = Find(watcher);
+    if (connection == nullptr || !Permits(change.acl.view(), kMayRead, connection->identities)) continue;
     JuteWriter out = connection->stream.writer();
     WriteEvent(change.kind, change.path, out);
     Charge(ctx, *connection);

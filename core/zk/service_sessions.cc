@@ -1,9 +1,8 @@
-// Sessions at the master: handshakes and expiry; and containers, which also end by its clock.
+// Sessions at the master: handshakes and expiry.
 #include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/bytes.h"
@@ -14,8 +13,6 @@
 namespace bramah::zk {
 namespace {
 
-constexpr size_t kReapBytesMax = 256 << 10;
-
 struct Handshake {
   int64_t seen_zxid = 0;
   uint32_t timeout_ms = 0;
@@ -24,11 +21,16 @@ struct Handshake {
   bool read_only_flag = false;
 };
 
-std::optional<Handshake> ReadHandshake(JuteReader in) {
+uint32_t GrantedTimeoutMs(int32_t asked_ms, const Options& options, bool extras) {
+  const int64_t granted = std::clamp<int64_t>(asked_ms, options.timeout_min / kMillisecond, options.timeout_max / kMillisecond);
+  return static_cast<uint32_t>(extras ? granted : std::clamp<int64_t>(granted, kTimeoutMinMs, kTimeoutMaxMs));
+}
+
+std::optional<Handshake> ReadHandshake(JuteReader in, const Options& options, bool extras) {
   Handshake handshake;
   in.Int();  // the version of the protocol, which ZooKeeper ignores too
   handshake.seen_zxid = in.Long();
-  handshake.timeout_ms = static_cast<uint32_t>(std::clamp<int64_t>(in.Int(), kTimeoutMinMs, kTimeoutMaxMs));
+  handshake.timeout_ms = GrantedTimeoutMs(in.Int(), options, extras);
   handshake.session = SessionId(static_cast<uint64_t>(in.Long()));
   handshake.password = in.Text();
   handshake.read_only_flag = !in.rest().empty();
@@ -50,12 +52,6 @@ bool MayResume(const Session& session, const Handshake& handshake, const Origin&
   return !session.certified || (origin.certified && origin.principal == session.principal);
 }
 
-std::string Encoded(const Transaction& transaction) {
-  std::string bytes;
-  Encode(transaction, bytes);
-  return bytes;
-}
-
 }  // namespace
 
 void Service::Start(const Context& ctx) {
@@ -65,18 +61,21 @@ void Service::Start(const Context& ctx) {
   reap_at_ = ctx.now + options_->reap_every;
   reap_upto_ = ctx.replica.applied();
   if (ctx.replica.store() == nullptr) return;
-  for (const auto& [id, session] : ctx.replica.store()->sessions())
-    deadlines_.Begin(id, session->timeout_ms * kMillisecond, ctx.now);
+  for (const auto& [id, session] : ctx.replica.store()->sessions()) {
+    // A predecessor may go on sending for its margin [L9].
+    const Duration timeout = session->timeout_ms * kMillisecond;
+    deadlines_.Begin(id, timeout, ctx.now + std::max(timeout, ctx.replica.authority_margin() + PromiseOf(timeout)));
+  }
 }
 
 bool Service::TakeHandshake(const Context& ctx, Connection& connection, std::string_view frame) {
   BRAMAH_CHECK(connection.stage == Stage::kHandshake && !connection.session);
-  const std::optional<Handshake> handshake = ReadHandshake(JuteReader(frame));
+  const std::optional<Handshake> handshake = ReadHandshake(JuteReader(frame), *options_, ctx.replica.has_extras());
   if (!handshake.has_value()) {
     Drop(ctx, connection, "its first request is not a ZooKeeper handshake; check the client and the port");
     return true;
   }
-  if (!AwaitRoom(ctx, connection)) return false;
+  if (!AwaitRoom(ctx, connection, frame.size())) return false;
   connection.read_only_flag = handshake->read_only_flag;
   const Store* const store = ctx.replica.store();
   const Session* const session = store == nullptr ? nullptr : store->sessions().Find(handshake->session);
@@ -112,7 +111,8 @@ void Service::BeginTimeout(const Context& ctx, SessionId session) {
   const bool opened = session.value() == ctx.replica.applied().value();
   if (!opened && deadlines_.Of(session) == kNever) return;
   BRAMAH_CHECK(ctx.replica.store()->sessions().Find(session) != nullptr);
-  deadlines_.Begin(session, ctx.replica.store()->sessions().Find(session)->timeout_ms * kMillisecond, ctx.now);
+  const Duration timeout = ctx.replica.store()->sessions().Find(session)->timeout_ms * kMillisecond;
+  deadlines_.Begin(session, timeout, ctx.now + timeout);
 }
 
 void Service::FinishHandshake(const Context& ctx, Connection& connection, Error error) {
@@ -122,8 +122,12 @@ void Service::FinishHandshake(const Context& ctx, Connection& connection, Error 
   const Session* const session = error == Error::kOk ? ctx.replica.store()->sessions().Find(connection.session) : nullptr;
   JuteWriter out = connection.stream.writer();
   WriteHandshake(session, connection.read_only_flag, out);
+  connection.sessionless = session == nullptr;
   if (session == nullptr) return Close(connection);
   connection.stage = Stage::kOpen;
+  connection.timeout = session->timeout_ms * kMillisecond;
+  const bool raised = options_->request_bytes_max > kRequestBytesDefault;
+  if (!raised || ctx.replica.has_extras()) connection.stream.SetRequestBytesMax(options_->request_bytes_max);
 }
 
 void Service::Disconnect(SessionId session) {
@@ -133,15 +137,16 @@ void Service::Disconnect(SessionId session) {
 
 void Service::OnEvicted(SessionId session) { Disconnect(session); }
 
+void Service::OnPause(Time now, Duration pause) {
+  if (pause > std::min(options_->timeout_min, kTimeoutMinMs * kMillisecond) / 16) deadlines_.Postpone(now, pause);
+}
+
 // The connection is closed first, so that no later request is answered as if it had extended the session.
 void Service::ExpireSessions(const Context& ctx) {
-  if (ctx.now - std::exchange(awake_at_, ctx.now) > kStandstill) deadlines_.ExtendAll(ctx.now);
-  for (overdue_ = true; MayPropose(ctx);) {
+  awake_at_ = ctx.now;
+  while (deadlines_.next() <= ctx.now && MayPropose(ctx, SessionId(), 1)) {
     const SessionId session = deadlines_.TakeLapsed(ctx.now);
-    if (!session) {
-      overdue_ = false;
-      return;
-    }
+    if (!session) continue;
     Disconnect(session);
     ctx.out.probes().Reach(ProbeId::kZkSessionExpired);
     CoreEvent& event = ctx.out.Event(CoreEvent::kSessionClosing);
@@ -150,25 +155,7 @@ void Service::ExpireSessions(const Context& ctx) {
     event.reason = ctx.replica.store()->sessions().Find(session)->evicted ? v1::END_BY_OPERATOR : v1::END_NO_KEEPALIVE;
     Propose(ctx, session, Encoded({.kind = Transaction::kEnd}), {});
   }
-}
-
-// One entry at a time, until none is left of those that have been empty for a whole period.
-void Service::ReapContainers(const Context& ctx) {
-  if (ctx.now < reap_at_ || !MayPropose(ctx)) return;
-  std::vector<std::string> paths;
-  size_t bytes = 0;
-  if (const Store* const store = ctx.replica.store()) {
-    for (auto id = store->empty_containers().begin(); id != store->empty_containers().end() && bytes < kReapBytesMax; ++id) {
-      const Znode& node = *store->tree().Find(*id);
-      if (node.pzxid <= reap_upto_) bytes += paths.emplace_back(store->tree().PathOf(node)).size();
-    }
-  }
-  const bool more = bytes >= kReapBytesMax;
-  reap_at_ = ctx.now + (more ? kSecond / 10 : options_->reap_every);
-  if (!more) reap_upto_ = ctx.replica.applied();
-  Transaction reap{.kind = Transaction::kReap};
-  for (const std::string& path : paths) reap.operations.push_back({.kind = Operation::kDelete, .path = path});
-  if (!paths.empty()) Propose(ctx, SessionId(), Encoded(reap), {});
+  overdue_ = deadlines_.next() <= ctx.now;
 }
 
 }  // namespace bramah::zk

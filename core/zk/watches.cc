@@ -1,7 +1,6 @@
 #include "core/zk/watches.h"
 
 #include <algorithm>
-#include <tuple>
 
 #include "core/base/check.h"
 #include "core/zk/store/path.h"
@@ -67,28 +66,26 @@ void Watches::RemoveAll(ConnectionId connection) {
   }
 }
 
-void Watches::Collect(std::string_view path, uint8_t kinds, std::vector<Hit>& hits) const {
+void Watches::Collect(std::string_view path, uint8_t kinds, std::vector<ConnectionId>& hits) const {
   const auto watchers = by_path_.find(path);
   if (watchers == by_path_.end()) return;
   for (const auto& [connection, set] : watchers->second) {
-    if ((set & kinds) != 0) hits.push_back({connection, (set & kinds & kOneShot) != 0});
+    if ((set & kinds) != 0) hits.push_back(connection);
   }
 }
 
-std::vector<Watches::Hit> Watches::Fire(const Change& change) {
-  std::vector<Hit> hits;
+std::vector<ConnectionId> Watches::Fire(const Change& change) {
+  std::vector<ConnectionId> hits;
   const uint8_t kinds = FiredBy(change.kind);
   Collect(change.path, kinds, hits);
-  for (const Hit& hit : hits) Remove(hit.connection, change.path, kinds & kOneShot);
+  for (const ConnectionId hit : hits) Remove(hit, change.path, kinds & kOneShot);
   if (recursive_ == 0 || (kinds & kRecursiveWatch) == 0) return hits;
   for (std::string_view above = change.path; above != "/";) {
     above = ParentOf(above);
     Collect(above, kRecursiveWatch, hits);
   }
-  std::sort(hits.begin(), hits.end(),
-            [](const Hit& a, const Hit& b) { return std::tie(a.connection, b.once) < std::tie(b.connection, a.once); });
-  hits.erase(std::unique(hits.begin(), hits.end(), [](const Hit& a, const Hit& b) { return a.connection == b.connection; }),
-             hits.end());
+  std::sort(hits.begin(), hits.end());
+  hits.erase(std::unique(hits.begin(), hits.end()), hits.end());
   return hits;
 }
 

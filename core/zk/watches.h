@@ -29,10 +29,6 @@ inline constexpr uint8_t kRecursiveWatch = 8;  // persistent, also below the pat
 
 class Watches {
  public:
-  struct Hit {
-    ConnectionId connection;
-    bool once = false;  // a one-shot watch is among those that fired
-  };
   struct Usage {
     size_t paths = 0;
     uint64_t bytes = 0;  // an estimate of the memory
@@ -45,7 +41,7 @@ class Watches {
   void RemoveAll(ConnectionId connection);
 
   // Who is to be told of the change, each once and in order. Removes the one-shot watches that fire.
-  std::vector<Hit> Fire(const Change& change);
+  std::vector<ConnectionId> Fire(const Change& change);
 
   Usage UsageOf(ConnectionId connection) const;
   size_t connections() const { return by_connection_.size(); }
@@ -59,7 +55,7 @@ class Watches {
     uint64_t bytes = 0;
   };
 
-  void Collect(std::string_view path, uint8_t kinds, std::vector<Hit>& hits) const;
+  void Collect(std::string_view path, uint8_t kinds, std::vector<ConnectionId>& hits) const;
 
   std::map<std::string, absl::btree_map<ConnectionId, uint8_t>, std::less<>> by_path_;
   absl::btree_map<ConnectionId, Owned> by_connection_;

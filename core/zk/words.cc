@@ -14,8 +14,12 @@ namespace {
 constexpr std::string_view kWords[] = {"conf", "cons", "envi", "isro", "mntr", "ruok", "srvr", "stat", "wchs"};
 constexpr size_t kClientsListedMax = 10'000;
 
-// Clients choose features by the number in front.
-std::string VersionOf(const Options& options) { return absl::StrCat("3.8.0-bramah, built on Bramah ", options.version); }
+// Clients choose features by the number in front. Tools expect only letters, digits, dots and hyphens there, and then a date.
+std::string VersionOf(const Options& options) {
+  std::string version = options.version;
+  std::ranges::replace(version, '+', '-');
+  return absl::StrCat("3.8.0-bramah-", version, ", built on ", options.built_on);
+}
 
 // To a microsecond.
 std::string AverageMilliseconds(const Traffic& traffic) {
@@ -103,9 +107,10 @@ std::string AnswerWord(std::string_view word, const Options& options, const Repl
     return absl::StrCat("Environment:\nzookeeper.version=", VersionOf(options), "\njava.version=0.0.0\nos.name=Linux\n");
   }
   if (word == "conf") {
-    return absl::StrCat("clientPort=", options.port, "\ndataDir=", options.directory, "\ntickTime=", kTimeoutMinMs / 2,
-                        "\nmaxClientCnxns=", options.connections_max, "\nminSessionTimeout=", kTimeoutMinMs,
-                        "\nmaxSessionTimeout=", kTimeoutMaxMs, "\nserverId=", replica.id().value(), "\n");
+    const int64_t least = options.timeout_min / kMillisecond;
+    return absl::StrCat("clientPort=", options.port, "\ndataDir=", options.directory, "\ntickTime=", least / 2,
+                        "\nmaxClientCnxns=", options.connections_max, "\nminSessionTimeout=", least,
+                        "\nmaxSessionTimeout=", options.timeout_max / kMillisecond, "\nserverId=", replica.id().value(), "\n");
   }
   if (!serves) return "This ZooKeeper instance is not currently serving requests\n";  // tools look for these words
   if (word == "cons") return ListOfClients(gateway);

@@ -1,9 +1,11 @@
 #include "core/zk/writes.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/wire/utf8.h"
 #include "core/zk/responses.h"
 #include "core/zk/store/acl.h"
 
@@ -12,6 +14,19 @@ namespace {
 
 // With a request of 1 MiB, an entry still fits into a frame of 4 MiB.
 constexpr size_t kAclsOfOneRequestMax = 1 << 20;
+// More than fit into 1 MiB. All are applied in one step, which must not outlast an election timeout.
+constexpr size_t kOperationsMax = 1 << 16;
+
+// ZooKeeper decodes a byte that is no UTF-8 as a character that no path may have, and so does this.
+std::string WithMalformedBytesForbidden(std::string_view path) {
+  std::string forbidden(path);
+  for (size_t at = 0; at < path.size();) {
+    const size_t length = Utf8Length(path.substr(at));
+    if (length == 0) forbidden[at] = '\x7f';
+    at += std::max<size_t>(length, 1);
+  }
+  return forbidden;
+}
 
 void ReadData(JuteReader& in, Operation& operation) {
   const std::optional<std::string_view> data = in.Buffer();
@@ -20,15 +35,20 @@ void ReadData(JuteReader& in, Operation& operation) {
 }
 
 // ZooKeeper makes a container only for its own opcode, whatever the mode says.
-void ReadCreateMode(OpCode op, JuteReader& in, Operation& operation) {
+void ReadCreateMode(OpCode op, JuteReader& in, bool allows_ttl, Operation& operation) {
   constexpr int32_t kContainerMode = 4;
-  constexpr int32_t kLastTtlMode = 6;
+  constexpr int32_t kSequentialTtlMode = 6;
   const int32_t mode = in.Int();
-  if (op == OpCode::kCreateTtl) in.Long();
-  if (mode < 0 || mode > kLastTtlMode) {
+  const int64_t ttl_ms = op == OpCode::kCreateTtl ? in.Long() : -1;
+  if (mode < 0 || mode > kSequentialTtlMode) {
     operation.refusal = Error::kBadArguments;
-  } else if (mode > kContainerMode || op == OpCode::kCreateTtl) {
+  } else if (mode > kContainerMode && !allows_ttl) {
     operation.refusal = Error::kUnimplemented;
+  } else if (mode > kContainerMode ? ttl_ms <= 0 || static_cast<uint64_t>(ttl_ms) > kTtlMaxMs : op == OpCode::kCreateTtl) {
+    operation.refusal = allows_ttl ? Error::kBadArguments : Error::kUnimplemented;
+  } else if (mode > kContainerMode) {
+    operation.flags |= Operation::kTtl | (mode == kSequentialTtlMode ? Operation::kSequential : 0);
+    operation.ttl_ms = static_cast<uint64_t>(ttl_ms);
   } else if (mode < kContainerMode) {
     operation.flags |= static_cast<uint8_t>(mode);
   } else if (op == OpCode::kCreateContainer) {
@@ -37,18 +57,22 @@ void ReadCreateMode(OpCode op, JuteReader& in, Operation& operation) {
 }
 
 // `auth` stands for all identities that the client has proven. False if there is none.
-bool AddOwnIdentities(std::string_view identities, uint8_t permissions, std::vector<AclEntry>& entries) {
+bool AddOwnIdentities(std::string_view identities, uint8_t permissions, bool sasl_acls, std::vector<AclEntry>& entries) {
   const size_t before = entries.size();
   for (const AclEntry& identity : DecodeIdentities(identities)) {
-    const bool proven = identity.scheme == Scheme::kDigest || identity.scheme == Scheme::kX509;
+    const bool proven =
+        identity.scheme == Scheme::kDigest || identity.scheme == Scheme::kX509 || (identity.scheme == Scheme::kSasl && sasl_acls);
     if (proven) entries.push_back({identity.scheme, permissions, identity.id});
   }
   return entries.size() > before;
 }
 
+bool IsCreate(OpCode op) {
+  return op == OpCode::kCreate || op == OpCode::kCreate2 || op == OpCode::kCreateContainer || op == OpCode::kCreateTtl;
+}
+
 void WriteResultOf(OpCode op, const Result::Part& part, JuteWriter& out) {
-  const bool creates = op == OpCode::kCreate || op == OpCode::kCreate2 || op == OpCode::kCreateContainer;
-  if (creates) out.Text(part.path);
+  if (IsCreate(op)) out.Text(part.path);
   if (op != OpCode::kCreate && op != OpCode::kDelete && op != OpCode::kCheck) WriteStat(part.stat, out);
 }
 
@@ -59,7 +83,7 @@ void WriteResultsOfMulti(const WriteRequest& request, const Result& result, Jute
       WritePartError(i < result.failed ? Error::kOk : i == result.failed ? result.error : Error::kRuntimeInconsistency, out);
       continue;
     }
-    WritePartHeader(op == OpCode::kCreateContainer ? OpCode::kCreate2 : op, out);
+    WritePartHeader(IsCreate(op) && op != OpCode::kCreate ? OpCode::kCreate2 : op, out);
     WriteResultOf(op, result.parts[i], out);
   }
   WritePartsEnd(out);
@@ -68,25 +92,26 @@ void WriteResultsOfMulti(const WriteRequest& request, const Result& result, Jute
 }  // namespace
 
 bool IsWrite(OpCode op) {
-  return op == OpCode::kCreate || op == OpCode::kCreate2 || op == OpCode::kCreateContainer || op == OpCode::kCreateTtl ||
-         op == OpCode::kDelete || op == OpCode::kSetData || op == OpCode::kSetAcl || op == OpCode::kMulti ||
+  return IsCreate(op) || op == OpCode::kDelete || op == OpCode::kSetData || op == OpCode::kSetAcl || op == OpCode::kMulti ||
          op == OpCode::kCloseSession;
 }
 
-std::string_view WriteEncoder::Encode(WriteRequest& request, JuteReader in, std::string_view identities, int64_t date_ms) {
+std::string_view WriteEncoder::Encode(WriteRequest& request, JuteReader in, std::string_view identities, int64_t date_ms,
+                                      WriteRules rules) {
   BRAMAH_CHECK(IsWrite(request.op));
+  rules_ = rules;
   transaction_.kind = request.op == OpCode::kCloseSession ? Transaction::kEnd : Transaction::kWrite;
   transaction_.date_ms = date_ms;
   transaction_.identities = identities;
   transaction_.operations.clear();
-  acls_.clear();
+  texts_.clear();
   acl_bytes_ = 0;
   while (request.op == OpCode::kMulti) {
     const auto op = static_cast<OpCode>(in.Int());
     const bool done = in.Bool();
     in.Int();
     if (done && in.ok()) break;
-    if (op == OpCode::kSetAcl || !ReadOperation(op, in)) return {};
+    if (op == OpCode::kSetAcl || request.parts.size() == kOperationsMax || !ReadOperation(op, in)) return {};
     request.parts.push_back(op);
   }
   if (request.op != OpCode::kMulti && request.op != OpCode::kCloseSession && !ReadOperation(request.op, in)) return {};
@@ -104,9 +129,10 @@ bool WriteEncoder::ReadOperation(OpCode op, JuteReader& in) {
     case OpCode::kCreateContainer:
     case OpCode::kCreateTtl:
       operation.kind = Operation::kCreate;
+      if (!IsUtf8(operation.path)) operation.path = texts_.emplace_front(WithMalformedBytesForbidden(operation.path));
       ReadData(in, operation);
       ReadAcl(in, operation);
-      ReadCreateMode(op, in, operation);
+      ReadCreateMode(op, in, rules_.ttl, operation);
       return in.ok() && acl_bytes_ <= kAclsOfOneRequestMax;
     case OpCode::kSetData:
       operation.kind = Operation::kSetData;
@@ -132,18 +158,18 @@ void WriteEncoder::ReadAcl(JuteReader& in, Operation& operation) {
     const std::string_view name = in.Text();
     const std::string_view id = in.Text();
     const std::optional<Scheme> scheme = SchemeNamed(name);
-    known = known && entries.size() < kAclEntriesMax;
+    known = known && entries.size() < kAclEntriesMax && (scheme != Scheme::kSasl || rules_.sasl_acls);
     if (known && scheme.has_value()) {
       entries.push_back({*scheme, permissions, id});
     } else {
-      known = known && name == "auth" && AddOwnIdentities(transaction_.identities, permissions, entries);
+      known = known && name == "auth" && AddOwnIdentities(transaction_.identities, permissions, rules_.sasl_acls, entries);
     }
   }
   std::optional<std::string> acl = known ? EncodeAcl(entries) : std::nullopt;
   if (!acl.has_value()) operation.refusal = Error::kInvalidAcl;
   if (!acl.has_value() || acl->empty()) return;
   acl_bytes_ += acl->size();
-  operation.acl = acls_.emplace_front(*std::move(acl));
+  operation.acl = texts_.emplace_front(*std::move(acl));
 }
 
 void RespondToWrite(const WriteRequest& request, Position zxid, const Result& result, JuteWriter& out) {

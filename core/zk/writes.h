@@ -23,19 +23,26 @@ struct WriteRequest {
 
 bool IsWrite(OpCode op);
 
+// What the cell and the master's settings allow a write.
+struct WriteRules {
+  bool ttl = false;
+  bool sasl_acls = false;
+};
+
 // Its memory is reused from request to request.
 class WriteEncoder {
  public:
   // Reads the body of `request` from `in`, and fills in its parts. Returns the encoded transaction, valid until the next call;
-  // empty if the body is malformed, or its ACLs make it too large for a log entry. REQUIRES: IsWrite(request.op).
-  std::string_view Encode(WriteRequest& request, JuteReader in, std::string_view identities, int64_t date_ms);
+  // empty if the body is malformed, or has too many operations or too large ACLs. REQUIRES: IsWrite(request.op).
+  std::string_view Encode(WriteRequest& request, JuteReader in, std::string_view identities, int64_t date_ms, WriteRules rules);
 
  private:
   bool ReadOperation(OpCode op, JuteReader& in);
   void ReadAcl(JuteReader& in, Operation& operation);
 
   Transaction transaction_;
-  std::list<std::string> acls_;  // that its operations refer to
+  WriteRules rules_;
+  std::list<std::string> texts_;  // ACLs and paths that its operations refer to
   size_t acl_bytes_ = 0;
   std::string bytes_;
 };

@@ -24,7 +24,7 @@ struct Limits {
   // clients together, of whom the one with most has to go. A replica may be behind by one large frame more.
   size_t unread = 8 << 20;
   size_t unread_in_all = 512 << 20;
-  // Instead of `unread`, on a connection that carries many clients: those of a proxy, or of a replica's ZooKeeper port.
+  // Instead of `unread`, on a connection that carries many clients: those of a proxy, or of release 0.3's ZooKeeper port.
   size_t unread_relayed = 1 << 30;
   // Until a machine that does not answer any more, not even to say that nobody is there, counts as gone.
   Duration vanished = 60 * kSecond;

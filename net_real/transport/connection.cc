@@ -193,7 +193,8 @@ void Connection::Queue(std::string_view frame) {
   CountUnread();
   if (unread() > kQueueBytesLow) was_full_ = true;
   const auto kind = static_cast<MessageKind>(frame.size() > kFrameHeaderBytes ? frame[kFrameHeaderBytes] : 0);
-  if (kind == MessageKind::kZkSegment || kind == MessageKind::kRelay) relays_ = true;
+  const bool windowed = (features_ & v1::FEATURE_ZOOKEEPER_EXTRAS) != 0;
+  if (kind == MessageKind::kRelay || (kind == MessageKind::kZkSegment && !windowed)) relays_ = true;
   const size_t most = relays_ ? share_->limits.unread_relayed : share_->limits.unread;
   if (unread() <= most + (TakesLargeFrames() ? kLargeFrameLengthMax : 0)) return;
   overflowed_ = true;

@@ -154,7 +154,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Time heard_at_ = 0;
   Time begun_at_ = 0;
   bool was_full_ = false;
-  bool relays_ = false;      // it has carried a ZkSegment or a Relay
+  bool relays_ = false;      // it has carried a Relay, or a ZkSegment without a link window
   bool overflowed_ = false;  // frames were dropped: nothing may follow them
 };
 

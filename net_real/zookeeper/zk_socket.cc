@@ -1,5 +1,7 @@
 #include "net_real/zookeeper/zk_socket.h"
 
+#include <netinet/tcp.h>
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -13,6 +15,7 @@ namespace {
 
 constexpr Duration kZkLinger = kSecond;
 constexpr size_t kZkIdleBytes = 16 << 10;  // room that an empty queue keeps
+constexpr int kZkUnsentBytesMax = 128 << 10;
 
 bool IsTransient(const std::error_code& error) { return error == asio::error::would_block || error == asio::error::interrupted; }
 
@@ -23,6 +26,8 @@ ZkSocket::ZkSocket(asio::io_context& io, asio::ip::tcp::socket socket, std::shar
   std::error_code ignored;
   socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
   socket_.non_blocking(true, ignored);
+  // Without it the kernel takes megabytes at once, and a slow reader shows no progress for as long.
+  setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &kZkUnsentBytesMax, sizeof(kZkUnsentBytesMax));
 }
 
 void ZkSocket::Start() {
@@ -81,6 +86,7 @@ void ZkSocket::Write() {
   std::error_code error;
   if (!out_.empty()) out_.erase(0, socket_.write_some(asio::buffer(out_), error));
   if (error && !IsTransient(error)) return asio::post(socket_.get_executor(), [self = shared_from_this()] { self->Fail(); });
+  ReportProgress();
   if (!out_.empty()) {
     writing_ = true;
     return socket_.async_wait(asio::ip::tcp::socket::wait_write, [self = shared_from_this()](std::error_code cancelled) {
@@ -90,8 +96,14 @@ void ZkSocket::Write() {
   }
   if (out_.capacity() > kZkIdleBytes) out_ = std::string();
   if (closed_) socket_.shutdown(asio::ip::tcp::socket::shutdown_send, error);
-  if (!zk::IsWorthReporting(unreported_)) return;
-  asio::post(socket_.get_executor(), [self = shared_from_this(), consumed = std::exchange(unreported_, 0)] {
+}
+
+// Encryption only adds bytes, so at least the difference has left.
+void ZkSocket::ReportProgress() {
+  const uint64_t consumed = unreported_ - std::min<uint64_t>(unreported_, out_.size());
+  if (!zk::DriverReports(consumed, unconsumed_)) return;
+  unreported_ -= consumed;
+  asio::post(socket_.get_executor(), [self = shared_from_this(), consumed] {
     if (!self->closed_) self->take_({}, consumed, false);
   });
 }

@@ -40,6 +40,7 @@ class ZkSocket : public std::enable_shared_from_this<ZkSocket> {
   void Read();
   void Deliver(std::string_view plain);
   void Write();
+  void ReportProgress();
   void Fail();
   void Release();
 

@@ -17,6 +17,7 @@ constexpr ExcuseInfo kExcuses[kExcuseCount] = {
      "acl.enforced/read event.order/read event.delivery handle.instance/read sequencer.fencing/read history.linearizable/read "
      "history.reply/read raft.authority_overlap raft.pre_vote raft.transfer/time raft.member_change/time cell.incarnation/time "
      "operator.founding/time operator.replacement zk.linearizable zk.session zk.lock_exclusion cause.session "
+     "zk.session/heard zk.lock_exclusion/heard "
      "cause.lock cause.refusal cause.timeout cause.feature liveness.majority liveness.stable",
      0, true},
     {"damaged_disk", "a stored bit of a replica has flipped", "cause.halt/corruption", 15},
@@ -26,6 +27,8 @@ constexpr ExcuseInfo kExcuses[kExcuseCount] = {
      "liveness.progress/recovery", 2},
     {"no_operator", "no client can run the maintenance: the plan has stopped all operators, or they run a service",
      "liveness.maintenance/operator", 7},
+    {"late_frame", "a ZooKeeper client trusts its session because of a frame that took more than a sixth of the timeout",
+     "zk.session/heard zk.lock_exclusion/heard", 2, true},
 };
 
 bool IsListed(Excuse excuse, std::string_view checker, bool any_clause) {

@@ -22,8 +22,9 @@ enum class Excuse : uint8_t {
   kLateSync,
   kLostQuorum,
   kNoOperator,
+  kLateFrame,
 };
-inline constexpr size_t kExcuseCount = 7;
+inline constexpr size_t kExcuseCount = 8;
 
 struct ExcuseInfo {
   std::string_view id;        // stable: "late_sync"

@@ -69,6 +69,7 @@ std::string_view MeaningOf(v1::Operation::Kind kind) {
     case v1::Operation::ZK_WATCH: return "as a ZooKeeper client: set or remove a persistent watch";
     case v1::Operation::ZK_LOCK: return "as a ZooKeeper client: take the lock at the znode, hold it for hold_ns, release it";
     case v1::Operation::ZK_RECONNECT: return "as a ZooKeeper client: write, abandon the connection, and resume after hold_ns";
+    case v1::Operation::ZK_BURST: return "as a ZooKeeper client: send many reads at once, and read slowly for hold_ns";
     case v1::Operation::ZK_CLOSE: return "as a ZooKeeper client: close the session";
     case v1::Operation::ZK_EVICT: return "end the ZooKeeper session of the client `of`";
     case v1::Operation::REPLACE: return "replace a dead member with a spare replica from `listed`";

@@ -30,7 +30,7 @@ enum OperatorDraw : uint64_t {
 constexpr std::array kStories = {Story::kUpgrade,  Story::kMoves,    Story::kAbsentFounder, Story::kRestore,     Story::kRestore,
                                  Story::kRollBack, Story::kRollBack, Story::kEmpty,         Story::kWrongMembers};
 // What the two earlier releases know.
-constexpr std::array<uint64_t, 2> kEarlierReleases = {0, v1::FEATURE_OPERATORS - 1};
+constexpr std::array<uint64_t, 3> kEarlierReleases = {0, v1::FEATURE_OPERATORS - 1, v1::FEATURE_ZOOKEEPER_EXTRAS - 1};
 constexpr uint32_t kLargeFileBytes = 48 << 10;
 
 Story DrawStory(Dice& dice) { return kStories.at(static_cast<size_t>(dice.In(0, kStories.size() - 1))); }
@@ -137,7 +137,7 @@ void AddUpgrade(Author& author, v1::Plan& plan) {
   for (const uint32_t id : author.Some(plan.replicas())) {
     v1::Release& release = *plan.add_release();
     release.set_process(EndpointOf(id));
-    release.set_features(kEarlierReleases.at(static_cast<size_t>(author.dice().In(0, 1))));
+    release.set_features(kEarlierReleases.at(static_cast<size_t>(author.dice().In(0, 2))));
     author.Act(v1::Fault::UPGRADE, id, author.During(10, 90));
   }
 }

@@ -74,7 +74,13 @@ inline bool IsOrder(v1::Operation::Kind kind) {
          kind == v1::Operation::BACKUP || kind == v1::Operation::ZK_EVICT || kind == v1::Operation::REPLACE;
 }
 // Whether the ZooKeeper client of a process carries out operations of this kind.
-inline bool IsOfZooKeeper(v1::Operation::Kind kind) { return kind >= v1::Operation::ZK_READ && kind <= v1::Operation::ZK_CLOSE; }
+inline bool IsOfZooKeeper(v1::Operation::Kind kind) {
+  return (kind >= v1::Operation::ZK_READ && kind <= v1::Operation::ZK_CLOSE) || kind == v1::Operation::ZK_BURST;
+}
+// The most reads of a ZK_BURST.
+inline constexpr uint64_t kZkBurstReadsMax = 100;
+// The Unix time in milliseconds at a simulated instant.
+inline int64_t DateAt(Time at) { return 1'700'000'000'000 + at / kMillisecond; }
 // The session timeout that such a client asks for; now and then it asks for half as much again.
 inline Duration ZkTimeoutOf(const v1::Plan& plan) { return std::max<Duration>(plan.knobs().zk_timeout_ns(), 4 * kSecond); }
 // Whether operations of this kind are about what `path` names.

@@ -52,6 +52,16 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
   const int64_t memory = dice.LogIn(1'024, 4'096);
   if (dice.Hit(200'000)) knobs.set_zk_memory_bytes(static_cast<uint32_t>(memory));
   if (dice.Hit(500'000)) knobs.set_zk_all_memory_bytes(knobs.zk_memory_bytes());
+  knobs.set_zk_extras(dice.Hit(600'000));
+  if (knobs.zk_window_bytes() == 0 || knobs.zk_window_bytes() > 1'500) return;  // a burst would not fill the window
+  for (int64_t left = dice.In(0, 3); left > 0; --left) {
+    v1::Operation& burst = *plan.add_operation();
+    burst.set_kind(v1::Operation::ZK_BURST);
+    burst.set_client("c" + std::to_string(dice.In(1, clients)));
+    burst.set_path("/burst");
+    burst.set_at_ns(dice.In(0, plan.duration_ns() / 2));
+    burst.set_hold_ns(dice.In(ZkTimeoutOf(plan), 3 * ZkTimeoutOf(plan)));
+  }
 }
 
 }  // namespace bramah::sim

@@ -29,6 +29,11 @@ void Grants::ReliesOnFork(Time at, uint32_t client, bool relies) {
   reporter_->Revoke(Excuse::kUndetectableMistake, session, at);
 }
 
+void Grants::TrustsLateFrame(Time at, uint32_t client, bool trusts) {
+  if (trusts) return reporter_->Grant(Excuse::kLateFrame, Subject::Client(client), at);
+  reporter_->Revoke(Excuse::kLateFrame, Subject::Client(client), at);
+}
+
 void Grants::Restoring(Time at) {
   reporter_->Grant(Excuse::kLossyRestore, Subject::Cell(), at);
   reporter_->Revoke(Excuse::kUndetectableMistake, Subject::Cell(), at);

@@ -28,6 +28,8 @@ class Grants {
   void NobodyRestores(Time at) { reporter_->Grant(Excuse::kLostQuorum, Subject::Cell(), at); }
   // Maintenance is due, and no client takes an operator's commands.
   void NobodyOperates(Time at) { reporter_->Grant(Excuse::kNoOperator, Subject::Cell(), at); }
+  // Whether the ZooKeeper client of "cM" trusts its session only because the world has delayed a frame; see LateFrames.
+  void TrustsLateFrame(Time at, uint32_t client, bool trusts);
 
  private:
   const v1::Plan& plan_;

@@ -111,10 +111,15 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   SetIf(config.keepalive_spacing, knobs.keepalive_spacing_ns());
   config.zookeeper.sha1 = SimulatedSha1;
   config.zookeeper.reap_every = 2 * kSecond;
-  config.zookeeper.rate = knobs.request_rate();
+  if (knobs.zk_extras()) {
+    config.zookeeper.allows_ttl = true;
+    if (self.value() % 2 == 1) config.zookeeper.timeout_min = kSecond;
+    if (self.value() % 3 != 0) config.zookeeper.entry_bytes_max = 96;
+  }
   SetIf(config.zookeeper.window_bytes, knobs.zk_window_bytes());
   SetIf(config.zookeeper.turn_bytes, knobs.zk_window_bytes());
-  if (knobs.zk_window_bytes() != 0) config.zookeeper.proposals_max = 8;
+  SetIf(config.zookeeper.link_window_bytes, knobs.zk_window_bytes());
+  if (knobs.zk_window_bytes() != 0) config.requests_inflight_max = 16;
   if (knobs.zk_superuser() != 0) config.zookeeper.superuser = ZkPrincipalOf(knobs.zk_superuser());
   SetIf(config.zookeeper.connection_bytes_max, knobs.zk_memory_bytes());
   SetIf(config.zookeeper.all_bytes_max, uint64_t{2} * knobs.zk_memory_bytes());

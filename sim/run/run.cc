@@ -95,10 +95,11 @@ class Run : public Observer, public EntryObserver {
         lifecycle_(plan, nodes_, checkers_, grants_, options.timeline),
         number_(first == nullptr ? 0 : static_cast<uint32_t>(group.others().size()) + 1),
         programs_(first == nullptr ? MakePrograms() : first->programs_),
-        world_(plan, [this](ProcessId process) { return MakeNode(process); }, this,
-               programs_ == nullptr ? options.application : programs_->ApplicationsOf(number_, plan)),
+        world_(
+            plan, [this](ProcessId process) { return MakeNode(process); }, this,
+            programs_ == nullptr ? options.application : programs_->ApplicationsOf(number_, plan)),
         operator_(plan, world_, nodes_, lifecycle_),
-        zookeeper_(plan, world_, checkers_.reporter(), options.timeline_has_calls || !options.observers.empty()),
+        zookeeper_(plan, world_, checkers_.reporter(), &grants_, options.timeline_has_calls || !options.observers.empty()),
         liveness_(world_, operator_, grants_, checkers_.reporter(), [this](Time until) { return AdvanceTo(until); }),
         outcome_(plan, options) {
     if (options.judge_beliefs) checkers_.reporter()->Except(Excuse::kClockBeyondBound, "lock.two_believers");
@@ -297,6 +298,7 @@ void Run::ClientStepped(Time at, uint32_t client, const ClientNode& node, const 
 }
 
 void Run::Stepping(ProcessId process, const Node& node, const Input& input) {
+  zookeeper_.BeforeStep(world_.now());
   const Deliver* const delivered = std::get_if<Deliver>(&input);
   if (IsClient(process) && delivered != nullptr && delivered->message.kind == MessageKind::kZkSegment) {
     const SessionId session = static_cast<const ClientNode&>(node).zookeeper_session();

@@ -18,8 +18,8 @@ ZkChecker::Context ZkContextOf(const v1::Plan& plan, const World& world) {
 
 }  // namespace
 
-ZooKeeperClients::ZooKeeperClients(const v1::Plan& plan, World& world, Reporter* reporter, bool observed)
-    : checker_(ZkContextOf(plan, world), reporter) {
+ZooKeeperClients::ZooKeeperClients(const v1::Plan& plan, World& world, Reporter* reporter, Grants* grants, bool observed)
+    : checker_(ZkContextOf(plan, world), reporter), late_frames_(RhoOf(plan), grants) {
   for (const v1::Operation& operation : plan.operation()) {
     if (!IsOfZooKeeper(operation.kind())) continue;
     const auto number = static_cast<uint32_t>(std::stoul(operation.client().substr(1)));
@@ -36,9 +36,14 @@ ZooKeeperClients::ZooKeeperClients(const v1::Plan& plan, World& world, Reporter*
     config.window = plan.knobs().zk_window_bytes() == 0 ? zk::kWindowBytes : plan.knobs().zk_window_bytes();
     config.rho_ppm = RhoOf(plan);
     config.sheds_watches = plan.knobs().zk_memory_bytes() != 0 || plan.knobs().zk_all_memory_bytes() != 0;
+    config.extras = plan.knobs().zk_extras();
     config.checker = &checker_;
+    config.heard = [this, &world, number](Duration timeout) {
+      timeout == 0 ? late_frames_.Left(world.now(), number) : late_frames_.Heard(world.now(), number, timeout);
+    };
     if (observed) config.tell = [&world, number](const std::string& what) { world.Tell(world.replicas() + number - 1, what); };
   }
+  if (!configs_.empty()) world.AddObserver(&late_frames_);
 }
 
 const ZkClientConfig* ZooKeeperClients::ConfigOf(uint32_t client) const {
@@ -59,7 +64,7 @@ void ZooKeeperClients::AfterStep(const replica::ServerView& view, const Effects&
     if (event.command != v1::ZOOKEEPER && event.command != v1::CLOSE_SESSION) continue;
     v1::Command command;
     command.ParseFromString(std::string(view.log->At(event.index).payload()));
-    checker_.Applied(view.cell->PositionOf(event.index), command);
+    checker_.Applied(view.cell->PositionOf(event.index), command, (view.cell->features() & v1::FEATURE_ZOOKEEPER_EXTRAS) != 0);
     any = true;
   }
   applied_ = view.applied;

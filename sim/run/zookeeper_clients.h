@@ -7,6 +7,8 @@
 
 #include "sim/check/reporter.h"
 #include "sim/plan/plan.pb.h"
+#include "sim/run/grants.h"
+#include "sim/run/late_frames.h"
 #include "sim/world/world.h"
 #include "sim/zk/checker.h"
 #include "sim/zk/session.h"
@@ -16,18 +18,20 @@ namespace bramah::sim {
 class ZooKeeperClients {
  public:
   // All outlive it. `observed`: somebody wants to hear what the clients do.
-  ZooKeeperClients(const v1::Plan& plan, World& world, Reporter* reporter, bool observed);
+  ZooKeeperClients(const v1::Plan& plan, World& world, Reporter* reporter, Grants* grants, bool observed);
 
   // Of client M of "cM"; null if the plan has no ZooKeeper operation for it.
   const ZkClientConfig* ConfigOf(uint32_t client) const;
   // A cell that is restored from this state takes the place of the former one.
   void Restored(const cell::Cell& from);
+  void BeforeStep(Time at) { late_frames_.Advance(at); }
   // After a step of a replica.
   void AfterStep(const replica::ServerView& view, const Effects& effects);
   ZkChecker& checker() { return checker_; }
 
  private:
   ZkChecker checker_;
+  LateFrames late_frames_;
   std::map<uint32_t, ZkClientConfig> configs_;
   LogIndex applied_;  // by any replica
 };

@@ -19,7 +19,6 @@ constexpr uint64_t kQueuedBytesMax = 8 << 20;
 // What TCP makes of a lost packet of a stream, and of a path that stays cut.
 constexpr Duration kRetransmission = 200 * kMillisecond;
 constexpr Duration kStreamTimeout = 3 * kSecond;
-constexpr int64_t kDateAtStartMs = 1'700'000'000'000;
 
 auto Locate(auto& connections, ConnId conn) {
   return std::lower_bound(connections.begin(), connections.end(), conn,
@@ -371,7 +370,7 @@ void World::OnFrame(const Happening& what) {
     if (host.machine_up) Reset(end);
     return;
   }
-  Deliver deliver{mine.id, frames_.Decode(frame), kDateAtStartMs + now_ / kMillisecond};
+  Deliver deliver{mine.id, frames_.Decode(frame), DateAt(now_)};
   if (host.garbler.armed() && host.garbler.Garble(deliver.message)) {
     Notify(&Observer::Garbled, host.id);
   } else {

@@ -14,10 +14,13 @@ std::string ZkPrincipalOf(uint32_t number) { return absl::StrCat("z", number); }
 
 std::string ZkAddressOf(uint32_t number) { return absl::StrCat("10.0.0.", number % 256); }
 
+std::string ZkSaslNameOf(uint32_t number) { return absl::StrCat("s", number); }
+
 std::vector<ZkAclEntry> ZkCaller::Identities() const {
   std::vector<ZkAclEntry> identities = {{"ip", ZkAddressOf(number)}};
   if (certified) identities.push_back({"x509", ZkPrincipalOf(number)});
   if (superuser) identities.push_back({"super", ZkPrincipalOf(number)});
+  if (sasl) identities.push_back({"sasl", ZkSaslNameOf(number)});
   if (authenticated) identities.push_back({"digest", ZkDigestId()});
   return identities;
 }

@@ -26,6 +26,7 @@ std::string SimulatedSha1(std::string_view bytes);
 // Of the ZooKeeper client of "cM".
 std::string ZkPrincipalOf(uint32_t number);
 std::string ZkAddressOf(uint32_t number);
+std::string ZkSaslNameOf(uint32_t number);
 
 // One connection of a client.
 struct ZkCaller {
@@ -37,7 +38,8 @@ struct ZkCaller {
   uint32_t number = 0;
   bool certified = false;
   bool superuser = false;
-  bool authenticated = false;
+  bool authenticated = false;  // by `digest`
+  bool sasl = false;
 };
 
 }  // namespace bramah::sim

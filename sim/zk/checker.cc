@@ -4,11 +4,27 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
+#include "core/zk/store/acl.h"
+#include "sim/plan/plan.h"
 
 namespace bramah::sim {
 namespace {
 
 std::string EntryText(Position zxid) { return absl::StrCat("entry ", zxid.value() & 0xffff'ffff'ffffU); }
+
+bool HasTtlOrSaslAcl(const zk::Transaction& transaction) {
+  return std::ranges::any_of(transaction.operations, [](const zk::Operation& operation) {
+    const auto is_sasl = [](const zk::AclEntry& entry) { return entry.scheme == zk::Scheme::kSasl; };
+    return operation.ttl_ms != 0 || std::ranges::any_of(zk::DecodeAcl(operation.acl), is_sasl);
+  });
+}
+
+// Whether release 0.3 would apply it differently.
+bool IsBeyondRelease03(const zk::Transaction& transaction) {
+  const bool timed = transaction.kind == zk::Transaction::kOpen || transaction.kind == zk::Transaction::kResume;
+  return transaction.kind == zk::Transaction::kPart || HasTtlOrSaslAcl(transaction) ||
+         (timed && (transaction.timeout_ms < 4'000 || transaction.timeout_ms > 40'000));
+}
 
 }  // namespace
 
@@ -22,27 +38,41 @@ void ZkChecker::Report(uint32_t client, const ZkFinding& finding, uint32_t rival
 void ZkChecker::Restored(const zk::Store* from) {
   models_.push_back(from == nullptr ? ZkModel() : ZkModel(from->tree()));
   connections_before_restore_ = connections_;
+  extras_ = false;
 }
 
-void ZkChecker::Applied(Position zxid, const v1::Command& command) {
+void ZkChecker::Applied(Position zxid, const v1::Command& command, bool extras) {
+  extras_ = extras;
   const SessionId id(command.session());
   const auto session = sessions_.find(id);
   if (command.kind() == v1::CLOSE_SESSION && session != sessions_.end() && !session->second.evicted_at)
     session->second.evicted_at = zxid;
   zk::Transaction transaction;
   if (command.kind() != v1::ZOOKEEPER || !zk::Decode(command.contents(), transaction)) return;
+  if (!extras && IsBeyondRelease03(transaction))
+    reporter_->Report("operator.features", context_.now(), EntryText(zxid) + " needs a feature that the cell lacks");
+  if (transaction.kind == zk::Transaction::kPart) {
+    if ((transaction.place & zk::Transaction::kFirstPart) != 0) parts_.clear();
+    parts_ += transaction.part;
+    if ((transaction.place & zk::Transaction::kLastPart) == 0) return;
+    if (!zk::Decode(parts_, transaction))
+      return reporter_->Report("zk.order", context_.now(), "the parts up to " + EntryText(zxid) + " are no transaction");
+  }
+  if (transaction.date_ms > DateAt(context_.now()))
+    reporter_->Report("zk.linearizable", context_.now(), EntryText(zxid) + " has a date in the future");
   if (transaction.kind == zk::Transaction::kOpen) {
     sessions_[SessionId(zxid.value())] = {.cell = models_.size() - 1};
   } else if (transaction.kind == zk::Transaction::kReap) {
-    for (const zk::Operation& operation : transaction.operations) models_.back().Reap(zxid, std::string(operation.path));
+    for (const zk::Operation& operation : transaction.operations)
+      models_.back().Reap(zxid, std::string(operation.path), transaction.date_ms);
   } else if (command.seq() != 0) {
-    ApplyWrite(zxid, id, static_cast<int32_t>(command.seq()), transaction.date_ms);
+    ApplyWrite(zxid, id, static_cast<int32_t>(command.seq()), transaction.date_ms, HasTtlOrSaslAcl(transaction));
   } else if (transaction.kind == zk::Transaction::kEnd) {
     EndSession(zxid, id);
   }
 }
 
-void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, int64_t date_ms) {
+void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, int64_t date_ms, bool uses_extras) {
   Sent& sent = sent_.at(static_cast<size_t>(xid) - 1);
   Session& session = sessions_[id];
   const auto report = [&](const char* what) {
@@ -58,7 +88,9 @@ void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, int64_t dat
   if (sent.connection < session.connection) report(" applied after it was answered on a newer connection");
   session.latest_write = xid;
   if (sent.request.op == zk::OpCode::kCloseSession) return EndSession(zxid, id);
-  sent.answer = models_.back().Write({zxid, id, sent.caller, date_ms, context_.ephemerals_max}, sent.request);
+  // Around the upgrade, the master may or may not have applied the feature when it read the request.
+  const bool extras = sent.extras || uses_extras;
+  sent.answer = models_.back().Write({zxid, id, sent.caller, date_ms, context_.ephemerals_max, extras}, sent.request);
 }
 
 void ZkChecker::EndSession(Position zxid, SessionId id) {
@@ -120,11 +152,12 @@ void ZkChecker::Connected(uint32_t number, SessionId given) {
 
 int32_t ZkChecker::Sending(uint32_t number, const ZkRequest& request) {
   Client& client = clients_[number];
-  sent_.push_back({number, request, client.connection, client.caller, client.latest_write, shown_});
+  sent_.push_back({number, request, client.connection, client.caller, client.latest_write, shown_, extras_});
   const auto xid = static_cast<int32_t>(sent_.size());
   client.unanswered.push_back(xid);
   if (IsZkWrite(request)) client.latest_write = xid;
   if (request.op == zk::OpCode::kAuth) client.caller.authenticated = true;
+  if (request.proves) client.caller.sasl = true;
   return xid;
 }
 
@@ -140,6 +173,13 @@ void ZkChecker::Answered(uint32_t number, int32_t xid, Position zxid, const ZkAn
     return Report(number, {"zk.order", "got a response that does not match its oldest request"});
   }
   client.unanswered.pop_front();
+  if (const ZkRequest& request = sent_[static_cast<size_t>(xid) - 1].request; request.op == zk::OpCode::kSasl) {
+    ZkAnswer expected;
+    zk::JuteWriter out(&expected.body);
+    request.data ? out.Text(*request.data) : out.Null();
+    if (answer != expected) Report(number, {"zk.linearizable", "got the wrong SASL token"});
+    return;
+  }
   if (const auto finding = JudgeResponse(client, sent_[static_cast<size_t>(xid) - 1], zxid, answer)) Report(number, *finding);
   client.seen = zxid;
   shown_ = std::max(shown_, zxid);
@@ -184,6 +224,11 @@ void ZkChecker::Believes(uint32_t client, Time until) {
   CheckBeliefs(client);
 }
 
+void ZkChecker::Trusts(uint32_t client, Time until) {
+  clients_[client].trusts_until = until;
+  CheckBeliefs(client);
+}
+
 void ZkChecker::Holds(uint32_t client, const std::string& lock) {
   clients_[client].lock = lock;
   CheckBeliefs(client);
@@ -194,16 +239,25 @@ void ZkChecker::CheckBeliefs(uint32_t number) {
   if (!client.session) return;
   const std::optional<Time> ended_at = sessions_[client.session].ended_at;
   reporter_->Judged("zk.session");
-  if (ended_at.has_value() && *ended_at < client.believes_until) {
-    const Duration early = client.believes_until - *ended_at;
-    Report(number, {"zk.session", absl::StrCat("lost its session ", TimeText(early), " before its timeout")});
-    sessions_[client.session].ended_at = kNever;  // reported once, under the excuses that are in force now
+  const Time until = std::max(client.believes_until, client.trusts_until);
+  if (ended_at.has_value() && *ended_at < until) {
+    const bool by_frame = *ended_at >= client.believes_until;
+    const std::string early = TimeText((by_frame ? until : client.believes_until) - *ended_at);
+    Report(number, by_frame ? ZkFinding{"zk.session/heard", "trusts its session for " + early + " after it has ended"}
+                            : ZkFinding{"zk.session", "lost its session " + early + " before its timeout"});
+    // Reported once, under the excuses that are in force now. The trust in a later frame is judged again.
+    if (!by_frame) sessions_[client.session].ended_at = kNever;
   }
-  if (client.lock.empty() || client.believes_until <= context_.clock_of(number)) return;
+  if (client.lock.empty() || until <= context_.clock_of(number)) return;
   reporter_->Judged("zk.lock_exclusion");
   for (const auto& [other, rival] : clients_) {
-    if (other == number || rival.lock != client.lock || rival.believes_until <= context_.clock_of(other)) continue;
-    Report(number, {"zk.lock_exclusion", absl::StrCat("believes that it holds ", client.lock, ", and so does c", other)}, other);
+    if (other == number || rival.lock != client.lock) continue;
+    if (std::max(rival.believes_until, rival.trusts_until) <= context_.clock_of(other)) continue;
+    const bool by_frame = client.believes_until <= context_.clock_of(number) || rival.believes_until <= context_.clock_of(other);
+    Report(number,
+           {by_frame ? "zk.lock_exclusion/heard" : "zk.lock_exclusion",
+            absl::StrCat("believes that it holds ", client.lock, ", and so does c", other)},
+           other);
   }
 }
 

@@ -44,7 +44,8 @@ class ZkChecker {
 
   // ---- the cell
   // A ZOOKEEPER or CLOSE_SESSION entry, the first time that any replica applies it.
-  void Applied(Position zxid, const v1::Command& command);
+  // `extras`: the cell has FEATURE_ZOOKEEPER_EXTRAS.
+  void Applied(Position zxid, const v1::Command& command, bool extras = true);
   // The state after the latest of these.
   void Look(const zk::Store& store);
   // A restored cell takes the place of the former one, with the znodes of the backup `from` (null: it has none) and no sessions.
@@ -62,8 +63,10 @@ class ZkChecker {
   void Answered(uint32_t client, int32_t xid, Position zxid, const ZkAnswer& answer);
   // The response to `sent`, which was the first on a connection and no handshake.
   void Visited(uint32_t client, std::string_view sent, std::string_view response);
-  // It believes in its session until this instant of its own clock.
+  // It believes in its session until this instant of its own clock, counted from when it sent an answered request.
   void Believes(uint32_t client, Time until);
+  // The same as real clients count it, from the latest frame of a connection that they still have.
+  void Trusts(uint32_t client, Time until);
   // Empty: it holds no lock any more.
   void Holds(uint32_t client, const std::string& lock);
   void Stopped(uint32_t client) { clients_.erase(client); }
@@ -76,6 +79,7 @@ class ZkChecker {
     ZkCaller caller;
     int32_t write_before = 0;  // the xid of the previous write on its connection; 0: none
     Position shown;            // to any client, when it was sent
+    bool extras = false;       // the cell was known to have them by then
     Position applied = {};     // a write
     ZkAnswer answer = {};      // likewise
   };
@@ -88,6 +92,7 @@ class ZkChecker {
     Position seen;
     ZkWatchChecker watches;
     Time believes_until = INT64_MIN;
+    Time trusts_until = INT64_MIN;
     std::string lock;
   };
   struct Session {
@@ -99,7 +104,7 @@ class ZkChecker {
     std::optional<Time> ended_at = {};  // by the clock of its client
   };
 
-  void ApplyWrite(Position zxid, SessionId session, int32_t xid, int64_t date_ms);
+  void ApplyWrite(Position zxid, SessionId session, int32_t xid, int64_t date_ms, bool uses_extras);
   void EndSession(Position zxid, SessionId session);
   std::optional<ZkFinding> JudgeResponse(Client& client, const Sent& sent, Position zxid, const ZkAnswer& answer);
   void CheckBeliefs(uint32_t number);
@@ -114,7 +119,9 @@ class ZkChecker {
   std::vector<Sent> sent_;  // by xid - 1
   uint64_t connections_ = 0;
   uint64_t connections_before_restore_ = 0;
-  Position shown_;  // the newest state that a response has shown
+  std::string parts_;    // of a transaction whose last part has not been applied
+  bool extras_ = false;  // of the current cell
+  Position shown_;       // the newest state that a response has shown
 };
 
 }  // namespace bramah::sim

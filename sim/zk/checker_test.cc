@@ -62,6 +62,40 @@ TEST_F(ZkCheckerTest, ReportsAReadOfAnOlderState) {
   EXPECT_EQ(Reported(), "zk.linearizable");
 }
 
+TEST_F(ZkCheckerTest, ReportsTrustInAFrameBeyondTheEndOfTheSession) {
+  checker_.Trusts(1, kSecond);
+  checker_.Trusts(1, INT64_MIN);
+  Apply({.kind = zk::Transaction::kEnd}, 1, 0);
+  EXPECT_EQ(Reported(), "");
+  checker_.Trusts(2, kSecond);
+  Apply({.kind = zk::Transaction::kEnd}, 2, 0);
+  EXPECT_EQ(Reported(), "zk.session");
+}
+
+TEST_F(ZkCheckerTest, ALateFrameExcusesOnlyTheTrustInIt) {
+  reporter_.Grant(Excuse::kLateFrame, Subject::Client(1), 0);
+  checker_.Trusts(1, kSecond);
+  Apply({.kind = zk::Transaction::kEnd}, 1, 0);
+  EXPECT_EQ(Reported(), "");
+  checker_.Believes(1, kSecond);
+  EXPECT_EQ(Reported(), "zk.session");
+}
+
+TEST_F(ZkCheckerTest, ReportsAnExtraWithoutItsFeature) {
+  v1::Command command;
+  command.set_kind(v1::ZOOKEEPER);
+  command.set_contents(zk::Encoded({.kind = zk::Transaction::kResume, .timeout_ms = 1'000}));
+  checker_.Applied(Position(8), command, /*extras=*/true);
+  EXPECT_EQ(Reported(), "");
+  checker_.Applied(Position(9), command, /*extras=*/false);
+  EXPECT_EQ(Reported(), "operator.features");
+}
+
+TEST_F(ZkCheckerTest, ReportsADateInTheFuture) {
+  Apply({.kind = zk::Transaction::kReap, .date_ms = INT64_MAX}, 0, 0);
+  EXPECT_EQ(Reported(), "zk.linearizable");
+}
+
 TEST_F(ZkCheckerTest, ReportsAResponseBeforeItsEvent) {
   Ask({.op = OpCode::kAddWatch, .path = "/a"});
   Create();

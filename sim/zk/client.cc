@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/keyed.h"
 #include "sim/base/stream.h"
+#include "sim/plan/plan.h"
 
 namespace bramah::sim {
 namespace {
@@ -51,6 +52,7 @@ void ZkClient::Begin(Time now, const v1::Operation& operation, Effects& out) {
       if (rare_) BeginVisit(out);
       session_.Abandon(now, now + operation.hold_ns(), out);
       break;
+    case v1::Operation::ZK_BURST: SubmitBurst(top, now + operation.hold_ns()); break;
     default:
       if (session_.connected()) session_.Submit({.op = OpCode::kCloseSession});
   }
@@ -113,6 +115,7 @@ ZkAcl ZkClient::DrawAcl() {
   if (session_.Draw() % 4 == 0) return {ZkAclEntry{"auth", ""}};
   ZkAcl acl = {
       digest, {"ip", ZkAddressOf(2) + "/31"}, {"ip", ZkAddressOf(4)}, {"x509", "CN=" + ZkPrincipalOf(2)}, {"world", "anyone"}};
+  if (config_.extras) acl.push_back({"sasl", ZkSaslNameOf(2)});
   for (ZkAclEntry& entry : acl) entry.permissions = static_cast<int32_t>(session_.Draw() % (ZkAclEntry::kAll + 1));
   return acl;
 }
@@ -152,6 +155,11 @@ ZkRequest ZkClient::DrawWrite(const std::string& top, bool in_multi) {
     request.op = kind == 0 ? OpCode::kCreateContainer : kind < 4 ? OpCode::kCreate : OpCode::kCreate2;
     request.ephemeral = kind != 0 && request.path != top && one_in(2);
     request.sequential = request.ephemeral && one_in(3);
+    if (config_.extras && !request.ephemeral && one_in(3)) {
+      request.op = OpCode::kCreateTtl;
+      request.sequential = request.path != top && one_in(4);
+      request.ttl_ms = 1 + static_cast<int64_t>(session_.Draw() % 3'000);
+    }
     if (one_in(rare_ ? 4 : 12)) request.acl = DrawAcl();
   } else if (kind < 15) {
     request.op = kind < 11 ? OpCode::kSetData : OpCode::kDelete;
@@ -170,6 +178,15 @@ void ZkClient::SubmitWrites(const std::string& top) {
       request.parts.push_back(DrawWrite(top, true));
     session_.Submit(std::move(request));
   }
+}
+
+// As a cache that loads a tree. Its pings then wait behind the reads.
+void ZkClient::SubmitBurst(const std::string& path, Time slow_until) {
+  const uint64_t window = std::min<uint64_t>(config_.window, 4'096);
+  session_.Submit({.op = OpCode::kCreate, .path = path, .data = std::string(window / 4, 'x')});
+  for (uint64_t left = std::min(kZkBurstReadsMax, window / 8); left > 0; --left)
+    session_.Submit({.op = OpCode::kGetData, .path = path});
+  session_.ReadSlowly(slow_until);
 }
 
 // ------------------------------------------------------------------------------------------------------------------ the lock

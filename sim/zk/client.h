@@ -58,6 +58,7 @@ class ZkClient final : private ZkSession::Listener {
   void BeginVisit(Effects& out);
   void ContinueVisit(const Input& input, Effects& out);
   void SubmitWrites(const std::string& top);
+  void SubmitBurst(const std::string& path, Time slow_until);
   // Sends the next request of the lock: a listing, or the deletion.
   void ContinueLock();
   void JudgeContenders(const ZkAnswer& listing);

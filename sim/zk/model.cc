@@ -35,10 +35,12 @@ void WriteModelPart(OpCode op, bool done, int32_t error, zk::JuteWriter& out) {
 }
 
 // The scheme `auth` stands for the identities that the caller has proven. Nothing if there are none.
-std::optional<ZkAcl> ResolvedAcl(const ZkAcl& asked, const ZkCaller& caller) {
+std::optional<ZkAcl> ResolvedAcl(const ZkAcl& asked, const ZkCaller& caller, bool extras) {
+  const auto is_barred = [extras](const ZkAclEntry& entry) { return entry.scheme == "sasl" && !extras; };
+  if (std::ranges::any_of(asked, is_barred)) return std::nullopt;
   if (asked.empty() || asked[0].scheme != "auth") return asked;
   ZkAcl own = caller.Identities();
-  std::erase_if(own, [](const ZkAclEntry& identity) { return identity.scheme != "digest" && identity.scheme != "x509"; });
+  std::erase_if(own, [&](const ZkAclEntry& each) { return each.scheme == "ip" || each.scheme == "super" || is_barred(each); });
   return own.empty() ? std::nullopt : std::optional(own);
 }
 
@@ -96,6 +98,7 @@ ZkModel::ZkModel(const zk::Tree& backup) {
                     .aversion = static_cast<int32_t>(saved->aversion),
                     .children_made = static_cast<int32_t>(saved->children_made),
                     .container = saved->container,
+                    .ttl_ms = static_cast<int64_t>(saved->ttl_ms),
                     .acl = SavedAcl(saved->acl.view()),
                     .ordinal = ++created_};
     if (path != "/") nodes_[ModelParent(path)].children.insert(ModelName(path));
@@ -135,7 +138,7 @@ ZkAnswer ZkModel::Multi(const Writer& writer, const ZkRequest& request) {
   zk::JuteWriter out(&answer.body);
   for (size_t i = 0; i < request.parts.size(); ++i) {
     const OpCode op = request.parts[i].op;
-    WriteModelPart(op == OpCode::kCreateContainer ? OpCode::kCreate2 : op, false, 0, out);
+    WriteModelPart(op == OpCode::kCreateContainer || op == OpCode::kCreateTtl ? OpCode::kCreate2 : op, false, 0, out);
     const Error error = Do(writer, request.parts[i], out);
     if (error == Error::kOk) continue;
     nodes_ = before;
@@ -153,9 +156,11 @@ ZkAnswer ZkModel::Multi(const Writer& writer, const ZkRequest& request) {
 }
 
 Error ZkModel::Do(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out) {
-  const std::optional<ZkAcl> acl = ResolvedAcl(request.acl, writer.caller);
+  if (request.op == OpCode::kCreateTtl && !writer.extras) return Error::kUnimplemented;
+  const std::optional<ZkAcl> acl = ResolvedAcl(request.acl, writer.caller, writer.extras);
   if (!acl.has_value()) return Error::kInvalidAcl;
-  if (request.op == OpCode::kCreate || request.op == OpCode::kCreate2 || request.op == OpCode::kCreateContainer) {
+  if (request.op == OpCode::kCreate || request.op == OpCode::kCreate2 || request.op == OpCode::kCreateContainer ||
+      request.op == OpCode::kCreateTtl) {
     return Create(writer, request, *acl, out);
   }
   const std::string ruler = request.op == OpCode::kDelete ? ModelParent(request.path) : request.path;
@@ -208,6 +213,7 @@ Error ZkModel::Create(const Writer& writer, const ZkRequest& request, const ZkAc
                   .mtime = writer.date_ms,
                   .owner = request.ephemeral ? writer.session : SessionId(),
                   .container = request.op == OpCode::kCreateContainer,
+                  .ttl_ms = request.ttl_ms,
                   .acl = acl,
                   .ordinal = ++created_};
   changes_.push_back({writer.zxid, {ZkEvent::kCreated, path}, acl});
@@ -239,10 +245,11 @@ void ZkModel::EndSession(Position zxid, SessionId session) {
   Remember(zxid);
 }
 
-void ZkModel::Reap(Position zxid, const std::string& path) {
-  const auto node = nodes_.find(path);
-  if (node != nodes_.end() && node->second.container && node->second.cversion > 0 && node->second.children.empty())
-    Erase(zxid, path);
+void ZkModel::Reap(Position zxid, const std::string& path, int64_t date_ms) {
+  const auto found = nodes_.find(path);
+  if (found == nodes_.end() || !found->second.children.empty()) return;
+  const Node& node = found->second;
+  if ((node.container && node.cversion > 0) || (node.ttl_ms > 0 && date_ms - node.mtime > node.ttl_ms)) Erase(zxid, path);
   Remember(zxid);
 }
 

@@ -48,6 +48,7 @@ class ZkModel {
     int32_t children_made = 0;
     SessionId owner = {};
     bool container = false;
+    int64_t ttl_ms = 0;
     ZkAcl acl = {};
     uint64_t ordinal = 0;  // of its creation
     std::set<std::string> children = {};
@@ -64,6 +65,7 @@ class ZkModel {
     ZkCaller caller;
     int64_t date_ms = 0;
     int64_t ephemerals_max = 0;  // of its session
+    bool extras = true;          // TTLs and `sasl` ACLs are allowed
   };
 
   ZkModel();
@@ -74,8 +76,8 @@ class ZkModel {
 
   ZkAnswer Write(const Writer& writer, const ZkRequest& request);
   void EndSession(Position zxid, SessionId session);
-  // Deletes it if it is a container that had children and has none.
-  void Reap(Position zxid, const std::string& path);
+  // Deletes it if it is a container that had children and has none, or has none and has outlived its TTL at that date.
+  void Reap(Position zxid, const std::string& path, int64_t date_ms);
 
   // The response after the entry at `zxid`; nothing for requests that only manage the connection or its watches.
   std::optional<ZkAnswer> Read(Position zxid, SessionId session, const ZkCaller& caller, const ZkRequest& request) const;

@@ -33,6 +33,11 @@ void EncodeZkBody(const ZkRequest& request, zk::JuteWriter& out) {
       EncodeZkData(request, out);
       EncodeZkAcl(request.acl, out);
       return out.Int(request.op == OpCode::kCreateContainer ? 4 : (request.ephemeral ? 1 : 0) + (request.sequential ? 2 : 0));
+    case OpCode::kCreateTtl:
+      EncodeZkData(request, out);
+      EncodeZkAcl(request.acl, out);
+      out.Int(request.sequential ? 6 : 5);
+      return out.Long(request.ttl_ms);
     case OpCode::kSetData: EncodeZkData(request, out); return out.Int(request.version);
     case OpCode::kSetAcl: EncodeZkAcl(request.acl, out); return out.Int(request.version);
     case OpCode::kDelete:
@@ -68,6 +73,8 @@ const char* ZkOpName(OpCode op) {
     case OpCode::kCreate: return "create";
     case OpCode::kCreate2: return "create2";
     case OpCode::kCreateContainer: return "createContainer";
+    case OpCode::kCreateTtl: return "createTTL";
+    case OpCode::kSasl: return "sasl";
     case OpCode::kSetData: return "setData";
     case OpCode::kSetAcl: return "setACL";
     case OpCode::kDelete: return "delete";
@@ -133,7 +140,8 @@ bool IsZkWrite(const ZkRequest& request) {
   if (request.truncated) return false;
   const OpCode op = request.op;
   return op == OpCode::kCreate || op == OpCode::kCreate2 || op == OpCode::kCreateContainer || op == OpCode::kSetData ||
-         op == OpCode::kSetAcl || op == OpCode::kDelete || op == OpCode::kMulti || op == OpCode::kCloseSession;
+         op == OpCode::kSetAcl || op == OpCode::kDelete || op == OpCode::kMulti || op == OpCode::kCloseSession ||
+         op == OpCode::kCreateTtl;
 }
 
 std::string ZkRequestText(const ZkRequest& request) {

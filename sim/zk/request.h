@@ -34,6 +34,8 @@ struct ZkRequest {
   std::vector<ZkRequest> parts = {};  // multi, multiRead
   ZkWatches watches = {};             // setWatches2, with the next
   Position seen = {};
+  int64_t ttl_ms = 0;   // createTTL
+  bool proves = false;  // sasl: it is the last of its exchange. `data` is the token of the response
 };
 
 // Whole frames.

@@ -54,8 +54,9 @@ Time ZkSession::Settle(Time now, Effects& out) {
   if (stage_ == Stage::kApart) Dial(now, out);
   if (connected() && !closing_ && backlog_.empty() && now >= sent_at_ + timeout_ / 3) Submit({});
   for (; connected() && !closing_ && !backlog_.empty(); backlog_.pop_front()) Send(now, backlog_.front());
-  if (stage_ != Stage::kDialling) Flush(out);
-  return std::min(heard_at_ + patience(), connected() && !closing_ ? sent_at_ + timeout_ / 3 : kNever);
+  if (stage_ != Stage::kDialling) Flush(now, out);
+  return std::min({heard_at_ + patience(), connected() && !closing_ ? sent_at_ + timeout_ / 3 : kNever,
+                   report_at_ > now ? report_at_ : kNever});
 }
 
 void ZkSession::Dial(Time now, Effects& out) {
@@ -75,7 +76,10 @@ void ZkSession::Leave(Time now) {
   unanswered_.clear();
   in_.clear();
   out_.clear();
+  sasl_.clear();
   unconsumed_ = unreported_ = 0;
+  slow_until_ = report_at_ = INT64_MIN;
+  Trust(now);
   if (closing_) Forget();
 }
 
@@ -100,7 +104,13 @@ void ZkSession::Send(Time now, Pending pending) {
   if (pending.request.op == zk::OpCode::kCloseSession) {
     closing_ = true;
     config_.checker->Believes(config_.number, INT64_MIN);
+    Trust(now);
     listener_.OnEnded();
+  }
+  if (pending.request.op == zk::OpCode::kSasl) {
+    v1::SaslStep& step = sasl_.emplace_back();
+    if (pending.request.data.has_value()) step.set_token(*pending.request.data);
+    if (pending.request.proves) step.set_identity(ZkSaslNameOf(config_.number));
   }
   out_ += EncodeZkRequest(config_.checker->Sending(config_.number, pending.request), pending.request);
   pending.sent_at = sent_at_ = now;
@@ -108,13 +118,16 @@ void ZkSession::Send(Time now, Pending pending) {
 }
 
 // A socket's reader gets the bytes in any pieces.
-void ZkSession::Flush(Effects& out) {
-  while ((!out_.empty() && unconsumed_ < config_.window) || zk::IsWorthReporting(unreported_, config_.window)) {
+void ZkSession::Flush(Time now, Effects& out) {
+  const auto reports = [&] { return now >= report_at_ && zk::DriverReports(unreported_, unconsumed_, config_.window); };
+  while ((!out_.empty() && unconsumed_ < config_.window) || reports()) {
     const size_t most = unconsumed_ < config_.window ? out_.size() : 0;
     const size_t size = most == 0 || Draw() % 4 != 0 ? most : 1 + Below(Draw(), most);
     v1::ZkSegment& segment = out.Send<v1::ZkSegment>(conn_);
     segment.set_data(out_.substr(0, size));
-    segment.set_consumed(std::exchange(unreported_, 0));
+    if (now >= report_at_) segment.set_consumed(std::exchange(unreported_, 0));
+    if (segment.consumed() > 0 && now < slow_until_) report_at_ = now + timeout_ / 4;
+    for (const v1::SaslStep& step : std::exchange(sasl_, {})) *segment.add_sasl() = step;
     out_.erase(0, size);
     unconsumed_ += size;
   }
@@ -132,7 +145,9 @@ bool ZkSession::Step(Time now, const Input& input, Effects& out) {
     stage_ = Stage::kGreeting;
     heard_at_ = sent_at_ = now;
     // It may ask for another timeout than before, and cannot know which of the two is in force until it is told.
-    const Duration asked = config_.timeout / kMillisecond * static_cast<Duration>(Draw() % 4 == 0 ? 3 : 2) / 2 * kMillisecond;
+    const uint64_t choice = Draw() % 4;
+    const Duration quarters = choice == 0 ? 6 : choice == 1 && config_.extras ? 3 : 4;
+    const Duration asked = config_.timeout / kMillisecond * quarters / 4 * kMillisecond;
     if (id_ && asked < timeout_ && believes_until_ != INT64_MIN) believes_until_ -= timeout_ - asked;
     if (id_) timeout_ = std::min(timeout_, asked);
     if (id_) asked_ = asked;
@@ -154,6 +169,7 @@ void ZkSession::OnSegment(Time now, const v1::ZkSegment& segment, Effects& out) 
     in_.erase(0, frame.size() + 4);
     heard_at_ = now;
     ++frames_;
+    if (connected()) Trust(now);
     connected() ? OnResponse(now, frame, out) : OnHandshake(now, frame, out);
   }
 }
@@ -177,6 +193,11 @@ void ZkSession::OnHandshake(Time now, std::string_view frame, Effects& out) {
   Tell(absl::StrCat("is connected in session ", id_.value() & 0xffff'ffff'ffffU));
   stage_ = Stage::kConnected;
   Believe(sent_at_);
+  Trust(now);
+  if (config_.extras && config_.number % 3 != 0) {
+    Send(now, {{.op = zk::OpCode::kSasl, .data = "challenge"}});
+    Send(now, {{.op = zk::OpCode::kSasl, .data = std::nullopt, .proves = true}});
+  }
   if (config_.number % 2 == 1) Send(now, {{.op = zk::OpCode::kAuth}});
   if (config_.sheds_watches && Draw() % 2 == 0) watches_.clear();
   if (!watches_.empty()) Send(now, {{.op = zk::OpCode::kSetWatches2, .watches = watches_, .seen = seen_}});
@@ -186,6 +207,14 @@ void ZkSession::OnHandshake(Time now, std::string_view frame, Effects& out) {
 void ZkSession::Believe(Time sent_at) {
   believes_until_ = sent_at + ShrinkByDrift(timeout_, config_.rho_ppm);
   if (!closing_) config_.checker->Believes(config_.number, believes_until_);
+}
+
+// As the Java, C, Kazoo and Go clients, and so Curator's recipes.
+void ZkSession::Trust(Time now) {
+  const bool trusts = connected() && !closing_;
+  if (!trusts) config_.checker->Trusts(config_.number, INT64_MIN);
+  if (config_.heard != nullptr) config_.heard(trusts ? timeout_ : 0);
+  if (trusts) config_.checker->Trusts(config_.number, now + timeout_ * 2 / 3);
 }
 
 void ZkSession::OnEvent(zk::JuteReader in) {
@@ -220,7 +249,7 @@ void ZkSession::OnResponse(Time now, std::string_view frame, Effects& out) {
   if (request.op != OpCode::kPing && config_.tell != nullptr) {
     Tell(absl::StrCat("has ", ZkRequestText(request), " answered with the code ", static_cast<int>(error)));
   }
-  seen_ = zxid;
+  if (request.op != OpCode::kSasl) seen_ = zxid;
   Believe(pending.sent_at);
   if (request.op == OpCode::kCloseSession) {
     out.Close(conn_, CloseReason::kShutdown);

@@ -1,6 +1,7 @@
 // ZkSession: the library of a simulated ZooKeeper client. It keeps one session over many connections, as the real ones do: it
-// pings after a third of the timeout, leaves a server that is silent for two thirds, and sets its watches again. It never repeats
-// a request. It also plays the replica's driver, whose part of the flow control it keeps.
+// pings after a third of the timeout, leaves a server that is silent for two thirds, and sets its watches again. Until it leaves,
+// its application trusts the session. It never repeats a request. It also plays the replica's driver, which has SASL and a part
+// of the flow control.
 #ifndef BRAMAH_SIM_ZK_SESSION_H_
 #define BRAMAH_SIM_ZK_SESSION_H_
 
@@ -30,7 +31,9 @@ struct ZkClientConfig {
   uint64_t window = 0;
   int64_t rho_ppm = 0;
   bool sheds_watches = false;  // at some reconnects it gives up its watches, which may be why it was disconnected
+  bool extras = false;         // it uses TTLs, SASL and a shorter timeout
   ZkChecker* checker = nullptr;
+  std::function<void(Duration timeout)> heard;   // a frame of a session with that timeout; 0: it has left. May be null
   std::function<void(const std::string&)> tell;  // what it does, in words; may be null
 };
 
@@ -62,6 +65,9 @@ class ZkSession {
   // Sends what was submitted, ignores the connection from then on without closing it, and makes no other until `until`.
   void Abandon(Time now, Time until, Effects& out);
 
+  // Until then it reports what it has read only once in a quarter of the timeout, so that responses trickle.
+  void ReadSlowly(Time until) { slow_until_ = until; }
+
   // False if the input is not for this session.
   bool Step(Time now, const Input& input, Effects& out);
   // After every input and call. Returns when it has to be called again.
@@ -87,12 +93,13 @@ class ZkSession {
   void Leave(Time now);
   void Forget();
   void Send(Time now, Pending pending);
-  void Flush(Effects& out);
+  void Flush(Time now, Effects& out);
   void OnSegment(Time now, const v1::ZkSegment& segment, Effects& out);
   void OnHandshake(Time now, std::string_view frame, Effects& out);
   void OnEvent(zk::JuteReader in);
   void OnResponse(Time now, std::string_view frame, Effects& out);
   void Believe(Time sent_at);
+  void Trust(Time now);
   void Tell(const std::string& what) const;
 
   const ZkClientConfig& config_;
@@ -121,8 +128,11 @@ class ZkSession {
   std::deque<Pending> unanswered_;
   std::string in_;
   std::string out_;
-  uint64_t unconsumed_ = 0;  // sent, and not reported as consumed
-  uint64_t unreported_ = 0;  // received
+  std::vector<v1::SaslStep> sasl_;  // for the next segment
+  Time slow_until_ = INT64_MIN;
+  Time report_at_ = INT64_MIN;  // not before
+  uint64_t unconsumed_ = 0;     // sent, and not reported as consumed
+  uint64_t unreported_ = 0;     // received
 };
 
 }  // namespace bramah::sim

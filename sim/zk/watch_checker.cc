@@ -47,7 +47,7 @@ bool ZkWatchChecker::Fire(const ZkModel::Change& change, const ZkCaller& caller,
                                (kind == ZkWatch::kChildren && (of_children || change.event.kind == ZkEvent::kDeleted)));
     const bool lasting = (kind == ZkWatch::kPersistent && here) ||
                          (kind == ZkWatch::kRecursive && !of_children && IsAtOrBelow(change.event.path, path));
-    if (once || (lasting && caller.May(ZkAclEntry::kRead, change.acl))) {
+    if ((once || lasting) && caller.May(ZkAclEntry::kRead, change.acl)) {
       fired = true;
       restored = restored || watch->second;
     }

@@ -16,7 +16,7 @@ inline void CheckThatItLoads(const zk::Store& store, Position last) {
   store.Save(out);
   zk::Store loaded;
   ByteReader in(saved);
-  BRAMAH_CHECK(loaded.Load(in, last));
+  BRAMAH_CHECK(loaded.Load(in, last, store.has_extras()));
   BRAMAH_CHECK(loaded.digest() == store.digest() && store.digest() == store.DigestSlow());
 }
 

@@ -16,6 +16,8 @@ void FuzzZooKeeper(std::string_view bytes) {
   zk::LoneFrontEnd cell;
   cell.options.reap_every = kSecond;
   cell.options.window_bytes = 1'000;
+  cell.options.allows_ttl = true;
+  cell.options.entry_bytes_max = 200;
   std::array<ConnId, 4> clients;
   for (Input in(bytes); !in.done();) {
     const uint8_t what = in.Byte();

@@ -5,7 +5,7 @@ set -euo pipefail
 # reports FOLDER COMMIT
 reports() {
   local said
-  said=$("$1/tools/workspace_status")
+  said=$("$1/tools/workspace_status" | sed '/^STABLE_BRAMAH_DATE /d')
   [ "$said" = "${2:+STABLE_BRAMAH_COMMIT $2}" ] || { echo "in $1: expected '$2', got '$said'"; exit 1; }
 }
 
@@ -19,9 +19,10 @@ git init -q
 reports . ''
 
 git add .
-git -c user.name=test -c user.email=test@localhost commit -qm first
+GIT_COMMITTER_DATE='2026-01-02 03:04:05 +0100' git -c user.name=test -c user.email=test@localhost commit -qm first
 commit=$(git rev-parse HEAD | cut -c 1-7)
 reports . "$commit"
+tools/workspace_status | grep -x 'STABLE_BRAMAH_DATE 2026-01-02 02:04'
 
 mkdir archive vendored
 git archive HEAD | tar -x -C archive

@@ -8,6 +8,9 @@ namespace bramah {
 // the commit is unknown, as in another Bazel workspace. One shell word; the string is static.
 const char* Version();
 
+// The date of that commit, "2026-12-25 12:00 UTC"; the beginning of 1970 if it is unknown. The string is static.
+const char* CommitDate();
+
 }  // namespace bramah
 
 #endif  // BRAMAH_BRAMAH_INTERNAL_VERSION_VERSION_H_

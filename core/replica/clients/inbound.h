@@ -69,6 +69,8 @@ class Inbound {
   // Records that the client takes a backup, and returns true the first time. REQUIRES: it is accepted.
   bool BeginExport(ConnId conn);
 
+  // The rate limiter, which the ZooKeeper service charges too.
+  admission::Pace& pace() { return pace_; }
   // Returns whether the request is within the rate limit. If not, it is queued for ResumeRequests.
   bool Pass(Time now, ConnId conn, const v1::Request& request) { return pace_.Pass(now, conn, request); }
   // Handles the delayed requests that are due, at most `step_work_max` of them, and arms kAdmission for the rest.

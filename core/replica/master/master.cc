@@ -7,6 +7,7 @@
 #include "core/base/check.h"
 #include "core/replica/clients/channels.h"
 #include "core/replica/clients/rights.h"
+#include "core/zk/service.h"
 
 namespace bramah::replica {
 namespace {
@@ -130,9 +131,15 @@ void Master::TakeOver(MasterContext& m) {
   ServeIfFlushed(m);
 }
 
-void Master::NoticeStandstill(MasterContext& m) {
+Duration Master::NoticeStandstill(MasterContext& m) {
   const Duration still = m.ctx.now - std::exchange(awake_at_, m.ctx.now);
-  if (still <= config_->heartbeat + config_->heartbeat / 2) return;  // an idle master takes no step between two heartbeats
+  const Duration idle = std::min(m.raft.HeartbeatInterval(), m.zookeeper.step_every());  // between the steps of an idle master
+  if (still <= idle + idle / 2) return 0;
+  ExtendLeasesAfter(m, still);
+  return still - idle;
+}
+
+void Master::ExtendLeasesAfter(MasterContext& m, Duration still) {
   if (!taken_over_ || still <= leases_.MarginOf(leases_.chosen_count() > 0 ? kLeaseShortest : 0) / 2) return;
   // A client whose KeepAlive came in time has at least a margin left when it is answered, so it lost nothing before.
   m.ctx.out.Event(CoreEvent::kStoodStill).time = still;

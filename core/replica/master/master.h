@@ -60,7 +60,7 @@ struct MasterContext {
   uint64_t known_to_all;  // bits of v1::Feature: the gate for what earlier releases do not know (Peers::KnownToAll)
   MacKey secret;          // Boot::secret
   const Peers& peers;
-  const zk::Service& zookeeper;  // only to describe its sessions
+  const zk::Service& zookeeper;  // to describe its sessions, and for its pace of steps
 };
 
 // Lmax of L3: no lease is longer.
@@ -84,8 +84,11 @@ class Master {
   void Resign(MasterContext& m);
 
   // Before anything else that comes: was this replica held up for so long that leases may have run out for its own fault? Then it
-  // counts none of that time against them.
-  void NoticeStandstill(MasterContext& m);
+  // counts none of that time against them. Returns for how long it was held up, or 0; ZooKeeper's sessions need that too.
+  Duration NoticeStandstill(MasterContext& m);
+  // The budget of writes in flight, which both ports share [D-65].
+  WritePipeline& writes() { return writes_; }
+  const WritePipeline& writes() const { return writes_; }
 
   // ---- messages of clients; answered with NOT_MASTER and a hint by a replica that does not serve
   void OnCreateSession(MasterContext& m, ClientConn from, const v1::CreateSession& request);
@@ -140,6 +143,7 @@ class Master {
     bool gone = false;
   };
 
+  void ExtendLeasesAfter(MasterContext& m, Duration still);
   bool HasAuthority(const MasterContext& m) const;
   // Whether messages of the session are taken from this connection: it is the newest of its, and of the same principal.
   bool AcceptStream(MasterContext& m, ClientConn from, SessionId session, Lease& lease);

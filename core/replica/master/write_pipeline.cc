@@ -29,6 +29,12 @@ WritePipeline::Held* WritePipeline::FindHeld(SessionId session, RequestSeq seq) 
   return nullptr;
 }
 
+bool WritePipeline::HasRoom(SessionId session, uint64_t bytes) const {
+  const uint64_t places =
+      std::min(Left(config_->requests_inflight_max, pending_.size() + external_), Left(config_->writes_held_max, held_.size()));
+  return shares_.Admits(session, bytes, places);
+}
+
 WritePipeline::Held* WritePipeline::Admit(const Pending& from, const v1::Command& command) {
   BRAMAH_CHECK(from.session);
   const auto copy = in_flight_.find({from.session, from.seq});
@@ -39,11 +45,9 @@ WritePipeline::Held* WritePipeline::Admit(const Pending& from, const v1::Command
     pending.id = from.id;
     return nullptr;
   }
-  const uint64_t places =
-      std::min(Left(config_->requests_inflight_max, pending_.size()), Left(config_->writes_held_max, held_.size()));
   const bool makes_room = Has(command.kind(), Trait::kGivesUp) && from.bytes <= kSmallCommand;
   // Another copy may be in the log already, so it is not refused; the client asks again.
-  if (!makes_room && !shares_.Admits(from.session, from.bytes, places)) return nullptr;
+  if (!makes_room && !HasRoom(from.session, from.bytes)) return nullptr;
   shares_.Begin(from.session, from.bytes);
   Held& write = arrived_;
   write.from = from;

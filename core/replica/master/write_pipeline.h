@@ -67,6 +67,19 @@ class WritePipeline {
   // Releases the share of a command that has its response. REQUIRES: it is in flight.
   void End(const Pending& pending);
 
+  // The same budget for ZooKeeper's writes, which their service proposes and tracks itself. `session` none: the share of
+  // handshakes and of the service's own writes.
+  bool HasRoom(SessionId session, uint64_t bytes) const;
+  void BeginExternal(SessionId session, uint64_t bytes) {
+    ++external_;
+    shares_.Begin(session, bytes);
+  }
+  // REQUIRES: BeginExternal was called with the same.
+  void EndExternal(SessionId session, uint64_t bytes) {
+    --external_;
+    shares_.End(session, bytes);
+  }
+
   // Makes a retry due: a held command may have become ready.
   void Wake() { retry_held_ = true; }
   // Records that an entry was applied, after which a patient command may no longer queue.
@@ -108,7 +121,8 @@ class WritePipeline {
   Time patient_until_ = kNever;
   bool state_changed_ = false;  // since the patient commands were last checked
   uint64_t entry_bytes_max_ = 0;
-  WriteShares shares_;  // of clients' commands that are held or pending
+  WriteShares shares_;  // of clients' commands that are held, pending or external
+  uint64_t external_ = 0;
   absl::btree_map<LogIndex, Pending> pending_;
   absl::btree_map<std::pair<SessionId, RequestSeq>, LogIndex> in_flight_;  // index 0: held
 };

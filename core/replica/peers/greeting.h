@@ -14,10 +14,10 @@ namespace bramah::replica {
 
 inline constexpr uint32_t kProtocolVersion = 1;
 // Bits of v1::Feature that this release knows.
-inline constexpr uint64_t kFeatures =
-    v1::FEATURE_FAREWELL | v1::FEATURE_LARGE_FRAMES | v1::FEATURE_UNTOLD | v1::FEATURE_PATHS | v1::FEATURE_TRANSFER |
-    v1::FEATURE_MEMBERS | v1::FEATURE_BACKUP | v1::FEATURE_SECRETS | v1::FEATURE_OPERATORS | v1::FEATURE_READS |
-    v1::FEATURE_LOCKS | v1::FEATURE_LEASES | v1::FEATURE_ZOOKEEPER | v1::FEATURE_PROXIES;
+inline constexpr uint64_t kFeatures = v1::FEATURE_FAREWELL | v1::FEATURE_LARGE_FRAMES | v1::FEATURE_UNTOLD | v1::FEATURE_PATHS |
+                                      v1::FEATURE_TRANSFER | v1::FEATURE_MEMBERS | v1::FEATURE_BACKUP | v1::FEATURE_SECRETS |
+                                      v1::FEATURE_OPERATORS | v1::FEATURE_READS | v1::FEATURE_LOCKS | v1::FEATURE_LEASES |
+                                      v1::FEATURE_ZOOKEEPER | v1::FEATURE_PROXIES | v1::FEATURE_ZOOKEEPER_EXTRAS;
 
 // Why somebody is turned away: what a Farewell says. `reason` is one line, cause and remedy; empty: he is welcome.
 struct Refusal {

@@ -59,7 +59,7 @@ std::optional<Problem> Importer::ProblemOf(const std::string& path, const Node& 
   }
   if (node.record.owner.value() >> 40 == kTtlOwner.value() >> 40)
     return Problem{"it has a TTL", "delete it, or create it without one"};
-  if (node.record.data.size() > kRequestBytesMax) return Problem{"it has 1 MiB of data or more", "shorten it"};
+  if (node.record.data.size() > kRequestBytesDefault) return Problem{"it has 1 MiB of data or more", "shorten it"};
   return acls_[node.acl].problem;
 }
 

@@ -53,6 +53,13 @@ bool Matches(const AclEntry& entry, const AclEntry& identity) {
   return entry.id == identity.id || (common_name && entry.id.substr(3) == identity.id);
 }
 
+// As ZooKeeper's: any text without a realm; with one, a Kerberos principal of one or two components.
+bool IsSaslName(std::string_view name) {
+  const size_t at = name.find('@');
+  if (at == name.npos) return true;
+  return name.find_first_of("/@", at + 1) == name.npos && std::count(name.begin(), name.end(), '/') <= 1;
+}
+
 void AppendEntry(const AclEntry& entry, std::string& list) {
   ByteWriter out(&list);
   out.U8(static_cast<uint8_t>(entry.scheme));
@@ -86,12 +93,13 @@ std::string_view SchemeName(Scheme scheme) {
     case Scheme::kIp: return "ip";
     case Scheme::kX509: return "x509";
     case Scheme::kSuper: return "super";
+    case Scheme::kSasl: return "sasl";
   }
   return "unknown";
 }
 
 std::optional<Scheme> SchemeNamed(std::string_view name) {
-  for (const Scheme scheme : {Scheme::kWorld, Scheme::kDigest, Scheme::kIp, Scheme::kX509}) {
+  for (const Scheme scheme : {Scheme::kWorld, Scheme::kDigest, Scheme::kIp, Scheme::kX509, Scheme::kSasl}) {
     if (SchemeName(scheme) == name) return scheme;
   }
   return std::nullopt;
@@ -103,6 +111,7 @@ bool IsValid(const AclEntry& entry) {
     case Scheme::kDigest: return std::count(entry.id.begin(), entry.id.end(), ':') == 1 && !entry.id.ends_with(':');
     case Scheme::kIp: return ParseSubnet(entry.id).has_value();
     case Scheme::kX509: return !entry.id.empty();
+    case Scheme::kSasl: return IsSaslName(entry.id);
     case Scheme::kSuper: break;
   }
   return false;

@@ -37,6 +37,7 @@ enum class Scheme : uint8_t {
   kIp = 3,      // an IPv4 address; in an ACL it may have "/bits"
   kX509 = 4,    // the principal of a certificate; in an ACL it may have "CN=" before it
   kSuper = 5,   // only an identity: no ACL restricts it
+  kSasl = 6,    // the name that a client has proved by SASL
 };
 
 struct AclEntry {

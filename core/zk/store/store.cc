@@ -10,6 +10,17 @@
 #include "core/zk/store/path.h"
 
 namespace bramah::zk {
+namespace {
+
+// More than the largest request can need.
+constexpr uint64_t kPartsBytesMax = 32 << 20;
+
+std::pair<int64_t, ZnodeId> ExpiryOf(const Znode& node) {
+  const auto ttl = static_cast<int64_t>(node.ttl_ms);
+  return {node.mtime > INT64_MAX - ttl ? INT64_MAX : node.mtime + ttl, node.id};
+}
+
+}  // namespace
 
 void Result::Clear() {
   error = Error::kOk;
@@ -32,12 +43,14 @@ void Store::Import(std::string_view path, Record record) {
   BRAMAH_CHECK(parent != nullptr && !record.owner);
   record.acl = tree_.ShareAcl(record.acl.view(), parent->acl);
   record.name = Blob(NameOf(path));
+  has_extras_ = has_extras_ || record.ttl_ms != 0;
   if (const Znode* const present = tree_.Find(path)) {
     record.id = present->id;
     record.parent = present->parent;
     record.name = present->name;
+    Unindex(*present);
     tree_.Change(present->id, [&record](Record& node) { node = record; });
-    return IndexContainer(*present);
+    return Index(*present);
   }
   record.id = latest_id_ = latest_id_.Next();
   record.parent = parent->id;
@@ -57,7 +70,45 @@ void Store::Apply(Position zxid, SessionId session, std::string_view transaction
   result.Clear();
   if (!Decode(transaction, transaction_)) {
     result.error = Error::kMarshallingError;
-  } else if (transaction_.kind == Transaction::kOpen) {
+    return;
+  }
+  has_extras_ = has_extras_ || HasExtras(transaction_);
+  if (transaction_.kind == Transaction::kPart) return TakePart(zxid, session, room, result);
+  DropParts();
+  Execute(zxid, session, room, result);
+}
+
+// A master proposes all parts together. If it fails in between, the next transaction drops those that were committed.
+void Store::TakePart(Position zxid, SessionId session, const Room& room, Result& result) {
+  const bool first = (transaction_.place & Transaction::kFirstPart) != 0;
+  if (first) DropParts();
+  if (first != parts_.empty() || parts_bytes_ + transaction_.part.size() > kPartsBytesMax) {
+    result.error = Error::kMarshallingError;
+    return DropParts();
+  }
+  AddPart(Blob(transaction_.part));
+  if ((transaction_.place & Transaction::kLastPart) == 0) return;
+  std::string whole;
+  whole.reserve(parts_bytes_);
+  for (const Blob& part : parts_) whole += part.view();
+  DropParts();
+  if (Decode(whole, transaction_) && transaction_.kind != Transaction::kPart) return Execute(zxid, session, room, result);
+  result.error = Error::kMarshallingError;
+}
+
+void Store::AddPart(Blob part) {
+  parts_bytes_ += part.size();
+  parts_digest_ = FoldHash(parts_digest_, Hash64(part.view()));
+  parts_.push_back(std::move(part));
+}
+
+void Store::DropParts() {
+  parts_.clear();
+  parts_bytes_ = parts_digest_ = 0;
+}
+
+void Store::Execute(Position zxid, SessionId session, const Room& room, Result& result) {
+  if (transaction_.kind == Transaction::kOpen) {
     result.error = Open(zxid, room);
   } else if (transaction_.kind == Transaction::kReap) {
     Reap(zxid, result);
@@ -121,11 +172,13 @@ Error Store::Write(Position zxid, SessionId session, Room room, Result& result) 
   return Error::kOk;
 }
 
-// A container may have got a child since the master looked.
+// A znode may have got a child or new data since the master looked.
 void Store::Reap(Position zxid, Result& result) {
   for (const Operation& operation : transaction_.operations) {
     const Znode* const node = tree_.Find(operation.path);
-    if (node != nullptr && empty_containers_.contains(node->id)) Delete(zxid, *node, std::string(operation.path), result);
+    if (node == nullptr) continue;
+    const bool expired = expiries_.contains(ExpiryOf(*node)) && ExpiryOf(*node).first < transaction_.date_ms;
+    if (expired || empty_containers_.contains(node->id)) Delete(zxid, *node, std::string(operation.path), result);
   }
 }
 
@@ -150,6 +203,7 @@ void Store::Create(Position zxid, SessionId session, const Operation& operation,
                               .ctime = transaction_.date_ms,
                               .mtime = transaction_.date_ms,
                               .owner = has(Operation::kEphemeral) ? session : SessionId(),
+                              .ttl_ms = operation.ttl_ms,
                               .null_data = has(Operation::kNullData),
                               .container = has(Operation::kContainer)});
   result.changes.push_back({Change::kCreated, path, node.acl});
@@ -165,6 +219,7 @@ void Store::Update(Position zxid, const Operation& operation, Result& result) {
       ++changed.aversion;
     });
   } else {
+    Unindex(node);
     tree_.Change(node.id, [&](Record& changed) {
       changed.data = Blob(operation.data);
       changed.null_data = (operation.flags & Operation::kNullData) != 0;
@@ -172,6 +227,7 @@ void Store::Update(Position zxid, const Operation& operation, Result& result) {
       changed.mtime = transaction_.date_ms;
       ++changed.version;
     });
+    Index(node);
     result.changes.push_back({Change::kDataChanged, std::string(operation.path), node.acl});
   }
   result.parts.back().stat = StatOf(node);
@@ -187,10 +243,10 @@ void Store::Delete(Position zxid, const Znode& node, std::string path, Result& r
     BRAMAH_CHECK(ephemeral_count_ > 0);
     --ephemeral_count_;
   }
-  empty_containers_.erase(node.id);
+  Unindex(node);
   tree_.Remove(node.id);
   tree_.Change(parent.id, [zxid](Record& changed) { changed.pzxid = zxid; });
-  IndexContainer(parent);
+  Index(parent);
 }
 
 const Znode& Store::Insert(Record record) {
@@ -200,13 +256,19 @@ const Znode& Store::Insert(Record record) {
     sessions_.Find(node.owner)->ephemerals.insert(node.id);
     ++ephemeral_count_;
   }
-  IndexContainer(node);
-  empty_containers_.erase(node.parent);
+  Index(node);
+  if (node.parent) Unindex(*tree_.Find(node.parent));
   return node;
 }
 
-void Store::IndexContainer(const Znode& node) {
+void Store::Index(const Znode& node) {
   if (node.container && node.children_made > 0 && !node.children) empty_containers_.insert(node.id);
+  if (node.ttl_ms != 0 && !node.children) expiries_.insert(ExpiryOf(node));
+}
+
+void Store::Unindex(const Znode& node) {
+  if (node.container) empty_containers_.erase(node.id);
+  if (node.ttl_ms != 0) expiries_.erase(ExpiryOf(node));
 }
 
 uint64_t Store::HashOf(const Session& session) {
@@ -214,12 +276,20 @@ uint64_t Store::HashOf(const Session& session) {
   return FoldHash(FoldHash(FoldHash(Hash64(session.password), Hash64(session.principal)), session.id.value()), rest);
 }
 
-uint64_t Store::digest() const { return FoldHash(tree_.digest() + sessions_digest_, latest_id_.value()); }
+uint64_t Store::WithExtras(uint64_t digest, uint64_t parts_digest) const {
+  return has_extras_ ? FoldHash(digest, parts_digest) : digest;
+}
+
+uint64_t Store::digest() const {
+  return WithExtras(FoldHash(tree_.digest() + sessions_digest_, latest_id_.value()), parts_digest_);
+}
 
 uint64_t Store::DigestSlow() const {
   uint64_t sum = tree_.DigestSlow();
   for (const auto& [id, session] : sessions_) sum += HashOf(*session);
-  return FoldHash(sum, latest_id_.value());
+  uint64_t parts = 0;
+  for (const Blob& part : parts_) parts = FoldHash(parts, Hash64(part.view()));
+  return WithExtras(FoldHash(sum, latest_id_.value()), parts);
 }
 
 }  // namespace bramah::zk

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/container/btree_set.h"
@@ -80,7 +81,11 @@ class Store {
   const IdMap<SessionId, Session>& sessions() const { return sessions_; }
   // Containers that had children and have none now.
   const absl::btree_set<ZnodeId>& empty_containers() const { return empty_containers_; }
+  // Znodes with a TTL and without children, by the last Unix millisecond of their lives.
+  const absl::btree_set<std::pair<int64_t, ZnodeId>>& expiries() const { return expiries_; }
   size_t ephemeral_count() const { return ephemeral_count_; }
+  // Whether it has ever had what HasExtras names. Its encoding then differs.
+  bool has_extras() const { return has_extras_; }
 
   // Kept incrementally; DigestSlow computes it from scratch and must agree.
   uint64_t digest() const;
@@ -92,8 +97,8 @@ class Store {
   bool SaveNext(ByteWriter& out);
   void Save(ByteWriter& out) const;
   // Replaces this state by the saved one, in which no zxid is beyond `last`. False if Save cannot have written that; the store
-  // must then be discarded.
-  bool Load(ByteReader& in, Position last);
+  // must then be discarded. `extras`: has_extras() of the saved store.
+  bool Load(ByteReader& in, Position last, bool extras);
 
   // ---- imports, into a new store
   // Gives the znode at `path` everything of `record` but ids and name, and creates it if need be. REQUIRES: the path is valid,
@@ -101,15 +106,22 @@ class Store {
   void Import(std::string_view path, Record record);
 
  private:
+  // Applies transaction_, which is not a part.
+  void Execute(Position zxid, SessionId session, const Room& room, Result& result);
+  void TakePart(Position zxid, SessionId session, const Room& room, Result& result);
+  void AddPart(Blob part);
+  void DropParts();
   Error Open(Position zxid, const Room& room);
   Error Write(Position zxid, SessionId session, Room room, Result& result);
   void Reap(Position zxid, Result& result);
   void Create(Position zxid, SessionId session, const Operation& operation, Result& result);
   void Update(Position zxid, const Operation& operation, Result& result);
   void Delete(Position zxid, const Znode& node, std::string path, Result& result);
-  // These keep the indexes of ephemerals and containers.
+  // These keep the indexes of ephemerals, containers and expiries. A znode is unindexed while its mtime or its children change.
   const Znode& Insert(Record record);
-  void IndexContainer(const Znode& node);
+  void Index(const Znode& node);
+  void Unindex(const Znode& node);
+  uint64_t WithExtras(uint64_t digest, uint64_t parts_digest) const;
   template <class Edit>
   void ChangeSession(SessionId id, const Edit& edit);
   static uint64_t HashOf(const Session& session);
@@ -122,7 +134,12 @@ class Store {
   ZnodeId latest_id_;
   uint64_t sessions_digest_ = 0;
   absl::btree_set<ZnodeId> empty_containers_;
+  absl::btree_set<std::pair<int64_t, ZnodeId>> expiries_;
   size_t ephemeral_count_ = 0;
+  bool has_extras_ = false;
+  std::vector<Blob> parts_;  // of a transaction whose last part has not been applied
+  uint64_t parts_bytes_ = 0;
+  uint64_t parts_digest_ = 0;
   Transaction transaction_;  // the one being applied; reused
   std::string saving_head_;  // not written yet
   Blob saved_acl_;           // of the znode that was saved last

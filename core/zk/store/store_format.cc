@@ -2,11 +2,12 @@
 // a u32 length and bytes.
 //
 //   u64 latest znode id, u64 sessions, u64 znodes
+//   from version 15 on: u64 parts of an unfinished transaction, each a text
 //   the sessions by rising id, each: u64 id, password, principal, u32 timeout, u8 flags
 //   the znodes by rising id, each: u64 id, u64 parent, name, data, u8 flags, u64 czxid, i64 ctime, u32 version, u32 aversion,
-//     u32 children made, and what the flags announce: the ACL; u64 mzxid and i64 mtime; u64 pzxid; u64 owner
+//     u32 children made, and what the flags announce: the ACL; u64 mzxid and i64 mtime; u64 pzxid; u64 owner; u64 TTL
 //
-// What is not announced equals the previous znode's ACL, the czxid and ctime, or no owner; a state has one encoding.
+// What is not announced equals the previous znode's ACL, the czxid and ctime, no owner, or no TTL; a state has one encoding.
 #include <utility>
 
 #include "core/zk/store/path.h"
@@ -24,12 +25,13 @@ constexpr uint8_t kAclBit = 4;
 constexpr uint8_t kModifiedBit = 8;
 constexpr uint8_t kPzxidBit = 16;
 constexpr uint8_t kOwnerBit = 32;
+constexpr uint8_t kTtlBit = 64;
 
 uint8_t FlagsOf(const Record& node, const Blob& previous_acl) {
-  return static_cast<uint8_t>((node.null_data ? kNullDataBit : 0) | (node.container ? kContainerBit : 0) |
-                              (node.acl == previous_acl ? 0 : kAclBit) |
-                              (node.mzxid == node.czxid && node.mtime == node.ctime ? 0 : kModifiedBit) |
-                              (node.pzxid == node.czxid ? 0 : kPzxidBit) | (node.owner ? kOwnerBit : 0));
+  return static_cast<uint8_t>(
+      (node.null_data ? kNullDataBit : 0) | (node.container ? kContainerBit : 0) | (node.acl == previous_acl ? 0 : kAclBit) |
+      (node.mzxid == node.czxid && node.mtime == node.ctime ? 0 : kModifiedBit) | (node.pzxid == node.czxid ? 0 : kPzxidBit) |
+      (node.owner ? kOwnerBit : 0) | (node.ttl_ms == 0 ? 0 : kTtlBit));
 }
 
 void SaveSession(const Session& session, ByteWriter& out) {
@@ -59,6 +61,7 @@ void SaveZnode(const Record& node, Blob& previous_acl, ByteWriter& out) {
   }
   if ((flags & kPzxidBit) != 0) out.U64(node.pzxid.value());
   if ((flags & kOwnerBit) != 0) out.U64(node.owner.value());
+  if ((flags & kTtlBit) != 0) out.U64(node.ttl_ms);
   previous_acl = node.acl;
 }
 
@@ -83,6 +86,7 @@ bool ReadRecord(ByteReader& in, const Blob& previous_acl, Record& node) {
   }
   if ((flags & kPzxidBit) != 0) node.pzxid = Position(in.U64());
   if ((flags & kOwnerBit) != 0) node.owner = SessionId(in.U64());
+  if ((flags & kTtlBit) != 0) node.ttl_ms = in.U64();
   return in.ok() && flags == FlagsOf(node, previous_acl) && !(node.null_data && !node.data.empty());
 }
 
@@ -92,6 +96,9 @@ void Store::SaveHead(ByteWriter& out) const {
   out.U64(latest_id_.value());
   out.U64(sessions_.size());
   out.U64(tree_.nodes().size());
+  if (!has_extras_) return;
+  out.U64(parts_.size());
+  for (const Blob& part : parts_) out.Bytes(part.view());
 }
 
 void Store::Save(ByteWriter& out) const {
@@ -116,12 +123,17 @@ bool Store::SaveNext(ByteWriter& out) {
          tree_.VisitNext([&](const Znode& node) { SaveZnode(node, saved_acl_, out); });
 }
 
-bool Store::Load(ByteReader& in, Position last) {
+bool Store::Load(ByteReader& in, Position last, bool extras) {
   *this = Store();
+  has_extras_ = extras;
   tree_ = Tree();
   latest_id_ = ZnodeId(in.U64());
   const uint64_t sessions = in.U64();
   const uint64_t znodes = in.U64();
+  for (uint64_t left = extras ? in.U64() : 0; left > 0; --left) {
+    AddPart(Blob(in.Bytes()));
+    if (parts_.back().empty()) return false;
+  }
   for (uint64_t i = 0; i < sessions; ++i) {
     if (!LoadSession(in, last)) return false;
   }
@@ -144,7 +156,8 @@ bool Store::LoadSession(ByteReader& in, Position last) {
   const SessionId previous = sessions_.size() == 0 ? SessionId() : sessions_.last();
   if (!in.ok() || session.id <= previous || session.id.value() > last.value() || flags >= 2 * kEvictedBit) return false;
   if (session.password.size() != kPasswordBytes) return false;
-  if (session.timeout_ms < kTimeoutMinMs || session.timeout_ms > kTimeoutMaxMs) return false;
+  const bool usual = session.timeout_ms >= kTimeoutMinMs && session.timeout_ms <= kTimeoutMaxMs;
+  if (!usual && (!has_extras_ || session.timeout_ms == 0 || session.timeout_ms > INT32_MAX)) return false;
   sessions_digest_ += HashOf(*sessions_.Add(std::move(session)));
   return true;
 }
@@ -153,6 +166,7 @@ bool Store::LoadZnode(ByteReader& in, Position last, Blob& acl) {
   Record node;
   if (!ReadRecord(in, acl, node) || node.id > latest_id_) return false;
   if (node.czxid > last || node.mzxid > last || node.pzxid > last) return false;
+  if (node.ttl_ms != 0 && (!has_extras_ || node.ttl_ms > kTtlMaxMs || node.owner || node.container || !node.parent)) return false;
   acl = node.acl;
   if (tree_.nodes().size() == 0) {
     if (!node.id || node.parent || !node.name.empty() || node.owner || node.container) return false;

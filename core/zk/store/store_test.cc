@@ -116,7 +116,7 @@ TEST_F(StoreTest, ASnapshotHasTheStateOfItsBeginning) {
   EXPECT_EQ(bytes, expected);
   Store loaded;
   ByteReader in(bytes);
-  ASSERT_TRUE(loaded.Load(in, zxid_));
+  ASSERT_TRUE(loaded.Load(in, zxid_, /*extras=*/false));
   EXPECT_EQ(loaded.digest(), digest);
   EXPECT_EQ(loaded.ephemeral_count(), 1U);
 }
@@ -126,8 +126,48 @@ TEST_F(StoreTest, RefusesEveryPartOfASnapshot) {
   const std::string bytes = Saved();
   for (size_t size = 0; size < bytes.size(); ++size) {
     ByteReader in(std::string_view(bytes).substr(0, size));
-    EXPECT_FALSE(Store().Load(in, zxid_)) << size;
+    EXPECT_FALSE(Store().Load(in, zxid_, /*extras=*/false)) << size;
   }
+}
+
+TEST_F(StoreTest, PartsTakeEffectWithTheLastAndSurviveASnapshot) {
+  const std::string whole = Encoded({.operations = {Create("/a"), Create("/b")}});
+  const std::string_view bytes = whole;
+  ASSERT_EQ(Apply({.kind = Transaction::kPart, .place = Transaction::kFirstPart, .part = bytes.substr(0, 9)}), Error::kOk);
+  ASSERT_EQ(Apply({.kind = Transaction::kPart, .part = bytes.substr(9, 30)}), Error::kOk);
+  EXPECT_EQ(store_.tree().Find("/a"), nullptr);
+  const std::string saved = Saved();
+  const uint64_t digest = store_.digest();
+  ByteReader in(saved);
+  ASSERT_TRUE(store_.Load(in, zxid_, /*extras=*/true));
+  EXPECT_EQ(store_.digest(), digest);
+  ASSERT_EQ(Apply({.kind = Transaction::kPart, .place = Transaction::kLastPart, .part = bytes.substr(39)}), Error::kOk);
+  EXPECT_EQ(StatAt("/b").czxid, zxid_);
+}
+
+TEST_F(StoreTest, AnotherTransactionDropsUnfinishedParts) {
+  const std::string whole = Encoded({.operations = {Create("/a")}});
+  const std::string_view bytes = whole;
+  ASSERT_EQ(Apply({.kind = Transaction::kPart, .place = Transaction::kFirstPart, .part = bytes.substr(0, 9)}), Error::kOk);
+  ASSERT_EQ(Write({Create("/b")}), Error::kOk);
+  EXPECT_EQ(Apply({.kind = Transaction::kPart, .place = Transaction::kLastPart, .part = bytes.substr(9)}),
+            Error::kMarshallingError);
+  EXPECT_EQ(store_.tree().Find("/a"), nullptr);
+}
+
+TEST_F(StoreTest, ATtlSurvivesASnapshotAndIsJudgedByTheDateOfTheEntry) {
+  Operation create = Create("/t", Operation::kTtl);
+  create.ttl_ms = 100;
+  EXPECT_FALSE(store_.has_extras());
+  ASSERT_EQ(Apply({.date_ms = 1'000, .operations = {create}}), Error::kOk);
+  const std::string saved = Saved();
+  ByteReader in(saved);
+  ASSERT_TRUE(store_.Load(in, zxid_, store_.has_extras()));
+  for (const int64_t date_ms : {1'100, 1'101}) {
+    Apply({.kind = Transaction::kReap, .date_ms = date_ms, .operations = {Delete("/t")}});
+    EXPECT_EQ(store_.tree().Find("/t") == nullptr, date_ms > 1'100);
+  }
+  EXPECT_TRUE(store_.expiries().empty());
 }
 
 TEST(ZnodePath, FollowsZooKeepersRulesWithinLimits) {

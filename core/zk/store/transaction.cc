@@ -1,5 +1,7 @@
 #include "core/zk/store/transaction.h"
 
+#include <algorithm>
+
 #include "core/base/bytes.h"
 
 namespace bramah::zk {
@@ -15,16 +17,31 @@ bool DecodeOperation(ByteReader& in, Operation& operation) {
   operation.acl = in.Bytes();
   operation.kind = static_cast<Operation::Kind>(kind);
   const auto has = [&operation](uint8_t flag) { return (operation.flags & flag) != 0; };
-  return in.ok() && kind >= Operation::kCreate && kind <= Operation::kCheck && operation.flags < 2 * Operation::kNullData &&
+  if (has(Operation::kTtl)) {
+    operation.ttl_ms = in.U64();
+    if (operation.ttl_ms == 0 || operation.ttl_ms > kTtlMaxMs || has(Operation::kEphemeral | Operation::kContainer)) return false;
+  }
+  return in.ok() && kind >= Operation::kCreate && kind <= Operation::kCheck && operation.flags < 2 * Operation::kTtl &&
          !(has(Operation::kEphemeral) && has(Operation::kContainer)) && !(has(Operation::kNullData) && !operation.data.empty());
 }
 
 }  // namespace
 
+bool HasExtras(const Transaction& transaction) {
+  if (transaction.kind == Transaction::kOpen || transaction.kind == Transaction::kResume)
+    return transaction.timeout_ms < kTimeoutMinMs || transaction.timeout_ms > kTimeoutMaxMs;
+  const auto has_ttl = [](const Operation& operation) { return operation.ttl_ms != 0; };
+  return transaction.kind == Transaction::kPart || std::ranges::any_of(transaction.operations, has_ttl);
+}
+
 void Encode(const Transaction& transaction, std::string& bytes) {
   ByteWriter out(&bytes);
   out.U8(transaction.kind);
   if (transaction.kind == Transaction::kEnd) return;
+  if (transaction.kind == Transaction::kPart) {
+    out.U8(transaction.place);
+    return out.Raw(transaction.part);
+  }
   if (transaction.kind == Transaction::kOpen || transaction.kind == Transaction::kResume) {
     out.Bytes(transaction.password);
     out.U32(transaction.timeout_ms);
@@ -41,7 +58,14 @@ void Encode(const Transaction& transaction, std::string& bytes) {
     out.Bytes(operation.path);
     out.Bytes(operation.data);
     out.Bytes(operation.acl);
+    if ((operation.flags & Operation::kTtl) != 0) out.U64(operation.ttl_ms);
   }
+}
+
+std::string Encoded(const Transaction& transaction) {
+  std::string bytes;
+  Encode(transaction, bytes);
+  return bytes;
 }
 
 bool Decode(std::string_view bytes, Transaction& transaction) {
@@ -56,7 +80,7 @@ bool Decode(std::string_view bytes, Transaction& transaction) {
       transaction.timeout_ms = in.U32();
       transaction.principal = in.Bytes();
       transaction.certified = in.U8() != 0;
-      return in.Finished() && transaction.timeout_ms >= kTimeoutMinMs && transaction.timeout_ms <= kTimeoutMaxMs &&
+      return in.Finished() && transaction.timeout_ms > 0 && transaction.timeout_ms <= INT32_MAX &&
              (transaction.kind == Transaction::kResume || transaction.password.size() == kPasswordBytes);
     case Transaction::kWrite:
     case Transaction::kReap:
@@ -66,6 +90,10 @@ bool Decode(std::string_view bytes, Transaction& transaction) {
         if (!DecodeOperation(in, transaction.operations.emplace_back())) return false;
       }
       return in.ok();
+    case Transaction::kPart:
+      transaction.place = in.U8();
+      transaction.part = in.rest();
+      return in.ok() && transaction.place < 2 * Transaction::kLastPart && !transaction.part.empty();
   }
   return false;
 }

@@ -2,7 +2,9 @@
 //
 // Its encoding is part of the log format, little-endian, with texts as a u32 length and bytes: a u8 kind, and then
 //   kOpen, kResume   password, u32 timeout, principal, u8 certified
-//   kWrite, kReap    i64 date, identities, and until the end: u8 kind, u8 flags, i8 refusal, i32 version, path, data, ACL
+//   kWrite, kReap    i64 date, identities, and until the end: u8 kind, u8 flags, i8 refusal, i32 version, path, data, ACL,
+//                    and with kTtl a u64 TTL
+//   kPart            u8 bits of kFirstPart and kLastPart, and until the end: bytes of an encoded transaction
 #ifndef BRAMAH_CORE_ZK_STORE_TRANSACTION_H_
 #define BRAMAH_CORE_ZK_STORE_TRANSACTION_H_
 
@@ -18,6 +20,8 @@ namespace bramah::zk {
 
 inline constexpr int32_t kAnyVersion = -1;
 inline constexpr size_t kPasswordBytes = 16;
+inline constexpr uint64_t kTtlMaxMs = (uint64_t{1} << 40) - 1;  // as ZooKeeper's
+// ZooKeeper's default range of session timeouts. Any other timeout is an extra.
 inline constexpr uint32_t kTimeoutMinMs = 4'000;
 inline constexpr uint32_t kTimeoutMaxMs = 40'000;
 
@@ -28,6 +32,7 @@ struct Operation {
   static constexpr uint8_t kSequential = 2;
   static constexpr uint8_t kContainer = 4;
   static constexpr uint8_t kNullData = 8;  // which clients tell from empty data
+  static constexpr uint8_t kTtl = 16;
 
   Kind kind = kCheck;
   uint8_t flags = 0;
@@ -36,6 +41,7 @@ struct Operation {
   std::string_view path = {};
   std::string_view data = {};
   std::string_view acl = {};
+  uint64_t ttl_ms = 0;  // with kTtl, from 1 to kTtlMaxMs
 };
 
 struct Transaction {
@@ -44,8 +50,13 @@ struct Transaction {
     kResume = 2,  // the session has a new connection: every write of earlier ones precedes this entry [D-90]
     kEnd = 3,     // the session and its ephemeral znodes
     kWrite = 4,   // the operations in order, all or none
-    kReap = 5,    // of no session: deletes those of the operations' znodes that are containers and have become empty
+    kReap = 5,    // of no session: deletes those of the operations' znodes that are emptied containers, or expired at the date
+    kPart = 6,    // of a transaction that is too large for one entry; that takes effect with its last part [D-104]
   };
+  // Bits of `place`.
+  static constexpr uint8_t kFirstPart = 1;
+  static constexpr uint8_t kLastPart = 2;
+
   Kind kind = kWrite;
   // kOpen, and the timeout also of kResume.
   std::string_view password = {};
@@ -56,10 +67,17 @@ struct Transaction {
   int64_t date_ms = 0;               // Unix time, for ctime and mtime
   std::string_view identities = {};  // of the connection; they are in the entry so that all replicas judge alike
   std::vector<Operation> operations = {};
+  // kPart
+  uint8_t place = 0;
+  std::string_view part = {};
 };
+
+// Whether it needs FEATURE_ZOOKEEPER_EXTRAS and a newer encoding of the state: it is a part, or has a TTL or an unusual timeout.
+bool HasExtras(const Transaction& transaction);
 
 // Appends to `bytes`.
 void Encode(const Transaction& transaction, std::string& bytes);
+std::string Encoded(const Transaction& transaction);
 // False if `bytes` are no transaction. Reuses the memory of `transaction`.
 bool Decode(std::string_view bytes, Transaction& transaction);
 

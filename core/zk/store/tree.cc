@@ -16,7 +16,7 @@ uint64_t HashOfRecord(const Record& node, uint64_t data_hash) {
                               uint64_t{node.children_made} << 32 | (node.null_data ? 1U : 0U) | (node.container ? 2U : 0U)}) {
     hash = FoldHash(hash, word);
   }
-  return hash;
+  return node.ttl_ms == 0 ? hash : FoldHash(hash, node.ttl_ms);
 }
 
 uint64_t BytesOfRecord(const Record& node) { return node.name.size() + node.data.size() + node.acl.size(); }

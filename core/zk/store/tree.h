@@ -33,6 +33,7 @@ struct Record {
   int64_t ctime = 0;    // Unix time in milliseconds, as the next
   int64_t mtime = 0;
   SessionId owner = {};  // of an ephemeral znode
+  uint64_t ttl_ms = 0;   // if not 0, it is deleted when it has no children and its mtime is older than this
   uint32_t version = 0;
   uint32_t aversion = 0;
   uint32_t children_made = 0;  // the number of the next sequential child

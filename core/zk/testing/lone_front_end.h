@@ -4,11 +4,13 @@
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "core/admission/pace.h"
 #include "core/base/check.h"
 #include "core/zk/front_end.h"
 #include "core/zk/store/store.h"
@@ -28,11 +30,12 @@ class LoneFrontEnd final : private Replica {
     return latest_;
   }
   // `consumed`: how many more bytes the client has read.
-  void Send(ConnId conn, std::string_view bytes, uint64_t consumed = 0) {
+  void Send(ConnId conn, std::string_view bytes, uint64_t consumed = 0, const v1::SaslStep* sasl = nullptr) {
     if (!IsOpen(conn)) return;
     v1::ZkSegment segment;
     segment.mutable_data()->assign(bytes);
     segment.set_consumed(consumed);
+    if (sasl != nullptr) *segment.add_sasl() = *sasl;
     front_.OnSegment(context(), conn, segment, now_ / kMillisecond);
     Settle();
   }
@@ -55,7 +58,8 @@ class LoneFrontEnd final : private Replica {
     Settle();
   }
   // Without any step, as if the process was stopped.
-  void Freeze(Duration duration) { now_ += duration; }
+  void Freeze(Duration duration) { front_.service().OnPause(now_ += duration, duration); }
+  void LimitRate(uint32_t per_second) { pace_.emplace(per_second); }
 
   bool IsOpen(ConnId conn) const { return front_.Owns(conn); }
   size_t unread(ConnId conn) { return written_[conn].size(); }
@@ -66,6 +70,9 @@ class LoneFrontEnd final : private Replica {
 
   Options options;
   bool fires_timer = true;  // whenever it is due
+  bool extras = true;       // the cell has the feature
+  bool confirmed = true;    // a majority answers
+  size_t writes_max = 512;  // in flight
   Room room = {1 << 30, 100, 100, 100};
 
  private:
@@ -102,6 +109,14 @@ class LoneFrontEnd final : private Replica {
   bool HasLease() const override { return true; }
   uint64_t StartRound() override { return 0; }
   uint64_t ConfirmedRound() const override { return 0; }
+  bool has_extras() const override { return extras; }
+  Duration authority_margin() const override { return 600 * kMillisecond; }
+  bool LedRecently() const override { return confirmed; }
+  Time ChargeRequest(const std::string& principal, Time arrived) override { return pace_->Charge(now_, principal, arrived); }
+  void ChargeResponse(const std::string& principal, size_t bytes) override { pace_->Answered(now_, principal, bytes); }
+  bool HasRoom(SessionId, uint64_t) const override { return writes_ < writes_max; }
+  void BeginWrite(SessionId, uint64_t) override { ++writes_; }
+  void EndWrite(SessionId, uint64_t) override { --writes_; }
   bool MayPropose() const override { return true; }
   Position Propose(SessionId session, int32_t, std::string_view transaction) override {
     entries_.emplace_back(session, transaction);
@@ -110,6 +125,8 @@ class LoneFrontEnd final : private Replica {
   MacKey secret() const override { return {1, 2}; }
 
   FrontEnd front_{&options};
+  std::optional<admission::Pace> pace_{std::in_place, 0};
+  size_t writes_ = 0;
   Store store_;
   Result result_;
   Effects out_;

@@ -123,7 +123,7 @@ Duration ZooKeeperTime(const World& world) {
   for (const v1::Operation& operation : plan.operation()) {
     if (!IsOfZooKeeper(operation.kind())) continue;
     hold = std::max<Duration>(hold, operation.hold_ns());
-    ++operations;
+    operations += operation.kind() == v1::Operation::ZK_BURST ? kZkBurstReadsMax : 1;
   }
   const Duration search = plan.replicas() * (kZkRedialMax + ZkTimeoutOf(plan) / 2);
   return hold * (plan.clients() + 1) + 4 * ZkTimeoutOf(plan) + search + operations * PacedRoundTime(world);

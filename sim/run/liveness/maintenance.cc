@@ -14,7 +14,8 @@ namespace {
 constexpr int kGrowsBelow = 7;  // members
 // Those that a cell records, stated again from the papers.
 constexpr uint64_t kCellFeatures = v1::FEATURE_PATHS | v1::FEATURE_MEMBERS | v1::FEATURE_SECRETS | v1::FEATURE_OPERATORS |
-                                   v1::FEATURE_READS | v1::FEATURE_LOCKS | v1::FEATURE_LEASES | v1::FEATURE_ZOOKEEPER;
+                                   v1::FEATURE_READS | v1::FEATURE_LOCKS | v1::FEATURE_LEASES | v1::FEATURE_ZOOKEEPER |
+                                   v1::FEATURE_ZOOKEEPER_EXTRAS;
 
 v1::Command ChangeOf(uint32_t joins, const std::string& endpoint, uint32_t leaves) {
   v1::Command order;

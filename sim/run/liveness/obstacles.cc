@@ -120,6 +120,12 @@ std::optional<Obstacle> FindZooKeeperObstacle(const World& world) {
     return Obstacle{kDrain, absl::StrCat("ZooKeeper session ", session.value() & 0xffff'ffff'ffffu, " has outlived its client"),
                     Awaited::kZooKeeper};
   }
+  // The master learns the date from its clients.
+  for (const auto& [id, node] : store->tree().nodes()) {
+    if (node->ttl_ms == 0 || node->child_count() > 0 || store->sessions().size() == 0) continue;
+    if (DateAt(world.now()) > node->mtime + static_cast<int64_t>(node->ttl_ms))
+      return Obstacle{kDrain, "the znode " + store->tree().PathOf(*node) + " has outlived its TTL", Awaited::kZooKeeper};
+  }
   return std::nullopt;
 }
 
