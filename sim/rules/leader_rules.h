@@ -26,6 +26,8 @@ class LeaderRules {
   Term term() const { return term_; }
   // The end of the longest lease that the delivered acknowledgements justify.
   Time lease_end() const { return confirmed_at_ + length_; }
+  // The start of the latest round that a majority has acknowledged.
+  Time confirmed_at() const { return confirmed_at_; }
   // The latest instant at which it is proved that no later leader exists. With quorum reads, the lease proves nothing.
   Time proven_until() const { return quorum_reads_ ? confirmed_at_ : lease_end() - 1; }
   // The start of the round on which the leader's own claim rests; kLongAgo if it claims nothing.

@@ -22,6 +22,7 @@ bool GrantsAnyLease(const Message& message) {
 }  // namespace
 
 void ReplicaRules::AfterStep(const ObservedStep& step, const replica::ServerView& view) {
+  if (view.configuration != nullptr) zookeeper_.set_margin(2 * view.configuration->election_min_ns());
   if (!view.ready || view.halted) return;
   const bool leads = view.role == replica::Role::kLeader;
   if (leads && (leadership_ == nullptr || leadership_->leader.term() != view.term)) {

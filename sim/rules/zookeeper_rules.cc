@@ -38,6 +38,7 @@ bool IsZkReadOrPing(zk::OpCode op) {
 void ZooKeeperRules::Received(Time now, ConnId conn, const v1::ZkSegment& segment) {
   if (conn.value() % 2 == 1) return;  // dialled: these are the master's responses
   Conversation& conversation = conversations_[{conn, segment.stream()}];
+  conversation.active_at = now;
   TakeZkFrames(conversation.requests.append(segment.data()), [&](std::string_view frame) {
     const bool reads = IsZkReadOrPing(static_cast<zk::OpCode>(ZkNumberAt(frame, 4, 4)));
     const bool handshake = !std::exchange(conversation.greeted, true);
@@ -49,20 +50,33 @@ void ZooKeeperRules::Sent(const ObservedStep& step, ConnId conn, const v1::ZkSeg
   const auto found = conversations_.find({conn, segment.stream()});
   if (found == conversations_.end()) return;
   Conversation& conversation = found->second;
+  const bool silent = conversation.pending.empty() && step.now - conversation.active_at > conversation.timeout / 2;
   TakeZkFrames(conversation.responses.append(segment.data()),
                [&](std::string_view frame) { Responded(step, conversation, frame, leader); });
+  if (leader == nullptr || segment.data().empty() || !conversation.session) return;
+  sent_at_[conversation.session] = step.now;
+  const auto report = [&](const char* when) {
+    step.report("lease.session", absl::StrCat("sends to ZooKeeper session ", conversation.session.value(), when));
+  };
+  if (silent) report(", whose client has been silent for more than half of its timeout");
+  if (!segment.close() && step.now > leader->confirmed_at() + margin_)
+    report(" long after a majority last confirmed its leadership");
 }
 
 void ZooKeeperRules::Responded(const ObservedStep& step, Conversation& conversation, std::string_view frame,
                                const LeaderRules* leader) {
   // The response to a handshake has the protocol version, 0, in place of an xid; then the timeout and the session.
-  if (!conversation.session) conversation.session = SessionId(ZkNumberAt(frame, 8, 8));
+  if (!conversation.session) {
+    conversation.timeout = static_cast<Duration>(ZkNumberAt(frame, 4, 4)) * kMillisecond;
+    conversation.session = SessionId(ZkNumberAt(frame, 8, 8));
+  }
   std::vector<Pending>& pending = conversation.pending;
   const uint64_t xid = ZkNumberAt(frame, 0, 4);
   const auto found = std::find_if(pending.begin(), pending.end(), [xid](const Pending& each) { return each.xid == xid; });
   if (found == pending.end()) return;  // a watch event
   const Pending request = *found;
   pending.erase(found);
+  conversation.active_at = step.now;
   if (leader == nullptr) return;
   Time& renewed_at = renewed_at_.try_emplace(conversation.session, kLongAgo).first->second;
   renewed_at = std::max(renewed_at, request.arrived_at);
@@ -73,7 +87,10 @@ void ZooKeeperRules::Responded(const ObservedStep& step, Conversation& conversat
 
 void ZooKeeperRules::Expires(const ObservedStep& step, SessionId session, Duration timeout, Time elected_at) const {
   const auto renewed = renewed_at_.find(session);
-  const Time end = std::max(elected_at, renewed == renewed_at_.end() ? kLongAgo : renewed->second) + timeout;
+  const auto sent = sent_at_.find(session);
+  const bool inherited = renewed == renewed_at_.end() || renewed->second < elected_at;
+  const Time sent_until = std::max(inherited ? elected_at + margin_ : kLongAgo, sent == sent_at_.end() ? kLongAgo : sent->second);
+  const Time end = std::max((inherited ? elected_at : renewed->second) + timeout, sent_until + timeout * 5 / 6);
   step.judged("lease.session");
   if (step.now >= end) return;
   step.report("lease.session",

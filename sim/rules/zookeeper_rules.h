@@ -1,6 +1,7 @@
 // lease.session at a ZooKeeper front end [L9]. A master answers a read or a ping only with proof that it has led since the
 // request arrived. It expires a session no sooner than a timeout after its election, and after the arrival of the latest request
-// that it has answered.
+// that it has answered; nor within five sixths of the timeout after it, or a predecessor, may have sent to the client. It sends
+// only within its margin after a confirmed round, and no event to a client that has been silent for half of the timeout.
 #ifndef BRAMAH_SIM_RULES_ZOOKEEPER_RULES_H_
 #define BRAMAH_SIM_RULES_ZOOKEEPER_RULES_H_
 
@@ -18,6 +19,9 @@ namespace bramah::sim {
 
 class ZooKeeperRules {
  public:
+  // For how long a master may send after the start of its latest confirmed round.
+  void set_margin(Duration margin) { margin_ = margin; }
+
   void Received(Time now, ConnId conn, const v1::ZkSegment& segment);
   // `leader`: null if the replica does not lead, and so only relays.
   void Sent(const ObservedStep& step, ConnId conn, const v1::ZkSegment& segment, const LeaderRules* leader);
@@ -34,6 +38,8 @@ class ZooKeeperRules {
     std::string responses;
     bool greeted = false;  // the handshake has arrived
     SessionId session;     // none until that is answered
+    Duration timeout = 0;
+    Time active_at = 0;  // of the latest segment from the client, or response
     std::vector<Pending> pending;
   };
 
@@ -41,6 +47,8 @@ class ZooKeeperRules {
 
   absl::btree_map<std::pair<ConnId, uint64_t>, Conversation> conversations_;  // by connection and stream
   absl::btree_map<SessionId, Time> renewed_at_;
+  absl::btree_map<SessionId, Time> sent_at_;
+  Duration margin_ = 0;
 };
 
 }  // namespace bramah::sim

@@ -22,7 +22,14 @@ class ZooKeeperRulesTest : public testing::Test, protected StepScript {
   }
 
  protected:
-  ZooKeeperRulesTest() { EXPECT_EQ(Exchange(100, {4, 0}, {16, 0, 1, 0, 7}), ""); }
+  ZooKeeperRulesTest() {
+    rules_.set_margin(kNever);
+    EXPECT_EQ(Exchange(100, {4, 0}, {16, 0, 1, 0, 7}), "");
+  }
+  std::string SendEvent(Time now) {
+    Send<v1::ZkSegment>(Bytes({4, 99}));
+    return Play(now, *this, 0);
+  }
   // Of 32-bit numbers below 256.
   static std::string Bytes(const std::vector<int>& numbers) {
     std::string text = "data: '";
@@ -54,7 +61,31 @@ TEST_F(ZooKeeperRulesTest, TheTimeoutCountsFromTheLatestRequestThatWasAnswered) 
 }
 
 TEST_F(ZooKeeperRulesTest, ANewMasterWaitsAFullTimeout) {
+  rules_.set_margin(0);
   EXPECT_THAT(Expire(2'999, /*elected_at=*/2'000), HasSubstr("before its timeout"));
+  EXPECT_EQ(Expire(3'000, /*elected_at=*/2'000), "");
+}
+
+TEST_F(ZooKeeperRulesTest, ANewMasterWaitsForWhatItsPredecessorMayHaveSent) {
+  rules_.set_margin(500);
+  EXPECT_THAT(Expire(3'332, /*elected_at=*/2'000), HasSubstr("before its timeout"));
+  EXPECT_EQ(Expire(3'333, /*elected_at=*/2'000), "");
+}
+
+TEST_F(ZooKeeperRulesTest, AnEventPromisesFiveSixthsOfTheTimeout) {
+  EXPECT_EQ(SendEvent(500), "");
+  EXPECT_THAT(Expire(1'332), HasSubstr("before its timeout"));
+  EXPECT_EQ(Expire(1'333), "");
+}
+
+TEST_F(ZooKeeperRulesTest, ASilentClientGetsNoEvent) {
+  EXPECT_EQ(SendEvent(100 + kMillisecond / 2), "");  // the handshake named 1 ms
+  EXPECT_THAT(SendEvent(101 + kMillisecond / 2), HasSubstr("has been silent"));
+}
+
+TEST_F(ZooKeeperRulesTest, SendingNeedsARecentMajority) {
+  rules_.set_margin(1'000);
+  EXPECT_THAT(SendEvent(5'000), HasSubstr("last confirmed"));
 }
 
 TEST_F(ZooKeeperRulesTest, AReadNeedsAuthority) {
