@@ -43,6 +43,8 @@ struct Server::State {
     bool HasLease() const override;
     uint64_t StartRound() override;
     uint64_t ConfirmedRound() const override;
+    std::string Admit(ConnId conn, const std::string& principal, SessionId session) override;
+    void HasSession(ConnId conn) override;
     bool has_extras() const override;
     Duration authority_margin() const override;
     bool LedRecently() const override;

@@ -59,6 +59,14 @@ bool Server::State::ZkReplica::serves() const {
   return opens_at == 0 || longer <= 0 || ctx_.now >= s_.raft.WhenClusterTime(opens_at + longer);
 }
 
+std::string Server::State::ZkReplica::Admit(ConnId conn, const std::string& principal, SessionId session) {
+  const bool lives = store() != nullptr && store()->sessions().Find(session) != nullptr;
+  const auto full = s_.inbound.AdmitZooKeeper(conn, principal, lives ? session : SessionId(), s_.cell.session_count());
+  return full.has_value() ? full->reason() : "";
+}
+
+void Server::State::ZkReplica::HasSession(ConnId conn) { s_.inbound.ZooKeeperHasSession(conn); }
+
 bool Server::State::ZkReplica::has_extras() const { return (s_.cell.features() & v1::FEATURE_ZOOKEEPER_EXTRAS) != 0; }
 
 // Longer than a leader that commits entries stays without a majority.
@@ -105,12 +113,8 @@ Position Server::State::ZkReplica::Propose(SessionId session, int32_t xid, std::
 MacKey Server::State::ZkReplica::secret() const { return s_.secret; }
 
 void Server::State::OnZkClientUp(raft::Context& ctx, const ConnUp& up) {
-  ZkReplica replica(*this, ctx);
-  if (!inbound.AdmitZooKeeper(replica.context(), up.conn, *up.peer, cell.session_count())) {
-    return ctx.out.Close(up.conn, CloseReason::kForeign);
-  }
   const bool certified = up.proven != nullptr && up.proven->principal == up.peer->principal();
-  zookeeper.gateway().OnClientUp(replica.context(), up.conn, {up.peer->address(), up.peer->principal(), certified});
+  zookeeper.gateway().OnClientUp(ZkReplica(*this, ctx).context(), up.conn, {up.peer->address(), up.peer->principal(), certified});
 }
 
 void Server::State::OnZkRelayUp(raft::Context& ctx, const ConnUp& up) {

@@ -67,6 +67,11 @@ class Replica {
   virtual Route route() const = 0;
   // Opens the connection `conn` to that member, apart from Raft's.
   virtual void Dial(ConnId conn, ReplicaId member) = 0;
+  // The admission control of both ports. Returns why there is no place for a client that names `session`, as cause, "; " and
+  // remedy; empty: it has one until its connection is closed.
+  virtual std::string Admit(ConnId conn, const std::string& principal, SessionId session) = 0;
+  // The client now uses the place that is reserved for its session.
+  virtual void HasSession(ConnId conn) = 0;
   // Null until the first session. It is the state after the entry at applied().
   virtual const Store* store() const = 0;
   virtual Position applied() const = 0;

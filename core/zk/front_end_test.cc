@@ -128,6 +128,19 @@ TEST_F(FrontEndTest, AnUnfinishedHandshakeIsClosed) {
   EXPECT_FALSE(cell_.IsOpen(silent) || cell_.IsOpen(slow));
 }
 
+TEST_F(FrontEndTest, AdmissionKnowsTheSessionOfAHandshakeAndSparesFourLetterWords) {
+  const Client first = Open();
+  cell_.admit = [](ConnId, SessionId session) { return session ? "" : "full; wait"; };
+  EXPECT_FALSE(cell_.IsOpen(Open().conn));
+  EXPECT_NE(cell_.log().at(0).find("full; wait"), std::string::npos);
+  const ConnId resumed = cell_.Connect();
+  for (const char byte : HandshakeFrame(first.session, first.password)) cell_.Send(resumed, std::string(1, byte));
+  EXPECT_FALSE(cell_.Read(resumed).empty());
+  const ConnId probe = cell_.Connect();
+  cell_.Send(probe, "ruok");
+  EXPECT_EQ(cell_.Read(probe), "imok");
+}
+
 TEST_F(FrontEndTest, AWrongPasswordDoesNotDisturbTheSession) {
   const Client owner = Open();
   const Client thief = Open(HandshakeFrame(owner.session, std::string(16, 'x')));

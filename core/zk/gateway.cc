@@ -1,6 +1,7 @@
 #include "core/zk/gateway.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "core/base/check.h"
 #include "core/zk/words.h"
@@ -13,6 +14,17 @@ constexpr Duration kRedialAfter = 20 * kMillisecond;
 constexpr size_t kIdleHeldBytes = 1 << 10;
 // Odd, as all that are dialled, and far from Raft's.
 constexpr uint64_t kFirstRelay = (uint64_t{1} << 62) + 1;
+
+// The session that a handshake names. Nothing if more bytes are needed; none if it asks for a new one, or is malformed.
+std::optional<SessionId> SessionNamedBy(std::string_view bytes) {
+  constexpr size_t kBytesBeforeSession = 16;
+  JuteReader in(bytes);
+  const auto length = static_cast<uint32_t>(in.Int());
+  if (length < kBytesBeforeSession + sizeof(int64_t) || length > kRequestBytesDefault) return SessionId();
+  in.Raw(kBytesBeforeSession);
+  const SessionId session(static_cast<uint64_t>(in.Long()));
+  return in.ok() ? std::optional(session) : std::nullopt;
+}
 
 }  // namespace
 
@@ -36,6 +48,13 @@ std::string_view Gateway::FromClient(const Context& ctx, ConnId conn, const Segm
   if (client.held.size() < kWordBytes || waiting_.contains(conn)) return {};
   const std::string_view first = std::string_view(client.held).substr(0, kWordBytes);
   if (IsWord(first)) return first;
+  const std::optional<SessionId> session = SessionNamedBy(client.held);
+  if (!session.has_value()) return {};
+  if (const std::string refusal = ctx.replica.Admit(conn, client.origin.principal, *session); !refusal.empty()) {
+    drop_log_.Note(ctx, client.origin.address, refusal);
+    Close(ctx, conn);
+    return {};
+  }
   waiting_.insert(conn);
   SetDeadline(conn, client, ctx.now + ctx.replica.route().patience);
   return {};
@@ -56,6 +75,8 @@ void Gateway::ToClient(const Context& ctx, const Segment& segment) {
   const ConnId conn(segment.stream);
   const auto client = clients_.find(conn);
   if (client == clients_.end()) return;
+  const bool greets = client->second.meter.traffic().sent == 0 && !segment.data.empty() && !segment.close;
+  if (greets) ctx.replica.HasSession(conn);
   if (client->second.deadline == kNever) client->second.meter.Send(ctx.now, segment.data, traffic_);
   if (!segment.data.empty() || segment.consumed > 0) Send(conn, {.data = segment.data, .consumed = segment.consumed}, ctx.out);
   if (segment.close) Close(ctx, conn);

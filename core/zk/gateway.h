@@ -1,6 +1,6 @@
 // Gateway: the ZooKeeper clients that are connected to this replica. Such clients cannot be redirected, so every replica accepts
-// them and passes their bytes to the master and back, without reading them [D-89]. When the master changes it closes their
-// connections, and they resume their sessions on new ones.
+// them and passes their bytes to the master and back [D-89]. It reads only the session of a handshake, for admission.
+// When the master changes it closes their connections, and they resume their sessions on new ones.
 #ifndef BRAMAH_CORE_ZK_GATEWAY_H_
 #define BRAMAH_CORE_ZK_GATEWAY_H_
 

@@ -89,6 +89,7 @@ Error Query::Dispatch(OpCode op) {
 Error Query::Exists() {
   const std::string_view path = in_.Text();
   if (in_.Bool()) Watch(path, kDataWatch);
+  if (path.find('\0') != path.npos) return Error::kBadArguments;
   const Znode* const node = tree_.Find(path);
   if (node == nullptr) return Error::kNoNode;
   WriteStat(StatOf(*node), out_);

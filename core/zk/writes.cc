@@ -8,6 +8,7 @@
 #include "core/wire/utf8.h"
 #include "core/zk/responses.h"
 #include "core/zk/store/acl.h"
+#include "core/zk/store/path.h"
 
 namespace bramah::zk {
 namespace {
@@ -45,14 +46,14 @@ void ReadCreateMode(OpCode op, JuteReader& in, bool allows_ttl, Operation& opera
   } else if (mode > kContainerMode && !allows_ttl) {
     operation.refusal = Error::kUnimplemented;
   } else if (mode > kContainerMode ? ttl_ms <= 0 || static_cast<uint64_t>(ttl_ms) > kTtlMaxMs : op == OpCode::kCreateTtl) {
-    operation.refusal = allows_ttl ? Error::kBadArguments : Error::kUnimplemented;
+    operation.refusal = Error::kBadArguments;
   } else if (mode > kContainerMode) {
     operation.flags |= Operation::kTtl | (mode == kSequentialTtlMode ? Operation::kSequential : 0);
     operation.ttl_ms = static_cast<uint64_t>(ttl_ms);
+  } else if (op == OpCode::kCreateContainer) {
+    operation.flags |= Operation::kContainer | (mode & Operation::kSequential);
   } else if (mode < kContainerMode) {
     operation.flags |= static_cast<uint8_t>(mode);
-  } else if (op == OpCode::kCreateContainer) {
-    operation.flags |= Operation::kContainer;
   }
 }
 
@@ -123,15 +124,18 @@ std::string_view WriteEncoder::Encode(WriteRequest& request, JuteReader in, std:
 bool WriteEncoder::ReadOperation(OpCode op, JuteReader& in) {
   Operation& operation = transaction_.operations.emplace_back();
   operation.path = in.Text();
+  // Release 0.3 created such names, and they can still be deleted.
+  if (op != OpCode::kDelete && !IsUtf8(operation.path))
+    operation.path = texts_.emplace_front(WithMalformedBytesForbidden(operation.path));
   switch (op) {
     case OpCode::kCreate:
     case OpCode::kCreate2:
     case OpCode::kCreateContainer:
     case OpCode::kCreateTtl:
       operation.kind = Operation::kCreate;
-      if (!IsUtf8(operation.path)) operation.path = texts_.emplace_front(WithMalformedBytesForbidden(operation.path));
       ReadData(in, operation);
       ReadAcl(in, operation);
+      if (!HasParent(operation.path)) operation.refusal = Error::kBadArguments;  // before an invalid ACL
       ReadCreateMode(op, in, rules_.ttl, operation);
       return in.ok() && acl_bytes_ <= kAclsOfOneRequestMax;
     case OpCode::kSetData:
@@ -141,6 +145,7 @@ bool WriteEncoder::ReadOperation(OpCode op, JuteReader& in) {
     case OpCode::kSetAcl:
       operation.kind = Operation::kSetAcl;
       ReadAcl(in, operation);
+      if (!IsZnodePath(operation.path)) operation.refusal = Error::kBadArguments;  // likewise
       break;
     case OpCode::kDelete: operation.kind = Operation::kDelete; break;
     case OpCode::kCheck: operation.kind = Operation::kCheck; break;

@@ -74,15 +74,14 @@ std::vector<ConnId> Inbound::ForgetProxy(ConnId link) {
   return gone;
 }
 
-// To the door it is a client without a session: the handshake is read only by the master.
-bool Inbound::AdmitZooKeeper(const zk::Context& ctx, ConnId conn, const v1::Hello& theirs, uint64_t sessions) {
+std::optional<v1::Farewell> Inbound::AdmitZooKeeper(ConnId conn, const std::string& principal, SessionId resumed,
+                                                    uint64_t sessions) {
   v1::Hello guest;
   guest.set_role(v1::Hello::CLIENT);
-  guest.set_principal(theirs.principal());
-  guest.set_nonce_low(1);
-  const std::optional<v1::Farewell> full = door_.Enter(conn, guest, sessions);
-  if (full.has_value()) zk_drop_log_.Note(ctx, theirs.address(), full->reason());
-  return !full.has_value();
+  guest.set_principal(principal);
+  guest.set_session(resumed.value());
+  guest.set_nonce_low(1);  // it wants a session
+  return door_.Enter(conn, guest, SessionsAt(conn, sessions));
 }
 
 std::optional<v1::Farewell> Inbound::AskForSession(ConnId conn, uint64_t sessions) {

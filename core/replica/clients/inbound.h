@@ -21,7 +21,6 @@
 #include "core/replica/clients/channels.h"
 #include "core/replica/clients/seekers.h"
 #include "core/replica/config.h"
-#include "core/zk/context.h"
 
 namespace bramah::replica {
 
@@ -55,8 +54,10 @@ class Inbound {
   // Stops relaying to the proxy at `link`. Returns its channels, which the caller must Forget. REQUIRES: `link` is a proxy's.
   std::vector<ConnId> ForgetProxy(ConnId link);
 
-  // Gives a ZooKeeper client a place, or logs why not and returns false. Such clients are not listed in accepted().
-  bool AdmitZooKeeper(const zk::Context& ctx, ConnId conn, const v1::Hello& theirs, uint64_t sessions);
+  // Gives a ZooKeeper client a place, or returns why there is none. `resumed`: the live session that it names, if any. Such
+  // clients are not listed in accepted().
+  std::optional<v1::Farewell> AdmitZooKeeper(ConnId conn, const std::string& principal, SessionId resumed, uint64_t sessions);
+  void ZooKeeperHasSession(ConnId conn) { door_.HasSession(conn); }
   void ForgetZooKeeper(ConnId conn) { door_.Leave(conn); }
 
   const absl::btree_map<ConnId, Accepted>& accepted() const { return accepted_; }
@@ -101,7 +102,6 @@ class Inbound {
   Channels channels_;
   admission::Pace pace_;
   Seekers seekers_;
-  zk::DropLog zk_drop_log_;
 };
 
 }  // namespace bramah::replica

@@ -7,8 +7,6 @@
 namespace bramah::zk {
 namespace {
 
-bool HasParent(std::string_view path) { return path.find('/') != path.npos && path.find('\0') == path.npos; }
-
 bool Fits(int32_t expected, uint32_t version) { return expected == kAnyVersion || static_cast<uint32_t>(expected) == version; }
 
 }  // namespace

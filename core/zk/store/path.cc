@@ -35,6 +35,8 @@ bool IsZnodePath(std::string_view path) {
   return depth <= kZnodeDepthMax;
 }
 
+bool HasParent(std::string_view path) { return path.find('/') != path.npos && path.find('\0') == path.npos; }
+
 std::string_view ParentOf(std::string_view path) {
   const size_t slash = path.rfind('/');
   BRAMAH_CHECK(slash != path.npos);

@@ -17,6 +17,9 @@ inline constexpr size_t kZnodeDepthMax = 255;
 // character of UTF-8.
 bool IsZnodePath(std::string_view path);
 
+// The weaker test with which ZooKeeper begins a creation or deletion: it has a slash and no NUL.
+bool HasParent(std::string_view path);
+
 // What precedes the last slash, or "/" if nothing does; and what follows it. REQUIRES: `path` has a slash.
 std::string_view ParentOf(std::string_view path);
 std::string_view NameOf(std::string_view path);

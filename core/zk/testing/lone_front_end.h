@@ -3,6 +3,7 @@
 #define BRAMAH_CORE_ZK_TESTING_LONE_FRONT_END_H_
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -73,6 +74,7 @@ class LoneFrontEnd final : private Replica {
   bool extras = true;       // the cell has the feature
   bool confirmed = true;    // a majority answers
   size_t writes_max = 512;  // in flight
+  std::function<std::string(ConnId, SessionId)> admit = [](ConnId, SessionId) { return ""; };
   Room room = {1 << 30, 100, 100, 100};
 
  private:
@@ -102,6 +104,8 @@ class LoneFrontEnd final : private Replica {
   ReplicaId id() const override { return ReplicaId(1); }
   Route route() const override { return {Term(1), id(), true, false, kSecond}; }
   void Dial(ConnId, ReplicaId) override { BRAMAH_CHECK(false); }
+  std::string Admit(ConnId conn, const std::string&, SessionId session) override { return admit(conn, session); }
+  void HasSession(ConnId) override {}
   Position applied() const override { return applied_; }
   bool leads() const override { return true; }
   Followers followers() const override { return {}; }
