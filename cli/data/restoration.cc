@@ -27,6 +27,7 @@
 #include "net_real/base/endpoint.h"
 #include "net_real/disk/directory.h"
 #include "net_real/disk/file_batch.h"
+#include "net_real/server_options.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
@@ -40,7 +41,50 @@ struct RestoreArgs {
   uint32_t id = 0;
   uint32_t incarnation = 0;
   bool at_once = false;
+  Duration election_min = 0;  // 0: as in the backup, as the next
+  Duration lease = 0;
+  std::optional<int64_t> rho_ppm;
 };
+
+// The options of a server that suit the chosen settings. Its own times keep their default ratios if they would be too long.
+net_real::ServerOptions ServerOptionsFor(const RestoreArgs& args) {
+  net_real::ServerOptions options;
+  const auto whole_ms = [](Duration time) { return time / kMillisecond * kMillisecond; };
+  if (args.election_min != 0) options.election_min = args.election_min;
+  if (args.lease != 0) options.lease = args.lease;
+  options.rho_ppm = args.rho_ppm.value_or(options.rho_ppm);
+  options.heartbeat = std::min(options.heartbeat, whole_ms(options.election_min / 6));
+  options.keepalive_margin = std::min(options.keepalive_margin, whole_ms(options.lease / 12 * 5));
+  return options;
+}
+
+std::optional<Failure> CheckChosenSettings(const RestoreArgs& args) {
+  const net_real::ServerOptions options = ServerOptionsFor(args);
+  if (options.heartbeat == 0) return UsageFailure("--election-min leaves no room for heartbeats", "pass 6ms or more");
+  if (options.keepalive_margin == 0) return UsageFailure("--lease leaves no room for KeepAlives", "pass 3ms or more");
+  const std::vector<Failure> problems = net_real::ProblemsOfTimes(options);
+  return problems.empty() ? std::nullopt : std::optional(UsageFailure(problems.front().cause, problems.front().remedy));
+}
+
+// For the server's command line, each with a space in front.
+std::string FlagsOfChosenSettings(const RestoreArgs& args) {
+  const net_real::ServerOptions defaults;
+  const net_real::ServerOptions options = ServerOptionsFor(args);
+  std::string flags;
+  if (args.election_min != 0) flags += " --election-min " + FormatDuration(options.election_min);
+  if (options.heartbeat != defaults.heartbeat) flags += " --heartbeat " + FormatDuration(options.heartbeat);
+  if (args.lease != 0) flags += " --lease " + FormatDuration(options.lease);
+  if (options.keepalive_margin != defaults.keepalive_margin)
+    flags += " --keepalive-margin " + FormatDuration(options.keepalive_margin);
+  if (args.rho_ppm.has_value()) flags += " --rho-ppm " + std::to_string(options.rho_ppm);
+  return flags;
+}
+
+void SetChosenSettings(const RestoreArgs& args, v1::Configuration& settings) {
+  if (args.election_min != 0) settings.set_election_min_ns(args.election_min);
+  if (args.lease != 0) settings.set_lease_ns(args.lease);
+  settings.set_rho_ppm(args.rho_ppm.value_or(settings.rho_ppm()));
+}
 
 // Lies in the directory until it is whole.
 constexpr char kUnfinished[] = "unfinished-restore";
@@ -153,12 +197,18 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   if (!net_real::ParseEndpoint(args.endpoint).has_value()) {
     return Report(context, UsageFailure("'" + args.endpoint + "' is not host:port", "specify the endpoint of the new replica"));
   }
+  if (auto failure = CheckChosenSettings(args)) return Report(context, *failure);
   backup::Backup backup;
   if (auto failure = ReadBackup(args.file, backup)) return Report(context, *failure);
+  // The opening wait outlasts the old cell's leases, but the new cell's clocks measure it: it needs the old lease and the greater
+  // of the two drift bounds.
+  backup.configuration.set_rho_ppm(std::max<int64_t>(backup.configuration.rho_ppm(), args.rho_ppm.value_or(0)));
   backup::Founder founder;
   std::string running;
   const std::vector<KnownIncarnation> known = DiscoverIncarnations(context, args, backup.cell.name(), running);
   if (auto failure = ChooseFounder(args, backup, known, founder)) return Report(context, *failure);
+  SetChosenSettings(args, backup.configuration);
+  const v1::Configuration settings = backup.configuration;
   const std::string nodes = NodesText(backup);
   const bool has_znodes = backup.cell.zookeeper() != nullptr;
   const uint64_t index = backup.meta.index.value();
@@ -179,11 +229,19 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   const std::string id = std::to_string(founder.id.value());
   const std::string start = "bramah server --cell " + Quoted(founder.cell) + " --id " + id + " --dir " + Quoted(args.directory) +
                             " --members " + Quoted(id + "=" + founder.endpoint) +
-                            (founder.endpoint == args.endpoint ? "" : " --listen " + Quoted(args.endpoint)) + " --never-found";
+                            (founder.endpoint == args.endpoint ? "" : " --listen " + Quoted(args.endpoint)) + " --never-found" +
+                            FlagsOfChosenSettings(args);
   if (context.json) {
-    const nlohmann::ordered_json line = {{"cell", founder.cell},       {"replica", founder.id.value()},
-                                         {"directory", args.directory}, {"incarnation", founder.incarnation},
-                                         {"index", index},             {"start", start}};
+    const nlohmann::ordered_json line = {{"cell", founder.cell},
+                                         {"replica", founder.id.value()},
+                                         {"directory", args.directory},
+                                         {"incarnation", founder.incarnation},
+                                         {"index", index},
+                                         {"start", start},
+                                         {"election_min_ms", settings.election_min_ns() / kMillisecond},
+                                         {"lease_ms", settings.lease_ns() / kMillisecond},
+                                         {"rho_ppm", settings.rho_ppm()},
+                                         {"wait_ms", founder.wait / kMillisecond}};
     std::printf("%s\n", JsonText(line).c_str());
     return net_real::kExitOk;
   }
@@ -193,6 +251,9 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
       "It is incarnation %s. Fencing tokens rise only if no earlier restore of this cell has reached that number: if one was\n"
       "made from a backup in another directory, restore again with a greater --incarnation.\n",
       incarnation.c_str());
+  std::printf("Its election timeout is %s, its lease %s, and its bound on clock drift %s ppm.\n",
+              FormatDuration(settings.election_min_ns()).c_str(), FormatDuration(settings.lease_ns()).c_str(),
+              std::to_string(settings.rho_ppm()).c_str());
   if (has_znodes) std::printf("For ZooKeeper clients, add --zookeeper HOST:PORT.\n");
   std::printf("If the cell uses certificates, add --tls with one from 'bramah cert replica --id %s'.\n", id.c_str());
   if (!args.at_once) {
@@ -225,6 +286,14 @@ void AddRestoreVerb(CLI::App& group, Context& context) {
       ->type_name("N");
   verb->add_flag("--at-once", args->at_once,
                  "Skip the one-minute wait before serving; safe only if the old cell has been unused for that long");
+  AddDuration(*verb, "--election-min", &args->election_min, "Minimum election timeout of the new cell (default: the old one)")
+      ->default_str("");
+  AddDuration(*verb, "--lease", &args->lease, "Session lease duration of the new cell (default: the old one)", false,
+              3600 * kSecond)
+      ->default_str("");
+  verb->add_option("--rho-ppm", args->rho_ppm,
+                   "Bound on every clock's rate error in the new cell, in parts per million (default: the old one)")
+      ->type_name("PPM");
   verb->callback([args, &context] { context.run = [args, &context] { return RunRestore(context, *args); }; });
 }
 

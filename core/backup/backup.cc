@@ -50,10 +50,20 @@ void CompareZnodes(const zk::Store* first, const zk::Store* second, Difference::
     const zk::Znode* const other = (second == nullptr ? none : *second).tree().Find(path);
     if (other == nullptr) add(missing);
     if (other == nullptr || missing != Difference::kOnlyInFirst) continue;
-    if (node->owner != other->owner || node->container != other->container) add(Difference::kKind);
+    if (node->owner != other->owner || node->container != other->container || node->ttl_ms != other->ttl_ms)
+      add(Difference::kKind);
     if (node->data != other->data || node->null_data != other->null_data) add(Difference::kContents);
     if (node->acl != other->acl) add(Difference::kAcl);
   }
+}
+
+// The timeout of a ZooKeeper session counts as its lease.
+Duration LongestLeaseIn(const Backup& backup) {
+  Duration lease = backup.configuration.lease_ns();
+  if (const zk::Store* const znodes = backup.cell.zookeeper()) {
+    for (const auto& [id, session] : znodes->sessions()) lease = std::max<Duration>(lease, session->timeout_ms * kMillisecond);
+  }
+  return lease;
 }
 
 // Positions are made with it. The members come before anything else in the log of a cell.
@@ -182,7 +192,7 @@ Founder NextFounder(const Backup& backup, absl::Span<const uint32_t> known) {
   founder.incarnation = NextIncarnation(backup);
   for (const uint32_t incarnation : known) founder.incarnation = std::max(founder.incarnation, incarnation + 1);
   // The old cell may have lengthened its leases after the backup, and the clocks of the two cells may err in opposite directions.
-  const Duration lease = std::max<Duration>(kLeaseLongest, backup.configuration.lease_ns());
+  const Duration lease = std::max<Duration>(kLeaseLongest, LongestLeaseIn(backup));
   founder.wait = lease + lease / kMillion * 3 * backup.configuration.rho_ppm();
   return founder;
 }

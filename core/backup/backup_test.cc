@@ -159,6 +159,15 @@ TEST_F(BackupTest, TheNextFounderExceedsEveryKnownIncarnationAndOutlastsEveryLea
   EXPECT_EQ(NextFounder(backup, {}).wait, 103 * kSecond);
 }
 
+TEST_F(BackupTest, TheNextFounderOutlastsEveryZooKeeperSession) {
+  zk::Store znodes;
+  zk::Result result;
+  const std::string open = zk::Encoded({.kind = zk::Transaction::kOpen, .password = "0123456789abcdef", .timeout_ms = 90'000});
+  znodes.Apply(Position(1), SessionId(), open, {.sessions = 1}, result);
+  ASSERT_EQ(result.error, zk::Error::kOk);
+  EXPECT_EQ(NextFounder(OfZnodes(std::move(znodes), Position(1), "c", "", {}), {}).wait, 90 * kSecond);
+}
+
 TEST_F(BackupTest, LockDelaysBeginWhenTheRestoredCellOpens) {
   cell_.Advance(kSavedAt);
   cell_.Apply(cell::Delayed(cell::OpenPath(session_, 4, 3, "/delayed", kFile), 10 * kSecond));
