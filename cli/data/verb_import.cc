@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <functional>
 #include <memory>
+#include <new>
 #include <optional>
 #include <set>
 #include <string>
@@ -16,23 +18,20 @@
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/output_file.h"
-#include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/base/cell_name.h"
+#include "cli/data/import_report.h"
 #include "cli/data/verbs.h"
 #include "cli/data/zookeeper_files.h"
 #include "core/api/path.h"
 #include "core/backup/backup.h"
 #include "core/base/problem.h"
 #include "core/zk/import/importer.h"
-#include "net_real/base/input.h"
 #include "net_real/server_options.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
 namespace {
-
-constexpr size_t kZooKeeperFileBytesMax = size_t{16} << 30;
 
 struct ImportArgs {
   std::string directory;
@@ -40,55 +39,79 @@ struct ImportArgs {
   std::string file;
   std::string cell = "zookeeper";
   std::vector<std::string> operators;
+  bool allow_no_log = false;
+  bool allow_no_snapshot = false;
+  bool accept_mismatch = false;
 };
 
-uint32_t Adler32(std::string_view bytes) {
-  return static_cast<uint32_t>(adler32_z(1, reinterpret_cast<const Bytef*>(bytes.data()), bytes.size()));
+// zlib starts over if it is given a null pointer, which an empty view may have.
+template <auto kFunction>
+uint32_t ZlibChecksum(uint32_t so_far, std::string_view bytes) {
+  if (bytes.empty()) return so_far;
+  return static_cast<uint32_t>(kFunction(so_far, reinterpret_cast<const Bytef*>(bytes.data()), bytes.size()));
 }
 
 Failure FailureOfImport(const Problem& problem) {
   return {net_real::kExitBadData, "cannot_import", Escaped(problem.cause), problem.remedy};
 }
 
-std::optional<Failure> ReadShowing(const Context& context, const ZooKeeperFile& file, std::string& bytes) {
+std::optional<Failure> ReadShowing(const Context& context, const ZooKeeperFile& file,
+                                   const std::function<void(zk::ByteSource)>& parse) {
   if (!context.json) std::fprintf(stderr, "reading %s\n", Escaped(file.path).c_str());
-  return net_real::ReadInputFile(file.path, kZooKeeperFileBytesMax, &bytes);
+  return ReadZooKeeperFile(file.path, parse);
 }
 
-// Returns in `zxid` that of the newest snapshot that is whole.
-std::optional<Failure> ReadNewestSnapshot(const Context& context, const ImportArgs& args, zk::Importer& importer,
-                                          uint64_t& zxid) {
-  std::vector<ZooKeeperFile> files;
-  if (auto failure = ListZooKeeperFiles(args.directory, "snapshot", files)) return failure;
+// Sets `used` to the newest of `files` that is whole.
+std::optional<Failure> ReadNewestSnapshot(const Context& context, const std::vector<ZooKeeperFile>& files, zk::Importer& importer,
+                                          ZooKeeperFile& used) {
   for (auto file = files.rbegin(); file != files.rend(); ++file) {
-    std::string bytes;
-    if (auto failure = ReadShowing(context, *file, bytes)) return failure;
-    zxid = file->zxid;
-    const std::optional<std::string> problem = DecompressSnapshot(file->path, bytes)
-                                                   ? importer.ReadSnapshot(zxid, bytes)
-                                                   : "its compressed data is damaged or truncated";
-    if (!problem.has_value()) return std::nullopt;
+    std::optional<std::string> problem;
+    const auto parse = [&](zk::ByteSource source) { problem = importer.ReadSnapshot(file->path, file->zxid, std::move(source)); };
+    if (auto failure = ReadShowing(context, *file, parse)) return failure;
+    used = *file;
+    if (!problem.has_value()) break;
     if (file + 1 == files.rend()) return FailureOfImport({file->path + ": " + *problem, "import another server's directory"});
     Warn(context, Escaped(file->path) + ": " + *problem, "an older snapshot and the logs are used instead");
   }
-  return FailureOfImport(
-      {args.directory + " contains no ZooKeeper snapshot", "specify the dataDir of zoo.cfg, with version-2/snapshot.*"});
+  return std::nullopt;
 }
 
 // The log that has the first transaction after the snapshot usually begins before it.
-std::optional<Failure> ReadLogs(const Context& context, const ImportArgs& args, uint64_t snapshot, zk::Importer& importer) {
-  const std::string& directory = args.log_directory.empty() ? args.directory : args.log_directory;
-  std::vector<ZooKeeperFile> files;
-  if (auto failure = ListZooKeeperFiles(directory, "log", files)) return failure;
-  if (files.empty())
-    return FailureOfImport({directory + " contains no transaction log", "pass the server's dataLogDir as --log-dir"});
-  for (size_t i = 0; i < files.size(); ++i) {
+std::optional<Failure> ReadLogs(const Context& context, const std::vector<ZooKeeperFile>& files, uint64_t snapshot,
+                                zk::Importer& importer) {
+  for (size_t i = 0; i < files.size() && importer.problems().empty(); ++i) {
     if (i + 1 < files.size() && files[i + 1].zxid <= snapshot + 1) continue;
-    std::string bytes;
-    if (auto failure = ReadShowing(context, files[i], bytes)) return failure;
-    if (!importer.ReadLog(files[i].path, bytes)) break;
+    const auto parse = [&](zk::ByteSource source) { importer.ReadLog(files[i].path, std::move(source)); };
+    if (auto failure = ReadShowing(context, files[i], parse)) return failure;
   }
   return std::nullopt;
+}
+
+// A server may lack one kind of file, but usually the directory is wrong or was copied in part.
+std::optional<Failure> ListFilesToImport(const Context& context, const ImportArgs& args, std::vector<ZooKeeperFile>& snapshots,
+                                         std::vector<ZooKeeperFile>& logs) {
+  const std::string& log_directory = args.log_directory.empty() ? args.directory : args.log_directory;
+  if (auto failure = ListZooKeeperFiles(args.directory, "snapshot", snapshots)) return failure;
+  if (auto failure = ListZooKeeperFiles(log_directory, "log", logs)) return failure;
+  if (snapshots.empty() && (logs.empty() || !args.allow_no_snapshot)) {
+    return FailureOfImport({args.directory + " contains no ZooKeeper snapshot",
+                            std::string("specify the dataDir of zoo.cfg, with version-2/snapshot.*") +
+                                (logs.empty() ? "" : ", or pass --allow-no-snapshot if the server has never written one")});
+  }
+  if (logs.empty() && !args.allow_no_log) {
+    return FailureOfImport({log_directory + " contains no transaction log",
+                            "pass the server's dataLogDir as --log-dir, or --allow-no-log if it has not written one yet"});
+  }
+  if (logs.empty()) Warn(context, "there is no log, so changes after the snapshot would be missing", "check the last zxid");
+  return std::nullopt;
+}
+
+// The name of a snapshot that could not be used still proves a transaction, unless it is only the beginning of an epoch.
+std::optional<Failure> CheckNewestSnapshot(const std::vector<ZooKeeperFile>& snapshots, uint64_t reached) {
+  if (snapshots.empty() || snapshots.back().zxid <= reached || (snapshots.back().zxid & UINT32_MAX) == 0) return std::nullopt;
+  return FailureOfImport(
+      {snapshots.back().path + " is unusable, and the other files end before it, at zxid " + zk::ZxidText(reached),
+       "import another server's directory, or move that file elsewhere to import the older state"});
 }
 
 std::optional<Failure> CheckNames(const ImportArgs& args) {
@@ -120,35 +143,37 @@ backup::Backup BackupOfImport(const ImportArgs& args, zk::Imported imported) {
   return backup::OfZnodes(std::move(imported.store), imported.zxid, args.cell, operators, std::move(settings));
 }
 
-int RunImport(const Context& context, const ImportArgs& args) {
-  if (auto failure = CheckNames(args)) return Report(context, *failure);
-  zk::Importer importer(Adler32);
-  uint64_t snapshot = 0;
-  if (auto failure = ReadNewestSnapshot(context, args, importer, snapshot)) return Report(context, *failure);
-  if (auto failure = ReadLogs(context, args, snapshot, importer)) return Report(context, *failure);
+int ImportFiles(const Context& context, const ImportArgs& args) {
+  std::vector<ZooKeeperFile> snapshots, logs;
+  if (auto failure = ListFilesToImport(context, args, snapshots, logs)) return Report(context, *failure);
+  zk::Importer importer({ZlibChecksum<adler32_z>, ZlibChecksum<crc32_z>, args.accept_mismatch});
+  ZooKeeperFile snapshot;
+  if (auto failure = ReadNewestSnapshot(context, snapshots, importer, snapshot)) return Report(context, *failure);
+  if (auto failure = ReadLogs(context, logs, snapshot.zxid, importer)) return Report(context, *failure);
   const cell::Limits limits;
   std::optional<zk::Imported> imported = importer.Finish({.bytes = limits.bytes_max, .children = limits.children_max});
   for (const Problem& problem : importer.problems()) Report(context, FailureOfImport(problem));
   if (!imported.has_value()) return net_real::kExitBadData;
-  for (const Problem& warning : imported->warnings) Warn(context, Escaped(warning.cause), warning.remedy);
-  const size_t znodes = imported->store.tree().nodes().size();
-  const size_t left_out = imported->ephemerals_left_out;
-  const std::string zxid = absl::StrCat("0x", absl::Hex(imported->zxid.value() - (left_out > 0 ? 1 : 0)));
+  if (auto failure = CheckNewestSnapshot(snapshots, imported->server_zxid)) return Report(context, *failure);
+  const ImportReport report{args.file, args.cell, snapshot.path, ReadZooKeeperEpochs(args.directory), *imported};
+  for (const Problem& warning : report.Warnings()) Warn(context, Escaped(warning.cause), warning.remedy);
+  const std::string output = context.json ? JsonText(report.Json()) + "\n" : report.Text();
   if (!context.json) std::fprintf(stderr, "writing %s\n", Escaped(args.file).c_str());
   if (auto failure = WriteWholeFile(args.file, backup::Write(BackupOfImport(args, *std::move(imported)))))
     return Report(context, *failure);
-  if (args.file == "-") return net_real::kExitOk;
-  if (context.json) {
-    const nlohmann::ordered_json line = {
-        {"file", args.file}, {"cell", args.cell}, {"znodes", znodes}, {"ephemerals_left_out", left_out}, {"zxid", zxid}};
-    std::printf("%s\n", JsonText(line).c_str());
-    return net_real::kExitOk;
-  }
-  std::printf("%s: %zu znodes as of zxid %s, without %zu ephemeral ones.\n", Escaped(args.file).c_str(), znodes, zxid.c_str(),
-              left_out);
-  std::printf("Check that ZooKeeper is stopped and has reported no later zxid. Then create a cell from the backup:\n\n");
-  std::printf("    bramah snapshot restore %s --dir DIR --listen HOST:PORT\n", Quoted(args.file).c_str());
+  std::fputs(output.c_str(), args.file == "-" ? stderr : stdout);
   return net_real::kExitOk;
+}
+
+// Files are read in pieces, but the tree that they describe may exceed both the memory and a cell's limit.
+int RunImport(const Context& context, const ImportArgs& args) {
+  if (auto failure = CheckNames(args)) return Report(context, *failure);
+  try {
+    return ImportFiles(context, args);
+  } catch (const std::bad_alloc&) {
+    return Report(context, FailureOfImport({"the znodes of " + args.directory + " do not fit in memory",
+                                            "use a machine with more memory; a cell holds at most 1 GiB of names and data"}));
+  }
 }
 
 }  // namespace
@@ -168,6 +193,11 @@ void AddImportVerb(CLI::App& group, Context& context) {
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("PRINCIPAL,...");
+  verb->add_flag("--allow-no-log", args->allow_no_log, "Accept a server without a log, such as one that was just synchronized");
+  verb->add_flag("--allow-no-snapshot", args->allow_no_snapshot,
+                 "Accept a server without a snapshot, such as a small one of release 3.4; needs all of its logs");
+  verb->add_flag("--accept-mismatch", args->accept_mismatch,
+                 "Only warn if ZooKeeper's digests or counters contradict the result, which may then lack changes");
   verb->callback([args, &context] { context.run = [args, &context] { return RunImport(context, *args); }; });
 }
 

@@ -4,18 +4,25 @@
 #include <zlib.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <charconv>
+#include <cstring>
 #include <filesystem>
+#include <memory>
 #include <string_view>
 #include <tuple>
+#include <utility>
 
+#include "absl/strings/numbers.h"
 #include "bramah/internal/command_line/text.h"
 #include "core/zk/jute.h"
+#include "net_real/base/input.h"
 
 namespace bramah::cli {
 namespace {
 
-constexpr size_t kDecompressedBytesMax = size_t{16} << 30;
+constexpr size_t kFilePieceBytes = 256 << 10;
+constexpr size_t kSnappyBlockBytesMax = 16 << 20;  // ZooKeeper writes blocks of 32 KiB
 
 namespace fs = std::filesystem;
 
@@ -25,33 +32,46 @@ fs::path PlaceOfZooKeeperFiles(const std::string& directory) {
   return fs::is_directory(versioned, error) ? versioned : fs::path(directory);
 }
 
-bool Gunzip(const std::string& bytes, std::string& plain) {
-  constexpr size_t kStep = 1 << 20;
-  z_stream stream = {};
-  int result = inflateInit2(&stream, 16 + MAX_WBITS);
-  while (result == Z_OK && plain.size() < kDecompressedBytesMax) {
-    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(bytes.data())) + stream.total_in;
-    stream.avail_in = static_cast<uInt>(std::min(kStep, bytes.size() - stream.total_in));
-    plain.resize(stream.total_out + kStep);
-    stream.next_out = reinterpret_cast<Bytef*>(plain.data()) + stream.total_out;
-    stream.avail_out = kStep;
-    result = inflate(&stream, Z_NO_FLUSH);
-  }
-  plain.resize(stream.total_out);
-  inflateEnd(&stream);
-  return result == Z_STREAM_END;
-}
-
 // The framing of snappy-java: a header of 16 bytes, and blocks that each have a length.
-bool Unsnappy(const std::string& bytes, std::string& plain) {
-  zk::JuteReader in(bytes);
-  if (!in.Raw(16).starts_with("\x82SNAPPY")) return false;
-  for (std::string block; !in.rest().empty() && plain.size() < kDecompressedBytesMax; plain += block) {
+class SnappySource {
+ public:
+  explicit SnappySource(zk::ByteSource packed) : file_(std::move(packed)) {}
+
+  std::string_view operator()() {
+    if (file_.offset() == 0) {
+      const std::string_view header = file_.Peek(16);
+      if (!header.starts_with("\x82SNAPPY")) return {};
+      file_.Skip(header.size());
+    }
+    const auto length = static_cast<uint32_t>(zk::JuteReader(file_.Peek(4)).Int());
+    if (length > kSnappyBlockBytesMax) return {};
+    zk::JuteReader in(file_.Peek(4 + length));
     const std::string_view packed = in.Text();
-    if (!in.ok() || !snappy::IsValidCompressedBuffer(packed.data(), packed.size())) return false;
-    snappy::Uncompress(packed.data(), packed.size(), &block);
+    size_t size = 0;
+    if (!in.ok() || !snappy::GetUncompressedLength(packed.data(), packed.size(), &size) || size > kSnappyBlockBytesMax ||
+        !snappy::Uncompress(packed.data(), packed.size(), &block_)) {
+      return {};
+    }
+    file_.Skip(4 + length);
+    return block_;
   }
-  return in.rest().empty();
+
+ private:
+  zk::FileReader file_;
+  std::string block_;
+};
+
+std::optional<uint32_t> ReadEpochFile(const fs::path& path, std::vector<std::string>& unreadable) {
+  std::error_code error;
+  if (!fs::exists(path, error)) return std::nullopt;
+  std::string text;
+  uint32_t epoch = 0;
+  if (fs::is_regular_file(path, error) && !net_real::ReadInputFile(path.string(), 64, &text).has_value() &&
+      absl::SimpleAtoi(text, &epoch)) {
+    return epoch;
+  }
+  unreadable.push_back(path.string());
+  return std::nullopt;
 }
 
 }  // namespace
@@ -91,12 +111,31 @@ bool IsAmongZooKeeperFiles(const std::string& file, const std::string& directory
   return file != "-" && !directory.empty() && fs::equivalent(target.parent_path(), PlaceOfZooKeeperFiles(directory), error);
 }
 
-bool DecompressSnapshot(const std::string& path, std::string& bytes) {
-  if (!path.ends_with(".gz") && !path.ends_with(".snappy")) return true;
-  std::string plain;
-  const bool whole = path.ends_with(".gz") ? Gunzip(bytes, plain) : Unsnappy(bytes, plain);
-  bytes = std::move(plain);
-  return whole;
+// zlib passes on the bytes of a file that is not in gzip's format.
+std::optional<net_real::Failure> ReadZooKeeperFile(const std::string& path, const std::function<void(zk::ByteSource)>& parse) {
+  const std::unique_ptr<gzFile_s, decltype(&gzclose)> file(gzopen(path.c_str(), "rbe"), gzclose);
+  int error = file == nullptr ? errno : 0;
+  std::string piece(kFilePieceBytes, '\0');
+  const zk::ByteSource source = [&] {
+    const int size = gzread(file.get(), piece.data(), kFilePieceBytes);
+    const int cause = errno;
+    int state = Z_OK;
+    gzerror(file.get(), &state);
+    if (state == Z_ERRNO && error == 0) error = cause;
+    return std::string_view(piece.data(), static_cast<size_t>(std::max(size, 0)));
+  };
+  if (file != nullptr) parse(path.ends_with(".snappy") ? zk::ByteSource(SnappySource(source)) : source);
+  if (file != nullptr && error == 0) return std::nullopt;
+  return net_real::Failure{net_real::kExitIo, "io", "cannot read " + Escaped(path) + ": " + std::strerror(error),
+                           "check its type and permissions"};
+}
+
+ZooKeeperEpochs ReadZooKeeperEpochs(const std::string& directory) {
+  const fs::path place = PlaceOfZooKeeperFiles(directory);
+  ZooKeeperEpochs epochs;
+  epochs.current = ReadEpochFile(place / "currentEpoch", epochs.unreadable);
+  epochs.accepted = ReadEpochFile(place / "acceptedEpoch", epochs.unreadable);
+  return epochs;
 }
 
 }  // namespace bramah::cli

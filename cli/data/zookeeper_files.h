@@ -3,10 +3,12 @@
 #define BRAMAH_CLI_DATA_ZOOKEEPER_FILES_H_
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "core/zk/import/file_reader.h"
 #include "net_real/base/failure.h"
 
 namespace bramah::cli {
@@ -24,8 +26,17 @@ std::optional<net_real::Failure> ListZooKeeperFiles(const std::string& directory
 // Whether `file` is, or would be, where ListZooKeeperFiles looks for those of `directory`.
 bool IsAmongZooKeeperFiles(const std::string& file, const std::string& directory);
 
-// Undoes the compression that the name of a snapshot announces, .gz or .snappy. False if the bytes are damaged.
-bool DecompressSnapshot(const std::string& path, std::string& bytes);
+// Calls `parse` with a source of the file's bytes, which undoes the compression that the name announces: .gz or .snappy. The
+// source ends early at compressed data that is damaged. Fails with exit 74 if the file cannot be read.
+std::optional<net_real::Failure> ReadZooKeeperFile(const std::string& path, const std::function<void(zk::ByteSource)>& parse);
+
+// The numbers in the files currentEpoch and acceptedEpoch. A standalone server has neither.
+struct ZooKeeperEpochs {
+  std::optional<uint32_t> current;
+  std::optional<uint32_t> accepted;
+  std::vector<std::string> unreadable;  // paths of those that exist but do not give a number
+};
+ZooKeeperEpochs ReadZooKeeperEpochs(const std::string& directory);
 
 }  // namespace bramah::cli
 

@@ -66,7 +66,9 @@ std::vector<ReleasedRow> OfflineRows() {
       {"cell up -n 1 --dir data", 73, "foreign_directory"},
       {"log verify empty", 73, "empty_directory"},
       {"log inspect missing", 73, "bad_directory"},
-      {"snapshot import zookeeper imported", 0, "", "file cell znodes ephemerals_left_out zxid"},
+      {"snapshot import zookeeper imported", 0, "",
+       "file cell znodes ephemerals_left_out zxid srvr_zxid current_epoch accepted_epoch server_options "
+       "verified{snapshot transactions counters digests digest_zxid} left_out{sessions ephemerals reserved}"},
       {"snapshot import empty imported", 65, "cannot_import"},
       {"snapshot info junk", 65, "no_backup"},
       {"snapshot verify missing", 74, "io"},

@@ -11,10 +11,12 @@ namespace bramah::fuzz {
 
 void FuzzImport(std::string_view bytes) {
   Input in(bytes);
-  zk::Importer importer([](std::string_view) { return uint32_t{0}; });  // so that a change leaves the checksums right
+  const auto zero = [](uint32_t, std::string_view) { return uint32_t{0}; };  // so that a change leaves the checksums right
   const uint8_t zxid = in.Byte();
-  if (importer.ReadSnapshot(zxid, in.Bytes()).has_value()) return;
-  importer.ReadLog("log", in.Rest());
+  zk::Importer importer({.adler32 = zero, .crc32 = zero, .accept_mismatch = zxid % 2 == 1});
+  const std::string_view snapshot = in.Bytes();
+  if (!snapshot.empty() && importer.ReadSnapshot("snapshot", zxid, zk::SourceOf(snapshot)).has_value()) return;
+  importer.ReadLog("log", zk::SourceOf(in.Rest()));
   const std::optional<zk::Imported> imported = importer.Finish({.bytes = 10'000, .children = 5});
   BRAMAH_CHECK(imported.has_value() == importer.problems().empty());
   if (imported.has_value()) CheckThatItLoads(imported->store, imported->zxid);

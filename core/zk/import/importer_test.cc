@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/zk/testing/server_files.h"
@@ -13,10 +14,22 @@ namespace {
 
 class ImporterTest : public testing::Test {
  protected:
+  // Gives few bytes at a time, so that every item is split.
+  static ByteSource InPieces(std::string_view bytes) {
+    return [bytes]() mutable {
+      const std::string_view piece = bytes.substr(0, 7);
+      bytes.remove_prefix(piece.size());
+      return piece;
+    };
+  }
   // The snapshot is that of zxid 10.
+  std::optional<std::string> ReadSnapshot(const std::string& bytes) {
+    return importer_.ReadSnapshot("snapshot.a", 10, InPieces(bytes));
+  }
+  bool ReadLog(const std::string& name, const std::string& bytes) { return importer_.ReadLog(name, InPieces(bytes)); }
   std::optional<Imported> Import(const std::string& snapshot, const std::string& records) {
-    EXPECT_EQ(importer_.ReadSnapshot(10, snapshot), std::nullopt);
-    importer_.ReadLog("log.1", LogHeader() + records + std::string(100, '\0'));
+    EXPECT_EQ(ReadSnapshot(snapshot), std::nullopt);
+    ReadLog("log.1", LogHeader() + records + std::string(100, '\0'));
     return importer_.Finish({.bytes = 1 << 20, .children = 5});
   }
   static std::string Create(int64_t zxid, const std::string& path, int children_made = 1, bool ephemeral = false) {
@@ -27,7 +40,12 @@ class ImporterTest : public testing::Test {
   }
   std::string FirstProblem() const { return importer_.problems().empty() ? "" : importer_.problems().front().Line(); }
 
-  Importer importer_{TestChecksum};
+  // A transaction that changes nothing, with a digest.
+  static std::string Digest(int64_t zxid, uint64_t digest) { return LogRecord(zxid, OpCode::kError, Jute(-101, 2, digest)); }
+
+  static constexpr int64_t kNextEpoch = 0x1'0000'0001;
+  Importer importer_{{RunningTestChecksum, RunningTestChecksum}};
+  const uint64_t plain_digest_ = DigestOf({""}) + DigestOf({"/a"});
   const std::string plain_ = SnapshotFile(Stored({"/a"}));
 };
 
@@ -50,10 +68,10 @@ TEST_F(ImporterTest, SkipsAllOfAFailedMultiAndFollowsANewEpoch) {
 }
 
 TEST_F(ImporterTest, TakesRecordsWithoutEffectAnEmptyAclAndAnEmptyLog) {
-  ASSERT_EQ(importer_.ReadSnapshot(10, SnapshotFile(Stored({.path = "/a", .acl = 1}), Jute(0))), std::nullopt);
+  ASSERT_EQ(ReadSnapshot(SnapshotFile(Stored({.path = "/a", .acl = 1}), Jute(0))), std::nullopt);
   const std::string records = LogRecord(11, OpCode::kCheck, Jute("/a", 0)) + LogRecord(12, OpCode::kReconfig, Jute("/z", "", 1));
-  EXPECT_TRUE(importer_.ReadLog("log.b", LogHeader() + records));
-  EXPECT_TRUE(importer_.ReadLog("log.d", ""));
+  EXPECT_TRUE(ReadLog("log.b", LogHeader() + records));
+  EXPECT_TRUE(ReadLog("log.d", ""));
   const std::optional<Imported> imported = importer_.Finish({.bytes = 1 << 20, .children = 5});
   ASSERT_TRUE(imported.has_value()) << FirstProblem();
   EXPECT_EQ(imported->zxid, Position(12));
@@ -65,7 +83,7 @@ TEST_F(ImporterTest, LeavesOutEphemeralsAndKeepsContainers) {
   const Fields nodes = Jute(Stored({.path = "/c", .owner = uint64_t{1} << 63}), Stored({.path = "/e", .owner = 9}));
   const std::optional<Imported> imported = Import(SnapshotFile(nodes), Create(11, "/c/e", 1, true));
   ASSERT_TRUE(imported.has_value()) << FirstProblem();
-  EXPECT_EQ(imported->ephemerals_left_out, 2U);
+  EXPECT_EQ(imported->ephemerals, (std::vector<std::string>{"/c/e", "/e"}));
   EXPECT_TRUE(imported->store.tree().Find("/c")->container);
   EXPECT_EQ(StatOf(*imported->store.tree().Find("/c")).cversion, 2U);
 }
@@ -80,12 +98,84 @@ TEST_F(ImporterTest, RefusesWhatACellCannotHoldAndNamesThePlace) {
       {plain_, many, "znode /a/5: its parent has more than 5 children"},
       {SnapshotFile(Stored({.path = "/a", .zxid = 12})), "", "the snapshot contains changes from transactions up to 0xc"},
       {SnapshotFile(Stored({"/a/b"})), "", "znode /a/b: it has no parent"},
-      {SnapshotFile(Stored({.path = "/t", .owner = uint64_t{0xff} << 56 | 1'000})), "", "znode /t: it has a TTL"},
-      {SnapshotFile(Stored({.path = "/k", .acl = 1}), AclOf("sasl", "ann")), "", "znode /k: its ACL has the scheme 'sasl'"},
+      {WithDigest(plain_, 11, plain_digest_), "", "the snapshot contains changes from transactions up to 0xb"},
+      {SnapshotFile(Stored({.path = "/k", .acl = 1}), AclOf("ip", "::1")), "", "znode /k: its ACL has the entry ip:::1"},
+      {SnapshotFile(Stored({.path = "/k", .acl = 1}), AclOf("own", "ann")), "", "znode /k: its ACL has the scheme 'own'"},
       {SnapshotFile(Stored({.path = "/k", .acl = 2})), "", "znode /k: the snapshot lacks its ACL"}};
   for (const std::vector<std::string>& files : cases) {
     EXPECT_FALSE(Import(files[0], files[1]).has_value());
     EXPECT_EQ(FirstProblem().substr(0, files[2].size()), files[2]);
+  }
+}
+
+TEST_F(ImporterTest, RefusesWhatDigestsOrCountersContradict) {
+  const std::string at = "log.1, byte 16: at zxid 0x100000001, ";
+  const std::vector<std::vector<std::string>> cases = {
+      {plain_, Digest(kNextEpoch, plain_digest_ + 1), at + "ZooKeeper's digest differs"},
+      {plain_, Digest(11, plain_digest_) + Digest(12, 5), "log.1, byte 77: at zxid 0xc, ZooKeeper's digest differs"},
+      {WithDigest(plain_, 10, 5), "", "snapshot.a, byte " + std::to_string(plain_.size()) + ": at zxid 0xa, ZooKeeper's digest"},
+      {plain_, Create(kNextEpoch, "/a/b", 2), at + "the number of created children of /a goes from 0 to 2"},
+      {plain_, Set(kNextEpoch, "/a", 2), at + "the version of /a goes from 0 to 2"},
+      {plain_, Set(kNextEpoch, "/a", 0), at + "the version of /a goes from 0 to 0"},
+      {plain_, LogRecord(kNextEpoch, OpCode::kSetAcl, Jute("/a", OpenAcl(), 2)), at + "the ACL version of /a goes from 0 to 2"},
+      {plain_, Set(kNextEpoch, "/b", 1), at + "the transaction needs /b"},
+      {plain_, LogRecord(kNextEpoch, OpCode::kDelete, Jute("/b")), at + "the transaction needs /b"},
+      {plain_, Create(kNextEpoch, "/a"), at + "the transaction creates /a"}};
+  for (const std::vector<std::string>& files : cases) {
+    EXPECT_FALSE(Import(files[0], files[1]).has_value());
+    EXPECT_EQ(FirstProblem().substr(0, files[2].size()), files[2]);
+  }
+}
+
+TEST_F(ImporterTest, WarnsOfANewEpochUnlessADigestMatchesAfterIt) {
+  const std::optional<Imported> unproved = Import(WithDigest(plain_, 10, plain_digest_), Set(kNextEpoch, "/a", 1));
+  ASSERT_TRUE(unproved.has_value()) << FirstProblem();
+  EXPECT_EQ(unproved->verified.digest_zxid, 10U);
+  ASSERT_EQ(unproved->warnings.size(), 1U);
+  EXPECT_TRUE(unproved->warnings[0].cause.starts_with("log.1, byte 16: zxid 0x100000001 follows 0xa in a new epoch"));
+  const std::optional<Imported> proved = Import(plain_, Digest(11, 5) + Digest(kNextEpoch, plain_digest_));
+  ASSERT_TRUE(proved.has_value()) << FirstProblem();
+  EXPECT_EQ(proved->verified.digest_zxid, uint64_t{kNextEpoch});
+  EXPECT_TRUE(proved->warnings.empty());
+}
+
+TEST_F(ImporterTest, ALaterZnodeOfTheSameNameInAFuzzySnapshotIsNoMismatch) {
+  const std::string records = Set(11, "/a", 9) + LogRecord(12, OpCode::kDelete, Jute("/a")) + Create(13, "/a");
+  EXPECT_TRUE(Import(SnapshotFile(Stored({.path = "/a", .zxid = 13})), records).has_value()) << FirstProblem();
+}
+
+TEST_F(ImporterTest, TellsTtlsFromTheSessionsOfServersWithHighIds) {
+  const Fields nodes =
+      Jute(Stored({.path = "/ttl", .owner = kTtlOwner | 5}), Stored({.path = "/e255", .owner = kTtlOwner | 6}),
+           Stored({.path = "/ttl353", .owner = kContainerOwner | 7}), Stored({.path = "/e128", .owner = kContainerOwner | 8}));
+  const Fields sessions = Jute(2, kTtlOwner | 6, 2'000, kContainerOwner | 8, 50'000);
+  const std::optional<Imported> imported =
+      Import(SnapshotFile(nodes, OpenAcl(), TestChecksum, sessions),
+             LogRecord(11, OpCode::kCreateTtl, Jute("/logged", "", OpenAcl(), 1, int64_t{9})));
+  ASSERT_TRUE(imported.has_value()) << FirstProblem();
+  EXPECT_EQ(imported->ephemerals, (std::vector<std::string>{"/e128", "/e255"}));
+  EXPECT_EQ(imported->store.tree().Find("/ttl")->ttl_ms, 5U);
+  EXPECT_EQ(imported->store.tree().Find("/ttl353")->ttl_ms, 7U);
+  EXPECT_EQ(imported->store.tree().Find("/logged")->ttl_ms, 9U);
+  EXPECT_EQ(imported->warnings.size(), 1U) << "of /ttl353";
+  EXPECT_EQ(imported->needs.timeout_min_ms, 2'000U);
+  EXPECT_EQ(imported->needs.timeout_max_ms, 50'000U);
+}
+
+TEST_F(ImporterTest, NamesAclEntriesThatNoClientCanMatch) {
+  const std::vector<std::pair<Fields, size_t>> cases = {{AclOf("x509", "ann"), 0},
+                                                        {AclOf("x509", "CN=ann"), 0},
+                                                        {AclOf("x509", "CN=ann,O=Example"), 1},
+                                                        {AclOf("x509", "O=Example"), 1},
+                                                        {AclOf("digest", "ann:" + std::string(27, 'x') + "="), 0},
+                                                        {AclOf("digest", "ann:" + std::string(43, 'x') + "="), 1},
+                                                        {AclOf("sasl", "ann"), 0}};
+  for (const auto& [acl, warnings] : cases) {
+    const std::optional<Imported> imported =
+        Import(SnapshotFile(Jute(Stored({.path = "/k", .acl = 1}), Stored({.path = "/l", .acl = 1})), acl), Set(11, "/k", 1));
+    ASSERT_TRUE(imported.has_value()) << FirstProblem();
+    ASSERT_EQ(imported->warnings.size(), warnings) << acl.bytes;
+    for (const Problem& warning : imported->warnings) EXPECT_NE(warning.cause.find("ACL of /k and 1 more"), std::string::npos);
   }
 }
 
@@ -94,8 +184,8 @@ TEST_F(ImporterTest, NoticesEveryChangedByteOfASnapshot) {
   for (size_t at = 0; at < sealed; ++at) {
     std::string damaged = plain_;
     damaged[at] ^= 0x10;
-    EXPECT_NE(importer_.ReadSnapshot(10, damaged), std::nullopt) << at;
-    EXPECT_NE(importer_.ReadSnapshot(10, plain_.substr(0, at)), std::nullopt) << at;
+    EXPECT_NE(ReadSnapshot(damaged), std::nullopt) << at;
+    EXPECT_NE(ReadSnapshot(plain_.substr(0, at)), std::nullopt) << at;
   }
 }
 

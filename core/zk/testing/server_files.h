@@ -6,13 +6,16 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/hash.h"
 #include "core/zk/testing/jute_fields.h"
 
 namespace bramah::zk {
 
-// In the place of Adler-32.
-inline uint32_t TestChecksum(std::string_view bytes) { return static_cast<uint32_t>(Hash64(bytes)); }
+// In the place of Adler-32 and CRC-32.
+inline uint32_t RunningTestChecksum(uint32_t so_far, std::string_view bytes) {
+  for (const char byte : bytes) so_far = (so_far ^ static_cast<unsigned char>(byte)) * 16'777'619U + 1;
+  return so_far;
+}
+inline uint32_t TestChecksum(std::string_view bytes) { return RunningTestChecksum(1, bytes); }
 
 struct StoredNode {
   std::string path;
@@ -30,11 +33,25 @@ inline Fields Stored(const StoredNode& node) {
               node.zxid);
 }
 
-// `nodes`: of Stored, without the root.
+// Its part of the digest of the tree. The root's path is empty.
+inline uint64_t DigestOf(const StoredNode& node) {
+  const int64_t date = 1'000;
+  const Fields stat = Jute(node.zxid, node.zxid, node.zxid, date, date, node.version, node.children_made, 0, node.owner);
+  return RunningTestChecksum(0, node.path + node.data + stat.bytes);
+}
+
+// `nodes`: of Stored, without the root. `sessions`: their number, and the id and timeout of each.
 inline std::string SnapshotFile(const Fields& nodes, const Fields& acl = OpenAcl(),
-                                decltype(&TestChecksum) checksum = TestChecksum) {
-  const std::string sealed = Jute(Fields{"ZKSN"}, 2, int64_t{-1}, 0, 1, int64_t{1}, acl, Stored({.path = ""}), nodes, "/").bytes;
+                                decltype(&TestChecksum) checksum = TestChecksum, const Fields& sessions = Jute(0)) {
+  const std::string sealed =
+      Jute(Fields{"ZKSN"}, 2, int64_t{-1}, sessions, 1, int64_t{1}, acl, Stored({.path = ""}), nodes, "/").bytes;
   return sealed + Jute(int64_t{checksum(sealed)}, "/").bytes;
+}
+
+// A snapshot as since release 3.6.
+inline std::string WithDigest(const std::string& snapshot, int64_t zxid, uint64_t digest) {
+  const std::string sealed = snapshot + Jute(zxid, 2, digest).bytes;
+  return sealed + Jute(int64_t{TestChecksum(sealed)}, "/").bytes;
 }
 
 inline std::string LogHeader() { return Jute(Fields{"ZKLG"}, 2, int64_t{0}).bytes; }
