@@ -21,6 +21,7 @@
 namespace bramah::cli {
 namespace {
 
+constexpr uint64_t kZooKeeperFileBytesMax = uint64_t{16} << 30;
 constexpr size_t kFilePieceBytes = 256 << 10;
 constexpr size_t kSnappyBlockBytesMax = 16 << 20;  // ZooKeeper writes blocks of 32 KiB
 
@@ -113,6 +114,11 @@ bool IsAmongZooKeeperFiles(const std::string& file, const std::string& directory
 
 // zlib passes on the bytes of a file that is not in gzip's format.
 std::optional<net_real::Failure> ReadZooKeeperFile(const std::string& path, const std::function<void(zk::ByteSource)>& parse) {
+  std::error_code no_size;
+  if (fs::file_size(path, no_size) > kZooKeeperFileBytesMax && !no_size) {
+    return net_real::Failure{net_real::kExitBadData, "too_large", Escaped(path) + " has more than 16 GiB",
+                             "check that it is the right file"};
+  }
   const std::unique_ptr<gzFile_s, decltype(&gzclose)> file(gzopen(path.c_str(), "rbe"), gzclose);
   int error = file == nullptr ? errno : 0;
   std::string piece(kFilePieceBytes, '\0');

@@ -27,7 +27,8 @@ std::optional<net_real::Failure> ListZooKeeperFiles(const std::string& directory
 bool IsAmongZooKeeperFiles(const std::string& file, const std::string& directory);
 
 // Calls `parse` with a source of the file's bytes, which undoes the compression that the name announces: .gz or .snappy. The
-// source ends early at compressed data that is damaged. Fails with exit 74 if the file cannot be read.
+// source ends early at compressed data that is damaged. Fails with exit 74 if the file cannot be read, and with 65,
+// before reading, if it has more than 16 GiB.
 std::optional<net_real::Failure> ReadZooKeeperFile(const std::string& path, const std::function<void(zk::ByteSource)>& parse);
 
 // The numbers in the files currentEpoch and acceptedEpoch. A standalone server has neither.
