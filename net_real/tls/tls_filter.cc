@@ -186,6 +186,12 @@ void TlsFilter::Seal(std::string_view plain) {
   SSL_write_ex(ssl_.get(), plain.data(), plain.size(), &written);  // into memory: all or, after a fault, nothing
 }
 
+void TlsFilter::Shutdown() {
+  if (!ready_ || (SSL_get_shutdown(ssl_.get()) & SSL_SENT_SHUTDOWN) != 0) return;
+  SSL_shutdown(ssl_.get());
+  ERR_clear_error();
+}
+
 std::string TlsFilter::Sealed() { return std::exchange(out_, std::string()); }
 
 }  // namespace bramah::net_real

@@ -36,6 +36,8 @@ class TlsFilter {
   std::string Open(std::string_view sealed, absl::FunctionRef<bool(std::string_view plain)> take);
   // What is said before the handshake is done waits for that.
   void Seal(std::string_view plain);
+  // Adds close_notify to Sealed(), once [RFC 8446 §6.1]. Nothing can be sealed after it.
+  void Shutdown();
   // Takes out what is to be sent to the peer.
   std::string Sealed();
 
