@@ -19,7 +19,9 @@ dependencies:
   # libraries
   - asio=1.36
   - cli11=2.7
+  - cyrus-sasl
   - d3=5
+  - krb5
   - libabseil=20260107
   - libevent
   - libprotobuf=6.33

@@ -22,6 +22,7 @@
 #include "net_real/disk/lane.h"
 #include "net_real/node.h"
 #include "net_real/policy/server_tls.h"
+#include "net_real/sasl/sasl_server.h"
 #include "net_real/transport/listener.h"
 #include "net_real/zookeeper/zk_port.h"
 #include "prometheus/histogram.h"
@@ -92,6 +93,11 @@ class RealServer::Host : public Node {
       return Failure{kExitConfig, "unknown_machine", "cannot detect whether this machine was restarted: /proc is not readable",
                      "start this replica with --durability always"};
     }
+    const auto log = [this](const std::string& line) {
+      if (options_.on_line != nullptr) options_.on_line(line);
+    };
+    const SaslOptions& sasl = options_.zookeeper_sasl;
+    if (std::optional<Failure> failure = sasl.enabled() ? SaslServer::Open(sasl, log, &sasl_) : std::nullopt) return failure;
     if (std::optional<Failure> failure = directory_.Open(options_.directory)) return failure;
     if (std::optional<Failure> failure = directory_.IsOpenToOthers() ? JudgeOpenDirectory() : std::nullopt) return failure;
     if (std::optional<Failure> failure = options_.tls.empty() ? std::nullopt : PrepareTls()) return failure;
@@ -99,6 +105,7 @@ class RealServer::Host : public Node {
     if (options_.zookeeper.empty()) return std::nullopt;
     zookeeper_.emplace(io_, options_.zookeeper_plaintext, tls_.has_value() ? &*tls_ : nullptr,
                        [this](const Input& input) { Feed(input); });
+    if (sasl_ != nullptr) zookeeper_->OfferSasl(*sasl_, log);
     return zookeeper_->Bind(options_.zookeeper, MayExposeZooKeeper(options_), listener_);
   }
 
@@ -350,6 +357,7 @@ class RealServer::Host : public Node {
   Listener listener_;
   std::optional<ServerTls> tls_;  // none: nothing is encrypted
   BootTimer tls_timer_;
+  std::shared_ptr<SaslServer> sasl_;  // null: SASL is off
   std::optional<ZkPort> zookeeper_;
   bool listening_ = false;
   bool leaving_ = false;

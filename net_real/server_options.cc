@@ -39,6 +39,16 @@ std::optional<Failure> ValidateMembers(const ServerOptions& options) {
   return std::nullopt;
 }
 
+std::optional<Failure> ValidateSasl(const ServerOptions& options) {
+  const SaslOptions& sasl = options.zookeeper_sasl;
+  if (sasl.enabled() && options.zookeeper.empty()) return BadFlag("SASL is set up without a port", "add --zookeeper host:port");
+  if ((sasl.remove_host || sasl.remove_realm) && sasl.keytab.empty()) {
+    return BadFlag("Kerberos is off, so there are no principals to shorten",
+                   "pass --zookeeper-keytab, or omit --zookeeper-kerberos-remove-host and --zookeeper-kerberos-remove-realm");
+  }
+  return std::nullopt;
+}
+
 std::optional<Failure> ValidateZooKeeper(const ServerOptions& options) {
   if (options.zookeeper.empty() && options.zookeeper_plaintext.empty()) return std::nullopt;
   if (options.zookeeper.empty()) return BadFlag("--zookeeper-plaintext is given without a port", "add --zookeeper host:port");
@@ -126,6 +136,7 @@ std::optional<Failure> Validate(const ServerOptions& options) {
                    "listen on loopback, or accept the risk with --plaintext");
   }
   if (std::optional<Failure> failure = ValidateZooKeeper(options)) return failure;
+  if (std::optional<Failure> failure = ValidateSasl(options)) return failure;
   const std::vector<Failure> unfit = ProblemsOfTimes(options);
   return unfit.empty() ? std::nullopt : std::optional(unfit[0]);
 }

@@ -17,6 +17,7 @@
 #include "net_real/base/failure.h"
 #include "net_real/base/limits.h"
 #include "net_real/disk/file_batch.h"
+#include "net_real/sasl/sasl_options.h"
 
 namespace bramah::net_real {
 
@@ -41,6 +42,7 @@ struct ServerOptions {
   Duration zookeeper_timeout_min = 4 * kSecond;    // of a session, as the next
   Duration zookeeper_timeout_max = 40 * kSecond;
   bool zookeeper_ttl = false;  // clients may create znodes with a TTL
+  SaslOptions zookeeper_sasl;
 
   Duration heartbeat = 50 * kMillisecond;
   Duration election_min = 300 * kMillisecond;  // elections start after one to two of these; E_min of L1

@@ -205,6 +205,13 @@ void AddServerVerb(CLI::App& app, Context& context) {
               "Shortest session timeout of a ZooKeeper client");
   AddDuration(*verb, "--zookeeper-timeout-max", &options->zookeeper_timeout_max, "Longest session timeout of a ZooKeeper client");
   verb->add_flag("--zookeeper-ttl", options->zookeeper_ttl, "Let ZooKeeper clients create znodes with a TTL");
+  net_real::SaslOptions& sasl = options->zookeeper_sasl;
+  verb->add_option("--zookeeper-sasl-users", sasl.users, "Offer SASL DIGEST-MD5 to the users in this file of NAME:PASSWORD lines")
+      ->type_name("FILE");
+  verb->add_option("--zookeeper-keytab", sasl.keytab, "Offer SASL Kerberos with the service keys in this keytab")
+      ->type_name("FILE");
+  verb->add_flag("--zookeeper-kerberos-remove-host", sasl.remove_host, "Omit the host from identities of the default realm");
+  verb->add_flag("--zookeeper-kerberos-remove-realm", sasl.remove_realm, "Omit the realm from identities of the default realm");
   auto grace = std::make_shared<uint32_t>(0);
   verb->add_option("--certificate-grace", *grace,
                    "Days for which replicas accept each other's expired certificates; logs a warning every hour")

@@ -58,21 +58,32 @@ void ZkPort::Admit(asio::ip::tcp::socket socket, std::shared_ptr<void> place, Se
   hello.set_principal(certified ? security.peer->principal : PlaintextPrincipal());
   if (hello.address().empty() || hello.principal().empty()) return;  // it is gone, or has the certificate of a replica
   if (tls_ != nullptr && plaintext_principal_.empty() && tls_->Enter(conn, hello, certified).has_value()) return;
-  const auto take = [this, conn](std::string_view data, uint64_t consumed, bool close) { Take(conn, data, consumed, close); };
-  const auto client = std::make_shared<ZkSocket>(io_, std::move(socket), std::move(place), std::move(security), take);
+  const auto take = [this, conn](std::string_view data, uint64_t consumed, bool close, const v1::SaslStep* step) {
+    Take(conn, data, consumed, close, step);
+  };
+  const auto client = std::make_shared<ZkSocket>(io_, std::move(socket), std::move(place), std::move(security),
+                                                 NewSaslFilter(hello.address()), take);
   sockets_[conn] = client;
   client->Start();
   const Proven proven{ReplicaId(), hello.principal()};
   feed_(ConnUp{conn, &hello, certified ? &proven : nullptr, /*zookeeper=*/true});
 }
 
-void ZkPort::Take(ConnId conn, std::string_view data, uint64_t consumed, bool close) {
+std::unique_ptr<SaslFilter> ZkPort::NewSaslFilter(const std::string& address) {
+  if (sasl_ == nullptr) return nullptr;
+  const auto refused = [this, address](const Problem& refusal) { refusals_->Add(Now(), address, refusal); };
+  return std::make_unique<SaslFilter>(sasl_->Begin(), refused);
+}
+
+void ZkPort::Take(ConnId conn, std::string_view data, uint64_t consumed, bool close, const v1::SaslStep* step) {
   if (close) {
     Close(conn);
     return feed_(ConnDown{conn});
   }
   segment_.mutable_data()->assign(data);
   segment_.set_consumed(consumed);
+  segment_.clear_sasl();
+  if (step != nullptr) *segment_.add_sasl() = *step;
   feed_(Deliver{conn, {MessageKind::kZkSegment, &segment_}, UnixMilliseconds()});
 }
 

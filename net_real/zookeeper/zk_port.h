@@ -18,6 +18,8 @@
 #include "core/api/step.h"
 #include "net_real/base/failure.h"
 #include "net_real/policy/server_tls.h"
+#include "net_real/sasl/refusal_log.h"
+#include "net_real/sasl/sasl_server.h"
 #include "net_real/transport/listener.h"
 #include "net_real/zookeeper/zk_socket.h"
 
@@ -35,6 +37,13 @@ class ZkPort {
   ZkPort(const ZkPort&) = delete;
   ~ZkPort() { Stop(); }
 
+  // Offers SASL to the clients that connect from now on. `server` outlives the port. `log` gets the causes of failed
+  // exchanges, unescaped.
+  void OfferSasl(SaslServer& server, std::function<void(const std::string&)> log) {
+    sasl_ = &server;
+    refusals_.emplace(std::move(log));
+  }
+
   // As Listener; its connections count towards the limit of `main`.
   std::optional<Failure> Bind(const std::string& endpoint, bool exposed, const Listener& main);
   std::optional<Failure> Listen(size_t open_max);
@@ -51,7 +60,8 @@ class ZkPort {
 
  private:
   void Admit(asio::ip::tcp::socket socket, std::shared_ptr<void> place, Security security);
-  void Take(ConnId conn, std::string_view data, uint64_t consumed, bool close);
+  void Take(ConnId conn, std::string_view data, uint64_t consumed, bool close, const v1::SaslStep* step = nullptr);
+  std::unique_ptr<SaslFilter> NewSaslFilter(const std::string& address);
   bool RejectsPlaintext() const;
   std::string PlaintextPrincipal() const { return plaintext_principal_.empty() ? "zookeeper" : plaintext_principal_; }
 
@@ -61,6 +71,8 @@ class ZkPort {
   const std::string plaintext_principal_;
   ServerTls* const tls_;
   const std::function<void(const Input&)> feed_;
+  SaslServer* sasl_ = nullptr;  // null: SASL is off
+  std::optional<RefusalLog> refusals_;
   std::map<ConnId, std::shared_ptr<ZkSocket>> sockets_;
   uint64_t next_conn_ = uint64_t{1} << 62;  // even, as all that are accepted, and far from those of the main port
   v1::ZkSegment segment_;

@@ -21,8 +21,14 @@ bool IsTransient(const std::error_code& error) { return error == asio::error::wo
 
 }  // namespace
 
-ZkSocket::ZkSocket(asio::io_context& io, asio::ip::tcp::socket socket, std::shared_ptr<void> place, Security security, Take take)
-    : socket_(std::move(socket)), linger_(io), place_(std::move(place)), security_(std::move(security)), take_(std::move(take)) {
+ZkSocket::ZkSocket(asio::io_context& io, asio::ip::tcp::socket socket, std::shared_ptr<void> place, Security security,
+                   std::unique_ptr<SaslFilter> sasl, Take take)
+    : socket_(std::move(socket)),
+      linger_(io),
+      place_(std::move(place)),
+      security_(std::move(security)),
+      sasl_(std::move(sasl)),
+      take_(std::move(take)) {
   std::error_code ignored;
   socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
   socket_.non_blocking(true, ignored);
@@ -64,12 +70,24 @@ void ZkSocket::Read() {
   });
   out_ += security_.filter->Sealed();  // the encryption may have to say something itself
   Deliver(plain);
-  fault.empty() && out_.size() < 16 * zk::kWindowBytes ? Write() : Fail();
+  if (!fault.empty()) EndTls();
+  Write();
+  if (!fault.empty() || out_.size() >= 16 * zk::kWindowBytes) Fail();
 }
 
 void ZkSocket::Deliver(std::string_view plain) {
-  unconsumed_ += plain.size();
-  if (!closed_ && !plain.empty()) take_(plain, 0, false);
+  if (closed_ || plain.empty()) return;
+  const auto pass = [this](std::string_view bytes, const v1::SaslStep* step) {
+    unconsumed_ += bytes.size();
+    if (!closed_) take_(bytes, 0, false, step);
+  };
+  sasl_ == nullptr ? pass(plain, nullptr) : sasl_->Pass(plain, pass);
+}
+
+void ZkSocket::EndTls() {
+  if (security_.filter == nullptr) return;
+  security_.filter->Shutdown();
+  out_ += security_.filter->Sealed();
 }
 
 void ZkSocket::Send(const v1::ZkSegment& segment) {
@@ -104,7 +122,7 @@ void ZkSocket::ReportProgress() {
   if (!zk::DriverReports(consumed, unconsumed_)) return;
   unreported_ -= consumed;
   asio::post(socket_.get_executor(), [self = shared_from_this(), consumed] {
-    if (!self->closed_) self->take_({}, consumed, false);
+    if (!self->closed_) self->take_({}, consumed, false, nullptr);
   });
 }
 
@@ -114,13 +132,14 @@ void ZkSocket::Close() {
   linger_.async_wait([self = shared_from_this()](std::error_code cancelled) {
     if (!cancelled) self->Release();
   });
+  EndTls();
   Write();
   AwaitInput();
 }
 
 void ZkSocket::Fail() {
   Release();
-  if (!std::exchange(closed_, true)) take_({}, 0, true);
+  if (!std::exchange(closed_, true)) take_({}, 0, true, nullptr);
 }
 
 void ZkSocket::Release() {

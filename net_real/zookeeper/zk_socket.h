@@ -13,6 +13,7 @@
 #include "asio/ip/tcp.hpp"
 #include "core/wire/wire.pb.h"
 #include "net_real/base/clock.h"
+#include "net_real/sasl/sasl_filter.h"
 #include "net_real/transport/handshakes.h"
 
 namespace bramah::net_real {
@@ -21,11 +22,12 @@ namespace bramah::net_real {
 class ZkSocket : public std::enable_shared_from_this<ZkSocket> {
  public:
   // Called from the event loop, never from within a call to the socket. `close`: the connection is gone, and this is the last
-  // call.
-  using Take = std::function<void(std::string_view data, uint64_t consumed, bool close)>;
+  // call. `step`, if not null, belongs to the `sasl` request in `data`.
+  using Take = std::function<void(std::string_view data, uint64_t consumed, bool close, const v1::SaslStep* step)>;
 
-  // `place` is given back when the socket is closed.
-  ZkSocket(asio::io_context& io, asio::ip::tcp::socket socket, std::shared_ptr<void> place, Security security, Take take);
+  // `place` is given back when the socket is closed. `sasl` is null if the port has no SASL.
+  ZkSocket(asio::io_context& io, asio::ip::tcp::socket socket, std::shared_ptr<void> place, Security security,
+           std::unique_ptr<SaslFilter> sasl, Take take);
 
   void Start();
   void Send(const v1::ZkSegment& segment);
@@ -39,6 +41,7 @@ class ZkSocket : public std::enable_shared_from_this<ZkSocket> {
   void AwaitInput();
   void Read();
   void Deliver(std::string_view plain);
+  void EndTls();
   void Write();
   void ReportProgress();
   void Fail();
@@ -48,11 +51,12 @@ class ZkSocket : public std::enable_shared_from_this<ZkSocket> {
   BootTimer linger_;
   std::shared_ptr<void> place_;
   Security security_;
+  std::unique_ptr<SaslFilter> sasl_;
   const Take take_;
   bool closed_ = false;
   bool reading_ = false;  // a wait is under way, as the next
   bool writing_ = false;
-  uint64_t unconsumed_ = 0;  // read, and not reported as consumed by the master
+  uint64_t unconsumed_ = 0;  // passed on, and not reported as consumed by the master
   std::string out_;          // for the wire
   uint64_t unreported_ = 0;  // bytes of responses that were queued since the last report
 };

@@ -26,6 +26,7 @@ void FuzzConfig(std::string_view bytes);     // cli/server: configuration files
 void FuzzBatch(std::string_view bytes);      // cli/files: batch scripts
 void FuzzCells(std::string_view bytes);      // bramah/internal/client: cell lists
 void FuzzCampaign(std::string_view bytes);   // bramah/internal/campaign: the lines of result files
+void FuzzSasl(std::string_view bytes);       // net_real/sasl: tokens in a stream, users files, principals
 
 struct Target {
   std::string_view name;  // of its folder in testdata/fuzz
@@ -36,7 +37,7 @@ inline constexpr Target kTargets[] = {
     {"commands", FuzzCommands}, {"state", FuzzState},   {"disk", FuzzDisk},     {"text", FuzzText},
     {"pem", FuzzPem},           {"tls", FuzzTls},       {"plans", FuzzPlans},   {"zookeeper", FuzzZooKeeper},
     {"import", FuzzImport},     {"dns", FuzzDns},       {"proxy", FuzzProxy},   {"config", FuzzConfig},
-    {"batch", FuzzBatch},       {"cells", FuzzCells},   {"campaign", FuzzCampaign},
+    {"batch", FuzzBatch},       {"cells", FuzzCells},   {"campaign", FuzzCampaign}, {"sasl", FuzzSasl},
 };
 
 }  // namespace bramah::fuzz
