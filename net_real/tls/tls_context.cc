@@ -71,7 +71,7 @@ void SetRules(SSL_CTX* context) {
   SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, JudgePeer);
   // With the default a handshake took four times as long. In TLS 1.2 the list also limits the curves of certificates.
-  SSL_CTX_set1_groups_list(context, "X25519:P-256:P-384:P-521");
+  SSL_CTX_set1_groups_list(context, "X25519:P-256:secp384r1:secp521r1");
   SSL_CTX_set_num_tickets(context, 0);
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   // Both ends know the CAs: nobody has to send them.
