@@ -18,6 +18,7 @@
 #include "cli/server/verbs.h"
 #include "cli/sim/verbs.h"
 #include "cli/verbs.h"
+#include "cli/znode/verbs.h"
 
 namespace bramah::cli {
 namespace {
@@ -36,7 +37,7 @@ void AddHelpGroup(CLI::App& app, Context& context, const std::string& heading,
 void AddSubcommands(CLI::App& app, Context& context) {
   AddHelpGroup(app, context, "Use a cell",
                {AddLockVerb, AddElectVerb, AddCheckVerb, AddLocksVerbs, AddFileVerbs, AddAclVerb, AddBatchVerb, AddWatchVerb,
-                AddSessionVerb});
+                AddSessionVerb, AddZnodeVerbs});
   AddHelpGroup(app, context, "Operate a cell",
                {AddServerVerb, AddCellVerbs, AddStatusVerb, AddDashboardVerb, AddMembersVerbs, AddSessionsVerbs, AddSnapshotVerbs,
                 AddCertVerbs, AddLogVerbs, AddBenchVerb, AddProxyVerb, AddMirrorVerb, AddDnsVerb});

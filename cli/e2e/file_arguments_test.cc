@@ -80,6 +80,8 @@ std::map<std::string, FileArgument> FileArguments() {
   };
   for (const std::string daemon : {"dns", "mirror", "proxy", "members watch"})
     all[daemon + " --config"] = {kReadsText, daemon + " --config x --print-config", "daemon"};
+  for (const std::string verb : {"znode ls", "znode cat", "znode stat"})
+    all[verb + " --digest"] = {kReadsText, verb + " / --digest x", "digest", "78 no_zookeeper_port"};
   all["dns --file"] = {kReadsBytes, "dns check --zone demo.test --from /ls/local/dns --as web --file x", "records"};
   if (!HasDns()) std::erase_if(all, [](const auto& row) { return row.first.starts_with("dns"); });
   for (const std::string control : {"status", "heal", "down", "add", "tls accept"})
@@ -120,6 +122,7 @@ class FileArgumentsTest : public ServersTest {
         printf '# mine\nsolo endpoints=%s\n' "$BRAMAH_ENDPOINTS" > cells
         printf '# mine\n%s\n' "$BRAMAH_ENDPOINTS" > spares
         printf '# mine\ntimeout = 5s\n' > daemon
+        printf 'ann:secret\nbob:secret\n' > digest
         echo '@ A 192.0.2.1' > records
         mkdir empty cell
         echo '{"cell": "demo", "endpoints": ["127.0.0.1:1"]}' > cell/cell.json

@@ -53,6 +53,8 @@ std::vector<ReleasedRow> OfflineRows() {
       {"status --endpoints 127.0.0.1:1 --timeout 100ms", 69, "unavailable",
        "cell master replicas{endpoint reachable refusal} problems"},
       {"ls /ls/local --endpoints 127.0.0.1:1 --tls missing", 78, "bad_certificate"},
+      {"znode ls /", 78, "no_endpoints"},
+      {"znode ls / --zookeeper 127.0.0.1:1 --timeout 100ms", 69, "unavailable"},
       {"ls /ls/local --cells junk", 78, "bad_cells"},
       {"cell status --dir empty", 69, "no_cell"},
       // Servers and their directories
@@ -179,6 +181,17 @@ std::vector<ReleasedRow> ClientRows() {
        "sessions{session principal address pid lease_ms handles locks older_locks waits_for_locks cached holds_up_ms ending}"},
       {"sessions end $(cat session)", 0, "", "session ends_within_ms"},
       {"sessions end 99", 75, "not_found"},
+      // Znodes
+      {"znode ls /", 0, "", "path children{name path} skipped"},
+      {"znode ls -lR /", 0, "",
+       "path children{name path czxid mzxid pzxid ctime mtime version cversion aversion ephemeral_owner data_length child_count}"},
+      {"znode cat /zookeeper", 0, "", "path version encoding contents"},
+      {"znode stat /zookeeper", 0, "",
+       "path czxid mzxid pzxid ctime mtime version cversion aversion ephemeral_owner data_length child_count "
+       "acl{scheme id permissions}"},
+      {"znode cat /missing", 75, "not_found"},
+      {"znode cat no-path", 64, "bad_path"},
+      {"znode cat / --digest junk", 65, "bad_credentials"},
       // Programs that use a cell
       {"bench puts --duration 10ms --in-flight 1 --files 1", 0, "",
        "cell in_flight sessions files content_length workloads{workload operations elapsed_ns operations_per_second p50_ns "
@@ -204,6 +217,7 @@ std::vector<ReleasedRow> OperatorRows() {
        "closed_malformed{value} disk_busy_seconds{value} log_lines_dropped{value}} busiest behind silent_ms version tls} "
        "problems warnings"},
       {"cell status", 0, "", "cell directory master replicas{id endpoint pid state master cut_off_from}"},
+      {"znode ls /", 78, "no_zookeeper_port"},
       {"cell up --dir cell", 73, "directory_in_use"},
       {"server --cell c --id 1 --dir new --members 1=$BRAMAH_ENDPOINTS", 78, "port_in_use"},
       {"cell new-secret", 0, "", "older_locks"},
@@ -359,7 +373,7 @@ TEST_F(ReleasedTest, CommandsWithoutACellKeepTheirCodesAndFields) {
 }
 
 TEST_F(ReleasedTest, ClientCommandsKeepTheirCodesAndFields) {
-  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1", "--zookeeper"}));
   const Background holder = InScratch(R"(exec ./bramah lock /ls/local/held -- sh -c '
       printenv BRAMAH_SEQUENCER > sequencer; printenv BRAMAH_SESSION > session; echo held; exec sleep 600')");
   ASSERT_TRUE(WaitFor([&] { return holder.out() == "held\n"; })) << holder.err();

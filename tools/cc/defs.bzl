@@ -10,7 +10,7 @@ load("@system//:found.bzl", "WERROR")
 _SHARED_TESTS = {
     "cli_tests": ["bramah/internal/campaign", "bramah/internal/command_line"] +
                  ["cli/" + name for name in "bench cert client daemon dashboard data files local_cell lock".split(" ")] +
-                 ["cli/process", "cli/server"],
+                 ["cli/process", "cli/server", "cli/znode"],
     "core_tests": ["core/" + name for name in "admin admission api backup base entry lock proxy session wire".split(" ")] +
                   ["core/cell/testing", "core/zk", "core/zk/store"],
     "net_real_tests": ["net_real/base", "net_real/policy", "net_real/tls"],

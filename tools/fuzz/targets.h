@@ -27,6 +27,7 @@ void FuzzBatch(std::string_view bytes);      // cli/files: batch scripts
 void FuzzCells(std::string_view bytes);      // bramah/internal/client: cell lists
 void FuzzCampaign(std::string_view bytes);   // bramah/internal/campaign: the lines of result files
 void FuzzSasl(std::string_view bytes);       // net_real/sasl: tokens in a stream, users files, principals
+void FuzzZnode(std::string_view bytes);      // cli/znode: the responses of a ZooKeeper port
 
 struct Target {
   std::string_view name;  // of its folder in testdata/fuzz
@@ -38,6 +39,7 @@ inline constexpr Target kTargets[] = {
     {"pem", FuzzPem},           {"tls", FuzzTls},       {"plans", FuzzPlans},   {"zookeeper", FuzzZooKeeper},
     {"import", FuzzImport},     {"dns", FuzzDns},       {"proxy", FuzzProxy},   {"config", FuzzConfig},
     {"batch", FuzzBatch},       {"cells", FuzzCells},   {"campaign", FuzzCampaign}, {"sasl", FuzzSasl},
+    {"znode", FuzzZnode},
 };
 
 }  // namespace bramah::fuzz
