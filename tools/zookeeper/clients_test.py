@@ -143,13 +143,10 @@ class Clients(CellCase):
         self.assertEqual(tree(self.session([self.restore(self.folder / "backup")])), expected)
 
     def test_an_import_has_what_zookeeper_had(self):
-        port, data = free_port(), self.folder / "zookeeper"
-        config = self.folder / "zoo.cfg"
-        config.write_text(f"dataDir={data}\nclientPortAddress=127.0.0.1\nclientPort={port}\nadmin.enableServer=false\n"
-                          "tickTime=2000\nforceSync=no\nsnapCount=40\npreAllocSize=64\nsnapshot.compression.method=gz\n")
-        server = self.spawn("zookeeper", self.java("org.apache.zookeeper.server.ZooKeeperServerMain", config))
+        data = self.folder / "zookeeper"
+        server, original = self.start_zookeeper("snapCount=40", "preAllocSize=64", "snapshot.compression.method=gz")
         ann = [("digest", "ann:secret")]
-        client = self.session([f"127.0.0.1:{port}"], auth_data=ann)
+        client = self.session([original], auth_data=ann)
         client.create("/private", b"x", acl=[security.make_digest_acl("ann", "secret", all=True)])
         client.create("/queue")
         for number in range(100):

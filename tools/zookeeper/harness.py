@@ -80,6 +80,14 @@ class CellCase(unittest.TestCase):
                 self.environment[name] = value.strip("'")
         self.hosts = self.environment["ZOOKEEPER_HOSTS"].split(",")
 
+    def start_zookeeper(self, *settings, properties=()):
+        """Starts Debian's server with these lines of zoo.cfg, and its data in `zookeeper`. Returns its process and its host."""
+        port, config = free_port(), self.folder / "zoo.cfg"
+        config.write_text("\n".join([f"dataDir={self.folder / 'zookeeper'}", "clientPortAddress=127.0.0.1", f"clientPort={port}",
+                                     "admin.enableServer=false", "tickTime=2000", "forceSync=no", *settings, ""]))
+        command = self.java(*(f"-D{each}" for each in properties), "org.apache.zookeeper.server.ZooKeeperServerMain", config)
+        return self.spawn("zookeeper", command), f"127.0.0.1:{port}"
+
     def master(self):
         return self.until("a master", lambda: json.loads(self.bramah("status", "-o", "json", code=None).stdout).get("master"))
 
