@@ -14,7 +14,7 @@
 namespace bramah::cli {
 namespace {
 
-enum class FileUse { kReadsText, kReadsBytes, kWrites, kKeepsToken, kDirectory, kRunningCell };
+enum class FileUse { kReadsText, kReadsBytes, kWrites, kKeepsToken, kDirectory, kRunningCell, kTestedElsewhere };
 
 struct FileArgument {
   FileUse use;
@@ -23,6 +23,13 @@ struct FileArgument {
   // The exit code and error code with that sample. A failure must be one that comes only after `x` has been read.
   std::string outcome = "0";
 };
+
+bool HasSasl() {
+  static const bool kHas = Bramah({"server", "--cell", "c", "--id", "1", "--members", "1=127.0.0.1:0", "--dir", "/dev/null",
+                                   "--zookeeper", "127.0.0.1:1", "--zookeeper-keytab", "/dev/null"})
+                               .err.find("built without") == std::string::npos;
+  return kHas;
+}
 
 // A new FILE or DIR argument needs a row here.
 std::map<std::string, FileArgument> FileArguments() {
@@ -83,6 +90,11 @@ std::map<std::string, FileArgument> FileArguments() {
   for (const std::string verb : {"znode ls", "znode cat", "znode stat"})
     all[verb + " --digest"] = {kReadsText, verb + " / --digest x", "digest", "78 no_zookeeper_port"};
   all["dns --file"] = {kReadsBytes, "dns check --zone demo.test --from /ls/local/dns --as web --file x", "records"};
+  all["server --zookeeper-sasl-users"] = {
+      HasSasl() ? kReadsText : kTestedElsewhere,
+      "server --cell other --id 9 --members 9=127.0.0.1:0 --dir ../replica --zookeeper localhost:0 --zookeeper-sasl-users x",
+      "users", "73 foreign_directory"};
+  all["server --zookeeper-keytab"] = {kTestedElsewhere, "", ""};  // Kerberos opens it, for each ticket
   if (!HasDns()) std::erase_if(all, [](const auto& row) { return row.first.starts_with("dns"); });
   for (const std::string control : {"status", "heal", "down", "add", "tls accept"})
     all["cell " + control.substr(0, control.find(' ')) + " --dir"] = {kRunningCell, "cell " + control + " --dir x", ""};
@@ -124,6 +136,7 @@ class FileArgumentsTest : public ServersTest {
         printf '# mine\ntimeout = 5s\n' > daemon
         printf 'ann:secret\nbob:secret\n' > digest
         echo '@ A 192.0.2.1' > records
+        printf '# mine\nann:secret\n' > users
         mkdir empty cell
         echo '{"cell": "demo", "endpoints": ["127.0.0.1:1"]}' > cell/cell.json
         b put /ls/local/f 1
@@ -278,7 +291,8 @@ TEST_F(FileArgumentsTest, ALargeWrongFileCostsLittleMemoryTimeAndOutput) {
 TEST_F(FileArgumentsTest, OnlyACommandThatConnectsNeedsACertificate) {
   int offline = 0;
   for (const auto& [name, argument] : FileArguments()) {
-    if (argument.sample.empty() || name == "--cells" || name == "server --dir") continue;  // these two use it in other ways
+    if (argument.sample.empty() || name == "--cells") continue;  // which uses it in another way, as does a replica
+    if (name == "server --dir" || name == "server --zookeeper-sasl-users") continue;
     if (Outcome(argument, "cp -r $S x; unset BRAMAH_ENDPOINTS") != argument.outcome) continue;
     ++offline;
     EXPECT_EQ(Outcome(argument, "cp -r $S x; export BRAMAH_TLS=missing"), argument.outcome) << argument.command;

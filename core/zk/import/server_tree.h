@@ -1,6 +1,6 @@
 // ServerTree: the znodes as a ZooKeeper server holds them, with the digest that it computes since release 3.6.
 //
-// The digest is the sum of one CRC-32 for each znode outside "/zookeeper/", over its path, data and stat. ACLs count only by
+// The digest is the sum of one CRC32 for each znode outside "/zookeeper/", over its path, data and stat. ACLs count only by
 // their versions. The server encodes paths in the default character set of its JVM, so there is a sum for each usual one.
 #ifndef BRAMAH_CORE_ZK_IMPORT_SERVER_TREE_H_
 #define BRAMAH_CORE_ZK_IMPORT_SERVER_TREE_H_

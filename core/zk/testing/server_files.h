@@ -10,7 +10,7 @@
 
 namespace bramah::zk {
 
-// In the place of Adler-32 and CRC-32.
+// In the place of Adler-32 and CRC32.
 inline uint32_t RunningTestChecksum(uint32_t so_far, std::string_view bytes) {
   for (const char byte : bytes) so_far = (so_far ^ static_cast<unsigned char>(byte)) * 16'777'619U + 1;
   return so_far;

@@ -61,7 +61,8 @@ class LivenessTest : public testing::Test, public Observer {
     world_ = std::make_unique<World>(plan_, make, this);
     health_ = std::make_unique<Health>(*world_);
     calls_ = std::make_unique<CallChecker>(*world_, *health_);
-    zookeeper_ = std::make_unique<ZooKeeperClients>(plan_, *world_, &reporter_, /*observed=*/false);
+    grants_.emplace(plan_, &reporter_);
+    zookeeper_ = std::make_unique<ZooKeeperClients>(plan_, *world_, &reporter_, &*grants_, /*observed=*/false);
     AdvanceTo(until);
   }
   void AdvanceTo(Time until) {
@@ -103,6 +104,7 @@ class LivenessTest : public testing::Test, public Observer {
   std::unique_ptr<Health> health_;
   std::unique_ptr<CallChecker> calls_;
   Reporter reporter_;
+  std::optional<Grants> grants_;
   std::unique_ptr<ZooKeeperClients> zookeeper_;
   LiveSessions sessions_;
   MajorityChecker* majority_ = nullptr;
