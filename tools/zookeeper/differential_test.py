@@ -229,7 +229,7 @@ class Differential(CellCase):
                 self.assertEqual(bramah[0], ["OK"])
                 self.assertIn((1, "deleted", path.encode()), bramah[1])
                 self.assertGreaterEqual(min(zookeeper[2], bramah[2]), seconds_min)
-            self.assertEqual(self.agreed(servers, (0, ("getChildren2", "/t", False))).responses[0][1], [b"lasting"])
+            self.assertEqual(self.agreed(servers, (0, ("getChildren", "/t", False))).responses[0][1], [b"lasting"])
 
     def test_watches_of_unreadable_znodes(self):
         self.start()

@@ -52,7 +52,10 @@ class RandomSteps:
         if self.one_in(25):  # ZooKeeper responds to these ahead of earlier requests, so they are not pipelined
             return client, self.pick(*(("auth", 0, "digest", user) for user in ("ann:secret", "ann:secret", "ann:wrong", "bob")),
                                      ("auth", 0, self.pick("sasl", "ip", "world", "none"), "ann"), ("sasl", self.data()))
-        return client, *(self.request(client) for _ in range(self.pick(1, 1, 1, 2, 5)))
+        requests = [self.request(client) for _ in range(self.pick(1, 1, 1, 2, 5))]
+        # ZooKeeper 3.8.0 may judge a write by the old ACL while a setACL is in flight, so nothing is pipelined behind one.
+        last = next((i for i, request in enumerate(requests) if request[0] == "setACL"), len(requests))
+        return client, *requests[:last + 1]
 
     def observe(self, step: Step, outcome: Outcome, connected: list[bool]) -> None:
         """Learns which znodes exist, so that later requests often succeed."""
