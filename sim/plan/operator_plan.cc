@@ -71,7 +71,7 @@ void DrawInstallation(Settings& settings, v1::Plan& plan) {
   const auto bandwidth = static_cast<uint64_t>(dice.LogIn(8, 400) * kLargeFileBytes * kSecond / election);
   const auto state = static_cast<uint64_t>(dice.LogIn(256 << 10, (settings.mixed ? 1 : 4) << 20));
   const bool large = dice.Hit(settings.mixed ? 600'000 : 200'000);
-  if (!dice.Hit(settings.mixed ? 160'000 : 120'000)) return;
+  if (!dice.Hit(settings.mixed ? 220'000 : 120'000)) return;
   plan.mutable_network()->set_bytes_per_second(bandwidth);
   if (!large) return;
   settings.state_bytes = state;

@@ -62,15 +62,20 @@ void DriveToProxies(Dice& dice, Duration every, v1::Plan& plan) {
   }
 }
 
-// Right after a proxy has extended a lease, it loses the cell, or the last client falls silent, until that promise has passed.
+// Right after a proxy has extended a lease, it loses the cell, or clients fall silent, until that promise has passed.
 void OutlastPromises(Dice& dice, v1::Plan& plan) {
-  for (int64_t left = dice.In(1, 3); left > 0; --left) {
+  for (int64_t left = dice.In(2, 4); left > 0; --left) {
     v1::Fault& fault = *plan.add_fault();
     fault.mutable_on()->set_probe("kKeepAliveAbsorbed");
-    fault.mutable_on()->set_ordinal(static_cast<uint32_t>(dice.LogIn(1, 16)));
-    fault.set_for_ns(dice.In(plan.knobs().lease_ns(), 2 * plan.knobs().lease_ns()));
-    fault.set_kind(dice.Hit(750'000) ? SilenceIn(plan) : v1::Fault::CUT);
-    fault.kind() == v1::Fault::CUT ? fault.add_from("r*") : fault.add_process("c" + std::to_string(plan.clients()));
+    fault.mutable_on()->set_ordinal(static_cast<uint32_t>(dice.LogIn(1, 4)));
+    fault.set_for_ns(dice.In(plan.knobs().lease_ns() * 5 / 4, 2 * plan.knobs().lease_ns()));
+    fault.set_kind(dice.Hit(850'000) ? SilenceIn(plan) : v1::Fault::CUT);
+    if (fault.kind() == v1::Fault::CUT) {
+      fault.add_from("r*");
+      continue;
+    }
+    const uint32_t first = dice.Hit(700'000) ? std::min(plan.proxies() + 1, plan.clients()) : plan.clients();
+    for (uint32_t number = first; number <= plan.clients(); ++number) fault.add_process("c" + std::to_string(number));
   }
 }
 
@@ -124,7 +129,7 @@ void AddAclBurst(Dice& dice, v1::Plan& plan) {
 
 void Proxied(Dice& dice, Settings& settings, v1::Plan& plan) {
   plan.set_clients(static_cast<uint32_t>(dice.In(3, 8)));
-  if (dice.Hit(400'000)) {  // parkings and cached reads last only as long as a reign
+  if (dice.Hit(600'000)) {  // parkings and cached reads last only as long as a reign
     settings = Quiet(settings);
     Lan(*plan.mutable_network());
   }

@@ -16,12 +16,14 @@ struct SwarmShare {
 
 // All but "lying-clock", which breaks an assumption, and "bench", which is a fixed load.
 constexpr SwarmShare kSwarmShares[] = {
-    {"", 13, 32},               {"dense", 8, 60},           {"cache", 8, 14},           {"operator", 8, 36},
-    {"short-reigns", 4, 24},    {"members", 5, 28},         {"proxies", 8, 36},         {"failover", 3, 24},
-    {"compact", 3, 24},         {"lease", 3, 28},           {"zookeeper", 5, 28},       {"authority", 3, 12},
-    {"slew", 4, 40},            {"overload", 3, 24},        {"replacement", 5, 28},     {"transfers", 2, 14},
-    {"power", 2, 24},           {"unsynced", 2, 20},        {"strangers", 3, 12},       {"stalls", 2, 12},
-    {"lapse", 2, 40},           {"bitrot", 1, 24},          {"zookeeper-lease", 1, 12}, {"rounds", 2, 24},
+    {"", 13, 32},         {"dense", 8, 60},           {"cache", 8, 14},
+    {"operator", 8, 36},  {"short-reigns", 4, 24},    {"members", 5, 28},
+    {"proxies", 8, 45},   {"failover", 3, 24},        {"compact", 3, 24},
+    {"lease", 3, 28},     {"zookeeper", 5, 28},       {"authority", 3, 12},
+    {"slew", 4, 40},      {"overload", 3, 24},        {"replacement", 5, 28},
+    {"transfers", 2, 14}, {"power", 2, 24},           {"unsynced", 2, 20},
+    {"strangers", 3, 12}, {"stalls", 2, 12},          {"lapse", 2, 40},
+    {"bitrot", 1, 24},    {"zookeeper-lease", 1, 12}, {"rounds", 2, 24},
 };
 
 // Any 100 consecutive seeds have exactly these shares. The stride spreads shorter ranges evenly.
@@ -65,6 +67,12 @@ void FailLateSyncs(Settings& settings, v1::Plan& plan) {
   settings.masters_struck = settings.triggered_crashes = 0;
 }
 
+// So that crashes also tear the short write of a vote.
+void TearOften(v1::Disk& disk) {
+  disk.set_torn_ppm(700'000);
+  disk.set_lost_ppm(std::min(disk.lost_ppm(), 250'000U));
+}
+
 // Operations keep their rate.
 void ShortenTo(Duration duration, Settings& settings, v1::Plan& plan) {
   if (!settings.may_shorten || duration >= plan.duration_ns()) return;
@@ -89,6 +97,7 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
   if (share.profile == "compact") settings.no_space_every = 5 * kSecond;  // only new files need space
   if (settings.proxies && plan.clients() % 4 == 0) plan.set_clients(plan.clients() - 1);  // so that the last one uses a proxy
   if (settings.proxies && dice.Hit(850'000)) ShortLeases(dice, *plan.mutable_knobs());  // so that a proxy's promises lapse
+  if (share.profile == "short-reigns" || share.profile == "power" || dice.Hit(600'000)) TearOften(*plan.mutable_disk());
   if (share.profile == "unsynced" && dice.Hit(500'000)) FailLateSyncs(settings, plan);
   ShortenTo(share.seconds * kSecond, settings, plan);
   settings.mixed = true;
@@ -128,7 +137,7 @@ void DrawLimits(v1::Plan& plan) {
     sessions += workload.kind() == v1::Operation::ZK_WRITE ? workload.clients() : 0;
   const auto spare = static_cast<uint32_t>(dice.LogIn(1, 3));
   const uint32_t connections = std::max(4U, sessions + plan.proxies() + spare);
-  if (dice.Hit(160'000)) knobs.set_clients_max(plan.principals() > 0 ? 2 * connections : connections);  // a principal gets a part
+  if (dice.Hit(240'000)) knobs.set_clients_max(plan.principals() > 0 ? 2 * connections : connections);  // a principal gets a part
   if (dice.Hit(100'000)) knobs.set_sessions_max(sessions + spare - 1);
   if (dice.Hit(200'000) && plan.proxies() > 0) knobs.set_proxy_clients_max(spare);
   if (dice.Hit(80'000)) knobs.set_session_handles_max(4 * spare);

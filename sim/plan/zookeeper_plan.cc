@@ -7,12 +7,34 @@
 #include "sim/plan/streams.h"
 
 namespace bramah::sim {
+namespace {
+
+// c2 writes what c1 watches, while c1 has been silent for long enough that the master withholds its events.
+void AddSilentWatcher(v1::Plan& plan) {
+  const Duration timeout = ZkTimeoutOf(plan);
+  const Time at = std::max<Time>(0, plan.duration_ns() - timeout * 3 / 4);
+  const auto add = [&plan](v1::Operation::Kind kind, const char* client, Time when, Duration hold) {
+    v1::Operation& operation = *plan.add_operation();
+    operation.set_kind(kind);
+    operation.set_client(client);
+    operation.set_path("/watched");
+    operation.set_at_ns(std::min(when, plan.duration_ns()));
+    operation.set_hold_ns(hold);
+  };
+  for (const Time when : {at / 2, at * 3 / 4, at}) add(v1::Operation::ZK_WATCH, "c1", when, 0);
+  for (const Time silent_at : {at / 2 + kMillisecond, at + kMillisecond}) {
+    add(v1::Operation::ZK_RECONNECT, "c1", silent_at, timeout * 3 / 4);
+    for (int percent = 52; percent < 75; percent += 4) add(v1::Operation::ZK_WRITE, "c2", silent_at + timeout * percent / 100, 0);
+  }
+}
+
+}  // namespace
 
 // Behind all other workloads, which they leave as they are. A cell with a tiny limit of connections has no room for them.
 void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
   const bool always = settings.zk_operations > 0;
   Dice dice(plan.seed(), Stream::kZooKeeper, 0);
-  if (!(dice.Hit(350'000) || always) || plan.clients() == 0 || plan.knobs().clients_max() > 0) return;
+  if (!(dice.Hit(400'000) || always) || plan.clients() == 0 || plan.knobs().clients_max() > 0) return;
   if (settings.slew_every > 0) return;  // ZooKeeper's clients do not watch their clocks
   const auto clients = static_cast<uint32_t>(std::min<int64_t>(plan.clients(), dice.In(2, 5)));
   const int64_t operations = always ? dice.LogIn(settings.zk_operations / 10, settings.zk_operations) : dice.LogIn(60, 200);
@@ -53,6 +75,7 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
   if (dice.Hit(200'000)) knobs.set_zk_memory_bytes(static_cast<uint32_t>(memory));
   if (dice.Hit(500'000)) knobs.set_zk_all_memory_bytes(knobs.zk_memory_bytes());
   knobs.set_zk_extras(dice.Hit(600'000));
+  if (clients > 1) AddSilentWatcher(plan);
   if (knobs.zk_window_bytes() == 0 || knobs.zk_window_bytes() > 1'500) return;  // a burst would not fill the window
   for (int64_t left = dice.In(0, 3); left > 0; --left) {
     v1::Operation& burst = *plan.add_operation();
