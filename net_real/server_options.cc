@@ -41,7 +41,6 @@ std::optional<Failure> ValidateMembers(const ServerOptions& options) {
 
 std::optional<Failure> ValidateSasl(const ServerOptions& options) {
   const SaslOptions& sasl = options.zookeeper_sasl;
-  if (sasl.enabled() && options.zookeeper.empty()) return BadFlag("SASL is set up without a port", "add --zookeeper host:port");
   if ((sasl.remove_host || sasl.remove_realm) && sasl.keytab.empty()) {
     return BadFlag("Kerberos is off, so there are no principals to shorten",
                    "pass --zookeeper-keytab, or omit --zookeeper-kerberos-remove-host and --zookeeper-kerberos-remove-realm");
@@ -93,10 +92,14 @@ std::vector<Failure> ProblemsOfTimes(const ServerOptions& options) {
   if (options.rho_ppm < 0 || options.rho_ppm > 100'000) {
     problems.push_back(BadFlag("the clock rate error must be 0 to 100000 parts per million", "change --rho-ppm"));
   }
-  if (options.zookeeper_timeout_min < 200 * kMillisecond || options.zookeeper_timeout_max > 24 * 3600 * kSecond ||
-      options.zookeeper_timeout_min > options.zookeeper_timeout_max) {
-    problems.push_back(BadFlag("ZooKeeper's session timeouts must be from 200ms to 24h, and the minimum not above the maximum",
-                               "change --zookeeper-timeout-min or --zookeeper-timeout-max"));
+  if (options.zookeeper_timeout_min < 200 * kMillisecond)
+    problems.push_back(BadFlag("ZooKeeper's session timeouts must be at least 200ms", "raise --zookeeper-timeout-min"));
+  if (options.zookeeper_timeout_max > 24 * 3600 * kSecond)
+    problems.push_back(BadFlag("ZooKeeper's session timeouts must be at most 24h", "lower --zookeeper-timeout-max"));
+  if (options.zookeeper_timeout_min > options.zookeeper_timeout_max) {
+    problems.push_back(BadFlag("ZooKeeper's shortest session timeout, " + TimeText(options.zookeeper_timeout_min) +
+                                   ", exceeds the longest, " + TimeText(options.zookeeper_timeout_max),
+                               "lower --zookeeper-timeout-min, or raise --zookeeper-timeout-max"));
   }
   if (options.zookeeper_request_max < 1'024 || options.zookeeper_request_max > 16 << 20) {
     problems.push_back(BadFlag("the size of a ZooKeeper request must be limited to between 1024 and 16777216 bytes",

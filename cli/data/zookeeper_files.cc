@@ -97,9 +97,10 @@ std::optional<net_real::Failure> ListZooKeeperFiles(const std::string& directory
     }
   }
   if (error) {
-    return net_real::Failure{
-        net_real::kExitDirectory, "bad_directory", "cannot read " + Escaped(place.string()) + ": " + error.message(),
-        std::string("name the ") + (kind == "log" ? "dataLogDir" : "dataDir") + " of a stopped ZooKeeper server"};
+    return net_real::Failure{net_real::kExitDirectory, "bad_directory",
+                             "cannot read " + Escaped(place.string()) + ": " + error.message(),
+                             std::string("name the ") + (kind == "log" ? "dataLogDir" : "dataDir") +
+                                 " of a stopped ZooKeeper server, as a user who may read it"};
   }
   std::sort(files.begin(), files.end(),
             [](const auto& a, const auto& b) { return std::tie(a.zxid, a.path) < std::tie(b.zxid, b.path); });

@@ -145,7 +145,12 @@ std::optional<Failure> RunZnodeStat(const Context& context, const ZnodeArgs& arg
 // No error quotes the file, because it holds passwords.
 std::optional<Failure> ReadDigestFile(const std::string& path, std::vector<std::string>* digests) {
   std::string text;
-  if (auto failure = net_real::ReadTextFile(path, kDigestFileBytesMax, &text)) return failure;
+  std::optional<Failure> failure = net_real::ReadTextFile(path, kDigestFileBytesMax, &text);
+  if (failure.has_value() && path.find(':') != std::string::npos) {  // it may be a password, which no message repeats
+    failure->cause = "cannot read the file that --digest names";
+    failure->remedy = "put user:password into a file and pass its path, or pass - for standard input";
+  }
+  if (failure.has_value()) return failure;
   *digests = absl::StrSplit(text, absl::ByAnyChar("\r\n"), absl::SkipEmpty());
   const auto has_password = [](const std::string& line) { return line.find(':') != std::string::npos; };
   if (!digests->empty() && std::ranges::all_of(*digests, has_password)) return std::nullopt;
@@ -167,12 +172,13 @@ void WarnOfPlaintextPorts(const Context& context, const std::vector<std::string>
 
 std::optional<Failure> RunZnodeVerb(const Context& context, const ZnodeArgs& args, ZnodeWork work) {
   if (!zk::IsZnodePath(args.path)) {
-    return Failure{net_real::kExitUsage, "bad_path", "'" + Escaped(args.path) + "' is not a valid path of a znode",
-                   "write / or /name/name, without control characters, '.', '..' or a trailing '/'"};
+    return Failure{
+        net_real::kExitUsage, "bad_path", "'" + Escaped(args.path) + "' is not a valid path of a znode",
+        "write / or /name/name, without '.', '..', a trailing '/', control or private-use characters, or any above U+FFEF"};
   }
   const net_real::EndpointList ports = net_real::ParseEndpointList(args.ports);
   if (!ports.malformed.empty())
-    return UsageFailure("--zookeeper: '" + ports.malformed + "' is not host:port", "pass a connect string without a chroot");
+    return UsageFailure("--zookeeper: '" + ports.malformed + "' is not host:port", "write HOST:PORT,... without a chroot");
   std::vector<std::string> digests;
   if (args.digest_file.has_value()) {
     if (auto failure = ReadDigestFile(*args.digest_file, &digests)) return failure;

@@ -43,7 +43,7 @@ struct Options {
   std::string built_on = "1970-01-01 00:00 UTC";
   std::string directory;
   uint16_t port = 0;
-  uint64_t connections_max = 0;
+  uint64_t connections_max = 0;  // a quarter as many may be open without a handshake
 };
 
 // Where clients are served, as this replica sees it.

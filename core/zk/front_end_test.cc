@@ -141,6 +141,43 @@ TEST_F(FrontEndTest, AdmissionKnowsTheSessionOfAHandshakeAndSparesFourLetterWord
   EXPECT_EQ(cell_.Read(probe), "imok");
 }
 
+TEST_F(FrontEndTest, SilentConnectionsDisplaceOnlyEachOther) {
+  cell_.options.connections_max = 400;
+  const Client client = Open();
+  std::vector<ConnId> silent(300);
+  for (ConnId& conn : silent) conn = cell_.Connect();
+  EXPECT_FALSE(cell_.IsOpen(silent[199]));
+  EXPECT_TRUE(cell_.IsOpen(silent[200]) && cell_.IsOpen(client.conn));
+  EXPECT_EQ(Open(HandshakeFrame(client.session, client.password)).session, client.session);
+}
+
+TEST_F(FrontEndTest, ABurstOfEventsIsNotChargedToOtherSessions) {
+  const Client bystander = Open();
+  const Client owner = Open();
+  const Client watcher = Open(HandshakeFrame(0, "", 40'000));
+  for (const std::string path : {"/a", "/b", "/c"}) ASSERT_EQ(Ask(owner, Create(path, /*ephemeral*/ 1)), "0");
+  ASSERT_EQ(Ask(watcher, Jute(OpCode::kAddWatch, "/", 1)), "0");
+  cell_.options.turn_bytes = 300;
+  cell_.fires_timer = false;
+  cell_.FireTimer();
+  cell_.Send(owner.conn, Framed(1, OpCode::kCloseSession));
+  cell_.Disconnect(bystander.conn);
+  cell_.Pass(10 * kSecond);
+  cell_.fires_timer = true;
+  cell_.Pass(kSecond);
+  EXPECT_EQ(Open(HandshakeFrame(bystander.session, bystander.password)).session, bystander.session);
+}
+
+TEST_F(FrontEndTest, AHandshakeThatWaitsForTheWriteBudgetExtendsItsSession) {
+  const Client client = Open();
+  cell_.writes_max = 0;
+  cell_.Pass(3 * kSecond);
+  cell_.Disconnect(Open(HandshakeFrame(client.session, client.password)).conn);
+  cell_.writes_max = 1;
+  cell_.Pass(3 * kSecond);
+  EXPECT_EQ(Open(HandshakeFrame(client.session, client.password)).session, client.session);
+}
+
 TEST_F(FrontEndTest, AWrongPasswordDoesNotDisturbTheSession) {
   const Client owner = Open();
   const Client thief = Open(HandshakeFrame(owner.session, std::string(16, 'x')));

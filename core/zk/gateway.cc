@@ -11,6 +11,7 @@ namespace {
 
 constexpr Duration kFirstBytesWithin = 10 * kSecond;
 constexpr Duration kRedialAfter = 20 * kMillisecond;
+constexpr uint64_t kSilentMin = 32;
 constexpr size_t kIdleHeldBytes = 1 << 10;
 // Odd, as all that are dialled, and far from Raft's.
 constexpr uint64_t kFirstRelay = (uint64_t{1} << 62) + 1;
@@ -28,7 +29,15 @@ std::optional<SessionId> SessionNamedBy(std::string_view bytes) {
 
 }  // namespace
 
+// Admission needs the handshake. Until then connections have a bound of their own, and the oldest makes room.
 void Gateway::OnClientUp(const Context& ctx, ConnId conn, Origin origin) {
+  if (silent_.size() >= std::max(kSilentMin, options_->connections_max / 4)) {
+    const ConnId oldest = *silent_.begin();
+    drop_log_.Note(ctx, clients_.at(oldest).origin.address,
+                   "too many connections have sent no handshake; find the program that opens them");
+    Close(ctx, oldest);
+  }
+  silent_.insert(conn);
   SetDeadline(conn, clients_[conn] = {std::move(origin)}, ctx.now + kFirstBytesWithin);
 }
 
@@ -55,6 +64,7 @@ std::string_view Gateway::FromClient(const Context& ctx, ConnId conn, const Segm
     Close(ctx, conn);
     return {};
   }
+  silent_.erase(conn);
   waiting_.insert(conn);
   SetDeadline(conn, client, ctx.now + ctx.replica.route().patience);
   return {};
@@ -109,6 +119,7 @@ void Gateway::Close(const Context& ctx, ConnId conn) {
 
 void Gateway::Forget(ConnId conn) {
   deadlines_.erase({clients_.at(conn).deadline, conn});
+  silent_.erase(conn);
   waiting_.erase(conn);
   clients_.erase(conn);
 }

@@ -74,6 +74,7 @@ class Gateway {
   const Options* options_;
   std::map<ConnId, Client> clients_;
   absl::btree_set<std::pair<Time, ConnId>> deadlines_;
+  absl::btree_set<ConnId> silent_;   // have not been admitted yet
   absl::btree_set<ConnId> waiting_;  // have begun their handshakes, and wait for a master
   std::vector<ConnId> closed_;
   Traffic traffic_;

@@ -195,6 +195,7 @@ class Service {
 
   std::deque<Proposal> proposals_;
   std::deque<Untold> untold_;
+  Time untold_since_ = 0;
   uint64_t produced_ = 0;  // bytes in this turn, as the next
   uint64_t sent_ = 0;
   Time next_turn_at_ = kNever;

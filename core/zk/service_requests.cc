@@ -174,17 +174,21 @@ void Service::OnApplied(const Context& ctx, const Result& result) {
   if (proposal.handshake && result.error == Error::kOk)
     BeginTimeout(ctx, proposal.session ? proposal.session : SessionId(proposal.position.value()));
   deadlines_.End(result.ended);
+  if (untold_.empty()) untold_since_ = ctx.now;
   SOMETIMES(ctx.out.probes(), kZkContainerRemoved, !proposal.session && !result.changes.empty());
   size_t told = 0;
   if (!untold_.empty() || !Tell(ctx, proposal, result, told)) untold_.push_back({std::move(proposal), result, told});
 }
 
+// No request is served meanwhile, so to other clients that time is a pause of the master.
 void Service::TellUntold(const Context& ctx) {
   SOMETIMES(ctx.out.probes(), kZkEventsDeferred, !untold_.empty());
+  if (untold_.empty()) return;
   for (; !untold_.empty(); untold_.pop_front()) {
     Untold& next = untold_.front();
     if (!Tell(ctx, next.proposal, next.result, next.told)) return;
   }
+  OnPause(ctx.now, ctx.now - untold_since_);
 }
 
 bool Service::Tell(const Context& ctx, const Proposal& proposal, const Result& result, size_t& told) {

@@ -75,11 +75,12 @@ bool Service::TakeHandshake(const Context& ctx, Connection& connection, std::str
     Drop(ctx, connection, "its first request is not a ZooKeeper handshake; check the client and the port");
     return true;
   }
-  if (!AwaitRoom(ctx, connection, frame.size())) return false;
   connection.read_only_flag = handshake->read_only_flag;
   const Store* const store = ctx.replica.store();
   const Session* const session = store == nullptr ? nullptr : store->sessions().Find(handshake->session);
   const bool resumes = session != nullptr && MayResume(*session, *handshake, connection.origin, ctx.replica.secret());
+  if (resumes && !session->evicted) deadlines_.Extend(handshake->session, ctx.now);  // even if it has to wait
+  if (!AwaitRoom(ctx, connection, frame.size())) return false;
   if (handshake->seen_zxid > 0 && static_cast<uint64_t>(handshake->seen_zxid) > ctx.replica.applied().value()) {
     if (!AwaitProof(ctx, connection, frame)) return false;
     Drop(ctx, connection, "it has seen a later zxid than this cell has, so it comes from another one; restart the client");
