@@ -2,10 +2,11 @@
 // reads it.
 //
 //   u32 magic, u32 version (see below), u32 incarnation, u64 position and i64 cluster time of the last
-//   entry, u64 low and u64 high half of the oldest secret, name of the cell (empty without a secret), i64 longest lease (0: never
-//   set), u32 reserved positions, u64 features (from version 11 on), u64 id of the cell and u64 later secrets (u64 since which
-//   position, low, high) (from version 12 on) u64 sets of ACL names, in order of their first use, each: read, write, change u64
-//   nodes, each: u64 instance, u64 parent, name, u8 flags, u64 owner, u64 content generation, u64 content changed,
+//   entry, u64 low and u64 high half of the oldest secret, name of the cell (empty without a secret), i64 longest lease (0: never set),
+//   u32 reserved positions, u64 features (from version 11 on),
+//   u64 id of the cell and u64 later secrets (u64 since which position, low, high) (from version 12 on)
+//   u64 sets of ACL names, in order of their first use, each: read, write, change
+//   u64 nodes, each: u64 instance, u64 parent, name, u8 flags, u64 owner, u64 content generation, u64 content changed,
 //     i64 changed at, contents, u64 children changed, u64 children made, u32 which ACL names, u64 ACL generation,
 //     u32 permits, u8 lock mode, u64 lock generation, u64 holders (session, handle, seq, u32 permit, u64 generation),
 //     u64 waiters (since, session, handle, seq, u8 mode)

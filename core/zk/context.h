@@ -21,8 +21,8 @@ struct Options {
   std::string (*sha1)(std::string_view bytes) = nullptr;
   std::string superuser;  // a principal that no ACL restricts; empty: none
 
-  // Only those of the master count, and the log records what it made of them. The defaults hold until the cell has
-  // FEATURE_ZOOKEEPER_EXTRAS, unless they are less strict.
+  // Only those of the master count, and the log records what it made of them. They can allow more than the defaults
+  // only once the cell has FEATURE_ZOOKEEPER_EXTRAS.
   uint64_t request_bytes_max = kRequestBytesDefault;  // at most kRequestBytesMax
   Duration timeout_min = kTimeoutMinMs * kMillisecond;
   Duration timeout_max = kTimeoutMaxMs * kMillisecond;

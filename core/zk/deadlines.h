@@ -17,7 +17,7 @@ constexpr Duration PromiseOf(Duration timeout) { return timeout - timeout / 6; }
 
 class Deadlines {
  public:
-  // The session ends no sooner than `at`, and than `timeout` after each later Extend. An earlier deadline stays in force.
+  // The session ends no sooner than `at`, and than `timeout` after each later Extend. A deadline is never lowered.
   void Begin(SessionId session, Duration timeout, Time at) {
     const auto [known, is_new] = sessions_.insert({session, {timeout, at}});
     known->second = {timeout, std::max(known->second.at, at)};
