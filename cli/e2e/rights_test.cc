@@ -67,12 +67,13 @@ const ConnectingCommand kConnectingCommands[] = {
 };
 
 // These use no cell at --endpoints as a principal. Those of `cell` control a local cell, with that cell's own certificates.
+// Those of `znode` are subject to the znodes' ACLs, which tools/zookeeper/znode_test.py covers.
 const std::set<std::string> kOfflineCommands = {
     "server",      "log",         "sim",           "cert ca",       "cert replica",    "cert principal",
     "cert revoke", "cert show",   "snapshot info", "snapshot diff", "snapshot verify", "snapshot restore",
     "cell up",     "cell status", "cell kill",     "cell pause",    "cell resume",     "cell partition",
     "cell heal",   "cell down",   "cell add",      "cell remove",   "cell tls",      "snapshot import",
-    "cert proxy",  "proxy",       "manual"};
+    "cert proxy",  "proxy",       "manual",        "znode"};
 
 std::vector<std::string> WordsOf(const std::string& line) { return absl::StrSplit(line, ' ', absl::SkipEmpty()); }
 
