@@ -46,7 +46,7 @@ TEST_F(LinkTest, BusyStreamsGetEqualShares) {
     while (const uint64_t stream = link_.NextTurn()) sent[stream] += link_.Grant(stream, 10 * kWindow);
   }
   ASSERT_EQ(sent.size(), 4U);
-  for (const auto& [stream, bytes] : sent) EXPECT_NEAR(bytes, sent[1], kWindow / 8) << stream;
+  for (const auto& [stream, bytes] : sent) EXPECT_NEAR(bytes, sent[1], kWindow / 8.0) << stream;
 }
 
 TEST_F(LinkTest, AcknowledgesEachQuarterOfAWindow) {
