@@ -41,13 +41,13 @@ void ReadCreateMode(OpCode op, JuteReader& in, bool allows_ttl, Operation& opera
   constexpr int32_t kSequentialTtlMode = 6;
   const int32_t mode = in.Int();
   const int64_t ttl_ms = op == OpCode::kCreateTtl ? in.Long() : -1;
-  if (mode < 0 || mode > kSequentialTtlMode) {
-    operation.refusal = Error::kBadArguments;
-  } else if (mode > kContainerMode && !allows_ttl) {
+  const bool has_ttl = mode > kContainerMode && mode <= kSequentialTtlMode;
+  const bool ttl_fits = has_ttl ? ttl_ms > 0 && static_cast<uint64_t>(ttl_ms) <= kTtlMaxMs : op != OpCode::kCreateTtl;
+  if (has_ttl && !allows_ttl) {
     operation.refusal = Error::kUnimplemented;
-  } else if (mode > kContainerMode ? ttl_ms <= 0 || static_cast<uint64_t>(ttl_ms) > kTtlMaxMs : op == OpCode::kCreateTtl) {
+  } else if (mode < 0 || mode > kSequentialTtlMode || !ttl_fits) {
     operation.refusal = Error::kBadArguments;
-  } else if (mode > kContainerMode) {
+  } else if (has_ttl) {
     operation.flags |= Operation::kTtl | (mode == kSequentialTtlMode ? Operation::kSequential : 0);
     operation.ttl_ms = static_cast<uint64_t>(ttl_ms);
   } else if (op == OpCode::kCreateContainer) {
