@@ -86,9 +86,11 @@ FrameResult Decode(std::string_view bytes, MessageSlots& slots, Sender sender) {
   const size_t most = kObjectsMax + (kind == MessageKind::kRelay ? kRelayObjects : 0);
   if (costly && !HasAtMost(most, payload, *slot->GetDescriptor())) return Malformed(kTooMany);
   slots.GiveBack(kind);
-  const bool parsed = Parse(kind, payload, *slot);
+  if (!Parse(kind, payload, *slot)) {
+    slots.Reset(kind);  // the parser reserves the length that a nested field claims, up to 50 MB, before it misses the bytes
+    return Malformed(kNoMessage);
+  }
   slots.Filled(kind, payload.size());
-  if (!parsed) return Malformed(kNoMessage);
   FrameResult result{FrameStatus::kComplete, {kind, slot}, kFrameHeaderBytes + length, {}};
   if (sender == Sender::kStranger) result.fault = FaultOf(result.message);
   return result.fault.empty() ? result : Malformed(result.fault);

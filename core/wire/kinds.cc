@@ -42,9 +42,11 @@ void MessageSlots::Filled(MessageKind kind, size_t bytes) {
 }
 
 void MessageSlots::GiveBack(MessageKind kind) {
-  const uint32_t bit = uint32_t{1} << static_cast<uint32_t>(kind);
-  if ((large_ & bit) == 0) return;
-  large_ &= ~bit;
+  if ((large_ >> static_cast<uint32_t>(kind) & 1) != 0) Reset(kind);
+}
+
+void MessageSlots::Reset(MessageKind kind) {
+  large_ &= ~(uint32_t{1} << static_cast<uint32_t>(kind));
   switch (kind) {
 #define BRAMAH_RENEW(Type, number) \
   case MessageKind::k##Type:       \

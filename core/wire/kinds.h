@@ -83,6 +83,8 @@ struct MessageSlots {
   // Empties the slot if it keeps more than it may, and gives the memory back.
   void GiveBack(MessageKind kind);
   void GiveBackAll();
+  // Empties the slot and frees its memory, however much that is.
+  void Reset(MessageKind kind);
   // What all slots keep. Takes time.
   size_t KeptBytes() const;
 

@@ -17,6 +17,15 @@ using google::protobuf::internal::WireFormatLite;
 constexpr int kDepthMax = 100;  // as of Protocol Buffers' own parser
 constexpr size_t kNumbersOfObject = 64;
 
+// Returns the field that the parser fills for `tag`. Null if it keeps an unknown field instead, as it does for a wrong wire type.
+const FieldDescriptor* FieldOfTag(const Descriptor& type, uint32_t tag) {
+  const FieldDescriptor* const field = type.FindFieldByNumber(WireFormatLite::GetTagFieldNumber(tag));
+  if (field == nullptr) return nullptr;
+  const WireFormatLite::WireType sent = WireFormatLite::GetTagWireType(tag);
+  if (field->is_packable() && sent == WireFormatLite::WIRETYPE_LENGTH_DELIMITED) return field;
+  return sent == WireFormatLite::WireTypeForFieldType(static_cast<WireFormatLite::FieldType>(field->type())) ? field : nullptr;
+}
+
 // Calls `visit(field, value)` for every field, in the order of `bytes`: `field` is null if `type` does not have it, `value` what
 // stands behind the tag, without its length. False if `bytes` are no encoded message, or as soon as a visit says so.
 template <class Visit>
@@ -50,7 +59,7 @@ bool ForEachField(std::string_view bytes, const Descriptor& type, const Visit& v
     const size_t at = static_cast<size_t>(start);
     const std::string_view value = bytes.substr(at, static_cast<size_t>(in.CurrentPosition()) - at);
     const bool is_length = WireFormatLite::GetTagWireType(tag) == WireFormatLite::WIRETYPE_LENGTH_DELIMITED;
-    if (!visit(type.FindFieldByNumber(WireFormatLite::GetTagFieldNumber(tag)), value, is_length)) return false;
+    if (!visit(FieldOfTag(type, tag), value, is_length)) return false;
   }
   return true;
 }
@@ -77,7 +86,7 @@ bool AddTo(Count& count, std::string_view bytes, const Descriptor& type, int dep
       count.numbers += is_object ? 0 : is_length ? value.size() : 1;  // packed: at least a byte each
     }
     if (!count.Fits()) return false;
-    const bool within = field != nullptr && IsMessage(*field) && is_length;
+    const bool within = field != nullptr && IsMessage(*field);
     return !within || AddTo(count, value, *field->message_type(), depth + 1);
   });
 }
@@ -85,8 +94,8 @@ bool AddTo(Count& count, std::string_view bytes, const Descriptor& type, int dep
 // `bytes` are a part of `all`.
 bool Blank(std::string_view bytes, const Descriptor& type, int depth, std::string& all, bool& found) {
   if (depth > kDepthMax) return false;
-  return ForEachField(bytes, type, [&](const FieldDescriptor* field, std::string_view value, bool is_length) {
-    if (field == nullptr || !is_length) return true;
+  return ForEachField(bytes, type, [&](const FieldDescriptor* field, std::string_view value, bool) {
+    if (field == nullptr) return true;
     if (IsMessage(*field)) return Blank(value, *field->message_type(), depth + 1, all, found);
     if (!IsText(*field) || IsUtf8(value)) return true;
     std::fill_n(all.begin() + (value.data() - all.data()), value.size(), '\0');

@@ -103,6 +103,35 @@ TEST(Sender, UnknownFieldsCountAsWell) {
   EXPECT_EQ(StatusOf(FrameOf(request), Sender::kReplica), FrameStatus::kComplete);
 }
 
+// The parser keeps a field with the wrong wire type as an unknown one.
+TEST(Sender, FieldsWithTheWrongWireTypeCountAsUnknown) {
+  const google::protobuf::Descriptor& type = *v1::Command::descriptor();
+  for (int index = 0; index < type.field_count(); ++index) {
+    v1::Request request;
+    auto& fields = *v1::Command::GetReflection()->MutableUnknownFields(request.mutable_command());
+    for (int i = 0; i < 1'025; ++i) fields.AddFixed32(type.field(index)->number(), 1);
+    EXPECT_EQ(StatusOf(FrameOf(request), Sender::kClient), FrameStatus::kMalformed) << type.field(index)->name();
+  }
+}
+
+TEST(Sender, ALengthBeyondTheFrameLeavesNoMemoryInTheSlots) {
+  // A part of 48 MiB with an unknown field of 32 MiB, of which 32 bytes follow.
+  std::string command;
+  google::protobuf::UnknownFieldSet part;
+  part.AddLengthDelimited(v1::Command::kPartsFieldNumber);
+  ASSERT_TRUE(part.SerializeToString(&command));
+  command.pop_back();
+  command += "\x80\x80\x80\x18\xa2\x29\x80\x80\x80\x10" + std::string(32, 'x');
+  v1::Request request;
+  request.GetReflection()->MutableUnknownFields(&request)->AddLengthDelimited(v1::Request::kCommandFieldNumber, command);
+  for (const Sender sender : {Sender::kClient, Sender::kReplica, Sender::kLargeReplica}) {
+    MessageSlots slots;
+    const size_t before = slots.KeptBytes();
+    EXPECT_EQ(DecodeFrame(FrameOf(request), slots, sender).status, FrameStatus::kMalformed);
+    EXPECT_EQ(slots.KeptBytes(), before);
+  }
+}
+
 // The broken case is the same frame from somebody who is believed: each of its bytes takes more than a hundred.
 TEST(Sender, RefusedFramesLeaveNoMemoryInTheSlots) {
   const std::string frame = PartsFrame(100'000);
