@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The settings of the ZooKeeper port, with the largest requests that they allow. usage: tools/zookeeper/limits_test.py [TEST...]"""
+"""The settings of the ZooKeeper port, and the largest requests they allow. usage: tools/zookeeper/limits_test.py [TEST...]"""
 import unittest
 
 from harness import CellCase, word
