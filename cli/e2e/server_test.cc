@@ -168,9 +168,10 @@ TEST_F(ServerFlagsTest, EachLineOfAJsonLogIsAnObject) {
     EXPECT_EQ(entry["replica"], 1);
     EXPECT_TRUE(entry["time"].get<std::string>().ends_with('Z'));
     EXPECT_FALSE(entry["message"].empty());
-    if (entry.contains("event")) events[entry["event"]["kind"].get<std::string>()] = entry["event"];
+    if (entry.contains("event")) events[entry["event"]["kind"].get<std::string>()] = entry;
   }
-  EXPECT_EQ(events["BecameLeader"]["term"], 1) << events;
+  // The term is not always 1: a vote that is slow to reach the disk costs one.
+  EXPECT_EQ(events["BecameLeader"]["message"], "leader of term " + events["BecameLeader"]["event"]["term"].dump()) << events;
 }
 
 // A pipe whose reader has stopped reading.
