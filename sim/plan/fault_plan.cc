@@ -424,7 +424,19 @@ class FaultPlacer {
     }
   }
 
+  // Between the write of a vote and its sync. Most votes are spared, so that elections succeed.
+  void StrikeVoters() {
+    for (uint32_t i = 1; i <= settings_.voters_struck; ++i) {
+      v1::Fault& fault = Add(v1::Fault::CRASH_MACHINE, 0);
+      fault.mutable_on()->set_event("VoteGranted");
+      fault.mutable_on()->set_ordinal(4 * i);
+      fault.mutable_on()->set_after_ns(plan_.disk().write_max_ns() + plan_.disk().sync_min_ns() / 2);
+      fault.set_for_ns(10 * kMillisecond);
+    }
+  }
+
   void PlaceTriggered() {
+    StrikeVoters();
     StrikeMasters();
     StrikeRisingLeaders();
     static constexpr const char* kEvents[] = {"VoteGranted", "BecameLeader", "BecameCandidate", "EntryAppended", "CommitAdvanced",

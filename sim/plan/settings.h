@@ -77,6 +77,7 @@ struct Settings {
   uint32_t lapses_struck = 0;      // so many times a master dies after sessions have lapsed
   uint32_t lease_changes_struck = 0;  // so many proposals in a row of another longest lease
   uint32_t triggered_crashes = 0;  // after votes, elections, appends, snapshots
+  uint32_t voters_struck = 0;      // so many machines crash while they write a vote
   // ---- clocks
   uint32_t drift_ppm = 0;          // bound, at most rho unless clocks lie
   bool drift_extreme = false;      // every clock runs at one end of the bound or the other

@@ -97,7 +97,8 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
   if (share.profile == "compact") settings.no_space_every = 5 * kSecond;  // only new files need space
   if (settings.proxies && plan.clients() % 4 == 0) plan.set_clients(plan.clients() - 1);  // so that the last one uses a proxy
   if (settings.proxies && dice.Hit(850'000)) ShortLeases(dice, *plan.mutable_knobs());  // so that a proxy's promises lapse
-  if (share.profile == "short-reigns" || share.profile == "power" || dice.Hit(600'000)) TearOften(*plan.mutable_disk());
+  if (share.profile == "short-reigns" || share.profile == "power") settings.voters_struck = 16;
+  if (settings.voters_struck > 0 || dice.Hit(600'000)) TearOften(*plan.mutable_disk());
   if (share.profile == "unsynced" && dice.Hit(500'000)) FailLateSyncs(settings, plan);
   ShortenTo(share.seconds * kSecond, settings, plan);
   settings.mixed = true;
