@@ -1,6 +1,7 @@
 #include "sim/run/liveness/phase.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/short_text.h"
@@ -29,6 +30,18 @@ Time MaintenanceFrom(const v1::Plan& plan) {
     if (operation.kind() == v1::Operation::CHANGE_MEMBERS) from = std::max<Time>(from, operation.at_ns());
   }
   return from;
+}
+
+// A transfer in progress would spoil the count of elections. So would a replica that may neither lead nor vote, for some seconds
+// after its clock was slewed. REQUIRES: there is a master.
+std::optional<Obstacle> FindMaintenanceObstacle(const World& world) {
+  if (MasterOf(world)->transferring) return Obstacle{kMaintenance, "the master is still transferring leadership"};
+  for (ProcessId id = 0; id < world.replicas(); ++id) {
+    const bool recovers = ServerAt(world, id) != nullptr && std::abs(world.ClockOf(id).drift_ppm) < RhoOf(world.plan()) / 2;
+    if (recovers && !world.IsClockTrusted(id))
+      return Obstacle{kMaintenance, absl::StrCat("the clock of ", world.NameOf(id), " is still unreliable")};
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -207,12 +220,7 @@ bool LivenessPhase::Maintain() {
   const auto is_settled = [this] {
     return !FindObstacle(world_, sessions_).has_value();
   };
-  // A master that is about to leave, or that was just told to, would spoil the count of elections.
-  const auto is_transferring = [this] {
-    return MasterOf(world_)->transferring ? std::optional(Obstacle{kMaintenance, "the master is still transferring leadership"})
-                                          : std::nullopt;
-  };
-  if (!is_settled() || !Settle(is_transferring)) return !reporter_->failed();
+  if (!is_settled() || !Settle([this] { return FindMaintenanceObstacle(world_); })) return !reporter_->failed();
   Maintenance& maintenance = maintenance_.emplace(plan_, world_);
   while (is_settled()) {
     const std::optional<v1::Command> order = maintenance.Next();
