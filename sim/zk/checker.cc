@@ -83,6 +83,7 @@ void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, int64_t dat
     sent.answer = {zk::Error::kSessionExpired};
     return;
   }
+  if (sent.rejected) report(" applied after a failed authentication");
   if (xid <= session.latest_write) report(" applied twice, or after a later write");
   if (sent.write_before != 0 && sent.write_before != session.latest_write) report(" applied without the write before it");
   if (sent.connection < session.connection) report(" applied after it was answered on a newer connection");
@@ -130,6 +131,7 @@ void ZkChecker::Connecting(uint32_t number, SessionId session) {
   client.connection = ++connections_;
   client.caller = {number, context_.certificates, number == context_.superuser};
   client.latest_write = 0;
+  client.rejected = false;
   client.unanswered.clear();
   client.watches = ZkWatchChecker();
 }
@@ -152,12 +154,13 @@ void ZkChecker::Connected(uint32_t number, SessionId given) {
 
 int32_t ZkChecker::Sending(uint32_t number, const ZkRequest& request) {
   Client& client = clients_[number];
-  sent_.push_back({number, request, client.connection, client.caller, client.latest_write, shown_, extras_});
+  sent_.push_back({number, request, client.connection, client.caller, client.latest_write, shown_, extras_, client.rejected});
   const auto xid = static_cast<int32_t>(sent_.size());
   client.unanswered.push_back(xid);
   if (IsZkWrite(request)) client.latest_write = xid;
   if (request.op == zk::OpCode::kAuth) client.caller.authenticated = true;
   if (request.proves) client.caller.sasl = true;
+  if (request.fails) client.rejected = true;
   return xid;
 }
 
@@ -173,14 +176,16 @@ void ZkChecker::Answered(uint32_t number, int32_t xid, Position zxid, const ZkAn
     return Report(number, {"zk.order", "got a response that does not match its oldest request"});
   }
   client.unanswered.pop_front();
-  if (const ZkRequest& request = sent_[static_cast<size_t>(xid) - 1].request; request.op == zk::OpCode::kSasl) {
-    ZkAnswer expected;
+  const Sent& sent = sent_[static_cast<size_t>(xid) - 1];
+  if (sent.rejected) return Report(number, {"zk.order", "got a response after a failed authentication"});
+  if (const ZkRequest& request = sent.request; request.op == zk::OpCode::kSasl) {
+    ZkAnswer expected{request.fails ? zk::Error::kAuthFailed : zk::Error::kOk};
     zk::JuteWriter out(&expected.body);
-    request.data ? out.Text(*request.data) : out.Null();
-    if (answer != expected) Report(number, {"zk.linearizable", "got the wrong SASL token"});
+    request.data && !request.fails ? out.Text(*request.data) : out.Null();
+    if (answer != expected) Report(number, {"zk.linearizable", "got the wrong SASL response"});
     return;
   }
-  if (const auto finding = JudgeResponse(client, sent_[static_cast<size_t>(xid) - 1], zxid, answer)) Report(number, *finding);
+  if (const auto finding = JudgeResponse(client, sent, zxid, answer)) Report(number, *finding);
   client.seen = zxid;
   shown_ = std::max(shown_, zxid);
 }

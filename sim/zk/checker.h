@@ -80,6 +80,7 @@ class ZkChecker {
     int32_t write_before = 0;  // the xid of the previous write on its connection; 0: none
     Position shown;            // to any client, when it was sent
     bool extras = false;       // the cell was known to have them by then
+    bool rejected = false;     // it follows a failed authentication on its connection
     Position applied = {};     // a write
     ZkAnswer answer = {};      // likewise
   };
@@ -88,6 +89,7 @@ class ZkChecker {
     uint64_t connection = 0;
     ZkCaller caller;
     int32_t latest_write = 0;
+    bool rejected = false;  // it has sent a bad SASL token on this connection
     std::deque<int32_t> unanswered;
     Position seen;
     ZkWatchChecker watches;

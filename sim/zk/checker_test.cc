@@ -54,6 +54,22 @@ TEST_F(ZkCheckerTest, ReportsResponsesOutOfOrder) {
   EXPECT_EQ(Reported(), "zk.order");
 }
 
+TEST_F(ZkCheckerTest, ReportsAResponseAfterAFailedAuthentication) {
+  const int32_t xid = checker_.Sending(2, {.op = OpCode::kSasl, .fails = true});
+  checker_.Answered(2, xid, Position(), {zk::Error::kAuthFailed, "\xff\xff\xff\xff"});
+  EXPECT_EQ(Reported(), "");
+  Ask({});
+  EXPECT_EQ(Reported(), "zk.order");
+}
+
+TEST_F(ZkCheckerTest, ReportsAWriteAfterAFailedAuthentication) {
+  checker_.Sending(1, {.op = OpCode::kSasl, .fails = true});
+  const int32_t xid = checker_.Sending(1, {.op = OpCode::kCreate, .path = "/a"});
+  EXPECT_EQ(Reported(), "");
+  Apply({.operations = {{.kind = zk::Operation::kCreate, .path = "/a"}}}, 1, xid);
+  EXPECT_EQ(Reported(), "zk.order");
+}
+
 TEST_F(ZkCheckerTest, ReportsAReadOfAnOlderState) {
   Ask({.op = OpCode::kExists, .path = "/a"}, zk::Error::kNoNode);
   Create();

@@ -36,6 +36,7 @@ struct ZkRequest {
   Position seen = {};
   int64_t ttl_ms = 0;   // createTTL
   bool proves = false;  // sasl: it is the last of its exchange. `data` is the token of the response
+  bool fails = false;   // sasl: the driver rejects its token
 };
 
 // Whole frames.

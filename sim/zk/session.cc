@@ -15,6 +15,17 @@ namespace {
 constexpr uint64_t kFirstZkConn = (uint64_t{1} << 50) + 1;
 constexpr Duration kZkRedialMin = kZkRedialMax >> 7;
 
+// The header of a failed multi says OK. Its parts are then all of the type "error", and the first nonzero code is the cause.
+int32_t ZkResultCode(const ZkRequest& request, const ZkAnswer& answer) {
+  if (request.op != zk::OpCode::kMulti || answer.error != zk::Error::kOk) return static_cast<int32_t>(answer.error);
+  zk::JuteReader in(answer.body);
+  while (in.Int() == static_cast<int32_t>(zk::OpCode::kError) && !in.Bool() && in.ok()) {
+    in.Int();  // the part's header has the code too
+    if (const int32_t code = in.Int(); code != 0) return code;
+  }
+  return 0;
+}
+
 }  // namespace
 
 void ConnectZkClient(const ZkClientConfig& config, size_t endpoint, ConnId conn, Effects& out) {
@@ -110,6 +121,7 @@ void ZkSession::Send(Time now, Pending pending) {
   if (pending.request.op == zk::OpCode::kSasl) {
     v1::SaslStep& step = sasl_.emplace_back();
     if (pending.request.data.has_value()) step.set_token(*pending.request.data);
+    step.set_failed(pending.request.fails);
     if (pending.request.proves) step.set_identity(ZkSaslNameOf(config_.number));
   }
   out_ += EncodeZkRequest(config_.checker->Sending(config_.number, pending.request), pending.request);
@@ -192,12 +204,14 @@ void ZkSession::OnHandshake(Time now, std::string_view frame, Effects& out) {
   }
   Tell(absl::StrCat("is connected in session ", id_.value() & 0xffff'ffff'ffffU));
   stage_ = Stage::kConnected;
+  ++handshakes_;
   Believe(sent_at_);
   Trust(now);
   if (config_.extras && config_.number % 3 != 0) {
     Send(now, {{.op = zk::OpCode::kSasl, .data = "challenge"}});
     Send(now, {{.op = zk::OpCode::kSasl, .data = std::nullopt, .proves = true}});
   }
+  if (config_.extras && config_.number % 3 == 0 && handshakes_ == 2) Send(now, {{.op = zk::OpCode::kSasl, .fails = true}});
   if (config_.number % 2 == 1) Send(now, {{.op = zk::OpCode::kAuth}});
   if (config_.sheds_watches && Draw() % 2 == 0) watches_.clear();
   if (!watches_.empty()) Send(now, {{.op = zk::OpCode::kSetWatches2, .watches = watches_, .seen = seen_}});
@@ -247,7 +261,7 @@ void ZkSession::OnResponse(Time now, std::string_view frame, Effects& out) {
   unanswered_.pop_front();
   const ZkRequest& request = pending.request;
   if (request.op != OpCode::kPing && config_.tell != nullptr) {
-    Tell(absl::StrCat("has ", ZkRequestText(request), " answered with the code ", static_cast<int>(error)));
+    Tell(absl::StrCat("has ", ZkRequestText(request), " answered with the code ", ZkResultCode(request, answer)));
   }
   if (request.op != OpCode::kSasl) seen_ = zxid;
   Believe(pending.sent_at);

@@ -105,7 +105,8 @@ class ZkSession {
   const ZkClientConfig& config_;
   Listener& listener_;
   uint64_t draws_ = 0;
-  uint64_t frames_ = 0;  // received
+  uint64_t frames_ = 0;      // received
+  uint64_t handshakes_ = 0;  // that succeeded
 
   SessionId id_;
   std::string password_;

@@ -57,6 +57,13 @@ TEST_F(WrittenPlanTest, WithoutFaultsThereIsNoOutageAndNoCaveat) {
   EXPECT_EQ(RunText("duration: 5s replicas: 1 expect { outage_max: 1ns }"), "ok");
 }
 
+TEST_F(WrittenPlanTest, TheTimelineShowsWhyAMultiFailed) {
+  std::string writes;
+  for (int i = 0; i < 20; ++i) writes += R"(operation { kind: ZK_WRITE client: "c1" path: "/missing/parent" at: 3s } )";
+  EXPECT_EQ(Run(writes), "ok");
+  EXPECT_THAT(timeline_, HasSubstr("] answered with the code -101"));
+}
+
 TEST_F(WrittenPlanTest, AnOutageShowsAlthoughEveryCallSucceeds) {
   EXPECT_EQ(Run("fault { kind: CUT from: 'r*' to: 'r*' at: 3s for: 5s } operation { kind: SET client: 'c1' path: '/a' at: 4s }"),
             "ok");
