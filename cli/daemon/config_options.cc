@@ -69,6 +69,11 @@ void ConfigOptions::Read(const std::string& path) {
     text.clear();
   }
   for (const ConfigLine& line : ParseConfig(text)) {
+    if (line.key == "ticktime" || line.key == "clientport") {
+      problems_.emplace(line.number, At(line.number, "this is a key of ZooKeeper's zoo.cfg, which Bramah does not read",
+                                        "docs/zookeeper.md lists the equivalent options"));
+      break;
+    }
     if (problems_.size() == kProblemsMax) {
       problems_.emplace(line.number,
                         At(line.number, "the rest was not checked", "correct the lines above, or name the right file"));

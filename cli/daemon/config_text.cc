@@ -1,5 +1,6 @@
 #include "cli/daemon/config_text.h"
 
+#include <algorithm>
 #include <sstream>
 #include <string_view>
 
@@ -65,6 +66,9 @@ std::string ProblemOfValue(const std::string& value) {
 }
 
 ConfigLine ParseLine(const std::string& line, size_t number) {
+  // It may be NAME:PASSWORD, from a file of SASL users.
+  if (const size_t colon = line.find(':'); colon < line.find('='))
+    return {number, "", "", "'" + line.substr(0, std::min(colon + 1, kQuotedBytesMax)) + "...' is not KEY = VALUE"};
   CLI::ConfigTOML format;
   // Comments are gone already. Outside of [] the parser splits values too, at blanks and commas, unless lists have signs of their
   // own; this end no line has.

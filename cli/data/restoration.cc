@@ -254,7 +254,11 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   std::printf("Its election timeout is %s, its lease %s, and its bound on clock drift %s ppm.\n",
               FormatDuration(settings.election_min_ns()).c_str(), FormatDuration(settings.lease_ns()).c_str(),
               std::to_string(settings.rho_ppm()).c_str());
-  if (has_znodes) std::printf("For ZooKeeper clients, add --zookeeper HOST:PORT.\n");
+  if (has_znodes) {
+    std::printf(
+        "For ZooKeeper clients, add --zookeeper HOST:PORT. A backup does not record the other --zookeeper-* options: add those\n"
+        "of the old replicas, or those that the import listed.\n");
+  }
   std::printf("If the cell uses certificates, add --tls with one from 'bramah cert replica --id %s'.\n", id.c_str());
   if (!args.at_once) {
     const std::string wait = founder.wait < 70 * kSecond ? "a minute" : FormatDuration((founder.wait / kSecond + 1) * kSecond);

@@ -93,6 +93,10 @@ std::optional<Failure> ListFilesToImport(const Context& context, const ImportArg
   const std::string& log_directory = args.log_directory.empty() ? args.directory : args.log_directory;
   if (auto failure = ListZooKeeperFiles(args.directory, "snapshot", snapshots)) return failure;
   if (auto failure = ListZooKeeperFiles(log_directory, "log", logs)) return failure;
+  if (snapshots.empty() && !ListZooKeeperFiles(log_directory, "snapshot", snapshots).has_value() && !snapshots.empty()) {
+    return FailureOfImport({"the ZooKeeper snapshots are in " + log_directory + ", not in " + args.directory,
+                            "swap the two: DIR is the dataDir of zoo.cfg, and --log-dir its dataLogDir"});
+  }
   if (snapshots.empty() && (logs.empty() || !args.allow_no_snapshot)) {
     return FailureOfImport({args.directory + " contains no ZooKeeper snapshot",
                             std::string("specify the dataDir of zoo.cfg, with version-2/snapshot.*") +

@@ -151,6 +151,17 @@ TEST_F(ConfigOptionsTest, EveryProblemIsToldWithItsLine) {
                   "12: join: it conflicts with members in line 11; remove one of them"});
 }
 
+TEST_F(ConfigOptionsTest, RecognizesZooKeepersConfiguration) {
+  ExpectProblems("# milliseconds\ntickTime=2000\ndataDir=/var/lib/zookeeper\nclientPort=2181",
+                 {"2: this is a key of ZooKeeper's zoo.cfg, which Bramah does not read; "
+                  "docs/zookeeper.md lists the equivalent options"});
+}
+
+TEST_F(ConfigOptionsTest, QuotesNoPasswordOfASaslUsersFile) {
+  const std::string rest = ":...' is not KEY = VALUE; write KEY = VALUE, optionally with quotes around the value";
+  ExpectProblems("ann:s3cret\nbob:s3cret==", {"1: 'ann" + rest, "2: 'bob" + rest});
+}
+
 TEST_F(ConfigOptionsTest, ValuesOutOfRangeAreToldAmongTheOthers) {
   const std::string lease = "the KeepAlive margin must be shorter than the lease, and the lease at most an hour";
   ExpectProblems("rho-ppm = 200000\nidd = 1\nlease = 2h",

@@ -26,7 +26,11 @@ std::optional<std::string> DialledZooKeeperPort(const net_real::ReplicaStatus& r
 std::optional<net_real::Failure> FindZooKeeperPorts(const CellSurvey& survey, std::vector<std::string>* ports) {
   const std::vector<net_real::ReplicaStatus>& replicas = survey.status.replicas;
   if (auto failure = FindMixture(replicas)) return failure;
-  if (std::ranges::none_of(replicas, &net_real::ReplicaStatus::reachable)) return WhyNoResponse(replicas);
+  if (std::ranges::none_of(replicas, &net_real::ReplicaStatus::reachable)) {
+    net_real::Failure failure = WhyNoResponse(replicas);
+    failure.remedy += ", or name a ZooKeeper port with --zookeeper";
+    return failure;
+  }
   ports->clear();
   std::string out_of_reach;
   for (const net_real::ReplicaStatus& replica : replicas) {

@@ -57,8 +57,13 @@ std::optional<Failure> ParseSaslUsers(const std::string& path, std::string_view 
 std::optional<Failure> UsersFile::Read() {
   version_ = CurrentVersion();
   std::string text;
-  if (const std::optional<Failure> failure = ReadTextFile(path_, kUsersFileBytesMax, &text))
+  if (std::optional<Failure> failure = ReadTextFile(path_, kUsersFileBytesMax, &text)) {
+    if (version_ == Version() && path_.find(':') != std::string::npos) {  // it may be a password, which no message repeats
+      failure->cause = "there is no such file";
+      failure->remedy = "put NAME:PASSWORD into a file, and pass its path";
+    }
     return Failure{kExitConfig, "bad_configuration", "--zookeeper-sasl-users: " + failure->cause, failure->remedy};
+  }
   if (std::optional<Failure> failure = CheckSecretFile(path_)) return failure;
   return ParseSaslUsers(path_, text, &users_);
 }

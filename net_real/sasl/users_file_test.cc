@@ -26,5 +26,9 @@ TEST(SaslUsersTest, NamesABadLineWithoutQuotingItAndKeepsTheUsers) {
   }
 }
 
+TEST(SaslUsersTest, DoesNotQuoteAPasswordInPlaceOfThePath) {
+  EXPECT_EQ(UsersFile("ann:s3cret").Read().value_or(Failure()).cause, "--zookeeper-sasl-users: there is no such file");
+}
+
 }  // namespace
 }  // namespace bramah::net_real
