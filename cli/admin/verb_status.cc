@@ -90,7 +90,10 @@ ordered_json JsonOfRecovery(const CellStatus& status) {
   return {{"serves_within_ms", master->opens_ns() / kMillisecond}, {"waits_for", master->awaited_count()}, {"sessions", sessions}};
 }
 
-ordered_json JsonOfZooKeeper(const v1::ZooKeeperState& state) {
+Duration ZooKeeperOpeningWait(const v1::StatusReply& reply) { return reply.phase() == "serving" ? reply.opens_ns() : 0; }
+
+ordered_json JsonOfZooKeeper(const v1::StatusReply& reply) {
+  const v1::ZooKeeperState& state = reply.zookeeper();
   const auto or_null = [](const std::string& text) { return text.empty() ? ordered_json() : ordered_json(text); };
   return {{"endpoint", or_null(state.endpoint())},
           {"plaintext_principal", or_null(state.plaintext_principal())},
@@ -99,7 +102,8 @@ ordered_json JsonOfZooKeeper(const v1::ZooKeeperState& state) {
           {"znodes", state.znodes()},
           {"sessions", state.sessions()},
           {"watches", state.watches()},
-          {"dropped", state.dropped()}};
+          {"dropped", state.dropped()},
+          {"serves_within_ms", ZooKeeperOpeningWait(reply) / kMillisecond}};
 }
 
 ordered_json JsonOf(const CellStatus& status) {
@@ -122,7 +126,7 @@ ordered_json JsonOf(const CellStatus& status) {
     replicas.back()["silent_ms"] = seen == nullptr ? ordered_json() : ordered_json(seen->silent_ns() / kMillisecond);
     replicas.back()["version"] = replica.reply.version().empty() ? ordered_json() : ordered_json(replica.reply.version());
     replicas.back()["tls"] = JsonOfTls(replica.reply, std::chrono::system_clock::now());
-    if (replica.reply.has_zookeeper()) replicas.back()["zookeeper"] = JsonOfZooKeeper(replica.reply.zookeeper());
+    if (replica.reply.has_zookeeper()) replicas.back()["zookeeper"] = JsonOfZooKeeper(replica.reply);
   }
   return {{"cell", status.cell},     {"cell_id", status.cell_id == 0 ? ordered_json() : ordered_json(Hex16(status.cell_id))},
           {"master", status.master}, {"phase", status.phase},
@@ -170,6 +174,11 @@ void PrintZooKeeper(const CellStatus& status) {
   for (const net_real::ReplicaStatus& replica : status.replicas) {
     const std::string text = ZooKeeperText(replica.reply);
     if (!text.empty()) std::printf("replica %u: %s\n", replica.reply.member(), text.c_str());
+    if (const Duration wait = ZooKeeperOpeningWait(replica.reply); wait > 0) {
+      std::printf("master %u serves ZooKeeper clients within %s: sessions from before the restore may last for "
+                  "--zookeeper-timeout-max\n",
+                  replica.reply.member(), FormatDuration((wait / kSecond + 1) * kSecond).c_str());
+    }
   }
 }
 

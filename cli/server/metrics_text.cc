@@ -148,6 +148,7 @@ std::string WhyNotReady(const std::optional<ReplicaMetrics>& metrics, std::chron
   }
   if (!metrics->has_master) return "it knows no master: a majority of the replicas must be running and able to reach each other";
   if (metrics->receives_snapshot) return "it is receiving a snapshot from the master; wait until it has caught up";
+  if (metrics->status.phase() == "serving") return "";
   if (const Duration wait = metrics->status.opens_ns(); wait > 0 && metrics->status.awaited_count() == 0) {
     return "its cell was restored, and opens in " + FormatDuration((wait / kSecond + 1) * kSecond);
   }

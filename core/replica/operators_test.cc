@@ -153,6 +153,21 @@ TEST(RestoredCell, ServesNobodyWhileLeasesOfTheOldOneMayLast) {
   EXPECT_GE(server.now() - elected, kWait - kSecond);
 }
 
+TEST(RestoredCell, ReportsHowLongZooKeeperClientsStillWait) {
+  LoneServer server(1, true, [](ServerConfig& config) {
+    config.bootstrap.set_opens_at_ns(60 * kSecond);
+    config.zookeeper.timeout_max = 90 * kSecond;
+  });
+  const auto wait = [&server] {
+    const ConnId conn = server.Connect();
+    server.Send(conn, v1::StatusRequest());
+    return server.Take<v1::StatusReply>(conn).at(0).opens_ns();
+  };
+  EXPECT_GT(wait(), 29 * kSecond);
+  server.Run(31 * kSecond);
+  EXPECT_EQ(wait(), 0);
+}
+
 v1::Hello OfDisk(uint64_t boot, uint64_t last_index) {
   v1::Hello hello;
   hello.set_features(~uint64_t{0});

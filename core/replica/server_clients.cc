@@ -124,7 +124,7 @@ void Server::State::DescribeSelf(raft::Context& ctx, v1::StatusReply& reply) {
   reply.set_conflict_index(divergence.conflict().value());
   reply.set_has_superuser(!config->superuser.empty());
   DescribeReplica(ForMaster(ctx), master, reply);
-  DescribeZooKeeper(reply);
+  DescribeZooKeeper(ctx, reply);
   inbound.Describe(ctx.now, reply);
 }
 

@@ -31,6 +31,8 @@ struct Server::State {
    public:
     ZkReplica(State& state, raft::Context& ctx) : s_(state), ctx_(ctx) {}
     zk::Context context() { return {ctx_.now, ctx_.out, *this}; }
+    // Returns how much longer a restored cell stays closed to ZooKeeper clients. REQUIRES: this replica is the master.
+    Duration OpeningWait() const;
 
     ReplicaId id() const override;
     zk::Route route() const override;
@@ -103,7 +105,7 @@ struct Server::State {
   void OnZkClientUp(raft::Context& ctx, const ConnUp& up);
   void OnZkRelayUp(raft::Context& ctx, const ConnUp& up);
   void SettleZooKeeper(raft::Context& ctx);
-  void DescribeZooKeeper(v1::StatusReply& reply);
+  void DescribeZooKeeper(raft::Context& ctx, v1::StatusReply& reply);
 
   // ---- standing
   const v1::Hello& hello() const { return standing.hello(); }

@@ -51,12 +51,17 @@ zk::Followers Server::State::ZkReplica::followers() const {
   return followers;
 }
 
-// A restored cell waits a minute for the clients of its predecessor, which is too short for a longer session timeout.
 bool Server::State::ZkReplica::serves() const {
-  if (s_.master.phase() != Phase::kServing || (s_.cell.features() & v1::FEATURE_ZOOKEEPER) == 0) return false;
+  return s_.master.phase() == Phase::kServing && (s_.cell.features() & v1::FEATURE_ZOOKEEPER) != 0 && OpeningWait() == 0;
+}
+
+// A restored cell waits a minute for the clients of its predecessor, which is too short for a longer session timeout [D-80].
+// A restore ends all sessions, so one that exists shows that an earlier master has done the waiting.
+Duration Server::State::ZkReplica::OpeningWait() const {
   const Time opens_at = s_.raft.configuration().opens_at_ns();
   const Duration longer = s_.config->zookeeper.timeout_max - 60 * kSecond;
-  return opens_at == 0 || longer <= 0 || ctx_.now >= s_.raft.WhenClusterTime(opens_at + longer);
+  if (opens_at == 0 || longer <= 0 || (store() != nullptr && store()->sessions().size() > 0)) return 0;
+  return std::max(ctx_.now, s_.raft.WhenClusterTime(opens_at + longer)) - ctx_.now;
 }
 
 std::string Server::State::ZkReplica::Admit(ConnId conn, const std::string& principal, SessionId session) {
@@ -138,7 +143,8 @@ void Server::State::SettleZooKeeper(raft::Context& ctx) {
   for (const ConnId conn : zookeeper.gateway().TakeClosed()) inbound.ForgetZooKeeper(conn);
 }
 
-void Server::State::DescribeZooKeeper(v1::StatusReply& reply) {
+void Server::State::DescribeZooKeeper(raft::Context& ctx, v1::StatusReply& reply) {
+  if (master.phase() == Phase::kServing) reply.set_opens_ns(ZkReplica(*this, ctx).OpeningWait());
   const zk::Store* const store = cell.zookeeper();
   if (store == nullptr && zookeeper.gateway().traffic().received == 0 && zookeeper.idle()) return;
   v1::ZooKeeperState& state = *reply.mutable_zookeeper();

@@ -83,6 +83,8 @@ inline constexpr uint64_t kZkBurstReadsMax = 100;
 inline int64_t DateAt(Time at) { return 1'700'000'000'000 + at / kMillisecond; }
 // The session timeout that such a client asks for; now and then it asks for half as much again.
 inline Duration ZkTimeoutOf(const v1::Plan& plan) { return std::max<Duration>(plan.knobs().zk_timeout_ns(), 4 * kSecond); }
+// Returns the longest that replicas grant. With zk_extras it exceeds the minute for which a restored cell stays closed.
+inline Duration ZkTimeoutMaxOf(const v1::Plan& plan) { return (plan.knobs().zk_extras() ? 66 : 40) * kSecond; }
 // Whether operations of this kind are about what `path` names.
 inline bool NamesNode(v1::Operation::Kind kind) {
   return kind != v1::Operation::END_SESSION && kind != v1::Operation::TAKE_OVER && kind != v1::Operation::ASK &&

@@ -138,6 +138,7 @@ void Lifecycle::Restored(Time at, const backup::Backup& from, const backup::Foun
   replaced_at_.emplace(at, std::exchange(incarnation_, founder.incarnation));
   grants_.Restoring(at);
   lineage_.StaysClosed(at + (at_once ? 0 : AtLeast(plan_, 60 * kSecond)));
+  lineage_.StaysClosedToZooKeeper(at + (at_once ? 0 : AtLeast(plan_, ZkTimeoutMaxOf(plan_))));
   lineage_.Restored(at, founder.incarnation, from.cell.id(), from.meta.index, SavedFilesOf(from.cell));
   grants_.Restored(at);
 }

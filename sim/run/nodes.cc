@@ -113,6 +113,7 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   config.zookeeper.reap_every = 2 * kSecond;
   if (knobs.zk_extras()) {
     config.zookeeper.allows_ttl = true;
+    config.zookeeper.timeout_max = ZkTimeoutMaxOf(plan);
     if (self.value() % 2 == 1) config.zookeeper.timeout_min = kSecond;
     if (self.value() % 3 != 0) config.zookeeper.entry_bytes_max = 96;
   }

@@ -259,6 +259,14 @@ class ImportTest(CellCase):
     def copy_small_directory(self):
         shutil.copytree(ROOT / "testdata/zookeeper", self.data / "version-2")
 
+    def test_swapped_directories_are_named(self):
+        self.copy_small_directory()
+        snapshots = self.folder / "snapshots"
+        snapshots.mkdir()
+        for file in by_zxid(self.data, "snapshot"):
+            shutil.move(file, snapshots)
+        self.assertIn("swap the two", self.run_import("--log-dir", snapshots, code=65)[1])
+
     def test_huge_files_need_little_memory(self):
         self.copy_small_directory()
         command = ["prlimit", "--as=1000000000", BRAMAH, "snapshot", "import", self.data, self.backup]
@@ -287,6 +295,29 @@ class ImportTest(CellCase):
             self.assertNotRegex(self.log("replica"), "is ignored|too long")
             report = json.loads(self.restore(*flags).stdout)
             self.assertEqual([report[name] for name in ("election_min_ms", "lease_ms", "rho_ppm")], settings)
+
+    def test_a_restored_cell_waits_out_a_long_timeout_unless_it_has_sessions(self):
+        self.copy_small_directory()
+        self.run_import()
+        self.hosts = [f"127.0.0.1:{free_port()}"]
+        start = [BRAMAH, *shlex.split(json.loads(self.restore().stdout)["start"])[1:], "--zookeeper", *self.hosts]
+        replica = self.spawn("replica", [*start, "--zookeeper-timeout-max", "75s"])
+        self.until("the cell opens", lambda: "master: serving" in self.log("replica"))
+        endpoint = start[start.index("--members") + 1].split("=")[1]
+        self.assertIn("serves ZooKeeper clients within", self.bramah("--endpoints", endpoint, "status").stdout)
+        self.session().create("/held", ephemeral=True)
+        replica.kill()
+        replica.wait()
+        self.spawn("replica", [*start, "--zookeeper-timeout-max", "24h"])
+        self.assertTrue(self.session().exists("/held"))
+
+    def test_a_server_warns_of_options_that_its_cell_overrules(self):
+        self.copy_small_directory()
+        self.run_import()
+        client = self.serve("--election-min", "2s", "--heartbeat", "500ms", "--lease", "20s", "--rho-ppm", "5")
+        self.assertTrue(client.exists("/config/colour"))
+        for warning in "--election-min is ignored", "--heartbeat is too long", "--lease is ignored", "--rho-ppm is ignored":
+            self.assertIn(warning, self.log("replica"))
 
 
 if __name__ == "__main__":

@@ -44,6 +44,11 @@ void LineageChecker::AfterStep(Time at, ReplicaId replica, const replica::Server
   if (view.ready) generation_bound_ = std::max(generation_bound_, restored_generation_ + view.applied.value());
   for (const CoreEvent& event : effects.events()) {
     if (event.kind == CoreEvent::kRecovered) CheckRecovered(at, replica, view);
+    if (at < zookeeper_closed_until_ && event.kind == CoreEvent::kApplied && event.command == v1::ZOOKEEPER) {
+      reporter_->Report("cell.incarnation/time", at,
+                        absl::StrCat("r", replica.value(), " opens a restored cell to ZooKeeper clients ",
+                                     TimeText(zookeeper_closed_until_ - at), " early"));
+    }
   }
   if (view.phase != replica::Phase::kServing) return;
   for (const Effects::Ref ref : effects.ops()) {

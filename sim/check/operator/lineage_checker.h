@@ -34,6 +34,8 @@ class LineageChecker {
   void Restored(Time at, uint32_t incarnation, uint64_t cell_id, LogIndex index, std::vector<SavedFile> files);
   // No master may serve before that.
   void StaysClosed(Time until) { closed_until_ = until; }
+  // No entry of a ZooKeeper client may be applied before that.
+  void StaysClosedToZooKeeper(Time until) { zookeeper_closed_until_ = until; }
 
  private:
   void CheckMaster(Time at, ReplicaId replica, const replica::ServerView& view);
@@ -46,6 +48,7 @@ class LineageChecker {
   uint64_t restored_generation_ = 0;  // the greatest with which a node was restored
   uint64_t generation_bound_ = 0;     // no node has had a greater one, because an entry adds one at most
   Time closed_until_ = 0;
+  Time zookeeper_closed_until_ = 0;
   std::map<Time, LogIndex> acknowledged_;  // the entries of acknowledged commands, by time of their responses; both rise
   Term acknowledged_in_;                   // of the master that acknowledged the last
   Term first_acknowledged_in_;

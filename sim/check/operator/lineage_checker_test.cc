@@ -88,6 +88,18 @@ TEST_F(LineageCheckerTest, ARestoredCellOpensOnlyAfterItsWait) {
   EXPECT_EQ(Fired(), "cell.incarnation");
 }
 
+TEST_F(LineageCheckerTest, ARestoredCellOpensToZooKeeperClientsOnlyAfterTheirLongestTimeout) {
+  Effects effects;
+  effects.Event(CoreEvent::kApplied).command = v1::ZOOKEEPER;
+  checker_.StaysClosedToZooKeeper(21);
+  Serve(2, 5);
+  checker_.AfterStep(21, kR1, replica_.Step(), effects);
+  EXPECT_EQ(Fired(), "");
+  checker_.StaysClosedToZooKeeper(23);
+  checker_.AfterStep(22, kR1, replica_.Step(), effects);
+  EXPECT_EQ(Fired(), "cell.incarnation");
+}
+
 TEST_F(LineageCheckerTest, ARestoredCellInheritsLockDelays) {
   cell::NodeView lock;
   lock.path = "/held";
