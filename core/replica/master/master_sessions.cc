@@ -32,7 +32,8 @@ void Master::OnCreateSession(MasterContext& m, ClientConn from, const v1::Create
   const Creation creation{from.conn, from.principal, request, m.ctx.now};
   // The master may be waiting for a KeepAlive of this very session, which its client cannot send before it has the response.
   if (phase_ == Phase::kRecovering) return CreatedBefore(m.cell, creation) ? Create(m, creation) : creations_.Defer(creation);
-  if (creations_.Redirect(creation) || writes_.pending().size() + creations_.proposed() >= config_->requests_inflight_max) return;
+  const bool full = writes_.pending().size() + creations_.proposed() >= config_->requests_inflight_max;
+  if (creations_.Redirect(creation) || (full && creations_.proposed() > 0)) return;
   if (request.takes_over() != 0 && !creations_.HasRoomForTakeover()) return;
   if (TakesOver(m, creation)) Create(m, creation);
 }

@@ -29,10 +29,12 @@ WritePipeline::Held* WritePipeline::FindHeld(SessionId session, RequestSeq seq) 
   return nullptr;
 }
 
-bool WritePipeline::HasRoom(SessionId session, uint64_t bytes) const {
-  const uint64_t places =
-      std::min(Left(config_->requests_inflight_max, pending_.size() + external_), Left(config_->writes_held_max, held_.size()));
-  return shares_.Admits(session, bytes, places);
+// Freed places go to the clients that were just answered, so a retransmitted command might never find one. Each session therefore
+// has one place in any case. Its oldest command has two more than are free, which its later commands cannot take [D-65].
+bool WritePipeline::HasRoom(SessionId session, uint64_t bytes, bool oldest) const {
+  const uint64_t free = Left(config_->requests_inflight_max, pending_.size() + external_);
+  const uint64_t places = oldest ? free + 2 : std::max<uint64_t>(free, 1);
+  return shares_.Admits(session, bytes, std::min(places, Left(config_->writes_held_max, held_.size())));
 }
 
 WritePipeline::Held* WritePipeline::Admit(const Pending& from, const v1::Command& command) {
@@ -47,7 +49,7 @@ WritePipeline::Held* WritePipeline::Admit(const Pending& from, const v1::Command
   }
   const bool makes_room = Has(command.kind(), Trait::kGivesUp) && from.bytes <= kSmallCommand;
   // Another copy may be in the log already, so it is not refused; the client asks again.
-  if (!makes_room && !HasRoom(from.session, from.bytes)) return nullptr;
+  if (!makes_room && !HasRoom(from.session, from.bytes, from.seq.value() == command.first_outstanding())) return nullptr;
   shares_.Begin(from.session, from.bytes);
   Held& write = arrived_;
   write.from = from;

@@ -68,8 +68,8 @@ class WritePipeline {
   void End(const Pending& pending);
 
   // The same budget for ZooKeeper's writes, which their service proposes and tracks itself. `session` none: the share of
-  // handshakes and of the service's own writes.
-  bool HasRoom(SessionId session, uint64_t bytes) const;
+  // handshakes and of the service's own writes. `oldest`: the client awaits no earlier command.
+  bool HasRoom(SessionId session, uint64_t bytes, bool oldest = false) const;
   void BeginExternal(SessionId session, uint64_t bytes) {
     ++external_;
     shares_.Begin(session, bytes);

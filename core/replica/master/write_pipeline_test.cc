@@ -65,6 +65,18 @@ TEST_F(WritePipelineTest, ARetransmissionOnlyRedirectsTheResponse) {
   EXPECT_EQ(writes_.TakeApplied(LogIndex(1)).value().conn, ConnId(6));
 }
 
+// [D-65]
+TEST_F(WritePipelineTest, AFullBudgetHasRoomForAnIdleSessionAndForItsOldestCommand) {
+  for (uint64_t other = 0; other < config_.requests_inflight_max; ++other) writes_.BeginExternal(SessionId(2 + other), 1);
+  EXPECT_FALSE(writes_.HasRoom(SessionId(2), 1));
+  command_.set_first_outstanding(1);
+  Hold(2);
+  EXPECT_EQ(writes_.Admit(From(3), command_), nullptr);
+  Hold(1);
+  command_.set_first_outstanding(3);  // a false claim gains no further place
+  EXPECT_EQ(writes_.Admit(From(3), command_), nullptr);
+}
+
 TEST_F(WritePipelineTest, AFullSessionMayOnlyGiveUpUntilACommandEnds) {
   for (const uint64_t seq : {1, 2, 3}) Hold(seq);
   Retry();
