@@ -85,6 +85,7 @@ void ReplicaRules::Happened(const ObservedStep& step, const replica::ServerView&
   } else if (event.kind == CoreEvent::kMasterRecovering) {
     leadership_->sessions.TakeOver(leadership_->elected_at, view);
     leadership_->caches.TakeOver(view);
+    zookeeper_.TakeOver(view.cell->PositionOf(view.applied));
   } else if (event.kind == CoreEvent::kSessionClosing && view.cell->zookeeper() != nullptr) {
     const zk::Session* const session = view.cell->zookeeper()->sessions().Find(event.session);
     if (session != nullptr) zookeeper_.Expires(step, event.session, session->timeout_ms * kMillisecond, leadership_->elected_at);

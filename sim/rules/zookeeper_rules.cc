@@ -88,9 +88,10 @@ void ZooKeeperRules::Responded(const ObservedStep& step, Conversation& conversat
 void ZooKeeperRules::Expires(const ObservedStep& step, SessionId session, Duration timeout, Time elected_at) const {
   const auto renewed = renewed_at_.find(session);
   const auto sent = sent_at_.find(session);
-  const bool inherited = renewed == renewed_at_.end() || renewed->second < elected_at;
+  const bool unrenewed = renewed == renewed_at_.end() || renewed->second < elected_at;
+  const bool inherited = unrenewed && session.value() <= taken_over_at_.value();
   const Time sent_until = std::max(inherited ? elected_at + margin_ : kLongAgo, sent == sent_at_.end() ? kLongAgo : sent->second);
-  const Time end = std::max((inherited ? elected_at : renewed->second) + timeout, sent_until + timeout * 5 / 6);
+  const Time end = std::max((unrenewed ? elected_at : renewed->second) + timeout, sent_until + timeout * 5 / 6);
   step.judged("lease.session");
   if (step.now >= end) return;
   step.report("lease.session",

@@ -21,6 +21,8 @@ class ZooKeeperRules {
  public:
   // For how long a master may send after the start of its latest confirmed round.
   void set_margin(Duration margin) { margin_ = margin; }
+  // The replica has become master with the state after that entry. No predecessor knew a session that a later entry opens.
+  void TakeOver(Position applied) { taken_over_at_ = applied; }
 
   void Received(Time now, ConnId conn, const v1::ZkSegment& segment);
   // `leader`: null if the replica does not lead, and so only relays.
@@ -49,6 +51,7 @@ class ZooKeeperRules {
   absl::btree_map<SessionId, Time> renewed_at_;
   absl::btree_map<SessionId, Time> sent_at_;
   Duration margin_ = 0;
+  Position taken_over_at_;
 };
 
 }  // namespace bramah::sim

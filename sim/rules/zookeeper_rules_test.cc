@@ -68,8 +68,16 @@ TEST_F(ZooKeeperRulesTest, ANewMasterWaitsAFullTimeout) {
 
 TEST_F(ZooKeeperRulesTest, ANewMasterWaitsForWhatItsPredecessorMayHaveSent) {
   rules_.set_margin(500);
+  rules_.TakeOver(Position(7));
   EXPECT_THAT(Expire(3'332, /*elected_at=*/2'000), HasSubstr("before its timeout"));
   EXPECT_EQ(Expire(3'333, /*elected_at=*/2'000), "");
+}
+
+TEST_F(ZooKeeperRulesTest, AHandshakeThatWaitedForTheElectionOpensASessionWithoutAPredecessor) {
+  rules_.set_margin(500);
+  rules_.TakeOver(Position(6));
+  EXPECT_THAT(Expire(2'999, /*elected_at=*/2'000), HasSubstr("before its timeout"));
+  EXPECT_EQ(Expire(3'000, /*elected_at=*/2'000), "");
 }
 
 TEST_F(ZooKeeperRulesTest, AnEventPromisesFiveSixthsOfTheTimeout) {
