@@ -28,6 +28,27 @@ void AddSilentWatcher(v1::Plan& plan) {
   }
 }
 
+// The reader of the burst holds a lock that `rival` waits for. It is cut off shortly before a timeout has passed, so that it would
+// not notice if the master expired its session.
+void AddLockDuringBurst(const v1::Operation& burst, const std::string& rival, v1::Plan& plan) {
+  const Duration timeout = ZkTimeoutOf(plan);
+  if (burst.at_ns() < timeout / 8 || burst.at_ns() + timeout > plan.duration_ns()) return;
+  for (const bool holder : {true, false}) {
+    v1::Operation& lock = *plan.add_operation();
+    lock.set_kind(v1::Operation::ZK_LOCK);
+    lock.set_client(holder ? burst.client() : rival);
+    lock.set_path("/burst_lock");
+    lock.set_at_ns(burst.at_ns() + (holder ? -timeout / 8 : timeout / 2));
+    lock.set_hold_ns(holder ? 2 * timeout : kMillisecond);
+  }
+  v1::Fault& cut = *plan.add_fault();
+  cut.set_kind(v1::Fault::CUT);
+  cut.add_from("r*");
+  cut.add_to(burst.client());
+  cut.set_at_ns(burst.at_ns() + timeout * 9 / 10);
+  cut.set_for_ns(timeout / 2);
+}
+
 }  // namespace
 
 // Behind all other workloads, which they leave as they are. A cell with a tiny limit of connections has no room for them.
@@ -80,10 +101,12 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
   for (int64_t left = dice.In(0, 3); left > 0; --left) {
     v1::Operation& burst = *plan.add_operation();
     burst.set_kind(v1::Operation::ZK_BURST);
-    burst.set_client("c" + std::to_string(dice.In(1, clients)));
+    const int64_t reader = dice.In(1, clients);
+    burst.set_client("c" + std::to_string(reader));
     burst.set_path("/burst");
     burst.set_at_ns(dice.In(0, plan.duration_ns() / 2));
     burst.set_hold_ns(dice.In(ZkTimeoutOf(plan), 3 * ZkTimeoutOf(plan)));
+    if (clients > 1) AddLockDuringBurst(burst, "c" + std::to_string(reader % clients + 1), plan);
   }
 }
 

@@ -115,7 +115,8 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
     config.zookeeper.allows_ttl = true;
     config.zookeeper.timeout_max = ZkTimeoutMaxOf(plan);
     if (self.value() % 2 == 1) config.zookeeper.timeout_min = kSecond;
-    if (self.value() % 3 != 0) config.zookeeper.entry_bytes_max = 96;
+    // A split write takes nine entries or more. With one entry in each message, only the larger writes are split.
+    if (self.value() % 3 != 0) config.zookeeper.entry_bytes_max = knobs.append_entries_max() == 1 ? 192 : 96;
   }
   SetIf(config.zookeeper.window_bytes, knobs.zk_window_bytes());
   SetIf(config.zookeeper.turn_bytes, knobs.zk_window_bytes());
