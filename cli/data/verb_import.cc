@@ -87,13 +87,18 @@ std::optional<Failure> ReadLogs(const Context& context, const std::vector<ZooKee
   return std::nullopt;
 }
 
+bool HasZooKeeperSnapshot(const std::string& directory) {
+  std::vector<ZooKeeperFile> snapshots;
+  return !ListZooKeeperFiles(directory, "snapshot", snapshots).has_value() && !snapshots.empty();
+}
+
 // A server may lack one kind of file, but usually the directory is wrong or was copied in part.
 std::optional<Failure> ListFilesToImport(const Context& context, const ImportArgs& args, std::vector<ZooKeeperFile>& snapshots,
                                          std::vector<ZooKeeperFile>& logs) {
   const std::string& log_directory = args.log_directory.empty() ? args.directory : args.log_directory;
   if (auto failure = ListZooKeeperFiles(args.directory, "snapshot", snapshots)) return failure;
   if (auto failure = ListZooKeeperFiles(log_directory, "log", logs)) return failure;
-  if (snapshots.empty() && !ListZooKeeperFiles(log_directory, "snapshot", snapshots).has_value() && !snapshots.empty()) {
+  if (snapshots.empty() && HasZooKeeperSnapshot(log_directory)) {
     return FailureOfImport({"the ZooKeeper snapshots are in " + log_directory + ", not in " + args.directory,
                             "swap the two: DIR is the dataDir of zoo.cfg, and --log-dir its dataLogDir"});
   }

@@ -43,7 +43,7 @@ class Operator {
   bool NeedsRestore() const;
   // Restores the cell on the last replica from the directory with the latest entry. False if no directory holds a cell.
   bool RestoreFromDirectory();
-  // Before this instant the present cell does not serve.
+  // When the opening wait of the present cell ends, for ZooKeeper clients too, unless a restart prolongs it.
   Time opens_at() const { return opens_at_; }
   // How long its opening wait lasts at most, in real time. A restart during the wait starts it again [D-80].
   Duration opening_wait() const { return opening_wait_; }
