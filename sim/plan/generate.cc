@@ -482,7 +482,7 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   }
   if (settings.operations > 0) HurrySome(plan);
   if ((operated || settings.zk_operations > 0) && options.service == 0) AddZooKeeperClients(settings, plan);
-  if (settings.mixed) DrawLimits(plan);
+  if (settings.mixed) DrawLimits(settings, plan);
   if (options.service != 0) AskService(options, plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   return settings.operations == 0 ? plan : Expand(plan);

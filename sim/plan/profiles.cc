@@ -420,6 +420,17 @@ void ZooKeeperLease(Dice& dice, Settings& settings, v1::Plan& plan) {
   settings.zk_operations = 6'000;
 }
 
+// For a session that expires while its responses flow (ZK-07). That needs a master that outlasts the session's timeout.
+void ZooKeeperBurst(Dice& dice, Settings& settings, v1::Plan& plan) {
+  settings = Quiet(settings);
+  plan.set_clients(static_cast<uint32_t>(dice.In(4, 6)));
+  Lan(*plan.mutable_network());
+  OrdinaryDisk(*plan.mutable_disk());
+  plan.mutable_knobs()->set_zk_window_bytes(static_cast<uint32_t>(dice.In(400, 1'000)));
+  settings.zk_operations = 600;
+  settings.zk_busy_holder = true;
+}
+
 // A few seconds in which many messages outlast several elections: for votes, acknowledgements and responses of earlier terms.
 void Dense(Dice& dice, Settings& settings, v1::Plan& plan) {
   settings = Quiet(settings);
@@ -480,6 +491,7 @@ constexpr Profile kProfiles[] = {
     {"operator", "a random mix of faults, always with backups and restores, upgrades, moves or mistakes", Operated},
     {"zookeeper", "a random mix of faults, always with ZooKeeper clients, and with few other operations", ZooKeeperLoad},
     {"zookeeper-lease", "the faults of the authority profile, with busy ZooKeeper clients", ZooKeeperLease},
+    {"zookeeper-burst", "a ZooKeeper client holds a lock, reads many responses slowly, and is cut off", ZooKeeperBurst},
     {"proxies", "a random mix of faults, always with proxies, and with many reads by path", Proxied},
     {"replacement", "a random mix of faults, with a watcher that replaces dead members", Replacing},
     {"dense", "3 to 5 s, 3 replicas, one path, 15 to 60 % of messages late by up to 40 election timeouts", Dense},

@@ -102,6 +102,7 @@ struct Settings {
   uint32_t operations = 400;       // about so many in all, written out; 0: the profile brought its own workloads
   uint32_t paths = 3;
   uint32_t zk_operations = 0;      // at most so many by ZooKeeper clients; 0: the seed decides whether there are any
+  bool zk_busy_holder = false;     // a ZooKeeper client reads bursts while it holds a lock
   uint32_t locks_ppm = 300'000;    // share of operations that lock; the rest reads and writes
   uint32_t writes_ppm = 600'000;   // share of the rest that writes
   uint32_t names_ppm = 100'000;    // share that removes, lists, makes ephemerals, closes, ends sessions
@@ -136,7 +137,7 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan);
 // session is left to a proxy. After the native workloads.
 void DivideWork(v1::Plan& plan);
 // Sets limits on connections, sessions and handles that the plan's clients reach now and then. After all workloads.
-void DrawLimits(v1::Plan& plan);
+void DrawLimits(const Settings& settings, v1::Plan& plan);
 // Garbled inputs, and syncs that fail on a full disk.
 void AddHardwareFaults(v1::Plan& plan);
 

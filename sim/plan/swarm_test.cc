@@ -1,6 +1,7 @@
 // Floors for what meets in the plans of the default swarm. A bug that needs two features is found only in a plan with both.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <bitset>
 #include <map>
 #include <set>
@@ -27,13 +28,26 @@ struct SwarmSurvey {
   std::map<std::string, std::map<v1::Operation::Kind, SeedSet>> operations;  // by path
   std::map<std::string, SeedSet> variants;
   SeedSet single_client;
+  SeedSet client_cut_off;
+  SeedSet client_misrouted;  // to another cell
 };
+
+bool HasLinkFaultAtClient(const v1::Plan& plan, v1::Fault::Kind kind) {
+  const auto has_client = [](const auto& names) {
+    return std::any_of(names.begin(), names.end(), [](const std::string& name) { return name.starts_with('c'); });
+  };
+  return std::any_of(plan.fault().begin(), plan.fault().end(), [&](const v1::Fault& fault) {
+    return fault.kind() == kind && (has_client(fault.from()) || has_client(fault.to()));
+  });
+}
 
 SwarmSurvey::SwarmSurvey() {
   for (size_t seed = 0; seed < kSurveyed; ++seed) {
     const v1::Plan plan = MakePlan(seed, {}).value();
     comments[plan.comment()].set(seed);
     single_client[seed] = plan.clients() == 1;
+    client_cut_off[seed] = HasLinkFaultAtClient(plan, v1::Fault::CUT);
+    client_misrouted[seed] = HasLinkFaultAtClient(plan, v1::Fault::STRANGER);
     NoteFeatures(plan);
     for (const v1::Operation& operation : plan.operation()) NoteOperation(seed, operation);
   }
@@ -118,6 +132,13 @@ TEST(SwarmTest, DrawsEveryProfileWhoseAssumptionsHold) {
 TEST(SwarmTest, FewPlansHaveASingleClient) {
   EXPECT_GE(PerMille(Surveyed().single_client), 5U);
   EXPECT_LE(PerMille(Surveyed().single_client), 50U);
+}
+
+// testdata/plans/only_another_cell.plan shows what would follow.
+TEST(SwarmTest, NoClientIsCutOffWhereClientsReachAnotherCell) {
+  EXPECT_GE(PerMille(Surveyed().client_cut_off), 100U);
+  EXPECT_GE(PerMille(Surveyed().client_misrouted), 10U);
+  EXPECT_EQ((Surveyed().client_cut_off & Surveyed().client_misrouted).count(), 0U);
 }
 
 TEST(SwarmTest, EachPairOfCommonFeaturesMeets) {

@@ -143,8 +143,9 @@ void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration a
   const Duration down_for = at_once_after == 0 ? 0 : at_once_after + at_most(std::max(TimingOf(plan_).lease_max, zookeeper));
   if (at_once_after != 0) chosen.wait = 0;
   const Duration zookeeper_later = std::max<Duration>(0, ZkTimeoutMaxOf(plan_) - 60 * kSecond);
-  opening_wait_ = at_most(chosen.wait == 0 ? 0 : chosen.wait + zookeeper_later);
-  opens_at_ = world_.now() + down_for + opening_wait_;
+  opening_wait_ = at_most(chosen.wait);
+  zookeeper_opening_wait_ = at_most(chosen.wait == 0 ? 0 : chosen.wait + zookeeper_later);
+  opens_at_ = world_.now() + down_for + zookeeper_opening_wait_;
   restored_.push_back(chosen.incarnation);
   world_.Restart(founder, down_for);
   lifecycle_.Erred(founder, Mistake::kNone);

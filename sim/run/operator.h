@@ -47,6 +47,8 @@ class Operator {
   Time opens_at() const { return opens_at_; }
   // How long its opening wait lasts at most, in real time. A restart during the wait starts it again [D-80].
   Duration opening_wait() const { return opening_wait_; }
+  // The same for its ZooKeeper port, which also waits out longer session timeouts.
+  Duration zookeeper_opening_wait() const { return zookeeper_opening_wait_; }
   // Has the effects of mistakes judged. REQUIRES: faults have ended so long ago that every replica has met the others.
   void CheckMistakes();
 
@@ -73,6 +75,7 @@ class Operator {
   bool erred_ = false;
   Time opens_at_ = 0;
   Duration opening_wait_ = 0;
+  Duration zookeeper_opening_wait_ = 0;
 };
 
 }  // namespace bramah::sim

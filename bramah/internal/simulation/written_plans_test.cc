@@ -169,7 +169,7 @@ TEST_F(WrittenPlanTest, ShrinkingRenamesTheProcessOfATrigger) {
 }
 
 TEST_F(WrittenPlanTest, TheScenariosMeetTheirExpectations) {
-  for (const char* name : {"partial_partition", "figure_8", "paused_holder", "competing_changes"}) {
+  for (const char* name : {"partial_partition", "figure_8", "paused_holder", "competing_changes", "only_another_cell"}) {
     for (int seed = 0; seed < 5; ++seed) EXPECT_EQ(RunText(absl::StrCat(Scenario(name), "seed: ", seed)), "ok") << name << seed;
   }
 }

@@ -53,7 +53,7 @@ void CallChecker::BeganToClose(ProcessId master, SessionId session) {
   }
 }
 
-std::optional<std::string> CallChecker::Look(Duration opening_wait) {
+std::optional<std::string> CallChecker::Look(Duration opening_wait, Duration zookeeper_opening_wait) {
   const std::optional<ProcessId> leader = LeaderOf(world_);
   const Term term = leader.has_value() ? ServerAt(world_, *leader)->term : Term();
   if (std::exchange(term_, term) != term) {
@@ -62,7 +62,7 @@ std::optional<std::string> CallChecker::Look(Duration opening_wait) {
   if (!leader.has_value()) return std::nullopt;
   for (ProcessId client = world_.replicas(); client < world_.processes(); ++client) {
     if (auto overdue = Judge(client, *leader, opening_wait)) return overdue;
-    if (auto overdue = JudgeZooKeeper(client, *leader, opening_wait)) return overdue;
+    if (auto overdue = JudgeZooKeeper(client, *leader, zookeeper_opening_wait)) return overdue;
   }
   return std::nullopt;
 }

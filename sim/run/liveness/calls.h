@@ -34,8 +34,8 @@ class CallChecker {
   void Rechecked(SessionId session);
   // The session's calls now wait for its end, even if its client has not heard of that.
   void BeganToClose(ProcessId master, SessionId session);
-  // What is overdue now. `opening_wait`: of a restored cell.
-  std::optional<std::string> Look(Duration opening_wait);
+  // What is overdue now. The waits are those of a restored cell, on each port.
+  std::optional<std::string> Look(Duration opening_wait, Duration zookeeper_opening_wait);
 
  private:
   // Each duration is the longest that was seen, because speeds change.

@@ -79,7 +79,7 @@ class LivenessTest : public testing::Test, public Observer {
       AdvanceTo(world_->now() + 100 * kMillisecond);
       health.Update(/*faults_changed=*/true);
       overdue = majority.Look(/*may_found=*/true);
-      if (!overdue.has_value()) overdue = calls_->Look(/*opening_wait=*/0);
+      if (!overdue.has_value()) overdue = calls_->Look(/*opening_wait=*/0, /*zookeeper_opening_wait=*/0);
     }
     majority_ = nullptr;
     return overdue.value_or("");

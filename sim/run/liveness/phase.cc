@@ -122,7 +122,8 @@ void LivenessPhase::Look() {
   const std::string_view checker = now < calm_until_ ? kProgress : kMajority;
   now < calm_until_ ? reporter_->Judged("liveness.progress") : reporter_->Judged("liveness.majority");
   if (const auto overdue = majority_.Look(/*may_found=*/!operator_.erred())) reporter_->Report(checker, now, *overdue);
-  if (const auto overdue = calls_.Look(operator_.opening_wait())) reporter_->Report(checker, now, *overdue);
+  if (const auto overdue = calls_.Look(operator_.opening_wait(), operator_.zookeeper_opening_wait()))
+    reporter_->Report(checker, now, *overdue);
 }
 
 void LivenessPhase::ReportIf(const std::optional<Obstacle>& obstacle) {
