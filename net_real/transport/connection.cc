@@ -20,7 +20,7 @@ namespace {
 
 using asio::ip::tcp;
 
-constexpr size_t kIdleBytes = 1 << 10;  // room that an empty queue keeps
+constexpr size_t kIdleBytes = 16 << 10;  // room that an empty queue keeps
 
 // A machine that lost its power or its network says nothing, and TCP would wait for hours, or for a quarter of an hour if
 // something is under way. So it is asked after half of `patience` in silence, and then three times more.
@@ -221,7 +221,7 @@ void Connection::Flush() {
 
 void Connection::OnWritten() {
   writing_.clear();
-  if (writing_.capacity() > kIdleBytes) writing_ = std::string();
+  if (writing_.capacity() > kIdleBytes) writing_.shrink_to_fit();
   CountUnread();
   Flush();
   if (owner_ == nullptr) {

@@ -26,7 +26,7 @@ std::string_view FrameReader::Read(std::string_view bytes, absl::FunctionRef<boo
     more = take(frame.message);
   }
   // A copy of the right size: a connection that was sent something large does not keep the room for it.
-  if (!continues || left.size() != rest_.size()) rest_ = std::string(left);
+  if (!continues || left.size() != rest_.size()) std::string(left).swap(rest_);
   return {};
 }
 

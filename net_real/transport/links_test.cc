@@ -13,6 +13,7 @@
 #include "asio/write.hpp"
 #include "core/wire/frame.h"
 #include "gtest/gtest.h"
+#include "net_real/testing/bytes_in_use.h"
 #include "net_real/testing/test_deadline.h"
 
 namespace bramah::net_real {
@@ -80,6 +81,7 @@ class LinksTest : public testing::Test, private LinksOwner {
   std::vector<ConnId> up_;
   std::vector<ConnId> down_;
   std::vector<ConnId> left_;
+  size_t messages_ = 0;
   std::string serial_;  // of the certificate that proves who connects; empty: none does
 
  private:
@@ -96,7 +98,7 @@ class LinksTest : public testing::Test, private LinksOwner {
   std::optional<v1::Farewell> OnGuest(ConnId, const v1::Hello&) override { return std::nullopt; }
   void OnLeft(ConnId conn) override { left_.push_back(conn); }
   void OnUp(ConnId conn, const v1::Hello&) override { up_.push_back(conn); }
-  void OnMessage(ConnId, const Message&) override {}
+  void OnMessage(ConnId, const Message&) override { ++messages_; }
   void OnWritable(ConnId) override {}
   void OnDown(ConnId conn, CloseReason) override { down_.push_back(conn); }
 
@@ -175,6 +177,30 @@ TEST_F(LinksTest, WhoLeavesMostUnreadGoesWhenAllTogetherLeaveTooMuch) {
   for (int i = 0; i < 40; ++i) links_->Queue(up_[0], frame);
   io_.poll();
   EXPECT_EQ(down_.size(), 1u);
+}
+
+TEST_F(LinksTest, AnIdleLinkKeepsNoBufferOfALargeMessageInEitherDirection) {
+  if (BytesInUse() == 0) GTEST_SKIP() << "this build has an allocator that does not count";
+  Listen({});
+  v1::Request large;
+  large.mutable_command()->set_contents(std::string(200'000, 'x'));
+  const std::string frame = FrameOf(large);
+  std::string received(FrameOf(HelloOf(v1::Hello::SERVER)).size() + frame.size(), ' ');
+  std::vector<tcp::socket> peers;
+  const auto exchange = [&] {
+    tcp::socket& peer = peers.emplace_back(Connect(v1::Hello::CLIENT));
+    links_->Queue(up_.back(), frame);
+    links_->FlushAll();
+    int done = 0;
+    asio::async_write(peer, asio::buffer(frame), [&done](auto, size_t) { ++done; });
+    asio::async_read(peer, asio::buffer(received), [&done](auto, size_t) { ++done; });
+    EXPECT_TRUE(Until([&] { return done == 2 && messages_ == peers.size(); }));
+    io_.poll();
+  };
+  exchange();  // allocates what all links share
+  const int64_t before = BytesInUse();
+  for (int i = 0; i < 10; ++i) exchange();
+  EXPECT_LT((BytesInUse() - before) / 10, 40 << 10);
 }
 
 }  // namespace

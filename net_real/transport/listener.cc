@@ -13,6 +13,7 @@ namespace {
 
 using asio::ip::tcp;
 
+constexpr int kAcceptsPerRound = 128;  // as many as the sockets that a round of the event loop reads
 constexpr Duration kCrowdPause = 5 * kMillisecond;
 constexpr Duration kErrorPause = 100 * kMillisecond;
 
@@ -82,6 +83,7 @@ std::optional<Failure> Listener::Listen(size_t open_max, Taken taken) {
   taken_ = std::move(taken);
   std::error_code error;
   acceptor_.listen(tcp::acceptor::max_listen_connections, error);
+  if (!error) acceptor_.non_blocking(true, error);
   if (error) return CannotListen(endpoint_, option_, error);
   AcceptNext();
   return std::nullopt;
@@ -95,13 +97,24 @@ void Listener::Close() {
 
 void Listener::AcceptNext() {
   // Those whom there is no room for leave soon, and who has not said Hello yet has little time.
-  if (static_cast<size_t>(places_.use_count()) > open_max_) return AcceptAfter(kCrowdPause);
+  if (IsCrowded()) return AcceptAfter(kCrowdPause);
   acceptor_.async_accept([this](std::error_code error, tcp::socket socket) {
     if (error == asio::error::operation_aborted) return;
     if (error) return AcceptAfter(kErrorPause);  // out of descriptors or memory, most likely: they come back
     taken_(std::move(socket), places_);
+    AcceptQueued();
     AcceptNext();
   });
+}
+
+// With one accept per round of a busy loop, clients give up in the queue, and then only dead connections are accepted.
+void Listener::AcceptQueued() {
+  for (int accepted = 1; accepted < kAcceptsPerRound && !IsCrowded(); ++accepted) {
+    std::error_code error;
+    tcp::socket socket = acceptor_.accept(error);
+    if (error) return;
+    taken_(std::move(socket), places_);
+  }
 }
 
 void Listener::AcceptAfter(Duration pause) {

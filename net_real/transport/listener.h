@@ -45,7 +45,9 @@ class Listener {
 
  private:
   std::error_code BindTo(const asio::ip::tcp::endpoint& address);
+  bool IsCrowded() const { return static_cast<size_t>(places_.use_count()) > open_max_; }
   void AcceptNext();
+  void AcceptQueued();
   void AcceptAfter(Duration pause);
 
   asio::ip::tcp::acceptor acceptor_;

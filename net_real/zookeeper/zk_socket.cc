@@ -112,7 +112,7 @@ void ZkSocket::Write() {
       if (!cancelled) self->Write();
     });
   }
-  if (out_.capacity() > kZkIdleBytes) out_ = std::string();
+  if (out_.capacity() > kZkIdleBytes) out_.shrink_to_fit();
   if (closed_) socket_.shutdown(asio::ip::tcp::socket::shutdown_send, error);
 }
 
