@@ -14,12 +14,7 @@
 #include "bramah/testing/wired_library.h"
 #include "bramah/tree_cache.h"
 #include "gtest/gtest.h"
-
-// Of jemalloc and of the sanitizers; null in a program without them.
-// NOLINTBEGIN: their names
-extern "C" [[gnu::weak]] int mallctl(const char* name, void* value, size_t* size, void* new_value, size_t new_size);
-extern "C" [[gnu::weak]] size_t __sanitizer_get_current_allocated_bytes();
-// NOLINTEND
+#include "net_real/testing/bytes_in_use.h"
 
 namespace bramah {
 namespace {
@@ -251,18 +246,6 @@ class Service {
   std::vector<Subscription> subscriptions_;
   TreeCache tree_{keeper_, "/ls/local"};
 };
-
-// Bytes that have been allocated and not freed; 0 with an allocator that cannot tell exactly.
-int64_t BytesInUse() {
-  if (__sanitizer_get_current_allocated_bytes != nullptr) return static_cast<int64_t>(__sanitizer_get_current_allocated_bytes());
-  const auto read = [](const char* name) {
-    int64_t bytes = 0;
-    size_t size = sizeof(bytes);
-    if (mallctl != nullptr) mallctl(name, &bytes, &size, nullptr, 0);
-    return bytes;
-  };
-  return read("thread.allocated") - read("thread.deallocated");
-}
 
 struct Footprint {
   size_t handles = 0;

@@ -83,7 +83,10 @@ class RealClient::Host : public Node, public std::enable_shared_from_this<Host> 
   }
 
   void Step(Time now, const Input& input, Effects& out) override {
-    core_.Step(now, input, out, followed());
+    {
+      const auto lock = options_.step_mutex == nullptr ? std::unique_lock<std::mutex>() : std::unique_lock(*options_.step_mutex);
+      core_.Step(now, input, out, followed());
+    }
     if (options_.on_step != nullptr) options_.on_step();
     if (options_.tls == nullptr || now < next_trust_check_) return;
     next_trust_check_ = now + TlsDirectory::kLookEvery;

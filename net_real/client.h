@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -33,6 +34,8 @@ struct ClientOptions {
   bool cache_handles = false;  // for processes that open the same again and again: a handle that was closed may be kept for that
   Duration lease = 0;          // that OPEN_SESSION will choose, to which the timers are fitted; 0: none
   std::vector<std::string> proxies = {};  // tried before `endpoints`
+  // If not null, it is locked while view() changes, and not during callbacks. Other threads may read view() under it.
+  std::shared_ptr<std::mutex> step_mutex = nullptr;
 };
 
 using client::ClientView;

@@ -127,6 +127,14 @@ void FitTimersToLease(Duration lease, ClientConfig& config) {
   config.retry_max = std::min(config.retry_max, lease / 16);
 }
 
+bool ClientView::Holds(HandleId handle) const { return calls != nullptr && calls->beliefs().Holds(handle); }
+bool ClientView::Holds(std::string_view path) const { return calls != nullptr && calls->beliefs().Holds(path); }
+
+const v1::Outcome* ClientView::PeekCache(Time now, const CacheQuery& read, size_t changes) const {
+  const bool leased = state == SessionState::kActive && now < std::min(cache_end, cache_renewal);
+  return leased ? calls->PeekCache(read, changes) : nullptr;
+}
+
 Client::Client(const ClientConfig* config) : state_(std::make_unique<State>(config)) { state_->UpdateView(); }
 Client::~Client() = default;
 Client::Client(const Client& other) : state_(std::make_unique<State>(*other.state_)) { state_->UpdateView(); }
@@ -246,6 +254,8 @@ void Client::State::UpdateView() {
   view.watches = &calls.watches();
   view.cache = &calls.cache();
   view.cache_end = session.alive() ? std::max<Time>(CacheEnd(), 0) : 0;
+  view.cache_renewal = now < cache_lease.end() ? cache_lease.ask_at() - config->cache_ready : INT64_MIN;
+  view.calls = &calls;
   view.calls_pending = calls.pending() + stale.pending() + (opening.has_value() ? 1 : 0);
   view.keepalive_overdue = session.Overdue(now);
   view.endpoints = &connection.endpoints();

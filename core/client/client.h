@@ -64,6 +64,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/api/effects.h"
@@ -141,6 +142,15 @@ struct Refusal {
 };
 
 class Cache;  // core/client/calls/cache.h
+class Calls;  // core/client/calls/calls.h
+
+// A read through a handle, or by a path within the cell.
+struct CacheQuery {
+  v1::CommandKind kind = v1::NONE;
+  HandleId handle = {};
+  std::string_view path = {};
+  bool with_stat = false;
+};
 
 struct ClientView {
   SessionState state = SessionState::kNone;
@@ -166,6 +176,15 @@ struct ClientView {
   Duration lease_length = 0;         // the longest lease that this session was granted
   uint64_t cell_id = 0;              // of the cell that has answered; 0: not known
   const v1::CellRecord* record = nullptr;  // for Command.known_cell of a later client in this process
+  Time cache_renewal = INT64_MIN;          // local instant from which a cache hit has to renew the cache lease
+  const Calls* calls = nullptr;            // for the functions below
+
+  // Whether `held` has a lock of this handle, or at this path.
+  bool Holds(HandleId handle) const;
+  bool Holds(std::string_view path) const;
+  // The response that a Step at `now` would take from the cache, if that Step is not needed [D-105]; else null. It is valid until
+  // the next Step. `changes`: the application's unanswered calls other than reads, including those that no Step has taken yet.
+  const v1::Outcome* PeekCache(Time now, const CacheQuery& read, size_t changes) const;
 };
 
 class Client {

@@ -323,8 +323,8 @@ TEST(Cache, TheOldestAnswersGoWhenThereAreTooMany) {
   v1::Command question;
   question.set_kind(v1::GET_STAT);
   for (uint64_t id = 1; id <= kCachedAnswersMax + 1; ++id) cache.Keep({id, v1::CACHE_STAT}, question, v1::Outcome());
-  EXPECT_EQ(cache.Find(1, question), nullptr);
-  EXPECT_NE(cache.Find(2, question), nullptr);
+  EXPECT_EQ(cache.Find(1, QueryOf(question)), nullptr);
+  EXPECT_NE(cache.Find(2, QueryOf(question)), nullptr);
   EXPECT_EQ(cache.answers().size(), kCachedAnswersMax);
 }
 
@@ -335,8 +335,8 @@ TEST(Cache, LargeAnswersCountByTheirSize) {
   v1::Outcome outcome;
   outcome.set_contents(std::string(kCachedBytesMax / 2, 'x'));
   for (uint64_t id : {1, 2}) cache.Keep({id, v1::CACHE_DATA}, question, outcome);
-  EXPECT_EQ(cache.Find(1, question), nullptr);
-  EXPECT_NE(cache.Find(2, question), nullptr);
+  EXPECT_EQ(cache.Find(1, QueryOf(question)), nullptr);
+  EXPECT_NE(cache.Find(2, QueryOf(question)), nullptr);
 }
 
 }  // namespace

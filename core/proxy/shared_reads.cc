@@ -18,7 +18,7 @@ constexpr size_t kSharedRequestBytesMax = 1 << 10;
 
 const v1::Outcome* SharedReads::Find(const std::string& principal, const v1::Command& question) const {
   const auto reader = readers_.find(principal);
-  return reader == readers_.end() ? nullptr : cache_.FindByPath(question, reader->second);
+  return reader == readers_.end() ? nullptr : cache_.FindByPath(client::QueryOf(question), reader->second);
 }
 
 void SharedReads::Keep(const std::string& principal, const v1::Reply& reply) {

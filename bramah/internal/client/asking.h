@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/client/session_link.h"
 #include "bramah/pending.h"
+#include "core/api/command_kinds.h"
 #include "core/base/time.h"
 #include "core/wire/wire.pb.h"
 
@@ -103,6 +105,24 @@ template <class Begin>
 auto Wait(const Begin& begin) -> typename decltype(begin())::Result {
   if (OnLibraryThread()) return WouldBlockItself();
   return begin().Get();
+}
+
+// The result of a read of `name`, if the cache can give it on this thread.
+template <class T>
+std::optional<absl::StatusOr<T>> Peek(const SessionLink& link, const client::CacheQuery& query, std::string_view name,
+                                      T (*read)(const v1::Outcome&)) {
+  std::optional<absl::StatusOr<T>> result;
+  link.PeekCache(query, [&](const v1::Outcome& cached) {
+    cached.code() == v1::OK ? result.emplace(read(cached)) : result.emplace(StatusOf(cached.code(), name, ActOf(query.kind)));
+  });
+  return result;
+}
+
+// Like Wait, but a result of Peek comes first. The library's thread is refused in both cases, so that the mistake always shows.
+template <class Result, class Begin>
+Result WaitUnless(std::optional<Result> peeked, const Begin& begin) {
+  if (peeked.has_value() && !OnLibraryThread()) return *std::move(peeked);
+  return Wait(begin);
 }
 
 }  // namespace bramah

@@ -15,6 +15,7 @@ namespace bramah {
 struct Internal {
   static const std::shared_ptr<SessionLink>& LinkOf(const Session& session) { return session.link_; }
   static Handle MakeHandle(std::shared_ptr<OpenHandle> open, bool created);
+  static const std::shared_ptr<OpenHandle>& OpenOf(const Handle& handle) { return handle.open_; }
   static Lock MakeLock(std::shared_ptr<Holding> holding) { return Lock(std::move(holding)); }
   static const std::shared_ptr<Holding>& HoldingOf(const Lock& lock) { return lock.holding_; }
   static Session MakeSession(std::shared_ptr<SessionLink> link) { return Session(std::move(link)); }

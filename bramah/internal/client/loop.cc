@@ -57,9 +57,17 @@ std::shared_ptr<v1::CellRecord> Loop::RecordOf(const net_real::ClientOptions& op
   return record;
 }
 
+void Loop::PostBeforeReads(std::function<void()> work) {
+  ++*before_reads_;
+  Post([count = before_reads_, work = std::move(work)]() mutable {
+    std::exchange(work, nullptr)();  // destroying it may release a lock
+    --*count;
+  });
+}
+
 std::shared_ptr<const CallThreads> ThreadsOf(const std::shared_ptr<Loop>& loop, Executor program) {
   const auto library = [weak = std::weak_ptr(loop)](std::function<void()> work) {
-    if (const std::shared_ptr<Loop> alive = weak.lock()) alive->Post(std::move(work));
+    if (const std::shared_ptr<Loop> alive = weak.lock()) alive->PostBeforeReads(std::move(work));
   };
   return std::make_shared<CallThreads>(CallThreads{library, std::move(program)});
 }

@@ -2,6 +2,7 @@
 #ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_LOOP_H_
 #define BRAMAH_BRAMAH_INTERNAL_CLIENT_LOOP_H_
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
@@ -45,6 +46,10 @@ class Loop {
   virtual void Post(std::function<void()> work) = 0;
   // The same, but who is on its thread need not wait for his turn.
   void Do(std::function<void()> work) { RunsAtOnce() ? work() : Post(std::move(work)); }
+  // Like Post, for work that may begin a change. No cache hit on a caller's thread overtakes it [D-105].
+  void PostBeforeReads(std::function<void()> work);
+  // Whether such work has not yet ended.
+  bool delays_reads() const { return *before_reads_ > 0; }
   // Whether Do would run its work before it returns.
   virtual bool RunsAtOnce() const { return false; }
   virtual Time Now() const = 0;
@@ -77,6 +82,7 @@ class Loop {
 
  private:
   const int process_ = ProcessNumber();
+  const std::shared_ptr<std::atomic<size_t>> before_reads_ = std::make_shared<std::atomic<size_t>>(0);  // work may end the loop
   std::mutex records_mutex_;
   std::map<std::vector<std::string>, std::weak_ptr<v1::CellRecord>> records_;
 };

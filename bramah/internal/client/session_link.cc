@@ -17,10 +17,12 @@ constexpr Duration kGoodbye = 1 * kSecond;
 constexpr Duration kGoodbyeMin = 100 * kMillisecond;
 // A quarter of the calls that a session may have under way.
 constexpr size_t kInBackgroundMax = 128;
-constexpr size_t kClosingMax = 128;  // the core accepts any number, but each then costs time for every other
+constexpr size_t kClosingMax = 128;  // the core accepts any number, but the master does not
 constexpr Duration kCrowdedPause = 20 * kMillisecond;
 // After so long a cell that did not know reads by path may have been upgraded.
 constexpr Duration kUpgradeLook = 10 * kSecond;
+
+bool CountsAsChange(v1::CommandKind kind) { return RoadOf(kind) != Road::kRead; }
 
 v1::Outcome Cancelled() {
   v1::Outcome outcome;
@@ -52,6 +54,7 @@ SessionLink::~SessionLink() {
 
 // The client may live a little longer than this.
 void SessionLink::Begin(net_real::ClientOptions options) {
+  options.step_mutex = mutex_;
   options.on_step = IfAlive(&SessionLink::OnStep);
   options.on_event = [weak = weak_from_this()](const CoreEvent& event) {
     if (const std::shared_ptr<SessionLink> link = weak.lock()) link->OnEvent(event);
@@ -130,6 +133,7 @@ void SessionLink::AskRaw(const v1::Command& command, std::string name, Deadline 
 
 void SessionLink::Submit(const v1::Command& command, Question&& question, bool background) {
   if (loop_->inherited()) return question.heard(InheritedByFork());
+  if (!background && CountsAsChange(command.kind())) ++changes_;
   if (loop_->RunsAtOnce() && !background) return Start(command, std::move(question));
   loop_->Do([link = shared_from_this(), command = command, question = std::move(question), background]() mutable {
     if (!background) return link->Start(command, std::move(question));
@@ -155,6 +159,7 @@ void SessionLink::Start(const v1::Command& command, Question&& question) {
 }
 
 void SessionLink::OnOutcome(uint64_t number, v1::CommandKind kind, const v1::Outcome& outcome) {
+  if (CountsAsChange(kind)) --changes_;
   Publish();
   if (outcome.code() == v1::OK && !Serves(kind)) features_ |= RowOf(kind).feature;
   const auto at = asked_.find(number);
@@ -190,17 +195,23 @@ void SessionLink::StartPostponed() {
         self->StartPostponed();
       });
     };
+    if (CountsAsChange(next->command.kind())) ++changes_;
     Start(next->command, {next->question.name, next->question.kind, next->question.stale, true, kNever, heard});
   }
 }
 
 void SessionLink::Tell(v1::Command command) {
+  ++changes_;
   loop_->Do([link = shared_from_this(), command = std::move(command)] {
     if (command.kind() == v1::CLOSE) {
       link->to_close_.push_back(command.handle());
       return link->StartCloses();
     }
-    if (link->parts_->client != nullptr) link->parts_->client->Start(command, [link](const v1::Outcome&) { link->Publish(); });
+    if (link->parts_->client == nullptr) return;
+    link->parts_->client->Start(command, [link](const v1::Outcome&) {
+      --link->changes_;
+      link->Publish();
+    });
   });
 }
 
@@ -218,6 +229,7 @@ void SessionLink::StartCloses() {
 void SessionLink::OnClosed() {
   Publish();
   if (state() == SessionState::kJeopardy) return After(10 * kCrowdedPause, [this] { OnClosed(); });
+  --changes_;
   --closing_;
   StartCloses();
 }
@@ -225,7 +237,7 @@ void SessionLink::OnClosed() {
 void SessionLink::Abandon() {
   if (loop_->inherited()) return;
   {
-    const std::lock_guard lock(mutex_);
+    const std::lock_guard lock(*mutex_);
     belief_ = {};
     abandoned_ = true;
   }

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <list>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -22,6 +21,7 @@
 #include "bramah/client.h"
 #include "bramah/internal/client/call_order.h"
 #include "bramah/internal/client/callbacks.h"
+#include "bramah/internal/client/lock_warnings.h"
 #include "bramah/internal/client/loop.h"
 #include "bramah/internal/client/outcome_view.h"
 #include "bramah/internal/client/unreached.h"
@@ -91,7 +91,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   const std::shared_ptr<Loop>& loop() const { return loop_; }
   const std::shared_ptr<const CallThreads>& threads() const { return threads_; }
   std::shared_ptr<Callbacks> MakeCallbacks() const { return std::make_shared<Callbacks>(threads_->program); }
-  void Run(std::function<void()> work) { loop_->Post(std::move(work)); }
+  void Run(std::function<void()> work) { loop_->PostBeforeReads(std::move(work)); }
 
   // ---- what happens (session_link_events.cc); only on the library's thread, but for Warn
   // Hears what happens to the node and the lock of a handle, and to the session: its end, another master, lost events. Null: no
@@ -134,6 +134,8 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   Duration CertainFor(uint64_t handle) const;
   // Only on the library's thread: whether some handle of the session has the lock at this path within the cell.
   bool Holds(std::string_view path) const;
+  // Calls `use` if the cache can answer on this thread [D-105]. The session's steps wait meanwhile; `use` must not call the link.
+  void PeekCache(const client::CacheQuery& read, absl::FunctionRef<void(const v1::Outcome&)> use) const;
 
  private:
   // What the session believes, copied on its thread whenever it changes.
@@ -141,7 +143,6 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
     net_real::SessionState state = net_real::SessionState::kNone;
     Time lease_end = 0;
     Duration lease_length = 0;
-    std::vector<uint64_t> held;
     uint32_t reason = 0;  // v1::SessionEnd
     std::string refusal;  // what a server had against this client last
     bool late = false;    // an answer was due and has not come
@@ -161,12 +162,6 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   struct Postponed {
     v1::Command command;
     Question question;
-  };
-  struct Warning {
-    uint64_t handle = 0;
-    Duration before = 0;
-    std::function<void()> tell;
-    bool or_evicted = false;
   };
 
   SessionLink(const std::shared_ptr<Loop>& loop, const LinkOptions& options);
@@ -198,6 +193,8 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   // Tells whoever is to be warned by now, and comes again when the next one is.
   void LookAtWarnings();
   void Publish();
+  // 0 unless the session is active. REQUIRES: `mutex_` is locked.
+  Duration LeaseLeft() const;
   // Passes what this session knows of its cell on to later ones.
   void UpdateRecord();
 
@@ -210,8 +207,10 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   CallOrder order_;
   std::atomic<Time> reads_by_path_from_ = INT64_MIN;
   std::atomic<uint64_t> features_ = 0;  // bits of v1::Feature that a successful command has needed
+  std::atomic<size_t> changes_ = 0;     // unanswered commands other than reads
 
-  mutable std::mutex mutex_;  // of this group
+  // Of this group. The client locks it for each step, so any thread may read the client's view while `belief_` is active.
+  const std::shared_ptr<std::mutex> mutex_ = std::make_shared<std::mutex>();
   Belief belief_;
   bool abandoned_ = false;
   std::string token_;
@@ -234,15 +233,16 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   std::map<uint64_t, std::function<void(const SessionStatus&)>> state_listeners_;
   uint64_t last_state_listener_ = 0;
   SessionState told_state_ = SessionState::kEnded;
-  std::vector<Warning> warnings_;
+  LockWarnings warnings_;
+  uint64_t last_alarm_ = 0;
   bool late_ = false;  // as published last
   v1::SessionEnd reason_ = v1::END_UNKNOWN;  // likewise
   // What belongs to the loop, and is made and destroyed on its thread.
   struct Parts {
     std::unique_ptr<Loop::Alarm> limit_alarm;
     std::unique_ptr<Loop::Alarm> warn_alarm;
-    std::list<std::unique_ptr<Loop::Alarm>> alarms;  // of After
-    std::unique_ptr<Loop::Client> client;            // null: abandoned
+    std::map<uint64_t, std::unique_ptr<Loop::Alarm>> alarms;  // of After
+    std::unique_ptr<Loop::Client> client;                     // null: abandoned
   };
   std::shared_ptr<Parts> parts_ = std::make_shared<Parts>();
 };

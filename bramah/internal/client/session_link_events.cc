@@ -25,6 +25,7 @@ void SessionLink::OnEvent(const CoreEvent& event) {
   if (event.kind == CoreEvent::kCacheHit) return;
   if (event.kind == CoreEvent::kSessionActive || event.kind == CoreEvent::kSessionSafe) UpdateRecord();
   Publish();
+  if (event.kind == CoreEvent::kLockDropped) warnings_.Dropped(event.handle.value());
   LookAtWarnings();
   TellState();
   const auto tell = [this, &event](uint64_t handle) {
@@ -76,32 +77,29 @@ void SessionLink::TellState() {
 
 void SessionLink::After(Duration wait, std::function<void()> work) {
   if (state() == SessionState::kEnded) return;
-  Loop::Alarm* const alarm = parts_->alarms.emplace_back(loop_->MakeAlarm()).get();
-  alarm->Set(loop_->Now() + wait, [weak = weak_from_this(), alarm, work = std::move(work)] {
+  const uint64_t number = ++last_alarm_;
+  Loop::Alarm& alarm = *(parts_->alarms[number] = loop_->MakeAlarm());
+  alarm.Set(loop_->Now() + wait, [weak = weak_from_this(), number, work = std::move(work)] {
     const std::shared_ptr<SessionLink> link = weak.lock();
-    const auto is_this = [alarm](const std::unique_ptr<Loop::Alarm>& each) { return each.get() == alarm; };
-    if (link != nullptr && link->parts_->alarms.remove_if(is_this) > 0) work();
+    if (link != nullptr && link->parts_->alarms.erase(number) > 0) work();
   });
 }
 
 void SessionLink::Warn(uint64_t handle, Duration before, std::function<void()> tell, bool or_evicted) {
-  Run([link = shared_from_this(), warning = Warning{handle, std::max<Duration>(before, 0), std::move(tell), or_evicted}] {
-    link->warnings_.push_back(warning);
+  Run([link = shared_from_this(), handle, before, tell = std::move(tell), or_evicted] {
+    link->warnings_.Add({handle, link->CertainFor(handle) == 0 ? kNever : std::max<Duration>(before, 0), tell, or_evicted});
     link->LookAtWarnings();
   });
 }
 
 void SessionLink::LookAtWarnings() {
-  std::vector<Warning> due;
-  Duration next = kNever;
-  std::erase_if(warnings_, [&](Warning& warning) {
-    const Duration left = warning.or_evicted && evicted() ? 0 : CertainFor(warning.handle) - warning.before;
-    if (left > 0) next = std::min(next, left);
-    if (left <= 0) due.push_back(std::move(warning));
-    return left <= 0;
-  });
-  if (next != kNever) parts_->warn_alarm->Set(loop_->Now() + next, IfAlive(&SessionLink::LookAtWarnings));
-  for (const Warning& warning : due) warning.tell();
+  std::unique_lock lock(*mutex_);
+  const Duration left = LeaseLeft();
+  lock.unlock();
+  const std::vector<LockWarnings::Warning> due = warnings_.TakeDue(left, evicted());
+  if (const std::optional<Duration> notice = warnings_.LongestNotice())
+    parts_->warn_alarm->Set(loop_->Now() + left - *notice, IfAlive(&SessionLink::LookAtWarnings));
+  for (const LockWarnings::Warning& warning : due) warning.tell();
 }
 
 }  // namespace bramah

@@ -12,7 +12,7 @@ namespace bramah {
 void SessionLink::Publish() {
   if (parts_->client == nullptr) return;
   const net_real::ClientView& view = parts_->client->view();
-  const std::lock_guard lock(mutex_);
+  const std::lock_guard lock(*mutex_);
   if (abandoned_) return;
   belief_.state = view.state;
   belief_.lease_end = view.lease_end;
@@ -24,9 +24,6 @@ void SessionLink::Publish() {
                       "next session, and otherwise correct the endpoints or restart this process";
   }
   belief_.late = view.keepalive_overdue;
-  belief_.held.clear();
-  if (view.held == nullptr) return;
-  for (const auto& held : *view.held) belief_.held.push_back(held.handle.value());
 }
 
 void SessionLink::UpdateRecord() {
@@ -36,7 +33,7 @@ void SessionLink::UpdateRecord() {
 
 SessionStatus SessionLink::status() const {
   if (loop_->inherited()) return {.why = std::string(InheritedByFork().message())};
-  const std::lock_guard lock(mutex_);
+  const std::lock_guard lock(*mutex_);
   const Duration left = belief_.lease_end - loop_->Now();
   const bool active = belief_.state == net_real::SessionState::kActive && left > 0;
   if (active) {
@@ -55,62 +52,68 @@ SessionStatus SessionLink::status() const {
 void SessionLink::Opened(const v1::Outcome& opened) {
   LearnCell();
   const std::string line = FormatToken({opened.session(), opened.nonce_high(), opened.nonce_low()});
-  const std::lock_guard lock(mutex_);
+  const std::lock_guard lock(*mutex_);
   token_ = line.substr(0, line.size() - 1);
   id_ = opened.session();
 }
 
 std::string SessionLink::token() const {
   if (loop_->inherited()) return "";
-  const std::lock_guard lock(mutex_);
+  const std::lock_guard lock(*mutex_);
   return token_;
 }
 
 uint64_t SessionLink::id() const {
   if (loop_->inherited()) return 0;
-  const std::lock_guard lock(mutex_);
+  const std::lock_guard lock(*mutex_);
   return id_;
 }
 
 uint64_t SessionLink::cell_id() const {
   if (loop_->inherited()) return 0;
-  const std::lock_guard lock(mutex_);
+  const std::lock_guard lock(*mutex_);
   return cell_id_;
 }
 
 void SessionLink::LearnCell() {
-  const std::lock_guard lock(mutex_);
+  const std::lock_guard lock(*mutex_);
   if (cell_.empty() && parts_->client != nullptr) cell_ = parts_->client->cell();
   if (cell_id_ == 0 && parts_->client != nullptr) cell_id_ = parts_->client->view().cell_id;
 }
 
 std::string SessionLink::cell() const {
-  const std::lock_guard lock(mutex_);
+  const std::lock_guard lock(*mutex_);
   return cell_;
 }
 
 absl::Status SessionLink::JudgeCell(std::string_view cell) const {
   if (loop_->inherited()) return InheritedByFork();
   if (cell == "local" && wanted_cell_id_.empty()) return absl::OkStatus();
-  const std::lock_guard lock(mutex_);
+  const std::lock_guard lock(*mutex_);
   if (cell == "local" || cell_.empty() || cell == cell_) return JudgeCellId(cell_id_, wanted_cell_id_);
   return StatusWith(absl::StatusCode::kInvalidArgument, "wrong_cell",
                     absl::StrCat("the session belongs to cell '", cell_, "', not '", std::string(cell), "'"),
                     absl::StrCat("write /ls/", cell_, "/... or pass that cell's endpoints"));
 }
 
-Duration SessionLink::CertainFor(uint64_t handle) const {
-  if (loop_->inherited()) return 0;
-  const std::lock_guard lock(mutex_);
-  const bool held = std::find(belief_.held.begin(), belief_.held.end(), handle) != belief_.held.end();
-  if (!held || belief_.state != net_real::SessionState::kActive) return 0;
-  return std::max<Duration>(belief_.lease_end - loop_->Now(), 0);
+Duration SessionLink::LeaseLeft() const {
+  return belief_.state == net_real::SessionState::kActive ? std::max<Duration>(belief_.lease_end - loop_->Now(), 0) : 0;
 }
 
-bool SessionLink::Holds(std::string_view path) const {
-  const auto* const held = parts_->client == nullptr ? nullptr : parts_->client->view().held;
-  const auto is_there = [path](const client::HeldLock& lock) { return lock.path == path; };
-  return held != nullptr && std::any_of(held->begin(), held->end(), is_there);
+Duration SessionLink::CertainFor(uint64_t handle) const {
+  if (loop_->inherited()) return 0;
+  const std::lock_guard lock(*mutex_);
+  const Duration left = LeaseLeft();
+  return left > 0 && parts_->client->view().Holds(HandleId(handle)) ? left : 0;
+}
+
+bool SessionLink::Holds(std::string_view path) const { return parts_->client != nullptr && parts_->client->view().Holds(path); }
+
+void SessionLink::PeekCache(const client::CacheQuery& read, absl::FunctionRef<void(const v1::Outcome&)> use) const {
+  if (loop_->inherited() || loop_->delays_reads() || !order_.idle()) return;
+  const std::lock_guard lock(*mutex_);
+  if (belief_.state != net_real::SessionState::kActive) return;
+  if (const v1::Outcome* const cached = parts_->client->view().PeekCache(loop_->Now(), read, changes_)) use(*cached);
 }
 
 }  // namespace bramah

@@ -55,6 +55,30 @@ TEST_F(LibraryThreadsTest, AnotherThreadCancelsABlockedWait) {
   EXPECT_EQ(waiter.ListLocks("/ls/local").value().at(0).waiter_count, 0U);
 }
 
+TEST_F(LibraryThreadsTest, CachedReadsOnManyThreadsNeverMissACompletedWrite) {
+  Session writer = Open();
+  Session reader = Session::Open({.endpoints = endpoints_, .cache = true}).value();
+  Handle file = Handle::Open(reader, "/ls/local/f", {.create = Create::kMust}).value();
+  const Lock lock = reader.Acquire("/ls/local/l").value();
+  std::atomic<uint64_t> written = 0;
+  const auto read_until_the_end = [&](bool by_path) {
+    while (true) {
+      const uint64_t least = written;
+      const absl::StatusOr<File> read = by_path ? reader.Read("/ls/local/f") : file.Read();
+      if (!read.ok()) return;
+      EXPECT_GE(read->generation, least);
+      EXPECT_LE(lock.certain_for(), absl::Minutes(1));
+    }
+  };
+  const std::jthread by_path(read_until_the_end, true);
+  const std::jthread by_handle(read_until_the_end, false);
+  for (int round = 0; round < 20; ++round) {
+    written = (round % 2 == 0 ? writer : reader).Write("/ls/local/f", "x").value();
+    for (int read = 0; read < 100; ++read) EXPECT_EQ(file.Read().value().generation, written);
+  }
+  reader.Abandon();
+}
+
 TEST_F(LibraryThreadsTest, CallbacksOnAnExecutorMayBlockAndRunOneAtATime) {
   Session session = Session::Open(OnPool()).value();
   std::promise<void> done;

@@ -10,6 +10,7 @@
 #include "bramah/cells.h"
 #include "bramah/explanation.h"
 #include "bramah/handle.h"
+#include "bramah/internal/client/calls/peek.h"
 #include "bramah/recipes.h"
 #include "bramah/tree_cache.h"
 
@@ -211,6 +212,37 @@ void RemoveThroughHandles(Burst& burst, Session& session, const std::string& top
   });
 }
 
+// As the blocking Read of a session or a handle.
+template <class Reader, class... Path>
+Pending<File> ReadAsIfBlocking(Reader& reader, const Path&... path) {
+  const std::optional<absl::StatusOr<File>> peeked = PeekFile(reader, path...);
+  if (!peeked.has_value()) return reader.ReadAsync(path...);
+  const Pending<File>::Promise promise;
+  promise.Set(*peeked);
+  return Pending<File>(promise);
+}
+
+// Every fourth step begins a write. The reads in between fill the cache, get its lease, and hit it.
+void ReadOwnWrites(Burst& burst, Session& session, const std::shared_ptr<Handle>& file, const std::string& path, int step) {
+  const int round = step / 4;
+  if (round == 4) return;
+  const std::string contents = absl::StrCat(round);
+  if (step % 4 == 0) burst.Succeeds("Write", round == 3 ? session.WriteAsync(path, contents) : file->WriteAsync(contents));
+  burst.Gives("a blocking Read", step <= 4 ? ReadAsIfBlocking(*file) : ReadAsIfBlocking(session, path),
+              [=, &burst, &session](const File& read) {
+                ReadOwnWrites(burst, session, file, path, step + 1);
+                return read.contents == contents;
+              });
+}
+
+void UseCache(Burst& burst, Session& session, const std::string& top) {
+  const OpenOptions create{.create = Create::kMust, .parents = true};
+  burst.Gives("Open", Handle::OpenAsync(session, top + "/f", create), [=, &burst, &session](Handle& file) {
+    ReadOwnWrites(burst, session, burst.Keep(file), top + "/f", 0);
+    return true;
+  });
+}
+
 class Caller : public Program {
  public:
   using Program::Program;
@@ -228,8 +260,8 @@ class Caller : public Program {
         RemoveTreeAsync(*session, top).Then([this](const auto&) { busy_ = false; });
       });
     });
-    constexpr std::array kBursts = {PipelineWrites, PipelineRecipes,  UseHandles,          GiveUpWaits,
-                                    UseSequencer,   UseSubscriptions, RemoveThroughHandles};
+    constexpr std::array kBursts = {PipelineWrites, PipelineRecipes,  UseHandles,           GiveUpWaits,
+                                    UseSequencer,   UseSubscriptions, RemoveThroughHandles, UseCache};
     kBursts.at(what % kBursts.size())(*burst_, *session_, top);
     burst_->Close();
   }

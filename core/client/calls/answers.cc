@@ -16,10 +16,11 @@ void Calls::OnOutcome(const Context& context, uint64_t id, const v1::Outcome& ou
   SettleReads(at->second);
   if (outcome.code() == v1::QUEUED) {
     if (!acquire || command.try_only()) return;
-    at->second.confirmed = true;
-    if (at->second.stage == Stage::kQueued) return;
+    const bool repeated = at->second.stage == Stage::kQueued;
+    calls_.SetStage(at->second, Stage::kQueued, /*confirmed=*/true);
+    if (repeated) return;
+    EndChange(id);
     // The wait is replicated: the call no longer keeps the cell from forgetting later answers.
-    at->second.stage = Stage::kQueued;
     seqs_.Answered(command.seq());
     const HandleId handle(command.handle());
     if (Handle* const target = handles_.Find(handle)) target->issued = 0;
@@ -56,13 +57,11 @@ void Calls::CompleteTooLarge(const Context& context, PendingMap::iterator at) {
 }
 
 Calls::PendingMap::iterator Calls::AskAnother(PendingMap::iterator at) {
-  const uint64_t before = at->first;
-  auto node = calls_.extract(at);
-  node.key() = ++last_id_;
-  node.mapped().broken_streams = 0;
-  Handle* const handle = handles_.Find(HandleId(node.mapped().command.handle()));
-  if (handle != nullptr && handle->issued == before) handle->issued = last_id_;
-  return calls_.insert(std::move(node)).position;
+  at->second.broken_streams = 0;
+  ++last_id_;
+  Handle* const handle = handles_.Find(HandleId(at->second.command.handle()));
+  if (handle != nullptr && handle->issued == at->first) handle->issued = last_id_;
+  return calls_.Renumber(at, last_id_);
 }
 
 void Calls::OnItem(const Context& context, const v1::SessionItem& item) {
@@ -91,7 +90,7 @@ void Calls::Complete(const Context& context, PendingMap::iterator at, const v1::
   const Position instance = pending.instance;
   if (leave && outcome.code() == v1::LIMIT_REACHED) return;  // sent again by Retry
   const HandleId id(pending.command.handle());
-  Settle(pending, outcome);
+  Settle(context, pending, outcome);
   Answer(context, pending, leave ? v1::OK : outcome.code(), leave ? nullptr : &outcome);
   if (Handle* const handle = handles_.Find(id); handle != nullptr && handle->issued == at->first) handle->issued = 0;
   if (pending.command.kind() == v1::BATCH) {
@@ -102,8 +101,9 @@ void Calls::Complete(const Context& context, PendingMap::iterator at, const v1::
   if (pending.look) SettleDoubt(context, id, outcome);
   SettleWatch(context, pending, outcome);
   const uint64_t call = at->first;
+  const std::vector<HandleId> delayed = std::move(pending.delayed);
   Erase(at);
-  if (leave) LookAfterGivenUp(context, call);
+  if (leave) LookAfterGivenUp(context, call, delayed);
   if (remove) SettleGrants(context, instance);
   GoOn(context, id);
 }
@@ -130,40 +130,33 @@ void Calls::SettleWatch(const Context& context, const Pending& pending, const v1
 }
 
 bool Calls::ChangesNode(uint64_t id) const {
-  const auto at = calls_.find(id);
-  if (at == calls_.end()) return false;
+  const auto at = calls_.all().find(id);
+  if (at == calls_.all().end()) return false;
   const v1::CommandKind kind = at->second.command.kind();
   return Has(kind, Trait::kWritesNode) || kind == v1::DELETE || kind == v1::BATCH;
 }
 
 bool Calls::IsLook(uint64_t id) const {
-  const auto at = calls_.find(id);
-  return at != calls_.end() && at->second.look;
+  const auto at = calls_.all().find(id);
+  return at != calls_.all().end() && at->second.look;
 }
 
 void Calls::LookAtAll(const Context& context) {
   GiveBackKeptLocks(context);
   for (const HandleId handle : watches_.Suspect()) Look(context, handle);
-  for (const auto& [id, handle] : handles_) {
-    if (handle->doubted) Look(context, id);
-  }
+  for (const HandleId handle : handles_.doubted()) Look(context, handle);
 }
 
 // Beside the handle's queue: it is a read, and nobody waits for it. One question at a time is enough, but it must be asked after
 // whatever made it necessary.
 void Calls::Look(const Context& context, HandleId handle) {
-  for (auto at = calls_.begin(); at != calls_.end();) {
-    at = at->second.look && at->second.command.handle() == handle.value() ? Erase(at) : std::next(at);
-  }
-  const uint64_t id = ++last_id_;
-  Pending& look = calls_[id];
-  look.told = true;
-  look.look = true;
-  look.stage = Stage::kIssued;
-  look.command.set_kind(v1::GET_STAT);
-  look.command.set_handle(handle.value());
-  if (const Handle* const target = handles_.Find(handle)) look.instance = target->instance;
-  Transmit(context, id, look);
+  if (const uint64_t earlier = calls_.FindOn(handle, [](const Pending& pending) { return pending.look; }))
+    Erase(calls_.find(earlier));
+  const auto look = AddOwn(v1::GET_STAT, handle);
+  look->second.look = true;
+  calls_.SetStage(look->second, Stage::kIssued);
+  if (const Handle* const target = handles_.Find(handle)) calls_.SetInstance(look, target->instance);
+  Transmit(context, look->first, look->second);
 }
 
 // A call of the handle no longer stands in the way of others.
@@ -173,18 +166,17 @@ void Calls::GoOn(const Context& context, HandleId id) {
 }
 
 // What the answer means for the handle.
-void Calls::Settle(const Pending& pending, const v1::Outcome& outcome) {
+void Calls::Settle(const Context& context, const Pending& pending, const v1::Outcome& outcome) {
   const HandleId id(pending.command.handle());
   Handle* const handle = handles_.Find(id);
   if (handle == nullptr) return;
   const bool ok = outcome.code() == v1::OK;
   switch (pending.command.kind()) {
     case v1::OPEN:
-      handle->open = ok;
-      owns_ = owns_ || (ok && outcome.created() && outcome.owner() != 0);
-      handle->instance = Position(outcome.instance());
+      if (!ok) return handles_.Erase(id);
+      handles_.Opened(id, Position(outcome.instance()), HoldId(context.session, AtMaster(id)));
+      owns_ = owns_ || (outcome.created() && outcome.owner() != 0);
       handle->check_digits = outcome.check_digits();
-      if (!ok) handles_.Erase(id);
       break;
     case v1::DELETE:
       if (ok) Removed(*handle);

@@ -24,10 +24,6 @@ bool IsNamed(const v1::Command& part) {
   return part.kind() == v1::CREATE || Has(part.kind(), Trait::kAtPath) || (part.kind() == v1::GUARD && !part.path().empty());
 }
 
-bool AnyUses(const Parts& parts, HandleId handle) {
-  return std::any_of(parts.begin(), parts.end(), [&](const v1::Command& part) { return part.handle() == handle.value(); });
-}
-
 size_t ContentsIn(const Parts& parts) {
   size_t bytes = 0;
   for (const v1::Command& part : parts) bytes += part.contents().size();
@@ -35,11 +31,6 @@ size_t ContentsIn(const Parts& parts) {
 }
 
 }  // namespace
-
-bool Uses(const v1::Command& command, HandleId handle) {
-  if (command.kind() != v1::BATCH) return command.handle() == handle.value();
-  return AnyUses(command.guards(), handle) || AnyUses(command.parts(), handle) || AnyUses(command.otherwise(), handle);
-}
 
 v1::Code Calls::JudgeBatch(const v1::Command& batch) const {
   if (batch.kind() != v1::BATCH) return v1::OK;
@@ -91,9 +82,7 @@ bool Calls::TryBatch(const Context& context, PendingMap::iterator at) {
     const HandleId named(part.handle());
     Handle* const handle = handles_.Find(named);
     handles.push_back(handle);
-    free = free && handle != nullptr && handle->issued == 0 && std::none_of(calls_.begin(), at, [&](const auto& before) {
-             return before.second.stage == Stage::kBlocked && Uses(before.second.command, named);
-           });
+    free = handle != nullptr && handle->issued == 0 && FirstBlocked(named) == id;
   });
   if (!free || !Issue(context, at)) return false;
   for (Handle* const handle : handles) handle->issued = id;
@@ -101,17 +90,16 @@ bool Calls::TryBatch(const Context& context, PendingMap::iterator at) {
 }
 
 // The Batch may have been made before the Close that gave it up, and nobody is told of what it does itself.
-void Calls::LookAfterGivenUp(const Context& context, uint64_t leave) {
-  const std::vector<HandleId> freed = handles_.PassIssued(leave, 0);
+void Calls::LookAfterGivenUp(const Context& context, uint64_t leave, const std::vector<HandleId>& delayed) {
+  const std::vector<HandleId> freed = handles_.PassIssued(delayed, leave, 0);
   for (const HandleId id : freed) {
-    const auto is_watched = [id](const Watch& watch) { return watch.handle == id; };
-    if (std::any_of(watches_.open().begin(), watches_.open().end(), is_watched)) Look(context, id);
+    if (watches_.Find(id) != nullptr) Look(context, id);
   }
   if (!freed.empty()) Resume(context);
 }
 
 void Calls::SettleBatch(const Context& context, uint64_t id, const Pending& pending, const v1::Outcome& outcome) {
-  const std::vector<HandleId> freed = handles_.PassIssued(id, 0);
+  const std::vector<HandleId> freed = handles_.PassIssued(HandlesOfParts(pending.command), id, 0);
   if (outcome.code() == v1::OK) SettleParts(context, pending, outcome);
   for (const HandleId handle : freed) {
     Handle* const target = handles_.Find(handle);

@@ -4,6 +4,9 @@
 #ifndef BRAMAH_CORE_CLIENT_CALLS_BELIEFS_H_
 #define BRAMAH_CORE_CLIENT_CALLS_BELIEFS_H_
 
+#include <set>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/api/effects.h"
@@ -14,6 +17,8 @@ namespace bramah::client {
 class Beliefs {
  public:
   const std::vector<HeldLock>& held() const { return held_; }
+  bool Holds(HandleId handle) const;
+  bool Holds(std::string_view path) const { return paths_.contains(path); }
   // Replaces what was believed about the same handle; nothing happens if that is the same hold.
   void Start(SessionId session, HeldLock lock, Effects& out);
   // Does nothing if nothing is believed about the handle.
@@ -21,7 +26,11 @@ class Beliefs {
   void EndAll(SessionId session, Effects& out);
 
  private:
+  // The index of the first lock that is not before `handle`.
+  ptrdiff_t PlaceOf(HandleId handle) const;
+
   std::vector<HeldLock> held_;
+  std::multiset<std::string, std::less<>> paths_;  // of `held_`
 };
 
 }  // namespace bramah::client

@@ -10,36 +10,36 @@
 namespace bramah::client {
 namespace {
 
-uint32_t QuestionOf(const v1::Command& command, uint32_t reader = 0) {
-  return (reader << 8) + static_cast<uint32_t>(command.kind()) * 2 + (command.with_stat() ? 1 : 0);
+uint32_t QuestionOf(const CacheQuery& query, uint32_t reader = 0) {
+  return (reader << 8) + static_cast<uint32_t>(query.kind) * 2 + (query.with_stat ? 1 : 0);
 }
 
 }  // namespace
 
-const v1::Outcome* Cache::Find(uint64_t id, const v1::Command& question) const {
+const v1::Outcome* Cache::Find(uint64_t id, const CacheQuery& question) const {
   const auto at = answers_.find({id, QuestionOf(question)});
   return at == answers_.end() ? nullptr : &at->second.outcome;
 }
 
 bool Cache::Absent(const std::string& path, const v1::Command& open) const {
-  const auto at = answers_.find({AbsenceId(path), QuestionOf(open)});
+  const auto at = answers_.find({AbsenceId(path), QuestionOf(QueryOf(open))});
   return at != answers_.end() && at->second.path == path && at->second.outcome.code() == v1::NOT_FOUND;
 }
 
-const v1::Outcome* Cache::FindByPath(const v1::Command& question, uint32_t reader) const {
+const v1::Outcome* Cache::FindByPath(const CacheQuery& question, uint32_t reader) const {
   if (answers_.empty()) return nullptr;
-  const auto at = answers_.find({AbsenceId(question.path()), QuestionOf(question, reader)});
-  return at != answers_.end() && at->second.path == question.path() ? &at->second.outcome : nullptr;
+  const auto at = answers_.find({AbsenceId(question.path), QuestionOf(question, reader)});
+  return at != answers_.end() && at->second.path == question.path ? &at->second.outcome : nullptr;
 }
 
 uint64_t Cache::Since(uint64_t id, const v1::Command& question) const {
-  const auto at = answers_.find({id, QuestionOf(question)});
+  const auto at = answers_.find({id, QuestionOf(QueryOf(question))});
   return at == answers_.end() ? 0 : at->second.order;
 }
 
 void Cache::Keep(const Touch& depends_on, const v1::Command& question, const v1::Outcome& outcome, uint32_t reader) {
   const bool found_by_path = IsReadByPath(question.kind()) && outcome.code() == v1::OK;
-  const Key key{found_by_path ? AbsenceId(question.path()) : depends_on.id, QuestionOf(question, reader)};
+  const Key key{found_by_path ? AbsenceId(question.path()) : depends_on.id, QuestionOf(QueryOf(question), reader)};
   if (const auto before = answers_.find(key); before != answers_.end()) Erase(before);
   Answer& answer = answers_[key];
   ++version_;

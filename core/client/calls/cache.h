@@ -15,12 +15,18 @@
 #include "absl/container/btree_map.h"
 #include "absl/container/btree_set.h"
 #include "core/api/cache.h"
+#include "core/client/client.h"
 
 namespace bramah::client {
 
 // What a cache may hold; the oldest answers go first.
 inline constexpr size_t kCachedAnswersMax = 4'096;
 inline constexpr size_t kCachedBytesMax = 16 << 20;
+
+// Refers to the path in `command`.
+inline CacheQuery QueryOf(const v1::Command& command) {
+  return {command.kind(), HandleId(command.handle()), command.path(), command.with_stat()};
+}
 
 class Cache {
  public:
@@ -43,12 +49,12 @@ class Cache {
   using Answers = absl::btree_map<Key, Answer>;
 
   // What was answered to such a question about `id`; null if that is not known.
-  const v1::Outcome* Find(uint64_t id, const v1::Command& question) const;
+  const v1::Outcome* Find(uint64_t id, const CacheQuery& question) const;
   // Whether it is known that there is no such node. Ids of names may be equal, so the name counts.
   bool Absent(const std::string& path, const v1::Command& open) const;
   // What was answered to such a read by path, NOT_FOUND included; null if that is not known.
   // `reader`, below 2^24: a cache of several principals keeps the answers of each apart by such a number.
-  const v1::Outcome* FindByPath(const v1::Command& question, uint32_t reader = 0) const;
+  const v1::Outcome* FindByPath(const CacheQuery& question, uint32_t reader = 0) const;
   // Since when such a question has been answered by Find without a gap: a number of its own for each such time. 0: it is not.
   uint64_t Since(uint64_t id, const v1::Command& question) const;
   void Keep(const Touch& depends_on, const v1::Command& question, const v1::Outcome& outcome, uint32_t reader = 0);

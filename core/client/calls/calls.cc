@@ -14,9 +14,6 @@
 namespace bramah::client {
 namespace {
 
-// The memory of a call with more contents is not kept for the next one.
-constexpr size_t kSpareBytesMax = 1 << 10;
-
 // Calls that give something up wait neither for the end of a jeopardy nor for room in the window.
 bool IsIssuedAtOnce(v1::CommandKind kind) { return Has(kind, Trait::kLeaves) || kind == v1::END_SESSION; }
 
@@ -93,24 +90,31 @@ void Calls::Accept(const Context& context, const bramah::Call& made) {
     return;
   }
   if (whole && OpenKeptHandle(context, call, asked)) return;
-  Pending& pending = spare_calls_.Append(calls_, ++last_id_);
-  static_cast<CallState&>(pending) = {};
+  const auto at = calls_.Add(++last_id_, [&](Pending& pending) {
+    pending.call = call;
+    pending.command = asked;
+    Prepare(pending.command);
+  });
   if (RoadOf(asked.kind()) == Road::kEntry) last_change_ = last_id_;
   ++pending_;
-  pending.call = call;
-  pending.command = asked;
-  if (asked.kind() == v1::BATCH) PrepareBatch(pending.command);
-  ClearLibraryFields(pending.command);
-  if (asked.kind() == v1::OPEN) {
-    PrepareOpen(pending.command);
-  } else if (handle != nullptr && Has(asked.kind(), Trait::kGuarded)) {
-    pending.command.set_sequencer(handle->sequencer);
-  } else if (Has(asked.kind(), Trait::kAtPath)) {
-    pending.command.clear_handle();
-    pending.command.clear_sequencer();  // which only handles have
-  }
-  Advance(context, HandleId(pending.command.handle()));
+  const HandleId id(at->second.command.handle());
+  Advance(context, id);
+  if (!id) TryUnbound(context, at);
   if (asked.kind() == v1::OPEN) CloseUselessHandles(context, asked.path());
+}
+
+void Calls::Prepare(v1::Command& command) {
+  if (command.kind() == v1::BATCH) PrepareBatch(command);
+  ClearLibraryFields(command);
+  const Handle* const handle = handles_.Find(HandleId(command.handle()));
+  if (command.kind() == v1::OPEN) {
+    PrepareOpen(command);
+  } else if (handle != nullptr && Has(command.kind(), Trait::kGuarded)) {
+    command.set_sequencer(handle->sequencer);
+  } else if (Has(command.kind(), Trait::kAtPath)) {
+    command.clear_handle();
+    command.clear_sequencer();  // which only handles have
+  }
 }
 
 // By the name that its directory had when that was opened: a directory keeps its name.
@@ -172,10 +176,8 @@ v1::Code Calls::Judge(const Context& context, const v1::Command& asked, bool may
   if (waits && !may_wait && context.state == SessionState::kJeopardy) return v1::JEOPARDY;
   if (!waits || pending_ < kCallsMax) return v1::OK;
   // A lock that cannot be given back would be held for ever.
-  const auto same = [&](const auto& entry) {
-    return entry.second.command.kind() == v1::RELEASE && entry.second.command.handle() == asked.handle();
-  };
-  const bool first = asked.kind() == v1::RELEASE && std::none_of(calls_.begin(), calls_.end(), same);
+  const auto releases = [](const Pending& pending) { return pending.command.kind() == v1::RELEASE; };
+  const bool first = asked.kind() == v1::RELEASE && calls_.FindOn(id, releases) == 0;
   return first ? v1::OK : v1::LIMIT_REACHED;
 }
 
@@ -199,52 +201,44 @@ void Calls::AcceptLeave(const Context& context, CallId call, const v1::Command& 
   const Position instance = handle->instance;
   leave.left = handle->path;
   const uint64_t leave_id = last_change_ = ++last_id_;
-  const bool batches = GiveUp(context, id, close ? v1::CANCELLED : v1::POISONED, leave_id, leave.command);
+  const bool batches = GiveUp(context, id, close ? v1::CANCELLED : v1::POISONED, leave_id, leave);
   beliefs_.End(context.session, id, context.out);
   watches_.Remove(id);
   if (close) {
     handles_.Erase(id);
   } else {
     handle->poisoned = true;
-    handle->doubted = false;
+    handles_.EndDoubt(id);
   }
-  handles_.NoteDoubts();
   ++pending_;
-  const auto at = calls_.emplace(leave_id, std::move(leave)).first;
+  const auto at = calls_.Add(leave_id, [&leave](Pending& added) { added = std::move(leave); });
   Issue(context, at);
   if (context.state == SessionState::kJeopardy) Answer(context, at->second, v1::OK);
   if (batches) Resume(context);  // what waited behind one that was not issued yet
   SettleGrants(context, instance);  // it may have given up a Delete that others waited for
 }
 
-bool Calls::GiveUp(const Context& context, HandleId handle, v1::Code code, uint64_t id, v1::Command& leave) {
+bool Calls::GiveUp(const Context& context, HandleId handle, v1::Code code, uint64_t id, Pending& leave) {
   bool batches = false;
-  for (auto at = calls_.begin(); at != calls_.end();) {
+  calls_.ForEachOn(handle, [&](PendingMap::iterator at) {
     Pending& pending = at->second;
-    if (!Uses(pending.command, handle)) {
-      ++at;
-      continue;
-    }
-    if (pending.command.kind() == v1::BATCH) {
-      handles_.PassIssued(at->first, id);
-      batches = true;
-    }
-    if (pending.command.seq() != 0) leave.add_gives_up(pending.command.seq());
+    batches = batches || pending.command.kind() == v1::BATCH;
+    for (const HandleId other : handles_.PassIssued(HandlesOfParts(pending.command), at->first, id))
+      leave.delayed.push_back(other);
+    if (pending.command.seq() != 0) leave.command.add_gives_up(pending.command.seq());
     if (pending.command.kind() == v1::DELETE && pending.stage == Stage::kIssued) handles_.RevokeAll(pending.instance);
     Answer(context, pending, code);
-    at = Erase(at);
-  }
+    Erase(at);
+  });
   return batches;
 }
 
 void Calls::EndIdle(const Context& context) {
   BRAMAH_CHECK(idle() && !ending());
-  end_id_ = ++last_id_;
-  Pending& end = calls_[end_id_];
-  end.told = true;
-  end.command.set_kind(v1::END_SESSION);
-  end.command.set_reason(v1::END_IDLE);
-  Issue(context, calls_.find(end_id_));
+  const auto end = AddOwn(v1::END_SESSION, HandleId());
+  end_id_ = end->first;
+  end->second.command.set_reason(v1::END_IDLE);
+  Issue(context, end);
 }
 
 // A Poison that the master may not have heard of makes the whole session lost: a clean end would free the lock at once.
@@ -253,13 +247,13 @@ void Calls::AcceptEnd(const Context& context, CallId call) {
   const bool poisoned = std::any_of(calls_.begin(), calls_.end(),
                                     [](const auto& entry) { return entry.second.command.kind() == v1::POISON; });
   GiveUpAll(context, v1::CANCELLED);
-  end_id_ = ++last_id_;
-  Pending& end = calls_[end_id_];
+  const auto end = AddOwn(v1::END_SESSION, HandleId());
+  end_id_ = end->first;
   ++pending_;
-  end.call = call;
-  end.command.set_kind(v1::END_SESSION);
-  end.command.set_reason(poisoned ? v1::END_ABANDONED : v1::END_CLOSED);
-  Issue(context, calls_.find(end_id_));
+  end->second.told = false;
+  end->second.call = call;
+  end->second.command.set_reason(poisoned ? v1::END_ABANDONED : v1::END_CLOSED);
+  Issue(context, end);
 }
 
 // Answers the application unless it was told before.
@@ -275,82 +269,100 @@ void Calls::Answer(const Context& context, Pending& pending, v1::Code code, cons
   answer.set_handle(pending.command.handle());
 }
 
-Calls::PendingMap::iterator Calls::Erase(PendingMap::iterator at) {
+Calls::PendingMap::iterator Calls::AddOwn(v1::CommandKind kind, HandleId handle) {
+  return calls_.Add(++last_id_, [&](Pending& pending) {
+    pending.told = true;
+    pending.command.Clear();
+    pending.command.set_kind(kind);
+    pending.command.set_handle(handle.value());
+  });
+}
+
+void Calls::Erase(PendingMap::iterator at) {
   seqs_.Answered(at->second.command.seq());
-  const v1::Command& command = at->second.command;
-  const bool small =
-      command.kind() != v1::BATCH && command.contents().size() <= kSpareBytesMax && !at->second.listing.has_value();
-  return small ? spare_calls_.Erase(calls_, at) : calls_.erase(at);
+  EndChange(at->first);
+  calls_.Erase(at);
 }
 
 // ------------------------------------------------------------------------------------------------------------------ issuing
 
-// No call is ever blocked again, so what was passed once need not be looked at any more.
-Calls::PendingMap::iterator Calls::FirstBlocked() {
-  auto at = calls_.upper_bound(issued_to_);
-  for (; at != calls_.end() && at->second.stage != Stage::kBlocked; ++at) issued_to_ = at->first;
-  return at;
+uint64_t Calls::FirstBlocked(HandleId handle) const {
+  return calls_.FindOn(handle, [](const Pending& pending) { return pending.stage == Stage::kBlocked; });
 }
 
 void Calls::Advance(const Context& context, HandleId id) {
   if (context.state != SessionState::kActive) return;
   if (!id) return AdvanceUnbound(context);
   Handle* const handle = handles_.Find(id);
-  if (handle == nullptr) return;
-  for (auto at = FirstBlocked(); at != calls_.end() && handle->issued == 0;) {
+  while (handle != nullptr && handle->issued == 0 && calls_.count(Stage::kBlocked) > 0) {
     if (seqs_.full()) {
       starved_ = true;
       return;
     }
-    if (at->second.stage != Stage::kBlocked || !Uses(at->second.command, id)) {
-      ++at;
-      continue;
-    }
-    const uint64_t call = at->first;
+    const uint64_t call = FirstBlocked(id);
+    if (call == 0) return;
+    const auto at = calls_.find(call);
     if (at->second.command.kind() == v1::BATCH) {
       if (!TryBatch(context, at)) return;
     } else if (Issue(context, at)) {
       handle->issued = call;
     }
-    at = calls_.upper_bound(call);
+  }
+}
+
+void Calls::AdvanceUnbound(const Context& context) {
+  reads_wait_ = read_order_.any_waits();
+  if (unbound_.empty()) return;
+  for (const uint64_t id : std::exchange(unbound_, {})) {
+    const auto at = calls_.find(id);  // a Batch may have been issued or given up through one of its handles
+    if (at != calls_.end() && at->second.stage == Stage::kBlocked) TryUnbound(context, at);
   }
 }
 
 // Batches wait for calls on their handles, reads by path for changes, and the others for nothing but the session.
-void Calls::AdvanceUnbound(const Context& context) {
-  reads_wait_ = false;
-  for (auto next = FirstBlocked(); next != calls_.end();) {
-    const auto at = next++;  // an answer from the cache erases it
-    if (at->second.stage != Stage::kBlocked || at->second.command.handle() != 0) continue;
-    if (RoadOf(at->second.command.kind()) == Road::kEntry && seqs_.full()) {
-      starved_ = true;
-    } else if (at->second.command.kind() == v1::BATCH) {
-      TryBatch(context, at);
-    } else if (FollowsChange(at)) {
-      reads_wait_ = true;
-      context.out.probes().Reach(ProbeId::kReadWaitedForChange);
-    } else {
-      Issue(context, at);
-    }
+void Calls::TryUnbound(const Context& context, PendingMap::iterator at) {
+  const uint64_t id = at->first;
+  const v1::CommandKind kind = at->second.command.kind();
+  if (context.state != SessionState::kActive) {
+    unbound_.insert(id);
+  } else if (RoadOf(kind) == Road::kEntry && seqs_.full()) {
+    starved_ = true;
+    unbound_.insert(id);
+  } else if (kind == v1::BATCH) {
+    if (!TryBatch(context, at)) unbound_.insert(id);
+  } else if (WaitsForChange(at)) {
+    reads_wait_ = true;
+    context.out.probes().Reach(ProbeId::kReadWaitedForChange);
+  } else {
+    Issue(context, at);
   }
 }
 
-// A program that drops a lock or begins a write, and then reads, expects to see that [D-84].
-bool Calls::FollowsChange(PendingMap::const_iterator read) const {
+// A program that drops a lock or begins a write, and then reads, expects to see that [D-84]. Changes are indexed only here, so
+// that a client that does not read pays nothing.
+bool Calls::WaitsForChange(PendingMap::const_iterator read) {
   const v1::Command& question = read->second.command;
   if (!IsReadByPath(question.kind()) && question.kind() != v1::GET_LOCKS) return false;
-  for (auto at = calls_.begin(); at != read && at->first <= last_change_; ++at) {
-    const Pending& earlier = at->second;
-    const bool open = earlier.stage == Stage::kBlocked || earlier.stage == Stage::kIssued;
-    if (!open || RoadOf(earlier.command.kind()) != Road::kEntry) continue;
-    if (earlier.command.kind() == v1::BATCH) return true;
-    const Handle* const handle = handles_.Find(HandleId(earlier.command.handle()));
-    const std::string& unbound = earlier.left.empty() ? earlier.command.path() : earlier.left;
+  for (auto at = calls_.upper_bound(ordered_to_); at != calls_.end() && at->first <= last_change_; ++at) {
+    const Pending& change = at->second;
+    const bool open = change.stage == Stage::kBlocked || change.stage == Stage::kIssued;
+    if (!open || RoadOf(change.command.kind()) != Road::kEntry) continue;
+    const Handle* const handle = handles_.Find(HandleId(change.command.handle()));
+    const std::string& unbound = change.left.empty() ? change.command.path() : change.left;
     const std::string& path = handle != nullptr ? handle->path : unbound;
-    const bool related = path == question.path() || IsBelow(path, question.path()) || IsBelow(question.path(), path);
-    if (related && IsCellPath(path)) return true;
+    if (change.command.kind() == v1::BATCH) {
+      read_order_.AddChange(at->first, "/");
+    } else if (IsCellPath(path)) {
+      read_order_.AddChange(at->first, path);
+    }
   }
-  return false;
+  ordered_to_ = last_change_;
+  return read_order_.Waits(read->first, question.path());
+}
+
+void Calls::EndChange(uint64_t id) {
+  if (id > ordered_to_) return;
+  for (const uint64_t read : read_order_.EndChange(id)) unbound_.insert(read);
 }
 
 bool Calls::Issue(const Context& context, PendingMap::iterator at) {
@@ -380,8 +392,8 @@ bool Calls::Issue(const Context& context, PendingMap::iterator at) {
   if (command.kind() == v1::DELETE) EndBeliefsOf(context, HandleId(command.handle()));
   BRAMAH_CHECK(!seqs_.full() || RoadOf(command.kind()) != Road::kEntry || IsIssuedAtOnce(command.kind()));
   if (RoadOf(command.kind()) == Road::kEntry) command.set_seq(seqs_.Next());
-  at->second.stage = Stage::kIssued;
-  if (const Handle* const handle = handles_.Find(HandleId(command.handle()))) at->second.instance = handle->instance;
+  calls_.SetStage(at->second, Stage::kIssued);
+  if (const Handle* const handle = handles_.Find(HandleId(command.handle()))) calls_.SetInstance(at, handle->instance);
   DropOwn(at->second);
   Transmit(context, at->first, at->second);
   return true;
@@ -391,8 +403,8 @@ bool Calls::Issue(const Context& context, PendingMap::iterator at) {
 // neither.
 bool Calls::PrepareRelease(const Context& context, v1::Command& command) {
   const HandleId id(command.handle());
-  for (auto at = calls_.begin(); at != calls_.end(); ++at) {
-    if (at->second.stage != Stage::kQueued || at->second.command.handle() != id.value()) continue;
+  if (const uint64_t queued = calls_.FindOn(id, [](const Pending& pending) { return pending.stage == Stage::kQueued; })) {
+    const auto at = calls_.find(queued);
     command.set_acquire_seq(at->second.command.seq());
     Answer(context, at->second, v1::CANCELLED);
     Erase(at);
@@ -408,9 +420,9 @@ bool Calls::PrepareRelease(const Context& context, v1::Command& command) {
 
 void Calls::Transmit(const Context& context, uint64_t id, Pending& pending) {
   pending.last_sent = context.now;
-  pending.confirmed = false;
+  if (pending.confirmed) calls_.SetStage(pending, pending.stage, /*confirmed=*/false);
   if (!pending.sent) pending.cache_generation = cache_.generation();
-  if (Unanswered(pending)) retry_at_ = std::min(retry_at_, context.now + config_->keepalive_retry);
+  if (pending.unanswered()) retry_at_ = std::min(retry_at_, context.now + config_->keepalive_retry);
   if (!context.conn) return;
   SOMETIMES(context.out.probes(), kClientResent, pending.sent);
   pending.sent = true;
@@ -429,16 +441,9 @@ void Calls::Transmit(const Context& context, uint64_t id, Pending& pending) {
   if (command.seq() != 0) command.set_first_outstanding(seqs_.first_outstanding());
 }
 
-bool Calls::Unanswered(const Pending& pending) {
-  return pending.stage == Stage::kIssued || (pending.stage == Stage::kQueued && !pending.confirmed);
-}
-
-bool Calls::waits() const {
-  return std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) { return Unanswered(entry.second); });
-}
-
 bool Calls::needs_replica() const {
-  return std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) { return !PassesProxy(entry.second.command.kind()); });
+  const PendingMap& calls = calls_.all();
+  return std::any_of(calls.begin(), calls.end(), [](const auto& entry) { return !PassesProxy(entry.second.command.kind()); });
 }
 
 bool Calls::listens() const {
@@ -458,7 +463,7 @@ void Calls::Retry(const Context& context) {
   retry_at_ = kNever;
   sending_time_ = 0;
   for (auto& [id, pending] : calls_) {
-    if (!Unanswered(pending)) continue;
+    if (!pending.unanswered()) continue;
     const Duration sending = static_cast<Duration>(pending.command.ByteSizeLong() >> 14) * kSecond / 4;  // at 64 KiB/s
     sending_time_ = std::max(sending_time_, sending);
     const Time due = pending.last_sent + config_->keepalive_retry + sending;
@@ -491,6 +496,7 @@ void Calls::Pause(const Context& context) {
 
 void Calls::Resume(const Context& context) {
   starved_ = false;
+  if (calls_.count(Stage::kBlocked) + calls_.count(Stage::kGranted) == 0) return;
   bool unbound = false;  // those were advanced, all of them
   for (auto at = calls_.begin(); at != calls_.end();) {
     const uint64_t id = at->first;
@@ -514,9 +520,10 @@ void Calls::GiveUpAll(const Context& context, v1::Code code) {
   FlushCache(context);
   beliefs_.EndAll(context.session, context.out);
   watches_.RemoveAll();
-  calls_.clear();
+  calls_ = CallTable();
+  unbound_.clear();
+  read_order_ = ReadOrder();
   handles_.Clear();
-  handles_.NoteDoubts();
   kept_handles_.clear();
   owns_ = false;
   seqs_.AllAnswered();

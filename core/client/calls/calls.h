@@ -16,25 +16,23 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "core/api/effects.h"
 #include "core/base/check.h"
-#include "core/base/spare_nodes.h"
 #include "core/client/calls/beliefs.h"
 #include "core/client/calls/cache.h"
+#include "core/client/calls/call_table.h"
 #include "core/client/calls/handles.h"
-#include "core/client/calls/listing.h"
+#include "core/client/calls/read_order.h"
 #include "core/client/calls/seq_window.h"
 #include "core/client/calls/watches.h"
 #include "core/client/client.h"
 
 namespace bramah::client {
 
-// Unanswered calls a client may have, beside those that always succeed and one Release of each handle.
-inline constexpr size_t kCallsMax = 512;
 // Handles that are kept for a later Open; the oldest are closed first.
 inline constexpr size_t kKeptHandlesMax = 128;
 
@@ -64,9 +62,6 @@ void ForEachPart(v1::Command& batch, Visit&& visit) {
   }
 }
 
-// Whether the command is about this handle, or one of its parts is.
-bool Uses(const v1::Command& command, HandleId handle);
-
 class Calls {
  public:
   explicit Calls(const ClientConfig* config) : config_(config) {}
@@ -76,7 +71,7 @@ class Calls {
 
   // ---- the master
   // Whether a request with this id waits for its answer.
-  bool Waits(uint64_t id) const { return calls_.contains(id); }
+  bool Waits(uint64_t id) const { return calls_.all().contains(id); }
   // Whether `id` is that of END_SESSION.
   bool IsEnd(uint64_t id) const { return id != 0 && id == end_id_; }
   // A final answer or QUEUED; anything unexpected is ignored.
@@ -90,7 +85,7 @@ class Calls {
   // lapsed, and died before it ended the session; so each lock is in doubt until a look in the new epoch has found its node.
   void DoubtHolds();
   // Whether any lock is.
-  bool doubts() const { return handles_.any_doubted(); }
+  bool doubts() const { return !handles_.doubted().empty(); }
 
   // ---- the session
   // A new one begins: seqs count from 1. REQUIRES: no call is issued.
@@ -127,10 +122,10 @@ class Calls {
   // Why the session is being ended. REQUIRES: ending().
   v1::SessionEnd end_reason() const {
     BRAMAH_CHECK(ending());
-    return static_cast<v1::SessionEnd>(calls_.at(end_id_).command.reason());
+    return static_cast<v1::SessionEnd>(calls_.all().at(end_id_).command.reason());
   }
   // Whether the master owes an answer.
-  bool waits() const;
+  bool waits() const { return calls_.any_unanswered(); }
   // Whether the master may have something to say that should not come late: the answer to a call or the grant of a lock, an event,
   // or that somebody else wants what this client has.
   bool listens() const;
@@ -140,75 +135,59 @@ class Calls {
   uint32_t pending() const { return pending_; }
   Time retry_at() const { return calls_.empty() ? kNever : retry_at_; }
   const std::vector<HeldLock>& held() const { return beliefs_.held(); }
+  const Beliefs& beliefs() const { return beliefs_; }
   const std::vector<Watch>& watches() const { return watches_.open(); }
   const Cache& cache() const { return cache_; }
+  // The part of ClientView::PeekCache that does not depend on leases.
+  const v1::Outcome* PeekCache(const CacheQuery& read, size_t changes) const;
   // When something went into the cache or was found there last, whether it could be used or not.
   Time cache_used_at() const { return cache_used_at_; }
 
  private:
-  enum class Stage : uint8_t {
-    kBlocked,  // not issued: the session is not active, or another call of the handle is
-    kIssued,   // sent until answered
-    kQueued,   // an Acquire that waits for its lock at the master; repeated with a new stream or epoch until answered there
-    kGranted,  // an Acquire that was granted in jeopardy or during a Delete, told when the session is active and the Delete over
-  };
-  struct CallState {
-    CallId call;
-    bool told = false;  // the application has its answer; only the master has still to know
-    bool look = false;  // a GET_STAT of the library's own; `told` from the start
-    bool sent = false;
-    Stage stage = Stage::kBlocked;
-    bool confirmed = false;  // kQueued: the master said so since it was last repeated; if not, it may be granted already
-    Time last_sent = 0;
-    Grant grant;          // kGranted
-    Position instance;    // of its handle, as far as known when it was issued
-    bool keep = true;     // the answer may go into the cache ...
-    uint64_t cache_generation = 0;  // ... if that was not emptied since the question was sent
-    // OPEN, reads by path: nodes that this client may have changed since; the answer tells whether it is about one of them.
-    std::vector<Position> changed;
-    std::string left;  // CLOSE, POISON: the path of the handle
-    std::optional<Listing> listing;  // READ_DIR: the names so far, once there was an answer
-    int broken_streams = 0;          // READ_DIR: so many broke while it waited for an answer
-  };
-  struct Pending : CallState {
-    v1::Command command;
-  };
+  using Stage = CallTable::Stage;
+  using Pending = CallTable::Pending;
+  using PendingMap = CallTable::Map;
   // Closed by the application, open at the master.
   struct KeptHandle {
     HandleId id;  // that the application knew
     Handle handle;
   };
-  using PendingMap = std::map<uint64_t, Pending>;  // by id, hence in the order of calls
 
   v1::Code Judge(const Context& context, const v1::Command& asked, bool may_wait) const;
+  // Replaces the fields of an accepted command that belong to the library.
+  void Prepare(v1::Command& command);
   // What the library adds to an OPEN, and notes down of it.
   void PrepareOpen(v1::Command& open);
   void Answer(const Context& context, Pending& pending, v1::Code code, const v1::Outcome* outcome = nullptr);
-  PendingMap::iterator Erase(PendingMap::iterator at);
+  // Adds a blocked call that the application has not made.
+  PendingMap::iterator AddOwn(v1::CommandKind kind, HandleId handle);
+  void Erase(PendingMap::iterator at);
 
   // CLOSE, POISON.
   void AcceptRelative(const Context& context, const bramah::Call& made);
   void AcceptLeave(const Context& context, CallId call, const v1::Command& asked);
   // Answers what is unanswered on the handle with `code`; the seqs of that go to `leave`.
   // `id`: of the call `leave`, for which other handles of Batches that are given up have to wait. True: there were such.
-  bool GiveUp(const Context& context, HandleId handle, v1::Code code, uint64_t id, v1::Command& leave);
+  bool GiveUp(const Context& context, HandleId handle, v1::Code code, uint64_t id, Pending& leave);
   void AcceptEnd(const Context& context, CallId call);
   // Answers every call and forgets every handle. Whether the session is over is another question: until that is known, who uses
   // one of its handles is told what everybody is told.
   void GiveUpAll(const Context& context, v1::Code code);
-  // The first call that is not issued.
-  PendingMap::iterator FirstBlocked();
+  // The id of the handle's first call that is not issued; 0 if there is none.
+  uint64_t FirstBlocked(HandleId handle) const;
   // Issues the next call of the handle if nothing stands in its way; of none: all that work on none.
   void Advance(const Context& context, HandleId handle);
   void AdvanceUnbound(const Context& context);
-  // Whether an unanswered change that was asked for before `read` may bear on its answer.
-  bool FollowsChange(PendingMap::const_iterator read) const;
+  // Issues a blocked call without a handle, or notes what it waits for.
+  void TryUnbound(const Context& context, PendingMap::iterator at);
+  // Whether an unanswered change that was asked for before `read` may bear on its answer. Then the read waits for it.
+  bool WaitsForChange(PendingMap::const_iterator read);
+  // Call `id` no longer delays reads by path.
+  void EndChange(uint64_t id);
   void GoOn(const Context& context, HandleId handle);
   // Gives the call its seq and sends it. False: it was answered on the spot.
   bool Issue(const Context& context, PendingMap::iterator at);
   bool PrepareRelease(const Context& context, v1::Command& command);
-  // The master still owes an answer to what was sent last.
-  static bool Unanswered(const Pending& pending);
   void Transmit(const Context& context, uint64_t id, Pending& pending);
   void Complete(const Context& context, PendingMap::iterator at, const v1::Outcome& outcome);
   // The answer OK to a READ_DIR, which may be a page of it.
@@ -216,7 +195,7 @@ class Calls {
   void CompleteTooLarge(const Context& context, PendingMap::iterator at);
   // Another question of the same call. What is answered to the earlier one is ignored from now on.
   PendingMap::iterator AskAnother(PendingMap::iterator at);
-  void Settle(const Pending& pending, const v1::Outcome& outcome);
+  void Settle(const Context& context, const Pending& pending, const v1::Outcome& outcome);
   // Its node was deleted through it.
   void Removed(Handle& handle);
   // What the answer, which the application has by now, means for watches.
@@ -241,7 +220,7 @@ class Calls {
   // Issues it if nothing that came before is unanswered on any of its handles.
   bool TryBatch(const Context& context, PendingMap::iterator at);
   // Call `leave`, by which Batches were given up, was answered: they are settled.
-  void LookAfterGivenUp(const Context& context, uint64_t leave);
+  void LookAfterGivenUp(const Context& context, uint64_t leave, const std::vector<HandleId>& delayed);
   void SettleBatch(const Context& context, uint64_t id, const Pending& pending, const v1::Outcome& outcome);
   void SettleParts(const Context& context, const Pending& pending, const v1::Outcome& outcome);
 
@@ -269,10 +248,13 @@ class Calls {
   // The cache has the answer. Whether it may be used.
   bool MayUseCache(const Context& context);
   bool KnownAbsent(const Context& context, const v1::Command& open);
+  // What the cache has for the read, whether or not the lease allows its use.
+  const v1::Outcome* FindCached(const CacheQuery& read) const;
   // The answer, if it is known; null: the master must be asked.
   const v1::Outcome* FromCache(const Context& context, const v1::Command& command);
   void DropOwn(const Pending& pending);
   void SettleReads(const Pending& change);
+  void ForgetOldChanges();
   // Whether a change of the node by this client waits for its outcome.
   bool IsChanging(Position instance) const;
   void Keep(const Context& context, const Pending& pending, const v1::Outcome& outcome, const Freshness& fresh);
@@ -282,18 +264,22 @@ class Calls {
   void SettleDoubt(const Context& context, HandleId id, const v1::Outcome& look);
 
   const ClientConfig* config_;
-  PendingMap calls_;
-  SpareNodes<PendingMap, kCallsMax> spare_calls_;
+  CallTable calls_;
+  std::set<uint64_t> unbound_;  // blocked calls without a handle, except for the reads that wait in `read_order_`
+  ReadOrder read_order_;
   Handles handles_;
   std::vector<KeptHandle> kept_handles_;  // the oldest first
   Beliefs beliefs_;
   Watches watches_;
   Cache cache_;
+  // For nodes that this client has changed: the latest id at that time. An answer by name to a call up to it may be outdated.
+  std::map<Position, uint64_t> changed_;
+  size_t changed_kept_ = 0;  // by the last ForgetOldChanges
   Time cache_used_at_ = INT64_MIN;
   bool owns_ = false;  // the session has made files that go with it
   uint32_t pending_ = 0;
   uint64_t last_id_ = 0;
-  uint64_t issued_to_ = 0;  // no call up to this one is blocked
+  uint64_t ordered_to_ = 0;  // `read_order_` knows the changes up to this id
   uint64_t last_change_ = 0;  // id of the latest call of the application that takes a log entry
   bool reads_wait_ = false;   // some read by path waits for a change
   SeqWindow seqs_;

@@ -1,19 +1,16 @@
 // What becomes of Acquires: grants, and what may end a hold without a Release - Deletes of the node, by whomever.
-#include <algorithm>
 #include <vector>
 
 #include "core/base/check.h"
 #include "core/client/calls/calls.h"
-#include "core/client/calls/handle_ids.h"
 
 namespace bramah::client {
 
 void Calls::OnGrantItem(const Context& context, const v1::SessionItem& item) {
-  const auto at = std::find_if(calls_.begin(), calls_.end(), [&item](const auto& entry) {
-    const Pending& pending = entry.second;
-    return pending.command.kind() == v1::ACQUIRE && pending.command.seq() != 0 && pending.command.seq() == item.seq() &&
-           AtMaster(HandleId(pending.command.handle())).value() == item.handle() && pending.stage != Stage::kGranted;
-  });
+  const auto is_meant = [&item](const Pending& pending) {
+    return pending.command.kind() == v1::ACQUIRE && pending.command.seq() == item.seq() && pending.stage != Stage::kGranted;
+  };
+  const auto at = calls_.find(calls_.FindOn(handles_.NameOf(HandleId(item.handle())), is_meant));
   if (at == calls_.end()) return;  // given up since, or told by a Reply
   if (item.kind() == v1::ITEM_LOCK_GRANTED) {
     return OnGrant(context, at, {Position(item.generation()), item.permit()});
@@ -30,7 +27,8 @@ void Calls::OnGrant(const Context& context, PendingMap::iterator at, const Grant
   Pending& pending = at->second;
   const HandleId id(pending.command.handle());
   if (context.state != SessionState::kActive || Deletes(id)) {
-    pending.stage = Stage::kGranted;
+    calls_.SetStage(pending, Stage::kGranted);
+    EndChange(at->first);
     pending.grant = grant;
     return;
   }
@@ -60,34 +58,27 @@ void Calls::OnGrant(const Context& context, PendingMap::iterator at, const Grant
 
 // The application does not know that the handle holds; should the node stay, nobody else would get the lock.
 void Calls::GiveBack(const Context& context, HandleId id) {
-  const auto at = calls_.emplace(++last_id_, Pending()).first;
-  at->second.told = true;
-  at->second.command.set_kind(v1::RELEASE);
-  at->second.command.set_handle(id.value());
+  AddOwn(v1::RELEASE, id);
   Advance(context, id);
 }
 
 bool Calls::Deletes(HandleId id) {
   const Handle* const handle = handles_.Find(id);
-  return handle != nullptr && std::any_of(calls_.begin(), calls_.end(), [&](const auto& entry) {
-           const Pending& pending = entry.second;
-           const bool issued = pending.stage == Stage::kIssued && pending.command.kind() == v1::DELETE;
-           return issued && (pending.command.handle() == id.value() || pending.instance == handle->instance);
-         });
+  const auto deletes = [](const Pending& call) { return call.stage == Stage::kIssued && call.command.kind() == v1::DELETE; };
+  return handle != nullptr && (calls_.FindOn(id, deletes) != 0 || calls_.FindOn(handle->instance, deletes) != 0);
 }
 
 // Also those of other handles on the node: they would lose it without being told.
 void Calls::EndBeliefsOf(const Context& context, HandleId id) {
   const Handle* const handle = handles_.Find(id);
   beliefs_.End(context.session, id, context.out);
-  if (handle == nullptr || !handle->instance) return;
-  for (const auto& [other, its] : handles_) {
-    if (its->instance == handle->instance) beliefs_.End(context.session, other, context.out);
-  }
+  if (handle == nullptr) return;
+  for (const HandleId other : handles_.OfNode(handle->instance)) beliefs_.End(context.session, other, context.out);
 }
 
 // A Delete of the node was answered, or given up: what was granted meanwhile is held, or gone with it, or nobody knows.
 void Calls::SettleGrants(const Context& context, Position instance) {
+  if (calls_.count(Stage::kGranted) == 0) return;
   std::vector<uint64_t> granted;
   for (const auto& [call, pending] : calls_) {
     if (pending.stage == Stage::kGranted && pending.instance == instance) granted.push_back(call);
@@ -101,10 +92,7 @@ void Calls::SettleGrants(const Context& context, Position instance) {
 // Somebody deletes the node whose lock is held here. Even if that fails in the end, nothing is believed of the handle any more:
 // the master goes on as soon as it hears that this was read.
 void Calls::Revoke(const Context& context, uint64_t hold) {
-  for (auto& [id, handle] : handles_) {
-    if (HoldId(context.session, AtMaster(id)) != hold) continue;
-    Revoke(context, id, *handle);
-  }
+  for (const HandleId id : handles_.OfHold(hold)) Revoke(context, id, *handles_.Find(id));
 }
 
 void Calls::Revoke(const Context& context, HandleId id, Handle& handle) {
@@ -117,22 +105,19 @@ void Calls::Revoke(const Context& context, HandleId id, Handle& handle) {
 // An Acquire that was sent may have been granted before the lapse, and its answer been lost.
 void Calls::DoubtHolds() {
   for (auto& [id, handle] : handles_) {
-    handle->doubted = handle->doubted || (handle->open && !handle->poisoned && handle->hold);
+    if (handle->open && !handle->poisoned && handle->hold) handles_.Doubt(id);
   }
   for (const auto& [call, pending] : calls_) {
     Handle* const handle = handles_.Find(HandleId(pending.command.handle()));
     const bool acquires = pending.command.kind() == v1::ACQUIRE && pending.stage != Stage::kBlocked;
-    if (acquires && handle != nullptr && handle->open) handle->doubted = true;
+    if (acquires && handle != nullptr && handle->open) handles_.Doubt(HandleId(pending.command.handle()));
   }
-  handles_.NoteDoubts();
 }
 
 // What holds at the present master cannot be deleted without its holder being told.
 void Calls::SettleDoubt(const Context& context, HandleId id, const v1::Outcome& look) {
   Handle* const handle = handles_.Find(id);
-  if (handle == nullptr || !handle->doubted) return;
-  handle->doubted = false;
-  handles_.NoteDoubts();
+  if (handle == nullptr || !handles_.EndDoubt(id)) return;
   if (look.code() != v1::STALE_HANDLE && look.code() != v1::BAD_HANDLE) return;
   SOMETIMES(context.out.probes(), kHoldLostInLapse, true);
   Revoke(context, id, *handle);

@@ -3,13 +3,36 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/client/calls/handle_ids.h"
 
 namespace bramah::client {
+namespace {
+
+std::vector<HandleId> HandlesIn(const IdIndex& index, uint64_t key) {
+  std::vector<HandleId> handles;
+  index.ForEach(key, [&handles](uint64_t id) { handles.emplace_back(id); });
+  return handles;
+}
+
+}  // namespace
 
 Handles::Map::iterator Handles::Add() { return by_id_.try_emplace(HandleId(++last_), Handle()).first; }
 
+void Handles::Opened(HandleId id, Position instance, uint64_t hold_id) {
+  Handle* const handle = Find(id);
+  BRAMAH_CHECK(handle != nullptr && !handle->open);
+  handle->open = true;
+  handle->instance = instance;
+  handle->hold_id = hold_id;
+  by_instance_.Insert(instance.value(), id.value());
+  by_hold_id_.Insert(hold_id, id.value());
+}
+
 Handle& Handles::Reopen(HandleId id, Handle handle) {
+  by_instance_.Insert(handle.instance.value(), id.value());
+  by_hold_id_.Insert(handle.hold_id, id.value());
+  reopened_.Insert(AtMaster(id).value(), id.value());
   latest_.Forget();
   return *(by_id_[id] = Box<Handle>(std::move(handle)));
 }
@@ -31,6 +54,12 @@ const Handle* Handles::Find(HandleId id) const {
 }
 
 void Handles::Erase(HandleId id) {
+  const Handle* const handle = Find(id);
+  if (handle == nullptr) return;
+  by_instance_.Erase(handle->instance.value(), id.value());
+  by_hold_id_.Erase(handle->hold_id, id.value());
+  reopened_.Erase(AtMaster(id).value(), id.value());
+  doubted_.erase(id);
   latest_.Forget();
   by_id_.erase(id);
 }
@@ -38,6 +67,8 @@ void Handles::Erase(HandleId id) {
 void Handles::Clear() {
   latest_.Forget();
   by_id_.clear();
+  by_instance_ = by_hold_id_ = reopened_ = IdIndex();
+  doubted_.clear();
 }
 
 void Handles::End() {
@@ -54,30 +85,21 @@ v1::Code Handles::Judge(HandleId id) const {
   return handle->poisoned ? v1::POISONED : v1::OK;
 }
 
-// Rarely asked for, and rarer still of one that was used before.
 HandleId Handles::NameOf(HandleId at_master) const {
-  if (by_id_.contains(at_master)) return at_master;
-  const auto found = std::find_if(by_id_.begin(), by_id_.end(),
-                                  [at_master](const auto& entry) { return AtMaster(entry.first) == at_master; });
-  return found == by_id_.end() ? HandleId() : found->first;
+  return by_id_.contains(at_master) ? at_master : HandleId(reopened_.FindIf(at_master.value(), [](uint64_t) { return true; }));
 }
+
+std::vector<HandleId> Handles::OfNode(Position instance) const { return HandlesIn(by_instance_, instance.value()); }
+std::vector<HandleId> Handles::OfHold(uint64_t hold_id) const { return HandlesIn(by_hold_id_, hold_id); }
 
 void Handles::RevokeAll(Position instance) {
-  for (auto& [id, handle] : by_id_) handle->revoked = handle->revoked || (instance && handle->instance == instance);
+  for (const HandleId id : OfNode(instance)) Find(id)->revoked = true;
 }
 
-std::vector<HandleId> Handles::PassIssued(uint64_t from, uint64_t to) {
-  std::vector<HandleId> passed;
-  for (auto& [id, handle] : by_id_) {
-    if (handle->issued != from) continue;
-    handle->issued = to;
-    passed.push_back(id);
-  }
-  return passed;
-}
-
-void Handles::NoteDoubts() {
-  any_doubted_ = std::any_of(by_id_.begin(), by_id_.end(), [](const auto& entry) { return entry.second->doubted; });
+std::vector<HandleId> Handles::PassIssued(std::vector<HandleId> among, uint64_t from, uint64_t to) {
+  std::erase_if(among, [&](HandleId id) { return Find(id) == nullptr || Find(id)->issued != from; });
+  for (const HandleId id : among) Find(id)->issued = to;
+  return among;
 }
 
 }  // namespace bramah::client

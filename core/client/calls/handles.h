@@ -5,12 +5,14 @@
 #define BRAMAH_CORE_CLIENT_CALLS_HANDLES_H_
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/container/btree_map.h"
 #include "core/base/box.h"
 #include "core/base/ids.h"
+#include "core/client/calls/id_index.h"
 #include "core/wire/wire.pb.h"
 
 namespace bramah::client {
@@ -25,11 +27,11 @@ struct Handle {
   std::string path;
   bool open = false;       // Open was answered
   Position instance;       // if open
+  uint64_t hold_id = 0;    // if open: its HoldId
   uint64_t check_digits = 0;  // if open; sent along with every call
   bool reads = false;      // a read through it succeeded
   bool deleted = false;    // its node is gone by its own Delete: what was granted before went with it
   bool revoked = false;    // its node is gone, or about to go, by another Delete: no lock of it is believed any more
-  bool doubted = false;    // whether it holds is not known before a look is answered
   bool poisoned = false;   // it is gone at the master; here it stays until it is closed
   bool look_again = false;  // the answer of a look is of no use while a change of our own is under way
   std::string sequencer;   // sent along with every call but those that only give something up
@@ -75,6 +77,8 @@ class Handles {
 
   // A new one, for an Open that is about to be asked for.
   Map::iterator Add();
+  // Its Open has succeeded. REQUIRES: it exists and is not open.
+  void Opened(HandleId id, Position instance, uint64_t hold_id);
   // One that was closed, for another use by the id `id`.
   Handle& Reopen(HandleId id, Handle handle);
   // None: there is no such handle.
@@ -91,14 +95,20 @@ class Handles {
   v1::Code Judge(HandleId id) const;
   // What the application calls the handle that the master knows by this id; none: there is none.
   HandleId NameOf(HandleId at_master) const;
+  // The open handles with this instance or HoldId, in ascending order.
+  std::vector<HandleId> OfNode(Position instance) const;
+  std::vector<HandleId> OfHold(uint64_t hold_id) const;
 
   // The node of this instance was deleted, or may have been.
   void RevokeAll(Position instance);
-  // The handles that wait for call `from` wait for call `to` from now on, or, if it is 0, for none; returns which.
-  std::vector<HandleId> PassIssued(uint64_t from, uint64_t to);
-  // Whether any is doubted, as of the last NoteDoubts.
-  bool any_doubted() const { return any_doubted_; }
-  void NoteDoubts();
+  // Those of `among` that wait for call `from` wait for call `to` from now on, or, if it is 0, for none; returns which.
+  std::vector<HandleId> PassIssued(std::vector<HandleId> among, uint64_t from, uint64_t to);
+
+  // Whether such a handle holds its lock is not known before a look is answered.
+  const std::set<HandleId>& doubted() const { return doubted_; }
+  void Doubt(HandleId id) { doubted_.insert(id); }
+  // Returns whether it was doubted.
+  bool EndDoubt(HandleId id) { return doubted_.erase(id) > 0; }
 
   bool empty() const { return by_id_.empty(); }
   Map::iterator begin() { return by_id_.begin(); }
@@ -106,10 +116,13 @@ class Handles {
 
  private:
   Map by_id_;
+  IdIndex by_instance_;
+  IdIndex by_hold_id_;
+  IdIndex reopened_;  // by the id at the master
+  std::set<HandleId> doubted_;
   LatestFound latest_;
   uint64_t last_ = 0;
   uint64_t over_ = 0;  // ids up to here belong to sessions that are over
-  bool any_doubted_ = false;
 };
 
 }  // namespace bramah::client

@@ -53,7 +53,7 @@ TEST(HandlesTest, PassesOnWhoWaitsForACall) {
     made->second->issued = issued;
     ids.push_back(made->first);
   }
-  EXPECT_EQ(handles.PassIssued(7, 9), (std::vector<HandleId>{ids[0], ids[2]}));
+  EXPECT_EQ(handles.PassIssued(ids, 7, 9), (std::vector<HandleId>{ids[0], ids[2]}));
   EXPECT_EQ(handles.Find(ids[2])->issued, 9u);
   EXPECT_EQ(handles.Find(ids[1])->issued, 8u);
 }
@@ -63,13 +63,28 @@ TEST(HandlesTest, RevokesThoseOfOneNodeOnly) {
   const HandleId unopened = handles.Add()->first;
   const HandleId one = handles.Add()->first;
   const HandleId other = handles.Add()->first;
-  handles.Find(one)->instance = Position(5);
-  handles.Find(other)->instance = Position(6);
+  handles.Opened(one, Position(5), 50);
+  handles.Opened(other, Position(6), 60);
   handles.RevokeAll(Position());
   handles.RevokeAll(Position(5));
   EXPECT_FALSE(handles.Find(unopened)->revoked);
   EXPECT_TRUE(handles.Find(one)->revoked);
   EXPECT_FALSE(handles.Find(other)->revoked);
+}
+
+TEST(HandlesTest, IndexesFollowAHandleThroughItsUses) {
+  Handles handles;
+  const HandleId id = handles.Add()->first;
+  handles.Opened(id, Position(5), 50);
+  handles.Doubt(id);
+  const Handle closed = *handles.Find(id);
+  handles.Erase(id);
+  EXPECT_TRUE(handles.doubted().empty());
+  handles.Reopen(NextUse(id), closed);
+  EXPECT_EQ(handles.OfNode(Position(5)), std::vector{NextUse(id)});
+  EXPECT_EQ(handles.OfHold(50), std::vector{NextUse(id)});
+  handles.Clear();
+  EXPECT_TRUE(handles.OfNode(Position(5)).empty() && handles.OfHold(50).empty() && !handles.NameOf(id));
 }
 
 }  // namespace

@@ -17,16 +17,24 @@ bool Calls::KnownAbsent(const Context& context, const v1::Command& open) {
 }
 
 // Through a handle only if it has read before: then it may. A handle with a sequencer must ask, for the lock may be lost [D-42].
-const v1::Outcome* Calls::FromCache(const Context& context, const v1::Command& command) {
-  if (IsReadByPath(command.kind())) {
-    const v1::Outcome* const known = config_->cache ? cache_.FindByPath(command) : nullptr;
-    SOMETIMES(context.out.probes(), kPathCacheHit, known != nullptr && context.caches);
-    return known != nullptr && MayUseCache(context) ? known : nullptr;
-  }
-  const Handle* const handle = handles_.Find(HandleId(command.handle()));
+const v1::Outcome* Calls::FindCached(const CacheQuery& read) const {
+  if (IsReadByPath(read.kind)) return cache_.FindByPath(read);
+  const Handle* const handle = handles_.Find(read.handle);
   if (handle == nullptr || !handle->reads || !handle->sequencer.empty()) return nullptr;
-  const v1::Outcome* const known = cache_.Find(CacheId(handle->instance), command);
+  return cache_.Find(CacheId(handle->instance), read);
+}
+
+const v1::Outcome* Calls::FromCache(const Context& context, const v1::Command& command) {
+  const v1::Outcome* const known = config_->cache ? FindCached(QueryOf(command)) : nullptr;
+  SOMETIMES(context.out.probes(), kPathCacheHit, known != nullptr && context.caches && IsReadByPath(command.kind()));
   return known != nullptr && MayUseCache(context) ? known : nullptr;
+}
+
+// An Acquire that is queued at the master delays no read. A Close that was answered in jeopardy still has its seq.
+const v1::Outcome* Calls::PeekCache(const CacheQuery& read, size_t changes) const {
+  if (changes != calls_.count(Stage::kQueued) || !seqs_.all_answered()) return nullptr;
+  if (read.handle && (handles_.Judge(read.handle) != v1::OK || handles_.Find(read.handle)->issued != 0)) return nullptr;
+  return FindCached(read);
 }
 
 // The copy goes before the change is sent, lest it be read after the change has been made [D-14].
@@ -38,17 +46,25 @@ void Calls::DropOwn(const Pending& pending) {
 // A change of the node is over, or waits in a queue: what was read of it before may be what it was before.
 void Calls::SettleReads(const Pending& change) {
   if (!config_->cache || !Has(change.command.kind(), Trait::kDropsOwn) || !change.instance) return;
-  for (auto& [id, pending] : calls_) {
-    if (pending.instance == change.instance) pending.keep = false;
-    if (pending.command.kind() == v1::OPEN || IsReadByPath(pending.command.kind())) pending.changed.push_back(change.instance);
+  calls_.ForEachOn(change.instance, [](PendingMap::iterator at) { at->second.keep = false; });
+  changed_[change.instance] = last_id_;
+  if (changed_.size() > 2 * changed_kept_ + calls_.all().size()) ForgetOldChanges();
+}
+
+void Calls::ForgetOldChanges() {
+  uint64_t oldest = UINT64_MAX;
+  for (const auto& [id, pending] : calls_) {
+    if (pending.command.kind() == v1::OPEN || IsReadByPath(pending.command.kind())) oldest = std::min(oldest, pending.first_id);
   }
+  std::erase_if(changed_, [oldest](const auto& change) { return change.second < oldest; });
+  changed_kept_ = changed_.size();
 }
 
 bool Calls::IsChanging(Position instance) const {
-  return std::any_of(calls_.begin(), calls_.end(), [&](const auto& entry) {
-    const Pending& pending = entry.second;
-    return pending.stage == Stage::kIssued && pending.instance == instance && Has(pending.command.kind(), Trait::kDropsOwn);
-  });
+  const auto changes = [](const Pending& call) {
+    return call.stage == Stage::kIssued && Has(call.command.kind(), Trait::kDropsOwn);
+  };
+  return calls_.FindOn(instance, changes) != 0;
 }
 
 void Calls::Keep(const Context& context, const Pending& pending, const v1::Outcome& outcome, const Freshness& fresh) {
@@ -60,11 +76,12 @@ void Calls::Keep(const Context& context, const Pending& pending, const v1::Outco
   if (!config_->cache || (touch.classes & ~fresh.classes) != 0 || context.state != SessionState::kActive) return;
   SOMETIMES(context.out.probes(), kOvertakenReply, fresh.overtaken);
   if (fresh.overtaken || !pending.keep || pending.cache_generation != cache_.generation()) return;
+  const bool named = open || IsReadByPath(pending.command.kind());
   const auto is_changed = [&](Position instance) {
-    const bool before = std::find(pending.changed.begin(), pending.changed.end(), instance) != pending.changed.end();
+    const auto change = changed_.find(instance);
+    const bool before = named && change != changed_.end() && change->second >= pending.first_id;
     return instance && (before || IsChanging(instance));
   };
-  const bool named = open || IsReadByPath(pending.command.kind());
   if (is_changed(named ? Position(outcome.instance()) : pending.instance) || is_changed(Position(outcome.acl_file()))) return;
   // What is known of the node stays so without a gap, for the sake of handles that were opened before.
   if (!open || cache_.Since(touch.id, pending.command) == 0) cache_.Keep(touch, pending.command, outcome);

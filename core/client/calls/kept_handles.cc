@@ -32,15 +32,14 @@ const v1::Outcome* Calls::StillKnown(const Handle& handle) const {
   v1::Command open;
   open.set_kind(v1::OPEN);
   const uint64_t id = CacheId(handle.instance);
-  return handle.known_since != 0 && cache_.Since(id, open) == handle.known_since ? cache_.Find(id, open) : nullptr;
+  return handle.known_since != 0 && cache_.Since(id, open) == handle.known_since ? cache_.Find(id, QueryOf(open)) : nullptr;
 }
 
 // Answers the Close, if the handle can be of use once more.
 bool Calls::KeepHandle(const Context& context, CallId close, HandleId id, Handle& handle) {
   if (!handle.may_be_kept || !MayBeUsedAgain(id) || context.state != SessionState::kActive || ending()) return false;
   const bool at_rest = !handle.hold && !handle.deleted && !handle.revoked && handle.sequencer.empty();
-  const bool called = std::any_of(calls_.begin(), calls_.end(),
-                                  [id](const auto& entry) { return Uses(entry.second.command, id); });
+  const bool called = calls_.FindOn(id, [](const Pending&) { return true; }) != 0;
   if (!at_rest || called || StillKnown(handle) == nullptr) return false;
   handle.lock_wanted = false;
   kept_handles_.push_back({id, std::move(handle)});
@@ -92,12 +91,9 @@ void Calls::CloseUselessHandles(const Context& context, const std::string& path)
 // It holds nothing and its node is not ephemeral, so this changes nothing that anybody keeps: it names no instance.
 void Calls::CloseKeptHandle(const Context& context, std::vector<KeptHandle>::iterator at) {
   BRAMAH_CHECK(at != kept_handles_.end() && !at->handle.hold);
-  Pending leave;
-  leave.told = true;
-  leave.command.set_kind(v1::CLOSE);
-  leave.command.set_handle(at->id.value());
+  const HandleId id = at->id;
   kept_handles_.erase(at);
-  Issue(context, calls_.emplace(++last_id_, std::move(leave)).first);
+  Issue(context, AddOwn(v1::CLOSE, id));
 }
 
 // True: the Open is asked again, behind the Closes of what was kept, under a number of its own, for the first is answered.
@@ -110,8 +106,7 @@ bool Calls::AskAgainWithoutKept(const Context& context, PendingMap::iterator ope
   again.command.clear_seq();
   again.stage = Stage::kBlocked;
   again.sent = false;
-  again.changed.clear();
-  calls_.emplace(++last_id_, std::move(again));
+  calls_.Add(++last_id_, [&again](Pending& added) { added = std::move(again); });
   if (Handle* const handle = handles_.Find(id)) handle->issued = 0;
   Advance(context, id);
   return true;

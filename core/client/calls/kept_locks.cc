@@ -2,7 +2,6 @@
 // else does [Chubby §2.7, C-49]. The cell has the handle as holder all the while, so nothing is less safe than if the
 // application had not released yet. What may go wrong is that others wait: the lock is given back as soon as one of them is heard
 // of, and whenever that may have been missed.
-#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -34,9 +33,8 @@ bool Calls::KeepLock(const Context& context, Pending& release, Handle& handle) {
   }
   const HandleId id(release.command.handle());
   // What waits on the handle may be an Acquire that this would cancel, or one in another mode.
-  const bool alone = std::none_of(calls_.begin(), calls_.end(), [&](const auto& entry) {
-    return &entry.second != &release && !entry.second.look && entry.second.command.handle() == id.value();
-  });
+  const auto is_other = [&](const Pending& call) { return &call != &release && !call.look && call.command.kind() != v1::BATCH; };
+  const bool alone = calls_.FindOn(id, is_other) == 0;
   const bool usable = handle.hold && !handle.revoked && !handle.deleted && handle.sequencer.empty() && !Deletes(id);
   if (!alone || !usable || handle.lock_wanted) return false;
   handle.lock_kept = true;
@@ -76,9 +74,7 @@ void Calls::OnLockRequested(const Context& context, HandleId id) {
 
 // An Acquire that waits its turn on the handle will take the kept lock; a Release behind it would take that from the application.
 void Calls::GiveBackKeptLock(const Context& context, HandleId id, Handle& handle) {
-  const bool asked_for = std::any_of(calls_.begin(), calls_.end(), [id](const auto& entry) {
-    return entry.second.command.kind() == v1::ACQUIRE && entry.second.command.handle() == id.value();
-  });
+  const bool asked_for = calls_.FindOn(id, [](const Pending& call) { return call.command.kind() == v1::ACQUIRE; }) != 0;
   if (!asked_for && std::exchange(handle.lock_kept, false)) GiveBack(context, id);
 }
 

@@ -29,6 +29,7 @@ class SeqWindow {
   void Answered(uint64_t seq) { unanswered_.erase(seq); }
   void AllAnswered() { unanswered_.clear(); }
 
+  bool all_answered() const { return unanswered_.empty(); }
   bool full() const { return !unanswered_.empty() && last_ - *unanswered_.begin() + 1 >= kSeqWindow; }
   // Everything below is answered, so the cell may forget its answers.
   uint64_t first_outstanding() const { return unanswered_.empty() ? last_ + 1 : *unanswered_.begin(); }

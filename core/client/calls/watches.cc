@@ -23,7 +23,7 @@ void Watches::Add(HandleId handle, uint32_t events) {
 
 void Watches::Remove(HandleId handle) {
   opening_.erase(handle);
-  std::erase_if(open_, [handle](const Watch& watch) { return watch.handle == handle; });
+  if (Find(handle) != nullptr) open_.erase(PlaceOf(handle));
 }
 
 void Watches::RemoveAll() {
@@ -31,9 +31,13 @@ void Watches::RemoveAll() {
   open_.clear();
 }
 
+std::vector<Watch>::iterator Watches::PlaceOf(HandleId handle) {
+  return std::partition_point(open_.begin(), open_.end(), [handle](const Watch& watch) { return watch.handle < handle; });
+}
+
 Watch* Watches::Find(HandleId handle) {
-  const auto at = std::find_if(open_.begin(), open_.end(), [handle](const Watch& watch) { return watch.handle == handle; });
-  return at == open_.end() ? nullptr : &*at;
+  const auto at = PlaceOf(handle);
+  return at == open_.end() || at->handle != handle ? nullptr : &*at;
 }
 
 bool Watches::Opened(SessionId session, HandleId handle, const v1::Outcome& opened, Effects& out) {
@@ -41,7 +45,7 @@ bool Watches::Opened(SessionId session, HandleId handle, const v1::Outcome& open
   if (at == opening_.end()) return false;
   const Opening opening = std::move(at->second);
   opening_.erase(at);
-  const auto place = std::find_if(open_.begin(), open_.end(), [handle](const Watch& watch) { return watch.handle > handle; });
+  const auto place = PlaceOf(handle);
   open_.insert(place, {handle, opening.events, Position(opened.instance()), opened.content_generation(),
                        Position(opened.children_changed()), false});
   for (const v1::SessionItem& item : opening.early) OnItem(session, item, out);

@@ -38,6 +38,8 @@ class Watches {
   std::vector<HandleId> Suspect();
 
   const std::vector<Watch>& open() const { return open_; }
+  // Null if the handle has no open watch.
+  Watch* Find(HandleId handle);
 
  private:
   struct Opening {
@@ -46,7 +48,8 @@ class Watches {
     std::vector<v1::SessionItem> early;
   };
 
-  Watch* Find(HandleId handle);
+  // The first open watch that is not before `handle`.
+  std::vector<Watch>::iterator PlaceOf(HandleId handle);
   void TellContents(SessionId session, Watch& watch, uint64_t generation, Effects& out);
   void TellChildren(SessionId session, Watch& watch, uint64_t position, Effects& out);
   void TellGone(SessionId session, Watch& watch, Effects& out);

@@ -7,6 +7,7 @@
 #include "bramah/internal/client/calls/detailed.h"
 #include "bramah/internal/client/calls/node_facts.h"
 #include "bramah/internal/client/calls/open_handle.h"
+#include "bramah/internal/client/calls/peek.h"
 #include "bramah/internal/client/internal.h"
 #include "bramah/internal/client/outcome_status.h"
 #include "core/api/command_kinds.h"
@@ -84,6 +85,14 @@ Pending<T> Look(const std::shared_ptr<SessionLink>& link, v1::CommandKind questi
            ReadByPath(link, std::move(look), name, until, Ending(link, turn, Keeping(promise, read)));
          });  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function owns it
   return Pending<T>(promise);
+}
+
+template <class T>
+std::optional<absl::StatusOr<T>> PeekAt(const std::shared_ptr<SessionLink>& link, v1::CommandKind kind, std::string_view path,
+                                        const ReadOptions& options, T (*read)(const v1::Outcome&)) {
+  const std::optional<GlobalName> name = ParseGlobalName(path);
+  if (link == nullptr || options.stale || !name.has_value() || !link->JudgeCell(name->cell).ok()) return std::nullopt;
+  return Peek(*link, {.kind = kind, .path = name->path}, path, read);
 }
 
 void ChangeByPath(const std::shared_ptr<SessionLink>& link, const v1::Command& change, const std::string& name, size_t parents,
@@ -167,8 +176,12 @@ Pending<void> RemoveAt(const std::shared_ptr<SessionLink>& link, std::string_vie
   return ChangeAt<void>(link, CommandOf(v1::DELETE_AT), path, Done);
 }
 
+std::optional<absl::StatusOr<File>> PeekFile(const Session& session, std::string_view path) {
+  return PeekAt(Internal::LinkOf(session), v1::GET_CONTENTS_AT, path, {}, FileOf);
+}
+
 absl::StatusOr<File> Session::Read(std::string_view path, const ReadOptions& options) {
-  return Wait([&] { return ReadAsync(path, options); });
+  return WaitUnless(PeekAt(link_, v1::GET_CONTENTS_AT, path, options, FileOf), [&] { return ReadAsync(path, options); });
 }
 
 Pending<File> Session::ReadAsync(std::string_view path, const ReadOptions& options) {
@@ -176,7 +189,7 @@ Pending<File> Session::ReadAsync(std::string_view path, const ReadOptions& optio
 }
 
 absl::StatusOr<Stat> Session::GetStat(std::string_view path, const ReadOptions& options) {
-  return Wait([&] { return GetStatAsync(path, options); });
+  return WaitUnless(PeekAt(link_, v1::GET_STAT_AT, path, options, StatOf), [&] { return GetStatAsync(path, options); });
 }
 
 Pending<Stat> Session::GetStatAsync(std::string_view path, const ReadOptions& options) {
@@ -184,7 +197,7 @@ Pending<Stat> Session::GetStatAsync(std::string_view path, const ReadOptions& op
 }
 
 absl::StatusOr<std::vector<Entry>> Session::List(std::string_view path, const ReadOptions& options) {
-  return Wait([&] { return ListAsync(path, options); });
+  return WaitUnless(PeekAt(link_, v1::READ_DIR_AT, path, options, EntriesOf), [&] { return ListAsync(path, options); });
 }
 
 Pending<std::vector<Entry>> Session::ListAsync(std::string_view path, const ReadOptions& options) {

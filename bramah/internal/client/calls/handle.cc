@@ -8,6 +8,7 @@
 #include "bramah/internal/client/calls/holding.h"
 #include "bramah/internal/client/calls/node_facts.h"
 #include "bramah/internal/client/calls/open_handle.h"
+#include "bramah/internal/client/calls/peek.h"
 #include "bramah/internal/client/internal.h"
 #include "core/api/path.h"
 #include "net_real/base/words.h"
@@ -52,6 +53,13 @@ Pending<T> AskThrough(const std::shared_ptr<OpenHandle>& open, v1::Command comma
   if (open == nullptr) return Failed<T>(nullptr, NothingLeft());
   command.set_handle(open->id);
   return Ask<T>(open->link, std::move(command), open->name, read);
+}
+
+template <class T>
+std::optional<absl::StatusOr<T>> PeekThrough(const std::shared_ptr<OpenHandle>& open, v1::CommandKind kind,
+                                             T (*read)(const v1::Outcome&)) {
+  if (open == nullptr) return std::nullopt;
+  return Peek(*open->link, {.kind = kind, .handle = HandleId(open->id)}, open->name, read);
 }
 
 absl::Status JudgeOpen(const OpenOptions& options) {
@@ -139,18 +147,22 @@ Pending<Handle> Handle::OpenBelowAsync(std::string_view path, const OpenOptions&
 uint64_t Handle::generation() const { return open_ == nullptr ? 0 : open_->generation; }
 uint64_t Handle::instance() const { return open_ == nullptr ? 0 : open_->instance; }
 
+std::optional<absl::StatusOr<File>> PeekFile(const Handle& handle) {
+  return PeekThrough(Internal::OpenOf(handle), v1::GET_CONTENTS, FileOf);
+}
+
 absl::StatusOr<File> Handle::Read() {
-  return Wait([this] { return ReadAsync(); });
+  return WaitUnless(PeekThrough(open_, v1::GET_CONTENTS, FileOf), [this] { return ReadAsync(); });
 }
 Pending<File> Handle::ReadAsync() { return AskThrough<File>(open_, CommandOf(v1::GET_CONTENTS), FileOf); }
 
 absl::StatusOr<Stat> Handle::GetStat() {
-  return Wait([this] { return GetStatAsync(); });
+  return WaitUnless(PeekThrough(open_, v1::GET_STAT, StatOf), [this] { return GetStatAsync(); });
 }
 Pending<Stat> Handle::GetStatAsync() { return AskThrough<Stat>(open_, CommandOf(v1::GET_STAT), StatOf); }
 
 absl::StatusOr<std::vector<Entry>> Handle::List() {
-  return Wait([this] { return ListAsync(); });
+  return WaitUnless(PeekThrough(open_, v1::READ_DIR, EntriesOf), [this] { return ListAsync(); });
 }
 Pending<std::vector<Entry>> Handle::ListAsync() {
   return AskThrough<std::vector<Entry>>(open_, CommandOf(v1::READ_DIR), EntriesOf);

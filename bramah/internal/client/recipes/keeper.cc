@@ -146,7 +146,7 @@ void Keeper::Renew() {
 
 Pending<void> Keeper::Stop() {
   const Pending<void>::Promise promise;
-  loop_->Post([self = shared_from_this(), promise] {
+  loop_->PostBeforeReads([self = shared_from_this(), promise] {
     self->stopped_ = true;
     self->alarm_.reset();
     if (self->opens_.has_value()) self->opens_->Cancel();
@@ -200,7 +200,7 @@ Subscription Keeper::Subscribe(const std::shared_ptr<Callbacks>& callbacks, std:
     if (task && task.mapped().stop != nullptr) task.mapped().stop();
     if (task && task.mapped().ended != nullptr) task.mapped().ended();
   };
-  return Internal::MakeSubscription({callbacks, [loop = loop_, remove] { loop->Post(remove); }});
+  return Internal::MakeSubscription({callbacks, [loop = loop_, remove] { loop->PostBeforeReads(remove); }});
 }
 
 Subscription Keeper::Keep(const std::shared_ptr<Callbacks>& callbacks, Attempt attempt, std::function<void()> ended,

@@ -1,0 +1,20 @@
+// What the blocking reads try first, on the caller's thread [D-105]. Simulated programs cannot block, so they call these
+// directly.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_PEEK_H_
+#define BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_PEEK_H_
+
+#include <optional>
+#include <string_view>
+
+#include "bramah/client.h"
+#include "bramah/handle.h"
+
+namespace bramah {
+
+// The result of Read, if the cache can give it without the library's thread.
+std::optional<absl::StatusOr<File>> PeekFile(const Session& session, std::string_view path);
+std::optional<absl::StatusOr<File>> PeekFile(const Handle& handle);
+
+}  // namespace bramah
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_PEEK_H_
