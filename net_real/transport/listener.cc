@@ -107,7 +107,7 @@ void Listener::AcceptNext() {
   });
 }
 
-// With one accept per round of a busy loop, clients give up in the queue, and then only dead connections are accepted.
+// Keeps the wait in the kernel's queue below the clients' dial timeout when rounds of the event loop are long.
 void Listener::AcceptQueued() {
   for (int accepted = 1; accepted < kAcceptsPerRound && !IsCrowded(); ++accepted) {
     std::error_code error;

@@ -132,7 +132,7 @@ void AddHardwareFaults(v1::Plan& plan) {
 void DrawLimits(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kMixed, 1);
   v1::Knobs& knobs = *plan.mutable_knobs();
-  uint32_t sessions = plan.clients() + (settings.zk_busy_holder ? 2 : 0);
+  uint32_t sessions = plan.clients() + (settings.zk_busy_holder ? 2 : 0);  // the holder and its rival have no workload
   for (const v1::Workload& workload : plan.workload())
     sessions += workload.kind() == v1::Operation::ZK_WRITE ? workload.clients() : 0;
   const auto spare = static_cast<uint32_t>(dice.LogIn(1, 3));

@@ -61,13 +61,15 @@ TEST_F(LibraryThreadsTest, CachedReadsOnManyThreadsNeverMissACompletedWrite) {
   Handle file = Handle::Open(reader, "/ls/local/f", {.create = Create::kMust}).value();
   const Lock lock = reader.Acquire("/ls/local/l").value();
   std::atomic<uint64_t> written = 0;
+  std::atomic<bool> abandoning = false;
   const auto read_until_the_end = [&](bool by_path) {
     while (true) {
       const uint64_t least = written;
       const absl::StatusOr<File> read = by_path ? reader.Read("/ls/local/f") : file.Read();
-      if (!read.ok()) return;
+      if (!read.ok() && abandoning) return;
+      ASSERT_TRUE(read.ok()) << read.status();
       EXPECT_GE(read->generation, least);
-      EXPECT_LE(lock.certain_for(), absl::Minutes(1));
+      ASSERT_TRUE(lock.held() || abandoning);
     }
   };
   const std::jthread by_path(read_until_the_end, true);
@@ -76,6 +78,7 @@ TEST_F(LibraryThreadsTest, CachedReadsOnManyThreadsNeverMissACompletedWrite) {
     written = (round % 2 == 0 ? writer : reader).Write("/ls/local/f", "x").value();
     for (int read = 0; read < 100; ++read) EXPECT_EQ(file.Read().value().generation, written);
   }
+  abandoning = true;
   reader.Abandon();
 }
 

@@ -159,7 +159,7 @@ class Calls {
   // What the library adds to an OPEN, and notes down of it.
   void PrepareOpen(v1::Command& open);
   void Answer(const Context& context, Pending& pending, v1::Code code, const v1::Outcome* outcome = nullptr);
-  // Adds a blocked call that the application has not made.
+  // Adds a blocked call whose command the library makes. It starts as `told`, so the application gets no response.
   PendingMap::iterator AddOwn(v1::CommandKind kind, HandleId handle);
   void Erase(PendingMap::iterator at);
 
