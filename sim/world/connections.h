@@ -37,6 +37,7 @@ struct Connection {
     ConnId id;           // at its process
     Time usable_at = 0;  // kDialing: when ConnUp arrives, once that is known; nothing is delivered before
     bool told = false;   // news of the end of the connection is on its way here
+    Time flushed_at = 0;  // when all has arrived that this end sent in a period without faults
     // With limited bandwidth, of the messages that this end sends:
     Time sent_until = 0;  // when the last byte of those so far has left
     Time arrives_at = 0;  // when the last that keeps its order arrives

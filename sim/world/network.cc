@@ -264,13 +264,14 @@ void World::OnClose(Host& host, ConnId conn) {
   Reset(end);
 }
 
-// `silent` is gone; its other end hears of that, if the path is open.
+// `silent` is gone; its other end hears of that, if the path is open. Losing the last messages to that news is a fault.
 void World::Reset(ConnectionEnd silent) {
   const ProcessId from = connections_.at(silent).process;
   const Connection::End& other = connections_.at(silent.other());
   if (other.state != Connection::kUp && other.state != Connection::kDialing) return;
   if (links_.IsCut(from, other.process)) return;
-  const Time arrives = now_ + links_.Delay(from, other.process, PacketKey(silent, 2));
+  Time arrives = now_ + links_.Delay(from, other.process, PacketKey(silent, 2));
+  if (lifted_) arrives = std::max(arrives, connections_.at(silent).flushed_at);
   TellDown(silent.other(), std::max(arrives, connections_.at(silent).stream_until), CloseReason::kPeerClosed);
 }
 
@@ -352,7 +353,9 @@ void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& cla
                           .a = end.connection,
                           .b = frame,
                           .message = message};
-  Schedule(std::max(to.usable_at, now_ + fate.delay), arrival);
+  const Time arrives = std::max(to.usable_at, now_ + fate.delay);
+  Schedule(arrives, arrival);
+  if (lifted_) connections_.at(end).flushed_at = std::max(connections_.at(end).flushed_at, arrives);
   if (!fate.duplicate) return;
   frames_.Share(frame);
   Schedule(std::max(to.usable_at, now_ + fate.second_delay), arrival);

@@ -116,6 +116,21 @@ TEST_F(WorldTest, ClosingTellsTheOtherSideOnly) {
   EXPECT_EQ(world_->ConnectionsOf(1), 0u);
 }
 
+TEST_F(WorldTest, ACloseOvertakesTheLastMessagesOnlyWhileFaultsLast) {
+  const auto ping_and_close = [](ProcessId process, Time now, const Input& input, Effects& out) {
+    Pings(3)(process, now, input, out);
+    if (process == 0 && std::holds_alternative<ConnUp>(input)) out.Close(kDialled, CloseReason::kShutdown);
+  };
+  v1::Plan plan = TwoReplicas();
+  plan.mutable_network()->set_bytes_per_second(10'000);
+  Run(plan, ping_and_close);
+  EXPECT_EQ(diary_.Count("p1 ping 3"), 0);
+  AddFault(plan, v1::Fault::CALM, 0, "", kSecond);
+  Run(plan, ping_and_close);
+  EXPECT_EQ(diary_.Count("p1 ping 3"), 1);
+  EXPECT_EQ(diary_.Count("p1 down"), 1);
+}
+
 TEST_F(WorldTest, ADeadProcessSaysGoodbyeADeadMachineDoesNot) {
   v1::Plan plan = TwoReplicas();
   AddFault(plan, v1::Fault::CRASH_PROCESS, 100 * kMillisecond, "r2", 0);

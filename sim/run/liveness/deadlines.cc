@@ -30,6 +30,14 @@ Duration PacedRoundTime(const World& world) {
   return RoundTime(world) + (rate > 0 ? kSecond / rate : 0);
 }
 
+// The sessions of dead ZooKeeper clients keep their places in a full cell until they expire.
+Duration VacancyTime(const World& world) {
+  const v1::Plan& plan = world.plan();
+  const auto of_zookeeper = [](const v1::Operation& operation) { return IsOfZooKeeper(operation.kind()); };
+  if (plan.knobs().sessions_max() == 0) return 0;
+  return std::any_of(plan.operation().begin(), plan.operation().end(), of_zookeeper) ? ZkTimeoutOf(plan) : 0;
+}
+
 }  // namespace
 
 // Dials time out and are repeated within 2 s. A leader steps down within two minimum timeouts, the timer of an earlier
@@ -112,7 +120,7 @@ Duration WorkTime(const World& world) {
   Duration delay = 0;
   for (const v1::Operation& operation : plan.operation()) delay = std::max<Duration>(delay, operation.lock_delay_ns());
   return find + LapseTime(world) + std::min(delay, kLockDelayMax) + holds + static_cast<Duration>(calls) * PacedRoundTime(world) +
-         EntriesTime(world, EntriesUncommitted(world)) + BytesTime(plan);
+         EntriesTime(world, EntriesUncommitted(world)) + BytesTime(plan) + VacancyTime(world);
 }
 
 // Each may stay away once, hold a lock once, and try every replica once.
