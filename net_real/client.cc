@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <optional>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
 #include "asio/executor_work_guard.hpp"
 #include "asio/post.hpp"
 #include "net_real/node.h"
@@ -122,7 +122,7 @@ class RealClient::Host : public Node, public std::enable_shared_from_this<Host> 
   client::Client core_;
   Time next_trust_check_ = 0;
   uint64_t next_call_ = 1;
-  absl::btree_map<uint64_t, std::function<void(const v1::Outcome&)>> answers_;  // by call
+  std::unordered_map<uint64_t, std::function<void(const v1::Outcome&)>> answers_;  // by call
   // Both are used again and again, because making a Command costs more than filling it.
   std::vector<v1::Command> commands_;  // the first `asked_` wait to be fed
   std::vector<v1::Command> feeding_;

@@ -57,10 +57,8 @@ constexpr CommandKindRow kRows[] = {
     {v1::GET_LOCKS, Road::kRead, Right::kRead, 0, v1::FEATURE_READS},
 };
 
-constexpr size_t kKindsMax = 64;
-
-constexpr std::array<CommandKindRow, kKindsMax> ByKind() {
-  std::array<CommandKindRow, kKindsMax> rows{};
+constexpr std::array<CommandKindRow, kCommandKindsMax> ByKind() {
+  std::array<CommandKindRow, kCommandKindsMax> rows{};
   for (const CommandKindRow& row : kRows) rows[static_cast<size_t>(row.kind)] = row;
   return rows;
 }
@@ -73,11 +71,7 @@ constexpr uint64_t AllFeatures() {
 
 }  // namespace
 
-const CommandKindRow& RowOf(v1::CommandKind kind) {
-  static constexpr std::array<CommandKindRow, kKindsMax> kByKind = ByKind();
-  const auto number = static_cast<size_t>(kind);
-  return kByKind[number < kKindsMax ? number : 0];
-}
+constinit const std::array<CommandKindRow, kCommandKindsMax> kRowsByKind = ByKind();
 
 uint64_t FeaturesFor(const v1::Command& command) {
   uint64_t features = RowOf(command.kind()).feature;

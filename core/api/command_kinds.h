@@ -4,6 +4,8 @@
 #ifndef BRAMAH_CORE_API_COMMAND_KINDS_H_
 #define BRAMAH_CORE_API_COMMAND_KINDS_H_
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
 
 #include "core/wire/wire.pb.h"
@@ -59,8 +61,14 @@ struct CommandKindRow {
   v1::CommandKind act = v1::NONE;  // kAtPath: the kind that does the same through a handle
 };
 
+inline constexpr size_t kCommandKindsMax = 64;
+extern const std::array<CommandKindRow, kCommandKindsMax> kRowsByKind;  // for RowOf
+
 // Total: of a kind that has no row, as a later release may send, the row says Road::kNone.
-const CommandKindRow& RowOf(v1::CommandKind kind);
+inline const CommandKindRow& RowOf(v1::CommandKind kind) {
+  const auto number = static_cast<size_t>(kind);
+  return kRowsByKind[number < kCommandKindsMax ? number : 0];
+}
 
 inline bool Has(v1::CommandKind kind, Trait::Bit trait) { return (RowOf(kind).traits & trait) != 0; }
 // What the command does to its node, however that was named.

@@ -8,11 +8,15 @@ namespace {
 
 bool IsAscii(std::string_view text) {
   uint64_t bits = 0;
-  for (uint64_t word = 0; text.size() >= sizeof(word); text.remove_prefix(sizeof(word))) {
+  if (text.size() < sizeof(bits)) {
+    for (const char byte : text) bits |= static_cast<unsigned char>(byte);
+  } else {
+    std::memcpy(&bits, text.data() + text.size() - sizeof(bits), sizeof(bits));  // covers what the loop leaves
+  }
+  for (uint64_t word = 0; text.size() > sizeof(word); text.remove_prefix(sizeof(word))) {
     std::memcpy(&word, text.data(), sizeof(word));
     bits |= word;
   }
-  for (const char byte : text) bits |= static_cast<unsigned char>(byte);
   return (bits & 0x8080'8080'8080'8080) == 0;
 }
 

@@ -55,8 +55,8 @@ Pending<T> Failed(const std::shared_ptr<SessionLink>& link, const absl::Status& 
 
 // Sets `promise` to `read(outcome)`, if that is OK and the call was not cancelled.
 template <class Promise, class Read>
-SessionLink::Answered Keeping(const Promise& promise, Read read) {
-  return [promise, read](const OutcomeView& outcome) {
+auto Keeping(const Promise& promise, Read read) {
+  return [promise = promise, read](const OutcomeView& outcome) {
     if (!outcome.ok()) return promise.Set(outcome.status());
     if (!promise.done()) promise.Set(read(*outcome));  // which may write to the caller's memory
   };
@@ -77,22 +77,23 @@ void EndTurn(const std::shared_ptr<SessionLink>& link, const CallOrder::Turn& tu
 // `next`, after the end of `turn`.
 template <class Next>
 auto Ending(const std::shared_ptr<SessionLink>& link, const CallOrder::Turn& turn, Next next) {
-  return [link, turn, next = std::move(next)](auto&& result) {
+  return [link = link, turn = turn, next = std::move(next)](auto&& result) {
     EndTurn(link, turn);
     next(std::forward<decltype(result)>(result));
   };
 }
 
-// Calls `start(turn)` when the session's earlier calls on `paths` allow it. `start` sees to it that the turn ends. It is not
-// called if the call of `promise` is cancelled, or the session closed, while it waits.
-template <class Promise, class Start>
-void InTurn(const std::shared_ptr<SessionLink>& link, std::vector<std::string> paths, CallOrder::Access access,
-            const Promise& promise, Start&& start) {
-  const CallOrder::Turn turn = link->loop()->inherited() ? nullptr : link->order().Enter(std::move(paths), access);
-  if (CallOrder::IsDue(turn)) return start(turn);
-  const CallOrder::Start later = [link, turn, promise, start = std::forward<Start>(start)]() mutable {
+// Calls `start(turn, arguments...)` when the session's earlier calls on `paths` allow it. `start` sees to it that the turn ends.
+// It is not called if the call of `promise` is cancelled, or the session closed, while it waits. Only a call that waits copies
+// `arguments`.
+template <class Promise, class Start, class... Arguments>
+void InTurn(const std::shared_ptr<SessionLink>& link, CallOrder::Paths paths, CallOrder::Access access, const Promise& promise,
+            Start&& start, const Arguments&... arguments) {
+  const CallOrder::Turn turn = link->loop()->inherited() ? nullptr : link->order().Enter(paths, access);
+  if (CallOrder::IsDue(turn)) return start(turn, arguments...);
+  const CallOrder::Start later = [link, turn, promise, start = std::forward<Start>(start), arguments...]() mutable {
     if (link->closed()) promise.Set(StatusOf(v1::CANCELLED, "the call"));
-    promise.done() ? EndTurn(link, turn) : start(turn);
+    promise.done() ? EndTurn(link, turn) : start(turn, arguments...);
   };
   if (!link->order().Defer(turn, later)) link->Run(later);
 }

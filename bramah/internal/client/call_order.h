@@ -5,11 +5,15 @@
 
 #include <atomic>
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <string>
+#include <string_view>
+#include <unordered_map>
 #include <vector>
+
+#include "absl/container/inlined_vector.h"
+#include "absl/types/span.h"
 
 namespace bramah {
 
@@ -23,11 +27,13 @@ class CallOrder {
   enum class Access : uint8_t { kRead, kAdd, kChange, kRemove };
   using Turn = std::shared_ptr<Place>;
   using Start = std::function<void()>;
+  using Paths = absl::Span<const std::string_view>;
 
   // Whether no call has a turn.
   bool idle() const { return idle_; }
-  // Queues a call on `paths`, which are within the cell. Leave must follow once. Null for a read that need not wait.
-  Turn Enter(std::vector<std::string> paths, Access access);
+  // Queues a call on `paths`, which are within the cell. A read has one. Leave must follow once.
+  // Null for a read that need not wait.
+  Turn Enter(Paths paths, Access access);
   // Whether all calls before `turn` have ended.
   static bool IsDue(const Turn& turn) { return turn == nullptr || turn->blockers == 0; }
   // Keeps `start` until that is so. Returns false, and keeps nothing, if it is already.
@@ -36,8 +42,18 @@ class CallOrder {
   std::vector<Start> Leave(const Turn& turn);
 
  private:
+  struct Node;
+  using Children = std::unordered_map<std::string_view, std::unique_ptr<Node>>;
+  // A path that has a turn at or below it. The order of children decides nothing.
+  struct Node {
+    Node* parent = nullptr;
+    std::string name;
+    Turn latest;
+    Children children;
+  };
+  using Nodes = absl::InlinedVector<Node*, 1>;
   struct Place {
-    std::vector<std::string> paths;
+    Nodes nodes;  // distinct
     Access access = Access::kChange;
     size_t calls = 1;                  // that share it and have not ended
     std::atomic<size_t> blockers = 0;  // earlier turns that have not ended
@@ -45,10 +61,15 @@ class CallOrder {
     std::vector<Start> deferred;
   };
 
-  void FindBlockers(const std::string& path, std::vector<Turn>& blockers) const;
+  Node* FindOrAdd(std::string_view path);
+  Node* AddChild(Node* parent, std::string_view name);
+  void Prune(Node* node);
+  static bool IsBelow(const Node* node, const Node* ancestor);
+  static void CollectSubtree(const Node& node, std::vector<Turn>& turns);
 
   std::mutex mutex_;
-  std::map<std::string, Turn, std::less<>> latest_;  // by path
+  Node root_;
+  std::vector<Children::node_type> spare_;  // pruned, for reuse
   std::atomic<bool> idle_ = true;
 };
 

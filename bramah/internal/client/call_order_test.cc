@@ -37,5 +37,17 @@ TEST(CallOrderTest, AddsRunTogetherButPassNoOtherCall) {
   EXPECT_FALSE(CallOrder::IsDue(three));
 }
 
+TEST(CallOrderTest, ABatchMayRepeatAndNestPaths) {
+  CallOrder order;
+  const CallOrder::Turn batch = order.Enter({"/a/b", "/a", "/a/b", "/a/b/c", "/z"}, Access::kChange);
+  const CallOrder::Turn later = order.Enter({"/a/b", "/z/y"}, Access::kChange);
+  EXPECT_TRUE(CallOrder::IsDue(batch));
+  EXPECT_FALSE(CallOrder::IsDue(later));
+  order.Leave(batch);
+  EXPECT_TRUE(CallOrder::IsDue(later));
+  order.Leave(later);
+  EXPECT_TRUE(order.idle());
+}
+
 }  // namespace
 }  // namespace bramah

@@ -162,7 +162,7 @@ void SessionLink::OnOutcome(uint64_t number, v1::CommandKind kind, const v1::Out
   if (CountsAsChange(kind)) --changes_;
   Publish();
   if (outcome.code() == v1::OK && !Serves(kind)) features_ |= RowOf(kind).feature;
-  const auto at = asked_.find(number);
+  const auto at = !asked_.empty() && asked_.begin()->first == number ? asked_.begin() : asked_.find(number);
   if (at == asked_.end()) {  // its time is over
     if (kind == v1::OPEN && outcome.code() == v1::OK) Tell(CommandOf(v1::CLOSE, outcome.handle()));
     return;

@@ -18,7 +18,8 @@ void SessionLink::Publish() {
   belief_.lease_end = view.lease_end;
   belief_.lease_length = view.lease_length;
   belief_.reason = static_cast<uint32_t>(view.reason);
-  belief_.refusal = view.refusal == nullptr ? "" : view.refusal->reason;
+  belief_.refusal.clear();
+  if (view.refusal != nullptr) belief_.refusal = view.refusal->reason;
   if (view.refusal != nullptr && view.refusal->code == v1::MIXED_CELLS) {
     belief_.refusal = view.refusal->endpoint + " belongs to another cell than this session; after a restore, wait for the " +
                       "next session, and otherwise correct the endpoints or restart this process";

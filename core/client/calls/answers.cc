@@ -95,8 +95,10 @@ void Calls::Complete(const Context& context, PendingMap::iterator at, const v1::
   if (Handle* const handle = handles_.Find(id); handle != nullptr && handle->issued == at->first) handle->issued = 0;
   if (pending.command.kind() == v1::BATCH) {
     SettleBatch(context, at->first, pending, outcome);
+    const std::vector<HandleId> handles = HandlesOfParts(pending.command);
     Erase(at);
-    return Resume(context);
+    for (const HandleId handle : handles) Advance(context, handle);
+    return GoOn(context, HandleId());
   }
   if (pending.look) SettleDoubt(context, id, outcome);
   SettleWatch(context, pending, outcome);

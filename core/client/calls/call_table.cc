@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/relayed.h"
+
 namespace bramah::client {
 namespace {
 
@@ -53,6 +55,7 @@ void CallTable::SetInstance(Map::iterator at, Position instance) {
 }
 
 void CallTable::Index(uint64_t id, const Pending& pending) {
+  if (!PassesProxy(pending.command.kind())) ++unrelayed_;
   Count(pending, 1);
   by_instance_.Insert(pending.instance.value(), id);
   by_handle_.Insert(pending.command.handle(), id);
@@ -60,6 +63,7 @@ void CallTable::Index(uint64_t id, const Pending& pending) {
 }
 
 void CallTable::Unindex(uint64_t id, const Pending& pending) {
+  if (!PassesProxy(pending.command.kind())) --unrelayed_;
   Count(pending, -1);
   by_instance_.Erase(pending.instance.value(), id);
   by_handle_.Erase(pending.command.handle(), id);

@@ -85,6 +85,8 @@ class CallTable {
   bool empty() const { return calls_.empty(); }
   size_t count(Stage stage) const { return in_stage_[static_cast<size_t>(stage)]; }
   bool any_unanswered() const { return unanswered_ > 0; }
+  // Whether a call is of a kind that no proxy relays.
+  bool any_needs_replica() const { return unrelayed_ > 0; }
 
   // The id of the first call that `accepts`, among those that use the handle (Batches too) or were issued on the node; else 0.
   template <class Accepts>
@@ -116,6 +118,7 @@ class CallTable {
   IdIndex by_instance_;
   std::array<int, 4> in_stage_ = {};
   int unanswered_ = 0;
+  int unrelayed_ = 0;
 };
 
 }  // namespace bramah::client

@@ -5,7 +5,6 @@
 
 #include "core/api/command_kinds.h"
 #include "core/api/path.h"
-#include "core/api/relayed.h"
 #include "core/api/sequencer.h"
 #include "core/base/check.h"
 #include "core/client/calls/handle_ids.h"
@@ -329,7 +328,7 @@ void Calls::TryUnbound(const Context& context, PendingMap::iterator at) {
     starved_ = true;
     unbound_.insert(id);
   } else if (kind == v1::BATCH) {
-    if (!TryBatch(context, at)) unbound_.insert(id);
+    TryBatch(context, at);  // or else when one of its handles advances
   } else if (WaitsForChange(at)) {
     reads_wait_ = true;
     context.out.probes().Reach(ProbeId::kReadWaitedForChange);
@@ -441,10 +440,7 @@ void Calls::Transmit(const Context& context, uint64_t id, Pending& pending) {
   if (command.seq() != 0) command.set_first_outstanding(seqs_.first_outstanding());
 }
 
-bool Calls::needs_replica() const {
-  const PendingMap& calls = calls_.all();
-  return std::any_of(calls.begin(), calls.end(), [](const auto& entry) { return !PassesProxy(entry.second.command.kind()); });
-}
+bool Calls::needs_replica() const { return calls_.any_needs_replica(); }
 
 bool Calls::listens() const {
   const bool keeps = config_->cache_by_session || config_->cache_locks || !kept_handles_.empty();
@@ -497,6 +493,9 @@ void Calls::Pause(const Context& context) {
 void Calls::Resume(const Context& context) {
   starved_ = false;
   if (calls_.count(Stage::kBlocked) + calls_.count(Stage::kGranted) == 0) return;
+  for (const auto& [id, pending] : calls_) {
+    if (pending.stage == Stage::kBlocked && pending.command.kind() == v1::BATCH) unbound_.insert(id);
+  }
   bool unbound = false;  // those were advanced, all of them
   for (auto at = calls_.begin(); at != calls_.end();) {
     const uint64_t id = at->first;

@@ -265,7 +265,7 @@ class Calls {
 
   const ClientConfig* config_;
   CallTable calls_;
-  std::set<uint64_t> unbound_;  // blocked calls without a handle, except for the reads that wait in `read_order_`
+  std::set<uint64_t> unbound_;  // blocked calls without a handle, but not those that wait for other calls
   ReadOrder read_order_;
   Handles handles_;
   std::vector<KeptHandle> kept_handles_;  // the oldest first

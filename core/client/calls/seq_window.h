@@ -3,8 +3,8 @@
 #define BRAMAH_CORE_CLIENT_CALLS_SEQ_WINDOW_H_
 
 #include <cstdint>
+#include <deque>
 
-#include "absl/container/btree_set.h"
 #include "core/base/check.h"
 
 namespace bramah::client {
@@ -17,26 +17,35 @@ class SeqWindow {
  public:
   // A new session counts from 1. REQUIRES: nothing is unanswered.
   void Begin() {
-    BRAMAH_CHECK(unanswered_.empty());
+    BRAMAH_CHECK(all_answered());
+    first_ = 1;
     last_ = 0;
   }
   // The seq of the next command, which is unanswered from now on. REQUIRES: !full(), but for what gives something up.
   uint64_t Next() {
-    unanswered_.insert(++last_);
-    return last_;
+    answered_.push_back(false);
+    return ++last_;
   }
   // Also for what is answered already, and for 0, which no command has.
-  void Answered(uint64_t seq) { unanswered_.erase(seq); }
-  void AllAnswered() { unanswered_.clear(); }
+  void Answered(uint64_t seq) {
+    if (seq < first_ || seq > last_) return;
+    answered_[seq - first_] = true;
+    for (; !answered_.empty() && answered_.front(); ++first_) answered_.pop_front();
+  }
+  void AllAnswered() {
+    answered_.clear();
+    first_ = last_ + 1;
+  }
 
-  bool all_answered() const { return unanswered_.empty(); }
-  bool full() const { return !unanswered_.empty() && last_ - *unanswered_.begin() + 1 >= kSeqWindow; }
+  bool all_answered() const { return answered_.empty(); }
+  bool full() const { return last_ + 1 - first_ >= kSeqWindow; }
   // Everything below is answered, so the cell may forget its answers.
-  uint64_t first_outstanding() const { return unanswered_.empty() ? last_ + 1 : *unanswered_.begin(); }
+  uint64_t first_outstanding() const { return first_; }
 
  private:
+  uint64_t first_ = 1;
   uint64_t last_ = 0;
-  absl::btree_set<uint64_t> unanswered_;
+  std::deque<bool> answered_;  // from `first_` to `last_`
 };
 
 }  // namespace bramah::client

@@ -215,7 +215,8 @@ Pending<Batch::Result> Batch::CommitAsync(Session& session) const {
   };
   std::vector<std::string> paths = state->paths;
   for (std::string& path : paths) path = ParseGlobalName(path).value_or(GlobalName()).path;
-  InTurn(link, std::move(paths), CallOrder::Access::kChange, promise, [=, until = link->Until()](const CallOrder::Turn& turn) {
+  const std::vector<std::string_view> views(paths.begin(), paths.end());
+  InTurn(link, views, CallOrder::Access::kChange, promise, [=, until = link->Until()](const CallOrder::Turn& turn) {
     link->AskRaw(state->command, "the batch", until, Ending(link, turn, done));
   });
   return Pending<Result>(promise);

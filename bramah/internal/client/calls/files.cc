@@ -95,9 +95,9 @@ std::optional<absl::StatusOr<T>> PeekAt(const std::shared_ptr<SessionLink>& link
   return Peek(*link, {.kind = kind, .path = name->path}, path, read);
 }
 
-void ChangeByPath(const std::shared_ptr<SessionLink>& link, const v1::Command& change, const std::string& name, size_t parents,
+void ChangeByPath(const std::shared_ptr<SessionLink>& link, const v1::Command& change, std::string name, size_t parents,
                   Deadline until, SessionLink::Answered answered) {
-  if (link->Serves(change.kind())) return AskCreating(link, change, name, parents, until, std::move(answered));
+  if (link->Serves(change.kind())) return AskCreating(link, change, std::move(name), parents, until, std::move(answered));
   AskCreating(link, change, name, parents, until, [=](const OutcomeView& done) {
     absl::IsUnimplemented(done.status()) ? AskOpened(link, change, name, parents, until, answered) : answered(done);
   });
@@ -125,11 +125,10 @@ Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command&& chan
   const auto promise = PromiseOf<T>(link);
   using enum CallOrder::Access;
   const auto access = change.kind() == v1::ADD_AT ? kAdd : change.kind() == v1::DELETE_AT ? kRemove : kChange;
-  std::vector<std::string> paths = {change.path()};
-  InTurn(link, std::move(paths), access, promise,
-         [=, change = std::move(change), name = std::string(path), until = link->Until()](const CallOrder::Turn& turn) {
-           ChangeByPath(link, change, name, parents, until, Ending(link, turn, Keeping(promise, read)));
-         });  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function owns it
+  auto start = [=, name = std::string(path), until = link->Until()](const auto& turn, const v1::Command& command) mutable {
+    ChangeByPath(link, command, std::move(name), parents, until, Ending(link, turn, Keeping(promise, read)));
+  };  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function owns it
+  InTurn(link, {change.path()}, access, promise, std::move(start), change);
   return Pending<T>(promise);
 }
 

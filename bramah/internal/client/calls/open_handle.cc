@@ -37,9 +37,9 @@ void OpenNode(const std::shared_ptr<SessionLink>& link, const v1::Command& open,
   });
 }
 
-void AskCreating(const std::shared_ptr<SessionLink>& link, const v1::Command& command, const std::string& name, size_t parents,
+void AskCreating(const std::shared_ptr<SessionLink>& link, const v1::Command& command, std::string name, size_t parents,
                  Deadline until, SessionLink::Answered answered) {
-  if (parents == 0 || !MayCreate(command)) return link->Ask(command, name, until, std::move(answered));
+  if (parents == 0 || !MayCreate(command)) return link->Ask(command, std::move(name), until, std::move(answered));
   link->Ask(command, name, until, [=](const OutcomeView& outcome) {
     if (!absl::IsNotFound(outcome.status())) return answered(outcome);
     MakeDirectory(link, name.substr(0, name.rfind('/')), parents - 1, until,

@@ -46,7 +46,7 @@ void OpenNode(const std::shared_ptr<SessionLink>& link, const v1::Command& open,
               Deadline until, Opened opened);
 
 // The same of any command that may create a node, whose whole path is `name`.
-void AskCreating(const std::shared_ptr<SessionLink>& link, const v1::Command& command, const std::string& name, size_t parents,
+void AskCreating(const std::shared_ptr<SessionLink>& link, const v1::Command& command, std::string name, size_t parents,
                  Deadline until, SessionLink::Answered answered);
 
 // OK if afterwards there is a node of that name, a directory or not.
