@@ -11,16 +11,16 @@ entry: base
 lock: base wire
 session: base wire
 zk/store: base
-zk: base wire api zk/store
+admission: base wire api
+zk: base wire api admission zk/store
 zk/import: base zk zk/store
 cell: base wire api lock session zk/store
 storage: base api entry
 raft: base wire api entry storage
 admin: wire
-admission: base wire
 replica: base wire api entry storage raft cell admission zk
 client: base wire api
-proxy: base wire api client
+proxy: base wire api admission client
 backup: base wire api entry storage raft cell zk/store
 '
 

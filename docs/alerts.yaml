@@ -27,6 +27,12 @@ groups:
         annotations:
           summary: Replica {{ $labels.replica }} of cell {{ $labels.cell }} is running but not ready.
           description: The replica's /readyz endpoint reports the reason.
+      - alert: BramahOverloaded
+        expr: rate(bramah_overload_seconds_total[5m]) > 0.5
+        for: 5m
+        annotations:
+          summary: The master of cell {{ $labels.cell }} is overloaded most of the time.
+          description: Calls are slow, and dead clients keep their locks for up to 45 s longer. Add proxies or processors.
       - alert: BramahDiskHangs
         expr: bramah_disk_busy_seconds > 5
         annotations:

@@ -2,11 +2,13 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "asio/post.hpp"
 #include "core/base/check.h"
 #include "core/wire/frame.h"
+#include "net_real/transport/client_queue.h"
 
 namespace bramah::net_real {
 
@@ -169,7 +171,7 @@ void Node::OnDown(ConnId conn, CloseReason why) { Feed(ConnDown{conn, why, links
 void Node::Arm(TimerId id, Time at) {
   Timer& timer = timers_[static_cast<int>(id)];
   timer.deadline = at;
-  if (at < timer.waits_until) Wait(id);
+  if (std::max(at, now_) < timer.waits_until) Wait(id);
 }
 
 void Node::Cancel(TimerId id) { timers_[static_cast<int>(id)].deadline = kNever; }
@@ -177,8 +179,8 @@ void Node::Cancel(TimerId id) { timers_[static_cast<int>(id)].deadline = kNever;
 void Node::Wait(TimerId id) {
   Timer& timer = timers_[static_cast<int>(id)];
   const uint64_t generation = ++timer.generation;
-  timer.waits_until = timer.deadline;
-  timer.timer->expires_at(ToTimePoint(timer.deadline));
+  timer.waits_until = std::max(timer.deadline, now_);
+  timer.timer->expires_at(ToTimePoint(timer.waits_until));
   timer.timer->async_wait([this, id, generation, alive = std::weak_ptr<char>(alive_)](std::error_code error) {
     if (error || alive.expired() || stopped_ || timers_[static_cast<int>(id)].generation != generation) return;
     OnWaited(id);
@@ -187,11 +189,14 @@ void Node::Wait(TimerId id) {
 
 void Node::OnWaited(TimerId id) {
   Timer& timer = timers_[static_cast<int>(id)];
-  timer.waits_until = kNever;
-  if (timer.deadline == kNever) return;
-  if (timer.deadline > Now()) return Wait(id);
-  timer.deadline = kNever;
-  Feed(TimerFired{id});
+  const Time now = Now();
+  const Duration late = std::max(now - std::exchange(timer.waits_until, kNever), asio::use_service<ClientQueue>(io_).Delay(now));
+  if (timer.deadline <= now) {
+    timer.deadline = kNever;
+    return Feed(TimerFired{id, late});
+  }
+  if (timer.deadline != kNever) Wait(id);
+  if (late >= TimerFired::kLateMin) Feed(TimerFired{TimerId::kContinue, late});
 }
 
 }  // namespace bramah::net_real

@@ -165,7 +165,7 @@ void PrintMissed(const CellStatus& status) {
       if (state.leads() || state.silent_ns() <= kSilenceTold) continue;
       const std::string silence = FormatDuration(state.silent_ns() / kSecond * kSecond);
       std::printf("replica %u: %s the master for %s; see 'bramah members list'\n", state.id(),
-                  state.unheard() ? "has never answered" : "has not answered", silence.c_str());
+                  state.unheard() ? "has not once answered" : "has not answered", silence.c_str());
     }
   }
 }

@@ -15,6 +15,7 @@
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
 #include "cli/base/wildcard.h"
+#include "cli/daemon/allocator.h"
 #include "cli/daemon/config_options.h"
 #include "cli/daemon/daemon_log.h"
 #include "cli/daemon/daemon_options.h"
@@ -144,6 +145,7 @@ int RunServer(const Context& context, net_real::ServerOptions options, const std
   if (partition_fd.has_value()) {
     if (const auto failure = InheritPartition(*partition_fd, options)) return Report(context, *failure);
   }
+  ReturnFreedMemory();
   std::signal(SIGPIPE, SIG_IGN);  // nobody reading the log is no reason to stop
   const std::optional<net_real::Failure> failure = Serve(std::move(options), join, outlook);
   if (!failure.has_value()) return net_real::kExitOk;

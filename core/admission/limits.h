@@ -6,6 +6,8 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "core/admission/overload.h"
+
 namespace bramah::admission {
 
 struct Limits {
@@ -13,6 +15,7 @@ struct Limits {
   size_t spare = 16;             // more connections, for clients that already have a session or only query the status
   bool few_descriptors = false;  // the limit of open files has lowered `clients`; a rejection says so
   uint32_t rate = 500'000;       // requests, and 4 KiB units of responses, per second and principal; 0: no limit
+  OverloadPolicy overload = {};
 
   // Connections of one principal: half of all, because a fleet often shares one name.
   size_t clients_of_one() const { return std::max<size_t>(1, clients / 2); }

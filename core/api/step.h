@@ -97,8 +97,13 @@ struct Deliver {
   Message message;
   int64_t date_ms = 0;
 };
+// `late`: for how long the timer waited behind other work [D-106]. If a timer was moved while it waited for kLateMin or more, the
+// driver reports that wait with kContinue.
 struct TimerFired {
+  static constexpr Duration kLateMin = 50 * kMillisecond;
+
   TimerId timer;
+  Duration late = 0;
 };
 // A batch completed; `reads` holds one Blob per kRead of the batch, in order.
 struct DiskDone {

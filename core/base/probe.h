@@ -112,7 +112,12 @@ namespace bramah {
   X(kZkWithheld, "a master withheld events from a silent ZooKeeper client")                  \
   X(kZkLinkFull, "ZooKeeper responses waited for the window of a relay link")                \
   X(kZkTtlExpired, "the TTL of a znode passed")                                              \
-  X(kZkWriteInParts, "a large ZooKeeper write was proposed in parts")
+  X(kZkWriteInParts, "a large ZooKeeper write was proposed in parts")                        \
+  X(kExpiryPostponed, "overload postponed the expiry of a session")                          \
+  X(kDialBackedOff, "a client backed off from a master that did not accept it")              \
+  X(kPingsSlowed, "a master told a client to ping less often")                               \
+  X(kEntriesFromDisk, "a leader sent entries that it had read from its disk")                \
+  X(kSnapshotFromDisk, "a snapshot was read from disk for a follower or a backup")
 
 enum class ProbeId : uint8_t {
 #define BRAMAH_PROBE_ID(name, text) name,

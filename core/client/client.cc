@@ -421,6 +421,7 @@ void Client::State::OnKeepAliveReply(const v1::KeepAliveReply& reply, Effects& o
     case Verdict::kGranted:
       stale.Saw(reply.applied_index());
       connection.LearnFromProxy(reply.located());
+      connection.SetPingPeriod(reply.ping_period_ns());
       if (reply.members_version() != 0) connection.Learn(reply.located());
       if (session.epoch() != epoch_before) calls.FlushCache(Here(out));
       if (session.epoch() != epoch_before && before == SessionState::kJeopardy) calls.DoubtHolds();

@@ -97,6 +97,8 @@ struct ClientConfig {
   bool cache_by_session = false;
   // Proxies of the cell. Whenever a connection is needed each is tried once, before `endpoints`.
   std::vector<std::string> proxies = {};
+  // Wait longer for a master that is slow to accept, and ping as rarely as it asks [D-106]. Earlier releases did neither.
+  bool backs_off = true;
 };
 
 // Shortens the timers of `config` so that a client with leases of this length finds a new master in time. From 8 s on the

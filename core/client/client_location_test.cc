@@ -223,6 +223,21 @@ TEST(ClientLocation, AQuietStreamIsAskedAndAnyByteIsAnAnswer) {
   EXPECT_TRUE(h.closes.empty());
 }
 
+TEST(ClientLocation, AHolderPingsAsRarelyAsTheMasterAsksUntilItsKeepAliveIsOverdue) {
+  for (const Duration period : {3 * kSecond, INT64_MAX}) {
+    Harness h;
+    h.OpenSession();
+    h.Lock();
+    v1::KeepAliveReply reply = h.Kept();
+    reply.set_ping_period_ns(period);
+    h.Deliver(reply);
+    h.Run(std::min(period, h.client.view().lease_end - kLease / 3 - h.now) - 1);
+    EXPECT_EQ(h.Count<v1::Ping>(), 0);
+    h.Run(1);
+    EXPECT_EQ(h.Count<v1::Ping>(), 1);
+  }
+}
+
 TEST(ClientLocation, AStreamThatBringsOnlyTheLeaseIsAskedWhenTheKeepAliveIsOverdue) {
   Harness h;
   h.OpenSession();

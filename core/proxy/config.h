@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 
+#include "core/admission/overload.h"
 #include "core/client/client.h"
 
 namespace bramah::proxy {
@@ -22,6 +23,7 @@ struct ProxyConfig {
   size_t cached_answers_max = 250'000;
   size_t cached_bytes_max = 256 << 20;
   uint64_t first_dial = 1;  // id of the first connection that it dials; odd
+  admission::OverloadPolicy overload = {};
 };
 
 }  // namespace bramah::proxy

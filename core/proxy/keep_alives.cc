@@ -1,6 +1,7 @@
 // What a proxy does with KeepAlives: it relays them until the master parks the session, and then answers them itself [L11].
 #include <algorithm>
 
+#include "core/api/path.h"
 #include "core/base/check.h"
 #include "core/client/session/lease.h"
 #include "core/proxy/proxy.h"
@@ -46,7 +47,7 @@ void Proxy::OnRecall(ConnId conn, Client& client, uint64_t parking, Effects& out
 void Proxy::Attend(ConnId conn, Client& client, Effects& out) {
   if (!uplink_.conn()) return Schedule(conn, client, kNever);
   if (!client.open && !uplink_.HasRoom()) {
-    unopened_.insert(conn);
+    unopened_.insert({client.lease, conn});
     return Schedule(conn, client, kNever);
   }
   Parking& parking = client.parking;
@@ -64,11 +65,12 @@ void Proxy::Attend(ConnId conn, Client& client, Effects& out) {
       return Schedule(conn, client, parking.promised - uplink_.margin());
     }
   }
-  if (parking.number != 0 && now_ > parking.promised) {
+  const Time lapses_at = overload_.Postponed(parking.promised, std::min(client.lease, kLeaseLongest));
+  if (parking.number != 0 && now_ > lapses_at) {
     ToMaster(conn, client, out).set_lapsed(std::exchange(parking, Parking()).number);
     out.probes().Reach(ProbeId::kParkingLapsed);
   }
-  Schedule(conn, client, parking.number == 0 ? kNever : parking.promised + 1);
+  Schedule(conn, client, parking.number == 0 ? kNever : lapses_at + 1);
 }
 
 void Proxy::Absorb(ConnId conn, Client& client, Effects& out) {
@@ -91,6 +93,7 @@ void Proxy::Absorb(ConnId conn, Client& client, Effects& out) {
 }
 
 void Proxy::NoteLease(ConnId conn, Client& client, Duration lease) {
+  if (unopened_.erase({client.lease, conn}) != 0) unopened_.insert({lease, conn});
   leases_.erase({std::exchange(client.lease, lease), conn});
   if (lease != kNever) leases_.insert({lease, conn});
   uplink_.SetShortestLease(leases_.empty() ? kNever : leases_.begin()->first);

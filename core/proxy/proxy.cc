@@ -63,7 +63,8 @@ void Proxy::Dispatch(const Input& input, Effects& out) {
   } else if (const auto* const rate = std::get_if<ClockRate>(&input)) {
     uplink_.OnClockRate(now_, rate->trusted, out);
     for (auto& [conn, client] : clients_) client.received = now_;
-  } else if (std::holds_alternative<TimerFired>(input)) {
+  } else if (const auto* const timer = std::get_if<TimerFired>(&input)) {
+    overload_.OnTimer(now_, timer->late);
     armed_at_ = kNever;
   }
 }
@@ -144,10 +145,10 @@ void Proxy::Remove(ConnId conn, Effects& out) {
   if (found == clients_.end()) return;
   if (found->second.open) ToMaster(conn, found->second, out).set_close(true);
   Schedule(conn, found->second, kNever);
+  unopened_.erase({found->second.lease, conn});
   NoteLease(conn, found->second, kNever);
   clients_.erase(found);
   backlog_.Drop(conn);
-  unopened_.erase(conn);
   Resume(reads_.Abandoned(conn), out);
 }
 
@@ -221,7 +222,7 @@ void Proxy::Forward(ConnId conn, Client& client, const v1::Request& request, Eff
 
 void Proxy::DrainBacklog(Effects& out) {
   while (!unopened_.empty() && uplink_.HasRoom()) {
-    const ConnId conn = unopened_.extract(unopened_.begin()).value();
+    const ConnId conn = unopened_.extract(unopened_.begin()).value().second;
     Attend(conn, clients_.at(conn), out);
   }
   while (!backlog_.empty() && uplink_.HasRoom()) {

@@ -27,7 +27,7 @@ namespace bramah::proxy {
 class Proxy {
  public:
   // `config` outlives the proxy and must not change.
-  explicit Proxy(const ProxyConfig* config) : config_(config), uplink_(config), reads_(config) {}
+  explicit Proxy(const ProxyConfig* config) : config_(config), uplink_(config), reads_(config), overload_(config->overload) {}
 
   // Total: any input in any state. The first input must be Boot (only `seed` is used). It listens once it has found a master.
   void Step(Time now, const Input& input, Effects& out);
@@ -89,7 +89,9 @@ class Proxy {
   Uplink uplink_;
   SharedReads reads_;
   Backlog backlog_;
-  absl::btree_set<ConnId> unopened_;  // clients whose KeepAlive waits for room to open their channel
+  admission::Overload overload_;
+  // Clients whose KeepAlive waits for room to open their channel. The shortest lease goes first.
+  absl::btree_set<std::pair<Duration, ConnId>> unopened_;
   std::map<ConnId, Client> clients_;
   absl::btree_set<std::pair<Time, ConnId>> due_;
   absl::btree_set<std::pair<Duration, ConnId>> leases_;

@@ -254,5 +254,15 @@ TEST_F(ProxyTest, AnOperatorsCommandEndsOnlyThatClientsConnection) {
   EXPECT_TRUE(relayed_.at(0).close() && !relayed_[0].has_request());
 }
 
+TEST_F(ProxyTest, ItsOwnQueueingPostponesALapse) {
+  Run(2 * kSecond);
+  Step(TimerFired{TimerId::kContinue, kSecond});
+  Run(kParkLease - kSecond / 10);
+  EXPECT_TRUE(relayed_.empty());
+  Run(kSecond / 5);
+  ASSERT_EQ(relayed_.size(), 3U);
+  EXPECT_EQ(relayed_[0].lapsed(), kAnn.value());
+}
+
 }  // namespace
 }  // namespace bramah::proxy

@@ -13,7 +13,7 @@
 namespace bramah::raft {
 
 void Raft::ArmElection(Context& ctx, int factor) {
-  const uint64_t draw = Draw(seed_, /*stream=*/1, options_.self.value(), ++election_ordinal_);
+  const uint64_t draw = Draw(timeouts_.seed, /*stream=*/1, options_.self.value(), ++timeouts_.count);
   const Duration range = options_.refinements.timeout_range.value_or(ElectionMin());
   election_at_ = ctx.now + factor * Between(draw, ElectionMin(), ElectionMin() + range);
   ctx.out.Arm(TimerId::kElection, election_at_);

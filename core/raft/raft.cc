@@ -44,14 +44,14 @@ bool IsStalledByDisk(const Raft& leader, const Context& ctx) {
 Raft::Raft(const Options& options, const v1::Configuration& bootstrap) : options_(options), configurations_(bootstrap) {}
 
 void Raft::Start(Context& ctx, const storage::Recovered& recovered, uint64_t seed, std::string new_epoch) {
-  seed_ = seed;
+  timeouts_.seed = seed;
   new_epoch_ = std::move(new_epoch);
   term_ = recovered.hard.term;
   vote_ = recovered.hard.vote;
   promise_max_ = recovered.hard.promise;
   if (recovered.snapshot.has_value()) {
-    snapshot_ = *recovered.snapshot;
-    const SnapshotMeta& meta = snapshot_.meta;
+    snapshot_.Set(*recovered.snapshot);
+    const SnapshotMeta& meta = snapshot_.meta();
     log_.Reset(meta.index, meta.term, meta.cluster_time);
     configurations_.Reset(meta.index, meta.configuration);
     commit_ = meta.index;
@@ -90,6 +90,11 @@ void Raft::OnMessage(Context& ctx, ReplicaId from, ConnId conn, const Message& m
     ctx.out.probes().Reach(ProbeId::kMalformedMessage);
     return;
   }
+  const auto is_outdated = [&](const auto* request) {
+    return request != nullptr && Term(request->term()) >= term_ &&
+           !latest_round_.Admits(ctx.now, Term(request->term()), request->round(), ElectionMin());
+  };
+  if (is_outdated(message.As<v1::AppendRequest>()) || is_outdated(message.As<v1::SnapshotChunk>())) return;
   switch (message.kind) {
     case MessageKind::kVoteRequest:
       return OnVoteRequest(ctx, from, conn, *message.As<v1::VoteRequest>());

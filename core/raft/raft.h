@@ -20,6 +20,8 @@
 #include "core/base/small_map.h"
 #include "core/entry/entry.h"
 #include "core/raft/configurations.h"
+#include "core/raft/latest_round.h"
+#include "core/raft/latest_snapshot.h"
 #include "core/raft/log.h"
 #include "core/raft/progress.h"
 #include "core/raft/snapshot_receiver.h"
@@ -133,8 +135,12 @@ class Raft {
   void Compact(const Snapshot& snapshot);
   // Forgets some of what is no longer needed. Once in each step: there may be much.
   void ForgetLog();
-  // The latest one that is durable here; index 0: there is none.
-  const Snapshot& latest_snapshot() const { return snapshot_; }
+  // Frees the memory of what is durable and old [D-107]. Once in each step; entries after `applied` stay.
+  void Evict(Context& ctx, LogIndex applied);
+  // The index of the latest one that is durable here; 0: there is none.
+  LogIndex snapshot_index() const { return snapshot_.meta().index; }
+  // That snapshot; nothing while it is being read from the disk, so ask again.
+  std::optional<Snapshot> LoadSnapshot(Context& ctx) { return snapshot_.Load(ctx.now, ctx.storage); }
   // A complete snapshot from the leader that was not held here when its last chunk came; the replica must load it and call
   // Install, or Refuse.
   const Snapshot* Incoming() const { return incoming_.complete(); }
@@ -222,7 +228,7 @@ class Raft {
   };
   void SendAppend(Context& ctx, ReplicaId peer, bool heartbeat, Carried& latest);
   void SendHeartbeat(Context& ctx, ReplicaId peer);
-  Carried FillAppend(LogIndex first, uint64_t bytes_max, v1::AppendRequest& request) const;
+  Carried FillAppend(LogIndex first, absl::Span<const Entry> read, uint64_t bytes_max, v1::AppendRequest& request) const;
   void OnAppendRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::AppendRequest& request);
   void OnAppendReply(Context& ctx, ReplicaId from, const v1::AppendReply& reply);
   void RefuseAppend(Context& ctx, ConnId conn, const v1::AppendRequest& request);
@@ -245,10 +251,13 @@ class Raft {
   void FinishInstall(Context& ctx);
 
   Options options_;
-  uint64_t seed_ = 0;
   uint64_t cell_id_ = 0;
   std::string new_epoch_;
-  uint64_t election_ordinal_ = 0;  // draws of election timeouts so far
+  struct Draws {
+    uint64_t seed = 0;
+    uint64_t count = 0;
+  };
+  Draws timeouts_;  // of elections
 
   // Durable before any message tells of it.
   Term term_;
@@ -258,6 +267,7 @@ class Raft {
   Role role_ = Role::kFollower;
   ReplicaId leader_;
   Time heard_at_ = 0;
+  LatestRound latest_round_;
   Log log_;
   LogIndex commit_;
   LogIndex changed_from_;
@@ -290,7 +300,7 @@ class Raft {
   SmallMap<ReplicaId, ConnId> peer_conns_;
 
   // Snapshots.
-  Snapshot snapshot_;  // newest of our own, for followers that need it
+  LatestSnapshot snapshot_;
   SnapshotReceiver incoming_;
 };
 

@@ -104,5 +104,19 @@ TEST(RefinementsTest, ALeaderWithAStalledDiskStepsDownOnlyIfThatBlocksCommitsAnd
   }
 }
 
+TEST(RefinementsTest, OvertakenHeartbeatsOfASilentLeaderRenewNoPromise) {
+  TestCluster cluster(3);
+  cluster.Campaign(1);
+  cluster.Do(1, [](Raft& raft, Context& ctx) { raft.StartRound(ctx); });
+  const auto late = cluster.TakeQueue();
+  cluster.Heartbeat(1);
+  cluster.Advance(2 * TestCluster::kElectionMin);
+  ASSERT_EQ(late.size(), 2U);
+  for (const Envelope& heartbeat : late) cluster.Deliver(heartbeat);
+  cluster.Do(2, [](Raft& raft, Context& ctx) { raft.OnElectionTimer(ctx); });
+  cluster.Run(TestCluster::Without({1}));
+  EXPECT_EQ(cluster.raft(2).role(), Role::kLeader);
+}
+
 }  // namespace
 }  // namespace bramah::raft

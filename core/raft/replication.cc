@@ -17,7 +17,7 @@ void Raft::Replicate(Context& ctx) {
     while (IsDue(progress)) {
       const LogIndex before = progress.next;
       SendAppend(ctx, peer, /*heartbeat=*/false, latest);
-      if (progress.next == before) break;  // unreachable, or a snapshot is needed
+      if (progress.next == before) break;  // unreachable, or a snapshot or the disk is needed
     }
   }
 }
@@ -39,7 +39,7 @@ bool Raft::EveryoneIsDue(Time now) const {
   for (const auto& [peer, conn] : peer_conns_) {
     const Progress* const progress = progress_.Find(peer);
     if (!conn || progress == nullptr) continue;
-    if (!IsDue(*progress) || progress->next <= log_.base()) return false;
+    if (!IsDue(*progress) || progress->next <= log_.evicted()) return false;
     anyone = true;
   }
   return anyone;
@@ -55,14 +55,25 @@ void Raft::SendAppend(Context& ctx, ReplicaId peer, bool heartbeat, Carried& lat
   const ConnId conn = peer_conns_[peer];
   if (!conn) return;
   if (progress.state != Progress::kSnapshot && progress.next <= log_.base()) {
-    BRAMAH_CHECK(snapshot_.meta.index >= log_.base());
+    BRAMAH_CHECK(snapshot_index() >= log_.base());
+    const std::optional<Snapshot> snapshot = LoadSnapshot(ctx);
+    if (!snapshot.has_value()) {
+      if (heartbeat) latest = FillAppend(log_.base().Next(), {}, 0, ctx.out.Send<v1::AppendRequest>(conn));
+      return;
+    }
     ctx.out.probes().Reach(ProbeId::kSnapshotSent);
-    progress.StartSnapshot(snapshot_);
+    progress.StartSnapshot(*snapshot);
   }
   if (progress.state == Progress::kSnapshot) {
     latest = Carried();
     if (heartbeat) SendSnapshotChunks(ctx, peer, heartbeat);
     return;
+  }
+  absl::Span<const Entry> read;
+  if (progress.state == Progress::kReplicate && progress.next <= log_.evicted()) {
+    read = ctx.storage.reader().Entries(peer, progress.next);
+    SOMETIMES(ctx.out.probes(), kEntriesFromDisk, !read.empty());
+    if (read.empty() && !heartbeat) return;
   }
   // A heartbeat carries no entries while the link is full, or while those of a probe are on their way.
   const bool has_room = progress.state == Progress::kReplicate ? progress.window.open() : progress.window.messages() == 0;
@@ -72,15 +83,17 @@ void Raft::SendAppend(Context& ctx, ReplicaId peer, bool heartbeat, Carried& lat
   if (same && (latest.end > latest.first || progress.next > log_.last())) {
     ctx.out.SendAgain(conn);
   } else {
-    latest = FillAppend(progress.next, bytes_max, ctx.out.Send<v1::AppendRequest>(conn));
+    latest = FillAppend(progress.next, read, bytes_max, ctx.out.Send<v1::AppendRequest>(conn));
   }
   if (latest.end > latest.first) progress.window.Sent(ctx.now, latest.end.Prev().value(), latest.bytes, round_);
   // Optimistic only while the follower is known to follow; a probe repeats itself until it is answered.
   if (progress.state == Progress::kReplicate) progress.next = latest.end;
 }
 
-// Entries from `first` on, as many as one message may carry: one at least, unless `bytes_max` is 0.
-Raft::Carried Raft::FillAppend(LogIndex first, uint64_t bytes_max, v1::AppendRequest& request) const {
+// Entries from `first` on, as many as one message may carry: one at least, unless `bytes_max` is 0. Evicted ones
+// are taken from `read`, which begins at `first`.
+Raft::Carried Raft::FillAppend(LogIndex first, absl::Span<const Entry> read, uint64_t bytes_max,
+                               v1::AppendRequest& request) const {
   const LogIndex prev = first.Prev();
   request.set_term(term_.value());
   request.set_prev_index(prev.value());
@@ -90,7 +103,9 @@ Raft::Carried Raft::FillAppend(LogIndex first, uint64_t bytes_max, v1::AppendReq
   uint64_t bytes = 0;
   LogIndex index = first;
   while (bytes_max > 0 && index <= log_.last() && static_cast<uint32_t>(request.entries_size()) < options_.append_entries_max) {
-    const std::string_view entry = log_.At(index).bytes().view();
+    const bool evicted = index <= log_.evicted();
+    if (evicted && index - first >= read.size()) break;
+    const std::string_view entry = (evicted ? read[index - first] : log_.At(index)).bytes().view();
     if (request.entries_size() > 0 && bytes + entry.size() > bytes_max) break;
     request.add_entries(entry.data(), entry.size());
     bytes += entry.size();

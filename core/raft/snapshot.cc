@@ -18,15 +18,15 @@ constexpr uint64_t kRetainedBytesMax = 64 << 20;
 
 void Raft::Compact(const Snapshot& snapshot) {
   if (snapshot.meta.index <= log_.base()) return;
-  snapshot_ = snapshot;
+  snapshot_.Set(snapshot);
   ForgetLog();
 }
 
 // A follower that is sent a snapshot needs the entries behind it. Without them it would get one snapshot after another for as
 // long as a transfer takes longer than the interval between compactions.
 LogIndex Raft::UnneededUpTo() const {
-  LogIndex upto = snapshot_.meta.index;
-  if (log_.bytes() > snapshot_.state.size() + kRetainedBytesMax) return upto;
+  LogIndex upto = snapshot_index();
+  if (log_.bytes() > snapshot_.state_bytes() + kRetainedBytesMax) return upto;
   for (const auto& [peer, progress] : progress_) {
     const LogIndex held = progress.state == Progress::kSnapshot ? progress.sending.meta.index : progress.match;
     if (progress.recovering && held >= log_.base()) upto = std::min(upto, held);
@@ -35,10 +35,27 @@ LogIndex Raft::UnneededUpTo() const {
 }
 
 void Raft::ForgetLog() {
-  if (snapshot_.meta.index <= log_.base()) return;
+  if (snapshot_index() <= log_.base()) return;
   const LogIndex upto = std::min(UnneededUpTo(), log_.base() + kForgottenMax);
   configurations_.CompactTo(upto);
   log_.CompactTo(upto);
+}
+
+// The segments of entries that a snapshot covers are gone, unless those entries were evicted before. A full disk needs that space
+// more than a follower needs the entries.
+void Raft::Evict(Context& ctx, LogIndex applied) {
+  storage::Storage& storage = ctx.storage;
+  snapshot_.Evict(ctx.now, storage, storage.resident_bytes());
+  if (log_.bytes() > storage.resident_bytes() && log_.base() == storage.snapshot_index())
+    log_.Evict(std::min({applied, storage.durable_index(), log_.evicted() + kForgottenMax}), storage.resident_bytes());
+  storage.reader().SetEvicted(log_.base(), log_.evicted());
+  if (log_.evicted() == log_.base()) return storage.reader().DropEntries();
+  bool reads = false;
+  for (auto& [peer, progress] : progress_) {
+    reads = reads || progress.next <= log_.evicted();
+    if (storage.lacks_room()) progress.recovering = false;
+  }
+  if (!reads) storage.reader().DropEntries();
 }
 
 void Raft::SendSnapshotChunks(Context& ctx, ReplicaId peer, bool heartbeat) {
@@ -112,10 +129,10 @@ bool Raft::Holds(LogIndex index, Term term) const {
 
 void Raft::Install(Context& ctx) {
   BRAMAH_CHECK(Incoming() != nullptr && !Holds(Incoming()->meta.index, Incoming()->meta.term));
-  snapshot_ = *Incoming();
-  ctx.storage.InstallSnapshot(ctx.now, snapshot_, ctx.out);
+  snapshot_.Set(*Incoming());
+  ctx.storage.InstallSnapshot(ctx.now, *Incoming(), ctx.out);
   incoming_.BeginInstall();
-  const SnapshotMeta& meta = snapshot_.meta;
+  const SnapshotMeta& meta = snapshot_.meta();
   log_.Reset(meta.index, meta.term, meta.cluster_time);
   changed_from_ = meta.index.Next();
   configurations_.Reset(meta.index, meta.configuration);

@@ -70,7 +70,7 @@ struct ServerConfig {
   ReadMode read_mode = ReadMode::kLease;
   Duration keepalive_margin = 5 * kSecond;  // a KeepAlive is answered when so much of the lease is left [D-24]
   // Leases are made so long, but no longer than a minute, that all sessions together send one KeepAlive per so much; 0: their
-  // number does not count [D-25].
+  // number does not count [D-25]. Their pings are spaced in proportion [D-106].
   Duration keepalive_spacing = kSecond / 1'500;
   uint64_t frame_bytes_max = kFrameLengthMax;  // that a replica takes which does not know FEATURE_LARGE_FRAMES
   uint32_t session_items_max = 512;         // unacknowledged items of a session from which on it loses events, and is told so

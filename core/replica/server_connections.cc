@@ -156,6 +156,7 @@ void Server::State::Admit(raft::Context& ctx, ConnId conn, const v1::Hello& thei
     return TurnAway(conn, theirs.features(), {full->code(), full->reason()}, ctx.out);
   }
   if (member) peers.Greeted(member, theirs);
+  if (theirs.session() != 0) master.OnConnUp(ForMaster(ctx), theirs);
 }
 
 void Server::State::OnConnDown(raft::Context& ctx, const ConnDown& down) {

@@ -50,6 +50,7 @@ struct Server::State {
     bool has_extras() const override;
     Duration authority_margin() const override;
     bool LedRecently() const override;
+    admission::Overload& overload() override { return s_.master.overload(); }
     Time ChargeRequest(const std::string& principal, Time arrived) override;
     void ChargeResponse(const std::string& principal, size_t bytes) override;
     bool HasRoom(SessionId session, uint64_t bytes) const override;

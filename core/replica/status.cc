@@ -28,6 +28,9 @@ void DescribeReplica(const MasterContext& m, Master& master, v1::StatusReply& re
   reply.set_everyone_operates(m.cell.id() != 0 && m.cell.EveryoneOperates());
   reply.set_nobody_operates(m.cell.NobodyOperates());
   DescribeMembers(raft, m.ctx.now, *reply.mutable_members());
+  v1::Counter& overload = *reply.add_counters();
+  overload.set_name("overload_ms");
+  overload.set_value(static_cast<uint64_t>(master.overload().total() / kMillisecond));
   master.DescribeRecovery(m, reply);
 }
 

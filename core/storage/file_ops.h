@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/api/files.h"
+#include "core/base/ids.h"
 
 namespace bramah::storage {
 
@@ -56,6 +57,7 @@ inline FileOp ReadBack(FileId file, uint64_t offset, uint64_t length) {
 }
 
 inline FileId SegmentFile(uint64_t seq) { return {FileKind::kSegment, seq}; }
+inline FileId SnapshotTemporary(LogIndex index) { return {FileKind::kSnapshotTmp, index.value()}; }
 
 // A segment that may be given its first record afterwards [ST-07].
 inline void AppendAllocateSegment(uint64_t seq, uint64_t bytes, std::vector<FileOp>* ops) {

@@ -117,7 +117,9 @@ class Walker {
     for (const Boundary& boundary : segment.boundaries) {
       if (boundary.offset > upto) break;
       for (; entry < boundary.entries; ++entry) {
-        if (!Add(segment.entries[entry])) return false;
+        const SegmentScan::Entry& found = segment.entries[entry];
+        if (!Add(found)) return false;
+        chain_.index.Add(found.index, {segment.seq, found.offset}, EntryRecordBytes(found.bytes.size()), found.seed);
       }
       at_.place = {segment.seq, boundary.offset};
       at_.crc = boundary.crc;

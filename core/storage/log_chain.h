@@ -10,6 +10,7 @@
 #include "absl/types/span.h"
 #include "core/base/ids.h"
 #include "core/entry/entry.h"
+#include "core/storage/entry_index.h"
 #include "core/storage/format.h"
 #include "core/storage/segment_scan.h"
 
@@ -29,6 +30,7 @@ struct LogChain {
   LogPoint start;                            // behind the header of the oldest segment
   LogPoint end;
   std::vector<raft::Entry> entries;          // max(start.last, floor) + 1 .. end.last
+  EntryIndex index;
   Term floor_term;                           // of entry `floor`; none if the log does not hold it or starts behind it
   // The highest place that a mark calls durable, and what was logged behind it; none if no mark lies within `segments`.
   std::optional<LogPoint> marked;

@@ -227,6 +227,7 @@ void Recoverer::ContinueLog() {
   }
   result_.wal = marked.has_value() ? WalWriter(owner_, std::move(segments), *marked)
                                    : WalWriter(owner_, chain_.start.last, chain_.start.last_term);
+  result_.wal.index() = std::move(chain_.index);
   // The mark may lie in a segment that does not belong to the log and will be removed; then a new header says the same.
   const bool mark_stays = marked.has_value() && std::any_of(chain_.segments.begin(), chain_.segments.end(),
                                                             [&](const SegmentScan* scan) { return scan->mark == marked->place; });

@@ -51,7 +51,7 @@ ChainEnd FollowBatch(const Record& batch, uint64_t at, SegmentScan& scan) {
   ChainEnd end{at + kBatchRecordBytes, batch.crc};
   const std::string_view written = bytes.substr(0, at + std::min<uint64_t>(mark.bytes, bytes.size() - at));
   while (const std::optional<Record> entry = ChainedAt(written, end.offset, RecordKind::kEntry, end.crc)) {
-    scan.entries.push_back({LogIndex(entry->value), end.offset, entry->body});
+    scan.entries.push_back({LogIndex(entry->value), end.offset, entry->body, end.crc});
     end = {end.offset + entry->whole.size(), entry->crc};
   }
   return end;

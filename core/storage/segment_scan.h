@@ -18,6 +18,7 @@ struct SegmentScan {
     LogIndex index;
     uint64_t offset = 0;     // of the record
     std::string_view bytes;  // into `bytes` below
+    uint32_t seed = 0;       // CRC of the record before
   };
   // A place where a batch ends: the log may continue from here, in this segment or in another one.
   struct Boundary {

@@ -17,7 +17,6 @@ constexpr Duration kSnapshotRetryAfter = 5 * kSecond;  // it may have written mu
 constexpr Duration kInstallRetryAfter = kSecond;       // the log waits for that snapshot, and the quorum may too
 constexpr Duration kLogSyncEvery = kSecond;
 constexpr uint64_t kSegmentBytesMin = 4 * kBlockBytes;
-constexpr size_t kRemovedMax = 2;  // files of one batch: giving back much at once keeps a disk from the log
 constexpr uint64_t kSegmentBytesMax = 1 << 30;
 
 uint64_t SegmentBytes(const Options& options) {
@@ -26,8 +25,6 @@ uint64_t SegmentBytes(const Options& options) {
 }
 
 bool IsTemporary(FileKind kind) { return kind == FileKind::kIdentityTmp || kind == FileKind::kSnapshotTmp; }
-
-FileId SnapshotTemporary(LogIndex index) { return {FileKind::kSnapshotTmp, index.value()}; }
 
 bool IsSync(const FileOp& op) { return op.kind == FileOp::kSyncData || op.kind == FileOp::kSyncDir; }
 
@@ -95,7 +92,7 @@ void Storage::StartFrom(StartingPoint start, Effects& out) {
   votes_ = start.votes;
   wal_ = std::move(start.wal);
   next_segment_ = start.next_segment;
-  removals_ = std::move(start.leftovers);
+  for (const FileId file : start.leftovers) reclaimer_.Remove(file);
   if (recovered_.snapshot.has_value()) snapshot_index_ = recovered_.snapshot->meta.index;
   files_.clear();
   phase_ = Phase::kSettling;
@@ -129,7 +126,7 @@ void Storage::SettlingDone(absl::Span<const Blob> reads, Effects& out) {
   wal_.Completed();
   marked_unsynced_ = syncs_late_;
   phase_ = Phase::kReady;
-  for (const uint64_t seq : wal_.TakeCovered(snapshot_index_)) removals_.push_back(SegmentFile(seq));
+  TakeCovered();
 }
 
 bool Storage::ready() const { return phase_ == Phase::kReady; }
@@ -144,6 +141,11 @@ bool Storage::halted() const { return phase_ == Phase::kHalted; }
 void Storage::Halt(HaltReason why, const Problem& problem, Effects& out) {
   phase_ = Phase::kHalted;
   out.Halt(why, problem.Line());
+}
+
+void Storage::HaltDamaged(FileId file, Effects& out) {
+  Halt(file.kind == FileKind::kSegment ? HaltReason::kCorruptLog : HaltReason::kCorruptSnapshot,
+       {absl::StrCat(FileName(file), " was damaged after it was written"), "check the disk, and replace this member"}, out);
 }
 
 void Storage::HaltReadsDifferently(LogIndex snapshot, Effects& out) {
@@ -193,6 +195,9 @@ void Storage::BulkDone(Time now, absl::Span<const Blob> reads, Effects& out) {
       return;
     case BulkJob::kRemoval:
       return;
+    case BulkJob::kRead:
+      if (const std::optional<FileId> damaged = reader_.Completed(reads)) HaltDamaged(*damaged, out);
+      return;
     case BulkJob::kMarks:
       if ((marks_.written & BitOf(Mark::kStale)) != 0) Halt(HaltReason::kStaleDirectory, StaleDirectoryProblem(), out);
       return;
@@ -215,10 +220,14 @@ void Storage::SnapshotDone(Time now, absl::Span<const Blob> reads, Effects& out)
 
 // The snapshot is durable and, if it was installed, so is the segment that starts the log behind it.
 void Storage::FinishSnapshot() {
-  replaced_ = std::exchange(snapshot_index_, snapshot_writer_->meta().index);
-  for (const uint64_t seq : wal_.TakeCovered(snapshot_index_)) removals_.push_back(SegmentFile(seq));
+  reclaimer_.Replace(std::exchange(snapshot_index_, snapshot_writer_->meta().index));
+  TakeCovered();
   snapshot_writer_.reset();
   install_ = Install::kNo;
+}
+
+void Storage::TakeCovered() {
+  for (const uint64_t seq : wal_.TakeCovered(snapshot_index_)) reclaimer_.Cover(seq);
 }
 
 void Storage::OnDiskFailed(Time now, const DiskFailed& failed, Effects& out) {
@@ -249,13 +258,13 @@ void Storage::OnDiskFailed(Time now, const DiskFailed& failed, Effects& out) {
 Storage::Lack Storage::PutOff(Time now, Lane lane, size_t done) {
   if (lane == Lane::kBulk && bulk_job_ == BulkJob::kSpare) {
     bulk_.Done();
-    removals_.push_back(SegmentFile(preparing_.seq));
+    reclaimer_.Remove(SegmentFile(preparing_.seq));
     spare_at_ = now + kRetryAfter;
     return kSpareLacks;
   }
   if (lane == Lane::kBulk && bulk_job_ == BulkJob::kSnapshot) {
     bulk_.Done();
-    removals_.push_back(SnapshotTemporary(snapshot_writer_->meta().index));
+    reclaimer_.Remove(SnapshotTemporary(snapshot_writer_->meta().index));
     snapshot_writer_->BeginAnew();
     snapshot_at_ = now + (install_ == Install::kNo ? kSnapshotRetryAfter : kInstallRetryAfter);
     return kSnapshotLacks;
@@ -323,7 +332,7 @@ void Storage::InstallSnapshot(Time, const raft::Snapshot& snapshot, Effects&) {
 }
 
 void Storage::BeginSnapshot(const raft::Snapshot& snapshot) {
-  if (reserve_) removals_.push_back(SnapshotTemporary(std::exchange(reserve_, LogIndex())));
+  reclaimer_.RemoveReserve();
   snapshot_writer_.emplace(owner_, snapshot);
 }
 
@@ -380,6 +389,7 @@ void Storage::FlushLog(Effects& out) {
 // of a damaged one that goes.
 void Storage::FlushBulk(Time now, Effects& out) {
   if (!bulk_.idle()) return;
+  reclaimer_.RemoveCovered(reader_, wal_.index());
   std::vector<FileOp>& ops = bulk_.Next();
   if (WriteMarks(&ops)) {
     bulk_job_ = BulkJob::kMarks;
@@ -390,8 +400,11 @@ void Storage::FlushBulk(Time now, Effects& out) {
   } else if (syncing_for_stop() && !wal_.AwaitsSync()) {
     ops = {UnlinkFile({FileKind::kUnsynced, machine_}), SyncDirectory()};
     bulk_job_ = BulkJob::kUnmarking;
-  } else if (RemoveFiles(&ops)) {
+  } else if (reclaimer_.NextBatch(&ops)) {
     bulk_job_ = BulkJob::kRemoval;
+  } else if (reader_.NextBatch(wal_.index(), snapshot_index_, &ops)) {
+    bulk_job_ = BulkJob::kRead;
+    SOMETIMES(out.probes(), kSnapshotFromDisk, ops.front().file.kind == FileKind::kSnapshot);
   } else if (saving() && snapshot_at_ == kNever && snapshot_writer_->state() == SnapshotWriter::State::kWriting) {
     bulk_job_ = BulkJob::kSnapshot;
     snapshot_began_ = now;
@@ -433,20 +446,6 @@ bool Storage::PrepareSpare(std::vector<FileOp>* ops) {
     ops->push_back(SyncFile(SegmentFile(spare_->seq)));
     spare_.reset();
   }
-  return true;
-}
-
-bool Storage::RemoveFiles(std::vector<FileOp>* ops) {
-  if (removals_.empty() && !replaced_) return false;
-  if (replaced_) {
-    if (reserve_) removals_.push_back(SnapshotTemporary(reserve_));
-    ops->push_back(RenameFile({FileKind::kSnapshot, replaced_.value()}, SnapshotTemporary(replaced_)));
-    reserve_ = std::exchange(replaced_, LogIndex());
-  }
-  const size_t left = removals_.size() - std::min(removals_.size(), kRemovedMax);
-  for (size_t i = left; i < removals_.size(); ++i) ops->push_back(UnlinkFile(removals_[i]));
-  ops->push_back(SyncDirectory());
-  removals_.resize(left);
   return true;
 }
 

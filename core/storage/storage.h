@@ -16,6 +16,8 @@
 #include "core/api/step.h"
 #include "core/entry/entry.h"
 #include "core/storage/lane_queue.h"
+#include "core/storage/reader.h"
+#include "core/storage/reclaimer.h"
 #include "core/storage/recovery.h"
 #include "core/storage/snapshot_file.h"
 #include "core/storage/vote_slots.h"
@@ -27,6 +29,7 @@ struct Options {
   uint64_t segment_bytes = 8 << 20;             // size of a preallocated log segment
   Duration idle_mark_after = 10 * kMillisecond;  // a mark-only batch makes the tail's durability known [ST-05]
   Durability durability = Durability::kAlways;
+  uint64_t resident_bytes = 4 << 20;  // of applied entries, and of a snapshot, that Raft also keeps in memory [D-107]
 };
 
 class Storage {
@@ -89,6 +92,10 @@ class Storage {
   // Index of the newest durable and verified snapshot, 0 if none.
   LogIndex snapshot_index() const;
 
+  // ---- reading. Damage that a read finds halts the replica, as it would at its next start.
+  Reader& reader() { return reader_; }
+  uint64_t resident_bytes() const { return options_->resident_bytes; }
+
   // Starts the next batch if a lane is idle and something is buffered (group commit), and arms the idle mark. Call it once at
   // the end of every Step.
   void Flush(Time now, Effects& out);
@@ -96,7 +103,7 @@ class Storage {
  private:
   enum class Phase : uint8_t { kNew, kReading, kSettling, kReady, kHalted };
   // What the bulk lane is doing.
-  enum class BulkJob : uint8_t { kRecovery, kSpare, kLogSync, kUnmarking, kSnapshot, kRemoval, kMarks };
+  enum class BulkJob : uint8_t { kRecovery, kSpare, kLogSync, kUnmarking, kSnapshot, kRemoval, kMarks, kRead };
   // What met a lack and was not done since: a set of bits.
   enum Lack : uint8_t { kLogLacks = 1, kBulkLacks = 2, kSpareLacks = 4, kSnapshotLacks = 8 };
 
@@ -114,12 +121,13 @@ class Storage {
   void SnapshotDone(Time now, absl::Span<const Blob> reads, Effects& out);
   void BeginSnapshot(const raft::Snapshot& snapshot);
   void FinishSnapshot();
+  void TakeCovered();
+  void HaltDamaged(FileId file, Effects& out);
   void FlushLog(Effects& out);
   void FlushBulk(Time now, Effects& out);
   bool WriteMarks(std::vector<FileOp>* ops);
   bool SyncLog(std::vector<FileOp>* ops);
   bool PrepareSpare(std::vector<FileOp>* ops);
-  bool RemoveFiles(std::vector<FileOp>* ops);
   Lack PutOff(Time now, Lane lane, size_t done);
   void SetLacks(uint8_t lacks, Effects& out);
   void Schedule(Effects& out);
@@ -152,9 +160,8 @@ class Storage {
   LogIndex snapshot_index_;
   std::optional<SnapshotWriter> snapshot_writer_;
   Install install_ = Install::kNo;
-  std::vector<FileId> removals_;
-  LogIndex replaced_;  // index of a snapshot that was replaced and still has its name
-  LogIndex reserve_;   // index of one whose name is that of a temporary file: it holds the space that the next snapshot will need
+  Reclaimer reclaimer_;
+  Reader reader_;
 
   bool syncs_late_;               // entries are confirmed when they are written
   bool marked_unsynced_ = false;  // the directory says so

@@ -115,6 +115,7 @@ void WalWriter::StoreBatch(char* to, uint64_t offset) {
   uint64_t at = kBatchRecordBytes;
   LogIndex index = buffer_first_;
   for (const raft::Entry& entry : buffer_) {
+    index_.Add(index, {end_.place.seq, offset + at}, EntryRecordBytes(entry.bytes().size()), end_.crc);
     end_.crc = StoreEntryRecord(to + at, index, entry.bytes().view(), end_.crc);
     at += EntryRecordBytes(entry.bytes().size());
     index = index.Next();

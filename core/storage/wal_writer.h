@@ -85,6 +85,8 @@ class WalWriter {
   // Entries are durable that no mark on disk says so of, and nothing is under way that will.
   bool NeedsMark() const;
   const std::vector<LiveSegment>& segments() const { return segments_; }
+  // Of all batches that were built.
+  EntryIndex& index() { return index_; }
   // Forgets and returns the segments wholly at or below `upto` that the durable log does not need.
   std::vector<uint64_t> TakeCovered(LogIndex upto);
 
@@ -98,6 +100,7 @@ class WalWriter {
 
   Owner owner_;
   std::vector<LiveSegment> segments_;
+  EntryIndex index_;
   uint64_t salt_segment_ = 0;  // whose salt is at hand; 0: none
   uint32_t salt_ = 0;
   LogPoint end_;           // of what was built so far, the batch in flight included

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/admission/overload.h"
 #include "core/api/effects.h"
 #include "core/base/ids.h"
 #include "core/base/mac.h"
@@ -83,6 +84,8 @@ class Replica {
   // Whether a majority has confirmed this replica's latest leadership within the margin, so no other master began before that.
   virtual Duration authority_margin() const = 0;
   virtual bool LedRecently() const = 0;
+  // The master's overload, which both ports share.
+  virtual admission::Overload& overload() = 0;
   // The rate limiter of both ports; see admission::Pace.
   virtual Time ChargeRequest(const std::string& principal, Time arrived) = 0;
   virtual void ChargeResponse(const std::string& principal, size_t bytes) = 0;

@@ -7,6 +7,7 @@
 
 #include "absl/container/btree_map.h"
 #include "absl/container/btree_set.h"
+#include "core/admission/overload.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 
@@ -19,36 +20,38 @@ class Deadlines {
  public:
   // The session ends no sooner than `at`, and than `timeout` after each later Extend. A deadline is never lowered.
   void Begin(SessionId session, Duration timeout, Time at) {
-    const auto [known, is_new] = sessions_.insert({session, {timeout, at}});
-    known->second = {timeout, std::max(known->second.at, at)};
+    const auto [known, is_new] = sessions_.insert({session, {timeout, at, at}});
+    known->second.timeout = timeout;
+    known->second.Earn(at);
     if (is_new) queue_.insert({at, session});
   }
   // Does nothing for a session that has lapsed or ended. `least`: counts instead of a shorter timeout.
   void Extend(SessionId session, Time now, Duration least = 0) {
     const auto found = sessions_.find(session);
-    if (found != sessions_.end()) found->second.at = std::max(found->second.at, now + std::max(least, found->second.timeout));
+    if (found != sessions_.end()) found->second.Earn(now + std::max(least, found->second.timeout));
   }
   // False for a session that has lapsed or ended.
   bool ExtendTo(SessionId session, Time at) {
     const auto found = sessions_.find(session);
-    if (found != sessions_.end()) found->second.at = std::max(found->second.at, at);
+    if (found != sessions_.end()) found->second.Earn(at);
     return found != sessions_.end();
   }
   // The master did not run for `pause`. Sessions for which that is long get it back, but no more, so dead ones still expire.
   void Postpone(Time now, Duration pause) {
     for (auto& [session, deadline] : sessions_) {
       if (pause > deadline.timeout / 16)
-        deadline.at = std::max(deadline.at, std::min(deadline.at + pause, now + deadline.timeout));
+        deadline.at = std::max(deadline.at, std::min({deadline.at + pause, now + deadline.timeout, deadline.latest()}));
     }
   }
   void End(SessionId session) { sessions_.erase(session); }
 
-  // Removes and returns a session whose deadline has passed; none if there is none.
-  SessionId TakeLapsed(Time now) {
+  // Removes and returns a session whose deadline has passed, and its credit for overload too; none if there is none.
+  SessionId TakeLapsed(Time now, const admission::Overload& overload) {
     while (next() <= now) {
       const SessionId session = queue_.begin()->second;
       queue_.erase(queue_.begin());
-      const Time at = Of(session);
+      Time at = Of(session);
+      if (at <= now) at = std::min(overload.Postponed(at, sessions_.at(session).timeout), sessions_.at(session).latest());
       if (at <= now) {
         End(session);
         return session;
@@ -69,6 +72,13 @@ class Deadlines {
   struct Deadline {
     Duration timeout = 0;
     Time at = 0;
+    Time earned = 0;  // what `at` would be without the master's pauses
+
+    void Earn(Time until) {
+      at = std::max(at, until);
+      earned = std::max(earned, until);
+    }
+    Time latest() const { return earned + admission::kCreditMax; }
   };
 
   absl::btree_map<SessionId, Deadline> sessions_;

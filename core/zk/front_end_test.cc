@@ -382,6 +382,26 @@ TEST_F(FrontEndTest, RepeatedPausesKeepNoDeadClientAlive) {
   }
 }
 
+TEST_F(FrontEndTest, OverloadIsNotChargedToASession) {
+  ASSERT_EQ(Ask(Open(), Create("/lock", 1)), "0");
+  cell_.Pass(3 * kSecond);
+  cell_.master_overload.OnTimer(cell_.now(), kSecond);  // and as much again is assumed
+  cell_.Pass(2'900 * kMillisecond);
+  EXPECT_TRUE(Exists("/lock"));
+  cell_.Pass(200 * kMillisecond);
+  EXPECT_FALSE(Exists("/lock"));
+}
+
+TEST_F(FrontEndTest, PausesAndOverloadTogetherAddFortyFiveSecondsAtMost) {
+  ASSERT_EQ(Ask(Open(), Create("/lock", 1)), "0");
+  for (int seconds = 2; seconds <= 52; seconds += 2) {
+    cell_.Freeze(kSecond);
+    cell_.master_overload.OnTimer(cell_.now(), kSecond);
+    cell_.Pass(kSecond);
+    EXPECT_EQ(Exists("/lock"), seconds < 4 + 45) << seconds;
+  }
+}
+
 TEST_F(FrontEndTest, TheRangeOfTimeoutsIsASettingOnceTheCellHasTheFeature) {
   cell_.options.timeout_min = kSecond;
   cell_.options.timeout_max = 90 * kSecond;

@@ -79,7 +79,11 @@ bool Service::TakeHandshake(const Context& ctx, Connection& connection, std::str
   const Store* const store = ctx.replica.store();
   const Session* const session = store == nullptr ? nullptr : store->sessions().Find(handshake->session);
   const bool resumes = session != nullptr && MayResume(*session, *handshake, connection.origin, ctx.replica.secret());
-  if (resumes && !session->evicted) deadlines_.Extend(handshake->session, ctx.now);  // even if it has to wait
+  if (resumes && !session->evicted) {
+    const Time deadline = deadlines_.Of(handshake->session);
+    ctx.replica.overload().OnReconnect(ctx.now, handshake->session, deadline, session->timeout_ms * kMillisecond);
+    deadlines_.Extend(handshake->session, ctx.now);  // even if it has to wait
+  }
   if (!AwaitRoom(ctx, connection, frame.size())) return false;
   if (handshake->seen_zxid > 0 && static_cast<uint64_t>(handshake->seen_zxid) > ctx.replica.applied().value()) {
     if (!AwaitProof(ctx, connection, frame)) return false;
@@ -146,7 +150,7 @@ void Service::OnPause(Time now, Duration pause) {
 void Service::ExpireSessions(const Context& ctx) {
   awake_at_ = ctx.now;
   while (deadlines_.next() <= ctx.now && MayPropose(ctx, SessionId(), 1)) {
-    const SessionId session = deadlines_.TakeLapsed(ctx.now);
+    const SessionId session = deadlines_.TakeLapsed(ctx.now, ctx.replica.overload());
     if (!session) continue;
     Disconnect(session);
     ctx.out.probes().Reach(ProbeId::kZkSessionExpired);

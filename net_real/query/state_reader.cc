@@ -59,6 +59,7 @@ class StateReader : public ConnectionOwner {
       return Now() > ready_by_ ? Finish(Lost("the replica at " + endpoint_ + " lags behind its cell")) : AskLater();
     }
     if (auto failure = take_(*part)) return Finish(std::move(failure));
+    WaitAtMost(patience_);  // a slow output is not the replica's silence
     next == admin::Download::Next::kDone ? Finish(std::nullopt) : Ask();
   }
 

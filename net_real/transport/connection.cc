@@ -82,9 +82,13 @@ void Connection::Adopt(tcp::socket socket, const v1::Hello& hello, std::shared_p
   EncodeFrame(MessageKind::kHello, hello, &filling_);
   features_ = hello.features();
   place_ = std::move(place);
+  queue_ = &asio::use_service<ClientQueue>(io_);
   limit_.expires_at(ToTimePoint(Now() + kHandshakeMax));
   limit_.async_wait([self = shared_from_this()](std::error_code error) {
-    if (!error && !self->up_) self->Fail(CloseReason::kStalled);
+    if (error || self->up_) return;
+    self->queue_->Push([self] {  // behind a Hello that has come in time
+      if (!self->up_) self->Fail(CloseReason::kStalled);
+    });
   });
   Begin(std::move(socket), std::move(security));
 }
@@ -110,7 +114,8 @@ void Connection::Begin(tcp::socket socket, Security security) {
 
 void Connection::Read() {
   socket_.async_wait(tcp::socket::wait_read, [self = shared_from_this()](std::error_code error) {
-    if (!error) self->TakeInput();
+    if (error) return;
+    self->queue_ == nullptr ? self->TakeInput() : self->queue_->Push([self] { self->TakeInput(); });
   });
 }
 
@@ -165,6 +170,7 @@ void Connection::TakeHello(const v1::Hello& hello) {
   client_ = hello.role() == v1::Hello::CLIENT;
   takes_farewell_ = (hello.features() & v1::FEATURE_FAREWELL) != 0;
   const bool replica = hello.role() == v1::Hello::PEER || hello.role() == v1::Hello::SERVER;
+  if (replica) queue_ = nullptr;
   features_ &= hello.features();
   reader_.Trust(!replica ? Sender::kClient : TakesLargeFrames() ? Sender::kLargeReplica : Sender::kReplica);
   std::error_code error;
@@ -217,6 +223,10 @@ void Connection::Flush() {
     if (!error) return self->OnWritten();
     self->owner_ == nullptr ? self->Release() : self->Fail(CloseReason::kPeerClosed);
   });
+}
+
+void Connection::FlushInTurn() {
+  queue_ == nullptr ? Flush() : queue_->Push([self = shared_from_this()] { self->Flush(); });
 }
 
 void Connection::OnWritten() {

@@ -18,6 +18,7 @@
 #include "net_real/base/clock.h"
 #include "net_real/base/limits.h"
 #include "net_real/tls/tls_directory.h"
+#include "net_real/transport/client_queue.h"
 #include "net_real/transport/dialer.h"
 #include "net_real/transport/frame_reader.h"
 #include "net_real/transport/handshakes.h"
@@ -89,6 +90,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // Appends a frame to the queue; Flush starts writing it.
   void Queue(std::string_view frame);
   void Flush();
+  // The same, but a client's connection waits for its turn.
+  void FlushInTurn();
 
   // Bytes that are queued: the peer has not read what came before.
   size_t unread() const { return filling_.size() + writing_.size(); }
@@ -137,6 +140,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   asio::ip::tcp::socket socket_;
   std::shared_ptr<Dialer> dialer_;  // null: accepted
   std::shared_ptr<void> place_;
+  ClientQueue* queue_ = nullptr;  // where its input waits; null if it was dialled, or its peer is a replica
   BootTimer limit_;  // of the time until Hello, later of the time to leave
   uint64_t features_ = 0;  // what this side can do; after the peer's Hello what both can
   bool up_ = false;        // it has come

@@ -38,12 +38,14 @@ void Links::Queue(ConnId conn, std::string_view frame) {
   });
 }
 
+// A master that steps down answers all its clients at once.
 void Links::FlushAll() {
+  constexpr size_t kFlushedAtOnce = 256;
   for (const ConnId conn : dirty_) {
     const auto link = links_.find(conn);
     if (link == links_.end()) continue;
     link->second.dirty = false;
-    link->second.connection->Flush();
+    dirty_.size() <= kFlushedAtOnce ? link->second.connection->Flush() : link->second.connection->FlushInTurn();
   }
   dirty_.clear();
 }

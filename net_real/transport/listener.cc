@@ -102,8 +102,11 @@ void Listener::AcceptNext() {
     if (error == asio::error::operation_aborted) return;
     if (error) return AcceptAfter(kErrorPause);  // out of descriptors or memory, most likely: they come back
     taken_(std::move(socket), places_);
-    AcceptQueued();
-    AcceptNext();
+    queue_->Push([this, alive = std::weak_ptr<char>(alive_)] {
+      if (alive.expired() || !acceptor_.is_open()) return;
+      AcceptQueued();
+      AcceptNext();
+    });
   });
 }
 

@@ -15,6 +15,7 @@
 #include "core/base/time.h"
 #include "net_real/base/clock.h"
 #include "net_real/base/failure.h"
+#include "net_real/transport/client_queue.h"
 
 namespace bramah::net_real {
 
@@ -26,7 +27,7 @@ class Listener {
   // Takes a socket. It counts as open until `place` is given back.
   using Taken = std::function<void(asio::ip::tcp::socket socket, std::shared_ptr<void> place)>;
 
-  explicit Listener(asio::io_context& io) : acceptor_(io), pause_(io) {}
+  explicit Listener(asio::io_context& io) : acceptor_(io), pause_(io), queue_(&asio::use_service<ClientQueue>(io)) {}
 
   // Takes the port. Nobody can connect yet: a peer that dialled before the core is ready would wait for a Hello that does not
   // come. Without `exposed` only an address will do that no other machine can reach. `option`: that names the endpoint.
@@ -52,6 +53,8 @@ class Listener {
 
   asio::ip::tcp::acceptor acceptor_;
   BootTimer pause_;
+  ClientQueue* queue_;
+  std::shared_ptr<char> alive_ = std::make_shared<char>();  // expires with this object, which its turn may outlive
   std::string endpoint_;
   std::string option_;
   std::string warning_;

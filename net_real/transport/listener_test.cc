@@ -19,6 +19,7 @@ TEST(ListenerTest, AcceptsItsWholeQueueInOneRoundUpToTheLimit) {
     std::vector<asio::ip::tcp::socket> clients;
     while (clients.size() < 20) clients.emplace_back(io).connect({listener.address(), listener.port()});
     io.run_one();
+    io.run_one();  // its turn among the clients
     EXPECT_EQ(places.size(), expected);
     listener.Close();
   }

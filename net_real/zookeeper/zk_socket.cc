@@ -25,6 +25,7 @@ ZkSocket::ZkSocket(asio::io_context& io, asio::ip::tcp::socket socket, std::shar
                    std::unique_ptr<SaslFilter> sasl, Take take)
     : socket_(std::move(socket)),
       linger_(io),
+      queue_(asio::use_service<ClientQueue>(io)),
       place_(std::move(place)),
       security_(std::move(security)),
       sasl_(std::move(sasl)),
@@ -49,9 +50,11 @@ void ZkSocket::Start() {
 void ZkSocket::AwaitInput() {
   if (!socket_.is_open() || (!closed_ && unconsumed_ >= zk::kWindowBytes) || std::exchange(reading_, true)) return;
   socket_.async_wait(asio::ip::tcp::socket::wait_read, [self = shared_from_this()](std::error_code error) {
-    if (!error) self->Read();
-    self->reading_ = false;
-    self->AwaitInput();
+    self->queue_.Push([self, error] {
+      if (!error && self->socket_.is_open()) self->Read();
+      self->reading_ = false;
+      self->AwaitInput();
+    });
   });
 }
 

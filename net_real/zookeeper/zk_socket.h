@@ -14,6 +14,7 @@
 #include "core/wire/wire.pb.h"
 #include "net_real/base/clock.h"
 #include "net_real/sasl/sasl_filter.h"
+#include "net_real/transport/client_queue.h"
 #include "net_real/transport/handshakes.h"
 
 namespace bramah::net_real {
@@ -49,6 +50,7 @@ class ZkSocket : public std::enable_shared_from_this<ZkSocket> {
 
   asio::ip::tcp::socket socket_;
   BootTimer linger_;
+  ClientQueue& queue_;
   std::shared_ptr<void> place_;
   Security security_;
   std::unique_ptr<SaslFilter> sasl_;

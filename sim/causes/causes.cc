@@ -83,6 +83,7 @@ class CauseCheckers : public Observer {
     if (world_.IsStranger(process) || reporter_->failed()) return;
     const SeenStep step{
         at, world_.ClockOf(process).ToLocal(at), NumberOf(process), input, effects, node.server_view(), node.client_view()};
+    if (world_.IsOverloaded(process)) Resumed(at, process);
     hindrances_.AfterStep(process, step);
     step.server != nullptr ? AfterReplicaStep(step, processes_[process]) : AfterClientStep(step, processes_[process]);
   }

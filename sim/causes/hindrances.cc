@@ -20,6 +20,7 @@ void Hindrances::Interrupted(Time at, ProcessId process) {
 }
 
 bool Hindrances::Runs(ProcessId process) const {
+  if (world_->IsOverloaded(process)) return false;
   return world_->NodeOf(process) != nullptr && !world_->IsPaused(process) && world_->IsClockTrusted(process);
 }
 

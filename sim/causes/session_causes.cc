@@ -19,11 +19,20 @@ constexpr Duration kIdleSessionEnd = 60 * kSecond;
 SessionCauses::SessionCauses(const v1::Plan& plan, Intents* intents, LastHindered hindered, Reporter* reporter)
     : times_(TimingOf(plan)),
       superuser_until_(plan.superuser_until_ns()),
+      credit_max_(plan.knobs().no_overload_control() ? 0 : 45 * kSecond),
       intents_(intents),
       hindered_(std::move(hindered)),
       reporter_(reporter),
       masters_(plan.replicas() + 1),
       leases_(plan.clients() + 1) {}
+
+Duration SessionCauses::Mastership::QueuedSince(Time since) const {
+  Duration sum = 0;
+  for (const auto& [from, to] : queued) {
+    if (to > since) sum += to - std::max(from, std::exchange(since, to));
+  }
+  return sum;
+}
 
 Duration SessionCauses::LeaseOf(const SeenStep& step, SessionId session) const {
   const auto* const found = step.server->cell->FindSession(session);
@@ -55,6 +64,8 @@ void SessionCauses::CheckSuperusers(const SeenStep& step) {
 void SessionCauses::AfterReplicaStep(const SeenStep& step) {
   if (without_superuser_.contains(step.number) && step.Has(CoreEvent::kMasterRecovering)) CheckSuperusers(step);
   Mastership& master = masters_[step.number];
+  if (const auto* const timer = std::get_if<TimerFired>(&step.input); timer != nullptr && timer->late >= TimerFired::kLateMin)
+    master.queued[step.local - timer->late] = step.local;
   const auto keep = [&master](SessionId session, Time until) {
     Time& kept = master.keeps_until.try_emplace(session, until).first->second;
     kept = std::max(kept, until);
@@ -88,6 +99,10 @@ void SessionCauses::CheckClosing(const SeenStep& step, SessionId session) {
     return step.Blame(reporter_, "cause.session",
                       absl::StrCat("closes ", SessionWords(session), " unasked, ", TimeText(until - step.local),
                                    " before its lease ends"));
+  }
+  if (const Duration queued = std::min(credit_max_, master.QueuedSince(until - lease)); step.local < until + queued) {
+    return step.Blame(reporter_, "cause.session",
+                      absl::StrCat("charges ", TimeText(queued), " of its own queueing to the lease of ", SessionWords(session)));
   }
   const uint32_t client = intents_->ClientOf(session);
   // The last eighth of a lease is not counted, because a new master's own arrival is no hindrance.

@@ -1,4 +1,5 @@
 // cause.session: a session ends only on request, or after a whole lease or grace period in which the world hindered its client.
+// Time that the master's timers spent in its own queue does not count towards that lease [D-106].
 // cause.timeout: a session goes into jeopardy, where calls wait or fail, only for such a cause too.
 // acl.enforced: a master that was restarted without its superuser closes that principal's sessions.
 #ifndef BRAMAH_SIM_CAUSES_SESSION_CAUSES_H_
@@ -31,6 +32,9 @@ class SessionCauses {
   struct Mastership {
     Time began = 0;                         // local, as the next
     std::map<SessionId, Time> keeps_until;  // at least
+    std::map<Time, Time> queued = {};       // by when a timer was due: until when it waited
+
+    Duration QueuedSince(Time since) const;
   };
   struct LocalLease {
     Time end = 0;         // local
@@ -48,6 +52,7 @@ class SessionCauses {
 
   Timing times_;
   Time superuser_until_;
+  Duration credit_max_;
   Intents* intents_;
   LastHindered hindered_;
   Reporter* reporter_;

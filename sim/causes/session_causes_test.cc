@@ -47,6 +47,13 @@ TEST_F(SessionCausesTest, AKeepAliveEarnsAnotherLease) {
   EXPECT_EQ(MasterCloses(27 * kSecond), "");
 }
 
+TEST_F(SessionCausesTest, TheMastersOwnQueueingIsNotChargedToALease) {
+  causes_.AfterReplicaStep(OfReplica(15 * kSecond, TimerFired{TimerId::kHeartbeat, 2 * kSecond}));
+  causes_.AfterReplicaStep(OfReplica(16 * kSecond, TimerFired{TimerId::kSessions, 2 * kSecond}));
+  EXPECT_EQ(MasterCloses(25 * kSecond - 1), "cause.session");
+  EXPECT_EQ(MasterCloses(25 * kSecond), "");
+}
+
 TEST_F(SessionCausesTest, SilenceNeedsAHindrance) { EXPECT_EQ(MasterCloses(40 * kSecond), "cause.session"); }
 
 TEST_F(SessionCausesTest, AnEvictionIsACause) {

@@ -57,6 +57,9 @@ class Checkers final : public EntryObserver {
   void RequestArrived(ReplicaId replica, const v1::Request& request, ConnId conn = ConnId());
   // Before a step in which the replica may answer stale reads.
   void BeforeStaleReads(const replica::ServerView& view);
+  // Before AfterReplicaStep: its inputs wait for its processor; the step has postponed an expiry.
+  void ReplicaOverloaded(ReplicaId replica);
+  void ExpiryPostponed(ReplicaId replica, Term term);
   // After every Step of a live replica, before its effects are carried out.
   void AfterReplicaStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   // These two follow AfterReplicaStep.

@@ -27,6 +27,15 @@ void Reporter::Report(std::string_view checker, Time at, std::string message, st
   first_ = Violation{std::string(id), at, std::move(message)};
 }
 
+bool Reporter::UsesFormerExcuse(std::string_view checker, Time since) {
+  for (const auto& [excuse, until] : revoked_) {
+    if (until < since || !Applies(excuse, checker)) continue;
+    ++excused_.counts[static_cast<size_t>(excuse)].uses;
+    return true;
+  }
+  return false;
+}
+
 void Reporter::JudgePeriod(CheckerIndex checker, Time since, Time at, std::string violation) {
   const std::string_view id = kCheckers[checker.value].id;
   for (const auto& [excuse, until] : revoked_) {

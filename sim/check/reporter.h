@@ -40,6 +40,8 @@ class Reporter {
   // Counts one case that depends on the whole period from `since` to `at`, and reports `violation` unless it is empty. An excuse
   // that the cell had at any time of that period applies.
   void JudgePeriod(CheckerIndex checker, Time since, Time at, std::string violation);
+  // Whether an excuse of the cell that ended at or after `since` covers a violation of `checker`. Counts that as a use.
+  bool UsesFormerExcuse(std::string_view checker, Time since);
   const Cases& cases() const { return cases_; }
 
   // The excuse is in force until it is revoked. No effect if it already is. `at` never decreases in these three.

@@ -479,6 +479,7 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
     AddCrossedWorkloads(settings, plan);
     DivideWork(plan);
     AddHardwareFaults(plan);
+    AddScarcity(plan);
   }
   if (settings.operations > 0) HurrySome(plan);
   if ((operated || settings.zk_operations > 0) && options.service == 0) AddZooKeeperClients(settings, plan);

@@ -96,6 +96,10 @@ inline Duration ChosenLeaseOf(const v1::Plan& plan, uint32_t number) {
 }
 // Whether faults of this kind are an operator's actions on a machine, or an operator's mistakes.
 inline bool IsOfOperator(v1::Fault::Kind kind) { return kind >= v1::Fault::UPGRADE && kind <= v1::Fault::WRONG_MEMBERS; }
+// Whether the `amount` of such a fault is a delay.
+constexpr bool IsDelay(v1::Fault::Kind kind) {
+  return kind == v1::Fault::SLOW_LINK || kind == v1::Fault::SLOW_DISK || kind == v1::Fault::SLOW_CPU;
+}
 // Whether faults of this kind name links, by `from` and `to`.
 inline bool IsOfLinks(v1::Fault::Kind kind) {
   return kind == v1::Fault::CUT || kind == v1::Fault::SLOW_LINK || kind == v1::Fault::HOLD || kind == v1::Fault::STRANGER ||

@@ -125,7 +125,7 @@ TEST(MakePlanTest, TheSwarmSwitchesFamiliesOnAndOff) {
     EXPECT_LE(plan.clients(), 20u);
     EXPECT_LE(plan.operation_size(), 5'000);
   }
-  EXPECT_EQ(seen.size(), 28u);
+  EXPECT_EQ(seen.size(), 29u);
   EXPECT_NEAR(quiet_of_crashes, 50, 30);
   EXPECT_GT(triggered, 100);
   EXPECT_GT(in_step, 100);
@@ -308,7 +308,7 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
        " operation { kind: LOCK client: \"c1\" path: \"/a\" lock_delay_ns: 19000000 }",
        "fault[0].amount: 250000 is too large for rho_ppm and the shortest of election_min_ns, lease_ns, lock-delays"},
       {"clock_watch: true fault { kind: FAST_CLOCK process: \"r1\" amount: 200 } fault { kind: PAUSE process: \"c1\" }",
-       "fault[0].kind: a slew is undetectable during a PAUSE, so combining them requires clocks_lie"},
+       "fault[0].kind: a slew is undetectable during a PAUSE or SLOW_CPU, so combining them requires clocks_lie"},
       {"clock_watch: true clock { process: \"r1\" drift_ppm: 501 }",
        "clock[0].drift_ppm: 501 is beyond the bound 500, but clocks_lie is not set"},
       {"operation { kind: GET client: \"c1\" path: \"relative\" }", "operation[0].path: \"relative\" is not a path in a cell"},

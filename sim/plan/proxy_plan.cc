@@ -68,7 +68,7 @@ void OutlastPromises(Dice& dice, v1::Plan& plan) {
     v1::Fault& fault = *plan.add_fault();
     fault.mutable_on()->set_probe("kKeepAliveAbsorbed");
     fault.mutable_on()->set_ordinal(static_cast<uint32_t>(dice.LogIn(1, 4)));
-    fault.set_for_ns(dice.In(plan.knobs().lease_ns() * 5 / 4, 2 * plan.knobs().lease_ns()));
+    fault.set_for_ns(dice.In(plan.knobs().lease_ns() * 3 / 2, 3 * plan.knobs().lease_ns()));
     fault.set_kind(dice.Hit(850'000) ? SilenceIn(plan) : v1::Fault::CUT);
     if (fault.kind() == v1::Fault::CUT) {
       fault.add_from("r*");

@@ -140,6 +140,8 @@ void DivideWork(v1::Plan& plan);
 void DrawLimits(const Settings& settings, v1::Plan& plan);
 // Garbled inputs, and syncs that fail on a full disk.
 void AddHardwareFaults(v1::Plan& plan);
+// Slow processors, and settings with which a small cell is overloaded and reads its log from disk.
+void AddScarcity(v1::Plan& plan);
 
 // A workload of all clients, with `ppm` of settings.operations.
 v1::Workload& AddWorkload(const Settings& settings, v1::Plan& plan, v1::Operation::Kind kind, const char* prefix, uint64_t ppm);

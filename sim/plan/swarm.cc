@@ -128,6 +128,26 @@ void AddHardwareFaults(v1::Plan& plan) {
   }
 }
 
+// A leader takes a step for each follower in each heartbeat, so the slowest processors cannot even keep up with that.
+void AddScarcity(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kMixed, 4);
+  v1::Knobs& knobs = *plan.mutable_knobs();
+  if (dice.Hit(200'000)) knobs.set_resident_bytes(static_cast<uint64_t>(dice.LogIn(1, 2'000)));
+  if (!dice.Hit(120'000) || plan.clock_watch()) return;
+  knobs.set_overload_crowd(static_cast<uint32_t>(dice.In(1, 3)));
+  plan.mutable_cpu()->set_accept_queue(static_cast<uint32_t>(dice.LogIn(2, 64)));
+  plan.mutable_cpu()->set_accept_batch(static_cast<uint32_t>(dice.LogIn(1, 16)));
+  for (int64_t left = dice.In(1, 3); left > 0; --left) {
+    v1::Fault& fault = *plan.add_fault();
+    fault.set_kind(v1::Fault::SLOW_CPU);
+    fault.set_at_ns(dice.In(0, plan.duration_ns()));
+    fault.set_for_ns(dice.In(1, 1 + plan.duration_ns() / 3));
+    fault.set_amount(static_cast<uint64_t>(dice.LogIn(ElectionMinOf(plan) / 100, ElectionMinOf(plan) / 8)));
+    const char* const struck[] = {"master", "master", "r*", "c*"};
+    fault.add_process(struck[dice.In(0, 3)]);
+  }
+}
+
 // Living clients always fit; what crashed ones leave behind fills the rest.
 void DrawLimits(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kMixed, 1);

@@ -240,9 +240,10 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Need(fits, at(".amount"), fault.amount(),
            " is too large for rho_ppm and the shortest of election_min_ns, lease_ns, lock-delays; use at most ",
            RhoOf(plan) * (ShortestPromise(plan) / kMillion) / (2 * kSlewNoticed / kMillion), ", or add 'clocks_lie: true'");
-  const bool unnoticed = slew && !plan.clocks_lie() && HasFault(plan, v1::Fault::PAUSE);
-  bad.Need(!unnoticed, at(".kind"), "a slew is undetectable during a PAUSE, so combining them requires clocks_lie");
-  const bool time = freeze || slew || fault.kind() == v1::Fault::SLOW_LINK || fault.kind() == v1::Fault::SLOW_DISK;
+  const bool unnoticed =
+      slew && !plan.clocks_lie() && (HasFault(plan, v1::Fault::PAUSE) || HasFault(plan, v1::Fault::SLOW_CPU));
+  bad.Need(!unnoticed, at(".kind"), "a slew is undetectable during a PAUSE or SLOW_CPU, so combining them requires clocks_lie");
+  const bool time = freeze || slew || IsDelay(fault.kind());
   if (time) bad.Most(fault.amount(), kTimeMax, at(".amount"));
 }
 
@@ -406,6 +407,12 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   bad.Share(network.late_ppm(), "network.late_ppm");
   bad.Share(uint64_t{network.loss_ppm()} + network.duplicate_ppm() + network.break_ppm(),
             "network.loss_ppm + duplicate_ppm + break_ppm");
+  const auto cost = [&bad](Duration time, const char* field) {
+    bad.Need(time >= 0 && time <= kSecond, field, "must be between 0 and 1s");
+  };
+  cost(plan.cpu().step_ns(), "cpu.step_ns");
+  cost(plan.cpu().byte_ns(), "cpu.byte_ns");
+  cost(plan.cpu().accept_ns(), "cpu.accept_ns");
   const v1::Disk& disk = plan.disk();
   bad.Range(disk.write_min_ns(), disk.write_max_ns(), "disk.write_min_ns", "disk.write_max_ns");
   bad.Range(disk.sync_min_ns(), disk.sync_max_ns(), "disk.sync_min_ns", "disk.sync_max_ns");

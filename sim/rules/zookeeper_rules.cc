@@ -40,6 +40,8 @@ void ZooKeeperRules::Received(Time now, ConnId conn, const v1::ZkSegment& segmen
   Conversation& conversation = conversations_[{conn, segment.stream()}];
   conversation.active_at = now;
   TakeZkFrames(conversation.requests.append(segment.data()), [&](std::string_view frame) {
+    if (conversation.greeted && static_cast<zk::OpCode>(ZkNumberAt(frame, 4, 4)) == zk::OpCode::kCloseSession)
+      conversation.closes = true;
     const bool reads = IsZkReadOrPing(static_cast<zk::OpCode>(ZkNumberAt(frame, 4, 4)));
     const bool handshake = !std::exchange(conversation.greeted, true);
     conversation.pending.push_back({handshake ? 0 : ZkNumberAt(frame, 0, 4), reads && !handshake, now});
@@ -59,7 +61,7 @@ void ZooKeeperRules::Sent(const ObservedStep& step, ConnId conn, const v1::ZkSeg
     step.report("lease.session", absl::StrCat("sends to ZooKeeper session ", conversation.session.value(), when));
   };
   if (silent) report(", whose client has been silent for more than half of its timeout");
-  if (!segment.close() && step.now > leader->confirmed_at() + margin_)
+  if (!conversation.closes && step.now > leader->confirmed_at() + margin_)
     report(" long after a majority last confirmed its leadership");
 }
 

@@ -39,6 +39,7 @@ class ZooKeeperRules {
     std::string requests;  // the incomplete frame of each direction
     std::string responses;
     bool greeted = false;  // the handshake has arrived
+    bool closes = false;   // so has closeSession: the client relies on its session no longer
     SessionId session;     // none until that is answered
     Duration timeout = 0;
     Time active_at = 0;  // of the latest segment from the client, or response

@@ -94,6 +94,8 @@ TEST_F(ZooKeeperRulesTest, ASilentClientGetsNoEvent) {
 TEST_F(ZooKeeperRulesTest, SendingNeedsARecentMajority) {
   rules_.set_margin(1'000);
   EXPECT_THAT(SendEvent(5'000), HasSubstr("last confirmed"));
+  Receive<v1::ZkSegment>(R"(data: '\0\0\0\10\0\0\0\1\377\377\377\365')");  // closeSession
+  EXPECT_EQ(SendEvent(5'001), "");
 }
 
 TEST_F(ZooKeeperRulesTest, AReadNeedsAuthority) {

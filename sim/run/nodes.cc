@@ -27,6 +27,14 @@ Durability DurabilityOf(const v1::Knobs& knobs) {
   }
 }
 
+admission::OverloadPolicy OverloadPolicyOf(const v1::Plan& plan) {
+  admission::OverloadPolicy policy;
+  policy.window = std::min(policy.window, TimingOf(plan).lease / 6);
+  SetIf(policy.crowd, plan.knobs().overload_crowd());
+  if (plan.knobs().no_overload_control()) policy.credit_max = 0;
+  return policy;
+}
+
 // Above the connections of all else that runs in a client process.
 constexpr uint64_t kFirstProxyConn = (uint64_t{1} << 60) + 1;
 
@@ -39,6 +47,7 @@ proxy::ProxyConfig MakeProxyConfig(const v1::Plan& plan, uint32_t number) {
   SetIf(config.clients_max, plan.knobs().proxy_clients_max());
   if ((plan.seed() + number) % 2 == 0) config.window_bytes = 64;  // a request or two
   config.first_dial = kFirstProxyConn;
+  config.overload = OverloadPolicyOf(plan);
   return config;
 }
 
@@ -92,6 +101,7 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   config.founding_wait = knobs.founding_wait_ns();
   SetIf(config.admission.clients, knobs.clients_max());
   SetIf(config.admission.rate, knobs.request_rate());
+  config.admission.overload = OverloadPolicyOf(plan);
   config.keepalive_margin = timing.margin;
   config.read_mode = knobs.quorum_reads() ? replica::ReadMode::kQuorum : replica::ReadMode::kLease;
   SetIf(config.append_entries_max, knobs.append_entries_max());
@@ -130,6 +140,7 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   config.storage.segment_bytes = 1 << 20;
   config.storage.durability = DurabilityOf(knobs);
   SetIf(config.storage.segment_bytes, knobs.segment_bytes());
+  SetIf(config.storage.resident_bytes, knobs.resident_bytes());
   return config;
 }
 
@@ -148,6 +159,7 @@ client::ClientConfig MakeClientConfig(const v1::Plan& plan, uint32_t number) {
     if (proxy != number) config.proxies.push_back(absl::StrCat("c", proxy));
   }
   config.grace = timing.grace;
+  config.backs_off = !plan.knobs().no_overload_control();
   config.cache = plan.knobs().client_cache();
   config.cache_by_session = !plan.knobs().cache_leases();
   config.cache_ready = plan.knobs().cache_ready_ns();

@@ -315,6 +315,8 @@ void Run::Stepping(ProcessId process, const Node& node, const Input& input) {
 
 void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects) {
   lifecycle_.Stepped(at, process, view, effects);
+  if (world_.IsOverloaded(process)) checkers_.ReplicaOverloaded(ReplicaId(process + 1));
+  if (world_.step_probes().Reached(ProbeId::kExpiryPostponed)) checkers_.ExpiryPostponed(ReplicaId(process + 1), view.term);
   checkers_.AfterReplicaStep(at, ReplicaId(process + 1), view, effects);
   zookeeper_.AfterStep(view, effects);
   // The replay of entries follows only one side of a fork, and programs may read either.

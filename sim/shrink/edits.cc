@@ -253,6 +253,7 @@ std::vector<Edit> WeatherEdits() {
         if (p.network().late_ppm() == 0) p.mutable_network()->set_late_max_ns(0);
       },
       [](v1::Plan& p) { p.mutable_network()->set_delay_max_ns(p.network().delay_min_ns()); },
+      [](v1::Plan& p) { p.clear_cpu(); },
       [](v1::Plan& p) { p.mutable_disk()->clear_block_bytes(); },
       [](v1::Plan& p) { p.mutable_disk()->set_torn_ppm(0); },
       [](v1::Plan& p) { p.mutable_disk()->set_lost_ppm(0); },

@@ -88,6 +88,7 @@ void World::LiftFaults() {
 void World::EndFaultsOf(Host& host) {
   host.sync_failures = host.write_failures = host.no_space = 0;
   host.slow_disk = 0;
+  EndSlowCpu(host, host.cpu.slow);
   // A cell most of whose clocks are known to be wrong has no master.
   if (plan_.clock_watch() && plan_.clocks_lie()) host.drift_ppm = 0;
   host.freezes = 0;

@@ -32,7 +32,8 @@ void World::OnDiskTime(Host& host, Lane lane) {
 // get to record the loss.
 bool World::MayFailLateSync(const Host& host, bool running) const {
   if (plan_.full_strength()) return true;
-  return plan_.late_syncs_fail() && running && !host.paused && !host.between_effects.armed && MayLoseMachine(host);
+  const bool prompt = running && !host.paused && !host.cpu.takes_time();
+  return plan_.late_syncs_fail() && prompt && !host.between_effects.armed && MayLoseMachine(host);
 }
 
 // A replica that halts because a late sync failed marks its directory, and its driver waits for that. Returns whether it did.

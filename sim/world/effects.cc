@@ -98,6 +98,7 @@ void World::OnSend(Host& host, const Effects::SendOp& op) {
   if (!end || connections_.at(end).state != Connection::kUp) return;
   const FrameId id = FrameOf(op);
   Fold(frames_.hash(id));
+  Spend(host, plan_.cpu().byte_ns() * static_cast<Duration>(frames_.size(id)));
   Fold(op.after.log ^ op.after.bulk << 32);
   const Claim claim = ClaimOf({op.kind, op.body});
   const MessageId message = messages_sent_++;

@@ -35,6 +35,7 @@ struct Happening {
     kFault,      // a: number of the plan's fault, b: process of the event that triggered it
     kFaultEnd,   // a: number of the strike; incarnation: how often faults had been lifted when it struck
     kClockLook,  // the driver compares the clock of the process with real time
+    kTurn,       // a: its number; the processor is free for the next inputs that wait for it
   };
   Kind kind = kTimer;
   uint8_t small = 0;

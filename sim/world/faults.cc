@@ -87,8 +87,7 @@ std::string_view World::WhySkipped(const Strike& strike) const {
     return FindMaster().has_value() ? "no replica follows the leader" : "no replica leads";
   }
   if (strike.from.size() == 1 && strike.from == strike.to) return "both ends of its link are one process";
-  const bool slows = fault.kind() == v1::Fault::SLOW_LINK || fault.kind() == v1::Fault::SLOW_DISK;
-  if (slows && fault.amount() == 0) return "it has no amount";
+  if (IsDelay(fault.kind()) && fault.amount() == 0) return "it has no amount";
   return IsOfOperator(fault.kind()) && why_not_operate_ != nullptr ? why_not_operate_(fault, strike.processes.front()) : "";
 }
 
@@ -170,6 +169,9 @@ void World::StrikeProcess(const v1::Fault& fault, Host& host) {
     case v1::Fault::SLOW_DISK:
       host.slow_disk += static_cast<Duration>(fault.amount());
       return;
+    case v1::Fault::SLOW_CPU:
+      host.cpu.slow += static_cast<Duration>(fault.amount());
+      return;
     case v1::Fault::GARBLE:
       return host.garbler.Arm(fault.input());
     case v1::Fault::BIT_FLIP: {
@@ -242,6 +244,7 @@ void World::EndFault(const Strike& strike) {
     Host& host = *hosts_[process];
     if (fault.kind() == v1::Fault::NO_SPACE) --host.no_space;
     if (fault.kind() == v1::Fault::SLOW_DISK) host.slow_disk -= static_cast<Duration>(fault.amount());
+    if (fault.kind() == v1::Fault::SLOW_CPU) EndSlowCpu(host, static_cast<Duration>(fault.amount()));
     if (fault.kind() == v1::Fault::FREEZE_CLOCK) {
       --host.freezes;
       SetClock(host, static_cast<Duration>(fault.amount()));

@@ -161,7 +161,7 @@ bool World::KnowsCell(FrameId hello) {
 
 void World::OnDialed(const Happening& what) {
   Host& host = *hosts_[what.process];
-  if (host.paused) return host.backlog.push_back(what);
+  if (Defers(host, what)) return;
   const ConnectionEnd end{what.a, 1};
   Connection& connection = connections_.of(end);
   const FrameId hello = connection.hello;
@@ -172,6 +172,7 @@ void World::OnDialed(const Happening& what) {
   if (astray && !(KnowsCell(hello) && KnowsCell(host.hello))) return Refuse(end.other(), false);
   connection.end[1] = {Connection::kUp, host.id, host.incarnation, Connections::AcceptedId(end), 0, false};
   Attach(host, connection.end[1].id, end);
+  Spend(host, plan_.cpu().accept_ns());
   const Time back = now_ + links_.Delay(host.id, dialler, PacketKey(end, 1));
   if (links_.IsCut(host.id, dialler)) {
     TellDown(end.other(), now_ + kDialTimeout, CloseReason::kUnreachable);
@@ -213,7 +214,7 @@ void World::Refuse(ConnectionEnd dialler, bool silently) {
 
 void World::OnUp(const Happening& what) {
   Host& host = *hosts_[what.process];
-  if (host.paused) return host.backlog.push_back(what);
+  if (Defers(host, what)) return;
   const ConnectionEnd end{what.a, 0};
   Connection::End& mine = connections_.at(end);
   const FrameId hello = what.b;
@@ -247,7 +248,7 @@ void World::TellDown(ConnectionEnd end, Time at, CloseReason why) {
 
 void World::OnDown(const Happening& what) {
   Host& host = *hosts_[what.process];
-  if (host.paused) return host.backlog.push_back(what);
+  if (Defers(host, what)) return;
   const ConnectionEnd end{what.a, what.small};
   Connection::End& mine = connections_.at(end);
   if (mine.state != Connection::kDialing && mine.state != Connection::kUp) return;
@@ -296,8 +297,12 @@ void World::EndStaleConnections() {
   }
 }
 
-// What waited for a paused process that then died.
+// What waited for a paused or busy process that then died.
 void World::DropBacklog(Host& host) {
+  host.cpu.busy_until = 0;
+  while (!host.cpu.queue.empty()) {
+    for (const Happening& what : host.cpu.queue.Pop(now_, plan_.cpu())) host.backlog.push_back(what);
+  }
   for (const Happening& what : host.backlog) {
     if (what.kind == Happening::kFrame || what.kind == Happening::kUp) frames_.Release(what.b);
     if (what.kind == Happening::kFrame) Notify(&Observer::Fared, what.message, MessageFate::kReceiverGone);
@@ -363,7 +368,7 @@ void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& cla
 
 void World::OnFrame(const Happening& what) {
   Host& host = *hosts_[what.process];
-  if (host.paused) return host.backlog.push_back(what);
+  if (Defers(host, what)) return;
   const ConnectionEnd end{what.a, what.small};
   const Connection::End& mine = connections_.at(end);
   const FrameId frame = what.b;
@@ -373,6 +378,7 @@ void World::OnFrame(const Happening& what) {
     if (host.machine_up) Reset(end);
     return;
   }
+  Spend(host, plan_.cpu().byte_ns() * static_cast<Duration>(frames_.size(frame)));
   Deliver deliver{mine.id, frames_.Decode(frame), DateAt(now_)};
   if (host.garbler.armed() && host.garbler.Garble(deliver.message)) {
     Notify(&Observer::Garbled, host.id);

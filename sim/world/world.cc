@@ -101,6 +101,8 @@ void World::AddHost(ProcessId id, const LocalClock& clock) {
   host.number = id + 1 - (IsReplica(id) ? 0 : IsStranger(id) ? processes_ : replicas_);
   host.name = kind + std::to_string(host.number);
   host.endpoint = host.name;
+  const v1::Cpu& cpu = plan_.cpu();
+  host.cpu.planned = id < replicas_ + plan_.proxies() && cpu.step_ns() + cpu.byte_ns() + cpu.accept_ns() > 0;
 }
 
 // Before anything else of the same instant: a cut from the start is in force when the first packet leaves.
@@ -186,11 +188,10 @@ void World::Dispatch(const Happening& what) {
     Notify(&Observer::Resumed, host.id);
     return Resume(host);
   }
-  if (host.paused) {
-    host.backlog.push_back(what);
-    return;
-  }
+  if (Defers(host, what)) return;
   switch (what.kind) {
+    case Happening::kTurn:
+      return what.a == host.cpu.turn && !host.cpu.queue.empty() ? OnTurn(host) : void();
     case Happening::kTimer:
       return OnTimer(host, what);
     case Happening::kDiskReady:
@@ -326,14 +327,21 @@ void World::Pause(Host& host, Duration length) {
   Schedule(host.paused_until, {.kind = Happening::kResume, .process = host.id, .incarnation = host.incarnation});
 }
 
-// What queued up happens now, in order. Messages of one connection that lie behind each other are read together.
 void World::Resume(Host& host) {
   host.paused = false;
-  std::vector<Happening> backlog;
-  backlog.swap(host.backlog);
-  for (size_t i = 0; i < backlog.size(); ++i) {
-    const Happening& what = backlog[i];
-    const Happening next = i + 1 < backlog.size() ? backlog[i + 1] : Happening();
+  DispatchTogether(std::exchange(host.backlog, {}));
+}
+
+bool World::Defers(Host& host, const Happening& what) {
+  if (host.paused) host.backlog.push_back(what);
+  return host.paused || (host.cpu.takes_time() && what.kind != Happening::kTurn && Enqueue(host, what));
+}
+
+// What queued up happens now, in order. Messages of one connection that lie behind each other are read together.
+void World::DispatchTogether(const std::vector<Happening>& inputs) {
+  for (size_t i = 0; i < inputs.size(); ++i) {
+    const Happening& what = inputs[i];
+    const Happening next = i + 1 < inputs.size() ? inputs[i + 1] : Happening();
     followed_ = what.kind == Happening::kFrame && next.kind == what.kind && next.a == what.a && next.small == what.small;
     followed_ = followed_ || AreCallsOfOne(what, next);
     Dispatch(what);
@@ -363,6 +371,7 @@ void World::Step(Host& host, const Input& input, uint64_t input_hash) {
   Fold(static_cast<uint64_t>(now_));
   Fold(uint64_t{host.id} << 8 | input.index());
   Fold(input_hash);
+  Spend(host, plan_.cpu().step_ns(), host.cpu.slow);
   effects_.Clear();
   const Time now = host.clock.ToLocal(now_);
   followed_ ? host.node->StepFollowed(now, input, effects_) : host.node->Step(now, input, effects_);
@@ -399,14 +408,15 @@ std::vector<ProcessId> World::SiblingsOf(ProcessId process) const {
 void World::OnTimer(Host& host, const Happening& what) {
   Timer& timer = host.timers[what.small];
   if (timer.queued == kNever || timer.queued > now_) return;
-  timer.queued = kNever;
-  if (timer.deadline == kNever) return;
-  if (timer.deadline > now_) {
-    timer.queued = timer.deadline;
-    return Schedule(timer.deadline, what);
+  const Time due = std::min(std::exchange(timer.queued, kNever), host.cpu.queue.clients_since());
+  const Duration late = due == now_ ? 0 : host.clock.ToLocal(now_) - host.clock.ToLocal(due);
+  if (timer.deadline <= now_) {
+    timer.local = timer.deadline = kNever;
+    return Step(host, TimerFired{static_cast<TimerId>(what.small), late}, what.small);
   }
-  timer.local = timer.deadline = kNever;
-  Step(host, TimerFired{static_cast<TimerId>(what.small)}, what.small);
+  timer.queued = timer.deadline;
+  if (timer.deadline != kNever) Schedule(timer.deadline, what);
+  if (late >= TimerFired::kLateMin && host.cpu.in_turn) Step(host, TimerFired{TimerId::kContinue, late}, 0);
 }
 
 // What the driver of a real node does, with simulated clocks.

@@ -36,6 +36,7 @@
 #include "sim/world/garbler.h"
 #include "sim/world/links.h"
 #include "sim/world/observer.h"
+#include "sim/world/run_queue.h"
 #include "sim/world/triggers.h"
 
 namespace bramah::sim {
@@ -127,6 +128,8 @@ class World {
   uint64_t trace_hash() const { return hash_; }
   uint64_t events() const { return events_; }
   Probes probes() const { return probes_; }
+  // Those of the latest step.
+  const Probes& step_probes() { return effects_.probes(); }
   uint32_t replicas() const { return replicas_; }
   // Of the plan: replicas, then clients. Strangers follow.
   uint32_t processes() const { return processes_; }
@@ -148,6 +151,8 @@ class World {
   Disk& DiskOf(ProcessId process) { return hosts_[process]->disk; }
   const LocalClock& ClockOf(ProcessId process) const { return hosts_[process]->clock; }
   bool IsPaused(ProcessId process) const { return hosts_[process]->paused; }
+  // Whether a SLOW_CPU is in force, or the processor has not been idle for a twentieth of the election timeout.
+  bool IsOverloaded(ProcessId process) const;
   // What faults add to each disk batch of the process.
   Duration DiskDelayOf(ProcessId process) const { return hosts_[process]->slow_disk; }
   // Whether its disk is full, or a write or sync is due to fail.
@@ -196,6 +201,17 @@ class World {
     bool machine = false;
     Duration down_for = 0;
   };
+  struct Processor {
+    bool planned = false;  // Plan.cpu gives it costs
+    Duration slow = 0;     // that faults add to each step
+    Time busy_until = 0;
+    Time idle_at = 0;      // last
+    bool in_turn = false;
+    uint32_t turn = 0;     // the one that is scheduled; earlier ones are void
+    RunQueue queue;
+
+    bool takes_time() const { return planned || slow > 0 || !queue.empty(); }
+  };
   struct Host {
     ProcessId id = 0;
     uint32_t number = 0;         // among those of its kind, from 1
@@ -225,6 +241,7 @@ class World {
     Time paused_until = 0;
     bool paused = false;
     std::vector<Happening> backlog;  // of a pause
+    Processor cpu;
     std::array<Timer, kTimerCount> timers;
     bool listening = false;
     FrameId hello = 0;               // valid while listening
@@ -263,6 +280,9 @@ class World {
   void ScheduleBoot(Host& host, Time at);
   void Pause(Host& host, Duration length);
   void Resume(Host& host);
+  void DispatchTogether(const std::vector<Happening>& inputs);
+  // Returns whether the input has to wait, for the end of a pause or for the processor.
+  bool Defers(Host& host, const Happening& what);
   void Step(Host& host, const Input& input, uint64_t input_hash);
   // The clients of the same process, itself included; of another host, itself alone.
   std::vector<ProcessId> SiblingsOf(ProcessId process) const;
@@ -282,6 +302,15 @@ class World {
   void Notify(Notification notification, const Arguments&... arguments) {
     for (Observer* observer : observers_) (observer->*notification)(now_, arguments...);
   }
+
+  // ---- processors.cc
+  // False if the input is to be taken now.
+  bool Enqueue(Host& host, const Happening& what);
+  void ScheduleTurn(Host& host);
+  void OnTurn(Host& host);
+  void EndSlowCpu(Host& host, Duration amount);
+  // `planned` counts only if Plan.cpu applies to the host.
+  void Spend(Host& host, Duration planned, Duration slow = 0) const;
 
   // ---- effects.cc: what a step asked for
   void CarryOut(Host& host, size_t count);

@@ -29,6 +29,11 @@ bool IsBeyondRelease03(const zk::Transaction& transaction) {
 }  // namespace
 
 void ZkChecker::Report(uint32_t client, const ZkFinding& finding, uint32_t rival) {
+  // A restore ends the excuse of a forked cell, whose frames may still be on their way, and whose clients still trust their locks.
+  const bool former_holders =
+      rival != 0 && !IsOfCurrentCell(clients_[client].session) && !IsOfCurrentCell(clients_[rival].session);
+  const bool of_former_cell = former_holders || clients_[client].connection <= connections_before_restore_;
+  if (of_former_cell && reporter_->UsesFormerExcuse(finding.checker, restored_at_)) return;
   reporter_->Report(finding.checker, context_.now(), absl::StrCat("the ZooKeeper client c", client, " ", finding.what),
                     {Subject::Client(client), Subject::Client(rival == 0 ? client : rival)});
 }
@@ -38,6 +43,7 @@ void ZkChecker::Report(uint32_t client, const ZkFinding& finding, uint32_t rival
 void ZkChecker::Restored(const zk::Store* from) {
   models_.push_back(from == nullptr ? ZkModel() : ZkModel(from->tree()));
   connections_before_restore_ = connections_;
+  restored_at_ = context_.now();
   extras_ = false;
 }
 

@@ -121,6 +121,7 @@ class ZkChecker {
   std::vector<Sent> sent_;  // by xid - 1
   uint64_t connections_ = 0;
   uint64_t connections_before_restore_ = 0;
+  Time restored_at_ = kNever;
   std::string parts_;    // of a transaction whose last part has not been applied
   bool extras_ = false;  // of the current cell
   Position shown_;       // the newest state that a response has shown

@@ -54,6 +54,21 @@ TEST_F(ZkCheckerTest, ReportsResponsesOutOfOrder) {
   EXPECT_EQ(Reported(), "zk.order");
 }
 
+TEST_F(ZkCheckerTest, AfterARestoreOnlyConnectionsToAForkKeepItsExcuse) {
+  const auto respond_unasked = [this] { checker_.Answered(2, 99, zxid_, {}); };
+  checker_.Restored(nullptr);
+  respond_unasked();
+  EXPECT_EQ(Reported(), "zk.order");
+  reporter_ = Reporter();
+  reporter_.Grant(Excuse::kUndetectableMistake, Subject::Cell(), 0);
+  reporter_.Revoke(Excuse::kUndetectableMistake, Subject::Cell(), 0);
+  respond_unasked();
+  EXPECT_EQ(Reported(), "");
+  checker_.Connecting(2, SessionId());
+  respond_unasked();
+  EXPECT_EQ(Reported(), "zk.order");
+}
+
 TEST_F(ZkCheckerTest, ReportsAResponseAfterAFailedAuthentication) {
   const int32_t xid = checker_.Sending(2, {.op = OpCode::kSasl, .fails = true});
   checker_.Answered(2, xid, Position(), {zk::Error::kAuthFailed, "\xff\xff\xff\xff"});

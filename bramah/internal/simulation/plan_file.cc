@@ -9,6 +9,7 @@
 #include "bramah/internal/version/version.h"
 #include "net_real/base/input.h"
 #include "sim/check/checker_ids.h"
+#include "sim/plan/timing.h"
 
 namespace bramah::cli {
 namespace {
@@ -132,10 +133,16 @@ void WarnOfLikelyMistakes(const Context& context, const std::string& path, const
   }
   const auto lacks_unit = [](const v1::Fault& fault) {
     const bool delays = fault.kind() == v1::Fault::SLOW_LINK || fault.kind() == v1::Fault::SLOW_DISK;
-    return delays && fault.amount() > 0 && fault.amount() <= 10 * kMicrosecond;
+    const bool slows = fault.kind() == v1::Fault::SLOW_CPU && fault.amount() < kMicrosecond;
+    return (delays || slows) && fault.amount() > 0 && fault.amount() <= 10 * kMicrosecond;
   };
   if (plan.full_strength() && std::any_of(plan.fault().begin(), plan.fault().end(), lacks_unit)) {
     Warn(context, path + " has a delay of 10us or less", "give its amount a unit, as in 'amount: 200ms'");
+  }
+  const Duration message = plan.cpu().step_ns() + 50 * plan.cpu().byte_ns();
+  if (std::max<Duration>(message * plan.replicas(), plan.cpu().accept_ns()) > sim::TimingOf(plan).heartbeat) {
+    Warn(context, path + " has processors that cannot keep up with heartbeats, so liveness may fail",
+         "check the units in cpu, or raise knobs.heartbeat and knobs.election_min");
   }
   if (plan.knobs().lease_ns() > 0 && plan.knobs().lease_ns() < plan.knobs().heartbeat_ns()) {
     Warn(context, path + " has a lease shorter than a heartbeat, so no session can last", "check the unit of knobs.lease");

@@ -174,6 +174,14 @@ TEST_F(WrittenPlanTest, TheScenariosMeetTheirExpectations) {
   }
 }
 
+TEST_F(WrittenPlanTest, AnOverloadedFailoverLosesSessionsOnlyWithoutOverloadControl) {
+  std::string plan = Scenario("overloaded_failover");
+  EXPECT_EQ(RunText(plan), "ok");
+  EXPECT_THAT(summary_, testing::Not(HasSubstr("closed by a master")));
+  RunText(plan.insert(plan.find("grace:"), "no_overload_control: true "));
+  EXPECT_THAT(summary_, HasSubstr("sessions closed by a master"));
+}
+
 TEST_F(WrittenPlanTest, APartialPartitionDeposesTheMasterWithoutPreVote) {
   EXPECT_THAT(RunText(Scenario("partial_partition") + "knobs { no_pre_vote: true no_vote_promise: true }"),
               HasSubstr("plan.expectation: the cell had no master"));

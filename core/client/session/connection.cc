@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/path.h"
 #include "core/base/check.h"
 #include "core/client/session/cell_record.h"
 
@@ -17,8 +18,11 @@ void Connection::Run(Time now, const Session& session, Need need, Effects& out) 
   const bool began_to_wait = std::exchange(need_, need) != need && need == Need::kAnswers;
   if (began_to_wait) ask_from_ = now + SilenceMax() / 8;  // most answers are here by then
   if (need != Need::kAnswers) ask_from_ = need == Need::kLease ? session.OverdueAt() : INT64_MIN;
+  if (need == Need::kNews && ping_period_ > 0) ask_from_ = std::min(heard_at_ + ping_period_, session.OverdueAt());
   if (phase_ == Phase::kDialling && now >= DialAt()) {
     slow_dials_ = std::min(slow_dials_ + 1, kSlowDials);
+    locator_.TimedOut();
+    SOMETIMES(out.probes(), kDialBackedOff, locator_.timeouts() > 1);
     Abandon(now, CloseReason::kUnreachable, out);
   }
   if (phase_ == Phase::kUp && asked_at_ != kNever && now >= asked_at_ + SilenceMax() / 2) {
@@ -50,6 +54,10 @@ void Connection::Run(Time now, const Session& session, Need need, Effects& out) 
   if (pinned_) hello.set_cell_id(cell_.id);
 }
 
+void Connection::SetPingPeriod(Duration period) {
+  if (config_->backs_off) ping_period_ = std::min(period, kLeaseLongest);
+}
+
 void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
   if (survey_.OnUp(up, record_, out) || phase_ != Phase::kDialling || up.conn != conn_) return;
   if (!IsServer(up)) return Abandon(now, CloseReason::kForeign, out);
@@ -64,6 +72,7 @@ void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
   if (now - dialled_at_ < config_->stall >> kSlowDials) slow_dials_ = 0;
   round_trip_ = std::min(now - dialled_at_, config_->stall);
   pinged_at_ = dialled_at_;
+  ping_period_ = 0;
   heard_at_ = now;
   asked_at_ = kNever;
   member_ = ReplicaId(up.peer->member());

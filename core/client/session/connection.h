@@ -46,6 +46,8 @@ class Connection {
   void Run(Time now, const Session& session, Need need, Effects& out);
   // A Ping may queue for so long behind a large request. This counts only once haste has turned out to be wrong here.
   void AllowForSending(Duration time) { sending_time_ = time; }
+  // As in v1::KeepAliveReply.
+  void SetPingPeriod(Duration period);
   // Strangers are turned away.
   void OnUp(Time now, const ConnUp& up, Effects& out);
   void OnDown(Time now, const ConnDown& down);
@@ -117,7 +119,10 @@ class Connection {
   bool IsForeign(const CellIdentity& peer) const;
   // A dial may take 250 ms, 500 ms, 1 s, 2 s: a machine that is off says nothing, and there are others; but to who is far away all
   // are slow.
-  Duration DialMax() const { return std::max<Duration>(config_->stall >> (kSlowDials - slow_dials_), 1); }
+  Duration DialMax() const {
+    const int doublings = std::clamp(locator_.timeouts(), slow_dials_, kSlowDials);
+    return std::max<Duration>(config_->stall >> (kSlowDials - doublings), 1);
+  }
   // After so much silence a stream is abandoned. The answer to a Ping has half of it, which must exceed a round trip.
   Duration SilenceMax() const {
     const Duration waiting = haste_ == 1 ? config_->stall + sending_time_ : config_->stall / haste_;
@@ -139,6 +144,7 @@ class Connection {
   Need need_ = Need::kLease;
   Time ask_from_ = 0;           // a quiet stream is not asked before
   Duration sending_time_ = 0;
+  Duration ping_period_ = 0;
   int haste_ = kHaste;
   bool was_hasty_ = false;      // the last stream was abandoned sooner than after `stall`
   Epoch epoch_;                 // of the master that answered last

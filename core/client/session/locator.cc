@@ -16,6 +16,7 @@ constexpr size_t kEndpointBytesMax = 512;
 constexpr size_t kListMax = 64;
 // Tries of configured endpoints between two of inner ones, while the former answer.
 constexpr uint32_t kOuterTries = 8;
+constexpr int kTimeoutsMax = 6;
 
 void AddNew(const std::string& endpoint, std::vector<std::string>& list) {
   const bool fits = !endpoint.empty() && endpoint.size() <= kEndpointBytesMax && list.size() < kListMax;
@@ -76,6 +77,14 @@ void Locator::Advance() {
   outer_answered_ = false;
 }
 
+// An inner endpoint that was never reached is more likely unreachable than busy.
+void Locator::TimedOut() {
+  const bool named = by_hint_ && (inner_ == Inner::kReached || IsConfigured(endpoint_));
+  if (!config_->backs_off || (!named && timeouts() == 0)) return;
+  timeouts_ = std::min(timeouts() + 1, kTimeoutsMax);
+  busy_ = endpoint_;
+}
+
 void Locator::Fail(Time now) {
   Advance();
   by_hint_ = false;
@@ -93,6 +102,7 @@ void Locator::Fail(Time now) {
 }
 
 bool Locator::NotMaster(Time now, const std::string& hint) {
+  if (endpoint_ == busy_ || hint != busy_) timeouts_ = 0;
   // There is a master, and a load balancer may lead to it at the next try: that is no reason to back off.
   skipped_hint_ = inner_ == Inner::kMissed && !hint.empty() && hint == missed_hint_ && outer_tries_ < kOuterTries;
   if (skipped_hint_) failures_ = 0;
@@ -109,6 +119,7 @@ bool Locator::NotMaster(Time now, const std::string& hint) {
 }
 
 void Locator::Succeed() {
+  timeouts_ = 0;
   by_hint_ = false;
   failures_ = 0;
   proxies_left_ = config_->proxies.size();
@@ -142,10 +153,11 @@ void Locator::HearOf(const Members& members) {
   for (const std::string& member : members) AddNew(member, list_);
 }
 
-// Between half and all of retry_min * 2^(failures - 1), at most retry_max.
+// Between half and all of retry_min * 2^(failures - 1), at most retry_max. After a busy master, up to `stall`.
 Duration Locator::Backoff() {
   const uint32_t doublings = std::min(failures_ - 1, 20u);
-  const Duration full = std::clamp<Duration>(config_->retry_min << doublings, 1, std::max<Duration>(config_->retry_max, 1));
+  Duration full = std::clamp<Duration>(config_->retry_min << doublings, 1, std::max<Duration>(config_->retry_max, 1));
+  if (timeouts() > 0) full = std::max(full, config_->stall >> (kTimeoutsMax - timeouts()));
   return Between(Draw(seed_, kBackoffDraw, 0, ++draws_), full / 2, full);
 }
 

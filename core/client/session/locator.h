@@ -11,6 +11,9 @@
 // long as none of these *inner* endpoints has ever answered and one has failed, it stays with the configured ones and tries an
 // inner one only now and then [D-83].
 //
+// A master that a replica names but that does not accept in time is *busy*. Each further timeout doubles the time allowed for
+// the next dial there, and the pause before it [D-106].
+//
 // Proxies come before all of that: each is tried once after a success, and again after each round through the list.
 #ifndef BRAMAH_CORE_CLIENT_SESSION_LOCATOR_H_
 #define BRAMAH_CORE_CLIENT_SESSION_LOCATOR_H_
@@ -41,6 +44,10 @@ class Locator {
   void Greeted();
   // The endpoint was of no use: on to the next of the list, after a back-off.
   void Fail(Time now);
+  // The dial has timed out; Fail follows.
+  void TimedOut();
+  // How often the endpoint has timed out as a busy master.
+  int timeouts() const { return endpoint_ == busy_ ? timeouts_ : 0; }
   // The endpoint is not the master's; `hint` is what it knows, empty for nothing. Returns whether the hint is followed.
   bool NotMaster(Time now, const std::string& hint);
   // Whether the latest hint was ignored because it is an inner endpoint.
@@ -82,6 +89,8 @@ class Locator {
   size_t outer_cursor_ = 0;     // among the configured endpoints, while inner ones are avoided
   std::string missed_hint_;     // the latest hint that could not be reached
   bool skipped_hint_ = false;
+  std::string busy_;  // the endpoint of a busy master
+  int timeouts_ = 0;
   bool at_proxy_ = false;    // endpoint_ is one
   size_t proxy_cursor_ = 0;
   size_t proxies_left_ = 0;  // to be tried before the list

@@ -135,5 +135,24 @@ TEST(Locator, StaysWithALoadBalancerWhileTheMastersEndpointIsOutOfReach) {
   EXPECT_LE(inner_tries, 10);
 }
 
+TEST(Locator, BacksOffFromABusyMasterAlthoughOthersAnswerQuickly) {
+  const ClientConfig config = ThreeEndpoints();
+  Locator locator(&config);
+  locator.Seed(1);
+  const std::string master = locator.endpoint();
+  locator.Fail(0);
+  for (int timeouts = 0; timeouts < 6; ++timeouts) {
+    if (locator.endpoint() != master) locator.NotMaster(0, master);
+    EXPECT_EQ(locator.timeouts(), timeouts);
+    locator.TimedOut();
+    locator.Fail(0);
+  }
+  EXPECT_GE(locator.dial_at(), config.stall / 2);
+  EXPECT_LE(locator.dial_at(), config.stall);
+  locator.NotMaster(0, "");  // it is the master no longer
+  while (locator.endpoint() != master) locator.Fail(0);
+  EXPECT_EQ(locator.timeouts(), 0);
+}
+
 }  // namespace
 }  // namespace bramah::client

@@ -26,6 +26,7 @@ Duration LeaseLength::WantedFor(uint64_t sessions) const {
 }
 
 Duration LeaseLength::Fit(Time now, uint64_t sessions) {
+  sessions_ = sessions;
   const Duration wanted = WantedFor(sessions);
   const bool extreme = wanted == least_ || wanted >= kLeaseLongest;
   if (extreme || 5 * wanted > 6 * aim_ || 5 * wanted < 4 * aim_) aim_ = wanted;
@@ -41,6 +42,12 @@ Duration LeaseLength::Fit(Time now, uint64_t sessions) {
 void LeaseLength::Applied(Duration lease_max) {
   lease_max_ = lease_max;
   proposed_ = 0;
+}
+
+// Ten pings for three KeepAlives, which is 5,000 a second by default. A client's own period is a fifth of the default margin.
+Duration LeaseLength::PingPeriod() const {
+  const Duration period = std::min(static_cast<Duration>(sessions_) * std::min(spacing_, granted_) * 3 / 10, granted_);
+  return period > margin_ / 5 ? period : 0;
 }
 
 Time LeaseLength::FitAt() const {

@@ -39,11 +39,14 @@ class LeaseLength {
   Duration granted() const { return granted_; }
   // When Fit has something to propose though no session comes or goes; kNever: there is no such instant.
   Time FitAt() const;
+  // The period of pings for the sessions of the latest Fit; 0: they are few enough for their clients' own period [D-106].
+  Duration PingPeriod() const;
 
  private:
   Duration WantedFor(uint64_t sessions) const;
 
   Duration spacing_;
+  uint64_t sessions_ = 0;
   Duration least_ = 0;
   Duration margin_ = 0;
   Duration lease_max_ = 0;       // in force

@@ -167,5 +167,14 @@ TEST_F(LeaseLengthTest, ANewMastersLmaxCoversEveryLeaseGrantedBefore) {
   EXPECT_GT(raised, 100);
 }
 
+TEST(PingPeriod, GrowsSoThatAllSessionsSendFiveThousandASecond) {
+  LeaseLength length(kSecond / 1'500);
+  length.TakeOver(0, 12 * kSecond, 5 * kSecond, 60 * kSecond);
+  length.Fit(0, 5'000);
+  EXPECT_EQ(length.PingPeriod(), 0);
+  length.Fit(0, 50'000);
+  EXPECT_EQ(50'000 * kSecond / length.PingPeriod(), 5'000);
+}
+
 }  // namespace
 }  // namespace bramah::replica

@@ -23,6 +23,7 @@ void Leases::Open(Time now, SessionId session, Duration chosen) {
   Slot& slot = leases_[session];
   if (chosen != 0 && std::exchange(slot.lease.chosen, chosen) == 0) ++chosen_count_;
   slot.lease.expires = std::max(slot.lease.expires, now + LengthOf(slot.lease));
+  slot.lease.earned = slot.lease.expires;
   Schedule(session, slot.lease);
 }
 
@@ -107,7 +108,24 @@ void Leases::Extend(SessionId session, Time at) {
   if (lease == nullptr || lease->closing) return;
   const Time from = lease->items.empty() ? at : std::min(at, lease->items.oldest());
   lease->expires = std::max(lease->expires, from + LengthOf(*lease));
+  lease->earned = std::max(lease->earned, from + LengthOf(*lease));
   Schedule(session, *lease);
+}
+
+void Leases::ExtendAfterPause(SessionId session, Time now) {
+  Lease* lease = Find(session);
+  if (lease == nullptr) return;
+  const Time earned = lease->earned;
+  Extend(session, std::min(now, earned + admission::kCreditMax - LengthOf(*lease)));
+  lease->earned = earned;
+}
+
+bool Leases::Postpone(Time now, SessionId session, const admission::Overload& overload) {
+  Lease* lease = Find(session);
+  if (lease == nullptr || lease->closing) return false;
+  lease->postponed = std::min(overload.Postponed(lease->expires, LengthOf(*lease)), lease->earned + admission::kCreditMax);
+  Schedule(session, *lease);
+  return now <= lease->postponed;
 }
 
 void Leases::SetProving(SessionId session, bool proving) {
@@ -146,6 +164,7 @@ void Leases::Close(SessionId session, v1::SessionEnd reason) {
   Recall(session);
   lease->closing = true;
   lease->reason = reason;
+  lease->postponed = 0;
   lease->proving = false;  // the refusal needs no proof
   if (lease->held.has_value()) lease->held->answer_at = 0;
   Schedule(session, *lease);
@@ -183,7 +202,7 @@ Time Leases::NextDue() const {
 }
 
 Time Leases::DueTime(const Lease& lease) const {
-  Time due = lease.ending || lease.parking != 0 ? kNever : lease.expires + 1;
+  Time due = lease.ending || lease.parking != 0 ? kNever : std::max(lease.expires, lease.postponed) + 1;
   if (lease.held.has_value() && !lease.proving) due = std::min(due, lease.held->answer_at);
   return due;
 }

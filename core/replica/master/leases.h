@@ -18,6 +18,7 @@
 
 #include "absl/container/btree_map.h"
 #include "absl/container/btree_set.h"
+#include "core/admission/overload.h"
 #include "core/api/cache.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
@@ -41,6 +42,8 @@ struct HeldKeepAlive {
 
 struct Lease {
   Time expires = 0;      // m_exp of L2; only ever moved forward
+  Time earned = 0;       // what it would be without the master's pauses
+  Time postponed = 0;    // because of overload it is kept until then, although nothing is promised [D-106]
   Duration chosen = 0;   // the length that its client chose [L8]; 0: it has that of the cell
   Time told = kNever;    // until when the client was told that its lease lasts, which may be less; kNever: nothing yet
   Time cache_until = 0;  // until when it may answer from its cache [L7]; only ever moved forward
@@ -107,6 +110,10 @@ class Leases {
   // Moves the end of the lease to at least min(at, oldest unacknowledged item) + lease: whoever does not acknowledge is
   // not kept for longer than a lease after the item was queued.
   void Extend(SessionId session, Time at);
+  // The same after a pause of the master, but by no more than kCreditMax in all.
+  void ExtendAfterPause(SessionId session, Time now);
+  // Returns whether overload keeps the session beyond `now`, although its lease has ended. It keeps none that is closing.
+  bool Postpone(Time now, SessionId session, const admission::Overload& overload);
   // The held KeepAlive waits for a majority round (true), or is due as usual again (false).
   void SetProving(SessionId session, bool proving);
   // The held KeepAlive was answered, and said that the lease lasts until `told`.

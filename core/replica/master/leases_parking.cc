@@ -34,6 +34,7 @@ void Leases::Recall(SessionId session) {
   Lease* const lease = parked_count_ == 0 ? nullptr : Find(session);
   if (lease == nullptr || lease->parking == 0) return;
   lease->expires = EndOf(*lease);
+  lease->earned = std::max(lease->earned, parks_.at(ProxyOf(lease->conn)).end);
   recalls_.push_back({lease->conn, lease->parking});
   Unpark(session, *lease);
 }

@@ -96,6 +96,7 @@ Duration LeaseMax(const raft::Raft& raft, const cell::Cell& cell) {
 Master::Master(const ServerConfig* config)
     : config_(config),
       length_(config->keepalive_spacing),
+      overload_(config->admission.overload),
       caches_(config->session_cache_max, config->cache_max),
       writes_(config),
       creations_(config->requests_inflight_max) {}
@@ -144,7 +145,7 @@ void Master::ExtendLeasesAfter(MasterContext& m, Duration still) {
   // A client whose KeepAlive came in time has at least a margin left when it is answered, so it lost nothing before.
   m.ctx.out.Event(CoreEvent::kStoodStill).time = still;
   for (const SessionId session : m.cell.Sessions()) {
-    if (still > leases_.MarginOf(m.cell.FindSession(session)->lease()) / 2) leases_.Extend(session, m.ctx.now);
+    if (still > leases_.MarginOf(m.cell.FindSession(session)->lease()) / 2) leases_.ExtendAfterPause(session, m.ctx.now);
   }
   leases_.ExtendPark(m.ctx.now);
 }
@@ -343,6 +344,8 @@ void Master::AnswerKeepAlive(MasterContext& m, SessionId session, Time proven_at
   reply.set_lease_ns(std::max<Duration>(0, told - m.ctx.now));
   reply.set_rho_ppm(m.raft.configuration().rho_ppm());
   reply.set_applied_index(m.applied.value());
+  if (!IsChannel(lease->conn) && lease->chosen == 0) reply.set_ping_period_ns(length_.PingPeriod());
+  SOMETIMES(m.ctx.out.probes(), kPingsSlowed, reply.ping_period_ns() > 0);
   for (const ItemQueue::Entry& entry : lease->items.entries()) {
     if (reply.items_size() == kItemsPerReply) break;  // the next KeepAlive is answered at once
     *reply.add_items() = entry.item;

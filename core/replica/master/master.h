@@ -20,6 +20,7 @@
 
 #include "absl/container/btree_map.h"
 #include "absl/container/btree_set.h"
+#include "core/admission/overload.h"
 #include "core/api/effects.h"
 #include "core/api/step.h"
 #include "core/cell/cell.h"
@@ -84,8 +85,10 @@ class Master {
   void Resign(MasterContext& m);
 
   // Before anything else that comes: was this replica held up for so long that leases may have run out for its own fault? Then it
-  // counts none of that time against them. Returns for how long it was held up, or 0; ZooKeeper's sessions need that too.
+  // gives them up to 45 s of that time back. Returns for how long it was held up, or 0; ZooKeeper's sessions need that too.
   Duration NoticeStandstill(MasterContext& m);
+  // The overload of this mastership, which postpones expiry on both ports.
+  admission::Overload& overload() { return overload_; }
   // The budget of writes in flight, which both ports share [D-65].
   WritePipeline& writes() { return writes_; }
   const WritePipeline& writes() const { return writes_; }
@@ -101,6 +104,8 @@ class Master {
   bool lets_cache() const { return may_cache_; }
   // From this local instant on no client answers from its cache, unless it is given more time [L7].
   Time caches_until() const { return caches_until_; }
+  // A client has connected, directly or through a proxy.
+  void OnConnUp(const MasterContext& m, const v1::Hello& client);
   // A client's connection is gone. Its session lives on until its lease ends, which nothing prolongs but another KeepAlive.
   void OnConnDown(ConnId conn);
 
@@ -202,7 +207,7 @@ class Master {
   // The two steps of an end that the client did not ask for.
   void CloseSession(MasterContext& m, SessionId session, v1::SessionEnd reason);
   void ExpireClosing(MasterContext& m, SessionId session);
-  // Both, for a lease that has run out.
+  // Both, for a lease that has run out, unless overload postpones them.
   void ExpireLapsed(MasterContext& m, SessionId session);
   // `session` is no more; `reason` is why, if that was not its client's doing.
   void OnEnded(MasterContext& m, SessionId session, v1::SessionEnd reason);
@@ -237,6 +242,7 @@ class Master {
   Leases leases_;
   absl::btree_map<ConnId, SessionId> streams_;  // connections that live, and for which session each spoke last
   LeaseLength length_;
+  admission::Overload overload_;
   CacheTable caches_;
   absl::btree_map<ConnId, ProxyCache> proxies_;
   WritePipeline writes_;

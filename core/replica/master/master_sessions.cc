@@ -121,9 +121,18 @@ void Master::ExpireClosing(MasterContext& m, SessionId session) {
   WriteOwn(m, std::move(end));
 }
 
+void Master::OnConnUp(const MasterContext& m, const v1::Hello& client) {
+  const SessionId session(client.session());
+  const Lease* const lease = leases_.Find(session);
+  if (lease == nullptr || lease->closing) return;
+  if (!m.cell.CreatedWith(session, {client.nonce_high(), client.nonce_low()}, client.principal())) return;
+  overload_.OnReconnect(m.ctx.now, session, leases_.EndOf(*lease), leases_.LengthOf(*lease));
+}
+
 // Closing begins and the lease has ended in the same instant, so the second step may follow at once.
 void Master::ExpireLapsed(MasterContext& m, SessionId session) {
   const Lease* lease = leases_.Find(session);
+  if (leases_.Postpone(m.ctx.now, session, overload_)) return m.ctx.out.probes().Reach(ProbeId::kExpiryPostponed);
   const bool asks = lease != nullptr && lease->AsksWithoutAcknowledging();
   CloseSession(m, session, asks ? v1::END_UNACKNOWLEDGED : v1::END_NO_KEEPALIVE);
   ExpireClosing(m, session);

@@ -45,7 +45,7 @@ class Applier {
   bool HaltIfDiverged(const raft::Raft& raft, Effects& out) const;
 
   // Responds with a part of a snapshot, or starts to save one if none is recent enough.
-  void Export(raft::Context& ctx, const raft::Raft& raft, ConnId conn, const v1::SnapshotRequest& request) {
+  void Export(raft::Context& ctx, raft::Raft& raft, ConnId conn, const v1::SnapshotRequest& request) {
     handout_.Answer(ctx, raft, applied_, compaction_, conn, request);
   }
   // What it has sent to the other replicas last.
@@ -61,6 +61,7 @@ class Applier {
 
   const ServerConfig* config_;
   LogIndex applied_;
+  LogIndex settled_;  // applied before this step; a driver may still read later entries through the view
   Comparison comparison_;
   LogIndex held_told_;      // the last Held that was sent
   Time state_told_at_ = 0;  // when that was sent, or when this replica started

@@ -48,7 +48,7 @@ void Compaction::OnApplied(raft::Context& ctx, const raft::Raft& raft, cell::Cel
 void Compaction::Continue(raft::Context& ctx, raft::Raft& raft, cell::Cell& cell, LogIndex applied) {
   BRAMAH_CHECK(wanted_ <= applied);
   raft.ForgetLog();
-  if (stage_ == Stage::kNone && wanted_ > raft.latest_snapshot().meta.index) {
+  if (stage_ == Stage::kNone && wanted_ > raft.snapshot_index()) {
     extra_ = true;
     Begin(ctx.now, raft, cell, applied);
   }

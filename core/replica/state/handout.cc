@@ -12,18 +12,20 @@ constexpr Duration kReaderPatience = 60 * kSecond;
 
 }  // namespace
 
-void Handout::Answer(raft::Context& ctx, const raft::Raft& raft, LogIndex applied, Compaction& compaction, ConnId conn,
+void Handout::Answer(raft::Context& ctx, raft::Raft& raft, LogIndex applied, Compaction& compaction, ConnId conn,
                      const v1::SnapshotRequest& request) {
   v1::SnapshotChunk& part = ctx.out.Send<v1::SnapshotChunk>(conn);
   asked_at_ = ctx.now;
   const LogIndex least(std::max<uint64_t>(request.applied_at_least(), 1));
   const bool goes_on = request.last_index() != 0 && LogIndex(request.last_index()) == snapshot_.meta.index;
   if (!goes_on && snapshot_.meta.index < least) {
-    if (raft.latest_snapshot().meta.index < least) {
+    if (raft.snapshot_index() < least) {
       if (applied >= least) compaction.Want(least);
       return;
     }
-    snapshot_ = raft.latest_snapshot();
+    const std::optional<raft::Snapshot> loaded = raft.LoadSnapshot(ctx);
+    if (!loaded.has_value()) return;
+    snapshot_ = *loaded;
   }
   const uint64_t offset = goes_on ? std::min<uint64_t>(request.offset(), snapshot_.state.size()) : 0;
   part.set_last_index(snapshot_.meta.index.value());

@@ -13,7 +13,7 @@ class Handout {
  public:
   // Answers with a part of a snapshot that is new enough, or if there is none, has `compaction` make one and says that it is not
   // ready. `applied`: the last entry applied here.
-  void Answer(raft::Context& ctx, const raft::Raft& raft, LogIndex applied, Compaction& compaction, ConnId conn,
+  void Answer(raft::Context& ctx, raft::Raft& raft, LogIndex applied, Compaction& compaction, ConnId conn,
               const v1::SnapshotRequest& request);
   // Once in each step: lets go of a state that nobody asks for any more.
   void Settle(Time now);

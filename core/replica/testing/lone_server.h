@@ -48,6 +48,10 @@ class LoneServer : public LoneDriver {
   void Run(Duration length) { RunTo(now() + length); }
   // It gets no time: whatever is due comes afterwards.
   void StandStill(Duration length) { MoveTo(now() + length); }
+  // Its timers are late all the time.
+  void RunOverloaded(Duration length) {
+    for (const Time end = now() + length; now() < end; Run(kSecond / 10)) Step(TimerFired{TimerId::kContinue, kSecond / 10});
+  }
   template <class Done>
   void RunUntil(Done done) {
     for (int step = 0; step < 10'000 && !done(); ++step) DoNext(kNever - 1);

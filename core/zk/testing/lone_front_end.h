@@ -62,6 +62,7 @@ class LoneFrontEnd final : private Replica {
   void Freeze(Duration duration) { front_.service().OnPause(now_ += duration, duration); }
   void LimitRate(uint32_t per_second) { pace_.emplace(per_second); }
 
+  Time now() const { return now_; }
   bool IsOpen(ConnId conn) const { return front_.Owns(conn); }
   size_t unread(ConnId conn) { return written_[conn].size(); }
   const Store* store() const override { return &store_; }
@@ -73,6 +74,7 @@ class LoneFrontEnd final : private Replica {
   bool fires_timer = true;  // whenever it is due
   bool extras = true;       // the cell has the feature
   bool confirmed = true;    // a majority answers
+  admission::Overload master_overload;
   size_t writes_max = 512;  // in flight
   std::function<std::string(ConnId, SessionId)> admit = [](ConnId, SessionId) { return ""; };
   Room room = {1 << 30, 100, 100, 100};
@@ -116,6 +118,7 @@ class LoneFrontEnd final : private Replica {
   bool has_extras() const override { return extras; }
   Duration authority_margin() const override { return 600 * kMillisecond; }
   bool LedRecently() const override { return confirmed; }
+  admission::Overload& overload() override { return master_overload; }
   Time ChargeRequest(const std::string& principal, Time arrived) override { return pace_->Charge(now_, principal, arrived); }
   void ChargeResponse(const std::string& principal, size_t bytes) override { pace_->Answered(now_, principal, bytes); }
   bool HasRoom(SessionId, uint64_t) const override { return writes_ < writes_max; }

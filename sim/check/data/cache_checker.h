@@ -2,7 +2,8 @@
 //
 // cache.no_stale_read   what an active client would answer from its cache is what the newest state says (L4). Looked at whenever
 //                       the newest state or a cache has changed, not only when somebody reads. Needs clocks within rho.
-// cache.write_wait      no write waits for longer than a lease after the last cache was told for its sake [INV-16]
+// cache.write_wait      no write waits for longer than a lease after the last cache was told for its sake [INV-16], and 45 s
+//                       more at a master that overload has made postpone an expiry [D-106]
 #ifndef BRAMAH_SIM_CHECK_DATA_CACHE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_DATA_CACHE_CHECKER_H_
 
@@ -73,9 +74,12 @@ class WriteWaitChecker {
  public:
   // `chosen_lease`: the longest that any client chooses.
   WriteWaitChecker(const std::vector<LocalClock>& clocks, Reporter* reporter, Duration chosen_lease = 0)
-      : reporter_(reporter), chosen_lease_(chosen_lease), clocks_(clocks), late_(clocks.size()) {}
+      : reporter_(reporter), chosen_lease_(chosen_lease), clocks_(clocks), late_(clocks.size()), postponed_(clocks.size()) {}
 
   void ClockChanged(ReplicaId replica, const LocalClock& clock) { clocks_[replica.value() - 1] = clock; }
+  void Postponed(ReplicaId replica, Term term) { postponed_[replica.value() - 1] = term; }
+  // Its timer may be waiting for the processor.
+  void Overloaded(ReplicaId replica) { late_[replica.value() - 1] = {}; }
   // REQUIRES: view.held_since != kNever.
   void AfterStep(Time at, ReplicaId replica, const replica::ServerView& view);
 
@@ -89,6 +93,7 @@ class WriteWaitChecker {
   Duration chosen_lease_;
   std::vector<LocalClock> clocks_;
   std::vector<Late> late_;
+  std::vector<Term> postponed_;  // by replica: the latest term in which it did
 };
 
 }  // namespace bramah::sim

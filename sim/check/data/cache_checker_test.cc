@@ -224,5 +224,13 @@ TEST_F(WaitCheck, LongerThanALeaseIsReported) {
   EXPECT_EQ(reporter.first()->checker, "cache.write_wait");
 }
 
+TEST_F(WaitCheck, OverloadAddsFortyFiveSecondsAtMost) {
+  checker.Postponed(ReplicaId(1), view.term = Term(2));
+  for (const Time at : {15, 16, 17}) EXPECT_FALSE(Failed(45 * kSecond + at, 5));
+  checker.Overloaded(ReplicaId(1));
+  EXPECT_FALSE(Failed(45 * kSecond + 18, 5));
+  EXPECT_TRUE(Failed(45 * kSecond + 19, 5));
+}
+
 }  // namespace
 }  // namespace bramah::sim

@@ -64,7 +64,7 @@ void OrderChecker::CheckStored(Time at, ReplicaId replica, uint64_t features, co
 
 void OrderChecker::NoteCommitted(const replica::ServerView& view) {
   if (scanned_ < view.log->base() && view.configured_at <= view.commit) Note(*view.configuration);  // of a restored cell
-  for (LogIndex index = std::max(scanned_, view.log->base()).Next(); index <= view.commit; index = index.Next()) {
+  for (LogIndex index = std::max(scanned_, view.log->evicted()).Next(); index <= view.commit; index = index.Next()) {
     const raft::Entry& entry = view.log->At(index);
     if (entry.kind() != raft::EntryKind::kConfiguration) continue;
     v1::Configuration configuration;

@@ -243,7 +243,7 @@ void RaftChecker::Recheck(Time at, ReplicaId replica, const ServerView& view) {
     reporter_->Report("raft.log_matching", at, absl::StrCat(Name(replica), " changed its log without reporting it"));
     return;
   }
-  for (LogIndex index = log.base().Next(); index <= log.last(); index = index.Next()) {
+  for (LogIndex index = log.evicted().Next(); index <= log.last(); index = index.Next()) {
     const raft::Entry& entry = log.At(index);
     const EntryMark mark{entry.term(), Hash64(entry.bytes().view())};
     if (!(shadow.At(index) == mark)) {

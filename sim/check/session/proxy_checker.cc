@@ -11,6 +11,9 @@ void ProxyChecker::AfterStep(Time at, uint32_t number, const LocalClock& steady,
                              const Effects& effects) {
   Uplink& uplink = proxies_[number];
   if (const auto* const deliver = std::get_if<Deliver>(&input)) Received(now, *deliver, uplink);
+  if (const auto* const timer = std::get_if<TimerFired>(&input); timer != nullptr && timer->late >= TimerFired::kLateMin) {
+    for (auto& [channel, parked] : uplink.parked) parked.credit = std::min(parked.credit + 2 * timer->late, 45 * kSecond);
+  }
   const v1::Relay* renewal = nullptr;  // judged after the reports of the same step
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op != Effects::Op::kSend || effects.send(ref).to != uplink.conn) continue;
@@ -27,7 +30,8 @@ void ProxyChecker::AfterStep(Time at, uint32_t number, const LocalClock& steady,
 }
 
 void ProxyChecker::Received(Time now, const Deliver& deliver, Uplink& uplink) {
-  if (const auto heard = uplink.parked.find(deliver.conn.value()); heard != uplink.parked.end()) heard->second.heard_at = now;
+  if (const auto heard = uplink.parked.find(deliver.conn.value()); heard != uplink.parked.end())
+    heard->second = {heard->second.parking, now};
   const auto* const relay = deliver.message.As<v1::Relay>();
   if (relay == nullptr) return;
   if (deliver.conn != uplink.conn) uplink = {deliver.conn, 0, {}, {}};
@@ -45,7 +49,7 @@ void ProxyChecker::Sent(Time at, Time now, uint32_t number, const v1::Relay& rel
   if (!relay.has_renewal()) return;
   for (const auto& [channel, parked] : uplink.parked) {
     reporter_->Judged("proxy.dead_client_ends");
-    if (now - parked.heard_at <= 2 * uplink.lease) continue;
+    if (now - parked.heard_at <= 2 * uplink.lease + parked.credit) continue;
     reporter_->Report("proxy.dead_client_ends", at,
                       absl::StrCat("the proxy of c", number, " keeps a session parked whose client has been silent for ",
                                    TimeText(now - parked.heard_at)));

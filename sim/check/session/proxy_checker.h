@@ -3,7 +3,8 @@
 // proxy.lease_order       no session expires before the lease that a proxy has promised for it, whether or not its client heard
 //                         the promise. A takeover is exempt, whose client may declare its former life gone
 // proxy.dead_client_ends  a proxy that renews its park lease has reported every parked session whose client has been silent for
-//                         two leases: one for which a KeepAlive may be held, and one that is then promised
+//                         two leases: one for which a KeepAlive may be held, and one that is then promised. Its own queueing
+//                         adds up to 45 s [D-106]
 #ifndef BRAMAH_SIM_CHECK_SESSION_PROXY_CHECKER_H_
 #define BRAMAH_SIM_CHECK_SESSION_PROXY_CHECKER_H_
 
@@ -33,6 +34,7 @@ class ProxyChecker {
   struct Parked {
     uint64_t parking = 0;
     Time heard_at = 0;  // local
+    Duration credit = 0;  // since then
   };
   struct Uplink {
     ConnId conn;

@@ -67,5 +67,14 @@ TEST_F(ProxyCheckerTest, ASilentClientStaysParkedForTwoLeasesAtMost) {
   EXPECT_EQ(reporter_.first()->checker, "proxy.dead_client_ends");
 }
 
+TEST_F(ProxyCheckerTest, QueueingAddsFortyFiveSecondsAtMost) {
+  Park(10);
+  checker_.AfterStep(0, 1, LocalClock(), 0, TimerFired{TimerId::kProxy, 100 * kSecond}, Effects());
+  Renew(45 * kSecond + 20);
+  ASSERT_FALSE(reporter_.failed());
+  Renew(45 * kSecond + 21);
+  EXPECT_TRUE(reporter_.failed());
+}
+
 }  // namespace
 }  // namespace bramah::sim

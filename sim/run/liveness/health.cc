@@ -39,6 +39,7 @@ Time Health::Since(ProcessId process, ProcessId server) const {
 
 bool Health::Runs(ProcessId process) const {
   if (world_.NodeOf(process) == nullptr || world_.IsPaused(process) || world_.IsImpostor(process)) return false;
+  if (world_.IsOverloaded(process)) return false;
   if (!world_.IsClockTrusted(process) || world_.ClockOf(process).drift_ppm <= -kMillion) return false;
   return !world_.IsReplica(process) || ServerAt(world_, process)->ready;
 }

@@ -1,0 +1,15 @@
+#include "cli/daemon/allocator.h"
+
+#include <cstddef>
+
+// NOLINTNEXTLINE(readability-identifier-naming): jemalloc's; null if that is not linked
+extern "C" [[gnu::weak]] int mallctl(const char* name, void* value, size_t* size, void* new_value, size_t new_size);
+
+namespace bramah::cli {
+
+void ReturnFreedMemory() {
+  bool enabled = true;
+  if (mallctl != nullptr) mallctl("background_thread", nullptr, nullptr, &enabled, sizeof(enabled));
+}
+
+}  // namespace bramah::cli
