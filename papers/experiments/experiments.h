@@ -13,6 +13,7 @@ std::unique_ptr<Experiment> MakeRaftWan();
 std::unique_ptr<Experiment> MakeSplitVotes();
 std::unique_ptr<Experiment> MakeOutage();
 std::unique_ptr<Experiment> MakeKeepAlives();
+std::unique_ptr<Experiment> MakeOverload();
 std::unique_ptr<Experiment> MakeWorkload();
 std::unique_ptr<Experiment> MakeBatching();
 std::unique_ptr<Experiment> MakeClockError();

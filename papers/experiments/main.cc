@@ -18,12 +18,13 @@ struct Listed {
   std::unique_ptr<Experiment> (*make)();
   const char* description;
 };
-constexpr std::array<Listed, 9> kExperiments = {{
+constexpr std::array<Listed, 10> kExperiments = {{
     {"raft_lan", MakeRaftLan, "Raft: time without a leader on a LAN"},
     {"raft_wan", MakeRaftWan, "Raft: elections on a WAN"},
     {"split_votes", MakeSplitVotes, "Raft: the probability of a split vote"},
     {"outage", MakeOutage, "Chubby: a session through an outage"},
     {"keepalives", MakeKeepAlives, "Chubby: KeepAlive load against leases, proxies and invalidations"},
+    {"overload", MakeOverload, "Chubby: sessions that an overloaded master loses, with and without remedies"},
     {"workload", MakeWorkload, "Chubby: its workload, with each cache switched off"},
     {"batching", MakeBatching, "Paxos Made Live: throughput by batching"},
     {"clock_error", MakeClockError, "Bramah: wrong clocks, two believers and fencing"},
