@@ -23,6 +23,12 @@ void Latencies::Add(Duration latency) {
   longest_ = std::max(longest_, latency);
 }
 
+void Latencies::Merge(const Latencies& other) {
+  for (const auto& [latency, count] : other.counts_) counts_[latency] += count;
+  count_ += other.count_;
+  longest_ = std::max(longest_, other.longest_);
+}
+
 Duration Latencies::Percentile(uint32_t percent) const {
   const uint64_t wanted = count_ - count_ * (100 - percent) / 100;
   uint64_t seen = 0;

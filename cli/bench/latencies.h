@@ -13,6 +13,7 @@ class Latencies {
  public:
   // REQUIRES: latency >= 0.
   void Add(Duration latency);
+  void Merge(const Latencies& other);
 
   uint64_t count() const { return count_; }
   Duration longest() const { return longest_; }

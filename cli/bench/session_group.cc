@@ -30,6 +30,13 @@ void SessionGroup::Add(std::function<void(const v1::Outcome&)> opened) {
   members_.back()->Start(command, std::move(opened));
 }
 
+void SessionGroup::Probe(size_t member, std::function<void(const v1::Outcome&)> answered) {
+  v1::Command command;
+  command.set_kind(v1::GET_STAT_AT);
+  command.set_path("/");
+  members_[member]->Start(command, std::move(answered));
+}
+
 void SessionGroup::End() {
   v1::Command command;
   command.set_kind(v1::END_SESSION);

@@ -21,6 +21,8 @@ class SessionGroup {
 
   // Makes one more member and asks for its session; `opened` is told the answer.
   void Add(std::function<void(const v1::Outcome&)> opened);
+  // Makes a call in the session of a member, so that it learns whether that has expired.
+  void Probe(size_t member, std::function<void(const v1::Outcome&)> answered);
   // Ends all sessions; the group is empty then. What the cell does not confirm within a second is left to its lease.
   void End();
 

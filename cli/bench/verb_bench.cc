@@ -56,7 +56,7 @@ class BenchPrinter {
     if (as_json_) return;
     std::printf("cell %s: in flight %zu, sessions %zu, files %zu, size %zu\n", Escaped(cell).c_str(), load.in_flight,
                 load.sessions, load.files, load.content_length);
-    std::printf("%-12s %7s %10s %10s %8s %8s %10s %6s\n", "WORKLOAD", "SECONDS", "OPERATIONS", "PER SECOND", "P50 MS", "P99 MS",
+    std::printf("%-14s %7s %10s %10s %8s %8s %10s %6s\n", "WORKLOAD", "SECONDS", "OPERATIONS", "PER SECOND", "P50 MS", "P99 MS",
                 "LONGEST MS", "ERRORS");
     std::fflush(stdout);
   }
@@ -73,7 +73,7 @@ class BenchPrinter {
                                   {"errors", measurement.errors}});
     if (as_json_) return;
     const auto in = [](Duration unit, Duration duration) { return static_cast<double>(duration) / static_cast<double>(unit); };
-    std::printf("%-12s %7.1f %10llu %10.0f %8.3f %8.3f %10.3f %6llu\n", workload, in(kSecond, measurement.elapsed),
+    std::printf("%-14s %7.1f %10llu %10.0f %8.3f %8.3f %10.3f %6llu\n", workload, in(kSecond, measurement.elapsed),
                 static_cast<unsigned long long>(latencies.count()), PerSecond(measurement),
                 in(kMillisecond, latencies.Percentile(50)), in(kMillisecond, latencies.Percentile(99)),
                 in(kMillisecond, latencies.longest()), static_cast<unsigned long long>(measurement.errors));
@@ -187,13 +187,13 @@ void AddBenchVerb(CLI::App& app, Context& context) {
   std::string footer = "Workloads, and the calls of the C++ library that they measure:\n";
   for (const Workload& workload : Workloads()) {
     names.emplace_back(workload.name);
-    footer += "  " + names.back() + std::string(14 - names.back().size(), ' ') + workload.meaning + "\n";
+    footer += "  " + names.back() + std::string(16 - names.back().size(), ' ') + workload.meaning + "\n";
   }
   const auto add_count = [&](const char* name, size_t* value, size_t least, size_t most, const char* help) {
     verb->add_option(name, *value, help)->capture_default_str()->check(CLI::Range(least, most))->type_name("N");
   };
   LoadOptions& load = args->load;
-  verb->add_option("workload", args->workloads, "Workloads to run (default: all except 'handle-reads' and 'sessions')")
+  verb->add_option("workload", args->workloads, "Workloads to run (default: puts reads cached-reads locks hand-overs events)")
       ->check(CLI::IsMember(names))
       ->type_name("WORKLOAD");
   AddDuration(*verb, "--duration", &load.duration, "Measurement time per workload");
@@ -207,6 +207,7 @@ void AddBenchVerb(CLI::App& app, Context& context) {
       ->type_name("PATH");
   verb->footer(footer +
                "\nThe files are ephemeral. Their directory, bench-..., is removed when this command exits.\n"
+               "For the load of a fleet, run 'mixed --sessions 256 --in-flight 256': each session has a connection.\n"
                "The benchmark fails if it receives no response for the duration of --timeout.");
   verb->callback([args, &context] { context.run = [args, &context] { return EndAsAsked(RunBench(context, *args)); }; });
 }

@@ -8,6 +8,7 @@
 #include "bramah/handle.h"
 #include "bramah/internal/client/asio_loop.h"
 #include "bramah/internal/client/outcome_status.h"
+#include "cli/bench/blocking_load.h"
 #include "cli/bench/session_group.h"
 #include "core/api/path.h"
 #include "net_real/base/clock.h"
@@ -140,7 +141,7 @@ class Load {
   std::vector<Session> sessions_;
 };
 
-enum class FileCall : uint8_t { kWrite, kRead, kCachedRead, kHandleRead };
+enum class FileCall : uint8_t { kWrite, kRead, kCachedRead, kHandleRead, kMixed };
 
 // Each lane has its share of the files, and makes one call after the other on each in turn. Their handles keep the files.
 template <FileCall kCall>
@@ -162,12 +163,14 @@ class FileLoad : public Load {
     File& file = files_[next_[lane]];
     next_[lane] += lanes();
     if (next_[lane] >= files_.size()) next_[lane] = lane;
-    if (kCall == FileCall::kWrite) return EndWith(SessionOf(file).WriteAsync(file.path, contents()), end);
+    const bool writes = kCall == FileCall::kWrite || (kCall == FileCall::kMixed && ++calls_ % 10 == 0);
+    if (writes) return EndWith(SessionOf(file).WriteAsync(file.path, contents()), end);
     EndWith(kCall == FileCall::kHandleRead ? file.handle->ReadAsync() : SessionOf(file).ReadAsync(file.path), end);
   }
 
   std::vector<File> files_;
   std::vector<size_t> next_;  // by lane
+  uint64_t calls_ = 0;
 };
 
 // Each lane has a lock of its own.
@@ -300,6 +303,14 @@ std::optional<Interruption> RunSessionLoad(const LoadSite& site, Measurement* me
   if (result == Repeater::Result::kDone && site.session.client().RunUntil(stopped, net_real::Now() + site.options.duration)) {
     result = Repeater::Result::kStopped;
   }
+  size_t probed = 0;
+  const auto probe = [&](size_t, const Repeater::End& end) {
+    if (probed == sessions.size()) return false;
+    sessions.Probe(probed++, [end](const v1::Outcome&) { end(absl::OkStatus()); });
+    return true;
+  };
+  Measurement probes;
+  if (result == Repeater::Result::kDone) result = site.repeater.Run(site.options.in_flight, kNever, probe, &probes);
   if (result == Repeater::Result::kDone) {
     measurement->errors = sessions.CountLost();  // those that were refused among them
     if (measurement->errors > 0) measurement->refusal.Update(StatusOf(v1::SESSION_EXPIRED, "the cell"));
@@ -322,10 +333,14 @@ const std::vector<Workload>& Workloads() {
       {"reads", "Session::Read (linearizable, uncached)", true, RunLoad<FileLoad<FileCall::kRead>>},
       {"handle-reads", "Handle::Read of a file that is open", false, RunLoad<FileLoad<FileCall::kHandleRead>>},
       {"cached-reads", "Session::Read with the consistent client cache", true, RunLoad<FileLoad<FileCall::kCachedRead>>},
+      {"mixed", "nine Session::Read to one Session::Write", false, RunLoad<FileLoad<FileCall::kMixed>>},
+      {"blocking-puts", "Session::Write, with a thread for each call in flight", false, RunBlockingPuts},
+      {"blocking-reads", "the same for Session::Read", false, RunBlockingReads},
+      {"blocking-hits", "the same with the consistent client cache", false, RunBlockingHits},
       {"locks", "Handle::Acquire and Lock::Release of an uncontended lock", true, RunLoad<LockLoad>},
       {"hand-overs", "the same for a contended lock, timed from release to the next grant", true, RunLoad<HandOverLoad>},
       {"events", "Session::Write, timed until another session has its event", true, RunLoad<EventLoad>},
-      {"sessions", "open a session; all then stay open for --duration", false, RunSessionLoad},
+      {"sessions", "open a session; all then stay open for --duration, and a lost one is an error", false, RunSessionLoad},
   };
   return kWorkloads;
 }

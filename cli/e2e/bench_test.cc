@@ -50,6 +50,17 @@ TEST_F(BenchTest, EveryWorkloadIsMeasuredAndNothingIsLeft) {
   EXPECT_EQ(Listing(), "");
 }
 
+TEST_F(BenchTest, TheWorkloadsOfAFleetAreMeasuredAndNothingIsLeft) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
+  const Finished run = Run({"bench", "mixed", "blocking-puts", "blocking-reads", "blocking-hits", "--duration", "1ms",
+                            "--files", "3", "--in-flight", "12", "-o", "json"});
+  ASSERT_EQ(run.code, 0) << run.err;
+  const json workloads = json::parse(run.out)["workloads"];
+  ASSERT_EQ(workloads.size(), 4U);
+  for (const json& workload : workloads) EXPECT_GE(workload["operations"], 12) << workload;
+  EXPECT_EQ(Listing(), "");
+}
+
 TEST_F(BenchTest, TheSmallestLoadIsOneOperationInOneSession) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
   const Finished run = Run({"bench", "--duration", "1ms", "--files", "1", "--size", "0", "--in-flight", "1", "--sessions", "1"});

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "asio/io_context.hpp"
@@ -29,7 +30,10 @@ class Crowd {
   ~Crowd();
 
   // `count` more, of one principal, which `tls` has the last word on; each asks for a session at once, and goes on until it has one.
-  void Come(size_t count, const std::string& principal);
+  // `reading`: each then reads without a pause.
+  void Come(size_t count, const std::string& principal, bool reading = false);
+  // The latest term in which a master has granted a member a lease, and how many have a valid lease of that master.
+  std::pair<uint64_t, size_t> CountSafe() const;
   const Tally& tally() const { return tally_; }
 
  private:

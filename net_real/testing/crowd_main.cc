@@ -1,6 +1,7 @@
 // crowd: brings many clients to a cell and says once a second how they fare. Bounded in number and time; loopback only. With
 // BRAMAH_TLS they all have that certificate.
 #include <chrono>
+#include <cinttypes>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
@@ -15,20 +16,23 @@
 namespace bramah::net_real {
 namespace {
 
-void Print(int second, const Crowd::Tally& tally) {
-  std::printf("%3d s: %zu served, %zu lost, %zu found another master\n", second, tally.served, tally.lost, tally.moved);
+void Print(int second, const Crowd& crowd) {
+  const Crowd::Tally& tally = crowd.tally();
+  const auto [term, safe] = crowd.CountSafe();
+  std::printf("%3d s: %zu served, %zu lost, %zu safe in term %" PRIu64 "\n", second, tally.served, tally.lost, safe, term);
   for (const auto& [reason, times] : tally.reasons) std::printf("       %zu times: %s\n", times, reason.c_str());
   std::fflush(stdout);
 }
 
 int Main(int argc, char** argv) {
   if (argc < 4) {
-    std::fprintf(stderr, "usage: crowd CLIENTS SECONDS HOST:PORT...\n");
+    std::fprintf(stderr, "usage: crowd CLIENTS SECONDS [--read] HOST:PORT...\n");
     return 64;
   }
   const int clients = std::atoi(argv[1]);
   const int seconds = std::atoi(argv[2]);
-  const std::vector<std::string> endpoints(argv + 3, argv + argc);
+  const bool reading = std::string(argv[3]) == "--read";
+  const std::vector<std::string> endpoints(argv + (reading ? 4 : 3), argv + argc);
   for (const std::string& endpoint : endpoints) {
     const auto parsed = ParseEndpoint(endpoint);
     if (!parsed.has_value() || !IsLoopback(*parsed)) {
@@ -47,10 +51,10 @@ int Main(int argc, char** argv) {
     }
   }
   Crowd crowd(io, endpoints, tls);
-  for (int i = 0; i < 4; ++i) crowd.Come(static_cast<size_t>(clients) / 4, "fleet-" + std::to_string(i));
+  for (int i = 0; i < 4; ++i) crowd.Come(static_cast<size_t>(clients) / 4, "fleet-" + std::to_string(i), reading);
   for (int second = 1; second <= seconds; ++second) {
     io.run_for(std::chrono::seconds(1));
-    Print(second, crowd.tally());
+    Print(second, crowd);
   }
   return 0;
 }

@@ -63,6 +63,8 @@ struct Subject {
       files.push_back(Must(std::move(file)));
     Succeed([&](int i) { return files[i].WriteAsync(std::string(100, 'x')); });
     gate.push_back(Must(session.Acquire(Path("gate", 0))));
+    sequencer = Must(gate[0].Sequencer());
+    Must(MakeDirectories(session, Path("d", 0)));
     while (acquired < lock_count) Acquire();
     for (int i = 0; lock_count > 0 && i < kQueuedAcquires; ++i)
       queued.push_back(session.AcquireAsync(Path("gate", 0), {.timeout = absl::InfiniteDuration()}));
@@ -79,6 +81,7 @@ struct Subject {
   Session session;
   std::vector<Handle> files;
   std::vector<Lock> gate;  // which `queued` wait for
+  std::string sequencer;   // of the gate
   std::deque<Lock> locks;
   std::vector<Pending<Lock>> queued;
   int acquired = 0;
@@ -118,9 +121,17 @@ std::vector<CostCase> UncachedCases() {
       {"Write", each([](Subject& s, int i) { return s.session.WriteAsync(s.Path("n", i), "1"); })},
       {"Add", each([](Subject& s, int i) { return s.session.AddAsync(s.Path("n", i), 1); })},
       {"Remove", each([](Subject& s, int i) { return s.session.RemoveAsync(s.Path("n", i)); })},
+      {"List", each([](Subject& s, int) { return s.session.ListAsync(s.Path("d", 0)); })},
+      {"ListLocks", each([](Subject& s, int) { return s.session.ListLocksAsync(s.Path("d", 0)); })},
+      {"Check", each([](Subject& s, int) { return s.session.CheckAsync(s.sequencer); })},
+      {"Lock::Sequencer", each([](Subject& s, int) { return s.gate[0].SequencerAsync(); })},
+      {"Handle::GetStat", each([](Subject& s, int i) { return s.files[i].GetStatAsync(); })},
+      {"Handle::SetAcl", each([](Subject& s, int i) { return s.files[i].SetAclAsync({.read = "everyone"}); })},
       {"Handle::Read", each([](Subject& s, int i) { return s.files[i].ReadAsync(); })},
       {"Handle::Write", each([](Subject& s, int i) { return s.files[i].WriteAsync("1"); })},
+      {"Handle::Add", each([](Subject& s, int i) { return s.files[i].AddAsync(1); })},
       {"Batch", each([](Subject& s, int i) { return Batch().Add(s.files[i], 1).CommitAsync(s.session); })},
+      {"Batch, behind others", each([](Subject& s, int i) { return Batch().Add(s.files[i / 4], 1).CommitAsync(s.session); })},
       {"Write, then Read", [](Subject& s) { WriteAndRead(s, [&](int i) { s.session.WriteAsync(s.Path("f", i), "1"); }); }},
       {"Handle::Write, then Read", [](Subject& s) { WriteAndRead(s, [&](int i) { s.files[i].WriteAsync("1"); }); }},
       {"Open with events, Close", watch},

@@ -1,9 +1,11 @@
 // Load for etcd, by its gRPC interface. Methods are called by name, so that no stubs are needed. All on one thread.
+#include <grpcpp/alarm.h>
 #include <grpcpp/generic/generic_stub.h>
 #include <grpcpp/grpcpp.h>
 #include <grpcpp/impl/codegen/proto_utils.h>  // how messages are read and written
 
 #include <chrono>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
@@ -132,10 +134,47 @@ class Watch : public Step {
   std::function<void()> changed_;
 };
 
+// A lease on a connection of its own. Like etcd's Go client, it renews after a third of the lease, and retries after half a second.
+class KeptLease : public Step {
+ public:
+  KeptLease(const std::vector<std::string>& endpoints, size_t first) : endpoints_(endpoints), next_(first) {
+    ConnectNext();
+    LeaseGrantRequest grant;
+    grant.set_ttl_seconds(kSessionLease.count());
+    Start<LeaseGrantResponse>(channel_, "/etcdserverpb.Lease/LeaseGrant", grant,
+                              [this](const LeaseGrantResponse& response) { request_.set_id(response.id()); });
+    RunUntil([this] { return request_.id() != 0; });
+    RenewAfter(kSessionLease / 3);
+  }
+
+  bool lost() const { return Clock::now() - renewed_ > kSessionLease; }
+
+ private:
+  void ConnectNext() { channel_ = Connect(endpoints_[next_++ % endpoints_.size()]); }
+  void RenewAfter(std::chrono::milliseconds pause) { alarm_.Set(&queue, std::chrono::system_clock::now() + pause, this); }
+
+  void Done(bool /*ok*/) override {
+    const auto answer = [this](const grpc::Status& status, const LeaseKeepAliveResponse& response) {
+      if (response.ttl_seconds() > 0) renewed_ = Clock::now();
+      if (!status.ok()) ConnectNext();
+      RenewAfter(status.ok() ? kSessionLease / 3 : std::chrono::milliseconds(500));
+    };
+    new Call<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(channel_, "/etcdserverpb.Lease/LeaseKeepAlive", request_,
+                                                            std::chrono::seconds(2), answer);
+  }
+
+  const std::vector<std::string>& endpoints_;
+  size_t next_;
+  Channel channel_;
+  grpc::Alarm alarm_;
+  LeaseKeepAliveRequest request_;
+  Clock::time_point renewed_ = Clock::now();
+};
+
 class Load {
  public:
   explicit Load(const Options& options) : options_(options), leader_(FindLeader(options.endpoints)) {
-    for (size_t i = 0; i < kConnections; ++i) channels_.push_back(Connect(leader_));
+    for (size_t i = 0; i < options.connections(); ++i) channels_.push_back(Connect(leader_));
   }
 
   void Puts() {
@@ -143,10 +182,11 @@ class Load {
     Finish();
   }
 
-  void Reads() {
+  void Reads(bool with_puts = false) {
     lanes_.Prepare(options_.in_flight, kKeys, [this](size_t lane, size_t number) { Put(lane, Key(number)); });
     RunUntil([this] { return lanes_.done(); });
-    lanes_.Measure(options_.in_flight, options_.duration, [this](size_t lane, size_t number) {
+    lanes_.Measure(options_.in_flight, options_.duration, [this, with_puts](size_t lane, size_t number) {
+      if (with_puts && number % kCallsPerPut == 0) return Put(lane, Key(number));
       RangeRequest request;
       request.set_key(Key(number));
       Start<RangeResponse>(channel(lane), "/etcdserverpb.KV/Range", request, [this, lane](const RangeResponse& response) {
@@ -194,7 +234,24 @@ class Load {
     Finish();
   }
 
+  // A blocking call of gRPC polls on its caller's thread, as Reads does.
+  void Other() {
+    if (options_.workload == "mixed" || options_.workload == "fleet") return Reads(/*with_puts=*/true);
+    if (options_.workload == "blocking-reads") return Reads();
+    if (options_.workload == "sessions") return Sessions();
+    Fail("there is no workload " + options_.workload);
+  }
+
  private:
+  void Sessions() {
+    std::deque<KeptLease> fleet;
+    while (fleet.size() < options_.in_flight) fleet.emplace_back(options_.endpoints, fleet.size());
+    options_.Kill(leader_);
+    const Clock::time_point end = Clock::now() + kSessionsWatched;
+    RunUntil([end] { return Clock::now() >= end; });
+    std::printf("{\"errors\": %td}\n", std::count_if(fleet.begin(), fleet.end(), [](const auto& lease) { return lease.lost(); }));
+  }
+
   static std::string Key(size_t number) { return "key-" + std::to_string(number % kKeys); }
   const Channel& channel(size_t lane) const { return channels_[lane % channels_.size()]; }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <csignal>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
@@ -20,6 +21,9 @@ using Clock = std::chrono::steady_clock;
 
 constexpr size_t kKeys = 1'000;
 constexpr size_t kConnections = 8;  // as many as `bramah bench` opens sessions
+constexpr size_t kCallsPerPut = 10;  // of the workloads "mixed" and "fleet"
+constexpr std::chrono::seconds kSessionLease(12);
+constexpr std::chrono::seconds kSessionsWatched(25);  // after the leader was killed
 const std::string kContents(100, 'x');
 
 // Ends the process at once, for other threads may be at work. A figure with errors would be none.
@@ -38,6 +42,15 @@ struct Options {
     in_flight = std::strtoul(argv[3], nullptr, 10);
     duration = std::chrono::duration_cast<Clock::duration>(std::chrono::duration<double>(std::strtod(argv[4], nullptr)));
     for (int i = 5; i < argc; ++i) servers.push_back(static_cast<int>(std::strtol(argv[i], nullptr, 10)));
+  }
+
+  size_t connections() const { return workload == "fleet" ? in_flight : kConnections; }
+
+  // Sends SIGKILL to the server of that endpoint.
+  void Kill(const std::string& endpoint) const {
+    if (servers.size() != endpoints.size()) Fail(workload + " needs the process id of each server");
+    const auto number = std::find(endpoints.begin(), endpoints.end(), endpoint) - endpoints.begin();
+    if (kill(servers[static_cast<size_t>(number)], SIGKILL) != 0) Fail("cannot kill the leader");
   }
 
   std::vector<std::string> endpoints;
@@ -82,11 +95,13 @@ class Lanes {
       ended = std::max(ended, lane.ended);
     }
     if (latencies.empty()) Fail("no operation ended in time; measure longer");
-    const auto median = latencies.begin() + static_cast<std::ptrdiff_t>(latencies.size() / 2);
-    std::nth_element(latencies.begin(), median, latencies.end());
+    std::sort(latencies.begin(), latencies.end());
+    const auto percentile = [&latencies](size_t percent) -> long long {
+      return std::chrono::nanoseconds(latencies[latencies.size() * percent / 100]).count();
+    };
     const std::chrono::duration<double> elapsed = ended - started_;
-    std::printf("{\"operations_per_second\": %.1f, \"p50_ns\": %lld}\n", static_cast<double>(latencies.size()) / elapsed.count(),
-                static_cast<long long>(std::chrono::nanoseconds(*median).count()));
+    std::printf("{\"operations_per_second\": %.1f, \"p50_ns\": %lld, \"p99_ns\": %lld}\n",
+                static_cast<double>(latencies.size()) / elapsed.count(), percentile(50), percentile(99));
   }
 
  private:

@@ -5,16 +5,25 @@ def titles: {
   reads: "linearizable reads/s",
   "plain-reads": "plain reads/s",
   "hand-overs": "hand-overs of a lock/s",
+  "blocking-reads": "blocking reads/s",
+  mixed: "9 reads to 1 put, calls/s",
+  fleet: "256 connections, calls/s",
+  "fleet-p99": "256 connections, p99, ms",
   events: "put sent to event seen, ms",
   downtime: "leader killed to put, ms",
+  sessions: "sessions lost in failover",
   memory: "1,000,000 nodes, MB"};
 
 def median: sort | (.[(length - 1) / 2 | floor] + .[length / 2 | floor]) / 2;
 
-# What counts of a measurement is a time, a size, or else a rate. The rest is not the same for all systems.
+# What counts of a measurement is a time, a size, a count, or else a rate. The rest is not the same for all systems.
 def figure($load):
   $load + if $load.workload == "events" or $load.workload == "downtime" then {unit: "ms", value: (.p50_ns / 1e6)}
           elif $load.workload == "memory" then {unit: "MB", value: (.resident_bytes / 1e6)}
+          elif $load.workload == "sessions" then {unit: "sessions", value: .errors}
+          elif $load.workload == "fleet" then
+            {unit: "operations_per_second", value: .operations_per_second},
+            {workload: "fleet-p99", unit: "ms", value: (.p99_ns / 1e6)}
           else {unit: "operations_per_second", value: .operations_per_second} end;
 
 # From the figures of all rounds, and what else is known of the run.

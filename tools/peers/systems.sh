@@ -93,14 +93,14 @@ start_etcd() {
 need_zookeeper() { need java $zookeeper_jar /usr/include/zookeeper; }
 
 # The first three settings have no defaults; these are the values of the sample that comes with ZooKeeper. The heap
-# is that of its start script.
+# is that of its start script. All clients have one address, so its limit for one is lifted.
 start_zookeeper() {
   local id
   for id in 1 2 3; do
     mkdir "$data/$id"
     echo "$id" > "$data/$id/myid"
     printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 "dataDir=$data/$id" admin.enableServer=false \
-      clientPortAddress=127.0.0.1 "clientPort=${ports[id - 1]}" \
+      maxClientCnxns=0 clientPortAddress=127.0.0.1 "clientPort=${ports[id - 1]}" \
       "server.1=127.0.0.1:$4:$7" "server.2=127.0.0.1:$5:$8" "server.3=127.0.0.1:$6:$9" > "$data/$id/zoo.cfg"
     start java -Xmx1000m -cp $zookeeper_jar:/usr/share/java/slf4j-simple.jar -Dorg.slf4j.simpleLogger.defaultLogLevel=error \
       org.apache.zookeeper.server.quorum.QuorumPeerMain "$data/$id/zoo.cfg"

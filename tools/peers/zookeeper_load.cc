@@ -40,8 +40,8 @@ std::string FindLeader(const std::vector<std::string>& endpoints) {
   Fail("no endpoint led within " + std::to_string(kPatience.count()) + " s");
 }
 
-zhandle_t* OpenSession(const std::string& endpoint) {
-  zhandle_t* const session = zookeeper_init(endpoint.c_str(), nullptr, kSessionTimeoutMs, nullptr, nullptr, 0);
+zhandle_t* OpenSession(const std::string& endpoint, int timeout_ms = kSessionTimeoutMs) {
+  zhandle_t* const session = zookeeper_init(endpoint.c_str(), nullptr, timeout_ms, nullptr, nullptr, 0);
   // By default the library calls getaddrinfo several times for each request, which costs more than the servers' work.
   Check(zoo_set_servers_resolution_delay(session, -1), "stop resolving");
   const Clock::time_point deadline = Clock::now() + kPatience;
@@ -150,36 +150,16 @@ class Waiter {
 class Load {
  public:
   explicit Load(const Options& options) : options_(options), leader_(FindLeader(options.endpoints)) {
-    for (size_t i = 0; i < kConnections; ++i) sessions_.push_back(OpenSession(leader_));
-    for (size_t i = 0; i < options.in_flight; ++i) members_.push_back({&lanes_, i, sessions_[i % kConnections]});
+    for (size_t i = 0; i < options.connections(); ++i) sessions_.push_back(OpenSession(leader_));
+    for (size_t i = 0; i < options.in_flight; ++i) members_.push_back({&lanes_, i, sessions_[i % sessions_.size()]});
   }
 
   void Puts() {
-    CreateFiles();
-    lanes_.Measure(options_.in_flight, options_.duration, [this](size_t lane, size_t number) {
-      const auto written = [](int code, const Stat*, const void* data) {
-        Check(code, "set");
-        Lane::Of(data).End();
-      };
-      Set(members_[lane], Path(number), written);
-    });
-    Finish();
+    MeasureCalls([this](size_t lane, size_t number) { Put(lane, number); });
   }
 
-  // A server reads from its own copy, so `sync` goes first. Requests of a session are answered in order.
   void Reads() {
-    CreateFiles();
-    lanes_.Measure(options_.in_flight, options_.duration, [this](size_t lane, size_t number) {
-      const std::string path = Path(number);
-      const auto synced = [](int code, const char*, const void*) { Check(code, "sync"); };
-      const auto read = [](int code, const char*, int, const Stat*, const void* data) {
-        Check(code, "get");
-        Lane::Of(data).End();
-      };
-      Check(zoo_async(members_[lane].session, path.c_str(), synced, nullptr), "sync");
-      Check(zoo_aget(members_[lane].session, path.c_str(), 0, read, &members_[lane]), "get");
-    });
-    Finish();
+    MeasureCalls([this](size_t lane, size_t number) { Read(lane, number); });
   }
 
   void HandOvers() {
@@ -207,9 +187,13 @@ class Load {
     Finish();
   }
 
-  // The workloads that only ZooKeeper's protocol has.
+  // The workloads that the floor does not have.
   void Other() {
     if (options_.workload == "plain-reads") return PlainReads();
+    if (options_.workload == "mixed" || options_.workload == "fleet")
+      return MeasureCalls([this](size_t lane, size_t i) { i % kCallsPerPut == 0 ? Put(lane, i) : Read(lane, i); });
+    if (options_.workload == "blocking-reads") return BlockingReads();
+    if (options_.workload == "sessions") return Sessions();
     if (options_.servers.size() != options_.endpoints.size()) Fail(options_.workload + " needs the process id of each server");
     if (options_.workload == "downtime") return Downtime();
     if (options_.workload == "memory") return Memory();
@@ -217,6 +201,68 @@ class Load {
   }
 
  private:
+  void MeasureCalls(const Lanes::Begin& begin) {
+    CreateFiles();
+    lanes_.Measure(options_.in_flight, options_.duration, begin);
+    Finish();
+  }
+
+  void Put(size_t lane, size_t number) {
+    const auto written = [](int code, const Stat*, const void* data) {
+      Check(code, "set");
+      Lane::Of(data).End();
+    };
+    Set(members_[lane], Path(number), written);
+  }
+
+  // A server reads from its own copy, so this goes before a linearizable read. Requests of a session are answered in order.
+  void Sync(size_t lane) {
+    const auto synced = [](int code, const char*, const void*) { Check(code, "sync"); };
+    Check(zoo_async(members_[lane].session, "/", synced, nullptr), "sync");
+  }
+
+  void Read(size_t lane, size_t number) {
+    const auto read = [](int code, const char*, int, const Stat*, const void* data) {
+      Check(code, "get");
+      Lane::Of(data).End();
+    };
+    Sync(lane);
+    Check(zoo_aget(members_[lane].session, Path(number).c_str(), 0, read, &members_[lane]), "get");
+  }
+
+  void BlockingReads() {
+    CreateFiles();
+    lanes_.Measure(1, options_.duration, [](size_t, size_t) {});
+    std::string contents = kContents;
+    for (size_t number = 0; !lanes_.done(); lanes_.End(0)) {
+      int length = static_cast<int>(contents.size());
+      Sync(0);
+      Check(zoo_get(sessions_[0], Path(number++).c_str(), 0, contents.data(), &length, nullptr), "get");
+    }
+    Finish();
+  }
+
+  void Sessions() {
+    std::vector<zhandle_t*> fleet;
+    while (fleet.size() < options_.in_flight) fleet.push_back(OpenSession(Hosts(), kSessionLease / std::chrono::milliseconds(1)));
+    KillLeader();
+    std::this_thread::sleep_for(kSessionsWatched);
+    const auto is_lost = [](zhandle_t* session) { return zoo_state(session) != ZOO_CONNECTED_STATE; };
+    std::printf("{\"errors\": %td}\n", std::count_if(fleet.begin(), fleet.end(), is_lost));
+  }
+
+  std::string Hosts() const {
+    std::string hosts;
+    for (const std::string& endpoint : options_.endpoints) hosts += (hosts.empty() ? "" : ",") + endpoint;
+    return hosts;
+  }
+
+  void KillLeader() {
+    zoo_set_debug_level(static_cast<ZooLogLevel>(0));  // lost connections are expected
+    for (zhandle_t* const idle : sessions_) zookeeper_close(idle);
+    options_.Kill(leader_);
+  }
+
   // Without `sync`, and with the sessions spread over all servers.
   void PlainReads() {
     CreateFiles();
@@ -234,14 +280,9 @@ class Load {
 
   // From SIGKILL of the leader to the first write that succeeds, of a client that knows all servers.
   void Downtime() {
-    std::string hosts;
-    for (const std::string& endpoint : options_.endpoints) hosts += (hosts.empty() ? "" : ",") + endpoint;
-    zhandle_t* const session = OpenSession(hosts);
+    zhandle_t* const session = OpenSession(Hosts());
     Create(session, "/downtime");
-    const auto leader = std::find(options_.endpoints.begin(), options_.endpoints.end(), leader_) - options_.endpoints.begin();
-    zoo_set_debug_level(static_cast<ZooLogLevel>(0));  // lost connections are expected
-    for (zhandle_t* const idle : sessions_) zookeeper_close(idle);
-    if (kill(options_.servers[static_cast<size_t>(leader)], SIGKILL) != 0) Fail("cannot kill the leader");
+    KillLeader();
     const Clock::time_point killed = Clock::now();
     while (zoo_set(session, "/downtime", "", 0, kAnyVersion) != ZOK) {
       if (Clock::now() > killed + kPatience) Fail("no write succeeded after the leader was killed");

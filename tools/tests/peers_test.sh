@@ -26,6 +26,10 @@ puts/s                             16  1,234,567        950
 put sent to event seen, ms         16       0.46          -
 1,000,000 nodes, MB                 1          -        250" "$(report table)"
 
+figures() { jq -cn -L tools/peers "include \"report\"; [$2 | figure({workload: \"$1\"}) | .workload, .value]"; }
+equal "a fleet" '["fleet",7,"fleet-p99",3]' "$(figures fleet '{operations_per_second: 7, p99_ns: 3e6}')"
+equal "lost sessions" '["sessions",4]' "$(figures sessions '{operations_per_second: 7, errors: 4}')"
+
 report plot > "$TEST_TMPDIR/plot.svg"
 texts=$(python3 - "$TEST_TMPDIR/plot.svg" << 'END'
 import sys
