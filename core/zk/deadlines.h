@@ -37,8 +37,10 @@ class Deadlines {
     return found != sessions_.end();
   }
   // The master did not run for `pause`. Sessions for which that is long get it back, but no more, so dead ones still expire.
+  // A pause beyond the bound of overload is an outage, which ZooKeeper's clients wait out, so it does not count towards that.
   void Postpone(Time now, Duration pause) {
     for (auto& [session, deadline] : sessions_) {
+      if (pause > admission::kCreditMax) deadline.earned += pause;
       if (pause > deadline.timeout / 16)
         deadline.at = std::max(deadline.at, std::min({deadline.at + pause, now + deadline.timeout, deadline.latest()}));
     }
