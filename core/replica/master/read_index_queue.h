@@ -45,12 +45,12 @@ class ReadIndexQueue {
     if (waiting_.size() < capacity) waiting_.push_back(std::move(read));
   }
 
-  // Gives all that lack a round the one that `start()` begins and returns. Until the master serves, only KeepAlives get one.
+  // Gives all that lack a round the one that `start()` begins and returns. Until the master serves, reads get none.
   template <class Start>
   void AssignRound(bool serving, const Start& start) {
     uint64_t round = 0;
     for (Waiting& waiting : waiting_) {
-      if (waiting.round != 0 || (waiting.kind != Waiting::kKeepAlive && !serving)) continue;
+      if (waiting.round != 0 || (waiting.kind == Waiting::kRead && !serving)) continue;
       if (round == 0) round = start();
       waiting.round = round;
     }
