@@ -36,7 +36,7 @@ void ZoneFollower::OnSession(const std::shared_ptr<Session>& session) {
 // A removal waits, because it shows before the file that has replaced the removed one is read.
 void ZoneFollower::OnChange(const std::string& path, const std::optional<TreeCache::Node>& node) {
   if (!node.has_value()) {
-    leaving_.emplace(path, fresh_at_);
+    leaving_.emplace(path, Removal{options_.now(), fresh_at_});
     return;
   }
   leaving_.erase(path);
@@ -50,7 +50,7 @@ void ZoneFollower::OnChange(const std::string& path, const std::optional<TreeCac
 void ZoneFollower::OnCaughtUp(const std::string& directory) {
   const std::string prefix = directory.empty() ? "" : directory + "/";
   std::set<std::string> children;
-  RemoveIf(prefix, [&](const std::string& path, absl::Duration) {
+  RemoveIf(prefix, [&](const std::string& path, const Removal&) {
     const size_t slash = path.find('/', prefix.size());
     if (slash == std::string::npos) children.insert(path);
     return children.contains(path.substr(0, slash));
@@ -59,7 +59,7 @@ void ZoneFollower::OnCaughtUp(const std::string& directory) {
   if (!std::exchange(loaded_, true)) Tick();
 }
 
-void ZoneFollower::RemoveIf(const std::string& prefix, const std::function<bool(const std::string&, absl::Duration)>& due) {
+void ZoneFollower::RemoveIf(const std::string& prefix, const std::function<bool(const std::string&, const Removal&)>& due) {
   for (auto file = leaving_.lower_bound(prefix); file != leaving_.end() && file->first.starts_with(prefix);) {
     const bool goes = due(file->first, file->second);
     if (goes) zone_.Remove(file->first);
@@ -93,9 +93,10 @@ void ZoneFollower::OnProbed(absl::Duration sent_at, const absl::StatusOr<Stat>& 
   const absl::Duration vouched_at = std::exchange(next_fresh_at_, sent_at);
   if (options_.now() - vouched_at > kStaleForMin) steady_since_ = options_.now();
   // A directory whose files come and go faster than they are read may never catch up. After an outage it first gets the time to.
-  const auto overdue = [&](const std::string&, absl::Duration since) { return vouched_at - since >= options_.stale_for; };
-  if (vouched_at - steady_since_ >= kStaleForMin) RemoveIf("", overdue);
-  const auto stays = [&](const auto& file) { return overdue(file.first, file.second); };
+  const auto overdue = [&](const Removal& removal) { return vouched_at - removal.fresh_at >= options_.stale_for; };
+  const auto due = [&](const auto&, const Removal& gone) { return overdue(gone) && vouched_at - gone.seen_at >= kTickEvery; };
+  if (vouched_at - steady_since_ >= kStaleForMin) RemoveIf("", due);
+  const auto stays = [&](const auto& file) { return overdue(file.second); };
   if (std::none_of(leaving_.begin(), leaving_.end(), stays)) fresh_at_ = vouched_at;
 }
 

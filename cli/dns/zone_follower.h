@@ -53,18 +53,23 @@ class ZoneFollower {
   absl::Duration fresh_at() const { return fresh_at_; }
 
  private:
+  struct Removal {
+    absl::Duration seen_at;
+    absl::Duration fresh_at;  // of the zone at that time
+  };
+
   absl::Duration Age() const { return options_.now() - fresh_at_; }
   void OnSession(const std::shared_ptr<Session>& session);
   void OnChange(const std::string& path, const std::optional<TreeCache::Node>& node);
   void OnCaughtUp(const std::string& directory);
   void OnProbed(absl::Duration sent_at, const absl::StatusOr<Stat>& directory);
   // Of the leaving paths that begin with `prefix`.
-  void RemoveIf(const std::string& prefix, const std::function<bool(const std::string&, absl::Duration since)>& due);
+  void RemoveIf(const std::string& prefix, const std::function<bool(const std::string&, const Removal&)>& due);
 
   const Options options_;
   Zone zone_;
-  std::map<std::string, absl::Duration> leaving_;  // removed paths that are still in the zone, and fresh_at_ at the time
-  std::map<std::string, uint64_t> instances_;      // by path
+  std::map<std::string, Removal> leaving_;     // removed paths that are still in the zone
+  std::map<std::string, uint64_t> instances_;  // by path
   std::shared_ptr<Session> session_;
   std::string cell_id_;    // of that session
   bool loaded_ = false;    // in this session
