@@ -130,8 +130,10 @@ class Leases {
     ConnId channel;
     uint64_t parking = 0;
   };
-  // Moves the end of the proxy's park lease to at least a lease from now; without a proxy, of all that there are.
-  void ExtendPark(Time now, ConnId proxy = ConnId());
+  // Moves the end of the proxy's park lease to at least a lease from now.
+  void ExtendPark(Time now, ConnId proxy);
+  // The same for all proxies after a pause of the master, but by no more than kCreditMax in all.
+  void ExtendParksAfterPause(Time now);
   // Parks the session if its held KeepAlive asks for that and nothing is to be told. Returns the parking's number, or 0.
   uint64_t Park(Time now, SessionId session);
   // Nothing happens unless the session is parked.
@@ -156,6 +158,7 @@ class Leases {
  private:
   struct ParkLease {
     Time end = 0;
+    Time earned = 0;  // as in Lease
     absl::btree_set<SessionId> sessions;
   };
 

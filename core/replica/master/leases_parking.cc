@@ -8,9 +8,13 @@
 namespace bramah::replica {
 
 void Leases::ExtendPark(Time now, ConnId proxy) {
-  const auto extend = [&](ParkLease& park) { park.end = std::max(park.end, now + lease_); };
-  if (proxy) return extend(parks_[proxy]);
-  for (auto& [each, park] : parks_) extend(park);
+  ParkLease& park = parks_[proxy];
+  park.earned = std::max(park.earned, now + lease_);
+  park.end = std::max(park.end, park.earned);
+}
+
+void Leases::ExtendParksAfterPause(Time now) {
+  for (auto& [proxy, park] : parks_) park.end = std::max(park.end, std::min(now + lease_, park.earned + admission::kCreditMax));
 }
 
 // A new master gives a session with a chosen lease only that one, which a park lease may exceed [L8].
@@ -34,7 +38,7 @@ void Leases::Recall(SessionId session) {
   Lease* const lease = parked_count_ == 0 ? nullptr : Find(session);
   if (lease == nullptr || lease->parking == 0) return;
   lease->expires = EndOf(*lease);
-  lease->earned = std::max(lease->earned, parks_.at(ProxyOf(lease->conn)).end);
+  lease->earned = std::max(lease->earned, parks_.at(ProxyOf(lease->conn)).earned);
   recalls_.push_back({lease->conn, lease->parking});
   Unpark(session, *lease);
 }

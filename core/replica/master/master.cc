@@ -147,7 +147,7 @@ void Master::ExtendLeasesAfter(MasterContext& m, Duration still) {
   for (const SessionId session : m.cell.Sessions()) {
     if (still > leases_.MarginOf(m.cell.FindSession(session)->lease()) / 2) leases_.ExtendAfterPause(session, m.ctx.now);
   }
-  leases_.ExtendPark(m.ctx.now);
+  leases_.ExtendParksAfterPause(m.ctx.now);
 }
 
 void Master::ServeIfFlushed(MasterContext& m) {
