@@ -74,7 +74,7 @@ class RealClient::Host : public Node, public std::enable_shared_from_this<Host> 
     const size_t count = std::exchange(asked_, 0);
     const uint64_t first = std::exchange(next_call_, next_call_ + count);
     commands_.swap(feeding_);
-    FeedTogether(count, [&](size_t i) { return Input(bramah::Call{CallId(first + i), &feeding_[i]}); });
+    FeedTogether(count, [&](size_t i) { return Input(bramah::Call{CallId(first + i), &feeding_[i], true, &feeding_[i]}); });
     const auto is_large = [](const v1::Command& command) {
       return command.contents().size() > kKeptContentsMax || command.parts_size() > 0;
     };

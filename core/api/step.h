@@ -125,6 +125,7 @@ struct Call {
   CallId call;
   const v1::Command* command = nullptr;
   bool wait = true;
+  v1::Command* movable = nullptr;  // if it equals `command`, the step may swap its contents away instead of copying them
 };
 // Whether the node's clock is to be believed, whenever that changes; it is until told otherwise. A driver whose clock may be slewed
 // compares it with one that nobody adjusts (RateWatch); one that reads such a clock tells of sleeps only. A node whose clock is not

@@ -89,17 +89,19 @@ void Calls::Accept(const Context& context, const bramah::Call& made) {
     return;
   }
   if (whole && OpenKeptHandle(context, call, asked)) return;
+  const v1::CommandKind kind = asked.kind();
+  const std::string opened = kind == v1::OPEN ? asked.path() : std::string();
   const auto at = calls_.Add(++last_id_, [&](Pending& pending) {
     pending.call = call;
-    pending.command = asked;
+    made.movable == &asked ? pending.command.Swap(made.movable) : pending.command.CopyFrom(asked);
     Prepare(pending.command);
   });
-  if (RoadOf(asked.kind()) == Road::kEntry) last_change_ = last_id_;
+  if (RoadOf(kind) == Road::kEntry) last_change_ = last_id_;
   ++pending_;
   const HandleId id(at->second.command.handle());
   Advance(context, id);
   if (!id) TryUnbound(context, at);
-  if (asked.kind() == v1::OPEN) CloseUselessHandles(context, asked.path());
+  if (kind == v1::OPEN) CloseUselessHandles(context, opened);
 }
 
 void Calls::Prepare(v1::Command& command) {
