@@ -2,76 +2,10 @@
 
 #include <gtest/gtest.h>
 
-#include "sim/world/testing/fake_node.h"
+#include "sim/world/testing/two_replicas.h"
 
 namespace bramah::sim {
 namespace {
-
-constexpr ConnId kDialled(1);
-
-v1::Plan TwoReplicas() {
-  v1::Plan plan;
-  plan.set_version(1);
-  plan.set_seed(7);
-  plan.set_replicas(2);
-  plan.set_duration_ns(10 * kSecond);
-  plan.mutable_network()->set_delay_min_ns(kMillisecond);
-  plan.mutable_network()->set_delay_max_ns(kMillisecond);
-  plan.mutable_disk()->set_write_min_ns(kMillisecond);
-  plan.mutable_disk()->set_write_max_ns(kMillisecond);
-  plan.mutable_disk()->set_sync_min_ns(5 * kMillisecond);
-  plan.mutable_disk()->set_sync_max_ns(5 * kMillisecond);
-  return plan;
-}
-
-v1::Fault& AddFault(v1::Plan& plan, v1::Fault::Kind kind, Time at, const std::string& process, Duration length) {
-  v1::Fault& fault = *plan.add_fault();
-  fault.set_kind(kind);
-  fault.set_at_ns(at);
-  if (!process.empty()) fault.add_process(process);
-  fault.set_for_ns(length);
-  return fault;
-}
-
-v1::Fault& AddCut(v1::Plan& plan, Time at, const std::string& from, const std::string& to, Duration length) {
-  v1::Fault& fault = AddFault(plan, v1::Fault::CUT, at, "", length);
-  fault.add_from(from);
-  fault.add_to(to);
-  return fault;
-}
-
-// A world of two fake replicas: r1 (process 0) dials r2 (process 1), which listens.
-class WorldTest : public testing::Test {
- protected:
-  // Runs for a simulated second with `step` added to the dialling and listening.
-  void Run(const v1::Plan& plan, StepFunction step = nullptr, Time until = kSecond) {
-    step_ = [step](ProcessId process, Time now, const Input& input, Effects& out) {
-      if (std::holds_alternative<Boot>(input)) {
-        if (process == 1) out.Listen().set_member(2);
-        if (process == 0) out.Connect(kDialled, "r2").set_member(1);
-      }
-      if (step) step(process, now, input, out);
-    };
-    diary_ = Diary();
-    world_ = std::make_unique<World>(plan, [this](ProcessId id) { return std::make_unique<FakeNode>(id, &step_); }, &diary_);
-    while (world_->Advance(until)) {
-    }
-  }
-
-  StepFunction step_;
-  Diary diary_;
-  std::unique_ptr<World> world_;
-};
-
-void Ping(ConnId conn, uint64_t number, Effects& out, After after = {}) { out.Send<v1::Ping>(conn, after).set_number(number); }
-
-// r1 sends pings 1..count as soon as it is connected.
-StepFunction Pings(uint64_t count) {
-  return [count](ProcessId process, Time, const Input& input, Effects& out) {
-    if (process != 0 || !std::holds_alternative<ConnUp>(input)) return;
-    for (uint64_t i = 1; i <= count; ++i) Ping(kDialled, i, out);
-  };
-}
 
 // ------------------------------------------------------------------------------------------------------------------ connections
 
@@ -574,38 +508,6 @@ TEST_F(WorldTest, TheTraceHashIsAFunctionOfThePlan) {
   plan.set_seed(8);
   Run(plan, Pings(20));
   EXPECT_NE(world_->trace_hash(), first);
-}
-
-TEST_F(WorldTest, InputsWaitForABusyProcessorAndTimersSayHowLong) {
-  Duration late = 0;
-  const auto step = [&late](ProcessId process, Time now, const Input& input, Effects& out) {
-    if (process == 1 && std::holds_alternative<ConnUp>(input)) out.Arm(TimerId::kHeartbeat, now + 10 * kMillisecond);
-    if (const auto* const timer = std::get_if<TimerFired>(&input)) late = timer->late;
-    Pings(3)(process, now, input, out);
-  };
-  v1::Plan planned = TwoReplicas();
-  planned.mutable_cpu()->set_step_ns(100 * kMillisecond);
-  v1::Plan faulty = TwoReplicas();
-  AddFault(faulty, v1::Fault::SLOW_CPU, 0, "r2", 0).set_amount(100 * kMillisecond);
-  for (const v1::Plan& plan : {planned, faulty}) {
-    Run(plan, step);
-    EXPECT_EQ(diary_.When("p1 up"), 100 * kMillisecond);
-    EXPECT_EQ(diary_.When("p1 ping 3"), 200 * kMillisecond);
-    EXPECT_EQ(diary_.When("p1 timer"), 500 * kMillisecond);
-    EXPECT_EQ(late, 390 * kMillisecond);
-  }
-}
-
-TEST_F(WorldTest, AFullAcceptQueueDropsDials) {
-  v1::Plan plan = TwoReplicas();
-  plan.mutable_cpu()->set_step_ns(10 * kMillisecond);
-  plan.mutable_cpu()->set_accept_queue(3);
-  Run(plan, [](ProcessId process, Time, const Input& input, Effects& out) {
-    if (process != 0 || !std::holds_alternative<Boot>(input)) return;
-    for (const uint64_t conn : {11, 13, 15, 17}) out.Connect(ConnId(conn), "r2");
-  });
-  EXPECT_EQ(diary_.Count("p1 up"), 3);
-  EXPECT_EQ(diary_.Count("p0 unreachable"), 2);
 }
 
 }  // namespace
