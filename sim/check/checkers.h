@@ -60,6 +60,8 @@ class Checkers final : public EntryObserver {
   // Before AfterReplicaStep: its inputs wait for its processor; the step has postponed an expiry.
   void ReplicaOverloaded(ReplicaId replica);
   void ExpiryPostponed(ReplicaId replica, Term term);
+  // The world has seen a sign of overload, for which a master may postpone expiries by so much [D-106].
+  void SignOfOverload(Duration credit);
   // After every Step of a live replica, before its effects are carried out.
   void AfterReplicaStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   // These two follow AfterReplicaStep.

@@ -213,6 +213,7 @@ class Run : public Observer, public EntryObserver {
   std::shared_ptr<ProgramRunner> MakePrograms();
   std::unique_ptr<Node> MakeNode(ProcessId process);
   void ClientStepped(Time at, uint32_t client, const ClientNode& node, const Input& input, const Effects& effects);
+  void CreditOverload(ProcessId process, const Input& input);
   void ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects);
   // Renders the line only if somebody listens.
   template <class Render>
@@ -297,8 +298,20 @@ void Run::ClientStepped(Time at, uint32_t client, const ClientNode& node, const 
   checkers_.AfterProxyStep(at, client, view, input, effects);
 }
 
+// A late timer counts for its wait and the next one. A reconnection counts for 2 s before and after it, if the plan has enough
+// sessions for a crowd: a client has one on each port.
+void Run::CreditOverload(ProcessId process, const Input& input) {
+  const auto* const timer = std::get_if<TimerFired>(&input);
+  if (timer != nullptr && timer->late >= TimerFired::kLateMin && world_.IsReplica(process))
+    checkers_.SignOfOverload(2 * timer->late);
+  if (!std::holds_alternative<ConnUp>(input) || !IsClient(process)) return;
+  const uint32_t crowd = plan_.knobs().overload_crowd();
+  if (2 * plan_.clients() >= (crowd == 0 ? 16 : crowd)) checkers_.SignOfOverload(4 * kSecond);
+}
+
 void Run::Stepping(ProcessId process, const Node& node, const Input& input) {
   zookeeper_.BeforeStep(world_.now());
+  CreditOverload(process, input);
   const Deliver* const delivered = std::get_if<Deliver>(&input);
   if (IsClient(process) && delivered != nullptr && delivered->message.kind == MessageKind::kZkSegment) {
     const SessionId session = static_cast<const ClientNode&>(node).zookeeper_session();

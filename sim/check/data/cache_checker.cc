@@ -142,7 +142,7 @@ void WriteWaitChecker::AfterStep(Time at, ReplicaId replica, const replica::Serv
   const Time now = clocks_[replica.value() - 1].ToLocal(at);
   const Duration lease = std::max(view.lease_max, chosen_lease_);
   reporter_->Judged("cache.write_wait");
-  const Duration credit = view.term && view.term == postponed_[replica.value() - 1] ? 45 * kSecond : 0;
+  const Duration credit = view.term && view.term == postponed_[replica.value() - 1] ? std::min(credit_, 45 * kSecond) : 0;
   if (now <= view.held_since + lease + credit + 1) return;
   if (late.since != view.held_since) {
     late = Late{view.held_since, at};

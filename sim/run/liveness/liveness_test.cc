@@ -266,6 +266,17 @@ TEST_F(LivenessTest, ADeadlineGrowsOnlyWithItsOwnCause) {
   EXPECT_EQ(DeadlineOf(Awaited::kLapse, *world_), lapse);
 }
 
+TEST_F(LivenessTest, OnlyZooKeeperSessionsInALimitedCellLengthenTheWaitForAVacancy) {
+  Run(5 * kSecond, Everything);
+  const Duration plain = WorkTime(*world_);
+  plan_.mutable_knobs()->set_sessions_max(1);
+  EXPECT_EQ(WorkTime(*world_), plain);
+  plan_.add_operation()->set_kind(v1::Operation::ZK_BURST);
+  EXPECT_EQ(WorkTime(*world_), plain + ZkTimeoutOf(plan_));
+  plan_.mutable_knobs()->clear_sessions_max();
+  EXPECT_EQ(WorkTime(*world_), plain);
+}
+
 TEST_F(LivenessTest, AZooKeeperClientThatReachesTheLeaderNeedsAResponse) {
   const auto no_zookeeper = [](ProcessId, const Message& message) { return message.kind != MessageKind::kZkSegment; };
   Run(kSecond, no_zookeeper, R"(operation { kind: ZK_READ client: "c1" at_ns: 11000000000 path: "/z" })");
