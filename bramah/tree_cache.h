@@ -53,8 +53,9 @@ class TreeCache {
   // Returns OK if the copy is loaded and being updated, and kUnavailable while it is loading or no master responds. Any other
   // error says why updates have stopped. Does not contact the cell.
   absl::Status status() const;
-  // Returns for how long the loaded copy has known of a file or directory that it is still reading, or zero. status() is OK
-  // meanwhile. For a directory that changes faster than it can be read, the time starts again after eight listings.
+  // Returns for how long the loaded copy has known of a change that it is still reading, or has been looking for changes that a
+  // failover hid; else zero. status() is OK meanwhile. For a directory that changes faster than it can be read, the time starts
+  // again after eight listings.
   absl::Duration behind_for() const;
   // Waits until status() is OK or loading has failed, for the session's timeout at most.
   absl::Status AwaitLoaded();

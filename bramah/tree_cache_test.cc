@@ -187,5 +187,23 @@ TEST(TreeCache, IsBehindUntilEachLevelOfANewSubtreeIsListed) {
   EXPECT_EQ(tree.behind_for(), absl::ZeroDuration());
 }
 
+TEST(TreeCache, IsBehindFromTheEventOn) {
+  WiredLibrary wired;
+  Session writer = wired.Open("bob");
+  Session reader = wired.Open("ann");
+  TreeCache tree(reader, "/ls/local");
+  wired.Settle();
+  wired.loop().Cut("ann", true);
+  ASSERT_TRUE(wired.Await(MakeDirectoriesAsync(writer, "/ls/local/a")).ok());
+  wired.loop().Cut("ann", false);
+  wired.loop().RunUntil([&] { return tree.behind_for() > absl::ZeroDuration(); }, kSecond);
+  wired.CutFor("ann", absl::Milliseconds(500));
+  ASSERT_FALSE(tree.Find("a").has_value());
+  wired.loop().RunUntil([&] { return tree.Find("a").has_value(); }, kSecond);
+  EXPECT_GE(tree.behind_for(), absl::Milliseconds(500));
+  wired.Settle();
+  EXPECT_EQ(tree.behind_for(), absl::ZeroDuration());
+}
+
 }  // namespace
 }  // namespace bramah

@@ -30,7 +30,7 @@ void ZoneFollower::OnSession(const std::shared_ptr<Session>& session) {
   if (restored_) zone_.DropEarlierRecords();  // they may come from writes that the restore has undone
   session_ = session;
   loaded_ = false;
-  next_fresh_at_ = steady_since_ = options_.now();
+  next_fresh_at_ = counted_at_ = steady_since_ = options_.now();
 }
 
 // A removal waits, because it shows before the file that has replaced the removed one is read.
@@ -84,12 +84,19 @@ void ZoneFollower::Tick() {
                  });
 }
 
+bool ZoneFollower::OvertakesReads() const {
+  const absl::Duration since_counted = options_.now() - counted_at_;
+  const absl::Duration behind_for = tree_.behind_for();
+  return behind_for > absl::ZeroDuration() && behind_for >= since_counted;
+}
+
 // After a failover a probe may succeed before the missed changes are read, so it vouches only for the time of the one before it.
 void ZoneFollower::OnProbed(absl::Duration sent_at, const absl::StatusOr<Stat>& directory) {
   probing_ = false;
   probed_ = directory.status();
   if (!directory.ok() || !loaded_ || !tree_.status().ok()) return;
-  if (tree_.behind_for() > kTickEvery) return;  // probes can overtake the reads that a change needs [L10]
+  if (OvertakesReads()) return;
+  counted_at_ = options_.now();
   const absl::Duration vouched_at = std::exchange(next_fresh_at_, sent_at);
   if (options_.now() - vouched_at > kStaleForMin) steady_since_ = options_.now();
   // A directory whose files come and go faster than they are read may never catch up. After an outage it first gets the time to.

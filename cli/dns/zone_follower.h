@@ -63,6 +63,8 @@ class ZoneFollower {
   void OnChange(const std::string& path, const std::optional<TreeCache::Node>& node);
   void OnCaughtUp(const std::string& directory);
   void OnProbed(absl::Duration sent_at, const absl::StatusOr<Stat>& directory);
+  // Whether a change that was known when the last probe counted is still being read [L10].
+  bool OvertakesReads() const;
   // Of the leaving paths that begin with `prefix`.
   void RemoveIf(const std::string& prefix, const std::function<bool(const std::string&, const Removal&)>& due);
 
@@ -79,6 +81,7 @@ class ZoneFollower {
   absl::Status probed_;  // the result of the latest probe
   absl::Duration fresh_at_ = -absl::InfiniteDuration();
   absl::Duration next_fresh_at_;  // once a probe succeeds
+  absl::Duration counted_at_;     // when that was set
   absl::Duration steady_since_;   // probes have succeeded without a long gap
   const std::shared_ptr<char> alive_ = std::make_shared<char>();
   Subscription sessions_;

@@ -256,6 +256,7 @@ void Client::State::UpdateView() {
   view.cache_end = session.alive() ? std::max<Time>(CacheEnd(), 0) : 0;
   view.cache_renewal = now < cache_lease.end() ? cache_lease.ask_at() - config->cache_ready : INT64_MIN;
   view.calls = &calls;
+  view.rereading = calls.any_look();
   view.calls_pending = calls.pending() + stale.pending() + (opening.has_value() ? 1 : 0);
   view.keepalive_overdue = session.Overdue(now);
   view.endpoints = &connection.endpoints();

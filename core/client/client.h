@@ -180,6 +180,7 @@ struct ClientView {
   const v1::CellRecord* record = nullptr;  // for Command.known_cell of a later client in this process
   Time cache_renewal = INT64_MIN;          // local instant from which a cache hit has to renew the cache lease
   const Calls* calls = nullptr;            // for the functions below
+  bool rereading = false;                  // watched nodes are being read again, because events may be missing [D-22]
 
   // Whether `held` has a lock of this handle, or at this path.
   bool Holds(HandleId handle) const;

@@ -2,6 +2,7 @@
 #ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_SESSION_LINK_H_
 #define BRAMAH_BRAMAH_INTERNAL_CLIENT_SESSION_LINK_H_
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <deque>
@@ -98,6 +99,10 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   // more.
   using Listener = std::function<void(const CoreEvent&)>;
   void Listen(uint64_t handle, Listener listener);
+  // Any thread: since when the session has been rereading its watched nodes for missed events [D-22]; kNever: it is not.
+  Time rereading_since() const { return rereading_since_; }
+  // Since when the events of the present step have been due: now, unless such a reread may have found them.
+  Time EventsDueSince() const { return std::min(rereading_before_step_, loop_->Now()); }
   // Hears once that the handle's lock is not believed any more, for whatever reason but a jeopardy.
   void ListenForDrop(uint64_t handle, std::function<void()> listener) { drop_listeners_[handle] = std::move(listener); }
   // Hears the status now and after each change of the state, up to kEnded. Returns a number for ForgetStateListener.
@@ -206,6 +211,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   const std::shared_ptr<v1::CellRecord> record_;  // of the process
   CallOrder order_;
   std::atomic<Time> reads_by_path_from_ = INT64_MIN;
+  std::atomic<Time> rereading_since_ = kNever;
   std::atomic<uint64_t> features_ = 0;  // bits of v1::Feature that a successful command has needed
   std::atomic<size_t> changes_ = 0;     // unanswered commands other than reads
 
@@ -235,6 +241,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   SessionState told_state_ = SessionState::kEnded;
   LockWarnings warnings_;
   uint64_t last_alarm_ = 0;
+  Time rereading_before_step_ = kNever;
   bool late_ = false;  // as published last
   v1::SessionEnd reason_ = v1::END_UNKNOWN;  // likewise
   // What belongs to the loop, and is made and destroyed on its thread.

@@ -10,6 +10,8 @@ namespace bramah {
 void SessionLink::OnStep() {
   if (parts_->client == nullptr) return;
   const net_real::ClientView& view = parts_->client->view();
+  rereading_before_step_ = rereading_since_;
+  if (view.rereading != (rereading_before_step_ != kNever)) rereading_since_ = view.rereading ? loop_->Now() : kNever;
   if (view.keepalive_overdue != late_ || view.reason != reason_) {
     reason_ = view.reason;
     late_ = view.keepalive_overdue;

@@ -155,7 +155,7 @@ void Calls::Look(const Context& context, HandleId handle) {
   if (const uint64_t earlier = calls_.FindOn(handle, [](const Pending& pending) { return pending.look; }))
     Erase(calls_.find(earlier));
   const auto look = AddOwn(v1::GET_STAT, handle);
-  look->second.look = true;
+  calls_.SetLook(look->second);
   calls_.SetStage(look->second, Stage::kIssued);
   if (const Handle* const target = handles_.Find(handle)) calls_.SetInstance(look, target->instance);
   Transmit(context, look->first, look->second);

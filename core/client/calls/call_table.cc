@@ -54,8 +54,13 @@ void CallTable::SetInstance(Map::iterator at, Position instance) {
   by_instance_.Insert(instance.value(), at->first);
 }
 
+void CallTable::SetLook(Pending& pending) {
+  if (!std::exchange(pending.look, true)) ++looks_;
+}
+
 void CallTable::Index(uint64_t id, const Pending& pending) {
   if (!PassesProxy(pending.command.kind())) ++unrelayed_;
+  if (pending.look) ++looks_;
   Count(pending, 1);
   by_instance_.Insert(pending.instance.value(), id);
   by_handle_.Insert(pending.command.handle(), id);
@@ -64,6 +69,7 @@ void CallTable::Index(uint64_t id, const Pending& pending) {
 
 void CallTable::Unindex(uint64_t id, const Pending& pending) {
   if (!PassesProxy(pending.command.kind())) --unrelayed_;
+  if (pending.look) --looks_;
   Count(pending, -1);
   by_instance_.Erase(pending.instance.value(), id);
   by_handle_.Erase(pending.command.handle(), id);

@@ -36,7 +36,6 @@ class CallTable {
   struct CallState {
     CallId call;
     bool told = false;  // the application has its answer; only the master has still to know
-    bool look = false;  // a GET_STAT of the library's own; `told` from the start
     bool sent = false;
     Time last_sent = 0;
     Grant grant;                     // kGranted
@@ -51,6 +50,7 @@ class CallTable {
     uint64_t first_id = 0;  // before any Renumber
     Stage stage = Stage::kBlocked;
     bool confirmed = false;  // kQueued: the master said so since it was last repeated; if not, it may be granted already
+    bool look = false;       // a GET_STAT of the library's own; `told` from the start
     Position instance;       // of its handle, as far as known when it was issued
 
     // Whether the master owes an answer to what was sent last.
@@ -76,6 +76,7 @@ class CallTable {
   void Erase(Map::iterator at);
   void SetStage(Pending& pending, Stage stage, bool confirmed = false);
   void SetInstance(Map::iterator at, Position instance);
+  void SetLook(Pending& pending);
 
   Map::iterator begin() { return calls_.begin(); }
   Map::iterator end() { return calls_.end(); }
@@ -85,6 +86,7 @@ class CallTable {
   bool empty() const { return calls_.empty(); }
   size_t count(Stage stage) const { return in_stage_[static_cast<size_t>(stage)]; }
   bool any_unanswered() const { return unanswered_ > 0; }
+  bool any_look() const { return looks_ > 0; }
   // Whether a call is of a kind that no proxy relays.
   bool any_needs_replica() const { return unrelayed_ > 0; }
 
@@ -119,6 +121,7 @@ class CallTable {
   std::array<int, 4> in_stage_ = {};
   int unanswered_ = 0;
   int unrelayed_ = 0;
+  int looks_ = 0;
 };
 
 }  // namespace bramah::client

@@ -137,6 +137,7 @@ class Calls {
   const std::vector<HeldLock>& held() const { return beliefs_.held(); }
   const Beliefs& beliefs() const { return beliefs_; }
   const std::vector<Watch>& watches() const { return watches_.open(); }
+  bool any_look() const { return calls_.any_look(); }
   const Cache& cache() const { return cache_; }
   // The part of ClientView::PeekCache that does not depend on leases.
   const v1::Outcome* PeekCache(const CacheQuery& read, size_t changes) const;

@@ -1,5 +1,6 @@
 #include "bramah/internal/client/recipes/follower.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "absl/strings/str_cat.h"
@@ -39,6 +40,7 @@ std::shared_ptr<Follower> Follower::Begin(const std::shared_ptr<SessionLink>& li
 
 void Follower::End() {
   tell_ = nullptr;
+  lag_listener_ = nullptr;
   Close(std::exchange(handle_, 0));
 }
 
@@ -124,14 +126,24 @@ void Follower::OnEvent(const CoreEvent& event) {
                        event.kind == CoreEvent::kHandleInvalid;
   if (!changed && !(released && subject_ == Subject::kLeader && watched_ == path_)) return;
   if (event.kind == CoreEvent::kHandleInvalid) Close(std::exchange(handle_, 0));
-  handle_ != 0 && watched_ == path_ ? Read() : Search();
+  const bool found = handle_ != 0 && watched_ == path_;
+  unread_since_ = found ? std::min(unread_since_, link_->EventsDueSince()) : kNever;
+  TellLag();
+  found ? Read() : Search();
+}
+
+void Follower::TellLag() {
+  if (lag_listener_ != nullptr) lag_listener_(std::min(unread_since_, reading_since_));
 }
 
 void Follower::Read() {
   read_again_ = reading_;
   if (std::exchange(reading_, true)) return;
+  reading_since_ = std::exchange(unread_since_, kNever);
   const auto read = [self = shared_from_this(), handle = handle_](const OutcomeView& outcome) {
+    self->reading_since_ = kNever;
     self->OnRead(handle, outcome);
+    self->TellLag();
   };
   v1::Command question = CommandOf(subject_ == Subject::kDirectory ? v1::READ_DIR : v1::GET_CONTENTS, handle_);
   question.set_with_stat(subject_ == Subject::kLeader);

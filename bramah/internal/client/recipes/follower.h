@@ -37,6 +37,8 @@ class Follower : public std::enable_shared_from_this<Follower> {
   void Refresh() {
     if (handle_ != 0 && watched_ == path_) Read();
   }
+  // `listener` hears since when an event has waited for its read to be told, whenever that changes; kNever: none waits.
+  void OnLag(std::function<void(Time)> listener) { lag_listener_ = std::move(listener); }
 
  private:
   // Finds the file, or the nearest directory above it, and watches that.
@@ -47,6 +49,7 @@ class Follower : public std::enable_shared_from_this<Follower> {
   void Close(uint64_t handle);
   void OnEvent(const CoreEvent& event);
   void Read();
+  void TellLag();
   void Poll(uint64_t handle);
   void OnRead(uint64_t handle, const OutcomeView& read);
   // A status other than kNotFound is the last word.
@@ -65,6 +68,9 @@ class Follower : public std::enable_shared_from_this<Follower> {
   bool search_again_ = false;  // something has changed since the search that is under way began
   bool read_again_ = false;    // likewise
   bool missing_ = false;   // that there is none was said last
+  std::function<void(Time)> lag_listener_;
+  Time unread_since_ = kNever;   // of the oldest event since the latest read began
+  Time reading_since_ = kNever;  // of the oldest event that the read under way answers
 };
 
 // Each passes what a Follower tells on to `tell`, through `callbacks`.

@@ -1,5 +1,6 @@
 #include "bramah/internal/client/recipes/tree_copy.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "bramah/internal/client/outcome_status.h"
@@ -55,7 +56,11 @@ absl::Status TreeCopy::status() const {
 }
 
 Duration TreeCopy::behind_for() const {
-  const Time since = behind_since_;
+  if (inherited()) return 0;
+  std::unique_lock lock(mutex_);
+  const std::shared_ptr<SessionLink> link = link_.lock();
+  lock.unlock();
+  const Time since = std::min<Time>(behind_since_, link == nullptr ? kNever : link->rereading_since());
   return since == kNever ? 0 : loop_->Now() - since;
 }
 

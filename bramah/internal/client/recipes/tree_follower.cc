@@ -72,6 +72,14 @@ void TreeFollower::Follow(const std::string& directory) {
   unlisted_.insert(directory);
   const auto listed = [self = shared_from_this(), directory](const auto& listing) { self->OnListed(directory, listing); };
   directories_[directory] = Follower::Begin(link_, Follower::Subject::kDirectory, NameOf(directory), listed);
+  directories_[directory]->OnLag([self = shared_from_this(), directory](Time since) { self->OnLag(directory, since); });
+}
+
+void TreeFollower::OnLag(const std::string& directory, Time since) {
+  since == kNever ? void(changed_.erase(directory)) : void(changed_[directory] = since);
+  if (!loaded_) return;
+  if (since < copy_->behind_since()) copy_->behind_since() = since;
+  PublishLag();
 }
 
 void TreeFollower::RecheckAcls() {
@@ -143,6 +151,7 @@ void TreeFollower::OnListed(const std::string& directory, const OutcomeView& lis
   if (!listing.ok() && !absl::IsNotFound(listing.status())) directories_.erase(directory);  // its follower has ended
   const std::string prefix = directory.empty() ? "" : directory + "/";
   Lag& lag = behind_.try_emplace(directory, Lag{link_->loop()->Now()}).first->second;
+  if (const auto changed = changed_.extract(directory)) lag.since = std::min(lag.since, changed.mapped());
   if (++lag.listings > kListingsBehindMax || !listing.ok()) behind_.erase(directory);
   std::set<std::string> there;
   if (listing.ok()) {
@@ -227,6 +236,7 @@ void TreeFollower::Forget(const std::string& name) {
   EraseTree(directories_, name, [](const auto& entry) { entry.second->End(); });
   EraseTree(unlisted_, name, nothing);
   EraseTree(behind_, name, nothing);
+  EraseTree(changed_, name, nothing);
   EraseTree(outdated_, name, nothing);
   EraseTree(unopened_, name, nothing);
   EraseTree(wanted_, name, nothing);
@@ -242,14 +252,13 @@ bool TreeFollower::IsCaughtUp(const std::string& directory) const {
   return !unlisted_.contains(directory) && !outdated_.contains(directory);
 }
 
-// The earliest time never goes back, so the search can stop at the former one.
-void TreeFollower::PublishLag(const std::string& progressed) {
-  if (IsCaughtUp(progressed)) behind_.erase(progressed);
+// No time is earlier than the published one, so the search can stop there.
+void TreeFollower::PublishLag() {
+  const Time published = copy_->behind_since();
   Time since = kNever;
-  for (const auto& [name, lag] : behind_) {
-    since = std::min(since, lag.since);
-    if (since == copy_->behind_since()) break;
-  }
+  const auto is_published = [&](Time each) { return (since = std::min(since, each)) == published; };
+  if (std::any_of(changed_.begin(), changed_.end(), [&](const auto& entry) { return is_published(entry.second); })) return;
+  if (std::any_of(behind_.begin(), behind_.end(), [&](const auto& entry) { return is_published(entry.second.since); })) return;
   copy_->behind_since() = since;
 }
 
@@ -262,7 +271,8 @@ void TreeFollower::NoteProgress(const std::string& directory) {
     for (const auto& [name, follower] : directories_) candidates.push_back(name);
     copy_->Loaded(link_);
   }
-  PublishLag(directory);
+  if (IsCaughtUp(directory)) behind_.erase(directory);
+  PublishLag();
   for (const std::string& name : candidates) {
     if (failed_ != nullptr && IsCaughtUp(name)) copy_->CaughtUp(name);
   }

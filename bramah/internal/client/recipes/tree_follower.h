@@ -40,6 +40,7 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   std::string NameOf(const std::string& relative) const;
   void Follow(const std::string& directory);
   void OnListed(const std::string& directory, const OutcomeView& listing);
+  void OnLag(const std::string& directory, Time since);
   void RecheckNext();
   void OnRechecked(const std::string& directory, const OutcomeView& listing);
   // Starting over would only reach the limit again. The other directories stay followed, and one of these is retried at a time.
@@ -53,7 +54,7 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   void Fail(const absl::Status& status);
   // Something of that directory has arrived.
   void NoteProgress(const std::string& directory);
-  void PublishLag(const std::string& progressed);
+  void PublishLag();
   bool IsCaughtUp(const std::string& directory) const;
 
   const std::shared_ptr<SessionLink> link_;
@@ -64,6 +65,7 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   std::set<std::string> unlisted_;                                // of those
   std::set<std::string> outdated_;                                // of those: missing, or a child has gone since the listing
   std::map<std::string, Lag> behind_;                             // of those: not caught up
+  std::map<std::string, Time> changed_;                           // of those: since when an event has awaited its listing
   std::map<std::string, Version> wanted_;                         // by the latest listing, and not in the copy yet
   std::set<std::string> reading_;
   std::set<std::string> doubted_;   // nodes that are read again after their next listing, whatever their version
