@@ -149,10 +149,11 @@ void RefusalCauses::Answered(Time at, uint32_t client, CallId id, const v1::Outc
   const bool open = handle != intent.handles.end();
   if (code == v1::STALE_HANDLE && open && cell != nullptr && cell->tree().Find(handle->second.instance) == nullptr) return;
   const std::string& path = open ? handle->second.path : command.path();
+  const bool fork_explains = code == v1::BAD_SEQUENCER;  // the sides of a fork sign with different keys
   reporter_->Report(timeout ? "cause.timeout" : "cause.refusal", at,
                     absl::StrCat("c", client, " gets ", v1::Code_Name(code), " for ", v1::CommandKind_Name(command.kind()),
                                  path.empty() ? "" : " of ", path, ", which had no cause at any instant of the call"),
-                    {Subject::Client(client)});
+                    {Subject::Client(client), fork_explains ? Subject::ForkedSession(client) : Subject::Client(client)});
 }
 
 }  // namespace bramah::sim

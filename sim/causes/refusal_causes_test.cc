@@ -50,6 +50,18 @@ TEST_F(RefusalCausesTest, AcceptsOnlyTheCodeThatTheStateExplains) {
   EXPECT_EQ(Accepted(Ask(cell::BatchOf(session_, 2, {}, {set, set}))), "PARTS_OVERLAP");
 }
 
+TEST_F(RefusalCausesTest, TheSessionOfAReplacedForkIsExcusedOnlyForABadSequencer) {
+  for (const uint32_t forked : {1, 2}) {
+    for (const v1::Code code : {v1::BAD_SEQUENCER, v1::NOT_FOUND}) {
+      reporter_.Grant(Excuse::kUndetectableMistake, Subject::ForkedSession(forked), 0);
+      v1::Outcome outcome;
+      outcome.set_code(code);
+      causes_.Answered(0, 1, Read("/f"), outcome, &cell_.cell());
+      EXPECT_EQ(Reported(), forked == 1 && code == v1::BAD_SEQUENCER ? "" : "cause.refusal");
+    }
+  }
+}
+
 TEST_F(RefusalCausesTest, OnlyContradictoryOptionsAreMalformed) {
   EXPECT_EQ(Accepted(Ask(cell::OpenPath(session_, 2, 0, "/g", cell::kFile | v1::OPEN_DIRECTORY))), "");
   EXPECT_EQ(Accepted(Ask(cell::OpenPath(session_, 2, 0, "/g", cell::kFile | v1::OPEN_DIRECTORY, "text"))), "MALFORMED");
