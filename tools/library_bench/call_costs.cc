@@ -59,7 +59,9 @@ void Succeed(const Begin& begin) {
 struct Subject {
   Subject(const std::string& name, int lock_count, bool cache)
       : prefix(absl::StrCat(kCostDirectory, "/", name)), session(Must(Session::Open({.cache = cache}))) {
-    for (auto& file : Pipeline([&](int i) { return Handle::OpenAsync(session, Path("f", i), {.create = Create::kIfMissing}); }))
+    OpenOptions options{.create = Create::kIfMissing};
+    options.change_acl = true;
+    for (auto& file : Pipeline([&](int i) { return Handle::OpenAsync(session, Path("f", i), options); }))
       files.push_back(Must(std::move(file)));
     Succeed([&](int i) { return files[i].WriteAsync(std::string(100, 'x')); });
     gate.push_back(Must(session.Acquire(Path("gate", 0))));
