@@ -207,7 +207,7 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   if (const auto* state = message.As<v1::StateDigest>()) return OnState(ctx, from, *state);
   if (excluded()) return;
   if (!divergence.Admits(raft.log(), raft.commit(), raft.term(), message)) {
-    return peers.Remind(from.member, applier.ToldState(raft), ctx.out);
+    return peers.Remind(from.member, applier.ToldState(raft), ctx.out, divergence.conflict());
   }
   raft.OnMessage(ctx, from.member, deliver.conn, message);
 }
@@ -234,6 +234,7 @@ void Server::State::OnFinding(raft::Context& ctx, Finding finding) {
 
 void Server::State::OnState(raft::Context& ctx, const Accepted& from, const v1::StateDigest& state) {
   applier.Hear(from.member, {LogIndex(state.index()), state.digest()});
+  peers.KeepIfAgreed(from.member, raft.log());
   peers.Held(from.member, from.boot, from.disk_low, LogIndex(state.held()), state.held_fingerprint());
   OnFinding(ctx, Standing::OnReminder(ctx, raft, state));
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/raft/members.h"
+#include "core/replica/peers/divergence.h"
 #include "core/replica/peers/greeting.h"
 
 namespace bramah::replica {
@@ -80,10 +81,14 @@ void Peers::TellAll(const v1::StateDigest& message, Effects& out) const {
   }
 }
 
-void Peers::Remind(ReplicaId member, const v1::StateDigest& message, Effects& out) const {
+void Peers::Remind(ReplicaId member, const v1::StateDigest& message, Effects& out, LogIndex conflict) const {
   if (HelloOf(member) == nullptr) return;
   const Peer& peer = *peers_.Find(member);
-  const v1::StateDigest reminder = WithReminder(peer, message);
+  v1::StateDigest reminder = WithReminder(peer, message);
+  if (conflict && peer.agreed >= conflict && peer.held_on == peer.hello.disk_low()) {
+    reminder.set_you_held(peer.agreed.value());
+    reminder.set_your_fingerprint(peer.agreed_fingerprint);
+  }
   if (reminder.you_held() != 0) out.Send<v1::StateDigest>(peer.conn) = reminder;
 }
 
@@ -128,10 +133,18 @@ void Peers::Held(ReplicaId member, uint64_t boot, uint64_t disk_low, LogIndex in
     peer.held_earlier = disk_low == peer.held_on ? peer.held : LogIndex();
     peer.earlier_fingerprint = peer.held_fingerprint;
   }
+  if (disk_low != peer.held_on) peer.agreed = LogIndex();
   peer.held = index;
   peer.held_fingerprint = fingerprint;
   peer.held_in = boot;
   peer.held_on = disk_low;
+}
+
+void Peers::KeepIfAgreed(ReplicaId member, const raft::Log& log) {
+  Peer& peer = peers_[member];
+  if (peer.held_fingerprint == 0 || FingerprintAt(log, peer.held) != peer.held_fingerprint) return;
+  peer.agreed = peer.held;
+  peer.agreed_fingerprint = peer.held_fingerprint;
 }
 
 bool Peers::KnowsOnlyDisk(ReplicaId member, uint64_t disk_low) const {

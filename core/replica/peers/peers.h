@@ -11,6 +11,7 @@
 #include "core/api/effects.h"
 #include "core/api/step.h"
 #include "core/base/small_map.h"
+#include "core/raft/log.h"
 
 namespace bramah::replica {
 
@@ -37,8 +38,9 @@ class Peers {
   bool IsUp(ConnId conn) const;
   // Sends every member that is connected a copy of `message`, with what that member reported in an earlier boot.
   void TellAll(const v1::StateDigest& message, Effects& out) const;
-  // The same for one member, and only if it has reported something in an earlier boot.
-  void Remind(ReplicaId member, const v1::StateDigest& message, Effects& out) const;
+  // The same for one member, and only if it has reported something in an earlier boot. If it contradicts this replica's log
+  // from `conflict` on, it is reminded of a report that agreed with that part of the log, if there was one.
+  void Remind(ReplicaId member, const v1::StateDigest& message, Effects& out, LogIndex conflict = {}) const;
   // The connection is gone or was refused: the next Dial tries again, `retry` after the last time at the earliest. Returns whose it
   // was.
   ReplicaId Down(Time now, ConnId conn, Duration retry);
@@ -66,6 +68,8 @@ class Peers {
   uint64_t BootOf(ReplicaId member) const;
   // In that life of its process the member had all committed entries up to `index` on its disk.
   void Held(ReplicaId member, uint64_t boot, uint64_t disk_low, LogIndex index, uint64_t fingerprint = 0);
+  // Call it before Held: keeps the member's previous report if `log` agrees with it, because the next may be of another history.
+  void KeepIfAgreed(ReplicaId member, const raft::Log& log);
   // Whether all that is remembered of the member's log is about the disk with this id.
   bool KnowsOnlyDisk(ReplicaId member, uint64_t disk_low) const;
   // Ends every connection that was dialled.
@@ -94,6 +98,8 @@ class Peers {
     uint64_t held_fingerprint = 0;
     LogIndex held_earlier;    // these two: in the life before `held_in`, on the same disk
     uint64_t earlier_fingerprint = 0;
+    LogIndex agreed;  // these two: as of KeepIfAgreed, on the same disk
+    uint64_t agreed_fingerprint = 0;
     bool as_given = false;    // the endpoint to dial is the given one
     uint64_t doubted = 0;     // as of Doubted
     bool refused = false;
