@@ -9,6 +9,9 @@ namespace bramah::sim {
 
 void MasterDuty::AfterStep(const SeenStep& step) {
   const replica::ServerView& view = *step.server;
+  // On a busy processor an invalidation can wait for its timer, while the KeepAlive is still held.
+  writing_ = writing_ || step.local > news_due_;
+  FollowTimer(step);
   const bool serves = view.phase == replica::Phase::kServing && view.lets_cache && !view.hands_over;
   const Time before = std::exchange(serves_until_, serves ? view.authority_until : INT64_MIN);
   if (!serves || step.local >= before) {
@@ -21,6 +24,16 @@ void MasterDuty::AfterStep(const SeenStep& step) {
   FollowCachers(step);
   CheckCaching(step);
   writing_ = view.held_since != kNever || view.applied != view.log->last();
+}
+
+void MasterDuty::FollowTimer(const SeenStep& step) {
+  const auto* const fired = std::get_if<TimerFired>(&step.input);
+  if (fired != nullptr && fired->timer == TimerId::kSessions) news_due_ = kNever;
+  for (const Effects::Ref ref : step.effects.ops()) {
+    const bool arms = ref.op == Effects::Op::kArm;
+    if ((arms || ref.op == Effects::Op::kCancel) && step.effects.timer(ref).timer == TimerId::kSessions)
+      news_due_ = arms ? step.effects.timer(ref).at : kNever;
+  }
 }
 
 void MasterDuty::CheckRedirects(const SeenStep& step) const {

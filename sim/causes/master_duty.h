@@ -25,6 +25,7 @@ class MasterDuty {
     bool settled = false;  // the master holds its next KeepAlive, so it has nothing to tell
   };
 
+  void FollowTimer(const SeenStep& step);
   void FollowCachers(const SeenStep& step);
   bool IsSettled(const SeenStep& step, uint64_t session) const;
   void CheckRedirects(const SeenStep& step) const;
@@ -34,6 +35,7 @@ class MasterDuty {
   Reporter* reporter_;
   // Before the step.
   Time serves_until_ = INT64_MIN;  // local
+  Time news_due_ = kNever;         // local: the timer that sends invalidations
   bool writing_ = false;
   std::map<uint64_t, Cacher> cachers_;  // by session
 };

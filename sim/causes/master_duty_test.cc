@@ -49,5 +49,19 @@ TEST_F(MasterDutyTest, GrantsACacheLeaseWhileItHoldsTheKeepAlive) {
   EXPECT_EQ(Take(ping), "cause.feature");
 }
 
+TEST_F(MasterDutyTest, MayRefuseACacheLeaseOnlyWhileItsTimerIsOverdue) {
+  out().Send<v1::KeepAliveReply>(ConnId(2)).set_session(session_);
+  out().Arm(TimerId::kSessions, 0);
+  duty_.AfterStep(OfReplica(0));
+  Take(alive_);
+  v1::Ping ping;
+  ping.set_session(session_);
+  out().Send<v1::Ping>(ConnId(2));
+  EXPECT_EQ(Take(ping), "");
+  duty_.AfterStep(OfReplica(1, TimerFired{TimerId::kSessions}));
+  out().Send<v1::Ping>(ConnId(2));
+  EXPECT_EQ(Take(ping), "cause.feature");
+}
+
 }  // namespace
 }  // namespace bramah::sim
