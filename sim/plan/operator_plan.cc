@@ -284,6 +284,16 @@ void StrikeStrangers(const Settings& settings, v1::Plan& plan) {
   }
 }
 
+// A new client that meets only one cell cannot know that it is the wrong one.
+void SpareClientsUntilFounded(v1::Plan& plan) {
+  const Time founded = kSecond + plan.knobs().founding_wait_ns() + 2 * plan.knobs().election_min_ns();
+  for (v1::Fault& fault : *plan.mutable_fault()) {
+    if (fault.kind() != v1::Fault::STRANGER || fault.at_ns() >= founded || plan.strangers_come_later()) continue;
+    auto& from = *fault.mutable_from();
+    from.erase(std::remove(from.begin(), from.end(), "c*"), from.end());
+  }
+}
+
 // Such workloads are mostly denied in a cell with operators.
 bool NeedsEmptyCell(const v1::Workload& workload) {
   const v1::Operation::Kind kind = workload.kind();
@@ -349,6 +359,7 @@ void AddOperator(const Settings& settings, v1::Plan& plan) {
   AddLargeFiles(settings, plan);
   AddOversizedWrite(settings, plan);
   StrikeStrangers(settings, plan);
+  SpareClientsUntilFounded(plan);
   if (plan.operators() == 0 || settings.mixed) return;
   auto& workloads = *plan.mutable_workload();
   workloads.erase(std::remove_if(workloads.begin(), workloads.end(), NeedsEmptyCell), workloads.end());
