@@ -56,6 +56,7 @@ std::map<std::string, FileArgument> FileArguments() {
       {"sim shrink --out", {kWrites, "sim shrink --budget 1ms --out x" + violating, ""}},
       {"sim replay --trace", {kWrites, "sim replay --trace x" + violating, ""}},
       {"sim replay --html", {kWrites, "sim replay --html x" + violating, ""}},
+      {"sim explore --html", {kWrites, "sim explore --steps r1:timeout --html x", ""}},
       {"sim report --html", {kWrites, "sim report ../results --html x", ""}},
       {"sim plan --plan", {kReadsText, "sim plan 0 --plan x", "plan"}},
       {"sim replay --plan", {kReadsText, "sim replay 0 --plan x", "plan", "1"}},

@@ -184,6 +184,8 @@ class Raft {
   LogIndex term_start() const { return term_start_; }
 
  private:
+  friend class Untimed;  // its key must cover every field that bears on terms, votes or the log
+
   // ---- raft.cc
   void BecomeFollower(Context& ctx, Term term, ReplicaId leader);
   void PromiseForOthers(Context& ctx);

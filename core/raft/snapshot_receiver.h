@@ -40,6 +40,8 @@ class SnapshotReceiver {
   ConnId conn() const { return conn_; }
 
  private:
+  friend class Untimed;
+
   Snapshot snapshot_;
   RopeBuilder bytes_;
   absl::btree_map<uint64_t, Blob> ahead_;  // chunks after a gap, by offset

@@ -297,6 +297,20 @@ std::optional<std::string> Disk::FlipBit(uint64_t choice) {
   return FileName(victim.file) + " byte " + std::to_string(victim.sector * kSectorBytes + offset) + " bit " + std::to_string(bit);
 }
 
+Disk Disk::Clone() const {
+  Disk clone = *this;
+  clone.latest_ = Found();
+  std::vector<std::pair<const Inode*, InodeRef>> copies = {{nullptr, nullptr}};
+  const auto unshare = [&copies](InodeRef& inode) {
+    const auto known = std::find_if(copies.begin(), copies.end(), [&](const auto& copy) { return copy.first == inode.get(); });
+    inode = known != copies.end() ? known->second : copies.emplace_back(inode.get(), std::make_shared<Inode>(*inode)).second;
+  };
+  for (auto& [id, inode] : clone.view_) unshare(inode);
+  for (auto& [id, inode] : clone.durable_) unshare(inode);
+  for (Pending& change : clone.pending_) unshare(change.inode);
+  return clone;
+}
+
 void Disk::Wipe() {
   view_.clear();
   latest_ = Found();

@@ -57,6 +57,8 @@ class Disk {
   std::optional<std::string> FlipBit(uint64_t choice);
   // An operator empties the directory.
   void Wipe();
+  // A copy that shares no file with this disk.
+  Disk Clone() const;
 
   // The files of the view, by id.
   std::vector<FileInfo> List() const;

@@ -14,6 +14,7 @@
 #include "core/base/problem.h"
 #include "core/wire/relay.h"
 #include "sim/base/stream.h"
+#include "sim/base/check_handler.h"
 #include "sim/causes/causes.h"
 #include "sim/check/checker_ids.h"
 #include "sim/check/checkers.h"
@@ -37,20 +38,6 @@
 
 namespace bramah::sim {
 namespace {
-
-// A failed BRAMAH_CHECK ends the run, not the program.
-struct CheckFailed {
-  CheckFailure failure;
-};
-
-class ScopedCheckHandler {
- public:
-  ScopedCheckHandler() : previous_(SetCheckHandler([](const CheckFailure& failure) { throw CheckFailed{failure}; })) {}
-  ~ScopedCheckHandler() { SetCheckHandler(previous_); }
-
- private:
-  CheckHandler previous_;
-};
 
 CheckContext ContextOf(const v1::Plan& plan, const std::vector<LocalClock>& clocks, const RunOptions& options) {
   CheckContext context;

@@ -73,6 +73,13 @@ class Pages(unittest.TestCase):
         self.assertEqual(bramah("sim", "replay", FROZEN_CLOCK, "--judge-beliefs", "--html", self.page).returncode, 1)
         self.open()
 
+    def test_a_counterexample_shows_each_step_and_marks_the_last(self):
+        self.assertEqual(bramah("sim", "explore", "--disk", "lying", "--html", self.page).returncode, 1)
+        self.open()
+        self.assertIn("raft.durable_before_ack at step 6", self.text("h1.bad"))
+        self.assertEqual(len(self.find("tbody tr")), 8)
+        self.assertIn("append index 1", self.text("tbody .bad"))
+
     def test_a_run_opens_at_its_violation_and_fetches_nothing(self):
         self.open_two_believers()
         self.assertIn("no two clients believe", self.text("h1"))

@@ -14,7 +14,7 @@ _SHARED_TESTS = {
     "core_tests": ["core/" + name for name in "admin admission api backup base entry lock proxy session wire".split(" ")] +
                   ["core/cell/testing", "core/zk", "core/zk/store"],
     "net_real_tests": ["net_real/base", "net_real/policy", "net_real/sasl", "net_real/tls"],
-    "sim_tests": ["sim/" + name for name in "app base causes disk plan record rules shrink trace zk".split(" ")] +
+    "sim_tests": ["sim/" + name for name in "app base causes disk explore plan record rules shrink trace zk".split(" ")] +
                  ["papers/harness"],
 }
 

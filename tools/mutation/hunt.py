@@ -68,6 +68,8 @@ def hunt(mutant: Mutant, simulator: Simulator, kept: KeptKill, keep: bool = Fals
     excused = [str(EXCUSE_PLANS / f"{mutant.excuse}.plan")]
     if mutant.excuse and not simulator.replay(mutant.id, excused):
         return Result(False, f"the excuse {mutant.excuse} hides it", repro=simulator.repro_line(mutant.id, excused))
+    if mutant.scenario and not simulator.explore(mutant.id, mutant.scenario):
+        return Result(False, f"'sim explore {mutant.scenario}' misses it")
     runs = []
     for seed in sorted(range(mutant.budget), key=lambda seed: seed != kept.seed):
         clean = simulator.clean(mutant.profile, seed)

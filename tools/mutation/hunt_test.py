@@ -28,6 +28,9 @@ class FakeSimulator(Simulator):
     def replay(self, mutant, repro):
         return self.replays if mutant else self.clean_checker
 
+    def explore(self, mutant, scenario):
+        return "raft.electable" if scenario == "election" else ""
+
     def shrink(self, mutant, repro):
         return "version: 1\n"
 
@@ -45,6 +48,11 @@ class HuntTest(unittest.TestCase):
             self.assertEqual(self.hunt(simulator), Result(True, "lock.fifo", 2, "BRAMAH_MUTANT=X sim replay SEED"))
         self.assertEqual(simulator.runs, ["0", "1", "2", "X2", "X2"])
         self.assertFalse(self.path.exists())
+
+    def test_the_search_of_a_named_scenario_must_kill_it_too(self):
+        for scenario, caught in (("election", True), ("transfer", False)):
+            result = hunt(replace(MUTANT, scenario=scenario), FakeSimulator({0: KILL}), KeptKill(self.path))
+            self.assertEqual(result.caught, caught)
 
     def test_tries_the_kept_seed_first(self):
         self.hunt(FakeSimulator({3: KILL}), keep=True)

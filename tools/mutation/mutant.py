@@ -8,7 +8,7 @@ BRAMAH = "cli:bramah"
 BUDGET_MAX = 500
 ALWAYS = ("id", "what", "seen-in")
 UNLESS_TESTED = ("expect", "profile", "budget-seeds")
-OPTIONAL = ("program", "test", "property", "excuse")
+OPTIONAL = ("program", "test", "property", "excuse", "explore")
 
 
 class MutationError(Exception):
@@ -27,6 +27,7 @@ class Mutant:
     test: str = ""  # a Bazel target and optionally a GoogleTest filter; replaces the hunt
     guarantee: str = ""  # the header's `property`
     excuse: str = ""  # the plan of this excuse must kill it too
+    scenario: str = ""  # of `sim explore`, which must kill it too
 
     @property
     def target(self) -> str:
@@ -57,7 +58,7 @@ def parse(name: str, text: str, checkers: Collection[str], profiles: Collection[
     budget = header["budget-seeds"]
     require(budget.isdecimal() and 1 <= int(budget) <= BUDGET_MAX, f"'budget-seeds' must be 1..{BUDGET_MAX}")
     return Mutant(name, header["what"], diff, expect, header["profile"], int(budget), header.get("program", BRAMAH),
-                  guarantee=header.get("property", ""), excuse=header.get("excuse", ""))
+                  guarantee=header.get("property", ""), excuse=header.get("excuse", ""), scenario=header.get("explore", ""))
 
 
 def load(folder: Path, ids: Collection[str]) -> list[Mutant]:

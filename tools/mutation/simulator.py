@@ -69,6 +69,13 @@ class Simulator:
             self._start(mutant, ["shrink", *repro, "--budget", SHRINK_BUDGET, "--out", str(plan)])
             return plan.read_text() if plan.exists() else ""
 
+    def explore(self, mutant: str, scenario: str) -> str:
+        """Returns the checker of a counterexample within the scenario's default bounds, if its printed command repeats it."""
+        found = self._json(mutant, ["explore", scenario])
+        if not found["violation"] or self._json(mutant, shlex.split(found["repro"])[2:])["violation"] != found["violation"]:
+            return ""
+        return str(found["violation"]["checker"])
+
     def suite_hash(self, seeds: int) -> str:
         return str(self._json("", ["run", "--seeds", f"0..{seeds}"])["suite_hash"])
 

@@ -84,6 +84,7 @@ constexpr auto kOptionTypes = std::to_array<OptionType>({
     {"N,...", AsList},
     {"CHECKER,...", AsList},
     {"EXCUSE,...", AsList},
+    {"STEP,...", AsList},
     {"HOST:PORT,...", AsList},
     {"PRINCIPAL,...", AsList},
     {"ID=HOST:PORT", AsMembers},

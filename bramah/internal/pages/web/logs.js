@@ -4,6 +4,9 @@ import { countUntil, timeText } from "./numbers.js";
 
 const ENTRIES_SHOWN = 12;
 
+/** @type {(term: number) => string} */
+export const termColour = (term) => `hsl(${(term * 67) % 360} 70% 78%)`;
+
 /**
  * @param {LogSample} sample
  * @param {number} index
@@ -14,7 +17,7 @@ function entry([, base, last, durable, commit, applied, terms], index) {
   const marks = (index === durable ? "D" : "") + (index === commit ? "C" : "") + (index === applied ? "A" : "");
   const known = run && index > base && index <= last;
   const box = el("span", known ? String(run[1]) : index > last ? "\u00a0" : "\u00b7", el("small", marks));
-  if (known) box.style.background = `hsl(${(run[1] * 67) % 360} 70% 78%)`;
+  if (known) box.style.background = termColour(run[1]);
   else box.style.color = "var(--faint)";
   return box;
 }

@@ -1,6 +1,7 @@
 // Unpacks the data that is embedded in the document, and shows the page that it is for.
 import { showCampaign } from "./campaign.js";
 import { el } from "./dom.js";
+import { showExplore } from "./explore.js";
 import { showLive } from "./live.js";
 import { showMutants } from "./mutants.js";
 import { showRun } from "./run.js";
@@ -18,6 +19,7 @@ function show(data) {
   if (data.page === "run") showRun(data);
   if (data.page === "campaign") showCampaign(data);
   if (data.page === "mutants") showMutants(data);
+  if (data.page === "explore") showExplore(data);
   if (data.page === "live") showLive();
   performance.mark("shown");
   document.body.dataset.shown = data.page;

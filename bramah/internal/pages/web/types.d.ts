@@ -151,7 +151,29 @@ interface LiveDirectory {
   problem: string;
 }
 
-type PageData = RunData | CampaignData | MutantsData | { page: "live" };
+interface ExploredState {
+  role: string;
+  text: string;
+  log: number[];
+  snapshot: number;
+  durable: number;
+  commit: number;
+}
+
+/** From cli/sim/explore. A search without a violation has no steps, and a replay no bounds. */
+interface ExploreData {
+  page: "explore";
+  verdict: string;
+  summary: string;
+  version: string;
+  violation: { checker: string; message: string } | null;
+  bounds?: string;
+  start?: ExploredState[];
+  steps?: { step: string; replica: number; received: string; sent: string[]; state: ExploredState }[];
+  repro?: string;
+}
+
+type PageData = RunData | CampaignData | MutantsData | ExploreData | { page: "live" };
 
 declare class DecompressionStream extends TransformStream<Uint8Array, Uint8Array> {
   constructor(format: string);

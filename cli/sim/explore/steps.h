@@ -1,0 +1,28 @@
+// The steps of an explored execution: parsed, and described for the terminal, JSON and the page.
+#ifndef BRAMAH_CLI_SIM_EXPLORE_STEPS_H_
+#define BRAMAH_CLI_SIM_EXPLORE_STEPS_H_
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "bramah/internal/command_line/context.h"
+#include "nlohmann/json.hpp"
+#include "sim/explore/execution.h"
+
+namespace bramah::cli {
+
+// `text`: steps, separated by commas. Fails with a usage error for the first that is not possible at its place.
+std::optional<Failure> ParseSteps(const sim::explore::Bounds& bounds, const std::string& text,
+                                  std::vector<sim::explore::Step>& steps);
+
+// Takes the steps, and sets "start", "steps", "next", "violation" and "repro" in `report`. REQUIRES: they are possible.
+void DescribeSteps(const sim::explore::Bounds& bounds, const std::vector<sim::explore::Step>& steps,
+                   nlohmann::ordered_json& report);
+
+// Prints what DescribeSteps has set.
+void PrintSteps(const nlohmann::ordered_json& report);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_SIM_EXPLORE_STEPS_H_
