@@ -25,6 +25,17 @@ v1::Configuration WithoutDisk(v1::Configuration configuration, ReplicaId id) {
   return configuration;
 }
 
+// An uncommitted entry that adds a learner, or takes one back, may be lost. The ids that it rules out can then still become
+// members, and this replica would never accept such a leader. The configuration before it is committed.
+Refusal JudgeCaller(const v1::Hello& ours, const raft::Raft& raft, const v1::Hello& theirs, uint64_t required) {
+  Refusal refusal = Judge(ours, raft.configuration(), theirs, ReplicaId(), required);
+  if (refusal.code != v1::WAS_REMOVED || raft.configured_at() <= raft.commit()) return refusal;
+  v1::Configuration before;
+  if (!before.ParseFromString(raft.EncodedConfigurationAt(raft.configured_at().Prev()))) return refusal;
+  if (before.members().empty() || raft::IsVoter(before, ReplicaId(theirs.member()))) return refusal;
+  return Judge(ours, before, theirs, ReplicaId(), required);
+}
+
 }  // namespace
 
 void Server::State::JoinCell(raft::Context& ctx, uint64_t cell_id) {
@@ -139,7 +150,7 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
   if (dialled) return OnDialledUp(ctx, dialled, up);
   if (!MaySay(up.proven, theirs)) return TurnAway(up.conn, theirs.features(), NotProven(), ctx.out);
   const ReplicaId member(theirs.role() == v1::Hello::PEER ? theirs.member() : 0);
-  if (const Refusal refusal = Judge(hello(), raft.configuration(), theirs, ReplicaId(), RequiredFeatures())) {
+  if (const Refusal refusal = JudgeCaller(hello(), raft, theirs, RequiredFeatures())) {
     TellOfRefusal(member, refusal.code, ctx.out);
     return TurnAway(up.conn, theirs.features(), refusal, ctx.out, EvidenceAbout(raft, peers, hello(), theirs));
   }
