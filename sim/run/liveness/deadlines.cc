@@ -115,6 +115,9 @@ Duration WorkTime(const World& world) {
     if (world.GoneForGood(id)) continue;
     holds += world.ApplicationOf(id).HoldsLeft();
     calls += kEntriesPerTask * world.ApplicationOf(id).tasks();
+    // The reads that follow events belong to no task, and pile up behind a rate limit.
+    const client::ClientView* const view = ClientAt(world, id);
+    if (view != nullptr && plan.knobs().request_rate() > 0) calls += view->calls_pending;
     find = std::max(find, FindMasterTime(world, id));
   }
   Duration delay = 0;
