@@ -96,8 +96,9 @@ void DescribeSteps(const explore::Bounds& bounds, const std::vector<explore::Ste
   report["next"] = TextsOf(execution.Choices());
   const std::optional<explore::Finding>& finding = execution.finding();
   report["violation"] = finding.has_value() ? Json{{"checker", finding->checker}, {"message", finding->message}} : Json();
+  const std::string listed = steps.empty() ? "''" : absl::StrJoin(TextsOf(steps), ",");
   report["repro"] = absl::StrCat("bramah sim explore ", explore::NameOf(bounds.scenario), " --disk ",
-                                 explore::NameOf(bounds.disk), " --steps ", steps.empty() ? "''" : absl::StrJoin(TextsOf(steps), ","));
+                                 explore::NameOf(bounds.disk), " --steps ", listed);
 }
 
 void PrintSteps(const Json& report) {
