@@ -106,6 +106,9 @@ std::vector<ReleasedRow> OfflineRows() {
       {"sim run --seeds 0..1 --duration 1s --out results", 0, "", kCampaignFields},
       {"sim report results", 0, "", kCampaignFields},
       {"sim report empty", 65, "no_results"},
+      {"sim explore --terms 1", 0, "", "verdict summary violation bounds states unexpanded transitions depth reached version"},
+      {"sim explore --depth 1", 2, "", "verdict depth"},
+      {"sim explore --disk lying", 1, "", "violation{checker message} steps{step replica state{role term log commit}} repro"},
   };
 }
 
