@@ -62,6 +62,7 @@ const std::map<std::string, Spellings>& SpellingsByType() {
       {"PRINCIPAL,...", {ListSpellings("Ann", "bob"), {","}}},
       {"CHECKER,...", {ListSpellings("raft.durable_before_ack", "raft.configuration"), {"raft.none"}}},
       {"EXCUSE,...", {ListSpellings("late_sync", "damaged_disk"), {"none"}}},
+      {"STEP,...", {ListSpellings("r1:timeout", "r2:receive:1"), {}}},
       {"FORM", {{"json", "JSON"}, {"xml"}}},
       {"P", {{"power", "Power"}, {}}},
       {"ID", {{"00000000000000ab", "00000000000000AB", "0x00000000000000ab"}, {}}},
