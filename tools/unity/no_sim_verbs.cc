@@ -7,5 +7,6 @@ void bramah::programs::UsePrograms(sim::PlanOptions&, sim::RunOptions&) {}
 namespace bramah::cli {
 
 void AddSimulatorVerbs(CLI::App&, Context&, const SimArgs&) {}
+void AddSimExploreVerb(CLI::App& /*sim*/, Context& /*context*/) {}
 
 }  // namespace bramah::cli
