@@ -14,6 +14,9 @@ namespace {
 using asio::ip::tcp;
 
 constexpr int kAcceptsPerRound = 128;  // as many as the sockets that a round of the event loop reads
+// The kernel's queue has to drain within the clients' dial timeout, or only abandoned connections are accepted. The kernel drops
+// further dials at no cost to this process, and their clients retry [D-106].
+constexpr int kBacklog = 4 * kAcceptsPerRound;
 constexpr Duration kCrowdPause = 5 * kMillisecond;
 constexpr Duration kErrorPause = 100 * kMillisecond;
 
@@ -82,7 +85,7 @@ std::optional<Failure> Listener::Listen(size_t open_max, Taken taken) {
   open_max_ = open_max;
   taken_ = std::move(taken);
   std::error_code error;
-  acceptor_.listen(tcp::acceptor::max_listen_connections, error);
+  acceptor_.listen(kBacklog, error);
   if (!error) acceptor_.non_blocking(true, error);
   if (error) return CannotListen(endpoint_, option_, error);
   AcceptNext();

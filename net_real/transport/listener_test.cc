@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <deque>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -23,6 +24,18 @@ TEST(ListenerTest, AcceptsItsWholeQueueInOneRoundUpToTheLimit) {
     EXPECT_EQ(places.size(), expected);
     listener.Close();
   }
+}
+
+TEST(ListenerTest, TheKernelQueuesOnlyFourRoundsOfDials) {
+  asio::io_context io;
+  Listener listener(io);
+  ASSERT_FALSE(listener.Bind(io, "127.0.0.1:0", /*exposed=*/false).has_value());
+  ASSERT_FALSE(listener.Listen(1'000, [](auto, const auto&) {}).has_value());
+  asio::io_context dials;
+  std::deque<asio::ip::tcp::socket> clients;
+  while (clients.size() < 700) clients.emplace_back(dials).async_connect({listener.address(), listener.port()}, [](auto) {});
+  const size_t connected = dials.poll();
+  EXPECT_LT(connected, 600U);  // a few more than the queue holds may complete their handshakes
 }
 
 }  // namespace

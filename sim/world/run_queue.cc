@@ -6,8 +6,9 @@
 namespace bramah::sim {
 namespace {
 
-constexpr size_t kAcceptQueueDefault = 4'096;  // Linux's somaxconn
-constexpr size_t kAcceptBatchDefault = 128;    // of net_real::Listener
+// As in net_real::Listener.
+constexpr size_t kAcceptQueueDefault = 512;
+constexpr size_t kAcceptBatchDefault = 128;
 
 }  // namespace
 
