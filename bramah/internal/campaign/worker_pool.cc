@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdio>
 #include <cstring>
 #include <new>
 #include <utility>
@@ -29,6 +30,7 @@ struct Worker {
   JobProgress* progress = nullptr;  // in memory that it shares with the parent
   uint64_t seen = 0;                // of that
   Duration stalled = 0;
+  bool confirming = false;  // that its job crashes or hangs
 };
 
 bool WriteAll(int fd, const void* data, size_t size) {
@@ -57,6 +59,7 @@ bool ReadAll(int fd, void* data, size_t size) {
 
 // The worker's life: a job, a length and that many bytes, until the parent closes the socket.
 [[noreturn]] void Serve(int fd, const PoolJobs& jobs, JobProgress& progress) noexcept {
+  std::set_new_handler([] { raise(SIGKILL); });  // a limit on memory ends it as the kernel's lack of memory would
   uint64_t job = 0;
   while (ReadAll(fd, &job, sizeof(job))) {
     const std::string result = jobs.work(job, progress);
@@ -66,8 +69,11 @@ bool ReadAll(int fd, void* data, size_t size) {
   _exit(0);  // the parent's buffers and destructors are not this process's
 }
 
-// No code sends these to itself.
-bool Killed(int status) { return WIFSIGNALED(status) && (WTERMSIG(status) == SIGKILL || WTERMSIG(status) == SIGTERM); }
+// By any signal but those that faulty code raises.
+bool Killed(int status) {
+  constexpr int kOfCode[] = {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP};
+  return WIFSIGNALED(status) && std::count(std::begin(kOfCode), std::end(kOfCode), WTERMSIG(status)) == 0;
+}
 
 std::string DescribeEnd(int status) {
   if (!WIFSIGNALED(status)) return "exit code " + std::to_string(WEXITSTATUS(status));
@@ -105,7 +111,11 @@ class Pool {
 
   void Give(Worker& worker) {
     const std::optional<uint64_t> job = failed_ ? std::nullopt : jobs_.next();
-    if (!job.has_value()) return;
+    worker.confirming = false;
+    if (job.has_value()) Assign(worker, *job);
+  }
+
+  void Assign(Worker& worker, uint64_t job) {
     if (worker.socket < 0 && !Start(worker)) {
       failed_ = true;
       return;
@@ -113,7 +123,7 @@ class Pool {
     worker.job = job;
     *worker.progress = worker.seen = 0;
     worker.stalled = 0;
-    WriteAll(worker.socket, &*job, sizeof(*job));  // if it fails the worker has ended, which the next read tells
+    WriteAll(worker.socket, &job, sizeof(job));  // if it fails the worker has ended, which the next read tells
   }
 
   bool Start(Worker& worker) {
@@ -178,13 +188,18 @@ class Pool {
       if (worker.stalled < jobs_.hang_after || progress == kUnwatched) continue;
       kill(worker.pid, SIGKILL);
       End(worker);
-      jobs_.failed(*std::exchange(worker.job, std::nullopt), {WorkerEnd::kHung, "", progress});
-      Give(worker);
+      Fail(worker, {WorkerEnd::kHung, "", progress});
     }
   }
 
+  void Fail(Worker& worker, const WorkerEnd& end) {
+    const uint64_t job = *std::exchange(worker.job, std::nullopt);
+    if (end.kind != WorkerEnd::kKilled && !std::exchange(worker.confirming, true)) return Assign(worker, job);
+    jobs_.failed(job, end);
+    Give(worker);
+  }
+
   void Take(Worker& worker) {
-    const uint64_t job = *worker.job;
     uint64_t size = 0;
     std::string result;
     bool whole = ReadAll(worker.socket, &size, sizeof(size));
@@ -192,13 +207,16 @@ class Pool {
       result.resize(size);
       whole = ReadAll(worker.socket, result.data(), size);
     }
-    worker.job.reset();
-    if (whole) {
-      jobs_.done(job, std::move(result));
-    } else {
+    if (!whole) {
       const int status = End(worker);
-      jobs_.failed(job, {Killed(status) ? WorkerEnd::kKilled : WorkerEnd::kCrashed, DescribeEnd(status), *worker.progress});
+      return Fail(worker, {Killed(status) ? WorkerEnd::kKilled : WorkerEnd::kCrashed, DescribeEnd(status), *worker.progress});
     }
+    const uint64_t job = *std::exchange(worker.job, std::nullopt);
+    if (worker.confirming) {
+      std::fprintf(stderr, "warning: a worker crashed or hung in run %s, which a new one completed; check the machine\n",
+                   std::to_string(job).c_str());
+    }
+    jobs_.done(job, std::move(result));
     Give(worker);
   }
 

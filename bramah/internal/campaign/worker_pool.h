@@ -16,7 +16,7 @@ namespace bramah::cli {
 struct WorkerEnd {
   enum Kind : uint8_t {
     kCrashed,
-    kKilled,  // by another process, or for lack of memory
+    kKilled,  // by another process, by a resource limit, or for lack of memory
     kHung,
   };
   Kind kind = kCrashed;
@@ -36,7 +36,8 @@ struct PoolJobs {
   std::function<std::string(uint64_t job, JobProgress& progress)> work;
   // In the parent, in order of completion.
   std::function<void(uint64_t job, std::string result)> done;
-  // In the parent: the worker ended while it did `job`. A new worker takes its place.
+  // In the parent: the worker ended while it did `job`. A new worker takes its place. A crash or hang counts only if the job
+  // repeats it in a new worker.
   std::function<void(uint64_t job, const WorkerEnd& end)> failed;
   // In the parent, at least every 200 ms.
   std::function<void()> tick;

@@ -1,9 +1,12 @@
 #include "bramah/internal/campaign/worker_pool.h"
 
 #include <signal.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include <map>
+#include <utility>
+#include <vector>
 
 #include "gtest/gtest.h"
 
@@ -81,6 +84,29 @@ TEST(WorkerPoolTest, EndsAJobThatMakesNoProgress) {
 TEST(WorkerPoolTest, NeedsNoWorkerForNoJob) {
   const Outcome outcome = RunJobs(4, 0, [](uint64_t) { return std::string(); });
   EXPECT_TRUE(outcome.done.empty());
+}
+
+TEST(WorkerPoolTest, OnlyTheSignalsOfFaultyCodeAreCrashes) {
+  const std::vector<int> signals = {SIGSEGV, SIGABRT, SIGXCPU, SIGHUP, SIGUSR1, SIGALRM, SIGTERM};
+  const Outcome outcome = RunJobs(2, signals.size(), [&signals](uint64_t job) {
+    prctl(PR_SET_DUMPABLE, 0);
+    signal(signals[job], SIG_DFL);
+    return std::to_string(raise(signals[job]));
+  });
+  for (size_t job = 0; job < signals.size(); ++job) EXPECT_EQ(outcome.crashed.at(job).ends_with("outside"), job >= 2) << job;
+}
+
+TEST(WorkerPoolTest, ALackOfMemoryIsNoCrash) {
+  EXPECT_TRUE(RunJobs(1, 1, [](uint64_t) { return std::string(size_t{1} << 60, 'x'); }).crashed.at(0).ends_with("outside"));
+}
+
+TEST(WorkerPoolTest, ACrashThatANewWorkerDoesNotRepeatIsNotTheJobs) {
+  const Outcome outcome = RunJobs(1, 5, [used = false](uint64_t) mutable {
+    if (std::exchange(used, true)) _exit(3);
+    return std::string();
+  });
+  EXPECT_EQ(outcome.done.size(), 5U);
+  EXPECT_TRUE(outcome.crashed.empty());
 }
 
 }  // namespace
