@@ -12,8 +12,9 @@ from matplotlib.lines import Line2D
 from matplotlib.ticker import FuncFormatter, LogLocator, NullFormatter
 
 Json = dict[str, Any]
-COLUMNS = ["panel", "series", "x", "quantity", "simulated", "published", "source", "tolerance"]
-PUBLISHED: Json = {"linestyle": "none", "marker": "D", "markersize": 5, "markerfacecolor": "white", "zorder": 3}
+COLUMNS = ["panel", "series", "x", "quantity", "simulated", "published", "source", "tolerance", "fitted"]
+PUBLISHED: Json = {"linestyle": "none", "markersize": 5, "markerfacecolor": "white", "zorder": 3}
+MARKERS = {"published": "D", "formula": "D", "published, and fitted": "x"}
 
 
 def write_csv(figure: Json, path: str) -> None:
@@ -29,6 +30,13 @@ def write_csv(figure: Json, path: str) -> None:
 def distinct(points: list[Json], field: str) -> list[Any]:
     """The values of a field, in the order of their first appearance."""
     return list(dict.fromkeys(point[field] for point in points))
+
+
+def origin(point: Json) -> str:
+    """The key in MARKERS of the point's published value; empty if it has none."""
+    if "published" not in point:
+        return ""
+    return "published, and fitted" if "fitted" in point else "formula" if point["source"] == "formula" else "published"
 
 
 def draw_series(axes: Axes, panel: Json, name: str, colour: str) -> None:
@@ -52,8 +60,10 @@ def draw_series(axes: Axes, panel: Json, name: str, colour: str) -> None:
         style = ["-", "--", ":"][names.index(name) % 3] if len(names) <= 4 else "-"  # so that equal curves both show
         axes.plot(*coordinates(points, "simulated"), color=colour, label=name, linestyle=style,
                   drawstyle="steps-post" if panel["kind"] == "steps" else "default")
-    published = [point for point in points if "published" in point]
-    axes.plot(*coordinates(published, "published"), color="black" if panel["kind"] == "bars" else colour, **PUBLISHED)
+    for label, marker in MARKERS.items():
+        if published := [point for point in points if origin(point) == label]:
+            axes.plot(*coordinates(published, "published"), color="black" if panel["kind"] == "bars" else colour, marker=marker,
+                      **PUBLISHED)
 
 
 def draw_panel(axes: Axes, panel: Json) -> None:
@@ -76,8 +86,8 @@ def draw_panel(axes: Axes, panel: Json) -> None:
     if panel["y_ticks"]:
         axes.set_yticks(range(len(panel["y_ticks"])), panel["y_ticks"])
     handles = axes.get_legend_handles_labels()[0]
-    for source in distinct([point for point in panel["points"] if "published" in point], "source"):
-        handles.append(Line2D([], [], color="black", label="formula" if source == "formula" else "published", **PUBLISHED))
+    for label in dict.fromkeys(filter(None, map(origin, panel["points"]))):
+        handles.append(Line2D([], [], color="black", label=label, marker=MARKERS[label], **PUBLISHED))
     if panel["kind"] == "bars":
         axes.margins(y=0.3)  # room for the legend
     if panel["kind"] == "bars" and panel["y_label"].endswith("(%)"):

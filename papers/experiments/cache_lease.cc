@@ -24,7 +24,10 @@ class CacheLease : public Experiment {
 
   Figure Run(const Parameters& parameters) const override {
     const std::string downtime = "median time until a master serves (s)";
-    Panel leases{.title = "By session lease", .x_label = "session lease (s)", .y_label = downtime, .log_y = true};
+    Panel leases{.title = absl::StrCat("Election timeout ", InMilliseconds(cell_.election_timeout), " ms"),
+                 .x_label = "session lease (s)",
+                 .y_label = downtime,
+                 .log_y = true};
     Panel chubby{.title = "Lease 12 s, election timeout 4 s", .kind = Panel::Kind::kBars, .y_label = downtime};
     CellParameters slow = cell_;
     slow.election_timeout = 4 * kSecond;  // the paper's elections took 4 s and 6 s
@@ -39,7 +42,7 @@ class CacheLease : public Experiment {
         chubby.points.push_back(
             {.series = caches, .category = clients, .simulated = Median(parameters, slow, 12 * kSecond, cache_leases, dead)});
         // The paper does not say why its failover took so long.
-        if (!cache_leases && dead) chubby.points.back().published = Published{14, Source::kText};
+        if (!cache_leases && dead) chubby.points.back().published = Fitted({14, Source::kText});
       }
     }
     const double saved = chubby.points[0].simulated - chubby.points[2].simulated;

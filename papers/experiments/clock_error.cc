@@ -32,20 +32,17 @@ class ClockError : public Experiment {
                   .log_x = true,
                   .log_y = true};
     Trial all;
-    for (const bool worst : {true, false}) {
+    for (const Cut& cut : kCuts) {
       for (const int ppm : {0, 500, 1'000, 1'200, 1'500, 2'000, 5'000, 10'000, 20'000, 50'000, 100'000, 200'000, 300'000}) {
         Trial sum;
         for (int trial = 0; trial < parameters.trials(); ++trial) {
-          sum.Add(Partition(Draw(parameters.seed(), 0, 0, static_cast<uint64_t>(trial)), ppm, worst));
+          sum.Add(Partition(Draw(parameters.seed(), 0, 0, static_cast<uint64_t>(trial)), ppm, cut));
         }
         all.Add(sum);
         const double percent = ppm / 10'000.0;
-        overlaps.points.push_back(
-            {.series = worst ? "holder cut off as a KeepAlive reply arrives" : "holder cut off at a random time",
-             .x = percent,
-             .simulated = InMilliseconds(sum.overlap)});
+        overlaps.points.push_back({.series = cut.name, .x = percent, .simulated = InMilliseconds(sum.overlap)});
         if (ppm <= bound_ppm_) overlaps.points.back().published = Published{0, Source::kFormula, 0};
-        if (!worst) continue;
+        if (!cut.worst) continue;
         fencing.points.push_back({.series = "reach the resource", .x = percent, .simulated = sum.stale / parameters.trials()});
         fencing.points.push_back({.series = "are accepted",
                                   .x = percent,
@@ -59,6 +56,15 @@ class ClockError : public Experiment {
   }
 
  private:
+  struct Cut {
+    const char* name;
+    bool worst;      // it begins as a KeepAlive reply arrives
+    bool both_ways;  // otherwise the holder still hears the master
+  };
+  static constexpr Cut kCuts[] = {{"two-way cut as a KeepAlive reply arrives", true, true},
+                                  {"two-way cut at a random time", false, true},
+                                  {"one-way cut, from the holder, at a random time", false, false}};
+
   struct Trial {
     Duration overlap = 0;
     double stale = 0;
@@ -79,7 +85,7 @@ class ClockError : public Experiment {
     }
   }
 
-  Trial Partition(uint64_t seed, int ppm, bool worst) const {
+  Trial Partition(uint64_t seed, int ppm, const Cut& cut) const {
     v1::Plan plan = cell_.Plan(seed, 2);
     plan.set_clocks_lie(true);
     plan.mutable_knobs()->set_lease_ns(lease_);
@@ -89,7 +95,7 @@ class ClockError : public Experiment {
       clock.set_process(replica == 0 ? "c1" : absl::StrCat("r", replica));
       clock.set_drift_ppm(replica == 0 ? -ppm : ppm);
     }
-    const auto cut = [&](const char* from, const char* to) {
+    const auto add_cut = [&](const char* from, const char* to) {
       v1::Fault& fault = *plan.add_fault();
       fault.set_kind(v1::Fault::CUT);
       fault.add_from(from);
@@ -99,10 +105,10 @@ class ClockError : public Experiment {
       fault.mutable_on()->set_process("c1");
       fault.mutable_on()->set_ordinal(6);
       fault.set_between_effects(true);
-      if (!worst) fault.mutable_on()->set_after_ns(Between(Scramble(seed), 1, lease_ - 5 * kSecond));
+      if (!cut.worst) fault.mutable_on()->set_after_ns(Between(Scramble(seed), 1, lease_ - 5 * kSecond));
     };
-    cut("c1", "r*");
-    cut("r*", "c1");
+    add_cut("c1", "r*");
+    if (cut.both_ways) add_cut("r*", "c1");
     Cell cell(plan, {});
     for (const int client : {0, 1}) {
       WorkUnderLock(cell.client(client));

@@ -48,7 +48,8 @@ int RunAndCompare(const std::string& name, const Experiment& experiment, const P
   if (!comparison.disagreements.empty()) return 1;
   std::cerr << name << ": "
             << (comparison.checked > 0 ? "all checks agree: " + std::to_string(comparison.checked)
-                                       : "plotted, with no tolerance to check")
+                                       : "plotted, with no independent value to check")
+            << (comparison.fitted > 0 ? "; fitted values that still fit: " + std::to_string(comparison.fitted) : "")
             << (parameters.as_published() ? "\n" : "; the set-up is not the default one\n");
   return 0;
 }

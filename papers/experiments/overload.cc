@@ -71,7 +71,7 @@ class OverloadCollapse : public Experiment {
   v1::Plan PlanOf(const Parameters& parameters, const Remedy& remedy, int clients) const {
     v1::Plan plan = cell_.Plan(parameters.seed(), clients);
     plan.mutable_cpu()->set_step_ns(step_ * kScale);
-    plan.mutable_cpu()->set_accept_queue(4'096 / kScale);
+    plan.mutable_cpu()->set_accept_queue((remedy.control ? 512 : 4'096) / kScale);
     plan.mutable_cpu()->set_accept_batch(128 / kScale);
     v1::Knobs& knobs = *plan.mutable_knobs();
     knobs.set_lease_ns(12 * kSecond);

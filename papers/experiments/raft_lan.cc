@@ -22,8 +22,8 @@ struct LanCurve {
   std::array<double, kLanPercentiles.size()> percentiles;
   double mean;
 };
-constexpr std::array<LanCurve, 10> kLanCurves = {{
-    {150, 150, {19969, 28492, 41104, 60664, 84933, 121426, 527964}, 54300},
+// The paper's constant timeout is left out: only the jitter of its machines separates the candidates, and that is not published.
+constexpr std::array<LanCurve, 9> kLanCurves = {{
     {150, 151, {434, 737, 1199, 1943, 3132, 4007, 6013}, 1536},
     {150, 155, {119, 154, 287, 435, 609, 764, 1242}, 345},
     {150, 175, {107, 121, 141, 164, 291, 314, 467}, 164},
@@ -54,8 +54,7 @@ class RaftLan : public Experiment {
     Panel defaults = distribution;
     published.title = NameOf(Variant::kPaper);
     defaults.title = NameOf(Variant::kBramah);
-    Panel medians{
-        .title = "Median", .kind = Panel::Kind::kBars, .x_label = "election timeout (ms)", .y_label = downtime, .log_y = true};
+    Panel medians{.title = "Median", .kind = Panel::Kind::kBars, .x_label = "election timeout (ms)", .y_label = downtime};
     Panel means = medians;
     means.title = "Mean";
     for (const Variant variant : {Variant::kPaper, Variant::kBramah}) {
@@ -67,15 +66,12 @@ class RaftLan : public Experiment {
         for (size_t i = 0; i < kLanPercentiles.size(); ++i) {
           Point point{
               .series = CurveName(name, sample), .x = kLanPercentiles[i], .simulated = Percentile(sample, kLanPercentiles[i])};
-          if (curve != nullptr) point.published = Published{curve->percentiles[i], Source::kReadOffPlot};
+          if (curve != nullptr) point.published = Fitted({curve->percentiles[i], Source::kReadOffPlot});
           (variant == Variant::kPaper ? published : defaults).points.push_back(point);
         }
         const auto bar = [&](double simulated, double value) {
           Point point{.series = CurveName(NameOf(variant), sample), .category = name, .simulated = simulated};
-          if (curve == nullptr) return point;
-          // With a constant timeout only the jitter of the paper's machines separates candidates, and that is not published.
-          point.published =
-              curve->low == curve->high ? Published{value, Source::kReadOffPlot} : Within(15, value, Source::kReadOffPlot);
+          if (curve != nullptr) point.published = Fitted(Within(15, value, Source::kReadOffPlot));
           return point;
         };
         medians.points.push_back(bar(Percentile(sample, 50), curve == nullptr ? 0 : curve->percentiles[2]));
@@ -84,8 +80,8 @@ class RaftLan : public Experiment {
     }
     Figure figure{"Raft, Figure 16: time without a leader on a LAN", {published, defaults, medians, means}};
     // 150-175 and 150-200 are 5 ms apart, which a small sample cannot resolve.
-    if (parameters.as_published() && !parameters.quick())
-      figure.claims = {{"the medians have the published order", InOrder(medians)}};
+    if (parameters.as_published())
+      figure.claims = {{"the medians have the published order", InOrder(medians, parameters.quick() ? 5 : 0), /*fitted=*/true}};
     return figure;
   }
 
@@ -106,10 +102,11 @@ class RaftLan : public Experiment {
     return sample;
   }
 
-  static bool InOrder(const Panel& medians) {
+  static bool InOrder(const Panel& medians, double resolution) {
     for (const Point& a : medians.points) {
       for (const Point& b : medians.points) {
-        if (a.published && b.published && a.published->value < b.published->value && a.simulated >= b.simulated) return false;
+        if (a.published && b.published && a.published->value + resolution < b.published->value && a.simulated >= b.simulated)
+          return false;
       }
     }
     return true;

@@ -56,8 +56,9 @@ class Workload : public Experiment {
       for (const Share& share : kMix) total += traffic.Of(share.message);
       const double scale = kScale / (60.0 * parameters.trials());
       load.points.push_back({.series = "requests of the mix", .category = name, .simulated = total * scale});
-      if (setting == kAllCaches) load.points.back().published = Published{1'500, Source::kText};
+      if (setting == kAllCaches) load.points.back().published = Fitted({1'500, Source::kText});
       load.points.push_back({.series = "pings", .category = name, .simulated = traffic.Of("Ping") * scale});
+      load.points.push_back({.series = "both", .category = name, .simulated = (total + traffic.Of("Ping")) * scale});
       totals[setting] = total;
       const double misses = traffic.Of("OPEN") + traffic.Of("GET_STAT") + traffic.Of("GET_CONTENTS");
       hits.points.push_back(
@@ -65,15 +66,15 @@ class Workload : public Experiment {
       if (setting != kAllCaches && setting != kCacheLeases) continue;
       for (const Share& share : kMix) {
         mix.points.push_back({.series = name, .category = share.name, .simulated = 100 * traffic.Of(share.message) / total});
-        if (setting == kAllCaches) mix.points.back().published = Published{share.percent, Source::kText};
+        // The programs and the target rate of KeepAlives are taken from this table.
+        if (setting == kAllCaches) mix.points.back().published = Fitted({share.percent, Source::kText});
       }
     }
     Figure figure{"Chubby, section 4.1: the workload of a cell, and what its caches save", {mix, load, hits}};
     if (!parameters.as_published()) return figure;
-    figure.claims.push_back({"KeepAlives are more than 90 % of the requests", mix.points[0].simulated > 90});
     for (const Setting setting : {kNoContents, kNoMetadata, kNoAbsence, kNoHandles}) {
       figure.claims.push_back(
-          {absl::StrCat(kSettings[setting].second, " raises the load"), totals[setting] > 1.05 * totals[kAllCaches]});
+          {absl::StrCat(kSettings[setting].second, " causes more requests"), totals[setting] > 1.05 * totals[kAllCaches]});
     }
     return figure;
   }

@@ -62,6 +62,7 @@ v1::Plan CellParameters::Plan(uint64_t seed, int clients) const {
   plan.mutable_disk()->set_sync_min_ns(sync.low);
   plan.mutable_disk()->set_sync_max_ns(sync.high);
   plan.mutable_knobs()->set_election_min_ns(election_timeout);
+  plan.mutable_knobs()->set_heartbeat_ns(std::min<Duration>(50 * kMillisecond, election_timeout / 3));
   plan.mutable_knobs()->set_keepalive_margin_ns(5 * kSecond);
   plan.mutable_knobs()->set_keepalive_spacing_ns(1);
   return plan;

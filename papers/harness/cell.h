@@ -24,10 +24,10 @@ struct CellParameters {
   int replicas = 5;
   Range delay{200 * kMicrosecond, 500 * kMicrosecond};
   Range sync{kMillisecond, kMillisecond};
-  Duration election_timeout = 150 * kMillisecond;
+  Duration election_timeout = 300 * kMillisecond;  // as of `bramah server`
 
   void Declare(Parameters& parameters);
-  // A plan without faults, with a KeepAlive margin of 5 s and leases that do not grow with the load.
+  // A plan without faults, with the server's timing, but with leases that do not grow with the load.
   v1::Plan Plan(uint64_t seed, int clients) const;
 };
 

@@ -26,6 +26,7 @@ nlohmann::json JsonOf(const Point& point) {
   if (!point.published.has_value()) return json;
   json["published"] = point.published->value;
   json["source"] = point.published->source;
+  if (point.published->fitted) json["fitted"] = "yes";
   if (point.published->tolerance.has_value()) json["tolerance"] = *point.published->tolerance;
   return json;
 }
@@ -33,6 +34,11 @@ nlohmann::json JsonOf(const Point& point) {
 }  // namespace
 
 Published Within(double percent, double value, Source source) { return {value, source, value * percent / 100}; }
+
+Published Fitted(Published published) {
+  published.fitted = true;
+  return published;
+}
 
 std::string ToJson(const Figure& figure) {
   nlohmann::json panels = nlohmann::json::array();
@@ -48,7 +54,7 @@ std::string ToJson(const Figure& figure) {
                       {"y_ticks", panel.y_ticks},
                       {"points", points}});
   }
-  return nlohmann::json{{"title", figure.title}, {"panels", panels}}.dump();
+  return nlohmann::json{{"title", figure.title}, {"panels", panels}, {"checks", Compare(figure).checks}}.dump();
 }
 
 Comparison Compare(const Figure& figure) {
@@ -56,17 +62,20 @@ Comparison Compare(const Figure& figure) {
   for (const Panel& panel : figure.panels) {
     for (const Point& point : panel.points) {
       if (!point.published.has_value() || !point.published->tolerance.has_value()) continue;
-      ++comparison.checked;
+      ++(point.published->fitted ? comparison.fitted : comparison.checked);
+      bool& holds = comparison.checks.try_emplace(panel.title, true).first->second;
       const double expected = point.published->value;
       const double tolerance = *point.published->tolerance;
       if (std::abs(point.simulated - expected) <= tolerance) continue;
+      holds = false;
       const std::string where = point.category.empty() ? absl::StrCat(point.x) : point.category;
       comparison.disagreements.push_back(absl::StrFormat("%s, %s, %s: simulated %.4g, published %.4g +- %.3g", panel.title,
                                                          point.series, where, point.simulated, expected, tolerance));
     }
   }
   for (const Claim& claim : figure.claims) {
-    ++comparison.checked;
+    ++(claim.fitted ? comparison.fitted : comparison.checked);
+    comparison.checks[claim.text] = claim.holds;
     if (!claim.holds) comparison.disagreements.push_back("does not hold: " + claim.text);
   }
   return comparison;

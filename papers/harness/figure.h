@@ -2,6 +2,7 @@
 #ifndef BRAMAH_PAPERS_HARNESS_FIGURE_H_
 #define BRAMAH_PAPERS_HARNESS_FIGURE_H_
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -16,10 +17,14 @@ struct Published {
   Source source = Source::kText;
   // The largest distance of a simulated value that counts as agreement, in the unit of `value`; none: it is only plotted.
   std::optional<double> tolerance = {};
+  // An input was chosen to reach this value. A tolerance then guards the fit, but does not count as agreement.
+  bool fitted = false;
 };
 
 // A published value with a tolerance of `percent` of itself.
 Published Within(double percent, double value, Source source);
+// The same value, marked as fitted.
+Published Fitted(Published published);
 
 struct Point {
   std::string series;
@@ -46,6 +51,7 @@ struct Panel {
 struct Claim {
   std::string text;
   bool holds = false;
+  bool fitted = false;  // as in Published
 };
 
 struct Figure {
@@ -58,7 +64,9 @@ struct Figure {
 std::string ToJson(const Figure& figure);
 
 struct Comparison {
-  int checked = 0;                         // values with a tolerance, and claims
+  int checked = 0;                         // values with a tolerance, and claims, unless they are fitted
+  int fitted = 0;                          // the others
+  std::map<std::string, bool> checks;      // whether each holds, by the title of its panel or the text of its claim
   std::vector<std::string> disagreements;  // one line each
 };
 Comparison Compare(const Figure& figure);

@@ -29,6 +29,13 @@ TEST(FigureTest, AValueWithoutAToleranceIsNotCountedAsChecked) {
   EXPECT_EQ(Compare(FigureOf(1, std::nullopt)).checked, 0);
 }
 
+TEST(FigureTest, AFittedValueCanDisagreeButIsNotCountedAsChecked) {
+  const Published fitted = Fitted(Within(15, 200, Source::kText));
+  EXPECT_EQ(Compare(FigureOf(200, fitted)).checked, 0);
+  EXPECT_TRUE(Compare(FigureOf(200, fitted)).checks.at("panel"));
+  EXPECT_FALSE(Compare(FigureOf(300, fitted)).checks.at("panel"));
+}
+
 TEST(FigureTest, AClaimThatDoesNotHoldDisagrees) {
   EXPECT_THAT(Compare({"figure", {}, {{"true", true}, {"false", false}}}).disagreements,
               testing::ElementsAre("does not hold: false"));

@@ -70,6 +70,8 @@ def hunt(mutant: Mutant, simulator: Simulator, kept: KeptKill, keep: bool = Fals
         return Result(False, f"the excuse {mutant.excuse} hides it", repro=simulator.repro_line(mutant.id, excused))
     if mutant.scenario and not simulator.explore(mutant.id, mutant.scenario):
         return Result(False, f"'sim explore {mutant.scenario}' misses it")
+    if mutant.plan and not simulator.replay(mutant.id, [f"testdata/plans/{mutant.plan}.plan"]):
+        return Result(False, f"the plan {mutant.plan} misses it")
     runs = []
     for seed in sorted(range(mutant.budget), key=lambda seed: seed != kept.seed):
         clean = simulator.clean(mutant.profile, seed)

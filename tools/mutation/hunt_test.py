@@ -54,6 +54,10 @@ class HuntTest(unittest.TestCase):
             result = hunt(replace(MUTANT, scenario=scenario), FakeSimulator({0: KILL}), KeptKill(self.path))
             self.assertEqual(result.caught, caught)
 
+    def test_a_named_plan_must_kill_it_too(self):
+        result = hunt(replace(MUTANT, plan="figure_8"), FakeSimulator({0: KILL}, replays=""), KeptKill(self.path))
+        self.assertEqual(result, Result(False, "the plan figure_8 misses it"))
+
     def test_tries_the_kept_seed_first(self):
         self.hunt(FakeSimulator({3: KILL}), keep=True)
         simulator = FakeSimulator({0: KILL, 3: KILL})

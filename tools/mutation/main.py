@@ -12,6 +12,7 @@ import sys
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from pathlib import Path
 
+from experiments import check_experiments
 from hunt import KeptKill, Result, hunt, hunt_in_swarm, hunt_without_target
 from mutant import BRAMAH, Mutant, MutationError, due_at, load
 from overlay import overlay
@@ -19,6 +20,7 @@ from scratch import Scratch
 from simulator import Simulator
 
 MUTANTS = Path("testdata/mutants")
+OF_PAPERS = Path("papers/mutants")
 PROGRAMS = Path("bin/mutants")
 SHIPPED = Path("bin/bramah")
 GUARANTEES = "//examples/properties:guarantees_test"
@@ -34,6 +36,7 @@ def parse_arguments() -> argparse.Namespace:
     mode.add_argument("--sole", action="store_true", help="ignore the target checker, to see whether another reports the bug")
     mode.add_argument("--swarm", type=int, metavar="SEEDS", help="hunt with so many default seeds alone; any checker counts")
     mode.add_argument("--properties", action="store_true", help="run the property that a header names; it must fail")
+    mode.add_argument("--papers", action="store_true", help=f"each check of the experiments must fail under one of {OF_PAPERS}")
     mode.add_argument("--check", nargs="?", const=MUTANTS, type=Path, metavar="DIR",
                       help="only check that all patches, or those in DIR, apply together")
     mode.add_argument("--list", action="store_true", help="only print the ids")
@@ -143,7 +146,7 @@ def build_and_hunt(mutants: list[Mutant], sources: dict[str, str], arguments: ar
 
 def main() -> int:
     arguments = parse_arguments()
-    mutants = load(arguments.check or MUTANTS, arguments.ids)
+    mutants = load(arguments.check or (OF_PAPERS if arguments.papers else MUTANTS), arguments.ids)
     if arguments.list:
         print(*(mutant.id for mutant in mutants), sep="\n")
         return 0
@@ -164,6 +167,8 @@ def main() -> int:
     if arguments.check:
         print(f"ok: the patches apply together ({len(mutants)} in total)")
         return 0
+    if arguments.papers:
+        return check_experiments(mutants, Scratch(sources), PROGRAMS / "measure")
     return build_and_hunt(mutants, sources, arguments)
 
 

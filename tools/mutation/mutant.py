@@ -8,7 +8,7 @@ BRAMAH = "cli:bramah"
 BUDGET_MAX = 500
 ALWAYS = ("id", "what", "seen-in")
 UNLESS_TESTED = ("expect", "profile", "budget-seeds")
-OPTIONAL = ("program", "test", "property", "excuse", "explore")
+OPTIONAL = ("program", "test", "property", "excuse", "explore", "plan", "experiments")
 
 
 class MutationError(Exception):
@@ -28,6 +28,8 @@ class Mutant:
     guarantee: str = ""  # the header's `property`
     excuse: str = ""  # the plan of this excuse must kill it too
     scenario: str = ""  # of `sim explore`, which must kill it too
+    plan: str = ""  # of testdata/plans, which must kill it too
+    experiments: tuple[str, ...] = ()  # of papers/, each of which must fail a check; replaces the hunt
 
     @property
     def target(self) -> str:
@@ -45,10 +47,12 @@ def parse(name: str, text: str, checkers: Collection[str], profiles: Collection[
     header = {key: " ".join(value.split()) for key, value in re.findall(r"^# ([a-z_-]+):(.*)", head.replace("\n#   ", " "), re.M)}
     for key in header:
         require(key in ALWAYS + UNLESS_TESTED + OPTIONAL, f"'{key}' is not a key of the header")
-    for key in ALWAYS + (() if header.get("test") else UNLESS_TESTED):
+    for key in ("id", "what") if header.get("experiments") else ALWAYS + (() if header.get("test") else UNLESS_TESTED):
         require(header.get(key), f"the header lacks '# {key}:'")
     require(header["id"] == name, f"its id is '{header['id']}'")
     require(set(re.findall(r'MUTA(?:NT|TED)\("(.*?)"', diff)) == {name}, f'it must use MUTANT("{name}") and no other switch')
+    if header.get("experiments"):
+        return Mutant(name, header["what"], diff, experiments=tuple(header["experiments"].split()))
     if header.get("test"):
         return Mutant(name, header["what"], diff, test=header["test"], guarantee=header.get("property", ""))
     expect = tuple(checker.strip() for checker in header["expect"].split(","))
@@ -58,7 +62,8 @@ def parse(name: str, text: str, checkers: Collection[str], profiles: Collection[
     budget = header["budget-seeds"]
     require(budget.isdecimal() and 1 <= int(budget) <= BUDGET_MAX, f"'budget-seeds' must be 1..{BUDGET_MAX}")
     return Mutant(name, header["what"], diff, expect, header["profile"], int(budget), header.get("program", BRAMAH),
-                  guarantee=header.get("property", ""), excuse=header.get("excuse", ""), scenario=header.get("explore", ""))
+                  guarantee=header.get("property", ""), excuse=header.get("excuse", ""), scenario=header.get("explore", ""),
+                  plan=header.get("plan", ""))
 
 
 def load(folder: Path, ids: Collection[str]) -> list[Mutant]:
