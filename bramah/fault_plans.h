@@ -47,6 +47,8 @@ class FaultPlan {
   // Reads a plan in the format of `bramah sim replay`, such as a saved failure. `service` is as in PlanShape. An invalid text
   // yields a plan that fails every check and reports why.
   static FaultPlan Parse(const std::string& text, const SimulatedService* service = nullptr);
+  // As Parse, for the file at `path` and the service of this plan.
+  FaultPlan WithFile(const std::string& path) const;
   // Returns the plan in the format that `bramah sim replay` reads.
   std::string text() const;
 
@@ -101,7 +103,8 @@ struct Property {
 std::string CheckProperty(const FaultPlan& plan, const Property& property);
 
 // Shrinks a failing plan, and writes it to `stem`.plan and its page to `stem`.html. Returns a short report with the failure, the
-// availability and caveats of its run, the files and the command that replays the plan.
+// availability and caveats of its run, the files and the command that replays the plan. The plan is first saved as it is, and
+// progress goes to standard error.
 std::string ShrinkAndSave(const FaultPlan& plan, const Property& property, const std::string& stem);
 
 }  // namespace bramah

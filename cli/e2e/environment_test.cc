@@ -20,7 +20,7 @@ TEST(EnvironmentTest, HelpAlwaysWorks) {
   for (const char* verb : {"server", "status", "ls", "cat", "add", "put", "create", "rm", "stat", "acl", "batch", "lock", "elect",
                            "check", "watch", "session"})
     commands.push_back({verb, "--help"});
-  for (const char* verb : {"run", "replay", "shrink", "plan", "checkers", "report", "list", "explore"})
+  for (const char* verb : {"run", "replay", "shrink", "plan", "checkers", "report", "list", "explore", "inject"})
     commands.push_back({"sim", verb, "--help"});
   for (const std::vector<std::string>& command : commands) {
     const Finished run = Bramah(command, kWrong);

@@ -56,6 +56,9 @@ std::map<std::string, FileArgument> FileArguments() {
       {"sim shrink --out", {kWrites, "sim shrink --budget 1ms --out x" + violating, ""}},
       {"sim replay --trace", {kWrites, "sim replay --trace x" + violating, ""}},
       {"sim replay --html", {kWrites, "sim replay --html x" + violating, ""}},
+      {"sim inject subject", {kReadsText, "sim inject x --to 1ns", "small"}},
+      {"sim inject --plan", {kReadsText, "sim inject 0 --plan x --to 1ns", "small"}},
+      {"sim inject --out", {kWrites, "sim inject ../small --process c1 --faults pause --out x", "", "1"}},
       {"sim explore --html", {kWrites, "sim explore --steps r1:timeout --html x", ""}},
       {"sim report --html", {kWrites, "sim report ../results --html x", ""}},
       {"sim plan --plan", {kReadsText, "sim plan 0 --plan x", "plan"}},
@@ -144,6 +147,8 @@ class FileArgumentsTest : public ServersTest {
         b snapshot save backup
         b snapshot restore backup --dir replica --listen 127.0.0.1:1
         b sim plan 0 --duration 1s --durability no --held-to-always > plan
+        printf '# mine\nduration: 3s replicas: 1 clients: 2 no_fencing: true\n' > small
+        printf 'operation { kind: LOCK client: "%s" path: "/l" at: %s hold: 200ms fenced: true }\n' c1 2s c2 2100ms >> small
         b sim run --seeds 0..1 --duration 1s --out results
         b cert ca ca --cell solo
         b cert principal ca ann --out tls

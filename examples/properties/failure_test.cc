@@ -5,6 +5,7 @@
 #include <fstream>
 #include <iterator>
 #include <memory>
+#include <stdexcept>
 #include <string>
 
 #include "bramah/properties.h"
@@ -14,9 +15,13 @@ namespace {
 using testing::ContainsRegex;
 using testing::HasSubstr;
 
-std::string SavedFile(const std::string& name) {
+std::string SavedPath(const std::string& name) {
   const char* const folder = std::getenv("TEST_UNDECLARED_OUTPUTS_DIR");
-  std::ifstream file(folder == nullptr ? name : folder + ("/" + name));
+  return folder == nullptr ? name : folder + ("/" + name);
+}
+
+std::string SavedFile(const std::string& name) {
+  std::ifstream file(SavedPath(name));
   return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
 }
 
@@ -28,6 +33,46 @@ TEST(Failure, IsShrunkAndSavedWithItsPage) {
   EXPECT_THAT(result.message(), ContainsRegex("a lock is held\nthe plan was shrunk from [0-9]+ to [1-3] items"));
   EXPECT_THAT(SavedFile("Failure.IsShrunkAndSavedWithItsPage.plan"), HasSubstr("LOCK"));
   EXPECT_THAT(SavedFile("Failure.IsShrunkAndSavedWithItsPage.html"), HasSubstr("<!DOCTYPE html>"));
+}
+
+rc::Gen<bramah::FaultPlan> ShortPlans() {
+  return bramah::FaultPlans({.faults = {}, .replicas = 1, .clients = 1, .duration = absl::Seconds(2)});
+}
+
+TEST(Failure, ByAnAssertionOrAnExceptionIsSavedToo) {
+  using Check = void (*)(bool few_calls);
+  for (const Check check : {+[](bool few_calls) { RC_ASSERT(few_calls); }, +[](bool few_calls) { ASSERT_TRUE(few_calls); },
+                            +[](bool few_calls) { few_calls ? void() : throw std::runtime_error("few_calls"); }}) {
+    const auto property = [check](const bramah::RunHistory& run) {
+      check(run.calls.size() < 2);
+      return "";
+    };
+    const std::string message = bramah::ForAll(ShortPlans(), {property}, 5).message();
+    EXPECT_THAT(message, testing::AllOf(HasSubstr("few_calls"), HasSubstr("saved: ")));
+  }
+}
+
+TEST(Failure, IsSavedFirst) {
+  int runs = 0;
+  std::string saved;
+  const auto fails = [&](const bramah::RunHistory&) {
+    if (++runs == 2) saved = SavedFile("Failure.IsSavedFirst.plan");
+    return "always";
+  };
+  EXPECT_FALSE(bramah::ForAll(ShortPlans(), {fails}));
+  EXPECT_GT(saved.size(), SavedFile("Failure.IsSavedFirst.plan").size());
+}
+
+TEST(Failure, IsCheckedAgainFromItsFile) {
+  const std::string path = SavedPath("written.plan");
+  const auto held = [](const bramah::RunHistory& run) { return run.holds.at(0).path + " is held"; };
+  setenv("BRAMAH_PROPERTY_PLAN", (path + ".missing").c_str(), 1);
+  EXPECT_THAT(bramah::ForAll(ShortPlans(), {held}).message(), HasSubstr("cannot read"));
+  setenv("BRAMAH_PROPERTY_PLAN", path.c_str(), 1);
+  std::ofstream(path) << "duration: 3s replicas: 1 clients: 1 operation { kind: LOCK client: 'c1' path: '/mine' hold: 1s }";
+  EXPECT_THAT(bramah::ForAll(ShortPlans(), {held}).message(), HasSubstr("/mine is held"));
+  EXPECT_TRUE(bramah::ForAll(ShortPlans(), {}));
+  unsetenv("BRAMAH_PROPERTY_PLAN");
 }
 
 TEST(Failure, OfAServiceIsFoundToo) {

@@ -11,7 +11,8 @@ Reporter::Reporter(std::vector<std::string> ignored, std::vector<std::string> re
   FindMuted();
 }
 
-void Reporter::Report(std::string_view checker, Time at, std::string message, std::initializer_list<Subject> subjects) {
+void Reporter::Report(std::string_view checker, Time at, std::string message, std::initializer_list<Subject> subjects,
+                      std::vector<Witness> witnesses) {
   const std::string_view id = checker.substr(0, checker.find('/'));
   BRAMAH_CHECK(IsChecker(id));
   if (failed() || absl::c_linear_search(ignored_, id)) return;
@@ -24,7 +25,7 @@ void Reporter::Report(std::string_view checker, Time at, std::string message, st
     ++excused_.counts[static_cast<size_t>(excuse)].uses;
     return;
   }
-  first_ = Violation{std::string(id), at, std::move(message)};
+  first_ = Violation{std::string(id), at, std::move(message), subjects, std::move(witnesses)};
 }
 
 bool Reporter::UsesFormerExcuse(std::string_view checker, Time since) {

@@ -29,7 +29,8 @@ class Reporter {
   const std::optional<Violation>& first() const { return first_; }
   // `subjects`: the processes whose excuses may explain it, beside those of the cell.
   // `checker`: an id, followed by "/" and the name of a clause if an excuse covers only that part of the checker.
-  void Report(std::string_view checker, Time at, std::string message, std::initializer_list<Subject> subjects = {});
+  void Report(std::string_view checker, Time at, std::string message, std::initializer_list<Subject> subjects = {},
+              std::vector<Witness> witnesses = {});
 
   // Counts cases that a checker has compared with its rule, whatever it found.
   void Judged(CheckerIndex checker, uint64_t count = 1) {

@@ -3,15 +3,35 @@
 #define BRAMAH_SIM_CHECK_VIOLATION_H_
 
 #include <string>
+#include <vector>
 
 #include "core/base/time.h"
+#include "sim/check/excuses.h"
 
 namespace bramah::sim {
+
+// "r2", "c7" or "the cell"
+inline std::string NameOf(Subject subject) {
+  if (subject.kind == Subject::kCell) return "the cell";
+  return (subject.kind == Subject::kReplica ? "r" : "c") + std::to_string(subject.number);
+}
+
+// An earlier observation of a checker, which its violation contradicts.
+struct Witness {
+  Time at = 0;  // real
+  Subject who;
+  std::string what;       // a sentence without its subject: "commits index 5"
+  std::string path = {};  // of the node that it is about, if any
+
+  std::string Text() const { return NameOf(who) + " " + what; }
+};
 
 struct Violation {
   std::string checker;  // "raft.election_safety"
   Time at = 0;          // real
   std::string message;  // what was seen, with names and numbers
+  std::vector<Subject> subjects = {};
+  std::vector<Witness> witnesses = {};  // none if one state or step shows it, or if `message` names the calls that do
 };
 
 }  // namespace bramah::sim

@@ -120,8 +120,8 @@ inline constexpr char kZooKeeperPort[] = ":zk";
 absl::Status ValidatePlan(const v1::Plan& plan);
 
 // Text format. ParsePlan refuses unknown fields, versions, processes and impossible numbers, naming the line or field.
-// `complete`, unless null, may change the plan before it is validated.
-absl::StatusOr<v1::Plan> ParsePlan(std::string_view text, void (*complete)(v1::Plan&) = nullptr);
+// `complete`, unless null, may change the plan before it is validated, or refuse it as ValidatePlan does.
+absl::StatusOr<v1::Plan> ParsePlan(std::string_view text, absl::Status (*complete)(v1::Plan&) = nullptr);
 std::string FormatPlan(const v1::Plan& plan);
 
 }  // namespace bramah::sim

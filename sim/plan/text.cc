@@ -3,9 +3,12 @@
 #include <google/protobuf/text_format.h>
 
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "sim/plan/plan.h"
 
 namespace bramah::sim {
@@ -26,6 +29,16 @@ class FirstError : public google::protobuf::io::ErrorCollector {
  private:
   std::string text_;
 };
+
+// "line 7: " for a complaint that begins with an item, such as "fault[2].on: ..."; otherwise empty.
+std::string LineOfItem(absl::string_view complaint, const google::protobuf::TextFormat::ParseInfoTree& places) {
+  const std::vector<std::string> parts = absl::StrSplit(complaint, absl::ByAnyChar("[]"));
+  const google::protobuf::FieldDescriptor* const list = v1::Plan::descriptor()->FindFieldByName(parts[0]);
+  int index = 0;
+  if (list == nullptr || !list->is_repeated() || parts.size() < 2 || !absl::SimpleAtoi(parts[1], &index)) return "";
+  const int line = places.GetLocation(list, index).line;
+  return line < 0 ? "" : absl::StrCat("line ", line + 1, ": ");
+}
 
 // One field of a plan: scalars and settings on lines of their own, each repeated item on one line.
 void PrintField(const v1::Plan& plan, const google::protobuf::FieldDescriptor* field, std::string* out) {
@@ -52,14 +65,17 @@ void PrintField(const v1::Plan& plan, const google::protobuf::FieldDescriptor* f
 
 }  // namespace
 
-absl::StatusOr<v1::Plan> ParsePlan(std::string_view text, void (*complete)(v1::Plan&)) {
+absl::StatusOr<v1::Plan> ParsePlan(std::string_view text, absl::Status (*complete)(v1::Plan&)) {
   v1::Plan plan;
   FirstError error;
   google::protobuf::TextFormat::Parser parser;
   parser.RecordErrorsTo(&error);
+  google::protobuf::TextFormat::ParseInfoTree places;
+  parser.WriteLocationsTo(&places);
   if (!parser.ParseFromString(std::string(text), &plan)) return absl::InvalidArgumentError(error.text());
-  if (complete != nullptr) complete(plan);
-  if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
+  absl::Status status = complete == nullptr ? absl::OkStatus() : complete(plan);
+  if (status.ok()) status = ValidatePlan(plan);
+  if (!status.ok()) return absl::InvalidArgumentError(absl::StrCat(LineOfItem(status.message(), places), status.message()));
   return plan;
 }
 

@@ -122,8 +122,8 @@ bool NamesRole(const std::string& name) { return name == kMaster || name == kFol
 // `list`: "fault" or "operation".
 void CheckTrigger(const v1::Trigger& on, const char* list, int i, Complaints& bad) {
   const auto at = [list, i](const char* name) { return Field(list, i, name); };
-  const int signs = int{!on.event().empty()} + int{!on.probe().empty()} + int{!on.message().empty()};
-  bad.Need(signs == 1, at(".on"), "needs exactly one of event, probe and message");
+  const int signs = int{!on.event().empty()} + int{!on.probe().empty()} + int{!on.message().empty()} + int{on.step()};
+  bad.Need(signs == 1, at(".on"), "needs exactly one of event, probe, message and step");
   bad.Need(on.event().empty() || EventNamed(on.event()).has_value(), at(".on.event"), "unknown event \"", on.event(), "\"");
   bad.Need(on.probe().empty() || ProbeNamed(on.probe()).has_value(), at(".on.probe"), "unknown probe \"", on.probe(), "\"");
   const bool message = on.message().empty() || MessageNamed(on.message()).has_value();

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "sim/trace/event_text.h"
 #include "sim/trace/narrator.h"
 
 namespace bramah::sim {
@@ -26,6 +27,13 @@ void CallRecorder::Crashed(Time at, ProcessId process, bool) {
   auto call = in_flight_.lower_bound({process, CallId()});
   for (; call != in_flight_.end() && call->first.first == process; call = in_flight_.erase(call))
     recording_.calls[call->second].to = at;
+}
+
+void CallRecorder::Requested(Time at, const ResourceRequest& request, bool accepted) {
+  const auto client = recording_.sessions.find(request.session);
+  if (client == recording_.sessions.end()) return;
+  const std::string text = "token " + PositionText(request.token.value()) + (accepted ? " accepted" : " refused");
+  recording_.lanes[{request.path, client->second, LaneKey::kRequests}].push_back({at, at, {"request", text}});
 }
 
 }  // namespace bramah::sim

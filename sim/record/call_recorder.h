@@ -21,6 +21,7 @@ class CallRecorder : public Recorder {
   void Called(Time at, ProcessId process, const Call& call, std::string_view path) override;
   void Answered(Time at, ProcessId process, CallId call, const v1::Outcome& outcome) override;
   void Crashed(Time at, ProcessId process, bool machine) override;
+  void Requested(Time at, const ResourceRequest& request, bool accepted) override;
 
  private:
   std::map<std::pair<ProcessId, CallId>, size_t> in_flight_;  // positions in the recording

@@ -3,9 +3,18 @@
 #include <algorithm>
 
 #include "sim/plan/meanings.h"
+#include "sim/trace/event_text.h"
 #include "sim/trace/narrator.h"
 
 namespace bramah::sim {
+
+void FaultRecorder::Attached(const World& world) {
+  Recorder::Attached(world);
+  for (ProcessId process = 0; process < world.processes(); ++process) {
+    const int64_t drift = world.ClockOf(process).drift_ppm;
+    if (drift != 0) recording_.lanes[{"", process, LaneKey::kClock}].push_back({0, kNever, {"fault", DriftText(drift)}});
+  }
+}
 
 void FaultRecorder::Struck(Time at, const Strike& strike) {
   if (!strike.skipped.empty()) return;

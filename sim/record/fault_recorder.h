@@ -1,4 +1,4 @@
-// Records the faults that strike each process, with their ends and, for links, their direction.
+// Records the faults that strike each process, with their ends and, for links, their direction; and the drift of its clock.
 #ifndef BRAMAH_SIM_RECORD_FAULT_RECORDER_H_
 #define BRAMAH_SIM_RECORD_FAULT_RECORDER_H_
 
@@ -11,6 +11,7 @@ namespace bramah::sim {
 class FaultRecorder : public Recorder {
  public:
   using Recorder::Recorder;
+  void Attached(const World& world) override;
   void Struck(Time at, const Strike& strike) override;
   void Crashed(Time at, ProcessId process, bool machine) override;
   void Lifted(Time at) override;

@@ -7,7 +7,9 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "sim/trace/plan_narrator.h"
 #include "sim/trace/subjects.h"
 
 namespace bramah::sim {
@@ -20,9 +22,24 @@ constexpr size_t kLockReasonsMax = 5;
 constexpr size_t kCallReasonsMax = 6;
 constexpr size_t kOtherReasonsMax = 3;
 constexpr size_t kStepReasonsMax = 4;
+// Up to so many notable lines, the story of a small plan is told in full.
+constexpr size_t kWholeStoryMax = 40;
 
 void AddActor(ProcessId process, Focus& focus) {
   if (std::find(focus.actors.begin(), focus.actors.end(), process) == focus.actors.end()) focus.actors.push_back(process);
+}
+
+// What the checker supplies comes first. The names in the message follow: they are all that a service or a history supplies.
+Subjects SubjectsOfViolation(const Violation& violation) {
+  Subjects subjects = SubjectsOf(violation.message);
+  std::vector<Subject> parties = violation.subjects;
+  for (const Witness& witness : violation.witnesses) {
+    parties.push_back(witness.who);
+    if (!witness.path.empty()) subjects.paths.insert(subjects.paths.begin(), witness.path);
+  }
+  for (auto party = parties.rbegin(); party != parties.rend(); ++party)
+    subjects.processes.insert(subjects.processes.begin(), NameOf(*party));
+  return subjects;
 }
 
 void FindActors(const Recording& recording, const Subjects& subjects, Focus& focus) {
@@ -77,13 +94,15 @@ void AddCallReasons(const Recording& recording, Focus& focus) {
 
 enum class Relevance : uint8_t { kNone, kFault, kLock, kOther };
 
+bool IsRoutine(const std::string& line) {
+  constexpr std::array<std::string_view, 11> kRoutine = {
+      "VIOLATION", "witness: ",           "found master",   "took a snapshot",   "voted for",        "fault ends",
+      " starts",   "changes the members", "opened session", "recovered: term 0", "faults are lifted"};
+  return std::any_of(kRoutine.begin(), kRoutine.end(), [&line](std::string_view words) { return line.find(words) != line.npos; });
+}
+
 Relevance RelevanceOf(const Recording& recording, const Focus& focus, const std::string& line) {
-  constexpr std::array<std::string_view, 9> kRoutine = {"VIOLATION",           "found master",   "took a snapshot",
-                                                        "voted for",           "fault ends",     " starts",
-                                                        "changes the members", "opened session", "recovered: term 0"};
-  if (std::any_of(kRoutine.begin(), kRoutine.end(), [&line](std::string_view words) { return line.find(words) != line.npos; })) {
-    return Relevance::kNone;
-  }
+  if (IsRoutine(line) || line.starts_with("setting: ") || line.starts_with("operation: ")) return Relevance::kNone;
   const Subjects subjects = SubjectsOf(line);
   const auto is_named = [&](ProcessId actor) { return subjects.HasProcess(recording.processes[actor]); };
   const bool has_actor = focus.actors.empty() || std::any_of(focus.actors.begin(), focus.actors.end(), is_named);
@@ -124,20 +143,70 @@ void AddStepReasons(const Recording& recording, Focus& focus) {
   }
 }
 
+// The items of the plan up to `until`, with all notable lines from its first operation or fault on, unless those are too many.
+std::vector<StoryLine> StoryOfPlan(const Recording& recording, Time until) {
+  // The lanes show these, or the line before implies them.
+  const auto is_implied = [](const std::string& line) {
+    return line.ends_with(" is down") || absl::StrContains(line, " is a candidate") ||
+           absl::StrContains(line, " serves as master");
+  };
+  std::vector<StoryLine> story;
+  bool begun = false;
+  for (const StoryLine& line : recording.story) {
+    if (line.at > until) break;
+    begun = begun || line.text.starts_with("operation: ") || line.text.starts_with("fault: ");
+    const bool notable = absl::StrContains(line.text, "changes the members") || !(IsRoutine(line.text) || is_implied(line.text));
+    if (IsPlanItem(line.text) || (begun && notable)) story.push_back(line);
+  }
+  if (story.size() > kWholeStoryMax) std::erase_if(story, [](const StoryLine& line) { return !IsPlanItem(line.text); });
+  return story;
+}
+
+// Adds `lines` to the reasons, once each, and puts all in order.
+void MergeReasons(std::vector<StoryLine> lines, Focus& focus) {
+  for (const StoryLine& reason : focus.reasons) {
+    const auto same = [&reason](const StoryLine& line) { return line.at == reason.at && line.text == reason.text; };
+    if (std::none_of(lines.begin(), lines.end(), same)) lines.push_back(reason);
+  }
+  std::stable_sort(lines.begin(), lines.end(), [](const StoryLine& a, const StoryLine& b) { return a.at < b.at; });
+  focus.reasons = std::move(lines);
+}
+
+// Of a run in which no checker has reported.
+Focus FocusOfPlan(const Recording& recording) {
+  Focus focus;
+  focus.cursor = focus.to = recording.result.simulated;
+  if (!recording.small_plan) return focus;
+  const auto is_lift = [](const StoryLine& line) { return line.text == "all faults are lifted"; };
+  const auto lift = std::find_if(recording.story.rbegin(), recording.story.rend(), is_lift);
+  if (lift != recording.story.rend() && lift->at > 0) focus.cursor = focus.to = lift->at;
+  GuessLock(recording, focus);
+  for (auto call = recording.calls.rbegin(); call != recording.calls.rend() && focus.path.empty(); ++call) {
+    focus.shows_calls = call->kind == v1::GET_CONTENTS;  // without a lock, the outcome is what was read last
+    if (focus.shows_calls) focus.path = call->path;
+  }
+  if (focus.shows_calls) AddCallReasons(recording, focus);
+  MergeReasons(StoryOfPlan(recording, focus.cursor), focus);
+  const auto first = std::find_if(focus.reasons.begin(), focus.reasons.end(), [](const StoryLine& line) { return line.at > 0; });
+  if (first != focus.reasons.end()) focus.from = std::max<Time>(0, first->at - kMillisecond - (focus.to - first->at) / 8);
+  return focus;
+}
+
 }  // namespace
 
 Focus FocusOf(const Recording& recording) {
+  const std::vector<Violation>& violations = recording.result.violations;
+  if (violations.empty() || (recording.small_plan && violations[0].checker == "plan.expectation")) return FocusOfPlan(recording);
   Focus focus;
-  focus.cursor = focus.to = recording.result.simulated;
-  if (recording.result.violations.empty()) return focus;
-  const Violation& violation = recording.result.violations.front();
-  const Subjects subjects = SubjectsOf(violation.message);
+  const Violation& violation = violations.front();
+  const Subjects subjects = SubjectsOfViolation(violation);
   if (!subjects.paths.empty()) focus.path = subjects.paths.front();
   FindActors(recording, subjects, focus);
   FindCalls(recording, subjects, focus);
-  const bool is_of_service = violation.checker == "service.promise";
-  if (is_of_service && focus.actors.empty()) GuessLock(recording, focus);
-  focus.shows_calls = !focus.path.empty() && !is_of_service && !violation.checker.starts_with("lock.");
+  const bool is_of_lock =
+      violation.checker == "service.promise" || violation.checker.starts_with("lock.") || violation.checker == "sequencer.fencing";
+  if (is_of_lock && focus.actors.empty()) GuessLock(recording, focus);
+  focus.shows_calls = !focus.path.empty() && !is_of_lock;
 
   // Histories are checked at the end of the run, long after the calls that contradict each other.
   const bool is_of_history = violation.checker == "history.linearizable" && !focus.calls.empty();
@@ -153,10 +222,12 @@ Focus FocusOf(const Recording& recording) {
   AddStoryReasons(recording, focus);
   if (focus.reasons.size() < 2 && !is_of_history) AddStepReasons(recording, focus);
   std::reverse(focus.reasons.begin(), focus.reasons.end());
-  std::stable_sort(focus.reasons.begin(), focus.reasons.end(),
-                   [](const StoryLine& a, const StoryLine& b) { return a.at < b.at; });
-
-  if (!focus.shows_calls) begin = focus.reasons.empty() ? 0 : std::min(begin, focus.reasons.front().at);
+  for (const Witness& witness : violation.witnesses) focus.reasons.push_back({witness.at, "witness: " + witness.Text()});
+  if (!focus.shows_calls && focus.reasons.empty()) begin = 0;
+  for (const StoryLine& reason : focus.reasons) {
+    if (!focus.shows_calls && reason.at > 0) begin = std::min(begin, reason.at);
+  }
+  MergeReasons(recording.small_plan ? StoryOfPlan(recording, violation.at) : std::vector<StoryLine>(), focus);
   const Duration length = std::max(focus.cursor - begin, kMillisecond);
   focus.from = std::max<Time>(0, begin - length / 8);
   focus.to = focus.cursor + length / 3;

@@ -6,7 +6,7 @@
 
 namespace bramah::sim {
 
-// Without a violation: the whole run, with the cursor at its end.
+// The reasons include each witness of the violation, and each item of a small plan that has taken effect.
 Focus FocusOf(const Recording& recording);
 
 }  // namespace bramah::sim

@@ -14,8 +14,10 @@ namespace bramah::sim {
 
 struct LaneKey {
   // In the order in which the lanes of one path or process are shown.
-  enum Kind : uint8_t { kDelay, kGrant, kBelief, kCalls, kRole, kLeaderLease, kClientLease, kSession, kFaults };
-  std::string path;      // of kDelay, kGrant, kBelief and kCalls
+  enum Kind : uint8_t {
+    kDelay, kGrant, kBelief, kRequests, kCalls, kRole, kLeaderLease, kLog, kClientLease, kSession, kClock, kFaults
+  };
+  std::string path;      // of kDelay, kGrant, kBelief, kRequests and kCalls
   uint32_t process = 0;  // not of kDelay
   Kind kind = kRole;
   friend bool operator==(const LaneKey&, const LaneKey&) = default;

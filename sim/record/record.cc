@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "sim/plan/plan.h"
 #include "sim/record/call_recorder.h"
 #include "sim/record/cell_recorder.h"
 #include "sim/record/client_recorder.h"
@@ -10,11 +11,13 @@
 #include "sim/record/focus.h"
 #include "sim/record/replica_recorder.h"
 #include "sim/record/step_recorder.h"
+#include "sim/trace/plan_narrator.h"
 
 namespace bramah::sim {
 namespace {
 
 void RecordInto(const v1::Plan& plan, RunOptions options, Recording& recording) {
+  recording.small_plan = ValidatePlan(plan).ok() && IsSmall(Expand(plan));
   StepRecorder steps(&recording);
   ReplicaRecorder replicas(&recording);
   ClientRecorder clients(&recording);

@@ -83,6 +83,32 @@ TEST(RecordTest, OpensAtTwoBelieversAndSaysWhy) {
   EXPECT_TRUE(json["left_out"].empty());
 }
 
+TEST(RecordTest, ShowsEachItemOfASmallPlanTheResourceAndTheWitnesses) {
+  const v1::Plan plan = ParsePlan(R"(version: 1 duration_ns: 60000000000 replicas: 1 clients: 3 no_fencing: true
+      clock { process: "c3" drift_ppm: 500 }
+      operation { kind: LOCK client: "c1" path: "/l" at_ns: 1000000000 hold_ns: 5000000000 fenced: true }
+      operation { kind: LOCK client: "c2" path: "/l" at_ns: 2000000000 fenced: true }
+      fault { kind: SLOW_DISK process: "r1" amount: 2000000 }
+      fault { kind: PAUSE process: "c1" at_ns: 3000000000 for_ns: 40000000000 })")
+                            .value();
+  const nlohmann::ordered_json page = RecordingJson(RecordRun(plan, {}), 100'000);
+  EXPECT_EQ(page["violation"]["checker"], "sequencer.fencing");
+  for (const char* reason : {"ignores fencing tokens", "c3 runs 0.05 % fast", "c1 begins LOCK /l for 5s", "c2 begins LOCK /l",
+                             "SLOW_DISK r1 by 0.002s", "PAUSE c1", "accepts a request of c1", "witness: the cell invalidates"})
+    EXPECT_THAT(page["reasons"].dump(), HasSubstr(reason));
+  for (const char* lane : {"0.05 % fast", "c1 at the resource", "uncommitted"})
+    EXPECT_THAT(page["lanes"].dump(), HasSubstr(lane));
+}
+
+TEST(RecordTest, AWitnessIsShownAlthoughTheMessageNamesNothing) {
+  Recording recording = RecordRun(ShortSwarmPlan(7), {});
+  recording.result.violations = {{"raft.leader_completeness", 9 * kSecond, "lost", {}, {{5, Subject::Replica(1), "commits"}}}};
+  const Focus focus = FocusOf(recording);
+  EXPECT_THAT(focus.actors, ElementsAre(0));
+  EXPECT_THAT(focus.reasons, Contains(testing::Field(&StoryLine::text, "witness: r1 commits")));
+  EXPECT_LE(focus.from, 5);
+}
+
 TEST(RecordTest, FollowsMessagesToTheirFatesAndStepsToTheirCauses) {
   const Recording recording = RecordRun(FrozenClockPlan(), {}, 6 * kSecond);
   const auto count = [&](MessageFate fate) {

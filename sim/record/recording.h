@@ -79,7 +79,7 @@ struct RecordedMessage {
   MessageFate fate = MessageFate::kLeft;
 };
 
-// What a violation is about. Without one, only `cursor`, `from` and `to` are set.
+// What a violation is about. Without one: the whole run, or what the items of a small plan led to.
 struct Focus {
   Time cursor = 0;  // where the page opens
   Time from = 0;    // the period that it shows at first
@@ -94,6 +94,7 @@ struct Focus {
 struct Recording {
   RunResult result;
   Focus focus;
+  bool small_plan = false;  // see IsSmall
   std::vector<std::string> processes;
   std::map<SessionId, ProcessId> sessions;  // with their clients
   Lanes lanes;

@@ -65,11 +65,14 @@ std::string LabelOf(LaneKey::Kind kind, const std::string& process) {
     case LaneKey::kDelay: return "lock-delay";
     case LaneKey::kGrant: return process + " according to the cell";
     case LaneKey::kBelief: return process + " according to itself";
+    case LaneKey::kRequests: return process + " at the resource";
     case LaneKey::kCalls: return "calls of " + process;
     case LaneKey::kRole: return "role";
     case LaneKey::kLeaderLease: return "leader lease";
+    case LaneKey::kLog: return "end of its log";
     case LaneKey::kClientLease: return "its own lease";
     case LaneKey::kSession: return "its session at the cell";
+    case LaneKey::kClock: return "clock";
     case LaneKey::kFaults: return "faults";
   }
   return "";
@@ -195,13 +198,11 @@ ordered_json ViolationOfPage(const Recording& recording) {
   for (const CheckerInfo& checker : kCheckers) {
     if (checker.id == violation.checker) rule = checker.meaning;
   }
-  ordered_json reasons = ordered_json::array();
-  for (const StoryLine& line : recording.focus.reasons) reasons.push_back({Micros(line.at), line.text});
   return {{"checker", violation.checker},
           {"rule", rule},
           {"at", Micros(violation.at)},
           {"message", ReadableText(violation.message)},
-          {"reasons", reasons}};
+          {"expected", recording.result.expected.has_value()}};
 }
 
 }  // namespace
@@ -216,6 +217,8 @@ ordered_json RecordingJson(const Recording& recording, size_t items_max) {
                        {"from", Micros(recording.focus.from)},
                        {"to", Micros(recording.focus.to)},
                        {"processes", recording.processes}};
+  ordered_json& reasons = json["reasons"] = ordered_json::array();
+  for (const StoryLine& line : recording.focus.reasons) reasons.push_back({Micros(line.at), line.text});
   json["lanes"] = LanesJson(recording, items_max, left_out);
   json["story"] = StoryJson(recording, items_max / 4, left_out);
   json["logs"] = LogsJson(recording, items_max, left_out);

@@ -19,6 +19,13 @@ Look RoleLook(const replica::ServerView& view) {
   return {role, absl::StrCat(role, ", term ", view.term.value())};
 }
 
+Look LogLook(const replica::ServerView& view) {
+  const LogIndex last = view.log->last();
+  if (!last) return {};
+  const std::string entry = absl::StrCat("entry ", last.value(), " of term ", view.log->TermAt(last).value());
+  return view.commit < last ? Look{"unsure", entry + ", uncommitted"} : Look{"call", entry};
+}
+
 void FollowLog(const replica::ServerView& view, LogSample& sample) {
   const raft::Log& log = *view.log;
   uint64_t from = std::min(sample.last, log.last().value()) + 1;
@@ -43,7 +50,8 @@ ReplicaRecorder::Replica& ReplicaRecorder::ReplicaAt(ProcessId process) {
   if (const auto found = replicas_.find(process); found != replicas_.end()) return found->second;
   const Track role(&recording_.lanes[{"", process, LaneKey::kRole}]);
   const Track lease(&recording_.lanes[{"", process, LaneKey::kLeaderLease}]);
-  return replicas_.emplace(process, Replica{role, lease}).first->second;
+  const Track log_end(&recording_.lanes[{"", process, LaneKey::kLog}]);
+  return replicas_.emplace(process, Replica{role, lease, log_end}).first->second;
 }
 
 void ReplicaRecorder::SetLeaseEnd(Time at, Time end, Replica& replica) {
@@ -79,6 +87,7 @@ void ReplicaRecorder::ClockChanged(Time at, ProcessId process, const LocalClock&
 void ReplicaRecorder::SampleLog(Time at, ProcessId process, const replica::ServerView& view) {
   LogSample& log = ReplicaAt(process).log;
   FollowLog(view, log);
+  if (recording_.small_plan) ReplicaAt(process).log_end.Set(at, LogLook(view));
   log.at = at;
   std::vector<LogSample>& samples = recording_.logs[process];
   if (!samples.empty()) {

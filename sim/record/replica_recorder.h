@@ -22,6 +22,7 @@ class ReplicaRecorder : public Recorder {
   struct Replica {
     Track role;
     Track lease;
+    Track log_end;  // only in a small plan
     Time local_lease_end = 0;
     Time lease_end = 0;
     LogSample log = {};

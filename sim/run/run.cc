@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/problem.h"
+#include "core/base/time_text.h"
 #include "core/wire/relay.h"
 #include "sim/base/stream.h"
 #include "sim/base/check_handler.h"
@@ -33,6 +34,7 @@
 #include "sim/run/spare_disk.h"
 #include "sim/run/zookeeper_clients.h"
 #include "sim/trace/narrator.h"
+#include "sim/trace/plan_narrator.h"
 #include "sim/trace/trace.h"
 #include "sim/world/world.h"
 
@@ -105,7 +107,10 @@ class Run : public Observer, public EntryObserver {
     world_.SpareDisksIf([this](ProcessId process) { return CanSpareDisk(world_, process); });
     world_.OperateWith([this](const v1::Fault& fault, ProcessId replica) { operator_.Act(fault, replica); },
                        [this](const v1::Fault& fault, ProcessId replica) { return operator_.WhyNot(fault, replica); });
-    if (options.timeline != nullptr) world_.AddObserver(&narrator_.emplace(options.timeline, options.timeline_has_calls));
+    if (options.timeline != nullptr) {
+      world_.AddObserver(&narrator_.emplace(options.timeline, options.timeline_has_calls));
+      world_.AddObserver(observers_.emplace_back(std::make_unique<PlanNarrator>(options.timeline)).get());
+    }
     for (Observer* observer : options.observers) world_.AddObserver(observer);
     group.Add(*this);
   }
@@ -366,6 +371,8 @@ RunResult Run::Execute() {
     result.verdict = Verdict::kViolation;
     result.violations.push_back(violation);
     Tell(violation.at, [&] { return absl::StrCat("VIOLATION of ", violation.checker, ": ", violation.message); });
+    for (const Witness& witness : violation.witnesses)
+      Tell(violation.at, [&] { return absl::StrCat("witness: at ", TimeText(witness.at), " ", witness.Text()); });
   } else if (group_.stopped()) {
     result.verdict = Verdict::kInconclusive;
     result.note = "the run was stopped";

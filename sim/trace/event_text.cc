@@ -39,6 +39,15 @@ std::string SessionEventText(const CoreEvent& event, const std::string& session,
 
 std::string PositionText(uint64_t position) { return absl::StrCat(position >> 48, ".", position & 0xffff'ffff'ffffu); }
 
+std::string PercentText(uint64_t ppm) {
+  std::string text = absl::StrCat(ppm / 10'000, ".", absl::Dec(ppm % 10'000, absl::kZeroPad4));
+  text.erase(text.find_last_not_of('0') + 1);
+  if (text.back() == '.') text.pop_back();
+  return text + " %";
+}
+
+std::string DriftText(int64_t ppm) { return ppm < 0 ? PercentText(-ppm) + " slow" : PercentText(ppm) + " fast"; }
+
 std::string ReadableText(const std::string& message) {
   constexpr uint64_t kPositionMin = uint64_t{1} << 48;
   const std::vector<std::string> words = absl::StrSplit(message, ' ');

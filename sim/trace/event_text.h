@@ -19,6 +19,11 @@ std::string ReadableText(const std::string& message);
 // `lock` are the words for the session and the lock of the event, if it has any.
 std::string EventText(const CoreEvent& event, const std::string& session, const std::string& lock);
 
+// "0.25 %" for 2,500.
+std::string PercentText(uint64_t ppm);
+// "2 % fast" or "2 % slow", of a clock.
+std::string DriftText(int64_t ppm);
+
 }  // namespace bramah::sim
 
 #endif  // BRAMAH_SIM_TRACE_EVENT_TEXT_H_

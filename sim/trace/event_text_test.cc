@@ -10,5 +10,10 @@ TEST(EventTextTest, MakesRawPositionsAndTimesReadable) {
   EXPECT_EQ(ReadableText("digest 12345678901234567890 is wrong"), "digest 12345678901234567890 is wrong");
 }
 
+TEST(EventTextTest, RatesHaveNoTrailingZeros) {
+  EXPECT_EQ(DriftText(100'000), "10 % fast");
+  EXPECT_EQ(DriftText(-50), "0.005 % slow");
+}
+
 }  // namespace
 }  // namespace bramah::sim

@@ -128,6 +128,11 @@ void Narrator::ServiceSent(Time at, MessageId, ProcessId from, ProcessId to, con
   TellOf(at, from, absl::StrCat("sends ", world_->NameOf(to), ": ", is_text ? message : absl::StrCat(message.size(), " bytes")));
 }
 
+void Narrator::Requested(Time at, const ResourceRequest& request, bool accepted) {
+  tell_(at, absl::StrCat("the resource ", accepted ? "accepts" : "refuses", " a request of ", ClientOf(request.session),
+                         " under ", request.path, ", token ", PositionText(request.token.value())));
+}
+
 // "CUT from c1 to r*"
 std::string Narrator::StrikeText(const Strike& strike) const {
   const std::string& kind = v1::Fault::Kind_Name(strike.fault->kind());
@@ -143,7 +148,10 @@ void Narrator::Struck(Time at, const Strike& strike) {
   }
   const FaultMeaning meaning = MeaningOf(fault.kind());
   const std::string length = meaning.lasts && fault.for_ns() > 0 ? " for " + TimeText(fault.for_ns()) : "";
-  tell_(at, absl::StrCat("fault: ", StrikeText(strike), length, ": ", std::string(meaning.effect)));
+  std::string amount = IsDelay(fault.kind()) ? " by " + TimeText(static_cast<Duration>(fault.amount())) : "";
+  if (fault.kind() == v1::Fault::FAST_CLOCK || fault.kind() == v1::Fault::SLOW_CLOCK)
+    amount = " by " + PercentText(fault.amount());
+  tell_(at, absl::StrCat("fault: ", StrikeText(strike), amount, length, ": ", std::string(meaning.effect)));
 }
 
 void Narrator::FaultEnded(Time at, const Strike& strike) {

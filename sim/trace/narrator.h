@@ -37,6 +37,7 @@ class Narrator : public Observer {
   void Ordered(Time at, ProcessId process, const Application::Order& order) override;
   void ServiceDid(Time at, ProcessId process, const std::string& what) override;
   void ServiceSent(Time at, MessageId id, ProcessId from, ProcessId to, const std::string& message) override;
+  void Requested(Time at, const ResourceRequest& request, bool accepted) override;
   void Struck(Time at, const Strike& strike) override;
   void FaultEnded(Time at, const Strike& strike) override;
   void Resumed(Time at, ProcessId process) override;

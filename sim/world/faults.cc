@@ -26,7 +26,7 @@ int64_t SlewOf(const v1::Fault& fault) {
 }  // namespace
 
 // A crash in the middle of effects that follows its event at once cuts the very step that told of the event.
-void World::FireTriggers(const Host& host, const Effects& effects, const Probes& probes) {
+void World::FireTriggers(const Host& host, const Effects* effects, const Probes& probes) {
   if (IsStranger(host.id)) return;
   if (!operation_triggers_.empty() && now_ < plan_.duration_ns()) {
     for (const auto& [what, after] : operation_triggers_.Count(now_, host.name, effects, probes)) Schedule(now_ + after, what);

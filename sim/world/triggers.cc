@@ -18,7 +18,7 @@ void Triggers::Add(const v1::Trigger& on, const Happening& what) {
   waiting_.push_back({&on, sign, std::max<uint32_t>(1, on.ordinal()), what});
 }
 
-std::vector<Triggers::Fired> Triggers::Count(Time now, const std::string& process, const Effects& effects, const Probes& probes) {
+std::vector<Triggers::Fired> Triggers::Count(Time now, const std::string& process, const Effects* effects, const Probes& probes) {
   std::vector<Fired> fired;
   const auto count = [&](Waiting& waiting) {
     const v1::Trigger& on = *waiting.on;
@@ -30,13 +30,18 @@ std::vector<Triggers::Fired> Triggers::Count(Time now, const std::string& proces
       if (waiting.sign == sign) count(waiting);
     }
   };
-  for (const CoreEvent& event : effects.events()) {
-    if (awaited_events_[event.kind]) count_all(event.kind);
+  if (effects != nullptr) {
+    for (const CoreEvent& event : effects->events()) {
+      if (awaited_events_[event.kind]) count_all(event.kind);
+    }
+  }
+  if (effects != nullptr && !only_events_) {
+    count_all(std::monostate());
+    for (const Effects::Ref ref : effects->ops()) {
+      if (ref.op == Effects::Op::kSend) count_all(effects->send(ref).kind);
+    }
   }
   if (!only_events_) {
-    for (const Effects::Ref ref : effects.ops()) {
-      if (ref.op == Effects::Op::kSend) count_all(effects.send(ref).kind);
-    }
     for (Waiting& waiting : waiting_) {
       const ProbeId* const probe = std::get_if<ProbeId>(&waiting.sign);
       if (probe != nullptr && probes.Reached(*probe)) count(waiting);

@@ -1,4 +1,4 @@
-// Triggers: counts the events, probes and messages that faults and operations wait for. Each trigger fires at most once.
+// Triggers: counts the steps, events, probes and messages that faults and operations wait for. Each trigger fires at most once.
 #ifndef BRAMAH_SIM_WORLD_TRIGGERS_H_
 #define BRAMAH_SIM_WORLD_TRIGGERS_H_
 
@@ -25,11 +25,12 @@ class Triggers {
   // REQUIRES: `on` is valid and outlives this object.
   void Add(const v1::Trigger& on, const Happening& what);
   bool empty() const { return waiting_.empty(); }
-  // Counts one step of `process`. Returns the triggers that fire: those on events, then on messages, then on probes.
-  std::vector<Fired> Count(Time now, const std::string& process, const Effects& effects, const Probes& probes);
+  // Counts one step of `process`, or only `probes` if `effects` is null. Returns the triggers that fire: those on events, then on
+  // the step, on messages and on probes.
+  std::vector<Fired> Count(Time now, const std::string& process, const Effects* effects, const Probes& probes);
 
  private:
-  using Sign = std::variant<CoreEvent::Kind, MessageKind, ProbeId>;
+  using Sign = std::variant<std::monostate, CoreEvent::Kind, MessageKind, ProbeId>;  // the first: any step
   struct Waiting {
     const v1::Trigger* on = nullptr;
     Sign sign;

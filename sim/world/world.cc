@@ -384,7 +384,7 @@ void World::Step(Host& host, const Input& input, uint64_t input_hash) {
     }
   }
   if (host.actor != nullptr) ApplicationAt(host).Stepped();
-  FireTriggers(host, effects_, effects_.probes());
+  FireTriggers(host, &effects_, effects_.probes());
   if (!host.between_effects.armed) return CarryOut(host, effects_.ops().size());
   const CrashOrder order = host.between_effects;
   const uint64_t draw = Draw(plan_.seed(), Stream::kCrashCut, host.id, uint64_t{host.crashes} << 8);
@@ -543,12 +543,12 @@ void World::SendToResource(Host& host, const ResourceRequest& request) {
 // The resource judges by the token; and the next client asks the cell, as a server with a session would.
 void World::OnRequest(const Happening& what) {
   const ResourceRequest& request = requests_[what.a];
-  const bool accepted = resource_.Accept(request);
+  const bool accepted = plan_.no_fencing() || resource_.Accept(request);
   if (!accepted) {
     Probes fenced_off;
     fenced_off.Reach(ProbeId::kFencedOff);
     probes_.Merge(fenced_off);
-    FireTriggers(*hosts_[what.process], Effects(), fenced_off);
+    FireTriggers(*hosts_[what.process], nullptr, fenced_off);
   }
   Fold(uint64_t{what.a} << 1 | (accepted ? 1 : 0));
   Notify(&Observer::Requested, request, accepted);

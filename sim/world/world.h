@@ -375,7 +375,7 @@ class World {
   bool SpareCore(Strike& strike);
 
   // ---- faults.cc
-  void FireTriggers(const Host& host, const Effects& effects, const Probes& probes);
+  void FireTriggers(const Host& host, const Effects* effects, const Probes& probes);
   void Inject(Strike strike);
   void ApplyFault(uint32_t number, ProcessId trigger);
   void EndFault(const Strike& strike);

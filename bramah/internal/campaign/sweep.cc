@@ -13,6 +13,14 @@ std::optional<uint64_t> SeedSet::From(uint64_t seed) const {
   return seed < end && ahead < end - seed ? std::optional(seed + ahead) : std::nullopt;
 }
 
+sim::RunOptions WithProgress(sim::RunOptions options, JobProgress& progress) {
+  options.proceed = [&progress](uint64_t number) {
+    progress.store(number, std::memory_order_relaxed);
+    return true;
+  };
+  return options;
+}
+
 SweepEnd Sweep(const SweepArgs& args) {
   std::optional<uint64_t> next = args.seeds.From(0);
   bool stopped = false;

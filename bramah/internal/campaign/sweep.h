@@ -45,6 +45,9 @@ struct SweepArgs {
   std::function<void()> tick = [] {};                                            // at least every 200 ms
 };
 
+// Returns `options` for a run in a worker, which reports each step to `progress`.
+sim::RunOptions WithProgress(sim::RunOptions options, JobProgress& progress);
+
 enum class SweepEnd : uint8_t { kDone, kStopped, kCannotFork };
 
 // kStopped: seeds were left out because of `goes_on`.

@@ -1,14 +1,17 @@
 #include "bramah/fault_plans.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <filesystem>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "bramah/internal/campaign/figures.h"
 #include "bramah/internal/simulation/plan_file.h"
+#include "bramah/internal/simulation/progress_line.h"
 #include "bramah/internal/simulation/run_page.h"
 #include "bramah/internal/simulation/use_service.h"
+#include "net_real/base/input.h"
 #include "sim/check/checker_ids.h"
 #include "sim/plan/families.h"
 #include "sim/record/call_recorder.h"
@@ -146,6 +149,16 @@ FaultPlan FaultPlan::Parse(const std::string& text, const SimulatedService* serv
   return plan;
 }
 
+FaultPlan FaultPlan::WithFile(const std::string& path) const {
+  std::string text;
+  const std::optional<cli::Failure> failure = net_real::ReadTextFile(path, cli::kPlanBytesMax, &text);
+  Data data{cli::ParseWrittenPlan(text), data_->run, "plan"};
+  if (failure.has_value()) data.plan = absl::NotFoundError(failure->cause + "; " + failure->remedy);
+  FaultPlan plan;
+  plan.data_ = std::make_shared<const Data>(std::move(data));
+  return plan;
+}
+
 std::string FaultPlan::text() const { return data_->plan.ok() ? cli::PlanFileText(*data_->plan) : ""; }
 
 std::string CheckProperty(const FaultPlan& plan, const Property& property) {
@@ -163,6 +176,10 @@ std::string ShrinkAndSave(const FaultPlan& plan, const Property& property, const
   sim::ShrinkOptions options;
   options.run = judge.Join(data.run);
   options.budget = kPropertyShrinkBudget;
+  if (!cli::WriteSimFile(stem + ".plan", plan.text()).has_value())  // the second write reports a failure
+    std::fprintf(stderr, "a failing plan is saved as %s.plan; shrinking it\n", stem.c_str());
+  cli::ProgressLine line;
+  options.progress = [&line](uint32_t runs, uint32_t items) { line.Show(absl::StrCat(runs, " runs, ", items, " items")); };
   const sim::RunResult before = sim::RunPlan(*data.plan, options.run);
   if (before.violations.empty()) return "the plan did not fail again, so the property or the service is not deterministic";
   const sim::ShrinkResult shrunk = sim::Shrink(*data.plan, before.violations.front().checker, options);

@@ -14,7 +14,6 @@
 namespace bramah::cli {
 namespace {
 
-constexpr size_t kPlanBytesMax = 256 << 20;  // a day of a large cell is a few MB
 constexpr std::string_view kWrittenBy = "# written-by: bramah ";
 constexpr std::string_view kNanoseconds = "_ns";
 
@@ -125,6 +124,16 @@ void AddWrittenDefaults(v1::Plan& plan) {
   }
 }
 
+absl::Status CompleteWrittenPlan(v1::Plan& plan) {
+  AddWrittenDefaults(plan);
+  for (int i = 0; i < plan.expect_size(); ++i) {
+    const std::string& checker = plan.expect(i).violation();
+    if (checker.empty() || sim::IsChecker(checker)) continue;
+    return absl::InvalidArgumentError("expect[" + std::to_string(i) + "].violation: unknown checker \"" + checker + "\"");
+  }
+  return absl::OkStatus();
+}
+
 // Of what is valid, but hardly what its author meant.
 void WarnOfLikelyMistakes(const Context& context, const std::string& path, const v1::Plan& plan) {
   const auto is_idle = [&plan](const v1::Workload& workload) { return workload.clients() == 0 || plan.duration_ns() == 0; };
@@ -154,13 +163,7 @@ void WarnOfLikelyMistakes(const Context& context, const std::string& path, const
 absl::StatusOr<v1::Plan> ParseWrittenPlan(std::string_view text) {
   const absl::StatusOr<std::string> plain = WithNanoseconds(text);
   if (!plain.ok()) return plain.status();
-  absl::StatusOr<v1::Plan> plan = sim::ParsePlan(*plain, AddWrittenDefaults);
-  for (int i = 0; plan.ok() && i < plan->expect_size(); ++i) {
-    const std::string& checker = plan->expect(i).violation();
-    if (checker.empty() || sim::IsChecker(checker)) continue;
-    return absl::InvalidArgumentError("expect[" + std::to_string(i) + "].violation: unknown checker \"" + checker + "\"");
-  }
-  return plan;
+  return sim::ParsePlan(*plain, CompleteWrittenPlan);
 }
 
 std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args, const std::string& path, v1::Plan& plan) {

@@ -11,6 +11,8 @@
 
 namespace bramah::cli {
 
+inline constexpr size_t kPlanBytesMax = 256 << 20;  // a day of a large cell is a few MB
+
 // As sim::ParsePlan, with two conveniences. A field NAME_ns may be written as `NAME: 5s` or `NAME: "5s"`. A plan without a
 // version gets the current one, faults at full strength, and, unless it sets them, the server's default settings and an
 // ordinary network and disks.

@@ -1,5 +1,7 @@
 #include "bramah/internal/simulation/sim_common.h"
 
+#include <sched.h>
+
 #include <cstdio>
 
 #include "absl/strings/str_join.h"
@@ -80,6 +82,14 @@ void AddCheckerFlags(CLI::App& verb, SimArgs& args) {
   verb.add_option_function<std::vector<std::string>>("--no-excuse", refuse, "Excuses never to grant, to see what they hide")
       ->type_name("EXCUSE,...");
   verb.add_flag("--judge-beliefs", args.run.judge_beliefs, "Check lock.two_believers even if clocks exceed their error bound");
+}
+
+void AddJobsFlag(CLI::App& verb, uint32_t& jobs) {
+  cpu_set_t cpus;  // under a scheduler, fewer than the machine has
+  jobs = sched_getaffinity(0, sizeof(cpus), &cpus) == 0 ? static_cast<uint32_t>(CPU_COUNT(&cpus)) : 1;
+  verb.add_option("--jobs", jobs, "Number of worker processes (default: one per usable CPU)")
+      ->check(CLI::Range(1, 1024))
+      ->type_name("N");
 }
 
 void AddHangFlag(CLI::App& verb, SimArgs& args) {

@@ -40,6 +40,8 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args);
 void AddCheckerFlags(CLI::App& verb, SimArgs& args);
 // Adds --hang-after.
 void AddHangFlag(CLI::App& verb, SimArgs& args);
+// Adds --jobs, and sets `jobs` to its default.
+void AddJobsFlag(CLI::App& verb, uint32_t& jobs);
 // Adds a subcommand that works on one seed or plan.
 CLI::App* AddSubjectVerb(CLI::App& sim, const std::string& name, const std::string& help, SimArgs& args);
 

@@ -1,6 +1,4 @@
 // sim run: a sweep over seeds, or with --out a shard of a campaign.
-#include <sched.h>
-
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
@@ -40,12 +38,6 @@ struct RunArgs {
   bool stop_on_first = false;
   std::optional<uint64_t> failures_max;
 };
-
-// Those that this process may use, which under a scheduler are fewer than the machine has.
-uint32_t UsableCpus() {
-  cpu_set_t cpus;
-  return sched_getaffinity(0, sizeof(cpus), &cpus) == 0 ? static_cast<uint32_t>(std::max(1, CPU_COUNT(&cpus))) : 1;
-}
 
 std::optional<Failure> ParseSeedSet(const RunArgs& args, SeedSet& set) {
   if (args.seeds.empty() && args.wall == 0) return UsageFailure("no seeds were specified", "pass --seeds A..B, --for DURATION or both");
@@ -140,15 +132,6 @@ class SweepRun {
     return plan;
   }
 
-  sim::RunOptions OptionsWith(JobProgress& progress) const {
-    sim::RunOptions options = args_.sim.run;
-    options.proceed = [&progress](uint64_t number) {
-      progress.store(number, std::memory_order_relaxed);
-      return true;
-    };
-    return options;
-  }
-
   SeedResult RunSeed(uint64_t seed, JobProgress& progress) const {
     SeedResult result{seed, OptionsOf(args_.sim, seed).profile, {}};
     const absl::StatusOr<v1::Plan> plan = PlanOf(seed);
@@ -157,7 +140,7 @@ class SweepRun {
       result.run.note = std::string(plan.status().message());
       return result;
     }
-    const sim::RunOptions options = OptionsWith(progress);
+    const sim::RunOptions options = WithProgress(args_.sim.run, progress);
     result.run = sim::RunPlan(*plan, options);
     if (seed % kRepeatEvery == 0) sim::CheckRepeatable(*plan, options, result.run);
     return result;
@@ -209,7 +192,7 @@ class SweepRun {
     if (!given_.has_value() || !tally_.profiles().contains("")) return;
     const auto failed_paths = [this](JobProgress& progress) {
       sim::Summary summary;
-      sim::RunOptions options = OptionsWith(progress);
+      sim::RunOptions options = WithProgress(args_.sim.run, progress);
       options.observers = {&summary};
       sim::RunPlan(*given_, options);
       std::string notes;
@@ -244,7 +227,6 @@ void AddSimRunVerb(CLI::App& sim, Context& context, const SimArgs& defaults) {
   CLI::App* verb = sim.add_subcommand("run", "Run a range of seeds");
   auto args = std::make_shared<RunArgs>();
   args->sim = defaults;
-  args->jobs = UsableCpus();
   verb->add_option("--seeds", args->seeds, "Half-open range, decimal or 0x")->type_name("A..B");
   AddDuration(*verb, "--for", &args->wall, "Start no more seeds after this wall-clock time; 0s: no limit", /*may_be_zero=*/true);
   verb->add_option("--out", args->out, "Keep results and pages of failures here; the same command resumes")->type_name("DIR");
@@ -252,9 +234,7 @@ void AddSimRunVerb(CLI::App& sim, Context& context, const SimArgs& defaults) {
   AddPlanFlags(*verb, args->sim);
   AddCheckerFlags(*verb, args->sim);
   AddHangFlag(*verb, args->sim);
-  verb->add_option("--jobs", args->jobs, "Number of worker processes (default: one per usable CPU)")
-      ->check(CLI::Range(1, 1024))
-      ->type_name("N");
+  AddJobsFlag(*verb, args->jobs);
   verb->add_flag("--stop-on-first", args->stop_on_first, "Stop at the first seed with a violation");
   verb->add_option("--max-failures", args->failures_max, "Stop after N violations; 0: never (default: 100 with --out, else 0)")
       ->type_name("N");

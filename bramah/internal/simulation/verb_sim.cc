@@ -25,6 +25,7 @@ void AddSimulatorVerbs(CLI::App& sim, Context& context, const SimArgs& defaults)
   AddSimReportVerb(sim, context);
   AddSimReplayVerb(sim, context, defaults);
   AddSimShrinkVerb(sim, context, defaults);
+  AddSimInjectVerb(sim, context, defaults);
   auto args = std::make_shared<SimArgs>(defaults);
   AddSubjectVerb(sim, "plan", "Print a seed's plan, always in Protocol Buffers text format", *args)->callback([args, &context] {
     context.run = [args, &context] { return RunPlanVerb(context, *args); };

@@ -169,8 +169,10 @@ TEST_F(WrittenPlanTest, ShrinkingRenamesTheProcessOfATrigger) {
 }
 
 TEST_F(WrittenPlanTest, TheScenariosMeetTheirExpectations) {
-  for (const char* name : {"partial_partition", "figure_8", "paused_holder", "competing_changes", "only_another_cell"}) {
-    for (int seed = 0; seed < 5; ++seed) EXPECT_EQ(RunText(absl::StrCat(Scenario(name), "seed: ", seed)), "ok") << name << seed;
+  for (const char* name : {"figure_8", "partial_partition", "partial_partition_no_pre_vote", "paused_holder",
+                           "paused_holder_no_fencing", "competing_changes", "deposed_master_read", "expired_waiter",
+                           "only_another_cell"}) {
+    for (int seed = 0; seed < 30; ++seed) EXPECT_EQ(RunText(absl::StrCat(Scenario(name), "seed: ", seed)), "ok") << name << seed;
   }
 }
 
@@ -180,6 +182,33 @@ TEST_F(WrittenPlanTest, AnOverloadedFailoverLosesSessionsOnlyWithoutOverloadCont
   EXPECT_THAT(summary_, testing::Not(HasSubstr("closed by a master")));
   RunText(plan.insert(plan.find("grace:"), "no_overload_control: true "));
   EXPECT_THAT(summary_, HasSubstr("sessions closed by a master"));
+}
+
+// At a scale of 1 to 100: 10,000 clients, 0.6 ms for a connection, and queues of 512 and 4,096.
+TEST_F(WrittenPlanTest, AFailoverLosesSessionsOnlyIfTheAcceptQueueOutlastsTheDialTimeout) {
+  std::string plan = R"(duration: 160s replicas: 3 clients: 100
+      knobs { election_min: 2s heartbeat: 400ms overload_crowd: 1 keepalive_spacing: 66ms }
+      fault { kind: CRASH_PROCESS process: "master" at: 80s for: 20s })";
+  for (int i = 1; i <= 100; ++i) {  // they start one after the other
+    absl::StrAppend(&plan, "fault { kind: CRASH_PROCESS process: 'c", i, "' at: 1ms for: ", 5'000 + 600 * i, "ms }",
+                    "operation { kind: WATCH client: 'c", i, "' path: '/f' at: ", 6'000 + 600 * i, "ms }");
+  }
+  plan += "cpu { step: 4ms accept: 60ms accept_batch: 1 accept_queue: ";
+  EXPECT_EQ(RunText(plan + "5 }"), "ok");
+  EXPECT_EQ(result_.sessions_closed, 0U);
+  RunText(plan + "41 }");
+  EXPECT_GT(result_.sessions_closed, 50U);
+}
+
+TEST_F(WrittenPlanTest, AnExpectationOrTriggerThatNamesNothingIsRefusedWithItsLine) {
+  const std::string valid = "\nexpect { outage_max: 1s } fault { kind: PAUSE on { step: true } }\n";
+  for (const char* expect : {"", "probe: 'kNone'", "violation: 'lock.none'"})
+    EXPECT_THAT(Run(absl::StrCat(valid, "expect { ", expect, " }")), HasSubstr("line 3: expect[1]"));
+  for (const char* on : {"", "event: 'x'", "probe: 'x'", "message: 'x'", "step: true process: 'r9'"}) {
+    EXPECT_THAT(Run(absl::StrCat(valid, "fault { kind: PAUSE on { ", on, " } }")), HasSubstr("line 3: fault[1].on"));
+    EXPECT_THAT(Run(absl::StrCat(valid, "operation { kind: GET client: 'c1' path: '/f' on { ", on, " } }")),
+                HasSubstr("line 3: operation[0].on"));
+  }
 }
 
 TEST_F(WrittenPlanTest, APartialPartitionDeposesTheMasterWithoutPreVote) {

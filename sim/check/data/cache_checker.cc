@@ -84,7 +84,7 @@ void CacheChecker::Check(Time at, uint32_t client, const client::Cache::Key& key
                          const cell::Cell& newest) {
   const auto report = [&](const std::string& what) {
     reporter_->Report("cache.no_stale_read", at, absl::StrCat(who_, client, " would still answer ", what),
-                      {Subject::Client(client)});
+                      {Subject::Client(client)}, {{at, Subject::Client(client), "still caches " + answer.path, answer.path}});
   };
   reporter_->Judged("cache.no_stale_read");
   if (answer.kind == v1::OPEN && answer.outcome.code() == v1::OK) {

@@ -44,6 +44,7 @@ void BeliefChecker::AfterStep(Time at, uint32_t client, const ClientView& view) 
       view.state == believer.state && view.lease_end == believer.local_end && view.session == believer.session;
   if (same_locks && same_lease) return;
   const bool believed = believer.end > at;
+  if (!same_lease) believer.renewed = at;
   believer.state = view.state;
   believer.session = view.session;
   believer.local_end = view.lease_end;
@@ -93,13 +94,17 @@ void BeliefChecker::CheckConflicts(Time at, uint32_t client, const HeldLock& loc
   for (const Claim& other : claims_[lock.path]) {
     if (other.client == client && other.handle == lock.handle) continue;
     if (other.mode == lock.mode && (lock.mode == v1::SHARED || other.permit != lock.permit)) continue;
-    if (other.client != client && believers_[other.client - 1].end <= at) continue;
+    const Believer& rival = believers_[other.client - 1];
+    if (other.client != client && rival.end <= at) continue;
     reporter_->Report("lock.two_believers", at,
                       absl::StrCat("c", client, " believes it holds ", lock.path, " ", ModeName(lock.mode), " with generation ",
                                    lock.generation.value(), ", and c", other.client, " believes it holds it ",
                                    ModeName(other.mode), " with generation ", other.generation.value(),
-                                   " (lease left: ", TimeText(believers_[other.client - 1].end - at), ")"),
-                      {Subject::Client(client), Subject::Client(other.client)});
+                                   " (lease left: ", TimeText(rival.end - at), ")"),
+                      {Subject::Client(client), Subject::Client(other.client)},
+                      {{rival.renewed, Subject::Client(other.client),
+                        "has a lease that its clock " + (rival.end == kNever ? "never ends" : "ends at " + TimeText(rival.end)),
+                        lock.path}});
   }
 }
 

@@ -36,6 +36,7 @@ class BeliefChecker {
     SessionId session;
     Time local_end = 0;
     Time end = 0;  // real; 0: believes nothing
+    Time renewed = 0;
     std::vector<client::HeldLock> held;
   };
   struct Claim {

@@ -137,7 +137,8 @@ void DelayChecker::CheckGrant(Time at, const cell::LockView& lock, const LostHol
   reporter_->Report("lock.delay", at,
                     absl::StrCat("the lock on ", lock.path, " was granted by an entry proposed ",
                                  TimeText(granted->second - loss.at), " after the one that lost it, ",
-                                 TimeText(loss.until - granted->second), " before its lock-delay expired"));
+                                 TimeText(loss.until - granted->second), " before its lock-delay expired"),
+                    {}, {{loss.at, Subject::Cell(), "begins a lock-delay until " + TimeText(loss.until), lock.path}});
 }
 
 }  // namespace bramah::sim

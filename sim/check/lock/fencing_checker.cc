@@ -9,6 +9,18 @@
 #include "sim/base/incarnation.h"
 
 namespace bramah::sim {
+namespace {
+
+// `period` may be null.
+std::vector<Witness> WitnessesOf(const FencedPeriod* period) {
+  if (period == nullptr) return {};
+  std::vector<Witness> witnesses = {{period->from, Subject::Cell(), "issues the token in question", period->path}};
+  if (period->until != kNever) witnesses.push_back({period->until, Subject::Cell(), "invalidates that token", period->path});
+  return witnesses;
+}
+
+}  // namespace
+
 void FencingChecker::Look(Time at, const std::vector<cell::LockView>& locks) {
   absl::btree_set<PeriodKey> held;
   for (const cell::LockView& lock : locks) {
@@ -116,20 +128,20 @@ void FencingChecker::CheckToken(Time at, uint32_t client, const Asked& asked, co
 void FencingChecker::CheckVerdict(Time at, uint32_t client, const Asked& asked, v1::Code code) {
   const bool refused = code == v1::SEQUENCER_INVALID;
   if (code != v1::OK && !refused && code != v1::BAD_SEQUENCER) return;
+  const std::optional<Sequencer> said = ParseSequencer(asked.sequencer);
+  const FencedPeriod* period = said ? Find(*said) : nullptr;
   const auto report = [&](const std::string& what) {
     reporter_->Report(Is(asked.kind, Fact::kQuestion) ? "sequencer.fencing/read" : "sequencer.fencing", at,
                       absl::StrCat(v1::CommandKind_Name(asked.kind), " with the sequencer ", asked.sequencer, " was ",
                                    refused ? "refused" : "accepted", ", although ", what),
-                      {Subject::Client(client)});
+                      {Subject::Client(client)}, WitnessesOf(period));
   };
   reporter_->Judged("sequencer.fencing");
-  const std::optional<Sequencer> said = ParseSequencer(asked.sequencer);
   if (said && IncarnationOf(said->generation) < IncarnationOf(asked.session)) {
     if (code == v1::OK) report("it is from before a restore");
     return;
   }
   if (code == v1::BAD_SEQUENCER) return report("the cell issued it");
-  const FencedPeriod* period = said ? Find(*said) : nullptr;
   if (period == nullptr) return refused ? void() : report("the lock was never held in that generation");
   const bool mode = asked.kind != v1::CHECK_SEQUENCER || asked.mode == v1::FREE || asked.mode == period->mode;
   if (refused) {
@@ -156,7 +168,8 @@ void FencingChecker::Requested(Time at, const ResourceRequest& request, bool acc
     if (period.until != kNever) return;
     return reporter_->Report("sequencer.fencing", at,
                              absl::StrCat("the resource refused the current holder of ", request.path, ", whose token is ",
-                                          request.token.value()));
+                                          request.token.value()),
+                             {}, WitnessesOf(&period));
   }
   const Acted kind{std::get<0>(hold->second), period.mode, std::get<2>(hold->second), period.ordinal};
   std::vector<Acted>& acted = acted_[request.path];
@@ -164,7 +177,8 @@ void FencingChecker::Requested(Time at, const ResourceRequest& request, bool acc
     if (other.latest <= period.ordinal || !InConflict(kind, other)) continue;
     reporter_->Report("sequencer.fencing", at,
                       absl::StrCat("the resource served a former holder of ", request.path,
-                                   " after it served a later one; the token is ", request.token.value()));
+                                   " after it served a later one; the token is ", request.token.value()),
+                      {}, WitnessesOf(&period));
   }
   const auto same = std::find_if(acted.begin(), acted.end(), [&](const Acted& other) {
     return other.instance == kind.instance && other.mode == kind.mode && other.permit == kind.permit;

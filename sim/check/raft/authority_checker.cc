@@ -19,6 +19,7 @@ void AuthorityChecker::AfterStep(Time at, ReplicaId replica, const replica::Serv
   if (view.authority_until == own.local_until && view.term == own.term) return;
   own.local_until = view.authority_until;
   own.term = view.term;
+  own.renewed = at;
   own.until = view.authority_until == 0 ? 0 : clocks_[replica.value() - 1].ToReal(view.authority_until);
   if (own.until <= at) return;
   reporter_->Judged("raft.authority_overlap");
@@ -28,7 +29,10 @@ void AuthorityChecker::AfterStep(Time at, ReplicaId replica, const replica::Serv
         "raft.authority_overlap", at,
         absl::StrCat("r", replica.value(), " has the leader lease in term ", own.term.value(), " for another ",
                      TimeText(own.until - at), ", and r", other + 1, " in term ", held_[other].term.value(), " for another ",
-                     TimeText(held_[other].until - at)));
+                     TimeText(held_[other].until - at)),
+        {},
+        {{held_[other].renewed, Subject::Replica(static_cast<uint32_t>(other + 1)),
+          "has the leader lease until " + TimeText(held_[other].until)}});
   }
 }
 

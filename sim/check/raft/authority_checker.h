@@ -24,6 +24,7 @@ class AuthorityChecker {
     Time local_until = 0;
     Time until = 0;  // real; authority lapses by itself, so what was seen last stays true until the next step
     Term term;
+    Time renewed = 0;  // real
   };
   Reporter* reporter_;
   std::vector<LocalClock> clocks_;

@@ -17,6 +17,11 @@ constexpr uint64_t kSlack = 64;         // indexes kept below every base
 
 std::string Name(ReplicaId replica) { return absl::StrCat("r", replica.value()); }
 
+template <class... Words>
+std::vector<Witness> Earlier(Time at, ReplicaId replica, const Words&... words) {
+  return {{at, Subject::Replica(replica.value()), absl::StrCat(words...)}};
+}
+
 }  // namespace
 
 RaftChecker::RaftChecker(uint32_t replicas, Reporter* reporter) : reporter_(reporter), seen_(replicas) {}
@@ -74,17 +79,19 @@ void RaftChecker::NoteVote(Time at, ReplicaId replica, const Seen& seen, const S
   if (ballot.candidate && ballot.candidate != view.vote && ballot.incarnation == seen.incarnation) {
     reporter_->Report("raft.election_safety", at,
                       absl::StrCat(Name(replica), " voted for ", Name(ballot.candidate), " and for ", Name(view.vote),
-                                   " in term ", view.term.value()));
+                                   " in term ", view.term.value()),
+                      {}, Earlier(ballot.at, replica, "votes for ", Name(ballot.candidate)));
   }
-  ballot = {view.vote, seen.incarnation};
+  ballot = {view.vote, seen.incarnation, at};
 }
 
 void RaftChecker::NoteLeader(Time at, ReplicaId replica, const ServerView& view) {
-  const auto [it, first] = leaders_.try_emplace(view.term, replica);
+  const auto [first, since] = leaders_.try_emplace(view.term, replica, at).first->second;
   reporter_->Judged("raft.election_safety");
-  if (!first && it->second != replica) {
+  if (first != replica) {
     reporter_->Report("raft.election_safety", at,
-                      absl::StrCat(Name(it->second), " and ", Name(replica), " are both leaders of term ", view.term.value()));
+                      absl::StrCat(Name(first), " and ", Name(replica), " are both leaders of term ", view.term.value()), {},
+                      Earlier(since, first, "wins term ", view.term.value()));
   }
   std::string voters;
   const bool elected = MayDecide(view.configuration, static_cast<uint32_t>(seen_.size()), [&](ReplicaId voter) {
@@ -114,7 +121,10 @@ void RaftChecker::CheckComplete(Time at, ReplicaId leader, Term leader_term, Ter
                                      ? absl::StrCat("an entry of term ", log.At(committed.index).term.value())
                                      : "nothing",
                                  " at index ", committed.index.value(), ", where an entry of term ", committed.term.value(),
-                                 " was committed in term ", commit_term.value()));
+                                 " was committed in term ", commit_term.value()),
+                    {},
+                    Earlier(committed.at, committed.by, "commits index ", committed.index.value(), ", an entry of term ",
+                            committed.term.value(), ", in term ", commit_term.value()));
 }
 
 LogIndex RaftChecker::SyncLog(Time at, ReplicaId replica, const ServerView& view) {
@@ -199,7 +209,7 @@ void RaftChecker::NoteCommit(Time at, ReplicaId replica, const ServerView& view)
   }
   // What a replica finds committed after its start was committed in a term that is unknown here.
   if (!seen.any || !seen.log.Holds(view.commit)) return;
-  const Committed now{view.commit, seen.log.At(view.commit).term};
+  const Committed now{view.commit, seen.log.At(view.commit).term, replica, at};
   auto known = committed_.upper_bound(view.term);
   if (known != committed_.begin() && std::prev(known)->second.index >= now.index) return;
   committed_.insert_or_assign(view.term, now);
@@ -226,12 +236,13 @@ void RaftChecker::NoteApplied(Time at, ReplicaId replica, const ServerView& view
     AppliedMark* known = seen.log.Holds(index) ? applied_.At(index.value()) : nullptr;
     if (known == nullptr) continue;
     const EntryMark& mark = seen.log.At(index);
-    if (!known->by) *known = {mark, replica};
+    if (!known->by) *known = {mark, replica, at};
     reporter_->Judged("raft.state_machine_safety");
     if (known->mark == mark) continue;
     reporter_->Report("raft.state_machine_safety", at,
                       absl::StrCat(Name(replica), " applied an entry of term ", mark.term.value(), " at index ", index.value(),
-                                   "; ", Name(known->by), " applied another one there, of term ", known->mark.term.value()));
+                                   "; ", Name(known->by), " applied another one there, of term ", known->mark.term.value()),
+                      {}, Earlier(known->at, known->by, "applies index ", index.value(), " of term ", known->mark.term.value()));
   }
 }
 

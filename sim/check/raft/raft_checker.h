@@ -13,6 +13,7 @@
 #define BRAMAH_SIM_CHECK_RAFT_RAFT_CHECKER_H_
 
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "absl/container/btree_map.h"
@@ -63,10 +64,13 @@ class RaftChecker {
   struct Ballot {
     ReplicaId candidate;
     uint64_t incarnation = 0;
+    Time at = 0;
   };
   struct Committed {  // the highest entry that was seen committed in a term
     LogIndex index;
     Term term;
+    ReplicaId by;
+    Time at = 0;
   };
 
   Seen& Of(ReplicaId replica) { return seen_[replica.value() - 1]; }
@@ -85,7 +89,7 @@ class RaftChecker {
 
   Reporter* reporter_;
   std::vector<Seen> seen_;
-  absl::btree_map<Term, ReplicaId> leaders_;
+  absl::btree_map<Term, std::pair<ReplicaId, Time>> leaders_;  // and since when
   absl::btree_map<Term, std::vector<Ballot>> ballots_;  // by voter
   // By the term in which it was committed. Both the terms and the indexes rise.
   absl::btree_map<Term, Committed> committed_;
@@ -93,6 +97,7 @@ class RaftChecker {
   struct AppliedMark {
     EntryMark mark;
     ReplicaId by;  // none: nobody applied it yet
+    Time at = 0;
   };
   IndexTable<AppliedMark> applied_;
   LogIndex floor_;

@@ -190,6 +190,9 @@ TEST_F(RaftCheckerTest, ALeaderWithoutACommittedEntryBreaksCompleteness) {
   Vote(kR2, 2, kR3);
   Elect(kR3, 2);
   EXPECT_EQ(Fired(), "raft.leader_completeness");
+  const Violation violation = reporter_.first().value();
+  EXPECT_TRUE(violation.witnesses.at(0).Text().starts_with("r1 commits index 1, an entry of term 1"));
+  EXPECT_LT(violation.witnesses.at(0).at, violation.at);
 }
 
 TEST_F(RaftCheckerTest, AnEntryCommittedTooLateBreaksCompletenessOfALaterLeader) {

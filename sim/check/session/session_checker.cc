@@ -23,10 +23,11 @@ void SessionChecker::Applied(Time at, ReplicaId replica, const CoreEvent& applie
   for (size_t i = 0; i < beliefs_.size(); ++i) {
     const Belief& belief = beliefs_[i];
     if (belief.session != applied.session || belief.end <= at) continue;
+    const Subject client = Subject::Client(static_cast<uint32_t>(i + 1));
     reporter_->Report("session.lease_order", at,
                       absl::StrCat("r", replica.value(), " expired session ", applied.session.value(), " of c", i + 1,
                                    ", whose local lease runs for another ", TimeText(belief.end - at)),
-                      {Subject::Client(static_cast<uint32_t>(i + 1))});
+                      {client}, {{belief.renewed, client, "has a lease that its clock ends at " + TimeText(belief.end)}});
   }
 }
 
@@ -36,7 +37,7 @@ void SessionChecker::AfterStep(Time at, uint32_t client, const client::ClientVie
   // While it doubts its locks a client has a lease, though it is not safe.
   const bool doubts = view.state == client::SessionState::kJeopardy && view.lease_end > clocks_[client - 1].ToLocal(at);
   const bool relies = view.state == client::SessionState::kActive || doubts;
-  belief = {view.state, view.session, view.lease_end, relies ? clocks_[client - 1].ToReal(view.lease_end) : 0};
+  belief = {view.state, view.session, view.lease_end, relies ? clocks_[client - 1].ToReal(view.lease_end) : 0, at};
   if (!relies || belief.end <= at) return;
   reporter_->Judged("session.lease_order");
   const auto it = expired_.find(view.session);
@@ -44,7 +45,7 @@ void SessionChecker::AfterStep(Time at, uint32_t client, const client::ClientVie
   reporter_->Report("session.lease_order", at,
                     absl::StrCat("c", client, " relies on session ", view.session.value(), " for ",
                                  TimeText(belief.end - it->second), " after it expired at ", TimeText(it->second)),
-                    {Subject::Client(client)});
+                    {Subject::Client(client)}, {{it->second, Subject::Cell(), absl::StrCat("expires the session of c", client)}});
 }
 
 }  // namespace bramah::sim

@@ -29,6 +29,7 @@ class SessionChecker {
     SessionId session;
     Time local_end = 0;
     Time end = 0;  // real; the client relies on its session strictly before
+    Time renewed = 0;
   };
   Reporter* reporter_;
   std::vector<LocalClock> clocks_;

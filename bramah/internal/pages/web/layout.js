@@ -2,6 +2,8 @@
 import { orForever, timeText } from "./numbers.js";
 
 export const ROW = 19;
+/** The styles of spans that have a text beside them if they take no time. */
+export const LABELLED_INSTANTS = ["fault", "request"];
 const STACK_MAX = 4;
 
 /**
@@ -31,7 +33,7 @@ function stack(spans, from, to, room) {
   /** @type {Bar[][]} */
   const rows = [];
   /** @type {(bar: Bar) => number} */
-  const endOf = (bar) => (bar.to === bar.from && bar.style === "fault" ? bar.to + room : bar.to);
+  const endOf = (bar) => (bar.to === bar.from && LABELLED_INSTANTS.includes(bar.style) ? bar.to + room : bar.to);
   for (const span of spans) {
     const [begin, , style, text] = span;
     const end = orForever(span[1]);

@@ -1,5 +1,5 @@
 // Draws rows on a canvas.
-import { covers, leaseText, ROW } from "./layout.js";
+import { covers, LABELLED_INSTANTS, leaseText, ROW } from "./layout.js";
 
 export const GUTTER = 190;
 const FONT = "11px system-ui, sans-serif";
@@ -115,8 +115,8 @@ export class Painter {
     const { pen } = this;
     const middle = y + ROW / 2;
     pen.fillStyle = this.colour(`span-${bar.style}`);
-    if (bar.from === bar.to && bar.style === "fault") {
-      this.text(`\u25c6 ${bar.text}`, left - 4, middle, Math.max(24, free), "bad");
+    if (bar.from === bar.to && LABELLED_INSTANTS.includes(bar.style)) {
+      this.text(`\u25c6 ${bar.text}`, left - 4, middle, Math.max(24, free), bar.style === "fault" ? "bad" : "span-request");
       return;
     }
     pen.fillRect(left, y + 2, right - left, ROW - 4);

@@ -15,12 +15,18 @@ const STATE_ROWS_MAX = 200;
 /** @type {(title: string, content: HTMLElement) => HTMLElement} */
 const titled = (title, content) => el("section", el("h2", title), content);
 
+/** @type {(reason: string) => HTMLElement} */
+const emphasised = (reason) => el(/^(clock|expected|setting|witness): /.test(reason) ? "b" : "span", reason);
+
 /** @param {RunData} data @returns {HTMLElement} */
 function header(data) {
   const { violation } = data;
   const limits = data.caveats.length > 0 ? ", with the caveats below" : "";
   const opening = violation
-    ? [headline(`Violated: ${violation.rule}`, "bad"), el("p", el("b", `At ${timeText(violation.at)}: `), violation.message)]
+    ? [
+        headline(`Violated${violation.expected ? ", as the plan expects" : ""}: ${violation.rule}`, "bad"),
+        el("p", el("b", `At ${timeText(violation.at)}: `), violation.message),
+      ]
     : [headline(`No violation in ${timeText(data.end, 1)} of simulated time${limits}`, data.note || limits ? "warn" : "good")];
   const tools = el("div.controls", el("code.command", data.repro));
   if (data.plan) tools.append(download("save the plan", "run.plan", () => data.plan));
@@ -35,7 +41,6 @@ class RunPage {
     this.data = data;
     this.view = readView(data);
     this.steps = new Steps(data);
-    this.reasons = data.violation ? data.violation.reasons : [];
     this.chart = new LaneChart("Lanes of the run over time; the tables below repeat them at the cursor");
     this.panels = { step: el("div"), logs: el("div"), state: el("div"), story: el("div") };
     for (const [id, panel] of Object.entries(this.panels)) panel.id = id;
@@ -73,9 +78,9 @@ class RunPage {
     const help = "Click to move the cursor, drag to pan, Ctrl+wheel to zoom. \u2190 \u2192: steps; with Shift: timeline.";
     const picture = el("div", el("div.controls", this.choices.process, this.choices.path, ...buttons), this.chart.element);
     picture.append(el("p.faint", help));
-    const reasons = el("ol.reasons", ...this.reasons.map(([at, text]) => el("li", this.timeLink(at), ` ${text}`)));
+    const reasons = el("ol.reasons", ...data.reasons.map(([at, text]) => el("li", this.timeLink(at), " ", emphasised(text))));
     const story = [el("h2", "Timeline around the cursor"), panels.story];
-    const explained = this.reasons.length > 0;
+    const explained = data.reasons.length > 0;
     document.body.append(
       header(data),
       el("div.columns", picture, el("aside", ...(explained ? [el("h2", "What led here"), reasons] : story))),
@@ -185,7 +190,7 @@ class RunPage {
     this.chart.draw({
       ...view,
       lanes,
-      numbered: this.reasons.map(([at]) => at),
+      numbered: data.reasons.map(([at]) => at),
       overlay: (painter, rows) => {
         painter.fadeAfter(data.end, data.violation ? "run stopped" : "end of the run");
         this.steps.draw(painter, rows, step);

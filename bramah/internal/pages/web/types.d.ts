@@ -38,7 +38,8 @@ interface RunData extends Figures {
   trace_hash: string;
   plan: string;
   note: string;
-  violation: { checker: string; rule: string; at: number; message: string; reasons: [number, string][] } | null;
+  violation: { checker: string; rule: string; at: number; message: string; expected: boolean } | null;
+  reasons: [number, string][];
   end: number;
   cursor: number;
   from: number;

@@ -1,0 +1,87 @@
+#include "sim/trace/plan_narrator.h"
+
+#include "absl/strings/str_cat.h"
+#include "core/base/time_text.h"
+#include "sim/base/short_text.h"
+#include "sim/plan/trigger_names.h"
+#include "sim/trace/event_text.h"
+
+namespace bramah::sim {
+namespace {
+
+constexpr int kSmallItemsMax = 24;
+
+// Those that weaken the cell or its surroundings.
+std::vector<std::string> UnusualSettings(const v1::Plan& plan) {
+  std::vector<std::string> settings;
+  const auto add = [&settings](bool set, const auto&... words) {
+    if (set) settings.push_back(absl::StrCat(words...));
+  };
+  const v1::Knobs& knobs = plan.knobs();
+  add(knobs.no_pre_vote(), "replicas campaign without a pre-vote");
+  add(knobs.no_vote_promise(), "replicas vote although they hear a leader");
+  add(knobs.no_overload_control(), "overload control is off");
+  add(knobs.durability() != v1::Knobs::ALWAYS, "replicas acknowledge entries before they sync them");
+  add(plan.no_fencing(), "the resource ignores fencing tokens");
+  const v1::Network& network = plan.network();
+  add(network.loss_ppm() > 0, PercentText(network.loss_ppm()), " of messages are lost");
+  add(network.duplicate_ppm() > 0, PercentText(network.duplicate_ppm()), " of messages arrive twice");
+  add(network.late_ppm() > 0, PercentText(network.late_ppm()), " of messages are late by up to ",
+      TimeText(network.late_max_ns()));
+  add(network.break_ppm() > 0, PercentText(network.break_ppm()), " of messages break their connection");
+  for (const v1::Release& release : plan.release()) add(true, release.process(), " starts as an earlier release");
+  for (const v1::Program& program : plan.program()) add(true, program.client(), " runs ", v1::Program::Kind_Name(program.kind()));
+  return settings;
+}
+
+// "LOCK /l for 5s, shared: true"
+std::string OperationText(v1::Operation operation) {
+  std::string text = v1::Operation::Kind_Name(operation.kind());
+  if (!operation.path().empty()) absl::StrAppend(&text, " ", operation.path());
+  if (operation.hold_ns() > 0) absl::StrAppend(&text, " for ", TimeText(operation.hold_ns()));
+  for (const char* told : {"kind", "client", "path", "hold_ns", "at_ns", "on"})
+    v1::Operation::GetReflection()->ClearField(&operation, v1::Operation::descriptor()->FindFieldByName(told));
+  return operation.ByteSizeLong() == 0 ? text : absl::StrCat(text, ", ", ShortText(operation));
+}
+
+}  // namespace
+
+bool IsSmall(const v1::Plan& plan) {
+  return !plan.expect_checker().empty() || plan.fault_size() + plan.operation_size() + plan.clock_size() <= kSmallItemsMax;
+}
+
+bool IsPlanItem(std::string_view line) {
+  const std::string_view label = line.substr(0, line.find(':'));
+  return label == "fault" || label == "clock" || label == "setting" || label == "operation" || label == "expected";
+}
+
+void PlanNarrator::Attached(const World& world) {
+  world_ = &world;
+  for (const std::string& setting : UnusualSettings(world.plan())) tell_(0, "setting: " + setting);
+  for (const v1::Clock& clock : world.plan().clock()) {
+    if (clock.drift_ppm() != 0) tell_(0, absl::StrCat("clock: ", clock.process(), " runs ", DriftText(clock.drift_ppm())));
+  }
+  for (const v1::Expectation& expect : world.plan().expect()) {
+    if (const auto probe = ProbeNamed(expect.probe())) expected_.push_back(*probe);
+  }
+}
+
+void PlanNarrator::Due(Time at, ProcessId process, const v1::Operation& operation, bool running) {
+  if (!IsSmall(world_->plan())) return;
+  const char* const verb = running ? " begins " : " is down and skips ";
+  tell_(at, absl::StrCat("operation: ", world_->NameOf(process), verb, OperationText(operation)));
+}
+
+void PlanNarrator::Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects&) {
+  if (!expected_.empty()) TellProbes(at, "at " + world_->NameOf(process) + ", ");
+}
+
+void PlanNarrator::TellProbes(Time at, const std::string& where) {
+  const auto reached = [this](ProbeId probe) { return world_->probes().Reached(probe); };
+  for (const ProbeId probe : expected_) {
+    if (reached(probe)) tell_(at, "expected: " + where + std::string(ProbeMeaning(probe)));
+  }
+  std::erase_if(expected_, reached);
+}
+
+}  // namespace bramah::sim
