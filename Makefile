@@ -16,7 +16,7 @@ help:
 	@echo 'make bench                 measure the simulator on testdata/plans/bench.plan'
 	@echo 'make bench-core            measure throughput and memory of the core'
 	@echo 'make bench-peers           compare throughput and latency with etcd and ZooKeeper: a table and a plot'
-	@echo 'make picture               renew the picture in the README, from the page of the demo'
+	@echo 'make picture               renew the pictures of the README and of the gallery'
 	@echo 'make features              list the implemented features of the Chubby paper, each with its tests'
 	@echo 'make sizes                 list the largest files and functions'
 	@echo 'make setup                 look for what the build, the tests and .ci/run need; on Debian 12, install it'
@@ -50,6 +50,7 @@ demo: build
 
 picture: setup build
 	@tools/demo catch_a_bug take_picture
+	@tools/browser/gallery
 
 test:
 	@tools/setup tools/packages.txt tools/check_packages.txt
