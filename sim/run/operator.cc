@@ -94,6 +94,14 @@ void Operator::Readdress(ProcessId replica, Duration down_for) {
     member.set_endpoint(world_.EndpointAt(member.id() - 1));
 }
 
+void Operator::GiveMembersToJoiner(ProcessId replica) {
+  v1::Configuration& given = nodes_.ConfigOf(replica).bootstrap;
+  const auto& members = lifecycle_.members().members();
+  const auto is_self = [replica](const v1::Member& member) { return member.id() == replica + 1; };
+  if (!given.members().empty() || std::none_of(members.begin(), members.end(), is_self) || IsEmpty(replica)) return;
+  for (const v1::Member& member : members) given.add_members()->set_id(member.id());
+}
+
 void Operator::Lose(ProcessId replica, Duration down_for, const Files& files, Mistake mistake) {
   erred_ = true;
   world_.Restart(replica, down_for);
@@ -121,7 +129,10 @@ void Operator::Finish() {
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
     if (world_.GoneForGood(replica)) continue;
     if (nodes_.ConfigOf(replica).features != ~uint64_t{0}) Upgrade(replica, 0);
-    if (moved_) Readdress(replica, 0);
+    if (moved_) {
+      GiveMembersToJoiner(replica);
+      Readdress(replica, 0);
+    }
     if (!misconfigured_.contains(replica)) continue;
     world_.Restart(replica, 0);
     nodes_.ConfigOf(replica) = MakeServerConfig(plan_, ReplicaId(replica + 1));

@@ -57,6 +57,8 @@ class Operator {
 
   void Upgrade(ProcessId replica, Duration down_for);
   void Readdress(ProcessId replica, Duration down_for);
+  // A member that was started with --join has no --members yet for Readdress to update.
+  void GiveMembersToJoiner(ProcessId replica);
   void Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after);
   void Lose(ProcessId replica, Duration down_for, const Files& files, MistakeChecker::Mistake mistake);
   void GiveWrongMembers(const v1::Fault& fault, ProcessId replica);
