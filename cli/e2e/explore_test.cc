@@ -52,5 +52,14 @@ TEST_F(ExploreTest, AnImpossibleStepIsRefusedWithThePossibleOnes) {
   }
 }
 
+TEST_F(ExploreTest, SaysIfTheBoundsAreTooSmallForTheScenario) {
+  EXPECT_THAT(Run({"sim", "explore", "membership", "--terms", "1", "--entries", "2"}).out, HasSubstr("but no replacement"));
+  EXPECT_THAT(Run({"sim", "explore", "membership", "--terms", "1"}).out, testing::EndsWith(", replacement\n"));
+}
+
+TEST_F(ExploreTest, TheInitialStateIsCheckedToo) {
+  EXPECT_THAT(Run({"sim", "explore", "snapshot", "--disk", "lying"}).out, HasSubstr("raft.electable at step 0"));
+}
+
 }  // namespace
 }  // namespace bramah::cli

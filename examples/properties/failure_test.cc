@@ -36,7 +36,7 @@ TEST(Failure, IsShrunkAndSavedWithItsPage) {
 }
 
 rc::Gen<bramah::FaultPlan> ShortPlans() {
-  return bramah::FaultPlans({.faults = {}, .replicas = 1, .clients = 1, .duration = absl::Seconds(2)});
+  return rc::gen::just(bramah::FaultPlan::Parse("duration: 3s replicas: 1 clients: 1 workload { kind: SET every: 500ms }"));
 }
 
 TEST(Failure, ByAnAssertionOrAnExceptionIsSavedToo) {
@@ -60,7 +60,8 @@ TEST(Failure, IsSavedFirst) {
     return "always";
   };
   EXPECT_FALSE(bramah::ForAll(ShortPlans(), {fails}));
-  EXPECT_GT(saved.size(), SavedFile("Failure.IsSavedFirst.plan").size());
+  EXPECT_THAT(saved, HasSubstr("workload"));
+  EXPECT_THAT(SavedFile("Failure.IsSavedFirst.plan"), testing::Not(HasSubstr("workload")));
 }
 
 TEST(Failure, IsCheckedAgainFromItsFile) {
@@ -69,8 +70,8 @@ TEST(Failure, IsCheckedAgainFromItsFile) {
   setenv("BRAMAH_PROPERTY_PLAN", (path + ".missing").c_str(), 1);
   EXPECT_THAT(bramah::ForAll(ShortPlans(), {held}).message(), HasSubstr("cannot read"));
   setenv("BRAMAH_PROPERTY_PLAN", path.c_str(), 1);
-  std::ofstream(path) << "duration: 3s replicas: 1 clients: 1 operation { kind: LOCK client: 'c1' path: '/mine' hold: 1s }";
-  EXPECT_THAT(bramah::ForAll(ShortPlans(), {held}).message(), HasSubstr("/mine is held"));
+  std::ofstream(path) << "duration: 3s replicas: 1 clients: 1 operation { kind: LOCK client: 'c1' path: '/m' at: 2s hold: 1s }";
+  EXPECT_THAT(bramah::ForAll(ShortPlans(), {held}).message(), HasSubstr("/m is held"));
   EXPECT_TRUE(bramah::ForAll(ShortPlans(), {}));
   unsetenv("BRAMAH_PROPERTY_PLAN");
 }

@@ -17,6 +17,13 @@ std::string DescribeAppend(const v1::AppendRequest& m) {
   return absl::StrCat("term ", m.term(), ": ", what, ", commit ", m.commit());
 }
 
+std::vector<const Summary*> SummariesOf(const std::vector<Replica>& replicas) {
+  std::vector<const Summary*> summaries;
+  summaries.reserve(replicas.size());
+  for (const Replica& replica : replicas) summaries.push_back(&replica.summary());
+  return summaries;
+}
+
 }  // namespace
 
 std::string Step::Text() const {
@@ -45,7 +52,8 @@ std::vector<Replica> StartOf(const Bounds& bounds) {
 
 Execution::Execution(const Bounds& bounds)
     : replicas_(StartOf({bounds.scenario, bounds.disk, kTermsMax, kEntriesMax})),
-      committed_(CommittedAfter({}, replicas_[0].summary())) {}
+      committed_(CommittedAfter({}, replicas_[0].summary())),
+      finding_(CheckState(SummariesOf(replicas_), committed_)) {}
 
 std::vector<Step> Execution::Choices() const {
   std::vector<Step> steps;
@@ -71,8 +79,7 @@ void Execution::Take(Step step) {
   }
   messages_.insert(messages_.end(), result.sent.begin(), result.sent.end());
   committed_ = CommittedAfter(committed_, replica.summary());
-  std::vector<const Summary*> cluster;
-  for (const Replica& each : replicas_) cluster.push_back(&each.summary());
+  const std::vector<const Summary*> cluster = SummariesOf(replicas_);
   finding_ = std::move(result.finding);
   if (!finding_.has_value() && kind != Action::kCrash) finding_ = CheckStep(cluster, step.replica, before);
   if (!finding_.has_value()) finding_ = CheckState(cluster, committed_);

@@ -39,6 +39,7 @@ class Searcher {
   }
 
   SearchResult::End Run(SearchResult& result) {
+    if (Execution(bounds_).finding().has_value()) return SearchResult::kViolation;
     GlobalState& start = states_.emplace_back();
     for (const Replica& replica : StartOf(bounds_)) start.replicas[replica.id() - 1] = table_.Add(replica);
     start.committed = static_cast<uint32_t>(CommittedAfter({}, SummaryIn(start, 1)).digits);

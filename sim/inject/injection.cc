@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
+#include "sim/plan/meanings.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/timing.h"
 #include "sim/world/world.h"
@@ -22,6 +23,7 @@ class InjectionLister : public Observer {
     const uint32_t step = ++steps_[process];
     for (size_t number = 0; number < kStepFaultNames.size(); ++number) {
       const auto fault = static_cast<StepFault>(number);
+      if (fault >= StepFault::kIsolate && world_->processes() == 1) break;  // there is no link
       if (fault != StepFault::kPowerLoss || world_->IsReplica(process))
         list_->push_back({fault, world_->NameOf(process), step, at});
     }
@@ -33,19 +35,39 @@ class InjectionLister : public Observer {
   std::map<ProcessId, uint32_t> steps_;
 };
 
-// When the last fault of the plan has struck.
+// Whether the last fault of a plan is in force from `from` to `until`.
 class LastFaultWatch : public Observer {
  public:
+  LastFaultWatch(Time from, Time until) : from_(from), until_(until) {}
+
   void Attached(const World& world) override { last_ = static_cast<uint32_t>(world.plan().fault_size() - 1); }
   void Struck(Time at, const Strike& strike) override {
-    if (strike.number == last_ && strike.skipped.empty()) struck_at_ = at;
+    struck_ = struck_ || (strike.number == last_ && strike.skipped.empty() && at == from_);
+    calmed_ = calmed_ || (strike.fault->kind() == v1::Fault::CALM && at < until_ && at + strike.fault->for_ns() >= from_);
   }
-  Time struck_at() const { return struck_at_; }
+  // Empty if it is.
+  std::string WhyNot() const {
+    if (calmed_) return "a CALM of the plan overlaps the fault";
+    return struck_ ? "" : "the fault did not strike at its step";
+  }
 
  private:
+  Time from_;
+  Time until_;
   uint32_t last_ = 0;
-  Time struck_at_ = kNever;
+  bool struck_ = false;
+  bool calmed_ = false;
 };
+
+// Gives a length to the faults that last until the plan's duration. One with a trigger gets the longest that it could have had.
+void LimitOwnFaults(v1::Plan& plan) {
+  for (v1::Fault& fault : *plan.mutable_fault()) {
+    const bool crash = fault.kind() == v1::Fault::CRASH_PROCESS || fault.kind() == v1::Fault::CRASH_MACHINE;
+    const Duration left = plan.duration_ns() - (fault.has_on() ? fault.on().since_ns() + fault.on().after_ns() : fault.at_ns());
+    const bool outlasts = fault.for_ns() == 0 || fault.for_ns() > left;
+    if ((crash || MeaningOf(fault.kind()).lasts) && outlasts && left > 0) fault.set_for_ns(left);
+  }
+}
 
 v1::Fault::Kind PlannedKind(StepFault fault) {
   if (fault == StepFault::kCrash) return v1::Fault::CRASH_PROCESS;
@@ -74,6 +96,7 @@ Duration SessionEndingLength(const v1::Plan& plan) {
 
 v1::Plan WithInjection(const v1::Plan& plan, const Injection& injection, Duration length) {
   v1::Plan changed = Expand(plan);  // workloads depend on the duration
+  LimitOwnFaults(changed);
   changed.clear_expect();
   changed.clear_expect_checker();
   changed.clear_trace_hash();
@@ -95,12 +118,12 @@ v1::Plan WithInjection(const v1::Plan& plan, const Injection& injection, Duratio
 }
 
 RunResult RunInjection(const v1::Plan& plan, const Injection& injection, Duration length, RunOptions options) {
-  LastFaultWatch watch;
+  LastFaultWatch watch(injection.at, injection.at + length);
   options.observers.push_back(&watch);
   RunResult result = RunPlan(WithInjection(plan, injection, length), options);
-  if (result.verdict == Verdict::kOk && watch.struck_at() != injection.at) {
+  if (result.verdict == Verdict::kOk && !watch.WhyNot().empty()) {
     result.verdict = Verdict::kInconclusive;
-    result.note = "the fault did not strike at its step, as happens within a CALM";
+    result.note = watch.WhyNot();
   }
   return result;
 }

@@ -42,7 +42,7 @@ Duration SessionEndingLength(const v1::Plan& plan);
 // Returns `plan` with that fault for `length`, a duration that covers it, and no expectations. REQUIRES: `plan` is valid.
 v1::Plan WithInjection(const v1::Plan& plan, const Injection& injection, Duration length);
 
-// Runs that plan. Unless the fault strikes at the time of its step, the verdict is not kOk.
+// Runs that plan. Unless the fault strikes at the time of its step and lasts, the verdict is not kOk.
 RunResult RunInjection(const v1::Plan& plan, const Injection& injection, Duration length, RunOptions options);
 
 }  // namespace bramah::sim

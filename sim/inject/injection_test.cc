@@ -57,5 +57,23 @@ TEST(InjectionTest, AFaultThatMissesItsStepIsNotOk) {
   EXPECT_EQ(RunInjection(HandOverPlan(), {StepFault::kPause, "c1", 1'000'000, 0}, kSecond, {}).verdict, Verdict::kInconclusive);
 }
 
+TEST(InjectionTest, ACalmThatEndsTheFaultIsNotOk) {
+  v1::Plan plan = HandOverPlan();
+  v1::Fault& calm = *plan.add_fault();
+  calm.set_kind(v1::Fault::CALM);
+  calm.set_at_ns(600 * kMillisecond);
+  calm.set_for_ns(kMillisecond);
+  const Injection first = RunBaseline(plan, {}).injections.at(0);
+  EXPECT_EQ(RunInjection(plan, first, 100 * kMillisecond, {}).verdict, Verdict::kOk);
+  EXPECT_EQ(RunInjection(plan, first, kSecond, {}).verdict, Verdict::kInconclusive);
+}
+
+TEST(InjectionTest, TheFaultsOfThePlanDoNotGrowWithItsDuration) {
+  v1::Plan plan = HandOverPlan();
+  plan.add_fault()->set_kind(v1::Fault::PAUSE);
+  plan.mutable_fault(0)->add_process("c2");
+  EXPECT_EQ(WithInjection(plan, {StepFault::kPause, "c1", 1, 0}, 9 * kSecond).fault(0).for_ns(), plan.duration_ns());
+}
+
 }  // namespace
 }  // namespace bramah::sim

@@ -186,6 +186,9 @@ Focus FocusOfPlan(const Recording& recording) {
     if (focus.shows_calls) focus.path = call->path;
   }
   if (focus.shows_calls) AddCallReasons(recording, focus);
+  for (const RecordedCall& call : recording.calls) {
+    if (!focus.path.empty() && call.path == focus.path) AddActor(call.client, focus);
+  }
   MergeReasons(StoryOfPlan(recording, focus.cursor), focus);
   const auto first = std::find_if(focus.reasons.begin(), focus.reasons.end(), [](const StoryLine& line) { return line.at > 0; });
   if (first != focus.reasons.end()) focus.from = std::max<Time>(0, first->at - kMillisecond - (focus.to - first->at) / 8);

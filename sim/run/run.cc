@@ -33,6 +33,7 @@
 #include "sim/run/program_runner.h"
 #include "sim/run/spare_disk.h"
 #include "sim/run/zookeeper_clients.h"
+#include "sim/trace/event_text.h"
 #include "sim/trace/narrator.h"
 #include "sim/trace/plan_narrator.h"
 #include "sim/trace/trace.h"
@@ -370,7 +371,7 @@ RunResult Run::Execute() {
     const Violation& violation = *checkers_.violation();
     result.verdict = Verdict::kViolation;
     result.violations.push_back(violation);
-    Tell(violation.at, [&] { return absl::StrCat("VIOLATION of ", violation.checker, ": ", violation.message); });
+    Tell(violation.at, [&] { return absl::StrCat("VIOLATION of ", violation.checker, ": ", ReadableText(violation.message)); });
     for (const Witness& witness : violation.witnesses)
       Tell(violation.at, [&] { return absl::StrCat("witness: at ", TimeText(witness.at), " ", witness.Text()); });
   } else if (group_.stopped()) {

@@ -37,7 +37,8 @@ std::string Summary::WhyNever(int number) const {
   const v1::Fault& fault = plan_.fault(number);
   if (const auto strike = strikes_.find(static_cast<uint32_t>(number)); strike != strikes_.end()) return strike->second;
   const std::string trigger = fault.on().step() ? "a step" : fault.on().event() + fault.on().probe() + fault.on().message();
-  if (fault.has_on()) return absl::StrCat("its trigger, ", trigger, ", did not fire while faults were injected");
+  const char* const delayed = fault.on().after_ns() > 0 ? ", or its delay ended too late" : "";
+  if (fault.has_on()) return absl::StrCat("its trigger, ", trigger, ", did not fire while faults were injected", delayed);
   if (fault.at_ns() <= plan_.duration_ns()) return "its time lies in a fault-free period";
   return absl::StrCat("its time, ", TimeText(fault.at_ns()), ", is after the duration, ", TimeText(plan_.duration_ns()));
 }

@@ -87,6 +87,8 @@ std::string_view World::WhySkipped(const Strike& strike) const {
     return FindMaster().has_value() ? "no replica follows the leader" : "no replica leads";
   }
   if (strike.from.size() == 1 && strike.from == strike.to) return "both ends of its link are one process";
+  const bool of_disk = fault.kind() >= v1::Fault::FAIL_SYNC && fault.kind() <= v1::Fault::BIT_FLIP;
+  if (of_disk && fault.process().empty() && !IsReplica(strike.processes.front())) return "a client has no disk";
   if (IsDelay(fault.kind()) && fault.amount() == 0) return "it has no amount";
   return IsOfOperator(fault.kind()) && why_not_operate_ != nullptr ? why_not_operate_(fault, strike.processes.front()) : "";
 }

@@ -54,6 +54,7 @@ SweepEnd Sweep(const SweepArgs& args) {
     result.has_value() ? finish(*result, false) : jobs.failed(seed, {WorkerEnd::kCrashed, "its result cannot be read", 0});
   };
   jobs.tick = args.tick;
+  jobs.abandon = [&args] { return args.abandons && !args.goes_on(); };
   jobs.hang_after = args.hang_after;
   if (!RunPool(args.jobs, jobs)) return SweepEnd::kCannotFork;
   return stopped ? SweepEnd::kStopped : SweepEnd::kDone;

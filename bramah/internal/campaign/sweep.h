@@ -36,6 +36,7 @@ struct SweepArgs {
   Duration hang_after = kNever;  // see PoolJobs
   // Results are reported in order of seeds, and none after the first violation; so they do not depend on `jobs`.
   bool stop_on_first = false;
+  bool abandons = false;  // once `goes_on` is false, the workers of begun seeds are killed
   // Runs a seed, in a worker.
   std::function<SeedResult(uint64_t seed, JobProgress& progress)> run;
   // The rest is called in the parent. `killed`: the result says nothing about the seed, because its worker was killed.

@@ -97,6 +97,10 @@ class Pool {
       WaitForResults();
       EndHung(std::min(net_real::Now() - before, kSecond));
       jobs_.tick();
+      if (!jobs_.abandon()) continue;
+      for (const Worker& worker : workers_) {
+        if (worker.job.has_value()) kill(worker.pid, SIGKILL);
+      }
     }
     return !failed_;
   }

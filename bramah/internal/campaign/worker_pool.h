@@ -41,6 +41,8 @@ struct PoolJobs {
   std::function<void(uint64_t job, const WorkerEnd& end)> failed;
   // In the parent, at least every 200 ms.
   std::function<void()> tick;
+  // In the parent, after each tick: whether to kill the workers that have jobs.
+  std::function<bool()> abandon = [] { return false; };
   // A worker is killed as hung if its job reports no progress for so long. Time in which the pool was suspended does not count.
   Duration hang_after = kNever;
 };

@@ -65,6 +65,7 @@ absl::StatusOr<std::optional<Duration>> TakeDuration(std::string_view& text, boo
   const std::string_view token = text.substr(begin, TokenLength(text.substr(begin)));
   const bool quoted = token.size() > 1 && (token[0] == '"' || token[0] == '\'') && token.back() == token[0];
   const std::string_view value = quoted ? token.substr(1, token.size() - 2) : token;
+  if (token == "true" || token == "false") return std::nullopt;  // Trigger.step, not Cpu.step_ns
   if (!quoted && may_be_number && (!absl::ascii_isdigit(value[0]) || ParseNumber(value).has_value())) return std::nullopt;
   const std::string problem = ProblemOfDuration(value, sim::kTimeMax, /*may_be_zero=*/true);
   if (!problem.empty()) return absl::InvalidArgumentError(problem);

@@ -24,6 +24,7 @@
 #include "net_real/base/clock.h"
 #include "sim/inject/injection.h"
 #include "sim/trace/event_text.h"
+#include "sim/trace/summary.h"
 
 namespace bramah::cli {
 namespace {
@@ -74,12 +75,7 @@ class InjectionSweep {
     std::error_code error;
     if (std::filesystem::equivalent(args_.out, IsSeed(args_.sim.subject) ? args_.sim.plan_file : args_.sim.subject, error))
       return UsageFailure("a violation would overwrite the plan " + args_.out, "name another file with --out");
-    sim::Baseline baseline = sim::RunBaseline(plan_, args_.sim.run);
-    if (baseline.result.verdict != sim::Verdict::kOk || baseline.result.expected.has_value()) {
-      return Failure{net_real::kExitBadData, "bad_plan", args_.sim.subject + " does not run clean even without an added fault",
-                     "see why with: " + ReproLine(args_.sim)};
-    }
-    injections_ = std::move(baseline.injections);
+    if (auto failure = RunUnchanged()) return failure;
     for (const std::string& name : args_.processes) {
       if (absl::c_none_of(injections_, [&name](const sim::Injection& injection) { return injection.process == name; }))
         return UsageFailure("this run has no process '" + name + "'", "name each as the timeline does, such as r1,c2");
@@ -93,6 +89,21 @@ class InjectionSweep {
     return UsageFailure(absl::StrCat("the plan with a fault is invalid: ", valid.message()), "check --length");
   }
 
+  std::optional<Failure> RunUnchanged() {
+    sim::Summary summary;
+    sim::RunOptions options = args_.sim.run;
+    options.observers = {&summary};
+    sim::Baseline baseline = sim::RunBaseline(plan_, options);
+    injections_ = std::move(baseline.injections);
+    for (const std::string& never : summary.NeverHappened(/*violated=*/false))
+      notes_.push_back("note: without an added fault, " + never);
+    const bool expected = baseline.result.expected.has_value();
+    if (baseline.result.verdict == sim::Verdict::kOk && !expected) return std::nullopt;
+    return Failure{net_real::kExitBadData, "bad_plan",
+                   args_.sim.subject + (expected ? " has its expected violation" : " fails") + " without an added fault",
+                   "pass a plan without a violation; this shows it: " + ReproLine(args_.sim)};
+  }
+
   void RunAll() {
     ProgressLine line;
     SweepArgs sweep;
@@ -100,10 +111,13 @@ class InjectionSweep {
     sweep.jobs = args_.jobs;
     sweep.hang_after = args_.sim.hang_after;
     sweep.stop_on_first = true;
+    sweep.abandons = true;
     sweep.run = [this](uint64_t number, JobProgress& progress) {
       return SeedResult{number, "", RunInjection(plan_, injections_[number], length_, WithProgress(args_.sim.run, progress))};
     };
-    sweep.done = [this](const SeedResult& result, bool) { tally_.Add(result); };
+    sweep.done = [&](const SeedResult& result, bool killed) {
+      if (!killed || sweep.goes_on()) tally_.Add(result);
+    };
     sweep.goes_on = [this, began = net_real::Now()] {
       return Interrupted() == 0 && (args_.wall == 0 || net_real::Now() - began < args_.wall);
     };
@@ -148,7 +162,7 @@ class InjectionSweep {
     nlohmann::ordered_json figures;
     tally_.figures().AddTo(figures);
     json["sessions_closed"] = figures["sessions_closed"];
-    nlohmann::ordered_json& caveats = json["caveats"] = nlohmann::ordered_json::array();
+    nlohmann::ordered_json& caveats = json["caveats"] = notes_;
     for (const std::string caveat : figures["caveats"]) caveats.push_back(absl::StrReplaceAll(caveat, {{" seed", " run"}}));
     if (tally_.inconclusive().empty()) return;
     const auto& [number, note] = *tally_.inconclusive().begin();
@@ -163,8 +177,8 @@ class InjectionSweep {
       absl::PrintF("tried, each for %s: %s\n", TimeText(length_), absl::StrJoin(tried, ", ", absl::PairFormatter(" ")));
     absl::PrintF("sessions closed by a master: %d\n", count("sessions_closed"));
     for (const std::string caveat : report["caveats"]) absl::PrintF("%s\n", Escaped(caveat));
-    absl::PrintF("%s: %d of %d runs, at %d steps up to %s\n", report.value("verdict", ""), count("runs"), injections_.size(),
-                 count("steps"), TimeText(count("reached_ns")));
+    absl::PrintF("%s: %d of %d runs done, at %d steps up to %s\n", report.value("verdict", ""), count("runs"),
+                 injections_.size(), count("steps"), TimeText(count("reached_ns")));
     const nlohmann::ordered_json& violation = report["violation"];
     if (violation.is_null()) return;
     absl::PrintF("%s violates %s: %s\n    %s\n", violation.value("injection", ""), violation.value("checker", ""),
@@ -176,6 +190,7 @@ class InjectionSweep {
   v1::Plan plan_;
   std::vector<sim::Injection> injections_;
   Duration length_ = 0;
+  std::vector<std::string> notes_;
   Tally tally_;
 };
 

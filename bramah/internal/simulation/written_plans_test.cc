@@ -237,6 +237,8 @@ TEST_F(WrittenPlanTest, AFaultWithLessThanItsWrittenEffectIsACaveat) {
 }
 
 TEST_F(WrittenPlanTest, AFaultThatFindsTheWrongTargetIsACaveat) {
+  EXPECT_EQ(Run("fault { kind: FAIL_SYNC on { step: true process: 'c1' } }"), "ok");
+  EXPECT_THAT(timeline_, HasSubstr("FAIL_SYNC is skipped: a client has no disk"));
   EXPECT_EQ(Run("fault { kind: TRANSFER process: 'follower' at: 3s }"), "ok");
   EXPECT_THAT(summary_, HasSubstr("weakened: TRANSFER (fault[0]) struck no leader"));
   EXPECT_EQ(Run("fault { kind: TRANSFER process: 'r*' at: 3s }"), "ok");

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <bit>
 #include <cstdio>
 #include <fstream>
 #include <memory>
@@ -88,6 +89,14 @@ explore::SearchResult SearchWithProgress(const explore::Bounds& bounds, const Ex
   return result;
 }
 
+// Empty if the search has reached what its scenario is about.
+std::string MissedText(explore::Scenario scenario, uint32_t reached) {
+  constexpr uint32_t kNeeded[] = {1U << explore::kCommitted, 1U << explore::kInstalled,
+                                  1U << explore::kTransferred | 1U << explore::kElected, 1U << explore::kReplaced};
+  const uint32_t missed = kNeeded[static_cast<size_t>(scenario)] & ~reached;
+  return missed == 0 ? "" : "; but no " + std::string(explore::kMilestoneNames[std::countr_zero(missed)]) + ", so search further";
+}
+
 void DescribeSearch(const explore::Bounds& bounds, const ExploreArgs& args, Json& report) {
   std::string limit;
   const explore::SearchResult result = SearchWithProgress(bounds, args, limit);
@@ -98,7 +107,8 @@ void DescribeSearch(const explore::Bounds& bounds, const ExploreArgs& args, Json
   const std::string stop = limit.empty() ? "" : absl::StrCat("stopped by ", limit, " with ", result.unexpanded, " to expand of ");
   report.update({{"verdict", result.end == explore::SearchResult::kComplete ? "complete" : "incomplete"},
                  {"summary", absl::StrCat(stop, result.states, " states, no violation up to depth ", result.depth,
-                                          "; reached: ", reached.empty() ? "nothing" : absl::StrJoin(reached, ", "))},
+                                          "; reached: ", reached.empty() ? "nothing" : absl::StrJoin(reached, ", "),
+                                          MissedText(bounds.scenario, result.milestones))},
                  {"bounds", BoundsText(bounds)},
                  {"states", result.states},
                  {"unexpanded", result.unexpanded},
@@ -173,7 +183,7 @@ void AddSimExploreVerb(CLI::App& sim, Context& context) {
       verb.add_flag_function("--duplicates,!--no-duplicates", set_duplicates, "Whether a message may arrive more than once"),
       number("--depth", args->depth, 1, 1'000, "Stop after all executions of so many steps"),
       number("--memory", args->memory_mib, 1, 1 << 24, "Stop at so many MiB of resident memory")->capture_default_str(),
-      AddDuration(verb, "--wall", &args->wall, "Stop after this much real time")};
+      AddDuration(verb, "--wall", &args->wall, "Stop after this much real time")->default_str("")};
   const auto set_steps = [args](const std::string& text) { args->steps = text; };
   CLI::Option* const steps = verb.add_option_function<std::string>("--steps", set_steps, "Replay these steps; do not search");
   steps->type_name("STEP,...");

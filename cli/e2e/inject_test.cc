@@ -1,0 +1,47 @@
+// `sim inject`.
+
+#include <fstream>
+#include <string>
+
+#include "cli/testing/test_servers.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+
+namespace bramah::cli {
+namespace {
+
+using testing::HasSubstr;
+
+class InjectTest : public ServersTest {
+ protected:
+  // Two clients lock `path` in turn, and the resource ignores their tokens.
+  std::string WritePlan(const std::string& path) {
+    std::ofstream plan(scratch_ + "/plan");
+    plan << "duration: 3s replicas: 1 clients: 2 no_fencing: true\n";
+    for (const char* who : {"client: 'c1' at: 2s", "client: 'c2' at: 2100ms"})
+      plan << "operation { kind: LOCK " << who << " path: '" << path << "' hold: 200ms fenced: true }\n";
+    return scratch_ + "/plan";
+  }
+};
+
+TEST_F(InjectTest, TheSavedPlanRepeatsTheViolation) {
+  const std::string saved = scratch_ + "/saved";
+  const auto found = Run({"sim", "inject", "--faults", "pause", WritePlan("/l"), "--process", "c1", "--out", saved});
+  EXPECT_EQ(found.code, 1);
+  EXPECT_THAT(found.out, HasSubstr("violates sequencer.fencing"));
+  EXPECT_THAT(Run({"sim", "replay", saved}).out, HasSubstr("VIOLATION of sequencer.fencing"));
+  EXPECT_EQ(Run({"sim", "inject", saved}).code, 65);
+}
+
+TEST_F(InjectTest, ALimitStopsEvenALongRun) {
+  const auto done = Run({"sim", "inject", WritePlan("/l"), "--process", "c1", "--length", "200h", "--wall", "50ms"});
+  EXPECT_EQ(done.code, 2) << done.err;
+  EXPECT_THAT(done.out, HasSubstr("incomplete: 0 of"));
+}
+
+TEST_F(InjectTest, SaysWhatThePlanNeverDid) {
+  EXPECT_THAT(Run({"sim", "inject", WritePlan("/no/l"), "--to", "1ns"}).out, HasSubstr("no call on /no/l succeeded"));
+}
+
+}  // namespace
+}  // namespace bramah::cli
