@@ -50,7 +50,7 @@ constexpr const char* kFooter =
     "BRAMAH_CELL_DIR sets the default --dir of `cell status` and the other subcommands that control a local cell.\n"
     "BRAMAH_PLAINTEXT=1 equals --plaintext for clients.\n\n"
     "`lock` and `elect` set these variables for their command:\n"
-    "  BRAMAH_ENDPOINTS, BRAMAH_PROXIES, BRAMAH_CELLS, BRAMAH_PRINCIPAL, BRAMAH_TLS: as passed to bramah\n"
+    "  BRAMAH_ENDPOINTS, BRAMAH_PROXIES, BRAMAH_CELLS, BRAMAH_LOCAL, BRAMAH_PRINCIPAL, BRAMAH_TLS: as given\n"
     "  BRAMAH_LOCK_PATH: the path as given; quote it, because it may contain line breaks and quotes\n"
     "  BRAMAH_LOCK_MODE: the mode in which the lock is held\n"
     "  BRAMAH_LOCK_GENERATION: the fencing token for the protected resource; increases when the lock goes from free to held\n"
