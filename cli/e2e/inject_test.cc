@@ -33,12 +33,6 @@ TEST_F(InjectTest, TheSavedPlanRepeatsTheViolation) {
   EXPECT_EQ(Run({"sim", "inject", saved}).code, 65);
 }
 
-TEST_F(InjectTest, ALimitStopsEvenALongRun) {
-  const auto done = Run({"sim", "inject", WritePlan("/l"), "--process", "c1", "--length", "200h", "--wall", "50ms"});
-  EXPECT_EQ(done.code, 2) << done.err;
-  EXPECT_THAT(done.out, HasSubstr("incomplete: 0 of"));
-}
-
 TEST_F(InjectTest, SaysWhatThePlanNeverDid) {
   EXPECT_THAT(Run({"sim", "inject", WritePlan("/no/l"), "--to", "1ns"}).out, HasSubstr("no call on /no/l succeeded"));
 }

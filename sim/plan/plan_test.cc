@@ -243,9 +243,9 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
       {"fault { kind: CRASH_PROCESS process: \"\" }", "fault[0].process: unknown process \"\""},
       {"fault { kind: FAIL_SYNC process: \"c1\" }", "fault[0].process: clients have no disk"},
       {"fault { kind: STOP_CLIENT process: \"r1\" }", "fault[0].process: STOP_CLIENT applies only to clients"},
-      {"fault { kind: PAUSE on { ordinal: 2 } }", "fault[0].on: needs exactly one of event, probe and message"},
+      {"fault { kind: PAUSE on { ordinal: 2 } }", "fault[0].on: needs exactly one of event, probe, message and step"},
       {"fault { kind: PAUSE on { event: 'Applied' message: 'Ping' } }",
-       "fault[0].on: needs exactly one of event, probe and message"},
+       "fault[0].on: needs exactly one of event, probe, message and step"},
       {"fault { kind: PAUSE on { probe: 'kNone' } }", "fault[0].on.probe: unknown probe \"kNone\""},
       {"fault { kind: PAUSE on { message: 'unknown' } }", "fault[0].on.message: unknown message \"unknown\""},
       {"fault { kind: PAUSE on { message: 'Ping' since_ns: -1 } }",
@@ -334,7 +334,9 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
     const std::string message(plan.status().message());
     const size_t hint = std::min(message.find(" (here: "), message.find(" (write it as "));
     const size_t remedy = message.find("; ", std::string(bad.message).size());
-    EXPECT_EQ(message.substr(0, std::min(hint, remedy)), bad.message) << bad.text;
+    const std::string expected = bad.message;
+    const bool of_item = expected.find('[') < expected.find_first_of(".:");
+    EXPECT_EQ(message.substr(0, std::min(hint, remedy)), (of_item ? "line 6: " : "") + expected) << bad.text;
   }
 }
 

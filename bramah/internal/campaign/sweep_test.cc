@@ -1,6 +1,7 @@
 #include "bramah/internal/campaign/sweep.h"
 
 #include <signal.h>
+#include <unistd.h>
 
 #include <cstdlib>
 #include <vector>
@@ -133,6 +134,20 @@ TEST_F(SweepTest, ASeedCountsOnceUnlessItsHashesDiffer) {
   ++result.run.trace_hash;
   tally.Add(result);
   EXPECT_EQ(tally.violations().find(1)->second.checker, "trace.repeatable");
+}
+
+TEST_F(SweepTest, AbandonsARunThatWouldNeverEnd) {
+  SweepArgs args;
+  args.seeds = {0, 5};
+  args.abandons = true;
+  args.run = [](uint64_t, JobProgress&) -> SeedResult {
+    for (;;) pause();
+  };
+  args.goes_on = [asked = 0]() mutable { return ++asked == 1; };
+  int killed = 0;
+  args.done = [&killed](const SeedResult&, bool was_killed) { killed += was_killed ? 1 : 0; };
+  EXPECT_EQ(Sweep(args), SweepEnd::kStopped);
+  EXPECT_EQ(killed, 1);
 }
 
 }  // namespace
