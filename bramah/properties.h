@@ -46,6 +46,8 @@ inline std::string FailureOfCheck(const decltype(Property::check)& check, const 
     failure = check(run);
   } catch (const rc::detail::CaseResult& result) {
     if (result.type == rc::detail::CaseResult::Type::Failure) failure = result.description;
+    // Otherwise a property that discards every plan would pass.
+    if (result.type == rc::detail::CaseResult::Type::Discard) failure = "ForAll cannot discard a plan; replace RC_PRE by an if";
   } catch (const std::exception& error) {
     failure = std::string("the property threw: ") + error.what();
   } catch (...) {

@@ -52,6 +52,14 @@ TEST(Failure, ByAnAssertionOrAnExceptionIsSavedToo) {
   }
 }
 
+TEST(Failure, ComesOfADiscardedPlan) {
+  const auto discards = [](const bramah::RunHistory& run) {
+    RC_PRE(run.elections > 99U);
+    return "";
+  };
+  EXPECT_THAT(bramah::ForAll(ShortPlans(), {discards}).message(), HasSubstr("cannot discard a plan"));
+}
+
 TEST(Failure, IsSavedFirst) {
   int runs = 0;
   std::string saved;
