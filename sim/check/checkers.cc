@@ -229,7 +229,7 @@ void Checkers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
   IncarnationCheckers& present = *state_->present;
   state_->features = cell.features();
   for (const CoreEvent& change : entry.changes) {
-    present.fifo.Applied(change);
+    present.fifo.Applied(entry.at, change);
     present.delays.Applied(change);
     state_->certainties.Applied(change);
     present.handle_states.Applied(change);
@@ -353,7 +353,7 @@ void Checkers::Answered(Time at, uint32_t client, CallId call, const v1::Outcome
   if (!asked.has_value() || asked->session != s.session_of[client - 1]) return;
   s.exactly_once.Answered(at, client, asked->session, asked->kind, outcome);
   if (outcome.code() == v1::OK && !MayBeAnsweredLocally(asked->kind)) {
-    s.stale.Confirmed(client, asked->incarnation, s.exactly_once.EffectOf(asked->session, RequestSeq(outcome.seq())));
+    s.stale.Confirmed(at, client, asked->incarnation, s.exactly_once.EffectOf(asked->session, RequestSeq(outcome.seq())));
   }
 }
 
@@ -409,8 +409,8 @@ Reporter* Checkers::reporter() { return &state_->reporter; }
 
 const std::optional<Violation>& Checkers::violation() const { return state_->reporter.first(); }
 
-void Checkers::Report(std::string_view checker, Time at, std::string message) {
-  state_->reporter.Report(checker, at, std::move(message));
+void Checkers::Report(std::string_view checker, Time at, std::string message, std::vector<Witness> witnesses) {
+  state_->reporter.Report(checker, at, std::move(message), {}, std::move(witnesses));
 }
 
 uint64_t Checkers::sums_unjudged() const { return state_->histories.front().sums_unjudged(); }

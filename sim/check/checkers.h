@@ -99,7 +99,7 @@ class Checkers final : public EntryObserver {
   // First violation so far, if any.
   const std::optional<Violation>& violation() const;
   // Records a violation found by the run itself: resource.bounded, core.check, liveness.*.
-  void Report(std::string_view checker, Time at, std::string message);
+  void Report(std::string_view checker, Time at, std::string message, std::vector<Witness> witnesses = {});
   // Whether the session is of an incarnation that was forked when a restore replaced it.
   bool IsOfReplacedFork(SessionId session) const;
   // Recomputes the digest of a running replica from scratch, and checks its whole log and state.

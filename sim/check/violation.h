@@ -26,12 +26,17 @@ struct Witness {
   std::string Text() const { return NameOf(who) + " " + what; }
 };
 
+// For a report that has `witness` only if it was `observed`.
+inline std::vector<Witness> WitnessIf(bool observed, const Witness& witness) {
+  return observed ? std::vector{witness} : std::vector<Witness>();
+}
+
 struct Violation {
   std::string checker;  // "raft.election_safety"
   Time at = 0;          // real
   std::string message;  // what was seen, with names and numbers
   std::vector<Subject> subjects = {};
-  std::vector<Witness> witnesses = {};  // none if one state or step shows it, or if `message` names the calls that do
+  std::vector<Witness> witnesses = {};  // may be empty; docs/simulator.md says which checkers supply them
 };
 
 }  // namespace bramah::sim

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -23,7 +24,7 @@ namespace bramah::sim {
 //   void RunDue(Time due)       runs that event
 //   void GrantWishes(Time now)  starts the calls that applications made during an event of any cell
 //   void SkipTo(Time until)     advances its clock; no event is due by then
-//   checkers()                  with violation() and Report(checker, at, message)
+//   checkers()                  with violation() and Report(checker, at, message, witnesses)
 template <class Cell>
 class CellGroup {
  public:
@@ -52,7 +53,10 @@ class CellGroup {
       ++number;
       const auto& found = other->checkers().violation();
       if (!found.has_value()) continue;
-      cells_.front()->checkers().Report(found->checker, found->at, absl::StrCat("in cell ", number, ": ", found->message));
+      const std::string where = absl::StrCat("in cell ", number);
+      auto witnesses = found->witnesses;
+      for (auto& witness : witnesses) witness.what += " " + where;
+      cells_.front()->checkers().Report(found->checker, found->at, where + ": " + found->message, std::move(witnesses));
     }
     return cells_.front()->checkers().violation().has_value();
   }

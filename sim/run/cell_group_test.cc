@@ -5,6 +5,7 @@
 #include <deque>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "sim/run/run.h"
 
@@ -18,13 +19,15 @@ class CellGroupTest : public testing::Test {
     void RunDue(Time due) {
       events.pop_front();
       absl::StrAppend(log, name, due);
-      if (due == fails_at) Report("checker", due, "broken");
+      if (due == fails_at) Report("checker", due, "broken", {{0, Subject::Replica(1), "commits"}});
     }
     void GrantWishes(Time at) { granted_at = at; }
     void SkipTo(Time until) { now = until; }
     FakeCell& checkers() { return *this; }
     const std::optional<Violation>& violation() const { return found; }
-    void Report(const std::string& checker, Time at, const std::string& message) { found = Violation{checker, at, message}; }
+    void Report(const std::string& checker, Time at, const std::string& message, const std::vector<Witness>& witnesses) {
+      found = Violation{checker, at, message, {}, witnesses};
+    }
 
     std::string name;
     std::string* log = nullptr;
@@ -60,6 +63,7 @@ TEST_F(CellGroupTest, EndsAtAViolationAndNamesItsCell) {
   EXPECT_FALSE(group_.AdvanceAllTo(5));
   EXPECT_EQ(log_, "b1");
   EXPECT_EQ(first_.found.value().message, "in cell 2: broken");
+  EXPECT_EQ(first_.found.value().witnesses.at(0).Text(), "r1 commits in cell 2");
   EXPECT_FALSE(group_.stopped());
 }
 

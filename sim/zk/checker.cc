@@ -28,14 +28,24 @@ bool IsBeyondRelease03(const zk::Transaction& transaction) {
 
 }  // namespace
 
-void ZkChecker::Report(uint32_t client, const ZkFinding& finding, uint32_t rival) {
+void ZkChecker::Report(uint32_t client, const ZkFinding& finding, std::vector<Witness> witnesses, uint32_t rival) {
   // A restore ends the excuse of a forked cell, whose frames may still be on their way, and whose clients still trust their locks.
   const bool former_holders =
       rival != 0 && !IsOfCurrentCell(clients_[client].session) && !IsOfCurrentCell(clients_[rival].session);
   const bool of_former_cell = former_holders || clients_[client].connection <= connections_before_restore_;
   if (of_former_cell && reporter_->UsesFormerExcuse(finding.checker, restored_at_)) return;
   reporter_->Report(finding.checker, context_.now(), absl::StrCat("the ZooKeeper client c", client, " ", finding.what),
-                    {Subject::Client(client), Subject::Client(rival == 0 ? client : rival)});
+                    {Subject::Client(client), Subject::Client(rival == 0 ? client : rival)}, std::move(witnesses));
+}
+
+std::vector<Witness> ZkChecker::WitnessesOf(const Sent& sent) const {
+  std::vector<Witness> witnesses;
+  if (const auto shown = first_shown_.find(sent.shown); shown != first_shown_.end()) {
+    const auto [at, client] = shown->second;
+    witnesses.push_back({at, Subject::Client(client), "gets a response as of " + EntryText(sent.shown)});
+  }
+  witnesses.push_back({sent.at, Subject::Client(sent.client), "sends its " + ZkRequestText(sent.request)});
+  return witnesses;
 }
 
 // ------------------------------------------------------------------------------------------------------------------ the cell
@@ -82,7 +92,7 @@ void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, int64_t dat
   Sent& sent = sent_.at(static_cast<size_t>(xid) - 1);
   Session& session = sessions_[id];
   const auto report = [&](const char* what) {
-    Report(sent.client, {"zk.order", absl::StrCat("has its ", ZkRequestText(sent.request), what)});
+    Report(sent.client, {"zk.order", absl::StrCat("has its ", ZkRequestText(sent.request), what)}, WitnessesOf(sent));
   };
   sent.applied = zxid;
   if (session.ended_at.has_value()) {
@@ -160,7 +170,8 @@ void ZkChecker::Connected(uint32_t number, SessionId given) {
 
 int32_t ZkChecker::Sending(uint32_t number, const ZkRequest& request) {
   Client& client = clients_[number];
-  sent_.push_back({number, request, client.connection, client.caller, client.latest_write, shown_, extras_, client.rejected});
+  sent_.push_back({number, request, client.connection, client.caller, client.latest_write, shown_, extras_, client.rejected,
+                   context_.now()});
   const auto xid = static_cast<int32_t>(sent_.size());
   client.unanswered.push_back(xid);
   if (IsZkWrite(request)) client.latest_write = xid;
@@ -191,8 +202,9 @@ void ZkChecker::Answered(uint32_t number, int32_t xid, Position zxid, const ZkAn
     if (answer != expected) Report(number, {"zk.linearizable", "got the wrong SASL response"});
     return;
   }
-  if (const auto finding = JudgeResponse(client, sent, zxid, answer)) Report(number, *finding);
+  if (const auto finding = JudgeResponse(client, sent, zxid, answer)) Report(number, *finding, WitnessesOf(sent));
   client.seen = zxid;
+  if (zxid > shown_) first_shown_.try_emplace(zxid, context_.now(), number);
   shown_ = std::max(shown_, zxid);
 }
 
@@ -242,6 +254,7 @@ void ZkChecker::Trusts(uint32_t client, Time until) {
 
 void ZkChecker::Holds(uint32_t client, const std::string& lock) {
   clients_[client].lock = lock;
+  clients_[client].locked_at = context_.now();
   CheckBeliefs(client);
 }
 
@@ -268,7 +281,7 @@ void ZkChecker::CheckBeliefs(uint32_t number) {
     Report(number,
            {by_frame ? "zk.lock_exclusion/heard" : "zk.lock_exclusion",
             absl::StrCat("believes that it holds ", client.lock, ", and so does c", other)},
-           other);
+           {{rival.locked_at, Subject::Client(other), "gets the lock", rival.lock}}, other);
   }
 }
 

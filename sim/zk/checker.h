@@ -81,6 +81,7 @@ class ZkChecker {
     Position shown;            // to any client, when it was sent
     bool extras = false;       // the cell was known to have them by then
     bool rejected = false;     // it follows a failed authentication on its connection
+    Time at = 0;
     Position applied = {};     // a write
     ZkAnswer answer = {};      // likewise
   };
@@ -96,6 +97,7 @@ class ZkChecker {
     Time believes_until = INT64_MIN;
     Time trusts_until = INT64_MIN;
     std::string lock;
+    Time locked_at = 0;
   };
   struct Session {
     size_t cell = 0;           // index of its model
@@ -110,7 +112,9 @@ class ZkChecker {
   void EndSession(Position zxid, SessionId session);
   std::optional<ZkFinding> JudgeResponse(Client& client, const Sent& sent, Position zxid, const ZkAnswer& answer);
   void CheckBeliefs(uint32_t number);
-  void Report(uint32_t client, const ZkFinding& finding, uint32_t rival = 0);
+  void Report(uint32_t client, const ZkFinding& finding, std::vector<Witness> witnesses = {}, uint32_t rival = 0);
+  // When the request was sent, and the newest state that a client had seen by then.
+  std::vector<Witness> WitnessesOf(const Sent& sent) const;
   bool IsOfCurrentCell(SessionId session) { return sessions_[session].cell + 1 == models_.size(); }
 
   Context context_;
@@ -125,6 +129,7 @@ class ZkChecker {
   std::string parts_;    // of a transaction whose last part has not been applied
   bool extras_ = false;  // of the current cell
   Position shown_;       // the newest state that a response has shown
+  std::map<Position, std::pair<Time, uint32_t>> first_shown_;  // each value of that: when, and to which client
 };
 
 }  // namespace bramah::sim

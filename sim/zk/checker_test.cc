@@ -40,6 +40,7 @@ class ZkCheckerTest : public testing::Test {
     checker_.Answered(2, checker_.Sending(2, request), zxid_, {error});
   }
   std::string Reported() const { return reporter_.failed() ? reporter_.first()->checker : ""; }
+  std::string Witnessed(size_t number) const { return reporter_.first().value_or(Violation()).witnesses.at(number).Text(); }
 
   Reporter reporter_;
   ZkChecker checker_{{[] { return Time{0}; }, [](uint32_t) { return Time{0}; }}, &reporter_};
@@ -91,6 +92,8 @@ TEST_F(ZkCheckerTest, ReportsAReadOfAnOlderState) {
   EXPECT_EQ(Reported(), "");
   checker_.Answered(2, checker_.Sending(2, {.op = OpCode::kExists, .path = "/a"}), zxid_.Prev(), {zk::Error::kNoNode});
   EXPECT_EQ(Reported(), "zk.linearizable");
+  EXPECT_EQ(Witnessed(0), "c1 gets a response as of entry 3");
+  EXPECT_EQ(Witnessed(1), "c2 sends its exists /a");
 }
 
 TEST_F(ZkCheckerTest, ReportsTrustInAFrameBeyondTheEndOfTheSession) {
@@ -213,6 +216,7 @@ TEST_F(ZkCheckerTest, ReportsTwoHoldersThatBothBelieveInTheirSessions) {
   EXPECT_EQ(Reported(), "");
   checker_.Believes(2, kSecond);
   EXPECT_EQ(Reported(), "zk.lock_exclusion");
+  EXPECT_EQ(Witnessed(0), "c1 gets the lock");
 }
 
 }  // namespace

@@ -17,6 +17,12 @@ void EraseRange(Map& map, const First& first, const Last& last) {
   map.erase(map.lower_bound(first), map.lower_bound(last));
 }
 
+std::vector<Witness> LatestNews(uint32_t client, const ToldOfNode& told) {
+  const std::string what =
+      absl::StrCat("knows of content generation ", told.contents, ", children as of ", told.children.value());
+  return WitnessIf(told.at != kNever, {told.at, Subject::Client(client), what});
+}
+
 }  // namespace
 
 void EventChecker::AfterStep(Time at, uint32_t client, absl::Span<const CoreEvent> events) {
@@ -37,11 +43,15 @@ void EventChecker::AfterStep(Time at, uint32_t client, absl::Span<const CoreEven
 }
 
 void EventChecker::Told(Time at, const Key& key, const CoreEvent& event) {
-  const auto report = [&](const std::string& what) {
-    reporter_->Report(kOrder, at, absl::StrCat("c", std::get<0>(key), " received ", std::string(EventName(event.kind)),
-                                               " of handle ", event.handle.value(), ", ", what));
-  };
   ToldOfNode& told = told_[key];
+  const ToldOfNode before = told;
+  told.at = at;
+  const auto report = [&](const std::string& what) {
+    reporter_->Report(kOrder, at,
+                      absl::StrCat("c", std::get<0>(key), " received ", std::string(EventName(event.kind)), " of handle ",
+                                   event.handle.value(), ", ", what),
+                      {}, LatestNews(std::get<0>(key), before));
+  };
   reporter_->Judged("event.order");
   if (told.gone) report("which it closed, or whose node was reported as deleted");
   // An event that comes with the answer of Open is told before the node is known here.
@@ -49,6 +59,7 @@ void EventChecker::Told(Time at, const Key& key, const CoreEvent& event) {
   ToldOfNode unknown;
   ToldOfNode& of_node =
       instance == instances_.end() ? unknown : by_node_[{std::get<0>(key), std::get<1>(key), instance->second}];
+  of_node.at = at;
   switch (event.kind) {
     case CoreEvent::kContentsModified:
       if (event.content_generation <= told.contents) report(absl::StrCat("generation not above ", told.contents));
@@ -103,6 +114,7 @@ void EventChecker::Answered(Time at, uint32_t client, CallId call, const v1::Out
   told.contents = std::max(told.contents, outcome.content_generation());
   told.children = std::max(told.children, Position(outcome.children_changed()));
   told.watched = asked.watches;
+  told.at = at;
 }
 
 // The news come with the answer at the latest, and that of the write itself is the answer [D-23].
@@ -114,9 +126,11 @@ void EventChecker::CheckWrite(Time at, const Asked& asked, const v1::Outcome& ou
   reporter_->Judged("event.order");
   if (told.contents + 1 < made) {
     reporter_->Report(kOrder, at, absl::StrCat("c", std::get<0>(asked.key), " wrote content generation ", made,
-                                               " through a watching handle, but had been notified of ", told.contents, " only"));
+                                               " through a watching handle, but had been notified of ", told.contents, " only"),
+                      {}, LatestNews(std::get<0>(asked.key), told));
   }
   told.contents = std::max(told.contents, made);
+  told.at = at;
 }
 
 void EventChecker::CheckRead(Time at, const Asked& asked, const v1::Outcome& outcome) {
@@ -128,7 +142,7 @@ void EventChecker::CheckRead(Time at, const Asked& asked, const v1::Outcome& out
                     absl::StrCat("c", std::get<0>(asked.key), " read content generation ", outcome.content_generation(),
                                  ", children as of ", outcome.children_changed(), ", after it was notified of ",
                                  asked.told.contents, " and ", asked.told.children.value()),
-                    {Subject::Client(std::get<0>(asked.key))});
+                    {Subject::Client(std::get<0>(asked.key))}, LatestNews(std::get<0>(asked.key), asked.told));
 }
 
 void EventChecker::Stopped(uint32_t client) {

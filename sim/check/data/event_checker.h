@@ -30,6 +30,7 @@ struct ToldOfNode {
   Position lock;
   bool gone = false;
   bool watched = false;  // its contents are
+  Time at = kNever;      // of the latest news
 };
 
 class EventChecker {

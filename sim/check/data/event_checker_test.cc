@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "sim/check/testing/witness_text.h"
+
 namespace bramah::sim {
 namespace {
 
@@ -93,6 +95,7 @@ TEST_F(Events, TheSameContentsTwice) {
   Tell(CoreEvent::kContentsModified, 1, 2);
   Tell(CoreEvent::kContentsModified, 1, 2);
   EXPECT_TRUE(Reported("not above 2"));
+  EXPECT_EQ(WitnessText(reporter), "10: c1 knows of content generation 2, children as of 0");
 }
 
 TEST_F(Events, AWriteThatJumpsOverNewsOfItsOwnHandle) {

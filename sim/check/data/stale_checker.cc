@@ -79,9 +79,9 @@ void StaleChecker::Judge(Time at, ReplicaId replica, LogIndex applied, const cel
   sent_[{{reply.applied_index(), question.kind(), question.path()}, answer}] = IncarnationOf(cell.last());
 }
 
-void StaleChecker::Confirmed(uint32_t client, uint32_t incarnation, LogIndex index) {
-  uint64_t& seen = seen_[{client, incarnation}];
-  seen = std::max(seen, index.value());
+void StaleChecker::Confirmed(Time at, uint32_t client, uint32_t incarnation, LogIndex index) {
+  Seen& seen = seen_[{client, incarnation}];
+  if (index.value() > seen.index) seen = {index.value(), at};
 }
 
 void StaleChecker::Called(uint32_t client, CallId call, const v1::Command& command) { called_.Put(client, call, command); }
@@ -92,18 +92,22 @@ bool StaleChecker::Answered(Time at, uint32_t client, CallId call, const v1::Out
   const v1::Command& question = *found;
   const uint64_t index = outcome.applied_index();
   if (index == 0 || outcome.code() == v1::PERMISSION_DENIED) return true;  // given up or refused
-  const auto report = [&](const std::string& what) {
+  const auto report = [&](const std::string& what, const std::vector<Witness>& witnesses = {}) {
     reporter_->Report("read.stale", at,
                       absl::StrCat("c", client, " got a response to a stale ", v1::CommandKind_Name(question.kind()), " of ",
-                                   question.path(), " with index ", index, ", ", what));
+                                   question.path(), " with index ", index, ", ", what),
+                      {}, witnesses);
   };
   v1::Outcome answer = outcome;
   answer.clear_applied_index();
   const auto sent = sent_.find({{index, question.kind(), question.path()}, answer.SerializeAsString()});
-  uint64_t& seen = seen_[{client, sent == sent_.end() ? 0 : sent->second}];
+  Seen& seen = seen_[{client, sent == sent_.end() ? 0 : sent->second}];
   reporter_->Judged("read.stale");
-  if (index < seen) report(absl::StrCat("after it had seen ", seen));
-  seen = std::max(seen, index);
+  if (index < seen.index) {
+    report(absl::StrCat("after it had seen ", seen.index),
+           {{seen.at, Subject::Client(client), absl::StrCat("sees index ", seen.index)}});
+  }
+  if (index > seen.index) seen = {index, at};
   if (sent == sent_.end()) report("which no replica has sent");
   return true;
 }

@@ -35,7 +35,7 @@ class StaleChecker {
   void AfterStep(Time at, ReplicaId replica, LogIndex applied, const cell::Cell& cell, const Effects& effects);
 
   // A change of the client, executed by entry `index`, was confirmed to it.
-  void Confirmed(uint32_t client, uint32_t incarnation, LogIndex index);
+  void Confirmed(Time at, uint32_t client, uint32_t incarnation, LogIndex index);
   void Called(uint32_t client, CallId call, const v1::Command& command);
   // Whether the call was one of these.
   bool Answered(Time at, uint32_t client, CallId call, const v1::Outcome& outcome);
@@ -43,6 +43,10 @@ class StaleChecker {
 
  private:
   using Question = std::tuple<uint64_t, v1::CommandKind, std::string>;  // index, kind and name
+  struct Seen {
+    uint64_t index = 0;
+    Time at = 0;
+  };
   void Judge(Time at, ReplicaId replica, LogIndex applied, const cell::Cell& cell, const Effects& effects,
              const v1::Request& asked, const v1::Reply& reply);
 
@@ -51,7 +55,7 @@ class StaleChecker {
   absl::btree_map<std::pair<Question, std::string>, uint32_t> sent_;  // with the answers: by which incarnation
   absl::btree_map<Question, std::string> passed_;  // the right answers in the state before the present step
   ByClient<CallId, v1::Command> called_;  // unanswered
-  absl::btree_map<std::pair<uint32_t, uint32_t>, uint64_t> seen_;  // by client and incarnation: highest index
+  absl::btree_map<std::pair<uint32_t, uint32_t>, Seen> seen_;  // by client and incarnation: highest index
 };
 
 }  // namespace bramah::sim

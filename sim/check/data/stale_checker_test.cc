@@ -4,6 +4,8 @@
 
 #include <string>
 
+#include "sim/check/testing/witness_text.h"
+
 namespace bramah::sim {
 namespace {
 
@@ -140,16 +142,17 @@ TEST_F(StaleCheck, GoingBackBehindAnOwnChange) {
   Effects effects;
   const v1::Reply reply = Answer(effects, "/f");
   AfterStep(effects);
-  checker.Confirmed(1, 0, LogIndex(index + 1));
+  checker.Confirmed(1, 1, 0, LogIndex(index + 1));
   Hear(CallId(1), reply);
   EXPECT_NE(Message().find("after it had seen"), std::string::npos) << Message();
+  EXPECT_EQ(WitnessText(reporter), "1: c1 sees index " + std::to_string(index + 1));
 }
 
 TEST_F(StaleCheck, ANewProcessHasSeenNothing) {
   Effects effects;
   const v1::Reply reply = Answer(effects, "/f");
   AfterStep(effects);
-  checker.Confirmed(1, 0, LogIndex(index + 1));
+  checker.Confirmed(1, 1, 0, LogIndex(index + 1));
   checker.Stopped(1);
   Hear(CallId(1), reply);
   EXPECT_EQ(Message(), "");

@@ -111,14 +111,18 @@ void BeliefChecker::CheckConflicts(Time at, uint32_t client, const HeldLock& loc
 void BeliefChecker::CheckGeneration(Time at, uint32_t client, const HeldLock& lock) {
   auto& known = generations_[{lock.path, lock.permit}];
   const SessionId session = believers_[client - 1].session;
-  const auto [it, first] = known.try_emplace(lock.generation, Owner{client, session, lock.handle, lock.mode});
+  const auto [it, first] = known.try_emplace(lock.generation, Owner{client, session, lock.handle, lock.mode, at});
   const Owner& owner = it->second;
+  const auto held = [&lock](Position generation, const Owner& by) {
+    return Witness{by.since, Subject::Client(by.client), absl::StrCat("holds generation ", generation.value()), lock.path};
+  };
   if (!first) {
     const bool same = owner.client == client && owner.handle == lock.handle && owner.session == session;
     if (!same && (owner.mode != v1::SHARED || lock.mode != v1::SHARED)) {
       reporter_->Report("lock.generation", at,
                         absl::StrCat("c", client, " holds ", lock.path, " with generation ", lock.generation.value(),
-                                     ", which c", owner.client, " held before"));
+                                     ", which c", owner.client, " held before"),
+                        {}, {held(lock.generation, owner)});
     }
     return;
   }
@@ -128,7 +132,7 @@ void BeliefChecker::CheckGeneration(Time at, uint32_t client, const HeldLock& lo
     reporter_->Report("lock.generation/belief", at,
                       absl::StrCat("c", client, " starts to hold ", lock.path, " with generation ", lock.generation.value(),
                                    " after c", newest->second.client, " held it with generation ", newest->first.value()),
-                      {Subject::Client(client)});
+                      {Subject::Client(client)}, {held(newest->first, newest->second)});
   }
   if (known.size() > kGenerationsKept) known.erase(known.begin());
 }

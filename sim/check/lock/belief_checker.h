@@ -52,6 +52,7 @@ class BeliefChecker {
     SessionId session;
     HandleId handle;
     v1::LockMode mode = v1::FREE;
+    Time since = 0;
   };
 
   static bool SameLocks(const std::vector<client::HeldLock>& a, const std::vector<client::HeldLock>* b);

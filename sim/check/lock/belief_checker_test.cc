@@ -5,6 +5,8 @@
 #include <map>
 #include <string>
 
+#include "sim/check/testing/witness_text.h"
+
 namespace bramah::sim {
 namespace {
 
@@ -138,6 +140,7 @@ TEST_F(BeliefCheckerTest, TwoExclusiveHoldsOfOneGeneration) {
   Hold(2, 10);
   Step(300, 2, 1'001'000);
   EXPECT_EQ(Fired(), "lock.generation");
+  EXPECT_EQ(WitnessText(reporter_), "100: c1 holds generation 10");
 }
 
 TEST_F(BeliefCheckerTest, AGenerationThatFalls) {
@@ -148,6 +151,7 @@ TEST_F(BeliefCheckerTest, AGenerationThatFalls) {
   Hold(2, 10);
   Step(300, 2, 1'001'000);
   EXPECT_EQ(Fired(), "lock.generation");
+  EXPECT_EQ(WitnessText(reporter_), "100: c1 holds generation 20");
 }
 
 TEST_F(LyingClocksTest, TwoBelieversAreExpectedButGenerationsStayUnique) {

@@ -35,7 +35,7 @@ void CertaintyChecker::AfterStep(Time at, uint32_t client, const client::ClientV
   // After a pause, a step of the process's ZooKeeper client may come before the library has looked at its clock.
   if (end <= at) return;
   for (const client::HeldLock& lock : *view.held) {
-    const Promise promise{client, lock.mode, lock.permit, end};
+    const Promise promise{client, lock.mode, lock.permit, end, at};
     if (promises_.insert_or_assign({lock.path, view.session, client::AtMaster(lock.handle)}, promise).second) {
       Check(at, client, view.session, lock);
     }
@@ -54,7 +54,8 @@ void CertaintyChecker::Check(Time at, uint32_t client, SessionId session, const 
           "lock.certainty", at,
           absl::StrCat("c", client, " holds ", lock.path, ", which is guaranteed to c", promise.client, " for another ",
                        TimeText(end - at)),
-          {Subject::Client(client), Subject::Client(promise.client)});
+          {Subject::Client(client), Subject::Client(promise.client)},
+          {{promise.made, Subject::Client(promise.client), "is certain of its lock until " + TimeText(end), lock.path}});
     }
     other = end <= at ? promises_.erase(other) : std::next(other);
   }

@@ -40,6 +40,7 @@ class CertaintyChecker {
     v1::LockMode mode = v1::FREE;
     uint32_t permit = 0;
     Time end = 0;  // in real time
+    Time made = 0;
   };
   using Key = std::tuple<std::string, SessionId, HandleId>;  // path, and the holder as the master knows it
 

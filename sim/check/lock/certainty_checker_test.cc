@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/testing/witness_text.h"
+
 namespace bramah::sim {
 namespace {
 
@@ -43,6 +45,7 @@ TEST_F(CertaintyCheckerTest, FindsASuccessorWithinThatTime) {
   checker_.Removed(SessionId(1), "/b");
   Step(999, 2, {Held(v1::EXCLUSIVE)});
   EXPECT_EQ(Fired(), "lock.certainty");
+  EXPECT_EQ(WitnessText(reporter_), "100: c1 is certain of its lock until 0.000001s");
 }
 
 TEST_F(CertaintyCheckerTest, AcceptsOneAfterTheHolderHasRemovedTheNode) {

@@ -8,7 +8,7 @@
 
 namespace bramah::sim {
 
-void FifoChecker::Applied(const CoreEvent& applied) {
+void FifoChecker::Applied(Time at, const CoreEvent& applied) {
   if (!applied.effect) return;
   const Key key{applied.session, applied.handle};
   if (Is(applied.command, Fact::kEndsSession) || Is(applied.command, Fact::kRemovesNode)) deleted_ = true;
@@ -16,7 +16,7 @@ void FifoChecker::Applied(const CoreEvent& applied) {
   switch (applied.command) {
     case v1::ACQUIRE:
       arrived_.try_emplace({applied.session, applied.seq}, applied.index);
-      if (applied.code == v1::QUEUED) waiting_.try_emplace(key, Waiter{applied.index, applied.seq, Position()});
+      if (applied.code == v1::QUEUED) waiting_.try_emplace(key, Waiter{applied.index, applied.seq, Position(), at});
       return;
     case v1::RELEASE:
     case v1::CLOSE:
@@ -72,7 +72,8 @@ void FifoChecker::CheckLock(Time at, const cell::LockView& lock) const {
       reporter_->Report("lock.fifo", at,
                         absl::StrCat("the lock on ", lock.path, " is held by session ", holder.session.value(),
                                      ", whose Acquire came with entry ", arrived->second.value(), ", while session ",
-                                     key.first.value(), " has been waiting since entry ", waiter.since.value()));
+                                     key.first.value(), " has been waiting since entry ", waiter.since.value()),
+                        {}, {{waiter.queued_at, Subject::Cell(), absl::StrCat("queues session ", key.first.value()), lock.path}});
     }
   }
 }

@@ -24,7 +24,7 @@ class FifoChecker {
   explicit FifoChecker(Reporter* reporter) : reporter_(reporter) {}
 
   // At the first application of an index; only collects.
-  void Applied(const CoreEvent& applied);
+  void Applied(Time at, const CoreEvent& applied);
   // After the step that applied: `locks` are held, and `cell` says which nodes the handles are about.
   void Look(Time at, const cell::Cell& cell, const std::vector<cell::LockView>& locks);
 
@@ -34,6 +34,7 @@ class FifoChecker {
     LogIndex since;
     RequestSeq seq;
     Position instance;  // none: not looked up yet
+    Time queued_at = 0;
   };
 
   void Ended(SessionId session);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/api/cache.h"
+#include "sim/check/testing/witness_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -54,7 +55,7 @@ class FifoCheckerTest : public testing::Test {
     event.seq = RequestSeq(seq);
     event.code = code;
     event.effect = effect;
-    checker_.Applied(event);
+    checker_.Applied(static_cast<Time>(index_), event);
   }
   void Queued(uint64_t session) { Tell(v1::ACQUIRE, session, v1::QUEUED); }
   // These sessions hold now.
@@ -99,8 +100,9 @@ TEST_F(FifoCheckerTest, APermitThatALaterOneGotIsNoticed) {
   permit.instance = instance_;
   permit.permit = 1;
   permit.holders.push_back({SessionId(2), HandleId(1), RequestSeq(2)});
-  checker_.Look(1, cell_, {permit});
+  checker_.Look(20, cell_, {permit});
   EXPECT_EQ(Fired(), "lock.fifo");
+  EXPECT_EQ(WitnessText(reporter_), "9: the cell queues session 1");
 }
 
 TEST_F(FifoCheckerTest, AcceptsOneAfterTheOther) {

@@ -40,16 +40,18 @@ void LockChecker::CheckLocks(Time at, ReplicaId replica, const std::vector<cell:
 void LockChecker::CheckGeneration(Time at, ReplicaId replica, const cell::LockView& lock) {
   Period& last = periods_[{lock.path, lock.permit}];
   const auto report = [&](const std::string& what) {
+    const Witness grant{last.since, Subject::Cell(), absl::StrCat("grants generation ", last.generation.value()), lock.path};
     reporter_->Report(
         "lock.generation", at,
-        absl::StrCat("at r", replica.value(), " the lock on ", lock.path, " has generation ", lock.generation.value(), what));
+        absl::StrCat("at r", replica.value(), " the lock on ", lock.path, " has generation ", lock.generation.value(), what),
+        {}, WitnessIf(last.generation != Position(), grant));
   };
   reporter_->Judged("lock.generation");
   if (lock.generation < last.generation) report(absl::StrCat(" after ", last.generation.value()));
   if (!lock.generation) report(" while it is held");
   const bool exclusive = lock.mode == v1::EXCLUSIVE || last.mode == v1::EXCLUSIVE;
   if (lock.generation == last.generation && exclusive && lock.holders != last.holders) report(" for two different acquisitions");
-  last = {lock.generation, lock.mode, lock.holders};
+  last = {lock.generation, lock.mode, lock.holders, lock.generation == last.generation ? last.since : at};
 }
 
 }  // namespace bramah::sim

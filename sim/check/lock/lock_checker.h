@@ -32,6 +32,7 @@ class LockChecker {
     Position generation;
     v1::LockMode mode = v1::FREE;
     std::vector<cell::HolderView> holders;
+    Time since = 0;
   };
   void CheckGeneration(Time at, ReplicaId replica, const cell::LockView& lock);
 

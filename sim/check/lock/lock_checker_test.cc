@@ -6,6 +6,7 @@
 #include <string>
 
 #include "sim/check/raft/digest_checker.h"
+#include "sim/check/testing/witness_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -34,7 +35,7 @@ class LockCheckerTest : public testing::Test {
       EXPECT_EQ(applied_.outcome.code(), v1::OK);
     }
   }
-  void Check(const std::vector<LockView>& locks) { checker_.CheckLocks(1, ReplicaId(1), locks, &cell_); }
+  void Check(const std::vector<LockView>& locks) { checker_.CheckLocks(++now_, ReplicaId(1), locks, &cell_); }
   std::string Fired() const { return reporter_.failed() ? reporter_.first()->checker : ""; }
 
   Reporter reporter_;
@@ -43,6 +44,7 @@ class LockCheckerTest : public testing::Test {
   cell::Cell cell_;
   cell::Applied applied_;
   Probes probes_;
+  Time now_ = 0;
 };
 
 TEST_F(LockCheckerTest, AcceptsHoldersOneAfterTheOtherAndSharedOnesTogether) {
@@ -71,8 +73,10 @@ TEST_F(LockCheckerTest, AHolderWhoseSessionIsGone) {
 
 TEST_F(LockCheckerTest, AGenerationThatFalls) {
   Check({Held(v1::EXCLUSIVE, 12, {1})});
+  Check({Held(v1::EXCLUSIVE, 12, {1})});
   Check({Held(v1::EXCLUSIVE, 10, {2})});
   EXPECT_EQ(Fired(), "lock.generation");
+  EXPECT_EQ(WitnessText(reporter_), "1: the cell grants generation 12");
 }
 
 TEST_F(LockCheckerTest, AGenerationForTwoHolds) {
@@ -103,7 +107,7 @@ TEST(DigestCheckerTest, ComparesReplicasAtEqualAppliedIndexes) {
     cell.Apply(LogIndex(index), 1, create, applied, probes);
     view.applied = LogIndex(index);
     view.cell = &cell;
-    checker.AfterStep(1, ReplicaId(replica), view);
+    checker.AfterStep(static_cast<Time>(10 * index + replica), ReplicaId(replica), view);
     checker.Recheck(1, ReplicaId(replica), view);
   };
   step(1, a, 1);
@@ -115,6 +119,7 @@ TEST(DigestCheckerTest, ComparesReplicasAtEqualAppliedIndexes) {
   step(2, b, 2);
   ASSERT_TRUE(reporter.failed());
   EXPECT_EQ(reporter.first()->checker, "state.digest");
+  EXPECT_EQ(WitnessText(reporter), "21: r1 applies index 2");
 }
 
 }  // namespace

@@ -37,6 +37,10 @@ bool InheritsDelay(const cell::NodeView& saved, const cell::CellView& restored) 
          std::any_of(restored.delays.begin(), restored.delays.end(), [&](const auto& delay) { return delay.path == saved.path; });
 }
 
+std::vector<Witness> Acknowledgement(const std::pair<const Time, LogIndex>& of) {
+  return {{of.first, Subject::Cell(), absl::StrCat("acknowledges entry ", of.second.value())}};
+}
+
 }  // namespace
 
 void LineageChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
@@ -85,7 +89,8 @@ void LineageChecker::CheckMaster(Time at, ReplicaId replica, const replica::Serv
   if (acknowledged_.empty() || view.term < acknowledged_in_ || view.applied >= acknowledged_.rbegin()->second) return;
   reporter_->Report(
       kAcknowledgedWrites, at,
-      absl::StrCat("r", replica.value(), " serves without the acknowledged entry ", acknowledged_.rbegin()->second.value()));
+      absl::StrCat("r", replica.value(), " serves without the acknowledged entry ", acknowledged_.rbegin()->second.value()), {},
+      Acknowledgement(*acknowledged_.rbegin()));
 }
 
 void LineageChecker::BackedUp(Time at, Time began, uint64_t cell_id, LogIndex index) {
@@ -96,7 +101,8 @@ void LineageChecker::BackedUp(Time at, Time began, uint64_t cell_id, LogIndex in
   if (std::prev(later)->second <= index) return;
   reporter_->Report(kAcknowledgedWrites, at,
                     absl::StrCat("a backup ends at entry ", index.value(), ", but entry ", std::prev(later)->second.value(),
-                                 " was acknowledged before it began"));
+                                 " was acknowledged before it began"),
+                    {}, Acknowledgement(*std::prev(later)));
 }
 
 void LineageChecker::Restored(Time at, uint32_t incarnation, uint64_t cell_id, LogIndex index, std::vector<SavedFile> files) {
@@ -107,7 +113,10 @@ void LineageChecker::Restored(Time at, uint32_t incarnation, uint64_t cell_id, L
                       absl::StrCat("a cell is restored as incarnation ", incarnation, " after incarnation ", incarnation_));
   }
   const bool loses = !acknowledged_.empty() && (cell_id != cell_id_ || acknowledged_.rbegin()->second > index);
-  if (loses) reporter_->Report("cell.acknowledged_writes/restore", at, "the restored backup lacks acknowledged writes");
+  if (loses) {
+    reporter_->Report("cell.acknowledged_writes/restore", at, "the restored backup lacks acknowledged writes", {},
+                      Acknowledgement(*acknowledged_.rbegin()));
+  }
   incarnation_ = incarnation;
   cell_id_ = 0;
   acknowledged_.clear();

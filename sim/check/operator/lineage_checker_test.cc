@@ -6,6 +6,7 @@
 
 #include "core/cell/cell.h"
 #include "sim/check/testing/fake_replica.h"
+#include "sim/check/testing/witness_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -46,6 +47,7 @@ TEST_F(LineageCheckerTest, ALaterMasterHasEveryAcknowledgedEntry) {
   EXPECT_EQ(Fired(), "");
   Serve(3, 4);
   EXPECT_EQ(Fired(), "cell.acknowledged_writes");
+  EXPECT_EQ(WitnessText(reporter_), "10: the cell acknowledges entry 5");
 }
 
 TEST_F(LineageCheckerTest, ABackupHasWhatWasAcknowledgedBeforeItBegan) {
@@ -53,6 +55,7 @@ TEST_F(LineageCheckerTest, ABackupHasWhatWasAcknowledgedBeforeItBegan) {
   EXPECT_EQ(Fired(), "");
   checker_.BackedUp(30, 11, 0, LogIndex(4));
   EXPECT_EQ(Fired(), "cell.acknowledged_writes");
+  EXPECT_EQ(WitnessText(reporter_), "10: the cell acknowledges entry 5");
 }
 
 TEST_F(LineageCheckerTest, ARestoreMayLoseWritesButNotRepeatAnIncarnation) {

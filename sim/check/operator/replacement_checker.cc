@@ -29,9 +29,11 @@ void ReplacementChecker::AfterStep(Time at, ReplicaId replica, const replica::Se
   const bool recently = heard != heard_.end() && heard->second.term == view.term && at - heard->second.at < dead_for_;
   reporter_->Judged("operator.replacement");
   if ((!recently && dead != replica) || by_hand_.contains({now, dead})) return;
+  const Witness response{recently ? heard->second.at : at, Subject::Replica(dead.value()), "responds to the leader"};
   reporter_->Report("operator.replacement", at,
                     absl::StrCat("r", replica.value(), " considers r", dead.value(), " dead, although it responded within ",
-                                 TimeText(dead_for_)));
+                                 TimeText(dead_for_)),
+                    {}, WitnessIf(recently, response));
 }
 
 void ReplacementChecker::Ordered(Time at, const v1::MemberChange& change, const std::vector<admin::Listed>& list) {

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "sim/check/testing/witness_text.h"
+
 namespace bramah::sim {
 namespace {
 
@@ -22,6 +24,7 @@ bool ObjectsToReplacementAt(Time at) {
   Effects out;
   out.Event(CoreEvent::kMembersChanged);
   checker.AfterStep(at, ReplicaId(1), view, out);
+  EXPECT_EQ(WitnessText(reporter), reporter.failed() ? "0: r2 responds to the leader" : "");
   return reporter.failed();
 }
 

@@ -12,13 +12,14 @@ void DigestChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerV
   Digest* known = digests_.At(view.applied.value());
   if (known == nullptr) return;
   const uint64_t digest = view.cell->digest();
-  if (!known->by) *known = {digest, replica};
+  if (!known->by) *known = {digest, replica, at};
   reporter_->Judged("state.digest");
   if (known->value == digest) return;
   reporter_->Report("state.digest", at,
                     absl::StrCat("after index ", view.applied.value(), " r", replica.value(), " is in state ",
                                  absl::Hex(digest, absl::kZeroPad16), ", r", known->by.value(), " was in ",
-                                 absl::Hex(known->value, absl::kZeroPad16)));
+                                 absl::Hex(known->value, absl::kZeroPad16)),
+                    {}, {{known->at, Subject::Replica(known->by.value()), absl::StrCat("applies index ", seen.value())}});
 }
 
 void DigestChecker::Recheck(Time at, ReplicaId replica, const replica::ServerView& view) {

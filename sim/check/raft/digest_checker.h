@@ -25,6 +25,7 @@ class DigestChecker {
   struct Digest {
     uint64_t value = 0;
     ReplicaId by;  // none: not known yet
+    Time at = 0;
   };
   Reporter* reporter_;
   std::vector<LogIndex> applied_;

@@ -59,6 +59,7 @@ LogIndex RaftChecker::AfterStep(Time at, ReplicaId replica, const ServerView& vi
   seen.role = view.role;
   seen.term = view.term;
   seen.vote = view.vote;
+  if (view.commit != seen.commit) seen.committed_at = at;
   seen.commit = view.commit;
   seen.applied = view.applied;
   return rewritten;
@@ -158,9 +159,10 @@ LogIndex RaftChecker::SyncLog(Time at, ReplicaId replica, const ServerView& view
 
 void RaftChecker::CheckEntry(Time at, ReplicaId replica, LogIndex index, const EntryMark& mark, Term previous_term) {
   ++appended_;
-  const auto report = [&](const std::string& what) {
+  const auto report = [&](const std::string& what, const std::vector<Witness>& witnesses = {}) {
     reporter_->Report("raft.log_matching", at,
-                      absl::StrCat(Name(replica), " stored at index ", index.value(), ", term ", mark.term.value(), " ", what));
+                      absl::StrCat(Name(replica), " stored at index ", index.value(), ", term ", mark.term.value(), " ", what),
+                      {}, witnesses);
   };
   reporter_->Judged("raft.log_matching");
   if (mark.term < previous_term) report(absl::StrCat("after an entry of the later term ", previous_term.value()));
@@ -168,14 +170,16 @@ void RaftChecker::CheckEntry(Time at, ReplicaId replica, LogIndex index, const E
   if (rows == nullptr) return;
   for (const Row& row : *rows) {
     if (row.mark.term != mark.term) continue;
-    if (row.mark.hash != mark.hash) report("an entry that differs from the one of equal index and term elsewhere");
+    const auto first = [&] { return Earlier(row.at, row.by, "stores index ", index.value(), " of term ", mark.term.value()); };
+    if (row.mark.hash != mark.hash) report("an entry that differs from the one of equal index and term elsewhere", first());
     if (row.previous_term != previous_term) {
       report(absl::StrCat("after an entry of term ", previous_term.value(), "; elsewhere it follows term ",
-                          row.previous_term.value()));
+                          row.previous_term.value()),
+             first());
     }
     return;
   }
-  rows->push_back({mark, previous_term});
+  rows->push_back({mark, previous_term, replica, at});
 }
 
 void RaftChecker::NoteRewrite(Time at, ReplicaId replica, const ServerView& view, LogIndex from) {
@@ -188,7 +192,8 @@ void RaftChecker::NoteRewrite(Time at, ReplicaId replica, const ServerView& view
   if (from <= seen.commit) {
     reporter_->Report("raft.commit_monotonic", at,
                       absl::StrCat(Name(replica), " replaced its log from index ", from.value(), " although ",
-                                   seen.commit.value(), " was committed"));
+                                   seen.commit.value(), " was committed"),
+                      {}, Earlier(seen.committed_at, replica, "commits index ", seen.commit.value()));
   }
 }
 
@@ -198,7 +203,8 @@ void RaftChecker::NoteCommit(Time at, ReplicaId replica, const ServerView& view)
   if (view.commit < seen.commit) {
     reporter_->Report("raft.commit_monotonic", at,
                       absl::StrCat(Name(replica), " moved its commit index back from ", seen.commit.value(), " to ",
-                                   view.commit.value()));
+                                   view.commit.value()),
+                      {}, Earlier(seen.committed_at, replica, "commits index ", seen.commit.value()));
     return;
   }
   if (view.commit > seen.log.last()) {

@@ -53,12 +53,15 @@ class RaftChecker {
     Term term;
     ReplicaId vote;
     LogIndex commit;
+    Time committed_at = 0;
     LogIndex applied;
     ShadowLog log;
   };
   struct Row {  // an entry that exists or existed at one index
     EntryMark mark;
     Term previous_term;
+    ReplicaId by;  // that stored it first
+    Time at = 0;
   };
   using Rows = absl::InlinedVector<Row, 1>;
   struct Ballot {

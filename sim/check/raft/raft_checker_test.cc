@@ -6,6 +6,7 @@
 #include <string>
 
 #include "sim/check/testing/fake_replica.h"
+#include "sim/check/testing/witness_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -144,6 +145,7 @@ TEST_F(RaftCheckerTest, DifferentEntriesOfEqualIndexAndTermBreakLogMatching) {
   Append(kR1, 1, "a");
   Append(kR2, 1, "b");
   EXPECT_EQ(Fired(), "raft.log_matching");
+  EXPECT_EQ(WitnessText(reporter_), std::to_string(now_ - 1) + ": r1 stores index 1 of term 1");
 }
 
 TEST_F(RaftCheckerTest, DifferentPredecessorsBreakLogMatching) {
@@ -233,6 +235,7 @@ TEST_F(RaftCheckerTest, AFallingCommitIndexBreaksCommitMonotonic) {
   Commit(kR2, 2);
   Commit(kR2, 1);
   EXPECT_EQ(Fired(), "raft.commit_monotonic");
+  EXPECT_EQ(WitnessText(reporter_), std::to_string(now_ - 1) + ": r2 commits index 2");
 }
 
 TEST_F(RaftCheckerTest, ACommitBeyondTheLogBreaksCommitMonotonic) {

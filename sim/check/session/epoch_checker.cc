@@ -32,11 +32,13 @@ void EpochChecker::AfterStep(ReplicaId replica, Epoch epoch, absl::Span<const Co
 
 void EpochChecker::Applied(Time at, const CoreEvent& applied) {
   const auto report = [&](const std::string& what) {
+    const Witness begun{begun_at_, Subject::Cell(), absl::StrCat("begins the epoch of term ", present_.value())};
     reporter_->Report("session.epoch_fence", at,
                       absl::StrCat(v1::CommandKind_Name(applied.command), " of session ", applied.session.value(), ", entry ",
-                                   applied.index.value(), " of term ", applied.term.value(), ", took effect, ", what));
+                                   applied.index.value(), " of term ", applied.term.value(), ", took effect, ", what),
+                      {}, WitnessIf(present_ != Term(), begun));
   };
-  if (applied.command == v1::NEW_EPOCH) return Begin(applied.term);
+  if (applied.command == v1::NEW_EPOCH) return Begin(at, applied.term);
   if (!applied.effect) return;
   reporter_->Judged("session.epoch_fence");
   if (applied.term < present_) report(absl::StrCat("after the epoch of term ", present_.value(), " had begun"));
@@ -50,7 +52,8 @@ void EpochChecker::Applied(Time at, const CoreEvent& applied) {
 }
 
 // What former masters accepted can take no effect any more.
-void EpochChecker::Begin(Term term) {
+void EpochChecker::Begin(Time at, Term term) {
+  begun_at_ = at;
   present_ = term;
   asked_.erase(asked_.begin(), asked_.lower_bound({term, SessionId(), RequestSeq()}));
   closing_.erase(closing_.begin(), closing_.lower_bound({term, SessionId()}));

@@ -32,11 +32,12 @@ class EpochChecker {
   void Applied(Time at, const CoreEvent& applied);
 
  private:
-  void Begin(Term term);
+  void Begin(Time at, Term term);
 
   Reporter* reporter_;
   std::vector<Epoch> epochs_;  // by id - 1, after its last step
   Term present_;               // of the last NewEpoch
+  Time begun_at_ = 0;          // likewise
   // Of the masters of the present and of later terms.
   absl::btree_set<std::tuple<Term, SessionId, RequestSeq>> asked_;
   absl::btree_set<std::pair<Term, SessionId>> closing_;

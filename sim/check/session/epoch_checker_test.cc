@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/testing/witness_text.h"
+
 namespace bramah::sim {
 namespace {
 
@@ -107,6 +109,7 @@ TEST_F(EpochCheckerTest, AnEntryOfAFormerEpochBehindTheNewOne) {
   Begin(4);
   Apply(3, v1::SET_CONTENTS, 1);
   EXPECT_EQ(Fired(), "session.epoch_fence");
+  EXPECT_EQ(WitnessText(reporter_), "1: the cell begins the epoch of term 4");
 }
 
 }  // namespace

@@ -17,13 +17,18 @@ bool MayBeAnsweredLocally(v1::CommandKind kind) {
   return Is(kind, Fact::kEndsHandle) || kind == v1::END_SESSION;
 }
 
+Witness ExactlyOnceChecker::Result::AsWitness() const {
+  return {at, Subject::Cell(), absl::StrCat("applies the command at index ", first.value(), " with ", v1::Code_Name(code))};
+}
+
 void ExactlyOnceChecker::Applied(Time at, const CoreEvent& applied) {
   if (applied.effect && ended_.contains(applied.session)) {
     reporter_->Report("session.exactly_once", at,
                       absl::StrCat(Name(applied.session, applied.seq), " took effect at index ", applied.index.value(),
-                                   ", after the session and its record of responses had ended"));
+                                   ", after the session and its record of responses had ended"),
+                      {}, {{ended_[applied.session], Subject::Cell(), "ends the session"}});
   }
-  if (applied.effect && Is(applied.command, Fact::kEndsSession)) ended_.insert(applied.session);
+  if (applied.effect && Is(applied.command, Fact::kEndsSession)) ended_.emplace(applied.session, at);
   if (!Is(applied.command, Fact::kReplicated) || !applied.session || !applied.seq) return;
   // A command too far ahead of the answered ones is turned away without a record, and one that would touch more than its master
   // had covered is as if it had not come: a copy may succeed later.
@@ -33,19 +38,21 @@ void ExactlyOnceChecker::Applied(Time at, const CoreEvent& applied) {
   if (results.size() <= applied.seq.value()) results.resize(applied.seq.value() + 1);
   Result& result = results[applied.seq.value()];
   if (!result.first) {
-    result = {applied.effect ? applied.index : LogIndex(), applied.index, applied.code, applied.generation};
+    result = {applied.effect ? applied.index : LogIndex(), applied.index, applied.code, applied.generation, at};
     return;
   }
   if (!applied.effect) return;
   if (result.effect) {
     reporter_->Report("session.exactly_once", at,
                       absl::StrCat(Name(applied.session, applied.seq), " took effect at index ", result.effect.value(),
-                                   " and again at index ", applied.index.value()));
+                                   " and again at index ", applied.index.value()),
+                      {}, {result.AsWitness()});
     return;
   }
   reporter_->Report("session.exactly_once", at,
                     absl::StrCat(Name(applied.session, applied.seq), " was refused at index ", result.first.value(), " with ",
-                                 v1::Code_Name(result.code), " and took effect at index ", applied.index.value()));
+                                 v1::Code_Name(result.code), " and took effect at index ", applied.index.value()),
+                    {}, {result.AsWitness()});
 }
 
 LogIndex ExactlyOnceChecker::EffectOf(SessionId session, RequestSeq seq) const {
@@ -65,13 +72,14 @@ void ExactlyOnceChecker::Answered(Time at, uint32_t client, SessionId session, v
   if (!Is(kind, Fact::kReplicated) || MayBeAnsweredLocally(kind) || !session || !seq) return;
   const v1::Code code = outcome.code();
   if (OutcomeUnknown(code)) return;
+  const Result* known = Find(session, seq);
   const auto report = [&](const std::string& what) {
     reporter_->Report("session.exactly_once", at,
                       absl::StrCat("c", client, " got the response ", v1::Code_Name(code), " to ", v1::CommandKind_Name(kind),
-                                   ", ", Name(session, seq), ", ", what));
+                                   ", ", Name(session, seq), ", ", what),
+                      {}, known == nullptr ? std::vector<Witness>() : std::vector{known->AsWitness()});
   };
   reporter_->Judged("session.exactly_once");
-  const Result* known = Find(session, seq);
   if (known == nullptr) {
     // A refusal needs no entry: the master may decide it by itself.
     if (code == v1::OK) report("which was never applied");

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "absl/container/btree_map.h"
-#include "absl/container/btree_set.h"
 #include "core/api/event.h"
 #include "sim/check/reporter.h"
 
@@ -33,6 +32,9 @@ class ExactlyOnceChecker {
     LogIndex first;   // where it was applied first; none: nothing is known of it
     v1::Code code = v1::OK;
     Position generation;
+    Time at = 0;  // of `first`
+
+    Witness AsWitness() const;
   };
   // Null if nothing is known.
   const Result* Find(SessionId session, RequestSeq seq) const;
@@ -40,7 +42,7 @@ class ExactlyOnceChecker {
   Reporter* reporter_;
   // By seq: a session numbers its requests one by one, and the cell turns away what is far ahead of the others.
   absl::btree_map<SessionId, std::vector<Result>> results_;
-  absl::btree_set<SessionId> ended_;
+  absl::btree_map<SessionId, Time> ended_;
 };
 
 }  // namespace bramah::sim

@@ -44,21 +44,23 @@ void HandleStateChecker::Bind(Time at, const CoreEvent& open, const cell::Cell& 
   const std::optional<cell::AccessView> access = cell.AccessOf(open.session, open.handle);
   const Position instance = access.has_value() ? access->handle.instance : Position();
   Opened& opened = opened_[{open.session, open.handle}];
-  opened = {instance};
+  opened = {.instance = instance, .changed_at = at};
   if (access.has_value()) opened.writable = access->handle.writable;
   if (access.has_value()) opened.changes_acl = access->handle.changes_acl;
   const auto deleted = deleted_.find(instance);
   if (deleted == deleted_.end()) return;
   reporter_->Report(kChecker, at,
                     absl::StrCat("entry ", open.index.value(), " opened ", access->path, " as instance ", instance.value(),
-                                 ", which entry ", deleted->second.value(), " had deleted"));
+                                 ", which entry ", deleted->second.entry.value(), " had deleted"),
+                    {}, {deleted->second.AsWitness()});
 }
 
 void HandleStateChecker::Judge(Time at, const CoreEvent& applied) {
-  const auto report = [&](const std::string& what, std::string_view checker = kChecker) {
+  const auto report = [&](const std::string& what, const std::vector<Witness>& witnesses, std::string_view checker = kChecker) {
     reporter_->Report(checker, at,
                       absl::StrCat(v1::CommandKind_Name(applied.command), " took effect with entry ", applied.index.value(),
-                                   " through handle ", applied.handle.value(), ", ", what));
+                                   " through handle ", applied.handle.value(), ", ", what),
+                      {}, witnesses);
   };
   if (Is(applied.command, Fact::kEndsSession)) {
     const auto first = opened_.lower_bound({applied.session, HandleId()});
@@ -66,29 +68,31 @@ void HandleStateChecker::Judge(Time at, const CoreEvent& applied) {
     return;
   }
   if (applied.instance) {  // by its path
-    deleted_.try_emplace(applied.instance, applied.index);
+    deleted_.try_emplace(applied.instance, Deletion{applied.index, at});
     return;
   }
   const auto found = opened_.find({applied.session, applied.handle});
   reporter_->Judged("handle.instance");
   if (found == opened_.end()) {
-    return report(absl::StrCat("which session ", applied.session.value(), " does not have"));
+    return report(absl::StrCat("which session ", applied.session.value(), " does not have"), {});
   }
   Opened& opened = found->second;
-  if (opened.closed) report("which was closed");
+  if (opened.closed) report("which was closed", {{opened.changed_at, Subject::Cell(), "closes the handle"}});
   if (Is(applied.command, Fact::kEndsHandle)) {
     opened.closed = true;
+    opened.changed_at = at;
     return;
   }
   const bool refusable = (Is(applied.command, Fact::kTakesWriter) && !opened.writable) ||
                          (Is(applied.command, Fact::kTakesAclChanger) && !opened.changes_acl);
   if (refusable) {
-    report("which was not opened for that operation", "acl.enforced");
+    report("which was not opened for that operation", {{opened.changed_at, Subject::Cell(), "opens the handle"}}, "acl.enforced");
   }
   if (!opened.instance) return;
   const auto deleted = deleted_.find(opened.instance);
-  if (deleted != deleted_.end()) report(absl::StrCat("whose node entry ", deleted->second.value(), " had deleted"));
-  if (Is(applied.command, Fact::kRemovesNode)) deleted_.try_emplace(opened.instance, applied.index);
+  if (deleted != deleted_.end())
+    report(absl::StrCat("whose node entry ", deleted->second.entry.value(), " had deleted"), {deleted->second.AsWitness()});
+  if (Is(applied.command, Fact::kRemovesNode)) deleted_.try_emplace(opened.instance, Deletion{applied.index, at});
 }
 
 // ------------------------------------------------------------------------------------------------------------- the application
@@ -120,8 +124,9 @@ void HandleChecker::Answered(Time at, uint32_t client, CallId call, const v1::Ou
     if (good) Open(at, client, asked, outcome);
     return;
   }
+  const Removal removal{removed_.size(), client, at};
   if (!Is(asked.kind, Fact::kThroughHandle)) {
-    if (good) removed_.try_emplace({IncarnationOf(asked.session), outcome.instance()}, removed_.size());
+    if (good) removed_.try_emplace({IncarnationOf(asked.session), outcome.instance()}, removal);
     return;
   }
   reporter_->Judged("handle.instance");
@@ -137,7 +142,7 @@ void HandleChecker::Answered(Time at, uint32_t client, CallId call, const v1::Ou
     const std::optional<Sequencer> said = ParseSequencer(outcome.sequencer());
     if (said.has_value() && said->instance.value() != instance) mismatch(said->instance.value());
   }
-  if (good && Is(asked.kind, Fact::kRemovesNode)) removed_.try_emplace({IncarnationOf(asked.session), instance}, removed_.size());
+  if (good && Is(asked.kind, Fact::kRemovesNode)) removed_.try_emplace({IncarnationOf(asked.session), instance}, removal);
 }
 
 void HandleChecker::Open(Time at, uint32_t client, const Asked& asked, const v1::Outcome& outcome) {
@@ -145,11 +150,11 @@ void HandleChecker::Open(Time at, uint32_t client, const Asked& asked, const v1:
   if (bound_.Find(client, handle) != nullptr) {
     Report(at, client, asked, outcome, "which was already issued");
   } else {
-    bound_.Put(client, handle, {asked.session, outcome.instance()});
+    bound_.Put(client, handle, {asked.session, outcome.instance(), at});
   }
   // Which the library may answer by itself, like a read.
   const auto removed = removed_.find({IncarnationOf(asked.session), outcome.instance()});
-  const bool gone = removed != removed_.end() && removed->second < asked.removals;
+  const bool gone = removed != removed_.end() && removed->second.ordinal < asked.removals;
   if (!gone) return;
   Report(at, client, asked, outcome, absl::StrCat("of instance ", outcome.instance(), ", which had been deleted"), true);
 }
@@ -157,11 +162,18 @@ void HandleChecker::Open(Time at, uint32_t client, const Asked& asked, const v1:
 void HandleChecker::Report(Time at, uint32_t client, const Asked& asked, const v1::Outcome& outcome, const std::string& what,
                            bool stale_read) {
   const HandleId handle(asked.kind == v1::OPEN ? outcome.handle() : asked.handle.value());
+  std::vector<Witness> witnesses;
+  if (const Bound* bound = bound_.Find(client, handle)) {
+    witnesses.push_back({bound->opened_at, Subject::Client(client), absl::StrCat("opens handle ", handle.value())});
+    const auto removed = removed_.find({IncarnationOf(bound->session), bound->instance});
+    if (removed != removed_.end())
+      witnesses.push_back({removed->second.at, Subject::Client(removed->second.client), "has deleted the node"});
+  }
   reporter_->Report(stale_read ? "handle.instance/read" : kChecker, at,
                     absl::StrCat("c", client, " got the response ", v1::Code_Name(outcome.code()), " to ",
                                  v1::CommandKind_Name(asked.kind), " of handle ", handle.value(), " in session ",
                                  asked.session.value(), ", ", what),
-                    {Subject::Client(client)});
+                    {Subject::Client(client)}, std::move(witnesses));
 }
 
 void HandleChecker::Stopped(uint32_t client) {

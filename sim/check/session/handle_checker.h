@@ -41,6 +41,13 @@ class HandleStateChecker {
     bool closed = false;
     bool writable = true;
     bool changes_acl = true;
+    Time changed_at = 0;  // when it was opened or closed
+  };
+  struct Deletion {
+    LogIndex entry;
+    Time at = 0;
+
+    Witness AsWitness() const { return {at, Subject::Cell(), "deletes the node"}; }
   };
   void Judge(Time at, const CoreEvent& applied);
   void Bind(Time at, const CoreEvent& open, const cell::Cell& cell);
@@ -48,7 +55,7 @@ class HandleStateChecker {
   Reporter* reporter_;
   std::vector<CoreEvent> effects_;  // on handles, of this entry
   absl::btree_map<Key, Opened> opened_;
-  absl::btree_map<Position, LogIndex> deleted_;  // instances, and the entries that deleted them
+  absl::btree_map<Position, Deletion> deleted_;  // by instance
 };
 
 // What was answered.
@@ -65,7 +72,13 @@ class HandleChecker {
   struct Bound {
     SessionId session;
     uint64_t instance = 0;
+    Time opened_at = 0;
     bool closed = false;
+  };
+  struct Removal {
+    uint64_t ordinal = 0;  // how many came before
+    uint32_t client = 0;
+    Time at = 0;
   };
   struct Asked {
     v1::CommandKind kind = v1::NONE;
@@ -82,8 +95,8 @@ class HandleChecker {
   Reporter* reporter_;
   ByClient<HandleId, Bound> bound_;  // all handles that there ever were
   ByClient<CallId, Asked> asked_;    // unanswered
-  // Instances, as somebody was told, and how many came before. By incarnation too, because a restore brings nodes back.
-  absl::btree_map<std::pair<uint32_t, uint64_t>, uint64_t> removed_;
+  // Instances, as somebody was told. By incarnation too, because a restore brings nodes back.
+  absl::btree_map<std::pair<uint32_t, uint64_t>, Removal> removed_;
 };
 
 }  // namespace bramah::sim

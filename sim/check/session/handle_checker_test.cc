@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/api/cache.h"
+#include "sim/check/testing/witness_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -80,6 +81,7 @@ TEST_F(HandleStateCheckerTest, AHandleThatFollowsItsName) {
   Do(v1::OPEN, 3);
   Tell(v1::SET_CONTENTS, 2);
   EXPECT_EQ(Fired(), "handle.instance");
+  EXPECT_EQ(WitnessText(reporter_), "1: the cell deletes the node");
 }
 
 TEST_F(HandleStateCheckerTest, AHandleOfAnotherSession) {
@@ -93,6 +95,7 @@ TEST_F(HandleStateCheckerTest, AHandleThatWasClosed) {
   Do(v1::CLOSE, 1);
   Tell(v1::ACQUIRE, 1);
   EXPECT_EQ(Fired(), "handle.instance");
+  EXPECT_EQ(WitnessText(reporter_), "1: the cell closes the handle");
 }
 
 TEST_F(HandleStateCheckerTest, AnAclThatIsSetThroughAHandleForContents) {
@@ -176,6 +179,7 @@ TEST_F(HandleCheckerTest, ASuccessAfterTheNodeWasDeleted) {
   Delete(1);
   Tell(Ask(v1::SET_CONTENTS, 2), Answer(v1::OK));
   EXPECT_EQ(Fired(), "handle.instance");
+  EXPECT_EQ(WitnessText(reporter_), "1: c1 opens handle 2; 1: c1 has deleted the node");
 }
 
 TEST_F(HandleCheckerTest, ASuccessAfterTheHandleWasClosed) {

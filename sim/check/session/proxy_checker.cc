@@ -24,7 +24,8 @@ void ProxyChecker::AfterStep(Time at, uint32_t number, const LocalClock& steady,
   if (renewal != nullptr) Sent(at, now, number, *renewal, uplink);
   for (const CoreEvent& event : effects.events()) {
     if (event.kind != CoreEvent::kProxyLease) continue;
-    promised_[event.session] = std::max(promised_[event.session], steady.ToReal(steady.ToLocal(at) + event.time - now));
+    const Time end = steady.ToReal(steady.ToLocal(at) + event.time - now);
+    if (Promise& longest = promised_[event.session]; end > longest.end) longest = {end, at, number};
     Compare(at, event.session);
   }
 }
@@ -76,11 +77,13 @@ void ProxyChecker::Compare(Time at, SessionId session) {
   const auto promised = promised_.find(session);
   const auto expired = expired_.find(session);
   if (promised != promised_.end()) reporter_->Judged("proxy.lease_order");
-  if (promised == promised_.end() || expired == expired_.end() || promised->second <= expired->second) return;
+  if (promised == promised_.end() || expired == expired_.end() || promised->second.end <= expired->second) return;
+  const Promise& promise = promised->second;
   reporter_->Report(
       "proxy.lease_order", at,
       absl::StrCat("session ", session.value(), " expired at ", TimeText(expired->second), ", ",
-                   TimeText(promised->second - expired->second), " before the end of the lease that a proxy promised"));
+                   TimeText(promise.end - expired->second), " before the end of the lease that a proxy promised"),
+      {}, {{promise.made, Subject::Client(promise.proxy), "promises, as a proxy, a lease until " + TimeText(promise.end)}});
 }
 
 }  // namespace bramah::sim

@@ -36,6 +36,11 @@ class ProxyChecker {
     Time heard_at = 0;  // local
     Duration credit = 0;  // since then
   };
+  struct Promise {
+    Time end = 0;  // real
+    Time made = 0;
+    uint32_t proxy = 0;
+  };
   struct Uplink {
     ConnId conn;
     Duration lease = 0;                 // the longest that the master has granted on it
@@ -49,8 +54,8 @@ class ProxyChecker {
 
   Reporter* reporter_;
   std::map<uint32_t, Uplink> proxies_;
-  std::map<SessionId, Time> promised_;  // real times, as the next
-  std::map<SessionId, Time> expired_;
+  std::map<SessionId, Promise> promised_;  // the one that ends last
+  std::map<SessionId, Time> expired_;      // real
   std::set<SessionId> declared_gone_;
 };
 

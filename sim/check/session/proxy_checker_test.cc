@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "core/base/time_text.h"
+#include "sim/check/testing/witness_text.h"
+
 namespace bramah::sim {
 namespace {
 
@@ -45,6 +48,7 @@ TEST_F(ProxyCheckerTest, NoPromiseOutlastsTheSession) {
   Promise(11);
   ASSERT_TRUE(reporter_.failed());
   EXPECT_EQ(reporter_.first()->checker, "proxy.lease_order");
+  EXPECT_EQ(WitnessText(reporter_), "0: c1 promises, as a proxy, a lease until " + TimeText(11));
 }
 
 TEST_F(ProxyCheckerTest, ASessionWhoseClientWasDeclaredGoneMayEndAtOnce) {

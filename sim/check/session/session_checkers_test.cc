@@ -6,6 +6,7 @@
 #include "sim/check/raft/authority_checker.h"
 #include "sim/check/session/exactly_once_checker.h"
 #include "sim/check/session/session_checker.h"
+#include "sim/check/testing/witness_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -93,7 +94,7 @@ class ExactlyOnceCheckerTest : public testing::Test {
     applied.code = code;
     applied.effect = effect;
     applied.generation = Position(generation);
-    checker_.Applied(1, applied);
+    checker_.Applied(static_cast<Time>(index), applied);
   }
   void Answer(uint64_t seq, v1::Code code, uint64_t generation = 0, v1::CommandKind kind = v1::ACQUIRE) {
     v1::Outcome outcome;
@@ -133,12 +134,14 @@ TEST_F(ExactlyOnceCheckerTest, AnEffectAfterTheSessionHasEnded) {
   EXPECT_EQ(Fired(), "");
   Apply(6, 2, v1::OK, true);
   EXPECT_EQ(Fired(), "session.exactly_once");
+  EXPECT_EQ(WitnessText(reporter_), "1: the cell ends the session");
 }
 
 TEST_F(ExactlyOnceCheckerTest, ASecondEffect) {
   Apply(5, 1, v1::OK, true);
   Apply(9, 1, v1::OK, true);
   EXPECT_EQ(Fired(), "session.exactly_once");
+  EXPECT_EQ(WitnessText(reporter_), "5: the cell applies the command at index 5 with OK");
 }
 
 TEST_F(ExactlyOnceCheckerTest, AnEffectAfterARefusal) {
@@ -156,6 +159,7 @@ TEST_F(ExactlyOnceCheckerTest, ACommandTooFarAheadMaySucceedLater) {
 TEST_F(ExactlyOnceCheckerTest, AnAnswerThatWasNeverApplied) {
   Answer(1, v1::OK);
   EXPECT_EQ(Fired(), "session.exactly_once");
+  EXPECT_EQ(WitnessText(reporter_), "");
 }
 
 TEST_F(ExactlyOnceCheckerTest, AnAnswerOtherThanApplied) {

@@ -31,17 +31,19 @@ void SuffixChecker::Answered(Time at, uint32_t client, CallId call, const v1::Ou
   const Asked asked = *found;
   if (lost_.contains(asked.session)) reporter_->Judged("session.suffix_loss");
   if (outcome.code() == v1::SESSION_EXPIRED) {
-    lost_.try_emplace(asked.session, call);
+    lost_.try_emplace(asked.session, call, at);
     return;
   }
   const bool opened = asked.kind == v1::OPEN && outcome.code() == v1::OK;
   if (opened) sessions_.Put(client, HandleId(outcome.handle()), asked.session);
   const auto lost = lost_.find(asked.session);
   if (lost == lost_.end() || outcome.code() == v1::NO_SESSION) return;
+  const auto [first, since] = lost->second;
   reporter_->Report("session.suffix_loss", at,
                     absl::StrCat("c", client, " call ", call.value(), " (", v1::CommandKind_Name(asked.kind), ") returned ",
-                                 v1::Code_Name(outcome.code()), " after call ", lost->second.value(), " reported that session ",
-                                 asked.session.value(), " had ended"));
+                                 v1::Code_Name(outcome.code()), " after call ", first.value(), " reported that session ",
+                                 asked.session.value(), " had ended"),
+                    {}, {{since, Subject::Client(client), "gets SESSION_EXPIRED"}});
 }
 
 void SuffixChecker::Stopped(uint32_t client) {

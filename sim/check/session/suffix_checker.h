@@ -7,6 +7,7 @@
 #define BRAMAH_SIM_CHECK_SESSION_SUFFIX_CHECKER_H_
 
 #include <cstdint>
+#include <utility>
 
 #include "absl/container/btree_map.h"
 #include "core/base/ids.h"
@@ -31,9 +32,9 @@ class SuffixChecker {
     SessionId session;
   };
   Reporter* reporter_;
-  ByClient<HandleId, SessionId> sessions_;   // of handles that were opened
-  ByClient<CallId, Asked> asked_;            // unanswered
-  absl::btree_map<SessionId, CallId> lost_;  // sessions, and the first call that said so
+  ByClient<HandleId, SessionId> sessions_;                    // of handles that were opened
+  ByClient<CallId, Asked> asked_;                             // unanswered
+  absl::btree_map<SessionId, std::pair<CallId, Time>> lost_;  // sessions, the first call that said so, and when
 };
 
 }  // namespace bramah::sim

@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "sim/check/testing/witness_text.h"
+
 namespace bramah::sim {
 namespace {
 
@@ -22,7 +24,7 @@ class SuffixCheckerTest : public testing::Test {
     v1::Outcome outcome;
     outcome.set_code(code);
     outcome.set_handle(handle);
-    checker_.Answered(1, kReader, CallId(call), outcome);
+    checker_.Answered(static_cast<Time>(call), kReader, CallId(call), outcome);
   }
   void Open(uint64_t call, uint64_t session, uint64_t handle) {
     Ask(call, v1::OPEN, session);
@@ -78,6 +80,7 @@ TEST_F(SuffixCheckerTest, ASuccessAfterAnExpiry) {
   Tell(2, v1::SESSION_EXPIRED);
   Tell(3, v1::OK);
   EXPECT_EQ(Fired(), "session.suffix_loss");
+  EXPECT_EQ(WitnessText(reporter_), "2: c1 gets SESSION_EXPIRED");
 }
 
 TEST_F(SuffixCheckerTest, ARefusalAfterAnExpiryKnowsTheSession) {
