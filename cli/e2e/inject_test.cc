@@ -37,5 +37,11 @@ TEST_F(InjectTest, SaysWhatThePlanNeverDid) {
   EXPECT_THAT(Run({"sim", "inject", WritePlan("/no/l"), "--to", "1ns"}).out, HasSubstr("no call on /no/l succeeded"));
 }
 
+TEST_F(InjectTest, TheTimeLimitCoversTheRunWithoutAFault) {
+  const auto stopped = Run({"sim", "inject", WritePlan("/l"), "--wall", "1ns"});
+  EXPECT_EQ(stopped.code, 2);
+  EXPECT_THAT(stopped.err, HasSubstr("incomplete: --wall ended the run without"));
+}
+
 }  // namespace
 }  // namespace bramah::cli

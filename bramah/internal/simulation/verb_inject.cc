@@ -70,6 +70,8 @@ class InjectionSweep {
   }
 
  private:
+  bool HasTimeLeft() const { return args_.wall == 0 || net_real::Now() - began_ < args_.wall; }
+
   std::optional<Failure> Prepare() {
     if (auto failure = LoadPlan(context_, args_.sim, plan_)) return failure;
     std::error_code error;
@@ -93,7 +95,13 @@ class InjectionSweep {
     sim::Summary summary;
     sim::RunOptions options = args_.sim.run;
     options.observers = {&summary};
+    bool stopped = false;
+    options.proceed = [&](uint64_t) {
+      stopped = !HasTimeLeft();
+      return !stopped;
+    };
     sim::Baseline baseline = sim::RunBaseline(plan_, options);
+    if (stopped) return Failure{2, "incomplete", "--wall ended the run without an added fault", "raise it, or shorten the plan"};
     injections_ = std::move(baseline.injections);
     for (const std::string& never : summary.NeverHappened(/*violated=*/false))
       notes_.push_back("note: without an added fault, " + never);
@@ -118,9 +126,7 @@ class InjectionSweep {
     sweep.done = [&](const SeedResult& result, bool killed) {
       if (!killed || sweep.goes_on()) tally_.Add(result);
     };
-    sweep.goes_on = [this, began = net_real::Now()] {
-      return Interrupted() == 0 && (args_.wall == 0 || net_real::Now() - began < args_.wall);
-    };
+    sweep.goes_on = [this] { return Interrupted() == 0 && HasTimeLeft(); };
     sweep.tick = [&] { line.Show(absl::StrCat(tally_.size(), " of ", injections_.size(), " runs")); };
     if (Sweep(sweep) == SweepEnd::kCannotFork) Warn(context_, "a worker process could not be started", "lower --jobs");
   }
@@ -187,6 +193,7 @@ class InjectionSweep {
 
   const Context& context_;
   const InjectArgs& args_;
+  const Time began_ = net_real::Now();
   v1::Plan plan_;
   std::vector<sim::Injection> injections_;
   Duration length_ = 0;
