@@ -79,6 +79,10 @@ Failure Misuse(const CLI::App& app, const std::vector<std::string>& args, const 
     right.insert(right.begin() + static_cast<ptrdiff_t>(command), "--");
     return UsageFailure("'--' is missing before the command", "write: bramah " + QuotedLine(right));
   }
+  // The parser takes the value of an unknown option for an argument, and complains of that first.
+  const std::vector<std::string> unknown = app.remaining(/*recurse=*/true);
+  if (!unknown.empty() && unknown[0].starts_with("--") && unknown[0] != "--" && problem.find(unknown[0]) == std::string::npos)
+    return UsageFailure("'" + known + "' has no option '" + unknown[0] + "'", "run '" + known + " --help'");
   const std::string named = "bramah: ";  // recent versions of CLI11 begin so
   return UsageFailure(problem.starts_with(named) ? problem.substr(named.size()) : problem, "run '" + known + " --help'");
 }

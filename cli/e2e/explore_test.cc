@@ -61,5 +61,9 @@ TEST_F(ExploreTest, TheInitialStateIsCheckedToo) {
   EXPECT_THAT(Run({"sim", "explore", "snapshot", "--disk", "lying"}).out, HasSubstr("raft.electable at step 0"));
 }
 
+TEST_F(ExploreTest, TheValueOfAnUnknownOptionIsNotTakenForAScenario) {
+  EXPECT_THAT(Run({"sim", "explore", "--jobs", "1"}).err, HasSubstr("'bramah sim explore' has no option '--jobs'"));
+}
+
 }  // namespace
 }  // namespace bramah::cli
