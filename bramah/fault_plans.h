@@ -39,7 +39,7 @@ struct PlanShape {
   const SimulatedService* service = nullptr;
 };
 
-// Everything that determines a run. Cheap to copy.
+// Everything that determines a run. Cheap to copy. A default-constructed plan fails every check.
 class FaultPlan {
  public:
   // Generates a plan deterministically. An invalid shape yields a plan that fails every check and reports why.

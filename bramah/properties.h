@@ -18,6 +18,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
+#include <map>
 #include <ostream>
 #include <string>
 
@@ -54,9 +55,33 @@ inline std::string FailureOfCheck(const decltype(Property::check)& check, const 
     failure = "the property threw an exception";
   }
   for (int i = 0; i < parts.size() && failure.empty(); ++i) {
-    if (parts.GetTestPartResult(i).failed()) failure = parts.GetTestPartResult(i).summary();
+    const testing::TestPartResult& part = parts.GetTestPartResult(i);
+    if (part.failed()) failure = "line " + std::to_string(part.line_number()) + ": " + part.summary();
   }
   return failure;
+}
+
+// Returns the number at the start of $BRAMAH_PROPERTY_SEED, or 0.
+inline uint64_t PropertySeed() {
+  const char* const text = std::getenv("BRAMAH_PROPERTY_SEED");
+  if (text == nullptr) return 0;
+  char* rest = nullptr;
+  const uint64_t seed = std::strtoull(text, &rest, 0);
+  if (*rest != 0) std::fprintf(stderr, "warning: BRAMAH_PROPERTY_SEED is not a number; using %s\n", std::to_string(seed).c_str());
+  return seed;
+}
+
+// As ShrinkAndSave, with file names that no earlier failure of this process has.
+inline std::string SaveFailureOfTest(const FaultPlan& plan, const Property& property) {
+  const testing::TestInfo* const test = testing::UnitTest::GetInstance()->current_test_info();
+  const std::string name = test == nullptr ? "property" : std::string(test->test_suite_name()) + "." + test->name();
+  std::string stem = name;
+  std::replace(stem.begin(), stem.end(), '/', '_');
+  static std::map<std::string, int> failures;
+  if (const int number = ++failures[stem]; number > 1) stem += "." + std::to_string(number);
+  if (const char* const folder = std::getenv("TEST_UNDECLARED_OUTPUTS_DIR")) stem = folder + ("/" + stem);
+  return ShrinkAndSave(plan, property, stem) + "\nto check a saved plan again, run this program with BRAMAH_PROPERTY_PLAN=" +
+         stem + ".plan and --gtest_filter=" + name;
 }
 
 }  // namespace internal
@@ -67,24 +92,23 @@ inline std::string FailureOfCheck(const decltype(Property::check)& check, const 
 inline testing::AssertionResult ForAll(const rc::Gen<FaultPlan>& plans, const Property& property, int count = 100) {
   Property guarded = property;
   if (property.check) guarded.check = [&](const RunHistory& run) { return internal::FailureOfCheck(property.check, run); };
-  const char* const seed = std::getenv("BRAMAH_PROPERTY_SEED");
-  rc::Random random(seed == nullptr ? 0 : std::strtoull(seed, nullptr, 0));
+  const uint64_t seed = internal::PropertySeed();
+  rc::Random random(seed);
   if (const char* const file = std::getenv("BRAMAH_PROPERTY_PLAN"); file != nullptr && *file != 0) {
+    std::fprintf(stderr, "checking only %s, because BRAMAH_PROPERTY_PLAN is set\n", file);
     const std::string failure = CheckProperty(plans(random, rc::kNominalSize).value().WithFile(file), guarded);
     return testing::AssertionResult(failure.empty()) << file << ": " << failure;
   }
+  if (count < 1) std::fprintf(stderr, "warning: ForAll checks no plan; pass a count of at least 1\n");
   for (int i = 1; i <= count; ++i) {
-    if (i % 100 == 0 && i < count) std::fprintf(stderr, "plan %d of %d\n", i, count);
+    if (i % 25 == 0 && i < count) std::fprintf(stderr, "plan %d of %d\n", i, count);
     const FaultPlan plan = plans(random.split(), rc::kNominalSize).value();
-    if (CheckProperty(plan, guarded).empty()) continue;
-    const testing::TestInfo* const test = testing::UnitTest::GetInstance()->current_test_info();
-    std::string name = test == nullptr ? "property" : std::string(test->test_suite_name()) + "." + test->name();
-    std::replace(name.begin(), name.end(), '/', '_');
-    const char* const folder = std::getenv("TEST_UNDECLARED_OUTPUTS_DIR");
-    const std::string stem = folder == nullptr ? name : folder + ("/" + name);
+    const std::string failure = CheckProperty(plan, guarded);
+    if (failure.empty()) continue;
+    // Shrinking may be interrupted, or may not repeat the failure.
+    std::fprintf(stderr, "plan %d of seed %s: %s\n", i, std::to_string(seed).c_str(), failure.c_str());
     return testing::AssertionFailure() << "plan " << i << " of " << count << " fails\n"
-                                       << ShrinkAndSave(plan, guarded, stem)
-                                       << "\nto check a saved plan again, run this test with BRAMAH_PROPERTY_PLAN=FILE";
+                                       << internal::SaveFailureOfTest(plan, guarded);
   }
   return testing::AssertionSuccess();
 }

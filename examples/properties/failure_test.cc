@@ -72,6 +72,37 @@ TEST(Failure, IsSavedFirst) {
   EXPECT_THAT(SavedFile("Failure.IsSavedFirst.plan"), testing::Not(HasSubstr("workload")));
 }
 
+TEST(Failure, DoesNotOverwriteAnEarlierOne) {
+  EXPECT_FALSE(bramah::ForAll(ShortPlans(), {[](const bramah::RunHistory&) { return "the first"; }}));
+  EXPECT_THAT(bramah::ForAll(ShortPlans(), {[](const bramah::RunHistory&) { return "the second"; }}).message(),
+              testing::EndsWith("One.2.plan and --gtest_filter=Failure.DoesNotOverwriteAnEarlierOne"));
+  EXPECT_THAT(SavedFile("Failure.DoesNotOverwriteAnEarlierOne.plan"), HasSubstr("the first"));
+  EXPECT_THAT(SavedFile("Failure.DoesNotOverwriteAnEarlierOne.2.plan"), HasSubstr("the second"));
+}
+
+TEST(Failure, ThatDoesNotRepeatLeavesItsMessageAndNoOldPage) {
+  const std::string page = "Failure.ThatDoesNotRepeatLeavesItsMessageAndNoOldPage.html";
+  std::ofstream(SavedPath(page)) << "old";
+  int runs = 0;
+  testing::internal::CaptureStderr();
+  EXPECT_FALSE(bramah::ForAll(ShortPlans(), {[&runs](const bramah::RunHistory&) { return ++runs == 1 ? "only once" : ""; }}));
+  EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("only once"));
+  EXPECT_EQ(SavedFile(page), "");
+}
+
+TEST(ForAll, WarnsOfABadSeedAndOfCheckingNothing) {
+  setenv("BRAMAH_PROPERTY_SEED", "random", 1);
+  testing::internal::CaptureStderr();
+  EXPECT_TRUE(bramah::ForAll(ShortPlans(), {}, 0));
+  EXPECT_THAT(testing::internal::GetCapturedStderr(), testing::AllOf(HasSubstr("not a number; using 0"), HasSubstr("no plan")));
+  unsetenv("BRAMAH_PROPERTY_SEED");
+}
+
+TEST(Failure, ComesOfADefaultConstructedPlan) {
+  EXPECT_THAT(bramah::ForAll(rc::gen::just(bramah::FaultPlan()), {}).message(), HasSubstr("invalid plan: it is empty"));
+  EXPECT_EQ(bramah::FaultPlan().text(), "");
+}
+
 TEST(Failure, IsCheckedAgainFromItsFile) {
   const std::string path = SavedPath("written.plan");
   const auto held = [](const bramah::RunHistory& run) { return run.holds.at(0).path + " is held"; };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -28,7 +29,10 @@ struct FaultPlan::Data {
 };
 
 struct FaultPlanAccess {
-  static const auto& DataOf(const FaultPlan& plan) { return *plan.data_; }
+  static const auto& DataOf(const FaultPlan& plan) {
+    static const FaultPlan::Data kEmpty{absl::InvalidArgumentError("it is empty; use FaultPlan::Generate or Parse"), {}, "plan"};
+    return plan.data_ == nullptr ? kEmpty : *plan.data_;
+  }
 };
 
 namespace {
@@ -152,14 +156,14 @@ FaultPlan FaultPlan::Parse(const std::string& text, const SimulatedService* serv
 FaultPlan FaultPlan::WithFile(const std::string& path) const {
   std::string text;
   const std::optional<cli::Failure> failure = net_real::ReadTextFile(path, cli::kPlanBytesMax, &text);
-  Data data{cli::ParseWrittenPlan(text), data_->run, "plan"};
+  Data data{cli::ParseWrittenPlan(text), FaultPlanAccess::DataOf(*this).run, "plan"};
   if (failure.has_value()) data.plan = absl::NotFoundError(failure->cause + "; " + failure->remedy);
   FaultPlan plan;
   plan.data_ = std::make_shared<const Data>(std::move(data));
   return plan;
 }
 
-std::string FaultPlan::text() const { return data_->plan.ok() ? cli::PlanFileText(*data_->plan) : ""; }
+std::string FaultPlan::text() const { return data_ != nullptr && data_->plan.ok() ? cli::PlanFileText(*data_->plan) : ""; }
 
 std::string CheckProperty(const FaultPlan& plan, const Property& property) {
   if (std::string problem = ProblemOfCheck(plan, property); !problem.empty()) return problem;
@@ -176,6 +180,9 @@ std::string ShrinkAndSave(const FaultPlan& plan, const Property& property, const
   sim::ShrinkOptions options;
   options.run = judge.Join(data.run);
   options.budget = kPropertyShrinkBudget;
+  std::error_code ignored;
+  if (std::filesystem::is_regular_file(std::filesystem::symlink_status(stem + ".html", ignored)))
+    std::filesystem::remove(stem + ".html", ignored);  // it shows an earlier plan
   if (!cli::WriteSimFile(stem + ".plan", plan.text()).has_value())  // the second write reports a failure
     std::fprintf(stderr, "a failing plan is saved as %s.plan; shrinking it\n", stem.c_str());
   cli::ProgressLine line;
@@ -193,8 +200,9 @@ std::string ShrinkAndSave(const FaultPlan& plan, const Property& property, const
   const std::string repro = cli::ReplayLine(args, std::filesystem::path(stem + ".plan").filename());
   std::optional<cli::Failure> failure = cli::WriteSimFile(stem + ".plan", cli::PlanFileText(shrunk.plan));
   if (!failure.has_value()) failure = cli::WriteSimFile(stem + ".html", cli::RenderRunPage(shrunk.plan, options.run, repro));
+  const char* const limit = property.check == nullptr ? "" : "  # repeats the run, but does not check your property";
   const std::string files =
-      failure.has_value() ? failure->cause + "; " + failure->remedy : "saved: " + stem + ".plan and .html\n" + repro;
+      failure.has_value() ? failure->cause + "; " + failure->remedy : "saved: " + stem + ".plan and .html\n" + repro + limit;
   return absl::StrCat(shrunk.checker, ": ", shrunk.plan.comment(), "\nthe plan was shrunk from ", shrunk.items_before, " to ",
                       shrunk.items_after, " items\n", cli::FiguresText(figures), files);
 }
