@@ -40,7 +40,7 @@ TEST_F(InjectTest, SaysWhatThePlanNeverDid) {
 TEST_F(InjectTest, TheTimeLimitCoversTheRunWithoutAFault) {
   const auto stopped = Run({"sim", "inject", WritePlan("/l"), "--wall", "1ns"});
   EXPECT_EQ(stopped.code, 2);
-  EXPECT_THAT(stopped.err, HasSubstr("incomplete: --wall ended the run without"));
+  EXPECT_THAT(stopped.out, testing::AllOf(HasSubstr("--wall ended the run without"), HasSubstr("incomplete: 0 of 0")));
 }
 
 }  // namespace

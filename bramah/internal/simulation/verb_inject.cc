@@ -78,6 +78,7 @@ class InjectionSweep {
     if (std::filesystem::equivalent(args_.out, IsSeed(args_.sim.subject) ? args_.sim.plan_file : args_.sim.subject, error))
       return UsageFailure("a violation would overwrite the plan " + args_.out, "name another file with --out");
     if (auto failure = RunUnchanged()) return failure;
+    if (baseline_stopped_) return std::nullopt;
     for (const std::string& name : args_.processes) {
       if (absl::c_none_of(injections_, [&name](const sim::Injection& injection) { return injection.process == name; }))
         return UsageFailure("this run has no process '" + name + "'", "name each as the timeline does, such as r1,c2");
@@ -95,13 +96,15 @@ class InjectionSweep {
     sim::Summary summary;
     sim::RunOptions options = args_.sim.run;
     options.observers = {&summary};
-    bool stopped = false;
-    options.proceed = [&](uint64_t) {
-      stopped = !HasTimeLeft();
-      return !stopped;
+    options.proceed = [this](uint64_t) {
+      baseline_stopped_ = !HasTimeLeft();
+      return !baseline_stopped_;
     };
     sim::Baseline baseline = sim::RunBaseline(plan_, options);
-    if (stopped) return Failure{2, "incomplete", "--wall ended the run without an added fault", "raise it, or shorten the plan"};
+    if (baseline_stopped_) {
+      notes_.emplace_back("note: --wall ended the run without an added fault; raise it, or shorten the plan");
+      return std::nullopt;
+    }
     injections_ = std::move(baseline.injections);
     for (const std::string& never : summary.NeverHappened(/*violated=*/false))
       notes_.push_back("note: without an added fault, " + never);
@@ -143,7 +146,7 @@ class InjectionSweep {
       reached = injection.at;
     }
     const uint64_t runs = tally_.size() - tally_.inconclusive().size();
-    nlohmann::ordered_json json = {{"verdict", runs == injections_.size() ? "complete" : "incomplete"},
+    nlohmann::ordered_json json = {{"verdict", runs == injections_.size() && !baseline_stopped_ ? "complete" : "incomplete"},
                                    {"violation", nullptr},
                                    {"runs", runs},
                                    {"runs_planned", injections_.size()},
@@ -195,6 +198,7 @@ class InjectionSweep {
   const InjectArgs& args_;
   const Time began_ = net_real::Now();
   v1::Plan plan_;
+  bool baseline_stopped_ = false;  // then no injection is known
   std::vector<sim::Injection> injections_;
   Duration length_ = 0;
   std::vector<std::string> notes_;
