@@ -9,6 +9,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "sim/trace/event_text.h"
 #include "sim/trace/plan_narrator.h"
 #include "sim/trace/subjects.h"
 
@@ -225,7 +226,8 @@ Focus FocusOf(const Recording& recording) {
   AddStoryReasons(recording, focus);
   if (focus.reasons.size() < 2 && !is_of_history) AddStepReasons(recording, focus);
   std::reverse(focus.reasons.begin(), focus.reasons.end());
-  for (const Witness& witness : violation.witnesses) focus.reasons.push_back({witness.at, "witness: " + witness.Text()});
+  for (const Witness& witness : violation.witnesses)
+    focus.reasons.push_back({witness.at, "witness: " + ReadableText(witness.Text())});
   if (!focus.shows_calls && focus.reasons.empty()) begin = 0;
   for (const StoryLine& reason : focus.reasons) {
     if (!focus.shows_calls && reason.at > 0) begin = std::min(begin, reason.at);

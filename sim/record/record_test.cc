@@ -102,10 +102,11 @@ TEST(RecordTest, ShowsEachItemOfASmallPlanTheResourceAndTheWitnesses) {
 
 TEST(RecordTest, AWitnessIsShownAlthoughTheMessageNamesNothing) {
   Recording recording = RecordRun(ShortSwarmPlan(7), {});
-  recording.result.violations = {{"raft.leader_completeness", 9 * kSecond, "lost", {}, {{5, Subject::Replica(1), "commits"}}}};
+  const Witness witness{5, Subject::Replica(1), "grants generation 281474976710666"};
+  recording.result.violations = {{"state.digest", 9 * kSecond, "lost", {}, {witness}}};
   const Focus focus = FocusOf(recording);
   EXPECT_THAT(focus.actors, ElementsAre(0));
-  EXPECT_THAT(focus.reasons, Contains(testing::Field(&StoryLine::text, "witness: r1 commits")));
+  EXPECT_THAT(focus.reasons, Contains(testing::Field(&StoryLine::text, "witness: r1 grants generation 1.10")));
   EXPECT_LE(focus.from, 5);
 }
 

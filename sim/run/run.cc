@@ -373,7 +373,7 @@ RunResult Run::Execute() {
     result.violations.push_back(violation);
     Tell(violation.at, [&] { return absl::StrCat("VIOLATION of ", violation.checker, ": ", ReadableText(violation.message)); });
     for (const Witness& witness : violation.witnesses)
-      Tell(violation.at, [&] { return absl::StrCat("witness: at ", TimeText(witness.at), " ", witness.Text()); });
+      Tell(violation.at, [&] { return absl::StrCat("witness: at ", TimeText(witness.at), " ", ReadableText(witness.Text())); });
   } else if (group_.stopped()) {
     result.verdict = Verdict::kInconclusive;
     result.note = "the run was stopped";
