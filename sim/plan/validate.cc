@@ -35,6 +35,16 @@ Duration ShortestPromise(const v1::Plan& plan) {
   return shortest;
 }
 
+// What the whole plan allows of each slew. It is computed once, because that scans all operations and faults.
+struct SlewLimits {
+  explicit SlewLimits(const v1::Plan& plan)
+      : error_max(RhoOf(plan) * (ShortestPromise(plan) / kMillion)),
+        has_pauses(HasFault(plan, v1::Fault::PAUSE) || HasFault(plan, v1::Fault::SLOW_CPU)) {}
+
+  Duration error_max;  // the clock error that the shortest promise tolerates
+  bool has_pauses;
+};
+
 // Where a value stands in the plan: "network.loss_ppm", or "operation[7].path".
 struct Field {
   Field(const char* whole) : name(whole) {}  // NOLINT: a plain name is a field
@@ -176,7 +186,7 @@ void CheckOperatorsFault(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Need(itself, at(".to"), "a replica's member list must include that replica");
 }
 
-void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
+void CheckFault(const v1::Plan& plan, int i, const SlewLimits& slews, Complaints& bad) {
   const v1::Fault& fault = plan.fault(i);
   const auto at = [i](const char* name) { return Field("fault", i, name); };
   bad.Need(v1::Fault::Kind_IsValid(fault.kind()) && fault.kind() != v1::Fault::NONE, at(".kind"), "missing");
@@ -236,12 +246,11 @@ void CheckFault(const v1::Plan& plan, int i, Complaints& bad) {
   // What two slews make until they are noticed must fit into what the shortest promise has to spare, with drifts of at most half
   // of rho.
   const int64_t made = 2 * static_cast<int64_t>(std::min(fault.amount(), kSlewMax)) * kSlewNoticed / kMillion;
-  const bool fits = !slew || plan.clocks_lie() || made <= RhoOf(plan) * (ShortestPromise(plan) / kMillion);
+  const bool fits = !slew || plan.clocks_lie() || made <= slews.error_max;
   bad.Need(fits, at(".amount"), fault.amount(),
            " is too large for rho_ppm and the shortest of election_min_ns, lease_ns, lock-delays; use at most ",
-           RhoOf(plan) * (ShortestPromise(plan) / kMillion) / (2 * kSlewNoticed / kMillion), ", or add 'clocks_lie: true'");
-  const bool unnoticed =
-      slew && !plan.clocks_lie() && (HasFault(plan, v1::Fault::PAUSE) || HasFault(plan, v1::Fault::SLOW_CPU));
+           slews.error_max / (2 * kSlewNoticed / kMillion), ", or add 'clocks_lie: true'");
+  const bool unnoticed = slew && !plan.clocks_lie() && slews.has_pauses;
   bad.Need(!unnoticed, at(".kind"), "a slew is undetectable during a PAUSE or SLOW_CPU, so combining them requires clocks_lie");
   const bool time = freeze || slew || IsDelay(fault.kind());
   if (time) bad.Most(fault.amount(), kTimeMax, at(".amount"));
@@ -432,7 +441,9 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
     const bool honest = drift >= -bound && drift <= bound;
     bad.Need(honest || plan.clocks_lie(), at(".drift_ppm"), drift, " is beyond the bound ", bound, ", but clocks_lie is not set");
   }
-  for (int i = 0; i < plan.fault_size() && bad.status().ok(); ++i) CheckFault(plan, i, bad);
+  if (!bad.status().ok()) return bad.status();  // unchecked knobs could overflow the limits
+  const SlewLimits slews(plan);
+  for (int i = 0; i < plan.fault_size() && bad.status().ok(); ++i) CheckFault(plan, i, slews, bad);
   if (bad.status().ok()) CheckLostDisks(plan, bad);
   for (int i = 0; i < plan.operation_size() && bad.status().ok(); ++i) CheckOperation(plan, i, bad);
   for (int i = 0; i < plan.workload_size() && bad.status().ok(); ++i) CheckWorkload(plan, i, bad);
