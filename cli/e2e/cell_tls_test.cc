@@ -98,7 +98,10 @@ TEST_F(CellTlsTest, TheUsersOwnCertificateDoesNotReachReplicas) {
   const Environment environment = {{"TMPDIR", scratch_}, {"BRAMAH_TLS", scratch_ + "/none"}};
   const auto plain = StartBramah({"cell", "up", "-n", "1", "-o", "json"}, environment);
   const auto encrypted = StartBramah({"--tls", scratch_ + "/none", "cell", "up", "-n", "1", "-o", "json", "--tls"}, environment);
-  ASSERT_TRUE(WaitFor([&] { return !LineAfter(plain->out(), "").empty() && !LineAfter(encrypted->out(), "").empty(); }));
+  for (Background* up : {plain.get(), encrypted.get()}) {
+    ASSERT_TRUE(WaitFor([up] { return !LineAfter(up->out(), "").empty() || up->process().Poll(); })) << up->err();
+    ASSERT_TRUE(up->process().running()) << up->err();
+  }
   EXPECT_FALSE(json::parse(plain->out()).contains("tls"));
   const json cell = json::parse(encrypted->out());
   EXPECT_EQ(cell["tls"], std::filesystem::canonical(cell["directory"].get<std::string>()).string() + "/tls/user");

@@ -5,7 +5,6 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -126,7 +125,7 @@ std::optional<Failure> CellDirectory::Lock() {
 
 std::optional<Failure> CellDirectory::Create(const std::string& name, uint32_t replicas) {
   plan_.name = name.empty() ? "demo" : name;
-  for (std::string& endpoint : FreeEndpoints(replicas == 0 ? kDefaultReplicas : replicas)) {
+  for (std::string& endpoint : FreeEndpoints(replicas == 0 ? kDefaultReplicas : replicas, &ports_)) {
     plan_.members[static_cast<uint32_t>(plan_.members.size() + 1)] = std::move(endpoint);
   }
   if (plan_.members.empty())
@@ -148,9 +147,11 @@ std::optional<Failure> CellDirectory::AddMember(uint32_t id, const std::string& 
 
 std::optional<Failure> CellDirectory::RemoveMember(uint32_t id) {
   CellPlan plan = plan_;
-  plan.members.erase(id);
-  plan.zookeeper.erase(id);
+  const auto member = plan.members.extract(id);
+  const auto zookeeper = plan.zookeeper.extract(id);
   if (auto failure = Replace(std::move(plan))) return failure;
+  if (!member.empty()) ports_.Release(member.mapped());
+  if (!zookeeper.empty()) ports_.Release(zookeeper.mapped());
   std::error_code ignored;  // nobody looks at what may be left of it
   fs::remove_all(ReplicaPath(id), ignored);
   return std::nullopt;
@@ -165,13 +166,15 @@ std::optional<Failure> CellDirectory::Replace(CellPlan plan) {
 }
 
 std::string CellDirectory::FreeEndpoint(const std::string& avoid) const {
-  std::vector<std::string> taken = plan_.Endpoints();
-  taken.push_back(avoid);
-  for (const auto& [id, endpoint] : plan_.zookeeper) taken.push_back(endpoint);
-  for (const std::string& endpoint : FreeEndpoints(static_cast<uint32_t>(taken.size() + 1))) {
-    if (std::find(taken.begin(), taken.end(), endpoint) == taken.end()) return endpoint;
-  }
-  return "";
+  if (!avoid.empty()) ports_.Reserve(avoid);
+  ReservePorts();  // another cell may have held one of them until now
+  const std::vector<std::string> found = FreeEndpoints(1, &ports_);
+  return found.empty() ? "" : found[0];
+}
+
+void CellDirectory::ReservePorts() const {
+  for (const auto& [id, endpoint] : plan_.members) ports_.Reserve(endpoint);
+  for (const auto& [id, endpoint] : plan_.zookeeper) ports_.Reserve(endpoint);
 }
 
 std::optional<Failure> CellDirectory::AddZooKeeperEndpoint(uint32_t id, const std::string& avoid) {
@@ -209,6 +212,7 @@ std::optional<Failure> CellDirectory::Load(const std::string& name, uint32_t rep
                    "omit --name and -n, or pass another --dir"};
   }
   plan_ = std::move(plan);
+  ReservePorts();
   const size_t all = plan_.members.size();
   std::string lost;
   size_t kept = all;

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/local_cell/port_reservations.h"
 #include "net_real/base/failure.h"
 
 namespace bramah::cli {
@@ -47,7 +48,7 @@ class CellDirectory {
   // nothing.
   std::optional<net_real::Failure> AddMember(uint32_t id, const std::string& endpoint);
   std::optional<net_real::Failure> RemoveMember(uint32_t id);
-  // A port that is free now and that no member has, be it down. Empty if the machine has none.
+  // Reserves a free port that is not `avoid` and that no member has, even one that is down. Empty if the machine has none.
   std::string FreeEndpoint(const std::string& avoid = "") const;
   // Gives the replica an endpoint for ZooKeeper clients, unless it has one. `avoid`: its own endpoint, if it is no member yet.
   std::optional<net_real::Failure> AddZooKeeperEndpoint(uint32_t id, const std::string& avoid = "");
@@ -68,6 +69,8 @@ class CellDirectory {
   std::optional<net_real::Failure> Load(const std::string& name, uint32_t replicas);
   // Remembers `plan` instead of the present one.
   std::optional<net_real::Failure> Replace(CellPlan plan);
+  // Reserves the ports of the plan, except those that another cell has reserved.
+  void ReservePorts() const;
   // Held until this object or its process is gone.
   std::optional<net_real::Failure> Lock();
 
@@ -75,6 +78,7 @@ class CellDirectory {
   int lock_ = -1;
   bool temporary_ = false;
   CellPlan plan_;
+  mutable PortReservations ports_;  // of the plan, and of newcomers
 };
 
 }  // namespace bramah::cli

@@ -60,6 +60,32 @@ TEST_F(CellDirectoryTest, ReplicasOfANewCellGetNoEphemeralPorts) {
   for (const auto& [id, endpoint] : directory.plan().members) EXPECT_LT(std::stoul(endpoint.substr(endpoint.find(':') + 1)), first);
 }
 
+TEST_F(CellDirectoryTest, ReservesThePortsOfItsMembersWhileItIsOpen) {
+  std::vector<std::string> endpoints;
+  const auto reserved = [&endpoints] {
+    std::vector<bool> result;
+    for (const std::string& endpoint : endpoints) result.push_back(!PortReservations().Reserve(endpoint));
+    return result;
+  };
+  {
+    CellDirectory created;
+    ASSERT_FALSE(created.Open(path_, "", 1).has_value());
+    EXPECT_FALSE(PortReservations().Reserve(created.plan().members.at(1)));
+    ASSERT_FALSE(created.AddMember(2, created.FreeEndpoint()).has_value());
+    ASSERT_FALSE(created.AddZooKeeperEndpoint(2).has_value());
+    endpoints = created.plan().Endpoints();
+    endpoints.push_back(created.plan().zookeeper.at(2));
+    EXPECT_EQ(reserved(), (std::vector{true, true, true}));
+  }
+  EXPECT_EQ(reserved(), (std::vector{false, false, false}));
+  for (const int id : {1, 2}) WriteIdentity(id);
+  CellDirectory reopened;
+  ASSERT_EQ(Open(reopened), "");
+  EXPECT_EQ(reserved(), (std::vector{true, true, true}));
+  ASSERT_FALSE(reopened.RemoveMember(2).has_value());
+  EXPECT_EQ(reserved(), (std::vector{true, false, false}));
+}
+
 // [C-67]
 TEST_F(CellDirectoryTest, WhoLostItsDirectoryStaysOutAndTheRestGoOnIfTheyAreAMajority) {
   WritePlan(3, /*served=*/true);

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <fstream>
+#include <utility>
 
 #include "net_real/base/clock.h"
 
@@ -20,38 +21,47 @@ uint32_t FirstEphemeralPort() {
   return range >> first ? first : 32'768;
 }
 
-// Binds `fd` to a loopback port that is free now and not ephemeral; where there is none, to any.
-bool TakePort(int fd, sockaddr_in* address) {
-  constexpr int kTries = 100;
+// Binds a loopback port, or with 0 an ephemeral one, and frees it again. Returns that port, or 0 if it cannot be bound.
+uint16_t ProbePort(uint16_t port) {
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  address.sin_port = htons(port);
+  socklen_t size = sizeof(address);
+  const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (fd < 0) return 0;
+  auto* const generic = reinterpret_cast<sockaddr*>(&address);
+  const bool bound = bind(fd, generic, size) == 0 && getsockname(fd, generic, &size) == 0;
+  close(fd);
+  return bound ? ntohs(address.sin_port) : 0;
+}
+
+// Prefers a port that is not ephemeral. Empty if it finds none.
+std::string ReserveFreeEndpoint(PortReservations* reservations) {
+  constexpr int kTries = 100;  // for each kind of port
   const uint32_t end = FirstEphemeralPort();
-  *address = {};
-  address->sin_family = AF_INET;
-  address->sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  socklen_t size = sizeof(*address);
-  for (int i = 0; i <= kTries; ++i) {
-    const bool any = end <= kFirstPort || i == kTries;
-    const uint64_t port = any ? 0 : kFirstPort + net_real::EntropySeed() % (end - kFirstPort);
-    address->sin_port = htons(static_cast<uint16_t>(port));
-    if (bind(fd, reinterpret_cast<sockaddr*>(address), size) == 0)
-      return getsockname(fd, reinterpret_cast<sockaddr*>(address), &size) == 0;
+  for (int i = 0; i < 2 * kTries; ++i) {
+    const bool any = end <= kFirstPort || i >= kTries;
+    const uint16_t port = any ? ProbePort(0) : static_cast<uint16_t>(kFirstPort + net_real::EntropySeed() % (end - kFirstPort));
+    std::string endpoint = "127.0.0.1:" + std::to_string(port);
+    // Reserve first: probing another cell's port could make its replica's bind fail.
+    if (port == 0 || !reservations->Reserve(endpoint)) continue;
+    if (ProbePort(port) == port) return endpoint;
+    reservations->Release(endpoint);
   }
-  return false;
+  return "";
 }
 
 }  // namespace
 
-// All stay bound until the last is found, so that they differ.
-std::vector<std::string> FreeEndpoints(uint32_t count) {
-  std::vector<int> sockets;
+std::vector<std::string> FreeEndpoints(uint32_t count, PortReservations* reservations) {
+  PortReservations temporary;
   std::vector<std::string> endpoints;
   for (uint32_t i = 0; i < count; ++i) {
-    sockaddr_in address;
-    sockets.push_back(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-    if (!TakePort(sockets.back(), &address)) break;
-    endpoints.push_back("127.0.0.1:" + std::to_string(ntohs(address.sin_port)));
+    std::string endpoint = ReserveFreeEndpoint(reservations != nullptr ? reservations : &temporary);
+    if (endpoint.empty()) return {};
+    endpoints.push_back(std::move(endpoint));
   }
-  for (const int fd : sockets) close(fd);
-  if (endpoints.size() != count) endpoints.clear();
   return endpoints;
 }
 

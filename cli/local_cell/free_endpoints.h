@@ -9,10 +9,13 @@
 #include <string>
 #include <vector>
 
+#include "cli/local_cell/port_reservations.h"
+
 namespace bramah::cli {
 
-// So many loopback endpoints that are free now; empty if the machine has not as many.
-std::vector<std::string> FreeEndpoints(uint32_t count);
+// `count` distinct loopback endpoints that are neither bound nor reserved; empty if the machine has too few. They stay reserved
+// in `reservations`, unless that is null.
+std::vector<std::string> FreeEndpoints(uint32_t count, PortReservations* reservations = nullptr);
 
 }  // namespace bramah::cli
 

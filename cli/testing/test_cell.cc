@@ -45,7 +45,7 @@ void CellTest::Up(std::vector<std::string> flags) {
     flags.insert(flags.end(), {"--election-min", kTestElectionMin});
   }
   cell_ = StartBramah(flags, {{"TMPDIR", scratch_}});  // a killed cell leaves its temporary directory behind
-  ASSERT_TRUE(WaitFor([&] { return !LineAfter(cell_->out(), "master: ").empty() || cell_->process().Poll(); }));
+  ASSERT_TRUE(WaitFor([&] { return !LineAfter(cell_->out(), "master: ").empty() || cell_->process().Poll(); })) << cell_->err();
   ASSERT_TRUE(cell_->process().running()) << cell_->err();
   environment_ = {{"BRAMAH_ENDPOINTS", LineAfter(cell_->out(), "export BRAMAH_ENDPOINTS=")},
                   {"BRAMAH_CELL_DIR", LineAfter(cell_->out(), "export BRAMAH_CELL_DIR=")},
