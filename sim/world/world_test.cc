@@ -280,12 +280,12 @@ TEST_F(WorldTest, StandingStillIsReported) {
 
 // ------------------------------------------------------------------------------------------------------------------------- disks
 
-constexpr FileId kFile{FileKind::kSegment, 1};
+constexpr FileId kWrittenFile{FileKind::kSegment, 1};
 
 // On Boot a batch of create, write, sync.
 void StartBatch(Effects& out) {
   FileOp ops[4];
-  for (FileOp& op : ops) op.file = kFile;
+  for (FileOp& op : ops) op.file = kWrittenFile;
   ops[0].kind = FileOp::kCreate;
   ops[1].kind = FileOp::kWrite;
   ops[1].bytes = Blob("0123456789");
@@ -310,7 +310,7 @@ TEST_F(WorldTest, HeldMessagesLeaveWhenTheirTicketIsDoneBeforeTheNodeHearsOfIt) 
   EXPECT_EQ(diary_.When("p1 ping 1"), diary_.When("p0 disk") + kMillisecond);
   EXPECT_EQ(diary_.When("p1 ping 2"), 3 * kMillisecond);
   EXPECT_EQ(diary_.disk_operations, 4);
-  EXPECT_EQ(world_->DiskOf(0).Durable(kFile), "0123456789");
+  EXPECT_EQ(world_->DiskOf(0).Durable(kWrittenFile), "0123456789");
 }
 
 TEST_F(WorldTest, HeldMessagesDieWithTheProcess) {
@@ -334,7 +334,7 @@ TEST_F(WorldTest, AProcessCrashInTheMiddleOfABatchLeavesAPrefixInThePageCache) {
     Run(plan, [&](ProcessId process, Time, const Input& input, Effects& out) {
       if (process == 0 && std::holds_alternative<Boot>(input)) StartBatch(out);
     });
-    const std::string view = world_->DiskOf(0).View(kFile).value_or("");
+    const std::string view = world_->DiskOf(0).View(kWrittenFile).value_or("");
     EXPECT_EQ(view, std::string("0123456789").substr(0, view.size()));
     kinds[view.empty() ? 0 : view.size() < 10 ? 1 : 2] = true;
   }
@@ -351,7 +351,7 @@ TEST_F(WorldTest, InjectedDiskErrorsAreReportedWithTheirOperation) {
   v1::Fault& fault = AddFault(plan, v1::Fault::FAIL_SYNC, 50 * kMillisecond, "r1", 0);
   Run(plan, batch_at_100ms);
   EXPECT_EQ(diary_.Count("p0 disk failed at 2"), 1);
-  EXPECT_EQ(world_->DiskOf(0).View(kFile), "0123456789");
+  EXPECT_EQ(world_->DiskOf(0).View(kWrittenFile), "0123456789");
   fault.set_kind(v1::Fault::FAIL_WRITE);
   Run(plan, batch_at_100ms);
   EXPECT_EQ(diary_.Count("p0 disk failed at 1"), 1);

@@ -4,19 +4,20 @@ Names in anonymous namespaces must therefore be unique among those files. With -
 """
 
 load("@system//:found.bzl", "WERROR")
+load(":groups.bzl", "SHARED_TESTS", "SHARED_UNITS")
 
-# Packages whose tests are too small to be worth a program each, by the program that they share: //tools/cc:<key>. Test suites and
-# anonymous namespaces need unique names within a program.
-_SHARED_TESTS = {
-    "cli_tests": ["bramah/internal/campaign", "bramah/internal/command_line"] +
-                 ["cli/" + name for name in "bench cert client daemon dashboard data files local_cell lock".split(" ")] +
-                 ["cli/process", "cli/server", "cli/znode"],
-    "core_tests": ["core/" + name for name in "admin admission api backup base entry lock proxy session wire".split(" ")] +
-                  ["core/cell/testing", "core/zk", "core/zk/store"],
-    "net_real_tests": ["net_real/base", "net_real/policy", "net_real/sasl", "net_real/tls"],
-    "sim_tests": ["sim/" + name for name in "app base causes disk explore plan record rules shrink trace zk".split(" ")] +
-                 ["papers/harness"],
-}
+def _full_label(label):
+    """Spells a label of this workspace as //package:name."""
+    if label.startswith(":"):
+        return "//" + native.package_name() + label
+    return label if ":" in label else label + ":" + label.rpartition("/")[2]
+
+# The full labels of the libraries in each shared translation unit, and the unit of each such library.
+_MEMBERS = dict(
+    {unit: [_full_label(label) for label in labels] for unit, labels in SHARED_UNITS.items()},
+    **{unit: [package + ":tests" for package in packages] for unit, packages in SHARED_TESTS.items()}
+)
+_UNIT_OF = {member: unit for unit, members in _MEMBERS.items() for member in members}
 
 # Another workspace lacks our .bazelrc, which switches off false warnings.
 def _warnings():
@@ -48,8 +49,8 @@ def _bottom_up_impl(ctx):
 # The object code of `deps` in reverse link order: each library before those that depend on it.
 _bottom_up = rule(implementation = _bottom_up_impl, attrs = {"deps": attr.label_list(providers = [CcInfo])})
 
-def cc_unit(name, deps, srcs = None, hdrs = None, private_hdrs = [], visibility = None, testonly = None):
-    """A library that is compiled as one translation unit; by default the package and its subfolders, without tests.
+def cc_unit(name, deps, srcs = None, hdrs = None, private_hdrs = [], visibility = [], testonly = None):
+    """A library that is compiled as one translation unit, or in that of its group. By default it is the package, without tests.
 
     Also declares `<name>_code`, the object code without headers. A cc_library that depends on it can show some of the headers to
     packages that must not see the rest.
@@ -67,19 +68,26 @@ def cc_unit(name, deps, srcs = None, hdrs = None, private_hdrs = [], visibility 
         srcs = native.glob(["**/*.cc"], exclude = ["**/*_test.cc"])
     if hdrs == None:
         hdrs = native.glob(["**/*.h"], exclude = private_hdrs)
-    _unit_source(name = name + ".unit", srcs = srcs, testonly = testonly)
+    unit = _UNIT_OF.get(_full_label(":" + name))
+    if unit:
+        native.filegroup(name = name + "_sources", srcs = srcs, visibility = ["//tools/cc:__pkg__"], testonly = testonly)
+    else:
+        _unit_source(name = name + ".unit", srcs = srcs, testonly = testonly)
     native.cc_library(
         name = name + "_object",
-        srcs = hdrs + private_hdrs + select({"//tools/cc:alone": srcs, "//conditions:default": [name + ".unit"]}),
+        srcs = private_hdrs + select({"//tools/cc:alone": srcs, "//conditions:default": [] if unit else [name + ".unit"]}),
+        hdrs = hdrs,
         textual_hdrs = select({"//tools/cc:alone": [], "//conditions:default": srcs}),
         copts = _warnings(),
-        deps = deps,
+        # The shared object file depends on its members, so they take each other's headers without it.
+        deps = [_full_label(dep) + "_object" if _full_label(dep) in _MEMBERS.get(unit, []) else dep for dep in deps],
+        visibility = visibility + ["//tools/cc:__pkg__"] if unit else None,
         testonly = testonly,
         alwayslink = True,  # for cc_program, and for tests and benchmarks, which register themselves
     )
 
     # Keeps `srcs` out of the inputs of dependents, which a change to a .cc file would otherwise recompile.
-    _link_only(name = name + "_code", deps = [name + "_object"], testonly = testonly)
+    _link_only(name = name + "_code", deps = [("//tools/cc:" + unit if unit else name) + "_object"], testonly = testonly)
     native.cc_library(name = name, hdrs = hdrs, deps = [name + "_code"] + deps, visibility = visibility, testonly = testonly)
 
 def cc_proto(name, src, **attributes):
@@ -111,39 +119,24 @@ def cc_program(name, deps, linkopts = [], testonly = None, visibility = None):
         visibility = visibility,
     )
 
-def shared_test_programs():
-    """Declares the programs of _SHARED_TESTS, each as one translation unit."""
-    for name, packages in _SHARED_TESTS.items():
-        _unit_source(name = name + ".unit", srcs = ["//%s:test_sources" % package for package in packages], testonly = True)
+def shared_units():
+    """Declares the object file of each group in groups.bzl, and the program of each group of tests."""
+    for name, members in _MEMBERS.items():
+        tests = name in SHARED_TESTS
+        _unit_source(name = name + ".unit", srcs = [member + "_sources" for member in members], testonly = tests)
         native.cc_library(
             name = name + "_object",
             srcs = select({"//tools/cc:alone": [], "//conditions:default": [name + ".unit"]}),
             copts = _warnings(),
-            deps = ["//%s:tests" % package for package in packages],
-            testonly = True,
+            deps = [member + "_object" for member in members],
+            testonly = tests,
             alwayslink = True,
         )
-        cc_program(name = name, deps = ["//tools/cc:test_main", name + "_object"], testonly = True)
-
-def _join_test_program(program, srcs, private_hdrs, deps):
-    native.filegroup(name = "test_sources", srcs = srcs, visibility = ["//tools/cc:__pkg__"], testonly = True)
-    native.cc_library(
-        name = "tests",
-        srcs = private_hdrs + select({"//tools/cc:alone": srcs, "//conditions:default": []}),
-        textual_hdrs = select({"//tools/cc:alone": [], "//conditions:default": srcs}),
-        copts = _warnings(),
-        deps = deps,
-        visibility = ["//tools/cc:__pkg__"],
-        testonly = True,
-    )
-    native.alias(name = "test_program", actual = "//tools/cc:" + program, testonly = True)
-
-def _own_test_program(**attributes):
-    cc_unit(name = "tests", hdrs = [], visibility = ["//tools/unity:__pkg__"], testonly = True, **attributes)
-    cc_program(name = "test_program", deps = ["//tools/cc:test_main", "tests"], testonly = True)
+        if tests:
+            cc_program(name = name, deps = ["//tools/cc:test_main", name + "_object"], testonly = True)
 
 def cc_tests(deps, data = [], private_hdrs = [], groups = {}):
-    """All `*_test.cc` of the package in one program, `:test_program`, and the test targets that run them. See also _SHARED_TESTS.
+    """All `*_test.cc` of the package in one program, `:test_program`, and the test targets that run them. See also groups.bzl.
 
     Args:
       deps: all libraries whose headers the tests include, besides GoogleTest.
@@ -153,11 +146,12 @@ def cc_tests(deps, data = [], private_hdrs = [], groups = {}):
         its "files" (base names), by default `<target name>.cc`. `:unit_test`, tagged "quick", runs those of all other files.
     """
     srcs = native.glob(["**/*_test.cc"])
-    shared = [program for program, packages in _SHARED_TESTS.items() if native.package_name() in packages]
+    cc_unit("tests", deps + ["@system//:gtest"], srcs, [], private_hdrs, ["//tools/unity:__pkg__"], testonly = True)
+    shared = _UNIT_OF.get(_full_label(":tests"))
     if shared:
-        _join_test_program(shared[0], srcs, private_hdrs, deps + ["@system//:gtest"])
+        native.alias(name = "test_program", actual = "//tools/cc:" + shared, testonly = True)
     else:
-        _own_test_program(srcs = srcs, private_hdrs = private_hdrs, deps = deps + ["@system//:gtest"])
+        cc_program(name = "test_program", deps = ["//tools/cc:test_main", "tests"], testonly = True)
 
     targets = {name: dict({"files": [name + ".cc"]}, **attributes) for name, attributes in groups.items()}
     grouped = [file for target in targets.values() for file in target["files"]]
