@@ -44,7 +44,10 @@ _link_only = rule(implementation = _link_only_impl, attrs = {"deps": attr.label_
 
 def _bottom_up_impl(ctx):
     inputs = cc_common.merge_cc_infos(cc_infos = [dep[CcInfo] for dep in ctx.attr.deps]).linking_context.linker_inputs.to_list()
-    return [CcInfo(linking_context = cc_common.create_linking_context(linker_inputs = depset(reversed(inputs))))]
+
+    # Bazel would reverse a set of the default order again when it merges it into the link order.
+    bottom_up = depset(reversed(inputs), order = "topological")
+    return [CcInfo(linking_context = cc_common.create_linking_context(linker_inputs = bottom_up))]
 
 # The object code of `deps` in reverse link order: each library before those that depend on it.
 _bottom_up = rule(implementation = _bottom_up_impl, attrs = {"deps": attr.label_list(providers = [CcInfo])})
@@ -103,20 +106,21 @@ def cc_proto(name, src, **attributes):
     )
     native.cc_library(name = name, srcs = outs[:1], hdrs = outs[1:], data = [src], deps = ["@system//:protobuf"], **attributes)
 
-def cc_program(name, deps, linkopts = [], testonly = None, visibility = None):
-    """A cc_binary made of `deps`, with the product's allocator and the lowest layers linked first.
+def cc_program(name, deps, linkopts = [], testonly = None, test = False, **attributes):
+    """A cc_binary, or a cc_test if `test`, made of `deps`, with the product's allocator and the lowest layers linked first.
 
     The linker keeps the first copy of an inline function or template instance. In the usual order the core would run the less
     optimised copies of a test or of the command line, which slows simulations by a fifth.
     """
     _bottom_up(name = name + "_parts", deps = deps, testonly = testonly)
-    native.cc_binary(
+    declare = native.cc_test if test else native.cc_binary
+    declare(
         name = name,
         deps = [name + "_parts"],
         linkopts = ["-fuse-ld=lld"] + linkopts,  # other linkers need the usual order
         malloc = "//tools/cc:malloc",
         testonly = testonly,
-        visibility = visibility,
+        **attributes
     )
 
 def shared_units():
