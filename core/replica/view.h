@@ -23,6 +23,14 @@ enum class Role : uint8_t { kFollower, kCandidate, kLeader };
 enum class Phase : uint8_t { kNone, kRecovering, kServing };
 
 struct ServerView {
+  // These three ask `raft`, so that their callers need not include it. Without it they return none or false.
+  // Returns the last entry that this replica, as leader, knows `peer` to hold.
+  LogIndex MatchOf(ReplicaId peer) const;
+  // Returns whether the leader's snapshot has arrived completely, and waits to be installed.
+  bool HasIncomingSnapshot() const;
+  // Returns whether the leader's snapshot is being written to the disk.
+  bool IsInstallingSnapshot() const;
+
   bool ready = false;   // recovered and taking part
   bool halted = false;
   v1::Standing standing = v1::STANDING_MEMBER;
@@ -49,7 +57,7 @@ struct ServerView {
   Duration lease_max = 0;
   int64_t rho_ppm = 0;       // bound on the rate error of clocks that the cell works by; 0 before it is ready
   Time authority_until = 0;  // local; the leader may act strictly before this instant [L1]; 0: no authority
-  const raft::Raft* raft = nullptr;  // for a leader's match indexes
+  const raft::Raft* raft = nullptr;
   const raft::Log* log = nullptr;
   const v1::Configuration* configuration = nullptr;  // that it goes by
   LogIndex configured_at;  // the entry that holds it; none: it was started with it

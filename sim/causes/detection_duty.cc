@@ -4,7 +4,6 @@
 #include <tuple>
 #include <variant>
 
-#include "core/raft/raft.h"
 #include "sim/base/stream.h"
 
 namespace bramah::sim {
@@ -98,7 +97,7 @@ void DetectionDuty::CheckDigests(const SeenStep& step, uint32_t from, const v1::
 
 // While a snapshot is installed, the durable log may be one that it replaces.
 void DetectionDuty::CheckReported(const SeenStep& step) {
-  if (!peer_ || (step.server->raft != nullptr && step.server->raft->installing())) unreported_ = LogIndex();
+  if (!peer_ || step.server->IsInstallingSnapshot()) unreported_ = LogIndex();
   const bool replicates = step.Received<v1::AppendRequest>() != nullptr || step.Received<v1::AppendReply>() != nullptr;
   if (!unreported_ || step.local <= report_by_ || !replicates) return;
   step.Blame(reporter_, "cause.feature",

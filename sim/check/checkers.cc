@@ -9,7 +9,6 @@
 #include "core/cell/cell.h"
 #include "core/cell/invariants.h"
 #include "core/client/calls/handle_ids.h"
-#include "core/raft/raft.h"
 #include "sim/base/by_client.h"
 #include "sim/base/command_facts.h"
 #include "sim/base/incarnation.h"
@@ -167,7 +166,7 @@ void Checkers::RequestArrived(ReplicaId replica, const v1::Request& request, Con
 }
 
 void Checkers::BeforeStaleReads(const replica::ServerView& view) {
-  if (view.ready && (view.applied < view.commit || view.raft->Incoming() != nullptr)) {
+  if (view.ready && (view.applied < view.commit || view.HasIncomingSnapshot())) {
     state_->stale.BeforeStep(view.applied, *view.cell);
   }
 }

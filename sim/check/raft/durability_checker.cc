@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "core/raft/raft.h"
 #include "sim/base/decision.h"
 
 namespace bramah::sim {
@@ -50,8 +49,8 @@ void DurabilityChecker::AfterStep(Time at, ReplicaId replica, const ServerView& 
     CheckElected(at, replica, view);
   }
   own.seen_term = view.term;
-  for (uint32_t id = 1; leads && view.raft != nullptr && id <= replicas_.size(); ++id) {
-    const LogIndex match = view.raft->MatchOf(ReplicaId(id));
+  for (uint32_t id = 1; leads && id <= replicas_.size(); ++id) {
+    const LogIndex match = view.MatchOf(ReplicaId(id));
     if (std::exchange(own.matches[id - 1], match) != match && match) Counted(at, replica, ReplicaId(id), match);
   }
   if (leads && view.commit > own.commit && raft_->log(replica).Holds(view.commit)) {
