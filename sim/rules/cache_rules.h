@@ -9,9 +9,9 @@
 #define BRAMAH_SIM_RULES_CACHE_RULES_H_
 
 #include <cstdint>
+#include <map>
+#include <set>
 
-#include "absl/container/btree_map.h"
-#include "absl/container/btree_set.h"
 #include "absl/functional/function_ref.h"
 #include "core/replica/view.h"
 #include "sim/rules/leader_rules.h"
@@ -46,9 +46,9 @@ class CacheRules {
 
   const LeaderRules* leader_;
   Epoch epoch_;
-  absl::btree_map<SessionId, Cacher> cachers_;
-  absl::btree_set<SessionId> unflushed_;
-  absl::btree_map<uint64_t, uint64_t> revoked_;  // by HoldId: the number of the first item that revoked it
+  std::map<SessionId, Cacher> cachers_;
+  std::set<SessionId> unflushed_;
+  std::map<uint64_t, uint64_t> revoked_;  // by HoldId: the number of the first item that revoked it
   Time leased_until_ = kLongAgo;
 };
 

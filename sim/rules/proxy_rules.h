@@ -5,8 +5,8 @@
 #define BRAMAH_SIM_RULES_PROXY_RULES_H_
 
 #include <cstdint>
+#include <map>
 
-#include "absl/container/btree_map.h"
 #include "sim/rules/observed_step.h"
 #include "sim/rules/request_times.h"
 #include "sim/rules/session_grant.h"
@@ -30,7 +30,7 @@ class ProxyRules {
     Time asked_at = kLongAgo;  // for the latest renewal
     Time park_end = kLongAgo;
     Time cache_end = kLongAgo;
-    absl::btree_map<ConnId, Parking> parkings;  // by the client's connection
+    std::map<ConnId, Parking> parkings;  // by the client's connection
   };
 
   void FromMaster(const v1::Relay& relay);

@@ -4,8 +4,8 @@
 #define BRAMAH_SIM_RULES_REPLICA_RULES_H_
 
 #include <memory>
+#include <set>
 
-#include "absl/container/btree_set.h"
 #include "core/replica/view.h"
 #include "sim/rules/cache_rules.h"
 #include "sim/rules/leader_rules.h"
@@ -44,7 +44,7 @@ class ReplicaRules {
   VoterRules voter_;
   ZooKeeperRules zookeeper_;
   RequestTimes arrivals_;
-  absl::btree_set<SessionId> declared_dead_;  // by the clients that take them over
+  std::set<SessionId> declared_dead_;         // by the clients that take them over
   std::unique_ptr<Leadership> leadership_;    // null unless it leads, or has led earlier in this step
   v1::Command command_;                       // reused for parsing
 };

@@ -3,10 +3,10 @@
 #define BRAMAH_SIM_RULES_REQUEST_TIMES_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <tuple>
 
-#include "absl/container/btree_map.h"
 #include "sim/rules/observed_step.h"
 
 namespace bramah::sim {
@@ -20,7 +20,7 @@ class RequestTimes {
 
  private:
   using Key = std::tuple<MessageKind, uint64_t, uint64_t>;
-  absl::btree_map<Key, Time> first_;
+  std::map<Key, Time> first_;
 };
 
 }  // namespace bramah::sim

@@ -7,9 +7,9 @@
 #define BRAMAH_SIM_RULES_SESSION_RULES_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 
-#include "absl/container/btree_map.h"
 #include "core/replica/view.h"
 #include "sim/rules/leader_rules.h"
 #include "sim/rules/observed_step.h"
@@ -53,9 +53,9 @@ class SessionRules {
   void Renewed(const ObservedStep& step, const replica::ServerView& view, ConnId proxy, Duration length);
 
   const LeaderRules* leader_;
-  absl::btree_map<SessionId, Promises> sessions_;
-  absl::btree_map<uint64_t, Parking> parkings_;  // by number
-  absl::btree_map<ConnId, Time> park_ends_;
+  std::map<SessionId, Promises> sessions_;
+  std::map<uint64_t, Parking> parkings_;  // by number
+  std::map<ConnId, Time> park_ends_;
   Duration proposed_max_ = kNever;  // the latest Lmax that this master has proposed
   Time latest_end_ = kLongAgo;      // of all promises that Lmax has to cover
 };

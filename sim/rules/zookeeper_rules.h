@@ -6,12 +6,12 @@
 #define BRAMAH_SIM_RULES_ZOOKEEPER_RULES_H_
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
 #include "sim/rules/leader_rules.h"
 #include "sim/rules/observed_step.h"
 
@@ -48,9 +48,9 @@ class ZooKeeperRules {
 
   void Responded(const ObservedStep& step, Conversation& conversation, std::string_view frame, const LeaderRules* leader);
 
-  absl::btree_map<std::pair<ConnId, uint64_t>, Conversation> conversations_;  // by connection and stream
-  absl::btree_map<SessionId, Time> renewed_at_;
-  absl::btree_map<SessionId, Time> sent_at_;
+  std::map<std::pair<ConnId, uint64_t>, Conversation> conversations_;  // by connection and stream
+  std::map<SessionId, Time> renewed_at_;
+  std::map<SessionId, Time> sent_at_;
   Duration margin_ = 0;
   Position taken_over_at_;
 };

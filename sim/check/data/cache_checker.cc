@@ -54,7 +54,7 @@ void CacheChecker::Look(Time at, const cell::Cell& newest) {
   }
   if (!moved && !any_fresh_) return;
   any_fresh_ = false;
-  absl::btree_map<uint64_t, uint64_t> present;
+  std::map<uint64_t, uint64_t> present;
   for (auto keeper = keepers_.begin(); keeper != keepers_.end();) {
     const uint32_t number = *keeper;
     Client& client = clients_[number - 1];

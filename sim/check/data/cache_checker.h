@@ -8,12 +8,12 @@
 #define BRAMAH_SIM_CHECK_DATA_CACHE_CHECKER_H_
 
 #include <cstdint>
+#include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
-#include "absl/container/btree_set.h"
 #include "core/cell/cell.h"
 #include "core/client/calls/cache.h"
 #include "core/client/client.h"
@@ -63,10 +63,10 @@ class CacheChecker {
   AclChecker acls_;
   std::vector<LocalClock> clocks_;
   std::vector<Client> clients_;
-  absl::btree_set<uint32_t> keepers_;         // clients that keep answers, or did at the last look
+  std::set<uint32_t> keepers_;  // clients that keep answers, or did at the last look
   bool any_fresh_ = false;
   std::vector<std::pair<SessionId, Position>> shown_;  // since the last look
-  absl::btree_map<uint64_t, uint64_t> seen_;  // state at the last look, by id of what somebody keeps
+  std::map<uint64_t, uint64_t> seen_;                  // state at the last look, by id of what somebody keeps
   Position looked_;                           // position of that state
 };
 

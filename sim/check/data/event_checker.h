@@ -10,11 +10,11 @@
 #define BRAMAH_SIM_CHECK_DATA_EVENT_CHECKER_H_
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <tuple>
 #include <utility>
 
-#include "absl/container/btree_map.h"
 #include "absl/types/span.h"
 #include "core/api/event.h"
 #include "core/wire/wire.pb.h"
@@ -57,10 +57,10 @@ class EventChecker {
   void CheckRead(Time at, const Asked& asked, const v1::Outcome& outcome);
 
   Reporter* reporter_;
-  absl::btree_map<Key, ToldOfNode> told_;
-  absl::btree_map<Key, Position> instances_;  // of handles
-  absl::btree_map<std::tuple<uint32_t, SessionId, Position>, ToldOfNode> by_node_;
-  absl::btree_map<std::pair<uint32_t, SessionId>, Epoch> epochs_;
+  std::map<Key, ToldOfNode> told_;
+  std::map<Key, Position> instances_;  // of handles
+  std::map<std::tuple<uint32_t, SessionId, Position>, ToldOfNode> by_node_;
+  std::map<std::pair<uint32_t, SessionId>, Epoch> epochs_;
   ByClient<CallId, Asked> asked_;  // unanswered
 };
 

@@ -8,12 +8,12 @@
 #define BRAMAH_SIM_CHECK_DATA_STALE_CHECKER_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <tuple>
 #include <utility>
 
-#include "absl/container/btree_map.h"
 #include "core/api/effects.h"
 #include "core/cell/cell.h"
 #include "core/wire/wire.pb.h"
@@ -51,11 +51,11 @@ class StaleChecker {
              const v1::Request& asked, const v1::Reply& reply);
 
   Reporter* reporter_;
-  absl::btree_multimap<std::pair<ConnId, uint64_t>, v1::Request> asked_;  // unanswered, by connection and id
-  absl::btree_map<std::pair<Question, std::string>, uint32_t> sent_;  // with the answers: by which incarnation
-  absl::btree_map<Question, std::string> passed_;  // the right answers in the state before the present step
+  std::multimap<std::pair<ConnId, uint64_t>, v1::Request> asked_;  // unanswered, by connection and id
+  std::map<std::pair<Question, std::string>, uint32_t> sent_;      // with the answers: by which incarnation
+  std::map<Question, std::string> passed_;                         // the right answers in the state before the present step
   ByClient<CallId, v1::Command> called_;  // unanswered
-  absl::btree_map<std::pair<uint32_t, uint32_t>, Seen> seen_;  // by client and incarnation: highest index
+  std::map<std::pair<uint32_t, uint32_t>, Seen> seen_;  // by client and incarnation: highest index
 };
 
 }  // namespace bramah::sim

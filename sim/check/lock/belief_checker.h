@@ -11,10 +11,10 @@
 #define BRAMAH_SIM_CHECK_LOCK_BELIEF_CHECKER_H_
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
-#include "absl/container/btree_map.h"
 #include "core/client/client.h"
 #include "sim/base/local_clock.h"
 #include "sim/check/reporter.h"
@@ -64,8 +64,8 @@ class BeliefChecker {
   Reporter* reporter_;
   std::vector<LocalClock> clocks_;
   std::vector<Believer> believers_;  // by number - 1
-  absl::btree_map<std::string, std::vector<Claim>> claims_;
-  absl::btree_map<std::pair<std::string, uint32_t>, absl::btree_map<Position, Owner>> generations_;  // by path and permit
+  std::map<std::string, std::vector<Claim>> claims_;
+  std::map<std::pair<std::string, uint32_t>, std::map<Position, Owner>> generations_;  // by path and permit
 };
 
 }  // namespace bramah::sim

@@ -7,12 +7,12 @@
 #define BRAMAH_SIM_CHECK_LOCK_CERTAINTY_CHECKER_H_
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
 #include "core/api/event.h"
 #include "core/client/client.h"
 #include "sim/base/local_clock.h"
@@ -49,7 +49,7 @@ class CertaintyChecker {
   Reporter* reporter_;
   std::vector<LocalClock> unadjusted_;
   std::vector<LocalClock> clocks_;
-  absl::btree_map<Key, Promise> promises_;
+  std::map<Key, Promise> promises_;
 };
 
 }  // namespace bramah::sim

@@ -9,13 +9,13 @@
 #define BRAMAH_SIM_CHECK_LOCK_DELAY_CHECKER_H_
 
 #include <cstdint>
+#include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
-#include "absl/container/btree_set.h"
 #include "core/api/event.h"
 #include "core/cell/view.h"
 #include "core/lock/delays.h"
@@ -66,10 +66,10 @@ class DelayChecker {
   int64_t rho_ppm_;
   Reporter* reporter_;
   // Real times of recent proposals: of all, since an index may have seen several leaders; and of those that were applied.
-  absl::btree_map<std::pair<LogIndex, Term>, Time> proposed_;
-  absl::btree_map<LogIndex, Time> applied_;
-  absl::btree_map<std::pair<std::string, uint32_t>, DelayedLock> locks_;  // by path and permit; shared holders have permit 0
-  absl::btree_set<std::tuple<SessionId, HandleId, Position>> believed_;  // of sessions that live
+  std::map<std::pair<LogIndex, Term>, Time> proposed_;
+  std::map<LogIndex, Time> applied_;
+  std::map<std::pair<std::string, uint32_t>, DelayedLock> locks_;  // by path and permit; shared holders have permit 0
+  std::set<std::tuple<SessionId, HandleId, Position>> believed_;   // of sessions that live
   // When the present entry was proposed, if it may have taken nodes away.
   Time deleted_ = kNever;
   lock::Delays::Table pending_;

@@ -22,7 +22,7 @@ std::vector<Witness> WitnessesOf(const FencedPeriod* period) {
 }  // namespace
 
 void FencingChecker::Look(Time at, const std::vector<cell::LockView>& locks) {
-  absl::btree_set<PeriodKey> held;
+  std::set<PeriodKey> held;
   for (const cell::LockView& lock : locks) {
     const PeriodKey key(lock.instance, lock.generation, lock.permit);
     held.insert(key);

@@ -14,14 +14,14 @@
 #define BRAMAH_SIM_CHECK_LOCK_FENCING_CHECKER_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
-#include "absl/container/btree_set.h"
 #include "core/api/sequencer.h"
 #include "core/cell/view.h"
 #include "core/wire/wire.pb.h"
@@ -88,16 +88,16 @@ class FencingChecker {
 
   Reporter* reporter_;
   uint64_t periods_seen_ = 0;
-  absl::btree_map<PeriodKey, FencedPeriod> periods_;
-  absl::btree_set<PeriodKey> held_;                                          // at present
-  absl::btree_map<std::pair<SessionId, HandleId>, std::pair<PeriodKey, RequestSeq>> present_;  // holders, and in which period
-  absl::btree_map<HoldKey, PeriodKey> holds_;                                // that were ever seen
-  absl::btree_set<std::tuple<PeriodKey, SessionId, HandleId>> holders_;      // of periods
-  absl::btree_map<std::pair<SessionId, HandleId>, Holding> holding_;
-  absl::btree_set<std::tuple<uint32_t, SessionId, HandleId>> released_;  // whose latest call on the lock was a Release
+  std::map<PeriodKey, FencedPeriod> periods_;
+  std::set<PeriodKey> held_;                                                            // at present
+  std::map<std::pair<SessionId, HandleId>, std::pair<PeriodKey, RequestSeq>> present_;  // holders, and in which period
+  std::map<HoldKey, PeriodKey> holds_;                                                  // that were ever seen
+  std::set<std::tuple<PeriodKey, SessionId, HandleId>> holders_;                        // of periods
+  std::map<std::pair<SessionId, HandleId>, Holding> holding_;
+  std::set<std::tuple<uint32_t, SessionId, HandleId>> released_;             // whose latest call on the lock was a Release
   ByClient<CallId, Asked> asked_;                                            // unanswered
-  absl::btree_map<std::tuple<uint32_t, SessionId, HandleId>, std::string> tied_;  // handles, to sequencers
-  absl::btree_map<std::string, std::vector<Acted>> acted_;                   // by path
+  std::map<std::tuple<uint32_t, SessionId, HandleId>, std::string> tied_;    // handles, to sequencers
+  std::map<std::string, std::vector<Acted>> acted_;                          // by path
 };
 
 }  // namespace bramah::sim

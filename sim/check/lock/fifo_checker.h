@@ -9,10 +9,10 @@
 #ifndef BRAMAH_SIM_CHECK_LOCK_FIFO_CHECKER_H_
 #define BRAMAH_SIM_CHECK_LOCK_FIFO_CHECKER_H_
 
+#include <map>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
 #include "core/api/event.h"
 #include "core/cell/cell.h"
 #include "sim/check/reporter.h"
@@ -42,8 +42,8 @@ class FifoChecker {
   void CheckLock(Time at, const cell::LockView& lock) const;
 
   Reporter* reporter_;
-  absl::btree_map<std::pair<SessionId, RequestSeq>, LogIndex> arrived_;  // Acquires that were queued or granted
-  absl::btree_map<Key, Waiter> waiting_;                                 // a handle waits once at a time
+  std::map<std::pair<SessionId, RequestSeq>, LogIndex> arrived_;         // Acquires that were queued or granted
+  std::map<Key, Waiter> waiting_;                                        // a handle waits once at a time
   bool deleted_ = false;                                                 // a DELETE took effect since the last look
 };
 

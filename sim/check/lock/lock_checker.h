@@ -8,11 +8,11 @@
 #define BRAMAH_SIM_CHECK_LOCK_LOCK_CHECKER_H_
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
 #include "core/api/event.h"
 #include "core/cell/cell.h"
 #include "sim/check/reporter.h"
@@ -37,7 +37,7 @@ class LockChecker {
   void CheckGeneration(Time at, ReplicaId replica, const cell::LockView& lock);
 
   Reporter* reporter_;
-  absl::btree_map<std::pair<std::string, uint32_t>, Period> periods_;  // latest by path and permit
+  std::map<std::pair<std::string, uint32_t>, Period> periods_;  // latest by path and permit
 };
 
 }  // namespace bramah::sim

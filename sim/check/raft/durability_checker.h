@@ -14,12 +14,12 @@
 #ifndef BRAMAH_SIM_CHECK_RAFT_DURABILITY_CHECKER_H_
 #define BRAMAH_SIM_CHECK_RAFT_DURABILITY_CHECKER_H_
 
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
 #include "core/api/files.h"
 #include "core/replica/view.h"
 #include "sim/base/claim.h"
@@ -54,7 +54,7 @@ class DurabilityChecker {
     ReplicaId vote;       // in `term`, none if no vote was told
     LogIndex acked;       // highest index that was acknowledged and not replaced since
     EntryMark acked_mark;
-    absl::btree_map<Term, LogIndex> acked_in;  // highest index that was acknowledged in each term
+    std::map<Term, LogIndex> acked_in;  // highest index that was acknowledged in each term
     // What the last step showed.
     replica::Role role = replica::Role::kFollower;
     Term seen_term;

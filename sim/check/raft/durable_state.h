@@ -6,11 +6,11 @@
 #include <array>
 #include <cstdint>
 #include <deque>
+#include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
-#include "absl/container/btree_set.h"
 #include "core/api/files.h"
 #include "core/entry/entry.h"
 #include "core/storage/format.h"
@@ -69,15 +69,15 @@ class DurableState {
   LogIndex last() const { return first_ + entries_.size() - 1; }
 
   bool written_counts_;
-  absl::btree_map<FileId, File> files_;
+  std::map<FileId, File> files_;
   std::array<raft::HardState, 2> votes_;
-  absl::btree_set<LogIndex> snapshots_;
+  std::set<LogIndex> snapshots_;
   LogIndex first_{1};              // index of entries_[0]
   std::deque<LogEntry> entries_;
   // Segments whose header was seen. The numbers of removed ones at the end of the log are given again.
-  absl::btree_set<uint64_t> begun_;
+  std::set<uint64_t> begun_;
   // Entries of segments whose header is not durable yet: nothing leads to them.
-  absl::btree_map<uint64_t, std::vector<std::pair<LogIndex, EntryMark>>> headless_;
+  std::map<uint64_t, std::vector<std::pair<LogIndex, EntryMark>>> headless_;
 };
 
 }  // namespace bramah::sim

@@ -13,10 +13,10 @@
 #define BRAMAH_SIM_CHECK_RAFT_RAFT_CHECKER_H_
 
 #include <cstdint>
+#include <map>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
 #include "absl/container/inlined_vector.h"
 #include "core/replica/view.h"
 #include "sim/check/raft/shadow_log.h"
@@ -92,10 +92,10 @@ class RaftChecker {
 
   Reporter* reporter_;
   std::vector<Seen> seen_;
-  absl::btree_map<Term, std::pair<ReplicaId, Time>> leaders_;  // and since when
-  absl::btree_map<Term, std::vector<Ballot>> ballots_;  // by voter
+  std::map<Term, std::pair<ReplicaId, Time>> leaders_;  // and since when
+  std::map<Term, std::vector<Ballot>> ballots_;         // by voter
   // By the term in which it was committed. Both the terms and the indexes rise.
-  absl::btree_map<Term, Committed> committed_;
+  std::map<Term, Committed> committed_;
   IndexTable<Rows> rows_;
   struct AppliedMark {
     EntryMark mark;

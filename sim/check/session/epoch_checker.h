@@ -8,11 +8,11 @@
 #define BRAMAH_SIM_CHECK_SESSION_EPOCH_CHECKER_H_
 
 #include <cstdint>
+#include <set>
 #include <tuple>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_set.h"
 #include "absl/types/span.h"
 #include "core/api/event.h"
 #include "core/wire/wire.pb.h"
@@ -39,8 +39,8 @@ class EpochChecker {
   Term present_;               // of the last NewEpoch
   Time begun_at_ = 0;          // likewise
   // Of the masters of the present and of later terms.
-  absl::btree_set<std::tuple<Term, SessionId, RequestSeq>> asked_;
-  absl::btree_set<std::pair<Term, SessionId>> closing_;
+  std::set<std::tuple<Term, SessionId, RequestSeq>> asked_;
+  std::set<std::pair<Term, SessionId>> closing_;
 };
 
 }  // namespace bramah::sim

@@ -4,9 +4,9 @@
 #define BRAMAH_SIM_CHECK_SESSION_EXACTLY_ONCE_CHECKER_H_
 
 #include <cstdint>
+#include <map>
 #include <vector>
 
-#include "absl/container/btree_map.h"
 #include "core/api/event.h"
 #include "sim/check/reporter.h"
 
@@ -41,8 +41,8 @@ class ExactlyOnceChecker {
 
   Reporter* reporter_;
   // By seq: a session numbers its requests one by one, and the cell turns away what is far ahead of the others.
-  absl::btree_map<SessionId, std::vector<Result>> results_;
-  absl::btree_map<SessionId, Time> ended_;
+  std::map<SessionId, std::vector<Result>> results_;
+  std::map<SessionId, Time> ended_;
 };
 
 }  // namespace bramah::sim

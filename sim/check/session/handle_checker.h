@@ -12,11 +12,11 @@
 #define BRAMAH_SIM_CHECK_SESSION_HANDLE_CHECKER_H_
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
 #include "core/api/event.h"
 #include "core/cell/cell.h"
 #include "core/wire/wire.pb.h"
@@ -54,8 +54,8 @@ class HandleStateChecker {
 
   Reporter* reporter_;
   std::vector<CoreEvent> effects_;  // on handles, of this entry
-  absl::btree_map<Key, Opened> opened_;
-  absl::btree_map<Position, Deletion> deleted_;  // by instance
+  std::map<Key, Opened> opened_;
+  std::map<Position, Deletion> deleted_;  // by instance
 };
 
 // What was answered.
@@ -96,7 +96,7 @@ class HandleChecker {
   ByClient<HandleId, Bound> bound_;  // all handles that there ever were
   ByClient<CallId, Asked> asked_;    // unanswered
   // Instances, as somebody was told. By incarnation too, because a restore brings nodes back.
-  absl::btree_map<std::pair<uint32_t, uint64_t>, Removal> removed_;
+  std::map<std::pair<uint32_t, uint64_t>, Removal> removed_;
 };
 
 }  // namespace bramah::sim

@@ -3,9 +3,9 @@
 #ifndef BRAMAH_SIM_CHECK_SESSION_SESSION_CHECKER_H_
 #define BRAMAH_SIM_CHECK_SESSION_SESSION_CHECKER_H_
 
+#include <map>
 #include <vector>
 
-#include "absl/container/btree_map.h"
 #include "core/api/event.h"
 #include "core/client/client.h"
 #include "sim/base/local_clock.h"
@@ -34,7 +34,7 @@ class SessionChecker {
   Reporter* reporter_;
   std::vector<LocalClock> clocks_;
   std::vector<Belief> beliefs_;
-  absl::btree_map<SessionId, Time> expired_;  // at the replica that applied it first
+  std::map<SessionId, Time> expired_;  // at the replica that applied it first
 };
 
 }  // namespace bramah::sim

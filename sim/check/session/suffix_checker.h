@@ -7,9 +7,9 @@
 #define BRAMAH_SIM_CHECK_SESSION_SUFFIX_CHECKER_H_
 
 #include <cstdint>
+#include <map>
 #include <utility>
 
-#include "absl/container/btree_map.h"
 #include "core/base/ids.h"
 #include "core/wire/wire.pb.h"
 #include "sim/base/by_client.h"
@@ -34,7 +34,7 @@ class SuffixChecker {
   Reporter* reporter_;
   ByClient<HandleId, SessionId> sessions_;                    // of handles that were opened
   ByClient<CallId, Asked> asked_;                             // unanswered
-  absl::btree_map<SessionId, std::pair<CallId, Time>> lost_;  // sessions, the first call that said so, and when
+  std::map<SessionId, std::pair<CallId, Time>> lost_;         // sessions, the first call that said so, and when
 };
 
 }  // namespace bramah::sim
