@@ -10,7 +10,7 @@
 #include "sim/base/decision.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
-#include "sim/run/lifecycle.h"
+#include "sim/run/checks/operator_checkers.h"
 
 namespace bramah::sim {
 namespace {
@@ -96,7 +96,7 @@ void Operator::Readdress(ProcessId replica, Duration down_for) {
 
 void Operator::GiveMembersToJoiner(ProcessId replica) {
   v1::Configuration& given = nodes_.ConfigOf(replica).bootstrap;
-  const auto& members = lifecycle_.members().members();
+  const auto& members = checkers_.members().members();
   const auto is_self = [replica](const v1::Member& member) { return member.id() == replica + 1; };
   if (!given.members().empty() || std::none_of(members.begin(), members.end(), is_self) || IsEmpty(replica)) return;
   for (const v1::Member& member : members) given.add_members()->set_id(member.id());
@@ -107,7 +107,7 @@ void Operator::Lose(ProcessId replica, Duration down_for, const Files& files, Mi
   world_.Restart(replica, down_for);
   world_.ReplaceDisk(replica, DiskWith(files), /*lost=*/true);
   if (plan_.never_found()) nodes_.ConfigOf(replica).may_found = false;
-  lifecycle_.Erred(replica, mistake);
+  checkers_.MistakeMade(replica, mistake);
 }
 
 void Operator::GiveWrongMembers(const v1::Fault& fault, ProcessId replica) {
@@ -122,7 +122,7 @@ void Operator::GiveWrongMembers(const v1::Fault& fault, ProcessId replica) {
     member.set_id(static_cast<uint32_t>(std::stoul(name.substr(1))));
     member.set_endpoint(name);
   }
-  lifecycle_.Erred(replica, Mistake::kWrongMembers);
+  checkers_.MistakeMade(replica, Mistake::kWrongMembers);
 }
 
 void Operator::Finish() {
@@ -136,7 +136,7 @@ void Operator::Finish() {
     if (!misconfigured_.contains(replica)) continue;
     world_.Restart(replica, 0);
     nodes_.ConfigOf(replica) = MakeServerConfig(plan_, ReplicaId(replica + 1));
-    lifecycle_.Erred(replica, Mistake::kNone);
+    checkers_.MistakeMade(replica, Mistake::kNone);
   }
 }
 
@@ -159,19 +159,19 @@ void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration a
   opens_at_ = world_.now() + down_for + zookeeper_opening_wait_;
   restored_.push_back(chosen.incarnation);
   world_.Restart(founder, down_for);
-  lifecycle_.Erred(founder, Mistake::kNone);
+  checkers_.MistakeMade(founder, Mistake::kNone);
   const std::vector<FileOp> ops = backup::Restore(from, chosen, Draw(plan_.seed(), Stream::kRestore, founder, 0));
   world_.TellRestored(from.cell);
-  lifecycle_.Restored(world_.now(), from, chosen, ops, at_once_after != 0);
+  checkers_.Restored(world_.now(), from, chosen, ops, at_once_after != 0);
   world_.ReplaceDisk(founder, DiskAfter(ops), /*lost=*/false);
 }
 
-void Operator::CheckMistakes() { lifecycle_.CheckMistakes(world_.now(), world_); }
+void Operator::CheckMistakes() { checkers_.CheckMistakes(world_.now(), world_); }
 
-bool Operator::forked() const { return lifecycle_.forked(); }
+bool Operator::forked() const { return checkers_.forked(); }
 
 bool Operator::HasQuorumBesides(const std::set<ProcessId>& stopped) const {
-  const v1::Configuration& members = lifecycle_.members();
+  const v1::Configuration& members = checkers_.members();
   const auto runs = [&stopped](ReplicaId id) { return !stopped.contains(id.value() - 1); };
   return members.members().empty() ? MayDecide(nullptr, FoundersOf(plan_), runs) : MayDecide(&members, world_.replicas(), runs);
 }
@@ -188,14 +188,14 @@ bool Operator::NeedsRestore() const {
     return MayDecide(&members, world_.replicas(), is_sound) &&
            std::none_of(members.members().begin(), members.members().end(), is_stuck);
   };
-  if (lifecycle_.forked()) return true;
-  if (lifecycle_.members().members().empty()) return !MayDecide(nullptr, FoundersOf(plan_), is_sound);
+  if (checkers_.forked()) return true;
+  if (checkers_.members().members().empty()) return !MayDecide(nullptr, FoundersOf(plan_), is_sound);
   // A later configuration is in force where it is in the log, committed or not.
-  for (const v1::Member& member : lifecycle_.members().members()) {
+  for (const v1::Member& member : checkers_.members().members()) {
     const replica::ServerView* const view = is_sound(ReplicaId(member.id())) ? ServerAt(world_, member.id() - 1) : nullptr;
     if (view != nullptr && view->ready && view->configured_at > view->commit && !can_go_on(*view->configuration)) return true;
   }
-  return !can_go_on(lifecycle_.members());
+  return !can_go_on(checkers_.members());
 }
 
 bool Operator::RestoreFromDirectory() {

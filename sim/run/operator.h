@@ -16,13 +16,13 @@
 
 namespace bramah::sim {
 
-class Lifecycle;
+class OperatorCheckers;
 
 class Operator {
  public:
   // All outlive the operator.
-  Operator(const v1::Plan& plan, World& world, Nodes& nodes, Lifecycle& lifecycle)
-      : plan_(plan), world_(world), nodes_(nodes), lifecycle_(lifecycle) {}
+  Operator(const v1::Plan& plan, World& world, Nodes& nodes, OperatorCheckers& checkers)
+      : plan_(plan), world_(world), nodes_(nodes), checkers_(checkers) {}
 
   // Carries out a fault for which IsOfOperator holds.
   void Act(const v1::Fault& fault, ProcessId replica);
@@ -68,7 +68,7 @@ class Operator {
   const v1::Plan& plan_;
   World& world_;
   Nodes& nodes_;
-  Lifecycle& lifecycle_;
+  OperatorCheckers& checkers_;
   std::vector<std::string> backups_;
   std::vector<uint32_t> restored_;  // their incarnations, as recorded beside the backups
   std::map<ProcessId, Files> copies_;

@@ -14,25 +14,25 @@
 #include "core/base/problem.h"
 #include "core/base/time_text.h"
 #include "core/wire/relay.h"
-#include "sim/base/stream.h"
 #include "sim/base/check_handler.h"
+#include "sim/base/stream.h"
 #include "sim/causes/causes.h"
 #include "sim/check/checker_ids.h"
 #include "sim/check/checkers.h"
 #include "sim/plan/plan.h"
 #include "sim/rules/rules.h"
-#include "sim/run/address_checker.h"
 #include "sim/run/cell_group.h"
-#include "sim/run/foreign_cell.h"
+#include "sim/run/checks/address_checker.h"
+#include "sim/run/checks/foreign_cell.h"
+#include "sim/run/checks/operator_checkers.h"
+#include "sim/run/checks/zookeeper_clients.h"
 #include "sim/run/grants.h"
-#include "sim/run/lifecycle.h"
 #include "sim/run/liveness/phase.h"
 #include "sim/run/nodes.h"
 #include "sim/run/operator.h"
 #include "sim/run/outcome.h"
 #include "sim/run/program_runner.h"
 #include "sim/run/spare_disk.h"
-#include "sim/run/zookeeper_clients.h"
 #include "sim/trace/event_text.h"
 #include "sim/trace/narrator.h"
 #include "sim/trace/plan_narrator.h"
@@ -82,13 +82,13 @@ class Run : public Observer, public EntryObserver {
         nodes_(plan),
         checkers_(ContextOf(plan, MakeClocks(plan), options)),
         grants_(plan, checkers_.reporter()),
-        lifecycle_(plan, nodes_, checkers_, grants_, options.timeline),
+        operator_checkers_(plan, nodes_, checkers_, grants_, options.timeline),
         number_(first == nullptr ? 0 : static_cast<uint32_t>(group.others().size()) + 1),
         programs_(first == nullptr ? MakePrograms() : first->programs_),
         world_(
             plan, [this](ProcessId process) { return MakeNode(process); }, this,
             programs_ == nullptr ? options.application : programs_->ApplicationsOf(number_, plan)),
-        operator_(plan, world_, nodes_, lifecycle_),
+        operator_(plan, world_, nodes_, operator_checkers_),
         zookeeper_(plan, world_, checkers_.reporter(), &grants_, options.timeline_has_calls || !options.observers.empty()),
         liveness_(world_, operator_, grants_, checkers_.reporter(), [this](Time until) { return AdvanceTo(until); }),
         outcome_(plan, options) {
@@ -138,11 +138,11 @@ class Run : public Observer, public EntryObserver {
 
   void Booted(Time at, ProcessId process) override {
     if (world_.IsReplica(process)) checkers_.ReplicaBooted(at, ReplicaId(process + 1));
-    lifecycle_.Booted(at, process);
+    operator_checkers_.Booted(at, process);
   }
   void Crashed(Time at, ProcessId process, bool machine) override {
     if (world_.IsReplica(process)) checkers_.ReplicaCrashed(at, ReplicaId(process + 1), machine);
-    if (!IsClient(process)) return lifecycle_.Crashed(process);
+    if (!IsClient(process)) return operator_checkers_.Crashed(process);
     zookeeper_.checker().Stopped(ClientNumber(process));
     checkers_.ClientStopped(at, ClientNumber(process));
     grants_.ReliesOnFork(at, ClientNumber(process), /*relies=*/false);
@@ -161,7 +161,7 @@ class Run : public Observer, public EntryObserver {
     if (options_.trace != nullptr) options_.trace(TraceLine(at, world_.NameOf(process), input, effects));
   }
   void Delivered(Time at, ProcessId from, ProcessId to, const Message& message) override {
-    lifecycle_.Delivered(at, from, to, message);
+    operator_checkers_.Delivered(at, from, to, message);
   }
   void DiskOperation(Time at, ProcessId process, const FileOp& op) override {
     if (world_.IsReplica(process)) checkers_.DiskOperation(at, ReplicaId(process + 1), op);
@@ -169,7 +169,7 @@ class Run : public Observer, public EntryObserver {
   void SyncFailed(Time, ProcessId process, FileId file) override { checkers_.SyncFailed(ReplicaId(process + 1), file); }
   void MessageLeft(Time at, ProcessId process, const Claim& claim) override {
     if (!world_.IsReplica(process)) return;
-    lifecycle_.MessageLeft(at, process, claim);
+    operator_checkers_.MessageLeft(at, process, claim);
     checkers_.MessageLeft(at, ReplicaId(process + 1), claim);
   }
   void Called(Time at, ProcessId process, const Call& made, std::string_view path) override {
@@ -177,10 +177,10 @@ class Run : public Observer, public EntryObserver {
   }
   void Answered(Time at, ProcessId process, CallId call, const v1::Outcome& outcome) override {
     checkers_.Answered(at, ClientNumber(process), call, outcome);
-    lifecycle_.Answered(at, process, outcome);
+    operator_checkers_.Answered(at, process, outcome);
   }
   void Ordered(Time at, ProcessId process, const Application::Order& order) override {
-    lifecycle_.Ordered(at, process, order);
+    operator_checkers_.Ordered(at, process, order);
   }
   void Requested(Time at, const ResourceRequest& request, bool accepted) override { checkers_.Requested(at, request, accepted); }
   void ClockChanged(Time at, ProcessId process, const LocalClock& clock) override {
@@ -241,7 +241,7 @@ class Run : public Observer, public EntryObserver {
   Nodes nodes_;
   Checkers checkers_;
   Grants grants_;
-  Lifecycle lifecycle_;
+  OperatorCheckers operator_checkers_;
   std::optional<Narrator> narrator_;
   const uint32_t number_;                    // in its group
   std::shared_ptr<ProgramRunner> programs_;  // of the group; null if the plan has none
@@ -270,7 +270,7 @@ std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
     backup::Backup saved;
     const std::optional<Problem> problem = code == v1::OK ? backup::Read(file, saved) : std::nullopt;
     if (problem.has_value()) return checkers_.Report("cell.acknowledged_writes", world_.now(), "a download " + problem->Line());
-    lifecycle_.BackedUp(world_.now(), process, began, code, code == v1::OK ? &saved : nullptr);
+    operator_checkers_.BackedUp(world_.now(), process, began, code, code == v1::OK ? &saved : nullptr);
     if (code == v1::OK) operator_.Keep(file);
     Tell(world_.now(), [&] {
       return absl::StrCat(world_.NameOf(process), " backs up entry ", saved.meta.index.value(), ": ", v1::Code_Name(code));
@@ -320,20 +320,20 @@ void Run::Stepping(ProcessId process, const Node& node, const Input& input) {
 }
 
 void Run::ServerStepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects) {
-  lifecycle_.Stepped(at, process, view, effects);
+  operator_checkers_.Stepped(at, process, view, effects);
   if (world_.IsOverloaded(process)) checkers_.ReplicaOverloaded(ReplicaId(process + 1));
   if (world_.step_probes().Reached(ProbeId::kExpiryPostponed)) checkers_.ExpiryPostponed(ReplicaId(process + 1), view.term);
   checkers_.AfterReplicaStep(at, ReplicaId(process + 1), view, effects);
   zookeeper_.AfterStep(view, effects);
   // The replay of entries follows only one side of a fork, and programs may read either.
-  const bool serves_fork = programs_ != nullptr && lifecycle_.forked() && view.phase == replica::Phase::kServing;
+  const bool serves_fork = programs_ != nullptr && operator_checkers_.forked() && view.phase == replica::Phase::kServing;
   if (serves_fork) programs_->Observe(number_, *view.cell, SessionId());
 }
 
 void Run::Lift() {
   world_.LiftFaults();
   operator_.Finish();
-  lifecycle_.Lifted();
+  operator_checkers_.Lifted();
 }
 
 bool Run::CheckLiveness() {

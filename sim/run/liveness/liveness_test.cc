@@ -10,13 +10,13 @@
 
 #include "core/wire/kinds.h"
 #include "sim/plan/plan.h"
+#include "sim/run/checks/zookeeper_clients.h"
 #include "sim/run/liveness/calls.h"
 #include "sim/run/liveness/calm.h"
 #include "sim/run/liveness/deadlines.h"
 #include "sim/run/liveness/majority.h"
 #include "sim/run/liveness/obstacles.h"
 #include "sim/run/nodes.h"
-#include "sim/run/zookeeper_clients.h"
 
 namespace bramah::sim {
 namespace {

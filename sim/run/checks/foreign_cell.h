@@ -1,6 +1,6 @@
 // ForeignCell: checks the other cell of a plan with STRANGER faults.
-#ifndef BRAMAH_SIM_RUN_FOREIGN_CELL_H_
-#define BRAMAH_SIM_RUN_FOREIGN_CELL_H_
+#ifndef BRAMAH_SIM_RUN_CHECKS_FOREIGN_CELL_H_
+#define BRAMAH_SIM_RUN_CHECKS_FOREIGN_CELL_H_
 
 #include <vector>
 
@@ -41,4 +41,4 @@ class ForeignCell : public Observer {
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_RUN_FOREIGN_CELL_H_
+#endif  // BRAMAH_SIM_RUN_CHECKS_FOREIGN_CELL_H_

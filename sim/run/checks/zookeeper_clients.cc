@@ -1,4 +1,4 @@
-#include "sim/run/zookeeper_clients.h"
+#include "sim/run/checks/zookeeper_clients.h"
 
 #include <string>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "sim/run/lifecycle.h"
+#include "sim/run/checks/operator_checkers.h"
 
 #include <algorithm>
 #include <set>
@@ -37,7 +37,8 @@ bool HasRemoved(const v1::Configuration& cell, ReplicaId id) {
 
 }  // namespace
 
-Lifecycle::Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Grants& grants, const Timeline& timeline)
+OperatorCheckers::OperatorCheckers(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Grants& grants,
+                                   const Timeline& timeline)
     : plan_(plan),
       nodes_(nodes),
       checkers_(checkers),
@@ -54,22 +55,22 @@ Lifecycle::Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Gra
   }
 }
 
-void Lifecycle::Booted(Time at, ProcessId process) {
+void OperatorCheckers::Booted(Time at, ProcessId process) {
   if (process < plan_.replicas()) mistakes_.Booted(at, ReplicaId(process + 1), nodes_.ConfigOf(process).may_found);
 }
 
-void Lifecycle::Crashed(ProcessId process) {
+void OperatorCheckers::Crashed(ProcessId process) {
   if (process < plan_.replicas()) mistakes_.Crashed(ReplicaId(process + 1));
 }
 
-void Lifecycle::Delivered(Time at, ProcessId from, ProcessId to, const Message& message) {
+void OperatorCheckers::Delivered(Time at, ProcessId from, ProcessId to, const Message& message) {
   if (from >= plan_.replicas() || to >= plan_.replicas()) return;
   mistakes_.Delivered(ReplicaId(from + 1), ReplicaId(to + 1), message);
   changes_.Delivered(at, ReplicaId(from + 1), ReplicaId(to + 1));
   if (replacements_.has_value()) replacements_->Delivered(at, ReplicaId(from + 1), ReplicaId(to + 1), message);
 }
 
-void Lifecycle::Stepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects) {
+void OperatorCheckers::Stepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects) {
   const ReplicaId replica(process + 1);
   mistakes_.AfterStep(at, replica, view, effects);
   ExcuseFork(at);
@@ -80,29 +81,29 @@ void Lifecycle::Stepped(Time at, ProcessId process, const replica::ServerView& v
   if (replacements_.has_value()) replacements_->AfterStep(at, replica, view, effects);
 }
 
-void Lifecycle::MessageLeft(Time at, ProcessId process, const Claim& claim) {
+void OperatorCheckers::MessageLeft(Time at, ProcessId process, const Claim& claim) {
   mistakes_.MessageLeft(at, ReplicaId(process + 1), claim);
   ExcuseFork(at);
 }
 
-void Lifecycle::ExcuseFork(Time at) {
+void OperatorCheckers::ExcuseFork(Time at) {
   if (!forked() || std::exchange(excused_, true)) return;
   grants_.Forked(at);
   if (timeline_ != nullptr) timeline_(at, "an undetectable mistake: " + mistakes_.fork());
 }
 
-void Lifecycle::Answered(Time at, ProcessId client, const v1::Outcome& outcome) {
+void OperatorCheckers::Answered(Time at, ProcessId client, const v1::Outcome& outcome) {
   if (outcome.session() != 0) principals_[sessions_[client] = SessionId(outcome.session())] = nodes_.PrincipalOf(client);
   if (outcome.sessions_size() > 0) orders_->Listed(at, nodes_.PrincipalOf(client), outcome);
 }
 
-OrderChecker* Lifecycle::OrdersOf(uint32_t incarnation) {
+OrderChecker* OperatorCheckers::OrdersOf(uint32_t incarnation) {
   const auto former = former_orders_.find(incarnation);
   return former == former_orders_.end() ? orders_.get() : former->second.get();
 }
 
 // A command is answered by the cell that made its session.
-void Lifecycle::Ordered(Time at, ProcessId client, const Application::Order& order) {
+void OperatorCheckers::Ordered(Time at, ProcessId client, const Application::Order& order) {
   OrderChecker* const orders = OrdersOf(IncarnationOf(sessions_[client]));
   if (orders == nullptr) return;
   if (replacements_.has_value() && order.command.change().silent_ns() != 0)
@@ -113,7 +114,7 @@ void Lifecycle::Ordered(Time at, ProcessId client, const Application::Order& ord
 }
 
 // A backup is taken from one replica, which was a member when it began.
-void Lifecycle::BackedUp(Time at, ProcessId client, Time began, v1::Code code, const backup::Backup* saved) {
+void OperatorCheckers::BackedUp(Time at, ProcessId client, Time began, v1::Code code, const backup::Backup* saved) {
   const auto replaced = replaced_at_.lower_bound(began);
   OrderChecker* const orders = OrdersOf(replaced == replaced_at_.end() ? incarnation_ : replaced->second);
   if (orders == nullptr) return;
@@ -121,13 +122,13 @@ void Lifecycle::BackedUp(Time at, ProcessId client, Time began, v1::Code code, c
   if (saved != nullptr) lineage_.BackedUp(at, began, saved->cell.id(), saved->meta.index);
 }
 
-void Lifecycle::Lifted() {
+void OperatorCheckers::Lifted() {
   if (plan_.maintenance()) replacements_.reset();
   if (plan_.network().bytes_per_second() > 0) traffic_.emplace(checkers_.reporter());
 }
 
-void Lifecycle::Restored(Time at, const backup::Backup& from, const backup::Founder& founder, const std::vector<FileOp>& ops,
-                         bool at_once) {
+void OperatorCheckers::Restored(Time at, const backup::Backup& from, const backup::Founder& founder,
+                                const std::vector<FileOp>& ops, bool at_once) {
   checkers_.Restored(at, founder.incarnation, founder.id, ops, forked());
   // A fork that was founded by replicas with wrong members has no operators.
   const bool open_to_all = forked() && from.cell.EveryoneOperates();
@@ -143,7 +144,7 @@ void Lifecycle::Restored(Time at, const backup::Backup& from, const backup::Foun
   grants_.Restored(at);
 }
 
-void Lifecycle::CheckMistakes(Time at, const World& world) {
+void OperatorCheckers::CheckMistakes(Time at, const World& world) {
   const auto reaches = [&world](ReplicaId witness, ReplicaId replica) {
     const replica::ServerView* const dials = ServerAt(world, witness.value() - 1);
     const replica::ServerView* const admits = ServerAt(world, replica.value() - 1);

@@ -1,7 +1,7 @@
 // LateFrames: finds the ZooKeeper clients whose trust in their session rests on a frame that the world has delayed beyond the
 // premise of L9, and has the excuse late_frame granted for exactly the time between the master's promise and the client's trust.
-#ifndef BRAMAH_SIM_RUN_LATE_FRAMES_H_
-#define BRAMAH_SIM_RUN_LATE_FRAMES_H_
+#ifndef BRAMAH_SIM_RUN_CHECKS_LATE_FRAMES_H_
+#define BRAMAH_SIM_RUN_CHECKS_LATE_FRAMES_H_
 
 #include <cstdint>
 #include <map>
@@ -45,4 +45,4 @@ class LateFrames : public Observer {
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_RUN_LATE_FRAMES_H_
+#endif  // BRAMAH_SIM_RUN_CHECKS_LATE_FRAMES_H_

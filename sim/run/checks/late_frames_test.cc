@@ -1,4 +1,4 @@
-#include "sim/run/late_frames.h"
+#include "sim/run/checks/late_frames.h"
 
 #include <gtest/gtest.h>
 

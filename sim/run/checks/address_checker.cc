@@ -1,4 +1,4 @@
-#include "sim/run/address_checker.h"
+#include "sim/run/checks/address_checker.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,7 +1,7 @@
 // Which addresses processes dial, and whom they accept there [D-82, D-100]: name.same_cell, name.latest_members and
 // operator.relocated.
-#ifndef BRAMAH_SIM_RUN_ADDRESS_CHECKER_H_
-#define BRAMAH_SIM_RUN_ADDRESS_CHECKER_H_
+#ifndef BRAMAH_SIM_RUN_CHECKS_ADDRESS_CHECKER_H_
+#define BRAMAH_SIM_RUN_CHECKS_ADDRESS_CHECKER_H_
 
 #include <array>
 #include <map>
@@ -46,4 +46,4 @@ class AddressChecker : public Observer {
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_RUN_ADDRESS_CHECKER_H_
+#endif  // BRAMAH_SIM_RUN_CHECKS_ADDRESS_CHECKER_H_

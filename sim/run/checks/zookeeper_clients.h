@@ -1,14 +1,14 @@
 // ZooKeeperClients: the part of a run that concerns the ZooKeeper clients of its plan: their settings and their checker.
-#ifndef BRAMAH_SIM_RUN_ZOOKEEPER_CLIENTS_H_
-#define BRAMAH_SIM_RUN_ZOOKEEPER_CLIENTS_H_
+#ifndef BRAMAH_SIM_RUN_CHECKS_ZOOKEEPER_CLIENTS_H_
+#define BRAMAH_SIM_RUN_CHECKS_ZOOKEEPER_CLIENTS_H_
 
 #include <cstdint>
 #include <map>
 
 #include "sim/check/reporter.h"
 #include "sim/plan/plan.pb.h"
+#include "sim/run/checks/late_frames.h"
 #include "sim/run/grants.h"
-#include "sim/run/late_frames.h"
 #include "sim/world/world.h"
 #include "sim/zk/checker.h"
 #include "sim/zk/session.h"
@@ -38,4 +38,4 @@ class ZooKeeperClients {
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_RUN_ZOOKEEPER_CLIENTS_H_
+#endif  // BRAMAH_SIM_RUN_CHECKS_ZOOKEEPER_CLIENTS_H_

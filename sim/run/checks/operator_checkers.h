@@ -1,6 +1,7 @@
-// Lifecycle: follows the cells of a run through founding, mistakes and restores. It holds the checkers of what operators do.
-#ifndef BRAMAH_SIM_RUN_LIFECYCLE_H_
-#define BRAMAH_SIM_RUN_LIFECYCLE_H_
+// OperatorCheckers: follows the cells of a run through founding, mistakes and restores. It holds the checkers of what operators
+// do.
+#ifndef BRAMAH_SIM_RUN_CHECKS_OPERATOR_CHECKERS_H_
+#define BRAMAH_SIM_RUN_CHECKS_OPERATOR_CHECKERS_H_
 
 #include <cstdint>
 #include <functional>
@@ -25,12 +26,12 @@
 
 namespace bramah::sim {
 
-class Lifecycle {
+class OperatorCheckers {
  public:
   using Timeline = std::function<void(Time, const std::string&)>;
 
   // All outlive it. `timeline` may be empty.
-  Lifecycle(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Grants& grants, const Timeline& timeline);
+  OperatorCheckers(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Grants& grants, const Timeline& timeline);
 
   // ---- what the world reports; of replicas unless it says otherwise
   void Booted(Time at, ProcessId process);
@@ -48,7 +49,7 @@ class Lifecycle {
   void Lifted();
 
   // ---- what the operator does
-  void Erred(ProcessId replica, MistakeChecker::Mistake mistake) { mistakes_.Made(ReplicaId(replica + 1), mistake); }
+  void MistakeMade(ProcessId replica, MistakeChecker::Mistake mistake) { mistakes_.Made(ReplicaId(replica + 1), mistake); }
   // All replicas of the cell have been stopped, and `from` becomes the next cell, on a disk made by `ops`.
   void Restored(Time at, const backup::Backup& from, const backup::Founder& founder, const std::vector<FileOp>& ops,
                 bool at_once);
@@ -74,10 +75,10 @@ class Lifecycle {
   MistakeChecker mistakes_;
   ChangeChecker changes_;
   LineageChecker lineage_;
-  std::unique_ptr<OrderChecker> orders_;  // of the present cell
+  std::unique_ptr<OrderChecker> orders_;                             // of the present cell
   std::map<uint32_t, std::unique_ptr<OrderChecker>> former_orders_;  // by incarnation; null: that one was forked
-  std::optional<TrafficChecker> traffic_;  // none: messages may be lost or overtake
-  std::optional<ReplacementChecker> replacements_;  // while only watchers change the members
+  std::optional<TrafficChecker> traffic_;                            // none: messages may be lost or overtake
+  std::optional<ReplacementChecker> replacements_;                   // while only watchers change the members
   std::map<SessionId, std::string> principals_;
   std::map<ProcessId, SessionId> sessions_;  // the latest of each client
   uint32_t incarnation_ = 1;
@@ -86,4 +87,4 @@ class Lifecycle {
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_RUN_LIFECYCLE_H_
+#endif  // BRAMAH_SIM_RUN_CHECKS_OPERATOR_CHECKERS_H_

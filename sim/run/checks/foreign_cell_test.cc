@@ -1,4 +1,4 @@
-#include "sim/run/foreign_cell.h"
+#include "sim/run/checks/foreign_cell.h"
 
 #include <gtest/gtest.h>
 
