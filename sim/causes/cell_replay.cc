@@ -7,7 +7,7 @@
 
 namespace bramah::sim {
 
-void CellReplay::Follow(const SeenStep& step, Visit before, Visit after) {
+void CellReplay::Follow(const ProcessStep& step, Visit before, Visit after) {
   const replica::ServerView& view = *step.server;
   if (view.applied <= applied_ || view.cell == nullptr) return;
   if (!applied_) {

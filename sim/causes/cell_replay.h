@@ -17,7 +17,7 @@ class CellReplay {
   using Visit = absl::FunctionRef<void(const AppliedEntry&, const cell::Cell&)>;
 
   // Applies the entries that this replica is the first to apply, each between `before` and `after`.
-  void Follow(const SeenStep& step, Visit before, Visit after);
+  void Follow(const ProcessStep& step, Visit before, Visit after);
   void Restored() { applied_ = LogIndex(); }
   // The newest state of the incarnation that made the session; null if there is none.
   const cell::Cell* CellOf(SessionId session) const;

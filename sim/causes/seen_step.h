@@ -30,7 +30,7 @@ inline uint64_t SentKindsOf(const Effects& effects) {
   return kinds;
 }
 
-struct SeenStep {
+struct ProcessStep {
   // The message that the step takes, if it is of this type.
   template <class M>
   const M* Received() const {
@@ -56,7 +56,7 @@ struct SeenStep {
     return std::any_of(events.begin(), events.end(), [kind](const CoreEvent& event) { return event.kind == kind; });
   }
   // Reports about this process; `what` follows its name.
-  void Blame(Reporter* reporter, std::string_view checker, const std::string& what) const {
+  void Report(Reporter* reporter, std::string_view checker, const std::string& what) const {
     reporter->Report(checker, at, absl::StrCat(server != nullptr ? "r" : "c", number, " ", what),
                      {server != nullptr ? Subject::Replica(number) : Subject::Client(number)});
   }
@@ -72,12 +72,12 @@ struct SeenStep {
 };
 
 // "session 1.313", as in the timeline.
-inline std::string SessionWords(SessionId session) {
+inline std::string SessionText(SessionId session) {
   return absl::StrCat("session ", IncarnationOf(session), ".", session.value() & ((uint64_t{1} << 48) - 1));
 }
 
 // The latest real instant at which the world stood between client or proxy "cN" and a master.
-using LastHindered = std::function<Time(uint32_t)>;
+using LastDisruption = std::function<Time(uint32_t)>;
 
 }  // namespace bramah::sim
 

@@ -41,7 +41,7 @@ struct Transmission {
   }
 };
 
-struct ObservedStep {
+struct LocalStep {
   Time now = 0;          // on the process's clock, as the world reads it
   bool doubted = false;  // the process has been notified that this clock is unreliable
   const Input& input;

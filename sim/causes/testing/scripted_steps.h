@@ -10,7 +10,7 @@
 #include "core/cell/testing/test_cell.h"
 #include "core/replica/view.h"
 #include "gtest/gtest.h"
-#include "sim/causes/intents.h"
+#include "sim/causes/client_requests.h"
 #include "sim/causes/seen_step.h"
 
 namespace bramah::sim {
@@ -24,14 +24,14 @@ class ScriptedSteps : public testing::Test {
     server_.phase = replica::Phase::kServing;
     server_.cell = &cell_.cell();
     server_.log = &log_;
-    intents_.Of(1).session = client_.session = SessionId(session_);
-    intents_.Of(1).state = client_.state = client::SessionState::kActive;
-    intents_.Of(1).principal = "me";
+    requests_.Of(1).session = client_.session = SessionId(session_);
+    requests_.Of(1).state = client_.state = client::SessionState::kActive;
+    requests_.Of(1).principal = "me";
   }
 
   // A step with what was written to out() since the last one. Valid until the next.
-  SeenStep OfReplica(Time at, const Input& input = TimerFired{}) { return Next(at, input, &server_, nullptr); }
-  SeenStep OfClient(Time at, const Input& input = TimerFired{}) { return Next(at, input, nullptr, &client_); }
+  ProcessStep OfReplica(Time at, const Input& input = TimerFired{}) { return Next(at, input, &server_, nullptr); }
+  ProcessStep OfClient(Time at, const Input& input = TimerFired{}) { return Next(at, input, nullptr, &client_); }
   Effects& out() { return effects_[steps_ % 2]; }
 
   template <class M>
@@ -40,7 +40,7 @@ class ScriptedSteps : public testing::Test {
   }
 
   CallId Ask(const v1::Command& command, Time at = 0) {
-    intents_.Called(1, at, {CallId(++calls_), &command});
+    requests_.Called(1, at, {CallId(++calls_), &command});
     return CallId(calls_);
   }
 
@@ -50,7 +50,7 @@ class ScriptedSteps : public testing::Test {
     if (command.kind() == v1::OPEN) asked.clear_handle();
     const CallId call = Ask(asked);
     ASSERT_EQ(cell_.Do(command), v1::OK);
-    intents_.Answered(1, call, cell_.applied().outcome);
+    requests_.Answered(1, call, cell_.applied().outcome);
   }
 
   // The checker that has reported since the last look; empty: none.
@@ -61,17 +61,17 @@ class ScriptedSteps : public testing::Test {
 
   v1::Plan plan_;
   Reporter reporter_;
-  Intents intents_{1};
+  ClientRequests requests_{1};
   cell::TestCell cell_;
   uint64_t session_ = cell_.Session();
   raft::Log log_;
   replica::ServerView server_;
   client::ClientView client_;
-  Time hindered_at_ = -1;
-  LastHindered hindered_ = [this](uint32_t) { return hindered_at_; };
+  Time disrupted_at_ = -1;
+  LastDisruption disrupted_ = [this](uint32_t) { return disrupted_at_; };
 
  private:
-  SeenStep Next(Time at, const Input& input, const replica::ServerView* server, const client::ClientView* client) {
+  ProcessStep Next(Time at, const Input& input, const replica::ServerView* server, const client::ClientView* client) {
     const Effects& effects = out();
     ++steps_;
     out().Clear();

@@ -32,7 +32,7 @@ void MistakeChecker::Crashed(ReplicaId replica) {
   seen.ready = seen.exposed = seen.met_cell = false;
 }
 
-bool MistakeChecker::IsWitness(ReplicaId witness, ReplicaId replica) const {
+bool MistakeChecker::HasEvidenceAgainst(ReplicaId witness, ReplicaId replica) const {
   const Seen& seen = Of(replica);
   const bool stale = seen.mistake == Mistake::kOlderCopy && seen.ready && seen.cell_id != 0;
   const Seen& other = Of(witness);
@@ -53,7 +53,7 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
     seen.met_cell = seen.met_cell || (seen.mistake != Mistake::kNone && (hello->cell_id() != 0 || other_list));
     if (Of(from).mistake != Mistake::kNone && hello->boot() == Of(from).boot) {
       greeting_ = hello;
-      if (IsWitness(to, from)) Of(from).witnesses_greeted.insert(to);
+      if (HasEvidenceAgainst(to, from)) Of(from).witnesses_greeted.insert(to);
     }
   }
 }
@@ -98,7 +98,7 @@ void MistakeChecker::CheckRejection(Time at, ReplicaId replica, const replica::S
     const auto says_why = [&effects](Effects::Ref ref) {
       return ref.op == Effects::Op::kSend && effects.send(ref).kind == MessageKind::kFarewell;
     };
-    const bool owes_evidence = IsWitness(replica, ReplicaId(hello.member())) && (hello.features() & v1::FEATURE_FAREWELL) != 0;
+    const bool owes_evidence = HasEvidenceAgainst(replica, ReplicaId(hello.member())) && (hello.features() & v1::FEATURE_FAREWELL) != 0;
     if (!owes_evidence || std::any_of(effects.ops().begin(), effects.ops().end(), says_why)) return;
     return reporter_->Report("operator.stale_stops", at,
                              absl::StrCat("r", replica.value(), " rejects the copy r", hello.member(), " without saying why"));
@@ -106,7 +106,7 @@ void MistakeChecker::CheckRejection(Time at, ReplicaId replica, const replica::S
   const auto report = [&](const char* why) {
     reporter_->Report("operator.stale_stops", at, absl::StrCat("r", replica.value(), " admits r", hello.member(), why));
   };
-  if (IsWitness(replica, ReplicaId(hello.member()))) return report(", although it knows that the replica held more");
+  if (HasEvidenceAgainst(replica, ReplicaId(hello.member()))) return report(", although it knows that the replica held more");
   for (const v1::Member& member : view.configuration->members()) {
     if (member.id() == hello.member() && member.disk_low() != 0 && member.disk_low() != hello.disk_low()) {
       report(" on another disk than the recorded one");
@@ -149,7 +149,7 @@ void MistakeChecker::Founded(Time at, ReplicaId replica) {
 void MistakeChecker::Fork(ReplicaId replica, const char* how) {
   if (forked()) return;
   bool witnessed = false;
-  for (uint32_t other = 1; other <= seen_.size(); ++other) witnessed = witnessed || IsWitness(ReplicaId(other), replica);
+  for (uint32_t other = 1; other <= seen_.size(); ++other) witnessed = witnessed || HasEvidenceAgainst(ReplicaId(other), replica);
   const char* const of_copy = witnessed ? "case 3, an older copy before the evidence arrives"
                                         : "case 2, an older copy that no running replica can expose";
   const char* const of_empty = Of(replica).met_cell ? "case 4, an empty replica and a member that does not know its disk"

@@ -45,7 +45,7 @@ class MistakeChecker {
   void CheckStopped(Time at, const Dials& dials) {
     for (uint32_t replica = 1; replica <= seen_.size(); ++replica) {
       for (uint32_t other = 1; other <= seen_.size(); ++other) {
-        if (IsWitness(ReplicaId(other), ReplicaId(replica)) && dials(ReplicaId(other), ReplicaId(replica))) {
+        if (HasEvidenceAgainst(ReplicaId(other), ReplicaId(replica)) && dials(ReplicaId(other), ReplicaId(replica))) {
           ReportRunning(at, ReplicaId(replica), ReplicaId(other));
         }
       }
@@ -84,7 +84,7 @@ class MistakeChecker {
 
   Seen& Of(ReplicaId replica) { return seen_[replica.value() - 1]; }
   const Seen& Of(ReplicaId replica) const { return seen_[replica.value() - 1]; }
-  bool IsWitness(ReplicaId witness, ReplicaId replica) const;
+  bool HasEvidenceAgainst(ReplicaId witness, ReplicaId replica) const;
   void CheckRejection(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   void Acted(Time at, ReplicaId replica, const char* how);
   void Founded(Time at, ReplicaId replica);

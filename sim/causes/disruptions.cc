@@ -1,0 +1,95 @@
+#include "sim/causes/disruptions.h"
+
+#include <algorithm>
+#include <variant>
+
+#include "sim/plan/timing.h"
+
+namespace bramah::sim {
+
+// A client that waits for a response leaves a connection after a twentieth of the margin, in which a round trip has to fit.
+Disruptions::Disruptions(const World* world)
+    : world_(world),
+      late_(TimingOf(world->plan()).margin_min / 40),
+      disrupted_(world->processes_with_strangers()),
+      dials_(world->processes()) {}
+
+void Disruptions::Interrupted(Time at, ProcessId process) {
+  disrupted_[process] = at;
+  if (process == master_) authority_until_ = 0;
+}
+
+bool Disruptions::Runs(ProcessId process) const {
+  if (world_->IsOverloaded(process)) return false;
+  return world_->NodeOf(process) != nullptr && !world_->IsPaused(process) && world_->IsClockTrusted(process);
+}
+
+bool Disruptions::LeadsToMaster(ProcessId replica) const {
+  if (replica == master_) return true;
+  if (world_->plan().balancer() || !Runs(replica) || world_->links().IsCut(master_, replica)) return false;
+  return world_->NodeOf(replica)->server_view()->leader.value() == master_ + 1;
+}
+
+void Disruptions::Sent(Time at, MessageId id, ProcessId from, ProcessId to, MessageKind kind) {
+  if ((world_->IsReplica(from) && world_->IsReplica(to)) || world_->IsStranger(from) || kind == MessageKind::kZkSegment) return;
+  flights_.push_back({id, from, to, at});
+  if (world_->IsStranger(to) || (world_->IsReplica(to) && !LeadsToMaster(to))) disrupted_[from] = at;
+}
+
+void Disruptions::Fared(Time at, MessageId id, MessageFate fate) {
+  if (fate == MessageFate::kLeft || flights_.empty() || id > flights_.back().id) return;
+  const auto before = [](const Flight& flight, MessageId wanted) { return flight.id < wanted; };
+  const auto flight = std::lower_bound(flights_.begin(), flights_.end(), id, before);
+  if (flight == flights_.end() || flight->id != id) return;
+  if (fate != MessageFate::kDelivered || at - flight->sent > late_) disrupted_[flight->from] = disrupted_[flight->to] = at;
+  flights_.erase(flight);
+}
+
+void Disruptions::AfterStep(ProcessId process, const ProcessStep& step) {
+  if (const replica::ServerView* const view = step.server) {
+    const bool serves = view->phase != replica::Phase::kNone && step.local < view->authority_until && !view->hands_over;
+    if (!serves && process != master_) return;
+    if (process != master_ || view->epoch != epoch_ || step.local >= authority_until_) masterless_at_ = step.at;
+    master_ = process;
+    epoch_ = view->epoch;
+    authority_until_ = serves ? view->authority_until : 0;
+    return;
+  }
+  // The causes of a Farewell are checked where it is sent.
+  bool disrupted = std::holds_alternative<ConnDown>(step.input) || std::holds_alternative<ClockRate>(step.input) ||
+                   step.Received<v1::Farewell>() != nullptr;
+  std::set<ConnId>& dials = dials_[process];
+  if (std::holds_alternative<Boot>(step.input)) dials.clear();
+  if (const auto* const up = std::get_if<ConnUp>(&step.input)) dials.erase(up->conn);
+  if (const auto* const down = std::get_if<ConnDown>(&step.input)) dials.erase(down->conn);
+  for (const Effects::Ref ref : step.effects.ops()) {
+    if (ref.op == Effects::Op::kConnect) dials.insert(step.effects.connect(ref).conn);
+    if (ref.op != Effects::Op::kClose) continue;
+    const Effects::CloseOp& close = step.effects.close(ref);
+    const bool unanswered = dials.erase(close.conn) != 0;
+    disrupted = disrupted || unanswered || (close.conn.value() % 2 == 1 && close.why == CloseReason::kForeign);
+  }
+  if (disrupted) disrupted_[process] = step.at;
+}
+
+Time Disruptions::LatestOf(ProcessId process) const {
+  const Time now = world_->now();
+  const auto late = [&](const Flight& flight) {
+    return (flight.from == process || flight.to == process) && now - flight.sent > late_;
+  };
+  const Links& links = world_->links();
+  const bool cut = links.IsCut(process, master_) || links.IsCut(master_, process);
+  return !Runs(process) || cut || std::any_of(flights_.begin(), flights_.end(), late) ? now : disrupted_[process];
+}
+
+Time Disruptions::Latest(uint32_t client) const {
+  const Time now = world_->now();
+  if (!Runs(master_) || world_->ClockOf(master_).ToLocal(now) >= authority_until_) return now;
+  Time latest = std::max(masterless_at_, LatestOf(world_->replicas() + client - 1));
+  for (uint32_t proxy = 0; proxy < world_->plan().proxies(); ++proxy) {
+    latest = std::max(latest, LatestOf(world_->replicas() + proxy));
+  }
+  return latest;
+}
+
+}  // namespace bramah::sim
