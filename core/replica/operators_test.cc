@@ -91,7 +91,7 @@ TEST(Operators, ASessionThatTheyEndLastsAsLongAsItsClientMayRelyOnIt) {
 }
 
 // [C-70]
-TEST(Handout, GivesAStateThatIsNewEnoughInParts) {
+TEST(SnapshotExport, GivesAStateThatIsNewEnoughInParts) {
   LoneServer server;
   const ConnId conn = server.Connect();
   const uint64_t session = server.Create(conn, 1);
@@ -124,7 +124,7 @@ TEST(Handout, GivesAStateThatIsNewEnoughInParts) {
   EXPECT_TRUE(copy.Exists("/large") && copy.Exists("/larger"));
 }
 
-TEST(Handout, WaitsForAReplicaThatIsBehind) {
+TEST(SnapshotExport, WaitsForAReplicaThatIsBehind) {
   LoneServer server;
   const ConnId conn = server.Connect();
   v1::SnapshotRequest request;

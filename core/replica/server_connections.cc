@@ -98,12 +98,12 @@ void Server::State::Disown(raft::Context& ctx, ReplicaId member) {
 
 void Server::State::Refuse(raft::Context& ctx, ReplicaId member, ConnId dialled, const Refusal& refusal,
                            const v1::Evidence& evidence) {
-  TellOfRefusal(member, refusal.code, ctx.out);
+  ReportRefusal(member, refusal.code, ctx.out);
   HangUp(ctx, dialled);
   TurnAway(dialled, peers.FeaturesOf(member), refusal, ctx.out, evidence);
 }
 
-void Server::State::TellOfRefusal(ReplicaId member, v1::Code code, Effects& out) {
+void Server::State::ReportRefusal(ReplicaId member, v1::Code code, Effects& out) {
   if (!peers.Refused(member)) return;
   CoreEvent& event = out.Event(CoreEvent::kPeerRefused);
   event.replica = member;
@@ -115,7 +115,7 @@ void Server::State::MissMembers(raft::Context& ctx) {
   for (const v1::Member& member : raft.configuration().members()) {
     const ReplicaId id(member.id());
     const Time heard = id == config->self ? ctx.now : raft.HeardFrom(id).value_or(raft.elected_at());
-    if (ctx.now - heard > kMissedAfter) TellOfRefusal(id, v1::UNAVAILABLE, ctx.out);
+    if (ctx.now - heard > kMissedAfter) ReportRefusal(id, v1::UNAVAILABLE, ctx.out);
   }
 }
 
@@ -151,11 +151,11 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
   if (!MaySay(up.proven, theirs)) return TurnAway(up.conn, theirs.features(), NotProven(), ctx.out);
   const ReplicaId member(theirs.role() == v1::Hello::PEER ? theirs.member() : 0);
   if (const Refusal refusal = JudgeCaller(hello(), raft, theirs, RequiredFeatures())) {
-    TellOfRefusal(member, refusal.code, ctx.out);
+    ReportRefusal(member, refusal.code, ctx.out);
     return TurnAway(up.conn, theirs.features(), refusal, ctx.out, EvidenceAbout(raft, peers, hello(), theirs));
   }
   if (member && HasForgotten(raft, peers, hello(), theirs)) {
-    TellOfRefusal(member, v1::OLDER_DIRECTORY, ctx.out);
+    ReportRefusal(member, v1::OLDER_DIRECTORY, ctx.out);
     return TurnAway(up.conn, theirs.features(), OlderDirectory(), ctx.out, EvidenceAbout(raft, peers, hello(), theirs));
   }
   Admit(ctx, up.conn, theirs, member);
@@ -225,7 +225,7 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
 
 void Server::State::OnFarewell(raft::Context& ctx, ReplicaId member, const v1::Farewell& farewell) {
   if (!member) return;  // of a client
-  TellOfRefusal(member, farewell.code(), ctx.out);
+  ReportRefusal(member, farewell.code(), ctx.out);
   OnFinding(ctx, standing.OnEvidence(ctx, raft, farewell.evidence()));
 }
 

@@ -126,7 +126,7 @@ struct Server::State {
   void Refuse(raft::Context& ctx, ReplicaId member, ConnId dialled, const Refusal& refusal, const v1::Evidence& evidence = {});
   void OnFarewell(raft::Context& ctx, ReplicaId member, const v1::Farewell& farewell);
   void HangUp(raft::Context& ctx, ConnId dialled);
-  void TellOfRefusal(ReplicaId member, v1::Code code, Effects& out);
+  void ReportRefusal(ReplicaId member, v1::Code code, Effects& out);
   // A leader tells, once, of members that have been silent for long.
   void MissMembers(raft::Context& ctx);
   void AnswerStale(raft::Context& ctx, ConnId conn, const std::string& principal, const v1::Request& request);

@@ -34,7 +34,7 @@ void ServerTls::Accept(tcp::socket socket, Handshakes::Done done, TlsFilter::End
   const std::string address = error ? "an unknown address" : from.address().to_string();
   const auto judge = [this, address, done = std::move(done)](tcp::socket taken, Security security) {
     if (security.fault.empty()) return done(std::move(taken), std::move(security));
-    TellOfRefusal(address + " was rejected: " + security.fault);
+    ReportRefusal(address + " was rejected: " + security.fault);
   };
   handshakes_.Accept(std::move(socket), directory_.current().context, judge, end);
 }
@@ -52,7 +52,7 @@ std::optional<v1::Farewell> ServerTls::Enter(ConnId conn, const v1::Hello& hello
     return std::nullopt;
   }
   const std::string who = member == 0 ? "a client" : "replica " + std::to_string(member);
-  TellOfRefusal(who + " at " + hello.address().substr(0, hello.address().rfind(':')) +
+  ReportRefusal(who + " at " + hello.address().substr(0, hello.address().rfind(':')) +
                 " was rejected: it does not speak TLS; give it a certificate");
   v1::Farewell why;
   why.set_code(v1::CERTIFICATE_REFUSED);
@@ -60,7 +60,7 @@ std::optional<v1::Farewell> ServerTls::Enter(ConnId conn, const v1::Hello& hello
   return why;
 }
 
-void ServerTls::TellOfRefusal(const std::string& line) {
+void ServerTls::ReportRefusal(const std::string& line) {
   if (refusals_.Admits(Now(), line)) tell_(line);
 }
 

@@ -66,7 +66,7 @@ class ServerTls {
  private:
   void WarnOfEnd(std::chrono::system_clock::time_point now);
   // Once a minute at most.
-  void TellOfRefusal(const std::string& line);
+  void ReportRefusal(const std::string& line);
 
   TlsDirectory directory_;
   std::chrono::days grace_{0};

@@ -86,15 +86,15 @@ Deadline SessionLink::UntilGone() const {
 
 void SessionLink::AvoidReadsByPath() { reads_by_path_from_ = loop_->Now() + kUpgradeLook; }
 
-void SessionLink::Question::Answer(const OutcomeView& result) const {
+void SessionLink::UnansweredCall::Answer(const OutcomeView& result) const {
   const bool as_it_is = raw || !result.ok() || result->code() == v1::OK;
   as_it_is ? heard(result) : heard(StatusOf(result->code(), name, ActOf(kind)));
 }
 
-void SessionLink::Answer(Questions::iterator at, const OutcomeView& result) { asked_.extract(at).mapped().Answer(result); }
+void SessionLink::Answer(UnansweredCalls::iterator at, const OutcomeView& result) { asked_.extract(at).mapped().Answer(result); }
 
 // Who is answered may ask again, or cause others to be answered.
-void SessionLink::ForEachAsked(absl::FunctionRef<void(Questions::iterator)> visit) {
+void SessionLink::ForEachAsked(absl::FunctionRef<void(UnansweredCalls::iterator)> visit) {
   const uint64_t last = questions_;
   for (auto at = asked_.begin(); at != asked_.end() && at->first <= last;) {
     const uint64_t number = at->first;
@@ -104,7 +104,7 @@ void SessionLink::ForEachAsked(absl::FunctionRef<void(Questions::iterator)> visi
 }
 
 void SessionLink::GiveUp(bool only_search) {
-  ForEachAsked([&](Questions::iterator at) {
+  ForEachAsked([&](UnansweredCalls::iterator at) {
     if (at->second.seeks() || !only_search) Answer(at, Meaning(at->second, v1::UNAVAILABLE));
   });
 }
@@ -118,7 +118,7 @@ void SessionLink::LimitTo(Time until) {
 
 void SessionLink::EndLate() {
   limit_ = kNever;
-  ForEachAsked([this](Questions::iterator at) {
+  ForEachAsked([this](UnansweredCalls::iterator at) {
     at->second.until <= loop_->Now() ? Answer(at, Meaning(at->second, v1::TIMED_OUT)) : LimitTo(at->second.until);
   });
 }
@@ -131,7 +131,7 @@ void SessionLink::AskRaw(const v1::Command& command, std::string name, Deadline 
   Submit(command, {std::move(name), command.kind(), command.stale(), true, until.at, std::move(heard)}, until.background);
 }
 
-void SessionLink::Submit(const v1::Command& command, Question&& question, bool background) {
+void SessionLink::Submit(const v1::Command& command, UnansweredCall&& question, bool background) {
   if (loop_->inherited()) return question.heard(InheritedByFork());
   if (!background && CountsAsChange(command.kind())) ++changes_;
   if (loop_->RunsAtOnce() && !background) return Start(command, std::move(question));
@@ -142,7 +142,7 @@ void SessionLink::Submit(const v1::Command& command, Question&& question, bool b
   });
 }
 
-void SessionLink::Start(const v1::Command& command, Question&& question) {
+void SessionLink::Start(const v1::Command& command, UnansweredCall&& question) {
   if (parts_->client == nullptr) return question.heard(StatusOf(v1::NO_SESSION, question.name));
   if (command.kind() == v1::OPEN_SESSION && !command.has_known_cell()) {
     v1::Command open = command;
@@ -250,7 +250,7 @@ void SessionLink::Abandon() {
   });
 }
 
-absl::Status SessionLink::Meaning(const Question& question, v1::Code code) const {
+absl::Status SessionLink::Meaning(const UnansweredCall& question, v1::Code code) const {
   if (parts_->client == nullptr) return StatusOf(v1::NO_SESSION, question.name);
   const net_real::ClientView& view = parts_->client->view();
   if (code == v1::MIXED_CELLS) return MixedCells(view);

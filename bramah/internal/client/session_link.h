@@ -152,7 +152,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
     std::string refusal;  // what a server had against this client last
     bool late = false;    // an answer was due and has not come
   };
-  struct Question {
+  struct UnansweredCall {
     std::string name;
     v1::CommandKind kind = v1::NONE;
     bool stale = false;
@@ -163,10 +163,10 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
     bool seeks() const { return stale || kind == v1::OPEN_SESSION; }  // the cell
     void Answer(const OutcomeView& result) const;
   };
-  using Questions = std::map<uint64_t, Question>;  // by number, which is the order of asking
+  using UnansweredCalls = std::map<uint64_t, UnansweredCall>;  // by number, which is the order of asking
   struct Postponed {
     v1::Command command;
-    Question question;
+    UnansweredCall question;
   };
 
   SessionLink(const std::shared_ptr<Loop>& loop, const LinkOptions& options);
@@ -174,23 +174,23 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   // Runs `work` if the link still exists then.
   std::function<void()> IfAlive(void (SessionLink::*work)());
 
-  void Submit(const v1::Command& command, Question&& question, bool background);
-  void Start(const v1::Command& command, Question&& question);
+  void Submit(const v1::Command& command, UnansweredCall&& question, bool background);
+  void Start(const v1::Command& command, UnansweredCall&& question);
   void OnOutcome(uint64_t number, v1::CommandKind kind, const v1::Outcome& outcome);
   void StartPostponed();
   void StartCloses();
   void OnClosed();
   // Removes the question and answers it.
-  void Answer(Questions::iterator at, const OutcomeView& result);
+  void Answer(UnansweredCalls::iterator at, const OutcomeView& result);
   // Visits those that are unanswered now; `visit` may answer its question.
-  void ForEachAsked(absl::FunctionRef<void(Questions::iterator)> visit);
+  void ForEachAsked(absl::FunctionRef<void(UnansweredCalls::iterator)> visit);
   // Sees to it that whoever has no answer by then is told so.
   void LimitTo(Time until);
   void EndLate();
   // Answers all who wait; or only those who wait for the cell to be found.
   void GiveUp(bool only_search);
   // What it means that the question got this outcome, or none in time.
-  absl::Status Meaning(const Question& question, v1::Code code) const;
+  absl::Status Meaning(const UnansweredCall& question, v1::Code code) const;
 
   void OnStep();
   void OnEvent(const CoreEvent& event);
@@ -225,7 +225,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   std::string cell_;
 
   // ---- used on the thread of `loop_`
-  Questions asked_;                  // and not answered
+  UnansweredCalls asked_;            // and not answered
   uint64_t questions_ = 0;           // so many were asked
   uint64_t closed_by_ = 0;           // number of the latest question that closes the session; 0: none
   Time limit_ = kNever;              // of those questions, the first

@@ -59,7 +59,7 @@ std::optional<v1::Farewell> Inbound::Admit(Time now, ConnId conn, const v1::Hell
 
 void Inbound::Forget(ConnId conn) {
   accepted_.erase(conn);
-  seekers_.Forget(conn);
+  postponed_.Forget(conn);
   DoorOf(conn).Leave(conn);
   pace_.Leave(conn);
 }
@@ -101,7 +101,7 @@ void Inbound::ResumeRequests(Time now, Effects& out,
 }
 
 void Inbound::AnswerPostponed(absl::FunctionRef<void(ConnId, const Accepted&, const Message&)> handle) {
-  seekers_.AnswerAll([&](ConnId conn, const Message& question) {
+  postponed_.AnswerAll([&](ConnId conn, const Message& question) {
     const auto from = accepted_.find(conn);
     if (from != accepted_.end()) handle(conn, from->second, question);
   });

@@ -19,7 +19,7 @@
 #include "core/api/effects.h"
 #include "core/cell/cell.h"
 #include "core/replica/clients/channels.h"
-#include "core/replica/clients/seekers.h"
+#include "core/replica/clients/postponed_messages.h"
 #include "core/replica/config.h"
 
 namespace bramah::replica {
@@ -78,9 +78,9 @@ class Inbound {
   void ResumeRequests(Time now, Effects& out, absl::FunctionRef<void(ConnId, const Accepted&, const v1::Request&)> handle);
 
   // Holds a message until a master is known [D-69]. Returns false if it needs no master.
-  bool Postpone(Time now, ConnId conn, const Message& message) { return seekers_.Keep(now, conn, message); }
+  bool Postpone(Time now, ConnId conn, const Message& message) { return postponed_.Keep(now, conn, message); }
   // When the oldest postponed message arrived; kNever if there is none.
-  Time postponed_since() const { return seekers_.empty() ? kNever : seekers_.since(); }
+  Time postponed_since() const { return postponed_.empty() ? kNever : postponed_.since(); }
   // Handles all postponed messages, and forgets them.
   void AnswerPostponed(absl::FunctionRef<void(ConnId, const Accepted&, const Message&)> handle);
 
@@ -101,7 +101,7 @@ class Inbound {
   admission::Door channel_door_;  // channels take no descriptors
   Channels channels_;
   admission::Pace pace_;
-  Seekers seekers_;
+  PostponedMessages postponed_;
 };
 
 }  // namespace bramah::replica

@@ -100,7 +100,7 @@ void Applier::ReportParts(raft::Context& ctx, CoreEvent event) const {
 Time Applier::Settle(raft::Context& ctx, raft::Raft& raft, cell::Cell& cell) {
   compaction_.Continue(ctx, raft, cell, applied_);
   raft.Evict(ctx, std::exchange(settled_, applied_));
-  handout_.Settle(ctx.now);
+  export_.Settle(ctx.now);
   return applied_ < raft.commit() ? ctx.now : compaction_.due();
 }
 

@@ -14,7 +14,7 @@
 #include "core/replica/peers/peers.h"
 #include "core/replica/state/compaction.h"
 #include "core/replica/state/comparison.h"
-#include "core/replica/state/handout.h"
+#include "core/replica/state/snapshot_export.h"
 
 namespace bramah::replica {
 
@@ -46,7 +46,7 @@ class Applier {
 
   // Responds with a part of a snapshot, or starts to save one if none is recent enough.
   void Export(raft::Context& ctx, raft::Raft& raft, ConnId conn, const v1::SnapshotRequest& request) {
-    handout_.Answer(ctx, raft, applied_, compaction_, conn, request);
+    export_.Answer(ctx, raft, applied_, compaction_, conn, request);
   }
   // What it has sent to the other replicas last.
   v1::StateDigest ToldState(const raft::Raft& raft) const;
@@ -66,7 +66,7 @@ class Applier {
   LogIndex held_told_;      // the last Held that was sent
   Time state_told_at_ = 0;  // when that was sent, or when this replica started
   Compaction compaction_;
-  Handout handout_;
+  SnapshotExport export_;
   // Reused from entry to entry.
   v1::Command command_;
   cell::Applied result_;

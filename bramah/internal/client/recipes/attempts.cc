@@ -136,9 +136,9 @@ class Member : public std::enable_shared_from_this<Member> {
 
 }  // namespace
 
-Attempt FollowAttempt(Follower::Subject subject, std::string name, Follower::Tell tell) {
+Attempt FollowAttempt(NodeFollower::Subject subject, std::string name, NodeFollower::Tell tell) {
   return [subject, name = std::move(name), tell = std::move(tell)](const std::shared_ptr<SessionLink>& link, const auto& failed) {
-    const auto follower = Follower::Begin(link, subject, name, [link, tell, failed](const OutcomeView& found) {
+    const auto follower = NodeFollower::Begin(link, subject, name, [link, tell, failed](const OutcomeView& found) {
       const absl::Status& status = found.status();
       const bool last_word = !status.ok() && !absl::IsNotFound(status);
       if (last_word && link->ending()) return;

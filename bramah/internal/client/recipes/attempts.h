@@ -6,15 +6,15 @@
 #include <memory>
 #include <string>
 
-#include "bramah/internal/client/recipes/follower.h"
 #include "bramah/internal/client/recipes/keeper.h"
+#include "bramah/internal/client/recipes/node_follower.h"
 #include "bramah/internal/client/recipes/recipe_steps.h"
 #include "bramah/session_keeper.h"
 
 namespace bramah {
 
 // The end of a session is not told.
-Attempt FollowAttempt(Follower::Subject subject, std::string name, Follower::Tell tell);
+Attempt FollowAttempt(NodeFollower::Subject subject, std::string name, NodeFollower::Tell tell);
 
 Attempt LeadAttempt(std::string name, std::string address, const LockOptions& options, std::shared_ptr<Callbacks> callbacks,
                     std::function<void(const Leadership&)> tell);

@@ -36,7 +36,7 @@ Subscription KeepOrRefuse(const std::shared_ptr<Keeper>& keeper, const std::shar
 }
 
 Subscription KeepFollowing(const std::shared_ptr<Keeper>& keeper, const std::shared_ptr<Callbacks>& callbacks,
-                           Follower::Subject subject, std::string_view path, const Follower::Tell& tell) {
+                           NodeFollower::Subject subject, std::string_view path, const NodeFollower::Tell& tell) {
   return KeepOrRefuse(keeper, callbacks, FollowAttempt(subject, std::string(path), tell), tell);
 }
 
@@ -146,18 +146,19 @@ Subscription SessionKeeper::Join(std::string_view directory, std::string_view na
 
 Subscription SessionKeeper::Follow(std::string_view path, std::function<void(const absl::StatusOr<File>&)> tell) {
   const std::shared_ptr<Callbacks> callbacks = CallbacksOf(keeper_);
-  return KeepFollowing(keeper_, callbacks, Follower::Subject::kFile, path, TellingOfFile(callbacks, std::move(tell)));
+  return KeepFollowing(keeper_, callbacks, NodeFollower::Subject::kFile, path, TellingOfFile(callbacks, std::move(tell)));
 }
 
 Subscription SessionKeeper::FollowDirectory(std::string_view path,
                                             std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell) {
   const std::shared_ptr<Callbacks> callbacks = CallbacksOf(keeper_);
-  return KeepFollowing(keeper_, callbacks, Follower::Subject::kDirectory, path, TellingOfDirectory(callbacks, std::move(tell)));
+  return KeepFollowing(keeper_, callbacks, NodeFollower::Subject::kDirectory, path,
+                       TellingOfDirectory(callbacks, std::move(tell)));
 }
 
 Subscription SessionKeeper::FollowLeader(std::string_view path, std::function<void(const absl::StatusOr<Leader>&)> tell) {
   const std::shared_ptr<Callbacks> callbacks = CallbacksOf(keeper_);
-  return KeepFollowing(keeper_, callbacks, Follower::Subject::kLeader, path,
+  return KeepFollowing(keeper_, callbacks, NodeFollower::Subject::kLeader, path,
                        TellingOfLeader(callbacks, std::string(path), std::move(tell)));
 }
 

@@ -6,7 +6,7 @@
 #include "bramah/client.h"
 #include "bramah/internal/client/asking.h"
 #include "bramah/internal/client/internal.h"
-#include "bramah/internal/client/recipes/follower.h"
+#include "bramah/internal/client/recipes/node_follower.h"
 
 namespace bramah {
 namespace {
@@ -17,12 +17,12 @@ std::shared_ptr<Callbacks> CallbacksOf(const std::shared_ptr<SessionLink>& link)
 }
 
 Subscription Subscribe(const std::shared_ptr<SessionLink>& link, const std::shared_ptr<Callbacks>& callbacks,
-                       Follower::Subject subject, std::string_view path, const Follower::Tell& tell) {
+                       NodeFollower::Subject subject, std::string_view path, const NodeFollower::Tell& tell) {
   if (link == nullptr || link->loop()->inherited()) {
     tell(link == nullptr ? NothingLeft() : InheritedByFork());
     return Internal::MakeSubscription({callbacks, [] {}});
   }
-  const std::shared_ptr<Follower> follower = Follower::Begin(link, subject, std::string(path), tell);
+  const std::shared_ptr<NodeFollower> follower = NodeFollower::Begin(link, subject, std::string(path), tell);
   return Internal::MakeSubscription({callbacks, [link, follower] { link->Run([follower] { follower->End(); }); }});
 }
 
@@ -42,18 +42,18 @@ Subscription::~Subscription() {
 
 Subscription Session::Follow(std::string_view path, std::function<void(const absl::StatusOr<File>&)> tell) {
   const std::shared_ptr<Callbacks> callbacks = CallbacksOf(link_);
-  return Subscribe(link_, callbacks, Follower::Subject::kFile, path, TellingOfFile(callbacks, std::move(tell)));
+  return Subscribe(link_, callbacks, NodeFollower::Subject::kFile, path, TellingOfFile(callbacks, std::move(tell)));
 }
 
 Subscription Session::FollowDirectory(std::string_view path,
                                       std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell) {
   const std::shared_ptr<Callbacks> callbacks = CallbacksOf(link_);
-  return Subscribe(link_, callbacks, Follower::Subject::kDirectory, path, TellingOfDirectory(callbacks, std::move(tell)));
+  return Subscribe(link_, callbacks, NodeFollower::Subject::kDirectory, path, TellingOfDirectory(callbacks, std::move(tell)));
 }
 
 Subscription Session::FollowLeader(std::string_view path, std::function<void(const absl::StatusOr<Leader>&)> tell) {
   const std::shared_ptr<Callbacks> callbacks = CallbacksOf(link_);
-  return Subscribe(link_, callbacks, Follower::Subject::kLeader, path,
+  return Subscribe(link_, callbacks, NodeFollower::Subject::kLeader, path,
                    TellingOfLeader(callbacks, std::string(path), std::move(tell)));
 }
 

@@ -71,7 +71,7 @@ void TreeFollower::Follow(const std::string& directory) {
   behind_.emplace(directory, Lag{parent == behind_.end() ? link_->loop()->Now() : parent->second.since});
   unlisted_.insert(directory);
   const auto listed = [self = shared_from_this(), directory](const auto& listing) { self->OnListed(directory, listing); };
-  directories_[directory] = Follower::Begin(link_, Follower::Subject::kDirectory, NameOf(directory), listed);
+  directories_[directory] = NodeFollower::Begin(link_, NodeFollower::Subject::kDirectory, NameOf(directory), listed);
   directories_[directory]->OnLag([self = shared_from_this(), directory](Time since) { self->OnLag(directory, since); });
 }
 

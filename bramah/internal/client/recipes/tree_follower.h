@@ -12,7 +12,7 @@
 #include <string>
 #include <utility>
 
-#include "bramah/internal/client/recipes/follower.h"
+#include "bramah/internal/client/recipes/node_follower.h"
 #include "bramah/internal/client/recipes/tree_copy.h"
 
 namespace bramah {
@@ -61,7 +61,7 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   const std::string name_;
   const std::shared_ptr<TreeCopy> copy_;
   Failed failed_;                                                 // null: it has ended
-  std::map<std::string, std::shared_ptr<Follower>> directories_;  // "" is the top
+  std::map<std::string, std::shared_ptr<NodeFollower>> directories_;  // "" is the top
   std::set<std::string> unlisted_;                                // of those
   std::set<std::string> outdated_;                                // of those: missing, or a child has gone since the listing
   std::map<std::string, Lag> behind_;                             // of those: not caught up

@@ -1,4 +1,4 @@
-#include "bramah/internal/client/recipes/follower.h"
+#include "bramah/internal/client/recipes/node_follower.h"
 
 #include <algorithm>
 #include <optional>
@@ -26,9 +26,9 @@ void TellLatest(Callbacks& callbacks, const std::function<void(const absl::Statu
 
 }  // namespace
 
-std::shared_ptr<Follower> Follower::Begin(const std::shared_ptr<SessionLink>& link, Subject subject, const std::string& name,
-                                          Tell tell) {
-  const auto follower = std::make_shared<Follower>(link, subject, name, std::move(tell));
+std::shared_ptr<NodeFollower> NodeFollower::Begin(const std::shared_ptr<SessionLink>& link, Subject subject,
+                                                  const std::string& name, Tell tell) {
+  const auto follower = std::make_shared<NodeFollower>(link, subject, name, std::move(tell));
   link->Run([follower] {
     v1::Command named;
     const absl::Status status = Prepare(follower->link_, follower->name_, &named);
@@ -38,19 +38,19 @@ std::shared_ptr<Follower> Follower::Begin(const std::shared_ptr<SessionLink>& li
   return follower;
 }
 
-void Follower::End() {
+void NodeFollower::End() {
   tell_ = nullptr;
   lag_listener_ = nullptr;
   Close(std::exchange(handle_, 0));
 }
 
-void Follower::Close(uint64_t handle) {
+void NodeFollower::Close(uint64_t handle) {
   if (handle == 0) return;
   link_->Listen(handle, nullptr);
   link_->Tell(CommandOf(v1::CLOSE, handle));
 }
 
-void Follower::Say(const OutcomeView& found) {
+void NodeFollower::Say(const OutcomeView& found) {
   if (tell_ == nullptr) return;
   const bool missing = absl::IsNotFound(found.status());
   if (std::exchange(missing_, missing) && missing) return;
@@ -59,13 +59,13 @@ void Follower::Say(const OutcomeView& found) {
   tell(found);
 }
 
-void Follower::Search() {
+void NodeFollower::Search() {
   if (tell_ == nullptr) return;
   search_again_ = searching_;
   if (!std::exchange(searching_, true)) Open(path_);
 }
 
-void Follower::Open(const std::string& path) {
+void NodeFollower::Open(const std::string& path) {
   v1::Command open = CommandOf(v1::OPEN);
   open.set_path(path);
   const bool file = path == path_ && subject_ != Subject::kDirectory;
@@ -78,7 +78,7 @@ void Follower::Open(const std::string& path) {
   });
 }
 
-void Follower::OnOpened(const std::string& path, const OutcomeView& opened) {
+void NodeFollower::OnOpened(const std::string& path, const OutcomeView& opened) {
   if (!opened.ok()) {
     const bool missing = absl::IsNotFound(opened.status());
     if (path == path_ || !missing) Say(opened.status());
@@ -97,7 +97,7 @@ void Follower::OnOpened(const std::string& path, const OutcomeView& opened) {
   Watch(path, opened->handle());
 }
 
-void Follower::Watch(const std::string& path, uint64_t handle) {
+void NodeFollower::Watch(const std::string& path, uint64_t handle) {
   Close(std::exchange(handle_, handle));
   watched_ = path;
   link_->Listen(handle, [self = shared_from_this()](const CoreEvent& event) { self->OnEvent(event); });
@@ -105,16 +105,16 @@ void Follower::Watch(const std::string& path, uint64_t handle) {
   if (path == path_ && subject_ == Subject::kLeader && !observes_) Poll(handle);
 }
 
-void Follower::Poll(uint64_t handle) {
+void NodeFollower::Poll(uint64_t handle) {
   link_->After(kLeaderPoll, [weak = weak_from_this(), handle] {
-    const std::shared_ptr<Follower> self = weak.lock();
+    const std::shared_ptr<NodeFollower> self = weak.lock();
     if (self == nullptr || self->handle_ != handle) return;
     self->Read();
     self->Poll(handle);
   });
 }
 
-void Follower::OnEvent(const CoreEvent& event) {
+void NodeFollower::OnEvent(const CoreEvent& event) {
   if (event.kind == CoreEvent::kSessionEnded) {
     return Say(StatusWith(absl::StatusCode::kFailedPrecondition, "", "the watch on " + name_ + " ended with its session",
                           "open another"));
@@ -132,11 +132,11 @@ void Follower::OnEvent(const CoreEvent& event) {
   found ? Read() : Search();
 }
 
-void Follower::TellLag() {
+void NodeFollower::TellLag() {
   if (lag_listener_ != nullptr) lag_listener_(std::min(unread_since_, reading_since_));
 }
 
-void Follower::Read() {
+void NodeFollower::Read() {
   read_again_ = reading_;
   if (std::exchange(reading_, true)) return;
   reading_since_ = std::exchange(unread_since_, kNever);
@@ -150,7 +150,7 @@ void Follower::Read() {
   link_->Ask(question, name_, kInBackground, read);
 }
 
-void Follower::OnRead(uint64_t handle, const OutcomeView& read) {
+void NodeFollower::OnRead(uint64_t handle, const OutcomeView& read) {
   reading_ = false;
   const bool again = std::exchange(read_again_, false);
   if (handle != handle_) {  // it is gone, and looked for
@@ -161,14 +161,15 @@ void Follower::OnRead(uint64_t handle, const OutcomeView& read) {
   if (again && handle == handle_) Read();
 }
 
-Follower::Tell TellingOfFile(const std::shared_ptr<Callbacks>& callbacks, std::function<void(const absl::StatusOr<File>&)> tell) {
+NodeFollower::Tell TellingOfFile(const std::shared_ptr<Callbacks>& callbacks,
+                                 std::function<void(const absl::StatusOr<File>&)> tell) {
   return [callbacks, tell = std::move(tell)](const OutcomeView& found) {
     found.ok() ? TellLatest<File>(*callbacks, tell, FileOf(*found)) : TellLatest<File>(*callbacks, tell, found.status());
   };
 }
 
-Follower::Tell TellingOfDirectory(const std::shared_ptr<Callbacks>& callbacks,
-                                  std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell) {
+NodeFollower::Tell TellingOfDirectory(const std::shared_ptr<Callbacks>& callbacks,
+                                      std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell) {
   using Entries = std::vector<Entry>;
   return [callbacks, tell = std::move(tell)](const OutcomeView& found) {
     found.ok() ? TellLatest<Entries>(*callbacks, tell, EntriesOf(*found)) : TellLatest<Entries>(*callbacks, tell, found.status());
@@ -176,8 +177,8 @@ Follower::Tell TellingOfDirectory(const std::shared_ptr<Callbacks>& callbacks,
 }
 
 // Until a new holder has written the file, it names the one before.
-Follower::Tell TellingOfLeader(const std::shared_ptr<Callbacks>& callbacks, std::string name,
-                               std::function<void(const absl::StatusOr<Leader>&)> tell) {
+NodeFollower::Tell TellingOfLeader(const std::shared_ptr<Callbacks>& callbacks, std::string name,
+                                   std::function<void(const absl::StatusOr<Leader>&)> tell) {
   const auto told = std::make_shared<std::optional<uint64_t>>();  // the position of the leader's write; 0: that there is none
   return [callbacks, name = std::move(name), tell = std::move(tell), told](const OutcomeView& found) {
     if (!found.ok() && !absl::IsNotFound(found.status())) {

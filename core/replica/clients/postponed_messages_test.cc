@@ -9,9 +9,9 @@ namespace {
 constexpr Duration kElectionMin = kSecond;  // of a LoneServer
 
 // One of three replicas, which has just heard from its leader r3.
-class SeekersTest : public testing::Test {
+class PostponedMessagesTest : public testing::Test {
  protected:
-  SeekersTest() { Hear(); }
+  PostponedMessagesTest() { Hear(); }
   void Hear() {
     v1::AppendRequest append;
     append.set_term(5);
@@ -32,12 +32,12 @@ class SeekersTest : public testing::Test {
   ConnId client_ = server_.Connect();
 };
 
-TEST_F(SeekersTest, AreToldAtOnceWhoTheMasterIs) {
+TEST_F(PostponedMessagesTest, AreToldAtOnceWhoTheMasterIs) {
   Ask();
   EXPECT_EQ(Told(), "r3:1");
 }
 
-TEST_F(SeekersTest, AreNotSentToAMasterThatMayHaveDied) {
+TEST_F(PostponedMessagesTest, AreNotSentToAMasterThatMayHaveDied) {
   server_.Run(kElectionMin / 2);
   Ask();
   EXPECT_EQ(Told(), "");
@@ -45,7 +45,7 @@ TEST_F(SeekersTest, AreNotSentToAMasterThatMayHaveDied) {
   EXPECT_EQ(Told(), "r3:1");
 }
 
-TEST_F(SeekersTest, GoElsewhereWhenNobodyIsElected) {
+TEST_F(PostponedMessagesTest, GoElsewhereWhenNobodyIsElected) {
   server_.Run(kElectionMin / 2);
   Ask();
   server_.Run(2 * kElectionMin);
@@ -54,7 +54,7 @@ TEST_F(SeekersTest, GoElsewhereWhenNobodyIsElected) {
   EXPECT_EQ(Told(), "nobody");
 }
 
-TEST_F(SeekersTest, AClientThatSendsOnlyRequestsGoesElsewhereToo) {
+TEST_F(PostponedMessagesTest, AClientThatSendsOnlyRequestsGoesElsewhereToo) {
   server_.Run(kElectionMin / 2);
   v1::Request request;
   request.set_id(7);
@@ -67,7 +67,7 @@ TEST_F(SeekersTest, AClientThatSendsOnlyRequestsGoesElsewhereToo) {
   EXPECT_EQ(replies[0].outcome().code(), v1::NOT_MASTER);
 }
 
-TEST_F(SeekersTest, GetTheirSessionWhenThisReplicaBecomesMaster) {
+TEST_F(PostponedMessagesTest, GetTheirSessionWhenThisReplicaBecomesMaster) {
   server_.Run(kElectionMin / 2);
   Ask();
   server_.Follow();
@@ -77,7 +77,7 @@ TEST_F(SeekersTest, GetTheirSessionWhenThisReplicaBecomesMaster) {
   EXPECT_EQ(replies[0].code(), v1::OK);
 }
 
-TEST_F(SeekersTest, WhoHasGoneIsForgotten) {
+TEST_F(PostponedMessagesTest, WhoHasGoneIsForgotten) {
   server_.Run(kElectionMin / 2);
   Ask();
   server_.HangUp(client_);
@@ -85,7 +85,7 @@ TEST_F(SeekersTest, WhoHasGoneIsForgotten) {
   EXPECT_EQ(Told(), "");
 }
 
-TEST_F(SeekersTest, AreNotKeptWaitingByASpare) {
+TEST_F(PostponedMessagesTest, AreNotKeptWaitingByASpare) {
   LoneServer spare(3, true, [](ServerConfig& config) { config.bootstrap.clear_members(); });
   const ConnId client = spare.Connect();
   spare.Send(client, LoneServer::CreateOf(1));

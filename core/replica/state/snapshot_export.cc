@@ -1,4 +1,4 @@
-#include "core/replica/state/handout.h"
+#include "core/replica/state/snapshot_export.h"
 
 #include <algorithm>
 #include <string_view>
@@ -12,8 +12,8 @@ constexpr Duration kReaderPatience = 60 * kSecond;
 
 }  // namespace
 
-void Handout::Answer(raft::Context& ctx, raft::Raft& raft, LogIndex applied, Compaction& compaction, ConnId conn,
-                     const v1::SnapshotRequest& request) {
+void SnapshotExport::Answer(raft::Context& ctx, raft::Raft& raft, LogIndex applied, Compaction& compaction, ConnId conn,
+                            const v1::SnapshotRequest& request) {
   v1::SnapshotChunk& part = ctx.out.Send<v1::SnapshotChunk>(conn);
   asked_at_ = ctx.now;
   const LogIndex least(std::max<uint64_t>(request.applied_at_least(), 1));
@@ -39,7 +39,7 @@ void Handout::Answer(raft::Context& ctx, raft::Raft& raft, LogIndex applied, Com
   SOMETIMES(ctx.out.probes(), kBackupExported, offset + part.data().size() == part.total());
 }
 
-void Handout::Settle(Time now) {
+void SnapshotExport::Settle(Time now) {
   if (snapshot_.meta.index && now - asked_at_ > kReaderPatience) snapshot_ = raft::Snapshot();
 }
 

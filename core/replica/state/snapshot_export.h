@@ -1,7 +1,7 @@
-// Handout: gives the state of the cell to whoever makes a backup, a part at a time [C-70]. Every replica can, from what it has applied,
-// so a backup need not cost the master anything.
-#ifndef BRAMAH_CORE_REPLICA_STATE_HANDOUT_H_
-#define BRAMAH_CORE_REPLICA_STATE_HANDOUT_H_
+// SnapshotExport: sends the state of the cell to a client that makes a backup, a part at a time [C-70]. Every replica can export
+// what it has applied, so a backup need not load the master.
+#ifndef BRAMAH_CORE_REPLICA_STATE_SNAPSHOT_EXPORT_H_
+#define BRAMAH_CORE_REPLICA_STATE_SNAPSHOT_EXPORT_H_
 
 #include "core/raft/raft.h"
 #include "core/replica/state/compaction.h"
@@ -9,7 +9,7 @@
 
 namespace bramah::replica {
 
-class Handout {
+class SnapshotExport {
  public:
   // Answers with a part of a snapshot that is new enough, or if there is none, has `compaction` make one and says that it is not
   // ready. `applied`: the last entry applied here.
@@ -25,4 +25,4 @@ class Handout {
 
 }  // namespace bramah::replica
 
-#endif  // BRAMAH_CORE_REPLICA_STATE_HANDOUT_H_
+#endif  // BRAMAH_CORE_REPLICA_STATE_SNAPSHOT_EXPORT_H_

@@ -1,7 +1,7 @@
-// Seekers: clients that look for the master while this replica does not know it. What each asked last is kept until there is an
-// answer: so nobody asks again and again while a master is elected, nor is sent to one that has just died [D-69].
-#ifndef BRAMAH_CORE_REPLICA_CLIENTS_SEEKERS_H_
-#define BRAMAH_CORE_REPLICA_CLIENTS_SEEKERS_H_
+// PostponedMessages: the latest message of each client that looks for the master while this replica does not know it. The reply
+// waits until there is a master, so a client neither polls during an election nor is sent to a master that has just died [D-69].
+#ifndef BRAMAH_CORE_REPLICA_CLIENTS_POSTPONED_MESSAGES_H_
+#define BRAMAH_CORE_REPLICA_CLIENTS_POSTPONED_MESSAGES_H_
 
 #include <type_traits>
 #include <utility>
@@ -15,7 +15,7 @@
 
 namespace bramah::replica {
 
-class Seekers {
+class PostponedMessages {
  public:
   // False if it is no question for the master. Of a Request only enough is kept to refuse it, and only if its client asks nothing
   // else: the client sends it again when it knows the master.
@@ -58,4 +58,4 @@ class Seekers {
 
 }  // namespace bramah::replica
 
-#endif  // BRAMAH_CORE_REPLICA_CLIENTS_SEEKERS_H_
+#endif  // BRAMAH_CORE_REPLICA_CLIENTS_POSTPONED_MESSAGES_H_

@@ -1,8 +1,8 @@
-// Follower: tells of a file or directory whenever it is another one than before: made, written, removed. Lives on the library's thread.
+// NodeFollower: reports each time that a file or directory is created, written or removed. It lives on the library's thread.
 //
-// While there is none, the nearest directory above it is watched: there its making shows first.
-#ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_FOLLOWER_H_
-#define BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_FOLLOWER_H_
+// While the node does not exist, the nearest directory above it is watched, because its creation shows there first.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_NODE_FOLLOWER_H_
+#define BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_NODE_FOLLOWER_H_
 
 #include <cstdint>
 #include <functional>
@@ -17,7 +17,7 @@
 
 namespace bramah {
 
-class Follower : public std::enable_shared_from_this<Follower> {
+class NodeFollower : public std::enable_shared_from_this<NodeFollower> {
  public:
   // What is read: the contents, the children, or the contents with the state of the lock.
   enum class Subject : uint8_t { kFile, kDirectory, kLeader };
@@ -25,11 +25,11 @@ class Follower : public std::enable_shared_from_this<Follower> {
   using Tell = SessionLink::Answered;
 
   // Begins to follow `name`, a whole path; `tell` is not called before this has returned.
-  static std::shared_ptr<Follower> Begin(const std::shared_ptr<SessionLink>& link, Subject subject, const std::string& name,
-                                         Tell tell);
-  Follower(std::shared_ptr<SessionLink> link, Subject subject, std::string name, Tell tell)
+  static std::shared_ptr<NodeFollower> Begin(const std::shared_ptr<SessionLink>& link, Subject subject, const std::string& name,
+                                             Tell tell);
+  NodeFollower(std::shared_ptr<SessionLink> link, Subject subject, std::string name, Tell tell)
       : link_(std::move(link)), subject_(subject), name_(std::move(name)), tell_(std::move(tell)) {}
-  Follower(const Follower&) = delete;
+  NodeFollower(const NodeFollower&) = delete;
 
   // Nothing is told any more.
   void End();
@@ -58,29 +58,30 @@ class Follower : public std::enable_shared_from_this<Follower> {
   const std::shared_ptr<SessionLink> link_;
   const Subject subject_;
   const std::string name_;
-  std::string path_;       // within the cell
-  bool observes_ = true;   // the cell knows handles that keep no node; false before its upgrade
-  Tell tell_;              // null: ended
-  std::string watched_;    // where
-  uint64_t handle_ = 0;    // there; 0: nowhere
+  std::string path_;      // within the cell
+  bool observes_ = true;  // the cell knows handles that keep no node; false before its upgrade
+  Tell tell_;             // null: ended
+  std::string watched_;   // where
+  uint64_t handle_ = 0;   // there; 0: nowhere
   bool searching_ = false;
   bool reading_ = false;
   bool search_again_ = false;  // something has changed since the search that is under way began
   bool read_again_ = false;    // likewise
-  bool missing_ = false;   // that there is none was said last
+  bool missing_ = false;       // that there is none was said last
   std::function<void(Time)> lag_listener_;
   Time unread_since_ = kNever;   // of the oldest event since the latest read began
   Time reading_since_ = kNever;  // of the oldest event that the read under way answers
 };
 
-// Each passes what a Follower tells on to `tell`, through `callbacks`.
-Follower::Tell TellingOfFile(const std::shared_ptr<Callbacks>& callbacks, std::function<void(const absl::StatusOr<File>&)> tell);
-Follower::Tell TellingOfDirectory(const std::shared_ptr<Callbacks>& callbacks,
-                                  std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell);
+// Each passes what a NodeFollower tells on to `tell`, through `callbacks`.
+NodeFollower::Tell TellingOfFile(const std::shared_ptr<Callbacks>& callbacks,
+                                 std::function<void(const absl::StatusOr<File>&)> tell);
+NodeFollower::Tell TellingOfDirectory(const std::shared_ptr<Callbacks>& callbacks,
+                                      std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell);
 // Only what differs from the time before.
-Follower::Tell TellingOfLeader(const std::shared_ptr<Callbacks>& callbacks, std::string name,
-                               std::function<void(const absl::StatusOr<Leader>&)> tell);
+NodeFollower::Tell TellingOfLeader(const std::shared_ptr<Callbacks>& callbacks, std::string name,
+                                   std::function<void(const absl::StatusOr<Leader>&)> tell);
 
 }  // namespace bramah
 
-#endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_FOLLOWER_H_
+#endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_NODE_FOLLOWER_H_
