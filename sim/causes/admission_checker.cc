@@ -27,7 +27,7 @@ CodeSet AdmissionChecker::CausesAtReplica(const ProcessStep& step, const Inbound
   CodeSet codes;
   codes.AddIf(client.proxy || (client.cell_id != 0 && client.cell_id != step.server->cell_id), v1::MIXED_CELLS);
   codes.AddIf(step.Received<v1::SnapshotRequest>() != nullptr, v1::PERMISSION_DENIED);  // operator.rights checks it
-  const uint32_t most = plan_->knobs().clients_max();
+  const uint32_t most = settings_->clients_max;
   const auto same = std::count_if(clients_.begin(), clients_.end(),
                                   [&client](const auto& other) { return other.second.principal == client.principal; });
   codes.AddIf(most != 0 && (clients_.size() + sessions_ > most || same > most / 2), v1::LIMIT_REACHED);
@@ -37,7 +37,7 @@ CodeSet AdmissionChecker::CausesAtReplica(const ProcessStep& step, const Inbound
 CodeSet AdmissionChecker::CausesAtProxy(const ProcessStep& step) const {
   CodeSet codes;
   codes.AddIf(!uplink_, v1::UNAVAILABLE);
-  const uint32_t most = plan_->knobs().proxy_clients_max();
+  const uint32_t most = settings_->proxy_clients_max;
   codes.AddIf(most != 0 && clients_.size() > most, v1::LIMIT_REACHED);
   if (const auto* const relay = step.Received<v1::Relay>()) codes.AddIf(relay->has_farewell(), relay->farewell().code());
   const auto* const request = step.Received<v1::Request>();
@@ -54,9 +54,9 @@ void AdmissionChecker::CheckFarewell(const ProcessStep& step, ConnId conn, v1::C
   const Inbound& client = found->second;
   CodeSet codes = step.server != nullptr ? CausesAtReplica(step, client) : CausesAtProxy(step);
   codes.AddIf(!client.proven, v1::CERTIFICATE_REFUSED);
-  reporter_->Judged("cause.refusal");
+  step.Judged("cause.refusal");
   if (code == v1::OK ? !codes.empty() : codes.Has(code)) return;
-  step.Report(reporter_, "cause.refusal",
+  step.Report("cause.refusal",
               absl::StrCat("turns a client away", code == v1::OK ? "" : " with " + v1::Code_Name(code), " without a cause"));
 }
 

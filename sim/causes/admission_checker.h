@@ -6,15 +6,16 @@
 #include <map>
 #include <string>
 
+#include "sim/causes/cause_settings.h"
 #include "sim/causes/code_set.h"
-#include "sim/causes/seen_step.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
 
 // Of one process, from its start.
 class AdmissionChecker {
  public:
-  AdmissionChecker(const v1::Plan* plan, Reporter* reporter) : plan_(plan), reporter_(reporter) {}
+  explicit AdmissionChecker(const CauseSettings* settings) : settings_(settings) {}
 
   void AfterStep(const ProcessStep& step);
 
@@ -31,8 +32,7 @@ class AdmissionChecker {
   CodeSet CausesAtProxy(const ProcessStep& step) const;
   void CheckFarewell(const ProcessStep& step, ConnId conn, v1::Code code) const;
 
-  const v1::Plan* plan_;
-  Reporter* reporter_;
+  const CauseSettings* settings_;
   std::map<ConnId, Inbound> clients_;
   uint64_t sessions_ = 0;  // of a replica, before the step
   ConnId uplink_;          // of a proxy: the open connection on which a master has responded

@@ -24,7 +24,7 @@ class AdmissionCheckerTest : public ScriptedSteps {
     return Reported();
   }
 
-  AdmissionChecker checker_{&plan_, &reporter_};
+  AdmissionChecker checker_{&settings_};
   ConnId conn_;
 };
 
@@ -37,7 +37,7 @@ TEST_F(AdmissionCheckerTest, AProxyIsUnavailableOnlyWithoutAMaster) {
 }
 
 TEST_F(AdmissionCheckerTest, AReplicaIsFullOnlyAtItsLimit) {
-  plan_.mutable_knobs()->set_clients_max(2);
+  settings_.clients_max = 2;
   EXPECT_EQ(Connect(false, v1::LIMIT_REACHED), "cause.refusal");
   Connect(false, v1::OK);
   EXPECT_EQ(Connect(false, v1::LIMIT_REACHED), "");

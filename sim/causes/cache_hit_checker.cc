@@ -43,9 +43,9 @@ void CacheHitChecker::AfterStep(const ProcessStep& step, const ClientRecord& rec
     if (whole && reply->classes() != 0 && reply->epoch() == epoch_.value() && call.local > disturbed_at_) kept_.insert(read);
   }
   if (!std::holds_alternative<Call>(step.input) || step.local >= step.client->cache_end || !kept_.contains(read)) return;
-  reporter_->Judged("cause.feature");
+  step.Judged("cause.feature");
   if (answered) return;
-  step.Report(reporter_, "cause.feature",
+  step.Report("cause.feature",
               absl::StrCat("does not serve ", v1::CommandKind_Name(command.kind()), " from its cache, although it is valid"));
 }
 

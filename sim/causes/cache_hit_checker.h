@@ -9,15 +9,13 @@
 #include <tuple>
 
 #include "sim/causes/client_requests.h"
-#include "sim/causes/seen_step.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
 
 // Of one client, from its start.
 class CacheHitChecker {
  public:
-  explicit CacheHitChecker(Reporter* reporter) : reporter_(reporter) {}
-
   // `record` still has the calls that the step answers.
   void AfterStep(const ProcessStep& step, const ClientRecord& record);
 
@@ -26,7 +24,6 @@ class CacheHitChecker {
 
   bool IsDisturbed(const ProcessStep& step);
 
-  Reporter* reporter_;
   Epoch epoch_;
   uint64_t unanswered_ = 0;  // id of the latest change that was sent, until its response
   Time disturbed_at_ = 0;    // local

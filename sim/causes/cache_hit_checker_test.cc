@@ -9,7 +9,7 @@ namespace {
 using CacheHitCheckerTest = ScriptedSteps;
 
 TEST_F(CacheHitCheckerTest, ARepeatedReadHitsUntilAnInvalidation) {
-  CacheHitChecker checker(&reporter_);
+  CacheHitChecker checker;
   client_.cache_end = kSecond;
   const v1::Command read = cell::ReadAt(v1::GET_STAT_AT, session_, "/f");
   const Call call{Ask(read, 1), &read};

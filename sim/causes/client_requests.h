@@ -8,10 +8,17 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
+#include "sim/base/incarnation.h"
 #include "sim/causes/code_set.h"
-#include "sim/causes/seen_step.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
+
+// Returns the session's name as the timeline writes it, such as "session 1.313".
+inline std::string SessionText(SessionId session) {
+  return absl::StrCat("session ", IncarnationOf(session), ".", session.value() & ((uint64_t{1} << 48) - 1));
+}
 
 struct OpenCall {
   v1::Command command;  // with a whole path, and the sequencers that its handles are tied to

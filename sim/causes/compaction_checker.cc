@@ -24,12 +24,6 @@ constexpr Duration kFullDiskBackoff = 5 * kSecond;
 
 }  // namespace
 
-CompactionChecker::CompactionChecker(const v1::Knobs& knobs, Reporter* reporter)
-    : entries_max_(knobs.snapshot_after_entries() != 0 ? knobs.snapshot_after_entries() : 10'000),
-      work_max_(knobs.save_work_max() != 0 ? knobs.save_work_max() : 1'000),
-      pause_(knobs.save_pause_ns() != 0 ? knobs.save_pause_ns() : 2 * kMillisecond),
-      reporter_(reporter) {}
-
 void CompactionChecker::AfterStep(const ProcessStep& step) {
   const replica::ServerView& view = *step.server;
   const bool failed = std::holds_alternative<DiskFailed>(step.input);
@@ -40,7 +34,7 @@ void CompactionChecker::AfterStep(const ProcessStep& step) {
     if (ref.op == Effects::Op::kDisk) ++batches_;
     // A leader may keep the entries for a follower.
     const bool taken = ref.op == Effects::Op::kEvent && step.effects.event(ref).kind == CoreEvent::kSnapshotTaken;
-    if (taken) reporter_->Judged("cause.feature");
+    if (taken) step.Judged("cause.feature");
     if (taken && view.role == replica::Role::kLeader) compacted = step.effects.event(ref).index;
   }
   if (!view.ready) return;
@@ -61,20 +55,19 @@ void CompactionChecker::AfterStep(const ProcessStep& step) {
 }
 
 bool CompactionChecker::IsDue(const replica::ServerView& view) const {
-  return view.applied > applied_then_ + entries_max_ * (1 + state_bytes_ / kStateBytesPerLog);
+  return view.applied > applied_then_ + settings_->snapshot_after_entries * (1 + state_bytes_ / kStateBytesPerLog);
 }
 
 void CompactionChecker::CheckOverdue(const ProcessStep& step) {
   std::string state;
   step.server->cell->Save(&state);
   state_bytes_ = std::max<uint64_t>(state_bytes_, state.size());
-  next_look_ = pause_ * static_cast<Duration>(1 + state_bytes_ / kSavedBytesPerWork / work_max_);
+  next_look_ = settings_->save_pause * static_cast<Duration>(1 + state_bytes_ / kSavedBytesPerWork / settings_->save_work_max);
   if (waited_ <= kLateSyncWaits + next_look_) return;
   const Duration waited = std::exchange(waited_, 0);
   if (!IsDue(*step.server)) return;
-  step.Report(reporter_, "cause.feature",
-              absl::StrCat("does not compact ", step.server->applied - compacted_, " entries, although its disk was idle for ",
-                           TimeText(waited)));
+  step.Report("cause.feature", absl::StrCat("does not compact ", step.server->applied - compacted_,
+                                            " entries, although its disk was idle for ", TimeText(waited)));
 }
 
 }  // namespace bramah::sim

@@ -5,14 +5,15 @@
 
 #include <cstdint>
 
-#include "sim/causes/seen_step.h"
+#include "sim/causes/cause_settings.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
 
 // Of one replica, from its start.
 class CompactionChecker {
  public:
-  CompactionChecker(const v1::Knobs& knobs, Reporter* reporter);
+  explicit CompactionChecker(const CauseSettings* settings) : settings_(settings) {}
 
   void AfterStep(const ProcessStep& step);
   // The time since its last step does not count.
@@ -22,10 +23,7 @@ class CompactionChecker {
   bool IsDue(const replica::ServerView& view) const;
   void CheckOverdue(const ProcessStep& step);
 
-  uint64_t entries_max_;
-  uint64_t work_max_;
-  Duration pause_;
-  Reporter* reporter_;
+  const CauseSettings* settings_;
   LogIndex compacted_;
   LogIndex base_;             // of its log
   bool storing_ = false;      // the disk has not been idle since its latest snapshot

@@ -9,8 +9,8 @@ namespace {
 using CompactionCheckerTest = ScriptedSteps;
 
 TEST_F(CompactionCheckerTest, OnlyABusyDiskExplainsALongLog) {
-  plan_.mutable_knobs()->set_snapshot_after_entries(10);
-  CompactionChecker checker(plan_.knobs(), &reporter_);
+  settings_.snapshot_after_entries = 10;
+  CompactionChecker checker(&settings_);
   server_.applied = LogIndex(11);
   out().Disk(Lane(), 1, {});
   checker.AfterStep(OfReplica(0));
@@ -21,8 +21,8 @@ TEST_F(CompactionCheckerTest, OnlyABusyDiskExplainsALongLog) {
 }
 
 TEST_F(CompactionCheckerTest, EntriesThatAreAppliedDuringASnapshotBeginNoOther) {
-  plan_.mutable_knobs()->set_snapshot_after_entries(10);
-  CompactionChecker checker(plan_.knobs(), &reporter_);
+  settings_.snapshot_after_entries = 10;
+  CompactionChecker checker(&settings_);
   server_.role = replica::Role::kLeader;
   out().Event(CoreEvent::kSnapshotTaken).index = server_.applied = LogIndex(10);
   out().Disk(Lane(), 1, {});

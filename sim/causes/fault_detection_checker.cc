@@ -8,19 +8,19 @@
 
 namespace bramah::sim {
 
-void FaultDetectionChecker::AfterStep(const ProcessStep& step, uint32_t from) {
+void FaultDetectionChecker::AfterStep(const ProcessStep& step) {
   const bool garbled = std::exchange(garbled_, false);
   const replica::ServerView& view = *step.server;
   if (const LogIndex held = std::min(view.commit, view.durable); held > held_) {
     held_ = held;
     if (!unreported_ && peer_) std::tie(unreported_, report_by_) = std::pair(held, step.local + kSecond);
   }
-  if (garbled) reporter_->Judged("cause.feature");
+  if (garbled) step.Judged("cause.feature");
   FollowEffects(step, garbled);
   if (view.halted) return;
   CheckAllTold(step);
   if (garbled) CheckRejected(step);
-  if (const auto* theirs = step.Received<v1::StateDigest>()) CheckDigests(step, from, *theirs);
+  if (const auto* theirs = step.Received<v1::StateDigest>()) CheckDigests(step, *theirs);
   if (unreported_) CheckReported(step);
 }
 
@@ -32,9 +32,9 @@ void FaultDetectionChecker::FollowEffects(const ProcessStep& step, bool garbled)
       closed_input_ = closed_input_ || step.effects.close(ref).conn == ConnOf(step.input);
       Closed(step.effects.close(ref).conn);
     } else if (ref.op == Effects::Op::kHalt && step.effects.halt(ref).why == HaltReason::kDiskFailure) {
-      reporter_->Judged("cause.halt");
+      step.Judged("cause.halt");
       if (garbled || std::holds_alternative<DiskFailed>(step.input)) continue;
-      step.Report(reporter_, "cause.halt/corruption", "halts although no operation has failed: " + step.effects.halt(ref).detail);
+      step.Report("cause.halt/corruption", "halts although no operation has failed: " + step.effects.halt(ref).detail);
     } else if (ref.op == Effects::Op::kSend) {
       const Effects::SendOp& send = step.effects.send(ref);
       const auto* const state = Message{send.kind, send.body}.As<v1::StateDigest>();
@@ -62,8 +62,8 @@ void FaultDetectionChecker::CheckAllTold(const ProcessStep& step) {
   if (reports > 0 && !reminds) {
     std::set<ConnId> untold = peers_;
     step.ForEachSent<v1::StateDigest>([&](ConnId to, const v1::StateDigest&) { untold.erase(to); });
-    reporter_->Judged("cause.feature");
-    if (!untold.empty()) step.Report(reporter_, "cause.feature", "tells only some of its peers how much of the log it holds");
+    step.Judged("cause.feature");
+    if (!untold.empty()) step.Report("cause.feature", "tells only some of its peers how much of the log it holds");
   }
   step.ForEachSent<v1::VoteRequest>([this](ConnId to, const v1::VoteRequest&) { peers_.insert(to); });
 }
@@ -71,27 +71,27 @@ void FaultDetectionChecker::CheckAllTold(const ProcessStep& step) {
 // A replica that is about to halt as stale ignores all connections; it has no peer then.
 void FaultDetectionChecker::CheckRejected(const ProcessStep& step) const {
   if (std::holds_alternative<DiskDone>(step.input)) {
-    step.Report(reporter_, "cause.feature", "goes on although its snapshot has read back differently");
+    step.Report("cause.feature", "goes on although its snapshot has read back differently");
   } else if (const auto* reply = step.Received<v1::AppendReply>(); reply != nullptr && Term(reply->term()) == step.server->term) {
-    step.Report(reporter_, "cause.feature", "adopts an impossible term");
+    step.Report("cause.feature", "adopts an impossible term");
   } else if (std::holds_alternative<ConnUp>(step.input) && !closed_input_ && peer_) {
-    step.Report(reporter_, "cause.feature", "admits a replica whose handshake has the wrong version, cell name or role");
+    step.Report("cause.feature", "admits a replica whose handshake has the wrong version, cell name or role");
   } else if (const auto* relay = step.Received<v1::Relay>(); relay != nullptr && !closed_input_) {
     bool closes = false;
     step.ForEachSent<v1::Relay>([&](ConnId, const auto& own) { closes |= own.close() && own.channel() == relay->channel(); });
-    if (!closes) step.Report(reporter_, "cause.feature", "admits a proxy's client that names another cell");
+    if (!closes) step.Report("cause.feature", "admits a proxy's client that names another cell");
   }
 }
 
-void FaultDetectionChecker::CheckDigests(const ProcessStep& step, uint32_t from, const v1::StateDigest& theirs) {
+void FaultDetectionChecker::CheckDigests(const ProcessStep& step, const v1::StateDigest& theirs) {
   constexpr uint64_t kComparedEvery = 256;
-  const Digest digest = heard_[from] = {theirs.index(), theirs.digest()};
+  const Digest digest = heard_[step.sender.value()] = {theirs.index(), theirs.digest()};
   const bool latest = peer_ && step.server->applied.value() < own_.first + kComparedEvery;
   if (!latest || digest.first != own_.first || digest == own_) return;
   const auto agree = std::count_if(heard_.begin(), heard_.end(), [&](const auto& other) { return other.second == digest; });
   if (agree <= step.server->configuration->members_size() / 2) return;
   if (agree == 1 && step.server->role == replica::Role::kLeader) return;  // it is leaving a cell of two
-  step.Report(reporter_, "cause.feature", absl::StrCat("goes on although a majority has another state at entry ", digest.first));
+  step.Report("cause.feature", absl::StrCat("goes on although a majority has another state at entry ", digest.first));
 }
 
 // While a snapshot is installed, the durable log may be one that it replaces.
@@ -99,7 +99,7 @@ void FaultDetectionChecker::CheckReported(const ProcessStep& step) {
   if (!peer_ || step.server->IsInstallingSnapshot()) unreported_ = LogIndex();
   const bool replicates = step.Received<v1::AppendRequest>() != nullptr || step.Received<v1::AppendReply>() != nullptr;
   if (!unreported_ || step.local <= report_by_ || !replicates) return;
-  step.Report(reporter_, "cause.feature",
+  step.Report("cause.feature",
               absl::StrCat("has not told its peers that it holds entry ", std::exchange(unreported_, LogIndex()).value()));
 }
 

@@ -11,19 +11,16 @@
 #include <set>
 #include <utility>
 
-#include "sim/causes/seen_step.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
 
 // Of one replica, from its start.
 class FaultDetectionChecker {
  public:
-  explicit FaultDetectionChecker(Reporter* reporter) : reporter_(reporter) {}
-
   // The input of the next step is garbled.
   void Garbled() { garbled_ = true; }
-  // `from`: the replica whose message the step takes, if it takes one.
-  void AfterStep(const ProcessStep& step, uint32_t from);
+  void AfterStep(const ProcessStep& step);
 
  private:
   using Digest = std::pair<uint64_t, uint64_t>;  // with its index first
@@ -32,10 +29,9 @@ class FaultDetectionChecker {
   void Closed(ConnId conn);
   void CheckAllTold(const ProcessStep& step);
   void CheckRejected(const ProcessStep& step) const;
-  void CheckDigests(const ProcessStep& step, uint32_t from, const v1::StateDigest& theirs);
+  void CheckDigests(const ProcessStep& step, const v1::StateDigest& theirs);
   void CheckReported(const ProcessStep& step);
 
-  Reporter* reporter_;
   bool garbled_ = false;
   bool closed_input_ = false;  // the step has closed the connection of its input
   Digest own_;

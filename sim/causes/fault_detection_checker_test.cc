@@ -26,12 +26,13 @@ class FaultDetectionCheckerTest : public ScriptedSteps {
   }
 
   std::string Take(const Input& input, uint32_t from = 2, Time at = 0) {
-    checker_.AfterStep(OfReplica(at, input), from);
+    sender_ = ReplicaId(from);
+    checker_.AfterStep(OfReplica(at, input));
     return Reported();
   }
 
   v1::Configuration members_;
-  FaultDetectionChecker checker_{&reporter_};
+  FaultDetectionChecker checker_;
 };
 
 TEST_F(FaultDetectionCheckerTest, AReplicaMustHaltWhenAMajorityHasAnotherState) {

@@ -67,9 +67,8 @@ void LockLossChecker::AfterClientStep(const ProcessStep& step) {
     if (event.kind != CoreEvent::kLockDropped || step.Has(CoreEvent::kSessionEnded)) continue;
     reporter_->Judged("cause.lock");
     if (!WantsLock(record, event.handle.value())) continue;
-    step.Report(reporter_, "cause.lock",
-                absl::StrCat("drops the lock of ", record.handles.at(event.handle.value()).path,
-                             ", although nobody released it or asked to remove the node"));
+    step.Report("cause.lock", absl::StrCat("drops the lock of ", record.handles.at(event.handle.value()).path,
+                                           ", although nobody released it or asked to remove the node"));
   }
 }
 

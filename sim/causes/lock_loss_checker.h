@@ -8,7 +8,7 @@
 
 #include "core/cell/cell.h"
 #include "sim/causes/client_requests.h"
-#include "sim/causes/seen_step.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
 

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "sim/base/command_facts.h"
+#include "sim/causes/client_requests.h"
 
 namespace bramah::sim {
 
@@ -20,7 +21,7 @@ void MasterServiceChecker::AfterStep(const ProcessStep& step) {
   }
   CheckRedirects(step);
   // With quorum reads news wait for a round, and a full cache is flushed: neither can be seen from outside.
-  if (!knobs_->client_cache() || knobs_->quorum_reads() || knobs_->session_cache_max() != 0) return;
+  if (!settings_->client_cache || settings_->quorum_reads || settings_->session_cache_max != 0) return;
   FollowCachers(step);
   CheckCaching(step);
   writing_ = view.held_since != kNever || view.applied != view.log->last();
@@ -40,9 +41,9 @@ void MasterServiceChecker::CheckRedirects(const ProcessStep& step) const {
   const auto check = [&](ConnId conn, uint64_t epoch, v1::Code code) {
     if (conn != std::get<Deliver>(step.input).conn || epoch != step.server->epoch.value()) return;
     if (code != v1::NOT_MASTER && code != v1::WRONG_EPOCH) return;
-    step.Report(reporter_, "cause.refusal", "responds " + v1::Code_Name(code) + ", although it is the master of that epoch");
+    step.Report("cause.refusal", "responds " + v1::Code_Name(code) + ", although it is the master of that epoch");
   };
-  if (const auto* const request = step.Received<v1::Request>(); request != nullptr && knobs_->request_rate() == 0) {
+  if (const auto* const request = step.Received<v1::Request>(); request != nullptr && settings_->request_rate == 0) {
     step.ForEachSent<v1::Reply>([&](ConnId to, const v1::Reply& reply) { check(to, request->epoch(), reply.outcome().code()); });
   } else if (const auto* const alive = step.Received<v1::KeepAlive>()) {
     step.ForEachSent<v1::KeepAliveReply>([&](ConnId to, const auto& reply) { check(to, alive->epoch(), reply.code()); });
@@ -83,9 +84,9 @@ void MasterServiceChecker::CheckCaching(const ProcessStep& step) const {
   const auto* const ping = step.Received<v1::Ping>();
   if (ping != nullptr && ping->epoch() == step.server->epoch.value() && IsSettled(step, ping->session())) {
     step.ForEachSent<v1::Ping>([&](ConnId, const v1::Ping& pong) {
-      reporter_->Judged("cause.feature");
+      step.Judged("cause.feature");
       if (pong.cache_ns() > 0) return;
-      step.Report(reporter_, "cause.feature", "grants no cache lease to " + SessionText(SessionId(ping->session())));
+      step.Report("cause.feature", "grants no cache lease to " + SessionText(SessionId(ping->session())));
     });
   }
   const auto* const request = step.Received<v1::Request>();
@@ -95,9 +96,9 @@ void MasterServiceChecker::CheckCaching(const ProcessStep& step) const {
   if (ThroughHandle(read.kind()) != v1::GET_CONTENTS || read.with_stat() || !read.sequencer().empty()) return;
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
     const bool answers = reply.id() == request->id() && reply.session() == read.session() && reply.outcome().code() == v1::OK;
-    if (answers) reporter_->Judged("cause.feature");
+    if (answers) step.Judged("cause.feature");
     if (!answers || reply.classes() != 0) return;
-    step.Report(reporter_, "cause.feature",
+    step.Report("cause.feature",
                 "does not let " + SessionText(SessionId(read.session())) + " cache a read, although no write is under way");
   });
 }

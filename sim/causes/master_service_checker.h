@@ -7,14 +7,15 @@
 #include <cstdint>
 #include <map>
 
-#include "sim/causes/seen_step.h"
+#include "sim/causes/cause_settings.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
 
 // Of one replica, from its start.
 class MasterServiceChecker {
  public:
-  MasterServiceChecker(const v1::Knobs* knobs, Reporter* reporter) : knobs_(knobs), reporter_(reporter) {}
+  explicit MasterServiceChecker(const CauseSettings* settings) : settings_(settings) {}
 
   void AfterStep(const ProcessStep& step);
 
@@ -31,8 +32,7 @@ class MasterServiceChecker {
   void CheckRedirects(const ProcessStep& step) const;
   void CheckCaching(const ProcessStep& step) const;
 
-  const v1::Knobs* knobs_;
-  Reporter* reporter_;
+  const CauseSettings* settings_;
   // Before the step.
   Time serves_until_ = INT64_MIN;  // local
   Time news_due_ = kNever;         // local: the timer that sends invalidations

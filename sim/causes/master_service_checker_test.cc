@@ -11,7 +11,7 @@ namespace {
 class MasterServiceCheckerTest : public ScriptedSteps {
  protected:
   MasterServiceCheckerTest() {
-    knobs_.set_client_cache(true);
+    settings_.client_cache = true;
     server_.authority_until = kSecond;
     alive_.set_session(session_);
     alive_.set_nonce(1);
@@ -24,9 +24,8 @@ class MasterServiceCheckerTest : public ScriptedSteps {
     return Reported();
   }
 
-  v1::Knobs knobs_;
   v1::KeepAlive alive_;
-  MasterServiceChecker checker_{&knobs_, &reporter_};
+  MasterServiceChecker checker_{&settings_};
 };
 
 TEST_F(MasterServiceCheckerTest, RedirectsOnlyRequestsOfAnotherEpoch) {

@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "core/base/time_text.h"
-#include "sim/plan/timing.h"
 
 namespace bramah::sim {
 
@@ -48,7 +47,7 @@ void ProxyServiceChecker::OnRelay(const ProcessStep& step, const v1::Relay& rela
 // the client has chosen its lease [L11].
 void ProxyServiceChecker::OnRenewed(const ProcessStep& step, Channel& channel, const v1::KeepAliveReply& reply) {
   channel.session = reply.code() == v1::OK ? reply.session() : 0;
-  const bool chosen = reply.lease_ns() <= plan_->knobs().chosen_lease_ns();
+  const bool chosen = reply.lease_ns() <= settings_->chosen_lease;
   const bool repeated = std::exchange(channel.nonce, reply.nonce()) == reply.nonce();
   if (channel.session == 0 || !reply.items().empty() || chosen || repeated) {
     channel.relayed = 0;
@@ -61,7 +60,7 @@ void ProxyServiceChecker::OnRenewed(const ProcessStep& step, Channel& channel, c
   if (channel.relayed < 3) return;
   channel.relayed = 0;
   if (disrupted_(step.number) >= channel.relayed_since) return;
-  step.Report(reporter_, "cause.feature", "relays three KeepAlives of a session in a row, although its proxy could answer them");
+  step.Report("cause.feature", "relays three KeepAlives of a session in a row, although its proxy could answer them");
 }
 
 void ProxyServiceChecker::CheckRead(const ProcessStep& step, const v1::Request& request) {
@@ -73,18 +72,18 @@ void ProxyServiceChecker::CheckRead(const ProcessStep& step, const v1::Request& 
   if (link_.channels[std::get<Deliver>(step.input).conn.value()].session != read.session()) return;
   bool answered = false;
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) { answered = answered || reply.id() == request.id(); });
-  reporter_->Judged("cause.feature");
-  if (!answered) step.Report(reporter_, "cause.feature", "does not serve " + read.path() + " from the cache of its proxy");
+  step.Judged("cause.feature");
+  if (!answered) step.Report("cause.feature", "does not serve " + read.path() + " from the cache of its proxy");
 }
 
 // A proxy that needs longer than a lease is of no use to the sessions behind it.
 void ProxyServiceChecker::CheckServes(const ProcessStep& step) {
-  const Duration lease = TimingOf(*plan_).lease;
+  const Duration lease = settings_->lease;
   if (listens_ && link_.conn) excused_at_ = step.at;
   if (step.at - excused_at_ <= lease) return;
   excused_at_ = std::max(excused_at_, disrupted_(step.number));
   if (step.at - excused_at_ <= lease) return;
-  step.Report(reporter_, "cause.feature",
+  step.Report("cause.feature",
               "does not serve as a proxy, although nothing has kept it from the master for " + TimeText(step.at - excused_at_));
   excused_at_ = step.at;
 }

@@ -7,15 +7,16 @@
 #include <map>
 #include <utility>
 
-#include "sim/causes/seen_step.h"
+#include "sim/causes/cause_settings.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
 
 // Of one proxy, from its start.
 class ProxyServiceChecker {
  public:
-  ProxyServiceChecker(const v1::Plan* plan, LastDisruption disrupted, Reporter* reporter)
-      : plan_(plan), disrupted_(std::move(disrupted)), reporter_(reporter) {}
+  ProxyServiceChecker(const CauseSettings* settings, LastDisruption disrupted)
+      : settings_(settings), disrupted_(std::move(disrupted)) {}
 
   void AfterStep(const ProcessStep& step);
 
@@ -41,9 +42,8 @@ class ProxyServiceChecker {
   void CheckRead(const ProcessStep& step, const v1::Request& request);
   void CheckServes(const ProcessStep& step);
 
-  const v1::Plan* plan_;
+  const CauseSettings* settings_;
   LastDisruption disrupted_;
-  Reporter* reporter_;
   Link link_;
   bool listens_ = false;
   Time asked_at_ = 0;    // local: its latest request for leases

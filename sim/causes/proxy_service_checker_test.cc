@@ -24,7 +24,7 @@ class ProxyServiceCheckerTest : public ScriptedSteps {
     return Step(at, Arrival(1, relay));
   }
 
-  ProxyServiceChecker checker_{&plan_, disrupted_, &reporter_};
+  ProxyServiceChecker checker_{&settings_, disrupted_};
 };
 
 TEST_F(ProxyServiceCheckerTest, FindsTheMasterWithinALeaseOfTheLastHindrance) {

@@ -18,11 +18,8 @@ bool ReachesApplication(v1::Code code) {
 
 }  // namespace
 
-RefusalChecker::RefusalChecker(const v1::Plan& plan, ClientRequests* requests, Reporter* reporter)
-    : requests_(requests), reporter_(reporter), leaders_(plan.replicas() + 1) {
-  if (plan.knobs().sessions_max() != 0) limits_.sessions_max = plan.knobs().sessions_max();
-  if (plan.knobs().session_handles_max() != 0) limits_.handles_per_session_max = plan.knobs().session_handles_max();
-}
+RefusalChecker::RefusalChecker(const CauseSettings& settings, ClientRequests* requests, Reporter* reporter)
+    : limits_(settings.limits), requests_(requests), reporter_(reporter), leaders_(settings.replicas + 1) {}
 
 void RefusalChecker::CollectCauses(const cell::Cell& cell, SessionId session) {
   for (uint32_t client = 1; client <= requests_->size(); ++client) {
@@ -43,9 +40,9 @@ void RefusalChecker::CollectForRefused(const ProcessStep& step, const std::funct
   });
 }
 
-void RefusalChecker::AfterReplicaStep(const ProcessStep& step, uint32_t from) {
+void RefusalChecker::AfterReplicaStep(const ProcessStep& step) {
   const replica::ServerView& view = *step.server;
-  if (view.role == replica::Role::kLeader) FollowLeader(step, from);
+  if (view.role == replica::Role::kLeader) FollowLeader(step);
   Leadership& leader = leaders_[step.number];
   const bool reconfigured = view.configured_at != leader.configured_at;
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
@@ -62,12 +59,12 @@ void RefusalChecker::AfterReplicaStep(const ProcessStep& step, uint32_t from) {
   leader.configured_at = view.configured_at;
 }
 
-void RefusalChecker::FollowLeader(const ProcessStep& step, uint32_t from) {
+void RefusalChecker::FollowLeader(const ProcessStep& step) {
   Leadership& leader = leaders_[step.number];
   if (leader.term != step.server->term) leader = {step.server->term, step.local, step.local, {}, {}, {}};
   const auto* const reply = step.Received<v1::AppendReply>();
   const bool responds = reply != nullptr ? reply->term() == leader.term.value() : step.Received<v1::SnapshotReply>() != nullptr;
-  if (responds) leader.heard[from] = step.local;
+  if (responds) leader.heard[step.sender.value()] = step.local;
   const auto* const down = std::get_if<ConnDown>(&step.input);
   if (down != nullptr && down->conn.value() % 2 == 1) leader.link_lost = step.local;
 }

@@ -12,21 +12,21 @@
 #include <vector>
 
 #include "core/cell/cell.h"
+#include "sim/causes/cause_settings.h"
 #include "sim/causes/client_requests.h"
-#include "sim/causes/seen_step.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
 
 class RefusalChecker {
  public:
-  RefusalChecker(const v1::Plan& plan, ClientRequests* requests, Reporter* reporter);
+  RefusalChecker(const CauseSettings& settings, ClientRequests* requests, Reporter* reporter);
 
   // Collects the causes that this state gives to the calls of a session; without one, to stale reads and to openings.
   void CollectCauses(const cell::Cell& cell, SessionId session);
   // The same for each session to which the step sends a refusal.
   void CollectForRefused(const ProcessStep& step, const std::function<const cell::Cell*(SessionId)>& cell_of);
-  // `from`: the replica whose message the step takes, if it takes one.
-  void AfterReplicaStep(const ProcessStep& step, uint32_t from);
+  void AfterReplicaStep(const ProcessStep& step);
   // A handle that may not read makes later refusals, so that needs a cause too. `cell`: after the Open.
   void Opened(Time at, const cell::Cell& cell, const v1::Command& open);
   // `cell`: the newest state of the cell that made the client's session, or null. Before ClientRequests::Answered.
@@ -43,7 +43,7 @@ class RefusalChecker {
     LogIndex configured_at;
   };
 
-  void FollowLeader(const ProcessStep& step, uint32_t from);
+  void FollowLeader(const ProcessStep& step);
   void CollectForMembers(const ProcessStep& step, const v1::Configuration& configuration, SessionId session);
   CodeSet CausesInClient(const ClientRecord& record, const OpenCall& call) const;
 

@@ -31,7 +31,7 @@ class RefusalCheckerTest : public ScriptedSteps {
 
   CallId Read(std::string_view path) { return Ask(cell::ReadAt(v1::GET_CONTENTS_AT, session_, path)); }
 
-  RefusalChecker checker_{plan_, &requests_, &reporter_};
+  RefusalChecker checker_{settings_, &requests_, &reporter_};
 };
 
 TEST_F(RefusalCheckerTest, NoCodeHasACauseInACallThatCanSucceed) {

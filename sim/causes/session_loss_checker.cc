@@ -16,16 +16,14 @@ constexpr Duration kIdleSessionEnd = 60 * kSecond;
 
 }  // namespace
 
-SessionLossChecker::SessionLossChecker(const v1::Plan& plan, ClientRequests* requests, LastDisruption disrupted,
+SessionLossChecker::SessionLossChecker(const CauseSettings* settings, ClientRequests* requests, LastDisruption disrupted,
                                        Reporter* reporter)
-    : times_(TimingOf(plan)),
-      superuser_until_(plan.superuser_until_ns()),
-      credit_max_(plan.knobs().no_overload_control() ? 0 : 45 * kSecond),
+    : settings_(settings),
       requests_(requests),
       disrupted_(std::move(disrupted)),
       reporter_(reporter),
-      masters_(plan.replicas() + 1),
-      leases_(plan.clients() + 1) {}
+      masters_(settings->replicas + 1),
+      leases_(settings->clients + 1) {}
 
 Duration SessionLossChecker::Mastership::QueuedSince(Time since) const {
   Duration sum = 0;
@@ -37,17 +35,18 @@ Duration SessionLossChecker::Mastership::QueuedSince(Time since) const {
 
 Duration SessionLossChecker::LeaseOf(const ProcessStep& step, SessionId session) const {
   const auto* const found = step.server->cell->FindSession(session);
-  return found != nullptr && found->lease() != 0 ? found->lease() : times_.lease;
+  return found != nullptr && found->lease() != 0 ? found->lease() : settings_->lease;
 }
 
 // The plan's clocks hinder too, if they can use up half of the margin: of a hold and a lease, a client deducts 2 rho and may lose
 // 2 rho more to drift [L2].
 bool SessionLossChecker::WasDisrupted(uint32_t client, Time since) const {
-  return 2 * leases_[client].length / kMillion * 4 * times_.rho_ppm > times_.margin_min / 2 || disrupted_(client) >= since;
+  return 2 * leases_[client].length / kMillion * 4 * settings_->rho_ppm > settings_->margin_min / 2 ||
+         disrupted_(client) >= since;
 }
 
 void SessionLossChecker::ReplicaBooted(Time at, uint32_t replica) {
-  if (superuser_until_ > 0 && at >= superuser_until_) without_superuser_.insert(replica);
+  if (settings_->superuser_until > 0 && at >= settings_->superuser_until) without_superuser_.insert(replica);
 }
 
 void SessionLossChecker::CheckSuperusers(const ProcessStep& step) {
@@ -58,7 +57,7 @@ void SessionLossChecker::CheckSuperusers(const ProcessStep& step) {
     const auto closes = [id](const CoreEvent& event) { return event.kind == CoreEvent::kSessionClosing && event.session == id; };
     const auto events = step.effects.events();
     if (std::any_of(events.begin(), events.end(), closes)) continue;
-    step.Report(reporter_, "acl.enforced", "has no superuser, but leaves those rights to " + SessionText(id));
+    step.Report("acl.enforced", "has no superuser, but leaves those rights to " + SessionText(id));
   }
 }
 
@@ -101,8 +100,9 @@ void SessionLossChecker::CheckClosing(const ProcessStep& step, SessionId session
         reporter_, "cause.session",
         absl::StrCat("closes ", SessionText(session), " unasked, ", TimeText(until - step.local), " before its lease ends"));
   }
-  if (const Duration queued = std::min(credit_max_, master.QueuedSince(until - lease)); step.local < until + queued) {
-    return step.Report(reporter_, "cause.session",
+  if (const Duration queued = std::min(settings_->overload_credit_max, master.QueuedSince(until - lease));
+      step.local < until + queued) {
+    return step.Report("cause.session",
                        absl::StrCat("charges ", TimeText(queued), " of its own queueing to the lease of ", SessionText(session)));
   }
   const uint32_t client = requests_->ClientOf(session);
@@ -146,12 +146,10 @@ void SessionLossChecker::CheckJeopardy(const ProcessStep& step) {
   if (requests_->IsEndAsked(session) || closed_.contains(session) || std::holds_alternative<ClockRate>(step.input)) return;
   const LocalLease& lease = leases_[step.number];
   if (step.local < lease.end) {
-    step.Report(reporter_, "cause.timeout",
-                absl::StrCat("goes into jeopardy ", TimeText(lease.end - step.local), " before its lease ends"));
+    step.Report("cause.timeout", absl::StrCat("goes into jeopardy ", TimeText(lease.end - step.local), " before its lease ends"));
   } else if (!WasDisrupted(step.number, std::min(lease.asked_at, step.at - lease.length))) {
-    step.Report(reporter_, "cause.timeout",
-                absl::StrCat("goes into jeopardy, although nothing has kept it from the master for ",
-                             TimeText(step.at - disrupted_(step.number))));
+    step.Report("cause.timeout", absl::StrCat("goes into jeopardy, although nothing has kept it from the master for ",
+                                              TimeText(step.at - disrupted_(step.number))));
   }
 }
 
@@ -163,8 +161,8 @@ void SessionLossChecker::CheckGivingUp(const ProcessStep& step) {
                     std::none_of(record.handles.begin(), record.handles.end(), usable) &&
                     step.client->state == client::SessionState::kActive;
   const bool closing = requests_->IsEndAsked(record.session) || closed_.contains(record.session);
-  const bool lost = step.local >= lease.end + times_.grace &&
-                    (closing || WasDisrupted(step.number, std::min(lease.asked_at, step.at - times_.grace - lease.length)));
+  const bool lost = step.local >= lease.end + settings_->grace &&
+                    (closing || WasDisrupted(step.number, std::min(lease.asked_at, step.at - settings_->grace - lease.length)));
   reporter_->Judged("cause.session");
   if (!idle && !lost) {
     step.Report(

@@ -10,16 +10,15 @@
 #include <set>
 #include <vector>
 
-#include "sim/causes/cell_replay.h"
+#include "sim/causes/cause_settings.h"
 #include "sim/causes/client_requests.h"
-#include "sim/causes/seen_step.h"
-#include "sim/plan/timing.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
 
 class SessionLossChecker {
  public:
-  SessionLossChecker(const v1::Plan& plan, ClientRequests* requests, LastDisruption disrupted, Reporter* reporter);
+  SessionLossChecker(const CauseSettings* settings, ClientRequests* requests, LastDisruption disrupted, Reporter* reporter);
 
   void ReplicaBooted(Time at, uint32_t replica);
   void AfterReplicaStep(const ProcessStep& step);
@@ -50,9 +49,7 @@ class SessionLossChecker {
   void CheckJeopardy(const ProcessStep& step);
   void CheckGivingUp(const ProcessStep& step);
 
-  Timing times_;
-  Time superuser_until_;
-  Duration credit_max_;
+  const CauseSettings* settings_;
   ClientRequests* requests_;
   LastDisruption disrupted_;
   Reporter* reporter_;

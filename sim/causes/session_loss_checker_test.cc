@@ -32,7 +32,7 @@ class SessionLossCheckerTest : public ScriptedSteps {
     return Reported();
   }
 
-  SessionLossChecker checker_{plan_, &requests_, disrupted_, &reporter_};
+  SessionLossChecker checker_{&settings_, &requests_, disrupted_, &reporter_};
 };
 
 TEST_F(SessionLossCheckerTest, ANewMasterOwesAWholeLease) {

@@ -17,7 +17,7 @@ void SpareUseChecker::Looks(Time at, std::vector<v1::Member> spares) {
 void SpareUseChecker::AfterStep(const ProcessStep& step) {
   if (step.at > due_) {
     due_ = kNever;
-    step.Report(reporter_, "cause.feature", owed_);
+    step.Report("cause.feature", owed_);
   }
   const auto* const call = std::get_if<Call>(&step.input);
   if (call == nullptr) return;

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/causes/seen_step.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
 

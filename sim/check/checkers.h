@@ -21,7 +21,7 @@
 #include "sim/app/resource.h"
 #include "sim/base/claim.h"
 #include "sim/base/local_clock.h"
-#include "sim/check/entry_observer.h"
+#include "sim/check/applied_entry.h"
 #include "sim/check/reporter.h"
 #include "sim/check/violation.h"
 
@@ -42,7 +42,7 @@ struct CheckContext {
   std::vector<std::string> refused_excuses;
 };
 
-class Checkers final : public EntryObserver {
+class Checkers {
  public:
   explicit Checkers(const CheckContext& context);
   ~Checkers();
@@ -65,8 +65,8 @@ class Checkers final : public EntryObserver {
   // After every Step of a live replica, before its effects are carried out.
   void AfterReplicaStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   // These two follow AfterReplicaStep.
-  void BeforeEntry(const AppliedEntry& entry, const cell::Cell& cell) override;
-  void AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) override;
+  void BeforeEntry(const AppliedEntry& entry, const cell::Cell& cell);
+  void AfterEntry(const AppliedEntry& entry, const cell::Cell& cell);
   // The disk under a replica carried out an operation (kSyncData, kSyncDir: completed; kWrite: in the page cache).
   void DiskOperation(Time at, ReplicaId replica, const FileOp& op);
   void SyncFailed(ReplicaId replica, FileId file);

@@ -38,33 +38,33 @@ void CacheLeaseChecker::Sent(const LocalStep& step, const Message& message) {
   } else if (const auto* grant = message.As<v1::Ping>(); grant != nullptr && grant->cache_ns() > 0) {
     Granted(step, grant->cache_ns());
     const auto* request = Unwrapped(step.received.message).As<v1::Ping>();
-    if (request == nullptr) return step.report("lease.cache", "grants a cache lease without a request");
+    if (request == nullptr) return step.Report("lease.cache", "grants a cache lease without a request");
     const Cacher& cacher = cachers_[SessionId(request->session())];
     if (Epoch(request->epoch()) == epoch_ && (cacher.acknowledged >= cacher.invalidated || cacher.leaving)) return;
-    step.report("lease.cache", absl::StrCat("grants a cache lease to session ", request->session(),
+    step.Report("lease.cache", absl::StrCat("grants a cache lease to session ", request->session(),
                                             ", which has not acknowledged an invalidation or the failover"));
-  } else if (message.kind == MessageKind::kTimeoutNow && step.now < leased_until_) {
-    step.report("lease.cache",
-                absl::StrCat("transfers leadership ", TimeText(leased_until_ - step.now), " before a cache lease ends"));
+  } else if (message.kind == MessageKind::kTimeoutNow && step.local < leased_until_) {
+    step.Report("lease.cache",
+                absl::StrCat("transfers leadership ", TimeText(leased_until_ - step.local), " before a cache lease ends"));
   }
 }
 
 void CacheLeaseChecker::Granted(const LocalStep& step, Duration length) {
-  leased_until_ = std::max(leased_until_, step.now + length);
-  const Duration left = std::max<Duration>(leader_->lease_end() - step.now, 0);
-  step.judged("lease.cache");
+  leased_until_ = std::max(leased_until_, step.local + length);
+  const Duration left = std::max<Duration>(leader_->lease_end() - step.local, 0);
+  step.Judged("lease.cache");
   if (length <= left) return;
-  step.report("lease.cache",
+  step.Report("lease.cache",
               absl::StrCat("grants a cache lease of ", TimeText(length), " with ", TimeText(left), " of its leader lease left"));
 }
 
 void CacheLeaseChecker::Proposed(const LocalStep& step, const cell::Cell& cell, const v1::Command& command,
                                  LeaseLeft lease_left) {
   if (command.covers().empty()) return;
-  step.judged("lease.cache");
+  step.Judged("lease.cache");
   for (const SessionId session : unflushed_) {
     if (lease_left(session) <= 0) continue;
-    step.report("lease.cache", absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), " while session ", session.value(),
+    step.Report("lease.cache", absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), " while session ", session.value(),
                                             " may use what it cached under an earlier master"));
   }
   unflushed_.clear();
@@ -82,7 +82,7 @@ void CacheLeaseChecker::CheckHolders(const LocalStep& step, const cell::Cell& ce
     const auto revoked = revoked_.find(hold);
     const bool knows = revoked != revoked_.end() && revoked->second <= cacher.acknowledged;
     if (knows && (command.trusted_ns() >= left || holder == SessionId(command.session()))) continue;
-    step.report("lease.cache",
+    step.Report("lease.cache",
                 absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), ", which removes a lock that session ",
                              holder.value(), " may rely on for another ", TimeText(left),
                              knows ? "; the entry reserves it for less" : "; the session has not acknowledged the removal"));

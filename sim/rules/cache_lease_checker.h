@@ -14,8 +14,9 @@
 
 #include "absl/functional/function_ref.h"
 #include "core/replica/view.h"
+#include "sim/check/step.h"
 #include "sim/rules/leader_lease_checker.h"
-#include "sim/rules/observed_step.h"
+#include "sim/rules/lease_settings.h"
 
 namespace bramah::sim {
 

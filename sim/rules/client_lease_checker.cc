@@ -18,15 +18,15 @@ void ClientLeaseChecker::AfterStep(const LocalStep& step, const client::ClientVi
   CheckBeliefs(step, view);
   Received(step.received.message);
   const auto happened = [&](const CoreEvent& event) {
-    if (event.kind == CoreEvent::kCacheHit) step.judged("lease.cache");
-    if (event.kind != CoreEvent::kCacheHit || step.now < CacheEnd()) return;
-    step.report("lease.cache", absl::StrCat("answers ", v1::CommandKind_Name(event.command), " from its cache without a lease"));
+    if (event.kind == CoreEvent::kCacheHit) step.Judged("lease.cache");
+    if (event.kind != CoreEvent::kCacheHit || step.local < CacheEnd()) return;
+    step.Report("lease.cache", absl::StrCat("answers ", v1::CommandKind_Name(event.command), " from its cache without a lease"));
   };
   step.ForEachEffect([&](const Transmission& sent) { Sent(step, sent.message); }, happened);
   const auto check = [&](const char* checker, const char* what, Time claimed, Time justified) {
-    const Time limit = std::max(justified, step.now);
+    const Time limit = std::max(justified, step.local);
     if (claimed == 0 || claimed <= limit) return;
-    step.report(checker, absl::StrCat("relies on its ", what, " for ", TimeText(claimed - limit),
+    step.Report(checker, absl::StrCat("relies on its ", what, " for ", TimeText(claimed - limit),
                                       step.doubted ? " while its clock is unreliable" : " longer than the responses allow"));
   };
   check("lease.session", "session", view.lease_end, lease_end_);
@@ -36,14 +36,14 @@ void ClientLeaseChecker::AfterStep(const LocalStep& step, const client::ClientVi
 // Before the message of the step extends the lease.
 void ClientLeaseChecker::CheckBeliefs(const LocalStep& step, const client::ClientView& view) {
   if (view.held == nullptr) return;
-  const auto* reply = step.received.As<v1::Reply>();
+  const auto* reply = step.Received<v1::Reply>();
   if (view.held->empty() || (reply != nullptr && Epoch(reply->epoch()) >= epoch_)) unverified_.clear();
-  const bool lapsed_into_failover = std::exchange(epoch_, view.epoch) != view.epoch && step.now >= lease_end_;
+  const bool lapsed_into_failover = std::exchange(epoch_, view.epoch) != view.epoch && step.local >= lease_end_;
   for (const client::HeldLock& lock : *view.held) {
     if (lapsed_into_failover) unverified_.push_back(lock.generation);
     const bool verified = std::find(unverified_.begin(), unverified_.end(), lock.generation) == unverified_.end();
     if (verified || view.state != client::SessionState::kActive) continue;
-    step.report("lease.session", absl::StrCat("believes in ", lock.path, " after a lapse, without having asked the new master"));
+    step.Report("lease.session", absl::StrCat("believes in ", lock.path, " after a lapse, without having asked the new master"));
   }
 }
 
@@ -60,7 +60,7 @@ void ClientLeaseChecker::Received(const Message& message) {
 
 void ClientLeaseChecker::Sent(const LocalStep& step, const Message& message) {
   if (const auto* keep_alive = message.As<v1::KeepAlive>()) needs_cache_lease_ = keep_alive->caches();
-  if (!step.doubted && message.kind != MessageKind::kRequest) sent_.Note(step.now, message);
+  if (!step.doubted && message.kind != MessageKind::kRequest) sent_.Note(step.local, message);
 }
 
 Time ClientLeaseChecker::CacheEnd() const { return needs_cache_lease_ ? std::min(lease_end_, cache_lease_end_) : lease_end_; }

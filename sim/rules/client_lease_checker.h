@@ -8,7 +8,8 @@
 #include <vector>
 
 #include "core/client/client.h"
-#include "sim/rules/observed_step.h"
+#include "sim/check/step.h"
+#include "sim/rules/lease_settings.h"
 #include "sim/rules/request_times.h"
 
 namespace bramah::sim {

@@ -18,18 +18,18 @@ LeaderLeaseChecker::LeaderLeaseChecker(const LeaseSettings& settings, ReplicaId 
 void LeaderLeaseChecker::Begin(const LocalStep& step, const replica::ServerView& view) {
   claimed_until_ = view.authority_until;
   bool news = alone_;
-  if (const auto* append = step.received.As<v1::AppendReply>()) {
+  if (const auto* append = step.Received<v1::AppendReply>()) {
     news |= Acknowledged(step.sender, Term(append->term()), append->round());
-  } else if (const auto* snapshot = step.received.As<v1::SnapshotReply>()) {
+  } else if (const auto* snapshot = step.Received<v1::SnapshotReply>()) {
     news |= Acknowledged(step.sender, Term(snapshot->term()), snapshot->round());
   }
-  if (news) Confirm(step.now);
+  if (news) Confirm(step.local);
   // In a step that changes the members, a majority of either configuration counts.
   if (configuration_.members().empty() || view.configured_at != configured_at_) {
     configuration_ = *view.configuration;
     configured_at_ = view.configured_at;
     alone_ = MayDecide(&configuration_, 0, [this](ReplicaId id) { return id == self_; });
-    Confirm(step.now);
+    Confirm(step.local);
   }
   CheckClaim(step);
 }
@@ -54,13 +54,13 @@ void LeaderLeaseChecker::Confirm(Time now) {
 }
 
 void LeaderLeaseChecker::CheckClaim(const LocalStep& step) const {
-  if (claimed_until_ == 0 || claimed_until_ <= step.now) return;
-  step.judged("lease.leader");
-  if (step.doubted) step.report("lease.leader", "has a leader lease while its clock is unreliable");
-  if (transferred_) step.report("lease.leader", "has a leader lease after it asked a successor to campaign");
+  if (claimed_until_ == 0 || claimed_until_ <= step.local) return;
+  step.Judged("lease.leader");
+  if (step.doubted) step.Report("lease.leader", "has a leader lease while its clock is unreliable");
+  if (transferred_) step.Report("lease.leader", "has a leader lease after it asked a successor to campaign");
   if (claimed_until_ <= lease_end()) return;
-  const Duration excess = claimed_until_ - std::max(lease_end(), step.now);
-  step.report("lease.leader", absl::StrCat("claims a leader lease for ", TimeText(excess),
+  const Duration excess = claimed_until_ - std::max(lease_end(), step.local);
+  step.Report("lease.leader", absl::StrCat("claims a leader lease for ", TimeText(excess),
                                            " longer than the acknowledgements of term ", term_.value(), " allow"));
 }
 
@@ -68,16 +68,16 @@ void LeaderLeaseChecker::Sent(const LocalStep& step, const Transmission& sent) {
   uint64_t round = 0;
   if (const auto* append = sent.As<v1::AppendRequest>()) round = append->round();
   if (const auto* chunk = sent.As<v1::SnapshotChunk>()) round = chunk->round();
-  if (round > (rounds_.empty() ? 0 : rounds_.back().first)) rounds_.emplace_back(round, step.now);
+  if (round > (rounds_.empty() ? 0 : rounds_.back().first)) rounds_.emplace_back(round, step.local);
   if (sent.As<v1::TimeoutNow>() == nullptr) return;
   transferred_ = true;
   CheckClaim(step);
 }
 
 void LeaderLeaseChecker::Stamped(const LocalStep& step, Duration advance) {
-  const Duration elapsed = step.now - std::exchange(stamped_at_, step.now);
+  const Duration elapsed = step.local - std::exchange(stamped_at_, step.local);
   if (advance <= elapsed) return;
-  step.report("lease.leader", absl::StrCat("advances cluster time by ", TimeText(advance), " within ", TimeText(elapsed)));
+  step.Report("lease.leader", absl::StrCat("advances cluster time by ", TimeText(advance), " within ", TimeText(elapsed)));
 }
 
 }  // namespace bramah::sim

@@ -9,7 +9,8 @@
 #include <vector>
 
 #include "core/replica/view.h"
-#include "sim/rules/observed_step.h"
+#include "sim/check/step.h"
+#include "sim/rules/lease_settings.h"
 
 namespace bramah::sim {
 

@@ -1,16 +1,31 @@
-// The checkers that check each premise of a promise when the promise is made.
+// LeaseCheckers: checks each premise of a lease at the moment when one process makes or accepts the promise. The checkers of
+// different processes share no state, so restores and foreign cells need no special case.
 #ifndef BRAMAH_SIM_RULES_LEASE_CHECKERS_H_
 #define BRAMAH_SIM_RULES_LEASE_CHECKERS_H_
 
-#include <memory>
+#include <optional>
 
-#include "sim/check/reporter.h"
-#include "sim/world/observer.h"
+#include "sim/check/step.h"
+#include "sim/rules/client_lease_checker.h"
+#include "sim/rules/lease_settings.h"
+#include "sim/rules/proxy_lease_checker.h"
+#include "sim/rules/replica_lease_checkers.h"
 
 namespace bramah::sim {
 
-// Both arguments outlive the result.
-std::unique_ptr<Observer> MakeRuleCheckers(const World& world, Reporter* reporter);
+// Each start of a process needs a new one.
+class LeaseCheckers {
+ public:
+  // `proxy` says whether the process, a client, also runs a proxy.
+  LeaseCheckers(const LeaseSettings& settings, ProcessName process, bool proxy);
+
+  void AfterStep(const ProcessStep& step);
+
+ private:
+  std::optional<ReplicaLeaseCheckers> replica_;
+  std::optional<ClientLeaseChecker> client_;
+  std::optional<ProxyLeaseChecker> proxy_;
+};
 
 }  // namespace bramah::sim
 

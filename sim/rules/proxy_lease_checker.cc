@@ -12,18 +12,18 @@ namespace bramah::sim {
 void ProxyLeaseChecker::AfterStep(const LocalStep& step) {
   if (std::holds_alternative<ClockRate>(step.input)) {
     uplink_ = Uplink();
-    reliable_since_ = step.now;
+    reliable_since_ = step.local;
   }
-  if (step.received.As<v1::KeepAlive>() != nullptr) arrivals_.Note(step.now, step.received.message);
-  const auto* received = step.received.As<v1::Relay>();
+  if (step.Received<v1::KeepAlive>() != nullptr) arrivals_.Note(step.local, step.received.message);
+  const auto* received = step.Received<v1::Relay>();
   if (received != nullptr && step.received.conn == uplink_.conn) FromMaster(*received);
   const auto on_sent = [&](const Transmission& sent) {
     if (const auto* relay = sent.As<v1::Relay>()) ToMaster(step, sent.conn, *relay);
     if (const auto grant = SessionGrantIn(sent.message)) Granted(step, sent, *grant);
   };
   step.ForEachEffect(on_sent, [&](const CoreEvent& event) {
-    if (event.kind != CoreEvent::kProxyHit || step.now < uplink_.cache_end) return;
-    step.report("lease.proxy", "answers from its proxy cache without a cache lease");
+    if (event.kind != CoreEvent::kProxyHit || step.local < uplink_.cache_end) return;
+    step.Report("lease.proxy", "answers from its proxy cache without a cache lease");
   });
 }
 
@@ -41,28 +41,28 @@ void ProxyLeaseChecker::FromMaster(const v1::Relay& relay) {
 void ProxyLeaseChecker::ToMaster(const LocalStep& step, ConnId conn, const v1::Relay& relay) {
   if (conn != uplink_.conn) uplink_ = Uplink();
   uplink_.conn = conn;
-  if (relay.has_renewal() && !step.doubted) uplink_.asked_at = step.now;
+  if (relay.has_renewal() && !step.doubted) uplink_.asked_at = step.local;
   if (relay.lapsed() == 0) return;
   const ConnId client(relay.channel());
-  const Duration left = uplink_.parkings[client].promised_until - step.now;
-  if (left > 0) step.report("lease.proxy", absl::StrCat("reports a lapse ", TimeText(left), " before its proxy's promise ends"));
+  const Duration left = uplink_.parkings[client].promised_until - step.local;
+  if (left > 0) step.Report("lease.proxy", absl::StrCat("reports a lapse ", TimeText(left), " before its proxy's promise ends"));
   uplink_.parkings.erase(client);
 }
 
 void ProxyLeaseChecker::Granted(const LocalStep& step, const Transmission& sent, const SessionGrant& grant) {
   if (SessionGrantIn(Unwrapped(step.received.message)) == grant) return;  // the master's own, passed on
   const auto fail = [&](const auto&... why) {
-    step.report("lease.proxy",
+    step.Report("lease.proxy",
                 absl::StrCat("grants proxied session ", grant.session.value(), " a lease of ", TimeText(grant.length), why...));
   };
   Parking& parking = uplink_.parkings[sent.conn];
-  step.judged("lease.proxy");
+  step.Judged("lease.proxy");
   if (parking.session != grant.session) fail(", although the session is not parked there");
-  const Duration left = std::max<Duration>(uplink_.park_end - step.now, 0);
+  const Duration left = std::max<Duration>(uplink_.park_end - step.local, 0);
   if (grant.length > left) fail(" with ", TimeText(left), " of its park lease left");
-  const Duration held = step.now - std::max(reliable_since_, arrivals_.Of(sent.message).value_or(step.now));
+  const Duration held = step.local - std::max(reliable_since_, arrivals_.Of(sent.message).value_or(step.local));
   if (grant.hold > held) fail(" and reports a hold of ", TimeText(grant.hold), " instead of ", TimeText(held));
-  parking.promised_until = std::max(parking.promised_until, step.now + grant.length);
+  parking.promised_until = std::max(parking.promised_until, step.local + grant.length);
 }
 
 }  // namespace bramah::sim

@@ -7,7 +7,8 @@
 #include <cstdint>
 #include <map>
 
-#include "sim/rules/observed_step.h"
+#include "sim/check/step.h"
+#include "sim/rules/lease_settings.h"
 #include "sim/rules/request_times.h"
 #include "sim/rules/session_grant.h"
 

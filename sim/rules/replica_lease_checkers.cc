@@ -26,7 +26,7 @@ void ReplicaLeaseCheckers::AfterStep(const LocalStep& step, const replica::Serve
   if (!view.ready || view.halted) return;
   const bool leads = view.role == replica::Role::kLeader;
   if (leads && (leadership_ == nullptr || leadership_->leader.term() != view.term)) {
-    leadership_ = std::make_unique<Leadership>(settings_, self_, view.term, step.now);
+    leadership_ = std::make_unique<Leadership>(settings_, self_, view.term, step.local);
   }
   voter_.Begin(step, view.term);
   if (leadership_ != nullptr) leadership_->leader.Begin(step, view);
@@ -35,19 +35,20 @@ void ReplicaLeaseCheckers::AfterStep(const LocalStep& step, const replica::Serve
                      [&](const CoreEvent& event) { Happened(step, view, event); });
   if (leads) return voter_.Promise(leadership_->leader.claimed_since(), view.term);
   leadership_.reset();
-  if (view.authority_until != 0 && view.authority_until > step.now) step.report("lease.leader", "has a lease but does not lead");
+  if (view.authority_until != 0 && view.authority_until > step.local)
+    step.Report("lease.leader", "has a lease but does not lead");
 }
 
 void ReplicaLeaseCheckers::Received(const LocalStep& step) {
   const Message message = Unwrapped(step.received.message);
-  if (message.kind != MessageKind::kPing) arrivals_.Note(step.now, message);
-  if (const auto* segment = message.As<v1::ZkSegment>()) zookeeper_.Received(step.now, step.received.conn, *segment);
+  if (message.kind != MessageKind::kPing) arrivals_.Note(step.local, message);
+  if (const auto* segment = message.As<v1::ZkSegment>()) zookeeper_.Received(step.local, step.received.conn, *segment);
   if (const auto* create = message.As<v1::CreateSession>(); create != nullptr && create->former_is_gone()) {
     declared_dead_.insert(SessionId(create->takes_over()));
   }
   if (leadership_ == nullptr) return;
   leadership_->caches.Received(message);
-  if (const auto* relay = step.received.As<v1::Relay>()) leadership_->sessions.Lapsed(relay->lapsed());
+  if (const auto* relay = step.Received<v1::Relay>()) leadership_->sessions.Lapsed(relay->lapsed());
 }
 
 void ReplicaLeaseCheckers::Sent(const LocalStep& step, const replica::ServerView& view, const Transmission& sent) {
@@ -56,7 +57,7 @@ void ReplicaLeaseCheckers::Sent(const LocalStep& step, const replica::ServerView
     return zookeeper_.Sent(step, sent.conn, *segment, leadership_ == nullptr ? nullptr : &leadership_->leader);
   }
   if (leadership_ != nullptr) return SentAsLeader(step, view, sent);
-  if (GrantsAnyLease(sent.message)) step.report("lease.leader", "grants a lease but does not lead");
+  if (GrantsAnyLease(sent.message)) step.Report("lease.leader", "grants a lease but does not lead");
 }
 
 void ReplicaLeaseCheckers::SentAsLeader(const LocalStep& step, const replica::ServerView& view, const Transmission& sent) {
@@ -71,14 +72,14 @@ void ReplicaLeaseCheckers::SentAsLeader(const LocalStep& step, const replica::Se
   }
   // A refusal shows no state, and has no index.
   const auto* reply = message.As<v1::Reply>();
-  if (reply == nullptr || reply->applied_index() == 0 || leader.proven_until() >= step.now) return;
+  if (reply == nullptr || reply->applied_index() == 0 || leader.proven_until() >= step.local) return;
   if (leader.proven_until() >= arrivals_.Of(message).value_or(kLongAgo)) return;
-  step.report("lease.leader", absl::StrCat("answers a read of session ", reply->session(),
+  step.Report("lease.leader", absl::StrCat("answers a read of session ", reply->session(),
                                            " without proof that it has led since the request arrived"));
 }
 
 void ReplicaLeaseCheckers::Happened(const LocalStep& step, const replica::ServerView& view, const CoreEvent& event) {
-  if (event.kind == CoreEvent::kRecovered) voter_.Promise(step.now, event.term);
+  if (event.kind == CoreEvent::kRecovered) voter_.Promise(step.local, event.term);
   if (leadership_ == nullptr) return;
   if (event.kind == CoreEvent::kEntryAppended) {
     Proposed(step, view, event.index);
@@ -102,7 +103,7 @@ void ReplicaLeaseCheckers::Proposed(const LocalStep& step, const replica::Server
   if (command_.kind() == v1::SET_LEASE_MAX) sessions.ProposedLeaseMax(step, command_.lease_max_ns());
   if (command_.kind() == v1::EXPIRE_SESSION) sessions.ProposedExpiry(step, own, !declared_dead_.contains(own));
   leadership_->caches.Proposed(step, *view.cell, command_, [&](SessionId session) {
-    return declared_dead_.contains(session) ? 0 : sessions.PromisedUntil(session) - step.now;
+    return declared_dead_.contains(session) ? 0 : sessions.PromisedUntil(session) - step.local;
   });
 }
 

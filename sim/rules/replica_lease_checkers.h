@@ -7,9 +7,10 @@
 #include <set>
 
 #include "core/replica/view.h"
+#include "sim/check/step.h"
 #include "sim/rules/cache_lease_checker.h"
 #include "sim/rules/leader_lease_checker.h"
-#include "sim/rules/observed_step.h"
+#include "sim/rules/lease_settings.h"
 #include "sim/rules/request_times.h"
 #include "sim/rules/session_lease_checker.h"
 #include "sim/rules/vote_promise_checker.h"

@@ -7,7 +7,8 @@
 #include <optional>
 #include <tuple>
 
-#include "sim/rules/observed_step.h"
+#include "sim/check/step.h"
+#include "sim/rules/lease_settings.h"
 
 namespace bramah::sim {
 

@@ -32,19 +32,19 @@ void SessionLeaseChecker::TakeOver(Time elected_at, const replica::ServerView& v
 void SessionLeaseChecker::Granted(const LocalStep& step, const replica::ServerView& view, const SessionGrant& grant,
                                   std::optional<Time> asked_at) {
   const auto fail = [&](const auto&... why) {
-    step.report("lease.session",
+    step.Report("lease.session",
                 absl::StrCat("grants session ", grant.session.value(), " a lease of ", TimeText(grant.length), why...));
   };
-  step.judged("lease.session");
+  step.Judged("lease.session");
   if (!asked_at.has_value()) return fail(" without a request");
-  if (grant.hold > step.now - *asked_at) {
-    fail(" and reports a hold of ", TimeText(grant.hold), "; the request arrived ", TimeText(step.now - *asked_at), " ago");
+  if (grant.hold > step.local - *asked_at) {
+    fail(" and reports a hold of ", TimeText(grant.hold), "; the request arrived ", TimeText(step.local - *asked_at), " ago");
   }
   if (leader_->proven_until() < *asked_at) return fail(" without proof that it has led since the request arrived");
   if (grant.length == 0 || !view.cell->HasSession(grant.session)) return;
-  const Time end = step.now + grant.length;
+  const Time end = step.local + grant.length;
   const Duration chosen = LeaseChosenBy(grant.session, view);
-  const Time assumed = std::min(step.now, leader_->proven_until()) + (chosen != 0 ? chosen : LeaseMax(view));
+  const Time assumed = std::min(step.local, leader_->proven_until()) + (chosen != 0 ? chosen : LeaseMax(view));
   if (end > assumed) fail(", which is ", TimeText(end - assumed), " more than the next master has to honour");
   Promises& promises = sessions_[grant.session];
   if (promises.expired && end > promises.direct) fail(" after it has proposed its expiry");
@@ -59,7 +59,7 @@ void SessionLeaseChecker::SentToProxy(const LocalStep& step, const replica::Serv
     const SessionId session(reply.session());
     parkings_[reply.parking()] = {proxy, session};
     if (LeaseChosenBy(session, view) != 0) {
-      step.report("lease.proxy", absl::StrCat("parks session ", session.value(), ", which has chosen its lease length"));
+      step.Report("lease.proxy", absl::StrCat("parks session ", session.value(), ", which has chosen its lease length"));
     }
   }
   if (const auto recalled = parkings_.find(relay.recalled()); recalled != parkings_.end()) {
@@ -70,14 +70,14 @@ void SessionLeaseChecker::SentToProxy(const LocalStep& step, const replica::Serv
 }
 
 void SessionLeaseChecker::Renewed(const LocalStep& step, const replica::ServerView& view, ConnId proxy, Duration length) {
-  step.judged("lease.proxy");
-  if (step.now >= leader_->lease_end()) step.report("lease.proxy", "grants a park lease without a leader lease");
+  step.Judged("lease.proxy");
+  if (step.local >= leader_->lease_end()) step.Report("lease.proxy", "grants a park lease without a leader lease");
   if (length > LeaseMax(view)) {
-    step.report("lease.proxy", absl::StrCat("grants a park lease of ", TimeText(length), "; the next master has to honour only ",
+    step.Report("lease.proxy", absl::StrCat("grants a park lease of ", TimeText(length), "; the next master has to honour only ",
                                             TimeText(LeaseMax(view))));
   }
-  park_ends_.insert_or_assign(proxy, std::max(ParkEnd(proxy), step.now + length));
-  latest_end_ = std::max(latest_end_, step.now + length);
+  park_ends_.insert_or_assign(proxy, std::max(ParkEnd(proxy), step.local + length));
+  latest_end_ = std::max(latest_end_, step.local + length);
 }
 
 Time SessionLeaseChecker::ParkEnd(ConnId proxy) const {
@@ -87,17 +87,17 @@ Time SessionLeaseChecker::ParkEnd(ConnId proxy) const {
 
 void SessionLeaseChecker::ProposedLeaseMax(const LocalStep& step, Duration lease_max) {
   proposed_max_ = lease_max;
-  if (step.now + lease_max >= latest_end_) return;
-  step.report("lease.session", absl::StrCat("lowers the bound on leases to ", TimeText(lease_max),
-                                            " while a lease may last for another ", TimeText(latest_end_ - step.now)));
+  if (step.local + lease_max >= latest_end_) return;
+  step.Report("lease.session", absl::StrCat("lowers the bound on leases to ", TimeText(lease_max),
+                                            " while a lease may last for another ", TimeText(latest_end_ - step.local)));
 }
 
 void SessionLeaseChecker::ProposedExpiry(const LocalStep& step, SessionId session, bool awaited) {
   sessions_[session].expired = true;
-  const Duration left = PromisedUntil(session) - step.now;
-  step.judged("lease.session");
+  const Duration left = PromisedUntil(session) - step.local;
+  step.Judged("lease.session");
   if (!awaited || left <= 0) return;
-  step.report(sessions_[session].direct > step.now ? "lease.session" : "lease.proxy",
+  step.Report(sessions_[session].direct > step.local ? "lease.session" : "lease.proxy",
               absl::StrCat("proposes to expire session ", session.value(), ", whose lease may last another ", TimeText(left)));
 }
 

@@ -11,8 +11,9 @@
 #include <optional>
 
 #include "core/replica/view.h"
+#include "sim/check/step.h"
 #include "sim/rules/leader_lease_checker.h"
-#include "sim/rules/observed_step.h"
+#include "sim/rules/lease_settings.h"
 #include "sim/rules/session_grant.h"
 
 namespace bramah::sim {

@@ -4,7 +4,8 @@
 #ifndef BRAMAH_SIM_RULES_VOTE_PROMISE_CHECKER_H_
 #define BRAMAH_SIM_RULES_VOTE_PROMISE_CHECKER_H_
 
-#include "sim/rules/observed_step.h"
+#include "sim/check/step.h"
+#include "sim/rules/lease_settings.h"
 
 namespace bramah::sim {
 

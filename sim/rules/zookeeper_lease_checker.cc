@@ -53,16 +53,16 @@ void ZooKeeperLeaseChecker::Sent(const LocalStep& step, ConnId conn, const v1::Z
   const auto found = conversations_.find({conn, segment.stream()});
   if (found == conversations_.end()) return;
   Conversation& conversation = found->second;
-  const bool silent = conversation.pending.empty() && step.now - conversation.active_at > conversation.timeout / 2;
+  const bool silent = conversation.pending.empty() && step.local - conversation.active_at > conversation.timeout / 2;
   TakeZkFrames(conversation.responses.append(segment.data()),
                [&](std::string_view frame) { Responded(step, conversation, frame, leader); });
   if (leader == nullptr || segment.data().empty() || !conversation.session) return;
-  sent_at_[conversation.session] = step.now;
+  sent_at_[conversation.session] = step.local;
   const auto report = [&](const char* when) {
-    step.report("lease.session", absl::StrCat("sends to ZooKeeper session ", conversation.session.value(), when));
+    step.Report("lease.session", absl::StrCat("sends to ZooKeeper session ", conversation.session.value(), when));
   };
   if (silent) report(", whose client has been silent for more than half of its timeout");
-  if (!conversation.closes && step.now > leader->confirmed_at() + margin_)
+  if (!conversation.closes && step.local > leader->confirmed_at() + margin_)
     report(" long after a majority last confirmed its leadership");
 }
 
@@ -79,12 +79,12 @@ void ZooKeeperLeaseChecker::Responded(const LocalStep& step, Conversation& conve
   if (found == pending.end()) return;  // a watch event
   const Pending request = *found;
   pending.erase(found);
-  conversation.active_at = step.now;
+  conversation.active_at = step.local;
   if (leader == nullptr) return;
   Time& renewed_at = renewed_at_.try_emplace(conversation.session, kLongAgo).first->second;
   renewed_at = std::max(renewed_at, request.arrived_at);
   if (!request.reads || leader->proven_until() >= request.arrived_at) return;
-  step.report("lease.session", absl::StrCat("answers ZooKeeper session ", conversation.session.value(),
+  step.Report("lease.session", absl::StrCat("answers ZooKeeper session ", conversation.session.value(),
                                             " without proof that it has led since the request arrived"));
 }
 
@@ -95,10 +95,10 @@ void ZooKeeperLeaseChecker::Expires(const LocalStep& step, SessionId session, Du
   const bool inherited = unrenewed && session.value() <= taken_over_at_.value();
   const Time sent_until = std::max(inherited ? elected_at + margin_ : kLongAgo, sent == sent_at_.end() ? kLongAgo : sent->second);
   const Time end = std::max((unrenewed ? elected_at : renewed->second) + timeout, sent_until + timeout * 5 / 6);
-  step.judged("lease.session");
-  if (step.now >= end) return;
-  step.report("lease.session",
-              absl::StrCat("expires ZooKeeper session ", session.value(), " ", TimeText(end - step.now), " before its timeout"));
+  step.Judged("lease.session");
+  if (step.local >= end) return;
+  step.Report("lease.session", absl::StrCat("expires ZooKeeper session ", session.value(), " ", TimeText(end - step.local),
+                                            " before its timeout"));
 }
 
 }  // namespace bramah::sim

@@ -12,8 +12,9 @@
 #include <utility>
 #include <vector>
 
+#include "sim/check/step.h"
 #include "sim/rules/leader_lease_checker.h"
-#include "sim/rules/observed_step.h"
+#include "sim/rules/lease_settings.h"
 
 namespace bramah::sim {
 

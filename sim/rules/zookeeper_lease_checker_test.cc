@@ -16,7 +16,7 @@ using testing::HasSubstr;
 class ZooKeeperLeaseCheckerTest : public testing::Test, protected StepScript {
  public:
   void AfterStep(const LocalStep& step, Time elected_at) {
-    if (const auto* segment = step.received.As<v1::ZkSegment>()) checker_.Received(step.now, step.received.conn, *segment);
+    if (const auto* segment = step.Received<v1::ZkSegment>()) checker_.Received(step.local, step.received.conn, *segment);
     step.ForEachEffect([&](const Transmission& sent) { checker_.Sent(step, sent.conn, *sent.As<v1::ZkSegment>(), &leader_); },
                        [&](const CoreEvent&) { checker_.Expires(step, SessionId(7), 1'000, elected_at); });
   }

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "sim/check/entry_observer.h"
+#include "sim/check/applied_entry.h"
 #include "sim/run/programs.h"
 #include "sim/run/run.h"
 

@@ -10,16 +10,15 @@
 #include "core/cell/testing/test_cell.h"
 #include "core/replica/view.h"
 #include "gtest/gtest.h"
+#include "sim/causes/cause_settings.h"
 #include "sim/causes/client_requests.h"
-#include "sim/causes/seen_step.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
 
 class ScriptedSteps : public testing::Test {
  protected:
   ScriptedSteps() {
-    plan_.set_replicas(1);
-    plan_.set_clients(1);
     server_.ready = true;
     server_.phase = replica::Phase::kServing;
     server_.cell = &cell_.cell();
@@ -59,7 +58,13 @@ class ScriptedSteps : public testing::Test {
     return first.has_value() ? first->checker : "";
   }
 
-  v1::Plan plan_;
+  CauseSettings settings_{.replicas = 1,
+                          .clients = 1,
+                          .lease = 12 * kSecond,
+                          .margin_min = 5 * kSecond,
+                          .grace = 45 * kSecond,
+                          .rho_ppm = 1'000,
+                          .overload_credit_max = 45 * kSecond};
   Reporter reporter_;
   ClientRequests requests_{1};
   cell::TestCell cell_;
@@ -67,6 +72,7 @@ class ScriptedSteps : public testing::Test {
   raft::Log log_;
   replica::ServerView server_;
   client::ClientView client_;
+  ReplicaId sender_;
   Time disrupted_at_ = -1;
   LastDisruption disrupted_ = [this](uint32_t) { return disrupted_at_; };
 
@@ -76,7 +82,8 @@ class ScriptedSteps : public testing::Test {
     ++steps_;
     out().Clear();
     input_ = input;
-    return {at, at, 1, input_, effects, server, client};
+    const ProcessName name{server != nullptr ? ProcessName::kReplica : ProcessName::kClient, 1};
+    return {{{&reporter_, name, at}, at, /*doubted=*/false, sender_, input_, effects}, at, 1, server, client};
   }
 
   Effects effects_[2];

@@ -9,19 +9,19 @@
 #include <utility>
 
 #include "core/cell/cell.h"
-#include "sim/check/entry_observer.h"
+#include "sim/check/applied_entry.h"
 #include "sim/check/reporter.h"
 
 namespace bramah::sim {
 
-class EphemeralChecker final : public EntryObserver {
+class EphemeralChecker {
  public:
   explicit EphemeralChecker(Reporter* reporter) : reporter_(reporter) {}
 
   // The first state of a restored cell, which has no sessions.
   void Inherit(const cell::Cell& cell);
-  void BeforeEntry(const AppliedEntry& entry, const cell::Cell& cell) override;
-  void AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) override;
+  void BeforeEntry(const AppliedEntry& entry, const cell::Cell& cell);
+  void AfterEntry(const AppliedEntry& entry, const cell::Cell& cell);
 
  private:
   struct Lifetime {

@@ -3,12 +3,11 @@
 #define BRAMAH_SIM_RULES_TESTING_STEP_SCRIPT_H_
 
 #include <string>
-#include <string_view>
 
-#include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "google/protobuf/text_format.h"
-#include "sim/rules/observed_step.h"
+#include "sim/check/step.h"
+#include "sim/rules/lease_settings.h"
 
 namespace bramah::sim {
 
@@ -29,8 +28,7 @@ class StepScript {
   void Receive(const std::string& text, uint64_t conn = 2, uint32_t sender = 2) {
     google::protobuf::Message* const body = slots_.Slot(KindOf<M>::kKind);
     body->CopyFrom(MessageFromText<M>(text));
-    received_ = {ConnId(conn), {KindOf<M>::kKind, body}};
-    input_ = Deliver{received_.conn, received_.message};
+    input_ = Deliver{ConnId(conn), {KindOf<M>::kKind, body}};
     sender_ = ReplicaId(sender);
   }
   template <class M>
@@ -43,25 +41,21 @@ class StepScript {
     doubted_ = !trusted;
   }
 
-  // Passes the step to `rules`. Returns the first report as "checker: sentence", or "".
-  template <class Rules, class... View>
-  std::string Play(Time now, Rules& rules, const View&... view) {
-    std::string first;
-    const auto report = [&first](std::string_view checker, const std::string& what) {
-      if (first.empty()) first = absl::StrCat(std::string(checker), ": ", what);
-    };
-    rules.AfterStep({now, doubted_, input_, effects_, received_, sender_, report, [](auto /*checker*/) {}}, view...);
+  // Passes the step to `checker`. Returns the first report as "checker: sentence", or "".
+  template <class Checker, class... View>
+  std::string Play(Time now, Checker& checker, const View&... view) {
+    Reporter reporter;
+    checker.AfterStep({{&reporter, ProcessName(), 0}, now, doubted_, sender_, input_, effects_}, view...);
     effects_.Clear();
-    received_ = Transmission();
     input_ = Writable();
-    return first;
+    const Violation first = reporter.first().value_or(Violation());
+    return reporter.failed() ? first.checker + ":" + first.message.substr(first.message.find(' ')) : "";
   }
 
  private:
   MessageSlots slots_;
   Input input_ = Writable();
   Effects effects_;
-  Transmission received_;
   ReplicaId sender_;
   bool doubted_ = false;
 };

@@ -8,15 +8,14 @@
 
 namespace bramah::sim {
 
-void AddressChecker::Delivered(Time at, ProcessId from, ProcessId to, const Message& message) {
-  if (world_.IsReplica(to) || world_.IsStranger(to)) return;
-  if (world_.IsStranger(from) && world_.plan().strangers_come_later()) {
+void AddressChecker::DeliveredToClient(Time at, ProcessId from, ProcessId to, const Message& message) {
+  if (world_.IsStranger(from) && settings_.strangers_come_later) {
     reporter_->Judged("name.same_cell");
     if (message.kind == MessageKind::kHello || message.kind == MessageKind::kFarewell) return;
     return reporter_->Report("name.same_cell", at,
                              absl::StrCat(world_.NameOf(to), " is served by ", world_.NameOf(from), " of another cell"));
   }
-  if (!world_.plan().seed_list()) return;
+  if (!settings_.seed_list) return;
   if (const auto* const reply = message.As<v1::KeepAliveReply>(); reply != nullptr && !world_.IsReplica(from)) {
     if (reply->code() != v1::OK || !reply->located().members().empty()) return;
     return reporter_->Report("name.latest_members", at,
@@ -39,24 +38,24 @@ void AddressChecker::Delivered(Time at, ProcessId from, ProcessId to, const Mess
   for (const v1::Member& member : master->configuration->members()) members.insert(member.endpoint());
 }
 
-void AddressChecker::Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) {
-  const bool seeks = world_.plan().seed_list() && node.client_view() != nullptr;
+void AddressChecker::AfterStep(ProcessId process, const ProcessStep& step) {
+  const bool seeks = settings_.seed_list && step.client != nullptr;
   if (!seeks && !world_.IsReplica(process)) return;
-  if (seeks) CheckRecord(at, process, *node.client_view(), input);
-  for (const Effects::Ref ref : effects.ops()) {
-    if (seeks && ref.op == Effects::Op::kEvent && effects.event(ref).kind == CoreEvent::kSessionActive) {
-      const auto& members = node.client_view()->record->members();
+  if (seeks) CheckRecord(step.at, process, *step.client, step.input);
+  for (const Effects::Ref ref : step.effects.ops()) {
+    if (seeks && ref.op == Effects::Op::kEvent && step.effects.event(ref).kind == CoreEvent::kSessionActive) {
+      const auto& members = step.client->record->members();
       if (!members.empty()) seekers_[process][0].members = {members.begin(), members.end()};
     }
     if (ref.op != Effects::Op::kConnect) continue;
-    const auto& dial = effects.connect(ref);
+    const auto& dial = step.effects.connect(ref);
     const std::string endpoint(dial.endpoint);
     const bool by_proxy = !dial.hello.proxy().empty();
     const bool relays = dial.conn.value() >> 62 != 0;  // ZooKeeper's clients, to where the master is connected already
-    if (dial.hello.dialled() != 0 && !relays) CheckPeerDial(at, process, *node.server_view()->configuration, endpoint);
+    if (dial.hello.dialled() != 0 && !relays) CheckPeerDial(step.at, process, *step.server->configuration, endpoint);
     if (seeks && endpoint.starts_with('r') && (by_proxy || dial.hello.connection_number() != 0)) {
-      CheckDial(at, process, seekers_[process][by_proxy ? 1 : 0], endpoint);
-      if (by_proxy) CheckProxyDial(at, process, endpoint);
+      CheckDial(step.at, process, seekers_[process][by_proxy ? 1 : 0], endpoint);
+      if (by_proxy) CheckProxyDial(step.at, process, endpoint);
     }
   }
 }

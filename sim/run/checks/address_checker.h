@@ -10,19 +10,21 @@
 #include <vector>
 
 #include "sim/check/reporter.h"
+#include "sim/check/step.h"
+#include "sim/run/checks/settings.h"
 #include "sim/run/nodes.h"
 
 namespace bramah::sim {
 
-class AddressChecker : public Observer {
+class AddressChecker {
  public:
-  // All outlive it.
-  AddressChecker(const World& world, Nodes& nodes, Reporter* reporter)
-      : world_(world), nodes_(nodes), reporter_(reporter), seekers_(world.processes_with_strangers()) {}
+  // The arguments outlive it.
+  AddressChecker(const AddressSettings& settings, const World& world, Nodes& nodes, Reporter* reporter)
+      : settings_(settings), world_(world), nodes_(nodes), reporter_(reporter), seekers_(world.processes_with_strangers()) {}
 
-  void Booted(Time, ProcessId process) override { seekers_[process] = {}; }
-  void Delivered(Time at, ProcessId from, ProcessId to, const Message& message) override;
-  void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override;
+  void Booted(ProcessId process) { seekers_[process] = {}; }
+  void DeliveredToClient(Time at, ProcessId from, ProcessId to, const Message& message);
+  void AfterStep(ProcessId process, const ProcessStep& step);
 
  private:
   struct Seeker {
@@ -38,6 +40,7 @@ class AddressChecker : public Observer {
   void CheckProxyDial(Time at, ProcessId process, const std::string& endpoint);
   void CheckPeerDial(Time at, ProcessId process, const v1::Configuration& recorded, const std::string& endpoint);
 
+  const AddressSettings& settings_;
   const World& world_;
   Nodes& nodes_;
   Reporter* reporter_;

@@ -6,7 +6,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/incarnation.h"
-#include "sim/plan/plan.h"
 
 namespace bramah::sim {
 namespace {
@@ -15,15 +14,6 @@ std::unique_ptr<OrderChecker> NewOrderChecker(uint32_t count, Reporter* reporter
   std::set<std::string> operators;
   for (uint32_t number = 1; number <= count; ++number) operators.insert(absl::StrCat("c", number));
   return std::make_unique<OrderChecker>(std::move(operators), reporter);
-}
-
-// The least real time that a replica's wait takes, on the fastest clock of the plan.
-Duration AtLeast(const v1::Plan& plan, Duration wait) {
-  int64_t slew_ppm = 0;
-  for (const v1::Fault& fault : plan.fault()) {
-    if (fault.kind() == v1::Fault::FAST_CLOCK) slew_ppm = std::max(slew_ppm, static_cast<int64_t>(fault.amount()));
-  }
-  return ShrinkByDrift(wait, RhoOf(plan) + slew_ppm);
 }
 
 bool HasMember(const v1::Configuration& cell, ReplicaId id) {
@@ -37,52 +27,46 @@ bool HasRemoved(const v1::Configuration& cell, ReplicaId id) {
 
 }  // namespace
 
-OperatorCheckers::OperatorCheckers(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Grants& grants,
+OperatorCheckers::OperatorCheckers(const OperatorSettings& settings, Nodes& nodes, Checkers& checkers, Grants& grants,
                                    const Timeline& timeline)
-    : plan_(plan),
+    : settings_(settings),
       nodes_(nodes),
       checkers_(checkers),
       grants_(grants),
       timeline_(timeline),
-      mistakes_(plan.replicas(), AtLeast(plan, plan.knobs().founding_wait_ns()), checkers.reporter()),
-      changes_(plan.replicas(), checkers.reporter(), !plan.knobs().no_vote_promise()),
+      mistakes_(settings.replicas, settings.founding_wait, checkers.reporter()),
+      changes_(settings.replicas, checkers.reporter(), settings.vote_promise),
       lineage_(checkers.reporter()),
-      orders_(NewOrderChecker(plan.operators(), checkers.reporter())) {
-  if (plan.knobs().dead_for_ns() > 0) replacements_.emplace(AtLeast(plan, plan.knobs().dead_for_ns()), checkers.reporter());
-  for (const v1::Operation& operation : plan.operation()) {
-    if (replacements_.has_value() && operation.leaves() != 0)
-      replacements_->OrderedByHand(ReplicaId(operation.joins()), ReplicaId(operation.leaves()));
-  }
+      orders_(NewOrderChecker(settings.operators, checkers.reporter())) {
+  if (!settings.dead_for.has_value()) return;
+  replacements_.emplace(*settings.dead_for, checkers.reporter());
+  for (const auto& [joins, leaves] : settings.replaced_by_hand) replacements_->OrderedByHand(joins, leaves);
 }
 
-void OperatorCheckers::Booted(Time at, ProcessId process) {
-  if (process < plan_.replicas()) mistakes_.Booted(at, ReplicaId(process + 1), nodes_.ConfigOf(process).may_found);
+void OperatorCheckers::Booted(Time at, ReplicaId replica) {
+  mistakes_.Booted(at, replica, nodes_.ConfigOf(replica.value() - 1).may_found);
 }
 
-void OperatorCheckers::Crashed(ProcessId process) {
-  if (process < plan_.replicas()) mistakes_.Crashed(ReplicaId(process + 1));
+void OperatorCheckers::Delivered(Time at, ReplicaId from, ReplicaId to, const Message& message) {
+  mistakes_.Delivered(from, to, message);
+  changes_.Delivered(at, from, to);
+  if (replacements_.has_value()) replacements_->Delivered(at, from, to, message);
 }
 
-void OperatorCheckers::Delivered(Time at, ProcessId from, ProcessId to, const Message& message) {
-  if (from >= plan_.replicas() || to >= plan_.replicas()) return;
-  mistakes_.Delivered(ReplicaId(from + 1), ReplicaId(to + 1), message);
-  changes_.Delivered(at, ReplicaId(from + 1), ReplicaId(to + 1));
-  if (replacements_.has_value()) replacements_->Delivered(at, ReplicaId(from + 1), ReplicaId(to + 1), message);
+void OperatorCheckers::AfterStep(const ProcessStep& step) {
+  const ReplicaId replica(step.number);
+  const replica::ServerView& view = *step.server;
+  mistakes_.AfterStep(step.at, replica, view, step.effects);
+  ExcuseFork(step.at);
+  changes_.AfterStep(step.at, replica, view, step.effects);
+  lineage_.AfterStep(step.at, replica, view, step.effects);
+  orders_->AfterStep(step.at, replica, nodes_.ConfigOf(step.number - 1).features, view, step.effects);
+  if (traffic_.has_value()) traffic_->AfterStep(step.at, replica, step.effects);
+  if (replacements_.has_value()) replacements_->AfterStep(step.at, replica, view, step.effects);
 }
 
-void OperatorCheckers::Stepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects) {
-  const ReplicaId replica(process + 1);
-  mistakes_.AfterStep(at, replica, view, effects);
-  ExcuseFork(at);
-  changes_.AfterStep(at, replica, view, effects);
-  lineage_.AfterStep(at, replica, view, effects);
-  orders_->AfterStep(at, replica, nodes_.ConfigOf(process).features, view, effects);
-  if (traffic_.has_value()) traffic_->AfterStep(at, replica, effects);
-  if (replacements_.has_value()) replacements_->AfterStep(at, replica, view, effects);
-}
-
-void OperatorCheckers::MessageLeft(Time at, ProcessId process, const Claim& claim) {
-  mistakes_.MessageLeft(at, ReplicaId(process + 1), claim);
+void OperatorCheckers::MessageLeft(Time at, ReplicaId replica, const Claim& claim) {
+  mistakes_.MessageLeft(at, replica, claim);
   ExcuseFork(at);
 }
 
@@ -123,8 +107,8 @@ void OperatorCheckers::BackedUp(Time at, ProcessId client, Time began, v1::Code 
 }
 
 void OperatorCheckers::Lifted() {
-  if (plan_.maintenance()) replacements_.reset();
-  if (plan_.network().bytes_per_second() > 0) traffic_.emplace(checkers_.reporter());
+  if (settings_.maintenance) replacements_.reset();
+  if (settings_.bandwidth_limit) traffic_.emplace(checkers_.reporter());
 }
 
 void OperatorCheckers::Restored(Time at, const backup::Backup& from, const backup::Founder& founder,
@@ -133,13 +117,13 @@ void OperatorCheckers::Restored(Time at, const backup::Backup& from, const backu
   // A fork that was founded by replicas with wrong members has no operators.
   const bool open_to_all = forked() && from.cell.EveryoneOperates();
   former_orders_[incarnation_] = forked() ? nullptr : std::move(orders_);
-  orders_ = NewOrderChecker(open_to_all ? 0 : plan_.operators(), checkers_.reporter());
+  orders_ = NewOrderChecker(open_to_all ? 0 : settings_.operators, checkers_.reporter());
   mistakes_.Restored();
   excused_ = false;
   replaced_at_.emplace(at, std::exchange(incarnation_, founder.incarnation));
   grants_.Restoring(at);
-  lineage_.StaysClosed(at + (at_once ? 0 : AtLeast(plan_, 60 * kSecond)));
-  lineage_.StaysClosedToZooKeeper(at + (at_once ? 0 : AtLeast(plan_, ZkTimeoutMaxOf(plan_))));
+  lineage_.StaysClosed(at + (at_once ? 0 : settings_.opening_wait));
+  lineage_.StaysClosedToZooKeeper(at + (at_once ? 0 : settings_.zookeeper_opening_wait));
   lineage_.Restored(at, founder.incarnation, from.cell.id(), from.meta.index, SavedFilesOf(from.cell));
   grants_.Restored(at);
 }
@@ -152,9 +136,10 @@ void OperatorCheckers::CheckMistakes(Time at, const World& world) {
            !HasRemoved(*admits->configuration, witness);
   };
   mistakes_.CheckStopped(at, reaches);
-  for (uint32_t id = 1; id <= plan_.replicas(); ++id) {
+  for (uint32_t id = 1; id <= settings_.replicas; ++id) {
     const replica::ServerView* const leader = ServerAt(world, id - 1);
-    for (uint32_t other = 1; leader != nullptr && leader->role == replica::Role::kLeader && other <= plan_.replicas(); ++other) {
+    for (uint32_t other = 1; leader != nullptr && leader->role == replica::Role::kLeader && other <= settings_.replicas;
+         ++other) {
       if (!reaches(ReplicaId(other), ReplicaId(id))) continue;
       mistakes_.CheckHistory(at, ReplicaId(other), *ServerAt(world, other - 1)->log, ReplicaId(id), *leader->log);
     }

@@ -19,7 +19,8 @@
 #include "sim/check/operator/replacement_checker.h"
 #include "sim/check/raft/change_checker.h"
 #include "sim/check/raft/traffic_checker.h"
-#include "sim/plan/plan.pb.h"
+#include "sim/check/step.h"
+#include "sim/run/checks/settings.h"
 #include "sim/run/grants.h"
 #include "sim/run/nodes.h"
 #include "sim/world/world.h"
@@ -31,16 +32,15 @@ class OperatorCheckers {
   using Timeline = std::function<void(Time, const std::string&)>;
 
   // All outlive it. `timeline` may be empty.
-  OperatorCheckers(const v1::Plan& plan, Nodes& nodes, Checkers& checkers, Grants& grants, const Timeline& timeline);
+  OperatorCheckers(const OperatorSettings& settings, Nodes& nodes, Checkers& checkers, Grants& grants, const Timeline& timeline);
 
-  // ---- what the world reports; of replicas unless it says otherwise
-  void Booted(Time at, ProcessId process);
-  void Crashed(ProcessId process);
-  void Delivered(Time at, ProcessId from, ProcessId to, const Message& message);
-  // Before the other checkers see the step, which may fork the cell.
-  void Stepped(Time at, ProcessId process, const replica::ServerView& view, const Effects& effects);
-  void MessageLeft(Time at, ProcessId process, const Claim& claim);
-  // Of a client.
+  // ---- what the world reports
+  void Booted(Time at, ReplicaId replica);
+  void Crashed(ReplicaId replica) { mistakes_.Crashed(replica); }
+  void Delivered(Time at, ReplicaId from, ReplicaId to, const Message& message);
+  // Takes a step of a replica before the other checkers do, because it may fork the cell.
+  void AfterStep(const ProcessStep& step);
+  void MessageLeft(Time at, ReplicaId replica, const Claim& claim);
   void Answered(Time at, ProcessId client, const v1::Outcome& outcome);
   void Ordered(Time at, ProcessId client, const Application::Order& order);
   // `saved`: null unless `code` is OK.
@@ -66,7 +66,7 @@ class OperatorCheckers {
   // Null if the incarnation was forked when a restore replaced it.
   OrderChecker* OrdersOf(uint32_t incarnation);
 
-  const v1::Plan& plan_;
+  const OperatorSettings& settings_;
   Nodes& nodes_;
   Checkers& checkers_;
   Grants& grants_;

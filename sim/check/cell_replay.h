@@ -1,14 +1,14 @@
 // CellReplay: a copy of the newest state of each incarnation, which takes committed entries one at a time. So checkers also see
 // the states that a replica passes within one step.
-#ifndef BRAMAH_SIM_CAUSES_CELL_REPLAY_H_
-#define BRAMAH_SIM_CAUSES_CELL_REPLAY_H_
+#ifndef BRAMAH_SIM_CHECK_CELL_REPLAY_H_
+#define BRAMAH_SIM_CHECK_CELL_REPLAY_H_
 
 #include <deque>
 
 #include "absl/functional/function_ref.h"
 #include "core/cell/cell.h"
-#include "sim/causes/seen_step.h"
-#include "sim/check/entry_observer.h"
+#include "sim/check/applied_entry.h"
+#include "sim/check/step.h"
 
 namespace bramah::sim {
 
@@ -31,4 +31,4 @@ class CellReplay {
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_CAUSES_CELL_REPLAY_H_
+#endif  // BRAMAH_SIM_CHECK_CELL_REPLAY_H_

@@ -1,4 +1,4 @@
-#include "sim/causes/disruptions.h"
+#include "sim/run/checks/disruptions.h"
 
 #include <algorithm>
 #include <variant>

@@ -1,4 +1,4 @@
-#include "sim/causes/cell_replay.h"
+#include "sim/check/cell_replay.h"
 
 #include <string_view>
 

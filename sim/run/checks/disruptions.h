@@ -1,14 +1,14 @@
 // Disruptions: when the world last stood between a client and a master. A client is disrupted while no master holds a leader
 // lease, while it, a proxy or the master does not run, and whenever one of its messages is lost, is late, or goes to another cell
 // or to a replica that cannot name the master. Whether there has to be a master is for the liveness checkers to judge.
-#ifndef BRAMAH_SIM_CAUSES_DISRUPTIONS_H_
-#define BRAMAH_SIM_CAUSES_DISRUPTIONS_H_
+#ifndef BRAMAH_SIM_RUN_CHECKS_DISRUPTIONS_H_
+#define BRAMAH_SIM_RUN_CHECKS_DISRUPTIONS_H_
 
 #include <cstdint>
 #include <set>
 #include <vector>
 
-#include "sim/causes/seen_step.h"
+#include "sim/check/step.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
@@ -51,4 +51,4 @@ class Disruptions {
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_CAUSES_DISRUPTIONS_H_
+#endif  // BRAMAH_SIM_RUN_CHECKS_DISRUPTIONS_H_

@@ -1,6 +1,6 @@
-// EntryObserver: sees the state before and after each committed command, also if a replica applies several in one step.
-#ifndef BRAMAH_SIM_CHECK_ENTRY_OBSERVER_H_
-#define BRAMAH_SIM_CHECK_ENTRY_OBSERVER_H_
+// AppliedEntry: a committed command, which checkers see with the states before and after it. See CellReplay.
+#ifndef BRAMAH_SIM_CHECK_APPLIED_ENTRY_H_
+#define BRAMAH_SIM_CHECK_APPLIED_ENTRY_H_
 
 #include "absl/types/span.h"
 #include "core/api/effects.h"
@@ -18,15 +18,6 @@ struct AppliedEntry {
   const Effects& effects;               // of the whole step
 };
 
-class EntryObserver {
- public:
-  virtual void BeforeEntry(const AppliedEntry& entry, const cell::Cell& cell) = 0;
-  virtual void AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) = 0;
-
- protected:
-  ~EntryObserver() = default;
-};
-
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_CHECK_ENTRY_OBSERVER_H_
+#endif  // BRAMAH_SIM_CHECK_APPLIED_ENTRY_H_

@@ -1,0 +1,101 @@
+#include "sim/run/checks/settings.h"
+
+#include <algorithm>
+
+#include "sim/plan/plan.h"
+#include "sim/plan/timing.h"
+#include "sim/world/world.h"
+
+namespace bramah::sim {
+namespace {
+
+CheckContext ContextOf(const v1::Plan& plan, const RunOptions& options) {
+  const std::vector<LocalClock> clocks = MakeClocks(plan);
+  CheckContext context;
+  context.replicas = plan.replicas();
+  context.clients = plan.clients();
+  context.replica_clocks.assign(clocks.begin(), clocks.begin() + plan.replicas());
+  context.client_clocks.assign(clocks.begin() + plan.replicas(), clocks.end());
+  context.rho_ppm = RhoOf(plan);
+  context.chosen_lease = plan.knobs().chosen_lease_ns();
+  context.entries_apart = plan.clocks_lie();
+  context.synced_late = plan.knobs().durability() != v1::Knobs::ALWAYS && !plan.held_to_always();
+  context.has_operators = plan.operators() > 0;
+  context.paranoid = options.paranoid;
+  context.ignored = options.ignored;
+  context.refused_excuses = options.refused_excuses;
+  return context;
+}
+
+// Without leader stickiness there is no leader lease, so each read needs a quorum round.
+LeaseSettings LeaseSettingsOf(const v1::Plan& plan) {
+  const bool promise = !plan.knobs().no_vote_promise();
+  return {promise ? ElectionMinOf(plan) : 0, RhoOf(plan), plan.knobs().quorum_reads() || !promise};
+}
+
+CauseSettings CauseSettingsOf(const v1::Plan& plan) {
+  const v1::Knobs& knobs = plan.knobs();
+  const Timing timing = TimingOf(plan);
+  CauseSettings settings;
+  settings.replicas = plan.replicas();
+  settings.clients = plan.clients();
+  settings.proxies = plan.proxies();
+  settings.superuser_until = plan.superuser_until_ns();
+  settings.lease = timing.lease;
+  settings.chosen_lease = knobs.chosen_lease_ns();
+  settings.margin_min = timing.margin_min;
+  settings.grace = timing.grace;
+  settings.rho_ppm = timing.rho_ppm;
+  settings.overload_credit_max = knobs.no_overload_control() ? 0 : 45 * kSecond;
+  if (knobs.sessions_max() != 0) settings.limits.sessions_max = knobs.sessions_max();
+  if (knobs.session_handles_max() != 0) settings.limits.handles_per_session_max = knobs.session_handles_max();
+  settings.clients_max = knobs.clients_max();
+  settings.proxy_clients_max = knobs.proxy_clients_max();
+  settings.request_rate = knobs.request_rate();
+  settings.client_cache = knobs.client_cache();
+  settings.quorum_reads = knobs.quorum_reads();
+  settings.session_cache_max = knobs.session_cache_max();
+  if (knobs.snapshot_after_entries() != 0) settings.snapshot_after_entries = knobs.snapshot_after_entries();
+  if (knobs.save_work_max() != 0) settings.save_work_max = knobs.save_work_max();
+  if (knobs.save_pause_ns() != 0) settings.save_pause = knobs.save_pause_ns();
+  settings.dead_for = knobs.dead_for_ns();
+  return settings;
+}
+
+OperatorSettings OperatorSettingsOf(const v1::Plan& plan) {
+  int64_t slew_ppm = 0;
+  for (const v1::Fault& fault : plan.fault()) {
+    if (fault.kind() == v1::Fault::FAST_CLOCK) slew_ppm = std::max(slew_ppm, static_cast<int64_t>(fault.amount()));
+  }
+  const auto at_least = [&](Duration wait) { return ShrinkByDrift(wait, RhoOf(plan) + slew_ppm); };
+  OperatorSettings settings;
+  settings.replicas = plan.replicas();
+  settings.operators = plan.operators();
+  settings.vote_promise = !plan.knobs().no_vote_promise();
+  settings.maintenance = plan.maintenance();
+  settings.bandwidth_limit = plan.network().bytes_per_second() > 0;
+  settings.founding_wait = at_least(plan.knobs().founding_wait_ns());
+  settings.opening_wait = at_least(60 * kSecond);
+  settings.zookeeper_opening_wait = at_least(ZkTimeoutMaxOf(plan));
+  if (plan.knobs().dead_for_ns() > 0) settings.dead_for = at_least(plan.knobs().dead_for_ns());
+  for (const v1::Operation& operation : plan.operation()) {
+    if (operation.leaves() != 0) settings.replaced_by_hand.emplace_back(operation.joins(), operation.leaves());
+  }
+  return settings;
+}
+
+}  // namespace
+
+CheckerSettings CheckerSettingsOf(const v1::Plan& plan, const RunOptions& options) {
+  const bool moves = std::ranges::any_of(plan.fault(), [](const v1::Fault& fault) { return fault.kind() == v1::Fault::MOVE; });
+  const uint32_t crowd = plan.knobs().overload_crowd() == 0 ? 16 : plan.knobs().overload_crowd();
+  return {.context = ContextOf(plan, options),
+          .leases = LeaseSettingsOf(plan),
+          .causes = CauseSettingsOf(plan),
+          .operators = OperatorSettingsOf(plan),
+          .addresses = {plan.seed_list(), plan.strangers_come_later(), moves},
+          .crowded = 2 * plan.clients() >= crowd,  // A client has a session on each port.
+          .foreign_synced_late = plan.knobs().durability() != v1::Knobs::ALWAYS};
+}
+
+}  // namespace bramah::sim

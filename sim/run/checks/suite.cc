@@ -1,0 +1,320 @@
+#include "sim/run/checks/suite.h"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "core/wire/relay.h"
+#include "sim/base/stream.h"
+
+namespace bramah::sim {
+namespace {
+
+std::string_view CheckerOfHalt(HaltReason why) {
+  switch (why) {
+    case HaltReason::kCorruptLog:
+    case HaltReason::kCorruptVote:
+    case HaltReason::kCorruptSnapshot:
+    case HaltReason::kForeignDirectory:
+    case HaltReason::kIncompleteFormat: return "cause.halt/corruption";
+    case HaltReason::kLostPromise: return "cause.halt/lost_promise";
+    default: return "cause.halt";
+  }
+}
+
+// Returns the replicas on the operation's list that wait to join, and that `watcher` can reach.
+std::vector<v1::Member> SparesSeenBy(const World& world, ProcessId watcher, const v1::Operation& operation) {
+  std::vector<v1::Member> spares;
+  for (const uint32_t id : operation.listed()) {
+    const replica::ServerView* const view = ServerAt(world, id - 1);
+    if (view == nullptr || world.links().IsCut(watcher, id - 1)) continue;
+    if (!view->ready || view->standing != v1::STANDING_JOINING || view->cell_id != 0) continue;
+    spares.emplace_back().set_id(id);
+    spares.back().set_endpoint(world.EndpointAt(id - 1));
+  }
+  return spares;
+}
+
+}  // namespace
+
+CheckerSuite::CheckerSuite(const v1::Plan& plan, const RunOptions& options, Nodes& nodes)
+    : options_(options),
+      nodes_(nodes),
+      settings_(CheckerSettingsOf(plan, options)),
+      checkers_(settings_.context),
+      reporter_(checkers_.reporter()),
+      grants_(plan, reporter_),
+      operators_(settings_.operators, nodes, checkers_, grants_, options.timeline),
+      causes_(
+          &settings_.causes, &replay_, [this](uint32_t client) { return disruptions_->Latest(client); }, reporter_) {
+  if (options.judge_beliefs) reporter_->Except(Excuse::kClockBeyondBound, "lock.two_believers");
+}
+
+void CheckerSuite::Attach(World& world, RecordState record) {
+  world_ = &world;
+  record_ = std::move(record);
+  processes_.resize(world.processes_with_strangers());
+  const bool observed = options_.timeline_has_calls || !options_.observers.empty();
+  zookeeper_ = std::make_unique<ZooKeeperClients>(world.plan(), world, reporter_, &grants_, observed);
+  disruptions_ = std::make_unique<Disruptions>(&world);
+  const AddressSettings& addresses = settings_.addresses;
+  if (addresses.seed_list || addresses.strangers_come_later || addresses.moves) {
+    addresses_ = std::make_unique<AddressChecker>(addresses, world, nodes_, reporter_);
+  }
+  if (world.processes_with_strangers() > world.processes()) {
+    const std::vector<LocalClock> clocks(world.replicas());
+    foreign_ = std::make_unique<ReplicaCheckers>(clocks, settings_.foreign_synced_late, reporter_);
+  }
+}
+
+ProcessName CheckerSuite::NameOf(ProcessId process) const {
+  if (world_->IsReplica(process)) return {ProcessName::kReplica, process + 1};
+  if (world_->IsStranger(process)) return {ProcessName::kForeign, process - world_->processes() + 1};
+  return {ProcessName::kClient, process - world_->replicas() + 1};
+}
+
+const ZkClientConfig* CheckerSuite::ZooKeeperConfigOf(ProcessId process) const {
+  const ProcessName name = NameOf(process);
+  return name.kind == ProcessName::kClient ? zookeeper_->ConfigOf(name.number) : nullptr;
+}
+
+bool CheckerSuite::Finish() {
+  for (ProcessId id = 0; id < world_->replicas(); ++id) {
+    if (const auto* const view = ServerAt(*world_, id)) checkers_.Recheck(world_->now(), NameOf(id).replica(), *view);
+  }
+  return checkers_.Finish(world_->now());
+}
+
+// ---- steps
+
+void CheckerSuite::Stepping(ProcessId process, const Node& node, const Input& input) {
+  const ProcessName name = NameOf(process);
+  zookeeper_->BeforeStep(world_->now());
+  CreditOverload(name, input);
+  const Deliver* const delivered = std::get_if<Deliver>(&input);
+  if (name.kind == ProcessName::kClient && delivered != nullptr && delivered->message.kind == MessageKind::kZkSegment) {
+    const SessionId session = node.zookeeper_session();
+    if (session && checkers_.IsOfReplacedFork(session)) grants_.ReliesOnFork(world_->now(), name.number, /*relies=*/true);
+  }
+  if (name.kind != ProcessName::kReplica) return;
+  const v1::Request* const request = delivered == nullptr ? nullptr : Unwrapped(delivered->message).As<v1::Request>();
+  if (request != nullptr) checkers_.RequestArrived(name.replica(), *request, StreamOf(delivered->conn, delivered->message));
+  const auto* const timer = std::get_if<TimerFired>(&input);
+  const bool takes_requests = request != nullptr || (timer != nullptr && timer->timer == TimerId::kAdmission);
+  if (takes_requests) checkers_.BeforeStaleReads(*node.server_view());
+}
+
+// A late timer counts for its wait and the next one. In a crowd, a reconnection counts for 2 s before and after it.
+void CheckerSuite::CreditOverload(ProcessName process, const Input& input) {
+  if (process.kind == ProcessName::kReplica) {
+    const auto* const timer = std::get_if<TimerFired>(&input);
+    if (timer != nullptr && timer->late >= TimerFired::kLateMin) checkers_.SignOfOverload(2 * timer->late);
+  } else if (process.kind == ProcessName::kClient && settings_.crowded && std::holds_alternative<ConnUp>(input)) {
+    checkers_.SignOfOverload(4 * kSecond);
+  }
+}
+
+void CheckerSuite::Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) {
+  const ProcessName name = NameOf(process);
+  const bool foreign = name.kind == ProcessName::kForeign;
+  Started& own = processes_[process];
+  if (std::holds_alternative<Boot>(input)) {
+    own.leases.emplace(settings_.leases, name, name.kind == ProcessName::kClient && name.number <= settings_.causes.proxies);
+    own.clock_doubted = false;
+  }
+  if (const auto* const rate = std::get_if<ClockRate>(&input)) own.clock_doubted = !rate->trusted;
+  const Time local = world_->ClockOf(process).ToLocal(at);
+  const ReplicaId sender = (sender_.kind == ProcessName::kForeign) == foreign ? sender_.replica() : ReplicaId();
+  const ProcessStep step{{{reporter_, name, at}, local, own.clock_doubted, sender, input, effects},
+                         at,
+                         name.number,
+                         node.server_view(),
+                         node.client_view()};
+
+  if (name.kind == ProcessName::kReplica) CheckReplica(process, step);
+  if (name.kind == ProcessName::kClient) CheckClient(static_cast<const ClientNode&>(node), step);
+  if (own.leases.has_value()) own.leases->AfterStep(step);
+  if (foreign) return foreign_->AfterStep(at, name.replica(), *step.server, effects);
+  if (!reporter_->failed()) CheckCauses(process, step);
+  if (addresses_ != nullptr) addresses_->AfterStep(process, step);
+}
+
+void CheckerSuite::CheckReplica(ProcessId process, const ProcessStep& step) {
+  const ReplicaId replica(step.number);
+  const replica::ServerView& view = *step.server;
+  operators_.AfterStep(step);
+  if (world_->IsOverloaded(process)) checkers_.ReplicaOverloaded(replica);
+  if (world_->step_probes().Reached(ProbeId::kExpiryPostponed)) checkers_.ExpiryPostponed(replica, view.term);
+  checkers_.AfterReplicaStep(step.at, replica, view, step.effects);
+  zookeeper_->AfterStep(view, step.effects);
+  // The replay of entries follows only one side of a fork, and programs may read either.
+  if (record_ != nullptr && operators_.forked() && view.phase == replica::Phase::kServing) record_(*view.cell, SessionId());
+}
+
+void CheckerSuite::CheckClient(const ClientNode& node, const ProcessStep& step) {
+  const client::ClientView& own = *step.client;
+  grants_.ReliesOnFork(step.at, step.number,
+                       own.state == client::SessionState::kActive && checkers_.IsOfReplacedFork(own.session));
+  checkers_.AfterClientStep(step.at, step.number, own, step.effects);
+  if (node.proxy() == nullptr) return;
+  client::ClientView view;
+  view.state = client::SessionState::kActive;
+  view.cache = &node.proxy()->cache();
+  view.cache_end = std::max<Time>(node.proxy()->cache_end(), 0);
+  checkers_.AfterProxyStep(step.at, step.number, view, step.input, step.effects);
+}
+
+void CheckerSuite::CheckCauses(ProcessId process, const ProcessStep& step) {
+  if (world_->IsOverloaded(process)) Resumed(step.at, process);
+  disruptions_->AfterStep(process, step);
+  if (step.server == nullptr) return causes_.AfterClientStep(step);
+  causes_.AfterReplicaStep(step);
+  if (!step.server->ready) return;
+  const auto before = [&](const AppliedEntry& entry, const cell::Cell& cell) {
+    checkers_.BeforeEntry(entry, cell);
+    causes_.BeforeEntry(step, entry, cell);
+  };
+  const auto after = [&](const AppliedEntry& entry, const cell::Cell& cell) {
+    checkers_.AfterEntry(entry, cell);
+    if (record_ != nullptr && entry.event.effect) record_(cell, entry.event.session);
+    causes_.AfterEntry(entry, cell);
+  };
+  replay_.Follow(step, before, after);
+}
+
+// ---- processes
+
+void CheckerSuite::Booted(Time at, ProcessId process) {
+  const ProcessName name = NameOf(process);
+  if (name.kind == ProcessName::kReplica) {
+    checkers_.ReplicaBooted(at, name.replica());
+    operators_.Booted(at, name.replica());
+    causes_.ReplicaBooted(at, name.number);
+  }
+  disruptions_->Interrupted(at, process);
+  if (addresses_ != nullptr) addresses_->Booted(process);
+  if (name.kind == ProcessName::kForeign) foreign_->Booted(name.replica());
+}
+
+void CheckerSuite::Crashed(Time at, ProcessId process, bool machine) {
+  const ProcessName name = NameOf(process);
+  if (name.kind == ProcessName::kForeign) return foreign_->Crashed(name.replica(), machine);
+  if (name.kind == ProcessName::kReplica) {
+    checkers_.ReplicaCrashed(at, name.replica(), machine);
+    operators_.Crashed(name.replica());
+  } else {
+    zookeeper_->checker().Stopped(name.number);
+    checkers_.ClientStopped(at, name.number);
+    grants_.ReliesOnFork(at, name.number, /*relies=*/false);
+  }
+  disruptions_->Interrupted(at, process);
+  causes_.Crashed(name);
+}
+
+void CheckerSuite::Resumed(Time at, ProcessId process) {
+  if (world_->IsStranger(process)) return;
+  disruptions_->Interrupted(at, process);
+  causes_.Resumed(NameOf(process));
+}
+
+void CheckerSuite::HaltedForGood(Time at, ProcessId process, HaltReason why, const std::string& detail) {
+  reporter_->Judged("cause.halt");
+  reporter_->Report(CheckerOfHalt(why), at, detail, {NameOf(process).subject()});
+}
+
+void CheckerSuite::ClockChanged(Time at, ProcessId process, const LocalClock& clock) {
+  const ProcessName name = NameOf(process);
+  grants_.ClockChanged(at, process, clock);
+  if (name.kind == ProcessName::kReplica) checkers_.ReplicaClockChanged(name.replica(), clock);
+  if (name.kind == ProcessName::kClient) checkers_.ClientClockChanged(at, name.number, clock);
+}
+
+void CheckerSuite::Garbled(Time, ProcessId process) { causes_.Garbled(NameOf(process)); }
+
+// ---- disks
+
+void CheckerSuite::DiskOperation(Time at, ProcessId process, const FileOp& op) {
+  const ProcessName name = NameOf(process);
+  if (name.kind == ProcessName::kReplica) checkers_.DiskOperation(at, name.replica(), op);
+  if (name.kind == ProcessName::kForeign) foreign_->durability.Carried(name.replica(), op);
+}
+
+void CheckerSuite::SyncFailed(Time, ProcessId process, FileId file) {
+  if (world_->IsReplica(process)) checkers_.SyncFailed(NameOf(process).replica(), file);
+}
+
+void CheckerSuite::DiskLost(Time at, ProcessId process) {
+  grants_.DiskLost(at, process);
+  if (world_->IsReplica(process)) checkers_.DiskLost(NameOf(process).replica());
+}
+
+void CheckerSuite::DiskRotted(Time at, ProcessId process) { grants_.DiskRotted(at, process); }
+
+void CheckerSuite::Restored(Time, const cell::Cell& from) {
+  zookeeper_->Restored(from);
+  replay_.Restored();
+}
+
+// ---- messages
+
+void CheckerSuite::Sent(Time at, MessageId id, ProcessId from, ProcessId to, MessageKind kind) {
+  disruptions_->Sent(at, id, from, to, kind);
+}
+
+void CheckerSuite::MessageLeft(Time at, ProcessId process, const Claim& claim) {
+  const ProcessName name = NameOf(process);
+  if (name.kind == ProcessName::kForeign) foreign_->durability.MessageLeft(at, name.replica(), claim);
+  if (name.kind != ProcessName::kReplica) return;
+  operators_.MessageLeft(at, name.replica(), claim);
+  checkers_.MessageLeft(at, name.replica(), claim);
+}
+
+void CheckerSuite::Fared(Time at, MessageId id, MessageFate fate) { disruptions_->Fared(at, id, fate); }
+
+void CheckerSuite::Delivered(Time at, ProcessId from, ProcessId to, const Message& message) {
+  sender_ = NameOf(from);
+  const ProcessName receiver = NameOf(to);
+  if (receiver.kind == ProcessName::kReplica) {
+    if (sender_.kind == ProcessName::kReplica) operators_.Delivered(at, sender_.replica(), receiver.replica(), message);
+    causes_.DeliveredToReplica(*world_->NodeOf(to)->server_view(), message);
+  } else if (receiver.kind == ProcessName::kClient) {
+    causes_.DeliveredToClient(receiver.number, message);
+    if (addresses_ != nullptr) addresses_->DeliveredToClient(at, from, to, message);
+  }
+}
+
+// ---- applications
+
+void CheckerSuite::Due(Time at, ProcessId process, const v1::Operation& operation, bool running) {
+  if (operation.kind() != v1::Operation::REPLACE || !running || operation.at_ns() != at) return;
+  causes_.ReplacementBegins(at, NameOf(process), SparesSeenBy(*world_, process, operation));
+}
+
+void CheckerSuite::Called(Time at, ProcessId process, const Call& call, std::string_view path) {
+  const uint32_t client = NameOf(process).number;
+  checkers_.Called(at, client, call, path);
+  causes_.Called(client, world_->ClockOf(process).ToLocal(at), call);
+}
+
+void CheckerSuite::Answered(Time at, ProcessId process, CallId call, const v1::Outcome& outcome) {
+  const ProcessName client = NameOf(process);
+  checkers_.Answered(at, client.number, call, outcome);
+  operators_.Answered(at, process, outcome);
+  causes_.Answered(at, client, call, outcome);
+}
+
+void CheckerSuite::Ordered(Time at, ProcessId process, const Application::Order& order) {
+  operators_.Ordered(at, process, order);
+}
+
+void CheckerSuite::Requested(Time at, const ResourceRequest& request, bool accepted) {
+  checkers_.Requested(at, request, accepted);
+}
+
+void CheckerSuite::Report(std::string_view checker, Time at, const std::string& message) {
+  std::string what = message;
+  const std::string_view named = checker == "service.promise" ? TakeChecker(what, checker) : checker;
+  checkers_.Report(named, at, what);
+}
+
+}  // namespace bramah::sim
