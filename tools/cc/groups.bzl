@@ -24,5 +24,5 @@ SHARED_TESTS = {
     "net_real_tests": ["//bramah/internal/client", "//net_real"] +
                       _below("net_real/", "base disk metrics policy sasl tls transport"),
     "sim_tests": ["//papers/harness"] +
-                 _below("sim/", "app base causes disk explore inject plan record rules shrink trace world zk"),
+                 _below("sim/", "app base check/causes check/leases disk explore inject plan record shrink trace world zk"),
 }

@@ -38,6 +38,8 @@ check_include() {
   local file=$1 name=$2 bracket=$3
   if [[ $file == sim/check/* && $name == sim/plan/* ]]; then
     complain "$file: includes $name, but no knob may turn a checker off; grant an excuse in sim/run/grants.h"
+  elif [[ $file == sim/check/* && $name == sim/world/* ]]; then
+    complain "$file: includes $name, but a checker may not read the world; pass what it needs from sim/run/checks/suite.cc"
   fi
   if [ "$bracket" = '"' ]; then
     case "$name" in

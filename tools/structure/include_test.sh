@@ -18,8 +18,9 @@ if grep -q cstdlib <<< "$said"; then echo "the check refused cstdlib: $said"; ex
 
 lenient=$TEST_TMPDIR/samples/sim/check/lenient.cc
 mkdir -p "${lenient%/*}"
-printf '%s\n' '#include "sim/plan/plan.h"' 'reporter.Grant(Excuse::kLateSync, Subject::Cell(), 0);' > "$lenient"
+printf '%s\n' '#include "sim/'{plan/plan,world/world}'.h"' 'reporter.Grant(Excuse::kLateSync, Subject::Cell(), 0);' > "$lenient"
 said=$("$check" "$lenient" || true)
-[[ $said == *"no knob"*"grants an excuse"* ]] || { echo "the check accepted a checker that excuses itself: $said"; exit 1; }
+[[ $said == *"no knob"*"may not read the world"*"grants an excuse"* ]] ||
+  { echo "the check accepted a checker that excuses itself: $said"; exit 1; }
 
 "$check" "$@"

@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
-#include "sim/causes/cause_settings.h"
+#include "sim/check/causes/cause_settings.h"
 #include "sim/check/checkers.h"
+#include "sim/check/leases/lease_settings.h"
 #include "sim/plan/plan.pb.h"
-#include "sim/rules/lease_settings.h"
 #include "sim/run/run.h"
 
 namespace bramah::sim {

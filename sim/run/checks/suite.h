@@ -22,12 +22,12 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/causes/cause_checkers.h"
+#include "sim/check/causes/cause_checkers.h"
 #include "sim/check/cell_replay.h"
 #include "sim/check/checkers.h"
+#include "sim/check/leases/lease_checkers.h"
 #include "sim/check/raft/replica_checkers.h"
 #include "sim/check/step.h"
-#include "sim/rules/lease_checkers.h"
 #include "sim/run/checks/address_checker.h"
 #include "sim/run/checks/disruptions.h"
 #include "sim/run/checks/operator_checkers.h"

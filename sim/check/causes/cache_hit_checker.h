@@ -1,0 +1,35 @@
+// cause.feature, for a client's cache: a read that the master let it keep is served again without a message, while the cache
+// lease runs and until an invalidation arrives or the client changes something itself.
+#ifndef BRAMAH_SIM_CHECK_CAUSES_CACHE_HIT_CHECKER_H_
+#define BRAMAH_SIM_CHECK_CAUSES_CACHE_HIT_CHECKER_H_
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <tuple>
+
+#include "sim/check/causes/client_requests.h"
+#include "sim/check/step.h"
+
+namespace bramah::sim {
+
+// Of one client, from its start.
+class CacheHitChecker {
+ public:
+  // `record` still has the calls that the step answers.
+  void AfterStep(const ProcessStep& step, const ClientRecord& record);
+
+ private:
+  using Read = std::tuple<v1::CommandKind, uint64_t, std::string, bool>;  // handle, path, with_stat
+
+  bool IsDisturbed(const ProcessStep& step);
+
+  Epoch epoch_;
+  uint64_t unanswered_ = 0;  // id of the latest change that was sent, until its response
+  Time disturbed_at_ = 0;    // local
+  std::set<Read> kept_;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CHECK_CAUSES_CACHE_HIT_CHECKER_H_

@@ -1,0 +1,141 @@
+#include "sim/check/causes/cause_checkers.h"
+
+#include <utility>
+
+#include "sim/check/causes/admission_checker.h"
+#include "sim/check/causes/cache_hit_checker.h"
+#include "sim/check/causes/compaction_checker.h"
+#include "sim/check/causes/fault_detection_checker.h"
+#include "sim/check/causes/master_service_checker.h"
+#include "sim/check/causes/proxy_service_checker.h"
+#include "sim/check/causes/spare_use_checker.h"
+
+namespace bramah::sim {
+
+// These checkers start anew with their process.
+struct CauseCheckers::OfProcess {
+  AdmissionChecker admission;
+  CompactionChecker compaction;
+  MasterServiceChecker master;
+  ProxyServiceChecker proxy;
+  SpareUseChecker spares;
+  CacheHitChecker cache = {};
+  FaultDetectionChecker detection = {};
+};
+
+CauseCheckers::CauseCheckers(const CauseSettings* settings, const CellReplay* replay, const LastDisruption& disrupted,
+                             Reporter* reporter)
+    : settings_(settings),
+      replay_(replay),
+      disrupted_(disrupted),
+      reporter_(reporter),
+      requests_(settings->clients),
+      sessions_(settings, &requests_, disrupted, reporter),
+      locks_(&requests_, reporter),
+      refusals_(*settings, &requests_, reporter),
+      processes_(settings->replicas + settings->clients, Fresh()) {}
+
+CauseCheckers::~CauseCheckers() = default;
+
+CauseCheckers::OfProcess CauseCheckers::Fresh() const {
+  return {AdmissionChecker(settings_), CompactionChecker(settings_), MasterServiceChecker(settings_),
+          ProxyServiceChecker(settings_, disrupted_), SpareUseChecker(settings_->dead_for, reporter_)};
+}
+
+CauseCheckers::OfProcess& CauseCheckers::Of(ProcessName process) {
+  return processes_[(process.kind == ProcessName::kClient ? settings_->replicas : 0) + process.number - 1];
+}
+
+void CauseCheckers::Crashed(ProcessName process) {
+  Of(process) = Fresh();
+  if (process.kind == ProcessName::kClient) requests_.Stopped(process.number);
+}
+
+void CauseCheckers::Resumed(ProcessName process) {
+  Of(process).compaction.Resumed();
+  Of(process).spares = SpareUseChecker(settings_->dead_for, reporter_);
+}
+
+void CauseCheckers::Garbled(ProcessName process) { Of(process).detection.Garbled(); }
+
+void CauseCheckers::DeliveredToReplica(const replica::ServerView& view, const Message& message) {
+  const auto* const request = Unwrapped(message).As<v1::Request>();
+  if (request != nullptr && request->stale()) CollectFromBacklog(view);
+}
+
+// A replica greets without an id until its cell is founded.
+void CauseCheckers::DeliveredToClient(uint32_t client, const Message& message) {
+  uint64_t cell = 0;
+  if (const auto* const hello = message.As<v1::Hello>()) cell = hello->cell_id();
+  if (const auto* const created = message.As<v1::CreateSessionReply>()) cell = created->cell_id();
+  if (cell != 0) requests_.Of(client).cells.insert(cell);
+}
+
+// The replica's next step may answer a stale read from this state, and then leave it.
+void CauseCheckers::CollectFromBacklog(const replica::ServerView& view) {
+  if (view.ready && view.applied < view.commit) refusals_.CollectCauses(*view.cell, SessionId());
+}
+
+void CauseCheckers::CollectFromNewest(const ProcessStep& step) {
+  refusals_.CollectForRefused(step, [this](SessionId session) { return replay_->CellOf(session); });
+}
+
+void CauseCheckers::AfterReplicaStep(const ProcessStep& step) {
+  OfProcess& own = Of({ProcessName::kReplica, step.number});
+  own.admission.AfterStep(step);
+  own.compaction.AfterStep(step);
+  own.detection.AfterStep(step);
+  if (!step.server->ready) return;
+  own.master.AfterStep(step);
+  sessions_.AfterReplicaStep(step);
+  refusals_.AfterReplicaStep(step);
+  if (settings_->request_rate != 0) CollectFromBacklog(*step.server);
+  step_has_entry_ = false;
+}
+
+void CauseCheckers::BeforeEntry(const ProcessStep& step, const AppliedEntry& entry, const cell::Cell& cell) {
+  const CoreEvent& applied = entry.event;
+  if (!std::exchange(step_has_entry_, true)) CollectFromNewest(step);
+  if (applied.code != v1::OK && applied.code != v1::QUEUED) refusals_.CollectCauses(cell, applied.session);
+  locks_.BeforeEntry(cell);
+  sessions_before_entry_ = cell.session_count();
+}
+
+void CauseCheckers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
+  const v1::Command& command = entry.command;
+  const CoreEvent& applied = entry.event;
+  const size_t sessions = cell.session_count();
+  if (sessions < sessions_before_entry_) sessions_.Applied(entry.at, command, sessions_before_entry_ - sessions);
+  locks_.AfterEntry(entry.at, cell, command);
+  requests_.Applied(cell.last());
+  if (command.kind() == v1::OPEN && applied.effect) refusals_.Opened(entry.at, cell, command);
+  // An Acquire first grants the lock to those whose lock-delay has passed.
+  if (command.kind() == v1::ACQUIRE && applied.effect && command.try_only()) refusals_.CollectCauses(cell, applied.session);
+}
+
+void CauseCheckers::AfterClientStep(const ProcessStep& step) {
+  OfProcess& own = Of({ProcessName::kClient, step.number});
+  const ClientRecord& record = requests_.Of(step.number);
+  if (step.number <= settings_->proxies) {
+    own.admission.AfterStep(step);
+    own.proxy.AfterStep(step);
+    CollectFromNewest(step);
+  }
+  if (settings_->client_cache) own.cache.AfterStep(step, record);
+  own.spares.AfterStep(step);
+  sessions_.AfterClientStep(step, replay_->CellOf(record.session));
+  locks_.AfterClientStep(step);
+  requests_.AfterStep(step);
+}
+
+void CauseCheckers::ReplacementBegins(Time at, ProcessName client, std::vector<v1::Member> spares) {
+  Of(client).spares.Looks(at, std::move(spares));
+}
+
+void CauseCheckers::Answered(Time at, ProcessName client, CallId call, const v1::Outcome& outcome) {
+  refusals_.Answered(at, client.number, call, outcome, replay_->CellOf(requests_.Of(client.number).session));
+  Of(client).spares.Answered(at, call, outcome);
+  requests_.Answered(client.number, call, outcome);
+}
+
+}  // namespace bramah::sim

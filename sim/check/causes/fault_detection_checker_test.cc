@@ -1,0 +1,81 @@
+#include "sim/check/causes/fault_detection_checker.h"
+
+#include <string>
+
+#include "gtest/gtest.h"
+#include "sim/check/causes/testing/scripted_steps.h"
+
+namespace bramah::sim {
+namespace {
+
+// r1 of three replicas has sent the digest 7 of entry 256.
+class FaultDetectionCheckerTest : public ScriptedSteps {
+ protected:
+  FaultDetectionCheckerTest() {
+    for (int i = 0; i < 3; ++i) members_.add_members();
+    server_.configuration = &members_;
+    out().Send<v1::StateDigest>(ConnId(1)) = StateOf(7);
+    Take(TimerFired{});
+  }
+
+  static v1::StateDigest StateOf(uint64_t digest) {
+    v1::StateDigest state;
+    state.set_index(256);
+    state.set_digest(digest);
+    return state;
+  }
+
+  std::string Take(const Input& input, uint32_t from = 2, Time at = 0) {
+    sender_ = ReplicaId(from);
+    checker_.AfterStep(OfReplica(at, input));
+    return Reported();
+  }
+
+  v1::Configuration members_;
+  FaultDetectionChecker checker_;
+};
+
+TEST_F(FaultDetectionCheckerTest, AReplicaMustHaltWhenAMajorityHasAnotherState) {
+  EXPECT_EQ(Take(Arrival(2, StateOf(8)), 2), "");
+  EXPECT_EQ(Take(Arrival(4, StateOf(9)), 3), "");
+  EXPECT_EQ(Take(Arrival(4, StateOf(8)), 3), "cause.feature");
+}
+
+TEST_F(FaultDetectionCheckerTest, AGarbledInputMustBeRejected) {
+  const v1::Hello hello;
+  const v1::AppendReply reply;
+  const v1::Relay relay;
+  for (const Input& input :
+       {Input(DiskDone{}), Input(ConnUp{ConnId(2), &hello}), Input(Arrival(1, reply)), Input(Arrival(2, relay))}) {
+    EXPECT_EQ(Take(input), "");
+    checker_.Garbled();
+    EXPECT_EQ(Take(input), "cause.feature");
+  }
+}
+
+TEST_F(FaultDetectionCheckerTest, AReportMustGoToEveryConnectedPeer) {
+  out().Send<v1::VoteRequest>(ConnId(3));
+  EXPECT_EQ(Take(TimerFired{}), "");
+  out().Send<v1::StateDigest>(ConnId(1));
+  EXPECT_EQ(Take(TimerFired{}), "cause.feature");
+  out().Send<v1::StateDigest>(ConnId(1));
+  EXPECT_EQ(Take(ConnDown{ConnId(3), CloseReason::kUnreachable}), "");
+}
+
+TEST_F(FaultDetectionCheckerTest, AHaltForTheDiskNeedsAFailedOperation) {
+  out().Halt(HaltReason::kDiskFailure, "");
+  EXPECT_EQ(Take(DiskFailed{}), "");
+  out().Halt(HaltReason::kDiskFailure, "");
+  EXPECT_EQ(Take(DiskDone{}), "cause.halt");
+}
+
+TEST_F(FaultDetectionCheckerTest, WhatAReplicaHoldsMustBeReportedWithinASecond) {
+  const v1::AppendRequest append;
+  server_.commit = server_.durable = LogIndex(300);
+  EXPECT_EQ(Take(Arrival(2, append), 2, kSecond), "");
+  EXPECT_EQ(Take(Arrival(2, append), 2, 2 * kSecond), "");
+  EXPECT_EQ(Take(Arrival(2, append), 2, 2 * kSecond + 1), "cause.feature");
+}
+
+}  // namespace
+}  // namespace bramah::sim

@@ -1,0 +1,44 @@
+// cause.lock: a lock or handle is lost, in the cell or in its client, only if the application releases or closes it, if somebody
+// removes its node, or if its session ends.
+#ifndef BRAMAH_SIM_CHECK_CAUSES_LOCK_LOSS_CHECKER_H_
+#define BRAMAH_SIM_CHECK_CAUSES_LOCK_LOSS_CHECKER_H_
+
+#include <cstdint>
+#include <vector>
+
+#include "core/cell/cell.h"
+#include "sim/check/causes/client_requests.h"
+#include "sim/check/step.h"
+
+namespace bramah::sim {
+
+class LockLossChecker {
+ public:
+  LockLossChecker(ClientRequests* requests, Reporter* reporter) : requests_(requests), reporter_(reporter) {}
+
+  // The states around each entry.
+  void BeforeEntry(const cell::Cell& cell);
+  void AfterEntry(Time at, const cell::Cell& cell, const v1::Command& command);
+  // Before ClientRequests::AfterStep.
+  void AfterClientStep(const ProcessStep& step);
+
+ private:
+  struct Holding {
+    lock::Owner owner;
+    Position instance;
+    Blob path;
+  };
+
+  bool WantsLock(const ClientRecord& record, uint64_t handle) const;
+  // The application's id of a handle that it still uses; 0: none.
+  uint64_t InUse(uint32_t client, HandleId at_master) const;
+  bool IsLostForCause(const Holding& holding, const cell::Cell& cell, const v1::Command& command) const;
+
+  ClientRequests* requests_;
+  Reporter* reporter_;
+  std::vector<Holding> holdings_;  // before the entry
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CHECK_CAUSES_LOCK_LOSS_CHECKER_H_

@@ -1,0 +1,45 @@
+// What a master owes a client that has reached it, and whose library would hide the failure by asking again.
+// cause.refusal: it does not send away a request of its own epoch.
+// cause.feature: it lets a client cache a read while no write is under way, and grants a cache lease to one that owes nothing.
+#ifndef BRAMAH_SIM_CHECK_CAUSES_MASTER_SERVICE_CHECKER_H_
+#define BRAMAH_SIM_CHECK_CAUSES_MASTER_SERVICE_CHECKER_H_
+
+#include <cstdint>
+#include <map>
+
+#include "sim/check/causes/cause_settings.h"
+#include "sim/check/step.h"
+
+namespace bramah::sim {
+
+// Of one replica, from its start.
+class MasterServiceChecker {
+ public:
+  explicit MasterServiceChecker(const CauseSettings* settings) : settings_(settings) {}
+
+  void AfterStep(const ProcessStep& step);
+
+ private:
+  struct Cacher {
+    ConnId conn;           // on which the master has renewed its lease
+    uint64_t nonce = 0;    // of that renewal
+    bool settled = false;  // the master holds its next KeepAlive, so it has nothing to tell
+  };
+
+  void FollowTimer(const ProcessStep& step);
+  void FollowCachers(const ProcessStep& step);
+  bool IsSettled(const ProcessStep& step, uint64_t session) const;
+  void CheckRedirects(const ProcessStep& step) const;
+  void CheckCaching(const ProcessStep& step) const;
+
+  const CauseSettings* settings_;
+  // Before the step.
+  Time serves_until_ = INT64_MIN;  // local
+  Time news_due_ = kNever;         // local: the timer that sends invalidations
+  bool writing_ = false;
+  std::map<uint64_t, Cacher> cachers_;  // by session
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CHECK_CAUSES_MASTER_SERVICE_CHECKER_H_

@@ -1,0 +1,59 @@
+// cause.refusal: each refusal that an application gets had a cause at some instant of its call. Causes are collected for an open
+// call only at the instants at which somebody refuses something of its session, which keeps the check cheap. A code for which
+// nothing here names a cause is always a violation.
+#ifndef BRAMAH_SIM_CHECK_CAUSES_REFUSAL_CHECKER_H_
+#define BRAMAH_SIM_CHECK_CAUSES_REFUSAL_CHECKER_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/cell/cell.h"
+#include "sim/check/causes/cause_settings.h"
+#include "sim/check/causes/client_requests.h"
+#include "sim/check/step.h"
+
+namespace bramah::sim {
+
+class RefusalChecker {
+ public:
+  RefusalChecker(const CauseSettings& settings, ClientRequests* requests, Reporter* reporter);
+
+  // Collects the causes that this state gives to the calls of a session; without one, to stale reads and to openings.
+  void CollectCauses(const cell::Cell& cell, SessionId session);
+  // The same for each session to which the step sends a refusal.
+  void CollectForRefused(const ProcessStep& step, const std::function<const cell::Cell*(SessionId)>& cell_of);
+  void AfterReplicaStep(const ProcessStep& step);
+  // A handle that may not read makes later refusals, so that needs a cause too. `cell`: after the Open.
+  void Opened(Time at, const cell::Cell& cell, const v1::Command& open);
+  // `cell`: the newest state of the cell that made the client's session, or null. Before ClientRequests::Answered.
+  void Answered(Time at, uint32_t client, CallId id, const v1::Outcome& outcome, const cell::Cell* cell);
+
+ private:
+  // Times are by the leader's clock.
+  struct Leadership {
+    Term term;
+    Time began = 0;
+    Time link_lost = 0;
+    std::map<uint32_t, Time> heard;   // by member
+    v1::Configuration configuration;  // before the step, as the next
+    LogIndex configured_at;
+  };
+
+  void FollowLeader(const ProcessStep& step);
+  void CollectForMembers(const ProcessStep& step, const v1::Configuration& configuration, SessionId session);
+  CodeSet CausesInClient(const ClientRecord& record, const OpenCall& call) const;
+
+  cell::Limits limits_;
+  ClientRequests* requests_;
+  Reporter* reporter_;
+  std::set<std::string> sequencers_;  // that a cell has given out
+  std::vector<Leadership> leaders_;   // by number
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CHECK_CAUSES_REFUSAL_CHECKER_H_

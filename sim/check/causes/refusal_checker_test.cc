@@ -1,0 +1,96 @@
+#include "sim/check/causes/refusal_checker.h"
+
+#include <string>
+#include <string_view>
+
+#include "gtest/gtest.h"
+#include "sim/check/causes/testing/scripted_steps.h"
+
+namespace bramah::sim {
+namespace {
+
+class RefusalCheckerTest : public ScriptedSteps {
+ protected:
+  RefusalCheckerTest() {
+    cell_.Apply(cell::SetFeatures(v1::FEATURE_READS | v1::FEATURE_PATHS));
+    Do(cell::OpenPath(session_, 1, 1, "/f", cell::kFile, "text"));
+  }
+
+  // The names of all refusals of the call that pass.
+  std::string Accepted(CallId call) {
+    std::string names;
+    for (int code = 1; code <= v1::Code_MAX; ++code) {
+      if (!v1::Code_IsValid(code)) continue;
+      v1::Outcome outcome;
+      outcome.set_code(static_cast<v1::Code>(code));
+      checker_.Answered(0, 1, call, outcome, &cell_.cell());
+      if (Reported().empty()) names += (names.empty() ? "" : " ") + v1::Code_Name(outcome.code());
+    }
+    return names;
+  }
+
+  CallId Read(std::string_view path) { return Ask(cell::ReadAt(v1::GET_CONTENTS_AT, session_, path)); }
+
+  RefusalChecker checker_{settings_, &requests_, &reporter_};
+};
+
+TEST_F(RefusalCheckerTest, NoCodeHasACauseInACallThatCanSucceed) {
+  EXPECT_EQ(Accepted(Read("/f")), "");
+  EXPECT_EQ(Accepted(Ask(cell::Set(session_, 2, 1, "x"))), "");
+  EXPECT_EQ(Accepted(Ask(cell::AcquireOf(session_, 2, 1, v1::EXCLUSIVE, true))), "");
+}
+
+TEST_F(RefusalCheckerTest, AcceptsOnlyTheCodeThatTheStateExplains) {
+  EXPECT_EQ(Accepted(Read("/g")), "NOT_FOUND");
+  EXPECT_EQ(Accepted(Read("/")), "IS_A_DIRECTORY");
+  EXPECT_EQ(Accepted(Ask(cell::AddOf(session_, 2, 1, 1))), "NOT_A_NUMBER");
+  EXPECT_EQ(Accepted(Ask(cell::CompareAndSet(session_, 2, 1, "x", 7))), "GENERATION_MISMATCH");
+  const v1::Command set = cell::Set(session_, 0, 1, "x");
+  EXPECT_EQ(Accepted(Ask(cell::BatchOf(session_, 2, {cell::AbsenceOf(session_, "/f")}, {set}))), "GUARD_FAILED");
+  EXPECT_EQ(Accepted(Ask(cell::BatchOf(session_, 2, {}, {set, set}))), "PARTS_OVERLAP");
+}
+
+TEST_F(RefusalCheckerTest, TheSessionOfAReplacedForkIsExcusedOnlyForABadSequencer) {
+  for (const uint32_t forked : {1, 2}) {
+    for (const v1::Code code : {v1::BAD_SEQUENCER, v1::NOT_FOUND}) {
+      reporter_.Grant(Excuse::kUndetectableMistake, Subject::ForkedSession(forked), 0);
+      v1::Outcome outcome;
+      outcome.set_code(code);
+      checker_.Answered(0, 1, Read("/f"), outcome, &cell_.cell());
+      EXPECT_EQ(Reported(), forked == 1 && code == v1::BAD_SEQUENCER ? "" : "cause.refusal");
+    }
+  }
+}
+
+TEST_F(RefusalCheckerTest, OnlyContradictoryOptionsAreMalformed) {
+  EXPECT_EQ(Accepted(Ask(cell::OpenPath(session_, 2, 0, "/g", cell::kFile | v1::OPEN_DIRECTORY))), "");
+  EXPECT_EQ(Accepted(Ask(cell::OpenPath(session_, 2, 0, "/g", cell::kFile | v1::OPEN_DIRECTORY, "text"))), "MALFORMED");
+}
+
+TEST_F(RefusalCheckerTest, ADenialNeedsAnAclThatOmitsThePrincipal) {
+  Do(cell::OpenPath(session_, 2, 2, "/acl", cell::kFile | v1::OPEN_DIRECTORY));
+  Do(cell::OpenPath(session_, 3, 3, "/acl/few", cell::kFile, "you me"));
+  Do(cell::WithAcl(cell::OpenPath(session_, 4, 4, "/g", cell::kFile), {"few", "", ""}));
+  EXPECT_EQ(Accepted(Read("/g")), "");
+  Do(cell::Set(session_, 5, 3, "you"));
+  EXPECT_EQ(Accepted(Read("/g")), "PERMISSION_DENIED");
+}
+
+TEST_F(RefusalCheckerTest, ACauseCountsOnlyForCallsThatWereOpenThen) {
+  const CallId early = Read("/g");
+  checker_.CollectCauses(cell_.cell(), SessionId(session_));
+  Do(cell::OpenPath(session_, 2, 2, "/g", cell::kFile));
+  EXPECT_EQ(Accepted(early), "NOT_FOUND");
+  EXPECT_EQ(Accepted(Read("/g")), "");
+}
+
+TEST_F(RefusalCheckerTest, ACloseCancelsTheCallsOfItsHandle) {
+  const CallId write = Ask(cell::Set(session_, 2, 1, "x"));
+  const CallId read = Read("/f");
+  Ask(cell::CloseOf(session_, 3, 1));
+  EXPECT_EQ(Accepted(write), "CANCELLED");
+  EXPECT_EQ(Accepted(read), "");
+}
+
+}  // namespace
+}  // namespace bramah::sim

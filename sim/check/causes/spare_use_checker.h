@@ -1,0 +1,36 @@
+// cause.feature, for automatic replacement: a watcher that learns of a dead member, and whose list has a spare that the world
+// lets it see, asks for the replacement at once [D-98].
+#ifndef BRAMAH_SIM_CHECK_CAUSES_SPARE_USE_CHECKER_H_
+#define BRAMAH_SIM_CHECK_CAUSES_SPARE_USE_CHECKER_H_
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/check/step.h"
+
+namespace bramah::sim {
+
+// Of one client, from its start or from the end of a pause.
+class SpareUseChecker {
+ public:
+  SpareUseChecker(Duration dead_for, Reporter* reporter) : dead_for_(dead_for), reporter_(reporter) {}
+
+  // A round begins. `spares`: id and endpoint of the listed replicas that wait to join.
+  void Looks(Time at, std::vector<v1::Member> spares);
+  void AfterStep(const ProcessStep& step);
+  void Answered(Time at, CallId call, const v1::Outcome& outcome);
+
+ private:
+  Duration dead_for_;
+  Reporter* reporter_;
+  Time looked_at_ = kNever;
+  std::vector<v1::Member> spares_;
+  std::map<CallId, std::vector<v1::Member>> rounds_;  // by their GET_MEMBERS
+  Time due_ = kNever;
+  std::string owed_;  // in words
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CHECK_CAUSES_SPARE_USE_CHECKER_H_

@@ -1,0 +1,92 @@
+#include "sim/check/leases/cache_lease_checker.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "core/api/cache.h"
+#include "core/base/time_text.h"
+#include "core/cell/cell.h"
+#include "core/wire/relay.h"
+
+namespace bramah::sim {
+
+void CacheLeaseChecker::TakeOver(const replica::ServerView& view) {
+  epoch_ = view.epoch;
+  for (const SessionId session : view.cell->Sessions()) {
+    if (view.cell->Caches(session)) unflushed_.insert(session);
+  }
+}
+
+void CacheLeaseChecker::Received(const Message& message) {
+  if (const auto* keep_alive = message.As<v1::KeepAlive>(); keep_alive != nullptr && Epoch(keep_alive->epoch()) == epoch_) {
+    const SessionId session(keep_alive->session());
+    uint64_t& acknowledged = cachers_[session].acknowledged;
+    acknowledged = std::max(acknowledged, keep_alive->acknowledged());
+    unflushed_.erase(session);
+  } else if (const auto* request = message.As<v1::Request>()) {
+    if (request->command().kind() == v1::END_SESSION) cachers_[SessionId(request->command().session())].leaving = true;
+  }
+}
+
+void CacheLeaseChecker::Sent(const LocalStep& step, const Message& message) {
+  if (const auto* reply = message.As<v1::KeepAliveReply>()) {
+    for (const v1::SessionItem& item : reply->items()) {
+      if (item.kind() != v1::ITEM_INVALIDATE && item.kind() != v1::ITEM_FLUSH) continue;
+      cachers_[SessionId(reply->session())].invalidated = item.number();
+      if ((item.classes() & v1::CACHE_HOLD) != 0) revoked_.try_emplace(item.generation(), item.number());
+    }
+  } else if (const auto* grant = message.As<v1::Ping>(); grant != nullptr && grant->cache_ns() > 0) {
+    Granted(step, grant->cache_ns());
+    const auto* request = Unwrapped(step.received.message).As<v1::Ping>();
+    if (request == nullptr) return step.Report("lease.cache", "grants a cache lease without a request");
+    const Cacher& cacher = cachers_[SessionId(request->session())];
+    if (Epoch(request->epoch()) == epoch_ && (cacher.acknowledged >= cacher.invalidated || cacher.leaving)) return;
+    step.Report("lease.cache", absl::StrCat("grants a cache lease to session ", request->session(),
+                                            ", which has not acknowledged an invalidation or the failover"));
+  } else if (message.kind == MessageKind::kTimeoutNow && step.local < leased_until_) {
+    step.Report("lease.cache",
+                absl::StrCat("transfers leadership ", TimeText(leased_until_ - step.local), " before a cache lease ends"));
+  }
+}
+
+void CacheLeaseChecker::Granted(const LocalStep& step, Duration length) {
+  leased_until_ = std::max(leased_until_, step.local + length);
+  const Duration left = std::max<Duration>(leader_->lease_end() - step.local, 0);
+  step.Judged("lease.cache");
+  if (length <= left) return;
+  step.Report("lease.cache",
+              absl::StrCat("grants a cache lease of ", TimeText(length), " with ", TimeText(left), " of its leader lease left"));
+}
+
+void CacheLeaseChecker::Proposed(const LocalStep& step, const cell::Cell& cell, const v1::Command& command,
+                                 LeaseLeft lease_left) {
+  if (command.covers().empty()) return;
+  step.Judged("lease.cache");
+  for (const SessionId session : unflushed_) {
+    if (lease_left(session) <= 0) continue;
+    step.Report("lease.cache", absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), " while session ", session.value(),
+                                            " may use what it cached under an earlier master"));
+  }
+  unflushed_.clear();
+  CheckHolders(step, cell, command, lease_left);
+}
+
+void CacheLeaseChecker::CheckHolders(const LocalStep& step, const cell::Cell& cell, const v1::Command& command,
+                                     LeaseLeft lease_left) {
+  for (const auto& [holder, hold] : cell.HoldersToTell(command)) {
+    // An entry that does not cover a hold leaves it alone.
+    if (std::find(command.covers().begin(), command.covers().end(), hold) == command.covers().end()) continue;
+    const Duration left = lease_left(holder);
+    const Cacher& cacher = cachers_[holder];
+    if (left <= 0 || cacher.leaving) continue;
+    const auto revoked = revoked_.find(hold);
+    const bool knows = revoked != revoked_.end() && revoked->second <= cacher.acknowledged;
+    if (knows && (command.trusted_ns() >= left || holder == SessionId(command.session()))) continue;
+    step.Report("lease.cache",
+                absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), ", which removes a lock that session ",
+                             holder.value(), " may rely on for another ", TimeText(left),
+                             knows ? "; the entry reserves it for less" : "; the session has not acknowledged the removal"));
+  }
+}
+
+}  // namespace bramah::sim

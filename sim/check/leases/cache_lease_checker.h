@@ -1,0 +1,58 @@
+// lease.cache at a master, for one term [L4, L5, L7].
+//
+//   - a cache lease lies within the leader lease, and goes only to a client that has acknowledged all invalidations
+//   - leadership is transferred only when all cache leases have ended
+//   - no change is proposed while an inherited session may use a cache that it has not flushed
+//   - a node's removal is proposed only when each holder of its lock has acknowledged that or lapsed, and the entry records what
+//     is left of their leases [D-86]
+#ifndef BRAMAH_SIM_CHECK_LEASES_CACHE_LEASE_CHECKER_H_
+#define BRAMAH_SIM_CHECK_LEASES_CACHE_LEASE_CHECKER_H_
+
+#include <cstdint>
+#include <map>
+#include <set>
+
+#include "absl/functional/function_ref.h"
+#include "core/replica/view.h"
+#include "sim/check/leases/leader_lease_checker.h"
+#include "sim/check/leases/lease_settings.h"
+#include "sim/check/step.h"
+
+namespace bramah::sim {
+
+class CacheLeaseChecker {
+ public:
+  // How much longer the client of a session may rely on it.
+  using LeaseLeft = absl::FunctionRef<Duration(SessionId)>;
+
+  // `leader` outlives the rules.
+  explicit CacheLeaseChecker(const LeaderLeaseChecker* leader) : leader_(leader) {}
+
+  void TakeOver(const replica::ServerView& view);
+  // Both take a client's message as it is without a proxy.
+  void Received(const Message& message);
+  void Sent(const LocalStep& step, const Message& message);
+  // To a client or a proxy.
+  void Granted(const LocalStep& step, Duration length);
+  void Proposed(const LocalStep& step, const cell::Cell& cell, const v1::Command& command, LeaseLeft lease_left);
+
+ private:
+  struct Cacher {
+    uint64_t invalidated = 0;  // item numbers: the latest invalidation that was sent
+    uint64_t acknowledged = 0;
+    bool leaving = false;  // it has asked to end its session, and so dropped its cache and its locks
+  };
+
+  void CheckHolders(const LocalStep& step, const cell::Cell& cell, const v1::Command& command, LeaseLeft lease_left);
+
+  const LeaderLeaseChecker* leader_;
+  Epoch epoch_;
+  std::map<SessionId, Cacher> cachers_;
+  std::set<SessionId> unflushed_;
+  std::map<uint64_t, uint64_t> revoked_;  // by HoldId: the number of the first item that revoked it
+  Time leased_until_ = kLongAgo;
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CHECK_LEASES_CACHE_LEASE_CHECKER_H_

@@ -1,0 +1,68 @@
+#include "sim/check/leases/client_lease_checker.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/time_text.h"
+#include "sim/check/leases/session_grant.h"
+
+namespace bramah::sim {
+
+void ClientLeaseChecker::AfterStep(const LocalStep& step, const client::ClientView& view) {
+  const bool clock_news = std::holds_alternative<ClockRate>(step.input);
+  if (clock_news) sent_ = RequestTimes();
+  if (std::exchange(session_, view.session) != view.session || clock_news) lease_end_ = cache_lease_end_ = kLongAgo;
+  CheckBeliefs(step, view);
+  Received(step.received.message);
+  const auto happened = [&](const CoreEvent& event) {
+    if (event.kind == CoreEvent::kCacheHit) step.Judged("lease.cache");
+    if (event.kind != CoreEvent::kCacheHit || step.local < CacheEnd()) return;
+    step.Report("lease.cache", absl::StrCat("answers ", v1::CommandKind_Name(event.command), " from its cache without a lease"));
+  };
+  step.ForEachEffect([&](const Transmission& sent) { Sent(step, sent.message); }, happened);
+  const auto check = [&](const char* checker, const char* what, Time claimed, Time justified) {
+    const Time limit = std::max(justified, step.local);
+    if (claimed == 0 || claimed <= limit) return;
+    step.Report(checker, absl::StrCat("relies on its ", what, " for ", TimeText(claimed - limit),
+                                      step.doubted ? " while its clock is unreliable" : " longer than the responses allow"));
+  };
+  check("lease.session", "session", view.lease_end, lease_end_);
+  check("lease.cache", "cache", view.cache_end, CacheEnd());
+}
+
+// Before the message of the step extends the lease.
+void ClientLeaseChecker::CheckBeliefs(const LocalStep& step, const client::ClientView& view) {
+  if (view.held == nullptr) return;
+  const auto* reply = step.Received<v1::Reply>();
+  if (view.held->empty() || (reply != nullptr && Epoch(reply->epoch()) >= epoch_)) unverified_.clear();
+  const bool lapsed_into_failover = std::exchange(epoch_, view.epoch) != view.epoch && step.local >= lease_end_;
+  for (const client::HeldLock& lock : *view.held) {
+    if (lapsed_into_failover) unverified_.push_back(lock.generation);
+    const bool verified = std::find(unverified_.begin(), unverified_.end(), lock.generation) == unverified_.end();
+    if (verified || view.state != client::SessionState::kActive) continue;
+    step.Report("lease.session", absl::StrCat("believes in ", lock.path, " after a lapse, without having asked the new master"));
+  }
+}
+
+void ClientLeaseChecker::Received(const Message& message) {
+  const auto extend = [&](Time& end, Duration promised) {
+    if (const std::optional<Time> sent_at = sent_.Of(message)) end = std::max(end, *sent_at + settings_.Claimable(promised));
+  };
+  if (const auto grant = SessionGrantIn(message); grant.has_value() && grant->session == session_) {
+    extend(lease_end_, grant->hold + grant->length);
+  } else if (const auto* ping = message.As<v1::Ping>(); ping != nullptr && ping->cache_ns() > 0) {
+    extend(cache_lease_end_, ping->cache_ns());
+  }
+}
+
+void ClientLeaseChecker::Sent(const LocalStep& step, const Message& message) {
+  if (const auto* keep_alive = message.As<v1::KeepAlive>()) needs_cache_lease_ = keep_alive->caches();
+  if (!step.doubted && message.kind != MessageKind::kRequest) sent_.Note(step.local, message);
+}
+
+Time ClientLeaseChecker::CacheEnd() const { return needs_cache_lease_ ? std::min(lease_end_, cache_lease_end_) : lease_end_; }
+
+}  // namespace bramah::sim
