@@ -42,8 +42,9 @@ class Crossing {
     if (dice_.Hit(200'000)) Add(v1::Operation::LIST, "", 20'000);
     if (dice_.Hit(150'000)) Add(v1::Operation::END_SESSION, "", 10'000).set_hold_ns(6 * plan_.network().delay_max_ns());
     if (dice_.Hit(200'000)) AddEphemeralDirectory();
-    if (dice_.Hit(100'000) && settings_.lock_delay_max > 0) AddLostReaders();
-    if (dice_.Hit(100'000) && plan_.clients() > 1 && plan_.proxies() == 0 && !settings_.clients_mistaken) AddUnconfirmedWatch();
+    if (dice_.Hit(100'000) && settings_.work.lock_delay_max > 0) AddLostReaders();
+    if (dice_.Hit(100'000) && plan_.clients() > 1 && plan_.proxies() == 0 && !settings_.network.clients_mistaken)
+      AddUnconfirmedWatch();
     if (dice_.Hit(100'000) && plan_.clients() > 1 && plan_.knobs().client_cache()) AddRevokedReader();
   }
 
@@ -145,7 +146,7 @@ class Crossing {
     v1::Workload& workload = AddWorkload(settings_, plan_, kind, prefix.c_str(), ppm);
     if (kind == v1::Operation::MAKE_DIRECTORY && !prefix.empty()) workload.set_prefix(prefix + "0");
     workload.set_paths(1);
-    if (prefix == "s") workload.set_permits(settings_.permits);
+    if (prefix == "s") workload.set_permits(settings_.work.permits);
     Vary(workload);
     const bool opens =
         !workload.at_path() && !workload.stale() && kind != v1::Operation::LIST_LOCKS && kind != v1::Operation::CLOSE;
@@ -175,9 +176,9 @@ class Crossing {
       case v1::Operation::TRY_LOCK:
         workload.set_shared(first);
         workload.set_fenced(second);
-        workload.set_lock_delay_ns(settings_.lock_delay_max);
-        return workload.set_hold_ns(settings_.hold_max);
-      case v1::Operation::EPHEMERAL: return workload.set_hold_ns(settings_.hold_max);
+        workload.set_lock_delay_ns(settings_.work.lock_delay_max);
+        return workload.set_hold_ns(settings_.work.hold_max);
+      case v1::Operation::EPHEMERAL: return workload.set_hold_ns(settings_.work.hold_max);
       default: return;
     }
   }

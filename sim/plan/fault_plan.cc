@@ -61,20 +61,20 @@ class FaultPlacer {
   void Crash(Dice& dice, Time at, v1::Fault::Kind kind, const std::string& process) {
     v1::Fault& fault = Add(kind, at);
     fault.add_process(process);
-    fault.set_for_ns(Length(dice, settings_.down));
-    fault.set_between_effects(dice.Hit(settings_.in_step_ppm));
+    fault.set_for_ns(Length(dice, settings_.processes.down));
+    fault.set_between_effects(dice.Hit(settings_.processes.in_step_ppm));
   }
 
   void PlaceProcesses() {
-    Family(settings_.crash_process_every, [&](Dice& dice, Time at) {
+    Family(settings_.processes.crash_process_every, [&](Dice& dice, Time at) {
       const std::string process = Replica(dice);
       Crash(dice, at, v1::Fault::CRASH_PROCESS, process);
     });
-    Family(settings_.crash_machine_every, [&](Dice& dice, Time at) {
+    Family(settings_.processes.crash_machine_every, [&](Dice& dice, Time at) {
       const std::string process = Replica(dice);
       Crash(dice, at, v1::Fault::CRASH_MACHINE, process);
     });
-    Family(settings_.power_cut_every, [&](Dice& dice, Time at) {
+    Family(settings_.processes.power_cut_every, [&](Dice& dice, Time at) {
       v1::Fault& fault = Add(v1::Fault::CRASH_MACHINE, at);
       const int64_t spared = dice.In(0, 1);
       if (spared == 0) {
@@ -84,12 +84,12 @@ class FaultPlacer {
         for (uint32_t i = 0; i <= plan_.replicas() / 2; ++i)
           fault.add_process(absl::StrCat("r", (first + i) % plan_.replicas() + 1));
       }
-      fault.set_for_ns(Length(dice, settings_.down));
+      fault.set_for_ns(Length(dice, settings_.processes.down));
     });
-    Family(settings_.pause_every, [&](Dice& dice, Time at) {
+    Family(settings_.processes.pause_every, [&](Dice& dice, Time at) {
       v1::Fault& fault = Add(v1::Fault::PAUSE, at);
       fault.add_process(Replica(dice));
-      fault.set_for_ns(Length(dice, settings_.paused));
+      fault.set_for_ns(Length(dice, settings_.processes.paused));
     });
   }
 
@@ -104,8 +104,8 @@ class FaultPlacer {
   }
 
   void PlaceLinks() {
-    Family(settings_.cut_every, [&](Dice& dice, Time at) {
-      const Duration length = Length(dice, settings_.cut);
+    Family(settings_.network.cut_every, [&](Dice& dice, Time at) {
+      const Duration length = Length(dice, settings_.network.cut);
       const int64_t shape = dice.In(0, 9);
       const std::string one = Replica(dice);
       const bool both = dice.Hit(700'000);
@@ -117,12 +117,12 @@ class FaultPlacer {
       for (uint32_t i = 1; i <= plan_.replicas(); ++i) (dice.Hit(500'000) ? some : others).push_back(absl::StrCat("r", i));
       if (!some.empty() && !others.empty()) Cut(at, length, some, others, both);
     });
-    Family(settings_.slow_link_every, [&](Dice& dice, Time at) {
+    Family(settings_.network.slow_link_every, [&](Dice& dice, Time at) {
       v1::Fault& fault = Add(v1::Fault::SLOW_LINK, at);
       const bool towards_clients = plan_.clients() > 0 && dice.Hit(500'000);
       fault.add_from(Replica(dice));
       fault.add_to(towards_clients ? "c*" : "r*");
-      fault.set_for_ns(Length(dice, settings_.cut));
+      fault.set_for_ns(Length(dice, settings_.network.cut));
       fault.set_amount(static_cast<uint64_t>(dice.LogIn(kMillisecond, kSecond)));
     });
   }
@@ -137,10 +137,10 @@ class FaultPlacer {
         if (kind == v1::Fault::SLOW_DISK) fault.set_amount(static_cast<uint64_t>(dice.LogIn(kMillisecond, 500 * kMillisecond)));
       };
     };
-    Family(settings_.sync_failure_every, strike(v1::Fault::FAIL_SYNC));
-    Family(settings_.write_failure_every, strike(v1::Fault::FAIL_WRITE));
-    Family(settings_.no_space_every, strike(v1::Fault::NO_SPACE));
-    Family(settings_.slow_disk_every, strike(v1::Fault::SLOW_DISK));
+    Family(settings_.disks.sync_failure_every, strike(v1::Fault::FAIL_SYNC));
+    Family(settings_.disks.write_failure_every, strike(v1::Fault::FAIL_WRITE));
+    Family(settings_.disks.no_space_every, strike(v1::Fault::NO_SPACE));
+    Family(settings_.disks.slow_disk_every, strike(v1::Fault::SLOW_DISK));
     PlaceRot();
   }
 
@@ -150,7 +150,7 @@ class FaultPlacer {
     const uint32_t founders = FoundersOf(plan_);
     const uint32_t minority = (founders - 1) / 2;
     const int64_t first = dice.In(0, founders - 1);
-    for (uint32_t i = 0; i < std::min(settings_.rotten_replicas, minority); ++i) {
+    for (uint32_t i = 0; i < std::min(settings_.disks.rotten_replicas, minority); ++i) {
       const std::string victim = absl::StrCat("r", (first + i) % founders + 1);
       Time at = dice.In(plan_.duration_ns() / 10, plan_.duration_ns());
       const int64_t flips = dice.In(1, 4);
@@ -168,7 +168,7 @@ class FaultPlacer {
     const bool any = plan_.clients() > 0;
     const Duration lease = plan_.knobs().lease_ns() > 0 ? plan_.knobs().lease_ns() : 12 * kSecond;
     const Span absence{lease / 10, 2 * lease};
-    Family(any ? settings_.client_cut_every : 0, [&](Dice& dice, Time at) {
+    Family(any ? settings_.clients.client_cut_every : 0, [&](Dice& dice, Time at) {
       const std::string client = Client(dice);
       const Duration length = Length(dice, absence);
       const bool deaf = dice.Hit(500'000);
@@ -176,18 +176,18 @@ class FaultPlacer {
       if (deaf) return Cut(at, length, {"r*"}, {client}, both);
       Cut(at, length, {client}, {"r*"}, both);
     });
-    Family(any ? settings_.client_pause_every : 0, [&](Dice& dice, Time at) {
+    Family(any ? settings_.clients.client_pause_every : 0, [&](Dice& dice, Time at) {
       v1::Fault& fault = Add(v1::Fault::PAUSE, at);
       fault.add_process(Client(dice));
       fault.set_for_ns(Length(dice, absence));
     });
-    Family(any ? settings_.client_crash_every : 0, [&](Dice& dice, Time at) {
+    Family(any ? settings_.clients.client_crash_every : 0, [&](Dice& dice, Time at) {
       v1::Fault& fault = Add(v1::Fault::CRASH_PROCESS, at);
       fault.add_process(Client(dice));
-      fault.set_for_ns(Length(dice, settings_.down));
+      fault.set_for_ns(Length(dice, settings_.processes.down));
     });
     Dice dice(plan_.seed(), Stream::kFaultTimes, next_family_++);
-    for (uint32_t i = 0; any && i < settings_.clients_stopped; ++i) {
+    for (uint32_t i = 0; any && i < settings_.clients.clients_stopped; ++i) {
       const Time at = dice.In(std::min<Time>(kCalm, plan_.duration_ns()), plan_.duration_ns());
       Add(v1::Fault::STOP_CLIENT, at).add_process(Client(dice));
     }
@@ -197,7 +197,7 @@ class FaultPlacer {
   // processes with neighbouring numbers die together, as those of one machine do.
   void PlaceService() {
     const Duration lease = plan_.knobs().lease_ns() > 0 ? plan_.knobs().lease_ns() : 12 * kSecond;
-    Family(4 * settings_.client_cut_every, [&](Dice& dice, Time at) {
+    Family(4 * settings_.clients.client_cut_every, [&](Dice& dice, Time at) {
       std::vector<std::string> some;
       std::vector<std::string> others;
       for (uint32_t i = 1; i <= plan_.clients(); ++i) (dice.Hit(350'000) ? some : others).push_back(absl::StrCat("c", i));
@@ -206,22 +206,24 @@ class FaultPlacer {
       const Duration length = Length(dice, {lease / 2, 4 * lease});
       Cut(at, length, some, others, dice.Hit(700'000));
     });
-    Family(2 * settings_.client_crash_every, [&](Dice& dice, Time at) {
+    Family(2 * settings_.clients.client_crash_every, [&](Dice& dice, Time at) {
       const int64_t first = dice.In(1, plan_.clients());
       const int64_t last = std::min<int64_t>(plan_.clients(), first + dice.In(1, 4));
       v1::Fault& fault = Add(v1::Fault::CRASH_PROCESS, at);
       for (int64_t i = first; i <= last; ++i) fault.add_process(absl::StrCat("c", i));
-      fault.set_for_ns(Length(dice, settings_.down));
+      fault.set_for_ns(Length(dice, settings_.processes.down));
     });
   }
 
   // Strikes one master after the other some time into its reign: it crashes, stalls, or loses its peers.
   void StrikeMasters() {
     Dice dice(plan_.seed(), Stream::kFaultTimes, next_family_++);
-    for (uint32_t i = 1; i <= settings_.masters_struck; ++i) {
-      const Duration after = dice.LogIn(100 * kMicrosecond, std::max<Duration>(100 * kMicrosecond, settings_.reign_max));
+    for (uint32_t i = 1; i <= settings_.triggers.masters_struck; ++i) {
+      const Duration after = dice.LogIn(100 * kMicrosecond, std::max<Duration>(100 * kMicrosecond, settings_.triggers.reign_max));
       const int64_t how = dice.In(0, 9);
-      const Duration length = Length(dice, how < 5 ? settings_.down : how < 7 ? settings_.paused : settings_.cut);
+      const Duration length = Length(dice, how < 5   ? settings_.processes.down
+                                           : how < 7 ? settings_.processes.paused
+                                                     : settings_.network.cut);
       const auto on = [&](v1::Fault& fault) -> v1::Fault& {
         fault.mutable_on()->set_event("MasterServing");
         fault.mutable_on()->set_ordinal(i);
@@ -243,10 +245,10 @@ class FaultPlacer {
   void StrikeRisingLeaders() {
     Dice dice(plan_.seed(), Stream::kFaultTimes, next_family_++);
     const Duration election = plan_.knobs().election_min_ns();
-    for (uint32_t i = 1; i <= settings_.leaders_struck; ++i) {
+    for (uint32_t i = 1; i <= settings_.triggers.leaders_struck; ++i) {
       const int64_t spared = dice.In(1, plan_.replicas());
       const Duration length = dice.In(election, 6 * election);
-      const Duration after = dice.In(kMillisecond / 2, settings_.rise_max);
+      const Duration after = dice.In(kMillisecond / 2, settings_.triggers.rise_max);
       const auto on = [&](v1::Fault::Kind kind) -> v1::Fault& {
         v1::Fault& fault = Add(kind, 0);
         fault.mutable_on()->set_event("BecameLeader");
@@ -278,7 +280,7 @@ class FaultPlacer {
     Dice dice(plan_.seed(), Stream::kFaultTimes, next_family_++);
     const Duration election = plan_.knobs().election_min_ns();
     const Duration lease = plan_.knobs().lease_ns();
-    for (uint32_t i = 1; i <= settings_.masters_deposed; ++i) {
+    for (uint32_t i = 1; i <= settings_.triggers.masters_deposed; ++i) {
       const auto on = [&](Duration after, Duration length) -> v1::Fault& {
         v1::Fault& fault = Add(v1::Fault::CUT, 0);
         fault.mutable_on()->set_event("MasterServing");
@@ -303,25 +305,25 @@ class FaultPlacer {
   // Some clocks only fall behind, some catch up, some jump ahead of the others.
   v1::Fault& Freeze(Dice& dice, Time at) {
     v1::Fault& fault = Add(v1::Fault::FREEZE_CLOCK, at);
-    fault.set_for_ns(Length(dice, settings_.frozen));
+    fault.set_for_ns(Length(dice, settings_.clocks.frozen));
     const int64_t how = dice.In(0, 2);
-    const Duration ahead = dice.LogIn(kMillisecond, 2 * settings_.frozen.max);
+    const Duration ahead = dice.LogIn(kMillisecond, 2 * settings_.clocks.frozen.max);
     fault.set_amount(static_cast<uint64_t>(how == 0 ? 0 : how == 1 ? fault.for_ns() : fault.for_ns() + ahead));
     return fault;
   }
 
   // A master whose time stands still never learns that its authority has passed, while its peers elect another.
   void PlaceClocks() {
-    Family(settings_.freeze_every, [&](Dice& dice, Time at) { Freeze(dice, at).add_process(Replica(dice)); });
-    Family(plan_.clients() > 0 ? settings_.freeze_every : 0,
+    Family(settings_.clocks.freeze_every, [&](Dice& dice, Time at) { Freeze(dice, at).add_process(Replica(dice)); });
+    Family(plan_.clients() > 0 ? settings_.clocks.freeze_every : 0,
            [&](Dice& dice, Time at) { Freeze(dice, at).add_process(Client(dice)); });
     Dice dice(plan_.seed(), Stream::kFaultTimes, next_family_++);
-    for (uint32_t i = 1; i <= settings_.masters_frozen; ++i) StrikeClock(dice, i, [&] { return &Freeze(dice, 0); });
+    for (uint32_t i = 1; i <= settings_.clocks.masters_frozen; ++i) StrikeClock(dice, i, [&] { return &Freeze(dice, 0); });
   }
 
   // Something happens to the clock of the i-th master, and its peers hear it no longer.
   void StrikeClock(Dice& dice, uint32_t i, const std::function<v1::Fault*()>& add) {
-    const Duration after = dice.LogIn(kMillisecond, settings_.reign_max);
+    const Duration after = dice.LogIn(kMillisecond, settings_.triggers.reign_max);
     v1::Fault& wrong = *add();
     wrong.mutable_on()->set_event("MasterServing");
     wrong.mutable_on()->set_ordinal(i);
@@ -336,15 +338,15 @@ class FaultPlacer {
 
   v1::Fault& Slew(Dice& dice, Time at) {
     v1::Fault& fault = Add(dice.Hit(500'000) ? v1::Fault::FAST_CLOCK : v1::Fault::SLOW_CLOCK, at);
-    fault.set_for_ns(Length(dice, settings_.slewed));
-    fault.set_amount(static_cast<uint64_t>(dice.In(settings_.slew_ppm / 4, settings_.slew_ppm)));
+    fault.set_for_ns(Length(dice, settings_.clocks.slewed));
+    fault.set_amount(static_cast<uint64_t>(dice.In(settings_.clocks.slew_ppm / 4, settings_.clocks.slew_ppm)));
     return fault;
   }
 
   // A client that nobody hears while its clock is slow would believe for longer than it may.
   void PlaceSlews() {
-    Family(settings_.slew_every, [&](Dice& dice, Time at) { Slew(dice, at).add_process(Replica(dice)); });
-    Family(plan_.clients() > 0 ? settings_.slew_every : 0, [&](Dice& dice, Time at) {
+    Family(settings_.clocks.slew_every, [&](Dice& dice, Time at) { Slew(dice, at).add_process(Replica(dice)); });
+    Family(plan_.clients() > 0 ? settings_.clocks.slew_every : 0, [&](Dice& dice, Time at) {
       const std::string client = Client(dice);
       v1::Fault& slew = Slew(dice, at);
       slew.add_process(client);
@@ -356,13 +358,13 @@ class FaultPlacer {
       cut.set_for_ns(length);
     });
     Dice dice(plan_.seed(), Stream::kFaultTimes, next_family_++);
-    for (uint32_t i = 1; i <= settings_.masters_slewed; ++i) StrikeClock(dice, i, [&] { return &Slew(dice, 0); });
+    for (uint32_t i = 1; i <= settings_.clocks.masters_slewed; ++i) StrikeClock(dice, i, [&] { return &Slew(dice, 0); });
   }
 
   // Most sessions lapse, and are there again when leases have become short.
   void PlaceCrowds() {
     const Duration lease = plan_.knobs().lease_ns();
-    Family(plan_.clients() > 0 ? settings_.crowd_leaves_every : 0, [&](Dice& dice, Time at) {
+    Family(plan_.clients() > 0 ? settings_.clients.crowd_leaves_every : 0, [&](Dice& dice, Time at) {
       v1::Fault& fault = Add(v1::Fault::CRASH_PROCESS, at);
       fault.add_process(Client(dice));
       for (uint32_t i = 1; i <= plan_.clients(); ++i) {
@@ -379,7 +381,7 @@ class FaultPlacer {
     Dice dice(plan_.seed(), Stream::kFaultTimes, next_family_++);
     const Duration election = plan_.knobs().election_min_ns();
     const Duration lease = plan_.knobs().lease_ns();
-    for (uint32_t i = 1; i <= settings_.lease_changes_struck; ++i) {
+    for (uint32_t i = 1; i <= settings_.triggers.lease_changes_struck; ++i) {
       const auto on = [&](v1::Fault::Kind kind, Duration after, Duration length) -> v1::Fault& {
         v1::Fault& fault = Add(kind, 0);
         fault.mutable_on()->set_event("LeaseMaxProposed");
@@ -401,7 +403,7 @@ class FaultPlacer {
         cut.add_to("r*");
         on(v1::Fault::CUT, 0, 6 * election).add_from("r*");
       } else {
-        on(v1::Fault::CRASH_PROCESS, after, Length(dice, settings_.down));
+        on(v1::Fault::CRASH_PROCESS, after, Length(dice, settings_.processes.down));
       }
       for (const bool back : {false, true}) {
         v1::Fault& cut = on(v1::Fault::CUT, after, for_long);
@@ -415,18 +417,18 @@ class FaultPlacer {
   void StrikeAfterLapses() {
     Dice dice(plan_.seed(), Stream::kFaultTimes, next_family_++);
     const int64_t crowd = std::max<int64_t>(1, plan_.clients() / 2);
-    for (uint32_t i = 0; i < settings_.lapses_struck; ++i) {
+    for (uint32_t i = 0; i < settings_.triggers.lapses_struck; ++i) {
       v1::Fault& fault = Add(v1::Fault::CRASH_PROCESS, 0);
       fault.mutable_on()->set_event("SessionClosing");
       fault.mutable_on()->set_ordinal(static_cast<uint32_t>(i * crowd + dice.In(1, crowd)));
       fault.mutable_on()->set_after_ns(dice.LogIn(kMillisecond, plan_.knobs().lease_ns()));
-      fault.set_for_ns(Length(dice, settings_.down));
+      fault.set_for_ns(Length(dice, settings_.processes.down));
     }
   }
 
   // Between the write of a vote and its sync. Most votes are spared, so that elections succeed.
   void StrikeVoters() {
-    for (uint32_t i = 1; i <= settings_.voters_struck; ++i) {
+    for (uint32_t i = 1; i <= settings_.triggers.voters_struck; ++i) {
       v1::Fault& fault = Add(v1::Fault::CRASH_MACHINE, 0);
       fault.mutable_on()->set_event("VoteGranted");
       fault.mutable_on()->set_ordinal(4 * i);
@@ -442,7 +444,7 @@ class FaultPlacer {
     static constexpr const char* kEvents[] = {"VoteGranted", "BecameLeader", "BecameCandidate", "EntryAppended", "CommitAdvanced",
                                               "Applied",     "SnapshotTaken", "SnapshotInstalled", "TermChanged", "Recovered"};
     Dice dice(plan_.seed(), Stream::kFaultTimes, next_family_++);
-    for (uint32_t i = 0; i < settings_.triggered_crashes; ++i) {
+    for (uint32_t i = 0; i < settings_.triggers.triggered_crashes; ++i) {
       const int64_t event = dice.In(0, 9);
       const bool machine = dice.Hit(500'000);
       v1::Fault& fault = Add(machine ? v1::Fault::CRASH_MACHINE : v1::Fault::CRASH_PROCESS, 0);
@@ -457,7 +459,7 @@ class FaultPlacer {
       const Duration after = dice.LogIn(10 * kMicrosecond, 5 * kMillisecond);
       fault.set_between_effects(at_once);
       if (!at_once) fault.mutable_on()->set_after_ns(after);
-      fault.set_for_ns(Length(dice, settings_.down));
+      fault.set_for_ns(Length(dice, settings_.processes.down));
     }
   }
 

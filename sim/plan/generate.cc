@@ -128,33 +128,33 @@ void DrawLongFaults(const v1::Plan& plan, Settings& settings) {
   const bool away = dice.Hit(150'000);
   const int64_t gone = dice.In(1, 2);
   settings.calm_every = calms ? calm_every : 0;
-  settings.messages_held = held ? static_cast<uint32_t>(messages) : 0;
-  settings.disk_streak_every = streaks ? streak_every : 0;
-  settings.replicas_away = away ? static_cast<uint32_t>(gone) : 0;
+  settings.network.messages_held = held ? static_cast<uint32_t>(messages) : 0;
+  settings.disks.disk_streak_every = streaks ? streak_every : 0;
+  settings.processes.replicas_away = away ? static_cast<uint32_t>(gone) : 0;
   // Clients may be unable to hear anybody but a stranger, whom they would believe; so only replicas meet any here.
   Dice strangers(plan.seed(), Stream::kStrangers, 0);
   const bool met = strangers.Hit(50'000);
   const Duration met_every = strangers.LogIn(2 * kSecond, 30 * kSecond);
-  settings.stranger_every = met ? met_every : 0;
+  settings.network.stranger_every = met ? met_every : 0;
   Dice impostors(plan.seed(), Stream::kImpostors, 0);
-  settings.certificates = impostors.Hit(300'000);
+  settings.network.certificates = impostors.Hit(300'000);
   const bool lie = impostors.Hit(400'000);
   const Duration lie_every = impostors.LogIn(kSecond, 20 * kSecond);
-  settings.impostor_every = lie ? lie_every : 0;
+  settings.network.impostor_every = lie ? lie_every : 0;
   Dice transfers(plan.seed(), Stream::kTransfers, 0);
   const bool leave = transfers.Hit(300'000);
   const Duration leave_every = transfers.LogIn(kSecond, 20 * kSecond);
-  settings.transfer_every = leave ? leave_every : 0;
+  settings.admin.transfer_every = leave ? leave_every : 0;
   Dice members(plan.seed(), Stream::kMembers, 1);
   const bool change = members.Hit(200'000);
   const Duration change_every = members.LogIn(kSecond, 20 * kSecond);
   const int64_t newcomers = members.In(0, 4);
-  settings.members_change_every = change ? change_every : 0;
-  settings.newcomers = static_cast<uint32_t>(newcomers);
+  settings.admin.members_change_every = change ? change_every : 0;
+  settings.admin.newcomers = static_cast<uint32_t>(newcomers);
   Dice disks(plan.seed(), Stream::kLostDisks, 0);
   const bool lost = disks.Hit(500'000);
   const int64_t share = disks.In(200'000, 1'000'000);
-  settings.disks_lost_ppm = lost ? static_cast<uint32_t>(share) : 0;
+  settings.admin.disks_lost_ppm = lost ? static_cast<uint32_t>(share) : 0;
 }
 
 Settings DrawSettings(v1::Plan& plan) {
@@ -165,101 +165,101 @@ Settings DrawSettings(v1::Plan& plan) {
     const Duration every = dice.LogIn(low, high);
     return off ? Duration{0} : every;
   };
-  settings.crash_process_every = rate(kSecond, 30 * kSecond);
-  settings.crash_machine_every = rate(kSecond, 30 * kSecond);
-  settings.power_cut_every = rate(5 * kSecond, 60 * kSecond);
-  settings.pause_every = rate(2 * kSecond, 30 * kSecond);
-  settings.cut_every = rate(kSecond, 30 * kSecond);
-  settings.slow_link_every = rate(2 * kSecond, 30 * kSecond);
-  settings.sync_failure_every = rate(5 * kSecond, 60 * kSecond);
-  settings.write_failure_every = rate(5 * kSecond, 60 * kSecond);
-  settings.no_space_every = rate(5 * kSecond, 60 * kSecond);
-  settings.slow_disk_every = rate(3 * kSecond, 60 * kSecond);
-  settings.client_cut_every = rate(kSecond, 30 * kSecond);
-  settings.client_pause_every = rate(2 * kSecond, 30 * kSecond);
-  settings.client_crash_every = rate(5 * kSecond, 60 * kSecond);
+  settings.processes.crash_process_every = rate(kSecond, 30 * kSecond);
+  settings.processes.crash_machine_every = rate(kSecond, 30 * kSecond);
+  settings.processes.power_cut_every = rate(5 * kSecond, 60 * kSecond);
+  settings.processes.pause_every = rate(2 * kSecond, 30 * kSecond);
+  settings.network.cut_every = rate(kSecond, 30 * kSecond);
+  settings.network.slow_link_every = rate(2 * kSecond, 30 * kSecond);
+  settings.disks.sync_failure_every = rate(5 * kSecond, 60 * kSecond);
+  settings.disks.write_failure_every = rate(5 * kSecond, 60 * kSecond);
+  settings.disks.no_space_every = rate(5 * kSecond, 60 * kSecond);
+  settings.disks.slow_disk_every = rate(3 * kSecond, 60 * kSecond);
+  settings.clients.client_cut_every = rate(kSecond, 30 * kSecond);
+  settings.clients.client_pause_every = rate(2 * kSecond, 30 * kSecond);
+  settings.clients.client_crash_every = rate(5 * kSecond, 60 * kSecond);
   const int64_t restarts = dice.In(0, 2);
-  settings.down = restarts == 0   ? Span{0, 20 * kMillisecond}
-                  : restarts == 1 ? Span{10 * kMillisecond, kSecond}
-                                  : Span{100 * kMillisecond, 10 * kSecond};
+  settings.processes.down = restarts == 0   ? Span{0, 20 * kMillisecond}
+                            : restarts == 1 ? Span{10 * kMillisecond, kSecond}
+                                            : Span{100 * kMillisecond, 10 * kSecond};
   const bool rot = dice.Hit(150'000);
-  settings.rotten_replicas = rot ? 1 : 0;
+  settings.disks.rotten_replicas = rot ? 1 : 0;
   const bool stops = dice.Hit(600'000);
-  settings.clients_stopped = stops ? plan.clients() / 3 : 0;
+  settings.clients.clients_stopped = stops ? plan.clients() / 3 : 0;
   const bool masters = dice.Hit(500'000);
   const int64_t struck = dice.LogIn(1, 20);
-  settings.masters_struck = masters ? static_cast<uint32_t>(struck) : 0;
-  settings.reign_max = dice.LogIn(200 * kMillisecond, 10 * kSecond);
+  settings.triggers.masters_struck = masters ? static_cast<uint32_t>(struck) : 0;
+  settings.triggers.reign_max = dice.LogIn(200 * kMillisecond, 10 * kSecond);
   const bool leaders = dice.Hit(300'000);
   const int64_t rising = dice.LogIn(1, 40);
-  settings.leaders_struck = leaders ? static_cast<uint32_t>(rising) : 0;
-  settings.rise_max = dice.LogIn(kMillisecond, 300 * kMillisecond);
+  settings.triggers.leaders_struck = leaders ? static_cast<uint32_t>(rising) : 0;
+  settings.triggers.rise_max = dice.LogIn(kMillisecond, 300 * kMillisecond);
   const bool triggered = dice.Hit(500'000);
   const int64_t crashes = dice.LogIn(1, 15);
-  settings.triggered_crashes = triggered ? static_cast<uint32_t>(crashes) : 0;
+  settings.triggers.triggered_crashes = triggered ? static_cast<uint32_t>(crashes) : 0;
   const bool drift = !dice.Hit(kFamilyOffPpm);
-  settings.drift_ppm = drift ? static_cast<uint32_t>(plan.knobs().rho_ppm()) : 0;
-  settings.drift_extreme = dice.Hit(500'000);
-  settings.operations = static_cast<uint32_t>(dice.LogIn(100, 800));
-  settings.paths = static_cast<uint32_t>(dice.LogIn(1, 8));
-  settings.locks_ppm = static_cast<uint32_t>(dice.In(50'000, 700'000));
-  settings.writes_ppm = static_cast<uint32_t>(dice.In(200'000, 900'000));
-  settings.names_ppm = static_cast<uint32_t>(dice.In(0, 300'000));
-  settings.hold_max = dice.LogIn(10 * kMillisecond, 4 * kSecond);
-  settings.lock_delay_max = dice.LogIn(100 * kMillisecond, 10 * kSecond);
-  settings.bytes = static_cast<uint32_t>(dice.LogIn(1, 1'000));
-  settings.permits = static_cast<uint32_t>(dice.In(2, 4));
+  settings.clocks.drift_ppm = drift ? static_cast<uint32_t>(plan.knobs().rho_ppm()) : 0;
+  settings.clocks.drift_extreme = dice.Hit(500'000);
+  settings.work.operations = static_cast<uint32_t>(dice.LogIn(100, 800));
+  settings.work.paths = static_cast<uint32_t>(dice.LogIn(1, 8));
+  settings.work.locks_ppm = static_cast<uint32_t>(dice.In(50'000, 700'000));
+  settings.work.writes_ppm = static_cast<uint32_t>(dice.In(200'000, 900'000));
+  settings.work.names_ppm = static_cast<uint32_t>(dice.In(0, 300'000));
+  settings.work.hold_max = dice.LogIn(10 * kMillisecond, 4 * kSecond);
+  settings.work.lock_delay_max = dice.LogIn(100 * kMillisecond, 10 * kSecond);
+  settings.work.bytes = static_cast<uint32_t>(dice.LogIn(1, 1'000));
+  settings.work.permits = static_cast<uint32_t>(dice.In(2, 4));
   const bool careless = dice.Hit(100'000);
-  settings.leaks_ppm = careless ? 50'000 : 0;
-  settings.locks_again = dice.Hit(200'000);
+  settings.work.leaks_ppm = careless ? 50'000 : 0;
+  settings.work.locks_again = dice.Hit(200'000);
   const bool impatient = dice.Hit(300'000);
   const Duration patience = dice.LogIn(10 * kMillisecond, 4 * kSecond);
-  settings.patience_max = impatient ? patience : 0;
+  settings.work.patience_max = impatient ? patience : 0;
   DrawLongFaults(plan, settings);
   Dice rights(plan.seed(), Stream::kRights, 0);
   const bool forbidden = rights.Hit(250'000);
   const bool shared = rights.Hit(200'000);
   const int64_t principals = rights.In(1, 3);
-  settings.rights_ppm = forbidden ? 20'000 : 0;
-  settings.principals = shared ? static_cast<uint32_t>(principals) : 0;
+  settings.work.rights_ppm = forbidden ? 20'000 : 0;
+  settings.work.principals = shared ? static_cast<uint32_t>(principals) : 0;
   return settings;
 }
 
 void AddClocks(const Settings& settings, v1::Plan& plan) {
-  if (settings.drift_ppm == 0) return;
+  if (settings.clocks.drift_ppm == 0) return;
   for (const char kind : {'r', 'c'}) {
     for (uint32_t i = 1; i <= (kind == 'r' ? plan.replicas() : plan.clients()); ++i) {
       Dice dice(plan.seed(), Stream::kClocks, static_cast<uint64_t>(kind) << 32 | i);
-      const int64_t bound = settings.drift_ppm;
+      const int64_t bound = settings.clocks.drift_ppm;
       const bool fast = dice.Hit(500'000);
       const int64_t anything = dice.In(-bound, bound);
       v1::Clock& clock = *plan.add_clock();
       clock.set_process(absl::StrCat(std::string(1, kind), i));
-      clock.set_drift_ppm(static_cast<int32_t>(settings.drift_extreme ? (fast ? bound : -bound) : anything));
+      clock.set_drift_ppm(static_cast<int32_t>(settings.clocks.drift_extreme ? (fast ? bound : -bound) : anything));
     }
   }
 }
 
-// A workload of each kind, so that all operations together come to `settings.operations` in the plan's duration.
+// A workload of each kind, so that all operations together come to `settings.work.operations` in the plan's duration.
 void AddWorkloads(const Settings& settings, v1::Plan& plan) {
-  if (plan.clients() == 0 || settings.operations == 0) return;
+  if (plan.clients() == 0 || settings.work.operations == 0) return;
   const auto add = [&](v1::Operation::Kind kind, const char* prefix, uint64_t ppm) -> v1::Workload& {
     return AddWorkload(settings, plan, kind, prefix, ppm);
   };
-  const uint64_t locks = settings.locks_ppm;
-  const uint64_t names = uint64_t{settings.names_ppm} * (1'000'000 - locks) / 1'000'000;
+  const uint64_t locks = settings.work.locks_ppm;
+  const uint64_t names = uint64_t{settings.work.names_ppm} * (1'000'000 - locks) / 1'000'000;
   const uint64_t files = 1'000'000 - locks - names;
-  const uint64_t writes = files * settings.writes_ppm / 1'000'000;
+  const uint64_t writes = files * settings.work.writes_ppm / 1'000'000;
   add(v1::Operation::GET, "f", (files - writes) * 8 / 10);
   add(v1::Operation::GET, "f", (files - writes) / 10).set_with_stat(true);
   add(v1::Operation::STAT, "f", (files - writes) / 10);
-  add(v1::Operation::SET, "f", writes * 2 / 3).set_bytes(settings.bytes);
-  add(v1::Operation::COMPARE_AND_SET, "f", writes / 3).set_bytes(settings.bytes);
+  add(v1::Operation::SET, "f", writes * 2 / 3).set_bytes(settings.work.bytes);
+  add(v1::Operation::COMPARE_AND_SET, "f", writes / 3).set_bytes(settings.work.bytes);
   add(v1::Operation::BATCH, "f", writes / 6);
   const auto add_lock = [&](v1::Operation::Kind kind, uint64_t ppm) -> v1::Workload& {
     v1::Workload& workload = add(kind, "l", ppm);
-    workload.set_hold_ns(settings.hold_max);
-    workload.set_lock_delay_ns(settings.lock_delay_max);
+    workload.set_hold_ns(settings.work.hold_max);
+    workload.set_lock_delay_ns(settings.work.lock_delay_max);
     workload.set_fenced(true);
     return workload;
   };
@@ -272,13 +272,13 @@ void AddWorkloads(const Settings& settings, v1::Plan& plan) {
   add_lock(v1::Operation::LOCK, locks / 50).set_prefix("s");
   plan.mutable_workload(plan.workload_size() - 1)->set_shared(true);
   for (v1::Workload& workload : *plan.mutable_workload()) {
-    if (workload.prefix() == "s") workload.set_permits(settings.permits);
+    if (workload.prefix() == "s") workload.set_permits(settings.work.permits);
     const bool lock = workload.kind() == v1::Operation::LOCK || workload.kind() == v1::Operation::TRY_LOCK;
-    workload.set_again(lock && settings.locks_again);
-    if (workload.kind() == v1::Operation::LOCK) workload.set_patience_ns(settings.patience_max);
+    workload.set_again(lock && settings.work.locks_again);
+    if (workload.kind() == v1::Operation::LOCK) workload.set_patience_ns(settings.work.patience_max);
   }
   if (names == 0) return;
-  add(v1::Operation::EPHEMERAL, "e", names * 3 / 10).set_hold_ns(settings.hold_max);
+  add(v1::Operation::EPHEMERAL, "e", names * 3 / 10).set_hold_ns(settings.work.hold_max);
   add(v1::Operation::REMOVE, "f", names * 2 / 10);
   add(v1::Operation::LIST, "", names / 10);
   add(v1::Operation::CLOSE, "f", names * 2 / 10);
@@ -297,7 +297,7 @@ void AddWorkloads(const Settings& settings, v1::Plan& plan) {
     add(v1::Operation::GET, "f", files / 20).set_stale(true);
     add(v1::Operation::LIST, "", names / 20).set_stale(true);
   }
-  if (settings.leaks_ppm > 0) add(v1::Operation::LEAK, "f", settings.leaks_ppm);
+  if (settings.work.leaks_ppm > 0) add(v1::Operation::LEAK, "f", settings.work.leaks_ppm);
   if (Chance(Draw(plan.seed(), Stream::kCounters, 0, 0), 500'000)) return;
   add(v1::Operation::ADD, "n", writes / 6);
   add(v1::Operation::GET, "n", files / 20);
@@ -306,13 +306,13 @@ void AddWorkloads(const Settings& settings, v1::Plan& plan) {
 
 // Behind the others, which they leave as they are.
 void AddRareWorkloads(const Settings& settings, v1::Plan& plan) {
-  if (plan.clients() == 0 || settings.operations == 0) return;
-  const uint64_t ppm = settings.rights_ppm;
+  if (plan.clients() == 0 || settings.work.operations == 0) return;
+  const uint64_t ppm = settings.work.rights_ppm;
   if (ppm > 0) {
     AddWorkload(settings, plan, v1::Operation::BATCH, "f", ppm).set_forbidden(true);
     v1::Workload& names = AddWorkload(settings, plan, v1::Operation::SET_ACL, "f", ppm);
     names.set_who_may(true);
-    names.set_hold_ns(settings.hold_max);
+    names.set_hold_ns(settings.work.hold_max);
     AddWorkload(settings, plan, v1::Operation::WATCH, "f", ppm).set_through_watch(true);
     AddWorkload(settings, plan, v1::Operation::SET, "f", 2 * ppm).set_through_watch(true);
   }
@@ -323,14 +323,14 @@ void AddRareWorkloads(const Settings& settings, v1::Plan& plan) {
     AddWorkload(settings, plan, v1::Operation::REMOVE, "f", 5'000).set_at_path(true);
     AddWorkload(settings, plan, v1::Operation::REMOVE, "l", 5'000).set_at_path(true);
   }
-  if (settings.principals == 0) return;
-  plan.set_principals(settings.principals);
+  if (settings.work.principals == 0) return;
+  plan.set_principals(settings.work.principals);
   AddWorkload(settings, plan, v1::Operation::TAKE_OVER, "", 20'000).set_paths(plan.clients());
 }
 
 // Reads by path meet changes of contents, of ACL names and of ACL files; observers meet ephemeral files and locks.
 void AddLibraryWorkloads(const Settings& settings, v1::Plan& plan) {
-  if (plan.clients() == 0 || settings.operations == 0) return;
+  if (plan.clients() == 0 || settings.work.operations == 0) return;
   Dice dice(plan.seed(), Stream::kLibrary, 0);
   const auto add = [&](v1::Operation::Kind kind, const char* prefix, uint64_t ppm) -> v1::Workload& {
     return AddWorkload(settings, plan, kind, prefix, ppm);
@@ -418,10 +418,10 @@ v1::Workload& AddWorkload(const Settings& settings, v1::Plan& plan, v1::Operatio
   v1::Workload& workload = *plan.add_workload();
   workload.set_kind(kind);
   workload.set_clients(plan.clients());
-  const uint64_t count = std::max<uint64_t>(1, settings.operations * ppm / 1'000'000);
+  const uint64_t count = std::max<uint64_t>(1, settings.work.operations * ppm / 1'000'000);
   const uint64_t every = static_cast<uint64_t>(plan.duration_ns()) * plan.clients() / count;
   workload.set_every_ns(std::clamp<int64_t>(static_cast<int64_t>(every), kMillisecond, kEveryMax));
-  workload.set_paths(settings.paths);
+  workload.set_paths(settings.work.paths);
   workload.set_prefix(prefix);
   return workload;
 }
@@ -446,21 +446,22 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   if (!programs.empty()) return WithPrograms(programs, options, settings, plan);
   if (profile->apply != nullptr) profile->apply(dice, settings, plan);
   if (options.profile.empty() && options.service == 0) ApplyDrawnProfile(dice, settings, plan);
-  if (settings.mixed && options.replicas) settings.clients_mistaken = false;  // in a small cell they may hear only a stranger
+  if (settings.mixed && options.replicas)
+    settings.network.clients_mistaken = false;  // in a small cell they may hear only a stranger
   Dice lies(seed, Stream::kLies, 0);
   if (options.clocks_lie && !plan.clocks_lie()) LetClocksLie(lies, settings, plan);
   SetFixed(options, plan);
-  const bool swarm = options.profile.empty() || settings.proxies || settings.replaces;
+  const bool swarm = options.profile.empty() || settings.proxies || settings.admin.replaces;
   const bool operated = swarm || options.profile == "operator" || options.profile == "zookeeper";
   if (operated && options.service == 0 && plan.clients() > 0 && !plan.clocks_lie()) {
     DrawOperator(!options.replicas.has_value(), settings, plan);
     SetFixed(options, plan);
   } else {
-    settings.story = Settings::Story::kNone;
+    settings.admin.story = Story::kNone;
   }
-  if (options.replicas) settings.newcomers = 0;
+  if (options.replicas) settings.admin.newcomers = 0;
   settings.service = options.service != 0;
-  if (settings.service) settings.clients_stopped = 0;  // nothing could be expected of a service without its processes
+  if (settings.service) settings.clients.clients_stopped = 0;  // nothing could be expected of a service without its processes
   AddNewcomers(settings, plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   AddClocks(settings, plan);
@@ -481,12 +482,12 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
     AddHardwareFaults(plan);
     AddScarcity(plan);
   }
-  if (settings.operations > 0) HurrySome(plan);
-  if ((operated || settings.zk_operations > 0) && options.service == 0) AddZooKeeperClients(settings, plan);
+  if (settings.work.operations > 0) HurrySome(plan);
+  if ((operated || settings.work.zk_operations > 0) && options.service == 0) AddZooKeeperClients(settings, plan);
   if (settings.mixed) DrawLimits(settings, plan);
   if (options.service != 0) AskService(options, plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
-  return settings.operations == 0 ? plan : Expand(plan);
+  return settings.work.operations == 0 ? plan : Expand(plan);
 }
 
 std::vector<std::string> ProfileNames() {

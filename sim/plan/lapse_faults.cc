@@ -46,7 +46,7 @@ void OutrunMasters(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kFaultTimes, kOutrun);
   const Duration election = plan.knobs().election_min_ns();
   const Duration lease = plan.knobs().lease_ns();
-  for (uint32_t i = 1; i <= settings.masters_outrun; ++i) {
+  for (uint32_t i = 1; i <= settings.triggers.masters_outrun; ++i) {
     const Trigger serving{"MasterServing", i};
     const Duration stalls = dice.In(2 * lease, 3 * lease);
     const Duration late = dice.In(election, election * 3 / 2);  // longer, and it would find out by itself
@@ -68,7 +68,7 @@ void StrandWrites(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kFaultTimes, kStranded);
   const Duration lease = plan.knobs().lease_ns();
   uint32_t ordinal = 0;
-  for (uint32_t i = 0; i < settings.writes_stranded; ++i) {
+  for (uint32_t i = 0; i < settings.triggers.writes_stranded; ++i) {
     ordinal += static_cast<uint32_t>(dice.LogIn(1, 32));
     const Trigger held{"WriteHeld", ordinal};
     const Duration unheard = dice.In(lease * 3 / 4, lease * 3 / 2);
@@ -78,7 +78,8 @@ void StrandWrites(const Settings& settings, v1::Plan& plan) {
       if (dice.Hit(600'000)) some.push_back(absl::StrCat("c", client));
     }
     if (!some.empty()) Silence(plan, held, 0, unheard, some);
-    AddOn(plan, held, v1::Fault::CRASH_PROCESS, dies, dice.LogIn(std::max(settings.down.min, kMicrosecond), settings.down.max));
+    AddOn(plan, held, v1::Fault::CRASH_PROCESS, dies,
+          dice.LogIn(std::max(settings.processes.down.min, kMicrosecond), settings.processes.down.max));
   }
 }
 
@@ -86,10 +87,10 @@ void StrandWrites(const Settings& settings, v1::Plan& plan) {
 // elected another. Whoever takes that for as old as the stall answers with an authority that has passed.
 void StallMasters(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kFaultTimes, kStalled);
-  for (uint32_t i = 1; i <= settings.masters_stalled; ++i) {
+  for (uint32_t i = 1; i <= settings.triggers.masters_stalled; ++i) {
     const Trigger serving{"MasterServing", i};
-    const Duration after = dice.LogIn(100 * kMillisecond, settings.reign_max);
-    const Duration length = dice.In(settings.paused.min, settings.paused.max);
+    const Duration after = dice.LogIn(100 * kMillisecond, settings.triggers.reign_max);
+    const Duration length = dice.In(settings.processes.paused.min, settings.processes.paused.max);
     AddOn(plan, serving, v1::Fault::PAUSE, after, length);
     AddOn(plan, serving, v1::Fault::CUT, after, length).add_from("r*");
   }

@@ -20,13 +20,13 @@ void Rounds(Dice& dice, Settings& settings, v1::Plan& plan) {
   knobs.clear_keepalive_spacing_ns();  // longer leases would outlast the silence
   knobs.set_rho_ppm(1'000);
   knobs.set_quorum_reads(true);
-  settings.drift_ppm = 1'000;
-  settings.drift_extreme = true;
+  settings.clocks.drift_ppm = 1'000;
+  settings.clocks.drift_extreme = true;
   Lan(*plan.mutable_network());
   OrdinaryDisk(*plan.mutable_disk());
-  settings.masters_outrun = 20;
-  settings.locks_ppm = 500'000;
-  settings.paths = 2;
+  settings.triggers.masters_outrun = 20;
+  settings.work.locks_ppm = 500'000;
+  settings.work.paths = 2;
 }
 
 // Masters that stall for longer than an election takes and soon after find their queues full, clients that go elsewhere quickly
@@ -45,15 +45,15 @@ void Stalls(Dice& dice, Settings& settings, v1::Plan& plan) {
   knobs.clear_keepalive_spacing_ns();
   knobs.set_quorum_reads(false);
   knobs.set_client_cache(false);
-  settings.drift_ppm = static_cast<uint32_t>(knobs.rho_ppm());
-  settings.masters_stalled = 100;
-  settings.reign_max = kSecond;
-  settings.paused = {3 * election, 6 * election};
-  settings.operations = 3'000;
-  settings.paths = 6;
-  settings.locks_ppm = 50'000;
-  settings.names_ppm = 20'000;
-  settings.writes_ppm = 300'000;
+  settings.clocks.drift_ppm = static_cast<uint32_t>(knobs.rho_ppm());
+  settings.triggers.masters_stalled = 100;
+  settings.triggers.reign_max = kSecond;
+  settings.processes.paused = {3 * election, 6 * election};
+  settings.work.operations = 3'000;
+  settings.work.paths = 6;
+  settings.work.locks_ppm = 50'000;
+  settings.work.names_ppm = 20'000;
+  settings.work.writes_ppm = 300'000;
 }
 
 // Locks that are held for longer than a lease and whose nodes are removed under their holders, and writes whose cachers lapse one
@@ -73,19 +73,19 @@ void Lapse(Dice& dice, Settings& settings, v1::Plan& plan) {
   Lan(*plan.mutable_network());
   plan.mutable_network()->set_loss_ppm(static_cast<uint32_t>(dice.In(0, 20'000)));
   OrdinaryDisk(*plan.mutable_disk());
-  settings.writes_stranded = 60;
-  settings.down = {10 * kMillisecond, kSecond};
-  settings.paths = static_cast<uint32_t>(dice.In(2, 4));
-  settings.operations = 500;
-  settings.locks_ppm = 600'000;
-  settings.names_ppm = 100'000;
-  settings.hold_max = 4 * lease;
-  settings.lock_delay_max = 2 * lease;
+  settings.triggers.writes_stranded = 60;
+  settings.processes.down = {10 * kMillisecond, kSecond};
+  settings.work.paths = static_cast<uint32_t>(dice.In(2, 4));
+  settings.work.operations = 500;
+  settings.work.locks_ppm = 600'000;
+  settings.work.names_ppm = 100'000;
+  settings.work.hold_max = 4 * lease;
+  settings.work.lock_delay_max = 2 * lease;
   // The locks that are removed are others than those whose state is cached: so the end of a session that holds both has to wait
   // when the removal has not.
-  AddStream(plan, v1::Operation::LOCK, 200, "k", 3, settings.hold_max);
+  AddStream(plan, v1::Operation::LOCK, 200, "k", 3, settings.work.hold_max);
   AddStream(plan, v1::Operation::REMOVE, 80, "k", 3, 0);
-  AddStream(plan, v1::Operation::STAT, 300, "l", settings.paths, 0);
+  AddStream(plan, v1::Operation::STAT, 300, "l", settings.work.paths, 0);
 }
 
 }  // namespace bramah::sim

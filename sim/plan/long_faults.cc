@@ -119,7 +119,7 @@ void HoldMessages(const Settings& settings, v1::Plan& plan) {
   constexpr int64_t kRare = 4;  // the first so many
   Dice dice(plan.seed(), Stream::kFaultTimes, kHeld);
   const Duration election = plan.knobs().election_min_ns();
-  for (uint32_t i = 0; i < settings.messages_held; ++i) {
+  for (uint32_t i = 0; i < settings.network.messages_held; ++i) {
     const int64_t event = dice.In(0, std::size(kEvents) - 1);
     const int64_t ordinal = dice.LogIn(1, event < kRare ? 50 : 2'000);
     const int64_t to = dice.In(0, 3);
@@ -136,7 +136,7 @@ void HoldMessages(const Settings& settings, v1::Plan& plan) {
 void HoldBackClients(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kFaultTimes, kReturned);
   const Duration lease = plan.knobs().lease_ns();
-  for (uint32_t i = 0; plan.clients() > 0 && i < settings.messages_held / 4; ++i) {
+  for (uint32_t i = 0; plan.clients() > 0 && i < settings.network.messages_held / 4; ++i) {
     const std::string client = absl::StrCat("c", dice.In(1, plan.clients()));
     const Time at = dice.In(kSecond, std::max(kSecond, plan.duration_ns()));
     const Duration held = dice.In(lease, 2 * lease);
@@ -154,13 +154,13 @@ void HoldBackClients(const Settings& settings, v1::Plan& plan) {
 // One disk fails again before everybody has recovered from the last time. Half of these logs are slower than an election as well,
 // and their replica is cut off for a while: what it still writes then is of a leader who is none any more.
 void StrikeDisksInARow(const Settings& settings, v1::Plan& plan) {
-  if (settings.disk_streak_every == 0) return;
+  if (settings.disks.disk_streak_every == 0) return;
   static constexpr v1::Fault::Kind kKinds[] = {v1::Fault::FAIL_SYNC, v1::Fault::FAIL_WRITE, v1::Fault::CRASH_PROCESS,
                                                v1::Fault::CRASH_MACHINE};
   Dice dice(plan.seed(), Stream::kFaultTimes, kStreaks);
   const Duration election = plan.knobs().election_min_ns();
-  for (Time from = dice.In(kSecond, kSecond + settings.disk_streak_every); from < plan.duration_ns();
-       from += dice.In(settings.disk_streak_every / 2, settings.disk_streak_every * 3 / 2)) {
+  for (Time from = dice.In(kSecond, kSecond + settings.disks.disk_streak_every); from < plan.duration_ns();
+       from += dice.In(settings.disks.disk_streak_every / 2, settings.disks.disk_streak_every * 3 / 2)) {
     const std::string victim = Replica(plan, dice);
     const bool slow = dice.Hit(500'000);
     const Duration slower = dice.LogIn(election / 2, 10 * election);
@@ -191,23 +191,24 @@ void StrikeDisksInARow(const Settings& settings, v1::Plan& plan) {
 void TakeAway(const Settings& settings, v1::Plan& plan) {
   const uint32_t founders = FoundersOf(plan);
   const uint32_t minority = (founders - 1) / 2;
-  const uint32_t most = minority - std::min(minority, settings.rotten_replicas);
+  const uint32_t most = minority - std::min(minority, settings.disks.rotten_replicas);
   Dice dice(plan.seed(), Stream::kFaultTimes, kAway);
   const int64_t first = dice.In(0, founders - 1);
-  for (uint32_t i = 0; i < std::min(settings.replicas_away, most); ++i) {
+  for (uint32_t i = 0; i < std::min(settings.processes.replicas_away, most); ++i) {
     const Time at = dice.In(kSecond, std::max(kSecond, plan.duration_ns() / 2));
     Add(plan, v1::Fault::STOP_REPLICA, at, 0).add_process(absl::StrCat("r", (first + i) % founders + 1));
   }
 }
 
 void MeetStrangers(const Settings& settings, v1::Plan& plan) {
-  if (settings.stranger_every == 0) return;
+  if (settings.network.stranger_every == 0) return;
   Dice dice(plan.seed(), Stream::kFaultTimes, kMet);
-  for (Time at = kSecond + dice.In(0, settings.stranger_every); at < plan.duration_ns();
-       at += dice.In(settings.stranger_every / 2, settings.stranger_every * 3 / 2)) {
-    v1::Fault& fault = Add(plan, v1::Fault::STRANGER, at, dice.LogIn(settings.mistaken.min, settings.mistaken.max));
+  for (Time at = kSecond + dice.In(0, settings.network.stranger_every); at < plan.duration_ns();
+       at += dice.In(settings.network.stranger_every / 2, settings.network.stranger_every * 3 / 2)) {
+    v1::Fault& fault =
+        Add(plan, v1::Fault::STRANGER, at, dice.LogIn(settings.network.mistaken.min, settings.network.mistaken.max));
     fault.add_from("r*");
-    if (settings.clients_mistaken) fault.add_from("c*");
+    if (settings.network.clients_mistaken) fault.add_from("c*");
     // A stranger that has no cell yet might take the place of a newcomer.
     fault.add_to(absl::StrCat("r", dice.In(1, FoundersOf(plan))));
   }
@@ -215,12 +216,12 @@ void MeetStrangers(const Settings& settings, v1::Plan& plan) {
 
 // Replicas that say to be another replica, and clients that say to be another client or a replica.
 void SendImpostors(const Settings& settings, v1::Plan& plan) {
-  if (!settings.certificates) return;
+  if (!settings.network.certificates) return;
   plan.set_certificates(true);
-  if (settings.impostor_every == 0) return;
+  if (settings.network.impostor_every == 0) return;
   Dice dice(plan.seed(), Stream::kImpostors, 1);
-  for (Time at = kSecond + dice.In(0, settings.impostor_every); at < plan.duration_ns();
-       at += dice.In(settings.impostor_every / 2, settings.impostor_every * 3 / 2)) {
+  for (Time at = kSecond + dice.In(0, settings.network.impostor_every); at < plan.duration_ns();
+       at += dice.In(settings.network.impostor_every / 2, settings.network.impostor_every * 3 / 2)) {
     const bool client = dice.Hit(500'000) && plan.clients() > 0;
     const bool as_client = client && dice.Hit(700'000);
     const std::string liar = client ? absl::StrCat("c", dice.In(1, plan.clients())) : Replica(plan, dice);
@@ -232,10 +233,10 @@ void SendImpostors(const Settings& settings, v1::Plan& plan) {
 }
 
 void StopMachines(const Settings& settings, v1::Plan& plan) {
-  if (settings.machine_stopped_every == 0) return;
+  if (settings.processes.machine_stopped_every == 0) return;
   Dice dice(plan.seed(), Stream::kFaultTimes, kStopped);
-  for (Time at = dice.In(kSecond, kSecond + settings.machine_stopped_every); at < plan.duration_ns();
-       at += dice.In(settings.machine_stopped_every / 2, settings.machine_stopped_every * 3 / 2)) {
+  for (Time at = dice.In(kSecond, kSecond + settings.processes.machine_stopped_every); at < plan.duration_ns();
+       at += dice.In(settings.processes.machine_stopped_every / 2, settings.processes.machine_stopped_every * 3 / 2)) {
     const std::string replica = Replica(plan, dice);
     Add(plan, v1::Fault::TRANSFER, at, 0).add_process(replica);
     const Time down = at + dice.LogIn(10 * kMicrosecond, 100 * kMillisecond);
@@ -246,12 +247,12 @@ void StopMachines(const Settings& settings, v1::Plan& plan) {
 // Whoever leads makes room for another. Half of them are stopped soon afterwards, whether that one leads by then or not; and what some
 // of them say then comes elections later, when others have led.
 void LetMastersLeave(const Settings& settings, v1::Plan& plan) {
-  if (settings.transfer_every == 0) return;
+  if (settings.admin.transfer_every == 0) return;
   Dice dice(plan.seed(), Stream::kFaultTimes, kLeaving);
   const Duration election = plan.knobs().election_min_ns();
   uint32_t ordinal = 0;
-  for (Time at = dice.In(kSecond, kSecond + settings.transfer_every); at < plan.duration_ns();
-       at += dice.In(settings.transfer_every / 2, settings.transfer_every * 3 / 2)) {
+  for (Time at = dice.In(kSecond, kSecond + settings.admin.transfer_every); at < plan.duration_ns();
+       at += dice.In(settings.admin.transfer_every / 2, settings.admin.transfer_every * 3 / 2)) {
     Add(plan, v1::Fault::TRANSFER, at, 0).add_process("r*");
     ++ordinal;
     const bool stopped = dice.Hit(500'000);

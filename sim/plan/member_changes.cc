@@ -20,10 +20,14 @@ struct Replacement {
   uint32_t left = 0;
 };
 
-bool MembersChange(const Settings& settings, const v1::Plan& plan) { return settings.members_change_every > 0 && plan.clients() > 0; }
+bool MembersChange(const Settings& settings, const v1::Plan& plan) {
+  return settings.admin.members_change_every > 0 && plan.clients() > 0;
+}
 
 // A cell that will lose some of its founders for good needs all others; more may join.
-bool MembersLeave(const Settings& settings) { return settings.rotten_replicas == 0 && settings.replicas_away == 0; }
+bool MembersLeave(const Settings& settings) {
+  return settings.disks.rotten_replicas == 0 && settings.processes.replicas_away == 0;
+}
 
 // Each step of a change is a chance: whoever makes it, is concerned by it or just looks on dies, stalls or is cut off right then.
 // `concerned`: by each change, who joins or else leaves.
@@ -77,9 +81,9 @@ void LoseDisks(const Settings& settings, v1::Plan& plan, const std::vector<Repla
   const Duration election = plan.knobs().election_min_ns();
   uint32_t founders = (plan.founders() - 1) / 2;  // that may be lost: more of them would make the cell anew
   for (const Replacement& replacement : replacements) {
-    const bool lost = dice.Hit(settings.disks_lost_ppm);
+    const bool lost = dice.Hit(settings.admin.disks_lost_ppm);
     const Duration away = dice.LogIn(2 * election, 10 * election);
-    const Duration before = dice.LogIn(kMillisecond, settings.members_change_every / 2);
+    const Duration before = dice.LogIn(kMillisecond, settings.admin.members_change_every / 2);
     const bool founder = replacement.left <= plan.founders();
     if (!lost || replacement.at < away + before || (founder && founders == 0)) continue;
     if (founder) --founders;
@@ -96,7 +100,7 @@ void LoseDisks(const Settings& settings, v1::Plan& plan, const std::vector<Repla
 void AddNewcomers(const Settings& settings, v1::Plan& plan) {
   if (!MembersChange(settings, plan)) return;
   plan.set_founders(plan.replicas());
-  plan.set_replicas(plan.replicas() + settings.newcomers);
+  plan.set_replicas(plan.replicas() + settings.admin.newcomers);
 }
 
 // What is asked for is right if every earlier change was made. If not, the cell refuses some of it.
@@ -109,8 +113,8 @@ void AddMemberChanges(const Settings& settings, v1::Plan& plan) {
   uint32_t latest = plan.founders();
   std::vector<uint32_t> concerned;
   std::vector<Replacement> replacements;
-  for (Time at = kSecond + dice.In(0, settings.members_change_every); at < plan.duration_ns();
-       at += dice.In(settings.members_change_every / 2, settings.members_change_every * 3 / 2)) {
+  for (Time at = kSecond + dice.In(0, settings.admin.members_change_every); at < plan.duration_ns();
+       at += dice.In(settings.admin.members_change_every / 2, settings.admin.members_change_every * 3 / 2)) {
     const bool joins = latest < plan.replicas() && (members.size() == 1 || !may_leave || dice.Hit(700'000));
     const bool leaves = may_leave && members.size() > 1 && (!joins || members.size() >= kMembersMost || dice.Hit(600'000));
     if (!joins && !leaves) break;
@@ -126,33 +130,33 @@ void AddMemberChanges(const Settings& settings, v1::Plan& plan) {
       operation.set_kind(v1::Operation::CHANGE_MEMBERS);
       const uint32_t askers = plan.operators() > 0 && i > 0 ? plan.operators() : plan.clients();  // the first may be denied
       operation.set_client(absl::StrCat("c", (client + static_cast<uint32_t>(i)) % askers + 1));
-      operation.set_at_ns(at + i * settings.members_change_every / (2 * kTries));
+      operation.set_at_ns(at + i * settings.admin.members_change_every / (2 * kTries));
       operation.set_joins(joins ? latest : 0);
       operation.set_leaves(left);
     }
   }
   StrikeAtChanges(plan, concerned);
-  if (settings.stranger_every == 0) LoseDisks(settings, plan, replacements);
+  if (settings.network.stranger_every == 0) LoseDisks(settings, plan, replacements);
   for (uint32_t id = plan.founders() + 1; id <= latest; ++id) StrikeNewcomer(plan, dice, id);
 }
 
 void Members(Dice& dice, Settings& settings, v1::Plan& plan) {
   settings = Quiet(settings);
   plan.set_replicas(3);
-  settings.newcomers = 6;
+  settings.admin.newcomers = 6;
   Lan(*plan.mutable_network());
   plan.mutable_network()->set_loss_ppm(static_cast<uint32_t>(dice.In(0, 20'000)));
   OrdinaryDisk(*plan.mutable_disk());
   const Duration election = plan.knobs().election_min_ns();
-  settings.members_change_every = dice.LogIn(kSecond, 10 * kSecond);
-  settings.crash_process_every = dice.LogIn(kSecond, 10 * kSecond);
-  settings.crash_machine_every = dice.LogIn(2 * kSecond, 20 * kSecond);
-  settings.cut_every = dice.LogIn(kSecond, 10 * kSecond);
-  settings.down = dice.Hit(500'000) ? Span{0, 20 * kMillisecond} : Span{10 * kMillisecond, 2 * kSecond};
-  settings.cut = {election, 10 * election};
-  settings.masters_struck = static_cast<uint32_t>(dice.In(0, 20));
-  settings.reign_max = 3 * kSecond;
-  settings.operations = 600;
+  settings.admin.members_change_every = dice.LogIn(kSecond, 10 * kSecond);
+  settings.processes.crash_process_every = dice.LogIn(kSecond, 10 * kSecond);
+  settings.processes.crash_machine_every = dice.LogIn(2 * kSecond, 20 * kSecond);
+  settings.network.cut_every = dice.LogIn(kSecond, 10 * kSecond);
+  settings.processes.down = dice.Hit(500'000) ? Span{0, 20 * kMillisecond} : Span{10 * kMillisecond, 2 * kSecond};
+  settings.network.cut = {election, 10 * election};
+  settings.triggers.masters_struck = static_cast<uint32_t>(dice.In(0, 20));
+  settings.triggers.reign_max = 3 * kSecond;
+  settings.work.operations = 600;
 }
 
 }  // namespace bramah::sim

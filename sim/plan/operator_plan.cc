@@ -12,8 +12,6 @@
 namespace bramah::sim {
 namespace {
 
-using Story = Settings::Story;
-
 // Entities of Stream::kOperator.
 enum OperatorDraw : uint64_t {
   kStoryDraw,
@@ -39,7 +37,8 @@ bool IsMistake(Story story) { return story >= Story::kRollBack; }
 
 // A story takes time, and would displace what some profiles are about.
 bool HasRoomForStory(const Settings& settings, const v1::Plan& plan) {
-  const bool displaces = settings.clients_mistaken || settings.rotten_replicas > 1 || settings.slew_every > 0;
+  const bool displaces =
+      settings.network.clients_mistaken || settings.disks.rotten_replicas > 1 || settings.clocks.slew_every > 0;
   return !settings.mixed || (!displaces && plan.duration_ns() > 5 * kSecond);
 }
 
@@ -49,24 +48,25 @@ void DrawInstallation(Settings& settings, v1::Plan& plan) {
   const Duration election = knobs.election_min_ns();
   knobs.set_founding_wait_ns(dice.In(0, 4) * election);
   const auto operators = static_cast<uint32_t>(dice.In(1, std::min(2U, plan.clients())));
-  if (dice.Hit(250'000) && (settings.mixed || settings.principals == 0) && settings.story != Story::kUpgrade)
+  if (dice.Hit(250'000) && (settings.mixed || settings.work.principals == 0) && settings.admin.story != Story::kUpgrade)
     plan.set_operators(operators);
   const auto sessions = static_cast<uint32_t>(dice.In(2, 4));
   if (dice.Hit(100'000)) plan.set_sessions_per_process(sessions);
   const bool balancer = dice.Hit(settings.mixed ? 100'000 : 50'000);
-  plan.set_balancer(balancer && (settings.mixed || !IsMistake(settings.story)) && settings.stranger_every == 0);
+  plan.set_balancer(balancer && (settings.mixed || !IsMistake(settings.admin.story)) && settings.network.stranger_every == 0);
   const auto spare_clients = static_cast<uint32_t>(dice.In(1, 3));
-  if (dice.Hit(50'000) && settings.principals == 0 && !settings.mixed)  // see DrawLimits
+  if (dice.Hit(50'000) && settings.work.principals == 0 && !settings.mixed)  // see DrawLimits
     knobs.set_clients_max(std::max(4U, plan.clients() + spare_clients));
   const auto rate = static_cast<uint32_t>(dice.LogIn(5, 100));
   if (dice.Hit(100'000)) knobs.set_request_rate(rate);
   const Duration late = dice.LogIn(4 * election, 60 * election);
   if (dice.Hit(200'000)) plan.mutable_network()->set_late_max_ns(late);
   const Duration stopped_every = dice.LogIn(2 * kSecond, 20 * kSecond);
-  if (dice.Hit(100'000)) settings.machine_stopped_every = stopped_every;
+  if (dice.Hit(100'000)) settings.processes.machine_stopped_every = stopped_every;
   const auto durability = dice.Hit(500'000) ? v1::Knobs::EVERY_SECOND : v1::Knobs::NO;
   const bool synced_late = dice.Hit(settings.mixed ? 30'000 : 60'000);
-  if (synced_late && settings.story == Story::kNone && settings.stranger_every == 0) knobs.set_durability(durability);
+  if (synced_late && settings.admin.story == Story::kNone && settings.network.stranger_every == 0)
+    knobs.set_durability(durability);
   // A large file takes a fraction of a heartbeat interval, as with the default settings on 20 Mbit/s to 1 Gbit/s.
   const auto bandwidth = static_cast<uint64_t>(dice.LogIn(8, 400) * kLargeFileBytes * kSecond / election);
   const auto state = static_cast<uint64_t>(dice.LogIn(256 << 10, (settings.mixed ? 1 : 4) << 20));
@@ -74,14 +74,14 @@ void DrawInstallation(Settings& settings, v1::Plan& plan) {
   if (!dice.Hit(settings.mixed ? 220'000 : 120'000)) return;
   plan.mutable_network()->set_bytes_per_second(bandwidth);
   if (!large) return;
-  settings.state_bytes = state;
+  settings.admin.state_bytes = state;
   knobs.set_snapshot_after_entries(std::max<uint64_t>(100, knobs.snapshot_after_entries()));
   knobs.set_snapshot_chunk_bytes(std::max<uint32_t>(16 << 10, knobs.snapshot_chunk_bytes()));
 }
 
 void DrawServerOptions(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kOperator, kOptionsDraw);
-  plan.set_never_found(dice.Hit(400'000) && settings.story == Story::kEmpty);
+  plan.set_never_found(dice.Hit(400'000) && settings.admin.story == Story::kEmpty);
   plan.set_superuser(dice.Hit(500'000) && plan.operators() > 1);
   const Time until = dice.LogIn(kMillisecond, 10 * kSecond);
   if (dice.Hit(500'000) && plan.operators() > 0 && !plan.superuser()) plan.set_superuser_until_ns(until);
@@ -157,7 +157,7 @@ void AddRestores(const Settings& settings, Author& author, v1::Plan& plan) {
   for (int i = 0; i < 6; ++i) author.Order(v1::Operation::BACKUP, author.During(3, i < 3 ? 20 : 90));
   Time at = author.During(20, 40);
   for (int i = 0; i < 4 && settings.mixed; ++i) author.Order(v1::Operation::BACKUP, at / 5 * (i + 1));  // so that one succeeds
-  for (uint32_t founder = plan.replicas() - settings.spares + 1; founder + 3 <= plan.replicas(); founder += 3) {
+  for (uint32_t founder = plan.replicas() - settings.admin.spares + 1; founder + 3 <= plan.replicas(); founder += 3) {
     v1::Fault& restore = author.Act(v1::Fault::RESTORE, founder, at);
     restore.set_amount(static_cast<uint64_t>(author.dice().In(0, 5)));
     if (author.dice().Hit(700'000)) restore.set_for_ns(author.Restart());
@@ -170,7 +170,7 @@ void AddRestores(const Settings& settings, Author& author, v1::Plan& plan) {
 }
 
 void AddLostDirectories(const Settings& settings, Author& author, v1::Plan& plan) {
-  const bool roll_back = settings.story == Story::kRollBack;
+  const bool roll_back = settings.admin.story == Story::kRollBack;
   const Time copied = author.During(1, 30);
   const Time at = author.During(50, 95);
   for (const uint32_t id : author.Some(FoundersOf(plan))) {
@@ -189,7 +189,7 @@ void AddWrongMembers(const Settings& settings, Author& author, v1::Plan& plan) {
     return;
   }
   const Time at = author.During(20, 90);
-  const uint32_t first = plan.replicas() - settings.spares + 1;
+  const uint32_t first = plan.replicas() - settings.admin.spares + 1;
   for (const uint32_t id : {first, first + 1}) {
     v1::Fault& fault = author.Act(v1::Fault::WRONG_MEMBERS, id, at);
     for (const uint32_t member : {1U, first, first + 1}) fault.add_to(EndpointOf(member));
@@ -198,7 +198,7 @@ void AddWrongMembers(const Settings& settings, Author& author, v1::Plan& plan) {
 
 void AddStory(const Settings& settings, v1::Plan& plan) {
   Author author(plan, kStoryTimes);
-  switch (settings.story) {
+  switch (settings.admin.story) {
     case Story::kNone: return;
     case Story::kUpgrade: return AddUpgrade(author, plan);
     case Story::kMoves: return AddMoves(author, plan);
@@ -213,13 +213,13 @@ void AddStory(const Settings& settings, v1::Plan& plan) {
 }
 
 void AddOrders(const Settings& settings, v1::Plan& plan) {
-  if (settings.orders_every == 0) return;
+  if (settings.admin.orders_every == 0) return;
   Author author(plan, kOrderTimes);
   Dice& dice = author.dice();
-  const Duration every = settings.orders_every;
+  const Duration every = settings.admin.orders_every;
   for (Time at = kSecond + dice.In(0, every); at < plan.duration_ns(); at += dice.In(every / 2, every * 3 / 2)) {
     const int64_t kind = dice.In(0, 9);
-    const auto replica = static_cast<uint32_t>(dice.In(0, plan.replicas() - settings.spares));
+    const auto replica = static_cast<uint32_t>(dice.In(0, plan.replicas() - settings.admin.spares));
     const int64_t client = dice.In(1, plan.clients());
     if (kind < 6) author.Order(v1::Operation::TRANSFER, at).set_successor(replica);
     if (kind >= 6 && kind < 9) author.Order(v1::Operation::EVICT, at).set_of(absl::StrCat("c", client));
@@ -231,9 +231,10 @@ void AddOrders(const Settings& settings, v1::Plan& plan) {
 // reaches another, and a failover may discard it; or another member is down, and it may cost the quorum.
 void AddRiskyRemoval(const Settings& settings, v1::Plan& plan) {
   Author author(plan, kRemovalTimes);
-  const bool needs_all = settings.rotten_replicas > 0 || settings.replicas_away > 0 || settings.stranger_every > 0;
-  if (settings.members_stay) return;
-  const bool changes = settings.story != Story::kNone || settings.members_change_every > 0;
+  const bool needs_all =
+      settings.disks.rotten_replicas > 0 || settings.processes.replicas_away > 0 || settings.network.stranger_every > 0;
+  if (settings.admin.members_stay) return;
+  const bool changes = settings.admin.story != Story::kNone || settings.admin.members_change_every > 0;
   if (!plan.maintenance() || needs_all || changes || FoundersOf(plan) < 3 || !author.dice().Hit(500'000)) return;
   const Duration election = plan.knobs().election_min_ns();
   const Time at = author.During(20, 90);
@@ -254,7 +255,7 @@ void AddRiskyRemoval(const Settings& settings, v1::Plan& plan) {
 void AddLargeFiles(const Settings& settings, v1::Plan& plan) {
   Author author(plan, kStateTimes);
   Time at = 0;
-  for (uint64_t file = 0; file < settings.state_bytes / kLargeFileBytes; ++file) {
+  for (uint64_t file = 0; file < settings.admin.state_bytes / kLargeFileBytes; ++file) {
     at = settings.mixed && file % 4 != 0 ? at + 1 : author.During(2, 50);  // four at once fill a leader's window
     v1::Operation& write = author.Order(v1::Operation::SET, at);
     write.set_path(absl::StrCat("/large", file));
@@ -264,8 +265,9 @@ void AddLargeFiles(const Settings& settings, v1::Plan& plan) {
 
 // A write that replicas of the earliest release cannot take. It waits for all members, so none may be gone for good.
 void AddOversizedWrite(const Settings& settings, v1::Plan& plan) {
-  const bool all_stay = settings.rotten_replicas + settings.replicas_away == 0 && settings.members_change_every == 0;
-  if (settings.story != Story::kUpgrade || !all_stay || settings.state_bytes > 0) return;
+  const bool all_stay =
+      settings.disks.rotten_replicas + settings.processes.replicas_away == 0 && settings.admin.members_change_every == 0;
+  if (settings.admin.story != Story::kUpgrade || !all_stay || settings.admin.state_bytes > 0) return;
   Author author(plan, kStateTimes);
   plan.mutable_knobs()->set_frame_bytes_max(kLargeFileBytes / 2);
   v1::Operation& write = author.Order(v1::Operation::SET, author.During(5, 40));
@@ -278,7 +280,7 @@ void StrikeStrangers(const Settings& settings, v1::Plan& plan) {
   const auto is_stranger = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::STRANGER; };
   if (!plan.maintenance() || std::none_of(plan.fault().begin(), plan.fault().end(), is_stranger)) return;
   Author author(plan, kStrangerTimes);
-  for (Time at = kSecond; at < plan.duration_ns(); at += author.dice().In(1, 2 * settings.stranger_every)) {
+  for (Time at = kSecond; at < plan.duration_ns(); at += author.dice().In(1, 2 * settings.network.stranger_every)) {
     const int64_t stranger = author.dice().In(1, FoundersOf(plan));
     author.Act(v1::Fault::CRASH_PROCESS, 1, at).set_process(0, absl::StrCat("s", stranger));
   }
@@ -303,44 +305,45 @@ bool NeedsEmptyCell(const v1::Workload& workload) {
 
 }  // namespace
 
-void Operated(Dice& dice, Settings& settings, v1::Plan& /*plan*/) { settings.story = DrawStory(dice); }
+void Operated(Dice& dice, Settings& settings, v1::Plan& /*plan*/) { settings.admin.story = DrawStory(dice); }
 
 void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kOperator, kStoryDraw);
   plan.set_maintenance(true);
   const Story story = DrawStory(dice);
-  if (dice.Hit(300'000) && settings.story == Story::kNone && HasRoomForStory(settings, plan)) settings.story = story;
-  if (settings.mixed && dice.Hit(220'000) && settings.story == Story::kNone && HasRoomForStory(settings, plan)) {
+  if (dice.Hit(300'000) && settings.admin.story == Story::kNone && HasRoomForStory(settings, plan)) settings.admin.story = story;
+  if (settings.mixed && dice.Hit(220'000) && settings.admin.story == Story::kNone && HasRoomForStory(settings, plan)) {
     const bool restores = dice.Hit(700'000) && plan.duration_ns() >= 30 * kSecond;
-    settings.story = restores ? Story::kRestore : dice.Hit(700'000) ? Story::kMoves : Story::kUpgrade;
+    settings.admin.story = restores ? Story::kRestore : dice.Hit(700'000) ? Story::kMoves : Story::kUpgrade;
   }
-  if (!more_replicas || plan.knobs().durability() != v1::Knobs::ALWAYS) settings.story = Story::kNone;
+  if (!more_replicas || plan.knobs().durability() != v1::Knobs::ALWAYS) settings.admin.story = Story::kNone;
   const Duration orders_every = dice.LogIn(kSecond / 2, 15 * kSecond);
-  if (dice.Hit(400'000)) settings.orders_every = orders_every;
+  if (dice.Hit(400'000)) settings.admin.orders_every = orders_every;
   const Duration change_every = dice.LogIn(kSecond / 2, 8 * kSecond);
-  const bool grows = dice.Hit(IsMistake(settings.story) ? 400'000 : 150'000);
-  const bool from_one = dice.Hit(IsMistake(settings.story) ? 1'000'000 : 300'000);
+  const bool grows = dice.Hit(IsMistake(settings.admin.story) ? 400'000 : 150'000);
+  const bool from_one = dice.Hit(IsMistake(settings.admin.story) ? 1'000'000 : 300'000);
   const auto restores = static_cast<uint32_t>(dice.In(1, 3));
   const bool has_spare = dice.Hit(500'000);
-  if (settings.story != Story::kNone) {
-    const bool bears_losses = settings.mixed && (settings.story == Story::kUpgrade || settings.story == Story::kRestore);
-    if (!bears_losses) settings.rotten_replicas = settings.replicas_away = settings.disks_lost_ppm = 0;
-    settings.stranger_every = settings.calm_every = 0;
+  if (settings.admin.story != Story::kNone) {
+    const bool bears_losses =
+        settings.mixed && (settings.admin.story == Story::kUpgrade || settings.admin.story == Story::kRestore);
+    if (!bears_losses) settings.disks.rotten_replicas = settings.processes.replicas_away = settings.admin.disks_lost_ppm = 0;
+    settings.network.stranger_every = settings.calm_every = 0;
   }
-  if (settings.story == Story::kMoves || settings.story == Story::kAbsentFounder || settings.members_stay) {
-    settings.members_change_every = 0;
-  } else if (grows && more_replicas && settings.stranger_every == 0) {
-    settings.members_change_every = change_every;
-    settings.newcomers = 4;
+  if (settings.admin.story == Story::kMoves || settings.admin.story == Story::kAbsentFounder || settings.admin.members_stay) {
+    settings.admin.members_change_every = 0;
+  } else if (grows && more_replicas && settings.network.stranger_every == 0) {
+    settings.admin.members_change_every = change_every;
+    settings.admin.newcomers = 4;
     if (from_one) plan.set_replicas(1);
   }
-  if (settings.story == Story::kRestore) settings.spares = 3 * restores + 1;
-  if (IsMistake(settings.story)) settings.spares = 3;
-  const bool loses_replica = settings.story == Story::kAbsentFounder || settings.replicas_away > 0;
-  if (loses_replica && more_replicas && has_spare && settings.stranger_every == 0)
-    settings.spares = std::max(settings.spares, 1U);
+  if (settings.admin.story == Story::kRestore) settings.admin.spares = 3 * restores + 1;
+  if (IsMistake(settings.admin.story)) settings.admin.spares = 3;
+  const bool loses_replica = settings.admin.story == Story::kAbsentFounder || settings.processes.replicas_away > 0;
+  if (loses_replica && more_replicas && has_spare && settings.network.stranger_every == 0)
+    settings.admin.spares = std::max(settings.admin.spares, 1U);
   // A restored cell stays closed for the longest lease, which is a minute if leases adapt.
-  if (settings.mixed && settings.story == Story::kRestore && dice.Hit(700'000)) {
+  if (settings.mixed && settings.admin.story == Story::kRestore && dice.Hit(700'000)) {
     plan.mutable_knobs()->clear_keepalive_spacing_ns();
     if (plan.knobs().lease_ns() > 6 * kSecond) ShortLeases(dice, *plan.mutable_knobs());
   }
@@ -349,9 +352,9 @@ void DrawOperator(bool more_replicas, Settings& settings, v1::Plan& plan) {
 }
 
 void AddOperator(const Settings& settings, v1::Plan& plan) {
-  if (settings.spares > 0) {
+  if (settings.admin.spares > 0) {
     plan.set_founders(FoundersOf(plan));
-    plan.set_replicas(plan.replicas() + settings.spares);
+    plan.set_replicas(plan.replicas() + settings.admin.spares);
   }
   AddStory(settings, plan);
   AddOrders(settings, plan);

@@ -6,15 +6,15 @@ namespace bramah::sim {
 
 Settings Quiet(const Settings& drawn) {
   Settings settings;
-  settings.operations = std::max<uint32_t>(drawn.operations, 300);
+  settings.work.operations = std::max<uint32_t>(drawn.work.operations, 300);
   settings.may_shorten = drawn.may_shorten;
-  settings.paths = drawn.paths;
-  settings.transfer_every = drawn.transfer_every;
-  settings.certificates = drawn.certificates;
-  settings.impostor_every = drawn.impostor_every;
-  settings.members_change_every = drawn.members_change_every;
-  settings.newcomers = drawn.newcomers;
-  settings.disks_lost_ppm = drawn.disks_lost_ppm;
+  settings.work.paths = drawn.work.paths;
+  settings.admin.transfer_every = drawn.admin.transfer_every;
+  settings.network.certificates = drawn.network.certificates;
+  settings.network.impostor_every = drawn.network.impostor_every;
+  settings.admin.members_change_every = drawn.admin.members_change_every;
+  settings.admin.newcomers = drawn.admin.newcomers;
+  settings.admin.disks_lost_ppm = drawn.admin.disks_lost_ppm;
   return settings;
 }
 

@@ -27,24 +27,24 @@ void Bench(Dice&, Settings& settings, v1::Plan& plan) {
   plan.mutable_network()->set_late_max_ns(100 * kMillisecond);
   plan.mutable_network()->set_break_ppm(10);
   OrdinaryDisk(*plan.mutable_disk());
-  settings.crash_process_every = 10 * kSecond;
-  settings.crash_machine_every = 30 * kSecond;
-  settings.power_cut_every = 300 * kSecond;
-  settings.pause_every = 60 * kSecond;
-  settings.cut_every = 12 * kSecond;
-  settings.slow_link_every = 60 * kSecond;
-  settings.sync_failure_every = 120 * kSecond;
-  settings.write_failure_every = 120 * kSecond;
-  settings.no_space_every = 120 * kSecond;
-  settings.slow_disk_every = 60 * kSecond;
-  settings.client_cut_every = 10 * kSecond;
-  settings.client_pause_every = 60 * kSecond;
-  settings.client_crash_every = 60 * kSecond;
-  settings.clients_stopped = 3;
-  settings.masters_struck = 3;
-  settings.triggered_crashes = 5;
-  settings.drift_ppm = 500;
-  settings.operations = 0;
+  settings.processes.crash_process_every = 10 * kSecond;
+  settings.processes.crash_machine_every = 30 * kSecond;
+  settings.processes.power_cut_every = 300 * kSecond;
+  settings.processes.pause_every = 60 * kSecond;
+  settings.network.cut_every = 12 * kSecond;
+  settings.network.slow_link_every = 60 * kSecond;
+  settings.disks.sync_failure_every = 120 * kSecond;
+  settings.disks.write_failure_every = 120 * kSecond;
+  settings.disks.no_space_every = 120 * kSecond;
+  settings.disks.slow_disk_every = 60 * kSecond;
+  settings.clients.client_cut_every = 10 * kSecond;
+  settings.clients.client_pause_every = 60 * kSecond;
+  settings.clients.client_crash_every = 60 * kSecond;
+  settings.clients.clients_stopped = 3;
+  settings.triggers.masters_struck = 3;
+  settings.triggers.triggered_crashes = 5;
+  settings.clocks.drift_ppm = 500;
+  settings.work.operations = 0;
   AddStream(plan, v1::Operation::GET, 4'500, "f", 3, 0);
   AddStream(plan, v1::Operation::STAT, 500, "f", 3, 0);
   AddStream(plan, v1::Operation::SET, 2'500, "f", 3, 0);
@@ -73,21 +73,21 @@ void ShortReigns(Dice& dice, Settings& settings, v1::Plan& plan) {
   network.set_late_ppm(20'000);
   network.set_late_max_ns(2 * election);
   OrdinaryDisk(*plan.mutable_disk());
-  settings.crash_process_every = dice.LogIn(kSecond, 4 * kSecond);
-  settings.crash_machine_every = dice.LogIn(kSecond, 8 * kSecond);
-  settings.cut_every = dice.LogIn(kSecond / 2, 4 * kSecond);
-  settings.down = dice.Hit(500'000) ? Span{0, 20 * kMillisecond} : Span{20 * kMillisecond, 2 * kSecond};
-  settings.cut = {election, 10 * election};
-  settings.paused = {election / 2, 6 * election};
-  settings.masters_struck = 100;
-  settings.reign_max = 8 * election;
-  settings.leaders_struck = 150;
-  settings.rise_max = 4 * network.delay_max_ns();
-  settings.triggered_crashes = 30;
-  settings.operations = 800;
-  settings.locks_ppm = static_cast<uint32_t>(dice.In(50'000, 400'000));
-  settings.lock_delay_max = dice.LogIn(100 * kMillisecond, 5 * kSecond);
-  settings.writes_ppm = 900'000;
+  settings.processes.crash_process_every = dice.LogIn(kSecond, 4 * kSecond);
+  settings.processes.crash_machine_every = dice.LogIn(kSecond, 8 * kSecond);
+  settings.network.cut_every = dice.LogIn(kSecond / 2, 4 * kSecond);
+  settings.processes.down = dice.Hit(500'000) ? Span{0, 20 * kMillisecond} : Span{20 * kMillisecond, 2 * kSecond};
+  settings.network.cut = {election, 10 * election};
+  settings.processes.paused = {election / 2, 6 * election};
+  settings.triggers.masters_struck = 100;
+  settings.triggers.reign_max = 8 * election;
+  settings.triggers.leaders_struck = 150;
+  settings.triggers.rise_max = 4 * network.delay_max_ns();
+  settings.triggers.triggered_crashes = 30;
+  settings.work.operations = 800;
+  settings.work.locks_ppm = static_cast<uint32_t>(dice.In(50'000, 400'000));
+  settings.work.lock_delay_max = dice.LogIn(100 * kMillisecond, 5 * kSecond);
+  settings.work.writes_ppm = 900'000;
 }
 
 // Power cuts of single machines, of several and of all, with slow syncs, so that much is unsynced when they come.
@@ -100,16 +100,16 @@ void Power(Dice& dice, Settings& settings, v1::Plan& plan) {
   disk.set_sync_max_ns(dice.LogIn(5 * kMillisecond, 40 * kMillisecond));
   disk.set_lost_ppm(static_cast<uint32_t>(dice.In(200'000, 900'000)));
   disk.set_torn_ppm(static_cast<uint32_t>(dice.In(0, 100'000)));
-  settings.crash_process_every = dice.LogIn(2 * kSecond, 10 * kSecond);
-  settings.crash_machine_every = dice.LogIn(kSecond, 5 * kSecond);
-  settings.power_cut_every = dice.LogIn(2 * kSecond, 15 * kSecond);
-  settings.sync_failure_every = dice.LogIn(5 * kSecond, 30 * kSecond);
-  settings.cut_every = dice.LogIn(3 * kSecond, 15 * kSecond);
-  settings.down = dice.Hit(500'000) ? Span{0, 20 * kMillisecond} : Span{10 * kMillisecond, 2 * kSecond};
-  settings.masters_struck = 10;
-  settings.triggered_crashes = 20;
-  settings.operations = 800;
-  settings.writes_ppm = 900'000;
+  settings.processes.crash_process_every = dice.LogIn(2 * kSecond, 10 * kSecond);
+  settings.processes.crash_machine_every = dice.LogIn(kSecond, 5 * kSecond);
+  settings.processes.power_cut_every = dice.LogIn(2 * kSecond, 15 * kSecond);
+  settings.disks.sync_failure_every = dice.LogIn(5 * kSecond, 30 * kSecond);
+  settings.network.cut_every = dice.LogIn(3 * kSecond, 15 * kSecond);
+  settings.processes.down = dice.Hit(500'000) ? Span{0, 20 * kMillisecond} : Span{10 * kMillisecond, 2 * kSecond};
+  settings.triggers.masters_struck = 10;
+  settings.triggers.triggered_crashes = 20;
+  settings.work.operations = 800;
+  settings.work.writes_ppm = 900'000;
 }
 
 // Long reigns that end with a master that does not know. Elections are as slow as leases allow and clocks good, so that a lease
@@ -121,12 +121,12 @@ void DeposedMasters(Settings& settings, v1::Plan& plan) {
   knobs.set_rho_ppm(1'000);
   knobs.set_quorum_reads(false);
   knobs.clear_keepalive_spacing_ns();  // longer leases would outlast the silence
-  settings.drift_ppm = 1'000;
-  settings.masters_struck = 0;
-  settings.pause_every = 0;
-  settings.cut_every = 0;
-  settings.slow_link_every = 0;
-  settings.masters_deposed = 20;
+  settings.clocks.drift_ppm = 1'000;
+  settings.triggers.masters_struck = 0;
+  settings.processes.pause_every = 0;
+  settings.network.cut_every = 0;
+  settings.network.slow_link_every = 0;
+  settings.triggers.masters_deposed = 20;
 }
 
 // Clocks at the ends of the bound, short leases, late replies, clients cut off or paused, masters deposed unawares: for every
@@ -144,17 +144,17 @@ void Lease(Dice& dice, Settings& settings, v1::Plan& plan) {
   v1::Knobs& knobs = *plan.mutable_knobs();
   const bool wide = dice.Hit(500'000);
   if (wide) knobs.set_rho_ppm(dice.LogIn(10'000, 60'000));
-  settings.drift_ppm = static_cast<uint32_t>(knobs.rho_ppm());
-  settings.drift_extreme = true;
-  settings.client_cut_every = dice.LogIn(kSecond / 2, 3 * kSecond);
-  settings.client_pause_every = dice.LogIn(2 * kSecond, 8 * kSecond);
-  settings.slow_link_every = dice.LogIn(2 * kSecond, 10 * kSecond);
-  settings.cut_every = dice.LogIn(4 * kSecond, 20 * kSecond);
-  settings.pause_every = dice.LogIn(4 * kSecond, 20 * kSecond);
-  settings.masters_struck = 20;
-  settings.locks_ppm = 700'000;
-  settings.hold_max = 5 * kSecond;
-  settings.paths = 2;
+  settings.clocks.drift_ppm = static_cast<uint32_t>(knobs.rho_ppm());
+  settings.clocks.drift_extreme = true;
+  settings.clients.client_cut_every = dice.LogIn(kSecond / 2, 3 * kSecond);
+  settings.clients.client_pause_every = dice.LogIn(2 * kSecond, 8 * kSecond);
+  settings.network.slow_link_every = dice.LogIn(2 * kSecond, 10 * kSecond);
+  settings.network.cut_every = dice.LogIn(4 * kSecond, 20 * kSecond);
+  settings.processes.pause_every = dice.LogIn(4 * kSecond, 20 * kSecond);
+  settings.triggers.masters_struck = 20;
+  settings.work.locks_ppm = 700'000;
+  settings.work.hold_max = 5 * kSecond;
+  settings.work.paths = 2;
   if (!wide && dice.Hit(500'000)) DeposedMasters(settings, plan);
 }
 
@@ -171,18 +171,18 @@ void Authority(Dice& dice, Settings& settings, v1::Plan& plan) {
   knobs.set_keepalive_margin_ns(5 * kSecond);
   knobs.set_rho_ppm(dice.LogIn(50'000, 100'000));
   knobs.set_quorum_reads(false);
-  settings.drift_ppm = static_cast<uint32_t>(knobs.rho_ppm());
-  settings.drift_extreme = true;
-  settings.crash_process_every = dice.LogIn(100 * kMillisecond, 2 * kSecond);
-  settings.cut_every = dice.LogIn(200 * kMillisecond, 4 * kSecond);
-  settings.masters_struck = 100;
-  settings.reign_max = kSecond;
-  settings.down = {kMillisecond, 50 * kMillisecond};
-  settings.paused = {200 * kMillisecond, kSecond};
-  settings.cut = {300 * kMillisecond, kSecond};
-  settings.operations = 2'400;
-  settings.locks_ppm = 50'000;
-  settings.writes_ppm = 400'000;
+  settings.clocks.drift_ppm = static_cast<uint32_t>(knobs.rho_ppm());
+  settings.clocks.drift_extreme = true;
+  settings.processes.crash_process_every = dice.LogIn(100 * kMillisecond, 2 * kSecond);
+  settings.network.cut_every = dice.LogIn(200 * kMillisecond, 4 * kSecond);
+  settings.triggers.masters_struck = 100;
+  settings.triggers.reign_max = kSecond;
+  settings.processes.down = {kMillisecond, 50 * kMillisecond};
+  settings.processes.paused = {200 * kMillisecond, kSecond};
+  settings.network.cut = {300 * kMillisecond, kSecond};
+  settings.work.operations = 2'400;
+  settings.work.locks_ppm = 50'000;
+  settings.work.writes_ppm = 400'000;
 }
 
 // Replies that are lost together with the master: for exactly-once, session take-over and clients that look for the master.
@@ -194,14 +194,14 @@ void Failover(Dice& dice, Settings& settings, v1::Plan& plan) {
   network.set_duplicate_ppm(static_cast<uint32_t>(dice.In(0, 50'000)));
   network.set_break_ppm(static_cast<uint32_t>(dice.LogIn(100, 5'000)));
   OrdinaryDisk(*plan.mutable_disk());
-  settings.crash_process_every = dice.LogIn(3 * kSecond, 15 * kSecond);
-  settings.cut_every = dice.LogIn(5 * kSecond, 20 * kSecond);
-  settings.client_cut_every = dice.LogIn(3 * kSecond, 15 * kSecond);
-  settings.masters_struck = 40;
-  settings.reign_max = 3 * kSecond;
-  settings.operations = 800;
-  settings.writes_ppm = 900'000;
-  settings.names_ppm = 150'000;
+  settings.processes.crash_process_every = dice.LogIn(3 * kSecond, 15 * kSecond);
+  settings.network.cut_every = dice.LogIn(5 * kSecond, 20 * kSecond);
+  settings.clients.client_cut_every = dice.LogIn(3 * kSecond, 15 * kSecond);
+  settings.triggers.masters_struck = 40;
+  settings.triggers.reign_max = 3 * kSecond;
+  settings.work.operations = 800;
+  settings.work.writes_ppm = 900'000;
+  settings.work.names_ppm = 150'000;
 }
 
 // Stored bits flip on a minority of replicas, which then restart.
@@ -210,10 +210,10 @@ void BitRot(Dice& dice, Settings& settings, v1::Plan& plan) {
   Lan(*plan.mutable_network());
   OrdinaryDisk(*plan.mutable_disk());
   plan.mutable_knobs()->set_segment_bytes(static_cast<uint64_t>(dice.LogIn(16 << 10, 64 << 10)));
-  settings.rotten_replicas = 2;
-  settings.crash_process_every = dice.LogIn(3 * kSecond, 15 * kSecond);
-  settings.operations = 800;
-  settings.writes_ppm = 900'000;
+  settings.disks.rotten_replicas = 2;
+  settings.processes.crash_process_every = dice.LogIn(3 * kSecond, 15 * kSecond);
+  settings.work.operations = 800;
+  settings.work.writes_ppm = 900'000;
 }
 
 // Snapshots every few entries and replicas that lag behind them: for compaction, snapshot transfer and recovery from snapshots.
@@ -228,14 +228,14 @@ void Compact(Dice& dice, Settings& settings, v1::Plan& plan) {
   network.set_loss_ppm(static_cast<uint32_t>(dice.In(0, 100'000)));
   network.set_duplicate_ppm(static_cast<uint32_t>(dice.In(0, 50'000)));
   OrdinaryDisk(*plan.mutable_disk());
-  settings.crash_process_every = dice.LogIn(2 * kSecond, 10 * kSecond);
-  settings.crash_machine_every = dice.LogIn(2 * kSecond, 10 * kSecond);
-  settings.cut_every = dice.LogIn(2 * kSecond, 8 * kSecond);
-  settings.cut = {kSecond, 10 * kSecond};
-  settings.triggered_crashes = 15;
-  settings.masters_struck = 5;
-  settings.operations = 1'000;
-  settings.writes_ppm = 900'000;
+  settings.processes.crash_process_every = dice.LogIn(2 * kSecond, 10 * kSecond);
+  settings.processes.crash_machine_every = dice.LogIn(2 * kSecond, 10 * kSecond);
+  settings.network.cut_every = dice.LogIn(2 * kSecond, 8 * kSecond);
+  settings.network.cut = {kSecond, 10 * kSecond};
+  settings.triggers.triggered_crashes = 15;
+  settings.triggers.masters_struck = 5;
+  settings.work.operations = 1'000;
+  settings.work.writes_ppm = 900'000;
 }
 
 // Clients that read the same few files again and again, short leases, cut and paused clients, answers that come late, writers in
@@ -253,27 +253,27 @@ void CacheLoad(Dice& dice, Settings& settings, v1::Plan& plan) {
   network.set_late_ppm(static_cast<uint32_t>(dice.LogIn(1'000, 200'000)));
   network.set_late_max_ns(dice.LogIn(kMillisecond, 2 * knobs.lease_ns()));
   OrdinaryDisk(*plan.mutable_disk());
-  settings.client_cut_every = dice.LogIn(2 * kSecond, 10 * kSecond);
-  settings.client_pause_every = dice.LogIn(2 * kSecond, 10 * kSecond);
-  settings.client_crash_every = dice.LogIn(10 * kSecond, 60 * kSecond);
-  settings.masters_struck = static_cast<uint32_t>(dice.In(0, 6));
-  settings.reign_max = dice.LogIn(kSecond, 8 * kSecond);
-  settings.drift_ppm = static_cast<uint32_t>(knobs.rho_ppm());
-  settings.drift_extreme = dice.Hit(500'000);
-  settings.operations = 2'000;
-  settings.paths = static_cast<uint32_t>(dice.In(1, 4));
-  settings.locks_ppm = 100'000;
-  settings.writes_ppm = static_cast<uint32_t>(dice.LogIn(10'000, 300'000));
-  settings.names_ppm = static_cast<uint32_t>(dice.In(0, 200'000));
-  settings.hold_max = kSecond;
-  settings.bytes = 32;
+  settings.clients.client_cut_every = dice.LogIn(2 * kSecond, 10 * kSecond);
+  settings.clients.client_pause_every = dice.LogIn(2 * kSecond, 10 * kSecond);
+  settings.clients.client_crash_every = dice.LogIn(10 * kSecond, 60 * kSecond);
+  settings.triggers.masters_struck = static_cast<uint32_t>(dice.In(0, 6));
+  settings.triggers.reign_max = dice.LogIn(kSecond, 8 * kSecond);
+  settings.clocks.drift_ppm = static_cast<uint32_t>(knobs.rho_ppm());
+  settings.clocks.drift_extreme = dice.Hit(500'000);
+  settings.work.operations = 2'000;
+  settings.work.paths = static_cast<uint32_t>(dice.In(1, 4));
+  settings.work.locks_ppm = 100'000;
+  settings.work.writes_ppm = static_cast<uint32_t>(dice.LogIn(10'000, 300'000));
+  settings.work.names_ppm = static_cast<uint32_t>(dice.In(0, 200'000));
+  settings.work.hold_max = kSecond;
+  settings.work.bytes = 32;
 }
 
 // The same, and masters that make room for others, who may be asked to lead when somebody else does already.
 void Transfers(Dice& dice, Settings& settings, v1::Plan& plan) {
   CacheLoad(dice, settings, plan);
-  settings.transfer_every = dice.LogIn(200 * kMillisecond, 4 * kSecond);
-  settings.cut_every = dice.LogIn(kSecond, 10 * kSecond);
+  settings.admin.transfer_every = dice.LogIn(200 * kMillisecond, 4 * kSecond);
+  settings.network.cut_every = dice.LogIn(kSecond, 10 * kSecond);
 }
 
 // Clocks that break their bound. What is replicated must hold all the same, and so must fencing.
@@ -286,14 +286,14 @@ void LyingClock(Dice& dice, Settings& settings, v1::Plan& plan) {
   OrdinaryDisk(*plan.mutable_disk());
   plan.set_clients(std::max<uint32_t>(plan.clients(), 4));
   LetClocksLie(dice, settings, plan);
-  settings.reign_max = 8 * kSecond;
-  settings.crash_process_every = dice.LogIn(3 * kSecond, 30 * kSecond);
-  settings.cut_every = dice.LogIn(3 * kSecond, 20 * kSecond);
-  settings.client_cut_every = dice.LogIn(kSecond, 10 * kSecond);
-  settings.client_pause_every = dice.LogIn(4 * kSecond, 20 * kSecond);
-  settings.locks_ppm = 600'000;
-  settings.hold_max = 4 * kSecond;
-  settings.paths = 2;
+  settings.triggers.reign_max = 8 * kSecond;
+  settings.processes.crash_process_every = dice.LogIn(3 * kSecond, 30 * kSecond);
+  settings.network.cut_every = dice.LogIn(3 * kSecond, 20 * kSecond);
+  settings.clients.client_cut_every = dice.LogIn(kSecond, 10 * kSecond);
+  settings.clients.client_pause_every = dice.LogIn(4 * kSecond, 20 * kSecond);
+  settings.work.locks_ppm = 600'000;
+  settings.work.hold_max = 4 * kSecond;
+  settings.work.paths = 2;
 }
 
 // Clocks that are slewed by up to a quarter and watched, in a cell whose rho and election timeout are so wide that what a slew
@@ -312,17 +312,17 @@ void Slew(Dice& dice, Settings& settings, v1::Plan& plan) {
   plan.mutable_network()->set_loss_ppm(static_cast<uint32_t>(dice.In(0, 20'000)));
   OrdinaryDisk(*plan.mutable_disk());
   plan.set_clients(std::max<uint32_t>(plan.clients(), 4));
-  settings.drift_ppm = static_cast<uint32_t>(knobs.rho_ppm()) / 2;
-  settings.slew_every = dice.LogIn(3 * kSecond, 20 * kSecond);
-  settings.masters_slewed = 8;
-  settings.reign_max = 8 * kSecond;
-  settings.client_cut_every = dice.LogIn(2 * kSecond, 10 * kSecond);
-  settings.cut_every = dice.LogIn(4 * kSecond, 20 * kSecond);
-  settings.crash_process_every = dice.Hit(500'000) ? dice.LogIn(3 * kSecond, 20 * kSecond) : 0;
-  settings.locks_ppm = 700'000;
-  settings.hold_max = 4 * kSecond;
-  settings.lock_delay_max = 0;
-  settings.paths = 2;
+  settings.clocks.drift_ppm = static_cast<uint32_t>(knobs.rho_ppm()) / 2;
+  settings.clocks.slew_every = dice.LogIn(3 * kSecond, 20 * kSecond);
+  settings.clocks.masters_slewed = 8;
+  settings.triggers.reign_max = 8 * kSecond;
+  settings.clients.client_cut_every = dice.LogIn(2 * kSecond, 10 * kSecond);
+  settings.network.cut_every = dice.LogIn(4 * kSecond, 20 * kSecond);
+  settings.processes.crash_process_every = dice.Hit(500'000) ? dice.LogIn(3 * kSecond, 20 * kSecond) : 0;
+  settings.work.locks_ppm = 700'000;
+  settings.work.hold_max = 4 * kSecond;
+  settings.work.lock_delay_max = 0;
+  settings.work.paths = 2;
 }
 
 // Crowds that come and go, so that leases grow and shrink again and again, and masters that are struck when they want another
@@ -338,21 +338,21 @@ void Overload(Dice& dice, Settings& settings, v1::Plan& plan) {
   Lan(*plan.mutable_network());
   plan.mutable_network()->set_loss_ppm(static_cast<uint32_t>(dice.In(0, 20'000)));
   OrdinaryDisk(*plan.mutable_disk());
-  settings.drift_ppm = static_cast<uint32_t>(knobs.rho_ppm());
-  settings.drift_extreme = true;
-  settings.crowd_leaves_every = 12 * knobs.lease_ns();
-  settings.lease_changes_struck = 40;
-  settings.lapses_struck = 10;
-  settings.client_cut_every = dice.LogIn(4 * kSecond, 20 * kSecond);
-  settings.down = {10 * kMillisecond, kSecond};
-  settings.locks_ppm = 500'000;
-  settings.hold_max = 5 * kSecond;
-  settings.paths = 2;
-  settings.locks_again = dice.Hit(500'000);
+  settings.clocks.drift_ppm = static_cast<uint32_t>(knobs.rho_ppm());
+  settings.clocks.drift_extreme = true;
+  settings.clients.crowd_leaves_every = 12 * knobs.lease_ns();
+  settings.triggers.lease_changes_struck = 40;
+  settings.triggers.lapses_struck = 10;
+  settings.clients.client_cut_every = dice.LogIn(4 * kSecond, 20 * kSecond);
+  settings.processes.down = {10 * kMillisecond, kSecond};
+  settings.work.locks_ppm = 500'000;
+  settings.work.hold_max = 5 * kSecond;
+  settings.work.paths = 2;
+  settings.work.locks_again = dice.Hit(500'000);
   const bool careless = dice.Hit(500'000);
   const int64_t handles = dice.In(6, 16);
   if (!careless) return;
-  settings.leaks_ppm = 300'000;
+  settings.work.leaks_ppm = 300'000;
   knobs.set_session_handles_max(static_cast<uint32_t>(handles));
 }
 
@@ -368,15 +368,15 @@ void Strangers(Dice& dice, Settings& settings, v1::Plan& plan) {
   plan.mutable_network()->set_duplicate_ppm(static_cast<uint32_t>(dice.In(0, 20'000)));
   OrdinaryDisk(*plan.mutable_disk());
   plan.set_clients(std::max<uint32_t>(plan.clients(), 4));
-  settings.stranger_every = dice.LogIn(4 * kSecond, 10 * kSecond);
-  settings.clients_mistaken = true;
-  settings.crash_process_every = dice.LogIn(3 * kSecond, 20 * kSecond);
-  settings.client_crash_every = dice.LogIn(kSecond, 5 * kSecond);
-  settings.down = {10 * kMillisecond, 200 * kMillisecond};
-  settings.locks_ppm = 500'000;
-  settings.names_ppm = 300'000;
-  settings.hold_max = 2 * kSecond;
-  settings.paths = 2;
+  settings.network.stranger_every = dice.LogIn(4 * kSecond, 10 * kSecond);
+  settings.network.clients_mistaken = true;
+  settings.processes.crash_process_every = dice.LogIn(3 * kSecond, 20 * kSecond);
+  settings.clients.client_crash_every = dice.LogIn(kSecond, 5 * kSecond);
+  settings.processes.down = {10 * kMillisecond, 200 * kMillisecond};
+  settings.work.locks_ppm = 500'000;
+  settings.work.names_ppm = 300'000;
+  settings.work.hold_max = 2 * kSecond;
+  settings.work.paths = 2;
 }
 
 // Logs that are synced late, machines that go down, and replicas that are stopped properly before: whose machine took away what he had
@@ -394,30 +394,30 @@ void Unsynced(Dice& dice, Settings& settings, v1::Plan& plan) {
   OrdinaryDisk(disk);
   disk.set_lost_ppm(static_cast<uint32_t>(dice.In(200'000, 900'000)));
   disk.set_torn_ppm(static_cast<uint32_t>(dice.In(0, 100'000)));
-  settings.crash_process_every = dice.LogIn(kSecond, 10 * kSecond);
-  settings.crash_machine_every = dice.LogIn(2 * kSecond, 30 * kSecond);
-  settings.members_change_every = dice.Hit(200'000) ? settings.members_change_every : 0;
-  settings.machine_stopped_every = dice.LogIn(kSecond, 10 * kSecond);
-  settings.cut_every = dice.LogIn(2 * kSecond, 15 * kSecond);
-  settings.down = dice.Hit(500'000) ? Span{0, 20 * kMillisecond} : Span{10 * kMillisecond, 2 * kSecond};
-  settings.masters_struck = 10;
-  settings.triggered_crashes = 10;
-  settings.operations = 800;
-  settings.writes_ppm = 900'000;
+  settings.processes.crash_process_every = dice.LogIn(kSecond, 10 * kSecond);
+  settings.processes.crash_machine_every = dice.LogIn(2 * kSecond, 30 * kSecond);
+  settings.admin.members_change_every = dice.Hit(200'000) ? settings.admin.members_change_every : 0;
+  settings.processes.machine_stopped_every = dice.LogIn(kSecond, 10 * kSecond);
+  settings.network.cut_every = dice.LogIn(2 * kSecond, 15 * kSecond);
+  settings.processes.down = dice.Hit(500'000) ? Span{0, 20 * kMillisecond} : Span{10 * kMillisecond, 2 * kSecond};
+  settings.triggers.masters_struck = 10;
+  settings.triggers.triggered_crashes = 10;
+  settings.work.operations = 800;
+  settings.work.writes_ppm = 900'000;
 }
 
 void ZooKeeperLoad(Dice& dice, Settings& settings, v1::Plan& plan) {
   plan.set_clients(static_cast<uint32_t>(dice.In(3, 5)));
-  settings.clients_stopped = std::min(settings.clients_stopped, 1U);
-  settings.operations = 100;
-  settings.zk_operations = 600;
+  settings.clients.clients_stopped = std::min(settings.clients.clients_stopped, 1U);
+  settings.work.operations = 100;
+  settings.work.zk_operations = 600;
 }
 
 // For reads by ZooKeeper clients at a leader that has lost its lease (ZK-02).
 void ZooKeeperLease(Dice& dice, Settings& settings, v1::Plan& plan) {
   Authority(dice, settings, plan);
   ZooKeeperLoad(dice, settings, plan);
-  settings.zk_operations = 6'000;
+  settings.work.zk_operations = 6'000;
 }
 
 // For a session that expires while its responses flow (ZK-07). That needs a master that outlasts the session's timeout.
@@ -427,8 +427,8 @@ void ZooKeeperBurst(Dice& dice, Settings& settings, v1::Plan& plan) {
   Lan(*plan.mutable_network());
   OrdinaryDisk(*plan.mutable_disk());
   plan.mutable_knobs()->set_zk_window_bytes(static_cast<uint32_t>(dice.In(400, 1'000)));
-  settings.zk_operations = 600;
-  settings.zk_busy_holder = true;
+  settings.work.zk_operations = 600;
+  settings.work.zk_busy_holder = true;
 }
 
 // A few seconds in which many messages outlast several elections: for votes, acknowledgements and responses of earlier terms.
@@ -454,16 +454,16 @@ void Dense(Dice& dice, Settings& settings, v1::Plan& plan) {
   network.set_late_max_ns(dice.LogIn(4 * election, 40 * election));
   network.set_duplicate_ppm(dice.Hit(500'000) ? 100'000 : 0);
   OrdinaryDisk(*plan.mutable_disk());
-  settings.down = {0, election};
-  settings.paused = settings.cut = {election, 6 * election};
-  settings.triggered_crashes = dice.Hit(500'000) ? 8 : 0;
-  settings.masters_struck = dice.Hit(300'000) ? 6 : 0;
-  settings.reign_max = 20 * election;
-  settings.transfer_every /= 10;
-  settings.members_change_every /= 10;
-  settings.operations = 200;
-  settings.paths = 1;
-  settings.hold_max = settings.lock_delay_max = 4 * election;
+  settings.processes.down = {0, election};
+  settings.processes.paused = settings.network.cut = {election, 6 * election};
+  settings.triggers.triggered_crashes = dice.Hit(500'000) ? 8 : 0;
+  settings.triggers.masters_struck = dice.Hit(300'000) ? 6 : 0;
+  settings.triggers.reign_max = 20 * election;
+  settings.admin.transfer_every /= 10;
+  settings.admin.members_change_every /= 10;
+  settings.work.operations = 200;
+  settings.work.paths = 1;
+  settings.work.hold_max = settings.work.lock_delay_max = 4 * election;
 }
 
 constexpr Profile kProfiles[] = {
@@ -502,13 +502,13 @@ constexpr Profile kProfiles[] = {
 void LetClocksLie(Dice& dice, Settings& settings, v1::Plan& plan) {
   plan.set_clocks_lie(true);
   plan.mutable_knobs()->set_rho_ppm(1'000);
-  settings.drift_ppm = static_cast<uint32_t>(dice.LogIn(2'000, 50'000));
-  settings.drift_extreme = dice.Hit(500'000);
+  settings.clocks.drift_ppm = static_cast<uint32_t>(dice.LogIn(2'000, 50'000));
+  settings.clocks.drift_extreme = dice.Hit(500'000);
   // Nodes that know when their clocks are wrong: all of them always would be a cell without a master. Slews are for such only.
   plan.set_clock_watch(dice.Hit(500'000) || plan.clock_watch());
-  if (plan.clock_watch()) settings.drift_ppm = 400;
-  settings.freeze_every = dice.Hit(700'000) ? dice.LogIn(kSecond, 10 * kSecond) : 0;
-  settings.masters_frozen = static_cast<uint32_t>(dice.In(0, 10));
+  if (plan.clock_watch()) settings.clocks.drift_ppm = 400;
+  settings.clocks.freeze_every = dice.Hit(700'000) ? dice.LogIn(kSecond, 10 * kSecond) : 0;
+  settings.clocks.masters_frozen = static_cast<uint32_t>(dice.In(0, 10));
 }
 
 absl::Span<const Profile> Profiles() { return kProfiles; }

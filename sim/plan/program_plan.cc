@@ -164,16 +164,16 @@ void DrawPrograms(const std::string& profile, Settings& settings, v1::Plan& plan
   network.set_delay_min_ns(std::min(network.delay_min_ns(), network.delay_max_ns() / 2));
   // Most stories need a cell that gets through them.
   if (dice.Hit(750'000) && fate != CellFate::kFaultsOnly) settings = Quiet(settings);
-  settings.down.max = std::min(settings.down.max, kSecond);
-  settings.rotten_replicas = settings.replicas_away = settings.clients_stopped = 0;
-  settings.members_change_every = settings.stranger_every = settings.calm_every = 0;
-  settings.certificates = settings.certificates && fate != CellFate::kAddressesTaken;
-  settings.mixed = settings.members_stay = true;
-  if (fate == CellFate::kRestored) settings.story = Settings::Story::kRestore;
-  settings.spares = fate == CellFate::kRestored          ? 4
-                    : fate == CellFate::kMembersReplaced ? 3
-                    : fate == CellFate::kRolledBack      ? 1
-                                                         : 0;
+  settings.processes.down.max = std::min(settings.processes.down.max, kSecond);
+  settings.disks.rotten_replicas = settings.processes.replicas_away = settings.clients.clients_stopped = 0;
+  settings.admin.members_change_every = settings.network.stranger_every = settings.calm_every = 0;
+  settings.network.certificates = settings.network.certificates && fate != CellFate::kAddressesTaken;
+  settings.mixed = settings.admin.members_stay = true;
+  if (fate == CellFate::kRestored) settings.admin.story = Story::kRestore;
+  settings.admin.spares = fate == CellFate::kRestored          ? 4
+                          : fate == CellFate::kMembersReplaced ? 3
+                          : fate == CellFate::kRolledBack      ? 1
+                                                               : 0;
   if (fate == CellFate::kRolledBack) knobs.set_snapshot_after_entries(10'000);
   plan.set_maintenance(fate == CellFate::kRolledBack);
   plan.set_seed_list(fate == CellFate::kMembersReplaced);

@@ -134,8 +134,8 @@ void Proxied(Dice& dice, Settings& settings, v1::Plan& plan) {
     Lan(*plan.mutable_network());
   }
   settings.proxies = true;
-  if (dice.Hit(300'000)) settings.principals = 1;
-  settings.paths = std::min(settings.paths, 3U);
+  if (dice.Hit(300'000)) settings.work.principals = 1;
+  settings.work.paths = std::min(settings.work.paths, 3U);
 }
 
 void AddProxies(const Settings& settings, v1::Plan& plan) {
@@ -143,7 +143,7 @@ void AddProxies(const Settings& settings, v1::Plan& plan) {
   if (!(dice.Hit(settings.mixed ? 300'000 : 250'000) || settings.proxies) || plan.clients() < 2) return;
   if (!settings.mixed && (plan.knobs().clients_max() > 0 || plan.balancer())) return;
   plan.set_proxies(static_cast<uint32_t>(dice.In(1, 2)));
-  if (settings.clients_mistaken) return;  // a client that is cut off may hear only a stranger
+  if (settings.network.clients_mistaken) return;  // a client that is cut off may hear only a stranger
   StrikeProxies(dice, plan);
   if (settings.mixed) OutlastPromises(dice, plan);
   if (settings.proxies || (settings.mixed && dice.Hit(500'000))) AddReadBursts(dice, plan);
@@ -156,7 +156,7 @@ void AddProxies(const Settings& settings, v1::Plan& plan) {
   workload.set_at_path(true);
   workload.set_clients(plan.clients());
   workload.set_every_ns(std::clamp<Duration>(plan.duration_ns() / reads * plan.clients(), kMillisecond, kTimeMax));
-  workload.set_paths(settings.paths);
+  workload.set_paths(settings.work.paths);
   workload.set_prefix("f");
 }
 

@@ -13,8 +13,8 @@ constexpr uint32_t kWatchedSpares = 4;
 
 bool LeavesMembersAlone(const Settings& settings, const v1::Plan& plan) {
   const auto changes = [](const v1::Operation& operation) { return operation.kind() == v1::Operation::CHANGE_MEMBERS; };
-  return settings.story == Settings::Story::kNone && settings.stranger_every == 0 && settings.members_change_every == 0 &&
-         plan.knobs().durability() == v1::Knobs::ALWAYS &&
+  return settings.admin.story == Story::kNone && settings.network.stranger_every == 0 &&
+         settings.admin.members_change_every == 0 && plan.knobs().durability() == v1::Knobs::ALWAYS &&
          std::none_of(plan.operation().begin(), plan.operation().end(), changes);
 }
 
@@ -98,22 +98,22 @@ void Replacing(Dice& dice, Settings& settings, v1::Plan& plan) {
     settings = Quiet(settings);
     Lan(*plan.mutable_network());
   }
-  settings.replaces = true;
-  settings.stranger_every = settings.members_change_every = 0;
+  settings.admin.replaces = true;
+  settings.network.stranger_every = settings.admin.members_change_every = 0;
 }
 
 void AddReplacements(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kReplacement, 0);
-  if (!(dice.Hit(200'000) || settings.replaces) || FoundersOf(plan) < 3 || settings.members_stay) return;
+  if (!(dice.Hit(200'000) || settings.admin.replaces) || FoundersOf(plan) < 3 || settings.admin.members_stay) return;
   // A stranger without a cell might take the place of a spare.
-  if (settings.mixed ? settings.stranger_every > 0 : !LeavesMembersAlone(settings, plan)) return;
-  const uint32_t reserved = settings.story >= Settings::Story::kRestore ? settings.spares : 0;  // for restores
+  if (settings.mixed ? settings.network.stranger_every > 0 : !LeavesMembersAlone(settings, plan)) return;
+  const uint32_t reserved = settings.admin.story >= Story::kRestore ? settings.admin.spares : 0;  // for restores
   plan.set_founders(FoundersOf(plan));
   if (reserved == 0) plan.set_replicas(std::max(plan.replicas(), plan.founders() + kWatchedSpares));
   const Duration longest = std::min(8 * kSecond, settings.mixed ? plan.duration_ns() / 16 : kTimeMax);
   const Duration dead_for = dice.LogIn(4 * ElectionMinOf(plan), std::max(4 * ElectionMinOf(plan), longest));
   plan.mutable_knobs()->set_dead_for_ns(dead_for);
-  AddAbsences(dice, settings.mixed && !settings.replaces ? 3 : 10, plan);
+  AddAbsences(dice, settings.mixed && !settings.admin.replaces ? 3 : 10, plan);
   if (settings.mixed) AddDeadMember(dice, plan);
   AddHindrances(dice, plan);
   const Duration every = std::max<Duration>(dice.LogIn(dead_for / 8, dead_for), plan.duration_ns() / 200);

@@ -19,12 +19,8 @@ struct Span {
   Duration max = 0;
 };
 
-struct Settings {
-  bool may_shorten = false;        // the user has not chosen the duration
-  // Of the default swarm, in which all features meet. Named profiles and services have fewer, so that they stay focused.
-  bool mixed = false;
-  bool members_stay = false;  // while faults last, nobody adds, removes or replaces a member
-  // ---- processes
+// Crashes and pauses of replicas.
+struct ProcessSettings {
   Duration crash_process_every = 0;
   Duration crash_machine_every = 0;
   Duration power_cut_every = 0;    // all replicas at once
@@ -32,40 +28,44 @@ struct Settings {
   Span down{10 * kMillisecond, 3 * kSecond};
   Span paused{50 * kMillisecond, 2 * kSecond};
   uint32_t in_step_ppm = 300'000;  // share of crashes that fall between the effects of a step
-  // ---- long_faults.cc
-  Duration calm_every = 0;         // between two stretches without faults
-  Span calm{10 * kSecond, 30 * kSecond};
-  uint32_t messages_held = 0;
-  Duration disk_streak_every = 0;
   uint32_t replicas_away = 0;      // never come back; at most a minority, with the rotten ones
-  Duration members_change_every = 0;
-  uint32_t newcomers = 0;          // replicas that are to join, beside the founders
-  uint32_t disks_lost_ppm = 0;     // share of the members that are replaced because their disks are lost
   Duration machine_stopped_every = 0;  // between two replicas that are told to stop, and whose machine then goes down, perhaps too soon
-  Duration transfer_every = 0;     // between two masters that are told to make room for another, as before a planned stop
+};
+
+// Faults of links and messages, and processes that are not who they seem to be.
+struct NetworkSettings {
+  Duration cut_every = 0;          // one replica, a side of the cell, or one direction of a link
+  Duration slow_link_every = 0;
+  Span cut{100 * kMillisecond, 5 * kSecond};
+  uint32_t messages_held = 0;
   Duration stranger_every = 0;     // between two replicas whose address is mistaken for that of another cell
   Span mistaken{200 * kMillisecond, 3 * kSecond};
   bool clients_mistaken = false;   // clients dial it, too
   bool certificates = false;
   Duration impostor_every = 0;     // between two processes that say to be another one, with certificates
-  // ---- network
-  Duration cut_every = 0;          // one replica, a side of the cell, or one direction of a link
-  Duration slow_link_every = 0;
-  Span cut{100 * kMillisecond, 5 * kSecond};
-  // ---- disks
+};
+
+// Faults of the replicas' disks.
+struct DiskSettings {
   Duration sync_failure_every = 0;
   Duration write_failure_every = 0;
   Duration no_space_every = 0;
   Duration slow_disk_every = 0;
+  Duration disk_streak_every = 0;
   uint32_t rotten_replicas = 0;    // get bit flips and a restart; at most a minority
-  // ---- clients
+};
+
+// Faults of clients.
+struct ClientSettings {
   Duration client_cut_every = 0;
   Duration client_pause_every = 0;
   Duration client_crash_every = 0;
   uint32_t clients_stopped = 0;
-  bool service = false;             // the clients are processes of a service, which also talk to each other
   Duration crowd_leaves_every = 0;  // most clients die at once and come back some leases later
-  // ---- state-triggered
+};
+
+// Faults that wait for a state of the protocol.
+struct TriggerSettings {
   uint32_t masters_struck = 0;     // so many masters in a row are struck some time into their reign
   Duration reign_max = 5 * kSecond;
   uint32_t leaders_struck = 0;     // so many leaders in a row are struck as they rise, in groups of three
@@ -78,7 +78,10 @@ struct Settings {
   uint32_t lease_changes_struck = 0;  // so many proposals in a row of another longest lease
   uint32_t triggered_crashes = 0;  // after votes, elections, appends, snapshots
   uint32_t voters_struck = 0;      // so many machines crash while they write a vote
-  // ---- clocks
+};
+
+// The rates of clocks, and their faults.
+struct ClockSettings {
   uint32_t drift_ppm = 0;          // bound, at most rho unless clocks lie
   bool drift_extreme = false;      // every clock runs at one end of the bound or the other
   Duration freeze_every = 0;       // of a replica's clock, and of a client's; for plans whose clocks lie
@@ -88,17 +91,27 @@ struct Settings {
   uint32_t slew_ppm = 250'000;     // up to
   Span slewed{200 * kMillisecond, 8 * kSecond};
   Span frozen{100 * kMillisecond, 5 * kSecond};
-  // ---- operator_plan.cc
-  // Each excludes the others, and the faults that take replicas away for good.
-  enum class Story : uint8_t { kNone, kUpgrade, kMoves, kAbsentFounder, kRestore, kRollBack, kEmpty, kWrongMembers };
+};
+
+// Each story excludes the others, and the faults that take replicas away for good.
+enum class Story : uint8_t { kNone, kUpgrade, kMoves, kAbsentFounder, kRestore, kRollBack, kEmpty, kWrongMembers };
+
+// What the operator does.
+struct AdminSettings {
   Story story = Story::kNone;
+  bool members_stay = false;  // while faults last, nobody adds, removes or replaces a member
+  Duration members_change_every = 0;
+  uint32_t newcomers = 0;          // replicas that are to join, beside the founders
+  uint32_t disks_lost_ppm = 0;     // share of the members that are replaced because their disks are lost
+  Duration transfer_every = 0;     // between two masters that are told to make room for another, as before a planned stop
   Duration orders_every = 0;       // between two transfers, evictions or backups
   uint32_t spares = 0;             // replicas beyond the newcomers, for restores and replacements
   uint64_t state_bytes = 0;        // about so much is written early in the run, in large files
   bool replaces = false;           // a watcher replaces dead members; else the seed decides
-  bool proxies = false;            // clients use proxies; likewise
+};
 
-  // ---- applications
+// What the applications do.
+struct WorkloadSettings {
   uint32_t operations = 400;       // about so many in all, written out; 0: the profile brought its own workloads
   uint32_t paths = 3;
   uint32_t zk_operations = 0;      // at most so many by ZooKeeper clients; 0: the seed decides whether there are any
@@ -115,6 +128,24 @@ struct Settings {
   uint32_t rights_ppm = 0;         // so many more of each kind that tries out who may do what, and of writes by who watches
   uint32_t principals = 0;         // that clients share, who then take over each other's sessions; 0: each has its own
   bool locks_again = false;        // who holds a lock acquires it once more
+};
+
+struct Settings {
+  bool may_shorten = false;        // the user has not chosen the duration
+  // Of the default swarm, in which all features meet. Named profiles and services have fewer, so that they stay focused.
+  bool mixed = false;
+  Duration calm_every = 0;         // between two stretches without faults
+  Span calm{10 * kSecond, 30 * kSecond};
+  bool service = false;             // the clients are processes of a service, which also talk to each other
+  bool proxies = false;            // clients use proxies; else the seed decides
+  ProcessSettings processes;
+  NetworkSettings network;
+  DiskSettings disks;
+  ClientSettings clients;
+  TriggerSettings triggers;
+  ClockSettings clocks;
+  AdminSettings admin;
+  WorkloadSettings work;
 };
 
 struct Profile {
@@ -143,7 +174,7 @@ void AddHardwareFaults(v1::Plan& plan);
 // Slow processors, and settings with which a small cell is overloaded and reads its log from disk.
 void AddScarcity(v1::Plan& plan);
 
-// A workload of all clients, with `ppm` of settings.operations.
+// A workload of all clients, with `ppm` of settings.work.operations.
 v1::Workload& AddWorkload(const Settings& settings, v1::Plan& plan, v1::Operation::Kind kind, const char* prefix, uint64_t ppm);
 // crossed_workloads.cc. In most seeds, many kinds of operations on one or two kinds of node.
 void AddCrossedWorkloads(const Settings& settings, v1::Plan& plan);

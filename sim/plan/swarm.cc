@@ -42,28 +42,30 @@ void TemperFaults(Dice& dice, Settings& settings, v1::Plan& plan) {
   v1::Network& network = *plan.mutable_network();
   network.set_delay_max_ns(std::min(network.delay_max_ns(), ElectionMinOf(plan) / 4));
   network.set_delay_min_ns(std::min(network.delay_min_ns(), network.delay_max_ns() / 2));
-  for (const Duration every : {settings.crash_process_every, settings.crash_machine_every, settings.power_cut_every / 2}) {
-    if (every > 0) settings.down.max = std::min(settings.down.max, every);
+  for (const Duration every :
+       {settings.processes.crash_process_every, settings.processes.crash_machine_every, settings.processes.power_cut_every / 2}) {
+    if (every > 0) settings.processes.down.max = std::min(settings.processes.down.max, every);
   }
-  settings.leaders_struck = std::min(settings.leaders_struck, static_cast<uint32_t>(3 * kSecond / ElectionMinOf(plan)));
+  settings.triggers.leaders_struck =
+      std::min(settings.triggers.leaders_struck, static_cast<uint32_t>(3 * kSecond / ElectionMinOf(plan)));
 }
 
 // A profile resets these, although they do not interfere with its faults.
 void KeepApplications(const Settings& drawn, Settings& settings) {
-  settings.rights_ppm = drawn.rights_ppm;
-  settings.patience_max = drawn.patience_max;
-  settings.permits = drawn.permits;
-  settings.locks_again = settings.locks_again || drawn.locks_again;
-  if (settings.principals == 0) settings.principals = drawn.principals;
+  settings.work.rights_ppm = drawn.work.rights_ppm;
+  settings.work.patience_max = drawn.work.patience_max;
+  settings.work.permits = drawn.work.permits;
+  settings.work.locks_again = settings.work.locks_again || drawn.work.locks_again;
+  if (settings.work.principals == 0) settings.work.principals = drawn.work.principals;
 }
 
 // A late sync fails only at a replica that the cell can spare. Machine crashes and changes of members would leave none.
 void FailLateSyncs(Settings& settings, v1::Plan& plan) {
   plan.mutable_knobs()->set_durability(v1::Knobs::EVERY_SECOND);
-  settings.sync_failure_every = 2 * kSecond;
-  settings.members_stay = true;
-  settings.crash_machine_every = settings.machine_stopped_every = settings.members_change_every = 0;
-  settings.masters_struck = settings.triggered_crashes = 0;
+  settings.disks.sync_failure_every = 2 * kSecond;
+  settings.admin.members_stay = true;
+  settings.processes.crash_machine_every = settings.processes.machine_stopped_every = settings.admin.members_change_every = 0;
+  settings.triggers.masters_struck = settings.triggers.triggered_crashes = 0;
 }
 
 // So that crashes also tear the short write of a vote.
@@ -75,8 +77,8 @@ void TearOften(v1::Disk& disk) {
 // Operations keep their rate.
 void ShortenTo(Duration duration, Settings& settings, v1::Plan& plan) {
   if (!settings.may_shorten || duration >= plan.duration_ns()) return;
-  settings.operations = static_cast<uint32_t>(settings.operations * duration / plan.duration_ns());
-  settings.zk_operations = static_cast<uint32_t>(settings.zk_operations * duration / plan.duration_ns());
+  settings.work.operations = static_cast<uint32_t>(settings.work.operations * duration / plan.duration_ns());
+  settings.work.zk_operations = static_cast<uint32_t>(settings.work.zk_operations * duration / plan.duration_ns());
   plan.set_duration_ns(duration);
 }
 
@@ -92,12 +94,12 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
   if (const auto apply = FindProfile(share.profile)->apply) apply(dice, settings, plan);
   KeepApplications(drawn, settings);
   // Clients get nothing done until the last of these has been struck.
-  settings.leaders_struck = std::min(settings.leaders_struck, static_cast<uint32_t>(dice.In(12, 60)));
-  if (share.profile == "compact") settings.no_space_every = 5 * kSecond;  // only new files need space
+  settings.triggers.leaders_struck = std::min(settings.triggers.leaders_struck, static_cast<uint32_t>(dice.In(12, 60)));
+  if (share.profile == "compact") settings.disks.no_space_every = 5 * kSecond;            // only new files need space
   if (settings.proxies && plan.clients() % 4 == 0) plan.set_clients(plan.clients() - 1);  // so that the last one uses a proxy
   if (settings.proxies && dice.Hit(850'000)) ShortLeases(dice, *plan.mutable_knobs());  // so that a proxy's promises lapse
-  if (share.profile == "short-reigns" || share.profile == "power") settings.voters_struck = 16;
-  if (settings.voters_struck > 0 || dice.Hit(600'000)) TearOften(*plan.mutable_disk());
+  if (share.profile == "short-reigns" || share.profile == "power") settings.triggers.voters_struck = 16;
+  if (settings.triggers.voters_struck > 0 || dice.Hit(600'000)) TearOften(*plan.mutable_disk());
   if (share.profile == "unsynced" && dice.Hit(500'000)) FailLateSyncs(settings, plan);
   ShortenTo(share.seconds * kSecond, settings, plan);
   settings.mixed = true;
@@ -152,7 +154,7 @@ void AddScarcity(v1::Plan& plan) {
 void DrawLimits(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kMixed, 1);
   v1::Knobs& knobs = *plan.mutable_knobs();
-  uint32_t sessions = plan.clients() + (settings.zk_busy_holder ? 2 : 0);  // the holder and its rival have no workload
+  uint32_t sessions = plan.clients() + (settings.work.zk_busy_holder ? 2 : 0);  // the holder and its rival have no workload
   for (const v1::Workload& workload : plan.workload())
     sessions += workload.kind() == v1::Operation::ZK_WRITE ? workload.clients() : 0;
   const auto spare = static_cast<uint32_t>(dice.LogIn(1, 3));

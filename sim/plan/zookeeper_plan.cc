@@ -54,12 +54,13 @@ void AddBusyHolder(v1::Plan& plan) {
 
 // Behind all other workloads, which they leave as they are. A cell with a tiny limit of connections has no room for them.
 void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
-  const bool always = settings.zk_operations > 0;
+  const bool always = settings.work.zk_operations > 0;
   Dice dice(plan.seed(), Stream::kZooKeeper, 0);
   if (!(dice.Hit(400'000) || always) || plan.clients() == 0 || plan.knobs().clients_max() > 0) return;
-  if (settings.slew_every > 0) return;  // ZooKeeper's clients do not watch their clocks
-  const auto clients = static_cast<uint32_t>(std::min<int64_t>(plan.clients(), dice.In(2, settings.zk_busy_holder ? 2 : 5)));
-  const int64_t operations = always ? dice.LogIn(settings.zk_operations / 10, settings.zk_operations) : dice.LogIn(60, 200);
+  if (settings.clocks.slew_every > 0) return;  // ZooKeeper's clients do not watch their clocks
+  const auto clients = static_cast<uint32_t>(std::min<int64_t>(plan.clients(), dice.In(2, settings.work.zk_busy_holder ? 2 : 5)));
+  const int64_t operations =
+      always ? dice.LogIn(settings.work.zk_operations / 10, settings.work.zk_operations) : dice.LogIn(60, 200);
   const auto paths = static_cast<uint32_t>(dice.In(1, 2));
   const bool rare = settings.mixed && dice.Hit(500'000);
   const auto add = [&](v1::Operation::Kind kind, const char* prefix, int64_t percent, Duration hold) {
@@ -75,10 +76,10 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
                       (kind == v1::Operation::ZK_READ || kind == v1::Operation::ZK_WRITE || kind == v1::Operation::ZK_RECONNECT));
   };
   v1::Knobs& knobs = *plan.mutable_knobs();
-  const int64_t seconds = dice.LogIn(4, settings.zk_busy_holder ? 5 : 10);
+  const int64_t seconds = dice.LogIn(4, settings.work.zk_busy_holder ? 5 : 10);
   knobs.set_zk_timeout_ns(std::min<Duration>(40 * kSecond, std::max<Duration>(seconds * kSecond, 12 * ElectionMinOf(plan))));
   const int64_t window = dice.LogIn(128, 4'096);
-  if (dice.Hit(400'000) && !settings.zk_busy_holder) knobs.set_zk_window_bytes(static_cast<uint32_t>(window));
+  if (dice.Hit(400'000) && !settings.work.zk_busy_holder) knobs.set_zk_window_bytes(static_cast<uint32_t>(window));
   add(v1::Operation::ZK_WRITE, "z", 40, 0);
   add(v1::Operation::ZK_READ, "z", 25, 0);
   add(v1::Operation::ZK_WATCH, "z", 5, 0);
@@ -98,7 +99,7 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
   if (dice.Hit(500'000)) knobs.set_zk_all_memory_bytes(knobs.zk_memory_bytes());
   knobs.set_zk_extras(dice.Hit(600'000));
   if (clients > 1) AddSilentWatcher(plan);
-  if (settings.zk_busy_holder && plan.clients() >= 4) AddBusyHolder(plan);
+  if (settings.work.zk_busy_holder && plan.clients() >= 4) AddBusyHolder(plan);
   if (knobs.zk_window_bytes() == 0 || knobs.zk_window_bytes() > 1'500) return;  // a burst would not fill the window
   for (int64_t left = dice.In(0, 3); left > 0; --left) {
     const std::string reader = "c" + std::to_string(dice.In(1, clients));
