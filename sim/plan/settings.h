@@ -14,6 +14,9 @@
 
 namespace bramah::sim {
 
+// A seed switches a family of faults off with this probability.
+inline constexpr uint32_t kFamilyOffPpm = 400'000;
+
 struct Span {
   Duration min = 0;
   Duration max = 0;
@@ -160,6 +163,16 @@ absl::Span<const Profile> Profiles();
 // Null if there is none of this name.
 const Profile* FindProfile(std::string_view name);
 
+// Draws the settings of the swarm. `plan` has its topology and its knobs.
+Settings DrawSettings(v1::Plan& plan);
+
+// environment.cc. The first three are called in this order.
+void DrawKnobs(v1::Plan& plan);
+void DrawNetwork(v1::Plan& plan);
+void DrawDisk(v1::Plan& plan);
+void DrawChosenLease(v1::Plan& plan);
+void AddClocks(const Settings& settings, v1::Plan& plan);
+
 // swarm.cc. Applies the profile that the default swarm has for the plan's seed, and names it in the plan's comment. Only a plan
 // of the default duration may become shorter.
 void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan);
@@ -174,6 +187,13 @@ void AddHardwareFaults(v1::Plan& plan);
 // Slow processors, and settings with which a small cell is overloaded and reads its log from disk.
 void AddScarcity(v1::Plan& plan);
 
+// workloads.cc. Each of the three adds its workloads after those that the plan has, and leaves them unchanged.
+void AddWorkloads(const Settings& settings, v1::Plan& plan);
+void AddRareWorkloads(const Settings& settings, v1::Plan& plan);
+void AddLibraryWorkloads(const Settings& settings, v1::Plan& plan);
+void HurrySome(v1::Plan& plan);
+// Replaces all work by requests to the user's service.
+void AskService(const PlanOptions& options, v1::Plan& plan);
 // A workload of all clients, with `ppm` of settings.work.operations.
 v1::Workload& AddWorkload(const Settings& settings, v1::Plan& plan, v1::Operation::Kind kind, const char* prefix, uint64_t ppm);
 // crossed_workloads.cc. In most seeds, many kinds of operations on one or two kinds of node.
