@@ -86,18 +86,18 @@ void World::LiftFaults() {
 }
 
 void World::EndFaultsOf(Host& host) {
-  host.sync_failures = host.write_failures = host.no_space = 0;
-  host.slow_disk = 0;
+  host.disk_faults.sync_failures = host.disk_faults.write_failures = host.disk_faults.no_space = 0;
+  host.disk_faults.slow_disk = 0;
   EndSlowCpu(host, host.cpu.slow);
   // A cell most of whose clocks are known to be wrong has no master.
-  if (plan_.clock_watch() && plan_.clocks_lie()) host.drift_ppm = 0;
-  host.freezes = 0;
-  host.slews = 0;
-  host.slew_ppm = 0;
+  if (plan_.clock_watch() && plan_.clocks_lie()) host.rate.drift_ppm = 0;
+  host.rate.freezes = 0;
+  host.rate.slews = 0;
+  host.rate.slew_ppm = 0;
   SetClock(host, 0);
   host.between_effects = {};
-  host.loses_disk = false;
-  host.impostures = 0;
+  host.disk_faults.loses_disk = false;
+  host.handshake.impostures = 0;
   host.garbler.Clear();
   if (host.node == nullptr && !GoneForGood(host.id)) {
     host.down_until = std::max(now_, host.kept_down_until);

@@ -13,7 +13,7 @@ Duration World::OperationTime(FileOp::Kind kind, uint64_t draw) const {
 }
 
 Duration World::BatchTime(const Host& host, const Batch& batch) const {
-  Duration sum = host.slow_disk;
+  Duration sum = host.disk_faults.slow_disk;
   for (size_t i = 0; i < batch.ops.size(); ++i) {
     sum += OperationTime(batch.ops[i].kind, Draw(plan_.seed(), Stream::kBatch, host.id, host.batches << 16 ^ i));
   }
@@ -53,25 +53,25 @@ std::optional<DiskError> World::InjectedError(Host& host, const FileOp& op, bool
   switch (op.kind) {
     case FileOp::kSyncData:
     case FileOp::kSyncDir:
-      if (op.kind == FileOp::kSyncData && host.no_space > 0 && plan_.disk().syncs_need_space()) {
+      if (op.kind == FileOp::kSyncData && host.disk_faults.no_space > 0 && plan_.disk().syncs_need_space()) {
         host.disk.FailSync(op);
         Notify(&Observer::SyncFailed, host.id, op.file);
         return DiskError::kNoSpace;
       }
-      if (host.sync_failures == 0) return std::nullopt;
+      if (host.disk_faults.sync_failures == 0) return std::nullopt;
       if (op.file.kind == FileKind::kSegment && plan_.knobs().durability() != v1::Knobs::ALWAYS &&
           !MayFailLateSync(host, running)) {
         Notify(&Observer::Weakened, "FAIL_SYNC spared the log of " + host.name + ", which is synced late");
         return std::nullopt;
       }
-      --host.sync_failures;
+      --host.disk_faults.sync_failures;
       host.disk.FailSync(op);
       return DiskError::kSyncIo;
     case FileOp::kWrite:
     case FileOp::kZeroFill:
-      if (host.no_space > 0 && host.disk.Grows(op)) return DiskError::kNoSpace;
-      if (host.write_failures == 0) return std::nullopt;
-      --host.write_failures;
+      if (host.disk_faults.no_space > 0 && host.disk.Grows(op)) return DiskError::kNoSpace;
+      if (host.disk_faults.write_failures == 0) return std::nullopt;
+      --host.disk_faults.write_failures;
       return DiskError::kWriteIo;
     default:
       return std::nullopt;
@@ -99,10 +99,10 @@ void World::OnDiskReady(Host& host, Lane lane) {
   if (batch.failed) {
     const uint64_t hash = FoldHash(batch.ticket, uint64_t{batch.failed_op} << 8 | static_cast<uint64_t>(batch.error));
     const FileOp& op = batch.ops[batch.failed_op];
-    host.late_sync_failed =
-        op.kind == FileOp::kSyncData && op.file.kind == FileKind::kSegment && host.listening && HasLostPromise(host);
+    host.disk_faults.late_sync_failed =
+        op.kind == FileOp::kSyncData && op.file.kind == FileKind::kSegment && host.handshake.listening && HasLostPromise(host);
     Step(host, DiskFailed{lane, batch.ticket, batch.failed_op, batch.error}, hash);
-    host.late_sync_failed = false;
+    host.disk_faults.late_sync_failed = false;
     return;
   }
   host.done[static_cast<size_t>(lane)] = batch.ticket;
@@ -112,7 +112,8 @@ void World::OnDiskReady(Host& host, Lane lane) {
   // The step may start the next batch of this lane.
   std::vector<Blob> reads;
   reads.swap(batch.reads);
-  if (host.listening && !reads.empty() && host.garbler.Garble(batch.ops.back(), reads)) Notify(&Observer::Garbled, host.id);
+  if (host.handshake.listening && !reads.empty() && host.garbler.Garble(batch.ops.back(), reads))
+    Notify(&Observer::Garbled, host.id);
   Step(host, DiskDone{lane, batch.ticket, reads}, hash);
 }
 

@@ -164,12 +164,12 @@ void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   const uint64_t draw = Draw(plan_.seed(), Stream::kRestart, host.id, host.incarnation);
   const Duration restart = Between(draw, 10 * kMillisecond, 500 * kMillisecond);
   if (op.why == HaltReason::kDiskFailure) {
-    const bool lost = host.late_sync_failed;
+    const bool lost = host.disk_faults.late_sync_failed;
     if (!FinishLossMark(host) && lost && observer_ != nullptr) {
       observer_->Report("raft.durable_before_ack", now_, host.name + " halts without recording that a late sync failed");
     }
     Crash(host, false, restart);
-    if (lost && !std::exchange(host.disk_lost, true)) Notify(&Observer::DiskLost, host.id);
+    if (lost && !std::exchange(host.disk_faults.disk_lost, true)) Notify(&Observer::DiskLost, host.id);
     return;
   }
   if (op.why == HaltReason::kDivergedState && host.garbler.ExplainDivergence()) return Crash(host, false, restart);
@@ -179,7 +179,7 @@ void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   }
   // The service manager tries once more, so that the replica shows that it stays stopped. The checkers judge whether it had to.
   if (op.why == HaltReason::kStaleDirectory) {
-    host.halted = !host.listening;
+    host.halted = !host.handshake.listening;
     return Crash(host, false, host.halted ? kNever : restart);
   }
   host.halted = true;

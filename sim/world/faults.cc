@@ -134,7 +134,7 @@ void World::Inject(Strike strike) {
 
 // From now on the clock runs at the rate that its drift and the faults in force make, and shows `jump` more than it would.
 void World::SetClock(Host& host, Duration jump) {
-  const int64_t rate = host.freezes > 0 ? -kMillion : host.drift_ppm + host.slew_ppm;
+  const int64_t rate = host.rate.freezes > 0 ? -kMillion : host.rate.drift_ppm + host.rate.slew_ppm;
   if (rate == host.clock.drift_ppm && jump == 0) return;
   const Time shown = host.clock.ToLocal(now_) + jump;
   host.clock = {rate, 0};
@@ -159,18 +159,10 @@ void World::StrikeProcess(const v1::Fault& fault, Host& host) {
     case v1::Fault::PAUSE:
       if (host.node == nullptr && plan_.full_strength()) Notify(&Observer::Weakened, "PAUSE found " + host.name + " not running");
       return Pause(host, LengthOf(fault));
-    case v1::Fault::FAIL_SYNC:
-      ++host.sync_failures;
-      return;
-    case v1::Fault::FAIL_WRITE:
-      ++host.write_failures;
-      return;
-    case v1::Fault::NO_SPACE:
-      ++host.no_space;
-      return;
-    case v1::Fault::SLOW_DISK:
-      host.slow_disk += static_cast<Duration>(fault.amount());
-      return;
+    case v1::Fault::FAIL_SYNC: ++host.disk_faults.sync_failures; return;
+    case v1::Fault::FAIL_WRITE: ++host.disk_faults.write_failures; return;
+    case v1::Fault::NO_SPACE: ++host.disk_faults.no_space; return;
+    case v1::Fault::SLOW_DISK: host.disk_faults.slow_disk += static_cast<Duration>(fault.amount()); return;
     case v1::Fault::SLOW_CPU:
       host.cpu.slow += static_cast<Duration>(fault.amount());
       return;
@@ -188,16 +180,12 @@ void World::StrikeProcess(const v1::Fault& fault, Host& host) {
     case v1::Fault::STOP_REPLICA:
       host.stopped = true;
       return Crash(host, fault.kind() == v1::Fault::STOP_REPLICA, kNever);
-    case v1::Fault::LOSE_DISK:
-      host.loses_disk = true;
-      return Crash(host, true, LengthOf(fault));
-    case v1::Fault::FREEZE_CLOCK:
-      ++host.freezes;
-      return SetClock(host, 0);
+    case v1::Fault::LOSE_DISK: host.disk_faults.loses_disk = true; return Crash(host, true, LengthOf(fault));
+    case v1::Fault::FREEZE_CLOCK: ++host.rate.freezes; return SetClock(host, 0);
     case v1::Fault::FAST_CLOCK:
     case v1::Fault::SLOW_CLOCK:
-      ++host.slews;
-      host.slew_ppm = SlewOf(fault);
+      ++host.rate.slews;
+      host.rate.slew_ppm = SlewOf(fault);
       return SetClock(host, 0);
     case v1::Fault::TRANSFER:
       if (host.node != nullptr && !host.paused) Step(host, TransferLeadership(), 0);
@@ -227,11 +215,11 @@ void World::StrikeProcess(const v1::Fault& fault, Host& host) {
 
 // Before it starts. Until then whoever leads has noticed that it is down, and counts on it for nothing.
 void World::LoseDisk(Host& host) {
-  if (!std::exchange(host.loses_disk, false) || host.disk_lost) return;
+  if (!std::exchange(host.disk_faults.loses_disk, false) || host.disk_faults.disk_lost) return;
   if (!plan_.full_strength() && can_spare_ != nullptr && !can_spare_(host.id)) {
     return Notify(&Observer::Noted, host.name + " keeps its disk, which the cell cannot spare");
   }
-  host.disk_lost = true;
+  host.disk_faults.disk_lost = true;
   host.recovered_once = false;  // it is formatted anew
   host.disk.Wipe();
   Notify(&Observer::DiskLost, host.id);
@@ -244,22 +232,22 @@ void World::EndFault(const Strike& strike) {
   if (IsOfLinks(fault.kind())) return ChangeLinks(strike, -1);
   for (ProcessId process : strike.processes) {
     Host& host = *hosts_[process];
-    if (fault.kind() == v1::Fault::NO_SPACE) --host.no_space;
-    if (fault.kind() == v1::Fault::SLOW_DISK) host.slow_disk -= static_cast<Duration>(fault.amount());
+    if (fault.kind() == v1::Fault::NO_SPACE) --host.disk_faults.no_space;
+    if (fault.kind() == v1::Fault::SLOW_DISK) host.disk_faults.slow_disk -= static_cast<Duration>(fault.amount());
     if (fault.kind() == v1::Fault::SLOW_CPU) EndSlowCpu(host, static_cast<Duration>(fault.amount()));
     if (fault.kind() == v1::Fault::FREEZE_CLOCK) {
-      --host.freezes;
+      --host.rate.freezes;
       SetClock(host, static_cast<Duration>(fault.amount()));
-    } else if (SlewOf(fault) != 0 && --host.slews == 0) {
-      host.slew_ppm = 0;
+    } else if (SlewOf(fault) != 0 && --host.rate.slews == 0) {
+      host.rate.slew_ppm = 0;
       SetClock(host, 0);
     }
   }
 }
 
 void World::Pretend(Host& host, ProcessId other, int sign) {
-  host.impostures += static_cast<uint32_t>(sign);
-  host.claims = other;
+  host.handshake.impostures += static_cast<uint32_t>(sign);
+  host.handshake.claims = other;
   if (sign > 0) HangUp(host);
 }
 

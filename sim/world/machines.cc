@@ -17,7 +17,7 @@ void World::ReplaceDisk(ProcessId replica, Disk disk, bool lost) {
   host.disk = std::move(disk);
   host.recovered_once = !host.disk.List().empty();
   host.halted = false;
-  if (lost && !std::exchange(host.disk_lost, true)) Notify(&Observer::DiskLost, replica);
+  if (lost && !std::exchange(host.disk_faults.disk_lost, true)) Notify(&Observer::DiskLost, replica);
 }
 
 void World::SetEndpoint(ProcessId replica, const std::string& endpoint) {

@@ -59,10 +59,10 @@ ConnectionEnd World::FindEnd(const Host& host, ConnId conn) const {
 // -------------------------------------------------------------------------------------------------------------------- opening
 
 void World::OnListen(Host& host, const Effects::ConnectOp& op) {
-  if (host.listening) frames_.Release(host.hello);
-  host.listening = true;
-  host.hello = frames_.Encode(MessageKind::kHello, op.hello);
-  Fold(frames_.hash(host.hello));
+  if (host.handshake.listening) frames_.Release(host.handshake.hello);
+  host.handshake.listening = true;
+  host.handshake.hello = frames_.Encode(MessageKind::kHello, op.hello);
+  Fold(frames_.hash(host.handshake.hello));
 }
 
 void World::OnConnect(Host& host, const Effects::ConnectOp& op) {
@@ -72,7 +72,7 @@ void World::OnConnect(Host& host, const Effects::ConnectOp& op) {
   const bool zookeeper = op.endpoint.ends_with(kZooKeeperPort);
   const std::string_view endpoint =
       std::string_view(op.endpoint).substr(0, zookeeper ? op.endpoint.rfind(':') : op.endpoint.size());
-  if (!zookeeper && op.hello.proxy().empty()) host.principal = op.hello.principal();
+  if (!zookeeper && op.hello.proxy().empty()) host.handshake.principal = op.hello.principal();
   const FrameId hello = frames_.Encode(MessageKind::kHello, zookeeper ? op.hello : Greeting(host, op.hello));
   Fold(frames_.hash(hello));
   const ProcessId to = Dialled(host, op.conn, endpoint);
@@ -105,14 +105,14 @@ ProcessId World::Dialled(const Host& host, ConnId conn, std::string_view endpoin
 
 // An impostor knows all that the other one says, but not who owns his certificate.
 v1::Hello World::Greeting(const Host& host, const v1::Hello& hello) {
-  if (host.impostures == 0) return hello;
-  const Host& other = *hosts_[host.claims];
+  if (host.handshake.impostures == 0) return hello;
+  const Host& other = *hosts_[host.handshake.claims];
   v1::Hello said = hello;
   if (!IsReplica(other.id)) {
     said.set_role(v1::Hello::CLIENT);
-    said.set_principal(other.principal);
-  } else if (other.listening) {
-    said = *frames_.Decode(other.hello).As<v1::Hello>();
+    said.set_principal(other.handshake.principal);
+  } else if (other.handshake.listening) {
+    said = *frames_.Decode(other.handshake.hello).As<v1::Hello>();
     said.set_role(v1::Hello::PEER);
   }
   return said;
@@ -120,7 +120,7 @@ v1::Hello World::Greeting(const Host& host, const v1::Hello& hello) {
 
 Proven World::ProvenBy(const Host& host) const {
   const bool client = !IsReplica(host.id) && !IsStranger(host.id);
-  return client ? Proven{ReplicaId(), host.principal} : Proven{ReplicaId(host.number), ""};
+  return client ? Proven{ReplicaId(), host.handshake.principal} : Proven{ReplicaId(host.number), ""};
 }
 
 void World::HangUp(const Host& host) {
@@ -135,7 +135,8 @@ void World::HangUp(const Host& host) {
 // the other cell.
 ProcessId World::Reached(ProcessId from, ProcessId replica) const {
   const Host& host = *hosts_[from];
-  if (plan_.strangers_come_later() && host.actor != nullptr && !(host.client_served && host.proxy_served)) return replica;
+  if (plan_.strangers_come_later() && host.actor != nullptr && !(host.handshake.client_served && host.handshake.proxy_served))
+    return replica;
   const bool mistaken = links_.IsMistaken(IsStranger(from) ? from - processes_ : from, replica);
   return IsStranger(from) == mistaken ? replica : processes_ + replica;
 }
@@ -166,10 +167,10 @@ void World::OnDialed(const Happening& what) {
   Connection& connection = connections_.of(end);
   const FrameId hello = connection.hello;
   const ProcessId dialler = connection.end[0].process;
-  if (host.node == nullptr || !host.listening || dialler == host.id) return Refuse(end.other(), !host.machine_up);
+  if (host.node == nullptr || !host.handshake.listening || dialler == host.id) return Refuse(end.other(), !host.machine_up);
   const bool astray = IsStranger(dialler) != IsStranger(host.id);
   if (astray && (plan_.certificates() || connection.zookeeper)) return Refuse(end.other(), false);
-  if (astray && !(KnowsCell(hello) && KnowsCell(host.hello))) return Refuse(end.other(), false);
+  if (astray && !(KnowsCell(hello) && KnowsCell(host.handshake.hello))) return Refuse(end.other(), false);
   connection.end[1] = {Connection::kUp, host.id, host.incarnation, Connections::AcceptedId(end), 0, false};
   Attach(host, connection.end[1].id, end);
   Spend(host, plan_.cpu().accept_ns());
@@ -179,13 +180,13 @@ void World::OnDialed(const Happening& what) {
   } else if (IsReplica(dialler) && IsTooLate(links_, host.id, dialler, back - now_)) {
     TellDown(end.other(), now_ + 2 * kHandshakeLegMax, CloseReason::kUnreachable);
   } else {
-    frames_.Share(host.hello);
+    frames_.Share(host.handshake.hello);
     connection.end[0].usable_at = back;
     Schedule(back, {.kind = Happening::kUp,
                     .process = dialler,
                     .incarnation = connection.end[0].incarnation,
                     .a = end.connection,
-                    .b = host.hello});
+                    .b = host.handshake.hello});
   }
   const v1::Hello* const said = frames_.Decode(hello).As<v1::Hello>();
   Proven proven = connection.zookeeper ? Proven{ReplicaId(), said->principal()} : ProvenBy(*hosts_[dialler]);

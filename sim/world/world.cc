@@ -96,7 +96,7 @@ void World::AddHost(ProcessId id, const LocalClock& clock) {
   Host& host = *hosts_.emplace_back(std::make_unique<Host>());
   host.id = id;
   host.clock = clock;
-  host.drift_ppm = clock.drift_ppm;
+  host.rate.drift_ppm = clock.drift_ppm;
   const char kind = IsReplica(id) ? 'r' : IsStranger(id) ? 's' : 'c';
   host.number = id + 1 - (IsReplica(id) ? 0 : IsStranger(id) ? processes_ : replicas_);
   host.name = kind + std::to_string(host.number);
@@ -226,8 +226,8 @@ void World::ScheduleBoot(Host& host, Time at) {
 void World::Boot(Host& host) {
   LoseDisk(host);
   host.machine_up = true;
-  host.client_served = false;
-  host.proxy_served = host.number > plan_.proxies();
+  host.handshake.client_served = false;
+  host.handshake.proxy_served = host.number > plan_.proxies();
   host.timers.fill(Timer());
   host.lanes = {};
   host.done.fill(0);
@@ -248,8 +248,8 @@ void World::Boot(Host& host) {
   }
   boot.secret.low = Draw(plan_.seed(), Stream::kSecret, host.id, 2 * host.incarnation);
   boot.secret.high = Draw(plan_.seed(), Stream::kSecret, host.id, 2 * host.incarnation + 1);
-  host.watch = RateWatch();
-  host.clock_trusted = true;
+  host.rate.watch = RateWatch();
+  host.rate.clock_trusted = true;
   const uint32_t incarnation = host.incarnation;
   Step(host, boot, HashOf(boot));
   if (plan_.clock_watch()) OnClockLook(host);
@@ -261,7 +261,7 @@ void World::Boot(Host& host) {
 // Whether its machine may go down: if the cell syncs late, that may take away what this replica has confirmed. Where replicas are lost in
 // other ways, too, or let another one leave before they have noticed it, the rest could be no majority.
 bool World::MayLoseMachine(const Host& host) const {
-  if (!IsReplica(host.id) || host.disk_lost || plan_.knobs().durability() == v1::Knobs::ALWAYS) return true;
+  if (!IsReplica(host.id) || host.disk_faults.disk_lost || plan_.knobs().durability() == v1::Knobs::ALWAYS) return true;
   if (plan_.full_strength()) return true;
   const bool others_go =
       std::any_of(plan_.operation().begin(), plan_.operation().end(),
@@ -281,7 +281,7 @@ bool World::HasLostPromise(const Host& host) const {
 void World::Crash(Host& host, bool machine, Duration down_for) {
   if (machine && !MayLoseMachine(host)) {
     machine = false;
-    if (!host.stopped && !host.loses_disk) {
+    if (!host.stopped && !host.disk_faults.loses_disk) {
       Notify(&Observer::Weakened, "CRASH_MACHINE crashed only the process of " + host.name + ", whose log the cell cannot spare");
     }
   }
@@ -305,14 +305,14 @@ void World::Crash(Host& host, bool machine, Duration down_for) {
     host.held.clear();
     DropBacklog(host);
     host.paused = false;
-    if (host.listening) frames_.Release(host.hello);
-    host.listening = false;
+    if (host.handshake.listening) frames_.Release(host.handshake.hello);
+    host.handshake.listening = false;
     host.between_effects = {};
     host.node = nullptr;
     if (host.actor != nullptr) host.actor->Stopped();
     Notify(&Observer::Crashed, host.id, machine);
-    if (machine && !host.disk_lost && HasLostPromise(host)) {
-      host.disk_lost = true;
+    if (machine && !host.disk_faults.disk_lost && HasLostPromise(host)) {
+      host.disk_faults.disk_lost = true;
       Notify(&Observer::DiskLost, host.id);
     }
   }
@@ -379,8 +379,8 @@ void World::Step(Host& host, const Input& input, uint64_t input_hash) {
   Notify(&Observer::Stepped, host.id, *host.node, input, effects_);
   if (plan_.strangers_come_later()) {
     for (const CoreEvent& event : effects_.events()) {
-      host.client_served = host.client_served || event.kind == CoreEvent::kSessionOpened;
-      host.proxy_served = host.proxy_served || event.kind == CoreEvent::kProxyServing;
+      host.handshake.client_served = host.handshake.client_served || event.kind == CoreEvent::kSessionOpened;
+      host.handshake.proxy_served = host.handshake.proxy_served || event.kind == CoreEvent::kProxyServing;
     }
   }
   if (host.actor != nullptr) ApplicationAt(host).Stepped();
@@ -426,8 +426,8 @@ void World::OnClockLook(Host& host) {
   const bool goes = host.clock.drift_ppm > -kMillion;
   const Time next = goes ? host.clock.ToReal(local + RateWatch::kLook) : now_ + RateWatch::kLook;
   Schedule(next, {.kind = Happening::kClockLook, .process = host.id, .incarnation = host.incarnation});
-  const bool trusted = host.watch.Add(local, now_, /*error=*/1, RhoOf(plan_) / 2);  // a clock shows whole nanoseconds
-  if (trusted == std::exchange(host.clock_trusted, trusted)) return;
+  const bool trusted = host.rate.watch.Add(local, now_, /*error=*/1, RhoOf(plan_) / 2);  // a clock shows whole nanoseconds
+  if (trusted == std::exchange(host.rate.clock_trusted, trusted)) return;
   Step(host, ClockRate{trusted}, trusted);
 }
 

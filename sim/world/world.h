@@ -144,7 +144,7 @@ class World {
   // It will never run again: stopped by the plan, or halted because its disk rotted.
   bool GoneForGood(ProcessId process) const { return hosts_[process]->stopped || hosts_[process]->halted; }
   // It runs, or may run, on a disk that was emptied: a member no longer, whatever it believes.
-  bool HasLostDisk(ProcessId process) const { return hosts_[process]->disk_lost; }
+  bool HasLostDisk(ProcessId process) const { return hosts_[process]->disk_faults.disk_lost; }
   // REQUIRES: a client.
   const Application& ApplicationOf(ProcessId process) const { return *hosts_[process]->actor; }
   Application& ApplicationOf(ProcessId process) { return *hosts_[process]->actor; }
@@ -154,18 +154,19 @@ class World {
   // Whether a SLOW_CPU is in force, or the processor has not been idle for a twentieth of the election timeout.
   bool IsOverloaded(ProcessId process) const;
   // What faults add to each disk batch of the process.
-  Duration DiskDelayOf(ProcessId process) const { return hosts_[process]->slow_disk; }
+  Duration DiskDelayOf(ProcessId process) const { return hosts_[process]->disk_faults.slow_disk; }
   // Whether its disk is full, or a write or sync is due to fail.
   bool IsDiskFailing(ProcessId process) const {
-    return hosts_[process]->no_space + hosts_[process]->sync_failures + hosts_[process]->write_failures > 0;
+    const DiskFaults& faults = hosts_[process]->disk_faults;
+    return faults.no_space + faults.sync_failures + faults.write_failures > 0;
   }
   // Whether a FAIL_SYNC or a FAIL_WRITE still waits for its operation.
-  bool IsSyncDueToFail(ProcessId process) const { return hosts_[process]->sync_failures > 0; }
-  bool IsWriteDueToFail(ProcessId process) const { return hosts_[process]->write_failures > 0; }
+  bool IsSyncDueToFail(ProcessId process) const { return hosts_[process]->disk_faults.sync_failures > 0; }
+  bool IsWriteDueToFail(ProcessId process) const { return hosts_[process]->disk_faults.write_failures > 0; }
   bool IsGarbleDue(ProcessId process) const { return hosts_[process]->garbler.armed(); }
   // As the process was last told.
-  bool IsClockTrusted(ProcessId process) const { return hosts_[process]->clock_trusted; }
-  bool IsImpostor(ProcessId process) const { return hosts_[process]->impostures > 0; }
+  bool IsClockTrusted(ProcessId process) const { return hosts_[process]->rate.clock_trusted; }
+  bool IsImpostor(ProcessId process) const { return hosts_[process]->handshake.impostures > 0; }
   const Links& links() const { return links_; }
   // The speed of disks at present.
   const v1::Disk& disk_times() const { return disk_times_; }
@@ -212,18 +213,39 @@ class World {
 
     bool takes_time() const { return planned || slow > 0 || !queue.empty(); }
   };
-  struct Host {
-    ProcessId id = 0;
-    uint32_t number = 0;         // among those of its kind, from 1
-    std::string name;
-    std::string endpoint;        // of a replica
-    LocalClock clock;
+  struct ClockRates {
     int64_t drift_ppm = 0;       // while the clock goes
     int64_t slew_ppm = 0;        // on top of that
     uint32_t freezes = 0;        // in force
     uint32_t slews = 0;          // likewise
     RateWatch watch;             // of this incarnation, if the plan has its clock watched
     bool clock_trusted = true;   // as the node was told
+  };
+  struct DiskFaults {
+    uint32_t sync_failures = 0;      // due
+    uint32_t write_failures = 0;
+    uint32_t no_space = 0;           // faults in force
+    Duration slow_disk = 0;
+    bool loses_disk = false;     // when it starts again, if it can be spared then
+    bool disk_lost = false;       // or what it had confirmed
+    bool late_sync_failed = false;  // during the step that learns it
+  };
+  struct Handshake {
+    bool listening = false;
+    FrameId hello = 0;               // valid while listening
+    std::string principal;           // as it said itself when it dialled last
+    bool client_served = false;      // these two: by its cell, since it started
+    bool proxy_served = false;
+    uint32_t impostures = 0;         // faults in force
+    ProcessId claims = 0;            // if there are: whom it says to be
+  };
+  struct Host {
+    ProcessId id = 0;
+    uint32_t number = 0;         // among those of its kind, from 1
+    std::string name;
+    std::string endpoint;        // of a replica
+    LocalClock clock;
+    ClockRates rate;
     std::unique_ptr<Node> node;  // null: down
     uint32_t incarnation = 0;    // number of boots
     uint32_t crashes = 0;
@@ -232,9 +254,6 @@ class World {
     bool stopped = false;
     bool halted = false;
     bool recovered_once = false;
-    bool loses_disk = false;     // when it starts again, if it can be spared then
-    bool disk_lost = false;       // or what it had confirmed
-    bool late_sync_failed = false;  // during the step that learns it
     uint64_t machine_starts = 1;
     Time down_until = 0;
     Time kept_down_until = 0;    // by an operator
@@ -243,22 +262,13 @@ class World {
     std::vector<Happening> backlog;  // of a pause
     Processor cpu;
     std::array<Timer, kTimerCount> timers;
-    bool listening = false;
-    FrameId hello = 0;               // valid while listening
-    std::string principal;           // as it said itself when it dialled last
-    bool client_served = false;      // these two: by its cell, since it started
-    bool proxy_served = false;
-    uint32_t impostures = 0;         // faults in force
-    ProcessId claims = 0;            // if there are: whom it says to be
+    Handshake handshake;
     std::vector<std::pair<ConnId, ConnectionEnd>> connections;  // sorted by id
     Disk disk;
     std::array<Batch, kLaneCount> lanes;
     std::array<Ticket, kLaneCount> done{};
     std::vector<Held> held;
-    uint32_t sync_failures = 0;      // due
-    uint32_t write_failures = 0;
-    uint32_t no_space = 0;           // faults in force
-    Duration slow_disk = 0;
+    DiskFaults disk_faults;
     Garbler garbler;
     CrashOrder between_effects;      // in the middle of the next step
     std::unique_ptr<Application> actor;  // clients

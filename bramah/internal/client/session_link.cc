@@ -137,7 +137,7 @@ void SessionLink::Submit(const v1::Command& command, UnansweredCall&& question, 
   if (loop_->RunsAtOnce() && !background) return Start(command, std::move(question));
   loop_->Do([link = shared_from_this(), command = command, question = std::move(question), background]() mutable {
     if (!background) return link->Start(command, std::move(question));
-    link->postponed_.push_back({std::move(command), std::move(question)});
+    link->background_.waiting.push_back({std::move(command), std::move(question)});
     link->StartPostponed();
   });
 }
@@ -178,20 +178,20 @@ bool SessionLink::Serves(v1::CommandKind kind) const { return (RowOf(kind).featu
 
 // A question that finds the session's calls used up by the program goes back to the head of the line.
 void SessionLink::StartPostponed() {
-  while (!postponed_.empty() && in_background_ < kInBackgroundMax && (!crowded_ || ending())) {
-    const auto next = std::make_shared<Postponed>(std::move(postponed_.front()));
-    postponed_.pop_front();
-    ++in_background_;
+  while (!background_.waiting.empty() && background_.under_way < kInBackgroundMax && (!background_.crowded || ending())) {
+    const auto next = std::make_shared<Postponed>(std::move(background_.waiting.front()));
+    background_.waiting.pop_front();
+    ++background_.under_way;
     const auto heard = [link = shared_from_this(), next](const OutcomeView& outcome) {
-      --link->in_background_;
+      --link->background_.under_way;
       if (!outcome.ok() || outcome->code() != v1::LIMIT_REACHED) {
         next->question.Answer(outcome);
         return link->Run(link->IfAlive(&SessionLink::StartPostponed));
       }
-      link->postponed_.push_front(std::move(*next));
-      if (std::exchange(link->crowded_, true)) return;
+      link->background_.waiting.push_front(std::move(*next));
+      if (std::exchange(link->background_.crowded, true)) return;
       link->After(kCrowdedPause, [self = link.get()] {
-        self->crowded_ = false;
+        self->background_.crowded = false;
         self->StartPostponed();
       });
     };
@@ -204,7 +204,7 @@ void SessionLink::Tell(v1::Command command) {
   ++changes_;
   loop_->Do([link = shared_from_this(), command = std::move(command)] {
     if (command.kind() == v1::CLOSE) {
-      link->to_close_.push_back(command.handle());
+      link->closes_.waiting.push_back(command.handle());
       return link->StartCloses();
     }
     if (link->parts_->client == nullptr) return;
@@ -216,11 +216,11 @@ void SessionLink::Tell(v1::Command command) {
 }
 
 void SessionLink::StartCloses() {
-  for (; !to_close_.empty() && closing_ < kClosingMax && parts_->client != nullptr; to_close_.pop_front()) {
-    ++closing_;
+  for (; !closes_.waiting.empty() && closes_.under_way < kClosingMax && parts_->client != nullptr; closes_.waiting.pop_front()) {
+    ++closes_.under_way;
     v1::Command close;
     close.set_kind(v1::CLOSE);
-    close.set_handle(to_close_.front());
+    close.set_handle(closes_.waiting.front());
     parts_->client->Start(close, [link = shared_from_this()](const v1::Outcome&) { link->OnClosed(); });
   }
 }
@@ -230,7 +230,7 @@ void SessionLink::OnClosed() {
   Publish();
   if (state() == SessionState::kJeopardy) return After(10 * kCrowdedPause, [this] { OnClosed(); });
   --changes_;
-  --closing_;
+  --closes_.under_way;
   StartCloses();
 }
 

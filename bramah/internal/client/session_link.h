@@ -168,6 +168,15 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
     v1::Command command;
     UnansweredCall question;
   };
+  struct BackgroundCalls {
+    std::deque<Postponed> waiting;  // These calls wait for room.
+    size_t under_way = 0;
+    bool crowded = false;  // One was refused a moment ago.
+  };
+  struct Closes {
+    std::deque<uint64_t> waiting;  // These handles wait for room.
+    size_t under_way = 0;
+  };
 
   SessionLink(const std::shared_ptr<Loop>& loop, const LinkOptions& options);
   void Begin(net_real::ClientOptions options);
@@ -229,11 +238,8 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   uint64_t questions_ = 0;           // so many were asked
   uint64_t closed_by_ = 0;           // number of the latest question that closes the session; 0: none
   Time limit_ = kNever;              // of those questions, the first
-  std::deque<Postponed> postponed_;  // background questions that wait for room
-  size_t in_background_ = 0;         // those that are under way
-  bool crowded_ = false;             // one was refused a moment ago
-  std::deque<uint64_t> to_close_;    // handles that wait for room
-  size_t closing_ = 0;               // closes that are under way
+  BackgroundCalls background_;
+  Closes closes_;
   std::map<uint64_t, Listener> listeners_;
   std::map<uint64_t, std::function<void()>> drop_listeners_;
   std::map<uint64_t, std::function<void(const SessionStatus&)>> state_listeners_;
