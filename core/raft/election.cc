@@ -50,7 +50,8 @@ bool Raft::HasVote() const {
 
 // Nothing may be appended while a snapshot is being installed, so there is no leading meanwhile; nor is there a next term for ever.
 bool Raft::MayStand(const Context& ctx) const {
-  return HasVote() && !installing() && clock_trusted_ && term_ < kTermMax && (ctx.may_found || log_.last());
+  if (participation_ != Participation::kFull) return false;
+  return HasVote() && !installing() && term_ < kTermMax && (ctx.may_found || log_.last());
 }
 
 void Raft::OnElectionTimer(Context& ctx) {
@@ -121,7 +122,8 @@ void Raft::OnVoteRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::Vo
   // before that of its predecessors has ended [L1]. The sender's term may be known here already, by another message of his that did
   // not wait for his disk.
   const bool released = request.transferred() && theirs >= term_ && theirs > promised_in_;
-  const bool promised = (options_.refinements.promise && ctx.now < no_vote_before_ && !released) || !clock_trusted_;
+  const bool abstains = participation_ != Participation::kFull;
+  const bool promised = (options_.refinements.promise && ctx.now < no_vote_before_ && !released) || abstains;
   SOMETIMES(ctx.out.probes(), kVoteRefusedByPromise, promised && !request.pre_vote());
   // While the promise lasts neither term nor vote changes: a replica that was away must not depose a leader [Diss §4.2.3].
   if (!promised && !request.pre_vote() && theirs > term_) BecomeFollower(ctx, theirs, ReplicaId());

@@ -69,9 +69,15 @@ void Raft::PromiseForOthers(Context& ctx) {
 }
 
 void Raft::OnClockRate(Context& ctx, bool trusted) {
+  if (participation_ == Participation::kExcluded) return;
   if (!trusted && role_ != Role::kFollower) BecomeFollower(ctx, term_, ReplicaId());
-  if (trusted && !clock_trusted_) PromiseForOthers(ctx);
-  clock_trusted_ = trusted;
+  if (trusted && participation_ == Participation::kClockDoubted) PromiseForOthers(ctx);
+  participation_ = trusted ? Participation::kFull : Participation::kClockDoubted;
+}
+
+void Raft::Exclude(Context& ctx) {
+  if (role_ != Role::kFollower) BecomeFollower(ctx, term_, ReplicaId());
+  participation_ = Participation::kExcluded;
 }
 
 void Raft::SetPeerConn(Context& ctx, ReplicaId peer, ConnId conn) {

@@ -88,6 +88,9 @@ class Raft {
   // While the clock is not trusted this replica neither votes nor leads; afterwards it waits as after a restart, for what it
   // promised meanwhile was measured by a wrong clock. REQUIRES: Start was called.
   void OnClockRate(Context& ctx, bool trusted);
+  // This replica was removed, or its directory is stale: it steps down, and never votes or campaigns again [D-78].
+  // REQUIRES: Start was called.
+  void Exclude(Context& ctx);
 
   // ---- the leader's services
   // Takes an entry into the log and returns its index; none if this replica is not leader.
@@ -278,7 +281,9 @@ class Raft {
   // The voter's promise: no vote, pre-vote or candidacy before this instant. Only ever raised.
   Time no_vote_before_ = 0;
   Term promised_in_;  // the latest term to a leader of which that may have been promised
-  bool clock_trusted_ = true;
+  // The replica votes and campaigns only in kFull. It never leaves kExcluded.
+  enum class Participation : uint8_t { kFull, kClockDoubted, kExcluded };
+  Participation participation_ = Participation::kFull;
   Time election_at_ = 0;
   Term turn_in_;       // the term of the leader that was heard last
   Duration turn_ = 0;  // TurnAfter it

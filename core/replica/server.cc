@@ -125,7 +125,7 @@ void Server::State::OnClockRate(raft::Context& ctx, const ClockRate& rate) {
   clock_trusted = rate.trusted;
   ctx.out.Event(clock_trusted ? CoreEvent::kClockTrusted : CoreEvent::kClockDoubted);
   SOMETIMES(ctx.out.probes(), kClockDoubted, !clock_trusted);
-  if (started) raft.OnClockRate(ctx, clock_trusted && !excluded());
+  if (started) raft.OnClockRate(ctx, clock_trusted);
 }
 
 void Server::State::Dispatch(raft::Context& ctx, const Input& input) {
@@ -187,7 +187,8 @@ void Server::State::StartTakingPart(raft::Context& ctx) {
   const std::string operators = recovered.snapshot.has_value() ? "" : OperatorsOf(*config);
   raft.Start(ctx, recovered, seed, NewEpoch(KeyFor(secret, "the first"), config->cell, operators));
   leader_known_at = ctx.now;
-  raft.OnClockRate(ctx, clock_trusted && !excluded());
+  raft.OnClockRate(ctx, clock_trusted);
+  if (excluded()) raft.Exclude(ctx);
   standing.Start(ctx, raft, cell, recovered, seed);
   raft.SetCell(hello().cell_id());
   CoreEvent& event = ctx.out.Event(CoreEvent::kRecovered);

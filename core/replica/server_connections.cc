@@ -231,7 +231,7 @@ void Server::State::OnFarewell(raft::Context& ctx, ReplicaId member, const v1::F
 
 void Server::State::OnFinding(raft::Context& ctx, Finding finding) {
   if (finding == Finding::kNothing) return;
-  raft.OnClockRate(ctx, /*trusted=*/false);  // the same as for a wrong clock: it steps down, and neither stands nor votes
+  raft.Exclude(ctx);
   FollowRole(ctx);
   if (finding != Finding::kStale) return;
   // Storage halts the replica when the mark is durable. Messages that still wait for the disk die with their connections.
