@@ -19,12 +19,12 @@ class CellReplay {
   // Applies the entries that this replica is the first to apply, each between `before` and `after`.
   void Follow(const ProcessStep& step, Visit before, Visit after);
   void Restored() { applied_ = LogIndex(); }
-  // The newest state of the incarnation that made the session; null if there is none.
+  // Returns the newest state of the incarnation that made the session, or null if there is none.
   const cell::Cell* CellOf(SessionId session) const;
 
  private:
-  std::deque<cell::Cell> cells_;  // the last is the present one
-  LogIndex applied_;              // none: the present cell has not been seen yet
+  std::deque<cell::Cell> cells_;  // The state of each incarnation. The present one is the last.
+  LogIndex applied_;  // It is none until the present incarnation has been seen.
   v1::Command command_;
   cell::Applied result_;
 };

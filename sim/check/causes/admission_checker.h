@@ -12,7 +12,7 @@
 
 namespace bramah::sim {
 
-// Of one process, from its start.
+// Each start of a replica or proxy needs a new one.
 class AdmissionChecker {
  public:
   explicit AdmissionChecker(const CauseSettings* settings) : settings_(settings) {}
@@ -34,8 +34,8 @@ class AdmissionChecker {
 
   const CauseSettings* settings_;
   std::map<ConnId, Inbound> clients_;
-  uint64_t sessions_ = 0;  // of a replica, before the step
-  ConnId uplink_;          // of a proxy: the open connection on which a master has responded
+  uint64_t sessions_ = 0;  // The sessions of the replica's cell before the step.
+  ConnId uplink_;          // The proxy's open connection on which a master has responded.
 };
 
 }  // namespace bramah::sim

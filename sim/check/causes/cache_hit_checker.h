@@ -13,20 +13,20 @@
 
 namespace bramah::sim {
 
-// Of one client, from its start.
+// Each start of a client needs a new one.
 class CacheHitChecker {
  public:
   // `record` still has the calls that the step answers.
   void AfterStep(const ProcessStep& step, const ClientRecord& record);
 
  private:
-  using Read = std::tuple<v1::CommandKind, uint64_t, std::string, bool>;  // handle, path, with_stat
+  using Read = std::tuple<v1::CommandKind, uint64_t, std::string, bool>;  // A read is its kind, handle, path and with_stat.
 
   bool IsDisturbed(const ProcessStep& step);
 
   Epoch epoch_;
-  uint64_t unanswered_ = 0;  // id of the latest change that was sent, until its response
-  Time disturbed_at_ = 0;    // local
+  uint64_t unanswered_ = 0;  // The id of the latest change that was sent, until its response arrives.
+  Time disturbed_at_ = 0;    // When the cache may last have been emptied, by the client's clock.
   std::set<Read> kept_;
 };
 

@@ -21,41 +21,41 @@ inline std::string SessionText(SessionId session) {
 }
 
 struct OpenCall {
-  v1::Command command;  // with a whole path, and the sequencers that its handles are tied to
-  Time local = 0;       // when it was made
-  bool waits = true;    // through a jeopardy
-  CodeSet causes;       // refusals that had a cause at some instant since
+  v1::Command command;  // The command has its whole path, and the sequencers that its handles are tied to.
+  Time local = 0;       // When the call was made, by the client's clock.
+  bool waits = true;    // The call waits through a jeopardy.
+  CodeSet causes;       // The refusals that have had a cause at some instant of the call.
 };
 
 struct OwnedHandle {
   std::string path;
   Position instance;
   std::string sequencer = {};
-  bool holds = false;  // from a grant until the response to a Release
+  bool holds = false;  // The handle holds its lock from a grant until the response to a Release.
   bool poisoned = false;
 };
 
 struct ClientRecord {
-  // Whether a call of this kind through the handle is open.
+  // Returns whether a call of this kind through the handle is open.
   bool Asks(v1::CommandKind kind, uint64_t handle) const;
 
-  SessionId session;  // the latest
+  SessionId session;  // The client's latest session.
   client::SessionState state = client::SessionState::kNone;
   std::string principal;
-  bool ending = false;  // the end of the session has been asked for
-  Time used_at = 0;     // local: the latest call in the session that succeeded
+  bool ending = false;  // Somebody has asked to end the session.
+  Time used_at = 0;     // When the session's latest successful call was made, by the client's clock.
   std::map<CallId, OpenCall> calls;
-  std::map<uint64_t, OwnedHandle> handles;  // open, by the application's id
-  std::set<uint64_t> cells;                 // ids of those that have named themselves to the process
+  std::map<uint64_t, OwnedHandle> handles;  // The open handles, by the application's id.
+  std::set<uint64_t> cells;                 // The ids of the cells that have named themselves to the process.
 };
 
 class ClientRequests {
  public:
   explicit ClientRequests(uint32_t clients) : clients_(clients) {}
 
-  // Before the step that takes the call.
+  // Records a call before the step that takes it.
   void Called(uint32_t client, Time local, const Call& call);
-  // These two follow the checks of a step and of a response.
+  // Call these two after the checkers have seen the step or the response.
   void AfterStep(const ProcessStep& step);
   void Answered(uint32_t client, CallId call, const v1::Outcome& outcome);
   void Applied(Position entry) { applied_ = entry; }
@@ -63,21 +63,21 @@ class ClientRequests {
 
   uint32_t size() const { return static_cast<uint32_t>(clients_.size()); }
   ClientRecord& Of(uint32_t client) { return clients_[client - 1]; }
-  // The client that has the session now; 0: none.
+  // Returns the client that has the session now, or 0.
   uint32_t ClientOf(SessionId session) const;
-  // Whether anybody has asked to end, evict or take over the session.
+  // Returns whether anybody has asked to end, evict or take over the session.
   bool IsEndAsked(SessionId session) const { return ends_.contains(session); }
   // The library of the client ends its session for a cause.
   void AskEnd(uint32_t client);
   // The operator has taken away the rights that the session was opened with.
   void Demote(SessionId session) { ends_.insert(session); }
-  // Whether anybody has asked to remove the node, or has made it to go with a session.
+  // Returns whether anybody has asked to remove the node, or has tied it to a session.
   bool IsRemovalAsked(Position instance, const std::string& path) const;
 
  private:
   struct RemovalsByPath {
-    uint32_t unsettled = 0;  // calls that may still take effect
-    Position upto;           // the others could reach only nodes that existed then
+    uint32_t unsettled = 0;  // This many removals may still take effect.
+    Position upto;           // The settled removals could reach only nodes that existed at this entry.
   };
 
   void Settle(const v1::Command& change);

@@ -10,13 +10,13 @@
 
 namespace bramah::sim {
 
-// Of one replica, from its start.
+// Each start of a replica needs a new one.
 class CompactionChecker {
  public:
   explicit CompactionChecker(const CauseSettings* settings) : settings_(settings) {}
 
   void AfterStep(const ProcessStep& step);
-  // The time since its last step does not count.
+  // The replica goes on after a pause, so the time since its last step does not count.
   void Resumed() { idle_since_ = kNever; }
 
  private:
@@ -25,15 +25,15 @@ class CompactionChecker {
 
   const CauseSettings* settings_;
   LogIndex compacted_;
-  LogIndex base_;             // of its log
-  bool storing_ = false;      // the disk has not been idle since its latest snapshot
-  LogIndex applied_then_;     // when that ended
-  int batches_ = 0;           // under way
-  uint64_t state_bytes_ = 0;  // the most that was seen
-  Time idle_since_ = kNever;  // local, as the next
-  Time retry_at_ = INT64_MIN;
+  LogIndex base_;              // The base of the replica's log.
+  bool storing_ = false;       // The disk has not been idle since the latest snapshot.
+  LogIndex applied_then_;      // The applied index when the latest snapshot was stored.
+  int batches_ = 0;            // This many disk batches are under way.
+  uint64_t state_bytes_ = 0;   // The largest size of the state that was seen.
+  Time idle_since_ = kNever;   // Since when a snapshot has been due with an idle disk, by the replica's clock.
+  Time retry_at_ = INT64_MIN;  // When storage may write again after a failure, by the replica's clock.
   Duration waited_ = 0;
-  Duration next_look_ = 0;  // the time that saving may take, once the state has been measured
+  Duration next_look_ = 0;  // How long saving may take, once the state has been measured.
 };
 
 }  // namespace bramah::sim

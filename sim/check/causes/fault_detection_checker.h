@@ -15,7 +15,7 @@
 
 namespace bramah::sim {
 
-// Of one replica, from its start.
+// Each start of a replica needs a new one.
 class FaultDetectionChecker {
  public:
   // The input of the next step is garbled.
@@ -23,7 +23,7 @@ class FaultDetectionChecker {
   void AfterStep(const ProcessStep& step);
 
  private:
-  using Digest = std::pair<uint64_t, uint64_t>;  // with its index first
+  using Digest = std::pair<uint64_t, uint64_t>;  // An index, and the digest of the state at that index.
 
   void FollowEffects(const ProcessStep& step, bool garbled);
   void Closed(ConnId conn);
@@ -33,14 +33,14 @@ class FaultDetectionChecker {
   void CheckReported(const ProcessStep& step);
 
   bool garbled_ = false;
-  bool closed_input_ = false;  // the step has closed the connection of its input
+  bool closed_input_ = false;  // The step has closed the connection of its input.
   Digest own_;
-  std::map<uint32_t, Digest> heard_;  // by replica
-  ConnId peer_;                       // an open connection on which it sends requests to another replica
-  std::set<ConnId> peers_;            // all on which it has campaigned
-  LogIndex held_;                     // committed and durable
-  LogIndex unreported_;               // none: it owes no report
-  Time report_by_ = 0;                // local
+  std::map<uint32_t, Digest> heard_;  // The latest digest that each other replica has sent.
+  ConnId peer_;                       // An open connection on which the replica sends requests to another.
+  std::set<ConnId> peers_;            // The open connections on which the replica has campaigned.
+  LogIndex held_;                     // The last entry that is both committed and durable.
+  LogIndex unreported_;               // The entry that the replica still has to report, if any.
+  Time report_by_ = 0;                // When that report is due, by the replica's clock.
 };
 
 }  // namespace bramah::sim

@@ -16,10 +16,10 @@ class LockLossChecker {
  public:
   LockLossChecker(ClientRequests* requests, Reporter* reporter) : requests_(requests), reporter_(reporter) {}
 
-  // The states around each entry.
+  // These two take the states before and after each entry.
   void BeforeEntry(const cell::Cell& cell);
   void AfterEntry(Time at, const cell::Cell& cell, const v1::Command& command);
-  // Before ClientRequests::AfterStep.
+  // Call it before ClientRequests::AfterStep.
   void AfterClientStep(const ProcessStep& step);
 
  private:
@@ -30,13 +30,13 @@ class LockLossChecker {
   };
 
   bool WantsLock(const ClientRecord& record, uint64_t handle) const;
-  // The application's id of a handle that it still uses; 0: none.
+  // Returns the application's id of the handle if the application still uses it, and otherwise 0.
   uint64_t InUse(uint32_t client, HandleId at_master) const;
   bool IsLostForCause(const Holding& holding, const cell::Cell& cell, const v1::Command& command) const;
 
   ClientRequests* requests_;
   Reporter* reporter_;
-  std::vector<Holding> holdings_;  // before the entry
+  std::vector<Holding> holdings_;  // The locks that were held before the present entry.
 };
 
 }  // namespace bramah::sim

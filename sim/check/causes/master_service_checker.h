@@ -12,7 +12,7 @@
 
 namespace bramah::sim {
 
-// Of one replica, from its start.
+// Each start of a replica needs a new one.
 class MasterServiceChecker {
  public:
   explicit MasterServiceChecker(const CauseSettings* settings) : settings_(settings) {}
@@ -21,9 +21,9 @@ class MasterServiceChecker {
 
  private:
   struct Cacher {
-    ConnId conn;           // on which the master has renewed its lease
-    uint64_t nonce = 0;    // of that renewal
-    bool settled = false;  // the master holds its next KeepAlive, so it has nothing to tell
+    ConnId conn;           // The connection on which the master last renewed the session.
+    uint64_t nonce = 0;    // The nonce of the KeepAlive that the master answered last.
+    bool settled = false;  // The master holds the session's next KeepAlive, so it has nothing to tell.
   };
 
   void FollowTimer(const ProcessStep& step);
@@ -33,11 +33,11 @@ class MasterServiceChecker {
   void CheckCaching(const ProcessStep& step) const;
 
   const CauseSettings* settings_;
-  // Before the step.
-  Time serves_until_ = INT64_MIN;  // local
-  Time news_due_ = kNever;         // local: the timer that sends invalidations
+  // These fields describe the replica before the present step.
+  Time serves_until_ = INT64_MIN;  // The end of the master's leader lease, by its own clock.
+  Time news_due_ = kNever;         // When the timer that sends invalidations is due, by the master's clock.
   bool writing_ = false;
-  std::map<uint64_t, Cacher> cachers_;  // by session
+  std::map<uint64_t, Cacher> cachers_;  // The clients that may cache, by session.
 };
 
 }  // namespace bramah::sim

@@ -1,5 +1,5 @@
-// cause.feature, for proxies: one that nothing hinders finds the master, accepts clients, answers KeepAlives itself, and serves a
-// repeated read from its cache.
+// cause.feature, for proxies: one that nothing disrupts finds the master, accepts clients, answers KeepAlives itself, and serves
+// a repeated read from its cache.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_PROXY_SERVICE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_PROXY_SERVICE_CHECKER_H_
 
@@ -12,7 +12,7 @@
 
 namespace bramah::sim {
 
-// Of one proxy, from its start.
+// Each start of a proxy needs a new one.
 class ProxyServiceChecker {
  public:
   ProxyServiceChecker(const CauseSettings* settings, LastDisruption disrupted)
@@ -22,19 +22,19 @@ class ProxyServiceChecker {
 
  private:
   struct Channel {
-    uint64_t session = 0;    // that the master has confirmed
-    uint64_t nonce = 0;      // of the KeepAlive that it answered last
-    uint32_t relayed = 0;    // KeepAlives in a row that the master answered without news
-    Time relayed_since = 0;  // real
+    uint64_t session = 0;    // The session that the master has confirmed on this channel.
+    uint64_t nonce = 0;      // The nonce of the KeepAlive that the master answered last.
+    uint32_t relayed = 0;    // The master has answered this many KeepAlives in a row without news.
+    Time relayed_since = 0;  // When the first of those KeepAlives was answered, in real time.
   };
-  // What ends with the connection to the master.
+  // This state ends with the connection to the master.
   struct Link {
     ConnId conn;
     uint64_t epoch = 0;
-    Time cache_end = 0;        // local
-    Time refused_at = kNever;  // real: of the latest renewal, if it had no park lease
+    Time cache_end = 0;        // The end of the proxy's cache lease, by its own clock.
+    Time refused_at = kNever;  // The real time of the latest renewal, if that had no park lease.
     std::map<uint64_t, Channel> channels;
-    v1::Command kept;  // the latest read that it may cache, until any invalidation
+    v1::Command kept;  // The latest read that the proxy may cache, until any invalidation.
   };
 
   void OnRelay(const ProcessStep& step, const v1::Relay& relay);
@@ -46,8 +46,8 @@ class ProxyServiceChecker {
   LastDisruption disrupted_;
   Link link_;
   bool listens_ = false;
-  Time asked_at_ = 0;    // local: its latest request for leases
-  Time excused_at_ = 0;  // real: it served or was disrupted then
+  Time asked_at_ = 0;    // When the proxy last asked for leases, by its own clock.
+  Time excused_at_ = 0;  // When the proxy last served or was disrupted, in real time.
 };
 
 }  // namespace bramah::sim

@@ -27,7 +27,7 @@ class ProxyServiceCheckerTest : public ScriptedSteps {
   ProxyServiceChecker checker_{&settings_, disrupted_};
 };
 
-TEST_F(ProxyServiceCheckerTest, FindsTheMasterWithinALeaseOfTheLastHindrance) {
+TEST_F(ProxyServiceCheckerTest, FindsTheMasterWithinALeaseOfTheLastDisruption) {
   disrupted_at_ = 10 * kSecond;
   EXPECT_EQ(Step(22 * kSecond), "");
   EXPECT_EQ(Step(23 * kSecond), "cause.feature");
@@ -39,7 +39,7 @@ TEST_F(ProxyServiceCheckerTest, AnswersTheThirdKeepAliveItself) {
   EXPECT_EQ(MasterRenewsSession(3), "cause.feature");
 }
 
-TEST_F(ProxyServiceCheckerTest, MayRelayOnlyBrieflyAfterAHinderedMasterHasRefusedAParkLease) {
+TEST_F(ProxyServiceCheckerTest, MayRelayOnlyBrieflyAfterADisruptedMasterHasRefusedAParkLease) {
   v1::Relay refusal;
   refusal.mutable_renewal()->set_epoch(1);
   Step(kSecond, Arrival(1, refusal));

@@ -24,12 +24,12 @@ class RefusalChecker {
 
   // Collects the causes that this state gives to the calls of a session; without one, to stale reads and to openings.
   void CollectCauses(const cell::Cell& cell, SessionId session);
-  // The same for each session to which the step sends a refusal.
+  // Collects causes for each session to which the step sends a refusal.
   void CollectForRefused(const ProcessStep& step, const std::function<const cell::Cell*(SessionId)>& cell_of);
   void AfterReplicaStep(const ProcessStep& step);
-  // A handle that may not read makes later refusals, so that needs a cause too. `cell`: after the Open.
+  // Checks that a new handle has its rights, since a missing one explains later refusals. `cell` is the state after the Open.
   void Opened(Time at, const cell::Cell& cell, const v1::Command& open);
-  // `cell`: the newest state of the cell that made the client's session, or null. Before ClientRequests::Answered.
+  // Call it before ClientRequests::Answered. `cell` is the newest state of the cell that made the client's session, or null.
   void Answered(Time at, uint32_t client, CallId id, const v1::Outcome& outcome, const cell::Cell* cell);
 
  private:
@@ -38,9 +38,9 @@ class RefusalChecker {
     Term term;
     Time began = 0;
     Time link_lost = 0;
-    std::map<uint32_t, Time> heard;   // by member
-    v1::Configuration configuration;  // before the step, as the next
-    LogIndex configured_at;
+    std::map<uint32_t, Time> heard;   // When the leader last heard from each member.
+    v1::Configuration configuration;  // The leader's configuration before the present step.
+    LogIndex configured_at;           // The entry that holds that configuration.
   };
 
   void FollowLeader(const ProcessStep& step);
@@ -50,8 +50,8 @@ class RefusalChecker {
   cell::Limits limits_;
   ClientRequests* requests_;
   Reporter* reporter_;
-  std::set<std::string> sequencers_;  // that a cell has given out
-  std::vector<Leadership> leaders_;   // by number
+  std::set<std::string> sequencers_;  // The sequencers that a cell has given out.
+  std::vector<Leadership> leaders_;   // The latest leadership of each replica, by its id.
 };
 
 }  // namespace bramah::sim

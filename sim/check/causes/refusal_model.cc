@@ -268,8 +268,8 @@ class RefusalModel {
   const session::Session* session_;  // or null
   const std::string& principal_;
   CodeSet codes_;
-  size_t created_ = 0;  // by the parts so far, as the next
-  size_t growth_ = 0;
+  size_t created_ = 0;  // The parts so far have created this many nodes.
+  size_t growth_ = 0;   // The parts so far have added this many bytes to the tree.
 };
 
 }  // namespace

@@ -10,22 +10,22 @@
 
 namespace bramah::sim {
 
-// By the command alone.
+// Returns the refusals for which the command alone gives a cause.
 CodeSet RefusalsOfForm(const v1::Command& command);
 
-// `command`: as in OpenCall. `session`: none for a stale read.
+// Returns the refusals for which the state gives a cause. `command` is as in OpenCall, and `session` is none for a stale read.
 CodeSet RefusalsInState(const cell::Cell& cell, const cell::Limits& limits, SessionId session, const std::string& principal,
                         const v1::Command& command);
 
 // What a master can know of the members.
 struct MemberFacts {
   const v1::Configuration* configuration = nullptr;
-  bool committed = true;       // the configuration, and the feature that changes need
-  bool all_respond = true;     // within an election timeout
-  Duration leaver_silent = 0;  // for how long the member that is to leave has not responded, at least
+  bool committed = true;       // The configuration is committed, and so is the feature that changes need.
+  bool all_respond = true;     // Every member has responded within an election timeout.
+  Duration leaver_silent = 0;  // The member that is to leave has not responded for at least this long.
 };
 
-// Of CHANGE_MEMBERS and HAND_OVER.
+// Returns the refusals of a CHANGE_MEMBERS or HAND_OVER that have a cause.
 CodeSet RefusalsOfMembers(const MemberFacts& facts, const v1::Command& command);
 
 }  // namespace bramah::sim

@@ -38,8 +38,8 @@ Duration SessionLossChecker::LeaseOf(const ProcessStep& step, SessionId session)
   return found != nullptr && found->lease() != 0 ? found->lease() : settings_->lease;
 }
 
-// The plan's clocks hinder too, if they can use up half of the margin: of a hold and a lease, a client deducts 2 rho and may lose
-// 2 rho more to drift [L2].
+// The plan's clocks disrupt too, if they can use up half of the margin: of a hold and a lease, a client deducts 2 rho and may
+// lose 2 rho more to drift [L2].
 bool SessionLossChecker::WasDisrupted(uint32_t client, Time since) const {
   return 2 * leases_[client].length / kMillion * 4 * settings_->rho_ppm > settings_->margin_min / 2 ||
          disrupted_(client) >= since;
@@ -105,7 +105,7 @@ void SessionLossChecker::CheckClosing(const ProcessStep& step, SessionId session
                        absl::StrCat("charges ", TimeText(queued), " of its own queueing to the lease of ", SessionText(session)));
   }
   const uint32_t client = requests_->ClientOf(session);
-  // The last eighth of a lease is not counted, because a new master's own arrival is no hindrance.
+  // The last eighth of a lease is not counted, because a new master's own arrival is no disruption.
   if (client == 0 || WasDisrupted(client, step.at - lease * 7 / 8)) return;
   reporter_->Report("cause.session", step.at,
                     absl::StrCat("r", step.number, " closes ", SessionText(session), ", although nothing has kept c", client,

@@ -22,24 +22,24 @@ class SessionLossChecker {
 
   void ReplicaBooted(Time at, uint32_t replica);
   void AfterReplicaStep(const ProcessStep& step);
-  // `cell`: the newest state of the cell that made the client's session, or null. Before ClientRequests::AfterStep.
+  // Call it before ClientRequests::AfterStep. `cell` is the newest state of the cell that made the client's session, or null.
   void AfterClientStep(const ProcessStep& step, const cell::Cell* cell);
   // An entry has taken `ended` sessions away.
   void Applied(Time at, const v1::Command& command, size_t ended);
 
  private:
   struct Mastership {
-    Time began = 0;                         // local, as the next
-    std::map<SessionId, Time> keeps_until;  // at least
-    std::map<Time, Time> queued = {};       // by when a timer was due: until when it waited
+    Time began = 0;                         // When this replica became master, by its own clock.
+    std::map<SessionId, Time> keeps_until;  // The master has to keep each session at least until then, by its own clock.
+    std::map<Time, Time> queued = {};       // For each late timer, this maps when it was due to when it fired.
 
     Duration QueuedSince(Time since) const;
   };
   struct LocalLease {
-    Time end = 0;         // local
-    Duration length = 0;  // the longest
-    Time renewed_at = 0;  // real, as the next
-    Time asked_at = 0;    // the renewal before: the request for the latest one followed it
+    Time end = 0;         // The end of the client's lease, by its own clock.
+    Duration length = 0;  // The longest lease that the client was granted.
+    Time renewed_at = 0;  // When the lease was last renewed, in real time.
+    Time asked_at = 0;    // The real time of the previous renewal, which preceded the request for the last.
   };
 
   Duration LeaseOf(const ProcessStep& step, SessionId session) const;
@@ -53,10 +53,10 @@ class SessionLossChecker {
   ClientRequests* requests_;
   LastDisruption disrupted_;
   Reporter* reporter_;
-  std::vector<Mastership> masters_;  // by number, as the next
-  std::vector<LocalLease> leases_;
-  std::set<SessionId> closed_;            // by any master
-  std::set<uint32_t> without_superuser_;  // replicas that were restarted without the option
+  std::vector<Mastership> masters_;       // The latest mastership of each replica, by its id.
+  std::vector<LocalLease> leases_;        // The lease of each client, by its number.
+  std::set<SessionId> closed_;            // The sessions that any master has closed.
+  std::set<uint32_t> without_superuser_;  // The replicas that were restarted without a superuser.
 };
 
 }  // namespace bramah::sim

@@ -54,7 +54,7 @@ TEST_F(SessionLossCheckerTest, TheMastersOwnQueueingIsNotChargedToALease) {
   EXPECT_EQ(MasterCloses(25 * kSecond), "");
 }
 
-TEST_F(SessionLossCheckerTest, SilenceNeedsAHindrance) { EXPECT_EQ(MasterCloses(40 * kSecond), "cause.session"); }
+TEST_F(SessionLossCheckerTest, SilenceNeedsADisruption) { EXPECT_EQ(MasterCloses(40 * kSecond), "cause.session"); }
 
 TEST_F(SessionLossCheckerTest, AnEvictionIsACause) {
   v1::Command evict;
@@ -72,7 +72,7 @@ TEST_F(SessionLossCheckerTest, OnlyAClosedSessionExpires) {
   EXPECT_EQ(Reported(), "");
 }
 
-TEST_F(SessionLossCheckerTest, JeopardyNeedsTheEndOfTheLeaseAndAHindrance) {
+TEST_F(SessionLossCheckerTest, JeopardyNeedsTheEndOfTheLeaseAndADisruption) {
   EXPECT_EQ(ClientTells(CoreEvent::kSessionJeopardy, 21 * kSecond), "cause.timeout");
   EXPECT_EQ(ClientTells(CoreEvent::kSessionJeopardy, 22 * kSecond), "");
   disrupted_at_ = -1;

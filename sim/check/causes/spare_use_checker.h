@@ -11,12 +11,12 @@
 
 namespace bramah::sim {
 
-// Of one client, from its start or from the end of a pause.
+// Each start of a client needs a new one, and so does the end of each pause.
 class SpareUseChecker {
  public:
   SpareUseChecker(Duration dead_for, Reporter* reporter) : dead_for_(dead_for), reporter_(reporter) {}
 
-  // A round begins. `spares`: id and endpoint of the listed replicas that wait to join.
+  // A round begins. `spares` has the id and the endpoint of each listed replica that waits to join.
   void Looks(Time at, std::vector<v1::Member> spares);
   void AfterStep(const ProcessStep& step);
   void Answered(Time at, CallId call, const v1::Outcome& outcome);
@@ -26,9 +26,9 @@ class SpareUseChecker {
   Reporter* reporter_;
   Time looked_at_ = kNever;
   std::vector<v1::Member> spares_;
-  std::map<CallId, std::vector<v1::Member>> rounds_;  // by their GET_MEMBERS
+  std::map<CallId, std::vector<v1::Member>> rounds_;  // The spares of each open round, by its call of GET_MEMBERS.
   Time due_ = kNever;
-  std::string owed_;  // in words
+  std::string owed_;  // The report to make if the replacement is not asked for by `due_`.
 };
 
 }  // namespace bramah::sim

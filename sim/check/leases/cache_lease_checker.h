@@ -22,25 +22,25 @@ namespace bramah::sim {
 
 class CacheLeaseChecker {
  public:
-  // How much longer the client of a session may rely on it.
+  // Returns how much longer the client of a session may rely on it.
   using LeaseLeft = absl::FunctionRef<Duration(SessionId)>;
 
-  // `leader` outlives the rules.
+  // `leader` outlives the checker.
   explicit CacheLeaseChecker(const LeaderLeaseChecker* leader) : leader_(leader) {}
 
   void TakeOver(const replica::ServerView& view);
   // Both take a client's message as it is without a proxy.
   void Received(const Message& message);
   void Sent(const LocalStep& step, const Message& message);
-  // To a client or a proxy.
+  // The master grants a cache lease to a client or a proxy.
   void Granted(const LocalStep& step, Duration length);
   void Proposed(const LocalStep& step, const cell::Cell& cell, const v1::Command& command, LeaseLeft lease_left);
 
  private:
   struct Cacher {
-    uint64_t invalidated = 0;  // item numbers: the latest invalidation that was sent
+    uint64_t invalidated = 0;  // The item number of the latest invalidation that was sent.
     uint64_t acknowledged = 0;
-    bool leaving = false;  // it has asked to end its session, and so dropped its cache and its locks
+    bool leaving = false;  // The client has asked to end its session, and so has dropped its cache and its locks.
   };
 
   void CheckHolders(const LocalStep& step, const cell::Cell& cell, const v1::Command& command, LeaseLeft lease_left);
@@ -49,7 +49,7 @@ class CacheLeaseChecker {
   Epoch epoch_;
   std::map<SessionId, Cacher> cachers_;
   std::set<SessionId> unflushed_;
-  std::map<uint64_t, uint64_t> revoked_;  // by HoldId: the number of the first item that revoked it
+  std::map<uint64_t, uint64_t> revoked_;  // The number of the first item that revoked each HoldId.
   Time leased_until_ = kLongAgo;
 };
 

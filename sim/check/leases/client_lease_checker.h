@@ -30,11 +30,11 @@ class ClientLeaseChecker {
   RequestTimes sent_;
   SessionId session_;
   Epoch epoch_;
-  std::vector<Position> unverified_;  // generations of locks that an earlier master may have removed
+  std::vector<Position> unverified_;  // The generations of the locks that an earlier master may have removed.
   // The latest ends that the delivered responses justify.
   Time lease_end_ = kLongAgo;
   Time cache_lease_end_ = kLongAgo;
-  bool needs_cache_lease_ = false;  // it has said so to the master
+  bool needs_cache_lease_ = false;  // The client has told the master that it uses cache leases.
 };
 
 }  // namespace bramah::sim

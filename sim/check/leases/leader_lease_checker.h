@@ -18,20 +18,20 @@ class LeaderLeaseChecker {
  public:
   LeaderLeaseChecker(const LeaseSettings& settings, ReplicaId self, Term term, Time elected_at);
 
-  // Before the effects of the step; `view` is the one after it.
+  // Call it before the effects of the step are passed on. `view` is the state after the step.
   void Begin(const LocalStep& step, const replica::ServerView& view);
   void Sent(const LocalStep& step, const Transmission& sent);
   // The leader has appended an entry whose timestamp is `advance` after that of the previous one.
   void Stamped(const LocalStep& step, Duration advance);
 
   Term term() const { return term_; }
-  // The end of the longest lease that the delivered acknowledgements justify.
+  // Returns the end of the longest lease that the delivered acknowledgements justify.
   Time lease_end() const { return confirmed_at_ + length_; }
-  // The start of the latest round that a majority has acknowledged.
+  // Returns the start of the latest round that a majority has acknowledged.
   Time confirmed_at() const { return confirmed_at_; }
-  // The latest instant at which it is proved that no later leader exists. With quorum reads, the lease proves nothing.
+  // Returns the latest instant at which provably no later leader exists. With quorum reads, the lease proves nothing.
   Time proven_until() const { return quorum_reads_ ? confirmed_at_ : lease_end() - 1; }
-  // The start of the round on which the leader's own claim rests; kLongAgo if it claims nothing.
+  // Returns the start of the round on which the leader's own claim rests, or kLongAgo if it claims nothing.
   Time claimed_since() const { return claimed_until_ == 0 ? kLongAgo : claimed_until_ - length_; }
 
  private:
@@ -47,10 +47,10 @@ class LeaderLeaseChecker {
   Time stamped_at_;
   v1::Configuration configuration_;
   LogIndex configured_at_;
-  bool alone_ = false;                             // it is the only voter
-  std::vector<std::pair<uint64_t, Time>> rounds_;  // when each was first sent, in rising order
-  std::vector<Time> acknowledged_;                 // by replica id: the start of the latest round that it has acknowledged
-  Time confirmed_at_ = kLongAgo;                   // the same of a majority
+  bool alone_ = false;                             // The leader is the only voter.
+  std::vector<std::pair<uint64_t, Time>> rounds_;  // Each round and when it was first sent, in rising order.
+  std::vector<Time> acknowledged_;                 // The start of the latest round that each replica has acknowledged, by its id.
+  Time confirmed_at_ = kLongAgo;                   // The start of the latest round that a majority has acknowledged.
   Time claimed_until_ = 0;
   bool transferred_ = false;
 };

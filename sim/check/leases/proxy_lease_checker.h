@@ -28,10 +28,10 @@ class ProxyLeaseChecker {
   };
   struct Uplink {
     ConnId conn;
-    Time asked_at = kLongAgo;  // for the latest renewal
+    Time asked_at = kLongAgo;  // When the proxy last asked for a renewal.
     Time park_end = kLongAgo;
     Time cache_end = kLongAgo;
-    std::map<ConnId, Parking> parkings;  // by the client's connection
+    std::map<ConnId, Parking> parkings;  // The parked sessions, by the connections of their clients.
   };
 
   void FromMaster(const v1::Relay& relay);

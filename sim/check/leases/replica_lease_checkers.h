@@ -1,4 +1,4 @@
-// The lease rules of one replica from its start to its end. Passes each message and proposal to the rules of the replica's roles,
+// The lease checkers of one replica from its start to its end. Passes each message and proposal to those of the replica's roles,
 // and checks that only a leader grants leases, and that it answers reads with authority (lease.leader).
 #ifndef BRAMAH_SIM_CHECK_LEASES_REPLICA_LEASE_CHECKERS_H_
 #define BRAMAH_SIM_CHECK_LEASES_REPLICA_LEASE_CHECKERS_H_
@@ -45,9 +45,9 @@ class ReplicaLeaseCheckers {
   VotePromiseChecker voter_;
   ZooKeeperLeaseChecker zookeeper_;
   RequestTimes arrivals_;
-  std::set<SessionId> declared_dead_;       // by the clients that take them over
-  std::unique_ptr<Leadership> leadership_;  // null unless it leads, or has led earlier in this step
-  v1::Command command_;                     // reused for parsing
+  std::set<SessionId> declared_dead_;       // The sessions that a client has declared dead when it took them over.
+  std::unique_ptr<Leadership> leadership_;  // It is null unless the replica leads, or has led earlier in this step.
+  v1::Command command_;                     // Each proposed entry is parsed into this message.
 };
 
 }  // namespace bramah::sim

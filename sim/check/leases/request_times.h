@@ -16,7 +16,7 @@ class RequestTimes {
  public:
   // Records a KeepAlive, a CreateSession, a request for a cache lease or a linearizable read, and ignores other messages.
   void Note(Time now, const Message& request);
-  // The time of the request that `response` answers, if that was recorded.
+  // Returns the time of the request that `response` answers, if that was recorded.
   std::optional<Time> Of(const Message& response) const;
 
  private:

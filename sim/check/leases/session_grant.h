@@ -12,8 +12,8 @@ namespace bramah::sim {
 
 struct SessionGrant {
   SessionId session;
-  Duration hold = 0;    // how long the request has waited, as the response says
-  Duration length = 0;  // from the response on
+  Duration hold = 0;    // How long the request has waited, as the response says.
+  Duration length = 0;  // How long the lease lasts from the response on.
   friend bool operator==(const SessionGrant&, const SessionGrant&) = default;
 };
 

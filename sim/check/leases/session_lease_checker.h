@@ -20,27 +20,27 @@ namespace bramah::sim {
 
 class SessionLeaseChecker {
  public:
-  // `leader` outlives the rules.
+  // `leader` outlives the checker.
   explicit SessionLeaseChecker(const LeaderLeaseChecker* leader) : leader_(leader) {}
 
   // The master has applied all entries of its predecessors, whose authority ended before `elected_at`.
   void TakeOver(Time elected_at, const replica::ServerView& view);
-  // `asked_at`: when the request was first delivered.
+  // The master grants a lease. `asked_at` is when the request was first delivered.
   void Granted(const LocalStep& step, const replica::ServerView& view, const SessionGrant& grant, std::optional<Time> asked_at);
   void SentToProxy(const LocalStep& step, const replica::ServerView& view, ConnId proxy, const v1::Relay& relay);
   // A proxy reports that its promises under this parking have ended.
   void Lapsed(uint64_t parking) { parkings_.erase(parking); }
   void ProposedLeaseMax(const LocalStep& step, Duration lease_max);
-  // `awaited`: no successor has declared the session's process dead.
+  // The master proposes an expiry. `awaited` says that no successor has declared the session's process dead.
   void ProposedExpiry(const LocalStep& step, SessionId session, bool awaited);
 
-  // Until when the session's client may rely on it.
+  // Returns until when the session's client may rely on it.
   Time PromisedUntil(SessionId session) const;
 
  private:
   struct Promises {
     Time direct = kLongAgo;
-    Time by_proxy = kLongAgo;  // under parkings that were recalled
+    Time by_proxy = kLongAgo;  // The end of what proxies have promised under parkings that were recalled.
     bool expired = false;
   };
   struct Parking {
@@ -54,10 +54,10 @@ class SessionLeaseChecker {
 
   const LeaderLeaseChecker* leader_;
   std::map<SessionId, Promises> sessions_;
-  std::map<uint64_t, Parking> parkings_;  // by number
+  std::map<uint64_t, Parking> parkings_;  // The parkings in force, by their numbers.
   std::map<ConnId, Time> park_ends_;
-  Duration proposed_max_ = kNever;  // the latest Lmax that this master has proposed
-  Time latest_end_ = kLongAgo;      // of all promises that Lmax has to cover
+  Duration proposed_max_ = kNever;  // The latest Lmax that this master has proposed.
+  Time latest_end_ = kLongAgo;      // The latest end of all promises that Lmax has to cover.
 };
 
 }  // namespace bramah::sim

@@ -13,20 +13,20 @@ class VotePromiseChecker {
  public:
   explicit VotePromiseChecker(const LeaseSettings& settings) : election_min_(settings.election_min) {}
 
-  // Before the effects of the step. `term`: the replica's.
+  // Call it before the effects of the step are passed on, with the replica's term.
   void Begin(const LocalStep& step, Term term);
   void Sent(const LocalStep& step, const Transmission& sent);
   // The replica has promised at `since` to elect no successor of the leader of `term`.
   void Promise(Time since, Term term);
 
  private:
-  // `transfer_to`: the term of the election, if a leader has asked for it.
+  // Checks that no promise forbids `act`. `transfer_to` is the term of the election, if a leader has asked for it.
   void CheckFree(const LocalStep& step, Term transfer_to, const char* act) const;
 
   Duration election_min_;
   Time promised_until_ = kLongAgo;
   Term promised_in_;
-  Term invited_to_;  // the latest term in which a leader has asked this replica to campaign
+  Term invited_to_;  // The latest term in which a leader has asked this replica to campaign.
 };
 
 }  // namespace bramah::sim

@@ -20,13 +20,13 @@ namespace bramah::sim {
 
 class ZooKeeperLeaseChecker {
  public:
-  // For how long a master may send after the start of its latest confirmed round.
+  // Sets for how long a master may send after the start of its latest confirmed round.
   void set_margin(Duration margin) { margin_ = margin; }
   // The replica has become master with the state after that entry. No predecessor knew a session that a later entry opens.
   void TakeOver(Position applied) { taken_over_at_ = applied; }
 
   void Received(Time now, ConnId conn, const v1::ZkSegment& segment);
-  // `leader`: null if the replica does not lead, and so only relays.
+  // `leader` is null if the replica does not lead, and so only relays.
   void Sent(const LocalStep& step, ConnId conn, const v1::ZkSegment& segment, const LeaderLeaseChecker* leader);
   void Expires(const LocalStep& step, SessionId session, Duration timeout, Time elected_at) const;
 
@@ -37,19 +37,19 @@ class ZooKeeperLeaseChecker {
     Time arrived_at = 0;
   };
   struct Conversation {
-    std::string requests;  // the incomplete frame of each direction
-    std::string responses;
-    bool greeted = false;  // the handshake has arrived
-    bool closes = false;   // so has closeSession: the client relies on its session no longer
-    SessionId session;     // none until that is answered
+    std::string requests;   // The bytes of the client's incomplete frame.
+    std::string responses;  // The bytes of the replica's incomplete frame.
+    bool greeted = false;   // The handshake has arrived.
+    bool closes = false;    // A closeSession has arrived, so the client no longer relies on its session.
+    SessionId session;      // The session is none until the handshake is answered.
     Duration timeout = 0;
-    Time active_at = 0;  // of the latest segment from the client, or response
+    Time active_at = 0;  // When the latest segment from the client arrived, or the latest response left.
     std::vector<Pending> pending;
   };
 
   void Responded(const LocalStep& step, Conversation& conversation, std::string_view frame, const LeaderLeaseChecker* leader);
 
-  std::map<std::pair<ConnId, uint64_t>, Conversation> conversations_;  // by connection and stream
+  std::map<std::pair<ConnId, uint64_t>, Conversation> conversations_;  // The key is a connection and a stream.
   std::map<SessionId, Time> renewed_at_;
   std::map<SessionId, Time> sent_at_;
   Duration margin_ = 0;

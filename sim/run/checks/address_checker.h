@@ -28,10 +28,10 @@ class AddressChecker {
 
  private:
   struct Seeker {
-    std::set<std::string> members;  // that a master has told it
-    uint32_t misses = 0;            // dials elsewhere, since it last dialled one of them or reached a replica
-    Time lease_end = 0;             // of a client, after its latest step
-    // Of a proxy: the same count for each member that its latest renewal has named.
+    std::set<std::string> members;  // The members that a master has named to the process.
+    uint32_t misses = 0;            // The dials since the process last dialled a member or reached a replica.
+    Time lease_end = 0;             // The end of a client's lease after its latest step.
+    // For each member that a proxy's latest renewal has named, this counts the dials that went elsewhere.
     std::map<std::string, uint32_t> passed_over;
   };
 
@@ -44,7 +44,7 @@ class AddressChecker {
   const World& world_;
   Nodes& nodes_;
   Reporter* reporter_;
-  std::vector<std::array<Seeker, 2>> seekers_;  // by process: its client, and its proxy
+  std::vector<std::array<Seeker, 2>> seekers_;  // Each process has one for its client and one for its proxy.
 };
 
 }  // namespace bramah::sim

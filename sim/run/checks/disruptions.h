@@ -23,7 +23,7 @@ class Disruptions {
   void Fared(Time at, MessageId id, MessageFate fate);
   void AfterStep(ProcessId process, const ProcessStep& step);
 
-  // See LastDisruption.
+  // Returns when a fault last kept client or proxy N from reaching a master, in real time.
   Time Latest(uint32_t client) const;
 
  private:
@@ -39,13 +39,13 @@ class Disruptions {
   Time LatestOf(ProcessId process) const;
 
   const World* world_;
-  Duration late_;                        // a message that takes longer hinders
-  std::vector<Time> disrupted_;          // by process
-  std::vector<std::set<ConnId>> dials_;  // by process: not answered yet
-  std::vector<Flight> flights_;          // to and from clients, by id
+  Duration late_;                        // A message that takes longer is a disruption.
+  std::vector<Time> disrupted_;          // When each process was last disrupted.
+  std::vector<std::set<ConnId>> dials_;  // The unanswered dials of each process.
+  std::vector<Flight> flights_;          // The messages in transit to and from clients, in the order of their ids.
   ProcessId master_ = 0;
   Epoch epoch_;
-  Time authority_until_ = 0;  // by the master's clock
+  Time authority_until_ = 0;  // The end of the master's leader lease, by its own clock.
   Time masterless_at_ = 0;
 };
 

@@ -16,9 +16,9 @@ class LateFrames : public Observer {
   // `grants` outlives it.
   LateFrames(int64_t rho_ppm, Grants* grants) : rho_ppm_(rho_ppm), grants_(grants) {}
 
-  // Client M of "cM" has read a frame from the segment that was delivered last. `timeout`: of its session.
+  // Client M of "cM", whose session has this timeout, has read a frame from the segment that was delivered last.
   void Heard(Time at, uint32_t client, Duration timeout);
-  // It has no connection any more.
+  // The client has no connection any more.
   void Left(Time at, uint32_t client);
   // Grants and revokes what is due. Call it before each step.
   void Advance(Time at);
@@ -30,17 +30,17 @@ class LateFrames : public Observer {
 
  private:
   struct Gap {
-    Time from = 0;   // the promise ends
-    Time until = 0;  // the trust ends
+    Time from = 0;   // The master's promise ends then.
+    Time until = 0;  // The client's trust ends then.
   };
 
   int64_t rho_ppm_;
   Grants* grants_;
   const World* world_ = nullptr;
-  std::map<MessageId, Time> origins_;  // of segments in transit from a replica: when the master sent their bytes
-  Time delivered_origin_ = 0;          // of the latest that was delivered
-  bool relays_ = false;                // the latest step has passed a master's segment on
-  std::map<uint32_t, Gap> gaps_;       // by client
+  std::map<MessageId, Time> origins_;  // When the master sent the bytes of each segment that is in transit from a replica.
+  Time delivered_origin_ = 0;          // When the master sent the bytes of the segment that was delivered last.
+  bool relays_ = false;                // The latest step has passed a master's segment on.
+  std::map<uint32_t, Gap> gaps_;       // The gap of each client that has one.
 };
 
 }  // namespace bramah::sim

@@ -31,7 +31,7 @@ class OperatorCheckers {
  public:
   using Timeline = std::function<void(Time, const std::string&)>;
 
-  // All outlive it. `timeline` may be empty.
+  // The arguments outlive it. `timeline` may be empty.
   OperatorCheckers(const OperatorSettings& settings, Nodes& nodes, Checkers& checkers, Grants& grants, const Timeline& timeline);
 
   // ---- what the world reports
@@ -43,7 +43,7 @@ class OperatorCheckers {
   void MessageLeft(Time at, ReplicaId replica, const Claim& claim);
   void Answered(Time at, ProcessId client, const v1::Outcome& outcome);
   void Ordered(Time at, ProcessId client, const Application::Order& order);
-  // `saved`: null unless `code` is OK.
+  // A backup has ended. `saved` is null unless `code` is OK.
   void BackedUp(Time at, ProcessId client, Time began, v1::Code code, const backup::Backup* saved);
   // All faults have ended.
   void Lifted();
@@ -58,12 +58,12 @@ class OperatorCheckers {
   void CheckMistakes(Time at, const World& world);
 
   bool forked() const { return mistakes_.forked(); }
-  // The latest that was committed in the present cell; without members if none was.
+  // Returns the latest configuration that the present cell has committed. It has no members if there is none.
   const v1::Configuration& members() const { return orders_->committed(); }
 
  private:
   void ExcuseFork(Time at);
-  // Null if the incarnation was forked when a restore replaced it.
+  // Returns null if the incarnation was forked when a restore replaced it.
   OrderChecker* OrdersOf(uint32_t incarnation);
 
   const OperatorSettings& settings_;
@@ -71,18 +71,19 @@ class OperatorCheckers {
   Checkers& checkers_;
   Grants& grants_;
   const Timeline& timeline_;
-  bool excused_ = false;  // the fork of the present cell
+  bool excused_ = false;  // The fork of the present cell has been excused.
   MistakeChecker mistakes_;
   ChangeChecker changes_;
   LineageChecker lineage_;
-  std::unique_ptr<OrderChecker> orders_;                             // of the present cell
-  std::map<uint32_t, std::unique_ptr<OrderChecker>> former_orders_;  // by incarnation; null: that one was forked
-  std::optional<TrafficChecker> traffic_;                            // none: messages may be lost or overtake
-  std::optional<ReplacementChecker> replacements_;                   // while only watchers change the members
+  std::unique_ptr<OrderChecker> orders_;  // This checks the commands to the present cell.
+  // Each former incarnation has one, which is null if it was forked.
+  std::map<uint32_t, std::unique_ptr<OrderChecker>> former_orders_;
+  std::optional<TrafficChecker> traffic_;           // It is absent while messages may be lost or overtaken.
+  std::optional<ReplacementChecker> replacements_;  // It is present while only watchers change the members.
   std::map<SessionId, std::string> principals_;
-  std::map<ProcessId, SessionId> sessions_;  // the latest of each client
+  std::map<ProcessId, SessionId> sessions_;  // The latest session of each client.
   uint32_t incarnation_ = 1;
-  std::map<Time, uint32_t> replaced_at_;  // incarnations
+  std::map<Time, uint32_t> replaced_at_;  // The former incarnations, by when a restore replaced them.
 };
 
 }  // namespace bramah::sim

@@ -17,15 +17,15 @@ namespace bramah::sim {
 
 class ZooKeeperClients {
  public:
-  // All outlive it. `observed`: somebody wants to hear what the clients do.
+  // The arguments outlive it. `observed` says whether somebody wants to hear what the clients do.
   ZooKeeperClients(const v1::Plan& plan, World& world, Reporter* reporter, Grants* grants, bool observed);
 
-  // Of client M of "cM"; null if the plan has no ZooKeeper operation for it.
+  // Returns the settings of client M of "cM", or null if the plan has no ZooKeeper operation for it.
   const ZkClientConfig* ConfigOf(uint32_t client) const;
   // A cell that is restored from this state takes the place of the former one.
   void Restored(const cell::Cell& from);
   void BeforeStep(Time at) { late_frames_.Advance(at); }
-  // After a step of a replica.
+  // Call it after each step of a replica.
   void AfterStep(const replica::ServerView& view, const Effects& effects);
   ZkChecker& checker() { return checker_; }
 
@@ -33,7 +33,7 @@ class ZooKeeperClients {
   ZkChecker checker_;
   LateFrames late_frames_;
   std::map<uint32_t, ZkClientConfig> configs_;
-  LogIndex applied_;  // by any replica
+  LogIndex applied_;  // The last entry that any replica has applied.
 };
 
 }  // namespace bramah::sim

@@ -1,4 +1,4 @@
-// Builds the steps of a process by hand, for tests of the lease rules.
+// Builds the steps of a process by hand, for tests of the lease checkers.
 #ifndef BRAMAH_SIM_CHECK_LEASES_TESTING_STEP_SCRIPT_H_
 #define BRAMAH_SIM_CHECK_LEASES_TESTING_STEP_SCRIPT_H_
 
