@@ -105,7 +105,8 @@ struct SimulatedService {
   std::vector<std::string> cells = {};
 };
 
-// Runs a command line with the subcommands run, replay, shrink and plan of `bramah sim`. Returns the exit code for main.
+// Runs a command line with the subcommands of `bramah sim` except explore: run, report, replay, shrink, inject, plan, list and
+// checkers. Returns the exit code for main.
 int Simulate(int argc, char** argv, const SimulatedService& service);
 
 }  // namespace bramah
