@@ -21,7 +21,7 @@ enum class Faults {
   kPartitions,   // cut, slow and misrouted links
   kClockSkew,    // drifting clocks
   kMessageLoss,  // lost, duplicated and late messages, and broken connections
-  kDisks,        // failing, full, slow and lost disks; lost and torn writes
+  kDisks,        // failing, full, slow and lost disks; with kCrashes, also lost and torn writes
   kOperators,    // membership changes, transfers, restores, upgrades and mistakes
 };
 
