@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/explore/replica.h"
 
 namespace bramah::sim::explore {
 namespace {
@@ -54,6 +55,12 @@ Execution::Execution(const Bounds& bounds)
     : replicas_(StartOf({bounds.scenario, bounds.disk, kTermsMax, kEntriesMax})),
       committed_(CommittedAfter({}, replicas_[0].summary())),
       finding_(CheckState(SummariesOf(replicas_), committed_)) {}
+
+Execution::Execution(const Execution& other) = default;
+
+Execution::~Execution() = default;
+
+const Summary& Execution::SummaryOf(uint32_t id) const { return replicas_[id - 1].summary(); }
 
 std::vector<Step> Execution::Choices() const {
   std::vector<Step> steps;

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/explore/replica.h"
+#include "sim/explore/action.h"
 
 namespace bramah::sim::explore {
 
@@ -25,6 +25,8 @@ class Execution {
  public:
   // Of `bounds`, only the scenario and the disk count. Any message that has left may arrive, any number of times.
   explicit Execution(const Bounds& bounds);
+  Execution(const Execution& other);
+  ~Execution();
 
   // The steps that can come next; none after a finding, or beyond kTermsMax or kEntriesMax.
   std::vector<Step> Choices() const;
@@ -32,6 +34,8 @@ class Execution {
   void Take(Step step);
 
   const std::vector<Replica>& replicas() const { return replicas_; }
+  // Returns the state of the replica with this id.
+  const Summary& SummaryOf(uint32_t id) const;
   // All that were sent; number N is at N - 1.
   const std::vector<Envelope>& messages() const { return messages_; }
   const std::optional<Finding>& finding() const { return finding_; }

@@ -16,7 +16,7 @@ class InvariantsTest : public testing::Test {
       replica->durable = {.term = 2, .vote = 1, .log = {replica == &r3_ ? 0x1U : 0x21U}, .voters = {0b1110, 0b1110}};
       static_cast<Persistent&>(*replica) = replica->durable;
     }
-    r1_.role = raft::Role::kLeader;
+    r1_.role = Role::kLeader;
     before_ = r1_;
     r1_.commit = r1_.match[2] = 2;
   }
@@ -38,12 +38,12 @@ TEST_F(InvariantsTest, HoldInASoundCluster) {
 }
 
 TEST_F(InvariantsTest, ATermHasOneLeader) {
-  r2_.role = raft::Role::kLeader;
+  r2_.role = Role::kLeader;
   EXPECT_EQ(OfState(), "raft.election_safety");
 }
 
 TEST_F(InvariantsTest, ALeaderNeedsDurableVotes) {
-  before_.role = raft::Role::kCandidate;
+  before_.role = Role::kCandidate;
   r3_.durable.vote = 3;
   EXPECT_EQ(OfStep(), "");
   r2_.durable.vote = 0;
@@ -83,7 +83,7 @@ TEST_F(InvariantsTest, CommittedEntriesAgree) {
 }
 
 TEST_F(InvariantsTest, OnlyADeposedLeaderMayLackACommittedEntry) {
-  r3_.role = raft::Role::kLeader;
+  r3_.role = Role::kLeader;
   r3_.term = 1;
   EXPECT_EQ(OfState(), "");
   r3_.term = 3;

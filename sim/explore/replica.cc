@@ -244,7 +244,7 @@ void Replica::UpdateSummary() {
   for (LogIndex index = snapshot_.meta.index.Next(); index <= raft_.log().last(); index = index.Next())
     entries.push_back(raft_.log().At(index));
   static_cast<Persistent&>(summary_) = Summarize(id(), {raft_.term(), raft_.vote()}, snapshot_, entries);
-  summary_.role = raft_.role();
+  summary_.role = static_cast<Role>(raft_.role());
   summary_.commit = static_cast<uint32_t>(raft_.commit().value());
   for (uint32_t peer = 1; peer <= kReplicasMax; ++peer)
     summary_.match[peer] = static_cast<uint8_t>(raft_.MatchOf(ReplicaId(peer)).value());

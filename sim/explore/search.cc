@@ -9,6 +9,7 @@
 
 #include "core/base/keyed.h"
 #include "sim/explore/key_set.h"
+#include "sim/explore/transitions.h"
 
 namespace bramah::sim::explore {
 namespace {

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "sim/explore/execution.h"
-#include "sim/explore/transitions.h"
 
 namespace bramah::sim::explore {
 
@@ -23,7 +22,7 @@ struct SearchProgress {
 struct SearchOptions {
   // Asked at each new depth and every thousand states or so; false stops the search.
   std::function<bool(const SearchProgress&)> proceed = nullptr;
-  Transitions::Observer observer = nullptr;
+  StepObserver observer = nullptr;
   bool symmetry = true;  // states that differ only in the names of replicas count as one
 };
 

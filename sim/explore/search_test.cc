@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "gtest/gtest.h"
+#include "sim/explore/replica.h"
 
 namespace bramah::sim::explore {
 namespace {

@@ -7,10 +7,13 @@
 #include <cstdint>
 #include <utility>
 
-#include "core/raft/raft.h"
+#include "core/base/ids.h"
 #include "sim/explore/bounds.h"
 
 namespace bramah::sim::explore {
+
+// It has the values of raft::Role.
+enum class Role : uint8_t { kFollower, kCandidate, kLeader };
 
 // The terms of a log from index 1 on, with those that a snapshot covers. At most 15 entries, of terms 1..15.
 struct TermLog {
@@ -58,12 +61,12 @@ struct Persistent {
 };
 
 struct Summary : Persistent {
-  raft::Role role = raft::Role::kFollower;
+  Role role = Role::kFollower;
   uint32_t commit = 0;
   std::array<uint8_t, kReplicasMax + 1> match = {};  // of a leader, by id
   Persistent durable = {};                           // after a power loss now
 
-  bool leads() const { return role == raft::Role::kLeader; }
+  bool leads() const { return role == Role::kLeader; }
   friend bool operator==(const Summary&, const Summary&) = default;
 };
 

@@ -29,8 +29,6 @@ struct Transition {
 
 class Transitions {
  public:
-  // Sees the result of each real step that stays within the bounds.
-  using Observer = std::function<void(const Replica&, const StepResult&)>;
   struct State {
     Keys keys;
     Summary summary;
@@ -45,7 +43,7 @@ class Transitions {
     uint32_t after_sync = 0;  // the same message with one sync less to wait for
   };
 
-  explicit Transitions(Observer observer) : observer_(std::move(observer)) {}
+  explicit Transitions(StepObserver observer) : observer_(std::move(observer)) {}
 
   // Returns the number of its state.
   uint32_t Add(Replica replica);
@@ -63,7 +61,7 @@ class Transitions {
   uint32_t Add(const Envelope& envelope);
   std::optional<Transition> Run(uint32_t state, Action action);
 
-  Observer observer_;
+  StepObserver observer_;
   std::vector<std::unique_ptr<State>> states_;
   std::deque<Packet> messages_ = std::deque<Packet>(1);
   std::deque<Transition> receipts_;

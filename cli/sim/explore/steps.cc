@@ -33,7 +33,7 @@ Json StateJson(const explore::Bounds& bounds, const explore::Summary& state) {
   for (uint32_t index = 1; index <= state.log.size(); ++index) log.push_back(state.log.TermAt(index));
   uint32_t durable = state.log.size();
   while (!state.durable.log.StartsWith(state.log.Prefix(durable))) --durable;
-  const char* const role = state.leads() ? "leader" : state.role == raft::Role::kCandidate ? "candidate" : "follower";
+  const char* const role = state.leads() ? "leader" : state.role == explore::Role::kCandidate ? "candidate" : "follower";
   std::string text = absl::StrCat(role, " in term ", state.term);
   if (state.vote != 0 && !state.leads()) absl::StrAppend(&text, ", voted for r", state.vote);
   if (state.durable.term != state.term || state.durable.vote != state.vote) text += " (not durable)";
@@ -64,7 +64,7 @@ Json TakeAndDescribe(const explore::Bounds& bounds, explore::Execution& executio
     const char* const wait = message.syncs == 0 ? "" : message.syncs == 1 ? " (after a sync)" : " (after two syncs)";
     json["sent"].push_back(absl::StrCat(sent + 1, " to r", message.to, ", ", Describe(message), wait));
   }
-  json["state"] = StateJson(bounds, execution.replicas()[step.replica - 1].summary());
+  json["state"] = StateJson(bounds, execution.SummaryOf(step.replica));
   return json;
 }
 
@@ -90,7 +90,7 @@ std::optional<Failure> ParseSteps(const explore::Bounds& bounds, const std::stri
 
 void DescribeSteps(const explore::Bounds& bounds, const std::vector<explore::Step>& steps, Json& report) {
   explore::Execution execution(bounds);
-  for (const explore::Replica& replica : execution.replicas()) report["start"].push_back(StateJson(bounds, replica.summary()));
+  for (uint32_t id = 1; id <= bounds.replicas(); ++id) report["start"].push_back(StateJson(bounds, execution.SummaryOf(id)));
   report["steps"] = Json::array();
   for (const explore::Step step : steps) report["steps"].push_back(TakeAndDescribe(bounds, execution, step));
   report["next"] = TextsOf(execution.Choices());
