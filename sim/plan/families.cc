@@ -12,15 +12,6 @@ constexpr int kFamilyDrawsMax = 100;
 // Few of the default swarm's plans have no operator.
 constexpr int kSwarmFamilyDrawsMax = 2'000;
 
-// 0 for a fault-free period.
-uint32_t FamilyOfFault(v1::Fault::Kind kind) {
-  if (IsOfLinks(kind)) return Family::kPartitions;
-  if (IsOfOperator(kind) || kind == v1::Fault::TRANSFER) return Family::kOperators;
-  if ((kind >= v1::Fault::FAIL_SYNC && kind <= v1::Fault::BIT_FLIP) || kind == v1::Fault::LOSE_DISK) return Family::kDisks;
-  if (kind >= v1::Fault::FREEZE_CLOCK && kind <= v1::Fault::SLOW_CLOCK) return Family::kClockSkew;
-  return kind == v1::Fault::CALM ? 0 : Family::kCrashes;
-}
-
 void RemoveFamilies(uint32_t families, v1::Plan& plan) {
   const auto is_removed = [families](const v1::Fault& fault) {
     // A foreign cell exists only while links lead to it.
@@ -45,6 +36,14 @@ void RemoveFamilies(uint32_t families, v1::Plan& plan) {
 }
 
 }  // namespace
+
+uint32_t FamilyOfFault(v1::Fault::Kind kind) {
+  if (IsOfLinks(kind)) return Family::kPartitions;
+  if (IsOfOperator(kind) || kind == v1::Fault::TRANSFER) return Family::kOperators;
+  if ((kind >= v1::Fault::FAIL_SYNC && kind <= v1::Fault::BIT_FLIP) || kind == v1::Fault::LOSE_DISK) return Family::kDisks;
+  if (kind >= v1::Fault::FREEZE_CLOCK && kind <= v1::Fault::SLOW_CLOCK) return Family::kClockSkew;
+  return kind == v1::Fault::CALM ? 0 : Family::kCrashes;
+}
 
 uint32_t FamiliesOf(const v1::Plan& plan) {
   uint32_t families = 0;

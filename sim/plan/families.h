@@ -19,6 +19,8 @@ struct Family {
   static constexpr uint32_t kOperators = 32;   // operators' commands, procedures and mistakes
 };
 
+// Returns the family of `kind`, or 0 for a fault-free period.
+uint32_t FamilyOfFault(v1::Fault::Kind kind);
 // The families that occur in `plan`.
 uint32_t FamiliesOf(const v1::Plan& plan);
 
