@@ -123,6 +123,22 @@ TEST_F(CampaignTest, ASeedThatCrashesOrHangsIsAFailureWithAPage) {
   }
 }
 
+TEST_F(CampaignTest, ASweepEndsWithFiveLinesAndKeepsTheRestForDetails) {
+  const std::vector<std::string> line = {"sim", "run", "--plan", "testdata/plans/frozen_clock.plan", "--seeds", "0..2"};
+  EXPECT_THAT(Run(With(line, {"--ignore", "lock.fifo"})).out,
+              testing::MatchesRegex("ok: 2 seeds, no violation in [0-9]+ simulated seconds [^\n]*\n"
+                                    "injected: network faults in 2 seeds, clock faults in 2\n"
+                                    "checked: [0-9]+ cases of [0-9]+ invariants\n"
+                                    "availability: [^\n]*\n"
+                                    "not judged: [1-9][0-9]* cases [^\n]*; ignored: lock.fifo; see --details\n"));
+  const std::string details = Run(With(line, {"--details"})).out;
+  EXPECT_THAT(details, HasSubstr("\nexcused: clock_beyond_bound: "));
+  EXPECT_THAT(details, HasSubstr("suite hash " + JsonOfRun(line)["suite_hash"].get<std::string>()));
+  EXPECT_THAT(Run(With(line, {"--judge-beliefs"})).out, HasSubstr("\nviolation: 2 seeds, 2 violations in "));
+  EXPECT_THAT(Run({"sim", "run", "--plan", "testdata/plans/paused_holder_no_fencing.plan", "--seeds", "0..1"}).out,
+              HasSubstr("; as the plan expects, violated: sequencer.fencing\n"));
+}
+
 TEST_F(CampaignTest, TheReproLineOfEachProfileNamesThatProfile) {
   const nlohmann::json report = JsonOfRun(
       {"sim", "run", "--seeds", "0..4", "--duration", "2s", "--profile", "each", "--durability", "no", "--held-to-always"});

@@ -13,9 +13,10 @@ namespace {
 
 uint64_t WholeMicroseconds(Duration time) { return static_cast<uint64_t>(time / kMicrosecond); }
 double SecondsOfMicroseconds(uint64_t microseconds) { return static_cast<double>(microseconds) / 1e6; }
-std::string CountWithNoun(uint64_t count, const char* noun) { return absl::StrCat(count, " ", noun, count == 1 ? "" : "s"); }
 
 }  // namespace
+
+std::string CountWithNoun(uint64_t count, const char* noun) { return absl::StrCat(count, " ", noun, count == 1 ? "" : "s"); }
 
 void Figures::Longest::Add(uint64_t other_seed, Duration other_time) {
   if (other_time < time || (other_time == time && other_seed > seed)) return;

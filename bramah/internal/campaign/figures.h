@@ -59,6 +59,9 @@ class Figures {
   uint64_t safety_off_microseconds_ = 0;
 };
 
+// Returns "1 seed" or "2 seeds".
+std::string CountWithNoun(uint64_t count, const char* noun);
+
 // The figures in `json`, which has passed through AddTo, as lines for a terminal.
 std::string FiguresText(const nlohmann::ordered_json& json);
 

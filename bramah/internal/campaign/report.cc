@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "bramah/internal/campaign/short_summary.h"
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
 #include "core/base/time_text.h"
@@ -195,6 +196,7 @@ ordered_json ReportJson(const Tally& tally, const ReportArgs& args) {
                        {"inconclusive", inconclusive},
                        {"missing", missing},
                        {"dropped_lines", args.dropped_lines},
+                       {"injected", InjectedText(tally)},
                        {"partly_judged", tally.totals().partly_judged},
                        {"undetectable_mistakes", tally.totals().undetectable_mistakes},
                        {"lossy_restores", tally.totals().lossy_restores}};
@@ -218,7 +220,7 @@ void PrintFailure(std::FILE* out, const CampaignHeader& header, const SeedResult
   if (result.run.verdict == sim::Verdict::kInconclusive) print("inconclusive: " + result.run.note);
 }
 
-void PrintReport(const ordered_json& report, bool with_groups) {
+void PrintReport(const ordered_json& report, bool with_groups, bool with_details) {
   const auto number = [&report](const char* key) { return report.at(key).get<uint64_t>(); };
   if (with_groups) {
     absl::PrintF("seeds %s with %s\n", absl::StrJoin(report["seeds"].get<std::vector<std::string>>(), ", "),
@@ -230,13 +232,17 @@ void PrintReport(const ordered_json& report, bool with_groups) {
   }
   PrintMissing(report["missing"]);
   if (number("dropped_lines") > 0) absl::PrintF("%d torn or damaged lines were ignored\n", number("dropped_lines"));
+  if (!with_details) {
+    absl::PrintF("%s", ShortSummary(report));
+    return;
+  }
   absl::PrintF("%s: %d seeds, %d events, %.0f simulated seconds", TextAt(report, "verdict"), number("seeds_run"),
                number("events"), report["simulated_seconds"].get<double>());
   if (report.contains("wall_seconds")) {
     absl::PrintF(" in %.1f s (%.0f simulated seconds per second, %.0f events per second)", report["wall_seconds"].get<double>(),
                  report["simulated_to_wall"].get<double>(), report["events_per_second"].get<double>());
   }
-  absl::PrintF("\n");
+  absl::PrintF("\ninjected: %s\n", TextAt(report, "injected"));
   if (number("partly_judged") > 0) {
     absl::PrintF("%d seeds were only partly judged: a damaged cell was not restored, or too many Adds had unknown outcomes\n",
                  number("partly_judged"));

@@ -1,11 +1,13 @@
 #include "bramah/internal/campaign/tally.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
 #include "core/base/bytes.h"
 #include "core/base/hash.h"
 #include "sim/check/cause.h"
+#include "sim/plan/families.h"
 
 namespace bramah::cli {
 
@@ -44,7 +46,13 @@ void Tally::AddCoverage(const SeedResult& result) {
   }
   Profile& profile = profiles_[result.profile];
   ++profile.seeds;
-  for (size_t kind = 0; kind < profile.struck.size(); ++kind) profile.struck[kind] += result.run.faults_struck >> kind & 1;
+  std::set<uint32_t> families;
+  for (size_t kind = 1; kind < profile.struck.size(); ++kind) {
+    if ((result.run.faults_struck >> kind & 1) == 0) continue;
+    ++profile.struck[kind];
+    families.insert(sim::FamilyOfFault(static_cast<v1::Fault::Kind>(kind)));
+  }
+  for (const uint32_t family : families) ++families_[family];
 }
 
 std::vector<uint64_t> Tally::Seeds() const {

@@ -61,6 +61,8 @@ class Tally {
   const std::map<GroupKey, FailureGroup>& groups() const { return groups_; }
   const std::array<Reach, kProbeCount>& probes() const { return probes_; }
   const std::map<std::string, Profile>& profiles() const { return profiles_; }
+  // Returns the number of seeds in which a fault struck, by sim::Family.
+  const std::map<uint32_t, uint64_t>& families() const { return families_; }
 
  private:
   void AddViolation(uint64_t seed, const sim::Violation& violation);
@@ -74,6 +76,7 @@ class Tally {
   std::map<GroupKey, FailureGroup> groups_;
   std::array<Reach, kProbeCount> probes_;
   std::map<std::string, Profile> profiles_;
+  std::map<uint32_t, uint64_t> families_;
 };
 
 }  // namespace bramah::cli

@@ -36,6 +36,7 @@ struct RunArgs {
   Duration wall = 0;
   uint32_t jobs = 1;
   bool stop_on_first = false;
+  bool details = false;
   std::optional<uint64_t> failures_max;
 };
 
@@ -83,7 +84,7 @@ class SweepRun {
     report["events_per_second"] = Ratio(static_cast<double>(tally_.totals().events - before.events), wall);
     report["simulated_to_wall"] = Ratio(tally_.totals().simulated_seconds - before.simulated_seconds, wall);
     if (!context_.json) PrintPlanNotes();
-    context_.json ? PrintIndentedJson(report) : PrintReport(report, IsCampaign());
+    context_.json ? PrintIndentedJson(report) : PrintReport(report, IsCampaign(), args_.details);
     return interrupted && report["verdict"] == "incomplete" ? 128 + Interrupted() : ExitCodeOf(report);
   }
 
@@ -235,6 +236,7 @@ void AddSimRunVerb(CLI::App& sim, Context& context, const SimArgs& defaults) {
   AddCheckerFlags(*verb, args->sim);
   AddHangFlag(*verb, args->sim);
   AddJobsFlag(*verb, args->jobs);
+  verb->add_flag("--details", args->details, "Print all totals: speed, weakened faults, excuses, probes and the suite hash");
   verb->add_flag("--stop-on-first", args->stop_on_first, "Stop at the first seed with a violation");
   verb->add_option("--max-failures", args->failures_max, "Stop after N violations; 0: never (default: 100 with --out, else 0)")
       ->type_name("N");

@@ -1,0 +1,21 @@
+// The summary of a sweep in plain words.
+#ifndef BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_SHORT_SUMMARY_H_
+#define BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_SHORT_SUMMARY_H_
+
+#include <string>
+
+#include "bramah/internal/campaign/tally.h"
+#include "nlohmann/json_fwd.hpp"
+
+namespace bramah::cli {
+
+// Lists the families of faults that struck, each with its number of seeds. Steady message loss and clock drift are not counted.
+std::string InjectedText(const Tally& tally);
+
+// Returns five lines: the verdict, what was injected, what was checked, the availability, and what was not judged.
+// `report` comes from ReportJson.
+std::string ShortSummary(const nlohmann::ordered_json& report);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_SHORT_SUMMARY_H_
