@@ -135,6 +135,8 @@ INSTANTIATE_TEST_SUITE_P(
         Case{{"cell", "up", "--dir", "/proc/none"}, 73, "bramah: bad_directory: cannot use /proc/none"},
         Case{{"cell", "up", "--dir", "/etc"}, 73, "bramah: foreign_directory: /etc has files but no cell.json"},
         Case{{"cell", "up", "--tls", "certificates"}, 64, "bramah: usage: 'certificates' is not a replica option"},
+        Case{{"cell", "up", "--detach", "--dir", "/proc/none"}, 73, "bramah: bad_directory: cannot use /proc/none"},
+        Case{{"cell", "up", "--detach", "--dashboard"}, 64, "bramah: usage: --dashboard needs a cell in the foreground; "},
         Case{{"cell", "tls"}, 64, "bramah: usage: MODE is required; run 'bramah cell tls --help'"},
         Case{{"cell", "tls", "no"}, 64, "bramah: usage: MODE: no not in {accept,dial,require}; run 'bramah cell tls --help'"},
         Case{{"cell", "status"}, 78, "bramah: no_cell_dir: no cell directory is configured; pass --dir, or set BRAMAH_CELL_DIR"},

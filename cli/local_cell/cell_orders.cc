@@ -166,7 +166,7 @@ std::optional<Failure> CellOrders::Add(uint32_t id, uint32_t beside) {
   if (!replicas_.process(id).running()) {
     replicas_.Remove(id);
     return Failure{kExitConflict, "not_running", "the new " + NameOfReplica(id) + " has exited",
-                   "see the output of 'bramah cell up'"};
+                   "see the output of 'bramah cell up', or cell.log if it is detached"};
   }
   // Before that it has promised nothing, and need not be remembered.
   std::error_code error;

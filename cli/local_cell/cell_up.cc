@@ -19,6 +19,7 @@
 #include "cli/local_cell/cell_directory.h"
 #include "cli/local_cell/cell_orders.h"
 #include "cli/local_cell/control_socket.h"
+#include "cli/local_cell/detachment.h"
 #include "cli/process/loop.h"
 #include "cli/server/partition.h"
 #include "nlohmann/json.hpp"
@@ -33,14 +34,19 @@ constexpr Duration kPollPatience = 300 * kMillisecond;
 
 class CellUp {
  public:
-  CellUp(const Context& context, const CellUpOptions& options)
+  // `detachment` is null for a cell in the foreground.
+  CellUp(const Context& context, const CellUpOptions& options, Detachment* detachment)
       : context_(context),
         options_(options),
+        detachment_(detachment),
         certificates_(directory_, context.principal),
         replicas_(directory_, certificates_, partition_, options.processes) {}
 
   int Run() {
     if (auto failure = directory_.Open(options_.directory, options_.name, options_.replicas)) return Report(context_, *failure);
+    if (auto failure = detachment_ != nullptr ? detachment_->LogTo(directory_.path() + "/cell.log") : std::nullopt) {
+      return Report(context_, *failure);
+    }
     if (auto failure = PrepareTls()) return Report(context_, *failure);
     for (const auto& [id, endpoint] : directory_.plan().members) replicas_.Add(id, endpoint);
     for (const auto& [id, endpoint] : directory_.plan().members) {
@@ -51,7 +57,7 @@ class CellUp {
     Announce();
     const Signals ended(io_, {SIGCHLD}, [this](int) { Reap(); });
     const Ticker ticker(io_, kPollMaster, [this] { Tick(); });
-    while (!stopping_ || replicas_.running() > 0) io_.run_one();
+    while (!stopping_ || replicas_.running() > 0 || (dashboard_.running() && !dashboard_.Poll())) io_.run_one();
     std::clearerr(stdout);  // nobody needs to read it
     return exit_code_;
   }
@@ -68,25 +74,23 @@ class CellUp {
   void Start(uint32_t id) {
     const std::optional<Failure> failure = replicas_.Start(id);
     if (!failure.has_value()) return;
-    const int code = Report(context_, *failure);
-    if (failure->exit_code != net_real::kExitInternal) return;  // the others may do without it
-    exit_code_ = code;
-    Stop();
+    if (failure->exit_code == net_real::kExitInternal) return Fail(*failure);
+    Report(context_, *failure);  // The others may do without it.
   }
 
-  // Without it the cell is as good as ever, but cannot be told anything.
+  // A cell in the foreground runs without the socket, too. A detached one needs it for `cell down`.
   void Listen() {
     orders_.emplace(directory_, certificates_, replicas_, partition_, [this] { Stop(); });
     control_.emplace(io_, directory_.path(), [this](const nlohmann::json& order, ordered_json* answer) {
       Reap();  // what the answer shows
       return orders_->Obey(order, answer);
     });
-    if (const std::error_code error = control_->Listen()) {
-      Warn(context_,
-           "the other 'bramah cell' subcommands will not find this cell: no socket in " + directory_.path() + ": " +
-               error.message(),
-           "to use them, pass a --dir on another file system");
-    }
+    const std::error_code error = control_->Listen();
+    if (!error) return;
+    const std::string cause = "no socket in " + directory_.path() + ": " + error.message();
+    const std::string remedy = "pass a --dir on another file system";
+    if (detachment_ != nullptr) return Fail({net_real::kExitDirectory, "bad_directory", cause, remedy});
+    Warn(context_, "the other 'bramah cell' subcommands will not find this cell: " + cause, "to use them, " + remedy);
   }
 
   std::string ZooKeeperHosts() const {
@@ -96,49 +100,51 @@ class CellUp {
     return absl::StrJoin(hosts, ",");
   }
 
-  void Announce() {
-    if (context_.json) return;
-    std::string endpoints;
-    for (const std::string& endpoint : directory_.plan().Endpoints()) endpoints += (endpoints.empty() ? "" : ",") + endpoint;
+  // Returns the lines that a shell evaluates to use this cell.
+  std::string Exports() const {
     std::error_code error;
     const std::string path = std::filesystem::absolute(directory_.path(), error).lexically_normal().string();
-    std::printf("cell %s: %zu replicas in %s\n", Escaped(directory_.plan().name).c_str(), replicas_.size(),
-                Escaped(directory_.path()).c_str());
-    std::printf("export BRAMAH_ENDPOINTS=%s\n", Quoted(endpoints).c_str());  // for a shell's eval, as the next
-    std::printf("export BRAMAH_CELL_DIR=%s\n", Quoted(error ? directory_.path() : path).c_str());
-    if (options_.processes.zookeeper) std::printf("export ZOOKEEPER_HOSTS=%s\n", Quoted(ZooKeeperHosts()).c_str());
-    if (tls_ != nullptr) std::printf("export BRAMAH_TLS=%s\n", Quoted(certificates_.UserPath()).c_str());
+    std::string lines = "export BRAMAH_ENDPOINTS=" + Quoted(absl::StrJoin(directory_.plan().Endpoints(), ",")) + "\n";
+    lines += "export BRAMAH_CELL_DIR=" + Quoted(error ? directory_.path() : path) + "\n";
+    if (options_.processes.zookeeper) lines += "export ZOOKEEPER_HOSTS=" + Quoted(ZooKeeperHosts()) + "\n";
+    if (tls_ != nullptr) lines += "export BRAMAH_TLS=" + Quoted(certificates_.UserPath()) + "\n";
+    return lines;
+  }
+
+  void Announce() {
+    if (context_.json) return;
+    std::printf("cell %s: %zu replicas in %s\n%s", Escaped(directory_.plan().name).c_str(), replicas_.size(),
+                Escaped(directory_.path()).c_str(), Exports().c_str());
     std::fflush(stdout);
   }
 
   void AnnounceMaster(const CellStatus& status) {
+    ordered_json line = {{"cell", directory_.plan().name},
+                         {"directory", directory_.path()},
+                         {"endpoints", directory_.plan().Endpoints()},
+                         {"master", status.master},
+                         {"epoch", status.epoch}};
+    if (tls_ != nullptr) line["tls"] = certificates_.UserPath();
+    if (options_.processes.zookeeper) line["zookeeper_hosts"] = ZooKeeperHosts();
     if (context_.json) {
-      ordered_json line = {{"cell", directory_.plan().name},
-                           {"directory", directory_.path()},
-                           {"endpoints", directory_.plan().Endpoints()},
-                           {"master", status.master},
-                           {"epoch", status.epoch}};
-      if (tls_ != nullptr) line["tls"] = certificates_.UserPath();
-      if (options_.processes.zookeeper) line["zookeeper_hosts"] = ZooKeeperHosts();
       std::printf("%s\n", JsonText(line).c_str());
     } else {
       std::printf("master: replica %u at %s serves\n", status.master, replicas_.endpoint(status.master).c_str());
     }
     std::fflush(stdout);
+    if (detachment_ != nullptr) detachment_->Announce(context_.json ? JsonText(line) + "\n" : Exports());
   }
 
   void Tick() {
     Reap();  // a replica may have ended before anybody listened
+    if (detachment_ != nullptr && detachment_->IsAbandoned()) Stop();
     if (stopping_) return replicas_.End();
     for (const uint32_t id : replicas_.Due()) Start(id);
     if (serving_) return;
     const CellStatus status = AskCell(directory_.plan().Endpoints(), kPollPatience, tls_);
     if (status.phase != "serving" || !replicas_.contains(status.master)) return;
     serving_ = true;
-    if (auto failure = directory_.NoteServed()) {
-      exit_code_ = Report(context_, *failure);
-      return Stop();
-    }
+    if (auto failure = directory_.NoteServed()) return Fail(*failure);
     AnnounceMaster(status);
     if (options_.dashboard) StartDashboard();
   }
@@ -159,9 +165,8 @@ class CellUp {
       if (!stopping_) Ended(id, replicas_.process(id));
     }
     if (!stopping_ && replicas_.running() == 0 && !replicas_.awaits()) {
-      exit_code_ = Report(context_, {net_real::kExitUnavailable, "cell_ended", "all replicas have exited",
-                                     "see their messages above, then restart the cell"});
-      Stop();
+      Fail({net_real::kExitUnavailable, "cell_ended", "all replicas have exited",
+            "see their messages above, then restart the cell"});
     }
   }
 
@@ -174,9 +179,19 @@ class CellUp {
       exit_code_ = code;
       return Stop();
     }
+    if (!serving_ && !enough && detachment_ != nullptr) {
+      return Fail({net_real::kExitUnavailable, "cell_ended",
+                   "replica " + std::to_string(id) + " ended before a master served: " + process.DescribeEnd(),
+                   "omit --detach to see its log"});
+    }
     std::fprintf(stderr, "replica %u (process %d) ended: %s; %zu of %zu run%s\n", id, static_cast<int>(process.pid()),
                  process.DescribeEnd().c_str(), replicas_.running(), replicas_.size(),
                  replicas_.WillRestart(id) ? "; restarting it" : "");
+  }
+
+  void Fail(const Failure& failure) {
+    exit_code_ = Report(context_, failure);
+    Stop();
   }
 
   void Stop() {
@@ -187,6 +202,7 @@ class CellUp {
 
   const Context& context_;
   const CellUpOptions& options_;
+  Detachment* const detachment_;
   asio::io_context io_{1};  // before the directory: who waits for the end at the socket sees that the directory is free
   CellDirectory directory_;
   CellCertificates certificates_;
@@ -203,6 +219,9 @@ class CellUp {
 
 }  // namespace
 
-int RunCellUp(const Context& context, const CellUpOptions& options) { return CellUp(context, options).Run(); }
+int RunCellUp(const Context& context, const CellUpOptions& options) {
+  if (!options.detach) return CellUp(context, options, nullptr).Run();
+  return Detachment::Run(context, [&](Detachment& detachment) { return CellUp(context, options, &detachment).Run(); });
+}
 
 }  // namespace bramah::cli

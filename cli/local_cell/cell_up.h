@@ -1,4 +1,4 @@
-// A whole cell on this machine: its replicas as processes, in the foreground until SIGINT, SIGTERM or an order ends it.
+// A whole cell on this machine: its replicas as processes, until SIGINT, SIGTERM or an order ends it.
 #ifndef BRAMAH_CLI_LOCAL_CELL_CELL_UP_H_
 #define BRAMAH_CLI_LOCAL_CELL_CELL_UP_H_
 
@@ -16,6 +16,7 @@ struct CellUpOptions {
   std::string name;       // likewise
   bool tls = false;       // with certificates from now on, also at the next start
   bool dashboard = false;  // `bramah dashboard` runs beside the cell, once that serves
+  bool detach = false;     // The cell runs in the background; see detachment.h.
   ReplicaProcesses::Options processes;
 };
 

@@ -1,10 +1,12 @@
 #include "cli/local_cell/control_socket.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <utility>
@@ -80,6 +82,19 @@ std::optional<Failure> FailureIn(const json& answer) {
 Failure NoCell(const std::string& directory) {
   return {net_real::kExitUnavailable, "no_cell", "no cell is running in " + directory,
           "start it with 'bramah cell up --dir " + Quoted(directory) + "', or pass another --dir"};
+}
+
+// Waits for the exit of the process at the other end of `socket`, which follows its close by an instant. Does nothing if that
+// process is gone or in another PID namespace, or on Linux before 5.3.
+void AwaitPeerExit(int socket, Time deadline) {
+  constexpr int kPidfdOpen = 434;  // Older C libraries have no name for this system call.
+  ucred peer{};
+  socklen_t size = sizeof(peer);
+  if (getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return;
+  pollfd process{static_cast<int>(syscall(kPidfdOpen, peer.pid, 0)), POLLIN, 0};
+  if (process.fd < 0) return;
+  poll(&process, 1, static_cast<int>(std::clamp<Duration>(deadline - net_real::Now(), 0, 60 * kSecond) / kMillisecond));
+  close(process.fd);
 }
 
 }  // namespace
@@ -181,7 +196,7 @@ bool ControlClient::AwaitEnd() {
   char byte = 0;
   asio::async_read(socket_, asio::buffer(&byte, 1), [&done](std::error_code, size_t) { done = true; });
   Run(done);
-  if (!done) Abandon();
+  done ? AwaitPeerExit(socket_.native_handle(), deadline_) : Abandon();
   return done;
 }
 

@@ -67,7 +67,7 @@ class ControlClient {
 
   // Once. Exit 69 if no cell runs there, or it does not answer in time; else a failure is the answer.
   std::optional<net_real::Failure> Ask(const nlohmann::ordered_json& order, nlohmann::json* answer);
-  // After Ask: until the cell has ended and let go of its directory. False if that takes too long.
+  // After Ask: until `cell up` has stopped its replicas, freed its directory and exited. False if that takes too long.
   bool AwaitEnd();
 
  private:

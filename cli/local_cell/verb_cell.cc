@@ -1,4 +1,4 @@
-// bramah cell up: a whole cell of real processes on this machine, in the foreground.
+// bramah cell up: a whole cell of real processes on this machine.
 #include <csignal>
 #include <memory>
 #include <string>
@@ -20,6 +20,9 @@ int RunUp(const Context& context, const CellUpOptions& options, bool named) {
     return Report(context, UsageFailure("'" + options.processes.server[0] + "' is not a replica option",
                                         "omit it: --tls and --zookeeper take no value here, and replica options follow --"));
   }
+  if (options.detach && options.dashboard) {
+    return Report(context, UsageFailure("--dashboard needs a cell in the foreground", "run 'bramah dashboard' separately"));
+  }
   if (named && !options.tls) {
     Warn(context, "--tls DIR is for clients, and this cell is not encrypted", "use 'bramah cell up --tls' to encrypt it");
   }
@@ -32,7 +35,7 @@ int RunUp(const Context& context, const CellUpOptions& options, bool named) {
 void AddCellVerbs(CLI::App& app, Context& context) {
   CLI::App* cell = app.add_subcommand("cell", "Run and control a local cell, or rotate the secret of the cell at --endpoints");
   cell->require_subcommand(1);
-  CLI::App* up = cell->add_subcommand("up", "Start a cell of local processes and stay in the foreground until SIGINT or SIGTERM");
+  CLI::App* up = cell->add_subcommand("up", "Start a cell of local processes and run it until SIGINT, SIGTERM or 'cell down'");
   auto options = std::make_shared<CellUpOptions>();
   up->add_option("-n,--replicas", options->replicas, "Number of replicas (default: as saved in --dir, otherwise 5)")
       ->check(CLI::Range(1, 15))
@@ -43,6 +46,8 @@ void AddCellVerbs(CLI::App& app, Context& context) {
   up->add_option("--name", options->name, "Name of the cell (default: as saved in --dir, otherwise demo)")->type_name("NAME");
   up->add_flag("--tls", options->tls,
                "Use TLS, with certificates in the cell's directory; persists across restarts");
+  up->add_flag("--detach", options->detach,
+               "Run in the background, logging to DIR/cell.log; once a master serves, print only the export lines and return");
   up->add_flag("--dashboard", options->dashboard, "Also serve a live web page of the cell, and print its address");
   up->add_flag("--zookeeper", options->processes.zookeeper, "Also listen for ZooKeeper clients, and print ZOOKEEPER_HOSTS");
   up->add_flag("--restart", options->processes.restart,
