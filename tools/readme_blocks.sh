@@ -4,7 +4,7 @@
 # A block is run if the line before it is `<!-- run -->`. A line `<!-- shows: REGEX -->` behind it demands that what the block has
 # printed matches that extended regular expression. Blocks run in order in one shell, so a later one sees the variables and the
 # background jobs of an earlier one. A block after `<!-- prints -->` is the whole output of the block that ran last; only numbers
-# of ten or more digits, such as generations, may differ.
+# of ten or more digits, such as generations, may differ. After `<!-- resembles -->`, all numbers may differ.
 
 # readme_script FILE: the script, on standard output. It stops at the first command that fails and at the first output that does
 # not match, naming the line of the block. Fails if a marker is malformed or has no block, because a check would be skipped.
@@ -21,15 +21,17 @@ ended() {
   exit "$status"
 }
 trap ended EXIT
-without_ids() { sed -E 's/[0-9]{10,}/N/g; $a\' "$@"; }
-printed() { diff <(printf '%s' "$1" | without_ids) <(without_ids "$shown"); }
+masked() { sed -E "s/$1/N/g"'; $a\'; }
+matches() { diff <(printf '%s' "$2" | masked "$1") <(masked "$1" < "$shown"); }
+prints() { matches '[0-9]{10,}' "$1"; }
+resembles() { matches '[0-9]+([.][0-9]+)?' "$1"; }
 END
   awk -v quote="'" '
     function shell_quoted(text) { gsub(quote, quote "\\" quote quote, text); return quote text quote }
     function fail(why) { print FILENAME ":" NR ": " why > "/dev/stderr"; failed = 1; exit 1 }
-    /^<!-- (run|prints) -->$/ { armed = $2; next }
-    armed == "prints" && /^```/ { in_output = 1; armed = 0; output = ""; next }
-    in_output && /^```$/ { in_output = 0; print "printed " shell_quoted(output); next }
+    /^<!-- (run|prints|resembles) -->$/ { armed = $2; next }
+    armed && armed != "run" && /^```/ { in_output = armed; armed = 0; output = ""; next }
+    in_output && /^```$/ { print in_output " " shell_quoted(output); in_output = 0; next }
     in_output { output = output $0 "\n"; next }
     armed && /^```/ { inside = 1; armed = 0; count++; print "block=" NR; print "exec > \"$shown\" 2>&1"; next }
     inside && /^```$/ { inside = 0; print "exec >&3 2>&4"; print "cat \"$shown\""; next }
@@ -41,7 +43,7 @@ END
       print "grep -qE -- " shell_quoted(pattern) " \"$shown\" || { echo expected to see: " shell_quoted(pattern) "; exit 1; }"
       next
     }
-    /^[ \t>]*<!-- *(run|shows|prints)/ { fail("malformed marker; write it alone on its line, unindented, with a Unix line ending") }
+    /^[ \t>]*<!-- *(run|shows|prints|resembles)/ { fail("malformed marker; write it alone on its line, unindented, with a Unix line ending") }
     armed && NF { fail("the marker above has no block; put an unindented ``` on this line") }
     END {
       if (!failed && (armed || inside || in_output)) fail("the last marked block is incomplete; close it with ```")

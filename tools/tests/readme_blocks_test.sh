@@ -57,6 +57,11 @@ for mistake in '8s/1/2/' '8d' '8a more' '9d' '5s/$/ /'; do
   if readme_script misprints.md 2> /dev/null | bash > /dev/null; then fail "wrong output was accepted after: sed '$mistake'"; fi
 done
 
+sed 's/prints/resembles/; 8s/1/2.5/' prints.md > resembles.md
+said=$(readme_script resembles.md | bash) || fail "another number was rejected: $said"
+sed -i '8s/it/that/' resembles.md
+if readme_script resembles.md | bash > /dev/null; then fail "another word was accepted"; fi
+
 printf '%s\n' '| | ours | floor |' '| puts/s | 730 | 900 |' > speed.md
 printf '%s\n' '<!-- quotes: speed.md -->' '| | ours |' '| puts/s | 730 |' '' '| another table |' > quotes.md
 check_quoted_tables quotes.md || fail "a true quotation was rejected"
