@@ -67,9 +67,10 @@ std::string ShortSummary(const nlohmann::ordered_json& report) {
     not_judged += checker.at("not_judged").get<uint64_t>();
     if (checker.at("judged") != 0) ++invariants;
   }
-  return absl::StrFormat("%s\ninjected: %s%s\nchecked: %s of %s\navailability: %s\nnot judged: %s\n", VerdictLine(report),
-                         report.at("injected").get<std::string>(), report.at("weakened").empty() ? "" : "; some were weakened",
-                         CountWithNoun(judged, "case"), CountWithNoun(invariants, "invariant"),
+  return absl::StrFormat("%s\ninjected: %s%s\nchecked: %s of %s; suite hash %s\navailability: %s\nnot judged: %s\n",
+                         VerdictLine(report), report.at("injected").get<std::string>(),
+                         report.at("weakened").empty() ? "" : "; some were weakened", CountWithNoun(judged, "case"),
+                         CountWithNoun(invariants, "invariant"), report.at("suite_hash").get<std::string>(),
                          report.at("availability").get<std::string>(), NotJudgedText(report, judged, not_judged));
 }
 

@@ -236,7 +236,7 @@ void AddSimRunVerb(CLI::App& sim, Context& context, const SimArgs& defaults) {
   AddCheckerFlags(*verb, args->sim);
   AddHangFlag(*verb, args->sim);
   AddJobsFlag(*verb, args->jobs);
-  verb->add_flag("--details", args->details, "Print all totals: speed, weakened faults, excuses, probes and the suite hash");
+  verb->add_flag("--details", args->details, "Print all totals: speed, weakened faults, excuses and probes");
   verb->add_flag("--stop-on-first", args->stop_on_first, "Stop at the first seed with a violation");
   verb->add_option("--max-failures", args->failures_max, "Stop after N violations; 0: never (default: 100 with --out, else 0)")
       ->type_name("N");
