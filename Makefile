@@ -4,10 +4,10 @@
 help:
 	@echo 'make demo                  build, then a short tour: simulate, catch a planted bug, run a real cell'
 	@echo 'make build [BOLT=1]        build bin/bramah; BOLT=1 also optimises its code layout after linking'
-	@echo 'make test                  all tests, the commands in the manual, the demo, the cited rules'
+	@echo 'make test                  the tests, the commands in the manual, the demo, the cited rules'
 	@echo 'make papers                reproduce the figures of the papers: a CSV and an SVG for each in bin/papers'
-	@echo '.ci/run                    make test, then lint, a browser, ZooKeeper clients, sanitizers, trace hashes across compilers, mutants, fuzzing'
-	@echo 'make test-all              all of that, plus packages, conda-forge, arm64, all experiments, soak tests, Slurm, BOLT and more'
+	@echo '.ci/run                    make test, then the long tests, lint, a browser, ZooKeeper clients, sanitizers, trace hashes, mutants, fuzzing'
+	@echo 'make test-all              all of that, plus more compilers, packages, conda-forge, arm64, all experiments, soak tests, Slurm, BOLT and more'
 	@echo 'make install               install the program and the C++ libraries under PREFIX (/usr/local); honours DESTDIR'
 	@echo 'make deb                   build Debian packages of them: bin/*.deb'
 	@echo 'make archive               build an archive of the program that needs only the C library: bin/*.tar.xz'
