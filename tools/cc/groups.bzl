@@ -1,13 +1,16 @@
 """Which libraries share a translation unit. Names in anonymous namespaces, and test suites, must be unique within a group."""
 
+load("@system//:found.bzl", "HAS_LDNS")
+
 def _below(folder, names):
     return ["//" + folder + name for name in names.split(" ")]
 
 # Each group is one object file, //tools/cc:<key>. No library outside a group may both depend on it and be needed by it.
 # The core and the rest of the simulator are edited most and repeat little code, so each of their packages is compiled apart.
 SHARED_UNITS = {
-    "cli_clients": _below("cli/", "base cert client data files lock process znode"),
-    "cli_daemons": ["//cli"] + _below("cli/", "admin daemon dashboard dns local_cell mirror proxy server"),
+    "cli_lower": _below("cli/", "base cert client data files lock process znode"),
+    "cli_programs": _below("cli/", "mirror:engine sim/programs") + (["//cli/dns:follower"] if HAS_LDNS else []),
+    "cli_upper": ["//cli"] + _below("cli/", "admin bench daemon dashboard dns local_cell mirror proxy server sim sim/explore"),
     # The installed client library has this object file, so it must hold nothing of the server.
     "net_real_client": _below("net_real", ":client :forwarding /base /tls /transport"),
     "net_real_server": _below("net_real", ":files :proxy :server /disk /metrics /policy /query /sasl /zk_client /zookeeper"),
@@ -17,12 +20,12 @@ SHARED_UNITS = {
 
 # The tests of each group of packages are one object file and one program, //tools/cc:<key>. Other packages have their own.
 SHARED_TESTS = {
-    "cli_tests": ["//cli"] + _below("bramah/internal/", "campaign command_line simulation") +
-                 _below("cli/", "bench cert client daemon dashboard data files local_cell lock process server sim/programs znode"),
+    "cli_tests": ["//cli", "//cli/sim/programs"] + _below("bramah/internal/", "campaign command_line simulation") +
+                 _below("cli/", "bench cert client daemon dashboard data files local_cell lock process server znode"),
     "core_tests": _below("core/", "admin admission api backup base cell/testing entry lock proxy raft session wire") +
                   ["//core/zk", "//core/zk/import", "//core/zk/store"],
     "net_real_tests": ["//bramah/internal/client", "//net_real"] +
                       _below("net_real/", "base disk metrics policy sasl tls transport"),
-    "sim_tests": ["//papers/harness"] +
-                 _below("sim/", "app base check/causes check/leases disk explore inject plan record shrink trace world zk"),
+    "sim_tests": ["//papers/harness", "//sim/check/causes", "//sim/check/leases"] +
+                 _below("sim/", "app base disk explore inject plan record shrink trace world zk"),
 }
