@@ -99,6 +99,39 @@ TEST_F(CellDetachTest, TheSupervisorHasItsOwnSessionAndTakesItsReplicasWithIt) {
   EXPECT_EQ(Run({"cell", "down", "--dir", Dir()}).code, 69);
 }
 
+TEST_F(CellDetachTest, ASecondStartLeavesATemporaryCellUnderControl) {
+  const Finished run = Shell(R"sh(eval "$("$0" cell up --detach -n 1)"; first=$BRAMAH_CELL_DIR
+      "$0" cell up --detach --dir "$first" || echo "code $?"
+      eval "$("$0" cell up --detach -n 1)"; "$0" cell down; "$0" cell down --dir "$first")sh");
+  EXPECT_EQ(run.out, "code 73\ncell demo is down\ncell demo is down\n") << run.err;
+  EXPECT_THAT(run.err, testing::MatchesRegex("bramah: directory_in_use: [^\n]*\n[^\n]* still runs; stop it with [^\n]*\n"));
+  EXPECT_THAT(Processes(), testing::IsEmpty());
+}
+
+TEST_F(CellDetachTest, ACellStopsWhenItsDirectoryIsGoneAndLeavesThePathAlone) {
+  for (const std::string loss : {R"(mv "$BRAMAH_CELL_DIR" "$1")", R"(mv "$BRAMAH_CELL_DIR" "$1"; mkdir "$BRAMAH_CELL_DIR")"}) {
+    const Finished run = Shell(R"sh(rm -rf "$1"; eval "$("$0" cell up --detach -n 1)"; printf %s "$BRAMAH_CELL_DIR"; )sh" + loss);
+    ASSERT_EQ(run.code, 0) << run.err;
+    EXPECT_TRUE(WaitFor([&] { return Processes().empty(); })) << loss;
+    EXPECT_EQ(std::filesystem::exists(run.out), loss.find("mkdir") != std::string::npos) << loss;
+  }
+}
+
+TEST_F(CellDetachTest, APlainCellClearsTheCertificatesOfAnEarlierOne) {
+  const Finished run = Shell(R"sh(eval "$("$0" cell up --detach -n 1 --tls)"; "$0" cell down
+      eval "$("$0" cell up --detach -n 1)"; "$0" put /ls/local/f plain; "$0" cell down)sh");
+  EXPECT_EQ(run.code, 0) << run.err;
+}
+
+TEST_F(CellDetachTest, EveryStartThatLacksDescriptorsSaysWhy) {
+  for (int limit = 10; limit <= 20; limit += 2) {
+    const Finished run = Shell("ulimit -n " + std::to_string(limit) + R"(; exec "$0" cell up --detach -n 3)");
+    EXPECT_NE(run.code, 0) << limit;
+    EXPECT_THAT(run.err, testing::StartsWith("bramah: ")) << limit;
+    EXPECT_THAT(Processes(), testing::IsEmpty()) << limit;
+  }
+}
+
 TEST_F(CellDetachTest, APortInUseFailsTheStart) {
   asio::io_context io;
   const asio::ip::tcp::acceptor taken(io, {asio::ip::address_v4::loopback(), 0});

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -12,6 +13,7 @@
 
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/output_file.h"
+#include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/local_cell/free_endpoints.h"
 #include "core/api/path.h"
@@ -82,7 +84,7 @@ std::vector<std::string> CellPlan::Endpoints() const {
 
 CellDirectory::~CellDirectory() {
   std::error_code ignored;
-  if (temporary_) fs::remove_all(path_, ignored);
+  if (temporary_ && !IsGone()) fs::remove_all(path_, ignored);
   if (lock_ >= 0) close(lock_);
 }
 
@@ -95,6 +97,7 @@ std::optional<Failure> CellDirectory::Open(const std::string& path, const std::s
     if (mkdtemp(pattern.data()) == nullptr) return CannotWrite(pattern, std::strerror(errno));
     path_ = pattern;
     temporary_ = true;
+    if (auto failure = Lock()) return failure;
     return Create(name, replicas);
   }
   path_ = path;
@@ -120,7 +123,15 @@ std::optional<Failure> CellDirectory::Lock() {
   if (flock(lock_, LOCK_EX | LOCK_NB) == 0) return std::nullopt;
   if (errno != EWOULDBLOCK) return CannotWrite(path_, std::strerror(errno));
   return Failure{net_real::kExitDirectory, "directory_in_use", "another process runs the cell in " + path_,
-                 "stop that process, or pass another --dir"};
+                 "stop it with 'bramah cell down --dir " + Quoted(path_) + "', or pass another --dir"};
+}
+
+bool CellDirectory::IsGone() const {
+  struct stat opened {};
+  struct stat named {};
+  if (fstat(lock_, &opened) != 0) return false;
+  if (stat(path_.c_str(), &named) != 0) return errno == ENOENT || errno == ENOTDIR;
+  return opened.st_dev != named.st_dev || opened.st_ino != named.st_ino;
 }
 
 std::optional<Failure> CellDirectory::Create(const std::string& name, uint32_t replicas) {

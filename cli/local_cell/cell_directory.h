@@ -53,6 +53,9 @@ class CellDirectory {
   // Gives the replica an endpoint for ZooKeeper clients, unless it has one. `avoid`: its own endpoint, if it is no member yet.
   std::optional<net_real::Failure> AddZooKeeperEndpoint(uint32_t id, const std::string& avoid = "");
 
+  // Returns whether the directory was moved or removed since Open. Its path may then belong to another cell.
+  bool IsGone() const;
+
   const std::string& path() const { return path_; }
   const CellPlan& plan() const { return plan_; }
   std::string ReplicaPath(size_t id) const { return path_ + "/r" + std::to_string(id); }

@@ -2,7 +2,9 @@
 
 #include <signal.h>
 
+#include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <memory>
@@ -108,6 +110,9 @@ class CellUp {
     lines += "export BRAMAH_CELL_DIR=" + Quoted(error ? directory_.path() : path) + "\n";
     if (options_.processes.zookeeper) lines += "export ZOOKEEPER_HOSTS=" + Quoted(ZooKeeperHosts()) + "\n";
     if (tls_ != nullptr) lines += "export BRAMAH_TLS=" + Quoted(certificates_.UserPath()) + "\n";
+    // The certificates of an earlier cell would keep the shell's commands from this one.
+    const char* const inherited = std::getenv("BRAMAH_TLS");
+    if (tls_ == nullptr && inherited != nullptr && *inherited != '\0') lines += "export BRAMAH_TLS=\n";
     return lines;
   }
 
@@ -135,6 +140,13 @@ class CellUp {
     if (detachment_ != nullptr) detachment_->Announce(context_.json ? JsonText(line) + "\n" : Exports());
   }
 
+  // A copy of a running cell's directory has that cell's endpoints, so the master that answers may be another's.
+  bool IsOwnMaster(const CellStatus& status) const {
+    if (!replicas_.contains(status.master)) return false;
+    const auto pid = static_cast<uint64_t>(replicas_.process(status.master).pid());
+    return std::ranges::any_of(status.replicas, [pid](const auto& replica) { return replica.process_id == pid; });
+  }
+
   void Tick() {
     Reap();  // a replica may have ended before anybody listened
     if (detachment_ != nullptr && detachment_->IsAbandoned()) Stop();
@@ -142,7 +154,7 @@ class CellUp {
     for (const uint32_t id : replicas_.Due()) Start(id);
     if (serving_) return;
     const CellStatus status = AskCell(directory_.plan().Endpoints(), kPollPatience, tls_);
-    if (status.phase != "serving" || !replicas_.contains(status.master)) return;
+    if (status.phase != "serving" || !IsOwnMaster(status)) return;
     serving_ = true;
     if (auto failure = directory_.NoteServed()) return Fail(*failure);
     AnnounceMaster(status);
@@ -161,6 +173,10 @@ class CellUp {
   }
 
   void Reap() {
+    if (!stopping_ && directory_.IsGone()) {
+      Fail({net_real::kExitDirectory, "bad_directory", directory_.path() + " was moved or removed, so the cell stops",
+            "start it again with the directory's new path as --dir"});
+    }
     for (const uint32_t id : replicas_.Reap()) {
       if (!stopping_) Ended(id, replicas_.process(id));
     }

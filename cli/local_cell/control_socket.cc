@@ -163,7 +163,7 @@ std::optional<Failure> ControlClient::Connect() {
   std::error_code error = address.error();
   if (!error) socket_.connect(stream_protocol::endpoint(address.path()), error);
   if (!error) return std::nullopt;
-  if (error != std::errc::permission_denied) return NoCell(directory_);
+  if (error.value() != EACCES) return NoCell(directory_);
   return Failure{net_real::kExitPermission, "not_permitted", "this user may not control the cell in " + directory_,
                  "run this as the user who started it"};
 }
@@ -183,7 +183,7 @@ std::optional<Failure> ControlClient::Ask(const ordered_json& order, json* answe
     if (!done) {
       Abandon();
       return Failure{net_real::kExitUnavailable, "unavailable", "the 'bramah cell up' of " + directory_ + " does not answer",
-                     "resume it if it is suspended, or raise --timeout"};
+                     "resume it if it is suspended, or raise --timeout; it may still carry out this request"};
     }
   }
   if (error) return NoCell(directory_);  // any more

@@ -103,14 +103,20 @@ int Detachment::Run(const Context& context, const std::function<int(Detachment&)
   return supervise(detachment);
 }
 
+Detachment::~Detachment() {
+  if (caller_stderr_ < 0) return;
+  CopyProblems();
+  dup2(caller_stderr_, STDERR_FILENO);
+}
+
 std::optional<Failure> Detachment::LogTo(const std::string& path) {
   const int log = open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-  if (log < 0) {
+  if (log >= 0) caller_stderr_ = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
+  if (caller_stderr_ < 0) {
     return Failure{net_real::kExitDirectory, "bad_directory", "cannot write " + path + ": " + std::strerror(errno),
                    "pass a writable --dir"};
   }
   log_start_ = lseek(log, 0, SEEK_END);
-  caller_stderr_ = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
   dup2(log, STDOUT_FILENO);
   dup2(log, STDERR_FILENO);
   close(log);
@@ -118,7 +124,8 @@ std::optional<Failure> Detachment::LogTo(const std::string& path) {
 }
 
 void Detachment::Announce(const std::string& text) {
-  ReleaseStderr();
+  CopyProblems();
+  close(std::exchange(caller_stderr_, -1));
   send(socket_, text.data(), text.size(), MSG_NOSIGNAL);
   shutdown(socket_, SHUT_WR);
 }
@@ -129,8 +136,7 @@ bool Detachment::IsAbandoned() const {
   return size == 0 || (size < 0 && errno != EAGAIN);
 }
 
-void Detachment::ReleaseStderr() {
-  if (caller_stderr_ < 0) return;
+void Detachment::CopyProblems() const {
   std::string text(kStartLogBytesMax, '\0');
   const ssize_t size = pread(STDERR_FILENO, text.data(), text.size(), log_start_);
   text.resize(size < 0 ? 0 : static_cast<size_t>(size));
@@ -140,7 +146,6 @@ void Detachment::ReleaseStderr() {
     const bool is_problem = line.starts_with("bramah: ") || line.starts_with(R"({"error")") || line.starts_with(R"({"warning")");
     if (is_problem && seen.insert(line).second) dprintf(caller_stderr_, "%s\n", line.c_str());
   }
-  close(std::exchange(caller_stderr_, -1));
 }
 
 }  // namespace bramah::cli

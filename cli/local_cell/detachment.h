@@ -23,7 +23,8 @@ class Detachment {
   static int Run(const Context& context, const std::function<int(Detachment&)>& supervise);
 
   Detachment(const Detachment&) = delete;
-  ~Detachment() { ReleaseStderr(); }
+  // After a failed start, this gives the caller's standard error back to the process, for the report of an exception.
+  ~Detachment();
 
   // Appends all further output of this process and its children to the file `path`.
   std::optional<Failure> LogTo(const std::string& path);
@@ -35,11 +36,11 @@ class Detachment {
  private:
   explicit Detachment(int socket) : socket_(socket) {}
 
-  // Copies the errors and warnings that were logged so far to the caller's standard error, and closes that.
-  void ReleaseStderr();
+  // Copies the errors and warnings that were logged so far to the caller's standard error.
+  void CopyProblems() const;
 
   const int socket_;
-  int caller_stderr_ = -1;  // Open from LogTo until ReleaseStderr.
+  int caller_stderr_ = -1;  // It is open from LogTo until Announce.
   off_t log_start_ = 0;     // The log's size before this start.
 };
 

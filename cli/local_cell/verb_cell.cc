@@ -4,9 +4,11 @@
 #include <string>
 
 #include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/shell_word.h"
 #include "cli/admin/verbs.h"
 #include "cli/base/cell_name.h"
 #include "cli/local_cell/cell_up.h"
+#include "cli/local_cell/local_cell.h"
 #include "cli/local_cell/verbs.h"
 
 namespace bramah::cli {
@@ -25,6 +27,12 @@ int RunUp(const Context& context, const CellUpOptions& options, bool named) {
   }
   if (named && !options.tls) {
     Warn(context, "--tls DIR is for clients, and this cell is not encrypted", "use 'bramah cell up --tls' to encrypt it");
+  }
+  // The shell's next eval would lose the only record of where that cell is.
+  nlohmann::json running;
+  if (options.detach && options.directory.empty() && !LocalCell(context, "").Tell({{"do", "status"}}, &running).has_value()) {
+    const std::string directory = running.value("directory", "");
+    Warn(context, "the cell in " + directory + " still runs", "stop it with 'bramah cell down --dir " + Quoted(directory) + "'");
   }
   std::signal(SIGPIPE, SIG_IGN);  // nobody reading the output is no reason to stop
   return RunCellUp(context, options);
@@ -48,7 +56,8 @@ void AddCellVerbs(CLI::App& app, Context& context) {
                "Use TLS, with certificates in the cell's directory; persists across restarts");
   up->add_flag("--detach", options->detach,
                "Run in the background, logging to DIR/cell.log; once a master serves, print only the export lines and return");
-  up->add_flag("--dashboard", options->dashboard, "Also serve a live web page of the cell, and print its address");
+  up->add_flag("--dashboard", options->dashboard,
+               "Also serve a live web page of the cell, and print its address; not with --detach");
   up->add_flag("--zookeeper", options->processes.zookeeper, "Also listen for ZooKeeper clients, and print ZOOKEEPER_HOSTS");
   up->add_flag("--restart", options->processes.restart,
                "Restart a replica that exits, unless its directory is lost or 'cell kill' stopped it");
