@@ -128,9 +128,9 @@ TEST_F(CampaignTest, ASweepEndsWithFiveLinesAndKeepsTheRestForDetails) {
   EXPECT_THAT(Run(With(line, {"--ignore", "lock.fifo"})).out,
               testing::MatchesRegex("ok: 2 seeds, no violation in [0-9]+ simulated seconds [^\n]*\n"
                                     "injected: network faults in 2 seeds, clock faults in 2\n"
-                                    "checked: [0-9]+ cases of [0-9]+ invariants; suite hash [0-9a-f]{16}\n"
+                                    "checked: [0-9]+ cases by [0-9]+ checkers; suite hash [0-9a-f]{16}\n"
                                     "availability: [^\n]*\n"
-                                    "not judged: [1-9][0-9]* cases [^\n]*; ignored: lock.fifo; see --details\n"));
+                                    "not judged: [1-9][0-9]* cases [^\n]*; the reports of lock.fifo; see --details\n"));
   const std::string details = Run(With(line, {"--details"})).out;
   EXPECT_THAT(details, HasSubstr("\nexcused: clock_beyond_bound: "));
   EXPECT_THAT(details, HasSubstr("suite hash " + JsonOfRun(line)["suite_hash"].get<std::string>()));

@@ -223,8 +223,9 @@ void PrintFailure(std::FILE* out, const CampaignHeader& header, const SeedResult
 void PrintReport(const ordered_json& report, bool with_groups, bool with_details) {
   const auto number = [&report](const char* key) { return report.at(key).get<uint64_t>(); };
   if (with_groups) {
-    absl::PrintF("seeds %s with %s\n", absl::StrJoin(report["seeds"].get<std::vector<std::string>>(), ", "),
-                 TextAt(report, "options"));
+    const std::string options = TextAt(report, "options");
+    absl::PrintF("seeds %s%s\n", absl::StrJoin(report["seeds"].get<std::vector<std::string>>(), ", "),
+                 options.empty() ? "" : " with " + options);
     PrintGroups(report["groups"]);
     for (const ordered_json& cut : report["inconclusive"]) {
       absl::PrintF("seed %s: inconclusive: %s\n    %s\n", TextAt(cut, "seed_text"), TextAt(cut, "note"), TextAt(cut, "repro"));

@@ -17,10 +17,11 @@ namespace {
 
 std::string VerdictLine(const nlohmann::ordered_json& report) {
   const size_t violations = report.at("violations").size();
-  std::string line = absl::StrFormat("%s: %d seeds, %s in %.0f simulated seconds", report.at("verdict").get<std::string>(),
-                                     report.at("seeds_run").get<uint64_t>(),
-                                     violations == 0 ? "no violation" : CountWithNoun(violations, "violation"),
-                                     report.at("simulated_seconds").get<double>());
+  const char* const none = report.at("expected").empty() ? "no violation" : "no unexpected violation";
+  std::string line =
+      absl::StrFormat("%s: %d seeds, %s in %.0f simulated seconds", report.at("verdict").get<std::string>(),
+                      report.at("seeds_run").get<uint64_t>(), violations == 0 ? none : CountWithNoun(violations, "violation"),
+                      report.at("simulated_seconds").get<double>());
   if (report.contains("wall_seconds"))
     absl::StrAppendFormat(&line, " (%.1f s of real time)", report["wall_seconds"].get<double>());
   const char* separator = "; as the plan expects, violated: ";
@@ -36,7 +37,7 @@ std::string NotJudgedText(const nlohmann::ordered_json& report, uint64_t judged,
   }
   if (const uint64_t seeds = report.at("partly_judged"); seeds > 0) parts.push_back("parts of " + CountWithNoun(seeds, "seed"));
   const auto ignored = report.at("ignored").get<std::vector<std::string>>();
-  if (!ignored.empty()) parts.push_back("ignored: " + Escaped(absl::StrJoin(ignored, ", ")));
+  if (!ignored.empty()) parts.push_back("the reports of " + Escaped(absl::StrJoin(ignored, ", ")));
   return parts.empty() ? "nothing" : absl::StrJoin(parts, "; ") + "; see --details";
 }
 
@@ -61,17 +62,17 @@ std::string InjectedText(const Tally& tally) {
 std::string ShortSummary(const nlohmann::ordered_json& report) {
   uint64_t judged = 0;
   uint64_t not_judged = 0;
-  uint64_t invariants = 0;
+  uint64_t checkers = 0;
   for (const nlohmann::ordered_json& checker : report.at("cases")) {
     judged += checker.at("judged").get<uint64_t>();
     not_judged += checker.at("not_judged").get<uint64_t>();
-    if (checker.at("judged") != 0) ++invariants;
+    if (checker.at("judged") != 0) ++checkers;
   }
-  return absl::StrFormat("%s\ninjected: %s%s\nchecked: %s of %s; suite hash %s\navailability: %s\nnot judged: %s\n",
-                         VerdictLine(report), report.at("injected").get<std::string>(),
-                         report.at("weakened").empty() ? "" : "; some were weakened", CountWithNoun(judged, "case"),
-                         CountWithNoun(invariants, "invariant"), report.at("suite_hash").get<std::string>(),
-                         report.at("availability").get<std::string>(), NotJudgedText(report, judged, not_judged));
+  return absl::StrFormat(
+      "%s\ninjected: %s%s\nchecked: %s by %s; suite hash %s\navailability: %s\nnot judged: %s\n", VerdictLine(report),
+      report.at("injected").get<std::string>(), report.at("weakened").empty() ? "" : "; some planned faults were weakened",
+      CountWithNoun(judged, "case"), CountWithNoun(checkers, "checker"), report.at("suite_hash").get<std::string>(),
+      report.at("availability").get<std::string>(), NotJudgedText(report, judged, not_judged));
 }
 
 }  // namespace bramah::cli
