@@ -126,17 +126,17 @@ def cc_program(name, deps, linkopts = [], testonly = None, test = False, **attri
 def shared_units():
     """Declares the object file of each group in groups.bzl, and the program of each group of tests."""
     for name, members in _MEMBERS.items():
-        tests = name in SHARED_TESTS
-        _unit_source(name = name + ".unit", srcs = [member + "_sources" for member in members], testonly = tests)
+        testonly = name in SHARED_TESTS or name.endswith("_testing")
+        _unit_source(name = name + ".unit", srcs = [member + "_sources" for member in members], testonly = testonly)
         native.cc_library(
             name = name + "_object",
             srcs = select({"//tools/cc:alone": [], "//conditions:default": [name + ".unit"]}),
             copts = _warnings(),
             deps = [member + "_object" for member in members],
-            testonly = tests,
+            testonly = testonly,
             alwayslink = True,
         )
-        if tests:
+        if name in SHARED_TESTS:
             cc_program(name = name, deps = ["//tools/cc:test_main", name + "_object"], testonly = True)
 
 def cc_tests(deps, data = [], private_hdrs = [], groups = {}):

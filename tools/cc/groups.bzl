@@ -16,6 +16,9 @@ SHARED_UNITS = {
     "net_real_server": _below("net_real", ":files :proxy :server /disk /metrics /policy /query /sasl /zk_client /zookeeper"),
     "sim_commands": _below("bramah/internal/", "campaign command_line pages simulation"),
     "sim_tools": _below("sim/", "inject record shrink"),
+    # Only tests may use a group whose name ends in _testing.
+    "core_testing": _below("core/", "cell/testing raft/testing"),
+    "simulator_testing": _below("sim/", "history/testing run/testing"),
 }
 
 # The tests of each group of packages are one object file and one program, //tools/cc:<key>. Other packages have their own.

@@ -9,7 +9,7 @@ namespace bramah::sim {
 namespace {
 
 // Mostly what is answered from a cache.
-constexpr v1::CommandKind kKinds[] = {
+constexpr v1::CommandKind kStepKinds[] = {
     v1::GET_CONTENTS, v1::GET_CONTENTS, v1::GET_CONTENTS, v1::GET_CONTENTS, v1::GET_STAT, v1::GET_STAT, v1::GET_STAT,
     v1::READ_DIR,     v1::READ_DIR,     v1::OPEN,         v1::OPEN,         v1::OPEN,     v1::OPEN,     v1::CLOSE,
     v1::CLOSE,        v1::CLOSE,        v1::SET_CONTENTS, v1::SET_CONTENTS, v1::ACQUIRE,  v1::ACQUIRE,  v1::RELEASE,
@@ -33,7 +33,7 @@ CacheStep DrawStep(uint64_t seed) {
   CacheStep step;
   step.what = Weighted(kWhats, draw(1));
   step.client = static_cast<int64_t>(Below(draw(2), kCacheClients));
-  step.kind = static_cast<int64_t>(Below(draw(3), std::size(kKinds)));
+  step.kind = static_cast<int64_t>(Below(draw(3), std::size(kStepKinds)));
   step.nth = Weighted(kNths, draw(4));
   step.path = Weighted(kOfPaths, draw(5));
   step.more = static_cast<int64_t>(Below(draw(6), 30));
@@ -53,7 +53,7 @@ std::vector<CacheStep> Simpler(const CacheStep& step) {
 
 }  // namespace
 
-v1::CommandKind KindOf(const CacheStep& step) { return kKinds[step.kind]; }
+v1::CommandKind KindOf(const CacheStep& step) { return kStepKinds[step.kind]; }
 
 const char* PathOf(const CacheStep& step) { return kPaths[step.path]; }
 
