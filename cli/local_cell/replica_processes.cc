@@ -2,6 +2,7 @@
 
 #include <limits.h>
 #include <signal.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -114,6 +115,14 @@ std::vector<uint32_t> ReplicaProcesses::Due() const {
     if (net_real::Now() >= replica.restart_at) due.push_back(id);
   }
   return due;
+}
+
+ReplicaProcesses::~ReplicaProcesses() {
+  for (auto& [id, replica] : replicas_) {
+    if (!replica.process->running()) continue;
+    replica.process->Signal(SIGKILL);
+    waitpid(replica.process->pid(), nullptr, 0);
+  }
 }
 
 void ReplicaProcesses::End() {

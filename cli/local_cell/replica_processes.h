@@ -34,6 +34,8 @@ class ReplicaProcesses {
 
   // The first three outlive this object.
   ReplicaProcesses(CellDirectory& directory, const CellCertificates& certificates, const Partition& partition, Options options);
+  // Kills the replicas that still run, as after an exception, and waits for them.
+  ~ReplicaProcesses();
 
   // A member, or a newcomer that is none yet: it has no process, and is not started by itself.
   void Add(uint32_t id, const std::string& endpoint);
