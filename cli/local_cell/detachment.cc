@@ -13,6 +13,7 @@
 #include <filesystem>
 #include <set>
 #include <sstream>
+#include <tuple>
 #include <utility>
 
 #include "bramah/internal/command_line/text.h"
@@ -141,11 +142,13 @@ void Detachment::CopyProblems() const {
   const ssize_t size = pread(STDERR_FILENO, text.data(), text.size(), log_start_);
   text.resize(size < 0 ? 0 : static_cast<size_t>(size));
   std::istringstream lines(text);
+  std::string problems;
   std::set<std::string> seen;  // All replicas may fail with the same line.
   for (std::string line; std::getline(lines, line);) {
     const bool is_problem = line.starts_with("bramah: ") || line.starts_with(R"({"error")") || line.starts_with(R"({"warning")");
-    if (is_problem && seen.insert(line).second) dprintf(caller_stderr_, "%s\n", line.c_str());
+    if (is_problem && seen.insert(line).second) problems += line + "\n";
   }
+  std::ignore = write(caller_stderr_, problems.data(), problems.size());
 }
 
 }  // namespace bramah::cli
