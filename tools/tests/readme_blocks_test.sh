@@ -59,6 +59,8 @@ done
 
 sed 's/prints/resembles/; 8s/1/2.5/' prints.md > resembles.md
 said=$(readme_script resembles.md | bash) || fail "another number was rejected: $said"
+said=$(sed '3s/^/echo 7 of 10 seeds, 0 with violations; /' resembles.md | readme_script /dev/stdin | bash) ||
+  fail "a line of progress was rejected: $said"
 sed -i '8s/it/that/' resembles.md
 if readme_script resembles.md | bash > /dev/null; then fail "another word was accepted"; fi
 
