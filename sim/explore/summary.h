@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/base/ids.h"
+#include "core/wire/wire.pb.h"
 #include "sim/explore/bounds.h"
 
 namespace bramah::sim::explore {
