@@ -2,6 +2,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <memory>
@@ -124,6 +125,7 @@ TEST_F(CellDetachTest, APlainCellClearsTheCertificatesOfAnEarlierOne) {
 }
 
 TEST_F(CellDetachTest, EveryStartThatLacksDescriptorsSaysWhy) {
+  if (std::getenv("UBSAN_OPTIONS") != nullptr) GTEST_SKIP() << "UBSan opens a pipe to check a type, and reports it if that fails";
   for (int limit = 10; limit <= 20; limit += 2) {
     const Finished run = Shell("ulimit -n " + std::to_string(limit) + R"(; exec "$0" cell up --detach -n 3)");
     EXPECT_NE(run.code, 0) << limit;
