@@ -5,24 +5,27 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
 
 #include "sim/check/checker_ids.h"
 
 namespace bramah::sim {
 
-// Both arrays are in the order of kCheckers.
+// The arrays are in the order of kCheckers.
 struct Cases {
   using Counts = std::array<uint64_t, kCheckerCount>;
+  using Reasons = std::map<std::string, uint64_t, std::less<>>;
 
-  void Add(const Cases& other) {
-    for (size_t i = 0; i < kCheckerCount; ++i) {
-      judged[i] += other.judged[i];
-      not_judged[i] += other.not_judged[i];
-    }
-  }
+  // Counts cases of `checker` that were not judged for `reason`.
+  void Skip(size_t checker, std::string_view reason, uint64_t count);
+  void Add(const Cases& other);
 
   Counts judged{};
   Counts not_judged{};  // an upper bound: includes all cases while an excuse covers any clause of the checker, for any subject
+  std::map<size_t, Reasons> reasons;  // By checker, they add up to `not_judged`. Results of earlier releases have none.
 };
 
 }  // namespace bramah::sim

@@ -38,6 +38,7 @@
 namespace bramah::sim {
 namespace {
 
+constexpr std::string_view kOfReplacedFork = "the session is with a fork that a restore has replaced";
 constexpr uint64_t kRecheckEvery = 64;  // steps, in paranoid mode
 
 // The checkers that start anew with each incarnation of the cell.
@@ -277,7 +278,7 @@ void Checkers::AfterClientStep(Time at, uint32_t client, const client::ClientVie
   if (s.reporter.failed()) return;
   s.session_of[client - 1] = view.session;
   s.jeopardies.AfterStep(client, view.state);
-  if (IsOfReplacedFork(view.session)) return s.reporter.NotJudged("session.lease_order");
+  if (IsOfReplacedFork(view.session)) return s.reporter.NotJudged("session.lease_order", kOfReplacedFork);
   s.beliefs.AfterStep(at, client, view);
   s.caches.AfterStep(at, client, view);
   if ((s.features & v1::FEATURE_LOCKS) != 0) s.certainties.AfterStep(at, client, view);
@@ -341,7 +342,7 @@ void Checkers::Answered(Time at, uint32_t client, CallId call, const v1::Outcome
   State& s = *state_;
   if (s.reporter.failed() || s.stale.Answered(at, client, call, outcome)) return;
   const std::optional<State::Asked> asked = s.asked.Take(client, call);
-  if (asked.has_value() && s.forks.contains(asked->incarnation)) return s.reporter.NotJudged("history.reply");
+  if (asked.has_value() && s.forks.contains(asked->incarnation)) return s.reporter.NotJudged("history.reply", kOfReplacedFork);
   s.jeopardies.Answered(at, client, call, outcome.code());
   s.handles.Answered(at, client, call, outcome);
   s.suffixes.Answered(at, client, call, outcome);
@@ -357,7 +358,7 @@ void Checkers::Answered(Time at, uint32_t client, CallId call, const v1::Outcome
 }
 
 void Checkers::Requested(Time at, const ResourceRequest& request, bool accepted) {
-  if (IsOfReplacedFork(request.session)) return state_->reporter.NotJudged("sequencer.fencing");
+  if (IsOfReplacedFork(request.session)) return state_->reporter.NotJudged("sequencer.fencing", kOfReplacedFork);
   state_->fencing.Requested(at, request, accepted);
 }
 

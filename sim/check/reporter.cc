@@ -5,6 +5,13 @@
 #include "absl/algorithm/container.h"
 
 namespace bramah::sim {
+namespace {
+
+std::string ReasonOfExcuse(Excuse excuse) {
+  return "the excuse " + std::string(KnownExcuses()[static_cast<size_t>(excuse)].id) + " is in force";
+}
+
+}  // namespace
 
 Reporter::Reporter(std::vector<std::string> ignored, std::vector<std::string> refused)
     : ignored_(std::move(ignored)), refused_(std::move(refused)) {
@@ -42,7 +49,7 @@ void Reporter::JudgePeriod(CheckerIndex checker, Time since, Time at, std::strin
   for (const auto& [excuse, until] : revoked_) {
     if (until < since || !Applies(excuse, id)) continue;
     if (!violation.empty()) ++excused_.counts[static_cast<size_t>(excuse)].uses;
-    return NotJudged(checker);
+    return NotJudged(checker, ReasonOfExcuse(excuse));
   }
   Judged(checker);
   if (!violation.empty()) Report(id, at, std::move(violation));
@@ -83,7 +90,9 @@ void Reporter::FindMuted() {
       return grant.second.kind != Subject::kForkedSession && CoversPartOf(grant.first, id) &&
              !absl::c_linear_search(exceptions_, std::pair(grant.first, id));
     };
-    muted_[i] = absl::c_linear_search(ignored_, id) || absl::c_any_of(grants_, mutes);
+    const auto grant = absl::c_find_if(grants_, mutes);
+    muted_[i] = grant != grants_.end() ? ReasonOfExcuse(grant->first) : "";
+    if (absl::c_linear_search(ignored_, id)) muted_[i] = "the checker is ignored";
   }
 }
 

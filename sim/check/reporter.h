@@ -34,10 +34,11 @@ class Reporter {
 
   // Counts cases that a checker has compared with its rule, whatever it found.
   void Judged(CheckerIndex checker, uint64_t count = 1) {
-    (muted_[checker.value] ? cases_.not_judged : cases_.judged)[checker.value] += count;
+    if (!muted_[checker.value].empty()) return NotJudged(checker, muted_[checker.value], count);
+    cases_.judged[checker.value] += count;
   }
-  // Counts cases that it could not compare.
-  void NotJudged(CheckerIndex checker, uint64_t count = 1) { cases_.not_judged[checker.value] += count; }
+  // The only way to skip a case. `reason` completes "not judged, because", and is the same text in every run.
+  void NotJudged(CheckerIndex checker, std::string_view reason, uint64_t count = 1) { cases_.Skip(checker.value, reason, count); }
   // Counts one case that depends on the whole period from `since` to `at`, and reports `violation` unless it is empty. An excuse
   // that the cell had at any time of that period applies.
   void JudgePeriod(CheckerIndex checker, Time since, Time at, std::string violation);
@@ -64,7 +65,7 @@ class Reporter {
   std::vector<std::pair<Excuse, std::string_view>> exceptions_;
   Excused excused_;
   Cases cases_;
-  std::array<bool, kCheckerCount> muted_{};  // a report of the checker might be dropped now
+  std::array<std::string, kCheckerCount> muted_;  // Why a report of the checker might be dropped now, or empty.
   Time counted_until_ = 0;
   std::optional<Violation> first_;
 };

@@ -55,6 +55,8 @@ class StepReporter {
   }
   // Counts a case that the checker has compared with its rule.
   void Judged(CheckerIndex checker) const { reporter_->Judged(checker); }
+  // Counts a case that it skips. See Reporter::NotJudged.
+  void NotJudged(CheckerIndex checker, std::string_view reason) const { reporter_->NotJudged(checker, reason); }
 
  private:
   Reporter* reporter_;

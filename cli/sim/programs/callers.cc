@@ -255,7 +255,7 @@ class Caller : public Program {
       host_.After(absl::ZeroDuration(), [=, this] {
         const bool known = wrong.has_value() && session->state() != SessionState::kEnded;
         known ? Expect(world_, "library.order", wrong->empty(), "in " + top + ", " + *wrong)
-              : world_.reporter->NotJudged("library.order");
+              : world_.reporter->NotJudged("library.order", "the outcome of a call is unknown");
         burst_ = nullptr;
         RemoveTreeAsync(*session, top).Then([this](const auto&) { busy_ = false; });
       });

@@ -134,7 +134,7 @@ void RefusalChecker::Answered(Time at, uint32_t client, CallId id, const v1::Out
   if (code == v1::OK) return;
   const ClientRecord& record = requests_->Of(client);
   const auto found = record.calls.find(id);
-  if (found == record.calls.end()) return reporter_->NotJudged("cause.refusal");
+  if (found == record.calls.end()) return reporter_->NotJudged("cause.refusal", "the call is unknown");
   const bool timeout = code == v1::TIMED_OUT || code == v1::JEOPARDY;
   timeout ? reporter_->Judged("cause.timeout") : reporter_->Judged("cause.refusal");
   const OpenCall& call = found->second;

@@ -56,7 +56,7 @@ void HistoryChecker::Judge(Time at, uint32_t first) {
     next->second.Close();
     const HistoryVerdict verdict = JudgeHistory(next->second, kSearchSteps, ignored_);
     reporter_->Judged("history.linearizable", next->second.operations().size() - verdict.sums_unjudged);
-    reporter_->NotJudged("history.linearizable", verdict.sums_unjudged);
+    reporter_->NotJudged("history.linearizable", "too many Adds have an unknown outcome", verdict.sums_unjudged);
     if (verdict.kind == HistoryVerdict::kBad) Report(verdict.checker, at, verdict.message);
     complete_ = complete_ && verdict.kind != HistoryVerdict::kInconclusive;
     sums_unjudged_ += verdict.sums_unjudged;

@@ -131,7 +131,7 @@ void DelayChecker::CheckGrants(Time at, const cell::LockView& lock) {
 void DelayChecker::CheckGrant(Time at, const cell::LockView& lock, const LostHold& loss) {
   const auto granted = applied_.find(LogIndex(lock.generation.value() & kIndexMask));
   if (loss.until == 0) return;
-  if (granted == applied_.end()) return reporter_->NotJudged("lock.delay");
+  if (granted == applied_.end()) return reporter_->NotJudged("lock.delay", "the time of the grant is unknown");
   reporter_->Judged("lock.delay");
   if (granted->second >= loss.until) return;
   reporter_->Report("lock.delay", at,

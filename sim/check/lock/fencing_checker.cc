@@ -161,7 +161,7 @@ bool FencingChecker::InConflict(const Acted& a, const Acted& b) {
 
 void FencingChecker::Requested(Time at, const ResourceRequest& request, bool accepted) {
   const auto hold = holds_.find({request.session, client::AtMaster(request.handle), request.acquire});
-  if (hold == holds_.end()) return reporter_->NotJudged("sequencer.fencing");
+  if (hold == holds_.end()) return reporter_->NotJudged("sequencer.fencing", "the hold was never seen");
   reporter_->Judged("sequencer.fencing");
   const FencedPeriod& period = periods_.at(hold->second);
   if (!accepted) {

@@ -63,7 +63,7 @@ void FifoChecker::CheckLock(Time at, const cell::LockView& lock) const {
   for (const cell::HolderView& holder : lock.holders) {
     const auto arrived = arrived_.find({holder.session, holder.seq});
     if (arrived == arrived_.end()) {
-      reporter_->NotJudged("lock.fifo");
+      reporter_->NotJudged("lock.fifo", "the holder's Acquire was never seen");
       continue;
     }
     reporter_->Judged("lock.fifo");

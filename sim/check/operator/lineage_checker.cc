@@ -96,7 +96,7 @@ void LineageChecker::CheckMaster(Time at, ReplicaId replica, const replica::Serv
 void LineageChecker::BackedUp(Time at, Time began, uint64_t cell_id, LogIndex index) {
   const auto later = acknowledged_.lower_bound(began);
   if (later == acknowledged_.begin()) return;
-  if (cell_id != cell_id_) return reporter_->NotJudged("cell.acknowledged_writes");
+  if (cell_id != cell_id_) return reporter_->NotJudged("cell.acknowledged_writes", "the backup is of another cell");
   reporter_->Judged("cell.acknowledged_writes");
   if (std::prev(later)->second <= index) return;
   reporter_->Report(kAcknowledgedWrites, at,
