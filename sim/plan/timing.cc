@@ -16,11 +16,21 @@ Timing TimingOf(const v1::Plan& plan) {
   timing.lease = knob_or(knobs.lease_ns(), 12 * kSecond);
   timing.margin = knob_or(knobs.keepalive_margin_ns(), timing.lease * 5 / 12);
   timing.margin_min = std::min({timing.margin, timing.lease / 2, knob_or(knobs.chosen_lease_ns(), timing.lease) / 2});
-  timing.lease_max = knobs.keepalive_spacing_ns() > 0 ? std::max(timing.lease, kLeaseLongest) : timing.lease;
+  timing.lease_max = knobs.keepalive_spacing_ns() > kSecond / 1500 ? std::max(timing.lease, kLeaseLongest) : timing.lease;
   timing.lease_max = std::max<Duration>(timing.lease_max, knobs.chosen_lease_ns());
   timing.grace = knob_or(knobs.grace_ns(), 45 * kSecond);
   timing.rho_ppm = RhoOf(plan);
   return timing;
+}
+
+TightLimits LimitsOf(const v1::Plan& plan) {
+  const auto below = [](uint32_t knob, uint32_t usual) { return knob < usual ? knob : 0; };
+  const v1::Knobs& knobs = plan.knobs();
+  return {.clients_max = below(knobs.clients_max(), 100'000),
+          .proxy_clients_max = below(knobs.proxy_clients_max(), 100'000),
+          .sessions_max = below(knobs.sessions_max(), 100'000),
+          .request_rate = below(knobs.request_rate(), 500'000),
+          .session_cache_max = below(knobs.session_cache_max(), 4'096)};
 }
 
 }  // namespace bramah::sim

@@ -22,6 +22,16 @@ struct Timing {
 };
 Timing TimingOf(const v1::Plan& plan);
 
+// The knobs of these names, or 0 if a knob is no tighter than its default, which no plan reaches.
+struct TightLimits {
+  uint32_t clients_max;
+  uint32_t proxy_clients_max;
+  uint32_t sessions_max;
+  uint32_t request_rate;
+  uint32_t session_cache_max;
+};
+TightLimits LimitsOf(const v1::Plan& plan);
+
 }  // namespace bramah::sim
 
 #endif  // BRAMAH_SIM_PLAN_TIMING_H_

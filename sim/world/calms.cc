@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "sim/plan/plan.h"
+#include "sim/plan/timing.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
@@ -81,7 +82,7 @@ void World::LiftFaults() {
   const Duration prompt = election > 0 ? std::max<Duration>(2, election / 20) : 5 * kMillisecond;
   links_.Heal(prompt);
   BreakMisled();
-  if (plan_.maintenance() || plan_.knobs().clients_max() > 0) EndStaleConnections();
+  if (plan_.maintenance() || LimitsOf(plan_).clients_max > 0) EndStaleConnections();
   disk_times_.set_write_max_ns(std::min<int64_t>(disk_times_.write_max_ns(), prompt / 2));
   disk_times_.set_write_min_ns(std::min(disk_times_.write_min_ns(), disk_times_.write_max_ns()));
   disk_times_.set_sync_max_ns(std::min<int64_t>(disk_times_.sync_max_ns(), prompt / 2));

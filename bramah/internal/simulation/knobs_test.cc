@@ -1,5 +1,7 @@
 #include "bramah/internal/simulation/knobs.h"
 
+#include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -48,17 +50,41 @@ TEST(KnobsTest, EachIsDescribedAndSetsItsOwnFieldAlone) {
   }
 }
 
-TEST(KnobsTest, SpellingOutAListedDefaultChangesNoRun) {
-  const uint64_t hash = sim::RunPlan(PlanWithoutKnobs()).trace_hash;
-  int tried = 0;
+// It has a case for most checkers.
+v1::Plan BusyPlanWithoutKnobs() {
+  return ParseWrittenPlan(R"(version: 1 duration: 3s replicas: 3 clients: 3 proxies: 1 network { delay_max: 2ms }
+      knobs { client_cache: true cache_leases: true }
+      workload { kind: SET clients: 2 every: 700ms paths: 2 prefix: "f" }
+      workload { kind: GET clients: 3 every: 100ms paths: 2 prefix: "f" }
+      workload { kind: WATCH clients: 3 every: 1s paths: 2 prefix: "f" }
+      workload { kind: LOCK clients: 2 every: 500ms paths: 1 prefix: "l" hold: 50ms }
+      workload { kind: ZK_WRITE clients: 2 every: 500ms paths: 1 prefix: "z" }
+      fault { kind: CRASH_MACHINE process: "master" at: 1500ms for: 500ms }
+      fault { kind: CRASH_MACHINE process: "c3" at: 2s for: 500ms })")
+      .value();
+}
+
+TEST(KnobsTest, SpellingOutADefaultChangesNoRunAndNoCount) {
+  const std::map<std::string, std::string> computed = {
+      {"election_range", "150ms"}, {"heartbeat", "50ms"}, {"keepalive_margin", "5s"}, {"session_cache_max", "4096"}};
+  // No value of these knobs stands for their default.
+  const std::set<std::string> without_value = {"frame_bytes_max",     "chosen_lease", "zk_window_bytes",  "zk_memory_bytes",
+                                               "zk_all_memory_bytes", "zk_superuser", "bytes_per_second", "volume_bytes"};
+  const sim::RunResult plain = sim::RunPlan(BusyPlanWithoutKnobs());
+  ASSERT_EQ(plain.verdict, sim::Verdict::kOk);
   for (const KnobInfo& knob : DescribeKnobs()) {
-    const absl::StatusOr<sim::Override> change = ParseOverride(knob.name + "=" + knob.default_value);
-    // If a plan limits clients at all, the world also ends stale connections when the faults end.
-    if (!change.ok() || change->value == 0 || knob.name == "clients_max") continue;
-    EXPECT_EQ(RunWithKnob(OverrideText(*change)).trace_hash, hash) << knob.name;
-    ++tried;
+    if (without_value.contains(knob.name)) continue;
+    const std::string value = computed.contains(knob.name) ? computed.at(knob.name) : knob.default_value;
+    const absl::StatusOr<sim::Override> change = ParseOverride(knob.name + "=" + value);
+    ASSERT_TRUE(change.ok()) << knob.name << " belongs into one of the two lists above";
+    if (change->value == 0) continue;
+    v1::Plan plan = BusyPlanWithoutKnobs();
+    ASSERT_TRUE(sim::ApplyOverrides({*change}, plan).ok()) << knob.name;
+    const sim::RunResult spelled = sim::RunPlan(plan);
+    EXPECT_EQ(spelled.trace_hash, plain.trace_hash) << knob.name;
+    EXPECT_EQ(spelled.cases.judged, plain.cases.judged) << knob.name;
+    EXPECT_EQ(spelled.cases.reasons, plain.cases.reasons) << knob.name;
   }
-  EXPECT_GE(tried, 20);
 }
 
 TEST(KnobsTest, EachRefinementChangesElections) {

@@ -36,6 +36,7 @@ LeaseSettings LeaseSettingsOf(const v1::Plan& plan) {
 CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   const v1::Knobs& knobs = plan.knobs();
   const Timing timing = TimingOf(plan);
+  const TightLimits limits = LimitsOf(plan);
   CauseSettings settings;
   settings.replicas = plan.replicas();
   settings.clients = plan.clients();
@@ -49,12 +50,12 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   settings.overload_credit_max = knobs.no_overload_control() ? 0 : 45 * kSecond;
   if (knobs.sessions_max() != 0) settings.limits.sessions_max = knobs.sessions_max();
   if (knobs.session_handles_max() != 0) settings.limits.handles_per_session_max = knobs.session_handles_max();
-  settings.clients_max = knobs.clients_max();
-  settings.proxy_clients_max = knobs.proxy_clients_max();
-  settings.request_rate = knobs.request_rate();
+  settings.clients_max = limits.clients_max;
+  settings.proxy_clients_max = limits.proxy_clients_max;
+  settings.request_rate = limits.request_rate;
   settings.client_cache = knobs.client_cache();
   settings.quorum_reads = knobs.quorum_reads();
-  settings.session_cache_max = knobs.session_cache_max();
+  settings.session_cache_max = limits.session_cache_max;
   if (knobs.snapshot_after_entries() != 0) settings.snapshot_after_entries = knobs.snapshot_after_entries();
   if (knobs.save_work_max() != 0) settings.save_work_max = knobs.save_work_max();
   if (knobs.save_pause_ns() != 0) settings.save_pause = knobs.save_pause_ns();

@@ -7,6 +7,7 @@
 #include "sim/base/command_facts.h"
 #include "sim/base/decision.h"
 #include "sim/base/incarnation.h"
+#include "sim/plan/timing.h"
 #include "sim/run/liveness/deadlines.h"
 #include "sim/run/liveness/obstacles.h"
 #include "sim/run/nodes.h"
@@ -100,9 +101,9 @@ std::optional<std::string> CallChecker::JudgeZooKeeper(ProcessId client, Process
     wait = {awaited, world_.now()};
     return std::nullopt;
   }
-  const v1::Knobs& knobs = world_.plan().knobs();
+  const TightLimits limits = LimitsOf(world_.plan());
   const bool recovers = master.phase != replica::Phase::kServing;
-  if (recovers || knobs.sessions_max() + knobs.clients_max() > 0) wait.lease = std::max(wait.lease, LapseTime(world_));
+  if (recovers || limits.sessions_max + limits.clients_max > 0) wait.lease = std::max(wait.lease, LapseTime(world_));
   if (recovers) wait.opening = opening_wait;
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
   const Duration allowed = ZooKeeperConnectTime(world_, client) + wait.log + wait.lease + wait.opening;

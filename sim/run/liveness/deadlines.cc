@@ -26,7 +26,7 @@ Duration RoundTime(const World& world) {
 
 // With the wait for the rate limiter.
 Duration PacedRoundTime(const World& world) {
-  const uint32_t rate = world.plan().knobs().request_rate();
+  const uint32_t rate = LimitsOf(world.plan()).request_rate;
   return RoundTime(world) + (rate > 0 ? kSecond / rate : 0);
 }
 
@@ -34,7 +34,7 @@ Duration PacedRoundTime(const World& world) {
 Duration VacancyTime(const World& world) {
   const v1::Plan& plan = world.plan();
   const auto of_zookeeper = [](const v1::Operation& operation) { return IsOfZooKeeper(operation.kind()); };
-  if (plan.knobs().sessions_max() == 0) return 0;
+  if (LimitsOf(plan).sessions_max == 0) return 0;
   return std::any_of(plan.operation().begin(), plan.operation().end(), of_zookeeper) ? ZkTimeoutOf(plan) : 0;
 }
 
@@ -60,7 +60,7 @@ Duration FindMasterTime(const World& world, ProcessId client) {
   const auto servers =
       static_cast<int64_t>(config.endpoints.size() + config.proxies.size() + (plan.seed_list() ? plan.replicas() : 0));
   const Duration search = 2 * servers * (one_try + config.stall) + (plan.balancer() ? one_try * 14 * plan.replicas() : 0);
-  return 5 * config.stall + search + (plan.knobs().request_rate() > 0 ? kSecond : 0);
+  return 5 * config.stall + search + (LimitsOf(plan).request_rate > 0 ? kSecond : 0);
 }
 
 // The client leaves a silent server within its timeout. Then it tries each endpoint in turn, for up to as long, and pauses.
@@ -117,7 +117,7 @@ Duration WorkTime(const World& world) {
     calls += kEntriesPerTask * world.ApplicationOf(id).tasks();
     // The reads that follow events belong to no task, and pile up behind a rate limit.
     const client::ClientView* const view = ClientAt(world, id);
-    if (view != nullptr && plan.knobs().request_rate() > 0) calls += view->calls_pending;
+    if (view != nullptr && LimitsOf(plan).request_rate > 0) calls += view->calls_pending;
     find = std::max(find, FindMasterTime(world, id));
   }
   Duration delay = 0;
