@@ -30,7 +30,9 @@ void CacheHitChecker::AfterStep(const ProcessStep& step, const ClientRecord& rec
     kept_.clear();
     return;
   }
-  if (record.calls.size() != 1) return;  // else a read may wait for another call
+  if (record.calls.size() > 1 && std::holds_alternative<Call>(step.input) && !kept_.empty())
+    step.NotJudged("cause.feature", "a read may wait for another call of its client");
+  if (record.calls.size() != 1) return;
   const OpenCall& call = record.calls.begin()->second;
   const v1::Command& command = call.command;
   if (!Is(command.kind(), Fact::kQuestion) || command.stale() || !command.sequencer().empty()) return;

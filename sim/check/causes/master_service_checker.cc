@@ -10,8 +10,8 @@ namespace bramah::sim {
 
 void MasterServiceChecker::AfterStep(const ProcessStep& step) {
   const replica::ServerView& view = *step.server;
-  // On a busy processor an invalidation can wait for its timer, while the KeepAlive is still held.
-  writing_ = writing_ || step.local > news_due_;
+  overdue_ = step.local > news_due_;
+  FollowRequests(step);
   FollowTimer(step);
   const bool serves = view.phase == replica::Phase::kServing && view.lets_cache && !view.hands_over;
   const Time before = std::exchange(serves_until_, serves ? view.authority_until : INT64_MIN);
@@ -20,8 +20,7 @@ void MasterServiceChecker::AfterStep(const ProcessStep& step) {
     return;
   }
   CheckRedirects(step);
-  // With quorum reads news wait for a round, and a full cache is flushed: neither can be seen from outside.
-  if (!settings_->client_cache || settings_->quorum_reads || settings_->session_cache_max != 0) return;
+  if (!settings_->client_cache) return;
   FollowCachers(step);
   CheckCaching(step);
   writing_ = view.held_since != kNever || view.applied != view.log->last();
@@ -37,14 +36,28 @@ void MasterServiceChecker::FollowTimer(const ProcessStep& step) {
   }
 }
 
+MasterServiceChecker::RequestKey MasterServiceChecker::KeyOf(const ProcessStep& step, const v1::Request& request) {
+  return {std::get<Deliver>(step.input).conn, request.command().session(), request.id()};
+}
+
+void MasterServiceChecker::FollowRequests(const ProcessStep& step) {
+  const auto* const request = step.Received<v1::Request>();
+  if (request != nullptr && settings_->request_rate != 0) first_epochs_.try_emplace(KeyOf(step, *request), request->epoch());
+}
+
 void MasterServiceChecker::CheckRedirects(const ProcessStep& step) const {
   const auto check = [&](ConnId conn, uint64_t epoch, v1::Code code) {
     if (conn != std::get<Deliver>(step.input).conn || epoch != step.server->epoch.value()) return;
     if (code != v1::NOT_MASTER && code != v1::WRONG_EPOCH) return;
     step.Report("cause.refusal", "responds " + v1::Code_Name(code) + ", although it is the master of that epoch");
   };
-  if (const auto* const request = step.Received<v1::Request>(); request != nullptr && settings_->request_rate == 0) {
-    step.ForEachSent<v1::Reply>([&](ConnId to, const v1::Reply& reply) { check(to, request->epoch(), reply.outcome().code()); });
+  if (const auto* const request = step.Received<v1::Request>()) {
+    step.ForEachSent<v1::Reply>([&](ConnId to, const v1::Reply& reply) {
+      if (settings_->request_rate == 0) return check(to, request->epoch(), reply.outcome().code());
+      if (reply.id() != request->id() || reply.session() != request->command().session()) return;
+      if (first_epochs_.at(KeyOf(step, *request)) == request->epoch()) return check(to, request->epoch(), reply.outcome().code());
+      step.NotJudged("cause.refusal", "a copy of the request for another epoch may have waited for the rate limit");
+    });
   } else if (const auto* const alive = step.Received<v1::KeepAlive>()) {
     step.ForEachSent<v1::KeepAliveReply>([&](ConnId to, const auto& reply) { check(to, alive->epoch(), reply.code()); });
   }
@@ -80,13 +93,21 @@ bool MasterServiceChecker::IsSettled(const ProcessStep& step, uint64_t session) 
          cacher->second.conn == std::get<Deliver>(step.input).conn;
 }
 
+// In each of these cases an invalidation may be waiting unseen, while the KeepAlive is still held.
+void MasterServiceChecker::JudgeCaching(const ProcessStep& step, bool allowed, const std::string& otherwise) const {
+  if (allowed) return step.Judged("cause.feature");
+  if (settings_->quorum_reads) return step.NotJudged("cause.feature", "an invalidation may wait for a quorum round");
+  if (settings_->session_cache_max != 0) return step.NotJudged("cause.feature", "the session's cache may be full");
+  if (overdue_) return step.NotJudged("cause.feature", "the master's timer is overdue");
+  step.Judged("cause.feature");
+  step.Report("cause.feature", otherwise);
+}
+
 void MasterServiceChecker::CheckCaching(const ProcessStep& step) const {
   const auto* const ping = step.Received<v1::Ping>();
   if (ping != nullptr && ping->epoch() == step.server->epoch.value() && IsSettled(step, ping->session())) {
     step.ForEachSent<v1::Ping>([&](ConnId, const v1::Ping& pong) {
-      step.Judged("cause.feature");
-      if (pong.cache_ns() > 0) return;
-      step.Report("cause.feature", "grants no cache lease to " + SessionText(SessionId(ping->session())));
+      JudgeCaching(step, pong.cache_ns() > 0, "grants no cache lease to " + SessionText(SessionId(ping->session())));
     });
   }
   const auto* const request = step.Received<v1::Request>();
@@ -96,10 +117,9 @@ void MasterServiceChecker::CheckCaching(const ProcessStep& step) const {
   if (ThroughHandle(read.kind()) != v1::GET_CONTENTS || read.with_stat() || !read.sequencer().empty()) return;
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
     const bool answers = reply.id() == request->id() && reply.session() == read.session() && reply.outcome().code() == v1::OK;
-    if (answers) step.Judged("cause.feature");
-    if (!answers || reply.classes() != 0) return;
-    step.Report("cause.feature",
-                "does not let " + SessionText(SessionId(read.session())) + " cache a read, although no write is under way");
+    if (!answers) return;
+    JudgeCaching(step, reply.classes() != 0,
+                 "does not let " + SessionText(SessionId(read.session())) + " cache a read, although no write is under way");
   });
 }
 

@@ -6,6 +6,8 @@
 
 #include <cstdint>
 #include <map>
+#include <string>
+#include <tuple>
 
 #include "sim/check/causes/cause_settings.h"
 #include "sim/check/step.h"
@@ -26,16 +28,23 @@ class MasterServiceChecker {
     bool settled = false;  // The master holds the session's next KeepAlive, so it has nothing to tell.
   };
 
+  using RequestKey = std::tuple<ConnId, uint64_t, uint64_t>;  // The connection, the session and the request's id.
+
+  static RequestKey KeyOf(const ProcessStep& step, const v1::Request& request);
+  void FollowRequests(const ProcessStep& step);
   void FollowTimer(const ProcessStep& step);
   void FollowCachers(const ProcessStep& step);
   bool IsSettled(const ProcessStep& step, uint64_t session) const;
   void CheckRedirects(const ProcessStep& step) const;
+  void JudgeCaching(const ProcessStep& step, bool allowed, const std::string& otherwise) const;
   void CheckCaching(const ProcessStep& step) const;
 
   const CauseSettings* settings_;
+  std::map<RequestKey, uint64_t> first_epochs_;  // Under a rate limit, the epoch with which each request first arrived.
   // These fields describe the replica before the present step.
   Time serves_until_ = INT64_MIN;  // The end of the master's leader lease, by its own clock.
   Time news_due_ = kNever;         // When the timer that sends invalidations is due, by the master's clock.
+  bool overdue_ = false;           // That time has passed.
   bool writing_ = false;
   std::map<uint64_t, Cacher> cachers_;  // The clients that may cache, by session.
 };

@@ -62,5 +62,20 @@ TEST_F(MasterServiceCheckerTest, MayRefuseACacheLeaseOnlyWhileItsTimerIsOverdue)
   EXPECT_EQ(Take(ping), "cause.feature");
 }
 
+TEST_F(MasterServiceCheckerTest, UnderARateLimitRedirectsOnlyACopyThatWaited) {
+  settings_.request_rate = 5;
+  v1::Request request;
+  request.set_epoch(7);
+  Take(request);
+  request.set_epoch(0);
+  out().Send<v1::Reply>(ConnId(2)).mutable_outcome()->set_code(v1::WRONG_EPOCH);
+  EXPECT_EQ(Take(request), "");
+  request.set_id(1);
+  v1::Reply& reply = out().Send<v1::Reply>(ConnId(2));
+  reply.set_id(1);
+  reply.mutable_outcome()->set_code(v1::WRONG_EPOCH);
+  EXPECT_EQ(Take(request), "cause.refusal");
+}
+
 }  // namespace
 }  // namespace bramah::sim

@@ -59,6 +59,7 @@ void ProxyServiceChecker::OnRenewed(const ProcessStep& step, Channel& channel, c
   if (channel.relayed++ == 0) channel.relayed_since = pauses ? link_.refused_at - kAsksAgain : step.at;
   if (channel.relayed < 3) return;
   channel.relayed = 0;
+  step.Judged("cause.feature");
   if (disrupted_(step.number) >= channel.relayed_since) return;
   step.Report("cause.feature", "relays three KeepAlives of a session in a row, although its proxy could answer them");
 }

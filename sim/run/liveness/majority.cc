@@ -60,6 +60,7 @@ bool MajorityChecker::Progresses() {
 }
 
 std::optional<std::string> MajorityChecker::Look(bool may_found) {
+  lacks_majority_ = false;
   if (Progresses()) Restart();
   const Time latest = elections_.empty() ? progress_at_ : elections_.back().at;
   const bool silent = world_.now() - latest > campaign_time_;
@@ -67,7 +68,8 @@ std::optional<std::string> MajorityChecker::Look(bool may_found) {
   const Time since = silent ? world_.now() - campaign_time_ : elections_[elections_.size() - kElectionsMax - 1].at;
   std::string names;
   for (const ProcessId id : FindMajority(since, may_found)) absl::StrAppend(&names, names.empty() ? "" : " ", world_.NameOf(id));
-  if (names.empty()) return std::nullopt;
+  lacks_majority_ = names.empty();
+  if (lacks_majority_) return std::nullopt;
   Restart();
   return absl::StrCat("the majority ", names, " has been connected for ", (world_.now() - since) / kMillisecond,
                       " ms, but no leader commits and ",

@@ -27,6 +27,8 @@ class MajorityChecker {
   void SnapshotAcknowledged(ProcessId follower, uint64_t offset) { snapshot_offsets_[follower] = offset; }
   // What is overdue now. `may_found`: whether empty replicas are configured so that they can found a cell.
   std::optional<std::string> Look(bool may_found);
+  // Whether the last Look found progress overdue, but no connected majority that owed it.
+  bool lacks_majority() const { return lacks_majority_; }
 
  private:
   struct Election {
@@ -43,6 +45,7 @@ class MajorityChecker {
   const World& world_;
   const Health& health_;
   Duration campaign_time_;
+  bool lacks_majority_ = false;
   Time progress_at_ = 0;
   Term term_;              // of the latest leader
   LogIndex commit_;        // of that leader, at the last look

@@ -119,9 +119,11 @@ void LivenessPhase::Look() {
   }
   look_at_ = now + kHealthLook;
   health_.Update(std::exchange(faults_changed_, false));
-  const std::string_view checker = now < calm_until_ ? kProgress : kMajority;
-  now < calm_until_ ? reporter_->Judged("liveness.progress") : reporter_->Judged("liveness.majority");
-  if (const auto overdue = majority_.Look(/*may_found=*/!operator_.erred())) reporter_->Report(checker, now, *overdue);
+  const CheckerIndex index = now < calm_until_ ? CheckerIndex("liveness.progress") : CheckerIndex("liveness.majority");
+  const std::string_view checker = kCheckers[index.value].id;
+  const std::optional<std::string> stall = majority_.Look(/*may_found=*/!operator_.erred());
+  majority_.lacks_majority() ? reporter_->NotJudged(index, "no majority is connected") : reporter_->Judged(index);
+  if (stall.has_value()) reporter_->Report(checker, now, *stall);
   if (const auto overdue = calls_.Look(operator_.opening_wait(), operator_.zookeeper_opening_wait()))
     reporter_->Report(checker, now, *overdue);
 }
