@@ -1,5 +1,8 @@
 #include "bramah/internal/campaign/figures.h"
 
+#include <map>
+#include <utility>
+
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -13,6 +16,25 @@ namespace {
 
 uint64_t WholeMicroseconds(Duration time) { return static_cast<uint64_t>(time / kMicrosecond); }
 double SecondsOfMicroseconds(uint64_t microseconds) { return static_cast<double>(microseconds) / 1e6; }
+
+// One line for each reason. An excuse covers many checkers, so only a few are named.
+std::vector<std::string> ReasonLines(const sim::Cases& cases) {
+  constexpr size_t kNamedMax = 3;
+  std::map<std::string, std::pair<uint64_t, std::vector<std::string>>> by_reason;
+  for (const auto& [checker, reasons] : cases.reasons) {
+    for (const auto& [reason, count] : reasons) {
+      by_reason[reason].first += count;
+      by_reason[reason].second.emplace_back(sim::kCheckers[checker].id);
+    }
+  }
+  std::vector<std::string> lines;
+  for (const auto& [reason, total] : by_reason) {
+    const auto& [count, checkers] = total;
+    const std::string of = checkers.size() > kNamedMax ? CountWithNoun(checkers.size(), "checker") : absl::StrJoin(checkers, ", ");
+    lines.push_back(absl::StrCat("not judged: ", CountWithNoun(count, "case"), " of ", of, ", because ", reason));
+  }
+  return lines;
+}
 
 }  // namespace
 
@@ -99,6 +121,7 @@ std::vector<std::string> Figures::Caveats() const {
   if (safety_off_microseconds_ > 0) {
     lines.push_back(absl::StrFormat("excused: a safety checker, for %.2f %% of the simulated time", 100 * SafetyExcusedShare()));
   }
+  for (std::string& line : ReasonLines(cases_)) lines.push_back(std::move(line));
   if (!expected_.empty()) lines.push_back("expected: a violation of " + absl::StrJoin(expected_, ", ", counted));
   return lines;
 }
@@ -125,6 +148,7 @@ void Figures::AddTo(nlohmann::ordered_json& json) const {
     if (cases_.judged[i] + cases_.not_judged[i] == 0) continue;
     json["cases"].push_back(
         {{"checker", sim::kCheckers[i].id}, {"judged", cases_.judged[i]}, {"not_judged", cases_.not_judged[i]}});
+    if (cases_.reasons.contains(i)) json["cases"].back()["reasons"] = cases_.reasons.at(i);
   }
   json["cases_total"] = CasesLine();
   json["availability"] = AvailabilityLine();

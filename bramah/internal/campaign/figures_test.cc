@@ -50,6 +50,17 @@ TEST(FiguresTest, AddUpFromTheLinesOfACampaignInAnyOrder) {
   EXPECT_THAT(text, testing::EndsWith("for 5.00 % of the simulated time\nexpected: a violation of core.check in 1 seed\n"));
 }
 
+TEST(FiguresTest, ListEachReasonForSkippedCases) {
+  sim::RunResult run;
+  run.cases.Skip(0, "it rains", 2);
+  run.cases.Skip(1, "it rains", 1);
+  run.cases.Skip(1, "it snows", 4);
+  EXPECT_THAT(FiguresOfLines({FormatSeedResult({1, "", run}), FormatSeedResult({2, "", run})}),
+              testing::EndsWith("14 not judged\n"
+                                "not judged: 6 cases of raft.election_safety, raft.leader_append_only, because it rains\n"
+                                "not judged: 8 cases of raft.leader_append_only, because it snows\n"));
+}
+
 TEST(FiguresTest, AreNotMadeUpForTheLineOfAnEarlierRelease) {
   const std::string line = R"({"seed":"1","verdict":"ok","hash":"a1","events":9,"simulated_ns":5,"probes":"03","faults":6)";
   EXPECT_EQ(FiguresOfLines({line + R"(,"crc":)" + std::to_string(Crc32c(line)) + "}"}),

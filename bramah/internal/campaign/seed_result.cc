@@ -1,6 +1,7 @@
 #include "bramah/internal/campaign/seed_result.h"
 
 #include <charconv>
+#include <map>
 #include <set>
 #include <stdexcept>
 #include <vector>
@@ -46,6 +47,11 @@ void ReadFigures(const nlohmann::json& json, sim::RunResult& run) {
   if (json.contains("expected")) run.expected = sim::Violation{json.at("expected"), 0, ""};
   ReadCounts(json, "judged", run.cases.judged);
   ReadCounts(json, "not_judged", run.cases.not_judged);
+  const auto reasons = json.value("reasons", std::map<std::string, sim::Cases::Reasons>());
+  for (size_t i = 0; i < sim::kCheckerCount; ++i) {
+    const auto found = reasons.find(std::string(sim::kCheckers[i].id));
+    if (found != reasons.end()) run.cases.reasons[i] = found->second;
+  }
   run.excused.safety_off = json.value("safety_off_ns", Duration{0});
   for (size_t i = 0; i < sim::kExcuseCount; ++i) {
     const auto count = json.find(std::string(sim::KnownExcuses()[i].id));
@@ -66,6 +72,7 @@ void WriteFigures(const sim::RunResult& run, nlohmann::ordered_json& json) {
   if (run.expected.has_value()) json["expected"] = run.expected->checker;
   if (run.cases.judged != sim::Cases::Counts{}) json["judged"] = run.cases.judged;
   if (run.cases.not_judged != sim::Cases::Counts{}) json["not_judged"] = run.cases.not_judged;
+  for (const auto& [checker, reasons] : run.cases.reasons) json["reasons"][std::string(sim::kCheckers[checker].id)] = reasons;
   if (run.excused.safety_off > 0) json["safety_off_ns"] = run.excused.safety_off;
   for (size_t i = 0; i < sim::kExcuseCount; ++i) {
     const sim::ExcuseCount& count = run.excused.counts[i];

@@ -32,7 +32,7 @@ std::string VerdictLine(const nlohmann::ordered_json& report) {
 std::string NotJudgedText(const nlohmann::ordered_json& report, uint64_t judged, uint64_t not_judged) {
   std::vector<std::string> parts;
   if (not_judged > 0) {
-    parts.push_back(absl::StrFormat("%s (%.1f %%) that were excused or ignored", CountWithNoun(not_judged, "case"),
+    parts.push_back(absl::StrFormat("%s (%.1f %%)", CountWithNoun(not_judged, "case"),
                                     100 * static_cast<double>(not_judged) / static_cast<double>(judged + not_judged)));
   }
   if (const uint64_t seeds = report.at("partly_judged"); seeds > 0) parts.push_back("parts of " + CountWithNoun(seeds, "seed"));
