@@ -176,7 +176,9 @@ void AddLostDirectories(const Settings& settings, Author& author, v1::Plan& plan
   const Time at = author.During(50, 95);
   for (const uint32_t id : author.Some(FoundersOf(plan))) {
     if (roll_back) author.Act(v1::Fault::COPY_DIRECTORY, id, copied + author.Restart());
-    author.Act(roll_back ? v1::Fault::ROLL_BACK : v1::Fault::EMPTY_DIRECTORY, id, at + author.Restart());
+    const v1::Fault& loss = author.Act(roll_back ? v1::Fault::ROLL_BACK : v1::Fault::EMPTY_DIRECTORY, id, at + author.Restart());
+    const Time back = loss.at_ns() + loss.for_ns();
+    if (author.dice().Hit(500'000)) author.Act(v1::Fault::CRASH_MACHINE, id, back + kSecond);  // It must remember whom it has met.
   }
 }
 

@@ -14,8 +14,9 @@ MistakeChecker::MistakeChecker(uint32_t replicas, Duration founding_wait, Report
 }
 
 void MistakeChecker::Made(ReplicaId replica, Mistake mistake) {
-  Of(replica).mistake = mistake;
-  Of(replica).stopped = false;
+  Seen& seen = Of(replica);
+  seen.mistake = mistake;
+  seen.stopped = seen.knows_claim = seen.knows_evidence = seen.exposed = seen.met_cell = false;
 }
 
 void MistakeChecker::Booted(Time at, ReplicaId replica, bool may_found) {
@@ -23,13 +24,36 @@ void MistakeChecker::Booted(Time at, ReplicaId replica, bool may_found) {
   Of(replica).may_found = may_found;
 }
 
-// Evidence that a crash overtakes is lost: a copy had no time to record it, and a witness keeps it only in memory.
+// A witness keeps its evidence only in memory. Its receiver may lose it only if the crash overtakes a write.
 void MistakeChecker::Crashed(ReplicaId replica) {
   Seen& seen = Of(replica);
   std::fill(seen.heard.begin(), seen.heard.end(), LogIndex());
   seen.witnesses_greeted.clear();
   for (Seen& other : seen_) other.witnesses_greeted.erase(replica);
-  seen.ready = seen.exposed = seen.met_cell = false;
+  seen.ready = seen.claimed = seen.disk_failed = false;
+  seen.batches = 0;
+  seen.exposed = seen.knows_evidence;
+  seen.met_cell = seen.knows_claim;
+}
+
+void MistakeChecker::DiskAnswered(ReplicaId replica, bool failed) {
+  Seen& seen = Of(replica);
+  if (seen.mistake != Mistake::kNone) --seen.batches;
+  seen.disk_failed = seen.disk_failed || failed;
+}
+
+void MistakeChecker::FollowRecords(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
+  Seen& seen = Of(replica);
+  for (const Effects::Ref ref : effects.ops()) seen.batches += ref.op == Effects::Op::kDisk ? 1 : 0;
+  if (seen.batches == 0 && !seen.disk_failed) {
+    seen.knows_claim = seen.knows_claim || seen.claimed;
+    seen.knows_evidence = seen.knows_evidence || seen.exposed;
+  }
+  if (!seen.knows_claim || !view.ready || view.log->last()) return;
+  reporter_->Judged("operator.founding");
+  if (view.standing != v1::STANDING_LISTENING && view.standing != v1::STANDING_MEMBER) return;
+  reporter_->Report("operator.founding", at,
+                    absl::StrCat("r", replica.value(), " is willing to found a cell, although it has met an existing one"));
 }
 
 bool MistakeChecker::HasEvidenceAgainst(ReplicaId witness, ReplicaId replica) const {
@@ -51,6 +75,8 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
     const bool other_list =
         seen.mistake == Mistake::kWrongMembers && Of(from).mistake == Mistake::kNone && hello->founders() != 0;
     seen.met_cell = seen.met_cell || (seen.mistake != Mistake::kNone && (hello->cell_id() != 0 || other_list));
+    const bool meant = hello->dialled() == 0 || hello->dialled() == to.value();
+    seen.claimed = seen.claimed || (seen.mistake != Mistake::kNone && seen.ready && seen.empty && meant && hello->cell_id() != 0);
     if (Of(from).mistake != Mistake::kNone && hello->boot() == Of(from).boot) {
       greeting_ = hello;
       if (HasEvidenceAgainst(to, from)) Of(from).witnesses_greeted.insert(to);
@@ -76,6 +102,7 @@ void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::Server
   }
   if (view.ready) seen.empty = !view.log->last();
   if (greeting_ != nullptr) CheckRejection(at, replica, view, effects);
+  if (seen.mistake != Mistake::kNone) FollowRecords(at, replica, view, effects);
   if (!view.halted && seen.mistake == Mistake::kNone) return;
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op == Effects::Op::kListen) seen.boot = effects.connect(ref).hello.boot();

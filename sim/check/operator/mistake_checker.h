@@ -38,6 +38,8 @@ class MistakeChecker {
   void Crashed(ReplicaId replica);
   // A message or a greeting of one replica reaches another; AfterStep of that step follows.
   void Delivered(ReplicaId from, ReplicaId to, const Message& message);
+  // A batch of its disk has ended; AfterStep of that step follows.
+  void DiskAnswered(ReplicaId replica, bool failed);
   void AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   void MessageLeft(Time at, ReplicaId from, const Claim& claim);
   // Faults have ended long ago. `dials(witness, replica)`: whether the first dials the second, and is admitted.
@@ -67,7 +69,13 @@ class MistakeChecker {
     Mistake mistake = Mistake::kNone;
     bool stopped = false;         // it has halted as stale
     std::vector<LogIndex> heard;  // by replica: what this boot was told that it holds, while that one had made no mistake
+    // What it has learnt in this directory, if its disk was idle afterwards. It had the time to record that, so no crash clears it.
+    bool knows_claim = false;
+    bool knows_evidence = false;
     // Of this boot.
+    int batches = 0;  // at its disk
+    bool disk_failed = false;
+    bool claimed = false;  // it has met a replica of a cell while it was empty
     bool ready = false;
     Time booted_at = 0;
     bool may_found = true;
@@ -85,6 +93,7 @@ class MistakeChecker {
   Seen& Of(ReplicaId replica) { return seen_[replica.value() - 1]; }
   const Seen& Of(ReplicaId replica) const { return seen_[replica.value() - 1]; }
   bool HasEvidenceAgainst(ReplicaId witness, ReplicaId replica) const;
+  void FollowRecords(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   void CheckRejection(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   void Acted(Time at, ReplicaId replica, const char* how);
   void Founded(Time at, ReplicaId replica);

@@ -138,6 +138,39 @@ TEST_F(MistakeCheckerTest, FoundingHasToWait) {
   EXPECT_EQ(Fired(), "operator.founding");
 }
 
+TEST_F(MistakeCheckerTest, ACrashClearsAMeetingOnlyIfTheDiskWasBusyOrFailed) {
+  hello_.set_member(2);
+  hello_.set_cell_id(7);
+  for (const bool failed : {true, false}) {
+    checker_.Made(kR1, Mistake::kEmptied);
+    replica_.view().standing = v1::STANDING_CLAIMED;
+    Step(0);
+    checker_.Delivered(kR2, kR1, {MessageKind::kHello, &hello_});
+    Effects effects;
+    effects.Disk({}, {}, {});
+    Step(0, effects);
+    checker_.DiskAnswered(kR1, failed);
+    Step(1);
+    checker_.Crashed(kR1);
+    replica_.view().standing = v1::STANDING_LISTENING;
+    Step(2);
+    EXPECT_EQ(Fired(), failed ? "" : "operator.founding");
+  }
+}
+
+TEST_F(MistakeCheckerTest, RecordedEvidenceOutlastsACrash) {
+  StartOnOlderCopy();
+  Reject();
+  FakeReplica witness;
+  Effects rejection;
+  rejection.Close(ConnId(2), CloseReason::kForeign);
+  checker_.AfterStep(1, kR2, witness.Step(), rejection);
+  Step(1);
+  checker_.Crashed(kR1);
+  Vote();
+  EXPECT_EQ(Fired(), "operator.stale_stops");
+}
+
 TEST_F(MistakeCheckerTest, FoundingAfterMeetingACellIsAViolation) {
   checker_.Made(kR1, Mistake::kEmptied);
   v1::Hello hello;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 #include <utility>
+#include <variant>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/incarnation.h"
@@ -56,6 +57,8 @@ void OperatorCheckers::Delivered(Time at, ReplicaId from, ReplicaId to, const Me
 void OperatorCheckers::AfterStep(const ProcessStep& step) {
   const ReplicaId replica(step.number);
   const replica::ServerView& view = *step.server;
+  const bool failed = std::holds_alternative<DiskFailed>(step.input);
+  if (failed || std::holds_alternative<DiskDone>(step.input)) mistakes_.DiskAnswered(replica, failed);
   mistakes_.AfterStep(step.at, replica, view, step.effects);
   ExcuseFork(step.at);
   changes_.AfterStep(step.at, replica, view, step.effects);
