@@ -37,6 +37,7 @@ absl::StatusOr<v1::Plan> WithPrograms(const std::string& profile, const PlanOpti
   AddClocks(settings, plan);
   AddFaults(settings, plan);
   AddProgramStory(settings, plan);
+  if (IsQuiet(plan.seed(), options)) QuietenFaults(plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   return Expand(plan);
 }
@@ -60,6 +61,7 @@ v1::Plan DrawCell(uint64_t seed, const PlanOptions& options, Dice& dice) {
 void ApplyProfile(const Profile& profile, const PlanOptions& options, Dice& dice, Settings& settings, v1::Plan& plan) {
   if (profile.apply != nullptr) profile.apply(dice, settings, plan);
   if (options.profile.empty() && options.service == 0) ApplyDrawnProfile(dice, settings, plan);
+  if (IsQuiet(plan.seed(), options)) DrawQuietCell(settings, plan);
   // In a small cell the clients may hear only a stranger.
   if (settings.mixed && options.replicas) settings.network.clients_mistaken = false;
   Dice lies(plan.seed(), Stream::kLies, 0);
@@ -137,6 +139,10 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   AddClocks(settings, plan);
   AddFaults(settings, plan);
   AddWork(layers, options, settings, plan);
+  if (IsQuiet(seed, options)) {
+    QuietenWork(plan);
+    QuietenFaults(plan);
+  }
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   return settings.work.operations == 0 ? plan : Expand(plan);
 }

@@ -35,6 +35,11 @@ v1::Program& AddProgram(v1::Plan& plan, v1::Program::Kind kind, uint32_t cell = 
   return program;
 }
 
+// A second program of a kind can hide that the first one has stopped working, so often there is only one.
+void AddPopulation(Dice& dice, v1::Program::Kind kind, v1::Plan& plan) {
+  for (int64_t left = dice.In(1, 2); left > 0; --left) AddProgram(plan, kind);
+}
+
 // Without rescans, a missed event stays missed.
 void AddMirrors(Dice& dice, v1::Plan& plan) {
   plan.set_other_cells(1);
@@ -48,8 +53,7 @@ void AddMirrors(Dice& dice, v1::Plan& plan) {
     mirror.set_rescan_ns(rescans ? 2 * kSecond : 0);
   };
   AddProgram(plan, v1::Program::TREE_WRITER, source).set_changes_acls(rescans);
-  add_mirror(v1::Program::MIRROR, source);
-  add_mirror(v1::Program::MIRROR, source);
+  for (int64_t left = dice.In(1, 2); left > 0; --left) add_mirror(v1::Program::MIRROR, source);
   if (dice.Hit(900'000) && rescans) AddProgram(plan, v1::Program::COPY_OWNER, 1 - source);
   if (dice.Hit(300'000)) add_mirror(v1::Program::MIRROR_BACK, 1 - source);
   if (dice.Hit(300'000)) AddProgram(plan, v1::Program::TRAVELLER);
@@ -149,10 +153,11 @@ void DrawPrograms(const std::string& profile, Settings& settings, v1::Plan& plan
   if (profile == "mirror") {
     AddMirrors(dice, plan);
   } else if (profile == "dns") {
-    for (const P::Kind kind : {P::DNS_SERVER, P::DNS_SERVER, P::DNS_WRITER, P::DNS_WRITER, P::DNS_MEMBER}) AddProgram(plan, kind);
+    for (const P::Kind kind : {P::DNS_SERVER, P::DNS_WRITER}) AddPopulation(dice, kind, plan);
+    AddProgram(plan, P::DNS_MEMBER);
   } else {
-    for (const P::Kind kind : {P::CANDIDATE, P::CANDIDATE, P::LOCK_COMMAND, P::LOCK_COMMAND, P::CALLER, P::TREE_CACHE})
-      AddProgram(plan, kind);
+    for (const P::Kind kind : {P::CANDIDATE, P::LOCK_COMMAND}) AddPopulation(dice, kind, plan);
+    for (const P::Kind kind : {P::CALLER, P::TREE_CACHE}) AddProgram(plan, kind);
     AddProgram(plan, P::TREE_WRITER).set_changes_acls(true);
   }
   plan.set_proxies(dice.Hit(500'000) ? 1 : 0);

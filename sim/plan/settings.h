@@ -188,6 +188,16 @@ void AddHardwareFaults(v1::Plan& plan);
 // Slow processors, and settings with which a small cell is overloaded and reads its log from disk.
 void AddScarcity(v1::Plan& plan);
 
+// quiet.cc. A third of the default swarm's seeds are quiet: they have at most so many faults, and lose no message besides.
+inline constexpr int kQuietFaultsMax = 3;
+bool IsQuiet(uint64_t seed, const PlanOptions& options);
+// Gives some cells one, two or four replicas. Before anything that names replicas.
+void DrawQuietCell(const Settings& settings, v1::Plan& plan);
+// Takes out most work that would heal a session, and leaves some workloads to few clients. After all workloads.
+void QuietenWork(v1::Plan& plan);
+// Keeps one story of the plan's faults or none, and adds faults that triggers place. After all faults.
+void QuietenFaults(v1::Plan& plan);
+
 // workloads.cc. Each of the three adds its workloads after those that the plan has, and leaves them unchanged.
 void AddWorkloads(const Settings& settings, v1::Plan& plan);
 void AddRareWorkloads(const Settings& settings, v1::Plan& plan);

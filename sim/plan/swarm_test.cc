@@ -10,6 +10,8 @@
 
 #include "sim/plan/plan.h"
 
+#include "sim/plan/families.h"
+
 namespace bramah::sim {
 namespace {
 
@@ -127,6 +129,31 @@ TEST(SwarmTest, DrawsEveryProfileWhoseAssumptionsHold) {
     const size_t share = PerMille(Surveyed().comments["default swarm, profile " + (name.empty() ? "none" : name)]);
     EXPECT_EQ(share >= 10, name != "bench" && name != "lying-clock") << name;
   }
+}
+
+TEST(SwarmTest, AThirdOfThePlansHaveAtMostThreeFaultsAndCellsOfEverySize) {
+  PlanOptions options;
+  options.programs = {"library", "dns", "mirror"};
+  constexpr int kSeeds = 630;
+  int quiet = 0;
+  int triggered = 0;
+  std::set<uint32_t> founders;
+  std::set<std::string> comments;
+  std::set<int64_t> candidates;
+  for (uint64_t seed = 0; seed < kSeeds; ++seed) {
+    const v1::Plan plan = MakePlan(seed, options).value();
+    if (plan.fault_size() > 3 || (FamiliesOf(plan) & Family::kMessageLoss) != 0) continue;
+    ++quiet;
+    triggered += std::ranges::any_of(plan.fault(), &v1::Fault::has_on) ? 1 : 0;
+    founders.insert(FoundersOf(plan));
+    comments.insert(plan.comment());
+    candidates.insert(std::ranges::count(plan.program(), v1::Program::CANDIDATE, &v1::Program::kind));
+  }
+  EXPECT_GE(quiet, kSeeds / 3);
+  EXPECT_GE(triggered, quiet / 3);
+  EXPECT_EQ(founders, (std::set<uint32_t>{1, 2, 3, 4, 5}));
+  EXPECT_EQ(candidates, (std::set<int64_t>{0, 1, 2}));
+  for (const std::string& name : options.programs) EXPECT_TRUE(comments.contains("default swarm, profile " + name)) << name;
 }
 
 TEST(SwarmTest, FewPlansHaveASingleClient) {
