@@ -26,6 +26,8 @@ inline constexpr Duration kLeaseLongest = 60 * kSecond;  // no load makes leases
 inline constexpr Duration kLeaseShortest = 2 * kSecond;  // that a client may choose; the longest is kLeaseLongest [D-85]
 inline constexpr Duration kTrustedMax = 86'400 * kSecond;  // bound on Command.trusted_ns, far above any lease [D-86]
 
+inline constexpr int kRenewalsOfHolder = 8;  // The lease of a session with a lock is renewed so often within its length [D-120].
+
 constexpr bool IsChosenLease(Duration lease) { return lease >= kLeaseShortest && lease <= kLeaseLongest; }
 
 // Whether `path` is a name inside a cell: "/", or components each preceded by one slash and none after the last.

@@ -108,6 +108,7 @@ struct Client::State {
   bool booted = false;
   v1::SessionEnd ended = v1::END_UNKNOWN;  // why the last session did
   bool clock_trusted = true;
+  bool acquires = false;  // an ACQUIRE has been called since what is due was last done
   Connection connection;
   ConnId introduced;  // the latest stream on which everything was asked again
   Session session;
@@ -177,6 +178,7 @@ void Client::State::Step(Time at, const Input& input, Effects& out, bool followe
 }
 
 void Client::State::RunDue(Effects& out) {
+  session.SetHolds(std::exchange(acquires, false) || !calls.held().empty());
   if (!wanted()) return;
   connection.RunSurvey(now, out);
   if (connection.mixed()) return RefuseMixed(out);
@@ -357,6 +359,7 @@ void Client::State::On(const Call& call, Effects& out) {
   if (call.command->kind() == v1::END_SESSION) stale.GiveUp(v1::CANCELLED, out);
   if (call.command->kind() == v1::END_SESSION && session.state() == SessionState::kOpening) return CancelOpening(call.call, out);
   used_at = now;  // also if the cache answers, and no call is ever pending
+  acquires = acquires || call.command->kind() == v1::ACQUIRE;
   calls.Accept(Here(out), call);
 }
 

@@ -54,15 +54,18 @@ void Proxy::Attend(ConnId conn, Client& client, Effects& out) {
   if (client.stage == Client::Stage::kHeld || client.stage == Client::Stage::kRepeated) {
     const bool parked = parking.number != 0 && SessionId(client.keep_alive.session()) == parking.session &&
                         Epoch(client.keep_alive.epoch()) == uplink_.epoch();
+    // The park lease itself may be a twelfth old, so a holder waits only for another twelfth [D-120].
+    const Time early = parked && client.keep_alive.holds() ? client.received + (parking.promised - client.received) / 12 : kNever;
+    const Time answer_at = std::min(early, parking.promised - uplink_.margin());
     if (!parked || !HasParkLease()) {
       v1::KeepAlive& relayed = *ToMaster(conn, client, out).mutable_keep_alive() = client.keep_alive;
       relayed.set_park(HasParkLease());
       relayed.clear_members_version();
       client.stage = Client::Stage::kRelayed;
-    } else if (client.stage == Client::Stage::kRepeated || now_ >= parking.promised - uplink_.margin()) {
+    } else if (client.stage == Client::Stage::kRepeated || now_ >= answer_at) {
       Absorb(conn, client, out);
     } else {
-      return Schedule(conn, client, parking.promised - uplink_.margin());
+      return Schedule(conn, client, answer_at);
     }
   }
   const Time lapses_at = overload_.Postponed(parking.promised, std::min(client.lease, kLeaseLongest));

@@ -19,6 +19,7 @@ void Connection::Run(Time now, const Session& session, Need need, Effects& out) 
   if (began_to_wait) ask_from_ = now + SilenceMax() / 8;  // most answers are here by then
   if (need != Need::kAnswers) ask_from_ = need == Need::kLease ? session.OverdueAt() : INT64_MIN;
   if (need == Need::kNews && ping_period_ > 0) ask_from_ = std::min(heard_at_ + ping_period_, session.OverdueAt());
+  hurries_ = session.holds() && session.alive() && !session.Overdue(now) && round_trip_ <= config_->stall / 16;
   if (phase_ == Phase::kDialling && now >= DialAt()) {
     slow_dials_ = std::min(slow_dials_ + 1, kSlowDials);
     locator_.TimedOut();
@@ -217,7 +218,8 @@ void Connection::Drop(Effects& out) {
 
 Time Connection::DialAt() const {
   if (locator_.endpoint().empty()) return kNever;
-  if (phase_ == Phase::kIdle) return locator_.dial_at();
+  const Time latest = hurries_ && locator_.timeouts() == 0 ? dialled_at_ + (config_->stall >> kSlowDials) : kNever;
+  if (phase_ == Phase::kIdle) return std::min(locator_.dial_at(), latest);
   return phase_ == Phase::kDialling ? dialled_at_ + DialMax() : kNever;
 }
 

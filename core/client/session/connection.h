@@ -120,7 +120,7 @@ class Connection {
   // A dial may take 250 ms, 500 ms, 1 s, 2 s: a machine that is off says nothing, and there are others; but to who is far away all
   // are slow.
   Duration DialMax() const {
-    const int doublings = std::clamp(locator_.timeouts(), slow_dials_, kSlowDials);
+    const int doublings = std::clamp(locator_.timeouts(), hurries_ ? std::min(slow_dials_, 1) : slow_dials_, kSlowDials);
     return std::max<Duration>(config_->stall >> (kSlowDials - doublings), 1);
   }
   // After so much silence a stream is abandoned. The answer to a Ping has half of it, which must exceed a round trip.
@@ -136,6 +136,7 @@ class Connection {
   uint64_t dials_ = 0;          // also the connection number
   Time dialled_at_ = 0;
   int slow_dials_ = 0;          // that took too long, since one was quick
+  bool hurries_ = false;        // a holder near its cell dials in quick succession while much of its lease is left [D-120]
   Duration round_trip_ = 0;     // the shortest on the stream, of its handshake or a Ping
   Time heard_at_ = 0;           // last arrival on the stream
   Time asked_at_ = kNever;      // first Ping since then

@@ -174,6 +174,7 @@ Verdict Session::Grant(Time now, Duration hold, Duration lease, int64_t rho_ppm)
   lease_length_ = std::max(lease_length_, lease);
   closing_reason_ = v1::END_UNKNOWN;  // a new master knows nothing of it
   ask_ = Ask();
+  latest_length_ = std::min(lease_length_, hold + lease);
   // An answer that brought nothing is not followed at once, lest two machines talk in a circle.
   next_ask_at_ = lease_end_ > before ? INT64_MIN : now + config_->keepalive_retry;
   if (now < lease_end_) state_ = SessionState::kActive;
@@ -194,6 +195,7 @@ bool Session::Transmit(Time now, ConnId conn, Effects& out) {
   if (ask_.conn != conn) ask_.on_stream_since = now;
   ask_.conn = conn;
   ask_.last_sent = now;
+  ask_.holds = holds_;
   if (creating()) {
     auto& create = out.Send<v1::CreateSession>(conn);
     create.set_nonce_high(nonce_high_);
@@ -213,6 +215,7 @@ bool Session::Transmit(Time now, ConnId conn, Effects& out) {
   keep_alive.set_acknowledged(processed_);
   keep_alive.set_caches(config_->cache && !config_->cache_by_session);
   keep_alive.set_members_version(members_version_);
+  keep_alive.set_holds(holds_);
   return repeated;
 }
 
@@ -220,12 +223,17 @@ Time Session::TransmitAt(ConnId conn) const {
   if (!wanted() || !conn) return kNever;
   if (ask_.nonce == 0) return next_ask_at_;
   if (ask_.conn != conn) return INT64_MIN;
+  // The master would keep this one for too long. It answers a repetition at once.
+  if (holds_ && !ask_.holds && state_ == SessionState::kActive) return RenewalAt(1);
   return std::max(ask_.last_sent + config_->keepalive_retry, OverdueAt());
 }
 
+// A master or proxy of an earlier release does not renew early, but the repetition at this time makes it do so.
+Time Session::OverdueAt() const { return holds_ && state_ == SessionState::kActive ? RenewalAt(2) : ShortAt(); }
+
 // A master answers with a margin of the lease left (5 s of 12 or of 60 s); when only a third is left, and no more than a client
 // needs to find another way to the master, something is wrong.
-Time Session::OverdueAt() const {
+Time Session::ShortAt() const {
   if (state_ != SessionState::kActive) return INT64_MIN;
   return lease_end_ - std::min(lease_length_ / 3, kWorry * config_->stall);
 }

@@ -12,6 +12,7 @@
 #include <cstdint>
 
 #include "core/api/effects.h"
+#include "core/api/path.h"
 #include "core/base/mac.h"
 #include "core/client/client.h"
 
@@ -54,10 +55,13 @@ class Session {
   // Whether there is something to say to a master.
   bool wanted() const { return state_ == SessionState::kOpening || alive(); }
   bool alive() const { return state_ == SessionState::kActive || state_ == SessionState::kJeopardy; }
-  // An answer of the master was due and has not come.
-  bool Overdue(Time now) const { return alive() && now >= OverdueAt(); }
-  // From then on, if the lease is not extended before; INT64_MIN: at any time, for there is none.
+  // An answer of the master was due and has not come, and little of the lease is left.
+  bool Overdue(Time now) const { return alive() && now >= ShortAt(); }
+  // When an answer is missed, if the lease is not extended before; INT64_MIN: at any time, for there is none.
   Time OverdueAt() const;
+  // Whether the session holds a lock or is acquiring one. It then asks to be renewed early [D-120].
+  bool holds() const { return holds_; }
+  void SetHolds(bool holds) { holds_ = holds; }
 
   // Begins a new session, forgetting the last one. `lease`: the length that it asks for; 0: the cell's.
   void Open(const Former& former = Former(), Duration lease = 0);
@@ -113,11 +117,15 @@ class Session {
     Time last_sent = 0;
     Time on_stream_since = 0;
     ConnId conn;             // stream of the latest copy
+    bool holds = false;      // as that copy said
   };
 
   Verdict Grant(Time now, Duration hold, Duration lease, int64_t rho_ppm);
   Verdict OnGrantedKeepAlive(Time now, const v1::KeepAliveReply& reply);
   void StartOver(Time at);
+  Time ShortAt() const;
+  // When so many early renewals have become due since the latest grant.
+  Time RenewalAt(int count) const { return lease_end_ - latest_length_ + count * latest_length_ / kRenewalsOfHolder; }
   uint64_t HalfNonce(uint64_t half) const;
 
   const ClientConfig* config_;
@@ -131,6 +139,8 @@ class Session {
   Time lease_end_ = INT64_MIN;
   Time granted_at_ = INT64_MIN;  // when the latest grant arrived
   Duration lease_length_ = 0;  // longest L granted to this session
+  Duration latest_length_ = 0;  // the length of its leases at present, as far as the latest grant shows it
+  bool holds_ = false;
   Duration asked_lease_ = 0;
   Duration chosen_lease_ = 0;
   Ask ask_;

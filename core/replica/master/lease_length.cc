@@ -25,9 +25,9 @@ Duration LeaseLength::WantedFor(uint64_t sessions) const {
   return std::clamp(static_cast<Duration>(sessions) * spacing_ + margin_, least_, most);
 }
 
-Duration LeaseLength::Fit(Time now, uint64_t sessions) {
+Duration LeaseLength::Fit(Time now, uint64_t sessions, uint64_t holders) {
   sessions_ = sessions;
-  const Duration wanted = WantedFor(sessions);
+  const Duration wanted = WantedFor(sessions + (kRenewalsOfHolder - 1) * holders);
   const bool extreme = wanted == least_ || wanted >= kLeaseLongest;
   if (extreme || 5 * wanted > 6 * aim_ || 5 * wanted < 4 * aim_) aim_ = wanted;
   Duration grant = std::min(aim_, lease_max_);

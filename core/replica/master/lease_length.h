@@ -30,8 +30,9 @@ class LeaseLength {
   // A mastership begins under the Lmax `lease_max`. `least`: the configured lease; `margin`: what is left of a lease when its
   // KeepAlive is answered. REQUIRES: 0 <= margin <= least <= lease_max.
   void TakeOver(Time now, Duration least, Duration margin, Duration lease_max);
-  // Fits the leases to so many sessions. Returns the Lmax that is to be proposed now; 0: none.
-  Duration Fit(Time now, uint64_t sessions);
+  // Fits the leases to so many sessions, of which `holders` renew early and count eightfold [D-120]. Returns the Lmax that is to
+  // be proposed now; 0: none.
+  Duration Fit(Time now, uint64_t sessions, uint64_t holders = 0);
   // What was proposed has been applied: this is Lmax now.
   void Applied(Duration lease_max);
 

@@ -176,5 +176,7 @@ TEST(PingPeriod, GrowsSoThatAllSessionsSendFiveThousandASecond) {
   EXPECT_EQ(50'000 * kSecond / length.PingPeriod(), 5'000);
 }
 
+TEST_F(LeaseLengthTest, AHolderCountsAsEightSessions) { EXPECT_EQ(length_.Fit(0, 9, /*holders=*/3), 35 * kSecond); }
+
 }  // namespace
 }  // namespace bramah::replica

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/api/path.h"
 #include "core/base/check.h"
 
 namespace bramah::replica {
@@ -16,7 +17,7 @@ void Leases::Clear() {
   leases_.clear();
   due_.clear();
   parks_.clear();
-  chosen_count_ = parked_count_ = 0;
+  chosen_count_ = holder_count_ = parked_count_ = 0;
 }
 
 void Leases::Open(Time now, SessionId session, Duration chosen) {
@@ -34,6 +35,7 @@ void Leases::End(SessionId session) {
   due_.erase({it->second.scheduled, session});
   BRAMAH_CHECK(it->second.lease.chosen == 0 || chosen_count_ > 0);
   if (it->second.lease.chosen != 0) --chosen_count_;
+  if (it->second.counted) --holder_count_;
   leases_.erase(it);
 }
 
@@ -55,6 +57,9 @@ void Leases::Receive(Time now, SessionId session, const v1::KeepAlive& request) 
   Extend(session, now);
   // After leases became shorter the client may trust in less than it has.
   HeldKeepAlive held{request.nonce(), now, std::min(lease->expires, lease->told) - MarginOf(lease->chosen)};
+  lease->holds = request.holds();
+  const Duration early = LengthOf(*lease) - LengthOf(*lease) / kRenewalsOfHolder;
+  if (lease->holds) held.answer_at = std::min(lease->expires, lease->told) - early;
   const auto repeats = [&](uint64_t nonce, Time received) {
     if (nonce != held.nonce) return;
     held.received = received;
@@ -214,6 +219,8 @@ Time Leases::DueTime(const Lease& lease) const {
 
 void Leases::Schedule(SessionId session, const Lease& lease) {
   Slot& slot = leases_[session];
+  const bool counts = lease.holds && lease.chosen == 0 && lease.parking == 0;
+  if (counts != std::exchange(slot.counted, counts)) counts ? ++holder_count_ : --holder_count_;
   const Time due = DueTime(lease);
   if (due == slot.scheduled) return;
   if (slot.scheduled != kNever) due_.erase({slot.scheduled, session});

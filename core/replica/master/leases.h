@@ -48,6 +48,7 @@ struct Lease {
   Time told = kNever;    // until when the client was told that its lease lasts, which may be less; kNever: nothing yet
   Time cache_until = 0;  // until when it may answer from its cache [L7]; only ever moved forward
   bool caches = false;   // it keeps answers, and asks for how long it may use them
+  bool holds = false;    // as in its latest KeepAlive
   bool closing = false;  // no extension, no new calls
   bool ending = false;   // closing, and nobody relies on it any more: the end is proposed
   bool introduced = false;  // a KeepAlive was answered in this mastership; the first one is answered at once, because the client
@@ -96,6 +97,8 @@ class Leases {
   size_t size() const { return leases_.size(); }
   // Of these, so many have a length of their own.
   size_t chosen_count() const { return chosen_count_; }
+  // Of the others, so many hold locks and are not parked.
+  size_t holder_count() const { return holder_count_; }
 
   // Records a KeepAlive that arrived on a current stream. A repeated nonce keeps its first receipt, and is answered at once: a
   // client repeats itself only when it is worried. An older nonce is ignored.
@@ -177,10 +180,12 @@ class Leases {
   Duration margin_ = 0;
   uint32_t items_max_ = 0;
   size_t chosen_count_ = 0;
+  size_t holder_count_ = 0;
   uint64_t members_version_ = 0;
   struct Slot {
     Lease lease;
     Time scheduled = kNever;
+    bool counted = false;  // in holder_count_
   };
   absl::btree_map<SessionId, Slot> leases_;
   absl::btree_set<std::pair<Time, SessionId>> due_;

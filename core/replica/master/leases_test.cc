@@ -247,5 +247,21 @@ TEST_F(LeasesTest, TheFirstKeepAliveOfAMastershipIsAnsweredAtOnce) {
   EXPECT_TRUE(leases_.Due(300).empty());
 }
 
+TEST_F(LeasesTest, AHolderIsRenewedAfterAnEighthOfItsLeaseAndCountedWhileItHolds) {
+  OpenIntroduced();
+  v1::KeepAlive holder = Ask(1);
+  holder.set_holds(true);
+  leases_.Receive(0, session_, holder);
+  EXPECT_EQ(leases_.NextDue(), kLease / 8);
+  EXPECT_EQ(leases_.holder_count(), 1u);
+  leases_.Receive(0, session_, Ask(2));
+  EXPECT_EQ(leases_.NextDue(), kLease - kMargin);
+  EXPECT_EQ(leases_.holder_count(), 0u);
+  holder.set_nonce(3);
+  leases_.Receive(0, session_, holder);
+  leases_.End(session_);
+  EXPECT_EQ(leases_.holder_count(), 0u);
+}
+
 }  // namespace
 }  // namespace bramah::replica

@@ -167,7 +167,8 @@ Time Master::OpensAt(const MasterContext& m) const {
 }
 
 void Master::FitLeases(MasterContext& m) {
-  const Duration lease_max = length_.Fit(m.ctx.now, leases_.size() - leases_.chosen_count() - leases_.parked_count());
+  const size_t sessions = leases_.size() - leases_.chosen_count() - leases_.parked_count();
+  const Duration lease_max = length_.Fit(m.ctx.now, sessions, leases_.holder_count());
   leases_.SetLength(length_.granted());
   if (lease_max == 0) return;
   m.ctx.out.Event(CoreEvent::kLeaseMaxProposed).time = lease_max;
@@ -441,6 +442,9 @@ void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& comm
   if (applied.ended) OnEnded(m, applied.ended, static_cast<v1::SessionEnd>(command.reason()));
   for (const cell::Decision& decision : applied.decisions) {
     const bool granted = decision.kind == cell::Decision::kGranted;
+    // The response that tells a waiter of its lock is the one that would have renewed its lease later [D-120].
+    const Lease* const waiter = granted ? leases_.Find(decision.session) : nullptr;
+    if (waiter != nullptr && waiter->held.has_value()) leases_.Extend(decision.session, m.ctx.now);
     leases_.Queue(m.ctx.now, decision.session, granted ? v1::ITEM_LOCK_GRANTED : v1::ITEM_HANDLE_INVALID, decision.handle,
                   decision.seq, decision.generation, decision.permit);
   }
