@@ -511,8 +511,7 @@ void Client::State::OnStaleReply(const v1::Reply& reply, Effects& out) {
   const bool answered = stale.OnReply(connection.up(), reply, out);
   if (session.wanted()) return;
   if (!answered) return connection.NotMaster(now, reply.located(), out);
-  connection.Succeed(session.epoch());
-  connection.RecordCell(now, 0, Epoch(), out);
+  if (connection.RecordCell(now, 0, Epoch(), out)) connection.Succeed(session.epoch(), now);
   if (!stale.wanted()) connection.Drop(out);
 }
 
@@ -540,7 +539,7 @@ void Client::State::EnterJeopardy(Effects& out) {
 // The master granted a lease: what this changes compared with before.
 void Client::State::Granted(SessionState before, Time lease_before, Effects& out) {
   FoundMaster(out);
-  connection.Succeed(session.epoch());
+  connection.Succeed(session.epoch(), std::max(now, session.lease_end()));
   connection.PinCell();
   if (state() != SessionState::kActive) return;  // granted too long ago to be of use, or there are doubts
   if (before == SessionState::kJeopardy) return BeSafe(out);

@@ -49,7 +49,8 @@
 // All endpoints must belong to one cell. They are asked before a session is made, and before a read without one; if they belong to
 // several, that call and every other is answered MIXED_CELLS until the next OPEN_SESSION or stale read, which asks again. Who names
 // his cell may list endpoints of cells with other names, too: they are passed over. Once a cell has served the client, only that
-// cell and its later incarnations are used; OPEN_SESSION with `known_cell` starts from another client's record [D-100].
+// cell is used, and a later incarnation when it has been away for a lease and the grace period; OPEN_SESSION with `known_cell`
+// starts from the record of another client in this process [D-100].
 // Answers are kept in a cache for as long as they are true [Chubby §2.7]: reads of what was read a moment before, and the NOT_FOUND
 // of an OPEN that creates nothing, cost no message then. A GET_CONTENTS that asks for metadata too (`with_stat`) and GET_STAT depend
 // on the lock's state as well, and are asked again more often than a plain GET_CONTENTS.

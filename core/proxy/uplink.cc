@@ -70,7 +70,7 @@ void Uplink::Abandon(Time now, CloseReason why, Effects& out) {
 }
 
 bool Uplink::Rejects(Time now, const v1::CellRecord& met, Effects& out) {
-  const std::string why = client::WhyForeign(record_, met);
+  const std::string why = client::WhyForeign(record_, met, link_.gone);
   if (why.empty()) return false;
   refusal_ = locator_.endpoint() + " cannot be used: " + why;
   Abandon(now, CloseReason::kForeign, out);
@@ -96,6 +96,7 @@ void Uplink::OnUp(Time now, const ConnUp& up, Effects& out) {
                (replica ? " runs a release without proxy support; upgrade it" : " is not a replica; list only replicas");
     return Abandon(now, CloseReason::kForeign, out);
   }
+  link_.gone = now >= record_.gone_at_ns() && locator_.IsExhausted(now);
   if (Rejects(now, client::CellOf(peer), out)) return;
   link_.up = true;
   link_.peer = peer;
@@ -142,6 +143,7 @@ void Uplink::OnRenewal(Time now, const v1::Renewal& renewal, Effects& out) {
   client::Adopt(cell, record_);
   if (renewal.has_located()) locator_.Learn(renewal.located().members());
   round_trip_ = now - asked_at;
+  client::NoteService(now + renewal.lease_ns() + config_->cell.grace, record_);
   *record_.mutable_members() = renewal.located().members();
   locator_.Succeed();
   refusal_.clear();

@@ -50,7 +50,7 @@ class Uplink {
   // The shortest lease of any client, or kNever. A silent master is given up, and the next one sought, early enough for it.
   // Without a master it only falls: such a client soon connects anew, and only a master's response tells its lease.
   void SetShortestLease(Duration lease) { shortest_lease_ = conn() ? lease : std::min(shortest_lease_, lease); }
-  // No client is left. Only then is a later incarnation of the cell accepted [D-100].
+  // No client is left. Until then no later incarnation of the cell is accepted [D-100].
   void ForgetClients();
 
   // The window: the response to a renewal confirms all that was sent before it.
@@ -68,6 +68,7 @@ class Uplink {
   struct Link {
     ConnId conn;  // none: not dialled
     bool up = false;
+    bool gone = false;  // the recorded cell was, when the peer greeted [D-100]
     v1::Hello peer;
     Epoch epoch;
     Time heard_at = 0;       // or when it was dialled

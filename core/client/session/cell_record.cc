@@ -2,9 +2,19 @@
 
 #include <algorithm>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 
 namespace bramah::client {
+namespace {
+
+constexpr int kCellIdsMax = 64;
+
+void AddCellId(uint64_t id, google::protobuf::RepeatedField<uint64_t>& ids) {
+  if (id != 0 && ids.size() < kCellIdsMax && !absl::c_linear_search(ids, id)) ids.Add(id);
+}
+
+}  // namespace
 
 v1::CellRecord CellOf(const v1::Hello& hello) {
   v1::CellRecord cell = CellOf(hello.cell(), hello.cell_id(), Epoch());
@@ -20,25 +30,42 @@ v1::CellRecord CellOf(const std::string& name, uint64_t id, Epoch epoch) {
   return cell;
 }
 
-std::string WhyForeign(const v1::CellRecord& record, const v1::CellRecord& met) {
+std::string WhyForeign(v1::CellRecord& record, const v1::CellRecord& met, bool gone) {
   constexpr char kRemedy[] = "; correct the endpoints, or restart this process to use that cell";
   if (record.name().empty()) return "";
   if (met.name() != record.name()) {
     return absl::StrCat("it belongs to cell '", met.name(), "', but this process has used '", record.name(), "'", kRemedy);
   }
-  if (met.incarnation() == 0 || met.incarnation() > record.incarnation()) return "";
+  if (met.incarnation() == 0 || record.incarnation() == 0) return "";
+  if (met.incarnation() > record.incarnation()) {
+    if (absl::c_linear_search(record.drills(), met.id()))
+      return absl::StrCat("it belongs to a restored copy that has run beside this process's cell", kRemedy);
+    if (gone) return "";
+    AddCellId(met.id(), *record.mutable_met());
+    return absl::StrCat("it belongs to a restored copy, which is used only when this process's cell has been away for a lease ",
+                        "and the grace period; wait, or restart this process to use that copy");
+  }
   const bool other_id = met.id() != 0 && record.id() != 0 && met.id() != record.id();
   if (!other_id && met.incarnation() == record.incarnation()) return "";
   return absl::StrCat("it belongs to another cell of the same name, not to the one that this process has used", kRemedy);
 }
 
 bool Adopt(const v1::CellRecord& met, v1::CellRecord& record) {
-  if (!WhyForeign(record, met).empty()) return false;
+  if (!WhyForeign(record, met, /*gone=*/true).empty()) return false;
+  if (met.incarnation() > record.incarnation()) record.clear_met();
   record.set_name(met.name());
   if (record.id() == 0 || met.incarnation() > record.incarnation()) record.set_id(met.id());
   record.set_incarnation(std::max(record.incarnation(), met.incarnation()));
   if (!met.members().empty()) *record.mutable_members() = met.members();
+  record.set_gone_at_ns(std::max(record.gone_at_ns(), met.gone_at_ns()));
+  for (const uint64_t id : met.drills()) AddCellId(id, *record.mutable_drills());
   return true;
+}
+
+void NoteService(Time gone_at, v1::CellRecord& record) {
+  record.set_gone_at_ns(std::max(record.gone_at_ns(), gone_at));
+  for (const uint64_t id : record.met()) AddCellId(id, *record.mutable_drills());
+  record.clear_met();
 }
 
 }  // namespace bramah::client

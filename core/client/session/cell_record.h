@@ -1,11 +1,12 @@
 // The record of a process's cell [D-100]. It outlives sessions and judges every connection, so that a process does not move to
-// another cell that has taken over an address, or back to an incarnation that a restore has replaced.
+// another cell that has taken over an address, back to an incarnation that a restore has replaced, or on to a restore drill.
 #ifndef BRAMAH_CORE_CLIENT_SESSION_CELL_RECORD_H_
 #define BRAMAH_CORE_CLIENT_SESSION_CELL_RECORD_H_
 
 #include <string>
 
 #include "core/base/ids.h"
+#include "core/base/time.h"
 #include "core/wire/wire.pb.h"
 
 namespace bramah::client {
@@ -15,12 +16,16 @@ v1::CellRecord CellOf(const v1::Hello& hello);
 // The cell of a master that has responded in `epoch`.
 v1::CellRecord CellOf(const std::string& name, uint64_t id, Epoch epoch);
 
-// Returns why a process with `record` must not use the cell `met`, as cause and remedy. Empty if `met` is the recorded cell or a
-// later incarnation, or says too little to tell: check again when its master has responded.
-std::string WhyForeign(const v1::CellRecord& record, const v1::CellRecord& met);
+// Returns why a process with `record` must not use the cell `met`, as cause and remedy. Empty if `met` is the recorded cell, or
+// says too little to tell: check again when its master has responded. A later incarnation may be used only if the recorded cell
+// is `gone`, and never ran beside it. Otherwise `record` notes the meeting.
+std::string WhyForeign(v1::CellRecord& record, const v1::CellRecord& met, bool gone);
 
-// Updates `record` with what `met` says, unless that is foreign. Returns whether it is not.
+// Updates `record` with what `met` says, unless that is foreign even if the recorded cell is gone. Returns whether it is not.
 bool Adopt(const v1::CellRecord& met, v1::CellRecord& record);
+
+// The recorded cell has served the process, so it is not gone before `gone_at`, and what the process has met were drills.
+void NoteService(Time gone_at, v1::CellRecord& record);
 
 }  // namespace bramah::client
 

@@ -24,6 +24,23 @@ TEST(CellRecordTest, AdmitsOnlyTheRecordedCellAndLaterIncarnations) {
   }
 }
 
+TEST(CellRecordTest, FollowsARestoreOnlyWhenItsOwnCellIsGone) {
+  v1::CellRecord record = CellNamed("prod", 7, 1);
+  EXPECT_NE(WhyForeign(record, CellNamed("prod", 8, 2), /*gone=*/false), "");
+  EXPECT_EQ(WhyForeign(record, CellNamed("prod", 8, 2), /*gone=*/true), "");
+}
+
+TEST(CellRecordTest, NeverFollowsACopyThatRanBesideItsCellNorDoesALaterSession) {
+  v1::CellRecord shared = CellNamed("prod", 7, 1);
+  v1::CellRecord record = shared;
+  ASSERT_NE(WhyForeign(record, CellNamed("prod", 8, 2), /*gone=*/false), "");
+  NoteService(kSecond, record);
+  ASSERT_TRUE(Adopt(record, shared));
+  EXPECT_EQ(shared.gone_at_ns(), kSecond);
+  EXPECT_FALSE(Adopt(CellNamed("prod", 8, 2), shared));
+  EXPECT_TRUE(Adopt(CellNamed("prod", 9, 2), shared)) << "a real restore may repeat the incarnation of a drill";
+}
+
 TEST(CellRecordTest, KeepsTheMembersUntilItLearnsOthers) {
   v1::CellRecord record;
   v1::CellRecord met = CellNamed("prod", 7, 1);

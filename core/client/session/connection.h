@@ -59,8 +59,8 @@ class Connection {
   // The peer says why it closes the stream: another endpoint is tried, as if it had said nothing.
   void OnFarewell(Time now, const v1::Farewell& farewell, Effects& out);
 
-  // The peer answered as the serving master, of this epoch if there is a session.
-  void Succeed(Epoch epoch);
+  // The peer answered as the serving master, of this epoch if there is a session. The lease that it gives ends at `lease_end`.
+  void Succeed(Epoch epoch, Time lease_end);
   // The peer is not the master. Does nothing without a stream.
   void NotMaster(Time now, const v1::Located& located, Effects& out);
   // The master says who the members are.
@@ -154,6 +154,7 @@ class Connection {
   CellIdentity peer_cell_;
   uint32_t peer_incarnation_ = 0;
   v1::CellRecord record_;
+  bool gone_ = false;           // the recorded cell was, when the peer greeted [D-100]
   bool proven_ = false;         // by a certificate
   Survey survey_;
   bool pinned_ = false;

@@ -52,7 +52,8 @@ class Survey {
   void Trust() { asked_ = true; }
 
   // A connection of the survey is up or down. False: it is none of these. A server that `record` rejects counts as silent.
-  bool OnUp(const ConnUp& up, const v1::CellRecord& record, Effects& out);
+  // `gone`: as in WhyForeign.
+  bool OnUp(const ConnUp& up, v1::CellRecord& record, bool gone, Effects& out);
   bool OnDown(const ConnDown& down);
   // Whoever has not answered in time is not waited for.
   void Run(Time now, Effects& out);
