@@ -1,8 +1,15 @@
 # A local cell for benchmarks, in the folder $work. It and all other background jobs end with the script. Source it after lib.sh.
+# If the script fails, the folder stays, with the logs of all processes.
 # shellcheck shell=bash
 unset "${!BRAMAH_@}"
 work=$(mktemp -d "${TMPDIR:-/tmp}/bramah-bench.XXXXXX")
-trap 'jobs -p | xargs -r kill 2> /dev/null || true; wait; rm -rf "$work"' EXIT
+end_bench() {
+  local status=$?
+  jobs -p | xargs -r kill 2> /dev/null || true
+  wait
+  if ((status == 0)); then rm -rf "$work"; else echo "the logs are in $work; remove it when you have read them" >&2; fi
+}
+trap end_bench EXIT
 
 # build_load TARGET: builds the program, and copies it to $work.
 build_load() {
