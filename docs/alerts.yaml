@@ -32,7 +32,7 @@ groups:
         for: 5m
         annotations:
           summary: The master of cell {{ $labels.cell }} is overloaded most of the time.
-          description: Calls are slow, and dead clients keep their locks for up to 45 s longer. Add proxies or processors.
+          description: Calls are slow, and dead clients keep their locks for as long as a call waits. Add proxies or processors.
       - alert: BramahDiskHangs
         expr: bramah_disk_busy_seconds > 5
         annotations:

@@ -43,7 +43,7 @@ void AddState(const ReplicaMetrics& own, MetricList& list) {
   list.Gauge("bramah_applied_index", "Highest log index applied").Value(status.applied_index());
   list.Gauge("bramah_nodes", "Number of files and directories in the cell").Value(status.nodes());
   list.Gauge("bramah_sessions", "Number of sessions in the cell").Value(status.sessions());
-  list.Counter("bramah_overload_seconds_total", "Time that this master has not charged to leases; restarts with each master")
+  list.Counter("bramah_overload_seconds_total", "Time in which clients have waited for this master; restarts with each master")
       .Value(static_cast<double>(CounterOf(status, "overload_ms")) / 1'000);
   list.Gauge("bramah_locks_held", "Number of nodes whose lock is held").Value(own.locks);
   list.Gauge("bramah_lock_delays", "Number of lock-delays in effect after the loss of a holder").Value(own.lock_delays);

@@ -1,42 +1,45 @@
 #include "core/admission/overload.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "core/api/step.h"
 
 namespace bramah::admission {
 
-// The next timer is probably as late, and says so only then.
-void Overload::OnTimer(Time now, Duration late) {
-  if (late >= TimerFired::kLateMin) Add(now - late, now + std::min(late, policy_.window));
+// A wait makes all earlier ones that are no longer useless. Whole milliseconds bound the number of the others.
+void Overload::Report(Scope scope, Time now, Duration wait) {
+  if (wait < TimerFired::kLateMin) return;
+  if (scope < Scope::kUnplaced) total_ += now - std::max(now - wait, std::exchange(counted_until_, now));
+  const Duration length = (std::min(wait, policy_.credit_max) + kMillisecond - 1) / kMillisecond * kMillisecond;
+  std::vector<Wait>& waits = queues_[scope].waits;
+  while (!waits.empty() && waits.back().to - waits.back().from <= length) waits.pop_back();
+  waits.push_back({now - length, now});
 }
 
 // After a master has vanished silently, an idle client returns with a quarter of its lease left.
-void Overload::OnReconnect(Time now, SessionId session, Time end, Duration length) {
+void Overload::OnReconnect(Scope port, Time now, SessionId session, Time end, Duration length) {
   if (end - now > std::min(policy_.window, length / 6)) return;
-  std::erase_if(late_, [&](const auto& earlier) { return earlier.second == session || earlier.first < now - policy_.window; });
-  late_.emplace_back(now, session);
-  if (late_.size() < policy_.crowd) return;
-  late_.erase(late_.begin());
-  Add(now - policy_.window, now + policy_.window);
+  auto& late = queues_[port].late;
+  std::erase_if(late, [&](const auto& earlier) { return earlier.second == session || earlier.first < now - policy_.window; });
+  late.emplace_back(now, session);
+  const bool crowd = late.size() >= policy_.crowd;
+  if (crowd) late.erase(late.begin());
+  if (crowd || LongestSince(Scope::kAll, now - policy_.window) > 0) Report(port, now, now - (end - length));
 }
 
-void Overload::Add(Time from, Time to) {
-  Duration before = total();
-  for (; !periods_.empty() && periods_.back().to >= from; periods_.pop_back()) {
-    from = std::min(from, periods_.back().from);
-    to = std::max(to, periods_.back().to);
-    before -= periods_.back().to - periods_.back().from;
-  }
-  periods_.push_back({from, to, before + to - from});
-  while (total() - periods_.front().total > policy_.credit_max) periods_.erase(periods_.begin());
+Duration Overload::LongestSince(Scope scope, Time since) const {
+  const auto queue = queues_.find(scope);
+  if (queue == queues_.end()) return 0;
+  const std::vector<Wait>& waits = queue->second.waits;
+  const auto whole = std::partition_point(waits.begin(), waits.end(), [since](const Wait& wait) { return wait.from < since; });
+  const Duration partial = whole == waits.begin() ? 0 : std::prev(whole)->to - since;
+  return std::min(policy_.credit_max, std::max(partial, whole == waits.end() ? 0 : whole->to - whole->from));
 }
 
-Time Overload::Postponed(Time end, Duration length) const {
+Time Overload::Postponed(Time end, Duration length, Scope port, Scope way) const {
   const Time began = end - length;
-  const auto first = std::partition_point(periods_.begin(), periods_.end(), [began](const Period& p) { return p.to <= began; });
-  if (first == periods_.end()) return end;
-  return end + std::min(policy_.credit_max, first->to - std::max(first->from, began) + total() - first->total);
+  return end + std::max({LongestSince(Scope::kAll, began), LongestSince(port, began), LongestSince(way, began)});
 }
 
 }  // namespace bramah::admission

@@ -20,6 +20,7 @@ struct ProxyConfig {
   bool requires_certificates = false;  // of its clients
   size_t clients_max = 100'000;
   size_t window_bytes = 2 << 20;  // of requests and their expected answers on the uplink; a renewal waits behind no more
+  size_t openings_max = 128;      // of channels in a window; a new master that got all at once would miss its heartbeats
   size_t cached_answers_max = 250'000;
   size_t cached_bytes_max = 256 << 20;
   uint64_t first_dial = 1;  // id of the first connection that it dials; odd

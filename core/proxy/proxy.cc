@@ -4,6 +4,7 @@
 #include <string>
 
 #include "core/api/command_kinds.h"
+#include "core/api/path.h"
 #include "core/api/proven.h"
 #include "core/api/relayed.h"
 #include "core/base/check.h"
@@ -14,8 +15,6 @@ namespace bramah::proxy {
 namespace {
 
 constexpr int kClientsPerStep = 256;
-// A new master that got all channels of all proxies at once would miss its heartbeats.
-constexpr size_t kOpeningsPerWindow = 128;
 // What a Relay and a Hello add must not make a frame that the master refuses: that would end the connection of all clients.
 constexpr size_t kRelayedBytesMax = kRequestLengthMax - (16 << 10);
 
@@ -41,15 +40,29 @@ void Proxy::Step(Time now, const Input& input, Effects& out) {
     close_at_ = now_ + config_->cell.stall;
   }
   if (!booted_) return;
+  NoticeWait(input);
   Dispatch(input, out);
   uplink_.Run(now_, out);
   FollowUplink(out);
   RunDue(out);
   DrainBacklog(out);
-  const Time due = std::min({uplink_.due(), close_at_, due_.empty() ? kNever : due_.begin()->first});
+  if (uplink_.conn() && unopened_.empty()) {
+    queued_since_ = kNever;
+  } else if (!clients_.empty()) {
+    queued_since_ = std::min(queued_since_, now_);
+  }
+  const Time due = std::max(now_, std::min({uplink_.due(), close_at_, due_.empty() ? kNever : due_.begin()->first}));
   if (due >= armed_at_) return;
   armed_at_ = due;
-  out.Arm(TimerId::kProxy, std::max(due, now_));
+  out.Arm(TimerId::kProxy, due);
+}
+
+// After a pause the first input need not be the timer. Only the master can keep the sessions that are not parked here [L13].
+void Proxy::NoticeWait(const Input& input) {
+  const auto* const timer = std::get_if<TimerFired>(&input);
+  const Duration late = std::max(timer != nullptr ? timer->late : 0, now_ - std::min(now_, armed_at_));
+  overload_.Report(admission::Scope::kAll, now_, late);
+  uplink_.NoteWait(std::max(late, now_ - std::min(now_, queued_since_)));
 }
 
 void Proxy::Dispatch(const Input& input, Effects& out) {
@@ -63,8 +76,7 @@ void Proxy::Dispatch(const Input& input, Effects& out) {
   } else if (const auto* const rate = std::get_if<ClockRate>(&input)) {
     uplink_.OnClockRate(now_, rate->trusted, out);
     for (auto& [conn, client] : clients_) client.received = now_;
-  } else if (const auto* const timer = std::get_if<TimerFired>(&input)) {
-    overload_.OnTimer(now_, timer->late);
+  } else if (std::holds_alternative<TimerFired>(input)) {
     armed_at_ = kNever;
   }
 }
@@ -138,6 +150,7 @@ void Proxy::OnClientUp(const ConnUp& up, Effects& out) {
                                          " clients; start another, or raise its limit of open files (ulimit -n)");
   }
   clients_[up.conn].hello = theirs;
+  if (IsChosenLease(theirs.lease_ns())) NoteLease(up.conn, clients_.at(up.conn), theirs.lease_ns());
 }
 
 void Proxy::Remove(ConnId conn, Effects& out) {
@@ -158,7 +171,7 @@ v1::Relay& Proxy::ToMaster(ConnId conn, Client& client, Effects& out) {
   relay.set_channel(conn.value());
   if (std::exchange(client.open, true)) return relay;
   *relay.mutable_open() = client.hello;
-  uplink_.Charge(config_->window_bytes / kOpeningsPerWindow);
+  uplink_.Charge(config_->window_bytes / config_->openings_max);
   return relay;
 }
 

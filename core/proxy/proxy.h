@@ -60,6 +60,7 @@ class Proxy {
 
   // ---- proxy.cc
   void Dispatch(const Input& input, Effects& out);
+  void NoticeWait(const Input& input);
   void FollowUplink(Effects& out);
   void RunDue(Effects& out);
   void OnClientUp(const ConnUp& up, Effects& out);
@@ -100,6 +101,7 @@ class Proxy {
   Time armed_at_ = kNever;
   ConnId served_by_;        // the uplink's connection, as of the last input
   Time close_at_ = kNever;  // without a master: when it sends its clients away
+  Time queued_since_ = kNever;  // Since then clients have waited for a master or in `unopened_`, without a break.
   bool closed_ = false;     // it has done so, and admits nobody
   std::string reported_refusal_;
 };

@@ -53,6 +53,7 @@ class ProxyTest : public testing::Test {
       if (const auto* const reply = message.As<v1::Reply>()) read_[out.send(ref).to] = reply->outcome().contents();
       const auto* const relay = message.As<v1::Relay>();
       if (relay != nullptr && relay->has_renewal()) renewing_ = true;
+      if (relay != nullptr && relay->has_renewal()) waited_ = relay->renewal().waited_ns();
       if (relay != nullptr && !relay->has_renewal()) relayed_.push_back(*relay);
     }
   }
@@ -123,6 +124,7 @@ class ProxyTest : public testing::Test {
   bool renewing_ = false;
   bool silent_ = false;
   uint64_t nonce_ = 0;
+  Duration waited_ = 0;             // as the latest renewal says
   std::vector<v1::Relay> relayed_;  // all but renewals
   std::vector<Time> granted_;       // ends of clients' leases
   std::map<ConnId, std::string> read_;
@@ -239,6 +241,26 @@ TEST_F(ProxyTest, ChannelsAreOpenedAWindowAtATime) {
   EXPECT_EQ(relayed_.size(), 1'000u);
 }
 
+TEST_F(ProxyTest, ItReportsForHowLongClientsHaveQueuedAndLetsAShortLeaseGoFirst) {
+  config_.openings_max = 1;
+  while (renewing_) Serve();
+  v1::Hello hello;
+  hello.set_role(v1::Hello::CLIENT);
+  for (const uint64_t conn : {10, 12, 14, 16}) {
+    if (conn == 16) hello.set_lease_ns(3 * kSecond);
+    Step(ConnUp{ConnId(conn), &hello});
+    KeepAlive(ConnId(conn));
+  }
+  for (int round = 1; round <= 3; ++round) {
+    now_ += kSecond / 10;
+    Serve();
+    EXPECT_EQ(waited_, round * kSecond / 10);
+  }
+  EXPECT_EQ(relayed_.at(1).channel(), 16U);
+  Run(2 * kSecond);
+  EXPECT_EQ(waited_, 0);
+}
+
 TEST_F(ProxyTest, ARepeatedRequestWaitsOnlyOnce) {
   v1::Request write;
   write.mutable_command()->set_kind(v1::SET_CONTENTS_AT);
@@ -257,7 +279,7 @@ TEST_F(ProxyTest, AnOperatorsCommandEndsOnlyThatClientsConnection) {
 TEST_F(ProxyTest, ItsOwnQueueingPostponesALapse) {
   Run(2 * kSecond);
   Step(TimerFired{TimerId::kContinue, kSecond});
-  Run(kParkLease - kSecond / 10);
+  Run(kParkLease - kSecond - kSecond / 10);
   EXPECT_TRUE(relayed_.empty());
   Run(kSecond / 5);
   ASSERT_EQ(relayed_.size(), 3U);

@@ -46,7 +46,9 @@ void Uplink::Renew(Time now, Effects& out) {
   if (!link_.up || link_.asked_at != kNever || now < due()) return;
   link_.asked_at = now;
   link_.confirming = link_.unconfirmed;
-  out.Send<v1::Relay>(link_.conn).mutable_renewal()->set_caches(std::exchange(link_.wants_cache, false) && clock_trusted_);
+  v1::Renewal& renewal = *out.Send<v1::Relay>(link_.conn).mutable_renewal();
+  renewal.set_caches(std::exchange(link_.wants_cache, false) && clock_trusted_);
+  renewal.set_waited_ns(std::exchange(waited_, 0));
 }
 
 void Uplink::Dial(Time now, Effects& out) {

@@ -47,6 +47,8 @@ class Uplink {
   void OnClockRate(Time now, bool trusted, Effects& out);
   // A client reads, so the cache lease is to be renewed in time.
   void WantCache() { link_.wants_cache = true; }
+  // A KeepAlive can have waited for so long. The next renewal reports the longest such wait.
+  void NoteWait(Duration wait) { waited_ = std::max(waited_, wait); }
   // The shortest lease of any client, or kNever. A silent master is given up, and the next one sought, early enough for it.
   // Without a master it only falls: such a client soon connects anew, and only a master's response tells its lease.
   void SetShortestLease(Duration lease) { shortest_lease_ = conn() ? lease : std::min(shortest_lease_, lease); }
@@ -102,6 +104,7 @@ class Uplink {
   uint64_t cell_id_;  // 0: any that the record admits
   Duration shortest_lease_ = kNever;
   Duration round_trip_ = 0;  // of the latest renewal
+  Duration waited_ = 0;
   bool clock_trusted_ = true;
   std::string refusal_;
 };

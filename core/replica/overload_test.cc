@@ -54,17 +54,35 @@ TEST_F(MasterOverload, EndlessOverloadAddsFortyFiveSeconds) {
   EXPECT_FALSE(Lives());
 }
 
-TEST_F(MasterOverload, PausesAndOverloadShareTheBound) {
-  for (Duration passed = 4 * kSecond; passed <= 64 * kSecond; passed += 4 * kSecond) {
+TEST_F(MasterOverload, RepeatedPausesCountAsOne) {
+  for (Duration passed = 4 * kSecond; passed <= 20 * kSecond; passed += 4 * kSecond) {
     server_.StandStill(3 * kSecond);
-    server_.RunOverloaded(kSecond);
-    EXPECT_EQ(Lives(), passed <= kTestLease + 45 * kSecond) << passed;
+    server_.Run(kSecond);
+    EXPECT_EQ(Lives(), passed <= kTestLease + 3 * kSecond) << passed;
   }
+}
+
+TEST_F(MasterOverload, AProxysQueueKeepsOnlySessionsThatMayWaitInIt) {
+  const ConnId other = server_.Connect();
+  const uint64_t direct = server_.Create(other, 2);
+  server_.KeepAlive(other, direct, 1);
+  v1::Hello hello;
+  hello.set_proxy("p1");
+  const ConnId proxy = server_.Connect(hello);
+  server_.Run(5 * kSecond);
+  v1::Relay relay;
+  relay.mutable_renewal()->set_waited_ns(5 * kSecond);
+  server_.Send(proxy, relay);
+  server_.Run(kTestLease);
+  EXPECT_FALSE(server_.view().cell->HasSession(SessionId(direct)));
+  EXPECT_TRUE(Lives());
+  server_.Run(kMillisecond);
+  EXPECT_FALSE(Lives());
 }
 
 TEST_F(MasterOverload, ACrowdThatReturnsLateKeepsThoseBehindIt) {
   ReturnLate(/*with_proof=*/true);
-  server_.Run(5 * kSecond);
+  server_.Run(kTestLease);
   EXPECT_TRUE(Lives());
   server_.Run(kMillisecond);
   EXPECT_FALSE(Lives());

@@ -130,8 +130,9 @@ void Server::State::OnClockRate(raft::Context& ctx, const ClockRate& rate) {
 void Server::State::Dispatch(raft::Context& ctx, const Input& input) {
   if (master.phase() != Phase::kNone) {
     MasterContext m = ForMaster(ctx);
-    if (const Duration pause = master.NoticeStandstill(m)) zookeeper.service().OnPause(ctx.now, pause);
-    if (const auto* timer = std::get_if<TimerFired>(&input)) master.overload().OnTimer(ctx.now, timer->late);
+    const auto* const timer = std::get_if<TimerFired>(&input);
+    const Duration pause = master.NoticeWait(m, timer != nullptr ? timer->late : 0);
+    if (pause > config->admission.overload.credit_max) zookeeper.service().OnOutage(ZkReplica(*this, ctx).context());
   }
   if (const auto* done_input = std::get_if<DiskDone>(&input)) return OnDiskDone(ctx, *done_input);
   if (const auto* failed = std::get_if<DiskFailed>(&input)) return storage.OnDiskFailed(ctx.now, *failed, ctx.out);

@@ -20,7 +20,7 @@ class Deadlines {
  public:
   // The session ends no sooner than `at`, and than `timeout` after each later Extend. A deadline is never lowered.
   void Begin(SessionId session, Duration timeout, Time at) {
-    const auto [known, is_new] = sessions_.insert({session, {timeout, at, at}});
+    const auto [known, is_new] = sessions_.insert({session, {timeout, at}});
     known->second.timeout = timeout;
     known->second.Earn(at);
     if (is_new) queue_.insert({at, session});
@@ -30,30 +30,33 @@ class Deadlines {
     const auto found = sessions_.find(session);
     if (found != sessions_.end()) found->second.Earn(now + std::max(least, found->second.timeout));
   }
-  // False for a session that has lapsed or ended.
-  bool ExtendTo(SessionId session, Time at) {
+  void ExtendTo(SessionId session, Time at) {
     const auto found = sessions_.find(session);
     if (found != sessions_.end()) found->second.Earn(at);
-    return found != sessions_.end();
   }
-  // The master did not run for `pause`. Sessions for which that is long get it back, but no more, so dead ones still expire.
-  // A pause beyond the bound of overload is an outage, which ZooKeeper's clients wait out, so it does not count towards that.
-  void Postpone(Time now, Duration pause) {
+  // Gives every session a whole timeout, unless it is evicted.
+  void ExtendAll(Time now) {
     for (auto& [session, deadline] : sessions_) {
-      if (pause > admission::kCreditMax) deadline.earned += pause;
-      if (pause > deadline.timeout / 16)
-        deadline.at = std::max(deadline.at, std::min({deadline.at + pause, now + deadline.timeout, deadline.latest()}));
+      if (!deadline.evicted) deadline.Earn(now + deadline.timeout);
     }
+  }
+  // An operator has ended the session, so nothing postpones its expiry.
+  void Evict(SessionId session) {
+    const auto found = sessions_.find(session);
+    if (found == sessions_.end()) return;
+    found->second.evicted = true;
+    queue_.insert({found->second.at, session});
   }
   void End(SessionId session) { sessions_.erase(session); }
 
-  // Removes and returns a session whose deadline has passed, and its credit for overload too; none if there is none.
+  // Removes and returns a session whose deadline has passed, and its postponement too [L13]; none if there is none.
   SessionId TakeLapsed(Time now, const admission::Overload& overload) {
     while (next() <= now) {
       const SessionId session = queue_.begin()->second;
       queue_.erase(queue_.begin());
       Time at = Of(session);
-      if (at <= now) at = std::min(overload.Postponed(at, sessions_.at(session).timeout), sessions_.at(session).latest());
+      if (at <= now && !sessions_.at(session).evicted)
+        at = overload.Postponed(at, sessions_.at(session).timeout, admission::Scope::kZooKeeper);
       if (at <= now) {
         End(session);
         return session;
@@ -74,13 +77,9 @@ class Deadlines {
   struct Deadline {
     Duration timeout = 0;
     Time at = 0;
-    Time earned = 0;  // what `at` would be without the master's pauses
+    bool evicted = false;
 
-    void Earn(Time until) {
-      at = std::max(at, until);
-      earned = std::max(earned, until);
-    }
-    Time latest() const { return earned + admission::kCreditMax; }
+    void Earn(Time until) { at = std::max(at, until); }
   };
 
   absl::btree_map<SessionId, Deadline> sessions_;

@@ -373,32 +373,53 @@ TEST_F(FrontEndTest, AMasterWithoutARecentMajoritySendsNothing) {
   EXPECT_EQ(Received(client), "0");
 }
 
-TEST_F(FrontEndTest, RepeatedPausesKeepNoDeadClientAlive) {
+TEST_F(FrontEndTest, RepeatedPausesCountAsOne) {
   ASSERT_EQ(Ask(Open(), Create("/lock", 1)), "0");
-  for (int pause = 0; pause < 5; ++pause) {
-    EXPECT_EQ(Exists("/lock"), pause < 4) << pause;
+  for (int pause = 0; pause < 3; ++pause) {
+    EXPECT_EQ(Exists("/lock"), pause < 2) << pause;
     cell_.Freeze(5 * kSecond);
     cell_.Pass(kSecond);
   }
 }
 
-TEST_F(FrontEndTest, OverloadIsNotChargedToASession) {
+TEST_F(FrontEndTest, AWaitIsNotChargedToASessionUnlessItIsEvicted) {
+  const Client evicted = Open();
+  ASSERT_EQ(Ask(evicted, Create("/evicted", 1)), "0");
   ASSERT_EQ(Ask(Open(), Create("/lock", 1)), "0");
   cell_.Pass(3 * kSecond);
-  cell_.master_overload.OnTimer(cell_.now(), kSecond);  // and as much again is assumed
-  cell_.Pass(2'900 * kMillisecond);
+  cell_.master_overload.Report(admission::Scope::kAll, cell_.now(), 2 * kSecond);
+  cell_.Pass(2 * kSecond);
+  cell_.Evict(SessionId(static_cast<uint64_t>(evicted.session)));
+  cell_.Pass(900 * kMillisecond);
+  EXPECT_FALSE(Exists("/evicted"));
   EXPECT_TRUE(Exists("/lock"));
   cell_.Pass(200 * kMillisecond);
   EXPECT_FALSE(Exists("/lock"));
 }
 
-TEST_F(FrontEndTest, PausesAndOverloadTogetherAddFortyFiveSecondsAtMost) {
-  ASSERT_EQ(Ask(Open(), Create("/lock", 1)), "0");
-  for (int seconds = 2; seconds <= 52; seconds += 2) {
-    cell_.Freeze(kSecond);
-    cell_.master_overload.OnTimer(cell_.now(), kSecond);
-    cell_.Pass(kSecond);
-    EXPECT_EQ(Exists("/lock"), seconds < 4 + 45) << seconds;
+TEST_F(FrontEndTest, ANewMasterGivesTheOwnersOfTtlZnodesAMinute) {
+  cell_.options.allows_ttl = true;
+  ASSERT_EQ(Ask(Open(), Jute(OpCode::kCreateTtl, "/inherited", "", OpenAcl(), 5, int64_t{1'000})), "0");
+  cell_.FailOver(5 * kSecond);
+  const Client client = Open(HandshakeFrame(0, "", 40'000));
+  ASSERT_EQ(Ask(client, Jute(OpCode::kCreateTtl, "/new", "", OpenAcl(), 5, int64_t{1'000})), "0");
+  for (int seconds = 10; seconds <= 60; seconds += 10) {
+    cell_.Pass(10 * kSecond);
+    Ask(client, Jute(OpCode::kPing));
+    EXPECT_FALSE(Exists("/new"));
+    EXPECT_EQ(Exists("/inherited"), seconds < 60) << seconds;
+  }
+}
+
+TEST_F(FrontEndTest, APauseIsNotChargedToATtl) {
+  cell_.options.allows_ttl = true;
+  const Client client = Open(HandshakeFrame(0, "", 40'000));
+  ASSERT_EQ(Ask(client, Jute(OpCode::kCreateTtl, "/t", "", OpenAcl(), 5, int64_t{1'000})), "0");
+  cell_.Freeze(5 * kSecond);
+  for (const bool exists : {true, false}) {
+    cell_.Pass(600 * kMillisecond);
+    Ask(client, Jute(OpCode::kPing));
+    EXPECT_EQ(Exists("/t"), exists);
   }
 }
 

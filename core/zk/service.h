@@ -49,8 +49,8 @@ class Service {
   // A ZOOKEEPER entry was applied; or a CLOSE_SESSION.
   void OnApplied(const Context& ctx, const Result& result);
   void OnEvicted(SessionId session);
-  // The replica did not run for so long, until now.
-  void OnPause(Time now, Duration pause);
+  // The replica did not run for longer than any wait counts. Its clients wait that out, so they get time as from a new master.
+  void OnOutage(const Context& ctx);
   // The timer has fired.
   void BeginTurn() { produced_ = sent_ = 0; }
   // Once at the end of a step.
@@ -137,8 +137,9 @@ class Service {
   void Flush(const Context& ctx, Outlet outlet);
   void FlushNextDirty(const Context& ctx, Outlet outlet);
   void FlushOne(const Context& ctx, Connection& connection, Outlet outlet);
-  // Extends the session for bytes that are sent now. False if none may be sent.
-  bool Promise(const Context& ctx, Connection& connection);
+  bool MaySend(const Context& ctx, const Connection& connection) const;
+  // Extends the session for bytes that are sent now.
+  void Promise(const Context& ctx, Connection& connection);
 
   // ---- service_requests.cc. Those that return a bool return false if the request has to wait.
   void Serve(const Context& ctx, Connection& connection);
@@ -207,6 +208,12 @@ class Service {
   Time reap_at_ = kNever;
   Position reap_upto_;    // containers that were empty after this entry go next
   Position expiring_at_;  // the latest entry that deletes expired znodes
+  // After an outage, the owners of the znodes with a TTL get time to write them.
+  struct {
+    Position upto;          // It spares the znodes that have not changed since this entry.
+    Time until = 0;
+    int64_t passed_ms = 0;  // All that expired before this date is spared, so the search begins here.
+  } respite_;
 };
 
 }  // namespace bramah::zk

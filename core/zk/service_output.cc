@@ -36,11 +36,12 @@ void Service::FlushNextDirty(const Context& ctx, Outlet outlet) {
 void Service::FlushOne(const Context& ctx, Connection& connection, Outlet outlet) {
   const bool closed = connection.stage == Stage::kClosed;
   uint64_t bytes = connection.stream.Sendable(closed);
-  if (bytes > 0 && !connection.sessionless && !Promise(ctx, connection)) bytes = 0;
+  if (bytes > 0 && !connection.sessionless && !MaySend(ctx, connection)) bytes = 0;
   if (const auto link = links_.find(connection.link); link != links_.end()) {
     const uint64_t wanted = std::exchange(bytes, link->second.Grant(connection.stream.number(), bytes));
     SOMETIMES(ctx.out.probes(), kZkLinkFull, bytes < wanted);
   }
+  if (bytes > 0 && !connection.sessionless) Promise(ctx, connection);  // only for what the link has room for
   const uint64_t before = connection.stream.bytes();
   connection.stream.Flush(bytes, closed, [&](const Segment& segment) { outlet(connection.link, segment); });
   sent_ += bytes;
@@ -51,14 +52,17 @@ void Service::FlushOne(const Context& ctx, Connection& connection, Outlet outlet
 }
 
 // Clients ping after a third of the timeout. One that is silent for longer may be dead, and its events must not keep it alive.
-bool Service::Promise(const Context& ctx, Connection& connection) {
+bool Service::MaySend(const Context& ctx, const Connection& connection) const {
   if (!ctx.replica.LedRecently()) return false;
-  if (connection.stream.awaits_master()) connection.active_at = ctx.now;
-  const bool silent = ctx.now - connection.active_at > connection.timeout / 2;
+  const bool silent = ctx.now - connection.active_at > connection.timeout / 2 && !connection.stream.awaits_master();
   SOMETIMES(ctx.out.probes(), kZkWithheld, silent);
-  if (silent) return false;
+  return !silent && deadlines_.Of(connection.session) != kNever;
+}
+
+void Service::Promise(const Context& ctx, Connection& connection) {
+  if (connection.stream.awaits_master()) connection.active_at = ctx.now;
   const Time until = std::max(connection.active_at + connection.timeout, ctx.now + PromiseOf(connection.timeout));
-  return deadlines_.ExtendTo(connection.session, until);
+  deadlines_.ExtendTo(connection.session, until);
 }
 
 }  // namespace bramah::zk

@@ -31,16 +31,23 @@ void Service::ReapContainers(const Context& ctx) {
 }
 
 // The date comes with each segment, so no timer is needed: without one, no client can tell. One entry is in flight at a time.
+// An owner's write waits as a KeepAlive does, so the longest recent wait postpones the end of a TTL too [L13].
 void Service::ReapExpired(const Context& ctx) {
   const Store* const store = ctx.replica.store();
   if (store == nullptr || store->expiries().empty() || store->expiries().begin()->first >= date_ms_) return;
   if (ctx.replica.applied() < expiring_at_ || !MayPropose(ctx, SessionId(), kReapBytesMax)) return;
+  const Duration recent = 2 * options_->reap_every;
+  const Duration wait = ctx.replica.overload().Postponed(ctx.now, recent, admission::Scope::kZooKeeper) - ctx.now;
+  if (ctx.now >= respite_.until) respite_ = {};
   std::vector<std::string> paths;
   size_t bytes = 0;
-  for (const auto& [last_ms, id] : store->expiries()) {
-    if (last_ms >= date_ms_ || bytes >= kReapBytesMax) break;
-    bytes += paths.emplace_back(store->tree().PathOf(*store->tree().Find(id))).size();
+  for (auto at = store->expiries().lower_bound({respite_.passed_ms, ZnodeId()}); at != store->expiries().end(); ++at) {
+    if (at->first >= date_ms_ - wait / kMillisecond || bytes >= kReapBytesMax) break;
+    const Znode& node = *store->tree().Find(at->second);
+    if (node.mzxid > respite_.upto) bytes += paths.emplace_back(store->tree().PathOf(node)).size();
+    if (paths.empty()) respite_.passed_ms = at->first;
   }
+  if (paths.empty()) return;
   ctx.out.probes().Reach(PROBE(kZkTtlExpired));
   expiring_at_ = ProposeReap(ctx, paths);
 }

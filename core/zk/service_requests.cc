@@ -180,7 +180,7 @@ void Service::OnApplied(const Context& ctx, const Result& result) {
   if (!untold_.empty() || !Tell(ctx, proposal, result, told)) untold_.push_back({std::move(proposal), result, told});
 }
 
-// No request is served meanwhile, so to other clients that time is a pause of the master.
+// No request is served meanwhile, so a handshake can have waited for all that time [L13].
 void Service::TellUntold(const Context& ctx) {
   SOMETIMES(ctx.out.probes(), kZkEventsDeferred, !untold_.empty());
   if (untold_.empty()) return;
@@ -188,7 +188,7 @@ void Service::TellUntold(const Context& ctx) {
     Untold& next = untold_.front();
     if (!Tell(ctx, next.proposal, next.result, next.told)) return;
   }
-  OnPause(ctx.now, ctx.now - untold_since_);
+  ctx.replica.overload().Report(admission::Scope::kZooKeeper, ctx.now, ctx.now - untold_since_);
 }
 
 bool Service::Tell(const Context& ctx, const Proposal& proposal, const Result& result, size_t& told) {

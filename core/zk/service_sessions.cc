@@ -60,11 +60,13 @@ void Service::Start(const Context& ctx) {
   awake_at_ = ctx.now;
   reap_at_ = ctx.now + options_->reap_every;
   reap_upto_ = ctx.replica.applied();
+  OnOutage(ctx);
   if (ctx.replica.store() == nullptr) return;
   for (const auto& [id, session] : ctx.replica.store()->sessions()) {
     // A predecessor may go on sending for its margin [L9].
     const Duration timeout = session->timeout_ms * kMillisecond;
     deadlines_.Begin(id, timeout, ctx.now + std::max(timeout, ctx.replica.authority_margin() + PromiseOf(timeout)));
+    if (session->evicted) deadlines_.Evict(id);
   }
 }
 
@@ -81,7 +83,8 @@ bool Service::TakeHandshake(const Context& ctx, Connection& connection, std::str
   const bool resumes = session != nullptr && MayResume(*session, *handshake, connection.origin, ctx.replica.secret());
   if (resumes && !session->evicted) {
     const Time deadline = deadlines_.Of(handshake->session);
-    ctx.replica.overload().OnReconnect(ctx.now, handshake->session, deadline, session->timeout_ms * kMillisecond);
+    const Duration timeout = session->timeout_ms * kMillisecond;
+    ctx.replica.overload().OnReconnect(admission::Scope::kZooKeeper, ctx.now, handshake->session, deadline, timeout);
     deadlines_.Extend(handshake->session, ctx.now);  // even if it has to wait
   }
   if (!AwaitRoom(ctx, connection, frame.size())) return false;
@@ -140,10 +143,15 @@ void Service::Disconnect(SessionId session) {
   if (current != connection_of_.end()) Close(*connections_.Find(current->second));
 }
 
-void Service::OnEvicted(SessionId session) { Disconnect(session); }
+void Service::OnEvicted(SessionId session) {
+  Disconnect(session);
+  deadlines_.Evict(session);
+}
 
-void Service::OnPause(Time now, Duration pause) {
-  if (pause > std::min(options_->timeout_min, kTimeoutMinMs * kMillisecond) / 16) deadlines_.Postpone(now, pause);
+// ZooKeeper's new leader first looks at TTLs after a minute, too.
+void Service::OnOutage(const Context& ctx) {
+  deadlines_.ExtendAll(ctx.now);
+  respite_ = {.upto = ctx.replica.applied(), .until = ctx.now + 2 * options_->reap_every};
 }
 
 // The connection is closed first, so that no later request is answered as if it had extended the session.

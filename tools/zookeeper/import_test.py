@@ -237,6 +237,7 @@ class ImportTest(CellCase):
         self.assertEqual(imported.get("/big")[0], big)
         imported.set("/big", big)
         self.assertEqual(imported.get_acls("/sasl")[0][1].id, security.Id("sasl", "ann@EXAMPLE.ORG"))
+        imported.set("/short", b"")  # a new master spares it for a minute, or until it is written
         self.until("the TTL has passed", lambda: not imported.exists("/short"))
         self.assertTrue(imported.exists("/long"))
 

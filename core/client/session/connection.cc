@@ -51,6 +51,7 @@ void Connection::Run(Time now, const Session& session, Need need, Effects& out) 
   hello.set_epoch(session.epoch().value());
   hello.set_nonce_high(session.nonce_high());
   hello.set_nonce_low(session.nonce_low());
+  hello.set_lease_ns(session.chosen_lease());
   hello.set_features(v1::FEATURE_FAREWELL);
   if (pinned_) hello.set_cell_id(cell_.id);
 }

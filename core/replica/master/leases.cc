@@ -24,7 +24,6 @@ void Leases::Open(Time now, SessionId session, Duration chosen) {
   Slot& slot = leases_[session];
   if (chosen != 0 && std::exchange(slot.lease.chosen, chosen) == 0) ++chosen_count_;
   slot.lease.expires = std::max(slot.lease.expires, now + LengthOf(slot.lease));
-  slot.lease.earned = slot.lease.expires;
   Schedule(session, slot.lease);
 }
 
@@ -118,24 +117,14 @@ void Leases::Extend(SessionId session, Time at) {
   if (lease == nullptr || lease->closing) return;
   const Time from = lease->items.empty() ? at : std::min(at, lease->items.oldest());
   lease->expires = std::max(lease->expires, from + LengthOf(*lease));
-  lease->earned = std::max(lease->earned, from + LengthOf(*lease));
   Schedule(session, *lease);
 }
 
-void Leases::ExtendAfterPause(SessionId session, Time now) {
+void Leases::Postpone(SessionId session, Time until) {
   Lease* lease = Find(session);
-  if (lease == nullptr) return;
-  const Time earned = lease->earned;
-  Extend(session, std::min(now, earned + admission::kCreditMax - LengthOf(*lease)));
-  lease->earned = earned;
-}
-
-bool Leases::Postpone(Time now, SessionId session, const admission::Overload& overload) {
-  Lease* lease = Find(session);
-  if (lease == nullptr || lease->closing) return false;
-  lease->postponed = std::min(overload.Postponed(lease->expires, LengthOf(*lease)), lease->earned + admission::kCreditMax);
+  if (lease == nullptr || lease->closing) return;
+  lease->postponed = std::max(lease->postponed, until);
   Schedule(session, *lease);
-  return now <= lease->postponed;
 }
 
 void Leases::SetProving(SessionId session, bool proving) {

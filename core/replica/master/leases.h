@@ -18,7 +18,6 @@
 
 #include "absl/container/btree_map.h"
 #include "absl/container/btree_set.h"
-#include "core/admission/overload.h"
 #include "core/api/cache.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
@@ -42,8 +41,7 @@ struct HeldKeepAlive {
 
 struct Lease {
   Time expires = 0;      // m_exp of L2; only ever moved forward
-  Time earned = 0;       // what it would be without the master's pauses
-  Time postponed = 0;    // because of overload it is kept until then, although nothing is promised [D-106]
+  Time postponed = 0;    // it is kept until then, although nothing is promised [L13]
   Duration chosen = 0;   // the length that its client chose [L8]; 0: it has that of the cell
   Time told = kNever;    // until when the client was told that its lease lasts, which may be less; kNever: nothing yet
   Time cache_until = 0;  // until when it may answer from its cache [L7]; only ever moved forward
@@ -114,10 +112,8 @@ class Leases {
   // Moves the end of the lease to at least min(at, oldest unacknowledged item) + lease: whoever does not acknowledge is
   // not kept for longer than a lease after the item was queued.
   void Extend(SessionId session, Time at);
-  // The same after a pause of the master, but by no more than kCreditMax in all.
-  void ExtendAfterPause(SessionId session, Time now);
-  // Returns whether overload keeps the session beyond `now`, although its lease has ended. It keeps none that is closing.
-  bool Postpone(Time now, SessionId session, const admission::Overload& overload);
+  // Keeps the session until then at least, without a promise. Nothing happens if it is closing.
+  void Postpone(SessionId session, Time until);
   // The held KeepAlive waits for a majority round (true), or is due as usual again (false).
   void SetProving(SessionId session, bool proving);
   // The held KeepAlive was answered, and said that the lease lasts until `told`.
@@ -136,8 +132,6 @@ class Leases {
   };
   // Moves the end of the proxy's park lease to at least a lease from now.
   void ExtendPark(Time now, ConnId proxy);
-  // The same for all proxies after a pause of the master, but by no more than kCreditMax in all.
-  void ExtendParksAfterPause(Time now);
   // Parks the session if its held KeepAlive asks for that and nothing is to be told. Returns the parking's number, or 0.
   uint64_t Park(Time now, SessionId session);
   // Nothing happens unless the session is parked.
@@ -162,7 +156,6 @@ class Leases {
  private:
   struct ParkLease {
     Time end = 0;
-    Time earned = 0;  // as in Lease
     absl::btree_set<SessionId> sessions;
   };
 

@@ -9,12 +9,7 @@ namespace bramah::replica {
 
 void Leases::ExtendPark(Time now, ConnId proxy) {
   ParkLease& park = parks_[proxy];
-  park.earned = std::max(park.earned, now + lease_);
-  park.end = std::max(park.end, park.earned);
-}
-
-void Leases::ExtendParksAfterPause(Time now) {
-  for (auto& [proxy, park] : parks_) park.end = std::max(park.end, std::min(now + lease_, park.earned + admission::kCreditMax));
+  park.end = std::max(park.end, now + lease_);
 }
 
 // A new master gives a session with a chosen lease only that one, which a park lease may exceed [L8].
@@ -38,7 +33,6 @@ void Leases::Recall(SessionId session) {
   Lease* const lease = parked_count_ == 0 ? nullptr : Find(session);
   if (lease == nullptr || lease->parking == 0) return;
   lease->expires = EndOf(*lease);
-  lease->earned = std::max(lease->earned, parks_.at(ProxyOf(lease->conn)).earned);
   recalls_.push_back({lease->conn, lease->parking});
   Unpark(session, *lease);
 }

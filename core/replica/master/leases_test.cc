@@ -86,15 +86,6 @@ TEST_F(ParkedLeaseTest, ItEndsWithTheParkLeaseOfASilentProxy) {
   EXPECT_EQ(leases_.parked_count(), 0u);
 }
 
-TEST_F(ParkedLeaseTest, PausesBeforeAndAfterARecallShareOneBound) {
-  leases_.ExtendParksAfterPause(110 * kSecond);
-  EXPECT_EQ(leases_.EndOf(*leases_.Find(session_)), 110 * kSecond + kLease);
-  for (Time now = 120 * kSecond; now < 200 * kSecond; now += 10 * kSecond) leases_.ExtendParksAfterPause(now);
-  leases_.Recall(session_);
-  leases_.ExtendAfterPause(session_, 200 * kSecond);
-  EXPECT_EQ(leases_.EndOf(*leases_.Find(session_)), 145 * kSecond + kLease);
-}
-
 TEST_F(LeasesTest, C55LeaseNeverMovesBack) {
   leases_.Open(5 * kSecond, session_);
   leases_.Extend(session_, 1 * kSecond);

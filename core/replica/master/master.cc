@@ -132,22 +132,16 @@ void Master::TakeOver(MasterContext& m) {
   ServeIfFlushed(m);
 }
 
-Duration Master::NoticeStandstill(MasterContext& m) {
+// After a pause the first input need not be a timer, so the time since the last step counts too.
+Duration Master::NoticeWait(MasterContext& m, Duration late) {
+  if (!taken_over_) return 0;
   const Duration still = m.ctx.now - std::exchange(awake_at_, m.ctx.now);
   const Duration idle = std::min(m.raft.HeartbeatInterval(), m.zookeeper.step_every());  // between the steps of an idle master
-  if (still <= idle + idle / 2) return 0;
-  ExtendLeasesAfter(m, still);
-  return still - idle;
-}
-
-void Master::ExtendLeasesAfter(MasterContext& m, Duration still) {
-  if (!taken_over_ || still <= leases_.MarginOf(leases_.chosen_count() > 0 ? kLeaseShortest : 0) / 2) return;
-  // A client whose KeepAlive came in time has at least a margin left when it is answered, so it lost nothing before.
-  m.ctx.out.Event(CoreEvent::kStoodStill).time = still;
-  for (const SessionId session : m.cell.Sessions()) {
-    if (still > leases_.MarginOf(m.cell.FindSession(session)->lease()) / 2) leases_.ExtendAfterPause(session, m.ctx.now);
-  }
-  leases_.ExtendParksAfterPause(m.ctx.now);
+  const Duration pause = still > idle + idle / 2 ? still : 0;
+  if (pause == 0 && late == 0) return 0;
+  overload_.Report(admission::Scope::kAll, m.ctx.now, std::max(pause, late));
+  if (pause > leases_.margin() / 2) m.ctx.out.Event(CoreEvent::kStoodStill).time = pause;
+  return pause;
 }
 
 void Master::ServeIfFlushed(MasterContext& m) {

@@ -85,10 +85,10 @@ class Master {
   // Leadership is gone: everybody who waits is told to ask elsewhere (master_resign.cc).
   void Resign(MasterContext& m);
 
-  // Before anything else that comes: was this replica held up for so long that leases may have run out for its own fault? Then it
-  // gives them up to 45 s of that time back. Returns for how long it was held up, or 0; ZooKeeper's sessions need that too.
-  Duration NoticeStandstill(MasterContext& m);
-  // The overload of this mastership, which postpones expiry on both ports.
+  // Before any input: reports for how long it can have waited [L13]. `late`: as in TimerFired; 0 for another input. Returns for
+  // how long this replica did not run, or 0.
+  Duration NoticeWait(MasterContext& m, Duration late);
+  // The waits of this mastership, which postpone expiry on both ports.
   admission::Overload& overload() { return overload_; }
   // The budget of writes in flight, which both ports share [D-65].
   WritePipeline& writes() { return writes_; }
@@ -149,7 +149,6 @@ class Master {
     bool gone = false;
   };
 
-  void ExtendLeasesAfter(MasterContext& m, Duration still);
   bool HasAuthority(const MasterContext& m) const;
   // Whether messages of the session are taken from this connection: it is the newest of its, and of the same principal.
   bool AcceptStream(MasterContext& m, ClientConn from, SessionId session, Lease& lease);
@@ -208,7 +207,7 @@ class Master {
   // The two steps of an end that the client did not ask for.
   void CloseSession(MasterContext& m, SessionId session, v1::SessionEnd reason);
   void ExpireClosing(MasterContext& m, SessionId session);
-  // Both, for a lease that has run out, unless overload postpones them.
+  // Both, for a lease that has run out, unless a wait postpones them [L13].
   void ExpireLapsed(MasterContext& m, SessionId session);
   // `session` is no more; `reason` is why, if that was not its client's doing.
   void OnEnded(MasterContext& m, SessionId session, v1::SessionEnd reason);

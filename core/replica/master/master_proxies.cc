@@ -14,6 +14,8 @@ void Master::OnRenewal(MasterContext& m, ConnId proxy, const v1::Renewal& reques
   v1::Renewal& renewal = *m.ctx.out.Send<v1::Relay>(proxy).mutable_renewal();
   Locate(m, *renewal.mutable_located());
   if (!taken_over_) return;
+  overload_.Report(admission::Scope{proxy.value()}, m.ctx.now, request.waited_ns());
+  overload_.Report(admission::Scope::kUnplaced, m.ctx.now, request.waited_ns());
   ProxyCache& cache = proxies_[proxy];
   renewal.set_epoch(epoch_.value());
   renewal.set_cell_id(m.cell.id());
@@ -42,6 +44,7 @@ void Master::OnProxyDown(ConnId proxy) {
   const auto cache = proxies_.find(proxy);
   if (cache == proxies_.end()) return;
   cache->second.gone = true;
+  overload_.Forget(admission::Scope{proxy.value()});
   awaited_.insert({cache->second.until, SessionId(proxy.value())});
 }
 

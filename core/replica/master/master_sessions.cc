@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/replica/clients/channels.h"
 #include "core/replica/master/master.h"
 
 namespace bramah::replica {
@@ -126,14 +127,22 @@ void Master::OnConnUp(const MasterContext& m, const v1::Hello& client) {
   const Lease* const lease = leases_.Find(session);
   if (lease == nullptr || lease->closing) return;
   if (!m.cell.CreatedWith(session, {client.nonce_high(), client.nonce_low()}, client.principal())) return;
-  overload_.OnReconnect(m.ctx.now, session, leases_.EndOf(*lease), leases_.LengthOf(*lease));
+  overload_.OnReconnect(admission::Scope::kNative, m.ctx.now, session, leases_.EndOf(*lease), leases_.LengthOf(*lease));
 }
 
 // Closing begins and the lease has ended in the same instant, so the second step may follow at once.
 void Master::ExpireLapsed(MasterContext& m, SessionId session) {
   const Lease* lease = leases_.Find(session);
-  if (leases_.Postpone(m.ctx.now, session, overload_)) return m.ctx.out.probes().Reach(PROBE(kExpiryPostponed));
-  const bool asks = lease != nullptr && lease->AsksWithoutAcknowledging();
+  BRAMAH_CHECK(lease != nullptr);
+  using admission::Scope;
+  Scope way = lease->conn ? Scope::kNative : Scope::kUnplaced;
+  if (IsChannel(lease->conn)) {
+    const auto proxy = proxies_.find(ProxyOf(lease->conn));
+    way = proxy == proxies_.end() || proxy->second.gone ? Scope::kUnplaced : Scope{proxy->first.value()};
+  }
+  leases_.Postpone(session, overload_.Postponed(lease->expires, leases_.LengthOf(*lease), Scope::kNative, way));
+  if (!lease->closing && m.ctx.now <= lease->postponed) return m.ctx.out.probes().Reach(PROBE(kExpiryPostponed));
+  const bool asks = lease->AsksWithoutAcknowledging();
   CloseSession(m, session, asks ? v1::END_UNACKNOWLEDGED : v1::END_NO_KEEPALIVE);
   ExpireClosing(m, session);
 }

@@ -48,9 +48,9 @@ class LoneServer : public LoneDriver {
   void Run(Duration length) { RunTo(now() + length); }
   // It gets no time: whatever is due comes afterwards.
   void StandStill(Duration length) { MoveTo(now() + length); }
-  // Its timers are late all the time.
+  // A queue grows for all that time, so its timers are ever later.
   void RunOverloaded(Duration length) {
-    for (const Time end = now() + length; now() < end; Run(kSecond / 10)) Step(TimerFired{TimerId::kContinue, kSecond / 10});
+    for (const Time began = now(); now() < began + length; Step(TimerFired{TimerId::kContinue, now() - began})) Run(kSecond / 10);
   }
   template <class Done>
   void RunUntil(Done done) {

@@ -59,7 +59,18 @@ class LoneFrontEnd final : private Replica {
     Settle();
   }
   // Without any step, as if the process was stopped.
-  void Freeze(Duration duration) { front_.service().OnPause(now_ += duration, duration); }
+  void Freeze(Duration duration) {
+    master_overload.Report(admission::Scope::kAll, now_ += duration, duration);
+    if (duration > admission::OverloadPolicy().credit_max) front_.service().OnOutage(context());
+  }
+  // Another master takes over after so long, and has no connections.
+  void FailOver(Duration outage) {
+    front_.Resign(context());
+    now_ += outage;
+    Settle();
+  }
+  // An operator's order has been applied.
+  void Evict(SessionId session) { front_.service().OnEvicted(session); }
   void LimitRate(uint32_t per_second) { pace_.emplace(per_second); }
 
   Time now() const { return now_; }
