@@ -35,7 +35,9 @@ void World::FireTriggers(const Host& host, const Effects* effects, const Probes&
   if (lifted_ || fault_triggers_.empty()) return;
   for (auto [what, after] : fault_triggers_.Count(now_, host.name, effects, probes)) {
     what.b = host.id;
-    const bool at_once = after == 0 && plan_.fault(static_cast<int>(what.a)).between_effects();
+    const v1::Fault& fault = plan_.fault(static_cast<int>(what.a));
+    // A transfer is a step of its own, which cannot begin before the effects of this one are carried out.
+    const bool at_once = after == 0 && fault.between_effects() && fault.kind() != v1::Fault::TRANSFER;
     at_once ? ApplyFault(what.a, what.b) : Schedule(now_ + after, what);
   }
 }
