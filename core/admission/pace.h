@@ -49,6 +49,8 @@ class Pace {
   std::optional<Request> Next(Time now);
   // When Next has one; kNever: nothing waits.
   Time due() const { return waiting_.empty() ? kNever : waiting_.begin()->first; }
+  // When the last waiting request goes on; kNever: nothing waits.
+  Time last_due() const { return waiting_.empty() ? kNever : waiting_.rbegin()->first; }
   // `bytes` were answered on `conn`.
   void Answered(Time now, ConnId conn, size_t bytes);
 

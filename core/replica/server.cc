@@ -292,6 +292,7 @@ void Server::State::RefreshView() {
   view.epoch = master.epoch();
   view.held_since = master.HeldSince();
   view.lease_max = LeaseMax(raft, cell);
+  view.delays_requests_until = inbound.pace().last_due();
   view.commit = raft.commit();
   view.applied = applier.applied();
   view.sessions = cell.session_count();

@@ -1,6 +1,7 @@
 #include "core/replica/view.h"
 
 #include "core/raft/raft.h"
+#include "core/replica/clients/channels.h"
 #include "core/replica/master/master.h"
 
 namespace bramah::replica {
@@ -26,6 +27,15 @@ std::optional<LeaseView> ServerView::LeaseOf(SessionId session) const {
   const Lease* const lease = master == nullptr ? nullptr : master->leases().Find(session);
   if (lease == nullptr) return std::nullopt;
   return LeaseView{master->leases().EndOf(*lease), lease->closing, lease->held.has_value()};
+}
+
+uint32_t ServerView::CachedClasses(SessionId session, bool at_proxy, uint64_t id) const {
+  const Lease* const lease = master == nullptr ? nullptr : master->leases().Find(session);
+  if (lease == nullptr) return 0;
+  const SessionId cacher = at_proxy ? SessionId(ProxyOf(lease->conn).value()) : session;
+  uint32_t classes = 0;
+  for (int i = 0; i < kCacheClassCount; ++i) classes |= master->caches().Keeps(cacher, {{id, 1U << i}}) ? 1U << i : 0;
+  return classes;
 }
 
 }  // namespace bramah::replica

@@ -56,6 +56,8 @@ struct ServerView {
   std::vector<FollowerView> Followers() const;
   // Returns nothing unless this replica, as master, keeps a lease for the session.
   std::optional<LeaseView> LeaseOf(SessionId session) const;
+  // Returns the bits of v1::CacheClass of `id` that this master would invalidate at the session, or else at its proxy.
+  uint32_t CachedClasses(SessionId session, bool at_proxy, uint64_t id) const;
 
   bool ready = false;   // recovered and taking part
   bool halted = false;
@@ -81,6 +83,7 @@ struct ServerView {
   // applied here; kNever: none waits.
   Time held_since = kNever;
   Duration lease_max = 0;
+  Time delays_requests_until = kNever;  // local; when the rate limit lets the last waiting request go; kNever: none waits
   int64_t rho_ppm = 0;       // bound on the rate error of clocks that the cell works by; 0 before it is ready
   Time authority_until = 0;  // local; the leader may act strictly before this instant [L1]; 0: no authority
   const raft::Raft* raft = nullptr;

@@ -51,7 +51,7 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"cache.no_stale_read", "every response that a client could serve from its cache matches the latest state"},
     {"cache.write_wait", "no write waits longer than a lease for cache invalidation"},
     {"event.order", "events report changes that have happened, in order and without duplicates"},
-    {"event.delivery", "every required event is eventually delivered"},
+    {"event.delivery", "each event is delivered within a few round trips, unless its client is disrupted"},
     {"read.stale", "a stale read returns the state at the index that it reports, and a client's reads are monotonic"},
     {"history.reply", "each response is valid for its request"},
     {"history.linearizable", "the history of calls on each path is linearizable"},
@@ -110,8 +110,11 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"library.guard", "bramah lock: a command is dead before another one gets its lock"},
     {"library.order", "pipelined calls on a path take effect in order, and a call that is given up ends"},
     {"library.tree", "a TreeCache holds only what the cell once held, and goes back only with a restore"},
-    {"library.converges", "without faults, a keeper has a session, and its subscriptions and caches show the cell's state"},
-    {"mirror.claim", "bramah mirror: it keeps to the source, the target and the ACL that it has claimed, and copies no own copy"},
+    {"library.converges", "a keeper that awaits no answer has a session, stands, and shows the cell's state"},
+    {"mirror.claim",
+     "bramah mirror: it guards each change, keeps to the source, target and ACL that it has claimed, and copies no own copy"},
+    {"cache.premise", "all that a cached answer depends on is recorded, and a write invalidates all that it changes"},
+    {"cause.limit", "connections, sessions, handles, request rates and writes in flight stay within their limits"},
 };
 inline constexpr size_t kCheckerCount = std::size(kCheckers);
 

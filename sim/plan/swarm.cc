@@ -163,6 +163,7 @@ void DrawLimits(const Settings& settings, v1::Plan& plan) {
   if (dice.Hit(100'000)) knobs.set_sessions_max(sessions + spare - 1);
   if (dice.Hit(200'000) && plan.proxies() > 0) knobs.set_proxy_clients_max(spare);
   if (dice.Hit(80'000)) knobs.set_session_handles_max(4 * spare);
+  if (dice.Hit(120'000)) knobs.set_requests_inflight_max(2 * spare);
 }
 
 }  // namespace bramah::sim

@@ -140,7 +140,8 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   SetIf(config.zookeeper.window_bytes, knobs.zk_window_bytes());
   SetIf(config.zookeeper.turn_bytes, knobs.zk_window_bytes());
   SetIf(config.zookeeper.link_window_bytes, knobs.zk_window_bytes());
-  if (knobs.zk_window_bytes() != 0) config.requests_inflight_max = 16;
+  SetIf(config.requests_inflight_max, knobs.requests_inflight_max());
+  if (knobs.zk_window_bytes() != 0) config.requests_inflight_max = std::min(config.requests_inflight_max, 16U);
   if (knobs.zk_superuser() != 0) config.zookeeper.superuser = ZkPrincipalOf(knobs.zk_superuser());
   SetIf(config.zookeeper.connection_bytes_max, knobs.zk_memory_bytes());
   SetIf(config.zookeeper.all_bytes_max, uint64_t{2} * knobs.zk_memory_bytes());

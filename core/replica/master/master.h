@@ -74,6 +74,7 @@ class Master {
   Phase phase() const { return phase_; }
   Epoch epoch() const { return epoch_; }
   const Leases& leases() const { return leases_; }
+  const CacheTable& caches() const { return caches_; }
   // Its own NewEpoch entry has been applied: it knows what to tell clients.
   bool taken_over() const { return taken_over_; }
 

@@ -1,12 +1,17 @@
 #include "sim/check/causes/cause_checkers.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/check/causes/admission_checker.h"
 #include "sim/check/causes/cache_hit_checker.h"
 #include "sim/check/causes/compaction_checker.h"
+#include "sim/check/causes/deadlines/event_deadline_checker.h"
+#include "sim/check/causes/deadlines/timer_checker.h"
 #include "sim/check/causes/fault_detection_checker.h"
 #include "sim/check/causes/master_service_checker.h"
+#include "sim/check/causes/premises/cache_premise_checker.h"
+#include "sim/check/causes/premises/request_limit_checker.h"
 #include "sim/check/causes/proxy_service_checker.h"
 #include "sim/check/causes/spare_use_checker.h"
 
@@ -19,6 +24,10 @@ struct CauseCheckers::OfProcess {
   MasterServiceChecker master;
   ProxyServiceChecker proxy;
   SpareUseChecker spares;
+  EventDeadlineChecker events;
+  RequestLimitChecker limits;
+  TimerChecker timers;
+  CachePremiseChecker premises = {};
   CacheHitChecker cache = {};
   FaultDetectionChecker detection = {};
 };
@@ -38,8 +47,14 @@ CauseCheckers::CauseCheckers(const CauseSettings* settings, const CellReplay* re
 CauseCheckers::~CauseCheckers() = default;
 
 CauseCheckers::OfProcess CauseCheckers::Fresh() const {
-  return {AdmissionChecker(settings_), CompactionChecker(settings_), MasterServiceChecker(settings_),
-          ProxyServiceChecker(settings_, disrupted_), SpareUseChecker(settings_->dead_for, reporter_)};
+  return {AdmissionChecker(settings_),
+          CompactionChecker(settings_),
+          MasterServiceChecker(settings_),
+          ProxyServiceChecker(settings_, disrupted_),
+          SpareUseChecker(settings_->dead_for, reporter_),
+          EventDeadlineChecker(settings_, disrupted_),
+          RequestLimitChecker(settings_),
+          TimerChecker(settings_)};
 }
 
 CauseCheckers::OfProcess& CauseCheckers::Of(ProcessName process) {
@@ -53,6 +68,7 @@ void CauseCheckers::Crashed(ProcessName process) {
 
 void CauseCheckers::Resumed(ProcessName process) {
   Of(process).compaction.Resumed();
+  if (process.kind == ProcessName::kReplica) Of(process).timers = TimerChecker(settings_);
   Of(process).spares = SpareUseChecker(settings_->dead_for, reporter_);
 }
 
@@ -87,6 +103,10 @@ void CauseCheckers::AfterReplicaStep(const ProcessStep& step) {
   own.detection.AfterStep(step);
   if (!step.server->ready) return;
   own.master.AfterStep(step);
+  own.limits.AfterStep(step);
+  own.timers.AfterReplicaStep(step);
+  if (settings_->client_cache || settings_->proxies > 0) own.premises.AfterReplicaStep(step);
+  epoch_ = std::max(epoch_, step.server->epoch);
   sessions_.AfterReplicaStep(step);
   refusals_.AfterReplicaStep(step);
   if (settings_->request_rate != 0) CollectFromBacklog(*step.server);
@@ -98,6 +118,7 @@ void CauseCheckers::BeforeEntry(const ProcessStep& step, const AppliedEntry& ent
   if (!std::exchange(step_has_entry_, true)) CollectFromNewest(step);
   if (applied.code != v1::OK && applied.code != v1::QUEUED) refusals_.CollectCauses(cell, applied.session);
   locks_.BeforeEntry(cell);
+  changes_.Follow(cell.tree());  // A restore or a fork may have replaced the tree.
   sessions_before_entry_ = cell.session_count();
 }
 
@@ -108,6 +129,12 @@ void CauseCheckers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell
   if (sessions < sessions_before_entry_) sessions_.Applied(entry.at, command, sessions_before_entry_ - sessions);
   locks_.AfterEntry(entry.at, cell, command);
   requests_.Applied(cell.last());
+  AdmissionChecker::CheckQuotas(entry, cell, settings_->limits, reporter_);
+  for (const NodeChange& change : changes_.Follow(cell.tree())) {
+    CachePremiseChecker::AfterEntry(entry, cell, change, reporter_);
+    for (uint32_t client = 1; client <= settings_->clients; ++client)
+      Of({ProcessName::kClient, client}).events.AfterEntry(entry, cell, change, requests_.Of(client).session);
+  }
   if (command.kind() == v1::OPEN && applied.effect) refusals_.Opened(entry.at, cell, command);
   // An Acquire first grants the lock to those whose lock-delay has passed.
   if (command.kind() == v1::ACQUIRE && applied.effect && command.try_only()) refusals_.CollectCauses(cell, applied.session);
@@ -123,6 +150,9 @@ void CauseCheckers::AfterClientStep(const ProcessStep& step) {
   }
   if (settings_->client_cache) own.cache.AfterStep(step, record);
   own.spares.AfterStep(step);
+  own.premises.AfterClientStep(step);
+  own.events.AfterStep(step, record, epoch_);
+  own.timers.AfterClientStep(step);
   sessions_.AfterClientStep(step, replay_->CellOf(record.session));
   locks_.AfterClientStep(step);
   requests_.AfterStep(step);

@@ -10,6 +10,7 @@
 #include "sim/check/causes/cause_settings.h"
 #include "sim/check/causes/client_requests.h"
 #include "sim/check/causes/lock_loss_checker.h"
+#include "sim/check/causes/node_changes.h"
 #include "sim/check/causes/refusal_checker.h"
 #include "sim/check/causes/session_loss_checker.h"
 #include "sim/check/cell_replay.h"
@@ -61,6 +62,8 @@ class CauseCheckers {
   SessionLossChecker sessions_;
   LockLossChecker locks_;
   RefusalChecker refusals_;
+  NodeChanges changes_;
+  Epoch epoch_;                       // That of the latest master.
   std::vector<OfProcess> processes_;  // The replicas precede the clients.
   bool step_has_entry_ = false;       // The present step has had a BeforeEntry.
   size_t sessions_before_entry_ = 0;

@@ -37,6 +37,9 @@ struct CauseSettings {
   uint64_t save_work_max = 1'000;
   Duration save_pause = 2 * kMillisecond;
   Duration dead_for = 0;
+  Duration election_min = 0;
+  Duration reap_every = 0;  // An empty container is deleted after one to two of these.
+  uint32_t requests_inflight_max = 4'096;
 };
 
 // Returns when a fault last kept client or proxy N from reaching a master, in real time.

@@ -4,6 +4,7 @@
 
 #include "sim/plan/plan.h"
 #include "sim/plan/timing.h"
+#include "sim/run/nodes.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
@@ -60,6 +61,10 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   if (knobs.save_work_max() != 0) settings.save_work_max = knobs.save_work_max();
   if (knobs.save_pause_ns() != 0) settings.save_pause = knobs.save_pause_ns();
   settings.dead_for = knobs.dead_for_ns();
+  settings.election_min = timing.election_min;
+  const replica::ServerConfig server = MakeServerConfig(plan, ReplicaId(1));
+  settings.reap_every = server.zookeeper.reap_every;
+  settings.requests_inflight_max = server.requests_inflight_max;
   return settings;
 }
 

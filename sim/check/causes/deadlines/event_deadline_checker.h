@@ -1,0 +1,51 @@
+// event.delivery, while faults last: each change reaches each handle that watches it within a few round trips, unless the world
+// disrupts its client. After a disruption, that time begins when the master answers a KeepAlive again [Chubby §2.5, D-22].
+#ifndef BRAMAH_SIM_CHECK_CAUSES_DEADLINES_EVENT_DEADLINE_CHECKER_H_
+#define BRAMAH_SIM_CHECK_CAUSES_DEADLINES_EVENT_DEADLINE_CHECKER_H_
+
+#include <deque>
+#include <map>
+#include <utility>
+
+#include "sim/check/applied_entry.h"
+#include "sim/check/causes/cause_settings.h"
+#include "sim/check/causes/client_requests.h"
+#include "sim/check/causes/node_changes.h"
+
+namespace bramah::sim {
+
+// Each start of a client needs a new one. Times are real.
+class EventDeadlineChecker {
+ public:
+  EventDeadlineChecker(const CauseSettings* settings, LastDisruption disrupted)
+      : settings_(settings), disrupted_(std::move(disrupted)) {}
+
+  // `cell` is the state after the entry, and `session` is the client's.
+  void AfterEntry(const AppliedEntry& entry, const cell::Cell& cell, const NodeChange& change, SessionId session);
+  // `epoch` is that of the latest master.
+  void AfterStep(const ProcessStep& step, const ClientRecord& record, Epoch epoch);
+
+ private:
+  struct Owed {
+    Time at;
+    SessionId session;
+    HandleId handle;  // These are the master's ids, here and below.
+    v1::EventKind kind;
+    uint64_t number;  // The generation or position of the change.
+  };
+
+  void Follow(const ProcessStep& step, Epoch epoch);
+  bool IsTold(const Owed& owed, const client::Watch& watch) const;
+
+  const CauseSettings* settings_;
+  LastDisruption disrupted_;
+  std::deque<Owed> owed_;
+  std::map<std::pair<HandleId, v1::EventKind>, uint64_t> locks_told_;  // The position in the latest event of a lock.
+  Time lost_at_ = -1;                                                  // The client was told that lock events may be lost.
+  std::map<uint64_t, uint64_t> rereads_;                               // The id of each handle's unanswered GET_STAT.
+  Time served_since_ = kNever;                                         // The client has had the master since then.
+};
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_CHECK_CAUSES_DEADLINES_EVENT_DEADLINE_CHECKER_H_
