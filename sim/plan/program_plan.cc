@@ -102,6 +102,15 @@ void ReplaceAllMembers(v1::Plan& plan) {
   AddFaultAt(plan, v1::Fault::CRASH_PROCESS, std::string(kMaster), 21 * step, 10 * step);
 }
 
+// An outage of one lease puts every session into jeopardy, and the grace period lets it survive.
+void AddJeopardies(Dice& dice, CellFate fate, v1::Plan& plan) {
+  const Duration lease = plan.knobs().lease_ns();
+  const Duration tenth = plan.duration_ns() / 10;
+  plan.mutable_knobs()->set_grace_ns(std::max<Duration>(plan.knobs().grace_ns(), lease + kSecond));
+  AddFaultAt(plan, v1::Fault::CRASH_PROCESS, "r*", dice.In(tenth, 3 * tenth), lease);
+  if (fate != CellFate::kRolledBack) AddFaultAt(plan, v1::Fault::CRASH_PROCESS, "r*", dice.In(7 * tenth, 8 * tenth), lease);
+}
+
 // Long enough for sessions to expire.
 void TakeAddresses(Dice& dice, v1::Plan& plan) {
   plan.set_strangers_come_later(true);
@@ -201,6 +210,7 @@ void AddProgramStory(const Settings& settings, v1::Plan& plan) {
     if (evicted < plan.duration_ns()) AddOperationAt(plan, v1::Operation::EVICT, "c2", evicted).set_of(program.client());
   }
   const CellFate fate = FateOfCell(plan);
+  if (fate != CellFate::kMembersReplaced) AddJeopardies(dice, fate, plan);
   if (fate == CellFate::kMembersReplaced) ReplaceAllMembers(plan);
   if (fate == CellFate::kAddressesTaken) TakeAddresses(dice, plan);
   if (fate == CellFate::kMoved) MoveWholeCell(plan);

@@ -1,8 +1,10 @@
 #include "sim/run/node_history.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/base/incarnation.h"
+#include "sim/check/data/event_delivery.h"
 
 namespace bramah::sim {
 
@@ -21,7 +23,8 @@ std::vector<std::string> NodeHistory::Observe(const cell::Cell& cell, const std:
   v1::Command question;
   question.set_kind(v1::GET_CONTENTS);
   v1::Outcome read;
-  for (const cell::NodeView& node : cell.View().nodes) {
+  present_ = cell.View();
+  for (const cell::NodeView& node : present_.nodes) {
     seen_at_[node.path] = moment_;
     read.clear_contents();
     if (!node.directory) cell.ReadNode(node.instance, question, read);
@@ -30,6 +33,7 @@ std::vector<std::string> NodeHistory::Observe(const cell::Cell& cell, const std:
                       last.read_acl == node.acl_read && last.has_children == (node.children > 0) &&
                       last.contents == read.contents();
     if (same) continue;
+    if (last.instance == node.instance.value() && last.read_acl != node.acl_read) acl_changed_ = moment_;
     add(node.path,
         {node.instance.value(), node.directory, node.children > 0, node.content_generation, read.contents(), node.acl_read});
   }
@@ -51,6 +55,30 @@ std::vector<std::string> NodeHistory::Below(const std::string& directory) const 
   for (auto at = states_.lower_bound(prefix); at != states_.end() && at->first.starts_with(prefix); ++at)
     paths.push_back(at->first);
   return paths;
+}
+
+const cell::NodeView& NodeHistory::NodeAt(const std::string& path) const {
+  const auto node = std::ranges::find(present_.nodes, path, &cell::NodeView::path);
+  return node == present_.nodes.end() ? absent_ : *node;
+}
+
+Position NodeHistory::InstanceOf(SessionId session, HandleId handle) const {
+  const auto owner = std::ranges::find(present_.sessions, session, &cell::SessionView::session);
+  if (owner == present_.sessions.end()) return {};
+  const auto open = std::ranges::find(owner->handles, handle, &cell::HandleView::handle);
+  return open == owner->handles.end() ? Position() : open->instance;
+}
+
+bool NodeHistory::Owes(const client::ClientView& client, size_t unanswered) const {
+  if (client.state != client::SessionState::kActive) return client.state == client::SessionState::kJeopardy || unanswered > 0;
+  const auto own = std::ranges::find(present_.sessions, client.session, &cell::SessionView::session);
+  if (own == present_.sessions.end()) return true;
+  // The list also has a Close that was answered in a jeopardy, and is still on its way to the cell.
+  const std::vector<client::CallView> calls = client.ListCalls();
+  const auto queued = std::min(std::ranges::count_if(own->handles, [](const auto& each) { return bool{each.waits}; }),
+                               std::ranges::count(calls, client::CallView::kQueued, &client::CallView::stage));
+  return std::max<size_t>({unanswered, client.calls_pending, calls.size()}) > static_cast<size_t>(queued) ||
+         FindUntold(present_, client).has_value();
 }
 
 }  // namespace bramah::sim

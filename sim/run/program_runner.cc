@@ -20,10 +20,10 @@ MakeApplication ProgramRunner::ApplicationsOf(uint32_t cell, const v1::Plan& pla
   };
 }
 
-void ProgramRunner::Observe(uint32_t cell, const cell::Cell& state, SessionId session) {
-  const session::Session* const author = state.FindSession(session);
+void ProgramRunner::Observe(uint32_t cell, const cell::Cell& state, const v1::Command& command) {
+  const session::Session* const author = state.FindSession(SessionId(command.session()));
   for (const std::string& path : world_.cells[cell].Observe(state, author == nullptr ? "" : std::string(author->principal()))) {
-    programs_->Changed(cell, path);
+    programs_->Changed(cell, path, command);
   }
 }
 

@@ -19,8 +19,8 @@ class ProgramRunner {
 
   // For the world of `cell`, which has `plan`. A client without a program carries out its operations.
   MakeApplication ApplicationsOf(uint32_t cell, const v1::Plan& plan);
-  // `cell` has reached this state, through a command of `session` if there is one.
-  void Observe(uint32_t cell, const cell::Cell& state, SessionId session);
+  // `cell` has reached this state, through `command` unless that is empty.
+  void Observe(uint32_t cell, const cell::Cell& state, const v1::Command& command);
 
  private:
   ProgramWorld world_;

@@ -29,8 +29,8 @@ class Programs {
   // The application of the program's client in `cell`. Cells are made in order, and destroyed before the first.
   virtual std::unique_ptr<Application> Make(const v1::Program& program, uint32_t cell,
                                             std::vector<const v1::Operation*> operations) = 0;
-  // The history of `path` in `cell` has a new state.
-  virtual void Changed(uint32_t cell, const std::string& path) = 0;
+  // The history of `path` in `cell` has a new state, through `command` unless that is empty.
+  virtual void Changed(uint32_t cell, const std::string& path, const v1::Command& command) = 0;
 };
 
 }  // namespace bramah::sim

@@ -55,7 +55,9 @@ class Run : public Observer {
         outcome_(plan, options),
         traffic_(plan),
         expectations_(plan) {
-    const auto record = [this](const cell::Cell& cell, SessionId session) { programs_->Observe(number_, cell, session); };
+    const auto record = [this](const cell::Cell& cell, const v1::Command& command) {
+      programs_->Observe(number_, cell, command);
+    };
     suite_.Attach(world_, programs_ == nullptr ? CheckerSuite::RecordState() : record);
     if (options.trace != nullptr) world_.AddObserver(this);
     world_.AddObserver(&liveness_);

@@ -33,6 +33,7 @@ class SimulatedClient : public sim::Application {
   // From now on another session of the library is told what happens. Returns its number, which sessions() has until the next.
   uint64_t Attach(net_real::ClientOptions session);
   uint64_t sessions() const { return sessions_; }
+  size_t unanswered() const { return answers_.size(); }
   void Start(const v1::Command& command, std::function<void(const v1::Outcome&)> answer);
   // The process is dead: nothing is told any more.
   void Forget();

@@ -91,6 +91,8 @@ void PipelineWrites(Burst& burst, Session& session, const std::string& top) {
   burst.Gives("Read after Write", session.ReadAsync(file), Holds("3"));
   for (int i = 0; i < 2; ++i) burst.Succeeds("Add", session.AddAsync(file, 2));
   burst.Gives("GetStat after Add", session.GetStatAsync(file), [](const Stat& stat) { return stat.generation == 5; });
+  burst.Fails("an outdated Write", session.WriteAsync(file, "9", {.generation = 4}), "generation_mismatch");
+  burst.Fails("an Add beyond its bound", session.AddAsync(file, 1, {.most = 7}), "out_of_bounds");
   burst.Fails("an outdated RemoveIf", session.RemoveIfAsync(file, 4), "generation_mismatch");
   burst.Succeeds("RemoveIf", session.RemoveIfAsync(file, 5));
   burst.Fails("Read after RemoveIf", session.ReadAsync(file), "not_found");
@@ -113,6 +115,12 @@ void UseHandles(Burst& burst, Session& session, const std::string& top) {
   const auto use = [&burst, &session](Handle& file) {
     burst.Succeeds("Handle::Write", file.WriteAsync("1"));
     burst.Gives("Handle::Add", file.AddAsync(1, {.most = 2}), [](int64_t sum) { return sum == 2; });
+    burst.Fails("a Handle::Add beyond its bound", file.AddAsync(1, {.most = 2}), "out_of_bounds");
+    burst.Fails("an outdated Handle::Write", file.WriteAsync("9", {.generation = file.generation()}), "generation_mismatch");
+    for (const Batch& outdated : {Batch().IfContains(file, "1"), Batch().IfUnchanged(file, file.generation())})
+      burst.Fails("a Batch with a false guard", Batch(outdated).Add(file, 1).CommitAsync(session), "guard_failed");
+    burst.Fails("an outdated Batch::Write", Batch().Write(file, "9", {.generation = file.generation()}).CommitAsync(session),
+                "generation_mismatch");
     burst.Succeeds("a guarded Batch",
                    Batch().IfContains(file, "2").IfUnchanged(file, file.generation() + 2).Add(file, 1).CommitAsync(session));
     burst.Gives("Handle::Read", file.ReadAsync(), [&burst, file](const File& read) mutable {
@@ -248,6 +256,8 @@ class Caller : public Program {
   using Program::Program;
 
   void Asked(uint64_t what) override {
+    ExpectTimely("GetSession", keeper_.GetSessionAsync());
+    if (session_ != nullptr) ExpectTimely("GetStat", session_->GetStatAsync("/ls/local/f"));
     if (session_ == nullptr || std::exchange(busy_, true)) return;
     const std::string top = absl::StrCat("/ls/local/calls/", what % 1'000'000'000);
     burst_ = std::make_shared<Burst>([this, top, session = session_](const std::optional<std::string>& wrong) {
@@ -266,9 +276,9 @@ class Caller : public Program {
     burst_->Close();
   }
 
-  std::string Owes() const override { return Await("library.order", !busy_, "a call has not ended"); }
-
  private:
+  std::string Duty() const override { return Await("library.order", !busy_, "a call has not ended"); }
+
   bool busy_ = false;
   std::shared_ptr<Burst> burst_;
 };

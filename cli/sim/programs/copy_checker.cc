@@ -25,7 +25,7 @@ bool CopyChecker::StartedSince(uint64_t moment) const {
   return bound_at_ >= moment || std::ranges::any_of(mirrors_, [](const auto& each) { return each.second.source_id.empty(); });
 }
 
-void CopyChecker::Changed(const std::string& path) {
+void CopyChecker::Changed(const std::string& path, const v1::Command& command) {
   if (!path.starts_with(kCopy)) return;
   const sim::NodeState& now = target_.Now(path);
   const sim::NodeState& before = target_.Of(path).rbegin()[1];
@@ -34,16 +34,32 @@ void CopyChecker::Changed(const std::string& path) {
   const bool by_other = mirror == mirrors_.end();
   if (path == kCopy && now.instance != before.instance) replaced_at_ = by_other && !now.author.empty() ? now.from : 0;
   if (by_other) {
-    meddled_ = true;
+    meddled_at_ = now.from;
     copied_.erase(original);
     return;
   }
-  if (path.ends_with(mirror::kStatusSuffix) && !IsBelow(path, kCopy)) return CheckStatus(mirror->second, before, now);
+  const bool is_status = path.ends_with(mirror::kStatusSuffix) && !IsBelow(path, kCopy);
+  if (!is_status || (before.is_file() && before.generation != now.generation)) CheckFence(path, command);
+  if (is_status) return CheckStatus(mirror->second, before, now);
   Expect(world_, "mirror.claim", StartedSince(replaced_at_),
          now.author + " changes " + path + " in another principal's directory");
   Expect(world_, "mirror.claim", path.find("/back/copy/back") == path.npos, now.author + " copies its own copy to " + path);
   if (now.is_file()) CheckWrite(original, now);
   if (now.instance == 0 && before.is_file()) CheckRemoval(original);
+}
+
+// The guards must be there even if the lock has not changed hands, and nobody has replaced the top [L12].
+void CopyChecker::CheckFence(const std::string& path, const v1::Command& command) const {
+  const SessionId session(command.session());
+  bool by_lock = false;
+  bool by_top = !IsBelow(path, kCopy) || path == kCopy;
+  for (const v1::Command& guard : command.guards()) {
+    for (const cell::HolderView& holder : target_.NodeAt(absl::StrCat(kCopy, mirror::kStatusSuffix)).lock.holders)
+      by_lock = by_lock || (holder.session == session && holder.handle.value() == guard.handle());
+    by_top = by_top || target_.InstanceOf(session, HandleId(guard.handle())) == target_.NodeAt(kCopy).instance;
+  }
+  Expect(world_, "mirror.claim", by_lock && by_top,
+         absl::StrCat(target_.Now(path).author, " changes ", path, " without a guard on ", by_lock ? "the top" : "its lock"));
 }
 
 void CopyChecker::CheckStatus(const Process& mirror, const sim::NodeState& before, const sim::NodeState& now) {
@@ -88,7 +104,7 @@ void CopyChecker::CheckRemoval(const std::string& original) {
 
 bool CopyChecker::Explains(const std::string& refusal) const {
   if (refusal == "other_source") return source_.incarnation() > 1;
-  return meddled_ && (refusal == "foreign_target" || refusal == "other_acl");
+  return meddled_at_ != 0 && (refusal == "foreign_target" || refusal == "other_acl");
 }
 
 std::string CopyChecker::FindDifference() const {

@@ -24,7 +24,9 @@ class CopyChecker {
   void Started(const v1::Program& mirror);
   // It has passed its checks against the source with this id.
   void Bound(const v1::Program& mirror, const std::string& source_id);
-  void Changed(const std::string& path);
+  void Changed(const std::string& path, const v1::Command& command);
+  // The latest moment of the target at which another principal has changed the copy; 0: none has.
+  uint64_t meddled_at() const { return meddled_at_; }
 
   // Whether a restore or another principal explains a refusal with this code.
   bool Explains(const std::string& refusal) const;
@@ -38,6 +40,7 @@ class CopyChecker {
     std::set<std::string> adoptable = {};  // sources that it or an earlier process there was started with
   };
 
+  void CheckFence(const std::string& path, const v1::Command& command) const;
   void CheckStatus(const Process& mirror, const sim::NodeState& before, const sim::NodeState& now);
   void CheckWrite(const std::string& original, const sim::NodeState& now);
   void CheckRemoval(const std::string& original);
@@ -51,7 +54,7 @@ class CopyChecker {
   std::map<std::string, uint64_t> copied_;  // by path in the source: the earliest moment that the copy may stand for
   uint64_t bound_at_ = 0;                   // these two are moments of the target
   uint64_t replaced_at_ = 0;                // another principal has created the present top; 0: none has
-  bool meddled_ = false;
+  uint64_t meddled_at_ = 0;
 };
 
 }  // namespace bramah::programs

@@ -25,6 +25,7 @@ using dns::ZoneFollower;
 constexpr char kZone[] = "/ls/local/dns";
 constexpr char kBadLine[] = " ; bad";
 constexpr absl::Duration kStaleFor = ZoneFollower::kStaleForMin;
+constexpr absl::Duration kRecheckAcls = absl::Seconds(3);
 
 std::string AddressesIn(const sim::NodeState& file) {
   std::set<std::string> addresses;
@@ -75,7 +76,14 @@ class DnsServer : public Program {
 
   void Asked(uint64_t /*what*/) override { Check(); }
 
-  std::string Owes() const override {
+ private:
+  // It takes two probes to trust the zone again.
+  void FindWaits() override {
+    AllowAfterAclChange(kRecheckAcls + ZoneFollower::kTickEvery);
+    if (std::exchange(usable_, follower_.usable()) && !usable_) Allow(4 * ZoneFollower::kTickEvery);
+  }
+
+  std::string Duty() const override {
     if (history().Now("/dns").instance == 0) return "";
     if (!follower_.usable()) return Await("dns.age", false, "it still answers SERVFAIL");
     const sim::NodeState& secret = history().Now("/dns/secret");
@@ -87,7 +95,6 @@ class DnsServer : public Program {
                  "members is answered with " + members);
   }
 
- private:
   struct Tick {
     absl::Duration local;  // by the server's clock
     Time real;
@@ -98,6 +105,7 @@ class DnsServer : public Program {
   void Probe(Session& session, const std::string& directory, const ZoneFollower::Probed& done) {
     ZoneFollower::Probe(session, directory, [this, done, sent_at = host_.Now()](const absl::StatusOr<Stat>& stat) {
       if (stat.ok()) proven_at_ = std::exchange(provable_at_, std::max(provable_at_, sent_at));
+      if (!stat.ok() || (!follower_.usable() && !follower_.status().ok())) Allow(4 * ZoneFollower::kTickEvery);
       done(stat);
       Expect(world_, "dns.age", follower_.fresh_at() <= proven_at_, "a server takes its zone for fresher than its probes prove");
       Check();
@@ -152,11 +160,15 @@ class DnsServer : public Program {
   std::deque<Tick> ticks_;
   absl::Duration longest_lease_;
   absl::Status told_;
-  Subscription openings_ = keeper_.FollowSession([this](const std::shared_ptr<Session>&) { provable_at_ = host_.Now(); });
+  bool usable_ = true;
+  Subscription openings_ = keeper_.FollowSession([this](const std::shared_ptr<Session>&) {
+    provable_at_ = host_.Now();
+    usable_ = true;
+  });
   ZoneFollower follower_{
       keeper_,
       {dns::Name::FromText("demo.test").value_or(dns::Name()), kZone, kStaleFor, [this] { return host_.Now(); },
-       [](const std::string&, const std::vector<dns::BadLine>&) {}, std::bind_front(&DnsServer::Probe, this), absl::Seconds(3)}};
+       [](const std::string&, const std::vector<dns::BadLine>&) {}, std::bind_front(&DnsServer::Probe, this), kRecheckAcls}};
 };
 
 class DnsWriter : public Program {
@@ -211,15 +223,19 @@ class DnsMember : public Program {
   void Asked(uint64_t what) override {
     if (what % 4 != 0) return;
     if (joined_.has_value()) return joined_.reset();
-    joined_ = keeper_.Join(absl::StrCat(kZone, "/members"), "+" + program_.client(), "@ A 192.0.2.1");
-  }
-
-  std::string Owes() const override {
-    const bool listed = history().Now("/dns/members/+" + program_.client()).is_file();
-    return Await("dns.member", listed == joined_.has_value(), listed ? "its file has stayed" : "its file is missing");
+    joined_ = keeper_.Join(absl::StrCat(kZone, "/members"), "+" + program_.client(), "@ A 192.0.2.1",
+                           [this](const absl::Status& status) {
+                             if (!status.ok()) AllowRetry();
+                           });
   }
 
  private:
+  std::string Duty() const override {
+    const SessionId owner = history().NodeAt("/dns/members/+" + program_.client()).owner;
+    const bool listed = owner && owner == SessionIn(program_.cell());
+    return Await("dns.member", listed == joined_.has_value(), listed ? "its file has stayed" : "its file is missing");
+  }
+
   std::optional<Subscription> joined_;
 };
 

@@ -1,5 +1,6 @@
 #include "cli/sim/programs/holders.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -59,17 +60,25 @@ class Candidate : public Holder {
   }
 
   std::string Owes() const override {
-    size_t members = 0;
-    for (const std::string& path : history().Below("/group")) members += history().Now(path).is_file() ? 1 : 0;
-    const std::string& leader = history().Now("/primary").contents;
-    const bool joined = history().Now("/group/" + program_.client()).is_file();
-    const bool current = !leader_.empty() && leader_ == leader && file_ == leader && members_ == members;
-    return Await("library.converges", active_ && joined && current && (leader == program_.client()) == (lock_ != nullptr),
-                 absl::StrCat("it sees the leader '", leader_, "' and ", members_, " members, and the cell has '", leader,
-                              "' and ", members, " ", keeper_.status().why));
+    return Duty().empty() ? Await("library.converges", !leader_.empty() && leader_ == file_, "there is no leader") : Duty();
   }
 
  private:
+  std::string Duty() const override {
+    const uint32_t cell = program_.cell();
+    const cell::NodeView& primary = history().NodeAt("/primary");
+    const std::string& address = history().Now("/primary").contents;
+    const bool published = !primary.lock.holders.empty() && primary.content_changed > primary.lock.generation;
+    std::string wrong;
+    if (file_ != address || (published && leader_ != address))
+      wrong = "it sees the leader '" + leader_ + "' instead of " + address;
+    if (members_ != history().NodeAt("/group").children) wrong = "it sees other members than the group has";
+    if (history().NodeAt("/group/" + program_.client()).owner != SessionIn(cell)) wrong = "its session owns no file in the group";
+    if (HasLock(cell, "/primary") ? lock_ == nullptr : !AwaitsLock(cell, "/primary")) wrong = "it neither leads nor stands";
+    if (!active_) wrong = "its keeper has no session: " + keeper_.status().why;
+    return Await("library.converges", wrong.empty(), wrong);
+  }
+
   static constexpr char kPrimary[] = "/ls/local/primary";
   static constexpr char kGroup[] = "/ls/local/group";
 
@@ -84,6 +93,7 @@ class Candidate : public Holder {
     Expect(world_, "library.leader", lost == (lock_ != nullptr),
            program_.client() + " does not hear of elections and losses in turn");
     lock_ = lock.value_or(nullptr);
+    if (!lock.ok()) AllowRetry();
     if (lock.ok() || lost) host_.Tell(lost ? std::string(lock.status().message()) : "leads");
     if (lock.ok()) CheckAlone("library.leader", *lock_);
     RelyFor(lock.ok() ? absl::ToInt64Nanoseconds(lock_->certain_for()) : 0);
@@ -95,8 +105,13 @@ class Candidate : public Holder {
   size_t members_ = 0;
   bool active_ = false;
   std::optional<Subscription> candidacy_;
-  Subscription membership_ = keeper_.Join(kGroup, program_.client());
-  Subscription states_ = keeper_.FollowState([this](const SessionStatus& now) { active_ = now.state == SessionState::kActive; });
+  Subscription membership_ = keeper_.Join(kGroup, program_.client(), "", [this](const absl::Status& status) {
+    if (!status.ok()) AllowRetry();
+  });
+  Subscription states_ = keeper_.FollowState([this](const SessionStatus& now) {
+    active_ = now.state == SessionState::kActive;
+    if (now.state == SessionState::kJeopardy) AllowRetry();
+  });
   Subscription leaders_ = keeper_.FollowLeader(kPrimary, [this](const auto& now) { leader_ = now.ok() ? now->address : ""; });
   Subscription files_ = keeper_.Follow(kPrimary, [this](const auto& now) { file_ = now.ok() ? now->contents : ""; });
   Subscription groups_ = keeper_.FollowDirectory(kGroup, [this](const auto& now) { members_ = now.ok() ? now->size() : 0; });
@@ -121,9 +136,14 @@ class LockCommand : public Holder {
     });
   }
 
-  std::string Owes() const override { return Await("library.converges", !busy_, "its command has not ended"); }
+  std::string Owes() const override { return busy_ ? Await("library.converges", false, "its command has not ended") : Duty(); }
 
  private:
+  std::string Duty() const override {
+    const bool locks = HasLock(program_.cell(), "/job") || AwaitsLock(program_.cell(), "/job");
+    return Await("library.converges", locks == busy_, busy_ ? "it has not asked for the lock" : "it has not given up the lock");
+  }
+
   Time Now() const { return absl::ToInt64Nanoseconds(host_.Now()); }
 
   void Look(Time ends_at) {
@@ -150,6 +170,16 @@ class LockCommand : public Holder {
 };
 
 }  // namespace
+
+void CheckPublication(const sim::ProgramWorld& world, const sim::NodeHistory& history, const std::string& path,
+                      const v1::Command& command) {
+  if (path != "/primary" || command.session() == 0 || history.Now(path).contents.empty()) return;
+  const auto writes = [&command](const cell::HolderView& holder) {
+    return holder.session.value() == command.session() && holder.handle.value() == command.handle();
+  };
+  Expect(world, "library.leader", std::ranges::any_of(history.NodeAt(path).lock.holders, writes),
+         history.Now(path).author + " publishes its address without the handle that holds the lock");
+}
 
 std::unique_ptr<SimulatedProcess> StartCandidate(const Setting& setting, Holders& holders) {
   return std::make_unique<Candidate>(setting, holders);

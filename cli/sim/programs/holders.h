@@ -16,6 +16,10 @@ struct Holders {
   uint64_t fence = 0;                 // the latest
 };
 
+// library.leader: if `command` has published a leader's address at `path`, it has come through the handle that holds the lock.
+void CheckPublication(const sim::ProgramWorld& world, const sim::NodeHistory& history, const std::string& path,
+                      const v1::Command& command);
+
 // `holders` outlives the process.
 std::unique_ptr<SimulatedProcess> StartCandidate(const Setting& setting, Holders& holders);
 std::unique_ptr<SimulatedProcess> StartLockCommand(const Setting& setting, Holders& holders);

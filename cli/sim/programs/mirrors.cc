@@ -19,42 +19,78 @@ class MirrorProgram : public Program {
   }
 
   std::string Owes() const override {
-    const std::string path = checker_ == nullptr || refuses_ ? "" : checker_->FindDifference();
-    return Await("mirror.converges", path.empty(), "the copy differs at " + path);
+    if (!refuses_) return FindDifference();
+    world_.reporter->NotJudged("mirror.converges", "the mirror refuses its source or its target");
+    return "";
   }
 
  private:
+  std::string FindDifference() const {
+    const std::string path = checker_ == nullptr ? "" : checker_->FindDifference();
+    return Await("mirror.converges", path.empty(), "the copy differs at " + path);
+  }
+
+  // Only a scan finds what others have done to the copy.
+  void FindWaits() override {
+    AllowAfterAclChange(absl::Nanoseconds(program_.rescan_ns()));
+    if (checker_ != nullptr && std::exchange(meddled_at_, checker_->meddled_at()) != checker_->meddled_at())
+      Allow(absl::Nanoseconds(program_.rescan_ns()));
+  }
+
+  // A mirror that fails or refuses owes the next attempt, and one that stands by owes nothing more.
+  std::string Duty() const override {
+    const std::string status = absl::StrCat(back_ ? kCopyBack : kCopy, mirror::kStatusSuffix);
+    if (!fails_ && program_.rescan_ns() != 0 && host_.Now() > rescans_by_)
+      return Await("mirror.converges", false, "no scan is due");
+    if (!fails_ && HasLock(program_.target_cell(), status)) return FindDifference();
+    return Await("mirror.converges", AwaitsLock(program_.target_cell(), status),
+                 fails_ ? "it has not tried again" : "it neither copies nor stands by");
+  }
+
   mirror::Settings MakeSettings() {
-    const bool back = program_.kind() == v1::Program::MIRROR_BACK;
-    return {
-        .source = {CellName(program_.cell()), back ? kMirrors : kTop},
-        .target = {CellName(program_.target_cell()), back ? kCopyBack : kCopy},
-        .adopt = program_.adopt(),
-        .rescan = program_.rescan_ns() == 0 ? absl::Hours(24) : absl::Nanoseconds(program_.rescan_ns()),
-        .after = [this](absl::Duration wait, std::function<void()> work) { host_.After(wait, std::move(work)); },
-        .date = [this] { return absl::UnixEpoch() + host_.Now(); },
-        .on_standby = [this] { OnAccepted("stands by"); },
-        .on_equal =
-            [this](const mirror::Tally& tally) { OnAccepted(absl::StrCat("the copy is equal: ", tally.written, " written")); },
-        .on_problem = [this](const absl::Status& status, bool refused) { OnProblem(status, refused); }};
+    return {.source = {CellName(program_.cell()), back_ ? kMirrors : kTop},
+            .target = {CellName(program_.target_cell()), back_ ? kCopyBack : kCopy},
+            .adopt = program_.adopt(),
+            .rescan = program_.rescan_ns() == 0 ? absl::Hours(24) : absl::Nanoseconds(program_.rescan_ns()),
+            .after =
+                [this](absl::Duration wait, std::function<void()> work) {
+                  if (wait <= absl::Nanoseconds(program_.rescan_ns())) rescans_by_ = std::max(rescans_by_, host_.Now() + wait);
+                  host_.After(wait, std::move(work));
+                },
+            .date = [this] { return absl::UnixEpoch() + host_.Now(); },
+            .on_standby = [this] { OnAccepted("stands by"); },
+            .on_equal =
+                [this](const mirror::Tally& tally) {
+                  pause_ = absl::ZeroDuration();
+                  OnAccepted(absl::StrCat("the copy is equal: ", tally.written, " written"));
+                },
+            .on_problem = [this](const absl::Status& status, bool refused) { OnProblem(status, refused); }};
   }
 
   void OnAccepted(const std::string& what) {
     host_.Tell(what);
-    refuses_ = false;
+    fails_ = refuses_ = false;
     if (checker_ != nullptr) checker_->Bound(program_, session_->cell_id());
   }
 
   void OnProblem(const absl::Status& status, bool refused) {
     const std::string what = absl::StrCat(refused ? "refuses: " : "fails: ", status.message());
     host_.Tell(what);
+    fails_ = true;
     refuses_ = refused;
+    pause_ = std::clamp(2 * pause_, absl::Milliseconds(100), absl::Seconds(5));
+    Allow(absl::IsPermissionDenied(status) ? std::max(pause_, absl::Nanoseconds(program_.rescan_ns())) : pause_);
     if (!refused || checker_ == nullptr) return;
     Expect(world_, "mirror.converges", checker_->Explains(Explain(status).word), program_.client() + " " + what);
   }
 
   CopyChecker* const checker_;
+  const bool back_ = program_.kind() == v1::Program::MIRROR_BACK;
+  bool fails_ = false;
   bool refuses_ = false;
+  absl::Duration pause_;
+  absl::Duration rescans_by_ = -absl::InfiniteDuration();
+  uint64_t meddled_at_ = 0;
   SessionKeeper target_ = KeeperIn(program_.target_cell());
   mirror::Mirror mirror_;
 };

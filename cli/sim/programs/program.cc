@@ -1,14 +1,24 @@
 #include "cli/sim/programs/program.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "absl/strings/str_cat.h"
 #include "bramah/handle.h"
+#include "core/base/hash.h"
 
 namespace bramah::programs {
+namespace {
+
+constexpr absl::Duration kAuditEvery = absl::Milliseconds(230);  // It falls between the programs' own periods.
+constexpr absl::Duration kAuditAgain = absl::Milliseconds(60);   // It outlasts the short polls of the library and the daemons.
+
+}  // namespace
 
 std::string CellName(uint32_t cell) { return absl::StrCat("cell", cell + 1); }
 
 SessionKeeper KeeperIn(uint32_t cell) {
-  return *SessionKeeper::Start({.endpoints = {CellName(cell) + ":1"}, .timeout = absl::Seconds(2)});
+  return *SessionKeeper::Start({.endpoints = {CellName(cell) + ":1"}, .timeout = kCallTimeout});
 }
 
 void Expect(const sim::ProgramWorld& world, sim::CheckerIndex checker, bool holds, const std::string& otherwise) {
@@ -27,7 +37,52 @@ Program::Program(const Setting& setting)
       program_(setting.program),
       world_(setting.world),
       keeper_(KeeperIn(program_.cell())),
-      sessions_(keeper_.FollowSession([this](const std::shared_ptr<Session>& session) { session_ = session; })) {}
+      clients_(setting.clients),
+      sessions_(keeper_.FollowSession([this](const std::shared_ptr<Session>& session) { session_ = session; })) {
+  for (const SimulatedClient* const client : clients_) openings_ += client->sessions();
+  host_.After(kAuditEvery, [this] { Audit(/*suspects=*/false); });
+}
+
+void Program::AllowRetry() {
+  const bool closely = host_.Now() - std::exchange(failed_at_, host_.Now()) <= 3 * std::max(retry_pause_, absl::Seconds(1));
+  retry_pause_ = std::clamp(closely ? 2 * retry_pause_ : absl::ZeroDuration(), absl::Milliseconds(50), absl::Seconds(10));
+  Allow(retry_pause_);
+}
+
+void Program::AllowAfterAclChange(absl::Duration wait) {
+  if (std::exchange(acl_changed_, history().acl_changed()) != history().acl_changed()) Allow(wait);
+}
+
+void Program::Audit(bool suspects) {
+  uint64_t openings = 0;
+  uint64_t active = 0;
+  bool waits = false;
+  for (size_t cell = 0; cell < clients_.size(); ++cell) {
+    const client::ClientView& view = *clients_[cell]->view();
+    openings += clients_[cell]->sessions();
+    active = FoldHash(active, view.state == client::SessionState::kActive ? view.session.value() : 0);
+    waits = waits || world_.cells[cell].Owes(view, clients_[cell]->unanswered());
+  }
+  for (; openings_ < openings; ++openings_) AllowRetry();
+  if (std::exchange(active_sessions_, active) != active) AllowRetry();
+  FindWaits();
+  std::string undone = waits || allowed_ > absl::ZeroDuration() ? "" : Duty();
+  if (!waits) allowed_ -= kAuditEvery;
+  if (suspects && !undone.empty()) {
+    const std::string_view checker = sim::TakeChecker(undone, "library.converges");
+    world_.reporter->Report(checker, world_.now(), absl::StrCat(program_.client(), " awaits nothing, but ", undone));
+  }
+  suspects = !suspects && !undone.empty();
+  host_.After(suspects ? kAuditAgain : kAuditEvery, [this, suspects] { Audit(suspects); });
+}
+
+bool Program::HasLock(uint32_t cell, const std::string& path) const {
+  return std::ranges::count(world_.cells[cell].NodeAt(path).lock.holders, SessionIn(cell), &cell::HolderView::session) > 0;
+}
+
+bool Program::AwaitsLock(uint32_t cell, const std::string& path) const {
+  return std::ranges::count(world_.cells[cell].NodeAt(path).lock.waiters, SessionIn(cell), &cell::WaiterView::session) > 0;
+}
 
 void Program::Every(absl::Duration period, const std::function<void()>& work) {
   work();

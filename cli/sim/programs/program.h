@@ -5,13 +5,16 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
+#include "bramah/internal/simulation/simulated_client.h"
 #include "bramah/session_keeper.h"
 #include "bramah/simulation.h"
 #include "sim/run/programs.h"
 
 namespace bramah::programs {
 
+inline constexpr absl::Duration kCallTimeout = absl::Seconds(2);
 inline constexpr char kEveryone[] = "everyone";
 inline constexpr char kNobody[] = "nobody";  // an ACL without a file
 
@@ -20,6 +23,7 @@ struct Setting {
   SimulatedHost& host;
   const v1::Program& program;
   const sim::ProgramWorld& world;
+  const std::vector<const SimulatedClient*>& clients;  // of the process, by cell
 };
 
 // The name under which programs know the cell with this number.
@@ -31,11 +35,40 @@ void Expect(const sim::ProgramWorld& world, sim::CheckerIndex checker, bool hold
 // Sets the read ACL of `path`, if it exists.
 void SetReadAcl(Session& session, const std::string& path, const std::string& acl);
 
+// While faults last, a program owes its own part whenever no cell owes it an answer or an event, and no wait that the manual
+// names is running. So no other program can hide that it has stopped, and no later fault can heal that.
 class Program : public SimulatedProcess {
  public:
   explicit Program(const Setting& setting);
 
+  std::string Owes() const override { return Duty(); }
+
  protected:
+  // Like Owes, but only what depends on no other program.
+  virtual std::string Duty() const { return ""; }
+  // Precedes each Duty while faults last, and calls Allow for the waits that have begun.
+  virtual void FindWaits() {}
+  // The program may rest for so long before it does its duty.
+  void Allow(absl::Duration wait) { allowed_ = std::max(allowed_, wait); }
+  // Something has failed. A keeper tries again after 50 ms, doubling to 10 s while the failures follow each other closely.
+  void AllowRetry();
+  // Allows `wait` if a read ACL has changed since the last call, because that raises no event.
+  void AllowAfterAclChange(absl::Duration wait);
+  // Reports `call` if it outlasts its session's timeout.
+  template <class T>
+  void ExpectTimely(const char* what, Pending<T> call) {
+    const auto ended = std::make_shared<bool>();
+    call.Then([ended](const auto&) { *ended = true; });
+    const auto judge = [=, this] {
+      Expect(world_, "library.order", *ended, program_.client() + "'s " + what + " outlasts its timeout");
+    };
+    host_.After(kCallTimeout, [this, judge] { host_.After(absl::Milliseconds(10), judge); });
+  }
+  // Its present or latest session in that cell.
+  SessionId SessionIn(uint32_t cell) const { return clients_[cell]->view()->session; }
+  // Whether it holds the lock of `path` in that cell, and whether it waits for it.
+  bool HasLock(uint32_t cell, const std::string& path) const;
+  bool AwaitsLock(uint32_t cell, const std::string& path) const;
   const sim::NodeHistory& history() const { return world_.cells[program_.cell()]; }
   // Calls `work` now, and then periodically.
   void Every(absl::Duration period, const std::function<void()>& work);
@@ -49,6 +82,16 @@ class Program : public SimulatedProcess {
   std::shared_ptr<Session> session_;  // the latest; null before the first
 
  private:
+  // `suspects`: the previous look has found a duty undone.
+  void Audit(bool suspects);
+
+  const std::vector<const SimulatedClient*>& clients_;
+  absl::Duration allowed_;
+  absl::Duration retry_pause_;
+  absl::Duration failed_at_;
+  uint64_t openings_ = 0;  // These three are as of the latest look.
+  uint64_t active_sessions_ = 0;
+  uint64_t acl_changed_ = 0;
   Subscription sessions_;
 };
 

@@ -21,26 +21,33 @@ class PlanPrograms : public sim::Programs {
   std::unique_ptr<sim::Application> Make(const v1::Program& program, uint32_t cell,
                                          std::vector<const v1::Operation*> operations) override {
     Process& process = processes_[program.client()];
-    if (cell != 0) return process.application->AddCell(CellName(cell));
+    if (cell != 0) {
+      std::unique_ptr<sim::Application> client = process.application->AddCell(CellName(cell));
+      process.clients.push_back(static_cast<const SimulatedClient*>(client.get()));
+      return client;
+    }
     process.service = {.start =
-                           [this, &program](SimulatedHost& host) {
-                             return Start({host, program, world_});
+                           [this, &program, &process](SimulatedHost& host) {
+                             return Start({host, program, world_, process.clients});
                            },
                        .cells = {CellName(0)}};
     auto made =
         std::make_unique<SimulatedApplication>(&process.service, std::stoi(program.client().substr(1)), std::move(operations));
     process.application = made.get();
+    process.clients = {made.get()};
     return made;
   }
 
-  void Changed(uint32_t cell, const std::string& path) override {
-    if (const auto copy = copies_.find(cell); copy != copies_.end()) copy->second.Changed(path);
+  void Changed(uint32_t cell, const std::string& path, const v1::Command& command) override {
+    CheckPublication(world_, world_.cells[cell], path, command);
+    if (const auto copy = copies_.find(cell); copy != copies_.end()) copy->second.Changed(path, command);
   }
 
  private:
   struct Process {
     SimulatedService service;
     SimulatedApplication* application = nullptr;
+    std::vector<const SimulatedClient*> clients;
   };
 
   std::unique_ptr<SimulatedProcess> Start(const Setting& setting) {

@@ -40,16 +40,18 @@ class TreeWriter : public Program {
 class TreeReader : public Program {
  public:
   explicit TreeReader(const Setting& setting) : Program(setting) {
-    Every(absl::Seconds(2), [this] { tree_.RecheckAcls(); });
+    Every(kRecheck, [this] { tree_.RecheckAcls(); });
   }
 
-  void Asked(uint64_t /*what*/) override {
-    ++waits_;
-    tree_.AwaitLoadedAsync().Then([this](const absl::Status&) { --waits_; });
-  }
+  void Asked(uint64_t /*what*/) override { ExpectTimely("AwaitLoaded", tree_.AwaitLoadedAsync()); }
 
-  std::string Owes() const override {
-    std::string wrong = waits_ > 0 ? "AwaitLoaded has not ended" : std::string(tree_.status().message());
+ private:
+  static constexpr absl::Duration kRecheck = absl::Seconds(2);
+
+  void FindWaits() override { AllowAfterAclChange(kRecheck); }
+
+  std::string Duty() const override {
+    std::string wrong(tree_.status().message());
     for (const std::string& path : history().Below(kTop)) {
       const sim::NodeState& now = history().Now(path);
       const std::optional<TreeCache::Node> node = tree_.Find(path.substr(sizeof kTop));
@@ -59,7 +61,6 @@ class TreeReader : public Program {
     return Await("library.converges", wrong.empty(), wrong);
   }
 
- private:
   static bool Matches(const sim::NodeState& state, const TreeCache::Node& node) {
     return state.instance == node.instance && state.generation == node.generation && state.contents == node.contents;
   }
@@ -74,7 +75,6 @@ class TreeReader : public Program {
   }
 
   std::map<std::string, uint64_t> shown_;  // by path: a moment of its latest state in the cache
-  int waits_ = 0;
   TreeCache tree_{keeper_, absl::StrCat("/ls/local", kTop), [this](const std::string& name, const auto& node) {
                     if (node.has_value()) OnChange(PathBelow(kTop, name), *node);
                   }};

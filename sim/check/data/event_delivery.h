@@ -3,7 +3,6 @@
 #ifndef BRAMAH_SIM_CHECK_DATA_EVENT_DELIVERY_H_
 #define BRAMAH_SIM_CHECK_DATA_EVENT_DELIVERY_H_
 
-#include <map>
 #include <optional>
 #include <string>
 
@@ -12,18 +11,8 @@
 
 namespace bramah::sim {
 
-class EventDelivery {
- public:
-  // Takes the state that all replicas have come to.
-  explicit EventDelivery(const cell::Cell& cell);
-  // What the client was not told, in words; nothing if it knows.
-  std::optional<std::string> FindUntold(const client::ClientView& client) const;
-
- private:
-  std::optional<std::string> FindUntold(const client::Watch& watch) const;
-
-  std::map<Position, cell::NodeView> nodes_;  // by instance
-};
+// Returns what the client has not been told of this state, in words; nothing if it knows all that it watches.
+std::optional<std::string> FindUntold(const cell::CellView& cell, const client::ClientView& client);
 
 }  // namespace bramah::sim
 

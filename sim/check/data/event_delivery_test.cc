@@ -45,7 +45,7 @@ class Delivery : public ::testing::Test {
     const std::vector<client::Watch> watches{watch};
     client::ClientView view;
     view.watches = &watches;
-    return EventDelivery(cell).FindUntold(view).value_or("");
+    return FindUntold(cell.View(), view).value_or("");
   }
 
   cell::Limits limits;

@@ -148,7 +148,7 @@ void CheckerSuite::CheckReplica(ProcessId process, const ProcessStep& step) {
   checkers_.AfterReplicaStep(step.at, replica, view, step.effects);
   zookeeper_->AfterStep(view, step.effects);
   // The replay of entries follows only one side of a fork, and programs may read either.
-  if (record_ != nullptr && operators_.forked() && view.phase == replica::Phase::kServing) record_(*view.cell, SessionId());
+  if (record_ != nullptr && operators_.forked() && view.phase == replica::Phase::kServing) record_(*view.cell, v1::Command());
 }
 
 void CheckerSuite::CheckClient(const ClientNode& node, const ProcessStep& step) {
@@ -176,7 +176,7 @@ void CheckerSuite::CheckCauses(ProcessId process, const ProcessStep& step) {
   };
   const auto after = [&](const AppliedEntry& entry, const cell::Cell& cell) {
     checkers_.AfterEntry(entry, cell);
-    if (record_ != nullptr && entry.event.effect) record_(cell, entry.event.session);
+    if (record_ != nullptr && entry.event.effect) record_(cell, entry.command);
     causes_.AfterEntry(entry, cell);
   };
   replay_.Follow(step, before, after);

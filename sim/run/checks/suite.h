@@ -41,8 +41,8 @@ namespace bramah::sim {
 
 class CheckerSuite final : public Observer {
  public:
-  // Adds a state of the cell to the programs' history, with the session whose command has led to it, if any.
-  using RecordState = std::function<void(const cell::Cell&, SessionId)>;
+  // Adds a state of the cell to the programs' history, with the command that has led to it, or an empty one.
+  using RecordState = std::function<void(const cell::Cell&, const v1::Command&)>;
 
   // The arguments outlive the suite.
   CheckerSuite(const v1::Plan& plan, const RunOptions& options, Nodes& nodes);

@@ -130,11 +130,11 @@ std::optional<Obstacle> FindZooKeeperObstacle(const World& world) {
 }
 
 std::optional<Obstacle> FindEventObstacle(const World& world) {
-  const EventDelivery delivery(*MasterOf(world)->cell);
+  const cell::CellView cell = MasterOf(world)->cell->View();
   for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
     const client::ClientView* view = ClientAt(world, id);
     if (view == nullptr || view->state != client::SessionState::kActive) continue;
-    const auto untold = delivery.FindUntold(*view);
+    const auto untold = FindUntold(cell, *view);
     if (untold) return Obstacle{kDelivery, absl::StrCat(world.NameOf(id), " was not told ", *untold), Awaited::kEvents};
   }
   return std::nullopt;
