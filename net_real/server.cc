@@ -202,7 +202,7 @@ class RealServer::Host : public Node {
   void Start() {
     const Identity expect{options_.cell, ReplicaId(options_.id), 0, 0};
     const std::vector<FileInfo> files = directory_.List();
-    Feed(Boot{&expect, EntropySeed(), files, {EntropySeed(), EntropySeed()}, MachineStart()});
+    Feed(Boot{&expect, EntropySeed(), files, {EntropySeed(), EntropySeed()}, MachineStart(), directory_.VolumeBytes()});
   }
 
   void Fail(Failure failure) {

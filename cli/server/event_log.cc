@@ -106,6 +106,8 @@ std::string LineOf(const CoreEvent& event) {
     case CoreEvent::kOperatorDenied: return PrincipalOf(event) + " is not an operator and was denied " + ActionOf(event.command);
     case CoreEvent::kStandingChanged: return StandingOf(event);
     case CoreEvent::kZooKeeperDropped: return Escaped(std::string(event.text));
+    case CoreEvent::kFileDamaged:
+      return "warning: " + std::string(event.text) + " is damaged, and a new snapshot from memory will replace it; check the disk";
     case CoreEvent::kMembersDiffer: return "warning: " + Escaped(std::string(event.text));
     default: return "";
   }

@@ -114,6 +114,8 @@ std::string_view EventName(CoreEvent::Kind kind) {
       return "ProxyHit";
     case CoreEvent::kLockReleased:
       return "LockReleased";
+    case CoreEvent::kFileDamaged:
+      return "FileDamaged";
     case CoreEvent::kMembersDiffer:
       return "MembersDiffer";
   }

@@ -78,8 +78,10 @@ struct CoreEvent {
     kProxyClosed,        // text: it has no master and sends clients away; the latest refusal, cause, "; " and remedy, or nothing
     kProxyLease,         // session, time = local instant until which it has promised the session
     kProxyHit,           // session, instance: a read by path was answered from its cache
+    // ---- server
+    kFileDamaged,        // text = its name: a read has found damage there, and a new snapshot will replace the file [ST-21]
   };
-  static constexpr Kind kLast = kProxyHit;
+  static constexpr Kind kLast = kFileDamaged;
   Kind kind = kRecovered;
   bool effect = false;  // kApplied: this entry changed the state (false: answered from the exactly-once table, or refused)
   v1::CommandKind command = v1::NONE;

@@ -63,13 +63,15 @@ inline constexpr int kTimerCount = static_cast<int>(TimerId::kCount);
 // directory holds anything else than `expect` halts. `seed` is the node's source of randomness and must differ between boots;
 // what is drawn from it may become known. `secret` is drawn from nothing that does, and nobody keeps it: a server makes secrets for
 // its cell with it, a client the nonces of its sessions. None: nonces follow from `seed`. `machine`: a name of the latest
-// start of the machine, which no other start of it has; 0: nobody knows.
+// start of the machine, which no other start of it has; 0: nobody knows. `volume_bytes`: the size of the file system that holds
+// a server's directory; 0: nobody knows.
 struct Boot {
   const Identity* expect = nullptr;
   uint64_t seed = 0;
   absl::Span<const FileInfo> files;
   MacKey secret;
   uint64_t machine = 0;
+  uint64_t volume_bytes = 0;
 };
 // The connection is usable and the peer said `peer`. Ids of dialled connections are the node's own choice (odd), ids of accepted
 // ones the driver's (even). `proven`: who the peer is; null: nothing proves it. `zookeeper`: it came to the ZooKeeper port, so
@@ -141,7 +143,7 @@ struct TransferLeadership {
 };
 using Input =
     std::variant<Boot, ConnUp, ConnDown, Writable, Deliver, TimerFired, DiskDone, DiskFailed, Call, ClockRate, TransferLeadership>;
-static_assert(std::is_trivially_copyable_v<Input> && sizeof(Input) <= 64);
+static_assert(std::is_trivially_copyable_v<Input> && sizeof(Input) <= 72);
 
 class Effects;  // core/api/effects.h
 

@@ -126,6 +126,10 @@ class Cell {
   bool NobodyOperates() const;
   // Whether it is an Acquire that would wait for whoever has the lock now.
   bool WouldQueue(const v1::Command& command) const;
+  // About how many bytes a snapshot takes for all nodes and znodes.
+  uint64_t StoredBytes() const;
+  // Whether a client's command that was not executed yet would add more than `room` to that, if it succeeded now.
+  bool WouldGrowBeyond(uint64_t room, const v1::Command& command) const;
   // Whether the session's client keeps answers; false if there is no such session.
   bool Caches(SessionId session) const;
   // These four are about ZooKeeper sessions, too. Null or false if there is no such session.

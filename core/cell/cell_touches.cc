@@ -5,11 +5,13 @@
 // It may name more than the command changes, never less; tests compare every command's touches with what it did.
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <string>
 
 #include "core/api/command_kinds.h"
 #include "core/api/path.h"
 #include "core/cell/cell.h"
+#include "core/wire/frame.h"
 
 namespace bramah::cell {
 namespace {
@@ -31,6 +33,22 @@ bool IsSettled(const session::Session& session, const v1::Command& command) {
 bool EndsSession(v1::CommandKind kind) { return kind == v1::END_SESSION || kind == v1::EXPIRE_SESSION; }
 
 }  // namespace
+
+bool Cell::WouldGrowBeyond(uint64_t room, const v1::Command& command) const {
+  if (room > uint64_t{2} * kRequestLengthMax) return false;  // more than any command adds
+  const session::Session* const session = sessions_.Find(SessionId(command.session()));
+  if (session == nullptr || IsSettled(*session, command)) return false;
+  const auto growth_of = [&](uint64_t sum, const v1::Command& change) -> uint64_t {
+    const bool on_handle = Has(change.kind(), Trait::kOnHandle);
+    if (on_handle ? HandleOf(*session, change) == nullptr : !IsCellPath(change.path())) return sum;
+    const lock::Node* const node = on_handle ? NodeOf(*session, change) : tree_.Resolve(change.path());
+    if (node != nullptr) return sum + (ActOf(change.kind()) == v1::SET_CONTENTS ? Growth(*node, change.contents().size()) : 0);
+    const bool creates = !on_handle && ActOf(change.kind()) != v1::DELETE && (change.kind() == v1::CREATE || MayCreate(change));
+    return sum + (creates ? zk::kStoredNodeBytes + BaseName(change.path()).size() + change.contents().size() : 0);
+  };
+  const auto exceeds = [&](const auto& parts) { return std::accumulate(parts.begin(), parts.end(), uint64_t{0}, growth_of) > room; };
+  return growth_of(0, command) > room || exceeds(command.parts()) || exceeds(command.otherwise());
+}
 
 void Cell::TouchedBy(const v1::Command& command, Time time, Touches& touches) const {
   TouchedBy(command, sessions_.Find(SessionId(command.session())), time, touches);

@@ -110,6 +110,22 @@ void Raft::SendVoteRequest(Context& ctx, ConnId conn) {
   request.set_transferred(transferred_);
 }
 
+// The leader cannot tell a dead member from one that only it does not reach, so its followers find that out for it.
+bool Raft::CallRoll(Context& ctx) {
+  for (const auto& [peer, conn] : peer_conns_) {
+    if (!conn || peer == leader_ || !IsVoter(configuration(), peer)) continue;
+    v1::VoteRequest& request = ctx.out.Send<v1::VoteRequest>(conn, ctx.storage.Need(term_, LogIndex()));
+    request.set_term(term_.value());
+    request.set_pre_vote(true);
+    request.set_roll_call(true);
+  }
+  const auto would_vote = [&](ReplicaId id) {
+    if (id == options_.self) return participation_ == Participation::kFull;
+    return id != leader_ && answered_at_.contains(id) && ctx.now - answered_at_[id] <= ElectionMin();
+  };
+  return ReachedByQuorum<int>(configuration(), would_vote) == 1;
+}
+
 bool Raft::IsUpToDate(const v1::VoteRequest& request) const {
   const Term theirs(request.last_term());
   if (theirs != log_.last_term()) return theirs > log_.last_term();
@@ -123,6 +139,11 @@ void Raft::OnVoteRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::Vo
   // not wait for his disk.
   const bool released = request.transferred() && theirs >= term_ && theirs > promised_in_;
   const bool abstains = participation_ != Participation::kFull;
+  // Only a replica that could vote answers a roll call, and only once its disk has shown that it works.
+  if (request.roll_call()) {
+    if (!abstains) ctx.out.Send<v1::VoteReply>(conn, ctx.storage.Need(term_, log_.last())).set_term(term_.value());
+    return;
+  }
   const bool promised = (options_.refinements.promise && ctx.now < no_vote_before_ && !released) || abstains;
   SOMETIMES(ctx.out.probes(), kVoteRefusedByPromise, promised && !request.pre_vote());
   // While the promise lasts neither term nor vote changes: a replica that was away must not depose a leader [Diss §4.2.3].
@@ -159,6 +180,7 @@ void Raft::OnVoteRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::Vo
 void Raft::OnVoteReply(Context& ctx, ReplicaId from, const v1::VoteReply& reply) {
   const Term theirs(reply.term());
   if (!reply.granted()) {
+    if (role_ == Role::kFollower) answered_at_[from] = ctx.now;
     if (theirs > term_) {
       SOMETIMES(ctx.out.probes(), kLeaderSawHigherTerm, role_ == Role::kLeader);
       BecomeFollower(ctx, theirs, ReplicaId());
@@ -229,7 +251,7 @@ void Raft::BecomeLeader(Context& ctx) {
   ctx.out.Event(CoreEvent::kBecameLeader).term = term_;
   // The first entry of a cell is its configuration: from then on the log says who the members are.
   if (log_.last() == LogIndex()) Propose(ctx, EntryKind::kConfiguration, configuration().SerializeAsString());
-  Propose(ctx, EntryKind::kCommand, new_epoch_);
+  Propose(ctx, EntryKind::kCommand, options_.new_epoch);
   StartRound(ctx);
 }
 

@@ -12,6 +12,8 @@ namespace {
 
 // In minimum election timeouts. A shorter stall costs clients less than an election that may find no majority.
 constexpr int kDiskStallTimeouts = 8;
+// The same if the followers have shown that they are faster.
+constexpr int kBacklogTimeouts = 2;
 
 // Whether several terms have committed nothing, and a majority now takes entries from this leader. Such followers write without a
 // pause, and are silent for up to four syncs whenever they begin a log segment. A successor would fare no better.
@@ -30,22 +32,13 @@ bool HasLostQuorum(const Raft& leader, Duration unanswered_for) {
   return !DecidesAlone(leader.configuration(), leader.self());
 }
 
-// So does one whose own disk keeps it from committing, if the others are a majority without it.
-bool IsStalledByDisk(const Raft& leader, const Context& ctx) {
-  const LogIndex awaited = std::max(leader.commit().Next(), leader.term_start());
-  if (awaited > leader.log().last() || awaited <= ctx.storage.durable_index()) return false;
-  const Duration waited = leader.ClusterTime(ctx.now) - leader.log().TimeAt(awaited);
-  return waited > kDiskStallTimeouts * leader.configuration().election_min_ns() &&
-         ReachedByQuorum<int>(leader.configuration(), [&leader](ReplicaId id) { return id != leader.self(); }) == 1;
-}
-
 }  // namespace
 
 Raft::Raft(const Options& options, const v1::Configuration& bootstrap) : options_(options), configurations_(bootstrap) {}
 
 void Raft::Start(Context& ctx, const storage::Recovered& recovered, uint64_t seed, std::string new_epoch) {
   timeouts_.seed = seed;
-  new_epoch_ = std::move(new_epoch);
+  options_.new_epoch = std::move(new_epoch);
   term_ = recovered.hard.term;
   vote_ = recovered.hard.vote;
   promise_max_ = recovered.hard.promise;
@@ -131,8 +124,17 @@ void Raft::OnHeartbeatTimer(Context& ctx) {
   if (role_ != Role::kLeader) return;
   const bool unanswered = HasLostQuorum(*this, ctx.now - confirmed_at_);
   SOMETIMES(ctx.out.probes(), kLeaderLostQuorum, unanswered);
-  if (unanswered || IsStalledByDisk(*this, ctx)) return BecomeFollower(ctx, term_, ReplicaId());
+  if (unanswered) return BecomeFollower(ctx, term_, ReplicaId());
   StartRound(ctx);
+}
+
+// Either a commit waits for that disk, or the followers have committed everything and its backlog keeps writes out.
+bool Raft::IsStalledByDisk(const Context& ctx) const {
+  const LogIndex unwritten = ctx.storage.durable_index().Next();
+  const bool outrun = commit_ == log_.last() && ctx.storage.backlogged();
+  const LogIndex awaited = std::max(outrun ? unwritten : commit_.Next(), term_start_);
+  if (awaited > log_.last() || awaited < unwritten) return false;
+  return ClusterTime(ctx.now) - log_.TimeAt(awaited) > (outrun ? kBacklogTimeouts : kDiskStallTimeouts) * ElectionMin();
 }
 
 uint64_t Raft::StartRound(Context& ctx) {
@@ -154,7 +156,7 @@ void Raft::BeginRound(Context& ctx) {
   promised_in_ = term_;
   if (DecidesAlone(configuration(), options_.self)) CountRound(progress_[options_.self], round_);
   // Reads and writes begin rounds too. They put off the next heartbeat, but not the timer at which this leader steps down.
-  if (HasLostQuorum(*this, ctx.now - confirmed_at_) || IsStalledByDisk(*this, ctx)) return;
+  if (HasLostQuorum(*this, ctx.now - confirmed_at_)) return;
   ctx.out.Arm(TimerId::kHeartbeat, ctx.now + HeartbeatInterval());
 }
 

@@ -40,6 +40,7 @@ struct Options {
   uint32_t append_inflight_max = 8;
   uint32_t snapshot_chunk_bytes = 256 << 10;
   Refinements refinements;
+  std::string new_epoch = {};  // set by Start
 };
 
 // What one call may use. Valid for the duration of the call.
@@ -192,6 +193,8 @@ class Raft {
   // A message of the present leader was accepted: keep the promise, postpone the election.
   void HeardFromLeader(Context& ctx, ReplicaId from);
   void BeginRound(Context& ctx);
+  // Whether this leader's own disk keeps the cell from writing.
+  bool IsStalledByDisk(const Context& ctx) const;
   void CountRound(Progress& progress, uint64_t round);
 
   // ---- election.cc
@@ -207,6 +210,8 @@ class Raft {
   void StartElection(Context& ctx, bool transferred);
   void SendVoteRequests(Context& ctx);
   void SendVoteRequest(Context& ctx, ConnId conn);
+  // Asks the other voters whether they are there. Returns whether enough of them have answered lately to elect a new leader.
+  bool CallRoll(Context& ctx);
   void OnTimeoutNow(Context& ctx, const v1::TimeoutNow& request);
   void OnVoteRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::VoteRequest& request);
   void OnVoteReply(Context& ctx, ReplicaId from, const v1::VoteReply& reply);
@@ -249,7 +254,6 @@ class Raft {
 
   Options options_;
   uint64_t cell_id_ = 0;
-  std::string new_epoch_;
   struct Draws {
     uint64_t seed = 0;
     uint64_t count = 0;
@@ -279,6 +283,7 @@ class Raft {
   Time election_at_ = 0;
   Term turn_in_;       // the term of the leader that was heard last
   Duration turn_ = 0;  // TurnAfter it
+  SmallMap<ReplicaId, Time> answered_at_;  // when each voter last answered a roll call
 
   // Candidate.
   bool pre_voting_ = false;

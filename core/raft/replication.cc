@@ -83,7 +83,9 @@ void Raft::SendAppend(Context& ctx, ReplicaId peer, bool heartbeat, Carried& lat
   if (same && (latest.end > latest.first || progress.next > log_.last())) {
     ctx.out.SendAgain(conn);
   } else {
-    latest = FillAppend(progress.next, read, bytes_max, ctx.out.Send<v1::AppendRequest>(conn));
+    v1::AppendRequest& request = ctx.out.Send<v1::AppendRequest>(conn);
+    latest = FillAppend(progress.next, read, bytes_max, request);
+    request.set_stalled(IsStalledByDisk(ctx));
   }
   if (latest.end > latest.first) progress.window.Sent(ctx.now, latest.end.Prev().value(), latest.bytes, round_);
   // Optimistic only while the follower is known to follow; a probe repeats itself until it is answered.
@@ -135,7 +137,9 @@ void Raft::OnAppendRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::
   // Only what this message showed to be equal to the leader's log: our own tail behind it may be of another term.
   const LogIndex verified = prev + static_cast<uint64_t>(request.entries_size());
   AdvanceCommit(ctx, std::min(LogIndex(request.commit()), verified));
+  const bool can_elect = request.stalled() && CallRoll(ctx);
   v1::AppendReply& reply = ctx.out.Send<v1::AppendReply>(conn, ctx.storage.Need(term_, verified));
+  reply.set_can_elect(can_elect);
   reply.set_term(term_.value());
   reply.set_round(request.round());
   reply.set_success(true);
@@ -162,12 +166,14 @@ LogIndex Raft::BackOver(LogIndex from, Term term) const {
 }
 
 // Appends what is new and replaces what conflicts; entries that are already there stay, because a short old message may arrive
-// after a longer newer one. False if an entry is impossible: those before it are stored, and nothing is acknowledged.
+// after a longer newer one. False if an entry is impossible, or finds the backlog full [ST-20]: those before it are stored, and
+// nothing is acknowledged.
 bool Raft::StoreEntries(Context& ctx, const v1::AppendRequest& request) {
   LogIndex index(request.prev_index());
   for (const std::string& bytes : request.entries()) {
     index = index.Next();
     if (index <= log_.base()) continue;
+    if (index > log_.last() && ctx.storage.backlogged()) return false;
     std::optional<Entry> entry = Entry::Parse(Blob(bytes));
     const LogIndex before = std::min(index.Prev(), log_.last());
     const bool possible = entry.has_value() && entry->term() <= Term(request.term()) &&
@@ -220,6 +226,7 @@ void Raft::OnAppendReply(Context& ctx, ReplicaId from, const v1::AppendReply& re
       SendAppend(ctx, from, /*heartbeat=*/false, latest);
     }
     if (news) MaybeCommit(ctx);
+    if (reply.can_elect() && reply.round() >= confirmed_round_ && IsStalledByDisk(ctx)) BecomeFollower(ctx, term_, ReplicaId());
     return;
   }
   // A refusal that is older than what we know by now says nothing.

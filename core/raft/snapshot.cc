@@ -17,7 +17,7 @@ constexpr uint64_t kRetainedBytesMax = 64 << 20;
 }  // namespace
 
 void Raft::Compact(const Snapshot& snapshot) {
-  if (snapshot.meta.index <= log_.base()) return;
+  if (snapshot.meta.index < log_.base()) return;
   snapshot_.Set(snapshot);
   ForgetLog();
 }
@@ -53,7 +53,7 @@ void Raft::Evict(Context& ctx, LogIndex applied) {
   bool reads = false;
   for (auto& [peer, progress] : progress_) {
     reads = reads || progress.next <= log_.evicted();
-    if (storage.lacks_room()) progress.recovering = false;
+    if (storage.WantsSegmentsBack()) progress.recovering = false;
   }
   if (!reads) storage.reader().DropEntries();
 }

@@ -40,6 +40,7 @@ bool Reader::NextBatch(const EntryIndex& index, LogIndex latest, std::vector<Fil
   reading_.clear();
   for (const auto& [peer, run] : runs_) {
     if (!run.entries.empty() || run.first <= base_ || run.first > evicted_) continue;
+    if (index.Find(run.first).place.seq <= damaged_segment_) continue;
     uint64_t bytes = 0;
     for (LogIndex next = run.first; next <= evicted_ && bytes < kSnapshotChunkBytes && reading_.size() < kExtentsPerBatch;) {
       Extent& extent = reading_.emplace_back(index.Find(next));
@@ -52,6 +53,7 @@ bool Reader::NextBatch(const EntryIndex& index, LogIndex latest, std::vector<Fil
     return true;
   }
   if (!load_.has_value() || load_->state.has_value() || load_->snapshot.meta.index != latest) return false;
+  if (latest == damaged_snapshot_) return false;
   const uint64_t header_bytes = EncodeSnapshotHeader(Owner(), load_->snapshot.meta, 0, 0).size();
   const uint64_t bytes = std::min(load_->snapshot.state_bytes - load_->read.size(), kSnapshotChunkBytes);
   ops->push_back(ReadFile({FileKind::kSnapshot, latest.value()}, header_bytes + load_->read.size(), bytes));
@@ -64,7 +66,7 @@ std::optional<FileId> Reader::Completed(absl::Span<const Blob> reads) {
   if (reading_.empty()) return CompletedState(reads[0]);
   Run run{reading_.front().first, {}};
   for (size_t i = 0; i < reads.size(); ++i) {
-    if (!reading_[i].Parse(reads[i].view(), &run.entries)) return SegmentFile(reading_[i].place.seq);
+    if (!reading_[i].Parse(reads[i].view(), &run.entries)) return SegmentFile(damaged_segment_ = reading_[i].place.seq);
   }
   if (const auto wanted = runs_.find(reading_for_); wanted != runs_.end()) wanted->second = std::move(run);
   return std::nullopt;
@@ -72,14 +74,15 @@ std::optional<FileId> Reader::Completed(absl::Span<const Blob> reads) {
 
 std::optional<FileId> Reader::CompletedState(const Blob& read) {
   if (!load_.has_value() || !std::exchange(load_->reading, false)) return std::nullopt;
-  const FileId file{FileKind::kSnapshot, load_->snapshot.meta.index.value()};
-  if (read.empty()) return file;
-  load_->read.Add(read);
-  if (load_->read.size() < load_->snapshot.state_bytes) return std::nullopt;
-  Rope state = load_->read.Finish();
-  if (state.checksum() != load_->snapshot.checksum) return file;
-  load_->state = std::move(state);
-  return std::nullopt;
+  if (!read.empty()) {
+    load_->read.Add(read);
+    if (load_->read.size() < load_->snapshot.state_bytes) return std::nullopt;
+    load_->state = load_->read.Finish();
+    if (load_->state->checksum() == load_->snapshot.checksum) return std::nullopt;
+  }
+  damaged_snapshot_ = load_->snapshot.meta.index;
+  load_.reset();
+  return FileId{FileKind::kSnapshot, damaged_snapshot_.value()};
 }
 
 }  // namespace bramah::storage

@@ -42,8 +42,12 @@ class Reader {
   bool Needs(const EntryIndex& index, uint64_t segment) const;
   // `latest`: the index of the snapshot on the disk. False if nothing is to be read.
   bool NextBatch(const EntryIndex& index, LogIndex latest, std::vector<FileOp>* ops);
-  // Returns the file that is damaged, if one is.
+  // Returns the file that is damaged, if one is. That file is not read again, nor is any segment before it.
   std::optional<FileId> Completed(absl::Span<const Blob> reads);
+  // The latest segment and snapshot in which damage was found; 0: none.
+  uint64_t damaged_segment() const { return damaged_segment_; }
+  LogIndex damaged_snapshot() const { return damaged_snapshot_; }
+  void SnapshotReplaced() { damaged_snapshot_ = LogIndex(); }
 
  private:
   struct Run {
@@ -65,6 +69,8 @@ class Reader {
   std::optional<Load> load_;
   std::vector<Extent> reading_;  // by the latest batch; empty: that reads a state
   ReplicaId reading_for_;
+  uint64_t damaged_segment_ = 0;
+  LogIndex damaged_snapshot_;
 };
 
 }  // namespace bramah::storage

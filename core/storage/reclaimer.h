@@ -17,6 +17,8 @@ class Reclaimer {
   void Remove(FileId file) { removals_.push_back(file); }
   // A snapshot covers the segment.
   void Cover(uint64_t segment) { covered_.push_back(segment); }
+  // The covered segments that are still there, the oldest first.
+  const std::vector<uint64_t>& covered() const { return covered_; }
   // Removes the covered segments that `reader` does not need, and takes them out of `index`.
   void RemoveCovered(const Reader& reader, EntryIndex& index);
   // The snapshot of this index has a durable successor, and becomes the reserve.

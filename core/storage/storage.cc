@@ -13,16 +13,10 @@ namespace bramah::storage {
 namespace {
 
 constexpr Duration kRetryAfter = 100 * kMillisecond;
-constexpr Duration kSnapshotRetryAfter = 5 * kSecond;  // it may have written much before it found no space
-constexpr Duration kInstallRetryAfter = kSecond;       // the log waits for that snapshot, and the quorum may too
+constexpr Duration kSnapshotRetryAfter = kSecond;  // it may have written much before it found no space, but the log may wait
 constexpr Duration kLogSyncEvery = kSecond;
 constexpr uint64_t kSegmentBytesMin = 4 * kBlockBytes;
 constexpr uint64_t kSegmentBytesMax = 1 << 30;
-
-uint64_t SegmentBytes(const Options& options) {
-  const uint64_t bytes = std::clamp(options.segment_bytes, kSegmentBytesMin, kSegmentBytesMax);
-  return bytes / kRecordAlignment * kRecordAlignment;
-}
 
 bool IsTemporary(FileKind kind) { return kind == FileKind::kIdentityTmp || kind == FileKind::kSnapshotTmp; }
 
@@ -56,8 +50,12 @@ Problem DescribeFailure(absl::Span<const FileOp> ops, const DiskFailed& failed) 
 
 }  // namespace
 
-Storage::Storage(const Options* options)
-    : options_(options), segment_bytes_(SegmentBytes(*options)), syncs_late_(options->durability != Durability::kAlways) {}
+Storage::Storage(const Options* options) : options_(options), syncs_late_(options->durability != Durability::kAlways) {}
+
+uint64_t Storage::SegmentBytes() const {
+  const uint64_t bytes = std::clamp(std::min(options_->segment_bytes, budget_.part()), kSegmentBytesMin, kSegmentBytesMax);
+  return bytes / kRecordAlignment * kRecordAlignment;
+}
 
 // -------------------------------------------------------------------------------------------------------------- recovery
 
@@ -65,8 +63,9 @@ void Storage::Boot(Time, const bramah::Boot& boot, Effects& out) {
   BRAMAH_CHECK(phase_ == Phase::kNew && boot.expect != nullptr);
   expect_ = *boot.expect;
   machine_ = boot.machine;
+  budget_ = Budget(boot.volume_bytes);
   if (boot.files.empty()) {
-    StartFrom(Format(expect_, boot.seed, segment_bytes_), out);
+    StartFrom(Format(expect_, boot.seed, SegmentBytes()), out);
     return;
   }
   phase_ = Phase::kReading;
@@ -115,7 +114,7 @@ void Storage::MarkUnsynced(std::vector<FileOp>* ops) const {
 
 void Storage::ReadingDone(absl::Span<const Blob> reads, Effects& out) {
   BRAMAH_CHECK(reads.size() == files_.size());
-  StartFrom(Recover(expect_, segment_bytes_, files_, reads), out);
+  StartFrom(Recover(expect_, SegmentBytes(), files_, reads), out);
 }
 
 void Storage::SettlingDone(absl::Span<const Blob> reads, Effects& out) {
@@ -143,9 +142,15 @@ void Storage::Halt(HaltReason why, const Problem& problem, Effects& out) {
   out.Halt(why, problem.Line());
 }
 
-void Storage::HaltDamaged(FileId file, Effects& out) {
-  Halt(file.kind == FileKind::kSegment ? HaltReason::kCorruptLog : HaltReason::kCorruptSnapshot,
-       {absl::StrCat(FileName(file), " was damaged after it was written"), "check the disk, and replace this member"}, out);
+// A snapshot can replace a segment only after the log has left it.
+void Storage::ReportDamage(FileId file, Effects& out) {
+  out.Event(CoreEvent::kFileDamaged).text = out.Keep(FileName(file));
+  if (file == SegmentFile(wal_.segments().back().seq)) wal_.RequestRoll();
+}
+
+bool Storage::NeedsHealing(LogIndex applied) const {
+  if (saving()) return false;
+  return (snapshot_index_ && reader_.damaged_snapshot() == snapshot_index_) || (HasDamagedSegment() && applied > snapshot_index_);
 }
 
 void Storage::HaltReadsDifferently(LogIndex snapshot, Effects& out) {
@@ -172,6 +177,7 @@ void Storage::LogDone(Effects& out) {
   vote_in_flight_ = false;
   wal_.Completed();
   if (install_ == Install::kStartingOver) FinishSnapshot();
+  if (HasDamagedSegment()) TakeCovered();
 }
 
 void Storage::BulkDone(Time now, absl::Span<const Blob> reads, Effects& out) {
@@ -196,7 +202,7 @@ void Storage::BulkDone(Time now, absl::Span<const Blob> reads, Effects& out) {
     case BulkJob::kRemoval:
       return;
     case BulkJob::kRead:
-      if (const std::optional<FileId> damaged = reader_.Completed(reads)) HaltDamaged(*damaged, out);
+      if (const std::optional<FileId> damaged = reader_.Completed(reads)) ReportDamage(*damaged, out);
       return;
     case BulkJob::kMarks:
       if ((marks_.written & BitOf(Mark::kStale)) != 0) Halt(HaltReason::kStaleDirectory, StaleDirectoryProblem(), out);
@@ -220,7 +226,13 @@ void Storage::SnapshotDone(Time now, absl::Span<const Blob> reads, Effects& out)
 
 // The snapshot is durable and, if it was installed, so is the segment that starts the log behind it.
 void Storage::FinishSnapshot() {
-  reclaimer_.Replace(std::exchange(snapshot_index_, snapshot_writer_->meta().index));
+  const LogIndex before = std::exchange(snapshot_index_, snapshot_writer_->meta().index);
+  // One of the same index has taken the file's name. A damaged file is no reserve, and may be missing.
+  if (before && before != snapshot_index_) {
+    before == reader_.damaged_snapshot() ? reclaimer_.Remove({FileKind::kSnapshot, before.value()}) : reclaimer_.Replace(before);
+  }
+  reader_.SnapshotReplaced();
+  expected_snapshot_ = LogIndex();
   TakeCovered();
   snapshot_writer_.reset();
   install_ = Install::kNo;
@@ -233,6 +245,9 @@ void Storage::TakeCovered() {
 void Storage::OnDiskFailed(Time now, const DiskFailed& failed, Effects& out) {
   LaneQueue& lane = this->lane(failed.lane);
   if (halted() || !lane.InFlight(failed.ticket)) return;
+  if (failed.lane == Lane::kBulk && bulk_job_ == BulkJob::kRead && failed.error == DiskError::kReadIo) {
+    return OnDiskDone(now, {failed.lane, failed.ticket, std::vector<Blob>(lane.ops().size())}, out);  // as if nothing were there
+  }
   const bool loses_promise = marked_unsynced_ && failed.op < lane.ops().size() && IsLogSync(lane.ops()[failed.op]);
   const std::optional<size_t> done = loses_promise ? std::nullopt : DoneDespiteLack(lane.ops(), failed);
   if (!done.has_value()) {
@@ -266,7 +281,7 @@ Storage::Lack Storage::PutOff(Time now, Lane lane, size_t done) {
     bulk_.Done();
     reclaimer_.Remove(SnapshotTemporary(snapshot_writer_->meta().index));
     snapshot_writer_->BeginAnew();
-    snapshot_at_ = now + (install_ == Install::kNo ? kSnapshotRetryAfter : kInstallRetryAfter);
+    snapshot_at_ = now + kSnapshotRetryAfter;
     return kSnapshotLacks;
   }
   this->lane(lane).WaitForRetry(done);
@@ -316,12 +331,12 @@ void Storage::SetVote(const raft::HardState& hard) {
 
 void Storage::Append(LogIndex first, absl::Span<const raft::Entry> entries) {
   BRAMAH_CHECK(ready() && install_ == Install::kNo && first > snapshot_index_);
-  wal_.Append(first, entries);
+  wal_.Append(first, entries, SegmentBytes());
 }
 
 void Storage::SaveSnapshot(Time, const raft::Snapshot& snapshot, Effects&) {
   BRAMAH_CHECK(ready() && !saving());
-  BRAMAH_CHECK(snapshot.meta.index > snapshot_index_ && snapshot.meta.index <= durable_index());
+  BRAMAH_CHECK(snapshot.meta.index >= snapshot_index_ && snapshot.meta.index <= durable_index());
   BeginSnapshot(snapshot);
 }
 
@@ -329,6 +344,7 @@ void Storage::InstallSnapshot(Time, const raft::Snapshot& snapshot, Effects&) {
   BRAMAH_CHECK(ready() && !saving() && snapshot.meta.index > snapshot_index_);
   BeginSnapshot(snapshot);
   install_ = Install::kSaving;
+  expected_snapshot_ = LogIndex();
 }
 
 void Storage::BeginSnapshot(const raft::Snapshot& snapshot) {
@@ -340,7 +356,8 @@ bool Storage::saving() const { return snapshot_writer_.has_value(); }
 
 After Storage::Need(Term term, LogIndex upto) const {
   BRAMAH_CHECK(ready() && term <= votes_.hard().term);
-  if (votes_.pending() || wal_.BufferedUpTo(upto)) return {log_.next(), 0};
+  if (const uint64_t batches = wal_.BatchesUpTo(upto); batches > 0) return {log_.current() + batches, 0};
+  if (votes_.pending()) return {log_.next(), 0};
   if (vote_in_flight_ || wal_.InFlightUpTo(upto)) return {log_.current(), 0};
   return {};
 }
@@ -348,6 +365,16 @@ After Storage::Need(Term term, LogIndex upto) const {
 LogIndex Storage::durable_index() const { return wal_.durable(); }
 
 LogIndex Storage::snapshot_index() const { return snapshot_index_; }
+
+// If the snapshot finds no space, the log comes to a halt and the backlog decides: another replica may then lead.
+bool Storage::congested() const {
+  return backlogged() || (expected_snapshot_ && (lacks_ & kSnapshotLacks) == 0 && log_bytes() >= budget_.log_throttled());
+}
+
+bool Storage::WantsSegmentsBack() const {
+  const std::vector<uint64_t>& kept = reclaimer_.covered();
+  return lacks_room() || kept.size() * SegmentBytes() > budget_.log_compacted() || (!kept.empty() && kept[0] <= reader_.damaged_segment());
+}
 
 // --------------------------------------------------------------------------------------------------------------- batches
 
@@ -435,7 +462,9 @@ bool Storage::SyncLog(std::vector<FileOp>* ops) {
 
 // Allocates the next segment ahead of need, or extends it for a batch that is larger [ST-07].
 bool Storage::PrepareSpare(std::vector<FileOp>* ops) {
-  const uint64_t wanted = std::max(segment_bytes_, spare_needed_);
+  const uint64_t wanted = std::max(SegmentBytes(), spare_needed_);
+  // A snapshot that needs no more of the log has the first claim to the space, and to this lane [ST-19].
+  if (expected_snapshot_ && expected_snapshot_ <= durable_index() && log_bytes() >= budget_.log_max()) return false;
   if (spare_at_ != kNever || (spare_.has_value() && spare_->size >= wanted)) return false;
   if (!spare_.has_value()) {
     preparing_ = {next_segment_++, wanted};

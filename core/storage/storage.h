@@ -15,6 +15,7 @@
 #include "core/api/effects.h"
 #include "core/api/step.h"
 #include "core/entry/entry.h"
+#include "core/storage/budget.h"
 #include "core/storage/lane_queue.h"
 #include "core/storage/reader.h"
 #include "core/storage/reclaimer.h"
@@ -26,7 +27,7 @@
 namespace bramah::storage {
 
 struct Options {
-  uint64_t segment_bytes = 8 << 20;             // size of a preallocated log segment
+  uint64_t segment_bytes = 8 << 20;             // size of a preallocated log segment; less on a small volume
   Duration idle_mark_after = 10 * kMillisecond;  // a mark-only batch makes the tail's durability known [ST-05]
   Durability durability = Durability::kAlways;
   uint64_t resident_bytes = 4 << 20;  // of applied entries, and of a snapshot, that Raft also keeps in memory [D-107]
@@ -65,10 +66,12 @@ class Storage {
   // entries[0] has index `first`; first <= last index + 1. A record with index <= last supersedes the tail [ST-14].
   // REQUIRES: first > snapshot index.
   void Append(LogIndex first, absl::Span<const raft::Entry> entries);
+  // A snapshot of entry `index` is being made for SaveSnapshot. The log leaves room for it [ST-19].
+  void ExpectSnapshot(LogIndex index) { expected_snapshot_ = index; }
   // Makes `snapshot` durable on the bulk lane: temporary file in chunks, sync, rename, directory sync, read back and verify; then
   // removes what it makes unnecessary (the previous snapshot and the log it needs stay until the new one is verified [ST-17]). The
   // space of the previous one is kept for the next [ST-10].
-  // REQUIRES: snapshot_index() < snapshot index <= durable_index() [ST-15]. One at a time: REQUIRES !saving().
+  // REQUIRES: snapshot_index() <= snapshot index <= durable_index() [ST-15]. One at a time: REQUIRES !saving().
   void SaveSnapshot(Time now, const raft::Snapshot& snapshot, Effects& out);
   // Replaces the whole log by a snapshot received from the leader: the snapshot becomes durable, then a new segment whose header
   // names it supersedes all older ones. Until then, that is while saving(), no entry may be appended; entries appended before
@@ -87,12 +90,23 @@ class Storage {
   After Need(Term term, LogIndex upto) const;
   // Last index such that the log up to it (or a snapshot of it) is durable here, or written if Options::durability asks for no more.
   LogIndex durable_index() const;
-  // How many segments the log takes.
-  size_t log_segments() const { return wal_.segments().size(); }
   // Index of the newest durable and verified snapshot, 0 if none.
   LogIndex snapshot_index() const;
 
-  // ---- reading. Damage that a read finds halts the replica, as it would at its next start.
+  // ---- room [ST-19, ST-20]
+  const Budget& budget() const { return budget_; }
+  // The size of the log's segments, without the current one.
+  uint64_t log_bytes() const { return wal_.closed_bytes(); }
+  // So many entries wait to be written that no more should be taken.
+  bool backlogged() const { return wal_.buffered_bytes() >= budget_.backlog(); }
+  // A master should admit no writes: it is backlogged, or its log outruns a snapshot that makes progress.
+  bool congested() const;
+  // Segments that a snapshot covers should no longer be kept for followers: their space is needed, or one is damaged.
+  bool WantsSegmentsBack() const;
+
+  // ---- reading. A read that finds damage emits kFileDamaged, and its result never comes [ST-21].
+  // Whether a snapshot of entry `applied` would help to replace a damaged file.
+  bool NeedsHealing(LogIndex applied) const;
   Reader& reader() { return reader_; }
   uint64_t resident_bytes() const { return options_->resident_bytes; }
 
@@ -122,7 +136,9 @@ class Storage {
   void BeginSnapshot(const raft::Snapshot& snapshot);
   void FinishSnapshot();
   void TakeCovered();
-  void HaltDamaged(FileId file, Effects& out);
+  void ReportDamage(FileId file, Effects& out);
+  bool HasDamagedSegment() const { return wal_.segments().front().seq <= reader_.damaged_segment(); }
+  uint64_t SegmentBytes() const;
   void FlushLog(Effects& out);
   void FlushBulk(Time now, Effects& out);
   bool WriteMarks(std::vector<FileOp>* ops);
@@ -136,7 +152,7 @@ class Storage {
   LaneQueue& lane(Lane lane) { return lane == Lane::kLog ? log_ : bulk_; }
 
   const Options* options_;
-  uint64_t segment_bytes_;  // as asked for, within what the format can do
+  Budget budget_;
   Phase phase_ = Phase::kNew;
   LaneQueue log_{Lane::kLog};
   LaneQueue bulk_{Lane::kBulk};
@@ -158,6 +174,7 @@ class Storage {
   Spare preparing_;              // REQUIRES bulk_job_ == kSpare
 
   LogIndex snapshot_index_;
+  LogIndex expected_snapshot_;  // none: no snapshot of this replica's own is under way
   std::optional<SnapshotWriter> snapshot_writer_;
   Install install_ = Install::kNo;
   Reclaimer reclaimer_;

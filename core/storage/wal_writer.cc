@@ -15,22 +15,34 @@ WalWriter::WalWriter(const Owner& owner, std::vector<LiveSegment> segments, cons
       marked_(end.place),
       data_end_(end.place),
       durable_(end.place),
-      durable_index_(end.last) {}
+      durable_index_(end.last) {
+  for (size_t i = 1; i < segments_.size(); ++i) closed_bytes_ += segments_[i - 1].size;
+}
 
 WalWriter::WalWriter(const Owner& owner, LogIndex base, Term base_term) : owner_(owner), durable_index_(base) {
   StartOver(base, base_term);
 }
 
-void WalWriter::Append(LogIndex first, absl::Span<const raft::Entry> entries) {
+void WalWriter::Append(LogIndex first, absl::Span<const raft::Entry> entries, uint64_t segment_bytes) {
   BRAMAH_CHECK(first && first <= last().Next());
   if (entries.empty()) return;
-  if (buffer_.empty() || first < buffer_first_) {
-    buffer_.clear();
-    buffer_first_ = first;
-  }
-  buffer_.resize(first - buffer_first_);
-  buffer_.insert(buffer_.end(), entries.begin(), entries.end());
   durable_index_ = std::min(durable_index_, first.Prev());
+  if (buffer_.empty()) buffer_.push_back({first});
+  for (Part& part = buffer_.back(); !part.entries.empty() && last() >= first; part.entries.pop_back()) {
+    const uint64_t bytes = EntryRecordBytes(part.entries.back().bytes().size());
+    part.bytes -= bytes;
+    buffered_bytes_ -= bytes;
+  }
+  if (buffer_.back().entries.empty()) buffer_.back().first = first;
+  // The header, the batch record and the roll record take a block each at most.
+  const uint64_t part_bytes = segment_bytes - 3 * kBlockBytes;
+  for (const raft::Entry& entry : entries) {
+    const uint64_t bytes = EntryRecordBytes(entry.bytes().size());
+    if (buffer_.back().bytes > 0 && buffer_.back().bytes + bytes > part_bytes) buffer_.push_back({last().Next()});
+    buffer_.back().entries.push_back(entry);
+    buffer_.back().bytes += bytes;
+    buffered_bytes_ += bytes;
+  }
 }
 
 void WalWriter::StartOver(LogIndex base, Term base_term) {
@@ -39,13 +51,12 @@ void WalWriter::StartOver(LogIndex base, Term base_term) {
   end_ = {{}, 0, base, base_term};
 }
 
-LogIndex WalWriter::last() const { return buffer_.empty() ? end_.last : buffer_first_ + buffer_.size() - 1; }
+LogIndex WalWriter::last() const { return buffer_.empty() ? end_.last : buffer_.back().first + buffer_.back().entries.size() - 1; }
 
-uint64_t WalWriter::BatchBytes() const {
-  if (!HasBatch()) return 0;
-  uint64_t bytes = kBatchRecordBytes;
-  for (const raft::Entry& entry : buffer_) bytes += EntryRecordBytes(entry.bytes().size());
-  return bytes;
+uint64_t WalWriter::BatchesUpTo(LogIndex upto) const {
+  size_t batches = buffer_.size();
+  while (batches > 0 && buffer_[batches - 1].first > upto) --batches;
+  return batches;
 }
 
 // Room for the roll record always remains.
@@ -68,7 +79,7 @@ void WalWriter::AppendWrite(std::optional<Spare>* spare, std::vector<FileOp>* op
   }
 }
 
-// Writes what is buffered behind end_.
+// Writes the first part behind end_.
 void WalWriter::AppendBatch(std::vector<FileOp>* ops, bool sync) {
   const FileId file = SegmentFile(end_.place.seq);
   const uint64_t at = NextBlock(end_.place.offset);
@@ -83,6 +94,7 @@ void WalWriter::AppendSegment(const Spare& spare, std::vector<FileOp>* ops) {
   const SegmentHeader header{owner_, spare.seq, before.place, before.crc, before.last.Next(), before.last_term};
   Blob head = Blob::Make(kSegmentHeaderBytes, [&](char* to) { end_.crc = StoreSegmentHeader(to, header); });
   end_.place = {spare.seq, kSegmentHeaderBytes};
+  if (!segments_.empty()) closed_bytes_ += segments_.back().size;
   segments_.push_back({spare.seq, spare.size, {}});
   if (HasBatch()) AppendBatch(ops, true);
   ops->push_back(WriteFile(SegmentFile(spare.seq), 0, std::move(head)));
@@ -109,12 +121,13 @@ uint32_t WalWriter::Salt() {
   return salt_;
 }
 
-// Stores what is buffered as one batch whose place in the current segment is `offset`, and empties the buffer.
+// Stores the first part as one batch whose place in the current segment is `offset`, and takes it out of the buffer.
 void WalWriter::StoreBatch(char* to, uint64_t offset) {
   end_.crc = StoreBatchRecord(to, offset, {durable_, end_.crc, BatchBytes()}, Salt());
   uint64_t at = kBatchRecordBytes;
-  LogIndex index = buffer_first_;
-  for (const raft::Entry& entry : buffer_) {
+  const Part part = buffer_.empty() ? Part() : std::move(buffer_.front());
+  LogIndex index = part.first;
+  for (const raft::Entry& entry : part.entries) {
     index_.Add(index, {end_.place.seq, offset + at}, EntryRecordBytes(entry.bytes().size()), end_.crc);
     end_.crc = StoreEntryRecord(to + at, index, entry.bytes().view(), end_.crc);
     at += EntryRecordBytes(entry.bytes().size());
@@ -124,19 +137,21 @@ void WalWriter::StoreBatch(char* to, uint64_t offset) {
   marked_ = durable_;
   mark_requested_ = false;
   if (buffer_.empty()) return;
-  in_flight_first_ = buffer_first_;
+  in_flight_first_ = part.first;
   end_.last = index.Prev();
-  end_.last_term = buffer_.back().term();
+  end_.last_term = part.entries.back().term();
   data_end_ = end_.place;
   segments_.back().max_index = std::max(segments_.back().max_index, end_.last);
-  buffer_.clear();
+  buffered_bytes_ -= part.bytes;
+  buffer_.erase(buffer_.begin());
 }
 
 void WalWriter::Completed() {
   in_flight_first_ = LogIndex();
   written_ = data_end_;
   if (in_flight_synced_) durable_ = end_.place;
-  durable_index_ = buffer_.empty() ? end_.last : std::min(end_.last, buffer_first_.Prev());
+  durable_index_ = end_.last;
+  for (const Part& part : buffer_) durable_index_ = std::min(durable_index_, part.first.Prev());
 }
 
 bool WalWriter::NeedsMark() const { return marked_ < data_end_ && data_end_ <= durable_ && !pending(); }
@@ -144,7 +159,10 @@ bool WalWriter::NeedsMark() const { return marked_ < data_end_ && data_end_ <= d
 std::vector<uint64_t> WalWriter::TakeCovered(LogIndex upto) {
   std::vector<uint64_t> covered;
   auto keep = segments_.begin();
-  for (; keep->seq < durable_.seq && keep->max_index <= upto; ++keep) covered.push_back(keep->seq);
+  for (; keep->seq < durable_.seq && keep->max_index <= upto; ++keep) {
+    covered.push_back(keep->seq);
+    closed_bytes_ -= keep->size;
+  }
   segments_.erase(segments_.begin(), keep);
   return covered;
 }

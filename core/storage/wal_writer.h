@@ -1,7 +1,8 @@
 // The writing end of the log: buffers entries, lays them out in batches and segments, and knows which of them are durable.
 //
 // One batch at a time: AppendWrite builds it, Completed says that all its operations are done. What is buffered meanwhile goes into
-// the next one (group commit). A batch lies in one segment; if it does not fit into the current one it goes to the spare:
+// the next one (group commit), or into several if a segment would not hold it [ST-20]. A batch lies in one segment; if it does not
+// fit into the current one it goes to the spare:
 //
 //   write the batch, sync; write the header, sync; write the roll record to the segment before, sync
 //
@@ -46,8 +47,8 @@ class WalWriter {
   WalWriter(const Owner& owner, LogIndex base, Term base_term);
 
   // ---- buffering
-  // REQUIRES: 1 <= first <= last() + 1.
-  void Append(LogIndex first, absl::Span<const raft::Entry> entries);
+  // Each batch fits into a segment of `segment_bytes`, unless one entry is larger. REQUIRES: 1 <= first <= last() + 1.
+  void Append(LogIndex first, absl::Span<const raft::Entry> entries, uint64_t segment_bytes = UINT64_MAX);
   // The next batch may be nothing but a durability mark [ST-05].
   void RequestMark() { mark_requested_ = true; }
   // The next batch begins a new segment even if the current one has room.
@@ -57,10 +58,10 @@ class WalWriter {
   void StartOver(LogIndex base, Term base_term);
 
   // ---- batches
-  bool pending() const { return !buffer_.empty() || mark_requested_ || roll_requested_ || starts_over_; }
+  bool pending() const { return HasBatch() || roll_requested_ || starts_over_; }
   // Size of the spare that the next batch needs; 0 if it fits into the current segment.
   uint64_t SpareNeeded() const;
-  // Builds the batch of everything buffered. REQUIRES: pending(), no batch in flight, and a `spare` of the needed size, which is
+  // Builds the next batch. REQUIRES: pending(), no batch in flight, and a `spare` of the needed size, which is
   // taken if it was needed. `sync`: else the batch may only be written when it is completed.
   void AppendWrite(std::optional<Spare>* spare, std::vector<FileOp>* ops, bool sync = true);
   // The batch is durable, or written if that was all that was asked for.
@@ -79,19 +80,30 @@ class WalWriter {
   bool HasUnsynced() const { return durable_ < written_; }
   // Nor what is in flight.
   bool AwaitsSync() const { return durable_ < data_end_; }
-  // Whether an entry with index <= upto waits in the buffer, or in the batch in flight.
-  bool BufferedUpTo(LogIndex upto) const { return !buffer_.empty() && buffer_first_ <= upto; }
+  // How many more batches it takes to write all buffered entries with index <= upto. Each of them will be built.
+  uint64_t BatchesUpTo(LogIndex upto) const;
+  // Whether such an entry is in the batch in flight.
   bool InFlightUpTo(LogIndex upto) const { return in_flight_first_ && in_flight_first_ <= upto; }
   // Entries are durable that no mark on disk says so of, and nothing is under way that will.
   bool NeedsMark() const;
   const std::vector<LiveSegment>& segments() const { return segments_; }
+  // The size of all segments but the current one, and that of the buffered entries.
+  uint64_t closed_bytes() const { return closed_bytes_; }
+  uint64_t buffered_bytes() const { return buffered_bytes_; }
   // Of all batches that were built.
   EntryIndex& index() { return index_; }
   // Forgets and returns the segments wholly at or below `upto` that the durable log does not need.
   std::vector<uint64_t> TakeCovered(LogIndex upto);
 
  private:
-  uint64_t BatchBytes() const;
+  // The entries of one batch. Only the last part changes: messages already wait for the tickets of the others.
+  struct Part {
+    LogIndex first;
+    std::vector<raft::Entry> entries = {};
+    uint64_t bytes = 0;  // of their records
+  };
+
+  uint64_t BatchBytes() const { return !HasBatch() ? 0 : kBatchRecordBytes + (buffer_.empty() ? 0 : buffer_.front().bytes); }
   bool HasBatch() const { return !buffer_.empty() || mark_requested_; }
   void AppendBatch(std::vector<FileOp>* ops, bool sync);
   void AppendSegment(const Spare& spare, std::vector<FileOp>* ops);
@@ -100,6 +112,7 @@ class WalWriter {
 
   Owner owner_;
   std::vector<LiveSegment> segments_;
+  uint64_t closed_bytes_ = 0;
   EntryIndex index_;
   uint64_t salt_segment_ = 0;  // whose salt is at hand; 0: none
   uint32_t salt_ = 0;
@@ -112,8 +125,8 @@ class WalWriter {
   LogIndex in_flight_first_;
   bool in_flight_synced_ = true;
 
-  LogIndex buffer_first_;
-  std::vector<raft::Entry> buffer_;
+  std::vector<Part> buffer_;  // none is empty
+  uint64_t buffered_bytes_ = 0;
   bool mark_requested_ = false;
   bool roll_requested_ = false;
   bool starts_over_ = false;  // the next batch does not continue segments_

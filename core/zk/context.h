@@ -99,6 +99,8 @@ class Replica {
   virtual uint64_t ConfirmedRound() const = 0;
   // The budget of writes in flight of both ports [D-65]. It starts anew with each mastership.
   virtual bool HasRoom(SessionId session, uint64_t bytes) const = 0;
+  // By how many bytes the state may still grow on the master's volume [ST-19].
+  virtual uint64_t RoomToGrow(bool for_lock) const = 0;
   virtual void BeginWrite(SessionId session, uint64_t bytes) = 0;
   virtual void EndWrite(SessionId session, uint64_t bytes) = 0;
   // False while leadership is being transferred [D-70].

@@ -28,6 +28,15 @@ Position ProposeInParts(const Context& ctx, SessionId session, int32_t xid, std:
   return position;
 }
 
+WriteRules WriteRulesOf(const Replica& replica, const Options& options) {
+  BRAMAH_CHECK(replica.store() != nullptr);
+  return {.ttl = options.allows_ttl && replica.has_extras(),
+          .sasl_acls = replica.has_extras(),
+          .tree = &replica.store()->tree(),
+          .room = replica.RoomToGrow(/*for_lock=*/false),
+          .lock_room = replica.RoomToGrow(/*for_lock=*/true)};
+}
+
 }  // namespace
 
 void Service::Serve(const Context& ctx, Connection& connection) {
@@ -78,8 +87,8 @@ bool Service::TakeRequest(const Context& ctx, Connection& connection, std::strin
   request.op = static_cast<OpCode>(in.Int());
   const bool writes = in.ok() && IsWrite(request.op);
   if (writes && !AwaitRoom(ctx, connection, frame.size())) return false;
-  const WriteRules rules{.ttl = options_->allows_ttl && ctx.replica.has_extras(), .sasl_acls = ctx.replica.has_extras()};
-  const std::string_view transaction = writes ? encoder_.Encode(request, in, connection.identities, date_ms_, rules) : "";
+  const std::string_view transaction =
+      writes ? encoder_.Encode(request, in, connection.identities, date_ms_, WriteRulesOf(ctx.replica, *options_)) : "";
   if (!transaction.empty()) {
     if (request.op == OpCode::kCloseSession) connection.stage = Stage::kLogging;
     Propose(ctx, connection.session, transaction, {.connection = connection.id, .request = std::move(request)});

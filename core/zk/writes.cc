@@ -72,6 +72,24 @@ bool IsCreate(OpCode op) {
   return op == OpCode::kCreate || op == OpCode::kCreate2 || op == OpCode::kCreateContainer || op == OpCode::kCreateTtl;
 }
 
+// The refusal is a part of the entry, so replicas with other volumes and of earlier releases apply it alike.
+void RefuseGrowth(const WriteRules& rules, std::vector<Operation>& operations) {
+  uint64_t growth = 0;
+  for (Operation& operation : operations) {
+    const bool creates = operation.kind == Operation::kCreate;
+    uint64_t more = operation.data.size() + operation.acl.size() + (creates ? kStoredNodeBytes + operation.path.size() : 0);
+    // Most writes fit whatever they replace, and need no look-up.
+    const Znode* const node = growth + more > rules.room ? rules.tree->Find(operation.path) : nullptr;
+    if (node != nullptr && (operation.flags & Operation::kSequential) == 0)
+      more -= std::min(more, creates ? more : operation.kind == Operation::kSetAcl ? node->acl.size() : node->data.size());
+    growth += more;
+    const bool for_lock = creates && (operation.data.empty() || (operation.flags & Operation::kEphemeral) != 0);
+    if (more == 0 || growth <= (for_lock ? rules.lock_room : rules.room) || operation.refusal != Error::kOk) continue;
+    operation.refusal = Error::kSystemError;
+    operation.data = {};
+  }
+}
+
 void WriteResultOf(OpCode op, const Result::Part& part, JuteWriter& out) {
   if (IsCreate(op)) out.Text(part.path);
   if (op != OpCode::kCreate && op != OpCode::kDelete && op != OpCode::kCheck) WriteStat(part.stat, out);
@@ -116,6 +134,7 @@ std::string_view WriteEncoder::Encode(WriteRequest& request, JuteReader in, std:
     request.parts.push_back(op);
   }
   if (request.op != OpCode::kMulti && request.op != OpCode::kCloseSession && !ReadOperation(request.op, in)) return {};
+  if (rules.tree != nullptr) RefuseGrowth(rules, transaction_.operations);
   bytes_.clear();
   zk::Encode(transaction_, bytes_);
   return bytes_;

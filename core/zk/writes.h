@@ -27,6 +27,10 @@ bool IsWrite(OpCode op);
 struct WriteRules {
   bool ttl = false;
   bool sasl_acls = false;
+  // Operations that would make `tree` grow by more bytes are refused. Ephemeral and empty znodes, as of locks, have `lock_room`.
+  const Tree* tree = nullptr;  // null: there is no limit
+  uint64_t room = 0;
+  uint64_t lock_room = 0;
 };
 
 // Its memory is reused from request to request.

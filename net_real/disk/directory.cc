@@ -5,6 +5,7 @@
 #include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -154,6 +155,12 @@ std::optional<Failure> Directory::FindUser(const std::string& path) const {
     return IsInUse(path, "stop that replica first, because its files change while it runs");
   }
   return std::nullopt;
+}
+
+uint64_t Directory::VolumeBytes() const {
+  struct statvfs volume {};
+  if (fstatvfs(fd_, &volume) != 0 || volume.f_bfree > volume.f_blocks) return 0;
+  return uint64_t{volume.f_blocks - volume.f_bfree + volume.f_bavail} * volume.f_frsize;
 }
 
 }  // namespace bramah::net_real

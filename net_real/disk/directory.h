@@ -2,6 +2,7 @@
 #ifndef BRAMAH_NET_REAL_DISK_DIRECTORY_H_
 #define BRAMAH_NET_REAL_DISK_DIRECTORY_H_
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -40,6 +41,9 @@ class Directory {
   // Whether other users of this machine may do anything there. A group of this process does not count if the directory is
   // set-group-ID: Kubernetes grants that to a pod's `fsGroup` at every mount.
   bool IsOpenToOthers() const;
+
+  // The size of its file system, without what is reserved for the superuser; 0 if that is unknown.
+  uint64_t VolumeBytes() const;
 
   int fd() const { return fd_; }
 

@@ -102,6 +102,7 @@ std::string EventText(const CoreEvent& event, const std::string& session, const 
     case CoreEvent::kWriteTooLarge:
       return absl::StrCat("holds back a ", v1::CommandKind_Name(event.command), " that is too large for some members");
     case CoreEvent::kStoodStill: return absl::StrCat("was paused for ", TimeText(event.time));
+    case CoreEvent::kFileDamaged: return "finds a damaged file, and replaces it by a new snapshot";
     case CoreEvent::kStorageWaits: return "waits for disk space, descriptors or memory";
     case CoreEvent::kStorageServes: return "has completed its delayed writes";
     case CoreEvent::kTransferred:

@@ -48,15 +48,16 @@ uint64_t FeaturesToPropose(const v1::Command& command) {
 }
 
 // OK, or why no log entry is spent on the command. No copy of what is refused can be in the log: a cell keeps the features that
-// it had once.
+// it had once, and only a command without a copy there `outgrows` the volume.
 v1::Code WhyNoEntry(const MasterContext& m, const ServerConfig& config, const v1::Command& command, uint64_t bytes,
-                    RefusedCommands& refused) {
+                    RefusedCommands& refused, bool outgrows) {
   refused.Trim(RequestSeq(command.first_outstanding()));
   const RequestSeq seq(command.seq());
   if (const v1::Code before = refused.Find(seq); before != v1::OK) return before;
   const bool supported = (FeaturesToPropose(command) & ~m.cell.features()) == 0;
   v1::Code code = CheckOperatorsRight(m, config, command);
   if (code == v1::OK) code = supported ? TooMuch(command, bytes) : v1::UNSUPPORTED;
+  if (code == v1::OK && outgrows) code = v1::CELL_FULL;
   if (code != v1::OK) refused.Add(seq, code);
   return code;
 }
@@ -386,6 +387,10 @@ void Master::Refuse(MasterContext& m, ConnId conn, const v1::Request& request, v
   if (code == v1::NOT_MASTER) Locate(m, *reply.mutable_located());
 }
 
+uint64_t Master::RoomToGrow(const storage::Budget& budget, const cell::Cell& cell, bool for_lock) const {
+  return budget.state(for_lock) - std::min(budget.state(for_lock), cell.StoredBytes() + writes_.bytes_in_flight());
+}
+
 void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& request) {
   const v1::Command& command = request.command();
   const Epoch theirs(request.epoch());
@@ -420,7 +425,9 @@ void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& req
   if (!good) return Refuse(m, from.conn, request, v1::MALFORMED);
   const bool copy = RowOf(command.kind()).right == Right::kOperate && writes_.InFlight(session, RequestSeq(command.seq()));
   const uint64_t bytes = command.ByteSizeLong();
-  const v1::Code code = copy ? v1::OK : WhyNoEntry(m, *config_, command, bytes, lease->refused);
+  const uint64_t room = RoomToGrow(m.ctx.storage.budget(), m.cell, command.kind() == v1::OPEN && command.contents().empty());
+  const bool outgrows = m.cell.WouldGrowBeyond(room, command) && !writes_.InFlight(session, RequestSeq(command.seq()));
+  const v1::Code code = copy ? v1::OK : WhyNoEntry(m, *config_, command, bytes, lease->refused, outgrows);
   if (code != v1::OK) return Refuse(m, from.conn, request, code);
   WriteFor(m, from, request, bytes);
 }
@@ -531,6 +538,7 @@ void Master::Settle(MasterContext& m) {
   AdmitFeatures(m);
   leases_.SetMembersVersion(m.ctx.now, MembersVersion(m.raft));
   writes_.SetEntryBytesMax(EntryBytesMax(m.known_to_all, config_->frame_bytes_max));
+  writes_.SetDiskShare(m.ctx.storage.congested() ? 0 : m.ctx.storage.budget().part());
   const auto would_queue = [&m](const v1::Command& command) { return m.cell.WouldQueue(command); };
   if (writes_.RetryIsDue(m.ctx.now, creations_.proposed() > 0, would_queue)) RetryHeld(m);
   waiting_.AssignRound(phase_ == Phase::kServing, [&m] { return m.raft.StartRound(m.ctx); });

@@ -94,6 +94,8 @@ class Master {
   // The budget of writes in flight, which both ports share [D-65].
   WritePipeline& writes() { return writes_; }
   const WritePipeline& writes() const { return writes_; }
+  // By how many bytes the state may still grow on this replica's volume, if all writes in flight make it grow [ST-19].
+  uint64_t RoomToGrow(const storage::Budget& budget, const cell::Cell& cell, bool for_lock) const;
 
   // ---- messages of clients; answered with NOT_MASTER and a hint by a replica that does not serve
   void OnCreateSession(MasterContext& m, ClientConn from, const v1::CreateSession& request);

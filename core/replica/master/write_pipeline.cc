@@ -32,6 +32,7 @@ WritePipeline::Held* WritePipeline::FindHeld(SessionId session, RequestSeq seq) 
 // Freed places go to the clients that were just answered, so a retransmitted command might never find one. Each session therefore
 // has one place in any case. Its oldest command has two more than are free, which its later commands cannot take [D-65].
 bool WritePipeline::HasRoom(SessionId session, uint64_t bytes, bool oldest) const {
+  if (shares_.bytes() >= disk_share_) return false;
   const uint64_t free = Left(config_->requests_inflight_max, pending_.size() + external_);
   const uint64_t places = oldest ? free + 2 : std::max<uint64_t>(free, 1);
   return shares_.Admits(session, bytes, std::min(places, Left(config_->writes_held_max, held_.size())));

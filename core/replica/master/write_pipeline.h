@@ -88,6 +88,9 @@ class WritePipeline {
   void SetEntryBytesMax(uint64_t bytes) {
     if (std::exchange(entry_bytes_max_, bytes) != bytes) Wake();
   }
+  // While so many bytes are in flight, only commands that give something up are admitted [ST-20].
+  void SetDiskShare(uint64_t bytes) { disk_share_ = bytes; }
+  uint64_t bytes_in_flight() const { return shares_.bytes(); }
   // Returns whether to call Retry now, and updates patient_until(). `creating`: the creation of a session is in flight.
   bool RetryIsDue(Time now, bool creating, absl::FunctionRef<bool(const v1::Command&)> would_queue) {
     return retry_held_ || (patient_ && !StayPatient(now, creating, would_queue));
@@ -121,6 +124,7 @@ class WritePipeline {
   Time patient_until_ = kNever;
   bool state_changed_ = false;  // since the patient commands were last checked
   uint64_t entry_bytes_max_ = 0;
+  uint64_t disk_share_ = UINT64_MAX;
   WriteShares shares_;  // of clients' commands that are held, pending or external
   uint64_t external_ = 0;
   absl::btree_map<LogIndex, Pending> pending_;

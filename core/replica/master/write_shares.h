@@ -32,6 +32,7 @@ class WriteShares {
     share.bytes += bytes;
     bytes_ += bytes;
   }
+  uint64_t bytes() const { return bytes_; }
   // REQUIRES: Begin was called with the same.
   void End(SessionId session, uint64_t bytes) {
     const auto at = shares_.find(session);

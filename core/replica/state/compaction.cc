@@ -21,36 +21,42 @@ void Compaction::Restart(uint64_t state_bytes) {
 }
 
 // The larger the state, the more it costs to save it, and the longer it takes to load it anyway.
-bool Compaction::IsDue(const raft::Context& ctx) const {
+bool Compaction::IsDue() const {
   const uint64_t times = 1 + state_bytes_ / config_->snapshot_growth_bytes;
-  return entries_ / times >= config_->snapshot_after_entries || bytes_ / times >= config_->snapshot_after_bytes ||
-         ctx.storage.log_segments() * config_->storage.segment_bytes >= std::max(kRoomMin, kRoomFactor * state_bytes_);
+  return entries_ / times >= config_->snapshot_after_entries || bytes_ / times >= config_->snapshot_after_bytes;
 }
 
-void Compaction::Begin(Time now, const raft::Raft& raft, cell::Cell& cell, LogIndex index) {
+void Compaction::Begin(raft::Context& ctx, const raft::Raft& raft, cell::Cell& cell, LogIndex index, bool extra) {
   BRAMAH_CHECK(stage_ == Stage::kNone);
   const raft::Log& log = raft.log();
   snapshot_.meta = {index, log.TermAt(index), log.TimeAt(index), raft.EncodedConfigurationAt(index)};
   cell.BeginSaving();
   stage_ = Stage::kSaving;
-  next_part_at_ = now;
+  next_part_at_ = ctx.now;
+  extra_ = extra;
+  if (!extra) entries_ = bytes_ = 0;
+  ctx.storage.ExpectSnapshot(index);
 }
 
 void Compaction::OnApplied(raft::Context& ctx, const raft::Raft& raft, cell::Cell& cell, LogIndex index) {
   ++entries_;
   bytes_ += raft.log().At(index).bytes().size();
-  if (stage_ != Stage::kNone || !IsDue(ctx)) return;
-  entries_ = bytes_ = 0;
-  extra_ = false;
-  Begin(ctx.now, raft, cell, index);
+  if (stage_ == Stage::kNone && IsDue()) Begin(ctx, raft, cell, index, /*extra=*/false);
 }
 
 void Compaction::Continue(raft::Context& ctx, raft::Raft& raft, cell::Cell& cell, LogIndex applied) {
   BRAMAH_CHECK(wanted_ <= applied);
   raft.ForgetLog();
-  if (stage_ == Stage::kNone && wanted_ > raft.snapshot_index()) {
-    extra_ = true;
-    Begin(ctx.now, raft, cell, applied);
+  if (stage_ == Stage::kStoring && !ctx.storage.saving()) {
+    raft.Compact(snapshot_);
+    ctx.storage.reader().DropState();
+    snapshot_ = raft::Snapshot();
+    stage_ = Stage::kNone;
+  }
+  if (stage_ == Stage::kNone) {
+    const uint64_t room = std::min(ctx.storage.budget().log_compacted(), std::max(kRoomMin, kRoomFactor * state_bytes_));
+    const bool long_log = ctx.storage.log_bytes() >= room && applied > raft.snapshot_index();
+    if (long_log || wanted_ > raft.snapshot_index() || ctx.storage.NeedsHealing(applied)) Begin(ctx, raft, cell, applied, !long_log);
   }
   if (stage_ == Stage::kSaving && ctx.now >= next_part_at_) {
     next_part_at_ = ctx.now + config_->save.pause;
@@ -59,11 +65,6 @@ void Compaction::Continue(raft::Context& ctx, raft::Raft& raft, cell::Cell& cell
       if (!extra_) state_bytes_ = snapshot_.state.size();
       stage_ = Stage::kSaved;
     }
-  }
-  if (stage_ == Stage::kStoring && !ctx.storage.saving()) {
-    raft.Compact(snapshot_);
-    snapshot_ = raft::Snapshot();
-    stage_ = Stage::kNone;
   }
   if (stage_ == Stage::kSaved) Store(ctx, raft);
 }

@@ -40,8 +40,8 @@ class Compaction {
     kSaved,    // the log is not durable up to there, or the disk has another to write
     kStoring,  // storage makes it durable
   };
-  bool IsDue(const raft::Context& ctx) const;
-  void Begin(Time now, const raft::Raft& raft, cell::Cell& cell, LogIndex index);
+  bool IsDue() const;
+  void Begin(raft::Context& ctx, const raft::Raft& raft, cell::Cell& cell, LogIndex index, bool extra);
   void Store(raft::Context& ctx, const raft::Raft& raft);
 
   const ServerConfig* config_;
@@ -49,7 +49,7 @@ class Compaction {
   Time next_part_at_ = 0;
   raft::Snapshot snapshot_;    // kSaving: only what it stands for
   LogIndex wanted_;           // no snapshot may be older for long
-  bool extra_ = false;        // the one under way was wanted: the others are not to come at other indexes for its sake
+  bool extra_ = false;        // the one under way was wanted, or heals a file: the others are not to come at other indexes for its sake
   uint64_t state_bytes_ = 0;  // of the latest one that was due
   uint64_t entries_ = 0;      // applied since the state of which that was begun
   uint64_t bytes_ = 0;        // of these

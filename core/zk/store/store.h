@@ -33,6 +33,9 @@ struct Session {
 
 inline SessionId IdOf(const Session& session) { return session.id; }
 
+// A snapshot takes about so much for a node or znode, beside its name and contents.
+inline constexpr uint64_t kStoredNodeBytes = 128;
+
 // What the cell's quotas leave.
 struct Room {
   uint64_t bytes = 0;       // more of names, data and ACLs

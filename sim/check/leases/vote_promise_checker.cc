@@ -20,7 +20,7 @@ void VotePromiseChecker::Sent(const LocalStep& step, const Transmission& sent) {
     if (append->round() != 0 && step.Received<v1::AppendRequest>() != nullptr) Promise(step.local, Term(append->term()));
   } else if (const auto* snapshot = sent.As<v1::SnapshotReply>()) {
     if (snapshot->round() != 0) Promise(step.local, Term(snapshot->term()));
-  } else if (const auto* campaign = sent.As<v1::VoteRequest>()) {
+  } else if (const auto* campaign = sent.As<v1::VoteRequest>(); campaign != nullptr && !campaign->roll_call()) {
     if (campaign->transferred() && Term(campaign->term()) > invited_to_) {
       step.Report("lease.leader", "campaigns as the successor of a leader that has not asked for it");
     }

@@ -1,0 +1,36 @@
+// Budget: how a replica divides its volume, so that its own files never fill it [ST-19]. All values are bytes.
+//
+// Of 64 parts, three copies of the state take 49.5: a start may have to rewrite a snapshot beside its predecessor. The log takes
+// 8, and 2 more if a backlog has to be written before the next snapshot. Its current and next segments take 3.
+#ifndef BRAMAH_CORE_STORAGE_BUDGET_H_
+#define BRAMAH_CORE_STORAGE_BUDGET_H_
+
+#include <algorithm>
+#include <cstdint>
+
+namespace bramah::storage {
+
+class Budget {
+ public:
+  // `volume`: the size of the file system, or 0 if it is unknown and sets no limit.
+  explicit Budget(uint64_t volume = 0) : part_(volume == 0 ? uint64_t{1} << 50 : volume / 64) {}
+
+  // The largest segment, and the most that writes in flight may take.
+  uint64_t part() const { return part_; }
+  // Entries that wait to be written.
+  uint64_t backlog() const { return std::min<uint64_t>(part_, 32 << 20); }
+  // The state. Nodes that are made for locks may take a little more.
+  uint64_t state(bool for_lock) const { return 16 * part_ + (for_lock ? part_ / 2 : 0); }
+  // With so much log a snapshot begins. While one is under way, a master admits no writes beyond the second value, and a log
+  // waits beyond the third.
+  uint64_t log_compacted() const { return 4 * part_; }
+  uint64_t log_throttled() const { return 6 * part_; }
+  uint64_t log_max() const { return 8 * part_; }
+
+ private:
+  uint64_t part_;
+};
+
+}  // namespace bramah::storage
+
+#endif  // BRAMAH_CORE_STORAGE_BUDGET_H_
