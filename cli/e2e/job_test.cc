@@ -214,6 +214,31 @@ TEST_F(JobTest, ASignalReachesAStoppedCommandAndWhatItHasStarted) {
   EXPECT_TRUE(IsFree());
 }
 
+// The shell dies of the signal at once. The worker notices that, and then looks whether the lock is still held.
+TEST_F(JobTest, AfterEachFatalSignalTheLockStaysUntilTheWorkersAreGone) {
+  std::ofstream(scratch_ + "/worker") << "trap '' $1; echo $$ > $w/worker$1\n"
+                                      << "while kill -0 $PPID 2> /dev/null; do sleep 0.01; done\n"
+                                      << "$b check \"$BRAMAH_SEQUENCER\" > /dev/null; echo checked $?\n";
+  for (const int number :
+       {SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGALRM, SIGTERM, SIGXCPU, SIGXFSZ, SIGVTALRM, SIGPROF, SIGIO, SIGPWR}) {
+    const std::string name = std::to_string(number);
+    const auto holder = Script("ulimit -c 0; exec env --default-signal $b lock $l -- sh -c 'sh $w/worker " + name + " & wait'");
+    const pid_t worker = ProcessIn("worker" + name);
+    holder->process().Signal(number);
+    const Finished run = holder->Wait();
+    EXPECT_EQ(run.code, 128 + number) << run.err;
+    EXPECT_EQ(run.out, "checked 0\n") << "signal " << number << ": " << run.err;
+    EXPECT_TRUE(IsGone(worker)) << "signal " << number;
+  }
+  EXPECT_TRUE(IsFree());
+}
+
+TEST_F(JobTest, ACommandThatEndsByItselfMayLeaveADaemonBehind) {
+  EXPECT_EQ(Script("$b lock $l -- sh -c 'sleep 600 & echo $! > $w/below'")->Wait().code, 0);
+  EXPECT_FALSE(IsGone(ProcessIn("below")));
+  EXPECT_TRUE(IsFree());
+}
+
 // Its process would be root's under sudo. Here `bramah` runs as nobody and passes on the capabilities to change the user, so the test
 // needs no setuid file, which a killed test would leave behind.
 TEST_F(JobTest, SaysAtOnceThatItCannotStopWhatRunsAsAnotherUser) {

@@ -32,6 +32,7 @@ using net_real::Now;
 constexpr Duration kSurveyPeriod = 1 * kSecond;           // of all that the command has started
 constexpr Duration kAlone = 100 * kMillisecond;           // a Ctrl-Z has reached this process by then
 constexpr Duration kCatchUp = 200 * kMillisecond;         // for answers that came while this process was stopped
+constexpr Duration kAwaitedSilently = 5 * kSecond;        // what a signalled command has left running
 constexpr Duration kLastWords = 1 * kSecond;              // until everybody who got SIGKILL is gone, if the kernel has time
 
 // Everything that can be caught and has no meaning of its own between the two processes (faults, SIGCHLD, SIGPIPE, SIGCONT, and
@@ -45,6 +46,9 @@ bool ReachedTheGroup(const Arrival& arrival) {
 }
 
 bool AsksToEnd(int number) { return number == SIGTERM || number == SIGHUP || number == SIGINT || number == SIGQUIT; }
+
+// Whether a process that does not catch it ends.
+bool IsFatal(int number) { return number != SIGURG && number != SIGWINCH && number != SIGTSTP; }
 
 int OpenTerminal() { return open("/dev/tty", O_RDONLY | O_CLOEXEC | O_NOCTTY); }
 
@@ -130,11 +134,16 @@ class Run {
     return spawn;
   }
 
-  // To the command and to what it has started, as far as that is still in this process's group. They are listed before the first
-  // of them can end: those below it are in no list while the kernel hands them on.
-  void Send(int number) {
+  // What the command has started, as far as that is still in this process's group.
+  std::vector<pid_t> Others() const {
     std::vector<pid_t> others = Descendants(getpid(), watchdog_.pid());
     std::erase_if(others, [this](pid_t process) { return process == command_.pid() || getpgid(process) != getpgrp(); });
+    return others;
+  }
+
+  // The others are listed before the first of them can end: those below it are in no list while the kernel hands them on.
+  void Send(int number) {
+    const std::vector<pid_t> others = Others();
     const auto send = [this, &others](int each) {
       command_.Signal(each);
       for (const pid_t process : others) kill(process, each);
@@ -145,7 +154,21 @@ class Run {
 
   void On(const Arrival& arrival) {
     if (arrival.number == SIGTSTP) return Pause(arrival);
+    signalled_ = signalled_ || IsFatal(arrival.number);
     if (!ReachedTheGroup(arrival)) Send(arrival.number);
+  }
+
+  // A shell dies of a signal at once, while its workers may still finish their work. REQUIRES: the command has ended.
+  bool AwaitsOthers(Time now) {
+    if (!signalled_ && command_.exit_code() <= 128) return false;
+    const std::vector<pid_t> others = Others();
+    for (const pid_t process : others) waitpid(process, nullptr, WNOHANG);  // the next list has what it has left behind
+    ended_at_ = std::min(ended_at_, now);
+    if (!others.empty() && now - ended_at_ >= kAwaitedSilently && !std::exchange(named_, true)) {
+      Warn(context_, "the command has ended, but " + NameOf(others.front()) + " still runs and keeps the lock on " + wish_.name,
+           "wait for it, or kill it");
+    }
+    return !others.empty();
   }
 
   // Nothing keeps the lease while this process is stopped; if that takes too long the watchdog has killed the command before
@@ -202,8 +225,10 @@ class Run {
     const Time lease_end = holding_.CertainUntil();
     if (lease_end != 0) watchdog_.Feed(lease_end - watchdog_margin_);
     Survey(now);
-    if (command_.Poll()) return !guard_.fired() || Kill() == 0 || now >= leave_at_;
-    FollowIfStopped(now);
+    const bool ended = command_.Poll();
+    if (ended && guard_.fired()) return Kill() == 0 || now >= leave_at_;
+    if (ended && !AwaitsOthers(now)) return true;
+    if (!ended) FollowIfStopped(now);
     const bool overdue = holding_.session->status().late && now - continued_at_ >= kCatchUp;
     const ChildGuard::Action action = guard_.Look(now, {lease_end != 0, lease_end, overdue});
     if (action == ChildGuard::Action::kTerminate) Send(SIGTERM);
@@ -236,7 +261,7 @@ class Run {
   const Context& context_;
   Holding& holding_;
   const LockWish& wish_;
-  const GuardTimes times_ = GuardTimes::For(wish_.lease);
+  const GuardTimes times_ = GuardTimes::For(absl::ToInt64Nanoseconds(holding_.session->status().lease));
   const Duration watchdog_margin_ = times_.margin / 2;  // the guard comes first if it can
   Process command_;
   Watchdog watchdog_;
@@ -245,6 +270,9 @@ class Run {
   Time leave_at_ = kNever;
   Time stopped_at_ = kNever;  // the command alone
   Time continued_at_ = 0;     // this process
+  Time ended_at_ = kNever;    // the command, after a signal
+  bool signalled_ = false;    // a signal has arrived that may end the command
+  bool named_ = false;        // a process that the command has left running
   bool warned_ = false;       // that somebody is out of reach
   bool told_ = false;         // that the lock is lost
 };
