@@ -25,13 +25,21 @@
 #include "absl/log/globals.h"
 #endif
 
-// Read by jemalloc, if that is linked: a simulated run is all over its memory, so that huge pages are worth a few per cent.
+// Read by jemalloc at the first allocation, if that is linked.
 extern "C" {
-const char* malloc_conf = "thp:always,metadata_thp:auto";
+const char* malloc_conf = nullptr;
 }
 
 namespace bramah::cli {
 namespace {
+
+// A simulated run is all over its memory, so that huge pages are worth a few per cent. Any other process would grow back to its
+// peak, because the kernel fills each huge page that has one live page.
+void GiveSimulatorHugePages(int argc, char** argv, char** /*environment*/) {
+  if (argc > 1 && __builtin_strcmp(argv[1], "sim") == 0) malloc_conf = "thp:always,metadata_thp:auto";
+}
+// The loader calls it before the constructors of libraries, which allocate.
+[[gnu::used, gnu::section(".preinit_array")]] constexpr auto kBeforeAllocations = &GiveSimulatorHugePages;
 
 constexpr const char* kFooter =
     "Reference:\n"

@@ -4,7 +4,8 @@
 
 namespace bramah::cli {
 
-// Returns freed memory to the system within about ten seconds, also while the process is idle. Does nothing without jemalloc.
+// Returns freed memory to the system within about ten seconds, also while the process is idle, if jemalloc is linked. Refuses
+// transparent huge pages, with which the kernel would fill that memory again.
 void ReturnFreedMemory();
 
 }  // namespace bramah::cli

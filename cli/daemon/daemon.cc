@@ -7,6 +7,7 @@
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
+#include "cli/daemon/allocator.h"
 #include "cli/daemon/health.h"
 #include "cli/daemon/readiness.h"
 #include "net_real/base/clock.h"
@@ -24,6 +25,7 @@ Daemon::Daemon(const Context& context, const std::string& name, const DaemonOpti
         return health.AnswerTo(request.path);
       }) {
   std::signal(SIGPIPE, SIG_IGN);  // a daemon outlives a reader of its output
+  ReturnFreedMemory();
 }
 
 std::optional<Failure> Daemon::Start(std::function<void(MetricList&)> measure) {

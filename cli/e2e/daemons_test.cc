@@ -1,6 +1,7 @@
 // What `server`, `proxy`, `dns`, `mirror` and `members watch` have in common as services.
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <csignal>
 #include <filesystem>
@@ -77,6 +78,18 @@ class DaemonsTest : public ServersTest {
     status >> word;
     return std::stoll(word);
   }
+  static std::string ProcOf(const Running& daemon) { return "/proc/" + std::to_string(daemon.process->process().pid()); }
+  static bool HasText(const std::filesystem::path& path, const std::string& text) {
+    std::ifstream file(path);
+    std::string all;
+    std::getline(file, all, '\0');
+    return all.find(text) != std::string::npos;
+  }
+  // Whether jemalloc's thread runs, which returns the memory of an idle process.
+  static bool Purges(const Running& daemon) {
+    const std::filesystem::directory_iterator threads(ProcOf(daemon) + "/task");
+    return std::any_of(begin(threads), end(threads), [](const auto& thread) { return HasText(thread.path() / "comm", "jemalloc"); });
+  }
   void AwaitReadiness(const std::string& code, const std::string& text) const {
     for (const Running& daemon : daemons_) {
       ASSERT_TRUE(Logs(daemon, "on http://")) << daemon.verb;
@@ -95,6 +108,9 @@ TEST_F(DaemonsTest, EachIsConfiguredMonitoredAndSignalledAlike) {
   AwaitReadiness("200", "ok");
   for (const Running& daemon : daemons_) {
     EXPECT_THAT(Get(daemon, "/metrics"), HasSubstr("\n" + daemon.metric + "{"));
+    EXPECT_FALSE(HasText(ProcOf(daemon) + "/smaps", " hg ")) << daemon.verb << " asks for huge pages";
+    EXPECT_FALSE(HasText(ProcOf(daemon) + "/status", "THP_enabled:\t1")) << daemon.verb;
+    EXPECT_EQ(Purges(daemon), Purges(daemons_.front())) << daemon.verb;
     daemon.process->process().Signal(SIGHUP);
     EXPECT_TRUE(Logs(daemon, "SIGHUP")) << daemon.verb;
   }
