@@ -15,6 +15,43 @@ using Kind = CoreEvent::Kind;
 
 // ------------------------------------------------------------------------------------------------------------------- locks
 
+TEST(ClientLocks, AnAcquireRenewsAnOldLeaseBeforeTheGrant) {
+  Harness h;
+  h.OpenSession();
+  const HandleId handle = h.OpenHandle("/f");
+  h.Run(kLease / 2);
+  const v1::KeepAlive held = h.Last<v1::KeepAlive>();
+  EXPECT_FALSE(held.holds());
+  h.Acquire(handle);
+  EXPECT_TRUE(h.Last<v1::KeepAlive>().holds());
+  EXPECT_EQ(h.Last<v1::KeepAlive>().nonce(), held.nonce());
+}
+
+TEST(ClientLocks, AHolderRemindsAMasterThatDoesNotRenewEarly) {
+  Harness h;
+  h.OpenSession();
+  h.Lock();
+  h.Deliver(h.Kept());
+  const int sent = h.Count<v1::KeepAlive>();
+  h.Run(kLease / 4 - 1);
+  EXPECT_EQ(h.Count<v1::KeepAlive>(), sent);
+  h.Run(1);
+  EXPECT_EQ(h.Count<v1::KeepAlive>(), sent + 1);
+  EXPECT_FALSE(h.client.view().keepalive_overdue);
+}
+
+TEST(ClientLocks, AHolderDialsInQuickSuccessionWhileMuchOfItsLeaseIsLeft) {
+  Harness h;
+  h.OpenSession();
+  h.Lock();
+  h.Step(ConnDown{h.conn(), CloseReason::kPeerClosed});
+  for (const Time end = h.now + kLease / 2; h.now < end;) {
+    const Time before = h.now;
+    h.AwaitDial();
+    EXPECT_LE(h.now - before, h.config.stall / 4 + kMillisecond);
+  }
+}
+
 // [C-32]
 TEST(ClientLocks, AGrantIsBelievedWithItsGeneration) {
   Harness h;

@@ -166,6 +166,7 @@ void Connection::TakeHello(const v1::Hello& hello) {
         "the peer's certificate does not match the replica it claims to be; check the endpoint, and which process listens there");
   }
   up_ = true;
+  if (dialer_ != nullptr) dialer_->Greeted(hello);
   limit_.cancel();
   client_ = hello.role() == v1::Hello::CLIENT;
   takes_farewell_ = (hello.features() & v1::FEATURE_FAREWELL) != 0;

@@ -22,12 +22,27 @@ void Dialer::Dial(std::string_view endpoint, Time deadline, Done done) {
   const asio::ip::address address = asio::ip::make_address(target->host, error);
   if (!error) return DialAny({{address, target->port}}, deadline, std::move(done));
   done_ = std::move(done);
-  lookup_.emplace(io_, target->host,
-                  [self = shared_from_this(), port = target->port, deadline](const std::vector<asio::ip::address>& found) {
-                    std::vector<tcp::endpoint> targets;
-                    for (const asio::ip::address& one : found) targets.emplace_back(one, port);
-                    if (self->done_ != nullptr) self->DialAny(std::move(targets), deadline, std::move(self->done_));
-                  });
+  name_ = target->host;
+  deadline_ = deadline;
+  const auto go_on = [self = shared_from_this(), port = target->port](const auto& /*answer or error*/) { self->DialChosen(port); };
+  const Duration patience = Lookup::Patience(name_);
+  lookup_.emplace(io_, name_, go_on);
+  if (patience == kNever) return;
+  limit_.expires_at(ToTimePoint(Now() + patience));
+  limit_.async_wait(go_on);
+}
+
+void Dialer::DialChosen(uint16_t port) {
+  if (!lookup_.has_value()) return;
+  lookup_.reset();
+  limit_.cancel();
+  std::vector<tcp::endpoint> targets;
+  for (const asio::ip::address& address : Lookup::Choose(name_)) targets.emplace_back(address, port);
+  DialAny(std::move(targets), deadline_, std::move(done_));
+}
+
+void Dialer::Greeted(const v1::Hello& peer) const {
+  if (!name_.empty() && tried_ > 0) Lookup::Reached(name_, targets_[tried_ - 1].address(), peer);
 }
 
 void Dialer::DialAny(std::vector<tcp::endpoint> targets, Time deadline, Done done) {
@@ -67,7 +82,6 @@ void Dialer::TryNext(std::error_code last) {
 }
 
 void Dialer::Finish(std::error_code error) {
-  lookup_.reset();
   if (done_ != nullptr) std::exchange(done_, nullptr)(error, std::move(socket_));
 }
 

@@ -1,11 +1,13 @@
 // Dialer: from "host:port" to a connected socket. A name may have several addresses of which not all lead to the peer (localhost
-// is ::1 and 127.0.0.1): they are tried in turn, each with its share of the time.
+// is ::1 and 127.0.0.1): they are tried in turn, each with its share of the time. They include the one at which this process has
+// reached the name before, whatever the resolver says [D-121].
 #ifndef BRAMAH_NET_REAL_TRANSPORT_DIALER_H_
 #define BRAMAH_NET_REAL_TRANSPORT_DIALER_H_
 
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <system_error>
 #include <vector>
@@ -30,14 +32,19 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   void Dial(std::string_view endpoint, Time deadline, Done done);
   void DialAny(std::vector<asio::ip::tcp::endpoint> targets, Time deadline, Done done);
   void Cancel();
+  // The server at the other end of the socket has said `peer`.
+  void Greeted(const v1::Hello& peer) const;
 
  private:
+  // Ends the wait for the resolver. Does nothing if that is over.
+  void DialChosen(uint16_t port);
   void TryNext(std::error_code last);
   void Finish(std::error_code error);
 
   asio::io_context& io_;
   asio::ip::tcp::socket socket_;
-  BootTimer limit_;  // of the address that is being tried
+  BootTimer limit_;   // of the wait for the resolver, then of the address that is being tried
+  std::string name_;  // of the host; empty: it was given as an address
   std::optional<Lookup> lookup_;
   std::vector<asio::ip::tcp::endpoint> targets_;
   size_t tried_ = 0;

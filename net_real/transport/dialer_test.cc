@@ -82,6 +82,15 @@ TEST_F(DialerTest, FindsTheAddressesOfLocalhost) {
   EXPECT_EQ(reached_, acceptor_.local_endpoint()) << error_.message();
 }
 
+// The resolver knows localhost, but not at that address. No other test spells the name so, and shares its record.
+TEST_F(DialerTest, FallsBackToTheAddressAtWhichANameWasReached) {
+  tcp::acceptor elsewhere(io_, tcp::endpoint(asio::ip::make_address("127.0.0.77"), 0));
+  Lookup::Reached("LOCALHOST", elsewhere.local_endpoint().address(), v1::Hello());
+  dialer_->Dial("LOCALHOST:" + std::to_string(elsewhere.local_endpoint().port()), Now() + kDeadline, Expect());
+  Wait();
+  EXPECT_EQ(reached_, elsewhere.local_endpoint()) << error_.message();
+}
+
 TEST_F(DialerTest, WhatIsNoEndpointIsAnError) {
   dialer_->Dial("nowhere", Now() + kDeadline, Expect());
   Wait();

@@ -1,7 +1,5 @@
 #include "net_real/transport/lookup.h"
 
-#include <algorithm>
-#include <cstddef>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -12,6 +10,7 @@
 #include "asio/executor_work_guard.hpp"
 #include "asio/ip/tcp.hpp"
 #include "asio/post.hpp"
+#include "net_real/base/clock.h"
 
 namespace bramah::net_real {
 namespace {
@@ -51,7 +50,7 @@ struct Lookup::Desk {
   std::mutex mutex;
   // Guarded by mutex; a name has a thread while it is here.
   std::map<std::string, std::vector<std::shared_ptr<Question>>> waiting;
-  std::map<std::string, size_t> turns;  // guarded by mutex; how often each name was looked up
+  AddressBook book;  // guarded by mutex
 
   static Desk& Get() {
     static Desk& desk = *new Desk;  // never destroyed: threads may use it to the very end
@@ -64,12 +63,13 @@ struct Lookup::Desk {
     same.push_back(std::move(question));
     if (same.size() > 1) return;
     std::thread([this, host] {
-      std::vector<asio::ip::address> found = AskSystem(host);
+      const std::vector<asio::ip::address> found = AskSystem(host);
+      std::vector<std::string> addresses(found.size());
+      for (size_t i = 0; i < found.size(); ++i) addresses[i] = found[i].to_string();
       std::unique_lock taking(mutex);
       const auto questions = std::move(waiting.extract(host).mapped());
-      const size_t turn = turns[host]++;
+      book.Resolved(host, addresses);
       taking.unlock();
-      if (!found.empty()) std::rotate(found.begin(), found.begin() + static_cast<std::ptrdiff_t>(turn % found.size()), found.end());
       for (const auto& asked : questions) asked->Tell(asked, found);
     }).detach();
   }
@@ -84,6 +84,24 @@ Lookup::Lookup(asio::io_context& io, const std::string& host, Answer answer) : q
 bool Lookup::IsPending(const std::string& host) {
   const std::lock_guard lock(Desk::Get().mutex);
   return Desk::Get().waiting.contains(host);
+}
+
+Duration Lookup::Patience(const std::string& host) {
+  const std::lock_guard lock(Desk::Get().mutex);
+  return Desk::Get().book.Patience(host);
+}
+
+std::vector<asio::ip::address> Lookup::Choose(const std::string& host) {
+  const std::lock_guard lock(Desk::Get().mutex);
+  std::vector<asio::ip::address> chosen;
+  std::error_code ignored;  // each is the text of an address
+  for (const std::string& address : Desk::Get().book.Choose(host)) chosen.push_back(asio::ip::make_address(address, ignored));
+  return chosen;
+}
+
+void Lookup::Reached(const std::string& host, const asio::ip::address& address, const v1::Hello& peer) {
+  const std::lock_guard lock(Desk::Get().mutex);
+  Desk::Get().book.Reached(Now(), host, address.to_string(), peer);
 }
 
 Lookup::~Lookup() {

@@ -10,12 +10,12 @@
 
 #include "asio/io_context.hpp"
 #include "asio/ip/address.hpp"
+#include "core/api/address_book.h"
 
 namespace bramah::net_real {
 
 class Lookup {
  public:
-  // In the order in which they are to be tried, which begins with another one each time: what answers at the first may be of no use.
   // Empty: the name is not known, or nobody could say.
   using Answer = std::function<void(const std::vector<asio::ip::address>& found)>;
 
@@ -26,6 +26,11 @@ class Lookup {
 
   // Whether the resolver owes this process an answer about `host`.
   static bool IsPending(const std::string& host);
+
+  // These use the process's one AddressBook, which gets every answer of the resolver, also a late one. Any thread may call them.
+  static Duration Patience(const std::string& host);
+  static std::vector<asio::ip::address> Choose(const std::string& host);
+  static void Reached(const std::string& host, const asio::ip::address& address, const v1::Hello& peer);
 
  private:
   struct Question;

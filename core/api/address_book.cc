@@ -1,0 +1,40 @@
+#include "core/api/address_book.h"
+
+#include <algorithm>
+
+#include "core/base/hash.h"
+
+namespace bramah {
+
+void AddressBook::Resolved(const std::string& name, const std::vector<std::string>& addresses) {
+  if (addresses.empty()) return;
+  Entry& entry = names_[name];
+  if (std::is_permutation(addresses.begin(), addresses.end(), entry.answer.begin(), entry.answer.end())) return;
+  // Only the first answer without the reached address goes first, or ever new ones would keep that from its turn.
+  if (std::count(entry.answer.begin(), entry.answer.end(), entry.reached) > 0) entry.turn = 0;
+  entry.answer = addresses;
+  entry.other_since = kNever;
+}
+
+std::vector<std::string> AddressBook::Choose(const std::string& name) {
+  const auto found = names_.find(name);
+  if (found == names_.end()) return {};
+  Entry& entry = found->second;
+  std::vector<std::string> all = entry.answer;
+  if (!entry.reached.empty() && std::count(all.begin(), all.end(), entry.reached) == 0) all.push_back(entry.reached);
+  std::rotate(all.begin(), all.begin() + static_cast<ptrdiff_t>(entry.turn++ % all.size()), all.end());
+  return all;
+}
+
+// A stale answer may lead to another server, which has taken over that address.
+void AddressBook::Reached(Time now, const std::string& name, const std::string& address, const v1::Hello& peer) {
+  Entry& entry = names_[name];
+  const uint64_t server = FoldHash(peer.cell_id(), peer.member());
+  const bool other = !entry.reached.empty() && address != entry.reached && server != entry.server;
+  entry.other_since = other ? std::min(entry.other_since, now) : kNever;
+  if (other && now - entry.other_since < kSuccession) return;
+  entry.reached = address;
+  entry.server = server;
+}
+
+}  // namespace bramah

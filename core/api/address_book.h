@@ -1,0 +1,45 @@
+// AddressBook: at which addresses a process dials a host name, so that a resolver that is slow, down or wrong does not keep it
+// from a server that it has reached before [D-121]. Both drivers use it. The handshake still decides who has answered.
+#ifndef BRAMAH_CORE_API_ADDRESS_BOOK_H_
+#define BRAMAH_CORE_API_ADDRESS_BOOK_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/wire/wire.pb.h"
+
+namespace bramah {
+
+class AddressBook {
+ public:
+  static constexpr Duration kPatience = 5 * kMillisecond;
+  // Another server takes the place of the one that was reached when the name has led to it for so long.
+  static constexpr Duration kSuccession = 60 * kSecond;
+
+  // Every dial asks the resolver. Returns how long it waits for the answer: kPatience, or kNever if no address is known.
+  Duration Patience(const std::string& name) const { return names_.contains(name) ? kPatience : kNever; }
+  // The resolver has answered, perhaps after the dial that asked. An empty answer changes nothing.
+  void Resolved(const std::string& name, const std::vector<std::string>& addresses);
+  // Returns what one dial tries: the latest answer, and the address that was reached. Each call begins with the next of them.
+  std::vector<std::string> Choose(const std::string& name);
+  // The server `peer` has greeted from `address`.
+  void Reached(Time now, const std::string& name, const std::string& address, const v1::Hello& peer);
+
+ private:
+  struct Entry {
+    std::vector<std::string> answer;
+    std::string reached;
+    uint64_t server = 0;        // It stands for the cell and the member that were reached.
+    Time other_since = kNever;  // Since then only other servers have greeted, from other addresses.
+    size_t turn = 0;
+  };
+
+  std::map<std::string, Entry> names_;
+};
+
+}  // namespace bramah
+
+#endif  // BRAMAH_CORE_API_ADDRESS_BOOK_H_

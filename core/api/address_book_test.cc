@@ -1,0 +1,75 @@
+#include "core/api/address_book.h"
+
+#include "gtest/gtest.h"
+
+namespace bramah {
+namespace {
+
+class AddressBookTest : public testing::Test {
+ protected:
+  using Addresses = std::vector<std::string>;
+
+  AddressBookTest() {
+    book_.Resolved("b", {"old"});
+    Reach(0, "old", 1);
+  }
+  void Reach(Time now, const std::string& address, uint32_t member) {
+    v1::Hello peer;
+    peer.set_member(member);
+    book_.Reached(now, "b", address, peer);
+  }
+
+  AddressBook book_;
+};
+
+TEST_F(AddressBookTest, WaitsForTheResolverOnlyIfItKnowsNoAddress) {
+  book_.Resolved("unknown", {});
+  EXPECT_EQ(book_.Patience("unknown"), kNever);
+  EXPECT_EQ(book_.Choose("unknown"), Addresses());
+  book_.Resolved("b", {});
+  EXPECT_EQ(book_.Patience("b"), AddressBook::kPatience);
+  EXPECT_EQ(book_.Choose("b"), Addresses{"old"});
+}
+
+TEST_F(AddressBookTest, TriesANewAnswerFirstAndTheReachedAddressInTurn) {
+  book_.Choose("b");
+  for (int round = 0; round < 2; ++round) {
+    book_.Resolved("b", {"new"});
+    EXPECT_EQ(book_.Choose("b"), (Addresses{"new", "old"}));
+    book_.Resolved("b", {"new"});
+    EXPECT_EQ(book_.Choose("b"), (Addresses{"old", "new"}));
+  }
+}
+
+TEST_F(AddressBookTest, EverNewAnswersDoNotKeepTheReachedAddressFromItsTurn) {
+  book_.Resolved("b", {"wrong"});
+  EXPECT_EQ(book_.Choose("b").front(), "wrong");
+  book_.Resolved("b", {"wrong too"});
+  EXPECT_EQ(book_.Choose("b").front(), "old");
+}
+
+TEST_F(AddressBookTest, GoesThroughAllAddressesHoweverTheResolverOrdersThem) {
+  book_.Resolved("b", {"old", "second"});
+  EXPECT_EQ(book_.Choose("b").front(), "old");
+  book_.Resolved("b", {"second", "old"});
+  EXPECT_EQ(book_.Choose("b").front(), "second");
+}
+
+TEST_F(AddressBookTest, FollowsAServerThatHasMovedAtOnce) {
+  book_.Resolved("b", {"new"});
+  Reach(1, "new", 1);
+  EXPECT_EQ(book_.Choose("b"), Addresses{"new"});
+}
+
+TEST_F(AddressBookTest, ForgetsItsServerForAnotherOnlyAfterAMinuteWithoutIt) {
+  book_.Resolved("b", {"new"});
+  Reach(0, "new", 2);
+  Reach(1, "old", 1);
+  Reach(AddressBook::kSuccession, "new", 2);
+  EXPECT_EQ(book_.Choose("b").size(), 2u);
+  Reach(2 * AddressBook::kSuccession, "new", 2);
+  EXPECT_EQ(book_.Choose("b"), Addresses{"new"});
+}
+
+}  // namespace
+}  // namespace bramah
