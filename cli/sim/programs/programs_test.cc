@@ -9,8 +9,10 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "bramah/internal/simulation/simulated_application.h"
 #include "cli/sim/programs/copy_checker.h"
 #include "cli/sim/programs/dns.h"
+#include "cli/sim/programs/holders.h"
 #include "gtest/gtest.h"
 #include "sim/plan/plan.h"
 #include "sim/run/run.h"
@@ -58,6 +60,67 @@ TEST_F(ProgramsTest, TheDefaultSwarmGivesEachOfTheirCheckersCases) {
     const bool theirs = group == "name" || group == "library" || group == "mirror" || (group == "dns" && HasDns());
     EXPECT_GE(cases.judged[i], theirs || id == "operator.relocated" ? 1U : 0U) << id;
   }
+}
+
+// Instead of the plan's program, it runs one that never does its duty. It takes each plain client for a leader and a mirror.
+class Shirking : public sim::Programs {
+ public:
+  explicit Shirking(const sim::ProgramWorld& world) : world_(world) { copy_.Started(mirror_); }
+
+  std::unique_ptr<sim::Application> Make(const v1::Program& program, uint32_t /*cell*/,
+                                         std::vector<const v1::Operation*> operations) override {
+    service_.start = [this, &program](SimulatedHost& host) {
+      return std::make_unique<Shirker>(Setting{host, program, world_, clients_});
+    };
+    auto made = std::make_unique<SimulatedApplication>(&service_, 2, std::move(operations));
+    clients_ = {made.get()};
+    return made;
+  }
+  void Changed(uint32_t cell, const std::string& path, const v1::Command& command) override {
+    CheckPublication(world_, world_.cells[cell], path, command);
+    copy_.Changed(path, command);
+  }
+
+ private:
+  struct Shirker : Program {
+    using Program::Program;
+    std::string Duty() const override { return Await("library.converges", false, "it shirks"); }
+  };
+
+  static v1::Program MirrorAt(const char* client) {
+    v1::Program mirror;
+    mirror.set_client(client);
+    return mirror;
+  }
+
+  const sim::ProgramWorld& world_;
+  const v1::Program mirror_ = MirrorAt("c1");
+  CopyChecker copy_{world_, mirror_};
+  SimulatedService service_;
+  std::vector<const SimulatedClient*> clients_;
+};
+
+class ShirkingTest : public ProgramsTest {
+ protected:
+  sim::Violation FirstViolation(const std::string& more) {
+    options_.programs = [](const sim::ProgramWorld& world) { return std::make_unique<Shirking>(world); };
+    const std::string plan = "version: 1 duration_ns: 60000000000 replicas: 1 clients: 2 program { kind: CALLER client: 'c2' } ";
+    return sim::RunPlan(sim::ParsePlan(plan + more).value(), options_).violations.at(0);
+  }
+};
+
+TEST_F(ShirkingTest, ADutyFallsDueAsSoonAsTheCellOwesNothing) {
+  const sim::Violation soon = FirstViolation("");
+  EXPECT_EQ(soon.checker, "library.converges");
+  EXPECT_LT(soon.at, 3 * kSecond);
+}
+
+TEST_F(ShirkingTest, AChangeWithoutItsGuardIsReportedAlthoughItDoesNoHarm) {
+  options_.ignored = {"library.converges"};
+  EXPECT_EQ(FirstViolation("operation { kind: SET client: 'c1' at_ns: 1 path: '/primary' }").checker, "library.leader");
+  const sim::Violation unfenced = FirstViolation(R"(operation { kind: MAKE_DIRECTORY client: "c1" at_ns: 1 path: "/mirrors" }
+      operation { kind: MAKE_DIRECTORY client: "c1" at_ns: 3000000000 path: "/mirrors/copy" })");
+  EXPECT_EQ(unfenced.message, "c1 changes /mirrors/copy without a guard on its lock");
 }
 
 TEST_F(ProgramsTest, ARunIsRepeatable) {

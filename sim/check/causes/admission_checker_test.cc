@@ -11,9 +11,11 @@ namespace {
 class AdmissionCheckerTest : public ScriptedSteps {
  protected:
   // OK: the client is admitted.
-  std::string Connect(bool to_proxy, v1::Code code) {
+  std::string Connect(bool to_proxy, v1::Code code, uint64_t session = 0) {
     v1::Hello hello;
     hello.set_role(v1::Hello::CLIENT);
+    hello.set_nonce_low(1);
+    hello.set_session(session);
     conn_ = conn_ + 2;
     if (code != v1::OK) {
       out().Send<v1::Farewell>(conn_).set_code(code);
@@ -42,6 +44,37 @@ TEST_F(AdmissionCheckerTest, AReplicaIsFullOnlyAtItsLimit) {
   Connect(false, v1::OK);
   EXPECT_EQ(Connect(false, v1::LIMIT_REACHED), "");
   EXPECT_EQ(Connect(false, v1::MIXED_CELLS), "cause.refusal");
+  EXPECT_EQ(Connect(false, v1::OK), "cause.limit");
+}
+
+TEST_F(AdmissionCheckerTest, ALiveSessionKeepsItsPlace) {
+  settings_.clients_max = 2;
+  server_.sessions = 2;
+  checker_.AfterStep(OfReplica(0));
+  EXPECT_EQ(Connect(false, v1::OK), "cause.limit");
+  EXPECT_EQ(Connect(false, v1::LIMIT_REACHED, session_), "cause.refusal");
+  EXPECT_EQ(Connect(false, v1::OK, session_), "");
+}
+
+TEST_F(AdmissionCheckerTest, AProxyKeepsToItsLimitAndSendsClientsAwayWithoutAMaster) {
+  settings_.proxy_clients_max = 1;
+  EXPECT_EQ(Connect(true, v1::OK), "");
+  EXPECT_EQ(Connect(true, v1::OK), "cause.limit");
+  checker_.AfterStep(OfClient(3 * kSecond, TimerFired{TimerId::kProxy}));
+  EXPECT_EQ(Reported(), "cause.timeout");
+}
+
+TEST_F(AdmissionCheckerTest, TheCellKeepsToItsLimitsOfSessionsAndHandles) {
+  const v1::Command open = cell::OpenPath(session_, 1, 1, "/f", cell::kFile);
+  cell_.Do(open);
+  const auto check = [&](uint32_t sessions, uint32_t handles) {
+    const CoreEvent event;
+    AdmissionChecker::CheckQuotas({0, ReplicaId(1), open, event, {}, out()}, cell_.cell(), {sessions, handles}, &reporter_);
+    return Reported();
+  };
+  EXPECT_EQ(check(1, 1), "");
+  EXPECT_EQ(check(0, 1), "cause.limit");
+  EXPECT_EQ(check(1, 0), "cause.limit");
 }
 
 }  // namespace

@@ -1,0 +1,59 @@
+#include "sim/check/causes/premises/request_limit_checker.h"
+
+#include <string>
+
+#include "gtest/gtest.h"
+#include "sim/check/causes/testing/scripted_steps.h"
+
+namespace bramah::sim {
+namespace {
+
+class RequestLimitCheckerTest : public ScriptedSteps {
+ protected:
+  RequestLimitCheckerTest() {
+    const v1::Hello hello;
+    checker_.AfterStep(OfReplica(0, ConnUp{ConnId(2), &hello}));
+  }
+
+  std::string Arrives(const v1::Command& command, Time delayed_until = kNever) {
+    v1::Request request;
+    *request.mutable_command() = command;
+    server_.delays_requests_until = delayed_until;
+    if (delayed_until != kNever) out().Arm(TimerId::kAdmission, delayed_until);
+    checker_.AfterStep(OfReplica(0, Arrival(2, request)));
+    return Reported();
+  }
+
+  std::string Proposes(uint64_t session, uint64_t seq) {
+    const v1::Command write = cell::Set(session, seq, 1, "a");
+    log_.Append({Term(1), 0, raft::EntryKind::kCommand, write.SerializeAsString()});
+    server_.changed_from = log_.last();
+    return Arrives(write);
+  }
+
+  const v1::Command read_ = cell::ReadOf(v1::GET_STAT, session_, 1);
+  RequestLimitChecker checker_{&settings_};
+};
+
+TEST_F(RequestLimitCheckerTest, ARequestBeyondTheRateIsDelayedUnlessItGivesSomethingUp) {
+  settings_.request_rate = 2;
+  EXPECT_EQ(Arrives(read_), "");
+  EXPECT_EQ(Arrives(read_), "");
+  EXPECT_EQ(Arrives(read_), "cause.limit");
+  EXPECT_EQ(Arrives(cell::CloseOf(session_, 1, 1)), "");
+  EXPECT_EQ(Arrives(read_, kSecond), "");
+  EXPECT_EQ(Arrives(read_, kSecond + 1), "cause.limit");
+}
+
+TEST_F(RequestLimitCheckerTest, ARequestWithinTheRateIsNotDelayed) { EXPECT_EQ(Arrives(read_, kMillisecond), "cause.limit"); }
+
+TEST_F(RequestLimitCheckerTest, NoSessionHasMoreWritesInFlightThanAreLeftForOthers) {
+  settings_.requests_inflight_max = 4;
+  EXPECT_EQ(Proposes(session_, 1), "");
+  EXPECT_EQ(Proposes(session_, 2), "");
+  EXPECT_EQ(Proposes(session_, 3), "cause.limit");
+  EXPECT_EQ(Proposes(session_ + 1, 2), "");
+}
+
+}  // namespace
+}  // namespace bramah::sim
