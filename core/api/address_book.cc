@@ -6,6 +6,8 @@
 
 namespace bramah {
 
+Duration AddressBook::Patience(const std::string& name) const { return names_.contains(name) ? kPatience : kNever; }
+
 void AddressBook::Resolved(const std::string& name, const std::vector<std::string>& addresses) {
   if (addresses.empty()) return;
   Entry& entry = names_[name];

@@ -20,7 +20,7 @@ class AddressBook {
   static constexpr Duration kSuccession = 60 * kSecond;
 
   // Every dial asks the resolver. Returns how long it waits for the answer: kPatience, or kNever if no address is known.
-  Duration Patience(const std::string& name) const { return names_.contains(name) ? kPatience : kNever; }
+  Duration Patience(const std::string& name) const;
   // The resolver has answered, perhaps after the dial that asked. An empty answer changes nothing.
   void Resolved(const std::string& name, const std::vector<std::string>& addresses);
   // Returns what one dial tries: the latest answer, and the address that was reached. Each call begins with the next of them.

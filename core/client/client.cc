@@ -539,7 +539,7 @@ void Client::State::EnterJeopardy(Effects& out) {
 // The master granted a lease: what this changes compared with before.
 void Client::State::Granted(SessionState before, Time lease_before, Effects& out) {
   FoundMaster(out);
-  connection.Succeed(session.epoch(), std::max(now, session.lease_end()));
+  connection.Succeed(session.epoch(), now + session.lease_length());
   connection.PinCell();
   if (state() != SessionState::kActive) return;  // granted too long ago to be of use, or there are doubts
   if (before == SessionState::kJeopardy) return BeSafe(out);

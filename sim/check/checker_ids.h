@@ -115,6 +115,7 @@ inline constexpr CheckerInfo kCheckers[] = {
      "bramah mirror: it guards each change, keeps to the source, target and ACL that it has claimed, and copies no own copy"},
     {"cache.premise", "all that a cached answer depends on is recorded, and a write invalidates all that it changes"},
     {"cause.limit", "connections, sessions, handles, request rates and writes in flight stay within their limits"},
+    {"cause.holder", "a holder of a lock, and its command, outlast an outage of 40 % of the lease"},
 };
 inline constexpr size_t kCheckerCount = std::size(kCheckers);
 

@@ -37,6 +37,7 @@ absl::StatusOr<v1::Plan> WithPrograms(const std::string& profile, const PlanOpti
   AddClocks(settings, plan);
   AddFaults(settings, plan);
   AddProgramStory(settings, plan);
+  AddHolderStories(plan);
   if (IsQuiet(plan.seed(), options)) QuietenFaults(plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   return Expand(plan);
@@ -116,6 +117,7 @@ void AddWork(Layers layers, const PlanOptions& options, const Settings& settings
   if (settings.work.operations > 0) HurrySome(plan);
   if ((layers.operators || settings.work.zk_operations > 0) && !settings.service) AddZooKeeperClients(settings, plan);
   if (settings.mixed) DrawLimits(settings, plan);
+  if (settings.mixed) AddHolderStories(plan);
   if (settings.service) AskService(options, plan);
 }
 

@@ -24,6 +24,7 @@ FaultMeaning MeaningOf(v1::Fault::Kind kind) {
     case v1::Fault::HOLD: return {"message held", "the next message is held back"};
     case v1::Fault::STOP_REPLICA: return {"stopped", "the replica and its disk are lost permanently"};
     case v1::Fault::STRANGER: return {"other cell", "the address leads to another cell of the same name", true};
+    case v1::Fault::RESOLVER: return {"resolver", "the resolver is slow, down or wrong about these names", true};
     case v1::Fault::TRANSFER: return {"transfer", "the replica transfers leadership if it leads"};
     case v1::Fault::LOSE_DISK: return {"disk lost", "the replica restarts on an empty disk"};
     case v1::Fault::IMPOSTOR: return {"impostor", "the sender claims the identity of the receiver", true};

@@ -106,7 +106,12 @@ constexpr bool IsDelay(v1::Fault::Kind kind) {
 // Whether faults of this kind name links, by `from` and `to`.
 inline bool IsOfLinks(v1::Fault::Kind kind) {
   return kind == v1::Fault::CUT || kind == v1::Fault::SLOW_LINK || kind == v1::Fault::HOLD || kind == v1::Fault::STRANGER ||
-         kind == v1::Fault::IMPOSTOR || kind == v1::Fault::DROP;
+         kind == v1::Fault::IMPOSTOR || kind == v1::Fault::DROP || kind == v1::Fault::RESOLVER;
+}
+// The fault that makes the other cell of a plan a restore drill, or null.
+inline const v1::Fault* DrillOf(const v1::Plan& plan) {
+  const auto found = std::find_if(plan.fault().begin(), plan.fault().end(), [](const v1::Fault& fault) { return fault.drill(); });
+  return found == plan.fault().end() ? nullptr : &*found;
 }
 // As the target of a fault: the replica that leads when it strikes, or nobody.
 inline constexpr std::string_view kMaster = "master";

@@ -231,6 +231,9 @@ void AddOperator(const Settings& settings, v1::Plan& plan);
 // An operator who lets replicas join and leave: members_change_every, disks_lost_ppm.
 void AddMemberChanges(const Settings& settings, v1::Plan& plan);
 
+// holder_plan.cc. A short outage under a held lock, trouble with the resolver, and a restore drill. After all other faults.
+void AddHolderStories(v1::Plan& plan);
+
 // zookeeper_plan.cc. Unless the settings ask for them, about a third of the seeds get some.
 void AddZooKeeperClients(const Settings& settings, v1::Plan& plan);
 

@@ -216,8 +216,15 @@ void CheckExpectedResult(const v1::Operation& operation, int i, Complaints& bad)
 
 void CheckScopeOfFault(const v1::Fault& fault, int i, Complaints& bad) {
   const auto at = [i](const char* name) { return Field("fault", i, name); };
-  const bool reversible = IsOfLinks(fault.kind()) && fault.kind() != v1::Fault::STRANGER && fault.kind() != v1::Fault::IMPOSTOR;
+  const bool reversible = IsOfLinks(fault.kind()) && fault.kind() != v1::Fault::STRANGER && fault.kind() != v1::Fault::IMPOSTOR &&
+                          fault.kind() != v1::Fault::RESOLVER;
   bad.Need(!fault.both_ways() || reversible, at(".both_ways"), "applies only to CUT, DROP, SLOW_LINK and HOLD");
+  const bool resolves = fault.kind() == v1::Fault::RESOLVER;
+  bad.Need(resolves || fault.answer() == v1::Fault::RIGHT_ADDRESS, at(".answer"), "applies only to RESOLVER");
+  bad.Need(v1::Fault::Answer_IsValid(fault.answer()), at(".answer"), "unknown value; plan.proto lists them");
+  if (resolves) bad.Most(fault.amount(), kTimeMax, at(".amount"));
+  const bool may_drill = fault.kind() == v1::Fault::STRANGER && fault.to_size() == 1 && !fault.to(0).ends_with('*');
+  bad.Need(may_drill || !fault.drill(), at(".drill"), "applies only to a STRANGER at the address of one replica");
   const bool drops = fault.kind() == v1::Fault::DROP;
   bad.Need(drops != fault.message().empty(), at(".message"), "is required for DROP, and applies to no other fault");
   bad.Need(fault.message() != "Hello", at(".message"), "a Hello is a part of connecting; use CUT");
@@ -278,7 +285,7 @@ void CheckFault(const v1::Plan& plan, int i, const SlewLimits& slews, Complaints
     if (!is_role(name)) bad.Process(name, true, true, at(".to"));
   }
   const bool ends = !fault.from().empty() || (!fault.to().empty() && fault.kind() != v1::Fault::WRONG_MEMBERS);
-  bad.Need(link || !ends, at(".from"), "only CUT, DROP, SLOW_LINK, HOLD, STRANGER and IMPOSTOR have links");
+  bad.Need(link || !ends, at(".from"), "only CUT, DROP, SLOW_LINK, HOLD, RESOLVER, STRANGER and IMPOSTOR have links");
   const bool processes = !fault.process().empty();
   bad.Need(!link || !processes, at(".process"), "CUT, DROP, SLOW_LINK, HOLD, STRANGER and IMPOSTOR name links, not processes");
   const bool single = fault.to_size() == 1 && fault.to(0)[1] != '*';

@@ -186,11 +186,23 @@ Nodes::Nodes(const v1::Plan& plan) {
   for (uint32_t number = 1; number <= plan.proxies(); ++number) proxies_.push_back(MakeProxyConfig(plan, number));
   for (uint32_t number = 1; number <= plan.clients(); ++number) clients_.push_back(MakeClientConfig(plan, number));
   for (uint32_t id = 1; id <= plan.replicas(); ++id) servers_.push_back(MakeServerConfig(plan, ReplicaId(id)));
+  const v1::Fault* const drill = DrillOf(plan);
+  if (drill == nullptr) return;
+  // To a process that only greets it, a cell that was founded in a later incarnation is like a restored one.
+  drill_ = servers_;
+  for (replica::ServerConfig& config : drill_) {
+    config.bootstrap.clear_members();
+    if (EndpointOf(config.self.value()) != drill->to(0)) continue;
+    config.bootstrap.set_incarnation(2);
+    v1::Member& member = *config.bootstrap.add_members();
+    member.set_id(config.self.value());
+    member.set_endpoint(drill->to(0));
+  }
 }
 
 std::unique_ptr<Node> Nodes::Make(ProcessId process, BackupClient::Done backed_up, const ZkClientConfig* zookeeper) const {
   const size_t strangers = servers_.size() + clients_.size();
-  if (process >= strangers) return std::make_unique<ServerNode>(&servers_[process - strangers]);
+  if (process >= strangers) return std::make_unique<ServerNode>(&(drill_.empty() ? servers_ : drill_)[process - strangers]);
   if (process < servers_.size()) return std::make_unique<ServerNode>(&servers_[process]);
   const size_t client = process - servers_.size();
   return std::make_unique<ClientNode>(&clients_[client], std::move(backed_up), zookeeper,

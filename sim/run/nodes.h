@@ -98,6 +98,7 @@ class Nodes {
 
  private:
   std::vector<replica::ServerConfig> servers_;
+  std::vector<replica::ServerConfig> drill_;  // of the other cell, if that is a restore drill
   std::vector<client::ClientConfig> clients_;
   std::vector<proxy::ProxyConfig> proxies_;  // of the first clients
 };

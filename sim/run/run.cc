@@ -17,6 +17,7 @@
 #include "sim/check/checkers.h"
 #include "sim/plan/plan.h"
 #include "sim/run/cell_group.h"
+#include "sim/run/checks/holder_checker.h"
 #include "sim/run/checks/suite.h"
 #include "sim/run/expectations.h"
 #include "sim/run/liveness/phase.h"
@@ -60,6 +61,7 @@ class Run : public Observer {
     };
     suite_.Attach(world_, programs_ == nullptr ? CheckerSuite::RecordState() : record);
     if (options.trace != nullptr) world_.AddObserver(this);
+    world_.AddObserver(&holders_);
     world_.AddObserver(&liveness_);
     world_.AddObserver(&outcome_);
     world_.AddObserver(&traffic_);
@@ -138,6 +140,7 @@ class Run : public Observer {
   const uint32_t number_;                    // in its group
   std::shared_ptr<ProgramRunner> programs_;  // of the group; null if the plan has none
   World world_;
+  HolderChecker holders_{world_, suite_.reporter()};
   Operator operator_;
   LivenessPhase liveness_;
   Outcome outcome_;

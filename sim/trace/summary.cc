@@ -16,6 +16,7 @@ const char* WhyWithoutEffect(v1::Fault::Kind kind) {
     case v1::Fault::HOLD: return "no packet crossed its links";
     case v1::Fault::DROP: return "no such message crossed its links";
     case v1::Fault::STRANGER:
+    case v1::Fault::RESOLVER:
     case v1::Fault::IMPOSTOR: return "nobody dialled meanwhile";
     case v1::Fault::FAIL_SYNC: return "no sync that could fail followed";
     case v1::Fault::FAIL_WRITE: return "no write followed";

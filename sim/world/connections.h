@@ -48,6 +48,7 @@ struct Connection {
   End end[2];
   FrameId hello = 0;     // of the dialler, until it was delivered
   bool zookeeper = false;  // it leads to that port
+  bool of_proxy = false;   // a proxy has dialled it
 };
 
 // Never forgets: ids are not reused within a run.

@@ -267,6 +267,7 @@ void World::StrikeProcess(const Strike& strike, Host& host) {
     case v1::Fault::CALM:
     case v1::Fault::HOLD:
     case v1::Fault::STRANGER:
+    case v1::Fault::RESOLVER:
     case v1::Fault::IMPOSTOR:
     case v1::Fault_Kind_Fault_Kind_INT_MIN_SENTINEL_DO_NOT_USE_:
     case v1::Fault_Kind_Fault_Kind_INT_MAX_SENTINEL_DO_NOT_USE_:
@@ -323,6 +324,7 @@ void World::ChangeLinks(const Strike& strike, int sign) {
       if (fault.kind() == v1::Fault::HOLD) links_.Hold(from, other, fault.for_ns());
       if (fault.kind() == v1::Fault::SLOW_LINK) links_.Slow(from, other, sign * static_cast<Duration>(fault.amount()));
       if (fault.kind() == v1::Fault::STRANGER) links_.Mistake(from, other, sign);
+      if (fault.kind() == v1::Fault::RESOLVER) links_.Misresolve(from, other, &fault, sign);
       if (fault.kind() == v1::Fault::IMPOSTOR) Pretend(*hosts_[from], other, sign);
     }
   }

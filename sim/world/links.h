@@ -51,6 +51,12 @@ class Links {
   // Whether `from` takes the address of `to` for that of a replica of another cell.
   bool IsMistaken(ProcessId from, ProcessId to) const { return InForce(Index(from, to)).mistaken > 0; }
   void Mistake(ProcessId from, ProcessId to, int by) { paths_[Index(from, to)].mistaken += by; }
+  // The RESOLVER fault that `from` meets when it dials the name of `to`, or null. It outlives the links.
+  const v1::Fault* ResolverFaultOf(ProcessId from, ProcessId to) const { return InForce(Index(from, to)).resolver; }
+  void Misresolve(ProcessId from, ProcessId to, const v1::Fault* fault, int by) {
+    const v1::Fault*& latest = paths_[Index(from, to)].resolver;
+    if (by > 0 || latest == fault) latest = by > 0 ? fault : nullptr;
+  }
   // No cuts, no slow links, no loss, nothing mistaken; delays of at most `delay_max`.
   void Heal(Duration delay_max);
   // Suspends the faults of the links among `core`, and of no others.
@@ -65,6 +71,7 @@ class Links {
     int32_t drops = 0;     // likewise, of all kinds
     Duration slow = 0;
     Duration hold = 0;  // of the next message; 0: its time is drawn
+    const v1::Fault* resolver = nullptr;
     bool spared = false;
   };
   struct Repeat {

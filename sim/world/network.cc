@@ -7,11 +7,13 @@
 #include "core/base/check.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
+#include "sim/plan/timing.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
 namespace {
 
+constexpr char kDeadAddress[] = "dead";
 constexpr Duration kDialTimeout = 500 * kMillisecond;
 // Each way of a handshake that net_real::Connection::kHandshakeMax allows. Clients give up a dial by their own timers.
 constexpr Duration kHandshakeLegMax = kSecond;
@@ -71,24 +73,45 @@ void World::OnConnect(Host& host, const Effects::ConnectOp& op) {
   Fold(op.conn.value());
   Fold(Hash64(op.endpoint));
   const bool zookeeper = op.endpoint.ends_with(kZooKeeperPort);
-  const std::string_view endpoint =
-      std::string_view(op.endpoint).substr(0, zookeeper ? op.endpoint.rfind(':') : op.endpoint.size());
+  const Resolver::Route route =
+      zookeeper ? Resolver::Route{0, op.endpoint.substr(0, op.endpoint.rfind(':'))} : LookUpName(host, op.conn, op.endpoint);
+  const std::string_view endpoint = route.address;
   if (!zookeeper && op.hello.proxy().empty()) host.handshake.principal = op.hello.principal();
   const FrameId hello = frames_.Encode(MessageKind::kHello, zookeeper ? op.hello : Greeting(host, op.hello));
   Fold(frames_.hash(hello));
-  const ProcessId to = Dialled(host, op.conn, endpoint);
+  const ProcessId to = endpoint.empty() ? host.id : Dialled(host, op.conn, endpoint);
   if (IsStranger(to) != IsStranger(host.id))
     TakeEffect(v1::Fault::STRANGER, {IsStranger(host.id) ? host.id - processes_ : host.id, hosts_[to]->number - 1});
   const ConnectionEnd end = connections_.Add(host.id, host.incarnation, op.conn, to, hello);
   connections_.of(end).zookeeper = zookeeper;
+  connections_.of(end).of_proxy = !op.hello.proxy().empty();
   Attach(host, op.conn, end);
-  const bool unreachable = plan_.balancer() && host.actor != nullptr && endpoint != kBalancer && !endpoint.starts_with('c');
-  const Duration delay = links_.Delay(host.id, to, PacketKey(end, 0));
+  const bool unreachable = endpoint == kDeadAddress ||
+                           (plan_.balancer() && host.actor != nullptr && endpoint != kBalancer && !endpoint.starts_with('c'));
+  const Duration delay = route.wait + links_.Delay(host.id, to, PacketKey(end, 0));
   const bool late = host.actor == nullptr && IsTooLate(links_, host.id, to, delay);
   if (unreachable || late) frames_.Release(hello);
   if (unreachable || MeetsCut(host.id, to)) return TellDown(end, now_ + kDialTimeout, CloseReason::kUnreachable);
   if (late) return TellDown(end, now_ + 2 * kHandshakeLegMax, CloseReason::kUnreachable);
   Schedule(now_ + delay, {.kind = Happening::kDialed, .process = to, .a = end.connection});
+}
+
+Resolver::Route World::LookUpName(Host& host, ConnId conn, const std::string& name) {
+  if (!host.resolver.has_value()) return {0, name};
+  const ProcessId named = Dialled(host, conn, name);
+  const v1::Fault* const fault = links_.ResolverFaultOf(host.id, named);
+  if (fault == nullptr) return host.resolver->Dial(now_, conn, name, {name}, 0);
+  TakeEffect(v1::Fault::RESOLVER, {host.id, named});
+  std::vector<std::string> answer;
+  if (fault->answer() == v1::Fault::RIGHT_ADDRESS) answer = {name};
+  if (fault->answer() == v1::Fault::DEAD_ADDRESS) answer = {kDeadAddress};
+  if (fault->answer() == v1::Fault::OTHER_ADDRESS) answer = {EndpointOf((named + 1) % replicas_ + 1)};
+  return host.resolver->Dial(now_, conn, name, std::move(answer), static_cast<Duration>(fault->amount()));
+}
+
+bool World::CanFind(ProcessId from, ProcessId to) const {
+  const std::optional<Resolver>& resolver = hosts_[from]->resolver;
+  return links_.ResolverFaultOf(from, to) == nullptr || (resolver.has_value() && resolver->Knows(hosts_[to]->endpoint));
 }
 
 // An endpoint that does not exist refuses, as the dialler's own does. So does a load balancer without a healthy replica.
@@ -142,7 +165,31 @@ ProcessId World::Reached(ProcessId from, ProcessId replica) const {
   if (plan_.strangers_come_later() && host.actor != nullptr && !(host.handshake.client_served && host.handshake.proxy_served))
     return replica;
   const bool mistaken = links_.IsMistaken(IsStranger(from) ? from - processes_ : from, replica);
+  if (mistaken && host.actor != nullptr && DrillOf(plan_) != nullptr && !CanTellDrill(host)) return replica;
   return IsStranger(from) == mistaken ? replica : processes_ + replica;
+}
+
+void World::NoteService(Host& host, const Input& input) {
+  Handshake& own = host.handshake;
+  for (const CoreEvent& event : effects_.events()) {
+    own.client_served = own.client_served || event.kind == CoreEvent::kSessionOpened;
+    own.proxy_served = own.proxy_served || event.kind == CoreEvent::kProxyServing;
+    if (event.kind == CoreEvent::kSessionActive) own.drill[0].Served(now_);
+  }
+  const auto* const call = std::get_if<Call>(&input);
+  if (call != nullptr && call->command->kind() == v1::OPEN_SESSION) own.drill[0].met = false;
+  const auto* const deliver = std::get_if<Deliver>(&input);
+  const auto* const relay = deliver == nullptr ? nullptr : deliver->message.As<v1::Relay>();
+  if (relay != nullptr && relay->renewal().lease_ns() > 0) own.drill[1].Served(now_);
+}
+
+// The other half of the lease is left for the dial, and the last eighth for the clocks.
+bool World::CanTellDrill(const Host& host) const {
+  const Timing timing = TimingOf(plan_);
+  const Duration chosen = ChosenLeaseOf(plan_, host.number);
+  const Duration patience = (std::min(timing.lease, chosen == 0 ? kNever : chosen) / 2 + timing.grace) / 8 * 7;
+  const auto& [client, proxy] = host.handshake.drill;
+  return client.CanTell(now_, patience) && (host.number > plan_.proxies() || proxy.CanTell(now_, patience));
 }
 
 // Connections that lead elsewhere than their endpoint does by now.
@@ -232,6 +279,8 @@ void World::OnUp(const Happening& what) {
   const Host& other = *hosts_[connections_.at(end.other()).process];
   const Proven proven = other.actor == nullptr ? ProvenBy(other) : Proven{ReplicaId(), "", other.name};
   const ConnUp up{mine.id, frames_.Decode(hello).As<v1::Hello>(), plan_.certificates() ? &proven : nullptr};
+  if (host.resolver.has_value()) host.resolver->Greeted(now_, mine.id, *up.peer);
+  if (IsStranger(other.id) && up.peer->cell_id() != 0) host.handshake.drill[connections_.of(end).of_proxy ? 1 : 0].met = true;
   Notify(&Observer::Delivered, connections_.at(end.other()).process, host.id, Message{MessageKind::kHello, up.peer});
   const uint64_t hash = FoldHash(mine.id.value(), frames_.hash(hello));
   frames_.Release(hello);

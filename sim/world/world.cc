@@ -230,6 +230,9 @@ void World::Boot(Host& host) {
   if (host.rate.slews > 0) TakeEffect(host.rate.slew_ppm > 0 ? v1::Fault::FAST_CLOCK : v1::Fault::SLOW_CLOCK, {host.id});
   host.machine_up = true;
   host.handshake.client_served = false;
+  host.handshake.drill = {};
+  const auto misresolves = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::RESOLVER; };
+  if (std::any_of(plan_.fault().begin(), plan_.fault().end(), misresolves)) host.resolver.emplace();
   host.handshake.proxy_served = host.number > plan_.proxies();
   host.timers.fill(Timer());
   host.lanes = {};
@@ -312,6 +315,7 @@ void World::Crash(Host& host, bool machine, Duration down_for) {
     host.paused = false;
     if (host.handshake.listening) frames_.Release(host.handshake.hello);
     host.handshake.listening = false;
+    host.resolver.reset();
     host.between_effects = {};
     host.node = nullptr;
     if (host.actor != nullptr) host.actor->Stopped();
@@ -385,12 +389,7 @@ void World::Step(Host& host, const Input& input, uint64_t input_hash) {
   followed_ ? host.node->StepFollowed(now, input, effects_) : host.node->Step(now, input, effects_);
   probes_.Merge(effects_.probes());
   Notify(&Observer::Stepped, host.id, *host.node, input, effects_);
-  if (plan_.strangers_come_later()) {
-    for (const CoreEvent& event : effects_.events()) {
-      host.handshake.client_served = host.handshake.client_served || event.kind == CoreEvent::kSessionOpened;
-      host.handshake.proxy_served = host.handshake.proxy_served || event.kind == CoreEvent::kProxyServing;
-    }
-  }
+  if (host.actor != nullptr && processes_with_strangers() > processes_) NoteService(host, input);
   if (host.actor != nullptr) ApplicationAt(host).Stepped();
   FireTriggers(host, &effects_, effects_.probes());
   host.between_effects.armed ? CrashBetweenEffects(host) : CarryOut(host, effects_.ops().size());

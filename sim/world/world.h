@@ -31,12 +31,14 @@
 #include "sim/disk/disk.h"
 #include "sim/plan/plan.pb.h"
 #include "sim/world/connections.h"
+#include "sim/world/drill_record.h"
 #include "sim/world/event_queue.h"
 #include "sim/world/frames.h"
 #include "sim/world/garbler.h"
 #include "sim/world/links.h"
 #include "sim/world/observer.h"
 #include "sim/world/pending_faults.h"
+#include "sim/world/resolver.h"
 #include "sim/world/run_queue.h"
 #include "sim/world/triggers.h"
 
@@ -180,6 +182,10 @@ class World {
   // As the process was last told.
   bool IsClockTrusted(ProcessId process) const { return hosts_[process]->rate.clock_trusted; }
   bool IsImpostor(ProcessId process) const { return hosts_[process]->handshake.impostures > 0; }
+  // Whether the resolver is sound for the name of `to`, or `from` has reached that name since it started.
+  bool CanFind(ProcessId from, ProcessId to) const;
+  // Whether the resolver has kept the process's latest dial from an address that it has reached before.
+  bool HasMissedAddress(ProcessId process) const { return hosts_[process]->resolver && hosts_[process]->resolver->missed(); }
   const Links& links() const { return links_; }
   // The speed of disks at present.
   const v1::Disk& disk_times() const { return disk_times_; }
@@ -257,6 +263,7 @@ class World {
     std::string principal;           // as it said itself when it dialled last
     bool client_served = false;      // these two: by its cell, since it started
     bool proxy_served = false;
+    std::array<DrillRecord, 2> drill;  // of its client and of its proxy
     uint32_t impostures = 0;         // faults in force
     ProcessId claims = 0;            // if there are: whom it says to be
   };
@@ -284,6 +291,7 @@ class World {
     Processor cpu;
     std::array<Timer, kTimerCount> timers;
     Handshake handshake;
+    std::optional<Resolver> resolver;  // while it runs, in a plan with that fault
     std::vector<std::pair<ConnId, ConnectionEnd>> connections;  // sorted by id
     Disk disk;
     std::array<Batch, kLaneCount> lanes;
@@ -387,6 +395,9 @@ class World {
   void Attach(Host& host, ConnId conn, ConnectionEnd end);
   void Detach(Host& host, ConnId conn);
   ConnectionEnd FindEnd(const Host& host, ConnId conn) const;
+  Resolver::Route LookUpName(Host& host, ConnId conn, const std::string& name);
+  void NoteService(Host& host, const Input& input);
+  bool CanTellDrill(const Host& host) const;
   ProcessId Reached(ProcessId from, ProcessId replica) const;
   ProcessId Dialled(const Host& host, ConnId conn, std::string_view endpoint) const;
   void EndStaleConnections();

@@ -8,6 +8,7 @@
 #include "bramah/explanation.h"
 #include "cli/lock/child_guard.h"
 #include "sim/plan/plan.h"
+#include "sim/run/checks/holder_checker.h"
 
 namespace bramah::programs {
 namespace {
@@ -149,7 +150,9 @@ class LockCommand : public Holder {
   void Look(Time ends_at) {
     const Duration left = absl::ToInt64Nanoseconds(lock_->certain_for());
     const bool late = session_->status().late;
+    const bool stopped = guard_.fired();
     const bool killed = guard_.Look(Now(), {left > 0, Now() + left, late}) == cli::ChildGuard::Action::kKill;
+    if (!stopped && guard_.fired() && left > 0) host_.Tell(sim::HolderChecker::kStopsCommand);
     if (killed || Now() >= ends_at) {
       host_.Tell(killed ? "kills its command" : "its command ends");
       RelyFor(0);

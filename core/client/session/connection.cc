@@ -19,7 +19,8 @@ void Connection::Run(Time now, const Session& session, Need need, Effects& out) 
   if (began_to_wait) ask_from_ = now + SilenceMax() / 8;  // most answers are here by then
   if (need != Need::kAnswers) ask_from_ = need == Need::kLease ? session.OverdueAt() : INT64_MIN;
   if (need == Need::kNews && ping_period_ > 0) ask_from_ = std::min(heard_at_ + ping_period_, session.OverdueAt());
-  hurries_ = session.holds() && session.alive() && !session.Overdue(now) && round_trip_ <= config_->stall / 16;
+  hurries_ = session.holds() && session.alive() && !session.Overdue(now) && round_trip_ <= config_->stall / 16 &&
+             session.lease_length() <= 8 * config_->stall;  // a longer lease has time to spare, and may be a sign of load
   if (phase_ == Phase::kDialling && now >= DialAt()) {
     slow_dials_ = std::min(slow_dials_ + 1, kSlowDials);
     locator_.TimedOut();

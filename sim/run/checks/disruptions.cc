@@ -69,7 +69,8 @@ void Disruptions::AfterStep(ProcessId process, const ProcessStep& step) {
     const bool unanswered = dials.erase(close.conn) != 0;
     disrupted = disrupted || unanswered || (close.conn.value() % 2 == 1 && close.why == CloseReason::kForeign);
   }
-  if (disrupted) disrupted_[process] = step.at;
+  // The resolver is no cause where the address was known [D-121].
+  if (disrupted && !world_->HasMissedAddress(process)) disrupted_[process] = step.at;
 }
 
 Time Disruptions::LatestOf(ProcessId process) const {

@@ -132,8 +132,10 @@ std::optional<std::string> CallChecker::Judge(ProcessId client, ProcessId leader
   if (recovers || master.held_since != kNever || view.state != client::SessionState::kActive || closing)
     wait.lease = std::max(wait.lease, LapseTime(world_));
   // The client of a cell that a restore has replaced waits for that cell until its grace period ends.
-  if (view.session && IncarnationOf(view.session) != master.configuration->incarnation())
-    wait.lease = std::max(wait.lease, TimingOf(plan).lease_max + TimingOf(plan).grace);
+  // Then it tries all its endpoints once more [D-100].
+  const uint32_t incarnation = view.session ? IncarnationOf(view.session) : view.record->incarnation();
+  if (incarnation != 0 && incarnation != master.configuration->incarnation())
+    wait.lease = std::max(wait.lease, TimingOf(plan).lease_max + TimingOf(plan).grace + FindMasterTime(world_, client));
   if (recovers) wait.opening = opening_wait;
   wait.find = std::max(wait.find, FindMasterTime(world_, client));
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));

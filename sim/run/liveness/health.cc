@@ -30,7 +30,9 @@ void Health::Update(bool faults_changed) {
     processes_[id].Set(world_.now(), Runs(id), 0);
     disks_[id].Set(world_.now(), !world_.IsReplica(id) || HasSoundDisk(id), world_.DiskDelayOf(id));
   }
-  if (faults_changed) UpdateLinks();
+  // A process that restarts forgets the addresses that it has reached.
+  const auto misresolves = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::RESOLVER; };
+  if (faults_changed || std::ranges::any_of(world_.plan().fault(), misresolves)) UpdateLinks();
 }
 
 Time Health::Since(ProcessId process, ProcessId server) const {
@@ -59,7 +61,8 @@ void Health::UpdateLinks() {
     for (ProcessId b = 0; b < servers_; ++b) {
       const bool open = !links.StopsAny(a, b) && !links.StopsAny(b, a) && !links.IsMistaken(a, b) && !links.IsMistaken(b, a);
       const Duration slowness = std::max(links.SlownessOf(a, b), links.SlownessOf(b, a));
-      links_[size_t{a} * servers_ + b].Set(world_.now(), reliable && open && slowness <= election_ / 20, 2 * slowness);
+      const bool found = world_.CanFind(a, b) && (!world_.IsReplica(a) || world_.CanFind(b, a));
+      links_[size_t{a} * servers_ + b].Set(world_.now(), reliable && open && found && slowness <= election_ / 20, 2 * slowness);
     }
   }
 }
