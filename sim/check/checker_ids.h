@@ -69,7 +69,7 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"operator.replacement",
      "a watcher replaces only a member that has been silent for the timeout, and only with a listed replica"},
     {"proxy.lease_order", "no session expires before the lease that a proxy has promised for it"},
-    {"proxy.dead_client_ends", "a proxy keeps no session alive whose client has been silent for two leases"},
+    {"proxy.dead_client_ends", "a proxy keeps no session of a client that is silent for two leases, and overstates no wait"},
     {"name.right_cell", "bramah::Cells: a path reaches the cell that it names"},
     {"mirror.was_true", "bramah mirror: a copy holds only what its source once held, and lacks only what the source once lacked"},
     {"mirror.monotonic", "bramah mirror: no file of a copy goes back to an earlier state"},
@@ -116,6 +116,7 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"cache.premise", "all that a cached answer depends on is recorded, and a write invalidates all that it changes"},
     {"cause.limit", "connections, sessions, handles, request rates and writes in flight stay within their limits"},
     {"cause.holder", "a holder of a lock, and its command, outlast an outage of 40 % of the lease"},
+    {"session.dead_ends", "a silent session ends when its lease and the longest wait that can have delayed it have passed"},
 };
 inline constexpr size_t kCheckerCount = std::size(kCheckers);
 

@@ -172,11 +172,7 @@ void Checkers::BeforeStaleReads(const replica::ServerView& view) {
   }
 }
 
-void Checkers::ReplicaOverloaded(ReplicaId replica) { state_->present->waits.Overloaded(replica); }
-
-void Checkers::SignOfOverload(Duration credit) { state_->present->waits.AddCredit(credit); }
-
-void Checkers::ExpiryPostponed(ReplicaId replica, Term term) { state_->present->waits.Postponed(replica, term); }
+void Checkers::AllowWriteWait(Duration credit, bool busy) { state_->present->waits.Allow(credit, busy); }
 
 void Checkers::AfterReplicaStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   State& s = *state_;

@@ -57,11 +57,8 @@ class Checkers {
   void RequestArrived(ReplicaId replica, const v1::Request& request, ConnId conn = ConnId());
   // Before a step in which the replica may answer stale reads.
   void BeforeStaleReads(const replica::ServerView& view);
-  // Before AfterReplicaStep: its inputs wait for its processor; the step has postponed an expiry.
-  void ReplicaOverloaded(ReplicaId replica);
-  void ExpiryPostponed(ReplicaId replica, Term term);
-  // The world has seen a sign of overload, for which a master may postpone expiries by so much [D-106].
-  void SignOfOverload(Duration credit);
+  // Before AfterReplicaStep, if a write waits: as WriteWaitChecker::Allow.
+  void AllowWriteWait(Duration credit, bool busy);
   // After every Step of a live replica, before its effects are carried out.
   void AfterReplicaStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   // These two follow AfterReplicaStep.

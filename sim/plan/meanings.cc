@@ -14,6 +14,7 @@ FaultMeaning MeaningOf(v1::Fault::Kind kind) {
     case v1::Fault::FAIL_WRITE: return {"write fails", "the next write fails"};
     case v1::Fault::NO_SPACE: return {"disk full", "the disk is full", true};
     case v1::Fault::SLOW_CPU: return {"slow CPU", "each step takes longer, and inputs queue up", true};
+    case v1::Fault::THROTTLE: return {"throttled", "the process runs in slices, and stalls in between", true};
     case v1::Fault::SLOW_DISK: return {"slow disk", "the disk is slow", true};
     case v1::Fault::BIT_FLIP: return {"bit flip", "a stored bit flips"};
     case v1::Fault::STOP_CLIENT: return {"stopped", "the client stops permanently"};

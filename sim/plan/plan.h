@@ -101,7 +101,8 @@ inline Duration ChosenLeaseOf(const v1::Plan& plan, uint32_t number) {
 inline bool IsOfOperator(v1::Fault::Kind kind) { return kind >= v1::Fault::UPGRADE && kind <= v1::Fault::WRONG_MEMBERS; }
 // Whether the `amount` of such a fault is a delay.
 constexpr bool IsDelay(v1::Fault::Kind kind) {
-  return kind == v1::Fault::SLOW_LINK || kind == v1::Fault::SLOW_DISK || kind == v1::Fault::SLOW_CPU;
+  return kind == v1::Fault::SLOW_LINK || kind == v1::Fault::SLOW_DISK || kind == v1::Fault::SLOW_CPU ||
+         kind == v1::Fault::THROTTLE;
 }
 // Whether faults of this kind name links, by `from` and `to`.
 inline bool IsOfLinks(v1::Fault::Kind kind) {

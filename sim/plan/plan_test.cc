@@ -309,7 +309,7 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
        " operation { kind: LOCK client: \"c1\" path: \"/a\" lock_delay_ns: 19000000 }",
        "fault[0].amount: 250000 is too large for rho_ppm and the shortest of election_min_ns, lease_ns, lock-delays"},
       {"clock_watch: true fault { kind: FAST_CLOCK process: \"r1\" amount: 200 } fault { kind: PAUSE process: \"c1\" }",
-       "fault[0].kind: a slew is undetectable during a PAUSE or SLOW_CPU, so combining them requires clocks_lie"},
+       "fault[0].kind: a slew is undetectable during a PAUSE, SLOW_CPU or THROTTLE; add 'clocks_lie: true'"},
       {"clock_watch: true clock { process: \"r1\" drift_ppm: 501 }",
        "clock[0].drift_ppm: 501 is beyond the bound 500, but clocks_lie is not set"},
       {"operation { kind: GET client: \"c1\" path: \"relative\" }", "operation[0].path: \"relative\" is not a path in a cell"},

@@ -40,6 +40,7 @@ enum class Stream : uint64_t {
   kReplacement = 46,  // whether dead members of a plan are replaced without a person
   kMixed = 50,        // entity 0: which operations meet which kinds of node; 1: limits; 2: a quiet client; 3: hardware
   kQuiet = 70,        // the cell, the work and the faults of a quiet seed; entity: see quiet.cc
+  kExpiry = 77,       // the bound on postponed expiry, and a story in which sessions wait
   kHolders = 77,      // entity: see holder_plan.cc
   // ---- while a plan runs
   kBoot = 20,         // entity: process, ordinal: boot

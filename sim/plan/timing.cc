@@ -19,6 +19,7 @@ Timing TimingOf(const v1::Plan& plan) {
   timing.lease_max = knobs.keepalive_spacing_ns() > kSecond / 1500 ? std::max(timing.lease, kLeaseLongest) : timing.lease;
   timing.lease_max = std::max<Duration>(timing.lease_max, knobs.chosen_lease_ns());
   timing.grace = knob_or(knobs.grace_ns(), 45 * kSecond);
+  timing.credit_max = knobs.no_overload_control() ? 0 : knob_or(knobs.credit_max_ns(), 45 * kSecond);
   timing.rho_ppm = RhoOf(plan);
   return timing;
 }

@@ -18,6 +18,7 @@ struct Timing {
   Duration margin;
   Duration margin_min;  // at least so much of any lease is left when it is renewed
   Duration grace;
+  Duration credit_max;  // waits postpone an expiry by no more
   int64_t rho_ppm;
 };
 Timing TimingOf(const v1::Plan& plan);

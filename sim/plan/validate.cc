@@ -41,7 +41,8 @@ Duration ShortestPromise(const v1::Plan& plan) {
 struct SlewLimits {
   explicit SlewLimits(const v1::Plan& plan)
       : error_max(RhoOf(plan) * (ShortestPromise(plan) / kMillion)),
-        has_pauses(HasFault(plan, v1::Fault::PAUSE) || HasFault(plan, v1::Fault::SLOW_CPU)) {}
+        has_pauses(HasFault(plan, v1::Fault::PAUSE) || HasFault(plan, v1::Fault::SLOW_CPU) ||
+                   HasFault(plan, v1::Fault::THROTTLE)) {}
 
   Duration error_max;  // the clock error that the shortest promise tolerates
   bool has_pauses;
@@ -114,6 +115,7 @@ void CheckKnobs(const v1::Knobs& knobs, Complaints& bad) {
   bad.Time(knobs.lease_ns(), "knobs.lease_ns");
   bad.Time(knobs.keepalive_margin_ns(), "knobs.keepalive_margin_ns");
   bad.Time(knobs.grace_ns(), "knobs.grace_ns");
+  bad.Time(knobs.credit_max_ns(), "knobs.credit_max_ns");
   bad.Time(knobs.keepalive_spacing_ns(), "knobs.keepalive_spacing_ns");
   bad.Time(knobs.cache_ready_ns(), "knobs.cache_ready_ns");
   bad.Need(knobs.chosen_lease_ns() == 0 || IsChosenLease(knobs.chosen_lease_ns()), "knobs.chosen_lease_ns", "must be between 2s and 60s");
@@ -318,7 +320,7 @@ void CheckFault(const v1::Plan& plan, int i, const SlewLimits& slews, Complaints
            " is too large for rho_ppm and the shortest of election_min_ns, lease_ns, lock-delays; use at most ",
            slews.error_max / (2 * kSlewNoticed / kMillion), ", or add 'clocks_lie: true'");
   const bool unnoticed = slew && !plan.clocks_lie() && slews.has_pauses;
-  bad.Need(!unnoticed, at(".kind"), "a slew is undetectable during a PAUSE or SLOW_CPU, so combining them requires clocks_lie");
+  bad.Need(!unnoticed, at(".kind"), "a slew is undetectable during a PAUSE, SLOW_CPU or THROTTLE; add 'clocks_lie: true'");
   const bool time = freeze || slew || IsDelay(fault.kind());
   if (time) bad.Most(fault.amount(), kTimeMax, at(".amount"));
 }

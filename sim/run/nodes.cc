@@ -31,7 +31,7 @@ admission::OverloadPolicy OverloadPolicyOf(const v1::Plan& plan) {
   admission::OverloadPolicy policy;
   policy.window = std::min(policy.window, TimingOf(plan).lease / 6);
   SetIf(policy.crowd, plan.knobs().overload_crowd());
-  if (plan.knobs().no_overload_control()) policy.credit_max = 0;
+  policy.credit_max = TimingOf(plan).credit_max;
   return policy;
 }
 
@@ -45,7 +45,10 @@ proxy::ProxyConfig MakeProxyConfig(const v1::Plan& plan, uint32_t number) {
   config.requires_certificates = plan.certificates();
   SetIf(config.cached_answers_max, 2 * plan.knobs().session_cache_max());
   SetIf(config.clients_max, plan.knobs().proxy_clients_max());
-  if ((plan.seed() + number) % 2 == 0) config.window_bytes = 64;  // a request or two
+  if ((plan.seed() + number) % 2 == 0) {
+    config.window_bytes = 64;  // a request or two
+    config.openings_max = 1;
+  }
   config.first_dial = kFirstProxyConn;
   config.overload = OverloadPolicyOf(plan);
   return config;

@@ -200,7 +200,9 @@ void Narrator::FaultEnded(Time at, const Strike& strike) {
   if (strike.skipped.empty() && MeaningOf(strike.fault->kind()).lasts) tell_(at, "fault ends: " + StrikeText(strike));
 }
 
-void Narrator::Resumed(Time at, ProcessId process) { tell_(at, "fault ends: PAUSE " + world_->NameOf(process)); }
+void Narrator::Resumed(Time at, ProcessId process) {
+  if (!world_->IsThrottled(process)) tell_(at, "fault ends: PAUSE " + world_->NameOf(process));
+}
 
 void Narrator::Lifted(Time at) { tell_(at, "all faults are lifted"); }
 

@@ -22,6 +22,7 @@ const char* WhyWithoutEffect(v1::Fault::Kind kind) {
     case v1::Fault::FAIL_WRITE: return "no write followed";
     case v1::Fault::NO_SPACE: return "no file had to grow";
     case v1::Fault::SLOW_DISK: return "the disk was idle";
+    case v1::Fault::THROTTLE: return "nothing arrived between its slices";
     case v1::Fault::SLOW_CPU: return "its process took no step";
     case v1::Fault::BIT_FLIP: return "the disk had no data to flip";
     case v1::Fault::TRANSFER: return "its process did not lead";

@@ -94,6 +94,7 @@ void World::EndFaultsOf(Host& host) {
   host.disk_faults.sync_failures = host.disk_faults.write_failures = host.disk_faults.no_space = 0;
   host.disk_faults.slow_disk = 0;
   EndSlowCpu(host, host.cpu.slow);
+  host.cpu.stall = 0;
   // A cell most of whose clocks are known to be wrong has no master.
   if (plan_.clock_watch() && plan_.clocks_lie()) host.rate.drift_ppm = 0;
   host.rate.freezes = 0;

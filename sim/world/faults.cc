@@ -225,6 +225,7 @@ void World::StrikeProcess(const Strike& strike, Host& host) {
     case v1::Fault::SLOW_CPU:
       host.cpu.slow += static_cast<Duration>(fault.amount());
       return;
+    case v1::Fault::THROTTLE: host.cpu.stall += static_cast<Duration>(fault.amount()); return;
     case v1::Fault::GARBLE:
       return host.garbler.Arm(fault.input());
     case v1::Fault::BIT_FLIP: {
@@ -298,6 +299,7 @@ void World::EndFault(const Strike& strike) {
     if (fault.kind() == v1::Fault::NO_SPACE) --host.disk_faults.no_space;
     if (fault.kind() == v1::Fault::SLOW_DISK) host.disk_faults.slow_disk -= static_cast<Duration>(fault.amount());
     if (fault.kind() == v1::Fault::SLOW_CPU) EndSlowCpu(host, static_cast<Duration>(fault.amount()));
+    if (fault.kind() == v1::Fault::THROTTLE) host.cpu.stall -= static_cast<Duration>(fault.amount());
     if (fault.kind() == v1::Fault::FREEZE_CLOCK) {
       --host.rate.freezes;
       SetClock(host, static_cast<Duration>(fault.amount()));

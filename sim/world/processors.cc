@@ -33,6 +33,13 @@ void World::EndSlowCpu(Host& host, Duration amount) {
   if (!host.cpu.queue.empty()) ScheduleTurn(host);
 }
 
+void World::AwaitSlice(Host& host) {
+  const Duration left = host.cpu.stall - now_ % (host.cpu.stall + host.cpu.stall / 3 + 1);
+  if (left <= 0 || host.node == nullptr) return;
+  TakeEffect(v1::Fault::THROTTLE, {host.id});
+  Pause(host, left);
+}
+
 void World::OnTurn(Host& host) {
   host.cpu.in_turn = true;
   DispatchTogether(host.cpu.queue.Pop(now_, plan_.cpu()));
@@ -47,7 +54,7 @@ void World::Spend(Host& host, Duration planned, Duration slow) const {
   host.cpu.busy_until = std::min(std::max(now_, host.cpu.busy_until) + cost, now_ + kTimeMax);
 }
 
-bool World::IsOverloaded(ProcessId process) const {
+bool World::IsBusy(ProcessId process) const {
   const Processor& cpu = hosts_[process]->cpu;
   if (cpu.slow > 0) return true;
   return cpu.busy_until > 0 && cpu.busy_until >= now_ && cpu.busy_until - cpu.idle_at > ElectionMinOf(plan_) / 20;

@@ -25,6 +25,17 @@ TEST_F(WorldTest, InputsWaitForABusyProcessorAndTimersSayHowLong) {
   }
 }
 
+TEST_F(WorldTest, AThrottledProcessRunsOnlyInItsSlices) {
+  v1::Plan plan = TwoReplicas();
+  AddFault(plan, v1::Fault::THROTTLE, 0, "r2", kSecond).set_amount(150 * kMillisecond);
+  std::vector<Duration> lateness;
+  Run(plan, [&lateness](ProcessId process, Time now, const Input& input, Effects& out) {
+    if (const auto* const timer = std::get_if<TimerFired>(&input)) lateness.push_back(timer->late / kMillisecond);
+    if (process == 1 && lateness.size() < 3) out.Arm(TimerId::kHeartbeat, now + 30 * kMillisecond);
+  });
+  EXPECT_EQ(lateness, (std::vector<Duration>{0, 140, 0})) << "it runs from 150 to 200 ms, and from 350 ms";
+}
+
 TEST_F(WorldTest, AFullAcceptQueueDropsDials) {
   v1::Plan plan = TwoReplicas();
   plan.mutable_cpu()->set_step_ns(10 * kMillisecond);

@@ -342,6 +342,7 @@ void World::Resume(Host& host) {
 }
 
 bool World::Defers(Host& host, const Happening& what) {
+  if (host.cpu.stall > 0 && !host.paused) AwaitSlice(host);
   if (!host.paused) return host.cpu.takes_time() && what.kind != Happening::kTurn && Enqueue(host, what);
   TakeEffect(v1::Fault::PAUSE, {host.id});
   host.backlog.push_back(what);

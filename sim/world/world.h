@@ -143,8 +143,6 @@ class World {
   uint64_t trace_hash() const { return hash_; }
   uint64_t events() const { return events_; }
   Probes probes() const { return probes_; }
-  // Those of the latest step.
-  const Probes& step_probes() { return effects_.probes(); }
   uint32_t replicas() const { return replicas_; }
   // Of the plan: replicas, then clients. Strangers follow.
   uint32_t processes() const { return processes_; }
@@ -167,7 +165,9 @@ class World {
   const LocalClock& ClockOf(ProcessId process) const { return hosts_[process]->clock; }
   bool IsPaused(ProcessId process) const { return hosts_[process]->paused; }
   // Whether a SLOW_CPU is in force, or the processor has not been idle for a twentieth of the election timeout.
-  bool IsOverloaded(ProcessId process) const;
+  bool IsBusy(ProcessId process) const;
+  bool IsThrottled(ProcessId process) const { return hosts_[process]->cpu.stall > 0; }
+  bool IsOverloaded(ProcessId process) const { return IsThrottled(process) || IsBusy(process); }
   // What faults add to each disk batch of the process.
   Duration DiskDelayOf(ProcessId process) const { return hosts_[process]->disk_faults.slow_disk; }
   // Whether its disk is full, or a write or sync is due to fail.
@@ -232,6 +232,7 @@ class World {
   struct Processor {
     bool planned = false;  // Plan.cpu gives it costs
     Duration slow = 0;     // that faults add to each step
+    Duration stall = 0;    // that faults put between its slices
     Time busy_until = 0;
     Time idle_at = 0;      // last
     bool in_turn = false;
@@ -349,6 +350,8 @@ class World {
   void ScheduleTurn(Host& host);
   void OnTurn(Host& host);
   void EndSlowCpu(Host& host, Duration amount);
+  // Pauses the host until its next slice, unless it is in one.
+  void AwaitSlice(Host& host);
   // `planned` counts only if Plan.cpu applies to the host.
   void Spend(Host& host, Duration planned, Duration slow = 0) const;
 

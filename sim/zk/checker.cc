@@ -1,6 +1,7 @@
 #include "sim/zk/checker.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
@@ -79,13 +80,27 @@ void ZkChecker::Applied(Position zxid, const v1::Command& command, bool extras) 
   if (transaction.kind == zk::Transaction::kOpen) {
     sessions_[SessionId(zxid.value())] = {.cell = models_.size() - 1};
   } else if (transaction.kind == zk::Transaction::kReap) {
-    for (const zk::Operation& operation : transaction.operations)
-      models_.back().Reap(zxid, std::string(operation.path), transaction.date_ms);
+    for (const zk::Operation& operation : transaction.operations) Reap(zxid, std::string(operation.path), transaction.date_ms);
   } else if (command.seq() != 0) {
     ApplyWrite(zxid, id, static_cast<int32_t>(command.seq()), transaction.date_ms, HasTtlOrSaslAcl(transaction));
   } else if (transaction.kind == zk::Transaction::kEnd) {
     EndSession(zxid, id);
   }
+}
+
+void ZkChecker::Reap(Position zxid, const std::string& path, int64_t date_ms) {
+  const auto node = models_.back().nodes().find(path);
+  const auto later = masters_.lower_bound(zxid);
+  if (node != models_.back().nodes().end() && node->second.ttl_ms > 0 && later != masters_.begin()) {
+    const auto [inherited, since] = *std::prev(later);
+    reporter_->Judged("zk.session");
+    if (node->second.mzxid <= inherited && context_.now() - since < context_.ttl_respite) {
+      reporter_->Report("zk.session", context_.now(),
+                        absl::StrCat("a master deletes ", path, " for its TTL only ", TimeText(context_.now() - since),
+                                     " after it began to serve, before its owner could write it"));
+    }
+  }
+  models_.back().Reap(zxid, path, date_ms);
 }
 
 void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, int64_t date_ms, bool uses_extras) {

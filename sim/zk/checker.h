@@ -3,7 +3,8 @@
 //   zk.order               a session's requests take effect and are answered in the order in which it sent them
 //   zk.linearizable        every response is the model's, of a state no older than any that was shown before its request
 //   zk.watch_order, zk.watch_kept   see ZkWatchChecker
-//   zk.session             a session ends no sooner than its client believes, and is called expired only when it has ended
+//   zk.session             a session ends no sooner than its client believes, and is called expired only when it has ended;
+//                          a new master gives the owners of TTL znodes time to write them
 //   zk.ephemeral_lifetime  the cell has an ephemeral znode exactly as long as the model
 //   zk.lock_exclusion      no two clients believe that they hold one lock
 #ifndef BRAMAH_SIM_ZK_CHECKER_H_
@@ -37,6 +38,7 @@ class ZkChecker {
     uint32_t superuser = 0;                         // the client that passes every ACL as if it had authenticated
     bool certificates = false;                      // each client has one
     uint32_t ephemerals_max = UINT32_MAX;           // of one session
+    Duration ttl_respite = 0;                       // that a new master gives at least
   };
 
   // Clients are M of "cM". `reporter` outlives the checker.
@@ -46,6 +48,8 @@ class ZkChecker {
   // A ZOOKEEPER or CLOSE_SESSION entry, the first time that any replica applies it.
   // `extras`: the cell has FEATURE_ZOOKEEPER_EXTRAS.
   void Applied(Position zxid, const v1::Command& command, bool extras = true);
+  // A master that has applied the entry `zxid` begins to serve.
+  void MasterServes(Position zxid) { masters_.emplace(zxid, context_.now()); }
   // The state after the latest of these.
   void Look(const zk::Store& store);
   // A restored cell takes the place of the former one, with the znodes of the backup `from` (null: it has none) and no sessions.
@@ -110,6 +114,7 @@ class ZkChecker {
 
   void ApplyWrite(Position zxid, SessionId session, int32_t xid, int64_t date_ms, bool uses_extras);
   void EndSession(Position zxid, SessionId session);
+  void Reap(Position zxid, const std::string& path, int64_t date_ms);
   std::optional<ZkFinding> JudgeResponse(Client& client, const Sent& sent, Position zxid, const ZkAnswer& answer);
   void CheckBeliefs(uint32_t number);
   void Report(uint32_t client, const ZkFinding& finding, std::vector<Witness> witnesses = {}, uint32_t rival = 0);
@@ -122,6 +127,7 @@ class ZkChecker {
   std::vector<ZkModel> models_{1};  // of each cell, the current one last
   std::map<uint32_t, Client> clients_;
   std::map<SessionId, Session> sessions_;
+  std::map<Position, Time> masters_;
   std::vector<Sent> sent_;  // by xid - 1
   uint64_t connections_ = 0;
   uint64_t connections_before_restore_ = 0;

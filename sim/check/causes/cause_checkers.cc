@@ -8,6 +8,7 @@
 #include "sim/check/causes/compaction_checker.h"
 #include "sim/check/causes/deadlines/event_deadline_checker.h"
 #include "sim/check/causes/deadlines/timer_checker.h"
+#include "sim/check/causes/expiry_checker.h"
 #include "sim/check/causes/fault_detection_checker.h"
 #include "sim/check/causes/master_service_checker.h"
 #include "sim/check/causes/premises/cache_premise_checker.h"
@@ -24,6 +25,7 @@ struct CauseCheckers::OfProcess {
   MasterServiceChecker master;
   ProxyServiceChecker proxy;
   SpareUseChecker spares;
+  ExpiryChecker expiry;
   EventDeadlineChecker events;
   RequestLimitChecker limits;
   TimerChecker timers;
@@ -52,6 +54,7 @@ CauseCheckers::OfProcess CauseCheckers::Fresh() const {
           MasterServiceChecker(settings_),
           ProxyServiceChecker(settings_, disrupted_),
           SpareUseChecker(settings_->dead_for, reporter_),
+          ExpiryChecker(settings_),
           EventDeadlineChecker(settings_, disrupted_),
           RequestLimitChecker(settings_),
           TimerChecker(settings_)};
@@ -71,6 +74,10 @@ void CauseCheckers::Resumed(ProcessName process) {
   if (process.kind == ProcessName::kReplica) Of(process).timers = TimerChecker(settings_);
   Of(process).spares = SpareUseChecker(settings_->dead_for, reporter_);
 }
+
+void CauseCheckers::Busy(ProcessName replica) { Of(replica).expiry.Busy(); }
+
+Duration CauseCheckers::CreditSince(ProcessName replica, Time since) { return Of(replica).expiry.CreditSince(since); }
 
 void CauseCheckers::Garbled(ProcessName process) { Of(process).detection.Garbled(); }
 
@@ -108,6 +115,7 @@ void CauseCheckers::AfterReplicaStep(const ProcessStep& step) {
   if (settings_->client_cache || settings_->proxies > 0) own.premises.AfterReplicaStep(step);
   epoch_ = std::max(epoch_, step.server->epoch);
   sessions_.AfterReplicaStep(step);
+  own.expiry.AfterStep(step);
   refusals_.AfterReplicaStep(step);
   if (settings_->request_rate != 0) CollectFromBacklog(*step.server);
   step_has_entry_ = false;

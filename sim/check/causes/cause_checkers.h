@@ -29,6 +29,10 @@ class CauseCheckers {
   void Crashed(ProcessName process);
   // The process goes on after a pause, or after it has waited for its processor.
   void Resumed(ProcessName process);
+  // Inputs wait for the replica's processor during its next step.
+  void Busy(ProcessName replica);
+  // Returns by how much the replica may postpone the expiry of a native session whose lease began at the local time `since`.
+  Duration CreditSince(ProcessName replica, Time since);
   // The input of the process's next step is garbled.
   void Garbled(ProcessName process);
   // These two precede the step that takes the message. `view` is the replica's state before that step.

@@ -22,7 +22,9 @@ struct CauseSettings {
   Duration margin_min = 0;  // At least this much of any lease is left when it is renewed.
   Duration grace = 0;
   int64_t rho_ppm = 0;
-  Duration overload_credit_max = 0;  // A master leaves at most this much of its own queueing out of a lease [D-106].
+  Duration overload_credit_max = 0;  // Waits postpone an expiry by this much at most [L13].
+  Duration heartbeat = 0;
+  Duration zk_timeout = 0;
 
   cell::Limits limits = {};  // The cell's limits on sessions and handles.
   uint32_t clients_max = 0;

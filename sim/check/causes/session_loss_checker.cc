@@ -25,24 +25,9 @@ SessionLossChecker::SessionLossChecker(const CauseSettings* settings, ClientRequ
       masters_(settings->replicas + 1),
       leases_(settings->clients + 1) {}
 
-Duration SessionLossChecker::Mastership::QueuedSince(Time since) const {
-  Duration sum = 0;
-  for (const auto& [from, to] : queued) {
-    if (to > since) sum += to - std::max(from, std::exchange(since, to));
-  }
-  return sum;
-}
-
 Duration SessionLossChecker::LeaseOf(const ProcessStep& step, SessionId session) const {
   const auto* const found = step.server->cell->FindSession(session);
   return found != nullptr && found->lease() != 0 ? found->lease() : settings_->lease;
-}
-
-// The plan's clocks disrupt too, if they can use up half of the margin: of a hold and a lease, a client deducts 2 rho and may
-// lose 2 rho more to drift [L2].
-bool SessionLossChecker::WasDisrupted(uint32_t client, Time since) const {
-  return 2 * leases_[client].length / kMillion * 4 * settings_->rho_ppm > settings_->margin_min / 2 ||
-         disrupted_(client) >= since;
 }
 
 void SessionLossChecker::ReplicaBooted(Time at, uint32_t replica) {
@@ -64,8 +49,6 @@ void SessionLossChecker::CheckSuperusers(const ProcessStep& step) {
 void SessionLossChecker::AfterReplicaStep(const ProcessStep& step) {
   if (without_superuser_.contains(step.number) && step.Has(CoreEvent::kMasterRecovering)) CheckSuperusers(step);
   Mastership& master = masters_[step.number];
-  if (const auto* const timer = std::get_if<TimerFired>(&step.input); timer != nullptr && timer->late >= TimerFired::kLateMin)
-    master.queued[step.local - timer->late] = step.local;
   const auto keep = [&master](SessionId session, Time until) {
     Time& kept = master.keeps_until.try_emplace(session, until).first->second;
     kept = std::max(kept, until);
@@ -99,14 +82,9 @@ void SessionLossChecker::CheckClosing(const ProcessStep& step, SessionId session
     return step.Report("cause.session", absl::StrCat("closes ", SessionText(session), " unasked, ", TimeText(until - step.local),
                                                      " before its lease ends"));
   }
-  if (const Duration queued = std::min(settings_->overload_credit_max, master.QueuedSince(until - lease));
-      step.local < until + queued) {
-    return step.Report("cause.session",
-                       absl::StrCat("charges ", TimeText(queued), " of its own queueing to the lease of ", SessionText(session)));
-  }
   const uint32_t client = requests_->ClientOf(session);
   // The last eighth of a lease is not counted, because a new master's own arrival is no disruption.
-  if (client == 0 || WasDisrupted(client, step.at - lease * 7 / 8)) return;
+  if (client == 0 || disrupted_(client) >= step.at - lease * 7 / 8) return;
   reporter_->Report("cause.session", step.at,
                     absl::StrCat("r", step.number, " closes ", SessionText(session), ", although nothing has kept c", client,
                                  " from it for ", TimeText(step.at - disrupted_(client))),
@@ -139,14 +117,21 @@ void SessionLossChecker::AfterClientStep(const ProcessStep& step, const cell::Ce
   lease.length = step.client->lease_length;
 }
 
+// The plan's clocks are a cause too, if they can use up half of the margin: of a hold and a lease, a client deducts 2 rho and may
+// lose 2 rho more to drift [L2].
 void SessionLossChecker::CheckJeopardy(const ProcessStep& step) {
-  reporter_->Judged("cause.timeout");
   const SessionId session = requests_->Of(step.number).session;
-  if (requests_->IsEndAsked(session) || closed_.contains(session) || std::holds_alternative<ClockRate>(step.input)) return;
   const LocalLease& lease = leases_[step.number];
+  const bool asked = requests_->IsEndAsked(session) || closed_.contains(session) || std::holds_alternative<ClockRate>(step.input);
+  const bool disrupted = disrupted_(step.number) >= std::min(lease.asked_at, step.at - lease.length);
+  const bool drifts = 2 * lease.length / kMillion * 4 * settings_->rho_ppm > settings_->margin_min / 2;
+  if (!asked && !disrupted && drifts && step.local >= lease.end)
+    return reporter_->NotJudged("cause.timeout", "the bound on drift can use up the margin of a lease");
+  reporter_->Judged("cause.timeout");
+  if (asked) return;
   if (step.local < lease.end) {
     step.Report("cause.timeout", absl::StrCat("goes into jeopardy ", TimeText(lease.end - step.local), " before its lease ends"));
-  } else if (!WasDisrupted(step.number, std::min(lease.asked_at, step.at - lease.length))) {
+  } else if (!disrupted) {
     step.Report("cause.timeout", absl::StrCat("goes into jeopardy, although nothing has kept it from the master for ",
                                               TimeText(step.at - disrupted_(step.number))));
   }
@@ -161,7 +146,7 @@ void SessionLossChecker::CheckGivingUp(const ProcessStep& step) {
                     step.client->state == client::SessionState::kActive;
   const bool closing = requests_->IsEndAsked(record.session) || closed_.contains(record.session);
   const bool lost = step.local >= lease.end + settings_->grace &&
-                    (closing || WasDisrupted(step.number, std::min(lease.asked_at, step.at - settings_->grace - lease.length)));
+                    (closing || disrupted_(step.number) >= std::min(lease.asked_at, step.at - settings_->grace - lease.length));
   reporter_->Judged("cause.session");
   if (!idle && !lost) {
     step.Report("cause.session", absl::StrCat("gives up ", SessionText(record.session),

@@ -1,5 +1,4 @@
 // cause.session: a session ends only on request, or after a whole lease or grace period in which the world disrupted its client.
-// Time that the master's timers spent in its own queue does not count towards that lease [D-106].
 // cause.timeout: a session goes into jeopardy, where calls wait or fail, only for such a cause too.
 // acl.enforced: a master that was restarted without its superuser closes that principal's sessions.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_SESSION_LOSS_CHECKER_H_
@@ -31,9 +30,6 @@ class SessionLossChecker {
   struct Mastership {
     Time began = 0;                         // When this replica became master, by its own clock.
     std::map<SessionId, Time> keeps_until;  // The master has to keep each session at least until then, by its own clock.
-    std::map<Time, Time> queued = {};       // For each late timer, this maps when it was due to when it fired.
-
-    Duration QueuedSince(Time since) const;
   };
   struct LocalLease {
     Time end = 0;         // The end of the client's lease, by its own clock.
@@ -43,7 +39,6 @@ class SessionLossChecker {
   };
 
   Duration LeaseOf(const ProcessStep& step, SessionId session) const;
-  bool WasDisrupted(uint32_t client, Time since) const;
   void CheckSuperusers(const ProcessStep& step);
   void CheckClosing(const ProcessStep& step, SessionId session);
   void CheckJeopardy(const ProcessStep& step);

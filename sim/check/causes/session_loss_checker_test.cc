@@ -47,11 +47,11 @@ TEST_F(SessionLossCheckerTest, AKeepAliveEarnsAnotherLease) {
   EXPECT_EQ(MasterCloses(27 * kSecond), "");
 }
 
-TEST_F(SessionLossCheckerTest, TheMastersOwnQueueingIsNotChargedToALease) {
-  checker_.AfterReplicaStep(OfReplica(15 * kSecond, TimerFired{TimerId::kHeartbeat, 2 * kSecond}));
-  checker_.AfterReplicaStep(OfReplica(16 * kSecond, TimerFired{TimerId::kSessions, 2 * kSecond}));
-  EXPECT_EQ(MasterCloses(25 * kSecond - 1), "cause.session");
-  EXPECT_EQ(MasterCloses(25 * kSecond), "");
+TEST_F(SessionLossCheckerTest, AWideBoundOnDriftExplainsAJeopardyButNoExpiry) {
+  settings_.rho_ppm = 30'000;
+  disrupted_at_ = -1;
+  EXPECT_EQ(ClientTells(CoreEvent::kSessionJeopardy, 22 * kSecond), "");
+  EXPECT_EQ(MasterCloses(40 * kSecond), "cause.session");
 }
 
 TEST_F(SessionLossCheckerTest, SilenceNeedsADisruption) { EXPECT_EQ(MasterCloses(40 * kSecond), "cause.session"); }

@@ -141,9 +141,11 @@ void WriteWaitChecker::AfterStep(Time at, ReplicaId replica, const replica::Serv
   Late& late = late_[replica.value() - 1];
   const Time now = clocks_[replica.value() - 1].ToLocal(at);
   const Duration lease = std::max(view.lease_max, chosen_lease_);
+  const bool overdue = now > view.held_since + lease + credit_ + 1;
+  if (!overdue || busy_) late = {};
+  if (overdue && busy_) return reporter_->NotJudged("cache.write_wait", "the master's timer may be waiting for its processor");
   reporter_->Judged("cache.write_wait");
-  const Duration credit = view.term && view.term == postponed_[replica.value() - 1] ? std::min(credit_, 45 * kSecond) : 0;
-  if (now <= view.held_since + lease + credit + 1) return;
+  if (!overdue) return;
   if (late.since != view.held_since) {
     late = Late{view.held_since, at};
   } else if (at > late.seen) {

@@ -2,8 +2,8 @@
 //
 // cache.no_stale_read   what an active client would answer from its cache is what the newest state says (L4). Looked at whenever
 //                       the newest state or a cache has changed, not only when somebody reads. Needs clocks within rho.
-// cache.write_wait      no write waits for longer than a lease after the last cache was told for its sake [INV-16]. A master
-//                       that postpones an expiry may add the overload that the world has seen, 45 s at most [D-106].
+// cache.write_wait      no write waits for longer than a lease after the last cache was told for its sake [INV-16], plus the
+//                       postponement that the world's record of waits explains [L13].
 #ifndef BRAMAH_SIM_CHECK_DATA_CACHE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_DATA_CACHE_CHECKER_H_
 
@@ -74,14 +74,14 @@ class WriteWaitChecker {
  public:
   // `chosen_lease`: the longest that any client chooses.
   WriteWaitChecker(const std::vector<LocalClock>& clocks, Reporter* reporter, Duration chosen_lease = 0)
-      : reporter_(reporter), chosen_lease_(chosen_lease), clocks_(clocks), late_(clocks.size()), postponed_(clocks.size()) {}
+      : reporter_(reporter), chosen_lease_(chosen_lease), clocks_(clocks), late_(clocks.size()) {}
 
   void ClockChanged(ReplicaId replica, const LocalClock& clock) { clocks_[replica.value() - 1] = clock; }
-  void Postponed(ReplicaId replica, Term term) { postponed_[replica.value() - 1] = term; }
-  // The world has seen a cause for so much more postponement.
-  void AddCredit(Duration credit) { credit_ += credit; }
-  // Its timer may be waiting for the processor.
-  void Overloaded(ReplicaId replica) { late_[replica.value() - 1] = {}; }
+  // Before AfterStep. `credit`: the postponement that waits explain. `busy`: its timer may be waiting for the processor.
+  void Allow(Duration credit, bool busy) {
+    credit_ = credit;
+    busy_ = busy;
+  }
   // REQUIRES: view.held_since != kNever.
   void AfterStep(Time at, ReplicaId replica, const replica::ServerView& view);
 
@@ -94,9 +94,9 @@ class WriteWaitChecker {
   Reporter* reporter_;
   Duration chosen_lease_;
   Duration credit_ = 0;
+  bool busy_ = false;
   std::vector<LocalClock> clocks_;
   std::vector<Late> late_;
-  std::vector<Term> postponed_;  // by replica: the latest term in which it did
 };
 
 }  // namespace bramah::sim

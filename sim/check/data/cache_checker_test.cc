@@ -224,18 +224,16 @@ TEST_F(WaitCheck, LongerThanALeaseIsReported) {
   EXPECT_EQ(reporter.first()->checker, "cache.write_wait");
 }
 
-TEST_F(WaitCheck, OverloadAddsFortyFiveSecondsAtMost) {
-  checker.AddCredit(50 * kSecond);
-  checker.Postponed(ReplicaId(1), view.term = Term(2));
-  for (const Time at : {15, 16, 17}) EXPECT_FALSE(Failed(45 * kSecond + at, 5));
-  checker.Overloaded(ReplicaId(1));
-  EXPECT_FALSE(Failed(45 * kSecond + 18, 5));
-  EXPECT_TRUE(Failed(45 * kSecond + 19, 5));
+TEST_F(WaitCheck, ABusyMasterIsJudgedWhenItsTimerHasHadItsTurn) {
+  checker.Allow(0, /*busy=*/true);
+  for (const Time at : {17, 18}) EXPECT_FALSE(Failed(at, 5));
+  checker.Allow(0, /*busy=*/false);
+  EXPECT_FALSE(Failed(19, 5));
+  EXPECT_TRUE(Failed(20, 5));
 }
 
 TEST_F(WaitCheck, AMasterMayPostponeOnlyByWhatTheWorldHasSeen) {
-  checker.AddCredit(10);
-  checker.Postponed(ReplicaId(1), view.term = Term(2));
+  checker.Allow(10, /*busy=*/false);
   for (const Time at : {25, 26, 27}) EXPECT_FALSE(Failed(at, 5));
   EXPECT_TRUE(Failed(28, 5));
 }

@@ -3,8 +3,9 @@
 // proxy.lease_order       no session expires before the lease that a proxy has promised for it, whether or not its client heard
 //                         the promise. A takeover is exempt, whose client may declare its former life gone
 // proxy.dead_client_ends  a proxy that renews its park lease has reported every parked session whose client has been silent for
-//                         two leases: one for which a KeepAlive may be held, and one that is then promised. Its own queueing
-//                         adds up to 45 s [D-106]
+//                         two leases: one for which a KeepAlive may be held, and one that is then promised. Its longest wait
+//                         adds up to 45 s [L13]. It reports no longer wait than the world has seen, and, for cause.session, no
+//                         shorter one than that of a KeepAlive which it has yet to present
 #ifndef BRAMAH_SIM_CHECK_SESSION_PROXY_CHECKER_H_
 #define BRAMAH_SIM_CHECK_SESSION_PROXY_CHECKER_H_
 
@@ -26,7 +27,10 @@ class ProxyChecker {
   // After a step of the process that runs proxy `number`, whose clock shows `now`. `steady`: that clock without any slew.
   void AfterStep(Time at, uint32_t number, const LocalClock& steady, Time now, const Input& input, const Effects& effects);
   void AfterClientStep(const Effects& effects);
-  void Stopped(uint32_t number) { proxies_.erase(number); }
+  void Stopped(uint32_t number) {
+    proxies_.erase(number);
+    queues_.erase(number);
+  }
   // At the first application of an index.
   void Applied(Time at, const CoreEvent& applied);
 
@@ -34,7 +38,7 @@ class ProxyChecker {
   struct Parked {
     uint64_t parking = 0;
     Time heard_at = 0;  // local
-    Duration credit = 0;  // since then
+    Duration credit = 0;  // the longest wait since then
   };
   struct Promise {
     Time end = 0;  // real
@@ -48,12 +52,26 @@ class ProxyChecker {
     std::set<uint64_t> closed;          // channels; the master recalls their sessions when it hears of that
   };
 
+  // Times are local.
+  struct Queue {
+    Time caught_up_at = 0;   // It had a master and no renewal under way, so its window had room.
+    Time timer_at = kNever;
+    Duration longest = 0;    // No KeepAlive has waited for longer since its latest renewal.
+    bool caught_up = false;
+    std::set<ConnId> opened = {};         // The channels of these clients exist on its present connection.
+    std::map<ConnId, Time> unopened = {};  // These others have sent a KeepAlive.
+  };
+
+  // Returns for how long the step's input can have waited.
+  Duration FollowQueue(Time at, uint32_t number, Time now, const Input& input, const Effects& effects);
+  void CheckReport(Time at, uint32_t number, Time now, Duration waited);
   static void Received(Time now, const Deliver& deliver, Uplink& uplink);
   void Sent(Time at, Time now, uint32_t number, const v1::Relay& relay, Uplink& uplink);
   void Compare(Time at, SessionId session);
 
   Reporter* reporter_;
   std::map<uint32_t, Uplink> proxies_;
+  std::map<uint32_t, Queue> queues_;
   std::map<SessionId, Promise> promised_;  // the one that ends last
   std::map<SessionId, Time> expired_;      // real
   std::set<SessionId> declared_gone_;

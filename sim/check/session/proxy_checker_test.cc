@@ -31,9 +31,9 @@ class ProxyCheckerTest : public testing::Test {
     relay.mutable_keep_alive_reply()->set_lease_ns(lease);
     checker_.AfterStep(0, 1, {}, 0, Deliver{ConnId(1), {MessageKind::kRelay, &relay}}, Effects());
   }
-  void Renew(Time at) {
+  void Renew(Time at, Duration waited = 0) {
     Effects out;
-    out.Send<v1::Relay>(ConnId(1)).mutable_renewal();
+    out.Send<v1::Relay>(ConnId(1)).mutable_renewal()->set_waited_ns(waited);
     checker_.AfterStep(at, 1, {}, at, TimerFired{}, out);
   }
 
@@ -60,6 +60,17 @@ TEST_F(ProxyCheckerTest, ASessionWhoseClientWasDeclaredGoneMayEndAtOnce) {
   checker_.AfterClientStep(out);
   Expire(5);
   EXPECT_FALSE(reporter_.failed());
+}
+
+TEST_F(ProxyCheckerTest, AProxyReportsNeitherLessNorMoreThanItsClientsHaveWaited) {
+  const v1::KeepAlive keep_alive;
+  checker_.AfterStep(0, 1, {}, 0, Deliver{ConnId(2), {MessageKind::kKeepAlive, &keep_alive}}, Effects());
+  Renew(10, 10);
+  ASSERT_FALSE(reporter_.failed());
+  Renew(20, 19);
+  EXPECT_EQ(std::exchange(reporter_, Reporter()).first().value().checker, "cause.session");
+  Renew(30, 31);
+  EXPECT_EQ(reporter_.first().value().checker, "proxy.dead_client_ends");
 }
 
 TEST_F(ProxyCheckerTest, ASilentClientStaysParkedForTwoLeasesAtMost) {

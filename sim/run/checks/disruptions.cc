@@ -12,7 +12,8 @@ Disruptions::Disruptions(const World* world)
     : world_(world),
       late_(TimingOf(world->plan()).margin_min / 40),
       disrupted_(world->processes_with_strangers()),
-      dials_(world->processes()) {}
+      dials_(world->processes()),
+      server_(world->processes()) {}
 
 void Disruptions::Interrupted(Time at, ProcessId process) {
   disrupted_[process] = at;
@@ -26,13 +27,18 @@ bool Disruptions::Runs(ProcessId process) const {
 
 bool Disruptions::LeadsToMaster(ProcessId replica) const {
   if (replica == master_) return true;
-  if (world_->plan().balancer() || !Runs(replica) || world_->links().StopsAny(master_, replica)) return false;
+  if (world_->plan().balancer() || !Runs(replica)) return false;
+  if (world_->links().Stops(master_, replica, MessageKind::kAppendRequest)) return false;
   return world_->NodeOf(replica)->server_view()->leader.value() == master_ + 1;
 }
 
 void Disruptions::Sent(Time at, MessageId id, ProcessId from, ProcessId to, MessageKind kind) {
   if ((world_->IsReplica(from) && world_->IsReplica(to)) || world_->IsStranger(from) || kind == MessageKind::kZkSegment) return;
   flights_.push_back({id, from, to, at});
+  if ((kind == MessageKind::kKeepAlive || kind == MessageKind::kCreateSession) && server_[from] != to) {
+    disrupted_[from] = std::max(disrupted_[from], LatestOfProxy(from));
+    server_[from] = to;
+  }
   if (world_->IsStranger(to) || (world_->IsReplica(to) && !LeadsToMaster(to))) disrupted_[from] = at;
 }
 
@@ -79,18 +85,20 @@ Time Disruptions::LatestOf(ProcessId process) const {
     return (flight.from == process || flight.to == process) && now - flight.sent > late_;
   };
   const Links& links = world_->links();
-  const bool cut = links.StopsAny(process, master_) || links.StopsAny(master_, process);
+  const bool cut = links.IsCut(process, master_) || links.IsCut(master_, process);
   return !Runs(process) || cut || std::any_of(flights_.begin(), flights_.end(), late) ? now : disrupted_[process];
+}
+
+Time Disruptions::LatestOfProxy(ProcessId client) const {
+  const ProcessId server = server_[client];
+  return world_->IsReplica(server) || world_->IsStranger(server) ? 0 : LatestOf(server);
 }
 
 Time Disruptions::Latest(uint32_t client) const {
   const Time now = world_->now();
   if (!Runs(master_) || world_->ClockOf(master_).ToLocal(now) >= authority_until_) return now;
-  Time latest = std::max(masterless_at_, LatestOf(world_->replicas() + client - 1));
-  for (uint32_t proxy = 0; proxy < world_->plan().proxies(); ++proxy) {
-    latest = std::max(latest, LatestOf(world_->replicas() + proxy));
-  }
-  return latest;
+  const ProcessId process = world_->replicas() + client - 1;
+  return std::max({masterless_at_, LatestOf(process), LatestOfProxy(process)});
 }
 
 }  // namespace bramah::sim

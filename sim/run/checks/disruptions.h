@@ -1,6 +1,6 @@
 // Disruptions: when the world last stood between a client and a master. A client is disrupted while no master holds a leader
-// lease, while it, a proxy or the master does not run, and whenever one of its messages is lost, is late, or goes to another cell
-// or to a replica that cannot name the master. Whether there has to be a master is for the liveness checkers to judge.
+// lease, while it, its proxy or the master does not run, and whenever one of its messages is lost, is late, or goes to another
+// cell or to a replica that cannot name the master. Whether there has to be a master is for the liveness checkers to judge.
 #ifndef BRAMAH_SIM_RUN_CHECKS_DISRUPTIONS_H_
 #define BRAMAH_SIM_RUN_CHECKS_DISRUPTIONS_H_
 
@@ -37,11 +37,14 @@ class Disruptions {
   bool Runs(ProcessId process) const;
   bool LeadsToMaster(ProcessId replica) const;
   Time LatestOf(ProcessId process) const;
+  // Returns the same of the proxy that the client uses, or 0 if it uses none.
+  Time LatestOfProxy(ProcessId client) const;
 
   const World* world_;
   Duration late_;                        // A message that takes longer is a disruption.
   std::vector<Time> disrupted_;          // When each process was last disrupted.
   std::vector<std::set<ConnId>> dials_;  // The unanswered dials of each process.
+  std::vector<ProcessId> server_;        // Where each client has sent its latest KeepAlive.
   std::vector<Flight> flights_;          // The messages in transit to and from clients, in the order of their ids.
   ProcessId master_ = 0;
   Epoch epoch_;

@@ -48,7 +48,9 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   settings.margin_min = timing.margin_min;
   settings.grace = timing.grace;
   settings.rho_ppm = timing.rho_ppm;
-  settings.overload_credit_max = knobs.no_overload_control() ? 0 : 45 * kSecond;
+  settings.overload_credit_max = timing.credit_max;
+  settings.heartbeat = timing.heartbeat;
+  settings.zk_timeout = ZkTimeoutOf(plan);
   if (knobs.sessions_max() != 0) settings.limits.sessions_max = knobs.sessions_max();
   if (knobs.session_handles_max() != 0) settings.limits.handles_per_session_max = knobs.session_handles_max();
   settings.clients_max = limits.clients_max;
@@ -94,13 +96,11 @@ OperatorSettings OperatorSettingsOf(const v1::Plan& plan) {
 
 CheckerSettings CheckerSettingsOf(const v1::Plan& plan, const RunOptions& options) {
   const bool moves = std::ranges::any_of(plan.fault(), [](const v1::Fault& fault) { return fault.kind() == v1::Fault::MOVE; });
-  const uint32_t crowd = plan.knobs().overload_crowd() == 0 ? 16 : plan.knobs().overload_crowd();
   return {.context = ContextOf(plan, options),
           .leases = LeaseSettingsOf(plan),
           .causes = CauseSettingsOf(plan),
           .operators = OperatorSettingsOf(plan),
           .addresses = {plan.seed_list(), plan.strangers_come_later(), moves},
-          .crowded = 2 * plan.clients() >= crowd,  // A client has a session on each port.
           .foreign_synced_late = plan.knobs().durability() != v1::Knobs::ALWAYS};
 }
 

@@ -42,7 +42,6 @@ struct CheckerSettings {
   CauseSettings causes;
   OperatorSettings operators;
   AddressSettings addresses;
-  bool crowded = false;              // The clients have so many sessions that a master takes their reconnections for overload.
   bool foreign_synced_late = false;  // The replicas of a foreign cell may confirm what is written and not synced.
 };
 

@@ -90,7 +90,6 @@ bool CheckerSuite::Finish() {
 void CheckerSuite::Stepping(ProcessId process, const Node& node, const Input& input) {
   const ProcessName name = NameOf(process);
   zookeeper_->BeforeStep(world_->now());
-  CreditOverload(name, input);
   const Deliver* const delivered = std::get_if<Deliver>(&input);
   if (name.kind == ProcessName::kClient && delivered != nullptr && delivered->message.kind == MessageKind::kZkSegment) {
     const SessionId session = node.zookeeper_session();
@@ -102,16 +101,6 @@ void CheckerSuite::Stepping(ProcessId process, const Node& node, const Input& in
   const auto* const timer = std::get_if<TimerFired>(&input);
   const bool takes_requests = request != nullptr || (timer != nullptr && timer->timer == TimerId::kAdmission);
   if (takes_requests) checkers_.BeforeStaleReads(*node.server_view());
-}
-
-// A late timer counts for its wait and the next one. In a crowd, a reconnection counts for 2 s before and after it.
-void CheckerSuite::CreditOverload(ProcessName process, const Input& input) {
-  if (process.kind == ProcessName::kReplica) {
-    const auto* const timer = std::get_if<TimerFired>(&input);
-    if (timer != nullptr && timer->late >= TimerFired::kLateMin) checkers_.SignOfOverload(2 * timer->late);
-  } else if (process.kind == ProcessName::kClient && settings_.crowded && std::holds_alternative<ConnUp>(input)) {
-    checkers_.SignOfOverload(4 * kSecond);
-  }
 }
 
 void CheckerSuite::Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) {
@@ -143,8 +132,9 @@ void CheckerSuite::CheckReplica(ProcessId process, const ProcessStep& step) {
   const ReplicaId replica(step.number);
   const replica::ServerView& view = *step.server;
   operators_.AfterStep(step);
-  if (world_->IsOverloaded(process)) checkers_.ReplicaOverloaded(replica);
-  if (world_->step_probes().Reached(PROBE(kExpiryPostponed))) checkers_.ExpiryPostponed(replica, view.term);
+  const bool busy = world_->IsBusy(process);
+  if (busy) causes_.Busy(NameOf(process));
+  if (view.held_since != kNever) checkers_.AllowWriteWait(causes_.CreditSince(NameOf(process), view.held_since), busy);
   checkers_.AfterReplicaStep(step.at, replica, view, step.effects);
   zookeeper_->AfterStep(view, step.effects);
   // The replay of entries follows only one side of a fork, and programs may read either.

@@ -3,7 +3,7 @@
 // The first report decides the verdict, so the order matters. After a step of a replica the suite calls:
 //
 //   1. OperatorCheckers. They come first, because the step may fork the cell and so earn an excuse.
-//   2. Checkers: the notes on overload, then AfterReplicaStep.
+//   2. Checkers: the allowance for waits, then AfterReplicaStep.
 //   3. ZooKeeperClients, then the programs' history if the cell is forked.
 //   4. LeaseCheckers.
 //   5. Unless a report was made: Disruptions, then CauseCheckers.
@@ -93,7 +93,6 @@ class CheckerSuite final : public Observer {
   };
 
   ProcessName NameOf(ProcessId process) const;
-  void CreditOverload(ProcessName process, const Input& input);
   void CheckReplica(ProcessId process, const ProcessStep& step);
   void CheckClient(const ClientNode& node, const ProcessStep& step);
   void CheckCauses(ProcessId process, const ProcessStep& step);

@@ -12,8 +12,9 @@ namespace {
 
 ZkChecker::Context ZkContextOf(const v1::Plan& plan, const World& world) {
   const auto clock_of = [&world](uint32_t client) { return world.ClockOf(world.replicas() + client - 1).ToLocal(world.now()); };
+  const replica::ServerConfig config = MakeServerConfig(plan, ReplicaId(1));
   return {[&world] { return world.now(); }, clock_of, plan.knobs().zk_superuser(), plan.certificates(),
-          MakeServerConfig(plan, ReplicaId(1)).limits.handles_per_session_max};
+          config.limits.handles_per_session_max, ShrinkByDrift(2 * config.zookeeper.reap_every, RhoOf(plan))};
 }
 
 }  // namespace
@@ -57,7 +58,11 @@ void ZooKeeperClients::Restored(const cell::Cell& from) {
 }
 
 void ZooKeeperClients::AfterStep(const replica::ServerView& view, const Effects& effects) {
-  if (configs_.empty() || view.applied <= applied_) return;
+  if (configs_.empty()) return;
+  for (const CoreEvent& event : effects.events()) {
+    if (event.kind == CoreEvent::kMasterServing) checker_.MasterServes(view.cell->PositionOf(view.applied));
+  }
+  if (view.applied <= applied_) return;
   bool any = false;
   for (const CoreEvent& event : effects.events()) {
     if (event.kind != CoreEvent::kApplied || event.index <= applied_) continue;

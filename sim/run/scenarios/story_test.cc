@@ -101,6 +101,7 @@ TEST_F(StoryTest, EachKindOfFaultCountsOnlyIfItChangesSomething) {
       {"NO_SPACE", "process: 'r1' for_ns: 1000", "process: 'r1'"},
       {"SLOW_DISK", "process: 'r1' amount: 1000 for_ns: 1000", "process: 'r1' amount: 1000"},
       {"SLOW_CPU", "process: 'r3' amount: 1000", "process: 'r1' amount: 1000"},
+      {"THROTTLE", "process: 'r3' amount: 3000000", "process: 'r1' amount: 3000000"},
       {"BIT_FLIP", "process: 'r4'", "process: 'r3'"},
       {"FREEZE_CLOCK", "process: 'r3' for_ns: 1000", "process: 'r1' for_ns: 1000"},
       {"TRANSFER", "process: 'follower'", "process: 'master'"},
