@@ -104,6 +104,26 @@ TEST(RefinementsTest, ALeaderWithAStalledDiskStepsDownOnlyIfThatBlocksCommitsAnd
   }
 }
 
+// [ST-20]
+TEST(RefinementsTest, AFollowerTakesNoEntriesWhileItsBacklogIsFull) {
+  TestCluster cluster(3);
+  cluster.Campaign(1);
+  const Log& log = cluster.raft(2).log();
+  const LogIndex before = log.last();
+  v1::AppendRequest request;
+  request.set_term(log.last_term().value());
+  request.set_prev_index(before.value());
+  request.set_prev_term(log.last_term().value());
+  request.set_round(1'000);
+  const Entry large(log.last_term(), log.last_time(), EntryKind::kCommand, std::string(8 << 20, 'x'));
+  for (int i = 0; i < 5; ++i) request.add_entries(std::string(large.bytes().view()));
+  cluster.HoldDisk(2, true);
+  cluster.Do(2, [&](Raft& raft, Context& ctx) {
+    raft.OnMessage(ctx, ReplicaId(1), ConnId(2'005), {MessageKind::kAppendRequest, &request});
+  });
+  EXPECT_EQ(log.last(), before + 4);
+}
+
 TEST(RefinementsTest, OvertakenHeartbeatsOfASilentLeaderRenewNoPromise) {
   TestCluster cluster(3);
   cluster.Campaign(1);

@@ -89,7 +89,7 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"lease.session", "each premise of a session lease holds when the lease is granted or accepted"},
     {"lease.cache", "each premise of a cache lease holds when the lease is granted or accepted"},
     {"lease.proxy", "a proxy promises no more than the master has promised to it"},
-    {"cause.halt", "a replica halts only if its disk or memory fails, and for good only if its disk is damaged"},
+    {"cause.halt", "a replica halts or steps down only for a failure that it cannot heal or that others can take over"},
     {"cause.session", "a session ends only on request, or if its client could not reach a master for long enough"},
     {"cause.lock", "a lock is lost only with its handle, its node or its session"},
     {"cause.refusal", "each refusal agrees with the ACLs, the state and the limits"},
@@ -117,6 +117,9 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"cause.limit", "connections, sessions, handles, request rates and writes in flight stay within their limits"},
     {"cause.holder", "a holder of a lock, and its command, outlast an outage of 40 % of the lease"},
     {"session.dead_ends", "a silent session ends when its lease and the longest wait that can have delayed it have passed"},
+    {"resource.memory", "a replica keeps a bounded backlog, and a bounded part of the entries that it has applied and written"},
+    {"resource.disk", "a replica's own files never fill its volume, and its state stays within a quarter of it"},
+    {"resource.log_lag", "entries that wait are written whenever the disk works"},
 };
 inline constexpr size_t kCheckerCount = std::size(kCheckers);
 

@@ -18,9 +18,9 @@ constexpr ExcuseInfo kExcuses[kExcuseCount] = {
      "history.reply/read raft.authority_overlap raft.pre_vote raft.transfer/time raft.member_change/time cell.incarnation/time "
      "operator.founding/time operator.replacement zk.linearizable zk.session zk.lock_exclusion cause.session "
      "zk.session/heard zk.lock_exclusion/heard "
-     "cause.holder cause.lock cause.refusal cause.timeout cause.feature liveness.majority liveness.stable",
+     "cause.holder cause.lock cause.refusal cause.timeout cause.feature cause.halt/step_down liveness.majority liveness.stable",
      0, true},
-    {"damaged_disk", "a stored bit of a replica has flipped", "cause.halt/corruption", 15},
+    {"damaged_disk", "a replica starts on a file with a flipped bit, or reads one back", "cause.halt/corruption", 15},
     {"late_sync", "a replica that syncs late has lost unsynced entries, in a machine crash or a failed sync",
      "cause.halt/lost_promise", 10},
     {"lost_quorum", "an operator's mistakes have destroyed directories that a quorum needs, and nobody restores the cell",

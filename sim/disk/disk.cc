@@ -91,6 +91,13 @@ bool Disk::Grows(const FileOp& op) const {
   return op.kind == FileOp::kZeroFill && op.offset + op.length > size;
 }
 
+uint64_t Disk::BytesAfter(const FileOp& op) const {
+  const uint64_t end = op.offset + (op.kind == FileOp::kZeroFill ? op.length : op.bytes.size());
+  uint64_t bytes = 0;
+  for (const auto& [id, inode] : view_) bytes += std::max(inode->size, id == op.file ? end : 0);
+  return bytes;
+}
+
 // ------------------------------------------------------------------------------------------------------------------ contents
 
 // The sector is about to change: remember what a machine crash would bring back.
@@ -276,7 +283,12 @@ CrashDamage Disk::CrashMachine(const CrashRules& rules) {
   return damage;
 }
 
-std::optional<std::string> Disk::FlipBit(uint64_t choice) {
+bool Disk::IsDamaged() const {
+  return std::any_of(view_.begin(), view_.end(), [](const auto& file) { return file.second->flipped; });
+}
+
+std::optional<std::string> Disk::FlipBit(uint64_t choice, std::optional<FileKind> kind) {
+  constexpr size_t kLatestSectors = 8;
   struct Candidate {
     FileId file;
     Inode* inode;
@@ -285,14 +297,18 @@ std::optional<std::string> Disk::FlipBit(uint64_t choice) {
   std::vector<Candidate> candidates;
   for (const auto& [id, inode] : durable_) {
     for (uint64_t sector = 0; sector < inode->sectors.size(); ++sector) {
+      if (kind.has_value() && (id.kind != *kind || inode->sectors[sector].bytes.empty())) continue;
       const uint32_t synced = inode->sectors[sector].written_before_sync;
       const bool settled = id.kind == FileKind::kSegment ? synced + 1 <= inode->syncs : synced <= inode->syncs;
       if (synced != 0 && settled && sector * kSectorBytes < inode->durable_size) candidates.push_back({id, inode.get(), sector});
     }
   }
   if (candidates.empty()) return std::nullopt;
+  if (kind.has_value() && candidates.size() > kLatestSectors) candidates.erase(candidates.begin(), candidates.end() - kLatestSectors);
   const Candidate& victim = candidates[Below(Scramble(choice), candidates.size())];
-  const uint64_t last = std::min(kSectorBytes, victim.inode->durable_size - victim.sector * kSectorBytes);
+  victim.inode->flipped = true;
+  const uint64_t filled = kind.has_value() ? victim.inode->sectors[victim.sector].bytes.size() : kSectorBytes;
+  const uint64_t last = std::min(filled, victim.inode->durable_size - victim.sector * kSectorBytes);
   const uint64_t offset = Below(Scramble(choice ^ 1), last);
   const uint64_t bit = Below(Scramble(choice ^ 2), 8);
   std::string& bytes = victim.inode->sectors[victim.sector].bytes;

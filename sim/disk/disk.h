@@ -54,13 +54,18 @@ class Disk {
   void FailSync(const FileOp& op);
   // Whether `op` needs space that is not allocated yet.
   bool Grows(const FileOp& op) const;
+  // The size of all files, after `op` if that is a write.
+  uint64_t BytesAfter(const FileOp& op) const;
 
   // The power goes: blocks with unsynced sectors are lost, kept or torn, unsynced directory operations lost or kept; the view is
   // what is left.
   CrashDamage CrashMachine(const CrashRules& rules);
   // Flips one stored bit chosen by `choice`, among those that were synced long enough ago that a correct log can tell rot from a
   // torn tail: two syncs of the file ago. Returns what was flipped, or nothing if no such bit exists.
-  std::optional<std::string> FlipBit(uint64_t choice);
+  // With a `kind`, it is a bit of what was written last to such files.
+  std::optional<std::string> FlipBit(uint64_t choice, std::optional<FileKind> kind = std::nullopt);
+  // Whether a file with a flipped bit still has a name.
+  bool IsDamaged() const;
   // An operator empties the directory.
   void Wipe();
   // A copy that shares no file with this disk.
@@ -89,6 +94,7 @@ class Disk {
     uint64_t size = 0;
     uint64_t durable_size = 0;
     uint32_t syncs = 0;                        // completed
+    bool flipped = false;
     std::vector<Sector> sectors;               // zeros follow
     UndoList dirty;                            // the next sync makes these durable
     UndoList dropped;                          // a failed sync gave these up

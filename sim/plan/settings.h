@@ -237,6 +237,9 @@ void AddMemberChanges(const Settings& settings, v1::Plan& plan);
 // holder_plan.cc. A short outage under a held lock, trouble with the resolver, and a restore drill. After all other faults.
 void AddHolderStories(v1::Plan& plan);
 
+// disk_plan.cc. Small volumes, backlogs and damage in service. After all workloads and faults.
+void AddDiskStories(const Settings& settings, bool quiet, v1::Plan& plan);
+
 // zookeeper_plan.cc. Unless the settings ask for them, about a third of the seeds get some.
 void AddZooKeeperClients(const Settings& settings, v1::Plan& plan);
 

@@ -41,7 +41,8 @@ enum class Stream : uint64_t {
   kMixed = 50,        // entity 0: which operations meet which kinds of node; 1: limits; 2: a quiet client; 3: hardware
   kQuiet = 70,        // the cell, the work and the faults of a quiet seed; entity: see quiet.cc
   kExpiry = 77,       // the bound on postponed expiry, and a story in which sessions wait
-  kHolders = 77,      // entity: see holder_plan.cc
+  kHolders = 78,      // entity: see holder_plan.cc
+  kVolumes = 79,      // entity: see disk_plan.cc
   // ---- while a plan runs
   kBoot = 20,         // entity: process, ordinal: boot
   kFate = 21,         // entity: link, ordinal: hash of the bytes and how often they were seen

@@ -502,6 +502,8 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   bad.Share(uint64_t{disk.lost_ppm()} + disk.torn_ppm(), "disk.lost_ppm + torn_ppm");
   bad.Need(!disk.syncs_need_space() || plan.knobs().durability() == v1::Knobs::ALWAYS, "disk.syncs_need_space",
            "requires a plan whose logs are always synced");
+  bad.Need(disk.volume_bytes() == 0 || disk.volume_bytes() >= (1 << 20), "disk.volume_bytes", disk.volume_bytes(),
+           " is less than 1048576");
   const uint32_t block = disk.block_bytes();
   const bool sectors = block >= 512 && block <= 4'096 && (block & (block - 1)) == 0;
   bad.Need(block == 0 || sectors, "disk.block_bytes", block, " is not a power of two from 512 to 4096");

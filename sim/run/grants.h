@@ -16,6 +16,8 @@ class Grants {
 
   void ClockChanged(Time at, ProcessId process, const LocalClock& clock);
   void DiskRotted(Time at, ProcessId replica) { reporter_->Grant(Excuse::kDamagedDisk, Subject::Replica(replica + 1), at); }
+  // The replica starts, and none of its files is damaged.
+  void DiskIsSound(Time at, ProcessId replica) { reporter_->Revoke(Excuse::kDamagedDisk, Subject::Replica(replica + 1), at); }
   void DiskLost(Time at, ProcessId replica);
   // A replica has acted on an operator's mistake before the world delivered any evidence to it.
   void Forked(Time at) { reporter_->Grant(Excuse::kUndetectableMistake, Subject::Cell(), at); }

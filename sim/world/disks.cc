@@ -71,7 +71,11 @@ std::optional<DiskError> World::InjectedError(Host& host, const FileOp& op, bool
       return DiskError::kSyncIo;
     case FileOp::kWrite:
     case FileOp::kZeroFill:
-      if (host.disk_faults.no_space > 0 && host.disk.Grows(op)) {
+      if (plan_.disk().volume_bytes() > 0 && host.disk.Grows(op) && host.disk.BytesAfter(op) > plan_.disk().volume_bytes()) {
+        Notify(&Observer::VolumeFilled, host.id);
+        return DiskError::kNoSpace;
+      }
+      if (host.disk_faults.no_space > 0 && host.disk.Grows(op) && host.disk.BytesAfter(op) > host.disk_faults.bytes_allowed) {
         TakeEffect(v1::Fault::NO_SPACE, {host.id});
         return DiskError::kNoSpace;
       }

@@ -220,7 +220,10 @@ void World::StrikeProcess(const Strike& strike, Host& host) {
       return Pause(host, LengthOf(fault));
     case v1::Fault::FAIL_SYNC: ++host.disk_faults.sync_failures; return;
     case v1::Fault::FAIL_WRITE: ++host.disk_faults.write_failures; return;
-    case v1::Fault::NO_SPACE: ++host.disk_faults.no_space; return;
+    case v1::Fault::NO_SPACE:
+      ++host.disk_faults.no_space;
+      host.disk_faults.bytes_allowed = fault.amount() == 0 ? 0 : host.disk.BytesAfter({}) + fault.amount();
+      return;
     case v1::Fault::SLOW_DISK: host.disk_faults.slow_disk += static_cast<Duration>(fault.amount()); return;
     case v1::Fault::SLOW_CPU:
       host.cpu.slow += static_cast<Duration>(fault.amount());
@@ -229,7 +232,8 @@ void World::StrikeProcess(const Strike& strike, Host& host) {
     case v1::Fault::GARBLE:
       return host.garbler.Arm(fault.input());
     case v1::Fault::BIT_FLIP: {
-      const auto flipped = host.disk.FlipBit(fault.amount());
+      const FileKind kind = fault.file() == v1::Fault::LOG_FILE ? FileKind::kSegment : FileKind::kSnapshot;
+      const auto flipped = host.disk.FlipBit(fault.amount(), fault.file() == v1::Fault::ANY_FILE ? std::nullopt : std::optional(kind));
       if (!flipped && plan_.full_strength()) Notify(&Observer::Weakened, "BIT_FLIP found no data at " + host.name);
       if (!flipped) return;
       TakeEffect(strike.number);

@@ -68,6 +68,8 @@ class Observer {
   virtual void DiskLost(Time, ProcessId) {}
   // Before Crashed: writes that were not synced are lost, or torn, or both.
   virtual void WritesDamaged(Time, ProcessId, bool /*lost*/, bool /*torn*/) {}
+  // A write fails because the replica's own files fill its volume.
+  virtual void VolumeFilled(Time, ProcessId) {}
   // A stored bit has flipped.
   virtual void DiskRotted(Time, ProcessId) {}
   // After Crashed: the halt is not one that a restart repairs, and the process stays down.

@@ -253,6 +253,7 @@ class World {
     uint32_t sync_failures = 0;      // due
     uint32_t write_failures = 0;
     uint32_t no_space = 0;           // faults in force
+    uint64_t bytes_allowed = 0;      // by the latest of them, to all files together
     Duration slow_disk = 0;
     bool loses_disk = false;     // when it starts again, if it can be spared then
     bool disk_lost = false;       // or what it had confirmed

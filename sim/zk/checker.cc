@@ -82,7 +82,7 @@ void ZkChecker::Applied(Position zxid, const v1::Command& command, bool extras) 
   } else if (transaction.kind == zk::Transaction::kReap) {
     for (const zk::Operation& operation : transaction.operations) Reap(zxid, std::string(operation.path), transaction.date_ms);
   } else if (command.seq() != 0) {
-    ApplyWrite(zxid, id, static_cast<int32_t>(command.seq()), transaction.date_ms, HasTtlOrSaslAcl(transaction));
+    ApplyWrite(zxid, id, static_cast<int32_t>(command.seq()), transaction);
   } else if (transaction.kind == zk::Transaction::kEnd) {
     EndSession(zxid, id);
   }
@@ -103,7 +103,7 @@ void ZkChecker::Reap(Position zxid, const std::string& path, int64_t date_ms) {
   models_.back().Reap(zxid, path, date_ms);
 }
 
-void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, int64_t date_ms, bool uses_extras) {
+void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, const zk::Transaction& transaction) {
   Sent& sent = sent_.at(static_cast<size_t>(xid) - 1);
   Session& session = sessions_[id];
   const auto report = [&](const char* what) {
@@ -121,8 +121,13 @@ void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, int64_t dat
   session.latest_write = xid;
   if (sent.request.op == zk::OpCode::kCloseSession) return EndSession(zxid, id);
   // Around the upgrade, the master may or may not have applied the feature when it read the request.
-  const bool extras = sent.extras || uses_extras;
-  sent.answer = models_.back().Write({zxid, id, sent.caller, date_ms, context_.ephemerals_max, extras}, sent.request);
+  const bool extras = sent.extras || HasTtlOrSaslAcl(transaction);
+  ZkModel::Writer writer{zxid, id, sent.caller, transaction.date_ms, context_.ephemerals_max, extras};
+  const auto refused = std::ranges::find(transaction.operations, zk::Error::kSystemError, &zk::Operation::refusal);
+  const bool may_grow = refused != transaction.operations.end() && refused->kind != zk::Operation::kDelete;
+  if (may_grow && context_.may_be_full)
+    writer.full_at = static_cast<size_t>(refused - transaction.operations.begin());
+  sent.answer = models_.back().Write(writer, sent.request);
 }
 
 void ZkChecker::EndSession(Position zxid, SessionId id) {

@@ -23,6 +23,7 @@
 #include "core/base/time.h"
 #include "core/wire/wire.pb.h"
 #include "core/zk/store/store.h"
+#include "core/zk/store/transaction.h"
 #include "sim/check/reporter.h"
 #include "sim/zk/model.h"
 #include "sim/zk/request.h"
@@ -39,6 +40,7 @@ class ZkChecker {
     bool certificates = false;                      // each client has one
     uint32_t ephemerals_max = UINT32_MAX;           // of one session
     Duration ttl_respite = 0;                       // that a new master gives at least
+    bool may_be_full = false;                       // the plan writes enough to outgrow its volumes
   };
 
   // Clients are M of "cM". `reporter` outlives the checker.
@@ -112,7 +114,7 @@ class ZkChecker {
     std::optional<Time> ended_at = {};  // by the clock of its client
   };
 
-  void ApplyWrite(Position zxid, SessionId session, int32_t xid, int64_t date_ms, bool uses_extras);
+  void ApplyWrite(Position zxid, SessionId id, int32_t xid, const zk::Transaction& transaction);
   void EndSession(Position zxid, SessionId session);
   void Reap(Position zxid, const std::string& path, int64_t date_ms);
   std::optional<ZkFinding> JudgeResponse(Client& client, const Sent& sent, Position zxid, const ZkAnswer& answer);

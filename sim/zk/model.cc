@@ -125,7 +125,7 @@ ZkAnswer ZkModel::Write(const Writer& writer, const ZkRequest& request) {
   if (request.op == OpCode::kMulti) {
     answer = Multi(writer, request);
   } else {
-    answer.error = Do(writer, request, out);
+    answer.error = writer.full_at == 0 ? Error::kSystemError : Do(writer, request, out);
   }
   Remember(writer.zxid);
   return answer;
@@ -139,7 +139,7 @@ ZkAnswer ZkModel::Multi(const Writer& writer, const ZkRequest& request) {
   for (size_t i = 0; i < request.parts.size(); ++i) {
     const OpCode op = request.parts[i].op;
     WriteModelPart(op == OpCode::kCreateContainer || op == OpCode::kCreateTtl ? OpCode::kCreate2 : op, false, 0, out);
-    const Error error = Do(writer, request.parts[i], out);
+    const Error error = writer.full_at == i ? Error::kSystemError : Do(writer, request.parts[i], out);
     if (error == Error::kOk) continue;
     nodes_ = before;
     changes_.resize(changes);

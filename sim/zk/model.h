@@ -66,6 +66,7 @@ class ZkModel {
     int64_t date_ms = 0;
     int64_t ephemerals_max = 0;  // of its session
     bool extras = true;          // TTLs and `sasl` ACLs are allowed
+    size_t full_at = SIZE_MAX;   // this operation would make the state outgrow the master's volume
   };
 
   ZkModel();

@@ -20,7 +20,7 @@ constexpr uint64_t kSavedBytesPerWork = 8;
 // A log that is synced late waits for a second, once for the snapshot under way and once for the next.
 constexpr Duration kLateSyncWaits = 2 * kSecond;
 // After a full disk, storage waits so long before it writes a snapshot again.
-constexpr Duration kFullDiskBackoff = 5 * kSecond;
+constexpr Duration kFullDiskBackoff = kSecond;
 
 }  // namespace
 

@@ -1,5 +1,6 @@
 #include "sim/check/causes/refusal_checker.h"
 
+#include <algorithm>
 #include <functional>
 #include <string>
 
@@ -55,6 +56,7 @@ void RefusalChecker::AfterReplicaStep(const ProcessStep& step) {
     if (ReachesApplication(reply.code())) CollectCauses(*view.cell, SessionId());
   });
   if (view.role != replica::Role::kLeader) return;
+  if (limits_.bytes_max < cell::Limits().bytes_max) CollectForVolume(step);
   if (reconfigured) leader.configuration = *view.configuration;
   leader.configured_at = view.configured_at;
 }
@@ -67,6 +69,25 @@ void RefusalChecker::FollowLeader(const ProcessStep& step) {
   if (responds) leader.heard[step.sender.value()] = step.local;
   const auto* const down = std::get_if<ConnDown>(&step.input);
   if (down != nullptr && down->conn.value() % 2 == 1) leader.link_lost = step.local;
+}
+
+// A master counts the writes in flight against the limit of a small volume [ST-19].
+void RefusalChecker::CollectForVolume(const ProcessStep& step) {
+  auto& unanswered = leaders_[step.number].unanswered;
+  const auto* const request = Unwrapped(step.received.message).As<v1::Request>();
+  if (request != nullptr && !request->command().contents().empty())
+    unanswered[{request->command().session(), request->command().seq()}] = request->command().contents().size();
+  step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
+    const uint32_t client = reply.outcome().code() == v1::CELL_FULL ? requests_->ClientOf(SessionId(reply.session())) : 0;
+    if (client != 0) {
+      cell::Limits left = limits_;
+      for (const auto& [command, bytes] : unanswered) left.bytes_max -= std::min(left.bytes_max, bytes);
+      ClientRecord& record = requests_->Of(client);
+      for (auto& [id, call] : record.calls)
+        call.causes.Add(RefusalsInState(*step.server->cell, left, record.session, record.principal, call.command));
+    }
+    unanswered.erase({reply.session(), reply.outcome().seq()});
+  });
 }
 
 void RefusalChecker::CollectForMembers(const ProcessStep& step, const v1::Configuration& configuration, SessionId session) {

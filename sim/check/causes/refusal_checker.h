@@ -41,9 +41,12 @@ class RefusalChecker {
     std::map<uint32_t, Time> heard;   // When the leader last heard from each member.
     v1::Configuration configuration;  // The leader's configuration before the present step.
     LogIndex configured_at;           // The entry that holds that configuration.
+    // The size of the contents of each command that it has not answered, by session and sequence number.
+    std::map<std::pair<uint64_t, uint64_t>, uint64_t> unanswered = {};
   };
 
   void FollowLeader(const ProcessStep& step);
+  void CollectForVolume(const ProcessStep& step);
   void CollectForMembers(const ProcessStep& step, const v1::Configuration& configuration, SessionId session);
   CodeSet CausesInClient(const ClientRecord& record, const OpenCall& call) const;
 

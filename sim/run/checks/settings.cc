@@ -51,6 +51,8 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   settings.overload_credit_max = timing.credit_max;
   settings.heartbeat = timing.heartbeat;
   settings.zk_timeout = ZkTimeoutOf(plan);
+  // The master's limit of a quarter also counts znodes, the fields of each node, and the writes in flight.
+  if (plan.disk().volume_bytes() != 0) settings.limits.bytes_max = plan.disk().volume_bytes() / 6;
   if (knobs.sessions_max() != 0) settings.limits.sessions_max = knobs.sessions_max();
   if (knobs.session_handles_max() != 0) settings.limits.handles_per_session_max = knobs.session_handles_max();
   settings.clients_max = limits.clients_max;
@@ -96,9 +98,11 @@ OperatorSettings OperatorSettingsOf(const v1::Plan& plan) {
 
 CheckerSettings CheckerSettingsOf(const v1::Plan& plan, const RunOptions& options) {
   const bool moves = std::ranges::any_of(plan.fault(), [](const v1::Fault& fault) { return fault.kind() == v1::Fault::MOVE; });
+  const uint64_t resident_bytes = plan.knobs().resident_bytes();
   return {.context = ContextOf(plan, options),
           .leases = LeaseSettingsOf(plan),
           .causes = CauseSettingsOf(plan),
+          .resources = {plan.replicas(), plan.disk().volume_bytes(), resident_bytes == 0 ? 4 << 20 : resident_bytes},
           .operators = OperatorSettingsOf(plan),
           .addresses = {plan.seed_list(), plan.strangers_come_later(), moves},
           .foreign_synced_late = plan.knobs().durability() != v1::Knobs::ALWAYS};

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/check/causes/cause_settings.h"
+#include "sim/check/causes/resource_checker.h"
 #include "sim/check/checkers.h"
 #include "sim/check/leases/lease_settings.h"
 #include "sim/plan/plan.pb.h"
@@ -40,6 +41,7 @@ struct CheckerSettings {
   CheckContext context;
   LeaseSettings leases;
   CauseSettings causes;
+  ResourceSettings resources;
   OperatorSettings operators;
   AddressSettings addresses;
   bool foreign_synced_late = false;  // The replicas of a foreign cell may confirm what is written and not synced.

@@ -131,6 +131,7 @@ void CheckerSuite::Stepped(Time at, ProcessId process, const Node& node, const I
 void CheckerSuite::CheckReplica(ProcessId process, const ProcessStep& step) {
   const ReplicaId replica(step.number);
   const replica::ServerView& view = *step.server;
+  processes_[process].in_service = view.ready;
   operators_.AfterStep(step);
   const bool busy = world_->IsBusy(process);
   if (busy) causes_.Busy(NameOf(process));
@@ -158,6 +159,7 @@ void CheckerSuite::CheckCauses(ProcessId process, const ProcessStep& step) {
   if (world_->IsOverloaded(process)) Resumed(step.at, process);
   disruptions_->AfterStep(process, step);
   if (step.server == nullptr) return causes_.AfterClientStep(step);
+  resources_.AfterStep(step);
   causes_.AfterReplicaStep(step);
   if (!step.server->ready) return;
   const auto before = [&](const AppliedEntry& entry, const cell::Cell& cell) {
@@ -177,6 +179,7 @@ void CheckerSuite::CheckCauses(ProcessId process, const ProcessStep& step) {
 void CheckerSuite::Booted(Time at, ProcessId process) {
   const ProcessName name = NameOf(process);
   if (name.kind == ProcessName::kReplica) {
+    world_->DiskOf(process).IsDamaged() ? grants_.DiskRotted(at, process) : grants_.DiskIsSound(at, process);
     checkers_.ReplicaBooted(at, name.replica());
     operators_.Booted(at, name.replica());
     causes_.ReplicaBooted(at, name.number);
@@ -209,7 +212,8 @@ void CheckerSuite::Resumed(Time at, ProcessId process) {
 
 void CheckerSuite::HaltedForGood(Time at, ProcessId process, HaltReason why, const std::string& detail) {
   reporter_->Judged("cause.halt");
-  reporter_->Report(CheckerOfHalt(why), at, detail, {NameOf(process).subject()});
+  // A replica in service has its state in memory, and must heal a damaged file [ST-21].
+  reporter_->Report(processes_[process].in_service ? "cause.halt" : CheckerOfHalt(why), at, detail, {NameOf(process).subject()});
 }
 
 void CheckerSuite::ClockChanged(Time at, ProcessId process, const LocalClock& clock) {
@@ -240,6 +244,10 @@ void CheckerSuite::DiskLost(Time at, ProcessId process) {
 
 void CheckerSuite::DiskRotted(Time at, ProcessId process) { grants_.DiskRotted(at, process); }
 
+void CheckerSuite::VolumeFilled(Time at, ProcessId process) {
+  reporter_->Report("resource.disk", at, world_->NameOf(process) + " has filled its volume with its own files");
+}
+
 void CheckerSuite::Restored(Time, const cell::Cell& from) {
   zookeeper_->Restored(from);
   replay_.Restored();
@@ -263,6 +271,7 @@ void CheckerSuite::Fared(Time at, MessageId id, MessageFate fate) { disruptions_
 
 void CheckerSuite::Delivered(Time at, ProcessId from, ProcessId to, const Message& message) {
   sender_ = NameOf(from);
+  if (sender_.kind == ProcessName::kReplica) resources_.Heard(at, sender_.number);
   const ProcessName receiver = NameOf(to);
   if (receiver.kind == ProcessName::kReplica) {
     if (sender_.kind == ProcessName::kReplica) operators_.Delivered(at, sender_.replica(), receiver.replica(), message);

@@ -6,7 +6,7 @@
 //   2. Checkers: the allowance for waits, then AfterReplicaStep.
 //   3. ZooKeeperClients, then the programs' history if the cell is forked.
 //   4. LeaseCheckers.
-//   5. Unless a report was made: Disruptions, then CauseCheckers.
+//   5. Unless a report was made: Disruptions, ResourceChecker, then CauseCheckers.
 //   6. On the same condition, if the replica is ready: CellReplay. Before each entry it calls Checkers and CauseCheckers, and
 //      after it Checkers, the programs' history and CauseCheckers.
 //   7. AddressChecker, if the plan changes or hides addresses.
@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "sim/check/causes/cause_checkers.h"
+#include "sim/check/causes/resource_checker.h"
 #include "sim/check/cell_replay.h"
 #include "sim/check/checkers.h"
 #include "sim/check/leases/lease_checkers.h"
@@ -71,6 +72,7 @@ class CheckerSuite final : public Observer {
   void SyncFailed(Time at, ProcessId process, FileId file) override;
   void DiskLost(Time at, ProcessId process) override;
   void DiskRotted(Time at, ProcessId process) override;
+  void VolumeFilled(Time at, ProcessId process) override;
   void Restored(Time at, const cell::Cell& from) override;
 
   void Sent(Time at, MessageId id, ProcessId from, ProcessId to, MessageKind kind, size_t /*frame_bytes*/) override;
@@ -90,6 +92,7 @@ class CheckerSuite final : public Observer {
   struct Started {
     std::optional<LeaseCheckers> leases;
     bool clock_doubted = false;
+    bool in_service = false;  // It is a replica that has recovered.
   };
 
   ProcessName NameOf(ProcessId process) const;
@@ -106,6 +109,7 @@ class CheckerSuite final : public Observer {
   OperatorCheckers operators_;
   CellReplay replay_;
   CauseCheckers causes_;
+  ResourceChecker resources_{settings_.resources};
   ProcessName sender_;  // It has sent the message that was delivered last.
 
   // Attach sets the rest.

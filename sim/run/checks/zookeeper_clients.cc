@@ -13,8 +13,12 @@ namespace {
 ZkChecker::Context ZkContextOf(const v1::Plan& plan, const World& world) {
   const auto clock_of = [&world](uint32_t client) { return world.ClockOf(world.replicas() + client - 1).ToLocal(world.now()); };
   const replica::ServerConfig config = MakeServerConfig(plan, ReplicaId(1));
+  // Removals may be applied between a refusal and its entry, so the plan's writes decide.
+  uint64_t written = 0;
+  for (const v1::Operation& operation : plan.operation()) written += operation.bytes();
+  const bool may_be_full = plan.disk().volume_bytes() > 0 && written > plan.disk().volume_bytes() / 6;
   return {[&world] { return world.now(); }, clock_of, plan.knobs().zk_superuser(), plan.certificates(),
-          config.limits.handles_per_session_max, ShrinkByDrift(2 * config.zookeeper.reap_every, RhoOf(plan))};
+          config.limits.handles_per_session_max, ShrinkByDrift(2 * config.zookeeper.reap_every, RhoOf(plan)), may_be_full};
 }
 
 }  // namespace
