@@ -90,8 +90,9 @@ class ProxyTest : public testing::Test {
     relay.set_channel(channel.value());
     return relay;
   }
-  void KeepAlive(ConnId conn) {
+  void KeepAlive(ConnId conn, bool holds = false) {
     v1::KeepAlive request;
+    request.set_holds(holds);
     request.set_session(conn.value());
     request.set_epoch(1);
     request.set_nonce(++nonce_);
@@ -140,6 +141,15 @@ TEST_F(ProxyTest, AnswersKeepAlivesWithinItsParkLeaseAndTellsTheMasterNothing) {
     EXPECT_LE(granted_.back(), park_end_);
     EXPECT_GE(granted_.back(), now_ + 5 * kSecond);
   }
+  EXPECT_TRUE(relayed_.empty());
+}
+
+TEST_F(ProxyTest, RenewsAHolderEarlyAndByItself) {
+  KeepAlive(kAnn, /*holds=*/true);
+  KeepAlive(kBob);
+  Run(kParkLease / 8);
+  ASSERT_EQ(granted_.size(), 1u);
+  EXPECT_GE(granted_[0], now_ + kParkLease * 3 / 4);
   EXPECT_TRUE(relayed_.empty());
 }
 

@@ -125,7 +125,7 @@ TEST(MakePlanTest, TheSwarmSwitchesFamiliesOnAndOff) {
     EXPECT_LE(plan.clients(), 20u);
     EXPECT_LE(plan.operation_size(), 5'000);
   }
-  EXPECT_EQ(seen.size(), 29u);
+  EXPECT_EQ(seen.size(), 30u);
   EXPECT_NEAR(quiet_of_crashes, 50, 30);
   EXPECT_GT(triggered, 100);
   EXPECT_GT(in_step, 100);
@@ -275,6 +275,9 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
        "clock[0].drift_ppm: -5001 is beyond the bound 5000, but clocks_lie is not set"},
       {"fault { kind: HOLD from: \"r1\" to: \"r2\" }", "fault[0].for_ns: a HOLD needs a duration"},
       {"fault { kind: STRANGER from: \"r*\" to: \"c1\" }", "fault[0].to: only replicas have an address"},
+      {"fault { kind: STRANGER from: 'c*' to: 'r*' drill: true }",
+       "fault[0].drill: applies only to a STRANGER at the address of one replica"},
+      {"fault { kind: CUT from: 'r1' to: 'r2' answer: NO_ADDRESS }", "fault[0].answer: applies only to RESOLVER"},
       {"fault { kind: STRANGER process: \"r1\" }",
        "fault[0].process: CUT, DROP, SLOW_LINK, HOLD, STRANGER and IMPOSTOR name links, not processes"},
       {"fault { kind: IMPOSTOR from: \"r1\" to: \"r2\" }",

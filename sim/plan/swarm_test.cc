@@ -49,7 +49,7 @@ SwarmSurvey::SwarmSurvey() {
     comments[plan.comment()].set(seed);
     single_client[seed] = plan.clients() == 1;
     client_cut_off[seed] = HasLinkFaultAtClient(plan, v1::Fault::CUT);
-    client_misrouted[seed] = HasLinkFaultAtClient(plan, v1::Fault::STRANGER);
+    client_misrouted[seed] = HasLinkFaultAtClient(plan, v1::Fault::STRANGER) && DrillOf(plan) == nullptr;
     NoteFeatures(plan);
     for (const v1::Operation& operation : plan.operation()) NoteOperation(seed, operation);
   }
