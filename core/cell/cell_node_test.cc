@@ -474,5 +474,25 @@ TEST(CellQuota, BytesOfNamesAndContentsAreCounted) {
   EXPECT_EQ(cell.Do(OpenPath(a, 8, 3, "/four", kNew, "1234")), v1::OK);
 }
 
+// [ST-19]
+TEST(CellQuota, OnlyNewNodesAndLongerContentsCountAsGrowth) {
+  TestCell cell;
+  const uint64_t a = cell.Session();
+  const v1::Command made = OpenPath(a, 1, 1, "/f", kNew, "12345");
+  ASSERT_EQ(cell.Do(made), v1::OK);
+  const auto grows = [&cell](const v1::Command& command) { return cell.cell().WouldGrowBeyond(1, cell.Stamped(command)); };
+  EXPECT_TRUE(grows(Set(a, 2, 1, "1234567")));
+  EXPECT_TRUE(grows(SetAt(a, 2, "/f", "1234567")));
+  EXPECT_TRUE(grows(OpenPath(a, 2, 2, "/g", kNew)));
+  EXPECT_TRUE(grows(BatchOf(a, 2, {}, {}, {MakePath(a, "/g")})));
+  EXPECT_FALSE(grows(Set(a, 2, 1, "123456")));
+  EXPECT_FALSE(grows(Set(a, 2, 9, "no such handle")));
+  EXPECT_FALSE(grows(OpenPath(a, 2, 2, "/f", kFile, "contents if it is new")));
+  EXPECT_FALSE(grows(AcquireOf(a, 2, 1, v1::EXCLUSIVE)));
+  EXPECT_FALSE(grows(DeleteAt(a, 2, "/g")));
+  ASSERT_EQ(cell.Do(DeleteOf(a, 2, 1)), v1::OK);
+  EXPECT_FALSE(grows(made)) << "a copy of what was executed gets its first answer";
+}
+
 }  // namespace
 }  // namespace bramah::cell

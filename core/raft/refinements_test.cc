@@ -86,21 +86,29 @@ TEST(RefinementsTest, TheTimeoutAfterAVoteGrowsUntilThereIsALeader) {
 TEST(RefinementsTest, ALeaderWithAStalledDiskStepsDownOnlyIfThatBlocksCommitsAndOthersCouldLead) {
   struct Case {
     uint32_t size;
-    uint32_t unreachable;
+    std::set<uint32_t> cut_from_r3;
+    bool r3_hangs;
     Role role;
   };
-  for (const Case& each : {Case{3, 3, Role::kFollower}, Case{3, 0, Role::kLeader}, Case{2, 0, Role::kLeader}}) {
+  for (const Case& each : {Case{3, {1}, false, Role::kFollower}, Case{3, {1, 2}, false, Role::kLeader}, Case{3, {}, true, Role::kLeader},
+                           Case{3, {}, false, Role::kLeader}, Case{2, {}, false, Role::kLeader}}) {
     TestCluster cluster(each.size);
     cluster.Campaign(1);
     cluster.HoldDisk(1, true);
+    if (each.r3_hangs) cluster.HoldDisk(3, true);
     cluster.Propose(1, "x");
-    for (int beat = 0; beat <= 16; ++beat) {
-      ASSERT_EQ(cluster.raft(1).role(), Role::kLeader) << beat;
+    const auto arrives = [&each](const Envelope& message) {
+      const uint32_t from = message.from.value();
+      const uint32_t to = message.to.value();
+      return !(from == 3 && each.cut_from_r3.contains(to)) && !(to == 3 && each.cut_from_r3.contains(from));
+    };
+    for (int beat = 0; beat <= 20; ++beat) {
+      ASSERT_TRUE(beat > 17 || cluster.raft(1).role() == Role::kLeader) << beat;
       cluster.Advance(TestCluster::kElectionMin / 2);
       cluster.Do(1, [](Raft& raft, Context& ctx) { raft.OnHeartbeatTimer(ctx); });
-      cluster.Run(TestCluster::Without({each.unreachable}));
+      cluster.Run(arrives);
     }
-    EXPECT_EQ(cluster.raft(1).role(), each.role) << each.size << " " << each.unreachable;
+    EXPECT_EQ(cluster.raft(1).role(), each.role) << each.size << " " << each.cut_from_r3.size() << " " << each.r3_hangs;
   }
 }
 

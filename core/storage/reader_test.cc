@@ -2,8 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/storage/testing/recovery_fixture.h"
 
@@ -70,10 +72,25 @@ TEST_F(ReaderTest, ASnapshotRemovesNoSegmentOfEvictedEntries) {
   EXPECT_FALSE(disk_.Has(kFirstSegment));
 }
 
-TEST_F(ReaderTest, ADamagedEntryHaltsTheReplica) {
-  Flip(kFirstSegment, FindLast(kFirstSegment, "two"));
-  EXPECT_EQ(Read(1, 6), Payloads());
-  EXPECT_EQ(driver_.halt().value().why, HaltReason::kCorruptLog);
+// [ST-21]
+TEST_F(ReaderTest, ASnapshotReplacesADamagedSegmentEvenIfItIsTheCurrentOne) {
+  AppendDurably(7, {MakeEntry(2, "seven")});
+  Idle();
+  const auto holds = [this](const FileInfo& file) { return disk_.Contents(file.id).find("seven") != std::string::npos; };
+  const std::vector<FileInfo> files = disk_.List();
+  const FileId damaged = std::find_if(files.begin(), files.end(), holds)->id;
+  Flip(damaged, FindLast(damaged, "seven"));
+  EXPECT_EQ(Read(7, 7), Payloads());
+  EXPECT_EQ(driver_.events(), std::vector{CoreEvent::kFileDamaged});
+  EXPECT_TRUE(storage().NeedsHealing(LogIndex(7)));
+  driver_.SaveSnapshot(MakeSnapshot(7, 2, "state"));
+  RunDisk();
+  EXPECT_TRUE(storage().WantsSegmentsBack());
+  storage().reader().SetEvicted(LogIndex(7), LogIndex(7));
+  RunDisk();
+  EXPECT_FALSE(disk_.Has(damaged));
+  EXPECT_FALSE(storage().NeedsHealing(LogIndex(8)));
+  EXPECT_EQ(Boot().first, LogIndex(8));
 }
 
 TEST_F(ReaderTest, ReadsAStateInParts) {
@@ -81,18 +98,33 @@ TEST_F(ReaderTest, ReadsAStateInParts) {
   EXPECT_EQ(ReadState(), snapshot_.state);
 }
 
-TEST_F(ReaderTest, ADamagedStateHaltsTheReplica) {
+TEST_F(ReaderTest, ASnapshotOfTheSameIndexReplacesADamagedOrTruncatedOne) {
   Save();
-  Flip(snapshot_file_, FindLast(snapshot_file_, "end"));
-  EXPECT_FALSE(ReadState().has_value());
-  EXPECT_EQ(driver_.halt().value().why, HaltReason::kCorruptSnapshot);
+  for (const bool truncated : {false, true}) {
+    truncated ? disk_.Put(snapshot_file_, disk_.Contents(snapshot_file_).substr(0, 1'000))
+              : Flip(snapshot_file_, FindLast(snapshot_file_, "end"));
+    EXPECT_FALSE(ReadState().has_value());
+    EXPECT_TRUE(storage().NeedsHealing(LogIndex(6)));
+    Save();
+    EXPECT_FALSE(storage().NeedsHealing(LogIndex(6)));
+    EXPECT_EQ(storage().reader().TakeState({snapshot_.meta}), snapshot_.state);
+  }
+  EXPECT_EQ(driver_.events(), std::vector(2, CoreEvent::kFileDamaged));
+  EXPECT_TRUE(Boot().snapshot.has_value());
 }
 
-TEST_F(ReaderTest, ATruncatedStateHaltsTheReplica) {
+TEST_F(ReaderTest, AnUnreadableFileCountsAsDamagedAndGoesAfterItsSuccessorIsVerified) {
   Save();
-  disk_.Put(snapshot_file_, disk_.Contents(snapshot_file_).substr(0, 1'000));
-  EXPECT_FALSE(ReadState().has_value());
-  EXPECT_EQ(driver_.halt().value().why, HaltReason::kCorruptSnapshot);
+  AppendDurably(7, {MakeEntry(2, "7")});
+  EXPECT_FALSE(storage().reader().TakeState({snapshot_.meta, snapshot_.state.size()}).has_value());
+  driver_.Flush();
+  driver_.FailOp(Lane::kBulk, DiskError::kReadIo);
+  ASSERT_TRUE(storage().NeedsHealing(LogIndex(7)));
+  driver_.SaveSnapshot(MakeSnapshot(7, 2, "state"));
+  ASSERT_TRUE(driver_.RunUntil(Lane::kBulk, FileOp::kRead, FileKind::kSnapshot));
+  EXPECT_TRUE(disk_.Has(snapshot_file_));
+  RunDisk();
+  EXPECT_FALSE(disk_.Has(snapshot_file_));
 }
 
 }  // namespace

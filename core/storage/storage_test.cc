@@ -322,5 +322,59 @@ TEST_F(StorageTest, AStaleDirectoryHaltsNowAndAtEveryStart) {
   EXPECT_EQ(driver_.halt()->why, HaltReason::kStaleDirectory);
 }
 
+// [ST-20]
+TEST_F(StorageTest, ABacklogIsWrittenInPartsAndEachClaimWaitsForItsOwn) {
+  driver_.BootFully();
+  driver_.RunAll();
+  std::vector<After> claims;
+  for (uint64_t i = 1; i <= 30; ++i) {
+    driver_.Append(i, {MakeEntry(1, std::string(1'500, 'x'))});
+    claims.push_back(storage().Need(Term(0), LogIndex(i)));
+  }
+  while (driver_.RunBatch(Lane::kLog) || driver_.RunBatch(Lane::kBulk)) {
+    for (uint64_t i = 1; i <= 30; ++i) EXPECT_EQ(driver_.Completed(claims[i - 1]), LogIndex(i) <= storage().durable_index()) << i;
+    for (const FileInfo& file : disk_.List()) EXPECT_LE(file.size, options_.segment_bytes);
+  }
+  Reboot();
+  EXPECT_EQ(storage().TakeRecovered().entries.size(), 30U);
+}
+
+TEST_F(StorageTest, ReplacedPartsOfABacklogAreNotDurableAndKeepTheirTickets) {
+  driver_.BootFully();
+  driver_.RunAll();
+  for (uint64_t i = 1; i <= 9; ++i) driver_.Append(i, {MakeEntry(1, std::string(3'000, 'x'))});
+  const After former = storage().Need(Term(0), LogIndex(9));
+  driver_.Append(2, {MakeEntry(2, "new")});
+  const After replaced = storage().Need(Term(0), LogIndex(2));
+  while (!driver_.Completed(replaced)) {
+    EXPECT_LE(storage().durable_index(), LogIndex(1));
+    ASSERT_TRUE(driver_.RunBatch(Lane::kLog) || driver_.RunBatch(Lane::kBulk));
+  }
+  EXPECT_TRUE(driver_.Completed(former));
+  Reboot();
+  EXPECT_EQ(PayloadsOf(storage().TakeRecovered()), (Payloads{std::string(3'000, 'x'), "new"}));
+}
+
+// [ST-19]
+TEST_F(StorageTest, ALogThatHasUsedItsPartOfTheVolumeWaitsForTheSnapshot) {
+  constexpr uint64_t kVolume = 1 << 20;
+  driver_.SetVolume(kVolume);
+  driver_.BootFully();
+  storage().ExpectSnapshot(LogIndex(10));
+  uint64_t last = 0;
+  uint64_t throttled_at = 0;
+  while (!storage().backlogged() && last < 200) {
+    driver_.Append(++last, {MakeEntry(1, std::string(3'000, 'x'))});
+    driver_.RunAll();
+    if (throttled_at == 0 && storage().congested()) throttled_at = storage().log_bytes();
+  }
+  EXPECT_EQ(throttled_at, kVolume * 3 / 32);
+  EXPECT_EQ(storage().log_bytes(), kVolume / 8);
+  driver_.SaveSnapshot(MakeSnapshot(10, 1, "state"));
+  driver_.RunAll();
+  EXPECT_EQ(storage().durable_index(), LogIndex(last));
+  EXPECT_FALSE(storage().congested());
+}
+
 }  // namespace
 }  // namespace bramah::storage

@@ -314,5 +314,26 @@ TEST_F(DiskTest, WipeLeavesNothing) {
   EXPECT_TRUE(disk_.List().empty());
 }
 
+TEST_F(DiskTest, AnAimedFlipDamagesTheLatestBytesOfItsKindUntilTheFileGoes) {
+  Settle(kFile, "log");
+  Settle(kOther, std::string(20 * kSectorBytes, 's'));
+  EXPECT_FALSE(disk_.IsDamaged());
+  ASSERT_TRUE(disk_.FlipBit(1, FileKind::kSnapshot).has_value());
+  const std::string contents = disk_.View(kOther).value_or("");
+  EXPECT_GE(contents.find_first_not_of('s'), 12 * kSectorBytes);
+  EXPECT_NE(contents.find_first_not_of('s'), std::string::npos);
+  EXPECT_TRUE(disk_.IsDamaged());
+  Do(Make(FileOp::kUnlink, kOther));
+  EXPECT_FALSE(disk_.IsDamaged());
+}
+
+TEST_F(DiskTest, OnlyWhatExtendsAFileTakesSpace) {
+  Settle(kFile, "abc");
+  Settle(kOther, "defg");
+  EXPECT_EQ(disk_.BytesAfter(Make(FileOp::kWrite, kFile, 0, "x")), 7U);
+  EXPECT_EQ(disk_.BytesAfter(Make(FileOp::kWrite, kFile, 2, "xyz")), 9U);
+  EXPECT_EQ(disk_.BytesAfter(MakeLong(FileOp::kZeroFill, kOther, 4, 100)), 107U);
+}
+
 }  // namespace
 }  // namespace bramah::sim

@@ -227,6 +227,7 @@ class TestDriver {
     boot.seed = seed;
     boot.files = files;
     boot.machine = machine_;
+    boot.volume_bytes = volume_bytes_;
     storage_->Boot(now_, boot, effects_);
     Carry();
   }
@@ -238,6 +239,8 @@ class TestDriver {
   }
   // The machine was restarted: whatever boots next learns of it. The disk is crashed by the test.
   void RestartMachine() { ++machine_; }
+  // Whatever boots next is told so. The disk does not enforce it.
+  void SetVolume(uint64_t bytes) { volume_bytes_ = bytes; }
   Storage& storage() { return *storage_; }
   void Append(uint64_t first, const std::vector<raft::Entry>& entries) {
     storage_->Append(LogIndex(first), entries);
@@ -371,6 +374,7 @@ class TestDriver {
   Effects effects_;
   std::optional<Storage> storage_;
   uint64_t machine_ = 1;
+  uint64_t volume_bytes_ = 0;
   Time now_ = 0;
   Running lanes_[kLaneCount];
   Ticket completed_[kLaneCount] = {};

@@ -1,0 +1,46 @@
+#include "core/zk/writes.h"
+
+#include <string>
+#include <string_view>
+
+#include "gtest/gtest.h"
+
+namespace bramah::zk {
+namespace {
+
+// The refusal that the write carries into the log if only 200 bytes are left, and those for locks.
+Error RefusalOnFullVolume(OpCode op, std::string_view path, std::string_view data, int32_t mode_or_version) {
+  Store store;
+  store.Import("/old", {.data = Blob(std::string_view("12345"))});
+  std::string body;
+  JuteWriter out(&body);
+  out.Text(path);
+  if (op != OpCode::kDelete) out.Text(data);
+  if (op == OpCode::kCreate) {
+    out.Count(1);
+    out.Int(31);
+    out.Text("world");
+    out.Text("anyone");
+  }
+  out.Int(mode_or_version);
+  WriteEncoder encoder;
+  WriteRequest request{.op = op};
+  Transaction transaction;
+  const WriteRules rules{.tree = &store.tree(), .room = 0, .lock_room = 200};
+  EXPECT_TRUE(Decode(encoder.Encode(request, JuteReader(body), "", 0, rules), transaction));
+  return transaction.operations.at(0).refusal;
+}
+
+// [ST-19]
+TEST(WriteEncoderTest, AFullVolumeRefusesOnlyGrowthAndLeavesRoomForLocks) {
+  EXPECT_EQ(RefusalOnFullVolume(OpCode::kSetData, "/old", "123456", kAnyVersion), Error::kSystemError);
+  EXPECT_EQ(RefusalOnFullVolume(OpCode::kCreate, "/new", "x", 0), Error::kSystemError);
+  EXPECT_EQ(RefusalOnFullVolume(OpCode::kCreate, "/new", std::string(200, 'x'), Operation::kEphemeral), Error::kSystemError);
+  EXPECT_EQ(RefusalOnFullVolume(OpCode::kSetData, "/old", "54321", kAnyVersion), Error::kOk);
+  EXPECT_EQ(RefusalOnFullVolume(OpCode::kCreate, "/old", "exists", 0), Error::kOk);
+  EXPECT_EQ(RefusalOnFullVolume(OpCode::kCreate, "/lock-", "host", Operation::kEphemeral | Operation::kSequential), Error::kOk);
+  EXPECT_EQ(RefusalOnFullVolume(OpCode::kDelete, "/old", "", kAnyVersion), Error::kOk);
+}
+
+}  // namespace
+}  // namespace bramah::zk
