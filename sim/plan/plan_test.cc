@@ -277,7 +277,7 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
       {"fault { kind: STRANGER from: \"r*\" to: \"c1\" }", "fault[0].to: only replicas have an address"},
       {"fault { kind: STRANGER from: 'c*' to: 'r*' drill: true }",
        "fault[0].drill: applies only to a STRANGER at the address of one replica"},
-      {"fault { kind: CUT from: 'r1' to: 'r2' answer: NO_ADDRESS }", "fault[0].answer: applies only to RESOLVER"},
+      {"fault { kind: CUT from: 'r1' to: 'r2' answer: UNKNOWN_NAME }", "fault[0].answer: applies only to RESOLVER"},
       {"fault { kind: STRANGER process: \"r1\" }",
        "fault[0].process: CUT, DROP, SLOW_LINK, HOLD, STRANGER and IMPOSTOR name links, not processes"},
       {"fault { kind: IMPOSTOR from: \"r1\" to: \"r2\" }",
