@@ -120,6 +120,7 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"resource.memory", "a replica keeps a bounded backlog, and a bounded part of the entries that it has applied and written"},
     {"resource.disk", "a replica's own files never fill its volume, and its state stays within a quarter of it"},
     {"resource.log_lag", "entries that wait are written whenever the disk works"},
+    {"name.last_address", "whatever the resolver does, every second dial of a name goes to the address where it was reached"},
 };
 inline constexpr size_t kCheckerCount = std::size(kCheckers);
 

@@ -16,6 +16,7 @@ Resolver::Route Resolver::Dial(Time now, ConnId conn, const std::string& name, s
   Route route{wait, chosen.empty() ? "" : chosen.front()};
   dials_[conn] = {name, route.address};
   missed_ = Knows(name) && (route.address != name || wait > 10 * kMillisecond);
+  misses_[name] = missed_ ? misses_[name] + 1 : 0;
   return route;
 }
 

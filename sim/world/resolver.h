@@ -24,10 +24,12 @@ class Resolver {
   Route Dial(Time now, ConnId conn, const std::string& name, std::vector<std::string> answer, Duration delay);
   void Greeted(Time now, ConnId conn, const v1::Hello& peer);
 
-  // These two are the world's own record. A name is known if the first server that it has led to was the right one.
+  // These are the world's own record. A name is known if the first server that it has led to was the right one.
   bool Knows(const std::string& name) const { return known_.contains(name) && known_.at(name); }
   // Whether the latest dial was of a known name, and yet did not go to its address at once.
   bool missed() const { return missed_; }
+  // How many dials of the name have done so in a row.
+  int MissesOf(const std::string& name) const { return misses_.contains(name) ? misses_.at(name) : 0; }
 
  private:
   struct Lookup {
@@ -39,6 +41,7 @@ class Resolver {
   std::map<std::string, Lookup> lookups_;                        // A name has at most one under way.
   std::map<ConnId, std::pair<std::string, std::string>> dials_;  // Each has its name and its address.
   std::map<std::string, bool> known_;
+  std::map<std::string, int> misses_;
   bool missed_ = false;
 };
 

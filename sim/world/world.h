@@ -184,8 +184,8 @@ class World {
   bool IsImpostor(ProcessId process) const { return hosts_[process]->handshake.impostures > 0; }
   // Whether the resolver is sound for the name of `to`, or `from` has reached that name since it started.
   bool CanFind(ProcessId from, ProcessId to) const;
-  // Whether the resolver has kept the process's latest dial from an address that it has reached before.
-  bool HasMissedAddress(ProcessId process) const { return hosts_[process]->resolver && hosts_[process]->resolver->missed(); }
+  // Empty while the process is down, and in a plan without a RESOLVER fault.
+  const std::optional<Resolver>& ResolverOf(ProcessId process) const { return hosts_[process]->resolver; }
   const Links& links() const { return links_; }
   // The speed of disks at present.
   const v1::Disk& disk_times() const { return disk_times_; }

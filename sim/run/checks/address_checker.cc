@@ -39,6 +39,7 @@ void AddressChecker::DeliveredToClient(Time at, ProcessId from, ProcessId to, co
 }
 
 void AddressChecker::AfterStep(ProcessId process, const ProcessStep& step) {
+  if (settings_.resolver_fails) CheckNames(process, step);
   const bool seeks = settings_.seed_list && step.client != nullptr;
   if (!seeks && !world_.IsReplica(process)) return;
   if (seeks) CheckRecord(step.at, process, *step.client, step.input);
@@ -57,6 +58,18 @@ void AddressChecker::AfterStep(ProcessId process, const ProcessStep& step) {
       CheckDial(step.at, process, seekers_[process][by_proxy ? 1 : 0], endpoint);
       if (by_proxy) CheckProxyDial(step.at, process, endpoint);
     }
+  }
+}
+
+// The dials of this step are not carried out yet, so it judges those before them.
+void AddressChecker::CheckNames(ProcessId process, const ProcessStep& step) {
+  const Resolver& resolver = *world_.ResolverOf(process);
+  for (const Effects::Ref ref : step.effects.ops()) {
+    if (ref.op != Effects::Op::kConnect || !resolver.Knows(step.effects.connect(ref).endpoint)) continue;
+    const std::string& name = step.effects.connect(ref).endpoint;
+    step.Judged("name.last_address");
+    if (resolver.MissesOf(name) < 2) continue;
+    step.Report("name.last_address", "has reached " + name + " before, but the resolver has kept two dials in a row from it");
   }
 }
 

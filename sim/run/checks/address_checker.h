@@ -1,5 +1,5 @@
-// Which addresses processes dial, and whom they accept there [D-82, D-100]: name.same_cell, name.latest_members and
-// operator.relocated.
+// Which addresses processes dial, and whom they accept there [D-82, D-100, D-121]: name.same_cell, name.latest_members,
+// name.last_address and operator.relocated.
 #ifndef BRAMAH_SIM_RUN_CHECKS_ADDRESS_CHECKER_H_
 #define BRAMAH_SIM_RUN_CHECKS_ADDRESS_CHECKER_H_
 
@@ -35,6 +35,7 @@ class AddressChecker {
     std::map<std::string, uint32_t> passed_over;
   };
 
+  void CheckNames(ProcessId process, const ProcessStep& step);
   void CheckRecord(Time at, ProcessId process, const client::ClientView& view, const Input& input);
   void CheckDial(Time at, ProcessId process, Seeker& seeker, const std::string& endpoint);
   void CheckProxyDial(Time at, ProcessId process, const std::string& endpoint);

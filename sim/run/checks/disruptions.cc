@@ -76,7 +76,8 @@ void Disruptions::AfterStep(ProcessId process, const ProcessStep& step) {
     disrupted = disrupted || unanswered || (close.conn.value() % 2 == 1 && close.why == CloseReason::kForeign);
   }
   // The resolver is no cause where the address was known [D-121].
-  if (disrupted && !world_->HasMissedAddress(process)) disrupted_[process] = step.at;
+  const std::optional<Resolver>& resolver = world_->ResolverOf(process);
+  if (disrupted && !(resolver.has_value() && resolver->missed())) disrupted_[process] = step.at;
 }
 
 Time Disruptions::LatestOf(ProcessId process) const {

@@ -97,6 +97,7 @@ OperatorSettings OperatorSettingsOf(const v1::Plan& plan) {
 }  // namespace
 
 CheckerSettings CheckerSettingsOf(const v1::Plan& plan, const RunOptions& options) {
+  const auto misresolves = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::RESOLVER; };
   const bool moves = std::ranges::any_of(plan.fault(), [](const v1::Fault& fault) { return fault.kind() == v1::Fault::MOVE; });
   const uint64_t resident_bytes = plan.knobs().resident_bytes();
   return {.context = ContextOf(plan, options),
@@ -104,7 +105,7 @@ CheckerSettings CheckerSettingsOf(const v1::Plan& plan, const RunOptions& option
           .causes = CauseSettingsOf(plan),
           .resources = {plan.replicas(), plan.disk().volume_bytes(), resident_bytes == 0 ? 4 << 20 : resident_bytes},
           .operators = OperatorSettingsOf(plan),
-          .addresses = {plan.seed_list(), plan.strangers_come_later(), moves},
+          .addresses = {plan.seed_list(), plan.strangers_come_later(), moves, std::ranges::any_of(plan.fault(), misresolves)},
           .foreign_synced_late = plan.knobs().durability() != v1::Knobs::ALWAYS};
 }
 

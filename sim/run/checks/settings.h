@@ -35,6 +35,7 @@ struct AddressSettings {
   bool seed_list = false;             // Clients know only some members at first.
   bool strangers_come_later = false;  // No process meets a foreign cell before its own has served it.
   bool moves = false;                 // Some replica gets another address.
+  bool resolver_fails = false;
 };
 
 struct CheckerSettings {

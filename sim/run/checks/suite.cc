@@ -58,7 +58,7 @@ void CheckerSuite::Attach(World& world, RecordState record) {
   zookeeper_ = std::make_unique<ZooKeeperClients>(world.plan(), world, reporter_, &grants_, observed);
   disruptions_ = std::make_unique<Disruptions>(&world);
   const AddressSettings& addresses = settings_.addresses;
-  if (addresses.seed_list || addresses.strangers_come_later || addresses.moves) {
+  if (addresses.seed_list || addresses.strangers_come_later || addresses.moves || addresses.resolver_fails) {
     addresses_ = std::make_unique<AddressChecker>(addresses, world, nodes_, reporter_);
   }
   if (world.processes_with_strangers() > world.processes()) {
