@@ -16,6 +16,8 @@ namespace {
 
 // The time slept is known less exactly than this, and no machine is back sooner.
 constexpr Duration kSleptForSure = kMillisecond;
+// A follower whose disk is full or hangs holds back an acknowledgement for each heartbeat. Raft tolerates the loss of further ones.
+constexpr size_t kHeldMessagesMax = 1 << 16;
 
 }  // namespace
 
@@ -106,7 +108,7 @@ void Node::Send(const Effects::SendOp& send) {
   Encode(send.to, send.kind, send.body, &frame_);
   if (Satisfied(send.after)) {
     links_.Queue(send.to, frame_);
-  } else {
+  } else if (held_.size() < kHeldMessagesMax) {
     held_.push_back({send.to, send.after, frame_});
   }
   if (frame_.capacity() > kKeptFrameBytes) std::string().swap(frame_);

@@ -388,7 +388,7 @@ void Master::Refuse(MasterContext& m, ConnId conn, const v1::Request& request, v
 }
 
 uint64_t Master::RoomToGrow(const storage::Budget& budget, const cell::Cell& cell, bool for_lock) const {
-  return budget.state(for_lock) - std::min(budget.state(for_lock), cell.StoredBytes() + writes_.bytes_in_flight());
+  return budget.state(for_lock) - std::min(budget.state(for_lock), cell.StoredBytes() + writes_.growth());
 }
 
 void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& request) {
@@ -426,10 +426,12 @@ void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& req
   const bool copy = RowOf(command.kind()).right == Right::kOperate && writes_.InFlight(session, RequestSeq(command.seq()));
   const uint64_t bytes = command.ByteSizeLong();
   const uint64_t room = RoomToGrow(m.ctx.storage.budget(), m.cell, command.kind() == v1::OPEN && command.contents().empty());
-  const bool outgrows = m.cell.WouldGrowBeyond(room, command) && !writes_.InFlight(session, RequestSeq(command.seq()));
+  // While all that can be in flight would fit, no look-up is needed.
+  const bool grows = room <= 2 * config_->writes_bytes_max && m.cell.WouldGrowBeyond(0, command);
+  const bool outgrows = grows && m.cell.WouldGrowBeyond(room, command) && !writes_.InFlight(session, RequestSeq(command.seq()));
   const v1::Code code = copy ? v1::OK : WhyNoEntry(m, *config_, command, bytes, lease->refused, outgrows);
   if (code != v1::OK) return Refuse(m, from.conn, request, code);
-  WriteFor(m, from, request, bytes);
+  WriteFor(m, from, request, bytes, grows ? bytes + zk::kStoredNodeBytes * (1 + command.parts().size()) : 0);
 }
 
 void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& command, const cell::Applied& applied) {
@@ -538,7 +540,7 @@ void Master::Settle(MasterContext& m) {
   AdmitFeatures(m);
   leases_.SetMembersVersion(m.ctx.now, MembersVersion(m.raft));
   writes_.SetEntryBytesMax(EntryBytesMax(m.known_to_all, config_->frame_bytes_max));
-  writes_.SetDiskShare(m.ctx.storage.congested() ? 0 : m.ctx.storage.budget().part());
+  writes_.SetDiskShare(m.ctx.storage.congested() ? 0 : m.ctx.storage.budget().part() / 2);
   const auto would_queue = [&m](const v1::Command& command) { return m.cell.WouldQueue(command); };
   if (writes_.RetryIsDue(m.ctx.now, creations_.proposed() > 0, would_queue)) RetryHeld(m);
   waiting_.AssignRound(phase_ == Phase::kServing, [&m] { return m.raft.StartRound(m.ctx); });

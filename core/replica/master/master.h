@@ -94,7 +94,7 @@ class Master {
   // The budget of writes in flight, which both ports share [D-65].
   WritePipeline& writes() { return writes_; }
   const WritePipeline& writes() const { return writes_; }
-  // By how many bytes the state may still grow on this replica's volume, if all writes in flight make it grow [ST-19].
+  // By how many bytes the state may still grow on this replica's volume, after the writes in flight [ST-19].
   uint64_t RoomToGrow(const storage::Budget& budget, const cell::Cell& cell, bool for_lock) const;
 
   // ---- messages of clients; answered with NOT_MASTER and a hint by a replica that does not serve
@@ -181,7 +181,7 @@ class Master {
 
   // ---- writes (master_writes.cc)
   // `bytes`: of its command, encoded.
-  void WriteFor(MasterContext& m, ClientConn from, const v1::Request& request, uint64_t bytes);
+  void WriteFor(MasterContext& m, ClientConn from, const v1::Request& request, uint64_t bytes, uint64_t growth);
   // A command of the master's own.
   void WriteOwn(MasterContext& m, v1::Command command);
   // Proposes the command as soon as nobody keeps what it touches. If it has to wait, `write` is moved from.

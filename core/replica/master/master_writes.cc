@@ -38,15 +38,15 @@ void MakeSecret(const MacKey& own, v1::Command& command) {
 
 }  // namespace
 
-void Master::WriteFor(MasterContext& m, ClientConn from, const v1::Request& request, uint64_t bytes) {
+void Master::WriteFor(MasterContext& m, ClientConn from, const v1::Request& request, uint64_t bytes, uint64_t growth) {
   const v1::Command& command = request.command();
   const SessionId session(command.session());
-  Held* const write = writes_.Admit({from.conn, request.id(), session, RequestSeq(command.seq()), m.ctx.now, bytes}, command);
+  Held* const write = writes_.Admit({from.conn, request.id(), session, RequestSeq(command.seq()), m.ctx.now, bytes, growth}, command);
   if (write == nullptr) return;
   // Whoever ends his session keeps nothing any more.
   if (command.kind() == v1::END_SESSION && caches_.Forget(session)) writes_.Wake();
   if (command.kind() == v1::NEW_SECRET) MakeSecret(m.secret, write->command);
-  Write(m, *write);
+  write->deferred ? writes_.Hold(std::move(*write)) : Write(m, *write);
 }
 
 void Master::WriteOwn(MasterContext& m, v1::Command command) {

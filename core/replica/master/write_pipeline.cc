@@ -11,6 +11,9 @@ namespace {
 // More than any correct client says with a command that has no contents.
 constexpr uint64_t kSmallCommand = 64 << 10;
 
+// Commands up to this size, as those of locks, do not queue behind larger ones for the disk. Their number is bounded.
+constexpr uint64_t kLightCommand = 256;
+
 constexpr uint64_t Left(uint64_t places, uint64_t taken) { return places - std::min(places, taken); }
 
 }  // namespace
@@ -32,7 +35,6 @@ WritePipeline::Held* WritePipeline::FindHeld(SessionId session, RequestSeq seq) 
 // Freed places go to the clients that were just answered, so a retransmitted command might never find one. Each session therefore
 // has one place in any case. Its oldest command has two more than are free, which its later commands cannot take [D-65].
 bool WritePipeline::HasRoom(SessionId session, uint64_t bytes, bool oldest) const {
-  if (shares_.bytes() >= disk_share_) return false;
   const uint64_t free = Left(config_->requests_inflight_max, pending_.size() + external_);
   const uint64_t places = oldest ? free + 2 : std::max<uint64_t>(free, 1);
   return shares_.Admits(session, bytes, std::min(places, Left(config_->writes_held_max, held_.size())));
@@ -51,13 +53,31 @@ WritePipeline::Held* WritePipeline::Admit(const Pending& from, const v1::Command
   const bool makes_room = Has(command.kind(), Trait::kGivesUp) && from.bytes <= kSmallCommand;
   // Another copy may be in the log already, so it is not refused; the client asks again.
   if (!makes_room && !HasRoom(from.session, from.bytes, from.seq.value() == command.first_outstanding())) return nullptr;
-  shares_.Begin(from.session, from.bytes);
   Held& write = arrived_;
+  write.deferred = !makes_room && (WaitsForDisk(from.bytes) || (deferred_bytes_ > 0 && from.bytes > kLightCommand));
+  if (write.deferred) deferred_bytes_ += from.bytes;
+  growth_ += from.growth;
+  shares_.Begin(from.session, from.bytes);
   write.from = from;
   write.command = command;
   write.prepared = write.patient = false;
   write.touches.clear();
   return &write;
+}
+
+bool WritePipeline::WaitsForDisk(uint64_t bytes) const {
+  return disk_share_ == 0 || (bytes > kLightCommand && shares_.bytes() - deferred_bytes_ - external_bytes_ >= disk_share_);
+}
+
+void WritePipeline::SetDiskShare(uint64_t bytes) {
+  const bool was_closed = std::exchange(disk_share_, bytes) == 0;
+  if (deferred_bytes_ == 0 || WaitsForDisk(was_closed ? 0 : UINT64_MAX)) return;
+  for (Held& held : held_) {
+    if (!held.deferred || WaitsForDisk(held.from.bytes)) continue;
+    held.deferred = false;
+    deferred_bytes_ -= held.from.bytes;
+    Wake();
+  }
 }
 
 void WritePipeline::Hold(Held&& write) {
@@ -84,6 +104,7 @@ std::optional<WritePipeline::Pending> WritePipeline::TakeApplied(LogIndex index)
 void WritePipeline::End(const Pending& pending) {
   const bool was_in_flight = in_flight_.erase({pending.session, pending.seq}) != 0;
   BRAMAH_CHECK(was_in_flight);
+  growth_ -= pending.growth;
   shares_.End(pending.session, pending.bytes);
 }
 
@@ -106,9 +127,9 @@ void WritePipeline::Retry(absl::FunctionRef<void(Held&)> prepare, absl::Function
   patient_until_ = kNever;
   for (Held& held : held_) {
     held.patient = false;
-    if (!held.prepared || ready(held)) prepare(held);
+    if (!held.deferred && (!held.prepared || ready(held))) prepare(held);
   }
-  const auto wait = std::stable_partition(held_.begin(), held_.end(), ready);
+  const auto wait = std::stable_partition(held_.begin(), held_.end(), [&](const Held& held) { return !held.deferred && ready(held); });
   for (auto at = held_.begin(); at != wait; ++at) propose(*at);
   held_.erase(held_.begin(), wait);
 }

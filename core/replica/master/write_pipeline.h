@@ -35,14 +35,16 @@ class WritePipeline {
     RequestSeq seq;
     Time received = 0;
     uint64_t bytes = 0;
+    uint64_t growth = 0;  // about what it adds to the state, if the volume is nearly full
   };
   // A command that is not proposed yet: the master does not serve, somebody may still keep what it touches, not every member
-  // would take an entry that large, or it is patient.
+  // would take an entry that large, it waits for the disk, or it is patient.
   struct Held {
     Pending from;  // no connection: the master itself
     v1::Command command;
     bool prepared = false;  // what it touches was made uncachable, and whoever keeps it was told
     bool patient = false;   // an Acquire that would only queue: it goes with the next command [D-71]
+    bool deferred = false;  // it is not prepared until the disk has room for it
     Touches touches;
     Time since = 0;      // when it was prepared
     uint64_t bytes = 0;  // prepared: that its entry takes at most
@@ -72,11 +74,13 @@ class WritePipeline {
   bool HasRoom(SessionId session, uint64_t bytes, bool oldest = false) const;
   void BeginExternal(SessionId session, uint64_t bytes) {
     ++external_;
+    external_bytes_ += bytes;
     shares_.Begin(session, bytes);
   }
   // REQUIRES: BeginExternal was called with the same.
   void EndExternal(SessionId session, uint64_t bytes) {
     --external_;
+    external_bytes_ -= bytes;
     shares_.End(session, bytes);
   }
 
@@ -88,9 +92,12 @@ class WritePipeline {
   void SetEntryBytesMax(uint64_t bytes) {
     if (std::exchange(entry_bytes_max_, bytes) != bytes) Wake();
   }
-  // While so many bytes are in flight, only commands that give something up are admitted [ST-20].
-  void SetDiskShare(uint64_t bytes) { disk_share_ = bytes; }
-  uint64_t bytes_in_flight() const { return shares_.bytes(); }
+  // Large writes are deferred while those of their port that are on their way to the log take `bytes`. With 0, all commands are
+  // deferred but those that give something up [ST-20]. Makes a retry due if some can go on.
+  void SetDiskShare(uint64_t bytes);
+  bool ExternalWaitsForDisk() const { return external_bytes_ >= disk_share_; }
+  // About what the writes in flight add to the state.
+  uint64_t growth() const { return growth_ + external_bytes_; }
   // Returns whether to call Retry now, and updates patient_until(). `creating`: the creation of a session is in flight.
   bool RetryIsDue(Time now, bool creating, absl::FunctionRef<bool(const v1::Command&)> would_queue) {
     return retry_held_ || (patient_ && !StayPatient(now, creating, would_queue));
@@ -113,6 +120,7 @@ class WritePipeline {
 
  private:
   Held* FindHeld(SessionId session, RequestSeq seq);
+  bool WaitsForDisk(uint64_t bytes) const;
   // Returns whether the patient commands go on waiting. REQUIRES: there are some.
   bool StayPatient(Time now, bool creating, absl::FunctionRef<bool(const v1::Command&)> would_queue);
 
@@ -127,6 +135,9 @@ class WritePipeline {
   uint64_t disk_share_ = UINT64_MAX;
   WriteShares shares_;  // of clients' commands that are held, pending or external
   uint64_t external_ = 0;
+  uint64_t external_bytes_ = 0;
+  uint64_t deferred_bytes_ = 0;
+  uint64_t growth_ = 0;
   absl::btree_map<LogIndex, Pending> pending_;
   absl::btree_map<std::pair<SessionId, RequestSeq>, LogIndex> in_flight_;  // index 0: held
 };

@@ -123,5 +123,26 @@ TEST_F(WritePipelineTest, MisuseFailsAnAssertion) {
   SetCheckHandler(previous);
 }
 
+// [ST-20]
+TEST_F(WritePipelineTest, LargeWritesWaitForTheDiskInOrderAndLightOnesOnlyWhileItIsCongested) {
+  const auto arrive = [this](uint64_t seq, uint64_t bytes) {
+    Held* const write = writes_.Admit({ConnId(2), seq, SessionId(seq), RequestSeq(seq), 0, bytes}, command_);
+    ASSERT_NE(write, nullptr);
+    writes_.Hold(std::move(*write));
+  };
+  writes_.SetDiskShare(0);
+  for (const uint64_t seq : {1, 2, 3}) arrive(seq, 1'000);
+  arrive(4, 10);
+  EXPECT_TRUE(Retry().empty());
+  EXPECT_TRUE(writes_.ExternalWaitsForDisk());
+  writes_.SetDiskShare(1'000);
+  EXPECT_TRUE(IsDue(0));
+  EXPECT_EQ(Retry(), (std::vector<uint64_t>{1, 4}));
+  writes_.End(writes_.TakeApplied(LogIndex(1)).value_or(From(1)));
+  arrive(5, 1'000);
+  writes_.SetDiskShare(1'000);
+  EXPECT_EQ(Retry(), std::vector<uint64_t>{2});
+}
+
 }  // namespace
 }  // namespace bramah::replica
