@@ -26,25 +26,25 @@ void ThrottleMaster(Dice& dice, Time at, Time end, v1::Plan& plan) {
   const Duration stall = dice.In(election / 3, FoundersOf(plan) == 1 ? 20 * election : election);
   const char* const struck = dice.Hit(600'000) ? "r*" : "master";
   AddStoryFault(v1::Fault::THROTTLE, struck, at, end - at, plan).set_amount(static_cast<uint64_t>(stall));
-  const std::string victim = NameOfClient(dice.In(1, plan.clients()));
+  const std::string victim = NameOfClient(dice.In(1, std::min(plan.clients(), 2U)));  // It uses both ports, if any does.
   AddStoryFault(v1::Fault::CRASH_PROCESS, victim, at + dice.In(0, kSecond), dice.In(kMillisecond, end - at), plan);
 }
 
 // A proxy stalls while clients die, or while it presents its sessions to a new master from afar.
 void StallProxy(Dice& dice, Time at, Time end, v1::Plan& plan) {
   const Duration lease = TimingOf(plan).lease;
-  if (dice.Hit(600'000)) {
+  if (dice.Hit(400'000)) {
     AddStoryFault(v1::Fault::PAUSE, "c1", at, dice.Hit(700'000) ? dice.In(lease / 4, lease * 3 / 4) : end - at, plan);
     v1::Fault& deaths = AddStoryFault(v1::Fault::CRASH_PROCESS, NameOfClient(plan.clients()), at, end - at, plan);
     for (uint32_t client = 2; client < plan.clients(); client += 2) deaths.add_process(NameOfClient(client));
     return;
   }
-  AddStoryFault(v1::Fault::CRASH_PROCESS, "master", at, lease / 4, plan);
+  AddStoryFault(v1::Fault::CRASH_PROCESS, "master", at, lease / 4, plan).add_process(NameOfClient(plan.clients()));
   v1::Fault& slow = AddStoryFault(v1::Fault::SLOW_LINK, "", at, end - at, plan);
   slow.add_from("c1");
   slow.add_to("r*");
   slow.set_amount(static_cast<uint64_t>(dice.In(lease / 64, lease / 12)));
-  v1::Trigger& on = *AddStoryFault(v1::Fault::PAUSE, "", 0, dice.In(lease / 4, lease), plan).mutable_on();
+  v1::Trigger& on = *AddStoryFault(v1::Fault::PAUSE, "", 0, dice.In(lease / 4, lease * 3 / 4), plan).mutable_on();
   on.set_event("ProxyServing");
   on.set_since_ns(at);
   on.set_ordinal(1);
@@ -95,7 +95,7 @@ void PutOffFaults(Time end, v1::Plan& plan) {
 
 void AddExpiryStory(bool quiet, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kExpiry, 0);
-  const Duration bound = dice.LogIn(50 * kMillisecond, 2 * kSecond);
+  const Duration bound = dice.LogIn(50 * kMillisecond, kSecond);
   if (dice.Hit(400'000)) plan.mutable_knobs()->set_credit_max_ns(bound);
   const bool freezes = dice.Hit(400'000) && plan.knobs().zk_timeout_ns() > 0 && plan.clients() >= 3 && FoundersOf(plan) >= 3 &&
                        !plan.balancer() && LimitsOf(plan).clients_max + LimitsOf(plan).sessions_max == 0;
@@ -103,7 +103,7 @@ void AddExpiryStory(bool quiet, v1::Plan& plan) {
   if (!dice.Hit(200'000) && !freezes && !stalls) return;
   // A dial over a cut link takes half a second.
   const Time at = 8 * ElectionMinOf(plan) + (freezes ? plan.replicas() * kSecond * 3 / 4 : dice.In(kSecond, 2 * kSecond));
-  const Time end = at + 2 * kSecond + (freezes ? ZkTimeoutOf(plan) : TimingOf(plan).lease) * 3 / 2;
+  const Time end = at + 2 * kSecond + std::max(freezes ? 0 : TimingOf(plan).lease, plan.knobs().zk_timeout_ns()) * 3 / 2;
   // A paused process could not notice that its clock is slewed, and a client that is cut off might hear only another cell.
   const auto conflicts = [&](const v1::Fault& fault) {
     return fault.kind() == v1::Fault::STRANGER || (IsOfOperator(fault.kind()) && (quiet || fault.at_ns() < end));

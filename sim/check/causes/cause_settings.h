@@ -24,7 +24,6 @@ struct CauseSettings {
   int64_t rho_ppm = 0;
   Duration overload_credit_max = 0;  // Waits postpone an expiry by this much at most [L13].
   Duration heartbeat = 0;
-  Duration zk_timeout = 0;
 
   cell::Limits limits = {};  // The cell's limits on sessions and handles.
   uint32_t clients_max = 0;

@@ -47,7 +47,6 @@ void ExpiryChecker::AfterStep(const ProcessStep& step) {
   busy_ = false;
 }
 
-// A ZooKeeper client asks for three quarters of the plan's timeout at least, and is promised five sixths of that [L9].
 ExpiryChecker::Session& ExpiryChecker::Of(const ProcessStep& step, SessionId id) {
   const cell::Cell& cell = *step.server->cell;
   Session& session = master_->sessions[id];
@@ -59,9 +58,9 @@ ExpiryChecker::Session& ExpiryChecker::Of(const ProcessStep& step, SessionId id)
     session.shortest = native->lease() != 0 ? native->lease() : settings_->lease;
     session.longest = native->lease() != 0 ? native->lease() : master_->lease_max;
   } else if (const auto* const other = cell.zookeeper() == nullptr ? nullptr : cell.zookeeper()->sessions().Find(id)) {
-    session.zookeeper = true;
-    session.shortest = settings_->zk_timeout * 5 / 8;
-    session.longest = std::max<Duration>(session.longest, other->timeout_ms * kMillisecond);
+    const Duration timeout = other->timeout_ms * kMillisecond;
+    session.shortest = std::exchange(session.zookeeper, true) ? std::min(session.shortest, timeout) : timeout;
+    session.longest = std::max(session.longest, timeout);
     if (other->evicted && !std::exchange(session.ordered, true)) session.due_from = step.local;
   }
   return session;
@@ -146,22 +145,24 @@ void ExpiryChecker::NoteSegment(const ProcessStep& step, ConnId conn, const v1::
   const size_t size = sent ? kZkResponseHeadBytes : kZkRequestHeadBytes;
   if (head.size() < size && head.append(segment.data(), 0, size - head.size()).size() == size) {
     stream.session = SessionId(BigEndianOf(head.substr(size - 8)));
-    stream.timeout = std::max(stream.timeout, static_cast<Duration>(BigEndianOf(head.substr(size - 12, 4))) * kMillisecond);
+    (sent ? stream.granted : stream.asked) = static_cast<Duration>(BigEndianOf(head.substr(size - 12, 4))) * kMillisecond;
     if (!sent && stream.session && master_.has_value()) {
       Session& session = Of(step, stream.session);
       FollowStreams(stream.session, session);
       if (session.zookeeper && step.local - session.earliest >= session.shortest * 3 / 5) master_->zk_crowd_at = step.local;
     }
   }
-  if (sent && head.size() == size) stream.sent_at = step.local;
+  if (!sent && !segment.data().empty()) stream.received_at = step.local;
+  if (sent && head.size() == size) stream.answered_upto = stream.received_at;
 }
 
 void ExpiryChecker::FollowStreams(SessionId id, Session& session) const {
   for (const auto& [key, stream] : streams_) {
     if (stream.session != id) continue;
-    session.earliest = std::max(session.earliest, stream.sent_at);
+    session.earliest = std::max(session.earliest, stream.answered_upto);
+    session.shortest = std::min(session.shortest, stream.granted);
     session.latest = std::max(session.latest, stream.active_at);
-    session.longest = std::max(session.longest, stream.timeout);
+    session.longest = std::max(session.longest, stream.asked);
   }
 }
 

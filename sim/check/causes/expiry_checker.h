@@ -59,9 +59,11 @@ class ExpiryChecker {
     std::string request;  // These two hold the beginning of the handshake.
     std::string response;
     SessionId session;
-    Duration timeout = 0;  // Its client has asked for it.
+    Duration asked = 0;  // These two are timeouts.
+    Duration granted = kNever;
     Time active_at = kBeforeAll;
-    Time sent_at = kBeforeAll;
+    Time received_at = kBeforeAll;
+    Time answered_upto = kBeforeAll;  // The master has sent bytes since it received some at this instant.
   };
   struct Mastership {
     Time began = 0;

@@ -50,7 +50,6 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   settings.rho_ppm = timing.rho_ppm;
   settings.overload_credit_max = timing.credit_max;
   settings.heartbeat = timing.heartbeat;
-  settings.zk_timeout = ZkTimeoutOf(plan);
   // The master's limit of a quarter also counts znodes, the fields of each node, and the writes in flight.
   if (plan.disk().volume_bytes() != 0) settings.limits.bytes_max = plan.disk().volume_bytes() / 6;
   if (knobs.sessions_max() != 0) settings.limits.sessions_max = knobs.sessions_max();
