@@ -1,6 +1,7 @@
 #include "core/api/address_book.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/hash.h"
 
@@ -18,12 +19,19 @@ void AddressBook::Resolved(const std::string& name, const std::vector<std::strin
   entry.other_since = kNever;
 }
 
+std::string AddressBook::Fallback(const std::string& name) const {
+  const auto found = names_.find(name);
+  if (found == names_.end()) return "";
+  const Entry& entry = found->second;
+  return std::count(entry.answer.begin(), entry.answer.end(), entry.reached) == 0 ? entry.reached : "";
+}
+
 std::vector<std::string> AddressBook::Choose(const std::string& name) {
   const auto found = names_.find(name);
   if (found == names_.end()) return {};
   Entry& entry = found->second;
   std::vector<std::string> all = entry.answer;
-  if (!entry.reached.empty() && std::count(all.begin(), all.end(), entry.reached) == 0) all.push_back(entry.reached);
+  if (std::string fallback = Fallback(name); !fallback.empty()) all.push_back(std::move(fallback));
   std::rotate(all.begin(), all.begin() + static_cast<ptrdiff_t>(entry.turn++ % all.size()), all.end());
   return all;
 }

@@ -33,9 +33,11 @@ TEST_F(AddressBookTest, WaitsForTheResolverOnlyIfItKnowsNoAddress) {
 
 TEST_F(AddressBookTest, TriesANewAnswerFirstAndTheReachedAddressInTurn) {
   book_.Choose("b");
+  EXPECT_EQ(book_.Fallback("b"), "");
   for (int round = 0; round < 2; ++round) {
     book_.Resolved("b", {"new"});
     EXPECT_EQ(book_.Choose("b"), (Addresses{"new", "old"}));
+    EXPECT_EQ(book_.Fallback("b"), "old");
     book_.Resolved("b", {"new"});
     EXPECT_EQ(book_.Choose("b"), (Addresses{"old", "new"}));
   }

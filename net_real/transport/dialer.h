@@ -38,6 +38,8 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
  private:
   // Ends the wait for the resolver. Does nothing if that is over.
   void DialChosen(uint16_t port);
+  // After a head start, dials `fallback` beside the other addresses.
+  void Race(const asio::ip::tcp::endpoint& fallback);
   void TryNext(std::error_code last);
   void Finish(std::error_code error);
 
@@ -46,6 +48,7 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   BootTimer limit_;   // of the wait for the resolver, then of the address that is being tried
   std::string name_;  // of the host; empty: it was given as an address
   std::optional<Lookup> lookup_;
+  std::shared_ptr<Dialer> rival_;  // of a Race
   std::vector<asio::ip::tcp::endpoint> targets_;
   size_t tried_ = 0;
   Time deadline_ = 0;

@@ -82,11 +82,17 @@ TEST_F(DialerTest, FindsTheAddressesOfLocalhost) {
   EXPECT_EQ(reached_, acceptor_.local_endpoint()) << error_.message();
 }
 
-// The resolver knows localhost, but not at that address. No other test spells the name so, and shares its record.
+// The resolver knows localhost, but at a silent address. No other test spells the name so, and shares its record.
 TEST_F(DialerTest, FallsBackToTheAddressAtWhichANameWasReached) {
-  tcp::acceptor elsewhere(io_, tcp::endpoint(asio::ip::make_address("127.0.0.77"), 0));
+  tcp::acceptor silent(io_, tcp::endpoint(asio::ip::address_v4::loopback(), 0));
+  silent.listen(0);
+  std::vector<tcp::socket> queue;
+  queue.reserve(4);
+  for (int i = 0; i < 4; ++i) queue.emplace_back(io_).async_connect(silent.local_endpoint(), [](std::error_code) {});
+  io_.poll();
+  tcp::acceptor elsewhere(io_, tcp::endpoint(asio::ip::make_address("127.0.0.77"), silent.local_endpoint().port()));
   Lookup::Reached("LOCALHOST", elsewhere.local_endpoint().address(), v1::Hello());
-  dialer_->Dial("LOCALHOST:" + std::to_string(elsewhere.local_endpoint().port()), Now() + kDeadline, Expect());
+  dialer_->Dial("LOCALHOST:" + std::to_string(elsewhere.local_endpoint().port()), Now() + 10 * kDeadline, Expect());
   Wait();
   EXPECT_EQ(reached_, elsewhere.local_endpoint()) << error_.message();
 }

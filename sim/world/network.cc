@@ -13,7 +13,6 @@
 namespace bramah::sim {
 namespace {
 
-constexpr char kDeadAddress[] = "dead";
 constexpr Duration kDialTimeout = 500 * kMillisecond;
 // Each way of a handshake that net_real::Connection::kHandshakeMax allows. Clients give up a dial by their own timers.
 constexpr Duration kHandshakeLegMax = kSecond;

@@ -14,8 +14,10 @@ Resolver::Route Resolver::Dial(Time now, ConnId conn, const std::string& name, s
   if (lookup.ends - now <= AddressBook::kPatience) book_.Resolved(name, lookup.answer);
   const std::vector<std::string> chosen = wait > AddressBook::kPatience ? lookup.answer : book_.Choose(name);
   Route route{wait, chosen.empty() ? "" : chosen.front()};
+  if (route.address == kDeadAddress && !book_.Fallback(name).empty())
+    route = {wait + AddressBook::kHeadStart, book_.Fallback(name)};
   dials_[conn] = {name, route.address};
-  missed_ = Knows(name) && (route.address != name || wait > 10 * kMillisecond);
+  missed_ = Knows(name) && (route.address != name || route.wait > 20 * kMillisecond);
   misses_[name] = missed_ ? misses_[name] + 1 : 0;
   return route;
 }

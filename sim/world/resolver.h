@@ -1,5 +1,6 @@
 // Resolver: the look-ups of one running process, in a plan with a RESOLVER fault. It drives the product's AddressBook as
-// net_real::Dialer does, except that a dial tries only its first address. The right address of a name is the name itself.
+// net_real::Dialer does, except that a dial ends at the first address that refuses it. The right address of a name is the name
+// itself.
 #ifndef BRAMAH_SIM_WORLD_RESOLVER_H_
 #define BRAMAH_SIM_WORLD_RESOLVER_H_
 
@@ -12,6 +13,9 @@
 #include "core/base/ids.h"
 
 namespace bramah::sim {
+
+// Nobody answers there.
+inline constexpr char kDeadAddress[] = "dead";
 
 class Resolver {
  public:

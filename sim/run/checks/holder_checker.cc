@@ -147,7 +147,8 @@ int HolderChecker::DetoursOf(ProcessId client) const {
   int detours = 0;
   for (ProcessId server = 0; server < world_.replicas() + plan.proxies(); ++server) {
     const v1::Fault* const resolver = world_.links().ResolverFaultOf(client, server);
-    bool leads = Runs(server) && IsQuick(client, server) && (resolver == nullptr || resolver->answer() <= v1::Fault::UNKNOWN_NAME);
+    bool leads =
+        Runs(server) && IsQuick(client, server) && (resolver == nullptr || resolver->answer() != v1::Fault::OTHER_ADDRESS);
     if (leads && world_.IsReplica(server)) leads = ServerAt(world_, server)->leader == ReplicaId(master_ + 1);
     detours += leads ? 0 : 1;
   }
