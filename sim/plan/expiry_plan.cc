@@ -23,7 +23,7 @@ v1::Fault& AddStoryFault(v1::Fault::Kind kind, const std::string& process, Time 
 // The master or all replicas run in slices, and a client dies meanwhile.
 void ThrottleMaster(Dice& dice, Time at, Time end, v1::Plan& plan) {
   const Duration election = ElectionMinOf(plan);
-  const Duration stall = dice.In(election / 3, FoundersOf(plan) == 1 ? 20 * election : election);
+  const Duration stall = dice.In(election / 2, FoundersOf(plan) == 1 ? 20 * election : election);
   const char* const struck = dice.Hit(600'000) ? "r*" : "master";
   AddStoryFault(v1::Fault::THROTTLE, struck, at, end - at, plan).set_amount(static_cast<uint64_t>(stall));
   const std::string victim = NameOfClient(dice.In(1, std::min(plan.clients(), 2U)));  // It uses both ports, if any does.
@@ -81,8 +81,13 @@ void FreezeFollower(Dice& dice, Time at, Time end, v1::Plan& plan) {
   on.set_ordinal(static_cast<uint32_t>(dice.In(1, 12)));
 }
 
-// Other faults would end the story's master, so none strikes before its end.
+// Other faults and transfers would end the story's master, so none comes before its end.
 void PutOffFaults(Time end, v1::Plan& plan) {
+  auto& operations = *plan.mutable_operation();
+  const auto fails_over = [end](const v1::Operation& each) {
+    return each.kind() == v1::Operation::TRANSFER && each.at_ns() < end;
+  };
+  operations.erase(std::remove_if(operations.begin(), operations.end(), fails_over), operations.end());
   auto& faults = *plan.mutable_fault();
   const auto is_early = [end](const v1::Fault& fault) { return !fault.has_on() && fault.at_ns() < end; };
   faults.erase(std::remove_if(faults.begin(), faults.end(), is_early), faults.end());
@@ -96,7 +101,7 @@ void PutOffFaults(Time end, v1::Plan& plan) {
 void AddExpiryStory(bool quiet, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kExpiry, 0);
   const Duration bound = dice.LogIn(50 * kMillisecond, kSecond);
-  if (dice.Hit(400'000)) plan.mutable_knobs()->set_credit_max_ns(bound);
+  if (dice.Hit(300'000)) plan.mutable_knobs()->set_credit_max_ns(bound);
   const bool freezes = dice.Hit(400'000) && plan.knobs().zk_timeout_ns() > 0 && plan.clients() >= 3 && FoundersOf(plan) >= 3 &&
                        !plan.balancer() && LimitsOf(plan).clients_max + LimitsOf(plan).sessions_max == 0;
   const bool stalls = dice.Hit(250'000) && plan.proxies() > 0;
@@ -110,7 +115,9 @@ void AddExpiryStory(bool quiet, v1::Plan& plan) {
   };
   if (plan.clock_watch() || plan.clients() == 0 || end > plan.duration_ns() || std::ranges::any_of(plan.fault(), conflicts))
     return;
-  quiet ? plan.clear_fault() : PutOffFaults(end, plan);
+  if (quiet) plan.clear_fault();
+  PutOffFaults(end, plan);
+  if (dice.Hit(500'000)) plan.mutable_knobs()->set_credit_max_ns(bound);
   (freezes ? FreezeFollower : stalls ? StallProxy : ThrottleMaster)(dice, at, end, plan);
 }
 
