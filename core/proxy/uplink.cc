@@ -72,7 +72,7 @@ void Uplink::Abandon(Time now, CloseReason why, Effects& out) {
 }
 
 bool Uplink::Rejects(Time now, const v1::CellRecord& met, Effects& out) {
-  const std::string why = client::WhyForeign(record_, met, link_.gone);
+  const std::string why = client::WhyForeign(record_, met, now, locator_.search_time());
   if (why.empty()) return false;
   refusal_ = locator_.endpoint() + " cannot be used: " + why;
   Abandon(now, CloseReason::kForeign, out);
@@ -98,7 +98,6 @@ void Uplink::OnUp(Time now, const ConnUp& up, Effects& out) {
                (replica ? " runs a release without proxy support; upgrade it" : " is not a replica; list only replicas");
     return Abandon(now, CloseReason::kForeign, out);
   }
-  link_.gone = now >= record_.gone_at_ns() && locator_.IsExhausted(now);
   if (Rejects(now, client::CellOf(peer), out)) return;
   link_.up = true;
   link_.peer = peer;

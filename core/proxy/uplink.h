@@ -70,7 +70,6 @@ class Uplink {
   struct Link {
     ConnId conn;  // none: not dialled
     bool up = false;
-    bool gone = false;  // the recorded cell was, when the peer greeted [D-100]
     v1::Hello peer;
     Epoch epoch;
     Time heard_at = 0;       // or when it was dialled

@@ -18,6 +18,8 @@ void SessionLink::OnStep() {
     Publish();
     if (evicted()) Run(IfAlive(&SessionLink::LookAtWarnings));
   }
+  // An opening may time out before the wait for a restored cell is over. The next one goes on with that wait [D-100].
+  if (view.refusal != nullptr && view.refusal->code == v1::MIXED_CELLS) UpdateRecord();
   const bool seeks = view.state != net_real::SessionState::kActive && !asked_.empty();
   if (seeks && IsHopeless(sought_, view)) Run([link = shared_from_this()] { link->GiveUp(true); });
 }

@@ -8,10 +8,29 @@
 namespace bramah::client {
 namespace {
 
-constexpr int kCellIdsMax = 64;
+constexpr int kCellKeysMax = 64;
 
-void AddCellId(uint64_t id, google::protobuf::RepeatedField<uint64_t>& ids) {
-  if (id != 0 && ids.size() < kCellIdsMax && !absl::c_linear_search(ids, id)) ids.Add(id);
+// A restored cell has no id before its first election.
+uint64_t KeyOfCell(const v1::CellRecord& cell) { return cell.id() != 0 ? cell.id() : cell.incarnation(); }
+
+bool AddCellKey(uint64_t key, google::protobuf::RepeatedField<uint64_t>& keys) {
+  const bool adds = keys.size() < kCellKeysMax && !absl::c_linear_search(keys, key);
+  if (adds) keys.Add(key);
+  return adds;
+}
+
+std::string WhyNever(const v1::CellRecord& record, const v1::CellRecord& met) {
+  constexpr char kRemedy[] = "; correct the endpoints, or restart this process to use that cell";
+  if (record.name().empty()) return "";
+  if (met.name() != record.name()) {
+    return absl::StrCat("it belongs to cell '", met.name(), "', but this process has used '", record.name(), "'", kRemedy);
+  }
+  if (met.incarnation() > record.incarnation() && absl::c_linear_search(record.drills(), KeyOfCell(met)))
+    return absl::StrCat("it belongs to a restored copy that has run beside this process's cell", kRemedy);
+  if (met.incarnation() == 0 || met.incarnation() > record.incarnation()) return "";
+  const bool other_id = met.id() != 0 && record.id() != 0 && met.id() != record.id();
+  if (!other_id && met.incarnation() == record.incarnation()) return "";
+  return absl::StrCat("it belongs to another cell of the same name, not to the one that this process has used", kRemedy);
 }
 
 }  // namespace
@@ -30,41 +49,31 @@ v1::CellRecord CellOf(const std::string& name, uint64_t id, Epoch epoch) {
   return cell;
 }
 
-std::string WhyForeign(v1::CellRecord& record, const v1::CellRecord& met, bool gone) {
-  constexpr char kRemedy[] = "; correct the endpoints, or restart this process to use that cell";
-  if (record.name().empty()) return "";
-  if (met.name() != record.name()) {
-    return absl::StrCat("it belongs to cell '", met.name(), "', but this process has used '", record.name(), "'", kRemedy);
-  }
-  if (met.incarnation() == 0 || record.incarnation() == 0) return "";
-  if (met.incarnation() > record.incarnation()) {
-    if (absl::c_linear_search(record.drills(), met.id()))
-      return absl::StrCat("it belongs to a restored copy that has run beside this process's cell", kRemedy);
-    if (gone) return "";
-    AddCellId(met.id(), *record.mutable_met());
-    return absl::StrCat("it belongs to a restored copy, which is used only when this process's cell has been away for a lease ",
-                        "and the grace period; wait, or restart this process to use that copy");
-  }
-  const bool other_id = met.id() != 0 && record.id() != 0 && met.id() != record.id();
-  if (!other_id && met.incarnation() == record.incarnation()) return "";
-  return absl::StrCat("it belongs to another cell of the same name, not to the one that this process has used", kRemedy);
+std::string WhyForeign(v1::CellRecord& record, const v1::CellRecord& met, Time now, Duration search) {
+  std::string why = WhyNever(record, met);
+  if (!why.empty() || record.incarnation() == 0 || met.incarnation() <= record.incarnation()) return why;
+  if (AddCellKey(KeyOfCell(met), *record.mutable_met())) record.set_gone_at_ns(std::max(record.gone_at_ns(), now + search));
+  if (now >= record.gone_at_ns()) return "";
+  return "it belongs to a restored copy, which is used only when this process's cell has been away for a lease and the grace "
+         "period; wait, or restart this process to use that copy";
 }
 
 bool Adopt(const v1::CellRecord& met, v1::CellRecord& record) {
-  if (!WhyForeign(record, met, /*gone=*/true).empty()) return false;
+  if (!WhyNever(record, met).empty()) return false;
   if (met.incarnation() > record.incarnation()) record.clear_met();
   record.set_name(met.name());
   if (record.id() == 0 || met.incarnation() > record.incarnation()) record.set_id(met.id());
   record.set_incarnation(std::max(record.incarnation(), met.incarnation()));
   if (!met.members().empty()) *record.mutable_members() = met.members();
   record.set_gone_at_ns(std::max(record.gone_at_ns(), met.gone_at_ns()));
-  for (const uint64_t id : met.drills()) AddCellId(id, *record.mutable_drills());
+  for (const uint64_t key : met.met()) AddCellKey(key, *record.mutable_met());
+  for (const uint64_t key : met.drills()) AddCellKey(key, *record.mutable_drills());
   return true;
 }
 
 void NoteService(Time gone_at, v1::CellRecord& record) {
   record.set_gone_at_ns(std::max(record.gone_at_ns(), gone_at));
-  for (const uint64_t id : record.met()) AddCellId(id, *record.mutable_drills());
+  for (const uint64_t key : record.met()) AddCellKey(key, *record.mutable_drills());
   record.clear_met();
 }
 

@@ -26,14 +26,25 @@ TEST(CellRecordTest, AdmitsOnlyTheRecordedCellAndLaterIncarnations) {
 
 TEST(CellRecordTest, FollowsARestoreOnlyWhenItsOwnCellIsGone) {
   v1::CellRecord record = CellNamed("prod", 7, 1);
-  EXPECT_NE(WhyForeign(record, CellNamed("prod", 8, 2), /*gone=*/false), "");
-  EXPECT_EQ(WhyForeign(record, CellNamed("prod", 8, 2), /*gone=*/true), "");
+  NoteService(57 * kSecond, record);
+  EXPECT_NE(WhyForeign(record, CellNamed("prod", 8, 2), kSecond, kSecond), "");
+  EXPECT_NE(WhyForeign(record, CellNamed("prod", 8, 2), 57 * kSecond - 1, kSecond), "");
+  EXPECT_EQ(WhyForeign(record, CellNamed("prod", 8, 2), 57 * kSecond, kSecond), "");
+}
+
+TEST(CellRecordTest, AProcessThatWasIdleLooksForItsCellFirstAlsoAcrossSessions) {
+  v1::CellRecord shared = CellNamed("prod", 7, 1);
+  v1::CellRecord record = shared;
+  EXPECT_NE(WhyForeign(record, CellNamed("prod", 8, 2), 900 * kSecond, 10 * kSecond), "");
+  ASSERT_TRUE(Adopt(record, shared));
+  EXPECT_NE(WhyForeign(shared, CellNamed("prod", 8, 2), 909 * kSecond, 10 * kSecond), "");
+  EXPECT_EQ(WhyForeign(shared, CellNamed("prod", 8, 2), 910 * kSecond, 10 * kSecond), "");
 }
 
 TEST(CellRecordTest, NeverFollowsACopyThatRanBesideItsCellNorDoesALaterSession) {
   v1::CellRecord shared = CellNamed("prod", 7, 1);
   v1::CellRecord record = shared;
-  ASSERT_NE(WhyForeign(record, CellNamed("prod", 8, 2), /*gone=*/false), "");
+  ASSERT_NE(WhyForeign(record, CellNamed("prod", 8, 2), 0, 1), "");
   NoteService(kSecond, record);
   ASSERT_TRUE(Adopt(record, shared));
   EXPECT_EQ(shared.gone_at_ns(), kSecond);

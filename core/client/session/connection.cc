@@ -62,9 +62,8 @@ void Connection::SetPingPeriod(Duration period) {
 }
 
 void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
-  if (survey_.OnUp(up, record_, gone_, out) || phase_ != Phase::kDialling || up.conn != conn_) return;
+  if (survey_.OnUp(up, record_, out) || phase_ != Phase::kDialling || up.conn != conn_) return;
   if (!IsServer(up)) return Abandon(now, CloseReason::kForeign, out);
-  gone_ = now >= record_.gone_at_ns() && locator_.IsExhausted(now);
   if (Rejects(now, CellOf(*up.peer), out)) return;
   const CellIdentity peer{up.peer->cell(), up.peer->cell_id()};
   survey_.Hear(locator_.endpoint(), peer);
@@ -85,7 +84,7 @@ void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
 }
 
 bool Connection::Rejects(Time now, const v1::CellRecord& met, Effects& out) {
-  const std::string why = WhyForeign(record_, met, gone_);
+  const std::string why = WhyForeign(record_, met, now, locator_.search_time());
   if (why.empty()) return false;
   Note(v1::MIXED_CELLS, why);
   Abandon(now, CloseReason::kForeign, out);
@@ -188,7 +187,6 @@ void Connection::OnFarewell(Time now, const v1::Farewell& farewell, Effects& out
 
 void Connection::Succeed(Epoch epoch, Time lease_end) {
   NoteService(lease_end + config_->grace, record_);
-  gone_ = false;
   const bool too_soon = std::exchange(was_hasty_, false) && epoch == epoch_;
   if (too_soon) haste_ = std::max(haste_ / 2, 1);
   if (epoch != epoch_) haste_ = kHaste;

@@ -154,7 +154,6 @@ class Connection {
   CellIdentity peer_cell_;
   uint32_t peer_incarnation_ = 0;
   v1::CellRecord record_;
-  bool gone_ = false;           // the recorded cell was, when the peer greeted [D-100]
   bool proven_ = false;         // by a certificate
   Survey survey_;
   bool pinned_ = false;

@@ -89,8 +89,6 @@ void Locator::Fail(Time now) {
   Advance();
   by_hint_ = false;
   ++failures_;
-  if (now > dial_at_ + 2 * config_->stall) misses_ = 0;
-  if (!at_proxy_) ++misses_;
   dial_at_ = now + Backoff();
   if (list_.empty()) return;
   if (failures_ % (config_->proxies.size() + list_.size() + 1) == 0) proxies_left_ = config_->proxies.size();
@@ -123,7 +121,7 @@ bool Locator::NotMaster(Time now, const std::string& hint) {
 void Locator::Succeed() {
   timeouts_ = 0;
   by_hint_ = false;
-  misses_ = failures_ = 0;
+  failures_ = 0;
   proxies_left_ = config_->proxies.size();
 }
 

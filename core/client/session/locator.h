@@ -40,8 +40,8 @@ class Locator {
   // Not before this local instant.
   Time dial_at() const { return dial_at_; }
 
-  // Whether the whole list has just been tried in vain, without a pause of this process or a connection that lasted.
-  bool IsExhausted(Time now) const { return misses_ >= list_.size() && now <= dial_at_ + 2 * config_->stall; }
+  // For how long a process looks for its own cell after it has met a restored one [D-100].
+  Duration search_time() const { return 5 * config_->stall; }
 
   // A replica of the cell has greeted from the endpoint.
   void Greeted();
@@ -82,7 +82,6 @@ class Locator {
   std::string endpoint_;
   bool by_hint_ = false;   // endpoint_ was a hint, and has not proved right
   uint32_t failures_ = 0;  // since the last success
-  size_t misses_ = 0;      // those of them in the list that followed each other closely
   uint64_t draws_ = 0;
   Time dial_at_ = INT64_MIN;
   bool greeted_ = false;  // from endpoint_, since it was chosen

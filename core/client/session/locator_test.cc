@@ -154,19 +154,5 @@ TEST(Locator, BacksOffFromABusyMasterAlthoughOthersAnswerQuickly) {
   EXPECT_EQ(locator.timeouts(), 0);
 }
 
-TEST(Locator, IsExhaustedOnlyRightAfterAWholeRoundInVain) {
-  ClientConfig config;
-  config.endpoints = {"a:1", "b:1"};
-  Locator locator(&config);
-  locator.Seed(1);
-  locator.Fail(kSecond);
-  EXPECT_FALSE(locator.IsExhausted(kSecond));
-  locator.Fail(2 * kSecond);
-  EXPECT_TRUE(locator.IsExhausted(2 * kSecond));
-  EXPECT_FALSE(locator.IsExhausted(60 * kSecond)) << "the process was paused";
-  locator.Fail(60 * kSecond);
-  EXPECT_FALSE(locator.IsExhausted(60 * kSecond));
-}
-
 }  // namespace
 }  // namespace bramah::client

@@ -69,13 +69,13 @@ void Survey::Finish(size_t at) {
   --under_way_;
 }
 
-bool Survey::OnUp(const ConnUp& up, v1::CellRecord& record, bool gone, Effects& out) {
+bool Survey::OnUp(const ConnUp& up, v1::CellRecord& record, Effects& out) {
   const auto found = std::find(conns_.begin(), conns_.end(), up.conn);
   if (!up.conn || found == conns_.end()) return false;
   const size_t at = found - conns_.begin();
   out.Close(up.conn, CloseReason::kSuperseded);
   Finish(at);
-  endpoints_[at].silent = !IsServer(up) || !WhyForeign(record, CellOf(*up.peer), gone).empty();
+  endpoints_[at].silent = !IsServer(up) || !WhyForeign(record, CellOf(*up.peer), /*now=*/INT64_MIN, /*search=*/0).empty();
   if (!endpoints_[at].silent) Hear(endpoints_[at].endpoint, {up.peer->cell(), up.peer->cell_id()});
   return true;
 }

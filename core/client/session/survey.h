@@ -52,8 +52,8 @@ class Survey {
   void Trust() { asked_ = true; }
 
   // A connection of the survey is up or down. False: it is none of these. A server that `record` rejects counts as silent.
-  // `gone`: as in WhyForeign.
-  bool OnUp(const ConnUp& up, v1::CellRecord& record, bool gone, Effects& out);
+  // So does a later incarnation, which `record` notes.
+  bool OnUp(const ConnUp& up, v1::CellRecord& record, Effects& out);
   bool OnDown(const ConnDown& down);
   // Whoever has not answered in time is not waited for.
   void Run(Time now, Effects& out);
