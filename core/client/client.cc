@@ -108,7 +108,7 @@ struct Client::State {
   bool booted = false;
   v1::SessionEnd ended = v1::END_UNKNOWN;  // why the last session did
   bool clock_trusted = true;
-  bool acquires = false;  // an ACQUIRE has been called since what is due was last done
+  bool acquires = false;  // an ACQUIRE was called, and the master has owed some answer ever since
   Connection connection;
   ConnId introduced;  // the latest stream on which everything was asked again
   Session session;
@@ -178,7 +178,8 @@ void Client::State::Step(Time at, const Input& input, Effects& out, bool followe
 }
 
 void Client::State::RunDue(Effects& out) {
-  session.SetHolds(std::exchange(acquires, false) || !calls.held().empty());
+  acquires = acquires && calls.waits();
+  session.SetHolds(acquires || !calls.held().empty());
   if (!wanted()) return;
   connection.RunSurvey(now, out);
   if (connection.mixed()) return RefuseMixed(out);

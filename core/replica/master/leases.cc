@@ -137,7 +137,8 @@ void Leases::SetProving(SessionId session, bool proving) {
 void Leases::Answered(SessionId session, Time told) {
   Lease* lease = Find(session);
   if (lease == nullptr || !lease->held.has_value()) return;
-  lease->told = told;
+  // A client takes only one of two responses to the same KeepAlive.
+  lease->told = lease->holds && lease->held->nonce == lease->answered.nonce ? std::min(lease->told, told) : told;
   lease->answered = {lease->held->nonce, lease->held->received};
   lease->held.reset();
   lease->proving = false;

@@ -254,5 +254,18 @@ TEST_F(LeasesTest, AHolderIsRenewedAfterAnEighthOfItsLeaseAndCountedWhileItHolds
   EXPECT_EQ(leases_.holder_count(), 0u);
 }
 
+TEST_F(LeasesTest, AHolderThatWasAnsweredTwiceIsRenewedByTheShorterAnswer) {
+  OpenIntroduced();
+  v1::KeepAlive holder = Ask(1);
+  holder.set_holds(true);
+  for (const Time told : {kLease, 5 * kSecond + kLease}) {
+    leases_.Receive(5 * kSecond, session_, holder);
+    leases_.Answered(session_, told);
+  }
+  holder.set_nonce(2);
+  leases_.Receive(5 * kSecond, session_, holder);
+  EXPECT_LE(leases_.NextDue(), 5 * kSecond);
+}
+
 }  // namespace
 }  // namespace bramah::replica
