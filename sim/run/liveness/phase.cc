@@ -56,6 +56,7 @@ void LivenessPhase::Stepped(Time at, ProcessId process, const Node&, const Input
       calls_.Rechecked(event.session);
     if (event.kind == CoreEvent::kBecameCandidate) majority_.Campaigned(process, event.term);
     if (event.kind == CoreEvent::kCommitAdvanced) majority_.Committed(process);
+    if (event.kind == CoreEvent::kTransferred) left_.erase(Awaited::kMaster);  // The successor waits for dead caches anew.
     if (event.kind == CoreEvent::kSessionClosing) calls_.BeganToClose(process, event.session);
   }
 }
