@@ -224,14 +224,14 @@ TEST(ClientLocation, AQuietStreamIsAskedAndAnyByteIsAnAnswer) {
 }
 
 TEST(ClientLocation, AHolderPingsAsRarelyAsTheMasterAsksUntilItsKeepAliveIsOverdue) {
-  for (const Duration period : {3 * kSecond, INT64_MAX}) {
+  for (const Duration period : {2 * kSecond, INT64_MAX}) {
     Harness h;
     h.OpenSession();
     h.Lock();
     v1::KeepAliveReply reply = h.Kept();
     reply.set_ping_period_ns(period);
     h.Deliver(reply);
-    h.Run(std::min(period, h.client.view().lease_end - kLease / 3 - h.now) - 1);
+    h.Run(std::min(period, h.client.view().lease_end - kLease * 3 / 4 - h.now) - 1);
     EXPECT_EQ(h.Count<v1::Ping>(), 0);
     h.Run(1);
     EXPECT_EQ(h.Count<v1::Ping>(), 1);
@@ -291,7 +291,7 @@ TEST(ClientLocation, ASilentStreamIsAbandonedAndTheKeepAliveKeepsItsNonce) {
   if (h.dials.size() == 1) h.AwaitDial();
   h.Accept(2);
   EXPECT_EQ(h.Last<v1::KeepAlive>().nonce(), nonce);
-  EXPECT_EQ(h.Count<v1::KeepAlive>(), 2);
+  EXPECT_EQ(h.Count<v1::KeepAlive>(), 3) << "one of them asked for an early renewal";
 }
 
 TEST(ClientLocation, TheOldStreamHasNothingMoreToSay) {

@@ -31,7 +31,8 @@ TEST(ClientLocks, AHolderRemindsAMasterThatDoesNotRenewEarly) {
   Harness h;
   h.OpenSession();
   h.Lock();
-  h.Deliver(h.Kept());
+  h.Run(kSecond);
+  h.Deliver(h.Kept(kSecond));
   const int sent = h.Count<v1::KeepAlive>();
   h.Run(kLease / 4 - 1);
   EXPECT_EQ(h.Count<v1::KeepAlive>(), sent);
