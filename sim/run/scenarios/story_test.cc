@@ -95,7 +95,8 @@ TEST_F(StoryTest, EachKindOfFaultCountsOnlyIfItChangesSomething) {
       {"HOLD", "from: 'r3' to: 'r1' for_ns: 1000", "from: 'r1' to: 'r2' for_ns: 1000"},
       {"DROP", "from: 'r*' to: 'r*' message: 'SnapshotChunk'", "from: 'r*' to: 'r*' message: 'AppendReply'"},
       {"STRANGER", "from: 'c1' to: 'r4' for_ns: 1", "from: 'r*' to: 'r*' for_ns: 900000000"},
-      {"RESOLVER", "from: 'r3' to: 'r1' answer: UNKNOWN_NAME", "from: 'r*' to: 'r3' answer: UNKNOWN_NAME"},
+      {"RESOLVER", "from: 'r3' to: 'r1' answer: UNKNOWN_NAME",  // only a process that starts again has to dial
+       "from: 'c1' to: 'r*' amount: 1000 } fault { kind: CRASH_MACHINE process: 'c1' at_ns: 2100000000 for_ns: 1000"},
       {"IMPOSTOR", "from: 'r3' to: 'r1'", "from: 'r1' to: 'r2'"},
       {"FAIL_SYNC", "process: 'r3'", "process: 'r1'"},
       {"FAIL_WRITE", "process: 'r3'", "process: 'r1'"},
