@@ -35,7 +35,7 @@ std::string ReplayLineWith(const SimArgs& args, const std::string& file, const s
 
 void AddPlanFlags(CLI::App& verb, SimArgs& args) {
   const size_t others = OwnOptions(verb).size();
-  verb.add_option("--replicas", args.replicas, "Number of founders; spares are added (default: 3 or 5, chosen by the seed)")
+  verb.add_option("--replicas", args.replicas, "Number of founders; spares are added (default: 1 to 5, chosen by the seed)")
       ->check(CLI::Range(1, 15))
       ->type_name("N");
   verb.add_option("--clients", args.clients, "Number of clients (default: 1 to 20, chosen by the seed)")
