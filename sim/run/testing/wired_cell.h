@@ -66,12 +66,14 @@ class WiredCell {
   }
   // The replica's process dies and starts again, so there will be a new master. `features`: as above.
   void Restart(uint64_t features) {
+    std::map<int, ConnId> broken;
     for (size_t i = 0; i < clients_.size(); ++i) {
-      if (clients_[i] == nullptr || !clients_[i]->link.at_client) continue;
-      StepClient(static_cast<int>(i), ConnDown{std::exchange(clients_[i]->link, Link()).at_client, CloseReason::kPeerClosed});
+      if (clients_[i] != nullptr && clients_[i]->link.at_client)
+        broken[static_cast<int>(i)] = std::exchange(clients_[i]->link, Link()).at_client;
     }
     config_.features = features;
-    Start();
+    Start();  // A holder dials again at once, so the new replica has to be there.
+    for (const auto& [client, conn] : broken) StepClient(client, ConnDown{conn, CloseReason::kPeerClosed});
   }
   // Calls `measure` while the replica and its disk take no memory. Then an empty one starts.
   void WithoutServer(const std::function<void()>& measure) {
