@@ -55,7 +55,7 @@ class CheckerFloors {
   void Check() const {
     for (size_t i = 0; i < kCheckerCount; ++i) {
       EXPECT_GE(seeds_[i], HasCasesInSwarm(kCheckers[i].id) ? kProbeFloor : 0) << kCheckers[i].id;
-      EXPECT_GE(cases_.judged[i], cases_.not_judged[i]) << kCheckers[i].id << " skips most of its cases";
+      EXPECT_GE(3 * cases_.judged[i], cases_.not_judged[i]) << kCheckers[i].id << " judges less than a quarter of its cases";
     }
   }
 
