@@ -21,7 +21,8 @@ enum OperatorDraw : uint64_t {
   kStateTimes,
   kStrangerTimes,
   kRemovalTimes,
-  kOptionsDraw
+  kOptionsDraw,
+  kAbsenceDraw
 };
 
 // A mistake is drawn more often than the rest: it has more variants.
@@ -319,6 +320,9 @@ void DrawOperator(Settings& settings, v1::Plan& plan) {
     const bool restores = dice.Hit(700'000) && plan.duration_ns() >= 30 * kSecond;
     settings.admin.story = restores ? Story::kRestore : dice.Hit(700'000) ? Story::kMoves : Story::kUpgrade;
   }
+  const bool absence = Dice(plan.seed(), Stream::kOperator, kAbsenceDraw).Hit(40'000) && settings.mixed && plan.replicas() >= 3;
+  if (absence && settings.admin.story == Story::kNone && HasRoomForStory(settings, plan) && !settings.admin.replaces)
+    settings.admin.story = Story::kAbsentFounder;
   if (plan.knobs().durability() != v1::Knobs::ALWAYS) settings.admin.story = Story::kNone;
   // A cell of one or two cannot be founded without one of them.
   if (settings.admin.story == Story::kAbsentFounder && plan.replicas() < 3) settings.admin.story = Story::kRestore;

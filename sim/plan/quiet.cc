@@ -97,13 +97,30 @@ void AddFaultAtMoment(Dice& dice, Time since, v1::Plan& plan) {
   if (dice.Hit(500'000)) fault.mutable_from()->Swap(fault.mutable_to());
 }
 
-// Returns where the faults begin that a quiet plan keeps: at the operator's first one, or else at one of a drawn kind, so that
-// rare kinds are kept as often as frequent ones.
+// The master comes back just when its successor is elected, and does not know that yet.
+void CutMasterOffBriefly(Dice& dice, Time since, v1::Plan& plan) {
+  v1::Fault& cut = *plan.add_fault();
+  cut.set_kind(v1::Fault::CUT);
+  cut.mutable_on()->set_event("EntryAppended");
+  cut.mutable_on()->set_since_ns(since);
+  cut.set_for_ns(dice.In(ElectionMinOf(plan) * 6 / 5, ElectionMinOf(plan) * 4 / 3));
+  cut.add_to("r*");
+  cut.set_both_ways(true);
+}
+
+// A founder that is absent from the start is one too.
+bool IsOperatorsStory(const v1::Fault& fault) {
+  return IsOfOperator(fault.kind()) || (fault.kind() == v1::Fault::STOP_REPLICA && fault.at_ns() == 0);
+}
+
+// Returns where the faults begin that a quiet plan keeps: at those that the plan is about, or else at one of a drawn kind, so
+// that rare kinds are kept as often as frequent ones.
 int DrawFirstKept(Dice& dice, const v1::Plan& plan) {
   const auto& faults = plan.fault();
-  const auto of_operator = [](const v1::Fault& fault) { return IsOfOperator(fault.kind()); };
-  if (const auto first = std::find_if(faults.begin(), faults.end(), of_operator); first != faults.end())
-    return static_cast<int>(first - faults.begin());
+  const auto is_slew = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::SLOW_CLOCK; };
+  auto first = std::find_if(faults.begin(), faults.end(), IsOperatorsStory);
+  if (first == faults.end()) first = std::find_if(faults.begin(), faults.end(), is_slew);
+  if (first != faults.end()) return static_cast<int>(first - faults.begin());
   std::array<std::vector<int>, v1::Fault::Kind_ARRAYSIZE> by_kind;
   for (int i = 0; i < faults.size(); ++i) {
     if (faults[i].kind() != v1::Fault::CALM) by_kind.at(faults[i].kind()).push_back(i);
@@ -162,16 +179,37 @@ void QuietenFaults(v1::Plan& plan) {
   const int first = DrawFirstKept(dice, plan);
   auto& faults = *plan.mutable_fault();
   faults.DeleteSubrange(0, first);
-  if (faults.size() > kQuietFaultsMax) faults.DeleteSubrange(kQuietFaultsMax, faults.size() - kQuietFaultsMax);
+  int kept = std::min(faults.size(), kQuietFaultsMax);
+  for (int i = kept - 1; i > 0 && IsOperatorsStory(faults[0]); --i) {
+    const bool follows_loss = faults[i - 1].kind() == v1::Fault::EMPTY_DIRECTORY && faults[i].kind() == v1::Fault::CRASH_MACHINE;
+    if (!IsOperatorsStory(faults[i]) && !follows_loss) kept = i;
+  }
+  faults.DeleteSubrange(kept, faults.size() - kept);
   // A client that is cut off might hear only another cell.
   const auto misleads = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::STRANGER; };
   if (std::any_of(faults.begin(), faults.end(), misleads)) return;
   // Without that fault there is no other cell to strike.
   const auto of_stranger = [](const v1::Fault& fault) { return fault.process_size() > 0 && fault.process(0).starts_with('s'); };
   faults.erase(std::remove_if(faults.begin(), faults.end(), of_stranger), faults.end());
-  const int count = OneOf(dice, std::array{0, 1, 1, 1, 2, 2, 2, 3, 3, 3});
+  const int room = kQuietFaultsMax - (plan.proxies() > 0 ? 1 : 0);  // One is left for SilenceParkedClient.
+  const int count = std::min(room, OneOf(dice, std::array{0, 1, 1, 1, 2, 2, 2, 3, 3, 3}));
   const Time since = dice.In(plan.duration_ns() / 10, plan.duration_ns() / 2);
+  if (dice.Hit(500'000) && faults.size() < room && FoundersOf(plan) >= 3 && count > 0) CutMasterOffBriefly(dice, since, plan);
   while (faults.size() < count && plan.clients() > 0) AddFaultAtMoment(dice, since, plan);
+}
+
+// A client with work is soon recalled, so this one gets none.
+void SilenceParkedClient(v1::Plan& plan) {
+  uint32_t last = plan.clients();
+  while (last > 0 && (last % 4 == 0 || ChosenLeaseOf(plan, last) != 0)) --last;  // These are never parked.
+  if (plan.proxies() == 0 || last <= plan.proxies() || plan.fault_size() >= kQuietFaultsMax || plan.clock_watch()) return;
+  for (v1::Workload& workload : *plan.mutable_workload()) workload.set_clients(std::min(workload.clients(), last - 1));
+  v1::Fault& pause = *plan.add_fault();
+  pause.set_kind(v1::Fault::PAUSE);
+  pause.add_process("c" + std::to_string(last));
+  pause.mutable_on()->set_probe("kKeepAliveAbsorbed");
+  pause.mutable_on()->set_since_ns(plan.duration_ns() / 4);
+  pause.set_for_ns(2 * TimingOf(plan).lease);
 }
 
 }  // namespace bramah::sim

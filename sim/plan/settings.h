@@ -197,6 +197,8 @@ void DrawQuietCell(const Settings& settings, v1::Plan& plan);
 void QuietenWork(v1::Plan& plan);
 // Keeps one story of the plan's faults or none, and adds faults that triggers place. After all faults.
 void QuietenFaults(v1::Plan& plan);
+// If a quiet plan has room for a fault, a client falls silent whose session its proxy keeps. Last of all.
+void SilenceParkedClient(v1::Plan& plan);
 // expiry_plan.cc. Draws the bound on postponed expiry, and often a story in which sessions wait while clients die. In a `quiet`
 // plan the story replaces the other faults. After all else.
 void AddExpiryStory(bool quiet, v1::Plan& plan);
