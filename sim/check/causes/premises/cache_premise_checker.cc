@@ -13,6 +13,17 @@ std::string FindUnrecorded(const Touches& recorded, const Touch& needed) {
   return lacks == 0 ? "" : v1::CacheClass_Name(static_cast<v1::CacheClass>(lacks & -lacks));
 }
 
+// Whether the step goes on to answer a read of the same session, and does not let it be cached.
+bool RefusesLaterAnswer(const ProcessStep& step, const v1::Reply& reply) {
+  bool later = false;
+  bool refuses = false;
+  step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& other) {
+    refuses = refuses || (later && other.session() == reply.session() && other.outcome().seq() == 0 && other.classes() == 0);
+    later = later || &other == &reply;
+  });
+  return refuses;
+}
+
 }  // namespace
 
 // The directories on a path do not count: none can go while it has a child, and their ACLs do not apply below them.
@@ -52,6 +63,8 @@ void CachePremiseChecker::CheckPermission(const ProcessStep& step, const Questio
     if (lacks.empty()) continue;
     if (reply.applied_index() != view.applied.value() || step.Has(CoreEvent::kEntryAppended) || view.held_since != kNever)
       return step.NotJudged("cache.premise", "a write in the same step may have invalidated the answer");
+    if (RefusesLaterAnswer(step, reply))
+      return step.NotJudged("cache.premise", "a later answer in the same step may have found the cache full, and flushed it");
     step.Report("cache.premise", absl::StrCat("lets ", v1::CommandKind_Name(question.kind), " ", question.path,
                                               " be cached, but has not recorded that it depends on ", lacks));
   }
