@@ -226,7 +226,9 @@ void Raft::OnAppendReply(Context& ctx, ReplicaId from, const v1::AppendReply& re
       SendAppend(ctx, from, /*heartbeat=*/false, latest);
     }
     if (news) MaybeCommit(ctx);
-    if (reply.can_elect() && reply.round() >= confirmed_round_ && IsStalledByDisk(ctx)) BecomeFollower(ctx, term_, ReplicaId());
+    if (!reply.can_elect() || reply.round() < confirmed_round_) return;
+    // A follower that lacks the latest configuration has counted the wrong members.
+    if (LogIndex(reply.match_index()) >= configured_at() && IsStalledByDisk(ctx)) BecomeFollower(ctx, term_, ReplicaId());
     return;
   }
   // A refusal that is older than what we know by now says nothing.
