@@ -27,7 +27,8 @@ void ThrottleMaster(Dice& dice, Time at, Time end, v1::Plan& plan) {
   const char* const struck = dice.Hit(600'000) ? "r*" : "master";
   AddStoryFault(v1::Fault::THROTTLE, struck, at, end - at, plan).set_amount(static_cast<uint64_t>(stall));
   const std::string victim = NameOfClient(dice.In(1, std::min(plan.clients(), 2U)));  // It uses both ports, if any does.
-  AddStoryFault(v1::Fault::CRASH_PROCESS, victim, at + dice.In(0, kSecond), dice.In(kMillisecond, end - at), plan);
+  const Duration down = dice.In(kMillisecond, end - at);
+  AddStoryFault(v1::Fault::CRASH_PROCESS, victim, at + dice.In(0, kSecond), down, plan);
 }
 
 // A proxy stalls while clients die, or while it presents its sessions to a new master from afar.
