@@ -31,7 +31,8 @@ TightLimits LimitsOf(const v1::Plan& plan) {
           .proxy_clients_max = below(knobs.proxy_clients_max(), 100'000),
           .sessions_max = below(knobs.sessions_max(), 100'000),
           .request_rate = below(knobs.request_rate(), 500'000),
-          .session_cache_max = below(knobs.session_cache_max(), 4'096)};
+          .session_cache_max = below(knobs.session_cache_max(), 4'096),
+          .requests_inflight_max = below(knobs.requests_inflight_max(), 4'096)};
 }
 
 }  // namespace bramah::sim

@@ -30,6 +30,7 @@ struct TightLimits {
   uint32_t sessions_max;
   uint32_t request_rate;
   uint32_t session_cache_max;
+  uint32_t requests_inflight_max;
 };
 TightLimits LimitsOf(const v1::Plan& plan);
 

@@ -13,9 +13,15 @@
 #include "sim/run/nodes.h"
 
 namespace bramah::sim {
+namespace {
+
+constexpr std::string_view kWithoutWay = "a client that waits has no healthy way to the leader";
+
+}  // namespace
 
 void CallChecker::Called(ProcessId client, const Call& made, std::string_view path) {
   const v1::Command& command = *made.command;
+  ++Of(client).open;
   if (command.kind() == v1::ACQUIRE && !command.try_only()) return;
   constexpr size_t kAroundCommand = 2 << 10;  // in a frame
   const uint32_t frame = world_.plan().knobs().frame_bytes_max();
@@ -24,6 +30,7 @@ void CallChecker::Called(ProcessId client, const Call& made, std::string_view pa
 }
 
 void CallChecker::Answered(ProcessId client, CallId call) {
+  --Of(client).open;
   std::deque<Unanswered>& calls = Of(client).calls;
   const auto found = std::find_if(calls.begin(), calls.end(), [call](const Unanswered& each) { return each.id == call; });
   if (found != calls.end()) calls.erase(found);
@@ -31,12 +38,14 @@ void CallChecker::Answered(ProcessId client, CallId call) {
 
 void CallChecker::Delivered(ProcessId from, ProcessId client, const Message& message) {
   Client& receiver = Of(client);
-  if (receiver.calls.empty()) return;
   const auto* const reply = message.As<v1::Reply>();
   const auto* const farewell = message.As<v1::Farewell>();
-  const bool page = reply != nullptr && reply->outcome().more() && ThroughHandle(receiver.calls.front().kind) == v1::READ_DIR;
+  // Any response may be that to a call of the library.
+  const bool page = reply != nullptr && (receiver.calls.empty() || (reply->outcome().more() &&
+                                                                    ThroughHandle(receiver.calls.front().kind) == v1::READ_DIR));
   const bool full = farewell != nullptr && farewell->code() == v1::LIMIT_REACHED && LeaderOf(world_) == from;
   if (page || full) receiver.wait = Wait();
+  if (reply != nullptr && reply->outcome().seq() != 0) ++receiver.wait.overtaken;
 }
 
 void CallChecker::Rechecked(SessionId session) {
@@ -54,18 +63,16 @@ void CallChecker::BeganToClose(ProcessId master, SessionId session) {
   }
 }
 
-std::optional<std::string> CallChecker::Look(Duration opening_wait, Duration zookeeper_opening_wait) {
+void CallChecker::Look(CheckerIndex checker, Duration opening_wait, Duration zookeeper_opening_wait) {
   const std::optional<ProcessId> leader = LeaderOf(world_);
   const Term term = leader.has_value() ? ServerAt(world_, *leader)->term : Term();
   if (std::exchange(term_, term) != term) {
     for (Client& client : clients_) client.wait = client.zookeeper = Wait();
   }
-  if (!leader.has_value()) return std::nullopt;
-  for (ProcessId client = world_.replicas(); client < world_.processes(); ++client) {
-    if (auto overdue = Judge(client, *leader, opening_wait)) return overdue;
-    if (auto overdue = JudgeZooKeeper(client, *leader, zookeeper_opening_wait)) return overdue;
+  for (ProcessId client = world_.replicas(); leader.has_value() && client < world_.processes(); ++client) {
+    Judge(checker, client, *leader, opening_wait);
+    JudgeZooKeeper(checker, client, *leader, zookeeper_opening_wait);
   }
-  return std::nullopt;
 }
 
 // Whether all that the client needs has been healthy ever since that time.
@@ -91,15 +98,16 @@ bool CallChecker::AreAllUpgraded(ProcessId leader, Time since) const {
   return view.cell->features() != 0 && std::all_of(members.begin(), members.end(), is_heard);
 }
 
-std::optional<std::string> CallChecker::JudgeZooKeeper(ProcessId client, ProcessId leader, Duration opening_wait) {
+void CallChecker::JudgeZooKeeper(CheckerIndex checker, ProcessId client, ProcessId leader, Duration opening_wait) {
   const auto* const node = static_cast<const ClientNode*>(world_.NodeOf(client));
   const CallId awaited(node == nullptr ? 0 : node->AwaitedZooKeeperResponse(world_.ClockOf(client).ToLocal(world_.now())));
   const replica::ServerView& master = *ServerAt(world_, leader);
   Wait& wait = Of(client).zookeeper;
+  if (!awaited || awaited != wait.call) return void(wait = {awaited, world_.now()});
   const bool enabled = (master.cell->features() & v1::FEATURE_ZOOKEEPER) != 0;
-  if (!awaited || awaited != wait.call || !enabled || !HasWay(client, leader, wait.since)) {
+  if (!enabled || !HasWay(client, leader, wait.since)) {
     wait = {awaited, world_.now()};
-    return std::nullopt;
+    return reporter_->NotJudged(checker, enabled ? kWithoutWay : "the cell does not serve ZooKeeper's clients yet");
   }
   const TightLimits limits = LimitsOf(world_.plan());
   const bool recovers = master.phase != replica::Phase::kServing;
@@ -107,46 +115,71 @@ std::optional<std::string> CallChecker::JudgeZooKeeper(ProcessId client, Process
   if (recovers) wait.opening = opening_wait;
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
   const Duration allowed = ZooKeeperConnectTime(world_, client) + wait.log + wait.lease + wait.opening;
-  if (world_.now() - wait.since <= allowed) return std::nullopt;
+  reporter_->Judged(checker);
+  if (world_.now() - wait.since <= allowed) return;
   wait = Wait();
-  return absl::StrCat("the ZooKeeper client ", world_.NameOf(client), " can reach the leader ", world_.NameOf(leader),
-                      ", but has had no response for ", allowed / kMillisecond, " ms: ", node->DescribeZooKeeper());
+  reporter_->Report(kCheckers[checker.value].id, world_.now(),
+                    absl::StrCat("the ZooKeeper client ", world_.NameOf(client), " can reach the leader ", world_.NameOf(leader),
+                                 ", but has had no response for ", allowed / kMillisecond, " ms: ", node->DescribeZooKeeper()));
 }
 
-std::optional<std::string> CallChecker::Judge(ProcessId client, ProcessId leader, Duration opening_wait) {
+// Without a call of the application, it is a request that the library has made by itself or that has not been queued for its lock.
+std::optional<CallChecker::Unanswered> CallChecker::OldestOf(ProcessId client) {
+  if (!Of(client).calls.empty()) return Of(client).calls.front();
+  const client::ClientView* const view = ClientAt(world_, client);
+  if (view == nullptr) return std::nullopt;
+  for (const client::CallView& call : view->ListCalls()) {
+    if (call.stage == client::CallView::kIssued) return Unanswered{CallId(UINT64_MAX), call.command->kind(), "", false};
+  }
+  return std::nullopt;
+}
+
+// A session may have to lapse first: for its cache [D-10], to be taken over, for its place in a full cell, or because it is this
+// client's own and is being closed. The checkers of causes confirm a held write, a jeopardy and a closing.
+Duration CallChecker::WaitForLeases(ProcessId client, const replica::ServerView& master) {
+  const client::ClientView& view = *ClientAt(world_, client);
+  const bool closing = view.reason != v1::END_UNKNOWN || Of(client).closing == std::pair(view.session, master.term);
+  const bool held = master.phase != replica::Phase::kServing || master.held_since != kNever;
+  const Duration lapse = held || view.state != client::SessionState::kActive || closing ? LapseTime(world_) : 0;
+  const uint32_t incarnation = view.session ? IncarnationOf(view.session) : view.record->incarnation();
+  if (incarnation == 0 || incarnation == master.configuration->incarnation()) return lapse;
+  // The client of a cell that a restore has replaced waits for that cell until its grace period ends. Then it tries all its
+  // endpoints once more [D-100].
+  const Timing timing = TimingOf(world_.plan());
+  return std::max(lapse, timing.lease_max + timing.grace + FindMasterTime(world_, client));
+}
+
+void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader, Duration opening_wait) {
   const v1::Plan& plan = world_.plan();
   Wait& wait = Of(client).wait;
-  const std::deque<Unanswered>& calls = Of(client).calls;
-  const CallId oldest = calls.empty() ? CallId() : calls.front().id;
-  if (!oldest || oldest != wait.call || !HasWay(client, leader, wait.since) ||
-      (calls.front().oversized && !AreAllUpgraded(leader, wait.since))) {
-    wait = {oldest, world_.now()};
-    return std::nullopt;
+  const std::optional<Unanswered> oldest = OldestOf(client);
+  const Wait anew{.call = oldest.has_value() ? oldest->id : CallId(), .since = world_.now(), .others = Of(client).open - 1};
+  if (!oldest.has_value() || oldest->id != wait.call) return void(wait = anew);
+  const bool has_way = HasWay(client, leader, wait.since);
+  if (!has_way || (oldest->oversized && !AreAllUpgraded(leader, wait.since))) {
+    wait = anew;
+    return reporter_->NotJudged(checker, has_way ? "the call may be too large for a member of an earlier release" : kWithoutWay);
   }
-  // A session may have to lapse first: for its cache [D-10], to be taken over, for its place in a full cell, or because it is
-  // this client's own and is being closed.
   const replica::ServerView& master = *ServerAt(world_, leader);
-  const client::ClientView& view = *ClientAt(world_, client);
-  const bool recovers = master.phase != replica::Phase::kServing;
-  const bool closing = view.reason != v1::END_UNKNOWN || Of(client).closing == std::pair(view.session, master.term);
-  if (recovers || master.held_since != kNever || view.state != client::SessionState::kActive || closing)
-    wait.lease = std::max(wait.lease, LapseTime(world_));
-  // The client of a cell that a restore has replaced waits for that cell until its grace period ends.
-  // Then it tries all its endpoints once more [D-100].
-  const uint32_t incarnation = view.session ? IncarnationOf(view.session) : view.record->incarnation();
-  if (incarnation != 0 && incarnation != master.configuration->incarnation())
-    wait.lease = std::max(wait.lease, TimingOf(plan).lease_max + TimingOf(plan).grace + FindMasterTime(world_, client));
-  if (recovers) wait.opening = opening_wait;
+  wait.lease = std::max(wait.lease, WaitForLeases(client, master));
+  if (master.phase != replica::Phase::kServing) wait.opening = opening_wait;
   wait.find = std::max(wait.find, FindMasterTime(world_, client));
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
   const Duration log = (wait.passes + (wait.lease > 0 ? 1 : 0)) * wait.log + BytesTime(plan);  // a lapse is an entry, too
-  if (world_.now() - wait.since <= wait.find + log + wait.lease + wait.opening) return std::nullopt;
+  const Duration overdue = world_.now() - wait.since - (wait.find + log + wait.lease + wait.opening);
+  if (overdue <= 0) return reporter_->Judged(checker);
+  // The client repeats its writes together, and only the one that it has issued first is sure of a place [D-65].
+  const bool scarce = LimitsOf(plan).requests_inflight_max != 0 && Is(oldest->kind, Fact::kReplicated);
+  if (scarce && overdue <= std::min(wait.overtaken, wait.others) * RepeatTime(world_, client))
+    return reporter_->NotJudged(checker, "the call waits behind other writes of its client, which the master answers");
+  reporter_->Judged(checker);
   const Wait late = std::exchange(wait, Wait());
-  return absl::StrCat(world_.NameOf(client), " can reach the leader ", world_.NameOf(leader), ", but call ",
-                      v1::CommandKind_Name(calls.front().kind), calls.front().path.empty() ? "" : " ", calls.front().path,
-                      " is not answered (allowed: ", late.find / kMillisecond,
-                      " ms to find the master, ", log / kMillisecond, " ms for the log, ",
-                      (late.lease + late.opening) / kMillisecond, " ms for leases)");
+  reporter_->Report(kCheckers[checker.value].id, world_.now(),
+                    absl::StrCat(world_.NameOf(client), " can reach the leader ", world_.NameOf(leader), ", but call ",
+                                 v1::CommandKind_Name(oldest->kind), oldest->path.empty() ? "" : " ", oldest->path,
+                                 " is not answered (allowed: ", late.find / kMillisecond, " ms to find the master, ",
+                                 log / kMillisecond, " ms for the log, ", (late.lease + late.opening) / kMillisecond,
+                                 " ms for leases)"));
 }
 
 }  // namespace bramah::sim

@@ -1,7 +1,8 @@
 // CallChecker: a leader with a healthy majority answers the clients that can reach it, with or without faults elsewhere.
 //
 // Calls may wait for earlier ones of their client, so each has a deadline from when it is the oldest. That is the time to find
-// the master, and more only for what the call was seen to wait for: a lease, the opening of a restored cell, or a full log.
+// the master, and more only for what the call was seen to wait for: a lease, the opening of a restored cell, a full log, or
+// earlier writes of its client for which the master had no place. The library's own calls have the same deadline.
 #ifndef BRAMAH_SIM_RUN_LIVENESS_CALLS_H_
 #define BRAMAH_SIM_RUN_LIVENESS_CALLS_H_
 
@@ -13,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/check/reporter.h"
 #include "sim/run/liveness/health.h"
 #include "sim/world/world.h"
 
@@ -20,9 +22,9 @@ namespace bramah::sim {
 
 class CallChecker {
  public:
-  // Both outlive it.
-  CallChecker(const World& world, const Health& health)
-      : world_(world), health_(health), clients_(world.plan().clients()) {}
+  // All three outlive it.
+  CallChecker(const World& world, const Health& health, Reporter* reporter)
+      : world_(world), health_(health), reporter_(reporter), clients_(world.plan().clients()) {}
 
   // Of a plan's own operations and of services alike.
   void Called(ProcessId client, const Call& made, std::string_view path);
@@ -34,8 +36,8 @@ class CallChecker {
   void Rechecked(SessionId session);
   // The session's calls now wait for its end, even if its client has not heard of that.
   void BeganToClose(ProcessId master, SessionId session);
-  // What is overdue now. The waits are those of a restored cell, on each port.
-  std::optional<std::string> Look(Duration opening_wait, Duration zookeeper_opening_wait);
+  // Reports what is overdue now as a violation of `checker`. The waits are those of a restored cell, on each port.
+  void Look(CheckerIndex checker, Duration opening_wait, Duration zookeeper_opening_wait);
 
  private:
   // Each duration is the longest that was seen, because speeds change.
@@ -47,6 +49,8 @@ class CallChecker {
     Duration find = 0;
     Duration log = 0;    // for one pass through it
     int64_t passes = 1;
+    int64_t others = 0;     // So many other calls of the client were open when it began.
+    int64_t overtaken = 0;  // The master has answered so many of their writes since.
   };
 
   struct Unanswered {
@@ -57,6 +61,7 @@ class CallChecker {
   };
   struct Client {
     std::deque<Unanswered> calls;  // oldest first; without those that wait for a lock, which takes as long as its holder likes
+    int64_t open = 0;              // This counts those too.
     Wait wait;
     Wait zookeeper;  // for the next response on any connection
     std::pair<SessionId, Term> closing;  // by the master of that term
@@ -65,11 +70,14 @@ class CallChecker {
   Client& Of(ProcessId client) { return clients_[client - world_.replicas()]; }
   bool HasWay(ProcessId client, ProcessId leader, Time since) const;
   bool AreAllUpgraded(ProcessId leader, Time since) const;
-  std::optional<std::string> Judge(ProcessId client, ProcessId leader, Duration opening_wait);
-  std::optional<std::string> JudgeZooKeeper(ProcessId client, ProcessId leader, Duration opening_wait);
+  std::optional<Unanswered> OldestOf(ProcessId client);
+  Duration WaitForLeases(ProcessId client, const replica::ServerView& master);
+  void Judge(CheckerIndex checker, ProcessId client, ProcessId leader, Duration opening_wait);
+  void JudgeZooKeeper(CheckerIndex checker, ProcessId client, ProcessId leader, Duration opening_wait);
 
   const World& world_;
   const Health& health_;
+  Reporter* reporter_;
   Term term_;  // a new master renews all leases, and has to be found
   std::vector<Client> clients_;
 };

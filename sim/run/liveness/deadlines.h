@@ -22,6 +22,8 @@ Duration SettlingTime(const v1::Plan& plan);
 Duration FindMasterTime(const World& world, ProcessId client);
 // The same for its ZooKeeper client.
 Duration ZooKeeperConnectTime(const World& world, ProcessId client);
+// Until a client has repeated a request that the master has dropped, and the rate limit has let it pass.
+Duration RepeatTime(const World& world, ProcessId client);
 // Until a session whose client is silent has ended.
 Duration LapseTime(const World& world);
 // Until the log has carried so many entries more.

@@ -125,8 +125,7 @@ void LivenessPhase::Look() {
   const std::optional<std::string> stall = majority_.Look(/*may_found=*/!operator_.erred());
   majority_.lacks_majority() ? reporter_->NotJudged(index, "no majority is connected") : reporter_->Judged(index);
   if (stall.has_value()) reporter_->Report(checker, now, *stall);
-  if (const auto overdue = calls_.Look(operator_.opening_wait(), operator_.zookeeper_opening_wait()))
-    reporter_->Report(checker, now, *overdue);
+  calls_.Look(index, operator_.opening_wait(), operator_.zookeeper_opening_wait());
 }
 
 void LivenessPhase::ReportIf(const std::optional<Obstacle>& obstacle) {

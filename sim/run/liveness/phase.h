@@ -91,7 +91,7 @@ class LivenessPhase : public Observer {
   Duration ordering_ = 0;            // for so long the present command of the maintenance may poll
   Health health_{world_};
   MajorityChecker majority_{world_, health_};
-  CallChecker calls_{world_, health_};
+  CallChecker calls_{world_, health_, reporter_};
   std::string_view unrecovered_;
   std::set<ProcessId> stopped_;                        // by STOP_REPLICA
   std::vector<std::pair<Time, Duration>> slow_disks_;  // the end and the delay of each such fault
