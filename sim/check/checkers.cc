@@ -239,6 +239,7 @@ void Checkers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
   present.locks.CheckLocks(entry.at, entry.replica, held, &cell);
   present.fifo.Look(entry.at, cell, held);
   state_->fencing.Look(entry.at, held);
+  state_->certainties.Look(IncarnationOf(cell.last()), held);
   present.delays.Look(entry.at, held);
 }
 
@@ -277,7 +278,11 @@ void Checkers::AfterClientStep(Time at, uint32_t client, const client::ClientVie
   if (IsOfReplacedFork(view.session)) return s.reporter.NotJudged("session.lease_order", kOfReplacedFork);
   s.beliefs.AfterStep(at, client, view);
   s.caches.AfterStep(at, client, view);
-  if ((s.features & v1::FEATURE_LOCKS) != 0) s.certainties.AfterStep(at, client, view);
+  if ((s.features & v1::FEATURE_LOCKS) != 0) {
+    s.certainties.AfterStep(at, client, view);
+  } else if (view.held != nullptr && !view.held->empty()) {
+    s.reporter.NotJudged("lock.certainty", "a replica of an earlier release may remove a lock that is held");
+  }
   s.proxies.AfterClientStep(effects);
   s.events.AfterStep(at, client, effects.events());
   for (const CoreEvent& event : effects.events()) {

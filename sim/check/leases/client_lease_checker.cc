@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
+#include "core/client/calls/handle_ids.h"
 #include "sim/check/leases/session_grant.h"
 
 namespace bramah::sim {
@@ -14,6 +15,10 @@ namespace bramah::sim {
 void ClientLeaseChecker::AfterStep(const LocalStep& step, const client::ClientView& view) {
   const bool clock_news = std::holds_alternative<ClockRate>(step.input);
   if (clock_news) sent_ = RequestTimes();
+  if (session_ != view.session) {
+    acquires_.clear();
+    unverified_.clear();
+  }
   if (std::exchange(session_, view.session) != view.session || clock_news) lease_end_ = cache_lease_end_ = kLongAgo;
   CheckBeliefs(step, view);
   Received(step.received.message);
@@ -36,13 +41,21 @@ void ClientLeaseChecker::AfterStep(const LocalStep& step, const client::ClientVi
 // Before the message of the step extends the lease.
 void ClientLeaseChecker::CheckBeliefs(const LocalStep& step, const client::ClientView& view) {
   if (view.held == nullptr) return;
-  const auto* reply = step.Received<v1::Reply>();
-  if (view.held->empty() || (reply != nullptr && Epoch(reply->epoch()) >= epoch_)) unverified_.clear();
+  if (const auto* const reply = step.Received<v1::Reply>()) {
+    const v1::Code code = reply->outcome().code();
+    const bool repeats = code == v1::WRONG_EPOCH || code == v1::NOT_MASTER;
+    if (!repeats && code != v1::OK && code != v1::QUEUED) acquires_.erase(reply->id());
+    const auto read = reads_.find(reply->id());
+    if (!repeats && read != reads_.end() && Epoch(reply->epoch()) >= epoch_) unverified_.erase(reads_.extract(read).mapped());
+  }
   const bool lapsed_into_failover = std::exchange(epoch_, view.epoch) != view.epoch && step.local >= lease_end_;
+  if (lapsed_into_failover) {
+    for (const auto& [id, handle] : acquires_) unverified_.insert(handle);
+  }
   for (const client::HeldLock& lock : *view.held) {
-    if (lapsed_into_failover) unverified_.push_back(lock.generation);
-    const bool verified = std::find(unverified_.begin(), unverified_.end(), lock.generation) == unverified_.end();
-    if (verified || view.state != client::SessionState::kActive) continue;
+    const HandleId handle = client::AtMaster(lock.handle);
+    if (lapsed_into_failover) unverified_.insert(handle);
+    if (!unverified_.contains(handle) || view.state != client::SessionState::kActive) continue;
     step.Report("lease.session", absl::StrCat("believes in ", lock.path, " after a lapse, without having asked the new master"));
   }
 }
@@ -58,7 +71,18 @@ void ClientLeaseChecker::Received(const Message& message) {
   }
 }
 
+// A granted Acquire counts until its lock is given up.
+void ClientLeaseChecker::FollowRequest(const v1::Request& request) {
+  const v1::CommandKind kind = request.command().kind();
+  const HandleId handle(request.command().handle());
+  if (kind == v1::ACQUIRE) acquires_[request.id()] = handle;
+  if (kind == v1::GET_STAT && unverified_.contains(handle)) reads_[request.id()] = handle;
+  if (kind != v1::RELEASE && kind != v1::CLOSE && kind != v1::POISON) return;
+  std::erase_if(acquires_, [&](const auto& acquire) { return acquire.second == handle && acquire.first < request.id(); });
+}
+
 void ClientLeaseChecker::Sent(const LocalStep& step, const Message& message) {
+  if (const auto* request = message.As<v1::Request>()) FollowRequest(*request);
   if (const auto* keep_alive = message.As<v1::KeepAlive>()) needs_cache_lease_ = keep_alive->caches();
   if (!step.doubted && message.kind != MessageKind::kRequest) sent_.Note(step.local, message);
 }

@@ -16,6 +16,7 @@ struct LeaseSettings {
   Duration election_min = 0;  // A voter's promise lasts this long.
   int64_t rho_ppm = 0;
   bool quorum_reads = false;
+  uint64_t zookeeper_window = 256 << 10;  // A ZooKeeper client may leave so many bytes unread.
 
   // Returns how long a process may rely on what another has promised for `length`. It does not use the core's arithmetic.
   Duration Claimable(Duration length) const {

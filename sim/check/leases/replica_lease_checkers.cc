@@ -29,6 +29,8 @@ void ReplicaLeaseCheckers::AfterStep(const LocalStep& step, const replica::Serve
     leadership_ = std::make_unique<Leadership>(settings_, self_, view.term, step.local);
   }
   voter_.Begin(step, view.term);
+  const bool serves = view.phase == replica::Phase::kServing && !view.hands_over;
+  zookeeper_.Begin(step.local, serves && !settings_.quorum_reads && step.local < view.authority_until);
   if (leadership_ != nullptr) leadership_->leader.Begin(step, view);
   if (step.received.conn) Received(step);
   step.ForEachEffect([&](const Transmission& sent) { Sent(step, view, sent); },

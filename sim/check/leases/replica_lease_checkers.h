@@ -43,7 +43,7 @@ class ReplicaLeaseCheckers {
   LeaseSettings settings_;
   ReplicaId self_;
   VotePromiseChecker voter_;
-  ZooKeeperLeaseChecker zookeeper_;
+  ZooKeeperLeaseChecker zookeeper_{settings_};
   RequestTimes arrivals_;
   std::set<SessionId> declared_dead_;       // The sessions that a client has declared dead when it took them over.
   std::unique_ptr<Leadership> leadership_;  // It is null unless the replica leads, or has led earlier in this step.

@@ -35,10 +35,18 @@ bool IsZkReadOrPing(zk::OpCode op) {
 
 }  // namespace
 
+void ZooKeeperLeaseChecker::Begin(Time now, bool at_once) {
+  const bool paused = now - std::exchange(stepped_at_, now) > settings_.election_min / 2;
+  if (paused || !at_once) hindered_at_ = now;
+}
+
 void ZooKeeperLeaseChecker::Received(Time now, ConnId conn, const v1::ZkSegment& segment) {
   if (conn.value() % 2 == 1) return;  // dialled: these are the master's responses
   Conversation& conversation = conversations_[{conn, segment.stream()}];
   conversation.active_at = now;
+  conversation.relayed = segment.stream() != 0;
+  if (2 * conversation.unread >= settings_.zookeeper_window) conversation.hindered_at = now;
+  conversation.unread -= std::min<uint64_t>(conversation.unread, segment.consumed());
   TakeZkFrames(conversation.requests.append(segment.data()), [&](std::string_view frame) {
     if (conversation.greeted && static_cast<zk::OpCode>(ZkNumberAt(frame, 4, 4)) == zk::OpCode::kCloseSession)
       conversation.closes = true;
@@ -54,8 +62,10 @@ void ZooKeeperLeaseChecker::Sent(const LocalStep& step, ConnId conn, const v1::Z
   if (found == conversations_.end()) return;
   Conversation& conversation = found->second;
   const bool silent = conversation.pending.empty() && step.local - conversation.active_at > conversation.timeout / 2;
+  if (2 * conversation.unread >= settings_.zookeeper_window) conversation.hindered_at = step.local;
   TakeZkFrames(conversation.responses.append(segment.data()),
                [&](std::string_view frame) { Responded(step, conversation, frame, leader); });
+  conversation.unread += segment.data().size();
   if (leader == nullptr || segment.data().empty() || !conversation.session) return;
   sent_at_[conversation.session] = step.local;
   const auto report = [&](const char* when) {
@@ -83,9 +93,23 @@ void ZooKeeperLeaseChecker::Responded(const LocalStep& step, Conversation& conve
   if (leader == nullptr) return;
   Time& renewed_at = renewed_at_.try_emplace(conversation.session, kLongAgo).first->second;
   renewed_at = std::max(renewed_at, request.arrived_at);
-  if (!request.reads || leader->proven_until() >= request.arrived_at) return;
+  if (request.reads) CheckDelay(step, conversation, request.arrived_at);
+  if (!request.reads) conversation.hindered_at = step.local;
+  // An entry that refuses the handshake is its own proof.
+  const bool refuses = !conversation.session && !step.Has(CoreEvent::kApplied);
+  if ((!request.reads && !refuses) || leader->proven_until() >= request.arrived_at) return;
   step.Report("lease.session", absl::StrCat("answers ZooKeeper session ", conversation.session.value(),
                                             " without proof that it has led since the request arrived"));
+}
+
+void ZooKeeperLeaseChecker::CheckDelay(const LocalStep& step, const Conversation& conversation, Time arrived_at) const {
+  const Time due_from = step.local - kSecond - settings_.election_min;
+  if (arrived_at >= due_from) return step.Judged("cause.limit");
+  if (conversation.relayed) return step.NotJudged("cause.limit", "a ZooKeeper response may have waited for its relay");
+  if (std::max(conversation.hindered_at, hindered_at_) >= due_from)
+    return step.NotJudged("cause.limit", "a ZooKeeper read may have waited for a write, a proof or its client");
+  step.Judged("cause.limit");
+  step.Report("cause.limit", "delays a ZooKeeper read for " + TimeText(step.local - arrived_at));
 }
 
 void ZooKeeperLeaseChecker::Expires(const LocalStep& step, SessionId session, Duration timeout, Time elected_at) const {

@@ -1,5 +1,6 @@
-// lease.session at a ZooKeeper front end [L9]. A master answers a read or a ping only with proof that it has led since the
-// request arrived. It expires a session no sooner than a timeout after its election, and after the arrival of the latest request
+// lease.session at a ZooKeeper front end [L9]. A master answers a read or a ping, or says that a session has expired, only with
+// proof that it has led since the request arrived.
+// It expires a session no sooner than a timeout after its election, and after the arrival of the latest request
 // that it has answered; nor within five sixths of the timeout after it, or a predecessor, may have sent to the client. It sends
 // only within its margin after a confirmed round, and no event to a client that has been silent for half of the timeout.
 #ifndef BRAMAH_SIM_CHECK_LEASES_ZOOKEEPER_LEASE_CHECKER_H_
@@ -18,8 +19,14 @@
 
 namespace bramah::sim {
 
+//
+// cause.limit, which needs the same frames: a master that nothing else hinders delays a read for a second at most [C-76].
 class ZooKeeperLeaseChecker {
  public:
+  explicit ZooKeeperLeaseChecker(const LeaseSettings& settings) : settings_(settings) {}
+
+  // Precedes the other calls of a step. `at_once`: the replica may answer a read without waiting for anything.
+  void Begin(Time now, bool at_once);
   // Sets for how long a master may send after the start of its latest confirmed round.
   void set_margin(Duration margin) { margin_ = margin; }
   // The replica has become master with the state after that entry. No predecessor knew a session that a later entry opens.
@@ -44,11 +51,18 @@ class ZooKeeperLeaseChecker {
     SessionId session;      // The session is none until the handshake is answered.
     Duration timeout = 0;
     Time active_at = 0;  // When the latest segment from the client arrived, or the latest response left.
+    Time hindered_at = 0;  // When a write or a full window may last have kept its reads waiting.
+    uint64_t unread = 0;   // The client has not yet confirmed so many bytes.
+    bool relayed = false;
     std::vector<Pending> pending;
   };
 
   void Responded(const LocalStep& step, Conversation& conversation, std::string_view frame, const LeaderLeaseChecker* leader);
+  void CheckDelay(const LocalStep& step, const Conversation& conversation, Time arrived_at) const;
 
+  LeaseSettings settings_;
+  Time stepped_at_ = 0;
+  Time hindered_at_ = 0;
   std::map<std::pair<ConnId, uint64_t>, Conversation> conversations_;  // The key is a connection and a stream.
   std::map<SessionId, Time> renewed_at_;
   std::map<SessionId, Time> sent_at_;

@@ -1,11 +1,13 @@
 #include "sim/check/lock/certainty_checker.h"
 
+#include <algorithm>
 #include <iterator>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
 #include "core/client/calls/handle_ids.h"
 #include "sim/base/command_facts.h"
+#include "sim/base/incarnation.h"
 
 namespace bramah::sim {
 
@@ -28,6 +30,21 @@ void CertaintyChecker::Stopped(uint32_t client) {
     at = at->second.client == client ? promises_.erase(at) : std::next(at);
 }
 
+void CertaintyChecker::Look(uint32_t incarnation, const std::vector<cell::LockView>& locks) {
+  incarnation_ = incarnation;
+  holders_.clear();
+  for (const cell::LockView& lock : locks) {
+    for (const cell::HolderView& holder : lock.holders) holders_.emplace_back(holder.session, holder.handle);
+  }
+}
+
+void CertaintyChecker::CheckHeld(Time at, uint32_t client, SessionId session, const client::HeldLock& lock) const {
+  if (IncarnationOf(session) != incarnation_) return reporter_->NotJudged("lock.certainty", "the session's cell was replaced");
+  if (std::ranges::count(holders_, std::pair(session, client::AtMaster(lock.handle))) > 0) return;
+  reporter_->Report("lock.certainty", at, absl::StrCat("c", client, " is certain of ", lock.path, ", which it does not hold"),
+                    {Subject::Client(client)});
+}
+
 void CertaintyChecker::AfterStep(Time at, uint32_t client, const client::ClientView& view) {
   if (view.state != client::SessionState::kActive || view.held == nullptr || view.held->empty()) return;
   const LocalClock& unadjusted = unadjusted_[client - 1];
@@ -39,6 +56,7 @@ void CertaintyChecker::AfterStep(Time at, uint32_t client, const client::ClientV
     if (promises_.insert_or_assign({lock.path, view.session, client::AtMaster(lock.handle)}, promise).second) {
       Check(at, client, view.session, lock);
     }
+    CheckHeld(at, client, view.session, lock);
   }
 }
 

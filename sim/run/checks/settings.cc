@@ -31,7 +31,9 @@ CheckContext ContextOf(const v1::Plan& plan, const RunOptions& options) {
 // Without leader stickiness there is no leader lease, so each read needs a quorum round.
 LeaseSettings LeaseSettingsOf(const v1::Plan& plan) {
   const bool promise = !plan.knobs().no_vote_promise();
-  return {promise ? ElectionMinOf(plan) : 0, RhoOf(plan), plan.knobs().quorum_reads() || !promise};
+  LeaseSettings settings{promise ? ElectionMinOf(plan) : 0, RhoOf(plan), plan.knobs().quorum_reads() || !promise};
+  if (plan.knobs().zk_window_bytes() != 0) settings.zookeeper_window = plan.knobs().zk_window_bytes();
+  return settings;
 }
 
 CauseSettings CauseSettingsOf(const v1::Plan& plan) {
