@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "core/base/time_text.h"
 #include "sim/check/causes/admission_checker.h"
 #include "sim/check/causes/cache_hit_checker.h"
 #include "sim/check/causes/compaction_checker.h"
@@ -103,12 +105,23 @@ void CauseCheckers::CollectFromNewest(const ProcessStep& step) {
   refusals_.CollectForRefused(step, [this](SessionId session) { return replay_->CellOf(session); });
 }
 
+// Other deadlines grow with the replica's bound on leases, so the sessions that the log has shown must explain it [D-25, D-120].
+void CauseCheckers::CheckLeaseLength(const ProcessStep& step) {
+  if (step.server->lease_max <= longest_lease_) return;
+  longest_lease_ = step.server->lease_max;
+  const Duration needed = 8 * static_cast<Duration>(most_sessions_) * settings_->keepalive_spacing + settings_->margin;
+  step.Judged("cause.limit");
+  if (longest_lease_ <= std::max(settings_->lease, std::min(needed, 60 * kSecond))) return;
+  step.Report("cause.limit", absl::StrCat("allows leases of ", TimeText(longest_lease_), " for ", most_sessions_, " sessions"));
+}
+
 void CauseCheckers::AfterReplicaStep(const ProcessStep& step) {
   OfProcess& own = Of({ProcessName::kReplica, step.number});
   own.admission.AfterStep(step);
   own.compaction.AfterStep(step);
   own.detection.AfterStep(step);
   if (!step.server->ready) return;
+  CheckLeaseLength(step);
   own.master.AfterStep(step);
   own.limits.AfterStep(step);
   own.timers.AfterReplicaStep(step);
@@ -134,6 +147,7 @@ void CauseCheckers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell
   const v1::Command& command = entry.command;
   const CoreEvent& applied = entry.event;
   const size_t sessions = cell.session_count();
+  most_sessions_ = std::max(most_sessions_, sessions);
   if (sessions < sessions_before_entry_) sessions_.Applied(entry.at, command, sessions_before_entry_ - sessions);
   locks_.AfterEntry(entry.at, cell, command);
   requests_.Applied(cell.last());

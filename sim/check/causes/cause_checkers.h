@@ -55,6 +55,7 @@ class CauseCheckers {
 
   OfProcess Fresh() const;
   OfProcess& Of(ProcessName process);
+  void CheckLeaseLength(const ProcessStep& step);
   void CollectFromBacklog(const replica::ServerView& view);
   void CollectFromNewest(const ProcessStep& step);
 
@@ -71,6 +72,8 @@ class CauseCheckers {
   std::vector<OfProcess> processes_;  // The replicas precede the clients.
   bool step_has_entry_ = false;       // The present step has had a BeforeEntry.
   size_t sessions_before_entry_ = 0;
+  size_t most_sessions_ = 0;    // The log has had so many at once.
+  Duration longest_lease_ = 0;  // The longest that a replica has claimed, and that was judged.
 };
 
 }  // namespace bramah::sim

@@ -20,7 +20,10 @@ struct CauseSettings {
   Duration lease = 0;
   Duration chosen_lease = 0;
   Duration margin_min = 0;  // At least this much of any lease is left when it is renewed.
+  Duration margin = 0;
+  Duration keepalive_spacing = 0;
   Duration grace = 0;
+  Duration stall = 2 * kSecond;  // A client that waits leaves a connection after so much silence.
   int64_t rho_ppm = 0;
   Duration overload_credit_max = 0;  // Waits postpone an expiry by this much at most [L13].
   Duration heartbeat = 0;

@@ -1,5 +1,6 @@
 #include "sim/check/causes/master_service_checker.h"
 
+#include <algorithm>
 #include <utility>
 #include <variant>
 
@@ -20,9 +21,9 @@ void MasterServiceChecker::AfterStep(const ProcessStep& step) {
     return;
   }
   CheckRedirects(step);
-  if (!settings_->client_cache) return;
   FollowCachers(step);
-  CheckCaching(step);
+  if (settings_->client_cache) CheckCaching(step);
+  if (view.held_since != kNever) CheckHeldWrite(step);
   writing_ = view.held_since != kNever || view.applied != view.log->last();
 }
 
@@ -64,6 +65,8 @@ void MasterServiceChecker::CheckRedirects(const ProcessStep& step) const {
 }
 
 void MasterServiceChecker::FollowCachers(const ProcessStep& step) {
+  if (const auto* const down = std::get_if<ConnDown>(&step.input))
+    std::erase_if(cachers_, [down](const auto& cacher) { return cacher.second.conn == down->conn; });
   if (const auto* const deliver = std::get_if<Deliver>(&step.input)) {
     const Message message = Unwrapped(deliver->message);
     const auto* const alive = message.As<v1::KeepAlive>();
@@ -113,14 +116,25 @@ void MasterServiceChecker::CheckCaching(const ProcessStep& step) const {
   const auto* const request = step.Received<v1::Request>();
   if (request == nullptr || !IsSettled(step, request->command().session())) return;
   const v1::Command& read = request->command();
-  // Metadata includes the lock, for which an Acquire may be waiting unseen.
-  if (ThroughHandle(read.kind()) != v1::GET_CONTENTS || read.with_stat() || !read.sequencer().empty()) return;
+  if (!Is(read.kind(), Fact::kQuestion) || !read.sequencer().empty()) return;
+  if (ThroughHandle(read.kind()) != v1::GET_CONTENTS || read.with_stat())
+    return step.NotJudged("cause.feature", "an Acquire may be waiting unseen for what the read shows");
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
     const bool answers = reply.id() == request->id() && reply.session() == read.session() && reply.outcome().code() == v1::OK;
     if (!answers) return;
     JudgeCaching(step, reply.classes() != 0,
                  "does not let " + SessionText(SessionId(read.session())) + " cache a read, although no write is under way");
   });
+}
+
+void MasterServiceChecker::CheckHeldWrite(const ProcessStep& step) const {
+  const auto may_owe = [this](SessionId session) {
+    const auto cacher = cachers_.find(session.value());
+    return cacher == cachers_.end() || !cacher->second.settled;
+  };
+  const bool caused = news_due_ <= step.local || std::ranges::any_of(step.server->cell->Sessions(), may_owe);
+  if (!caused && settings_->proxies > 0) return step.NotJudged("cause.feature", "a proxy may owe an acknowledgement");
+  JudgeCaching(step, caused, "holds a write, although all sessions have acknowledged their invalidations");
 }
 
 }  // namespace bramah::sim

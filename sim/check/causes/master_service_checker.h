@@ -1,6 +1,7 @@
 // What a master owes a client that has reached it, and whose library would hide the failure by asking again.
 // cause.refusal: it does not send away a request of its own epoch.
-// cause.feature: it lets a client cache a read while no write is under way, and grants a cache lease to one that owes nothing.
+// cause.feature: it lets a client cache a read while no write is under way, and grants a cache lease to one that owes nothing. It
+// holds a write only while some session may owe an acknowledgement, which is why other deadlines may be longer meanwhile.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_MASTER_SERVICE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_MASTER_SERVICE_CHECKER_H_
 
@@ -38,6 +39,7 @@ class MasterServiceChecker {
   void CheckRedirects(const ProcessStep& step) const;
   void JudgeCaching(const ProcessStep& step, bool allowed, const std::string& otherwise) const;
   void CheckCaching(const ProcessStep& step) const;
+  void CheckHeldWrite(const ProcessStep& step) const;
 
   const CauseSettings* settings_;
   std::map<RequestKey, uint64_t> first_epochs_;  // Under a rate limit, the epoch with which each request first arrived.

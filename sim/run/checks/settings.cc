@@ -68,6 +68,9 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   settings.dead_for = knobs.dead_for_ns();
   settings.election_min = timing.election_min;
   const replica::ServerConfig server = MakeServerConfig(plan, ReplicaId(1));
+  settings.margin = timing.margin;
+  settings.keepalive_spacing = server.keepalive_spacing;
+  settings.stall = MakeClientConfig(plan, /*number=*/4).stall;  // That client chooses no lease, which would shorten it.
   settings.reap_every = server.zookeeper.reap_every;
   settings.requests_inflight_max = server.requests_inflight_max;
   return settings;
