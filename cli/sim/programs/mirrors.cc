@@ -26,7 +26,11 @@ class MirrorProgram : public Program {
 
  private:
   std::string FindDifference() const {
-    const std::string path = checker_ == nullptr ? "" : checker_->FindDifference();
+    if (checker_ == nullptr) {
+      world_.reporter->NotJudged("mirror.converges", "the mirror only provokes a loop");
+      return "";
+    }
+    const std::string path = checker_->FindDifference();
     return Await("mirror.converges", path.empty(), "the copy differs at " + path);
   }
 

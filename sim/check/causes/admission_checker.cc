@@ -48,6 +48,8 @@ bool AdmissionChecker::IsFull(const Inbound& client, bool surely) const {
 }
 
 void AdmissionChecker::CheckAdmitted(const ProcessStep& step, const Inbound& client) const {
+  if (client.zookeeper && settings_->clients_max != 0)
+    return step.NotJudged("cause.limit", "the world cannot see when a ZooKeeper client takes its place");
   const uint32_t at_proxy = settings_->proxy_clients_max;
   step.Judged("cause.limit");
   if (step.server != nullptr ? IsFull(client, /*surely=*/true) : at_proxy != 0 && clients_.size() > at_proxy)
@@ -120,7 +122,7 @@ void AdmissionChecker::AfterStep(const ProcessStep& step) {
     if (conn == uplink_) uplink_ = ConnId();
   }
   const auto* const up = std::get_if<ConnUp>(&step.input);
-  if (up != nullptr && !up->zookeeper && clients_.contains(up->conn)) CheckAdmitted(step, clients_.at(up->conn));
+  if (up != nullptr && clients_.contains(up->conn)) CheckAdmitted(step, clients_.at(up->conn));
   const auto* const fired = std::get_if<TimerFired>(&step.input);
   if (fired != nullptr && fired->timer == TimerId::kProxy && step.local > had_uplink_ + 2 * kSecond && !uplink_ &&
       !clients_.empty())

@@ -25,7 +25,9 @@ bool CacheHitChecker::IsDisturbed(const ProcessStep& step) {
 }
 
 void CacheHitChecker::AfterStep(const ProcessStep& step, const ClientRecord& record) {
-  if (IsDisturbed(step) || kept_.size() >= client::kCachedBytesMax / kContentBytesMax) {
+  const bool full = kept_.size() >= client::kCachedBytesMax / kContentBytesMax;
+  if (full) step.NotJudged("cause.feature", "the client's cache may be full");
+  if (IsDisturbed(step) || full) {
     disturbed_at_ = step.local;
     kept_.clear();
     return;

@@ -74,7 +74,8 @@ void FaultDetectionChecker::CheckRejected(const ProcessStep& step) const {
     step.Report("cause.feature", "goes on although its snapshot has read back differently");
   } else if (const auto* reply = step.Received<v1::AppendReply>(); reply != nullptr && Term(reply->term()) == step.server->term) {
     step.Report("cause.feature", "adopts an impossible term");
-  } else if (std::holds_alternative<ConnUp>(step.input) && !closed_input_ && peer_) {
+  } else if (std::holds_alternative<ConnUp>(step.input) && !closed_input_) {
+    if (!peer_) return step.NotJudged("cause.feature", "a replica without a peer may be ignoring all connections");
     step.Report("cause.feature", "admits a replica whose handshake has the wrong version, cell name or role");
   } else if (const auto* relay = step.Received<v1::Relay>(); relay != nullptr && !closed_input_) {
     bool closes = false;
@@ -87,7 +88,8 @@ void FaultDetectionChecker::CheckDigests(const ProcessStep& step, const v1::Stat
   constexpr uint64_t kComparedEvery = 256;
   const Digest digest = heard_[step.sender.value()] = {theirs.index(), theirs.digest()};
   const bool latest = peer_ && step.server->applied.value() < own_.first + kComparedEvery;
-  if (!latest || digest.first != own_.first || digest == own_) return;
+  if (digest.first != own_.first || digest == own_) return;
+  if (!latest) return step.NotJudged("cause.feature", "the replica may have taken a later digest of its state");
   const auto agree = std::count_if(heard_.begin(), heard_.end(), [&](const auto& other) { return other.second == digest; });
   if (agree <= step.server->configuration->members_size() / 2) return;
   if (agree == 1 && step.server->role == replica::Role::kLeader) return;  // it is leaving a cell of two

@@ -86,10 +86,11 @@ void ResourceChecker::CheckMemory(const ProcessStep& step, Replica& own) const {
   if (unwritten >
       3 * largest + (settings_.volume_bytes == 0 ? kUnwrittenBytesMax : settings_.volume_bytes / kVolumesPerUnwritten))
     step.Report("resource.memory", absl::StrCat("keeps a backlog of ", unwritten, " bytes that are not on its disk"));
-  // A leader may keep more for a follower that recovers.
   const bool follows = view.role != replica::Role::kLeader;
   const LogIndex evictable = std::exchange(own.evictable, follows ? std::min(view.applied, view.durable) : LogIndex());
-  if (!follows || evictable <= log.evicted() || log.bytes() <= settings_.resident_bytes) return;
+  if (log.bytes() <= settings_.resident_bytes) return;
+  if (!follows) return step.NotJudged("resource.memory", "a leader may keep more entries for a follower that recovers");
+  if (evictable <= log.evicted()) return;
   uint64_t kept = 0;
   for (LogIndex index = log.evicted().Next(); index < evictable; index = index.Next()) kept += log.At(index).bytes().size();
   if (kept > settings_.resident_bytes)

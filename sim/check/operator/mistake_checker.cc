@@ -187,7 +187,8 @@ void MistakeChecker::Fork(ReplicaId replica, const char* how) {
 void MistakeChecker::CheckHistory(Time at, ReplicaId witness, const raft::Log& known, ReplicaId replica, const raft::Log& log) {
   const LogIndex held = Of(witness).heard[replica.value() - 1];
   if (Of(replica).mistake != Mistake::kOlderCopy || Of(witness).mistake != Mistake::kNone) return;
-  if (Of(witness).cell_now != Of(replica).cell_now || held > Of(witness).commit || !known.Knows(held) || !log.Knows(held)) return;
+  if (Of(witness).cell_now != Of(replica).cell_now || held > Of(witness).commit) return;
+  if (!known.Knows(held) || !log.Knows(held)) return reporter_->NotJudged("operator.stale_stops", "the evidence is compacted");
   reporter_->Judged("operator.stale_stops");
   if (known.TermAt(held) != log.TermAt(held)) ReportRunning(at, replica, witness);
 }

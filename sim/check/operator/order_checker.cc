@@ -107,8 +107,9 @@ void OrderChecker::Ended(Time at, const std::string& principal, const v1::Comman
     reporter_->Report("operator.done", at,
                       absl::StrCat(what, " is reported as done, but r", order.successor(), " has not become leader"));
   }
-  if (order.kind() == v1::EVICT_SESSION && began > replicates_ends_since_)
-    evicted_.emplace(SessionId(order.other()), mastered_in_);
+  if (order.kind() != v1::EVICT_SESSION) return;
+  if (began <= replicates_ends_since_) return reporter_->NotJudged("operator.done", "the cell did not yet log evictions");
+  evicted_.emplace(SessionId(order.other()), mastered_in_);
 }
 
 void OrderChecker::Waited(Time at, const v1::Command& order, uint32_t idle_polls) {

@@ -10,7 +10,7 @@ void DigestChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerV
   if (view.applied == seen || view.cell == nullptr) return;
   seen = view.applied;
   Digest* known = digests_.At(view.applied.value());
-  if (known == nullptr) return;
+  if (known == nullptr) return reporter_->NotJudged("state.digest", "the digests of that index are no longer kept");
   const uint64_t digest = view.cell->digest();
   if (!known->by) *known = {digest, replica, at};
   reporter_->Judged("state.digest");

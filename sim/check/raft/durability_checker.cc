@@ -208,7 +208,8 @@ void DurabilityChecker::OnAppend(Time at, ReplicaId from, Term term, LogIndex in
     return;
   }
   // A leader of a later term replaced the entry while the answer waited for the disk: it goes to a leader that is deposed.
-  if (!log.Holds(index) || log.At(index).term > term) return;
+  if (!log.Holds(index) || log.At(index).term > term)
+    return reporter_->NotJudged("raft.durable_before_ack", "a later leader has replaced the acknowledged entry");
   if (!own.disk.Covers(index, log.At(index))) {
     Fail(at, from,
          absl::StrCat("acknowledged index ", index.value(), " of term ", log.At(index).term.value(), ", which is not durable"));

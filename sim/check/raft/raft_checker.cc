@@ -14,6 +14,7 @@ using replica::ServerView;
 
 constexpr uint64_t kTrimEvery = 1'024;  // entries
 constexpr uint64_t kSlack = 64;         // indexes kept below every base
+constexpr std::string_view kNoLongerKept = "the entries of that index are no longer kept";
 
 std::string Name(ReplicaId replica) { return absl::StrCat("r", replica.value()); }
 
@@ -164,10 +165,10 @@ void RaftChecker::CheckEntry(Time at, ReplicaId replica, LogIndex index, const E
                       absl::StrCat(Name(replica), " stored at index ", index.value(), ", term ", mark.term.value(), " ", what),
                       {}, witnesses);
   };
-  reporter_->Judged("raft.log_matching");
   if (mark.term < previous_term) report(absl::StrCat("after an entry of the later term ", previous_term.value()));
   Rows* rows = rows_.At(index.value());
-  if (rows == nullptr) return;
+  if (rows == nullptr) return reporter_->NotJudged("raft.log_matching", kNoLongerKept);
+  reporter_->Judged("raft.log_matching");
   for (const Row& row : *rows) {
     if (row.mark.term != mark.term) continue;
     const auto first = [&] { return Earlier(row.at, row.by, "stores index ", index.value(), " of term ", mark.term.value()); };
@@ -240,7 +241,10 @@ void RaftChecker::NoteApplied(Time at, ReplicaId replica, const ServerView& view
   }
   for (LogIndex index = std::max(seen.applied, seen.log.base()).Next(); index <= view.applied; index = index.Next()) {
     AppliedMark* known = seen.log.Holds(index) ? applied_.At(index.value()) : nullptr;
-    if (known == nullptr) continue;
+    if (known == nullptr) {
+      reporter_->NotJudged("raft.state_machine_safety", kNoLongerKept);
+      continue;
+    }
     const EntryMark& mark = seen.log.At(index);
     if (!known->by) *known = {mark, replica, at};
     reporter_->Judged("raft.state_machine_safety");

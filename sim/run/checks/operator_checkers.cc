@@ -11,6 +11,8 @@
 namespace bramah::sim {
 namespace {
 
+constexpr std::string_view kOrderOfFork = "the command went to a fork that a restore has replaced";
+
 std::unique_ptr<OrderChecker> NewOrderChecker(uint32_t count, Reporter* reporter) {
   std::set<std::string> operators;
   for (uint32_t number = 1; number <= count; ++number) operators.insert(absl::StrCat("c", number));
@@ -92,7 +94,7 @@ OrderChecker* OperatorCheckers::OrdersOf(uint32_t incarnation) {
 // A command is answered by the cell that made its session.
 void OperatorCheckers::Ordered(Time at, ProcessId client, const Application::Order& order) {
   OrderChecker* const orders = OrdersOf(IncarnationOf(sessions_[client]));
-  if (orders == nullptr) return;
+  if (orders == nullptr) return checkers_.reporter()->NotJudged("operator.done", kOrderOfFork);
   if (replacements_.has_value() && order.command.change().silent_ns() != 0)
     replacements_->Ordered(at, order.command.change(), order.list);
   orders->Waited(at, order.command, order.idle_polls);
@@ -104,7 +106,7 @@ void OperatorCheckers::Ordered(Time at, ProcessId client, const Application::Ord
 void OperatorCheckers::BackedUp(Time at, ProcessId client, Time began, v1::Code code, const backup::Backup* saved) {
   const auto replaced = replaced_at_.lower_bound(began);
   OrderChecker* const orders = OrdersOf(replaced == replaced_at_.end() ? incarnation_ : replaced->second);
-  if (orders == nullptr) return;
+  if (orders == nullptr) return checkers_.reporter()->NotJudged("operator.done", kOrderOfFork);
   orders->Ended(at, nodes_.PrincipalOf(client), v1::Command(), began, code, "");
   if (saved != nullptr) lineage_.BackedUp(at, began, saved->cell.id(), saved->meta.index);
 }

@@ -100,10 +100,7 @@ std::optional<Obstacle> FindSessionObstacle(const World& world, const std::set<S
 }
 
 std::optional<Obstacle> FindZooKeeperObstacle(const World& world) {
-  // A member that is gone may never have said which features it has, and then the cell cannot serve these clients [D-66].
-  const replica::ServerView& master = *MasterOf(world);
-  const bool all_run = static_cast<int>(MembersOf(world).size()) == master.configuration->members_size();
-  if (!all_run && (master.cell->features() & v1::FEATURE_ZOOKEEPER) == 0) return std::nullopt;
+  if (MayLackZooKeeper(world)) return std::nullopt;
   std::set<SessionId> wanted;
   for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
     const auto* const client = static_cast<const ClientNode*>(world.NodeOf(id));
@@ -113,7 +110,7 @@ std::optional<Obstacle> FindZooKeeperObstacle(const World& world) {
       return Obstacle{kProgress, absl::StrCat("the ZooKeeper client ", world.NameOf(id), ": ", left), Awaited::kZooKeeper};
     wanted.insert(client->zookeeper_session());
   }
-  const zk::Store* const store = master.cell->zookeeper();
+  const zk::Store* const store = MasterOf(world)->cell->zookeeper();
   if (store == nullptr) return std::nullopt;
   for (const auto& [session, state] : store->sessions()) {
     if (wanted.contains(session)) continue;
@@ -162,6 +159,12 @@ const replica::ServerView* MasterOf(const World& world) {
     if (master == nullptr || view->term > master->term) master = view;
   }
   return master;
+}
+
+bool MayLackZooKeeper(const World& world) {
+  const replica::ServerView& master = *MasterOf(world);
+  const bool all_run = static_cast<int>(MembersOf(world).size()) == master.configuration->members_size();
+  return !all_run && (master.cell->features() & v1::FEATURE_ZOOKEEPER) == 0;
 }
 
 void LiveSessions::Applied(const CoreEvent& event) {

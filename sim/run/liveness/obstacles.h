@@ -44,6 +44,9 @@ struct Obstacle {
 std::optional<ProcessId> LeaderOf(const World& world);
 // Of the replicas that serve, the one with the latest term; null: none does.
 const replica::ServerView* MasterOf(const World& world);
+// Returns whether a member that is gone may never have said which features it has, so that the cell cannot serve ZooKeeper's
+// clients [D-66]. REQUIRES: there is a master.
+bool MayLackZooKeeper(const World& world);
 
 // Nothing if a master serves, every live application got its answers and is done, all live replicas have applied the same, only
 // live clients have sessions, and whoever watches a node was told of its latest state [EV-02, EV-05].

@@ -182,6 +182,7 @@ bool LivenessPhase::Settle(const std::function<std::optional<Obstacle>()>& more)
     std::optional<Obstacle> obstacle = FindObstacle(world_, sessions_);
     if (!obstacle && more != nullptr) obstacle = more();
     if (!obstacle) {
+      if (MayLackZooKeeper(world_)) reporter_->NotJudged("liveness.drain", "the cell may not serve ZooKeeper's clients");
       reporter_->Judged("liveness.drain");
       reporter_->Judged("event.delivery");
       return true;
