@@ -33,6 +33,7 @@ void AddShortOutage(v1::Plan& plan) {
     hold.set_path("/held");
     hold.set_at_ns(at);
     hold.set_hold_ns(2 * lease);
+    if (plan.seed() % 16 == 5) hold.set_lock_delay_ns(90 * kSecond);  // The cell allows a minute.
   }
   const int64_t shape = dice.In(plan.clock_watch() ? 2 : 0, 4);  // a paused process could not notice that its clock is slewed
   const v1::Fault::Kind kind = shape < 2 ? v1::Fault::PAUSE : shape == 2 ? v1::Fault::CUT : v1::Fault::CRASH_MACHINE;

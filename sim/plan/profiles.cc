@@ -334,7 +334,7 @@ void Overload(Dice& dice, Settings& settings, v1::Plan& plan) {
   v1::Knobs& knobs = *plan.mutable_knobs();
   ShortLeases(dice, knobs);
   const Duration longest = knobs.lease_ns() * dice.In(20, 50) / 10;
-  knobs.set_keepalive_spacing_ns(longest / plan.clients());
+  knobs.set_keepalive_spacing_ns((plan.seed() % 8 == 7 ? 70 * kSecond : longest) / plan.clients());  // Leases end at a minute.
   Lan(*plan.mutable_network());
   plan.mutable_network()->set_loss_ppm(static_cast<uint32_t>(dice.In(0, 20'000)));
   OrdinaryDisk(*plan.mutable_disk());

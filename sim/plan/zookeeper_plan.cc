@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <string>
 
+#include "absl/strings/str_cat.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/settings.h"
 #include "sim/plan/streams.h"
@@ -100,6 +101,9 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
   knobs.set_zk_extras(dice.Hit(600'000));
   if (clients > 1) AddSilentWatcher(plan);
   if (settings.work.zk_busy_holder && plan.clients() >= 4) AddBusyHolder(plan);
+  for (uint32_t reader = 1; reader <= clients && knobs.request_rate() > 0; ++reader) {  // Each burst exceeds the rate.
+    AddZkOperation(v1::Operation::ZK_BURST, absl::StrCat("c", reader), "/burst", plan.duration_ns() * reader / 6, 0, plan);
+  }
   if (knobs.zk_window_bytes() == 0 || knobs.zk_window_bytes() > 1'500) return;  // a burst would not fill the window
   for (int64_t left = dice.In(0, 3); left > 0; --left) {
     const std::string reader = "c" + std::to_string(dice.In(1, clients));

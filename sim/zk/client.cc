@@ -97,12 +97,14 @@ void ZkClient::BeginVisit(Effects& out) {
   static constexpr std::string_view kVisits[] = {"ruok", "isro", "envi", "conf",           "cons",           "wchs",
                                                  "mntr", "stat", "srvr", "GET / HTTP/1.1", {"\0\0\0\2no", 6}};
   ConnectZkClient(config_, Below(session_.Draw(), config_.endpoints.size()), ConnId(kFirstVisitConn + 2 * visits_.size()), out);
-  visits_.push_back(kVisits[Below(session_.Draw(), std::size(kVisits))]);
+  const std::string_view words = kVisits[Below(session_.Draw(), std::size(kVisits))];
+  visits_.push_back(config_.number == 2 && visits_.empty() ? "" : words);  // One visitor says nothing.
 }
 
 void ZkClient::ContinueVisit(const Input& input, Effects& out) {
   const std::string_view sent = visits_.at((ConnOf(input).value() - kFirstVisitConn) / 2);
-  if (std::holds_alternative<ConnUp>(input)) out.Send<v1::ZkSegment>(ConnOf(input)).set_data(std::string(sent));
+  if (std::holds_alternative<ConnUp>(input) && !sent.empty())
+    out.Send<v1::ZkSegment>(ConnOf(input)).set_data(std::string(sent));
   const auto* const deliver = std::get_if<Deliver>(&input);
   if (deliver == nullptr) return;
   const std::string& response = deliver->message.As<v1::ZkSegment>()->data();

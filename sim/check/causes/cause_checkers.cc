@@ -9,6 +9,7 @@
 #include "sim/check/causes/cache_hit_checker.h"
 #include "sim/check/causes/compaction_checker.h"
 #include "sim/check/causes/deadlines/event_deadline_checker.h"
+#include "sim/check/causes/deadlines/silence_checker.h"
 #include "sim/check/causes/deadlines/timer_checker.h"
 #include "sim/check/causes/expiry_checker.h"
 #include "sim/check/causes/fault_detection_checker.h"
@@ -31,6 +32,7 @@ struct CauseCheckers::OfProcess {
   EventDeadlineChecker events;
   RequestLimitChecker limits;
   TimerChecker timers;
+  SilenceChecker silences;
   CachePremiseChecker premises = {};
   CacheHitChecker cache = {};
   FaultDetectionChecker detection = {};
@@ -59,7 +61,8 @@ CauseCheckers::OfProcess CauseCheckers::Fresh() const {
           ExpiryChecker(settings_),
           EventDeadlineChecker(settings_, disrupted_),
           RequestLimitChecker(settings_),
-          TimerChecker(settings_)};
+          TimerChecker(settings_),
+          SilenceChecker(settings_)};
 }
 
 CauseCheckers::OfProcess& CauseCheckers::Of(ProcessName process) {
@@ -73,6 +76,7 @@ void CauseCheckers::Crashed(ProcessName process) {
 
 void CauseCheckers::Resumed(ProcessName process) {
   Of(process).compaction.Resumed();
+  Of(process).silences.Resumed();
   if (process.kind == ProcessName::kReplica) Of(process).timers = TimerChecker(settings_);
   Of(process).spares = SpareUseChecker(settings_->dead_for, reporter_);
 }
@@ -120,6 +124,7 @@ void CauseCheckers::AfterReplicaStep(const ProcessStep& step) {
   own.admission.AfterStep(step);
   own.compaction.AfterStep(step);
   own.detection.AfterStep(step);
+  own.silences.AfterStep(step);
   if (!step.server->ready) return;
   CheckLeaseLength(step);
   own.master.AfterStep(step);
@@ -129,6 +134,8 @@ void CauseCheckers::AfterReplicaStep(const ProcessStep& step) {
   epoch_ = std::max(epoch_, step.server->epoch);
   sessions_.AfterReplicaStep(step);
   own.expiry.AfterStep(step);
+  if (step.Received<v1::ZkSegment>() != nullptr)
+    own.timers.CheckTtls(step, [&](Time since) { return own.expiry.ZooKeeperCreditSince(since); });
   refusals_.AfterReplicaStep(step);
   if (settings_->request_rate != 0) CollectFromBacklog(*step.server);
   step_has_entry_ = false;
@@ -175,6 +182,7 @@ void CauseCheckers::AfterClientStep(const ProcessStep& step) {
   own.premises.AfterClientStep(step);
   own.events.AfterStep(step, record, epoch_);
   own.timers.AfterClientStep(step);
+  own.silences.AfterStep(step);
   sessions_.AfterClientStep(step, replay_->CellOf(record.session));
   locks_.AfterClientStep(step);
   requests_.AfterStep(step);

@@ -198,6 +198,12 @@ Duration ExpiryChecker::CreditOf(const Session& session, Time since) const {
   return std::min(std::max({seen, unseen, settings_->heartbeat * 3 / 2}) + kMillisecond, settings_->overload_credit_max);
 }
 
+Duration ExpiryChecker::ZooKeeperCreditSince(Time since) const {
+  Session session;
+  session.zookeeper = true;
+  return CreditOf(session, since);
+}
+
 void ExpiryChecker::CheckNotEarly(const ProcessStep& step, SessionId id, Session& session) const {
   if (session.zookeeper) FollowStreams(id, session);
   const Duration wait = LongestSince(session.earliest, session.zookeeper ? ConnId() : session.way);

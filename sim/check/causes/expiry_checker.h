@@ -29,6 +29,8 @@ class ExpiryChecker {
   void AfterStep(const ProcessStep& step);
   // Returns by how much the master may postpone the expiry of any native session whose lease began at `since`.
   Duration CreditSince(Time since) const { return CreditOf(Session(), since); }
+  // Returns the same for a ZooKeeper session.
+  Duration ZooKeeperCreditSince(Time since) const;
 
  private:
   static constexpr Time kBeforeAll = -kClusterTimeMax;

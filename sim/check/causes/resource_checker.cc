@@ -33,6 +33,7 @@ void ResourceChecker::AfterStep(const ProcessStep& step) {
   const replica::ServerView& view = *step.server;
   if (std::holds_alternative<Boot>(step.input)) own = Replica();
   own.alive_at = step.at;
+  if (settings_.syncs_every_second) CheckLateSync(step, own);
   CheckLag(step, own);
   if (view.ready && step.local >= own.next_look) {
     own.next_look = step.local + kResourcesLookEvery;
@@ -44,6 +45,25 @@ void ResourceChecker::AfterStep(const ProcessStep& step) {
   own.authority_until = view.authority_until;
   own.term = view.term;
   own.durable = view.durable;
+}
+
+void ResourceChecker::CheckLateSync(const ProcessStep& step, Replica& own) const {
+  const replica::ServerView& view = *step.server;
+  if (!view.ready) return;
+  if (own.durable > own.synced && own.log_batches + own.bulk_batches == 0)
+    own.unsynced_for += std::min(step.local - own.stepped_at, kIdleStepMax);
+  const auto syncs_log = [](const FileOp& op) { return op.kind == FileOp::kSyncData && op.file.kind == FileKind::kSegment; };
+  const bool syncs = std::ranges::any_of(step.effects.ops(), [&](Effects::Ref ref) {
+    return ref.op == Effects::Op::kDisk && std::ranges::any_of(step.effects.file_ops(step.effects.disk(ref)), syncs_log);
+  });
+  if (syncs) step.Judged("resource.log_lag");
+  if (syncs || step.Has(CoreEvent::kRecovered) || std::holds_alternative<DiskFailed>(step.input)) {
+    own.synced = view.log->last();
+    own.unsynced_for = 0;
+  }
+  own.synced = std::max(own.synced, view.log->base());
+  if (own.unsynced_for <= kSecond + 2 * kIdleStepMax) return;
+  step.Report("resource.log_lag", "has not synced its log, although its disk was idle for " + TimeText(own.unsynced_for));
 }
 
 // The rule counts batches and idle time, so it holds however slow the disk is.

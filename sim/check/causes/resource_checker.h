@@ -14,6 +14,7 @@ struct ResourceSettings {
   uint32_t replicas = 0;
   uint64_t volume_bytes = 0;  // 0: disks have no size.
   uint64_t resident_bytes = 0;
+  bool syncs_every_second = false;
 };
 
 class ResourceChecker {
@@ -40,11 +41,14 @@ class ResourceChecker {
     int overtaken = 0;
     Duration idle = 0;
 
+    LogIndex synced;            // With a late sync, the latest one covers no later entry.
+    Duration unsynced_for = 0;  // Its disk was idle for so long while written entries waited for that sync.
     Time next_look = 0;
     LogIndex evictable;  // At the previous look, it was a follower that had applied and written this entry.
   };
 
   void CheckLag(const ProcessStep& step, Replica& own) const;
+  void CheckLateSync(const ProcessStep& step, Replica& own) const;
   void CheckMemory(const ProcessStep& step, Replica& own) const;
   void CheckState(const ProcessStep& step) const;
   void CheckStepDown(const ProcessStep& step, const Replica& own) const;

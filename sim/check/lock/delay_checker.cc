@@ -120,6 +120,10 @@ void DelayChecker::Close(DelayedLock& lock, const cell::HolderView& holder, Time
 }
 
 void DelayChecker::CheckGrants(Time at, const cell::LockView& lock) {
+  for (const cell::HolderView& holder : lock.holders) {
+    if (holder.lock_delay <= 60 * kSecond) continue;
+    reporter_->Report("cause.limit", at, absl::StrCat(lock.path, " is held with a lock-delay of ", TimeText(holder.lock_delay)));
+  }
   const auto first = locks_.lower_bound({lock.path, 0});
   for (auto it = first; it != locks_.end() && it->first.first == lock.path; ++it) {
     const bool own = it->first.second == lock.permit || lock.mode == v1::SHARED;

@@ -107,7 +107,8 @@ CheckerSettings CheckerSettingsOf(const v1::Plan& plan, const RunOptions& option
   return {.context = ContextOf(plan, options),
           .leases = LeaseSettingsOf(plan),
           .causes = CauseSettingsOf(plan),
-          .resources = {plan.replicas(), plan.disk().volume_bytes(), resident_bytes == 0 ? 4 << 20 : resident_bytes},
+          .resources = {plan.replicas(), plan.disk().volume_bytes(), resident_bytes == 0 ? 4 << 20 : resident_bytes,
+                        plan.knobs().durability() == v1::Knobs::EVERY_SECOND},
           .operators = OperatorSettingsOf(plan),
           .addresses = {plan.seed_list(), plan.strangers_come_later(), moves, std::ranges::any_of(plan.fault(), misresolves)},
           .foreign_synced_late = plan.knobs().durability() != v1::Knobs::ALWAYS};

@@ -24,6 +24,9 @@ void TimerChecker::CheckContainers(const ProcessStep& step) {
 void TimerChecker::AfterReplicaStep(const ProcessStep& step) {
   const replica::ServerView& view = *step.server;
   if (view.phase != replica::Phase::kServing || view.hands_over) return void(*this = TimerChecker(settings_));
+  const Time before = std::exchange(stepped_at_, step.local);
+  if (before == kNever || step.local - before > settings_->overload_credit_max)
+    ttls_from_ = step.local + 2 * settings_->reap_every + settings_->election_min;
   const Duration idle = idle_since_ == kNever ? 0 : step.local - idle_since_;
   idle_since_ = std::min(view.applied, view.durable) == view.log->last() && view.held_since == kNever ? step.local : kNever;
   delay_left_ -= idle;
@@ -36,6 +39,23 @@ void TimerChecker::AfterReplicaStep(const ProcessStep& step) {
   if (idle_since_ == kNever) return;
   if (delay_end_ != kNever && delay_left_ < 0) step.Report("cause.feature", "does not end a lock-delay that has passed");
   if (view.cell->zookeeper() != nullptr && reap_left_ <= 0) CheckContainers(step);
+}
+
+// A master that is idle after the step has proposed no removal in it.
+void TimerChecker::CheckTtls(const ProcessStep& step, absl::FunctionRef<Duration(Time)> credit_since) {
+  const zk::Store* const store = step.server->cell->zookeeper();
+  if (store == nullptr || idle_since_ == kNever || step.local < ttls_from_) return;
+  ttls_from_ = step.local + kSecond / 4;
+  const Duration allowed = credit_since(step.local - 2 * settings_->reap_every) + kSecond;
+  for (const auto& [id, node] : store->tree().nodes()) {
+    if (node->ttl_ms == 0 || node->child_count() > 0) continue;
+    if (IncarnationOf(step.server->cell->last()) > 1)
+      return step.NotJudged("cause.feature", "a restored cell may have begun to serve ZooKeeper's clients only now");
+    step.Judged("cause.feature");
+    const int64_t overdue_ms = std::get<Deliver>(step.input).date_ms - node->mtime - static_cast<int64_t>(node->ttl_ms);
+    if (overdue_ms > allowed / kMillisecond)
+      step.Report("cause.feature", "keeps the znode " + store->tree().PathOf(*node) + " beyond its TTL");
+  }
 }
 
 // A late answer may bring a lease that has ended already, and the grace period counts from that.
