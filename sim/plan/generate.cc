@@ -39,6 +39,7 @@ absl::StatusOr<v1::Plan> WithPrograms(const std::string& profile, const PlanOpti
   AddProgramStory(settings, plan);
   AddHolderStories(plan);
   if (IsQuiet(plan.seed(), options)) QuietenFaults(plan);
+  AddProgramFaults(IsQuiet(plan.seed(), options), plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   return Expand(plan);
 }

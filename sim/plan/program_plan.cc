@@ -95,11 +95,35 @@ void ReplaceAllMembers(v1::Plan& plan) {
       if (id == kProgramFounders || attempt < 2) change.set_joins(id + kProgramFounders);
       if (id == kProgramFounders || attempt >= 2) change.set_leaves(id);
     }
-    AddFaultAt(plan, v1::Fault::CRASH_PROCESS, EndpointOf(id), 10 * step - kMillisecond, 0);
   }
   for (const v1::Program& program : plan.program())
     AddOperationAt(plan, v1::Operation::EVICT, "c2", 19 * step).set_of(program.client());
+}
+
+void StopFormerMembers(v1::Plan& plan) {
+  const Duration step = plan.duration_ns() / 40;
+  v1::Fault& crash = AddFaultAt(plan, v1::Fault::CRASH_PROCESS, "", 10 * step - kMillisecond, 0);
+  for (uint32_t id = 1; id <= kProgramFounders; ++id) crash.add_process(EndpointOf(id));
   AddFaultAt(plan, v1::Fault::CRASH_PROCESS, std::string(kMaster), 21 * step, 10 * step);
+}
+
+// The programs act while the master hears them but cannot answer. Then it dies with the responses and events that it owes.
+void LoseNews(Dice& dice, Time at, v1::Plan& plan) {
+  const Duration unheard = dice.In(ElectionMinOf(plan) / 2, ElectionMinOf(plan) / 2 + TimingOf(plan).margin / 4);
+  for (const v1::Program& program : plan.program()) {
+    for (int left = PaceOf(program.kind()) == 0 ? 0 : 2; left > 0; --left)
+      AddOperationAt(plan, v1::Operation::ASK, program.client(), at + dice.In(0, unheard / 2));
+  }
+  const auto add = [&](v1::Fault::Kind kind, Duration after, Duration length) -> v1::Fault& {
+    v1::Fault& fault = AddFaultAt(plan, kind, "", 0, length);
+    fault.mutable_on()->set_event("EntryAppended");
+    fault.mutable_on()->set_since_ns(at);
+    fault.mutable_on()->set_ordinal(1);
+    fault.mutable_on()->set_after_ns(after);
+    return fault;
+  };
+  add(v1::Fault::CUT, 0, unheard + kMillisecond).add_to("c*");
+  add(v1::Fault::CRASH_PROCESS, unheard, dice.LogIn(kMillisecond, kSecond));
 }
 
 // An outage of one lease puts every session into jeopardy, and the grace period lets it survive.
@@ -215,6 +239,23 @@ void AddProgramStory(const Settings& settings, v1::Plan& plan) {
   if (fate == CellFate::kAddressesTaken) TakeAddresses(dice, plan);
   if (fate == CellFate::kMoved) MoveWholeCell(plan);
   if (fate == CellFate::kRolledBack) RollBackQuorum(plan);
+}
+
+void AddProgramFaults(bool quiet, v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kPrograms, 2);
+  const CellFate fate = FateOfCell(plan);
+  const auto is_story = [](const v1::Fault& fault) { return IsOfOperator(fault.kind()) || fault.kind() == v1::Fault::STRANGER; };
+  const bool keeps_its_faults = dice.Hit(500'000) || std::ranges::any_of(plan.fault(), is_story);
+  if (quiet && keeps_its_faults && fate != CellFate::kMembersReplaced) return;
+  if (quiet) plan.clear_fault();
+  if (fate == CellFate::kMembersReplaced) return StopFormerMembers(plan);
+  v1::Network& network = *plan.mutable_network();
+  if (!quiet && network.late_ppm() == 0) {  // A response may then be overtaken by that to a later request.
+    network.set_late_ppm(40'000);
+    network.set_late_max_ns(12 * network.delay_max_ns() + 2 * plan.disk().sync_max_ns());
+  }
+  const Duration part = plan.duration_ns() / 8;
+  for (int64_t number = quiet ? 4 : 1; number <= 4; ++number) LoseNews(dice, number * part + dice.In(0, part / 2), plan);
 }
 
 }  // namespace bramah::sim

@@ -261,6 +261,8 @@ std::string ProgramProfileOf(uint64_t seed, const PlanOptions& options);
 void DrawPrograms(const std::string& profile, Settings& settings, v1::Plan& plan);
 // Adds their work, and what happens to their cell. After the faults.
 void AddProgramStory(const Settings& settings, v1::Plan& plan);
+// Adds the faults that only work together. In a `quiet` plan they replace the others, or are left out.
+void AddProgramFaults(bool quiet, v1::Plan& plan);
 
 }  // namespace bramah::sim
 

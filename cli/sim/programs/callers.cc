@@ -13,6 +13,7 @@
 #include "bramah/internal/client/calls/peek.h"
 #include "bramah/recipes.h"
 #include "bramah/tree_cache.h"
+#include "cli/sim/programs/holders.h"
 
 namespace bramah::programs {
 namespace {
@@ -258,6 +259,7 @@ class Caller : public Program {
   void Asked(uint64_t what) override {
     ExpectTimely("GetSession", keeper_.GetSessionAsync());
     if (session_ != nullptr) ExpectTimely("GetStat", session_->GetStatAsync("/ls/local/f"));
+    if (session_ != nullptr && host_.Random() % 4 == 0) RemoveJobInVain();
     if (session_ == nullptr || std::exchange(busy_, true)) return;
     const std::string top = absl::StrCat("/ls/local/calls/", what % 1'000'000'000);
     burst_ = std::make_shared<Burst>([this, top, session = session_](const std::optional<std::string>& wrong) {
@@ -277,6 +279,15 @@ class Caller : public Program {
   }
 
  private:
+  // The removal revokes the lock, and waits until the holder knows. Meanwhile the write overtakes it, and makes its guard false.
+  void RemoveJobInVain() {
+    Handle::OpenAsync(*session_, kJob).Then([session = session_](absl::StatusOr<Handle> job) {
+      if (!job.ok()) return;
+      Batch().IfUnchanged(*job, job->generation()).Remove(*job).CommitAsync(*session).Then([job](const auto&) {});
+      session->WriteAsync(kJob, "");
+    });
+  }
+
   std::string Duty() const override { return Await("library.order", !busy_, "a call has not ended"); }
 
   bool busy_ = false;

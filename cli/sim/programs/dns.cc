@@ -178,6 +178,8 @@ class DnsWriter : public Program {
   void Asked(uint64_t what) override {
     if (session_ == nullptr) return;
     if (what % 8 < 3) return ReplacePoolMember();
+    if (what % 8 == 3) return ReplaceWebBriefly();
+    if (what % 8 == 4) Soon([this] { ChangeWeb(host_.Random() % 8); });
     if (what % 8 < 7) return ChangeWeb(what / 8 % 8);
     const std::string secret = absl::StrCat(kZone, "/secret");
     if (what / 8 % 3 != 0) return SetReadAcl(*session_, secret, what / 8 % 3 == 1 ? kNobody : kEveryone);
@@ -198,6 +200,16 @@ class DnsWriter : public Program {
     if (how == 3) absl::StrAppend(&contents, "web", 1 - number_, ".shop.demo.test. A 192.0.2.3", kBadLine);
     if (how == 4) absl::StrAppend(&contents, "@ A 192.0.2", kBadLine);
     session_->WriteAsync(path, contents, {.parents = true});
+  }
+
+  // The file is back while servers may still be reading the one that took its place.
+  void ReplaceWebBriefly() {
+    const auto replace = [this](const char* gone, const char* made) {
+      const auto path = [this](const char* name) { return absl::StrCat(kZone, "/shop/", name, number_); };
+      Batch().Remove(path(gone)).Write(path(made), "host.rack A 192.0.2.2\n" + NewRecord()).CommitAsync(*session_);
+    };
+    replace("web", "spare");
+    Soon([replace] { replace("spare", "web"); });
   }
 
   // In one batch, so the pool is never empty. It fails if the pool has changed since it was listed.

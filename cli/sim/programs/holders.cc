@@ -50,6 +50,7 @@ class Candidate : public Holder {
     if (what % 16 == 0) return keeper_.Renew();
     if (what % 16 == 1) return Stand();
     if (lock_ == nullptr) return;
+    if (what % 8 == 3) return Withdraw(keeper_.status().lease * static_cast<int>(1 + what / 8 % 2));
     if (what % 4 == 2) {
       RelyFor(0);
       lock_->ReleaseAsync();
@@ -65,17 +66,30 @@ class Candidate : public Holder {
   }
 
  private:
+  bool IsPublished() const {
+    const cell::NodeView& primary = history().NodeAt("/primary");
+    return !primary.lock.holders.empty() && primary.content_changed > primary.lock.generation;
+  }
+
+  // The world cannot see whether a release has been told, but a session that stays active has heard of it within a lease.
+  void FindWaits() override {
+    const Position written = history().NodeAt("/primary").content_changed;
+    if (std::exchange(written_, written) != written || IsPublished()) vacant_since_ = host_.Now();
+  }
+
   std::string Duty() const override {
     const uint32_t cell = program_.cell();
-    const cell::NodeView& primary = history().NodeAt("/primary");
     const std::string& address = history().Now("/primary").contents;
-    const bool published = !primary.lock.holders.empty() && primary.content_changed > primary.lock.generation;
+    const bool vacant = host_.Now() - vacant_since_ > std::max(keeper_.status().lease, absl::Seconds(1)) * 9 / 8;
     std::string wrong;
-    if (file_ != address || (published && leader_ != address))
+    if (file_ != address || (IsPublished() && leader_ != address))
       wrong = "it sees the leader '" + leader_ + "' instead of " + address;
+    if (!IsPublished() && vacant && !leader_.empty()) wrong = "it still sees the former leader " + leader_;
     if (members_ != history().NodeAt("/group").children) wrong = "it sees other members than the group has";
     if (history().NodeAt("/group/" + program_.client()).owner != SessionIn(cell)) wrong = "its session owns no file in the group";
-    if (HasLock(cell, "/primary") ? lock_ == nullptr : !AwaitsLock(cell, "/primary")) wrong = "it neither leads nor stands";
+    const bool stands = HasLock(cell, "/primary") ? lock_ != nullptr : AwaitsLock(cell, "/primary");
+    if (candidacy_.has_value() && !stands) wrong = "it neither leads nor stands";
+    if (!candidacy_.has_value() && (stands || HasLock(cell, "/primary"))) wrong = "it has not withdrawn";
     if (!active_) wrong = "its keeper has no session: " + keeper_.status().why;
     return Await("library.converges", wrong.empty(), wrong);
   }
@@ -87,6 +101,16 @@ class Candidate : public Holder {
     RelyFor(0);
     lock_ = nullptr;
     candidacy_ = keeper_.Lead(kPrimary, program_.client(), [this](const Leadership& lock) { OnLeadership(lock); });
+  }
+
+  // A successor would hide that a follower has missed the release.
+  void Withdraw(absl::Duration length) {
+    RelyFor(0);
+    lock_ = nullptr;
+    candidacy_.reset();
+    host_.After(length + absl::Seconds(1), [this] {
+      if (!candidacy_.has_value()) Stand();
+    });
   }
 
   void OnLeadership(const Leadership& lock) {
@@ -104,6 +128,8 @@ class Candidate : public Holder {
   std::string leader_;
   std::string file_;
   size_t members_ = 0;
+  Position written_;             // These two are as of the latest look at the leader's file.
+  absl::Duration vacant_since_ = host_.Now();
   bool active_ = false;
   std::optional<Subscription> candidacy_;
   Subscription membership_ = keeper_.Join(kGroup, program_.client(), "", [this](const absl::Status& status) {
@@ -125,41 +151,58 @@ class LockCommand : public Holder {
 
   void Asked(uint64_t what) override {
     if (session_ == nullptr || std::exchange(busy_, true)) return;
-    session_->AcquireAsync("/ls/local/job", {.timeout = absl::Seconds(6)}).Then([this, what](absl::StatusOr<Lock> lock) {
+    session_->AcquireAsync(kJob, {.timeout = absl::Seconds(6)}).Then([this, what](absl::StatusOr<Lock> lock) {
       busy_ = lock.ok() && lock->held();
       if (!busy_) return;
       host_.Tell("starts its command");
       CheckAlone("library.guard", *lock);
       lock_ = *std::move(lock);
+      const Time ends_at = Now() + static_cast<Duration>(what % 5'000) * kMillisecond;
+      if (what / 8 % 4 == 0) return Work(ends_at);
       times_ = cli::GuardTimes::For(absl::ToInt64Nanoseconds(session_->status().lease));
       guard_ = cli::ChildGuard(times_);
-      Look(Now() + static_cast<Duration>(what % 5'000) * kMillisecond);
+      Look(ends_at);
     });
   }
 
   std::string Owes() const override { return busy_ ? Await("library.converges", false, "its command has not ended") : Duty(); }
 
  private:
+  // The library gives a revoked lock back when the time for which it was certain has passed.
   std::string Duty() const override {
     const bool locks = HasLock(program_.cell(), "/job") || AwaitsLock(program_.cell(), "/job");
+    if (lock_.has_value() && !lock_->held()) {
+      const bool due = Now() - certain_at_ > absl::ToInt64Nanoseconds(keeper_.status().lease) * 9 / 8;
+      return Await("library.converges", !locks || !due, "it keeps a lock that was revoked");
+    }
     return Await("library.converges", locks == busy_, busy_ ? "it has not asked for the lock" : "it has not given up the lock");
   }
 
   Time Now() const { return absl::ToInt64Nanoseconds(host_.Now()); }
 
+  void End(const char* how) {
+    host_.Tell(how);
+    RelyFor(0);
+    lock_.reset();
+    busy_ = false;
+  }
+
+  // Without a guard, it keeps its Lock whatever happens, and relies on each time for which that was certain.
+  void Work(Time ends_at) {
+    if (Now() >= ends_at) return End("its command ends");
+    if (lock_->held()) RelyFor(absl::ToInt64Nanoseconds(lock_->certain_for()));
+    if (lock_->held() || session_->state() != SessionState::kActive) certain_at_ = Now();
+    host_.After(absl::Milliseconds(100), [this, ends_at] { Work(ends_at); });
+  }
+
   void Look(Time ends_at) {
+    certain_at_ = Now();
     const Duration left = absl::ToInt64Nanoseconds(lock_->certain_for());
     const bool late = session_->status().late;
     const bool stopped = guard_.fired();
     const bool killed = guard_.Look(Now(), {left > 0, Now() + left, late}) == cli::ChildGuard::Action::kKill;
     if (!stopped && guard_.fired() && left > 0) host_.Tell(sim::HolderChecker::kStopsCommand);
-    if (killed || Now() >= ends_at) {
-      host_.Tell(killed ? "kills its command" : "its command ends");
-      RelyFor(0);
-      lock_.reset();
-      busy_ = false;
-      return;
-    }
+    if (killed || Now() >= ends_at) return End(killed ? "kills its command" : "its command ends");
     Expect(world_, "library.guard", left > (late ? times_.look : 0),
            program_.client() + " lets its command run beyond its lease");
     RelyFor(left - times_.margin / 2);
@@ -168,6 +211,7 @@ class LockCommand : public Holder {
 
   bool busy_ = false;
   std::optional<Lock> lock_;
+  Time certain_at_ = 0;  // The lock had not been revoked by this local time.
   cli::GuardTimes times_;
   cli::ChildGuard guard_;
 };

@@ -10,6 +10,8 @@
 
 namespace bramah::programs {
 
+inline constexpr char kJob[] = "/ls/local/job";  // The commands run under its lock.
+
 // Who relies on one lock.
 struct Holders {
   std::map<std::string, Time> until;  // by client, in real time

@@ -84,6 +84,12 @@ bool Program::AwaitsLock(uint32_t cell, const std::string& path) const {
   return std::ranges::count(world_.cells[cell].NodeAt(path).lock.waiters, SessionIn(cell), &cell::WaiterView::session) > 0;
 }
 
+void Program::Soon(std::function<void()> work) {
+  const uint64_t draw = host_.Random();
+  const auto longest = static_cast<uint64_t>(6 * world_.plan.network().delay_max_ns() + world_.plan.disk().sync_max_ns());
+  host_.After(absl::Nanoseconds(draw / 4 % (1 + (longest >> draw % 4))), std::move(work));
+}
+
 void Program::Every(absl::Duration period, const std::function<void()>& work) {
   work();
   host_.After(period, [this, period, work] { Every(period, work); });

@@ -70,6 +70,8 @@ class Program : public SimulatedProcess {
   bool HasLock(uint32_t cell, const std::string& path) const;
   bool AwaitsLock(uint32_t cell, const std::string& path) const;
   const sim::NodeHistory& history() const { return world_.cells[program_.cell()]; }
+  // Calls `work` within a few round trips, so that it may meet the reads that an earlier change has caused.
+  void Soon(std::function<void()> work);
   // Calls `work` now, and then periodically.
   void Every(absl::Duration period, const std::function<void()>& work);
   // For Owes: counts a case of `checker`, and returns "" if it is `done`.

@@ -17,12 +17,18 @@ class TreeWriter : public Program {
   using Program::Program;
 
   void Asked(uint64_t what) override {
+    Change(what, what / 16);
+    const uint64_t draw = host_.Random() % 8;
+    for (uint64_t left = draw < 3 ? draw : 0; left > 0; --left) Soon([this, what] { Change(host_.Random(), what / 16); });
+  }
+
+ private:
+  void Change(uint64_t what, uint64_t which) {
     // "x" is a file at some times and a directory at others.
     constexpr std::array kFiles = {"a", "b", "d/a", "d/e/a", "x", "x/a"};
     constexpr std::array kDirectories = {"d", "d/e", "x"};
     if (session_ == nullptr) return;
     const uint64_t kind = what % 16;
-    const uint64_t which = what / 16;
     const std::string file = absl::StrCat("/ls/local", kTop, "/", kFiles.at(which % kFiles.size()));
     const std::string directory = absl::StrCat("/ls/local", kTop, "/", kDirectories.at(which % kDirectories.size()));
     if (kind < 3) {
