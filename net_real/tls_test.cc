@@ -2,6 +2,7 @@
 #include <openssl/ssl.h>
 #include <sys/stat.h>
 
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <memory>
@@ -243,6 +244,17 @@ TEST_F(TlsTest, HalfAHandshakeHoldsNobodyUp) {
     asio::write(halves.back(), asio::buffer(first, i % 2 == 0 ? first.size() : 7));
   }
   EXPECT_EQ(Try(Of("ann")), "OK");
+}
+
+TEST_F(TlsTest, AHandshakeThatNeverBeginsIsClosed) {
+  ASSERT_NO_FATAL_FAILURE(StartCell(1));
+  asio::io_context io;
+  asio::ip::tcp::socket silent(io);
+  silent.connect({asio::ip::address_v4::loopback(), ParseEndpoint(endpoints_[0])->port});
+  bool closed = false;
+  silent.async_wait(asio::ip::tcp::socket::wait_read, [&closed](std::error_code) { closed = true; });
+  io.run_for(std::chrono::nanoseconds(kDeadline));
+  EXPECT_TRUE(closed);
 }
 
 TEST_F(TlsTest, AReplicaWithoutTlsIsToldFromOneThatIsDown) {

@@ -103,11 +103,9 @@ void Daemon::Measure() {
   measured_at_ = net_real::Now();
 }
 
-// Look-ups and opening a session block the loop, each for --timeout at most.
 std::string Daemon::WhyNotLive() const {
   const std::lock_guard lock(mutex_);
-  const bool stuck = net_real::Now() - measured_at_ > 5 * kSecond + 2 * context_.timeout;
-  return stuck ? "its thread is not responding; check that its output is being read, or restart it" : "";
+  return WhyStuck(net_real::Now() - measured_at_, context_.timeout);
 }
 
 std::string Daemon::WhyNotReady() const {

@@ -5,9 +5,14 @@
 #include <functional>
 #include <string>
 
+#include "core/base/time.h"
 #include "net_real/metrics/http_listener.h"
 
 namespace bramah::cli {
+
+// Returns why a daemon whose thread has been `silent` for so long is not live, or an empty string. Look-ups and opening a
+// session block that thread, each for the `timeout` at most.
+std::string WhyStuck(Duration silent, Duration timeout);
 
 // Each is called on the listener's threads. The first two return an empty string if all is well.
 struct Health {

@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "asio/io_context.hpp"
+#include "asio/ip/tcp.hpp"
 #include "cli/local_cell/free_endpoints.h"
 #include "cli/testing/test_cell.h"
 #include "gmock/gmock.h"
@@ -65,6 +67,21 @@ class DnsTest : public CellTest {
 };
 
 // [C-74]
+TEST_F(DnsTest, AnIdleTcpConnectionIsClosed) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
+  ASSERT_NO_FATAL_FAILURE(Serve());
+  asio::io_context io;
+  asio::ip::tcp::socket idle(io);
+  idle.connect({asio::ip::address_v4::loopback(), static_cast<uint16_t>(std::stoi(port_))});
+  idle.non_blocking(true);
+  EXPECT_TRUE(WaitFor([&idle] {
+    char byte = 0;
+    std::error_code error;
+    idle.read_some(asio::buffer(&byte, 1), error);
+    return error == asio::error::eof;
+  }));
+}
+
 TEST_F(DnsTest, FindsTheElectedPrimaryAndTheMembersThroughAFailover) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "3"}));
   const auto first = Start({"elect", "--parents", "/ls/local/dns/primary", "--value", "@ A 192.0.2.1"});

@@ -85,7 +85,10 @@ TEST(WhyNotReadyTest, NamesWhatAReplicaLacks) {
 }
 
 TEST(MonitorTest, TellsOfTheProcessWhenTheReplicaDoesNotAnswer) {
-  const Monitor monitor({}, [](Duration) { return std::nullopt; });
+  const Monitor monitor({}, [](Duration patience) {
+    EXPECT_EQ(patience, kSecond);
+    return std::nullopt;
+  });
   EXPECT_EQ(monitor.AnswerTo("/livez").status, 503);
   EXPECT_EQ(monitor.AnswerTo("/readyz").status, 503);
   const net_real::HttpAnswer metrics = monitor.AnswerTo("/metrics");

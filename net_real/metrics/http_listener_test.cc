@@ -1,10 +1,12 @@
 #include "net_real/metrics/http_listener.h"
 
+#include <chrono>
 #include <string>
 #include <vector>
 
 #include "gtest/gtest.h"
 #include "net_real/testing/http_exchange.h"
+#include "net_real/testing/test_deadline.h"
 
 namespace bramah::net_real {
 namespace {
@@ -67,7 +69,8 @@ TEST_F(HttpListenerTest, ClosesAConnectionWithoutARequest) {
   asio::ip::tcp::socket idle = ConnectTo(io, listener_.address());
   std::string rest;
   std::error_code closed;
-  asio::read(idle, asio::dynamic_buffer(rest), closed);
+  asio::async_read(idle, asio::dynamic_buffer(rest), [&closed](std::error_code error, size_t) { closed = error; });
+  io.run_for(std::chrono::nanoseconds(kDeadline));
   EXPECT_EQ(closed, asio::error::eof);
 }
 

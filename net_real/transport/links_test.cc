@@ -43,9 +43,14 @@ class LinksTest : public testing::Test, private LinksOwner {
     AcceptNext();
   }
 
-  tcp::socket Connect(v1::Hello::Role role) {
+  tcp::socket Dial() {
     tcp::socket peer(io_);
     peer.connect(acceptor_.local_endpoint());
+    return peer;
+  }
+
+  tcp::socket Connect(v1::Hello::Role role) {
+    tcp::socket peer = Dial();
     const size_t before = up_.size();
     asio::write(peer, asio::buffer(FrameOf(HelloOf(role))));
     EXPECT_TRUE(Until([&] { return up_.size() > before; }));
@@ -104,6 +109,13 @@ class LinksTest : public testing::Test, private LinksOwner {
 
   tcp::acceptor acceptor_{io_, tcp::endpoint(asio::ip::address_v4::loopback(), 0)};
 };
+
+TEST_F(LinksTest, APeerThatSendsNoHandshakeIsClosed) {
+  Listen(Limits());
+  tcp::socket peer = Dial();
+  EXPECT_EQ(ReasonAtEnd(peer), "");
+  EXPECT_TRUE(up_.empty());
+}
 
 TEST_F(LinksTest, AClientThatSaysNothingIsToldAndSentAway) {
   Limits limits;
