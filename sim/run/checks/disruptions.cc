@@ -77,7 +77,8 @@ void Disruptions::AfterStep(ProcessId process, const ProcessStep& step) {
   }
   // The resolver is no cause where the address was known [D-121].
   const std::optional<Resolver>& resolver = world_->ResolverOf(process);
-  if (disrupted && !(resolver.has_value() && resolver->missed())) disrupted_[process] = step.at;
+  const bool cut = world_->links().IsCut(process, master_) || world_->links().IsCut(master_, process);
+  if (cut || (disrupted && !(resolver.has_value() && resolver->missed()))) disrupted_[process] = step.at;
 }
 
 Time Disruptions::LatestOf(ProcessId process) const {
