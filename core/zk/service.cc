@@ -43,14 +43,20 @@ void Service::Receive(const Context& ctx, ConnId link, const Segment& segment) {
   if (!segment.close) return;
   // A client may send closeSession and leave at once.
   if (started_) Serve(ctx, *connection);
-  Close(*connection);
+  Abandon(*connection);
 }
 
 void Service::OnLinkDown(ConnId link) {
   links_.erase(link);
   for (auto at = streams_.lower_bound({link, 0}); at != streams_.end() && at->first.first == link; ++at) {
-    Close(*connections_.Find(at->second));
+    Abandon(*connections_.Find(at->second));
   }
+}
+
+// Sending would promise the session more time [L9], although nobody reads.
+void Service::Abandon(Connection& connection) {
+  Close(connection);
+  connection.stream = Stream(connection.stream.number(), options_->window_bytes);
 }
 
 Service::Connection* Service::Find(ConnectionId id) {

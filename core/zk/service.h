@@ -125,6 +125,8 @@ class Service {
   Connection* Find(ConnectionId id);  // null if it is closed
   void Wake(Connection& connection);
   void Close(Connection& connection);
+  // Closes a connection whose client is gone, and drops what it has not sent.
+  void Abandon(Connection& connection);
   // Closes it for a fault of its client. `reason`: cause, "; " and remedy.
   void Drop(const Context& ctx, Connection& connection, std::string_view reason);
   // After its buffers or watches have grown.
