@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
+#include "core/client/calls/handle_ids.h"
 #include "sim/check/causes/admission_checker.h"
 #include "sim/check/causes/cache_hit_checker.h"
 #include "sim/check/causes/compaction_checker.h"
@@ -18,6 +19,7 @@
 #include "sim/check/causes/premises/request_limit_checker.h"
 #include "sim/check/causes/proxy_service_checker.h"
 #include "sim/check/causes/spare_use_checker.h"
+#include "sim/check/data/stale_checker.h"
 
 namespace bramah::sim {
 
@@ -93,7 +95,8 @@ void CauseCheckers::DeliveredToReplica(const replica::ServerView& view, const Me
 }
 
 // A replica greets without an id until its cell is founded.
-void CauseCheckers::DeliveredToClient(uint32_t client, const Message& message) {
+void CauseCheckers::DeliveredToClient(Time at, uint32_t client, const Message& message) {
+  if (const auto* const reply = message.As<v1::Reply>()) StaleChecker::CheckIndex(at, client, *reply, reporter_);
   uint64_t cell = 0;
   if (const auto* const hello = message.As<v1::Hello>()) cell = hello->cell_id();
   if (const auto* const created = message.As<v1::CreateSessionReply>()) cell = created->cell_id();
@@ -192,7 +195,27 @@ void CauseCheckers::ReplacementBegins(Time at, ProcessName client, std::vector<v
   Of(client).spares.Looks(at, std::move(spares));
 }
 
+// The library may answer an Open with a handle that it has kept [C-48].
+void CauseCheckers::CheckOpened(Time at, uint32_t client, CallId call, const v1::Outcome& outcome) {
+  const ClientRecord& record = requests_.Of(client);
+  const auto asked = record.calls.find(call);
+  if (outcome.code() != v1::OK || asked == record.calls.end() || asked->second.command.kind() != v1::OPEN) return;
+  const cell::Cell* const cell = replay_->CellOf(record.session);
+  const session::Session* const session = cell == nullptr ? nullptr : cell->FindSession(record.session);
+  const session::Handle* const handle = session == nullptr ? nullptr : session->Find(client::AtMaster(HandleId(outcome.handle())));
+  if (handle == nullptr) return reporter_->NotJudged("cache.premise", "the cell no longer has the opened handle");
+  const v1::Command& open = asked->second.command;
+  reporter_->Judged("cache.premise");
+  const bool rights = handle->writable == ((open.open_flags() & v1::OPEN_WRITE) != 0) &&
+                      handle->changes_acl == ((open.open_flags() & v1::OPEN_CHANGE_ACL) != 0);
+  if (rights && handle->lock_delay == std::min<Duration>(open.lock_delay_ns(), 60 * kSecond)) return;
+  reporter_->Report("cache.premise", at,
+                    absl::StrCat("c", client, " gets a handle on ", open.path(), " with other options than it has asked for"),
+                    {Subject::Client(client)});
+}
+
 void CauseCheckers::Answered(Time at, ProcessName client, CallId call, const v1::Outcome& outcome) {
+  CheckOpened(at, client.number, call, outcome);
   refusals_.Answered(at, client.number, call, outcome, replay_->CellOf(requests_.Of(client.number).session));
   Of(client).spares.Answered(at, call, outcome);
   requests_.Answered(client.number, call, outcome);

@@ -37,7 +37,7 @@ class CauseCheckers {
   void Garbled(ProcessName process);
   // These two precede the step that takes the message. `view` is the replica's state before that step.
   void DeliveredToReplica(const replica::ServerView& view, const Message& message);
-  void DeliveredToClient(uint32_t client, const Message& message);
+  void DeliveredToClient(Time at, uint32_t client, const Message& message);
 
   void AfterReplicaStep(const ProcessStep& step);
   // These two follow AfterReplicaStep, for each entry that the replica is the first to apply.
@@ -55,6 +55,7 @@ class CauseCheckers {
 
   OfProcess Fresh() const;
   OfProcess& Of(ProcessName process);
+  void CheckOpened(Time at, uint32_t client, CallId call, const v1::Outcome& outcome);
   void CheckLeaseLength(const ProcessStep& step);
   void CollectFromBacklog(const replica::ServerView& view);
   void CollectFromNewest(const ProcessStep& step);

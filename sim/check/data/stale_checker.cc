@@ -79,6 +79,17 @@ void StaleChecker::Judge(Time at, ReplicaId replica, LogIndex applied, const cel
   sent_[{{reply.applied_index(), question.kind(), question.path()}, answer}] = IncarnationOf(cell.last());
 }
 
+void StaleChecker::CheckIndex(Time at, uint32_t client, const v1::Reply& reply, Reporter* reporter) {
+  const v1::Outcome& outcome = reply.outcome();
+  const Position shown(std::max({outcome.instance(), outcome.content_changed(), outcome.children_changed()}));
+  if (!shown || IncarnationOf(shown) != IncarnationOf(SessionId(reply.session()))) return;
+  const uint64_t index = shown.value() % (uint64_t{1} << 48);
+  reporter->Judged("read.stale");
+  if (reply.applied_index() >= index) return;
+  reporter->Report("read.stale", at,
+                   absl::StrCat("c", client, " gets a response as of index ", reply.applied_index(), " that shows entry ", index));
+}
+
 void StaleChecker::Confirmed(Time at, uint32_t client, uint32_t incarnation, LogIndex index) {
   Seen& seen = seen_[{client, incarnation}];
   if (index.value() > seen.index) seen = {index.value(), at};

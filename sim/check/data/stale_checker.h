@@ -40,6 +40,8 @@ class StaleChecker {
   // Whether the call was one of these.
   bool Answered(Time at, uint32_t client, CallId call, const v1::Outcome& outcome);
   void Stopped(uint32_t client);
+  // A client's later stale reads ask for the index of `reply`, so that index must cover all that the reply shows.
+  static void CheckIndex(Time at, uint32_t client, const v1::Reply& reply, Reporter* reporter);
 
  private:
   using Question = std::tuple<uint64_t, v1::CommandKind, std::string>;  // index, kind and name

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "core/api/cache.h"
 #include "core/base/time_text.h"
 #include "core/cell/cell.h"
 #include "core/wire/relay.h"
@@ -49,6 +48,38 @@ void CacheLeaseChecker::Sent(const LocalStep& step, const Message& message) {
   }
 }
 
+void CacheLeaseChecker::ReceivedFromProxy(ConnId proxy, const v1::Relay& relay) {
+  std::map<uint64_t, Owed>& owed = proxies_[proxy].owed;
+  owed.erase(owed.begin(), owed.upper_bound(relay.acknowledged()));
+}
+
+void CacheLeaseChecker::SentToProxy(const LocalStep& step, ConnId proxy, const v1::Relay& relay) {
+  Proxy& known = proxies_[proxy];
+  if (relay.has_item()) {
+    known.kept.clear();
+    known.owed[relay.item().number()] = {{relay.item().generation(), relay.item().classes()}, known.leased_until};
+  }
+  if (const v1::Reply& reply = relay.reply(); reply.has_question()) known.kept[reply.outcome().instance()] |= reply.classes();
+  if (relay.renewal().cache_ns() <= 0) return;
+  known.leased_until = std::max(known.leased_until, step.local + relay.renewal().cache_ns());
+  Granted(step, relay.renewal().cache_ns());
+}
+
+void CacheLeaseChecker::CheckProxies(const LocalStep& step, const v1::Command& command) const {
+  for (const auto& [conn, proxy] : proxies_) {
+    if (step.local >= proxy.leased_until) continue;
+    for (const Touch& touch : CoversOf(command)) {
+      const auto kept = proxy.kept.find(touch.id);
+      const auto is_owed = [&](const auto& item) {
+        return item.second.touch.id == touch.id && (item.second.touch.classes & touch.classes) != 0 && step.local < item.second.until;
+      };
+      if ((kept == proxy.kept.end() || (kept->second & touch.classes) == 0) && std::ranges::none_of(proxy.owed, is_owed)) continue;
+      step.Report("lease.cache", absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), " while a proxy may use its cache",
+                                              " for another ", TimeText(proxy.leased_until - step.local)));
+    }
+  }
+}
+
 void CacheLeaseChecker::Granted(const LocalStep& step, Duration length) {
   leased_until_ = std::max(leased_until_, step.local + length);
   const Duration left = std::max<Duration>(leader_->lease_end() - step.local, 0);
@@ -68,6 +99,7 @@ void CacheLeaseChecker::Proposed(const LocalStep& step, const cell::Cell& cell, 
                                             " may use what it cached under an earlier master"));
   }
   unflushed_.clear();
+  CheckProxies(step, command);
   CheckHolders(step, cell, command, lease_left);
 }
 

@@ -50,7 +50,10 @@ void ReplicaLeaseCheckers::Received(const LocalStep& step) {
   }
   if (leadership_ == nullptr) return;
   leadership_->caches.Received(message);
-  if (const auto* relay = step.Received<v1::Relay>()) leadership_->sessions.Lapsed(relay->lapsed());
+  const auto* const relay = step.Received<v1::Relay>();
+  if (relay == nullptr) return;
+  leadership_->sessions.Lapsed(relay->lapsed());
+  leadership_->caches.ReceivedFromProxy(step.received.conn, *relay);
 }
 
 void ReplicaLeaseCheckers::Sent(const LocalStep& step, const replica::ServerView& view, const Transmission& sent) {
@@ -70,7 +73,7 @@ void ReplicaLeaseCheckers::SentAsLeader(const LocalStep& step, const replica::Se
   if (const auto grant = SessionGrantIn(message)) sessions.Granted(step, view, *grant, arrivals_.Of(message));
   if (const auto* relay = sent.As<v1::Relay>()) {
     sessions.SentToProxy(step, view, sent.conn, *relay);
-    if (relay->renewal().cache_ns() > 0) caches.Granted(step, relay->renewal().cache_ns());
+    caches.SentToProxy(step, sent.conn, *relay);
   }
   // A refusal shows no state, and has no index.
   const auto* reply = message.As<v1::Reply>();

@@ -277,7 +277,7 @@ void CheckerSuite::Delivered(Time at, ProcessId from, ProcessId to, const Messag
     if (sender_.kind == ProcessName::kReplica) operators_.Delivered(at, sender_.replica(), receiver.replica(), message);
     causes_.DeliveredToReplica(*world_->NodeOf(to)->server_view(), message);
   } else if (receiver.kind == ProcessName::kClient) {
-    causes_.DeliveredToClient(receiver.number, message);
+    causes_.DeliveredToClient(at, receiver.number, message);
     if (addresses_ != nullptr) addresses_->DeliveredToClient(at, from, to, message);
   }
 }

@@ -70,6 +70,7 @@ void CallChecker::Look(CheckerIndex checker, Duration opening_wait, Duration zoo
     for (Client& client : clients_) client.wait = client.zookeeper = Wait();
   }
   for (ProcessId client = world_.replicas(); leader.has_value() && client < world_.processes(); ++client) {
+    JudgeGrants(checker, client);
     Judge(checker, client, *leader, opening_wait);
     JudgeZooKeeper(checker, client, *leader, zookeeper_opening_wait);
   }
@@ -121,6 +122,19 @@ void CallChecker::JudgeZooKeeper(CheckerIndex checker, ProcessId client, Process
   reporter_->Report(kCheckers[checker.value].id, world_.now(),
                     absl::StrCat("the ZooKeeper client ", world_.NameOf(client), " can reach the leader ", world_.NameOf(leader),
                                  ", but has had no response for ", allowed / kMillisecond, " ms: ", node->DescribeZooKeeper()));
+}
+
+// A wait for a lock has no deadline. But only a jeopardy or its own Delete keeps a client from passing a grant on.
+void CallChecker::JudgeGrants(CheckerIndex checker, ProcessId client) {
+  const client::ClientView* const view = Of(client).open == 0 ? nullptr : ClientAt(world_, client);
+  if (view == nullptr || view->state != client::SessionState::kActive) return;
+  bool granted = false;
+  for (const client::CallView& call : view->ListCalls()) {
+    if (call.stage == client::CallView::kIssued && call.command->kind() == v1::DELETE) return;
+    granted = granted || call.stage == client::CallView::kGranted;
+  }
+  if (!granted) return;
+  reporter_->Report(kCheckers[checker.value].id, world_.now(), world_.NameOf(client) + " withholds a grant from its application");
 }
 
 // Without a call of the application, it is a request that the library has made by itself or that has not been queued for its lock.

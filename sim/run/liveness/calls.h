@@ -70,6 +70,7 @@ class CallChecker {
   Client& Of(ProcessId client) { return clients_[client - world_.replicas()]; }
   bool HasWay(ProcessId client, ProcessId leader, Time since) const;
   bool AreAllUpgraded(ProcessId leader, Time since) const;
+  void JudgeGrants(CheckerIndex checker, ProcessId client);
   std::optional<Unanswered> OldestOf(ProcessId client);
   Duration WaitForLeases(ProcessId client, const replica::ServerView& master);
   void Judge(CheckerIndex checker, ProcessId client, ProcessId leader, Duration opening_wait);
