@@ -237,9 +237,9 @@ void Actor::Begin(uint32_t task) {
   if (operation.kind() == v1::Operation::LIST_LOCKS || (operation.at_path() && reads)) return ReadAtPath(task);
   if (operation.at_path()) return ChangeAtPath(task);
   if (IsOrder(operation.kind())) return BeginOrder(task);
+  if (operation.through_watch() && operation.kind() != v1::Operation::WATCH && UseWatch(task)) return;
   switch (operation.kind()) {
     case v1::Operation::SET:
-      return operation.through_watch() && UseWatch(task) ? void() : UseKept(task, true);
     case v1::Operation::COMPARE_AND_SET:
     case v1::Operation::ADD:
       return UseKept(task, true);

@@ -3,8 +3,11 @@
 #include <array>
 #include <string>
 
+#include "absl/strings/str_cat.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/profile_parts.h"
 #include "sim/plan/settings.h"
+#include "sim/plan/timing.h"
 
 namespace bramah::sim {
 namespace {
@@ -46,6 +49,9 @@ class Crossing {
     if (dice_.Hit(100'000) && plan_.clients() > 1 && plan_.proxies() == 0 && !settings_.network.clients_mistaken)
       AddUnconfirmedWatch();
     if (dice_.Hit(100'000) && plan_.clients() > 1 && plan_.knobs().client_cache()) AddRevokedReader();
+    if (settings_.network.clients_mistaken) return;
+    for (int left = plan_.proxies() > 0 && plan_.clients() > 2 ? 2 : 0; left > 0; --left) AddBusyProxyCache();
+    for (int left = dice_.Hit(400'000) ? 6 : 0; left > 0; --left) AddFlurry(absl::StrCat("/x", left % 3));
   }
 
  private:
@@ -121,6 +127,84 @@ class Crossing {
       for (const char* const acl : {"/acl/a0", "/acl/a1", "/acl/a2"}) add(v1::Operation::GRANT, acl);
       add(v1::Operation::GET, "/revoked");
     }
+  }
+
+  // Two clients use one file in all ways within a few round trips, so that their calls, events and invalidations cross.
+  void AddFlurry(const std::string& path) {
+    using O = v1::Operation;
+    const Duration gap = 4 * plan_.network().delay_max_ns() + plan_.disk().sync_max_ns();
+    const Time at = 8 * gap + dice_.In(0, plan_.duration_ns());
+    if (at + 8 * gap > plan_.duration_ns()) return;
+    const std::array<std::string, 2> clients = {absl::StrCat("c", dice_.In(1, plan_.clients())),
+                                                absl::StrCat("c", dice_.In(1, plan_.clients()))};
+    const auto add = [&](O::Kind kind, bool by_other, Time when) {
+      O& operation = AddOne(kind, path.c_str(), when);
+      operation.set_client(clients.at(by_other ? 1 : 0));
+      VaryInFlurry(gap, operation);
+    };
+    add(O::SET, false, at - 8 * gap);
+    for (const int before : {6, 5, 4}) {  // The second Open may find the first one's handle, which lacks the lock-delay.
+      O& reopen = AddOne(before == 5 ? O::CLOSE : O::GET, path.c_str(), at - before * gap);
+      reopen.set_client(clients[1]);
+      if (before == 4 && !plan_.clock_watch()) reopen.set_lock_delay_ns(gap);  // Slewed clocks would need a longer one.
+    }
+    // The lock below may find the handle of this one.
+    AddOne(O::TRY_LOCK, path.c_str(), at - 7 * gap).set_client(clients[0]);
+    AddOne(O::CLOSE, path.c_str(), at - 4 * gap).set_client(clients[0]);
+    for (const O::Kind kind : {O::WATCH, O::GET, O::LOCK}) add(kind, false, at - dice_.In(gap, 4 * gap));
+    constexpr std::array kKinds = {O::GET,   O::GET,  O::GET,  O::STAT,     O::SET,    O::SET,    O::SET,   O::BATCH, O::BATCH,
+                                   O::WATCH, O::LOCK, O::LOCK, O::TRY_LOCK, O::REMOVE, O::REMOVE, O::CLOSE, O::CLOSE};
+    const Duration span = dice_.LogIn(gap / 2, 6 * gap);
+    for (int64_t left = dice_.In(4, 14); left > 0; --left) {
+      const O::Kind kind = kKinds.at(static_cast<size_t>(dice_.In(0, kKinds.size() - 1)));
+      const bool by_other = dice_.Hit(kind == O::SET ? 600'000 : 250'000);
+      add(kind, by_other, at + dice_.In(0, span));
+    }
+    if (dice_.Hit(500'000)) InterruptFlurry(clients[0], at + dice_.In(0, span), span);
+  }
+
+  void VaryInFlurry(Duration gap, v1::Operation& operation) {
+    using O = v1::Operation;
+    const O::Kind kind = operation.kind();
+    const bool first = dice_.Hit(500'000);
+    const bool second = dice_.Hit(500'000);
+    const Duration length = dice_.LogIn(gap / 8, 8 * gap);
+    operation.set_at_path(first && (kind == O::GET || kind == O::STAT || (second && (kind == O::SET || kind == O::REMOVE))));
+    operation.set_through_watch(kind == O::WATCH || (!first && (kind == O::BATCH || (second && kind == O::SET))));
+    operation.set_if_seen(kind == O::REMOVE && !first && second);
+    operation.set_deletes(kind == O::BATCH && first && second);
+    if (kind != O::LOCK && kind != O::TRY_LOCK) return;
+    operation.set_hold_ns(length);
+    operation.set_shared(first);
+    if (kind == O::LOCK && second) operation.set_patience_ns(length / 2);
+  }
+
+  // The master dies with what it owes the client.
+  void InterruptFlurry(const std::string& client, Time at, Duration span) {
+    v1::Fault& cut = AddTimedFault(plan_, v1::Fault::CUT, "", at, span + 1);
+    cut.add_from("r*");
+    cut.add_to(client);
+    AddTimedFault(plan_, v1::Fault::CRASH_PROCESS, kMaster, at + span, 8 * span);
+  }
+
+  // Two files change and are read again several times within each cache lease of a proxy, which then dies or stalls.
+  void AddBusyProxyCache() {
+    const Duration step = ElectionMinOf(plan_) / 12;
+    const Time at = dice_.In(plan_.duration_ns() / 4, plan_.duration_ns() * 7 / 8);
+    const Time cut_at = std::max<Time>(0, at - TimingOf(plan_).lease);
+    v1::Fault& cut = AddTimedFault(plan_, v1::Fault::CUT, "", cut_at, at + 48 * step - cut_at);  // It drives the reader to a proxy.
+    cut.add_from("c3");
+    cut.add_to("r*");
+    for (int i = 0; i < 48 && at + i * step < plan_.duration_ns(); ++i) {
+      const bool reads = dice_.Hit(600'000);
+      const char* const path = dice_.Hit(500'000) ? "/y0" : "/y1";
+      v1::Operation& operation = AddOne(reads ? v1::Operation::GET : v1::Operation::SET, path, at + i * step);
+      operation.set_at_path(reads);
+      operation.set_client(reads ? "c3" : plan_.clients() > 3 ? "c4" : "c2");  // c4 uses no proxy.
+    }
+    const bool stalls = dice_.Hit(500'000) && !plan_.clock_watch();
+    const Duration length = dice_.In(4, 12) * ElectionMinOf(plan_);
+    AddTimedFault(plan_, stalls ? v1::Fault::PAUSE : v1::Fault::CRASH_PROCESS, "c1", at + dice_.In(24 * step, 30 * step), length);
   }
 
   v1::Operation& AddOne(v1::Operation::Kind kind, const char* path, Time at, Duration hold = 0) {

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/profile_parts.h"
 #include "sim/plan/settings.h"
 
 namespace bramah::sim {
@@ -38,15 +39,6 @@ void AddSteadyWork(const SteadyWork& work, Time from, Dice& dice, v1::Plan& plan
     operation.set_bytes(work.bytes);
     operation.set_at_path(true);
   }
-}
-
-v1::Fault& AddDiskStoryFault(v1::Fault::Kind kind, std::string_view process, Time at, Duration length, v1::Plan& plan) {
-  v1::Fault& fault = *plan.add_fault();
-  fault.set_kind(kind);
-  fault.add_process(std::string(process));
-  fault.set_at_ns(std::min<Time>(at, plan.duration_ns()));
-  fault.set_for_ns(length);
-  return fault;
 }
 
 // The volume is in proportion to the plan's files. Snapshots keep their usual pace, because the log waits for them.
@@ -95,16 +87,16 @@ void BuildBacklog(DiskStory story, Dice& dice, v1::Plan& plan) {
   AddSteadyWork({v1::Operation::SET, "/steady", 110, 8, kSteadyWriteBytes}, at, dice, plan);
   plan.mutable_knobs()->set_segment_bytes(32 << 10);
   if (story == DiskStory::kHang) {
-    AddDiskStoryFault(v1::Fault::SLOW_DISK, kMaster, at, 300 * kMillisecond, plan).set_amount(300 * kMillisecond);
-    AddDiskStoryFault(v1::Fault::SLOW_DISK, kMaster, at, 3 * kSecond, plan).set_amount(80 * kMillisecond);
+    AddTimedFault(plan, v1::Fault::SLOW_DISK, kMaster, at, 300 * kMillisecond).set_amount(300 * kMillisecond);
+    AddTimedFault(plan, v1::Fault::SLOW_DISK, kMaster, at, 3 * kSecond).set_amount(80 * kMillisecond);
     return;
   }
   const auto left = static_cast<uint64_t>(dice.In(0, 1) * kGrowthBytes);
   const bool of_follower = dice.Hit(200'000) && story == DiskStory::kFullVolume;
-  AddDiskStoryFault(v1::Fault::NO_SPACE, of_follower ? kFollower : kMaster, at, length, plan).set_amount(left);
+  AddTimedFault(plan, v1::Fault::NO_SPACE, of_follower ? kFollower : kMaster, at, length).set_amount(left);
   if (story == DiskStory::kFullVolume) return GiveVolume(dice, plan);
   for (uint32_t i = 0; i < std::min(2U, (FoundersOf(plan) - 1) / 2); ++i)
-    AddDiskStoryFault(v1::Fault::CRASH_PROCESS, kFollower, at, length, plan);
+    AddTimedFault(plan, v1::Fault::CRASH_PROCESS, kFollower, at, length);
 }
 
 // The bits flip at the master, and nowhere else, just before a follower returns for which it has to read its files.
@@ -118,11 +110,11 @@ void DamageInService(Dice& dice, v1::Plan& plan) {
   auto& faults = *plan.mutable_fault();
   faults.erase(std::remove_if(faults.begin(), faults.end(), flips), faults.end());
   for (const v1::Fault::File file : {v1::Fault::LOG_FILE, v1::Fault::SNAPSHOT_FILE}) {
-    v1::Fault& flip = AddDiskStoryFault(v1::Fault::BIT_FLIP, kMaster, back, 0, plan);
+    v1::Fault& flip = AddTimedFault(plan, v1::Fault::BIT_FLIP, kMaster, back, 0);
     flip.set_file(file);
     flip.set_amount(static_cast<uint64_t>(dice.In(0, 1'000'000'000)));
   }
-  AddDiskStoryFault(v1::Fault::CRASH_PROCESS, kFollower, back - away, away + 1, plan);
+  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, kFollower, back - away, away + 1);
   AddSteadyWork({v1::Operation::SET, "/missed", 30, 2, 200}, back - away, dice, plan);
   plan.mutable_knobs()->set_resident_bytes(static_cast<uint64_t>(dice.LogIn(1, 500)));
 }

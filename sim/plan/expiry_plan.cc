@@ -3,6 +3,7 @@
 #include <string>
 
 #include "sim/plan/plan.h"
+#include "sim/plan/profile_parts.h"
 #include "sim/plan/settings.h"
 #include "sim/plan/timing.h"
 
@@ -11,41 +12,32 @@ namespace {
 
 std::string NameOfClient(int64_t number) { return "c" + std::to_string(number); }
 
-v1::Fault& AddStoryFault(v1::Fault::Kind kind, const std::string& process, Time at, Duration length, v1::Plan& plan) {
-  v1::Fault& fault = *plan.add_fault();
-  fault.set_kind(kind);
-  if (!process.empty()) fault.add_process(process);
-  fault.set_at_ns(at);
-  fault.set_for_ns(length);
-  return fault;
-}
-
 // The master or all replicas run in slices, and a client dies meanwhile.
 void ThrottleMaster(Dice& dice, Time at, Time end, v1::Plan& plan) {
   const Duration election = ElectionMinOf(plan);
   const Duration stall = dice.In(election / 2, FoundersOf(plan) == 1 ? 20 * election : election);
   const char* const struck = dice.Hit(600'000) ? "r*" : "master";
-  AddStoryFault(v1::Fault::THROTTLE, struck, at, end - at, plan).set_amount(static_cast<uint64_t>(stall));
+  AddTimedFault(plan, v1::Fault::THROTTLE, struck, at, end - at).set_amount(static_cast<uint64_t>(stall));
   const std::string victim = NameOfClient(dice.In(1, std::min(plan.clients(), 2U)));  // It uses both ports, if any does.
   const Duration down = dice.In(kMillisecond, end - at);
-  AddStoryFault(v1::Fault::CRASH_PROCESS, victim, at + dice.In(0, kSecond), down, plan);
+  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, victim, at + dice.In(0, kSecond), down);
 }
 
 // A proxy stalls while clients die, or while it presents its sessions to a new master from afar.
 void StallProxy(Dice& dice, Time at, Time end, v1::Plan& plan) {
   const Duration lease = TimingOf(plan).lease;
   if (dice.Hit(400'000)) {
-    AddStoryFault(v1::Fault::PAUSE, "c1", at, dice.Hit(700'000) ? dice.In(lease / 4, lease * 3 / 4) : end - at, plan);
-    v1::Fault& deaths = AddStoryFault(v1::Fault::CRASH_PROCESS, NameOfClient(plan.clients()), at, end - at, plan);
+    AddTimedFault(plan, v1::Fault::PAUSE, "c1", at, dice.Hit(700'000) ? dice.In(lease / 4, lease * 3 / 4) : end - at);
+    v1::Fault& deaths = AddTimedFault(plan, v1::Fault::CRASH_PROCESS, NameOfClient(plan.clients()), at, end - at);
     for (uint32_t client = 2; client < plan.clients(); client += 2) deaths.add_process(NameOfClient(client));
     return;
   }
-  AddStoryFault(v1::Fault::CRASH_PROCESS, "master", at, lease / 4, plan).add_process(NameOfClient(plan.clients()));
-  v1::Fault& slow = AddStoryFault(v1::Fault::SLOW_LINK, "", at, end - at, plan);
+  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, "master", at, lease / 4).add_process(NameOfClient(plan.clients()));
+  v1::Fault& slow = AddTimedFault(plan, v1::Fault::SLOW_LINK, "", at, end - at);
   slow.add_from("c1");
   slow.add_to("r*");
   slow.set_amount(static_cast<uint64_t>(dice.In(lease / 64, lease / 12)));
-  v1::Trigger& on = *AddStoryFault(v1::Fault::PAUSE, "", 0, dice.In(lease / 4, lease * 3 / 4), plan).mutable_on();
+  v1::Trigger& on = *AddTimedFault(plan, v1::Fault::PAUSE, "", 0, dice.In(lease / 4, lease * 3 / 4)).mutable_on();
   on.set_event("ProxyServing");
   on.set_since_ns(at);
   on.set_ordinal(1);
@@ -65,8 +57,8 @@ void FreezeFollower(Dice& dice, Time at, Time end, v1::Plan& plan) {
     operation.set_path(path);
     operation.set_at_ns(when);
   };
-  AddStoryFault(v1::Fault::CRASH_PROCESS, relay, 0, 4 * ElectionMinOf(plan), plan);
-  v1::Fault& cut = AddStoryFault(v1::Fault::CUT, "", 0, end, plan);
+  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, relay, 0, 4 * ElectionMinOf(plan));
+  v1::Fault& cut = AddTimedFault(plan, v1::Fault::CUT, "", 0, end);
   for (uint32_t id = 1; id <= plan.replicas(); ++id) {
     if (EndpointOf(id) != relay) cut.add_to(EndpointOf(id));
   }
@@ -76,7 +68,7 @@ void FreezeFollower(Dice& dice, Time at, Time end, v1::Plan& plan) {
     add(v1::Operation::ZK_BURST, client, "/burst", at);
   }
   for (Time when = at; when < end; when += ZkTimeoutOf(plan) / 10) add(v1::Operation::ZK_WRITE, 1, "/frozen", when);
-  v1::Trigger& on = *AddStoryFault(v1::Fault::PAUSE, relay, 0, end - at, plan).mutable_on();
+  v1::Trigger& on = *AddTimedFault(plan, v1::Fault::PAUSE, relay, 0, end - at).mutable_on();
   on.set_probe("kZkLinkFull");
   on.set_since_ns(at);
   on.set_ordinal(static_cast<uint32_t>(dice.In(1, 12)));

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "sim/plan/profile_parts.h"
 #include "sim/plan/settings.h"
 #include "sim/plan/timing.h"
 
@@ -11,14 +12,6 @@ namespace {
 
 // Entities of Stream::kHolders.
 enum HolderDraw : uint8_t { kOutageDraw, kResolverDraw, kDrillDraw };
-
-v1::Fault& AddHolderFault(v1::Plan& plan, v1::Fault::Kind kind, Time at, Duration length) {
-  v1::Fault& fault = *plan.add_fault();
-  fault.set_kind(kind);
-  fault.set_at_ns(at);
-  fault.set_for_ns(length);
-  return fault;
-}
 
 // A client holds a lock for two leases, unless programs do. Meanwhile all replicas or all clients stall, or the master is lost.
 void AddShortOutage(v1::Plan& plan) {
@@ -38,7 +31,7 @@ void AddShortOutage(v1::Plan& plan) {
   const int64_t shape = dice.In(plan.clock_watch() ? 2 : 0, 4);  // a paused process could not notice that its clock is slewed
   const v1::Fault::Kind kind = shape < 2 ? v1::Fault::PAUSE : shape == 2 ? v1::Fault::CUT : v1::Fault::CRASH_MACHINE;
   const Time begins = at + dice.In(lease / 4, lease);
-  v1::Fault& outage = AddHolderFault(plan, kind, begins, shape == 4 ? lease : dice.In(lease / 4, lease * 2 / 5));
+  v1::Fault& outage = AddTimedFault(plan, kind, "", begins, shape == 4 ? lease : dice.In(lease / 4, lease * 2 / 5));
   if (kind != v1::Fault::CUT) return outage.add_process(shape == 0 ? "c*" : shape == 1 ? "r*" : std::string(kMaster));
   outage.add_from("c*");
   outage.add_to("r*");
@@ -50,7 +43,7 @@ void AddResolverTrouble(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kHolders, kResolverDraw);
   if (!dice.Hit(250'000)) return;
   const Time at = dice.In(0, plan.duration_ns() / 2);
-  v1::Fault& trouble = AddHolderFault(plan, v1::Fault::RESOLVER, at, 1 + dice.In(plan.duration_ns() / 8, plan.duration_ns() / 2));
+  v1::Fault& trouble = AddTimedFault(plan, v1::Fault::RESOLVER, "", at, 1 + dice.In(plan.duration_ns() / 8, plan.duration_ns() / 2));
   trouble.add_from("c*");
   if (dice.Hit(600'000)) trouble.add_from("r*");
   trouble.add_to("r*");
@@ -60,7 +53,7 @@ void AddResolverTrouble(v1::Plan& plan) {
     trouble.set_amount(static_cast<uint64_t>(dice.LogIn(250 * kMillisecond, 10 * kSecond)));
   const Time fails = at + dice.In(0, trouble.for_ns() / 4);
   const Duration down = dice.LogIn(kMillisecond, kSecond);
-  AddHolderFault(plan, v1::Fault::CRASH_PROCESS, fails, down).add_process(std::string(kMaster));
+  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, kMaster, fails, down);
 }
 
 // One more replica stands for a former member, which clients still list. The cell restarts, and may later stay away until its
@@ -74,16 +67,16 @@ void AddDrill(v1::Plan& plan) {
   plan.set_founders(FoundersOf(plan));
   plan.set_replicas(plan.replicas() + 1);
   plan.set_strangers_come_later(true);
-  v1::Fault& drill = AddHolderFault(plan, v1::Fault::STRANGER, 0, 0);
+  v1::Fault& drill = AddTimedFault(plan, v1::Fault::STRANGER, "", 0, 0);
   drill.set_drill(true);
   drill.add_from("c*");
   drill.add_to(EndpointOf(plan.replicas()));
   const Time restart = dice.In(plan.duration_ns() / 10, plan.duration_ns() / 4);
   const Duration down = dice.In(timing.lease / 4, timing.lease / 2);
-  AddHolderFault(plan, v1::Fault::CRASH_PROCESS, restart, down).add_process("r*");
+  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, "r*", restart, down);
   const Time leaves = restart + down + timing.lease;
   const Duration away = 2 * timing.lease + timing.grace;
-  if (leaves + away < plan.duration_ns()) AddHolderFault(plan, v1::Fault::CRASH_PROCESS, leaves, away).add_process("r*");
+  if (leaves + away < plan.duration_ns()) AddTimedFault(plan, v1::Fault::CRASH_PROCESS, "r*", leaves, away);
 }
 
 }  // namespace

@@ -18,6 +18,15 @@ Settings Quiet(const Settings& drawn) {
   return settings;
 }
 
+v1::Fault& AddTimedFault(v1::Plan& plan, v1::Fault::Kind kind, std::string_view process, Time at, Duration length) {
+  v1::Fault& fault = *plan.add_fault();
+  fault.set_kind(kind);
+  if (!process.empty()) fault.add_process(std::string(process));
+  fault.set_at_ns(std::min<Time>(at, plan.duration_ns()));
+  fault.set_for_ns(length);
+  return fault;
+}
+
 void Lan(v1::Network& network) {
   network.Clear();
   network.set_delay_min_ns(100 * kMicrosecond);

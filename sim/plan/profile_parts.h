@@ -2,12 +2,17 @@
 #ifndef BRAMAH_SIM_PLAN_PROFILE_PARTS_H_
 #define BRAMAH_SIM_PLAN_PROFILE_PARTS_H_
 
+#include <string_view>
+
 #include "sim/plan/settings.h"
 
 namespace bramah::sim {
 
 // A quiet background on which a profile puts what it is about.
 Settings Quiet(const Settings& drawn);
+
+// Adds a fault of `process`, or of none if that is empty. The reference lasts until the next fault is added.
+v1::Fault& AddTimedFault(v1::Plan& plan, v1::Fault::Kind kind, std::string_view process, Time at, Duration length);
 // Nothing is lost or late, and delays are up to a millisecond.
 void Lan(v1::Network& network);
 void OrdinaryDisk(v1::Disk& disk);

@@ -74,15 +74,6 @@ v1::Operation& AddOperationAt(v1::Plan& plan, v1::Operation::Kind kind, const st
   return operation;
 }
 
-v1::Fault& AddFaultAt(v1::Plan& plan, v1::Fault::Kind kind, const std::string& process, Time at, Duration length) {
-  v1::Fault& fault = *plan.add_fault();
-  fault.set_kind(kind);
-  if (!process.empty()) fault.add_process(process);
-  fault.set_at_ns(at);
-  fault.set_for_ns(length);
-  return fault;
-}
-
 // The last founder crashes as master, and so redirects nobody. Then sessions end and the master changes again. Only the learnt
 // members lead to the cell.
 void ReplaceAllMembers(v1::Plan& plan) {
@@ -102,9 +93,9 @@ void ReplaceAllMembers(v1::Plan& plan) {
 
 void StopFormerMembers(v1::Plan& plan) {
   const Duration step = plan.duration_ns() / 40;
-  v1::Fault& crash = AddFaultAt(plan, v1::Fault::CRASH_PROCESS, "", 10 * step - kMillisecond, 0);
+  v1::Fault& crash = AddTimedFault(plan, v1::Fault::CRASH_PROCESS, "", 10 * step - kMillisecond, 0);
   for (uint32_t id = 1; id <= kProgramFounders; ++id) crash.add_process(EndpointOf(id));
-  AddFaultAt(plan, v1::Fault::CRASH_PROCESS, std::string(kMaster), 21 * step, 10 * step);
+  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, kMaster, 21 * step, 10 * step);
 }
 
 // The programs act while the master hears them but cannot answer. Then it dies with the responses and events that it owes.
@@ -115,7 +106,7 @@ void LoseNews(Dice& dice, Time at, v1::Plan& plan) {
       AddOperationAt(plan, v1::Operation::ASK, program.client(), at + dice.In(0, unheard / 2));
   }
   const auto add = [&](v1::Fault::Kind kind, Duration after, Duration length) -> v1::Fault& {
-    v1::Fault& fault = AddFaultAt(plan, kind, "", 0, length);
+    v1::Fault& fault = AddTimedFault(plan, kind, "", 0, length);
     fault.mutable_on()->set_event("EntryAppended");
     fault.mutable_on()->set_since_ns(at);
     fault.mutable_on()->set_ordinal(1);
@@ -131,15 +122,15 @@ void AddJeopardies(Dice& dice, CellFate fate, v1::Plan& plan) {
   const Duration lease = plan.knobs().lease_ns();
   const Duration tenth = plan.duration_ns() / 10;
   plan.mutable_knobs()->set_grace_ns(std::max<Duration>(plan.knobs().grace_ns(), lease + kSecond));
-  AddFaultAt(plan, v1::Fault::CRASH_PROCESS, "r*", dice.In(tenth, 3 * tenth), lease);
-  if (fate != CellFate::kRolledBack) AddFaultAt(plan, v1::Fault::CRASH_PROCESS, "r*", dice.In(7 * tenth, 8 * tenth), lease);
+  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, "r*", dice.In(tenth, 3 * tenth), lease);
+  if (fate != CellFate::kRolledBack) AddTimedFault(plan, v1::Fault::CRASH_PROCESS, "r*", dice.In(7 * tenth, 8 * tenth), lease);
 }
 
 // Long enough for sessions to expire.
 void TakeAddresses(Dice& dice, v1::Plan& plan) {
   plan.set_strangers_come_later(true);
   const Duration length = 2 * plan.knobs().lease_ns() + plan.knobs().grace_ns();
-  v1::Fault& fault = AddFaultAt(plan, v1::Fault::STRANGER, "", dice.In(plan.duration_ns() / 6, plan.duration_ns() / 2), length);
+  v1::Fault& fault = AddTimedFault(plan, v1::Fault::STRANGER, "", dice.In(plan.duration_ns() / 6, plan.duration_ns() / 2), length);
   fault.add_from("c*");
   fault.add_to("r*");
 }
@@ -148,7 +139,7 @@ void TakeAddresses(Dice& dice, v1::Plan& plan) {
 void MoveWholeCell(v1::Plan& plan) {
   const Time at = plan.duration_ns() / 2;
   for (uint32_t id = 1; id <= FoundersOf(plan); ++id) {
-    AddFaultAt(plan, v1::Fault::MOVE, EndpointOf(id), at, kMillisecond);
+    AddTimedFault(plan, v1::Fault::MOVE, EndpointOf(id), at, kMillisecond);
     AddOperationAt(plan, v1::Operation::CHANGE_MEMBERS, "c2", at + (id + 1) * kSecond).set_moves(id);
   }
 }
@@ -156,11 +147,11 @@ void MoveWholeCell(v1::Plan& plan) {
 // While r3 is paused, the others go back to copies, write until their logs are longer than before, and restart.
 void RollBackQuorum(v1::Plan& plan) {
   const Time back = plan.duration_ns() - 8 * kSecond;
-  AddFaultAt(plan, v1::Fault::PAUSE, "r3", back - kMillisecond, 7 * kSecond);
+  AddTimedFault(plan, v1::Fault::PAUSE, "r3", back - kMillisecond, 7 * kSecond);
   for (const char* const replica : {"r1", "r2"}) {
-    AddFaultAt(plan, v1::Fault::COPY_DIRECTORY, replica, back - 3 * kSecond / 2, 0);
-    AddFaultAt(plan, v1::Fault::ROLL_BACK, replica, back, kMillisecond);
-    AddFaultAt(plan, v1::Fault::CRASH_PROCESS, replica, back + 6 * kSecond, kMillisecond);
+    AddTimedFault(plan, v1::Fault::COPY_DIRECTORY, replica, back - 3 * kSecond / 2, 0);
+    AddTimedFault(plan, v1::Fault::ROLL_BACK, replica, back, kMillisecond);
+    AddTimedFault(plan, v1::Fault::CRASH_PROCESS, replica, back + 6 * kSecond, kMillisecond);
   }
 }
 

@@ -118,8 +118,7 @@ class CopyOwner : public Program {
 
  private:
   void Restrict(const std::string& copy) {
-    std::string team;
-    for (const v1::Program& program : world_.plan.program()) absl::StrAppend(&team, program.client(), "\n");
+    const std::string team = TeamOf(world_.plan);
     session_->WriteAsync("/ls/local/acl/team", team, {.parents = true}).Then([session = session_, copy](const auto& written) {
       if (written.ok()) SetReadAcl(*session, copy, "team");
     });

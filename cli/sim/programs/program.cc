@@ -26,6 +26,12 @@ void Expect(const sim::ProgramWorld& world, sim::CheckerIndex checker, bool hold
   if (!holds) world.reporter->Report(sim::kCheckers[checker.value].id, world.now(), otherwise);
 }
 
+std::string TeamOf(const v1::Plan& plan) {
+  std::string team;
+  for (const v1::Program& program : plan.program()) absl::StrAppend(&team, program.client(), "\n");
+  return team;
+}
+
 void SetReadAcl(Session& session, const std::string& path, const std::string& acl) {
   Handle::OpenAsync(session, path, {.change_acl = true}).Then([acl](absl::StatusOr<Handle> node) {
     if (node.ok()) node->SetAclAsync({.read = acl}).Then([node](const absl::Status&) {});

@@ -32,6 +32,8 @@ std::string CellName(uint32_t cell);
 SessionKeeper KeeperIn(uint32_t cell);
 // Counts a case of `checker`, and reports `otherwise` unless it `holds`.
 void Expect(const sim::ProgramWorld& world, sim::CheckerIndex checker, bool holds, const std::string& otherwise);
+// Returns the contents of an ACL file that lists all programs of the plan.
+std::string TeamOf(const v1::Plan& plan);
 // Sets the read ACL of `path`, if it exists.
 void SetReadAcl(Session& session, const std::string& path, const std::string& acl);
 

@@ -12,17 +12,47 @@
 namespace bramah::programs {
 namespace {
 
+constexpr char kFlux[] = "/flux";  // It has no ACLs, so its followers never have to wait.
+constexpr std::array kFluxFiles = {"b", "d/a", "a"};
+
 class TreeWriter : public Program {
  public:
   using Program::Program;
 
   void Asked(uint64_t what) override {
     Change(what, what / 16);
-    const uint64_t draw = host_.Random() % 8;
-    for (uint64_t left = draw < 3 ? draw : 0; left > 0; --left) Soon([this, what] { Change(host_.Random(), what / 16); });
+    if (host_.Random() % 4 == 0) Soon([this, what] { Change(host_.Random(), what / 16); });
+    if (host_.Random() % 6 == 0 && program_.cell() == 0 && world_.plan.other_cells() == 0) Flurry(2 + host_.Random() % 6);
   }
 
  private:
+  // Changes follow each other within round trips, and the last one stays for long enough that a follower must show it.
+  void Flurry(uint64_t left) {
+    if (session_ == nullptr || left == 0) return;
+    const uint64_t draw = host_.Random();
+    const std::string file = absl::StrCat("/ls/local", kFlux, "/", kFluxFiles.at(std::min<uint64_t>(draw % 4, 2)));
+    const std::string contents = absl::StrCat(draw >> 32);
+    if (draw / 4 % 3 != 0) {
+      session_->WriteAsync(file, contents, {.parents = true});
+    } else {
+      session_->RemoveAsync(file);
+      if (draw % 4 == 1) session_->RemoveAsync(absl::StrCat("/ls/local", kFlux, "/d"));
+    }
+    Soon([this, left] { Flurry(left - 1); });
+  }
+
+  // Mirrors may read what only the team may, but must not copy it.
+  void WriteSecret(const std::string& file) {
+    session_->WriteAsync("/ls/local/acl/team", TeamOf(world_.plan), {.parents = true});
+    Handle::OpenAsync(*session_, file, {.change_acl = true}).Then([this](absl::StatusOr<Handle> node) {
+      if (!node.ok()) return;
+      node->SetAclAsync({.read = kEveryone});
+      node->WriteAsync(absl::StrCat(host_.Random()));
+      node->SetAclAsync({.read = "team"});
+      node->WriteAsync("secret").Then([node](const auto&) {});
+    });
+  }
+
   void Change(uint64_t what, uint64_t which) {
     // "x" is a file at some times and a directory at others.
     constexpr std::array kFiles = {"a", "b", "d/a", "d/e/a", "x", "x/a"};
@@ -37,6 +67,8 @@ class TreeWriter : public Program {
       RemoveTreeAsync(*session_, directory);
     } else if (kind < 7 && program_.changes_acls()) {
       SetReadAcl(*session_, kind == 5 ? file : directory, which / 6 % 3 == 0 ? kNobody : kEveryone);
+    } else if (kind == 7 && program_.changes_acls() && world_.plan.other_cells() > 0) {
+      WriteSecret(file);
     } else {
       session_->WriteAsync(file, absl::StrCat(absl::Hex(what >> 32, absl::kZeroPad8)), {.parents = true});
     }
@@ -57,14 +89,28 @@ class TreeReader : public Program {
   void FindWaits() override { AllowAfterAclChange(kRecheck); }
 
   std::string Duty() const override {
-    std::string wrong(tree_.status().message());
-    for (const std::string& path : history().Below(kTop)) {
-      const sim::NodeState& now = history().Now(path);
-      const std::optional<TreeCache::Node> node = tree_.Find(path.substr(sizeof kTop));
-      const bool shows = now.instance != 0 && IsPublic(history(), now.directory ? std::string(ParentPath(path)) : path);
-      if (node.has_value() ? !shows || !Matches(now, *node) : shows) wrong = "its TreeCache differs from the cell at " + path;
+    std::string wrong = FindDifference(tree_, kTop);
+    if (wrong.empty()) wrong = FindDifference(flux_, kFlux);
+    for (const auto& [name, contents] : followed_) {
+      if (contents != history().Now(absl::StrCat(kFlux, "/", name)).contents) wrong = "it has missed a change of " + name;
     }
     return Await("library.converges", wrong.empty(), wrong);
+  }
+
+  std::string FindDifference(const TreeCache& tree, const std::string& top) const {
+    for (const std::string& path : history().Below(top)) {
+      const sim::NodeState& now = history().Now(path);
+      const std::optional<TreeCache::Node> node = tree.Find(path.substr(top.size() + 1));
+      const bool shows = now.instance != 0 && IsPublic(history(), now.directory ? std::string(ParentPath(path)) : path);
+      if (node.has_value() ? !shows || !Matches(now, *node) : shows) return "its TreeCache differs from the cell at " + path;
+    }
+    return std::string(tree.status().message());
+  }
+
+  Subscription Follow(const std::string& name) {
+    return keeper_.Follow(absl::StrCat("/ls/local", kFlux, "/", name), [this, name](const absl::StatusOr<File>& file) {
+      followed_[name] = file.ok() ? file->contents : "";
+    });
   }
 
   static bool Matches(const sim::NodeState& state, const TreeCache::Node& node) {
@@ -84,6 +130,9 @@ class TreeReader : public Program {
   TreeCache tree_{keeper_, absl::StrCat("/ls/local", kTop), [this](const std::string& name, const auto& node) {
                     if (node.has_value()) OnChange(PathBelow(kTop, name), *node);
                   }};
+  TreeCache flux_{keeper_, absl::StrCat("/ls/local", kFlux)};
+  std::map<std::string, std::string> followed_;
+  std::array<Subscription, 2> files_ = {Follow("a"), Follow("d/a")};
 };
 
 }  // namespace
