@@ -259,7 +259,8 @@ void Checkers::Recheck(Time at, ReplicaId replica, const replica::ServerView& vi
   }
 }
 
-void Checkers::DiskOperation(Time, ReplicaId replica, const FileOp& op) {
+void Checkers::DiskOperation(Time at, ReplicaId replica, const FileOp& op) {
+  state_->present->durability.CheckOrder(at, replica, op);
   state_->present->durability.Carried(replica, op);
   if (SpareDisk& disk = state_->disks[replica.value() - 1]; !disk.used) disk.ops.push_back(op);
 }

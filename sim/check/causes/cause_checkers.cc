@@ -184,9 +184,11 @@ void CauseCheckers::AfterClientStep(const ProcessStep& step) {
   own.spares.AfterStep(step);
   own.premises.AfterClientStep(step);
   own.events.AfterStep(step, record, epoch_);
+  const cell::Cell* const cell = replay_->CellOf(record.session);
+  if (cell != nullptr) own.events.CheckKeptLocks(step, record, *cell);
   own.timers.AfterClientStep(step);
   own.silences.AfterStep(step);
-  sessions_.AfterClientStep(step, replay_->CellOf(record.session));
+  sessions_.AfterClientStep(step, cell);
   locks_.AfterClientStep(step);
   requests_.AfterStep(step);
 }

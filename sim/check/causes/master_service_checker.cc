@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/base/time_text.h"
 #include "sim/base/command_facts.h"
 #include "sim/check/causes/client_requests.h"
 
@@ -14,6 +15,7 @@ void MasterServiceChecker::AfterStep(const ProcessStep& step) {
   overdue_ = step.local > news_due_;
   FollowRequests(step);
   FollowTimer(step);
+  view.phase == replica::Phase::kNone ? removals_.clear() : FollowRemovals(step);
   const bool serves = view.phase == replica::Phase::kServing && view.lets_cache && !view.hands_over;
   const Time before = std::exchange(serves_until_, serves ? view.authority_until : INT64_MIN);
   if (!serves || step.local >= before) {
@@ -24,6 +26,7 @@ void MasterServiceChecker::AfterStep(const ProcessStep& step) {
   FollowCachers(step);
   if (settings_->client_cache) CheckCaching(step);
   if (view.held_since != kNever) CheckHeldWrite(step);
+  if (view.held_since != kNever) CheckCacheWait(step);
   writing_ = view.held_since != kNever || view.applied != view.log->last();
 }
 
@@ -125,6 +128,44 @@ void MasterServiceChecker::CheckCaching(const ProcessStep& step) const {
     JudgeCaching(step, reply.classes() != 0,
                  "does not let " + SessionText(SessionId(read.session())) + " cache a read, although no write is under way");
   });
+}
+
+// The end of a session removes the nodes that it owns. It has the seq 0 here.
+void MasterServiceChecker::FollowRemovals(const ProcessStep& step) {
+  if (!removals_.empty()) removing_at_ = step.local;
+  if (const auto* const request = Unwrapped(step.received.message).As<v1::Request>()) {
+    const v1::Command& command = request->command();
+    const bool removes = Is(command.kind(), Fact::kRemovesNode) || Is(command.kind(), Fact::kEndsSession);
+    if ((removes || command.kind() == v1::BATCH) && request->epoch() == step.server->epoch.value())
+      removals_[{command.session(), command.seq()}] = request->id();
+  }
+  for (const CoreEvent& event : step.effects.events()) {
+    if (event.kind == CoreEvent::kSessionClosing) removals_[{event.session.value(), 0}] = 0;
+    if (event.kind == CoreEvent::kApplied && event.seq && event.code != v1::RECHECK)
+      removals_.erase({event.session.value(), event.seq.value()});
+    if (event.kind == CoreEvent::kApplied && Is(event.command, Fact::kEndsSession) && event.code == v1::OK)
+      removals_.erase({event.session.value(), 0});
+  }
+  if (removals_.empty()) return;
+  step.ForEachSent<v1::Reply>([this](ConnId, const v1::Reply& reply) {
+    if (reply.outcome().code() == v1::WRONG_EPOCH) return;  // That answers an older copy.
+    const auto is_answered = [&reply](const auto& removal) {
+      return removal.first.first == reply.session() && removal.second == reply.id();
+    };
+    std::erase_if(removals_, is_answered);
+  });
+}
+
+// A cache lease ends with the leader lease, within an election timeout.
+void MasterServiceChecker::CheckCacheWait(const ProcessStep& step) const {
+  const cell::Cell& cell = *step.server->cell;
+  const Duration waited = std::min(step.local, news_due_) - step.server->held_since;
+  const Duration bound = settings_->election_min * 3 / 2;
+  if (waited <= bound || overdue_) return;
+  if (std::ranges::any_of(cell.Sessions(), [&cell](SessionId session) { return cell.Caches(session); })) return;
+  if (!removals_.empty() || std::min(step.local, news_due_) - bound <= removing_at_)
+    return step.NotJudged("cache.write_wait", "the write may wait for or behind a removal, which outwaits the holders of its lock");
+  step.Report("cache.write_wait", "holds a write for " + TimeText(waited) + ", longer than any cache lease");
 }
 
 void MasterServiceChecker::CheckHeldWrite(const ProcessStep& step) const {

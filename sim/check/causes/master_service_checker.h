@@ -9,12 +9,14 @@
 #include <map>
 #include <string>
 #include <tuple>
+#include <utility>
 
 #include "sim/check/causes/cause_settings.h"
 #include "sim/check/step.h"
 
 namespace bramah::sim {
 
+// cache.write_wait: a write that removes no lock waits for a cache lease at most, unless a client caches by its session.
 // Each start of a replica needs a new one.
 class MasterServiceChecker {
  public:
@@ -39,7 +41,9 @@ class MasterServiceChecker {
   void CheckRedirects(const ProcessStep& step) const;
   void JudgeCaching(const ProcessStep& step, bool allowed, const std::string& otherwise) const;
   void CheckCaching(const ProcessStep& step) const;
+  void FollowRemovals(const ProcessStep& step);
   void CheckHeldWrite(const ProcessStep& step) const;
+  void CheckCacheWait(const ProcessStep& step) const;
 
   const CauseSettings* settings_;
   std::map<RequestKey, uint64_t> first_epochs_;  // Under a rate limit, the epoch with which each request first arrived.
@@ -48,6 +52,9 @@ class MasterServiceChecker {
   Time news_due_ = kNever;         // When the timer that sends invalidations is due, by the master's clock.
   bool overdue_ = false;           // That time has passed.
   bool writing_ = false;
+  // These are the ids of the unanswered requests that may remove a node, by session and seq.
+  std::map<std::pair<uint64_t, uint64_t>, uint64_t> removals_;
+  Time removing_at_ = INT64_MIN;  // There was one until then.
   std::map<uint64_t, Cacher> cachers_;  // The clients that may cache, by session.
 };
 

@@ -20,6 +20,12 @@ void DurabilityChecker::Fail(Time at, ReplicaId replica, const std::string& what
                     {Subject::Replica(replica.value())});
 }
 
+void DurabilityChecker::CheckOrder(Time at, ReplicaId replica, const FileOp& op) {
+  if (!Of(replica).disk.RisksBothVotes(op)) return;
+  if (Of(replica).disk_lost) return reporter_->NotJudged("raft.durable_before_ack", "the files of a lost disk are not followed");
+  Fail(at, replica, "writes one slot of its vote before it has synced the other");
+}
+
 void DurabilityChecker::Carried(ReplicaId replica, const FileOp& op) {
   if (!Of(replica).disk_lost) Of(replica).disk.Carried(op);
 }

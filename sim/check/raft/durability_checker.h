@@ -34,6 +34,8 @@ class DurabilityChecker {
   // `raft` sees every step before this checker does.
   DurabilityChecker(uint32_t replicas, bool synced_late, const RaftChecker* raft, Reporter* reporter);
 
+  // Precedes Carried. One crash must not be able to tear both slots of the vote.
+  void CheckOrder(Time at, ReplicaId replica, const FileOp& op);
   void Carried(ReplicaId replica, const FileOp& op);
   void SyncFailed(ReplicaId replica, FileId file) { Of(replica).disk.DropUnsynced(file); }
   void Crashed(ReplicaId replica, bool machine);

@@ -45,6 +45,12 @@ void DurableState::Carried(const FileOp& op) {
   }
 }
 
+bool DurableState::RisksBothVotes(const FileOp& op) const {
+  if (op.kind != FileOp::kWrite || op.file.kind != FileKind::kVote) return false;
+  const auto other = files_.find({FileKind::kVote, 1 - op.file.seq});
+  return other != files_.end() && other->second.linked && !other->second.unsynced.empty();
+}
+
 void DurableState::MachineCrashed() {
   DropUnsynced();
   for (auto& [id, file] : files_) {

@@ -25,6 +25,8 @@ class DurableState {
 
   // ---- what the disk did
   void Carried(const FileOp& op);
+  // Returns whether the next `op` would leave both slots of the vote with writes that are not synced.
+  bool RisksBothVotes(const FileOp& op) const;
   // Unsynced writes may be gone, and files whose directory entry was never synced.
   void MachineCrashed();
   // A sync failed: what it should have made durable never will be.

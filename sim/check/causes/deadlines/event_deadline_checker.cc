@@ -59,9 +59,31 @@ bool EventDeadlineChecker::IsTold(const Owed& owed, const client::Watch& watch) 
 }
 
 // Half of the margin has room for ten round trips that are not late. With quorum reads, an answer may wait for two rounds.
+Duration EventDeadlineChecker::Allowed() const { return settings_->margin_min / 2 + 2 * settings_->election_min; }
+
+void EventDeadlineChecker::CheckKeptLocks(const ProcessStep& step, const ClientRecord& record, const cell::Cell& cell) {
+  if (step.at < next_look_) return;
+  next_look_ = step.at + Allowed() / 4;
+  const auto before = std::exchange(wanted_since_, {});
+  for (const auto& [id, own] : record.handles) {
+    const HandleId handle = client::AtMaster(HandleId(id));
+    const lock::Node* const node = own.holds || own.poisoned ? nullptr : cell.tree().Find(own.instance);
+    const auto* const hold = node == nullptr ? nullptr : node->lock.HoldOf({record.session, handle});
+    if (hold == nullptr || node->lock.waiters().empty()) continue;
+    // The liveness checkers judge how long a request may take.
+    const auto is_on_handle = [id = id](const client::CallView& call) { return call.command->handle() == id; };
+    if (std::ranges::any_of(step.client->ListCalls(), is_on_handle)) continue;
+    const auto known = before.find({handle, hold->generation});
+    const Time since = wanted_since_[{handle, hold->generation}] = known == before.end() ? step.at : known->second;
+    step.Judged("event.delivery");
+    if (std::max(since, served_since_) >= step.at - Allowed() || disrupted_(step.number) >= served_since_) continue;
+    step.Report("event.delivery", "keeps the released lock of " + own.path + ", although another handle waits for it");
+  }
+}
+
 void EventDeadlineChecker::AfterStep(const ProcessStep& step, const ClientRecord& record, Epoch epoch) {
   Follow(step, epoch);
-  const Time due = step.at - settings_->margin_min / 2 - 2 * settings_->election_min;
+  const Time due = step.at - Allowed();
   for (; !owed_.empty() && owed_.front().at < due; owed_.pop_front()) {
     const Owed& owed = owed_.front();
     const std::vector<client::Watch>& watches = *step.client->watches;
