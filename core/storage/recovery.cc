@@ -259,6 +259,8 @@ void Recoverer::RewriteVotes() {
   for (const uint32_t slot : {0u, 1u}) {
     if (Find({FileKind::kVote, slot}) == nullptr) result_.ops.push_back(CreateFile({FileKind::kVote, slot}));
   }
+  // The winner may exist only in the page cache, and a crash must not find both slots half written [ST-01].
+  result_.ops.push_back(SyncFile({FileKind::kVote, 1 - first_slot_}));
   result_.votes.AppendWrite(&result_.ops, first_slot_);
   result_.recovered.hard = result_.votes.hard();
 }
