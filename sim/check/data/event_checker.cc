@@ -23,6 +23,13 @@ std::vector<Witness> LatestNews(uint32_t client, const ToldOfNode& told) {
   return WitnessIf(told.at != kNever, {told.at, Subject::Client(client), what});
 }
 
+// Returns for each part of a batch the handle whose contents it sets, or none.
+std::vector<HandleId> WrittenHandles(const google::protobuf::RepeatedPtrField<v1::Command>& parts) {
+  std::vector<HandleId> handles;
+  for (const v1::Command& part : parts) handles.emplace_back(Is(part.kind(), Fact::kSetsContents) ? part.handle() : 0);
+  return handles;
+}
+
 }  // namespace
 
 void EventChecker::AfterStep(Time at, uint32_t client, absl::Span<const CoreEvent> events) {
@@ -91,7 +98,12 @@ void EventChecker::Called(uint32_t client, SessionId session, CallId call, const
   const bool reads = command.kind() == v1::GET_CONTENTS || command.kind() == v1::GET_STAT || command.kind() == v1::READ_DIR;
   asked.writes = Is(command.kind(), Fact::kSetsContents);
   asked.watches = (command.events() & v1::EVENT_CONTENTS) != 0;
-  if (!asked.open && !reads && !asked.writes) return;
+  if (command.kind() == v1::BATCH) {
+    asked.parts = WrittenHandles(command.parts());
+    asked.otherwise = WrittenHandles(command.otherwise());
+  } else if (!asked.open && !reads && !asked.writes) {
+    return;
+  }
   if (reads) {
     const auto instance = instances_.find(asked.key);
     const auto told = instance == instances_.end() ? by_node_.end() : by_node_.find({client, session, instance->second});
@@ -105,7 +117,8 @@ void EventChecker::Answered(Time at, uint32_t client, CallId call, const v1::Out
   const std::optional<Asked> found = asked_.Take(client, call);
   if (!found.has_value() || outcome.code() != v1::OK) return;
   const Asked& asked = *found;
-  if (asked.writes) return CheckWrite(at, asked, outcome);
+  if (asked.writes) return CheckWrite(at, asked.key, outcome);
+  if (!asked.parts.empty() || !asked.otherwise.empty()) return CheckBatch(at, asked, outcome);
   if (!asked.open) return CheckRead(at, asked, outcome);
   const Key key(client, std::get<1>(asked.key), HandleId(outcome.handle()));
   instances_[key] = Position(outcome.instance());
@@ -118,19 +131,26 @@ void EventChecker::Answered(Time at, uint32_t client, CallId call, const v1::Out
 }
 
 // The news come with the answer at the latest, and that of the write itself is the answer [D-23].
-void EventChecker::CheckWrite(Time at, const Asked& asked, const v1::Outcome& outcome) {
-  const auto found = told_.find(asked.key);
+void EventChecker::CheckWrite(Time at, const Key& key, const v1::Outcome& outcome) {
+  const auto found = told_.find(key);
   if (found == told_.end() || !found->second.watched) return;
   ToldOfNode& told = found->second;
   const uint64_t made = outcome.content_generation();
   reporter_->Judged("event.order");
   if (told.contents + 1 < made) {
-    reporter_->Report(kOrder, at, absl::StrCat("c", std::get<0>(asked.key), " wrote content generation ", made,
+    reporter_->Report(kOrder, at, absl::StrCat("c", std::get<0>(key), " wrote content generation ", made,
                                                " through a watching handle, but had been notified of ", told.contents, " only"),
-                      {}, LatestNews(std::get<0>(asked.key), told));
+                      {}, LatestNews(std::get<0>(key), told));
   }
   told.contents = std::max(told.contents, made);
   told.at = at;
+}
+
+void EventChecker::CheckBatch(Time at, const Asked& asked, const v1::Outcome& outcome) {
+  const std::vector<HandleId>& handles = outcome.guarded() ? asked.parts : asked.otherwise;
+  for (int part = 0; part < std::min(outcome.parts_size(), static_cast<int>(handles.size())); ++part) {
+    CheckWrite(at, {std::get<0>(asked.key), std::get<1>(asked.key), handles[static_cast<size_t>(part)]}, outcome.parts(part));
+  }
 }
 
 void EventChecker::CheckRead(Time at, const Asked& asked, const v1::Outcome& outcome) {

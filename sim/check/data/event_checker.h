@@ -14,6 +14,7 @@
 #include <string>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 #include "absl/types/span.h"
 #include "core/api/event.h"
@@ -50,10 +51,13 @@ class EventChecker {
     bool writes = false;
     bool watches = false;  // contents, through the handle that it opens
     ToldOfNode told;  // by then, of the same node through any handle
+    std::vector<HandleId> parts;  // A batch writes through these if its guards are true, and through the others if not.
+    std::vector<HandleId> otherwise;
   };
 
   void Told(Time at, const Key& key, const CoreEvent& event);
-  void CheckWrite(Time at, const Asked& asked, const v1::Outcome& outcome);
+  void CheckWrite(Time at, const Key& key, const v1::Outcome& outcome);
+  void CheckBatch(Time at, const Asked& asked, const v1::Outcome& outcome);
   void CheckRead(Time at, const Asked& asked, const v1::Outcome& outcome);
 
   Reporter* reporter_;
