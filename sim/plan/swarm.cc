@@ -16,13 +16,12 @@ struct SwarmShare {
 
 // All but "lying-clock", which breaks an assumption, and "bench", which is a fixed load.
 constexpr SwarmShare kSwarmShares[] = {
-    {"", 10, 32},               {"lapse", 2, 40},           {"zookeeper-burst", 1, 24}, {"dense", 8, 60},
-    {"cache", 8, 14},           {"operator", 8, 36},        {"short-reigns", 4, 24},    {"members", 5, 28},
-    {"proxies", 8, 45},         {"failover", 3, 24},        {"compact", 3, 24},         {"lease", 3, 28},
-    {"zookeeper", 5, 28},       {"authority", 3, 12},       {"slew", 4, 40},            {"overload", 3, 24},
-    {"replacement", 5, 28},     {"transfers", 2, 14},       {"power", 2, 24},           {"unsynced", 2, 20},
-    {"strangers", 3, 12},       {"stalls", 2, 12},          {"lapse", 2, 40},           {"bitrot", 1, 24},
-    {"zookeeper-lease", 1, 12}, {"rounds", 2, 24},
+    {"", 10, 25},         {"lapse", 2, 40},        {"zookeeper-burst", 1, 18}, {"dense", 8, 40},     {"cache", 8, 12},
+    {"operator", 8, 36},  {"short-reigns", 4, 18}, {"members", 5, 22},         {"proxies", 8, 45},   {"failover", 3, 18},
+    {"compact", 3, 18},   {"lease", 3, 22},        {"zookeeper", 5, 22},       {"authority", 3, 10}, {"slew", 4, 28},
+    {"overload", 3, 18},  {"replacement", 5, 22},  {"transfers", 2, 12},       {"power", 2, 18},     {"unsynced", 2, 16},
+    {"strangers", 3, 10}, {"stalls", 2, 10},       {"lapse", 2, 40},           {"bitrot", 1, 18},    {"zookeeper-lease", 1, 10},
+    {"rounds", 2, 18},
 };
 
 // Any 100 consecutive seeds have exactly these shares. The stride spreads shorter ranges evenly.
