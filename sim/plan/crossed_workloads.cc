@@ -192,7 +192,8 @@ class Crossing {
     const Duration step = ElectionMinOf(plan_) / 12;
     const Time at = dice_.In(plan_.duration_ns() / 4, plan_.duration_ns() * 7 / 8);
     const Time cut_at = std::max<Time>(0, at - TimingOf(plan_).lease);
-    v1::Fault& cut = AddTimedFault(plan_, v1::Fault::CUT, "", cut_at, at + 48 * step - cut_at);  // It drives the reader to a proxy.
+    v1::Fault& cut =
+        AddTimedFault(plan_, v1::Fault::CUT, "", cut_at, at + 48 * step - cut_at);  // It drives the reader to a proxy.
     cut.add_from("c3");
     cut.add_to("r*");
     for (int i = 0; i < 48 && at + i * step < plan_.duration_ns(); ++i) {

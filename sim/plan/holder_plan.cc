@@ -43,7 +43,8 @@ void AddResolverTrouble(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kHolders, kResolverDraw);
   if (!dice.Hit(250'000)) return;
   const Time at = dice.In(0, plan.duration_ns() / 2);
-  v1::Fault& trouble = AddTimedFault(plan, v1::Fault::RESOLVER, "", at, 1 + dice.In(plan.duration_ns() / 8, plan.duration_ns() / 2));
+  v1::Fault& trouble =
+      AddTimedFault(plan, v1::Fault::RESOLVER, "", at, 1 + dice.In(plan.duration_ns() / 8, plan.duration_ns() / 2));
   trouble.add_from("c*");
   if (dice.Hit(600'000)) trouble.add_from("r*");
   trouble.add_to("r*");

@@ -130,7 +130,8 @@ void AddJeopardies(Dice& dice, CellFate fate, v1::Plan& plan) {
 void TakeAddresses(Dice& dice, v1::Plan& plan) {
   plan.set_strangers_come_later(true);
   const Duration length = 2 * plan.knobs().lease_ns() + plan.knobs().grace_ns();
-  v1::Fault& fault = AddTimedFault(plan, v1::Fault::STRANGER, "", dice.In(plan.duration_ns() / 6, plan.duration_ns() / 2), length);
+  v1::Fault& fault =
+      AddTimedFault(plan, v1::Fault::STRANGER, "", dice.In(plan.duration_ns() / 6, plan.duration_ns() / 2), length);
   fault.add_from("c*");
   fault.add_to("r*");
 }

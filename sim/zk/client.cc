@@ -103,8 +103,7 @@ void ZkClient::BeginVisit(Effects& out) {
 
 void ZkClient::ContinueVisit(const Input& input, Effects& out) {
   const std::string_view sent = visits_.at((ConnOf(input).value() - kFirstVisitConn) / 2);
-  if (std::holds_alternative<ConnUp>(input) && !sent.empty())
-    out.Send<v1::ZkSegment>(ConnOf(input)).set_data(std::string(sent));
+  if (std::holds_alternative<ConnUp>(input) && !sent.empty()) out.Send<v1::ZkSegment>(ConnOf(input)).set_data(std::string(sent));
   const auto* const deliver = std::get_if<Deliver>(&input);
   if (deliver == nullptr) return;
   const std::string& response = deliver->message.As<v1::ZkSegment>()->data();

@@ -128,7 +128,7 @@ class Candidate : public Holder {
   std::string leader_;
   std::string file_;
   size_t members_ = 0;
-  Position written_;             // These two are as of the latest look at the leader's file.
+  Position written_;  // These two are as of the latest look at the leader's file.
   absl::Duration vacant_since_ = host_.Now();
   bool active_ = false;
   std::optional<Subscription> candidacy_;

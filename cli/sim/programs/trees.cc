@@ -108,9 +108,8 @@ class TreeReader : public Program {
   }
 
   Subscription Follow(const std::string& name) {
-    return keeper_.Follow(absl::StrCat("/ls/local", kFlux, "/", name), [this, name](const absl::StatusOr<File>& file) {
-      followed_[name] = file.ok() ? file->contents : "";
-    });
+    return keeper_.Follow(absl::StrCat("/ls/local", kFlux, "/", name),
+                          [this, name](const absl::StatusOr<File>& file) { followed_[name] = file.ok() ? file->contents : ""; });
   }
 
   static bool Matches(const sim::NodeState& state, const TreeCache::Node& node) {

@@ -204,7 +204,8 @@ void CauseCheckers::CheckOpened(Time at, uint32_t client, CallId call, const v1:
   if (outcome.code() != v1::OK || asked == record.calls.end() || asked->second.command.kind() != v1::OPEN) return;
   const cell::Cell* const cell = replay_->CellOf(record.session);
   const session::Session* const session = cell == nullptr ? nullptr : cell->FindSession(record.session);
-  const session::Handle* const handle = session == nullptr ? nullptr : session->Find(client::AtMaster(HandleId(outcome.handle())));
+  const session::Handle* const handle =
+      session == nullptr ? nullptr : session->Find(client::AtMaster(HandleId(outcome.handle())));
   if (handle == nullptr) return reporter_->NotJudged("cache.premise", "the cell no longer has the opened handle");
   const v1::Command& open = asked->second.command;
   reporter_->Judged("cache.premise");

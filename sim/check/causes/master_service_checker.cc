@@ -164,7 +164,8 @@ void MasterServiceChecker::CheckCacheWait(const ProcessStep& step) const {
   if (waited <= bound || overdue_) return;
   if (std::ranges::any_of(cell.Sessions(), [&cell](SessionId session) { return cell.Caches(session); })) return;
   if (!removals_.empty() || std::min(step.local, news_due_) - bound <= removing_at_)
-    return step.NotJudged("cache.write_wait", "the write may wait for or behind a removal, which outwaits the holders of its lock");
+    return step.NotJudged("cache.write_wait",
+                          "the write may wait for or behind a removal, which outwaits the holders of its lock");
   step.Report("cache.write_wait", "holds a write for " + TimeText(waited) + ", longer than any cache lease");
 }
 

@@ -54,7 +54,7 @@ class MasterServiceChecker {
   bool writing_ = false;
   // These are the ids of the unanswered requests that may remove a node, by session and seq.
   std::map<std::pair<uint64_t, uint64_t>, uint64_t> removals_;
-  Time removing_at_ = INT64_MIN;  // There was one until then.
+  Time removing_at_ = INT64_MIN;        // There was one until then.
   std::map<uint64_t, Cacher> cachers_;  // The clients that may cache, by session.
 };
 

@@ -138,8 +138,9 @@ void EventChecker::CheckWrite(Time at, const Key& key, const v1::Outcome& outcom
   const uint64_t made = outcome.content_generation();
   reporter_->Judged("event.order");
   if (told.contents + 1 < made) {
-    reporter_->Report(kOrder, at, absl::StrCat("c", std::get<0>(key), " wrote content generation ", made,
-                                               " through a watching handle, but had been notified of ", told.contents, " only"),
+    reporter_->Report(kOrder, at,
+                      absl::StrCat("c", std::get<0>(key), " wrote content generation ", made,
+                                   " through a watching handle, but had been notified of ", told.contents, " only"),
                       {}, LatestNews(std::get<0>(key), told));
   }
   told.contents = std::max(told.contents, made);

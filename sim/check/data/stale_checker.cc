@@ -86,8 +86,9 @@ void StaleChecker::CheckIndex(Time at, uint32_t client, const v1::Reply& reply, 
   const uint64_t index = shown.value() % (uint64_t{1} << 48);
   reporter->Judged("read.stale");
   if (reply.applied_index() >= index) return;
-  reporter->Report("read.stale", at,
-                   absl::StrCat("c", client, " gets a response as of index ", reply.applied_index(), " that shows entry ", index));
+  reporter->Report(
+      "read.stale", at,
+      absl::StrCat("c", client, " gets a response as of index ", reply.applied_index(), " that shows entry ", index));
 }
 
 void StaleChecker::Confirmed(Time at, uint32_t client, uint32_t incarnation, LogIndex index) {

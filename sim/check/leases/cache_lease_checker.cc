@@ -71,11 +71,14 @@ void CacheLeaseChecker::CheckProxies(const LocalStep& step, const v1::Command& c
     for (const Touch& touch : CoversOf(command)) {
       const auto kept = proxy.kept.find(touch.id);
       const auto is_owed = [&](const auto& item) {
-        return item.second.touch.id == touch.id && (item.second.touch.classes & touch.classes) != 0 && step.local < item.second.until;
+        return item.second.touch.id == touch.id && (item.second.touch.classes & touch.classes) != 0 &&
+               step.local < item.second.until;
       };
-      if ((kept == proxy.kept.end() || (kept->second & touch.classes) == 0) && std::ranges::none_of(proxy.owed, is_owed)) continue;
-      step.Report("lease.cache", absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), " while a proxy may use its cache",
-                                              " for another ", TimeText(proxy.leased_until - step.local)));
+      if ((kept == proxy.kept.end() || (kept->second & touch.classes) == 0) && std::ranges::none_of(proxy.owed, is_owed))
+        continue;
+      step.Report("lease.cache",
+                  absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), " while a proxy may use its cache",
+                               " for another ", TimeText(proxy.leased_until - step.local)));
     }
   }
 }

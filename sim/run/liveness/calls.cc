@@ -41,8 +41,8 @@ void CallChecker::Delivered(ProcessId from, ProcessId client, const Message& mes
   const auto* const reply = message.As<v1::Reply>();
   const auto* const farewell = message.As<v1::Farewell>();
   // Any response may be that to a call of the library.
-  const bool page = reply != nullptr && (receiver.calls.empty() || (reply->outcome().more() &&
-                                                                    ThroughHandle(receiver.calls.front().kind) == v1::READ_DIR));
+  const bool page = reply != nullptr && (receiver.calls.empty() ||
+                                         (reply->outcome().more() && ThroughHandle(receiver.calls.front().kind) == v1::READ_DIR));
   const bool full = farewell != nullptr && farewell->code() == v1::LIMIT_REACHED && LeaderOf(world_) == from;
   if (page || full) receiver.wait = Wait();
   if (reply != nullptr && reply->outcome().seq() != 0) ++receiver.wait.overtaken;
@@ -137,7 +137,8 @@ void CallChecker::JudgeGrants(CheckerIndex checker, ProcessId client) {
   reporter_->Report(kCheckers[checker.value].id, world_.now(), world_.NameOf(client) + " withholds a grant from its application");
 }
 
-// Without a call of the application, it is a request that the library has made by itself or that has not been queued for its lock.
+// Without a call of the application, it is a request that the library has made by itself or that has not been queued for its
+// lock.
 std::optional<CallChecker::Unanswered> CallChecker::OldestOf(ProcessId client) {
   if (!Of(client).calls.empty()) return Of(client).calls.front();
   const client::ClientView* const view = ClientAt(world_, client);
@@ -188,12 +189,12 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
     return reporter_->NotJudged(checker, "the call waits behind other writes of its client, which the master answers");
   reporter_->Judged(checker);
   const Wait late = std::exchange(wait, Wait());
-  reporter_->Report(kCheckers[checker.value].id, world_.now(),
-                    absl::StrCat(world_.NameOf(client), " can reach the leader ", world_.NameOf(leader), ", but call ",
-                                 v1::CommandKind_Name(oldest->kind), oldest->path.empty() ? "" : " ", oldest->path,
-                                 " is not answered (allowed: ", late.find / kMillisecond, " ms to find the master, ",
-                                 log / kMillisecond, " ms for the log, ", (late.lease + late.opening) / kMillisecond,
-                                 " ms for leases)"));
+  reporter_->Report(
+      kCheckers[checker.value].id, world_.now(),
+      absl::StrCat(world_.NameOf(client), " can reach the leader ", world_.NameOf(leader), ", but call ",
+                   v1::CommandKind_Name(oldest->kind), oldest->path.empty() ? "" : " ", oldest->path,
+                   " is not answered (allowed: ", late.find / kMillisecond, " ms to find the master, ", log / kMillisecond,
+                   " ms for the log, ", (late.lease + late.opening) / kMillisecond, " ms for leases)"));
 }
 
 }  // namespace bramah::sim
