@@ -161,11 +161,14 @@ void MasterServiceChecker::CheckCacheWait(const ProcessStep& step) const {
   const cell::Cell& cell = *step.server->cell;
   const Duration waited = std::min(step.local, news_due_) - step.server->held_since;
   const Duration bound = settings_->election_min * 3 / 2;
-  if (waited <= bound || overdue_) return;
-  if (std::ranges::any_of(cell.Sessions(), [&cell](SessionId session) { return cell.Caches(session); })) return;
+  if (waited <= bound) return step.Judged("cache.write_wait");
+  if (overdue_) return step.NotJudged("cache.write_wait", "the master's timer is overdue");
+  if (std::ranges::any_of(cell.Sessions(), [&cell](SessionId session) { return cell.Caches(session); }))
+    return step.NotJudged("cache.write_wait", "a client caches by its session, so only the bound of a session lease holds");
   if (!removals_.empty() || std::min(step.local, news_due_) - bound <= removing_at_)
     return step.NotJudged("cache.write_wait",
                           "the write may wait for or behind a removal, which outwaits the holders of its lock");
+  step.Judged("cache.write_wait");
   step.Report("cache.write_wait", "holds a write for " + TimeText(waited) + ", longer than any cache lease");
 }
 

@@ -2,6 +2,7 @@
 // cause.refusal: it does not send away a request of its own epoch.
 // cause.feature: it lets a client cache a read while no write is under way, and grants a cache lease to one that owes nothing. It
 // holds a write only while some session may owe an acknowledgement, which is why other deadlines may be longer meanwhile.
+// cache.write_wait: a write that removes no lock waits for a cache lease at most, unless a client caches by its session.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_MASTER_SERVICE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_MASTER_SERVICE_CHECKER_H_
 
@@ -16,7 +17,6 @@
 
 namespace bramah::sim {
 
-// cache.write_wait: a write that removes no lock waits for a cache lease at most, unless a client caches by its session.
 // Each start of a replica needs a new one.
 class MasterServiceChecker {
  public:

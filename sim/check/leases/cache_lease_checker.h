@@ -3,8 +3,7 @@
 //   - a cache lease lies within the leader lease, and goes only to a client that has acknowledged all invalidations
 //   - leadership is transferred only when all cache leases have ended
 //   - no change is proposed while an inherited session may use a cache that it has not flushed
-//   - no change is proposed while a proxy may serve an answer that it covers, until that proxy has acknowledged or its lease
-//   ended
+//   - no change is proposed while a proxy may serve an answer that it covers: until it acknowledges, or its lease ends
 //   - a node's removal is proposed only when each holder of its lock has acknowledged that or lapsed, and the entry records what
 //     is left of their leases [D-86]
 #ifndef BRAMAH_SIM_CHECK_LEASES_CACHE_LEASE_CHECKER_H_

@@ -1,8 +1,10 @@
 // lease.session at a ZooKeeper front end [L9]. A master answers a read or a ping, or says that a session has expired, only with
-// proof that it has led since the request arrived.
-// It expires a session no sooner than a timeout after its election, and after the arrival of the latest request
-// that it has answered; nor within five sixths of the timeout after it, or a predecessor, may have sent to the client. It sends
-// only within its margin after a confirmed round, and no event to a client that has been silent for half of the timeout.
+// proof that it has led since the request arrived. It expires a session no sooner than a timeout after its election, and after
+// the arrival of the latest request that it has answered; nor within five sixths of the timeout after it, or a predecessor, may
+// have sent to the client. It sends only within its margin after a confirmed round, and no event to a client that has been silent
+// for half of the timeout.
+//
+// cause.limit, which needs the same frames: a master that nothing else hinders delays a read for a second at most [C-76].
 #ifndef BRAMAH_SIM_CHECK_LEASES_ZOOKEEPER_LEASE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_LEASES_ZOOKEEPER_LEASE_CHECKER_H_
 
@@ -19,8 +21,6 @@
 
 namespace bramah::sim {
 
-//
-// cause.limit, which needs the same frames: a master that nothing else hinders delays a read for a second at most [C-76].
 class ZooKeeperLeaseChecker {
  public:
   explicit ZooKeeperLeaseChecker(const LeaseSettings& settings) : settings_(settings) {}
