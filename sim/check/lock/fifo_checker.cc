@@ -60,6 +60,10 @@ void FifoChecker::LookUp(const cell::Cell& cell) {
 }
 
 void FifoChecker::CheckLock(Time at, const cell::LockView& lock) const {
+  // The next change of the lock would grant it, and so hide the delay.
+  if (lock.mode == v1::SHARED && !lock.waiters.empty() && lock.waiters.front().mode == v1::SHARED) {
+    reporter_->Report("lock.fifo", at, absl::StrCat("the first waiter for ", lock.path, " could share it with its holders"));
+  }
   for (const cell::HolderView& holder : lock.holders) {
     const auto arrived = arrived_.find({holder.session, holder.seq});
     if (arrived == arrived_.end()) {
