@@ -28,6 +28,8 @@ void Resolver::Greeted(Time now, ConnId conn, const v1::Hello& peer) {
   const auto& [name, address] = dial.mapped();
   book_.Reached(now, name, address, peer);
   known_.emplace(name, address == name);
+  if (address == name) return void(astray_since_.erase(name));
+  if (now - astray_since_.try_emplace(name, now).first->second >= 60 * kSecond) succeeded_.insert(name);
 }
 
 }  // namespace bramah::sim

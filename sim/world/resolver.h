@@ -5,6 +5,7 @@
 #define BRAMAH_SIM_WORLD_RESOLVER_H_
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,6 +31,8 @@ class Resolver {
 
   // These are the world's own record. A name is known if the first server that it has led to was the right one.
   bool Knows(const std::string& name) const { return known_.contains(name) && known_.at(name); }
+  // Whether the name has led to another server for a minute, which cannot be told from a replacement [D-121].
+  bool HasSuccessor(const std::string& name) const { return succeeded_.contains(name); }
   // Whether the latest dial was of a known name, and yet did not go to its address at once.
   bool missed() const { return missed_; }
   // How many dials of the name have done so in a row.
@@ -45,6 +48,8 @@ class Resolver {
   std::map<std::string, Lookup> lookups_;                        // A name has at most one under way.
   std::map<ConnId, std::pair<std::string, std::string>> dials_;  // Each has its name and its address.
   std::map<std::string, bool> known_;
+  std::map<std::string, Time> astray_since_;  // The name has led only to other servers since then.
+  std::set<std::string> succeeded_;
   std::map<std::string, int> misses_;
   bool missed_ = false;
 };

@@ -67,6 +67,10 @@ void AddressChecker::CheckNames(ProcessId process, const ProcessStep& step) {
   for (const Effects::Ref ref : step.effects.ops()) {
     if (ref.op != Effects::Op::kConnect || !resolver.Knows(step.effects.connect(ref).endpoint)) continue;
     const std::string& name = step.effects.connect(ref).endpoint;
+    if (resolver.HasSuccessor(name)) {
+      step.NotJudged("name.last_address", "the name has led to another server for a minute");
+      continue;
+    }
     step.Judged("name.last_address");
     if (resolver.MissesOf(name) < 2) continue;
     step.Report("name.last_address", "has reached " + name + " before, but the resolver has kept two dials in a row from it");
