@@ -28,5 +28,21 @@ TEST(ResolverTest, CountsTheDialsInARowThatMissAReachedAddress) {
   EXPECT_EQ(resolver.MissesOf("r1"), 0);
 }
 
+TEST(ResolverTest, ANameHasASuccessorOnlyAfterAMinuteAtAnotherServer) {
+  Resolver resolver;
+  uint64_t conn = 1;
+  const auto reach = [&](Time now, const std::string& address) {
+    EXPECT_EQ(resolver.Dial(now, ConnId(conn += 2), "r1", {address}, 0).address, address);
+    resolver.Greeted(now, ConnId(conn), v1::Hello());
+    return resolver.HasSuccessor("r1");
+  };
+  EXPECT_FALSE(reach(0, "r1"));
+  EXPECT_FALSE(reach(kSecond, "r2"));
+  EXPECT_FALSE(reach(2 * kSecond, "r1"));
+  EXPECT_FALSE(reach(3 * kSecond, "r2"));
+  EXPECT_FALSE(reach(62 * kSecond, "r2"));
+  EXPECT_TRUE(reach(63 * kSecond, "r2"));
+}
+
 }  // namespace
 }  // namespace bramah::sim

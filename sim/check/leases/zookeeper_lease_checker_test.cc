@@ -49,7 +49,7 @@ class ZooKeeperLeaseCheckerTest : public testing::Test, protected StepScript {
   static constexpr int kSetData = 5;
   static constexpr int kGetData = 4;
   LeaderLeaseChecker leader_{kHalvingSettings, ReplicaId(1), Term(1), 0};
-  ZooKeeperLeaseChecker checker_;
+  ZooKeeperLeaseChecker checker_{LeaseSettings()};
 };
 
 TEST_F(ZooKeeperLeaseCheckerTest, TheTimeoutCountsFromTheLatestRequestThatWasAnswered) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/base/incarnation.h"
 #include "sim/check/testing/witness_text.h"
 
 namespace bramah::sim {
@@ -14,8 +15,17 @@ namespace {
 class CertaintyCheckerTest : public testing::Test {
  protected:
   void SetUp() override {
+    CellCounts({1, 2});
     Step(100, 1, {Held(v1::SHARED)});
     Step(200, 1, {});
+  }
+  void CellCounts(const std::vector<uint64_t>& sessions) {
+    cell::LockView lock;
+    for (const uint64_t session : sessions) {
+      lock.holders.emplace_back().session = SessionId(session);
+      lock.holders.back().handle = HandleId(1);
+    }
+    checker_.Look(IncarnationOf(SessionId(1)), {lock});
   }
   static client::HeldLock Held(v1::LockMode mode) { return {"/a", HandleId(1), mode, Position(1), RequestSeq(1)}; }
   void Step(Time at, uint32_t client, const std::vector<client::HeldLock>& held, Duration lease_left = 900) {
@@ -39,6 +49,12 @@ class CertaintyCheckerTest : public testing::Test {
   Reporter reporter_;
   CertaintyChecker checker_{{LocalClock(), LocalClock()}, &reporter_};
 };
+
+TEST_F(CertaintyCheckerTest, FindsABeliefInALockThatTheCellDoesNotCount) {
+  CellCounts({2});
+  Step(300, 1, {Held(v1::SHARED)});
+  EXPECT_EQ(Fired(), "lock.certainty");
+}
 
 TEST_F(CertaintyCheckerTest, FindsASuccessorWithinThatTime) {
   checker_.Removed(SessionId(2), "/a");

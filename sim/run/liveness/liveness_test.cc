@@ -49,8 +49,9 @@ class Deaf : public ServerNode {
 
 class LivenessTest : public testing::Test, public Observer {
  protected:
-  void Run(Time until, Hears hears, const std::string& more = "") {
+  void Run(Time until, Hears hears, const std::string& more = "", uint32_t requests_inflight_max = 0) {
     plan_ = *ParsePlan(kLivenessCell + more);
+    plan_.mutable_knobs()->set_requests_inflight_max(requests_inflight_max);
     hears_ = std::move(hears);
     for (uint32_t id = 1; id <= plan_.replicas(); ++id) configs_.push_back(MakeServerConfig(plan_, ReplicaId(id)));
     client_ = MakeClientConfig(plan_, 1);
@@ -60,7 +61,7 @@ class LivenessTest : public testing::Test, public Observer {
     };
     world_ = std::make_unique<World>(plan_, make, this);
     health_ = std::make_unique<Health>(*world_);
-    calls_ = std::make_unique<CallChecker>(*world_, *health_);
+    calls_ = std::make_unique<CallChecker>(*world_, *health_, &reporter_);
     grants_.emplace(plan_, &reporter_);
     zookeeper_ = std::make_unique<ZooKeeperClients>(plan_, *world_, &reporter_, &*grants_, /*observed=*/false);
     AdvanceTo(until);
@@ -79,7 +80,8 @@ class LivenessTest : public testing::Test, public Observer {
       AdvanceTo(world_->now() + 100 * kMillisecond);
       health.Update(/*faults_changed=*/true);
       overdue = majority.Look(/*may_found=*/true);
-      if (!overdue.has_value()) overdue = calls_->Look(/*opening_wait=*/0, /*zookeeper_opening_wait=*/0);
+      calls_->Look("liveness.majority", /*opening_wait=*/0, /*zookeeper_opening_wait=*/0);
+      if (!overdue.has_value() && reporter_.first().has_value()) overdue = reporter_.first()->message;
     }
     majority_ = nullptr;
     return overdue.value_or("");
@@ -220,6 +222,12 @@ TEST_F(LivenessTest, ReplicasBeyondTheLimitsAreNoMajority) {
 
 TEST_F(LivenessTest, AClientThatReachesTheMasterHasToBeAnswered) {
   Run(0, NoRequests, R"(fault { kind: CUT from: "r1" to: "r*" })");
+  const std::string overdue = WatchUntil(30 * kSecond);
+  EXPECT_NE(overdue.find("call OPEN /a is not answered"), std::string::npos) << overdue;
+}
+
+TEST_F(LivenessTest, ABacklogExcusesNoCallWhileTheMasterAnswersNoneOfIt) {
+  Run(0, NoRequests, R"(operation { kind: SET client: "c1" at_ns: 1000000000 path: "/b" })", /*requests_inflight_max=*/2);
   const std::string overdue = WatchUntil(30 * kSecond);
   EXPECT_NE(overdue.find("call OPEN /a is not answered"), std::string::npos) << overdue;
 }
