@@ -49,7 +49,7 @@ void CacheLeaseChecker::Sent(const LocalStep& step, const Message& message) {
 }
 
 void CacheLeaseChecker::ReceivedFromProxy(ConnId proxy, const v1::Relay& relay) {
-  std::map<uint64_t, Owed>& owed = proxies_[proxy].owed;
+  std::multimap<uint64_t, Owed>& owed = proxies_[proxy].owed;
   owed.erase(owed.begin(), owed.upper_bound(relay.acknowledged()));
 }
 
@@ -57,7 +57,11 @@ void CacheLeaseChecker::SentToProxy(const LocalStep& step, ConnId proxy, const v
   Proxy& known = proxies_[proxy];
   if (relay.has_item()) {
     known.kept.clear();
-    known.owed[relay.item().number()] = {{relay.item().generation(), relay.item().classes()}, known.leased_until};
+    // A flush that is under way may do the work of this item.
+    const auto flush = std::ranges::find_if(known.owed, [](const auto& item) { return item.second.touch.classes == 0; });
+    const bool flushed = flush != known.owed.end();
+    known.owed.emplace(flushed ? flush->first : relay.item().number(), Owed{{relay.item().generation(), relay.item().classes()},
+                                                                            flushed ? flush->second.until : known.leased_until});
   }
   if (const v1::Reply& reply = relay.reply(); reply.has_question()) known.kept[reply.outcome().instance()] |= reply.classes();
   if (relay.renewal().cache_ns() <= 0) return;

@@ -53,7 +53,7 @@ class CacheLeaseChecker {
   struct Proxy {
     Time leased_until = kLongAgo;
     std::map<uint64_t, uint32_t> kept;  // The classes of each node that it may have cached since its latest invalidation.
-    std::map<uint64_t, Owed> owed;      // The keys are the numbers of the items.
+    std::multimap<uint64_t, Owed> owed;  // The keys are the numbers of the items.
   };
 
   void Granted(const LocalStep& step, Duration length);
