@@ -60,7 +60,10 @@ TEST_F(ClientLeaseCheckerTest, ALapsedHolderAsksTheNewMasterBeforeItBelieves) {
   EXPECT_EQ(At(1'150), "");
   view_.state = client::SessionState::kActive;
   EXPECT_THAT(Believe(1'500), StartsWith("lease.session: believes"));
-  Receive<v1::Reply>("epoch: 2");
+  Send<v1::Request>("id: 5 command { kind: GET_STAT handle: 1 }");
+  Receive<v1::Reply>("id: 4 epoch: 2");
+  EXPECT_THAT(At(1'240), StartsWith("lease.session: believes"));
+  Receive<v1::Reply>("id: 5 epoch: 2");
   EXPECT_EQ(At(1'250), "");
 }
 

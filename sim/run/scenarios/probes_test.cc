@@ -77,6 +77,7 @@ TEST(ProbesTest, TheDefaultSwarmReachesEachProbeAndCheckerWorksInRestoredCellsAn
     options.observers.push_back(&work);
     const RunResult result = RunPlan(*MakePlan(seed, {}), options);
     EXPECT_EQ(result.verdict, Verdict::kOk) << "seed " << seed;
+    for (const Violation& violation : result.violations) ADD_FAILURE() << violation.checker << ": " << violation.message;
     for (size_t i = 0; i < ProbeCount(); ++i) reached[i] += result.probes.Reached(static_cast<ProbeId>(i));
     for (size_t i = 0; i < kExcuseCount; ++i) excused[i] += result.excused.counts[i].uses > 0;
     checkers.Add(result);

@@ -57,7 +57,7 @@ TEST(StrangersTest, WhatAClientBelievesAmongThemIsJudged) {
   ASSERT_TRUE(plan.ok()) << plan.status();
   std::vector<std::string> lines;
   RunOptions options;
-  options.ignored = {"session.exactly_once"};  // says so first if no entry of his own cell has the number
+  options.ignored = {"session.exactly_once", "lock.certainty"};  // These say so first, because his own cell has no such entry.
   options.timeline = [&lines](Time, const std::string& line) { lines.push_back(line); };
   const RunResult result = RunPlan(*plan, options);
   ASSERT_EQ(result.verdict, Verdict::kViolation);
