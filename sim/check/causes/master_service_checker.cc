@@ -177,7 +177,9 @@ void MasterServiceChecker::CheckHeldWrite(const ProcessStep& step) const {
     const auto cacher = cachers_.find(session.value());
     return cacher == cachers_.end() || !cacher->second.settled;
   };
-  const bool caused = news_due_ <= step.local || std::ranges::any_of(step.server->cell->Sessions(), may_owe);
+  // The timer that sends the invalidations is armed after the last of the messages that were read together.
+  const bool begins = step.server->held_since == step.local || step.Has(CoreEvent::kWriteHeld);
+  const bool caused = begins || news_due_ <= step.local || std::ranges::any_of(step.server->cell->Sessions(), may_owe);
   if (!caused && settings_->proxies > 0) return step.NotJudged("cause.feature", "a proxy may owe an acknowledgement");
   JudgeCaching(step, caused, "holds a write, although all sessions have acknowledged their invalidations");
 }
