@@ -43,7 +43,10 @@ void EventDeadlineChecker::Follow(const ProcessStep& step, Epoch epoch) {
     if (request.command().kind() == v1::GET_STAT) rereads_[request.command().handle()] = request.id();
   });
   const auto* const alive = step.Received<v1::KeepAliveReply>();
-  const bool served = alive != nullptr && alive->code() == v1::OK && alive->epoch() == epoch.value();
+  // A second copy of a response does not show that the next KeepAlive has arrived.
+  const bool served = alive != nullptr && alive->code() == v1::OK && alive->epoch() == epoch.value() &&
+                      std::pair(alive->session(), alive->nonce()) > answered_;
+  if (served) answered_ = {alive->session(), alive->nonce()};
   if (served && (served_since_ == kNever || served_since_ <= disrupted_(step.number))) served_since_ = step.at;
   if (step.client->state != client::SessionState::kActive || (alive != nullptr && alive->code() != v1::OK))
     served_since_ = kNever;

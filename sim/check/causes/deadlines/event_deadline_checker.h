@@ -46,6 +46,7 @@ class EventDeadlineChecker {
   std::deque<Owed> owed_;
   std::map<std::pair<HandleId, v1::EventKind>, uint64_t> locks_told_;  // The position in the latest event of a lock.
   std::map<std::pair<HandleId, Position>, Time> wanted_since_;         // The kept locks, each with its generation.
+  std::pair<uint64_t, uint64_t> answered_;  // The session and nonce of the latest KeepAlive that was answered.
   Time next_look_ = 0;
   Time lost_at_ = -1;                                                  // The client was told that lock events may be lost.
   std::map<uint64_t, uint64_t> rereads_;                               // The id of each handle's unanswered GET_STAT.
