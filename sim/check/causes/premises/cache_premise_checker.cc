@@ -75,11 +75,14 @@ void CachePremiseChecker::AfterReplicaStep(const ProcessStep& step) {
   if (const auto* const request = Unwrapped(step.received.message).As<v1::Request>()) {
     const v1::Command& asked = request->command();
     questions_[{asked.session(), request->id()}] = {asked.kind(), asked.with_stat(), asked.path()};
+    ways_[asked.session()] = step.received.conn;
   }
-  step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
+  step.ForEachSent<v1::Reply>([&](ConnId conn, const v1::Reply& reply) {
     const auto asked = questions_.extract({reply.session(), reply.id()});
     if (reply.classes() == 0 && !reply.has_question()) return;
     if (asked.empty()) return step.NotJudged("cache.premise", "a copy of the request was answered before");
+    if (reply.has_question() && ways_[reply.session()] != conn)
+      return step.NotJudged("cache.premise", "the session has left the proxy, whose record is found only through it");
     CheckPermission(step, asked.mapped(), reply);
   });
 }
