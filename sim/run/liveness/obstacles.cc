@@ -192,7 +192,8 @@ Duration DeadlineOf(Awaited awaited, const World& world) {
     case Awaited::kRestart:
       return SettlingTime(plan) + LongestFaultTail(plan);
     case Awaited::kMaster:  // it commits its first entry, and waits for the caches of dead clients [D-10]
-      return SettlingTime(plan) + CatchUpTime(world) + LapseTime(world);
+      // Replicas that have just started do not yet know how long the leases have grown.
+      return SettlingTime(plan) + CatchUpTime(world) + std::max(LapseTime(world), timing.lease_max);
     case Awaited::kCatchUp:
       return CatchUpTime(world) + LongestFaultTail(plan);
     case Awaited::kWork:
