@@ -19,7 +19,7 @@ class EventDeadlineCheckerTest : public ScriptedSteps {
     cell_.Do(cell::Watching(cell::OpenPath(session_, 1, 1, "/f", 0), kWatched));
     changes_.Follow(cell_.cell().tree());
     client_.watches = &watches_;
-    Served(0);
+    Served(0, /*nonce=*/1);
   }
 
   void Change(const v1::Command& command) {
@@ -32,7 +32,11 @@ class EventDeadlineCheckerTest : public ScriptedSteps {
     checker_.AfterStep(OfClient(at, input), requests_.Of(1), Epoch());
     return Reported();
   }
-  std::string Served(Time at) { return Step(at, Arrival(1, v1::KeepAliveReply::default_instance())); }
+  std::string Served(Time at, uint64_t nonce) {
+    v1::KeepAliveReply reply;
+    reply.set_nonce(nonce);
+    return Step(at, Arrival(1, reply));
+  }
 
   const uint64_t writer_ = cell_.Session("writer");
   std::vector<client::Watch> watches_ = {{HandleId(1), kWatched, Position(), 1, Position(), false}};
@@ -53,11 +57,12 @@ TEST_F(EventDeadlineCheckerTest, OneEventMayTellOfSeveralChanges) {
   EXPECT_EQ(Step(4 * kSecond), "");
 }
 
-TEST_F(EventDeadlineCheckerTest, AfterADisruptionTheTimeBeginsWithTheNextAnswer) {
+TEST_F(EventDeadlineCheckerTest, AfterADisruptionTheTimeBeginsWithTheNextAnswerAndNotWithACopy) {
   Change(cell::Set(writer_, 2, 1, "a"));
   disrupted_at_ = 2 * kSecond;
+  EXPECT_EQ(Served(3 * kSecond, /*nonce=*/1), "");
   EXPECT_EQ(Step(8 * kSecond), "");
-  EXPECT_EQ(Served(9 * kSecond), "");
+  EXPECT_EQ(Served(9 * kSecond, /*nonce=*/2), "");
   EXPECT_EQ(Step(12 * kSecond), "event.delivery");
 }
 
