@@ -136,9 +136,14 @@ class Pages(unittest.TestCase):
         self.assertEqual(bramah("sim", "replay", PLANS / f"{name}.plan", "--html", self.page).returncode, 0)
         self.open()
 
+    def test_a_run_is_green_only_if_all_its_cases_were_judged(self):
+        self.open_plan("partial_partition")
+        self.assertEqual(len(self.find("h1.good")), 1)
+        self.open_plan("figure_8")
+        self.assertRegex(self.text("h1.warn"), r"^No violation .* with the caveats below$")
+
     def test_figure_8_opens_where_the_logs_differ(self):
         self.open_plan("figure_8")
-        self.assertEqual(len(self.find("h1.good")), 1)
         logs = [[box.text[:1] for box in log.find_elements(By.TAG_NAME, "span")] for log in self.find("#logs .log")]
         self.assertEqual([log[8] for log in logs], ["1", "1", "2"])
 
