@@ -127,8 +127,14 @@ void Server::State::HangUp(raft::Context& ctx, ConnId dialled) {
 
 void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const ConnUp& up) {
   if (!MaySay(up.proven, *up.peer)) return Refuse(ctx, member, up.conn, NotProven());
-  peers.Greeted(member, *up.peer);
   const Refusal refusal = Judge(hello(), raft.configuration(), *up.peer, member, RequiredFeatures());
+  // The features of whoever else answers at a member's address say nothing of that member [D-66].
+  if (refusal.code == v1::MALFORMED || refusal.code == v1::MIXED_CELLS || refusal.code == v1::PERMISSION_DENIED) {
+    ReportRefusal(member, refusal.code, ctx.out);
+    HangUp(ctx, up.conn);
+    return TurnAway(up.conn, up.peer->features(), refusal, ctx.out, EvidenceAbout(raft, peers, hello(), *up.peer));
+  }
+  peers.Greeted(member, *up.peer);
   if (refusal) return Refuse(ctx, member, up.conn, refusal, EvidenceAbout(raft, peers, hello(), *up.peer));
   if (HasForgotten(raft, peers, hello(), *up.peer)) {
     if (peers.Doubted(member, up.peer->boot())) Disown(ctx, member);
