@@ -139,7 +139,9 @@ void CheckerSuite::CheckReplica(ProcessId process, const ProcessStep& step) {
   checkers_.AfterReplicaStep(step.at, replica, view, step.effects);
   zookeeper_->AfterStep(view, step.effects);
   // The replay of entries follows only one side of a fork, and programs may read either.
-  if (record_ != nullptr && operators_.forked() && view.phase == replica::Phase::kServing) record_(*view.cell, v1::Command());
+  const bool serves_fork = operators_.forked() && view.phase == replica::Phase::kServing;
+  const bool begins_restored = view.ready && view.applied && std::exchange(restored_, false);
+  if (record_ != nullptr && (serves_fork || begins_restored)) record_(*view.cell, v1::Command());
 }
 
 void CheckerSuite::CheckClient(const ClientNode& node, const ProcessStep& step) {
@@ -251,6 +253,7 @@ void CheckerSuite::VolumeFilled(Time at, ProcessId process) {
 void CheckerSuite::Restored(Time, const cell::Cell& from) {
   zookeeper_->Restored(from);
   replay_.Restored();
+  restored_ = true;
 }
 
 // ---- messages

@@ -115,6 +115,7 @@ class CheckerSuite final : public Observer {
   // Attach sets the rest.
   World* world_ = nullptr;
   RecordState record_;
+  bool restored_ = false;  // The programs' history has not seen the state of the latest restore yet.
   std::vector<Started> processes_;
   std::unique_ptr<ZooKeeperClients> zookeeper_;
   std::unique_ptr<Disruptions> disruptions_;
