@@ -79,7 +79,15 @@ void CallChecker::Look(CheckerIndex checker, Duration opening_wait, Duration zoo
 // Whether all that the client needs has been healthy ever since that time.
 bool CallChecker::HasWay(ProcessId client, ProcessId leader, Time since) const {
   const v1::Plan& plan = world_.plan();
-  const auto follows = [&](ReplicaId id) { return health_.Since(id.value() - 1, leader) <= since; };
+  // Nobody has told the leader where a member has moved until the operator records it.
+  const auto follows = [&](ReplicaId id) {
+    const ProcessId member = id.value() - 1;
+    const auto is_recorded = [&](const v1::Member& each) {
+      return each.id() == id.value() && each.endpoint() == world_.EndpointAt(member);
+    };
+    const bool known = member == leader || std::ranges::any_of(ServerAt(world_, leader)->configuration->members(), is_recorded);
+    return known && health_.Since(member, leader) <= since;
+  };
   if (health_.Since(client, leader) > since) return false;
   if (!MayDecide(ServerAt(world_, leader)->configuration, world_.replicas(), follows)) return false;
   // These clients do not choose their server, or have to learn of the master from another.
