@@ -16,7 +16,7 @@ void MasterServiceChecker::AfterStep(const ProcessStep& step) {
   FollowRequests(step);
   FollowTimer(step);
   view.phase == replica::Phase::kNone ? removals_.clear() : FollowRemovals(step);
-  const bool serves = view.phase == replica::Phase::kServing && view.lets_cache && !view.hands_over;
+  const bool serves = view.phase == replica::Phase::kServing && !view.hands_over;
   const Time before = std::exchange(serves_until_, serves ? view.authority_until : INT64_MIN);
   if (!serves || step.local >= before) {
     cachers_.clear();
@@ -179,7 +179,9 @@ void MasterServiceChecker::CheckHeldWrite(const ProcessStep& step) const {
   };
   // The timer that sends the invalidations is armed after the last of the messages that were read together.
   const bool begins = step.server->held_since == step.local || step.Has(CoreEvent::kWriteHeld);
-  const bool caused = begins || news_due_ <= step.local || std::ranges::any_of(step.server->cell->Sessions(), may_owe);
+  const bool caused = news_due_ <= step.local || std::ranges::any_of(step.server->cell->Sessions(), may_owe);
+  if (!caused && begins)
+    return step.NotJudged("cause.feature", "the invalidations of a write that was just held are not sent yet");
   if (!caused && settings_->proxies > 0) return step.NotJudged("cause.feature", "a proxy may owe an acknowledgement");
   JudgeCaching(step, caused, "holds a write, although all sessions have acknowledged their invalidations");
 }

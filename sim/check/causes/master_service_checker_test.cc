@@ -62,6 +62,17 @@ TEST_F(MasterServiceCheckerTest, MayRefuseACacheLeaseOnlyWhileItsTimerIsOverdue)
   EXPECT_EQ(Take(ping), "cause.feature");
 }
 
+TEST_F(MasterServiceCheckerTest, HoldsAWriteThatNobodyDelaysOnlyInItsFirstInstant) {
+  out().Send<v1::KeepAliveReply>(ConnId(2)).set_session(session_);
+  checker_.AfterStep(OfReplica(0));
+  Take(alive_);
+  server_.held_since = 2;
+  checker_.AfterStep(OfReplica(2));
+  EXPECT_EQ(Reported(), "");
+  checker_.AfterStep(OfReplica(3));
+  EXPECT_EQ(Reported(), "cause.feature");
+}
+
 TEST_F(MasterServiceCheckerTest, UnderARateLimitRedirectsOnlyACopyThatWaited) {
   settings_.request_rate = 5;
   v1::Request request;

@@ -81,9 +81,10 @@ void StaleChecker::Judge(Time at, ReplicaId replica, LogIndex applied, const cel
 
 void StaleChecker::CheckIndex(Time at, uint32_t client, const v1::Reply& reply, Reporter* reporter) {
   const v1::Outcome& outcome = reply.outcome();
-  if (outcome.code() == v1::SEQUENCER_INVALID) return;  // It repeats the instance that the question has named.
   const Position shown(std::max({outcome.instance(), outcome.content_changed(), outcome.children_changed()}));
   if (!shown || IncarnationOf(shown) != IncarnationOf(SessionId(reply.session()))) return;
+  if (outcome.code() == v1::SEQUENCER_INVALID)
+    return reporter->NotJudged("read.stale", "the refusal of a sequencer repeats the instance that the request has named");
   const uint64_t index = shown.value() % (uint64_t{1} << 48);
   reporter->Judged("read.stale");
   if (reply.applied_index() >= index) return;

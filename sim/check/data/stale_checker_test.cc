@@ -148,6 +148,19 @@ TEST_F(StaleCheck, GoingBackBehindAnOwnChange) {
   EXPECT_EQ(WitnessText(reporter), "1: c1 sees index " + std::to_string(index + 1));
 }
 
+TEST_F(StaleCheck, OnlyTheRefusalOfASequencerMayShowMoreThanItsIndex) {
+  v1::Reply reply;
+  reply.set_session(cell.Sessions().front().value());
+  reply.set_applied_index(index - 1);
+  reply.mutable_outcome()->set_instance(cell.last().value());
+  reply.mutable_outcome()->set_code(v1::SEQUENCER_INVALID);
+  StaleChecker::CheckIndex(1, 1, reply, &reporter);
+  EXPECT_EQ(Message(), "");
+  reply.mutable_outcome()->set_code(v1::OK);
+  StaleChecker::CheckIndex(1, 1, reply, &reporter);
+  EXPECT_NE(Message().find("that shows entry"), std::string::npos) << Message();
+}
+
 TEST_F(StaleCheck, ANewProcessHasSeenNothing) {
   Effects effects;
   const v1::Reply reply = Answer(effects, "/f");

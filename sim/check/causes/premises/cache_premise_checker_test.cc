@@ -39,13 +39,19 @@ class CachePremiseCheckerTest : public ScriptedSteps {
   }
 
   // This master records nothing.
-  std::string MasterAnswersStat(uint32_t permitted) {
-    v1::Request request;
-    *request.mutable_command() = cell::ReadOf(v1::GET_STAT, session_, 1);
+  v1::Reply& Answer(const v1::Request& request, uint64_t id, uint32_t permitted) {
     v1::Reply& reply = out().Send<v1::Reply>(ConnId(2));
+    reply.set_id(id);
     reply.set_session(session_);
     *reply.mutable_outcome() = cell_.Read(request.command());
     reply.set_classes(permitted);
+    return reply;
+  }
+
+  std::string MasterAnswersStat(uint32_t permitted) {
+    v1::Request request;
+    *request.mutable_command() = cell::ReadOf(v1::GET_STAT, session_, 1);
+    Answer(request, /*id=*/0, permitted);
     checker_.AfterReplicaStep(OfReplica(0, Arrival(2, request)));
     return Reported();
   }
@@ -73,6 +79,28 @@ TEST_F(CachePremiseCheckerTest, CachedMetadataDependsOnTheLock) {
 TEST_F(CachePremiseCheckerTest, AMasterRecordsWhatItLetsAClientCache) {
   EXPECT_EQ(MasterAnswersStat(0), "");
   EXPECT_EQ(MasterAnswersStat(v1::CACHE_STAT | v1::CACHE_LOCK_STATE), "cache.premise");
+}
+
+TEST_F(CachePremiseCheckerTest, AnAnswerNeedsNoRecordOnlyIfALaterOneHasFoundTheCacheFull) {
+  for (const bool later : {true, false}) {
+    v1::Request request;
+    *request.mutable_command() = cell::ReadOf(v1::GET_STAT, session_, 1);
+    if (!later) Answer(request, /*id=*/1, /*permitted=*/0);
+    Answer(request, /*id=*/0, v1::CACHE_STAT);
+    if (later) Answer(request, /*id=*/1, /*permitted=*/0);
+    checker_.AfterReplicaStep(OfReplica(0, Arrival(2, request)));
+    EXPECT_EQ(Reported(), later ? "" : "cache.premise");
+  }
+}
+
+TEST_F(CachePremiseCheckerTest, AProxysAnswerNeedsARecordWhileTheSessionUsesThatProxy) {
+  for (const uint64_t latest_way : {2, 4}) {
+    v1::Request request;
+    *request.mutable_command() = cell::ReadOf(v1::GET_STAT, session_, 1);
+    *Answer(request, /*id=*/0, v1::CACHE_STAT).mutable_question() = request.command();
+    checker_.AfterReplicaStep(OfReplica(0, Arrival(latest_way, request)));
+    EXPECT_EQ(Reported(), latest_way == 2 ? "cache.premise" : "");
+  }
 }
 
 }  // namespace
