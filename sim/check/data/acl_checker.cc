@@ -66,6 +66,7 @@ void AclChecker::CheckAccess(Time at, const cell::AccessView& access, std::strin
   };
   reporter_->Judged("acl.enforced");
   check(access.handle.readable, access.read, "read");
+  check((access.handle.events & ~uint32_t{v1::EVENT_LOCK_REQUESTED}) != 0, access.read, "watch");
   check(access.handle.writable, access.write, "write");
   check(access.handle.changes_acl, access.change, "change the ACLs of");
 }

@@ -52,6 +52,17 @@ TEST_F(AclCheck, AListThatDoesNotExist) {
   EXPECT_NE(Message().find("bar may read /f"), std::string::npos) << Message();
 }
 
+TEST_F(AclCheck, OnlyTheEventOfARequestForItsLockNeedsNoRightToRead) {
+  cell::AccessView access = Access(false, true, false);
+  access.read = {"nobody", std::nullopt};
+  access.handle.events = v1::EVENT_LOCK_REQUESTED;
+  checker.CheckAccess(1, access);
+  EXPECT_EQ(Message(), "");
+  access.handle.events = v1::EVENT_CONTENTS;
+  checker.CheckAccess(1, access);
+  EXPECT_NE(Message().find("bar may watch /f"), std::string::npos) << Message();
+}
+
 // A cell whose entries the checker hears of.
 class AclCheckOfCell : public AclCheck {
  protected:
