@@ -15,6 +15,10 @@ void ReplacementChecker::Delivered(Time at, ReplicaId from, ReplicaId to, const 
 
 void ReplacementChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   if (!view.ready) return;
+  for (const CoreEvent& event : effects.events()) {
+    if (event.kind != CoreEvent::kBecameLeader) continue;
+    for (const v1::Member& member : view.configuration->members()) heard_[{replica, ReplicaId(member.id())}] = {at, view.term};
+  }
   const auto& members = view.configuration->members();
   const auto learner =
       std::find_if(members.begin(), members.end(), [](const v1::Member& member) { return member.replaces() != 0; });
@@ -29,10 +33,10 @@ void ReplacementChecker::AfterStep(Time at, ReplicaId replica, const replica::Se
   const bool recently = heard != heard_.end() && heard->second.term == view.term && at - heard->second.at < dead_for_;
   reporter_->Judged("operator.replacement");
   if ((!recently && dead != replica) || by_hand_.contains({now, dead})) return;
-  const Witness response{recently ? heard->second.at : at, Subject::Replica(dead.value()), "responds to the leader"};
+  const Witness response{recently ? heard->second.at : at, Subject::Replica(dead.value()), "begins to be silent"};
   reporter_->Report("operator.replacement", at,
-                    absl::StrCat("r", replica.value(), " considers r", dead.value(), " dead, although it responded within ",
-                                 TimeText(dead_for_)),
+                    absl::StrCat("r", replica.value(), " considers r", dead.value(),
+                                 " dead, although it responded, or the leader was elected, within ", TimeText(dead_for_)),
                     {}, WitnessIf(recently, response));
 }
 

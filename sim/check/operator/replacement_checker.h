@@ -1,7 +1,7 @@
 // operator.replacement: what a watcher may do to the members [INV-43].
 //
 // A leader begins to replace a member, or takes back a learner, only if that one has not acknowledged anything to it for the
-// stated time. A watcher orders nothing after an empty look-up, and names only a listed replica.
+// stated time, counted from its election. A watcher orders nothing after an empty look-up, and names only a listed replica.
 #ifndef BRAMAH_SIM_CHECK_OPERATOR_REPLACEMENT_CHECKER_H_
 #define BRAMAH_SIM_CHECK_OPERATOR_REPLACEMENT_CHECKER_H_
 
