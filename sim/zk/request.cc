@@ -16,6 +16,7 @@ void EncodeZkData(const ZkRequest& request, zk::JuteWriter& out) { request.data 
 void EncodeZkWatches(const ZkRequest& request, zk::JuteWriter& out) {
   out.Long(static_cast<int64_t>(request.seen.value()));
   for (const ZkWatch kind : {ZkWatch::kData, ZkWatch::kAbsence, ZkWatch::kChildren, ZkWatch::kPersistent, ZkWatch::kRecursive}) {
+    if (kind == ZkWatch::kPersistent && request.op == OpCode::kSetWatches) return;
     const auto is_of_kind = [kind](const auto& watch) { return watch.first == kind; };
     out.Count(static_cast<size_t>(std::count_if(request.watches.begin(), request.watches.end(), is_of_kind)));
     for (const auto& watch : request.watches) {
@@ -48,6 +49,7 @@ void EncodeZkBody(const ZkRequest& request, zk::JuteWriter& out) {
     case OpCode::kGetChildren2: return out.Bool(request.watch);
     case OpCode::kAddWatch: return out.Int(request.watch ? 1 : 0);
     case OpCode::kRemoveWatches: return out.Int(3);  // of any kind
+    case OpCode::kSetWatches:
     case OpCode::kSetWatches2: return EncodeZkWatches(request, out);
     case OpCode::kAuth:
       out.Int(0);
@@ -84,6 +86,7 @@ const char* ZkOpName(OpCode op) {
     case OpCode::kGetChildren2: return "getChildren2";
     case OpCode::kAddWatch: return "addWatch";
     case OpCode::kRemoveWatches: return "removeWatches";
+    case OpCode::kSetWatches: return "setWatches";
     case OpCode::kSetWatches2: return "setWatches2";
     case OpCode::kAuth: return "auth";
     case OpCode::kMulti: return "multi";

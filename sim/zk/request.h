@@ -32,7 +32,7 @@ struct ZkRequest {
   ZkAcl acl = {};                     // create, setACL
   bool watch = false;                 // reads; addWatch: recursively
   std::vector<ZkRequest> parts = {};  // multi, multiRead
-  ZkWatches watches = {};             // setWatches2, with the next
+  ZkWatches watches = {};             // setWatches, with the next
   Position seen = {};
   int64_t ttl_ms = 0;   // createTTL
   bool proves = false;  // sasl: it is the last of its exchange. `data` is the token of the response

@@ -214,7 +214,10 @@ void ZkSession::OnHandshake(Time now, std::string_view frame, Effects& out) {
   if (config_.extras && config_.number % 3 == 0 && handshakes_ == 2) Send(now, {{.op = zk::OpCode::kSasl, .fails = true}});
   if (config_.number % 2 == 1) Send(now, {{.op = zk::OpCode::kAuth}});
   if (config_.sheds_watches && Draw() % 2 == 0) watches_.clear();
-  if (!watches_.empty()) Send(now, {{.op = zk::OpCode::kSetWatches2, .watches = watches_, .seen = seen_}});
+  // As the Java client, it uses the newer request only for persistent watches.
+  const bool persistent = std::ranges::any_of(watches_, [](const auto& watch) { return watch.first >= ZkWatch::kPersistent; });
+  if (!watches_.empty())
+    Send(now, {{.op = persistent ? zk::OpCode::kSetWatches2 : zk::OpCode::kSetWatches, .watches = watches_, .seen = seen_}});
   listener_.OnConnected();
 }
 
