@@ -46,12 +46,12 @@ class Crossing {
     if (dice_.Hit(220'000)) Add(v1::Operation::END_SESSION, "", 10'000).set_hold_ns(6 * plan_.network().delay_max_ns());
     if (dice_.Hit(200'000)) AddEphemeralDirectory();
     if (dice_.Hit(100'000) && settings_.work.lock_delay_max > 0) AddLostReaders();
-    if (dice_.Hit(100'000) && plan_.clients() > 1 && plan_.proxies() == 0 && !settings_.network.clients_mistaken)
-      AddUnconfirmedWatch();
+    const bool loses_news = dice_.Hit(300'000) && plan_.clients() > 1 && plan_.proxies() == 0;
     if (dice_.Hit(100'000) && plan_.clients() > 1 && plan_.knobs().client_cache()) AddRevokedReader();
     if (settings_.network.clients_mistaken) return;
     for (int left = plan_.proxies() > 0 && plan_.clients() > 2 ? 2 : 0; left > 0; --left) AddBusyProxyCache();
     for (int left = dice_.Hit(400'000) ? 6 : 0; left > 0; --left) AddFlurry(absl::StrCat("/x", left % 3));
+    if (loses_news) AddLostNews();
   }
 
  private:
@@ -75,7 +75,7 @@ class Crossing {
     Add(v1::Operation::REMOVE, "d", 15'000);
   }
 
-  // It outlives its last handle, and vanishes with its last child while clients cache it.
+  // It outlives its last handle, and vanishes with its last children while clients cache it.
   void AddEphemeralDirectory() {
     const Duration gap = 8 * (plan_.network().delay_max_ns() + plan_.disk().sync_max_ns());
     for (int round = 0; round < 8; ++round) {
@@ -86,30 +86,43 @@ class Crossing {
       AddOne(v1::Operation::STAT, "/g", at + 3 * gap).set_at_path(round > 0);
       AddOne(v1::Operation::LIST, "/", at + 3 * gap);
       AddOne(v1::Operation::LIST, "/", at + 4 * gap);
+      if (round % 4 != 1) continue;
+      for (const char* const child : {"/g/a", "/g/b"})
+        AddOne(v1::Operation::EPHEMERAL, child, at + gap, 9 * gap).set_client("c1");
+      AddOne(v1::Operation::END_SESSION, "", at + 6 * gap).set_client("c1");
     }
   }
 
-  // The response to a watch is lost, its file changes for the last time, and the master dies with the event. Late in the run, so
-  // that the session is likely to last until events are checked.
-  void AddUnconfirmedWatch() {
+  // c1 watches files and holds some of their locks. c2 changes them while c1 hears nothing, and the master dies with what it
+  // owes. c1 has calls under way, from before and after the crash. It is the end of the run, so no later fault repairs a loss.
+  void AddLostNews() {
+    using O = v1::Operation;
     const Duration gap = 8 * (plan_.network().delay_max_ns() + plan_.disk().sync_max_ns());
     const Time at = plan_.duration_ns() - 4 * gap;
     if (at < plan_.duration_ns() / 2) return;
-    AddOne(v1::Operation::SET, "/w", at / 2).set_client("c2");
-    AddOne(v1::Operation::WATCH, "/w", at).set_client("c1");
-    AddOne(v1::Operation::SET, "/w", at + gap).set_client("c2");
-    v1::Fault& cut = *plan_.add_fault();
-    cut.set_kind(v1::Fault::CUT);
-    cut.set_at_ns(at);
-    cut.add_from("r*");
-    cut.add_to("c1");
-    v1::Fault& crash = *plan_.add_fault();
-    crash.set_kind(v1::Fault::CRASH_PROCESS);
-    crash.set_at_ns(at + 3 * gap);
-    crash.add_process(std::string(kMaster));
+    constexpr std::array kCalls = {O::WATCH, O::WATCH, O::BATCH, O::BATCH, O::BATCH, O::COMPARE_AND_SET, O::SET, O::LOCK, O::GET};
+    constexpr std::array kChanges = {O::SET, O::SET, O::SET, O::BATCH, O::REMOVE, O::LOCK, O::LOCK};
+    for (int number = 0; number < 8; ++number) {
+      const std::string path = absl::StrCat("/w", number);
+      const auto add = [&](O::Kind kind, const char* client, Time when) -> O& {
+        O& operation = AddOne(kind, path.c_str(), when + dice_.In(0, gap / 8));
+        operation.set_client(client);
+        operation.set_through_watch(operation.client() == "c1" && kind != O::LOCK && kind != O::GET);
+        return operation;
+      };
+      const O::Kind call = kCalls.at(static_cast<size_t>(dice_.In(0, kCalls.size() - 1)));
+      const O::Kind change = kChanges.at(static_cast<size_t>(dice_.In(0, kChanges.size() - 1)));
+      add(O::SET, "c2", at - 3 * gap);
+      add(O::WATCH, "c1", at - 2 * gap);
+      if (dice_.Hit(change == O::LOCK ? 900'000 : 200'000))
+        add(O::LOCK, "c1", at - gap).set_hold_ns(6 * (gap + ElectionMinOf(plan_)));
+      add(change, "c2", at + gap);
+      add(call, "c1", call == O::WATCH || dice_.Hit(300'000) ? at : at + 3 * gap);
+    }
+    CrashMasterUnheard("c1", at, 2 * gap);
   }
 
-  // A client reads a file again and again, and caches it, while only the ACL files change.
+  // A client reads a file again and again, and caches it, while only the ACL files change. Some changes are its own.
   void AddRevokedReader() {
     const Duration gap = 4 * (plan_.network().delay_max_ns() + plan_.disk().sync_max_ns());
     Time at = dice_.In(0, plan_.duration_ns() / 2);
@@ -126,6 +139,13 @@ class Crossing {
       if (round % 3 == 0) add(v1::Operation::SET_ACL, "/revoked");
       for (const char* const acl : {"/acl/a0", "/acl/a1", "/acl/a2"}) add(v1::Operation::GRANT, acl);
       add(v1::Operation::GET, "/revoked");
+      if (round % 3 == 0 || at + 4 * gap >= plan_.duration_ns()) continue;
+      for (const char* const acl : {"/acl/a0", "/acl/a1", "/acl/a2"}) AddOne(v1::Operation::GRANT, acl, at).set_client("c2");
+      for (Time when = at; when < at + gap; when += gap / 4 + 1) {
+        v1::Operation& read = AddOne(v1::Operation::GET, "/revoked", when);
+        read.set_client("c2");
+        read.set_at_path(true);
+      }
     }
   }
 
@@ -160,7 +180,7 @@ class Crossing {
       const bool by_other = dice_.Hit(kind == O::SET ? 600'000 : 250'000);
       add(kind, by_other, at + dice_.In(0, span));
     }
-    if (dice_.Hit(500'000)) InterruptFlurry(clients[0], at + dice_.In(0, span), span);
+    if (dice_.Hit(500'000)) CrashMasterUnheard(clients[0], at + dice_.In(0, span), span);
   }
 
   void VaryInFlurry(Duration gap, v1::Operation& operation) {
@@ -180,7 +200,7 @@ class Crossing {
   }
 
   // The master dies with what it owes the client.
-  void InterruptFlurry(const std::string& client, Time at, Duration span) {
+  void CrashMasterUnheard(const std::string& client, Time at, Duration span) {
     v1::Fault& cut = AddTimedFault(plan_, v1::Fault::CUT, "", at, span + 1);
     cut.add_from("r*");
     cut.add_to(client);
