@@ -10,74 +10,14 @@
 #include "bramah/cells.h"
 #include "bramah/explanation.h"
 #include "bramah/handle.h"
-#include "bramah/internal/client/calls/peek.h"
 #include "bramah/recipes.h"
 #include "bramah/tree_cache.h"
+#include "cli/sim/programs/burst.h"
 #include "cli/sim/programs/holders.h"
+#include "cli/sim/programs/pipeline.h"
 
 namespace bramah::programs {
 namespace {
-
-// Calls in a directory of their own. After one with an unknown outcome, nothing is known of the others.
-class Burst : public std::enable_shared_from_this<Burst> {
- public:
-  // `done` gets the first wrong result, or nothing if there is no verdict.
-  explicit Burst(std::function<void(std::optional<std::string>)> done) : done_(std::move(done)) {}
-
-  // `call` has to succeed, and `right` to accept its result. `right` may add calls.
-  template <class T, class Right>
-  void Gives(const char* what, Pending<T> call, const Right& right) {
-    Ends(what, std::move(call), [right = right](auto& result) mutable { return result.ok() && right(*result); });
-  }
-  template <class T>
-  void Succeeds(const char* what, Pending<T> call) {
-    Ends(what, std::move(call), [](const auto& result) { return result.ok(); });
-  }
-  template <class T>
-  void Fails(const char* what, Pending<T> call, const char* word) {
-    Ends(what, std::move(call), [word](const auto& result) { return Explain(StatusIn(result)).word == word; });
-  }
-  // `next` runs if `call` has succeeded, which it has to.
-  template <class T>
-  void After(const char* what, Pending<T> call, const std::function<void()>& next) {
-    Ends(what, std::move(call), [next = next](const auto& result) {
-      if (result.ok()) next();
-      return result.ok();
-    });
-  }
-  // `right` judges any result of `call`.
-  template <class T, class Right>
-  void Ends(const char* what, Pending<T> call, const Right& right) {
-    ++open_;
-    call.Then([weak = weak_from_this(), what, right = right](auto&& result) mutable {
-      const std::shared_ptr<Burst> self = weak.lock();
-      if (self == nullptr) return;
-      const absl::Status status = StatusIn(result);
-      const std::string word = Explain(status).word;
-      const bool unanswered = word == "timed_out" || word == "unavailable" || absl::IsUnavailable(status);
-      self->unknown_ = self->unknown_ || unanswered || word == "unsupported";
-      if (!right(result) && self->wrong_.empty())
-        self->wrong_ = absl::StrCat(what, " has a wrong result: ", status.ok() ? "OK" : status.message());
-      self->Close();
-    });
-  }
-  // Keeps `object` alive as long as the burst.
-  template <class T>
-  std::shared_ptr<T> Keep(T object) {
-    return std::static_pointer_cast<T>(kept_.emplace_back(std::make_shared<T>(std::move(object))));
-  }
-  // After the last call that is not added by another.
-  void Close() {
-    if (--open_ == 0) done_(unknown_ ? std::nullopt : std::optional(wrong_));
-  }
-
- private:
-  const std::function<void(std::optional<std::string>)> done_;
-  std::vector<std::shared_ptr<void>> kept_;
-  int open_ = 1;
-  bool unknown_ = false;
-  std::string wrong_;
-};
 
 const LockOptions kPatientLock{.timeout = absl::InfiniteDuration(), .parents = true};
 
@@ -157,24 +97,107 @@ void GiveUpWaits(Burst& burst, Session& session, const std::string& top) {
   });
 }
 
-void UseSequencer(Burst& burst, Session& session, const std::string& top) {
-  const auto use = [&burst](const std::shared_ptr<Lock>& lock, Handle& file, const std::string& sequencer) {
-    burst.After("GuardBy", file.GuardByAsync(sequencer), [&burst, lock, file]() mutable {
-      burst.After("a guarded Write", file.WriteAsync("1"), [&burst, lock, file] {
-        burst.After("Release", lock->ReleaseAsync(), [&burst, file] {
-          burst.Fails("a guarded Write after Release", Handle(file).WriteAsync("2"), "sequencer_invalid");
-        });
-      });
-    });
-    return true;
+void UseLockOptions(Burst& burst, Session& session, const std::string& top) {
+  static const LockOptions kShared{.shared = true, .timeout = absl::ZeroDuration(), .parents = true};
+  static const LockOptions kPermit{.permits = 2, .timeout = absl::ZeroDuration(), .ephemeral = true, .parents = true};
+  auto& locks = *burst.Keep(std::array<std::optional<Lock>, 4>());
+  for (size_t i = 0; i < locks.size(); ++i)
+    burst.Yields("Acquire", i < 2 ? session.AcquireAsync(top + "/s", kPermit) : session.AcquireAsync(top + "/r", kShared),
+                 locks.at(i));
+  burst.Then([&, top] {
+    burst.Fails("an Acquire beside readers", session.AcquireAsync(top + "/r", {.timeout = absl::ZeroDuration()}),
+                "lock_conflict");
+    burst.Fails("a third permit", session.AcquireAsync(top + "/s", kPermit), "lock_conflict");
+    burst.Fails("another number of permits", session.AcquireAsync(top + "/s", {.permits = 3}), "other_permits");
+    burst.Gives("GetStat of a semaphore", session.GetStatAsync(top + "/s"),
+                [&locks](const Stat& stat) { return stat.lock_holders == 2 && locks[0]->permit() + locks[1]->permit() == 1; });
+  });
+  burst.Then([&] {
+    locks[1].reset();
+    burst.Succeeds("Release", locks[0]->ReleaseAsync());
+    burst.Fails("a second Release", locks[0]->ReleaseAsync(), "lock_lost");
+  });
+  burst.Then([&, top] { burst.Fails("GetStat of a free ephemeral lock", session.GetStatAsync(top + "/s"), "not_found"); });
+}
+
+// Two handles take turns at one lock. The events of the lock precede that of the later write, unless a loss is reported.
+void LockThroughHandles(Burst& burst, Session& session, const std::string& top) {
+  constexpr uint32_t kOfLock = kLockAcquired | kLockRequested;
+  constexpr uint32_t kLosses = kMasterChanged | kEventsLost | kSessionEnded;
+  struct Turns {
+    std::optional<Handle> watcher, other;
+    std::optional<Lock> first, second, third;
+    std::optional<Pending<Lock>> waiting;
+    uint32_t heard = 0;
+    Pending<void>::Promise written;
   };
-  burst.Gives("Acquire", session.AcquireAsync(top + "/lock", kPatientLock), [=, &burst, &session](Lock& acquired) {
-    const auto lock = burst.Keep(std::move(acquired));
-    burst.Gives("Open", Handle::OpenAsync(session, top + "/f", {.create = Create::kMust}), [=, &burst](Handle& opened) {
-      burst.Gives("Sequencer", lock->SequencerAsync(), std::bind_front(use, lock, *burst.Keep(opened)));
-      return true;
-    });
-    return true;
+  Turns& turns = *burst.Keep(Turns());
+  const auto hear = [&turns](const Happening& happening) {
+    turns.heard |= happening.event;
+    if (happening.event == kContentsChanged || happening.event == kSessionEnded) turns.written.Set(absl::OkStatus());
+  };
+  const OpenOptions watch{.create = Create::kMust,
+                          .events = kContentsChanged | kOfLock | kLosses,
+                          .on_event = hear,
+                          .lifetime = Lifetime::kWhileOpen,
+                          .parents = true};
+  burst.Yields("Open", Handle::OpenAsync(session, top + "/f", watch), turns.watcher);
+  burst.Yields("Open", Handle::OpenAsync(session, top + "/f"), turns.other);
+  burst.Then([&] { burst.Yields("Handle::Acquire", turns.other->AcquireAsync(), turns.first); });
+  burst.Then([&] {
+    burst.Ends("a second Acquire of a handle", turns.other->AcquireAsync(), [](const auto& lock) { return !lock.ok(); });
+    burst.Yields("the next Acquire", turns.watcher->AcquireAsync(), turns.second);
+    turns.first->ReleaseAsync();
+  });
+  burst.Then([&] {
+    turns.waiting = turns.other->AcquireAsync(kPatientLock);
+    burst.Succeeds("Handle::Write", turns.other->WriteAsync("1"));
+  });
+  burst.Then([&] {
+    burst.Ends("the events of a lock", Pending<void>(turns.written),
+               [&turns](const absl::Status&) { return (turns.heard & kOfLock) == kOfLock || (turns.heard & kLosses) != 0; });
+  });
+  burst.Then([&] {
+    turns.second.reset();
+    burst.Yields("a waiting Acquire", *std::exchange(turns.waiting, std::nullopt), turns.third);
+  });
+  burst.Then([&] {
+    burst.Fails("a Write of a released Lock", turns.first->WriteAsync("2"), "lock_lost");
+    turns.first.reset();
+    burst.Succeeds("a Write of the handle's next Lock", turns.third->WriteAsync("3"));
+  });
+  burst.Then([&, top] {
+    turns = Turns();
+    burst.Fails("Read of a closed ephemeral file", session.ReadAsync(top + "/f"), "not_found");
+  });
+}
+
+// Another handle fills the cache, which the guarded one must not use.
+void UseSequencer(Burst& burst, Session& session, const std::string& top) {
+  struct Fenced {
+    std::optional<Lock> lock;
+    std::optional<Handle> file, unguarded;
+    std::optional<std::string> sequencer;
+  };
+  Fenced& fenced = *burst.Keep(Fenced());
+  burst.Yields("Acquire", session.AcquireAsync(top + "/lock", kPatientLock), fenced.lock);
+  burst.Then([&, top] {
+    burst.Yields("Open", Handle::OpenAsync(session, top + "/f", {.create = Create::kMust}), fenced.file);
+    burst.Yields("Open", Handle::OpenAsync(session, top + "/f"), fenced.unguarded);
+    burst.Yields("Sequencer", fenced.lock->SequencerAsync(), fenced.sequencer);
+  });
+  burst.Then([&] {
+    burst.Succeeds("GuardBy", fenced.file->GuardByAsync(*fenced.sequencer));
+    burst.Succeeds("a guarded Write", fenced.file->WriteAsync("1"));
+    burst.Gives("a guarded Read", fenced.file->ReadAsync(), Holds("1"));
+  });
+  burst.Then([&] { burst.Gives("Handle::Read", fenced.unguarded->ReadAsync(), Holds("1")); });
+  burst.Then([&] { burst.Succeeds("Release", fenced.lock->ReleaseAsync()); });
+  burst.Then([&] {
+    burst.Fails("a guarded Read after Release", ReadAsIfBlocking(*fenced.file), "sequencer_invalid");
+    burst.Fails("a guarded Write after Release", fenced.file->WriteAsync("2"), "sequencer_invalid");
+    burst.Fails("a guarded Batch after Release", Batch().Write(*fenced.file, "2").CommitAsync(session), "sequencer_invalid");
+    burst.Fails("Check after Release", session.CheckAsync(*fenced.sequencer), "sequencer_invalid");
   });
 }
 
@@ -203,32 +226,24 @@ void UseSubscriptions(Burst& burst, Session& session, const std::string& top) {
   });
 }
 
+// The directory has contents too.
 void RemoveThroughHandles(Burst& burst, Session& session, const std::string& top) {
-  const OpenOptions create{.create = Create::kMust, .directory = true, .parents = true};
-  burst.Gives("Open", Handle::OpenAsync(session, top, create), [&burst, &session](Handle& opened) {
-    const auto directory = burst.Keep(opened);
-    burst.Gives("OpenBelow", directory->OpenBelowAsync("f", {.create = Create::kMust}), [=, &burst, &session](Handle& file) {
-      burst.After("Batch::Remove", Batch().Remove(*burst.Keep(file)).CommitAsync(session), [&burst, directory] {
-        burst.Gives("Handle::List", directory->ListAsync(), [&burst, directory](const std::vector<Entry>& entries) {
-          directory->Poison();
-          burst.Fails("a poisoned handle", directory->RemoveAsync(), "poisoned");
-          return entries.empty();
-        });
-      });
-      return true;
-    });
-    return true;
+  auto& directory = *burst.Keep(std::optional<Handle>());
+  auto& file = *burst.Keep(std::optional<Handle>());
+  const OpenOptions create{.create = Create::kMust, .both = true, .contents = "own", .parents = true};
+  burst.Yields("Open", Handle::OpenAsync(session, top, create), directory);
+  burst.Then([&] { burst.Yields("OpenBelow", directory->OpenBelowAsync("f", {.create = Create::kMust}), file); });
+  burst.Then([&] { burst.Succeeds("Batch::Remove", Batch().Remove(*file).CommitAsync(session)); });
+  burst.Then([&] {
+    burst.Fails("a Batch that needs a removed file", Batch().IfThere(*file).Write(*directory, "").CommitAsync(session),
+                "guard_failed");
+    burst.Gives("Handle::List", directory->ListAsync(), [](const std::vector<Entry>& entries) { return entries.empty(); });
+    burst.Gives("Read of a directory", directory->ReadAsync(), Holds("own"));
   });
-}
-
-// As the blocking Read of a session or a handle.
-template <class Reader, class... Path>
-Pending<File> ReadAsIfBlocking(Reader& reader, const Path&... path) {
-  const std::optional<absl::StatusOr<File>> peeked = PeekFile(reader, path...);
-  if (!peeked.has_value()) return reader.ReadAsync(path...);
-  const Pending<File>::Promise promise;
-  promise.Set(*peeked);
-  return Pending<File>(promise);
+  burst.Then([&] {
+    directory->Poison();
+    burst.Fails("a poisoned handle", directory->RemoveAsync(), "poisoned");
+  });
 }
 
 // Every fourth step begins a write. The reads in between fill the cache, get its lease, and hit it.
@@ -260,6 +275,7 @@ class Caller : public Program {
     ExpectTimely("GetSession", keeper_.GetSessionAsync());
     if (session_ != nullptr) ExpectTimely("GetStat", session_->GetStatAsync("/ls/local/f"));
     if (session_ != nullptr && host_.Random() % 4 == 0) RemoveJobInVain();
+    if (session_ != nullptr && host_.Random() % 8 == 0) RemoveFileOfCandidate();
     if (session_ == nullptr || std::exchange(busy_, true)) return;
     const std::string top = absl::StrCat("/ls/local/calls/", what % 1'000'000'000);
     burst_ = std::make_shared<Burst>([this, top, session = session_](const std::optional<std::string>& wrong) {
@@ -272,9 +288,9 @@ class Caller : public Program {
         RemoveTreeAsync(*session, top).Then([this](const auto&) { busy_ = false; });
       });
     });
-    constexpr std::array kBursts = {PipelineWrites, PipelineRecipes,  UseHandles,           GiveUpWaits,
-                                    UseSequencer,   UseSubscriptions, RemoveThroughHandles, UseCache};
-    kBursts.at(what % kBursts.size())(*burst_, *session_, top);
+    constexpr std::array kBursts = {PipelineWrites,   PipelineRecipes,      UseHandles, GiveUpWaits,    UseSequencer,
+                                    UseSubscriptions, RemoveThroughHandles, UseCache,   UseLockOptions, LockThroughHandles};
+    what % 3 == 0 ? StartPipeline(*burst_, *session_, top, what) : kBursts.at(what / 3 % kBursts.size())(*burst_, *session_, top);
     burst_->Close();
   }
 
@@ -286,6 +302,12 @@ class Caller : public Program {
       Batch().IfUnchanged(*job, job->generation()).Remove(*job).CommitAsync(*session).Then([job](const auto&) {});
       session->WriteAsync(kJob, "");
     });
+  }
+
+  void RemoveFileOfCandidate() {
+    const std::vector<std::string> members = history().Below("/group");
+    const uint64_t draw = host_.Random() % (members.size() + 1);
+    session_->RemoveAsync(absl::StrCat("/ls/local", draw < members.size() ? members[draw] : "/primary"));
   }
 
   std::string Duty() const override { return Await("library.order", !busy_, "a call has not ended"); }

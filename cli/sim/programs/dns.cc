@@ -115,7 +115,8 @@ class DnsServer : public Program {
   // The zone lags by a lease and a second at most, and is then served for kStaleFor [L10].
   void Check() {
     longest_lease_ = std::max(longest_lease_, keeper_.status().lease);
-    if (!follower_.usable()) return;
+    if (!follower_.usable())
+      return Expect(world_, "dns.age", Ask("pool0") == "SERVFAIL", "a server answers from an outdated zone");
     Expect(world_, "dns.age", host_.Now() <= proven_at_ + kStaleFor, program_.client() + " serves without a recent probe");
     const absl::Duration oldest = host_.Now() - longest_lease_ - ZoneFollower::kTickEvery - kStaleFor;
     while (ticks_.size() > 1 && ticks_[1].local <= oldest) ticks_.pop_front();

@@ -15,7 +15,7 @@ namespace {
 
 class Holder : public Program {
  public:
-  Holder(const Setting& setting, Holders& holders) : Program(setting), holders_(holders) {}
+  Holder(const Setting& setting, Holders& holders, bool may_lag = false) : Program(setting, may_lag), holders_(holders) {}
   ~Holder() override { RelyFor(0); }
 
  protected:
@@ -23,6 +23,17 @@ class Holder : public Program {
   void RelyFor(Duration local) {
     if (local <= 0) return void(holders_.until.erase(program_.client()));
     holders_.until[program_.client()] = world_.now() + ShrinkByDrift(local, sim::RhoOf(world_.plan));
+  }
+
+  // A lock that is lost stays unavailable for its lock-delay, so a request that is still on its way cannot meet a successor.
+  void RelyOn(const Lock& lock) {
+    if (lock.held()) RelyFor(absl::ToInt64Nanoseconds(lock.certain_for() + lock_delay_));
+  }
+
+  void RelyOnlyOnLockDelay() {
+    const auto known = holders_.until.find(program_.client());
+    const Time end = world_.now() + ShrinkByDrift(absl::ToInt64Nanoseconds(lock_delay_), sim::RhoOf(world_.plan));
+    if (known != holders_.until.end()) known->second = std::min(known->second, end);
   }
 
   void CheckAlone(sim::CheckerIndex checker, const Lock& lock) {
@@ -35,19 +46,26 @@ class Holder : public Program {
            absl::StrCat(program_.client(), " gets the fencing token ", lock.fence(), " after ", before));
   }
 
+  const absl::Duration lock_delay_ = absl::Seconds(host_.Random() % 3 * 2);
+
  private:
   Holders& holders_;
 };
 
 class Candidate : public Holder {
  public:
-  Candidate(const Setting& setting, Holders& holders) : Holder(setting, holders) {
+  Candidate(const Setting& setting, Holders& holders) : Holder(setting, holders, /*may_lag=*/true) {
     Stand();
-    Every(absl::Milliseconds(250), [this] { RelyFor(lock_ == nullptr ? 0 : absl::ToInt64Nanoseconds(lock_->certain_for())); });
+    Every(absl::Milliseconds(250), [this] {
+      if (lock_ != nullptr) RelyOn(*lock_);
+    });
   }
 
   void Asked(uint64_t what) override {
-    if (what % 16 == 0) return keeper_.Renew();
+    if (what % 16 == 0 || (what % 16 == 4 && lock_ != nullptr)) {
+      renews_ = true;
+      return keeper_.Renew();
+    }
     if (what % 16 == 1) return Stand();
     if (lock_ == nullptr) return;
     if (what % 8 == 3) return Withdraw(keeper_.status().lease * static_cast<int>(1 + what / 8 % 2));
@@ -100,7 +118,8 @@ class Candidate : public Holder {
   void Stand() {
     RelyFor(0);
     lock_ = nullptr;
-    candidacy_ = keeper_.Lead(kPrimary, program_.client(), [this](const Leadership& lock) { OnLeadership(lock); });
+    candidacy_ = keeper_.Lead(kPrimary, program_.client(), [this](const Leadership& lock) { OnLeadership(lock); },
+                              {.lock_delay = lock_delay_});
   }
 
   // A successor would hide that a follower has missed the release.
@@ -120,8 +139,11 @@ class Candidate : public Holder {
     lock_ = lock.value_or(nullptr);
     if (!lock.ok()) AllowRetry();
     if (lock.ok() || lost) host_.Tell(lost ? std::string(lock.status().message()) : "leads");
-    if (lock.ok()) CheckAlone("library.leader", *lock_);
-    RelyFor(lock.ok() ? absl::ToInt64Nanoseconds(lock_->certain_for()) : 0);
+    if (lost) std::exchange(renews_, false) ? RelyFor(0) : RelyOnlyOnLockDelay();
+    if (!lock.ok()) return;
+    if (!lock_->held()) return world_.reporter->NotJudged("library.leader", "the lock was lost while the callback waited");
+    CheckAlone("library.leader", *lock_);
+    RelyOn(*lock_);
   }
 
   std::shared_ptr<Lock> lock_;
@@ -131,6 +153,7 @@ class Candidate : public Holder {
   Position written_;  // These two are as of the latest look at the leader's file.
   absl::Duration vacant_since_ = host_.Now();
   bool active_ = false;
+  bool renews_ = false;  // It has asked for a new session since its latest loss, which frees the lock without a delay.
   std::optional<Subscription> candidacy_;
   Subscription membership_ = keeper_.Join(kGroup, program_.client(), "", [this](const absl::Status& status) {
     if (!status.ok()) AllowRetry();
@@ -151,28 +174,29 @@ class LockCommand : public Holder {
 
   void Asked(uint64_t what) override {
     if (session_ == nullptr || std::exchange(busy_, true)) return;
-    session_->AcquireAsync(kJob, {.timeout = absl::Seconds(6)}).Then([this, what](absl::StatusOr<Lock> lock) {
-      busy_ = lock.ok() && lock->held();
-      if (!busy_) return;
-      host_.Tell("starts its command");
-      CheckAlone("library.guard", *lock);
-      lock_ = *std::move(lock);
-      const Time ends_at = Now() + static_cast<Duration>(what % 5'000) * kMillisecond;
-      if (what / 8 % 4 == 0) return Work(ends_at);
-      times_ = cli::GuardTimes::For(absl::ToInt64Nanoseconds(session_->status().lease));
-      guard_ = cli::ChildGuard(times_);
-      Look(ends_at);
-    });
+    session_->AcquireAsync(kJob, {.lock_delay = lock_delay_, .timeout = absl::Seconds(6)})
+        .Then([this, what](absl::StatusOr<Lock> lock) {
+          busy_ = lock.ok() && lock->held();
+          if (!busy_) return;
+          host_.Tell("starts its command");
+          CheckAlone("library.guard", *lock);
+          lock_ = *std::move(lock);
+          const Time ends_at = Now() + static_cast<Duration>(what % 5'000) * kMillisecond;
+          if (what / 8 % 3 == 0) return WorkUnguarded(ends_at);
+          times_ = cli::GuardTimes::For(absl::ToInt64Nanoseconds(session_->status().lease));
+          guard_ = cli::ChildGuard(times_);
+          Look(ends_at);
+        });
   }
 
   std::string Owes() const override { return busy_ ? Await("library.converges", false, "its command has not ended") : Duty(); }
 
  private:
-  // The library gives a revoked lock back when the time for which it was certain has passed.
+  // The library gives a revoked lock back when the time for which it was certain has passed, and its lock-delay.
   std::string Duty() const override {
     const bool locks = HasLock(program_.cell(), "/job") || AwaitsLock(program_.cell(), "/job");
     if (lock_.has_value() && !lock_->held()) {
-      const bool due = Now() - certain_at_ > absl::ToInt64Nanoseconds(keeper_.status().lease) * 9 / 8;
+      const bool due = Now() - certain_at_ > absl::ToInt64Nanoseconds(keeper_.status().lease + lock_delay_) * 9 / 8;
       return Await("library.converges", !locks || !due, "it keeps a lock that was revoked");
     }
     return Await("library.converges", locks == busy_, busy_ ? "it has not asked for the lock" : "it has not given up the lock");
@@ -187,10 +211,24 @@ class LockCommand : public Holder {
     busy_ = false;
   }
 
-  // Without a guard, it keeps its Lock whatever happens, and relies on each time for which that was certain.
+  // It keeps its Lock whatever happens, and relies on each time for which that was certain.
+  void WorkUnguarded(Time ends_at) {
+    notice_ = keeper_.status().lease * static_cast<int>(host_.Random() % 4) / 4;
+    warned_ = warning_was_due_ = false;
+    lock_->WarnBefore(notice_, [this] {
+      Expect(world_, "library.guard", !std::exchange(warned_, true) && lock_->certain_for() <= notice_,
+             program_.client() + " is warned of its lock too early, or twice");
+    });
+    Work(ends_at);
+  }
+
   void Work(Time ends_at) {
     if (Now() >= ends_at) return End("its command ends");
-    if (lock_->held()) RelyFor(absl::ToInt64Nanoseconds(lock_->certain_for()));
+    RelyOn(*lock_);
+    // After a pause, the alarm of the warning may come second.
+    const bool overdue = !warned_ && lock_->certain_for() <= notice_;
+    Expect(world_, "library.guard", !std::exchange(warning_was_due_, overdue) || !overdue,
+           program_.client() + " is not warned of its lock");
     if (lock_->held() || session_->state() != SessionState::kActive) certain_at_ = Now();
     host_.After(absl::Milliseconds(100), [this, ends_at] { Work(ends_at); });
   }
@@ -212,6 +250,9 @@ class LockCommand : public Holder {
   bool busy_ = false;
   std::optional<Lock> lock_;
   Time certain_at_ = 0;  // The lock had not been revoked by this local time.
+  absl::Duration notice_;
+  bool warned_ = false;
+  bool warning_was_due_ = false;  // This is as of the latest look.
   cli::GuardTimes times_;
   cli::ChildGuard guard_;
 };

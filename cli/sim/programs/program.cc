@@ -13,12 +13,24 @@ namespace {
 constexpr absl::Duration kAuditEvery = absl::Milliseconds(230);  // It falls between the programs' own periods.
 constexpr absl::Duration kAuditAgain = absl::Milliseconds(60);   // It outlasts the short polls of the library and the daemons.
 
+Executor LaggingExecutor(SimulatedHost& host, const std::shared_ptr<size_t>& lagging) {
+  return [&host, lagging](std::function<void()> work) {
+    ++*lagging;
+    host.After(absl::Microseconds(host.Random() % 40'000), [lagging, work = std::move(work)] {
+      --*lagging;
+      work();
+    });
+  };
+}
+
 }  // namespace
 
 std::string CellName(uint32_t cell) { return absl::StrCat("cell", cell + 1); }
 
-SessionKeeper KeeperIn(uint32_t cell) {
-  return *SessionKeeper::Start({.endpoints = {CellName(cell) + ":1"}, .timeout = kCallTimeout});
+SessionKeeper KeeperIn(uint32_t cell, Executor executor) {
+  Options options{.endpoints = {CellName(cell) + ":1"}, .timeout = kCallTimeout};
+  options.executor = std::move(executor);
+  return *SessionKeeper::Start(options);
 }
 
 void Expect(const sim::ProgramWorld& world, sim::CheckerIndex checker, bool holds, const std::string& otherwise) {
@@ -38,11 +50,11 @@ void SetReadAcl(Session& session, const std::string& path, const std::string& ac
   });
 }
 
-Program::Program(const Setting& setting)
+Program::Program(const Setting& setting, bool may_lag)
     : host_(setting.host),
       program_(setting.program),
       world_(setting.world),
-      keeper_(KeeperIn(program_.cell())),
+      keeper_(KeeperIn(program_.cell(), may_lag && host_.Random() % 2 == 0 ? LaggingExecutor(host_, lagging_) : nullptr)),
       clients_(setting.clients),
       sessions_(keeper_.FollowSession([this](const std::shared_ptr<Session>& session) { session_ = session; })) {
   for (const SimulatedClient* const client : clients_) openings_ += client->sessions();
@@ -62,7 +74,7 @@ void Program::AllowAfterAclChange(absl::Duration wait) {
 void Program::Audit(bool suspects) {
   uint64_t openings = 0;
   uint64_t active = 0;
-  bool waits = false;
+  bool waits = *lagging_ > 0;
   for (size_t cell = 0; cell < clients_.size(); ++cell) {
     const client::ClientView& view = *clients_[cell]->view();
     openings += clients_[cell]->sessions();

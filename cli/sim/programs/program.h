@@ -29,7 +29,7 @@ struct Setting {
 // The name under which programs know the cell with this number.
 std::string CellName(uint32_t cell);
 // Its timeout is short, so that calls are given up which may still take effect.
-SessionKeeper KeeperIn(uint32_t cell);
+SessionKeeper KeeperIn(uint32_t cell, Executor executor = nullptr);
 // Counts a case of `checker`, and reports `otherwise` unless it `holds`.
 void Expect(const sim::ProgramWorld& world, sim::CheckerIndex checker, bool holds, const std::string& otherwise);
 // Returns the contents of an ACL file that lists all programs of the plan.
@@ -41,7 +41,8 @@ void SetReadAcl(Session& session, const std::string& path, const std::string& ac
 // names is running. So no other program can hide that it has stopped, and no later fault can heal that.
 class Program : public SimulatedProcess {
  public:
-  explicit Program(const Setting& setting);
+  // With `may_lag`, half of the processes have an executor, in which each callback waits for up to 40 ms.
+  explicit Program(const Setting& setting, bool may_lag = false);
 
   std::string Owes() const override { return Duty(); }
 
@@ -58,9 +59,9 @@ class Program : public SimulatedProcess {
   void AllowAfterAclChange(absl::Duration wait);
   // Reports `call` if it outlasts its session's timeout.
   template <class T>
-  void ExpectTimely(const char* what, Pending<T> call) {
+  void ExpectTimely(const char* what, const Pending<T>& call) {
     const auto ended = std::make_shared<bool>();
-    call.Then([ended](const auto&) { *ended = true; });
+    call.Via(nullptr).Then([ended](const auto&) { *ended = true; });
     const auto judge = [=, this] {
       Expect(world_, "library.order", *ended, program_.client() + "'s " + what + " outlasts its timeout");
     };
@@ -82,6 +83,7 @@ class Program : public SimulatedProcess {
   SimulatedHost& host_;
   const v1::Program& program_;
   const sim::ProgramWorld& world_;
+  const std::shared_ptr<size_t> lagging_ = std::make_shared<size_t>();  // So many tasks wait in the executor.
   SessionKeeper keeper_;
   std::shared_ptr<Session> session_;  // the latest; null before the first
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <optional>
 
 #include "absl/strings/str_cat.h"
 #include "bramah/recipes.h"
@@ -15,24 +16,20 @@ namespace {
 constexpr char kFlux[] = "/flux";  // It has no ACLs, so its followers never have to wait.
 constexpr std::array kFluxFiles = {"b", "d/a", "a"};
 
-class TreeWriter : public Program {
+class TreeProgram : public Program {
  public:
   using Program::Program;
 
-  void Asked(uint64_t what) override {
-    Change(what, what / 16);
-    if (host_.Random() % 4 == 0) Soon([this, what] { Change(host_.Random(), what / 16); });
-    if (host_.Random() % 6 == 0 && program_.cell() == 0 && world_.plan.other_cells() == 0) Flurry(2 + host_.Random() % 6);
-  }
-
- private:
+ protected:
   // Changes follow each other within round trips, and the last one stays for long enough that a follower must show it.
   void Flurry(uint64_t left) {
     if (session_ == nullptr || left == 0) return;
     const uint64_t draw = host_.Random();
     const std::string file = absl::StrCat("/ls/local", kFlux, "/", kFluxFiles.at(std::min<uint64_t>(draw % 4, 2)));
     const std::string contents = absl::StrCat(draw >> 32);
-    if (draw / 4 % 3 != 0) {
+    if (draw / 12 % 4 == 0) {
+      Replace(file, contents);
+    } else if (draw / 4 % 3 != 0) {
       session_->WriteAsync(file, contents, {.parents = true});
     } else {
       session_->RemoveAsync(file);
@@ -41,6 +38,30 @@ class TreeWriter : public Program {
     Soon([this, left] { Flurry(left - 1); });
   }
 
+ private:
+  // Calls through a handle delay no call by path, so another file has the name in the very next entry.
+  void Replace(const std::string& file, const std::string& contents) {
+    Handle::OpenAsync(*session_, file).Via(nullptr).Then([session = session_, file, contents](absl::StatusOr<Handle> node) {
+      if (!node.ok()) return;
+      node->WriteAsync(contents).Via(nullptr).Then([=](const auto&) mutable {
+        node->RemoveAsync().Then([node](const absl::Status&) {});
+        session->WriteAsync(file, contents + "+");
+      });
+    });
+  }
+};
+
+class TreeWriter : public TreeProgram {
+ public:
+  using TreeProgram::TreeProgram;
+
+  void Asked(uint64_t what) override {
+    Change(what, what / 16);
+    if (host_.Random() % 4 == 0) Soon([this, what] { Change(host_.Random(), what / 16); });
+    if (host_.Random() % 6 == 0 && program_.cell() == 0 && world_.plan.other_cells() == 0) Flurry(2 + host_.Random() % 6);
+  }
+
+ private:
   // Mirrors may read what only the team may, but must not copy it.
   void WriteSecret(const std::string& file) {
     session_->WriteAsync("/ls/local/acl/team", TeamOf(world_.plan), {.parents = true});
@@ -75,36 +96,55 @@ class TreeWriter : public Program {
   }
 };
 
-class TreeReader : public Program {
+class TreeReader : public TreeProgram {
  public:
-  explicit TreeReader(const Setting& setting) : Program(setting) {
+  explicit TreeReader(const Setting& setting) : TreeProgram(setting, /*may_lag=*/true) {
     Every(kRecheck, [this] { tree_.RecheckAcls(); });
   }
 
-  void Asked(uint64_t /*what*/) override { ExpectTimely("AwaitLoaded", tree_.AwaitLoadedAsync()); }
+  void Asked(uint64_t what) override {
+    ExpectTimely("AwaitLoaded", tree_.AwaitLoadedAsync());
+    if (what % 2 == 0 && session_ != nullptr)
+      session_->WriteAsync("/ls/local/flux/d/a", "0", {.parents = true}).Via(nullptr).Then([this](const auto&) { Reload(); });
+  }
 
  private:
   static constexpr absl::Duration kRecheck = absl::Seconds(2);
 
   void FindWaits() override { AllowAfterAclChange(kRecheck); }
 
+  // The tree changes while it is loaded. A load is complete if it has each node that has not changed since it began.
+  void Reload() {
+    flux_.emplace(keeper_, absl::StrCat("/ls/local", kFlux));
+    flux_->AwaitLoadedAsync().Via(nullptr).Then([this, began = history().moment(), load = ++loads_](const absl::Status& loaded) {
+      if (!loaded.ok() || load != loads_) return;
+      const std::string wrong = FindDifference(*flux_, kFlux, began);
+      Expect(world_, "library.tree", wrong.empty(), program_.client() + " has loaded a tree, but " + wrong);
+    });
+    if (session_ == nullptr || host_.Random() % 2 == 0) return Flurry(4);
+    Soon([this] { RemoveTreeAsync(*session_, "/ls/local/flux/d"); });
+  }
+
   std::string Duty() const override {
     std::string wrong = FindDifference(tree_, kTop);
-    if (wrong.empty()) wrong = FindDifference(flux_, kFlux);
+    if (wrong.empty()) wrong = FindDifference(*flux_, kFlux);
+    if (wrong.empty()) wrong = std::string((tree_.status().ok() ? *flux_ : tree_).status().message());
     for (const auto& [name, contents] : followed_) {
       if (contents != history().Now(absl::StrCat(kFlux, "/", name)).contents) wrong = "it has missed a change of " + name;
     }
     return Await("library.converges", wrong.empty(), wrong);
   }
 
-  std::string FindDifference(const TreeCache& tree, const std::string& top) const {
+  // Leaves out the nodes that have changed after the moment `until`.
+  std::string FindDifference(const TreeCache& tree, const std::string& top, uint64_t until = UINT64_MAX) const {
     for (const std::string& path : history().Below(top)) {
       const sim::NodeState& now = history().Now(path);
+      if (now.from > until) continue;
       const std::optional<TreeCache::Node> node = tree.Find(path.substr(top.size() + 1));
       const bool shows = now.instance != 0 && IsPublic(history(), now.directory ? std::string(ParentPath(path)) : path);
       if (node.has_value() ? !shows || !Matches(now, *node) : shows) return "its TreeCache differs from the cell at " + path;
     }
-    return std::string(tree.status().message());
+    return "";
   }
 
   Subscription Follow(const std::string& name) {
@@ -129,7 +169,8 @@ class TreeReader : public Program {
   TreeCache tree_{keeper_, absl::StrCat("/ls/local", kTop), [this](const std::string& name, const auto& node) {
                     if (node.has_value()) OnChange(PathBelow(kTop, name), *node);
                   }};
-  TreeCache flux_{keeper_, absl::StrCat("/ls/local", kFlux)};
+  std::optional<TreeCache> flux_{std::in_place, keeper_, absl::StrCat("/ls/local", kFlux)};
+  uint64_t loads_ = 0;
   std::map<std::string, std::string> followed_;
   std::array<Subscription, 2> files_ = {Follow("a"), Follow("d/a")};
 };
