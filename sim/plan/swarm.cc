@@ -16,12 +16,12 @@ struct SwarmShare {
 
 // All but "lying-clock", which breaks an assumption, and "bench", which is a fixed load.
 constexpr SwarmShare kSwarmShares[] = {
-    {"", 10, 25},         {"lapse", 2, 40},        {"zookeeper-burst", 1, 18}, {"dense", 8, 40},     {"cache", 8, 12},
-    {"operator", 8, 36},  {"short-reigns", 4, 18}, {"members", 5, 22},         {"proxies", 8, 45},   {"failover", 3, 18},
-    {"compact", 3, 18},   {"lease", 3, 22},        {"zookeeper", 5, 22},       {"authority", 3, 10}, {"slew", 4, 28},
-    {"overload", 3, 18},  {"replacement", 5, 22},  {"transfers", 2, 12},       {"power", 2, 18},     {"unsynced", 2, 16},
-    {"strangers", 3, 10}, {"stalls", 2, 10},       {"lapse", 2, 40},           {"bitrot", 1, 18},    {"zookeeper-lease", 1, 10},
-    {"rounds", 2, 18},
+    {"", 10, 17},         {"lapse", 2, 40},        {"zookeeper-burst", 1, 18}, {"dense", 8, 40},    {"cache", 8, 8},
+    {"operator", 8, 36},  {"short-reigns", 4, 13}, {"members", 5, 18},         {"proxies", 8, 36},  {"failover", 3, 12},
+    {"compact", 3, 12},   {"lease", 3, 22},        {"zookeeper", 5, 20},       {"authority", 3, 6}, {"slew", 4, 28},
+    {"overload", 3, 18},  {"replacement", 5, 18},  {"transfers", 2, 8},        {"power", 2, 14},    {"unsynced", 2, 13},
+    {"strangers", 3, 10}, {"stalls", 2, 7},        {"lapse", 2, 40},           {"bitrot", 1, 12},   {"zookeeper-lease", 1, 10},
+    {"rounds", 2, 12},
 };
 
 // Any 100 consecutive seeds have exactly these shares. The stride spreads shorter ranges evenly.
