@@ -15,6 +15,7 @@ void Backlog::Push(ConnId client, const v1::Request& request) {
   Queue& queue = queues_[client];
   if (queue.bytes >= kClientBytesMax) return;
   const auto [kept, first] = queue.requests.try_emplace(request.id());
+  if (first) queue.arrivals.push_back(request.id());
   const size_t replaced = first ? 0 : QueuedBytesOf(kept->second);
   kept->second = request;
   queue.bytes -= replaced;
@@ -30,7 +31,8 @@ std::pair<ConnId, v1::Request> Backlog::Pop() {
   served_ = next->first;
   Queue& queue = next->second;
   BRAMAH_CHECK(!queue.requests.empty() && bytes_ >= queue.bytes);
-  v1::Request request = std::move(queue.requests.extract(queue.requests.begin()).mapped());
+  v1::Request request = std::move(queue.requests.extract(queue.arrivals.front()).mapped());
+  queue.arrivals.pop_front();
   queue.bytes -= QueuedBytesOf(request);
   bytes_ -= QueuedBytesOf(request);
   if (queue.requests.empty()) queues_.erase(next);

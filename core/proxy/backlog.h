@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <utility>
 
@@ -22,13 +23,14 @@ class Backlog {
 
   // Replaces an earlier copy, so that repeats do not lengthen the queue. Beyond the bounds it is dropped; its client repeats it.
   void Push(ConnId client, const v1::Request& request);
-  // The oldest request of the client whose turn it is. REQUIRES: !empty().
+  // The request that has waited longest, of the client whose turn it is. REQUIRES: !empty().
   std::pair<ConnId, v1::Request> Pop();
   void Drop(ConnId client);
 
  private:
   struct Queue {
-    std::map<uint64_t, v1::Request> requests;  // by id, which rises
+    std::map<uint64_t, v1::Request> requests;  // by id
+    std::deque<uint64_t> arrivals;             // In the order of ids, copies of earlier requests would starve later ones.
     size_t bytes = 0;
   };
 
