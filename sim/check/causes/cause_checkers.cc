@@ -201,7 +201,11 @@ void CauseCheckers::ReplacementBegins(Time at, ProcessName client, std::vector<v
 void CauseCheckers::CheckOpened(Time at, uint32_t client, CallId call, const v1::Outcome& outcome) {
   const ClientRecord& record = requests_.Of(client);
   const auto asked = record.calls.find(call);
-  if (outcome.code() != v1::OK || asked == record.calls.end() || asked->second.command.kind() != v1::OPEN) return;
+  if (outcome.code() != v1::OK || asked == record.calls.end()) return;
+  const cell::Cell* const maker =
+      asked->second.command.kind() == v1::OPEN_SESSION ? replay_->CellOf(SessionId(outcome.session())) : nullptr;
+  if (maker != nullptr) sessions_.Opened(at, client, asked->second.command, *maker);
+  if (asked->second.command.kind() != v1::OPEN) return;
   const cell::Cell* const cell = replay_->CellOf(record.session);
   const session::Session* const session = cell == nullptr ? nullptr : cell->FindSession(record.session);
   const session::Handle* const handle =

@@ -155,4 +155,13 @@ void SessionLossChecker::CheckGivingUp(const ProcessStep& step) {
   requests_->AskEnd(step.number);
 }
 
+void SessionLossChecker::Opened(Time at, uint32_t client, const v1::Command& open, const cell::Cell& cell) {
+  if (open.takes_over() == 0) return;
+  reporter_->Judged("cause.feature");
+  if (!cell.HasSession(SessionId(open.takes_over()))) return;
+  reporter_->Report("cause.feature", at,
+                    absl::StrCat("c", client, " has a new session, but the one that it takes over has not ended"),
+                    {Subject::Client(client), Subject::ForkedSession(client)});
+}
+
 }  // namespace bramah::sim

@@ -1,6 +1,7 @@
 // cause.session: a session ends only on request, or after a whole lease or grace period in which the world disrupted its client.
 // cause.timeout: a session goes into jeopardy, where calls wait or fail, only for such a cause too.
 // acl.enforced: a master that was restarted without its superuser closes that principal's sessions.
+// cause.feature: a session that takes another over begins only when that one has ended.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_SESSION_LOSS_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_SESSION_LOSS_CHECKER_H_
 
@@ -25,6 +26,8 @@ class SessionLossChecker {
   void AfterClientStep(const ProcessStep& step, const cell::Cell* cell);
   // An entry has taken `ended` sessions away.
   void Applied(Time at, const v1::Command& command, size_t ended);
+  // `open` has succeeded. `cell` is the newest state of the cell that has made the new session.
+  void Opened(Time at, uint32_t client, const v1::Command& open, const cell::Cell& cell);
 
  private:
   struct Mastership {

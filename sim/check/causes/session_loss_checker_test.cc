@@ -40,6 +40,16 @@ TEST_F(SessionLossCheckerTest, ANewMasterOwesAWholeLease) {
   EXPECT_EQ(MasterCloses(22 * kSecond), "");
 }
 
+TEST_F(SessionLossCheckerTest, ATakeoverEndsTheFormerSessionFirst) {
+  v1::Command open;
+  open.set_takes_over(session_ + 1);
+  checker_.Opened(0, 1, open, cell_.cell());
+  EXPECT_EQ(Reported(), "");
+  open.set_takes_over(session_);
+  checker_.Opened(0, 1, open, cell_.cell());
+  EXPECT_EQ(Reported(), "cause.feature");
+}
+
 TEST_F(SessionLossCheckerTest, AKeepAliveEarnsAnotherLease) {
   out().Send<v1::KeepAliveReply>(ConnId(2)).set_session(session_);
   checker_.AfterReplicaStep(OfReplica(15 * kSecond));

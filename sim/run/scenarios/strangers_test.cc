@@ -57,7 +57,8 @@ TEST(StrangersTest, WhatAClientBelievesAmongThemIsJudged) {
   ASSERT_TRUE(plan.ok()) << plan.status();
   std::vector<std::string> lines;
   RunOptions options;
-  options.ignored = {"session.exactly_once", "lock.certainty"};  // These say so first, because his own cell has no such entry.
+  // These say so first, because his own cell has no such entry.
+  options.ignored = {"session.exactly_once", "lock.certainty", "cause.feature"};
   options.timeline = [&lines](Time, const std::string& line) { lines.push_back(line); };
   const RunResult result = RunPlan(*plan, options);
   ASSERT_EQ(result.verdict, Verdict::kViolation);
