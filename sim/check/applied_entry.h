@@ -16,6 +16,7 @@ struct AppliedEntry {
   const CoreEvent& event;
   absl::Span<const CoreEvent> changes;  // the events of the parts of a Batch; of another command, `event`
   const Effects& effects;               // of the whole step
+  absl::Span<const cell::Notice> notices = {};  // The events that the cell gives its master to pass on.
 };
 
 }  // namespace bramah::sim

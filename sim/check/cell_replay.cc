@@ -28,9 +28,10 @@ void CellReplay::Follow(const ProcessStep& step, Visit before, Visit after) {
     size_t parts = 0;
     while (i + parts + 1 < events.size() && events[i + parts + 1].kind == CoreEvent::kPartApplied) ++parts;
     const auto changes = parts == 0 ? events.subspan(i, 1) : events.subspan(i + 1, parts);
-    const AppliedEntry applied{step.at, ReplicaId(step.number), command_, event, changes, step.effects};
+    AppliedEntry applied{step.at, ReplicaId(step.number), command_, event, changes, step.effects};
     before(applied, cell);
     cell.Apply(event.index, entry.cluster_time(), command_, result_, unused);
+    applied.notices = result_.notices;
     after(applied, cell);
   }
   applied_ = view.applied;

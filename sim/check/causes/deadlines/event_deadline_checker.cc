@@ -17,7 +17,12 @@ void EventDeadlineChecker::AfterEntry(const AppliedEntry& entry, const cell::Cel
     if (handle.instance != instance || (own && (entry.command.handle() == id.value() || entry.command.kind() == v1::BATCH)))
       continue;
     const auto owe = [&, id = id, events = handle.events](bool happened, v1::EventKind kind, uint64_t number) {
-      if (happened && (events & kind) != 0) owed_.push_back({entry.at, session, id, kind, number});
+      if (!happened || (events & kind) == 0) return;
+      owed_.push_back({entry.at, session, id, kind, number});
+      const auto tells = [&](const cell::Notice& notice) {
+        return notice.kind == kind && notice.session == session && notice.handle == id;
+      };
+      if (std::ranges::none_of(entry.notices, tells)) omitted_ = owed_.back();
     };
     owe(node == nullptr, v1::EVENT_HANDLE_INVALID, 0);
     if (node == nullptr) continue;
@@ -86,6 +91,10 @@ void EventDeadlineChecker::CheckKeptLocks(const ProcessStep& step, const ClientR
 
 void EventDeadlineChecker::AfterStep(const ProcessStep& step, const ClientRecord& record, Epoch epoch) {
   Follow(step, epoch);
+  if (const std::optional<Owed> omitted = std::exchange(omitted_, std::nullopt)) {
+    step.Report("event.delivery", absl::StrCat("is owed the ", v1::EventKind_Name(omitted->kind), " of handle ",
+                                               omitted->handle.value(), ", but the cell has raised none"));
+  }
   const Time due = step.at - Allowed();
   for (; !owed_.empty() && owed_.front().at < due; owed_.pop_front()) {
     const Owed& owed = owed_.front();

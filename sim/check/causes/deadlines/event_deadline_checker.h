@@ -6,6 +6,7 @@
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "sim/check/applied_entry.h"
@@ -44,6 +45,7 @@ class EventDeadlineChecker {
   const CauseSettings* settings_;
   LastDisruption disrupted_;
   std::deque<Owed> owed_;
+  std::optional<Owed> omitted_;  // Its entry has raised no event. That of a later change would hide the loss.
   std::map<std::pair<HandleId, v1::EventKind>, uint64_t> locks_told_;  // The position in the latest event of a lock.
   std::map<std::pair<HandleId, Position>, Time> wanted_since_;         // The kept locks, each with its generation.
   std::pair<uint64_t, uint64_t> answered_;  // The session and nonce of the latest KeepAlive that was answered.

@@ -22,11 +22,13 @@ class EventDeadlineCheckerTest : public ScriptedSteps {
     Served(0, /*nonce=*/1);
   }
 
-  void Change(const v1::Command& command) {
-    ASSERT_EQ(cell_.Do(command), v1::OK);
+  void Change(const v1::Command& command, bool raises = true) {
+    const cell::Applied& applied = cell_.Apply(command);
+    ASSERT_EQ(applied.outcome.code(), v1::OK);
+    const std::vector<cell::Notice> notices = raises ? applied.notices : std::vector<cell::Notice>();
     const CoreEvent event;
     for (const NodeChange& change : changes_.Follow(cell_.cell().tree()))
-      checker_.AfterEntry({kSecond, ReplicaId(1), command, event, {}, out()}, cell_.cell(), change, SessionId(session_));
+      checker_.AfterEntry({kSecond, ReplicaId(1), command, event, {}, out(), notices}, cell_.cell(), change, SessionId(session_));
   }
   std::string Step(Time at, const Input& input = TimerFired{}) {
     checker_.AfterStep(OfClient(at, input), requests_.Of(1), Epoch());
@@ -55,6 +57,13 @@ TEST_F(EventDeadlineCheckerTest, OneEventMayTellOfSeveralChanges) {
   Change(cell::Set(writer_, 3, 1, "b"));
   watches_[0].content_generation = 3;
   EXPECT_EQ(Step(4 * kSecond), "");
+}
+
+TEST_F(EventDeadlineCheckerTest, EachChangeRaisesAnEventInTheCell) {
+  Change(cell::Set(writer_, 2, 1, "a"), /*raises=*/false);
+  Change(cell::Set(writer_, 3, 1, "b"));
+  watches_[0].content_generation = 3;
+  EXPECT_EQ(Step(kSecond), "event.delivery");
 }
 
 TEST_F(EventDeadlineCheckerTest, AfterADisruptionTheTimeBeginsWithTheNextAnswerAndNotWithACopy) {
