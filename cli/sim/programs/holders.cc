@@ -213,8 +213,9 @@ class LockCommand : public Holder {
 
   // It keeps its Lock whatever happens, and relies on each time for which that was certain.
   void WorkUnguarded(Time ends_at) {
-    notice_ = keeper_.status().lease * static_cast<int>(host_.Random() % 4) / 4;
+    notice_ = keeper_.status().lease * static_cast<int>(host_.Random() % 8) / 8;
     warned_ = warning_was_due_ = false;
+    lock_->WarnBefore(absl::ZeroDuration(), [] {});  // It shares the session's alarm.
     lock_->WarnBefore(notice_, [this] {
       Expect(world_, "library.guard", !std::exchange(warned_, true) && lock_->certain_for() <= notice_,
              program_.client() + " is warned of its lock too early, or twice");
