@@ -165,7 +165,6 @@ TEST(ClientLocks, ItemsAreProcessedOnceInOrderAndCountAnewInEachEpoch) {
   *again.add_items() = both.items(0);
   h.Deliver(again);
   EXPECT_FALSE(h.Believes(a.handle)) << "a repeated item is no new grant";
-  h.Run(1'200 * kMillisecond);  // what brought nothing is not followed at once
 
   h.epoch = 6;
   h.Deliver(h.Kept(0, 0, v1::WRONG_EPOCH));

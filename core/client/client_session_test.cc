@@ -350,6 +350,16 @@ TEST(ClientSession, OverdueMeansLessThanAThirdOfTheLeaseAndRepeatsTheNonceEachSe
   EXPECT_EQ(h.closes[0].why, CloseReason::kStalled);
 }
 
+TEST(ClientSession, OnlyALongRowOfGrantsThatBringNothingIsFollowedByAPause) {
+  Harness h;
+  h.OpenSession();
+  const int sent = h.Count<v1::KeepAlive>();
+  for (int i = 0; i < 9; ++i) h.Deliver(h.Kept(0, kLease / 2));
+  EXPECT_EQ(h.Count<v1::KeepAlive>(), sent + 8);
+  h.Run(1'200 * kMillisecond);
+  EXPECT_EQ(h.Count<v1::KeepAlive>(), sent + 9);
+}
+
 TEST(ClientSession, ClosingIsJeopardyAtOnceAndNotTheEnd) {
   Harness h;
   h.OpenSession();

@@ -175,8 +175,11 @@ Verdict Session::Grant(Time now, Duration hold, Duration lease, int64_t rho_ppm)
   closing_reason_ = v1::END_UNKNOWN;  // a new master knows nothing of it
   ask_ = Ask();
   latest_length_ = std::min(lease_length_, hold + lease);
-  // An answer that brought nothing is not followed at once, lest two machines talk in a circle.
-  next_ask_at_ = lease_end_ > before ? INT64_MIN : now + config_->keepalive_retry;
+  // Several answers may bring nothing after a master has shortened its leases. After more, the two would talk in a circle.
+  constexpr uint64_t kFruitlessMax = 8;
+  fruitless_ = lease_end_ > before ? 0 : fruitless_ + 1;
+  const bool circles = fruitless_ > kFruitlessMax;
+  next_ask_at_ = circles ? now + config_->keepalive_retry : INT64_MIN;
   if (now < lease_end_) state_ = SessionState::kActive;
   return Verdict::kGranted;
 }
@@ -184,6 +187,7 @@ Verdict Session::Grant(Time now, Duration hold, Duration lease, int64_t rho_ppm)
 bool Session::TakeItem(uint64_t number) {
   if (number != processed_ + 1) return false;
   processed_ = number;
+  fruitless_ = 0;
   next_ask_at_ = INT64_MIN;
   return true;
 }

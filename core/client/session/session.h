@@ -146,6 +146,7 @@ class Session {
   Ask ask_;
   uint64_t nonces_ = 0;        // rises for ever
   Time next_ask_at_ = INT64_MIN;
+  uint64_t fruitless_ = 0;     // So many grants in a row have brought neither a longer lease nor an item.
   uint64_t processed_ = 0;     // number of the last item of this epoch
   static constexpr uint64_t kNoMembers = 1;
   uint64_t members_version_ = kNoMembers;  // of the list of members that the master has told
