@@ -62,7 +62,8 @@ class TreeCache {
   Pending<void> AwaitLoadedAsync();
   // Drops the nodes that the principal may no longer read, and loads those that it now may, in the background. A change of ACLs
   // raises no event, so call this periodically to follow them. It costs a listing per directory, and a read per node whose read
-  // ACL differs from its directory's. Does nothing while the previous check is in flight.
+  // ACL differs from its directory's. Does nothing while the previous check is in flight. Each later session of a keeper makes
+  // one.
   void RecheckAcls();
 
  private:

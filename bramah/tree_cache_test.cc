@@ -124,6 +124,25 @@ TEST(TreeCache, LoadsADirectoryThatHasBecomeReadable) {
   EXPECT_TRUE(cache.Find("d/f").has_value());
 }
 
+TEST(TreeCache, ANewSessionDropsAFileThatHasBecomeUnreadable) {
+  WiredLibrary wired;
+  Session writer = wired.Open("bob");
+  const OpenOptions create{.change_acl = true, .create = Create::kMust, .contents = "x", .parents = true};
+  Handle file = wired.Await(Handle::OpenAsync(writer, "/ls/local/top/f", create)).value();
+  SessionKeeper keeper = SessionKeeper::Start(WiredLibrary::OptionsOf("ann")).value();
+  TreeCache cache(keeper, "/ls/local/top");
+  ASSERT_TRUE(wired.Await(cache.AwaitLoadedAsync()).ok());
+  ASSERT_TRUE(cache.Find("f").has_value());
+  wired.loop().Cut("ann", true);
+  ASSERT_TRUE(wired.Await(file.SetAclAsync({.read = "nobody"})).ok());
+  cache.RecheckAcls();
+  wired.Pass(absl::Seconds(90));
+  wired.loop().Cut("ann", false);
+  wired.Pass(absl::Seconds(25));
+  EXPECT_TRUE(cache.status().ok());
+  EXPECT_FALSE(cache.Find("f").has_value());
+}
+
 TEST(TreeCache, ADirectoryCatchesUpOnlyWithTheChildThatHasReplacedAnother) {
   WiredLibrary wired;
   Session session = wired.Open("ann");

@@ -47,6 +47,7 @@ std::string TreeFollower::NameOf(const std::string& relative) const {
 void TreeFollower::Begin() {
   copy_->Loading(link_);
   copy_->follower() = weak_from_this();
+  inherits_ = !copy_->ChildrenOf("").empty();
   // Versions of two histories cannot be compared.
   if (copy_->IsOfOtherCell(link_->cell_id())) {
     for (const auto& [name, node] : copy_->All()) doubted_.insert(name);
@@ -174,7 +175,8 @@ void TreeFollower::OnChild(const std::string& name, const v1::ChildStat& child) 
   const Version listed(child.instance(), child.content_generation());
   const TreeCopy::Node* known = copy_->Peek(name);
   // An older version than in the former session: the replicas were rolled back.
-  const bool went_back = !loaded_ && known != nullptr && !known->directory && listed < Version(known->instance, known->generation);
+  const bool went_back =
+      !loaded_ && known != nullptr && !known->directory && listed < Version(known->instance, known->generation);
   const bool doubted = doubted_.erase(name) > 0 || went_back;
   // Within one history, only a read gets ahead of a listing, and it never brings another instance.
   if (known != nullptr && known->instance != child.instance() && (known->directory || child.directory())) {
@@ -270,6 +272,7 @@ void TreeFollower::NoteProgress(const std::string& directory) {
     candidates.clear();
     for (const auto& [name, follower] : directories_) candidates.push_back(name);
     copy_->Loaded(link_);
+    if (inherits_) RecheckAcls();  // A check may have ended with the former session.
   }
   if (IsCaughtUp(directory)) behind_.erase(directory);
   PublishLag();

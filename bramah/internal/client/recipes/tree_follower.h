@@ -72,6 +72,7 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   std::set<std::string> unopened_;  // of `unlisted_`: the session had no handle left
   std::vector<std::string> to_recheck_;
   size_t rechecking_ = 0;  // listings in flight
+  bool inherits_ = false;  // The copy had nodes from a former session.
   bool retries_ = false;   // RetryUnopened is scheduled
   bool loaded_ = false;
   size_t relistings_ = 0;  // that the load has waited for
