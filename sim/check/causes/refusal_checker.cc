@@ -167,7 +167,8 @@ void RefusalChecker::Answered(Time at, uint32_t client, CallId id, const v1::Out
   const bool open = handle != record.handles.end();
   if (code == v1::STALE_HANDLE && open && cell != nullptr && cell->tree().Find(handle->second.instance) == nullptr) return;
   const std::string& path = open ? handle->second.path : command.path();
-  const bool fork_explains = code == v1::BAD_SEQUENCER;  // the sides of a fork sign with different keys
+  // The sides of a fork sign sequencers and handles with different keys.
+  const bool fork_explains = code == v1::BAD_SEQUENCER || code == v1::BAD_HANDLE;
   reporter_->Report(timeout ? "cause.timeout" : "cause.refusal", at,
                     absl::StrCat("c", client, " gets ", v1::Code_Name(code), " for ", v1::CommandKind_Name(command.kind()),
                                  path.empty() ? "" : " of ", path, ", which had no cause at any instant of the call"),

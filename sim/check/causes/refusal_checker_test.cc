@@ -50,14 +50,14 @@ TEST_F(RefusalCheckerTest, AcceptsOnlyTheCodeThatTheStateExplains) {
   EXPECT_EQ(Accepted(Ask(cell::BatchOf(session_, 2, {}, {set, set}))), "PARTS_OVERLAP");
 }
 
-TEST_F(RefusalCheckerTest, TheSessionOfAReplacedForkIsExcusedOnlyForABadSequencer) {
+TEST_F(RefusalCheckerTest, TheSessionOfAReplacedForkIsExcusedOnlyForABadSignature) {
   for (const uint32_t forked : {1, 2}) {
-    for (const v1::Code code : {v1::BAD_SEQUENCER, v1::NOT_FOUND}) {
+    for (const v1::Code code : {v1::BAD_SEQUENCER, v1::BAD_HANDLE, v1::NOT_FOUND}) {
       reporter_.Grant(Excuse::kUndetectableMistake, Subject::ForkedSession(forked), 0);
       v1::Outcome outcome;
       outcome.set_code(code);
       checker_.Answered(0, 1, Read("/f"), outcome, &cell_.cell());
-      EXPECT_EQ(Reported(), forked == 1 && code == v1::BAD_SEQUENCER ? "" : "cause.refusal");
+      EXPECT_EQ(Reported(), forked == 1 && code != v1::NOT_FOUND ? "" : "cause.refusal");
     }
   }
 }
