@@ -58,7 +58,8 @@ void UseHandles(Burst& burst, Session& session, const std::string& top) {
     burst.Gives("Handle::Add", file.AddAsync(1, {.most = 2}), [](int64_t sum) { return sum == 2; });
     burst.Fails("a Handle::Add beyond its bound", file.AddAsync(1, {.most = 2}), "out_of_bounds");
     burst.Fails("an outdated Handle::Write", file.WriteAsync("9", {.generation = file.generation()}), "generation_mismatch");
-    for (const Batch& outdated : {Batch().IfContains(file, "1"), Batch().IfUnchanged(file, file.generation())})
+    for (const Batch& outdated :
+         {Batch().IfContains(file, "1"), Batch().IfContains(file, ""), Batch().IfUnchanged(file, file.generation())})
       burst.Fails("a Batch with a false guard", Batch(outdated).Add(file, 1).CommitAsync(session), "guard_failed");
     burst.Fails("an outdated Batch::Write", Batch().Write(file, "9", {.generation = file.generation()}).CommitAsync(session),
                 "generation_mismatch");
@@ -307,7 +308,11 @@ class Caller : public Program {
   void RemoveFileOfCandidate() {
     const std::vector<std::string> members = history().Below("/group");
     const uint64_t draw = host_.Random() % (members.size() + 1);
-    session_->RemoveAsync(absl::StrCat("/ls/local", draw < members.size() ? members[draw] : "/primary"));
+    const std::string path = absl::StrCat("/ls/local", draw < members.size() ? members[draw] : "/primary");
+    if (host_.Random() % 2 == 0) return void(session_->RemoveAsync(path));
+    Handle::OpenAsync(*session_, path).Then([session = session_, path](absl::StatusOr<Handle> file) {
+      if (file.ok()) Batch().IfAbsent(path).Otherwise().Remove(*file).CommitAsync(*session).Then([file](const auto&) {});
+    });
   }
 
   std::string Duty() const override { return Await("library.order", !busy_, "a call has not ended"); }

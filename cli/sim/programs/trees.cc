@@ -75,8 +75,8 @@ class TreeWriter : public TreeProgram {
   }
 
   void Change(uint64_t what, uint64_t which) {
-    // "x" is a file at some times and a directory at others.
-    constexpr std::array kFiles = {"a", "b", "d/a", "d/e/a", "x", "x/a"};
+    // "x" is a file at some times and a directory at others. "d.b" sorts between "d" and its children.
+    constexpr std::array kFiles = {"a", "d.b", "d/a", "d/e/a", "x", "x/a"};
     constexpr std::array kDirectories = {"d", "d/e", "x"};
     if (session_ == nullptr) return;
     const uint64_t kind = what % 16;
