@@ -226,7 +226,7 @@ void Checkers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
   state_->features = cell.features();
   for (const CoreEvent& change : entry.changes) {
     present.fifo.Applied(entry.at, change);
-    present.delays.Applied(change);
+    present.delays.Applied(change, (cell.features() & v1::FEATURE_LOCKS) != 0 ? entry.command.trusted_ns() : 0);
     state_->certainties.Applied(change);
     present.handle_states.Applied(change);
     present.acls.AfterChange(entry.at, change, cell);

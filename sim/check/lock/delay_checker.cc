@@ -26,14 +26,18 @@ void DelayChecker::Appended(Time at, LogIndex index, Term term) {
   while (proposed_.size() > kKept) proposed_.erase(proposed_.begin());
 }
 
-void DelayChecker::Applied(const CoreEvent& applied) {
+void DelayChecker::Applied(const CoreEvent& applied, Duration trusted) {
   if (!applied.effect) return;
   const auto proposal = proposed_.find({applied.index, applied.term});
   const Time at = proposal == proposed_.end() ? kNever : proposal->second;
   applied_[applied.index] = at;
   while (applied_.size() > kKept) applied_.erase(applied_.begin());
   // With the nodes that a session owned, too, whoever holds their locks.
-  if (Is(applied.command, Fact::kRemovesNode) || Is(applied.command, Fact::kEndsSession)) deleted_ = std::min(deleted_, at);
+  if (Is(applied.command, Fact::kRemovesNode) || Is(applied.command, Fact::kEndsSession)) {
+    deleted_ = std::min(deleted_, at);
+    deleter_ = applied.session;
+    trusted_ = trusted;
+  }
   if (Is(applied.command, Fact::kRemovesNode)) return Left(applied.session, applied.handle);
   switch (applied.command) {
     case v1::RELEASE:
@@ -108,14 +112,14 @@ void DelayChecker::LoseDeleted(const std::vector<cell::LockView>& locks) {
       return now.path == p->first && now.permit == p->second && now.instance == l->instance;
     };
     if (std::any_of(locks.begin(), locks.end(), same)) continue;
-    for (const cell::HolderView& holder : lock.holders) Close(lock, holder, at);
+    for (const cell::HolderView& holder : lock.holders) Close(lock, holder, at, holder.session == deleter_ ? 0 : trusted_);
   }
 }
 
-void DelayChecker::Close(DelayedLock& lock, const cell::HolderView& holder, Time at) const {
+void DelayChecker::Close(DelayedLock& lock, const cell::HolderView& holder, Time at, Duration trusted) const {
   if (holder.lock_delay == 0) return;
   LostHold& loss = lock.mode == v1::EXCLUSIVE ? lock.exclusive : lock.shared;
-  const Time until = at + AtLeast(holder.lock_delay, rho_ppm_);
+  const Time until = at + AtLeast(trusted + holder.lock_delay, rho_ppm_);
   if (until > loss.until) loss = {at, until};
 }
 

@@ -47,8 +47,8 @@ class DelayChecker {
   void Appended(Time at, LogIndex index, Term term);
   // The client of `session` knows that it holds the lock of that generation by `handle`, as the master calls that.
   void Believed(SessionId session, HandleId handle, Position generation) { believed_.insert({session, handle, generation}); }
-  // At the first application of an index.
-  void Applied(const CoreEvent& applied);
+  // At the first application of an index. The lock-delays of other sessions' removed locks begin after `trusted` [D-86].
+  void Applied(const CoreEvent& applied, Duration trusted = 0);
   // The locks that are held after that entry, at real time `at`.
   void Look(Time at, const std::vector<cell::LockView>& locks);
   // The cell's own lock-delays after the entry of cluster time `now`. None may have become shorter, or ended early.
@@ -58,7 +58,7 @@ class DelayChecker {
   void Left(SessionId session, HandleId handle);
   void Lost(SessionId session, HandleId handle, Time at, bool knowingly);
   void LoseDeleted(const std::vector<cell::LockView>& locks);
-  void Close(DelayedLock& lock, const cell::HolderView& holder, Time at) const;
+  void Close(DelayedLock& lock, const cell::HolderView& holder, Time at, Duration trusted = 0) const;
   // `lock` was granted anew: no loss of its name may be in the way.
   void CheckGrants(Time at, const cell::LockView& lock);
   void CheckGrant(Time at, const cell::LockView& lock, const LostHold& loss);
@@ -72,6 +72,8 @@ class DelayChecker {
   std::set<std::tuple<SessionId, HandleId, Position>> believed_;   // of sessions that live
   // When the present entry was proposed, if it may have taken nodes away.
   Time deleted_ = kNever;
+  SessionId deleter_;
+  Duration trusted_ = 0;
   lock::Delays::Table pending_;
 };
 

@@ -22,7 +22,7 @@ cell::LockView Held(v1::LockMode mode, uint64_t generation, uint64_t session, Du
 class DelayCheckerTest : public testing::Test {
  protected:
   // Entry `index` is proposed at `at`, and applied at once.
-  void Apply(Time at, uint64_t index, v1::CommandKind kind, uint64_t session, uint32_t reason = 0) {
+  void Apply(Time at, uint64_t index, v1::CommandKind kind, uint64_t session, uint32_t reason = 0, Duration trusted = 0) {
     checker_.Appended(at, LogIndex(index), Term(1));
     CoreEvent event;
     event.kind = CoreEvent::kApplied;
@@ -33,7 +33,7 @@ class DelayCheckerTest : public testing::Test {
     event.handle = HandleId(1);
     event.reason = reason;
     event.effect = true;
-    checker_.Applied(event);
+    checker_.Applied(event, trusted);
   }
   void Look(const std::vector<cell::LockView>& locks) { checker_.Look(1, locks); }
   // Session 1 gets the lock by entry 5, asks for `lock_delay`, and may be told.
@@ -116,6 +116,14 @@ TEST_F(DelayCheckerTest, AnAbandonedSessionIsLost) {
   Hold(v1::EXCLUSIVE, kDelay);
   Apply(2 * kSecond, 6, v1::END_SESSION, 1, v1::END_ABANDONED);
   Grant(3 * kSecond);
+  EXPECT_EQ(Fired(), "lock.delay");
+}
+
+TEST_F(DelayCheckerTest, TheDelayOfARemovedLockBeginsAfterTheLeaseOfItsHolder) {
+  Hold(v1::EXCLUSIVE, kDelay);
+  Apply(2 * kSecond, 6, v1::DELETE, 3, /*reason=*/0, /*trusted=*/5 * kSecond);
+  Look({});
+  Grant(3 * kSecond + kDelay);
   EXPECT_EQ(Fired(), "lock.delay");
 }
 
