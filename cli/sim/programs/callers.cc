@@ -225,6 +225,13 @@ void UseSubscriptions(Burst& burst, Session& session, const std::string& top) {
                [tree](const absl::Status& loaded) { return loaded.ok() && tree->All()["primary"].contents == "me"; });
     return true;
   });
+  auto& unwritten = *burst.Keep(std::optional<Lock>());
+  burst.Then([&, top] { burst.Yields("Acquire", session.AcquireAsync(top + "/vacant", kPatientLock), unwritten); });
+  burst.Then([&, top] {
+    burst.Ends("FollowLeader before the holder has written",
+               FirstTold<Leader>(burst, session, &Session::FollowLeader, top + "/vacant"),
+               [](const auto& leader) { return absl::IsNotFound(leader.status()); });
+  });
 }
 
 // The directory has contents too.

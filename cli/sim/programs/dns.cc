@@ -35,14 +35,13 @@ std::string AddressesIn(const sim::NodeState& file) {
   return absl::StrJoin(addresses, " ");
 }
 
-// Whether a file has given `answer` at the moment `oldest` or later. With a bad line, it gives the answers of earlier versions,
-// unless a restore has undone them.
+// Whether a file has given `answer` at the moment `oldest` or later. With a bad line, it gives the answers of its earlier
+// versions, unless a restore has undone them.
 bool FileGave(const std::vector<sim::NodeState>& states, uint64_t oldest, const std::string& answer, bool below) {
-  bool bad_since = false;
-  for (auto state = states.rbegin(); state != states.rend() && (state->to > oldest || bad_since); ++state) {
+  uint64_t bad_instance = UINT64_MAX;
+  for (auto state = states.rbegin(); state != states.rend() && (state->to > oldest || state->instance == bad_instance); ++state) {
     const bool bad = state->contents.ends_with(kBadLine);
-    bad_since = bad_since || bad;
-    if (state->instance == 0 && state->to <= oldest) continue;
+    if (bad) bad_instance = state->instance;
     if (answer == (state->instance == 0 ? "NXDOMAIN" : bad ? "SERVFAIL" : below ? "NODATA" : AddressesIn(*state))) return true;
     if (state->restored && state->from <= oldest) break;
   }

@@ -174,7 +174,7 @@ class LockCommand : public Holder {
 
   void Asked(uint64_t what) override {
     if (session_ == nullptr || std::exchange(busy_, true)) return;
-    session_->AcquireAsync(kJob, {.lock_delay = lock_delay_, .timeout = absl::Seconds(6)})
+    session_->AcquireAsync(kJob, {.lock_delay = lock_delay_, .timeout = absl::Seconds(6), .ephemeral = what % 3 == 0})
         .Then([this, what](absl::StatusOr<Lock> lock) {
           busy_ = lock.ok() && lock->held();
           if (!busy_) return;

@@ -99,7 +99,11 @@ class TreeWriter : public TreeProgram {
 class TreeReader : public TreeProgram {
  public:
   explicit TreeReader(const Setting& setting) : TreeProgram(setting, /*may_lag=*/true) {
-    Every(kRecheck, [this] { tree_.RecheckAcls(); });
+    Every(kRecheck, [this] {
+      const bool in_jeopardy = session_ != nullptr && session_->status().state == SessionState::kJeopardy;
+      Expect(world_, "library.tree", !in_jeopardy || !tree_.status().ok(), program_.client() + "'s TreeCache is OK in jeopardy");
+      tree_.RecheckAcls();
+    });
   }
 
   void Asked(uint64_t what) override {
