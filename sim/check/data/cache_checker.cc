@@ -140,7 +140,9 @@ std::string CacheChecker::CheckOpen(Time at, uint32_t client, const client::Cach
 void WriteWaitChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view) {
   Late& late = late_[replica.value() - 1];
   const Time now = clocks_[replica.value() - 1].ToLocal(at);
-  const Duration lease = std::max(view.lease_max, chosen_lease_);
+  Leases& leases = leases_[replica.value() - 1];
+  if (view.lease_max >= leases.longest || view.held_since > leases.until) leases = {view.lease_max, now};
+  const Duration lease = std::max(leases.longest, chosen_lease_);
   const bool overdue = now > view.held_since + lease + credit_ + 1;
   if (!overdue || busy_) late = {};
   if (overdue && busy_) return reporter_->NotJudged("cache.write_wait", "the master's timer may be waiting for its processor");

@@ -74,7 +74,7 @@ class WriteWaitChecker {
  public:
   // `chosen_lease`: the longest that any client chooses.
   WriteWaitChecker(const std::vector<LocalClock>& clocks, Reporter* reporter, Duration chosen_lease = 0)
-      : reporter_(reporter), chosen_lease_(chosen_lease), clocks_(clocks), late_(clocks.size()) {}
+      : reporter_(reporter), chosen_lease_(chosen_lease), clocks_(clocks), late_(clocks.size()), leases_(clocks.size()) {}
 
   void ClockChanged(ReplicaId replica, const LocalClock& clock) { clocks_[replica.value() - 1] = clock; }
   // Before AfterStep. `credit`: the postponement that waits explain. `busy`: its timer may be waiting for the processor.
@@ -90,6 +90,11 @@ class WriteWaitChecker {
     Time since = kNever;  // of the write
     Time seen = 0;        // when it was found to be late first
   };
+  // A write may wait for a lease that was granted before the master lowered its Lmax.
+  struct Leases {
+    Duration longest = 0;
+    Time until = 0;  // The master's Lmax was `longest` at this local time.
+  };
 
   Reporter* reporter_;
   Duration chosen_lease_;
@@ -97,6 +102,7 @@ class WriteWaitChecker {
   bool busy_ = false;
   std::vector<LocalClock> clocks_;
   std::vector<Late> late_;
+  std::vector<Leases> leases_;
 };
 
 }  // namespace bramah::sim

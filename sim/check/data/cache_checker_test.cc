@@ -197,8 +197,8 @@ TEST_F(CacheCheck, AClientThatDiedBelievesNothing) {
 
 class WaitCheck : public ::testing::Test {
  protected:
+  WaitCheck() { view.lease_max = 10; }
   bool Failed(Time at, Time since) {
-    view.lease_max = 10;
     view.held_since = since;
     checker.AfterStep(at, ReplicaId(1), view);
     return reporter.failed();
@@ -222,6 +222,14 @@ TEST_F(WaitCheck, LongerThanALeaseIsReported) {
   EXPECT_FALSE(Failed(17, 5));
   EXPECT_TRUE(Failed(18, 5));
   EXPECT_EQ(reporter.first()->checker, "cache.write_wait");
+}
+
+TEST_F(WaitCheck, ALowerLmaxHoldsOnlyForLaterWrites) {
+  EXPECT_FALSE(Failed(6, 5));
+  view.lease_max /= 2;
+  for (const Time at : {15, 16}) EXPECT_FALSE(Failed(at, 5));
+  EXPECT_FALSE(Failed(17, 7));
+  EXPECT_TRUE(Failed(18, 7));
 }
 
 TEST_F(WaitCheck, ABusyMasterIsJudgedWhenItsTimerHasHadItsTurn) {
