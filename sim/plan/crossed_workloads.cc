@@ -43,7 +43,7 @@ class Crossing {
     }
     if (dice_.Hit(200'000)) Add(v1::Operation::BATCH, "f", 15'000).set_deletes(true);
     if (dice_.Hit(200'000)) Add(v1::Operation::LIST, "", 20'000);
-    if (dice_.Hit(220'000)) Add(v1::Operation::END_SESSION, "", 10'000).set_hold_ns(6 * plan_.network().delay_max_ns());
+    if (dice_.Hit(260'000)) Add(v1::Operation::END_SESSION, "", 10'000).set_hold_ns(6 * plan_.network().delay_max_ns());
     if (dice_.Hit(200'000)) AddEphemeralDirectory();
     if (dice_.Hit(100'000) && settings_.work.lock_delay_max > 0) AddLostReaders();
     const bool loses_news = dice_.Hit(300'000) && plan_.clients() > 1 && plan_.proxies() == 0;

@@ -431,7 +431,7 @@ class FaultPlacer {
     for (uint32_t i = 1; i <= settings_.triggers.voters_struck; ++i) {
       v1::Fault& fault = Add(v1::Fault::CRASH_MACHINE, 0);
       fault.mutable_on()->set_event("VoteGranted");
-      fault.mutable_on()->set_ordinal(4 * i);
+      fault.mutable_on()->set_ordinal(3 * i);
       fault.mutable_on()->set_after_ns(plan_.disk().write_max_ns() + plan_.disk().sync_min_ns() / 2);
       fault.set_for_ns(10 * kMillisecond);
     }

@@ -64,12 +64,12 @@ void DriveToProxies(Dice& dice, Duration every, v1::Plan& plan) {
 
 // Right after a proxy has extended a lease, it loses the cell, or clients fall silent, until that promise has passed.
 void OutlastPromises(Dice& dice, v1::Plan& plan) {
-  for (int64_t left = dice.In(2, 4); left > 0; --left) {
+  for (int64_t left = dice.In(4, 6); left > 0; --left) {
     v1::Fault& fault = *plan.add_fault();
     fault.mutable_on()->set_probe("kKeepAliveAbsorbed");
     fault.mutable_on()->set_ordinal(static_cast<uint32_t>(dice.LogIn(1, 4)));
     fault.set_for_ns(dice.In(plan.knobs().lease_ns() * 3 / 2, 3 * plan.knobs().lease_ns()));
-    fault.set_kind(dice.Hit(850'000) ? SilenceIn(plan) : v1::Fault::CUT);
+    fault.set_kind(dice.Hit(900'000) ? SilenceIn(plan) : v1::Fault::CUT);
     if (fault.kind() == v1::Fault::CUT) {
       fault.add_from("r*");
       continue;

@@ -17,7 +17,7 @@ struct SwarmShare {
 // All but "lying-clock", which breaks an assumption, and "bench", which is a fixed load.
 constexpr SwarmShare kSwarmShares[] = {
     {"", 10, 17},         {"lapse", 2, 40},        {"zookeeper-burst", 1, 18}, {"dense", 8, 40},    {"cache", 8, 8},
-    {"operator", 8, 36},  {"short-reigns", 4, 13}, {"members", 5, 18},         {"proxies", 8, 36},  {"failover", 3, 12},
+    {"operator", 8, 36},  {"short-reigns", 4, 13}, {"members", 5, 18},         {"proxies", 8, 45},  {"failover", 3, 12},
     {"compact", 3, 12},   {"lease", 3, 22},        {"zookeeper", 5, 20},       {"authority", 3, 6}, {"slew", 4, 28},
     {"overload", 3, 18},  {"replacement", 5, 18},  {"transfers", 2, 8},        {"power", 2, 14},    {"unsynced", 2, 13},
     {"strangers", 3, 10}, {"stalls", 2, 7},        {"lapse", 2, 40},           {"bitrot", 1, 12},   {"zookeeper-lease", 1, 10},
@@ -97,7 +97,8 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
   if (share.profile == "compact") settings.disks.no_space_every = 5 * kSecond;            // only new files need space
   if (settings.proxies && plan.clients() % 4 == 0) plan.set_clients(plan.clients() - 1);  // so that the last one uses a proxy
   if (settings.proxies && dice.Hit(850'000)) ShortLeases(dice, *plan.mutable_knobs());  // so that a proxy's promises lapse
-  if (share.profile == "short-reigns" || share.profile == "power") settings.triggers.voters_struck = 16;
+  if (share.profile == "short-reigns" || share.profile == "power" || share.profile == "failover")
+    settings.triggers.voters_struck = 16;
   if (settings.triggers.voters_struck > 0 || dice.Hit(600'000)) TearOften(*plan.mutable_disk());
   if (share.profile == "unsynced" && dice.Hit(500'000)) FailLateSyncs(settings, plan);
   ShortenTo(share.seconds * kSecond, settings, plan);

@@ -120,8 +120,8 @@ void AddLibraryWorkloads(const Settings& settings, v1::Plan& plan) {
     add(v1::Operation::LIST, "", 10'000).set_at_path(true);
     add(v1::Operation::LIST_LOCKS, "", 5'000);
   }
-  if (dice.Hit(300'000)) {
-    add(v1::Operation::WATCH, "e", 20'000).set_observe(true);
+  if (dice.Hit(400'000)) {
+    add(v1::Operation::WATCH, "e", 40'000).set_observe(true);
     add(v1::Operation::WATCH, "l", 5'000).set_observe(true);
     add(v1::Operation::REMOVE, "f", 5'000).set_if_seen(true);
     v1::Workload& removal = add(v1::Operation::REMOVE, "f", 5'000);
