@@ -143,6 +143,32 @@ TEST(TreeCache, ANewSessionDropsAFileThatHasBecomeUnreadable) {
   EXPECT_FALSE(cache.Find("f").has_value());
 }
 
+TEST(TreeCache, ALoadKeepsNoFileOfTheFormerSessionWhenItsSuccessorIsRemoved) {
+  for (int steps_before_removal = 0; steps_before_removal < 40; ++steps_before_removal) {
+    WiredLibrary wired;
+    Session writer = wired.Open("bob");
+    ASSERT_TRUE(wired.Await(writer.WriteAsync("/ls/local/top/f", "old", {.parents = true})).ok());
+    SessionKeeper keeper = SessionKeeper::Start(WiredLibrary::OptionsOf("ann")).value();
+    TreeCache cache(keeper, "/ls/local/top");
+    ASSERT_TRUE(wired.Await(cache.AwaitLoadedAsync()).ok());
+    wired.loop().Cut("ann", true);
+    ASSERT_TRUE(wired.Await(writer.WriteAsync("/ls/local/top/f", "new")).ok());
+    wired.Pass(absl::Seconds(90));
+    wired.loop().Cut("ann", false);
+    wired.loop().RunUntil([&keeper] { return keeper.status().state == SessionState::kActive; }, 60 * kSecond);
+    int steps = 0;
+    bool outdated = false;
+    const auto step = [&] {
+      if (steps++ == steps_before_removal) writer.RemoveAsync("/ls/local/top/f");
+      outdated = outdated || (cache.status().ok() && cache.All()["f"].contents == "old");
+      return false;
+    };
+    wired.loop().RunUntil(step, kSecond);
+    EXPECT_TRUE(cache.status().ok());
+    EXPECT_FALSE(outdated) << steps_before_removal;
+  }
+}
+
 TEST(TreeCache, ADirectoryCatchesUpOnlyWithTheChildThatHasReplacedAnother) {
   WiredLibrary wired;
   Session session = wired.Open("ann");

@@ -226,6 +226,8 @@ void TreeFollower::OnRead(const std::string& name, Version asked_for, const absl
     wanted_.erase(wanted);
     doubted_.insert(name);
     if (!absl::IsPermissionDenied(read.status())) outdated_.insert(directory);
+    // The file has gone. A load must not end with what the former session knew of it, which may be of any age.
+    if (!loaded_ && !same && !directories_.contains(name)) copy_->Remove(name);
     // Its only child may have been replaced, so the load waits for the next listing.
     const bool seems_empty = !loaded_ && outdated_.contains(directory) && copy_->ChildrenOf(directory).empty();
     if (seems_empty && directories_.contains(directory) && ++relistings_ <= kRelistingsMax) unlisted_.insert(directory);
