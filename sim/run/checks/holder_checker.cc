@@ -66,8 +66,15 @@ void HolderChecker::Stepped(Time at, ProcessId process, const Node& node, const 
   const auto* const deliver = std::get_if<Deliver>(&input);
   const auto* const farewell = deliver == nullptr ? nullptr : deliver->message.As<v1::Farewell>();
   if (farewell != nullptr && farewell->code() == v1::LIMIT_REACHED) Disturb(at, process);
-  if (farewell != nullptr || std::holds_alternative<ConnDown>(input)) holders_[process - world_.replicas()].renewals = 0;
+  Holder& holder = holders_[process - world_.replicas()];
+  if (farewell != nullptr || std::holds_alternative<ConnDown>(input)) holder.renewals = 0;
+  const bool was_steady = holder.renewals >= 2;
   AfterClientStep(at, process, *node.client_view(), effects);
+  // A response with an invalidation is no full renewal [D-15], so it does not make up for a disturbance.
+  const auto* const reply = deliver == nullptr ? nullptr : deliver->message.As<v1::KeepAliveReply>();
+  const auto invalidates = [](const auto& item) { return item.kind() == v1::ITEM_INVALIDATE; };
+  if (!was_steady && reply != nullptr && std::ranges::any_of(reply->items(), invalidates))
+    holder.renewals = std::min(holder.renewals, 1);
 }
 
 void HolderChecker::AfterClientStep(Time at, ProcessId client, const client::ClientView& view, const Effects& effects) {
