@@ -199,9 +199,10 @@ void SimulatedApplication::Woken(uint32_t tag) {
     wishes_.push_back({Wish::kWake, tag, alarm->second.at - now_});
     return;
   }
-  const std::function<void()> work = std::move(alarm->second.work);
+  std::function<void()> work = std::move(alarm->second.work);
   alarms_.erase(alarm);
-  Run(now_, work);
+  // It is destroyed on the simulated loop too. Elsewhere, the destructor of a session that it holds would block.
+  Run(now_, [&work] { std::exchange(work, nullptr)(); });
 }
 
 }  // namespace bramah
