@@ -222,7 +222,7 @@ void AddProgramStory(const Settings& settings, v1::Plan& plan) {
     for (Time at = dice.In(0, pace); pace > 0 && at < plan.duration_ns(); at += dice.LogIn(pace / 100, 6 * pace)) {
       AddOperationAt(plan, v1::Operation::ASK, program.client(), at);
     }
-    const Time evicted = dice.In(0, (program.kind() == v1::Program::CANDIDATE ? 1 : 4) * plan.duration_ns());
+    const Time evicted = dice.In(0, (program.kind() == v1::Program::CANDIDATE ? 2 : 4) * plan.duration_ns());
     if (evicted < plan.duration_ns()) AddOperationAt(plan, v1::Operation::EVICT, "c2", evicted).set_of(program.client());
   }
   const CellFate fate = FateOfCell(plan);

@@ -62,6 +62,8 @@ class Candidate : public Holder {
   }
 
   void Asked(uint64_t what) override {
+    // Every other candidate acts only as the leader, because a new candidacy would hide that its keeper has given up.
+    if (lock_ == nullptr && host_.number() % 2 == 1) return;
     if (what % 16 == 0 || (what % 16 == 4 && lock_ != nullptr)) {
       renews_ = true;
       return keeper_.Renew();
