@@ -357,7 +357,7 @@ TEST(UsageTest, ASweepThatLeftNothingOutWasNotInterrupted) {
 
 // As of a job that a script has put into the background.
 TEST(UsageTest, ASweepThatIsToIgnoreASignalIgnoresIt) {
-  Background sweep({"/bin/sh", "-c", "trap '' INT TERM; exec \"$0\" sim run --seeds 1..4 --duration 300s --jobs 1", BramahPath()},
+  Background sweep({"/bin/sh", "-c", "trap '' INT TERM; exec \"$0\" sim run --seeds 0..3 --duration 300s --jobs 1", BramahPath()},
                    {});
   ASSERT_TRUE(WaitFor([&] { return HasWorker(sweep) || sweep.process().Poll(); }));
   for (const int number : {SIGINT, SIGTERM}) sweep.process().Signal(number);

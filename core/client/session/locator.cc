@@ -97,8 +97,14 @@ void Locator::Fail(Time now) {
     endpoint_ = config_->endpoints[outer_cursor_++ % config_->endpoints.size()];
     return;
   }
+  if (members_ > 0 && members_left_ > 0) {
+    --members_left_;
+    endpoint_ = list_[++member_cursor_ % members_];
+    return;
+  }
   cursor_ = (cursor_ + 1) % list_.size();
   endpoint_ = list_[cursor_];
+  if (cursor_ >= members_) members_left_ = 1;
 }
 
 bool Locator::NotMaster(Time now, const std::string& hint) {
@@ -122,6 +128,7 @@ void Locator::Succeed() {
   timeouts_ = 0;
   by_hint_ = false;
   failures_ = 0;
+  members_left_ = members_;
   proxies_left_ = config_->proxies.size();
 }
 
@@ -131,13 +138,15 @@ void Locator::Learn(const Members& members) {
   const auto is_known = [this](const std::string& member) { return IsConfigured(member); };
   // Most often nothing has changed since the list was written down.
   if (list.size() == config_->endpoints.size() && std::all_of(list.begin(), list.end(), is_known)) list.clear();
+  const size_t named = list.size();
   for (const std::string& endpoint : config_->endpoints) {
     if (std::find(list.begin(), list.end(), endpoint) == list.end()) list.push_back(endpoint);
   }
+  members_left_ = members_ = named < list.size() ? named : 0;
   if (at_proxy_ && list == list_) return;  // a proxy repeats it, and its clients keep their drawn positions
   list_ = std::move(list);
   const auto at = std::find(list_.begin(), list_.end(), endpoint_);
-  cursor_ = at == list_.end() ? 0 : at - list_.begin();
+  member_cursor_ = cursor_ = at == list_.end() ? 0 : at - list_.begin();
 }
 
 void Locator::StartFrom(const Members& members) {

@@ -4,8 +4,9 @@
 // the master may name the one that is: that hint is followed at once, but only once in a row, because two deposed masters may
 // name each other for ever; after a hint that did not help the list goes on.
 //
-// Members come and go. A master says who they are, and from then on they are tried first. A replica that is not master, and may
-// itself have left the cell, adds those it knows behind the others.
+// Members come and go. A master says who they are, and from then on they are tried first. The other configured endpoints may
+// all be dead, so a member is also tried after each of them. A replica that is not master, and may itself have left the cell,
+// adds those it knows behind the others.
 //
 // A client behind a load balancer or a port mapping cannot reach the members' own endpoints, and each try costs a timeout. So as
 // long as none of these *inner* endpoints has ever answered and one has failed, it stays with the configured ones and tries an
@@ -79,6 +80,9 @@ class Locator {
   uint64_t seed_ = 0;
   std::vector<std::string> list_;  // what to try, in this order
   size_t cursor_ = 0;      // position in the list
+  size_t members_ = 0;     // So many at the front of the list are members; 0 if that is unknown, or true of all.
+  size_t member_cursor_ = 0;
+  size_t members_left_ = 0;  // So many members are tried before the list goes on.
   std::string endpoint_;
   bool by_hint_ = false;   // endpoint_ was a hint, and has not proved right
   uint32_t failures_ = 0;  // since the last success

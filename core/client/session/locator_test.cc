@@ -89,6 +89,29 @@ TEST(Locator, EveryEndpointIsTriedAlthoughHintsPointInACircle) {
   EXPECT_EQ(tried, (std::set<std::string>{"a:1", "b:1", "c:1"}));
 }
 
+TEST(Locator, TriesAllMembersFirstAndThenOneAfterEachOtherEndpoint) {
+  ClientConfig config;
+  config.endpoints = {"m1", "x1", "x2", "m2", "x3", "x4", "x5", "m3"};
+  const std::set<std::string> members = {"m1", "m2", "m3"};
+  for (uint64_t seed = 0; seed < 16; ++seed) {
+    Locator locator(&config);
+    locator.Seed(seed);
+    locator.Learn({members.begin(), members.end()});
+    std::set<std::string> tried;
+    const auto next_is_member = [&] {
+      locator.Fail(0);
+      return members.contains(*tried.insert(locator.endpoint()).first);
+    };
+    for (size_t turn = 0; turn < members.size(); ++turn) next_is_member();
+    EXPECT_EQ(tried, members);
+    for (size_t turn = 0; turn < config.endpoints.size(); ++turn) {
+      if (next_is_member()) continue;
+      EXPECT_TRUE(next_is_member());
+    }
+    EXPECT_EQ(tried.size(), config.endpoints.size()) << "the cell may have moved to any of them";
+  }
+}
+
 TEST(Locator, AHintThatProvedRightMayBeFollowedByAnother) {
   const ClientConfig config = ThreeEndpoints();
   Locator locator(&config);
