@@ -14,7 +14,6 @@
 #include <ostream>
 #include <set>
 #include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -22,7 +21,7 @@
 #include "core/api/command_kinds.h"
 #include "core/base/check.h"
 #include "core/cell/invariants.h"
-#include "core/cell/testing/naive_model.h"
+#include "core/cell/model/naive_model.h"
 #include "core/cell/testing/step_client.h"
 #include "core/cell/testing/step_list.h"
 #include "core/cell/testing/test_cell.h"
@@ -79,31 +78,6 @@ Limits SmallLimits() {
   return limits;
 }
 
-using Told = std::set<std::tuple<v1::EventKind, uint64_t, uint64_t, uint64_t>>;
-
-// Who was told what by `command`; how often and in which order does not matter. An Acquire first grants what only waited for a
-// delay that has passed. Whether its own handle is told of that, if it gets the lock as well, is left open.
-Told ToldBy(const v1::Command& command, const Applied& applied) {
-  Told told;
-  for (const Notice& notice : applied.notices) {
-    if (notice.session == applied.ended) continue;  // nobody is there to hear it
-    const bool own = notice.session.value() == command.session() && notice.handle.value() == command.handle();
-    if (own && command.kind() == v1::ACQUIRE && notice.kind == v1::EVENT_LOCK_ACQUIRED) continue;
-    told.insert({notice.kind, notice.session.value(), notice.handle.value(), notice.generation});
-  }
-  return told;
-}
-
-std::string Text(const std::vector<Decision>& decisions) {
-  std::string text;
-  for (const Decision& decision : decisions) {
-    text += std::to_string(decision.kind) + " " + std::to_string(decision.session.value()) + " " +
-            std::to_string(decision.handle.value()) + " " + std::to_string(decision.seq.value()) + " " +
-            std::to_string(decision.generation.value()) + "#" + std::to_string(decision.permit) + "; ";
-  }
-  return text;
-}
-
 void Compare(const v1::Command& command, const v1::Outcome& got, const v1::Outcome& expected) {
   if (got.SerializeAsString() == expected.SerializeAsString()) return;  // which costs less than text
   RC_LOG("  different answers: " + command.ShortDebugString());
@@ -115,7 +89,7 @@ void Compare(const v1::Command& command, const Applied& got, const Applied& expe
   RC_ASSERT(got.effect == expected.effect);
   RC_ASSERT(got.duplicate == expected.duplicate);
   RC_ASSERT(got.ended.value() == expected.ended.value());
-  RC_ASSERT(Text(got.decisions) == Text(expected.decisions));
+  RC_ASSERT(DecidedBy(got) == DecidedBy(expected));
   RC_ASSERT(ToldBy(command, got) == ToldBy(command, expected));
 }
 

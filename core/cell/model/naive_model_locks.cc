@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/cell/testing/naive_model.h"
+#include "core/cell/model/naive_model.h"
 
 namespace bramah::cell {
 
@@ -30,7 +30,7 @@ void NaiveModel::Acquire(const v1::Command& command, Node& node, v1::Outcome& ou
   } else if (command.try_only()) {
     return outcome.set_code(compatible ? v1::LOCK_DELAYED : v1::LOCK_CONFLICT);
   } else {
-    node.waits.push_back({position_, command.session(), command.handle(), command.seq(), command.mode()});
+    node.waits.push_back({position_, command.session(), command.handle(), command.seq(), command.mode(), LockTime()});
     outcome.set_code(v1::QUEUED);
   }
   applied_.effect = true;
@@ -135,13 +135,18 @@ const NaiveModel::Hold& NaiveModel::Give(const std::string& path, const Wait& wa
   while (wanted.mode == v1::EXCLUSIVE && taken.count(permit) > 0) ++permit;
   if (node.mode == v1::FREE || wanted.mode == v1::EXCLUSIVE) node.lock_generation = position_;
   node.mode = wanted.mode;
-  node.holds.push_back({wanted.session, wanted.handle, wanted.seq, permit, node.lock_generation});
+  node.holds.push_back({wanted.session, wanted.handle, wanted.seq, permit, node.lock_generation, LockTime()});
   std::sort(node.holds.begin(), node.holds.end(), [](const Hold& x, const Hold& y) {
     return std::pair(x.session, x.handle) < std::pair(y.session, y.handle);
   });
   return *std::find_if(node.holds.begin(), node.holds.end(), [&](const Hold& hold) {
     return hold.session == wanted.session && hold.handle == wanted.handle;
   });
+}
+
+bool NaiveModel::MayEndDelays(const v1::Command& command, const std::string& path) const {
+  if (!circumstances_.checks_covers || !nodes_.contains(path)) return true;
+  return std::ranges::count(CoversOf(command), nodes_.at(path).instance, &Touch::id) > 0;
 }
 
 void NaiveModel::EndDelays(const std::string& path) {
@@ -180,11 +185,12 @@ void NaiveModel::Settle() {
 
 bool NaiveModel::RemoveOneAbandoned() {
   for (const auto& [path, node] : nodes_) {
+    if (!node.ephemeral) continue;
     const uint64_t instance = node.instance;
     const bool open = std::any_of(handles_.begin(), handles_.end(), [&](const auto& handle) {
       return handle.second.open && !handle.second.observes && handle.second.instance == instance;
     });
-    if (!node.ephemeral || open || ChildCount(path) > 0) continue;
+    if (open || ChildCount(path) > 0) continue;
     nodes_.erase(path);
     return true;
   }

@@ -1,20 +1,20 @@
 // The tree in the model: opening and making nodes, contents, access control, removal.
 #include <algorithm>
+#include <charconv>
 #include <map>
-#include <sstream>
 #include <string>
 #include <utility>
 
 #include "core/api/path.h"
 #include "core/base/hash.h"
-#include "core/cell/testing/naive_model.h"
+#include "core/cell/model/naive_model.h"
 #include "core/session/check_digits.h"
 
 namespace bramah::cell {
 
 void NaiveModel::Open(const v1::Command& command, v1::Outcome& outcome) {
   const std::pair id(command.session(), command.handle());
-  if (handles_.count(id) > 0) return outcome.set_code(v1::BAD_HANDLE);
+  if (handles_.count(id) > 0 || std::ranges::binary_search(spent_, id)) return outcome.set_code(v1::BAD_HANDLE);
   size_t open = 0;
   for (const auto& [other, handle] : handles_) open += other.first == command.session() && handle.open ? 1 : 0;
   if (open >= limits_.handles_per_session_max) return outcome.set_code(v1::TOO_MANY_HANDLES);
@@ -154,7 +154,7 @@ void NaiveModel::AtPath(const v1::Command& command, v1::Outcome& outcome) {
 }
 
 size_t NaiveModel::Bytes() const {
-  size_t bytes = 0;
+  size_t bytes = circumstances_.zookeeper_bytes;
   for (const auto& [name, node] : nodes_) bytes += name.size() - name.rfind('/') - 1 + node.contents.size();
   return bytes;
 }
@@ -183,9 +183,9 @@ void NaiveModel::Write(Node& node, const std::string& contents, v1::Outcome& out
 
 void NaiveModel::Add(const v1::Command& command, Node& node, v1::Outcome& outcome) {
   if (node.directory && !node.both) return outcome.set_code(v1::IS_A_DIRECTORY);
-  std::istringstream text(node.contents.empty() ? "0" : node.contents);
   int64_t number = 0;
-  const bool good = static_cast<bool>(text >> number) && (node.contents.empty() || std::to_string(number) == node.contents);
+  std::from_chars(node.contents.data(), node.contents.data() + node.contents.size(), number);
+  const bool good = node.contents.empty() || std::to_string(number) == node.contents;
   if (!good) return outcome.set_code(v1::NOT_A_NUMBER);
   outcome.set_value(number);
   const __int128 sum = static_cast<__int128>(number) + command.delta();
@@ -211,14 +211,12 @@ void NaiveModel::SetAcl(const v1::Command& command, Node& node, v1::Outcome& out
 }
 
 bool NaiveModel::May(uint64_t session, const std::string& acl) const {
-  if (judged_ || acl == "everyone") return true;
+  if (judged_ || acl == "everyone" || superusers_.contains(session)) return true;
   const auto file = nodes_.find("/acl/" + acl);
   if (acl == "nobody" || file == nodes_.end()) return false;
-  std::istringstream words(file->second.contents);
-  for (std::string word; words >> word;) {
-    if (word == principals_.at(session)) return true;
-  }
-  return false;
+  std::string words = " " + file->second.contents + " ";
+  std::ranges::replace_if(words, [](char c) { return c == '\t' || c == '\r' || c == '\n'; }, ' ');
+  return !principals_.at(session).empty() && words.find(" " + principals_.at(session) + " ") != words.npos;
 }
 
 void NaiveModel::Delete(const v1::Command& command, const std::string& path, v1::Outcome& outcome) {

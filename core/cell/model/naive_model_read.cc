@@ -5,7 +5,7 @@
 #include "core/api/path.h"
 #include "core/api/sequencer.h"
 #include "core/base/hash.h"
-#include "core/cell/testing/naive_model.h"
+#include "core/cell/model/naive_model.h"
 
 namespace bramah::cell {
 
@@ -39,10 +39,9 @@ v1::Code NaiveModel::Judge(const std::string& sequencer) const {
 
 size_t NaiveModel::ClosedRuns(uint64_t session) const {
   size_t runs = 0;
-  for (const auto& [id, handle] : handles_) {
-    const auto before = handles_.find({id.first, id.second - 1});
-    const bool goes_on = before != handles_.end() && !before->second.open;
-    runs += id.first == session && !handle.open && !goes_on ? 1 : 0;
+  for (size_t i = 0; i < spent_.size(); ++i) {
+    const bool goes_on = i > 0 && spent_[i - 1] == std::pair(session, spent_[i].second - 1);
+    runs += spent_[i].first == session && !goes_on ? 1 : 0;
   }
   return runs;
 }
@@ -65,6 +64,11 @@ v1::Outcome NaiveModel::Read(const v1::Command& command) const {
     if (command.mode() != v1::FREE && command.mode() != said->mode) return fail(v1::SEQUENCER_INVALID);
     return fail(Judge(command.sequencer()));
   }
+  if (command.kind() == v1::GET_LOCKS) {
+    if ((features_ & v1::FEATURE_READS) == 0) return fail(v1::UNSUPPORTED);
+    ListLocks(command, outcome);
+    return outcome;
+  }
   if (command.kind() >= v1::GET_CONTENTS_AT && command.kind() <= v1::READ_DIR_AT) {
     if ((features_ & v1::FEATURE_READS) == 0) return fail(v1::UNSUPPORTED);
     if (!IsCellPath(command.path())) return fail(FaultOfPath(command.path()));
@@ -74,7 +78,8 @@ v1::Outcome NaiveModel::Read(const v1::Command& command) const {
     }
     const std::string& acl = nodes_.at(command.path()).acl_read;
     if (!May(command.session(), acl)) return fail(v1::PERMISSION_DENIED);
-    if (acl != "everyone") outcome.set_acl_file(nodes_.at("/acl/" + acl).instance);
+    if (acl != "everyone" && acl != "nobody" && nodes_.contains("/acl/" + acl))
+      outcome.set_acl_file(nodes_.at("/acl/" + acl).instance);
     v1::Command through_handle = command;
     through_handle.set_kind(command.kind() == v1::GET_CONTENTS_AT ? v1::GET_CONTENTS
                             : command.kind() == v1::GET_STAT_AT   ? v1::GET_STAT
@@ -126,6 +131,8 @@ void NaiveModel::Answer(const v1::Command& command, const std::string& path, v1:
     stat.set_content_length(child->contents.size());
     stat.set_content_generation(child->content_generation);
     stat.set_instance(child->instance);
+    if (command.with_stat()) stat.set_acl_read(child->acl_read);
+    if (command.with_stat() && child->acl_read == node.acl_read) stat.set_checksum(Hash64(child->contents));
     const bool fits = command.page_bytes() == 0 || listing.ByteSizeLong() <= command.page_bytes();
     if (!fits && listing.children_size() > 1) {
       outcome.set_more(true);
@@ -162,6 +169,47 @@ void NaiveModel::Answer(const v1::Command& command, const std::string& path, v1:
   outcome.set_lock_mode(node.mode);
   outcome.set_lock_holders(static_cast<uint32_t>(node.holds.size()));
   outcome.set_lock_waiters(static_cast<uint32_t>(node.waits.size()));
+}
+
+// A lock-delay whose node is gone has the ACL of the nearest directory. All fit on one page.
+void NaiveModel::ListLocks(const v1::Command& command, v1::Outcome& outcome) const {
+  std::set<std::string> paths;
+  for (const LockView& lock : HeldLocks()) paths.insert(lock.path);
+  for (const DelayView& delay : Delays()) paths.insert(delay.path);
+  for (const std::string& path : paths) {
+    std::string nearest = path;
+    while (!nodes_.contains(nearest)) nearest = ParentOf(nearest);
+    const bool asked = command.path() == "/" || (path + "/").starts_with(command.path() + "/");
+    if (asked && May(command.session(), nodes_.at(nearest).acl_read)) DescribeLock(path, *outcome.add_locks());
+  }
+}
+
+void NaiveModel::DescribeLock(const std::string& path, v1::LockStatus& status) const {
+  status.set_path(path);
+  Time until = std::max(time_, no_writers_.contains(path) ? no_writers_.at(path) : 0);
+  if (closed_.contains(path)) {
+    for (const auto& [permit, lost] : closed_.at(path)) until = std::max(until, lost.until);
+  }
+  status.set_delay_ns(until - time_);
+  if (!nodes_.contains(path)) return;
+  const Node& node = nodes_.at(path);
+  status.set_instance(node.instance);
+  status.set_permits(node.permits);
+  status.set_holder_count(static_cast<uint32_t>(node.holds.size()));
+  status.set_waiter_count(static_cast<uint32_t>(node.waits.size()));
+  const auto add = [&](auto& parties, uint64_t session, v1::LockMode mode, Time since, uint64_t generation, uint32_t permit) {
+    if (parties.size() == 100) return;
+    v1::LockParty& party = *parties.Add();
+    party.set_session(session);
+    party.set_principal(principals_.at(session));
+    party.set_mode(mode);
+    if (since != 0) party.set_age_ns(time_ - since);
+    party.set_generation(generation);
+    party.set_permit(permit);
+  };
+  for (const Hold& hold : node.holds)
+    add(*status.mutable_holders(), hold.session, node.mode, hold.granted_at, hold.generation, hold.permit);
+  for (const Wait& wait : node.waits) add(*status.mutable_waiters(), wait.session, wait.mode, wait.asked_at, 0, 0);
 }
 
 std::vector<LockView> NaiveModel::HeldLocks() const {

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "core/api/path.h"
-#include "core/cell/testing/naive_model.h"
+#include "core/cell/model/naive_model.h"
 
 namespace bramah::cell {
 

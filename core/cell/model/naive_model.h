@@ -1,10 +1,11 @@
 // NaiveModel: the same commands as Cell, written to be obviously right instead of fast or elegant. It keeps flat lists, looks
 // through all of them for every question, and after each command repeats "grant what can be granted" and "remove what nothing
-// keeps" until nothing changes. The state machine test runs both.
-#ifndef BRAMAH_CORE_CELL_TESTING_NAIVE_MODEL_H_
-#define BRAMAH_CORE_CELL_TESTING_NAIVE_MODEL_H_
+// keeps" until nothing changes. The state machine test and the simulator run both.
+#ifndef BRAMAH_CORE_CELL_MODEL_NAIVE_MODEL_H_
+#define BRAMAH_CORE_CELL_MODEL_NAIVE_MODEL_H_
 
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -14,16 +15,33 @@
 
 namespace bramah::cell {
 
+// Who was told what by `command`; how often and in which order does not matter. An Acquire first grants what only waited for a
+// delay that has passed. Whether its own handle is told of that, if it gets the lock as well, is left open.
+std::set<std::tuple<v1::EventKind, uint64_t, uint64_t, uint64_t>> ToldBy(const v1::Command& command, const Applied& applied);
+// Returns the decisions as a text.
+std::string DecidedBy(const Applied& applied);
+
 class NaiveModel {
  public:
+  // What bears on an entry and is not modelled.
+  struct Circumstances {
+    bool uncovered;  // The master has not invalidated all that the entry would change, so it is not executed [A-02].
+    size_t zookeeper_sessions;
+    uint64_t zookeeper_bytes;
+    bool checks_covers;  // EXPIRE_LOCK_DELAYS leaves out the nodes that its `covers` do not name.
+  };
+
   explicit NaiveModel(const Limits& limits) : limits_(limits) {
     Node& root = nodes_["/"];
     root.instance = position_;
     root.directory = true;
   }
 
+  // Begins with the nodes and the lock-delays of a cell that has no session. The model has no secret yet.
+  NaiveModel(const Limits& limits, const Cell& cell);
+
   // `position` and `time` are those of the entry.
-  Applied Apply(uint64_t position, Time time, const v1::Command& command);
+  Applied Apply(uint64_t position, Time time, const v1::Command& command, const Circumstances& circumstances = {});
   v1::Outcome Read(const v1::Command& command) const;
   // Locks that are held, in path order.
   std::vector<LockView> HeldLocks() const;
@@ -37,10 +55,12 @@ class NaiveModel {
     uint64_t session, handle, seq;
     uint32_t permit;
     uint64_t generation;
+    Time granted_at;
   };
   struct Wait {
     uint64_t since, session, handle, seq;
     v1::LockMode mode;
+    Time asked_at = 0;
   };
   struct Node {
     uint64_t instance = 0;
@@ -69,7 +89,7 @@ class NaiveModel {
     bool readable = false;
     bool writable = false;
     bool changes_acl = false;
-    bool open = true;  // closed ones are kept: their ids are spent
+    bool open = true;  // A closed one is kept until its entry has been applied.
     Duration lock_delay = 0;
     uint32_t events = 0;
     uint64_t check_digits = 0;
@@ -117,6 +137,10 @@ class NaiveModel {
   v1::Code Judge(const std::string& sequencer) const;
   // Of a node that the asker may read.
   void Answer(const v1::Command& command, const std::string& path, v1::Outcome& outcome) const;
+  void ListLocks(const v1::Command& command, v1::Outcome& outcome) const;
+  void DescribeLock(const std::string& path, v1::LockStatus& status) const;
+  Time LockTime() const { return (features_ & v1::FEATURE_LOCKS) != 0 ? time_ : 0; }
+  bool MayEndDelays(const v1::Command& command, const std::string& path) const;
   // Of holders and delays alone; who waits is not looked at.
   bool Free(const std::string& path, v1::LockMode mode) const;
   // The same if no delay were pending.
@@ -141,6 +165,8 @@ class NaiveModel {
   size_t ClosedRuns(uint64_t session) const;
 
   Limits limits_;
+  Circumstances circumstances_{};  // These are of the present entry.
+  std::set<uint64_t> superusers_;
   Time time_ = 0;
   Duration lease_max_ = 0;
   std::map<std::string, std::map<uint32_t, LostPermitView>> closed_;  // by path: nobody gets the permit before, or shares
@@ -160,9 +186,10 @@ class NaiveModel {
   std::map<uint64_t, std::string> principals_;                   // by session
   std::map<uint64_t, uint64_t> first_;                          // session -> first outstanding
   std::map<std::pair<uint64_t, uint64_t>, Handle> handles_;
+  std::vector<std::pair<uint64_t, uint64_t>> spent_;              // These handles were closed. The list is sorted.
   std::map<std::pair<uint64_t, uint64_t>, v1::Outcome> answers_;  // (session, seq)
 };
 
 }  // namespace bramah::cell
 
-#endif  // BRAMAH_CORE_CELL_TESTING_NAIVE_MODEL_H_
+#endif  // BRAMAH_CORE_CELL_MODEL_NAIVE_MODEL_H_

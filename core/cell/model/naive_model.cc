@@ -1,4 +1,4 @@
-#include "core/cell/testing/naive_model.h"
+#include "core/cell/model/naive_model.h"
 
 #include <algorithm>
 #include <set>
@@ -12,12 +12,51 @@ bool NamesPath(v1::CommandKind kind) { return kind == v1::SET_CONTENTS_AT || kin
 
 }  // namespace
 
+std::set<std::tuple<v1::EventKind, uint64_t, uint64_t, uint64_t>> ToldBy(const v1::Command& command, const Applied& applied) {
+  decltype(ToldBy(command, applied)) told;
+  for (const Notice& notice : applied.notices) {
+    if (notice.session == applied.ended) continue;  // nobody is there to hear it
+    const bool own = notice.session.value() == command.session() && notice.handle.value() == command.handle();
+    if (own && command.kind() == v1::ACQUIRE && notice.kind == v1::EVENT_LOCK_ACQUIRED) continue;
+    told.insert({notice.kind, notice.session.value(), notice.handle.value(), notice.generation});
+  }
+  return told;
+}
+
+std::string DecidedBy(const Applied& applied) {
+  std::string text;
+  for (const Decision& decision : applied.decisions) {
+    text += std::to_string(decision.kind) + " " + std::to_string(decision.session.value()) + " " +
+            std::to_string(decision.handle.value()) + " " + std::to_string(decision.seq.value()) + " " +
+            std::to_string(decision.generation.value()) + "#" + std::to_string(decision.permit) + "; ";
+  }
+  return text;
+}
+
+NaiveModel::NaiveModel(const Limits& limits, const Cell& cell)
+    : limits_(limits), lease_max_(cell.lease_max()), features_(cell.features()) {
+  const CellView view = cell.View();
+  for (const NodeView& node : view.nodes) {
+    nodes_[node.path] = {node.instance.value(), node.directory, node.ephemeral, node.both, /*owner=*/0,
+                         std::string(cell.tree().Find(node.instance)->contents.view()), node.content_generation,
+                         node.content_changed.value(), node.changed_at, node.lock.generation.value(),
+                         node.children_changed.value(), node.children_made, node.acl_read, node.acl_write, node.acl_change,
+                         node.acl_generation, node.lock.permits, v1::FREE, {}, {}};
+  }
+  for (const DelayView& delay : view.delays) {
+    if (!delay.permits.empty()) closed_[delay.path] = delay.permits;
+    if (delay.exclusive != 0) no_writers_[delay.path] = delay.exclusive;
+  }
+}
+
 std::string NaiveModel::ParentOf(const std::string& path) {
   const size_t slash = path.rfind('/');
   return slash == 0 ? "/" : path.substr(0, slash);
 }
 
-bool NaiveModel::IsChild(const std::string& path, const std::string& parent) { return path != "/" && ParentOf(path) == parent; }
+bool NaiveModel::IsChild(const std::string& path, const std::string& parent) {
+  return path.size() > parent.size() && std::max<size_t>(path.rfind('/'), 1) == parent.size() && path.starts_with(parent);
+}
 
 const std::string* NaiveModel::PathOf(uint64_t instance) const {
   for (const auto& [path, node] : nodes_) {
@@ -41,12 +80,17 @@ size_t NaiveModel::ChildCount(const std::string& path) const {
       std::count_if(nodes_.begin(), nodes_.end(), [&](const auto& node) { return IsChild(node.first, path); }));
 }
 
-Applied NaiveModel::Apply(uint64_t position, Time time, const v1::Command& command) {
+Applied NaiveModel::Apply(uint64_t position, Time time, const v1::Command& command, const Circumstances& circumstances) {
+  circumstances_ = circumstances;
   const std::map<std::string, Node> before = nodes_;
   trusted_ = (features_ & v1::FEATURE_LOCKS) != 0 ? command.trusted_ns() : 0;
   released_.clear();
   applied_ = Change(position, time, command);
   Compare(before, command);
+  for (const auto& [id, handle] : handles_) {
+    if (!handle.open) spent_.insert(std::ranges::lower_bound(spent_, id), id);
+  }
+  std::erase_if(handles_, [](const auto& handle) { return !handle.second.open; });
   return applied_;
 }
 
@@ -56,7 +100,9 @@ void NaiveModel::Compare(const std::map<std::string, Node>& before, const v1::Co
     for (const auto& [id, handle] : handles_) {
       const auto is_this = [&id = id](const Hold& hold) { return std::pair(hold.session, hold.handle) == id; };
       // Who let go of a lock is told that the next one got it; of what else it did itself, nobody is told.
-      const bool own = kind != v1::EVENT_LOCK_ACQUIRED && id.first == command.session() && ActedThrough(command, id.second);
+      // Children change through other handles than their directory's, also in a Batch.
+      const bool own = kind != v1::EVENT_LOCK_ACQUIRED && kind != v1::EVENT_CHILDREN && id.first == command.session() &&
+                       ActedThrough(command, id.second);
       if (!handle.open || handle.instance != instance || (handle.events & kind) == 0 || own) continue;
       if (std::any_of(not_to.begin(), not_to.end(), is_this)) continue;
       if (only_to != nullptr && std::none_of(only_to->begin(), only_to->end(), is_this)) continue;
@@ -64,9 +110,9 @@ void NaiveModel::Compare(const std::map<std::string, Node>& before, const v1::Co
     }
   };
   const auto children = [](const std::map<std::string, Node>& nodes, const std::string& of) {
-    std::set<std::pair<uint64_t, uint64_t>> found;
+    std::vector<std::pair<uint64_t, uint64_t>> found;
     for (const auto& [path, node] : nodes) {
-      if (IsChild(path, of)) found.insert({node.instance, node.content_generation});
+      if (IsChild(path, of)) found.emplace_back(node.instance, node.content_generation);
     }
     return found;
   };
@@ -74,6 +120,7 @@ void NaiveModel::Compare(const std::map<std::string, Node>& before, const v1::Co
   for (const auto& [path, old] : before) {
     const auto now = nodes_.find(path);
     if (now == nodes_.end() || now->second.instance != old.instance) {
+      if (!children(before, path).empty()) tell(old.instance, v1::EVENT_CHILDREN, position_, {}, nullptr);
       tell(old.instance, v1::EVENT_HANDLE_INVALID, position_, {}, nullptr);
       continue;
     }
@@ -89,7 +136,7 @@ void NaiveModel::Compare(const std::map<std::string, Node>& before, const v1::Co
     const std::vector<Hold>& holds = now->second.holds;
     const bool granted = !std::all_of(holds.begin(), holds.end(), held_before);
     if (granted && !now->second.waits.empty()) tell(old.instance, v1::EVENT_LOCK_REQUESTED, position_, {}, &holds);
-    if (children(before, path) == children(nodes_, path)) continue;
+    if (!old.directory || children(before, path) == children(nodes_, path)) continue;
     now->second.children_changed = position_;
     for (const auto& [other, node] : nodes_) {
       const auto was = before.find(other);
@@ -133,6 +180,11 @@ Applied NaiveModel::Change(uint64_t position, Time time, const v1::Command& comm
       applied_.duplicate = true;
       return applied_;
     }
+    if (sessions_.size() + circumstances_.zookeeper_sessions >= limits_.sessions_max) {
+      outcome.set_code(v1::TOO_MANY_SESSIONS);
+      return applied_;
+    }
+    if (command.superuser() && (features_ & v1::FEATURE_OPERATORS) != 0) superusers_.insert(position);
     sessions_[position] = nonce;
     principals_[position] = command.principal();
     first_[position] = 1;
@@ -149,7 +201,7 @@ Applied NaiveModel::Change(uint64_t position, Time time, const v1::Command& comm
     }
     return applied_;
   }
-  if (command.kind() == v1::RESERVE) return applied_;
+  if (command.kind() == v1::RESERVE || command.kind() == v1::CLOSE_SESSION || command.kind() == v1::ZOOKEEPER) return applied_;
   if (command.kind() == v1::SET_FEATURES) {
     applied_.effect = (features_ | command.features()) != features_;
     features_ |= command.features();
@@ -187,12 +239,18 @@ Applied NaiveModel::Change(uint64_t position, Time time, const v1::Command& comm
     std::set<std::string> paths;
     for (const auto& [path, permits] : closed_) paths.insert(path);
     for (const auto& [path, until] : no_writers_) paths.insert(path);
-    for (const std::string& path : paths) EndDelays(path);
+    for (const std::string& path : paths) {
+      if (MayEndDelays(command, path)) EndDelays(path);
+    }
     Settle();
     return applied_;
   }
   if (sessions_.find(session) == sessions_.end()) {
     outcome.set_code(v1::SESSION_EXPIRED);
+    return applied_;
+  }
+  if (command.kind() == v1::EXPIRE_SESSION && circumstances_.uncovered) {
+    outcome.set_code(v1::RECHECK);
     return applied_;
   }
   if (command.kind() == v1::EXPIRE_SESSION) {
@@ -250,6 +308,10 @@ Applied NaiveModel::Change(uint64_t position, Time time, const v1::Command& comm
   }
   if (command.seq() - first_[session] >= limits_.results_per_session_max) {
     outcome.set_code(v1::LIMIT_REACHED);
+    return applied_;
+  }
+  if (circumstances_.uncovered) {
+    outcome.set_code(v1::RECHECK);
     return applied_;
   }
   const v1::Outcome answer = Execute(command);
