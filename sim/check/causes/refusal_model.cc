@@ -133,13 +133,13 @@ class RefusalModel {
         command.kind() == v1::CREATE || (command.open_flags() & (v1::OPEN_MAY_CREATE | v1::OPEN_MUST_CREATE)) != 0;
     codes_.AddIf(parent != nullptr && !parent->directory, v1::NOT_A_DIRECTORY);
     codes_.AddIf(parent == nullptr || !creates, v1::NOT_FOUND);
+    if (creates) Grow(command);
     if (parent == nullptr || !creates) return nullptr;
     Requires(parent->acl->names.write);
     codes_.AddIf(parent->children().size() + created_++ >= limits_.children_max, v1::TOO_MANY_CHILDREN);
     const bool owned = session_ != nullptr && (command.open_flags() & v1::OPEN_SESSION_OWNED) != 0;
     codes_.AddIf(owned && cell_.tree().OwnedBy(session_->id()).size() >= limits_.handles_per_session_max, v1::TOO_MANY_HANDLES);
     if (command.kind() == v1::ADD_AT) Sum("", command);
-    Grow(command);
     return parent;
   }
 
@@ -247,7 +247,12 @@ class RefusalModel {
 
   void Batch(const v1::Command& batch) {
     for (const BatchParts* parts : {&batch.parts(), &batch.otherwise()}) {
-      for (const v1::Command& part : *parts) Needs(part);
+      for (const v1::Command& part : *parts) {
+        Needs(part);
+        // A master with a small volume refuses growth before the entry decides which branch is taken [ST-19].
+        if (part.kind() == v1::CREATE || Is(ThroughHandle(part.kind()), Fact::kSetsContents)) Grow(part);
+      }
+      growth_ = 0;
     }
     const bool guarded =
         std::all_of(batch.guards().begin(), batch.guards().end(), [this](const v1::Command& guard) { return Holds(guard); });

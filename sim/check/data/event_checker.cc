@@ -109,6 +109,9 @@ void EventChecker::Called(uint32_t client, SessionId session, CallId call, const
     const auto told = instance == instances_.end() ? by_node_.end() : by_node_.find({client, session, instance->second});
     if (told == by_node_.end()) return;
     asked.told = told->second;
+    // A directory may have contents too. Only its metadata show both.
+    if (command.kind() == v1::READ_DIR) asked.told.contents = 0;
+    if (command.kind() == v1::GET_CONTENTS && !command.with_stat()) asked.told.children = Position();
   }
   asked_.Put(client, call, asked);
 }

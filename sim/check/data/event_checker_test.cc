@@ -161,6 +161,16 @@ TEST_F(Events, AListIsOlderThanWhatWasTold) {
   EXPECT_TRUE(Reported("children as of 89"));
 }
 
+TEST_F(Events, OnlyTheMetadataOfADirectoryWithContentsShowBothChanges) {
+  Tell(CoreEvent::kChildrenChanged, 1, 90);
+  Tell(CoreEvent::kContentsModified, 1, 4);
+  Ask(v1::READ_DIR, 1, Saw(0, 90));
+  Ask(v1::GET_CONTENTS, 1, Saw(4, 0));
+  EXPECT_FALSE(reporter.failed());
+  Ask(v1::GET_STAT, 1, Saw(4, 0));
+  EXPECT_TRUE(Reported("children as of 0"));
+}
+
 TEST_F(Events, ReadsProveNothingWhenClocksLie) {
   EventChecker lying(&reporter);
   reporter.Grant(Excuse::kClockBeyondBound, Subject::Cell(), 0);
