@@ -213,6 +213,7 @@ void Actor::Answered(CallId id, const v1::Outcome& outcome) {
   --calls_in_flight_;
   const bool current = kind != v1::OPEN_SESSION && !call.command.stale();
   if (outcome.content_generation() > 0 && current) seen_[call.path] = outcome.content_generation();
+  if (!outcome.sequencer().empty()) sequencer_ = outcome.sequencer();
   if (task == kSessionTask) {
     OnSessionAnswer(outcome);
   } else if (task != kNoTask) {
@@ -233,6 +234,7 @@ void Actor::Begin(uint32_t task) {
     return;
   }
   tasks_[task].session = session_ordinal_;
+  if (operation.kind() == v1::Operation::RANDOM) return BeginRandom(task);
   const bool reads = IsRead(operation.kind());
   if (operation.kind() == v1::Operation::LIST_LOCKS || (operation.at_path() && reads)) return ReadAtPath(task);
   if (operation.at_path()) return ChangeAtPath(task);
@@ -434,7 +436,7 @@ void Actor::OnTaskAnswer(uint32_t id, const v1::Outcome& outcome) {
       task.handle = HandleId(outcome.handle());
       if (operation.kind() == v1::Operation::LEAK) return EndTask(id);
       if (operation.kind() == v1::Operation::WATCH) return OnWatchOpened(id, task.handle);
-      return operation.kind() == v1::Operation::EPHEMERAL ? Hold(id) : Perform(id);
+      return operation.kind() == v1::Operation::EPHEMERAL || operation.kind() == v1::Operation::RANDOM ? Hold(id) : Perform(id);
     case Stage::kCalling:
       return OnPerformed(id, outcome);
     case Stage::kOrdering:

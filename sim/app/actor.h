@@ -81,6 +81,7 @@ class Actor : public Application {
     bool again = false;       // has acquired its lock, or set the ACL names, and does so once more
     bool gave_up = false;     // waiting for its lock
     Fence fence;
+    std::string drawn_path;  // It is the node of a RANDOM operation.
   };
   // An operator's command that a task carries out.
   struct Following {
@@ -155,6 +156,9 @@ class Actor : public Application {
   void Count(uint32_t task);
   void FillCount(uint32_t operation, v1::Command& add) const;
 
+  // ---- random.cc
+  void BeginRandom(uint32_t id);
+
   // ---- orders.cc
   void BeginOrder(uint32_t task);
   void Follow(uint32_t task, const v1::Command& order, Time began);
@@ -207,6 +211,7 @@ class Actor : public Application {
   std::map<std::string, Kept> kept_;
   std::map<std::string, HandleId> watched_;  // handle that is told of everything, by path
   std::map<std::string, uint64_t> seen_;  // content generation seen last, by path
+  std::string sequencer_;                 // It is the latest that the cell has given to this client.
 };
 
 }  // namespace bramah::sim

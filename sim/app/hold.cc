@@ -31,6 +31,10 @@ void Actor::LetGo(uint32_t id) {
   const v1::Operation& operation = OperationOf(task);
   if (task.session != session_ordinal_ || session_ != Session::kOpen) return EndTask(id);
   if (operation.kind() == v1::Operation::SET_ACL) return Perform(id);
+  if (operation.kind() == v1::Operation::RANDOM) {
+    task.stage = Stage::kClosing;
+    return Close(id, task.drawn_path, task.handle);
+  }
   UseFenceOnceMore(id);
   const bool lock = operation.kind() != v1::Operation::EPHEMERAL;
   if (lock && task.own_handle && operation.at_ns() % 8 == 0) {

@@ -10,7 +10,9 @@ namespace bramah::sim {
 void CellReplay::Follow(const ProcessStep& step, Visit before, Visit after) {
   const replica::ServerView& view = *step.server;
   if (view.applied <= applied_ || view.cell == nullptr) return;
-  if (!applied_) {
+  if (cells_.empty()) {
+    cells_.emplace_back(limits_, IncarnationOf(view.cell->last()));
+  } else if (!applied_) {
     cells_.push_back(*view.cell);
     applied_ = view.applied;
   }

@@ -16,6 +16,9 @@ class CellReplay {
  public:
   using Visit = absl::FunctionRef<void(const AppliedEntry&, const cell::Cell&)>;
 
+  // `limits` are those of the replicas, and outlive the replay.
+  explicit CellReplay(const cell::Limits* limits) : limits_(limits) {}
+
   // Applies the entries that this replica is the first to apply, each between `before` and `after`.
   void Follow(const ProcessStep& step, Visit before, Visit after);
   void Restored() { applied_ = LogIndex(); }
@@ -23,6 +26,7 @@ class CellReplay {
   const cell::Cell* CellOf(SessionId session) const;
 
  private:
+  const cell::Limits* limits_;
   std::deque<cell::Cell> cells_;  // The state of each incarnation. The present one is the last.
   LogIndex applied_;  // It is none until the present incarnation has been seen.
   v1::Command command_;

@@ -121,6 +121,7 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"resource.disk", "a replica's own files never fill its volume, and its state stays within a quarter of it"},
     {"resource.log_lag", "entries that wait are written whenever the disk works"},
     {"name.last_address", "whatever the resolver does, every second dial of a name goes to the address where it was reached"},
+    {"state.model", "each entry and each read gives what a second implementation of the cell gives, also after a snapshot"},
 };
 inline constexpr size_t kCheckerCount = std::size(kCheckers);
 

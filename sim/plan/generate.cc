@@ -82,6 +82,7 @@ struct Layers {
 Layers LayersOf(const PlanOptions& options, const Settings& settings) {
   if (settings.service) return {.features = false, .operators = false};
   const bool features = options.profile.empty() || settings.proxies || settings.admin.replaces;
+  if (settings.admin.absent) return {.features = features, .operators = false};
   return {.features = features, .operators = features || options.profile == "operator" || options.profile == "zookeeper"};
 }
 

@@ -68,6 +68,7 @@ std::string_view MeaningOf(v1::Operation::Kind kind) {
     case v1::Operation::EVICT: return "end the session of the client `of`";
     case v1::Operation::BACKUP: return "download a backup";
     case v1::Operation::LIST_LOCKS: return "list the locks at or below the path";
+    case v1::Operation::RANDOM: return "make any call with any options; keep a handle that it opens for hold_ns";
     case v1::Operation::ZK_READ: return "as a ZooKeeper client: read at or below the znode, perhaps with watches";
     case v1::Operation::ZK_WRITE: return "as a ZooKeeper client: send several writes, multis and reads at or below the znode";
     case v1::Operation::ZK_WATCH: return "as a ZooKeeper client: set or remove a persistent watch";

@@ -466,6 +466,29 @@ void Dense(Dice& dice, Settings& settings, v1::Plan& plan) {
   settings.work.hold_max = settings.work.lock_delay_max = 4 * election;
 }
 
+// For what the other workloads never ask. A model of the cell judges each entry.
+void RandomCalls(Dice& dice, Settings& settings, v1::Plan& plan) {
+  settings = Quiet(settings);
+  if (settings.may_shorten) plan.set_duration_ns(8 * kSecond);
+  plan.set_replicas(dice.Hit(500'000) ? 1 : 3);
+  plan.set_clients(static_cast<uint32_t>(dice.In(2, 3)));
+  ShortLeases(dice, *plan.mutable_knobs());
+  Lan(*plan.mutable_network());
+  plan.mutable_network()->set_delay_max_ns(dice.LogIn(kMillisecond, 4 * kMillisecond));
+  plan.mutable_network()->set_break_ppm(static_cast<uint32_t>(dice.In(0, 1'000)));
+  OrdinaryDisk(*plan.mutable_disk());
+  settings.triggers.masters_struck = 2;
+  settings.processes.down = settings.processes.paused = settings.network.cut = {kMillisecond, 400 * kMillisecond};
+  settings.admin = {};
+  settings.admin.absent = dice.Hit(750'000);
+  settings.work.operations = 30;
+  settings.work.small_quotas = plan.seed() % 2 == 1;
+  AddStream(plan, v1::Operation::MAKE_DIRECTORY, 200, "acl", 1, 0);
+  AddStream(plan, v1::Operation::GRANT, 300, "acl/a", 2, 0);
+  AddStream(plan, v1::Operation::RANDOM, 30'000, "q", 1, dice.LogIn(50 * kMillisecond, 400 * kMillisecond));
+  plan.mutable_workload()->rbegin()->set_lock_delay_ns(200 * kMillisecond);
+}
+
 constexpr Profile kProfiles[] = {
     {"", "swarm testing: the seed picks a profile or its own mix of faults, and adds operators, proxies and more", nullptr},
     {"bench", "the benchmark load: 5 replicas, 100 clients at 1 operation/s, all faults at moderate rates", Bench},
@@ -495,6 +518,7 @@ constexpr Profile kProfiles[] = {
     {"proxies", "a random mix of faults, always with proxies, and with many reads by path", Proxied},
     {"replacement", "a random mix of faults, with a watcher that replaces dead members", Replacing},
     {"dense", "3 to 5 s, 3 replicas, one path, 15 to 60 % of messages late by up to 40 election timeouts", Dense},
+    {"random-calls", "8 s of any calls with any options on a few nodes, each compared with a model of the cell", RandomCalls},
 };
 
 }  // namespace

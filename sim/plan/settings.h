@@ -102,6 +102,7 @@ enum class Story : uint8_t { kNone, kUpgrade, kMoves, kAbsentFounder, kRestore, 
 // What the operator does.
 struct AdminSettings {
   Story story = Story::kNone;
+  bool absent = false;        // The plan has no operator, whose stories and limits would leave little of a short run.
   bool members_stay = false;  // while faults last, nobody adds, removes or replaces a member
   Duration members_change_every = 0;
   uint32_t newcomers = 0;          // replicas that are to join, beside the founders
@@ -131,6 +132,7 @@ struct WorkloadSettings {
   uint32_t rights_ppm = 0;         // so many more of each kind that tries out who may do what, and of writes by who watches
   uint32_t principals = 0;         // that clients share, who then take over each other's sessions; 0: each has its own
   bool locks_again = false;        // who holds a lock acquires it once more
+  bool small_quotas = false;       // The cell and its directories become full.
 };
 
 struct Settings {

@@ -16,11 +16,35 @@ struct SwarmShare {
 
 // All but "lying-clock", which breaks an assumption, and "bench", which is a fixed load.
 constexpr SwarmShare kSwarmShares[] = {
-    {"", 10, 17},         {"lapse", 2, 40},        {"zookeeper-burst", 1, 18}, {"dense", 8, 40},    {"cache", 8, 8},
-    {"operator", 8, 36},  {"short-reigns", 4, 13}, {"members", 5, 18},         {"proxies", 8, 45},  {"failover", 3, 12},
-    {"compact", 3, 12},   {"lease", 3, 22},        {"zookeeper", 5, 20},       {"authority", 3, 6}, {"slew", 4, 28},
-    {"overload", 3, 18},  {"replacement", 5, 18},  {"transfers", 2, 8},        {"power", 2, 14},    {"unsynced", 2, 13},
-    {"strangers", 3, 10}, {"stalls", 2, 7},        {"lapse", 2, 40},           {"bitrot", 1, 12},   {"zookeeper-lease", 1, 10},
+    {"", 8, 17},
+    {"random-calls", 2, 8},
+    {"lapse", 2, 40},
+    {"zookeeper-burst", 1, 18},
+    {"dense", 7, 40},
+    {"random-calls", 1, 8},
+    {"cache", 6, 8},
+    {"random-calls", 2, 8},
+    {"operator", 8, 36},
+    {"short-reigns", 4, 13},
+    {"members", 5, 18},
+    {"proxies", 7, 45},
+    {"random-calls", 1, 8},
+    {"failover", 3, 12},
+    {"compact", 3, 12},
+    {"lease", 3, 22},
+    {"zookeeper", 5, 20},
+    {"authority", 3, 6},
+    {"slew", 4, 28},
+    {"overload", 3, 18},
+    {"replacement", 5, 18},
+    {"transfers", 2, 8},
+    {"power", 2, 14},
+    {"unsynced", 2, 13},
+    {"strangers", 3, 10},
+    {"stalls", 2, 7},
+    {"lapse", 2, 40},
+    {"bitrot", 1, 12},
+    {"zookeeper-lease", 1, 10},
     {"rounds", 2, 12},
 };
 
@@ -96,7 +120,7 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
   settings.triggers.leaders_struck = std::min(settings.triggers.leaders_struck, static_cast<uint32_t>(dice.In(12, 60)));
   if (share.profile == "compact") settings.disks.no_space_every = 5 * kSecond;            // only new files need space
   if (settings.proxies && plan.clients() % 4 == 0) plan.set_clients(plan.clients() - 1);  // so that the last one uses a proxy
-  if (settings.proxies && dice.Hit(850'000)) ShortLeases(dice, *plan.mutable_knobs());  // so that a proxy's promises lapse
+  if (settings.proxies && dice.Hit(850'000)) ShortLeases(dice, *plan.mutable_knobs());    // so that a proxy's promises lapse
   if (share.profile == "short-reigns" || share.profile == "power" || share.profile == "failover")
     settings.triggers.voters_struck = 16;
   if (settings.triggers.voters_struck > 0 || dice.Hit(600'000)) TearOften(*plan.mutable_disk());
@@ -164,6 +188,9 @@ void DrawLimits(const Settings& settings, v1::Plan& plan) {
   if (dice.Hit(200'000) && plan.proxies() > 0) knobs.set_proxy_clients_max(spare);
   if (dice.Hit(80'000)) knobs.set_session_handles_max(4 * spare);
   if (dice.Hit(120'000)) knobs.set_requests_inflight_max(2 * spare);
+  if (!settings.work.small_quotas || sessions > plan.clients()) return;  // The model of ZooKeeper has no quotas.
+  knobs.set_cell_bytes_max(static_cast<uint64_t>(dice.In(900, 1'500)));
+  if (dice.Hit(400'000)) knobs.set_children_max(24 + 4 * spare);
 }
 
 }  // namespace bramah::sim

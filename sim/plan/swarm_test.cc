@@ -191,6 +191,7 @@ TEST(SwarmTest, EachOperationMeetsEachKindOfNode) {
       const auto kind = static_cast<v1::Operation::Kind>(number);
       if (!v1::Operation::Kind_IsValid(number) || !NamesNode(kind) || IsOfZooKeeper(kind)) continue;
       if (kind == v1::Operation::GRANT || kind == v1::Operation::LEAK) continue;  // the calls of a SET
+      if (kind == v1::Operation::RANDOM) continue;                                // It has nodes of its own.
       EXPECT_GE(PerMille(Surveyed().operations[path][kind]), 30U) << v1::Operation::Kind_Name(kind) << " " << path;
     }
   }

@@ -209,7 +209,7 @@ void CheckExpectedResult(const v1::Operation& operation, int i, Complaints& bad)
   bad.Need(!operation.has_expect_value() || may_read, at(".expect_value"), "applies only to a GET that succeeds");
   if (operation.expect().empty()) return;
   const bool has_result = !IsOfZooKeeper(kind) && kind != v1::Operation::CLOSE && kind != v1::Operation::ASK &&
-                          kind != v1::Operation::BACKUP && kind != v1::Operation::REPLACE;
+                          kind != v1::Operation::BACKUP && kind != v1::Operation::REPLACE && kind != v1::Operation::RANDOM;
   bad.Need(has_result, at(".expect"), v1::Operation::Kind_Name(kind), " has no single result; expect an event or a state");
   std::vector<std::string> codes;
   for (int code = 0; code < v1::Code_descriptor()->value_count(); ++code) codes.emplace_back(v1::Code_descriptor()->value(code)->name());

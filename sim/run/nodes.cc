@@ -130,6 +130,8 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   SetIf(config.proxy_cache_max, knobs.session_cache_max());
   SetIf(config.limits.handles_per_session_max, knobs.session_handles_max());
   SetIf(config.limits.sessions_max, knobs.sessions_max());
+  SetIf(config.limits.bytes_max, knobs.cell_bytes_max());
+  SetIf(config.limits.children_max, knobs.children_max());
   SetIf(config.keepalive_spacing, knobs.keepalive_spacing_ns());
   config.zookeeper.sha1 = SimulatedSha1;
   config.zookeeper.reap_every = 2 * kSecond;

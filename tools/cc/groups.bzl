@@ -29,6 +29,6 @@ SHARED_TESTS = {
                   ["//core/zk", "//core/zk/import", "//core/zk/store"],
     "net_real_tests": ["//bramah/internal/client", "//net_real"] +
                       _below("net_real/", "base disk metrics policy sasl tls transport"),
-    "sim_tests": ["//papers/harness", "//sim/check/causes", "//sim/check/leases"] +
+    "sim_tests": ["//papers/harness", "//sim/check/causes", "//sim/check/leases", "//sim/check/model"] +
                  _below("sim/", "app base diff disk explore inject jepsen plan record shrink trace world zk"),
 }

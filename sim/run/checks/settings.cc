@@ -52,10 +52,11 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   settings.rho_ppm = timing.rho_ppm;
   settings.overload_credit_max = timing.credit_max;
   settings.heartbeat = timing.heartbeat;
+  const replica::ServerConfig server = MakeServerConfig(plan, ReplicaId(1));
+  settings.limits = server.limits;
   // The master's limit of a quarter also counts znodes, the fields of each node, and the writes in flight.
-  if (plan.disk().volume_bytes() != 0) settings.limits.bytes_max = plan.disk().volume_bytes() / 6;
-  if (knobs.sessions_max() != 0) settings.limits.sessions_max = knobs.sessions_max();
-  if (knobs.session_handles_max() != 0) settings.limits.handles_per_session_max = knobs.session_handles_max();
+  if (plan.disk().volume_bytes() != 0)
+    settings.limits.bytes_max = std::min(server.limits.bytes_max, plan.disk().volume_bytes() / 6);
   settings.clients_max = limits.clients_max;
   settings.proxy_clients_max = limits.proxy_clients_max;
   settings.request_rate = limits.request_rate;
@@ -67,7 +68,6 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   if (knobs.save_pause_ns() != 0) settings.save_pause = knobs.save_pause_ns();
   settings.dead_for = knobs.dead_for_ns();
   settings.election_min = timing.election_min;
-  const replica::ServerConfig server = MakeServerConfig(plan, ReplicaId(1));
   settings.margin = timing.margin;
   settings.keepalive_spacing = server.keepalive_spacing;
   settings.stall = MakeClientConfig(plan, /*number=*/4).stall;  // That client chooses no lease, which would shorten it.
@@ -111,7 +111,9 @@ CheckerSettings CheckerSettingsOf(const v1::Plan& plan, const RunOptions& option
                         plan.knobs().durability() == v1::Knobs::EVERY_SECOND},
           .operators = OperatorSettingsOf(plan),
           .addresses = {plan.seed_list(), plan.strangers_come_later(), moves, std::ranges::any_of(plan.fault(), misresolves)},
-          .foreign_synced_late = plan.knobs().durability() != v1::Knobs::ALWAYS};
+          .foreign_synced_late = plan.knobs().durability() != v1::Knobs::ALWAYS,
+          .limits = MakeServerConfig(plan, ReplicaId(1)).limits,
+          .has_model = options.paranoid || std::ranges::count(plan.operation(), v1::Operation::RANDOM, &v1::Operation::kind) > 0};
 }
 
 }  // namespace bramah::sim

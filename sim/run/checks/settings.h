@@ -46,6 +46,8 @@ struct CheckerSettings {
   OperatorSettings operators;
   AddressSettings addresses;
   bool foreign_synced_late = false;  // The replicas of a foreign cell may confirm what is written and not synced.
+  cell::Limits limits;
+  bool has_model = false;  // ModelChecker runs. It is too slow for all plans.
 };
 
 // `plan` is expanded and valid.

@@ -167,11 +167,13 @@ void CheckerSuite::CheckCauses(ProcessId process, const ProcessStep& step) {
   const auto before = [&](const AppliedEntry& entry, const cell::Cell& cell) {
     checkers_.BeforeEntry(entry, cell);
     causes_.BeforeEntry(step, entry, cell);
+    if (settings_.has_model) model_.BeforeEntry(cell);
   };
   const auto after = [&](const AppliedEntry& entry, const cell::Cell& cell) {
     checkers_.AfterEntry(entry, cell);
     if (record_ != nullptr && entry.event.effect) record_(cell, entry.command);
     causes_.AfterEntry(entry, cell);
+    if (settings_.has_model) model_.AfterEntry(entry, cell);
   };
   replay_.Follow(step, before, after);
 }

@@ -8,7 +8,7 @@
 //   4. LeaseCheckers.
 //   5. Unless a report was made: Disruptions, ResourceChecker, then CauseCheckers.
 //   6. On the same condition, if the replica is ready: CellReplay. Before each entry it calls Checkers and CauseCheckers, and
-//      after it Checkers, the programs' history and CauseCheckers.
+//      after it Checkers, the programs' history, CauseCheckers and ModelChecker.
 //   7. AddressChecker, if the plan changes or hides addresses.
 //
 // A step of a client gets Checkers, then 4, 5 and 7. A replica of a foreign cell gets 4, then the checkers of Raft for that cell.
@@ -27,6 +27,7 @@
 #include "sim/check/cell_replay.h"
 #include "sim/check/checkers.h"
 #include "sim/check/leases/lease_checkers.h"
+#include "sim/check/model/model_checker.h"
 #include "sim/check/raft/replica_checkers.h"
 #include "sim/check/step.h"
 #include "sim/run/checks/address_checker.h"
@@ -107,7 +108,8 @@ class CheckerSuite final : public Observer {
   Reporter* const reporter_;
   Grants grants_;
   OperatorCheckers operators_;
-  CellReplay replay_;
+  CellReplay replay_{&settings_.limits};
+  ModelChecker model_{&settings_.limits, reporter_};
   CauseCheckers causes_;
   ResourceChecker resources_{settings_.resources};
   ProcessName sender_;  // It has sent the message that was delivered last.
