@@ -49,6 +49,7 @@ void DurabilityChecker::AfterStep(Time at, ReplicaId replica, const ServerView& 
     own.acked = log.Holds(rewritten.Prev()) ? rewritten.Prev() : LogIndex();
     if (own.acked) own.acked_mark = log.At(own.acked);
   }
+  if (std::exchange(own.durable, view.durable) != view.durable && view.ready) CheckDurable(at, replica, view.durable);
   const bool leads = view.role == Role::kLeader;
   if (leads && (own.role != Role::kLeader || view.term != own.seen_term)) {
     own.matches.assign(replicas_.size(), LogIndex());
@@ -70,6 +71,15 @@ void DurabilityChecker::AfterStep(Time at, ReplicaId replica, const ServerView& 
   }
   own.role = view.role;
   own.commit = view.commit;
+}
+
+// Commits, snapshots, eviction and the evidence against stale directories all rest on this index.
+void DurabilityChecker::CheckDurable(Time at, ReplicaId replica, LogIndex index) {
+  const ShadowLog& log = raft_->log(replica);
+  if (!log.Holds(index)) return;
+  reporter_->Judged("raft.durable_before_ack");
+  if (Of(replica).disk.Covers(index, log.At(index))) return;
+  Fail(at, replica, absl::StrCat("takes index ", index.value(), " for durable, but its disk lacks that entry"));
 }
 
 void DurabilityChecker::CheckRecovery(Time at, ReplicaId replica, const ServerView& view) {

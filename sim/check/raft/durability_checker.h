@@ -61,6 +61,7 @@ class DurabilityChecker {
     replica::Role role = replica::Role::kFollower;
     Term seen_term;
     LogIndex commit;
+    LogIndex durable;
     std::optional<v1::Configuration> configuration;  // none: all replicas vote
     LogIndex configured_at;
     std::vector<LogIndex> matches;  // as leader, by follower
@@ -70,6 +71,7 @@ class DurabilityChecker {
   Replica& Of(ReplicaId replica) { return replicas_[replica.value() - 1]; }
   void Fail(Time at, ReplicaId replica, const std::string& what);
 
+  void CheckDurable(Time at, ReplicaId replica, LogIndex index);
   void CheckRecovery(Time at, ReplicaId replica, const replica::ServerView& view);
   void CheckElected(Time at, ReplicaId replica, const replica::ServerView& view);
   void CheckCommit(Time at, ReplicaId replica, const replica::ServerView& view);
