@@ -22,7 +22,8 @@ enum OperatorDraw : uint64_t {
   kStrangerTimes,
   kRemovalTimes,
   kOptionsDraw,
-  kAbsenceDraw
+  kAbsenceDraw,
+  kLargeReadTimes
 };
 
 // A mistake is drawn more often than the rest: it has more variants.
@@ -267,6 +268,22 @@ void AddLargeFiles(const Settings& settings, v1::Plan& plan) {
   }
 }
 
+// The responses use up the reader's rate, which its requests alone would not. No cache answers a stale read.
+void AddLargeReads(const Settings& settings, v1::Plan& plan) {
+  Author author(plan, kLargeReadTimes);
+  if (!settings.mixed || plan.knobs().request_rate() == 0 || !author.dice().Hit(400'000)) return;
+  v1::Operation& write = author.Order(v1::Operation::SET, author.During(5, 30));
+  write.set_path("/costly");
+  write.set_bytes(static_cast<uint32_t>(author.dice().In(8 << 10, 20 << 10)));
+  Time at = author.During(40, 80);
+  for (uint32_t i = 0; i < plan.knobs().request_rate() / 2; ++i, at += 10 * kMillisecond) {
+    v1::Operation& read = author.Order(v1::Operation::GET, at);
+    read.set_client(write.client());
+    read.set_path(write.path());
+    read.set_stale(true);
+  }
+}
+
 // A write that replicas of the earliest release cannot take. It waits for all members, so none may be gone for good.
 void AddOversizedWrite(const Settings& settings, v1::Plan& plan) {
   const bool all_stay =
@@ -369,6 +386,7 @@ void AddOperator(const Settings& settings, v1::Plan& plan) {
   AddOrders(settings, plan);
   AddRiskyRemoval(settings, plan);
   AddLargeFiles(settings, plan);
+  AddLargeReads(settings, plan);
   AddOversizedWrite(settings, plan);
   StrikeStrangers(settings, plan);
   SpareClientsUntilFounded(plan);
