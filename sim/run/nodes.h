@@ -28,6 +28,7 @@ class ServerNode : public Node {
   bool healthy() const override { return view().cell_id != 0 && view().standing == v1::STANDING_MEMBER; }
   const replica::ServerView& view() const { return server_.view(); }
   const replica::ServerView* server_view() const override { return &server_.view(); }
+  const replica::Server& server() const { return server_; }
   // What its release supports.
   uint64_t features() const { return features_; }
 

@@ -26,6 +26,7 @@
 #include "sim/run/outcome.h"
 #include "sim/run/program_runner.h"
 #include "sim/run/spare_disk.h"
+#include "sim/run/trials/trials.h"
 #include "sim/trace/event_text.h"
 #include "sim/trace/narrator.h"
 #include "sim/trace/plan_narrator.h"
@@ -62,6 +63,7 @@ class Run : public Observer {
     suite_.Attach(world_, programs_ == nullptr ? CheckerSuite::RecordState() : record);
     if (options.trace != nullptr) world_.AddObserver(this);
     world_.AddObserver(&holders_);
+    if (plan.maintenance()) world_.AddObserver(&trials_);
     world_.AddObserver(&liveness_);
     world_.AddObserver(&outcome_);
     world_.AddObserver(&traffic_);
@@ -141,6 +143,7 @@ class Run : public Observer {
   std::shared_ptr<ProgramRunner> programs_;  // of the group; null if the plan has none
   World world_;
   HolderChecker holders_{world_, suite_.reporter()};
+  Trials trials_{world_, nodes_, suite_.reporter()};
   Operator operator_;
   LivenessPhase liveness_;
   Outcome outcome_;

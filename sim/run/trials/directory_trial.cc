@@ -1,0 +1,90 @@
+// What a start, an inspection and a backup would find in a replica's directory after a power cut, or after a bit has flipped.
+#include <vector>
+
+#include "core/backup/backup.h"
+#include "core/storage/inspection.h"
+#include "sim/run/trials/trial.h"
+
+namespace bramah::sim {
+namespace {
+
+std::vector<Blob> ReadTrialDisk(Disk& disk) {
+  std::vector<Blob> contents;
+  for (const FileInfo& file : disk.List()) disk.Apply({FileOp::kRead, file.id, {}, 0, file.size, false, {}}, &contents);
+  return contents;
+}
+
+// A replica refuses the directory of another member or cell, and one that is marked as stale or as having lost a sync.
+void TryWrongStart(ReplicaTrial& trial, Disk& disk) {
+  const int64_t flaw = trial.dice.In(0, 3);
+  const Identity identity{flaw == 0 ? "other" : trial.config.cell, ReplicaId(trial.config.self.value() + (flaw == 1 ? 1 : 0))};
+  const FileId mark = flaw == 2 ? FileId{FileKind::kMark, static_cast<uint64_t>(Mark::kStale)} : FileId{FileKind::kUnsynced, 0};
+  if (flaw >= 2) disk.Apply({FileOp::kCreate, mark, {}, 0, 0, false, {}}, nullptr);
+  replica::Server started(&trial.config);
+  Effects out;
+  started.Step(trial.now, Boot{&identity, /*seed=*/1, disk.List(), {}, /*machine=*/1}, out);
+  started.Step(trial.now, DiskDone{Lane::kBulk, out.disk(out.ops().back()).ticket, ReadTrialDisk(disk)}, out);
+  trial.Expect("cause.halt", started.view().halted,
+               flaw < 2 ? "start on a foreign directory" : "start despite a mark of lost data");
+}
+
+bool MatchesLog(const raft::Log& log, const raft::SnapshotMeta& meta) {
+  return meta.index < log.base() ||
+         (log.Knows(meta.index) && log.TermAt(meta.index) == meta.term && log.TimeAt(meta.index) == meta.cluster_time);
+}
+
+bool HoldsLogUpTo(const storage::Inspection& found, const raft::Log& log, LogIndex upto) {
+  if (found.first + found.entries.size() <= upto) return false;
+  for (LogIndex index = std::max(found.first, log.base().Next()); index <= upto; index = index.Next()) {
+    const raft::Entry& entry = found.entries[index - found.first];
+    if (index > log.evicted() ? entry != log.At(index) : !MatchesLog(log, {index, entry.term(), entry.cluster_time(), ""}))
+      return false;
+  }
+  return !found.snapshot.has_value() || MatchesLog(log, found.snapshot->meta);
+}
+
+// A backup of the applied entries has the replica's state, also after it was written to a file [C-70].
+void TryBackup(const ReplicaTrial& trial, storage::Inspection found) {
+  const replica::ServerView& view = trial.view;
+  const cell::Limits& limits = trial.config.limits;
+  const cell::Limits usual;
+  if (limits.sessions_max != usual.sessions_max || limits.handles_per_session_max != usual.handles_per_session_max ||
+      limits.bytes_max != usual.bytes_max || limits.children_max != usual.children_max)
+    return trial.NotJudged("cell.acknowledged_writes", "a backup applies entries under the default limits");
+  found.entries.resize(view.applied.Next() - found.first);
+  backup::Backup made;
+  backup::Backup read;
+  const bool same = !backup::OfReplica(found, made).has_value() && !backup::Read(backup::Write(made), read).has_value() &&
+                    read.meta.index == view.applied && MatchesLog(*view.log, read.meta) &&
+                    read.cell.digest() == view.cell->digest() &&
+                    (view.configured_at > view.applied || read.meta.configuration == view.configuration->SerializeAsString());
+  trial.Expect("cell.acknowledged_writes", same, "differ from a backup that is made of its directory");
+}
+
+}  // namespace
+
+void TryDirectory(ReplicaTrial& trial, Disk disk, LogIndex marked) {
+  const raft::Log& log = *trial.view.log;
+  const bool synced = trial.config.storage.durability == Durability::kAlways;
+  if (synced) disk.CrashMachine({.seed = trial.dice.Roll(), .lost_ppm = 600'000, .torn_ppm = 300'000});
+  const storage::Inspection found = storage::Inspect(disk.List(), ReadTrialDisk(disk));
+  const auto is_damage = [](const storage::Remark& remark) { return storage::IsDamage(remark.kind); };
+  const bool whole = found.refusals.empty() && std::ranges::none_of(found.remarks, is_damage) &&
+                     found.first + found.entries.size() == log.last().Next() && HoldsLogUpTo(found, log, log.last());
+  trial.Expect("raft.durable_before_ack", whole, "not find its log intact after a crash");
+  if (!whole) return;
+  if (trial.dice.Hit(300'000)) return TryBackup(trial, found);
+  if (trial.dice.Hit(200'000)) return TryWrongStart(trial, disk);
+  // Damage is refused or harmless, except that the last write may be taken for a torn one [ST-05].
+  constexpr FileKind kKinds[] = {FileKind::kIdentity, FileKind::kVote, FileKind::kSnapshot, FileKind::kSegment};
+  const uint64_t kind = Below(trial.dice.Roll(), std::size(kKinds) + 1);
+  const auto flipped = disk.FlipBit(trial.dice.Roll(), kind < std::size(kKinds) ? std::optional(kKinds[kind]) : std::nullopt);
+  if (!synced || !flipped.has_value()) return;
+  const storage::Inspection damaged = storage::Inspect(disk.List(), ReadTrialDisk(disk));
+  const auto state_of = [](const storage::Inspection& of) { return of.snapshot.has_value() ? of.snapshot->state.checksum() : 0; };
+  const bool safe = !damaged.refusals.empty() || (damaged.hard == found.hard && HoldsLogUpTo(damaged, log, marked) &&
+                                                  (damaged.first != found.first || state_of(damaged) == state_of(found)));
+  trial.Expect("raft.durable_before_ack", safe, ("start with wrong data after a flip of " + *flipped).c_str());
+}
+
+}  // namespace bramah::sim

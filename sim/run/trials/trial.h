@@ -1,0 +1,72 @@
+// A trial gives drawn inputs to a copy of a replica or of its directory, and compares the results with a model. It thus reaches
+// inputs that no correct process sends, or that would end the run, in the states of that run. No effect of the copy is executed.
+#ifndef BRAMAH_SIM_RUN_TRIALS_TRIAL_H_
+#define BRAMAH_SIM_RUN_TRIALS_TRIAL_H_
+
+#include <algorithm>
+#include <string>
+
+#include "core/replica/server.h"
+#include "sim/base/short_text.h"
+#include "sim/check/step.h"
+#include "sim/disk/disk.h"
+#include "sim/plan/streams.h"
+
+namespace bramah::sim {
+
+struct ReplicaTrial : StepReporter {
+  // The result is valid until the next step.
+  LocalStep Step(const Input& next) {
+    out.Clear();
+    server.Step(now, input = next, out);
+    return {*this, now, false, ReplicaId(), input, out};
+  }
+  // Delivers a message on `conn`, and returns the first response there, or null.
+  template <class Response, class Question>
+  const Response* Ask(const Question& question) {
+    const Response* first = nullptr;
+    Step(Deliver{conn, {KindOf<Question>::kKind, &question}}).ForEachSent<Response>([&](ConnId to, const Response& sent) {
+      if (to == conn && first == nullptr) first = &sent;
+    });
+    return first;
+  }
+  // Counts a case. `otherwise` completes "it would", and `details` follow it.
+  template <class... Details>
+  void Expect(CheckerIndex checker, bool holds, const char* otherwise, const Details&... details) const {
+    Judged(checker);
+    if (!holds) Report(kCheckers[checker.value].id, absl::StrCat("would ", otherwise, (" {" + ShortText(details) + "}")...));
+  }
+
+  replica::Server server;
+  const replica::ServerConfig& config;
+  Time now;     // The reading of the copy's clock.
+  ConnId conn;  // The original has just received a message on this connection.
+  Dice& dice;
+  Effects& out;
+  const replica::ServerView& view = server.view();
+  Input input = {};
+};
+
+// Returns the one of `members` with that id, or null.
+template <class Members>
+const typename Members::value_type* FindById(const Members& members, uint32_t id) {
+  const auto found = std::find_if(members.begin(), members.end(), [id](const auto& member) { return member.id() == id; });
+  return found == members.end() ? nullptr : &*found;
+}
+
+inline uint32_t LatestIdOf(const v1::Configuration& cell) {
+  uint32_t latest = cell.latest_member();
+  for (const v1::Member& member : cell.members()) latest = std::max(latest, member.id());
+  return latest;
+}
+
+// The replica has just accepted a message of its leader.
+void TryFollower(ReplicaTrial& trial);
+// The replica needs more than one step to apply what is committed.
+void TryStaleRead(ReplicaTrial& trial);
+// The replica has just written the rest of its log to `disk`, which is a copy. The write before ended with the entry `marked`.
+void TryDirectory(ReplicaTrial& trial, Disk disk, LogIndex marked);
+
+}  // namespace bramah::sim
+
+#endif  // BRAMAH_SIM_RUN_TRIALS_TRIAL_H_
