@@ -64,6 +64,8 @@ inline uint32_t LatestIdOf(const v1::Configuration& cell) {
 void TryFollower(ReplicaTrial& trial);
 // The replica needs more than one step to apply what is committed.
 void TryStaleRead(ReplicaTrial& trial);
+// The master has just answered `request`.
+void TryMaster(ReplicaTrial& trial, const v1::Request& request);
 // The replica has just written the rest of its log to `disk`, which is a copy. The write before ended with the entry `marked`.
 void TryDirectory(ReplicaTrial& trial, Disk disk, LogIndex marked);
 

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "core/api/command_kinds.h"
 #include "core/cell/cell.h"
 #include "sim/base/stream.h"
 #include "sim/run/trials/trial.h"
@@ -50,7 +51,7 @@ Trials::Trials(World& world, Nodes& nodes, Reporter* reporter)
       reporter_(reporter),
       dice_(world.plan().seed(), Stream::kOperator, kTrialsDraw),
       seen_(world.replicas()) {
-  for (const Occasion common : {kFollowed, kWroteLog}) due_[common] = dice_.In(0, world.plan().duration_ns());
+  for (const Occasion common : {kFollowed, kAnswered, kWroteLog}) due_[common] = dice_.In(0, world.plan().duration_ns());
 }
 
 std::optional<Trials::Occasion> Trials::DueIn(Time at, ProcessId process, const Input& input, const Effects& effects,
@@ -69,7 +70,14 @@ std::optional<Trials::Occasion> Trials::DueIn(Time at, ProcessId process, const 
   if (at >= due_[kFollowed] && sent.kind == MessageKind::kAppendReply && sent.As<v1::AppendReply>()->success() &&
       view.applied == view.commit)
     return kFollowed;
-  return std::nullopt;
+  const auto* const request = deliver->message.As<v1::Request>();
+  const auto* const reply = sent.As<v1::Reply>();
+  if (at < due_[kAnswered] || request == nullptr || reply == nullptr || request->stale()) return std::nullopt;
+  const replica::ServerConfig& config = nodes_.ConfigOf(process);
+  const bool prompt = config.read_mode == replica::ReadMode::kLease && config.admission.rate >= admission::Limits().rate;
+  const bool read = last.to == deliver->conn && reply->id() == request->id() && reply->applied_index() != 0 &&
+                    RoadOf(request->command().kind()) == Road::kRead && !Has(request->command().kind(), Trait::kOfOperators);
+  return prompt && read && effects.ops().size() == 1 ? std::optional(kAnswered) : std::nullopt;
 }
 
 void Trials::Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) {
@@ -89,6 +97,7 @@ void Trials::Stepped(Time at, ProcessId process, const Node& node, const Input& 
   if (occasion == kLags) return TryStaleRead(trial);
   TryStatus(trial);
   if (occasion == kFollowed) TryFollower(trial);
+  if (occasion == kAnswered) TryMaster(trial, *std::get<Deliver>(input).message.As<v1::Request>());
 }
 
 }  // namespace bramah::sim

@@ -20,7 +20,7 @@ class Trials final : public Observer {
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override;
 
  private:
-  enum Occasion : uint8_t { kFollowed, kWroteLog, kShortenedLog, kSentChunk, kLags, kOccasions };
+  enum Occasion : uint8_t { kFollowed, kAnswered, kWroteLog, kShortenedLog, kSentChunk, kLags, kOccasions };
   // This describes a replica's log after its previous step.
   struct Seen {
     LogIndex last;
