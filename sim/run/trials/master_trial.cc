@@ -155,7 +155,9 @@ void TryForgeries(ReplicaTrial& trial, const v1::Request& honest) {
 void TryMaster(ReplicaTrial& trial, const v1::Request& request) {
   const replica::ServerView& view = trial.view;
   const std::string* const principal = view.cell->PrincipalOf(SessionId(request.command().session()));
-  if (principal == nullptr || view.hands_over || trial.now >= view.authority_until || view.applied != view.commit)
+  const replica::ServerConfig& config = trial.config;
+  const bool prompt = config.read_mode == replica::ReadMode::kLease && config.admission.rate >= admission::Limits().rate;
+  if (!prompt || principal == nullptr || view.hands_over || trial.now >= view.authority_until || view.applied != view.commit)
     return trial.NotJudged("cause.refusal", "the master would not answer a trial at once");
   const bool operates = *principal == trial.config.superuser || view.cell->IsOperator(*principal);
   v1::Request question;

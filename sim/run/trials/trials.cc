@@ -73,11 +73,9 @@ std::optional<Trials::Occasion> Trials::DueIn(Time at, ProcessId process, const 
   const auto* const request = deliver->message.As<v1::Request>();
   const auto* const reply = sent.As<v1::Reply>();
   if (at < due_[kAnswered] || request == nullptr || reply == nullptr || request->stale()) return std::nullopt;
-  const replica::ServerConfig& config = nodes_.ConfigOf(process);
-  const bool prompt = config.read_mode == replica::ReadMode::kLease && config.admission.rate >= admission::Limits().rate;
   const bool read = last.to == deliver->conn && reply->id() == request->id() && reply->applied_index() != 0 &&
                     RoadOf(request->command().kind()) == Road::kRead && !Has(request->command().kind(), Trait::kOfOperators);
-  return prompt && read && effects.ops().size() == 1 ? std::optional(kAnswered) : std::nullopt;
+  return read && effects.ops().size() == 1 ? std::optional(kAnswered) : std::nullopt;
 }
 
 void Trials::Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) {
