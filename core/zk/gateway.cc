@@ -192,6 +192,7 @@ void Gateway::Settle(const Context& ctx, Service& service) {
 }
 
 Time Gateway::due() const {
+  BRAMAH_CHECK(silent_.size() + waiting_.size() == deadlines_.size());
   const bool dials = !master_ && !waiting_.empty() && dial_at_ != INT64_MIN;
   return std::min(deadlines_.empty() ? kNever : deadlines_.begin()->first, dials ? dial_at_ : kNever);
 }

@@ -31,6 +31,8 @@ void Service::FlushNextDirty(const Context& ctx, Outlet outlet) {
   if (connection.stage != Stage::kClosed) return;
   streams_.erase({connection.link, connection.stream.number()});
   connections_.Remove(id);
+  BRAMAH_CHECK(streams_.size() == connections_.size() && watches_.UsageOf(id).paths == 0);
+  BRAMAH_CHECK(!streams_.empty() || (bytes_ == 0 && connection_of_.empty() && watches_.size() + watches_.paths() == 0));
 }
 
 void Service::FlushOne(const Context& ctx, Connection& connection, Outlet outlet) {

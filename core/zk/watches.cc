@@ -54,6 +54,7 @@ void Watches::Remove(ConnectionId connection, std::string_view path, uint8_t kin
   BRAMAH_CHECK(owned.bytes >= WatchBytes(path));
   owned.bytes -= WatchBytes(path);
   owned.paths.erase(watchers->first);
+  BRAMAH_CHECK(owned.paths.empty() == (owned.bytes == 0));
   if (owned.paths.empty()) by_connection_.erase(connection);
   watchers->second.erase(connection);
   if (watchers->second.empty()) by_path_.erase(watchers);
