@@ -1,10 +1,24 @@
 #include "sim/zk/access.h"
 
+#include <bitset>
+
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "core/base/hash.h"
 
 namespace bramah::sim {
+namespace {
+
+// Returns the bits that all addresses of the subnet begin with.
+std::string ZkSubnetBits(const std::string& subnet) {
+  const std::vector<std::string> numbers = absl::StrSplit(subnet, absl::ByAnyChar("./"));
+  std::string bits;
+  for (size_t i = 0; i < 4; ++i) bits += std::bitset<8>(std::stoul(numbers.at(i))).to_string();
+  return bits.substr(0, numbers.size() > 4 ? std::stoul(numbers[4]) : 32);
+}
+
+}  // namespace
 
 std::string ZkDigestId() { return "user:" + absl::Base64Escape(SimulatedSha1(kZkCredentials)); }
 
@@ -25,13 +39,14 @@ std::vector<ZkAclEntry> ZkCaller::Identities() const {
   return identities;
 }
 
-// Simulated clients name only subnets of two addresses.
 bool ZkCaller::May(int32_t permissions, const ZkAcl& acl) const {
   for (const ZkAclEntry& entry : acl) {
     if ((entry.permissions & permissions) == 0) continue;
-    if (entry.scheme == "world" || entry.id == ZkAddressOf(number / 2 * 2) + "/31") return true;
+    if (entry.scheme == "world") return true;
     for (const ZkAclEntry& identity : Identities()) {
-      if (entry.scheme == identity.scheme && (entry.id == identity.id || entry.id == "CN=" + identity.id)) return true;
+      if (entry.scheme != identity.scheme) continue;
+      if (entry.id == identity.id || (entry.scheme == "x509" && entry.id == "CN=" + identity.id)) return true;
+      if (entry.scheme == "ip" && ZkSubnetBits(identity.id).starts_with(ZkSubnetBits(entry.id))) return true;
     }
   }
   return acl.empty() || superuser;

@@ -14,9 +14,15 @@ struct ZkAclEntry {
   std::string scheme;
   std::string id;
   int32_t permissions = kAll;
+  friend bool operator==(const ZkAclEntry&, const ZkAclEntry&) = default;
 };
 // Empty: everyone may do everything.
 using ZkAcl = std::vector<ZkAclEntry>;
+
+// The entries that clients send although no ACL may have them. One without a scheme stands for a list without entries.
+inline constexpr std::string_view kZkInvalidIds[] = {
+    ":",          "other:anyone", "super:z1",  "world:z1",   "digest:user",   "digest:user:",   "digest:a:b:c", "x509:",
+    "sasl:a@b@c", "sasl:a/b/c@d", "ip:10.0.0", "ip:10.0..1", "ip:10.0.0.256", "ip:10.0.0.1/33", "ip:10.0.0.1x", "ip:10.0.0-1"};
 
 // Of every client that authenticates.
 inline constexpr std::string_view kZkCredentials = "user:password";

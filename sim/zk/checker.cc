@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
@@ -78,7 +79,9 @@ void ZkChecker::Applied(Position zxid, const v1::Command& command, bool extras) 
   if (transaction.date_ms > DateAt(context_.now()))
     reporter_->Report("zk.linearizable", context_.now(), EntryText(zxid) + " has a date in the future");
   if (transaction.kind == zk::Transaction::kOpen) {
-    sessions_[SessionId(zxid.value())] = {.cell = models_.size() - 1};
+    sessions_[SessionId(zxid.value())] = {.cell = models_.size() - 1, .timeout_ms = transaction.timeout_ms};
+  } else if (transaction.kind == zk::Transaction::kResume) {
+    sessions_[id].timeout_ms = transaction.timeout_ms;
   } else if (transaction.kind == zk::Transaction::kReap) {
     for (const zk::Operation& operation : transaction.operations) Reap(zxid, std::string(operation.path), transaction.date_ms);
   } else if (command.seq() != 0) {
@@ -114,15 +117,18 @@ void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, const zk::T
     sent.answer = {zk::Error::kSessionExpired};
     return;
   }
-  if (sent.rejected) report(" applied after a failed authentication");
+  if (sent.rejected) report(" applied after its connection had to end");
   if (xid <= session.latest_write) report(" applied twice, or after a later write");
   if (sent.write_before != 0 && sent.write_before != session.latest_write) report(" applied without the write before it");
   if (sent.connection < session.connection) report(" applied after it was answered on a newer connection");
   session.latest_write = xid;
   if (sent.request.op == zk::OpCode::kCloseSession) return EndSession(zxid, id);
+  if (transaction.date_ms < DateAt(sent.at)) report(" dated before it was sent");
   // Around the upgrade, the master may or may not have applied the feature when it read the request.
   const bool extras = sent.extras || HasTtlOrSaslAcl(transaction);
   ZkModel::Writer writer{zxid, id, sent.caller, transaction.date_ms, context_.ephemerals_max, extras};
+  writer.ttls = context_.ttls &&
+                (extras || std::ranges::count(transaction.operations, zk::Error::kUnimplemented, &zk::Operation::refusal) == 0);
   const auto refused = std::ranges::find(transaction.operations, zk::Error::kSystemError, &zk::Operation::refusal);
   const bool may_grow = refused != transaction.operations.end() && refused->kind != zk::Operation::kDelete;
   if (may_grow && context_.may_be_full)
@@ -156,6 +162,31 @@ void ZkChecker::Look(const zk::Store& store) {
   if (!expected.empty()) wrong = expected.begin()->first + " is missing, although its session is alive";
   reporter_->Judged("zk.ephemeral_lifetime");
   if (!wrong.empty()) reporter_->Report("zk.ephemeral_lifetime", context_.now(), "the ephemeral znode " + wrong);
+  if (const std::string part = HiddenMistakeIn(store); !part.empty())
+    reporter_->Report("zk.linearizable", context_.now(), "the cell differs from the model in " + part);
+}
+
+std::string ZkChecker::HiddenMistakeIn(const zk::Store& store) {
+  uint64_t bytes = 0;
+  size_t ephemerals = 0;
+  for (const auto& [path, expected] : models_.back().nodes()) {
+    const zk::Znode* const node = store.tree().Find(path);
+    if (node == nullptr || node->child_count() != expected.children.size() || node->container != expected.container ||
+        std::cmp_not_equal(node->ttl_ms, expected.ttl_ms))
+      return "the znode " + path;
+    bytes += node->name.size() + node->data.size() + node->acl.size();
+    ephemerals += expected.owner ? 1 : 0;
+  }
+  if (bytes != store.tree().bytes() || ephemerals != store.ephemeral_count()) return "its totals of znodes";
+  std::set<std::string_view> passwords;
+  for (const auto& [id, session] : store.sessions()) {
+    const Session& expected = sessions_[id];
+    if (session->timeout_ms != expected.timeout_ms || session->evicted != static_cast<bool>(expected.evicted_at) ||
+        (expected.client != 0 && session->principal != ZkPrincipalOf(expected.client)) ||
+        session->certified != context_.certificates || !passwords.insert(session->password).second)
+      return "the session of " + EntryText(Position(id.value()));
+  }
+  return "";
 }
 
 // ------------------------------------------------------------------------------------------------------------------- clients
@@ -190,12 +221,13 @@ void ZkChecker::Connected(uint32_t number, SessionId given) {
 
 int32_t ZkChecker::Sending(uint32_t number, const ZkRequest& request) {
   Client& client = clients_[number];
+  if (client.unanswered.empty() && client.watches.Bytes() > context_.watch_bytes_max) client.rejected = true;
   sent_.push_back({number, request, client.connection, client.caller, client.latest_write, shown_, extras_, client.rejected,
                    context_.now()});
   const auto xid = static_cast<int32_t>(sent_.size());
   client.unanswered.push_back(xid);
   if (IsZkWrite(request)) client.latest_write = xid;
-  if (request.op == zk::OpCode::kAuth) client.caller.authenticated = true;
+  if (request.op == zk::OpCode::kAuth && request.scheme == "digest") client.caller.authenticated = true;
   if (request.proves) client.caller.sasl = true;
   if (request.fails) client.rejected = true;
   return xid;
@@ -214,7 +246,7 @@ void ZkChecker::Answered(uint32_t number, int32_t xid, Position zxid, const ZkAn
   }
   client.unanswered.pop_front();
   const Sent& sent = sent_[static_cast<size_t>(xid) - 1];
-  if (sent.rejected) return Report(number, {"zk.order", "got a response after a failed authentication"});
+  if (sent.rejected) return Report(number, {"zk.order", "got a response after its connection had to end"});
   if (const ZkRequest& request = sent.request; request.op == zk::OpCode::kSasl) {
     ZkAnswer expected{request.fails ? zk::Error::kAuthFailed : zk::Error::kOk};
     zk::JuteWriter out(&expected.body);
@@ -255,6 +287,14 @@ std::optional<ZkFinding> ZkChecker::JudgeResponse(Client& client, const Sent& se
 }
 
 void ZkChecker::Visited(uint32_t client, std::string_view sent, std::string_view response) {
+  zk::JuteReader in(sent);
+  in.Long();
+  if (const int64_t seen = in.Long(); in.ok()) {
+    // The refusal has an empty session and password, and the read-only flag of the request. It may come in pieces.
+    const std::string refusal = std::string("\0\0\0\x25", 4) + std::string(19, '\0') + '\x10' + std::string(17, '\0');
+    if (seen == 0 && refusal.find(response) != refusal.npos) return;
+    return Report(client, {"zk.session", "is not refused for a wrong password or principal, or a zxid of another cell"});
+  }
   if (sent.size() != 4) return Report(client, {"zk.order", "got a response to bytes that are no request"});
   const bool right = sent == "ruok"   ? response == "imok"
                      : sent == "isro" ? response == "rw" || response == "null"

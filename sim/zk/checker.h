@@ -41,6 +41,8 @@ class ZkChecker {
     uint32_t ephemerals_max = UINT32_MAX;           // of one session
     Duration ttl_respite = 0;                       // that a new master gives at least
     bool may_be_full = false;                       // the plan writes enough to outgrow its volumes
+    bool ttls = true;                               // The replicas allow TTL znodes.
+    uint64_t watch_bytes_max = UINT64_MAX;          // A connection whose watches take more is closed.
   };
 
   // Clients are M of "cM". `reporter` outlives the checker.
@@ -67,7 +69,7 @@ class ZkChecker {
   int32_t Sending(uint32_t client, const ZkRequest& request);
   void Received(uint32_t client, ZkEvent event);
   void Answered(uint32_t client, int32_t xid, Position zxid, const ZkAnswer& answer);
-  // The response to `sent`, which was the first on a connection and no handshake.
+  // The response to `sent`, which was the first on a connection and no handshake that may succeed.
   void Visited(uint32_t client, std::string_view sent, std::string_view response);
   // It believes in its session until this instant of its own clock, counted from when it sent an answered request.
   void Believes(uint32_t client, Time until);
@@ -86,7 +88,7 @@ class ZkChecker {
     int32_t write_before = 0;  // the xid of the previous write on its connection; 0: none
     Position shown;            // to any client, when it was sent
     bool extras = false;       // the cell was known to have them by then
-    bool rejected = false;     // it follows a failed authentication on its connection
+    bool rejected = false;     // its connection had to end before it
     Time at = 0;
     Position applied = {};     // a write
     ZkAnswer answer = {};      // likewise
@@ -96,7 +98,7 @@ class ZkChecker {
     uint64_t connection = 0;
     ZkCaller caller;
     int32_t latest_write = 0;
-    bool rejected = false;  // it has sent a bad SASL token on this connection
+    bool rejected = false;  // this connection has to end, for a failed request or too many watches
     std::deque<int32_t> unanswered;
     Position seen;
     ZkWatchChecker watches;
@@ -110,6 +112,7 @@ class ZkChecker {
     uint32_t client = 0;       // 0: none has been told of it
     uint64_t connection = 0;   // the newest on which its client was answered
     int32_t latest_write = 0;  // that was applied
+    uint32_t timeout_ms = 0;
     Position evicted_at = {};
     std::optional<Time> ended_at = {};  // by the clock of its client
   };
@@ -118,6 +121,8 @@ class ZkChecker {
   void EndSession(Position zxid, SessionId session);
   void Reap(Position zxid, const std::string& path, int64_t date_ms);
   std::optional<ZkFinding> JudgeResponse(Client& client, const Sent& sent, Position zxid, const ZkAnswer& answer);
+  // Returns the first part of the state that is wrong although no response shows it; empty if there is none.
+  std::string HiddenMistakeIn(const zk::Store& store);
   void CheckBeliefs(uint32_t number);
   void Report(uint32_t client, const ZkFinding& finding, std::vector<Witness> witnesses = {}, uint32_t rival = 0);
   // When the request was sent, and the newest state that a client had seen by then.

@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "sim/plan/plan.h"
+
 namespace bramah::sim {
 namespace {
 
@@ -20,7 +22,8 @@ class ZkCheckerTest : public testing::Test {
     }
   }
 
-  void Apply(const zk::Transaction& transaction, uint32_t session, int32_t xid) {
+  void Apply(zk::Transaction transaction, uint32_t session, int32_t xid) {
+    if (transaction.date_ms == 0) transaction.date_ms = DateAt(0);
     v1::Command command;
     command.set_kind(v1::ZOOKEEPER);
     command.set_session(session);
@@ -37,7 +40,8 @@ class ZkCheckerTest : public testing::Test {
   }
   // Of client 2.
   void Ask(const ZkRequest& request, zk::Error error = zk::Error::kOk) {
-    checker_.Answered(2, checker_.Sending(2, request), zxid_, {error});
+    checker_.Answered(2, checker_.Sending(2, request), zxid_,
+                      {error, std::string(request.op == OpCode::kAddWatch ? 4 : 0, '\0')});
   }
   std::string Reported() const { return reporter_.failed() ? reporter_.first()->checker : ""; }
   std::string Witnessed(size_t number) const { return reporter_.first().value_or(Violation()).witnesses.at(number).Text(); }

@@ -4,10 +4,10 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "core/api/effects.h"
+#include "core/base/keyed.h"
 #include "sim/plan/plan.pb.h"
 #include "sim/zk/session.h"
 
@@ -49,15 +49,24 @@ class ZkClient final : private ZkSession::Listener {
   void OnAnswer(uint64_t tag, const ZkRequest& request, const ZkAnswer& answer) override;
 
   void Settle(Effects& out);
+  bool OneIn(uint64_t count) { return session_.Draw() % count == 0; }
+  // Draws only in a rare operation.
+  bool Rarely(uint64_t one_in) { return rare_ && OneIn(one_in); }
+  template <class T, size_t kSize>
+  T OneOf(const T (&choices)[kSize]) {
+    return choices[Below(session_.Draw(), kSize)];
+  }
+  std::string DrawOddPath(const std::string& top);
   std::string DrawPath(const std::string& top);
   ZkRequest DrawRead(const std::string& top);
   ZkRequest DrawWrite(const std::string& top, bool in_multi);
   ZkRequest DrawRareRead(const std::string& top);
   ZkAcl DrawAcl();
-  // Sends a four-letter word or a malformed handshake on a connection of its own, which the replica closes.
+  // Sends a four-letter word or a bad handshake on a connection of its own, which the replica closes.
   void BeginVisit(Effects& out);
   void ContinueVisit(const Input& input, Effects& out);
   void SubmitWrites(const std::string& top);
+  void SubmitTtlRace(const std::string& path);
   void SubmitBurst(const std::string& path, Time slow_until);
   // Sends the next request of the lock: a listing, or the deletion.
   void ContinueLock();
@@ -70,7 +79,7 @@ class ZkClient final : private ZkSession::Listener {
   Lock lock_;
   uint64_t tags_ = 0;
   bool rare_ = false;                     // of the latest operation
-  std::vector<std::string_view> visits_;  // what each sends
+  std::vector<std::string> visits_;       // what each sends
 };
 
 }  // namespace bramah::sim

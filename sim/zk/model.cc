@@ -11,8 +11,16 @@ namespace {
 using zk::Error;
 using zk::OpCode;
 
+constexpr const char* kModelPermanent[] = {"/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota"};
+
 std::string ModelParent(const std::string& path) { return path.substr(0, std::max<size_t>(1, path.rfind('/'))); }
+bool ModelHasParent(const std::string& path) { return path.find('/') != path.npos && path.find('\0') == path.npos; }
 std::string ModelName(const std::string& path) { return path.substr(path.rfind('/') + 1); }
+
+// Release 0.3 created names that are no UTF-8, so clients may still read, watch and delete those.
+bool IsWritableZkPath(const std::string& path) {
+  return IsValidZkPath(path) && path.find(*std::rbegin(kZkForbiddenTexts)) == path.npos;
+}
 
 void WriteModelStat(const ZkModel::Node& node, zk::JuteWriter& out) {
   out.Long(static_cast<int64_t>(node.czxid.value()));
@@ -34,14 +42,24 @@ void WriteModelPart(OpCode op, bool done, int32_t error, zk::JuteWriter& out) {
   out.Int(error);
 }
 
-// The scheme `auth` stands for the identities that the caller has proven. Nothing if there are none.
+// The scheme `auth` stands for the identities that the caller has proven. Returns nothing if the ACL is invalid.
 std::optional<ZkAcl> ResolvedAcl(const ZkAcl& asked, const ZkCaller& caller, bool extras) {
   const auto is_barred = [extras](const ZkAclEntry& entry) { return entry.scheme == "sasl" && !extras; };
-  if (std::ranges::any_of(asked, is_barred)) return std::nullopt;
-  if (asked.empty() || asked[0].scheme != "auth") return asked;
-  ZkAcl own = caller.Identities();
-  std::erase_if(own, [&](const ZkAclEntry& each) { return each.scheme == "ip" || each.scheme == "super" || is_barred(each); });
-  return own.empty() ? std::nullopt : std::optional(own);
+  ZkAcl acl;
+  for (const ZkAclEntry& entry : asked) {
+    if (is_barred(entry) || std::ranges::count(kZkInvalidIds, entry.scheme + ":" + entry.id) > 0) return std::nullopt;
+    ZkAcl meant = {entry};
+    if (entry.scheme == "auth") {
+      meant = caller.Identities();
+      std::erase_if(meant, [&](const ZkAclEntry& own) { return own.scheme == "ip" || own.scheme == "super" || is_barred(own); });
+    }
+    if (meant.empty()) return std::nullopt;
+    for (ZkAclEntry& each : meant) {
+      each.permissions = entry.permissions;
+      if (std::ranges::count(acl, each) == 0) acl.push_back(each);
+    }
+  }
+  return acl;
 }
 
 // Only a caller who may change the ACL sees hashes of passwords.
@@ -75,7 +93,12 @@ int32_t PermissionsFor(OpCode op) {
 
 ZkModel::ZkModel() {
   nodes_["/"] = {.cversion = -1, .children = {"zookeeper"}};
-  touched_ = {"/"};
+  nodes_["/zookeeper"] = {.cversion = -2, .children = {"config", "quota"}};
+  nodes_["/zookeeper/config"].acl = {ZkAclEntry{"world", "anyone", ZkAclEntry::kRead}};
+  for (const char* const path : kModelPermanent) {
+    nodes_[path].ordinal = ++created_;
+    touched_.insert(path);
+  }
   Remember(Position());
 }
 
@@ -156,13 +179,15 @@ ZkAnswer ZkModel::Multi(const Writer& writer, const ZkRequest& request) {
 }
 
 Error ZkModel::Do(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out) {
-  if (request.op == OpCode::kCreateTtl && !writer.extras) return Error::kUnimplemented;
-  const std::optional<ZkAcl> acl = ResolvedAcl(request.acl, writer.caller, writer.extras);
-  if (!acl.has_value()) return Error::kInvalidAcl;
   if (request.op == OpCode::kCreate || request.op == OpCode::kCreate2 || request.op == OpCode::kCreateContainer ||
       request.op == OpCode::kCreateTtl) {
-    return Create(writer, request, *acl, out);
+    return Create(writer, request, out);
   }
+  const bool deletable =
+      ModelHasParent(request.path) && std::count(std::begin(kModelPermanent), std::end(kModelPermanent), request.path) == 0;
+  if (request.op == OpCode::kDelete ? !deletable : !IsWritableZkPath(request.path)) return Error::kBadArguments;
+  const std::optional<ZkAcl> acl = ResolvedAcl(request.acl, writer.caller, writer.extras);
+  if (!acl.has_value()) return Error::kInvalidAcl;
   const std::string ruler = request.op == OpCode::kDelete ? ModelParent(request.path) : request.path;
   if (!nodes_.contains(ruler)) return Error::kNoNode;
   if (!writer.caller.May(PermissionsFor(request.op), nodes_[ruler].acl)) return Error::kNoAuth;
@@ -191,16 +216,26 @@ Error ZkModel::Do(const Writer& writer, const ZkRequest& request, zk::JuteWriter
   return Error::kOk;
 }
 
-Error ZkModel::Create(const Writer& writer, const ZkRequest& request, const ZkAcl& acl, zk::JuteWriter& out) {
+Error ZkModel::Create(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out) {
+  const int32_t mode = ZkModeOf(request);
+  const bool timed = mode == 5 || mode == 6;
+  const bool sequential = mode == 2 || mode == 3 || mode == 6;
+  const bool ephemeral = (mode == 1 || mode == 3) && request.op != OpCode::kCreateContainer;
+  if (timed && !writer.ttls) return Error::kUnimplemented;
+  if (mode < 0 || mode > 6 || timed != (request.op == OpCode::kCreateTtl)) return Error::kBadArguments;
+  if (!ModelHasParent(request.path) || (timed && (request.ttl_ms <= 0 || request.ttl_ms >> 40 != 0))) return Error::kBadArguments;
+  const std::optional<ZkAcl> acl = ResolvedAcl(request.acl, writer.caller, writer.extras);
+  if (!acl.has_value()) return Error::kInvalidAcl;
   const std::string above = ModelParent(request.path);
   if (!nodes_.contains(above)) return Error::kNoNode;
   Node& parent = nodes_[above];
   if (!writer.caller.May(ZkAclEntry::kCreate, parent.acl)) return Error::kNoAuth;
-  const std::string number = request.sequential ? absl::StrCat(absl::Dec(parent.children_made, absl::kZeroPad10)) : "";
+  const std::string number = sequential ? absl::StrCat(absl::Dec(parent.children_made, absl::kZeroPad10)) : "";
   const std::string path = request.path + number;
+  if (!IsWritableZkPath(path)) return Error::kBadArguments;
   if (nodes_.contains(path)) return Error::kNodeExists;
   if (parent.owner) return Error::kNoChildrenForEphemerals;
-  if (request.ephemeral && --ephemerals_left_ < 0) return Error::kSystemError;
+  if (ephemeral && --ephemerals_left_ < 0) return Error::kSystemError;
   parent.children.insert(ModelName(path));
   parent.pzxid = writer.zxid;
   ++parent.cversion;
@@ -211,12 +246,12 @@ Error ZkModel::Create(const Writer& writer, const ZkRequest& request, const ZkAc
                   .pzxid = writer.zxid,
                   .ctime = writer.date_ms,
                   .mtime = writer.date_ms,
-                  .owner = request.ephemeral ? writer.session : SessionId(),
+                  .owner = ephemeral ? writer.session : SessionId(),
                   .container = request.op == OpCode::kCreateContainer,
                   .ttl_ms = request.ttl_ms,
-                  .acl = acl,
+                  .acl = *acl,
                   .ordinal = ++created_};
-  changes_.push_back({writer.zxid, {ZkEvent::kCreated, path}, acl});
+  changes_.push_back({writer.zxid, {ZkEvent::kCreated, path}, *acl});
   changes_.push_back({writer.zxid, {ZkEvent::kChildrenChanged, above}, parent.acl});
   touched_.insert({path, above});
   out.Text(path);
@@ -278,7 +313,7 @@ std::map<uint64_t, std::string> ZkModel::Below(Position zxid, const std::string&
 }
 
 std::optional<ZkAnswer> ZkModel::Read(Position zxid, SessionId session, const ZkCaller& caller, const ZkRequest& request) const {
-  if (request.truncated) return ZkAnswer{Error::kMarshallingError};
+  if (IsMalformed(request)) return ZkAnswer{Error::kMarshallingError};
   ZkAnswer answer;
   zk::JuteWriter out(&answer.body);
   switch (request.op) {
@@ -304,19 +339,28 @@ std::optional<ZkAnswer> ZkModel::Read(Position zxid, SessionId session, const Zk
         out.Text(identity.scheme == "digest" ? "user" : identity.id);
       }
       return answer;
-    default: return std::nullopt;
+    case OpCode::kAddWatch: out.Int(0); return IsValidZkPath(request.path) ? answer : ZkAnswer{Error::kBadArguments};
+    case OpCode::kCheckWatches:
+    case OpCode::kRemoveWatches: return std::nullopt;
+    case OpCode::kAuth: return request.fails ? ZkAnswer{Error::kAuthFailed} : answer;
+    case OpCode::kPing:
+    case OpCode::kSetWatches:
+    case OpCode::kSetWatches2: return answer;
+    default: return ZkAnswer{Error::kUnimplemented};
   }
 }
 
 ZkAnswer ZkModel::ReadNode(Position zxid, const ZkCaller& caller, const ZkRequest& request) const {
   const Node* const node = At(zxid, request.path);
+  if (request.op == OpCode::kExists && request.path.find('\0') != std::string::npos) return {Error::kBadArguments};
   if (node == nullptr) return {Error::kNoNode};
   if (request.op != OpCode::kExists && !caller.May(PermissionsFor(request.op), node->acl)) return {Error::kNoAuth};
   ZkAnswer answer;
   zk::JuteWriter out(&answer.body);
   if (request.op == OpCode::kGetData) node->data ? out.Text(*node->data) : out.Null();
   if (request.op == OpCode::kGetAcl) EncodeZkAcl(ShownAcl(node->acl, caller), out);
-  if (request.op == OpCode::kGetAllChildrenNumber) out.Count(Below(zxid, request.path + "/").size());
+  if (request.op == OpCode::kGetAllChildrenNumber)
+    out.Count(request.path == "/" ? Below(zxid, "/").size() - 1 : Below(zxid, request.path + "/").size());
   if (request.op == OpCode::kGetChildren || request.op == OpCode::kGetChildren2) {
     out.Count(node->children.size());
     for (const std::string& name : node->children) out.Text(name);

@@ -30,6 +30,7 @@ struct ZkEvent {
   enum Kind : uint8_t { kCreated = 1, kDeleted = 2, kDataChanged = 3, kChildrenChanged = 4 };
   Kind kind = kCreated;
   std::string path;
+  int32_t state = 3;  // SyncConnected
   friend bool operator==(const ZkEvent&, const ZkEvent&) = default;
 };
 
@@ -65,7 +66,8 @@ class ZkModel {
     ZkCaller caller;
     int64_t date_ms = 0;
     int64_t ephemerals_max = 0;  // of its session
-    bool extras = true;          // TTLs and `sasl` ACLs are allowed
+    bool extras = true;          // `sasl` ACLs are allowed
+    bool ttls = true;            // likewise
     size_t full_at = SIZE_MAX;   // this operation would make the state outgrow the master's volume
   };
 
@@ -80,7 +82,7 @@ class ZkModel {
   // Deletes it if it is a container that had children and has none, or has none and has outlived its TTL at that date.
   void Reap(Position zxid, const std::string& path, int64_t date_ms);
 
-  // The response after the entry at `zxid`; nothing for requests that only manage the connection or its watches.
+  // The response after the entry at `zxid`; nothing for requests that look for a watch.
   std::optional<ZkAnswer> Read(Position zxid, SessionId session, const ZkCaller& caller, const ZkRequest& request) const;
   // Null if it did not exist then.
   const Node* At(Position zxid, const std::string& path) const;
@@ -89,7 +91,7 @@ class ZkModel {
 
  private:
   zk::Error Do(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out);
-  zk::Error Create(const Writer& writer, const ZkRequest& request, const ZkAcl& acl, zk::JuteWriter& out);
+  zk::Error Create(const Writer& writer, const ZkRequest& request, zk::JuteWriter& out);
   ZkAnswer Multi(const Writer& writer, const ZkRequest& request);
   ZkAnswer ReadNode(Position zxid, const ZkCaller& caller, const ZkRequest& request) const;
   std::string MultiRead(Position zxid, const ZkCaller& caller, const ZkRequest& request) const;

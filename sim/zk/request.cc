@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/zk/jute.h"
@@ -31,14 +32,12 @@ void EncodeZkBody(const ZkRequest& request, zk::JuteWriter& out) {
     case OpCode::kCreate:
     case OpCode::kCreate2:
     case OpCode::kCreateContainer:
-      EncodeZkData(request, out);
-      EncodeZkAcl(request.acl, out);
-      return out.Int(request.op == OpCode::kCreateContainer ? 4 : (request.ephemeral ? 1 : 0) + (request.sequential ? 2 : 0));
     case OpCode::kCreateTtl:
       EncodeZkData(request, out);
       EncodeZkAcl(request.acl, out);
-      out.Int(request.sequential ? 6 : 5);
-      return out.Long(request.ttl_ms);
+      out.Int(ZkModeOf(request));
+      if (request.op == OpCode::kCreateTtl) out.Long(request.ttl_ms);
+      return;
     case OpCode::kSetData: EncodeZkData(request, out); return out.Int(request.version);
     case OpCode::kSetAcl: EncodeZkAcl(request.acl, out); return out.Int(request.version);
     case OpCode::kDelete:
@@ -47,13 +46,14 @@ void EncodeZkBody(const ZkRequest& request, zk::JuteWriter& out) {
     case OpCode::kGetData:
     case OpCode::kGetChildren:
     case OpCode::kGetChildren2: return out.Bool(request.watch);
-    case OpCode::kAddWatch: return out.Int(request.watch ? 1 : 0);
-    case OpCode::kRemoveWatches: return out.Int(3);  // of any kind
+    case OpCode::kAddWatch:
+    case OpCode::kCheckWatches:
+    case OpCode::kRemoveWatches: return out.Int(ZkModeOf(request));
     case OpCode::kSetWatches:
     case OpCode::kSetWatches2: return EncodeZkWatches(request, out);
     case OpCode::kAuth:
       out.Int(0);
-      out.Text("digest");
+      out.Text(request.scheme);
       return out.Text(kZkCredentials);
     case OpCode::kMulti:
     case OpCode::kMultiRead:
@@ -98,14 +98,43 @@ const char* ZkOpName(OpCode op) {
     case OpCode::kGetEphemerals: return "getEphemerals";
     case OpCode::kGetAllChildrenNumber: return "getAllChildrenNumber";
     case OpCode::kWhoAmI: return "whoAmI";
-    default: return "ping";
+    case OpCode::kCheckWatches: return "checkWatches";
+    case OpCode::kPing: return "ping";
+    default: return "unimplemented request";
   }
 }
 
 }  // namespace
 
+bool IsValidZkPath(const std::string& path) {
+  const auto has = [ended = path + "/"](std::string_view text) { return ended.find(text) != ended.npos; };
+  return path == "/" || (path.starts_with('/') && std::ranges::count(path, '/') <= 255 && !has("//") && !has("/./") &&
+                         !has("/../") && std::none_of(std::begin(kZkForbiddenTexts), std::end(kZkForbiddenTexts) - 1, has));
+}
+
+int32_t ZkModeOf(const ZkRequest& request) {
+  if (request.mode.has_value()) return *request.mode;
+  switch (request.op) {
+    case OpCode::kCreateContainer: return 4;
+    case OpCode::kCreateTtl: return request.sequential ? 6 : 5;
+    case OpCode::kAddWatch: return request.watch ? 1 : 0;
+    case OpCode::kCheckWatches:
+    case OpCode::kRemoveWatches: return 3;  // of any kind
+    default: return (request.ephemeral ? 1 : 0) + (request.sequential ? 2 : 0);
+  }
+}
+
+bool IsMalformed(const ZkRequest& request) {
+  if (request.truncated) return true;
+  const int32_t mode = ZkModeOf(request);
+  if (request.op == OpCode::kAddWatch) return mode < 0 || mode > 1;
+  if (request.op == OpCode::kCheckWatches || request.op == OpCode::kRemoveWatches) return mode < 1 || mode > 5;
+  return std::ranges::count(request.parts, OpCode::kSetAcl, &ZkRequest::op) > 0;
+}
+
 void EncodeZkAcl(const ZkAcl& acl, zk::JuteWriter& out) {
   if (acl.empty()) return EncodeZkAcl({ZkAclEntry{"world", "anyone"}}, out);
+  if (acl[0].scheme.empty()) return out.Count(0);
   out.Count(acl.size());
   for (const ZkAclEntry& entry : acl) {
     out.Int(entry.permissions);
@@ -140,7 +169,7 @@ std::string EncodeZkHandshake(Position seen, uint32_t timeout_ms, SessionId sess
 }
 
 bool IsZkWrite(const ZkRequest& request) {
-  if (request.truncated) return false;
+  if (IsMalformed(request)) return false;
   const OpCode op = request.op;
   return op == OpCode::kCreate || op == OpCode::kCreate2 || op == OpCode::kCreateContainer || op == OpCode::kSetData ||
          op == OpCode::kSetAcl || op == OpCode::kDelete || op == OpCode::kMulti || op == OpCode::kCloseSession ||
@@ -150,7 +179,8 @@ bool IsZkWrite(const ZkRequest& request) {
 std::string ZkRequestText(const ZkRequest& request) {
   std::vector<std::string> parts;
   for (const ZkRequest& part : request.parts) parts.push_back(ZkRequestText(part));
-  return absl::StrCat(ZkOpName(request.op), request.path.empty() ? "" : " ", request.path, request.ephemeral ? " ephemeral" : "",
+  return absl::StrCat(ZkOpName(request.op), request.path.empty() ? "" : " ", absl::CHexEscape(request.path),
+                      request.mode ? absl::StrCat(" mode ", *request.mode) : "", request.ephemeral ? " ephemeral" : "",
                       request.sequential ? " sequential" : "", request.truncated ? " truncated" : "",
                       request.watch ? (request.op == OpCode::kAddWatch ? " recursive" : " watch") : "",
                       parts.empty() ? "" : absl::StrCat(" [", absl::StrJoin(parts, ", "), "]"));

@@ -36,8 +36,20 @@ struct ZkRequest {
   Position seen = {};
   int64_t ttl_ms = 0;   // createTTL
   bool proves = false;  // sasl: it is the last of its exchange. `data` is the token of the response
-  bool fails = false;   // sasl: the driver rejects its token
+  bool fails = false;   // It ends the connection: a failed authentication, or an unknown opcode.
+  std::optional<int32_t> mode = {};    // It replaces the number that ZkModeOf derives from the other fields.
+  std::string_view scheme = "digest";  // auth
 };
+
+// No path may have these: the ends of ZooKeeper's forbidden ranges. The last is no UTF-8, which only writes refuse.
+inline constexpr std::string_view kZkForbiddenTexts[] = {{"\0", 1}, "\x1f",   "\x7f",   "\xc2\x9f",   "\xed\xa0\x80",
+                                                         "\ue000",  "\uf8ff", "\ufff0", "\U00010000", "\xc3("};
+bool IsValidZkPath(const std::string& path);
+
+// Returns the mode of a creation or an addWatch, or the type of the watches to check or remove.
+int32_t ZkModeOf(const ZkRequest& request);
+// Returns whether a server cannot parse the request.
+bool IsMalformed(const ZkRequest& request);
 
 // Whole frames.
 std::string EncodeZkRequest(int32_t xid, const ZkRequest& request);

@@ -28,11 +28,12 @@ int32_t ZkResultCode(const ZkRequest& request, const ZkAnswer& answer) {
 
 }  // namespace
 
-void ConnectZkClient(const ZkClientConfig& config, size_t endpoint, ConnId conn, Effects& out) {
+v1::Hello& ConnectZkClient(const ZkClientConfig& config, size_t endpoint, ConnId conn, Effects& out) {
   v1::Hello& hello = out.Connect(conn, config.endpoints[endpoint] + kZooKeeperPort);
   hello.set_role(v1::Hello::CLIENT);
   hello.set_principal(ZkPrincipalOf(config.number));
   hello.set_address(ZkAddressOf(config.number) + ":1");
+  return hello;
 }
 
 uint64_t ZkSession::Draw() { return sim::Draw(config_.seed, Stream::kZkClient, config_.number, draws_++); }
@@ -237,7 +238,7 @@ void ZkSession::Trust(Time now) {
 void ZkSession::OnEvent(zk::JuteReader in) {
   ZkEvent event;
   event.kind = static_cast<ZkEvent::Kind>(in.Int());
-  in.Int();
+  event.state = in.Int();
   event.path = in.Text();
   Tell("gets an event of " + event.path);
   config_.checker->Received(config_.number, event);
@@ -275,9 +276,10 @@ void ZkSession::OnResponse(Time now, std::string_view frame, Effects& out) {
   if (request.op == OpCode::kRemoveWatches) {
     std::erase_if(watches_, [&request](const auto& watch) { return watch.second == request.path; });
   } else if (request.op == OpCode::kAddWatch) {
-    watches_.emplace(request.watch ? ZkWatch::kRecursive : ZkWatch::kPersistent, request.path);
+    watches_.emplace(ZkModeOf(request) == 1 ? ZkWatch::kRecursive : ZkWatch::kPersistent, request.path);
   } else if (request.watch && error == zk::Error::kOk) {
-    watches_.emplace(request.op == OpCode::kGetChildren2 ? ZkWatch::kChildren : ZkWatch::kData, request.path);
+    const bool lists = request.op == OpCode::kGetChildren || request.op == OpCode::kGetChildren2;
+    watches_.emplace(lists ? ZkWatch::kChildren : ZkWatch::kData, request.path);
   } else if (request.watch && request.op == OpCode::kExists) {
     watches_.emplace(ZkWatch::kAbsence, request.path);
   }

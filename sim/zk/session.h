@@ -32,13 +32,14 @@ struct ZkClientConfig {
   int64_t rho_ppm = 0;
   bool sheds_watches = false;  // at some reconnects it gives up its watches, which may be why it was disconnected
   bool extras = false;         // it uses TTLs, SASL and a shorter timeout
+  bool certified = false;
   ZkChecker* checker = nullptr;
   std::function<void(Duration timeout)> heard;   // a frame of a session with that timeout; 0: it has left. May be null
   std::function<void(const std::string&)> tell;  // what it does, in words; may be null
 };
 
 // Dials the ZooKeeper port of config.endpoints[endpoint].
-void ConnectZkClient(const ZkClientConfig& config, size_t endpoint, ConnId conn, Effects& out);
+v1::Hello& ConnectZkClient(const ZkClientConfig& config, size_t endpoint, ConnId conn, Effects& out);
 
 class ZkSession {
  public:
@@ -74,6 +75,7 @@ class ZkSession {
   Time Settle(Time now, Effects& out);
 
   SessionId id() const { return id_; }
+  const std::string& password() const { return password_; }
   bool connected() const { return stage_ == Stage::kConnected; }
   // What it still waits for; empty: nothing.
   std::string Describe() const;

@@ -1,6 +1,7 @@
 #include "sim/zk/watch_checker.h"
 
 #include <iterator>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 
@@ -33,7 +34,12 @@ std::optional<ZkFinding> ZkWatchChecker::Answered(const ZkModel& model, Position
     return ZkFinding{request.watches.empty() ? "zk.watch_order" : "zk.watch_kept",
                      absl::StrCat("got the event ", ZkEventText(received_.front()), ", which matches none of its watches")};
   }
+  if (IsMalformed(request)) return std::nullopt;
+  if (request.op == zk::OpCode::kCheckWatches || request.op == zk::OpCode::kRemoveWatches) return Find(request, error);
   Set(request, error);
+  for (const ZkRequest& part : request.parts) {
+    if (part.watch) Set(part, model.Read(zxid, SessionId(), caller, part)->error);
+  }
   return std::nullopt;
 }
 
@@ -75,21 +81,41 @@ std::optional<ZkFinding> ZkWatchChecker::Restore(const ZkModel& model, Position 
     if ((kind == ZkWatch::kData || kind == ZkWatch::kChildren) && node == nullptr) missed = ZkEvent::kDeleted;
     if (kind == ZkWatch::kData && node != nullptr && node->mzxid > request.seen) missed = ZkEvent::kDataChanged;
     if (kind == ZkWatch::kChildren && node != nullptr && node->pzxid > request.seen) missed = ZkEvent::kChildrenChanged;
-    if (!missed.has_value()) watches_[{kind == ZkWatch::kAbsence ? ZkWatch::kData : kind, path}] = true;
+    if (!missed.has_value() && IsValidZkPath(path)) watches_[{kind == ZkWatch::kAbsence ? ZkWatch::kData : kind, path}] = true;
     if (auto finding = missed.has_value() ? Expect({*missed, path}, true) : std::nullopt) return finding;
   }
   return std::nullopt;
 }
 
+std::optional<ZkFinding> ZkWatchChecker::Find(const ZkRequest& request, zk::Error error) {
+  static constexpr std::pair<int32_t, ZkWatch> kTypes[] = {
+      {1, ZkWatch::kChildren}, {2, ZkWatch::kData}, {4, ZkWatch::kPersistent}, {5, ZkWatch::kRecursive}};
+  size_t found = 0;
+  for (const auto& [type, kind] : kTypes) {
+    if (ZkModeOf(request) != 3 && ZkModeOf(request) != type) continue;
+    const Key key(kind, request.path);
+    found += request.op == zk::OpCode::kRemoveWatches ? watches_.erase(key) : watches_.count(key);
+  }
+  if (error == (found > 0 ? zk::Error::kOk : zk::Error::kNoWatcher)) return std::nullopt;
+  return ZkFinding{"zk.watch_order", absl::StrCat("has ", found, " watches for its ", ZkRequestText(request),
+                                                  ", but got the code ", static_cast<int>(error))};
+}
+
 void ZkWatchChecker::Set(const ZkRequest& request, zk::Error error) {
   using zk::OpCode;
-  if (request.op == OpCode::kRemoveWatches) {
-    std::erase_if(watches_, [&request](const auto& watch) { return watch.first.second == request.path; });
-  } else if (request.op == OpCode::kAddWatch) {
-    watches_[{request.watch ? ZkWatch::kRecursive : ZkWatch::kPersistent, request.path}] = false;
-  } else if (request.watch && (error == zk::Error::kOk || request.op == OpCode::kExists)) {
-    watches_[{request.op == OpCode::kGetChildren2 ? ZkWatch::kChildren : ZkWatch::kData, request.path}] = false;
+  if (request.op == OpCode::kAddWatch && error == zk::Error::kOk) {
+    watches_[{ZkModeOf(request) == 1 ? ZkWatch::kRecursive : ZkWatch::kPersistent, request.path}] = false;
+  } else if (request.watch && (error == zk::Error::kOk || (request.op == OpCode::kExists && IsValidZkPath(request.path)))) {
+    const bool lists = request.op == OpCode::kGetChildren || request.op == OpCode::kGetChildren2;
+    watches_[{lists ? ZkWatch::kChildren : ZkWatch::kData, request.path}] = false;
   }
+}
+
+uint64_t ZkWatchChecker::Bytes() const {
+  std::set<std::string_view> paths;
+  uint64_t bytes = 0;
+  for (const auto& [key, restored] : watches_) bytes += paths.insert(key.second).second ? 200 + 2 * key.second.size() : 0;
+  return bytes;
 }
 
 }  // namespace bramah::sim

@@ -29,6 +29,8 @@ class ZkWatchChecker {
   // A response that shows the state after `zxid`. `caller`: the connection as it was before this request.
   std::optional<ZkFinding> Answered(const ZkModel& model, Position zxid, const ZkCaller& caller, const ZkRequest& request,
                                     zk::Error error);
+  // Returns the memory that the watches count for, as of the latest response.
+  uint64_t Bytes() const;
 
  private:
   using Key = std::pair<ZkWatch, std::string>;
@@ -37,6 +39,8 @@ class ZkWatchChecker {
   bool Fire(const ZkModel::Change& change, const ZkCaller& caller, bool& restored);
   std::optional<ZkFinding> Expect(const ZkEvent& event, bool restored);
   std::optional<ZkFinding> Restore(const ZkModel& model, Position zxid, const ZkRequest& request);
+  // Judges a checkWatches or a removeWatches.
+  std::optional<ZkFinding> Find(const ZkRequest& request, zk::Error error);
   void Set(const ZkRequest& request, zk::Error error);
 
   std::map<Key, bool> watches_;  // to whether a setWatches has set it; kAbsence counts as kData

@@ -1,5 +1,6 @@
 #include "sim/run/checks/zookeeper_clients.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -17,8 +18,15 @@ ZkChecker::Context ZkContextOf(const v1::Plan& plan, const World& world) {
   uint64_t written = 0;
   for (const v1::Operation& operation : plan.operation()) written += operation.bytes();
   const bool may_be_full = plan.disk().volume_bytes() > 0 && written > plan.disk().volume_bytes() / 6;
-  return {[&world] { return world.now(); }, clock_of, plan.knobs().zk_superuser(), plan.certificates(),
-          config.limits.handles_per_session_max, ShrinkByDrift(2 * config.zookeeper.reap_every, RhoOf(plan)), may_be_full};
+  return {[&world] { return world.now(); },
+          clock_of,
+          plan.knobs().zk_superuser(),
+          plan.certificates(),
+          config.limits.handles_per_session_max,
+          ShrinkByDrift(2 * config.zookeeper.reap_every, RhoOf(plan)),
+          may_be_full,
+          config.zookeeper.allows_ttl,
+          std::min(config.zookeeper.connection_bytes_max, config.zookeeper.all_bytes_max)};
 }
 
 }  // namespace
@@ -42,6 +50,7 @@ ZooKeeperClients::ZooKeeperClients(const v1::Plan& plan, World& world, Reporter*
     config.rho_ppm = RhoOf(plan);
     config.sheds_watches = plan.knobs().zk_memory_bytes() != 0 || plan.knobs().zk_all_memory_bytes() != 0;
     config.extras = plan.knobs().zk_extras();
+    config.certified = plan.certificates();
     config.checker = &checker_;
     config.heard = [this, &world, number](Duration timeout) {
       timeout == 0 ? late_frames_.Left(world.now(), number) : late_frames_.Heard(world.now(), number, timeout);
