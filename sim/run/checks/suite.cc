@@ -137,7 +137,7 @@ void CheckerSuite::CheckReplica(ProcessId process, const ProcessStep& step) {
   if (busy) causes_.Busy(NameOf(process));
   if (view.held_since != kNever) checkers_.AllowWriteWait(causes_.CreditSince(NameOf(process), view.held_since), busy);
   checkers_.AfterReplicaStep(step.at, replica, view, step.effects);
-  zookeeper_->AfterStep(view, step.effects);
+  zookeeper_->AfterStep(step);
   // The replay of entries follows only one side of a fork, and programs may read either.
   const bool serves_fork = operators_.forked() && view.phase == replica::Phase::kServing;
   const bool begins_restored = view.ready && view.applied && std::exchange(restored_, false);

@@ -57,7 +57,9 @@ ZooKeeperClients::ZooKeeperClients(const v1::Plan& plan, World& world, Reporter*
     };
     if (observed) config.tell = [&world, number](const std::string& what) { world.Tell(world.replicas() + number - 1, what); };
   }
-  if (!configs_.empty()) world.AddObserver(&late_frames_);
+  if (configs_.empty()) return;
+  world.AddObserver(&late_frames_);
+  for (uint32_t id = 1; id <= world.replicas(); ++id) ports_.emplace_back(MakeServerConfig(plan, ReplicaId(id)).zookeeper);
 }
 
 const ZkClientConfig* ZooKeeperClients::ConfigOf(uint32_t client) const {
@@ -70,8 +72,11 @@ void ZooKeeperClients::Restored(const cell::Cell& from) {
   applied_ = LogIndex();
 }
 
-void ZooKeeperClients::AfterStep(const replica::ServerView& view, const Effects& effects) {
+void ZooKeeperClients::AfterStep(const ProcessStep& step) {
   if (configs_.empty()) return;
+  const replica::ServerView& view = *step.server;
+  const Effects& effects = step.effects;
+  ports_[step.number - 1].AfterStep(step);
   for (const CoreEvent& event : effects.events()) {
     if (event.kind == CoreEvent::kMasterServing) checker_.MasterServes(view.cell->PositionOf(view.applied));
   }

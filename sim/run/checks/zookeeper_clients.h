@@ -4,10 +4,12 @@
 
 #include <cstdint>
 #include <map>
+#include <vector>
 
 #include "sim/check/reporter.h"
 #include "sim/plan/plan.pb.h"
 #include "sim/run/checks/late_frames.h"
+#include "sim/run/checks/zookeeper_port_checker.h"
 #include "sim/run/grants.h"
 #include "sim/world/world.h"
 #include "sim/zk/checker.h"
@@ -26,12 +28,13 @@ class ZooKeeperClients {
   void Restored(const cell::Cell& from);
   void BeforeStep(Time at) { late_frames_.Advance(at); }
   // Call it after each step of a replica.
-  void AfterStep(const replica::ServerView& view, const Effects& effects);
+  void AfterStep(const ProcessStep& step);
   ZkChecker& checker() { return checker_; }
 
  private:
   ZkChecker checker_;
   LateFrames late_frames_;
+  std::vector<ZooKeeperPortChecker> ports_;  // Each replica has one.
   std::map<uint32_t, ZkClientConfig> configs_;
   LogIndex applied_;  // The last entry that any replica has applied.
 };
