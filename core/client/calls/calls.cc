@@ -281,7 +281,7 @@ Calls::PendingMap::iterator Calls::AddOwn(v1::CommandKind kind, HandleId handle)
 
 void Calls::Erase(PendingMap::iterator at) {
   seqs_.Answered(at->second.command.seq());
-  EndChange(at->first);
+  EndChange(at->second.first_id);
   calls_.Erase(at);
 }
 
@@ -354,7 +354,7 @@ bool Calls::WaitsForChange(PendingMap::const_iterator read) {
     if (change.command.kind() == v1::BATCH) {
       read_order_.AddChange(at->first, "/");
     } else if (IsCellPath(path)) {
-      read_order_.AddChange(at->first, path);
+      read_order_.AddChange(change.first_id, path);
     }
   }
   ordered_to_ = last_change_;

@@ -101,12 +101,15 @@ bool Calls::AskAgainWithoutKept(const Context& context, PendingMap::iterator ope
   if (open->second.command.kind() != v1::OPEN || kept_handles_.empty()) return false;
   const HandleId id(open->second.command.handle());
   Pending again = open->second;
-  Erase(open);
+  const uint64_t first_id = again.first_id;  // Reads by path go on waiting for it [D-84].
+  seqs_.Answered(again.command.seq());
+  calls_.Erase(open);
   while (!kept_handles_.empty()) CloseKeptHandle(context, kept_handles_.begin());
   again.command.clear_seq();
   again.stage = Stage::kBlocked;
   again.sent = false;
-  calls_.Add(++last_id_, [&again](Pending& added) { added = std::move(again); });
+  last_change_ = ++last_id_;
+  calls_.Add(last_id_, [&again](Pending& added) { added = std::move(again); })->second.first_id = first_id;
   if (Handle* const handle = handles_.Find(id)) handle->issued = 0;
   Advance(context, id);
   return true;

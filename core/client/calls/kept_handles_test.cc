@@ -345,6 +345,23 @@ TEST_F(ClientHandles, AllAreGivenBackWhenTheSessionHasTooManyAndTheOpenIsAskedAg
   EXPECT_EQ(h.CodeOf(open), v1::TOO_MANY_HANDLES) << "nothing was left to give back";
 }
 
+// [D-84]
+TEST_F(ClientHandles, AReadByPathWaitsForAnOpenThatIsAskedAgain) {
+  OpenAndClose("/a");
+  h.Call(OpenOf("/c"));
+  const v1::Request first = h.Last<v1::Request>();
+  v1::Command read;
+  read.set_kind(v1::GET_STAT_AT);
+  read.set_path("/c");
+  h.Call(read);
+  h.Reply(first, v1::TOO_MANY_HANDLES);
+  const v1::Request second = h.Last<v1::Request>();
+  h.Call(read);
+  EXPECT_TRUE(h.Requests(v1::GET_STAT_AT).empty());
+  h.Reply(second, v1::NOT_FOUND);
+  EXPECT_EQ(h.Requests(v1::GET_STAT_AT).size(), 2u);
+}
+
 // [D-57]
 TEST_F(ClientHandles, DoNotKeepAnIdleSessionFromEnding) {
   OpenAndClose();
