@@ -56,14 +56,18 @@ void CacheLeaseChecker::ReceivedFromProxy(ConnId proxy, const v1::Relay& relay) 
 void CacheLeaseChecker::SentToProxy(const LocalStep& step, ConnId proxy, const v1::Relay& relay) {
   Proxy& known = proxies_[proxy];
   if (relay.has_item()) {
-    known.kept.clear();
+    known.kept[relay.item().generation()] &= ~relay.item().classes();
+    if (relay.item().kind() == v1::ITEM_FLUSH) known.kept.clear();
     // A flush that is under way may do the work of this item.
     const auto flush = std::ranges::find_if(known.owed, [](const auto& item) { return item.second.touch.classes == 0; });
     const bool flushed = flush != known.owed.end();
     known.owed.emplace(flushed ? flush->first : relay.item().number(), Owed{{relay.item().generation(), relay.item().classes()},
                                                                             flushed ? flush->second.until : known.leased_until});
   }
-  if (const v1::Reply& reply = relay.reply(); reply.has_question()) known.kept[reply.outcome().instance()] |= reply.classes();
+  if (const v1::Reply& reply = relay.reply(); reply.has_question()) {
+    for (const Touch& touch : {DependsOn(reply.question(), reply.outcome()), AclFileOf(reply.outcome())})
+      known.kept[touch.id] |= touch.classes;
+  }
   if (relay.renewal().cache_ns() <= 0) return;
   known.leased_until = std::max(known.leased_until, step.local + relay.renewal().cache_ns());
   Granted(step, relay.renewal().cache_ns());
