@@ -8,6 +8,9 @@
 #include "core/client/calls/handle_ids.h"
 #include "sim/check/causes/admission_checker.h"
 #include "sim/check/causes/cache_hit_checker.h"
+#include "sim/check/causes/clients/call_checker.h"
+#include "sim/check/causes/clients/client_session_checker.h"
+#include "sim/check/causes/clients/relay_checker.h"
 #include "sim/check/causes/compaction_checker.h"
 #include "sim/check/causes/deadlines/event_deadline_checker.h"
 #include "sim/check/causes/deadlines/silence_checker.h"
@@ -35,6 +38,9 @@ struct CauseCheckers::OfProcess {
   RequestLimitChecker limits;
   TimerChecker timers;
   SilenceChecker silences;
+  ClientSessionChecker session;
+  CallChecker calls = {};
+  RelayChecker relays = {};
   CachePremiseChecker premises = {};
   CacheHitChecker cache = {};
   FaultDetectionChecker detection = {};
@@ -64,7 +70,8 @@ CauseCheckers::OfProcess CauseCheckers::Fresh() const {
           EventDeadlineChecker(settings_, disrupted_),
           RequestLimitChecker(settings_),
           TimerChecker(settings_),
-          SilenceChecker(settings_)};
+          SilenceChecker(settings_),
+          ClientSessionChecker(settings_)};
 }
 
 CauseCheckers::OfProcess& CauseCheckers::Of(ProcessName process) {
@@ -178,11 +185,12 @@ void CauseCheckers::AfterClientStep(const ProcessStep& step) {
   if (step.number <= settings_->proxies) {
     own.admission.AfterStep(step);
     own.proxy.AfterStep(step);
+    own.relays.AfterStep(step);
     CollectFromNewest(step);
   }
   if (settings_->client_cache) own.cache.AfterStep(step, record);
   own.spares.AfterStep(step);
-  own.premises.AfterClientStep(step);
+  const bool cached = own.premises.AfterClientStep(step);
   own.events.AfterStep(step, record, epoch_);
   const cell::Cell* const cell = replay_->CellOf(record.session);
   if (cell != nullptr) own.events.CheckKeptLocks(step, record, *cell);
@@ -190,6 +198,8 @@ void CauseCheckers::AfterClientStep(const ProcessStep& step) {
   own.silences.AfterStep(step);
   sessions_.AfterClientStep(step, cell);
   locks_.AfterClientStep(step);
+  own.calls.AfterStep(step, record, cached);
+  own.session.AfterStep(step, record);
   requests_.AfterStep(step);
 }
 
@@ -221,8 +231,25 @@ void CauseCheckers::CheckOpened(Time at, uint32_t client, CallId call, const v1:
                     {Subject::Client(client)});
 }
 
+// A removal that was asked for explains the loss of a belief, but the holder can still release what the cell counts for it.
+void CauseCheckers::CheckNotHeld(Time at, uint32_t client, const v1::Outcome& outcome) {
+  const ClientRecord& record = requests_.Of(client);
+  const auto handle = record.handles.find(outcome.handle());
+  const cell::Cell* const cell = replay_->CellOf(record.session);
+  if (handle == record.handles.end() || !handle->second.holds || cell == nullptr) return;
+  const lock::Node* const node = cell->tree().Find(handle->second.instance);
+  reporter_->Judged("cause.lock");
+  if (node == nullptr || node->lock.HoldOf({record.session, client::AtMaster(HandleId(handle->first))}) == nullptr) return;
+  reporter_->Report("cause.lock", at,
+                    absl::StrCat("c", client, " is told that it does not hold its lock of ", handle->second.path),
+                    {Subject::Client(client), Subject::ForkedSession(client)});
+}
+
 void CauseCheckers::Answered(Time at, ProcessName client, CallId call, const v1::Outcome& outcome) {
   CheckOpened(at, client.number, call, outcome);
+  const auto& calls = requests_.Of(client.number).calls;
+  if (outcome.code() == v1::LOCK_NOT_HELD && calls.contains(call) && calls.at(call).command.kind() == v1::RELEASE)
+    CheckNotHeld(at, client.number, outcome);
   refusals_.Answered(at, client.number, call, outcome, replay_->CellOf(requests_.Of(client.number).session));
   Of(client).spares.Answered(at, call, outcome);
   requests_.Answered(client.number, call, outcome);

@@ -56,6 +56,7 @@ class CauseCheckers {
   OfProcess Fresh() const;
   OfProcess& Of(ProcessName process);
   void CheckOpened(Time at, uint32_t client, CallId call, const v1::Outcome& outcome);
+  void CheckNotHeld(Time at, uint32_t client, const v1::Outcome& outcome);
   void CheckLeaseLength(const ProcessStep& step);
   void CollectFromBacklog(const replica::ServerView& view);
   void CollectFromNewest(const ProcessStep& step);

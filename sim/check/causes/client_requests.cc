@@ -34,8 +34,11 @@ bool ClientRecord::Asks(v1::CommandKind kind, uint64_t handle) const {
 
 void ClientRequests::Called(uint32_t client, Time local, const Call& call) {
   ClientRecord& record = Of(client);
+  const auto closed = record.handles.find(call.command->kind() == v1::CLOSE ? call.command->handle() : 0);
+  const std::string closes = closed == record.handles.end() ? "" : closed->second.path;
   GiveUp(record, *call.command);
   OpenCall& open = record.calls[call.call];
+  open.closes = closes;
   v1::Command& command = open.command = *call.command;
   open.local = local;
   open.waits = call.wait;

@@ -24,6 +24,7 @@ struct OpenCall {
   v1::Command command;  // The command has its whole path, and the sequencers that its handles are tied to.
   Time local = 0;       // When the call was made, by the client's clock.
   bool waits = true;    // The call waits through a jeopardy.
+  std::string closes;   // The path of the handle that it closes.
   CodeSet causes;       // The refusals that have had a cause at some instant of the call.
 };
 

@@ -87,9 +87,9 @@ void CachePremiseChecker::AfterReplicaStep(const ProcessStep& step) {
   });
 }
 
-void CachePremiseChecker::AfterClientStep(const ProcessStep& step) {
+bool CachePremiseChecker::AfterClientStep(const ProcessStep& step) {
   const auto* const reply = step.Received<v1::Reply>();
-  if (reply == nullptr || step.client->cache == nullptr) return;
+  if (reply == nullptr || step.client->cache == nullptr) return false;
   const uint64_t judged = judged_;
   for (const auto& [key, answer] : step.client->cache->answers()) {
     if (answer.order <= judged) continue;
@@ -104,6 +104,7 @@ void CachePremiseChecker::AfterClientStep(const ProcessStep& step) {
     step.Report("cache.premise", absl::StrCat("caches ", v1::CommandKind_Name(answer.kind), " ", answer.path,
                                               ", but would miss an invalidation of ", lacks));
   }
+  return judged_ != judged;
 }
 
 void CachePremiseChecker::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell, const NodeChange& change,

@@ -17,7 +17,8 @@ namespace bramah::sim {
 class CachePremiseChecker {
  public:
   void AfterReplicaStep(const ProcessStep& step);
-  void AfterClientStep(const ProcessStep& step);
+  // Returns whether the step has cached an answer.
+  bool AfterClientStep(const ProcessStep& step);
   // `cell` is the state after the entry.
   static void AfterEntry(const AppliedEntry& entry, const cell::Cell& cell, const NodeChange& change, Reporter* reporter);
 
