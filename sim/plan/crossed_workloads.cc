@@ -35,7 +35,8 @@ constexpr std::array kCrossedKinds = {
 
 class Crossing {
  public:
-  Crossing(const Settings& settings, v1::Plan& plan) : settings_(settings), plan_(plan), dice_(plan.seed(), Stream::kMixed, 0) {}
+  Crossing(const Settings& settings, v1::Plan& plan, uint64_t entity)
+      : settings_(settings), plan_(plan), dice_(plan.seed(), Stream::kMixed, entity) {}
 
   void AddAll() {
     for (const CrossedNode& node : kCrossedNodes) {
@@ -54,7 +55,40 @@ class Crossing {
     if (loses_news) AddLostNews();
   }
 
+  void AddPipelines() {
+    if (!dice_.Hit(plan_.knobs().cache_handles() ? 180'000 : 40'000) || settings_.network.clients_mistaken) return;
+    for (int left = 4; left > 0; --left) AddPipeline();
+  }
+
  private:
+  // One client calls on a directory and its files without waiting for the answers, while it holds the lock of one.
+  void AddPipeline() {
+    using O = v1::Operation;
+    const Duration gap = 4 * (plan_.network().delay_max_ns() + plan_.disk().sync_max_ns());
+    Time at = dice_.In(0, plan_.duration_ns());
+    if (at + 16 * gap > plan_.duration_ns()) return;
+    const auto add = [&](O::Kind kind, const char* path, Duration pause) -> O& {
+      O& operation = AddOne(kind, path, at += pause + 1);
+      operation.set_client("c1");
+      return operation;
+    };
+    add(O::MAKE_DIRECTORY, "/p", 0);
+    add(O::LOCK, "/p", gap).set_hold_ns(4 * gap);
+    for (const char* const file : {"/p/a", "/p/b"}) add(O::SET, file, gap);
+    add(O::REMOVE, "/p", gap);  // It is refused, because the directory has files.
+    constexpr std::array kKinds = {O::GET, O::GET, O::STAT, O::LIST, O::SET, O::SET, O::CLOSE, O::CLOSE, O::REMOVE};
+    constexpr std::array kFiles = {"/p/a", "/p/b", "/p/c"};
+    for (int i = 0; i < 32; ++i) {
+      const O::Kind kind = kKinds.at(static_cast<size_t>(dice_.In(0, kKinds.size() - 1)));
+      const char* const file = kFiles.at(static_cast<size_t>(dice_.In(0, kFiles.size() - 1)));
+      O& operation = add(kind, kind == O::LIST ? "/p" : file, i % 4 == 0 ? gap : 0);
+      operation.set_at_path(dice_.Hit(400'000) && kind != O::CLOSE);
+      operation.set_relative(dice_.Hit(500'000) && kind != O::CLOSE && !operation.at_path());
+      operation.set_with_stat(dice_.Hit(500'000) && kind == O::GET);
+      if (kind == O::LIST) operation.set_bytes(16);
+    }
+  }
+
   void Cross(const CrossedNode& node) {
     const std::string prefix = node.prefix;
     if (prefix.starts_with("acl")) AddWorkload(settings_, plan_, v1::Operation::MAKE_DIRECTORY, "acl", 20'000);
@@ -296,7 +330,9 @@ class Crossing {
 }  // namespace
 
 void AddCrossedWorkloads(const Settings& settings, v1::Plan& plan) {
-  if (plan.clients() > 0) Crossing(settings, plan).AddAll();
+  if (plan.clients() == 0) return;
+  Crossing(settings, plan, 0).AddAll();
+  Crossing(settings, plan, 21).AddPipelines();
 }
 
 }  // namespace bramah::sim

@@ -308,7 +308,12 @@ void World::OnDown(const Happening& what) {
   if (mine.state != Connection::kDialing && mine.state != Connection::kUp) return;
   mine.state = Connection::kGone;
   Detach(host, mine.id);
-  Step(host, ConnDown{mine.id, static_cast<CloseReason>(what.b)}, FoldHash(mine.id.value(), what.b));
+  // While a client's resolver may fail, its driver names that as the reason of a failed dial.
+  const auto why = static_cast<CloseReason>(what.b);
+  const bool named = why == CloseReason::kUnreachable && host.resolver.has_value() && host.actor != nullptr;
+  v1::Farewell refusal;
+  refusal.set_code(v1::UNKNOWN_HOST);
+  Step(host, ConnDown{mine.id, why, named ? &refusal : nullptr}, FoldHash(mine.id.value(), what.b));
 }
 
 void World::OnClose(Host& host, ConnId conn) {
