@@ -23,9 +23,13 @@ std::vector<std::string> NodeHistory::Observe(const cell::Cell& cell, const std:
   v1::Command question;
   question.set_kind(v1::GET_CONTENTS);
   v1::Outcome read;
-  present_ = cell.View();
+  const cell::CellView before = std::exchange(present_, cell.View());
+  std::vector<const std::string*> removed;
+  auto old = before.nodes.begin();
   for (const cell::NodeView& node : present_.nodes) {
-    seen_at_[node.path] = moment_;
+    for (; old != before.nodes.end() && old->path < node.path; ++old) removed.push_back(&old->path);
+    const bool unchanged = old != before.nodes.end() && old->path == node.path && *old++ == node;
+    if (unchanged && former == incarnation_) continue;
     read.clear_contents();
     if (!node.directory) cell.ReadNode(node.instance, question, read);
     const NodeState& last = Now(node.path);
@@ -33,14 +37,13 @@ std::vector<std::string> NodeHistory::Observe(const cell::Cell& cell, const std:
                       last.read_acl == node.acl_read && last.has_children == (node.children > 0) &&
                       last.contents == read.contents();
     if (same) continue;
-    if (last.instance == node.instance.value() && last.read_acl != node.acl_read) acl_changed_ = moment_;
+    if (last.instance == node.instance.value() && last.read_acl != node.acl_read)
+      acl_changed_[node.path.substr(0, node.path.find('/', 1))] = moment_;
     add(node.path,
         {node.instance.value(), node.directory, node.children > 0, node.content_generation, read.contents(), node.acl_read});
   }
-  std::erase_if(seen_at_, [&](const auto& seen) {
-    if (seen.second != moment_) add(seen.first, {});
-    return seen.second != moment_;
-  });
+  for (; old != before.nodes.end(); ++old) removed.push_back(&old->path);
+  for (const std::string* const path : removed) add(*path, {});
   return changed;
 }
 

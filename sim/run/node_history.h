@@ -38,11 +38,12 @@ class NodeHistory {
   const NodeState& Now(const std::string& path) const { return Of(path).back(); }
   // The paths below `directory` that have ever existed, sorted.
   std::vector<std::string> Below(const std::string& directory) const;
-  // The latest moment at which the read ACL of an existing node has changed.
-  uint64_t acl_changed() const { return acl_changed_; }
+  // The latest moment at which the read ACL of an existing node has changed, in `top`, which is a child of the root.
+  uint64_t acl_changed(const std::string& top) const { return acl_changed_.contains(top) ? acl_changed_.at(top) : 0; }
 
   // The rest describes the present state. A node that does not exist is empty.
   const cell::NodeView& NodeAt(const std::string& path) const;
+  const std::vector<cell::SessionView>& sessions() const { return present_.sessions; }
   // Returns the node of a handle; none if the handle is not open.
   Position InstanceOf(SessionId session, HandleId handle) const;
   // Whether the cell owes the client something: a session, an event, or an answer other than the grant of a lock that is taken.
@@ -51,9 +52,8 @@ class NodeHistory {
  private:
   cell::CellView present_;
   cell::NodeView absent_;
-  uint64_t acl_changed_ = 0;
+  std::map<std::string, uint64_t> acl_changed_;
   std::map<std::string, std::vector<NodeState>> states_;
-  std::map<std::string, uint64_t> seen_at_;  // of the nodes that exist
   std::vector<NodeState> never_ = {NodeState()};
   uint64_t moment_ = 0;
   uint32_t incarnation_ = 0;

@@ -27,6 +27,7 @@ void SimulatedClient::Forget() {
 
 uint64_t SimulatedClient::Attach(net_real::ClientOptions session) {
   session_ = std::move(session);
+  open_.clear();
   return ++sessions_;
 }
 
@@ -38,8 +39,10 @@ void SimulatedClient::Start(const v1::Command& command, std::function<void(const
   call.path = command.path();
   if (opened != paths_.end()) call.path = command.path().empty() ? opened->second : PathBelow(opened->second, command.path());
   const std::string opens = command.kind() == v1::OPEN ? call.path : "";
-  answers_[call.id.value()] = [this, opens, answer = std::move(answer)](const v1::Outcome& outcome) {
+  if (command.kind() == v1::CLOSE) open_.erase(command.handle());
+  answers_[call.id.value()] = [this, opens, session = sessions_, answer = std::move(answer)](const v1::Outcome& outcome) {
     if (!opens.empty() && outcome.code() == v1::OK) paths_[outcome.handle()] = opens;
+    if (!opens.empty() && outcome.code() == v1::OK && session == sessions_) open_.insert(outcome.handle());
     answer(outcome);
   };
   wishes_.push_back({Wish::kCall, static_cast<uint32_t>(calls_.size() - 1)});
@@ -55,6 +58,7 @@ void SimulatedClient::Answered(CallId call, const v1::Outcome& outcome) {
   if (found == answers_.end()) return;
   const auto answer = std::move(found->second);
   answers_.erase(found);
+  last_answered_ = call.value();
   owner_->Run(now_, [&] { answer(outcome); });
 }
 

@@ -6,6 +6,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -34,6 +35,13 @@ class SimulatedClient : public sim::Application {
   uint64_t Attach(net_real::ClientOptions session);
   uint64_t sessions() const { return sessions_; }
   size_t unanswered() const { return answers_.size(); }
+  // Calls are numbered in rising order. These are the latest that was started, and the latest that was answered.
+  uint64_t last_started() const { return next_call_ - 1; }
+  uint64_t last_answered() const { return last_answered_; }
+  // The first two are about the latest session, and the third about this life of the process.
+  const net_real::ClientOptions& options() const { return session_; }
+  size_t open_handles() const { return open_.size(); }
+  const std::deque<PendingCall>& calls() const { return calls_; }
   void Start(const v1::Command& command, std::function<void(const v1::Outcome&)> answer);
   // The process is dead: nothing is told any more.
   void Forget();
@@ -56,7 +64,9 @@ class SimulatedClient : public sim::Application {
   std::deque<PendingCall> calls_;  // all of this life
   std::map<uint64_t, std::function<void(const v1::Outcome&)>> answers_;
   std::map<uint64_t, std::string> paths_;  // of handles
+  std::set<uint64_t> open_;
   uint64_t next_call_ = 1;
+  uint64_t last_answered_ = 0;
   net_real::ClientOptions session_;  // the latest
   uint64_t sessions_ = 0;            // how many there were in all lives
 };

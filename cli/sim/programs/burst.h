@@ -2,10 +2,13 @@
 #ifndef BRAMAH_CLI_SIM_PROGRAMS_BURST_H_
 #define BRAMAH_CLI_SIM_PROGRAMS_BURST_H_
 
+#include <algorithm>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -49,11 +52,8 @@ class Burst : public std::enable_shared_from_this<Burst> {
       const std::shared_ptr<Burst> self = weak.lock();
       if (self == nullptr) return;
       const absl::Status status = StatusIn(result);
-      const std::string word = Explain(status).word;
-      const bool unanswered =
-          word == "timed_out" || word == "lock_timeout" || word == "unavailable" || absl::IsUnavailable(status);
-      self->unknown_ = self->unknown_ || unanswered || word == "unsupported";
-      if (!right(result) && self->wrong_.empty())
+      const bool well_formed = self->Note(status);
+      if (!(right(result) && well_formed) && self->wrong_.empty())
         self->wrong_ = absl::StrCat(what, " has a wrong result: ", status.ok() ? "OK" : status.message());
       self->Close();
     });
@@ -65,6 +65,7 @@ class Burst : public std::enable_shared_from_this<Burst> {
   }
   // Whether a call has had an unknown outcome.
   bool unknown() const { return unknown_; }
+  void Doubt() { unknown_ = true; }
   // Adds a step, which runs when all earlier calls and steps have ended with the right result.
   void Then(std::function<void()> step) { steps_.push_back(std::move(step)); }
   // After the last call that is not added by another.
@@ -79,6 +80,22 @@ class Burst : public std::enable_shared_from_this<Burst> {
   }
 
  private:
+  // Notes an unknown outcome. Returns whether the status has the code that the public headers give for its word.
+  bool Note(const absl::Status& status) {
+    using enum absl::StatusCode;
+    static const std::map<absl::StatusCode, std::set<std::string>> kWords = {
+        {kAlreadyExists, {"exists"}},
+        {kAborted, {"generation_mismatch", "guard_failed"}},
+        {kOutOfRange, {"out_of_bounds"}},
+        {kDeadlineExceeded, {"lock_conflict"}},
+        {kInvalidArgument, {"bad_path", "bad_option", "wrong_cell"}},
+        {kFailedPrecondition, {"not_empty", "not_a_number", "not_a_directory", "lock_lost", "sequencer_invalid"}}};
+    const std::string word = Explain(status).word;
+    if (word == "timed_out" || word == "lock_timeout" || word == "unavailable" || word == "unsupported") Doubt();
+    if (absl::IsUnavailable(status)) Doubt();
+    return std::ranges::all_of(kWords, [&](const auto& row) { return row.first == status.code() || !row.second.contains(word); });
+  }
+
   const std::function<void(std::optional<std::string>)> done_;
   std::vector<std::shared_ptr<void>> kept_;
   std::deque<std::function<void()>> steps_;

@@ -15,6 +15,7 @@
 #include "cli/sim/programs/burst.h"
 #include "cli/sim/programs/holders.h"
 #include "cli/sim/programs/pipeline.h"
+#include "cli/sim/programs/scene.h"
 
 namespace bramah::programs {
 namespace {
@@ -37,6 +38,9 @@ void PipelineWrites(Burst& burst, Session& session, const std::string& top) {
   burst.Fails("an outdated RemoveIf", session.RemoveIfAsync(file, 4), "generation_mismatch");
   burst.Succeeds("RemoveIf", session.RemoveIfAsync(file, 5));
   burst.Fails("Read after RemoveIf", session.ReadAsync(file), "not_found");
+  const auto generation = std::make_shared<uint64_t>();
+  burst.Gives("Add", session.AddAsync(file, -3, {}, generation.get()),
+              [=](int64_t sum) { return sum == -3 && *generation == 1; });
 }
 
 void PipelineRecipes(Burst& burst, Session& session, const std::string& top) {
@@ -115,6 +119,7 @@ void UseLockOptions(Burst& burst, Session& session, const std::string& top) {
   });
   burst.Then([&] {
     locks[1].reset();
+    locks[0]->WarnBefore(absl::ZeroDuration(), [&] { burst.Fails("a warning after Release", locks[0]->ReleaseAsync(), ""); });
     burst.Succeeds("Release", locks[0]->ReleaseAsync());
     burst.Fails("a second Release", locks[0]->ReleaseAsync(), "lock_lost");
   });
@@ -188,7 +193,8 @@ void UseSequencer(Burst& burst, Session& session, const std::string& top) {
     burst.Yields("Sequencer", fenced.lock->SequencerAsync(), fenced.sequencer);
   });
   burst.Then([&] {
-    burst.Succeeds("GuardBy", fenced.file->GuardByAsync(*fenced.sequencer));
+    burst.Succeeds("Check", session.CheckAsync(*fenced.sequencer + "\n"));
+    burst.Succeeds("GuardBy", fenced.file->GuardByAsync(*fenced.sequencer + "\n"));
     burst.Succeeds("a guarded Write", fenced.file->WriteAsync("1"));
     burst.Gives("a guarded Read", fenced.file->ReadAsync(), Holds("1"));
   });
@@ -257,10 +263,10 @@ void RemoveThroughHandles(Burst& burst, Session& session, const std::string& top
 // Every fourth step begins a write. The reads in between fill the cache, get its lease, and hit it.
 void ReadOwnWrites(Burst& burst, Session& session, const std::shared_ptr<Handle>& file, const std::string& path, int step) {
   const int round = step / 4;
-  if (round == 4) return;
+  if (round == 8) return;
   const std::string contents = absl::StrCat(round);
-  if (step % 4 == 0) burst.Succeeds("Write", round == 3 ? session.WriteAsync(path, contents) : file->WriteAsync(contents));
-  burst.Gives("a blocking Read", step <= 4 ? ReadAsIfBlocking(*file) : ReadAsIfBlocking(session, path),
+  if (step % 4 == 0) burst.Succeeds("Write", round % 4 == 3 ? session.WriteAsync(path, contents) : file->WriteAsync(contents));
+  burst.Gives("a blocking Read", step % 16 <= 4 ? ReadAsIfBlocking(*file) : ReadAsIfBlocking(session, path),
               [=, &burst, &session](const File& read) {
                 ReadOwnWrites(burst, session, file, path, step + 1);
                 return read.contents == contents;
@@ -284,7 +290,11 @@ class Caller : public Program {
     if (session_ != nullptr) ExpectTimely("GetStat", session_->GetStatAsync("/ls/local/f"));
     if (session_ != nullptr && host_.Random() % 4 == 0) RemoveJobInVain();
     if (session_ != nullptr && host_.Random() % 8 == 0) RemoveFileOfCandidate();
-    if (session_ == nullptr || std::exchange(busy_, true)) return;
+    if (session_ != nullptr) std::exchange(busy_, true) ? void(next_ = what) : StartBurst(what);
+  }
+
+ private:
+  void StartBurst(uint64_t what) {
     const std::string top = absl::StrCat("/ls/local/calls/", what % 1'000'000'000);
     burst_ = std::make_shared<Burst>([this, top, session = session_](const std::optional<std::string>& wrong) {
       // The end of a session fails its calls before it shows.
@@ -293,16 +303,28 @@ class Caller : public Program {
         known ? Expect(world_, "library.order", wrong->empty(), "in " + top + ", " + *wrong)
               : world_.reporter->NotJudged("library.order", "the outcome of a call is unknown");
         burst_ = nullptr;
-        RemoveTreeAsync(*session, top).Then([this](const auto&) { busy_ = false; });
+        RemoveTreeAsync(*session, top).Then([this](const auto&) {
+          busy_ = next_.has_value();
+          if (busy_) StartBurst(*std::exchange(next_, std::nullopt));
+        });
       });
     });
     constexpr std::array kBursts = {PipelineWrites,   PipelineRecipes,      UseHandles, GiveUpWaits,    UseSequencer,
                                     UseSubscriptions, RemoveThroughHandles, UseCache,   UseLockOptions, LockThroughHandles};
-    what % 3 == 0 ? StartPipeline(*burst_, *session_, top, what) : kBursts.at(what / 3 % kBursts.size())(*burst_, *session_, top);
+    constexpr std::array kScenes = {OpenAnyhow,   OpenAnyhow,  OpenAnyhow,    OpenAnyhow,      OpenAnyhow,
+                                    PassBadInput, CancelCalls, FollowChanges, RetryAfterDenial};
+    const size_t kind = what % (kBursts.size() + kScenes.size() + 3);
+    Scene& scene = *burst_->Keep(Scene{*burst_, *session_, keeper_, host_, history(), top, [this] { AllowRetry(); }});
+    if (kind < kScenes.size()) {
+      kScenes.at(kind)(scene);
+    } else if (kind - kScenes.size() < kBursts.size()) {
+      kBursts.at(kind - kScenes.size())(*burst_, *session_, top);
+    } else {
+      StartPipeline(*burst_, *session_, core(), top, what);
+    }
     burst_->Close();
   }
 
- private:
   // The removal revokes the lock, and waits until the holder knows. Meanwhile the write overtakes it, and makes its guard false.
   void RemoveJobInVain() {
     Handle::OpenAsync(*session_, kJob).Then([session = session_](absl::StatusOr<Handle> job) {
@@ -325,6 +347,7 @@ class Caller : public Program {
   std::string Duty() const override { return Await("library.order", !busy_, "a call has not ended"); }
 
   bool busy_ = false;
+  std::optional<uint64_t> next_;  // It was asked while it was busy.
   std::shared_ptr<Burst> burst_;
 };
 

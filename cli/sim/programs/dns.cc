@@ -76,9 +76,11 @@ class DnsServer : public Program {
   void Asked(uint64_t /*what*/) override { Check(); }
 
  private:
+  size_t HandlesMax() const override { return HandlesFor("/dns"); }
+
   // It takes two probes to trust the zone again.
   void FindWaits() override {
-    AllowAfterAclChange(kRecheckAcls + ZoneFollower::kTickEvery);
+    AllowAfterAclChange("/dns", kRecheckAcls + ZoneFollower::kTickEvery);
     if (std::exchange(usable_, follower_.usable()) && !usable_) Allow(4 * ZoneFollower::kTickEvery);
   }
 
@@ -87,7 +89,8 @@ class DnsServer : public Program {
     if (!follower_.usable()) return Await("dns.age", false, "it still answers SERVFAIL");
     const sim::NodeState& secret = history().Now("/dns/secret");
     std::string wrong = FindWrong(history().moment());
-    if (Ask("secret") != (secret.read_acl == kEveryone ? AddressesIn(secret) : "NXDOMAIN")) wrong = "it does not follow an ACL";
+    if (!awaits_acls_ && Ask("secret") != (secret.read_acl == kEveryone ? AddressesIn(secret) : "NXDOMAIN"))
+      wrong = "it does not follow an ACL";
     if (!wrong.empty()) return Await("dns.age", false, wrong);
     const std::string members = Ask("members");
     return Await("dns.member", DirectoryGave(history(), "/dns/members", history().moment(), members),
@@ -199,6 +202,8 @@ class DnsWriter : public Program {
     for (int left = how == 1 ? 31 : how == 2 ? 60 : 1; left > 0; --left) contents += NewRecord();
     if (how == 3) absl::StrAppend(&contents, "web", 1 - number_, ".shop.demo.test. A 192.0.2.3", kBadLine);
     if (how == 4) absl::StrAppend(&contents, "@ A 192.0.2", kBadLine);
+    if (how == 4 && host_.Random() % 2 == 0)
+      return ReplaceAtOnce(session_, path, {.create = Create::kMust, .contents = contents});
     session_->WriteAsync(path, contents, {.parents = true});
   }
 
@@ -247,6 +252,8 @@ class DnsMember : public Program {
     const bool listed = owner && owner == SessionIn(program_.cell());
     return Await("dns.member", listed == joined_.has_value(), listed ? "its file has stayed" : "its file is missing");
   }
+
+  size_t HandlesMax() const override { return joined_.has_value() ? 1 : 0; }
 
   std::optional<Subscription> joined_;
 };

@@ -36,10 +36,14 @@ class Holder : public Program {
     if (known != holders_.until.end()) known->second = std::min(known->second, end);
   }
 
-  void CheckAlone(sim::CheckerIndex checker, const Lock& lock) {
+  void CheckAlone(sim::CheckerIndex checker, const Lock& lock, const char* path) {
     for (const auto& [other, until] : holders_.until) {
       Expect(world_, checker, until <= world_.now(),
              absl::StrCat(program_.client(), " gets the lock while ", other, " relies on it"));
+    }
+    for (const cell::HolderView& holder : history().NodeAt(path).lock.holders) {
+      Expect(world_, checker, holder.generation.value() != lock.fence() || absl::Nanoseconds(holder.lock_delay) == lock_delay_,
+             program_.client() + " holds the lock with another lock-delay than it asked for");
     }
     const uint64_t before = std::exchange(holders_.fence, lock.fence());
     Expect(world_, checker, lock.fence() > before,
@@ -66,6 +70,7 @@ class Candidate : public Holder {
     if (lock_ == nullptr && host_.number() % 2 == 1) return;
     if (what % 16 == 0 || (what % 16 == 4 && lock_ != nullptr)) {
       renews_ = true;
+      leads_in_ = 0;
       return keeper_.Renew();
     }
     if (what % 16 == 1) return Stand();
@@ -73,6 +78,7 @@ class Candidate : public Holder {
     if (what % 8 == 3) return Withdraw(keeper_.status().lease * static_cast<int>(1 + what / 8 % 2));
     if (what % 4 == 2) {
       RelyFor(0);
+      leads_in_ = 0;
       lock_->ReleaseAsync();
       return;
     }
@@ -86,6 +92,17 @@ class Candidate : public Holder {
   }
 
  private:
+  size_t HandlesMax() const override { return candidacy_.has_value() ? 5 : 4; }
+
+  // Only a poisoned handle leaves its lock-delay behind, should the session survive its jeopardy.
+  void ExpectPoison() {
+    host_.After(absl::ZeroDuration(), [this, from = static_cast<ptrdiff_t>(core().calls().size())] {
+      const auto poisons = [](const auto& call) { return call.command.kind() == v1::POISON; };
+      Expect(world_, "library.leader", std::any_of(core().calls().begin() + from, core().calls().end(), poisons),
+             program_.client() + " gives up a lost lock without its lock-delay");
+    });
+  }
+
   bool IsPublished() const {
     const cell::NodeView& primary = history().NodeAt("/primary");
     return !primary.lock.holders.empty() && primary.content_changed > primary.lock.generation;
@@ -110,6 +127,7 @@ class Candidate : public Holder {
     const bool stands = HasLock(cell, "/primary") ? lock_ != nullptr : AwaitsLock(cell, "/primary");
     if (candidacy_.has_value() && !stands) wrong = "it neither leads nor stands";
     if (!candidacy_.has_value() && (stands || HasLock(cell, "/primary"))) wrong = "it has not withdrawn";
+    if (!joined_) wrong = "it has not heard that it is a member";
     if (!active_) wrong = "its keeper has no session: " + keeper_.status().why;
     return Await("library.converges", wrong.empty(), wrong);
   }
@@ -119,6 +137,7 @@ class Candidate : public Holder {
 
   void Stand() {
     RelyFor(0);
+    leads_in_ = 0;
     lock_ = nullptr;
     candidacy_ = keeper_.Lead(kPrimary, program_.client(), [this](const Leadership& lock) { OnLeadership(lock); },
                               {.lock_delay = lock_delay_});
@@ -142,10 +161,13 @@ class Candidate : public Holder {
     if (!lock.ok()) AllowRetry();
     if (lock.ok() || lost) host_.Tell(lost ? std::string(lock.status().message()) : "leads");
     if (lost) std::exchange(renews_, false) ? RelyFor(0) : RelyOnlyOnLockDelay();
+    if (std::exchange(leads_in_, 0) == core().sessions() && core().view()->state == client::SessionState::kJeopardy)
+      ExpectPoison();
     if (!lock.ok()) return;
     if (!lock_->held()) return world_.reporter->NotJudged("library.leader", "the lock was lost while the callback waited");
-    CheckAlone("library.leader", *lock_);
+    CheckAlone("library.leader", *lock_, "/primary");
     RelyOn(*lock_);
+    leads_in_ = core().sessions();
   }
 
   std::shared_ptr<Lock> lock_;
@@ -154,11 +176,14 @@ class Candidate : public Holder {
   size_t members_ = 0;
   Position written_;  // These two are as of the latest look at the leader's file.
   absl::Duration vacant_since_ = host_.Now();
+  uint64_t leads_in_ = 0;  // It leads in the session with this number, and has not resigned.
+  bool joined_ = false;
   bool active_ = false;
   bool renews_ = false;  // It has asked for a new session since its latest loss, which frees the lock without a delay.
   std::optional<Subscription> candidacy_;
   Subscription membership_ = keeper_.Join(kGroup, program_.client(), "", [this](const absl::Status& status) {
     if (!status.ok()) AllowRetry();
+    joined_ = status.ok();
   });
   Subscription states_ = keeper_.FollowState([this](const SessionStatus& now) {
     active_ = now.state == SessionState::kActive;
@@ -181,7 +206,7 @@ class LockCommand : public Holder {
           busy_ = lock.ok() && lock->held();
           if (!busy_) return;
           host_.Tell("starts its command");
-          CheckAlone("library.guard", *lock);
+          CheckAlone("library.guard", *lock, "/job");
           lock_ = *std::move(lock);
           const Time ends_at = Now() + static_cast<Duration>(what % 5'000) * kMillisecond;
           if (what / 8 % 3 == 0) return WorkUnguarded(ends_at);
@@ -204,6 +229,7 @@ class LockCommand : public Holder {
     return Await("library.converges", locks == busy_, busy_ ? "it has not asked for the lock" : "it has not given up the lock");
   }
 
+  size_t HandlesMax() const override { return busy_ ? 1 : 0; }
   Time Now() const { return absl::ToInt64Nanoseconds(host_.Now()); }
 
   void End(const char* how) {

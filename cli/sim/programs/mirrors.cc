@@ -34,15 +34,18 @@ class MirrorProgram : public Program {
     return Await("mirror.converges", path.empty(), "the copy differs at " + path);
   }
 
+  size_t HandlesMax() const override { return HandlesFor(back_ ? kMirrors : kTop) + 2; }
+
   // Only a scan finds what others have done to the copy.
   void FindWaits() override {
-    AllowAfterAclChange(absl::Nanoseconds(program_.rescan_ns()));
+    AllowAfterAclChange(back_ ? kMirrors : kTop, absl::Nanoseconds(program_.rescan_ns()));
     if (checker_ != nullptr && std::exchange(meddled_at_, checker_->meddled_at()) != checker_->meddled_at())
       Allow(absl::Nanoseconds(program_.rescan_ns()));
   }
 
   // A mirror that fails or refuses owes the next attempt, and one that stands by owes nothing more.
   std::string Duty() const override {
+    if (awaits_acls_) return "";
     const std::string status = absl::StrCat(back_ ? kCopyBack : kCopy, mirror::kStatusSuffix);
     if (!fails_ && program_.rescan_ns() != 0 && host_.Now() > rescans_by_)
       return Await("mirror.converges", false, "no scan is due");

@@ -6,12 +6,13 @@
 #include <string>
 
 #include "bramah/client.h"
+#include "bramah/internal/simulation/simulated_client.h"
 #include "cli/sim/programs/burst.h"
 
 namespace bramah::programs {
 
 // Adds the calls that `seed` draws to `burst`. They stay below `top`, which nobody else uses. `session` outlives `burst`.
-void StartPipeline(Burst& burst, Session& session, const std::string& top, uint64_t seed);
+void StartPipeline(Burst& burst, Session& session, const SimulatedClient& core, const std::string& top, uint64_t seed);
 
 }  // namespace bramah::programs
 

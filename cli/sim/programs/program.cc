@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "bramah/handle.h"
 #include "core/base/hash.h"
 
 namespace bramah::programs {
@@ -44,6 +43,19 @@ std::string TeamOf(const v1::Plan& plan) {
   return team;
 }
 
+const cell::SessionView* FindSession(const sim::NodeHistory& history, const Session& session) {
+  const auto found =
+      std::ranges::find(history.sessions(), SessionId(std::stoull(session.id(), nullptr, 16)), &cell::SessionView::session);
+  return found == history.sessions().end() ? nullptr : &*found;
+}
+
+void ReplaceAtOnce(const std::shared_ptr<Session>& session, const std::string& path, const OpenOptions& create) {
+  Handle::OpenAsync(*session, path).Then([=](absl::StatusOr<Handle> node) {
+    if (node.ok()) node->RemoveAsync().Then([node](const absl::Status&) {});
+    Handle::OpenAsync(*session, path, create);
+  });
+}
+
 void SetReadAcl(Session& session, const std::string& path, const std::string& acl) {
   Handle::OpenAsync(session, path, {.change_acl = true}).Then([acl](absl::StatusOr<Handle> node) {
     if (node.ok()) node->SetAclAsync({.read = acl}).Then([node](const absl::Status&) {});
@@ -56,9 +68,32 @@ Program::Program(const Setting& setting, bool may_lag)
       world_(setting.world),
       keeper_(KeeperIn(program_.cell(), may_lag && host_.Random() % 2 == 0 ? LaggingExecutor(host_, lagging_) : nullptr)),
       clients_(setting.clients),
-      sessions_(keeper_.FollowSession([this](const std::shared_ptr<Session>& session) { session_ = session; })) {
+      sessions_(keeper_.FollowSession([this](const std::shared_ptr<Session>& session) { OnSession(session); })) {
   for (const SimulatedClient* const client : clients_) openings_ += client->sessions();
   host_.After(kAuditEvery, [this] { Audit(/*suspects=*/false); });
+}
+
+void Program::OnSession(const std::shared_ptr<Session>& session) {
+  const std::shared_ptr<Session> former = std::exchange(session_, session);
+  if (former == nullptr) return;
+  Expect(world_, "library.converges", FindSession(history(), *former) == nullptr || FindSession(history(), *session) == nullptr,
+         program_.client() + "'s keeper has two sessions");
+}
+
+size_t Program::HandlesFor(const std::string& top) const {
+  return 1 + static_cast<size_t>(
+                 std::ranges::count_if(history().Below(top), [this](auto& path) { return history().Now(path).directory; }));
+}
+
+// Besides its duty, every program shows the state of its session, and closes the handles that it no longer needs.
+std::string Program::FindLapse() const {
+  const client::ClientView& view = *core().view();
+  const SessionStatus shown = keeper_.status();
+  if (std::string duty = Duty(); !duty.empty() || shown.state != SessionState::kActive || awaits_acls_) return duty;
+  if (core().open_handles() > HandlesMax()) return Await("library.converges", false, "it has left a handle open");
+  const bool right = host_.Now() + shown.left == absl::Nanoseconds(view.lease_end) && shown.late == view.keepalive_overdue &&
+                     shown.lease == absl::Nanoseconds(view.lease_length);
+  return Await("library.converges", right, "its status differs from its session's");
 }
 
 void Program::AllowRetry() {
@@ -67,8 +102,8 @@ void Program::AllowRetry() {
   Allow(retry_pause_);
 }
 
-void Program::AllowAfterAclChange(absl::Duration wait) {
-  if (std::exchange(acl_changed_, history().acl_changed()) != history().acl_changed()) Allow(wait);
+void Program::AllowAfterAclChange(const char* top, absl::Duration wait) {
+  if (std::exchange(acl_changed_, history().acl_changed(top)) != history().acl_changed(top)) allowed_for_acls_ = wait;
 }
 
 void Program::Audit(bool suspects) {
@@ -84,7 +119,9 @@ void Program::Audit(bool suspects) {
   for (; openings_ < openings; ++openings_) AllowRetry();
   if (std::exchange(active_sessions_, active) != active) AllowRetry();
   FindWaits();
-  std::string undone = waits || allowed_ > absl::ZeroDuration() ? "" : Duty();
+  awaits_acls_ = allowed_for_acls_ > absl::ZeroDuration();
+  std::string undone = waits || allowed_ > absl::ZeroDuration() ? "" : FindLapse();
+  if (std::exchange(awaits_acls_, false) && !waits) allowed_for_acls_ -= kAuditEvery;
   if (!waits) allowed_ -= kAuditEvery;
   if (suspects && !undone.empty()) {
     const std::string_view checker = sim::TakeChecker(undone, "library.converges");

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "bramah/handle.h"
 #include "bramah/internal/simulation/simulated_client.h"
 #include "bramah/session_keeper.h"
 #include "bramah/simulation.h"
@@ -34,6 +35,10 @@ SessionKeeper KeeperIn(uint32_t cell, Executor executor = nullptr);
 void Expect(const sim::ProgramWorld& world, sim::CheckerIndex checker, bool holds, const std::string& otherwise);
 // Returns the contents of an ACL file that lists all programs of the plan.
 std::string TeamOf(const v1::Plan& plan);
+// Returns null unless the cell now has that session.
+const cell::SessionView* FindSession(const sim::NodeHistory& history, const Session& session);
+// Removes the node at `path` through a handle, which delays no call by path, so that the next entry can create another.
+void ReplaceAtOnce(const std::shared_ptr<Session>& session, const std::string& path, const OpenOptions& create);
 // Sets the read ACL of `path`, if it exists.
 void SetReadAcl(Session& session, const std::string& path, const std::string& acl);
 
@@ -49,14 +54,18 @@ class Program : public SimulatedProcess {
  protected:
   // Like Owes, but only what depends on no other program.
   virtual std::string Duty() const { return ""; }
+  // At rest it has at most so many handles in its own cell.
+  virtual size_t HandlesMax() const { return 0; }
+  // A follower of `top` needs so many.
+  size_t HandlesFor(const std::string& top) const;
   // Precedes each Duty while faults last, and calls Allow for the waits that have begun.
   virtual void FindWaits() {}
   // The program may rest for so long before it does its duty.
   void Allow(absl::Duration wait) { allowed_ = std::max(allowed_, wait); }
   // Something has failed. A keeper tries again after 50 ms, doubling to 10 s while the failures follow each other closely.
   void AllowRetry();
-  // Allows `wait` if a read ACL has changed since the last call, because that raises no event.
-  void AllowAfterAclChange(absl::Duration wait);
+  // Sets `awaits_acls_` for `wait` if a read ACL in `top` has changed since the last call, because that raises no event.
+  void AllowAfterAclChange(const char* top, absl::Duration wait);
   // Reports `call` if it outlasts its session's timeout.
   template <class T>
   void ExpectTimely(const char* what, const Pending<T>& call) {
@@ -73,6 +82,7 @@ class Program : public SimulatedProcess {
   bool HasLock(uint32_t cell, const std::string& path) const;
   bool AwaitsLock(uint32_t cell, const std::string& path) const;
   const sim::NodeHistory& history() const { return world_.cells[program_.cell()]; }
+  const SimulatedClient& core() const { return *clients_[program_.cell()]; }
   // Calls `work` within a few round trips, so that it may meet the reads that an earlier change has caused.
   void Soon(std::function<void()> work);
   // Calls `work` now, and then periodically.
@@ -86,13 +96,17 @@ class Program : public SimulatedProcess {
   const std::shared_ptr<size_t> lagging_ = std::make_shared<size_t>();  // So many tasks wait in the executor.
   SessionKeeper keeper_;
   std::shared_ptr<Session> session_;  // the latest; null before the first
+  bool awaits_acls_ = false;          // Duty has to leave out what depends on ACLs.
 
  private:
   // `suspects`: the previous look has found a duty undone.
   void Audit(bool suspects);
+  void OnSession(const std::shared_ptr<Session>& session);
+  std::string FindLapse() const;
 
   const std::vector<const SimulatedClient*>& clients_;
   absl::Duration allowed_;
+  absl::Duration allowed_for_acls_;
   absl::Duration retry_pause_;
   absl::Duration failed_at_;
   uint64_t openings_ = 0;  // These three are as of the latest look.

@@ -84,6 +84,9 @@ class TreeWriter : public TreeProgram {
     const std::string directory = absl::StrCat("/ls/local", kTop, "/", kDirectories.at(which % kDirectories.size()));
     if (kind < 3) {
       session_->RemoveAsync(file);
+    } else if (kind == 3 && which / 3 % 2 == 0) {
+      session_->RemoveAsync(directory + "/a");
+      ReplaceAtOnce(session_, directory, {.create = Create::kMust, .directory = true});
     } else if (kind < 5) {
       RemoveTreeAsync(*session_, directory);
     } else if (kind < 7 && program_.changes_acls()) {
@@ -115,7 +118,8 @@ class TreeReader : public TreeProgram {
  private:
   static constexpr absl::Duration kRecheck = absl::Seconds(2);
 
-  void FindWaits() override { AllowAfterAclChange(kRecheck); }
+  void FindWaits() override { AllowAfterAclChange(kTop, kRecheck); }
+  size_t HandlesMax() const override { return HandlesFor(kTop) + HandlesFor(kFlux) + files_.size(); }
 
   // The tree changes while it is loaded. A load is complete if it has each node that has not changed since it began.
   void Reload() {
@@ -130,9 +134,13 @@ class TreeReader : public TreeProgram {
   }
 
   std::string Duty() const override {
-    std::string wrong = FindDifference(tree_, kTop);
+    std::string wrong = awaits_acls_ ? "" : FindDifference(tree_, kTop);
     if (wrong.empty()) wrong = FindDifference(*flux_, kFlux);
     if (wrong.empty()) wrong = std::string((tree_.status().ok() ? *flux_ : tree_).status().message());
+    const auto same = [](const auto& one, const auto& other) {
+      return one.first == other.first && one.second == other.second.contents;
+    };
+    if (!std::ranges::equal(told_, tree_.All(), same)) wrong = "its TreeCache has not told all changes";
     for (const auto& [name, contents] : followed_) {
       if (contents != history().Now(absl::StrCat(kFlux, "/", name)).contents) wrong = "it has missed a change of " + name;
     }
@@ -157,7 +165,8 @@ class TreeReader : public TreeProgram {
   }
 
   static bool Matches(const sim::NodeState& state, const TreeCache::Node& node) {
-    return state.instance == node.instance && state.generation == node.generation && state.contents == node.contents;
+    return state.instance == node.instance && state.generation == node.generation && state.contents == node.contents &&
+           state.directory == node.directory;
   }
 
   void OnChange(const std::string& path, const TreeCache::Node& node) {
@@ -170,8 +179,10 @@ class TreeReader : public TreeProgram {
   }
 
   std::map<std::string, uint64_t> shown_;  // by path: a moment of its latest state in the cache
+  std::map<std::string, std::string> told_;
   TreeCache tree_{keeper_, absl::StrCat("/ls/local", kTop), [this](const std::string& name, const auto& node) {
                     if (node.has_value()) OnChange(PathBelow(kTop, name), *node);
+                    node.has_value() ? void(told_[name] = node->contents) : void(told_.erase(name));
                   }};
   std::optional<TreeCache> flux_{std::in_place, keeper_, absl::StrCat("/ls/local", kFlux)};
   uint64_t loads_ = 0;
