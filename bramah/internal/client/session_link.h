@@ -79,8 +79,9 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   void Abandon();
   // Only on the library's thread: why nobody answers.
   absl::Status Silence() const;
-  // Whether the cell is worth asking for a read by path; it is not for a while after it has not known one.
-  bool reads_by_path() const { return reads_by_path_from_ == INT64_MIN || loop_->Now() >= reads_by_path_from_; }
+  // Whether the cell is worth asking for a read by path; it is not for a while after it has not known one. But only such a read
+  // waits for the session's earlier changes [D-84], which the Open that replaces it could overtake.
+  bool reads_by_path() const { return reads_by_path_from_ == INT64_MIN || changes_ > 0 || loop_->Now() >= reads_by_path_from_; }
   void AvoidReadsByPath();
   // Whether the cell is known to have the feature that such commands need. A cell never loses a feature [D-66].
   bool Serves(v1::CommandKind kind) const;
