@@ -56,7 +56,8 @@ void AddMirrors(Dice& dice, v1::Plan& plan) {
   for (int64_t left = dice.In(1, 2); left > 0; --left) add_mirror(v1::Program::MIRROR, source);
   if (dice.Hit(900'000) && rescans) AddProgram(plan, v1::Program::COPY_OWNER, 1 - source);
   if (dice.Hit(300'000)) add_mirror(v1::Program::MIRROR_BACK, 1 - source);
-  if (dice.Hit(300'000)) AddProgram(plan, v1::Program::TRAVELLER);
+  if (dice.Hit(700'000)) AddProgram(plan, v1::Program::TRAVELLER);
+  AddProgram(plan, v1::Program::CALLER, 1);
 }
 
 // The mean time between two ASKs; 0: it only reacts.

@@ -16,6 +16,7 @@
 #include "cli/sim/programs/holders.h"
 #include "cli/sim/programs/pipeline.h"
 #include "cli/sim/programs/scene.h"
+#include "sim/plan/plan.h"
 
 namespace bramah::programs {
 namespace {
@@ -315,7 +316,9 @@ class Caller : public Program {
                                     PassBadInput, CancelCalls, FollowChanges, RetryAfterDenial};
     const size_t kind = what % (kBursts.size() + kScenes.size() + 3);
     Scene& scene = *burst_->Keep(Scene{*burst_, *session_, keeper_, host_, history(), top, [this] { AllowRetry(); }});
-    if (kind < kScenes.size()) {
+    if (world_.plan.other_cells() > 0) {
+      if (mirrors_left_-- > 0) MirrorTwice(scene);
+    } else if (kind < kScenes.size()) {
       kScenes.at(kind)(scene);
     } else if (kind - kScenes.size() < kBursts.size()) {
       kBursts.at(kind - kScenes.size())(*burst_, *session_, top);
@@ -346,6 +349,7 @@ class Caller : public Program {
 
   std::string Duty() const override { return Await("library.order", !busy_, "a call has not ended"); }
 
+  int mirrors_left_ = 4;
   bool busy_ = false;
   std::optional<uint64_t> next_;  // It was asked while it was busy.
   std::shared_ptr<Burst> burst_;
@@ -353,9 +357,13 @@ class Caller : public Program {
 
 class Traveller : public SimulatedProcess {
  public:
-  explicit Traveller(const Setting& setting) : world_(setting.world) {}
+  explicit Traveller(const Setting& setting) : world_(setting.world), host_(setting.host), core_(*setting.clients.at(1)) {}
+
+  std::string Owes() const override { return unheard_ == 0 ? "" : "library.converges: the end of its session was not told"; }
 
   void Asked(uint64_t what) override {
+    if (unheard_ > 0) return;
+    if (visits_left_-- > 0) return Visit();
     const std::string cell = CellName(what % 3 == 0 ? 0 : 1);
     const std::string path = "/ls/" + (what % 3 == 2 ? "local" : cell) + "/name";
     Expect(world_, "name.right_cell", *cells_.KeeperFor(path) == *cells_.KeeperFor("/ls/" + cell), cell + " has two sessions");
@@ -370,7 +378,73 @@ class Traveller : public SimulatedProcess {
   }
 
  private:
+  void Demand(bool holds, const char* otherwise) const { Expect(world_, "library.converges", holds, otherwise); }
+
+  // Before it has keepers, it opens single sessions in the second cell, with drawn options.
+  void Visit() {
+    const auto hit = [this](uint64_t one_in) { return host_.Random() % one_in == 0; };
+    Options given{.principal = "visitor", .timeout = kCallTimeout, .cache = hit(2)};
+    if (const Duration lease = sim::ChosenLeaseOf(world_.plan, 1); lease != 0) given.lease = absl::Nanoseconds(lease);
+    if (hit(3)) given.total_timeout = absl::Seconds(1);
+    hit(2) ? void(given.endpoints = {"cell2:1"}) : void(given.cell = hit(2) ? "cell2" : "");
+    const bool other_id = hit(4);
+    const bool marked = given.endpoints.empty() && given.cell.empty();
+    const std::string list =
+        absl::StrCat("cell1 endpoints=cell1:1", marked ? "" : " local", "\ncell2 endpoints = cell2:1 proxies=p:1",
+                     other_id ? " id=0123456789ABCDEF" : "", marked ? " local" : " # local");
+    const absl::StatusOr<Cells> cells = Cells::Parse(list, given);
+    const absl::StatusOr<Options> options = cells.ok() ? cells->OptionsOf("local") : cells.status();
+    if (!options.ok()) return Demand(false, "a list of cells is refused");
+    unheard_ = 1;
+    Session::OpenAsync(*options).Then([=, this](absl::StatusOr<Session> opened) {
+      if (!opened.ok()) return void(unheard_ = 0);
+      const cell::SessionView* const known = FindSession(world_.cells[1], *opened);
+      const net_real::ClientOptions& used = core_.options();
+      Demand(!other_id && used.cell == "cell2" && used.principal == given.principal && used.cache == given.cache &&
+                 used.proxies.size() == 1 &&
+                 (known == nullptr || absl::Nanoseconds(known->lease) == given.lease.value_or(absl::ZeroDuration())),
+             "a session ignores its options");
+      session_ = *std::move(opened);
+      const std::string path = "/ls/local/visit" + session_->id();
+      session_->AcquireAsync(path, {.ephemeral = true}).Then([=, this](absl::StatusOr<Lock> lock) {
+        lock.ok() ? HearEnd(*std::move(lock), path, given.total_timeout != absl::InfiniteDuration()) : Leave();
+        --unheard_;
+      });
+    });
+  }
+
+  // Everything that was made from the session hears of its end. With a total timeout, a wait for its own lock ends before.
+  void HearEnd(Lock lock, const std::string& path, bool limited) {
+    unheard_ += 5;
+    lock_.emplace(std::move(lock)).WarnBefore(absl::ZeroDuration(), [this] { --unheard_; });
+    const auto leave = [this] { Leave(), --unheard_; };
+    limited ? void(--unheard_) : host_.After(absl::Milliseconds(host_.Random() % 300), leave);
+    session_->AcquireAsync(path, {.timeout = absl::InfiniteDuration()}).Then([leave](const auto&) { leave(); });
+    file_ = session_->Follow("/ls/local/none", [this](const auto& now) { unheard_ -= absl::IsNotFound(now.status()) ? 0 : 1; });
+    states_ = session_->FollowState([this](const SessionStatus& now) {
+      Demand(now.state != SessionState::kEnded || !lock_->held(), "a lock outlasts its session");
+      if (now.state == SessionState::kEnded) --unheard_;
+    });
+  }
+
+  // The simulated client would go on renewing an abandoned session, so that is closed too.
+  void Leave() {
+    std::optional<Session> session = std::exchange(session_, std::nullopt);
+    if (!session.has_value() || host_.Random() % 2 == 0) return;
+    session->CloseAsync();
+    if (host_.Random() % 2 == 0) return;
+    session->Abandon();
+    Demand(session->state() == SessionState::kEnded, "an abandoned session has not ended");
+  }
+
   const sim::ProgramWorld& world_;
+  SimulatedHost& host_;
+  const SimulatedClient& core_;
+  int visits_left_ = 8;
+  int unheard_ = 0;  // So many callbacks of a visit are still due.
+  std::optional<Session> session_;
+  std::optional<Lock> lock_;
+  std::optional<Subscription> file_, states_;
   Cells cells_ = *Cells::Parse("cell1 endpoints=cell1:1\ncell2 endpoints=cell2:1", {.cache = true, .cell = "cell2"});
 };
 

@@ -36,6 +36,7 @@ void PassBadInput(Scene& scene);
 void CancelCalls(Scene& scene);
 void FollowChanges(Scene& scene);
 void RetryAfterDenial(Scene& scene);
+void MirrorTwice(Scene& scene);
 
 }  // namespace bramah::programs
 
