@@ -33,6 +33,12 @@ void CacheChecker::AfterStep(Time at, uint32_t client, const client::ClientView&
   known.answers = view.cache->answers();
   known.fresh = any_fresh_ = true;
   keepers_.insert(client);
+  // A blocking read looks into the cache between two steps, so no timer stops it when the cache lease ends [D-105].
+  for (const auto& [key, answer] : known.answers) {
+    if (view.calls == nullptr || view.PeekCache(view.cache_end, {answer.kind, {}, answer.path, answer.with_stat}, 0) == nullptr)
+      continue;
+    reporter_->Report("lease.cache", at, absl::StrCat("c", client, " would read ", answer.path, " after its cache lease"));
+  }
 }
 
 void CacheChecker::Stopped(uint32_t client) {

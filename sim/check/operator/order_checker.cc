@@ -55,7 +55,11 @@ void OrderChecker::CheckStored(Time at, ReplicaId replica, uint64_t features, co
     const raft::Entry& entry = view.log->At(index);
     if (entry.kind() != raft::EntryKind::kCommand || !command.ParseFromString(std::string(entry.payload()))) continue;
     reporter_->Judged("operator.features");
-    if (((FeatureOfEntry(command.kind()) | command.features()) & ~features) == 0) continue;
+    uint64_t needs = FeatureOfEntry(command.kind()) | command.features();
+    for (const auto* const parts : {&command.parts(), &command.otherwise()}) {
+      for (const v1::Command& part : *parts) needs |= FeatureOfEntry(part.kind());
+    }
+    if ((needs & ~features) == 0) continue;
     reporter_->Report("operator.features", at,
                       absl::StrCat("r", replica.value(), " stores entry ", index.value(), ", a ",
                                    v1::CommandKind_Name(command.kind()), " that needs a later release"));
