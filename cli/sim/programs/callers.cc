@@ -40,8 +40,8 @@ void PipelineWrites(Burst& burst, Session& session, const std::string& top) {
   burst.Succeeds("RemoveIf", session.RemoveIfAsync(file, 5));
   burst.Fails("Read after RemoveIf", session.ReadAsync(file), "not_found");
   const auto generation = std::make_shared<uint64_t>();
-  burst.Gives("Add", session.AddAsync(file, -3, {}, generation.get()),
-              [=](int64_t sum) { return sum == -3 && *generation == 1; });
+  burst.Gives("Add", session.AddAsync(file, -3, {}, generation.get()), [](int64_t sum) { return sum == -3; });
+  burst.Gives("GetStat after Add", session.GetStatAsync(file), [=](const Stat& stat) { return stat.generation == *generation; });
 }
 
 void PipelineRecipes(Burst& burst, Session& session, const std::string& top) {
