@@ -8,7 +8,7 @@
 #include "core/client/calls/handle_ids.h"
 #include "sim/check/causes/admission_checker.h"
 #include "sim/check/causes/cache_hit_checker.h"
-#include "sim/check/causes/clients/call_checker.h"
+#include "sim/check/causes/clients/client_call_checker.h"
 #include "sim/check/causes/clients/client_session_checker.h"
 #include "sim/check/causes/clients/relay_checker.h"
 #include "sim/check/causes/compaction_checker.h"
@@ -39,7 +39,7 @@ struct CauseCheckers::OfProcess {
   TimerChecker timers;
   SilenceChecker silences;
   ClientSessionChecker session;
-  CallChecker calls = {};
+  ClientCallChecker calls = {};
   RelayChecker relays = {};
   CachePremiseChecker premises = {};
   CacheHitChecker cache = {};

@@ -1,4 +1,4 @@
-#include "sim/check/causes/clients/call_checker.h"
+#include "sim/check/causes/clients/client_call_checker.h"
 
 #include <algorithm>
 #include <utility>
@@ -8,6 +8,7 @@
 #include "core/base/hash.h"
 #include "core/client/calls/handle_ids.h"
 #include "sim/base/command_facts.h"
+#include "sim/base/short_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -38,7 +39,7 @@ bool NeedsReply(const v1::Command& command) {
 }  // namespace
 
 // It clears the fields that are the library's to choose.
-uint64_t CallChecker::KeyOf(v1::Command& command) {
+uint64_t ClientCallChecker::KeyOf(v1::Command& command) {
   const auto kind = static_cast<uint64_t>(command.kind());
   if (command.stale()) return FoldHash(Hash64(command.path()), 2 * kind + (command.with_stat() ? 1 : 0));
   if (Is(command.kind(), Fact::kEndsHandle)) return FoldHash(client::AtMaster(HandleId(command.handle())).value(), kind);
@@ -60,7 +61,7 @@ uint64_t CallChecker::KeyOf(v1::Command& command) {
   return Hash64(bytes_);
 }
 
-uint64_t CallChecker::HashOfAnswer(const v1::Outcome& outcome, bool with_children) {
+uint64_t ClientCallChecker::HashOfAnswer(const v1::Outcome& outcome, bool with_children) {
   outcome_ = outcome;
   outcome_.clear_handle();
   outcome_.clear_seq();
@@ -70,7 +71,7 @@ uint64_t CallChecker::HashOfAnswer(const v1::Outcome& outcome, bool with_childre
   return Hash64(bytes_);
 }
 
-void CallChecker::Called(const ProcessStep& step, const ClientRecord& record, const Call& call) {
+void ClientCallChecker::Called(const ProcessStep& step, const ClientRecord& record, const Call& call) {
   const OpenCall& made = record.calls.at(call.call);
   Asked& asked = open_.emplace_back();
   asked.id = call.call;
@@ -102,7 +103,7 @@ void CallChecker::Called(const ProcessStep& step, const ClientRecord& record, co
 }
 
 // Calls on a handle go one by one, and a read by path follows the changes at, above or below it [D-84]. An Acquire may be queued.
-void CallChecker::CheckOrder(const ProcessStep& step, const Asked& call) const {
+void ClientCallChecker::CheckOrder(const ProcessStep& step, const Asked& call) const {
   if (Is(call.kind, Fact::kEndsHandle) || call.kind == v1::SET_SEQUENCER) return;
   const bool by_path = call.kind == v1::GET_LOCKS || (Is(call.kind, Fact::kAtPath) && Is(call.kind, Fact::kQuestion));
   for (auto earlier = open_.begin(); earlier->id != call.id; ++earlier) {
@@ -115,7 +116,7 @@ void CallChecker::CheckOrder(const ProcessStep& step, const Asked& call) const {
   }
 }
 
-void CallChecker::CheckRequest(const ProcessStep& step, const ClientRecord& record, const v1::Request& request) {
+void ClientCallChecker::CheckRequest(const ProcessStep& step, const ClientRecord& record, const v1::Request& request) {
   const auto [sent, first] = requests_.try_emplace(request.id());
   if (!first) return;
   const v1::CommandKind kind = request.command().kind();
@@ -132,15 +133,15 @@ void CallChecker::CheckRequest(const ProcessStep& step, const ClientRecord& reco
   if (kind == v1::GET_STAT || kind == v1::RELEASE || Is(kind, Fact::kEndsHandle)) return;
   const auto call = std::ranges::find(open_, sent->second.key, &Asked::key);
   if (call == open_.end())
-    return step.Report("history.reply", "sends what no call asks for: " + command_.ShortDebugString().substr(0, 200));
+    return step.Report("history.reply", "sends what no call asks for: " + ShortText(command_).substr(0, 200));
   CheckOrder(step, *call);
   const auto handle = record.handles.find(record.calls.at(call->id).command.handle());
   if (handle != record.handles.end() && Is(kind, Fact::kReplicated) && kind != v1::ACQUIRE)
     call->changes = handle->second.instance;
 }
 
-void CallChecker::CheckAnswer(const ProcessStep& step, const Asked& call, const v1::Command& command, const v1::Outcome& answer,
-                              bool hit) {
+void ClientCallChecker::CheckAnswer(const ProcessStep& step, const Asked& call, const v1::Command& command,
+                                    const v1::Outcome& answer, bool hit) {
   const auto fail = [&](const char* how) {
     step.Report("history.reply", absl::StrCat("answers ", v1::CommandKind_Name(call.kind), how));
   };
@@ -178,7 +179,7 @@ void CallChecker::CheckAnswer(const ProcessStep& step, const Asked& call, const 
   }
 }
 
-void CallChecker::CheckCached(const ProcessStep& step, const v1::Reply& reply, uint64_t ordinal) const {
+void ClientCallChecker::CheckCached(const ProcessStep& step, const v1::Reply& reply, uint64_t ordinal) const {
   for (const Position node : {Position(reply.outcome().instance()), Position(reply.outcome().acl_file())}) {
     const auto changed = changed_.find(node);
     const bool overlaps = (changed != changed_.end() && changed->second >= ordinal) ||
@@ -187,7 +188,7 @@ void CallChecker::CheckCached(const ProcessStep& step, const v1::Reply& reply, u
   }
 }
 
-void CallChecker::CheckRemaining(const ProcessStep& step, const ClientRecord& record) const {
+void ClientCallChecker::CheckRemaining(const ProcessStep& step, const ClientRecord& record) const {
   using client::SessionState;
   const client::ClientView& view = *step.client;
   const bool over = view.state == SessionState::kNone || view.state == SessionState::kExpired;
@@ -207,7 +208,7 @@ void CallChecker::CheckRemaining(const ProcessStep& step, const ClientRecord& re
     step.Report("cause.lock", "keeps a lock or a watch of a handle that is gone");
 }
 
-void CallChecker::AfterStep(const ProcessStep& step, const ClientRecord& record, bool cached) {
+void ClientCallChecker::AfterStep(const ProcessStep& step, const ClientRecord& record, bool cached) {
   const auto* const made = std::get_if<Call>(&step.input);
   if (made != nullptr) Called(step, record, *made);
   if (const auto* const reply = step.Received<v1::Reply>()) {

@@ -4,8 +4,8 @@
 //   library.order  no call overtakes one that it has to wait for, and none stays open that must be refused or given up
 //   cache.premise  no answer is cached that overlaps the client's own change of its node or its ACL file [D-14]
 //   cause.lock     a client believes in locks and watches nodes only through handles that its application can use
-#ifndef BRAMAH_SIM_CHECK_CAUSES_CLIENTS_CALL_CHECKER_H_
-#define BRAMAH_SIM_CHECK_CAUSES_CLIENTS_CALL_CHECKER_H_
+#ifndef BRAMAH_SIM_CHECK_CAUSES_CLIENTS_CLIENT_CALL_CHECKER_H_
+#define BRAMAH_SIM_CHECK_CAUSES_CLIENTS_CLIENT_CALL_CHECKER_H_
 
 #include <cstdint>
 #include <list>
@@ -20,7 +20,7 @@
 namespace bramah::sim {
 
 // Each start of a client needs a new one.
-class CallChecker {
+class ClientCallChecker {
  public:
   // `record` has the step's call, but not its answers. `cached`: the step has put the reply that it takes into the cache.
   void AfterStep(const ProcessStep& step, const ClientRecord& record, bool cached);
@@ -66,4 +66,4 @@ class CallChecker {
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_CHECK_CAUSES_CLIENTS_CALL_CHECKER_H_
+#endif  // BRAMAH_SIM_CHECK_CAUSES_CLIENTS_CLIENT_CALL_CHECKER_H_
