@@ -62,6 +62,7 @@ const std::map<std::string, std::string> kIngredientsOfProfile = {
     {"proxies", "proxy"},
     {"replacement", "REPLACE"},
     {"dense", "late"},
+    {"random-calls", "RANDOM"},
 };
 
 // How LeftOutBy names an ingredient.
@@ -113,7 +114,7 @@ TEST(OptionsTest, EachOptionKeepsWhatEachProfileIsAboutOrSaysThatItDoesNot) {
       if (options.service != 0) {
         options.programs.clear();
         // A service replaces the workloads, and docs/own-service.md says what its swarm lacks.
-        for (const char* work : {"GET", "SET", "LOCK", "LEAK", "REMOVE"}) wanted.erase(work);
+        for (const char* work : {"GET", "SET", "LOCK", "LEAK", "REMOVE", "RANDOM"}) wanted.erase(work);
         if (profile.empty()) wanted = {"CRASH_PROCESS", "CRASH_MACHINE", "PAUSE", "CUT", "FAIL_SYNC", "BIT_FLIP", "drift", "ASK"};
       }
       const std::string said = absl::StrJoin(LeftOutBy(options), "\n");
