@@ -83,7 +83,7 @@ class Candidate : public Holder {
       return;
     }
     lock_->SequencerAsync().Then([session = session_](const absl::StatusOr<std::string>& sequencer) {
-      if (sequencer.ok()) session->CheckAsync(*sequencer);
+      if (sequencer.ok() && session != nullptr) session->CheckAsync(*sequencer);  // The executor may tell of the lock first.
     });
   }
 
