@@ -133,11 +133,12 @@ void MasterServiceChecker::CheckCaching(const ProcessStep& step) const {
 // The end of a session removes the nodes that it owns. It has the seq 0 here.
 void MasterServiceChecker::FollowRemovals(const ProcessStep& step) {
   if (!removals_.empty()) removing_at_ = step.local;
+  bool repeated = false;
   if (const auto* const request = Unwrapped(step.received.message).As<v1::Request>()) {
     const v1::Command& command = request->command();
     const bool removes = Is(command.kind(), Fact::kRemovesNode) || Is(command.kind(), Fact::kEndsSession);
     if ((removes || command.kind() == v1::BATCH) && request->epoch() == step.server->epoch.value())
-      removals_[{command.session(), command.seq()}] = request->id();
+      repeated = !removals_.insert_or_assign({command.session(), command.seq()}, request->id()).second;
   }
   for (const CoreEvent& event : step.effects.events()) {
     if (event.kind == CoreEvent::kSessionClosing) removals_[{event.session.value(), 0}] = 0;
@@ -147,8 +148,10 @@ void MasterServiceChecker::FollowRemovals(const ProcessStep& step) {
       removals_.erase({event.session.value(), 0});
   }
   if (removals_.empty()) return;
-  step.ForEachSent<v1::Reply>([this](ConnId, const v1::Reply& reply) {
-    if (reply.outcome().code() == v1::WRONG_EPOCH) return;  // That answers an older copy.
+  step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
+    const v1::Code code = reply.outcome().code();
+    if (code == v1::WRONG_EPOCH) return;                                                   // That answers an older copy.
+    if (repeated && (code == v1::SESSION_CLOSING || code == v1::SESSION_EXPIRED)) return;  // The first copy goes on waiting.
     const auto is_answered = [&reply](const auto& removal) {
       return removal.first.first == reply.session() && removal.second == reply.id();
     };
