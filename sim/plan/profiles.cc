@@ -487,6 +487,11 @@ void RandomCalls(Dice& dice, Settings& settings, v1::Plan& plan) {
   AddStream(plan, v1::Operation::GRANT, 300, "acl/a", 2, 0);
   AddStream(plan, v1::Operation::RANDOM, 30'000, "q", 1, dice.LogIn(50 * kMillisecond, 400 * kMillisecond));
   plan.mutable_workload()->rbegin()->set_lock_delay_ns(200 * kMillisecond);
+  // Requests arrive on a connection that their client has replaced.
+  v1::Fault& slow = AddTimedFault(plan, v1::Fault::SLOW_LINK, "", plan.duration_ns() / 2, 700 * kMillisecond);
+  slow.add_from("c1");
+  slow.add_to("r*");
+  slow.set_amount(1'500 * kMillisecond);
 }
 
 constexpr Profile kProfiles[] = {
