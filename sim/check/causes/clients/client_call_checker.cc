@@ -163,7 +163,8 @@ void ClientCallChecker::CheckAnswer(const ProcessStep& step, const Asked& call, 
   step.Judged("history.reply");
   const auto* const reply = hit ? nullptr : step.Received<v1::Reply>();
   const auto request = reply == nullptr ? requests_.end() : requests_.find(reply->id());
-  if (request != requests_.end() && request->second.key == call.key && reply->outcome().code() == answer.code()) {
+  if (reply != nullptr && request != requests_.end() && request->second.key == call.key &&
+      reply->outcome().code() == answer.code()) {
     requests_.erase(request);
     const bool one_page = answer.children_size() <= reply->outcome().children_size();
     if (HashOfAnswer(answer, one_page) != HashOfAnswer(reply->outcome(), one_page)) fail(" otherwise than the cell");

@@ -10,7 +10,9 @@ template <class M>
 void CheckHandedOn(const ProcessStep& step, const v1::Relay& relay) {
   const M* const received = Unwrap(relay).As<M>();
   if (received == nullptr) return;
-  const auto bytes = [](M message) {
+  const auto bytes = [](const M& whole) {
+    M message;
+    message.CopyFrom(whole);
     if constexpr (requires { message.located(); }) message.clear_located();
     if constexpr (requires { message.question(); }) message.clear_question();
     if constexpr (requires { message.parking(); }) message.clear_parking();
