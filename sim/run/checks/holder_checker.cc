@@ -70,11 +70,9 @@ void HolderChecker::Stepped(Time at, ProcessId process, const Node& node, const 
   if (farewell != nullptr || std::holds_alternative<ConnDown>(input)) holder.renewals = 0;
   const bool was_steady = holder.renewals >= 2;
   AfterClientStep(at, process, *node.client_view(), effects);
-  // A response with an invalidation is no full renewal [D-15], so it does not make up for a disturbance.
+  // A response with an invalidation, an event or a grant is no full renewal, so it does not make up for a disturbance.
   const auto* const reply = deliver == nullptr ? nullptr : deliver->message.As<v1::KeepAliveReply>();
-  const auto invalidates = [](const auto& item) { return item.kind() == v1::ITEM_INVALIDATE; };
-  if (!was_steady && reply != nullptr && std::ranges::any_of(reply->items(), invalidates))
-    holder.renewals = std::min(holder.renewals, 1);
+  if (!was_steady && reply != nullptr && !reply->items().empty()) holder.renewals = std::min(holder.renewals, 1);
 }
 
 void HolderChecker::AfterClientStep(Time at, ProcessId client, const client::ClientView& view, const Effects& effects) {
