@@ -21,6 +21,10 @@ void SetFixed(const PlanOptions& options, v1::Plan& plan) {
   plan.set_held_to_always(options.held_to_always);
   if (options.service != 0) plan.set_clients(options.service);
   for (v1::Workload& workload : *plan.mutable_workload()) workload.set_clients(std::min(workload.clients(), plan.clients()));
+  if (plan.clients() > 0) return;
+  const auto lacks_client = [](const v1::Fault& fault) { return fault.from_size() > 0 && fault.from(0) == "c1"; };
+  auto& faults = *plan.mutable_fault();
+  faults.erase(std::remove_if(faults.begin(), faults.end(), lacks_client), faults.end());
 }
 
 absl::StatusOr<v1::Plan> WithPrograms(const std::string& profile, const PlanOptions& options, Settings& settings,
