@@ -151,7 +151,7 @@ TEST(ForAll, SaysWhatEachShapeInjected) {
       {{.faults = {kPartitions}, .duration = time, .profile = "lease"}, {"CUT"}, "CRASH|lost"},
       {{.faults = {kClockSkew}, .duration = time, .profile = "lease"}, {"clock drift"}, "CRASH"},
       {{.faults = {kMessageLoss}, .duration = time, .profile = "lease"}, {"lost messages"}, "CRASH|CUT"},
-      {{.faults = {kDisks}, .duration = time}, {"torn writes", "lost writes", "FAIL_SYNC"}, "CRASH_PROCESS|PAUSE", 12},
+      {{.faults = {kDisks}, .duration = time}, {"torn writes", "lost writes", "FAIL_SYNC"}, "CRASH_PROCESS|PAUSE", 36},
       {{.faults = {kOperators}, .replicas = 5, .duration = time, .profile = "operator"}, {"UPGRADE|MOVE|DIRECTORY"}, "note", 4},
       {{.faults = {kPartitions}, .duration = time, .profile = "power", .set = {"loss_ppm=50000"}}, {"lost messages"}, "CRASH"},
       {{.clients = 1, .duration = time, .profile = "proxies"}, {"leaves out proxies"}, "no faults"},
