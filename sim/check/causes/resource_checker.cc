@@ -35,7 +35,10 @@ void ResourceChecker::AfterStep(const ProcessStep& step) {
   own.alive_at = step.at;
   if (settings_.syncs_every_second) CheckLateSync(step, own);
   CheckLag(step, own);
-  if (view.ready && step.local >= own.next_look) {
+  // A replica evicts at the end of a batch of inputs, and a client's message may be in the middle of one.
+  const MessageKind kind = step.received.message.kind;
+  const bool settles = kind != MessageKind::kRequest && kind != MessageKind::kZkSegment && kind != MessageKind::kRelay;
+  if (view.ready && settles && step.local >= own.next_look) {
     own.next_look = step.local + kResourcesLookEvery;
     CheckMemory(step, own);
     CheckState(step);

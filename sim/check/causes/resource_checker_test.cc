@@ -49,6 +49,17 @@ TEST_F(ResourceCheckerTest, AFollowerMustEvictWhatItHasAppliedAndWritten) {
   EXPECT_EQ(Reported(), "");
 }
 
+TEST_F(ResourceCheckerTest, AnEvictionIsDueOnlyAtTheEndOfABatchOfInputs) {
+  AppendEntries(8);
+  server_.applied = server_.durable = LogIndex(8);
+  checker_.AfterStep(OfReplica(0));
+  const v1::ZkSegment segment;
+  checker_.AfterStep(OfReplica(kSecond, Deliver{ConnId(2), {MessageKind::kZkSegment, &segment}}));
+  EXPECT_EQ(Reported(), "");
+  checker_.AfterStep(OfReplica(kSecond));
+  EXPECT_EQ(Reported(), "resource.memory");
+}
+
 TEST_F(ResourceCheckerTest, AStateBeyondAQuarterOfTheVolumeIsReported) {
   ASSERT_EQ(cell_.Do(cell::OpenPath(session_, 1, 1, "/f", cell::kFile, std::string(40'000, 'x'))), v1::OK);
   checker_.AfterStep(OfReplica(0));
