@@ -198,8 +198,10 @@ bool Master::HasAuthority(const MasterContext& m) const { return m.ctx.now < m.r
 
 bool Master::AcceptStream(MasterContext& m, ClientConn from, SessionId session, Lease& lease) {
   // The numbers of sessions are easily guessed, so whoever knows one could act for it otherwise [Chubby §2.3]. An honest message
-  // that came late may find that its connection speaks for the client's next session.
-  if (!m.cell.CreatedWith(session, from.nonce, from.principal)) {
+  // that came late may find that its connection speaks for the client's next session. A proof stays valid if a late copy of the
+  // previous session's CreateSession replaces the nonce.
+  const auto proved_before = [&] { return streams_.contains(from.conn) && streams_.at(from.conn) == session; };
+  if (!m.cell.CreatedWith(session, from.nonce, from.principal) && !proved_before()) {
     m.ctx.out.probes().Reach(PROBE(kStaleStreamDropped));
     return false;
   }
