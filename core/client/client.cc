@@ -332,7 +332,8 @@ void Client::State::On(const Deliver& deliver, Effects& out) {
   const Message& message = deliver.message;
   if (message.body == nullptr) return Malformed(out);
   if (const auto* ping = message.As<v1::Ping>()) {
-    if (!ping->reply()) return connection.OnPing(*ping, out);
+    connection.OnPing(*ping, out);
+    if (!ping->reply()) return;
     return cache_lease.Answered(ping->number(), ping->cache_ns(), session.rho_ppm(), now + config->retry_min);
   }
   if (const auto* farewell = message.As<v1::Farewell>()) return connection.OnFarewell(now, *farewell, out);
