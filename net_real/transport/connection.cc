@@ -36,6 +36,13 @@ void NoticeVanishedPeer(int socket, Duration patience) {
   set(IPPROTO_TCP, TCP_USER_TIMEOUT, patience / kMillisecond);  // of what was sent and not acknowledged
 }
 
+// TCP doubles its pause between retransmissions, so an outage of the network would part the replicas for up to twice as long. A new
+// connection gets through within a second. Clients and proxies leave a silent connection by their own rules.
+void LimitRetransmissions(int socket, Duration longest) {
+  const int milliseconds = static_cast<int>(longest / kMillisecond);
+  setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &milliseconds, sizeof(milliseconds));
+}
+
 }  // namespace
 
 Encryption EncryptionOf(std::shared_ptr<TlsDirectory> tls, Handshakes* handshakes) {
@@ -51,6 +58,7 @@ Connection::Connection(asio::io_context& io, ConnId id, ConnectionOwner* owner, 
 void Connection::Dial(std::string_view endpoint, const v1::Hello& hello) {
   EncodeFrame(MessageKind::kHello, hello, &filling_);
   features_ = hello.features();
+  dialled_by_replica_ = hello.role() == v1::Hello::PEER;
   limit_.expires_at(ToTimePoint(Now() + kHandshakeMax));
   limit_.async_wait([self = shared_from_this()](std::error_code error) {
     if (!error && !self->up_) self->Fail(CloseReason::kUnreachable);
@@ -172,6 +180,7 @@ void Connection::TakeHello(const v1::Hello& hello) {
   takes_farewell_ = (hello.features() & v1::FEATURE_FAREWELL) != 0;
   const bool replica = hello.role() == v1::Hello::PEER || hello.role() == v1::Hello::SERVER;
   if (replica) queue_ = nullptr;
+  if (dialled_by_replica_) LimitRetransmissions(socket_.native_handle(), std::min(kHandshakeMax, share_->limits.vanished));
   features_ &= hello.features();
   reader_.Trust(!replica ? Sender::kClient : TakesLargeFrames() ? Sender::kLargeReplica : Sender::kReplica);
   std::error_code error;

@@ -145,6 +145,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   uint64_t features_ = 0;  // what this side can do; after the peer's Hello what both can
   bool up_ = false;        // it has come
   bool client_ = false;
+  bool dialled_by_replica_ = false;
   uint32_t member_ = 0;  // the replica that the peer says to be; 0: none, or it has said nothing yet
   bool takes_farewell_ = false;
   std::unique_ptr<TlsFilter> filter_;  // null: not encrypted

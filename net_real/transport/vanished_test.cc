@@ -45,29 +45,51 @@ class Listening : public LinksOwner {
   int down = 0;
 };
 
-TEST(VanishedTest, ALinkToAMachineThatIsGoneEndsThoughNothingIsSent) {
-  if (unshare(CLONE_NEWNET) != 0 && unshare(CLONE_NEWUSER | CLONE_NEWNET) != 0) GTEST_SKIP() << "run the test as root";
-  ASSERT_TRUE(SetLoopback(true));
-  asio::io_context io{1};
-  Listening owner;
-  Limits limits;
-  limits.vanished = 2 * kSecond;
-  Links links(io, limits, &owner);
-  tcp::acceptor acceptor(io, tcp::endpoint(asio::ip::address_v4::loopback(), 0));
-  tcp::socket peer(io);
-  peer.connect(acceptor.local_endpoint());
-  links.Accept(acceptor.accept(), v1::Hello(), nullptr);
-  std::string hello;
-  EncodeFrame(MessageKind::kHello, v1::Hello(), &hello);
-  asio::write(peer, asio::buffer(hello));
-  const auto until = [&io](const int& count) {
+class VanishedTest : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    if (unshare(CLONE_NEWNET) != 0 && unshare(CLONE_NEWUSER | CLONE_NEWNET) != 0) GTEST_SKIP() << "run the test as root";
+    ASSERT_TRUE(SetLoopback(true));
+    acceptor_ = tcp::acceptor(io_, tcp::endpoint(asio::ip::address_v4::loopback(), 0));
+    EncodeFrame(MessageKind::kHello, v1::Hello(), &hello_);
+  }
+  bool Await(const int& count) {
     const Time deadline = Now() + kDeadline;
-    while (count == 0 && Now() < deadline) io.run_one_for(std::chrono::milliseconds(100));
+    while (count == 0 && Now() < deadline) io_.run_one_for(std::chrono::milliseconds(100));
     return count == 1;
-  };
-  ASSERT_TRUE(until(owner.up));
+  }
+
+  asio::io_context io_{1};
+  tcp::acceptor acceptor_{io_};
+  tcp::socket peer_{io_};
+  std::string hello_;
+  Listening owner_;
+  Limits limits_;
+};
+
+TEST_F(VanishedTest, ALinkToAMachineThatIsGoneEndsThoughNothingIsSent) {
+  limits_.vanished = 2 * kSecond;
+  Links links(io_, limits_, &owner_);
+  peer_.connect(acceptor_.local_endpoint());
+  links.Accept(acceptor_.accept(), v1::Hello(), nullptr);
+  asio::write(peer_, asio::buffer(hello_));
+  ASSERT_TRUE(Await(owner_.up));
   ASSERT_TRUE(SetLoopback(false));
-  EXPECT_TRUE(until(owner.down));
+  EXPECT_TRUE(Await(owner_.down));
+}
+
+TEST_F(VanishedTest, AReplicaDoesNotWaitForTheBackOffOfTcp) {
+  limits_.vanished = 10 * kDeadline;
+  Links links(io_, limits_, &owner_);
+  v1::Hello of_replica;
+  of_replica.set_role(v1::Hello::PEER);
+  links.Dial(ConnId(1), "127.0.0.1:" + std::to_string(acceptor_.local_endpoint().port()), of_replica);
+  acceptor_.async_accept(peer_, [this](std::error_code) { asio::write(peer_, asio::buffer(hello_)); });
+  ASSERT_TRUE(Await(owner_.up));
+  ASSERT_TRUE(SetLoopback(false));
+  links.Queue(ConnId(1), "unacknowledged");
+  links.FlushAll();
+  EXPECT_TRUE(Await(owner_.down));
 }
 
 }  // namespace
