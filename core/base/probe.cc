@@ -108,6 +108,7 @@
   X(kPingsSlowed, "a master told a client to ping less often") \
   X(kEntriesFromDisk, "a leader sent entries that it had read from its disk") \
   X(kSnapshotFromDisk, "a snapshot was read from disk for a follower or a backup") \
+  X(kKeepAliveQueued, "a proxy told a client that its KeepAlive waits in a queue") \
   /* The end of the list. */
 
 namespace bramah {

@@ -294,6 +294,59 @@ TEST(ClientLocation, ASilentStreamIsAbandonedAndTheKeepAliveKeepsItsNonce) {
   EXPECT_EQ(h.Count<v1::KeepAlive>(), 3) << "one of them asked for an early renewal";
 }
 
+void TellToWait(Harness& h, Duration time) {
+  v1::KeepAliveReply notice;
+  notice.set_code(v1::UNAVAILABLE);
+  notice.set_session(h.client.view().session.value());
+  notice.set_ping_period_ns(time);
+  h.Deliver(notice);
+}
+
+TEST(ClientLocation, WaitsInAProxysQueueWithoutAWordUntilTheNoticesEnd) {
+  for (const Duration asked : {8 * kSecond, kNever}) {
+    Harness h;
+    h.OpenSession();
+    h.lives = false;
+    const auto sent = h.Count<v1::KeepAlive>() + h.Count<v1::Ping>();
+    for (int notice = 0; notice < 6; ++notice) {
+      TellToWait(h, asked);
+      h.Run(4 * kSecond);
+    }
+    EXPECT_EQ(h.client.view().state, SessionState::kJeopardy) << "a notice is no lease";
+    EXPECT_EQ(h.Count<v1::KeepAlive>() + h.Count<v1::Ping>(), sent);
+    EXPECT_TRUE(h.closes.empty());
+    h.Run(4 * kSecond + h.config.stall);
+    EXPECT_FALSE(h.closes.empty());
+  }
+}
+
+TEST(ClientLocation, AHolderDoesNotWaitInAProxysQueue) {
+  Harness h;
+  h.OpenSession();
+  h.Lock();
+  h.Run(2 * kSecond);
+  const auto sent = h.Count<v1::KeepAlive>();
+  TellToWait(h, 8 * kSecond);
+  h.Run(2 * kSecond);
+  EXPECT_GT(h.Count<v1::KeepAlive>(), sent);
+}
+
+TEST(ClientLocation, AQuickPingCorrectsTheRoundTripOfASlowHandshake) {
+  Harness h;
+  h.OpenSession();
+  h.Step(ConnDown{h.conn()});
+  for (int dial = 0; dial < 4; ++dial) h.AwaitDial();
+  h.Run(kSecond * 3 / 2);
+  h.Accept();
+  h.Deliver(h.Kept(0));
+  h.Lock();
+  h.Run(3 * kSecond);
+  const size_t closed = h.closes.size();
+  h.lives = false;
+  h.Run(h.config.stall);
+  EXPECT_GT(h.closes.size(), closed);
+}
+
 TEST(ClientLocation, TheOldStreamHasNothingMoreToSay) {
   Harness h;
   h.OpenSession();

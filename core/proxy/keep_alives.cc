@@ -45,11 +45,8 @@ void Proxy::OnRecall(ConnId conn, Client& client, uint64_t parking, Effects& out
 }
 
 void Proxy::Attend(ConnId conn, Client& client, Effects& out) {
-  if (!uplink_.conn()) return Schedule(conn, client, kNever);
-  if (!client.open && !uplink_.HasRoom()) {
-    unopened_.insert({client.lease, conn});
-    return Schedule(conn, client, kNever);
-  }
+  if (!uplink_.conn()) return AwaitMaster(conn, client, out);
+  if (!client.open && !uplink_.HasRoom()) return Enqueue(conn, client, out);
   Parking& parking = client.parking;
   if (client.stage == Client::Stage::kHeld || client.stage == Client::Stage::kRepeated) {
     const bool parked = parking.number != 0 && SessionId(client.keep_alive.session()) == parking.session &&
@@ -76,6 +73,24 @@ void Proxy::Attend(ConnId conn, Client& client, Effects& out) {
   Schedule(conn, client, parking.number == 0 ? kNever : lapses_at + 1);
 }
 
+// Thousands of clients that ask again, or reconnect, would leave the proxy no time for its queue. Those in a hurry go first and get
+// no notice. The notices end early enough for the others to try another way before the master gives up on them [D-122].
+void Proxy::Enqueue(ConnId conn, Client& client, Effects& out) {
+  const bool holds = client.keep_alive.holds();
+  unopened_.erase({client.rank, conn});
+  client.rank = std::min(client.lease, kLeaseLongest) / (holds ? kRenewalsOfHolder : 1);
+  unopened_.insert({client.rank, conn});
+  const bool hurries = holds || client.hello.lease_ns() != 0 || now_ - config_->overload.credit_max * 2 / 3 > queued_since_;
+  if (hurries || unopened_.size() < config_->openings_max) return Schedule(conn, client, kNever);
+  const Duration period = 2 * config_->cell.stall;
+  v1::KeepAliveReply& notice = out.Send<v1::KeepAliveReply>(conn);
+  notice.set_code(v1::UNAVAILABLE);
+  notice.set_session(client.keep_alive.session());
+  notice.set_ping_period_ns(2 * period);
+  out.probes().Reach(PROBE(kKeepAliveQueued));
+  Schedule(conn, client, now_ + period);
+}
+
 void Proxy::Absorb(ConnId conn, Client& client, Effects& out) {
   BRAMAH_CHECK(client.parking.number != 0 && HasParkLease());
   const Time end = uplink_.park_end();
@@ -96,7 +111,6 @@ void Proxy::Absorb(ConnId conn, Client& client, Effects& out) {
 }
 
 void Proxy::NoteLease(ConnId conn, Client& client, Duration lease) {
-  if (unopened_.erase({client.lease, conn}) != 0) unopened_.insert({lease, conn});
   leases_.erase({std::exchange(client.lease, lease), conn});
   if (lease != kNever) leases_.insert({lease, conn});
   uplink_.SetShortestLease(leases_.empty() ? kNever : leases_.begin()->first);

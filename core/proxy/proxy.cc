@@ -93,7 +93,7 @@ void Proxy::FollowUplink(Effects& out) {
     client.session = SessionId();
     client.parking = Parking();
     if (client.stage == Client::Stage::kRelayed) client.stage = Client::Stage::kHeld;
-    Schedule(conn, client, served_by_ ? now_ : kNever);
+    Schedule(conn, client, served_by_ || IsUrgent(client) ? now_ : kNever);
   }
   close_at_ = served_by_ ? kNever : now_ + config_->cell.stall;
   CoreEvent& event = out.Event(served_by_ ? CoreEvent::kProxyServing : CoreEvent::kProxyLostMaster);
@@ -109,6 +109,13 @@ void Proxy::FollowUplink(Effects& out) {
   hello.set_role(v1::Hello::SERVER);
   hello.set_proxy(config_->name);
   hello.set_features(v1::FEATURE_FAREWELL);
+}
+
+// This proxy may be the only one that is cut off, and a holder with a short lease would lose its lock before `close_at_`.
+void Proxy::AwaitMaster(ConnId conn, Client& client, Effects& out) {
+  if (!IsUrgent(client)) return Schedule(conn, client, kNever);
+  SendAway(conn, client.hello, v1::UNAVAILABLE, kNoMaster, out);
+  Remove(conn, out);
 }
 
 void Proxy::RunDue(Effects& out) {
@@ -158,7 +165,7 @@ void Proxy::Remove(ConnId conn, Effects& out) {
   if (found == clients_.end()) return;
   if (found->second.open) ToMaster(conn, found->second, out).set_close(true);
   Schedule(conn, found->second, kNever);
-  unopened_.erase({found->second.lease, conn});
+  unopened_.erase({found->second.rank, conn});
   NoteLease(conn, found->second, kNever);
   clients_.erase(found);
   backlog_.Drop(conn);

@@ -51,6 +51,7 @@ class Proxy {
     SessionId session;  // that the present master has confirmed
     Parking parking;
     Duration lease = kNever;   // that the master has granted last
+    Duration rank = 0;         // This is its key in `unopened_`.
     size_t answer_bytes = 0;   // of its latest answer, as an estimate of the next
     v1::KeepAlive keep_alive;  // the latest, and what has become of it
     Stage stage = Stage::kAnswered;
@@ -62,6 +63,8 @@ class Proxy {
   void Dispatch(const Input& input, Effects& out);
   void NoticeWait(const Input& input);
   void FollowUplink(Effects& out);
+  // Sends the client away, and forgets it, if it cannot afford to wait for a master.
+  void AwaitMaster(ConnId conn, Client& client, Effects& out);
   void RunDue(Effects& out);
   void OnClientUp(const ConnUp& up, Effects& out);
   void OnClientMessage(ConnId conn, const Message& message, Effects& out);
@@ -81,9 +84,11 @@ class Proxy {
   void OnRecall(ConnId conn, Client& client, uint64_t parking, Effects& out);
   // Answers or relays the client's KeepAlive and reports a lapse, as far as that is due.
   void Attend(ConnId conn, Client& client, Effects& out);
+  void Enqueue(ConnId conn, Client& client, Effects& out);
   void Absorb(ConnId conn, Client& client, Effects& out);
   bool HasParkLease() const { return uplink_.park_end() > now_ + uplink_.margin(); }
   void NoteLease(ConnId conn, Client& client, Duration lease);
+  bool IsUrgent(const Client& client) const { return client.keep_alive.holds() && client.lease <= 4 * config_->cell.stall; }
   void Schedule(ConnId conn, Client& client, Time due);
 
   const ProxyConfig* config_;
@@ -91,7 +96,7 @@ class Proxy {
   SharedReads reads_;
   Backlog backlog_;
   admission::Overload overload_;
-  // Clients whose KeepAlive waits for room to open their channel. The shortest lease goes first.
+  // Clients whose KeepAlive waits for room to open their channel. Those that are renewed most often go first.
   absl::btree_set<std::pair<Duration, ConnId>> unopened_;
   std::map<ConnId, Client> clients_;
   absl::btree_set<std::pair<Time, ConnId>> due_;

@@ -49,7 +49,9 @@ class ProxyTest : public testing::Test {
       if (ref.op == Effects::Op::kClose) closed_.insert(out.close(ref).conn);
       if (ref.op != Effects::Op::kSend) continue;
       const Message message{out.send(ref).kind, out.send(ref).body};
-      if (const auto* const reply = message.As<v1::KeepAliveReply>()) granted_.push_back(now_ + reply->lease_ns());
+      const auto* const kept = message.As<v1::KeepAliveReply>();
+      if (kept != nullptr && kept->code() == v1::OK) granted_.push_back(now_ + kept->lease_ns());
+      if (kept != nullptr && kept->code() == v1::UNAVAILABLE) told_to_wait_[kept->session()] = now_ + kept->ping_period_ns();
       if (const auto* const reply = message.As<v1::Reply>()) read_[out.send(ref).to] = reply->outcome().contents();
       const auto* const relay = message.As<v1::Relay>();
       if (relay != nullptr && relay->has_renewal()) renewing_ = true;
@@ -123,6 +125,7 @@ class ProxyTest : public testing::Test {
   ConnId dialled_;
   ConnId uplink_;
   bool renewing_ = false;
+  std::map<uint64_t, Time> told_to_wait_;
   bool silent_ = false;
   uint64_t nonce_ = 0;
   Duration waited_ = 0;             // as the latest renewal says
@@ -269,6 +272,55 @@ TEST_F(ProxyTest, ItReportsForHowLongClientsHaveQueuedAndLetsAShortLeaseGoFirst)
   EXPECT_EQ(relayed_.at(1).channel(), 16U);
   Run(2 * kSecond);
   EXPECT_EQ(waited_, 0);
+}
+
+TEST_F(ProxyTest, WithoutAMasterOnlyAHolderWithAShortLeaseIsSentAwayAtOnce) {
+  const auto come = [this](uint64_t conn, bool holds) {
+    v1::Hello hello;
+    hello.set_role(v1::Hello::CLIENT);
+    hello.set_lease_ns(8 * kSecond);
+    Step(ConnUp{ConnId(conn), &hello});
+    KeepAlive(ConnId(conn), holds);
+  };
+  KeepAlive(kAnn, /*holds=*/true);
+  come(10, /*holds=*/true);
+  come(12, /*holds=*/false);
+  EXPECT_TRUE(closed_.empty());
+  Step(ConnDown{uplink_});
+  come(14, /*holds=*/true);
+  EXPECT_EQ(closed_, (std::set{ConnId(10), ConnId(14)}));
+}
+
+// Sessions 10 to 120 queue, and the last one holds a lock. The master takes one per second.
+class ProxyQueueTest : public ProxyTest {
+ protected:
+  void SetUp() override {
+    ProxyTest::SetUp();
+    config_.openings_max = 1;
+    while (renewing_) Serve();
+    v1::Hello hello;
+    hello.set_role(v1::Hello::CLIENT);
+    for (uint64_t conn = 10; conn <= 120; conn += 2) {
+      Step(ConnUp{ConnId(conn), &hello});
+      KeepAlive(ConnId(conn), /*holds=*/conn == 120);
+    }
+  }
+  void TakeOne() {
+    now_ += kSecond;
+    Serve();
+  }
+};
+
+TEST_F(ProxyQueueTest, AHolderGoesFirstAndIsNotToldToWait) {
+  TakeOne();
+  EXPECT_EQ(relayed_.at(1).channel(), 120U);
+  EXPECT_FALSE(told_to_wait_.contains(120));
+}
+
+TEST_F(ProxyQueueTest, OthersAreToldToWaitWithoutAGapButNotUntilTheMasterGivesUp) {
+  for (; now_ <= 30 * kSecond; TakeOne()) EXPECT_GT(told_to_wait_[118], now_);
+  while (now_ < 45 * kSecond) TakeOne();
+  EXPECT_LE(told_to_wait_[118], 38 * kSecond);
 }
 
 TEST_F(ProxyTest, ARepeatedRequestWaitsOnlyOnce) {

@@ -125,6 +125,9 @@ Verdict Session::OnCreateReply(Time now, const v1::CreateSessionReply& reply) {
 Verdict Session::OnKeepAliveReply(Time now, const v1::KeepAliveReply& reply) {
   if (!wanted() || creating()) return Verdict::kIgnored;
   if (reply.code() == v1::NOT_MASTER) return Verdict::kNotMaster;
+  if (reply.code() == v1::UNAVAILABLE && reply.session() == id_.value() && !holds_) {
+    queued_ = {ask_.conn, now + std::clamp<Duration>(reply.ping_period_ns(), 0, latest_length_ * 2 / 3)};
+  }
   if (reply.session() != id_.value() || ask_.nonce == 0 || reply.nonce() != ask_.nonce) return Verdict::kIgnored;
   const Epoch epoch(reply.epoch());
   if (reply.code() == v1::WRONG_EPOCH) {
@@ -170,6 +173,7 @@ Verdict Session::Grant(Time now, Duration hold, Duration lease, int64_t rho_ppm)
   const Time before = lease_end_;
   rho_ppm_ = rho_ppm;
   granted_at_ = now;
+  queued_ = Queued();
   if (clock_trusted_) lease_end_ = std::max(before, LeaseEnd(ask_.first_sent, hold, lease, rho_ppm));
   lease_length_ = std::max(lease_length_, lease);
   closing_reason_ = v1::END_UNKNOWN;  // a new master knows nothing of it
@@ -197,6 +201,7 @@ bool Session::Transmit(Time now, ConnId conn, Effects& out) {
   const bool repeated = ask_.nonce != 0;
   if (!repeated) ask_ = Ask{++nonces_, now, now, now, conn};
   if (ask_.conn != conn) ask_.on_stream_since = now;
+  if (queued_.conn != conn || holds_) queued_ = Queued();
   ask_.conn = conn;
   ask_.last_sent = now;
   ask_.holds = holds_;
@@ -233,7 +238,10 @@ Time Session::TransmitAt(ConnId conn) const {
 }
 
 // A master or proxy of an earlier release does not renew early, but the repetition at this time makes it do so.
-Time Session::OverdueAt() const { return holds_ && state_ == SessionState::kActive ? RenewalAt(2) : ShortAt(); }
+Time Session::OverdueAt() const {
+  if (queued_.conn) return std::max(queued_.until, ShortAt());
+  return holds_ && state_ == SessionState::kActive ? RenewalAt(2) : ShortAt();
+}
 
 // A master answers with a margin of the lease left (5 s of 12 or of 60 s); when only a third is left, and no more than a client
 // needs to find another way to the master, something is wrong.
@@ -244,7 +252,7 @@ Time Session::ShortAt() const {
 
 Time Session::GiveUpAt(ConnId conn) const {
   if (!wanted() || ask_.nonce == 0 || ask_.conn != conn) return kNever;
-  if (state_ == SessionState::kActive) {
+  if (state_ == SessionState::kActive && !queued_.conn) {
     // The last moment at which another stream may still save the lease, unless this one is hardly tried yet.
     const Time last_call = lease_end_ - std::min(config_->stall, lease_length_ / 4);
     if (ask_.on_stream_since + config_->keepalive_retry <= last_call) return last_call;

@@ -120,6 +120,12 @@ class Session {
     bool holds = false;      // as that copy said
   };
 
+  // The proxy at the other end of `conn` has queued the KeepAlive, and is not asked again before `until` [D-122].
+  struct Queued {
+    ConnId conn;
+    Time until = 0;
+  };
+
   Verdict Grant(Time now, Duration hold, Duration lease, int64_t rho_ppm);
   Verdict OnGrantedKeepAlive(Time now, const v1::KeepAliveReply& reply);
   void StartOver(Time at);
@@ -144,6 +150,7 @@ class Session {
   Duration asked_lease_ = 0;
   Duration chosen_lease_ = 0;
   Ask ask_;
+  Queued queued_;
   uint64_t nonces_ = 0;        // rises for ever
   Time next_ask_at_ = INT64_MIN;
   uint64_t fruitless_ = 0;     // So many grants in a row have brought neither a longer lease nor an item.

@@ -19,13 +19,16 @@ void AdmissionChecker::Take(const ProcessStep& step) {
                           !hello.proxy().empty(),
                           up->zookeeper,
                           hello.session() != 0,
-                          (hello.nonce_high() | hello.nonce_low()) != 0};
+                          (hello.nonce_high() | hello.nonce_low()) != 0,
+                          hello.lease_ns()};
   } else if (const auto* const down = std::get_if<ConnDown>(&step.input)) {
     clients_.erase(down->conn);
     if (down->conn == uplink_) uplink_ = ConnId();
   } else if (const auto* const relay = step.Received<v1::Relay>(); relay != nullptr && relay->renewal().epoch() != 0) {
     uplink_ = std::get<Deliver>(step.input).conn;
   }
+  const auto leaves = [&](Effects::Ref ref) { return ref.op == Effects::Op::kClose && step.effects.close(ref).conn == uplink_; };
+  if (uplink_ && std::ranges::any_of(step.effects.ops(), leaves)) uplink_ = ConnId();
 }
 
 // A replica keeps a place for each session of the cell, and gives one principal half of all places. Reconnections and queries
@@ -105,6 +108,16 @@ void AdmissionChecker::CheckFarewell(const ProcessStep& step, ConnId conn, v1::C
               absl::StrCat("turns a client away", code == v1::OK ? "" : " with " + v1::Code_Name(code), " without a cause"));
 }
 
+void AdmissionChecker::CheckKept(const ProcessStep& step, const v1::KeepAlive& alive) {
+  const auto found = clients_.find(step.received.conn);
+  if (found == clients_.end() || alive.nonce() < found->second.nonce) return;
+  Inbound& client = found->second;
+  client.nonce = alive.nonce();
+  step.Judged("cause.timeout");
+  if (!uplink_ && alive.holds() && client.chosen_lease != 0 && client.chosen_lease <= 4 * settings_->stall)
+    step.Report("cause.timeout", "keeps a holder with a short lease at its proxy, which has no master");
+}
+
 void AdmissionChecker::AfterStep(const ProcessStep& step) {
   if (uplink_) had_uplink_ = step.local;
   Take(step);
@@ -119,8 +132,9 @@ void AdmissionChecker::AfterStep(const ProcessStep& step) {
     const auto* const relay = step.Received<v1::Relay>();
     if (step.server == nullptr && (relay == nullptr || !relay->close())) CheckFarewell(step, conn, v1::OK);
     clients_.erase(conn);
-    if (conn == uplink_) uplink_ = ConnId();
   }
+  if (const auto* const alive = step.Received<v1::KeepAlive>(); alive != nullptr && step.server == nullptr)
+    CheckKept(step, *alive);
   const auto* const up = std::get_if<ConnUp>(&step.input);
   if (up != nullptr && clients_.contains(up->conn)) CheckAdmitted(step, clients_.at(up->conn));
   const auto* const fired = std::get_if<TimerFired>(&step.input);

@@ -32,6 +32,8 @@ class AdmissionChecker {
     bool zookeeper = false;
     bool has_session = false;
     bool wants_session = false;
+    Duration chosen_lease = 0;
+    uint64_t nonce = 0;  // This is the highest of its KeepAlives.
   };
 
   void Take(const ProcessStep& step);
@@ -40,6 +42,7 @@ class AdmissionChecker {
   void CheckAdmitted(const ProcessStep& step, const Inbound& client) const;
   CodeSet CausesAtReplica(const ProcessStep& step, const Inbound& client) const;
   CodeSet CausesAtProxy(const ProcessStep& step) const;
+  void CheckKept(const ProcessStep& step, const v1::KeepAlive& alive);
   void CheckFarewell(const ProcessStep& step, ConnId conn, v1::Code code) const;
 
   const CauseSettings* settings_;

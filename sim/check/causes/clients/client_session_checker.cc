@@ -59,6 +59,7 @@ void ClientSessionChecker::CheckDial(const ProcessStep& step, const Effects::Con
   if (broken && view.lease_end <= step.local) step.Report("cause.timeout", "dials again without a back-off");
   conn_ = dial.conn;
   up_at_ = kNever;
+  queued_until_ = 0;
 }
 
 void ClientSessionChecker::CheckClose(const ProcessStep& step, CloseReason why) {
@@ -70,6 +71,26 @@ void ClientSessionChecker::CheckClose(const ProcessStep& step, CloseReason why) 
   const Time since = step.client->lease_end - step.local <= settings_->stall ? up_at_ : heard_at_;
   step.Judged("cause.timeout");
   if (step.local - since < stall / 8) step.Report("cause.timeout", "leaves a connection as stalled that has just answered");
+}
+
+void ClientSessionChecker::CheckQueued(const ProcessStep& step) {
+  if (const auto* const reply = step.Received<v1::KeepAliveReply>(); reply != nullptr && step.received.conn == conn_) {
+    if (reply->code() == v1::OK) granted_ = reply->nonce() == queueable_ ? reply->lease_ns() : 0;
+    const bool own = told_ != client::SessionState::kNone && reply->session() == step.client->session.value();
+    const bool queued = own && reply->code() == v1::UNAVAILABLE && queueable_ != 0;
+    const bool waits = queued && step.client->held->empty() && step.client->calls_pending == 0;
+    queued_until_ = waits ? step.local + std::min(reply->ping_period_ns(), granted_ * 2 / 3) : 0;
+    if (queued) step.Judged("cause.timeout");
+    if (queued && probe_timer_ > std::max(lease_end_, step.local + reply->ping_period_ns()))
+      step.Report("cause.timeout", "relies on its proxy's queue for longer than it was asked to");
+  }
+  if (step.Has(CoreEvent::kSessionEnded)) granted_ = queued_until_ = 0;
+  step.ForEachSent<v1::KeepAlive>([&](ConnId conn, const v1::KeepAlive& alive) {
+    if (conn != conn_) return;
+    if (alive.holds()) queued_until_ = 0;
+    if (std::exchange(queueable_, alive.holds() ? 0 : alive.nonce()) == alive.nonce() && step.local < queued_until_)
+      step.Report("cause.timeout", "repeats a KeepAlive that waits in its proxy's queue");
+  });
 }
 
 // The back-off doubles from 50 ms, and neither it nor a dial takes more than 2 s.
@@ -105,8 +126,10 @@ void ClientSessionChecker::AfterStep(const ProcessStep& step, const ClientRecord
     const Effects::TimerOp& timer = step.effects.timer(ref);
     if (timer.timer == TimerId::kLease) lease_timer_ = ref.op == Effects::Op::kArm ? timer.at : kNever;
     if (timer.timer == TimerId::kConnect) dial_timer_ = ref.op == Effects::Op::kArm ? timer.at : kNever;
+    if (timer.timer == TimerId::kProbe) probe_timer_ = ref.op == Effects::Op::kArm ? timer.at : kNever;
   }
   CheckMessages(step, record);
+  CheckQueued(step);
   // Of calls and replies that come together, only the last one sets the timers [D-99].
   const auto* const fired = std::get_if<TimerFired>(&step.input);
   if ((on_conn && !reply) || (fired != nullptr && fired->timer == TimerId::kConnect)) CheckTimers(step);

@@ -3,7 +3,8 @@
 //   event.delivery  the events of a session tell the application of each change of its state and of its master
 //   cause.feature   greetings, CreateSessions and KeepAlives say what the session is and needs, and the client records its cell
 //   cause.timeout   a timer is set for the end of the lease and for the next dial, a dial follows a failure only after a
-//                   back-off, and a connection is called stalled only after a silence or near the end of the lease
+//                   back-off, and a connection is called stalled only after a silence or near the end of the lease;
+//                   a KeepAlive that a proxy has queued is repeated neither sooner nor later than that proxy asks [D-122]
 #ifndef BRAMAH_SIM_CHECK_CAUSES_CLIENTS_CLIENT_SESSION_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_CLIENTS_CLIENT_SESSION_CHECKER_H_
 
@@ -26,6 +27,7 @@ class ClientSessionChecker {
   void CheckMessages(const ProcessStep& step, const ClientRecord& record);
   void CheckDial(const ProcessStep& step, const Effects::ConnectOp& dial, bool broken);
   void CheckClose(const ProcessStep& step, CloseReason why);
+  void CheckQueued(const ProcessStep& step);
   void CheckTimers(const ProcessStep& step) const;
 
   const CauseSettings* settings_;
@@ -39,6 +41,10 @@ class ClientSessionChecker {
   Time lease_end_ = 0;
   Time lease_timer_ = kNever;
   Time dial_timer_ = kNever;
+  Time probe_timer_ = kNever;
+  uint64_t queueable_ = 0;  // The nonce of the latest KeepAlive, unless that was a holder's.
+  Duration granted_ = 0;    // The length of the latest lease.
+  Time queued_until_ = 0;
 };
 
 }  // namespace bramah::sim
