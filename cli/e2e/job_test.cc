@@ -233,6 +233,18 @@ TEST_F(JobTest, AfterEachFatalSignalTheLockStaysUntilTheWorkersAreGone) {
   EXPECT_TRUE(IsFree());
 }
 
+TEST_F(JobTest, ASignalEndsAWorkerInAnotherProcessGroupButNotADaemon) {
+  std::ofstream(scratch_ + "/worker") << "echo $$ > $w/$1; exec sleep 600\n";
+  const auto holder = Script("exec $b lock $l -- sh -c 'setsid sh $w/worker below & timeout 600 sh $w/worker timed; true'");
+  const pid_t daemon = ProcessIn("below");
+  const pid_t timed = ProcessIn("timed");
+  holder->process().Signal(SIGTERM);
+  EXPECT_EQ(holder->Wait().code, 128 + SIGTERM);
+  EXPECT_TRUE(IsGone(timed));
+  EXPECT_FALSE(IsGone(daemon));
+  EXPECT_TRUE(IsFree());
+}
+
 TEST_F(JobTest, ACommandThatEndsByItselfMayLeaveADaemonBehind) {
   EXPECT_EQ(Script("$b lock $l -- sh -c 'sleep 600 & echo $! > $w/below'")->Wait().code, 0);
   EXPECT_FALSE(IsGone(ProcessIn("below")));

@@ -134,16 +134,18 @@ class Run {
     return spawn;
   }
 
-  // What the command has started, as far as that is still in this process's group.
-  std::vector<pid_t> Others() const {
+  // What the command has started, as far as that is still in this process's group. If the command is to end, other groups count
+  // too, such as the one that timeout(1) makes. Only a daemon, which has a session of its own, does not.
+  std::vector<pid_t> Others(bool ending) const {
     std::vector<pid_t> others = Descendants(getpid(), watchdog_.pid());
-    std::erase_if(others, [this](pid_t process) { return process == command_.pid() || getpgid(process) != getpgrp(); });
+    const auto unit_of = ending ? getsid : getpgid;
+    std::erase_if(others, [&](pid_t process) { return process == command_.pid() || unit_of(process) != unit_of(0); });
     return others;
   }
 
   // The others are listed before the first of them can end: those below it are in no list while the kernel hands them on.
   void Send(int number) {
-    const std::vector<pid_t> others = Others();
+    const std::vector<pid_t> others = Others(AsksToEnd(number));
     const auto send = [this, &others](int each) {
       command_.Signal(each);
       for (const pid_t process : others) kill(process, each);
@@ -161,7 +163,7 @@ class Run {
   // A shell dies of a signal at once, while its workers may still finish their work. REQUIRES: the command has ended.
   bool AwaitsOthers(Time now) {
     if (!signalled_ && command_.exit_code() <= 128) return false;
-    const std::vector<pid_t> others = Others();
+    const std::vector<pid_t> others = Others(signalled_);
     for (const pid_t process : others) waitpid(process, nullptr, WNOHANG);  // the next list has what it has left behind
     ended_at_ = std::min(ended_at_, now);
     if (!others.empty() && now - ended_at_ >= kAwaitedSilently && !std::exchange(named_, true)) {
@@ -255,7 +257,7 @@ class Run {
     holding_.session->Abandon();
     if (told_) return net_real::kExitLockLost;
     const std::string stopped = "the command was stopped (" + command_.DescribeEnd() + ")";
-    return Report(context_, LockLost(wish_.name, why.empty() ? stopped : stopped + ", because " + why));
+    return Report(context_, LockLost(wish_.name, stopped + ", because " + (why.empty() ? "no master renewed its lease" : why)));
   }
 
   const Context& context_;
