@@ -52,7 +52,7 @@ constexpr Meaning kMeanings[] = {
     {v1::TOO_MANY_CHILDREN, StatusCode::kResourceExhausted, "too_many_children", "would exceed its directory's limit on children",
      "use another directory"},
     {v1::CELL_FULL, StatusCode::kResourceExhausted, "cell_full", "does not fit: the cell has reached its size limit",
-     "remove what is not needed"},
+     "remove what is not needed, or enlarge the volumes if the state fills a quarter of one"},
     {v1::OUT_OF_BOUNDS, StatusCode::kOutOfRange, "out_of_bounds", "would go out of bounds", "add less, or widen the bounds"},
     {v1::GUARD_FAILED, StatusCode::kAborted, "guard_failed", "does not satisfy the guard", "read it again and retry"},
     {v1::PARTS_OVERLAP, StatusCode::kInvalidArgument, "parts_overlap", "is changed twice", "change it once"},
@@ -113,7 +113,7 @@ const char* CauseOf(uint32_t reason) {
   switch (reason) {
     case v1::END_CLOSED: return "this program closed the session";
     case v1::END_NO_KEEPALIVE:
-    case v1::END_ABANDONED: return "the cell was unreachable for too long";
+    case v1::END_ABANDONED: return "the cell was unreachable for too long, or this program was suspended";
     case v1::END_TAKEN_OVER: return "a later run of this program took over the session";
     case v1::END_UNACKNOWLEDGED: return "the program was too slow to acknowledge the cell's notifications";
     case v1::END_BY_OPERATOR: return "an operator ended the session";

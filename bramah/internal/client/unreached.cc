@@ -60,7 +60,7 @@ absl::Status Unreached(const Sought& sought, const client::ClientView& view, con
   const std::string where = absl::StrJoin(sought.endpoints, ",");
   const std::string cause = absl::StrCat("no ", who, " answered at ", where, " within ", TextOf(sought.patience));
   return WithRefusal(StatusWith(absl::StatusCode::kDeadlineExceeded, "unavailable", cause,
-                                "check that a majority of the replicas runs ('bramah status'), or allow more time"),
+                                "check that a majority of the replicas runs and can write ('bramah status'), or allow more time"),
                      view);
 }
 
