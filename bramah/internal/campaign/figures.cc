@@ -1,5 +1,7 @@
 #include "bramah/internal/campaign/figures.h"
 
+#include <algorithm>
+#include <functional>
 #include <map>
 #include <utility>
 
@@ -27,8 +29,10 @@ std::vector<std::string> ReasonLines(const sim::Cases& cases) {
       by_reason[reason].second.emplace_back(sim::kCheckers[checker].id);
     }
   }
+  std::vector<std::pair<std::string, decltype(by_reason)::mapped_type>> by_count(by_reason.begin(), by_reason.end());
+  std::ranges::stable_sort(by_count, std::greater(), [](const auto& entry) { return entry.second.first; });
   std::vector<std::string> lines;
-  for (const auto& [reason, total] : by_reason) {
+  for (const auto& [reason, total] : by_count) {
     const auto& [count, checkers] = total;
     const std::string of = checkers.size() > kNamedMax ? CountWithNoun(checkers.size(), "checker") : absl::StrJoin(checkers, ", ");
     lines.push_back(absl::StrCat("not judged: ", CountWithNoun(count, "case"), " of ", of, ", because ", reason));
