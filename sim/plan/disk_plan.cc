@@ -101,11 +101,11 @@ void BuildBacklog(DiskStory story, Dice& dice, v1::Plan& plan) {
 
 // The bits flip at the master, and nowhere else, just before a follower returns for which it has to read its files.
 void DamageInService(Dice& dice, v1::Plan& plan) {
-  const Duration away = kSecond;
-  const Time back = DrawDiskStoryStart(dice, plan) + away;
+  const Duration away = 2 * kSecond;  // So it misses most of the log, and probably the damaged part.
+  const Time back = DrawDiskStoryStart(dice, plan) + kSecond;
   ClearWayForStory(back + kSecond, plan);
   // Then no snapshot that is due anyway replaces the files.
-  if (dice.Hit(400'000)) plan.mutable_knobs()->clear_snapshot_after_entries();
+  if (dice.Hit(800'000)) plan.mutable_knobs()->clear_snapshot_after_entries();
   const auto flips = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::BIT_FLIP; };
   auto& faults = *plan.mutable_fault();
   faults.erase(std::remove_if(faults.begin(), faults.end(), flips), faults.end());
@@ -137,7 +137,7 @@ void AddDiskStories(const Settings& settings, bool quiet, v1::Plan& plan) {
   if (!writes || FoundersOf(plan) < 3 || (quiet && std::ranges::any_of(plan.fault(), stays))) return;
   // The cell must be able to spare a master with a damaged file, should that restart.
   if (story == DiskStory::kDamage && !quiet) return settings.disks.rotten_replicas == 1 ? DamageInService(dice, plan) : void();
-  if (!dice.Hit(quiet ? 400'000 : 200'000)) return;
+  if (!dice.Hit(quiet ? 400'000 : 200'000) && story != DiskStory::kDamage) return;
   if (quiet) plan.clear_fault();
   story == DiskStory::kDamage ? DamageInService(dice, plan) : BuildBacklog(story, dice, plan);
 }

@@ -49,9 +49,9 @@ void DrawKnobs(v1::Plan& plan) {
   knobs.set_client_cache(caches);
   knobs.set_cache_locks(dice.Hit(400'000));
   if (caches && small_caches) knobs.set_session_cache_max(static_cast<uint32_t>(kept));
-  // So that a handful of sessions is a load, and leases grow to several times their length at most.
+  // So that a handful of sessions is a load, and leases grow to several times their length at most. A holder counts as eight.
   const bool loaded = dice.Hit(300'000);
-  const Duration spacing = dice.LogIn(knobs.lease_ns() / 16, knobs.lease_ns() / 3);
+  const Duration spacing = dice.LogIn(knobs.lease_ns() / 48, knobs.lease_ns() / 12);
   if (loaded) knobs.set_keepalive_spacing_ns(spacing);
   knobs.set_cache_handles(dice.Hit(500'000));
   // The others are clients of earlier releases.

@@ -28,8 +28,14 @@ void StallProxy(Dice& dice, Time at, Time end, v1::Plan& plan) {
   const Duration lease = TimingOf(plan).lease;
   if (dice.Hit(400'000)) {
     AddTimedFault(plan, v1::Fault::PAUSE, "c1", at, dice.Hit(700'000) ? dice.In(lease / 4, lease * 3 / 4) : end - at);
-    v1::Fault& deaths = AddTimedFault(plan, v1::Fault::CRASH_PROCESS, NameOfClient(plan.clients()), at, end - at);
+    const Time die_at = at - (dice.Hit(600'000) ? std::min(at, lease) / 8 : 0);  // Then the master has recalled their sessions.
+    v1::Fault& deaths = AddTimedFault(plan, v1::Fault::CRASH_PROCESS, NameOfClient(plan.clients()), die_at, end - die_at);
     for (uint32_t client = 2; client < plan.clients(); client += 2) deaths.add_process(NameOfClient(client));
+    // Otherwise a client that starts before its proxy serves would stay with the replicas.
+    v1::Fault& cut = AddTimedFault(plan, v1::Fault::CUT, "", 0, at);
+    for (uint32_t client = std::min(plan.proxies() + 1, plan.clients()); client <= plan.clients(); ++client)
+      cut.add_from(NameOfClient(client));
+    cut.add_to("r*");
     return;
   }
   AddTimedFault(plan, v1::Fault::CRASH_PROCESS, "master", at, lease / 4).add_process(NameOfClient(plan.clients()));
@@ -95,9 +101,9 @@ void AddExpiryStory(bool quiet, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kExpiry, 0);
   const Duration bound = dice.LogIn(50 * kMillisecond, kSecond);
   if (dice.Hit(300'000)) plan.mutable_knobs()->set_credit_max_ns(bound);
-  const bool freezes = dice.Hit(400'000) && plan.knobs().zk_timeout_ns() > 0 && plan.clients() >= 3 && FoundersOf(plan) >= 3 &&
+  const bool freezes = dice.Hit(850'000) && plan.knobs().zk_timeout_ns() > 0 && plan.clients() >= 3 && FoundersOf(plan) >= 3 &&
                        !plan.balancer() && LimitsOf(plan).clients_max + LimitsOf(plan).sessions_max == 0;
-  const bool stalls = dice.Hit(250'000) && plan.proxies() > 0;
+  const bool stalls = dice.Hit(350'000) && plan.proxies() > 0;
   if (!dice.Hit(200'000) && !freezes && !stalls) return;
   // A dial over a cut link takes half a second.
   const Time at = 8 * ElectionMinOf(plan) + (freezes ? plan.replicas() * kSecond * 3 / 4 : dice.In(kSecond, 2 * kSecond));

@@ -334,7 +334,7 @@ void DrawOperator(Settings& settings, v1::Plan& plan) {
   const Story story = DrawStory(dice);
   if (dice.Hit(300'000) && settings.admin.story == Story::kNone && HasRoomForStory(settings, plan)) settings.admin.story = story;
   if (settings.mixed && dice.Hit(220'000) && settings.admin.story == Story::kNone && HasRoomForStory(settings, plan)) {
-    const bool restores = dice.Hit(700'000) && plan.duration_ns() >= 25 * kSecond;
+    const bool restores = dice.Hit(900'000) && plan.duration_ns() >= 20 * kSecond;
     settings.admin.story = restores ? Story::kRestore : dice.Hit(700'000) ? Story::kMoves : Story::kUpgrade;
   }
   const bool absence = Dice(plan.seed(), Stream::kOperator, kAbsenceDraw).Hit(40'000) && settings.mixed && plan.replicas() >= 3;

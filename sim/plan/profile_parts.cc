@@ -44,7 +44,7 @@ void OrdinaryDisk(v1::Disk& disk) {
 
 void ShortLeases(Dice& dice, v1::Knobs& knobs) {
   const Duration lease = std::max(dice.LogIn(1 * kSecond, 4 * kSecond), 8 * knobs.election_min_ns());
-  knobs.set_keepalive_spacing_ns(std::min<Duration>(knobs.keepalive_spacing_ns(), lease / 3));
+  knobs.set_keepalive_spacing_ns(std::min<Duration>(knobs.keepalive_spacing_ns(), lease / 12));
   knobs.set_lease_ns(lease);
   knobs.set_keepalive_margin_ns(lease * 2 / 5);
   knobs.set_grace_ns(dice.LogIn(lease / 2, 2 * lease));

@@ -4,6 +4,7 @@
 
 #include "sim/plan/plan.h"
 #include "sim/plan/profile_parts.h"
+#include "sim/plan/timing.h"
 
 namespace bramah::sim {
 namespace {
@@ -83,6 +84,13 @@ void ShortenTo(Duration duration, Settings& settings, v1::Plan& plan) {
   plan.set_duration_ns(duration);
 }
 
+// Frequent heartbeats and many clients make a simulated second dearer, so such a plan gets down to half of its time.
+Duration AffordablePart(Duration duration, const v1::Plan& plan) {
+  const int64_t heartbeats = (plan.replicas() - 1) * kSecond / TimingOf(plan).heartbeat;
+  constexpr int64_t kUsualLoad = 170;
+  return duration * kUsualLoad / std::clamp(heartbeats + int64_t{10} * plan.clients(), kUsualLoad, 2 * kUsualLoad);
+}
+
 }  // namespace
 
 void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
@@ -103,7 +111,8 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
     settings.triggers.voters_struck = 16;
   if (settings.triggers.voters_struck > 0 || dice.Hit(600'000)) TearOften(*plan.mutable_disk());
   if (share.profile == "unsynced" && dice.Hit(500'000)) FailLateSyncs(settings, plan);
-  ShortenTo(share.seconds * kSecond, settings, plan);
+  const bool needs_time = share.profile == "lapse" || share.profile == "operator";  // Their stories take many leases.
+  ShortenTo(needs_time ? share.seconds * kSecond : AffordablePart(share.seconds * kSecond, plan), settings, plan);
   settings.mixed = true;
   plan.set_late_syncs_fail(true);
 }
