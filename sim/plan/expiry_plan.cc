@@ -27,9 +27,13 @@ void ThrottleMaster(Dice& dice, Time at, Time end, v1::Plan& plan) {
 void StallProxy(Dice& dice, Time at, Time end, v1::Plan& plan) {
   const Duration lease = TimingOf(plan).lease;
   if (dice.Hit(400'000)) {
-    AddTimedFault(plan, v1::Fault::PAUSE, "c1", at, dice.Hit(700'000) ? dice.In(lease / 4, lease * 3 / 4) : end - at);
-    const Time die_at = at - (dice.Hit(600'000) ? std::min(at, lease) / 8 : 0);  // Then the master has recalled their sessions.
-    v1::Fault& deaths = AddTimedFault(plan, v1::Fault::CRASH_PROCESS, NameOfClient(plan.clients()), die_at, end - die_at);
+    const Duration pause = dice.Hit(700'000) ? dice.In(lease / 4, lease * 3 / 4) : end - at;
+    if (dice.Hit(600'000)) {  // Short stalls leave it connected to the master.
+      AddTimedFault(plan, v1::Fault::THROTTLE, "c1", at, end - at).set_amount(static_cast<uint64_t>(lease / 10));
+    } else {
+      AddTimedFault(plan, v1::Fault::PAUSE, "c1", at, pause);
+    }
+    v1::Fault& deaths = AddTimedFault(plan, v1::Fault::CRASH_PROCESS, NameOfClient(plan.clients()), at, end - at);
     for (uint32_t client = 2; client < plan.clients(); client += 2) deaths.add_process(NameOfClient(client));
     // Otherwise a client that starts before its proxy serves would stay with the replicas.
     v1::Fault& cut = AddTimedFault(plan, v1::Fault::CUT, "", 0, at);
