@@ -1,4 +1,5 @@
 // The frames of clients: admission, rights, and the responses that need no master.
+#include <algorithm>
 #include <optional>
 #include <string>
 
@@ -69,13 +70,14 @@ bool Server::State::KnowsMaster(Time now) const {
 }
 
 // After the time of an election they may find more elsewhere: this replica may be cut off. One that is no member does not hear of
-// elections, so it keeps nobody waiting.
+// elections, so it keeps nobody waiting. Nor may the wait use up a lease, if elections are slow.
 void Server::State::AnswerSeekers(raft::Context& ctx) {
   const Time since = inbound.postponed_since();
   if (since == kNever) return;
   const bool outside = standing.current() == v1::STANDING_JOINING || standing.current() == v1::STANDING_REMOVED;
   const bool may_learn = !outside || raft.role() == raft::Role::kLeader || transfer.under_way();
-  if (!KnowsMaster(ctx.now) && may_learn && ctx.now - since <= 2 * raft.configuration().election_min_ns()) return;
+  const Duration patience = std::min(2 * raft.configuration().election_min_ns(), raft.configuration().lease_ns() / 4);
+  if (!KnowsMaster(ctx.now) && may_learn && ctx.now - since <= patience) return;
   inbound.AnswerPostponed([&](ConnId conn, const Accepted& from, const Message& question) {
     if (question.kind != MessageKind::kRequest || !master.taken_over()) AnswerClient(ctx, conn, from, question);
   });
