@@ -39,6 +39,7 @@ void FaultDetectionChecker::FollowEffects(const ProcessStep& step, bool garbled)
       const Effects::SendOp& send = step.effects.send(ref);
       const auto* const state = Message{send.kind, send.body}.As<v1::StateDigest>();
       if (!peer_ && (state != nullptr || send.kind == MessageKind::kAppendRequest)) peer_ = send.to;
+      if (send.kind == MessageKind::kVoteRequest) peers_.insert(send.to);
       if (state == nullptr) continue;
       own_ = {state->index(), state->digest()};
       if (LogIndex(state->held()) >= unreported_) unreported_ = LogIndex();
@@ -65,7 +66,6 @@ void FaultDetectionChecker::CheckAllTold(const ProcessStep& step) {
     step.Judged("cause.feature");
     if (!untold.empty()) step.Report("cause.feature", "tells only some of its peers how much of the log it holds");
   }
-  step.ForEachSent<v1::VoteRequest>([this](ConnId to, const v1::VoteRequest&) { peers_.insert(to); });
 }
 
 // A replica that is about to halt as stale ignores all connections; it has no peer then.

@@ -77,6 +77,8 @@ void CachePremiseChecker::AfterReplicaStep(const ProcessStep& step) {
     questions_[{asked.session(), request->id()}] = {asked.kind(), asked.with_stat(), asked.path()};
     ways_[asked.session()] = step.received.conn;
   }
+  if (const auto* const alive = Unwrapped(step.received.message).As<v1::KeepAlive>())
+    ways_[alive->session()] = step.received.conn;
   step.ForEachSent<v1::Reply>([&](ConnId conn, const v1::Reply& reply) {
     const auto asked = questions_.extract({reply.session(), reply.id()});
     if (reply.classes() == 0 && !reply.has_question()) return;
