@@ -44,7 +44,11 @@ void CallChecker::Delivered(ProcessId from, ProcessId client, const Message& mes
   const bool page = reply != nullptr && (receiver.calls.empty() ||
                                          (reply->outcome().more() && ThroughHandle(receiver.calls.front().kind) == v1::READ_DIR));
   const bool full = farewell != nullptr && farewell->code() == v1::LIMIT_REACHED && LeaderOf(world_) == from;
-  if (page || full) receiver.wait = Wait();
+  // An EndSession fails the other calls, so the client sends no more of them. A proxy still relays those that it has queued.
+  const bool drains = reply != nullptr && !world_.IsReplica(from) && reply->outcome().seq() == 0 && reply->applied_index() != 0 &&
+                      !receiver.calls.empty() && receiver.calls.front().kind == v1::END_SESSION;
+  if (drains) reporter_->NotJudged("liveness.majority", "the end of a session waits at a proxy behind its abandoned reads");
+  if (page || full || drains) receiver.wait = Wait();
   if (reply != nullptr && reply->outcome().seq() != 0) ++receiver.wait.overtaken;
 }
 

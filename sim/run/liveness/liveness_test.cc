@@ -232,6 +232,22 @@ TEST_F(LivenessTest, ABacklogExcusesNoCallWhileTheMasterAnswersNoneOfIt) {
   EXPECT_NE(overdue.find("call OPEN /a is not answered"), std::string::npos) << overdue;
 }
 
+TEST_F(LivenessTest, TheEndOfASessionMayWaitOnlyWhileAProxyRelaysItsReads) {
+  const auto no_end = [](ProcessId, const Message& message) {
+    const auto* const request = message.As<v1::Request>();
+    return request == nullptr || request->command().kind() != v1::END_SESSION;
+  };
+  Run(0, no_end, R"(operation { kind: END_SESSION client: "c1" at_ns: 2000000000 })");
+  v1::Reply read;
+  read.set_applied_index(1);
+  for (Time at = kSecond; at <= 30 * kSecond; at += kSecond) {
+    ASSERT_EQ(WatchUntil(at), "");
+    calls_->Delivered(/*from=*/3, /*client=*/3, {MessageKind::kReply, &read});
+  }
+  const std::string overdue = WatchUntil(59 * kSecond);
+  EXPECT_NE(overdue.find("call END_SESSION is not answered"), std::string::npos) << overdue;
+}
+
 TEST_F(LivenessTest, AClientThatIsCutOffMayWait) {
   Run(0, NoRequests, R"(fault { kind: CUT from: "r*" to: "c1" })");
   EXPECT_EQ(WatchUntil(30 * kSecond), "");
