@@ -25,6 +25,14 @@ class Run:
     reached: frozenset[str] = frozenset()  # the mutants whose switches were evaluated
 
 
+def parse_output(done: subprocess.CompletedProcess[str]) -> Any:
+    """Raises MutationError unless the program has ended with a verdict."""
+    if done.returncode not in (0, 1, 2):
+        output = " ".join((done.stderr + done.stdout).split())
+        raise MutationError(f"{shlex.join(done.args)} exited with {done.returncode}: {output}")
+    return json.loads(done.stdout)
+
+
 class Simulator:
     """Safe to use from several threads. An empty `mutant` enables none."""
 
@@ -58,8 +66,11 @@ class Simulator:
         return Run(result["suite_hash"], violation["checker"], tuple(words[words.index("replay") + 1:]), excuses, reached)
 
     def replay(self, mutant: str, repro: Sequence[str]) -> str:
-        """Returns the checker of the first violation, or ""."""
-        violations = self._json(mutant, ["replay", *repro])["violations"]
+        """Returns the checker of the first violation, or "". A crash counts as core.check, as it does in `run`."""
+        done = self._start(mutant, ["replay", *repro, "-o", "json"])
+        if done.returncode < 0 or done.returncode == os.EX_SOFTWARE:
+            return "core.check"
+        violations = parse_output(done)["violations"]
         return str(violations[0]["checker"]) if violations else ""
 
     def shrink(self, mutant: str, repro: Sequence[str]) -> str:
@@ -87,8 +98,4 @@ class Simulator:
         return subprocess.run([*self._command, *arguments], env=environment, capture_output=True, text=True, errors="replace")
 
     def _json(self, mutant: str, arguments: list[str], log: str = os.devnull) -> Any:
-        done = self._start(mutant, [*arguments, "-o", "json"], log)
-        if done.returncode not in (0, 1, 2):
-            output = " ".join((done.stderr + done.stdout).split())
-            raise MutationError(f"{shlex.join(done.args)} exited with {done.returncode}: {output}")
-        return json.loads(done.stdout)
+        return parse_output(self._start(mutant, [*arguments, "-o", "json"], log))
