@@ -36,7 +36,7 @@ TEST_F(LeaseLengthTest, D25LeasesGrowWithTheSessionsWithinTheirRange) {
       {0, 12}, {7, 12}, {9, 14}, {10, 15}, {40, 45}, {56, 60}, {1'000'000, 60}, {UINT64_MAX, 60}};
   for (const auto& [sessions, seconds] : kWanted) {
     LeaseLength length(kSecond);
-    length.TakeOver(0, kShortest, kShortestMargin, 60 * kSecond);
+    length.TakeOver(0, kShortest, kShortestMargin, /*lease_max=*/200 * kSecond);
     length.Fit(0, sessions);
     EXPECT_EQ(length.granted(), seconds * kSecond) << sessions;
   }
