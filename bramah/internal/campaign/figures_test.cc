@@ -57,8 +57,8 @@ TEST(FiguresTest, ListEachReasonForSkippedCases) {
   run.cases.Skip(1, "it snows", 4);
   EXPECT_THAT(FiguresOfLines({FormatSeedResult({1, "", run}), FormatSeedResult({2, "", run})}),
               testing::EndsWith("14 not judged\n"
-                                "not judged: 6 cases of raft.election_safety, raft.leader_append_only, because it rains\n"
-                                "not judged: 8 cases of raft.leader_append_only, because it snows\n"));
+                                "not judged: 8 cases of raft.leader_append_only, because it snows\n"
+                                "not judged: 6 cases of raft.election_safety, raft.leader_append_only, because it rains\n"));
 }
 
 TEST(FiguresTest, AreNotMadeUpForTheLineOfAnEarlierRelease) {
