@@ -70,9 +70,10 @@ def fill_disk(bed: Testbed, master: int) -> None:
     """The writes use up the segments that the log has allocated already."""
     filler = Path(f"r{master}/filler")
     subprocess.run(["cp", "/dev/zero", filler], stderr=subprocess.DEVNULL)
-    writer = Process("writer", [*bed.client, *"bench puts --size 65536 --in-flight 1 --files 1 --duration 1s".split()])
+    writes = 'for _ in $(seq 40); do head -c 250000 /dev/zero | "$0" "$@" put /ls/local/large -; done'
+    Process("writer", ["sh", "-c", writes, *bed.client])
+    bed.replicas[master].wait_for(".* out of disk space")
     time.sleep(1.5 * bed.lease)
-    writer.kill()
     filler.unlink()
 
 

@@ -23,18 +23,19 @@ class Process(subprocess.Popen[bytes]):
         with self.log.open("a") as log:
             super().__init__(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
-    def has_said(self, text: str) -> bool:
-        return any(line.startswith(text) for line in self.log.read_text(errors="replace").splitlines())
+    def has_said(self, pattern: str) -> bool:
+        """Returns whether a line of its log begins with that regular expression."""
+        return re.search(f"^{pattern}", self.log.read_text(errors="replace"), re.M) is not None
 
     def held_after(self, began: float) -> float | None:
         """Returns the seconds from the wall time `began` until it got its lock, if it has."""
         held = re.search(r"^held (\S+)$", self.log.read_text(errors="replace"), re.M)
         return float(held[1]) - began if held else None
 
-    def wait_for(self, text: str) -> None:
-        wait_until(lambda: self.has_said(text) or self.poll() is not None, PATIENCE)
-        if not self.has_said(text):
-            raise TimeoutError(f"{self.log} never says '{text}'")
+    def wait_for(self, pattern: str) -> None:
+        wait_until(lambda: self.has_said(pattern) or self.poll() is not None, PATIENCE)
+        if not self.has_said(pattern):
+            raise TimeoutError(f"{self.log} never says '{pattern}'")
 
 
 def wait_until(condition: Callable[[], bool], seconds: float) -> None:
