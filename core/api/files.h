@@ -60,12 +60,12 @@ struct FileOp {
     kRead,      // `length` bytes at `offset`; fewer at the end of the file, or if nothing follows but what a kZeroFill left
   };
   Kind kind = kWrite;
-  FileId file;
-  FileId to;
+  FileId file = {};
+  FileId to = {};
   uint64_t offset = 0;
   uint64_t length = 0;
   bool from_disk = false;  // kRead: what the system remembers of it does not count, as far as it can be told so
-  Blob bytes;
+  Blob bytes = {};
 };
 
 // When the log is synced. Term, vote and snapshots are synced before anything rests on them, whatever is chosen here.

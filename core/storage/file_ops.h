@@ -11,49 +11,25 @@
 
 namespace bramah::storage {
 
-inline FileOp FileOpOf(FileOp::Kind kind, FileId file) {
-  FileOp op;
-  op.kind = kind;
-  op.file = file;
-  return op;
-}
 inline FileOp CreateFile(FileId file, uint64_t likely_length = 0) {
-  FileOp op = FileOpOf(FileOp::kCreate, file);
-  op.length = likely_length;
-  return op;
+  return {.kind = FileOp::kCreate, .file = file, .length = likely_length};
 }
-inline FileOp SyncFile(FileId file) { return FileOpOf(FileOp::kSyncData, file); }
-inline FileOp SyncDirectory() { return FileOpOf(FileOp::kSyncDir, {}); }
-inline FileOp UnlinkFile(FileId file) { return FileOpOf(FileOp::kUnlink, file); }
-inline FileOp RenameFile(FileId from, FileId to) {
-  FileOp op = FileOpOf(FileOp::kRename, from);
-  op.to = to;
-  return op;
-}
+inline FileOp SyncFile(FileId file) { return {.kind = FileOp::kSyncData, .file = file}; }
+inline FileOp SyncDirectory() { return {.kind = FileOp::kSyncDir}; }
+inline FileOp UnlinkFile(FileId file) { return {.kind = FileOp::kUnlink, .file = file}; }
+inline FileOp RenameFile(FileId from, FileId to) { return {.kind = FileOp::kRename, .file = from, .to = to}; }
 inline FileOp ZeroFill(FileId file, uint64_t offset, uint64_t length) {
-  FileOp op = FileOpOf(FileOp::kZeroFill, file);
-  op.offset = offset;
-  op.length = length;
-  return op;
+  return {.kind = FileOp::kZeroFill, .file = file, .offset = offset, .length = length};
 }
 inline FileOp WriteFile(FileId file, uint64_t offset, Blob bytes) {
-  FileOp op = FileOpOf(FileOp::kWrite, file);
-  op.offset = offset;
-  op.length = bytes.size();
-  op.bytes = std::move(bytes);
-  return op;
+  return {.kind = FileOp::kWrite, .file = file, .offset = offset, .length = bytes.size(), .bytes = std::move(bytes)};
 }
 inline FileOp ReadFile(FileId file, uint64_t offset, uint64_t length) {
-  FileOp op = FileOpOf(FileOp::kRead, file);
-  op.offset = offset;
-  op.length = length;
-  return op;
+  return {.kind = FileOp::kRead, .file = file, .offset = offset, .length = length};
 }
 // What the disk holds, to be compared with what was written.
 inline FileOp ReadBack(FileId file, uint64_t offset, uint64_t length) {
-  FileOp op = ReadFile(file, offset, length);
-  op.from_disk = true;
-  return op;
+  return {.kind = FileOp::kRead, .file = file, .offset = offset, .length = length, .from_disk = true};
 }
 
 inline FileId SegmentFile(uint64_t seq) { return {FileKind::kSegment, seq}; }
