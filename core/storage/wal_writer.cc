@@ -11,6 +11,7 @@ namespace bramah::storage {
 WalWriter::WalWriter(const Owner& owner, std::vector<LiveSegment> segments, const LogPoint& end)
     : owner_(owner),
       segments_(std::move(segments)),
+      salt_(BatchSalt(owner, end.place.seq)),
       end_(end),
       marked_(end.place),
       data_end_(end.place),
@@ -94,6 +95,7 @@ void WalWriter::AppendSegment(const Spare& spare, std::vector<FileOp>* ops) {
   const SegmentHeader header{owner_, spare.seq, before.place, before.crc, before.last.Next(), before.last_term};
   Blob head = Blob::Make(kSegmentHeaderBytes, [&](char* to) { end_.crc = StoreSegmentHeader(to, header); });
   end_.place = {spare.seq, kSegmentHeaderBytes};
+  salt_ = BatchSalt(owner_, spare.seq);
   if (!segments_.empty()) closed_bytes_ += segments_.back().size;
   segments_.push_back({spare.seq, spare.size, {}});
   if (HasBatch()) AppendBatch(ops, true);
@@ -112,18 +114,9 @@ void WalWriter::AppendSegment(const Spare& spare, std::vector<FileOp>* ops) {
   ops->push_back(SyncFile(SegmentFile(before.place.seq)));
 }
 
-// The salt of the current segment: the same for all its batches.
-uint32_t WalWriter::Salt() {
-  if (salt_segment_ != end_.place.seq) {
-    salt_segment_ = end_.place.seq;
-    salt_ = BatchSalt(owner_, salt_segment_);
-  }
-  return salt_;
-}
-
 // Stores the first part as one batch whose place in the current segment is `offset`, and takes it out of the buffer.
 void WalWriter::StoreBatch(char* to, uint64_t offset) {
-  end_.crc = StoreBatchRecord(to, offset, {durable_, end_.crc, BatchBytes()}, Salt());
+  end_.crc = StoreBatchRecord(to, offset, {durable_, end_.crc, BatchBytes()}, salt_);
   uint64_t at = kBatchRecordBytes;
   const Part part = buffer_.empty() ? Part() : std::move(buffer_.front());
   LogIndex index = part.first;

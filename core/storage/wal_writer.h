@@ -108,14 +108,12 @@ class WalWriter {
   void AppendBatch(std::vector<FileOp>* ops, bool sync);
   void AppendSegment(const Spare& spare, std::vector<FileOp>* ops);
   void StoreBatch(char* to, uint64_t offset);
-  uint32_t Salt();
 
   Owner owner_;
   std::vector<LiveSegment> segments_;
   uint64_t closed_bytes_ = 0;
   EntryIndex index_;
-  uint64_t salt_segment_ = 0;  // whose salt is at hand; 0: none
-  uint32_t salt_ = 0;
+  uint32_t salt_ = 0;      // All batches of the current segment have this salt.
   LogPoint end_;           // of what was built so far, the batch in flight included
   Position marked_;        // highest synced_through written
   Position data_end_;      // behind the newest batch that holds entries
