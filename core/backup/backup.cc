@@ -90,13 +90,10 @@ std::optional<Problem> Read(std::string_view bytes, Backup& backup) {
 }
 
 std::optional<uint32_t> IncarnationOf(std::string_view head, std::string_view cell) {
-  const std::optional<storage::Owner> owner = storage::OwnerOfSnapshot(head);
-  const std::optional<raft::SnapshotMeta> meta = storage::MetaOfSnapshot(head);
+  const std::optional<storage::SnapshotParts> parts = storage::SplitSnapshotFile(head);
+  if (!parts.has_value() || parts->owner.cell != Hash64(cell)) return std::nullopt;
   v1::Configuration configuration;
-  if (!owner.has_value() || !meta.has_value() || owner->cell != Hash64(cell) ||
-      !configuration.ParseFromString(meta->configuration)) {
-    return std::nullopt;
-  }
+  if (!configuration.ParseFromString(parts->meta.configuration)) return std::nullopt;
   return configuration.incarnation();
 }
 

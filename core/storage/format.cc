@@ -19,22 +19,6 @@ constexpr size_t kRollBodyBytes = kRollRecordBytes - kRecordHeaderBytes;
 constexpr int kKindShift = 56;
 constexpr uint64_t kValueMask = (uint64_t{1} << kKindShift) - 1;
 
-void PutOwner(ByteWriter& out, const Owner& owner) {
-  out.U64(owner.cell);
-  out.U32(owner.member.value());
-  out.U64(owner.disk_high);
-  out.U64(owner.disk_low);
-}
-
-Owner GetOwner(ByteReader& in) {
-  Owner owner;
-  owner.cell = in.U64();
-  owner.member = ReplicaId(in.U32());
-  owner.disk_high = in.U64();
-  owner.disk_low = in.U64();
-  return owner;
-}
-
 void PutHead(ByteWriter& out, std::string_view magic, uint32_t version = kFormatVersion) {
   out.Raw(magic);
   out.U32(version);
@@ -71,6 +55,22 @@ uint32_t SealRecord(char* to, size_t whole_bytes, uint32_t seed) {
 
 Owner OwnerOf(const Identity& identity) {
   return {Hash64(identity.cell), identity.member, identity.disk_high, identity.disk_low};
+}
+
+void PutOwner(ByteWriter& out, const Owner& owner) {
+  out.U64(owner.cell);
+  out.U32(owner.member.value());
+  out.U64(owner.disk_high);
+  out.U64(owner.disk_low);
+}
+
+Owner GetOwner(ByteReader& in) {
+  Owner owner;
+  owner.cell = in.U64();
+  owner.member = ReplicaId(in.U32());
+  owner.disk_high = in.U64();
+  owner.disk_low = in.U64();
+  return owner;
 }
 
 std::string EncodeIdentity(const Identity& identity) {

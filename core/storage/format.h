@@ -14,7 +14,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "core/api/step.h"
-#include "core/base/blob.h"
+#include "core/base/bytes.h"
 #include "core/base/ids.h"
 #include "core/entry/entry.h"
 
@@ -25,7 +25,6 @@ inline constexpr std::string_view kSnapshotMagic = "BRAMAHSN";
 
 inline constexpr uint32_t kFormatVersion = 2;     // of votes, segments and snapshots
 inline constexpr uint32_t kDirectoryVersion = 3;  // of the whole, told by the identity; a program that knows less refuses it
-inline constexpr size_t kOwnerBytes = 28;
 inline constexpr size_t kVoteSlotBytes = 76;
 inline constexpr size_t kSegmentHeaderBytes = 84;
 inline constexpr size_t kRecordHeaderBytes = 16;
@@ -51,6 +50,8 @@ struct Owner {
   friend bool operator==(const Owner&, const Owner&) = default;
 };
 Owner OwnerOf(const Identity& identity);
+void PutOwner(ByteWriter& out, const Owner& owner);
+Owner GetOwner(ByteReader& in);
 
 std::string EncodeIdentity(const Identity& identity);
 // Null if damaged or of a later version.

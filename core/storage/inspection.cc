@@ -17,15 +17,10 @@ namespace {
 
 // Whose the file says it is; null if it says nothing that can be read.
 std::optional<Owner> OwnerIn(FileKind kind, std::string_view bytes) {
-  if (kind == FileKind::kSnapshot) return OwnerOfSnapshot(bytes);
-  if (kind == FileKind::kSegment) {
-    const std::optional<SegmentHeader> header = ParseSegmentHeader(bytes);
-    return header.has_value() ? std::optional(header->owner) : std::nullopt;
-  }
-  if (kind == FileKind::kVote) {
-    const std::optional<VoteRecord> vote = ParseVoteSlot(bytes);
-    return vote.has_value() ? std::optional(vote->owner) : std::nullopt;
-  }
+  const auto owner_of = [](const auto& parsed) { return parsed.has_value() ? std::optional(parsed->owner) : std::nullopt; };
+  if (kind == FileKind::kSnapshot) return owner_of(SplitSnapshotFile(bytes));
+  if (kind == FileKind::kSegment) return owner_of(ParseSegmentHeader(bytes));
+  if (kind == FileKind::kVote) return owner_of(ParseVoteSlot(bytes));
   return std::nullopt;
 }
 

@@ -10,26 +10,12 @@
 #include "core/storage/file_ops.h"
 
 namespace bramah::storage {
-namespace {
 
-// A file whose state has not been looked at.
-struct Parts {
-  Owner owner;
-  raft::SnapshotMeta meta;
-  uint64_t state_bytes = 0;
-  uint64_t checksum = 0;
-  std::string_view state;  // all that follows
-};
-
-// Null if what stands before the state is damaged.
-std::optional<Parts> Split(std::string_view bytes) {
+std::optional<SnapshotParts> SplitSnapshotFile(std::string_view bytes) {
   ByteReader in(bytes);
   if (in.Raw(kSnapshotMagic.size()) != kSnapshotMagic || in.U32() != kFormatVersion) return std::nullopt;
-  Parts parts;
-  parts.owner.cell = in.U64();
-  parts.owner.member = ReplicaId(in.U32());
-  parts.owner.disk_high = in.U64();
-  parts.owner.disk_low = in.U64();
+  SnapshotParts parts;
+  parts.owner = GetOwner(in);
   parts.meta.index = LogIndex(in.U64());
   parts.meta.term = Term(in.U64());
   parts.meta.cluster_time = in.I64();
@@ -43,25 +29,12 @@ std::optional<Parts> Split(std::string_view bytes) {
   return parts;
 }
 
-// Null if the state is damaged, or cut off.
-std::optional<raft::Snapshot> Whole(Parts& parts) {
-  if (parts.state.size() != parts.state_bytes) return std::nullopt;
-  raft::Snapshot snapshot{std::move(parts.meta), Blob(parts.state)};
-  if (snapshot.state.checksum() != parts.checksum) return std::nullopt;
-  return snapshot;
-}
-
-}  // namespace
-
 Blob EncodeSnapshotHeader(const Owner& owner, const raft::SnapshotMeta& meta, uint64_t state_bytes, uint64_t state_checksum) {
   std::string bytes;
   ByteWriter out(&bytes);
   out.Raw(kSnapshotMagic);
   out.U32(kFormatVersion);
-  out.U64(owner.cell);
-  out.U32(owner.member.value());
-  out.U64(owner.disk_high);
-  out.U64(owner.disk_low);
+  PutOwner(out, owner);
   out.U64(meta.index.value());
   out.U64(meta.term.value());
   out.I64(meta.cluster_time);
@@ -73,26 +46,17 @@ Blob EncodeSnapshotHeader(const Owner& owner, const raft::SnapshotMeta& meta, ui
 }
 
 std::optional<OwnedSnapshot> ReadSnapshotFile(std::string_view bytes) {
-  std::optional<Parts> parts = Split(bytes);
-  std::optional<raft::Snapshot> snapshot = parts.has_value() ? Whole(*parts) : std::nullopt;
-  if (!snapshot.has_value()) return std::nullopt;
-  return OwnedSnapshot{parts->owner, *std::move(snapshot)};
+  std::optional<SnapshotParts> parts = SplitSnapshotFile(bytes);
+  if (!parts.has_value() || parts->state.size() != parts->state_bytes) return std::nullopt;
+  raft::Snapshot snapshot{std::move(parts->meta), Blob(parts->state)};
+  if (snapshot.state.checksum() != parts->checksum) return std::nullopt;
+  return OwnedSnapshot{parts->owner, std::move(snapshot)};
 }
 
 std::optional<raft::Snapshot> ParseSnapshotFile(const Owner& owner, LogIndex index, std::string_view bytes) {
-  std::optional<Parts> parts = Split(bytes);
-  if (!parts.has_value() || parts->owner != owner || parts->meta.index != index) return std::nullopt;
-  return Whole(*parts);
-}
-
-std::optional<raft::SnapshotMeta> MetaOfSnapshot(std::string_view bytes) {
-  const std::optional<Parts> parts = Split(bytes);
-  return parts.has_value() ? std::optional(parts->meta) : std::nullopt;
-}
-
-std::optional<Owner> OwnerOfSnapshot(std::string_view bytes) {
-  const std::optional<Parts> parts = Split(bytes);
-  return parts.has_value() ? std::optional(parts->owner) : std::nullopt;
+  std::optional<OwnedSnapshot> found = ReadSnapshotFile(bytes);
+  if (!found.has_value() || found->owner != owner || found->snapshot.meta.index != index) return std::nullopt;
+  return std::move(found->snapshot);
 }
 
 void AppendSnapshotFile(const Owner& owner, const raft::Snapshot& snapshot, std::vector<FileOp>* ops) {

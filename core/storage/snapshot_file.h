@@ -28,10 +28,16 @@ struct OwnedSnapshot {
 std::optional<OwnedSnapshot> ReadSnapshotFile(std::string_view bytes);
 // Null unless `bytes` is a whole, undamaged snapshot file of `owner` whose index is `index`.
 std::optional<raft::Snapshot> ParseSnapshotFile(const Owner& owner, LogIndex index, std::string_view bytes);
-// What the state of a snapshot file stands for, from its first bytes; null if these are damaged or cut off.
-std::optional<raft::SnapshotMeta> MetaOfSnapshot(std::string_view bytes);
-// Whose the snapshot file is; null if what stands before the state is damaged.
-std::optional<Owner> OwnerOfSnapshot(std::string_view bytes);
+// These are the parts of a file whose state has not been checked.
+struct SnapshotParts {
+  Owner owner;
+  raft::SnapshotMeta meta;
+  uint64_t state_bytes = 0;
+  uint64_t checksum = 0;
+  std::string_view state;  // This is all that follows the header.
+};
+// Returns null if the header is damaged or cut off. The first bytes of a file are enough.
+std::optional<SnapshotParts> SplitSnapshotFile(std::string_view bytes);
 
 // Writes `snapshot` to its file, durably but for the final directory sync.
 void AppendSnapshotFile(const Owner& owner, const raft::Snapshot& snapshot, std::vector<FileOp>* ops);
