@@ -212,7 +212,7 @@ std::vector<FileOp> Restore(Backup backup, const Founder& founder, uint64_t seed
   std::string state;
   backup.cell.Save(&state);
   snapshot.state = Rope(Blob(state));
-  return storage::FormatBehind(snapshot, {founder.cell, founder.id}, seed, kSegmentBytes).ops;
+  return storage::Format({founder.cell, founder.id}, seed, kSegmentBytes, &snapshot).ops;
 }
 
 std::vector<Difference> Compare(const Backup& first, const Backup& second) {

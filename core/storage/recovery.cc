@@ -309,8 +309,9 @@ void Recoverer::ListLeftovers() {
 
 namespace {
 
-// `snapshot`: null if the log begins at its beginning.
-StartingPoint FormatWith(const raft::Snapshot* snapshot, const Identity& expect, uint64_t seed, uint64_t segment_bytes) {
+}  // namespace
+
+StartingPoint Format(const Identity& expect, uint64_t seed, uint64_t segment_bytes, const raft::Snapshot* snapshot) {
   if (expect.cell.size() > kCellNameBytesMax) {
     return Refuse(HaltReason::kMisconfigured, {"the cell's name is longer than 255 bytes", "choose a shorter one"});
   }
@@ -334,16 +335,6 @@ StartingPoint FormatWith(const raft::Snapshot* snapshot, const Identity& expect,
   AppendIdentity(identity, &result.ops);
   result.ops.push_back(SyncDirectory());
   return result;
-}
-
-}  // namespace
-
-StartingPoint Format(const Identity& expect, uint64_t seed, uint64_t segment_bytes) {
-  return FormatWith(nullptr, expect, seed, segment_bytes);
-}
-
-StartingPoint FormatBehind(const raft::Snapshot& snapshot, const Identity& expect, uint64_t seed, uint64_t segment_bytes) {
-  return FormatWith(&snapshot, expect, seed, segment_bytes);
 }
 
 Problem StaleDirectoryProblem() {

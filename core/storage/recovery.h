@@ -49,11 +49,8 @@ struct StartingPoint {
 };
 
 // A new directory for `expect`, whose disk id is drawn from `seed`. The identity file comes last, so that a directory formatted
-// only half is recognised [ST-13].
-StartingPoint Format(const Identity& expect, uint64_t seed, uint64_t segment_bytes);
-
-// The same, but the log begins behind `snapshot`, which is in the directory, too.
-StartingPoint FormatBehind(const raft::Snapshot& snapshot, const Identity& expect, uint64_t seed, uint64_t segment_bytes);
+// only half is recognised [ST-13]. If there is a `snapshot`, it is in the directory too, and the log begins behind it.
+StartingPoint Format(const Identity& expect, uint64_t seed, uint64_t segment_bytes, const raft::Snapshot* snapshot = nullptr);
 
 // Cause and remedy of HaltReason::kStaleDirectory.
 Problem StaleDirectoryProblem();

@@ -128,14 +128,10 @@ void Storage::SettlingDone(absl::Span<const Blob> reads, Effects& out) {
   TakeCovered();
 }
 
-bool Storage::ready() const { return phase_ == Phase::kReady; }
-
 Recovered Storage::TakeRecovered() {
   BRAMAH_CHECK(ready());
   return std::move(recovered_);
 }
-
-bool Storage::halted() const { return phase_ == Phase::kHalted; }
 
 void Storage::Halt(HaltReason why, const Problem& problem, Effects& out) {
   phase_ = Phase::kHalted;
@@ -352,8 +348,6 @@ void Storage::BeginSnapshot(const raft::Snapshot& snapshot) {
   snapshot_writer_.emplace(owner_, snapshot);
 }
 
-bool Storage::saving() const { return snapshot_writer_.has_value(); }
-
 After Storage::Need(Term term, LogIndex upto) const {
   BRAMAH_CHECK(ready() && term <= votes_.hard().term);
   if (const uint64_t batches = wal_.BatchesUpTo(upto); batches > 0) return {log_.current() + batches, 0};
@@ -361,10 +355,6 @@ After Storage::Need(Term term, LogIndex upto) const {
   if (vote_in_flight_ || wal_.InFlightUpTo(upto)) return {log_.current(), 0};
   return {};
 }
-
-LogIndex Storage::durable_index() const { return wal_.durable(); }
-
-LogIndex Storage::snapshot_index() const { return snapshot_index_; }
 
 // If the snapshot finds no space, the log comes to a halt and the backlog decides: another replica may then lead.
 bool Storage::congested() const {

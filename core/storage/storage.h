@@ -40,7 +40,7 @@ class Storage {
   // ---- recovery. An empty directory is formatted for boot.expect with a disk id drawn from boot.seed.
   void Boot(Time now, const bramah::Boot& boot, Effects& out);
   // True once recovery (or formatting) is complete *and* everything recovered is durable again.
-  bool ready() const;
+  bool ready() const { return phase_ == Phase::kReady; }
   // Once, after ready() turned true.
   Recovered TakeRecovered();
 
@@ -52,7 +52,7 @@ class Storage {
   // TimerId::kStorage.
   void OnTimer(Time now, Effects& out);
   // True after a Halt was emitted.
-  bool halted() const;
+  bool halted() const { return phase_ == Phase::kHalted; }
   // Something waits because there is no space, descriptor or memory for it.
   bool lacks_room() const { return lacks_ != 0; }
   // This replica is about to be stopped: from now on it works as with kAlways, and what it has confirmed gets synced.
@@ -78,7 +78,7 @@ class Storage {
   // are still written. REQUIRES: snapshot index > snapshot_index(), !saving().
   void InstallSnapshot(Time now, const raft::Snapshot& snapshot, Effects& out);
   // A SaveSnapshot or InstallSnapshot is under way.
-  bool saving() const;
+  bool saving() const { return snapshot_writer_.has_value(); }
 
   // Records `mark` in the directory for good. kStale halts the replica as soon as it is durable, and at every later start.
   void SetMark(Mark mark) { marks_.wanted |= BitOf(mark); }
@@ -89,9 +89,9 @@ class Storage {
   // What a claim about (term and vote, log up to `upto`) has to wait for. `upto` may be 0: only term and vote.
   After Need(Term term, LogIndex upto) const;
   // Last index such that the log up to it (or a snapshot of it) is durable here, or written if Options::durability asks for no more.
-  LogIndex durable_index() const;
+  LogIndex durable_index() const { return wal_.durable(); }
   // Index of the newest durable and verified snapshot, 0 if none.
-  LogIndex snapshot_index() const;
+  LogIndex snapshot_index() const { return snapshot_index_; }
 
   // ---- room [ST-19, ST-20]
   const Budget& budget() const { return budget_; }
