@@ -1,36 +1,19 @@
 #include "core/api/files.h"
 
+#include <charconv>
 #include <iterator>
+
+#include "absl/strings/str_cat.h"
 
 namespace bramah {
 namespace {
 
-constexpr std::string_view kSegmentPrefix = "wal-";
-constexpr std::string_view kSnapshotPrefix = "snapshot-";
-constexpr std::string_view kTmpSuffix = ".tmp";
-constexpr std::string_view kUnsyncedPrefix = "unsynced-";
 constexpr std::string_view kMarkNames[] = {"stale", "removed", "claimed"};  // by Mark
-
-std::string Hex16(uint64_t value) {
-  std::string text(16, '0');
-  for (int i = 15; i >= 0; --i, value >>= 4) text[static_cast<size_t>(i)] = "0123456789abcdef"[value & 15];
-  return text;
-}
-
-std::optional<uint64_t> ParseHex16(std::string_view text) {
-  if (text.size() != 16) return std::nullopt;
-  uint64_t value = 0;
-  for (const char c : text) {
-    const size_t digit = std::string_view("0123456789abcdef").find(c);
-    if (digit == std::string_view::npos) return std::nullopt;
-    value = value << 4 | digit;
-  }
-  return value;
-}
 
 }  // namespace
 
 std::string FileName(FileId id) {
+  const absl::Hex number(id.seq, absl::kZeroPad16);
   switch (id.kind) {
     case FileKind::kIdentity:
       return "identity";
@@ -39,13 +22,13 @@ std::string FileName(FileId id) {
     case FileKind::kVote:
       return id.seq == 0 ? "vote-0" : "vote-1";
     case FileKind::kSegment:
-      return std::string(kSegmentPrefix) + Hex16(id.seq);
+      return absl::StrCat("wal-", number);
     case FileKind::kSnapshot:
-      return std::string(kSnapshotPrefix) + Hex16(id.seq);
+      return absl::StrCat("snapshot-", number);
     case FileKind::kSnapshotTmp:
-      return std::string(kSnapshotPrefix) + Hex16(id.seq) + std::string(kTmpSuffix);
+      return absl::StrCat("snapshot-", number, ".tmp");
     case FileKind::kUnsynced:
-      return std::string(kUnsyncedPrefix) + Hex16(id.seq);
+      return absl::StrCat("unsynced-", number);
     case FileKind::kMark:
       return id.seq < std::size(kMarkNames) ? std::string(kMarkNames[id.seq]) : std::string();
   }
@@ -60,20 +43,13 @@ std::optional<FileId> ParseFileName(std::string_view name) {
   for (uint64_t mark = 0; mark < std::size(kMarkNames); ++mark) {
     if (name == kMarkNames[mark]) return FileId{FileKind::kMark, mark};
   }
-  if (name.starts_with(kSegmentPrefix)) {
-    const auto seq = ParseHex16(name.substr(kSegmentPrefix.size()));
-    if (seq.has_value()) return FileId{FileKind::kSegment, *seq};
-  }
-  if (name.starts_with(kUnsyncedPrefix)) {
-    const auto seq = ParseHex16(name.substr(kUnsyncedPrefix.size()));
-    if (seq.has_value()) return FileId{FileKind::kUnsynced, *seq};
-  }
-  if (name.starts_with(kSnapshotPrefix)) {
-    name.remove_prefix(kSnapshotPrefix.size());
-    const bool tmp = name.ends_with(kTmpSuffix);
-    if (tmp) name.remove_suffix(kTmpSuffix.size());
-    const auto seq = ParseHex16(name);
-    if (seq.has_value()) return FileId{tmp ? FileKind::kSnapshotTmp : FileKind::kSnapshot, *seq};
+  // The other names have a number after a hyphen. Only the spelling of FileName counts, so a failure to read it needs no check.
+  const size_t hyphen = name.find('-');
+  if (hyphen == name.npos) return std::nullopt;
+  uint64_t seq = 0;
+  std::from_chars(name.data() + hyphen + 1, name.data() + name.size(), seq, 16);
+  for (const FileKind kind : {FileKind::kSegment, FileKind::kSnapshot, FileKind::kSnapshotTmp, FileKind::kUnsynced}) {
+    if (name == FileName({kind, seq})) return FileId{kind, seq};
   }
   return std::nullopt;
 }

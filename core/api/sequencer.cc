@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/bytes.h"
 
 namespace bramah {
@@ -13,10 +14,7 @@ constexpr std::string_view kDigits = "0123456789abcdef";
 constexpr size_t kNumber = 16;
 constexpr size_t kPermitDigitsMax = 7;
 
-void AppendNumber(uint64_t number, std::string& text) {
-  for (int shift = 60; shift >= 0; shift -= 4) text += kDigits[number >> shift & 15];
-  text += ':';
-}
+void AppendNumber(uint64_t number, std::string& text) { absl::StrAppend(&text, absl::Hex(number, absl::kZeroPad16), ":"); }
 
 // Takes sixteen digits and the colon behind them off the front.
 std::optional<uint64_t> TakeNumber(std::string_view& text) {
@@ -29,17 +27,6 @@ std::optional<uint64_t> TakeNumber(std::string_view& text) {
   }
   text.remove_prefix(kNumber + 1);
   return number;
-}
-
-// Nothing for permit 0.
-void AppendPermit(uint32_t permit, std::string& text) {
-  bool begun = false;
-  for (int shift = 28; shift >= 0; shift -= 4) {
-    const uint32_t digit = permit >> shift & 15;
-    begun = begun || digit != 0;
-    if (begun) text += kDigits[digit];
-  }
-  text += ':';
 }
 
 bool IsPlain(char c) { return c > ' ' && c <= '~' && c != '%'; }
@@ -133,7 +120,8 @@ uint64_t CheckDigits(const Sequencer& sequencer, const MacKey& key) {
 std::string FormatSequencer(const Sequencer& sequencer, const MacKey& key) {
   std::string text(kVersion);
   text += sequencer.mode == v1::SHARED ? 's' : 'x';
-  AppendPermit(sequencer.permit, text);
+  if (sequencer.permit != 0) absl::StrAppend(&text, absl::Hex(sequencer.permit));
+  text += ':';
   AppendNumber(sequencer.instance.value(), text);
   AppendNumber(sequencer.generation.value(), text);
   AppendNumber(CheckDigits(sequencer, key), text);
