@@ -369,6 +369,8 @@ class Cell {
   void Answer(const lock::Node& node, const v1::Command& question, v1::Outcome& outcome) const;
   // The names that a READ_DIR asks for; false if they fit into no answer, and the asker knows no pages.
   bool List(const lock::Node& node, const v1::Command& question, v1::Outcome& outcome) const;
+  // Only what cannot change, for whoever keeps the answer would have to be told of the rest.
+  static void FillIdentity(const lock::Node& node, v1::Outcome& outcome);
   // What a holder is told of what it has.
   static void Describe(const lock::Node& node, const lock::Hold& hold, v1::Outcome& outcome);
   // Tells the waiter's session how its Acquire ended.
@@ -397,7 +399,6 @@ class Cell {
   Saver SaverOf() const;
   bool LoadNodes(ByteReader& in);
   bool LoadNode(ByteReader& in, const std::vector<lock::AclPtr>& acls, size_t& acls_used, bool first);
-  bool LoadSessions(ByteReader& in);
   bool LoadSession(ByteReader& in);
   bool LoadDelays(ByteReader& in);
   // Fills in what no snapshot holds: references of nodes, waits of handles, subscriptions.

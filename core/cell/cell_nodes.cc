@@ -156,14 +156,9 @@ void Cell::Open(Entry& entry) {
   subscriptions_.Add(handle.instance, entry.owner(), handle.events);
   v1::Outcome& outcome = entry.outcome();
   outcome.set_created(node.instance == entry.position);
-  outcome.set_directory(node.directory);
-  outcome.set_ephemeral(node.ephemeral);
-  outcome.set_both(node.both);
-  outcome.set_owner(node.owner().value());
-  outcome.set_instance(node.instance.value());
+  FillIdentity(node, outcome);
   outcome.set_content_generation(node.content_generation);
   outcome.set_children_changed(node.children_changed().value());
-  outcome.set_permits(node.lock.permits());
   outcome.set_check_digits(handle.check_digits);
   entry.applied.effect = true;
 }
@@ -250,10 +245,7 @@ bool Cell::Allows(const std::string& acl, const std::string& principal) const {
 
 const lock::Node* Cell::AclFile(const std::string& acl) const {
   if (acl == lock::kEveryone || acl == lock::kNobody) return nullptr;
-  std::string path(lock::kAclDirectory);
-  path += '/';
-  path += acl;
-  return tree_.Resolve(path);
+  return tree_.Resolve(PathBelow(lock::kAclDirectory, acl));
 }
 
 // Never fails. The calls it gives up are settled here and now, in replicated state: a copy of one that comes later, from whatever

@@ -18,16 +18,6 @@ namespace {
 // Of the names in one answer: the Reply around them has to fit into its frame.
 constexpr size_t kListingBytesMax = kFrameLengthMax - (1 << 10);
 
-// Only what cannot change, for whoever keeps the answer would have to be told of the rest.
-void FillIdentity(const lock::Node& node, v1::Outcome& outcome) {
-  outcome.set_directory(node.directory);
-  outcome.set_ephemeral(node.ephemeral);
-  outcome.set_both(node.both);
-  outcome.set_owner(node.owner().value());
-  outcome.set_instance(node.instance.value());
-  outcome.set_permits(node.lock.permits());
-}
-
 void FillContents(const lock::Node& node, v1::Outcome& outcome) {
   outcome.set_content_generation(node.content_generation);
   outcome.set_checksum(node.checksum);
@@ -109,11 +99,6 @@ bool IsHeld(const lock::LockState& lock, const Sequencer& sequencer) {
   });
 }
 
-template <class V>
-bool ByPath(const V& a, const V& b) {
-  return a.path < b.path;
-}
-
 SessionView ViewOf(const session::Session& session) {
   SessionView view;
   view.session = session.id();
@@ -131,6 +116,15 @@ SessionView ViewOf(const session::Session& session) {
 }
 
 }  // namespace
+
+void Cell::FillIdentity(const lock::Node& node, v1::Outcome& outcome) {
+  outcome.set_directory(node.directory);
+  outcome.set_ephemeral(node.ephemeral);
+  outcome.set_both(node.both);
+  outcome.set_owner(node.owner().value());
+  outcome.set_instance(node.instance.value());
+  outcome.set_permits(node.lock.permits());
+}
 
 void Cell::ReadPath(const std::string& principal, const v1::Command& question, v1::Outcome& outcome) const {
   if (!IsCellPath(question.path())) return outcome.set_code(FaultOfPath(question.path()));
@@ -343,7 +337,7 @@ std::vector<LockView> Cell::HeldLocks() const {
 
 CellView Cell::View() const {
   CellView view = ViewByInstance();
-  std::sort(view.nodes.begin(), view.nodes.end(), ByPath<NodeView>);
+  std::ranges::sort(view.nodes, {}, &NodeView::path);
   return view;
 }
 
@@ -374,7 +368,7 @@ CellView Cell::ViewOfEphemerals(absl::Span<const Position> also) const {
     view.nodes.push_back(NodeViewOf(*node, ViewOf(*node)));
     wanted.push_back(instance);
   }
-  std::sort(view.nodes.begin(), view.nodes.end(), ByPath<NodeView>);
+  std::ranges::sort(view.nodes, {}, &NodeView::path);
   if (wanted.empty()) return view;
   std::sort(wanted.begin(), wanted.end());
   for (const auto& [id, session] : sessions_.sessions()) {

@@ -94,13 +94,12 @@ bool WellFormed(const v1::Command& command) {
     case v1::CLOSE_SESSION:
     case v1::ZOOKEEPER:
     case v1::EXPIRE_LOCK_DELAYS:
+    case v1::RESERVE:
       return true;
     case v1::SET_LEASE_MAX:
       return command.lease_max_ns() > 0 && command.lease_max_ns() <= kLeaseLongest;
     case v1::CREATE_SESSION:
       return (command.nonce_high() != 0 || command.nonce_low() != 0) && command.principal().size() <= kComponentBytesMax;
-    case v1::RESERVE:
-      return true;
     case v1::SET_FEATURES:
       return command.features() != 0;
     case v1::END_SESSION:

@@ -167,7 +167,7 @@ bool Cell::Load(std::string_view bytes) {
   if (reserved_ > uint32_t{kBatchPartsMax} || incarnation_ > kIncarnationMax || time_ < 0 || time_ > kClusterTimeMax) return false;
   sessions_ = session::SessionTable();
   if (!LoadNodes(in) || last_.value() < tree_.nodes().last().value() + reserved_) return false;  // the latter are free
-  if (!LoadSessions(in) || !LoadDelays(in)) return false;
+  if (!LoadList(in, [&] { return LoadSession(in); }) || !LoadDelays(in)) return false;
   zookeeper_ = version >= kStateVersionOfZnodes ? Box<zk::Store>(zk::Store()) : Box<zk::Store>();
   if (zookeeper_ && !(Knows(v1::FEATURE_ZOOKEEPER) && zookeeper_->Load(in, last_, version == kStateVersionOfExtras)))
     return false;
@@ -234,10 +234,6 @@ bool Cell::LoadNode(ByteReader& in, const std::vector<lock::AclPtr>& acls, size_
   node->lock = std::move(lock);
   tree_.Refresh(*node);
   return true;
-}
-
-bool Cell::LoadSessions(ByteReader& in) {
-  return LoadList(in, [&] { return LoadSession(in); });
 }
 
 bool Cell::LoadSession(ByteReader& in) {
