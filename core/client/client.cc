@@ -107,7 +107,6 @@ struct Client::State {
   Time used_at = INT64_MIN;  // by the application, last
   bool booted = false;
   v1::SessionEnd ended = v1::END_UNKNOWN;  // why the last session did
-  bool clock_trusted = true;
   bool acquires = false;  // an ACQUIRE was called, and the master has owed some answer ever since
   Connection connection;
   ConnId introduced;  // the latest stream on which everything was asked again
@@ -311,11 +310,10 @@ void Client::State::On(const ConnDown& down, Effects& out) {
 }
 
 void Client::State::On(const ClockRate& rate, Effects& out) {
-  if (rate.trusted == clock_trusted) return;
-  clock_trusted = rate.trusted;
-  Tell(clock_trusted ? CoreEvent::kClockTrusted : CoreEvent::kClockDoubted, out);
-  SOMETIMES(out.probes(), kClockDoubted, !clock_trusted);
-  session.OnClockRate(now, clock_trusted);
+  if (rate.trusted == session.clock_trusted()) return;
+  Tell(rate.trusted ? CoreEvent::kClockTrusted : CoreEvent::kClockDoubted, out);
+  SOMETIMES(out.probes(), kClockDoubted, !rate.trusted);
+  session.OnClockRate(now, rate.trusted);
   cache_lease = CacheLease();
   CheckLease(out);
 }

@@ -46,11 +46,8 @@ v1::Code Calls::JudgeBatch(const v1::Command& batch) const {
 v1::Code Calls::JudgeParts(const Parts& parts, bool guards) const {
   for (const v1::Command& part : parts) {
     if (guards ? part.kind() != v1::GUARD : !Has(part.kind(), Trait::kIsPart)) return v1::MALFORMED;
-    if (IsNamed(part)) {
-      if (!IsCellPath(part.path())) return FaultOfPath(part.path());
-      continue;
-    }
-    if (const v1::Code code = handles_.Judge(HandleId(part.handle())); code != v1::OK) return code;
+    const v1::Code code = IsNamed(part) ? FaultOfPath(part.path()) : handles_.Judge(HandleId(part.handle()));
+    if (code != v1::OK) return code;
   }
   return v1::OK;
 }

@@ -77,14 +77,13 @@ bool Calls::OpenKeptHandle(const Context& context, CallId call, const v1::Comman
 }
 
 void Calls::CloseUselessHandles(const Context& context, const std::string& path) {
-  for (auto at = kept_handles_.begin(); at != kept_handles_.end();) {
+  for (ptrdiff_t place = 0; place < std::ssize(kept_handles_);) {
+    const auto at = kept_handles_.begin() + place;
     if (at->handle.path != path || (context.caches && StillKnown(at->handle) != nullptr)) {
-      ++at;
-      continue;
+      ++place;
+    } else {
+      CloseKeptHandle(context, at);
     }
-    const auto place = at - kept_handles_.begin();
-    CloseKeptHandle(context, at);
-    at = kept_handles_.begin() + place;
   }
 }
 
