@@ -53,14 +53,11 @@ void Pace::Leave(ConnId conn) {
   const auto owner = owners_.find(conn);
   if (owner == owners_.end()) return;
   if (!owner->second.waiting.empty()) {
-    for (auto it = waiting_.begin(); it != waiting_.end();) {
-      if (it->second.request.conn != conn) {
-        ++it;
-        continue;
-      }
-      bytes_ -= it->second.bytes;
-      it = waiting_.erase(it);
-    }
+    std::erase_if(waiting_, [&](const auto& entry) {
+      const bool leaves = entry.second.request.conn == conn;
+      if (leaves) bytes_ -= entry.second.bytes;
+      return leaves;
+    });
   }
   --owner->second.account->second.connections;
   owners_.erase(owner);

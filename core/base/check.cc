@@ -2,6 +2,7 @@
 
 #include <cstdio>
 #include <cstdlib>
+#include <utility>
 
 namespace bramah {
 namespace {
@@ -17,11 +18,7 @@ constinit CheckHandler handler = &PrintAndAbort;
 
 }  // namespace
 
-CheckHandler SetCheckHandler(CheckHandler next) {
-  const CheckHandler previous = handler;
-  handler = next;
-  return previous;
-}
+CheckHandler SetCheckHandler(CheckHandler next) { return std::exchange(handler, next); }
 
 void FailCheck(const CheckFailure& failure) {
   handler(failure);

@@ -293,13 +293,10 @@ bool Recoverer::MayReplaceSomething() const {
 
 // Everything that is not part of the starting point.
 void Recoverer::ListLeftovers() {
-  const auto is_live_segment = [&](uint64_t seq) {
-    return std::any_of(result_.wal.segments().begin(), result_.wal.segments().end(),
-                       [&](const LiveSegment& segment) { return segment.seq == seq; });
-  };
+  const auto is_live = [&](uint64_t seq) { return std::ranges::count(result_.wal.segments(), seq, &LiveSegment::seq) > 0; };
   for (const FileInfo& file : files_) {
     const bool leftover = file.id.kind == FileKind::kIdentityTmp || file.id.kind == FileKind::kSnapshotTmp ||
-                          (file.id.kind == FileKind::kSegment && !is_live_segment(file.id.seq)) ||
+                          (file.id.kind == FileKind::kSegment && !is_live(file.id.seq)) ||
                           (file.id.kind == FileKind::kSnapshot && file.id.seq != snapshot_index().value());
     if (leftover) result_.leftovers.push_back(file.id);
   }

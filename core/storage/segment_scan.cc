@@ -97,8 +97,7 @@ void SearchBehind(uint64_t behind, uint32_t salt, SegmentScan& scan) {
 }  // namespace
 
 const SegmentScan::Boundary* SegmentScan::FindBoundary(uint64_t offset) const {
-  const auto found = std::lower_bound(boundaries.begin(), boundaries.end(), offset,
-                                      [](const Boundary& boundary, uint64_t wanted) { return boundary.offset < wanted; });
+  const auto found = std::ranges::lower_bound(boundaries, offset, {}, &Boundary::offset);
   return found != boundaries.end() && found->offset == offset ? &*found : nullptr;
 }
 

@@ -117,15 +117,11 @@ uint64_t CellIdIn(const raft::Log& log) {
   for (LogIndex index = log.base().Next(); index <= log.last(); index = index.Next()) {
     const raft::Entry& entry = log.At(index);
     const std::string_view payload = entry.payload();
-    if (entry.kind() == raft::EntryKind::kConfiguration && secret) return cell::Secrets::IdOf(secret);
-    if (entry.kind() != raft::EntryKind::kCommand) continue;
-    if (!command.ParseFromArray(payload.data(), static_cast<int>(payload.size()))) continue;
-    if (command.kind() != v1::NEW_EPOCH) {
-      if (secret) return cell::Secrets::IdOf(secret);
-      continue;
-    }
-    const MacKey offered{command.nonce_low(), command.nonce_high()};
-    if (!secret && IsCellName(command.path())) secret = offered;
+    const bool is_command = entry.kind() == raft::EntryKind::kCommand;
+    if (is_command && !command.ParseFromArray(payload.data(), static_cast<int>(payload.size()))) continue;
+    const bool new_epoch = is_command && command.kind() == v1::NEW_EPOCH;
+    if (secret && !new_epoch) return cell::Secrets::IdOf(secret);
+    if (!secret && new_epoch && IsCellName(command.path())) secret = {command.nonce_low(), command.nonce_high()};
   }
   return 0;
 }
