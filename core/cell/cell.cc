@@ -4,7 +4,6 @@
 
 #include "core/api/command_kinds.h"
 #include "core/api/path.h"
-#include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/cell/command_check.h"

@@ -16,7 +16,6 @@
 #include "core/api/command_kinds.h"
 #include "core/api/path.h"
 #include "core/cell/cell.h"
-#include "core/cell/command_check.h"
 
 namespace bramah::cell {
 namespace {

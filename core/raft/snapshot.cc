@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/check.h"
-#include "core/base/hash.h"
 #include "core/raft/raft.h"
 
 namespace bramah::raft {

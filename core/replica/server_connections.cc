@@ -1,6 +1,5 @@
 // Who connects to a server and whom it connects to, and the frames of other replicas.
 #include <optional>
-#include <string>
 #include <utility>
 #include <vector>
 

@@ -3,7 +3,6 @@
 #ifndef BRAMAH_CORE_SESSION_ID_SET_H_
 #define BRAMAH_CORE_SESSION_ID_SET_H_
 
-#include <cstddef>
 #include <cstdint>
 
 #include "absl/container/btree_map.h"

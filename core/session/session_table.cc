@@ -1,7 +1,6 @@
 #include "core/session/session_table.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "core/base/check.h"
 #include "core/base/hash.h"

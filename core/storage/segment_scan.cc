@@ -4,8 +4,6 @@
 #include <cstring>
 #include <utility>
 
-#include "core/base/bytes.h"
-
 namespace bramah::storage {
 namespace {
 

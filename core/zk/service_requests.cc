@@ -1,5 +1,4 @@
 // The requests of a session, in their order, and what follows when their entries are applied.
-#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"

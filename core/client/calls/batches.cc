@@ -4,7 +4,6 @@
 // this client like any other what is to be dropped, its own locks on what is removed too, and waits for it. That costs a message
 // when the client keeps something of these nodes, and nothing has to be known here of what the Batch will come to.
 #include <algorithm>
-#include <string>
 #include <utility>
 #include <vector>
 

@@ -1,6 +1,5 @@
 #include "core/client/calls/handles.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "core/base/check.h"

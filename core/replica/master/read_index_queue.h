@@ -3,7 +3,6 @@
 #ifndef BRAMAH_CORE_REPLICA_MASTER_READ_INDEX_QUEUE_H_
 #define BRAMAH_CORE_REPLICA_MASTER_READ_INDEX_QUEUE_H_
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <utility>

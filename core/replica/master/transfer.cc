@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/raft/members.h"
 #include "core/raft/quorum.h"
 
 namespace bramah::replica {

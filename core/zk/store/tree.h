@@ -2,7 +2,6 @@
 #ifndef BRAMAH_CORE_ZK_STORE_TREE_H_
 #define BRAMAH_CORE_ZK_STORE_TREE_H_
 
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
