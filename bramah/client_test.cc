@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -197,17 +198,53 @@ TEST_F(SessionTest, TheHoldersOwnRemovalLeavesNoDelay) {
 
 // The removal waits for a holder that is cut off, and finds a child by then.
 TEST_F(SessionTest, ALockThatAFailedRemovalHasRevokedIsGivenBackAfterItsCertainTime) {
-  ASSERT_TRUE(wired_.Await(MakeDirectoriesAsync(ann_, "/ls/local/d")).ok());
-  const Lock lock = wired_.Await(ann_.AcquireAsync("/ls/local/d")).value();
-  wired_.loop().Cut("ann", true);
-  Pending<void> removal = bob_.RemoveAsync("/ls/local/d");
-  ASSERT_TRUE(wired_.Await(bob_.WriteAsync("/ls/local/d/child", "")).ok());
-  const absl::Duration promised = wired_.Now() + lock.certain_for();
-  wired_.loop().Cut("ann", false);
-  EXPECT_EQ(Explain(wired_.Await(removal)).word, "not_empty");
-  EXPECT_FALSE(lock.held());
-  EXPECT_TRUE(wired_.Await(bob_.AcquireAsync("/ls/local/d", kForEver)).ok());
-  EXPECT_GE(wired_.Now(), promised);
+  for (const bool by_handle : {false, true}) {
+    const std::string path = by_handle ? "/ls/local/by_handle" : "/ls/local/by_path";
+    SCOPED_TRACE(path);
+    Handle handle = wired_.Await(Handle::OpenAsync(ann_, path, {.create = Create::kMust, .directory = true})).value();
+    const Lock lock = wired_.Await(by_handle ? handle.AcquireAsync() : ann_.AcquireAsync(path)).value();
+    wired_.loop().Cut("ann", true);
+    Pending<void> removal = bob_.RemoveAsync(path);
+    ASSERT_TRUE(wired_.Await(bob_.WriteAsync(path + "/child", "")).ok());
+    const absl::Duration promised = wired_.Now() + lock.certain_for();
+    wired_.loop().Cut("ann", false);
+    EXPECT_EQ(Explain(wired_.Await(removal)).word, "not_empty");
+    EXPECT_FALSE(lock.held());
+    EXPECT_TRUE(wired_.Await(bob_.AcquireAsync(path, kForEver)).ok());
+    EXPECT_GE(wired_.Now(), promised);
+  }
+}
+
+TEST_F(SessionTest, ARefusedSecondAcquireOnAHandleLeavesItsLockHeld) {
+  Handle handle = wired_.Await(Handle::OpenAsync(ann_, "/ls/local/l", {.create = Create::kMust})).value();
+  const Lock lock = wired_.Await(handle.AcquireAsync()).value();
+  EXPECT_TRUE(absl::IsFailedPrecondition(wired_.Await(handle.AcquireAsync()).status()));
+  wired_.Settle();
+  EXPECT_TRUE(lock.held());
+  EXPECT_FALSE(wired_.Await(bob_.AcquireAsync("/ls/local/l", kOnlyIfFree)).ok());
+}
+
+TEST_F(SessionTest, ConcurrentCallsEachEndAtTheirOwnTimeout) {
+  const Lock lock = wired_.Await(ann_.AcquireAsync("/ls/local/l")).value();
+  const absl::Duration began = wired_.Now();
+  std::map<int, Pending<Lock>> waits;
+  for (const int seconds : {3, 2, 1})
+    waits.emplace(seconds, bob_.AcquireAsync("/ls/local/l", {.timeout = absl::Seconds(seconds)}));
+  for (const auto& [seconds, wait] : waits) {
+    EXPECT_EQ(Explain(wired_.Await(wait).status()).word, "lock_timeout");
+    EXPECT_EQ(absl::ToInt64Milliseconds(wired_.Now() - began), 1'000 * seconds);
+  }
+}
+
+TEST_F(SessionTest, RemoveTreeFailsIfANodeThatWasCreatedMeanwhileRemains) {
+  Put("/d/old", "");
+  const Pending<uint64_t> removal = RemoveTreeAsync(bob_, "/ls/local/d");
+  wired_.loop().RunUntil([this] { return !wired_.cell().Exists("/d/old"); }, kSecond);
+  wired_.loop().Cut("bob", true);
+  Put("/d/new", "one");
+  wired_.loop().Cut("bob", false);
+  EXPECT_EQ(wired_.Await(removal).status().code(), absl::StatusCode::kFailedPrecondition);
+  EXPECT_EQ(Read(bob_, "/d/new"), "one");
 }
 
 TEST_F(SessionTest, ACancelledWaitLeavesTheQueueAndItsHandleCanAskAgainAtOnce) {

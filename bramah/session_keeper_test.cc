@@ -141,6 +141,18 @@ TEST_F(SessionKeeperTest, ACandidateHearsThatNoSessionCanBeOpened) {
   EXPECT_EQ(TakeTold(), Words{"elected"});
 }
 
+TEST_F(SessionKeeperTest, ACandidateKeepsItsPlaceInTheQueueBeyondTheTimeoutOfCalls) {
+  Lock leader = wired_.Await(other_.AcquireAsync("/ls/local/primary")).value();
+  const Subscription candidate = Lead(keeper_);
+  wired_.Pass(absl::Seconds(1));
+  Session latecomer = wired_.Open("cy");
+  const Pending<Lock> later = latecomer.AcquireAsync("/ls/local/primary", {.timeout = absl::InfiniteDuration()});
+  wired_.Pass(2 * Options().timeout);
+  ASSERT_TRUE(wired_.Await(leader.ReleaseAsync()).ok());
+  wired_.Settle();
+  EXPECT_EQ(TakeTold(), Words{"elected"});
+}
+
 TEST_F(SessionKeeperTest, OptionsThatMakeNoSenseAreRefused) {
   for (const LockOptions& options : {LockOptions{.shared = true}, {.permits = 2}, {.timeout = absl::Seconds(1)}}) {
     const Subscription candidate = Lead(keeper_, options);
