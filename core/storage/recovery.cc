@@ -304,10 +304,6 @@ void Recoverer::ListLeftovers() {
 
 }  // namespace
 
-namespace {
-
-}  // namespace
-
 StartingPoint Format(const Identity& expect, uint64_t seed, uint64_t segment_bytes, const raft::Snapshot* snapshot) {
   if (expect.cell.size() > kCellNameBytesMax) {
     return Refuse(HaltReason::kMisconfigured, {"the cell's name is longer than 255 bytes", "choose a shorter one"});
