@@ -20,5 +20,14 @@ TEST(CommandKinds, WhatIsNotKnownHasNoRoad) {
   }
 }
 
+TEST(CommandKinds, ABatchNeedsTheFeaturesOfBothItsBranches) {
+  for (const bool otherwise : {false, true}) {
+    v1::Command batch;
+    batch.set_kind(v1::BATCH);
+    (otherwise ? batch.add_otherwise() : batch.add_parts())->set_kind(v1::SET_CONTENTS_AT);
+    EXPECT_EQ(FeaturesFor(batch), uint64_t{v1::FEATURE_PATHS}) << otherwise;
+  }
+}
+
 }  // namespace
 }  // namespace bramah

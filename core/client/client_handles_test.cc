@@ -99,6 +99,9 @@ TEST(ClientPoison, IsAnsweredAtOnceInJeopardyAndDeliveredLater) {
   h.AwaitDial();
   h.Accept();
   EXPECT_FALSE(h.Requests(v1::POISON).empty());
+  h.Call(v1::END_SESSION);
+  EXPECT_EQ(h.Requests(v1::END_SESSION).at(0).command().reason(), static_cast<uint32_t>(v1::END_ABANDONED))
+      << "the master has not confirmed the Poison, and a clean end would skip the lock-delay";
 }
 
 TEST(ClientPoison, NeverFails) {

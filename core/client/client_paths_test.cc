@@ -153,6 +153,39 @@ TEST(ClientPaths, AReadIsCachedUntilItsNodeOrItsAclFileChanges) {
   }
 }
 
+// The writer gets no invalidation for its own write [D-14].
+TEST(ClientPaths, AReadThatOverlapsAnOwnWriteOfItsAclFileIsNotCached) {
+  constexpr uint64_t kAclFile = 78;
+  Harness h;
+  h.OpenSession();
+  const CallId open = h.Open("/acl/readers");
+  v1::Reply opened = h.Replied(h.Last<v1::Request>(), v1::OK);
+  opened.mutable_outcome()->set_instance(kAclFile);
+  h.Deliver(opened);
+  h.Call(v1::SET_CONTENTS, HandleId(h.answers.at(open).handle()));
+  const v1::Command read = AtPath(v1::GET_CONTENTS_AT, "/f");
+  h.Call(read);
+  v1::Reply reply = h.Replied(h.Requests(v1::GET_CONTENTS_AT).at(0), v1::OK);
+  reply.mutable_outcome()->set_instance(77);
+  reply.mutable_outcome()->set_acl_file(kAclFile);
+  reply.set_classes(v1::CACHE_DATA | v1::CACHE_STAT);
+  h.Reply(h.Requests(v1::SET_CONTENTS).at(0), v1::OK);
+  h.Deliver(reply);
+  ASSERT_FALSE(h.Answered(h.Call(read)));
+  reply.set_id(h.Last<v1::Request>().id());
+  h.Deliver(reply);
+  EXPECT_TRUE(h.Answered(h.Call(read))) << "a read that began after the write is cached";
+}
+
+TEST(ClientPaths, AListingOfLocksContinuesAtItsCursor) {
+  Harness h;
+  h.OpenSession();
+  v1::Command list = AtPath(v1::GET_LOCKS, "/d");
+  list.set_after("/d/f");
+  h.Call(list);
+  EXPECT_EQ(h.Last<v1::Request>().command().after(), "/d/f");
+}
+
 // A master of an earlier release takes them for nonsense.
 TEST(ClientPaths, AnEarlierReleaseDoesNotSupportThem) {
   Harness h;

@@ -172,5 +172,66 @@ TEST_F(CacheLease, ANewMasterTellsAClientOfTheSessionThatItWaitsFor) {
   EXPECT_EQ(server_.view().phase, Phase::kServing);
 }
 
+// A proxy that has lost its connection serves reads until its cache lease ends [L11].
+class CacheLeaseOfProxy : public CacheLease {
+ protected:
+  CacheLeaseOfProxy() {
+    v1::Hello hello;
+    hello.set_proxy("p1");
+    proxy_ = server_.Connect(hello);
+    v1::Relay relay;
+    relay.set_channel(1);
+    v1::Hello& client = *relay.mutable_open();
+    client.set_version(1);
+    client.set_cell("local");
+    client.set_role(v1::Hello::CLIENT);
+    client.set_principal("me");
+    client.set_connection_number(1);
+    *relay.mutable_create_session() = LoneServer::CreateOf(3);
+    relayed_session_ = Exchange(relay).create_session_reply().session();
+  }
+  v1::Relay Exchange(const v1::Relay& relay) {
+    server_.Send(proxy_, relay);
+    const auto answers = server_.Take<v1::Relay>(proxy_);
+    return answers.empty() ? v1::Relay() : answers.back();
+  }
+  // For how long the proxy may serve the file.
+  Duration RenewAndRead() {
+    v1::Relay renewal;
+    renewal.mutable_renewal()->set_caches(true);
+    const Duration granted = Exchange(renewal).renewal().cache_ns();
+    v1::Relay read;
+    read.set_channel(1);
+    v1::Request& request = *read.mutable_request();
+    request.set_epoch(server_.view().epoch.value());
+    request.set_id(++reads_);
+    request.mutable_command()->set_kind(v1::GET_CONTENTS_AT);
+    request.mutable_command()->set_session(relayed_session_);
+    request.mutable_command()->set_path("/f");
+    EXPECT_TRUE(Exchange(read).reply().has_question()) << "the proxy may cache the response";
+    return granted;
+  }
+
+  ConnId proxy_;
+  uint64_t relayed_session_ = 0;
+  uint64_t reads_ = 0;
+};
+
+TEST_F(CacheLeaseOfProxy, AWriteWaitsForTheLatestOneAfterADisconnection) {
+  const Duration earlier = RenewAndRead();
+  SendWrite();
+  v1::Relay obeyed;
+  obeyed.set_acknowledged(1);
+  server_.Send(proxy_, obeyed);
+  server_.Run(earlier / 2);
+  ASSERT_EQ(server_.Take<v1::Reply>(writer_).size(), 1u);
+  const Duration latest = RenewAndRead();
+  ASSERT_GT(latest, earlier / 2 + kMillisecond);
+  server_.HangUp(proxy_);
+  const Duration took = Write();
+  EXPECT_GT(took, latest);
+  EXPECT_LE(took, latest + kMillisecond);
+}
+
 }  // namespace
 }  // namespace bramah::replica

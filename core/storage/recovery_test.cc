@@ -35,7 +35,9 @@ TEST_F(RecoveryTest, ST01_VoteReadFromThePageCacheIsDurableBeforeThePromise) {
 }
 
 TEST_F(RecoveryTest, ST01_PromisedTailSurvivesACrashAtEveryOperationOfItsRewriting) {
-  AppendDurably(1, {MakeEntry(1, "promised"), MakeEntry(1, "too")});  // durable, and no mark says so
+  // It fills most of a block, so that a torn write of that block damages it.
+  const std::string large(3'500, 'x');
+  AppendDurably(1, {MakeEntry(1, "promised"), MakeEntry(1, large)});  // durable, and no mark says so
   for (int ops = 0; ops < 40; ++ops) {
     for (uint64_t seed = 0; seed < 10; ++seed) {
       TestDisk disk = disk_;
@@ -45,7 +47,7 @@ TEST_F(RecoveryTest, ST01_PromisedTailSurvivesACrashAtEveryOperationOfItsRewriti
       disk.Crash(Fate::kRandom, seed);
       driver.BootFully();
       ASSERT_TRUE(driver.storage().ready()) << driver.halt()->detail;
-      ASSERT_EQ(PayloadsOf(driver.storage().TakeRecovered()), (Payloads{"promised", "too"})) << ops << " " << seed;
+      ASSERT_EQ(PayloadsOf(driver.storage().TakeRecovered()), (Payloads{"promised", large})) << ops << " " << seed;
     }
   }
 }

@@ -80,6 +80,13 @@ TEST(Sender, LengthsEndWhereTheirBoundsSay) {
   EXPECT_EQ(StatusOf(length, Sender::kLargeReplica), FrameStatus::kMalformed);
 }
 
+TEST(Sender, AProxyMayRelayAWriteOfTheLargestFile) {
+  v1::Relay relay;
+  relay.set_channel(1);
+  relay.mutable_request()->mutable_command()->set_contents(std::string(256 << 10, 'c'));
+  EXPECT_EQ(StatusOf(FrameOf(relay), Sender::kClient), FrameStatus::kComplete);
+}
+
 TEST(Sender, AClientsMessageHoldsAThousandOthersAtMost) {
   EXPECT_EQ(StatusOf(PartsFrame(1'023), Sender::kClient), FrameStatus::kComplete);  // beside the command itself
   EXPECT_EQ(StatusOf(PartsFrame(1'024), Sender::kClient), FrameStatus::kMalformed);

@@ -493,6 +493,13 @@ TEST_F(FrontEndTest, OnlyTheDriverGivesASaslIdentity) {
   EXPECT_EQ(Ask(ann, Create("/early", 0, AclOf("sasl", "ann"))), Code(Error::kInvalidAcl));
 }
 
+TEST_F(FrontEndTest, ADigestIdentityBeyondTheLimitFailsAndDisconnects) {
+  const Client client = Open(HandshakeFrame(), {"127.0.0.1:5000", "ann", true});
+  for (int i = 0; i < 30; ++i) ASSERT_EQ(Ask(client, Jute(OpCode::kAuth, 0, "digest", absl::StrCat(i, ":secret"))), "0") << i;
+  EXPECT_EQ(Ask(client, Jute(OpCode::kAuth, 0, "digest", "last:secret")), Code(Error::kAuthFailed));
+  EXPECT_FALSE(cell_.IsOpen(client.conn));
+}
+
 TEST_F(FrontEndTest, AFailedSaslExchangeClosesOnlyItsConnection) {
   const Client client = Open();
   v1::SaslStep step;

@@ -3,6 +3,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/zk/testing/jute_fields.h"
 #include "gtest/gtest.h"
 
 namespace bramah::zk {
@@ -40,6 +41,17 @@ TEST(WriteEncoderTest, AFullVolumeRefusesOnlyGrowthAndLeavesRoomForLocks) {
   EXPECT_EQ(RefusalOnFullVolume(OpCode::kCreate, "/old", "exists", 0), Error::kOk);
   EXPECT_EQ(RefusalOnFullVolume(OpCode::kCreate, "/lock-", "host", Operation::kEphemeral | Operation::kSequential), Error::kOk);
   EXPECT_EQ(RefusalOnFullVolume(OpCode::kDelete, "/old", "", kAnyVersion), Error::kOk);
+}
+
+TEST(WriteEncoderTest, TheAclsOfEarlierRequestsDoNotCountTowardsTheLimit) {
+  const Fields create = Jute("/a", "", AclOf("x509", std::string(15'000, 'n')), 0);
+  WriteEncoder encoder;
+  for (int i = 0; i < 100; ++i) {  // more than the 1 MiB of one request
+    WriteRequest request{.op = OpCode::kCreate};
+    Transaction transaction;
+    ASSERT_TRUE(Decode(encoder.Encode(request, JuteReader(create.bytes), "", 0, {}), transaction)) << i;
+    ASSERT_EQ(transaction.operations.at(0).refusal, Error::kOk) << i;
+  }
 }
 
 }  // namespace

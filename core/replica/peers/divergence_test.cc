@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "core/raft/testing/test_cluster.h"
+#include "core/replica/peers/peers.h"
 
 namespace bramah::replica {
 namespace {
@@ -46,6 +47,31 @@ TEST_F(DivergenceTest, AConflictBarsSnapshotsUntilALeaderHasTheCommittedEntry) {
 TEST_F(DivergenceTest, ADeposedLeaderIsNoEvidence) {
   EXPECT_TRUE(AdmitsAppend(4, 3));
   EXPECT_FALSE(divergence_.conflict());
+}
+
+// An older copy that has written enough can tell only by the fingerprint that it must stop [D-101].
+TEST_F(DivergenceTest, ADivergedLeaderIsRemindedOfItsLastAgreedEntryWithTheFingerprint) {
+  const ReplicaId leader(2);
+  v1::Configuration configuration;
+  configuration.add_members()->set_id(leader.value());
+  Peers peers;
+  Effects out;
+  peers.Dial(0, configuration, 1, configuration, v1::Hello(), kSecond, out);
+  v1::Hello hello;
+  hello.set_boot(2);
+  hello.set_disk_low(9);
+  peers.Up(peers.ConnOf(leader), hello);
+  const LogIndex agreed = raft_.commit();
+  const uint64_t fingerprint = FingerprintAt(raft_.log(), agreed);
+  peers.Held(leader, /*boot=*/1, hello.disk_low(), agreed, fingerprint);
+  peers.KeepIfAgreed(leader, raft_.log());
+  peers.Held(leader, /*boot=*/1, hello.disk_low(), agreed.Next(), /*fingerprint=*/3);
+  out.Clear();
+  peers.Remind(leader, v1::StateDigest(), out, /*conflict=*/agreed);
+  ASSERT_EQ(out.ops().size(), 1u);
+  const auto& reminder = dynamic_cast<const v1::StateDigest&>(*out.send(out.ops()[0]).body);
+  EXPECT_EQ(reminder.you_held(), agreed.value());
+  EXPECT_EQ(reminder.your_fingerprint(), fingerprint);
 }
 
 }  // namespace

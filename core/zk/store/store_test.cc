@@ -121,6 +121,15 @@ TEST_F(StoreTest, ASnapshotHasTheStateOfItsBeginning) {
   EXPECT_EQ(loaded.ephemeral_count(), 1U);
 }
 
+TEST_F(StoreTest, ASessionWithATimeoutOfADaySurvivesASnapshot) {
+  ASSERT_EQ(Apply({.kind = Transaction::kOpen, .password = "0123456789abcdef", .timeout_ms = 86'400'000}), Error::kOk);
+  const std::string saved = Saved();
+  Store loaded;
+  ByteReader in(saved);
+  ASSERT_TRUE(loaded.Load(in, zxid_, store_.has_extras()));
+  EXPECT_EQ(loaded.digest(), store_.digest());
+}
+
 TEST_F(StoreTest, RefusesEveryPartOfASnapshot) {
   ASSERT_EQ(Write({Create("/a"), Create("/a/e", Operation::kEphemeral)}), Error::kOk);
   const std::string bytes = Saved();
