@@ -155,7 +155,13 @@ void Locator::StartFrom(const Members& members) {
   Seed(seed);
   if (members.empty()) return;
   Learn(members);
-  if (list_.size() > config_->endpoints.size()) cursor_ = list_.size() - 1;  // the members follow the first try
+  if (list_.size() > config_->endpoints.size()) {
+    cursor_ = list_.size() - 1;  // the members follow the first try
+  } else if (members_ > 0) {
+    // The recorded members may all be gone, and a short opening ends within a round of them. So the others take turns at once.
+    members_left_ = 1;
+    cursor_ = members_ - 1 + Below(Draw(seed_, kEndpointDraw, 2, 0), list_.size() - members_);
+  }
 }
 
 void Locator::HearOf(const Members& members) {

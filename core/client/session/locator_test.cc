@@ -112,6 +112,22 @@ TEST(Locator, TriesAllMembersFirstAndThenOneAfterEachOtherEndpoint) {
   }
 }
 
+TEST(Locator, ANewSessionSoonTriesBothARecordedMemberAndAnotherEndpoint) {
+  ClientConfig config;
+  config.endpoints = {"m1", "x1", "x2", "m2", "x3", "m3"};
+  const std::set<std::string> members = {"m1", "m2", "m3"};
+  Locator locator(&config);
+  std::set<std::string> others;
+  for (int opening = 0; opening < 32; ++opening) {
+    locator.StartFrom({members.begin(), members.end()});
+    locator.Fail(0);
+    EXPECT_TRUE(members.contains(locator.endpoint()));
+    locator.Fail(0);
+    others.insert(locator.endpoint());
+  }
+  EXPECT_EQ(others, (std::set<std::string>{"x1", "x2", "x3"}));
+}
+
 TEST(Locator, AHintThatProvedRightMayBeFollowedByAnother) {
   const ClientConfig config = ThreeEndpoints();
   Locator locator(&config);
