@@ -84,6 +84,17 @@ TEST_F(RefusalCheckerTest, ACauseCountsOnlyForCallsThatWereOpenThen) {
   EXPECT_EQ(Accepted(Read("/g")), "");
 }
 
+TEST_F(RefusalCheckerTest, ASequencerMayBeRefusedOnlyIfItWasAskedForBeforeTheGrant) {
+  v1::Command ask;
+  ask.set_kind(v1::GET_SEQUENCER);
+  ask.set_handle(1);
+  const CallId early = Ask(ask);
+  checker_.CollectCauses(cell_.cell(), SessionId(session_));
+  Do(cell::AcquireOf(session_, 2, 1, v1::EXCLUSIVE, true));
+  EXPECT_EQ(Accepted(early), "LOCK_NOT_HELD");
+  EXPECT_EQ(Accepted(Ask(ask)), "");
+}
+
 TEST_F(RefusalCheckerTest, ACloseCancelsTheCallsOfItsHandle) {
   const CallId write = Ask(cell::Set(session_, 2, 1, "x"));
   const CallId read = Read("/f");

@@ -91,6 +91,10 @@ class RefusalModel {
     return session_ == nullptr ? nullptr : session_->Find(client::AtMaster(HandleId(command.handle())));
   }
 
+  bool HasLock(const lock::Node& node, const v1::Command& command) const {
+    return node.lock.holders().contains({session_->id(), client::AtMaster(HandleId(command.handle()))});
+  }
+
   void Needs(const v1::Command& command) { codes_.AddIf((FeaturesOfCall(command) & ~cell_.features()) != 0, v1::UNSUPPORTED); }
 
   void Requires(const std::string& acl) {
@@ -193,6 +197,7 @@ class RefusalModel {
     codes_.AddIf(Is(kind, Fact::kTakesWriter) && !handle->writable, v1::NOT_WRITABLE);
     codes_.AddIf(kind == v1::SET_ACL && !handle->changes_acl, v1::PERMISSION_DENIED);
     codes_.AddIf(Is(kind, Fact::kQuestion) && kind != v1::GET_SEQUENCER && !handle->readable, v1::PERMISSION_DENIED);
+    codes_.AddIf(kind == v1::GET_SEQUENCER && !HasLock(*node, command), v1::LOCK_NOT_HELD);
     kind == v1::ACQUIRE ? Acquire(*node, *handle, command) : Act(*node, command);
     return node->path.view();
   }
@@ -223,7 +228,7 @@ class RefusalModel {
 
   void Acquire(const lock::Node& node, const session::Handle& handle, const v1::Command& command) {
     const lock::LockState& state = node.lock;
-    const bool holds = state.holders().contains({session_->id(), client::AtMaster(HandleId(command.handle()))});
+    const bool holds = HasLock(node, command);
     codes_.AddIf(handle.waits || (holds && state.mode() != command.mode()), v1::BUSY);
     if (holds || !command.try_only()) return;
     const bool exclusive = command.mode() == v1::EXCLUSIVE;
