@@ -56,11 +56,13 @@ void CacheLeaseChecker::ReceivedFromProxy(ConnId proxy, const v1::Relay& relay) 
 void CacheLeaseChecker::SentToProxy(const LocalStep& step, ConnId proxy, const v1::Relay& relay) {
   Proxy& known = proxies_[proxy];
   if (relay.has_item()) {
+    const bool has_own_work =
+        relay.item().kind() == v1::ITEM_FLUSH || (known.kept[relay.item().generation()] & relay.item().classes()) != 0;
     known.kept[relay.item().generation()] &= ~relay.item().classes();
     if (relay.item().kind() == v1::ITEM_FLUSH) known.kept.clear();
-    // A flush that is under way may do the work of this item.
+    // A flush that is under way does the work of an invalidation, unless the node was cached after it.
     const auto flush = std::ranges::find_if(known.owed, [](const auto& item) { return item.second.touch.classes == 0; });
-    const bool flushed = flush != known.owed.end();
+    const bool flushed = flush != known.owed.end() && !has_own_work;
     known.owed.emplace(flushed ? flush->first : relay.item().number(), Owed{{relay.item().generation(), relay.item().classes()},
                                                                             flushed ? flush->second.until : known.leased_until});
   }
