@@ -78,9 +78,11 @@ void HolderChecker::Stepped(Time at, ProcessId process, const Node& node, const 
 void HolderChecker::AfterClientStep(Time at, ProcessId client, const client::ClientView& view, const Effects& effects) {
   Holder& holder = holders_[client - world_.replicas()];
   const Duration left = holder.lease_end - world_.ClockOf(client).ToLocal(at);
-  const bool renewed = std::exchange(holder.lease_end, view.lease_end) < view.lease_end;
+  const Time former_end = std::exchange(holder.lease_end, view.lease_end);
+  const bool renewed = former_end < view.lease_end;
   const bool steady = holder.renewals >= 2;
-  holder.renewals += renewed ? 1 : 0;
+  // A proxy that has lost the master repeats its promise, which seems a little longer each time. That is no sign of recovery.
+  holder.renewals += former_end + late_ < view.lease_end ? 1 : 0;
   const bool holds = view.held != nullptr && !view.held->empty() && view.reason == v1::END_UNKNOWN;
   const auto is_jeopardy = [](const CoreEvent& event) { return event.kind == CoreEvent::kSessionJeopardy; };
   if (holds && std::ranges::any_of(effects.events(), is_jeopardy)) CheckLoss(at, client, "goes into jeopardy with a lock", 3);
