@@ -37,8 +37,13 @@ class Holder : public Program {
   }
 
   void CheckAlone(sim::CheckerIndex checker, const Lock& lock, const char* path) {
+    const Duration lock_delay = std::exchange(holders_.lock_delay, absl::ToInt64Nanoseconds(lock_delay_));
+    // lock.delay judges the lock-delays of the holders that a backup has.
+    const bool restored = std::exchange(holders_.incarnation, history().incarnation()) != history().incarnation();
+    const Duration forgotten = restored ? lock_delay : 0;
+    if (forgotten > 0) world_.reporter->NotJudged(checker, "a restore may have lost a grant with its lock-delay");
     for (const auto& [other, until] : holders_.until) {
-      Expect(world_, checker, until <= world_.now(),
+      Expect(world_, checker, until - forgotten <= world_.now(),
              absl::StrCat(program_.client(), " gets the lock while ", other, " relies on it"));
     }
     for (const cell::HolderView& holder : history().NodeAt(path).lock.holders) {

@@ -16,6 +16,8 @@ inline constexpr char kJob[] = "/ls/local/job";  // The commands run under its l
 struct Holders {
   std::map<std::string, Time> until;  // by client, in real time
   uint64_t fence = 0;                 // the latest
+  Duration lock_delay = 0;            // The holder with that token has this one.
+  uint32_t incarnation = 0;           // The cell had this one then.
 };
 
 // library.leader: if `command` has published a leader's address at `path`, it has come through the handle that holds the lock.
