@@ -120,7 +120,10 @@ void Program::Audit(bool suspects) {
   if (std::exchange(active_sessions_, active) != active) AllowRetry();
   FindWaits();
   awaits_acls_ = allowed_for_acls_ > absl::ZeroDuration();
-  std::string undone = waits || allowed_ > absl::ZeroDuration() ? "" : FindLapse();
+  const bool rests = waits || allowed_ > absl::ZeroDuration();
+  if (rests) world_.reporter->NotJudged("library.converges", "the program waits for the cell, or for its next attempt");
+  if (!rests && awaits_acls_) world_.reporter->NotJudged("library.converges", "a changed ACL need not show yet");
+  std::string undone = rests ? "" : FindLapse();
   if (std::exchange(awaits_acls_, false) && !waits) allowed_for_acls_ -= kAuditEvery;
   if (!waits) allowed_ -= kAuditEvery;
   if (suspects && !undone.empty()) {

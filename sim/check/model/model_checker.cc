@@ -135,7 +135,8 @@ void ModelChecker::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell)
     return;
   }
   if (comparison_ == nullptr) return reporter_->NotJudged("state.model", "the model has missed an entry, as in a fork");
-  reporter_->Judged("state.model");
+  entry.event.code == v1::RECHECK ? reporter_->NotJudged("state.model", "the model does not decide which entries are repeated")
+                                  : reporter_->Judged("state.model");
   const std::string difference = comparison_->Apply(entry.event.index, entry.command, cell);
   if (difference.empty()) return;
   comparison_ = nullptr;

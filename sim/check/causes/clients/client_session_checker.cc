@@ -80,7 +80,8 @@ void ClientSessionChecker::CheckQueued(const ProcessStep& step) {
     const bool queued = own && reply->code() == v1::UNAVAILABLE && queueable_ != 0;
     const bool waits = queued && step.client->held->empty() && step.client->calls_pending == 0;
     queued_until_ = waits ? step.local + std::min(reply->ping_period_ns(), granted_ * 2 / 3) : 0;
-    if (queued) step.Judged("cause.timeout");
+    if (waits) step.Judged("cause.timeout");
+    if (queued && !waits) step.NotJudged("cause.timeout", "a client with a lock or a call need not wait in its proxy's queue");
     if (queued && probe_timer_ > std::max(lease_end_, step.local + reply->ping_period_ns()))
       step.Report("cause.timeout", "relies on its proxy's queue for longer than it was asked to");
   }
