@@ -34,12 +34,15 @@ namespace bramah::cli {
 namespace {
 
 // A simulated run is all over its memory, so that huge pages are worth a few per cent. Any other process would grow back to its
-// peak, because the kernel fills each huge page that has one live page.
-void GiveSimulatorHugePages(int argc, char** argv, char** /*environment*/) {
-  if (argc > 1 && __builtin_strcmp(argv[1], "sim") == 0) malloc_conf = "thp:always,metadata_thp:auto";
+// peak, because the kernel fills each huge page that has one live page. A large thread cache saves another per cent.
+void TuneAllocatorForSimulator(int argc, char** argv, char** /*environment*/) {
+  if (argc > 1 && __builtin_strcmp(argv[1], "sim") == 0) {
+    malloc_conf =
+        "thp:always,metadata_thp:auto,tcache_gc_incr_bytes:67108864,tcache_nslots_small_max:2048,lg_tcache_nslots_mul:4";
+  }
 }
 // The loader calls it before the constructors of libraries, which allocate.
-[[gnu::used, gnu::section(".preinit_array")]] constexpr auto kBeforeAllocations = &GiveSimulatorHugePages;
+[[gnu::used, gnu::section(".preinit_array")]] constexpr auto kBeforeAllocations = &TuneAllocatorForSimulator;
 
 constexpr const char* kFooter =
     "Reference:\n"

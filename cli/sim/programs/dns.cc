@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 #include <optional>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -149,15 +150,23 @@ class DnsServer : public Program {
     const std::string query = dns::MakeQuery(name + ".demo.test", "A");
     const std::string datagram = Respond(follower_.zone(), follower_.usable(), query, dns::Transport::kUdp);
     Expect(world_, "dns.size", datagram.size() <= 512, "the response for " + name + " has more than 512 bytes");
-    dns::ParsedResponse response = dns::ParseResponse(datagram);
-    if (response.truncated)
-      response = dns::ParseResponse(Respond(follower_.zone(), follower_.usable(), query, dns::Transport::kTcp));
+    const dns::ParsedResponse& response = Parsed(datagram).truncated
+                                              ? Parsed(Respond(follower_.zone(), follower_.usable(), query, dns::Transport::kTcp))
+                                              : Parsed(datagram);
     if (response.answers.empty()) return response.code == "NOERROR" ? "NODATA" : response.code;
     std::set<std::string> addresses;
     for (const std::string& answer : response.answers) addresses.insert(answer.substr(answer.rfind(' ') + 1));
     return absl::StrJoin(addresses, " ");
   }
 
+  // Most responses repeat an earlier one, and parsing is the dearest part of a check.
+  const dns::ParsedResponse& Parsed(const std::string& response) const {
+    const auto [parsed, first] = parsed_.try_emplace(response);
+    if (first) parsed->second = dns::ParseResponse(response);
+    return parsed->second;
+  }
+
+  mutable std::map<std::string, dns::ParsedResponse> parsed_;
   absl::Duration proven_at_ = -absl::InfiniteDuration();
   absl::Duration provable_at_ = proven_at_;  // by the next probe
   std::deque<Tick> ticks_;
