@@ -36,7 +36,9 @@ absl::StatusOr<v1::Plan> WithPrograms(const std::string& profile, const PlanOpti
   if (options.profile.empty()) plan.set_comment("default swarm, profile " + profile);
   if (options.quorum_reads) plan.mutable_knobs()->set_quorum_reads(*options.quorum_reads);
   plan.set_replicas(options.replicas.value_or(kProgramFounders));
+  if (settings.may_shorten) plan.set_duration_ns((options.profile.empty() ? 20 : 30) * kSecond);
   DrawPrograms(profile, settings, plan);
+  if (options.profile.empty() && settings.may_shorten) ThinHeartbeats(plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   AddClocks(settings, plan);
   AddFaults(settings, plan);

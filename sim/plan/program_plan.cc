@@ -172,7 +172,6 @@ std::string ProgramProfileOf(uint64_t seed, const PlanOptions& options) {
 
 void DrawPrograms(const std::string& profile, Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kPrograms, 0);
-  if (settings.may_shorten) plan.set_duration_ns(30 * kSecond);
   const CellFate fate = FateOfCell(plan);
   plan.set_clients(kPlainClients);
   using P = v1::Program;

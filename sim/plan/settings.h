@@ -180,6 +180,9 @@ void AddClocks(const Settings& settings, v1::Plan& plan);
 // of the default duration may become shorter.
 void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan);
 
+// Gives a long plan with very frequent heartbeats the default interval, because they would take much of its CPU time.
+void ThinHeartbeats(v1::Plan& plan);
+
 // Half of the clients never end their sessions, and the last one may do nothing but hold locks and files: only a long, quiet
 // session is left to a proxy. After the native workloads.
 void DivideWork(v1::Plan& plan);

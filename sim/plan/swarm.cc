@@ -17,8 +17,8 @@ struct SwarmShare {
 
 // All but "lying-clock", which breaks an assumption, and "bench", which is a fixed load.
 constexpr SwarmShare kSwarmShares[] = {
-    {"", 9, 17},         {"random-calls", 1, 8},  {"lapse", 2, 40},    {"zookeeper-burst", 1, 18},
-    {"dense", 7, 40},    {"random-calls", 1, 8},  {"cache", 7, 8},     {"random-calls", 1, 8},
+    {"", 9, 17},         {"random-calls", 1, 6},  {"lapse", 2, 40},    {"zookeeper-burst", 1, 18},
+    {"dense", 7, 40},    {"random-calls", 1, 6},  {"cache", 7, 8},     {"random-calls", 1, 6},
     {"operator", 8, 36}, {"short-reigns", 4, 13}, {"members", 5, 18},  {"proxies", 8, 45},
     {"failover", 3, 12}, {"compact", 3, 12},      {"lease", 3, 22},    {"zookeeper", 5, 20},
     {"authority", 3, 6}, {"slew", 4, 28},         {"overload", 3, 18}, {"replacement", 5, 18},
@@ -113,8 +113,14 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
   if (share.profile == "unsynced" && dice.Hit(500'000)) FailLateSyncs(settings, plan);
   const bool needs_time = share.profile == "lapse" || share.profile == "operator";  // Their stories take many leases.
   ShortenTo(needs_time ? share.seconds * kSecond : AffordablePart(share.seconds * kSecond, plan), settings, plan);
+  if (settings.may_shorten) ThinHeartbeats(plan);
   settings.mixed = true;
   plan.set_late_syncs_fail(true);
+}
+
+void ThinHeartbeats(v1::Plan& plan) {
+  if (plan.duration_ns() >= 20 * kSecond && TimingOf(plan).heartbeat < 30 * kMillisecond)
+    plan.mutable_knobs()->set_heartbeat_ns(ElectionMinOf(plan) / 3);
 }
 
 void DivideWork(v1::Plan& plan) {
