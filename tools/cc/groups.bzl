@@ -24,7 +24,8 @@ SHARED_UNITS = {
 # The tests of each group of packages are one object file and one program, //tools/cc:<key>. Other packages have their own.
 SHARED_TESTS = {
     "cli_tests": ["//cli", "//cli/sim/programs"] + _below("bramah/internal/", "campaign command_line simulation") +
-                 _below("cli/", "bench cert client daemon dashboard data files local_cell lock process server znode"),
+                 _below("cli/", "bench cert client daemon dashboard data files local_cell lock mirror process server znode") +
+                 (["//cli/dns"] if HAS_LDNS else []),
     "core_tests": _below("core/", "admin admission api backup base cell/testing entry lock proxy raft session wire") +
                   ["//core/zk", "//core/zk/import", "//core/zk/store"],
     "net_real_tests": ["//bramah/internal/client", "//net_real"] +
