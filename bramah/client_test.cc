@@ -321,6 +321,20 @@ TEST_F(SessionTest, ThousandsOfHandlesAreClosedWithoutCrowdingOutOtherCalls) {
   EXPECT_EQ(wired_.CountHandles(), 0U);
 }
 
+TEST_F(SessionTest, ASubscriptionOutlastsSecondsAtTheLimitOfCalls) {
+  Put("/f", "one");
+  wired_.loop().Cut("ann", true);
+  for (int i = 0; i < 512; ++i) ann_.WriteAsync(absl::StrCat("/ls/local/g", i), "x");
+  wired_.Settle();
+  ASSERT_EQ(Read(ann_, "/f"), "limit_reached");
+  std::string told;
+  const Subscription following =
+      ann_.Follow("/ls/local/f", [&told](const absl::StatusOr<File>& file) { told = file.ok() ? file->contents : "an error"; });
+  wired_.CutFor("ann", absl::Seconds(4));  // more retries than there are places for calls in the background
+  wired_.Pass(absl::Seconds(30));
+  EXPECT_EQ(told, "one");
+}
+
 TEST_F(SessionTest, GetAfterThenIsRefusedInsteadOfWaitingForEver) {
   Pending<File> read = ann_.ReadAsync("/ls/local/f");
   wired_.Await(read).IgnoreError();

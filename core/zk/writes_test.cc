@@ -43,6 +43,21 @@ TEST(WriteEncoderTest, AFullVolumeRefusesOnlyGrowthAndLeavesRoomForLocks) {
   EXPECT_EQ(RefusalOnFullVolume(OpCode::kDelete, "/old", "", kAnyVersion), Error::kOk);
 }
 
+TEST(WriteEncoderTest, TheOperationsOfAMultiMustFitTogether) {
+  const auto create = [](std::string_view path) {
+    return Jute(OpCode::kCreate, false, -1, path, std::string(1'000, 'x'), OpenAcl(), 0);
+  };
+  const Fields multi = Jute(create("/a"), create("/b"), -1, true, -1);
+  const Store store;
+  const WriteRules rules{.tree = &store.tree(), .room = 2'000, .lock_room = 2'000};
+  WriteEncoder encoder;
+  WriteRequest request{.op = OpCode::kMulti};
+  Transaction transaction;
+  ASSERT_TRUE(Decode(encoder.Encode(request, JuteReader(multi.bytes), "", 0, rules), transaction));
+  EXPECT_EQ(transaction.operations.at(0).refusal, Error::kOk);
+  EXPECT_EQ(transaction.operations.at(1).refusal, Error::kSystemError);
+}
+
 TEST(WriteEncoderTest, TheAclsOfEarlierRequestsDoNotCountTowardsTheLimit) {
   const Fields create = Jute("/a", "", AclOf("x509", std::string(15'000, 'n')), 0);
   WriteEncoder encoder;

@@ -56,6 +56,11 @@ TEST_F(WritePipelineTest, ProposesReadyCommandsInOrderOfArrival) {
   EXPECT_EQ(writes_.HeldSince(), kNever);
 }
 
+TEST_F(WritePipelineTest, CommandsThatPassAWaitingOneKeepTheirOrder) {
+  for (const uint64_t seq : {3, 2, 1}) Hold(seq);
+  EXPECT_EQ(Retry(/*blocked=*/3), (std::vector<uint64_t>{2, 1}));
+}
+
 TEST_F(WritePipelineTest, ARetransmissionOnlyRedirectsTheResponse) {
   Hold(1);
   EXPECT_EQ(writes_.Admit(From(1, 4), command_), nullptr);

@@ -4,6 +4,7 @@
 
 #include "core/raft/testing/test_cluster.h"
 #include "core/replica/peers/peers.h"
+#include "core/replica/testing/lone_server.h"
 
 namespace bramah::replica {
 namespace {
@@ -72,6 +73,28 @@ TEST_F(DivergenceTest, ADivergedLeaderIsRemindedOfItsLastAgreedEntryWithTheFinge
   const auto& reminder = dynamic_cast<const v1::StateDigest&>(*out.send(out.ops()[0]).body);
   EXPECT_EQ(reminder.you_held(), agreed.value());
   EXPECT_EQ(reminder.your_fingerprint(), fingerprint);
+}
+
+TEST(DivergedLeader, IsNotFollowedButToldWhatItOnceHeld) {
+  LoneServer server(3);
+  server.Follow();
+  server.RunUntil([&] { return server.view().phase == Phase::kServing; });
+  const ReplicaId leader(3);
+  const ConnId conn = server.ConnectPeer(leader);
+  v1::StateDigest state;
+  state.set_held(server.view().commit.value());
+  state.set_held_fingerprint(FingerprintAt(*server.view().log, server.view().commit));
+  for (int i = 0; i < 2; ++i) server.Send(conn, state);  // a report is compared with the log when the next one comes
+  server.Take<v1::StateDigest>(server.Dialled(leader));
+  v1::AppendRequest append;
+  append.set_term(server.view().term.value() + 1);
+  append.set_prev_index(state.held());
+  append.set_prev_term(append.term());
+  server.Send(conn, append);
+  EXPECT_NE(server.view().leader, leader);
+  const auto reminders = server.Take<v1::StateDigest>(server.Dialled(leader));
+  ASSERT_EQ(reminders.size(), 1u);
+  EXPECT_EQ(reminders[0].you_held(), state.held());
 }
 
 }  // namespace

@@ -164,6 +164,17 @@ TEST_F(StoreTest, AnotherTransactionDropsUnfinishedParts) {
   EXPECT_EQ(store_.tree().Find("/a"), nullptr);
 }
 
+TEST_F(StoreTest, ThePartsOfEarlierTransactionsDoNotCountTowardsTheLimit) {
+  ASSERT_EQ(Write({Create("/a")}), Error::kOk);
+  const std::string data(256 << 10, 'x');
+  const std::string whole = Encoded({.operations = {Set("/a", kAnyVersion, data)}});
+  const std::string_view bytes = whole;
+  for (int i = 0; i < 130; ++i) {  // more than the 32 MiB of one transaction
+    ASSERT_EQ(Apply({.kind = Transaction::kPart, .place = Transaction::kFirstPart, .part = bytes.substr(0, 9)}), Error::kOk) << i;
+    ASSERT_EQ(Apply({.kind = Transaction::kPart, .place = Transaction::kLastPart, .part = bytes.substr(9)}), Error::kOk) << i;
+  }
+}
+
 TEST_F(StoreTest, ATtlSurvivesASnapshotAndIsJudgedByTheDateOfTheEntry) {
   Operation create = Create("/t", Operation::kTtl);
   create.ttl_ms = 100;
