@@ -508,6 +508,30 @@ TEST(RaftPaper, AnOldAppendFromTheStartIsRefusedBehindASnapshot) {
   EXPECT_EQ(reply->hint_index(), upto.value());
 }
 
+// [D-81]
+TEST(RaftPaper, OldResponsesOfALaggingFollowerDoNotMultiplyAppends) {
+  TestCluster cluster(3);
+  cluster.Campaign(1);
+  cluster.Propose(1, "first");
+  cluster.Run();
+  v1::AppendReply reply;
+  reply.set_term(cluster.raft(1).term().value());
+  reply.set_hint_term(reply.term());
+  reply.set_hint_index(cluster.raft(3).log().last().value());
+  reply.set_match_index(reply.hint_index());
+  for (int i = 0; i < 100; ++i) cluster.Propose(1, "x");
+  cluster.Run(TestCluster::Without({3}));
+  for (int i = 0; i < 10; ++i) {
+    reply.set_success(i % 2 == 1);
+    Envelope envelope{ReplicaId(3), ReplicaId(1), MessageKind::kAppendReply, {}};
+    EncodeFrame(envelope.kind, reply, &envelope.frame);
+    cluster.Deliver(envelope);
+  }
+  EXPECT_EQ(cluster.TakeQueue().size(), 1u) << "only the probe";
+  cluster.Heartbeat(1);
+  EXPECT_EQ(cluster.raft(3).log().last(), cluster.raft(1).log().last()) << "the next round makes up for the lost probe";
+}
+
 // Cluster time never falls along the log, whoever leads.
 TEST(RaftPaper, ClusterTimeNeverFallsAcrossLeaders) {
   TestCluster cluster(3);

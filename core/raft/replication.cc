@@ -6,6 +6,20 @@
 #include "core/raft/raft.h"
 
 namespace bramah::raft {
+namespace {
+
+// The end of a probe sends a whole window again. If old acknowledgements could end it, each window would beget several more for
+// as long as the follower lags. With only so many entries left that is harmless, and makes up for a lost probe sooner.
+constexpr uint64_t kResentFreelyMax = 64;
+
+// A response of a later round counts even if it brings no news, because the probe's entries may be lost.
+bool PredatesProbe(const v1::AppendReply& success, const Progress& progress) {
+  const LogIndex index(success.match_index());
+  const bool awaits_entries = progress.window.messages() > 0 && !progress.window.SentBefore(success.round());
+  return index <= progress.match && (awaits_entries || index.Next() < progress.next);
+}
+
+}  // namespace
 
 void Raft::Replicate(Context& ctx) {
   if (role_ != Role::kLeader) return;
@@ -217,6 +231,7 @@ void Raft::OnAppendReply(Context& ctx, ReplicaId from, const v1::AppendReply& re
       return;
     }
     const bool was_probe = progress.state == Progress::kProbe;
+    if (was_probe && log_.last() - progress.match > kResentFreelyMax && PredatesProbe(reply, progress)) return;
     progress.window.Acknowledged(ctx.now, reply.match_index(), QueueingMax(ElectionMin()));
     progress.Matched(LogIndex(reply.match_index()));
     if (progress.match >= commit_) progress.recovering = false;
