@@ -32,6 +32,9 @@ std::vector<std::string> AddressBook::Choose(const std::string& name) {
   Entry& entry = found->second;
   std::vector<std::string> all = entry.answer;
   if (std::string fallback = Fallback(name); !fallback.empty()) all.push_back(std::move(fallback));
+  // A member and its replacement may share a name. If their dials alternate, each could get the same wrong address for ever.
+  // So a turn is skipped now and then. It is an even one, which with two addresses is never that of the fallback.
+  if (entry.turn % 16 == 14) ++entry.turn;
   std::rotate(all.begin(), all.begin() + static_cast<ptrdiff_t>(entry.turn++ % all.size()), all.end());
   return all;
 }

@@ -27,7 +27,7 @@ class AddressBook {
   // Returns the address that was reached if the latest answer lacks it, and else "". A dial that is not connected after
   // kHeadStart tries it too, and the first connection counts.
   std::string Fallback(const std::string& name) const;
-  // Returns what one dial tries in turn: the latest answer, and the fallback. Each call begins with the next of them.
+  // Returns what one dial tries in turn: the latest answer, and the fallback. Calls begin with each of them by turns.
   std::vector<std::string> Choose(const std::string& name);
   // The server `peer` has greeted from `address`.
   void Reached(Time now, const std::string& name, const std::string& address, const v1::Hello& peer);

@@ -1,5 +1,8 @@
 #include "core/api/address_book.h"
 
+#include <set>
+#include <utility>
+
 #include "gtest/gtest.h"
 
 namespace bramah {
@@ -21,6 +24,15 @@ class AddressBookTest : public testing::Test {
 
   AddressBook book_;
 };
+
+TEST_F(AddressBookTest, DialsThatAlternateEachGetEveryAddressFirst) {
+  book_.Resolved("b", {"new"});
+  for (const int dialers : {2, 3, 4}) {
+    std::set<std::pair<int, std::string>> firsts;
+    for (int dial = 0; dial < 32; ++dial) firsts.emplace(dial % dialers, book_.Choose("b").front());
+    EXPECT_EQ(std::ssize(firsts), 2 * dialers);
+  }
+}
 
 TEST_F(AddressBookTest, WaitsForTheResolverOnlyIfItKnowsNoAddress) {
   book_.Resolved("unknown", {});
