@@ -9,10 +9,11 @@
 
 namespace bramah::sim {
 
-void CacheLeaseChecker::TakeOver(const replica::ServerView& view) {
+void CacheLeaseChecker::TakeOver(const replica::ServerView& view, const std::map<SessionId, Epoch>& presented) {
   epoch_ = view.epoch;
   for (const SessionId session : view.cell->Sessions()) {
-    if (view.cell->Caches(session)) unflushed_.insert(session);
+    const bool knows_epoch = presented.contains(session) && presented.at(session) == epoch_;
+    if (view.cell->Caches(session) && !knows_epoch) unflushed_.insert(session);
   }
 }
 

@@ -30,7 +30,8 @@ class CacheLeaseChecker {
   // `leader` outlives the checker.
   explicit CacheLeaseChecker(const LeaderLeaseChecker* leader) : leader_(leader) {}
 
-  void TakeOver(const replica::ServerView& view);
+  // `presented` has the epochs of earlier KeepAlives. Only in a fork can one of them be the new epoch.
+  void TakeOver(const replica::ServerView& view, const std::map<SessionId, Epoch>& presented);
   // Both take a client's message as it is without a proxy.
   void Received(const Message& message);
   void Sent(const LocalStep& step, const Message& message);

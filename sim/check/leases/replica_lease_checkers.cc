@@ -48,6 +48,7 @@ void ReplicaLeaseCheckers::Received(const LocalStep& step) {
   if (const auto* create = message.As<v1::CreateSession>(); create != nullptr && create->former_is_gone()) {
     declared_dead_.insert(SessionId(create->takes_over()));
   }
+  if (const auto* alive = message.As<v1::KeepAlive>()) presented_[SessionId(alive->session())] = Epoch(alive->epoch());
   if (leadership_ == nullptr) return;
   leadership_->caches.Received(message);
   const auto* const relay = step.Received<v1::Relay>();
@@ -90,7 +91,7 @@ void ReplicaLeaseCheckers::Happened(const LocalStep& step, const replica::Server
     Proposed(step, view, event.index);
   } else if (event.kind == CoreEvent::kMasterRecovering) {
     leadership_->sessions.TakeOver(leadership_->elected_at, view);
-    leadership_->caches.TakeOver(view);
+    leadership_->caches.TakeOver(view, presented_);
     zookeeper_.TakeOver(view.cell->PositionOf(view.applied));
   } else if (event.kind == CoreEvent::kSessionClosing && view.cell->zookeeper() != nullptr) {
     const zk::Session* const session = view.cell->zookeeper()->sessions().Find(event.session);

@@ -3,6 +3,7 @@
 #ifndef BRAMAH_SIM_CHECK_LEASES_REPLICA_LEASE_CHECKERS_H_
 #define BRAMAH_SIM_CHECK_LEASES_REPLICA_LEASE_CHECKERS_H_
 
+#include <map>
 #include <memory>
 #include <set>
 
@@ -45,6 +46,7 @@ class ReplicaLeaseCheckers {
   VotePromiseChecker voter_;
   ZooKeeperLeaseChecker zookeeper_{settings_};
   RequestTimes arrivals_;
+  std::map<SessionId, Epoch> presented_;    // Each session has named this epoch in its latest KeepAlive.
   std::set<SessionId> declared_dead_;       // The sessions that a client has declared dead when it took them over.
   std::unique_ptr<Leadership> leadership_;  // It is null unless the replica leads, or has led earlier in this step.
   v1::Command command_;                     // Each proposed entry is parsed into this message.
