@@ -31,7 +31,14 @@ void CompactionChecker::AfterStep(const ProcessStep& step) {
   if (failed) retry_at_ = step.local + kFullDiskBackoff;
   LogIndex compacted = view.ready ? view.log->base() : LogIndex();
   for (const Effects::Ref ref : step.effects.ops()) {
-    if (ref.op == Effects::Op::kDisk) ++batches_;
+    if (ref.op == Effects::Op::kDisk) {
+      ++batches_;
+      // A snapshot has more than the tree, and the state may have shrunk since.
+      for (const FileOp& op : step.effects.file_ops(step.effects.disk(ref))) {
+        if (op.kind == FileOp::kWrite && op.file.kind == FileKind::kSnapshotTmp)
+          state_bytes_ = std::max(state_bytes_, op.offset + op.length);
+      }
+    }
     // A leader may keep the entries for a follower.
     const bool taken = ref.op == Effects::Op::kEvent && step.effects.event(ref).kind == CoreEvent::kSnapshotTaken;
     if (taken) step.Judged("cause.feature");
