@@ -41,8 +41,12 @@ Duration ProxyChecker::FollowQueue(Time at, uint32_t number, Time now, const Inp
   if (const auto* const deliver = std::get_if<Deliver>(&input)) {
     const auto* const relay = deliver->message.As<v1::Relay>();
     if (relay != nullptr && relay->renewal().epoch() != 0) queue.caught_up = true;
-    if (deliver->message.kind == MessageKind::kKeepAlive && !queue.opened.contains(deliver->conn))
-      queue.unopened.emplace(deliver->conn, now);
+    // Nobody waits for the response to a KeepAlive that a later one has overtaken.
+    const auto* const alive = deliver->message.As<v1::KeepAlive>();
+    if (alive != nullptr && alive->nonce() >= queue.nonces[deliver->conn]) {
+      queue.nonces[deliver->conn] = alive->nonce();
+      if (!queue.opened.contains(deliver->conn)) queue.unopened.emplace(deliver->conn, now);
+    }
   }
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op == Effects::Op::kArm && effects.timer(ref).timer == TimerId::kProxy) queue.timer_at = effects.timer(ref).at;

@@ -59,6 +59,7 @@ class ProxyChecker {
     Duration longest = 0;    // No KeepAlive has waited for longer since its latest renewal.
     bool caught_up = false;
     std::set<ConnId> opened = {};         // The channels of these clients exist on its present connection.
+    std::map<ConnId, uint64_t> nonces = {};  // Each connection has brought this highest one.
     std::map<ConnId, Time> unopened = {};  // These others have sent a KeepAlive.
   };
 
