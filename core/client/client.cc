@@ -414,6 +414,7 @@ void Client::State::OnCreateReply(const v1::CreateSessionReply& reply, Effects& 
   switch (session.OnCreateReply(now, reply)) {
     case Verdict::kGranted:
       stale.OnSession(connection.cell().id, session.epoch());
+      stale.AskCell(reply.cell_id());  // The list may have shown the id of the cell before a restore.
       connection.LearnCellId(reply.cell_id());
       return Granted(before, INT64_MIN, out);
     case Verdict::kNotMaster:
