@@ -125,6 +125,8 @@ void MasterServiceChecker::CheckCaching(const ProcessStep& step) const {
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
     const bool answers = reply.id() == request->id() && reply.session() == read.session() && reply.outcome().code() == v1::OK;
     if (!answers) return;
+    const bool writes = step.Has(CoreEvent::kEntryAppended) || step.Has(CoreEvent::kWriteHeld);
+    if (reply.classes() == 0 && writes) return step.NotJudged("cause.feature", "a delayed write has begun in the same step");
     JudgeCaching(step, reply.classes() != 0,
                  "does not let " + SessionText(SessionId(read.session())) + " cache a read, although no write is under way");
   });
