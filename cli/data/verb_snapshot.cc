@@ -172,7 +172,8 @@ int SaveCell(const Context& context, const std::string& path) {
   Download download(context, file, status.cell, ReplicaId(source->reply.member()));
   const Duration patience = std::max(context.timeout, kReplicaPatience);
   const auto take = [&download](const v1::SnapshotChunk& part) { return download.Take(part); };
-  if (auto failure = net_real::ReadState(source->endpoint, now.applied_index(), patience, take, context.tls, context.principal)) {
+  if (auto failure = net_real::ReadState(source->endpoint, now.applied_index(), patience, take, context.tls, context.principal,
+                                         &now.configuration())) {
     return Report(context, *failure);
   }
   if (auto failure = file.Finish()) return Report(context, *failure);

@@ -2,11 +2,23 @@
 #ifndef BRAMAH_CORE_ADMIN_DOWNLOAD_H_
 #define BRAMAH_CORE_ADMIN_DOWNLOAD_H_
 
+#include <algorithm>
 #include <cstdint>
 
 #include "core/wire/wire.pb.h"
 
 namespace bramah::admin {
+
+// Returns whether `server` is one of the members that a GET_MEMBERS has listed. Another cell may answer at a member's address,
+// such as a restore drill. Earlier releases name no incarnation or no disks.
+inline bool IsListedMember(const v1::Configuration& cell, const v1::Hello& server) {
+  if (server.incarnation() != 0 && server.incarnation() != cell.incarnation()) return false;
+  return std::ranges::any_of(cell.members(), [&server](const v1::Member& member) {
+    const bool named = member.disk_high() != 0 || member.disk_low() != 0;
+    const bool same_disk = member.disk_high() == server.disk_high() && member.disk_low() == server.disk_low();
+    return member.id() == server.member() && (!named || same_disk);
+  });
+}
 
 class Download {
  public:

@@ -28,6 +28,28 @@ TEST(DownloadTest, TakesOnlyTheChunkThatContinuesTheState) {
   EXPECT_EQ(download.Take(ChunkAt(7, 6)), Download::Next::kDone);
 }
 
+TEST(DownloadTest, ComesOnlyFromAListedMemberOfTheSameIncarnation) {
+  v1::Configuration cell;
+  cell.set_incarnation(1);
+  v1::Member& member = *cell.add_members();
+  member.set_id(2);
+  member.set_disk_low(7);
+  const auto accepts = [&cell](uint32_t id, uint32_t incarnation, uint64_t disk) {
+    v1::Hello server;
+    server.set_member(id);
+    server.set_incarnation(incarnation);
+    server.set_disk_low(disk);
+    return IsListedMember(cell, server);
+  };
+  EXPECT_TRUE(accepts(2, 1, 7));
+  EXPECT_TRUE(accepts(2, 0, 7));
+  EXPECT_FALSE(accepts(3, 1, 7));
+  EXPECT_FALSE(accepts(2, 2, 7));
+  EXPECT_FALSE(accepts(2, 1, 8));
+  member.clear_disk_low();
+  EXPECT_TRUE(accepts(2, 1, 8));
+}
+
 TEST(DownloadTest, StartsOverWithANewerState) {
   Download download(5);
   download.Take(ChunkAt(7, 0));

@@ -20,8 +20,9 @@ constexpr Duration kReadyWithin = 600 * kSecond;
 class StateReader : public ConnectionOwner {
  public:
   StateReader(const std::string& endpoint, uint64_t least, Duration patience, const TakePart& take,
-              std::shared_ptr<TlsDirectory> tls, const std::string& principal)
+              std::shared_ptr<TlsDirectory> tls, const std::string& principal, const v1::Configuration* cell)
       : endpoint_(endpoint),
+        cell_(cell),
         patience_(patience),
         take_(take),
         limit_(io_),
@@ -40,6 +41,10 @@ class StateReader : public ConnectionOwner {
 
  private:
   void OnUp(ConnId, const v1::Hello& hello) override {
+    if (cell_ != nullptr && !admin::IsListedMember(*cell_, hello)) {
+      return Finish(Failure{kExitConfig, "mixed_cells", "the replica at " + endpoint_ + " is not a member of this cell",
+                            "stop that replica or correct its address, and run the command again"});
+    }
     if ((hello.features() & v1::FEATURE_BACKUP) != 0) return Ask();
     Finish(Failure{kExitConfig, "unsupported",
                    "the replica at " + endpoint_ + " runs a release that does not support online backups",
@@ -104,6 +109,7 @@ class StateReader : public ConnectionOwner {
   }
 
   const std::string endpoint_;
+  const v1::Configuration* const cell_;
   const Duration patience_;
   const Time ready_by_ = Now() + kReadyWithin;
   const TakePart& take_;
@@ -121,8 +127,8 @@ class StateReader : public ConnectionOwner {
 }  // namespace
 
 std::optional<Failure> ReadState(const std::string& endpoint, uint64_t least, Duration patience, const TakePart& take,
-                                 std::shared_ptr<TlsDirectory> tls, const std::string& principal) {
-  return StateReader(endpoint, least, patience, take, std::move(tls), principal).Run();
+                                 std::shared_ptr<TlsDirectory> tls, const std::string& principal, const v1::Configuration* cell) {
+  return StateReader(endpoint, least, patience, take, std::move(tls), principal, cell).Run();
 }
 
 }  // namespace bramah::net_real

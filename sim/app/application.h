@@ -44,6 +44,7 @@ class Application {
     uint32_t idle_polls = 0;  // its latest calls that listed the members and found only voters
     std::vector<admin::Listed> list = {};  // of a REPLACE
     const v1::Operation* operation = nullptr;  // that it carries out; null or of no kind: it is not in the plan
+    v1::Configuration members = {};            // kBackup
   };
   // What an input makes the application want; the world appends events for it.
   struct Wish {

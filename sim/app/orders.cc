@@ -129,6 +129,7 @@ void Actor::OnBackupListed(uint32_t task, const v1::Outcome& members) {
   wishes_.push_back({Wish::kBackup, static_cast<uint32_t>(orders_.size())});
   orders_.push_back(
       {v1::Command(), began, v1::OK, listed.Get(static_cast<int>(began % listed.size())).endpoint(), members.applied_index()});
+  orders_.back().members = members.configuration();
 }
 
 }  // namespace bramah::sim

@@ -22,6 +22,7 @@ void BackupClient::Begin(const Application::Order& order, Effects& out) {
   End(out);
   download_.emplace(order.applied_at_least);
   conn_ = ConnId(conn_ ? conn_.value() + 2 : kFirstBackupConn);
+  members_ = order.members;
   began_ = order.began;
   retries_ = 0;
   v1::Hello& hello = out.Connect(conn_, order.endpoint);
@@ -40,7 +41,7 @@ bool BackupClient::Step(Time now, const Input& input, Effects& out) {
   const ConnId conn = ConnOf(input);
   if (conn.value() < kFirstBackupConn) return false;
   if (conn != conn_ || !download_.has_value()) return true;
-  if (const auto* up = std::get_if<ConnUp>(&input)) {
+  if (const auto* up = std::get_if<ConnUp>(&input); up != nullptr && admin::IsListedMember(members_, *up->peer)) {
     source_ = ReplicaId(up->peer->member());
     out.Send<v1::StatusRequest>(conn_);  // for ReplyChecker
     Request(now, out);

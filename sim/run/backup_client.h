@@ -33,6 +33,7 @@ class BackupClient {
   std::string principal_;
   Done done_;
   std::optional<admin::Download> download_;  // none: idle
+  v1::Configuration members_;
   ConnId conn_;
   ReplicaId source_;
   Time began_ = 0;
