@@ -21,6 +21,8 @@ void RequestLimitChecker::Charge(const ProcessStep& step, size_t units, Time& pa
 void RequestLimitChecker::CheckRate(const ProcessStep& step, const v1::Command& command, Account& account) const {
   Charge(step, 1, account.at_most);
   if (delays_) return step.NotJudged("cause.limit", "earlier requests wait for the rate limit");
+  if (accused_ && step.effects.ops().empty())
+    return step.NotJudged("cause.limit", "a stale replica ignores inputs until it halts");
   Charge(step, 1, account.at_least);
   const bool exempt = GivesSomethingUp(command.kind());
   const bool delayed = step.server->delays_requests_until != kNever;
@@ -83,6 +85,10 @@ void RequestLimitChecker::AfterStep(const ProcessStep& step) {
   if (relay != nullptr && relay->has_open()) principals_[stream] = relay->open().principal();
   armed_ = armed_ && (timer == nullptr || timer->timer != TimerId::kAdmission);
   has_zookeeper_ = has_zookeeper_ || step.received.message.kind == MessageKind::kZkSegment;
+  const auto* const farewell = step.Received<v1::Farewell>();
+  const auto* const reminder = step.Received<v1::StateDigest>();
+  accused_ = accused_ || (farewell != nullptr && farewell->code() == v1::OLDER_DIRECTORY) ||
+             (reminder != nullptr && reminder->you_held() != 0);
   const auto* const request = Unwrapped(step.received.message).As<v1::Request>();
   bool refused = false;
   step.ForEachSent<v1::Farewell>([&refused](ConnId, const v1::Farewell&) { refused = true; });

@@ -37,6 +37,7 @@ class RequestLimitChecker {
   bool holds_writes_ = true;
   bool armed_ = false;  // The timer for delayed requests is set.
   bool has_zookeeper_ = false;
+  bool accused_ = false;  // A peer has told the replica that its directory is an older copy.
 };
 
 }  // namespace bramah::sim

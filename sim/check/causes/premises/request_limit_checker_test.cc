@@ -45,6 +45,18 @@ TEST_F(RequestLimitCheckerTest, ARequestBeyondTheRateIsDelayedUnlessItGivesSomet
   EXPECT_EQ(Arrives(read_, kSecond + 1), "cause.limit");
 }
 
+TEST_F(RequestLimitCheckerTest, AStaleReplicaMayIgnoreRequestsButNotAnswerThemBeyondTheRate) {
+  settings_.request_rate = 1;
+  v1::Farewell farewell;
+  farewell.set_code(v1::OLDER_DIRECTORY);
+  checker_.AfterStep(OfReplica(0, Arrival(3, farewell)));
+  for (int i = 0; i < 3; ++i) EXPECT_EQ(Arrives(read_), "");
+  for (const char* const report : {"", "cause.limit"}) {
+    out().Send<v1::Reply>(ConnId(2));
+    EXPECT_EQ(Arrives(read_), report);
+  }
+}
+
 TEST_F(RequestLimitCheckerTest, ARequestWithinTheRateIsNotDelayed) { EXPECT_EQ(Arrives(read_, kMillisecond), "cause.limit"); }
 
 TEST_F(RequestLimitCheckerTest, NoSessionHasMoreWritesInFlightThanAreLeftForOthers) {
