@@ -58,7 +58,7 @@ void ReplicaLeaseCheckers::Received(const LocalStep& step) {
 }
 
 void ReplicaLeaseCheckers::Sent(const LocalStep& step, const replica::ServerView& view, const Transmission& sent) {
-  voter_.Sent(step, sent);
+  voter_.Sent(step, sent, *view.configuration);
   if (const auto* segment = sent.As<v1::ZkSegment>()) {
     return zookeeper_.Sent(step, sent.conn, *segment, leadership_ == nullptr ? nullptr : &leadership_->leader);
   }

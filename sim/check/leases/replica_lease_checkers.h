@@ -21,7 +21,8 @@ namespace bramah::sim {
 
 class ReplicaLeaseCheckers {
  public:
-  ReplicaLeaseCheckers(const LeaseSettings& settings, ReplicaId self) : settings_(settings), self_(self), voter_(settings) {}
+  ReplicaLeaseCheckers(const LeaseSettings& settings, ReplicaId self)
+      : settings_(settings), self_(self), voter_(settings, self) {}
 
   void AfterStep(const LocalStep& step, const replica::ServerView& view);
 

@@ -74,6 +74,21 @@ TEST_F(VotePromiseCheckerTest, WaitsDuringAndAfterAnUnreliableClock) {
   EXPECT_EQ(Vote(700), "");
 }
 
+TEST_F(VotePromiseCheckerTest, OffersToReplaceItsLeaderOnlyWhileAnotherVoterResponds) {
+  const auto offer = [this](Time now) {
+    Receive<v1::AppendRequest>("term: 1 stalled: true");
+    Send<v1::AppendReply>("term: 1 can_elect: true");
+    return At(now);
+  };
+  Receive<v1::VoteReply>("term: 1", /*conn=*/2, /*sender=*/2);
+  EXPECT_EQ(At(300), "");
+  EXPECT_THAT(offer(300), StartsWith("cause.halt"));
+  Receive<v1::VoteReply>("term: 1", /*conn=*/4, /*sender=*/3);
+  EXPECT_EQ(At(400), "");
+  EXPECT_EQ(offer(500), "");
+  EXPECT_THAT(offer(501), StartsWith("cause.halt"));
+}
+
 TEST_F(VotePromiseCheckerTest, AFollowerGrantsNoLease) {
   Send<v1::KeepAliveReply>("lease_ns: 1");
   EXPECT_THAT(At(500), HasSubstr("does not lead"));
