@@ -20,9 +20,11 @@ void MasterServiceChecker::AfterStep(const ProcessStep& step) {
   const Time before = std::exchange(serves_until_, serves ? view.authority_until : INT64_MIN);
   if (!serves || step.local >= before) {
     cachers_.clear();
+    askers_.clear();
     return;
   }
   CheckRedirects(step);
+  CheckRepetitions(step);
   FollowCachers(step);
   if (settings_->client_cache) CheckCaching(step);
   if (view.held_since != kNever) CheckHeldWrite(step);
@@ -64,6 +66,38 @@ void MasterServiceChecker::CheckRedirects(const ProcessStep& step) const {
     });
   } else if (const auto* const alive = step.Received<v1::KeepAlive>()) {
     step.ForEachSent<v1::KeepAliveReply>([&](ConnId to, const auto& reply) { check(to, alive->epoch(), reply.code()); });
+  }
+}
+
+// While the leader lease lasts, a round is confirmed within two election timeouts. The proof may need the round after the next.
+void MasterServiceChecker::CheckRepetitions(const ProcessStep& step) {
+  const replica::ServerView& view = *step.server;
+  const auto is_held = [&view](uint64_t id) { return view.LeaseOf(SessionId(id)).value_or(replica::LeaseView()).keepalive_held; };
+  if (const auto* const alive = step.Received<v1::KeepAlive>(); alive != nullptr && is_held(alive->session())) {
+    const ConnId conn = step.received.conn;
+    Asker& asker = askers_[alive->session()];
+    if (alive->nonce() > asker.nonce) {
+      asker = {conn, alive->nonce()};
+    } else if (alive->nonce() == asker.nonce && conn >= asker.conn) {
+      asker = {conn, asker.nonce, conn == asker.conn ? std::min(asker.repeated_at, step.local) : step.local};
+    }
+  }
+  step.ForEachSent<v1::KeepAliveReply>([&](ConnId, const v1::KeepAliveReply& reply) {
+    const auto asker = askers_.find(reply.session());
+    if (asker == askers_.end()) return;
+    if (asker->second.repeated_at != kNever) step.Judged("cause.session");
+    askers_.erase(asker);
+  });
+  if (!std::holds_alternative<TimerFired>(step.input)) return;
+  for (auto& [session, asker] : askers_) {
+    if (asker.repeated_at >= step.local - 4 * settings_->election_min) continue;
+    asker.repeated_at = kNever;
+    if (!is_held(session)) {
+      step.NotJudged("cause.session", "a repeated KeepAlive has ended with its connection or its session");
+      continue;
+    }
+    step.Judged("cause.session");
+    step.Report("cause.session", "leaves a repeated KeepAlive of " + SessionText(SessionId(session)) + " unanswered");
   }
 }
 

@@ -2,6 +2,7 @@
 // cause.refusal: it does not send away a request of its own epoch.
 // cause.feature: it lets a client cache a read while no write is under way, and grants a cache lease to one that owes nothing. It
 // holds a write only while some session may owe an acknowledgement, which is why other deadlines may be longer meanwhile.
+// cause.session: it answers a repeated KeepAlive as soon as a majority has confirmed a round.
 // cache.write_wait: a write that removes no lock waits for a cache lease at most, unless a client caches by its session.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_MASTER_SERVICE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_MASTER_SERVICE_CHECKER_H_
@@ -31,6 +32,13 @@ class MasterServiceChecker {
     bool settled = false;  // The master holds the session's next KeepAlive, so it has nothing to tell.
   };
 
+  // The master holds this KeepAlive of a session.
+  struct Asker {
+    ConnId conn;
+    uint64_t nonce = 0;
+    Time repeated_at = kNever;
+  };
+
   using RequestKey = std::tuple<ConnId, uint64_t, uint64_t>;  // The connection, the session and the request's id.
 
   static RequestKey KeyOf(const ProcessStep& step, const v1::Request& request);
@@ -39,6 +47,7 @@ class MasterServiceChecker {
   void FollowCachers(const ProcessStep& step);
   bool IsSettled(const ProcessStep& step, uint64_t session) const;
   void CheckRedirects(const ProcessStep& step) const;
+  void CheckRepetitions(const ProcessStep& step);
   void JudgeCaching(const ProcessStep& step, bool allowed, const std::string& otherwise) const;
   void CheckCaching(const ProcessStep& step) const;
   void FollowRemovals(const ProcessStep& step);
@@ -56,6 +65,7 @@ class MasterServiceChecker {
   std::map<std::pair<uint64_t, uint64_t>, uint64_t> removals_;
   Time removing_at_ = INT64_MIN;        // There was one until then.
   std::map<uint64_t, Cacher> cachers_;  // The clients that may cache, by session.
+  std::map<uint64_t, Asker> askers_;    // The direct clients, by session.
 };
 
 }  // namespace bramah::sim
