@@ -99,6 +99,14 @@ void ExpiryChecker::NoteInput(const ProcessStep& step) {
     if (session.parking == relay->lapsed()) session.parking = 0;
     session.due_from = step.local;
   }
+  if (relay != nullptr && relay->close()) {
+    for (auto& [id, session] : master_->sessions) {
+      const bool parked_there = session.parking != 0 && master_->parkings.at(session.parking).second == step.received.conn;
+      if (!parked_there || session.channel != relay->channel()) continue;
+      session.parking = 0;
+      session.latest = std::max(session.latest, master_->park_renewed[step.received.conn]);
+    }
+  }
   const Message message = Unwrapped(step.received.message);
   const auto* const keep_alive = message.As<v1::KeepAlive>();
   const auto* const request = message.As<v1::Request>();
@@ -133,6 +141,7 @@ void ExpiryChecker::NoteSent(const ProcessStep& step, const Transmission& sent) 
   if (reply->lease_ns() > 0) session.earliest = std::max(session.earliest, step.local + reply->lease_ns() - session.shortest);
   session.direct = session.direct || relay == nullptr;
   session.parking = reply->parking();
+  session.channel = relay == nullptr ? 0 : relay->channel();
   if (session.parking != 0) master_->parkings[session.parking] = {SessionId(reply->session()), sent.conn};
 }
 

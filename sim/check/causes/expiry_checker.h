@@ -50,6 +50,7 @@ class ExpiryChecker {
     std::optional<ConnId> way;   // All its messages came by this connection; none if by several. It is absent before the first.
     ConnId asked_by;             // Its latest KeepAlive came by this connection.
     uint64_t parking = 0;
+    uint64_t channel = 0;  // The proxy has this number for the client that was parked.
     bool zookeeper = false;
     bool direct = false;   // It was renewed without a proxy.
     bool proxied = false;  // One of its messages came through a proxy.

@@ -44,6 +44,28 @@ TEST_F(ExpiryCheckerTest, ASilentSessionEndsWithItsLease) {
   EXPECT_EQ(RunTo(13 * kSecond), "session.dead_ends");
 }
 
+TEST_F(ExpiryCheckerTest, AProxysLeaseKeepsAParkedSessionOnlyUntilItsChannelCloses) {
+  v1::Relay& parks = out().Send<v1::Relay>(ConnId(4));
+  parks.set_channel(3);
+  parks.mutable_keep_alive_reply()->set_session(session_);
+  parks.mutable_keep_alive_reply()->set_parking(1);
+  const auto renew_until = [this](Time until) {
+    std::string reported;
+    while (now_ < until && reported.empty()) {
+      out().Send<v1::Relay>(ConnId(4)).mutable_renewal()->set_lease_ns(12 * kSecond);
+      reported = RunTo(now_ + kSecond);
+    }
+    return reported;
+  };
+  EXPECT_EQ(renew_until(20 * kSecond), "");
+  v1::Relay closes;
+  closes.set_channel(3);
+  closes.set_close(true);
+  checker_.AfterStep(OfReplica(now_, Arrival(4, closes)));
+  EXPECT_EQ(renew_until(30 * kSecond), "");
+  EXPECT_EQ(renew_until(33 * kSecond), "session.dead_ends");
+}
+
 TEST_F(ExpiryCheckerTest, OnlyTheLongestPauseCounts) {
   for (const int seconds : {3, 6, 9}) {
     now_ += 2 * kSecond;
