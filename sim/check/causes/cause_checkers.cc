@@ -11,6 +11,7 @@
 #include "sim/check/causes/clients/client_call_checker.h"
 #include "sim/check/causes/clients/client_session_checker.h"
 #include "sim/check/causes/clients/relay_checker.h"
+#include "sim/check/causes/clients/survey_checker.h"
 #include "sim/check/causes/compaction_checker.h"
 #include "sim/check/causes/deadlines/event_deadline_checker.h"
 #include "sim/check/causes/deadlines/silence_checker.h"
@@ -39,6 +40,7 @@ struct CauseCheckers::OfProcess {
   TimerChecker timers;
   SilenceChecker silences;
   ClientSessionChecker session;
+  SurveyChecker survey;
   ClientCallChecker calls = {};
   RelayChecker relays = {};
   CachePremiseChecker premises = {};
@@ -71,7 +73,8 @@ CauseCheckers::OfProcess CauseCheckers::Fresh() const {
           RequestLimitChecker(settings_),
           TimerChecker(settings_),
           SilenceChecker(settings_),
-          ClientSessionChecker(settings_)};
+          ClientSessionChecker(settings_),
+          SurveyChecker(settings_)};
 }
 
 CauseCheckers::OfProcess& CauseCheckers::Of(ProcessName process) {
@@ -200,6 +203,7 @@ void CauseCheckers::AfterClientStep(const ProcessStep& step) {
   locks_.AfterClientStep(step);
   own.calls.AfterStep(step, record, cached);
   own.session.AfterStep(step, record);
+  own.survey.AfterStep(step);
   requests_.AfterStep(step);
 }
 

@@ -94,6 +94,19 @@ void ClientSessionChecker::CheckQueued(const ProcessStep& step) {
   });
 }
 
+void ClientSessionChecker::CheckStaleReads(const ProcessStep& step) {
+  if (step.Has(CoreEvent::kSessionEnded)) seen_index_ = 0;
+  step.ForEachSent<v1::Request>([&](ConnId conn, const v1::Request& request) {
+    if (conn != conn_ || !request.stale()) return;
+    step.Judged("read.stale");
+    if (request.applied_at_least() < seen_index_) step.Report("read.stale", "asks for a state older than one that it has seen");
+  });
+  const auto* const reply = step.Received<v1::Reply>();
+  if (reply == nullptr || step.received.conn != conn_ || told_ == client::SessionState::kNone) return;
+  const bool ends_call = std::ranges::count(step.effects.ops(), Effects::Op::kReply, &Effects::Ref::op) > 0;
+  if (ends_call && reply->session() == step.client->session.value()) seen_index_ = std::max(seen_index_, reply->applied_index());
+}
+
 // The back-off doubles from 50 ms, and neither it nor a dial takes more than 2 s.
 void ClientSessionChecker::CheckTimers(const ProcessStep& step) const {
   if (told_ == client::SessionState::kNone) return;
@@ -131,6 +144,7 @@ void ClientSessionChecker::AfterStep(const ProcessStep& step, const ClientRecord
   }
   CheckMessages(step, record);
   CheckQueued(step);
+  CheckStaleReads(step);
   // Of calls and replies that come together, only the last one sets the timers [D-99].
   const auto* const fired = std::get_if<TimerFired>(&step.input);
   if ((on_conn && !reply) || (fired != nullptr && fired->timer == TimerId::kConnect)) CheckTimers(step);

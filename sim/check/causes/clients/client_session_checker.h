@@ -2,6 +2,7 @@
 //
 //   event.delivery  the events of a session tell the application of each change of its state and of its master
 //   cause.feature   greetings, CreateSessions and KeepAlives say what the session is and needs, and the client records its cell
+//   read.stale      a stale read asks for a state no older than any response that has ended a call of the session
 //   cause.timeout   a timer is set for the end of the lease and for the next dial, a dial follows a failure only after a
 //                   back-off, and a connection is called stalled only after a silence or near the end of the lease;
 //                   a KeepAlive that a proxy has queued is repeated neither sooner nor later than that proxy asks [D-122]
@@ -28,6 +29,7 @@ class ClientSessionChecker {
   void CheckDial(const ProcessStep& step, const Effects::ConnectOp& dial, bool broken);
   void CheckClose(const ProcessStep& step, CloseReason why);
   void CheckQueued(const ProcessStep& step);
+  void CheckStaleReads(const ProcessStep& step);
   void CheckTimers(const ProcessStep& step) const;
 
   const CauseSettings* settings_;
@@ -45,6 +47,7 @@ class ClientSessionChecker {
   uint64_t queueable_ = 0;  // The nonce of the latest KeepAlive, unless that was a holder's.
   Duration granted_ = 0;    // The length of the latest lease.
   Time queued_until_ = 0;
+  uint64_t seen_index_ = 0;  // A call of the present session has ended with a response of this index.
 };
 
 }  // namespace bramah::sim
