@@ -80,12 +80,14 @@ class Burst : public std::enable_shared_from_this<Burst> {
   }
 
  private:
-  // Notes an unknown outcome. Returns whether the status has the code that the public headers give for its word.
+  // Notes an unknown outcome. Returns whether the status has the code that the headers or the manual give for its word.
   bool Note(const absl::Status& status) {
     using enum absl::StatusCode;
     static const std::map<absl::StatusCode, std::set<std::string>> kWords = {
         {kAlreadyExists, {"exists"}},
-        {kAborted, {"generation_mismatch", "guard_failed"}},
+        {kNotFound, {"not_found"}},
+        {kPermissionDenied, {"permission_denied"}},
+        {kAborted, {"generation_mismatch", "guard_failed", "removed"}},
         {kOutOfRange, {"out_of_bounds"}},
         {kDeadlineExceeded, {"lock_conflict"}},
         {kInvalidArgument, {"bad_path", "bad_option", "wrong_cell"}},

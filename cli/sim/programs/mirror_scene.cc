@@ -79,6 +79,7 @@ struct MirrorScene {
         test.adopt,
         absl::InfiniteDuration(),
         [this](absl::Duration wait, const auto& work) {
+          goes_on = true;
           wait == absl::InfiniteDuration() ? void(rescan = work) : s.host.After(wait, work);
         },
         absl::UnixEpoch,
@@ -99,8 +100,10 @@ struct MirrorScene {
       const auto is_right = [=, this, before = Copy()](const absl::StatusOr<std::string>& result) {
         if (!result.ok()) running = nullptr;
         const std::string wanted = dry && result.ok() ? absl::StrCat("0", test.result + 1) : test.result;
-        return Copy() == (dry ? before : test.copy) && result.value_or(Explain(result.status()).word) == wanted;
+        return (dry || goes_on) && Copy() == (dry ? before : test.copy) &&
+               result.value_or(Explain(result.status()).word) == wanted;
       };
+      goes_on = false;
       s.burst.Ends("a mirror", Pending<std::string>(report = {}), is_right);
       if (!s.burst.unknown() && s.session.state() != SessionState::kEnded) return rescans ? rescan() : Start(test, dry);
       report.Set(absl::UnavailableError(""));
@@ -111,6 +114,7 @@ struct MirrorScene {
   std::string top = s.top.substr(sizeof "/ls/local" - 1);
   Pending<std::string>::Promise report = {};
   std::function<void()> rescan = nullptr;
+  bool goes_on = false;  // Whatever its result, the mirror has planned another scan or attempt.
   std::unique_ptr<mirror::Mirror> running = nullptr;
 };
 

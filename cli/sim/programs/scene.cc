@@ -108,6 +108,10 @@ void OpenAnyhow(Scene& s) {
            node.ephemeral == (open.lifetime == Lifetime::kWhileOpen) && node.lock.permits == std::max(open.permits, 1U) &&
            bool{node.owner} == (open.lifetime == Lifetime::kWithSession);
   });
+  s.burst.Then([&] {
+    const OpenOptions again{.write = open.write, .change_acl = true, .lock_delay = open.lock_delay};
+    if (open.permits == 1) s.burst.Yields("a second Open", Handle::OpenAsync(s.session, s.top + "/n", again), handle);
+  });
   s.burst.Then([&] { LockAnyhow(s, *handle, open); });
   s.burst.Then([&] {
     const auto after = std::make_shared<uint64_t>();
