@@ -145,6 +145,41 @@ TEST_F(DurabilityTest, WhatIsUnderWayWhenItIsStoppedIsSyncedToo) {
   EXPECT_EQ(Recovered().size(), 1u);
 }
 
+TEST_F(DurabilityTest, WhatIsWrittenDuringASyncNeedsAnother) {
+  options_.idle_mark_after = 60 * kSecond;
+  Start(Durability::kEverySecond);
+  Append(1);
+  driver_.Advance(kSecond);
+  ASSERT_TRUE(driver_.Busy(Lane::kBulk));
+  Append(2);
+  const size_t before = SyncsOfLog();
+  driver_.RunAll();
+  driver_.Advance(kSecond);
+  driver_.RunAll();
+  EXPECT_EQ(SyncsOfLog(), before + 2);
+}
+
+TEST_F(DurabilityTest, ANewSegmentDoesNotVouchForAnUnsyncedMark) {
+  Start(Durability::kEverySecond);
+  Append(1);
+  for (int second = 0; second < 2; ++second) {
+    driver_.Advance(kSecond);
+    driver_.RunAll();
+  }
+  storage().SyncForStop();
+  driver_.Flush();
+  driver_.RunAll();
+  driver_.Append(2, {MakeEntry(1, std::string(61 * kBlockBytes, 'b'))});
+  // The batch, the header and then the roll record are written.
+  for (int write = 0; write < 3; ++write) {
+    ASSERT_TRUE(driver_.RunUntil(Lane::kLog, FileOp::kWrite, FileKind::kSegment));
+    driver_.RunOp(Lane::kLog);
+  }
+  CutPower();
+  ASSERT_TRUE(storage().ready()) << driver_.halt()->detail;
+  EXPECT_EQ(Recovered().size(), 2u);
+}
+
 TEST_F(DurabilityTest, TheNextStartMayBeAnotherSetting) {
   Start(Durability::kNo);
   Append(1);

@@ -91,7 +91,8 @@ void WalWriter::AppendBatch(std::vector<FileOp>* ops, bool sync) {
 
 void WalWriter::AppendSegment(const Spare& spare, std::vector<FileOp>* ops) {
   const LogPoint before = end_;
-  if (AwaitsSync() && !starts_over_) ops->push_back(SyncFile(SegmentFile(before.place.seq)));
+  // The header says that all before it is durable, which includes a mark that was written without a sync.
+  if (durable_ < before.place && !starts_over_) ops->push_back(SyncFile(SegmentFile(before.place.seq)));
   const SegmentHeader header{owner_, spare.seq, before.place, before.crc, before.last.Next(), before.last_term};
   Blob head = Blob::Make(kSegmentHeaderBytes, [&](char* to) { end_.crc = StoreSegmentHeader(to, header); });
   end_.place = {spare.seq, kSegmentHeaderBytes};
