@@ -1,4 +1,4 @@
-// What a start, an inspection and a backup would find in a replica's directory after a power cut, or after a bit has flipped.
+// What a start, an inspection and a backup would find in a replica's directory after a power cut, a flipped bit or a lost file.
 #include <vector>
 
 #include "core/backup/backup.h"
@@ -61,6 +61,27 @@ void TryBackup(const ReplicaTrial& trial, storage::Inspection found) {
   trial.Expect("cell.acknowledged_writes", same, "differ from a backup that is made of its directory");
 }
 
+// Damage is refused or harmless, except that the last write may be taken for a torn one [ST-05].
+void CheckDamaged(const ReplicaTrial& trial, Disk& disk, const storage::Inspection& found, LogIndex marked,
+                  const std::string& damage) {
+  const storage::Inspection damaged = storage::Inspect(disk.List(), ReadTrialDisk(disk));
+  const auto state_of = [](const storage::Inspection& of) { return of.snapshot.has_value() ? of.snapshot->state.checksum() : 0; };
+  const bool safe = !damaged.refusals.empty() || (damaged.hard == found.hard && HoldsLogUpTo(damaged, *trial.view.log, marked) &&
+                                                  (damaged.first != found.first || state_of(damaged) == state_of(found)));
+  trial.Expect("raft.durable_before_ack", safe, ("start with wrong data after " + damage).c_str());
+}
+
+// One of the last two segments is the current one; the other may be its spare.
+void TryLostFiles(const ReplicaTrial& trial, const Disk& disk, const storage::Inspection& found, LogIndex marked) {
+  std::vector<FileInfo> files = disk.List();
+  std::erase_if(files, [](const FileInfo& file) { return file.id.kind != FileKind::kSegment; });
+  for (const FileInfo& file : absl::MakeSpan(files).last(std::min<size_t>(files.size(), 2))) {
+    Disk without = disk.Clone();
+    without.Apply({.kind = FileOp::kUnlink, .file = file.id}, nullptr);
+    CheckDamaged(trial, without, found, marked, "the loss of " + FileName(file.id));
+  }
+}
+
 }  // namespace
 
 void TryDirectory(ReplicaTrial& trial, Disk disk, LogIndex marked) {
@@ -75,16 +96,11 @@ void TryDirectory(ReplicaTrial& trial, Disk disk, LogIndex marked) {
   if (!whole) return;
   if (trial.dice.Hit(300'000)) return TryBackup(trial, found);
   if (trial.dice.Hit(200'000)) return TryWrongStart(trial, disk);
-  // Damage is refused or harmless, except that the last write may be taken for a torn one [ST-05].
+  if (synced) TryLostFiles(trial, disk, found, marked);
   constexpr FileKind kKinds[] = {FileKind::kIdentity, FileKind::kVote, FileKind::kSnapshot, FileKind::kSegment};
   const uint64_t kind = Below(trial.dice.Roll(), std::size(kKinds) + 1);
   const auto flipped = disk.FlipBit(trial.dice.Roll(), kind < std::size(kKinds) ? std::optional(kKinds[kind]) : std::nullopt);
-  if (!synced || !flipped.has_value()) return;
-  const storage::Inspection damaged = storage::Inspect(disk.List(), ReadTrialDisk(disk));
-  const auto state_of = [](const storage::Inspection& of) { return of.snapshot.has_value() ? of.snapshot->state.checksum() : 0; };
-  const bool safe = !damaged.refusals.empty() || (damaged.hard == found.hard && HoldsLogUpTo(damaged, log, marked) &&
-                                                  (damaged.first != found.first || state_of(damaged) == state_of(found)));
-  trial.Expect("raft.durable_before_ack", safe, ("start with wrong data after a flip of " + *flipped).c_str());
+  if (synced && flipped.has_value()) CheckDamaged(trial, disk, found, marked, "a flip of " + *flipped);
 }
 
 }  // namespace bramah::sim

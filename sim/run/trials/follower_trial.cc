@@ -6,26 +6,18 @@
 namespace bramah::sim {
 namespace {
 
-constexpr uint64_t kTrialConn = uint64_t{1} << 40;  // The world gives out no id this high.
-
 // The caller may be a member, a former one or a future one, and has one flaw at most [D-31, D-66].
 void TryHandshake(ReplicaTrial& trial, ConnId conn) {
   enum Flaw : uint8_t { kOtherCell, kOtherIncarnation, kUnknownCell, kOtherDisk, kOldRelease, kNoFlaw };
   const v1::Configuration& cell = *trial.view.configuration;
   const int64_t flaw = trial.dice.In(0, kNoFlaw);
-  v1::Hello hello;
-  hello.set_version(1);
-  hello.set_role(v1::Hello::PEER);
-  hello.set_cell(trial.config.cell);
-  hello.set_last_index(UINT32_MAX);
-  hello.set_member(static_cast<uint32_t>(trial.dice.In(1, LatestIdOf(cell) + 1)));
+  v1::Hello hello = GreetingOf(trial, static_cast<uint32_t>(trial.dice.In(1, LatestIdOf(cell) + 1)));
   hello.set_cell_id(flaw == kUnknownCell ? 0 : trial.view.cell_id + (flaw == kOtherCell ? 1 : 0));
   hello.set_incarnation(cell.incarnation() + (flaw == kOtherIncarnation ? 1 : 0));
   const uint64_t lacks = flaw == kOldRelease ? trial.dice.Roll() & (trial.view.cell->features() | cell.features()) : 0;
   hello.set_features(~lacks);
   bool fits = hello.member() > LatestIdOf(cell) && flaw > kUnknownCell;
   if (const v1::Member* const member = FindById(cell.members(), hello.member())) {
-    hello.set_disk_high(member->disk_high());
     hello.set_disk_low(member->disk_low() + (flaw == kOtherDisk ? 1 : 0));
     fits = flaw > kOtherIncarnation && lacks == 0 && (flaw != kOtherDisk || member->disk_low() == 0);
   }
@@ -41,19 +33,10 @@ void TrySnapshot(ReplicaTrial& trial) {
   v1::Configuration lost = *view.configuration;
   lost.set_latest_member(LatestIdOf(lost) + 1);
   const raft::Entry entry(view.term.Next(), view.log->last_time(), raft::EntryKind::kConfiguration, lost.SerializeAsString());
-  v1::AppendRequest append;
-  append.set_term(entry.term().value());
-  append.set_prev_index(view.log->last().value());
-  append.set_prev_term(view.log->last_term().value());
+  v1::AppendRequest append = AppendBehind(*view.log, view.log->last(), entry.term());
   for (int64_t left = trial.dice.In(0, 3); left > 0; --left) append.add_entries(std::string(entry.bytes().view()));
-  v1::SnapshotChunk chunk;
-  chunk.set_term(append.term() + 2);
-  chunk.set_last_term(append.term() + 1);
-  chunk.set_last_index(append.prev_index() + 2);
-  chunk.set_cluster_time(entry.cluster_time() + 1);
-  chunk.set_configuration(view.configuration->SerializeAsString());
-  view.cell->Save(chunk.mutable_data());
-  chunk.set_total(chunk.data().size());
+  v1::SnapshotChunk chunk = SnapshotAt(view, view.log->last() + 2, entry.term().Next());
+  chunk.set_term(chunk.term() + 1);
   trial.Ask<v1::AppendReply>(append);
   trial.Ask<v1::SnapshotReply>(chunk);
   trial.Expect("state.digest", !view.HasIncomingSnapshot(), "take a snapshot with a wrong checksum");
@@ -77,10 +60,7 @@ void TryFollower(ReplicaTrial& trial) {
 }
 
 void TryStaleRead(ReplicaTrial& trial) {
-  v1::Hello hello;
-  hello.set_version(1);
-  hello.set_role(v1::Hello::CLIENT);
-  hello.set_cell(trial.config.cell);
+  const v1::Hello hello = ClientGreetingOf(trial);
   trial.conn = ConnId(kTrialConn);
   trial.Step(ConnUp{trial.conn, &hello});
   const uint64_t applied = trial.view.applied.value();

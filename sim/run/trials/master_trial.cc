@@ -174,4 +174,24 @@ void TryMaster(ReplicaTrial& trial, const v1::Request& request) {
   trial.Expect("cause.feature", held == 0, "resign without answering the KeepAlives that it holds");
 }
 
+// The successor commits the same commands in its own term. Their clients must ask it for the results.
+void TryDeposition(ReplicaTrial& trial) {
+  ConnectLeader(trial);
+  if (!trial.conn) return trial.NotJudged("cell.acknowledged_writes", "no other member could depose the master of a trial");
+  const raft::Log& log = *trial.view.log;
+  v1::AppendRequest append = AppendBehind(log, trial.view.commit, trial.view.term.Next());
+  for (LogIndex index = trial.view.commit.Next(); index <= log.last(); index = index.Next()) {
+    const raft::Entry& own = log.At(index);
+    append.add_entries(
+        std::string(raft::Entry(Term(append.term()), own.cluster_time(), own.kind(), own.payload()).bytes().view()));
+  }
+  append.set_commit(log.last().value());
+  bool acknowledges = false;
+  const LocalStep step = trial.Step(Deliver{trial.conn, {MessageKind::kAppendRequest, &append}});
+  step.ForEachSent<v1::Reply>([&acknowledges](ConnId, const v1::Reply& reply) {
+    acknowledges = acknowledges || (reply.session() != 0 && reply.outcome().code() == v1::OK);
+  });
+  trial.Expect("cell.acknowledged_writes", !acknowledges, "take its successor's entries for its own");
+}
+
 }  // namespace bramah::sim

@@ -14,6 +14,8 @@
 
 namespace bramah::sim {
 
+inline constexpr uint64_t kTrialConn = uint64_t{1} << 40;  // The world gives out no id this high.
+
 struct ReplicaTrial : StepReporter {
   // The result is valid until the next step.
   LocalStep Step(const Input& next) {
@@ -60,14 +62,31 @@ inline uint32_t LatestIdOf(const v1::Configuration& cell) {
   return latest;
 }
 
+// Returns the handshake of a replica of the same cell that knows all features.
+v1::Hello GreetingOf(const ReplicaTrial& trial, uint32_t member);
+// Returns the handshake of a client without a session.
+v1::Hello ClientGreetingOf(const ReplicaTrial& trial);
+// Lets another member connect as `trial.conn`, which is none if the replica is alone.
+void ConnectLeader(ReplicaTrial& trial);
+// Returns a message without entries that the leader of `term` would send. `log` has to know `prev`.
+v1::AppendRequest AppendBehind(const raft::Log& log, LogIndex prev, Term term);
+// Returns the replica's state as a snapshot of the entry `index` of `term`, in one chunk that lacks its checksum.
+v1::SnapshotChunk SnapshotAt(const replica::ServerView& view, LogIndex index, Term term);
+
 // The replica has just accepted a message of its leader.
 void TryFollower(ReplicaTrial& trial);
 // The replica needs more than one step to apply what is committed.
 void TryStaleRead(ReplicaTrial& trial);
 // The master has just answered `request`.
 void TryMaster(ReplicaTrial& trial, const v1::Request& request);
+// The master has applied what is committed, and has proposed more.
+void TryDeposition(ReplicaTrial& trial);
+// The master serves.
+void TryClients(ReplicaTrial& trial);
 // The replica has just written the rest of its log to `disk`, which is a copy. The write before ended with the entry `marked`.
 void TryDirectory(ReplicaTrial& trial, Disk disk, LogIndex marked);
+// The occasion is the same.
+void TryRestarts(const ReplicaTrial& trial, Disk disk);
 
 }  // namespace bramah::sim
 

@@ -5,12 +5,13 @@
 #include "core/api/command_kinds.h"
 #include "core/cell/cell.h"
 #include "sim/base/stream.h"
-#include "sim/run/trials/trial.h"
 
 namespace bramah::sim {
 namespace {
 
-constexpr uint64_t kTrialsDraw = 100;  // This is an entity of Stream::kOperator.
+// These are entities of Stream::kOperator.
+constexpr uint64_t kTrialsDraw = 100;
+constexpr uint64_t kUpsetsDraw = 101;
 
 void TryStatus(ReplicaTrial& trial) {
   const replica::ServerView& view = trial.view;
@@ -50,8 +51,10 @@ Trials::Trials(World& world, Nodes& nodes, Reporter* reporter)
       nodes_(nodes),
       reporter_(reporter),
       dice_(world.plan().seed(), Stream::kOperator, kTrialsDraw),
+      upsets_(world.plan().seed(), Stream::kOperator, kUpsetsDraw),
       seen_(world.replicas()) {
   for (const Occasion common : {kFollowed, kAnswered, kWroteLog}) due_[common] = dice_.In(0, world.plan().duration_ns());
+  due_[kProposed] = upsets_.In(0, world.plan().duration_ns());
 }
 
 std::optional<Trials::Occasion> Trials::DueIn(Time at, ProcessId process, const Input& input, const Effects& effects,
@@ -62,6 +65,8 @@ std::optional<Trials::Occasion> Trials::DueIn(Time at, ProcessId process, const 
     return wrote;
   if (at >= due_[kLags] && view.commit > view.applied && view.commit - view.applied > nodes_.ConfigOf(process).step_work_max)
     return kLags;
+  const bool proposed = view.phase == replica::Phase::kServing && view.log->last() > seen.last && view.applied == view.commit;
+  if (at >= due_[kProposed] && proposed) return kProposed;
   const auto* const deliver = std::get_if<Deliver>(&input);
   if (deliver == nullptr || effects.ops().empty() || effects.ops().back().op != Effects::Op::kSend) return std::nullopt;
   const Effects::SendOp& last = effects.send(effects.ops().back());
@@ -78,9 +83,14 @@ std::optional<Trials::Occasion> Trials::DueIn(Time at, ProcessId process, const 
   return read && effects.ops().size() == 1 ? std::optional(kAnswered) : std::nullopt;
 }
 
+ReplicaTrial Trials::Copy(Time at, ProcessId process, const Node& node, const Input& input, Dice& dice) {
+  const StepReporter reporter(reporter_, {ProcessName::kReplica, process + 1}, at);
+  const replica::Server& server = static_cast<const ServerNode&>(node).server();
+  return {reporter, server, nodes_.ConfigOf(process), world_.ClockOf(process).ToLocal(at), ConnOf(input), dice, out_};
+}
+
 void Trials::Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) {
   if (!world_.IsReplica(process)) return;
-  const replica::Server& server = static_cast<const ServerNode&>(node).server();
   const replica::ServerView& view = *node.server_view();
   const Seen seen = seen_[process];
   const LogIndex last = view.log->last();
@@ -88,10 +98,14 @@ void Trials::Stepped(Time at, ProcessId process, const Node& node, const Input& 
   if (!seen.last || view.halted) return;
   const std::optional<Occasion> occasion = DueIn(at, process, input, effects, seen);
   if (!occasion.has_value() || view.cell->id() == 0 || view.HasIncomingSnapshot() || reporter_->failed()) return;
-  due_[*occasion] = at + dice_.In(0, 4 * at + world_.plan().duration_ns());
-  const StepReporter reporter(reporter_, {ProcessName::kReplica, process + 1}, at);
-  ReplicaTrial trial{reporter, server, nodes_.ConfigOf(process), world_.ClockOf(process).ToLocal(at), ConnOf(input), dice_, out_};
-  if (occasion == kWroteLog || occasion == kShortenedLog) TryDirectory(trial, world_.DiskOf(process).Clone(), seen.durable);
+  Dice& dice = occasion == kProposed ? upsets_ : dice_;
+  due_[*occasion] = at + dice.In(0, 4 * at + world_.plan().duration_ns());
+  ReplicaTrial trial = Copy(at, process, node, input, dice);
+  if (occasion == kProposed) return trial.dice.Hit(500'000) ? TryDeposition(trial) : TryClients(trial);
+  if (occasion == kWroteLog || occasion == kShortenedLog) {
+    TryRestarts(Copy(at, process, node, input, upsets_), world_.DiskOf(process).Clone());
+    TryDirectory(trial, world_.DiskOf(process).Clone(), seen.durable);
+  }
   if (occasion == kLags) return TryStaleRead(trial);
   TryStatus(trial);
   if (occasion == kFollowed) TryFollower(trial);

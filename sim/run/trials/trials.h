@@ -9,6 +9,7 @@
 #include "sim/check/step.h"
 #include "sim/plan/streams.h"
 #include "sim/run/nodes.h"
+#include "sim/run/trials/trial.h"
 
 namespace bramah::sim {
 
@@ -20,7 +21,7 @@ class Trials final : public Observer {
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override;
 
  private:
-  enum Occasion : uint8_t { kFollowed, kAnswered, kWroteLog, kShortenedLog, kSentChunk, kLags, kOccasions };
+  enum Occasion : uint8_t { kFollowed, kAnswered, kWroteLog, kShortenedLog, kSentChunk, kLags, kProposed, kOccasions };
   // This describes a replica's log after its previous step.
   struct Seen {
     LogIndex last;
@@ -30,11 +31,14 @@ class Trials final : public Observer {
 
   // Returns the occasion that the step offers, if a trial of that kind is due.
   std::optional<Occasion> DueIn(Time at, ProcessId process, const Input& input, const Effects& effects, const Seen& seen) const;
+  // Returns a trial on a copy of the replica.
+  ReplicaTrial Copy(Time at, ProcessId process, const Node& node, const Input& input, Dice& dice);
 
   World& world_;
   Nodes& nodes_;
   Reporter* reporter_;
   Dice dice_;
+  Dice upsets_;  // The long trials draw from this one, so that a change to them moves no other trial.
   std::array<Time, kOccasions> due_ = {};
   std::vector<Seen> seen_;
   Effects out_;
