@@ -138,6 +138,19 @@ TEST_F(SessionTest, AChosenLeaseFreesTheLockOfADeadHolderInThatTimeThroughAFailo
   }
 }
 
+TEST_F(SessionTest, ALockIsUncertainAfterAJeopardyUntilTheNewMasterHasConfirmedIt) {
+  const Lock lock = wired_.Await(ann_.AcquireAsync("/ls/local/held")).value();
+  wired_.loop().Cut("ann", true);
+  wired_.Pass(absl::Seconds(8));
+  wired_.loop().cell().Restart(WiredLibrary::kThisRelease);
+  wired_.Pass(absl::Seconds(5));
+  ASSERT_EQ(ann_.state(), SessionState::kJeopardy);
+  wired_.loop().Cut("ann", false);
+  wired_.loop().RunUntil([&lock] { return lock.certain_for() > absl::ZeroDuration(); }, 5 * kSecond);
+  EXPECT_EQ(ann_.state(), SessionState::kActive);
+  EXPECT_TRUE(lock.held());
+}
+
 TEST_F(SessionTest, AShortLeaseHasMostOfItsLengthLeftAtAnyTime) {
   Session holder = wired_.Open("cy", {.lease = absl::Seconds(2)});
   const Lock lock = wired_.Await(holder.AcquireAsync("/ls/local/l")).value();

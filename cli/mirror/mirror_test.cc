@@ -1,6 +1,7 @@
 #include "cli/mirror/mirror.h"
 
 #include <functional>
+#include <optional>
 
 #include "bramah/recipes.h"
 #include "bramah/testing/wired_library.h"
@@ -36,6 +37,26 @@ TEST(MirrorTest, WatchesADirectoryThatWasReplacedBetweenTwoListings) {
   ASSERT_TRUE(wired.Await(writer.WriteAsync("/ls/local/source/d/f", "one")).ok());
   wired.Pass(absl::Seconds(1));
   EXPECT_TRUE(wired.cell().Exists("/copy/d/f"));
+}
+
+TEST(MirrorTest, AStandbyJudgesTheTargetAgainWhenItGetsTheLock) {
+  WiredLibrary wired;
+  Session writer = wired.Open("bob");
+  ASSERT_TRUE(wired.Await(MakeDirectoriesAsync(writer, "/ls/local/source")).ok());
+  SessionKeeper first = SessionKeeper::Start(WiredLibrary::OptionsOf("ann")).value();
+  SessionKeeper second = SessionKeeper::Start(WiredLibrary::OptionsOf("cat")).value();
+  std::optional<Mirror> active(std::in_place, first, first, WithoutRescans());
+  wired.Pass(absl::Seconds(1));
+  bool refuses = false;
+  Settings settings = WithoutRescans();
+  settings.on_problem = [&refuses](const absl::Status&, bool refused) { refuses = refused; };
+  const Mirror standby(second, second, settings);
+  wired.Pass(absl::Seconds(1));
+  ASSERT_TRUE(wired.Await(writer.WriteAsync("/ls/local/copy.mirror", "another program's")).ok());
+  ASSERT_FALSE(refuses);
+  active.reset();
+  wired.Pass(absl::Seconds(1));
+  EXPECT_TRUE(refuses);
 }
 
 }  // namespace

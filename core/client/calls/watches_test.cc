@@ -210,6 +210,15 @@ TEST_F(ClientWatches, AfterAFailOverEveryWatchedNodeIsLookedAt) {
   EXPECT_EQ(h.client.view().calls_pending, 0u);
 }
 
+TEST_F(ClientWatches, AHandleThatAwaitsOnlyARemovalIsLookedAtToo) {
+  Watch(v1::EVENT_HANDLE_INVALID);
+  FailOver();
+  const auto looks = h.Requests(v1::GET_STAT);
+  ASSERT_EQ(looks.size(), 1u);
+  AnswerLook(looks[0], v1::STALE_HANDLE, 0);
+  EXPECT_EQ(Told(), Strings({"MasterFailedOver", "HandleInvalid"}));
+}
+
 TEST_F(ClientWatches, ALookIsRepeatedUntilThePresentMasterAnswersIt) {
   Watch(kNode, 3);
   FailOver();

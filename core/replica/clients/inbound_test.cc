@@ -50,6 +50,11 @@ TEST_F(InboundTest, RejectsAClientUntilAPlaceIsFree) {
   EXPECT_TRUE(Admit(ConnId(6)));
 }
 
+TEST_F(InboundTest, KeepsThePlaceOfAZooKeeperSessionForItsReturn) {
+  EXPECT_TRUE(inbound_.AdmitZooKeeper(kOne, "new", SessionId(), /*sessions=*/2).has_value());
+  EXPECT_FALSE(inbound_.AdmitZooKeeper(kOther, "old", SessionId(7), /*sessions=*/2).has_value());
+}
+
 TEST_F(InboundTest, ResumesADelayedRequestWhenItIsDue) {
   ASSERT_TRUE(Admit(kOne));
   EXPECT_TRUE(Pass(kOne, 1));

@@ -71,6 +71,12 @@ TEST_F(ParkedLeaseTest, ARecallKeepsTheParkLeaseOfThatMoment) {
   EXPECT_EQ(leases_.TakeRecalls().at(0).parking, parking_);
 }
 
+TEST_F(ParkedLeaseTest, AClosedChannelEndsTheParking) {
+  leases_.HangUp(session_, ChannelOf(kProxy, 2));
+  leases_.ExtendPark(105 * kSecond, kProxy);
+  EXPECT_EQ(leases_.EndOf(*leases_.Find(session_)), 100 * kSecond + kLease);
+}
+
 TEST_F(ParkedLeaseTest, OnlyTheLapseOfThePresentParkingEndsIt) {
   leases_.Lapse(session_, parking_ + 1);
   EXPECT_TRUE(leases_.Due(100 * kSecond).empty());
