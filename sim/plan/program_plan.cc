@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/plan/profile_parts.h"
 #include "sim/plan/settings.h"
+#include "sim/plan/timing.h"
 
 namespace bramah::sim {
 namespace {
