@@ -16,6 +16,7 @@
 #include "bramah/recipes.h"
 #include "bramah/testing/wired_library.h"
 #include "gtest/gtest.h"
+#include "sim/run/testing/wired_cell.h"
 
 namespace bramah {
 namespace {
@@ -145,8 +146,22 @@ TEST_F(SessionTest, ALockIsUncertainAfterAJeopardyUntilTheNewMasterHasConfirmedI
   wired_.loop().cell().Restart(WiredLibrary::kThisRelease);
   wired_.Pass(absl::Seconds(5));
   ASSERT_EQ(ann_.state(), SessionState::kJeopardy);
+
+  // Each response overtakes those before it, so the lease arrives before the confirmation of the lock.
+  sim::WiredCell& cell = wired_.loop().cell();
+  constexpr int kAnn = 0;
+  for (int round = 0; round < 10 && cell.view(kAnn).lease_end <= cell.now(); ++round) {
+    while (cell.Deliver(kAnn, /*to_client=*/false, 0)) cell.Pass(1);
+    size_t latest = 100;
+    while (!cell.Deliver(kAnn, /*to_client=*/true, latest) && latest > 0) --latest;
+  }
+  wired_.Settle();
+  ASSERT_GT(cell.view(kAnn).lease_end, cell.now());
+  EXPECT_EQ(ann_.state(), SessionState::kJeopardy);
+  EXPECT_FALSE(lock.held());
+
   wired_.loop().Cut("ann", false);
-  wired_.loop().RunUntil([&lock] { return lock.certain_for() > absl::ZeroDuration(); }, 5 * kSecond);
+  wired_.Settle();
   EXPECT_EQ(ann_.state(), SessionState::kActive);
   EXPECT_TRUE(lock.held());
 }
