@@ -1,6 +1,7 @@
 #include "cli/misuse.h"
 
 #include <algorithm>
+#include <iterator>
 #include <string_view>
 
 #include "bramah/internal/command_line/shell_word.h"
@@ -54,9 +55,22 @@ size_t CommandWithoutDashes(const CLI::App& verb, const std::vector<std::string>
   return 0;
 }
 
+// `word` may be the value of an option that belongs behind the verb.
+Failure NoSuchVerb(const CLI::App& app, const std::string& known, const std::vector<std::string>& args, const std::string& word) {
+  const auto at = std::find(args.begin(), args.end(), word);
+  const std::string before = at == args.begin() ? "" : *std::prev(at);
+  if (before.starts_with("--") && before != "--" && before.find('=') == std::string::npos && !app.get_option_no_throw(before)) {
+    return UsageFailure("'" + known + "' has no option '" + before + "'",
+                        "write a command's options after its name, or run '" + known + " --help'");
+  }
+  return UsageFailure("'" + known + "' has no command '" + word + "'", "run '" + known + " --help'");
+}
+
 }  // namespace
 
-bool HasVerbs(const CLI::App& app) { return !app.get_subcommands([](const CLI::App*) { return true; }).empty(); }
+bool HasVerbs(const CLI::App& app) {
+  return !app.get_subcommands([](const CLI::App*) { return true; }).empty();
+}
 
 std::string VerbOf(const std::vector<std::string>& args) {
   const std::vector<std::string> words = Words(args, 1);
@@ -69,12 +83,15 @@ Failure Misuse(const CLI::App& app, const std::vector<std::string>& args, const 
   for (const std::string& word : Words(args, 2)) {
     if (!HasVerbs(*at)) break;
     const CLI::App* verb = FindVerb(*at, word);
-    if (verb == nullptr) return UsageFailure("'" + known + "' has no command '" + word + "'", "run '" + known + " --help'");
+    if (verb == nullptr) return NoSuchVerb(app, known, args, word);
     known += " " + word;
     at = verb;
   }
   const bool runs_commands = at->get_name() == "lock" || at->get_name() == "elect";
   if (const size_t command = runs_commands ? CommandWithoutDashes(*at, args) : 0; command != 0) {
+    const auto dashes = std::find(args.begin(), args.begin() + static_cast<ptrdiff_t>(command), "--");
+    if (dashes != args.begin() && dashes != args.begin() + static_cast<ptrdiff_t>(command))
+      return UsageFailure(*std::prev(dashes) + " has no value", "write one before the '--'");
     std::vector<std::string> right = args;
     right.insert(right.begin() + static_cast<ptrdiff_t>(command), "--");
     return UsageFailure("'--' is missing before the command", "write: bramah " + QuotedLine(right));
