@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -45,6 +46,7 @@ int Watchdog::Start(Time deadline) {
   pid_ = fork();
   if (pid_ == 0) {
     setsid();
+    prctl(PR_SET_NAME, "lock-watchdog");  // A signal to all processes named bramah must not stop this one too.
     // Nothing is kept open for the sake of this process: no pipe of the shell, no connection to the cell, no locked file.
     dup2(ends[1], STDIN_FILENO);
     close_range(STDIN_FILENO + 1, ~0U, 0);
@@ -62,6 +64,11 @@ int Watchdog::Start(Time deadline) {
 }
 
 void Watchdog::Feed(Time deadline) {
+  if (pid_ > 0 && waitpid(pid_, nullptr, WNOHANG) == pid_) {
+    pid_ = 0;
+    Stop();
+    Start(deadline);
+  }
   if (deadline != fed_ && send(fd_, &deadline, sizeof(deadline), MSG_NOSIGNAL | MSG_DONTWAIT) > 0) fed_ = deadline;
 }
 

@@ -19,7 +19,7 @@ class Watchdog {
   // Starts it: at `deadline` (net_real::Now) it kills all that this process has started, and whatever is started later, until
   // Stop. An errno if there can be none. REQUIRES: AdoptOrphans() before.
   int Start(Time deadline);
-  // Puts the deadline off. Not taken back once it has passed.
+  // Puts the deadline off. Not taken back once it has passed. Starts a new process if somebody has killed it.
   void Feed(Time deadline);
   // Ends it; whether it had to kill.
   bool Stop();

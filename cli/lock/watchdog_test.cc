@@ -44,6 +44,27 @@ TEST_F(WatchdogTest, HarmsNobodyWhileItIsFed) {
   EXPECT_EQ(Descendants(getpid(), 0).size(), 1u) << "it is gone";
 }
 
+TEST_F(WatchdogTest, IsReplacedAfterItWasKilled) {
+  Watchdog watchdog;
+  const Time deadline = net_real::Now() + 3600 * kSecond;
+  ASSERT_EQ(watchdog.Start(deadline), 0);
+  const pid_t first = watchdog.pid();
+  ASSERT_EQ(kill(first, SIGKILL), 0);
+  ASSERT_TRUE(WaitFor([&] {
+    watchdog.Feed(deadline);
+    return watchdog.pid() != first;
+  }));
+  watchdog.Feed(net_real::Now());
+  EXPECT_TRUE(WaitFor([this] { return command_.Poll(); }));
+  EXPECT_TRUE(watchdog.Stop());
+}
+
+TEST_F(WatchdogTest, HasANameOfItsOwn) {
+  Watchdog watchdog;
+  ASSERT_EQ(watchdog.Start(net_real::Now() + 3600 * kSecond), 0);
+  EXPECT_TRUE(WaitFor([&] { return NameOf(watchdog.pid()).ends_with("(lock-watchdog)"); })) << NameOf(watchdog.pid());
+}
+
 // Ctrl-Z, Ctrl-C and `kill %1` go to a process group.
 TEST_F(WatchdogTest, IsInNobodysGroupAndEndedByNobody) {
   Watchdog watchdog;
