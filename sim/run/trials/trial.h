@@ -1,5 +1,5 @@
 // A trial gives drawn inputs to a copy of a replica or of its directory, and compares the results with a model. It thus reaches
-// inputs that no correct process sends, or that would end the run, in the states of that run. No effect of the copy is executed.
+// inputs that no correct process sends, or that would end the run, in the states of that run. The run sees none of its effects.
 #ifndef BRAMAH_SIM_RUN_TRIALS_TRIAL_H_
 #define BRAMAH_SIM_RUN_TRIALS_TRIAL_H_
 
