@@ -190,6 +190,17 @@ TEST_F(JobTest, CtrlCEndsAScriptButNotWhatItRunsInTheBackground) {
   EXPECT_EQ(terminal.screen().find("went-on"), std::string::npos) << terminal.screen();
 }
 
+TEST_F(JobTest, CtrlCReachesACommandThatHasMadeAGroupOfItsOwn) {
+  Terminal terminal(environment_);
+  terminal.Type("$b lock $l -- timeout 600 sh -c 'echo $$ > $w/pid; exec sleep 600'\n");
+  const pid_t worker = ProcessIn("pid");
+  terminal.Type(kCtrlC);
+  terminal.Type("echo code \"\"$?\n");
+  ASSERT_TRUE(terminal.Shows("code 130")) << terminal.screen();
+  EXPECT_TRUE(IsGone(worker));
+  EXPECT_TRUE(IsFree());
+}
+
 TEST_F(JobTest, ACommandIsGivenTheSignalSettingsOfItsStarter) {
   const std::string settings = "env --ignore-signal=INT,HUP,CHLD,USR1 --block-signal=USR2,WINCH ";
   const std::string tell = "grep -E 'Sig(Blk|Ign)' /proc/self/status";

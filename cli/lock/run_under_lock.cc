@@ -157,7 +157,9 @@ class Run {
   void On(const Arrival& arrival) {
     if (arrival.number == SIGTSTP) return Pause(arrival);
     signalled_ = signalled_ || IsFatal(arrival.number);
-    if (!ReachedTheGroup(arrival)) Send(arrival.number);
+    if (!ReachedTheGroup(arrival)) return Send(arrival.number);
+    // A command that has left the group, as timeout(1) does, has not heard the key.
+    if (getpgid(command_.pid()) != getpgrp()) command_.Signal(arrival.number);
   }
 
   // A shell dies of a signal at once, while its workers may still finish their work. REQUIRES: the command has ended.

@@ -15,8 +15,8 @@
 //   setsid, a supervisor
 //   nohup                    as without it                    SIGHUP is ignored by both.
 //
-// Signals that a process sends to bramah are handed on to CMD; what the terminal sends has reached the whole group already.
-// CMD may leave the group, and start others that do (an interactive shell makes a group of every job). All of them are found by
+// Signals that a process sends to bramah are handed on to CMD; what the terminal sends, only if CMD has left the group.
+// CMD may also start others that leave it (an interactive shell makes a group of every job). All of them are found by
 // their descent, see descendants.h. The watchdog (watchdog.h) has a session of its own, where no key and no `kill %1` stops it.
 // The replicas of `cell up` have groups of their own (`own_group`): a Ctrl-C reaches `cell up`, which ends them in order.
 #ifndef BRAMAH_CLI_PROCESS_PROCESS_H_
