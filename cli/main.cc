@@ -67,7 +67,8 @@ constexpr const char* kFooter =
     "  BRAMAH_LOCK_GENERATION: the fencing token for the protected resource; increases when the lock goes from free to held\n"
     "  BRAMAH_LOCK_PERMIT: the index of the permit, from 0 (see --permits); each permit has its own generation\n"
     "  BRAMAH_SEQUENCER: name, mode, generation and permit as a signed string that `check` verifies\n"
-    "  BRAMAH_SESSION: the session that holds the lock\n\n"
+    "  BRAMAH_SESSION: the session that holds the lock\n"
+    "  BRAMAH_RUN_ and a number: with --token, the mark by which a rerun recognizes the command\n\n"
     "With --tls (BRAMAH_TLS), connections are encrypted and authenticated by certificates: see 'bramah cert --help'.";
 
 // Whether errors are to be JSON, even if the command line cannot be parsed.

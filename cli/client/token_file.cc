@@ -8,35 +8,63 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 #include <thread>
 
+#include "absl/functional/function_ref.h"
+#include "absl/strings/str_cat.h"
 #include "cli/process/process.h"
+#include "core/base/hash.h"
 #include "net_real/base/input.h"
 #include "net_real/base/words.h"
 
 namespace bramah::cli {
 namespace {
 
+namespace fs = std::filesystem;
 using net_real::Failure;
 
 constexpr size_t kTokenBytesMax = 256;  // more than any token has, also in UTF-16
 constexpr int kFirstInherited = 64;     // below are those that shells and scripts use for files of their own
 constexpr Duration kRetryPeriod = 10 * kMillisecond;
 
-// The first process that has the file open; 0 if none can be seen.
-pid_t UserOf(const struct stat& file) {
-  namespace fs = std::filesystem;
+// Returns the first other process whose folder in /proc passes the test, or 0.
+pid_t FindProcess(absl::FunctionRef<bool(const fs::path&)> test) {
   std::error_code error;
   for (fs::directory_iterator process("/proc", error); !error && process != fs::directory_iterator(); process.increment(error)) {
     const pid_t pid = std::atoi(process->path().filename().c_str());
-    if (pid == 0 || pid == getpid()) continue;
-    std::error_code gone;
-    for (fs::directory_iterator fd(process->path() / "fd", gone); !gone && fd != fs::directory_iterator(); fd.increment(gone)) {
-      struct stat open;
-      if (stat(fd->path().c_str(), &open) == 0 && open.st_dev == file.st_dev && open.st_ino == file.st_ino) return pid;
-    }
+    if (pid != 0 && pid != getpid() && test(process->path())) return pid;
   }
   return 0;
+}
+
+bool HasOpen(const fs::path& process, const struct stat& file) {
+  std::error_code gone;
+  for (fs::directory_iterator fd(process / "fd", gone); !gone && fd != fs::directory_iterator(); fd.increment(gone)) {
+    struct stat open;
+    if (stat(fd->path().c_str(), &open) == 0 && open.st_dev == file.st_dev && open.st_ino == file.st_ino) return true;
+  }
+  return false;
+}
+
+bool HasVariable(const fs::path& process, const std::string& name) {
+  std::ifstream environment(process / "environ");
+  for (std::string variable; std::getline(environment, variable, '\0');) {
+    if (variable.starts_with(name + "=")) return true;
+  }
+  return false;
+}
+
+// The name differs for each token, so that nested commands carry all their marks. It is too short to reveal the token.
+std::string MarkOf(const SessionToken& token) { return absl::StrCat("BRAMAH_RUN_", absl::Hex(Hash64(FormatToken(token)))); }
+
+// A process that was killed a moment ago may still be ending. Returns whether `done` became true, and reduces `patience`.
+bool RetryUntil(absl::FunctionRef<bool()> done, Duration& patience) {
+  for (; !done(); patience -= kRetryPeriod) {
+    if (patience <= 0) return false;
+    std::this_thread::sleep_for(std::chrono::nanoseconds(kRetryPeriod));
+  }
+  return true;
 }
 
 }  // namespace
@@ -50,13 +78,10 @@ std::optional<Failure> TokenFile::Unusable(const std::string& what, int error) c
                  "specify a writable file on a local disk"};
 }
 
-// A process that was killed a moment ago may still be ending.
-bool TokenFile::Lock(Duration patience) {
-  for (;; patience -= kRetryPeriod) {
-    if (flock(fd_, LOCK_EX | LOCK_NB) == 0) return true;
-    if (errno != EWOULDBLOCK || patience <= 0) return false;
-    std::this_thread::sleep_for(std::chrono::nanoseconds(kRetryPeriod));
-  }
+Failure TokenFile::InUse(pid_t user) const {
+  return {net_real::kExitConflict, "token_in_use",
+          (user == 0 ? "a running command" : NameOf(user)) + " uses the token file " + path_,
+          "wait until it and its descendants have exited, or specify another file"};
 }
 
 // What a process starts gets the descriptor, and with it the lock: the same open file. At a number that is in nobody's way.
@@ -80,13 +105,10 @@ std::optional<Failure> TokenFile::Open(const std::string& path, Duration patienc
   }
   // Whoever reads the token can end the session that it names.
   if ((status.st_mode & 077) != 0 && fchmod(fd_, 0600) != 0) return Unusable("restrict access to", errno);
-  if (!Lock(patience)) {
-    if (errno != EWOULDBLOCK) return Unusable("lock", errno);
-    const pid_t user = UserOf(status);
-    return Failure{net_real::kExitConflict, "token_in_use",
-                   (user == 0 ? "a running command" : NameOf(user)) + " uses the token file " + path,
-                   "wait until it and its descendants have exited, or specify another file"};
-  }
+  int error = 0;
+  RetryUntil([&] { return (error = flock(fd_, LOCK_EX | LOCK_NB) == 0 ? 0 : errno) != EWOULDBLOCK; }, patience);
+  if (error == EWOULDBLOCK) return InUse(FindProcess([&status](const fs::path& process) { return HasOpen(process, status); }));
+  if (error != 0) return Unusable("lock", error);
   HandOn();
   std::string text;
   const std::optional<Failure> unread = net_real::ReadText(fd_, "the token file " + path, kTokenBytesMax, &text);
@@ -95,9 +117,14 @@ std::optional<Failure> TokenFile::Open(const std::string& path, Duration patienc
     if (text.empty()) return std::nullopt;
     former_ = ParsePassedToken(std::string(net_real::Trimmed(text)));
   }
-  if (former_.has_value()) return std::nullopt;
-  return Failure{net_real::kExitBadData, "bad_token", path + " does not contain a session token",
-                 "specify another file, or remove this one: its session's locks are then released when the session expires"};
+  if (!former_.has_value()) {
+    return Failure{net_real::kExitBadData, "bad_token", path + " does not contain a session token",
+                   "specify another file, or remove this one: its session's locks are then released when the session expires"};
+  }
+  const auto marked = [mark = MarkOf(*former_)](const fs::path& process) { return HasVariable(process, mark); };
+  pid_t user = 0;
+  if (!RetryUntil([&] { return (user = FindProcess(marked)) == 0; }, patience)) return InUse(user);
+  return std::nullopt;
 }
 
 Failure TokenFile::Refused() const {
@@ -112,15 +139,15 @@ std::optional<Failure> TokenFile::Keep(const SessionToken& token) {
   if (bytes != static_cast<ssize_t>(text.size())) return Unusable("write", bytes < 0 ? errno : ENOSPC);
   // An editor may have made the file longer.
   if (ftruncate(fd_, bytes) != 0 || fdatasync(fd_) != 0) return Unusable("write", errno);
-  kept_ = true;
+  mark_ = MarkOf(token);
   return std::nullopt;
 }
 
 // If this fails the session is named once more when it is gone, which does no harm. Unlocked by hand: what the command has left
 // running on purpose, a daemon for example, has the file open and is in nobody's way.
 void TokenFile::Clear() {
-  if (!kept_ || ftruncate(fd_, 0) != 0) return;
-  kept_ = false;
+  if (mark_.empty() || ftruncate(fd_, 0) != 0) return;
+  mark_.clear();
   flock(fd_, LOCK_UN);
 }
 

@@ -288,19 +288,35 @@ TEST_F(JobTest, SaysAtOnceThatItCannotStopWhatRunsAsAnotherUser) {
 
 // After a kill -9 the command dies with its bramah, but what it had started does not.
 TEST_F(JobTest, WhatAKilledRunHasLeftKeepsTheNextOneAway) {
-  const auto holder = Script("exec $b lock --token $w/token --lock-delay 1ms $l -- "
-                             "sh -c 'sleep 600 & echo $! > $w/below; echo $$ > $w/pid; wait'");
-  const pid_t below = ProcessIn("below");
-  ProcessIn("pid");
-  holder->process().Signal(SIGKILL);
-  EXPECT_EQ(holder->Wait().code, 128 + SIGKILL);
-  const std::vector<std::string> again = {"lock", "--token", scratch_ + "/token", "--timeout", "8s", kLock, "--", "true"};
-  const Finished refused = Run(again);
+  // A worker may drop either of the two things that it inherits: the open token file, or the environment.
+  for (const std::string worker : {"exec sleep 600", "exec sleep 600 64<&-", "exec env -i sleep 600"}) {
+    SCOPED_TRACE(worker);
+    fs::remove(scratch_ + "/below");
+    std::ofstream(scratch_ + "/worker") << "echo $$ > $w/below; " << worker << "\n";
+    const auto holder = Script("exec $b lock --token $w/token --lock-delay 1ms $l -- sh -c 'bash $w/worker & wait'");
+    const pid_t below = ProcessIn("below");
+    ASSERT_TRUE(WaitFor([&] { return Read("/proc/" + std::to_string(below) + "/comm") == "sleep\n"; }));
+    holder->process().Signal(SIGKILL);
+    EXPECT_EQ(holder->Wait().code, 128 + SIGKILL);
+    const std::vector<std::string> again = {"lock", "--token", scratch_ + "/token", "--timeout", "8s", kLock, "--", "true"};
+    const Finished refused = Run(again);
+    EXPECT_EQ(refused.code, 75);
+    EXPECT_EQ(refused.err.find("bramah: token_in_use: process " + std::to_string(below) + " (sleep) uses "), 0u) << refused.err;
+    ASSERT_EQ(kill(below, SIGKILL), 0);
+    const Finished taken = Run(again);
+    EXPECT_EQ(taken.code, 0) << taken.err;
+  }
+}
+
+TEST_F(JobTest, ACopyOfTheTokenFileDoesNotTakeTheLockFromARunningCommand) {
+  const auto holder = Script("exec $b lock --token $w/token $l -- sh -c 'echo $$ > $w/pid; exec sleep 600'");
+  const pid_t command = ProcessIn("pid");
+  fs::copy_file(scratch_ + "/token", scratch_ + "/copy");
+  const Finished refused = Run({"lock", "--token", scratch_ + "/copy", "--timeout", "8s", kLock, "--", "true"});
   EXPECT_EQ(refused.code, 75);
-  EXPECT_EQ(refused.err.find("bramah: token_in_use: process " + std::to_string(below) + " (sleep) uses "), 0u) << refused.err;
-  ASSERT_EQ(kill(below, SIGKILL), 0);
-  const Finished taken = Run(again);
-  EXPECT_EQ(taken.code, 0) << taken.err;
+  EXPECT_EQ(refused.err.find("bramah: token_in_use: process " + std::to_string(command) + " "), 0u) << refused.err;
+  EXPECT_FALSE(IsGone(command));
+  EXPECT_FALSE(IsFree());
 }
 
 TEST_F(CellTest, ALockWaitsForItsCellAndSaysSoOnce) {

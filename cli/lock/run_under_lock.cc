@@ -130,6 +130,7 @@ class Run {
                          {"BRAMAH_LOCK_PERMIT", std::to_string(holding_.lock->permit())},
                          {"BRAMAH_SEQUENCER", holding_.sequencer},
                          {"BRAMAH_SESSION", holding_.session->id()}};
+    if (!holding_.token.mark().empty()) spawn.environment[holding_.token.mark()] = "1";
     HandOnGlobals(context_, spawn.environment);
     return spawn;
   }
