@@ -5,6 +5,12 @@
 #include <variant>
 
 namespace bramah::sim {
+namespace {
+
+// The other programs on a client's machine, such as backups and ZooKeeper clients, number their connections from above this.
+constexpr uint64_t kLibraryConnMax = uint64_t{1} << 40;
+
+}  // namespace
 
 void SurveyChecker::AfterStep(const ProcessStep& step) {
   if (const auto* const up = std::get_if<ConnUp>(&step.input)) Greeted(step, *up);
@@ -12,6 +18,7 @@ void SurveyChecker::AfterStep(const ProcessStep& step) {
   for (const Effects::Ref ref : step.effects.ops()) {
     if (ref.op != Effects::Op::kConnect) continue;
     const Effects::ConnectOp& dial = step.effects.connect(ref);
+    if (dial.conn.value() > kLibraryConnMax) continue;
     if (dial.hello.connection_number() != 0) {
       conn_ = dial.conn;
       own_ = {dial.endpoint};

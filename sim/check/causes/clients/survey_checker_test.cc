@@ -42,6 +42,14 @@ TEST_F(SurveyCheckerTest, ReportsTwoCells) { EXPECT_EQ(AskForSessionAfterGreetin
 
 TEST_F(SurveyCheckerTest, IgnoresAGreetingAfterTheSurvey) { EXPECT_EQ(AskForSessionAfterGreeting(kSecond, 8), ""); }
 
+TEST_F(SurveyCheckerTest, IgnoresWhatAnotherProgramOfTheMachineDials) {
+  constexpr uint64_t kForeign = (uint64_t{1} << 50) + 1;
+  out().Connect(ConnId(kForeign), "r3:zk");
+  checker_.AfterStep(OfClient(0));
+  Greet(0, kForeign, 8);
+  EXPECT_EQ(AskForSessionAfterGreeting(1, 7), "");
+}
+
 TEST_F(SurveyCheckerTest, LetsAClientWithARecordIgnoreAnotherCell) {
   record_.set_name("demo");
   EXPECT_EQ(AskForSessionAfterGreeting(1, 8), "");
