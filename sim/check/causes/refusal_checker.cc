@@ -71,11 +71,12 @@ void RefusalChecker::FollowLeader(const ProcessStep& step) {
   if (down != nullptr && down->conn.value() % 2 == 1) leader.link_lost = step.local;
 }
 
-// A master counts the writes in flight against the limit of a small volume [ST-19].
+// A master counts the writes in flight against the limit of a small volume [ST-19]. A copy from an earlier epoch is none, and its
+// refusal says nothing about a later copy, which may have queued behind it.
 void RefusalChecker::CollectForVolume(const ProcessStep& step) {
   auto& unanswered = leaders_[step.number].unanswered;
   const auto* const request = Unwrapped(step.received.message).As<v1::Request>();
-  if (request != nullptr && !request->command().contents().empty())
+  if (request != nullptr && !request->command().contents().empty() && Epoch(request->epoch()) >= step.server->epoch)
     unanswered[{request->command().session(), request->command().seq()}] = request->command().contents().size();
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
     const uint32_t client = reply.outcome().code() == v1::CELL_FULL ? requests_->ClientOf(SessionId(reply.session())) : 0;
@@ -86,7 +87,7 @@ void RefusalChecker::CollectForVolume(const ProcessStep& step) {
       for (auto& [id, call] : record.calls)
         call.causes.Add(RefusalsInState(*step.server->cell, left, record.session, record.principal, call.command));
     }
-    unanswered.erase({reply.session(), reply.outcome().seq()});
+    if (reply.outcome().code() != v1::WRONG_EPOCH) unanswered.erase({reply.session(), reply.outcome().seq()});
   });
 }
 

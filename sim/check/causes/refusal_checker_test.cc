@@ -50,6 +50,32 @@ TEST_F(RefusalCheckerTest, AcceptsOnlyTheCodeThatTheStateExplains) {
   EXPECT_EQ(Accepted(Ask(cell::BatchOf(session_, 2, {}, {set, set}))), "PARTS_OVERLAP");
 }
 
+TEST_F(RefusalCheckerTest, OnlyAWriteOfThePresentEpochFillsASmallVolume) {
+  const v1::Configuration configuration;
+  server_.configuration = &configuration;
+  server_.role = replica::Role::kLeader;
+  server_.epoch = Epoch(2);
+  settings_.limits.bytes_max = 1'000;
+  const auto refuse = [this](uint64_t seq, v1::Code code) {
+    v1::Reply& reply = out().Send<v1::Reply>(ConnId(2));
+    reply.set_session(session_);
+    reply.mutable_outcome()->set_seq(seq);
+    reply.mutable_outcome()->set_code(code);
+    checker_.AfterReplicaStep(OfReplica(0));
+  };
+  for (const uint64_t epoch : {1, 2}) {
+    checker_ = RefusalChecker(settings_, &requests_, &reporter_);
+    v1::Request large;
+    large.set_epoch(epoch);
+    *large.mutable_command() = cell::Set(session_, 2, 1, std::string(2'000, 'x'));
+    checker_.AfterReplicaStep(OfReplica(0, Arrival(2, large)));
+    refuse(2, v1::WRONG_EPOCH);
+    const CallId call = Ask(cell::Set(session_, 3, 1, "a longer text"));
+    refuse(3, v1::CELL_FULL);
+    EXPECT_EQ(Accepted(call), epoch == 2 ? "CELL_FULL" : "");
+  }
+}
+
 TEST_F(RefusalCheckerTest, TheSessionOfAReplacedForkIsExcusedOnlyForABadSignature) {
   for (const uint32_t forked : {1, 2}) {
     for (const v1::Code code : {v1::BAD_SEQUENCER, v1::BAD_HANDLE, v1::NOT_FOUND}) {
