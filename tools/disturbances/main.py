@@ -2,6 +2,7 @@
 dead holder's lock is not free two leases after the disturbance. It needs an idle machine, namespaces, iproute2 and Kazoo."""
 import argparse
 import json
+import math
 import os
 import shutil
 import subprocess
@@ -63,8 +64,10 @@ def cells_of(outcome: Outcome | None) -> list[str]:
 def main() -> int:
     arguments = parse_arguments()
     names = arguments.names or list(DISTURBANCES)
-    print(f"this takes about {2 * len(names) + 4 * arguments.lease} s", file=sys.stderr)
-    with ThreadPoolExecutor(len(names)) as pool:
+    # On a slow machine the holders of three cells take half a core, and more if their lease is shorter than 12 s.
+    jobs = max(1, len(os.sched_getaffinity(0)) * min(arguments.lease, 12) // 4)
+    print(f"this takes about {math.ceil(len(names) / jobs) * (4 + 3 * arguments.lease)} s", file=sys.stderr)
+    with ThreadPoolExecutor(jobs) as pool:
         trials = {}
         for name in names:
             trials[name] = pool.submit(run_isolated, arguments.program, name, arguments.lease)
