@@ -42,9 +42,10 @@ Duration FirstLook() {
 Time Now() { return ReadClocks().now; }
 
 Duration SleptSoFar() {
-  static std::atomic<Duration> most = FirstLook();
-  const Duration slept = AtLeastSlept();
+  // The initialiser is a constant: a fork during any other would block the child here for ever.
+  static constinit std::atomic<Duration> most = INT64_MIN;
   Duration known = most.load(std::memory_order_relaxed);
+  const Duration slept = known == INT64_MIN ? FirstLook() : AtLeastSlept();
   while (known < slept && !most.compare_exchange_weak(known, slept, std::memory_order_relaxed)) continue;
   return std::max(known, slept);
 }

@@ -1,5 +1,7 @@
 #include "net_real/transport/lookup.h"
 
+#include <pthread.h>
+
 #include <map>
 #include <mutex>
 #include <optional>
@@ -52,9 +54,16 @@ struct Lookup::Desk {
   std::map<std::string, std::vector<std::shared_ptr<Question>>> waiting;
   AddressBook book;  // guarded by mutex
 
+  // It is never destroyed, because threads may use it to the very end. The child of a fork has none of them, and the mutex may be
+  // locked, so it starts afresh. Unlike the initialiser of a static variable, pthread_once survives a fork by another thread.
   static Desk& Get() {
-    static Desk& desk = *new Desk;  // never destroyed: threads may use it to the very end
-    return desk;
+    static Desk* desk = nullptr;
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, [] {
+      desk = new Desk;
+      pthread_atfork(nullptr, nullptr, [] { desk = new Desk; });
+    });
+    return *desk;
   }
 
   void Ask(const std::string& host, std::shared_ptr<Question> question) {
