@@ -338,11 +338,12 @@ class Session {
   // Watches a file: calls `tell` with its current contents, and again after each change. Changes may be coalesced. kNotFound
   // means that the file does not exist at present. Any other error, such as the end of the session, ends the subscription. A
   // watch does not keep an ephemeral file alive. Like a Handle, it keeps its read access if the ACL changes.
-  Subscription Follow(std::string_view path, std::function<void(const absl::StatusOr<File>&)> tell);
+  [[nodiscard]] Subscription Follow(std::string_view path, std::function<void(const absl::StatusOr<File>&)> tell);
 
   // Watches a directory: calls `tell` with its current listing, and again after each change. Use it to track a group whose
   // members have one ephemeral file each. Any error but kNotFound ends the subscription.
-  Subscription FollowDirectory(std::string_view path, std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell);
+  [[nodiscard]] Subscription FollowDirectory(std::string_view path,
+                                             std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell);
 
   // Watches an election: calls `tell` with the current leader, and again after each change. There is a leader if the lock is
   // held exclusively and the file has been written since it was granted; otherwise `tell` gets kNotFound. Any other error ends
