@@ -21,7 +21,8 @@
 //                 handles or ..._AT a `path`, CREATE), all made or none; Outcome.guarded says whether the guards were true,
 //                 parts what came of each change. `failed` is the number of the guard or change that a refusal is about: GUARD_FAILED if
 //                 there is nothing to do otherwise, PARTS_OVERLAP, TOO_MANY_PARTS, or what the change alone would get. It waits
-//                 for earlier calls on all of its handles, as later ones do for it, and is given up with each of them [D-61]
+//                 for earlier calls on all of its handles, as later ones do for it, and is given up with each of them [D-61].
+//                 A GUARD of a handle may have a `sequencer`, which is sent instead of the handle's [D-123]
 //   ..._AT        the same of the node at `path`, without a handle, by the right that its ACL gives at that moment. With
 //                 OPEN_MAY_CREATE in open_flags SET_CONTENTS_AT (unless it compares) and ADD_AT make the file if there is none;
 //                 Outcome.created says so. Changes wait for no other call: who wants an order waits for the answer. A read waits

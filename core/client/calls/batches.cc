@@ -9,6 +9,7 @@
 
 #include "core/api/command_kinds.h"
 #include "core/api/path.h"
+#include "core/api/sequencer.h"
 #include "core/base/check.h"
 #include "core/client/calls/calls.h"
 #include "core/client/calls/handle_ids.h"
@@ -22,6 +23,8 @@ using Parts = google::protobuf::RepeatedPtrField<v1::Command>;
 bool IsNamed(const v1::Command& part) {
   return part.kind() == v1::CREATE || Has(part.kind(), Trait::kAtPath) || (part.kind() == v1::GUARD && !part.path().empty());
 }
+
+bool HasOwnSequencer(const v1::Command& part) { return part.kind() == v1::GUARD && !IsNamed(part) && !part.sequencer().empty(); }
 
 size_t ContentsIn(const Parts& parts) {
   size_t bytes = 0;
@@ -47,6 +50,7 @@ v1::Code Calls::JudgeParts(const Parts& parts, bool guards) const {
     if (guards ? part.kind() != v1::GUARD : !Has(part.kind(), Trait::kIsPart)) return v1::MALFORMED;
     const v1::Code code = IsNamed(part) ? FaultOfPath(part.path()) : handles_.Judge(HandleId(part.handle()));
     if (code != v1::OK) return code;
+    if (HasOwnSequencer(part) && !ParseSequencer(part.sequencer())) return v1::BAD_SEQUENCER;
   }
   return v1::OK;
 }
@@ -63,7 +67,7 @@ void Calls::PrepareBatch(v1::Command& batch) const {
     part.clear_path();
     BRAMAH_CHECK(handles_.Find(HandleId(part.handle())) != nullptr);
     const Handle& handle = *handles_.Find(HandleId(part.handle()));
-    part.set_sequencer(handle.sequencer);
+    if (!HasOwnSequencer(part)) part.set_sequencer(handle.sequencer);
     part.set_check_digits(handle.check_digits);
   });
 }

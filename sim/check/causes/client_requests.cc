@@ -61,7 +61,7 @@ void ClientRequests::Resolve(const ClientRecord& record, v1::Command& command, C
     const OwnedHandle& handle = found->second;
     causes.AddIf(handle.poisoned, v1::POISONED);
     if (command.kind() == v1::DELETE) removed_nodes_.insert(handle.instance);
-    const bool fenced = Is(command.kind(), Fact::kFenced) || command.kind() == v1::GUARD;
+    const bool fenced = Is(command.kind(), Fact::kFenced) || (command.kind() == v1::GUARD && command.sequencer().empty());
     if (fenced && !handle.sequencer.empty()) command.set_sequencer(handle.sequencer);
     if (command.kind() == v1::OPEN) {
       command.set_path(PathBelow(handle.path, command.path()));

@@ -86,7 +86,8 @@ void ClientCallChecker::Called(const ProcessStep& step, const ClientRecord& reco
     const std::string& path = !by_handle ? part.path() : handle != record.handles.end() ? handle->second.path : made.closes;
     if (!path.empty()) asked.paths.push_back(path);
     const bool tied = by_handle && handle != record.handles.end() && !handle->second.sequencer.empty();
-    if (!tied && part.kind() != v1::CHECK_SEQUENCER) part.clear_sequencer();
+    const bool has_own = part.kind() == v1::CHECK_SEQUENCER || (by_handle && part.kind() == v1::GUARD);
+    if (!tied && !has_own) part.clear_sequencer();
     if (part.kind() == v1::CREATE) part.set_open_flags(part.open_flags() | v1::OPEN_MUST_CREATE);
   });
   asked.fenced = !command_.sequencer().empty();
