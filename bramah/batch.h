@@ -36,6 +36,13 @@ class Batch {
   Batch& operator=(const Batch& other);
   ~Batch();
 
+  // Fences the batch: it is applied only while the lock is held, so a former holder cannot overwrite its successor's data [Chubby
+  // §2.4]. Otherwise Commit returns kFailedPrecondition and changes nothing; the changes after Otherwise are not applied either.
+  // The lock may belong to another session. Wait for the result before you release it.
+  Batch& IfHeld(const Lock& lock);
+  // Does the same with a Lock::Sequencer, which may come from another process. An empty or malformed one fails with
+  // kInvalidArgument. The principal must be allowed to read the root or the lock's file; with Otherwise, in both forms, the root.
+  Batch& IfHeld(std::string_view sequencer);
   // Requires that `path` does not exist.
   Batch& IfAbsent(std::string_view path);
   // Requires that the handle's node still exists.
@@ -44,12 +51,15 @@ class Batch {
   Batch& IfUnchanged(const Handle& handle, uint64_t generation);
   // Requires that the handle's node still exists and has exactly these contents.
   Batch& IfContains(const Handle& handle, std::string_view contents);
+  // Require the same of the node that Commit finds at `path`. If there is none, Commit changes nothing and returns kNotFound.
+  Batch& IfUnchanged(std::string_view path, uint64_t generation);
+  Batch& IfContains(std::string_view path, std::string_view contents);
 
   // Creates a file, which must not exist.
   Batch& Create(std::string_view path, std::string_view contents = {});
   // Creates a directory, which must not exist.
   Batch& CreateDirectory(std::string_view path);
-  // Replaces a file's contents. WriteOptions::parents is not supported.
+  // Replaces a file's contents. WriteOptions::parents is not supported, and WriteOptions::sequencer fences the whole batch.
   Batch& Write(std::string_view path, std::string_view contents, const WriteOptions& options = {});
   // Adds `delta` to the decimal integer in a file. The batch fails if the sum is outside `bounds`.
   Batch& Add(std::string_view path, int64_t delta, const Bounds& bounds = {});
@@ -63,7 +73,7 @@ class Batch {
   // kAborted.
   Batch& Otherwise();
 
-  // Sets the name that errors use for the preceding condition or change, instead of its path.
+  // Sets the name that errors use for the preceding condition or change, instead of its path. IfHeld always names its lock.
   Batch& Named(std::string_view name);
 
   // Applies the batch. Returns kInvalidArgument for a malformed path or a path in another cell, and kFailedPrecondition for a
@@ -72,6 +82,7 @@ class Batch {
   Pending<Result> CommitAsync(Session& session) const;
 
  private:
+  friend struct Internal;
   struct State;
   std::unique_ptr<State> state_;
 };

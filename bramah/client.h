@@ -86,6 +86,10 @@ struct Options {
   std::vector<std::string> proxies = {};
   // The expected Session::cell_id. A cell with another id is rejected (`wrong_cell`). Empty: any id.
   std::string cell_id = {};
+  // Keeps a released lock for the next Acquire of its Handle, until another session asks for it [Chubby §2.7]. That Acquire may
+  // return the same fencing token, and a sequencer stays valid after Release. It does not apply to Session::Acquire, nor to a
+  // handle with a lock-delay.
+  bool cache_locks = false;
 };
 
 enum class SessionState {
@@ -154,7 +158,8 @@ class Lock {
   absl::StatusOr<std::string> Sequencer();
   Pending<std::string> SequencerAsync();
 
-  // Releases the lock and waits for the cell to confirm. Returns kFailedPrecondition if it was already released or lost.
+  // Releases the lock and waits for the cell to confirm, unless Options::cache_locks keeps it. Returns kFailedPrecondition if it
+  // was already released or lost.
   absl::Status Release();
   Pending<void> ReleaseAsync();
 
@@ -231,7 +236,10 @@ struct Bounds {
 struct WriteOptions {
   // Writes only if the file has this generation, and fails with kAborted otherwise. If set, a missing file is not created.
   std::optional<uint64_t> generation = {};
-  bool parents = false;  // Creates missing parent directories. Only Session::Write supports this.
+  bool parents = false;  // Creates missing parent directories. Only Session::Write supports this, and not with `sequencer`.
+  // Fences the write with a Lock::Sequencer, as Batch::IfHeld does: it fails with kFailedPrecondition unless that lock is still
+  // held. An empty or malformed sequencer fails with kInvalidArgument.
+  std::optional<std::string> sequencer = {};
 };
 
 // A lock's holder: the address that it published with Lead or Lock::Write, and its fencing token.

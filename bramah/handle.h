@@ -114,7 +114,7 @@ class Handle {
   absl::StatusOr<int64_t> Add(int64_t delta, const Bounds& bounds = {});
   Pending<int64_t> AddAsync(int64_t delta, const Bounds& bounds = {});
   // Sets the ACL names that are not empty in `acl`. Requires OpenOptions::change_acl. `options.generation` is compared with
-  // Stat::acl_generation, and `generation`, if not null, receives its new value.
+  // Stat::acl_generation, and `generation`, if not null, receives its new value. To fence it, use GuardBy.
   absl::Status SetAcl(const Acl& acl, const WriteOptions& options = {}, uint64_t* generation = nullptr);
   Pending<void> SetAclAsync(const Acl& acl, const WriteOptions& options = {}, uint64_t* generation = nullptr);
   // Removes the file or empty directory. A rejected removal changes nothing, and a lock stays held.

@@ -30,6 +30,9 @@ Pending<void> MakeDirectoriesAsync(Session& session, std::string_view path);
 // may remain; the directory then remains too, and the result is kFailedPrecondition.
 absl::StatusOr<uint64_t> RemoveTree(Session& session, std::string_view path);
 Pending<uint64_t> RemoveTreeAsync(Session& session, std::string_view path);
+// Does the same, and fences each removal as Batch::IfHeld does. It stops when the lock is lost, or its file is removed.
+absl::StatusOr<uint64_t> RemoveTreeIfHeld(Session& session, std::string_view path, std::string_view sequencer);
+Pending<uint64_t> RemoveTreeIfHeldAsync(Session& session, std::string_view path, std::string_view sequencer);
 
 }  // namespace bramah
 

@@ -22,6 +22,7 @@ client::ClientConfig ConfigOf(const ClientOptions& options) {
   config.cache = options.cache;
   config.cache_ready = options.cache_ready;
   config.cache_handles = options.cache_handles;
+  config.cache_locks = options.cache_locks;
   config.idle_end = options.idle_end;
   if (options.lease != 0) client::FitTimersToLease(options.lease, config);
   return config;

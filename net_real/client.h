@@ -36,6 +36,7 @@ struct ClientOptions {
   std::vector<std::string> proxies = {};  // tried before `endpoints`
   // If not null, it is locked while view() changes, and not during callbacks. Other threads may read view() under it.
   std::shared_ptr<std::mutex> step_mutex = nullptr;
+  bool cache_locks = false;  // See client::ClientConfig.
 };
 
 using client::ClientView;

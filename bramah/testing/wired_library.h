@@ -90,6 +90,7 @@ class WiredLoop : public Loop {
       config.principal = listener_->options.principal;
       config.cache = listener_->options.cache;
       config.cache_handles = listener_->options.cache_handles;
+      config.cache_locks = listener_->options.cache_locks;
       config.idle_end = 0;
       if (listener_->options.lease != 0) client::FitTimersToLease(listener_->options.lease, config);
       listener_->number = loop_.cell_.Add(config);

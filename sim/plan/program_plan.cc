@@ -190,7 +190,6 @@ void DrawPrograms(const std::string& profile, Settings& settings, v1::Plan& plan
   v1::Knobs& knobs = *plan.mutable_knobs();
   v1::Network& network = *plan.mutable_network();
   knobs.clear_keepalive_spacing_ns();
-  knobs.clear_cache_locks();  // the library has no such option: its Release waits for the cell
   ShortLeases(dice, knobs);
   network.set_delay_max_ns(std::min(network.delay_max_ns(), ElectionMinOf(plan) / 8));
   network.set_delay_min_ns(std::min(network.delay_min_ns(), network.delay_max_ns() / 2));

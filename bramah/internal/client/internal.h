@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "bramah/batch.h"
 #include "bramah/client.h"
 #include "bramah/handle.h"
 #include "bramah/internal/client/session_link.h"
@@ -14,6 +15,7 @@ namespace bramah {
 
 struct Internal {
   static const std::shared_ptr<SessionLink>& LinkOf(const Session& session) { return session.link_; }
+  static Pending<Batch::Result> Commit(const Batch& batch, const std::shared_ptr<SessionLink>& link);
   static Handle MakeHandle(std::shared_ptr<OpenHandle> open, bool created);
   static const std::shared_ptr<OpenHandle>& OpenOf(const Handle& handle) { return handle.open_; }
   static Lock MakeLock(std::shared_ptr<Holding> holding) { return Lock(std::move(holding)); }

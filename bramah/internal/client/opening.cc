@@ -29,6 +29,7 @@ absl::StatusOr<net_real::ClientOptions> ClientOptionsOf(const Options& options) 
   if (!options.cell.empty()) wanted.cell = options.cell;
   wanted.cache = options.cache;
   wanted.cache_handles = options.cache;
+  wanted.cache_locks = options.cache_locks;
   const bool named = !options.endpoints.empty() || !options.proxies.empty();
   const net_real::EndpointList list =
       net_real::ParseEndpointList(named ? absl::StrJoin(options.endpoints, ",") : Environment("BRAMAH_ENDPOINTS"));

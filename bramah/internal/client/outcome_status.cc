@@ -33,7 +33,8 @@ constexpr Meaning kMeanings[] = {
     {v1::NOT_A_DIRECTORY, StatusCode::kFailedPrecondition, "not_a_directory", "is a file, or has a file among its parents",
      "use the path of a directory"},
     {v1::IS_A_DIRECTORY, StatusCode::kFailedPrecondition, "is_a_directory", "is a directory", "name a file, or list it"},
-    {v1::BAD_NAME, StatusCode::kInvalidArgument, "bad_path", "is not a valid name", "write /ls/<cell>/name/name"},
+    {v1::BAD_NAME, StatusCode::kInvalidArgument, "bad_path", "is not a valid name",
+     "write /ls/<cell>/name/name, without a trailing '/'"},
     {v1::TOO_DEEP, StatusCode::kInvalidArgument, "too_deep", "has more than 64 levels", "write a shorter path"},
     {v1::TOO_LARGE, StatusCode::kInvalidArgument, "too_large", "would exceed 256 KiB", "store less, or a reference to it"},
     {v1::GENERATION_MISMATCH, StatusCode::kAborted, "generation_mismatch", "does not have the expected generation",
@@ -147,6 +148,12 @@ absl::Status StatusOf(v1::Code code, std::string_view name, v1::CommandKind kind
   }
   const std::string cause = absl::StrCat(std::string(name), ": unexpected response ", v1::Code_Name(code));
   return StatusWith(StatusCode::kInternal, "internal", cause, "report it");
+}
+
+absl::Status MalformedSequencer(std::string_view text) {
+  return StatusWith(StatusCode::kInvalidArgument, "bad_sequencer",
+                    text.empty() ? "the sequencer is empty" : "the sequencer is malformed",
+                    "pass the lock's sequencer unchanged, not its path or its fencing token");
 }
 
 Explanation Explain(const absl::Status& status) {

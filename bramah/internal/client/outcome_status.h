@@ -13,6 +13,8 @@ namespace bramah {
 
 // `name` is what the command, of that kind if it matters, was about: "/ls/demo/a". OK for OK.
 absl::Status StatusOf(v1::Code code, std::string_view name, v1::CommandKind kind = v1::NONE);
+// Returns the error for a `text` that does not have the form of a sequencer.
+absl::Status MalformedSequencer(std::string_view text);
 // Of a v1::SessionEnd: cause and remedy in one line.
 std::string WhyEnded(uint32_t reason);
 

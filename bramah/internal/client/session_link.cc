@@ -215,6 +215,8 @@ void SessionLink::Tell(v1::Command command) {
   });
 }
 
+bool SessionLink::has_room_to_close() const { return changes_ < kClosingMax; }
+
 void SessionLink::StartCloses() {
   for (; !closes_.waiting.empty() && closes_.under_way < kClosingMax && parts_->client != nullptr; closes_.waiting.pop_front()) {
     ++closes_.under_way;

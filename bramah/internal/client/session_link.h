@@ -75,6 +75,8 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   void AskRaw(const v1::Command& command, std::string name, Deadline until, Heard heard);
   // The same of who does not care what comes of it. Of many closes at a time, the later ones wait for their turn.
   void Tell(v1::Command command);
+  // Whether the master would accept a Close that does not wait for its turn.
+  bool has_room_to_close() const;
   // Nothing is sent any more; who asks is told that there is no session.
   void Abandon();
   // Only on the library's thread: why nobody answers.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "bramah/batch.h"
 #include "bramah/explanation.h"
 #include "cli/lock/child_guard.h"
 #include "sim/plan/plan.h"
@@ -71,6 +72,7 @@ class Candidate : public Holder {
   }
 
   void Asked(uint64_t what) override {
+    WriteState();
     // Every other candidate acts only as the leader, because a new candidacy would hide that its keeper has given up.
     if (lock_ == nullptr && host_.number() % 2 == 1) return;
     if (what % 16 == 0 || (what % 16 == 4 && lock_ != nullptr)) {
@@ -87,9 +89,7 @@ class Candidate : public Holder {
       lock_->ReleaseAsync();
       return;
     }
-    lock_->SequencerAsync().Then([session = session_](const absl::StatusOr<std::string>& sequencer) {
-      if (sequencer.ok() && session != nullptr) session->CheckAsync(*sequencer);  // The executor may tell of the lock first.
-    });
+    if (session_ != nullptr && !term_->sequencer.empty()) session_->CheckAsync(term_->sequencer);
   }
 
   std::string Owes() const override {
@@ -97,7 +97,35 @@ class Candidate : public Holder {
   }
 
  private:
+  // One period of leadership. It outlasts the lock.
+  struct Term {
+    std::shared_ptr<Lock> lock;
+    std::string sequencer = {};  // It is empty until the cell has sent it.
+  };
+
   size_t HandlesMax() const override { return candidacy_.has_value() ? 5 : 4; }
+
+  // It writes the token of its latest term whether it still leads or not, and leaves the decision to the fence.
+  void WriteState() {
+    if (term_ == nullptr || session_ == nullptr) return;  // The executor may tell of the lock first.
+    const std::string token = absl::StrCat(term_->lock->fence());
+    const auto judge = [this, lock = term_->lock](const auto& result) {
+      const bool refused = Explain(result.status()).word == "sequencer_invalid" || Explain(result.status()).word == "lock_lost";
+      Expect(world_, "library.leader", !refused || !lock->held() || !HasFence(*lock),
+             program_.client() + "'s fenced write is refused although it holds the lock");
+    };
+    const uint64_t way = host_.Random() % (term_->sequencer.empty() ? 2 : 5);
+    if (way == 4) return session_->WriteAsync(kState, token, {.sequencer = term_->sequencer}).Then(judge);
+    Batch batch;
+    if (way % 2 == 1) batch.IfAbsent("/ls/local").Otherwise();
+    way < 2 ? batch.IfHeld(*term_->lock) : batch.IfHeld(term_->sequencer);
+    batch.Write(kState, token).CommitAsync(*session_).Then(judge);
+  }
+
+  bool HasFence(const Lock& lock) const {
+    const cell::NodeView& primary = history().NodeAt("/primary");
+    return std::ranges::count(primary.lock.holders, Position(lock.fence()), &cell::HolderView::generation) > 0;
+  }
 
   // Only a poisoned handle leaves its lock-delay behind, should the session survive its jeopardy.
   void ExpectPoison() {
@@ -138,6 +166,7 @@ class Candidate : public Holder {
   }
 
   static constexpr char kPrimary[] = "/ls/local/primary";
+  static constexpr char kState[] = "/ls/local/state";
   static constexpr char kGroup[] = "/ls/local/group";
 
   void Stand() {
@@ -169,6 +198,9 @@ class Candidate : public Holder {
     if (std::exchange(leads_in_, 0) == core().sessions() && core().view()->state == client::SessionState::kJeopardy)
       ExpectPoison();
     if (!lock.ok()) return;
+    term_ = std::make_shared<Term>(Term{lock_});
+    WriteState();
+    lock_->SequencerAsync().Then([term = term_](const auto& sequencer) { term->sequencer = sequencer.value_or(""); });
     if (!lock_->held()) return world_.reporter->NotJudged("library.leader", "the lock was lost while the callback waited");
     CheckAlone("library.leader", *lock_, "/primary");
     RelyOn(*lock_);
@@ -176,6 +208,7 @@ class Candidate : public Holder {
   }
 
   std::shared_ptr<Lock> lock_;
+  std::shared_ptr<Term> term_;  // It is null before the first election.
   std::string leader_;
   std::string file_;
   size_t members_ = 0;
@@ -301,6 +334,15 @@ void CheckPublication(const sim::ProgramWorld& world, const sim::NodeHistory& hi
   };
   Expect(world, "library.leader", std::ranges::any_of(history.NodeAt(path).lock.holders, writes),
          history.Now(path).author + " publishes its address without the handle that holds the lock");
+}
+
+void CheckFencedWrite(const sim::ProgramWorld& world, const sim::NodeHistory& history, const std::string& path,
+                      const v1::Command& command) {
+  if (path != "/state" || command.session() == 0) return;
+  const std::string& token = history.Now(path).contents;
+  const auto has_token = [&token](const cell::HolderView& holder) { return absl::StrCat(holder.generation.value()) == token; };
+  Expect(world, "library.leader", std::ranges::any_of(history.NodeAt("/primary").lock.holders, has_token),
+         history.Now(path).author + "'s fenced write is applied although its token " + token + " no longer holds the lock");
 }
 
 std::unique_ptr<SimulatedProcess> StartCandidate(const Setting& setting, Holders& holders) {

@@ -24,6 +24,10 @@ struct Holders {
 void CheckPublication(const sim::ProgramWorld& world, const sim::NodeHistory& history, const std::string& path,
                       const v1::Command& command);
 
+// library.leader: if `command` has written the leaders' state at `path`, the token that it wrote still holds the lock.
+void CheckFencedWrite(const sim::ProgramWorld& world, const sim::NodeHistory& history, const std::string& path,
+                      const v1::Command& command);
+
 // `holders` outlives the process.
 std::unique_ptr<SimulatedProcess> StartCandidate(const Setting& setting, Holders& holders);
 std::unique_ptr<SimulatedProcess> StartLockCommand(const Setting& setting, Holders& holders);

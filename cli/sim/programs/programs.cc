@@ -40,6 +40,7 @@ class PlanPrograms : public sim::Programs {
 
   void Changed(uint32_t cell, const std::string& path, const v1::Command& command) override {
     CheckPublication(world_, world_.cells[cell], path, command);
+    CheckFencedWrite(world_, world_.cells[cell], path, command);
     if (const auto copy = copies_.find(cell); copy != copies_.end()) copy->second.Changed(path, command);
   }
 

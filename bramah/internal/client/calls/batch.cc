@@ -4,17 +4,24 @@
 
 #include "absl/strings/str_cat.h"
 #include "bramah/internal/client/asking.h"
+#include "bramah/internal/client/calls/files.h"
+#include "bramah/internal/client/calls/guard_binders.h"
 #include "bramah/internal/client/calls/node_facts.h"
 #include "bramah/internal/client/calls/open_handle.h"
 #include "bramah/internal/client/internal.h"
 #include "bramah/internal/client/outcome_status.h"
 #include "core/api/path.h"
+#include "core/api/sequencer.h"
+#include "net_real/base/words.h"
 
 namespace bramah {
 
 struct Batch::State {
   v1::Command command = CommandOf(v1::BATCH);
   std::vector<std::string> guards;  // what each is about
+  std::vector<GuardBinder> binders;                // Each guard has one, which is null if it needs no other handle.
+  size_t fences = 0;                               // So many guards at the front are of IfHeld.
+  std::vector<std::shared_ptr<OpenHandle>> bound;  // A committed batch keeps these until its response.
   std::vector<std::string> parts;
   std::vector<std::string> others;
   bool otherwise = false;
@@ -46,11 +53,26 @@ struct Batch::State {
     return status;
   }
 
-  void Guard(v1::Command guard, std::string name) {
+  void Guard(v1::Command guard, std::string name, GuardBinder binder = nullptr) {
     guard.set_kind(v1::GUARD);
     *command.add_guards() = std::move(guard);
     guards.push_back(std::move(name));
+    binders.push_back(std::move(binder));
     latest = &State::guards;
+  }
+
+  void GuardPath(std::string_view path, v1::Command guard) {
+    paths.emplace_back(path);
+    Guard(std::move(guard), paths.back(), BinderOfPath(paths.back()));
+  }
+
+  // The cell stops at the first false guard, so a later sequencer would not protect the changes after Otherwise.
+  void Fence(std::string lock, GuardBinder binder) {
+    Guard({}, std::move(lock), std::move(binder));
+    command.mutable_guards()->SwapElements(static_cast<int>(fences), command.guards_size() - 1);
+    std::swap(guards[fences], guards.back());
+    std::swap(binders[fences++], binders.back());
+    latest = nullptr;
   }
 
   void GuardHandle(const std::shared_ptr<OpenHandle>& open, v1::Command guard) {
@@ -85,7 +107,31 @@ struct Batch::State {
     if (refused.code() == v1::TOO_MANY_PARTS) return "the batch";
     const bool guard = refused.code() == v1::GUARD_FAILED || (!refused.guarded() && others.empty());
     const std::vector<std::string>& names = guard ? guards : refused.guarded() ? parts : others;
-    return refused.failed() < names.size() ? names[refused.failed()] : "the batch";
+    const bool of_whole = refused.failed() >= names.size() || (guard && refused.failed() < fences);
+    return !of_whole ? names[refused.failed()] : fences > 0 && parts.size() == 1 ? parts[0] : "the batch";
+  }
+
+  absl::Status Refusal(const v1::Outcome& refused) const {
+    const v1::Code code = refused.code();
+    if (!refused.guarded() && refused.failed() < fences) {
+      if (code == v1::SEQUENCER_INVALID || code == v1::GUARD_FAILED) return FenceRefused(guards[refused.failed()]);
+      if (code == v1::BAD_SEQUENCER) return StatusOf(code, guards[refused.failed()]);
+    }
+    return StatusOf(code, NameOf(refused));
+  }
+
+  // Binds the guards from `next` on, one after the other, and then sends the batch.
+  static void Send(const std::shared_ptr<State>& state, size_t next, const GuardedBatch& batch, const SessionLink::Heard& heard) {
+    while (next < state->binders.size() && state->binders[next] == nullptr) ++next;
+    if (next == state->binders.size()) return batch.link->AskRaw(state->command, "the batch", batch.until, heard);
+    state->binders[next](batch, [=](absl::StatusOr<GuardBinding> binding) {
+      if (!binding.ok()) return heard(binding.status());
+      v1::Command& guard = *state->command.mutable_guards(static_cast<int>(next));
+      guard.set_handle(binding->handle->id);
+      guard.set_sequencer(binding->sequencer);
+      state->bound.push_back(std::move(binding->handle));
+      Send(state, next + 1, batch, heard);
+    });
   }
 };
 
@@ -111,6 +157,23 @@ Batch& Batch::operator=(const Batch& other) {
   return *this;
 }
 Batch::~Batch() = default;
+
+Batch& Batch::IfHeld(const Lock& lock) {
+  const std::shared_ptr<Holding>& holding = Internal::HoldingOf(lock);
+  holding == nullptr ? state_->Note(NothingLeft()) : state_->Fence(holding->handle->name, BinderOfHolding(holding));
+  return *this;
+}
+
+Batch& Batch::IfHeld(std::string_view sequencer) {
+  sequencer = net_real::Trimmed(sequencer);
+  if (const std::optional<bramah::Sequencer> said = ParseSequencer(sequencer)) {
+    const std::string lock = FormatGlobalName(said->cell, said->path);
+    state_->Fence(lock, BinderOfSequencer(lock, std::string(sequencer)));
+  } else {
+    state_->Note(MalformedSequencer(sequencer));
+  }
+  return *this;
+}
 
 Batch& Batch::IfAbsent(std::string_view path) {
   v1::Command guard;
@@ -140,6 +203,22 @@ Batch& Batch::IfContains(const Handle& handle, std::string_view contents) {
   return *this;
 }
 
+Batch& Batch::IfUnchanged(std::string_view path, uint64_t generation) {
+  v1::Command guard;
+  guard.set_compare(true);
+  guard.set_generation(generation);
+  state_->GuardPath(path, std::move(guard));
+  return *this;
+}
+
+Batch& Batch::IfContains(std::string_view path, std::string_view contents) {
+  v1::Command guard;
+  guard.set_equals(true);
+  guard.set_contents(std::string(contents));
+  state_->GuardPath(path, std::move(guard));
+  return *this;
+}
+
 Batch& Batch::Create(std::string_view path, std::string_view contents) {
   v1::Command create = CommandOf(v1::CREATE);
   create.set_open_flags(v1::OPEN_MUST_CREATE);
@@ -158,7 +237,8 @@ Batch& Batch::CreateDirectory(std::string_view path) {
 Batch& Batch::Write(std::string_view path, std::string_view contents, const WriteOptions& options) {
   v1::Command write = WriteOf(v1::SET_CONTENTS_AT, contents, options);
   if (!options.generation.has_value()) write.set_open_flags(v1::OPEN_MAY_CREATE);
-  if (options.parents) state_->Note(BadOption("a batch cannot create parent directories", "call MakeDirectories first"));
+  if (options.sequencer.has_value()) IfHeld(*options.sequencer);
+  if (options.parents) state_->Note(BadOption("a batch or a fenced write cannot create parent directories", "create them first"));
   state_->ChangePath(std::move(write), path);
   return *this;
 }
@@ -176,6 +256,7 @@ Batch& Batch::Remove(std::string_view path) {
 }
 
 Batch& Batch::Write(const Handle& handle, std::string_view contents, const WriteOptions& options) {
+  if (options.sequencer.has_value()) IfHeld(*options.sequencer);
   state_->ChangeHandle(handle.open_, WriteOf(v1::SET_CONTENTS, contents, options));
   return *this;
 }
@@ -204,22 +285,35 @@ absl::StatusOr<Batch::Result> Batch::Commit(Session& session) const {
   return Wait([&] { return CommitAsync(session); });
 }
 
-Pending<Batch::Result> Batch::CommitAsync(Session& session) const {
-  const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
-  if (const absl::Status status = state_->Judge(link); !status.ok()) return Failed<Result>(link, status);
-  const auto promise = PromiseOf<Result>(link);
-  const auto state = std::make_shared<const State>(*state_);
+Pending<Batch::Result> Batch::CommitAsync(Session& session) const { return Internal::Commit(*this, Internal::LinkOf(session)); }
+
+Pending<Batch::Result> Internal::Commit(const Batch& batch, const std::shared_ptr<SessionLink>& link) {
+  if (const absl::Status status = batch.state_->Judge(link); !status.ok()) return Failed<Batch::Result>(link, status);
+  const auto promise = PromiseOf<Batch::Result>(link);
+  const auto state = std::make_shared<Batch::State>(*batch.state_);
   const auto done = [promise, state](const OutcomeView& outcome) {
+    state->bound.clear();
     if (!outcome.ok()) return promise.Set(outcome.status());
-    outcome->code() == v1::OK ? promise.Set(Describe(*outcome)) : promise.Set(StatusOf(outcome->code(), state->NameOf(*outcome)));
+    outcome->code() == v1::OK ? promise.Set(Describe(*outcome)) : promise.Set(state->Refusal(*outcome));
   };
   std::vector<std::string> paths = state->paths;
   for (std::string& path : paths) path = ParseGlobalName(path).value_or(GlobalName()).path;
   const std::vector<std::string_view> views(paths.begin(), paths.end());
   InTurn(link, views, CallOrder::Access::kChange, promise, [=, until = link->Until()](const CallOrder::Turn& turn) {
-    link->AskRaw(state->command, "the batch", until, Ending(link, turn, done));
+    Batch::State::Send(state, 0, {link, until, !state->others.empty()}, Ending(link, turn, done));
   });
-  return Pending<Result>(promise);
+  return Pending<Batch::Result>(promise);
+}
+
+Pending<uint64_t> CommitOne(const std::shared_ptr<SessionLink>& link, const Batch& batch) {
+  const auto promise = PromiseOf<uint64_t>(link);
+  Pending<Batch::Result> committing = Internal::Commit(batch, link).Via(nullptr);
+  promise.OnCancel([committing] { committing.Cancel(); });
+  committing.Then([promise](const absl::StatusOr<Batch::Result>& result) {
+    if (!result.ok()) return promise.Set(result.status());
+    promise.Set(result->generations.empty() ? 0 : result->generations.front());
+  });
+  return Pending<uint64_t>(promise);
 }
 
 }  // namespace bramah

@@ -179,6 +179,14 @@ std::optional<absl::StatusOr<File>> PeekFile(const Session& session, std::string
   return PeekAt(Internal::LinkOf(session), v1::GET_CONTENTS_AT, path, {}, FileOf);
 }
 
+std::optional<absl::StatusOr<Stat>> PeekStat(const Session& session, std::string_view path) {
+  return PeekAt(Internal::LinkOf(session), v1::GET_STAT_AT, path, {}, StatOf);
+}
+
+std::optional<absl::StatusOr<std::vector<Entry>>> PeekList(const Session& session, std::string_view path) {
+  return PeekAt(Internal::LinkOf(session), v1::READ_DIR_AT, path, {}, EntriesOf);
+}
+
 absl::StatusOr<File> Session::Read(std::string_view path, const ReadOptions& options) {
   return WaitUnless(PeekAt(link_, v1::GET_CONTENTS_AT, path, options, FileOf), [&] { return ReadAsync(path, options); });
 }
@@ -208,6 +216,7 @@ absl::StatusOr<uint64_t> Session::Write(std::string_view path, std::string_view 
 }
 
 Pending<uint64_t> Session::WriteAsync(std::string_view path, std::string_view contents, const WriteOptions& options) {
+  if (options.sequencer.has_value()) return CommitOne(link_, Batch().Write(path, contents, options));
   v1::Command write = WriteOf(v1::SET_CONTENTS_AT, contents, options);
   if (!options.generation.has_value()) write.set_open_flags(v1::OPEN_MAY_CREATE);
   return ChangeAt<uint64_t>(link_, std::move(write), path, GenerationOf, options.parents ? kPathDepthMax : 0);

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "bramah/batch.h"
 #include "bramah/client.h"
 #include "bramah/internal/client/session_link.h"
 
@@ -19,6 +20,8 @@ void ReadByPath(const std::shared_ptr<SessionLink>& link, v1::Command&& read, st
 
 Pending<std::vector<Entry>> ListAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const ReadOptions& options = {});
 Pending<void> RemoveAt(const std::shared_ptr<SessionLink>& link, std::string_view path);
+// Commits a batch of one change. The result is the generation that it wrote, or 0.
+Pending<uint64_t> CommitOne(const std::shared_ptr<SessionLink>& link, const Batch& batch);
 
 }  // namespace bramah
 

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "bramah/internal/client/asking.h"
+#include "bramah/internal/client/calls/files.h"
 #include "bramah/internal/client/calls/holding.h"
 #include "bramah/internal/client/calls/node_facts.h"
 #include "bramah/internal/client/calls/open_handle.h"
@@ -172,6 +173,7 @@ absl::StatusOr<uint64_t> Handle::Write(std::string_view contents, const WriteOpt
   return Wait([&] { return WriteAsync(contents, options); });
 }
 Pending<uint64_t> Handle::WriteAsync(std::string_view contents, const WriteOptions& options) {
+  if (options.sequencer.has_value() && open_ != nullptr) return CommitOne(open_->link, Batch().Write(*this, contents, options));
   return AskThrough<uint64_t>(open_, WriteOf(v1::SET_CONTENTS, contents, options), GenerationOf);
 }
 
@@ -186,6 +188,8 @@ absl::Status Handle::SetAcl(const Acl& acl, const WriteOptions& options, uint64_
   return Wait([&] { return SetAclAsync(acl, options, generation); });
 }
 Pending<void> Handle::SetAclAsync(const Acl& acl, const WriteOptions& options, uint64_t* generation) {
+  if (options.sequencer.has_value() && open_ != nullptr)
+    return Failed<void>(open_->link, BadOption("SetAcl takes no sequencer", "attach it to the handle with GuardBy"));
   v1::Command change = WriteOf(v1::SET_ACL, {}, options);
   SetAclNames(acl, &change);
   return AskThrough<void>(open_, std::move(change), [generation](const v1::Outcome& outcome) {

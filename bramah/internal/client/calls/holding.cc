@@ -72,6 +72,34 @@ void Holding::GiveBack() {
   handle->locks = false;
 }
 
+void AskAsHolder(const std::shared_ptr<Holding>& holding, v1::Command command, Deadline until, SessionLink::Answered answered) {
+  const OpenHandle& handle = *holding->handle;
+  if (holding->over()) return answered(StatusOf(v1::LOCK_NOT_HELD, handle.name));
+  command.set_handle(handle.id);
+  ++holding->calls;
+  // A call must not keep the handle open: whoever gets its result may expect that dropping the handle closes it at once.
+  handle.link->Ask(command, handle.name, until,
+                   [weak = std::weak_ptr(holding), answered = std::move(answered)](const auto& outcome) {
+                     if (const std::shared_ptr<Holding> left = weak.lock()) --left->calls;
+                     answered(outcome);
+                   });
+}
+
+void FetchSequencer(const std::shared_ptr<Holding>& holding, Deadline until,
+                    const std::function<void(const absl::StatusOr<std::string>&)>& fetched) {
+  const OpenHandle& handle = *holding->handle;
+  if (holding->has_sequencer && !holding->over() && handle.link->CertainFor(handle.id) > 0) return fetched(holding->sequencer);
+  AskAsHolder(holding, CommandOf(v1::GET_SEQUENCER), until, [weak = std::weak_ptr(holding), fetched](const OutcomeView& outcome) {
+    if (!outcome.ok()) return fetched(outcome.status());
+    if (outcome->sequencer().empty()) return fetched(MalformedSequencer(""));  // The cell would check nothing.
+    if (const std::shared_ptr<Holding> left = weak.lock(); left != nullptr && !left->has_sequencer) {
+      left->sequencer = outcome->sequencer();
+      left->has_sequencer = true;
+    }
+    fetched(outcome->sequencer());
+  });
+}
+
 absl::Status JudgeLockDelay(absl::Duration lock_delay) {
   return lock_delay < absl::ZeroDuration() ? BadOption("the lock-delay is negative", "set it to zero or more") : absl::OkStatus();
 }

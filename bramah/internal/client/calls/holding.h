@@ -4,7 +4,9 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -28,7 +30,16 @@ struct Holding {
   uint32_t permit = 0;
   std::atomic<bool> released = false;  // or to be
   std::atomic<bool> lost = false;      // the program was told so, and it never counts as held again
+  std::atomic<size_t> calls = 0;       // So many calls of the holder are under way, which a Close would give up.
+  std::string sequencer;               // The library's thread sets it once, before `has_sequencer`.
+  std::atomic<bool> has_sequencer = false;
 };
+
+// Asks through the handle, unless the hold is over. The handle may have another lock by then, which this one must not act for.
+void AskAsHolder(const std::shared_ptr<Holding>& holding, v1::Command command, Deadline until, SessionLink::Answered answered);
+// Passes the lock's sequencer to `fetched`. It asks the cell only the first time, and while the lock is not certain.
+void FetchSequencer(const std::shared_ptr<Holding>& holding, Deadline until,
+                    const std::function<void(const absl::StatusOr<std::string>&)>& fetched);
 
 // Acquires the lock of `handle`; `owns_handle` as in Holding.
 void AcquireOn(const std::shared_ptr<OpenHandle>& handle, bool owns_handle, const LockOptions& options, Deadline until,

@@ -8,14 +8,21 @@
 namespace bramah {
 namespace {
 
-// The handle may have another lock by now, which this one must not act for.
-template <class T, class Read>
-Pending<T> AskAsHolder(const std::shared_ptr<Holding>& holding, v1::Command command, Read read) {
-  if (holding == nullptr) return Failed<T>(nullptr, NothingLeft());
-  const OpenHandle& handle = *holding->handle;
-  if (holding->over()) return Failed<T>(handle.link, StatusOf(v1::LOCK_NOT_HELD, handle.name));
-  command.set_handle(handle.id);
-  return Ask<T>(handle.link, std::move(command), handle.name, read);
+// In jeopardy the library itself answers a Close. A read of the path then waits until the cell has applied it [D-84].
+void CloseAndConfirm(const std::shared_ptr<OpenHandle>& handle, Deadline until, const Pending<void>::Promise& promise) {
+  handle->closed = true;
+  handle->link->Ask(CommandOf(v1::CLOSE, handle->id), handle->name, until, [=](const OutcomeView& closed) {
+    if (!closed.ok() || handle->link->state() == SessionState::kActive) return promise.Set(closed.status());
+    v1::Command read = CommandOf(v1::GET_STAT_AT);
+    if (const absl::Status status = Prepare(handle->link, handle->name, &read); !status.ok()) return promise.Set(status);
+    handle->link->AskRaw(read, handle->name, until, [handle, promise](const OutcomeView& heard) {
+      if (!heard.ok()) return promise.Set(heard.status());
+      const v1::Code code = heard->code();
+      const bool responded =
+          code == v1::NOT_FOUND || code == v1::NOT_A_DIRECTORY || code == v1::PERMISSION_DENIED || code == v1::UNSUPPORTED;
+      promise.Set(StatusOf(responded ? v1::OK : code, handle->name));
+    });
+  });
 }
 
 }  // namespace
@@ -51,9 +58,12 @@ absl::Status Lock::Write(std::string_view contents) {
 }
 
 Pending<void> Lock::WriteAsync(std::string_view contents) {
+  if (holding_ == nullptr) return Failed<void>(nullptr, NothingLeft());
   v1::Command write = CommandOf(v1::SET_CONTENTS);
   write.set_contents(std::string(contents));
-  return AskAsHolder<void>(holding_, std::move(write), Done);
+  const auto promise = PromiseOf<void>(holding_->handle->link);
+  AskAsHolder(holding_, std::move(write), holding_->handle->link->Until(), Keeping(promise, Done));
+  return Pending<void>(promise);
 }
 
 absl::StatusOr<std::string> Lock::Sequencer() {
@@ -61,8 +71,10 @@ absl::StatusOr<std::string> Lock::Sequencer() {
 }
 
 Pending<std::string> Lock::SequencerAsync() {
-  return AskAsHolder<std::string>(holding_, CommandOf(v1::GET_SEQUENCER),
-                                  [](const v1::Outcome& outcome) { return outcome.sequencer(); });
+  if (holding_ == nullptr) return Failed<std::string>(nullptr, NothingLeft());
+  const auto promise = PromiseOf<std::string>(holding_->handle->link);
+  FetchSequencer(holding_, holding_->handle->link->Until(), [promise](const auto& sequencer) { promise.Set(sequencer); });
+  return Pending<std::string>(promise);
 }
 
 absl::Status Lock::Release() {
@@ -77,11 +89,20 @@ Pending<void> Lock::ReleaseAsync() {
     return Failed<void>(handle->link, StatusOf(v1::LOCK_NOT_HELD, handle->name));
   }
   const auto promise = PromiseOf<void>(handle->link);
-  const auto released = [promise, own = holding_->owns_handle ? handle : nullptr](const OutcomeView& outcome) {
-    if (own != nullptr) own->Close();  // or it would keep an ephemeral file
+  const Deadline until = handle->link->Until();
+  // A Close alone releases the lock too, but it reports no loss and gives up the handle's calls.
+  if (holding_->owns_handle && holding_->calls == 0 && handle->link->has_room_to_close() &&
+      handle->link->CertainFor(handle->id) > 0) {
+    CloseAndConfirm(handle, until, promise);
+    return Pending<void>(promise);
+  }
+  const auto released = [promise, until, own = holding_->owns_handle ? handle : nullptr](const OutcomeView& outcome) {
+    // An open handle would keep an ephemeral file, and with Options::cache_locks the lock itself.
+    if (own != nullptr && outcome.ok()) return CloseAndConfirm(own, until, promise);
+    if (own != nullptr) own->Close();
     promise.Set(outcome.status());
   };
-  handle->link->Ask(CommandOf(v1::RELEASE, handle->id), handle->name, handle->link->Until(), released);
+  handle->link->Ask(CommandOf(v1::RELEASE, handle->id), handle->name, until, released);
   handle->locks = false;
   return Pending<void>(promise);
 }

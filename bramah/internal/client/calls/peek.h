@@ -1,10 +1,11 @@
-// What the blocking reads try first, on the caller's thread [D-105]. Simulated programs cannot block, so they call these
-// directly.
+// What the blocking reads try first, on the caller's thread [D-105]. Simulated programs and the C interface cannot block,
+// so they call these directly.
 #ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_PEEK_H_
 #define BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_PEEK_H_
 
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "bramah/client.h"
 #include "bramah/handle.h"
@@ -14,6 +15,9 @@ namespace bramah {
 // The result of Read, if the cache can give it without the library's thread.
 std::optional<absl::StatusOr<File>> PeekFile(const Session& session, std::string_view path);
 std::optional<absl::StatusOr<File>> PeekFile(const Handle& handle);
+// These do the same for GetStat and List.
+std::optional<absl::StatusOr<Stat>> PeekStat(const Session& session, std::string_view path);
+std::optional<absl::StatusOr<std::vector<Entry>>> PeekList(const Session& session, std::string_view path);
 
 }  // namespace bramah
 

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,7 +22,9 @@ namespace {
 // One call of RemoveTree. It goes depth first, with a stack of its own.
 class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
  public:
-  explicit TreeRemoval(std::shared_ptr<SessionLink> link) : link_(std::move(link)), promise_(PromiseOf<uint64_t>(link_)) {}
+  // With a `fence`, each removal is added to a copy of that batch.
+  explicit TreeRemoval(std::shared_ptr<SessionLink> link, const std::optional<Batch>& fence = std::nullopt)
+      : link_(std::move(link)), fence_(fence), promise_(PromiseOf<uint64_t>(link_)) {}
 
   Pending<uint64_t> Begin(std::string_view path) {
     left_.push_back({std::string(path), true});
@@ -40,6 +43,10 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
     const auto self = shared_from_this();
     if (std::exchange(left_.back().unlisted, false)) {
       return ListAt(link_, left_.back().name).Via(nullptr).Then([self](const auto& children) { self->OnListed(children); });
+    }
+    if (fence_.has_value()) {
+      const Batch removal = Batch(*fence_).Remove(left_.back().name);
+      return CommitOne(link_, removal).Via(nullptr).Then([self](const auto& gone) { self->OnGone(gone.status(), 1); });
     }
     RemoveAt(link_, left_.back().name).Via(nullptr).Then([self](const absl::Status& gone) { self->OnGone(gone, 1); });
   }
@@ -60,6 +67,7 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
   }
 
   const std::shared_ptr<SessionLink> link_;
+  const std::optional<Batch> fence_;
   const Pending<uint64_t>::Promise promise_;
   std::vector<Node> left_;
   uint64_t removed_ = 0;
@@ -165,6 +173,14 @@ absl::StatusOr<uint64_t> RemoveTree(Session& session, std::string_view path) {
 
 Pending<uint64_t> RemoveTreeAsync(Session& session, std::string_view path) {
   return std::make_shared<TreeRemoval>(Internal::LinkOf(session))->Begin(path);
+}
+
+absl::StatusOr<uint64_t> RemoveTreeIfHeld(Session& session, std::string_view path, std::string_view sequencer) {
+  return Wait([&] { return RemoveTreeIfHeldAsync(session, path, sequencer); });
+}
+
+Pending<uint64_t> RemoveTreeIfHeldAsync(Session& session, std::string_view path, std::string_view sequencer) {
+  return std::make_shared<TreeRemoval>(Internal::LinkOf(session), Batch().IfHeld(sequencer))->Begin(path);
 }
 
 }  // namespace bramah
