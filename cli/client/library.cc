@@ -7,6 +7,8 @@
 #include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/client/unreached.h"
 #include "bramah/internal/command_line/text.h"
+#include "core/api/sequencer.h"
+#include "net_real/base/words.h"
 
 namespace bramah::cli {
 namespace {
@@ -38,6 +40,7 @@ constexpr struct {
                 {"write it without creating it", "use 'put' to change it"},
                 {"write one to it first", "write one to it without spaces or the newline that echo adds: 'bramah put PATH 7'"},
                 {"and its directory first", "and its directory first (put, create, lock and elect accept --parents)"},
+                {"remove its children first", "remove its children first, or use 'rm --recursive'"},
                 {"or list it", "or use 'ls'"},
                 {"that cell's endpoints", "that cell's --endpoints"},
                 {"pass endpoints, or set BRAMAH_ENDPOINTS",
@@ -76,6 +79,20 @@ std::optional<Failure> ParseTarget(const std::string& text, GlobalName* target) 
   }
   *target = *parsed;
   return std::nullopt;
+}
+
+void AddSequencerOption(CLI::App& verb, std::optional<std::string>& sequencer) {
+  const auto set = [&sequencer](const std::string& text) { sequencer = text; };
+  verb.add_option_function<std::string>("--sequencer", set,
+                                        "Change nothing and exit 76 unless this lock is still held; pass \"$BRAMAH_SEQUENCER\"")
+      ->type_name("SEQUENCER");
+}
+
+std::optional<Failure> CheckSequencerForm(const std::optional<std::string>& sequencer) {
+  if (!sequencer.has_value() || ParseSequencer(net_real::Trimmed(*sequencer)).has_value()) return std::nullopt;
+  Failure failure = FailureOf(MalformedSequencer(net_real::Trimmed(*sequencer)));
+  failure.remedy = "pass \"$BRAMAH_SEQUENCER\", which 'bramah lock' and 'bramah elect' set for their command";
+  return failure;
 }
 
 Failure FailureOf(const absl::Status& status) {

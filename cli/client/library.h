@@ -16,6 +16,11 @@ namespace bramah::cli {
 // "/ls/demo/a" -> {"demo", "/a"}; a Failure (64) that shows the grammar otherwise.
 std::optional<Failure> ParseTarget(const std::string& text, GlobalName* target);
 
+// Adds the option --sequencer, which fences the changes of `verb`. `sequencer` has to outlive it.
+void AddSequencerOption(CLI::App& verb, std::optional<std::string>& sequencer);
+// Returns a Failure (65) if `sequencer` is set but empty or malformed.
+std::optional<Failure> CheckSequencerForm(const std::optional<std::string>& sequencer);
+
 // What a status of the library, which is not OK, means on the command line.
 Failure FailureOf(const absl::Status& status);
 // Reports what is not OK, and returns the exit code.

@@ -134,7 +134,7 @@ void PrintDone(const Context& context, const BatchScript& script, const Batch::R
   std::printf("%s\n", JsonText(json, 2).c_str());
 }
 
-std::optional<Failure> Make(const Context& context, const BatchScript& script) {
+std::optional<Failure> Make(const Context& context, const BatchScript& script, const std::optional<std::string>& sequencer) {
   const std::vector<const BatchLine*> all = AllOf(script);
   const std::string& cell = all.front()->target.cell;
   for (const BatchLine* line : all) {
@@ -150,18 +150,21 @@ std::optional<Failure> Make(const Context& context, const BatchScript& script) {
   }
   Handles handles;
   if (auto failure = OpenNodes(*session, script, &handles)) return failure;
-  const absl::StatusOr<Batch::Result> result = BatchOf(script, handles).Commit(*session);
+  Batch batch = BatchOf(script, handles);
+  if (sequencer.has_value()) batch.IfHeld(*sequencer);
+  const absl::StatusOr<Batch::Result> result = batch.Commit(*session);
   if (!result.ok()) return FailureOf(result.status());
   PrintDone(context, script, *result);
   return std::nullopt;
 }
 
-int RunBatch(const Context& context, const std::string& file) {
+int RunBatch(const Context& context, const std::string& file, const std::optional<std::string>& sequencer) {
+  if (auto failure = CheckSequencerForm(sequencer)) return Report(context, *failure);
   std::string text;
   if (auto failure = net_real::ReadTextFile(file, kScriptBytesMax, &text)) return Report(context, *failure);
   BatchScript script;
   if (auto failure = ParseBatch(text, &script)) return Report(context, *failure);
-  if (auto failure = Make(context, script)) return Report(context, WithHint(*failure, script));
+  if (auto failure = Make(context, script, sequencer)) return Report(context, WithHint(*failure, script));
   return net_real::kExitOk;
 }
 
@@ -171,8 +174,10 @@ void AddBatchVerb(CLI::App& app, Context& context) {
   const auto file = std::make_shared<std::string>("-");
   CLI::App* const verb = app.add_subcommand("batch", "Change several nodes in one atomic transaction");
   verb->add_option("file", *file, "Script (syntax below); - for standard input")->capture_default_str()->type_name("FILE");
+  const auto sequencer = std::make_shared<std::optional<std::string>>();
+  AddSequencerOption(*verb, *sequencer);
   verb->footer(std::string("Script syntax:\n") + kBatchGrammar);
-  verb->callback([file, &context] { context.run = [file, &context] { return RunBatch(context, *file); }; });
+  verb->callback([=, &context] { context.run = [=, &context] { return RunBatch(context, *file, *sequencer); }; });
 }
 
 }  // namespace bramah::cli

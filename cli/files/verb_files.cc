@@ -7,10 +7,13 @@
 #include <string>
 #include <vector>
 
+#include "bramah/batch.h"
 #include "bramah/handle.h"
+#include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
+#include "bramah/recipes.h"
 #include "cli/client/library.h"
 #include "cli/files/verbs.h"
 #include "cli/process/loop.h"
@@ -38,6 +41,8 @@ struct FileArgs {
   std::optional<int64_t> min;
   std::optional<int64_t> max;
   bool stale = false;  // of any replica
+  bool recursive = false;
+  std::optional<std::string> sequencer;
 };
 
 // A verb's work in an open session; returns the exit code. `name` is the path as messages have it.
@@ -107,21 +112,51 @@ void WarnOfOperatorList(const Context& context, const std::string& name, const s
   }
 }
 
+// Commits `change` to the node `name` under --sequencer. With `parents`, its missing directories are created in the same way.
+absl::StatusOr<Batch::Result> CommitFenced(Session& session, const FileArgs& args, const std::string& name, const Batch& change,
+                                           bool parents) {
+  const Batch fenced = Batch(change).IfHeld(*args.sequencer);
+  absl::StatusOr<Batch::Result> result = fenced.Commit(session);
+  if (!parents || !absl::IsNotFound(result.status())) return result;
+  const std::string parent = name.substr(0, name.rfind('/'));
+  result = CommitFenced(session, args, parent, Batch().CreateDirectory(parent), parents);
+  return result.ok() || absl::IsAlreadyExists(result.status()) ? fenced.Commit(session) : result;
+}
+
+// Returns the first of the values that a batch of one change has resulted in.
+template <class T>
+absl::StatusOr<T> OnlyOf(const absl::StatusOr<Batch::Result>& result, std::vector<T> Batch::Result::*values) {
+  if (!result.ok()) return result.status();
+  return ((*result).*values).empty() ? 0 : ((*result).*values).front();
+}
+
 // With a generation there is nothing to create: a file that is gone has changed.
+absl::StatusOr<uint64_t> WriteNode(const FileArgs& args, const std::string& name, Session& session) {
+  if (!args.sequencer.has_value()) return session.Write(name, args.contents, {args.if_generation, args.parents});
+  const Batch write = Batch().Write(name, args.contents, {args.if_generation});
+  return OnlyOf(CommitFenced(session, args, name, write, args.parents && !args.if_generation), &Batch::Result::generations);
+}
+
 int Put(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
-  const absl::StatusOr<uint64_t> written =
-      session.Write(name, args.contents, {.generation = args.if_generation, .parents = args.parents});
+  const absl::StatusOr<uint64_t> written = WriteNode(args, name, session);
   if (!written.ok()) return Finish(context, written.status());
   if (context.json) Print({{"path", args.path}, {"created", *written == 1}, {"content_generation", *written}});
   WarnOfOperatorList(context, name, args.contents);
   return net_real::kExitOk;
 }
 
+absl::StatusOr<int64_t> AddToNode(const FileArgs& args, const std::string& name, Session& session, uint64_t* generation) {
+  const Bounds bounds{args.min.value_or(INT64_MIN), args.max.value_or(INT64_MAX)};
+  if (!args.sequencer.has_value()) return session.Add(name, args.delta, bounds, generation);
+  const absl::StatusOr<Batch::Result> result = Batch().IfHeld(*args.sequencer).Add(name, args.delta, bounds).Commit(session);
+  *generation = OnlyOf(result, &Batch::Result::generations).value_or(0);
+  return OnlyOf(result, &Batch::Result::values);
+}
+
 // Counts in a file: what is not there yet is 0.
 int AddNumber(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
   uint64_t generation = 0;
-  const Bounds bounds{args.min.value_or(INT64_MIN), args.max.value_or(INT64_MAX)};
-  const absl::StatusOr<int64_t> sum = session.Add(name, args.delta, bounds, &generation);
+  const absl::StatusOr<int64_t> sum = AddToNode(args, name, session, &generation);
   if (!sum.ok()) return Finish(context, sum.status());
   if (context.json) {
     Print({{"path", args.path},
@@ -132,6 +167,18 @@ int AddNumber(const Context& context, const FileArgs& args, const std::string& n
     std::printf("%lld\n", static_cast<long long>(*sum));
   }
   return net_real::kExitOk;
+}
+
+void PrintCreated(const FileArgs& args, uint64_t instance) {
+  Print({{"path", args.path}, {"instance", instance}, {"directory", args.directory}, {"ephemeral", args.ephemeral}});
+}
+
+int CreateFenced(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
+  const Batch create = args.directory ? Batch().CreateDirectory(name) : Batch().Create(name, args.contents);
+  const absl::StatusOr<uint64_t> instance =
+      OnlyOf(CommitFenced(session, args, name, create, args.parents), &Batch::Result::instances);
+  if (instance.ok() && context.json) PrintCreated(args, *instance);
+  return Finish(context, instance.status());
 }
 
 int Create(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
@@ -146,7 +193,7 @@ int Create(const Context& context, const FileArgs& args, const std::string& name
   const bool lasting = lifetime == Lifetime::kUntilRemoved;
   const auto announce = [&] {
     if (context.json) {
-      Print({{"path", args.path}, {"instance", made->instance()}, {"directory", args.directory}, {"ephemeral", args.ephemeral}});
+      PrintCreated(args, made->instance());
     } else if (!lasting) {
       std::printf("%s exists until this command ends\n", Escaped(args.path).c_str());
     }
@@ -162,10 +209,28 @@ int Create(const Context& context, const FileArgs& args, const std::string& name
 }
 
 int Remove(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
-  const absl::Status removed = session.Remove(name);
+  const absl::Status removed =
+      args.sequencer.has_value() ? Batch().IfHeld(*args.sequencer).Remove(name).Commit(session).status() : session.Remove(name);
   if (removed.ok() && context.json) Print({{"path", args.path}, {"removed", true}});
   if (removed.ok()) WarnOfOperatorList(context, name, "");
   return Finish(context, removed);
+}
+
+int RemoveRecursively(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
+  const absl::StatusOr<bramah::Stat> top = session.GetStat(name);
+  if (top.ok() && top->children == 0) return Remove(context, args, name, session);
+  const bool has_operators = session.GetStat(name + "/operators").ok();
+  const absl::StatusOr<uint64_t> removed =
+      args.sequencer.has_value() ? RemoveTreeIfHeld(session, name, *args.sequencer) : RemoveTree(session, name);
+  if (!removed.ok()) {
+    Failure failure = FailureOf(removed.status());
+    if (absl::IsNotFound(removed.status())) failure.remedy = "check the path, which cannot have wildcards";
+    if (top.ok()) failure.cause = "cannot remove all of " + name + ": " + failure.cause;
+    return Report(context, failure);
+  }
+  if (context.json) Print({{"path", args.path}, {"removed", true}});
+  if (has_operators) WarnOfOperatorList(context, name + "/operators", "");
+  return net_real::kExitOk;
 }
 
 // What Chubby does not show of a node; programs may ask for it.
@@ -226,9 +291,15 @@ std::optional<Failure> TakeContents(const GlobalName& target, FileArgs& args) {
   return args.contents.size() <= kContentBytesMax ? std::nullopt : std::optional(too_large);
 }
 
+// The sequencer comes first: if its variable is unset and unquoted, the option has taken the path.
+std::optional<Failure> ParseArguments(const FileArgs& args, GlobalName* target) {
+  if (auto failure = CheckSequencerForm(args.sequencer)) return failure;
+  return ParseTarget(args.path, target);
+}
+
 int RunVerb(const Context& context, const FileArgs& args, Work work) {
   GlobalName target;
-  if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
+  if (auto failure = ParseArguments(args, &target)) return Report(context, *failure);
   absl::StatusOr<Session> session = OpenSession(context, target.cell, args.stale);
   if (!session.ok()) return Finish(context, session.status());
   return work(context, args, FormatGlobalName(target.cell, target.path), *session);
@@ -237,9 +308,23 @@ int RunVerb(const Context& context, const FileArgs& args, Work work) {
 // Checks what can be checked before a cell is asked.
 int RunPut(const Context& context, FileArgs args) {
   GlobalName target;
-  if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
+  if (auto failure = ParseArguments(args, &target)) return Report(context, *failure);
   if (auto failure = TakeContents(target, args)) return Report(context, *failure);
   return RunVerb(context, args, Put);
+}
+
+// A tree may be of any size, so --timeout applies to each call instead of all together.
+int RunRemove(const Context& context, const FileArgs& args) {
+  if (!args.recursive) return RunVerb(context, args, Remove);
+  GlobalName target;
+  if (auto failure = ParseArguments(args, &target)) return Report(context, *failure);
+  if (target.path == "/") return Finish(context, StatusOf(v1::ROOT_IS_PERMANENT, args.path));
+  if (const absl::Status status = CheckGlobals(context, target.cell); !status.ok()) return Finish(context, status);
+  Options options = OptionsOf(context, target.cell);
+  options.total_timeout = absl::InfiniteDuration();
+  absl::StatusOr<Session> session = Session::Open(options);
+  if (!session.ok()) return Finish(context, session.status());
+  return RemoveRecursively(context, args, FormatGlobalName(target.cell, target.path), *session);
 }
 
 int RunCreate(const Context& context, FileArgs args) {
@@ -250,12 +335,15 @@ int RunCreate(const Context& context, FileArgs args) {
     return Report(context, UsageFailure("--owned cannot be combined with --dir or --ephemeral", "omit one of them"));
   if (args.directory && args.ephemeral)
     return Report(context, UsageFailure("--dir cannot be combined with --ephemeral", "omit one of them"));
+  if (args.sequencer.has_value() && (args.ephemeral || args.owned || args.both))
+    return Report(context,
+                  UsageFailure("--sequencer cannot be combined with --ephemeral, --owned or --both", "omit one of them"));
   GlobalName target;
-  if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
+  if (auto failure = ParseArguments(args, &target)) return Report(context, *failure);
   if (args.has_contents) {
     if (auto failure = TakeContents(target, args)) return Report(context, *failure);
   }
-  return RunVerb(context, args, Create);
+  return RunVerb(context, args, args.sequencer.has_value() ? CreateFenced : Create);
 }
 
 CLI::App* AddVerb(CLI::App& app, Context& context, const std::string& name, const std::string& help,
@@ -295,10 +383,12 @@ void AddFileVerbs(CLI::App& app, Context& context) {
   add->add_option("delta", add_args->delta, "Amount to add; put -- before a negative amount")->required()->type_name("INTEGER");
   add->add_option("--min", add_args->min, "Fail if the result would be below this")->type_name("INTEGER");
   add->add_option("--max", add_args->max, "Fail if the result would be above this")->type_name("INTEGER");
+  AddSequencerOption(*add, add_args->sequencer);
   auto put_args = std::make_shared<FileArgs>();
   CLI::App* put = AddVerb(app, context, "put", "Set the contents of a file, creating it if needed", put_args, Put);
   AddContents(*put, put_args, "Contents; standard input if absent or -");
   put->add_option("--if-generation", put_args->if_generation, "Write only if the content generation is N")->type_name("N");
+  AddSequencerOption(*put, put_args->sequencer);
   put->callback([put_args, &context] { context.run = [put_args, &context] { return RunPut(context, *put_args); }; });
   auto create_args = std::make_shared<FileArgs>();
   CLI::App* create = AddVerb(app, context, "create", "Create a file or directory; its parent must exist", create_args, Create);
@@ -309,9 +399,15 @@ void AddFileVerbs(CLI::App& app, Context& context) {
   create->add_flag("--owned", create_args->owned,
                    "Create a file that is removed when this command's session ends, and run until a signal arrives");
   create->add_flag("--both", create_args->both, "With --dir: create a directory that also has contents");
+  AddSequencerOption(*create, create_args->sequencer);
   create->callback(
       [create_args, &context] { context.run = [create_args, &context] { return RunCreate(context, *create_args); }; });
-  AddVerb(app, context, "rm", "Remove a file or an empty directory", std::make_shared<FileArgs>(), Remove);
+  auto rm_args = std::make_shared<FileArgs>();
+  CLI::App* rm = AddVerb(app, context, "rm", "Remove a file or a directory", rm_args, Remove);
+  rm->add_flag("-r,--recursive", rm_args->recursive,
+               "Also remove everything below it, even locked files; stop at the first error");
+  AddSequencerOption(*rm, rm_args->sequencer);
+  rm->callback([rm_args, &context] { context.run = [rm_args, &context] { return RunRemove(context, *rm_args); }; });
   AddReadVerb(app, context, "stat", "Show a node's metadata and lock state", Stat);
 }
 
