@@ -28,7 +28,7 @@ SHARED_TESTS = {
                  (["//cli/dns"] if HAS_LDNS else []),
     "core_tests": _below("core/", "admin admission api backup base cell/testing entry lock proxy raft session wire") +
                   ["//core/zk", "//core/zk/import", "//core/zk/store"],
-    "net_real_tests": ["//bramah/internal/client", "//net_real"] +
+    "net_real_tests": ["//bramah/internal/c", "//bramah/internal/client", "//net_real"] +
                       _below("net_real/", "base disk metrics policy sasl tls transport"),
     "sim_tests": ["//papers/harness", "//sim/check/causes", "//sim/check/leases", "//sim/check/model"] +
                  _below("sim/", "app base diff disk explore inject jepsen plan record shrink trace world zk"),

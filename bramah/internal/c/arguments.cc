@@ -1,0 +1,98 @@
+#include "bramah/internal/c/arguments.h"
+
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "bramah/internal/client/asking.h"
+#include "bramah/internal/client/outcome_status.h"
+#include "core/api/path.h"
+
+namespace bramah::c {
+namespace {
+
+constexpr size_t kStructBytesMax = 4096;  // A larger size was not initialised.
+
+std::string TextOf(const char* text) { return text == nullptr ? "" : text; }
+
+std::vector<std::string> ListOf(const char* text) {
+  return TextOf(text).empty() ? std::vector<std::string>() : std::vector<std::string>{text};
+}
+
+// Zero stands for the default. No deadline lies further away than a century, so that sums of times cannot overflow.
+std::optional<absl::Duration> DurationIfSet(int64_t nanoseconds) {
+  if (nanoseconds == 0) return std::nullopt;
+  return absl::Nanoseconds(nanoseconds) > absl::Hours(24 * 365 * 100) ? absl::InfiniteDuration() : absl::Nanoseconds(nanoseconds);
+}
+
+absl::Status NegativeTimeout() { return BadOption("a timeout is negative", "set a positive one, or BRAMAH_FOREVER"); }
+
+}  // namespace
+
+absl::Status CheckRequired(std::initializer_list<Required> arguments) {
+  for (const Required& argument : arguments) {
+    if (argument.inherited) return InheritedByFork();
+    if (argument.length > kContentBytesMax) return StatusOf(v1::TOO_LARGE, absl::StrCat("`", argument.name, "`"));
+    if (!argument.missing) continue;
+    return StatusWith(absl::StatusCode::kInvalidArgument, "null_argument", absl::StrCat("`", argument.name, "` is NULL"),
+                      "pass a value, and check that the call which should have returned it has succeeded");
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckFlags(uint64_t flags, uint64_t allowed) {
+  if ((flags & ~allowed) == 0) return absl::OkStatus();
+  return BadOption(absl::StrCat("this operation does not accept the flags ", flags & ~allowed),
+                   "pass those that bramah/c.h lists for it");
+}
+
+absl::Status CheckSize(const void* given, size_t known_size) {
+  const size_t size = *static_cast<const size_t*>(given);
+  if (size < known_size || size > kStructBytesMax || size % alignof(uint64_t) != 0)
+    return BadOption(absl::StrCat("a struct has the size ", size), "set its first field to sizeof the struct");
+  const auto* const bytes = static_cast<const char*>(given);
+  if (std::all_of(bytes + known_size, bytes + size, [](char byte) { return byte == 0; })) return absl::OkStatus();
+  return StatusWith(absl::StatusCode::kUnimplemented, "unsupported", "a struct sets a field that this library does not know",
+                    "upgrade libbramah-c");
+}
+
+absl::StatusOr<Options> OptionsFrom(const bramah_options* given) {
+  const absl::StatusOr<bramah_options> read = ReadStruct(given, BRAMAH_CACHE | BRAMAH_ONLY_STALE | BRAMAH_FORMER_IS_GONE);
+  if (!read.ok()) return read.status();
+  if (read->timeout < 0 || read->open_timeout < 0) return NegativeTimeout();
+  return Options{.endpoints = ListOf(read->endpoints),
+                 .principal = TextOf(read->principal),
+                 .tls = TextOf(read->tls),
+                 .timeout = DurationIfSet(read->timeout).value_or(Options().timeout),
+                 .open_timeout = DurationIfSet(read->open_timeout),
+                 .cache = (read->flags & BRAMAH_CACHE) != 0,
+                 .takes_over = TextOf(read->takes_over),
+                 .former_is_gone = (read->flags & BRAMAH_FORMER_IS_GONE) != 0,
+                 .cell = TextOf(read->cell),
+                 .only_stale = (read->flags & BRAMAH_ONLY_STALE) != 0,
+                 .lease = DurationIfSet(read->lease),
+                 .proxies = ListOf(read->proxies),
+                 .cell_id = TextOf(read->cell_id)};
+}
+
+absl::StatusOr<LockOptions> LockOptionsFrom(const bramah_lock_options* given) {
+  const absl::StatusOr<bramah_lock_options> read =
+      ReadStruct(given, BRAMAH_SHARED | BRAMAH_TRY | BRAMAH_EPHEMERAL | BRAMAH_PARENTS);
+  if (!read.ok()) return read.status();
+  if (read->timeout < 0) return NegativeTimeout();
+  return LockOptions{.shared = (read->flags & BRAMAH_SHARED) != 0,
+                     .permits = static_cast<uint32_t>(std::min<uint64_t>(read->permits, UINT32_MAX)),
+                     .lock_delay = absl::Nanoseconds(read->lock_delay),
+                     .timeout = (read->flags & BRAMAH_TRY) != 0 ? absl::ZeroDuration() : DurationIfSet(read->timeout),
+                     .ephemeral = (read->flags & BRAMAH_EPHEMERAL) != 0,
+                     .parents = (read->flags & BRAMAH_PARENTS) != 0};
+}
+
+absl::StatusOr<WriteOptions> WriteOptionsFrom(uint64_t flags, uint64_t generation) {
+  const bool compares = (flags & BRAMAH_COMPARE) != 0;
+  if (!compares && generation != 0) return BadOption("a generation is set, but BRAMAH_COMPARE is not", "add that flag");
+  return WriteOptions{.generation = compares ? std::optional(generation) : std::nullopt,
+                      .parents = (flags & BRAMAH_PARENTS) != 0};
+}
+
+}  // namespace bramah::c

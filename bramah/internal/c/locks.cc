@@ -1,0 +1,88 @@
+// The functions of bramah/c.h for locks.
+#include "bramah/internal/c/arguments.h"
+#include "bramah/internal/c/objects.h"
+#include "bramah/internal/client/calls/holding.h"
+#include "bramah/internal/client/internal.h"
+#include "bramah/internal/client/outcome_status.h"
+#include "bramah/recipes.h"
+
+namespace bramah::c {
+namespace {
+
+Outcome OutcomeOfGrant(Lock lock) {
+  const Row row = {{BRAMAH_FIELD_FENCE, lock.fence()}, {BRAMAH_FIELD_PERMIT, lock.permit()}};
+  return {{row}, std::make_shared<bramah_lock>(std::move(lock))};
+}
+
+// The library drops a warning's callback when the lock is released. This then ends the call.
+class Warning {
+ public:
+  explicit Warning(std::shared_ptr<Call> call) : call_(std::move(call)) {}
+  Warning(const Warning&) = delete;
+  ~Warning() {
+    call_->Finish(OutcomeOf(StatusWith(absl::StatusCode::kCancelled, "cancelled",
+                                       "the lock was released before the warning was due", "ignore this call")));
+  }
+  void Give() { call_->Finish(Outcome()); }
+
+ private:
+  const std::shared_ptr<Call> call_;
+};
+
+}  // namespace
+
+extern "C" {
+
+bramah_call* bramah_acquire(bramah_session* session, const char* path, const bramah_lock_options* options) {
+  return Operate({{"session", session}, {"path", path}}, [&] {
+    const absl::StatusOr<LockOptions> wanted = LockOptionsFrom(options);
+    return wanted.ok() ? Start(session->session->AcquireAsync(path, *wanted), OutcomeOfGrant) : Ended(wanted.status());
+  });
+}
+
+bramah_call* bramah_lead(bramah_session* session, const char* path, const char* address, const bramah_lock_options* options) {
+  return Operate({{"session", session}, {"path", path}, {"address", address}}, [&] {
+    const absl::StatusOr<LockOptions> wanted = LockOptionsFrom(options);
+    return wanted.ok() ? Start(LeadAsync(*session->session, path, address, *wanted), OutcomeOfGrant) : Ended(wanted.status());
+  });
+}
+
+int64_t bramah_lock_certain_for(const bramah_lock* lock) {
+  return lock == nullptr || lock->inherited() ? 0 : absl::ToInt64Nanoseconds(lock->lock.certain_for());
+}
+
+bramah_call* bramah_lock_warn_before(bramah_lock* lock, int64_t before) {
+  return Operate({{"lock", lock}}, [&] {
+    auto made = std::make_unique<bramah_call>();
+    lock->lock.WarnBefore(absl::Nanoseconds(before), [warning = std::make_shared<Warning>(made->call)] { warning->Give(); });
+    return made.release();
+  });
+}
+
+bramah_call* bramah_lock_write(bramah_lock* lock, const void* contents, size_t length) {
+  return Operate({{"lock", lock}, {"contents", contents, length}}, [&] {
+    const bool changes = Internal::HoldingOf(lock->lock)->handle->link->state() != SessionState::kEnded;
+    return Start(lock->lock.WriteAsync(BytesOf(contents, length)), kPlainly, changes);
+  });
+}
+
+bramah_call* bramah_lock_sequencer(bramah_lock* lock) {
+  return Operate({{"lock", lock}},
+                 [&] { return Start(lock->lock.SequencerAsync(), AsField<std::string>(BRAMAH_FIELD_SEQUENCER)); });
+}
+
+bramah_call* bramah_lock_release(bramah_lock* lock) {
+  return Operate({{"lock", lock}}, [&] { return Start(lock->lock.ReleaseAsync(), kPlainly); });
+}
+
+bramah_call* bramah_check(bramah_session* session, const char* sequencer) {
+  return Operate({{"session", session}, {"sequencer", sequencer}},
+                 [&] { return Start(session->session->CheckAsync(sequencer), kPlainly); });
+}
+
+bramah_call* bramah_list_locks(bramah_session* session, const char* path) {
+  return Operate({{"session", session}, {"path", path}}, [&] { return Start(session->session->ListLocksAsync(path), kPlainly); });
+}
+
+}  // extern "C"
+}  // namespace bramah::c

@@ -1,0 +1,151 @@
+// The functions of bramah/c.h for sessions, keepers and what they follow.
+#include "bramah/internal/c/arguments.h"
+#include "bramah/internal/c/objects.h"
+#include "bramah/internal/client/asking.h"
+#include "bramah/internal/client/internal.h"
+#include "bramah/internal/client/recipes/keeper.h"
+#include "bramah/recipes.h"
+
+namespace bramah::c {
+namespace {
+
+// A session's subscription ends with any error but kNotFound, or with the session. A keeper's is retried.
+template <class Source, class T>
+bool IsLastValue(const T& value) {
+  constexpr bool kRetries = std::is_same_v<Source, SessionKeeper>;
+  if constexpr (std::is_same_v<T, SessionStatus>) {
+    return !kRetries && value.state == SessionState::kEnded;
+  } else {
+    return kRetries ? IsFinal(value.status()) : !value.ok() && !absl::IsNotFound(value.status());
+  }
+}
+
+bramah_call* EndedWithWatch(std::shared_ptr<LatestValue> latest, Subscription subscription) {
+  return Ended(Outcome{.object = std::make_shared<bramah_watch>(std::move(latest), std::move(subscription))});
+}
+
+template <class Source>
+bramah_call* FollowIn(Source& source, int subject, const char* path, const std::shared_ptr<LatestValue>& latest) {
+  const auto tell = [latest](const auto& value) { latest->Set(OutcomeOf(value), IsLastValue<Source>(value)); };
+  if (subject == BRAMAH_FOLLOW_STATE) return EndedWithWatch(latest, source.FollowState(tell));
+  if (const absl::Status status = CheckRequired({{"path", path}}); !status.ok()) return Ended(status);
+  switch (subject) {
+    case BRAMAH_FOLLOW_FILE: return EndedWithWatch(latest, source.Follow(path, tell));
+    case BRAMAH_FOLLOW_DIRECTORY: return EndedWithWatch(latest, source.FollowDirectory(path, tell));
+    case BRAMAH_FOLLOW_LEADER: return EndedWithWatch(latest, source.FollowLeader(path, tell));
+    default: return Ended(BadOption("the subject of the watch is unknown", "pass a value of enum bramah_subject"));
+  }
+}
+
+}  // namespace
+
+extern "C" {
+
+bramah_call* bramah_open(const bramah_options* options) {
+  return Operate({}, [&] {
+    const absl::StatusOr<Options> wanted = OptionsFrom(options);
+    if (!wanted.ok()) return Ended(wanted.status());
+    return Start(Session::OpenAsync(*wanted), [](Session opened) {
+      return Outcome{.object =
+                         std::make_shared<bramah_session>(std::make_shared<Session>(std::move(opened)), /*of_keeper=*/false)};
+    });
+  });
+}
+
+bramah_call* bramah_close(bramah_session* session) {
+  return Operate({{"session", session}}, [&] { return Start(session->session->CloseAsync(), kPlainly); });
+}
+
+bramah_call* bramah_abandon(bramah_session* session) {
+  return Operate({{"session", session}}, [&] {
+    session->session->Abandon();
+    return Ended(absl::OkStatus());
+  });
+}
+
+bramah_call* bramah_status(bramah_session* session) {
+  return Operate({{"session", session}}, [&] {
+    const Session& open = *session->session;
+    Outcome outcome = OutcomeOf(open.status());
+    outcome.rows[0].insert(
+        outcome.rows[0].end(),
+        {{BRAMAH_FIELD_SESSION, open.id()}, {BRAMAH_FIELD_TOKEN, open.token()}, {BRAMAH_FIELD_CELL_ID, open.cell_id()}});
+    return Ended(std::move(outcome));
+  });
+}
+
+bramah_call* bramah_follow(bramah_session* session, int subject, const char* path) {
+  return Operate({{"session", session}},
+                 [&] { return FollowIn(*session->session, subject, path, std::make_shared<LatestValue>()); });
+}
+
+bramah_call* bramah_watch_next(bramah_watch* watch, uint64_t after) {
+  return Operate({{"watch", watch}}, [&] { return watch->latest->Next(after); });
+}
+
+void bramah_watch_stop(bramah_watch* watch) {
+  if (watch != nullptr && !watch->inherited()) watch->Stop();
+}
+
+bramah_call* bramah_join(bramah_session* session, const char* directory, const char* name, const void* contents, size_t length) {
+  return Operate({{"session", session}, {"directory", directory}, {"name", name}, {"contents", contents, length}}, [&] {
+    const bool changes = session->can_send();
+    return Start(
+        JoinAsync(*session->session, directory, name, BytesOf(contents, length)),
+        [](Handle file) { return Outcome{.object = std::make_shared<bramah_member>(std::move(file))}; }, changes);
+  });
+}
+
+bramah_call* bramah_member_leave(bramah_member* member) {
+  return Operate({{"member", member}}, [&] {
+    member->left = true;
+    // Closing the handle would give the removal up, so it outlives the member.
+    const Pending<void>::Promise promise;
+    member->file.RemoveAsync().Then([promise, file = member->file](const absl::Status& removed) { promise.Set(removed); });
+    return Start(Pending<void>(promise), kPlainly);
+  });
+}
+
+bramah_call* bramah_keeper_start(const bramah_options* options) {
+  return Operate({}, [&] {
+    const absl::StatusOr<Options> wanted = OptionsFrom(options);
+    absl::StatusOr<SessionKeeper> keeper = wanted.ok() ? SessionKeeper::Start(*wanted) : wanted.status();
+    return keeper.ok() ? Ended(Outcome{.object = std::make_shared<bramah_keeper>(*std::move(keeper))}) : Ended(keeper.status());
+  });
+}
+
+bramah_call* bramah_keeper_session(bramah_keeper* keeper) {
+  return Operate({{"keeper", keeper}}, [&] {
+    return Start(keeper->keeper->GetSessionAsync(), [](std::shared_ptr<Session> session) {
+      return Outcome{.object = std::make_shared<bramah_session>(std::move(session), /*of_keeper=*/true)};
+    });
+  });
+}
+
+bramah_call* bramah_keeper_follow(bramah_keeper* keeper, int subject, const char* path) {
+  return Operate({{"keeper", keeper}}, [&] {
+    const auto latest = std::make_shared<LatestValue>();
+    keeper->Adopt(latest);
+    return FollowIn(*keeper->keeper, subject, path, latest);
+  });
+}
+
+bramah_call* bramah_keeper_join(bramah_keeper* keeper, const char* directory, const char* name, const void* contents,
+                                size_t length) {
+  return Operate({{"keeper", keeper}, {"directory", directory}, {"name", name}, {"contents", contents, length}}, [&] {
+    const auto latest = std::make_shared<LatestValue>();
+    keeper->Adopt(latest);
+    const auto tell = [latest](const absl::Status& status) { latest->Set(OutcomeOf(status), IsFinal(status)); };
+    return EndedWithWatch(latest, keeper->keeper->Join(directory, name, BytesOf(contents, length), tell));
+  });
+}
+
+bramah_call* bramah_keeper_stop(bramah_keeper* keeper) {
+  return Operate({{"keeper", keeper}}, [&] {
+    keeper->StopWatches();
+    return Start(Internal::KeeperOf(*keeper->keeper)->Stop(), kPlainly);
+  });
+}
+
+}  // extern "C"
+}  // namespace bramah::c
