@@ -1,5 +1,5 @@
 # The front door. Everything is built by Bazel; these targets are the commands worth remembering.
-.PHONY: help setup build debug install deb archive demo papers picture test test-all fuzz mutants bench bench-core bench-peers features sizes
+.PHONY: help setup build debug install deb archive wheel demo papers picture test test-all fuzz mutants bench bench-core bench-peers features sizes
 
 help:
 	@echo 'make demo                  build, then a short tour: simulate, catch a planted bug, run a real cell'
@@ -7,10 +7,11 @@ help:
 	@echo 'make debug                 build bin/bramah-debug, whose core can be debugged: sim replay --break STEP'
 	@echo 'make test                  the tests, the commands in the manual, the demo, the cited rules'
 	@echo 'make papers                reproduce the figures of the papers: a CSV and an SVG for each in bin/papers'
-	@echo '.ci/run                    make test, then the long tests, lint, a browser, the tutorial, ZooKeeper clients, sanitizers, trace hashes, mutants, fuzzing'
+	@echo '.ci/run                    make test, then the long tests, lint, Python, a browser, the tutorial, ZooKeeper clients, sanitizers, trace hashes, mutants, fuzzing'
 	@echo 'make test-all              all of that, plus more compilers, packages, conda-forge, arm64, all experiments, soak tests, Slurm, BOLT and more'
-	@echo 'make install               install the program and the C++ libraries under PREFIX (/usr/local); honours DESTDIR'
-	@echo 'make deb                   build Debian packages of them: bin/*.deb'
+	@echo 'make install               install the program and the C++ and C libraries under PREFIX (/usr/local); honours DESTDIR'
+	@echo 'make deb                   build Debian packages of them, and of the Python package: bin/*.deb'
+	@echo 'make wheel                 build the Python package with all that it needs: bin/*.whl'
 	@echo 'make archive               build an archive of the program that needs only the C library: bin/*.tar.xz'
 	@echo 'make fuzz                  run each fuzz target for one minute, one target per core'
 	@echo 'make mutants [IDS="..."]   build all bugs of testdata/mutants at once and hunt each: bin/mutants.html'
@@ -45,6 +46,10 @@ deb:
 archive:
 	@tools/setup $(BUILD_PACKAGES) packaging/packages.txt
 	@packaging/archive
+
+wheel:
+	@tools/setup $(BUILD_PACKAGES) packaging/wheel_packages.txt
+	@packaging/wheel
 
 papers:
 	@tools/setup tools/packages.txt papers/packages.txt

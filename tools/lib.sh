@@ -28,6 +28,11 @@ python_with() {
   return 1
 }
 
+# package_of LIBRARY: the Debian package that has this file.
+package_of() {
+  dpkg-query -S "*${1#/usr}" | cut -d : -f 1 || die "$1 is in no Debian package; build on Debian 12, outside a conda environment"
+}
+
 # Debian's own sources among those of this machine, in the words of sources.list.
 # shellcheck disable=SC2016  # apt-get expands them
 debian_sources() {
