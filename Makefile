@@ -89,6 +89,7 @@ bench-core: setup
 
 bench-peers: build
 	@tools/setup tools/peers/packages.txt
+	@packaging/build
 	@tools/peers/run
 
 features:
