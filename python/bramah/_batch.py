@@ -4,7 +4,7 @@ from typing import Any, Self
 
 from bramah import _arguments as check
 from bramah import _native as c
-from bramah._objects import BaseLock
+from bramah._owned import BaseLock
 
 
 class Batch:

@@ -9,9 +9,10 @@ from typing import TYPE_CHECKING, Concatenate, Generic, ParamSpec, Self, TypeVar
 from bramah import _arguments as check
 from bramah import _operations as operations
 from bramah._call import Call, ignore
+from bramah._clients import CLOSE_TIMEOUT, Attempts, BaseKeeper, BaseSession
 from bramah._errors import Error, WrongType
-from bramah._objects import (CLOSE_TIMEOUT, Attempts, BaseKeeper, BaseLock, BaseMember, BaseSession, Local, Over, Owned, Retry,
-                             Watch)
+from bramah._owned import BaseLock, BaseMember, Local, Owned
+from bramah._watch import Over, Retry, Watch
 
 S = TypeVar("S")
 T = TypeVar("T")

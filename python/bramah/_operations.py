@@ -7,9 +7,11 @@ from bramah import _native as c
 from bramah import _values as values
 from bramah._batch import Batch
 from bramah._call import Call, itself, nothing
+from bramah._clients import BaseKeeper, BaseSession, Client
 from bramah._errors import AlreadyExists, InvalidArgument
 from bramah._native import Handle, lib
-from bramah._objects import BaseKeeper, BaseLock, BaseSession, Client, Owned, Watch
+from bramah._owned import BaseLock, Owned
+from bramah._watch import Watch
 
 
 class _Unfenced(enum.Enum):
@@ -164,7 +166,7 @@ def join(self: BaseSession, directory: str, name: str, contents: check.Bytes = b
 def keep_joining(self: BaseKeeper, directory: str, name: str, contents: check.Bytes = b"") -> Watch[bool]:
     """Joins a group in every session until the subscription is closed. Its values say whether the member's file exists."""
     handle = Call(lib.bramah_keeper_join(self._pointer(), *_member(directory, name, contents)), itself).wait()
-    return Watch(handle, self, lambda call: True, False, lenient=True)
+    return Watch(handle, self._reason_of, lambda call: True, False, lenient=True)
 
 
 def current_session(self: BaseKeeper) -> Call[Owned]:

@@ -15,10 +15,11 @@ from typing import Any, Concatenate, Generic, NoReturn, ParamSpec, Self, TypeVar
 from bramah import _arguments as check
 from bramah import _operations as operations
 from bramah._call import Call, ignore, when_ended
+from bramah._clients import CLOSE_TIMEOUT, Attempts, BaseKeeper, BaseSession
 from bramah._errors import Error, WrongType
 from bramah._native import lib
-from bramah._objects import (CLOSE_TIMEOUT, Attempts, BaseKeeper, BaseLock, BaseMember, BaseSession, Local, Over, Owned, Retry,
-                             Watch, warn_of_drop)
+from bramah._owned import BaseLock, BaseMember, Local, Owned, warn_of_drop
+from bramah._watch import Over, Retry, Watch
 
 __all__ = ["Keeper", "Lock", "Member", "Request", "Session", "Subscription"]
 
