@@ -180,6 +180,12 @@ TEST_F(FencingTest, ConditionsByPathCompareTheNodeThatCommitFinds) {
   EXPECT_EQ(wired_.CountHandles(), 0U);
 }
 
+TEST_F(FencingTest, AFenceDoesNotChangeWhichConditionAnErrorNames) {
+  const Lock lock = Acquire(ann_);
+  const Batch batch = Batch().IfAbsent(kFencedFile).IfAbsent(kFencedTree).IfHeld(lock).Remove(kFencedFile);
+  EXPECT_EQ(Explain(wired_.Await(batch.CommitAsync(ann_)).status()).cause, "/ls/local/tree/state does not satisfy the guard");
+}
+
 TEST_F(FencingTest, ALockByPathCostsThreeEntriesAndIsFreeWhenReleaseReturns) {
   const auto lock_and_release = [&] {
     Lock lock = Acquire(ann_);

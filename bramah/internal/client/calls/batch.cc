@@ -1,5 +1,6 @@
 #include "bramah/batch.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -69,9 +70,11 @@ struct Batch::State {
   // The cell stops at the first false guard, so a later sequencer would not protect the changes after Otherwise.
   void Fence(std::string lock, GuardBinder binder) {
     Guard({}, std::move(lock), std::move(binder));
-    command.mutable_guards()->SwapElements(static_cast<int>(fences), command.guards_size() - 1);
-    std::swap(guards[fences], guards.back());
-    std::swap(binders[fences++], binders.back());
+    const auto put_last_first = [](auto begin, auto end) { std::rotate(begin, end - 1, end); };
+    put_last_first(command.mutable_guards()->pointer_begin(), command.mutable_guards()->pointer_end());
+    put_last_first(guards.begin(), guards.end());
+    put_last_first(binders.begin(), binders.end());
+    ++fences;
     latest = nullptr;
   }
 
