@@ -99,7 +99,8 @@ def test_ctrl_c_ends_a_wait_at_once_and_leaves_no_waiter(session, top, run_pytho
 
 def test_a_forked_child_holds_nothing_and_opens_its_own_session(top, run_python):
     run_python("""
-        import asyncio, bramah, os, sys
+        import asyncio, bramah, os, sys, warnings
+        warnings.filterwarnings("ignore", ".*multi-threaded")  # Python 3.12 warns of any such fork.
         path = sys.argv[1]
 
         async def write():

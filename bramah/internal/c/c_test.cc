@@ -143,6 +143,8 @@ TEST_F(CInterfaceTest, AChildCanUseAndFreeNothingOfItsParent) {
   OwnedCall held = Awaited(bramah_acquire(session_, kCLock, nullptr));
   OwnedCall waiting(bramah_acquire(session_, kCLock, nullptr));
   bramah_lock* const lock = bramah_call_lock(held.get());
+  // The sanitizers' allocator does not survive a fork while other threads are busy.
+  while (bramah_call_number(Awaited(bramah_stat(session_, kCLock, 0)).get(), 0, BRAMAH_FIELD_WAITER_COUNT) == 0) continue;
   const pid_t child = fork();
   if (child == 0) {
     bool refused = bramah_lock_certain_for(lock) == 0 && WordOfCall(waiting.release()) == "inherited";

@@ -67,9 +67,9 @@ template <class T, class Describe>
 bramah_call* Start(Pending<T> pending, Describe describe, bool changes = false) {
   auto made = std::make_unique<bramah_call>();
   made->cancel = [pending] { pending.Cancel(); };
-  pending.Then([call = made->call, describe, changes](typename Pending<T>::Result result) {
+  pending.Then([call = made->call, describe, changes](auto&& result) {
     if constexpr (!std::is_void_v<T>) {
-      if (result.ok()) return call->Finish(describe(*std::move(result)));
+      if (result.ok()) return call->Finish(describe(std::move(*result)));
     }
     Outcome outcome = OutcomeOf(StatusIn(result));
     outcome.unknown = changes && LeavesOutcomeUnknown(outcome.error);
