@@ -179,7 +179,7 @@ void LockThroughHandles(Burst& burst, Session& session, const std::string& top) 
   });
 }
 
-// Another handle fills the cache, which the guarded one must not use.
+// Another handle fills the cache, which the guarded one must not use. No change of the file may come between the two reads.
 void UseSequencer(Burst& burst, Session& session, const std::string& top) {
   struct Fenced {
     std::optional<Lock> lock;
@@ -199,25 +199,27 @@ void UseSequencer(Burst& burst, Session& session, const std::string& top) {
     burst.Succeeds("a guarded Write", fenced.file->WriteAsync("1"));
     burst.Gives("a guarded Read", fenced.file->ReadAsync(), Holds("1"));
   });
-  burst.Then([&] { burst.Gives("Handle::Read", fenced.unguarded->ReadAsync(), Holds("1")); });
   burst.Then([&, top] {
     Batch batch;
     batch.IfHeld(*fenced.lock).IfContains(top + "/f", "1").IfUnchanged(top + "/f", 2).Write(top + "/f", "1");
     burst.Succeeds("a fenced Batch", batch.CommitAsync(session));
     burst.Fails("its repetition", batch.CommitAsync(session), "guard_failed");
   });
+  burst.Then([&] { burst.Gives("Handle::Read", fenced.unguarded->ReadAsync(), Holds("1")); });
   burst.Then([&] {
     burst.Succeeds("a Write before Release", fenced.lock->WriteAsync("last"));
     burst.Succeeds("Release", fenced.lock->ReleaseAsync());
+  });
+  burst.Then([&] {
+    burst.Fails("a guarded Read after Release", ReadAsIfBlocking(*fenced.file), "sequencer_invalid");
+    burst.Fails("a guarded Write after Release", fenced.file->WriteAsync("2"), "sequencer_invalid");
+    burst.Fails("a guarded Batch after Release", Batch().Write(*fenced.file, "2").CommitAsync(session), "sequencer_invalid");
+    burst.Fails("Check after Release", session.CheckAsync(*fenced.sequencer), "sequencer_invalid");
   });
   burst.Then([&, top] {
     const WriteOptions outdated{.sequencer = fenced.sequencer};
     burst.Fails("a fenced Write after Release", fenced.unguarded->WriteAsync("2", outdated), "sequencer_invalid");
     burst.Fails("a fenced RemoveTree", RemoveTreeIfHeldAsync(session, top, *fenced.sequencer), "sequencer_invalid");
-    burst.Fails("a guarded Read after Release", ReadAsIfBlocking(*fenced.file), "sequencer_invalid");
-    burst.Fails("a guarded Write after Release", fenced.file->WriteAsync("2"), "sequencer_invalid");
-    burst.Fails("a guarded Batch after Release", Batch().Write(*fenced.file, "2").CommitAsync(session), "sequencer_invalid");
-    burst.Fails("Check after Release", session.CheckAsync(*fenced.sequencer), "sequencer_invalid");
   });
 }
 
