@@ -67,7 +67,7 @@ template <class T, class Describe>
 bramah_call* Start(Pending<T> pending, Describe describe, bool changes = false) {
   auto made = std::make_unique<bramah_call>();
   made->cancel = [pending] { pending.Cancel(); };
-  pending.Then([call = made->call, describe, changes](auto&& result) {
+  pending.Then([=, call = made->call](auto&& result) {
     if constexpr (!std::is_void_v<T>) {
       if (result.ok()) return call->Finish(describe(std::move(*result)));
     }
