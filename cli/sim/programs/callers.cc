@@ -179,7 +179,7 @@ void LockThroughHandles(Burst& burst, Session& session, const std::string& top) 
   });
 }
 
-// Another handle fills the cache, which the guarded one must not use. No change of the file may come between the two reads.
+// After the release, another handle fills the cache and gets its lease. The guarded one must not use it.
 void UseSequencer(Burst& burst, Session& session, const std::string& top) {
   struct Fenced {
     std::optional<Lock> lock;
@@ -205,11 +205,12 @@ void UseSequencer(Burst& burst, Session& session, const std::string& top) {
     burst.Succeeds("a fenced Batch", batch.CommitAsync(session));
     burst.Fails("its repetition", batch.CommitAsync(session), "guard_failed");
   });
-  burst.Then([&] { burst.Gives("Handle::Read", fenced.unguarded->ReadAsync(), Holds("1")); });
   burst.Then([&] {
     burst.Succeeds("a Write before Release", fenced.lock->WriteAsync("last"));
     burst.Succeeds("Release", fenced.lock->ReleaseAsync());
   });
+  for (int i = 0; i < 3; ++i)
+    burst.Then([&] { burst.Gives("Handle::Read", fenced.unguarded->ReadAsync(), Holds("1")); });
   burst.Then([&] {
     burst.Fails("a guarded Read after Release", ReadAsIfBlocking(*fenced.file), "sequencer_invalid");
     burst.Fails("a guarded Write after Release", fenced.file->WriteAsync("2"), "sequencer_invalid");
