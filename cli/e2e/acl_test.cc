@@ -111,5 +111,33 @@ TEST_F(AclTest, WarnsUntilNoPrincipalCanBypassARestriction) {
   EXPECT_EQ(As("eve", {"acl", "/ls/demo/f", "--write", "everyone"}).code, 77);
 }
 
+TEST_F(AclTest, EveryWayToWriteAListRefusesACommentAndWarnsOfJoinedNames) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
+  ASSERT_EQ(Run({"create", "--dir", "/ls/demo/acl"}).code, 0);
+  const std::string list = "/ls/demo/acl/team";
+  const auto write = [&](const std::string& way, const std::string& contents, const std::vector<std::string>& flags = {}) {
+    Run({"rm", list});
+    std::vector<std::string> args = {way == "input" ? "put" : way, way == "batch" ? "-" : list};
+    if (way == "put" || way == "create") args.push_back(contents);
+    args.insert(args.end(), flags.begin(), flags.end());
+    return Run(args, way == "batch" ? "create " + list + " " + contents + "\n" : contents);
+  };
+  for (const std::string way : {"put", "input", "create", "batch"}) {
+    SCOPED_TRACE(way);
+    EXPECT_EQ(write(way, "ann # bob left").code, 65);
+    EXPECT_NE(Run({"cat", list}).code, 0);
+    EXPECT_EQ(write(way, "ann #bob", {"--force"}).code, 0);
+    EXPECT_EQ(write(way, "ann c#d").err, "");
+    EXPECT_NE(write(way, "ann,bob").err.find("a comma in an ACL"), std::string::npos);
+    EXPECT_NE(write(way, "ann\u00a0bob").err.find("an unusual space in an ACL"), std::string::npos);
+  }
+  EXPECT_EQ(Run({"put", "/ls/demo/notes", "a, b # c"}).err, "");
+}
+
+TEST_F(AclTest, AnEmptyNameIsAUsageError) {
+  for (const char* const option : {"--read", "--write", "--change"})
+    EXPECT_EQ(Bramah({"--endpoints=127.0.0.1:1", "acl", "/ls/demo/f", option, ""}).code, 64) << option;
+}
+
 }  // namespace
 }  // namespace bramah::cli

@@ -223,10 +223,13 @@ void AddAclVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand("acl", "Show or set the ACL names of a node");
   auto args = std::make_shared<AclArgs>();
   verb->add_option("path", args->path, "/ls/<cell>/...")->required()->type_name("PATH");
-  verb->add_option("--read", args->acl.read, "ACL for reading the node")->type_name("NAME");
+  // An unset variable must not pass for an omitted option, which leaves the node as open as it was.
+  const auto named = [](const std::string& name) { return name.empty() ? "the name is empty" : ""; };
+  verb->add_option("--read", args->acl.read, "ACL for reading the node")->check(named)->type_name("NAME");
   verb->add_option("--write", args->acl.write, "ACL for writing, locking and removing the node, and creating children")
+      ->check(named)
       ->type_name("NAME");
-  verb->add_option("--change", args->acl.change, "ACL for changing the node's ACL names")->type_name("NAME");
+  verb->add_option("--change", args->acl.change, "ACL for changing the node's ACL names")->check(named)->type_name("NAME");
   verb->add_option("--if-generation", args->if_generation, "Apply only if the ACL generation is N")->type_name("N");
   verb->add_flag("--force", args->force, "Set --change even if no principal could change the ACL names again");
   verb->footer(

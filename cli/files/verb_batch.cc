@@ -12,6 +12,7 @@
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "cli/client/library.h"
+#include "cli/files/acl_list.h"
 #include "cli/files/batch_script.h"
 #include "cli/files/verbs.h"
 #include "net_real/base/input.h"
@@ -158,13 +159,20 @@ std::optional<Failure> Make(const Context& context, const BatchScript& script, c
   return std::nullopt;
 }
 
-int RunBatch(const Context& context, const std::string& file, const std::optional<std::string>& sequencer) {
+int RunBatch(const Context& context, const std::string& file, const std::optional<std::string>& sequencer, bool force) {
   if (auto failure = CheckSequencerForm(sequencer)) return Report(context, *failure);
   std::string text;
   if (auto failure = net_real::ReadTextFile(file, kScriptBytesMax, &text)) return Report(context, *failure);
   BatchScript script;
   if (auto failure = ParseBatch(text, &script)) return Report(context, *failure);
+  std::vector<const BatchLine*> changes = AllOf(script);
+  changes.erase(changes.begin(), changes.begin() + static_cast<ptrdiff_t>(script.guards.size()));
+  for (const BatchLine* line : changes) {
+    if (auto failure = force ? std::nullopt : RefuseAclComment(line->target.path, line->part.contents()))
+      return Report(context, *failure);
+  }
   if (auto failure = Make(context, script, sequencer)) return Report(context, WithHint(*failure, script));
+  for (const BatchLine* line : changes) WarnOfAclList(context, line->target.path, line->part.contents());
   return net_real::kExitOk;
 }
 
@@ -176,8 +184,10 @@ void AddBatchVerb(CLI::App& app, Context& context) {
   verb->add_option("file", *file, "Script (syntax below); - for standard input")->capture_default_str()->type_name("FILE");
   const auto sequencer = std::make_shared<std::optional<std::string>>();
   AddSequencerOption(*verb, *sequencer);
+  const auto force = std::make_shared<bool>(false);
+  AddAclForceFlag(*verb, *force);
   verb->footer(std::string("Script syntax:\n") + kBatchGrammar);
-  verb->callback([=, &context] { context.run = [=, &context] { return RunBatch(context, *file, *sequencer); }; });
+  verb->callback([=, &context] { context.run = [=, &context] { return RunBatch(context, *file, *sequencer, *force); }; });
 }
 
 }  // namespace bramah::cli

@@ -15,6 +15,7 @@
 #include "bramah/internal/command_line/text.h"
 #include "bramah/recipes.h"
 #include "cli/client/library.h"
+#include "cli/files/acl_list.h"
 #include "cli/files/verbs.h"
 #include "cli/process/loop.h"
 #include "core/base/problem.h"
@@ -42,6 +43,7 @@ struct FileArgs {
   std::optional<int64_t> max;
   bool stale = false;  // of any replica
   bool recursive = false;
+  bool force = false;
   std::optional<std::string> sequencer;
 };
 
@@ -102,13 +104,13 @@ int Cat(const Context& context, const FileArgs& args, const std::string& name, S
 constexpr char kOperatorsFile[] = "/acl/operators";
 
 // After `name` was written or removed. A caller who is not on the list of operators cannot correct it.
-void WarnOfOperatorList(const Context& context, const std::string& name, const std::string& contents) {
-  if (ParseGlobalName(name).value_or(GlobalName()).path != kOperatorsFile) return;
-  if (!lock::Lists(contents, context.principal)) {
+void WarnOfList(const Context& context, const std::string& name, const std::string& contents) {
+  const std::string path = ParseGlobalName(name).value_or(GlobalName()).path;
+  if (path == kOperatorsFile && !lock::Lists(contents, context.principal)) {
     Warn(context, "the list of operators does not include you, '" + Escaped(context.principal) + "'",
          "if that is a mistake, ask an operator, or see the section \"Operators\" of docs/certificates.md");
-  } else if (contents.find(',') != std::string::npos) {
-    Warn(context, "a comma in the list of operators is part of a name", "separate the names with spaces or line breaks");
+  } else {
+    WarnOfAclList(context, path, contents);
   }
 }
 
@@ -141,7 +143,7 @@ int Put(const Context& context, const FileArgs& args, const std::string& name, S
   const absl::StatusOr<uint64_t> written = WriteNode(args, name, session);
   if (!written.ok()) return Finish(context, written.status());
   if (context.json) Print({{"path", args.path}, {"created", *written == 1}, {"content_generation", *written}});
-  WarnOfOperatorList(context, name, args.contents);
+  WarnOfList(context, name, args.contents);
   return net_real::kExitOk;
 }
 
@@ -178,6 +180,7 @@ int CreateFenced(const Context& context, const FileArgs& args, const std::string
   const absl::StatusOr<uint64_t> instance =
       OnlyOf(CommitFenced(session, args, name, create, args.parents), &Batch::Result::instances);
   if (instance.ok() && context.json) PrintCreated(args, *instance);
+  if (instance.ok()) WarnOfList(context, name, args.contents);
   return Finish(context, instance.status());
 }
 
@@ -190,6 +193,7 @@ int Create(const Context& context, const FileArgs& args, const std::string& name
                                                                    .contents = args.contents,
                                                                    .parents = args.parents});
   if (!made.ok()) return Finish(context, made.status());
+  WarnOfList(context, name, args.contents);
   const bool lasting = lifetime == Lifetime::kUntilRemoved;
   const auto announce = [&] {
     if (context.json) {
@@ -212,7 +216,7 @@ int Remove(const Context& context, const FileArgs& args, const std::string& name
   const absl::Status removed =
       args.sequencer.has_value() ? Batch().IfHeld(*args.sequencer).Remove(name).Commit(session).status() : session.Remove(name);
   if (removed.ok() && context.json) Print({{"path", args.path}, {"removed", true}});
-  if (removed.ok()) WarnOfOperatorList(context, name, "");
+  if (removed.ok()) WarnOfList(context, name, "");
   return Finish(context, removed);
 }
 
@@ -229,7 +233,7 @@ int RemoveRecursively(const Context& context, const FileArgs& args, const std::s
     return Report(context, failure);
   }
   if (context.json) Print({{"path", args.path}, {"removed", true}});
-  if (has_operators) WarnOfOperatorList(context, name + "/operators", "");
+  if (has_operators) WarnOfList(context, name + "/operators", "");
   return net_real::kExitOk;
 }
 
@@ -288,7 +292,8 @@ std::optional<Failure> TakeContents(const GlobalName& target, FileArgs& args) {
       if (auto failure = net_real::DecodeText("standard input", &args.contents)) return failure;
     }
   }
-  return args.contents.size() <= kContentBytesMax ? std::nullopt : std::optional(too_large);
+  if (args.contents.size() > kContentBytesMax) return too_large;
+  return args.force ? std::nullopt : RefuseAclComment(target.path, args.contents);
 }
 
 // The sequencer comes first: if its variable is unset and unquoted, the option has taken the path.
@@ -371,6 +376,7 @@ void AddContents(CLI::App& verb, const std::shared_ptr<FileArgs>& args, const st
   };
   verb.add_option_function<std::string>("value", set, help)->type_name("VALUE");
   verb.add_flag("--parents", args->parents, "Create missing parent directories");
+  AddAclForceFlag(verb, args->force);
 }
 
 }  // namespace

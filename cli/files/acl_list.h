@@ -1,0 +1,28 @@
+// Checks of what people write into an ACL file. The cell takes every word there for a principal, and only spaces, tabs and line
+// breaks for separators, whereas the program's other lists have comments and commas.
+#ifndef BRAMAH_CLI_FILES_ACL_LIST_H_
+#define BRAMAH_CLI_FILES_ACL_LIST_H_
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "bramah/internal/command_line/context.h"
+
+namespace bramah::cli {
+
+// Each takes a path within a cell, and does nothing unless that is an ACL file.
+
+// Fails with exit 65 if a word begins with '#', because the words of that comment would get the list's rights.
+std::optional<Failure> RefuseAclComment(std::string_view path, std::string_view contents);
+// Returns the first word that looks like several names, or like one with white space around it; empty if there is none.
+std::string FindJoinedNames(std::string_view path, std::string_view contents);
+// Warns of such a word.
+void WarnOfAclList(const Context& context, std::string_view path, std::string_view contents);
+
+// --force, which overrules RefuseAclComment.
+void AddAclForceFlag(CLI::App& verb, bool& force);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_FILES_ACL_LIST_H_
