@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "net_real/base/input.h"
+#include "net_real/base/words.h"
 #include "net_real/sasl/sasl_name.h"
 #include "net_real/sasl/secret_file.h"
 
@@ -15,20 +16,14 @@ namespace {
 constexpr size_t kUsersFileBytesMax = 1 << 20;
 constexpr size_t kUserFieldBytesMax = 255;
 
-std::string WithoutOuterSpace(std::string_view text) {
-  std::string stripped(text);
-  absl::StripAsciiWhitespace(&stripped);
-  return stripped;
-}
-
 // Returns what is wrong with the line; empty: its user was added.
 std::string_view AddSaslUser(const std::string& line, SaslUsers& users) {
   const size_t colon = line.find(':');
   if (colon == line.npos) return "the line has no colon";
   if (std::ranges::any_of(line, [](char c) { return c != '\t' && absl::ascii_iscntrl(static_cast<unsigned char>(c)); }))
     return "the line has a control character";
-  const std::string name = WithoutOuterSpace(line.substr(0, colon));
-  const std::string password = WithoutOuterSpace(line.substr(colon + 1));
+  const std::string name(Trimmed(line.substr(0, colon)));
+  const std::string password(Trimmed(line.substr(colon + 1)));
   if (name.empty() || password.empty()) return "the name or the password is empty";
   if (std::max(name.size(), password.size()) > kUserFieldBytesMax) return "the name or the password is longer than 255 bytes";
   if (name.find('@') != name.npos && !IdentityOfPrincipal(name, "", {}).has_value())
@@ -43,7 +38,7 @@ std::optional<Failure> ParseSaslUsers(const std::string& path, std::string_view 
   SaslUsers parsed;
   for (size_t number = 1; !text.empty(); ++number) {
     const size_t end = std::min(text.find('\n'), text.size() - 1) + 1;
-    const std::string line = WithoutOuterSpace(text.substr(0, end));
+    const std::string line(Trimmed(text.substr(0, end)));
     text.remove_prefix(end);
     if (line.empty() || line[0] == '#') continue;
     if (const std::string_view wrong = AddSaslUser(line, parsed); !wrong.empty())

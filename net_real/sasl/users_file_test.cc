@@ -30,5 +30,15 @@ TEST(SaslUsersTest, DoesNotQuoteAPasswordInPlaceOfThePath) {
   EXPECT_EQ(UsersFile("ann:s3cret").Read().value_or(Failure()).cause, "--zookeeper-sasl-users: there is no such file");
 }
 
+TEST(SaslUsersTest, PastedSpacesAreNoPartOfANameOrPassword) {
+  for (const std::string space : {"\u00a0", "\u202f", "\u200b", "\u3000", "\ufeff"}) {
+    SaslUsers users;
+    std::string text;
+    for (const char* const part : {"# note\n", "ann", ":", "x", "\n"}) text.append(space).append(part);
+    EXPECT_FALSE(ParseSaslUsers("f", text, &users).has_value());
+    EXPECT_EQ(users, (SaslUsers{{"ann", "x"}}));
+  }
+}
+
 }  // namespace
 }  // namespace bramah::net_real
