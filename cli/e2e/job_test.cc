@@ -358,5 +358,21 @@ TEST_F(JobTest, WhatACommandStartsFindsTheCell) {
   EXPECT_EQ(json::parse(run.out.substr(4))["lock_mode"], "exclusive");
 }
 
+TEST_F(JobTest, OnlyABusyLockGivesTheConflictExitCodeAlsoDuringAMinimumHold) {
+  const std::string ran = scratch_ + "/ran";
+  const auto first = Start({"lock", kLock, "--hold-at-least", "1h", "--", "sh", "-c", "echo $$ > " + ran + "; exit 3"});
+  ASSERT_TRUE(WaitFor([&] { return Read(ran).ends_with('\n') && StateOf(std::stoi(Read(ran))) == 0; }));
+  const Finished skipped = Run({"lock", kLock, "--try", "--conflict-exit-code", "0", "--", "echo", "second"});
+  EXPECT_EQ(skipped.code, 0);
+  EXPECT_EQ(skipped.out + skipped.err, "");
+  EXPECT_EQ(Run({"lock", kLock, "--try", "--conflict-exit-code", "9", "--", "true"}).code, 9);
+  EXPECT_EQ(Run({"lock", kLock, "--timeout", "2s", "--conflict-exit-code", "9", "--", "true"}).code, 9);
+  EXPECT_EQ(Run({"lock", kLock, "--try", "--conflict-exit-code", "9", "--permits", "2", "--", "true"}).code, 75);
+  EXPECT_EQ(Run({"lock", "/ls/local/none/f", "--try", "--conflict-exit-code", "9", "--", "true"}).code, 75);
+  first->process().Signal(SIGTERM);
+  EXPECT_EQ(first->Wait().code, 3);
+  EXPECT_EQ(Run({"lock", kLock, "--try", "--hold-at-least", "100ms", "--", "true"}).code, 0);
+}
+
 }  // namespace
 }  // namespace bramah::cli

@@ -28,6 +28,7 @@ struct LockWish {
   Duration lease = 0;       // of the session; 0: the cell's
   bool ephemeral = false;   // as in LockOptions, and the next
   bool parents = false;
+  Duration hold_at_least = 0;  // from the start of the command, even if that ends sooner
   std::string token;        // file for the token of the session; empty: none is kept
 };
 

@@ -232,7 +232,7 @@ class Run {
     Survey(now);
     const bool ended = command_.Poll();
     if (ended && guard_.fired()) return Kill() == 0 || now >= leave_at_;
-    if (ended && !AwaitsOthers(now)) return true;
+    if (ended && !AwaitsOthers(now)) return signalled_ || lease_end == 0 || now - began_at_ >= wish_.hold_at_least;
     if (!ended) FollowIfStopped(now);
     const bool overdue = holding_.session->status().late && now - continued_at_ >= kCatchUp;
     const ChildGuard::Action action = guard_.Look(now, {lease_end != 0, lease_end, overdue});
@@ -271,6 +271,7 @@ class Run {
   Process command_;
   Watchdog watchdog_;
   ChildGuard guard_{times_};
+  const Time began_at_ = Now();
   Time survey_at_ = 0;
   Time leave_at_ = kNever;
   Time stopped_at_ = kNever;  // the command alone

@@ -1,5 +1,6 @@
 // bramah lock PATH -- CMD: runs a command while holding a lock.
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "bramah/internal/command_line/context.h"
@@ -11,11 +12,23 @@
 namespace bramah::cli {
 namespace {
 
-int RunLock(const Context& context, LockWish wish) {
+// Whether another client has the lock, as opposed to a mistake or an outage.
+bool IsBusy(const Failure& failure) {
+  return failure.code == "lock_conflict" || failure.code == "lock_delayed" || failure.code == "lock_timeout";
+}
+
+int RunLock(const Context& context, LockWish wish, std::optional<int> conflict_code) {
   if (auto failure = ParseTarget(wish.name, &wish.target)) return Report(context, *failure);
   if (context.command.empty()) return Report(context, UsageFailure("no command", "write 'bramah lock PATH -- CMD ARGS...'"));
   std::unique_ptr<Holding> holding;
-  if (auto interruption = GetLock(context, wish, &holding)) return interruption->Tell(context);
+  if (auto interruption = GetLock(context, wish, &holding)) {
+    std::optional<Failure>& failure = interruption->failure;
+    if (conflict_code.has_value() && failure.has_value() && IsBusy(*failure)) {
+      if (*conflict_code == net_real::kExitOk) return net_real::kExitOk;  // cron mails whatever a job prints
+      failure->exit_code = *conflict_code;
+    }
+    return interruption->Tell(context);
+  }
   return RunUnderLock(context, *holding, wish, context.command);
 }
 
@@ -31,6 +44,14 @@ void AddLockVerb(CLI::App& app, Context& context) {
   verb->add_option("--permits", wish->permits, "Maximum number of concurrent holders; all must pass the same value")
       ->check(CLI::Range(1, 1024))
       ->type_name("N");
+  auto conflict_code = std::make_shared<std::optional<int>>();
+  verb->add_option("--conflict-exit-code", *conflict_code,
+                   "With --try or --timeout: exit code instead of 75 if others hold the lock; 0 prints nothing")
+      ->check(CLI::Range(0, 255))
+      ->type_name("N");
+  AddDuration(*verb, "--hold-at-least", &wish->hold_at_least, "Keep the lock for so long even if the command ends sooner",
+              /*may_be_zero=*/true)
+      ->default_str("");
   AddLockOptions(*verb, 15 * kSecond, wish);
   AddTokenOption(*verb, &wish->token);
   verb->footer(
@@ -49,7 +70,7 @@ void AddLockVerb(CLI::App& app, Context& context) {
       "must expire first. Exit 75: a process that uses this token file is still running.\n\n"
       "With --permits N, the lock is a counting semaphore; BRAMAH_LOCK_PERMIT (0 to N-1) distinguishes the holders.\n"
       "BRAMAH_LOCK_PATH is PATH as given, and may contain quotes and line breaks.");
-  verb->callback([wish, &context] { context.run = [wish, &context] { return EndAsAsked(RunLock(context, *wish)); }; });
+  verb->callback([=, &context] { context.run = [=, &context] { return EndAsAsked(RunLock(context, *wish, *conflict_code)); }; });
 }
 
 }  // namespace bramah::cli
