@@ -13,6 +13,7 @@
 #include "CLI/Config.hpp"
 #include "CLI/Formatter.hpp"
 #include "bramah/internal/command_line/context.h"
+#include "bramah/internal/command_line/interrupt.h"
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
 #include "cli/client/library.h"
@@ -178,6 +179,7 @@ int Main(int argc, char** argv) {
 }  // namespace bramah::cli
 
 int main(int argc, char** argv) {
+  bramah::cli::EndOnSignalsIfFirstProcess();
 #if GOOGLE_PROTOBUF_VERSION >= 4022000
   absl::SetMinLogLevel(absl::LogSeverityAtLeast::kFatal);  // see core/wire/protobuf_log.h
 #endif

@@ -19,6 +19,12 @@ std::atomic<Time> interrupted_at{0};
 std::atomic<pid_t> catcher{0};
 static_assert(std::atomic<Time>::is_always_lock_free && std::atomic<pid_t>::is_always_lock_free);
 
+void EndBySignal(int number) {
+  if (getpid() == 1) _exit(128 + number);
+  std::signal(number, SIG_DFL);
+  raise(number);  // arrives when this handler returns
+}
+
 void Interrupt(int number) {
   if (getpid() != catcher) return;
   const Time now = net_real::Now();
@@ -26,8 +32,7 @@ void Interrupt(int number) {
     interrupted_at = now;
     interrupted = number;
   } else if (EndsAtOnce(number, now - interrupted_at)) {
-    std::signal(number, SIG_DFL);
-    raise(number);  // arrives when this handler returns
+    EndBySignal(number);
   }
 }
 
@@ -36,6 +41,13 @@ void Interrupt(int number) {
 bool IsIgnored(int number) {
   struct sigaction action;
   return sigaction(number, nullptr, &action) == 0 && action.sa_handler == SIG_IGN;
+}
+
+void EndOnSignalsIfFirstProcess() {
+  if (getpid() != 1) return;
+  for (const int number : {SIGHUP, SIGINT, SIGQUIT, SIGTERM}) {
+    if (!IsIgnored(number)) std::signal(number, EndBySignal);
+  }
 }
 
 void CatchInterrupts() {

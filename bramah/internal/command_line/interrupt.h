@@ -12,6 +12,10 @@ namespace bramah::cli {
 // script starts in the background.
 bool IsIgnored(int number);
 
+// The kernel drops the signals for which process 1 of a container has no handler. In that process, SIGHUP, SIGINT, SIGQUIT and
+// SIGTERM end it from now on, with 128 plus their number, unless they are ignored or something else catches them.
+void EndOnSignalsIfFirstProcess();
+
 // From now on SIGINT and SIGTERM, if they are not ignored, are noted instead of ending this process. What it forks later takes no
 // notice of them.
 void CatchInterrupts();
