@@ -67,6 +67,8 @@ const std::map<std::string, Spellings>& SpellingsByType() {
       {"P", {{"power", "Power"}, {}}},
       {"ID", {{"00000000000000ab", "00000000000000AB", "0x00000000000000ab"}, {}}},
       {"A..B", {{"1..20", "1 .. 20", "0x1..0x14"}, {}}},
+      {"N|master", {{"3", "+3", "0x3"}, {"", "-1", "leader", "4294967296"}}},
+      {"LOGIN", {{"sasl:super"}, {"", "super", "sasl:", "digest:super:password", "ip:10.0.0.1"}}},
       {"SEED|PLAN", {{"7"}, {}}},
       {"SEQUENCER", {{"s1.Token"}, {}}},
       {"VERSION", {{"0.3"}, {}}},

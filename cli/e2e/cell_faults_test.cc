@@ -62,6 +62,13 @@ TEST_F(CellFaultsTest, ReplicasArePausedKilledAndResumed) {
   Refuses({"cell", "partition", "1,2,3"}, 64, "usage: this partition would isolate no replica; ");
 }
 
+TEST_F(CellFaultsTest, TheMasterIsFoundByThatWord) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
+  Refuses({"cell", "kill", "leader"}, 64, "usage: REPLICA: 'leader' is ");
+  EXPECT_EQ(Run({"cell", "kill", "master"}).out, "replica 1 is down\n");
+  Refuses({"cell", "pause", "master"}, 69, "no_master: the cell has no master now; ");
+}
+
 TEST_F(CellFaultsTest, WhoIsKilledStaysDownWhileOthersAreRestarted) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "3", "--restart"}));
   Do("kill", 1, "down");

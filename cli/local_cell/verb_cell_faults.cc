@@ -25,6 +25,7 @@ using nlohmann::ordered_json;
 struct FaultArgs {
   std::string directory;
   uint32_t replica = 0;
+  bool master = false;  // instead of `replica`
   ordered_json groups = ordered_json::array();
   bool json = false;  // as -o json
 };
@@ -79,9 +80,21 @@ int RunCellStatus(const Context& context, const FaultArgs& args) {
 
 // ----------------------------------------------------------------------------------------------------------------- one replica
 
+std::optional<Failure> FindLocalMaster(const Context& context, const LocalCell& local, uint32_t* master) {
+  json cell;
+  if (auto failure = local.Tell({{"do", "status"}}, &cell)) return failure;
+  Context asker = context;
+  if (auto failure = OpenTlsOf(cell, asker)) return failure;
+  *master = AskCell(RunningEndpoints(cell), std::min(context.timeout, kStatusPatience), asker.tls).master;
+  if (*master != 0) return std::nullopt;
+  return Failure{net_real::kExitUnavailable, "no_master", "the cell has no master now", "wait for an election, or name an id"};
+}
+
 // Gives the order and waits until the replica is no more in the state `before`.
-int RunFault(const Context& context, const FaultArgs& args, const char* what, const char* before) {
+int RunFault(const Context& context, FaultArgs args, const char* what, const char* before) {
   const LocalCell local(context, args.directory);
+  if (auto failure = args.master ? FindLocalMaster(context, local, &args.replica) : std::nullopt)
+    return Report(context, *failure);
   const ordered_json order = {{"do", what}, {"replica", args.replica}};
   json cell;
   if (auto failure = local.Tell(order, &cell)) return Report(context, *failure);
@@ -163,11 +176,18 @@ CLI::App* AddFault(CLI::App& cell, Context& context, const char* name, const cha
 
 void AddReplicaVerb(CLI::App& cell, Context& context, const char* name, const char* before, const char* help) {
   const auto args = std::make_shared<FaultArgs>();
+  const auto take = [args](const std::string& text) {
+    const std::optional<uint64_t> id = ParseNumber(text);
+    args->master = Keyword(text) == "master";
+    if (!args->master && id.value_or(UINT64_MAX) > UINT32_MAX)
+      throw CLI::ValidationError("REPLICA", "'" + text + "' is neither a replica id nor 'master'");
+    args->replica = static_cast<uint32_t>(id.value_or(0));
+  };
   AddFault(cell, context, name, help, args,
            [name, before](const Context& now, const FaultArgs& given) { return RunFault(now, given, name, before); })
-      ->add_option("REPLICA", args->replica, "Replica id")
+      ->add_option_function<std::string>("REPLICA", take, "Replica id, or 'master'")
       ->required()
-      ->type_name("N");
+      ->type_name("N|master");
 }
 
 }  // namespace

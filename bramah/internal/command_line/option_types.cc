@@ -64,6 +64,8 @@ std::string AsSeedRange(std::string& text) {
 
 std::string AsSeedOrFile(std::string& text) { return ParseNumber(text).has_value() ? AsTrimmed(text) : ""; }
 
+std::string AsReplica(std::string& text) { return Keyword(text) == "master" ? AsKeyword(text) : AsInteger<false>(text); }
+
 struct OptionType {
   std::string_view name;
   std::string (*canonicalize)(std::string&);
@@ -96,6 +98,8 @@ constexpr auto kOptionTypes = std::to_array<OptionType>({
     {"ID", AsSessionId},
     {"A..B", AsSeedRange},
     {"SEED|PLAN", AsSeedOrFile},
+    {"N|master", AsReplica},
+    {"LOGIN", AsTrimmed},
 });
 
 template <class App>
