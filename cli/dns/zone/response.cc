@@ -67,6 +67,23 @@ class Response {
     return Encoded();
   }
 
+  // This server has no keys, so it returns the query's signature unsigned, with the error BADKEY [RFC 8945 §5.2.1, §5.3.2].
+  std::string RefuseSigned(const ldns_rr* signature) {
+    enum Field : uint8_t { kMac = 3, kError = 5, kOtherData = 6 };
+    constexpr std::string_view kEmpty("\0\0", 2);
+    constexpr std::string_view kBadKey("\0\x11", 2);
+    if (ldns_rr_rd_count(signature) <= kOtherData) return Refuse(LDNS_RCODE_FORMERR);
+    ldns_rr* const returned = ldns_rr_clone(signature);
+    for (const Field field : {kMac, kError, kOtherData})
+      ldns_rdf_deep_free(ldns_rr_set_rdf(returned, NewField(LDNS_RDF_TYPE_UNKNOWN, field == kError ? kBadKey : kEmpty), field));
+    ldns_pkt_set_tsig(message(), returned);
+    std::string whole = Refuse(LDNS_RCODE_NOTAUTH);
+    if (transport_ != Transport::kUdp || whole.size() <= udp_bytes_) return whole;
+    ldns_pkt_set_tsig(message(), nullptr);
+    ldns_rr_free(returned);
+    return Truncated();
+  }
+
   // Over TCP, records beyond 64 KiB are left out.
   std::string Answer(const Resolution& found, const Record& soa) {
     if (found.code == LDNS_RCODE_SERVFAIL) return Refuse(found.code);
@@ -136,7 +153,7 @@ std::string Respond(const Zone& zone, bool usable, std::string_view query, Trans
   Response response(query, owner.get(), transport);
   if (LDNS_OPCODE_WIRE(bytes) != LDNS_PACKET_QUERY) return response.Refuse(LDNS_RCODE_NOTIMPL);
   if (owner == nullptr || LDNS_QDCOUNT(bytes) == 0) return response.Refuse(LDNS_RCODE_FORMERR);
-  if (ldns_pkt_tsig(parsed) != nullptr) return response.Refuse(LDNS_RCODE_NOTAUTH);  // it has no keys [RFC 8945 §5.2]
+  if (ldns_pkt_tsig(parsed) != nullptr) return response.RefuseSigned(ldns_pkt_tsig(parsed));
   // ldns takes each OPT out of the section [RFC 6891 §6.1.1].
   if (LDNS_ARCOUNT(bytes) > ldns_rr_list_rr_count(ldns_pkt_additional(parsed)) + 1) return response.Refuse(LDNS_RCODE_FORMERR);
   if (ldns_pkt_edns_version(parsed) != 0) return response.Refuse(LDNS_RCODE_NOERROR, kBadVersionHigh);

@@ -131,5 +131,16 @@ TEST_F(ResponseTest, RejectsWhatIsNotAQueryAboutItsZone) {
   EXPECT_EQ(Respond(zone_, true, Respond(zone_, true, query, Transport::kUdp), Transport::kUdp), "");
 }
 
+TEST_F(ResponseTest, ASignedQueryGetsItsSignatureBackWithBadKey) {
+  using std::string_literals::operator""s;
+  const std::string head = "\3key\0\0\xfa\0\xff\0\0\0\0"s;   // the name, TSIG, ANY and the TTL
+  const std::string signer = "\4hmac\0\0\0\0\0\0\1\1\x2c"s;  // the algorithm, the time and its tolerance
+  std::string query = MakeQuery("demo.test", "A") + head + "\0\x18"s + signer + "\0\2ab\0\0\0\0\0\0"s;
+  query[11] = 1;  // one additional record
+  const std::string response = Respond(zone_, usable_, query, Transport::kUdp);
+  EXPECT_EQ(ParseResponse(response).code, "NOTAUTH");
+  EXPECT_TRUE(response.ends_with(head + "\0\x16"s + signer + "\0\0\0\0\0\x11\0\0"s));
+}
+
 }  // namespace
 }  // namespace bramah::dns
