@@ -42,6 +42,7 @@ struct ImportArgs {
   bool allow_no_log = false;
   bool allow_no_snapshot = false;
   bool accept_mismatch = false;
+  bool accept_lost_acls = false;
 };
 
 // zlib starts over if it is given a null pointer, which an empty view may have.
@@ -155,7 +156,7 @@ backup::Backup BackupOfImport(const ImportArgs& args, zk::Imported imported) {
 int ImportFiles(const Context& context, const ImportArgs& args) {
   std::vector<ZooKeeperFile> snapshots, logs;
   if (auto failure = ListFilesToImport(context, args, snapshots, logs)) return Report(context, *failure);
-  zk::Importer importer({ZlibChecksum<adler32_z>, ZlibChecksum<crc32_z>, args.accept_mismatch});
+  zk::Importer importer({ZlibChecksum<adler32_z>, ZlibChecksum<crc32_z>, args.accept_mismatch, args.accept_lost_acls});
   ZooKeeperFile snapshot;
   if (auto failure = ReadNewestSnapshot(context, snapshots, importer, snapshot)) return Report(context, *failure);
   if (auto failure = ReadLogs(context, logs, snapshot.zxid, importer)) return Report(context, *failure);
@@ -207,6 +208,7 @@ void AddImportVerb(CLI::App& group, Context& context) {
                  "Accept a server without a snapshot, such as a small one of release 3.4; needs all of its logs");
   verb->add_flag("--accept-mismatch", args->accept_mismatch,
                  "Only warn if ZooKeeper's digests or counters contradict the result, which may then lack changes");
+  verb->add_flag("--accept-lost-acls", args->accept_lost_acls, "Import a znode whose ACL is lost, for a superuser alone");
   verb->callback([args, &context] { context.run = [args, &context] { return RunImport(context, *args); }; });
 }
 

@@ -65,7 +65,9 @@ std::string_view TakeStoredAcl(JuteReader& in) {
 }
 
 AclTable::AclTable() : acls_(2) {
-  acls_[kMissing].problem = Problem{"the snapshot lacks its ACL", "set the ACL again in ZooKeeper"};
+  acls_[kMissing].encoded = Blob(EncodeAcl({{Scheme::kWorld, 0, "anyone"}}).value_or(""));
+  acls_[kMissing].problem = Problem{"the snapshot lacks its ACL",
+                                    "import another server's directory; --accept-lost-acls imports it for a superuser alone"};
 }
 
 size_t AclTable::Add(std::string_view stored) {

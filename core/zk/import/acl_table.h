@@ -29,7 +29,7 @@ std::string_view TakeStoredAcl(JuteReader& in);
 
 class AclTable {
  public:
-  // The numbers of the ACL that admits everybody, and of one that a snapshot refers to but lacks.
+  // The numbers of the ACL that admits everybody, and of one that a snapshot refers to but lacks, which admits nobody.
   static constexpr size_t kOpen = 0;
   static constexpr size_t kMissing = 1;
 

@@ -69,7 +69,7 @@ std::optional<Problem> Importer::ProblemOf(const std::string& path, const Server
     return Problem{absl::StrCat("its parent has more than ", room.children, " children"), "spread them over several znodes"};
   }
   if (node.record.data.size() > kRequestBytesMax) return Problem{"it has more than 16 MiB of data", "shorten it"};
-  return acls_[node.acl].problem;
+  return node.acl == AclTable::kMissing && options_.accept_lost_acls ? std::nullopt : acls_[node.acl].problem;
 }
 
 void Importer::CheckHistory() {
@@ -108,6 +108,7 @@ void Importer::MoveZnodes(const Room& room, Imported& imported) {
     if (problem.has_value()) problems_.push_back({"znode " + path + ": " + problem->cause, problem->remedy});
     if (!IsZnodePath(path) || imported.store.tree().Find(ParentOf(path)) == nullptr) continue;
     for (const Problem& entry : acl.unmatched) unmatched.Add(entry, path);
+    if (node.acl == AclTable::kMissing) unusual.Add({"its ACL is lost", "set one as the --zookeeper-superuser"}, path);
     AddNeeds(path, node.record, acl, imported.needs);
     const uint64_t owner = std::exchange(node.record.owner, SessionId()).value();
     if (node.record.ttl_ms != 0 && owner < kTtlOwner) {

@@ -56,6 +56,7 @@ class Importer {
     RunningChecksum adler32 = nullptr;
     RunningChecksum crc32 = nullptr;
     bool accept_mismatch = false;  // a digest or counter that contradicts the result is only a warning
+    bool accept_lost_acls = false;  // a znode whose ACL the snapshot lacks is imported for a superuser alone
   };
 
   // Without a snapshot, the logs are replayed on the tree of a new server.

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/zk/store/acl.h"
 #include "core/zk/testing/server_files.h"
 
 namespace bramah::zk {
@@ -108,6 +109,18 @@ TEST_F(ImporterTest, RefusesWhatACellCannotHoldAndNamesThePlace) {
   }
 }
 
+TEST_F(ImporterTest, OnRequestAZnodeWithALostAclIsImportedForASuperuserAlone) {
+  importer_ = Importer({RunningTestChecksum, RunningTestChecksum, /*accept_mismatch=*/false, /*accept_lost_acls=*/true});
+  const auto imported = Import(SnapshotFile(Stored({.path = "/k", .acl = 2})), "");
+  ASSERT_TRUE(imported.has_value()) << FirstProblem();
+  EXPECT_EQ(imported->warnings.back().cause, "znode /k: its ACL is lost");
+  const std::string_view acl = imported->store.tree().Find("/k")->acl.view();
+  std::string identities;
+  EXPECT_FALSE(Permits(acl, kMayDoAll, identities));
+  AddIdentity(Scheme::kSuper, "", identities);
+  EXPECT_TRUE(Permits(acl, kMayAdminister, identities));
+}
+
 TEST_F(ImporterTest, RefusesWhatDigestsOrCountersContradict) {
   const std::string at = "log.1, byte 16: at zxid 0x100000001, ";
   const std::vector<std::vector<std::string>> cases = {
@@ -207,6 +220,16 @@ TEST_F(ImporterTest, LeavesOutALastRecordThatACrashHasTornAndWarns) {
   ASSERT_TRUE(imported.has_value()) << FirstProblem();
   EXPECT_EQ(imported->zxid, Position(11));
   EXPECT_EQ(imported->warnings.size(), 1U);
+}
+
+TEST_F(ImporterTest, TheLastZxidOfZooKeeper39IsNoDamagedDigest) {
+  const std::string sealed = plain_ + Jute(int64_t{10}).bytes;
+  for (const uint32_t damage : {0U, 1U}) {
+    const auto imported = Import(sealed + Jute(int64_t{TestChecksum(sealed) ^ damage}, "/").bytes, "");
+    ASSERT_TRUE(imported.has_value());
+    const auto is_damage = [](const Problem& warning) { return warning.cause.find("damaged") != std::string::npos; };
+    EXPECT_EQ(std::ranges::count_if(imported->warnings, is_damage), damage);
+  }
 }
 
 }  // namespace

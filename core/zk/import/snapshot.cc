@@ -59,6 +59,7 @@ class Importer::SnapshotReader {
   }
 
   bool AtEnd() { return file_.Peek(1).empty(); }
+  bool HasLeft(size_t bytes) { return file_.Peek(bytes + 1).size() == bytes; }
   uint64_t offset() const { return file_.offset(); }
 
  private:
@@ -163,6 +164,9 @@ void Importer::DecodeTtl(std::string_view path, Record& record) {
 void Importer::ReadSnapshotDigest(const std::string& name, SnapshotReader& file) {
   if (!file.Read([](JuteReader& in) { in.Raw(5); }) || file.AtEnd()) return;  // the rest of the seal
   SnapshotDigest found{name, file.offset()};
+  // ZooKeeper 3.9 ends the file with its last zxid and a seal, even if it writes no digest.
+  constexpr size_t kSealedZxidBytes = 8 + 8 + 5;
+  if (file.HasLeft(kSealedZxidBytes) && file.Read([](JuteReader& in) { in.Long(); }) && file.ReadChecksum()) return;
   int32_t version = 0;
   const bool whole = file.Read([&](JuteReader& in) {
     found.zxid = static_cast<uint64_t>(in.Long());
