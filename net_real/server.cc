@@ -60,6 +60,7 @@ replica::ServerConfig ConfigOf(const ServerOptions& options, const Limits& limit
   config.read_mode = options.quorum_reads ? replica::ReadMode::kQuorum : replica::ReadMode::kLease;
   config.zookeeper.sha1 = Sha1;
   config.zookeeper.superuser = options.superuser;
+  config.zookeeper.super_login = options.zookeeper_superuser;
   config.zookeeper.request_bytes_max = options.zookeeper_request_max;
   config.zookeeper.timeout_min = options.zookeeper_timeout_min;
   config.zookeeper.timeout_max = options.zookeeper_timeout_max;

@@ -42,6 +42,8 @@ struct ServerOptions {
   Duration zookeeper_timeout_min = 4 * kSecond;    // of a session, as the next
   Duration zookeeper_timeout_max = 40 * kSecond;
   bool zookeeper_ttl = false;  // clients may create znodes with a TTL
+  // No ACL restricts a ZooKeeper client that has logged in as this: "sasl:NAME" or "digest:USER:HASH". Empty: nobody.
+  std::string zookeeper_superuser;
   SaslOptions zookeeper_sasl;
 
   Duration heartbeat = 50 * kMillisecond;

@@ -1,6 +1,7 @@
 // bramah server: one replica in the foreground.
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <filesystem>
@@ -59,6 +60,17 @@ std::vector<std::string> Principals(const char* option, const std::string& text)
   for (const std::string& name : SplitList(text, ',')) names.push_back(Principal(option, name));
   if (names.empty()) throw CLI::ValidationError(option, "the list is empty");
   return names;
+}
+
+// The error does not repeat the text, which may be a password.
+std::string SuperLogin(const std::string& text) {
+  constexpr size_t kSha1Base64Bytes = 28;
+  const std::string hash = text.substr(text.rfind(':') + 1);
+  const bool is_hash = hash.size() == kSha1Base64Bytes && hash.find('=') == kSha1Base64Bytes - 1;
+  const bool is_digest = text.starts_with("digest:") && std::ranges::count(text, ':') == 2 && is_hash;
+  if (is_digest || (text.starts_with("sasl:") && !hash.empty())) return text;
+  throw CLI::ValidationError("--zookeeper-superuser",
+                             "this is neither sasl:NAME nor digest:USER:HASH, with the hash as in an ACL");
 }
 
 // What the operator is to do with a replica that has just been made to join a cell.
@@ -207,6 +219,10 @@ void AddServerVerb(CLI::App& app, Context& context) {
               "Shortest session timeout of a ZooKeeper client");
   AddDuration(*verb, "--zookeeper-timeout-max", &options->zookeeper_timeout_max, "Longest session timeout of a ZooKeeper client");
   verb->add_flag("--zookeeper-ttl", options->zookeeper_ttl, "Let ZooKeeper clients create znodes with a TTL");
+  verb->add_option_function<std::string>(
+          "--zookeeper-superuser", [options](const std::string& text) { options->zookeeper_superuser = SuperLogin(text); },
+          "No ACL restricts a ZooKeeper client that has logged in as sasl:NAME or digest:USER:HASH")
+      ->type_name("LOGIN");
   net_real::SaslOptions& sasl = options->zookeeper_sasl;
   verb->add_option("--zookeeper-sasl-users", sasl.users, "Offer SASL DIGEST-MD5 to the users in this file of NAME:PASSWORD lines")
       ->type_name("FILE");

@@ -52,9 +52,8 @@ net_real::Failure FailureOfZnode(const std::string& path, const ZkResponse& resp
     return {net_real::kExitConflict, "not_found", znode + " does not exist", "see 'bramah znode ls' of its parent"};
   if (response.Is(zk::Error::kNoAuth)) {
     return {net_real::kExitPermission, "permission_denied", "the ACL of " + znode + " does not let you read it",
-            "pass --digest or --tls with an identity that it names, and check the password; if it has only sasl entries, connect "
-            "as the master's "
-            "--superuser, or use a ZooKeeper client with SASL"};
+            "pass --digest or --tls with an identity that it names, and check the password; if it has only sasl entries, log in "
+            "as the master's --zookeeper-superuser, or use a ZooKeeper client with SASL"};
   }
   if (response.Is(zk::Error::kMarshallingError))
     return {net_real::kExitBadData, "too_large", "the response about " + znode + " exceeds 32 MiB",

@@ -21,6 +21,8 @@ struct Options {
   // SHA-1, which the core does not link. Null: `digest` authentication fails.
   std::string (*sha1)(std::string_view bytes) = nullptr;
   std::string superuser;  // a principal that no ACL restricts; empty: none
+  // No ACL restricts a connection that has logged in as this identity, "digest:ID" or "sasl:ID". Empty: there is none.
+  std::string super_login;
 
   // Only those of the master count, and the log records what it made of them. They can allow more than the defaults
   // only once the cell has FEATURE_ZOOKEEPER_EXTRAS.

@@ -563,6 +563,24 @@ TEST_F(FrontEndTest, EachSchemeAdmitsItsOwnClientsAndTheSuperuser) {
   }
 }
 
+TEST_F(FrontEndTest, OnlyTheConfiguredLoginMakesASuperuser) {
+  const std::string digest = "digest:root:" + absl::Base64Escape("root:right");
+  ASSERT_EQ(Ask(Open(), Create("/closed", 0, AclOf("ip", "10.9.9.9"))), "0");
+  for (const std::string& configured : {digest, std::string("sasl:root"), std::string()}) {
+    cell_.options.super_login = configured;
+    for (const std::string login : {"root:right", "root:wrong", "root", "rooted"}) {
+      const Client client = Open();
+      const bool by_sasl = login.find(':') == std::string::npos;
+      v1::SaslStep step;
+      step.set_identity(login);
+      if (by_sasl) cell_.Send(client.conn, Framed(1, OpCode::kSasl), 0, &step);
+      ASSERT_EQ(by_sasl ? Received(client) : Ask(client, Jute(OpCode::kAuth, 0, "digest", login)), "0");
+      const bool is_super = configured == digest ? login == "root:right" : configured == "sasl:" + login;
+      EXPECT_EQ(Ask(client, Jute(OpCode::kSetData, "/closed", "", -1)), is_super ? "0" : "-102") << configured << " " << login;
+    }
+  }
+}
+
 TEST_F(FrontEndTest, AWatchTellsNothingOfWhatItsClientMayNotRead) {
   const Client spy = Open();
   const Client writer = Open();

@@ -199,7 +199,7 @@ Error Query::Authenticate() {
   const std::string credentials(in_.Text());
   if (scheme == Scheme::kDigest && scope_.options.sha1 != nullptr && in_.ok()) {
     const std::string id = std::string(UserOf(credentials)) + ":" + absl::Base64Escape(scope_.options.sha1(credentials));
-    known_ = AddIdentity(Scheme::kDigest, id, scope_.identities);
+    known_ = LogIn(Scheme::kDigest, id, scope_.options, scope_.identities);
   } else {
     const std::vector<AclEntry> identities = DecodeIdentities(scope_.identities);
     known_ = (scheme == Scheme::kIp || scheme == Scheme::kX509) &&
@@ -261,6 +261,11 @@ std::string IdentitiesOf(const Origin& origin, const Options& options) {
   if (!options.superuser.empty() && origin.principal == options.superuser)
     AddIdentity(Scheme::kSuper, origin.principal, identities);
   return identities;
+}
+
+bool LogIn(Scheme scheme, std::string_view id, const Options& options, std::string& identities) {
+  const bool is_super = options.super_login == std::string(SchemeName(scheme)) + ":" + std::string(id);
+  return AddIdentity(scheme, id, identities) && (!is_super || AddIdentity(Scheme::kSuper, "", identities));
 }
 
 }  // namespace bramah::zk

@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "core/zk/context.h"
 #include "core/zk/jute.h"
 #include "core/zk/protocol.h"
+#include "core/zk/store/acl.h"
 #include "core/zk/store/store.h"
 #include "core/zk/watches.h"
 
@@ -32,6 +34,8 @@ bool RespondToRead(const ReadScope& scope, int32_t xid, OpCode op, JuteReader in
 
 // What a connection is before it authenticates.
 std::string IdentitiesOf(const Origin& origin, const Options& options);
+// Adds what a connection has proved by `digest` or SASL. Returns false if it would have too many identities.
+bool LogIn(Scheme scheme, std::string_view id, const Options& options, std::string& identities);
 
 }  // namespace bramah::zk
 

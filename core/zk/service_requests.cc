@@ -128,7 +128,7 @@ void Service::RespondToSasl(const Context& ctx, Connection& connection, int32_t 
     connection.sasl.erase(connection.sasl.begin());
   }
   const bool fails =
-      step.failed() || (!step.identity().empty() && !AddIdentity(Scheme::kSasl, step.identity(), connection.identities));
+      step.failed() || (!step.identity().empty() && !LogIn(Scheme::kSasl, step.identity(), *options_, connection.identities));
   JuteWriter out = connection.stream.writer();
   const size_t frame = out.BeginFrame();
   out.Int(xid);

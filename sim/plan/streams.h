@@ -62,6 +62,8 @@ enum class Stream : uint64_t {
   kRestore = 41,      // entity: replica
   kPrograms = 60,     // entity: part of the plan
   kZkClient = 44,     // entity: client, ordinal: draw since its process started
+  kPods = 61,         // entity: time of a look
+  kSuperLogin = 62,   // whether ZooKeeper clients can log in as a superuser
 };
 
 [[nodiscard]] constexpr uint64_t Draw(uint64_t seed, Stream stream, uint64_t entity, uint64_t ordinal) {

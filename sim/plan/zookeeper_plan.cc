@@ -99,6 +99,7 @@ void AddZooKeeperClients(const Settings& settings, v1::Plan& plan) {
   if (dice.Hit(200'000)) knobs.set_zk_memory_bytes(static_cast<uint32_t>(memory));
   if (dice.Hit(500'000)) knobs.set_zk_all_memory_bytes(knobs.zk_memory_bytes());
   knobs.set_zk_extras(dice.Hit(600'000));
+  knobs.set_zk_super_login(Dice(plan.seed(), Stream::kSuperLogin, 0).Hit(150'000));
   if (clients > 1) AddSilentWatcher(plan);
   if (settings.work.zk_busy_holder && plan.clients() >= 4) AddBusyHolder(plan);
   for (uint32_t reader = 1; reader <= clients && knobs.request_rate() > 0; ++reader) {  // Each burst exceeds the rate.

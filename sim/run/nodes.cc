@@ -148,6 +148,8 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   SetIf(config.requests_inflight_max, knobs.requests_inflight_max());
   if (knobs.zk_window_bytes() != 0) config.requests_inflight_max = std::min(config.requests_inflight_max, 16U);
   if (knobs.zk_superuser() != 0) config.zookeeper.superuser = ZkPrincipalOf(knobs.zk_superuser());
+  if (knobs.zk_super_login())
+    config.zookeeper.super_login = knobs.zk_extras() ? "sasl:" + ZkSaslNameOf(1) : "digest:" + ZkDigestId();
   SetIf(config.zookeeper.connection_bytes_max, knobs.zk_memory_bytes());
   SetIf(config.zookeeper.all_bytes_max, uint64_t{2} * knobs.zk_memory_bytes());
   SetIf(config.zookeeper.all_bytes_max, knobs.zk_all_memory_bytes());

@@ -1,5 +1,6 @@
 #include "sim/zk/access.h"
 
+#include <algorithm>
 #include <bitset>
 
 #include "absl/strings/escaping.h"
@@ -34,8 +35,12 @@ std::vector<ZkAclEntry> ZkCaller::Identities() const {
   std::vector<ZkAclEntry> identities = {{"ip", ZkAddressOf(number)}};
   if (certified) identities.push_back({"x509", ZkPrincipalOf(number)});
   if (superuser) identities.push_back({"super", ZkPrincipalOf(number)});
-  if (sasl) identities.push_back({"sasl", ZkSaslNameOf(number)});
-  if (authenticated) identities.push_back({"digest", ZkDigestId()});
+  const auto log_in = [&](const std::string& scheme, const std::string& id) {
+    identities.push_back({scheme, id});
+    if (super_login == scheme + ":" + id) identities.push_back({"super", ""});
+  };
+  if (sasl) log_in("sasl", ZkSaslNameOf(number));
+  if (authenticated) log_in("digest", ZkDigestId());
   return identities;
 }
 
@@ -49,7 +54,7 @@ bool ZkCaller::May(int32_t permissions, const ZkAcl& acl) const {
       if (entry.scheme == "ip" && ZkSubnetBits(identity.id).starts_with(ZkSubnetBits(entry.id))) return true;
     }
   }
-  return acl.empty() || superuser;
+  return acl.empty() || std::ranges::any_of(Identities(), [](const ZkAclEntry& own) { return own.scheme == "super"; });
 }
 
 }  // namespace bramah::sim

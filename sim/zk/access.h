@@ -46,6 +46,7 @@ struct ZkCaller {
   bool superuser = false;
   bool authenticated = false;  // by `digest`
   bool sasl = false;
+  std::string super_login = {};  // Logging in as this "scheme:id" makes it a superuser.
 };
 
 }  // namespace bramah::sim

@@ -197,6 +197,7 @@ void ZkChecker::Connecting(uint32_t number, SessionId session) {
   client.session = session;
   client.connection = ++connections_;
   client.caller = {number, context_.certificates, number == context_.superuser};
+  client.caller.super_login = context_.super_login;
   client.latest_write = 0;
   client.rejected = false;
   client.unanswered.clear();

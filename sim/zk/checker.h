@@ -43,6 +43,7 @@ class ZkChecker {
     bool may_be_full = false;                       // the plan writes enough to outgrow its volumes
     bool ttls = true;                               // The replicas allow TTL znodes.
     uint64_t watch_bytes_max = UINT64_MAX;          // A connection whose watches take more is closed.
+    std::string super_login = {};                   // Whoever logs in as this "scheme:id" passes every ACL.
   };
 
   // Clients are M of "cM". `reporter` outlives the checker.

@@ -26,7 +26,8 @@ ZkChecker::Context ZkContextOf(const v1::Plan& plan, const World& world) {
           ShrinkByDrift(2 * config.zookeeper.reap_every, RhoOf(plan)),
           may_be_full,
           config.zookeeper.allows_ttl,
-          std::min(config.zookeeper.connection_bytes_max, config.zookeeper.all_bytes_max)};
+          std::min(config.zookeeper.connection_bytes_max, config.zookeeper.all_bytes_max),
+          config.zookeeper.super_login};
 }
 
 }  // namespace
