@@ -71,7 +71,7 @@ struct CoreEvent {
     // ---- client
     kLockReleased,       // session, handle, generation = position of the entry: another holder released or lost the lock
     // ---- server
-    kZooKeeperDropped,   // text: a ZooKeeper client was dropped or refused SASL: who, cause, "; ", remedy. At most one in 10 s
+    kZooKeeperDropped,   // text: a ZooKeeper client was dropped or refused SASL: who, cause, "; ", remedy. Limited for each cause
     // ---- proxy
     kProxyServing,       // replica, epoch: it has found the master
     kProxyLostMaster,    // its connection to the master is gone

@@ -17,12 +17,19 @@ void Send(ConnId conn, const Segment& segment, Effects& out) {
 }
 
 void DropLog::Note(const Context& ctx, std::string_view address, std::string_view reason) {
-  Write(ctx, "the ZooKeeper client at " + std::string(address) + " was disconnected: " + std::string(reason));
+  Write(ctx, address, "was disconnected: " + std::string(reason));
 }
 
-void DropLog::Write(const Context& ctx, const std::string& text) {
-  if (ctx.now < quiet_until_) return;
-  quiet_until_ = ctx.now + 10 * kSecond;
+void DropLog::Write(const Context& ctx, std::string_view address, const std::string& what) {
+  constexpr size_t kCausesMax = 64;  // Some name a principal or a number.
+  if (causes_.size() >= kCausesMax && !causes_.contains(what)) {
+    if (std::erase_if(causes_, [&ctx](const auto& entry) { return ctx.now >= entry.second.quiet_until; }) == 0) return;
+  }
+  Cause& cause = causes_[what];
+  if (ctx.now < cause.quiet_until) return void(++cause.left_out);
+  const std::string others = cause.left_out == 0 ? "" : " (" + std::to_string(cause.left_out) + " such lines were left out)";
+  cause = {.quiet_until = ctx.now + 10 * kSecond};
+  const std::string text = "the ZooKeeper client at " + std::string(address) + " " + what + others;
   ctx.out.Event(CoreEvent::kZooKeeperDropped).text = ctx.out.Keep(text);
 }
 

@@ -3,6 +3,7 @@
 #define BRAMAH_CORE_ZK_CONTEXT_H_
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -143,16 +144,20 @@ struct Segment {
 // Emits the segment as a message on `conn`.
 void Send(ConnId conn, const Segment& segment, Effects& out);
 
-// Logs why clients were disconnected, but not so often that they can fill the log.
+// Logs why clients were disconnected. Each cause has a rate limit of its own, so a flood of one hides no other.
 class DropLog {
  public:
   // `reason`: cause, "; " and remedy.
   void Note(const Context& ctx, std::string_view address, std::string_view reason);
-  // Any other line about a client.
-  void Write(const Context& ctx, const std::string& text);
+  // Any other line about a client. `what` is its predicate.
+  void Write(const Context& ctx, std::string_view address, const std::string& what);
 
  private:
-  Time quiet_until_ = INT64_MIN;
+  struct Cause {
+    Time quiet_until = INT64_MIN;
+    uint64_t left_out = 0;
+  };
+  std::map<std::string, Cause> causes_;
 };
 
 }  // namespace bramah::zk

@@ -98,7 +98,29 @@ TEST_F(FrontEndTest, BadFramesCloseOnlyTheirConnection) {
     EXPECT_EQ(Ask(bystander, Jute(OpCode::kPing)), "0");
   }
   EXPECT_EQ(cell_.service().dropped(), frames.size());
-  EXPECT_EQ(cell_.log().size(), 1U) << "clients cannot fill the log";
+}
+
+TEST_F(FrontEndTest, AClientThatIsDroppedAgainAndAgainNeitherFillsTheLogNorHidesAnotherCause) {
+  for (int i = 0; i < 5; ++i) cell_.Send(Open().conn, Framed(1, 12'345));
+  cell_.Send(Open().conn, Framed(-4, OpCode::kAuth, 0, "kerberos", "x"));
+  ASSERT_EQ(cell_.log().size(), 2U);
+  EXPECT_NE(cell_.log()[1].find("its authentication failed"), std::string::npos);
+  cell_.Pass(10 * kSecond);
+  cell_.Send(Open().conn, Framed(1, 12'345));
+  EXPECT_TRUE(cell_.log().back().ends_with("(4 such lines were left out)")) << cell_.log().back();
+}
+
+TEST_F(FrontEndTest, AllWatchesOfALargeSetWatchesAreRestored) {
+  cell_.options.request_bytes_max = 4 << 20;
+  cell_.extras = true;
+  const Client watcher = Open();
+  constexpr int kPaths = 1'100;
+  const auto path_of = [](int number) { return absl::StrCat("/", number, std::string(1'000, 'n')); };
+  Fields request = Jute(OpCode::kSetWatches, int64_t{0}, 0, kPaths);
+  for (int i = 0; i < kPaths; ++i) request.bytes += Jute(path_of(i)).bytes;
+  ASSERT_EQ(Ask(watcher, Jute(request, 0)), "0");
+  ASSERT_EQ(Ask(Open(), Create(path_of(kPaths - 1))), "0");
+  EXPECT_EQ(Received(watcher), "1" + path_of(kPaths - 1));
 }
 
 TEST_F(FrontEndTest, ARequestThatIsCutShortChangesNothing) {

@@ -102,9 +102,11 @@ bool Service::TakeRequest(const Context& ctx, Connection& connection, std::strin
   BRAMAH_CHECK(ctx.replica.store() != nullptr);
   const ReadScope scope{*options_,        *ctx.replica.store(), ctx.replica.applied(), watches_,
                         ctx.out.probes(), connection.id,        connection.session,    connection.identities};
+  // A larger read could hold up the master for too long. But the C client restores all its watches at once, and ignores an error.
+  const bool restores = request.op == OpCode::kSetWatches || request.op == OpCode::kSetWatches2;
   if (!in.ok()) {
     Drop(ctx, connection, "it sent a request without a header; check the client");
-  } else if (writes || frame.size() > kRequestBytesDefault) {  // a larger read could hold up the master for too long
+  } else if (writes || (frame.size() > kRequestBytesDefault && !restores)) {
     Respond(request.xid, scope.zxid, out, [] { return Error::kMarshallingError; });
   } else if (request.op == OpCode::kSasl) {
     RespondToSasl(ctx, connection, request.xid);
@@ -120,9 +122,9 @@ bool Service::TakeRequest(const Context& ctx, Connection& connection, std::strin
 void Service::RespondToSasl(const Context& ctx, Connection& connection, int32_t xid) {
   v1::SaslStep step;
   if (connection.sasl.empty()) {
-    drop_log_.Write(ctx, "the ZooKeeper client at " + connection.origin.address +
-                             " asked for SASL, which its replica does not offer; set up SASL on every replica, or remove the "
-                             "client's JAAS section");
+    drop_log_.Write(ctx, connection.origin.address,
+                    "asked for SASL, which its replica does not offer; set up SASL on every replica, or remove the client's JAAS "
+                    "section");
   } else {
     step = std::move(connection.sasl.front());
     connection.sasl.erase(connection.sasl.begin());
