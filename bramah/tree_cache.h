@@ -15,6 +15,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -50,6 +51,9 @@ class TreeCache {
   std::optional<Node> Find(std::string_view name) const;
   // Returns all nodes by relative name. Reads from memory, regardless of status().
   std::map<std::string, Node> All() const;
+  // Returns the relative names of the files that the copy lacks, and of the directories whose children it lacks, because the
+  // principal may not read them. Reads from memory, regardless of status().
+  std::set<std::string> Unreadable() const;
   // Returns OK if the copy is loaded and being updated, and kUnavailable while it is loading or no master responds. Any other
   // error says why updates have stopped. Does not contact the cell.
   absl::Status status() const;

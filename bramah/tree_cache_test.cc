@@ -143,6 +143,27 @@ TEST(TreeCache, ANewSessionDropsAFileThatHasBecomeUnreadable) {
   EXPECT_FALSE(cache.Find("f").has_value());
 }
 
+TEST(TreeCache, NamesWhatItMayNotReadForAsLongAsThatHolds) {
+  WiredLibrary wired;
+  Session writer = wired.Open("bob");
+  const OpenOptions create{.change_acl = true, .create = Create::kMust, .contents = "x", .parents = true};
+  Handle file = wired.Await(Handle::OpenAsync(writer, "/ls/local/top/f", create)).value();
+  ASSERT_TRUE(wired.Await(writer.WriteAsync("/ls/local/top/d/g", "x", {.parents = true})).ok());
+  Handle directory = wired.Await(Handle::OpenAsync(writer, "/ls/local/top/d", {.change_acl = true})).value();
+  Session reader = wired.Open("ann");
+  TreeCache cache(reader, "/ls/local/top");
+  ASSERT_TRUE(wired.Await(cache.AwaitLoadedAsync()).ok());
+  for (const std::string acl : {"nobody", "everyone", "nobody"}) {
+    for (Handle* const node : {&file, &directory}) ASSERT_TRUE(wired.Await(node->SetAclAsync({.read = acl})).ok());
+    cache.RecheckAcls();
+    wired.Pass(absl::Seconds(1));
+    EXPECT_EQ(cache.Unreadable(), (acl == "nobody" ? std::set<std::string>{"d", "f"} : std::set<std::string>()));
+  }
+  ASSERT_TRUE(wired.Await(writer.RemoveAsync("/ls/local/top/f")).ok());
+  wired.Pass(absl::Seconds(1));
+  EXPECT_EQ(cache.Unreadable(), std::set<std::string>{"d"});
+}
+
 TEST(TreeCache, ALoadKeepsNoFileOfTheFormerSessionWhenItsSuccessorIsRemoved) {
   for (int steps_before_removal = 0; steps_before_removal < 40; ++steps_before_removal) {
     WiredLibrary wired;

@@ -40,7 +40,9 @@ struct WatchMembersArgs {
 class MemberWatcher {
  public:
   MemberWatcher(const Context& context, const WatchMembersArgs& args, const DaemonOptions& options)
-      : context_(context), args_(args), daemon_(context, "members-watch", options) {}
+      : context_(context), args_(args), daemon_(context, "members-watch", options) {
+    daemon_.WatchCertificate(context.tls_directory);
+  }
 
   // Mistakes that would show only when a member dies end the command now. An outage does not.
   int Run() {
@@ -49,9 +51,6 @@ class MemberWatcher {
       if (daemon_.stopped() != 0) return 128 + daemon_.stopped();
       return failure.has_value() ? Report(context_, *failure) : net_real::kExitOk;
     }
-    std::vector<std::string> endpoints;
-    if (auto failure = args_.file.empty() ? std::nullopt : ReadAddressFile(args_.file, &endpoints))
-      return Report(context_, *failure);
     if (auto failure = daemon_.Start([this](MetricList& list) { Measure(list); })) return Report(context_, *failure);
     while (daemon_.stopped() == 0) {
       const std::optional<Failure> failure = Look();
@@ -162,18 +161,19 @@ class MemberWatcher {
   std::string announced_;
 };
 
+std::optional<Failure> ProblemOfWatch(const WatchMembersArgs& args) {
+  if (args.file.empty() == args.dns.empty())
+    return UsageFailure("exactly one address list is required", "pass --spares FILE or --spares-dns NAME:PORT");
+  if (args.file == "-" && !args.once) return UsageFailure("--spares is reread for each check", "name a file");
+  if (!args.dns.empty() && !net_real::ParseEndpoint(args.dns).has_value())
+    return UsageFailure("--spares-dns: '" + args.dns + "' is not name:port", "add the port of the spares");
+  if (args.dead_for < kDeadForMin)
+    return UsageFailure("--dead-for is too short to allow for a restart", "pass 2s or more; in production, minutes");
+  std::vector<std::string> endpoints;
+  return args.file.empty() || args.once ? std::nullopt : ReadAddressFile(args.file, &endpoints);
+}
+
 int WatchMembers(const Context& context, const WatchMembersArgs& args, const DaemonOptions& options) {
-  if (args.file.empty() == args.dns.empty()) {
-    return Report(context, UsageFailure("exactly one address list is required", "pass --spares FILE or --spares-dns NAME:PORT"));
-  }
-  if (args.file == "-" && !args.once) return Report(context, UsageFailure("--spares is reread for each check", "name a file"));
-  if (!args.dns.empty() && !net_real::ParseEndpoint(args.dns).has_value()) {
-    return Report(context, UsageFailure("--spares-dns: '" + args.dns + "' is not name:port", "add the port of the spares"));
-  }
-  if (args.dead_for < kDeadForMin) {
-    return Report(context,
-                  UsageFailure("--dead-for is too short to allow for a restart", "pass 2s or more; in production, minutes"));
-  }
   if (auto failure = NeedReplicas(context)) return Report(context, *failure);
   return MemberWatcher(context, args, options).Run();
 }
@@ -183,8 +183,9 @@ int WatchMembers(const Context& context, const WatchMembersArgs& args, const Dae
 void AddMembersWatchVerb(CLI::App& members, Context& context) {
   CLI::App* verb = members.add_subcommand("watch", "Replace dead members with spare replicas");
   auto args = std::make_shared<WatchMembersArgs>();
-  MakeDaemonVerb(*verb, context,
-                 [args, &context](const DaemonOptions& options) { return WatchMembers(context, *args, options); });
+  MakeDaemonVerb(
+      *verb, context, [args] { return ProblemOfWatch(*args); },
+      [args, &context](const DaemonOptions& options) { return WatchMembers(context, *args, options); });
   verb->add_option("--spares", args->file, "File with the addresses of the spares")->type_name("FILE");
   verb->add_option("--spares-dns", args->dns, "DNS name and port of the spares, instead of --spares")->type_name("HOST:PORT");
   AddDuration(*verb, "--dead-for", &args->dead_for, "Time without a response to the master after which a member is replaced")

@@ -26,6 +26,7 @@ class ConfigOptions {
   // Whether the verb is to do its work, as far as that is known while the command line is parsed. If not, no option is missing.
   bool serves() const { return !prints_ && problems_.empty(); }
   bool prints() const { return prints_; }
+  bool has_file() const { return !path_.empty(); }
 
   // To be called when all is parsed, with what is wrong with values that are well written. Tells every problem of the file, or
   // prints what is in force, and returns the exit code; nothing: the verb may go on.

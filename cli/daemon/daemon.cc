@@ -1,7 +1,10 @@
 #include "cli/daemon/daemon.h"
 
+#include <algorithm>
+#include <chrono>
 #include <csignal>
 #include <cstdio>
+#include <ctime>
 #include <utility>
 
 #include "bramah/internal/command_line/json_text.h"
@@ -38,6 +41,28 @@ std::optional<Failure> Daemon::Start(std::function<void(MetricList&)> measure) {
   }
   TellReady();
   return std::nullopt;
+}
+
+// Files that cannot be used are reported by whatever connects with them.
+void Daemon::WatchCertificate(const std::string& directory, bool of_proxy) {
+  net_real::TlsDirectory files;
+  if (!directory.empty() && !files.Open(directory, {.proxy = of_proxy}).has_value()) certificates_.emplace(directory, files);
+}
+
+// A proxy's listener warns by itself.
+void Daemon::LookAtCertificates() {
+  constexpr std::chrono::days kNotice(14);
+  constexpr Duration kWarnEvery = 24 * 3600 * kSecond;
+  const Time now = net_real::Now();
+  const bool may_warn = certificates_warned_at_ == kNever || now - certificates_warned_at_ >= kWarnEvery;
+  for (auto& [directory, files] : certificates_) {
+    files.Refresh(now);
+    const net_real::TlsIdentity& self = files.current().self;
+    if (!may_warn || !self.proxy.empty() || std::chrono::system_clock::now() + kNotice < self.end) continue;
+    certificates_warned_at_ = now;
+    Warn({"the certificate chain in " + OneLine(directory) + " expires in less than 14 days",
+          "renew it with 'bramah cert principal --renew'"});
+  }
 }
 
 void Daemon::Run(const std::function<bool()>& over) {
@@ -90,6 +115,7 @@ void Daemon::SetUnready(const Problem& problem) {
 
 void Daemon::Tick() {
   if (unlogged_.has_value() && LogWarning(*unlogged_)) unlogged_.reset();
+  LookAtCertificates();
   if (measure_ != nullptr) Measure();
 }
 
@@ -97,6 +123,13 @@ void Daemon::Measure() {
   MetricList list({{"daemon", name_}});
   list.Counter("bramah_daemon_warnings_total", "Warnings, including those that the rate limit kept out of the log")
       .Value(warnings_);
+  if (!certificates_.empty()) {
+    list.Gauge("bramah_daemon_certificate_end_timestamp_seconds", "Earliest expiry in the certificate chain, in Unix time");
+    for (const auto& [directory, files] : certificates_) {
+      const std::time_t end = std::chrono::system_clock::to_time_t(files.current().self.end);
+      list.Value(static_cast<uint64_t>(std::max<std::time_t>(end, 0)), {{"directory", directory}});
+    }
+  }
   measure_(list);
   const std::lock_guard lock(mutex_);
   measured_ = list.Text();

@@ -4,6 +4,7 @@
 #define BRAMAH_CLI_DAEMON_DAEMON_H_
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -16,6 +17,7 @@
 #include "core/base/problem.h"
 #include "net_real/base/warning_limiter.h"
 #include "net_real/metrics/http_listener.h"
+#include "net_real/tls/tls_directory.h"
 
 namespace bramah::cli {
 
@@ -31,6 +33,8 @@ class Daemon {
   // Opens the port of --metrics and notifies systemd. Like a replica, a daemon has started even if its cell is down. `measure`
   // adds its own metrics, every second while the loop runs.
   std::optional<Failure> Start(std::function<void(MetricList&)> measure);
+  // Exports when the certificate in `directory` ends, and warns in its last two weeks. Does nothing if that is empty.
+  void WatchCertificate(const std::string& directory, bool of_proxy = false);
   // Runs the loop until `over` or stopped().
   void Run(const std::function<bool()>& over);
   // The signal that has asked it to stop, or 0.
@@ -52,6 +56,7 @@ class Daemon {
   // Returns false if the rate limit keeps it out of the log.
   bool LogWarning(const Problem& problem);
   void Tick();
+  void LookAtCertificates();
   void Measure();
   std::string WhyNotLive() const;
   std::string WhyNotReady() const;
@@ -69,6 +74,8 @@ class Daemon {
   Signals signals_;
   std::function<void(MetricList&)> measure_;
   std::optional<Ticker> ticker_;
+  std::map<std::string, net_real::TlsDirectory> certificates_;  // by directory
+  Time certificates_warned_at_ = kNever;
 
   mutable std::mutex mutex_;  // for the listener's threads, which read the next three
   std::string unready_ = "it is starting; wait, or see its log";

@@ -3,6 +3,7 @@
 #define BRAMAH_CLI_DAEMON_DAEMON_OPTIONS_H_
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "bramah/internal/command_line/context.h"
@@ -22,9 +23,14 @@ struct DaemonOptions {
 // Adds --metrics and --log-format. `options` outlives `verb`.
 void AddDaemonOptions(CLI::App& verb, DaemonOptions& options);
 
+// Returns why --metrics would be refused, as far as that is known without a look-up. For --print-config.
+std::optional<Failure> ProblemOfMetrics(const DaemonOptions& options, bool plaintext);
+
 // Completes a daemon that is a client of a cell: adds those options and the configuration file, and makes `run` its action.
-// Call it before adding required options, which the file may supply.
-void MakeDaemonVerb(CLI::App& verb, Context& context, std::function<int(const DaemonOptions&)> run);
+// `check` judges the daemon's own options, before `run` and for --print-config. Call it before adding required options, which the
+// file may supply.
+void MakeDaemonVerb(CLI::App& verb, Context& context, std::function<std::optional<Failure>()> check,
+                    std::function<int(const DaemonOptions&)> run);
 
 }  // namespace bramah::cli
 

@@ -15,26 +15,6 @@ namespace {
 constexpr size_t kBadLinesShown = 20;  // of one file
 constexpr size_t kRecordFileBytesMax = 256 << 10;
 
-// The paths that the copy leaves out.
-std::vector<std::string> FindUnreadable(Session& session, const DnsSource& source,
-                                        const std::map<std::string, TreeCache::Node>& nodes) {
-  std::vector<std::string> unreadable;
-  const auto look = [&](const std::string& path, const std::string& prefix) {
-    const absl::StatusOr<std::vector<Entry>> children = session.List(path);
-    if (absl::IsPermissionDenied(children.status())) unreadable.push_back(path);
-    for (const Entry& child : children.value_or(std::vector<Entry>())) {
-      const std::string below = prefix + child.name;
-      if (!nodes.contains(below) && absl::IsPermissionDenied(session.Read(source.PathOf(below)).status()))
-        unreadable.push_back(source.PathOf(below));
-    }
-  };
-  look(source.directory, "");
-  for (const auto& [path, node] : nodes) {
-    if (node.directory) look(source.PathOf(path), path + "/");
-  }
-  return unreadable;
-}
-
 class DnsFindings {
  public:
   explicit DnsFindings(const Context& context) : context_(context) {}
@@ -80,7 +60,8 @@ int CheckDnsFiles(const Context& context, const DnsSource& source) {
   TreeCache tree(*session, source.directory);
   if (const absl::Status status = tree.AwaitLoaded(); !status.ok()) return Finish(context, status);
   const std::map<std::string, TreeCache::Node> nodes = tree.All();
-  const std::vector<std::string> unreadable = FindUnreadable(*session, source, nodes);
+  std::vector<std::string> unreadable;
+  for (const std::string& path : tree.Unreadable()) unreadable.push_back(source.PathOf(path));
   for (const std::string& path : unreadable) {
     if (!context.json) std::printf("%s: skipped, because this principal may not read it\n", Escaped(path).c_str());
   }

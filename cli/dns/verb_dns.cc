@@ -1,6 +1,7 @@
 // bramah dns: serves the files below a directory as a DNS zone, or checks them.
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -69,6 +70,8 @@ class DnsServer {
   void Measure(MetricList& list) const {
     list.Counter("bramah_dns_queries_total", "Queries received").Value(queries_);
     list.Gauge("bramah_dns_bad_files", "Files with bad lines").Value(uint64_t{follower_.zone().bad_files()});
+    list.Gauge("bramah_dns_unreadable", "Files and directories that the principal may not read")
+        .Value(uint64_t{unreadable_.size()});
     list.Gauge("bramah_dns_answering", "1 unless queries get SERVFAIL for lack of a recent zone")
         .Value(uint64_t{follower_.usable()});
   }
@@ -81,6 +84,15 @@ class DnsServer {
     daemon_.Warn({absl::StrCat(place, ": ", first.problem.cause, more, ", so this version is not served"), first.problem.remedy});
   }
 
+  void WarnOfUnreadable() {
+    const std::set<std::string> before = std::exchange(unreadable_, follower_.unreadable());
+    for (const std::string& path : unreadable_) {
+      if (before.contains(path)) continue;
+      daemon_.Warn({Escaped(source_.PathOf(path)) + " is not served, because this principal may not read it",
+                    "if that is a mistake, see its ACL with 'bramah acl'"});
+    }
+  }
+
   void NoteFreshness() {
     if (!follower_.fresh()) return;
     state_ = State::kFresh;
@@ -91,6 +103,7 @@ class DnsServer {
   // Says what keeps the zone from being fresh, whenever that or its consequence changes.
   void Tick() {
     follower_.Tick();
+    WarnOfUnreadable();
     if (follower_.fresh()) return;
     const SessionStatus session = keeper_.status();
     const absl::Status why = session.state == SessionState::kActive ? follower_.status() : absl::UnavailableError(session.why);
@@ -120,21 +133,31 @@ class DnsServer {
   const Time started_at_ = net_real::Now();
   State state_ = State::kLoading;
   std::string warned_of_;  // the remedy of the latest warning
+  std::set<std::string> unreadable_;
   absl::Status fatal_;
 };
 
+std::optional<Failure> ProblemOfDns(const DnsArgs& args) {
+  if (!dns::Name::FromText(net_real::Trimmed(args.zone)).has_value()) {
+    return UsageFailure("--zone: '" + Escaped(args.zone) + "' is not a domain name",
+                        "write dot-separated labels of letters, digits, '-' and '_', as in demo.test");
+  }
+  if (!args.file.empty() && args.action.empty()) return UsageFailure("--file is only for checking", "write 'bramah dns check'");
+  GlobalName from;
+  if (auto failure = args.file.empty() ? ParseTarget(args.from, &from) : std::nullopt) return failure;
+  if (!args.action.empty()) return std::nullopt;
+  if (args.stale_for < absl::ToInt64Nanoseconds(dns::ZoneFollower::kStaleForMin))
+    return UsageFailure("--stale-for is shorter than it takes to confirm that the zone is fresh", "pass 5s or more");
+  if (net_real::ParseEndpoint(args.listen).has_value()) return std::nullopt;
+  return UsageFailure("--listen: '" + args.listen + "' is not host:port",
+                      "write an address such as 127.0.0.1:5300 or [::1]:5300");
+}
+
 int ServeDns(const Context& context, const DnsArgs& args, const DnsSource& source, const DaemonOptions& service) {
-  if (args.stale_for < absl::ToInt64Nanoseconds(dns::ZoneFollower::kStaleForMin)) {
-    return Report(context,
-                  UsageFailure("--stale-for is shorter than it takes to confirm that the zone is fresh", "pass 5s or more"));
-  }
-  if (!net_real::ParseEndpoint(args.listen).has_value()) {
-    return Report(context, UsageFailure("--listen: '" + args.listen + "' is not host:port",
-                                        "write an address such as 127.0.0.1:5300 or [::1]:5300"));
-  }
   if (const absl::Status status = CheckGlobals(context, source.cell); !status.ok()) return Finish(context, status);
   Daemon daemon(context, "dns", service);
   Options options = OptionsOf(context, source.cell);
+  daemon.WatchCertificate(options.tls);
   options.total_timeout = absl::InfiniteDuration();
   options.executor = ExecutorOf(daemon.io());
   absl::StatusOr<SessionKeeper> keeper = SessionKeeper::Start(options);
@@ -143,19 +166,14 @@ int ServeDns(const Context& context, const DnsArgs& args, const DnsSource& sourc
 }
 
 int RunDns(const Context& context, const DnsArgs& args, const DaemonOptions& options) {
-  const std::optional<dns::Name> zone = dns::Name::FromText(net_real::Trimmed(args.zone));
-  if (!zone.has_value()) {
-    return Report(context, UsageFailure("--zone: '" + Escaped(args.zone) + "' is not a domain name",
-                                        "write dot-separated labels of letters, digits, '-' and '_', as in demo.test"));
-  }
+  const dns::Name zone = dns::Name::FromText(net_real::Trimmed(args.zone)).value_or(dns::Name());
   if (!args.file.empty()) {
-    if (args.action.empty()) return Report(context, UsageFailure("--file is only for checking", "write 'bramah dns check'"));
     const bool whole = !args.from.empty() && args.as.starts_with(args.from + "/");
-    return CheckLocalDnsFile(context, *zone, args.file, args.as.substr(whole ? args.from.size() + 1 : 0));
+    return CheckLocalDnsFile(context, zone, args.file, args.as.substr(whole ? args.from.size() + 1 : 0));
   }
   GlobalName from;
   if (const std::optional<Failure> failure = ParseTarget(args.from, &from)) return Report(context, *failure);
-  const DnsSource source{*zone, from.cell, FormatGlobalName(from.cell, from.path)};
+  const DnsSource source{zone, from.cell, FormatGlobalName(from.cell, from.path)};
   return args.action.empty() ? ServeDns(context, args, source, options) : CheckDnsFiles(context, source);
 }
 
@@ -165,7 +183,9 @@ void AddDnsVerb(CLI::App& app, Context& context) {
   CLI::App* verb =
       app.add_subcommand("dns", "Serve the files below a directory as a DNS zone: dns [check] --zone NAME --from PATH");
   auto args = std::make_shared<DnsArgs>();
-  MakeDaemonVerb(*verb, context, [args, &context](const DaemonOptions& options) { return RunDns(context, *args, options); });
+  MakeDaemonVerb(
+      *verb, context, [args] { return ProblemOfDns(*args); },
+      [args, &context](const DaemonOptions& options) { return RunDns(context, *args, options); });
   verb->add_option("action", args->action, "check: print the invalid lines of all files, and exit")
       ->check(CLI::IsMember({"check"}))
       ->configurable(false);

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -45,6 +46,8 @@ class ZoneFollower {
   void Tick();
 
   const Zone& zone() const { return zone_; }
+  // The paths below the directory that the zone lacks, because the principal may not read them.
+  std::set<std::string> unreadable() const { return tree_.Unreadable(); }
   bool usable() const { return Age() <= options_.stale_for; }
   bool fresh() const { return Age() <= kStaleForMin; }
   // Why the directory cannot be followed at the moment; OK if no reason is known.

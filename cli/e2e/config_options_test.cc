@@ -241,5 +241,31 @@ TEST_F(ConfigOptionsTest, ADirectoryThatTheCommandLineOverridesCausesAWarning) {
   EXPECT_EQ(errors(used).find("is ignored"), std::string::npos);
 }
 
+TEST_F(ConfigOptionsTest, PrintingADaemonsFileFindsWhatItsStartWouldRefuse) {
+  const std::string dns = "zone = a.test\nfrom = /ls/local/dns\n";
+  const std::string mirror = "source = /ls/local/a\n";
+  std::vector<std::vector<std::string>> cases = {{"listen = 7100", "proxy"},
+                                                 {"metrics = 9700", "proxy"},
+                                                 {"metrics = 192.0.2.1:9700", "proxy"},
+                                                 {"source = a\ntarget = /ls/local/b", "mirror"},
+                                                 {mirror + "target = /ls/local", "mirror"},
+                                                 {mirror + "target = /ls/local/b\nrescan = 1ms", "mirror"},
+                                                 {"dead-for = 1m", "members", "watch"},
+                                                 {"dead-for = 1s\nspares = /dev/null", "members", "watch"},
+                                                 {"dead-for = 1m\nspares-dns = localhost", "members", "watch"},
+                                                 {"dead-for = 1m\nspares = " + scratch_ + "/none", "members", "watch"}};
+  for (const std::string& text : {dns + "listen = 53", dns + "stale-for = 1s", std::string("zone = a..b\nfrom = /ls/local/a")}) {
+    if (HasDns()) cases.push_back({text, "dns"});
+  }
+  for (const std::vector<std::string>& each : cases) {
+    std::ofstream(path_) << each[0];
+    std::vector<std::string> args(each.begin() + 1, each.end());
+    args.insert(args.end(), {"--config", path_, "--print-config"});
+    const Finished printed = Bramah(args);
+    EXPECT_EQ(printed.code, 0) << each[0];
+    EXPECT_NE(printed.err.find("would not start"), std::string::npos) << each[0] << printed.err;
+  }
+}
+
 }  // namespace
 }  // namespace bramah::cli

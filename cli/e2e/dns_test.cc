@@ -132,6 +132,7 @@ TEST_F(DnsTest, ABadLineIsNamedAndSpoilsOnlyItsFile) {
   EXPECT_THAT(Run(check).out, HasSubstr("/ls/local/dns/secret: skipped"));
   ASSERT_NO_FATAL_FAILURE(Serve());
   EXPECT_TRUE(Warns("/ls/local/dns/bad:2: ")) << server_->err();
+  EXPECT_TRUE(Warns("/ls/local/dns/secret is not served")) << server_->err();
   EXPECT_TRUE(Resolves("good.demo.test", "192.0.2.1\n"));
   EXPECT_EQ(Dig({"+short", "bad.demo.test"}), "");
   EXPECT_THAT(Run({"dns", "--zone", "demo.test", "--from", "/ls/local/dns", "--listen", "127.0.0.1:" + port_}).err,

@@ -158,21 +158,19 @@ absl::StatusOr<SessionKeeper> KeepSession(const Context& context, const std::str
   return SessionKeeper::Start(options);
 }
 
-int RunMirror(const Context& context, MirrorArgs args, DaemonOptions options) {
+std::optional<Failure> ParseMirrorArgs(const MirrorArgs& args, mirror::Settings* settings) {
+  if (auto failure = ParseTarget(std::string(absl::StripSuffix(args.source, "/")), &settings->source)) return failure;
+  if (auto failure = ParseTarget(std::string(absl::StripSuffix(args.target, "/")), &settings->target)) return failure;
+  if (settings->target.path == "/")
+    return UsageFailure("the root of a cell cannot be a copy: the status file needs a parent directory",
+                        "specify a subdirectory");
+  if (args.rescan >= kSecond) return std::nullopt;
+  return UsageFailure("--rescan is too short", "pass 1s or more; events already propagate changes immediately");
+}
+
+int RunMirror(const Context& context, MirrorArgs args, mirror::Settings settings, DaemonOptions options) {
   args.once = args.once || args.dry_run;
   if (args.once) options.metrics.clear();  // the service of the same configuration file may have that port
-  mirror::Settings settings;
-  if (auto failure = ParseTarget(std::string(absl::StripSuffix(args.source, "/")), &settings.source))
-    return Report(context, *failure);
-  if (auto failure = ParseTarget(std::string(absl::StripSuffix(args.target, "/")), &settings.target))
-    return Report(context, *failure);
-  if (settings.target.path == "/") {
-    return Report(context, UsageFailure("the root of a cell cannot be a copy: the status file needs a parent directory",
-                                        "specify a subdirectory"));
-  }
-  if (args.rescan < kSecond)
-    return Report(context,
-                  UsageFailure("--rescan is too short", "pass 1s or more; events already propagate changes immediately"));
   // A keeper would try again for ever, whatever is wrong. A service does not wait here for a cell that is down.
   Context first_try = context;
   if (!args.once) {
@@ -186,6 +184,8 @@ int RunMirror(const Context& context, MirrorArgs args, DaemonOptions options) {
   settings.adopt = args.adopt;
   settings.rescan = absl::Nanoseconds(args.rescan);
   Daemon daemon(context, "mirror", options);
+  for (const GlobalName* const name : {&settings.source, &settings.target})
+    daemon.WatchCertificate(OptionsOf(context, name->cell).tls);
   const std::shared_ptr<asio::io_context>& io = daemon.io();
   absl::StatusOr<SessionKeeper> source = KeepSession(context, settings.source.cell, io);
   if (!source.ok()) return Finish(context, source.status());
@@ -199,7 +199,10 @@ int RunMirror(const Context& context, MirrorArgs args, DaemonOptions options) {
 void AddMirrorVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand("mirror", "Maintain a copy of a directory, usually in another cell");
   auto args = std::make_shared<MirrorArgs>();
-  MakeDaemonVerb(*verb, context, [args, &context](const DaemonOptions& options) { return RunMirror(context, *args, options); });
+  auto settings = std::make_shared<mirror::Settings>();
+  MakeDaemonVerb(
+      *verb, context, [args, settings] { return ParseMirrorArgs(*args, settings.get()); },
+      [args, settings, &context](const DaemonOptions& options) { return RunMirror(context, *args, *settings, options); });
   verb->add_option("SOURCE,--source", args->source, "Directory to copy")->required()->type_name("PATH");
   verb->add_option("TARGET,--target", args->target, "The copy: missing, empty, or an earlier copy of SOURCE")
       ->required()

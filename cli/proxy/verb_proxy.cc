@@ -44,16 +44,18 @@ std::optional<Failure> CheckEndpoints(const Context& context) {
   return Explain(status).word == "mixed_cells" ? std::optional(FailureOf(status)) : std::nullopt;
 }
 
+std::optional<Failure> ProblemOfProxy(const ProxyArgs& args) {
+  if (net_real::ParseEndpoint(args.listen).has_value()) return std::nullopt;
+  return UsageFailure("--listen: '" + args.listen + "' is not host:port", "write an address such as 127.0.0.1:7100");
+}
+
 int RunProxy(Context context, const ProxyArgs& args, const DaemonOptions& options) {
-  if (!net_real::ParseEndpoint(args.listen).has_value()) {
-    return Report(context,
-                  UsageFailure("--listen: '" + args.listen + "' is not host:port", "write an address such as 127.0.0.1:7100"));
-  }
   const std::string own_tls = context.tls_directory;  // a list of cells names the certificates of principals
   if (auto failure = LoadCells(context)) return Report(context, *failure);
   if (auto failure = NeedReplicas(context)) return Report(context, *failure);
   const Options cell = OptionsOf(context, "local");
   Daemon daemon(context, "proxy", options);
+  daemon.WatchCertificate(own_tls, /*of_proxy=*/true);
   if (auto failure = CheckEndpoints(context)) return Report(context, *failure);
   asio::io_context& io = *daemon.io();
   std::optional<Failure> fatal;
@@ -91,7 +93,9 @@ int RunProxy(Context context, const ProxyArgs& args, const DaemonOptions& option
 void AddProxyVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand("proxy", "Relay clients to the master, and answer their KeepAlives and repeated reads");
   auto args = std::make_shared<ProxyArgs>();
-  MakeDaemonVerb(*verb, context, [args, &context](const DaemonOptions& options) { return RunProxy(context, *args, options); });
+  MakeDaemonVerb(
+      *verb, context, [args] { return ProblemOfProxy(*args); },
+      [args, &context](const DaemonOptions& options) { return RunProxy(context, *args, options); });
   verb->add_option("--listen", args->listen, "Address for clients; port 0 selects a free port")
       ->capture_default_str()
       ->type_name("HOST:PORT");

@@ -81,6 +81,8 @@ std::map<std::string, TreeCache::Node> TreeCache::All() const {
 
 absl::Status TreeCache::status() const { return copy_ == nullptr ? NothingLeft() : copy_->status(); }
 
+std::set<std::string> TreeCache::Unreadable() const { return copy_ == nullptr ? std::set<std::string>() : copy_->Unreadable(); }
+
 absl::Duration TreeCache::behind_for() const { return absl::Nanoseconds(copy_ == nullptr ? 0 : copy_->behind_for()); }
 
 absl::Status TreeCache::AwaitLoaded() {

@@ -41,6 +41,12 @@ std::map<std::string, TreeCopy::Node> TreeCopy::All() const {
   return {nodes_.begin(), nodes_.end()};
 }
 
+std::set<std::string> TreeCopy::Unreadable() const {
+  if (inherited()) return {};
+  const std::lock_guard lock(mutex_);
+  return unreadable_;
+}
+
 absl::Status TreeCopy::status() const {
   if (inherited()) return InheritedByFork();
   std::unique_lock lock(mutex_);
@@ -115,11 +121,18 @@ void TreeCopy::Put(const std::string& name, Node node) {
   Tell(name, std::move(node));
 }
 
+void TreeCopy::SetUnreadable(const std::string& name, bool unreadable) {
+  const std::lock_guard lock(mutex_);
+  unreadable ? void(unreadable_.insert(name)) : void(unreadable_.erase(name));
+}
+
 // Children are told before their directory.
 void TreeCopy::Remove(const std::string& name) {
   std::vector<std::string> gone;
   {
     const std::lock_guard lock(mutex_);
+    unreadable_.erase(name);
+    unreadable_.erase(unreadable_.lower_bound(name + "/"), unreadable_.lower_bound(name + kBehindSlash));
     if (nodes_.erase(name) > 0) gone.push_back(name);
     const auto end = nodes_.lower_bound(name + kBehindSlash);
     for (auto at = nodes_.lower_bound(name + "/"); at != end; at = nodes_.erase(at)) gone.push_back(at->first);

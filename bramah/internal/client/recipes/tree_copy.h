@@ -8,6 +8,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +32,7 @@ class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
   const std::shared_ptr<Callbacks>& callbacks() const { return callbacks_; }
   std::optional<Node> Find(std::string_view name) const;
   std::map<std::string, Node> All() const;
+  std::set<std::string> Unreadable() const;
   absl::Status status() const;
   Duration behind_for() const;
   Pending<void> AwaitLoaded();
@@ -42,7 +44,9 @@ class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
   const Node* Peek(const std::string& name) const;
   // The names of the nodes directly in `directory`; "" is the top.
   std::vector<std::string> ChildrenOf(const std::string& directory) const;
+  const std::set<std::string>& unreadable() const { return unreadable_; }
   void Put(const std::string& name, Node node);
+  void SetUnreadable(const std::string& name, bool unreadable);
   // With everything below it.
   void Remove(const std::string& name);
   // Whether the copy was last loaded from another cell, as before a restore.
@@ -75,8 +79,9 @@ class TreeCopy : public std::enable_shared_from_this<TreeCopy> {
   const TreeCache::OnChange on_change_;
   const TreeCache::OnCaughtUp on_caught_up_;
   const std::shared_ptr<Callbacks> callbacks_;
-  mutable std::mutex mutex_;  // for readers of the next four on other threads
+  mutable std::mutex mutex_;  // for readers of the next five on other threads
   std::map<std::string, Node, std::less<>> nodes_;
+  std::set<std::string> unreadable_;
   std::optional<absl::Status> status_;  // none: it is loading
   absl::Status unreached_;
   std::weak_ptr<SessionLink> link_;     // that it follows

@@ -162,6 +162,11 @@ void TreeFollower::OnListed(const std::string& directory, const OutcomeView& lis
   for (auto at = wanted_.lower_bound(prefix); at != wanted_.end() && at->first.starts_with(prefix); ++at) {
     if (at->first.find('/', prefix.size()) == std::string::npos) known.push_back(at->first);
   }
+  const std::set<std::string>& unreadable = copy_->unreadable();
+  for (auto at = unreadable.lower_bound(prefix); at != unreadable.end() && at->starts_with(prefix); ++at) {
+    if (at->find('/', prefix.size()) == std::string::npos) known.push_back(*at);
+  }
+  copy_->SetUnreadable(directory, absl::IsPermissionDenied(listing.status()));
   for (const std::string& name : known) {
     if (!there.contains(name)) Forget(name);
   }
@@ -189,6 +194,7 @@ void TreeFollower::OnChild(const std::string& name, const v1::ChildStat& child) 
     if (!unread || (child.directory() && known == nullptr)) {
       copy_->Put(name, {child.directory(), "", unread ? 0 : child.content_generation(), child.instance()});
     }
+    if (!unread && !child.directory()) copy_->SetUnreadable(name, false);
     unread ? void(wanted_[name] = listed) : void(wanted_.erase(name));
     if (unread) Read(name);
   }
@@ -217,11 +223,13 @@ void TreeFollower::OnRead(const std::string& name, Version asked_for, const absl
   const bool same = read.ok() && read->instance() == listed.first;
   if (same && read->content_generation() >= listed.second) {
     wanted_.erase(wanted);
+    if (!read->directory()) copy_->SetUnreadable(name, false);
     copy_->Put(name, {read->directory(), read->contents(), read->content_generation(), read->instance()});
   } else if (listed != asked_for) {
     Read(name);
   } else if (absl::IsPermissionDenied(read.status()) && !directories_.contains(name)) {
     Forget(name);
+    copy_->SetUnreadable(name, true);
   } else {
     wanted_.erase(wanted);
     doubted_.insert(name);
