@@ -25,11 +25,20 @@ echo 'timeout = 7s' > "$work/daemon.conf"
 for kind in proxy dns mirror watch; do
   file=$work/units/bramah-$kind@.service
   grep -qx NoNewPrivileges=yes "$file" || fail "the unit of $kind has no sandbox"
+  grep -qx "User=bramah-$kind" "$file" || fail "$kind has no user of its own"
+  grep -q "^u bramah-$kind " packaging/sysusers.d/bramah.conf || fail "nothing creates the user of $kind"
   read -r -a words < <(sed -n "s,^ExecStart=/usr/bin/bramah \(.*\) /etc/bramah/$kind/%i.conf,\1,p" "$file")
   [ "$kind" != dns ] || "$bramah" dns --help | grep -e --zone > /dev/null || continue  # built without ldns
   "$bramah" "${words[@]}" "$work/daemon.conf" --print-config | grep '^timeout = "7s"' > /dev/null ||
     fail "the unit of $kind does not read its configuration"
 done
+
+readonly former_user=$work/upgraded/etc/systemd/system/bramah-dns@demo.service.d/00-former-user.conf
+install -D /dev/null "$work/upgraded/etc/bramah/dns/demo.conf"
+for former in '' 0.5+1; do DPKG_ROOT=$work/upgraded sh packaging/debian/postinst configure "$former"; done
+[ ! -e "$former_user" ] || fail "a daemon that had its own user has lost it"
+DPKG_ROOT=$work/upgraded sh packaging/debian/postinst configure 0.4+1
+grep -qx User=bramah "$former_user" || fail "after an upgrade, a daemon cannot read its key"
 
 readonly wants=$work/root/etc/systemd/system/multi-user.target.wants
 mkdir -p "$wants"
