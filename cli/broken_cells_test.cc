@@ -206,6 +206,29 @@ const BrokenCell kBrokenCells[] = {
      "(everyone_operates)", "", ""},
     {"a snapshot is in transit", [](FakeCell& c) { c.at["h:3"].receives_snapshot = true; }, "", "", "receiving a snapshot",
      "BramahReplicaNotReady"},
+    {"a follower lacks entries", [](FakeCell& c) { c.third().set_lacks_entries(60); }, "catching_up", "", "lacks 60 committed",
+     "BramahReplicaNotReady"},
+    {"a learner", [](FakeCell& c) { c.third().mutable_configuration()->mutable_members(2)->set_seat(v1::SEAT_LEARNER); },
+     "catching_up", "", "does not vote yet", "BramahReplicaNotReady"},
+    {"a founder is missing",
+     [](FakeCell& c) {
+       c.EmptyThird(v1::STANDING_AWAITS_FOUNDERS);
+       c.third().add_awaited_founders(2);
+     },
+     "awaits_founders", "(awaits_founders)", "without replica 2", "BramahReplicaNotReady"},
+    {"a replica that rejoins has lost its volume",
+     [](FakeCell& c) {
+       c.EmptyThird(v1::STANDING_CLAIMED);
+       c.third().set_rejoins(true);
+     },
+     "claimed", "(claimed)", "needs a master to rejoin", "BramahReplicaNotReady"},
+    {"a tunnel leads to a follower",
+     [](FakeCell& c) {
+       c.at = {{c.asked[0] = "tunnel:1", c.at["h:2"]}};
+       c.at["tunnel:1"].status.set_master(1);
+       c.at["tunnel:1"].status.set_hears_leader(true);
+     },
+     "out_of_reach", "unreachable unreachable (out_of_reach)", "", "BramahTargetDown"},
     {"a restored cell waits", [](FakeCell& c) { c.third().set_opens_ns(kSecond / 2); }, "", "", "opens in 1s",
      "BramahReplicaNotReady"},
     {"a majority has lost its directories",

@@ -17,7 +17,7 @@ zk/import: base zk zk/store
 cell: base wire api lock session zk/store
 storage: base api entry
 raft: base wire api entry storage
-admin: wire
+admin: wire api
 replica: base wire api entry storage raft cell admission zk
 client: base wire api
 proxy: base wire api admission client

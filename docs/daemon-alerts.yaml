@@ -14,6 +14,16 @@ groups:
         annotations:
           summary: The daemon at {{ $labels.instance }} makes no progress.
           description: Its /readyz endpoint reports the reason.
+      - alert: BramahDaemonCertificateEnds
+        expr: bramah_daemon_certificate_end_timestamp_seconds - time() < 14 * 86400
+        annotations:
+          summary: The certificate chain in {{ $labels.directory }} at {{ $labels.instance }} expires in less than 14 days.
+          description: Renew it with `bramah cert principal --renew` or `bramah cert proxy --renew`.
+      - alert: BramahDnsLostAccess
+        expr: delta(bramah_dns_unreadable[1h]) > 0
+        annotations:
+          summary: The DNS server at {{ $labels.instance }} may no longer read some of its files, and denies their names.
+          description: Run `bramah dns check` as its principal, and correct the ACLs if that is a mistake.
       - alert: BramahDnsBadFiles
         expr: bramah_dns_bad_files > 0
         for: 5m
@@ -27,7 +37,7 @@ groups:
           summary: The copy of the mirror at {{ $labels.instance }} has not been equal for 10 minutes.
           description: See its log. Raise this limit if --rescan is longer.
       - alert: BramahNoSpare
-        expr: bramah_watch_spares == 0
+        expr: bramah_watch_spares == 0 unless bramah_watch_rejoining > 0
         for: 15m
         annotations:
           summary: The watcher at {{ $labels.instance }} has no spare to replace a dead member with.

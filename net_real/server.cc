@@ -50,8 +50,9 @@ replica::ServerConfig ConfigOf(const ServerOptions& options, const Limits& limit
   config.dialling.at_given_endpoint = own != options.members.end() && (options.listen.empty() || options.listen == own->second);
   config.operators = options.operators;
   config.superuser = options.superuser;
-  config.may_found = !options.never_found;
-  config.founding_wait = options.founding_wait;
+  config.founding.allowed = !options.never_found;
+  config.founding.with_all = options.found_with_all;
+  config.founding.wait = options.founding_wait;
   config.admission = {limits.clients, limits.spare, limits.few_descriptors, limits.rate};
   config.heartbeat = options.heartbeat;
   config.keepalive_margin = options.keepalive_margin;
@@ -71,6 +72,13 @@ replica::ServerConfig ConfigOf(const ServerOptions& options, const Limits& limit
   config.zookeeper.port = ParseEndpoint(options.zookeeper).value_or(HostPort()).port;
   config.zookeeper.connections_max = limits.clients;
   return config;
+}
+
+// Clients of earlier releases require the id in a greeting to be that in the certificate [D-128].
+v1::Hello AsAnyReplica(v1::Hello hello) {
+  hello.set_true_member(hello.member());
+  hello.set_member(kAnyReplica.value());
+  return hello;
 }
 
 }  // namespace
@@ -134,6 +142,10 @@ class RealServer::Host : public Node {
     Feed(TransferLeadership());
   }
 
+  void StopIf(const std::function<bool(const v1::StatusReply&)>& ends) {
+    if (!stopped() && !leaving_ && ends(core_.Status(Now()))) Shutdown();
+  }
+
   void Shutdown() {
     listener_.Close();
     if (zookeeper_.has_value()) zookeeper_->Stop();
@@ -156,7 +168,8 @@ class RealServer::Host : public Node {
       if (options_.on_line != nullptr) options_.on_line(line);
     });
     Encrypt({tls_->handshakes(), [this] { return tls_->DialContext(); }});
-    return tls_->Open(options_.tls, {options_.cell, options_.id, options_.certificate_grace});
+    const uint32_t owner = options_.rejoins ? kAnyReplica.value() : options_.id;
+    return tls_->Open(options_.tls, {options_.cell, owner, options_.certificate_grace});
   }
 
   void LookAtCertificates() {
@@ -260,7 +273,8 @@ class RealServer::Host : public Node {
     hello_.set_process_id(static_cast<uint64_t>(getpid()));
     if (std::exchange(listening_, true)) return;
     const auto taken = AfterHandshake(tls_, [this](asio::ip::tcp::socket socket, std::shared_ptr<void> place, Security security) {
-      Accept(std::move(socket), hello_, std::move(place), std::move(security));
+      const bool masked = security.peer.has_value() && security.peer->replica == 0 && tls_->self().is_any_replica();
+      Accept(std::move(socket), masked ? AsAnyReplica(hello_) : hello_, std::move(place), std::move(security));
     });
     if (std::optional<Failure> failure = listener_.Listen(limits_.accepted(), taken)) return Fail(std::move(*failure));
     if (auto failure = zookeeper_.has_value() ? zookeeper_->Listen(limits_.accepted()) : std::nullopt) Fail(std::move(*failure));
@@ -322,6 +336,7 @@ class RealServer::Host : public Node {
       counter->set_name(name);
       counter->set_value(value);
     };
+    reply->set_rejoins(options_.rejoins);
     if (proxy_messages_ > 0) add("proxy_messages", proxy_messages_);
     add("closed_unread", counters().overflowed);
     add("closed_silent", counters().silent);
@@ -391,6 +406,9 @@ const std::string& RealServer::warning() const { return host_->listener().warnin
 std::optional<Failure> RealServer::Run() { return host_->Run(); }
 void RealServer::RequestStop() {
   asio::post(*io_, [host = host_.get()] { host->Leave(); });
+}
+void RealServer::StopIf(std::function<bool(const v1::StatusReply&)> ends) {
+  asio::post(*io_, [host = host_.get(), ends = std::move(ends)] { host->StopIf(ends); });
 }
 std::optional<ReplicaMetrics> RealServer::Measure(Duration patience) { return host_->metrics().Ask(patience); }
 asio::io_context& RealServer::io() { return *io_; }

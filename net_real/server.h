@@ -3,6 +3,7 @@
 #define BRAMAH_NET_REAL_SERVER_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -34,6 +35,8 @@ class RealServer {
   // From any thread or signal handler of the loop; safe before and during Run. A master first has another replica take its place, for
   // the time of two elections at most; asked once more, it stops at once.
   void RequestStop();
+  // From any thread. Calls `ends` on the replica's thread with its status, and if that returns true, stops before the next input.
+  void StopIf(std::function<bool(const v1::StatusReply& own)> ends);
 
   // What the replica measures, as of now; none if its thread does not answer for `patience`. From any other thread.
   std::optional<ReplicaMetrics> Measure(Duration patience);

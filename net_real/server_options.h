@@ -65,6 +65,9 @@ struct ServerOptions {
   // serve clients. Asked at every message, on the loop's thread. Null: from nobody.
   std::function<bool(uint32_t member)> cut_off;
   FileRunner::Fault disk_fault;  // tests only
+
+  bool found_with_all = false;  // it founds a cell only if all other members are empty too [D-126]
+  bool rejoins = false;         // its owner restarts it with a new id if it loses its place, so its certificate must fit any
 };
 
 // Whether the flags make sense together; nothing if they do.

@@ -10,6 +10,7 @@
 #include "asio/executor_work_guard.hpp"
 #include "asio/io_context.hpp"
 #include "bramah/internal/command_line/text.h"
+#include "cli/base/wildcard.h"
 #include "cli/client/cell_status.h"
 #include "cli/client/cell_survey.h"
 #include "core/base/problem.h"
@@ -108,6 +109,7 @@ std::vector<net_real::ReplicaStatus> AskListed(const Context& context, const std
 
 std::string WhyNoSpare(const net_real::ReplicaStatus& found, const std::string& cell) {
   const std::string who = Escaped(found.endpoint) + " ";
+  if (IsWildcard(found.endpoint)) return who + "is a wildcard address, which other machines cannot connect to";
   if (!found.unresolved.empty()) return who + found.unresolved;
   if (!found.refusal.empty()) return who + "cannot be queried: " + Problem::FromLine(found.refusal).cause;
   if (!found.reachable) return who + "does not answer";

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "bramah/internal/command_line/text.h"
+#include "cli/base/standing_text.h"
 #include "cli/cert/tls_text.h"
 #include "core/base/problem.h"
 
@@ -43,6 +44,10 @@ std::vector<CellProblem> StatusProblems(const CellSurvey& survey, std::chrono::s
                                std::to_string(index) + ", so some replicas run on older copies",
                            "stop the other replicas, and see \"Lost replicas\" in docs/replicas.md"}});
     }
+    if (const auto lag = DescribeLag(replica.reply)) {
+      problems.push_back(
+          {lag->code, {"replica " + std::to_string(replica.reply.member()) + " " + lag->problem.cause, lag->problem.remedy}});
+    }
     if (replica.reply.lacks_room()) {
       problems.push_back({"lacks_room",
                           {"replica " + std::to_string(replica.reply.member()) + ": is waiting for disk space",
@@ -62,7 +67,7 @@ std::vector<CellProblem> StatusProblems(const CellSurvey& survey, std::chrono::s
 
 std::optional<Failure> WhyNotServing(const CellSurvey& survey) {
   const CellStatus& status = survey.status;
-  if (status.phase == "serving") return std::nullopt;
+  if (status.phase == "serving" || status.phase == "unknown") return std::nullopt;
   const auto responded = [](const net_real::ReplicaStatus& replica) { return replica.reachable; };
   if (std::none_of(status.replicas.begin(), status.replicas.end(), responded)) return WhyNoResponse(status.replicas);
   const auto no_master = [](const std::string& cause, const std::string& remedy) {

@@ -63,9 +63,12 @@ void Print(const Context& context, const v1::Outcome& cell) {
     std::printf("%s\n", JsonText(whole, 2).c_str());
     return;
   }
-  std::printf("%-4s %-22s %-8s %-8s %s\n", "ID", "ENDPOINT", "SEAT", "BEHIND", "STATE");
-  ForEachMember(cell, [](const v1::Member& member, const v1::MemberState& state) {
-    std::printf("%-4u %-22s %-8s %-8llu %s\n", member.id(), Escaped(member.endpoint()).c_str(), SeatOf(member),
+  int width = kEndpointWidthMin;
+  for (const v1::Member& member : cell.configuration().members())
+    width = std::max(width, static_cast<int>(member.endpoint().size()));
+  std::printf("%-4s %-*s %-8s %-8s %s\n", "ID", width, "ENDPOINT", "SEAT", "BEHIND", "STATE");
+  ForEachMember(cell, [width](const v1::Member& member, const v1::MemberState& state) {
+    std::printf("%-4u %-*s %-8s %-8llu %s\n", member.id(), width, Escaped(member.endpoint()).c_str(), SeatOf(member),
                 static_cast<unsigned long long>(state.behind()), StateOf(state).c_str());
   });
 }

@@ -29,6 +29,7 @@ constexpr Duration kWatchEveryMax = 10 * kSecond;
 constexpr size_t kReasonsShown = 5;
 constexpr char kStartSpare[] =
     "start 'bramah server' there with this cell's name, --join, an empty directory, and an --id greater than any used before";
+constexpr char kRestartMember[] = "start that member; on an empty directory, --rejoin makes it a spare";
 
 struct WatchMembersArgs {
   std::string file;
@@ -47,7 +48,8 @@ class MemberWatcher {
   // Mistakes that would show only when a member dies end the command now. An outage does not.
   int Run() {
     if (args_.once) {
-      const std::optional<Failure> failure = Look();
+      std::optional<Failure> failure = Look();
+      if (!failure.has_value() && has_withdrawn_) failure = Look();  // The dead member is still to be replaced.
       if (daemon_.stopped() != 0) return 128 + daemon_.stopped();
       return failure.has_value() ? Report(context_, *failure) : net_real::kExitOk;
     }
@@ -60,12 +62,14 @@ class MemberWatcher {
       failure.has_value() ? daemon_.SetUnready({failure->cause, failure->remedy}) : daemon_.SetReady();
       daemon_.Run([next = net_real::Now() + std::min(args_.dead_for / 4, kWatchEveryMax)] { return net_real::Now() >= next; });
     }
-    return net_real::kExitOk;
+    return operates_ ? net_real::kExitOk : 128 + daemon_.stopped();
   }
 
  private:
   void Measure(MetricList& list) const {
     list.Gauge("bramah_watch_spares", "Replicas that waited at listed addresses at the last check").Value(spares_);
+    list.Gauge("bramah_watch_rejoining", "Replicas at listed addresses that become spares if they lose their directories")
+        .Value(rejoining_);
     list.Counter("bramah_watch_replacements_total", "Members that this process has replaced").Value(replacements_);
   }
 
@@ -108,10 +112,11 @@ class MemberWatcher {
     if (auto failure = Call(v1::GET_MEMBERS, &cell)) return failure;
     std::vector<admin::Listed> list;
     std::vector<std::string> reasons;
-    spares_ = 0;
+    spares_ = rejoining_ = 0;
     for (const net_real::ReplicaStatus& found : asked) {
       list.push_back({found.endpoint, found.reachable && found.cell == CellName() ? found.reply : v1::StatusReply()});
       spares_ += admin::HasSpare(cell, {list.back()}) ? 1 : 0;
+      rejoining_ += list.back().status.rejoins() ? 1 : 0;
       if (reasons.size() < kReasonsShown) reasons.push_back(WhyNoSpare(found, CellName()));
     }
     const std::string details = reasons.empty() ? "" : " (" + absl::StrJoin(reasons, ", ") + ")";
@@ -129,9 +134,9 @@ class MemberWatcher {
       const std::string state = plan.verdict == Verdict::kNobodyDead ? "" : dead + " is dead, but ";
       if (unlisted.has_value()) return Failure{unlisted->exit_code, unlisted->code, state + unlisted->cause, unlisted->remedy};
       const Failure no_spare{net_real::kExitUnavailable, "no_spare", state + "no spare is waiting at a listed address" + details,
-                             kStartSpare};
+                             rejoining_ > 0 ? kRestartMember : kStartSpare};
       if (plan.verdict != Verdict::kNobodyDead) return no_spare;
-      spares_ > 0 ? warned_.clear() : WarnOnce(no_spare.cause, no_spare.remedy);
+      spares_ + rejoining_ > 0 ? warned_.clear() : WarnOnce(no_spare.cause, no_spare.remedy);
     } else {
       const v1::Member& joins = plan.change.joins();
       const std::string what =
@@ -140,6 +145,7 @@ class MemberWatcher {
       admin::Procedure procedure = admin::Procedure::ChangeMembers(plan.change);
       if (auto failure = RunProcedure(context_, *session_, procedure, [this] { return daemon_.stopped() != 0; })) return failure;
       replacements_ += plan.change.has_joins() ? 1 : 0;
+      has_withdrawn_ = !plan.change.has_joins();
       daemon_.Print(plan.change.has_joins() ? "replaced" : "withdrawn", what);
     }
     return std::nullopt;
@@ -153,7 +159,9 @@ class MemberWatcher {
   const WatchMembersArgs& args_;
   Daemon daemon_;
   uint64_t spares_ = 0;
+  uint64_t rejoining_ = 0;
   uint64_t replacements_ = 0;
+  bool has_withdrawn_ = false;
   v1::CellRecord record_;  // as of the session before `session_`
   std::unique_ptr<CellSession> session_;
   bool operates_ = false;  // the principal was seen to be an operator
@@ -193,7 +201,8 @@ void AddMembersWatchVerb(CLI::App& members, Context& context) {
       ->default_str("");
   verb->add_flag("--once", args->once, "Check once; exit 69 if a member is dead and cannot be replaced")->configurable(false);
   verb->footer(
-      "A spare is a replica that was started with --join on an empty directory; the one with the lowest id joins.\n"
+      "A spare is a replica with --join or --rejoin and an empty directory; the one with the lowest id joins. If the\n"
+      "master does not reach it within --dead-for, it is withdrawn and the next one is tried.\n"
       "The list is reread for each check. An empty or failed lookup changes nothing. One member is replaced at a time.\n"
       "Requires operator rights. SIGINT and SIGTERM stop the command; a change in progress continues without it.");
 }

@@ -196,15 +196,17 @@ void PrintText(const CellStatus& status) {
   std::printf("cell %s: master %s, phase %s, epoch %llu, leases up to %s%s\n",
               status.cell.empty() ? "?" : Escaped(status.cell).c_str(), master.c_str(), Escaped(status.phase).c_str(),
               static_cast<unsigned long long>(status.epoch), TimeText(status.lease_max).c_str(), id.c_str());
-  std::printf("%-4s %-22s %-8s %-10s %-6s %-8s %-8s %s\n", "ID", "ENDPOINT", "PID", "ROLE", "TERM", "COMMIT", "APPLIED", "VERSION");
+  const int width = EndpointWidth(status.replicas);
+  std::printf("%-4s %-*s %-8s %-10s %-6s %-8s %-8s %s\n", "ID", width, "ENDPOINT", "PID", "ROLE", "TERM", "COMMIT", "APPLIED",
+              "VERSION");
   for (const net_real::ReplicaStatus& replica : status.replicas) {
     const std::string endpoint = Escaped(replica.endpoint);
     if (!replica.reachable) {
-      std::printf("%-4s %-22s %s\n", "?", endpoint.c_str(),
+      std::printf("%-4s %-*s %s\n", "?", width, endpoint.c_str(),
                   replica.refusal.empty() ? "unreachable" : ("refuses: " + Escaped(replica.refusal)).c_str());
       continue;
     }
-    std::printf("%-4u %-22s %-8llu %-10s %-6llu %-8llu %-8llu %s\n", replica.reply.member(), endpoint.c_str(),
+    std::printf("%-4u %-*s %-8llu %-10s %-6llu %-8llu %-8llu %s\n", replica.reply.member(), width, endpoint.c_str(),
                 static_cast<unsigned long long>(replica.process_id), Escaped(replica.reply.role()).c_str(),
                 static_cast<unsigned long long>(replica.reply.term()),
                 static_cast<unsigned long long>(replica.reply.commit_index()),

@@ -1,9 +1,20 @@
 #include "cli/base/standing_text.h"
 
+#include "absl/strings/str_join.h"
+
 namespace bramah::cli {
 
-std::optional<StandingText> DescribeStanding(v1::Standing standing) {
-  switch (standing) {
+std::optional<StandingText> DescribeStanding(const v1::StatusReply& status) {
+  if (status.rejoins() && status.standing() == v1::STANDING_JOINING) {
+    return StandingText{"joining",
+                        {"is waiting as a spare", "let 'bramah members watch' replace a member, or run 'bramah members add'"}};
+  }
+  if (status.rejoins() && (status.standing() == v1::STANDING_CLAIMED || status.standing() == v1::STANDING_REMOVED)) {
+    return StandingText{status.standing() == v1::STANDING_CLAIMED ? "claimed" : "removed",
+                        {"has no place in its cell, and needs a master to rejoin it",
+                         "start a majority of the members, or restore the cell if their directories are lost"}};
+  }
+  switch (status.standing()) {
     case v1::STANDING_MEMBER: return std::nullopt;
     case v1::STANDING_JOINING: return StandingText{"joining", {"is waiting to be added to a cell", "run 'bramah members add'"}};
     case v1::STANDING_REMOVED:
@@ -24,8 +35,24 @@ std::optional<StandingText> DescribeStanding(v1::Standing standing) {
       return StandingText{"other_founders",
                           {"will not found a cell, because another replica has different --members or --operators",
                            "give all replicas the same values"}};
+    case v1::STANDING_AWAITS_FOUNDERS:
+      return StandingText{
+          "awaits_founders",
+          {"has an empty directory, and founds no cell without replica " + absl::StrJoin(status.awaited_founders(), " and "),
+           "start all members; if the cell has lost most directories, restore it"}};
     default: return StandingText{"not_a_member", {"is not a member of any cell", "see its log"}};
   }
+}
+
+std::optional<StandingText> DescribeLag(const v1::StatusReply& status) {
+  constexpr char kWait[] = "wait until it has caught up before you stop another replica";
+  if (status.lacks_entries() > 0)
+    return StandingText{"catching_up", {"lacks " + std::to_string(status.lacks_entries()) + " committed entries", kWait}};
+  for (const v1::Member& member : status.configuration().members()) {
+    if (member.id() == status.member() && member.seat() == v1::SEAT_LEARNER)
+      return StandingText{"catching_up", {"is a learner, and does not vote yet", kWait}};
+  }
+  return std::nullopt;
 }
 
 }  // namespace bramah::cli

@@ -16,7 +16,10 @@ struct StandingText {
 };
 
 // Nothing for a member.
-std::optional<StandingText> DescribeStanding(v1::Standing standing);
+std::optional<StandingText> DescribeStanding(const v1::StatusReply& status);
+
+// Why a member cannot yet stand in for another one that stops; nothing if it can.
+std::optional<StandingText> DescribeLag(const v1::StatusReply& status);
 
 }  // namespace bramah::cli
 

@@ -52,20 +52,22 @@ ordered_json JsonOfCertificate(X509* certificate, system_clock::time_point now) 
     const seconds left = std::chrono::floor<seconds>(*end) - std::chrono::floor<seconds>(now);
     days = std::chrono::floor<std::chrono::days>(left).count();
   }
-  return {{"kind", KindOf(certificate)},
-          {"uris", uris},
-          {"hosts", net_real::HostsOf(certificate)},
-          {"issuer", IssuerOf(certificate)},
-          {"serial", net_real::SerialOf(certificate)},
-          {"begin", UtcText(net_real::BeginOf(certificate))},
-          {"end", UtcText(end)},
-          {"days_left", days},
-          {"expired", !end.has_value() || *end < now}};
+  ordered_json json = {{"kind", KindOf(certificate)},
+                       {"uris", uris},
+                       {"hosts", net_real::HostsOf(certificate)},
+                       {"issuer", IssuerOf(certificate)},
+                       {"serial", net_real::SerialOf(certificate)},
+                       {"begin", UtcText(net_real::BeginOf(certificate))},
+                       {"end", UtcText(end)},
+                       {"days_left", days},
+                       {"expired", !end.has_value() || *end < now}};
+  if (net_real::IdentityOf(certificate).is_any_replica()) json["any_replica"] = true;
+  return json;
 }
 
 std::string TextOfCertificate(const ordered_json& certificate) {
   const auto word = [&certificate](const char* field) { return Escaped(certificate[field].get<std::string>()); };
-  std::string names;
+  std::string names = certificate.contains("any_replica") ? " (any id)" : "";
   for (const ordered_json& uri : certificate["uris"]) names += " " + Escaped(uri.get<std::string>());
   for (const ordered_json& host : certificate["hosts"]) names += " " + Escaped(host.get<std::string>());
   const std::string left =

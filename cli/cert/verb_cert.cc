@@ -208,7 +208,13 @@ void AddCertVerbs(CLI::App& app, Context& context) {
   ca->add_option("--cell", made->cell, "Name of the cell")->required()->type_name("NAME");
   const auto [replica, server] = add("replica", "Issue a replica certificate", RunIssue);
   AddAuthority(*replica, server);
-  replica->add_option("--id", server->replica, "Replica id")->required()->type_name("N");
+  CLI::Option* const id = replica->add_option("--id", server->replica, "Replica id")->required()->type_name("N");
+  const auto for_any = [id, args = server] {
+    args->replica = kAnyReplica.value();
+    id->required(false);
+  };
+  replica->add_flag_callback("--any", for_any, "Instead of --id: valid for every replica, as 'server --rejoin' needs")
+      ->excludes(id);
   replica->add_option("--host", server->order.hosts, "Names and addresses that ZooKeeper clients verify; --renew keeps them")
       ->delimiter(',')
       ->allow_extra_args(false)
@@ -227,6 +233,10 @@ void AddCertVerbs(CLI::App& app, Context& context) {
   AddAuthority(*revoke, lost);
   revoke->add_option("NAME", lost->principal, "Principal name")->type_name("NAME");
   revoke->add_option("--replica", lost->replica, "Replica id, instead of a principal")->type_name("N");
+  revoke
+      ->add_flag_callback(
+          "--any-replica", [args = lost] { args->replica = kAnyReplica.value(); }, "All certificates of 'cert replica --any'")
+      ->excludes("--replica");
   revoke->add_option("--proxy", lost->proxy, "Name of a proxy, instead of a principal")->type_name("NAME");
   const auto [show, shown] = add("show", "Describe PEM files; exit 78 if a certificate has expired", RunShow);
   show->add_option("FILE", shown->files, "A PEM file, or - for standard input")->required()->type_name("FILE");

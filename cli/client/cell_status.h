@@ -23,11 +23,15 @@ struct CellStatus {
   std::string cell;                               // empty if nobody answered
   uint64_t cell_id = 0;                           // tells cells of one name apart; 0: nobody who answered knows it
   uint32_t master = 0;                            // 0: none
-  std::string phase = "none";                     // serving | recovering | none
+  std::string phase = "none";                     // serving | recovering | none | unknown (only a follower was reached)
   uint64_t epoch = 0;                             // of the master
   Duration lease_max = 0;                         // the longest lease that it grants
   std::vector<net_real::ReplicaStatus> replicas;  // in the order of the endpoints
 };
+
+// The width of a table's column of endpoints.
+int EndpointWidth(const std::vector<net_real::ReplicaStatus>& replicas);
+inline constexpr int kEndpointWidthMin = 22;
 
 // The master is the replica with the highest epoch among those that say they serve, else among those that recover: an old master
 // that does not know yet must not win.

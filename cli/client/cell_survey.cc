@@ -42,6 +42,7 @@ class Surveyor {
       CheckEndpoints(survey);
     }
     survey.status = Summarize(std::move(rows_));
+    if (survey.status.master == 0) AskFollower(survey);
     return survey;
   }
 
@@ -103,7 +104,7 @@ class Surveyor {
       const auto member = std::find_if(survey.members.begin(), survey.members.end(), is_it);
       const bool unlisted = !survey.members.empty() && member == survey.members.end();
       const bool has_disk = member != survey.members.end() && (member->disk_high() != 0 || member->disk_low() != 0);
-      std::optional<StandingText> text = DescribeStanding(row.reply.standing());
+      std::optional<StandingText> text = DescribeStanding(row.reply);
       if (has_disk && row.reply.standing() == v1::STANDING_JOINING && row.reply.term() == 0) {
         text = {"lost_directory",
                 {"is a member, but its directory is empty", "check its --dir, or see 'bramah members replace'"}};
@@ -158,6 +159,27 @@ class Surveyor {
       row.refusal = recorded->second.refusal;
       if (recorded->second.reachable) row.refusal = "it is not replica " + id + " of this cell; see 'bramah members move'";
     }
+  }
+
+  // A client behind a tunnel or a load balancer may reach only a follower. It is asked again, because the master may have stopped
+  // while the others were dialled.
+  void AskFollower(CellSurvey& survey) const {
+    const auto& rows = survey.status.replicas;
+    const auto follower = std::ranges::find_if(rows, [](const ReplicaStatus& row) { return row.reply.hears_leader(); });
+    if (follower == rows.end()) return;
+    const auto is_master = [&](const v1::Member& member) { return member.id() == follower->reply.master(); };
+    if (std::ranges::none_of(survey.silent, is_master)) return;
+    const v1::StatusReply again = ask_({follower->endpoint}).front().reply;
+    if (!again.hears_leader()) return;
+    survey.status.master = again.master();
+    survey.status.phase = "unknown";
+    survey.status.lease_max = again.lease_max_ns();
+    survey.silent.clear();
+    std::erase_if(survey.problems, [](const CellProblem& problem) { return problem.code == "endpoint_differs"; });
+    survey.problems.push_back({"out_of_reach",
+                               {"replica " + std::to_string(again.member()) +
+                                    " hears the master, but this client cannot reach it at " + Escaped(again.master_endpoint()),
+                                "run clients where they reach the members' endpoints, or give them a proxy"}});
   }
 
   const AskReplicas& ask_;

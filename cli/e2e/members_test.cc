@@ -81,6 +81,15 @@ TEST_F(MembersTest, AWatcherReplacesADeadMemberOnlyByAListedSpare) {
   EXPECT_EQ(Run({"cat", "/ls/trio/a"}).out, "kept");
 }
 
+TEST_F(MembersTest, AWatcherThatIsStoppedBeforeItConnectsExitsByTheSignal) {
+  const std::string nobody = TakePort();
+  const auto watcher = StartBramah({"members", "watch", "--spares-dns", nobody, "--dead-for", "2s", "--metrics", "127.0.0.1:0"},
+                                   {{"BRAMAH_ENDPOINTS", nobody}});
+  ASSERT_TRUE(WaitFor([&] { return watcher->err().find("on http://") != std::string::npos; })) << watcher->err();
+  watcher->process().Signal(SIGTERM);
+  EXPECT_EQ(watcher->Wait().code, 128 + SIGTERM);
+}
+
 TEST_F(MembersTest, AWatcherFindsItsSpareByAHostName) {
   ASSERT_NO_FATAL_FAILURE(StartThree({}));
   const std::string spare = StartNewcomer(4);

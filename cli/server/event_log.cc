@@ -27,7 +27,8 @@ std::string WhyRefused(const CoreEvent& event) {
       return failed +
              "one side is not using its recorded data directory, so it cannot vote or serve; start it on that directory, or if "
              "that is lost, see 'bramah members replace'";
-    case v1::CERTIFICATE_REFUSED: return failed + "missing or wrong certificate; give each replica its own";
+    case v1::CERTIFICATE_REFUSED:
+      return failed + "missing or wrong certificate; give each replica its own, or upgrade all before they share one";
     case v1::UNAVAILABLE: return peer + " has not answered for half a minute; start it, or see 'bramah members replace'";
     case v1::OLDER_DIRECTORY:
       return failed + "one side's directory is an older copy that lacks later votes or writes; see 'bramah members replace'";
@@ -70,6 +71,9 @@ std::string StandingOf(const CoreEvent& event) {
       return other +
              " would found a cell with different members or operators, so this replica will not found one; give all replicas the "
              "same --members and --operators";
+    case v1::STANDING_AWAITS_FOUNDERS:
+      return "the directory is empty, and --found-with all prevents a new cell until " + other +
+             " and all other members say that theirs are empty too; start them all";
     default: return "";
   }
 }

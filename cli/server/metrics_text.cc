@@ -144,13 +144,14 @@ std::string WhyNotReady(const std::optional<ReplicaMetrics>& metrics, std::chron
   if (metrics->disk_busy > kDiskPatience) {
     return "a write to its disk has been in flight for " + FormatDuration(metrics->disk_busy / kSecond * kSecond);
   }
-  if (const auto standing = DescribeStanding(metrics->status.standing())) return "it " + standing->problem.Line();
+  if (const auto standing = DescribeStanding(metrics->status)) return "it " + standing->problem.Line();
   if (metrics->status.has_tls() && metrics->status.tls().end_s() < std::chrono::system_clock::to_time_t(now)) {
     return "its certificate, or a CA in its chain, has expired, so clients reject it; renew it";
   }
   if (!metrics->has_master) return "it knows no master: a majority of the replicas must be running and able to reach each other";
   if (metrics->receives_snapshot) return "it is receiving a snapshot from the master; wait until it has caught up";
   if (metrics->status.phase() == "serving") return "";
+  if (const auto lag = DescribeLag(metrics->status)) return "it " + lag->problem.Line();
   if (const Duration wait = metrics->status.opens_ns(); wait > 0 && metrics->status.awaited_count() == 0) {
     return "its cell was restored, and opens in " + FormatDuration((wait / kSecond + 1) * kSecond);
   }

@@ -23,10 +23,12 @@
 #include "cli/daemon/readiness.h"
 #include "cli/process/loop.h"
 #include "cli/server/advertised.h"
+#include "cli/server/data_directory.h"
 #include "cli/server/event_log.h"
 #include "cli/server/monitor.h"
 #include "cli/server/partition.h"
 #include "cli/server/recent_events.h"
+#include "cli/server/rejoiner.h"
 #include "cli/server/verbs.h"
 #include "core/api/path.h"
 #include "net_real/base/clock.h"
@@ -82,8 +84,9 @@ std::string Invitation(const net_real::ServerOptions& options, const std::string
          OneLine(join);
 }
 
-// `join`: endpoints of the cell that the replica is to join; empty: it is a founder.
-std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const std::string& join, const DaemonOptions& outlook) {
+// `join`: endpoints of the cell that the replica is to join; empty: it is a founder. `rejoiner`: null without --rejoin.
+std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const std::string& join, const DaemonOptions& outlook,
+                                       Rejoiner* rejoiner) {
   const std::string name = OneLine(options.cell);
   std::error_code unreadable;  // the replica reports that itself
   const bool is_new =
@@ -100,7 +103,9 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
   options.on_event = [&](const CoreEvent& event) {
     events.Add(event);
     if (event.kind == CoreEvent::kRecovered) TellReady();  // it has begun to listen just before
-    if (!join.empty() && event.kind == CoreEvent::kRecovered && !event.index) log.Write(Invitation(options, join));
+    if (event.kind != CoreEvent::kRecovered || event.index || !options.members.empty()) return;
+    if (rejoiner != nullptr) log.Write(rejoiner->Invitation(options.id));
+    if (!join.empty()) log.Write(Invitation(options, join));
   };
   options.on_line = [&log](const std::string& line) { log.Write(line); };
   options.on_status = [&log](v1::StatusReply& status) {
@@ -136,9 +141,24 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
     log.Write("warning: no ACL restricts the principal " + OneLine(options.superuser) +
               "; restart without --superuser when done");
   }
-  if (auto failure = server.Run()) return failure;
-  log.Write("stopped");
+  if (auto failure = rejoiner != nullptr ? rejoiner->Run(server) : server.Run()) return failure;
+  log.Write(rejoiner != nullptr && rejoiner->due() ? rejoiner->Announcement() : "stopped");
   return std::nullopt;
+}
+
+std::optional<net_real::Failure> ServeAndRejoin(net_real::ServerOptions options, const DaemonOptions& outlook) {
+  Rejoiner rejoiner(options);
+  if (auto failure = rejoiner.Prepare(options)) return failure;
+  for (;;) {
+    if (auto failure = Serve(options, "", outlook, &rejoiner); failure.has_value() || !rejoiner.due()) return failure;
+    if (auto failure = rejoiner.BecomeSpare(options)) return failure;
+  }
+}
+
+// One file serves all replicas of a cell, but its --members cannot know those that have joined since.
+void DropMembersIfJoined(net_real::ServerOptions& options) {
+  const bool unlisted = !options.rejoins && !options.listen.empty() && !options.members.contains(options.id);
+  if (unlisted && IdInDirectory(options.directory) == options.id) options.members.clear();
 }
 
 // How a replica of `cell up` learns from whom it is cut off.
@@ -159,19 +179,21 @@ int RunServer(const Context& context, net_real::ServerOptions options, const std
   }
   ReturnFreedMemory();
   std::signal(SIGPIPE, SIG_IGN);  // nobody reading the log is no reason to stop
-  const std::optional<net_real::Failure> failure = Serve(std::move(options), join, outlook);
+  const std::optional<net_real::Failure> failure =
+      options.rejoins ? ServeAndRejoin(options, outlook) : Serve(options, join, outlook, nullptr);
   if (!failure.has_value()) return net_real::kExitOk;
   return ErrorOutputTakesMore(kSecond) ? Report(context, *failure) : failure->exit_code;
 }
 
 // Why a replica would not start with a printed configuration. A file that replicas share may lack the directory and the id.
 std::optional<Failure> ProblemOfPrinted(net_real::ServerOptions options, const DaemonOptions& outlook) {
-  if (!outlook.metrics.empty() && !net_real::ParseEndpoint(outlook.metrics).has_value())
-    return UsageFailure("'" + outlook.metrics + "' is not an endpoint", "write --metrics host:port");
+  if (auto problem = ProblemOfMetrics(outlook, options.plaintext)) return problem;
   if (options.members.empty() && options.listen.empty()) return std::nullopt;
+  DropMembersIfJoined(options);
   if (options.directory.empty()) options.directory = ".";
   if (options.id == 0) options.id = options.members.empty() ? 1 : options.members.begin()->first;
-  return net_real::Validate(options);
+  if (auto problem = net_real::Validate(options)) return problem;
+  return options.rejoins ? ProblemOfSlots(options) : std::nullopt;
 }
 
 }  // namespace
@@ -201,6 +223,14 @@ void AddServerVerb(CLI::App& app, Context& context) {
       ->type_name("PRINCIPAL");
   verb->add_flag("--never-found", options->never_found,
                  "Never found a cell, even on an empty directory; set it on every replica once the cell exists");
+  verb->add_option_function<std::string>(
+          "--found-with", [options](const std::string& whom) { options->found_with_all = whom == "all"; },
+          "Members that must be empty to found a cell; with 'all', one surviving directory prevents a second cell")
+      ->check(CLI::IsMember({"majority", "all"}))
+      ->default_str("majority");
+  verb->add_flag("--rejoin", options->rejoins,
+                 "After losing its place in the cell, wait as a spare with a new id; --id only selects the endpoint")
+      ->excludes("--join");
   AddDuration(*verb, "--founding-wait", &options->founding_wait,
               "How long an empty replica listens for an existing cell before it founds one", /*may_be_zero=*/true);
   verb->add_option("--listen", options->listen, "Listen address (default: this member's endpoint)")->type_name("HOST:PORT");
@@ -283,7 +313,10 @@ void AddServerVerb(CLI::App& app, Context& context) {
       if (const std::string malformed = net_real::ParseEndpointList(*join).malformed; !malformed.empty())
         Warn(context, "--join: '" + malformed + "' is not host:port",
              "correct it in the 'members add' command that the log shows");
+      DropMembersIfJoined(*options);
       if (const auto failure = net_real::Validate(*options)) return Report(context, config->Located(*failure));
+      if (const auto failure = options->rejoins ? ProblemOfSlots(*options) : std::nullopt)
+        return Report(context, config->Located(*failure));
       return RunServer(context, *options, *join, *partition_fd, *outlook);
     };
   });

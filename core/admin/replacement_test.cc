@@ -71,5 +71,24 @@ TEST_F(ReplacementTest, ADeadLearnerIsWithdrawnOnlyIfItWasToReplaceAndTheListAgr
   EXPECT_FALSE(plan.change.has_joins());
 }
 
+TEST_F(ReplacementTest, ALearnerThatOnlyTheWatcherReachesIsWithdrawnOnceTheMasterHasTriedItLongEnough) {
+  v1::Member& learner = AddMember(4, kDeadNs);
+  learner.set_seat(v1::SEAT_LEARNER);
+  learner.set_replaces(3);
+  cell_.mutable_members(3)->set_tried_ns(kDeadNs - 1);
+  EXPECT_EQ(Plan({Spare(4, "r4:1")}).verdict, Verdict::kChanging);
+  cell_.mutable_members(3)->set_tried_ns(kDeadNs);
+  EXPECT_EQ(Plan({Spare(4, "r4:1")}).verdict, Verdict::kWithdraw);
+}
+
+TEST_F(ReplacementTest, ADeadMemberWithoutASpareHoldsUpNoOther) {
+  AddMember(4, kDeadNs);
+  EXPECT_EQ(Plan({Spare(20, "r4:1")}).change.leaves(), 4u);
+}
+
+TEST_F(ReplacementTest, AWildcardAddressIsNoSpare) {
+  EXPECT_EQ(Plan({Spare(5, "0.0.0.0:1"), Spare(6, "[::]:1")}).verdict, Verdict::kNoSpare);
+}
+
 }  // namespace
 }  // namespace bramah::admin

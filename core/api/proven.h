@@ -2,12 +2,16 @@
 #ifndef BRAMAH_CORE_API_PROVEN_H_
 #define BRAMAH_CORE_API_PROVEN_H_
 
+#include <cstdint>
 #include <string_view>
 
 #include "core/base/ids.h"
 #include "core/wire/wire.pb.h"
 
 namespace bramah {
+
+// A certificate with this id is valid for every replica of its cell [D-128].
+inline constexpr ReplicaId kAnyReplica{UINT32_MAX};
 
 // A replica, a principal or a proxy; only one of them.
 struct Proven {

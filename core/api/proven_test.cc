@@ -31,5 +31,15 @@ TEST(MaySay, ACertificateSpeaksForOneReplicaOrOnePrincipal) {
 
 TEST(MaySay, WhereNothingIsProvedEverybodyIsBelieved) { EXPECT_TRUE(MaySay(nullptr, HelloOf(v1::Hello::PEER, 3, ""))); }
 
+TEST(MaySay, ACertificateForAnyReplicaSpeaksForEachButForNoClient) {
+  const Proven any{kAnyReplica, ""};
+  EXPECT_TRUE(MaySay(&any, HelloOf(v1::Hello::PEER, 19, "")));
+  EXPECT_TRUE(MaySay(&any, HelloOf(v1::Hello::SERVER, 1, "")));
+  EXPECT_FALSE(MaySay(&any, HelloOf(v1::Hello::CLIENT, 0, "")));
+  const Proven ann{ReplicaId(), "ann"};
+  EXPECT_TRUE(MaySay(&any, HelloOf(v1::Hello::ASKER, 0, "")));
+  EXPECT_FALSE(MaySay(&ann, HelloOf(v1::Hello::ASKER, 0, "ann")));
+}
+
 }  // namespace
 }  // namespace bramah

@@ -37,6 +37,7 @@ LogIndex Raft::ProposeConfiguration(Context& ctx, const v1::Configuration& next)
     const ReplicaId id(member.id());
     if (progress_.contains(id)) continue;
     progress_[id].next = *index;
+    progress_[id].added_at = ctx.now;
     // It may have been connected before it was a member.
     SendHeartbeat(ctx, id);
   }

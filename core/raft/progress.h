@@ -23,6 +23,7 @@ struct Progress {
   LogIndex next;            // first entry of the next message
   uint64_t acked_round = 0;  // latest of our rounds that it answered
   std::optional<Time> heard_at;  // when it answered last; none: it never did
+  std::optional<Time> added_at;  // when this leader made it a member; none: it was one before
 
   // A learner: it has caught up when it has everything up to here soon enough [D-59].
   LogIndex catch_up_to;  // none: nobody looked yet

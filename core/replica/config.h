@@ -25,6 +25,13 @@ enum class ReadMode : uint8_t {
   kQuorum,  // ReadIndex: one majority round that starts after the request arrived [Diss §6.4]
 };
 
+// When a replica with an empty log founds a cell [D-77].
+struct FoundingRules {
+  bool allowed = true;    // false: it only waits for a cell
+  bool with_all = false;  // only if all other members have said that they are empty too [D-126]
+  Duration wait = 0;      // for so long after its start it listens for a cell that claims it
+};
+
 // How a replica connects to the other members.
 struct PeerDialling {
   Duration retry = 100 * kMillisecond;
@@ -43,8 +50,7 @@ struct ServerConfig {
   v1::Configuration bootstrap;  // the same on every replica of a new cell; members must contain `self`
   std::vector<std::string> operators;  // of a cell that this replica founds, the same on every founder; empty: everyone [D-75]
   std::string superuser;               // an operator on this replica whatever the ACLs say; empty: nobody
-  bool may_found = true;               // false: with an empty log it only waits for a cell [D-77]
-  Duration founding_wait = 0;          // for so long after its start an empty replica listens for a cell that claims it
+  FoundingRules founding;
   uint64_t features = ~uint64_t{0};    // bits of v1::Feature that it may announce; a simulated earlier release has fewer
 
   // Raft timing, this replica's own. An election timeout is drawn from [election_min, 2 * election_min] of the configuration in

@@ -107,5 +107,34 @@ TEST_F(ForgedFrame, ButTheOwnersNextConnectionIsBelieved) {
   EXPECT_EQ(server_.view().applied, applied);
 }
 
+TEST_F(ForgedFrame, OfAReplicaThatMayOnlyAskForTheStatus) {
+  v1::Hello hello = HelloOf(0, 1, kNonce + 1);
+  hello.set_role(v1::Hello::ASKER);
+  const ConnId asker = server_.Connect(hello);
+  v1::CreateSession create;
+  create.set_nonce_high(kNonce + 1);
+  server_.Send(asker, create);
+  server_.Send(asker, v1::StatusRequest());
+  server_.Run(kSecond);
+  EXPECT_EQ(server_.Take<v1::StatusReply>(asker).size(), 1u);
+  EXPECT_EQ(server_.view().sessions, 1u);
+}
+
+// [D-128]
+TEST(AnyReplica, IsRefusedWhileAConnectedMemberWouldRejectItsCertificate) {
+  for (const bool upgraded : {false, true}) {
+    LoneServer server(/*members=*/3);
+    server.Run(kMillisecond);
+    v1::Hello others;
+    others.set_features(upgraded ? v1::FEATURE_ANY_REPLICA : v1::FEATURE_FAREWELL);
+    server.Follow(others);
+    v1::Hello hello;
+    hello.set_role(v1::Hello::PEER);
+    hello.set_member(3);
+    const Proven any{kAnyReplica, ""};
+    EXPECT_NE(server.HasClosed(server.Connect(hello, &any)), upgraded);
+  }
+}
+
 }  // namespace
 }  // namespace bramah::replica

@@ -84,7 +84,7 @@ Server& Server::operator=(const Server& other) {
 
 const ServerView& Server::view() const { return state_->view; }
 
-v1::StatusReply Server::Status(Time now) {
+v1::StatusReply Server::Status(Time now) const {
   v1::StatusReply reply;
   Effects none;
   raft::Context ctx{now, none, state_->storage, state_->done};

@@ -26,7 +26,7 @@ class Server {
   void Step(Time now, const Input& input, Effects& out, bool followed = false);
 
   // The response to a StatusRequest of an operator; empty until the replica has recovered. For the driver's own use.
-  v1::StatusReply Status(Time now);
+  v1::StatusReply Status(Time now) const;
 
   // Refreshed by every Step; borrowed until the next.
   const ServerView& view() const;

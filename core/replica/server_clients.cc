@@ -121,8 +121,8 @@ void Server::State::AnswerBackup(raft::Context& ctx, ConnId conn, const Accepted
 }
 
 void Server::State::DescribeSelf(raft::Context& ctx, v1::StatusReply& reply) {
-  reply.set_cell_id(hello().cell_id());
-  reply.set_standing(view.standing);
+  standing.Describe(applier.applied(), reply);
+  reply.set_hears_leader(raft.role() == raft::Role::kFollower && KnowsMaster(ctx.now));
   reply.set_conflict_index(divergence.conflict().value());
   reply.set_has_superuser(!config->superuser.empty());
   DescribeReplica(ForMaster(ctx), master, reply);

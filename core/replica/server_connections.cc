@@ -35,6 +35,14 @@ Refusal JudgeCaller(const v1::Hello& ours, const raft::Raft& raft, const v1::Hel
   return Judge(ours, before, theirs, ReplicaId(), required);
 }
 
+// A replica that only some members accept would leave the cell with fewer working links than it seems to have [D-128].
+Refusal JudgeCertificate(const Peers& peers, const ConnUp& up) {
+  if (!MaySay(up.proven, *up.peer)) return NotProven();
+  if (up.proven == nullptr || up.proven->replica != kAnyReplica) return {};
+  const std::vector<ReplicaId> old = peers.Lacking(v1::FEATURE_ANY_REPLICA);
+  return old.empty() ? Refusal() : AnyReplicaTooEarly(old.front());
+}
+
 }  // namespace
 
 void Server::State::JoinCell(raft::Context& ctx, uint64_t cell_id) {
@@ -125,7 +133,7 @@ void Server::State::HangUp(raft::Context& ctx, ConnId dialled) {
 }
 
 void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const ConnUp& up) {
-  if (!MaySay(up.proven, *up.peer)) return Refuse(ctx, member, up.conn, NotProven());
+  if (const Refusal unproven = JudgeCertificate(peers, up)) return Refuse(ctx, member, up.conn, unproven);
   const Refusal refusal = Judge(hello(), raft.configuration(), *up.peer, member, RequiredFeatures());
   // The features of whoever else answers at a member's address say nothing of that member [D-66].
   if (refusal.code == v1::MALFORMED || refusal.code == v1::MIXED_CELLS || refusal.code == v1::PERMISSION_DENIED) {
@@ -149,11 +157,11 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
   if (zookeeper.Owns(up.conn)) return OnZkRelayUp(ctx, up);
   const v1::Hello& theirs = *up.peer;
   const ReplicaId dialled = peers.MemberOf(up.conn);
-  const bool of_replica =
-      theirs.role() != v1::Hello::CLIENT && theirs.proxy().empty() && theirs.cell() == config->cell && MaySay(up.proven, theirs);
-  if (of_replica) standing.Hear(raft, theirs, static_cast<bool>(dialled));
+  const bool as_member = theirs.role() == v1::Hello::PEER || theirs.role() == v1::Hello::SERVER;
+  const bool of_replica = as_member && theirs.proxy().empty() && theirs.cell() == config->cell && MaySay(up.proven, theirs);
+  if (of_replica) standing.Hear(raft, theirs, dialled);
   if (dialled) return OnDialledUp(ctx, dialled, up);
-  if (!MaySay(up.proven, theirs)) return TurnAway(up.conn, theirs.features(), NotProven(), ctx.out);
+  if (const Refusal unproven = JudgeCertificate(peers, up)) return TurnAway(up.conn, theirs.features(), unproven, ctx.out);
   const ReplicaId member(theirs.role() == v1::Hello::PEER ? theirs.member() : 0);
   if (const Refusal refusal = JudgeCaller(hello(), raft, theirs, RequiredFeatures())) {
     ReportRefusal(member, refusal.code, ctx.out);
@@ -216,7 +224,8 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   const bool of_replica = from.role == v1::Hello::PEER;
   const bool allowed =
       right == FrameRight::kAnyone || (right != FrameRight::kNobody && of_replica == (right == FrameRight::kReplica));
-  if (!allowed) return ctx.out.probes().Reach(PROBE(kMalformedMessage));
+  if (!allowed || (from.role == v1::Hello::ASKER && message.kind != MessageKind::kStatusRequest))
+    return ctx.out.probes().Reach(PROBE(kMalformedMessage));
   if (const auto* relay = message.As<v1::Relay>()) return OnRelay(ctx, deliver.conn, *relay);
   if (right != FrameRight::kReplica) return OnClientFrame(ctx, deliver.conn, from, message);
   if (segment != nullptr) return take_segment();
@@ -225,6 +234,7 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   if (!divergence.Admits(raft.log(), raft.commit(), raft.term(), message)) {
     return peers.Remind(from.member, applier.ToldState(raft), ctx.out, divergence.conflict());
   }
+  if (const auto* append = message.As<v1::AppendRequest>()) standing.HearLeader(ctx.now, *append);
   raft.OnMessage(ctx, from.member, deliver.conn, message);
 }
 

@@ -24,7 +24,9 @@ void DescribeReplica(const MasterContext& m, Master& master, v1::StatusReply& re
   reply.set_state_digest(m.cell.digest());
   reply.set_lease_max_ns(LeaseMax(raft, m.cell));
   reply.set_lacks_room(m.ctx.storage.lacks_room());
+  reply.set_last_index(raft.log().last().value());
   *reply.mutable_configuration() = raft.configuration();
+  reply.set_configuration_committed(raft.configured_at() <= raft.commit());
   reply.set_everyone_operates(m.cell.id() != 0 && m.cell.EveryoneOperates());
   reply.set_nobody_operates(m.cell.NobodyOperates());
   DescribeMembers(raft, m.ctx.now, *reply.mutable_members());

@@ -14,6 +14,8 @@
 #include <memory>
 #include <utility>
 
+#include "net_real/base/permissions.h"
+
 namespace bramah::net_real {
 namespace {
 
@@ -142,9 +144,7 @@ std::optional<Failure> Directory::OpenToRead(const std::string& path) {
 
 bool Directory::IsOpenToOthers() const {
   struct stat info;
-  if (fstat(fd_, &info) != 0) return false;
-  const bool own_group = (info.st_mode & S_ISGID) != 0 && (info.st_gid == getegid() || group_member(info.st_gid) != 0);
-  return (info.st_mode & (own_group ? S_IRWXO : S_IRWXO | S_IRWXG)) != 0;
+  return fstat(fd_, &info) == 0 && OthersHaveAccess(info, info);
 }
 
 // The lock is given back at once: who only looks keeps no replica from starting. Where there are no locks, nobody has one.

@@ -38,8 +38,7 @@ class Directory {
   // The files a replica may own, in order of id, as Open found them. Others are ignored, so an operator may leave notes.
   const std::vector<FileInfo>& List() const { return files_; }
 
-  // Whether other users of this machine may do anything there. A group of this process does not count if the directory is
-  // set-group-ID: Kubernetes grants that to a pod's `fsGroup` at every mount.
+  // Whether other users of this machine may do anything there; see OthersHaveAccess.
   bool IsOpenToOthers() const;
 
   // The size of its file system, without what is reserved for the superuser; 0 if that is unknown.

@@ -118,6 +118,7 @@ std::string ServerTls::Judge(const TlsIdentity& peer, system_clock::time_point n
 }
 
 bool ServerTls::IsBetterMaster(const TlsIdentity& peer, system_clock::time_point now) const {
+  if (peer.is_any_replica()) return false;  // It names no successor, and such replicas share one certificate.
   return now > directory_.current().self.end && peer.replica != 0 && now <= peer.end && !directory_.current().Disowns(peer);
 }
 

@@ -18,6 +18,7 @@ Visitor::Visitor(asio::io_context& io, std::shared_ptr<TlsDirectory> tls, const 
   share_->only_replicas = true;
   if (tls == nullptr) return;
   hello_.set_principal(tls->current().self.principal);
+  if (tls->current().self.replica != 0) hello_.set_role(v1::Hello::ASKER);
   share_->encryption = EncryptionOf(std::move(tls), &handshakes_);
 }
 

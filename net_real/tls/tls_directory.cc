@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "net_real/base/input.h"
+#include "net_real/base/permissions.h"
 #include "net_real/base/words.h"
 #include "net_real/tls/certificate.h"
 #include "net_real/tls/pem.h"
@@ -45,7 +46,9 @@ File ReadFile(const std::string& path) {
   }
   struct stat status {};
   fstat(fd, &status);
-  file.open_to_others = (status.st_mode & (S_IRWXG | S_IRWXO)) != 0;
+  struct stat folder {};
+  stat(path.substr(0, path.rfind('/') + 1).c_str(), &folder);
+  file.open_to_others = OthersHaveAccess(status, folder);
   if (const std::optional<Failure> failure = ReadText(fd, path, kFileBytesMax, &file.text)) {
     file.problem = failure->code == "too_large" ? Problem{path + " is larger than 1 MiB", "check that it is the right file"}
                                                 : Problem{failure->cause, failure->remedy};
@@ -73,6 +76,10 @@ bool ParseRevoked(std::string_view text, std::set<std::string>* serials) {
     serials->insert(std::move(*serial));
   }
   return true;
+}
+
+std::string ReplicaOf(uint32_t id, const std::string& cell) {
+  return (id == kAnyReplica.value() ? "any replica" : "replica " + std::to_string(id)) + " of " + cell;
 }
 
 TlsAuthority AuthorityOf(const X509* certificate) {
@@ -134,10 +141,11 @@ std::optional<Problem> TlsDirectory::ProblemOfSelf(const TlsSetup& setup, int ve
   if (owner_.replica == 0 && self.replica != 0)
     return Problem{"self.pem belongs to a replica, but a client needs a principal's certificate",
                    "use a directory created by 'bramah cert principal'"};
-  if (owner_.replica != 0 && (self.replica != owner_.replica || !self.IsIn(owner_.cell))) {
-    const std::string who = self.replica == 0 ? "a principal" : "replica " + std::to_string(self.replica) + " of " + self.cells.front();
-    return Problem{"self.pem belongs to " + who + ", not to replica " + std::to_string(owner_.replica) + " of " + owner_.cell,
-                   "use a directory created by 'bramah cert replica'"};
+  if (owner_.replica != 0 && ((self.replica != owner_.replica && !self.is_any_replica()) || !self.IsIn(owner_.cell))) {
+    const std::string who = self.replica == 0 ? "a principal" : ReplicaOf(self.replica, self.cells.front());
+    const char* const option = owner_.replica == kAnyReplica.value() ? " --any" : "";
+    return Problem{"self.pem belongs to " + who + ", not to " + ReplicaOf(owner_.replica, owner_.cell),
+                   std::string("use a directory created by 'bramah cert replica") + option + "'"};
   }
   switch (verdict) {
     case X509_V_OK: return std::nullopt;

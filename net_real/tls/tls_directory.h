@@ -62,7 +62,7 @@ class TlsDirectory {
   // Whose files they have to be.
   struct Owner {
     std::string cell = {};        // of a replica
-    uint32_t replica = 0;         // its number; 0: any principal, in any cell
+    uint32_t replica = 0;         // its number, or kAnyReplica; 0: any principal, in any cell
     std::chrono::days grace{0};   // for so long certificates of replicas are accepted although they have ended, also its own
     bool proxy = false;           // instead of all that: a proxy
   };

@@ -93,6 +93,16 @@ TEST_F(TlsDirectoryTest, WarnsOfAKeyThatOthersCanRead) {
   EXPECT_EQ(directory.current().warning, "others can read the private key; chmod 600 it, and issue a new one");
 }
 
+TEST_F(TlsDirectoryTest, TheOwnGroupMayReadTheKeyOnlyInASetGroupIdFolder) {
+  chmod((path_ + "/self.pem").c_str(), 0440);
+  for (const mode_t folder : {0755, 02755}) {
+    chmod(path_.c_str(), folder);
+    TlsDirectory directory;
+    ASSERT_FALSE(directory.Open(path_, kFirst).has_value());
+    EXPECT_EQ(directory.current().warning.empty(), folder == 02755);
+  }
+}
+
 TEST_F(TlsDirectoryTest, NewFilesComeIntoForceOnlyIfTheyAreGood) {
   TlsDirectory directory;
   ASSERT_FALSE(directory.Open(path_, kFirst).has_value());

@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "core/api/proven.h"
+
 namespace bramah::net_real {
 
 struct TlsIdentity {
@@ -26,6 +28,8 @@ struct TlsIdentity {
   std::string proxy;            // its name, if it is one
 
   bool IsIn(const std::string& cell) const;
+  // Whether it is valid for every replica of its cell.
+  bool is_any_replica() const { return replica == kAnyReplica.value(); }
   // Whether clients connect to it.
   bool serves() const { return replica != 0 || !proxy.empty(); }
 };

@@ -169,7 +169,8 @@ bool Connection::TakeMessage(const Message& message) {
 }
 
 void Connection::TakeHello(const v1::Hello& hello) {
-  if (share_->only_replicas && peer_.has_value() && (peer_->replica == 0 || peer_->replica != hello.member())) {
+  const bool is_any = peer_.has_value() && peer_->is_any_replica();
+  if (share_->only_replicas && peer_.has_value() && !is_any && (peer_->replica == 0 || peer_->replica != hello.member())) {
     return Mistrust(
         "the peer's certificate does not match the replica it claims to be; check the endpoint, and which process listens there");
   }
@@ -186,6 +187,7 @@ void Connection::TakeHello(const v1::Hello& hello) {
   std::error_code error;
   const tcp::endpoint from = socket_.remote_endpoint(error);
   v1::Hello said = hello;
+  if (is_any && hello.true_member() != 0) said.set_member(hello.true_member());
   said.set_address(error ? "" : FormatEndpoint({from.address().to_string(), from.port()}));
   owner_->OnUp(id_, said);
 }

@@ -66,6 +66,7 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"operator.founding",
      "an empty replica listens before it founds a cell, and never founds one after it has seen an existing cell"},
     {"operator.stale_stops", "a replica stops permanently if and only if it has evidence that its directory is stale"},
+    {"operator.rejoin", "a replica takes a new id if and only if it has lost its place, and never one that was used"},
     {"operator.replacement",
      "a watcher replaces only a member that has been silent for the timeout, and only with a listed replica"},
     {"proxy.lease_order", "no session expires before the lease that a proxy has promised for it"},

@@ -9,7 +9,7 @@ constexpr ExcuseInfo kExcuses[kExcuseCount] = {
     {"undetectable_mistake", "an operator's mistake took effect before evidence of it could arrive",
      "raft.* state.* lock.* sequencer.* session.* ephemeral.* handle.* acl.* cache.* event.* read.* history.* cell.* proxy.* "
      "zk.* cause.* liveness.* operator.rights operator.done operator.features operator.replacement "
-     "operator.stale_stops/sound library.* dns.was_true dns.age dns.member mirror.*",
+     "operator.rejoin operator.stale_stops/sound library.* dns.was_true dns.age dns.member mirror.*",
      7, true},
     {"lossy_restore", "an operator restores a backup, which lacks later writes", "cell.acknowledged_writes/restore", 15, true},
     {"clock_beyond_bound", "a plan with clocks_lie has driven a clock beyond the cell's bound",

@@ -18,6 +18,7 @@ std::vector<std::string> LeftOutBy(const PlanOptions& options) {
   };
   const absl::string_view stories = subject("operator", "restores, upgrades, moves and mistakes");
   const absl::string_view replacements = subject("replacement", "replacements of dead members");
+  const absl::string_view pods = options.profile == "pods" ? "pods" : "";
   const absl::string_view proxies = subject("proxies", "proxies");
   const absl::string_view busy_holder = options.profile == "zookeeper-burst" ? "the busy holder of a ZooKeeper lock" : "";
   const absl::string_view programs = swarm && !options.programs.empty() ? "the programs on the client library" : "";
@@ -28,13 +29,13 @@ std::vector<std::string> LeftOutBy(const PlanOptions& options) {
     if (applies && !lost.empty()) sentences.push_back(absl::StrCat(cause, " out ", absl::StrJoin(lost, ", and ")));
   };
   const uint32_t clients = options.clients.value_or(UINT32_MAX);
-  add(options.replicas.value_or(3) < 3, "fewer than three replicas leave", {subject("bitrot", "bit flips"), replacements});
+  add(options.replicas.value_or(3) < 3, "fewer than three replicas leave", {subject("bitrot", "bit flips"), replacements, pods});
   add(options.clients.has_value(), "a fixed number of clients leaves",
       {clients < 2 ? proxies : "", clients < 4 ? busy_holder : "", programs});
-  add(options.durability.value_or(v1::Knobs::ALWAYS) != v1::Knobs::ALWAYS, "late syncs leave", {stories, programs});
-  add(options.clocks_lie, "clocks that lie leave", {stories, replacements, programs});
+  add(options.durability.value_or(v1::Knobs::ALWAYS) != v1::Knobs::ALWAYS, "late syncs leave", {stories, pods, programs});
+  add(options.clocks_lie, "clocks that lie leave", {stories, replacements, pods, programs});
   add(options.service != 0, "a service leaves",
-      {stories, replacements, proxies, subject("members", "membership changes"), subject("zookeeper", "ZooKeeper clients"),
+      {stories, replacements, pods, proxies, subject("members", "membership changes"), subject("zookeeper", "ZooKeeper clients"),
        busy_holder});
   return sentences;
 }

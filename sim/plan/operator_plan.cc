@@ -31,6 +31,8 @@ constexpr std::array kStories = {Story::kUpgrade,  Story::kMoves,    Story::kAbs
                                  Story::kRollBack, Story::kRollBack, Story::kEmpty,         Story::kWrongMembers};
 // What the two earlier releases know.
 constexpr std::array<uint64_t, 3> kEarlierReleases = {0, v1::FEATURE_OPERATORS - 1, v1::FEATURE_ZOOKEEPER_EXTRAS - 1};
+constexpr uint32_t kIdsOfPod = 4;
+constexpr uint32_t kIdsOfAllPodsMax = 64;
 constexpr uint32_t kLargeFileBytes = 48 << 10;
 
 Story DrawStory(Dice& dice) { return kStories.at(static_cast<size_t>(dice.In(0, kStories.size() - 1))); }
@@ -201,6 +203,50 @@ void AddWrongMembers(const Settings& settings, Author& author, v1::Plan& plan) {
   }
 }
 
+// Volumes are lost one at a time, which a watcher heals. In the end most may be lost at once, while the others are held back.
+void AddLostVolumes(Author& author, v1::Plan& plan) {
+  Dice& dice = author.dice();
+  const uint32_t pods = FoundersOf(plan);
+  const auto any_pod = [&] { return static_cast<uint32_t>(dice.In(1, pods)); };
+  const uint32_t first = any_pod();
+  author.Act(v1::Fault::EMPTY_DIRECTORY, first, author.During(15, 40));
+  if (dice.Hit(500'000)) {
+    const uint32_t second = dice.Hit(500'000) || pods < 5 ? first : any_pod();
+    author.Act(v1::Fault::EMPTY_DIRECTORY, second, author.During(20, 70));
+  }
+  if (dice.Hit(300'000)) {
+    const uint32_t leaves = any_pod();
+    author.Order(v1::Operation::CHANGE_MEMBERS, author.During(10, 70)).set_leaves(leaves);
+  }
+  if (dice.Hit(300'000)) {  // A founder has greeted the others, but the cell begins without it.
+    const uint32_t late = any_pod();
+    v1::Fault& crash = author.Act(v1::Fault::CRASH_PROCESS, late, 0);
+    crash.mutable_on()->set_event("BecameCandidate");
+    crash.mutable_on()->set_ordinal(1);
+  }
+  if (!dice.Hit(300'000)) return;
+  const Time at = author.During(70, 85);
+  const uint32_t lost = dice.Hit(700'000) ? pods - 1 : pods / 2 + 1;
+  for (uint32_t i = 0; i < pods; ++i) {
+    const uint32_t pod = (first + i) % pods + 1;
+    if (i >= pods - lost) {
+      author.Act(v1::Fault::EMPTY_DIRECTORY, pod, at + 1).set_for_ns(kMillisecond);
+    } else {
+      author.Act(v1::Fault::CRASH_PROCESS, pod, at).set_for_ns(plan.duration_ns());
+    }
+  }
+}
+
+// Only a watcher changes the members, and replicas that share a certificate could pass for each other.
+void UsePods(Settings& settings, v1::Plan& plan) {
+  plan.set_pods(true);
+  plan.set_seed_list(true);
+  settings.admin.replaces = true;
+  settings.admin.members_change_every = settings.network.impostor_every = 0;
+  settings.admin.newcomers = 0;
+  settings.admin.spares = 1;
+}
+
 void AddStory(const Settings& settings, v1::Plan& plan) {
   Author author(plan, kStoryTimes);
   switch (settings.admin.story) {
@@ -214,6 +260,7 @@ void AddStory(const Settings& settings, v1::Plan& plan) {
     case Story::kRollBack:
     case Story::kEmpty: return AddLostDirectories(settings, author, plan);
     case Story::kWrongMembers: return AddWrongMembers(settings, author, plan);
+    case Story::kPods: return AddLostVolumes(author, plan);
   }
 }
 
@@ -328,6 +375,12 @@ bool NeedsEmptyCell(const v1::Workload& workload) {
 
 void Operated(Dice& dice, Settings& settings, v1::Plan& /*plan*/) { settings.admin.story = DrawStory(dice); }
 
+void OnPods(Dice& dice, Settings& settings, v1::Plan& plan) {
+  Replacing(dice, settings, plan);
+  settings.proxies = dice.Hit(600'000);  // A proxy must follow an endpoint from one replica to the next, as a client does.
+  settings.admin.story = Story::kPods;
+}
+
 void DrawOperator(Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kOperator, kStoryDraw);
   plan.set_maintenance(true);
@@ -337,10 +390,11 @@ void DrawOperator(Settings& settings, v1::Plan& plan) {
     const bool restores = dice.Hit(900'000) && plan.duration_ns() >= 20 * kSecond;
     settings.admin.story = restores ? Story::kRestore : dice.Hit(700'000) ? Story::kMoves : Story::kUpgrade;
   }
-  const bool absence = Dice(plan.seed(), Stream::kOperator, kAbsenceDraw).Hit(40'000) && settings.mixed && plan.replicas() >= 3;
+  const bool absence = Dice(plan.seed(), Stream::kOperator, kAbsenceDraw).Hit(60'000) && settings.mixed && plan.replicas() >= 3;
   if (absence && settings.admin.story == Story::kNone && HasRoomForStory(settings, plan) && !settings.admin.replaces)
     settings.admin.story = Story::kAbsentFounder;
-  if (plan.knobs().durability() != v1::Knobs::ALWAYS) settings.admin.story = Story::kNone;
+  const bool too_few = settings.admin.story == Story::kPods && plan.replicas() < 3;
+  if (plan.knobs().durability() != v1::Knobs::ALWAYS || too_few) settings.admin.story = Story::kNone;
   // A cell of one or two cannot be founded without one of them.
   if (settings.admin.story == Story::kAbsentFounder && plan.replicas() < 3) settings.admin.story = Story::kRestore;
   const Duration orders_every = dice.LogIn(kSecond / 2, 15 * kSecond);
@@ -358,13 +412,14 @@ void DrawOperator(Settings& settings, v1::Plan& plan) {
   }
   if (settings.admin.story == Story::kMoves || settings.admin.story == Story::kAbsentFounder || settings.admin.members_stay) {
     settings.admin.members_change_every = 0;
-  } else if (grows && settings.network.stranger_every == 0) {
+  } else if (grows && settings.network.stranger_every == 0 && settings.admin.story != Story::kPods) {
     settings.admin.members_change_every = change_every;
     settings.admin.newcomers = 4;
     if (from_one) plan.set_replicas(1);
   }
   if (settings.admin.story == Story::kRestore) settings.admin.spares = 3 * restores + 1;
   if (IsMistake(settings.admin.story)) settings.admin.spares = 3;
+  if (settings.admin.story == Story::kPods) UsePods(settings, plan);
   const bool loses_replica = settings.admin.story == Story::kAbsentFounder || settings.processes.replicas_away > 0;
   if (loses_replica && has_spare && settings.network.stranger_every == 0)
     settings.admin.spares = std::max(settings.admin.spares, 1U);
@@ -380,6 +435,7 @@ void DrawOperator(Settings& settings, v1::Plan& plan) {
 void AddOperator(const Settings& settings, v1::Plan& plan) {
   if (settings.admin.spares > 0) {
     plan.set_founders(FoundersOf(plan));
+    if (plan.pods()) plan.set_replicas(std::max(plan.replicas(), std::min(plan.replicas() * kIdsOfPod, kIdsOfAllPodsMax)));
     plan.set_replicas(plan.replicas() + settings.admin.spares);
   }
   AddStory(settings, plan);

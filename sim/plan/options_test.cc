@@ -27,6 +27,7 @@ std::set<std::string> IngredientsOf(const v1::Plan& plan) {
     if (operation.joins() != 0) found.insert("join");
     if (operation.path() == "/busy_lock") found.insert("busy_holder");
   }
+  if (plan.pods()) found.insert("pods");
   if (plan.proxies() > 0) found.insert("proxy");
   if (plan.program_size() > 0) found.insert("program");
   if (plan.clock_size() > 0) found.insert("drift");
@@ -61,14 +62,16 @@ const std::map<std::string, std::string> kIngredientsOfProfile = {
     {"zookeeper-burst", "ZK_WRITE busy_holder"},
     {"proxies", "proxy"},
     {"replacement", "REPLACE"},
+    {"pods", "pods"},
     {"dense", "late"},
     {"random-calls", "RANDOM"},
 };
 
 // How LeftOutBy names an ingredient.
 const std::map<std::string, std::string> kNameOfIngredient = {
-    {"story", "restores"},          {"REPLACE", "replacements"}, {"proxy", "proxies"},   {"program", "programs"},
-    {"busy_holder", "busy holder"}, {"BIT_FLIP", "bit flips"},   {"join", "membership"}, {"ZK_WRITE", "ZooKeeper clients"},
+    {"story", "restores"},   {"REPLACE", "replacements"},       {"proxy", "proxies"},
+    {"program", "programs"}, {"busy_holder", "busy holder"},    {"BIT_FLIP", "bit flips"},
+    {"join", "membership"},  {"ZK_WRITE", "ZooKeeper clients"}, {"pods", "pods"},
 };
 
 const std::map<std::string, std::function<void(PlanOptions&)>> kOptionSetters = {

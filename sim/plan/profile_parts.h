@@ -38,6 +38,7 @@ void Replacing(Dice& dice, Settings& settings, v1::Plan& plan);
 
 // ---- operator_plan.cc
 void Operated(Dice& dice, Settings& settings, v1::Plan& plan);
+void OnPods(Dice& dice, Settings& settings, v1::Plan& plan);
 
 }  // namespace bramah::sim
 

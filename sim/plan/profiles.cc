@@ -506,8 +506,7 @@ constexpr Profile kProfiles[] = {
     {"cache", "many reads of few files, short leases, partitioned and paused clients, delayed responses", CacheLoad},
     {"lying-clock", "clocks drift by up to 5 %, freeze or jump; what relies on the bound is excused", LyingClock},
     {"slew", "time daemons slew clocks by up to 25 %; the slew is detected, so all invariants must hold", Slew},
-    {"overload", "bursts of clients, leases that grow and shrink, master faults during those changes, leaked handles",
-     Overload},
+    {"overload", "bursts of clients, leases that grow and shrink, master faults during those changes, leaked handles", Overload},
     {"strangers", "replicas and clients are misrouted to another cell with the same name", Strangers},
     {"rounds", "quorum reads, slow confirmation rounds, masters that stall during a round", Rounds},
     {"stalls", "master stalls that outlast an election, clients that quickly try other replicas", Stalls},
@@ -524,6 +523,7 @@ constexpr Profile kProfiles[] = {
     {"replacement", "a random mix of faults, with a watcher that replaces dead members", Replacing},
     {"dense", "3 to 5 s, 3 replicas, one path, 15 to 60 % of messages late by up to 40 election timeouts", Dense},
     {"random-calls", "8 s of any calls with any options on a few nodes, each compared with a model of the cell", RandomCalls},
+    {"pods", "a random mix of faults, with pods that lose their volumes and rejoin, and a watcher", OnPods},
 };
 
 }  // namespace

@@ -14,9 +14,9 @@ constexpr uint32_t kWatchedSpares = 4;
 bool LeavesMembersAlone(const Settings& settings, const v1::Plan& plan) {
   const auto changes = [](const v1::Operation& operation) { return operation.kind() == v1::Operation::CHANGE_MEMBERS; };
   const bool durability_fits = plan.knobs().durability() == v1::Knobs::ALWAYS || settings.durability_is_fixed;
-  return settings.admin.story == Story::kNone && settings.network.stranger_every == 0 &&
+  return (settings.admin.story == Story::kNone || plan.pods()) && settings.network.stranger_every == 0 &&
          settings.admin.members_change_every == 0 && durability_fits &&
-         std::none_of(plan.operation().begin(), plan.operation().end(), changes);
+         (plan.pods() || std::none_of(plan.operation().begin(), plan.operation().end(), changes));
 }
 
 // Members and spares are away for about the time after which they count as dead.

@@ -97,7 +97,7 @@ struct ClockSettings {
 };
 
 // Each story excludes the others, and the faults that take replicas away for good.
-enum class Story : uint8_t { kNone, kUpgrade, kMoves, kAbsentFounder, kRestore, kRollBack, kEmpty, kWrongMembers };
+enum class Story : uint8_t { kNone, kUpgrade, kMoves, kAbsentFounder, kRestore, kRollBack, kEmpty, kWrongMembers, kPods };
 
 // What the operator does.
 struct AdminSettings {

@@ -17,14 +17,14 @@ struct SwarmShare {
 
 // All but "lying-clock", which breaks an assumption, and "bench", which is a fixed load.
 constexpr SwarmShare kSwarmShares[] = {
-    {"", 9, 17},         {"random-calls", 1, 6},  {"lapse", 2, 40},    {"zookeeper-burst", 1, 18},
-    {"dense", 7, 40},    {"random-calls", 1, 6},  {"cache", 7, 8},     {"random-calls", 1, 6},
-    {"operator", 8, 36}, {"short-reigns", 4, 13}, {"members", 5, 18},  {"proxies", 8, 45},
-    {"failover", 3, 12}, {"compact", 3, 12},      {"lease", 3, 22},    {"zookeeper", 5, 20},
-    {"authority", 3, 6}, {"slew", 4, 28},         {"overload", 3, 18}, {"replacement", 5, 18},
-    {"transfers", 2, 8}, {"power", 2, 14},        {"unsynced", 2, 13}, {"strangers", 3, 10},
-    {"stalls", 2, 7},    {"lapse", 2, 40},        {"bitrot", 1, 12},   {"zookeeper-lease", 1, 10},
-    {"rounds", 2, 12},
+    {"", 9, 17},            {"random-calls", 1, 6}, {"lapse", 2, 40},           {"zookeeper-burst", 1, 18},
+    {"dense", 7, 40},       {"random-calls", 1, 6}, {"pods", 1, 24},            {"cache", 6, 8},
+    {"random-calls", 1, 6}, {"operator", 7, 36},    {"pods", 1, 24},            {"short-reigns", 4, 13},
+    {"members", 5, 18},     {"proxies", 8, 45},     {"failover", 3, 12},        {"compact", 3, 12},
+    {"lease", 3, 22},       {"zookeeper", 5, 20},   {"authority", 3, 6},        {"slew", 4, 28},
+    {"overload", 3, 18},    {"pods", 2, 24},        {"replacement", 3, 18},     {"transfers", 2, 8},
+    {"power", 2, 14},       {"unsynced", 2, 13},    {"strangers", 3, 10},       {"stalls", 2, 7},
+    {"lapse", 2, 40},       {"bitrot", 1, 12},      {"zookeeper-lease", 1, 10}, {"rounds", 2, 12},
 };
 
 // Any 100 consecutive seeds have exactly these shares. The stride spreads shorter ranges evenly.

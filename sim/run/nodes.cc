@@ -110,7 +110,8 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   for (const v1::Release& release : plan.release()) {
     if (release.process() == EndpointOf(self.value())) config.features = release.features();
   }
-  config.founding_wait = knobs.founding_wait_ns();
+  config.founding.with_all = plan.pods();
+  config.founding.wait = knobs.founding_wait_ns();
   SetIf(config.admission.clients, knobs.clients_max());
   SetIf(config.admission.rate, knobs.request_rate());
   config.admission.overload = OverloadPolicyOf(plan);

@@ -68,7 +68,7 @@ void Operator::Act(const v1::Fault& fault, ProcessId replica) {
   if (!WhyNot(fault, replica).empty()) return;
   if (fault.kind() == v1::Fault::UPGRADE) return Upgrade(replica, fault.for_ns());
   if (fault.kind() == v1::Fault::WRONG_MEMBERS) return GiveWrongMembers(fault, replica);
-  if (fault.kind() == v1::Fault::EMPTY_DIRECTORY) return Lose(replica, fault.for_ns(), {}, Mistake::kEmptied);
+  if (fault.kind() == v1::Fault::EMPTY_DIRECTORY) return EmptyDirectory(replica, fault.for_ns());
   if (fault.kind() == v1::Fault::COPY_DIRECTORY) copies_[replica] = FilesOf(replica);
   if (fault.kind() == v1::Fault::ROLL_BACK) Lose(replica, fault.for_ns(), copies_[replica], Mistake::kOlderCopy);
   if (fault.kind() == v1::Fault::MOVE) {
@@ -106,8 +106,19 @@ void Operator::Lose(ProcessId replica, Duration down_for, const Files& files, Mi
   erred_ = true;
   world_.Restart(replica, down_for);
   world_.ReplaceDisk(replica, DiskWith(files), /*lost=*/true);
-  if (plan_.never_found()) nodes_.ConfigOf(replica).may_found = false;
+  if (plan_.never_found()) nodes_.ConfigOf(replica).founding.allowed = false;
   checkers_.MistakeMade(replica, mistake);
+}
+
+// A founder that has never had a log has nothing to lose.
+void Operator::EmptyDirectory(ProcessId replica, Duration down_for) {
+  const bool is_pod = pods_.Reset(replica);
+  if (is_pod && IsEmpty(replica) && !world_.HasLostDisk(replica)) return world_.Restart(replica, down_for);
+  Lose(replica, down_for, {}, Mistake::kEmptied);
+}
+
+void Operator::Retire(ProcessId replica) {
+  IsEmpty(replica) ? world_.Restart(replica, kNever) : Lose(replica, kNever, {}, Mistake::kEmptied);
 }
 
 void Operator::GiveWrongMembers(const v1::Fault& fault, ProcessId replica) {
@@ -126,6 +137,7 @@ void Operator::GiveWrongMembers(const v1::Fault& fault, ProcessId replica) {
 }
 
 void Operator::Finish() {
+  pods_.End();
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
     if (world_.GoneForGood(replica)) continue;
     if (nodes_.ConfigOf(replica).features != ~uint64_t{0}) Upgrade(replica, 0);
@@ -145,13 +157,14 @@ void Operator::Finish() {
 }
 
 void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after) {
+  pods_.End();
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
     if (replica < founder || (replica > founder && !IsEmpty(replica))) world_.Restart(replica, kNever);
   }
   backup::Founder chosen = backup::NextFounder(from, restored_);
   chosen.cell = "local";
   chosen.id = ReplicaId(founder + 1);
-  chosen.endpoint = world_.EndpointAt(founder);
+  chosen.endpoint = plan_.pods() ? EndpointOf(1) : world_.EndpointAt(founder);  // Clients know only the pods.
   // A clock may be slow or fast by rho; twice that is allowed for.
   const auto at_most = [this](Duration local) { return local + local / kMillion * 4 * RhoOf(plan_) + kMillisecond; };
   const Duration zookeeper = plan_.knobs().zk_timeout_ns() == 0 ? 0 : ZkTimeoutOf(plan_) * 3 / 2;
@@ -163,6 +176,7 @@ void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration a
   opens_at_ = world_.now() + down_for + zookeeper_opening_wait_;
   restored_.push_back(chosen.incarnation);
   world_.Restart(founder, down_for);
+  if (plan_.pods()) world_.SetEndpoint(founder, chosen.endpoint);
   checkers_.MistakeMade(founder, Mistake::kNone);
   const std::vector<FileOp> ops = backup::Restore(from, chosen, Draw(plan_.seed(), Stream::kRestore, founder, 0));
   world_.TellRestored(from.cell);

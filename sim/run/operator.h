@@ -12,6 +12,7 @@
 #include "sim/check/operator/mistake_checker.h"
 #include "sim/plan/plan.pb.h"
 #include "sim/run/nodes.h"
+#include "sim/run/pods.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
@@ -22,7 +23,12 @@ class Operator {
  public:
   // All outlive the operator.
   Operator(const v1::Plan& plan, World& world, Nodes& nodes, OperatorCheckers& checkers)
-      : plan_(plan), world_(world), nodes_(nodes), checkers_(checkers) {}
+      : plan_(plan), world_(world), nodes_(nodes), checkers_(checkers), pods_(world, checkers, [this](ProcessId replica) {
+          Retire(replica);
+        }) {}
+
+  Pods& pods() { return pods_; }
+  const Pods& pods() const { return pods_; }
 
   // Carries out a fault for which IsOfOperator holds.
   void Act(const v1::Fault& fault, ProcessId replica);
@@ -61,6 +67,9 @@ class Operator {
   void GiveMembersToJoiner(ProcessId replica);
   void Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after);
   void Lose(ProcessId replica, Duration down_for, const Files& files, MistakeChecker::Mistake mistake);
+  void EmptyDirectory(ProcessId replica, Duration down_for);
+  // Stops a pod's replica, whose directory is set aside or lost.
+  void Retire(ProcessId replica);
   void GiveWrongMembers(const v1::Fault& fault, ProcessId replica);
   Files FilesOf(ProcessId replica) const;
   bool IsEmpty(ProcessId replica) const;
@@ -69,6 +78,7 @@ class Operator {
   World& world_;
   Nodes& nodes_;
   OperatorCheckers& checkers_;
+  Pods pods_;
   std::vector<std::string> backups_;
   std::vector<uint32_t> restored_;  // their incarnations, as recorded beside the backups
   std::map<ProcessId, Files> copies_;

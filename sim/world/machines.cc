@@ -13,6 +13,13 @@ void World::Restart(ProcessId replica, Duration down_for) {
   Crash(host, false, down_for);
 }
 
+void World::Revive(ProcessId replica) {
+  Host& host = *hosts_[replica];
+  if (!std::exchange(host.stopped, false)) return;
+  host.down_until = now_;
+  ScheduleBoot(host, now_);
+}
+
 void World::ReplaceDisk(ProcessId replica, Disk disk, bool lost) {
   Host& host = *hosts_[replica];
   host.disk = std::move(disk);

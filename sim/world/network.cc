@@ -146,7 +146,8 @@ v1::Hello World::Greeting(const Host& host, const v1::Hello& hello) {
 
 Proven World::ProvenBy(const Host& host) const {
   const bool client = !IsReplica(host.id) && !IsStranger(host.id);
-  return client ? Proven{ReplicaId(), host.handshake.principal} : Proven{ReplicaId(host.number), ""};
+  if (client) return {ReplicaId(), host.handshake.principal};
+  return {plan_.pods() ? kAnyReplica : ReplicaId(host.number), ""};
 }
 
 void World::HangUp(const Host& host) {

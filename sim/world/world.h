@@ -124,6 +124,8 @@ class World {
   // ---- what an operator can do (machines.cc)
   // Stops the process, and starts it again after `down_for`, even if faults are lifted sooner; kNever: never.
   void Restart(ProcessId replica, Duration down_for);
+  // Starts a replica that Restart has stopped for ever.
+  void Revive(ProcessId replica);
   // Gives a replica that is down another disk. `lost`: it lacks what the replica has promised.
   void ReplaceDisk(ProcessId replica, Disk disk, bool lost);
   // From now on the replica answers at `endpoint`, and no other does. REQUIRES: it is down.

@@ -19,12 +19,12 @@ uint64_t FoundersHash(const ServerConfig& config) {
 }
 
 void Founding::Start(Time now, bool claimed) {
-  listens_until_ = now + config_->founding_wait;
+  listens_until_ = now + config_->founding.wait;
   claimed_ = claimed;
 }
 
 // A replica that expects another member at this endpoint has an outdated address, and claims nothing.
-void Founding::Hear(const v1::Hello& theirs, bool dialled) {
+void Founding::Hear(const v1::Hello& theirs, ReplicaId dialled) {
   const ReplicaId other(theirs.member());
   if (!dialled && theirs.dialled() != 0 && ReplicaId(theirs.dialled()) != config_->self) return;
   if (theirs.cell_id() != 0 && !claimed_) {
@@ -36,13 +36,28 @@ void Founding::Hear(const v1::Hello& theirs, bool dialled) {
   } else {
     dissenters_.erase(other);
   }
+  fellows_.erase(dialled);  // Another replica may have taken its endpoint.
+  fellows_.erase(other);
+  if (theirs.unclaimed() && theirs.founders() == FoundersHash(*config_)) fellows_.insert(other);
+}
+
+bool Founding::Awaits(ReplicaId member) const {
+  return config_->founding.with_all && member != config_->self && !fellows_.contains(member);
+}
+
+ReplicaId Founding::FirstAwaited() const {
+  for (const v1::Member& member : config_->bootstrap.members()) {
+    if (Awaits(ReplicaId(member.id()))) return ReplicaId(member.id());
+  }
+  return {};
 }
 
 v1::Standing Founding::standing(Time now) const {
   if (claimed_) return v1::STANDING_CLAIMED;
-  if (!config_->may_found) return v1::STANDING_NEVER_FOUND;
+  if (!config_->founding.allowed) return v1::STANDING_NEVER_FOUND;
   if (!dissenters_.empty()) return v1::STANDING_OTHER_FOUNDERS;
-  return now < listens_until_ ? v1::STANDING_LISTENING : v1::STANDING_MEMBER;
+  if (now < listens_until_) return v1::STANDING_LISTENING;
+  return FirstAwaited() ? v1::STANDING_AWAITS_FOUNDERS : v1::STANDING_MEMBER;
 }
 
 ReplicaId Founding::met() const { return claimed_ || dissenters_.empty() ? claimant_ : *dissenters_.begin(); }

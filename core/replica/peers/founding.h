@@ -24,13 +24,18 @@ class Founding {
 
   // The replica listens from now on. `claimed`: a cell has claimed it in an earlier boot.
   void Start(Time now, bool claimed);
-  // A replica of a cell of this name has greeted, on a connection that this one has dialled or accepted.
-  void Hear(const v1::Hello& theirs, bool dialled);
+  // A replica of a cell of this name has greeted. `dialled`: the member that this one has dialled; none: it has accepted.
+  void Hear(const v1::Hello& theirs, ReplicaId dialled);
 
   // STANDING_MEMBER if it may found a cell, else why not.
   v1::Standing standing(Time now) const;
   // The replica that is the reason; none if there is none, or it was met in an earlier boot.
   ReplicaId met() const;
+  bool claimed() const { return claimed_; }
+  // Returns whether it founds no cell without this member, whose latest greeting does not allow that [D-126].
+  bool Awaits(ReplicaId member) const;
+  // Returns none if it awaits nobody.
+  ReplicaId FirstAwaited() const;
 
  private:
   const ServerConfig* config_;
@@ -38,6 +43,7 @@ class Founding {
   bool claimed_ = false;
   ReplicaId claimant_;
   absl::btree_set<ReplicaId> dissenters_;  // whose latest greeting named other founders
+  absl::btree_set<ReplicaId> fellows_;     // whose latest greeting was that of an unclaimed founder of the same cell
 };
 
 }  // namespace bramah::replica

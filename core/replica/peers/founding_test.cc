@@ -10,7 +10,7 @@ namespace {
 ServerConfig FounderOf(const std::vector<uint32_t>& ids) {
   ServerConfig config;
   config.self = ReplicaId(1);
-  config.founding_wait = kSecond;
+  config.founding.wait = kSecond;
   for (const uint32_t id : ids) config.bootstrap.add_members()->set_id(id);
   return config;
 }
@@ -33,13 +33,13 @@ TEST_F(FoundingTest, ListensFirst) {
 }
 
 TEST_F(FoundingTest, CanBeForbidden) {
-  config_.may_found = false;
+  config_.founding.allowed = false;
   EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_NEVER_FOUND);
 }
 
 TEST_F(FoundingTest, AClaimLastsAlsoAcrossARestart) {
   other_.set_cell_id(7);
-  founding_.Hear(other_, /*dialled=*/true);
+  founding_.Hear(other_, /*dialled=*/ReplicaId(2));
   EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_CLAIMED);
   EXPECT_EQ(founding_.met(), ReplicaId(2));
   Founding restarted(&config_);
@@ -50,7 +50,7 @@ TEST_F(FoundingTest, AClaimLastsAlsoAcrossARestart) {
 TEST_F(FoundingTest, ACellThatExpectsAnotherMemberHereClaimsNothing) {
   other_.set_cell_id(7);
   other_.set_dialled(5);
-  founding_.Hear(other_, /*dialled=*/false);
+  founding_.Hear(other_, /*dialled=*/ReplicaId());
   EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_MEMBER);
 }
 
@@ -59,11 +59,38 @@ TEST_F(FoundingTest, WaitsUntilTheFoundersAgreeOnMembersAndOperators) {
   with_operators.operators = {"ann"};
   for (const ServerConfig& theirs : {FounderOf({1, 2}), with_operators}) {
     other_.set_founders(FoundersHash(theirs));
-    founding_.Hear(other_, /*dialled=*/true);
+    founding_.Hear(other_, /*dialled=*/ReplicaId(2));
     EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_OTHER_FOUNDERS);
     other_.set_founders(FoundersHash(FounderOf({3, 2, 1})));
-    founding_.Hear(other_, /*dialled=*/true);
+    founding_.Hear(other_, /*dialled=*/ReplicaId(2));
     EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_MEMBER);
+  }
+}
+
+// [D-126]
+TEST_F(FoundingTest, WithAllItNeedsTheLatestGreetingOfEachMemberToBeThatOfAnUnclaimedFounder) {
+  config_.founding.with_all = true;
+  const auto greeting = [this](uint32_t member) {
+    v1::Hello hello;
+    hello.set_member(member);
+    hello.set_unclaimed(true);
+    hello.set_founders(FoundersHash(config_));
+    return hello;
+  };
+  founding_.Hear(greeting(2), ReplicaId(2));
+  EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_AWAITS_FOUNDERS);
+  EXPECT_EQ(founding_.FirstAwaited(), ReplicaId(3));
+  v1::Hello claimed = greeting(3);
+  claimed.clear_unclaimed();
+  v1::Hello spare = greeting(3);
+  spare.clear_founders();
+  v1::Hello successor = spare;
+  successor.set_member(19);
+  for (const v1::Hello& theirs : {claimed, spare, successor}) {
+    founding_.Hear(greeting(3), ReplicaId());
+    EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_MEMBER);
+    founding_.Hear(theirs, ReplicaId(3));
+    EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_AWAITS_FOUNDERS) << theirs.ShortDebugString();
   }
 }
 

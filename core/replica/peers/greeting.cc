@@ -50,6 +50,11 @@ Refusal NotProven() {
           "the certificate does not match the replica or principal in the handshake; use the one that was issued for it"};
 }
 
+Refusal AnyReplicaTooEarly(ReplicaId old) {
+  return {v1::CERTIFICATE_REFUSED, "replica " + std::to_string(old.value()) +
+                                       " runs an earlier release, which rejects a certificate for any replica; upgrade it first"};
+}
+
 Refusal OlderDirectory() {
   return {v1::OLDER_DIRECTORY,
           "the directory of that replica is an older copy and lacks acknowledged writes; see 'bramah members replace'"};
@@ -71,7 +76,7 @@ Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, con
   if (theirs.version() != ours.version()) {
     return {v1::MALFORMED, "this replica uses a different protocol version; use programs of the same release"};
   }
-  const bool client = !dialled && theirs.role() == v1::Hello::CLIENT;
+  const bool client = !dialled && (theirs.role() == v1::Hello::CLIENT || theirs.role() == v1::Hello::ASKER);
   if (!client && theirs.role() != (dialled ? v1::Hello::SERVER : v1::Hello::PEER)) {
     return {v1::MALFORMED, "the handshake is from neither a client nor a replica; check the port"};
   }

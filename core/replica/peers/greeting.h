@@ -17,7 +17,8 @@ inline constexpr uint32_t kProtocolVersion = 1;
 inline constexpr uint64_t kFeatures = v1::FEATURE_FAREWELL | v1::FEATURE_LARGE_FRAMES | v1::FEATURE_UNTOLD | v1::FEATURE_PATHS |
                                       v1::FEATURE_TRANSFER | v1::FEATURE_MEMBERS | v1::FEATURE_BACKUP | v1::FEATURE_SECRETS |
                                       v1::FEATURE_OPERATORS | v1::FEATURE_READS | v1::FEATURE_LOCKS | v1::FEATURE_LEASES |
-                                      v1::FEATURE_ZOOKEEPER | v1::FEATURE_PROXIES | v1::FEATURE_ZOOKEEPER_EXTRAS;
+                                      v1::FEATURE_ZOOKEEPER | v1::FEATURE_PROXIES | v1::FEATURE_ZOOKEEPER_EXTRAS |
+                                      v1::FEATURE_ANY_REPLICA;
 
 // Why somebody is turned away: what a Farewell says. `reason` is one line, cause and remedy; empty: he is welcome.
 struct Refusal {
@@ -38,6 +39,8 @@ Refusal OtherCell();
 Refusal WasRemoved();
 // Of who says to be somebody else than his certificate proves.
 Refusal NotProven();
+// Of a certificate for any replica, which the connected member `old` would reject [D-128].
+Refusal AnyReplicaTooEarly(ReplicaId old);
 // Whether the cell knows the member by another disk than this one. It may know none yet.
 bool IsOtherDisk(const v1::Member& member, uint64_t disk_high, uint64_t disk_low);
 // What such a one is told.

@@ -100,6 +100,8 @@ void DescribeEach(const raft::Raft& raft, Time now, const v1::Configuration& con
     state.set_behind(raft.log().last() - raft.MatchOf(id));
     state.set_silent_ns(SilenceOf(raft, now, id));
     state.set_unheard(!raft.HeardFrom(id).has_value());
+    const raft::Progress* const progress = raft.progress().Find(id);
+    if (progress != nullptr) state.set_tried_ns(now - progress->added_at.value_or(raft.elected_at()));
   }
 }
 

@@ -38,6 +38,7 @@ void Standing::Announce(const raft::Raft& raft, Effects& out) {
   announced_in_ = raft.configuration_version();
   hello_.set_incarnation(raft.log().last() ? configuration.incarnation() : 0);
   hello_.set_alone_upto(alone ? raft::LatestMember(configuration).value() : 0);
+  hello_.set_unclaimed(IsUnclaimed(raft));
   v1::Hello& accept = out.Listen();
   accept = hello_;
   accept.set_role(v1::Hello::SERVER);
@@ -50,8 +51,29 @@ void Standing::JoinCell(const raft::Raft& raft, uint64_t cell_id, Effects& out) 
   Announce(raft, out);
 }
 
-void Standing::Hear(const raft::Raft& raft, const v1::Hello& theirs, bool dialled) {
+void Standing::Hear(const raft::Raft& raft, const v1::Hello& theirs, ReplicaId dialled) {
   if (!raft.log().last()) founding_.Hear(theirs, dialled);
+}
+
+void Standing::HearLeader(Time now, const v1::AppendRequest& request) {
+  constexpr Duration kAbsence = 2 * kSecond;
+  const Term term(request.term());
+  if (term < leader_term_) return;
+  if (term > leader_term_ || now - leader_heard_at_ > kAbsence) owed_ = std::max(owed_, LogIndex(request.commit()));
+  leader_term_ = term;
+  leader_heard_at_ = now;
+}
+
+void Standing::Describe(LogIndex applied, v1::StatusReply& reply) const {
+  reply.set_cell_id(hello_.cell_id());
+  reply.set_standing(standing_);
+  reply.set_disk_high(hello_.disk_high());
+  reply.set_disk_low(hello_.disk_low());
+  if (owed_ > applied) reply.set_lacks_entries(owed_ - applied);
+  if (standing_ != v1::STANDING_AWAITS_FOUNDERS) return;
+  for (const v1::Member& member : config_->bootstrap.members()) {
+    if (founding_.Awaits(ReplicaId(member.id()))) reply.add_awaited_founders(member.id());
+  }
 }
 
 v1::Standing Standing::StandingAt(const raft::Context& ctx, const raft::Raft& raft) const {
@@ -64,14 +86,14 @@ v1::Standing Standing::StandingAt(const raft::Context& ctx, const raft::Raft& ra
 }
 
 void Standing::Follow(raft::Context& ctx, const raft::Raft& raft) {
-  if (announced_in_ != raft.configuration_version()) Announce(raft, ctx.out);
+  if (announced_in_ != raft.configuration_version() || hello_.unclaimed() != IsUnclaimed(raft)) Announce(raft, ctx.out);
   const v1::Standing now = StandingAt(ctx, raft);
   if (std::exchange(standing_, now) == now) return;
   if (standing_ == v1::STANDING_CLAIMED) ctx.storage.SetMark(Mark::kClaimed);
   SOMETIMES(ctx.out.probes(), kFoundingPrevented, standing_ == v1::STANDING_CLAIMED || standing_ == v1::STANDING_OTHER_FOUNDERS);
   CoreEvent& event = ctx.out.Event(CoreEvent::kStandingChanged);
   event.reason = standing_;
-  event.replica = founding_.met();
+  event.replica = standing_ == v1::STANDING_AWAITS_FOUNDERS ? founding_.FirstAwaited() : founding_.met();
 }
 
 // An id that the cell has used and removed is no contradiction: command lines outlive changes of members.

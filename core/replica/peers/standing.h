@@ -39,7 +39,11 @@ class Standing {
   void Follow(raft::Context& ctx, const raft::Raft& raft);
 
   // Records the handshake of a replica whose cell has the same name. It matters only while the log is empty.
-  void Hear(const raft::Raft& raft, const v1::Hello& theirs, bool dialled);
+  void Hear(const raft::Raft& raft, const v1::Hello& theirs, ReplicaId dialled);
+  // Records what a leader has committed, if this replica has not heard that leader lately.
+  void HearLeader(Time now, const v1::AppendRequest& request);
+  // Fills in the replica's standing, its disk, and what it waits for. `applied`: the last entry that it has applied.
+  void Describe(LogIndex applied, v1::StatusReply& reply) const;
   // Returns whether the replica may found a cell if its log is empty.
   bool MayFound(Time now) const { return founding_.standing(now) == v1::STANDING_MEMBER; }
   // Checks another replica's evidence that this one is stale or removed, and if it holds, marks the directory.
@@ -56,6 +60,7 @@ class Standing {
   v1::Standing StandingAt(const raft::Context& ctx, const raft::Raft& raft) const;
   // Sets the handshake for connections that are accepted from now on.
   void Announce(const raft::Raft& raft, Effects& out);
+  bool IsUnclaimed(const raft::Raft& raft) const { return !raft.log().last() && !founding_.claimed(); }
   void ReadFeaturesInLog(const raft::Raft& raft, const cell::Cell& cell, LogIndex applied);
 
   const ServerConfig* config_;
@@ -67,6 +72,9 @@ class Standing {
   std::pair<uint64_t, uint64_t> requirements_;  // version of the configuration, and features, at the last UpdateRequirements
   uint64_t features_in_log_ = 0;                // of a leader: enabled by its entries up to `features_read_`, applied or not
   LogIndex features_read_;
+  Term leader_term_;  // these two: of the latest message of a leader
+  Time leader_heard_at_ = 0;
+  LogIndex owed_;  // committed when this replica met that leader
 };
 
 }  // namespace bramah::replica

@@ -22,7 +22,7 @@ class StandingTest : public testing::Test {
     v1::Hello theirs;
     theirs.set_member(2);
     theirs.set_cell_id(9);
-    standing_.Hear(raft_, theirs, /*dialled=*/true);
+    standing_.Hear(raft_, theirs, /*dialled=*/ReplicaId(2));
     standing_.Follow(ctx_, raft_);
   }
 
@@ -85,6 +85,29 @@ TEST_F(StandingTest, ALeaderRequiresAFeatureBeforeItsEntryIsApplied) {
   cluster_.Propose(1, command.SerializeAsString());
   EXPECT_TRUE(standing_.UpdateRequirements(raft_, cell_, LogIndex()));
   EXPECT_EQ(standing_.RequiredFeatures(raft_, cell_), uint64_t{v1::FEATURE_LOCKS});
+}
+
+TEST_F(StandingTest, SaysThatItIsUnclaimedOnlyUntilItHearsOfACell) {
+  EXPECT_TRUE(standing_.hello().unclaimed());
+  HearOfACell();
+  EXPECT_FALSE(standing_.hello().unclaimed());
+}
+
+TEST_F(StandingTest, LacksWhatWasCommittedWhenItMetTheLeader) {
+  const auto lacks_after = [this](Time at, uint64_t term, uint64_t commit) {
+    v1::AppendRequest request;
+    request.set_term(term);
+    request.set_commit(commit);
+    standing_.HearLeader(at, request);
+    v1::StatusReply reply;
+    standing_.Describe(/*applied=*/LogIndex(10), reply);
+    return reply.lacks_entries();
+  };
+  EXPECT_EQ(lacks_after(0, 2, 10), 0u);
+  EXPECT_EQ(lacks_after(kSecond, 2, 15), 0u) << "a follower under load is always a little behind";
+  EXPECT_EQ(lacks_after(kSecond, 1, 99), 0u) << "a deposed leader";
+  EXPECT_EQ(lacks_after(4 * kSecond, 2, 20), 10u) << "it has been away";
+  EXPECT_EQ(lacks_after(4 * kSecond, 3, 30), 20u) << "another leader";
 }
 
 }  // namespace

@@ -94,12 +94,12 @@ class LoneServer : public LoneDriver {
     return Connect(hello);
   }
   // One that says also this of itself.
-  ConnId Connect(v1::Hello hello) {
+  ConnId Connect(v1::Hello hello, const Proven* proven = nullptr) {
     hello.set_version(1);
     hello.set_cell(config_.cell);
     if (hello.role() == v1::Hello::UNKNOWN) hello.set_role(v1::Hello::CLIENT);
     last_conn_ += 2;
-    Step(ConnUp{ConnId(last_conn_), &hello});
+    Step(ConnUp{ConnId(last_conn_), &hello, proven});
     return ConnId(last_conn_);
   }
   // Another member's.

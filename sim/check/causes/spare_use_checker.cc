@@ -33,8 +33,10 @@ void SpareUseChecker::Answered(Time at, CallId call, const v1::Outcome& outcome)
   if (dead == outcome.members().end()) return;
   const auto& members = outcome.configuration().members();
   for (const v1::Member& spare : round.mapped()) {
-    const auto blocks = [&spare](const v1::Member& member) {
-      return member.seat() != v1::SEAT_VOTER || member.id() >= spare.id() || member.endpoint() == spare.endpoint();
+    const auto blocks = [&](const v1::Member& member) {
+      const auto lives = [&](const v1::MemberState& state) { return state.id() == member.id() && state.silent_ns() < dead_for_; };
+      const bool has_endpoint = member.endpoint() == spare.endpoint() && std::ranges::any_of(outcome.members(), lives);
+      return member.seat() != v1::SEAT_VOTER || member.id() >= spare.id() || has_endpoint;
     };
     if (spare.id() <= outcome.configuration().latest_member() || std::any_of(members.begin(), members.end(), blocks)) continue;
     reporter_->Judged("cause.feature");

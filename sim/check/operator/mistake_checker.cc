@@ -19,8 +19,9 @@ void MistakeChecker::Made(ReplicaId replica, Mistake mistake) {
   seen.stopped = seen.knows_claim = seen.knows_evidence = seen.exposed = seen.met_cell = false;
 }
 
-void MistakeChecker::Booted(Time at, ReplicaId replica, bool may_found) {
+void MistakeChecker::Booted(Time at, ReplicaId replica, bool may_found, bool with_all) {
   Of(replica).booted_at = at;
+  Of(replica).with_all = with_all;
   Of(replica).may_found = may_found;
 }
 
@@ -156,8 +157,14 @@ void MistakeChecker::Acted(Time at, ReplicaId replica, const char* how) {
 
 void MistakeChecker::Founded(Time at, ReplicaId replica) {
   const Seen& seen = Of(replica);
+  const auto survivor =
+      std::ranges::find_if(seen_, [](const Seen& other) { return other.mistake == Mistake::kNone && other.cell_now != 0; });
   reporter_->Judged("operator.founding");
-  if (!seen.may_found) {
+  if (seen.with_all && survivor != seen_.end()) {
+    reporter_->Report("operator.founding", at,
+                      absl::StrCat("r", replica.value(), " founds a second cell, although r", survivor - seen_.begin() + 1,
+                                   " has kept the first"));
+  } else if (!seen.may_found) {
     reporter_->Report("operator.founding", at,
                       absl::StrCat("r", replica.value(), " founds a cell, although it is configured never to"));
   } else if (seen.met_cell) {

@@ -4,7 +4,7 @@
 //                         reaches it when faults have ended; no other replica stops as stale; a witness rejects the copy's
 //                         greeting, and every replica that of a member on another disk than the recorded one
 //   operator.founding     an empty replica founds no cell if that is forbidden, before its wait is over, or after it has met a
-//                         replica of a cell or a founder with other members
+//                         replica of a cell or a founder with other members; nor, if it needs all members, while one has its cell
 //
 // A witness is a running replica that was told, before the mistake, of more than the copy holds. If a replica votes,
 // acknowledges, leads or founds before any such evidence has reached it, the mistake is one of those that cannot be detected: the
@@ -33,8 +33,8 @@ class MistakeChecker {
 
   // From its next start on the replica runs with this mistake. kNone: the mistake was corrected.
   void Made(ReplicaId replica, Mistake mistake);
-  // `may_found`: false if it was told never to found a cell.
-  void Booted(Time at, ReplicaId replica, bool may_found = true);
+  // `may_found`: false if it was told never to found a cell. `with_all`: it was told to found one only with all members.
+  void Booted(Time at, ReplicaId replica, bool may_found = true, bool with_all = false);
   void Crashed(ReplicaId replica);
   // A message or a greeting of one replica reaches another; AfterStep of that step follows.
   void Delivered(ReplicaId from, ReplicaId to, const Message& message);
@@ -79,6 +79,7 @@ class MistakeChecker {
     bool ready = false;
     Time booted_at = 0;
     bool may_found = true;
+    bool with_all = false;
     uint64_t boot = 0;     // as its greetings name it
     LogIndex commit;
     LogIndex boot_last;    // of its log

@@ -205,5 +205,16 @@ TEST_F(MistakeCheckerTest, AWitnessMustSayWhyItRejectsACopy) {
   }
 }
 
+TEST_F(MistakeCheckerTest, FoundingWithAllMembersIsNeverExcusedWhileOneHasTheCell) {
+  FakeReplica survivor;
+  survivor.view().cell_id = 7;
+  checker_.AfterStep(0, kR2, survivor.Step(), Effects());
+  checker_.Made(kR1, Mistake::kEmptied);
+  checker_.Booted(0, kR1, /*may_found=*/true, /*with_all=*/true);
+  Step(0);
+  Lead(2 * kSecond);
+  EXPECT_EQ(Fired(), "operator.founding");
+}
+
 }  // namespace
 }  // namespace bramah::sim

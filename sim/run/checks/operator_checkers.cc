@@ -47,7 +47,8 @@ OperatorCheckers::OperatorCheckers(const OperatorSettings& settings, Nodes& node
 }
 
 void OperatorCheckers::Booted(Time at, ReplicaId replica) {
-  mistakes_.Booted(at, replica, nodes_.ConfigOf(replica.value() - 1).may_found);
+  const replica::ServerConfig& config = nodes_.ConfigOf(replica.value() - 1);
+  mistakes_.Booted(at, replica, config.founding.allowed, config.founding.with_all);
 }
 
 void OperatorCheckers::Delivered(Time at, ReplicaId from, ReplicaId to, const Message& message) {

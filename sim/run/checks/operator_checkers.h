@@ -16,6 +16,7 @@
 #include "sim/check/operator/lineage_checker.h"
 #include "sim/check/operator/mistake_checker.h"
 #include "sim/check/operator/order_checker.h"
+#include "sim/check/operator/rejoin_checker.h"
 #include "sim/check/operator/replacement_checker.h"
 #include "sim/check/raft/change_checker.h"
 #include "sim/check/raft/traffic_checker.h"
@@ -50,6 +51,10 @@ class OperatorCheckers {
 
   // ---- what the operator does
   void MistakeMade(ProcessId replica, MistakeChecker::Mistake mistake) { mistakes_.Made(ReplicaId(replica + 1), mistake); }
+  // A pod has compared its status with another replica's, and is to take the id `chosen`.
+  void RejoinPlanned(Time at, const v1::StatusReply& own, const v1::StatusReply& other, std::optional<uint32_t> chosen) {
+    CheckRejoin(at, members(), own, other, chosen, *checkers_.reporter());
+  }
   // All replicas of the cell have been stopped, and `from` becomes the next cell, on a disk made by `ops`.
   void Restored(Time at, const backup::Backup& from, const backup::Founder& founder, const std::vector<FileOp>& ops,
                 bool at_once);

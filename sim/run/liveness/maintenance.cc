@@ -76,7 +76,8 @@ uint32_t Maintenance::FindSpare(const v1::Configuration& members) const {
   for (const v1::Member& member : members.members()) latest = std::max(latest, member.id());
   for (uint32_t id = latest + 1; id <= world_.replicas(); ++id) {
     const replica::ServerView* const view = ServerAt(world_, id - 1);
-    if (view != nullptr && view->ready && !view->log->last() && !world_.HasLostDisk(id - 1)) return id;
+    if (view == nullptr || world_.EndpointAt(id - 1).empty()) continue;  // Another spare may have taken its endpoint.
+    if (view->ready && !view->log->last() && !world_.HasLostDisk(id - 1)) return id;
   }
   return 0;
 }

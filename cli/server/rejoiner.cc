@@ -1,0 +1,125 @@
+#include "cli/server/rejoiner.h"
+
+#include <chrono>
+#include <condition_variable>
+#include <filesystem>
+#include <mutex>
+#include <system_error>
+#include <thread>
+#include <utility>
+
+#include "bramah/internal/command_line/text.h"
+#include "cli/base/wildcard.h"
+#include "cli/server/data_directory.h"
+#include "net_real/base/clock.h"
+
+namespace bramah::cli {
+namespace {
+
+constexpr std::chrono::seconds kAskEvery(1);
+constexpr Duration kAnswerPatience = 2 * kSecond;
+
+}  // namespace
+
+std::optional<net_real::Failure> ProblemOfSlots(const net_real::ServerOptions& options) {
+  const auto bad = [](std::string cause, std::string remedy) {
+    return net_real::Failure{net_real::kExitConfig, "bad_configuration", std::move(cause), std::move(remedy)};
+  };
+  if (options.members.empty()) return bad("--rejoin needs the endpoints of all replicas", "pass --members instead of --join");
+  for (const auto& [id, endpoint] : options.members) {
+    if (id == 0 || id > admin::kSlotsMax)
+      return bad("--rejoin cannot derive new ids from " + std::to_string(id), "number the --members from 1 to 16");
+    if (IsWildcard(endpoint))
+      return bad("--rejoin cannot use the wildcard address " + endpoint, "name each machine in --members");
+  }
+  return std::nullopt;
+}
+
+Rejoiner::Rejoiner(const net_real::ServerOptions& options)
+    : slot_{options.id, options.members.at(options.id)}, cell_(options.cell) {
+  for (const auto& [id, endpoint] : options.members) {
+    if (id != options.id) others_.push_back(endpoint);
+  }
+}
+
+std::optional<net_real::Failure> Rejoiner::Prepare(net_real::ServerOptions& options) {
+  // Renaming a symbolic link would put the next directory on another disk.
+  std::error_code error;
+  std::filesystem::path path = std::filesystem::weakly_canonical(std::filesystem::absolute(options.directory, error), error);
+  if (!path.has_filename()) path = path.parent_path();
+  if (!error) options.directory = path.string();
+  directory_ = options.directory;
+  if (auto failure = CheckRenamable(directory_)) return failure;
+  options.listen = net_real::ListenEndpoint(options);
+  options.id = IdInDirectory(directory_).value_or(options.id);
+  if (options.id != slot_.number) options.members.clear();
+  if (options.tls.empty()) return std::nullopt;
+  tls_ = std::make_shared<net_real::TlsDirectory>();
+  return tls_->Open(options.tls, {cell_, kAnyReplica.value(), options.certificate_grace});
+}
+
+std::optional<net_real::Failure> Rejoiner::Run(net_real::RealServer& server) {
+  const std::jthread asker([this, &server](const std::stop_token& stop) { Watch(stop, server); });
+  return server.Run();
+}
+
+void Rejoiner::Watch(const std::stop_token& stop, net_real::RealServer& server) {
+  std::mutex mutex;
+  std::unique_lock lock(mutex);
+  std::condition_variable_any pause;
+  while (!pause.wait_for(lock, stop, kAskEvery, [&stop] { return stop.stop_requested(); })) {
+    const std::optional<net_real::ReplicaMetrics> metrics = server.Measure(kSecond);
+    if (!metrics.has_value() || (metrics->has_master && metrics->status.standing() == v1::STANDING_MEMBER)) continue;
+    const std::optional<v1::StatusReply> master = FindMaster();
+    if (!master.has_value()) continue;
+    server.StopIf([this, master = *master](const v1::StatusReply& own) {
+      const std::optional<uint32_t> id = admin::PlanRejoin(slot_, own, master);
+      if (id.has_value()) next_ = {.from = own.member(), .to = *id, .has_log = own.last_index() != 0};
+      return id.has_value();
+    });
+  }
+}
+
+std::vector<net_real::ReplicaStatus> Rejoiner::Ask(const std::vector<std::string>& endpoints) const {
+  if (tls_ != nullptr) tls_->Refresh(net_real::Now());
+  const bool encrypts = tls_ != nullptr && tls_->current().mode != net_real::TlsMode::kAccept;
+  std::vector<net_real::ReplicaStatus> answers = net_real::AskStatus(endpoints, kAnswerPatience, encrypts ? tls_ : nullptr);
+  std::erase_if(answers, [this](const net_real::ReplicaStatus& answer) { return !answer.reachable || answer.cell != cell_; });
+  return answers;
+}
+
+// The master may be a member that was added by hand, at none of the listed endpoints.
+std::optional<v1::StatusReply> Rejoiner::FindMaster() const {
+  std::vector<std::string> endpoints = others_;
+  for (int round = 0; round < 2 && !endpoints.empty(); ++round) {
+    std::optional<v1::StatusReply> master;
+    for (const net_real::ReplicaStatus& answer : Ask(std::exchange(endpoints, {}))) {
+      const v1::StatusReply& status = answer.reply;
+      if (status.phase() == "serving" && (!master.has_value() || status.epoch() > master->epoch())) master = status;
+      if (status.hears_leader()) endpoints = {status.master_endpoint()};
+    }
+    if (master.has_value()) return master;
+  }
+  return std::nullopt;
+}
+
+std::optional<net_real::Failure> Rejoiner::BecomeSpare(net_real::ServerOptions& options) {
+  const Change change = std::exchange(next_, std::nullopt).value_or(Change());
+  options.id = change.to;
+  options.members.clear();
+  return change.to == change.from ? std::nullopt : SetAside(directory_, change.from, change.has_log);
+}
+
+std::string Rejoiner::Announcement() const {
+  const Change change = next_.value_or(Change());
+  const std::string kept = ", and its log stays in " + OneLine(directory_) + ".former-" + std::to_string(change.from);
+  return "the cell has no place for this directory, so the replica rejoins as replica " + std::to_string(change.to) +
+         (change.has_log ? kept : "");
+}
+
+std::string Rejoiner::Invitation(uint32_t id) const {
+  return "this replica is waiting as a spare for 'bramah members watch', or for: bramah members add " + std::to_string(id) + "=" +
+         OneLine(slot_.endpoint);
+}
+
+}  // namespace bramah::cli

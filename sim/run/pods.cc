@@ -1,0 +1,73 @@
+#include "sim/run/pods.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/plan/plan.h"
+#include "sim/plan/streams.h"
+#include "sim/run/checks/operator_checkers.h"
+#include "sim/run/nodes.h"
+
+namespace bramah::sim {
+
+Pods::Pods(World& world, OperatorCheckers& checkers, std::function<void(ProcessId)> retire)
+    : world_(world), checkers_(checkers), retire_(std::move(retire)) {
+  if (!world.plan().pods()) return;
+  const uint32_t founders = FoundersOf(world.plan());
+  for (ProcessId id = 0; id < founders; ++id) pods_.push_back({{id + 1, EndpointOf(id + 1), founders}, id});
+  for (ProcessId id = founders; id + 1 < world.replicas(); ++id) world.Restart(id, kNever);
+  due_ = ElectionMinOf(world.plan());
+}
+
+std::optional<v1::StatusReply> Pods::StatusOf(ProcessId process) const {
+  const auto* const node = static_cast<const ServerNode*>(world_.NodeOf(process));
+  if (node == nullptr || !node->view().ready || node->view().halted || world_.IsPaused(process)) return std::nullopt;
+  return node->server().Status(world_.ClockOf(process).ToLocal(world_.now()));
+}
+
+// A pod asks any other one, master or not, and the answer takes one look or several.
+void Pods::Look() {
+  due_ = world_.now() + ElectionMinOf(world_.plan());
+  Dice dice(world_.plan().seed(), Stream::kPods, static_cast<uint64_t>(world_.now()));
+  for (Pod& pod : pods_) {
+    const std::optional<v1::StatusReply> own = StatusOf(pod.process);
+    if (!own.has_value()) continue;
+    if (pod.answer.has_value()) {
+      if (dice.Hit(700'000)) Decide(pod, *own);
+    } else if (own->standing() != v1::STANDING_MEMBER || (!own->hears_leader() && own->role() != "leader")) {
+      const ProcessId asked = pods_[Below(dice.Roll(), pods_.size())].process;
+      const Links& links = world_.links();
+      if (!links.IsCut(pod.process, asked) && !links.IsCut(asked, pod.process)) pod.answer = StatusOf(asked);
+    }
+  }
+}
+
+void Pods::Decide(Pod& pod, const v1::StatusReply& own) {
+  const v1::StatusReply answer = std::exchange(pod.answer, std::nullopt).value_or(v1::StatusReply());
+  const std::optional<uint32_t> id = admin::PlanRejoin(pod.slot, own, answer);
+  checkers_.RejoinPlanned(world_.now(), own, answer, id);
+  if (!id.has_value() || *id >= world_.replicas()) return;  // The plan has no process left for that id.
+  world_.Note(absl::StrCat(world_.NameOf(pod.process), " has lost its place, and rejoins as r", *id));
+  MoveTo(pod, *id - 1);
+}
+
+void Pods::MoveTo(Pod& pod, ProcessId process) {
+  pod.answer.reset();
+  if (pod.process == process) return;
+  retire_(std::exchange(pod.process, process));
+  world_.SetEndpoint(process, pod.slot.endpoint);
+  world_.Revive(process);
+}
+
+bool Pods::Reset(ProcessId founder) {
+  if (founder >= pods_.size()) return false;
+  MoveTo(pods_[founder], founder);
+  return true;
+}
+
+void Pods::End() {
+  pods_.clear();
+  due_ = kNever;
+}
+
+}  // namespace bramah::sim
