@@ -13,6 +13,8 @@ help:
 	@echo 'make deb                   build Debian packages of them, and of the Python package: bin/*.deb'
 	@echo 'make wheel                 build the Python package with all that it needs: bin/*.whl'
 	@echo 'make archive               build an archive of the program that needs only the C library: bin/*.tar.xz'
+	@echo 'make image                 build a container image without a container engine: bin/bramah-image.tar'
+	@echo 'make test-kubernetes       test the image and the Helm chart on a cluster in namespaces of its own; needs root'
 	@echo 'make fuzz                  run each fuzz target for one minute, one target per core'
 	@echo 'make mutants [IDS="..."]   build all bugs of testdata/mutants at once and hunt each: bin/mutants.html'
 	@echo 'make bench                 measure the simulator on testdata/plans/bench.plan'
@@ -46,6 +48,13 @@ deb:
 archive:
 	@tools/setup $(BUILD_PACKAGES) packaging/packages.txt
 	@packaging/archive
+
+image:
+	@tools/setup $(BUILD_PACKAGES) packaging/image_packages.txt
+	@packaging/image
+
+test-kubernetes: image
+	@tools/kubernetes/cluster tools/kubernetes/chart_test.py
 
 wheel:
 	@tools/setup $(BUILD_PACKAGES) packaging/wheel_packages.txt
