@@ -1,5 +1,5 @@
 # The front door. Everything is built by Bazel; these targets are the commands worth remembering.
-.PHONY: help setup build debug install deb archive wheel demo papers picture test test-all fuzz mutants bench bench-core bench-peers features sizes
+.PHONY: help setup build debug install deb archive image wheel demo papers picture test test-all test-kubernetes fuzz mutants bench bench-core bench-peers features sizes
 
 help:
 	@echo 'make demo                  build, then a short tour: simulate, catch a planted bug, run a real cell'
