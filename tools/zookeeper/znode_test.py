@@ -64,7 +64,7 @@ class Znodes(CellCase):
         for verb in ("ls", "cat", "stat"):
             with self.subTest(verb):
                 denial = self.znode(verb, "/t/closed", code=77).stderr
-                self.assertRegex(denial, b"^bramah: permission_denied: .*sasl.*--superuser")
+                self.assertRegex(denial, b"^bramah: permission_denied: .*sasl.*--zookeeper-superuser")
                 self.znode(verb, "/t/closed", "--digest", "-", stdin=b"ann:wrong\n", code=77)
                 self.znode(verb, "/t/closed", "--digest", "-", stdin=b"bob:other\r\nann:se:cret \r\n")
                 self.assertRegex(self.znode(verb, "/t/missing", code=75).stderr, b"^bramah: not_found: ")
@@ -90,6 +90,12 @@ class Znodes(CellCase):
         self.assertEqual(self.znode("cat", "/sasl", "--tls", other["repairer"]).stdout, b"hers")
         del self.environment["BRAMAH_TLS"]
         self.assertIn("--tls", self.bramah("znode", "ls", "/", "--zookeeper", self.hosts[0], "--timeout", "3s", code=69).stderr)
+
+    def test_the_password_of_a_super_digest_passes_all_acls(self):
+        self.start_cell("--", "--zookeeper-superuser", "digest:" + security.make_digest_acl_credential("super", "right"))
+        self.session().create("/sasl", b"hers", acl=[security.make_acl("sasl", "ann", read=True)])
+        self.znode("cat", "/sasl", "--digest", "-", stdin=b"super:wrong\n", code=77)
+        self.assertEqual(self.znode("cat", "/sasl", "--digest", "-", stdin=b"super:right\n").stdout, b"hers")
 
     def test_a_dead_or_stopped_master_is_skipped(self):
         self.start_cell()
