@@ -459,19 +459,17 @@ TEST_F(CellTest, CommandIsStoppedBeforeTheLeaseEndsWhenTheCellIsGone) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "3", "--", "--lease", "5s", "--keepalive-margin", "2s"}));
   const std::vector<pid_t> replicas = ReplicaProcesses();
   ASSERT_EQ(replicas.size(), 3u);
-  const auto session = Start({"session"});
   // It ignores SIGTERM, so only SIGKILL ends it.
   const auto holder = Start({"lock", "/ls/local/l", "--", "sh", "-c",
                              "trap 'echo asked' TERM; echo $$ > " + scratch_ + "/pid; while :; do sleep 0.05; done"});
-  ASSERT_TRUE(WaitFor([&] {
-    return fs::exists(scratch_ + "/pid") && fs::file_size(scratch_ + "/pid") > 0 &&
-           session->out().find(" active ") != std::string::npos;
-  }));
+  ASSERT_TRUE(WaitFor([&] { return fs::exists(scratch_ + "/pid") && fs::file_size(scratch_ + "/pid") > 0; }));
   pid_t child = 0;
   std::ifstream(scratch_ + "/pid") >> child;
+  // This session's lease begins just before the cell stops, so it ends with the lock's, however long the command took to start.
+  const auto session = Start({"session"});
+  ASSERT_TRUE(WaitFor([&] { return session->out().find(" active ") != std::string::npos; }));
   SignalAll(replicas, SIGSTOP);
   bool dead_before_jeopardy = false;
-  // The session was opened before the lock's: when it is in jeopardy the lock's lease has at most moments left.
   ASSERT_TRUE(WaitFor([&] {
     const bool jeopardy = session->out().find("jeopardy") != std::string::npos;
     dead_before_jeopardy = dead_before_jeopardy || (!jeopardy && kill(child, 0) != 0);
