@@ -14,6 +14,7 @@ from typing import Callable, NamedTuple
 
 from puresasl.client import SASLClient
 
+from c_client import NO_NODE, CClient
 from comparison import OPEN, Server, brief, describe_difference
 from harness import PATIENCE, CellCase, word
 from random_steps import CONTAINER, EPHEMERAL, HOUR_MS, PERSISTENT, TTL, TTL_MAX_MS, TTL_SEQUENTIAL, RandomSteps
@@ -21,6 +22,7 @@ from raw_client import CLOSED, Session, encode_request
 
 SEEDS = range(*map(int, os.environ.get("SEEDS", "0..40").split("..")))
 STEPS = 300
+RAISED = 4 << 20
 SEED_SECONDS_MAX = 20  # a cell deletes an empty container after 30 s, so a seed on a slow machine ends early
 CONNECT = [(client, "connect", client, HOUR_MS) for client in range(3)]
 
@@ -89,13 +91,31 @@ def set_data_of_size(path, size):
 
 
 class Differential(CellCase):
-    def start(self, *flags, settings=(), properties=()):
+    def start(self, *flags, settings=(), properties=(), election="5s"):
         """Starts both servers. Unless `properties` say otherwise, ZooKeeper deletes no container or TTL znode."""
-        _, host = self.start_zookeeper("authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider", *settings,
-                                       properties=["znode.container.checkIntervalMs=2000000000", *properties])
-        self.start_cell("--", "--election-min", "5s", *flags)  # an election would close connections
+        sasl = "authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider"
+        self.zookeeper, host = self.start_zookeeper(sasl, *settings,
+                                                    properties=["znode.container.checkIntervalMs=2000000000", *properties])
+        self.start_cell("--", "--election-min", election, *flags)  # an election would close connections
         self.both_hosts = [[host], self.hosts]
-        self.until("all serve", lambda: all("Mode: " in word(each, "srvr") for each in [host, *self.hosts]))
+        self.await_all()
+
+    def await_all(self):
+        self.until("all serve", lambda: all("Mode: " in word(each, "srvr") for hosts in self.both_hosts for each in hosts))
+
+    def restart_zookeeper(self):
+        self.zookeeper.kill()
+        self.zookeeper.wait()
+        self.zookeeper = self.spawn("zookeeper", self.zookeeper.args)
+
+    def fail_over(self, servers):
+        """Kills ZooKeeper and the master. All clients lose their connections, and keep their sessions."""
+        for server in servers:
+            for client in server.clients:
+                client.disconnect()
+        self.restart_zookeeper()
+        self.kill_master()
+        self.await_all()
 
     def start_with_ttl(self, *flags, properties=()):
         self.start("--zookeeper-ttl", *flags, properties=["zookeeper.extendedTypesEnabled=true", *properties])
@@ -118,14 +138,17 @@ class Differential(CellCase):
         with self.servers() as servers:
             return [self.agreed(servers, step) for step in CONNECT + steps][len(CONNECT):]
 
-    def run_seed(self, seed, seen):
-        """Counts in `seen` the errors of each operation, and the kinds of events."""
+    def run_seed(self, seed, seen, failovers=()):
+        """Counts in `seen` the errors of each operation, and the kinds of events. `failovers` are numbers of steps."""
         steps, end = RandomSteps(seed, f"/seed{seed}", is_deliberate), time.monotonic() + SEED_SECONDS_MAX
         command = f"SEEDS={seed}..{seed + 1} TRACE=1 tools/zookeeper/differential_test.py {self.id().split('.', 1)[1]}"
         with self.servers() as servers:
             for number in range(STEPS):
                 if time.monotonic() > end:
                     break
+                if number in failovers:
+                    self.fail_over(servers)
+                    steps.lose_connections()
                 step = steps.next()
                 outcome = self.agreed(servers, step, f"\nat step {number}; reproduce with: {command}")
                 if "TRACE" in os.environ:
@@ -153,6 +176,31 @@ class Differential(CellCase):
     def test_random_requests_with_ttl(self):
         self.start_with_ttl()
         self.run_seeds(("createTTL", "OK"), ("createTTL", "BadArguments"))
+
+    def test_random_requests_with_raised_limits_across_failovers(self):
+        self.start("--zookeeper-request-max", RAISED, properties=[f"jute.maxbuffer={RAISED}"], election="1s")
+        seen = collections.Counter()
+        for seed in SEEDS[:4]:
+            with self.subTest(seed=seed):
+                self.run_seed(seed, seen, failovers=(STEPS // 3, 2 * STEPS // 3))
+        self.assertGreater(sum(count for (kind, _), count in seen.items() if kind == "event"), 0)
+
+    def test_the_c_client_keeps_many_watches_across_a_failover(self):
+        self.start("--zookeeper-request-max", RAISED, properties=[f"jute.maxbuffer={RAISED}"], election="1s")
+        paths = [f"/{number:05}".ljust(100, "n") for number in range(11_000)]  # one setWatches of more than 1 MiB
+        changed = paths[::110]
+        for hosts, fail_over in zip(self.both_hosts, (self.restart_zookeeper, self.kill_master)):
+            watcher = self.enterContext(contextlib.closing(CClient(hosts)))
+            self.until("a session", lambda: watcher.connections)
+            self.assertEqual({watcher.watch_exists(path) for path in paths}, {NO_NODE})
+            before = watcher.connections
+            fail_over()
+            self.until("the session is resumed", lambda: watcher.connections > before and watcher.watch_exists("/") == 0)
+            writer = self.session(hosts)
+            for path in changed:
+                writer.create(path)
+            self.until(f"all events arrive from {hosts}", lambda: len(watcher.created) >= len(changed))
+            self.assertEqual(watcher.created, changed)
 
     def test_a_wrong_response_or_a_lost_event_is_reported_with_its_seed(self):
         self.start("--zookeeper-ttl")  # but not in ZooKeeper

@@ -64,6 +64,10 @@ class RandomSteps:
             if response[0] == "OK" and request[0].startswith("create"):
                 self.created.append(response[1].decode())
 
+    def lose_connections(self) -> None:
+        self.connected = [False] * CLIENTS
+        self.queued.clear()
+
     def pick(self, *choices: Any) -> Any:
         return self.random.choice(choices)
 
