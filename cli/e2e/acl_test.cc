@@ -124,7 +124,7 @@ TEST_F(AclTest, EveryWayToWriteAListRefusesACommentAndWarnsOfJoinedNames) {
   };
   for (const std::string way : {"put", "input", "create", "batch"}) {
     SCOPED_TRACE(way);
-    EXPECT_EQ(write(way, "ann # bob left").code, 65);
+    for (const char* text : {"ann # bob left", "ann# not bob", "ann // not bob"}) EXPECT_EQ(write(way, text).code, 65) << text;
     EXPECT_NE(Run({"cat", list}).code, 0);
     EXPECT_EQ(write(way, "ann #bob", {"--force"}).code, 0);
     EXPECT_EQ(write(way, "ann c#d").err, "");

@@ -18,7 +18,8 @@ std::vector<std::string> PrincipalsIn(std::string_view path, std::string_view co
 
 std::optional<Failure> RefuseAclComment(std::string_view path, std::string_view contents) {
   for (const std::string& word : PrincipalsIn(path, contents)) {
-    if (!net_real::Trimmed(word).starts_with('#')) continue;
+    const std::string trimmed(net_real::Trimmed(word));
+    if (!trimmed.starts_with('#') && !trimmed.ends_with('#') && !trimmed.starts_with("//")) continue;
     return Failure{net_real::kExitBadData, "acl_comment",
                    "an ACL has no comments, so '" + Escaped(word) + "' and each word after it would be a principal",
                    "remove the comment, or add --force"};
@@ -42,7 +43,7 @@ void WarnOfAclList(const Context& context, std::string_view path, std::string_vi
 }
 
 void AddAclForceFlag(CLI::App& verb, bool& force) {
-  verb.add_flag("--force", force, "Write an ACL even if a word in it begins with '#'");
+  verb.add_flag("--force", force, "Write an ACL even if it seems to have a comment");
 }
 
 }  // namespace bramah::cli

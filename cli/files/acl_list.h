@@ -13,7 +13,7 @@ namespace bramah::cli {
 
 // Each takes a path within a cell, and does nothing unless that is an ACL file.
 
-// Fails with exit 65 if a word begins with '#', because the words of that comment would get the list's rights.
+// Fails with exit 65 if a word seems to begin a comment, whose words would get the list's rights.
 std::optional<Failure> RefuseAclComment(std::string_view path, std::string_view contents);
 // Returns the first word that looks like several names, or like one with white space around it; empty if there is none.
 std::string FindJoinedNames(std::string_view path, std::string_view contents);
