@@ -362,6 +362,7 @@ TEST_F(JobTest, OnlyABusyLockGivesTheConflictExitCodeAlsoDuringAMinimumHold) {
   const std::string ran = scratch_ + "/ran";
   const auto first = Start({"lock", kLock, "--hold-at-least", "1h", "--", "sh", "-c", "echo $$ > " + ran + "; exit 3"});
   ASSERT_TRUE(WaitFor([&] { return Read(ran).ends_with('\n') && StateOf(std::stoi(Read(ran))) == 0; }));
+  first->process().Signal(SIGUSR1);
   const Finished skipped = Run({"lock", kLock, "--try", "--conflict-exit-code", "0", "--", "echo", "second"});
   EXPECT_EQ(skipped.code, 0);
   EXPECT_EQ(skipped.out + skipped.err, "");
@@ -372,6 +373,20 @@ TEST_F(JobTest, OnlyABusyLockGivesTheConflictExitCodeAlsoDuringAMinimumHold) {
   first->process().Signal(SIGTERM);
   EXPECT_EQ(first->Wait().code, 3);
   EXPECT_EQ(Run({"lock", kLock, "--try", "--hold-at-least", "100ms", "--", "true"}).code, 0);
+}
+
+TEST_F(JobTest, AnOutageThatBeginsDuringTheWaitIsNoConflict) {
+  const auto shows = [this](const char* field) {
+    return json::parse(Run({"locks", "list", "-o", "json"}).out).value(json::json_pointer(field), 0) == 1;
+  };
+  const auto holder = Start({"lock", kLock, "--", "sleep", "600"});
+  ASSERT_TRUE(WaitFor([&] { return Run({"lock", kLock, "--try", "--conflict-exit-code", "9", "--", "true"}).code == 9; }));
+  const std::vector<pid_t> replicas = ReplicaProcesses();
+  const auto waiter = Start({"lock", kLock, "--timeout", "6s", "--conflict-exit-code", "0", "--", "true"});
+  ASSERT_TRUE(WaitFor([&] { return shows("/locks/0/waiter_count"); }));
+  SignalAll(replicas, SIGSTOP);
+  EXPECT_NE(waiter->Wait().code, 0);
+  SignalAll(replicas, SIGCONT);
 }
 
 }  // namespace

@@ -158,6 +158,7 @@ class Run {
   void On(const Arrival& arrival) {
     if (arrival.number == SIGTSTP) return Pause(arrival);
     signalled_ = signalled_ || IsFatal(arrival.number);
+    hurried_ = hurried_ || AsksToEnd(arrival.number);
     if (!ReachedTheGroup(arrival)) return Send(arrival.number);
     // A command that has left the group, as timeout(1) does, has not heard the key.
     if (getpgid(command_.pid()) != getpgrp()) command_.Signal(arrival.number);
@@ -232,7 +233,7 @@ class Run {
     Survey(now);
     const bool ended = command_.Poll();
     if (ended && guard_.fired()) return Kill() == 0 || now >= leave_at_;
-    if (ended && !AwaitsOthers(now)) return signalled_ || lease_end == 0 || now - began_at_ >= wish_.hold_at_least;
+    if (ended && !AwaitsOthers(now)) return hurried_ || lease_end == 0 || now - began_at_ >= wish_.hold_at_least;
     if (!ended) FollowIfStopped(now);
     const bool overdue = holding_.session->status().late && now - continued_at_ >= kCatchUp;
     const ChildGuard::Action action = guard_.Look(now, {lease_end != 0, lease_end, overdue});
@@ -278,6 +279,7 @@ class Run {
   Time continued_at_ = 0;     // this process
   Time ended_at_ = kNever;    // the command, after a signal
   bool signalled_ = false;    // a signal has arrived that may end the command
+  bool hurried_ = false;      // a signal has ended the minimum hold
   bool named_ = false;        // a process that the command has left running
   bool warned_ = false;       // that somebody is out of reach
   bool told_ = false;         // that the lock is lost

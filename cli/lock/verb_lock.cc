@@ -13,17 +13,22 @@ namespace bramah::cli {
 namespace {
 
 // Whether another client has the lock, as opposed to a mistake or an outage.
-bool IsBusy(const Failure& failure) {
-  return failure.code == "lock_conflict" || failure.code == "lock_delayed" || failure.code == "lock_timeout";
+bool IsBusy(const Failure& failure, const LockWish& wish, Holding& holding) {
+  if (failure.code != "lock_timeout") return failure.code == "lock_conflict" || failure.code == "lock_delayed";
+  // The cell may have stopped during the wait.
+  const absl::Status asked = holding.session->GetStat(FormatGlobalName(wish.target.cell, wish.target.path)).status();
+  return asked.ok() || absl::IsNotFound(asked) || absl::IsPermissionDenied(asked);
 }
 
 int RunLock(const Context& context, LockWish wish, std::optional<int> conflict_code) {
   if (auto failure = ParseTarget(wish.name, &wish.target)) return Report(context, *failure);
   if (context.command.empty()) return Report(context, UsageFailure("no command", "write 'bramah lock PATH -- CMD ARGS...'"));
+  if (conflict_code.has_value() && !wish.try_only && !context.timeout_given)
+    return Report(context, UsageFailure("--conflict-exit-code has no effect on a lock that waits", "add --try or --timeout"));
   std::unique_ptr<Holding> holding;
   if (auto interruption = GetLock(context, wish, &holding)) {
     std::optional<Failure>& failure = interruption->failure;
-    if (conflict_code.has_value() && failure.has_value() && IsBusy(*failure)) {
+    if (conflict_code.has_value() && failure.has_value() && IsBusy(*failure, wish, *holding)) {
       if (*conflict_code == net_real::kExitOk) return net_real::kExitOk;  // cron mails whatever a job prints
       failure->exit_code = *conflict_code;
     }
