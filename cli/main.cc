@@ -125,8 +125,9 @@ bool ConnectsToCell(const CLI::App& app) {
 }
 
 // Programs that read JSON expect one object on stderr, the error.
-void WarnOfMisspellings(const Context& context) {
+void WarnOfSlips(const Context& context, const LostValues& lost) {
   if (context.json) return;
+  for (const Problem& problem : lost.warnings) Warn(context, problem.cause, problem.remedy);
   for (const Misspelling& found : FindMisspellings(environ))
     Warn(context, found.variable + " is set but not recognized", "did you mean " + found.meant + "?");
 }
@@ -153,6 +154,8 @@ int Main(int argc, char** argv) {
   PointToGlobals(app);
   app.footer(kFooter);  // now, or every verb would inherit it
   context.json = WantsJson(args);
+  const LostValues lost = FindLostValues(app, args);
+  if (lost.failure.has_value() && !AsksForHelp(args)) return Report(context, *lost.failure);
   try {
     app.parse(std::vector<std::string>(args.rbegin(), args.rend()));  // the order this overload of parse wants
   } catch (const CLI::ParseError& error) {
@@ -162,7 +165,7 @@ int Main(int argc, char** argv) {
     return Report(context, Misuse(app, all, error.what()));
   }
   if (auto failure = globals.ReadEnvironment()) return Report(context, *failure);
-  WarnOfMisspellings(context);
+  WarnOfSlips(context, lost);
   if (!context.offline && ConnectsToCell(app)) {
     if (auto failure = LoadCells(context)) return Report(context, *failure);
     if (auto failure = OpenTls(context)) return Report(context, *failure);

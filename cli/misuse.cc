@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "bramah/internal/command_line/shell_word.h"
+#include "bramah/internal/command_line/text.h"
 
 namespace bramah::cli {
 namespace {
@@ -66,6 +67,19 @@ Failure NoSuchVerb(const CLI::App& app, const std::string& known, const std::vec
   return UsageFailure("'" + known + "' has no command '" + word + "'", "run '" + known + " --help'");
 }
 
+// Returns the option of `verb` or of its parents that `arg` names, with or without a value; null if there is none.
+const CLI::Option* FindOption(const CLI::App* verb, const std::string& arg) {
+  for (; verb != nullptr && arg.starts_with('-'); verb = verb->get_parent()) {
+    if (const CLI::Option* const option = verb->get_option_no_throw(arg.substr(0, arg.find('=')))) return option;
+  }
+  return nullptr;
+}
+
+bool MayNotBeEmpty(const CLI::Option& option) {
+  const std::string type = option.get_type_name().substr(0, option.get_type_name().find(':'));
+  return type == "FILE" || type == "DIR" || type == "PRINCIPAL";
+}
+
 }  // namespace
 
 bool HasVerbs(const CLI::App& app) {
@@ -75,6 +89,27 @@ bool HasVerbs(const CLI::App& app) {
 std::string VerbOf(const std::vector<std::string>& args) {
   const std::vector<std::string> words = Words(args, 1);
   return words.empty() ? "" : words[0];
+}
+
+LostValues FindLostValues(const CLI::App& app, const std::vector<std::string>& args) {
+  LostValues lost;
+  const CLI::App* at = &app;
+  for (size_t i = 0; i + 1 < args.size() && args[i] != "--" && !lost.failure.has_value(); ++i) {
+    if (const CLI::App* const verb = FindVerb(*at, args[i])) at = verb;
+    const CLI::Option* const option = FindOption(at, args[i]);
+    const std::string name = args[i].substr(0, args[i].find('='));
+    if (option == nullptr || option->get_expected_min() == 0 || args[i].size() > name.size() + 1) continue;
+    const std::string& value = args[++i];
+    if (FindOption(at, value) != nullptr) {
+      lost.failure = UsageFailure(name + " has no value, because " + Escaped(value) + " is an option",
+                                  "give it one; if that is the value, write " + option->get_name() + "=" + Escaped(value));
+    } else if (value.empty() && MayNotBeEmpty(*option)) {
+      lost.warnings.push_back({name + " is empty, so it names nothing", "give it a value, or omit it"});
+    } else if (name != args[i - 1]) {
+      lost.warnings.push_back({name + "= is empty, so the next argument is its value", "give it a value, or omit it"});
+    }
+  }
+  return lost;
 }
 
 Failure Misuse(const CLI::App& app, const std::vector<std::string>& args, const std::string& problem) {

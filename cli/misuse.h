@@ -1,11 +1,13 @@
-// What is wrong with a command line that the parser refused, in words that help.
+// What is wrong with a command line, in words that help.
 #ifndef BRAMAH_CLI_MISUSE_H_
 #define BRAMAH_CLI_MISUSE_H_
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "bramah/internal/command_line/context.h"
+#include "core/base/problem.h"
 
 namespace bramah::cli {
 
@@ -15,6 +17,13 @@ bool HasVerbs(const CLI::App& app);
 std::string VerbOf(const std::vector<std::string>& args);
 // `args` are all of them, also what follows `--`; `problem` is the parser's.
 Failure Misuse(const CLI::App& app, const std::vector<std::string>& args, const std::string& problem);
+
+// What an unset shell variable has left in a command line, which the parser would accept.
+struct LostValues {
+  std::optional<Failure> failure;  // An option would take the next option for its value.
+  std::vector<Problem> warnings;
+};
+LostValues FindLostValues(const CLI::App& app, const std::vector<std::string>& args);
 
 }  // namespace bramah::cli
 

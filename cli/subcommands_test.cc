@@ -16,6 +16,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "bramah/internal/command_line/text.h"
+#include "cli/misuse.h"
 #include "cli/testing/option_table.h"
 #include "gtest/gtest.h"
 
@@ -152,6 +153,27 @@ TEST(SubcommandsTest, NamesPathsAndContentsArriveUnchanged) {
   for (const OptionRow& row : table.Rows()) {
     if (!IsVerbatimType(row.type)) continue;
     for (const char* text : {" Two words, ", "010", "a\xc2\xa0"}) EXPECT_EQ(MeaningAsFlag(row, text), text) << row.name;
+  }
+}
+
+TEST(SubcommandsTest, NoOptionSilentlyLosesItsValueToAnUnsetVariable) {
+  OptionTable table;
+  for (const OptionRow& row : table.Rows()) {
+    if (row.type == "flag" || row.option->get_positional()) continue;
+    const auto lost = [&](const std::string& suffix, const std::string& next) {
+      std::vector<std::string> args = absl::StrSplit(row.name + suffix, ' ');
+      args.push_back(next);
+      return FindLostValues(table.app, args);
+    };
+    for (const char* next : {"--plaintext", "--timeout=1s", "-o"}) {
+      EXPECT_TRUE(lost("", next).failure.has_value() && lost("=", next).failure.has_value()) << row.name << " " << next;
+      EXPECT_FALSE(lost(std::string("=") + next, "--plaintext").failure.has_value()) << row.name << "=" << next;
+    }
+    for (const char* next : {"x", "-", "-1", "--no-option"})
+      EXPECT_TRUE(!lost("", next).failure.has_value() && lost("", next).warnings.empty()) << row.name << " " << next;
+    EXPECT_EQ(lost("=", "x").warnings.size(), 1U) << row.name;
+    const bool names = row.type == "FILE" || row.type == "DIR" || row.type == "PRINCIPAL";
+    EXPECT_EQ(lost("", "").warnings.size(), names ? 1U : 0U) << row.name;
   }
 }
 

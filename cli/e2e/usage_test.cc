@@ -52,6 +52,8 @@ INSTANTIATE_TEST_SUITE_P(
         Case{{"cat", "/ls/local/" + std::string(300, 'n')}, 64, "bramah: bad_path: "},
         Case{{"lock", "nowhere", "--", "true"}, 64, "bramah: bad_path: "},
         Case{{"lock", "/ls/local/l"}, 64, "bramah: usage: no command; write 'bramah lock PATH -- CMD ARGS...'"},
+        Case{{"server", "--operators=", "--found-with=all"}, 64, "bramah: usage: --operators has no value, because"},
+        Case{{"lock", "/ls/local/l", "--conflict-exit-code", "0", "--", "true"}, 64, "bramah: usage: --conflict-exit-code"},
         Case{{"lock", "/ls/local/l", "--"}, 64, "bramah: usage: no command"},
         Case{{"lock", "/ls/local/job", "echo", "hi"},
              64,
