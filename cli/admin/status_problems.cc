@@ -7,6 +7,7 @@
 #include "cli/base/standing_text.h"
 #include "cli/cert/tls_text.h"
 #include "core/base/problem.h"
+#include "net_real/tls/tls_directory.h"
 
 namespace bramah::cli {
 namespace {
@@ -24,6 +25,8 @@ void AddTlsProblems(const v1::StatusReply& reply, std::chrono::system_clock::tim
   }
   if (tls.problem().empty()) return;
   const Problem unused = Problem::FromLine(tls.problem(), "see its log");
+  if (tls.problem() == net_real::kOwnCertificateRevoked)
+    return problems.push_back({"revoked", {replica + ": " + unused.cause, unused.remedy}});
   problems.push_back({"files_not_used", {replica + ": has not loaded its new files: " + unused.cause, unused.remedy}});
 }
 

@@ -138,16 +138,18 @@ class CertificateJudge {
   }
 
   void JudgeFiles() {
-    for (const auto& [id, state] : states_) {
-      if (!state->problem().empty())
-        AddSaid("files_not_used", ReplicasText({id}) + " has not loaded its new files: ", state->problem());
-    }
+    for (const auto& [id, state] : states_) JudgeFilesOf(ReplicasText({id}), state->problem());
+  }
+
+  void JudgeFilesOf(const std::string& who, const std::string& problem) {
+    if (problem == net_real::kOwnCertificateRevoked) return AddSaid("revoked", who + ": ", problem);
+    if (!problem.empty()) AddSaid("files_not_used", who + " has not loaded its new files: ", problem);
   }
 
   void JudgeProxies() {
     for (const auto& [name, state] : proxies_) {
       JudgeEnd(name + "'s certificate ", state->end_s(), "renew it: bramah cert proxy CA NAME --out DIR --renew");
-      if (!state->problem().empty()) AddSaid("files_not_used", name + " has not loaded its new files: ", state->problem());
+      JudgeFilesOf(name, state->problem());
       if (state->mode().empty()) {
         Add("not_reported", name + " does not report its CAs and revocations", "upgrade it", /*blocks=*/false);
         continue;

@@ -130,6 +130,11 @@ TEST_F(CertificateCheckTest, ACertificateIsRenewedTwoWeeksBeforeItsEnd) {
             "next: ");
 }
 
+TEST_F(CertificateCheckTest, AReplicaWhoseOwnCertificateIsRevokedIsNamed) {
+  Tls(3).set_problem(net_real::kOwnCertificateRevoked);
+  EXPECT_EQ(Judged(), "revoked: replica 3: its own certificate is revoked, so its peers reject it\nnext: ");
+}
+
 TEST_F(CertificateCheckTest, NewFilesThatAreNotUsedAreNamed) {
   Tls(3).set_problem("there is no self.pem; see 'bramah cert'");
   EXPECT_EQ(Judged(),

@@ -118,7 +118,7 @@ int RunRevoke(const Context& context, const CertArgs& args) {
   if (args.replica.has_value() + !args.principal.empty() + !args.proxy.empty() != 1) {
     return Report(context,
                   UsageFailure("exactly one name is required",
-                               "write 'bramah cert revoke DIR NAME' or 'bramah cert revoke DIR --replica N', or --proxy NAME"));
+                               "write 'bramah cert revoke DIR NAME', or --replica N, --any-replica or --proxy NAME for NAME"));
   }
   CertificateAuthority authority;
   if (auto failure = OpenAuthority(args, &authority)) return Report(context, *failure);
@@ -136,6 +136,10 @@ int RunRevoke(const Context& context, const CertArgs& args) {
                 "Copy it to every replica and proxy, beside its self.pem. "
                 "If a replica trusts several CAs, append it to the file there instead.\n",
                 Escaped(file).c_str(), net_real::UriOf(name).c_str(), done.serials, done.added);
+    if (args.replica != 0) std::printf("Copy it to the clients too.\n");
+    if (args.replica == kAnyReplica.value())
+      std::printf(
+          "But first give the replicas a new certificate, from 'bramah cert replica --any --renew', or the cell stops.\n");
   }
   return net_real::kExitOk;
 }

@@ -28,7 +28,7 @@ std::string WhyRefused(const CoreEvent& event) {
              "one side is not using its recorded data directory, so it cannot vote or serve; start it on that directory, or if "
              "that is lost, see 'bramah members replace'";
     case v1::CERTIFICATE_REFUSED:
-      return failed + "missing or wrong certificate; give each replica its own, or upgrade all before they share one";
+      return failed + "missing, wrong or revoked certificate; run 'bramah cert check', and upgrade all before they share one";
     case v1::UNAVAILABLE: return peer + " has not answered for half a minute; start it, or see 'bramah members replace'";
     case v1::OLDER_DIRECTORY:
       return failed + "one side's directory is an older copy that lacks later votes or writes; see 'bramah members replace'";

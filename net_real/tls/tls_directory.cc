@@ -144,8 +144,9 @@ std::optional<Problem> TlsDirectory::ProblemOfSelf(const TlsSetup& setup, int ve
   if (owner_.replica != 0 && ((self.replica != owner_.replica && !self.is_any_replica()) || !self.IsIn(owner_.cell))) {
     const std::string who = self.replica == 0 ? "a principal" : ReplicaOf(self.replica, self.cells.front());
     const char* const option = owner_.replica == kAnyReplica.value() ? " --any" : "";
+    const char* const whose = self.replica == 0 || self.IsIn(owner_.cell) ? "" : " with this cell's CA, or correct --cell";
     return Problem{"self.pem belongs to " + who + ", not to " + ReplicaOf(owner_.replica, owner_.cell),
-                   std::string("use a directory created by 'bramah cert replica") + option + "'"};
+                   std::string("use a directory created by 'bramah cert replica") + option + "'" + whose};
   }
   switch (verdict) {
     case X509_V_OK: return std::nullopt;
@@ -213,6 +214,7 @@ std::optional<Problem> TlsDirectory::Load(const Texts& texts, TlsSetup* setup) c
   if (texts.self.open_to_others) setup->warning = "others can read the private key; chmod 600 it, and issue a new one";
   const int verdict = JudgeOwnCertificate(setup->context.get(), &setup->self);
   setup->authority = setup->self.authority;
+  if (setup->revoked.contains(setup->self.serial)) setup->unused = kOwnCertificateRevoked;
   return ProblemOfSelf(*setup, verdict);
 }
 
@@ -224,6 +226,7 @@ std::optional<Failure> TlsDirectory::Open(const std::string& path, const Owner& 
   TlsSetup setup;
   const std::optional<Problem> problem = Load(texts, &setup);
   if (!problem.has_value()) {
+    problem_ = setup.unused;
     setup_ = std::move(setup);
     return std::nullopt;
   }

@@ -55,6 +55,9 @@ struct TlsSetup {
   bool Disowns(const TlsIdentity& peer) const { return revoked.contains(peer.serial) || !Trusts(peer.authority); }
 };
 
+// The `unused` of a setup whose own certificate is in its list `revoked`.
+inline constexpr char kOwnCertificateRevoked[] = "its own certificate is revoked, so its peers reject it; renew it";
+
 class TlsDirectory {
  public:
   static constexpr Duration kLookEvery = 10 * kSecond;

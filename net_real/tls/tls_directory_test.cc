@@ -211,6 +211,20 @@ TEST_F(TlsDirectoryTest, SerialNumbersAreComparedAsNumbers) {
   }
 }
 
+TEST_F(TlsDirectoryTest, ARevokedOwnCertificateIsAProblemUntilItIsRenewed) {
+  TlsDirectory running;
+  ASSERT_FALSE(running.Open(path_, kFirst).has_value());
+  Write("revoked", running.current().self.serial + "\n");
+  EXPECT_NE(running.Refresh(Next()).find(kOwnCertificateRevoked), std::string::npos);
+  EXPECT_EQ(running.current().revoked.size(), 1U);
+  TlsDirectory restarted;
+  ASSERT_FALSE(restarted.Open(path_, kFirst).has_value());
+  EXPECT_EQ(restarted.problem(), kOwnCertificateRevoked);
+  Write("self.pem", authority_.Issue({"demo", 1, ""}));
+  running.Refresh(Next());
+  EXPECT_EQ(running.problem(), "");
+}
+
 TEST_F(TlsDirectoryTest, TheListOfOneCaDoesNotUndoTheRevocationsOfAnother) {
   const TestAuthority next;
   Write("ca.pem", authority_.certificate() + next.certificate());
