@@ -86,8 +86,9 @@ std::optional<Failure> RunProcedure(const Context& context, CellSession& session
     }
     if (!context.json && joins != 0 && procedure.accepted() && now - reported_at >= kProgressEvery) {
       reported_at = now;
-      std::fprintf(stderr, "%s is catching up: %s entries behind\n", MemberName(joins).c_str(),
-                   std::to_string(procedure.behind()).c_str());
+      const char* const stuck = now - progress_at > 3 * kProgressEvery ? ", and makes no progress; see the master's log" : "";
+      std::fprintf(stderr, "%s is catching up: %s entries behind%s\n", MemberName(joins).c_str(),
+                   std::to_string(procedure.behind()).c_str(), stuck);
     }
     if (now - progress_at > context.timeout || (abandoned != nullptr && abandoned())) return Unfinished(context, procedure);
     session.client().RunUntil([] { return false; }, now + kPollEvery);

@@ -176,7 +176,7 @@ std::optional<Failure> ProblemOfWatch(const WatchMembersArgs& args) {
   if (!args.dns.empty() && !net_real::ParseEndpoint(args.dns).has_value())
     return UsageFailure("--spares-dns: '" + args.dns + "' is not name:port", "add the port of the spares");
   if (args.dead_for < kDeadForMin)
-    return UsageFailure("--dead-for is too short to allow for a restart", "pass 2s or more; in production, minutes");
+    return UsageFailure("--dead-for is missing, or too short to allow for a restart", "pass 2s or more; in production, minutes");
   std::vector<std::string> endpoints;
   return args.file.empty() || args.once ? std::nullopt : ReadAddressFile(args.file, &endpoints);
 }

@@ -13,7 +13,7 @@ Failure Describe(HaltReason why, const std::string& directory) {
       return {kExitDirectory, "foreign_directory", directory + " belongs to another replica",
               "pass the --cell and --id that match this --dir"};
     case HaltReason::kIncompleteFormat:
-      return {kExitDirectory, "incomplete_directory", directory + " has files but no identity",
+      return {kExitDirectory, "incomplete_directory", directory + " is incomplete",
               "if the replica never ran, empty the directory and start again"};
     case HaltReason::kCorruptLog: return {kExitBadData, "corrupt_log", "the log in " + directory + " is damaged", evidence};
     case HaltReason::kCorruptVote:

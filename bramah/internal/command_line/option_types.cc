@@ -64,7 +64,11 @@ std::string AsSeedRange(std::string& text) {
 
 std::string AsSeedOrFile(std::string& text) { return ParseNumber(text).has_value() ? AsTrimmed(text) : ""; }
 
-std::string AsReplica(std::string& text) { return Keyword(text) == "master" ? AsKeyword(text) : AsInteger<false>(text); }
+std::string AsReplica(std::string& text) {
+  if (Keyword(text) == "master") return AsKeyword(text);
+  const std::string problem = AsInteger<false>(text);
+  return problem.empty() ? "" : problem + ", nor 'master'";
+}
 
 struct OptionType {
   std::string_view name;
