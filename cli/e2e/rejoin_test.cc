@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "cli/testing/test_servers.h"
+#include "core/api/files.h"
 
 namespace bramah::cli {
 namespace {
@@ -85,6 +86,20 @@ TEST_F(RejoiningTest, ARemovedReplicaKeepsItsLogBesideItsNewDirectory) {
   ASSERT_TRUE(Logs(3, "bramah members add 19=" + at_[3])) << pods_[3]->err();
   EXPECT_THAT(Must({"log", "inspect", In("3.former-3"), "--last", "100"}), testing::HasSubstr("/f"));
   Must({"members", "add", "19=" + at_[3]});
+}
+
+TEST_F(RejoiningTest, ADamagedDirectoryIsSetAsideOnlyWhileTheCellHasAMaster) {
+  Found();
+  for (const int pod : {1, 2, 3}) Kill(pod);
+  std::filesystem::remove(In("3/" + FileName({FileKind::kIdentity, 0})));
+  EXPECT_THAT(StartPod(3).Wait().err, testing::HasSubstr("when the other replicas have a master"));
+  EXPECT_FALSE(std::filesystem::exists(In("3.former-3")));
+  for (const int pod : {1, 2}) StartPod(pod);
+  Must({"put", "/ls/demo/f", "served"});
+  StartPod(3);
+  ASSERT_TRUE(Logs(3, "bramah members add 19=" + at_[3])) << pods_[3]->err();
+  EXPECT_THAT(pods_[3]->err(), testing::HasSubstr("has files but no identity"));
+  EXPECT_FALSE(std::filesystem::is_empty(In("3.former-3")));
 }
 
 TEST_F(RejoiningTest, TwoEmptyReplicasWaitForTheThirdWhichThenClaimsThem) {

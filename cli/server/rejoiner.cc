@@ -1,9 +1,11 @@
 #include "cli/server/rejoiner.h"
 
+#include <algorithm>
 #include <chrono>
 #include <condition_variable>
 #include <filesystem>
 #include <mutex>
+#include <string_view>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -18,6 +20,13 @@ namespace {
 
 constexpr std::chrono::seconds kAskEvery(1);
 constexpr Duration kAnswerPatience = 2 * kSecond;
+
+// A failing disk or a wrong option would strike the next directory too.
+bool IsOfDirectory(const net_real::Failure& failure) {
+  constexpr std::string_view kCodes[] = {"corrupt_log",  "corrupt_vote",    "corrupt_snapshot",
+                                         "lost_promise", "stale_directory", "incomplete_directory"};
+  return std::ranges::find(kCodes, failure.code) != std::end(kCodes);
+}
 
 }  // namespace
 
@@ -61,6 +70,17 @@ std::optional<net_real::Failure> Rejoiner::Prepare(net_real::ServerOptions& opti
 std::optional<net_real::Failure> Rejoiner::Run(net_real::RealServer& server) {
   const std::jthread asker([this, &server](const std::stop_token& stop) { Watch(stop, server); });
   return server.Run();
+}
+
+std::optional<net_real::Failure> Rejoiner::Overcome(net_real::Failure failure, uint32_t id) {
+  if (!IsOfDirectory(failure)) return failure;
+  const std::optional<uint32_t> next = admin::PlanRejoinAfterHalt(slot_, id, FindMaster().value_or(v1::StatusReply()));
+  if (!next.has_value()) {
+    failure.remedy = "start it again when the other replicas have a master, or " + failure.remedy;
+    return failure;
+  }
+  next_ = {.from = id, .to = *next, .has_log = true, .cause = OneLine(failure.cause)};
+  return std::nullopt;
 }
 
 void Rejoiner::Watch(const std::stop_token& stop, net_real::RealServer& server) {
@@ -112,9 +132,9 @@ std::optional<net_real::Failure> Rejoiner::BecomeSpare(net_real::ServerOptions& 
 
 std::string Rejoiner::Announcement() const {
   const Change change = next_.value_or(Change());
+  if (change.to == change.from) return "the cell exists already, and has never had this replica";
   const std::string kept = ", and its log stays in " + OneLine(directory_) + ".former-" + std::to_string(change.from);
-  return "the cell has no place for this directory, so the replica rejoins as replica " + std::to_string(change.to) +
-         (change.has_log ? kept : "");
+  return change.cause + ", so the replica rejoins as replica " + std::to_string(change.to) + (change.has_log ? kept : "");
 }
 
 std::string Rejoiner::Invitation(uint32_t id) const {

@@ -28,6 +28,8 @@ class Rejoiner {
   std::optional<net_real::Failure> Prepare(net_real::ServerOptions& options);
   // Runs the replica until it stops, or until it is due for a restart.
   std::optional<net_real::Failure> Run(net_real::RealServer& server);
+  // The replica `id` has ended with `failure`. Returns nothing if it is due for a restart on a new directory.
+  std::optional<net_real::Failure> Overcome(net_real::Failure failure, uint32_t id);
   bool due() const { return next_.has_value(); }
   // Sets the directory aside if the id changes, and makes `options` those of the spare. REQUIRES: due(), and no replica runs.
   std::optional<net_real::Failure> BecomeSpare(net_real::ServerOptions& options);
@@ -41,6 +43,7 @@ class Rejoiner {
     uint32_t from = 0;
     uint32_t to = 0;
     bool has_log = false;
+    std::string cause = "the cell has no place for this directory";
   };
 
   void Watch(const std::stop_token& stop, net_real::RealServer& server);

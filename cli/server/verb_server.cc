@@ -84,6 +84,11 @@ std::string Invitation(const net_real::ServerOptions& options, const std::string
          OneLine(join);
 }
 
+DaemonLog LogOf(const net_real::ServerOptions& options, const DaemonOptions& outlook) {
+  const std::string name = OneLine(options.cell) + "/" + std::to_string(options.id);
+  return DaemonLog(name, {{"cell", options.cell}, {"replica", options.id}}, outlook.format());
+}
+
 // `join`: endpoints of the cell that the replica is to join; empty: it is a founder. `rejoiner`: null without --rejoin.
 std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const std::string& join, const DaemonOptions& outlook,
                                        Rejoiner* rejoiner) {
@@ -93,7 +98,7 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
       !std::filesystem::exists(std::filesystem::path(options.directory) / FileName({FileKind::kIdentity, 0}), unreadable);
   std::string wildcard_warning;
   if (auto failure = ResolveWildcards(is_new, options, wildcard_warning)) return failure;
-  DaemonLog log(name + "/" + std::to_string(options.id), {{"cell", options.cell}, {"replica", options.id}}, outlook.format());
+  DaemonLog log = LogOf(options, outlook);
   RecentEvents recent;
   EventLog events(net_real::Now, [&](const std::string& line, const CoreEvent& event) {
     log.Write(line, cli::JsonOf(event));
@@ -142,7 +147,7 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
               "; restart without --superuser when done");
   }
   if (auto failure = rejoiner != nullptr ? rejoiner->Run(server) : server.Run()) return failure;
-  log.Write(rejoiner != nullptr && rejoiner->due() ? rejoiner->Announcement() : "stopped");
+  if (rejoiner == nullptr || !rejoiner->due()) log.Write("stopped");
   return std::nullopt;
 }
 
@@ -150,7 +155,10 @@ std::optional<net_real::Failure> ServeAndRejoin(net_real::ServerOptions options,
   Rejoiner rejoiner(options);
   if (auto failure = rejoiner.Prepare(options)) return failure;
   for (;;) {
-    if (auto failure = Serve(options, "", outlook, &rejoiner); failure.has_value() || !rejoiner.due()) return failure;
+    std::optional<net_real::Failure> ended = Serve(options, "", outlook, &rejoiner);
+    if (ended.has_value()) ended = rejoiner.Overcome(*ended, options.id);
+    if (ended.has_value() || !rejoiner.due()) return ended;
+    LogOf(options, outlook).Write(rejoiner.Announcement());
     if (auto failure = rejoiner.BecomeSpare(options)) return failure;
   }
 }

@@ -7,6 +7,14 @@
 namespace bramah::admin {
 namespace {
 
+bool IsOfMaster(const v1::StatusReply& status) { return status.phase() == "serving" && status.configuration_committed(); }
+
+uint32_t LatestId(const v1::Configuration& cell) {
+  uint32_t latest = cell.latest_member();
+  for (const v1::Member& member : cell.members()) latest = std::max(latest, member.id());
+  return latest;
+}
+
 // A log is never given up on the word of another cell. That of a learner may be too short to name its cell.
 bool MayJudgeLog(const v1::StatusReply& own, const v1::StatusReply& master) {
   if (own.configuration().incarnation() != master.configuration().incarnation()) return false;
@@ -30,18 +38,21 @@ std::optional<uint32_t> IdAbove(uint32_t latest, const Slot& slot) {
 
 // An old status is harmless: a committed configuration never takes back a removal, or the disk that it has recorded.
 std::optional<uint32_t> PlanRejoin(const Slot& slot, const v1::StatusReply& own, const v1::StatusReply& other) {
-  if (own.member() == 0 || other.phase() != "serving" || !other.configuration_committed()) return std::nullopt;
+  if (own.member() == 0 || !IsOfMaster(other)) return std::nullopt;
   const bool has_log = own.last_index() != 0;
   if (has_log && !MayJudgeLog(own, other)) return std::nullopt;
-  uint32_t latest = other.configuration().latest_member();
   for (const v1::Member& member : other.configuration().members()) {
     if (member.id() == own.member() && IsOwnPlace(member, slot, own)) return std::nullopt;
-    latest = std::max(latest, member.id());
   }
+  const uint32_t latest = LatestId(other.configuration());
   if (own.member() <= latest) return IdAbove(latest, slot);
   // The entry that made it a learner is lost only if a later master than any that it has heard lacks it.
   if (has_log) return other.term() > own.term() ? IdAbove(own.member(), slot) : std::nullopt;
   return own.standing() == v1::STANDING_JOINING ? std::nullopt : std::optional(own.member());
+}
+
+std::optional<uint32_t> PlanRejoinAfterHalt(const Slot& slot, uint32_t id, const v1::StatusReply& other) {
+  return IsOfMaster(other) ? IdAbove(std::max(id, LatestId(other.configuration())), slot) : std::nullopt;
 }
 
 }  // namespace bramah::admin

@@ -26,6 +26,10 @@ struct Slot {
 // A new id needs a new directory. The present id is returned only if the log is empty, and the directory then stays.
 std::optional<uint32_t> PlanRejoin(const Slot& slot, const v1::StatusReply& own, const v1::StatusReply& other);
 
+// The same for the replica `id`, which has halted because its directory is damaged or stale. Without a master it keeps that
+// directory, so a fault that strikes all replicas never leaves them empty.
+std::optional<uint32_t> PlanRejoinAfterHalt(const Slot& slot, uint32_t id, const v1::StatusReply& other);
+
 }  // namespace bramah::admin
 
 #endif  // BRAMAH_CORE_ADMIN_REJOIN_H_

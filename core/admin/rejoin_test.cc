@@ -119,5 +119,13 @@ TEST_F(RejoinTest, ALearnerWhoseEntryWasLostChoosesAgainUnderALaterMaster) {
   EXPECT_EQ(Plan(), 35u);
 }
 
+TEST_F(RejoinTest, AHaltedReplicaTakesANewIdOnlyIfAMasterServes) {
+  const Slot slot = {3, "pod3"};
+  EXPECT_EQ(PlanRejoinAfterHalt(slot, 3, master_), 19u);
+  EXPECT_EQ(PlanRejoinAfterHalt(slot, 19, master_), 35u) << "it may have been a learner";
+  master_.set_phase("recovering");
+  EXPECT_EQ(PlanRejoinAfterHalt(slot, 3, master_), std::nullopt);
+}
+
 }  // namespace
 }  // namespace bramah::admin
