@@ -28,7 +28,7 @@ v1::Command MemberChangeOf(const v1::Operation& operation) {
   const bool moves = operation.moves() != 0;
   v1::Member& member = moves ? *change.mutable_moves() : *change.mutable_joins();
   member.set_id(moves ? operation.moves() : operation.joins());
-  member.set_endpoint(EndpointOf(member.id(), moves));
+  member.set_endpoint(EndpointOf(operation.in_pod() != 0 ? operation.in_pod() : member.id(), moves));
   return order;
 }
 

@@ -31,7 +31,7 @@ constexpr std::array kStories = {Story::kUpgrade,  Story::kMoves,    Story::kAbs
                                  Story::kRollBack, Story::kRollBack, Story::kEmpty,         Story::kWrongMembers};
 // What the two earlier releases know.
 constexpr std::array<uint64_t, 3> kEarlierReleases = {0, v1::FEATURE_OPERATORS - 1, v1::FEATURE_ZOOKEEPER_EXTRAS - 1};
-constexpr uint32_t kIdsOfPod = 4;
+constexpr uint32_t kIdsOfPod = 5;
 constexpr uint32_t kIdsOfAllPodsMax = 64;
 constexpr uint32_t kLargeFileBytes = 48 << 10;
 
@@ -203,13 +203,35 @@ void AddWrongMembers(const Settings& settings, Author& author, v1::Plan& plan) {
   }
 }
 
-// Volumes are lost one at a time, which a watcher heals. In the end most may be lost at once, while the others are held back.
+// The operator restores a backup into the first pod, empties the others, and adds them with the ids that they should have chosen.
+void AddRestoreOfPods(Author& author, v1::Plan& plan) {
+  const uint32_t pods = FoundersOf(plan);
+  const uint32_t founder = (kIdsOfPod - 2) * pods + 1;
+  if (founder + pods > plan.replicas()) return;
+  const Time at = author.During(35, 50);
+  for (int i = 1; i <= 4; ++i) author.Order(v1::Operation::BACKUP, at / 5 * i);
+  v1::Fault& restore = author.Act(v1::Fault::RESTORE, founder, at);
+  restore.set_amount(static_cast<uint64_t>(author.dice().In(0, 3)));
+  restore.set_for_ns(author.Restart());
+  const Time open = at + plan.knobs().lease_ns() + 5 * kSecond + 16 * ElectionMinOf(plan);
+  for (uint32_t i = 1; i < pods; ++i) {
+    v1::Operation& add = author.Order(v1::Operation::CHANGE_MEMBERS, open + i * kSecond);
+    add.set_joins(founder + i);
+    add.set_in_pod(i + 1);
+  }
+}
+
+// Volumes are lost or rolled back one at a time, which a watcher heals. In the end the cell may be restored, or lose most volumes
+// at once while the others are held back.
 void AddLostVolumes(Author& author, v1::Plan& plan) {
   Dice& dice = author.dice();
   const uint32_t pods = FoundersOf(plan);
   const auto any_pod = [&] { return static_cast<uint32_t>(dice.In(1, pods)); };
   const uint32_t first = any_pod();
-  author.Act(v1::Fault::EMPTY_DIRECTORY, first, author.During(15, 40));
+  const bool rolls_back = dice.Hit(250'000);
+  if (rolls_back) author.Act(v1::Fault::COPY_DIRECTORY, first, author.During(3, 10));
+  author.Act(rolls_back ? v1::Fault::ROLL_BACK : v1::Fault::EMPTY_DIRECTORY, first, author.During(15, 35));
+  if (dice.Hit(250'000)) return AddRestoreOfPods(author, plan);
   if (dice.Hit(500'000)) {
     const uint32_t second = dice.Hit(500'000) || pods < 5 ? first : any_pod();
     author.Act(v1::Fault::EMPTY_DIRECTORY, second, author.During(20, 70));
@@ -407,7 +429,8 @@ void DrawOperator(Settings& settings, v1::Plan& plan) {
   if (settings.admin.story != Story::kNone) {
     const bool bears_losses =
         settings.mixed && (settings.admin.story == Story::kUpgrade || settings.admin.story == Story::kRestore);
-    if (!bears_losses) settings.disks.rotten_replicas = settings.processes.replicas_away = settings.admin.disks_lost_ppm = 0;
+    if (!bears_losses) settings.processes.replicas_away = settings.admin.disks_lost_ppm = 0;
+    if (!bears_losses && settings.admin.story != Story::kPods) settings.disks.rotten_replicas = 0;
     settings.network.stranger_every = settings.calm_every = 0;
   }
   if (settings.admin.story == Story::kMoves || settings.admin.story == Story::kAbsentFounder || settings.admin.members_stay) {

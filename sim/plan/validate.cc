@@ -413,6 +413,7 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   }
   bad.Most(operation.leaves(), plan.replicas(), at(".leaves"));
   bad.Most(operation.moves(), plan.replicas(), at(".moves"));
+  bad.Most(operation.in_pod(), operation.joins() != 0 ? plan.replicas() : 0, at(".in_pod"));
   bad.Most(operation.successor(), operation.kind() == v1::Operation::TRANSFER ? plan.replicas() : 0, at(".successor"));
   const bool members = operation.joins() != 0 || operation.leaves() != 0 || operation.moves() != 0;
   bad.Need(members == (operation.kind() == v1::Operation::CHANGE_MEMBERS), at(".joins"), "or leaves applies only to CHANGE_MEMBERS");

@@ -157,7 +157,6 @@ void Operator::Finish() {
 }
 
 void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after) {
-  pods_.End();
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
     if (replica < founder || (replica > founder && !IsEmpty(replica))) world_.Restart(replica, kNever);
   }
@@ -182,6 +181,8 @@ void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration a
   world_.TellRestored(from.cell);
   checkers_.Restored(world_.now(), from, chosen, ops, at_once_after != 0);
   world_.ReplaceDisk(founder, DiskAfter(ops), /*lost=*/false);
+  const uint32_t pods = pods_.Restored(founder);
+  for (ProcessId other = 1; other < pods; ++other) EmptyDirectory(other, down_for);
 }
 
 void Operator::CheckMistakes() { checkers_.CheckMistakes(world_.now(), world_); }

@@ -1,5 +1,6 @@
 #include "sim/run/pods.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -9,6 +10,15 @@
 #include "sim/run/nodes.h"
 
 namespace bramah::sim {
+namespace {
+
+// Turns a status into that of another cell with the same name and ids.
+void MakeForeign(v1::StatusReply& status) {
+  status.set_cell_id(~status.cell_id());
+  for (v1::Member& member : *status.mutable_configuration()->mutable_members()) member.set_disk_low(~member.disk_low());
+}
+
+}  // namespace
 
 Pods::Pods(World& world, OperatorCheckers& checkers, std::function<void(ProcessId)> retire)
     : world_(world), checkers_(checkers), retire_(std::move(retire)) {
@@ -17,6 +27,12 @@ Pods::Pods(World& world, OperatorCheckers& checkers, std::function<void(ProcessI
   for (ProcessId id = 0; id < founders; ++id) pods_.push_back({{id + 1, EndpointOf(id + 1), founders}, id});
   for (ProcessId id = founders; id + 1 < world.replicas(); ++id) world.Restart(id, kNever);
   due_ = ElectionMinOf(world.plan());
+  ids_end_ = world.replicas();
+  for (const v1::Fault& fault : world.plan().fault()) {
+    for (ProcessId id = founders; id < ids_end_ && fault.kind() == v1::Fault::RESTORE; ++id) {
+      if (std::ranges::count(fault.process(), world.NameOf(id)) != 0) ids_end_ = id + 1;
+    }
+  }
 }
 
 std::optional<v1::StatusReply> Pods::StatusOf(ProcessId process) const {
@@ -31,30 +47,37 @@ void Pods::Look() {
   Dice dice(world_.plan().seed(), Stream::kPods, static_cast<uint64_t>(world_.now()));
   for (Pod& pod : pods_) {
     const std::optional<v1::StatusReply> own = StatusOf(pod.process);
-    if (!own.has_value()) continue;
+    if (!own.has_value() && !world_.HasHalted(pod.process)) continue;
     if (pod.answer.has_value()) {
-      if (dice.Hit(700'000)) Decide(pod, *own);
-    } else if (own->standing() != v1::STANDING_MEMBER || (!own->hears_leader() && own->role() != "leader")) {
+      if (dice.Hit(700'000)) Decide(pod, own);
+    } else if (!own.has_value() || own->standing() != v1::STANDING_MEMBER || (!own->hears_leader() && own->role() != "leader")) {
       const ProcessId asked = pods_[Below(dice.Roll(), pods_.size())].process;
       const Links& links = world_.links();
       if (!links.IsCut(pod.process, asked) && !links.IsCut(asked, pod.process)) pod.answer = StatusOf(asked);
+      const bool misrouted = dice.Hit(100'000) && own.has_value() && own->last_index() != 0;
+      if (misrouted && pod.answer.has_value()) MakeForeign(*pod.answer);
     }
   }
 }
 
-void Pods::Decide(Pod& pod, const v1::StatusReply& own) {
+void Pods::Decide(Pod& pod, const std::optional<v1::StatusReply>& own) {
   const v1::StatusReply answer = std::exchange(pod.answer, std::nullopt).value_or(v1::StatusReply());
-  const std::optional<uint32_t> id = admin::PlanRejoin(pod.slot, own, answer);
-  checkers_.RejoinPlanned(world_.now(), own, answer, id);
-  if (!id.has_value() || *id >= world_.replicas()) return;  // The plan has no process left for that id.
+  std::optional<uint32_t> id;
+  if (own.has_value()) {
+    id = admin::PlanRejoin(pod.slot, *own, answer);
+    checkers_.RejoinPlanned(world_.now(), *own, answer, id);
+  } else {
+    id = admin::PlanRejoinAfterHalt(pod.slot, pod.process + 1, answer);
+    checkers_.RejoinPlannedAfterHalt(world_.now(), pod.process + 1, answer, id);
+  }
+  if (!id.has_value() || *id >= ids_end_) return;  // The plan has no process left for that id.
   world_.Note(absl::StrCat(world_.NameOf(pod.process), " has lost its place, and rejoins as r", *id));
   MoveTo(pod, *id - 1);
 }
 
 void Pods::MoveTo(Pod& pod, ProcessId process) {
   pod.answer.reset();
-  if (pod.process == process) return;
-  retire_(std::exchange(pod.process, process));
+  if (pod.process != process) retire_(std::exchange(pod.process, process));
   world_.SetEndpoint(process, pod.slot.endpoint);
   world_.Revive(process);
 }
@@ -63,6 +86,14 @@ bool Pods::Reset(ProcessId founder) {
   if (founder >= pods_.size()) return false;
   MoveTo(pods_[founder], founder);
   return true;
+}
+
+uint32_t Pods::Restored(ProcessId founder) {
+  if (pods_.empty()) return 0;
+  ids_end_ = world_.replicas();
+  pods_.front() = {pods_.front().slot, founder};
+  world_.Revive(founder);
+  return static_cast<uint32_t>(pods_.size());
 }
 
 void Pods::End() {

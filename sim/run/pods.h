@@ -26,6 +26,8 @@ class Pods {
   void Look();
   // The pod of this founder has lost its volume, so the founder's process runs in it again. False if there is no such pod.
   bool Reset(ProcessId founder);
+  // The first pod runs `founder` on a restored directory from now on. Returns the number of pods.
+  uint32_t Restored(ProcessId founder);
   // No pod takes another id, and the operator repairs the rest.
   void End();
 
@@ -38,13 +40,15 @@ class Pods {
 
   // Returns nothing unless the replica runs.
   std::optional<v1::StatusReply> StatusOf(ProcessId process) const;
-  void Decide(Pod& pod, const v1::StatusReply& own);
+  // Without `own`, the replica has halted.
+  void Decide(Pod& pod, const std::optional<v1::StatusReply>& own);
   void MoveTo(Pod& pod, ProcessId process);
 
   World& world_;
   OperatorCheckers& checkers_;
   const std::function<void(ProcessId)> retire_;
   std::vector<Pod> pods_;
+  uint32_t ids_end_ = 0;  // The ids from here on are kept for restores.
   Time due_ = kNever;
 };
 

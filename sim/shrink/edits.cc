@@ -126,6 +126,7 @@ bool RenumberReplicas(const Renaming& renaming, v1::Operation& operation) {
   operation.set_joins(renaming.NumberOf(operation.joins()));
   operation.set_leaves(renaming.NumberOf(operation.leaves()));
   operation.set_moves(renaming.NumberOf(operation.moves()));
+  operation.set_in_pod(operation.joins() == 0 ? 0 : renaming.NumberOf(operation.in_pod()));
   operation.set_successor(renaming.NumberOf(operation.successor()));
   const std::vector<uint32_t> listed(operation.listed().begin(), operation.listed().end());
   operation.clear_listed();

@@ -175,7 +175,7 @@ void World::ExpectEffect(const Strike& strike, const Host& host) {
     case v1::Fault::WRONG_MEMBERS: return AwaitEffect(strike, {host.id});  // the operator decides whether to restart it
     default: break;
   }
-  if (IsOfOperator(fault.kind())) return if_so(operate_ != nullptr && !host.stopped);
+  if (IsOfOperator(fault.kind())) return if_so(operate_ != nullptr && (!host.stopped || plan_.pods()));
   AwaitEffect(strike, {.process = host.id, .detail = fault.input()});
 }
 
@@ -262,7 +262,7 @@ void World::StrikeProcess(const Strike& strike, Host& host) {
     case v1::Fault::ROLL_BACK:
     case v1::Fault::EMPTY_DIRECTORY:
     case v1::Fault::WRONG_MEMBERS:
-      if (operate_ != nullptr && !host.stopped) operate_(fault, host.id);
+      if (operate_ != nullptr && (!host.stopped || plan_.pods())) operate_(fault, host.id);  // A pod outlives its processes.
       return;
     // Strike no process, or are carried out by ApplyFault.
     case v1::Fault::NONE:

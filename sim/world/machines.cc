@@ -1,4 +1,5 @@
 // What an operator can do to the machines and processes of a world.
+#include <algorithm>
 #include <utility>
 
 #include "sim/world/world.h"
@@ -16,8 +17,8 @@ void World::Restart(ProcessId replica, Duration down_for) {
 void World::Revive(ProcessId replica) {
   Host& host = *hosts_[replica];
   if (!std::exchange(host.stopped, false)) return;
-  host.down_until = now_;
-  ScheduleBoot(host, now_);
+  host.down_until = std::max(now_, host.kept_down_until);
+  ScheduleBoot(host, host.down_until);
 }
 
 void World::ReplaceDisk(ProcessId replica, Disk disk, bool lost) {

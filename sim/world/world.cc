@@ -452,6 +452,7 @@ void World::OnOperation(Host& host, uint32_t number) {
   }
   Notify(&Observer::Due, host.id, *operations[number], host.node != nullptr);
   if (host.node == nullptr) return;  // nobody there to do it
+  if (operations[number]->in_pod() != 0 && GoneForGood(operations[number]->joins() - 1)) return;
   const std::string& of = operations[number]->of();
   const v1::Operation::Kind kind = operations[number]->kind();
   if (IsOfZooKeeper(kind)) {

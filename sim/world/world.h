@@ -158,6 +158,7 @@ class World {
   const Node* NodeOf(ProcessId process) const { return hosts_[process]->node.get(); }
   // It will never run again: stopped by the plan, or halted because its disk rotted.
   bool GoneForGood(ProcessId process) const { return hosts_[process]->stopped || hosts_[process]->halted; }
+  bool HasHalted(ProcessId process) const { return hosts_[process]->halted; }
   // It runs, or may run, on a disk that was emptied: a member no longer, whatever it believes.
   bool HasLostDisk(ProcessId process) const { return hosts_[process]->disk_faults.disk_lost; }
   // REQUIRES: a client.

@@ -20,26 +20,40 @@ const v1::Member* PlaceOf(const v1::Configuration& cell, const v1::StatusReply& 
   return nullptr;
 }
 
+bool HasDecided(const v1::StatusReply& other) { return other.phase() == "serving" && other.configuration_committed(); }
+
+// Returns what is wrong with the choice of a replica that may take an id from `least` on, and `must` if a master has answered.
+std::string FaultOfChoice(uint32_t least, const v1::StatusReply& other, std::optional<uint32_t> chosen, bool must) {
+  if (!chosen.has_value()) {
+    const bool owed = must && HasDecided(other);
+    return owed ? absl::StrCat("keeps its id, although the master r", other.member(), " has no place for it") : "";
+  }
+  if (!HasDecided(other)) return absl::StrCat("takes an id on the word of r", other.member(), ", which no master has committed");
+  const bool used = HasUsedId(other.configuration(), *chosen) || *chosen < least;
+  return used ? absl::StrCat("takes the id ", *chosen, ", which the cell has used") : "";
+}
+
+void Judge(Time at, uint32_t id, const std::string& fault, Reporter& reporter) {
+  reporter.Judged("operator.rejoin");
+  if (!fault.empty()) reporter.Report("operator.rejoin", at, absl::StrCat("r", id, " ", fault));
+}
+
 }  // namespace
 
 void CheckRejoin(Time at, const v1::Configuration& committed, const v1::StatusReply& own, const v1::StatusReply& other,
                  std::optional<uint32_t> chosen, Reporter& reporter) {
-  const auto report = [&](const std::string& what) {
-    reporter.Report("operator.rejoin", at, absl::StrCat("r", own.member(), " ", what));
-  };
-  const v1::Configuration& told = other.configuration();
-  const bool decided = other.phase() == "serving" && other.configuration_committed();
-  reporter.Judged("operator.rejoin");
-  if (!chosen.has_value()) {
-    const bool same_cell = own.cell_id() == other.cell_id() || own.last_index() == 0;
-    if (decided && same_cell && HasUsedId(told, own.member()) && PlaceOf(told, own) == nullptr)
-      report(absl::StrCat("keeps its id, although the master r", other.member(), " has no place for it"));
-    return;
-  }
   const v1::Member* const place = PlaceOf(committed, own);
-  if (place != nullptr && place->seat() != v1::SEAT_LEARNER) return report("gives up its place as a voter");
-  if (!decided) return report(absl::StrCat("takes an id on the word of r", other.member(), ", which no master has committed"));
-  if (HasUsedId(told, *chosen)) report(absl::StrCat("takes the id ", *chosen, ", which the cell has used"));
+  if (chosen.has_value() && place != nullptr && place->seat() != v1::SEAT_LEARNER)
+    return Judge(at, own.member(), "gives up its place as a voter", reporter);
+  const v1::Configuration& told = other.configuration();
+  const bool same_cell = own.cell_id() == other.cell_id() && own.configuration().incarnation() == told.incarnation();
+  const bool must = (same_cell || own.last_index() == 0) && HasUsedId(told, own.member()) && PlaceOf(told, own) == nullptr;
+  Judge(at, own.member(), FaultOfChoice(own.member(), other, chosen, must), reporter);
+}
+
+void CheckRejoinAfterHalt(Time at, uint32_t id, const v1::StatusReply& other, std::optional<uint32_t> chosen,
+                          Reporter& reporter) {
+  Judge(at, id, FaultOfChoice(id + 1, other, chosen, /*must=*/true), reporter);
 }
 
 }  // namespace bramah::sim

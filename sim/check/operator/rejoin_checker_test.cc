@@ -49,5 +49,19 @@ TEST_F(RejoinCheckerTest, OnlyAMasterMayBeBelieved) {
   EXPECT_EQ(ReportOf(6), "r3 takes an id on the word of r1, which no master has committed");
 }
 
+TEST_F(RejoinCheckerTest, AHaltedReplicaHasToLeaveItsIdExactlyWhenAMasterAnswers) {
+  const auto report_of = [this](std::optional<uint32_t> chosen) {
+    Reporter reporter;
+    CheckRejoinAfterHalt(0, 6, master_, chosen, reporter);
+    return reporter.first().value_or(Violation()).message;
+  };
+  EXPECT_EQ(report_of(9), "");
+  EXPECT_EQ(report_of(6), "r6 takes the id 6, which the cell has used");
+  EXPECT_EQ(report_of(std::nullopt), "r6 keeps its id, although the master r1 has no place for it");
+  master_.clear_phase();
+  EXPECT_EQ(report_of(std::nullopt), "");
+  EXPECT_EQ(report_of(9), "r6 takes an id on the word of r1, which no master has committed");
+}
+
 }  // namespace
 }  // namespace bramah::sim

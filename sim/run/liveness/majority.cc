@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/decision.h"
+#include "sim/plan/plan.h"
 #include "sim/run/liveness/deadlines.h"
 #include "sim/run/liveness/obstacles.h"
 #include "sim/run/nodes.h"
@@ -84,7 +85,8 @@ std::vector<ProcessId> MajorityChecker::FindMajority(Time since, bool may_found)
     return std::pair(log.last_term(), log.last());
   };
   for (ProcessId candidate = 0; candidate < world_.replicas(); ++candidate) {
-    if (health_.Since(candidate) > since || (!may_found && !log_of(candidate).second)) continue;
+    if (health_.Since(candidate) > since) continue;
+    if (!log_of(candidate).second && !(may_found && AreFoundersMet(since))) continue;
     std::vector<ProcessId> voters;
     const v1::Configuration& configuration = *ServerAt(world_, candidate)->configuration;
     for (const v1::Member& member : configuration.members()) {
@@ -96,6 +98,18 @@ std::vector<ProcessId> MajorityChecker::FindMajority(Time since, bool may_found)
     if (std::vector<ProcessId> found = FindClique(voters, candidate, since); !found.empty()) return found;
   }
   return {};
+}
+
+// Pods found a cell only if all of them have met while they were empty [D-126].
+bool MajorityChecker::AreFoundersMet(Time since) const {
+  const uint32_t needed = world_.plan().pods() ? FoundersOf(world_.plan()) : 0;
+  for (ProcessId a = 0; a < needed; ++a) {
+    if (health_.Since(a) > since || ServerAt(world_, a)->log->last()) return false;
+    for (ProcessId b = 0; b < a; ++b) {
+      if (health_.Since(a, b) > since) return false;
+    }
+  }
+  return true;
 }
 
 // Of two replicas without a healthy link, one has to be left out.

@@ -40,6 +40,7 @@ class MajorityChecker {
   bool Progresses();
   // A majority that has been healthy and connected ever since that time; empty: there is none.
   std::vector<ProcessId> FindMajority(Time since, bool may_found) const;
+  bool AreFoundersMet(Time since) const;
   std::vector<ProcessId> FindClique(const std::vector<ProcessId>& among, ProcessId candidate, Time since) const;
 
   const World& world_;
