@@ -6,6 +6,7 @@ cell: ""
 replicas: 3
 # Empty: localhost/bramah with the chart's appVersion, as `make image` names it.
 image: ""
+# The names of secrets.
 imagePullSecrets: []
 storage:
   size: 1Gi
@@ -34,3 +35,5 @@ tolerations: []
 extraArgs: []
 # With true, the pods mount their volumes but run no replicas, as a restore needs.
 paused: false
+# The one revision of the release that is applied even if that may stop the cell.
+forceRevision: 0

@@ -15,6 +15,7 @@ ROOT = Path(__file__).resolve().parents[2]
 CHART = str(ROOT / "packaging/helm")
 DEAD_FOR = 60  # seconds; longer than the 30 s for which a pod's name may stay unknown
 SECRETS = "--set replicaSecret=demo-replica --set operatorSecret=demo-ops"
+UPGRADE = f"helm upgrade demo {CHART} --reuse-values"
 PODS = "app.kubernetes.io/instance=demo"
 LOCK = "/ls/local/primary"
 
@@ -30,6 +31,11 @@ def must(line, stdin=b""):
         said = (done.stdout[-2000:] + done.stderr).decode(errors="replace")
         raise AssertionError(f"{line}: exit {done.returncode}: {said}")
     return done.stdout.decode()
+
+
+def refusal(line):
+    done = run(line)
+    return done.stderr.decode() if done.returncode != 0 else "it was accepted"
 
 
 def apply(*objects):
@@ -179,16 +185,22 @@ class Artifacts(unittest.TestCase):
         cases[f"{SECRETS} --set operatorSecret=absent"] = "has no secret absent; run 'bramah cert principal"
         cases[f"{SECRETS} --set deadFor=120"] = "write it with a unit"
         cases[f"{SECRETS} --set operators=ops"] = "operators={ops}"
+        cases[f"{SECRETS} --set 'operators={{}}'"] = "operators={ops}"
+        cases[f"{SECRETS} --set deadFor=0s"] = "write it with a unit"
+        cases[f"{SECRETS} --set zookeeperPort=7000"] = "such as 2181"
+        for value in ("paused=no", "replicaCount=5", "image.tag=1", "storage=1Gi", "storage.size=5", "extraArgs=--rejoin"):
+            cases[f"{SECRETS} --set {value}"] = re.split("[.=]", value)[0]
         for values, remedy in cases.items():
             with self.subTest(values):
-                refused = run(f"helm install refused {CHART} {values}")
-                self.assertNotEqual(refused.returncode, 0)
-                self.assertIn(remedy, refused.stderr.decode())
-        self.assertNotIn("refused", must("kubectl get statefulsets"))
+                self.assertIn(remedy, refusal(f"helm install refused {CHART} {values}"))
+        for name in ("r" * 53, "1refused", "re.fused"):
+            self.assertIn("beginning with a letter", refusal(f"helm install {name} {CHART} {SECRETS}"))
+        self.assertNotIn("fused", must("kubectl get statefulsets"))
 
     def test_the_cluster_accepts_every_optional_value(self):
         must(f"helm template other {CHART} --set tls=false,replicas=5,zookeeperPort=2181,separateNodes=true,storage.className=a "
-             "--set 'extraArgs={--lease=20s}' --set resources.requests.cpu=1 | kubectl apply --dry-run=server -f -")
+             "--set 'extraArgs={--lease=20s}' --set resources.requests.cpu=1 --set 'imagePullSecrets={a,b}' "
+             "| kubectl apply --dry-run=server -f -")
 
     def test_the_first_process_of_a_pod_ends_on_sigterm(self):
         image = re.search(r"image: (\S+)", (ROOT / "packaging/examples/campaign-job.yaml").read_text())[1]
@@ -227,13 +239,17 @@ class LifeOfACell(unittest.TestCase):
         self.assertFalse(before & {pod_of(f"demo-{pod}")["metadata"]["uid"] for pod in (1, 2, 3)})
 
     def test_3_the_master_loses_its_volume_and_is_replaced(self):
-        pod = status()["master"]
+        must(client("members transfer 1"))
         with Load(self, "healing"):
             began = time.monotonic()
-            lose_volumes(pod)
-            until("the pod is ready again", lambda: is_ready(f"demo-{pod}"))
+            lose_volumes(1)
+            self.assertIn("a restart would stop the cell", refusal(f"{UPGRADE} --set resources.requests.memory=64Mi"))
+            until("the pod is ready again", lambda: is_ready("demo-1"))
             self.assertLess(time.monotonic() - began, DEAD_FOR + 120)
-        self.assertEqual(members(), {each + (16 if each == pod else 0): endpoint(each) for each in (1, 2, 3)})
+        self.assertEqual(members(), {17: endpoint(1), 2: endpoint(2), 3: endpoint(3)})
+        self.assertIn("demo-2 is still a member", refusal(f"{UPGRADE} --set replicas=1"))
+        force = re.search(r"--set forceRevision=\d+", refusal(f"{UPGRADE} --set replicas=1"))[0]
+        must(f"{UPGRADE} --set replicas=1 {force} --dry-run=server")
 
     def test_4_two_lost_volumes_found_no_second_cell(self):
         cell = status()["cell_id"]
@@ -247,29 +263,31 @@ class LifeOfACell(unittest.TestCase):
         self.assertEqual((status()["master"], status()["cell_id"]), (0, cell))
 
     def test_5_the_same_chart_serves_a_restored_cell(self):
-        must(f"helm upgrade demo {CHART} --reuse-values --set paused=true && kubectl delete pod -l {PODS}")
+        must(f"{UPGRADE} --set paused=true && kubectl delete pod -l {PODS}")
         until("the survivor's directory is saved", lambda: run(
             "kubectl exec demo-3 -- bramah snapshot save - --dir /data/replica > last.backup").returncode == 0)
         must("bramah snapshot verify last.backup")
         lose_volumes(1, 2, 3)
+        first = must("kubectl get configmap demo-watcher -o jsonpath={.data.spares}").split()[0]
         until("the backup is restored", lambda: run(
-            f"kubectl exec -i demo-1 -- bramah snapshot restore - --dir /data/replica --listen {endpoint(1)} < last.backup"
+            f"kubectl exec -i demo-1 -- bramah snapshot restore - --dir /data/replica --listen {first} < last.backup"
         ).returncode == 0)
-        must(f"helm upgrade demo {CHART} --reuse-values --set paused=false && kubectl delete pod -l {PODS}")
+        must(f"{UPGRADE} --set paused=false && kubectl delete pod -l {PODS}")
         add_spares(2, 3)
         until("all pods are ready", all_ready)
         self.assertGreater(len(must(client("ls /ls/local/healing")).split()), 10)
 
     def test_6_the_cell_grows_and_shrinks_under_load(self):
         with Load(self, "resizing"):
-            must(f"helm upgrade demo {CHART} --reuse-values --set replicas=5 --force-conflicts")  # with `kubectl scale` above
+            must(f"{UPGRADE} --set replicas=5 --force-conflicts")  # with `kubectl scale` above
             add_spares(4, 5)
             await_rollout()
             self.assertEqual(set(members().values()), {endpoint(pod) for pod in range(1, 6)})
             for member, at in members().items():
                 if at in (endpoint(4), endpoint(5)):
                     must(client(f"members remove {member}"))
-            must(f"helm upgrade demo {CHART} --reuse-values --set replicas=3")
+            until("the former members are unready", lambda: not is_ready("demo-4") and not is_ready("demo-5"))
+            must(f"{UPGRADE} --set replicas=3")
             await_rollout()
         self.assertEqual(set(members().values()), {endpoint(pod) for pod in (1, 2, 3)})
 

@@ -1,4 +1,5 @@
 {{- include "bramah.check" . }}
+{{- include "bramah.checkUpgrade" . }}
 {{- $labels := include "bramah.labels" (list . "replica") }}
 {{- $members := list }}
 {{- range $i, $endpoint := splitList "," (include "bramah.endpoints" .) }}
@@ -78,7 +79,7 @@ spec:
             - {{ print "--cell=" (.Values.cell | default .Release.Name) | quote }}
             - --id=$(INDEX)
             - --members={{ join "," $members }}
-            - {{ print "--operators=" (join "," .Values.operators) | quote }}
+            - {{ print "--operators=" (join "," (compact .Values.operators)) | quote }}
             - --found-with=all
             - --rejoin
             - --dir=/data/replica

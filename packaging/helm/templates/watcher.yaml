@@ -1,3 +1,4 @@
+{{- include "bramah.check" . }}
 {{- $labels := include "bramah.labels" (list . "watcher") }}
 {{- $name := print .Release.Name "-watcher" | quote }}
 apiVersion: v1
