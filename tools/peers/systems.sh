@@ -4,12 +4,14 @@
 
 readonly data=${work:?}/data log=$work/log
 readonly zookeeper_jar=/usr/share/java/zookeeper.jar
+program=bin/bramah   # that runs the cells
 ports=() servers=()  # process ids, in the order of the ports
 
 # start_system NAME
 start_system() {
   mkdir "$data"
   mapfile -t ports < <(free_ports 9)
+  set -- "${1/former/bramah}"
   "start_${1/-/_}" "${ports[@]}"
 }
 
@@ -61,7 +63,7 @@ need_bramah() { [ -x bin/bramah ] || die "there is no bin/bramah; run make build
 start_bramah() {
   local id
   for id in 1 2 3; do
-    start bin/bramah server --cell peers --id "$id" --dir "$data/$id" \
+    start "$program" server --cell peers --id "$id" --dir "$data/$id" \
       --members "1=127.0.0.1:$1,2=127.0.0.1:$2,3=127.0.0.1:$3"
   done
 }
@@ -71,7 +73,7 @@ need_bramah_zk() { need_bramah && need /usr/include/zookeeper; }
 start_bramah_zk() {
   local id
   for id in 1 2 3; do
-    start bin/bramah server --cell peers --id "$id" --dir "$data/$id" --zookeeper "127.0.0.1:${ports[id - 1]}" \
+    start "$program" server --cell peers --id "$id" --dir "$data/$id" --zookeeper "127.0.0.1:${ports[id - 1]}" \
       --members "1=127.0.0.1:$4,2=127.0.0.1:$5,3=127.0.0.1:$6"
   done
 }
