@@ -84,21 +84,6 @@ void FreezeFollower(Dice& dice, Time at, Time end, v1::Plan& plan) {
   on.set_ordinal(static_cast<uint32_t>(dice.In(1, 12)));
 }
 
-// Other faults and transfers would end the story's master, so none comes before its end.
-void PutOffFaults(Time end, v1::Plan& plan) {
-  auto& operations = *plan.mutable_operation();
-  const auto fails_over = [end](const v1::Operation& each) {
-    return each.kind() == v1::Operation::TRANSFER && each.at_ns() < end;
-  };
-  operations.erase(std::remove_if(operations.begin(), operations.end(), fails_over), operations.end());
-  auto& faults = *plan.mutable_fault();
-  const auto is_early = [end](const v1::Fault& fault) { return !fault.has_on() && fault.at_ns() < end; };
-  faults.erase(std::remove_if(faults.begin(), faults.end(), is_early), faults.end());
-  for (v1::Fault& fault : faults) {
-    if (fault.has_on()) fault.mutable_on()->set_since_ns(std::max(end, fault.on().since_ns()));
-  }
-}
-
 }  // namespace
 
 void AddExpiryStory(bool quiet, v1::Plan& plan) {

@@ -153,6 +153,7 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
     QuietenWork(plan);
     QuietenFaults(plan);
   }
+  if (settings.mixed && !IsQuiet(seed, options)) LoseSuccessor(plan);
   if (settings.mixed) AddDiskStories(settings, IsQuiet(seed, options), plan);
   if (settings.mixed) AddExpiryStory(IsQuiet(seed, options), plan);
   if (IsQuiet(seed, options)) SilenceParkedClient(plan);

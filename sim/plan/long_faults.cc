@@ -24,6 +24,7 @@ enum LongFamily : uint64_t {
   kCore = 2'008,
   kMasterCut = 2'009,
   kSlowSyncs = 2'010,
+  kSuccessor = 2'011,
 };
 
 std::string Replica(const v1::Plan& plan, Dice& dice) { return absl::StrCat("r", dice.In(1, plan.replicas())); }
@@ -275,6 +276,44 @@ void LetMastersLeave(const Settings& settings, v1::Plan& plan) {
 }
 
 }  // namespace
+
+void PutOffFaults(Time end, v1::Plan& plan) {
+  auto& operations = *plan.mutable_operation();
+  const auto fails_over = [end](const v1::Operation& each) {
+    return each.kind() == v1::Operation::TRANSFER && each.at_ns() < end;
+  };
+  operations.erase(std::remove_if(operations.begin(), operations.end(), fails_over), operations.end());
+  auto& faults = *plan.mutable_fault();
+  const auto is_early = [end](const v1::Fault& fault) { return !fault.has_on() && fault.at_ns() < end; };
+  faults.erase(std::remove_if(faults.begin(), faults.end(), is_early), faults.end());
+  for (v1::Fault& fault : faults) {
+    if (fault.has_on()) fault.mutable_on()->set_since_ns(std::max(end, fault.on().since_ns()));
+  }
+}
+
+// The master is cut off with an entry that nobody else has, and its successor dies as it is elected. Only the former master can
+// be elected then, although the others have a later term.
+void LoseSuccessor(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kFaultTimes, kSuccessor);
+  const Time elected = plan.knobs().founding_wait_ns() + 6 * ElectionMinOf(plan);
+  const Duration length = DrawLasting(plan, dice);
+  const auto conflicts = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::STRANGER || IsOfOperator(fault.kind()); };
+  const bool needs_all_others = FoundersOf(plan) == 3 || FoundersOf(plan) == 4;
+  if (!dice.Hit(400'000) || !needs_all_others || !HasSoundNetwork(plan) || plan.clock_watch() || plan.clocks_lie()) return;
+  if (2 * (elected + length) > plan.duration_ns() || std::ranges::any_of(plan.fault(), conflicts)) return;
+  PutOffFaults(elected + length, plan);
+  const auto add = [&](v1::Fault::Kind kind, Duration lasts, const char* event) -> v1::Fault& {
+    v1::Fault& fault = Add(plan, kind, 0, lasts);
+    fault.mutable_on()->set_event(event);
+    fault.mutable_on()->set_since_ns(elected);
+    fault.set_between_effects(true);
+    return fault;
+  };
+  add(v1::Fault::CRASH_PROCESS, length, "BecameLeader");
+  v1::Fault& cut = add(v1::Fault::CUT, 4 * ElectionMinOf(plan), "EntryAppended");
+  cut.add_to("r*");
+  cut.set_both_ways(true);
+}
 
 void AddLongFaults(const Settings& settings, v1::Plan& plan) {
   PlaceCalms(settings, plan);

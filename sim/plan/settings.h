@@ -204,6 +204,10 @@ void QuietenWork(v1::Plan& plan);
 void QuietenFaults(v1::Plan& plan);
 // If a quiet plan has room for a fault, a client falls silent whose session its proxy keeps. Last of all.
 void SilenceParkedClient(v1::Plan& plan);
+// long_faults.cc. Makes room for a story that other faults and transfers would spoil: none comes before `end`.
+void PutOffFaults(Time end, v1::Plan& plan);
+// Begins some plans with an election that only a replica with an earlier term can win. After all other faults.
+void LoseSuccessor(v1::Plan& plan);
 // expiry_plan.cc. Draws the bound on postponed expiry, and often a story in which sessions wait while clients die. In a `quiet`
 // plan the story replaces the other faults. After all else.
 void AddExpiryStory(bool quiet, v1::Plan& plan);
