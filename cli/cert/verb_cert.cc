@@ -136,7 +136,7 @@ int RunRevoke(const Context& context, const CertArgs& args) {
                 "Copy it to every replica and proxy, beside its self.pem. "
                 "If a replica trusts several CAs, append it to the file there instead.\n",
                 Escaped(file).c_str(), net_real::UriOf(name).c_str(), done.serials, done.added);
-    if (args.replica != 0) std::printf("Copy it to the clients too.\n");
+    if (args.replica.has_value()) std::printf("Copy it to the clients too.\n");
     if (args.replica == kAnyReplica.value())
       std::printf(
           "But first give the replicas a new certificate, from 'bramah cert replica --any --renew', or the cell stops.\n");
