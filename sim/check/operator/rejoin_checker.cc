@@ -33,7 +33,7 @@ std::string FaultOfChoice(uint32_t least, const v1::StatusReply& other, std::opt
   return used ? absl::StrCat("takes the id ", *chosen, ", which the cell has used") : "";
 }
 
-void Judge(Time at, uint32_t id, const std::string& fault, Reporter& reporter) {
+void JudgeRejoin(Time at, uint32_t id, const std::string& fault, Reporter& reporter) {
   reporter.Judged("operator.rejoin");
   if (!fault.empty()) reporter.Report("operator.rejoin", at, absl::StrCat("r", id, " ", fault));
 }
@@ -44,16 +44,16 @@ void CheckRejoin(Time at, const v1::Configuration& committed, const v1::StatusRe
                  std::optional<uint32_t> chosen, Reporter& reporter) {
   const v1::Member* const place = PlaceOf(committed, own);
   if (chosen.has_value() && place != nullptr && place->seat() != v1::SEAT_LEARNER)
-    return Judge(at, own.member(), "gives up its place as a voter", reporter);
+    return JudgeRejoin(at, own.member(), "gives up its place as a voter", reporter);
   const v1::Configuration& told = other.configuration();
   const bool same_cell = own.cell_id() == other.cell_id() && own.configuration().incarnation() == told.incarnation();
   const bool must = (same_cell || own.last_index() == 0) && HasUsedId(told, own.member()) && PlaceOf(told, own) == nullptr;
-  Judge(at, own.member(), FaultOfChoice(own.member(), other, chosen, must), reporter);
+  JudgeRejoin(at, own.member(), FaultOfChoice(own.member(), other, chosen, must), reporter);
 }
 
 void CheckRejoinAfterHalt(Time at, uint32_t id, const v1::StatusReply& other, std::optional<uint32_t> chosen,
                           Reporter& reporter) {
-  Judge(at, id, FaultOfChoice(id + 1, other, chosen, /*must=*/true), reporter);
+  JudgeRejoin(at, id, FaultOfChoice(id + 1, other, chosen, /*must=*/true), reporter);
 }
 
 }  // namespace bramah::sim
