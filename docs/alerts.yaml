@@ -53,7 +53,7 @@ groups:
         expr: bramah_certificate_files_rejected == 1
         for: 5m
         annotations:
-          summary: Replica {{ $labels.replica }} of cell {{ $labels.cell }} does not use its new certificate files.
+          summary: Replica {{ $labels.replica }} of cell {{ $labels.cell }} cannot use its new certificate files, or is revoked.
           description: "`bramah cert check` reports the reason. Correct the files before the replica restarts."
       - alert: BramahWritesHeldUp
         expr: max_over_time(bramah_write_held_seconds[5m]) > 5

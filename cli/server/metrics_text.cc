@@ -88,7 +88,7 @@ void AddConnections(const ReplicaMetrics& own, MetricList& list) {
   if (!status.has_tls()) return;
   list.Gauge("bramah_certificate_end_timestamp_seconds", "Earliest expiry in this replica's certificate chain, in Unix time")
       .Value(static_cast<double>(status.tls().end_s()));
-  list.Gauge("bramah_certificate_files_rejected", "1 if the certificate files have changed and are not fully in use")
+  list.Gauge("bramah_certificate_files_rejected", "1 if new certificate files are not fully in use, or revoke this replica")
       .Value(uint64_t{!status.tls().problem().empty()});
 }
 
