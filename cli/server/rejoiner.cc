@@ -1,11 +1,9 @@
 #include "cli/server/rejoiner.h"
 
-#include <algorithm>
 #include <chrono>
 #include <condition_variable>
 #include <filesystem>
 #include <mutex>
-#include <string_view>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -20,13 +18,6 @@ namespace {
 
 constexpr std::chrono::seconds kAskEvery(1);
 constexpr Duration kAnswerPatience = 2 * kSecond;
-
-// A failing disk or a wrong option would strike the next directory too.
-bool IsOfDirectory(const net_real::Failure& failure) {
-  constexpr std::string_view kCodes[] = {"corrupt_log",  "corrupt_vote",    "corrupt_snapshot",
-                                         "lost_promise", "stale_directory", "incomplete_directory"};
-  return std::ranges::find(kCodes, failure.code) != std::end(kCodes);
-}
 
 }  // namespace
 
@@ -73,8 +64,9 @@ std::optional<net_real::Failure> Rejoiner::Run(net_real::RealServer& server) {
 }
 
 std::optional<net_real::Failure> Rejoiner::Overcome(net_real::Failure failure, uint32_t id) {
-  if (!IsOfDirectory(failure)) return failure;
-  const std::optional<uint32_t> next = admin::PlanRejoinAfterHalt(slot_, id, FindMaster().value_or(v1::StatusReply()));
+  if (!failure.halt.has_value() || !admin::IsOfDirectory(*failure.halt)) return failure;
+  const v1::StatusReply master = FindMaster().value_or(v1::StatusReply());
+  const std::optional<uint32_t> next = admin::PlanRejoinAfterHalt(slot_, id, *failure.halt, master);
   if (!next.has_value()) {
     failure.remedy = "start it again when the other replicas have a master, or " + failure.remedy;
     return failure;

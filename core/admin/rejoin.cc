@@ -51,7 +51,24 @@ std::optional<uint32_t> PlanRejoin(const Slot& slot, const v1::StatusReply& own,
   return own.standing() == v1::STANDING_JOINING ? std::nullopt : std::optional(own.member());
 }
 
-std::optional<uint32_t> PlanRejoinAfterHalt(const Slot& slot, uint32_t id, const v1::StatusReply& other) {
+bool IsOfDirectory(HaltReason why) {
+  switch (why) {
+    case HaltReason::kIncompleteFormat:
+    case HaltReason::kCorruptLog:
+    case HaltReason::kCorruptVote:
+    case HaltReason::kCorruptSnapshot:
+    case HaltReason::kLostPromise:
+    case HaltReason::kStaleDirectory: return true;
+    case HaltReason::kForeignDirectory:
+    case HaltReason::kDiskFailure:
+    case HaltReason::kDivergedState:
+    case HaltReason::kMisconfigured: break;
+  }
+  return false;
+}
+
+std::optional<uint32_t> PlanRejoinAfterHalt(const Slot& slot, uint32_t id, HaltReason why, const v1::StatusReply& other) {
+  if (!IsOfDirectory(why)) return std::nullopt;
   return IsOfMaster(other) ? IdAbove(std::max(id, LatestId(other.configuration())), slot) : std::nullopt;
 }
 

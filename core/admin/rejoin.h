@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "core/api/effects.h"
 #include "core/wire/wire.pb.h"
 
 namespace bramah::admin {
@@ -26,9 +27,12 @@ struct Slot {
 // A new id needs a new directory. The present id is returned only if the log is empty, and the directory then stays.
 std::optional<uint32_t> PlanRejoin(const Slot& slot, const v1::StatusReply& own, const v1::StatusReply& other);
 
-// The same for the replica `id`, which has halted because its directory is damaged or stale. Without a master it keeps that
-// directory, so a fault that strikes all replicas never leaves them empty.
-std::optional<uint32_t> PlanRejoinAfterHalt(const Slot& slot, uint32_t id, const v1::StatusReply& other);
+// Returns whether a new directory cures that halt. A failing disk or a wrong option would strike the next directory too.
+bool IsOfDirectory(HaltReason why);
+
+// Does what PlanRejoin does for the replica `id`, which has halted. Without a master it keeps even a damaged or stale directory,
+// so a fault that strikes all replicas never leaves them empty.
+std::optional<uint32_t> PlanRejoinAfterHalt(const Slot& slot, uint32_t id, HaltReason why, const v1::StatusReply& other);
 
 }  // namespace bramah::admin
 

@@ -119,12 +119,18 @@ TEST_F(RejoinTest, ALearnerWhoseEntryWasLostChoosesAgainUnderALaterMaster) {
   EXPECT_EQ(Plan(), 35u);
 }
 
+TEST_F(RejoinTest, AHaltThatANewDirectoryWouldNotCureKeepsTheId) {
+  for (const HaltReason why :
+       {HaltReason::kForeignDirectory, HaltReason::kDiskFailure, HaltReason::kDivergedState, HaltReason::kMisconfigured})
+    EXPECT_EQ(PlanRejoinAfterHalt({3, "pod3"}, 3, why, master_), std::nullopt) << static_cast<int>(why);
+}
+
 TEST_F(RejoinTest, AHaltedReplicaTakesANewIdOnlyIfAMasterServes) {
   const Slot slot = {3, "pod3"};
-  EXPECT_EQ(PlanRejoinAfterHalt(slot, 3, master_), 19u);
-  EXPECT_EQ(PlanRejoinAfterHalt(slot, 19, master_), 35u) << "it may have been a learner";
+  EXPECT_EQ(PlanRejoinAfterHalt(slot, 3, HaltReason::kCorruptLog, master_), 19u);
+  EXPECT_EQ(PlanRejoinAfterHalt(slot, 19, HaltReason::kStaleDirectory, master_), 35u) << "it may have been a learner";
   master_.set_phase("recovering");
-  EXPECT_EQ(PlanRejoinAfterHalt(slot, 3, master_), std::nullopt);
+  EXPECT_EQ(PlanRejoinAfterHalt(slot, 3, HaltReason::kCorruptLog, master_), std::nullopt);
 }
 
 }  // namespace

@@ -44,6 +44,7 @@ Failure Failure::From(int exit_code, std::string code, Problem problem) {
 
 Failure FailureOfHalt(HaltReason why, const Problem& found, const std::string& directory, const std::string& system) {
   Failure failure = Describe(why, directory);
+  failure.halt = why;
   if (!found.cause.empty()) failure.cause += ": " + found.cause;
   if (!system.empty()) failure.cause += " (" + system + ")";
   if (!found.remedy.empty()) failure.remedy = found.remedy;

@@ -2,6 +2,7 @@
 #ifndef BRAMAH_NET_REAL_BASE_FAILURE_H_
 #define BRAMAH_NET_REAL_BASE_FAILURE_H_
 
+#include <optional>
 #include <string>
 
 #include "core/api/effects.h"
@@ -29,6 +30,8 @@ struct Failure {
   std::string code;    // one lower-case word that scripts may compare, "port_in_use"
   std::string cause;   // one line, without a full stop
   std::string remedy;  // one line, imperative; never empty
+  // This is set only if a replica has halted.
+  std::optional<HaltReason> halt = std::nullopt;
 
   // Returns a failure with the cause and remedy of `problem`, which must have a remedy.
   static Failure From(int exit_code, std::string code, Problem problem);

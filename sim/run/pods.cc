@@ -47,7 +47,7 @@ void Pods::Look() {
   Dice dice(world_.plan().seed(), Stream::kPods, static_cast<uint64_t>(world_.now()));
   for (Pod& pod : pods_) {
     const std::optional<v1::StatusReply> own = StatusOf(pod.process);
-    if (!own.has_value() && !world_.HasHalted(pod.process)) continue;
+    if (!own.has_value() && !world_.HaltOf(pod.process).has_value()) continue;
     if (pod.answer.has_value()) {
       if (dice.Hit(700'000)) Decide(pod, own);
     } else if (!own.has_value() || own->standing() != v1::STANDING_MEMBER || (!own->hears_leader() && own->role() != "leader")) {
@@ -67,8 +67,13 @@ void Pods::Decide(Pod& pod, const std::optional<v1::StatusReply>& own) {
     id = admin::PlanRejoin(pod.slot, *own, answer);
     checkers_.RejoinPlanned(world_.now(), *own, answer, id);
   } else {
-    id = admin::PlanRejoinAfterHalt(pod.slot, pod.process + 1, answer);
-    checkers_.RejoinPlannedAfterHalt(world_.now(), pod.process + 1, answer, id);
+    // Few reasons keep a replica down in this world, so the decision is judged for each, and carried out for the true one.
+    for (uint8_t number = 0; number <= static_cast<uint8_t>(HaltReason::kStaleDirectory); ++number) {
+      const auto why = static_cast<HaltReason>(number);
+      const std::optional<uint32_t> chosen = admin::PlanRejoinAfterHalt(pod.slot, pod.process + 1, why, answer);
+      checkers_.RejoinPlannedAfterHalt(world_.now(), pod.process + 1, why, answer, chosen);
+      if (why == world_.HaltOf(pod.process)) id = chosen;
+    }
   }
   if (!id.has_value() || *id >= ids_end_) return;  // The plan has no process left for that id.
   world_.Note(absl::StrCat(world_.NameOf(pod.process), " has lost its place, and rejoins as r", *id));

@@ -180,10 +180,10 @@ void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   }
   // The service manager tries once more, so that the replica shows that it stays stopped. The checkers judge whether it had to.
   if (op.why == HaltReason::kStaleDirectory) {
-    host.halted = !host.handshake.listening;
-    return Crash(host, false, host.halted ? kNever : restart);
+    host.halt = host.handshake.listening ? std::nullopt : std::optional(op.why);
+    return Crash(host, false, host.halt.has_value() ? kNever : restart);
   }
-  host.halted = true;
+  host.halt = op.why;
   const HaltReason why = op.why;
   Crash(host, false, kNever);
   Notify(&Observer::HaltedForGood, host.id, why, detail);

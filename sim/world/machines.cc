@@ -25,7 +25,7 @@ void World::ReplaceDisk(ProcessId replica, Disk disk, bool lost) {
   Host& host = *hosts_[replica];
   host.disk = std::move(disk);
   host.recovered_once = !host.disk.List().empty();
-  host.halted = false;
+  host.halt.reset();
   if (lost && !std::exchange(host.disk_faults.disk_lost, true)) Notify(&Observer::DiskLost, replica);
 }
 

@@ -157,8 +157,9 @@ class World {
   // Null while the process is down.
   const Node* NodeOf(ProcessId process) const { return hosts_[process]->node.get(); }
   // It will never run again: stopped by the plan, or halted because its disk rotted.
-  bool GoneForGood(ProcessId process) const { return hosts_[process]->stopped || hosts_[process]->halted; }
-  bool HasHalted(ProcessId process) const { return hosts_[process]->halted; }
+  bool GoneForGood(ProcessId process) const { return hosts_[process]->stopped || hosts_[process]->halt.has_value(); }
+  // Returns why it has halted for good, if it has.
+  std::optional<HaltReason> HaltOf(ProcessId process) const { return hosts_[process]->halt; }
   // It runs, or may run, on a disk that was emptied: a member no longer, whatever it believes.
   bool HasLostDisk(ProcessId process) const { return hosts_[process]->disk_faults.disk_lost; }
   // REQUIRES: a client.
@@ -285,7 +286,7 @@ class World {
     uint64_t batches = 0;
     bool machine_up = true;
     bool stopped = false;
-    bool halted = false;
+    std::optional<HaltReason> halt;
     bool recovered_once = false;
     uint64_t machine_starts = 1;
     Time down_until = 0;

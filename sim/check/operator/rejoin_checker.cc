@@ -51,8 +51,11 @@ void CheckRejoin(Time at, const v1::Configuration& committed, const v1::StatusRe
   JudgeRejoin(at, own.member(), FaultOfChoice(own.member(), other, chosen, must), reporter);
 }
 
-void CheckRejoinAfterHalt(Time at, uint32_t id, const v1::StatusReply& other, std::optional<uint32_t> chosen,
+void CheckRejoinAfterHalt(Time at, uint32_t id, HaltReason why, const v1::StatusReply& other, std::optional<uint32_t> chosen,
                           Reporter& reporter) {
+  const bool keeps = why == HaltReason::kForeignDirectory || why == HaltReason::kDiskFailure ||
+                     why == HaltReason::kDivergedState || why == HaltReason::kMisconfigured;
+  if (keeps) return JudgeRejoin(at, id, chosen.has_value() ? "gives up a directory that is not at fault" : "", reporter);
   JudgeRejoin(at, id, FaultOfChoice(id + 1, other, chosen, /*must=*/true), reporter);
 }
 

@@ -1,13 +1,14 @@
 // What a replica decides with --rejoin [D-127].
 //
-//   operator.rejoin  a voter on its own disk keeps its id; a replica that has halted, or that a master shows to have no place,
-//                    takes a new one; that comes from a master, and the cell has not used it
+//   operator.rejoin  a voter on its own disk keeps its id; a replica whose directory is damaged or stale, or that a master shows
+//                    to have no place, takes a new one; that comes from a master, and the cell has not used it
 #ifndef BRAMAH_SIM_CHECK_OPERATOR_REJOIN_CHECKER_H_
 #define BRAMAH_SIM_CHECK_OPERATOR_REJOIN_CHECKER_H_
 
 #include <cstdint>
 #include <optional>
 
+#include "core/api/effects.h"
 #include "core/wire/wire.pb.h"
 #include "sim/check/reporter.h"
 
@@ -18,8 +19,9 @@ namespace bramah::sim {
 void CheckRejoin(Time at, const v1::Configuration& committed, const v1::StatusReply& own, const v1::StatusReply& other,
                  std::optional<uint32_t> chosen, Reporter& reporter);
 
-// The same for the replica `id`, which has halted for good.
-void CheckRejoinAfterHalt(Time at, uint32_t id, const v1::StatusReply& other, std::optional<uint32_t> chosen, Reporter& reporter);
+// The same for the replica `id`, which has halted for the reason `why`.
+void CheckRejoinAfterHalt(Time at, uint32_t id, HaltReason why, const v1::StatusReply& other, std::optional<uint32_t> chosen,
+                          Reporter& reporter);
 
 }  // namespace bramah::sim
 

@@ -50,12 +50,14 @@ TEST_F(RejoinCheckerTest, OnlyAMasterMayBeBelieved) {
 }
 
 TEST_F(RejoinCheckerTest, AHaltedReplicaHasToLeaveItsIdExactlyWhenAMasterAnswers) {
-  const auto report_of = [this](std::optional<uint32_t> chosen) {
+  const auto report_of = [this](std::optional<uint32_t> chosen, HaltReason why = HaltReason::kCorruptLog) {
     Reporter reporter;
-    CheckRejoinAfterHalt(0, 6, master_, chosen, reporter);
+    CheckRejoinAfterHalt(0, 6, why, master_, chosen, reporter);
     return reporter.first().value_or(Violation()).message;
   };
   EXPECT_EQ(report_of(9), "");
+  EXPECT_EQ(report_of(9, HaltReason::kDiskFailure), "r6 gives up a directory that is not at fault");
+  EXPECT_EQ(report_of(std::nullopt, HaltReason::kDiskFailure), "");
   EXPECT_EQ(report_of(6), "r6 takes the id 6, which the cell has used");
   EXPECT_EQ(report_of(std::nullopt), "r6 keeps its id, although the master r1 has no place for it");
   master_.clear_phase();

@@ -55,8 +55,9 @@ class OperatorCheckers {
   void RejoinPlanned(Time at, const v1::StatusReply& own, const v1::StatusReply& other, std::optional<uint32_t> chosen) {
     CheckRejoin(at, members(), own, other, chosen, *checkers_.reporter());
   }
-  void RejoinPlannedAfterHalt(Time at, uint32_t id, const v1::StatusReply& other, std::optional<uint32_t> chosen) {
-    CheckRejoinAfterHalt(at, id, other, chosen, *checkers_.reporter());
+  void RejoinPlannedAfterHalt(Time at, uint32_t id, HaltReason why, const v1::StatusReply& other,
+                              std::optional<uint32_t> chosen) {
+    CheckRejoinAfterHalt(at, id, why, other, chosen, *checkers_.reporter());
   }
   // All replicas of the cell have been stopped, and `from` becomes the next cell, on a disk made by `ops`.
   void Restored(Time at, const backup::Backup& from, const backup::Founder& founder, const std::vector<FileOp>& ops,
