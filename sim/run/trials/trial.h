@@ -32,6 +32,11 @@ struct ReplicaTrial : StepReporter {
     });
     return first;
   }
+  // Returns whether the latest step has closed that connection.
+  bool HasClosed(ConnId closed) const {
+    const auto closes = [&](Effects::Ref ref) { return ref.op == Effects::Op::kClose && out.close(ref).conn == closed; };
+    return std::ranges::any_of(out.ops(), closes);
+  }
   // Counts a case. `otherwise` completes "it would", and `details` follow it.
   template <class... Details>
   void Expect(CheckerIndex checker, bool holds, const char* otherwise, const Details&... details) const {
@@ -75,6 +80,8 @@ v1::SnapshotChunk SnapshotAt(const replica::ServerView& view, LogIndex index, Te
 
 // The replica has just accepted a message of its leader.
 void TryFollower(ReplicaTrial& trial);
+// The replica has just dialled a member, and no replica of the run has an earlier release.
+void TryCertificates(ReplicaTrial& trial, const Effects::ConnectOp& dial);
 // The replica needs more than one step to apply what is committed.
 void TryStaleRead(ReplicaTrial& trial);
 // The master has just answered `request`.

@@ -12,6 +12,15 @@ namespace {
 // These are entities of Stream::kOperator.
 constexpr uint64_t kTrialsDraw = 100;
 constexpr uint64_t kUpsetsDraw = 101;
+constexpr uint64_t kDialsDraw = 102;
+
+// Returns the step's first dial of a member, or null. The relay of a ZooKeeper port has higher ids.
+const Effects::ConnectOp* DialOfMember(const Effects& effects) {
+  for (const Effects::Ref ref : effects.ops()) {
+    if (ref.op == Effects::Op::kConnect && effects.connect(ref).conn < ConnId(kTrialConn)) return &effects.connect(ref);
+  }
+  return nullptr;
+}
 
 void TryStatus(ReplicaTrial& trial) {
   const replica::ServerView& view = trial.view;
@@ -52,9 +61,11 @@ Trials::Trials(World& world, Nodes& nodes, Reporter* reporter)
       reporter_(reporter),
       dice_(world.plan().seed(), Stream::kOperator, kTrialsDraw),
       upsets_(world.plan().seed(), Stream::kOperator, kUpsetsDraw),
+      dials_(world.plan().seed(), Stream::kOperator, kDialsDraw),
       seen_(world.replicas()) {
   for (const Occasion common : {kFollowed, kAnswered, kWroteLog}) due_[common] = dice_.In(0, world.plan().duration_ns());
   due_[kProposed] = upsets_.In(0, world.plan().duration_ns());
+  due_[kDialled] = world.plan().release().empty() ? dials_.In(0, world.plan().duration_ns()) : kNever;
 }
 
 std::optional<Trials::Occasion> Trials::DueIn(Time at, ProcessId process, const Input& input, const Effects& effects,
@@ -68,6 +79,7 @@ std::optional<Trials::Occasion> Trials::DueIn(Time at, ProcessId process, const 
   const bool proposed = view.phase == replica::Phase::kServing && view.log->last() > seen.last && view.applied == view.commit;
   if (at >= due_[kProposed] && proposed) return kProposed;
   const auto* const deliver = std::get_if<Deliver>(&input);
+  if (deliver == nullptr && at >= due_[kDialled] && DialOfMember(effects) != nullptr) return kDialled;
   if (deliver == nullptr || effects.ops().empty() || effects.ops().back().op != Effects::Op::kSend) return std::nullopt;
   const Effects::SendOp& last = effects.send(effects.ops().back());
   const Message sent{last.kind, last.body};
@@ -98,9 +110,10 @@ void Trials::Stepped(Time at, ProcessId process, const Node& node, const Input& 
   if (!seen.last || view.halted) return;
   const std::optional<Occasion> occasion = DueIn(at, process, input, effects, seen);
   if (!occasion.has_value() || view.cell->id() == 0 || view.HasIncomingSnapshot() || reporter_->failed()) return;
-  Dice& dice = occasion == kProposed ? upsets_ : dice_;
+  Dice& dice = occasion == kProposed ? upsets_ : (occasion == kDialled ? dials_ : dice_);
   due_[*occasion] = at + dice.In(0, 4 * at + world_.plan().duration_ns());
   ReplicaTrial trial = Copy(at, process, node, input, dice);
+  if (occasion == kDialled) return TryCertificates(trial, *DialOfMember(effects));
   if (occasion == kProposed) return trial.dice.Hit(500'000) ? TryDeposition(trial) : TryClients(trial);
   if (occasion == kWroteLog || occasion == kShortenedLog) {
     TryRestarts(Copy(at, process, node, input, upsets_), world_.DiskOf(process).Clone());

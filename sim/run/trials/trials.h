@@ -21,7 +21,7 @@ class Trials final : public Observer {
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override;
 
  private:
-  enum Occasion : uint8_t { kFollowed, kAnswered, kWroteLog, kShortenedLog, kSentChunk, kLags, kProposed, kOccasions };
+  enum Occasion : uint8_t { kFollowed, kAnswered, kWroteLog, kShortenedLog, kSentChunk, kLags, kProposed, kDialled, kOccasions };
   // This describes a replica's log after its previous step.
   struct Seen {
     LogIndex last;
@@ -39,6 +39,7 @@ class Trials final : public Observer {
   Reporter* reporter_;
   Dice dice_;
   Dice upsets_;  // The long trials draw from this one, so that a change to them moves no other trial.
+  Dice dials_;   // This one serves the trials of certificates likewise.
   std::array<Time, kOccasions> due_ = {};
   std::vector<Seen> seen_;
   Effects out_;
