@@ -17,11 +17,24 @@ constexpr const char* kSeeds[] = {
 
 class KeptSeed : public testing::TestWithParam<const char*> {};
 
-TEST_P(KeptSeed, IsClean) {
-  std::ifstream file(GetParam());
+absl::StatusOr<v1::Plan> ReadKeptPlan(const char* path) {
+  std::ifstream file(path);
   std::stringstream text;
   text << file.rdbuf();
-  const auto plan = ParsePlan(text.str());
+  return ParsePlan(text.str());
+}
+
+TEST(KeptSeeds, AtFullStrengthADamagedPodPreventsTheFounding) {
+  auto plan = ReadKeptPlan("testdata/seeds/pod_damaged_before_founding.plan");
+  ASSERT_TRUE(plan.ok()) << plan.status();
+  plan->set_full_strength(true);
+  const RunResult result = RunPlan(*plan);
+  ASSERT_FALSE(result.violations.empty());
+  EXPECT_EQ(result.violations.front().checker, plan->expect_checker());
+}
+
+TEST_P(KeptSeed, IsClean) {
+  const auto plan = ReadKeptPlan(GetParam());
   ASSERT_TRUE(plan.ok()) << plan.status();
   EXPECT_FALSE(plan->comment().empty());
   EXPECT_FALSE(plan->expect_checker().empty());
