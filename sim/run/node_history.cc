@@ -3,10 +3,27 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/client/calls/handle_ids.h"
 #include "sim/base/incarnation.h"
 #include "sim/check/data/event_delivery.h"
 
 namespace bramah::sim {
+namespace {
+
+// Whether the session waits for a lock that it has released through another handle, and keeps until an event says that the lock
+// is wanted [C-49]. The checker event.delivery judges how long that takes.
+bool AwaitsKeptLock(const cell::CellView& cell, const client::ClientView& client) {
+  const auto keeps = [&client](const cell::HolderView& holder) {
+    const auto at_master = [](const client::HeldLock& lock) { return client::AtMaster(lock.handle); };
+    return holder.session == client.session && std::ranges::count(*client.held, holder.handle, at_master) == 0;
+  };
+  return std::ranges::any_of(cell.nodes, [&](const cell::NodeView& node) {
+    return std::ranges::count(node.lock.waiters, client.session, &cell::WaiterView::session) > 0 &&
+           std::ranges::any_of(node.lock.holders, keeps);
+  });
+}
+
+}  // namespace
 
 std::vector<std::string> NodeHistory::Observe(const cell::Cell& cell, const std::string& author) {
   ++moment_;
@@ -81,7 +98,7 @@ bool NodeHistory::Owes(const client::ClientView& client, size_t unanswered) cons
   const auto queued = std::min(std::ranges::count_if(own->handles, [](const auto& each) { return bool{each.waits}; }),
                                std::ranges::count(calls, client::CallView::kQueued, &client::CallView::stage));
   return std::max<size_t>({unanswered, client.calls_pending, calls.size()}) > static_cast<size_t>(queued) ||
-         FindUntold(present_, client).has_value();
+         FindUntold(present_, client).has_value() || AwaitsKeptLock(present_, client);
 }
 
 }  // namespace bramah::sim
