@@ -50,7 +50,7 @@ void World::CarryOutEach(Host& host, size_t count) {
         const CoreEvent& event = effects_.event(ref);
         FoldEvent(event);
         if (event.kind == CoreEvent::kRecovered) host.recovered_once = true;
-        if (event.kind == CoreEvent::kCommitAdvanced && IsReplica(host.id)) founded_ = true;
+        if (event.kind == CoreEvent::kCommitAdvanced) host.committed_once = true;
         if (host.actor != nullptr) host.actor->Told(event);
         if (event.kind == CoreEvent::kSessionEnded && host.actor != nullptr) host.actor->SessionEnded();
         if (event.kind >= CoreEvent::kContentsModified && host.actor != nullptr) host.actor->Notified(event);

@@ -288,6 +288,7 @@ class World {
     bool stopped = false;
     std::optional<HaltReason> halt;
     bool recovered_once = false;
+    bool committed_once = false;
     uint64_t machine_starts = 1;
     Time down_until = 0;
     Time kept_down_until = 0;    // by an operator
@@ -471,7 +472,6 @@ class World {
   PendingFaults pending_faults_;
   std::vector<bool> took_effect_;  // by number of the fault
   MessageId messages_sent_ = 0;
-  bool founded_ = false;  // Some replica has committed an entry.
   bool lifted_ = false;
   std::vector<ProcessId> core_;  // of the present calm; empty: none
   uint32_t lifts_ = 0;  // how often faults were lifted; what struck before has no end of its own
