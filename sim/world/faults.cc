@@ -232,7 +232,8 @@ void World::StrikeProcess(const Strike& strike, Host& host) {
     case v1::Fault::GARBLE:
       return host.garbler.Arm(fault.input());
     case v1::Fault::BIT_FLIP: {
-      const bool founded = std::any_of(hosts_.begin(), hosts_.begin() + replicas_, [](auto& each) { return each->committed_once; });
+      const bool founded =
+          std::any_of(hosts_.begin(), hosts_.begin() + replicas_, [](const auto& each) { return each->committed_once; });
       if (plan_.pods() && !founded && !plan_.full_strength())
         return Notify(&Observer::Weakened, "BIT_FLIP spared " + host.name + ", because pods need every founder to found a cell");
       const FileKind kind = fault.file() == v1::Fault::LOG_FILE ? FileKind::kSegment : FileKind::kSnapshot;
