@@ -44,6 +44,14 @@ std::optional<Obstacle> FindMaintenanceObstacle(const World& world) {
   return std::nullopt;
 }
 
+// A client refuses calls while it ends an idle session [D-57].
+std::optional<Obstacle> FindEndingSession(const World& world, ProcessId client) {
+  const client::ClientView* const view = ClientAt(world, client);
+  const auto ends = [](const client::CallView& call) { return call.command->kind() == v1::END_SESSION; };
+  if (view == nullptr || std::ranges::none_of(view->ListCalls(), ends)) return std::nullopt;
+  return Obstacle{kMaintenance, absl::StrCat(world.NameOf(client), " is still ending its session"), Awaited::kWork};
+}
+
 }  // namespace
 
 void LivenessPhase::Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects& effects) {
@@ -235,7 +243,9 @@ bool LivenessPhase::Maintain() {
 }
 
 bool LivenessPhase::Carry(const v1::Command& order, ProcessId client) {
+  const auto ending = [&] { return FindEndingSession(world_, client); };
   for (int attempt = 0; attempt < kOrderAttempts; ++attempt) {
+    if (ending().has_value() && !Settle(ending)) return false;
     ordered_.reset();
     if (!world_.Command(client, order)) {
       SkipMaintenance(absl::StrCat("the application of ", world_.NameOf(client), " takes no commands"));
