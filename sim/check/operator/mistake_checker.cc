@@ -87,6 +87,9 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
 
 void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   Seen& seen = Of(replica);
+  if (seen.with_all && seen.mistake == Mistake::kNone && seen.cell_now == 0 && view.cell_id != 0) {
+    CheckOnlyCell(at, replica, view.cell_id);
+  }
   seen.cell_now = view.cell_id;
   seen.commit = view.commit;
   if (view.ready && !seen.ready) {
@@ -155,16 +158,23 @@ void MistakeChecker::Acted(Time at, ReplicaId replica, const char* how) {
                     absl::StrCat("r", replica.value(), " ", how, " despite evidence that its directory is an older copy"));
 }
 
+void MistakeChecker::CheckOnlyCell(Time at, ReplicaId replica, uint64_t cell_id) {
+  const auto survivor = std::ranges::find_if(seen_, [cell_id](const Seen& other) {
+    return other.mistake == Mistake::kNone && other.cell_now != 0 && other.cell_now != cell_id;
+  });
+  reporter_->Judged("operator.founding");
+  if (survivor == seen_.end()) return;
+  reporter_->Report("operator.founding", at,
+                    absl::StrCat("r", replica.value(), " founds a second cell, although r", survivor - seen_.begin() + 1,
+                                 " has kept the first"));
+}
+
+// An original founder may win an outdated term with late votes, and commit nothing. AfterStep judges the cell that it ends up in.
 void MistakeChecker::Founded(Time at, ReplicaId replica) {
   const Seen& seen = Of(replica);
-  const auto survivor =
-      std::ranges::find_if(seen_, [](const Seen& other) { return other.mistake == Mistake::kNone && other.cell_now != 0; });
+  if (seen.with_all && seen.mistake != Mistake::kNone) CheckOnlyCell(at, replica, /*cell_id=*/0);
   reporter_->Judged("operator.founding");
-  if (seen.with_all && survivor != seen_.end()) {
-    reporter_->Report("operator.founding", at,
-                      absl::StrCat("r", replica.value(), " founds a second cell, although r", survivor - seen_.begin() + 1,
-                                   " has kept the first"));
-  } else if (!seen.may_found) {
+  if (!seen.may_found) {
     reporter_->Report("operator.founding", at,
                       absl::StrCat("r", replica.value(), " founds a cell, although it is configured never to"));
   } else if (seen.met_cell) {

@@ -97,6 +97,8 @@ class MistakeChecker {
   void FollowRecords(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   void CheckRejection(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects);
   void Acted(Time at, ReplicaId replica, const char* how);
+  // Reports if an intact replica has a cell other than `cell_id`, which is 0 for a cell that has no id yet.
+  void CheckOnlyCell(Time at, ReplicaId replica, uint64_t cell_id);
   void Founded(Time at, ReplicaId replica);
   void Fork(ReplicaId replica, const char* how);
   void ReportRunning(Time at, ReplicaId replica, ReplicaId witness);

@@ -216,5 +216,20 @@ TEST_F(MistakeCheckerTest, FoundingWithAllMembersIsNeverExcusedWhileOneHasTheCel
   EXPECT_EQ(Fired(), "operator.founding");
 }
 
+TEST_F(MistakeCheckerTest, AFounderThatIsElectedLateMustEndUpInTheFirstCell) {
+  FakeReplica survivor;
+  survivor.view().cell_id = 7;
+  checker_.AfterStep(0, kR2, survivor.Step(), Effects());
+  checker_.Booted(0, kR1, /*may_found=*/true, /*with_all=*/true);
+  for (const uint64_t cell_id : {7, 8}) {
+    replica_.view().cell_id = 0;
+    Lead(2 * kSecond);
+    EXPECT_EQ(Fired(), "");
+    replica_.view().cell_id = cell_id;
+    Step(2 * kSecond);
+    EXPECT_EQ(Fired(), cell_id == 7 ? "" : "operator.founding");
+  }
+}
+
 }  // namespace
 }  // namespace bramah::sim
