@@ -87,9 +87,7 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
 
 void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   Seen& seen = Of(replica);
-  if (seen.with_all && seen.mistake == Mistake::kNone && seen.cell_now == 0 && view.cell_id != 0) {
-    CheckOnlyCell(at, replica, view.cell_id);
-  }
+  if (view.cell_id != 0 && std::exchange(seen.founding, false)) CheckOnlyCell(at, replica, view.cell_id);
   seen.cell_now = view.cell_id;
   seen.commit = view.commit;
   if (view.ready && !seen.ready) {
@@ -171,7 +169,8 @@ void MistakeChecker::CheckOnlyCell(Time at, ReplicaId replica, uint64_t cell_id)
 
 // An original founder may win an outdated term with late votes, and commit nothing. AfterStep judges the cell that it ends up in.
 void MistakeChecker::Founded(Time at, ReplicaId replica) {
-  const Seen& seen = Of(replica);
+  Seen& seen = Of(replica);
+  seen.founding = seen.with_all;
   if (seen.with_all && seen.mistake != Mistake::kNone) CheckOnlyCell(at, replica, /*cell_id=*/0);
   reporter_->Judged("operator.founding");
   if (!seen.may_found) {

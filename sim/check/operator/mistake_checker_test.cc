@@ -221,6 +221,8 @@ TEST_F(MistakeCheckerTest, AFounderThatIsElectedLateMustEndUpInTheFirstCell) {
   survivor.view().cell_id = 7;
   checker_.AfterStep(0, kR2, survivor.Step(), Effects());
   checker_.Booted(0, kR1, /*may_found=*/true, /*with_all=*/true);
+  replica_.view().cell_id = 9;  // A restored cell has a new id, but no founding.
+  Step(0);
   for (const uint64_t cell_id : {7, 8}) {
     replica_.view().cell_id = 0;
     Lead(2 * kSecond);
