@@ -23,7 +23,8 @@ void CheckHandedOn(const ProcessStep& step, const v1::Relay& relay) {
     passed = passed || (conn.value() == relay.channel() && bytes(sent) == bytes(*received));
   });
   step.Judged("cause.feature");
-  if (!passed) step.Report("cause.feature", "does not hand on a " + received->GetTypeName() + " as the master has sent it");
+  if (passed) return;
+  step.Report("cause.feature", "does not hand on a " + std::string(received->GetTypeName()) + " as the master has sent it");
 }
 
 }  // namespace
