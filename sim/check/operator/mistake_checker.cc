@@ -87,7 +87,7 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
 
 void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   Seen& seen = Of(replica);
-  if (view.cell_id != 0 && std::exchange(seen.founding, false)) CheckOnlyCell(at, replica, view.cell_id);
+  if (view.cell_id != 0 && std::exchange(seen.elected_late, false)) CheckOnlyCell(at, replica, view.cell_id);
   seen.cell_now = view.cell_id;
   seen.commit = view.commit;
   if (view.ready && !seen.ready) {
@@ -170,8 +170,9 @@ void MistakeChecker::CheckOnlyCell(Time at, ReplicaId replica, uint64_t cell_id)
 // An original founder may win an outdated term with late votes, and commit nothing. AfterStep judges the cell that it ends up in.
 void MistakeChecker::Founded(Time at, ReplicaId replica) {
   Seen& seen = Of(replica);
-  seen.founding = seen.with_all;
-  if (seen.with_all && seen.mistake != Mistake::kNone) CheckOnlyCell(at, replica, /*cell_id=*/0);
+  const auto has_cell = [](const Seen& other) { return other.mistake == Mistake::kNone && other.cell_now != 0; };
+  seen.elected_late = seen.with_all && std::ranges::any_of(seen_, has_cell);
+  if (seen.elected_late && seen.mistake != Mistake::kNone) CheckOnlyCell(at, replica, /*cell_id=*/0);
   reporter_->Judged("operator.founding");
   if (!seen.may_found) {
     reporter_->Report("operator.founding", at,

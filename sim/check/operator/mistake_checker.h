@@ -68,7 +68,7 @@ class MistakeChecker {
   struct Seen {
     Mistake mistake = Mistake::kNone;
     bool stopped = false;         // it has halted as stale
-    bool founding = false;        // It needed all members, was elected with an empty log, and has no cell id yet.
+    bool elected_late = false;    // It was elected with an empty log while another had a cell, and has no cell id yet.
     std::vector<LogIndex> heard;  // by replica: what this boot was told that it holds, while that one had made no mistake
     // What it has learnt in this directory, if its disk was idle afterwards. It had the time to record that, so no crash clears it.
     bool knows_claim = false;
