@@ -129,11 +129,17 @@ std::optional<Problem> OfReplica(const storage::Inspection& found, Backup& backu
       return Problem{"holds a snapshot that this release cannot read", "use the release that wrote it, or a later one"};
     }
   }
+  // Damage can leave a gap before the log. The entries behind it would yield a state that never existed.
+  const bool gap = found.first > backup.meta.index.Next();
+  if (gap && !found.snapshot.has_value()) {
+    return Problem{"has neither a readable snapshot nor the start of its log", "use another replica's directory, or a backup"};
+  }
   Probes probes;
   v1::Command command;
   cell::Applied applied;
   LogIndex index = found.first;
   for (const raft::Entry& entry : found.entries) {
+    if (gap) break;
     const std::string_view payload = entry.payload();
     if (entry.kind() == raft::EntryKind::kConfiguration) {
       backup.meta.configuration = std::string(payload);

@@ -133,6 +133,22 @@ TEST_F(BackupTest, TheLogOfAReplicaIsAsGoodAsASnapshot) {
   EXPECT_EQ(backup.meta.index, LogIndex(2));
 }
 
+TEST_F(BackupTest, NoEntryBehindAGapIsApplied) {
+  const Backup saved = Saved();
+  for (const bool has_snapshot : {false, true}) {
+    for (const uint64_t missing : {0, 1}) {
+      storage::Inspection found = Directory(Restore(saved, {"new", ReplicaId(4), "h:1", cell::kTestIncarnation + 1, 0}, 7));
+      const LogIndex base = has_snapshot ? found.snapshot.value_or(raft::Snapshot()).meta.index : LogIndex();
+      if (!has_snapshot) found.snapshot.reset();
+      found.first = base.Next() + missing;
+      found.entries = {raft::Entry(Term(9), 0, raft::EntryKind::kConfiguration, saved.meta.configuration)};
+      Backup backup;
+      EXPECT_EQ(OfReplica(found, backup).has_value(), missing > 0 && !has_snapshot);
+      EXPECT_EQ(backup.meta.index, missing > 0 ? base : base.Next());
+    }
+  }
+}
+
 TEST_F(BackupTest, DifferencesAreNamedByPath) {
   const Backup before = Saved();
   EXPECT_TRUE(Compare(before, Saved()).empty());

@@ -121,7 +121,10 @@ void Inspector::LookAtLog(Recovered recovered) {
     return;
   }
   found_.first = std::max(chain.start.last, floor).Next();
-  found_.entries = std::move(chain.entries);
+  // A snapshot from the leader supersedes a log that disagrees with it, as in recovery. The log has a floor_term if it is
+  // readable up to the snapshot's index.
+  const bool superseded = found_.snapshot.has_value() && chain.floor_term && chain.floor_term != found_.snapshot->meta.term;
+  if (!superseded) found_.entries = std::move(chain.entries);
   // Recover looks no further than at the votes if these are damaged.
   const bool unseen = found_.refusals[0].why == HaltReason::kCorruptVote && !chain.damage.empty();
   if (unseen) found_.refusals.push_back({HaltReason::kCorruptLog, {chain.damage, ""}});

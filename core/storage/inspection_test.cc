@@ -59,6 +59,21 @@ TEST_F(InspectionTest, TellsWhoseItIsAndWhatAReplicaWouldStartWith) {
   EXPECT_EQ(PayloadsIn(found), (Payloads{"entry 1", "entry 2", "entry 3"}));
 }
 
+TEST_F(InspectionTest, ADamagedDirectoryHasOnlyEntriesThatAgreeWithItsSnapshot) {
+  WriteThree();
+  const TestDisk before = disk_;
+  for (const uint64_t term : {1, 2}) {
+    disk_ = before;
+    Boot();
+    driver_.SaveSnapshot(MakeSnapshot(2, term, "state"));
+    driver_.RunAll();
+    for (const uint64_t slot : {0, 1}) disk_.Put({FileKind::kVote, slot}, "damaged");
+    const Inspection found = Look();
+    ASSERT_FALSE(found.refusals.empty());
+    EXPECT_EQ(PayloadsIn(found), term == 1 ? Payloads{"entry 3"} : Payloads{});
+  }
+}
+
 TEST_F(InspectionTest, TellsWhatSegmentsAreThereFor) {
   WriteThree();
   WriteTwoMore();

@@ -1,4 +1,5 @@
 // What a start, an inspection and a backup would find in a replica's directory after a power cut, a flipped bit or a lost file.
+#include <algorithm>
 #include <vector>
 
 #include "core/backup/backup.h"
@@ -61,6 +62,17 @@ void TryBackup(const ReplicaTrial& trial, storage::Inspection found) {
   trial.Expect("cell.acknowledged_writes", same, "differ from a backup that is made of its directory");
 }
 
+// A backup of a damaged directory is refused, or has a state that the intact one has passed through.
+void TryDamagedBackup(const ReplicaTrial& trial, const storage::Inspection& damaged, storage::Inspection intact) {
+  backup::Backup made;
+  if (backup::OfReplica(damaged, made).has_value()) return;
+  if (made.meta.index.Next() < intact.first) return trial.NotJudged("cell.acknowledged_writes", "a backup's state is compacted");
+  intact.entries.resize(std::min<size_t>(intact.entries.size(), made.meta.index.Next() - intact.first));
+  backup::Backup expected;
+  const bool same = !backup::OfReplica(intact, expected).has_value() && made.cell.digest() == expected.cell.digest();
+  trial.Expect("cell.acknowledged_writes", same, "yield a backup of a state that never existed, if its snapshot were damaged");
+}
+
 // Damage is refused or harmless, except that the last write may be taken for a torn one [ST-05].
 void CheckDamaged(const ReplicaTrial& trial, Disk& disk, const storage::Inspection& found, LogIndex marked,
                   const std::string& damage) {
@@ -69,6 +81,7 @@ void CheckDamaged(const ReplicaTrial& trial, Disk& disk, const storage::Inspecti
   const bool safe = !damaged.refusals.empty() || (damaged.hard == found.hard && HoldsLogUpTo(damaged, *trial.view.log, marked) &&
                                                   (damaged.first != found.first || state_of(damaged) == state_of(found)));
   trial.Expect("raft.durable_before_ack", safe, ("start with wrong data after " + damage).c_str());
+  if (!damaged.refusals.empty() && state_of(damaged) != state_of(found)) TryDamagedBackup(trial, damaged, found);
 }
 
 // One of the last two segments is the current one; the other may be its spare.
