@@ -62,15 +62,18 @@ void TryBackup(const ReplicaTrial& trial, storage::Inspection found) {
   trial.Expect("cell.acknowledged_writes", same, "differ from a backup that is made of its directory");
 }
 
-// A backup of a damaged directory is refused, or has a state that the intact one has passed through.
-void TryDamagedBackup(const ReplicaTrial& trial, const storage::Inspection& damaged, storage::Inspection intact) {
+// A backup of a directory that has lost its snapshot is refused, or has a state that the intact one has passed through.
+void TryBackupWithoutSnapshot(const ReplicaTrial& trial, Disk disk, storage::Inspection intact) {
+  if (!intact.snapshot.has_value()) return;
+  disk.Apply({.kind = FileOp::kUnlink, .file = {FileKind::kSnapshot, intact.snapshot->meta.index.value()}}, nullptr);
+  const storage::Inspection damaged = storage::Inspect(disk.List(), ReadTrialDisk(disk));
   backup::Backup made;
-  if (backup::OfReplica(damaged, made).has_value()) return;
+  if (damaged.refusals.empty() || backup::OfReplica(damaged, made).has_value()) return;
   if (made.meta.index.Next() < intact.first) return trial.NotJudged("cell.acknowledged_writes", "a backup's state is compacted");
   intact.entries.resize(std::min<size_t>(intact.entries.size(), made.meta.index.Next() - intact.first));
   backup::Backup expected;
   const bool same = !backup::OfReplica(intact, expected).has_value() && made.cell.digest() == expected.cell.digest();
-  trial.Expect("cell.acknowledged_writes", same, "yield a backup of a state that never existed, if its snapshot were damaged");
+  trial.Expect("cell.acknowledged_writes", same, "yield a backup of a state that never existed, if its snapshot were lost");
 }
 
 // Damage is refused or harmless, except that the last write may be taken for a torn one [ST-05].
@@ -81,7 +84,6 @@ void CheckDamaged(const ReplicaTrial& trial, Disk& disk, const storage::Inspecti
   const bool safe = !damaged.refusals.empty() || (damaged.hard == found.hard && HoldsLogUpTo(damaged, *trial.view.log, marked) &&
                                                   (damaged.first != found.first || state_of(damaged) == state_of(found)));
   trial.Expect("raft.durable_before_ack", safe, ("start with wrong data after " + damage).c_str());
-  if (!damaged.refusals.empty() && state_of(damaged) != state_of(found)) TryDamagedBackup(trial, damaged, found);
 }
 
 // One of the last two segments is the current one; the other may be its spare.
@@ -107,6 +109,7 @@ void TryDirectory(ReplicaTrial& trial, Disk disk, LogIndex marked) {
                      found.first + found.entries.size() == log.last().Next() && HoldsLogUpTo(found, log, log.last());
   trial.Expect("raft.durable_before_ack", whole, "not find its log intact after a crash");
   if (!whole) return;
+  TryBackupWithoutSnapshot(trial, disk.Clone(), found);
   if (trial.dice.Hit(300'000)) return TryBackup(trial, found);
   if (trial.dice.Hit(200'000)) return TryWrongStart(trial, disk);
   if (synced) TryLostFiles(trial, disk, found, marked);
