@@ -8,6 +8,7 @@
 
 #include "core/api/files.h"
 #include "core/base/ids.h"
+#include "core/storage/format.h"
 
 namespace bramah::storage {
 
@@ -41,6 +42,13 @@ inline void AppendAllocateSegment(uint64_t seq, uint64_t bytes, std::vector<File
   ops->push_back(ZeroFill(SegmentFile(seq), 0, bytes));
   ops->push_back(SyncFile(SegmentFile(seq)));
   ops->push_back(SyncDirectory());
+}
+
+// Ends a segment behind the record that ends at `end` and has `crc`. Segment `next_seq` has to be durable by then [ST-07].
+inline void AppendRoll(Position end, uint32_t crc, LogIndex next_index, uint64_t next_seq, std::vector<FileOp>* ops) {
+  Blob roll = Blob::Make(kRollRecordBytes, [&](char* to) { StoreRollRecord(to, next_index, next_seq, crc); });
+  ops->push_back(WriteFile(SegmentFile(end.seq), NextBlock(end.offset), std::move(roll)));
+  ops->push_back(SyncFile(SegmentFile(end.seq)));
 }
 
 }  // namespace bramah::storage

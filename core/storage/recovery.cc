@@ -81,6 +81,7 @@ class Recoverer {
   void StartLogBehindSnapshot();
   void RewriteVotes();
   void RewriteNames();
+  void EndSupersededLogs();
   bool MayReplaceSomething() const;
   void ListLeftovers();
 
@@ -123,6 +124,7 @@ StartingPoint Recoverer::Run() {
   }
   RewriteVotes();
   RewriteNames();
+  EndSupersededLogs();
   ListLeftovers();
   return std::move(result_);
 }
@@ -289,6 +291,23 @@ bool Recoverer::MayReplaceSomething() const {
     return scan.header.has_value() && scan.header->first_index == LogIndex(1);
   };
   return std::any_of(files_.begin(), files_.end(), is_other) || std::any_of(scans_.begin(), scans_.end(), is_first);
+}
+
+// Until its removal is durable, a superseded log would pass for the current one if that were lost [ST-07]. Its roll record goes
+// behind its last mark, because what follows may exist only in the page cache.
+void Recoverer::EndSupersededLogs() {
+  const uint64_t first_live = result_.wal.segments().front().seq;
+  for (const SegmentScan& old : scans_) {
+    const auto follows = [&old](const SegmentScan& scan) { return scan.header && scan.header->previous.seq == old.seq; };
+    if (old.seq >= first_live || std::ranges::any_of(scans_, follows)) continue;
+    Position end{old.seq, kSegmentHeaderBytes};
+    for (const SegmentScan& scan : scans_) {
+      if (scan.mark.seq == old.seq) end = std::max(end, scan.mark);
+    }
+    const SegmentScan::Boundary* const boundary = old.FindBoundary(end.offset);
+    if (boundary == nullptr || NextBlock(end.offset) + kRollRecordBytes > old.file_bytes) continue;
+    AppendRoll(end, boundary->crc, result_.recovered.first, first_live, &result_.ops);
+  }
 }
 
 // Everything that is not part of the starting point.

@@ -157,5 +157,40 @@ TEST_F(RecoveryTest, ST18_LogDoesNotWaitForASnapshot) {
   EXPECT_TRUE(storage().saving());
 }
 
+enum class StartsOver : uint8_t { kEmptyLog, kUnmarkedLog, kInstallation, kInterruptedInstallation };
+class SupersededLogTest : public RecoveryTest, public ::testing::WithParamInterface<StartsOver> {};
+
+TEST_P(SupersededLogTest, ST07_DoesNotHideTheLossOfTheCurrentOne) {
+  const bool installs = GetParam() >= StartsOver::kInstallation;
+  if (GetParam() != StartsOver::kEmptyLog) AppendDurably(1, {MakeEntry(1, "old")});
+  if (installs) Idle();
+  TestDisk unremoved = disk_;
+  const size_t before = driver_.history().size();
+  if (installs) {
+    driver_.InstallSnapshot(MakeSnapshot(9, 1, "state"));
+    while (!disk_.Has({FileKind::kSnapshot, 9})) ASSERT_TRUE(driver_.RunOp(Lane::kBulk));
+  }
+  if (GetParam() != StartsOver::kInstallation) Boot();
+  driver_.RunAll();
+  AppendDurably(installs ? 10 : 1, {MakeEntry(1, "promised")});
+  for (size_t i = before; i < driver_.history().size(); ++i) {
+    const FileOp& op = driver_.history()[i];
+    Blob read;
+    if (op.kind != FileOp::kUnlink) unremoved.Execute(op, &read);
+  }
+  disk_ = unremoved;
+  EXPECT_EQ(PayloadsOf(Boot()), Payloads{"promised"});
+
+  disk_ = unremoved;
+  ASSERT_TRUE(disk_.Has(kFirstSegment));
+  for (const FileInfo& file : disk_.List()) {
+    if (FindLast(file.id, "promised") != std::string::npos) disk_.Remove(file.id);
+  }
+  ExpectRefused(HaltReason::kCorruptLog);
+}
+INSTANTIATE_TEST_SUITE_P(EachWay, SupersededLogTest,
+                         ::testing::Values(StartsOver::kEmptyLog, StartsOver::kUnmarkedLog, StartsOver::kInstallation,
+                                           StartsOver::kInterruptedInstallation));
+
 }  // namespace
 }  // namespace bramah::storage

@@ -49,7 +49,8 @@ void WalWriter::Append(LogIndex first, absl::Span<const raft::Entry> entries, ui
 void WalWriter::StartOver(LogIndex base, Term base_term) {
   BRAMAH_CHECK(!pending() && !in_flight_first_);
   starts_over_ = true;
-  end_ = {{}, 0, base, base_term};
+  end_.last = base;
+  end_.last_term = base_term;
 }
 
 LogIndex WalWriter::last() const { return buffer_.empty() ? end_.last : buffer_.back().first + buffer_.back().entries.size() - 1; }
@@ -93,7 +94,8 @@ void WalWriter::AppendSegment(const Spare& spare, std::vector<FileOp>* ops) {
   const LogPoint before = end_;
   // The header says that all before it is durable, which includes a mark that was written without a sync.
   if (durable_ < before.place && !starts_over_) ops->push_back(SyncFile(SegmentFile(before.place.seq)));
-  const SegmentHeader header{owner_, spare.seq, before.place, before.crc, before.last.Next(), before.last_term};
+  const LogPoint link = starts_over_ ? LogPoint() : before;
+  const SegmentHeader header{owner_, spare.seq, link.place, link.crc, before.last.Next(), before.last_term};
   Blob head = Blob::Make(kSegmentHeaderBytes, [&](char* to) { end_.crc = StoreSegmentHeader(to, header); });
   end_.place = {spare.seq, kSegmentHeaderBytes};
   salt_ = BatchSalt(owner_, spare.seq);
@@ -108,11 +110,9 @@ void WalWriter::AppendSegment(const Spare& spare, std::vector<FileOp>* ops) {
     for (LiveSegment& segment : segments_) {
       if (segment.seq != spare.seq) segment.max_index = LogIndex();
     }
-    return;
   }
-  Blob roll = Blob::Make(kRollRecordBytes, [&](char* to) { StoreRollRecord(to, before.last.Next(), spare.seq, before.crc); });
-  ops->push_back(WriteFile(SegmentFile(before.place.seq), NextBlock(before.place.offset), std::move(roll)));
-  ops->push_back(SyncFile(SegmentFile(before.place.seq)));
+  // A superseded log gets a roll record too, or it would pass for the current one if the new segment were lost.
+  if (before.place.seq != 0) AppendRoll(before.place, before.crc, before.last.Next(), spare.seq, ops);
 }
 
 // Stores the first part as one batch whose place in the current segment is `offset`, and takes it out of the buffer.
