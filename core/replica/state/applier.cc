@@ -126,8 +126,8 @@ v1::StateDigest Applier::ToldState(const raft::Raft& raft) const {
 
 bool Applier::HaltIfDiverged(const raft::Raft& raft, Effects& out) const {
   // For a leader that is leaving a cell of two, it is one against one.
-  const int least = raft.role() == raft::Role::kLeader ? 2 : 1;
-  if (!comparison_.Outvoted(std::max(raft.configuration().members_size(), least))) return false;
+  const size_t least = raft.role() == raft::Role::kLeader ? 2 : 1;
+  if (!comparison_.Outvoted(raft.configuration(), least)) return false;
   out.Halt(HaltReason::kDivergedState,
            absl::StrCat("this replica's state differs from the majority's after index ", comparison_.mine().index.value(),
                         "; test this machine's memory, and keep the directory for diagnosis"));

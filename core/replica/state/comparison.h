@@ -7,11 +7,13 @@
 #ifndef BRAMAH_CORE_REPLICA_STATE_COMPARISON_H_
 #define BRAMAH_CORE_REPLICA_STATE_COMPARISON_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
 #include "core/base/ids.h"
 #include "core/base/small_map.h"
+#include "core/raft/members.h"
 
 namespace bramah::replica {
 
@@ -31,18 +33,20 @@ class Comparison {
   void Hear(ReplicaId from, const Mark& mark) { theirs_[from] = mark; }
   const Mark& mine() const { return mine_; }
 
-  // Whether more than half of `members` replicas agree on another state than this one has.
-  bool Outvoted(size_t members) const {
+  // Whether more than half of the members, and at least `least`, agree on another state than this one has. The digest of a
+  // removed member does not count, or it could halt the only one that remains.
+  bool Outvoted(const v1::Configuration& members, size_t least = 1) const {
+    const size_t needed = std::max<size_t>(members.members_size() / 2 + 1, least);
     for (const auto& [id, mark] : theirs_) {
-      if (mark.index == mine_.index && mark.digest != mine_.digest && Saying(mark) > members / 2) return true;
+      if (mark.index == mine_.index && mark.digest != mine_.digest && Saying(mark, members) >= needed) return true;
     }
     return false;
   }
 
  private:
-  size_t Saying(const Mark& mark) const {
+  size_t Saying(const Mark& mark, const v1::Configuration& members) const {
     size_t count = 0;
-    for (const auto& [id, theirs] : theirs_) count += theirs == mark ? 1 : 0;
+    for (const auto& [id, theirs] : theirs_) count += theirs == mark && raft::FindMember(members, id) != nullptr ? 1 : 0;
     return count;
   }
 

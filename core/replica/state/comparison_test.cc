@@ -13,15 +13,35 @@ namespace {
 
 constexpr LogIndex kAt(Comparison::kEvery);
 
+v1::Configuration MembersUpTo(uint32_t last) {
+  v1::Configuration members;
+  for (uint32_t id = 1; id <= last; ++id) members.add_members()->set_id(id);
+  return members;
+}
+
+TEST(Comparison, RemovedMembersNeitherMakeNorPreventAMajority) {
+  for (uint32_t members = 1; members <= raft::kMembersMax; ++members) {
+    for (const uint64_t of_removed : {7, 8}) {
+      Comparison mine;
+      mine.Note({kAt, 7});
+      for (uint32_t id = members + 1; id <= 2 * members; ++id) mine.Hear(ReplicaId(id), {kAt, of_removed});
+      for (uint32_t against = 0; against < members; ++against) {
+        if (against > 0) mine.Hear(ReplicaId(against + 1), {kAt, 8});
+        EXPECT_EQ(mine.Outvoted(MembersUpTo(members)), 2 * against > members) << against << " of " << members;
+      }
+    }
+  }
+}
+
 TEST(Comparison, WhoIsContradictedByAMajorityOfAllIsOutvoted) {
   Comparison mine;
   mine.Note({kAt, 7});
-  EXPECT_FALSE(mine.Outvoted(3));
+  EXPECT_FALSE(mine.Outvoted(MembersUpTo(3)));
   mine.Hear(ReplicaId(2), {kAt, 8});
-  EXPECT_FALSE(mine.Outvoted(3));  // one against one
+  EXPECT_FALSE(mine.Outvoted(MembersUpTo(3)));  // one against one
   mine.Hear(ReplicaId(3), {kAt, 8});
-  EXPECT_TRUE(mine.Outvoted(3));
-  EXPECT_FALSE(mine.Outvoted(5));  // two others may side with it
+  EXPECT_TRUE(mine.Outvoted(MembersUpTo(3)));
+  EXPECT_FALSE(mine.Outvoted(MembersUpTo(5)));  // two others may side with it
 }
 
 TEST(Comparison, OnlyOneOtherStateCanBeTheRightOne) {
@@ -29,16 +49,16 @@ TEST(Comparison, OnlyOneOtherStateCanBeTheRightOne) {
   mine.Note({kAt, 7});
   mine.Hear(ReplicaId(2), {kAt, 8});
   mine.Hear(ReplicaId(3), {kAt, 9});
-  EXPECT_FALSE(mine.Outvoted(3));
+  EXPECT_FALSE(mine.Outvoted(MembersUpTo(3)));
 }
 
 TEST(Comparison, StatesAfterDifferentEntriesSayNothing) {
   Comparison mine;
   mine.Note({kAt, 7});
   for (const ReplicaId id : {ReplicaId(2), ReplicaId(3)}) mine.Hear(id, {kAt + Comparison::kEvery, 8});
-  EXPECT_FALSE(mine.Outvoted(3));
+  EXPECT_FALSE(mine.Outvoted(MembersUpTo(3)));
   mine.Note({kAt + Comparison::kEvery, 7});
-  EXPECT_TRUE(mine.Outvoted(3));
+  EXPECT_TRUE(mine.Outvoted(MembersUpTo(3)));
 }
 
 // A follower of three that has applied the first kEvery entries.

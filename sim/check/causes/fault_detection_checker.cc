@@ -90,8 +90,11 @@ void FaultDetectionChecker::CheckDigests(const ProcessStep& step, const v1::Stat
   const bool latest = peer_ && step.server->applied.value() < own_.first + kComparedEvery;
   if (digest.first != own_.first || digest == own_) return;
   if (!latest) return step.NotJudged("cause.feature", "the replica may have taken a later digest of its state");
-  const auto agree = std::count_if(heard_.begin(), heard_.end(), [&](const auto& other) { return other.second == digest; });
-  if (agree <= step.server->configuration->members_size() / 2) return;
+  const auto& members = step.server->configuration->members();
+  const auto agree = std::count_if(members.begin(), members.end(), [&](const v1::Member& member) {
+    return heard_.contains(member.id()) && heard_.at(member.id()) == digest;
+  });
+  if (agree <= members.size() / 2) return;
   if (agree == 1 && step.server->role == replica::Role::kLeader) return;  // it is leaving a cell of two
   step.Report("cause.feature", absl::StrCat("goes on although a majority has another state at entry ", digest.first));
 }

@@ -12,7 +12,7 @@ namespace {
 class FaultDetectionCheckerTest : public ScriptedSteps {
  protected:
   FaultDetectionCheckerTest() {
-    for (int i = 0; i < 3; ++i) members_.add_members();
+    for (uint32_t id = 1; id <= 3; ++id) members_.add_members()->set_id(id);
     server_.configuration = &members_;
     out().Send<v1::StateDigest>(ConnId(1)) = StateOf(7);
     Take(TimerFired{});
@@ -38,6 +38,7 @@ class FaultDetectionCheckerTest : public ScriptedSteps {
 TEST_F(FaultDetectionCheckerTest, AReplicaMustHaltWhenAMajorityHasAnotherState) {
   EXPECT_EQ(Take(Arrival(2, StateOf(8)), 2), "");
   EXPECT_EQ(Take(Arrival(4, StateOf(9)), 3), "");
+  EXPECT_EQ(Take(Arrival(6, StateOf(8)), 4), "") << "r4 is no member";
   EXPECT_EQ(Take(Arrival(4, StateOf(8)), 3), "cause.feature");
 }
 
