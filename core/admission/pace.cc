@@ -56,6 +56,7 @@ void Pace::Leave(ConnId conn) {
     std::erase_if(waiting_, [&](const auto& entry) {
       const bool leaves = entry.second.request.conn == conn;
       if (leaves) bytes_ -= entry.second.bytes;
+      if (leaves) owner->second.account->second.paid_until -= entry.second.paid;
       return leaves;
     });
   }
@@ -75,6 +76,7 @@ bool Pace::Pass(Time now, ConnId conn, const v1::Request& request) {
   if (!owner.waiting.empty() && owner.waiting.contains(HashOf(request))) return false;
   Load& load = LoadOf(now, owner.account->second);
   ++load.requests;
+  const Time paid_before = owner.account->second.paid_until;
   Pay(now, 1, owner.account->second);
   const Time due = owner.account->second.paid_until - kBurst;
   const bool free = due <= now || GivesUp(request.command().kind());
@@ -90,7 +92,8 @@ bool Pace::Pass(Time now, ConnId conn, const v1::Request& request) {
   const uint64_t hash = HashOf(request);
   owner.waiting.insert(hash);
   bytes_ += bytes;
-  waiting_.emplace(at_once ? kAtOnce : due, Waiting{{conn, request}, bytes, hash});
+  owner.last_due = at_once ? kAtOnce : std::max(owner.last_due, due);
+  waiting_.emplace(owner.last_due, Waiting{{conn, request}, bytes, hash, owner.account->second.paid_until - paid_before});
   return false;
 }
 

@@ -9,7 +9,7 @@
 // overtakes requests: KeepAlives and Pings. To the core that is nothing new. After every reconnection the KeepAlive comes first,
 // and then the requests that were sent before it; a reply is judged by the last item that was queued before it (D-16), and a kept
 // handle by what was kept without a gap, neither by when its request was sent. What waits when its connection goes is lost
-// with it, as it would be in the network.
+// with it, as it would be in the network. Its cost is refunded, or a client that often reconnects would never get its turn.
 #ifndef BRAMAH_CORE_ADMISSION_PACE_H_
 #define BRAMAH_CORE_ADMISSION_PACE_H_
 
@@ -79,11 +79,13 @@ class Pace {
   struct Owner {
     std::map<std::string, Account>::iterator account;
     std::set<uint64_t> waiting;  // hashes of its requests
+    Time last_due = 0;           // After a refund, a new request could otherwise be due before an earlier one.
   };
   struct Waiting {
     Request request;
     size_t bytes = 0;
     uint64_t hash = 0;
+    Duration paid = 0;  // The request has advanced its account by this much.
   };
 
   // What waits on `conn` is due now, in its order.
@@ -96,7 +98,7 @@ class Pace {
   Duration cost_;  // of a unit
   std::map<std::string, Account> accounts_;
   std::map<ConnId, Owner> owners_;
-  // By the instant at which they go on. It rises from request to request of a principal, so this is a queue for each of them.
+  // By the instant at which they go on. It rises from request to request of a connection, so this is a queue for each of them.
   std::multimap<Time, Waiting> waiting_;
   size_t bytes_ = 0;  // of all that wait
   uint64_t slowed_ = 0;

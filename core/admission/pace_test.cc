@@ -112,6 +112,30 @@ TEST_F(PaceTest, AReconnectionIsNoWayAroundTheRate) {
   EXPECT_FALSE(Ask(ConnId(8), 1));
 }
 
+TEST_F(PaceTest, AClientThatKeepsReconnectingGetsExactlyItsRate) {
+  for (const uint64_t backlog : {kRate / 2, kRate, 5 * kRate}) {
+    now_ += 3 * kSecond;
+    ASSERT_NO_FATAL_FAILURE(Exhaust(kBob));
+    for (int round = 0; round < 20; ++round) {
+      for (uint64_t id = 1; id <= backlog; ++id) ASSERT_FALSE(Ask(kBob, id));
+      now_ += kSecond / 10;
+      ASSERT_EQ(Due().size(), kRate / 10) << "round " << round << " with a backlog of " << backlog;
+      pace_.Leave(kBob);
+      pace_.Enter(now_, kBob, "bob");
+    }
+  }
+}
+
+TEST_F(PaceTest, ARefundKeepsTheOrderOfAnotherConnection) {
+  ASSERT_NO_FATAL_FAILURE(Exhaust(kAnn));
+  for (uint64_t id = 1; id <= 5; ++id) ASSERT_FALSE(Ask(kAnn, id));
+  EXPECT_FALSE(Ask(kAnnToo, 6));
+  pace_.Leave(kAnn);
+  EXPECT_FALSE(Ask(kAnnToo, 7));
+  now_ += kSecond;
+  EXPECT_EQ(Due(), (std::vector<uint64_t>{6, 7}));
+}
+
 TEST_F(PaceTest, WhatWaitsHasABoundInMemory) {
   ASSERT_NO_FATAL_FAILURE(Exhaust(kAnn));
   for (uint64_t id = 1; id <= 63; ++id) ASSERT_FALSE(Ask(kAnn, id, v1::SET_CONTENTS, 1 << 20));

@@ -23,9 +23,9 @@ void RequestLimitChecker::CheckRate(const ProcessStep& step, const v1::Command& 
   if (delays_) return step.NotJudged("cause.limit", "earlier requests wait for the rate limit");
   if (accused_ && step.effects.ops().empty())
     return step.NotJudged("cause.limit", "a stale replica ignores inputs until it halts");
-  Charge(step, 1, account.at_least);
   const bool exempt = GivesSomethingUp(command.kind());
   const bool delayed = step.server->delays_requests_until != kNever;
+  if (!delayed) Charge(step, 1, account.at_least);
   if (delayed && !exempt && has_zookeeper_) return step.NotJudged("cause.limit", "ZooKeeper clients may have used the rate");
   step.Judged("cause.limit");
   if (delayed ? !exempt && account.at_most > step.local + kSecond : exempt || account.at_least <= step.local + kSecond) return;
@@ -70,7 +70,7 @@ void RequestLimitChecker::FollowEffects(const ProcessStep& step) {
     const size_t bytes = reply == nullptr ? 0 : reply->outcome().contents().size() + 40 * reply->outcome().children().size();
     const auto to = bytes < 4'096 ? principals_.end() : principals_.find(StreamOf(send.to, sent));
     if (to == principals_.end()) continue;
-    Charge(step, bytes / 4'096, accounts_[to->second].at_least);
+    if (step.server->delays_requests_until == kNever) Charge(step, bytes / 4'096, accounts_[to->second].at_least);
     Charge(step, bytes / 4'096, accounts_[to->second].at_most);
   }
 }

@@ -20,6 +20,7 @@ class RequestLimitChecker {
 
  private:
   // Until when the rate pays for a principal's requests. While some wait, one that arrives may be a copy, which is free.
+  // Those that wait are refunded if their connection ends, and what was forgiven because of them stays forgiven.
   struct Account {
     Time at_least = 0;
     Time at_most = 0;
