@@ -302,6 +302,7 @@ void Server::State::RefreshView() {
   view.authority_until = raft.AuthorityUntil();
   view.raft = &raft;
   view.master = &master;
+  view.channels = &inbound.channels();
   view.log = &raft.log();
   view.configuration = &raft.configuration();
   view.configured_at = raft.configured_at();

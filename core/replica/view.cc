@@ -29,10 +29,9 @@ std::optional<LeaseView> ServerView::LeaseOf(SessionId session) const {
   return LeaseView{master->leases().EndOf(*lease), lease->closing, lease->held.has_value()};
 }
 
-uint32_t ServerView::CachedClasses(SessionId session, bool at_proxy, uint64_t id) const {
-  const Lease* const lease = master == nullptr ? nullptr : master->leases().Find(session);
-  if (lease == nullptr) return 0;
-  const SessionId cacher = at_proxy ? SessionId(ProxyOf(lease->conn).value()) : session;
+uint32_t ServerView::CachedClasses(SessionId session, ConnId link, uint64_t id) const {
+  if (master == nullptr) return 0;
+  const SessionId cacher = link ? SessionId(channels->ProxyAt(link).value()) : session;
   uint32_t classes = 0;
   for (int i = 0; i < kCacheClassCount; ++i) classes |= master->caches().Keeps(cacher, {{id, 1U << i}}) ? 1U << i : 0;
   return classes;

@@ -24,6 +24,7 @@ namespace bramah::replica {
 enum class Role : uint8_t { kFollower, kCandidate, kLeader };
 enum class Phase : uint8_t { kNone, kRecovering, kServing };
 
+class Channels;
 class Master;
 
 // What a leader knows of another member; see raft::Progress.
@@ -56,8 +57,9 @@ struct ServerView {
   std::vector<FollowerView> Followers() const;
   // Returns nothing unless this replica, as master, keeps a lease for the session.
   std::optional<LeaseView> LeaseOf(SessionId session) const;
-  // Returns the bits of v1::CacheClass of `id` that this master would invalidate at the session, or else at its proxy.
-  uint32_t CachedClasses(SessionId session, bool at_proxy, uint64_t id) const;
+  // Returns the bits of v1::CacheClass of `id` that this master would invalidate at the proxy with the connection `link`, or, if
+  // that is none, at the session.
+  uint32_t CachedClasses(SessionId session, ConnId link, uint64_t id) const;
 
   bool ready = false;   // recovered and taking part
   bool halted = false;
@@ -88,6 +90,7 @@ struct ServerView {
   Time authority_until = 0;  // local; the leader may act strictly before this instant [L1]; 0: no authority
   const raft::Raft* raft = nullptr;
   const Master* master = nullptr;
+  const Channels* channels = nullptr;
   const raft::Log* log = nullptr;
   const v1::Configuration* configuration = nullptr;  // that it goes by
   LogIndex configured_at;  // the entry that holds it; none: it was started with it

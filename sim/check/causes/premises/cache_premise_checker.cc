@@ -43,7 +43,7 @@ Touches CachePremiseChecker::Dependencies(const Question& question, const v1::Ou
   return needed;
 }
 
-void CachePremiseChecker::CheckPermission(const ProcessStep& step, const Question& question, const v1::Reply& reply) {
+void CachePremiseChecker::CheckPermission(const ProcessStep& step, const Question& question, ConnId to, const v1::Reply& reply) {
   const replica::ServerView& view = *step.server;
   if (view.phase == replica::Phase::kNone) return step.NotJudged("cache.premise", "the master has resigned in the same step");
   Touches needed = Dependencies(question, reply.outcome());
@@ -58,7 +58,7 @@ void CachePremiseChecker::CheckPermission(const ProcessStep& step, const Questio
     add_acl_file(node->acl->names.change);
   }
   for (const Touch& touch : needed) {
-    const uint32_t recorded = view.CachedClasses(SessionId(reply.session()), reply.has_question(), touch.id);
+    const uint32_t recorded = view.CachedClasses(SessionId(reply.session()), reply.has_question() ? to : ConnId(), touch.id);
     const std::string lacks = FindUnrecorded({{touch.id, recorded}}, touch);
     if (lacks.empty()) continue;
     if (reply.applied_index() != view.applied.value() || step.Has(CoreEvent::kEntryAppended) || view.held_since != kNever)
@@ -75,17 +75,12 @@ void CachePremiseChecker::AfterReplicaStep(const ProcessStep& step) {
   if (const auto* const request = Unwrapped(step.received.message).As<v1::Request>()) {
     const v1::Command& asked = request->command();
     questions_[{asked.session(), request->id()}] = {asked.kind(), asked.with_stat(), asked.path()};
-    ways_[asked.session()] = step.received.conn;
   }
-  if (const auto* const alive = Unwrapped(step.received.message).As<v1::KeepAlive>())
-    ways_[alive->session()] = step.received.conn;
   step.ForEachSent<v1::Reply>([&](ConnId conn, const v1::Reply& reply) {
     const auto asked = questions_.extract({reply.session(), reply.id()});
     if (reply.classes() == 0 && !reply.has_question()) return;
     if (asked.empty()) return step.NotJudged("cache.premise", "a copy of the request was answered before");
-    if (reply.has_question() && ways_[reply.session()] != conn)
-      return step.NotJudged("cache.premise", "the session has left the proxy, whose record is found only through it");
-    CheckPermission(step, asked.mapped(), reply);
+    CheckPermission(step, asked.mapped(), conn, reply);
   });
 }
 

@@ -30,10 +30,9 @@ class CachePremiseChecker {
   };
 
   static Touches Dependencies(const Question& question, const v1::Outcome& answer);
-  static void CheckPermission(const ProcessStep& step, const Question& question, const v1::Reply& reply);
+  static void CheckPermission(const ProcessStep& step, const Question& question, ConnId to, const v1::Reply& reply);
 
   std::map<std::pair<uint64_t, uint64_t>, Question> questions_;  // The replica's unanswered requests, by session and id.
-  std::map<uint64_t, ConnId> ways_;                              // The connection of each session's latest request.
   uint64_t judged_ = 0;                                          // The order of the client's latest answer.
 };
 
