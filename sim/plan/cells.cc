@@ -7,12 +7,13 @@
 namespace bramah::sim {
 namespace {
 
+bool StrikesProcess(const v1::Fault& fault) { return !IsOfLinks(fault.kind()) && fault.kind() != v1::Fault::CALM; }
+
 bool MayStrikeClient(const v1::Fault& fault) {
-  if (IsOfLinks(fault.kind()) || fault.kind() == v1::Fault::CALM) return false;
+  if (!StrikesProcess(fault)) return false;
   const auto is_client = [](const std::string& name) { return name[0] == 'c'; };
-  const bool by_any_client = fault.on().event().starts_with("Session") || fault.on().event().starts_with("Lock") ||
-                             fault.on().event().starts_with("Clock") || is_client(fault.on().process());
-  return fault.process().empty() ? by_any_client : std::any_of(fault.process().begin(), fault.process().end(), is_client);
+  if (fault.process().empty()) return is_client(fault.on().process());
+  return std::any_of(fault.process().begin(), fault.process().end(), is_client);
 }
 
 }  // namespace
@@ -34,6 +35,9 @@ v1::Plan PlanOfCell(const v1::Plan& plan, uint32_t cell) {
     if (MayStrikeClient(fault) && fault.has_on()) continue;
     if (unattended && (IsOfOperator(fault.kind()) || fault.kind() == v1::Fault::STRANGER)) continue;
     v1::Fault& copy = *derived.add_fault() = fault;
+    // A fault that strikes whoever triggers it waits for a replica, or it would strike a client in only one of its cells.
+    const bool of_anybody = fault.has_on() && fault.on().process().empty() && fault.process().empty();
+    if (of_anybody && StrikesProcess(fault)) copy.mutable_on()->set_process("r*");
     if (MayStrikeClient(fault)) copy.clear_between_effects();
     const bool shared = MayStrikeClient(fault) || fault.kind() == v1::Fault::CALM || fault.for_ns() == 0;
     if (!shared && !fault.has_on() && fault.at_ns() < plan.duration_ns())

@@ -22,7 +22,9 @@ std::vector<Triggers::Fired> Triggers::Count(Time now, const std::string& proces
   std::vector<Fired> fired;
   const auto count = [&](Waiting& waiting) {
     const v1::Trigger& on = *waiting.on;
-    if (waiting.left == 0 || now < on.since_ns() || (!on.process().empty() && on.process() != process)) return;
+    if (waiting.left == 0 || now < on.since_ns()) return;
+    const bool any_replica = on.process() == "r*";  // Only PlanOfCell writes this.
+    if (any_replica ? !process.starts_with('r') : !on.process().empty() && on.process() != process) return;
     if (--waiting.left == 0) fired.push_back({waiting.what, on.after_ns()});
   };
   const auto count_all = [&](const Sign& sign) {

@@ -137,6 +137,26 @@ TEST_F(ProgramsTest, KeptPlansAreClean) {
     RunClean(sim::ParsePlan(TextOf(file.path())).value());
 }
 
+TEST_F(ProgramsTest, ATriggeredCrashStrikesReplicasButNoClientOfSeveralCells) {
+  const std::map<std::string, int> crashes_by_trigger = {
+      {"event: 'MasterFound'", 0},  {"event: 'SessionOpened'", 0}, {"message: 'KeepAlive'", 0},
+      {"event: 'SessionLease'", 2}, {"message: 'Reply'", 2},       {"step: true since_ns: 1000000000", 2}};
+  for (const auto& [trigger, expected] : crashes_by_trigger) {
+    SCOPED_TRACE(trigger);
+    int crashes = 0;
+    options_.timeline = [&crashes](Time, const std::string& line) {
+      EXPECT_FALSE(line.ends_with("c2's process is down"));
+      crashes += line.ends_with("'s process is down") ? 1 : 0;
+    };
+    const std::string plan = R"(version: 1 duration_ns: 3000000000 replicas: 1 clients: 2 other_cells: 1
+        network { delay_min_ns: 100000 delay_max_ns: 500000 }
+        operation { kind: MAKE_DIRECTORY client: "c1" at_ns: 1000000 path: "/top" }
+        program { kind: MIRROR client: "c2" target_cell: 1 })";
+    RunClean(sim::ParsePlan(absl::StrCat(plan, " fault { kind: CRASH_PROCESS for_ns: 1000000 on { ", trigger, " } }")).value());
+    EXPECT_EQ(crashes, expected);
+  }
+}
+
 TEST_F(ProgramsTest, ADnsServerWhoseReadsLagNamesThatCause) {
   if (!HasDns()) GTEST_SKIP() << "built without ldns";
   bool named = false;
