@@ -9,6 +9,7 @@ namespace bramah::sim {
 
 struct DrillRecord {
   void Served(Time now) {
+    if (closing) return;
     served_at = now;
     beside = beside || met;
   }
@@ -18,6 +19,9 @@ struct DrillRecord {
   Time served_at = 0;
   bool met = false;  // The drill has greeted it. A new session of the library starts without that knowledge.
   bool beside = false;
+  // The application is ending its session. The library may drop its client meanwhile, and then does not learn of the leases that
+  // the simulated client still gets.
+  bool closing = false;
 };
 
 }  // namespace bramah::sim

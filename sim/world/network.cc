@@ -177,7 +177,8 @@ void World::NoteService(Host& host, const Input& input) {
     if (event.kind == CoreEvent::kSessionActive) own.drill[0].Served(now_);
   }
   const auto* const call = std::get_if<Call>(&input);
-  if (call != nullptr && call->command->kind() == v1::OPEN_SESSION) own.drill[0].met = false;
+  if (call != nullptr && call->command->kind() == v1::OPEN_SESSION) own.drill[0].met = own.drill[0].closing = false;
+  if (call != nullptr && call->command->kind() == v1::END_SESSION) own.drill[0].closing = true;
   const auto* const deliver = std::get_if<Deliver>(&input);
   const auto* const relay = deliver == nullptr ? nullptr : deliver->message.As<v1::Relay>();
   if (relay != nullptr && relay->renewal().lease_ns() > 0) own.drill[1].Served(now_);
