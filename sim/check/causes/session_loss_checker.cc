@@ -54,7 +54,7 @@ void SessionLossChecker::AfterReplicaStep(const ProcessStep& step) {
     kept = std::max(kept, until);
   };
   for (const CoreEvent& event : step.effects.events()) {
-    if (event.kind == CoreEvent::kMasterRecovering) master = {step.local, {}};
+    if (event.kind == CoreEvent::kMasterRecovering) master = {step.local, {}, event.epoch};
     if (event.kind == CoreEvent::kSessionClosing) CheckClosing(step, event.session);
     const bool created = event.kind == CoreEvent::kApplied && event.command == v1::CREATE_SESSION && event.effect;
     if (created) keep(event.session, step.local + LeaseOf(step, event.session));
@@ -72,7 +72,7 @@ void SessionLossChecker::AfterReplicaStep(const ProcessStep& step) {
 void SessionLossChecker::CheckClosing(const ProcessStep& step, SessionId session) {
   if (step.server->cell->zookeeper() != nullptr && !step.server->cell->HasSession(session)) return;  // zk.session checks it
   reporter_->Judged("cause.session");
-  closed_.insert(session);
+  const bool first = closed_.insert(session).second;
   if (requests_->IsEndAsked(session)) return;
   const Mastership& master = masters_[step.number];
   const Duration lease = LeaseOf(step, session);
@@ -85,6 +85,10 @@ void SessionLossChecker::CheckClosing(const ProcessStep& step, SessionId session
   const uint32_t client = requests_->ClientOf(session);
   // The last eighth of a lease is not counted, because a new master's own arrival is no disruption.
   if (client == 0 || disrupted_(client) >= step.at - lease * 7 / 8) return;
+  if (std::ranges::any_of(masters_, [&master](const Mastership& other) { return other.epoch > master.epoch; })) {
+    if (first) closed_.erase(session);  // Neither the cell nor the client may act on it.
+    return reporter_->NotJudged("cause.session", "a deposed master misses the KeepAlives that go to its successor");
+  }
   reporter_->Report("cause.session", step.at,
                     absl::StrCat("r", step.number, " closes ", SessionText(session), ", although nothing has kept c", client,
                                  " from it for ", TimeText(step.at - disrupted_(client))),

@@ -33,6 +33,7 @@ class SessionLossChecker {
   struct Mastership {
     Time began = 0;                         // When this replica became master, by its own clock.
     std::map<SessionId, Time> keeps_until;  // The master has to keep each session at least until then, by its own clock.
+    Epoch epoch;
   };
   struct LocalLease {
     Time end = 0;         // The end of the client's lease, by its own clock.

@@ -66,6 +66,16 @@ TEST_F(SessionLossCheckerTest, AWideBoundOnDriftExplainsAJeopardyButNoExpiry) {
 
 TEST_F(SessionLossCheckerTest, SilenceNeedsADisruption) { EXPECT_EQ(MasterCloses(40 * kSecond), "cause.session"); }
 
+TEST_F(SessionLossCheckerTest, ADeposedMasterMayCloseALiveSessionButNotEndIt) {
+  out().Event(CoreEvent::kMasterRecovering).epoch = Epoch(2);
+  ProcessStep successor = OfReplica(11 * kSecond);
+  successor.number = 2;
+  checker_.AfterReplicaStep(successor);
+  EXPECT_EQ(MasterCloses(40 * kSecond), "");
+  checker_.Applied(40 * kSecond, cell::Expire(session_), 1);
+  EXPECT_EQ(Reported(), "cause.session");
+}
+
 TEST_F(SessionLossCheckerTest, AnEvictionIsACause) {
   v1::Command evict;
   evict.set_kind(v1::EVICT_SESSION);

@@ -58,7 +58,7 @@ class ScriptedSteps : public testing::Test {
     return first.has_value() ? first->checker : "";
   }
 
-  CauseSettings settings_{.replicas = 1,
+  CauseSettings settings_{.replicas = 2,
                           .clients = 1,
                           .lease = 12 * kSecond,
                           .margin_min = 5 * kSecond,
