@@ -70,8 +70,10 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
   if (const auto* state = message.As<v1::StateDigest>(); state != nullptr && Of(from).mistake == Mistake::kNone) {
     LogIndex& heard = seen.heard[from.value() - 1];
     heard = std::max(heard, LogIndex(state->held()));
-  } else if (message.kind == MessageKind::kFarewell) {
-    seen.exposed = seen.exposed || seen.witnesses_greeted.contains(from);
+  } else if (const auto* farewell = message.As<v1::Farewell>(); farewell != nullptr && seen.witnesses_greeted.contains(from)) {
+    if (farewell->code() == v1::CERTIFICATE_REFUSED)
+      return reporter_->NotJudged("operator.stale_stops", "a witness gives no evidence to an impostor");
+    seen.exposed = true;
   } else if (const auto* hello = message.As<v1::Hello>(); hello != nullptr && hello->member() == from.value()) {
     const bool other_list =
         seen.mistake == Mistake::kWrongMembers && Of(from).mistake == Mistake::kNone && hello->founders() != 0;

@@ -27,10 +27,11 @@ class MistakeCheckerTest : public testing::Test {
     replica_.Append(1, "a");
     Step(0);
   }
-  void Reject() {
+  void Reject(v1::Code code = v1::OLDER_DIRECTORY) {
     hello_.set_member(1);
     checker_.Delivered(kR1, kR2, {MessageKind::kHello, &hello_});
-    const v1::Farewell farewell;
+    v1::Farewell farewell;
+    farewell.set_code(code);
     checker_.Delivered(kR2, kR1, {MessageKind::kFarewell, &farewell});
   }
   void Vote() { checker_.MessageLeft(1, kR1, {Claim::kVote, Term(2), LogIndex()}); }
@@ -63,6 +64,17 @@ TEST_F(MistakeCheckerTest, AVoteBeforeAnyEvidenceIsAnExcusedFork) {
 TEST_F(MistakeCheckerTest, AVoteAfterEvidenceIsAViolation) {
   StartOnOlderCopy();
   Reject();
+  Vote();
+  EXPECT_EQ(Fired(), "operator.stale_stops");
+}
+
+TEST_F(MistakeCheckerTest, ARefusedCertificateIsNoEvidenceAndHidesNone) {
+  StartOnOlderCopy();
+  Reject(v1::CERTIFICATE_REFUSED);
+  Vote();
+  EXPECT_EQ(Fired(), "");
+  Reject();
+  Reject(v1::CERTIFICATE_REFUSED);
   Vote();
   EXPECT_EQ(Fired(), "operator.stale_stops");
 }
