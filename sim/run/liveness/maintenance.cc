@@ -50,6 +50,10 @@ std::optional<v1::Command> Maintenance::Next() {
 }
 
 std::optional<v1::Command> Maintenance::Repair(const replica::ServerView& master) {
+  // The cell accepts no other change while it waits for a learner.
+  for (const v1::Member& member : master.configuration->members()) {
+    if (member.seat() == v1::SEAT_LEARNER && world_.GoneForGood(member.id() - 1)) return ChangeOf(0, "", member.id());
+  }
   for (const v1::Member& member : master.configuration->members()) {
     const ProcessId process = member.id() - 1;
     if (world_.GoneForGood(process) || world_.HasLostDisk(process)) {

@@ -49,7 +49,9 @@ std::optional<Obstacle> FindReplicaObstacle(const World& world) {
   const replica::ServerView* const master = MasterOf(world);
   if (master == nullptr) return Obstacle{kProgress, "no replica serves as master", Awaited::kMaster};
   for (const v1::Member& member : master->configuration->members()) {
-    if (member.seat() == v1::SEAT_VOTER) continue;
+    // A pod that loses its volume again may leave a learner behind. The watcher has ended, so the maintenance withdraws it.
+    const bool abandoned = world.plan().pods() && member.seat() == v1::SEAT_LEARNER && world.GoneForGood(member.id() - 1);
+    if (member.seat() == v1::SEAT_VOTER || abandoned) continue;
     return Obstacle{kProgress, absl::StrCat("r", member.id(), " is still a ", v1::Seat_Name(member.seat()))};
   }
   if (master->configured_at > master->commit) return Obstacle{kProgress, "the latest configuration is not committed"};
