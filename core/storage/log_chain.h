@@ -25,7 +25,8 @@ struct LogPoint {
 };
 
 struct LogChain {
-  std::string damage;                        // one line; if not empty, only `start`, `segments` and `entries` count, up to there
+  // This is one line. Unless it is empty, only `start`, `segments`, `entries` and `floor_term` count, up to there.
+  std::string damage;
   std::vector<const SegmentScan*> segments;  // oldest first, the last one ends the log
   LogPoint start;                            // behind the header of the oldest segment
   LogPoint end;
