@@ -13,9 +13,9 @@ namespace {
 
 constexpr LogIndex kAt(Comparison::kEvery);
 
-v1::Configuration MembersUpTo(uint32_t last) {
+v1::Configuration FirstMembers(uint32_t count) {
   v1::Configuration members;
-  for (uint32_t id = 1; id <= last; ++id) members.add_members()->set_id(id);
+  for (uint32_t id = 1; id <= count; ++id) members.add_members()->set_id(id);
   return members;
 }
 
@@ -27,7 +27,7 @@ TEST(Comparison, RemovedMembersNeitherMakeNorPreventAMajority) {
       for (uint32_t id = members + 1; id <= 2 * members; ++id) mine.Hear(ReplicaId(id), {kAt, of_removed});
       for (uint32_t against = 0; against < members; ++against) {
         if (against > 0) mine.Hear(ReplicaId(against + 1), {kAt, 8});
-        EXPECT_EQ(mine.Outvoted(MembersUpTo(members)), 2 * against > members) << against << " of " << members;
+        EXPECT_EQ(mine.Outvoted(FirstMembers(members)), 2 * against > members) << against << " of " << members;
       }
     }
   }
@@ -36,12 +36,12 @@ TEST(Comparison, RemovedMembersNeitherMakeNorPreventAMajority) {
 TEST(Comparison, WhoIsContradictedByAMajorityOfAllIsOutvoted) {
   Comparison mine;
   mine.Note({kAt, 7});
-  EXPECT_FALSE(mine.Outvoted(MembersUpTo(3)));
+  EXPECT_FALSE(mine.Outvoted(FirstMembers(3)));
   mine.Hear(ReplicaId(2), {kAt, 8});
-  EXPECT_FALSE(mine.Outvoted(MembersUpTo(3)));  // one against one
+  EXPECT_FALSE(mine.Outvoted(FirstMembers(3)));  // one against one
   mine.Hear(ReplicaId(3), {kAt, 8});
-  EXPECT_TRUE(mine.Outvoted(MembersUpTo(3)));
-  EXPECT_FALSE(mine.Outvoted(MembersUpTo(5)));  // two others may side with it
+  EXPECT_TRUE(mine.Outvoted(FirstMembers(3)));
+  EXPECT_FALSE(mine.Outvoted(FirstMembers(5)));  // two others may side with it
 }
 
 TEST(Comparison, OnlyOneOtherStateCanBeTheRightOne) {
@@ -49,16 +49,16 @@ TEST(Comparison, OnlyOneOtherStateCanBeTheRightOne) {
   mine.Note({kAt, 7});
   mine.Hear(ReplicaId(2), {kAt, 8});
   mine.Hear(ReplicaId(3), {kAt, 9});
-  EXPECT_FALSE(mine.Outvoted(MembersUpTo(3)));
+  EXPECT_FALSE(mine.Outvoted(FirstMembers(3)));
 }
 
 TEST(Comparison, StatesAfterDifferentEntriesSayNothing) {
   Comparison mine;
   mine.Note({kAt, 7});
   for (const ReplicaId id : {ReplicaId(2), ReplicaId(3)}) mine.Hear(id, {kAt + Comparison::kEvery, 8});
-  EXPECT_FALSE(mine.Outvoted(MembersUpTo(3)));
+  EXPECT_FALSE(mine.Outvoted(FirstMembers(3)));
   mine.Note({kAt + Comparison::kEvery, 7});
-  EXPECT_TRUE(mine.Outvoted(MembersUpTo(3)));
+  EXPECT_TRUE(mine.Outvoted(FirstMembers(3)));
 }
 
 // A follower of three that has applied the first kEvery entries.
