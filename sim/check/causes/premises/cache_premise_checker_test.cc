@@ -93,13 +93,13 @@ TEST_F(CachePremiseCheckerTest, AnAnswerNeedsNoRecordOnlyIfALaterOneHasFoundTheC
   }
 }
 
-TEST_F(CachePremiseCheckerTest, AProxysAnswerNeedsARecordWhileTheSessionUsesThatProxy) {
+TEST_F(CachePremiseCheckerTest, AProxysAnswerNeedsARecordEvenIfTheSessionHasLeftThatProxy) {
   for (const uint64_t latest_way : {2, 4}) {
     v1::Request request;
     *request.mutable_command() = cell::ReadOf(v1::GET_STAT, session_, 1);
     *Answer(request, /*id=*/0, v1::CACHE_STAT).mutable_question() = request.command();
     checker_.AfterReplicaStep(OfReplica(0, Arrival(latest_way, request)));
-    EXPECT_EQ(Reported(), latest_way == 2 ? "cache.premise" : "");
+    EXPECT_EQ(Reported(), "cache.premise");
   }
 }
 
