@@ -27,8 +27,11 @@ void RequestLimitChecker::CheckRate(const ProcessStep& step, const v1::Command& 
   const bool delayed = step.server->delays_requests_until != kNever;
   if (!delayed) Charge(step, 1, account.at_least);
   if (delayed && !exempt && has_zookeeper_) return step.NotJudged("cause.limit", "ZooKeeper clients may have used the rate");
+  const bool must_wait = !exempt && account.at_least > step.local + kSecond;
+  const bool may_wait = !exempt && account.at_most > step.local + kSecond;
+  if (!delayed && may_wait && !must_wait) return step.NotJudged("cause.limit", "requests that waited may have cost nothing");
   step.Judged("cause.limit");
-  if (delayed ? !exempt && account.at_most > step.local + kSecond : exempt || account.at_least <= step.local + kSecond) return;
+  if (delayed ? may_wait : !must_wait) return;
   step.Report("cause.limit", absl::StrCat(delayed ? "delays " : "does not delay ", v1::CommandKind_Name(command.kind()),
                                           delayed ? ", which the rate limit allows" : ", which exceeds the rate limit"));
 }

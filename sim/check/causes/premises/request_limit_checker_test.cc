@@ -45,6 +45,20 @@ TEST_F(RequestLimitCheckerTest, ARequestBeyondTheRateIsDelayedUnlessItGivesSomet
   EXPECT_EQ(Arrives(read_, kSecond + 1), "cause.limit");
 }
 
+TEST_F(RequestLimitCheckerTest, ARefundCoversOnlyTheRequestsThatWaited) {
+  settings_.request_rate = 1;
+  EXPECT_EQ(Arrives(read_), "");
+  EXPECT_EQ(Arrives(read_, kSecond), "");
+  server_.delays_requests_until = kNever;
+  checker_.AfterStep(OfReplica(0, ConnDown{ConnId(3)}));
+  v1::Request request;
+  *request.mutable_command() = read_;
+  for (const char* const report : {"", "cause.limit"}) {
+    checker_.AfterStep(OfReplica(kSecond, Arrival(2, request)));
+    EXPECT_EQ(Reported(), report);
+  }
+}
+
 TEST_F(RequestLimitCheckerTest, AStaleReplicaMayIgnoreRequestsButNotAnswerThemBeyondTheRate) {
   settings_.request_rate = 1;
   v1::Farewell farewell;
