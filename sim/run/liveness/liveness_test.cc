@@ -134,6 +134,22 @@ TEST_F(LivenessTest, AReplicaThatStaysBehindIsInTheWay) {
   EXPECT_NE(obstacle->what.find("has applied"), std::string::npos) << obstacle->what;
 }
 
+TEST_F(LivenessTest, ALearnerIsInTheWayUnlessItsPodIsGone) {
+  const auto awaits_learner = [this](bool pods) {
+    plan_.set_pods(pods);
+    return Find().value_or(Obstacle{}).what == "r3 is still a SEAT_LEARNER";
+  };
+  Run(3 * kSecond, [](ProcessId replica, const Message&) { return replica != 2; }, R"(
+    founders: 2 full_strength: true
+    operation { kind: CHANGE_MEMBERS client: "c1" joins: 3 at_ns: 2000000000 }
+    fault { kind: STOP_REPLICA process: "r3" at_ns: 3500000000 })");
+  EXPECT_TRUE(awaits_learner(/*pods=*/true));
+  EXPECT_TRUE(awaits_learner(/*pods=*/false));
+  AdvanceTo(4 * kSecond);
+  EXPECT_FALSE(awaits_learner(/*pods=*/true));
+  EXPECT_TRUE(awaits_learner(/*pods=*/false));
+}
+
 TEST_F(LivenessTest, ASessionThatNoLiveClientHasIsInTheWay) {
   Run(5 * kSecond, Everything);
   CoreEvent created;

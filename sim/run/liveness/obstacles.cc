@@ -49,9 +49,7 @@ std::optional<Obstacle> FindReplicaObstacle(const World& world) {
   const replica::ServerView* const master = MasterOf(world);
   if (master == nullptr) return Obstacle{kProgress, "no replica serves as master", Awaited::kMaster};
   for (const v1::Member& member : master->configuration->members()) {
-    // A pod that loses its volume again may leave a learner behind. The watcher has ended, so the maintenance withdraws it.
-    const bool abandoned = world.plan().pods() && member.seat() == v1::SEAT_LEARNER && world.GoneForGood(member.id() - 1);
-    if (member.seat() == v1::SEAT_VOTER || abandoned) continue;
+    if (member.seat() == v1::SEAT_VOTER || IsAbandonedLearner(world, member)) continue;
     return Obstacle{kProgress, absl::StrCat("r", member.id(), " is still a ", v1::Seat_Name(member.seat()))};
   }
   if (master->configured_at > master->commit) return Obstacle{kProgress, "the latest configuration is not committed"};
@@ -161,6 +159,10 @@ const replica::ServerView* MasterOf(const World& world) {
     if (master == nullptr || view->term > master->term) master = view;
   }
   return master;
+}
+
+bool IsAbandonedLearner(const World& world, const v1::Member& member) {
+  return world.plan().pods() && member.seat() == v1::SEAT_LEARNER && world.GoneForGood(member.id() - 1);
 }
 
 bool MayLackZooKeeper(const World& world) {

@@ -44,6 +44,9 @@ struct Obstacle {
 std::optional<ProcessId> LeaderOf(const World& world);
 // Of the replicas that serve, the one with the latest term; null: none does.
 const replica::ServerView* MasterOf(const World& world);
+// Returns whether `member` is a learner whose pod has lost its volume again. The simulated watcher ends with the faults, so only
+// the maintenance withdraws it.
+bool IsAbandonedLearner(const World& world, const v1::Member& member);
 // Returns whether a member that is gone may never have said which features it has, so that the cell cannot serve ZooKeeper's
 // clients [D-66]. REQUIRES: there is a master.
 bool MayLackZooKeeper(const World& world);

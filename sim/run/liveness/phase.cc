@@ -191,6 +191,9 @@ bool LivenessPhase::Settle(const std::function<std::optional<Obstacle>()>& more)
     if (!obstacle && more != nullptr) obstacle = more();
     if (!obstacle) {
       if (MayLackZooKeeper(world_)) reporter_->NotJudged("liveness.drain", "the cell may not serve ZooKeeper's clients");
+      for (const v1::Member& member : MasterOf(world_)->configuration->members()) {
+        if (IsAbandonedLearner(world_, member)) reporter_->NotJudged("liveness.progress", "a learner's pod has lost its volume");
+      }
       reporter_->Judged("liveness.drain");
       reporter_->Judged("event.delivery");
       return true;
