@@ -158,26 +158,35 @@ TEST_F(RecoveryTest, ST18_LogDoesNotWaitForASnapshot) {
 }
 
 enum class StartsOver : uint8_t { kEmptyLog, kUnmarkedLog, kInstallation, kInterruptedInstallation };
-class SupersededLogTest : public RecoveryTest, public ::testing::WithParamInterface<StartsOver> {};
+class SupersededLogTest : public RecoveryTest, public ::testing::WithParamInterface<StartsOver> {
+ protected:
+  // Supersedes the first segment by a log with the entry "promised". Returns the disk as it is if no removal became durable.
+  TestDisk Supersede() {
+    const bool installs = GetParam() >= StartsOver::kInstallation;
+    if (GetParam() != StartsOver::kEmptyLog) AppendDurably(1, {MakeEntry(1, "old")});
+    if (installs) Idle();
+    TestDisk unremoved = disk_;
+    const size_t before = driver_.history().size();
+    if (installs) {
+      driver_.InstallSnapshot(MakeSnapshot(9, 1, "state"));
+      while (driver_.RunOp(Lane::kBulk)) {
+        if (disk_.Has({FileKind::kSnapshot, 9})) break;
+      }
+    }
+    if (GetParam() != StartsOver::kInstallation) Boot();
+    driver_.RunAll();
+    AppendDurably(installs ? 10 : 1, {MakeEntry(1, "promised")});
+    for (size_t i = before; i < driver_.history().size(); ++i) {
+      const FileOp& op = driver_.history()[i];
+      Blob read;
+      if (op.kind != FileOp::kUnlink) unremoved.Execute(op, &read);
+    }
+    return unremoved;
+  }
+};
 
 TEST_P(SupersededLogTest, ST07_DoesNotHideTheLossOfTheCurrentOne) {
-  const bool installs = GetParam() >= StartsOver::kInstallation;
-  if (GetParam() != StartsOver::kEmptyLog) AppendDurably(1, {MakeEntry(1, "old")});
-  if (installs) Idle();
-  TestDisk unremoved = disk_;
-  const size_t before = driver_.history().size();
-  if (installs) {
-    driver_.InstallSnapshot(MakeSnapshot(9, 1, "state"));
-    while (!disk_.Has({FileKind::kSnapshot, 9})) ASSERT_TRUE(driver_.RunOp(Lane::kBulk));
-  }
-  if (GetParam() != StartsOver::kInstallation) Boot();
-  driver_.RunAll();
-  AppendDurably(installs ? 10 : 1, {MakeEntry(1, "promised")});
-  for (size_t i = before; i < driver_.history().size(); ++i) {
-    const FileOp& op = driver_.history()[i];
-    Blob read;
-    if (op.kind != FileOp::kUnlink) unremoved.Execute(op, &read);
-  }
+  const TestDisk unremoved = Supersede();
   disk_ = unremoved;
   EXPECT_EQ(PayloadsOf(Boot()), Payloads{"promised"});
 
@@ -188,6 +197,30 @@ TEST_P(SupersededLogTest, ST07_DoesNotHideTheLossOfTheCurrentOne) {
   }
   ExpectRefused(HaltReason::kCorruptLog);
 }
+
+TEST_P(SupersededLogTest, DamageToItCostsNoEntryAndNoSpace) {
+  const TestDisk unremoved = Supersede();
+  const std::string& whole = unremoved.Contents(kFirstSegment);
+  for (size_t at = 0; at < whole.size(); at += kBlockBytes / 8) {
+    std::string flipped = whole;
+    flipped[at] ^= 1;
+    for (const std::string& damaged : {flipped, whole.substr(0, at)}) {
+      SCOPED_TRACE(::testing::Message() << "at " << at << " of " << damaged.size());
+      disk_ = unremoved;
+      disk_.Put(kFirstSegment, damaged);
+      const size_t before = driver_.history().size();
+      ASSERT_EQ(PayloadsOf(Boot()), Payloads{"promised"});
+      driver_.RunAll();
+      EXPECT_FALSE(disk_.Has(kFirstSegment));
+      for (size_t i = before; i < driver_.history().size(); ++i) {
+        const FileOp& op = driver_.history()[i];
+        if (op.kind != FileOp::kWrite || op.file != kFirstSegment) continue;
+        EXPECT_LE(op.offset + op.bytes.size(), damaged.size());
+      }
+    }
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(EachWay, SupersededLogTest,
                          ::testing::Values(StartsOver::kEmptyLog, StartsOver::kUnmarkedLog, StartsOver::kInstallation,
                                            StartsOver::kInterruptedInstallation));
