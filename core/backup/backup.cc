@@ -120,7 +120,7 @@ std::string Write(const Backup& backup) {
 
 std::optional<Problem> OfReplica(const storage::Inspection& found, Backup& backup) {
   if (!found.identity.has_value())
-    return Problem{"is not a replica's data directory, or is damaged", "use another replica's directory"};
+    return Problem{"is not a replica's data directory, or has no readable identity file", "use another replica's directory"};
   backup.from = found.identity->member;
   if (!found.snapshot.has_value()) backup.cell = cell::Cell(&AnyLimits(), FirstIncarnation(found.entries));
   if (found.snapshot.has_value()) {
@@ -153,7 +153,8 @@ std::optional<Problem> OfReplica(const storage::Inspection& found, Backup& backu
     index = index.Next();
   }
   if (!backup.meta.index || !backup.configuration.ParseFromString(backup.meta.configuration)) {
-    return Problem{"holds no cell state yet", "use another replica's directory"};
+    return Problem{found.refusals.empty() ? "holds no cell state yet" : "is damaged: " + found.refusals[0].problem.cause,
+                   "use another replica's directory"};
   }
   return std::nullopt;
 }

@@ -149,6 +149,15 @@ TEST_F(BackupTest, NoEntryBehindAGapIsApplied) {
   }
 }
 
+TEST_F(BackupTest, ADirectoryWithoutAReadableEntryIsNotCalledNew) {
+  storage::Inspection found;
+  found.identity.emplace();
+  Backup backup;
+  EXPECT_EQ(OfReplica(found, backup).value_or(Problem()).cause, "holds no cell state yet");
+  found.refusals.push_back({HaltReason::kCorruptLog, {"no segment is readable", ""}});
+  EXPECT_EQ(OfReplica(found, backup).value_or(Problem()).cause, "is damaged: no segment is readable");
+}
+
 TEST_F(BackupTest, DifferencesAreNamedByPath) {
   const Backup before = Saved();
   EXPECT_TRUE(Compare(before, Saved()).empty());

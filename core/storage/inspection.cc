@@ -24,6 +24,17 @@ std::optional<Owner> OwnerIn(FileKind kind, std::string_view bytes) {
   return std::nullopt;
 }
 
+// A lost segment splits the log, and FollowLog finds the newest part. This prefers the part that continues the snapshot.
+LogChain FollowLogFromSnapshot(absl::Span<const SegmentScan> scans, LogIndex floor) {
+  LogChain chain = FollowLog(scans, floor);
+  if (chain.start.last <= floor) return chain;
+  const SegmentScan* const start = chain.segments.front();
+  if (start->header->previous.seq == 0) return chain;  // The log started over here, which superseded the earlier segments.
+  LogChain earlier = FollowLogFromSnapshot(scans.first(start - scans.data()), floor);
+  if (earlier.start.last > floor || earlier.entries.empty()) return chain;
+  return earlier;
+}
+
 class Inspector {
  public:
   Inspector(absl::Span<const FileInfo> files, absl::Span<const Blob> contents) : files_(files), contents_(contents) {}
@@ -112,7 +123,7 @@ void Inspector::LookAtLog(Recovered recovered) {
   }
   std::sort(scans_.begin(), scans_.end(), [](const SegmentScan& a, const SegmentScan& b) { return a.seq < b.seq; });
   const LogIndex floor = found_.snapshot.has_value() ? found_.snapshot->meta.index : LogIndex();
-  LogChain chain = FollowLog(scans_, floor);
+  LogChain chain = FollowLogFromSnapshot(scans_, floor);
   for (const SegmentScan& scan : scans_) Describe(scan, chain);
   if (found_.refusals.empty()) {
     found_.first = recovered.first;
@@ -135,7 +146,8 @@ void Inspector::Describe(const SegmentScan& scan, const LogChain& chain) {
   const bool untouched = !scan.header.has_value() && !scan.residue;
   if (untouched) segment.use = StoredSegment::Use::kSpare;
   const bool used = std::find(chain.segments.begin(), chain.segments.end(), &scan) != chain.segments.end();
-  if (used) segment.use = StoredSegment::Use::kLog;
+  const bool after_damage = !chain.damage.empty() && scan.header.has_value() && scan.seq > chain.start.place.seq;
+  if (used || after_damage) segment.use = StoredSegment::Use::kLog;
   for (const SegmentScan::Entry& entry : scan.entries) {
     segment.first = segment.first ? std::min(segment.first, entry.index) : entry.index;
     segment.last = std::max(segment.last, entry.index);

@@ -1,6 +1,9 @@
 #include "core/storage/inspection.h"
 
+#include <algorithm>
+#include <bit>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/bytes.h"
@@ -33,6 +36,11 @@ class InspectionTest : public RecoveryTest {
   // One more in the first segment, one in the next.
   void WriteTwoMore() {
     for (const uint64_t index : {4, 5}) AppendDurably(index, {MakeEntry(1, "more")});
+  }
+  void Lose(FileId file, std::string_view how) {
+    if (how == "removed") disk_.Remove(file);
+    if (how == "emptied") disk_.Put(file, "");
+    if (how == "flipped") Flip(file, 10);
   }
   void ExpectOnly(const Inspection& found, Remark::Kind kind, FileId file) {
     EXPECT_TRUE(found.refusals.empty());
@@ -108,6 +116,56 @@ TEST_F(InspectionTest, ShowsADamagedLogAsFarAsItCanBeRead) {
   EXPECT_EQ(found.refusals[0].why, HaltReason::kCorruptLog);
   EXPECT_EQ(found.first, LogIndex(1));
   EXPECT_EQ(PayloadsIn(found), Payloads{"entry 1"});
+}
+
+TEST_F(InspectionTest, KeepsEveryEntryBeforeTheFirstLostSegment) {
+  Payloads written;
+  for (uint64_t index = 1; index <= 18; ++index) {
+    written.push_back("entry " + std::to_string(index));
+    AppendDurably(index, {MakeEntry(1, written.back())});
+  }
+  for (const int floor : {0, 2}) {
+    if (floor != 0) driver_.SaveSnapshot(MakeSnapshot(floor, 1, "state"));
+    driver_.RunAll();
+    const TestDisk whole = disk_;
+    // Each of the six segments has three entries. Bit N loses segment N + 1, and the first one stays.
+    for (uint32_t lost = 2; lost < 64; lost += 2) {
+      for (const std::string_view how : {"removed", "emptied", "flipped"}) {
+        SCOPED_TRACE(::testing::Message() << how << " " << lost << ", snapshot at " << floor);
+        for (uint64_t bit = 1; bit < 6; ++bit) {
+          if ((lost >> bit & 1) != 0) Lose({FileKind::kSegment, bit + 1}, how);
+        }
+        const Inspection found = Look();
+        const int readable = 3 * std::countr_zero(lost);
+        EXPECT_FALSE(found.refusals.empty());
+        EXPECT_EQ(found.first, LogIndex(floor + 1));
+        ASSERT_EQ(PayloadsIn(found), Payloads(written.begin() + floor, written.begin() + readable));
+        const auto is_in_log = [](const StoredSegment& segment) { return segment.use == StoredSegment::Use::kLog; };
+        EXPECT_EQ(std::ranges::count_if(found.segments, is_in_log), 6 - std::popcount(lost));
+        disk_ = whole;
+      }
+    }
+  }
+}
+
+TEST_F(InspectionTest, ALostFileDoesNotReviveASupersededLog) {
+  WriteThree();
+  TestDisk unremoved = disk_;
+  const size_t before = driver_.history().size();
+  driver_.InstallSnapshot(MakeSnapshot(2, 2, "state"));
+  driver_.RunAll();
+  AppendDurably(3, {MakeEntry(2, "new")});
+  for (const FileOp& op : absl::MakeConstSpan(driver_.history()).subspan(before)) {
+    Blob read;
+    if (op.kind != FileOp::kUnlink) unremoved.Execute(op, &read);
+  }
+  for (const FileKind kind : {FileKind::kSnapshot, FileKind::kSegment}) {
+    disk_ = unremoved;
+    disk_.Remove({kind, 2});
+    const Inspection found = Look();
+    EXPECT_FALSE(found.refusals.empty());
+    EXPECT_EQ(PayloadsIn(found), kind == FileKind::kSnapshot ? Payloads{"new"} : Payloads{});
+  }
 }
 
 TEST_F(InspectionTest, DamagedVotesHideNoDamageOfTheLog) {

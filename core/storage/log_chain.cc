@@ -84,6 +84,7 @@ class Walker {
     for (const SegmentScan* segment = &start; segment != nullptr;) {
       const SegmentScan* next = FindSuccessor(scans_, *segment);
       if (segment->rolls_to != 0 && (next == nullptr || next->seq < segment->rolls_to)) {
+        Read(*segment, segment->end().offset);  // A backup can still use this segment.
         return absl::StrCat(NameOf(segment->rolls_to), ", the successor of ", NameOf(segment->seq), ", is missing or damaged");
       }
       const uint64_t upto = next == nullptr ? segment->end().offset : next->header->previous.offset;

@@ -77,23 +77,35 @@ void TryBackupWithoutSnapshot(const ReplicaTrial& trial, Disk disk, storage::Ins
 }
 
 // Damage is refused or harmless, except that the last write may be taken for a torn one [ST-05].
-void CheckDamaged(const ReplicaTrial& trial, Disk& disk, const storage::Inspection& found, LogIndex marked,
-                  const std::string& damage) {
-  const storage::Inspection damaged = storage::Inspect(disk.List(), ReadTrialDisk(disk));
+void CheckDamaged(const ReplicaTrial& trial, const storage::Inspection& damaged, const storage::Inspection& found,
+                  LogIndex marked, const std::string& damage) {
   const auto state_of = [](const storage::Inspection& of) { return of.snapshot.has_value() ? of.snapshot->state.checksum() : 0; };
   const bool safe = !damaged.refusals.empty() || (damaged.hard == found.hard && HoldsLogUpTo(damaged, *trial.view.log, marked) &&
                                                   (damaged.first != found.first || state_of(damaged) == state_of(found)));
   trial.Expect("raft.durable_before_ack", safe, ("start with wrong data after " + damage).c_str());
 }
 
-// One of the last two segments is the current one; the other may be its spare.
+// A backup still gets every entry that precedes the segment `lost`.
+void CheckRescued(const ReplicaTrial& trial, const storage::Inspection& damaged, const storage::Inspection& found, FileId lost) {
+  LogIndex upto = trial.view.log->last();
+  for (const storage::StoredSegment& segment : found.segments) {
+    if (segment.seq >= lost.seq && segment.first) upto = std::min(upto, segment.first.Prev());
+  }
+  if (upto < found.first) return;
+  trial.Expect("cell.acknowledged_writes", damaged.first == found.first && HoldsLogUpTo(damaged, *trial.view.log, upto),
+               ("leave readable entries out of a backup after the loss of " + FileName(lost)).c_str());
+}
+
+// The last three segments include the current one and its predecessor, even if there is a spare.
 void TryLostFiles(const ReplicaTrial& trial, const Disk& disk, const storage::Inspection& found, LogIndex marked) {
   std::vector<FileInfo> files = disk.List();
   std::erase_if(files, [](const FileInfo& file) { return file.id.kind != FileKind::kSegment; });
-  for (const FileInfo& file : absl::MakeSpan(files).last(std::min<size_t>(files.size(), 2))) {
+  for (const FileInfo& file : absl::MakeSpan(files).last(std::min<size_t>(files.size(), 3))) {
     Disk without = disk.Clone();
     without.Apply({.kind = FileOp::kUnlink, .file = file.id}, nullptr);
-    CheckDamaged(trial, without, found, marked, "the loss of " + FileName(file.id));
+    const storage::Inspection damaged = storage::Inspect(without.List(), ReadTrialDisk(without));
+    CheckDamaged(trial, damaged, found, marked, "the loss of " + FileName(file.id));
+    CheckRescued(trial, damaged, found, file.id);
   }
 }
 
@@ -116,7 +128,8 @@ void TryDirectory(ReplicaTrial& trial, Disk disk, LogIndex marked) {
   constexpr FileKind kKinds[] = {FileKind::kIdentity, FileKind::kVote, FileKind::kSnapshot, FileKind::kSegment};
   const uint64_t kind = Below(trial.dice.Roll(), std::size(kKinds) + 1);
   const auto flipped = disk.FlipBit(trial.dice.Roll(), kind < std::size(kKinds) ? std::optional(kKinds[kind]) : std::nullopt);
-  if (synced && flipped.has_value()) CheckDamaged(trial, disk, found, marked, "a flip of " + *flipped);
+  if (!synced || !flipped.has_value()) return;
+  CheckDamaged(trial, storage::Inspect(disk.List(), ReadTrialDisk(disk)), found, marked, "a flip of " + *flipped);
 }
 
 }  // namespace bramah::sim
