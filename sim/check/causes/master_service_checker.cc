@@ -49,6 +49,10 @@ MasterServiceChecker::RequestKey MasterServiceChecker::KeyOf(const ProcessStep& 
 void MasterServiceChecker::FollowRequests(const ProcessStep& step) {
   const auto* const request = step.Received<v1::Request>();
   if (request != nullptr && settings_->request_rate != 0) first_epochs_.try_emplace(KeyOf(step, *request), request->epoch());
+  if (const auto* const alive = step.Received<v1::KeepAlive>()) {
+    uint64_t& newest = newest_nonces_[alive->session()];
+    newest = std::max(newest, alive->nonce());
+  }
 }
 
 void MasterServiceChecker::CheckRedirects(const ProcessStep& step) const {
@@ -76,7 +80,9 @@ void MasterServiceChecker::CheckRepetitions(const ProcessStep& step) {
   if (const auto* const alive = step.Received<v1::KeepAlive>(); alive != nullptr && is_held(alive->session())) {
     const ConnId conn = step.received.conn;
     Asker& asker = askers_[alive->session()];
-    if (alive->nonce() > asker.nonce) {
+    if (alive->nonce() < newest_nonces_.at(alive->session())) {
+      step.NotJudged("cause.session", "a later KeepAlive of the session has overtaken this one");
+    } else if (alive->nonce() > asker.nonce) {
       asker = {conn, alive->nonce()};
     } else if (alive->nonce() == asker.nonce && conn >= asker.conn) {
       asker = {conn, asker.nonce, conn == asker.conn ? std::min(asker.repeated_at, step.local) : step.local};

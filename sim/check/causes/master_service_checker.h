@@ -63,9 +63,10 @@ class MasterServiceChecker {
   bool writing_ = false;
   // These are the ids of the unanswered requests that may remove a node, by session and seq.
   std::map<std::pair<uint64_t, uint64_t>, uint64_t> removals_;
-  Time removing_at_ = INT64_MIN;        // There was one until then.
-  std::map<uint64_t, Cacher> cachers_;  // The clients that may cache, by session.
-  std::map<uint64_t, Asker> askers_;    // The direct clients, by session.
+  Time removing_at_ = INT64_MIN;                // There was one until then.
+  std::map<uint64_t, Cacher> cachers_;          // The clients that may cache, by session.
+  std::map<uint64_t, Asker> askers_;            // The direct clients, by session.
+  std::map<uint64_t, uint64_t> newest_nonces_;  // A session waits only for its KeepAlive with this nonce.
 };
 
 }  // namespace bramah::sim
