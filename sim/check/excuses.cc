@@ -19,7 +19,7 @@ constexpr ExcuseInfo kExcuses[kExcuseCount] = {
      "operator.founding/time operator.replacement zk.linearizable zk.session zk.lock_exclusion cause.session "
      "zk.session/heard zk.lock_exclusion/heard "
      "cause.holder cause.lock cause.refusal cause.timeout cause.feature cause.halt/step_down liveness.majority liveness.stable",
-     0, true},
+     0, true, "lock.delay/pending"},
     {"damaged_disk", "a replica starts on a file with a flipped bit, or reads one back", "cause.halt/corruption", 15},
     {"late_sync", "a replica that syncs late has lost unsynced entries, in a machine crash or a failed sync",
      "cause.halt/lost_promise", 10},
@@ -32,11 +32,15 @@ constexpr ExcuseInfo kExcuses[kExcuseCount] = {
 };
 
 bool IsListed(Excuse excuse, std::string_view checker, bool any_clause) {
-  for (std::string_view rest = kExcuses[static_cast<size_t>(excuse)].checkers; !rest.empty();) {
+  const ExcuseInfo& info = kExcuses[static_cast<size_t>(excuse)];
+  if (checker == info.uncovered_clause) return false;
+  const std::string_view id = checker.substr(0, checker.find('/'));
+  for (std::string_view rest = info.checkers; !rest.empty();) {
     std::string_view name = rest.substr(0, rest.find(' '));
     rest.remove_prefix(std::min(rest.size(), name.size() + 1));
     if (any_clause) name = name.substr(0, name.find('/'));
-    if (name.ends_with('*') ? checker.starts_with(name.substr(0, name.size() - 1)) : checker == name) return true;
+    const bool in_group = name.ends_with('*') && id.starts_with(name.substr(0, name.size() - 1));
+    if (in_group || name == id || name == checker) return true;
   }
   return false;
 }

@@ -33,6 +33,7 @@ void Reporter::Report(std::string_view checker, Time at, std::string message, st
     return;
   }
   first_ = Violation{std::string(id), at, std::move(message), subjects, std::move(witnesses)};
+  if (id != checker) first_->clause = checker.substr(id.size() + 1);
 }
 
 bool Reporter::UsesFormerExcuse(std::string_view checker, Time since) {

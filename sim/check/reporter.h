@@ -28,7 +28,8 @@ class Reporter {
   bool failed() const { return first_.has_value(); }
   const std::optional<Violation>& first() const { return first_; }
   // `subjects`: the processes whose excuses may explain it, beside those of the cell.
-  // `checker`: an id, followed by "/" and the name of a clause if an excuse covers only that part of the checker.
+  // `checker`: an id, or an id with a clause, as in "cause.halt/corruption". A clause names one of the checker's rules, so that a
+  // test can expect it and an excuse can cover it alone.
   void Report(std::string_view checker, Time at, std::string message, std::initializer_list<Subject> subjects = {},
               std::vector<Witness> witnesses = {});
 

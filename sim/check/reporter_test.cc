@@ -24,12 +24,26 @@ TEST(ReporterTest, AGrantCoversOnlyItsSubjectAndItsCheckers) {
                            Case{Subject::Cell(), "proxy.lease_order", Subject::Client(2), true},
                            Case{Subject::Cell(), "event.order/read", Subject::Client(2), true},
                            Case{Subject::Cell(), "event.order", Subject::Client(2), false},
+                           Case{Subject::Cell(), "cause.feature/relay", Subject::Client(2), true},
+                           Case{Subject::Cell(), "lock.delay", Subject::Cell(), true},
+                           Case{Subject::Cell(), "lock.delay/pending", Subject::Cell(), false},
                            Case{Subject::Cell(), "lock.mutual_exclusion", Subject::Cell(), false}}) {
     Reporter reporter;
     reporter.Grant(kWrongClock, each.granted, 0);
     reporter.Report(each.checker, 1, "", {each.reported});
     EXPECT_EQ(reporter.failed(), !each.excused) << each.checker;
   }
+}
+
+TEST(ReporterTest, AViolationKeepsTheIdAndTheClauseApart) {
+  Reporter with_clause;
+  with_clause.Report("cause.halt/corruption", 1, "");
+  EXPECT_EQ(with_clause.first()->checker, "cause.halt");
+  EXPECT_EQ(with_clause.first()->clause, "corruption");
+
+  Reporter without;
+  without.Report("cause.halt", 1, "");
+  EXPECT_EQ(without.first()->clause, "");
 }
 
 TEST(ReporterTest, APeriodIsExcusedOnlyByAGrantForTheCellThatOverlapsIt) {

@@ -67,7 +67,7 @@ TEST_F(FaultDetectionCheckerTest, AHaltForTheDiskNeedsAFailedOperation) {
   out().Halt(HaltReason::kDiskFailure, "");
   EXPECT_EQ(Take(DiskFailed{}), "");
   out().Halt(HaltReason::kDiskFailure, "");
-  EXPECT_EQ(Take(DiskDone{}), "cause.halt");
+  EXPECT_EQ(Take(DiskDone{}), "cause.halt/corruption");
 }
 
 TEST_F(FaultDetectionCheckerTest, WhatAReplicaHoldsMustBeReportedWithinASecond) {

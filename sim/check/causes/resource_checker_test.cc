@@ -97,11 +97,11 @@ TEST_F(ResourceCheckerTest, ALeaderGivesUpItsLeaseOnlyForAStalledDiskAndALivingM
   for (const uint32_t id : {1, 2, 3}) members_.add_members()->set_id(id);
   checker_.Heard(0, 2);
   checker_.Heard(0, 3);
-  EXPECT_EQ(StepDownAt(kSecond), "cause.halt");
+  EXPECT_EQ(StepDownAt(kSecond), "cause.halt/step_down");
   AppendEntries(1);
   EXPECT_EQ(StepDownAt(2 * kSecond), "");
   checker_.Heard(4 * kSecond, 2);
-  EXPECT_EQ(StepDownAt(4 * kSecond), "cause.halt");
+  EXPECT_EQ(StepDownAt(4 * kSecond), "cause.halt/step_down");
 }
 
 }  // namespace

@@ -52,10 +52,11 @@ class ScriptedSteps : public testing::Test {
     requests_.Answered(1, call, cell_.applied().outcome);
   }
 
-  // The checker that has reported since the last look; empty: none.
+  // Returns the checker that has reported since the last call, as "id" or "id/clause". Empty if none has.
   std::string Reported() {
     const std::optional<Violation> first = std::exchange(reporter_, Reporter()).first();
-    return first.has_value() ? first->checker : "";
+    if (!first.has_value()) return "";
+    return first->clause.empty() ? first->checker : first->checker + "/" + first->clause;
   }
 
   CauseSettings settings_{.replicas = 2,
