@@ -9,6 +9,9 @@
 
 namespace bramah::sim {
 
+// Returns true if the process dialled the connection, and false if it accepted it. Dialled connections have odd ids (ConnUp).
+inline bool IsDialled(ConnId conn) { return conn.value() % 2 == 1; }
+
 // The connection that an input is about; none if it is about none.
 inline ConnId ConnOf(const Input& input) {
   if (const auto* up = std::get_if<ConnUp>(&input)) return up->conn;
