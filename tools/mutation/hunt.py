@@ -1,5 +1,4 @@
 """Decides whether a mutant is killed, and why not."""
-import re
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -16,26 +15,6 @@ class Result:
     verdict: str  # the checker or test that killed the mutant, or the reason why none did
     seed: int | None = None
     repro: str = ""  # a shell command
-
-
-class KeptKill:
-    """The file with a mutant's last killing seed, in a comment, and a shrunk plan that kills it, if it has one."""
-
-    def __init__(self, path: Path) -> None:
-        self.path = path
-        text = path.read_text() if path.exists() else ""
-        found = re.search(r"^# killing-seed: (\d+)$", text, re.M)
-        self.seed = int(found[1]) if found else None
-        self.has_plan = bool(re.search(r"^\w", text, re.M))
-        self.plan = re.sub(r"^# killing-seed: .*\n", "", text, flags=re.M)
-
-    def plan_kills(self, mutant: Mutant, simulator: Simulator) -> bool:
-        plan = [str(self.path)]
-        return self.has_plan and bool(simulator.replay(mutant.id, plan)) and not simulator.replay("", plan)
-
-    def replace(self, seed: int, plan: str) -> None:
-        self.path.parent.mkdir(exist_ok=True)
-        self.path.write_text(f"{plan}# killing-seed: {seed}\n")
 
 
 def why_survived(runs: list[tuple[Run, Run]], budget: int) -> str:
@@ -63,8 +42,8 @@ def run_until_expected(mutant: Mutant, simulator: Simulator, seed: int) -> Run:
     return run if run.checker in mutant.expect else first
 
 
-def hunt(mutant: Mutant, simulator: Simulator, kept: KeptKill, keep: bool = False) -> Result:
-    """Tries the kept seed, then the others that reach the mutant, then the kept plan. With `keep`, renews `kept`."""
+def hunt(mutant: Mutant, simulator: Simulator, first_seed: int | None = None) -> Result:
+    """Tries `first_seed`, then the other seeds of the budget that reach the mutant."""
     excused = [str(EXCUSE_PLANS / f"{mutant.excuse}.plan")]
     if mutant.excuse and not simulator.replay(mutant.id, excused):
         return Result(False, f"the excuse {mutant.excuse} hides it", repro=simulator.repro_line(mutant.id, excused))
@@ -73,7 +52,7 @@ def hunt(mutant: Mutant, simulator: Simulator, kept: KeptKill, keep: bool = Fals
     if mutant.plan and not simulator.replay(mutant.id, [f"testdata/plans/{mutant.plan}.plan"]):
         return Result(False, f"the plan {mutant.plan} misses it")
     runs = []
-    for seed in sorted(range(mutant.budget), key=lambda seed: seed != kept.seed):
+    for seed in sorted(range(mutant.budget), key=lambda seed: seed != first_seed):
         clean = simulator.clean(mutant.profile, seed)
         if clean.checker or mutant.id not in clean.reached:
             continue
@@ -84,13 +63,8 @@ def hunt(mutant: Mutant, simulator: Simulator, kept: KeptKill, keep: bool = Fals
         repro = simulator.repro_line(mutant.id, mutated.repro)
         if simulator.replay(mutant.id, mutated.repro) != mutated.checker:
             return Result(False, f"the report of {mutated.checker} does not replay", seed, repro)
-        if keep and seed != kept.seed:
-            kept.replace(seed, kept.plan if kept.plan_kills(mutant, simulator) else simulator.shrink(mutant.id, mutated.repro))
         return Result(True, mutated.checker, seed, repro)
     reason = why_survived(runs, mutant.budget)
-    plan = [str(kept.path)]
-    if kept.plan_kills(mutant, simulator):
-        return Result(False, f"only its kept plan kills it; {reason}", repro=simulator.repro_line(mutant.id, plan))
     return Result(False, reason, repro=next((simulator.repro_line(mutant.id, run.repro) for _, run in runs if run.checker), ""))
 
 
@@ -112,5 +86,5 @@ def hunt_without_target(mutant: Mutant, simulator: Simulator) -> Result:
 
 
 def hunt_in_swarm(mutant: Mutant, simulator: Simulator, seeds: int) -> Result:
-    """Hunts as a user would: with the default swarm, and without the mutant's profile or kept seed."""
+    """Hunts as a user would: with the default swarm, and without the mutant's profile or recorded seed."""
     return first_report(mutant, simulator, "default", seeds, []) or Result(False, f"not reported in {seeds} default seeds")

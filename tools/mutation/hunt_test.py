@@ -1,9 +1,7 @@
-import tempfile
 import unittest
 from dataclasses import replace
-from pathlib import Path
 
-from hunt import KeptKill, Result, hunt, hunt_in_swarm, hunt_without_target
+from hunt import Result, hunt, hunt_in_swarm, hunt_without_target
 from mutant import Mutant
 from simulator import Run, Simulator
 
@@ -31,48 +29,30 @@ class FakeSimulator(Simulator):
     def explore(self, mutant, scenario):
         return "raft.electable" if scenario == "election" else ""
 
-    def shrink(self, mutant, repro):
-        return "version: 1\n"
-
 
 class HuntTest(unittest.TestCase):
-    def setUp(self):
-        self.path = Path(self.enterContext(tempfile.TemporaryDirectory()), "X.plan")
-
-    def hunt(self, simulator, keep=False):
-        return hunt(MUTANT, simulator, KeptKill(self.path), keep)
-
     def test_runs_only_seeds_that_reach_the_mutant_and_each_clean_seed_once(self):
         simulator = FakeSimulator({2: KILL, 3: KILL})
         for _ in range(2):
-            self.assertEqual(self.hunt(simulator), Result(True, "lock.fifo", 2, "BRAMAH_MUTANT=X sim replay SEED"))
+            self.assertEqual(hunt(MUTANT, simulator), Result(True, "lock.fifo", 2, "BRAMAH_MUTANT=X sim replay SEED"))
         self.assertEqual(simulator.runs, ["0", "1", "2", "X2", "X2"])
-        self.assertFalse(self.path.exists())
 
     def test_the_search_of_a_named_scenario_must_kill_it_too(self):
         for scenario, caught in (("election", True), ("transfer", False)):
-            result = hunt(replace(MUTANT, scenario=scenario), FakeSimulator({0: KILL}), KeptKill(self.path))
+            result = hunt(replace(MUTANT, scenario=scenario), FakeSimulator({0: KILL}))
             self.assertEqual(result.caught, caught)
 
     def test_a_named_plan_must_kill_it_too(self):
-        result = hunt(replace(MUTANT, plan="figure_8"), FakeSimulator({0: KILL}, replays=""), KeptKill(self.path))
+        result = hunt(replace(MUTANT, plan="figure_8"), FakeSimulator({0: KILL}, replays=""))
         self.assertEqual(result, Result(False, "the plan figure_8 misses it"))
 
-    def test_tries_the_kept_seed_first(self):
-        self.hunt(FakeSimulator({3: KILL}), keep=True)
+    def test_tries_the_recorded_seed_first(self):
         simulator = FakeSimulator({0: KILL, 3: KILL})
-        self.assertEqual(self.hunt(simulator).seed, 3)
+        self.assertEqual(hunt(MUTANT, simulator, first_seed=3).seed, 3)
         self.assertEqual(simulator.runs, ["3", "X3"])
 
-    def test_a_new_seed_leaves_a_plan_that_still_kills(self):
-        self.path.write_text("replicas: 9\n# killing-seed: 1\n")
-        self.hunt(FakeSimulator({3: KILL}), keep=True)
-        self.assertEqual(self.path.read_text(), "replicas: 9\n# killing-seed: 3\n")
-
-    def test_a_kill_by_the_kept_plan_alone_does_not_count(self):
-        self.hunt(FakeSimulator({3: KILL}), keep=True)
-        result = self.hunt(FakeSimulator({}))
-        self.assertEqual((result.caught, result.verdict), (False, "only its kept plan kills it; not reached in 5 seeds"))
+    def test_searches_on_if_the_recorded_seed_no_longer_kills(self):
+        self.assertEqual(hunt(MUTANT, FakeSimulator({1: Run(), 3: KILL}), first_seed=1).seed, 3)
 
     def test_a_survivor_has_a_reason(self):
         for simulator, reason in [(FakeSimulator({5: KILL}), "not reached"),
@@ -82,24 +62,24 @@ class HuntTest(unittest.TestCase):
                                   (FakeSimulator({1: Run(checker="core.check")}), "only by core.check"),
                                   (FakeSimulator({0: KILL}, replays=""), "does not replay")]:
             with self.subTest(reason):
-                result = self.hunt(simulator)
+                result = hunt(MUTANT, simulator)
                 self.assertFalse(result.caught)
                 self.assertIn(reason, result.verdict)
 
     def test_a_seed_that_fails_by_itself_is_reported_and_kills_nothing(self):
         simulator = FakeSimulator({0: KILL}, clean_checker="lock.fifo")
-        self.assertFalse(self.hunt(simulator).caught)
+        self.assertFalse(hunt(MUTANT, simulator).caught)
         self.assertEqual(simulator.clean_failures(), 5 * ["lock.fifo: BRAMAH_MUTANT= sim replay"])
 
     def test_a_checker_that_reports_first_does_not_hide_the_expected_one(self):
         early = {1: Run(checker="lease.cache")}
-        self.assertTrue(self.hunt(FakeSimulator(early, second=KILL)).caught)
-        self.assertIn("only by lease.cache", self.hunt(FakeSimulator(early)).verdict)
+        self.assertTrue(hunt(MUTANT, FakeSimulator(early, second=KILL)).caught)
+        self.assertIn("only by lease.cache", hunt(MUTANT, FakeSimulator(early)).verdict)
 
     def test_a_mutant_of_an_excuse_must_die_in_its_plan(self):
-        mutant, kept = replace(MUTANT, excuse="late_sync"), KeptKill(self.path)
-        self.assertTrue(hunt(mutant, FakeSimulator({0: KILL}), kept).caught)
-        self.assertIn("late_sync hides it", hunt(mutant, FakeSimulator({0: KILL}, replays=""), kept).verdict)
+        mutant = replace(MUTANT, excuse="late_sync")
+        self.assertTrue(hunt(mutant, FakeSimulator({0: KILL})).caught)
+        self.assertIn("late_sync hides it", hunt(mutant, FakeSimulator({0: KILL}, replays="")).verdict)
 
     def test_in_the_swarm_any_checker_counts_within_the_given_seeds(self):
         simulator = FakeSimulator({7: Run(checker="lease.cache")})

@@ -13,13 +13,15 @@ from concurrent.futures import ThreadPoolExecutor, as_completed
 from pathlib import Path
 
 from experiments import check_experiments
-from hunt import KeptKill, Result, hunt, hunt_in_swarm, hunt_without_target
+from hunt import Result, hunt, hunt_in_swarm, hunt_without_target
+from kills import Kill, read_kills, write_kills
 from mutant import BRAMAH, Mutant, MutationError, due_at, load
 from overlay import overlay
 from scratch import Scratch
 from simulator import Simulator
 
 MUTANTS = Path("testdata/mutants")
+KILLS = MUTANTS / "kills.tsv"
 OF_PAPERS = Path("papers/mutants")
 PROGRAMS = Path("bin/mutants")
 SHIPPED = Path("bin/bramah")
@@ -32,7 +34,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--out", type=Path, metavar="DIR", help="write DIR/mutants.jsonl, for 'bramah sim report DIR'")
     parser.add_argument("--brief", action="store_true", help=argparse.SUPPRESS)  # accepted for scripts written against 0.3
     mode = parser.add_mutually_exclusive_group()
-    mode.add_argument("--keep", action="store_true", help=f"record new killing seeds and their shrunk plans in {MUTANTS}/kills")
+    mode.add_argument("--keep", action="store_true", help=f"record the killing seeds in {KILLS}")
     mode.add_argument("--sole", action="store_true", help="ignore the target checker, to see whether another reports the bug")
     mode.add_argument("--swarm", type=int, metavar="SEEDS", help="hunt with so many default seeds alone; any checker counts")
     mode.add_argument("--properties", action="store_true", help="run the property that a header names; it must fail")
@@ -44,8 +46,11 @@ def parse_arguments() -> argparse.Namespace:
     return parser.parse_intermixed_args()
 
 
-def kept_kill(mutant: Mutant) -> KeptKill:
-    return KeptKill(MUTANTS / "kills" / f"{mutant.id}.plan")
+def check_kills(mutants: list[Mutant]) -> None:
+    """Checks that each row of the table belongs to a mutant that is hunted with seeds."""
+    hunted = {mutant.id for mutant in mutants if mutant.expect}
+    if stale := sorted(read_kills(KILLS).keys() - hunted):
+        raise MutationError(f"{KILLS} names {', '.join(stale)}, but no patch of that id expects a checker; delete those rows")
 
 
 def install(scratch: Scratch, program: str) -> Simulator:
@@ -105,6 +110,8 @@ class Report:
 
 
 def build_and_hunt(mutants: list[Mutant], sources: dict[str, str], arguments: argparse.Namespace) -> int:
+    kills = read_kills(KILLS)
+    first_seeds = {name: kill.seed for name, kill in kills.items()}
     tests = {mutant: f"{GUARANTEES} {mutant.guarantee}" if arguments.properties else mutant.test for mutant in mutants}
     programs = {mutant.program for mutant in mutants if not tests[mutant]}
     if BRAMAH in programs and not SHIPPED.exists():
@@ -124,16 +131,20 @@ def build_and_hunt(mutants: list[Mutant], sources: dict[str, str], arguments: ar
                 return hunt_in_swarm(mutant, simulators[mutant.program], arguments.swarm)
             if arguments.sole:
                 return hunt_without_target(mutant, simulators[mutant.program])
-            return hunt(mutant, simulators[mutant.program], kept_kill(mutant), arguments.keep)
+            return hunt(mutant, simulators[mutant.program], first_seeds.get(mutant.id))
         except MutationError as error:
             return Result(False, f"the hunt failed: {error}")
 
-    # Bazel runs one command at a time. Mutants without a kept seed take longest, so they start first.
+    # Bazel runs one command at a time. Mutants without a recorded seed take longest, so they start first.
     with ThreadPoolExecutor(1) as bazel, ThreadPoolExecutor(len(os.sched_getaffinity(0))) as cores:
-        ordered = sorted(mutants, key=lambda mutant: kept_kill(mutant).seed is not None)
+        ordered = sorted(mutants, key=lambda mutant: mutant.id in first_seeds)
         hunts = {(bazel if tests[mutant] else cores).submit(decide, mutant): mutant for mutant in ordered}
         for done in as_completed(hunts):
-            report.add(hunts[done], done.result())
+            mutant, result = hunts[done], done.result()
+            report.add(mutant, result)
+            if arguments.keep and result.caught and result.seed is not None:
+                kills[mutant.id] = Kill(result.seed, result.verdict)
+                write_kills(KILLS, kills)  # at once, because a long hunt may be interrupted
     if os.environ.get("UNIT", "0") != "0":
         for mutant in mutants:
             print(f"{mutant.id:6} fails {' '.join(scratch.failing_unit_tests(mutant.id)) or 'no unit test'}", flush=True)
@@ -151,7 +162,7 @@ def main() -> int:
         print(*(mutant.id for mutant in mutants), sep="\n")
         return 0
     if arguments.due:
-        killed = [mutant.id for mutant in mutants if kept_kill(mutant).seed is not None]
+        killed = sorted(read_kills(KILLS).keys() & {mutant.id for mutant in mutants})
         print(*due_at(subprocess.check_output(["git", "rev-parse", "HEAD"], text=True), killed), sep="\n")
         return 0
     if arguments.properties or arguments.sole:
@@ -164,6 +175,8 @@ def main() -> int:
         if not mutants:
             raise MutationError("'bramah sim' hunts none of these mutants; name others")
     sources = overlay(mutants, lambda path: Path(path).read_text())
+    if arguments.check == MUTANTS and not arguments.ids:
+        check_kills(mutants)
     if arguments.check:
         print(f"ok: the patches apply together ({len(mutants)} in total)")
         return 0

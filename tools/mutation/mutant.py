@@ -6,7 +6,8 @@ from pathlib import Path
 
 BRAMAH = "cli:bramah"
 BUDGET_MAX = 500
-ALWAYS = ("id", "what", "seen-in")
+ORIGINS = ("real-bug", "undone-fix", "blind", "sighted")
+ALWAYS = ("id", "what", "origin", "seen-in")
 UNLESS_TESTED = ("expect", "profile", "budget-seeds")
 OPTIONAL = ("program", "test", "property", "excuse", "explore", "plan", "experiments")
 
@@ -53,6 +54,7 @@ def parse(name: str, text: str, checkers: Collection[str], profiles: Collection[
     require(set(re.findall(r'MUTA(?:NT|TED)\("(.*?)"', diff)) == {name}, f'it must use MUTANT("{name}") and no other switch')
     if header.get("experiments"):
         return Mutant(name, header["what"], diff, experiments=tuple(header["experiments"].split()))
+    require(header["origin"] in ORIGINS, f"'origin' must be one of {', '.join(ORIGINS)}")
     if header.get("test"):
         return Mutant(name, header["what"], diff, test=header["test"], guarantee=header.get("property", ""))
     expect = tuple(checker.strip() for checker in header["expect"].split(","))
@@ -66,14 +68,24 @@ def parse(name: str, text: str, checkers: Collection[str], profiles: Collection[
                   plan=header.get("plan", ""))
 
 
+def patches_in(folder: Path) -> dict[str, Path]:
+    """Finds the patches in `folder` and its subfolders, in order of their ids."""
+    files: dict[str, Path] = {}
+    for path in sorted(folder.rglob("*.patch"), key=lambda path: (path.name, path)):
+        if path.stem in files:
+            raise MutationError(f"{files[path.stem]} and {path} have the same id; give one of them another")
+        files[path.stem] = path
+    if not files:
+        raise MutationError(f"{folder} is not a folder with *.patch files; check the path")
+    return files
+
+
 def load(folder: Path, ids: Collection[str]) -> list[Mutant]:
-    """Reads the mutants `ids` of `folder`, or all if there are no ids."""
+    """Reads the mutants `ids` of `folder` and its subfolders, or all if there are no ids."""
     checkers = re.findall(r'\{"(\w+\.\w+)",', Path("sim/check/checker_ids.h").read_text())
     profiles = re.findall(r'^ *\{"([a-z0-9-]+)",', Path("sim/plan/profiles.cc").read_text(), re.M)
     profiles += ["library", "dns", "mirror"]  # of cli/sim/programs
-    files = {path.stem: path for path in sorted(folder.glob("*.patch"))}
-    if not files:
-        raise MutationError(f"{folder} is not a folder with *.patch files; check the path")
+    files = patches_in(folder)
     for name in ids:
         if name not in files:
             raise MutationError(f"there is no mutant '{name}'; see tools/mutants --list")

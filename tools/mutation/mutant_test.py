@@ -1,6 +1,8 @@
+import tempfile
 import unittest
+from pathlib import Path
 
-from mutant import MutationError, due_at, parse
+from mutant import MutationError, due_at, parse, patches_in
 
 TEXT = """# id: X-1
 # what: a bug
@@ -8,6 +10,7 @@ TEXT = """# id: X-1
 # expect: lock.fifo, lock.delay
 # profile: lease
 # budget-seeds: 500
+# origin: sighted
 # seen-in: nowhere
 diff --git a/f b/f
 +if (MUTANT("X-1")) return;
@@ -27,6 +30,8 @@ class MutantTest(unittest.TestCase):
 
     def test_names_what_is_wrong(self):
         for old, new, problem in [("# seen-in: nowhere\n", "", "lacks '# seen-in:'"),
+                                  ("# origin: sighted\n", "", "lacks '# origin:'"),
+                                  ("sighted", "invented", "one of real-bug, undone-fix, blind, sighted"),
                                   ("# profile", "# profil", "'profil' is not a key"),
                                   ("id: X-1", "id: X-2", "its id is 'X-2'"),
                                   ("lock.delay", "lock.late", "'lock.late', which is not a checker"),
@@ -37,6 +42,16 @@ class MutantTest(unittest.TestCase):
                                   ("return", 'return MUTATED("X-2", 1, 2)', "no other switch")]:
             with self.subTest(new), self.assertRaisesRegex(MutationError, problem):
                 parse("X-1", TEXT.replace(old, new), *KNOWN)
+
+    def test_finds_patches_in_subfolders_and_refuses_an_id_that_is_used_twice(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for name in ("raft/X-2.patch", "zk/X-1.patch"):
+            (folder / name).parent.mkdir()
+            (folder / name).touch()
+        self.assertEqual(list(patches_in(folder)), ["X-1", "X-2"])
+        (folder / "zk/X-2.patch").touch()
+        with self.assertRaisesRegex(MutationError, "raft/X-2.patch and .*zk/X-2.patch have the same id"):
+            patches_in(folder)
 
     def test_every_mutant_is_due_at_some_commit(self):
         self.assertEqual([due_at(f"{turn:08x}ff", list("abc")) for turn in range(3)], [["a", "b"], ["c", "a"], ["b", "c"]])

@@ -7,13 +7,11 @@ import tempfile
 import threading
 from collections.abc import Sequence
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
 from mutant import MutationError
 
 EXCUSES = ("partly_judged", "undetectable_mistakes", "lossy_restores")  # the counters in the summary of `sim run`
-SHRINK_BUDGET = "15m"  # of simulated time: a few seconds for a plan
 
 
 @dataclass(frozen=True)
@@ -37,7 +35,7 @@ class Simulator:
     """Safe to use from several threads. An empty `mutant` enables none."""
 
     def __init__(self, command: list[str]) -> None:
-        """`command` is what precedes `run`, `replay` and `shrink`."""
+        """`command` is what precedes `run` and `replay`."""
         self._command = command
         self._clean: dict[tuple[str, int], Run] = {}
         self._locks: dict[tuple[str, int], threading.Lock] = {}
@@ -72,13 +70,6 @@ class Simulator:
             return "core.check"
         violations = parse_output(done)["violations"]
         return str(violations[0]["checker"]) if violations else ""
-
-    def shrink(self, mutant: str, repro: Sequence[str]) -> str:
-        """Returns the text of the shrunk plan, or "" if the shrinker cannot repeat the violation."""
-        with tempfile.TemporaryDirectory() as folder:
-            plan = Path(folder, "plan")
-            self._start(mutant, ["shrink", *repro, "--budget", SHRINK_BUDGET, "--out", str(plan)])
-            return plan.read_text() if plan.exists() else ""
 
     def explore(self, mutant: str, scenario: str) -> str:
         """Returns the checker of a counterexample within the scenario's default bounds, if its printed command repeats it."""
