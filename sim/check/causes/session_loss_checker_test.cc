@@ -47,7 +47,7 @@ TEST_F(SessionLossCheckerTest, ATakeoverEndsTheFormerSessionFirst) {
   EXPECT_EQ(Reported(), "");
   open.set_takes_over(session_);
   checker_.Opened(0, 1, open, cell_.cell());
-  EXPECT_EQ(Reported(), "cause.feature");
+  EXPECT_EQ(Reported(), "cause.feature/takeover_ends_former");
 }
 
 TEST_F(SessionLossCheckerTest, AKeepAliveEarnsAnotherLease) {
