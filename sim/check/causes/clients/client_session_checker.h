@@ -1,13 +1,28 @@
-// What a client owes for its session and its connection, at each step and by its own clock.
+// ClientSessionChecker checks what the client library owes for its session and for the session's connection. Each rule is judged
+// within one step, by the client's own clock.
 //
-//   event.delivery  the events of a session tell the application of each change of its state and of its master
-//   cause.feature   greetings, CreateSessions and KeepAlives say what the session is and needs, and the client records its cell
-//   read.stale      a stale read asks for a state no older than any response that has ended a call of the session
-//   cause.timeout   a timer is set for the end of the lease and for the next dial, a dial follows a failure only after a
-//                   back-off, and a connection is called stalled only after a silence or near the end of the lease;
-//                   a KeepAlive that a proxy has queued is repeated neither sooner nor later than that proxy asks [D-122]
+//   event.delivery  Events tell the application of each change of the session's state and of its master.
+//                   Broken if the lease ends, and the library enters jeopardy without the event kSessionJeopardy.
+//   read.stale      A stale read asks for a state no older than any reply that has ended a call of the session.
+//                   Broken if a reply shows entry 9, and the next stale read would accept entry 8.
+//   cause.timeout   Timers are set for the end of the lease and for the next dial. Without a lease, a dial follows a broken
+//                   connection only after a back-off. A connection is closed as stalled only after a silence, or near the end of
+//                   the lease. A KeepAlive in a proxy's queue is repeated neither sooner nor later than the proxy asks
+//                   [D-122]. Broken if a message arrives, and the library closes the connection as stalled a millisecond later.
+//   cause.feature   The library tells the cell what the session is and needs, and records its cell.
+//                   Broken if the client holds a lock, and its KeepAlive does not say so. The clauses are:
+//     /cell_recorded       When a session opens, the client's record names the incarnation of the cell that made it.
+//     /session_options     A CreateSession has the lease and the takeover options of an open OPEN_SESSION call.
+//     /early_renewal       A KeepAlive asks for early renewal if the client holds or acquires a lock [D-120].
+//     /handshake_identity  A handshake names the session, the master's epoch and, while the session is alive, the cell.
+//
+// The rule against repeating a queued KeepAlive too soon is not judged if the client has a lock or an open call. The checker
+// ignores connections other than the session's, such as those of a survey. It looks at timers only while the session is alive,
+// and only after the dial timer or an input of the session's connection other than a Reply.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_CLIENTS_CLIENT_SESSION_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_CLIENTS_CLIENT_SESSION_CHECKER_H_
+
+#include <cstdint>
 
 #include "sim/check/causes/cause_settings.h"
 #include "sim/check/causes/client_requests.h"
@@ -15,39 +30,73 @@
 
 namespace bramah::sim {
 
-// Each start of a client needs a new one.
+// Each start of a client needs a new checker. All times are readings of the client's clock.
 class ClientSessionChecker {
  public:
-  // `settings` outlives it.
+  // `settings` must outlive the checker.
   explicit ClientSessionChecker(const CauseSettings* settings) : settings_(settings) {}
 
+  // Checks one step of the client. `record` has the application's open calls, including the one that the step takes.
   void AfterStep(const ProcessStep& step, const ClientRecord& record);
 
  private:
+  // The back-off before a dial may double with each failure: 50 ms after the first, and never more than kBackoffMax.
+  static constexpr Duration kBackoffBase = 25 * kMillisecond;
+  static constexpr Duration kBackoffMax = 2 * kSecond;
+  static constexpr int kDoublingsMax = 7;
+  // A dial that times out counts as this many failures, because the client backs off longest from a slow master [D-106].
+  static constexpr int kFailuresPerTimeout = 32;
+
+  // Returns whether the application has been told that it has a session, which may be in jeopardy.
+  bool IsToldAlive() const { return told_state_ != client::SessionState::kNone; }
+  bool ClosesConnection(const ProcessStep& step, Effects::Ref ref) const;
+
+  // Records what the step's input shows. `on_conn` says whether the input is about the session's connection.
+  void RecordInput(const ProcessStep& step, bool on_conn);
+  void RecordTimer(TimerId timer, Time at);
+  // Records the end of the session's connection, and checks the reason if that is kStalled.
+  void OnConnectionEnded(const ProcessStep& step, CloseReason why);
+  // Checks and records a dial for the session. `conn_broke` says that the step's input is the end of the previous connection.
+  void OnDial(const ProcessStep& step, const Effects::ConnectOp& dial, bool conn_broke);
+  // Passes the step's closes, dials and timers to the three functions above, in their order.
+  void FollowEffects(const ProcessStep& step, bool conn_broke);
+  // Sets `acquiring_` if the step takes an ACQUIRE call and sends its request.
+  void RecordAcquire(const ProcessStep& step);
+
   void CheckEvents(const ProcessStep& step);
-  void CheckMessages(const ProcessStep& step, const ClientRecord& record);
-  void CheckDial(const ProcessStep& step, const Effects::ConnectOp& dial, bool broken);
-  void CheckClose(const ProcessStep& step, CloseReason why);
-  void CheckQueued(const ProcessStep& step);
+  void CheckCreateSessions(const ProcessStep& step, const ClientRecord& record) const;
+  void CheckEarlyRenewal(const ProcessStep& step) const;
+  // A proxy's notice that it has queued a KeepAlive is a KeepAliveReply with the code UNAVAILABLE.
+  void CheckQueueNotice(const ProcessStep& step, const v1::KeepAliveReply& reply);
+  void CheckQueuedKeepAlives(const ProcessStep& step);
   void CheckStaleReads(const ProcessStep& step);
   void CheckTimers(const ProcessStep& step) const;
 
   const CauseSettings* settings_;
-  client::SessionState told_ = client::SessionState::kNone;
-  Epoch epoch_;
-  bool acquires_ = false;  // An Acquire was sent as it was called, and nothing has been answered since.
-  ConnId conn_;            // The latest dial, until it ends.
-  Time up_at_ = kNever;
-  Time heard_at_ = 0;
-  int failures_ = 0;  // So many connections have ended since a master last extended the lease.
-  Time lease_end_ = 0;
+
+  // The session.
+  client::SessionState told_state_ = client::SessionState::kNone;  // The state according to the events so far.
+  Epoch epoch_;                                                    // The master's epoch after the latest step.
+  Time lease_end_ = 0;                                             // The end of the lease after the latest step.
+  // An ACQUIRE was sent in the step of its call, and no reply, session item or answer has followed.
+  bool acquiring_ = false;
+  uint64_t seen_index_ = 0;  // The highest log index in a reply that has ended a call of this session.
+
+  // The session's connection.
+  ConnId conn_;          // The latest dial. None after that connection has ended.
+  Time up_at_ = kNever;  // When the handshake of the latest dial arrived. kNever until then.
+  Time heard_at_ = 0;    // When the latest handshake or message arrived.
+  int failures_ = 0;     // The number of connections that have ended since the lease was last extended.
+
+  // The deadlines of the timers kLease, kConnect and kProbe. Each is kNever if the timer is cancelled or was never armed.
   Time lease_timer_ = kNever;
   Time dial_timer_ = kNever;
   Time probe_timer_ = kNever;
-  uint64_t queueable_ = 0;  // The nonce of the latest KeepAlive, unless that was a holder's.
-  Duration granted_ = 0;    // The length of the latest lease.
-  Time queued_until_ = 0;
-  uint64_t seen_index_ = 0;  // A call of the present session has ended with a response of this index.
+
+  // The KeepAlive in a proxy's queue.
+  uint64_t queueable_nonce_ = 0;  // The nonce of the latest KeepAlive. Zero if a holder sent it, for holders get no notice.
+  Duration granted_lease_ = 0;    // The lease in the latest granting reply. Zero unless that reply had `queueable_nonce_`.
+  Time queued_until_ = 0;         // The client must not repeat the KeepAlive before this time.
 };
 
 }  // namespace bramah::sim
