@@ -1,123 +1,173 @@
 #include "sim/check/causes/deadlines/event_deadline_checker.h"
 
+#include <algorithm>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
 #include "core/client/calls/handle_ids.h"
 
 namespace bramah::sim {
 
+void EventDeadlineChecker::Owe(const AppliedEntry& entry, const OwedEvent& event) {
+  owed_.push_back(event);
+  const auto raises_event = [&event](const cell::Notice& notice) {
+    return notice.kind == event.kind && notice.session == event.session && notice.handle == event.handle;
+  };
+  if (std::ranges::none_of(entry.notices, raises_event)) not_raised_ = event;
+}
+
 void EventDeadlineChecker::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell, const NodeChange& change,
                                       SessionId session) {
-  const auto& [instance, before, after] = change;
+  const NodeFacts& before = change.before;
+  const NodeFacts& after = change.after;
   const session::Session* const watcher = cell.FindSession(session);
-  if (watcher == nullptr || before == NodeFacts()) return;
-  const lock::Node* const node = cell.tree().Find(instance);
-  const bool own = entry.command.session() == session.value();
+  if (watcher == nullptr) return;
+  const bool is_new_node = before == NodeFacts();
+  if (is_new_node) return;
+  const lock::Node* const node = cell.tree().Find(change.instance);
+  const bool by_own_session = entry.command.session() == session.value();
   for (const auto& [id, handle] : watcher->handles()) {
-    // The response tells a handle of its own change [D-23].
-    if (handle.instance != instance || (own && (entry.command.handle() == id.value() || entry.command.kind() == v1::BATCH)))
-      continue;
-    const auto owe = [&, id = id, events = handle.events](bool happened, v1::EventKind kind, uint64_t number) {
-      if (!happened || (events & kind) == 0) return;
-      owed_.push_back({entry.at, session, id, kind, number});
-      const auto tells = [&](const cell::Notice& notice) {
-        return notice.kind == kind && notice.session == session && notice.handle == id;
-      };
-      if (std::ranges::none_of(entry.notices, tells)) omitted_ = owed_.back();
+    if (handle.instance != change.instance) continue;
+    // A handle learns of its own change from the reply [D-23]. A batch may use any handle of its session.
+    if (by_own_session && (entry.command.handle() == id.value() || entry.command.kind() == v1::BATCH)) continue;
+    const auto owe_if_watched = [&, id = id, watched = handle.events](v1::EventKind kind, uint64_t number) {
+      if ((watched & kind) != 0) Owe(entry, {entry.at, session, id, kind, number});
     };
-    owe(node == nullptr, v1::EVENT_HANDLE_INVALID, 0);
-    if (node == nullptr) continue;
+    if (node == nullptr) {
+      owe_if_watched(v1::EVENT_HANDLE_INVALID, 0);
+      continue;
+    }
+    if (after.contents != before.contents) owe_if_watched(v1::EVENT_CONTENTS, after.contents);
+    if (after.children != before.children) owe_if_watched(v1::EVENT_CHILDREN, after.children.value());
     const bool granted = after.lock != before.lock;
-    owe(after.contents != before.contents, v1::EVENT_CONTENTS, after.contents);
-    owe(after.children != before.children, v1::EVENT_CHILDREN, after.children.value());
-    owe(granted && node->lock.HoldOf({session, id}) == nullptr, v1::EVENT_LOCK_ACQUIRED, after.lock.value());
-    owe(after.holders < before.holders + (granted ? 1 : 0), v1::EVENT_LOCK_RELEASED, cell.last().value());
+    if (granted && node->lock.HoldOf({session, id}) == nullptr) owe_if_watched(v1::EVENT_LOCK_ACQUIRED, after.lock.value());
+    // One entry may release the lock and grant it to a waiter, which leaves the number of holders unchanged.
+    const size_t holders_without_release = before.holders + (granted ? 1 : 0);
+    if (after.holders < holders_without_release) owe_if_watched(v1::EVENT_LOCK_RELEASED, cell.last().value());
   }
 }
 
-void EventDeadlineChecker::Follow(const ProcessStep& step, Epoch epoch) {
+void EventDeadlineChecker::FollowEvents(const ProcessStep& step) {
   for (const CoreEvent& event : step.effects.events()) {
-    if (event.kind == CoreEvent::kMasterFailedOver || event.kind == CoreEvent::kEventsLost) lost_at_ = step.at;
+    if (event.kind == CoreEvent::kMasterFailedOver || event.kind == CoreEvent::kEventsLost) events_lost_at_ = step.at;
     if (event.kind != CoreEvent::kLockAcquired && event.kind != CoreEvent::kLockReleased) continue;
     const v1::EventKind kind = event.kind == CoreEvent::kLockAcquired ? v1::EVENT_LOCK_ACQUIRED : v1::EVENT_LOCK_RELEASED;
-    locks_told_[{client::AtMaster(event.handle), kind}] = event.generation.value();
+    lock_events_told_[{client::AtMaster(event.handle), kind}] = event.generation.value();
   }
+}
+
+void EventDeadlineChecker::FollowRereads(const ProcessStep& step) {
   const auto* const reply = step.Received<v1::Reply>();
-  if (reply != nullptr && (reply->outcome().code() == v1::OK || reply->outcome().code() == v1::STALE_HANDLE))
+  if (reply != nullptr && (reply->outcome().code() == v1::OK || reply->outcome().code() == v1::STALE_HANDLE)) {
     std::erase_if(rereads_, [reply](const auto& reread) { return reread.second == reply->id(); });
+  }
   step.ForEachSent<v1::Request>([this](ConnId, const v1::Request& request) {
     if (request.command().kind() == v1::GET_STAT) rereads_[request.command().handle()] = request.id();
   });
-  const auto* const alive = step.Received<v1::KeepAliveReply>();
-  // A second copy of a response does not show that the next KeepAlive has arrived.
-  const bool served = alive != nullptr && alive->code() == v1::OK && alive->epoch() == epoch.value() &&
-                      std::pair(alive->session(), alive->nonce()) > answered_;
-  if (served) answered_ = {alive->session(), alive->nonce()};
-  if (served && (served_since_ == kNever || served_since_ <= disrupted_(step.number))) served_since_ = step.at;
-  if (step.client->state != client::SessionState::kActive || (alive != nullptr && alive->code() != v1::OK))
-    served_since_ = kNever;
 }
 
-bool EventDeadlineChecker::IsTold(const Owed& owed, const client::Watch& watch) const {
+void EventDeadlineChecker::FollowService(const ProcessStep& step, Epoch epoch) {
+  const auto* const reply = step.Received<v1::KeepAliveReply>();
+  if (reply != nullptr && reply->code() == v1::OK && reply->epoch() == epoch.value()) {
+    // A second copy of a reply does not show that the client's next KeepAlive has reached the master.
+    const KeepAliveId answered{reply->session(), reply->nonce()};
+    if (answered > last_answered_) {
+      last_answered_ = answered;
+      const bool was_interrupted = served_since_ == kNever || served_since_ <= last_disruption_(step.number);
+      if (was_interrupted) served_since_ = step.at;
+    }
+  }
+  const bool refused = reply != nullptr && reply->code() != v1::OK;
+  if (refused || step.client->state != client::SessionState::kActive) served_since_ = kNever;
+}
+
+// Half of the margin has room for ten round trips that are not late. With quorum reads, a reply may also wait for two rounds.
+Duration EventDeadlineChecker::DeliveryTimeMax() const { return settings_->margin_min / 2 + 2 * settings_->election_min; }
+
+bool EventDeadlineChecker::IsServedSince(const ProcessStep& step, Time since) const {
+  return served_since_ < since && last_disruption_(step.number) < served_since_;
+}
+
+bool EventDeadlineChecker::IsTold(const OwedEvent& owed, const client::Watch& watch) const {
   if (watch.gone || (watch.events & owed.kind) == 0) return true;
+  if (owed.kind == v1::EVENT_HANDLE_INVALID) return false;
   if (owed.kind == v1::EVENT_CONTENTS) return watch.content_generation >= owed.number;
   if (owed.kind == v1::EVENT_CHILDREN) return watch.children_changed.value() >= owed.number;
-  const auto told = locks_told_.find({owed.handle, owed.kind});
-  return owed.kind != v1::EVENT_HANDLE_INVALID &&
-         (lost_at_ >= owed.at || (told != locks_told_.end() && told->second >= owed.number));
+  // The other kinds are events of the lock, which the library cannot recover by reading the node [D-22].
+  if (events_lost_at_ >= owed.at) return true;
+  const auto told = lock_events_told_.find({owed.handle, owed.kind});
+  return told != lock_events_told_.end() && told->second >= owed.number;
 }
 
-// Half of the margin has room for ten round trips that are not late. With quorum reads, an answer may wait for two rounds.
-Duration EventDeadlineChecker::Allowed() const { return settings_->margin_min / 2 + 2 * settings_->election_min; }
-
-void EventDeadlineChecker::CheckKeptLocks(const ProcessStep& step, const ClientRecord& record, const cell::Cell& cell) {
-  if (step.at < next_look_) return;
-  next_look_ = step.at + Allowed() / 4;
-  const auto before = std::exchange(wanted_since_, {});
-  for (const auto& [id, own] : record.handles) {
-    const HandleId handle = client::AtMaster(HandleId(id));
-    const lock::Node* const node = own.holds || own.poisoned ? nullptr : cell.tree().Find(own.instance);
-    const auto* const hold = node == nullptr ? nullptr : node->lock.HoldOf({record.session, handle});
-    if (hold == nullptr || node->lock.waiters().empty()) continue;
-    // The liveness checkers judge how long a request may take.
-    const auto is_on_handle = [id = id](const client::CallView& call) { return call.command->handle() == id; };
-    if (std::ranges::any_of(step.client->ListCalls(), is_on_handle)) continue;
-    const auto known = before.find({handle, hold->generation});
-    const Time since = wanted_since_[{handle, hold->generation}] = known == before.end() ? step.at : known->second;
-    step.Judged("event.delivery");
-    if (std::max(since, served_since_) >= step.at - Allowed() || disrupted_(step.number) >= served_since_) continue;
-    step.Report("event.delivery", "keeps the released lock of " + own.path + ", although another handle waits for it");
-  }
+bool EventDeadlineChecker::AwaitsReply(const OwedEvent& owed, const client::Watch& watch, const ClientRecord& record) const {
+  if (rereads_.contains(owed.handle.value())) return true;
+  // After a loss of events, the library's reread may wait behind the application's calls on the handle.
+  const auto may_use_handle = [&watch](const auto& entry) {
+    const v1::Command& command = entry.second.command;
+    return command.handle() == watch.handle.value() || command.kind() == v1::BATCH;
+  };
+  return events_lost_at_ >= 0 && std::ranges::any_of(record.calls, may_use_handle);
 }
 
-void EventDeadlineChecker::AfterStep(const ProcessStep& step, const ClientRecord& record, Epoch epoch) {
-  Follow(step, epoch);
-  if (const std::optional<Owed> omitted = std::exchange(omitted_, std::nullopt)) {
-    step.Report("event.delivery", absl::StrCat("is owed the ", v1::EventKind_Name(omitted->kind), " of handle ",
-                                               omitted->handle.value(), ", but the cell has raised none"));
-  }
-  const Time due = step.at - Allowed();
-  for (; !owed_.empty() && owed_.front().at < due; owed_.pop_front()) {
-    const Owed& owed = owed_.front();
+void EventDeadlineChecker::CheckDueEvents(const ProcessStep& step, const ClientRecord& record) {
+  const Time due_before = step.at - DeliveryTimeMax();
+  for (; !owed_.empty() && owed_.front().at < due_before; owed_.pop_front()) {
+    const OwedEvent& owed = owed_.front();
     const std::vector<client::Watch>& watches = *step.client->watches;
-    const auto watch =
-        std::ranges::find_if(watches, [&](const auto& each) { return client::AtMaster(each.handle) == owed.handle; });
+    const auto is_its_watch = [&owed](const client::Watch& watch) { return client::AtMaster(watch.handle) == owed.handle; };
+    const auto watch = std::ranges::find_if(watches, is_its_watch);
     if (step.client->session != owed.session || watch == watches.end()) {
       step.NotJudged("event.delivery", "the handle is not open");
       continue;
     }
     if (!IsTold(owed, *watch)) {
-      const auto uses_handle = [&](const auto& call) {
-        return call.second.command.handle() == watch->handle.value() || call.second.command.kind() == v1::BATCH;
-      };
-      // The liveness checkers judge how long a request may take.
-      const bool asks =
-          rereads_.contains(owed.handle.value()) || (lost_at_ >= 0 && std::ranges::any_of(record.calls, uses_handle));
-      if (served_since_ >= due || asks || disrupted_(step.number) >= served_since_) return;
-      step.Report("event.delivery",
-                  absl::StrCat("has not had the ", v1::EventKind_Name(owed.kind), " of handle ", watch->handle.value(), " after ",
-                               TimeText(step.at - std::max(owed.at, served_since_)), " without a disruption"));
+      // The event stays at the front of the queue until it arrives, or until the client has had enough time.
+      if (!IsServedSince(step, due_before) || AwaitsReply(owed, *watch, record)) return;
+      const Duration waited = step.at - std::max(owed.at, served_since_);
+      step.Report("event.delivery", absl::StrCat("has not had the ", v1::EventKind_Name(owed.kind), " of handle ",
+                                                 watch->handle.value(), " after ", TimeText(waited), " without a disruption"));
     }
     step.Judged("event.delivery");
+  }
+}
+
+void EventDeadlineChecker::AfterStep(const ProcessStep& step, const ClientRecord& record, Epoch epoch) {
+  FollowEvents(step);
+  FollowRereads(step);
+  FollowService(step, epoch);
+  if (not_raised_.has_value()) {
+    step.Report("event.delivery", absl::StrCat("is owed the ", v1::EventKind_Name(not_raised_->kind), " of handle ",
+                                               not_raised_->handle.value(), ", but the cell has raised none"));
+    not_raised_.reset();
+  }
+  CheckDueEvents(step, record);
+}
+
+void EventDeadlineChecker::CheckKeptLocks(const ProcessStep& step, const ClientRecord& record, const cell::Cell& cell) {
+  if (step.at < next_lock_check_) return;
+  next_lock_check_ = step.at + DeliveryTimeMax() / 4;
+  const Time due_before = step.at - DeliveryTimeMax();
+  const std::map<KeptLock, Time> wanted_before = std::exchange(wanted_since_, {});
+  for (const auto& [id, owned] : record.handles) {
+    if (owned.holds || owned.poisoned) continue;
+    const lock::Node* const node = cell.tree().Find(owned.instance);
+    if (node == nullptr) continue;
+    const HandleId handle = client::AtMaster(HandleId(id));
+    const auto* const hold = node->lock.HoldOf({record.session, handle});
+    if (hold == nullptr || node->lock.waiters().empty()) continue;
+    // The liveness checkers judge how long a request may take.
+    const auto is_on_handle = [id = id](const client::CallView& call) { return call.command->handle() == id; };
+    if (std::ranges::any_of(step.client->ListCalls(), is_on_handle)) continue;
+
+    const KeptLock kept{handle, hold->generation};
+    const auto known = wanted_before.find(kept);
+    const Time since = known == wanted_before.end() ? step.at : known->second;
+    wanted_since_[kept] = since;
+    step.Judged("event.delivery");
+    if (since < due_before && IsServedSince(step, due_before)) {
+      step.Report("event.delivery", "keeps the released lock of " + owned.path + ", although another handle waits for it");
+    }
   }
 }
 

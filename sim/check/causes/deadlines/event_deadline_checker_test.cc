@@ -86,5 +86,21 @@ TEST_F(EventDeadlineCheckerTest, AnEventOfALockMayBeLostInAFailover) {
   EXPECT_EQ(Step(4 * kSecond), "");
 }
 
+TEST_F(EventDeadlineCheckerTest, AKeptLockIsGivenBackWhenAnotherHandleWaits) {
+  // The cell counts a lock for the handle 2, which the application does not hold.
+  Do(cell::OpenPath(session_, 2, 2, "/f", cell::kFile));
+  ASSERT_EQ(cell_.Do(cell::AcquireOf(session_, 3, 2, v1::EXCLUSIVE)), v1::OK);
+  const auto check_at = [this](Time at) {
+    checker_.CheckKeptLocks(OfClient(at), requests_.Of(1), cell_.cell());
+    return Reported();
+  };
+  EXPECT_EQ(check_at(kSecond), "");
+  EXPECT_EQ(check_at(5 * kSecond), "");
+  ASSERT_EQ(cell_.Do(cell::AcquireOf(writer_, 2, 1, v1::EXCLUSIVE)), v1::QUEUED);
+  EXPECT_EQ(check_at(6 * kSecond), "");
+  EXPECT_EQ(check_at(8 * kSecond), "");
+  EXPECT_EQ(check_at(9 * kSecond), "event.delivery");
+}
+
 }  // namespace
 }  // namespace bramah::sim

@@ -1,8 +1,6 @@
 #include "sim/check/causes/deadlines/silence_checker.h"
 
 #include <algorithm>
-#include <tuple>
-#include <utility>
 #include <variant>
 
 #include "core/base/time_text.h"
@@ -12,77 +10,109 @@ namespace bramah::sim {
 
 void SilenceChecker::AfterStep(const ProcessStep& step) {
   const auto* const up = std::get_if<ConnUp>(&step.input);
+  // Most steps of a replica have no silence to follow and begin none.
   if (step.server != nullptr && silences_.empty() && up == nullptr) return;
   const auto* const timer = std::get_if<TimerFired>(&step.input);
-  if (step.client != nullptr && (std::exchange(resumed_, false) || (timer != nullptr && timer->late > 0))) {
-    if (!silences_.empty()) step.NotJudged("cause.timeout", "the process was paused while its connection was silent");
-    for (auto& [conn, silence] : silences_) silence.since = step.local;
-  }
+  if (step.client != nullptr) RestartAfterPause(step, timer);
   if (step.received.conn || std::holds_alternative<ConnDown>(step.input)) silences_.erase(ConnOf(step.input));
-  if (step.server != nullptr && up != nullptr && up->zookeeper) silences_[up->conn] = {step.local, 10 * kSecond};
-  if (step.client != nullptr) FollowClient(step);
-  if (step.client != nullptr && step.number <= settings_->proxies) FollowProxy(step);
-  for (const Effects::Ref ref : step.effects.ops()) {
-    if (ref.op == Effects::Op::kClose && silences_.erase(step.effects.close(ref).conn) > 0) step.Judged("cause.timeout");
+  if (step.server != nullptr && up != nullptr && up->zookeeper) silences_[up->conn] = {step.local, kZooKeeperHandshakeMax};
+  if (step.client != nullptr) {
+    FollowClient(step);
+    const bool runs_proxy = step.number <= settings_->proxies;
+    if (runs_proxy) FollowProxy(step);
   }
-  if (timer != nullptr) Check(step, *timer);
+  FollowCloses(step);
+  if (timer != nullptr) CheckDeadlines(step, *timer);
 }
 
-// A client also allows for three round trips, or for sending its largest request at 64 KiB/s.
+void SilenceChecker::AwaitMessage(const ProcessStep& step, ConnId conn, Duration allowed) {
+  Silence& silence = silences_.try_emplace(conn, Silence{.since = step.local}).first->second;
+  silence.allowed = std::max(silence.allowed, allowed);
+}
+
+void SilenceChecker::RestartAfterPause(const ProcessStep& step, const TimerFired* timer) {
+  const bool was_paused = resumed_ || (timer != nullptr && timer->late > 0);
+  resumed_ = false;
+  if (!was_paused || silences_.empty()) return;
+  step.NotJudged("cause.timeout", "the process was paused while its connection was silent");
+  for (auto& [conn, silence] : silences_) silence.since = step.local;
+}
+
 void SilenceChecker::FollowClient(const ProcessStep& step) {
-  if (const auto* const up = std::get_if<ConnUp>(&step.input); up != nullptr && up->conn == dial_)
-    handshake_ = step.local - dialled_at_;
+  const auto* const up = std::get_if<ConnUp>(&step.input);
+  if (up != nullptr && up->conn == session_conn_) handshake_time_ = step.local - dialled_at_;
   for (const Effects::Ref ref : step.effects.ops()) {
-    if (ref.op == Effects::Op::kConnect && step.effects.connect(ref).hello.connection_number() != 0) {
-      dial_ = step.effects.connect(ref).conn;
-      dialled_at_ = step.local;
-      sending_ = 0;
-    }
+    // Only the session's connections are numbered.
+    if (ref.op != Effects::Op::kConnect || step.effects.connect(ref).hello.connection_number() == 0) continue;
+    session_conn_ = step.effects.connect(ref).conn;
+    dialled_at_ = step.local;
+    sending_time_ = 0;
   }
   step.ForEachSent<v1::Request>([&](ConnId conn, const v1::Request& request) {
-    if (conn != dial_ || request.stale()) return;
-    sending_ = std::max(sending_, static_cast<Duration>(request.ByteSizeLong() >> 14) * kSecond / 4);
-    Silence& silence = silences_.try_emplace(conn, Silence{step.local}).first->second;
-    silence.allowed = std::max({silence.allowed, settings_->stall + sending_, 3 * handshake_});
+    if (conn != session_conn_ || request.stale()) return;
+    const auto blocks = static_cast<int64_t>(request.ByteSizeLong() / kSendBlockBytes);
+    sending_time_ = std::max(sending_time_, blocks * kSendBlockTime);
+    // A client waits for the stall time after it has sent its largest request, and for three round trips in any case.
+    AwaitMessage(step, conn, std::max(settings_->stall + sending_time_, 3 * handshake_time_));
   });
-  if (step.Has(CoreEvent::kSessionEnded)) silences_.erase(dial_);
+  if (step.Has(CoreEvent::kSessionEnded)) silences_.erase(session_conn_);
 }
 
-// A proxy asks after an eighth of the shortest lease, and waits for as long again. It allows four round trips for each.
+void SilenceChecker::ForgetProxyConnection(ConnId conn) {
+  leases_.erase(conn);
+  if (conn == uplink_) uplink_ = ConnId();
+}
+
+// A proxy waits for an eighth of its clients' shortest lease or for four round trips, within bounds that the stall time sets.
+Duration SilenceChecker::ProxyPatience() const {
+  Duration shortest_lease = kNever;
+  for (const auto& [conn, lease] : leases_) shortest_lease = std::min(shortest_lease, lease);
+  const Duration unbounded = std::max(shortest_lease / 8, 4 * renewal_round_trip_);
+  return std::clamp(unbounded, settings_->stall / 8, settings_->stall);
+}
+
 void SilenceChecker::FollowProxy(const ProcessStep& step) {
   const auto* const relay = step.Received<v1::Relay>();
-  if (relay != nullptr && relay->renewal().epoch() != 0) round_trip_ = step.local - asked_at_;
+  if (relay != nullptr && relay->renewal().epoch() != 0) renewal_round_trip_ = step.local - renewal_sent_at_;
   step.ForEachSent<v1::Relay>([&](ConnId conn, const v1::Relay& sent) {
-    if (sent.has_renewal()) std::tie(uplink_, asked_at_) = std::pair(conn, step.local);
+    if (!sent.has_renewal()) return;
+    uplink_ = conn;
+    renewal_sent_at_ = step.local;
   });
   step.ForEachSent<v1::KeepAliveReply>([&](ConnId conn, const v1::KeepAliveReply& reply) {
     if (reply.lease_ns() > 0) leases_[conn] = reply.lease_ns();
   });
-  const auto forget = [this](ConnId conn) {
-    leases_.erase(conn);
-    if (conn == uplink_) uplink_ = ConnId();
-  };
-  if (const auto* const down = std::get_if<ConnDown>(&step.input)) forget(down->conn);
+  if (const auto* const down = std::get_if<ConnDown>(&step.input)) ForgetProxyConnection(down->conn);
   for (const Effects::Ref ref : step.effects.ops()) {
-    if (ref.op == Effects::Op::kClose) forget(step.effects.close(ref).conn);
+    if (ref.op == Effects::Op::kClose) ForgetProxyConnection(step.effects.close(ref).conn);
   }
-  if (!uplink_) return;
-  Duration shortest = kNever;
-  for (const auto& [conn, lease] : leases_) shortest = std::min(shortest, lease);
-  const Duration patience = std::clamp(std::max(shortest / 8, 4 * round_trip_), settings_->stall / 8, settings_->stall);
-  Silence& silence = silences_.try_emplace(uplink_, Silence{step.local}).first->second;
-  silence.allowed = std::max(silence.allowed, 2 * patience);
+  if (uplink_) AwaitMessage(step, uplink_, 2 * ProxyPatience());
 }
 
-// Timers fire in order, so the one that ends a silence has had its turn.
-void SilenceChecker::Check(const ProcessStep& step, const TimerFired& timer) {
-  std::erase_if(silences_, [&](const auto& entry) {
-    const Duration lasted = step.local - timer.late - entry.second.since;
-    if (lasted <= entry.second.allowed * 9 / 8 + 2 * TimerFired::kLateMin) return false;
+void SilenceChecker::FollowCloses(const ProcessStep& step) {
+  for (const Effects::Ref ref : step.effects.ops()) {
+    if (ref.op != Effects::Op::kClose) continue;
+    const bool was_silent = silences_.erase(step.effects.close(ref).conn) > 0;
+    if (was_silent) step.Judged("cause.timeout");
+  }
+}
+
+// Timers fire in the order of their deadlines, so a timer that should have ended a silence earlier has already fired.
+void SilenceChecker::CheckDeadlines(const ProcessStep& step, const TimerFired& timer) {
+  const Time timer_due_at = step.local - timer.late;
+  for (auto entry = silences_.begin(); entry != silences_.end();) {
+    const Silence& silence = entry->second;
+    const Duration lasted = timer_due_at - silence.since;
+    // The checker tolerates an eighth more than is allowed, and two short delays of a timer.
+    const Duration tolerated = silence.allowed * 9 / 8 + 2 * TimerFired::kLateMin;
+    if (lasted <= tolerated) {
+      ++entry;
+      continue;
+    }
     step.Judged("cause.timeout");
     step.Report("cause.timeout", "keeps a connection that has been silent for " + TimeText(lasted));
-    return true;
-  });
+    entry = silences_.erase(entry);
+  }
 }
 
 }  // namespace bramah::sim

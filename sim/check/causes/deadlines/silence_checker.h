@@ -1,9 +1,18 @@
-// cause.timeout, for connections: a process leaves one that stays silent. That is a client with an unanswered request, a
-// proxy on its link to the master, and a replica whose ZooKeeper client sends no handshake.
-// Each start of a process needs a new one. Times are local.
+// SilenceChecker checks cause.timeout for connections: a process closes a connection on which it waits and nothing arrives. The
+// promise covers three cases:
+// - a client that has sent a request;
+// - a proxy, on its connection to the master;
+// - a replica, on the connection of a ZooKeeper client that has not sent its handshake.
+//
+// The shortest run that breaks the promise: a client sends a request, nothing arrives, and when a timer fires 3 s later, the
+// client still keeps the connection.
+//
+// The checker looks for an overlong silence only when a timer fires. A silence of a client or a proxy is not judged, and begins
+// anew, if the process was paused or a timer was late. A stale read begins no silence, and the end of the session ends one.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_DEADLINES_SILENCE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_DEADLINES_SILENCE_CHECKER_H_
 
+#include <cstddef>
 #include <map>
 
 #include "sim/check/causes/cause_settings.h"
@@ -11,38 +20,60 @@
 
 namespace bramah::sim {
 
+// Each start of a process needs a new checker. All times are readings of the process's clock.
 class SilenceChecker {
  public:
-  // `settings` outlives it.
+  // `settings` must outlive the checker.
   explicit SilenceChecker(const CauseSettings* settings) : settings_(settings) {}
 
-  // The process has not run for a while, so it may not have asked for a sign of life yet.
+  // Tells the checker that the process has not run for a while, and so may not have pinged its peer yet.
   void Resumed() { resumed_ = true; }
+  // Checks one step of a client, a proxy or a replica.
   void AfterStep(const ProcessStep& step);
 
  private:
+  static constexpr Duration kZooKeeperHandshakeMax = 10 * kSecond;
+  // A client assumes that it sends at least 64 KiB/s, and counts only whole blocks of this size.
+  static constexpr size_t kSendBlockBytes = size_t{16} << 10;
+  static constexpr Duration kSendBlockTime = kSecond / 4;
+
+  // A period in which the process has waited for a connection and nothing has arrived on it.
   struct Silence {
     Time since = 0;
-    Duration allowed = 0;
+    Duration allowed = 0;  // The process must close the connection when the silence has lasted this long.
   };
 
+  // Begins a silence on `conn` unless one is running, and raises the time that it may last to at least `allowed`.
+  void AwaitMessage(const ProcessStep& step, ConnId conn, Duration allowed);
+  // Begins each silence anew if the client or proxy has not run for a while.
+  void RestartAfterPause(const ProcessStep& step, const TimerFired* timer);
+  // Begins a silence when the client sends a request.
   void FollowClient(const ProcessStep& step);
+  // Updates the fields that describe the proxy, and keeps a silence running on its connection to the master.
   void FollowProxy(const ProcessStep& step);
-  void Check(const ProcessStep& step, const TimerFired& timer);
+  void ForgetProxyConnection(ConnId conn);
+  // Returns how long the proxy waits before it asks a silent master, and then again for the reply.
+  Duration ProxyPatience() const;
+  // Ends the silences of the connections that the step closes.
+  void FollowCloses(const ProcessStep& step);
+  // Reports and forgets each silence that had lasted too long when `timer` was due.
+  void CheckDeadlines(const ProcessStep& step, const TimerFired& timer);
 
   const CauseSettings* settings_;
-  std::map<ConnId, Silence> silences_;
-  bool resumed_ = false;
-  // These describe a client's latest dial.
-  ConnId dial_;
+  std::map<ConnId, Silence> silences_;  // The running silences.
+  bool resumed_ = false;                // Resumed was called after the latest step of the client.
+
+  // The latest connection of a client's session.
+  ConnId session_conn_;
   Time dialled_at_ = 0;
-  Duration handshake_ = 0;
-  Duration sending_ = 0;
-  // These describe a proxy.
-  ConnId uplink_;
-  Time asked_at_ = 0;
-  Duration round_trip_ = 0;
-  std::map<ConnId, Duration> leases_;  // The latest one that each of its clients was granted.
+  Duration handshake_time_ = 0;  // The time from the dial to the server's handshake, which stands for a round trip.
+  Duration sending_time_ = 0;    // The time that the largest request on the connection may take to send.
+
+  // The connections of a proxy.
+  ConnId uplink_;                      // The connection to the master. None until the proxy sends a Renewal on it.
+  Time renewal_sent_at_ = 0;           // When the proxy sent its latest Renewal.
+  Duration renewal_round_trip_ = 0;    // How long the master's latest reply to a Renewal took.
+  std::map<ConnId, Duration> leases_;  // The latest lease that the proxy has passed to each of its clients.
 };
 
 }  // namespace bramah::sim

@@ -1,0 +1,94 @@
+#include "sim/check/causes/deadlines/silence_checker.h"
+
+#include <cstddef>
+#include <string>
+
+#include "gtest/gtest.h"
+#include "sim/check/causes/testing/scripted_steps.h"
+
+namespace bramah::sim {
+namespace {
+
+// The stall time is 2 s. With the checker's tolerance, a client's silence may last 2.35 s.
+class SilenceCheckerTest : public ScriptedSteps {
+ protected:
+  std::string ClientSteps(Time at, const Input& input = TimerFired{}) {
+    checker_.AfterStep(OfClient(at, input));
+    return Reported();
+  }
+  std::string ReplicaSteps(Time at, const Input& input = TimerFired{}) {
+    checker_.AfterStep(OfReplica(at, input));
+    return Reported();
+  }
+
+  // At time 0 the client dials the connection 1, and writes a file of this size on it.
+  void SendWrite(size_t bytes = 1) {
+    out().Connect(ConnId(1), "r1").set_connection_number(1);
+    *out().Send<v1::Request>(ConnId(1)).mutable_command() = cell::Set(session_, 1, 1, std::string(bytes, 'a'));
+    EXPECT_EQ(ClientSteps(0), "");
+  }
+
+  // At time 0 the replica accepts the connection 2 on its ZooKeeper port.
+  void AcceptZooKeeperClient() { EXPECT_EQ(ReplicaSteps(0, ConnUp{.conn = ConnId(2), .zookeeper = true}), ""); }
+
+  SilenceChecker checker_{&settings_};
+};
+
+TEST_F(SilenceCheckerTest, AClientLeavesAConnectionThatDoesNotAnswerItsRequest) {
+  SendWrite();
+  EXPECT_EQ(ClientSteps(2 * kSecond), "");
+  EXPECT_EQ(ClientSteps(3 * kSecond), "cause.timeout");
+}
+
+TEST_F(SilenceCheckerTest, ClosingTheConnectionEndsTheSilence) {
+  SendWrite();
+  out().Close(ConnId(1), CloseReason::kStalled);
+  EXPECT_EQ(ClientSteps(2 * kSecond), "");
+  EXPECT_EQ(ClientSteps(3 * kSecond), "");
+}
+
+TEST_F(SilenceCheckerTest, AnyMessageEndsTheSilence) {
+  SendWrite();
+  EXPECT_EQ(ClientSteps(kSecond, Arrival(1, v1::Ping())), "");
+  EXPECT_EQ(ClientSteps(10 * kSecond), "");
+}
+
+TEST_F(SilenceCheckerTest, ALargeRequestGetsTheTimeToBeSent) {
+  SendWrite(/*bytes=*/size_t{128} << 10);
+  EXPECT_EQ(ClientSteps(4 * kSecond), "");
+  EXPECT_EQ(ClientSteps(5 * kSecond), "cause.timeout");
+}
+
+TEST_F(SilenceCheckerTest, APauseOrALateTimerBeginsTheSilenceAnew) {
+  SendWrite();
+  checker_.Resumed();
+  EXPECT_EQ(ClientSteps(10 * kSecond), "");
+  EXPECT_EQ(ClientSteps(20 * kSecond, TimerFired{TimerId::kProbe, /*late=*/kSecond}), "");
+  EXPECT_EQ(ClientSteps(22 * kSecond), "");
+  EXPECT_EQ(ClientSteps(23 * kSecond), "cause.timeout");
+}
+
+TEST_F(SilenceCheckerTest, AProxyLeavesASilentMasterWithinAQuarterOfTheShortestLease) {
+  settings_.proxies = 1;
+  out().Send<v1::Relay>(ConnId(1)).mutable_renewal();
+  out().Send<v1::KeepAliveReply>(ConnId(2)).set_lease_ns(12 * kSecond);
+  out().Send<v1::KeepAliveReply>(ConnId(4)).set_lease_ns(4 * kSecond);
+  EXPECT_EQ(ClientSteps(0), "");
+  EXPECT_EQ(ClientSteps(kSecond), "");
+  EXPECT_EQ(ClientSteps(1'500 * kMillisecond), "cause.timeout");
+}
+
+TEST_F(SilenceCheckerTest, AReplicaLeavesAZooKeeperClientThatSendsNoHandshake) {
+  AcceptZooKeeperClient();
+  EXPECT_EQ(ReplicaSteps(10 * kSecond), "");
+  EXPECT_EQ(ReplicaSteps(12 * kSecond), "cause.timeout");
+}
+
+TEST_F(SilenceCheckerTest, AReplicaMayKeepAZooKeeperClientThatHasSpoken) {
+  AcceptZooKeeperClient();
+  EXPECT_EQ(ReplicaSteps(kSecond, Arrival(2, v1::ZkSegment())), "");
+  EXPECT_EQ(ReplicaSteps(12 * kSecond), "");
+}
+
+}  // namespace
+}  // namespace bramah::sim
