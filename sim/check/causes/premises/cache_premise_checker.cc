@@ -1,40 +1,53 @@
 #include "sim/check/causes/premises/cache_premise_checker.h"
 
+#include <algorithm>
+#include <bit>
+
+#include "absl/strings/str_cat.h"
 #include "core/client/calls/cache.h"
 #include "sim/base/command_facts.h"
 
 namespace bramah::sim {
 namespace {
 
-// Returns the first class of `needed` that `recorded` lacks, in words; empty if there is none.
+// Returns the name of the first class of `needed` that `recorded` lacks. Empty if it lacks none.
 std::string FindUnrecorded(const Touches& recorded, const Touch& needed) {
-  uint32_t lacks = needed.classes;
-  for (const Touch& touch : recorded) lacks &= touch.id == needed.id ? ~touch.classes : ~0U;
-  return lacks == 0 ? "" : v1::CacheClass_Name(static_cast<v1::CacheClass>(lacks & -lacks));
+  uint32_t missing = needed.classes;
+  for (const Touch& touch : recorded) {
+    if (touch.id == needed.id) missing &= ~touch.classes;
+  }
+  if (missing == 0) return "";
+  const uint32_t lowest_bit = uint32_t{1} << std::countr_zero(missing);
+  return v1::CacheClass_Name(static_cast<v1::CacheClass>(lowest_bit));
 }
 
-// Whether the step goes on to answer a read of the same session, and does not let it be cached.
-bool RefusesLaterAnswer(const ProcessStep& step, const v1::Reply& reply) {
-  bool later = false;
-  bool refuses = false;
+// Returns whether, after `reply`, the step replies to a read of the same session and does not let that be cached.
+bool HasLaterUncacheableRead(const ProcessStep& step, const v1::Reply& reply) {
+  bool is_later = false;
+  bool found = false;
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& other) {
-    refuses = refuses || (later && other.session() == reply.session() && other.outcome().seq() == 0 && other.classes() == 0);
-    later = later || &other == &reply;
+    const bool is_read = other.outcome().seq() == 0;
+    if (is_later && is_read && other.session() == reply.session() && other.classes() == 0) found = true;
+    if (&other == &reply) is_later = true;
   });
-  return refuses;
+  return found;
 }
 
 }  // namespace
 
-// The directories on a path do not count: none can go while it has a child, and their ACLs do not apply below them.
+// The directories on a path do not count: none can be removed while it has a child, and their ACLs do not apply below them.
 Touches CachePremiseChecker::Dependencies(const Question& question, const v1::Outcome& answer) {
   if (answer.code() != v1::OK) return {{AbsenceId(question.path), v1::CACHE_ABSENCE}};
-  const v1::CommandKind act = ThroughHandle(question.kind);
-  const bool has_stat = act == v1::GET_STAT || (act == v1::GET_CONTENTS && question.with_stat);
-  uint32_t classes = act == v1::GET_CONTENTS ? v1::CACHE_DATA : 0;
+  const v1::CommandKind kind = ThroughHandle(question.kind);
+  const bool has_stat = kind == v1::GET_STAT || (kind == v1::GET_CONTENTS && question.with_stat);
+  // An OPEN and a read by path are permitted by the node's ACL names, which belong to CACHE_STAT.
+  const bool uses_acl_names = kind == v1::OPEN || Is(question.kind, Fact::kAtPath);
+  uint32_t classes = 0;
+  if (kind == v1::GET_CONTENTS) classes |= v1::CACHE_DATA;
   if (has_stat) classes |= v1::CACHE_LOCK_STATE;
-  if (has_stat || act == v1::OPEN || Is(question.kind, Fact::kAtPath)) classes |= v1::CACHE_STAT;  // It covers the ACL names.
-  if (answer.directory() && (has_stat || act != v1::GET_CONTENTS)) classes |= v1::CACHE_CHILDREN;
+  if (has_stat || uses_acl_names) classes |= v1::CACHE_STAT;
+  if (answer.directory() && (has_stat || kind != v1::GET_CONTENTS)) classes |= v1::CACHE_CHILDREN;
+
   Touches needed = {{answer.instance(), classes}};
   if (answer.acl_file() != 0) needed.push_back({answer.acl_file(), v1::CACHE_DATA});
   for (const v1::ChildStat& child : answer.children()) {
@@ -43,85 +56,122 @@ Touches CachePremiseChecker::Dependencies(const Question& question, const v1::Ou
   return needed;
 }
 
-void CachePremiseChecker::CheckPermission(const ProcessStep& step, const Question& question, ConnId to, const v1::Reply& reply) {
-  const replica::ServerView& view = *step.server;
-  if (view.phase == replica::Phase::kNone) return step.NotJudged("cache.premise", "the master has resigned in the same step");
-  Touches needed = Dependencies(question, reply.outcome());
-  const lock::Node* const node = view.cell->tree().Find(Position(reply.outcome().instance()));
-  const auto add_acl_file = [&](const std::string& name) {
-    const lock::Node* const file = name == "everyone" || name == "nobody" ? nullptr : view.cell->tree().Resolve("/acl/" + name);
+void CachePremiseChecker::AddAclFiles(const lock::Tree& tree, const Question& question, const v1::Outcome& answer,
+                                      Touches& needed) {
+  const lock::Node* const node = tree.Find(Position(answer.instance()));
+  if (node == nullptr) return;
+  const auto add_file_of = [&](const std::string& acl_name) {
+    if (acl_name == "everyone" || acl_name == "nobody") return;  // These two names need no file.
+    const lock::Node* const file = tree.Resolve("/acl/" + acl_name);
     if (file != nullptr) needed.push_back({file->instance.value(), v1::CACHE_DATA});
   };
-  if (node != nullptr && !Is(question.kind, Fact::kThroughHandle)) add_acl_file(node->acl->names.read);
-  if (node != nullptr && question.kind == v1::OPEN) {
-    add_acl_file(node->acl->names.write);
-    add_acl_file(node->acl->names.change);
+  // A handle keeps the rights that it was opened with.
+  if (!Is(question.kind, Fact::kThroughHandle)) add_file_of(node->acl->names.read);
+  if (question.kind == v1::OPEN) {
+    add_file_of(node->acl->names.write);
+    add_file_of(node->acl->names.change);
   }
+}
+
+void CachePremiseChecker::CheckCacheableReply(const ProcessStep& step, const Question& question, ConnId to,
+                                              const v1::Reply& reply) {
+  const replica::ServerView& view = *step.server;
+  if (view.phase == replica::Phase::kNone) {
+    step.NotJudged("cache.premise", "the master has resigned in the same step");
+    return;
+  }
+  Touches needed = Dependencies(question, reply.outcome());
+  AddAclFiles(view.cell->tree(), question, reply.outcome(), needed);
+  // A reply that repeats its question is cached by the proxy, and any other by the session's client.
+  const ConnId caching_proxy = reply.has_question() ? to : ConnId();
   for (const Touch& touch : needed) {
-    const uint32_t recorded = view.CachedClasses(SessionId(reply.session()), reply.has_question() ? to : ConnId(), touch.id);
-    const std::string lacks = FindUnrecorded({{touch.id, recorded}}, touch);
-    if (lacks.empty()) continue;
-    if (reply.applied_index() != view.applied.value() || step.Has(CoreEvent::kEntryAppended) || view.held_since != kNever)
-      return step.NotJudged("cache.premise", "a write in the same step may have invalidated the answer");
-    if (RefusesLaterAnswer(step, reply))
-      return step.NotJudged("cache.premise", "a later answer in the same step may have found the cache full, and flushed it");
+    const uint32_t recorded = view.CachedClasses(SessionId(reply.session()), caching_proxy, touch.id);
+    const std::string missing = FindUnrecorded({{touch.id, recorded}}, touch);
+    if (missing.empty()) continue;
+    // The view shows the records after the whole step, and the step may have dropped this one after it sent the reply.
+    const bool applied_more = reply.applied_index() != view.applied.value();
+    if (applied_more || step.Has(CoreEvent::kEntryAppended) || view.held_since != kNever) {
+      step.NotJudged("cache.premise", "a write in the same step may have invalidated the answer");
+      return;
+    }
+    if (HasLaterUncacheableRead(step, reply)) {
+      step.NotJudged("cache.premise", "a later answer in the same step may have found the cache full, and flushed it");
+      return;
+    }
     step.Report("cache.premise", absl::StrCat("lets ", v1::CommandKind_Name(question.kind), " ", question.path,
-                                              " be cached, but has not recorded that it depends on ", lacks));
+                                              " be cached, but has not recorded that it depends on ", missing));
   }
   step.Judged("cache.premise");
 }
 
 void CachePremiseChecker::AfterReplicaStep(const ProcessStep& step) {
   if (const auto* const request = Unwrapped(step.received.message).As<v1::Request>()) {
-    const v1::Command& asked = request->command();
-    questions_[{asked.session(), request->id()}] = {asked.kind(), asked.with_stat(), asked.path()};
+    const v1::Command& command = request->command();
+    questions_[{command.session(), request->id()}] = {command.kind(), command.with_stat(), command.path()};
   }
   step.ForEachSent<v1::Reply>([&](ConnId conn, const v1::Reply& reply) {
     const auto asked = questions_.extract({reply.session(), reply.id()});
-    if (reply.classes() == 0 && !reply.has_question()) return;
-    if (asked.empty()) return step.NotJudged("cache.premise", "a copy of the request was answered before");
-    CheckPermission(step, asked.mapped(), conn, reply);
+    const bool is_cacheable = reply.classes() != 0 || reply.has_question();
+    if (!is_cacheable) return;
+    if (asked.empty()) {
+      step.NotJudged("cache.premise", "a copy of the request was answered before");
+      return;
+    }
+    CheckCacheableReply(step, asked.mapped(), conn, reply);
   });
 }
 
 bool CachePremiseChecker::AfterClientStep(const ProcessStep& step) {
   const auto* const reply = step.Received<v1::Reply>();
   if (reply == nullptr || step.client->cache == nullptr) return false;
-  const uint64_t judged = judged_;
+  const uint64_t judged_before = judged_order_;
   for (const auto& [key, answer] : step.client->cache->answers()) {
-    if (answer.order <= judged) continue;
-    judged_ = std::max(judged_, answer.order);
+    if (answer.order <= judged_before) continue;
+    judged_order_ = std::max(judged_order_, answer.order);
     Touches recorded = answer.others;
     recorded.push_back({key.first, answer.classes});
     const Touches needed = Dependencies({answer.kind, answer.with_stat, answer.path}, answer.outcome);
-    std::string lacks = FindUnrecorded({{needed.front().id, reply->classes()}}, needed.front());
-    for (const Touch& touch : needed) lacks = lacks.empty() ? FindUnrecorded(recorded, touch) : lacks;
+    // The reply must permit the classes of the node, and the cache must have recorded every dependency.
+    const Touch permitted{needed.front().id, reply->classes()};
+    std::string missing = FindUnrecorded({permitted}, needed.front());
+    for (const Touch& touch : needed) {
+      if (missing.empty()) missing = FindUnrecorded(recorded, touch);
+    }
     step.Judged("cache.premise");
-    if (lacks.empty()) continue;
+    if (missing.empty()) continue;
     step.Report("cache.premise", absl::StrCat("caches ", v1::CommandKind_Name(answer.kind), " ", answer.path,
-                                              ", but would miss an invalidation of ", lacks));
+                                              ", but would miss an invalidation of ", missing));
   }
-  return judged_ != judged;
+  return judged_order_ != judged_before;
+}
+
+Touch CachePremiseChecker::InvalidationFor(const NodeChange& change, const lock::Node* node) {
+  const NodeFacts& before = change.before;
+  const NodeFacts& after = change.after;
+  const bool removed = node == nullptr;
+  const bool created = !removed && before == NodeFacts();
+  if (created) return {AbsenceId(node->path.view()), v1::CACHE_ABSENCE};
+
+  const bool lock_changed = before.lock != after.lock || before.holders != after.holders || before.waiters != after.waiters;
+  Touch needed{change.instance.value(), 0};
+  if (before.contents != after.contents) needed.classes |= v1::CACHE_DATA | v1::CACHE_STAT;
+  if (before.acl != after.acl) needed.classes |= v1::CACHE_STAT;
+  if (removed || before.children != after.children) needed.classes |= v1::CACHE_CHILDREN;
+  if (removed || lock_changed) needed.classes |= v1::CACHE_LOCK_STATE;
+  return needed;
 }
 
 void CachePremiseChecker::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell, const NodeChange& change,
                                      Reporter* reporter) {
-  if (entry.command.kind() == v1::NEW_EPOCH) return;  // The first one names the operators, before any session exists.
-  const auto& [instance, before, after] = change;
-  const lock::Node* const node = cell.tree().Find(instance);
-  Touch needed{instance.value(), 0};
-  if (before.contents != after.contents) needed.classes |= v1::CACHE_DATA | v1::CACHE_STAT;
-  if (before.acl != after.acl) needed.classes |= v1::CACHE_STAT;
-  if (before.children != after.children || node == nullptr) needed.classes |= v1::CACHE_CHILDREN;
-  if (before.lock != after.lock || before.holders != after.holders || before.waiters != after.waiters || node == nullptr)
-    needed.classes |= v1::CACHE_LOCK_STATE;
-  if (node != nullptr && before == NodeFacts()) needed = {AbsenceId(node->path.view()), v1::CACHE_ABSENCE};
-  const std::string lacks = FindUnrecorded(CoversOf(entry.command), needed);
+  // A cell's first NEW_EPOCH records its operators in the tree, but no session exists yet that could have a cache.
+  if (entry.command.kind() == v1::NEW_EPOCH) return;
+  const lock::Node* const node = cell.tree().Find(change.instance);
+  const std::string missing = FindUnrecorded(CoversOf(entry.command), InvalidationFor(change, node));
   reporter->Judged("cache.premise");
-  if (lacks.empty()) return;
+  if (missing.empty()) return;
   const std::string name = node == nullptr ? "a node that it removes" : std::string(node->path.view());
   reporter->Report("cache.premise", entry.at,
-                   absl::StrCat(v1::CommandKind_Name(entry.command.kind()), " has not invalidated ", lacks, " of ", name));
+                   absl::StrCat(v1::CommandKind_Name(entry.command.kind()), " has not invalidated ", missing, " of ", name));
 }
 
 }  // namespace bramah::sim

@@ -1,5 +1,9 @@
 #include "sim/check/causes/premises/request_limit_checker.h"
 
+#include <algorithm>
+#include <variant>
+
+#include "absl/strings/str_cat.h"
 #include "sim/base/command_facts.h"
 #include "sim/base/stream.h"
 
@@ -12,98 +16,162 @@ bool GivesSomethingUp(v1::CommandKind kind) {
 
 }  // namespace
 
-// A principal may be a second ahead of its rate. What it asks beyond another second is forgiven.
 void RequestLimitChecker::Charge(const ProcessStep& step, size_t units, Time& paid_until) const {
-  const auto cost = static_cast<Duration>(units * (kSecond / (settings_->request_rate == 0 ? 500'000 : settings_->request_rate)));
-  paid_until = std::min(std::max(paid_until, step.local) + cost, step.local + 2 * kSecond);
+  const uint64_t rate = settings_->request_rate == 0 ? kDefaultRate : settings_->request_rate;
+  const auto cost = static_cast<Duration>(units * (kSecond / rate));
+  paid_until = std::min(std::max(paid_until, step.local) + cost, step.local + kBurst + kDelayMax);
+}
+
+void RequestLimitChecker::ChargeReply(const ProcessStep& step, ConnId conn, const Message& sent) {
+  const auto* const reply = Unwrapped(sent).As<v1::Reply>();
+  if (reply == nullptr) return;
+  const v1::Outcome& outcome = reply->outcome();
+  const size_t bytes = outcome.contents().size() + kBytesPerChild * static_cast<size_t>(outcome.children_size());
+  const size_t units = bytes / kReplyUnitBytes;
+  if (units == 0) return;
+  const auto principal = principals_.find(StreamOf(conn, sent));
+  if (principal == principals_.end()) return;
+  Account& account = accounts_[principal->second];
+  if (step.server->delays_requests_until == kNever) Charge(step, units, account.paid_until_min);
+  Charge(step, units, account.paid_until_max);
 }
 
 void RequestLimitChecker::CheckRate(const ProcessStep& step, const v1::Command& command, Account& account) const {
-  Charge(step, 1, account.at_most);
-  if (delays_) return step.NotJudged("cause.limit", "earlier requests wait for the rate limit");
-  if (accused_ && step.effects.ops().empty())
-    return step.NotJudged("cause.limit", "a stale replica ignores inputs until it halts");
-  const bool exempt = GivesSomethingUp(command.kind());
+  Charge(step, 1, account.paid_until_max);
+  if (requests_waited_) {
+    step.NotJudged("cause.limit", "earlier requests wait for the rate limit");
+    return;
+  }
+  if (told_stale_ && step.effects.ops().empty()) {
+    step.NotJudged("cause.limit", "a stale replica ignores inputs until it halts");
+    return;
+  }
   const bool delayed = step.server->delays_requests_until != kNever;
-  if (!delayed) Charge(step, 1, account.at_least);
-  if (delayed && !exempt && has_zookeeper_) return step.NotJudged("cause.limit", "ZooKeeper clients may have used the rate");
-  const bool must_wait = !exempt && account.at_least > step.local + kSecond;
-  const bool may_wait = !exempt && account.at_most > step.local + kSecond;
-  if (!delayed && may_wait && !must_wait) return step.NotJudged("cause.limit", "requests that waited may have cost nothing");
+  if (!delayed) Charge(step, 1, account.paid_until_min);
+  const bool exempt = GivesSomethingUp(command.kind());
+  if (delayed && !exempt && has_zookeeper_clients_) {
+    step.NotJudged("cause.limit", "ZooKeeper clients may have used the rate");
+    return;
+  }
+  const bool must_wait = !exempt && account.paid_until_min > step.local + kBurst;
+  const bool may_wait = !exempt && account.paid_until_max > step.local + kBurst;
+  if (!delayed && may_wait && !must_wait) {
+    step.NotJudged("cause.limit", "requests that waited may have cost nothing");
+    return;
+  }
   step.Judged("cause.limit");
-  if (delayed ? may_wait : !must_wait) return;
-  step.Report("cause.limit", absl::StrCat(delayed ? "delays " : "does not delay ", v1::CommandKind_Name(command.kind()),
-                                          delayed ? ", which the rate limit allows" : ", which exceeds the rate limit"));
+  if (delayed && !may_wait) {
+    step.Report("cause.limit", absl::StrCat("delays ", v1::CommandKind_Name(command.kind()), ", which the rate limit allows"));
+  }
+  if (!delayed && must_wait) {
+    step.Report("cause.limit",
+                absl::StrCat("does not delay ", v1::CommandKind_Name(command.kind()), ", which exceeds the rate limit"));
+  }
 }
 
-// The log shows what was in flight when the step proposed the command. A session's oldest command may have two places more.
+v1::Command RequestLimitChecker::LoggedCommand(const raft::Log& log, LogIndex index) {
+  const raft::Entry& entry = log.At(index);
+  v1::Command command;
+  if (entry.kind() != raft::EntryKind::kCommand) return command;
+  const bool parsed = command.ParseFromString(std::string(entry.payload()));
+  if (!parsed) command.Clear();
+  return command;
+}
+
+RequestLimitChecker::WritesInFlight RequestLimitChecker::CountEarlierWrites(const replica::ServerView& view, uint64_t session) {
+  WritesInFlight writes;
+  for (LogIndex index = view.applied.Next(); index < view.log->last(); index = index.Next()) {
+    const v1::Command command = LoggedCommand(*view.log, index);
+    const bool of_native_client = command.seq() != 0 && command.kind() != v1::ZOOKEEPER;
+    if (!of_native_client) continue;
+    ++writes.total;
+    if (command.session() == session) ++writes.of_session;
+  }
+  return writes;
+}
+
+// The entries before the one that the step has appended show what was in flight when the master admitted the command.
 void RequestLimitChecker::CheckShare(const ProcessStep& step, const v1::Command& command) const {
   const replica::ServerView& view = *step.server;
-  const uint64_t most = settings_->requests_inflight_max;
-  if (view.changed_from != view.log->last() || 2 * (view.log->last().value() - view.applied.value()) < most) return;
-  if (holds_writes_ || step.Has(CoreEvent::kApplied) || command.kind() == v1::ACQUIRE)
-    return step.NotJudged("cause.limit", "the write may have been admitted in an earlier step");
-  uint64_t all = 0;
-  uint64_t own = 0;
-  v1::Command entry;
-  for (LogIndex index = view.applied.Next(); index <= view.log->last(); index = index.Next()) {
-    const raft::Entry& logged = view.log->At(index);
-    if (logged.kind() != raft::EntryKind::kCommand || !entry.ParseFromString(std::string(logged.payload()))) entry.Clear();
-    if (entry.seq() == 0 || entry.kind() == v1::ZOOKEEPER || index == view.log->last()) continue;
-    ++all;
-    own += entry.session() == command.session() ? 1 : 0;
+  const LogIndex last = view.log->last();
+  const bool appended_one_entry = view.changed_from == last;
+  if (!appended_one_entry) return;
+  // No session can have more than is left for the others before half of the places are in use.
+  const uint64_t places = settings_->requests_inflight_max;
+  const uint64_t unapplied = last.value() - view.applied.value();
+  if (2 * unapplied < places) return;
+  if (writes_were_held_ || step.Has(CoreEvent::kApplied) || command.kind() == v1::ACQUIRE) {
+    step.NotJudged("cause.limit", "the write may have been admitted in an earlier step");
+    return;
   }
-  if (entry.session() != command.session() || entry.seq() != command.seq() || GivesSomethingUp(command.kind())) return;
-  const uint64_t left = most - std::min(most, all);
+  const v1::Command appended = view.applied < last ? LoggedCommand(*view.log, last) : v1::Command();
+  const bool is_this_write = appended.session() == command.session() && appended.seq() == command.seq();
+  if (!is_this_write || GivesSomethingUp(command.kind())) return;
+
+  const WritesInFlight writes = CountEarlierWrites(view, command.session());
+  const uint64_t places_left = places - std::min(places, writes.total);
+  // So that no write starves, each session has one place in any case, and its oldest command has two more than are left.
+  const bool is_oldest = command.seq() == command.first_outstanding();
+  const uint64_t share = is_oldest ? places_left + 2 : std::max<uint64_t>(places_left, 1);
   step.Judged("cause.limit");
-  if (own < (command.seq() == command.first_outstanding() ? left + 2 : std::max<uint64_t>(left, 1))) return;
-  step.Report("cause.limit",
-              absl::StrCat("admits a write of a session that has ", own, " in flight, although ", left, " places are left"));
+  if (writes.of_session < share) return;
+  step.Report("cause.limit", absl::StrCat("admits a write of a session that has ", writes.of_session, " in flight, although ",
+                                          places_left, " places are left"));
+}
+
+void RequestLimitChecker::CheckRequest(const ProcessStep& step, ConnId stream, const v1::Command& command) {
+  bool sends_farewell = false;
+  step.ForEachSent<v1::Farewell>([&sends_farewell](ConnId, const v1::Farewell&) { sends_farewell = true; });
+  if (sends_farewell) return;
+  // A channel counts only while the proxy's connection that carries it is open.
+  const auto principal = principals_.find(stream);
+  if (principal == principals_.end() || !principals_.contains(ConnOf(step.input))) return;
+  CheckRate(step, command, accounts_[principal->second]);
+  if (!requests_waited_ && Is(command.kind(), Fact::kReplicated)) CheckShare(step, command);
+}
+
+void RequestLimitChecker::FollowInput(const ProcessStep& step, ConnId stream) {
+  const auto* const up = std::get_if<ConnUp>(&step.input);
+  if (up != nullptr && up->peer != nullptr) principals_[stream] = up->peer->principal();
+  const auto* const relay = step.Received<v1::Relay>();
+  if (relay != nullptr && relay->has_open()) principals_[stream] = relay->open().principal();
+
+  const auto* const timer = std::get_if<TimerFired>(&step.input);
+  if (timer != nullptr && timer->timer == TimerId::kAdmission) admission_timer_armed_ = false;
+  if (step.received.message.kind == MessageKind::kZkSegment) has_zookeeper_clients_ = true;
+
+  const auto* const farewell = step.Received<v1::Farewell>();
+  if (farewell != nullptr && farewell->code() == v1::OLDER_DIRECTORY) told_stale_ = true;
+  const auto* const digest = step.Received<v1::StateDigest>();
+  if (digest != nullptr && digest->you_held() != 0) told_stale_ = true;
 }
 
 void RequestLimitChecker::FollowEffects(const ProcessStep& step) {
   for (const Effects::Ref ref : step.effects.ops()) {
-    armed_ = armed_ || (ref.op == Effects::Op::kArm && step.effects.timer(ref).timer == TimerId::kAdmission);
+    if (ref.op == Effects::Op::kArm && step.effects.timer(ref).timer == TimerId::kAdmission) admission_timer_armed_ = true;
     if (ref.op == Effects::Op::kClose) principals_.erase(step.effects.close(ref).conn);
     if (ref.op != Effects::Op::kSend) continue;
     const Effects::SendOp& send = step.effects.send(ref);
     const Message sent{send.kind, send.body};
     if (sent.kind == MessageKind::kRelay && sent.As<v1::Relay>()->close()) principals_.erase(StreamOf(send.to, sent));
-    const auto* const reply = Unwrapped(sent).As<v1::Reply>();
-    const size_t bytes = reply == nullptr ? 0 : reply->outcome().contents().size() + 40 * reply->outcome().children().size();
-    const auto to = bytes < 4'096 ? principals_.end() : principals_.find(StreamOf(send.to, sent));
-    if (to == principals_.end()) continue;
-    if (step.server->delays_requests_until == kNever) Charge(step, bytes / 4'096, accounts_[to->second].at_least);
-    Charge(step, bytes / 4'096, accounts_[to->second].at_most);
+    ChargeReply(step, send.to, sent);
   }
 }
 
 void RequestLimitChecker::AfterStep(const ProcessStep& step) {
   const replica::ServerView& view = *step.server;
   const ConnId stream = StreamOf(ConnOf(step.input), step.received.message);
-  const auto* const relay = step.Received<v1::Relay>();
-  const auto* const up = std::get_if<ConnUp>(&step.input);
-  const auto* const timer = std::get_if<TimerFired>(&step.input);
-  if (up != nullptr && up->peer != nullptr) principals_[stream] = up->peer->principal();
-  if (relay != nullptr && relay->has_open()) principals_[stream] = relay->open().principal();
-  armed_ = armed_ && (timer == nullptr || timer->timer != TimerId::kAdmission);
-  has_zookeeper_ = has_zookeeper_ || step.received.message.kind == MessageKind::kZkSegment;
-  const auto* const farewell = step.Received<v1::Farewell>();
-  const auto* const reminder = step.Received<v1::StateDigest>();
-  accused_ = accused_ || (farewell != nullptr && farewell->code() == v1::OLDER_DIRECTORY) ||
-             (reminder != nullptr && reminder->you_held() != 0);
-  const auto* const request = Unwrapped(step.received.message).As<v1::Request>();
-  bool refused = false;
-  step.ForEachSent<v1::Farewell>([&refused](ConnId, const v1::Farewell&) { refused = true; });
-  if (request != nullptr && !refused && principals_.contains(stream) && principals_.contains(ConnOf(step.input))) {
-    CheckRate(step, request->command(), accounts_[principals_[stream]]);
-    if (!delays_ && Is(request->command().kind(), Fact::kReplicated)) CheckShare(step, request->command());
+  FollowInput(step, stream);
+  if (const auto* const request = Unwrapped(step.received.message).As<v1::Request>()) {
+    CheckRequest(step, stream, request->command());
   }
   FollowEffects(step);
-  delays_ = view.delays_requests_until != kNever;
-  holds_writes_ = view.phase != replica::Phase::kServing || view.held_since != kNever;
-  if (delays_ && (!armed_ || view.delays_requests_until > step.local + kSecond))
-    step.Report("cause.limit", "delays a request for more than a second");
+
+  const bool requests_wait = view.delays_requests_until != kNever;
+  const bool delay_ends_in_time = admission_timer_armed_ && view.delays_requests_until <= step.local + kDelayMax;
+  if (requests_wait && !delay_ends_in_time) step.Report("cause.limit", "delays a request for more than a second");
+  requests_waited_ = requests_wait;
+  writes_were_held_ = view.phase != replica::Phase::kServing || view.held_since != kNever;
 }
 
 }  // namespace bramah::sim
