@@ -1,5 +1,5 @@
-// ClientSessionChecker checks what the client library owes for its session and for the session's connection. Each rule is judged
-// within one step, by the client's own clock.
+// ClientSessionChecker checks what the client library owes for its session and for the session's connection. It measures each
+// deadline by the client's own clock.
 //
 //   event.delivery  Events tell the application of each change of the session's state and of its master.
 //                   Broken if the lease ends, and the library enters jeopardy without the event kSessionJeopardy.

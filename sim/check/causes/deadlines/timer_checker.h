@@ -9,7 +9,7 @@
 //                  the jeopardy began, with a grace period of 45 s.
 //
 // A master is judged only while it is idle: its whole log is durable and applied, and no write waits for invalidations. Only idle
-// time counts towards the deadlines of lock-delays and containers. A replica that stops serving or hands over starts afresh.
+// time counts towards the deadlines of lock-delays and containers. All deadlines lapse if it stops serving or hands over.
 // TTLs are not looked at for two periods after the master began to serve or has stood still. A restored cell may begin to serve
 // ZooKeeper's clients late, so its TTLs are not judged, and its containers only while it has a ZooKeeper session.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_DEADLINES_TIMER_CHECKER_H_
