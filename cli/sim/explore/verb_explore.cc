@@ -162,7 +162,11 @@ int RunExplore(const Context& context, const ExploreArgs& args) {
         absl::StrCat(violation.value("checker", ""), " at step ", report["steps"].size(), ": ", violation.value("message", ""));
   }
   report["version"] = Version();
-  context.json ? PrintIndentedJson(report) : PrintExploreReport(report);
+  if (context.json) {
+    PrintIndentedJson(report);
+  } else {
+    PrintExploreReport(report);
+  }
   if (auto failure = args.html.empty() ? std::nullopt : WriteExplorePage(page, report)) return Report(context, *failure);
   if (report["verdict"] == "incomplete") return Interrupted() != 0 ? 128 + Interrupted() : 2;
   return report["verdict"] == "violation" ? 1 : 0;

@@ -232,7 +232,7 @@ Pending<T> FirstTold(Burst& burst, Session& session, Follow follow, const std::s
   return Pending<T>(promise);
 }
 
-// Each begins with the present state.
+// Each subscription begins with the present state.
 void UseSubscriptions(Burst& burst, Session& session, const std::string& top) {
   const std::string path = top + "/primary";
   burst.Gives("Lead", LeadAsync(session, path, "me", kPatientLock), [=, &burst, &session](Lock& lock) {
@@ -303,10 +303,16 @@ class Caller : public Program {
 
   void Asked(uint64_t what) override {
     ExpectTimely("GetSession", keeper_.GetSessionAsync());
-    if (session_ != nullptr) ExpectTimely("GetStat", session_->GetStatAsync("/ls/local/f"));
-    if (session_ != nullptr && host_.Random() % 4 == 0) RemoveJobInVain();
-    if (session_ != nullptr && host_.Random() % 8 == 0) RemoveFileOfCandidate();
-    if (session_ != nullptr) std::exchange(busy_, true) ? void(next_ = what) : StartBurst(what);
+    if (session_ == nullptr) return;
+    ExpectTimely("GetStat", session_->GetStatAsync("/ls/local/f"));
+    if (host_.Random() % 4 == 0) RemoveJobInVain();
+    if (host_.Random() % 8 == 0) RemoveFileOfCandidate();
+    if (busy_) {
+      next_ = what;
+    } else {
+      busy_ = true;
+      StartBurst(what);
+    }
   }
 
  private:
@@ -316,8 +322,11 @@ class Caller : public Program {
       // The end of a session fails its calls before it shows.
       host_.After(absl::ZeroDuration(), [=, this] {
         const bool known = wrong.has_value() && session->state() != SessionState::kEnded;
-        known ? Expect(world_, "library.order", wrong->empty(), "in " + top + ", " + *wrong)
-              : world_.reporter->NotJudged("library.order", "the outcome of a call is unknown");
+        if (known) {
+          Expect(world_, "library.order", wrong->empty(), "in " + top + ", " + *wrong);
+        } else {
+          world_.reporter->NotJudged("library.order", "the outcome of a call is unknown");
+        }
         burst_ = nullptr;
         RemoveTreeAsync(*session, top).Then([this](const auto&) {
           busy_ = next_.has_value();
@@ -327,12 +336,16 @@ class Caller : public Program {
     });
     constexpr std::array kBursts = {PipelineWrites,   PipelineRecipes,      UseHandles, GiveUpWaits,    UseSequencer,
                                     UseSubscriptions, RemoveThroughHandles, UseCache,   UseLockOptions, LockThroughHandles};
-    constexpr std::array kScenes = {OpenAnyhow,   OpenAnyhow,  OpenAnyhow,    OpenAnyhow,      OpenAnyhow,
-                                    PassBadInput, CancelCalls, FollowChanges, RetryAfterDenial};
+    constexpr std::array kScenes = {OpenWithRandomOptions, OpenWithRandomOptions, OpenWithRandomOptions,
+                                    OpenWithRandomOptions, OpenWithRandomOptions, PassBadInput,
+                                    CancelCalls,           FollowChanges,         RetryAfterDenial};
     const size_t kind = what % (kBursts.size() + kScenes.size() + 3);
     Scene& scene = *burst_->Keep(Scene{*burst_, *session_, keeper_, host_, history(), top, [this] { AllowRetry(); }});
     if (world_.plan.other_cells() > 0) {
-      if (mirrors_left_-- > 0) MirrorTwice(scene);
+      if (mirrors_left_ > 0) {
+        --mirrors_left_;
+        MirrorTwice(scene);
+      }
     } else if (kind < kScenes.size()) {
       kScenes.at(kind)(scene);
     } else if (kind - kScenes.size() < kBursts.size()) {
@@ -356,17 +369,20 @@ class Caller : public Program {
     const std::vector<std::string> members = history().Below("/group");
     const uint64_t draw = host_.Random() % (members.size() + 1);
     const std::string path = absl::StrCat("/ls/local", draw < members.size() ? members[draw] : "/primary");
-    if (host_.Random() % 2 == 0) return void(session_->RemoveAsync(path));
+    if (host_.Random() % 2 == 0) {
+      session_->RemoveAsync(path);
+      return;
+    }
     Handle::OpenAsync(*session_, path).Then([session = session_, path](absl::StatusOr<Handle> file) {
       if (file.ok()) Batch().IfAbsent(path).Otherwise().Remove(*file).CommitAsync(*session).Then([file](const auto&) {});
     });
   }
 
-  std::string Duty() const override { return Await("library.order", !busy_, "a call has not ended"); }
+  std::string OwnUnfinishedWork() const override { return Await("library.order", !busy_, "a call has not ended"); }
 
   int mirrors_left_ = 4;
   bool busy_ = false;
-  std::optional<uint64_t> next_;  // It was asked while it was busy.
+  std::optional<uint64_t> next_;  // The latest request that arrived while the program was busy.
   std::shared_ptr<Burst> burst_;
 };
 
@@ -378,7 +394,10 @@ class Traveller : public SimulatedProcess {
 
   void Asked(uint64_t what) override {
     if (unheard_ > 0) return;
-    if (visits_left_-- > 0) return Visit();
+    if (visits_left_ > 0) {
+      --visits_left_;
+      return Visit();
+    }
     const std::string cell = CellName(what % 3 == 0 ? 0 : 1);
     const std::string path = "/ls/" + (what % 3 == 2 ? "local" : cell) + "/name";
     Expect(world_, "name.right_cell", *cells_.KeeperFor(path) == *cells_.KeeperFor("/ls/" + cell), cell + " has two sessions");
@@ -395,13 +414,17 @@ class Traveller : public SimulatedProcess {
  private:
   void Demand(bool holds, const char* otherwise) const { Expect(world_, "library.converges", holds, otherwise); }
 
-  // Before it has keepers, it opens single sessions in the second cell, with drawn options.
+  // Before the traveller has keepers, it opens single sessions in the second cell, with drawn options.
   void Visit() {
     const auto hit = [this](uint64_t one_in) { return host_.Random() % one_in == 0; };
     Options given{.principal = "visitor", .timeout = kCallTimeout, .cache = hit(2)};
     if (const Duration lease = sim::ChosenLeaseOf(world_.plan, 1); lease != 0) given.lease = absl::Nanoseconds(lease);
     if (hit(3)) given.total_timeout = absl::Seconds(1);
-    hit(2) ? void(given.endpoints = {"cell2:1"}) : void(given.cell = hit(2) ? "cell2" : "");
+    if (hit(2)) {
+      given.endpoints = {"cell2:1"};
+    } else {
+      given.cell = hit(2) ? "cell2" : "";
+    }
     const bool other_id = hit(4);
     const bool marked = given.endpoints.empty() && given.cell.empty();
     const std::string list =
@@ -412,7 +435,10 @@ class Traveller : public SimulatedProcess {
     if (!options.ok()) return Demand(false, "a list of cells is refused");
     unheard_ = 1;
     Session::OpenAsync(*options).Then([=, this](absl::StatusOr<Session> opened) {
-      if (!opened.ok()) return void(unheard_ = 0);
+      if (!opened.ok()) {
+        unheard_ = 0;
+        return;
+      }
       const cell::SessionView* const known = FindSession(world_.cells[1], *opened);
       const net_real::ClientOptions& used = core_.options();
       Demand(!other_id && used.cell == "cell2" && used.principal == given.principal && used.cache == given.cache &&
@@ -422,7 +448,11 @@ class Traveller : public SimulatedProcess {
       session_ = *std::move(opened);
       const std::string path = "/ls/local/visit" + session_->id();
       session_->AcquireAsync(path, {.ephemeral = true}).Then([=, this](absl::StatusOr<Lock> lock) {
-        lock.ok() ? HearEnd(*std::move(lock), path, given.total_timeout != absl::InfiniteDuration()) : Leave();
+        if (lock.ok()) {
+          HearEnd(*std::move(lock), path, given.total_timeout != absl::InfiniteDuration());
+        } else {
+          Leave();
+        }
         --unheard_;
       });
     });
@@ -432,10 +462,19 @@ class Traveller : public SimulatedProcess {
   void HearEnd(Lock lock, const std::string& path, bool limited) {
     unheard_ += 5;
     lock_.emplace(std::move(lock)).WarnBefore(absl::ZeroDuration(), [this] { --unheard_; });
-    const auto leave = [this] { Leave(), --unheard_; };
-    limited ? void(--unheard_) : host_.After(absl::Milliseconds(host_.Random() % 300), leave);
+    const auto leave = [this] {
+      Leave();
+      --unheard_;
+    };
+    if (limited) {
+      --unheard_;
+    } else {
+      host_.After(absl::Milliseconds(host_.Random() % 300), leave);
+    }
     session_->AcquireAsync(path, {.timeout = absl::InfiniteDuration()}).Then([leave](const auto&) { leave(); });
-    file_ = session_->Follow("/ls/local/none", [this](const auto& now) { unheard_ -= absl::IsNotFound(now.status()) ? 0 : 1; });
+    file_ = session_->Follow("/ls/local/none", [this](const auto& now) {
+      if (!absl::IsNotFound(now.status())) --unheard_;
+    });
     states_ = session_->FollowState([this](const SessionStatus& now) {
       Demand(now.state != SessionState::kEnded || !lock_->held(), "a lock outlasts its session");
       if (now.state == SessionState::kEnded) --unheard_;

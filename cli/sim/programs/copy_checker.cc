@@ -17,7 +17,8 @@ void CopyChecker::Started(const v1::Program& mirror) {
 void CopyChecker::Bound(const v1::Program& mirror, const std::string& source_id) {
   Process& process = mirrors_[mirror.client()];
   if (!process.source_id.empty()) return;
-  process.adoptable.insert(process.source_id = source_id);
+  process.source_id = source_id;
+  process.adoptable.insert(source_id);
   bound_at_ = target_.moment();
 }
 

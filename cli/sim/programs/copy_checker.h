@@ -16,13 +16,13 @@ inline constexpr char kCopyBack[] = "/top/back";
 
 class CopyChecker {
  public:
-  // `world` outlives it. `mirror`: one of those that write the copy.
+  // `world` outlives the checker. `mirror` is one of the programs that write the copy.
   CopyChecker(const sim::ProgramWorld& world, const v1::Program& mirror)
       : world_(world), source_(world.cells[mirror.cell()]), target_(world.cells[mirror.target_cell()]) {}
 
   // Until it is Bound, a mirror that has started may accept what it finds.
   void Started(const v1::Program& mirror);
-  // It has passed its checks against the source with this id.
+  // The mirror has passed its checks against the source with this id.
   void Bound(const v1::Program& mirror, const std::string& source_id);
   void Changed(const std::string& path, const v1::Command& command);
   // The latest moment of the target at which another principal has changed the copy; 0: none has.
@@ -52,8 +52,8 @@ class CopyChecker {
   const sim::NodeHistory& target_;
   std::map<std::string, Process> mirrors_;  // by client
   std::map<std::string, uint64_t> copied_;  // by path in the source: the earliest moment that the copy may stand for
-  uint64_t bound_at_ = 0;                   // these two are moments of the target
-  uint64_t replaced_at_ = 0;                // another principal has created the present top; 0: none has
+  uint64_t bound_at_ = 0;                   // the latest moment of the target at which a mirror became bound
+  uint64_t replaced_at_ = 0;                // the moment at which another principal created the present top; 0: none did
   uint64_t meddled_at_ = 0;
 };
 

@@ -36,14 +36,20 @@ std::string AddressesIn(const sim::NodeState& file) {
   return absl::StrJoin(addresses, " ");
 }
 
+// Returns the answer that a file in `state` gives for its own name, or for a name `below` it.
+std::string AnswerOfFile(const sim::NodeState& state, bool below) {
+  if (state.instance == 0) return "NXDOMAIN";
+  if (state.contents.ends_with(kBadLine)) return "SERVFAIL";
+  return below ? "NODATA" : AddressesIn(state);
+}
+
 // Whether a file has given `answer` at the moment `oldest` or later. With a bad line, it gives the answers of its earlier
 // versions, unless a restore has undone them.
 bool FileGave(const std::vector<sim::NodeState>& states, uint64_t oldest, const std::string& answer, bool below) {
   uint64_t bad_instance = UINT64_MAX;
   for (auto state = states.rbegin(); state != states.rend() && (state->to > oldest || state->instance == bad_instance); ++state) {
-    const bool bad = state->contents.ends_with(kBadLine);
-    if (bad) bad_instance = state->instance;
-    if (answer == (state->instance == 0 ? "NXDOMAIN" : bad ? "SERVFAIL" : below ? "NODATA" : AddressesIn(*state))) return true;
+    if (state->contents.ends_with(kBadLine)) bad_instance = state->instance;
+    if (answer == AnswerOfFile(*state, below)) return true;
     if (state->restored && state->from <= oldest) break;
   }
   return false;
@@ -68,8 +74,9 @@ class DnsServer : public Program {
     Every(ZoneFollower::kTickEvery, [this] {
       ticks_.push_back({host_.Now(), world_.now(), history().moment()});
       follower_.Tick();
-      if (const absl::Status why = follower_.status(); std::exchange(told_, why) != why && !why.ok())
-        host_.Tell(absl::StrCat("cannot follow: ", why.message()));
+      const absl::Status why = follower_.status();
+      if (why != told_ && !why.ok()) host_.Tell(absl::StrCat("cannot follow: ", why.message()));
+      told_ = why;
       Check();
     });
   }
@@ -79,13 +86,15 @@ class DnsServer : public Program {
  private:
   size_t HandlesMax() const override { return HandlesFor("/dns"); }
 
-  // It takes two probes to trust the zone again.
+  // The server needs two probes to trust the zone again.
   void FindWaits() override {
     AllowAfterAclChange("/dns", kRecheckAcls + ZoneFollower::kTickEvery);
-    if (std::exchange(usable_, follower_.usable()) && !usable_) Allow(4 * ZoneFollower::kTickEvery);
+    const bool was_usable = usable_;
+    usable_ = follower_.usable();
+    if (was_usable && !usable_) Allow(4 * ZoneFollower::kTickEvery);
   }
 
-  std::string Duty() const override {
+  std::string OwnUnfinishedWork() const override {
     if (history().Now("/dns").instance == 0) return "";
     if (!follower_.usable()) return Await("dns.age", false, "it still answers SERVFAIL");
     const sim::NodeState& secret = history().Now("/dns/secret");
@@ -206,9 +215,15 @@ class DnsWriter : public Program {
 
   void ChangeWeb(uint64_t how) {
     const std::string path = absl::StrCat(kZone, "/shop/web", number_);
-    if (how == 0) return void(session_->RemoveAsync(path));
+    if (how == 0) {
+      session_->RemoveAsync(path);
+      return;
+    }
     std::string contents = "host.rack A 192.0.2.2\n";
-    for (int left = how == 1 ? 31 : how == 2 ? 60 : 1; left > 0; --left) contents += NewRecord();
+    int records = 1;
+    if (how == 1) records = 31;
+    if (how == 2) records = 60;
+    for (int i = 0; i < records; ++i) contents += NewRecord();
     if (how == 3) absl::StrAppend(&contents, "web", 1 - number_, ".shop.demo.test. A 192.0.2.3", kBadLine);
     if (how == 4) absl::StrAppend(&contents, "@ A 192.0.2", kBadLine);
     if (how == 4 && host_.Random() % 2 == 0)
@@ -226,7 +241,7 @@ class DnsWriter : public Program {
     Soon([replace] { replace("spare", "web"); });
   }
 
-  // In one batch, so the pool is never empty. It fails if the pool has changed since it was listed.
+  // Uses one batch, so the pool is never empty. The batch fails if the pool has changed since it was listed.
   void ReplacePoolMember() {
     const std::string pool = absl::StrCat(kZone, "/pool", number_);
     session_->ListAsync(pool).Then([this, session = session_, pool](const absl::StatusOr<std::vector<Entry>>& members) {
@@ -256,7 +271,7 @@ class DnsMember : public Program {
   }
 
  private:
-  std::string Duty() const override {
+  std::string OwnUnfinishedWork() const override {
     const SessionId owner = history().NodeAt("/dns/members/+" + program_.client()).owner;
     const bool listed = owner && owner == SessionIn(program_.cell());
     return Await("dns.member", listed == joined_.has_value(), listed ? "its file has stayed" : "its file is missing");

@@ -20,9 +20,12 @@ class Holder : public Program {
   ~Holder() override { RelyFor(0); }
 
  protected:
-  // `local`: on its own clock, which may be fast.
+  // `local` is measured by the holder's own clock, which may be fast.
   void RelyFor(Duration local) {
-    if (local <= 0) return void(holders_.until.erase(program_.client()));
+    if (local <= 0) {
+      holders_.until.erase(program_.client());
+      return;
+    }
     holders_.until[program_.client()] = world_.now() + ShrinkByDrift(local, sim::RhoOf(world_.plan));
   }
 
@@ -40,7 +43,8 @@ class Holder : public Program {
   void CheckAlone(sim::CheckerIndex checker, const Lock& lock, const char* path) {
     const Duration lock_delay = std::exchange(holders_.lock_delay, absl::ToInt64Nanoseconds(lock_delay_));
     // lock.delay judges the lock-delays of the holders that a backup has.
-    const bool restored = std::exchange(holders_.incarnation, history().incarnation()) != history().incarnation();
+    const bool restored = holders_.incarnation != history().incarnation();
+    holders_.incarnation = history().incarnation();
     const Duration forgotten = restored ? lock_delay : 0;
     if (forgotten > 0) world_.reporter->NotJudged(checker, "a restore may have lost a grant with its lock-delay");
     for (const auto& [other, until] : holders_.until) {
@@ -93,19 +97,20 @@ class Candidate : public Holder {
   }
 
   std::string Owes() const override {
-    return Duty().empty() ? Await("library.converges", !leader_.empty() && leader_ == file_, "there is no leader") : Duty();
+    if (!OwnUnfinishedWork().empty()) return OwnUnfinishedWork();
+    return Await("library.converges", !leader_.empty() && leader_ == file_, "there is no leader");
   }
 
  private:
-  // One period of leadership. It outlasts the lock.
+  // A period of leadership. The candidate keeps its Term after it has lost the lock.
   struct Term {
     std::shared_ptr<Lock> lock;
-    std::string sequencer = {};  // It is empty until the cell has sent it.
+    std::string sequencer = {};  // The lock's sequencer. Empty until the cell has sent it.
   };
 
   size_t HandlesMax() const override { return candidacy_.has_value() ? 5 : 4; }
 
-  // It writes the token of its latest term whether it still leads or not, and leaves the decision to the fence.
+  // The candidate writes the token of its latest term whether it still leads or not, and leaves the decision to the fence.
   void WriteState() {
     if (term_ == nullptr || session_ == nullptr) return;  // The executor may tell of the lock first.
     const std::string token = absl::StrCat(term_->lock->fence());
@@ -118,7 +123,11 @@ class Candidate : public Holder {
     if (way == 4) return session_->WriteAsync(kState, token, {.sequencer = term_->sequencer}).Then(judge);
     Batch batch;
     if (way % 2 == 1) batch.IfAbsent("/ls/local").Otherwise();
-    way < 2 ? batch.IfHeld(*term_->lock) : batch.IfHeld(term_->sequencer);
+    if (way < 2) {
+      batch.IfHeld(*term_->lock);
+    } else {
+      batch.IfHeld(term_->sequencer);
+    }
     batch.Write(kState, token).CommitAsync(*session_).Then(judge);
   }
 
@@ -144,10 +153,11 @@ class Candidate : public Holder {
   // The world cannot see whether a release has been told, but a session that stays active has heard of it within a lease.
   void FindWaits() override {
     const Position written = history().NodeAt("/primary").content_changed;
-    if (std::exchange(written_, written) != written || IsPublished()) vacant_since_ = host_.Now();
+    if (written != written_ || IsPublished()) vacant_since_ = host_.Now();
+    written_ = written;
   }
 
-  std::string Duty() const override {
+  std::string OwnUnfinishedWork() const override {
     const uint32_t cell = program_.cell();
     const std::string& address = history().Now("/primary").contents;
     const bool vacant = host_.Now() - vacant_since_ > std::max(keeper_.status().lease, absl::Seconds(1)) * 9 / 8;
@@ -194,9 +204,15 @@ class Candidate : public Holder {
     lock_ = lock.value_or(nullptr);
     if (!lock.ok()) AllowRetry();
     if (lock.ok() || lost) host_.Tell(lost ? std::string(lock.status().message()) : "leads");
-    if (lost) std::exchange(renews_, false) ? RelyFor(0) : RelyOnlyOnLockDelay();
-    if (std::exchange(leads_in_, 0) == core().sessions() && core().view()->state == client::SessionState::kJeopardy)
-      ExpectPoison();
+    if (lost && renews_) {
+      renews_ = false;
+      RelyFor(0);
+    } else if (lost) {
+      RelyOnlyOnLockDelay();
+    }
+    const bool led_in_this_session = leads_in_ == core().sessions();
+    leads_in_ = 0;
+    if (led_in_this_session && core().view()->state == client::SessionState::kJeopardy) ExpectPoison();
     if (!lock.ok()) return;
     term_ = std::make_shared<Term>(Term{lock_});
     WriteState();
@@ -208,16 +224,17 @@ class Candidate : public Holder {
   }
 
   std::shared_ptr<Lock> lock_;
-  std::shared_ptr<Term> term_;  // It is null before the first election.
+  std::shared_ptr<Term> term_;  // The latest term. Null before the first election.
   std::string leader_;
   std::string file_;
   size_t members_ = 0;
-  Position written_;  // These two are as of the latest look at the leader's file.
-  absl::Duration vacant_since_ = host_.Now();
-  uint64_t leads_in_ = 0;  // It leads in the session with this number, and has not resigned.
+  Position written_;  // The last write of the leader's file, as of the latest audit.
+  absl::Duration vacant_since_ = host_.Now();  // The latest audit that found a published leader or a new write.
+  uint64_t leads_in_ = 0;  // The number of the session in which the candidate leads. 0 if it does not, or has resigned.
   bool joined_ = false;
   bool active_ = false;
-  bool renews_ = false;  // It has asked for a new session since its latest loss, which frees the lock without a delay.
+  // Whether the candidate has asked for a new session since its latest loss, which frees the lock without a delay.
+  bool renews_ = false;
   std::optional<Subscription> candidacy_;
   Subscription membership_ = keeper_.Join(kGroup, program_.client(), "", [this](const absl::Status& status) {
     if (!status.ok()) AllowRetry();
@@ -238,7 +255,8 @@ class LockCommand : public Holder {
   using Holder::Holder;
 
   void Asked(uint64_t what) override {
-    if (session_ == nullptr || std::exchange(busy_, true)) return;
+    if (session_ == nullptr || busy_) return;
+    busy_ = true;
     session_->AcquireAsync(kJob, {.lock_delay = lock_delay_, .timeout = absl::Seconds(6), .ephemeral = what % 3 == 0})
         .Then([this, what](absl::StatusOr<Lock> lock) {
           busy_ = lock.ok() && lock->held();
@@ -254,11 +272,13 @@ class LockCommand : public Holder {
         });
   }
 
-  std::string Owes() const override { return busy_ ? Await("library.converges", false, "its command has not ended") : Duty(); }
+  std::string Owes() const override {
+    return busy_ ? Await("library.converges", false, "its command has not ended") : OwnUnfinishedWork();
+  }
 
  private:
   // The library gives a revoked lock back when the time for which it was certain has passed, and its lock-delay.
-  std::string Duty() const override {
+  std::string OwnUnfinishedWork() const override {
     const bool locks = HasLock(program_.cell(), "/job") || AwaitsLock(program_.cell(), "/job");
     if (lock_.has_value() && !lock_->held()) {
       const bool due = Now() - certain_at_ > absl::ToInt64Nanoseconds(keeper_.status().lease + lock_delay_) * 9 / 8;
@@ -277,14 +297,15 @@ class LockCommand : public Holder {
     busy_ = false;
   }
 
-  // It keeps its Lock whatever happens, and relies on each time for which that was certain.
+  // The command keeps its Lock whatever happens, and relies on each time for which that was certain.
   void WorkUnguarded(Time ends_at) {
     notice_ = keeper_.status().lease * static_cast<int>(host_.Random() % 8) / 8;
     warned_ = warning_was_due_ = false;
-    lock_->WarnBefore(absl::ZeroDuration(), [] {});  // It shares the session's alarm.
+    lock_->WarnBefore(absl::ZeroDuration(), [] {});  // This second warning shares the session's alarm.
     lock_->WarnBefore(notice_, [this] {
-      Expect(world_, "library.guard", !std::exchange(warned_, true) && lock_->certain_for() <= notice_,
+      Expect(world_, "library.guard", !warned_ && lock_->certain_for() <= notice_,
              program_.client() + " is warned of its lock too early, or twice");
+      warned_ = true;
     });
     Work(ends_at);
   }
@@ -294,8 +315,8 @@ class LockCommand : public Holder {
     RelyOn(*lock_);
     // After a pause, the alarm of the warning may come second.
     const bool overdue = !warned_ && lock_->certain_for() <= notice_;
-    Expect(world_, "library.guard", !std::exchange(warning_was_due_, overdue) || !overdue,
-           program_.client() + " is not warned of its lock");
+    Expect(world_, "library.guard", !warning_was_due_ || !overdue, program_.client() + " is not warned of its lock");
+    warning_was_due_ = overdue;
     if (lock_->held() || session_->state() != SessionState::kActive) certain_at_ = Now();
     host_.After(absl::Milliseconds(100), [this, ends_at] { Work(ends_at); });
   }
@@ -319,7 +340,7 @@ class LockCommand : public Holder {
   Time certain_at_ = 0;  // The lock had not been revoked by this local time.
   absl::Duration notice_;
   bool warned_ = false;
-  bool warning_was_due_ = false;  // This is as of the latest look.
+  bool warning_was_due_ = false;  // Whether the previous call of Work found the warning overdue.
   cli::GuardTimes times_;
   cli::ChildGuard guard_;
 };

@@ -1,5 +1,13 @@
-// A mirror copies /s to /t within a scene. Then a user changes something, and a rescan or another mirror has a known result.
-#include "absl/strings/str_split.h"
+// The scene MirrorTwice. A mirror copies /s to /t, both below the scene's top. Then a user changes the source, the copy or the
+// status file, and the mirror scans again or another mirror starts. The tables below give the result of each case, so the scene
+// checks the exact counts and refusals, which the random changes of other programs cannot predict.
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
 #include "bramah/batch.h"
 #include "bramah/recipes.h"
 #include "cli/mirror/mirror.h"
@@ -8,127 +16,238 @@
 namespace bramah::programs {
 namespace {
 
+// A change that the user makes before a mirror runs.
+struct MirrorUserChange {
+  enum Kind : uint8_t {
+    kWrite,      // Writes the file, with `path` as its contents, and creates its parents.
+    kRemove,     // Removes the node.
+    kFill,       // Creates kFillingFiles files in the directory.
+    kDenyRead,   // Lets nobody read the node.
+    kDenyWrite,  // Lets nobody write the node.
+  };
+
+  Kind kind;
+  const char* path;  // below the scene's top
+};
+
+// More files than one batch can remove.
+constexpr int kFillingFiles = 66;
+
+// One run of a mirror and its expected result. Paths are below the scene's top.
 struct MirrorCase {
-  // Each word is a sign and a name: + writes, - removes, * adds more files than fit a batch, r and w deny that right to all.
-  const char* changes;
-  const char* result;  // It is the word of the problem, or the numbers of nodes that are read, written, removed and left out.
+  std::vector<MirrorUserChange> changes = {};
+  // The word of the problem that the mirror reports. Null if the copy becomes equal; the mirror then reports `tally`.
+  const char* problem = nullptr;
+  mirror::Tally tally = {};
+  // The nodes below /t afterwards, as MirrorScene::DescribeCopy lists them.
   const char* copy = "/d /d/f=/s/d/f /f=/s/f ";
   const char* source = "/s";
   const char* target = "/t";
   bool adopt = false;
 };
 
-constexpr MirrorCase kMirrorCases[] = {
-    {"+/t/f +/t/x/y/z -/t/d/f", "2 2 3 0"},
-    {"-/t/f +/t/f/x -/t/d/f -/t/d +/t/d", "2 3 3 0"},
-    {"*/t/", "0 0 66 0"},
-    {"r/s/f r/s/d", "0 0 3 2", ""},
-    {"+/t/e +/t/f w/t/e +/t/x/y w/t/x/y", "permission_denied", "/d /d/f=/s/d/f /e=/t/e /f=/s/f /x /x/y=/t/x/y "},
-    {"w/t.mirror", "permission_denied"},
-    {"-/t.mirror", "foreign_target"},
-    {"+/t.mirror", "foreign_target"},
-    {"-/t/d/f -/t/d -/t/f -/t +/t/x", "foreign_target", "/x=/t/x "},
-    {"", "1 1 2 0", "/f=/s/d/f ", "/s/d", "/t", /*adopt=*/true},
-};
+// Creates the source, and copies it.
+MirrorCase FirstMirrorCase() {
+  using enum MirrorUserChange::Kind;
+  return {.changes = {{kWrite, "/s/d/f"}, {kWrite, "/s/f"}}, .tally = {.read = 2, .written = 3}};
+}
 
-// These are refused without a write.
-constexpr MirrorCase kMirrorRefusals[] = {
-    {.changes = "", .result = "foreign_target", .source = "/s/d"},
-    {.changes = "", .result = "not_a_directory", .source = "/s/f", .target = "/u"},
-    {.changes = "", .result = "not_a_directory", .source = "/s/d", .target = "/s/f"},
-    {.changes = "", .result = "overlap", .target = "/s/d/u"},
-    {.changes = "", .result = "overlap", .target = "/t/d/u"},
-    {.changes = "", .result = "overlap", .source = "/s/d", .target = "/s"},
-    {.changes = "", .result = "overlap", .source = "/t/d", .target = "/s/d"},
-};
+// The cases that may follow the first.
+std::vector<MirrorCase> SecondMirrorCases() {
+  using enum MirrorUserChange::Kind;
+  return {
+      // The copy has a changed file, additional nodes, and lacks a file.
+      {.changes = {{kWrite, "/t/f"}, {kWrite, "/t/x/y/z"}, {kRemove, "/t/d/f"}},
+       .tally = {.read = 2, .written = 2, .removed = 3}},
+      // In the copy, the file has become a directory, and the directory a file.
+      {.changes = {{kRemove, "/t/f"}, {kWrite, "/t/f/x"}, {kRemove, "/t/d/f"}, {kRemove, "/t/d"}, {kWrite, "/t/d"}},
+       .tally = {.read = 2, .written = 3, .removed = 3}},
+      {.changes = {{kFill, "/t"}}, .tally = {.removed = kFillingFiles}},
+      // Nodes with another read ACL than the source's top are left out.
+      {.changes = {{kDenyRead, "/s/f"}, {kDenyRead, "/s/d"}}, .tally = {.removed = 3, .left_out = 2}, .copy = ""},
+      // The mirror may not remove two files, and repairs the third all the same.
+      {.changes = {{kWrite, "/t/e"}, {kWrite, "/t/f"}, {kDenyWrite, "/t/e"}, {kWrite, "/t/x/y"}, {kDenyWrite, "/t/x/y"}},
+       .problem = "permission_denied",
+       .copy = "/d /d/f=/s/d/f /e=/t/e /f=/s/f /x /x/y=/t/x/y "},
+      // The status file is read-only, missing, or overwritten.
+      {.changes = {{kDenyWrite, "/t.mirror"}}, .problem = "permission_denied"},
+      {.changes = {{kRemove, "/t.mirror"}}, .problem = "foreign_target"},
+      {.changes = {{kWrite, "/t.mirror"}}, .problem = "foreign_target"},
+      // The user has replaced the copy by another directory.
+      {.changes = {{kRemove, "/t/d/f"}, {kRemove, "/t/d"}, {kRemove, "/t/f"}, {kRemove, "/t"}, {kWrite, "/t/x"}},
+       .problem = "foreign_target",
+       .copy = "/x=/t/x "},
+      // A mirror of another source adopts the copy.
+      {.tally = {.read = 1, .written = 1, .removed = 2}, .copy = "/f=/s/d/f ", .source = "/s/d", .adopt = true},
+  };
+}
 
-struct MirrorScene {
-  void Change(const std::string& word) {
-    const std::string path = s.top + word.substr(1);
-    if (word[0] == '+') return s.burst.Succeeds("Write", s.session.WriteAsync(path, word.substr(1), {.parents = true}));
-    if (word[0] == '-') return s.burst.Succeeds("Remove", s.session.RemoveAsync(path));
-    if (word[0] == '*') {
-      Batch halves[2];
-      for (int i = 0; i < 66; ++i) halves[i % 2].Create(absl::StrCat(path, i));
-      for (const Batch& half : halves) s.burst.Succeeds("a Batch", half.CommitAsync(s.session));
-      return;
+// Mirrors that have to refuse their source or target after the first case, without a write.
+std::vector<MirrorCase> RefusedMirrorCases() {
+  return {
+      {.problem = "foreign_target", .source = "/s/d"},
+      {.problem = "not_a_directory", .source = "/s/f", .target = "/u"},
+      {.problem = "not_a_directory", .source = "/s/d", .target = "/s/f"},
+      {.problem = "overlap", .target = "/s/d/u"},
+      {.problem = "overlap", .target = "/t/d/u"},
+      {.problem = "overlap", .source = "/s/d", .target = "/s"},
+      {.problem = "overlap", .source = "/t/d", .target = "/s/d"},
+  };
+}
+
+// Runs the mirrors of one scene, one after the other.
+class MirrorScene {
+ public:
+  enum class Run : uint8_t {
+    kNewMirror,  // A new mirror replaces the running one.
+    kDryRun,     // As kNewMirror, but the mirror reads no file and changes nothing. Its result is otherwise the same.
+    kRescan,     // The running mirror scans again.
+  };
+
+  explicit MirrorScene(Scene& scene) : scene_(scene), top_(scene.TopInCell()) {}
+
+  // Adds a step for each change of `test`, and one that runs a mirror and judges its first report.
+  void ThenExpect(const MirrorCase& test, Run run) {
+    for (const MirrorUserChange& change : test.changes) {
+      scene_.burst.Then([this, change] { MakeChange(change); });
     }
-    s.burst.Gives("Open", Handle::OpenAsync(s.session, path, {.change_acl = true}), [this, word](Handle& node) {
-      s.burst.Succeeds("SetAcl", s.burst.Keep(node)->SetAclAsync(word[0] == 'r' ? Acl{.read = kNobody} : Acl{.write = kNobody}));
+    scene_.burst.Then([this, test, run] { RunAndJudge(test, run); });
+  }
+
+ private:
+  using Report = absl::StatusOr<mirror::Tally>;
+
+  void MakeChange(const MirrorUserChange& change) {
+    const std::string path = scene_.top + change.path;
+    switch (change.kind) {
+      case MirrorUserChange::kWrite:
+        return scene_.burst.Succeeds("Write", scene_.session.WriteAsync(path, change.path, {.parents = true}));
+      case MirrorUserChange::kRemove: return scene_.burst.Succeeds("Remove", scene_.session.RemoveAsync(path));
+      case MirrorUserChange::kFill: return Fill(path);
+      case MirrorUserChange::kDenyRead: return SetAcl(path, {.read = kNobody});
+      case MirrorUserChange::kDenyWrite: return SetAcl(path, {.write = kNobody});
+    }
+  }
+
+  void Fill(const std::string& directory) {
+    Batch halves[2];
+    for (int i = 0; i < kFillingFiles; ++i) halves[i % 2].Create(absl::StrCat(directory, "/", i));
+    for (const Batch& half : halves) scene_.burst.Succeeds("a Batch", half.CommitAsync(scene_.session));
+  }
+
+  void SetAcl(const std::string& path, const Acl& acl) {
+    scene_.burst.Gives("Open", Handle::OpenAsync(scene_.session, path, {.change_acl = true}), [this, acl](Handle& opened) {
+      const std::shared_ptr<Handle> node = scene_.burst.Keep(opened);
+      scene_.burst.Succeeds("SetAcl", node->SetAclAsync(acl));
       return true;
     });
   }
 
-  std::string Copy() {
+  // Lists the nodes that the cell now has below /t: "PATH " for a directory, and "PATH=CONTENTS " for a file.
+  std::string DescribeCopy() {
+    if (!scene_.Node("").instance) return "";
     std::string text;
-    const std::string copy = top + "/t";
-    for (const std::string& path : s.history.Below(copy)) {
-      const sim::NodeState& now = s.history.Now(path);
+    const std::string copy = top_ + "/t";
+    for (const std::string& path : scene_.history.Below(copy)) {
+      const sim::NodeState& now = scene_.history.Now(path);
       if (now.instance != 0) absl::StrAppend(&text, path.substr(copy.size()), now.directory ? "" : "=", now.contents, " ");
     }
-    return s.Node("").instance ? text : "";
+    return text;
   }
 
-  void Start(const MirrorCase& test, bool dry) {
-    const auto tell = [this](const absl::StatusOr<std::string>& result) {
-      s.host.After(absl::ZeroDuration(), [promise = report, result] { promise.Set(result); });
-    };
-    mirror::Settings settings{
-        {"local", top + test.source},
-        {"local", top + test.target},
-        test.adopt,
-        absl::InfiniteDuration(),
-        [this](absl::Duration wait, const auto& work) {
-          goes_on = true;
-          wait == absl::InfiniteDuration() ? void(rescan = work) : s.host.After(wait, work);
-        },
-        absl::UnixEpoch,
-        [] {},
-        [tell](const mirror::Tally& all) { tell(absl::StrCat(all.read, " ", all.written, " ", all.removed, " ", all.left_out)); },
-        [tell](const absl::Status& why, bool refused) {
-          tell(refused || !absl::IsFailedPrecondition(why) ? why : absl::UnknownError("no refusal"));
-        }};
-    if (dry) settings.dry_run = [](const char*, const std::string&) {};
-    running = std::make_unique<mirror::Mirror>(s.keeper, s.keeper, settings);
-  }
-
-  // A dry run reads and changes nothing, and has the same result otherwise.
-  void ThenExpect(const MirrorCase& test, bool rescans = false, bool dry = false) {
-    for (const absl::string_view word : absl::StrSplit(test.changes, ' ', absl::SkipEmpty()))
-      s.burst.Then([this, word] { Change(std::string(word)); });
-    s.burst.Then([=, this] {
-      const auto is_right = [=, this, before = Copy()](const absl::StatusOr<std::string>& result) {
-        if (!result.ok()) running = nullptr;
-        const std::string wanted = dry && result.ok() ? absl::StrCat("0", test.result + 1) : test.result;
-        return (dry || goes_on) && Copy() == (dry ? before : test.copy) &&
-               result.value_or(Explain(result.status()).word) == wanted;
-      };
-      goes_on = false;
-      s.burst.Ends("a mirror", Pending<std::string>(report = {}), is_right);
-      if (!s.burst.unknown() && s.session.state() != SessionState::kEnded) return rescans ? rescan() : Start(test, dry);
-      report.Set(absl::UnavailableError(""));
+  void RunAndJudge(const MirrorCase& test, Run run) {
+    const bool dry = run == Run::kDryRun;
+    const std::string copy_before = DescribeCopy();
+    const std::string wanted_copy = dry ? copy_before : test.copy;
+    goes_on_ = false;
+    report_ = Pending<mirror::Tally>::Promise();
+    scene_.burst.Ends("a mirror", Pending<mirror::Tally>(report_), [this, test, dry, wanted_copy](const Report& report) {
+      if (!report.ok()) running_ = nullptr;
+      if (!dry && !goes_on_) return false;
+      return DescribeCopy() == wanted_copy && IsExpected(report, test, dry);
     });
+    if (scene_.burst.unknown() || scene_.session.state() == SessionState::kEnded) {
+      report_.Set(absl::UnavailableError(""));
+    } else if (run == Run::kRescan) {
+      rescan_();
+    } else {
+      running_ = std::make_unique<mirror::Mirror>(scene_.keeper, scene_.keeper, SettingsFor(test, dry));
+    }
   }
 
-  Scene& s;
-  std::string top = s.top.substr(sizeof "/ls/local" - 1);
-  Pending<std::string>::Promise report = {};
-  std::function<void()> rescan = nullptr;
-  bool goes_on = false;  // Whatever its result, the mirror has planned another scan or attempt.
-  std::unique_ptr<mirror::Mirror> running = nullptr;
+  static bool IsExpected(const Report& report, const MirrorCase& test, bool dry) {
+    if (test.problem != nullptr) return !report.ok() && Explain(report.status()).word == test.problem;
+    if (!report.ok()) return false;
+    const mirror::Tally& wanted = test.tally;
+    return report->read == (dry ? 0 : wanted.read) && report->written == wanted.written && report->removed == wanted.removed &&
+           report->left_out == wanted.left_out;
+  }
+
+  mirror::Settings SettingsFor(const MirrorCase& test, bool dry) {
+    mirror::Settings settings{
+        .source = {"local", top_ + test.source},
+        .target = {"local", top_ + test.target},
+        .adopt = test.adopt,
+        .rescan = absl::InfiniteDuration(),
+        .after = [this](absl::Duration wait, const std::function<void()>& work) { Schedule(wait, work); },
+        .date = absl::UnixEpoch,
+        .on_standby = [] {},
+        .on_equal = [this](const mirror::Tally& tally) { Deliver(tally); },
+        .on_problem = [this](const absl::Status& problem, bool refused) { OnProblem(problem, refused); },
+    };
+    if (dry) settings.dry_run = [](const char* /*change*/, const std::string& /*path*/) {};
+    return settings;
+  }
+
+  // The timer of the mirror. Only a rescan has an infinite wait, and the scene decides when that runs.
+  void Schedule(absl::Duration wait, const std::function<void()>& work) {
+    goes_on_ = true;
+    if (wait == absl::InfiniteDuration()) {
+      rescan_ = work;
+    } else {
+      scene_.host.After(wait, work);
+    }
+  }
+
+  // A failed precondition has to be reported as a refusal. If it is not, the report becomes one that no case expects.
+  void OnProblem(const absl::Status& problem, bool refused) {
+    const bool should_have_refused = !refused && absl::IsFailedPrecondition(problem);
+    Deliver(should_have_refused ? absl::UnknownError("no refusal") : problem);
+  }
+
+  // The report is judged from a timer, because the judge may destroy the mirror, which is still in its callback.
+  void Deliver(const Report& report) {
+    scene_.host.After(absl::ZeroDuration(), [promise = report_, report] { promise.Set(report); });
+  }
+
+  Scene& scene_;
+  // The scene's top without "/ls/local".
+  std::string top_;
+  // Gets the first report of the latest run.
+  Pending<mirror::Tally>::Promise report_;
+  // Starts the next scan of the running mirror.
+  std::function<void()> rescan_;
+  // Whether the mirror has planned another scan or attempt in the latest run. It has to, whatever its result, unless it is dry.
+  bool goes_on_ = false;
+  // The latest mirror. Null after it has reported a problem.
+  std::unique_ptr<mirror::Mirror> running_;
 };
+
+MirrorCase DrawMirrorCase(Scene& scene, const std::vector<MirrorCase>& cases) { return cases[scene.Draw(cases.size())]; }
 
 }  // namespace
 
 void MirrorTwice(Scene& scene) {
-  MirrorScene& mirrors = *scene.burst.Keep(MirrorScene{scene});
-  mirrors.ThenExpect({"+/s/d/f +/s/f", "2 3 0 0"});
-  MirrorCase test = kMirrorCases[scene.Draw(std::size(kMirrorCases))];
-  if (!test.adopt && scene.Draw(3) == 0) return mirrors.ThenExpect(test, /*rescans=*/true);
-  mirrors.ThenExpect(kMirrorRefusals[scene.Draw(std::size(kMirrorRefusals))]);
-  mirrors.ThenExpect(test, /*rescans=*/false, /*dry=*/true);
-  test.changes = "";
-  mirrors.ThenExpect(test);
+  using Run = MirrorScene::Run;
+  MirrorScene& mirrors = *scene.burst.Keep(MirrorScene(scene));
+  mirrors.ThenExpect(FirstMirrorCase(), Run::kNewMirror);
+  MirrorCase second = DrawMirrorCase(scene, SecondMirrorCases());
+  // The first mirror cannot adopt another source, so that case always needs a new one.
+  if (!second.adopt && scene.OneIn(3)) return mirrors.ThenExpect(second, Run::kRescan);
+  mirrors.ThenExpect(DrawMirrorCase(scene, RefusedMirrorCases()), Run::kNewMirror);
+  mirrors.ThenExpect(second, Run::kDryRun);
+  second.changes.clear();  // The user has made them before the dry run.
+  mirrors.ThenExpect(second, Run::kNewMirror);
 }
 
 }  // namespace bramah::programs

@@ -39,12 +39,13 @@ class MirrorProgram : public Program {
   // Only a scan finds what others have done to the copy.
   void FindWaits() override {
     AllowAfterAclChange(back_ ? kMirrors : kTop, absl::Nanoseconds(program_.rescan_ns()));
-    if (checker_ != nullptr && std::exchange(meddled_at_, checker_->meddled_at()) != checker_->meddled_at())
-      Allow(absl::Nanoseconds(program_.rescan_ns()));
+    if (checker_ == nullptr || checker_->meddled_at() == meddled_at_) return;
+    meddled_at_ = checker_->meddled_at();
+    Allow(absl::Nanoseconds(program_.rescan_ns()));
   }
 
   // A mirror that fails or refuses owes the next attempt, and one that stands by owes nothing more.
-  std::string Duty() const override {
+  std::string OwnUnfinishedWork() const override {
     if (awaits_acls_) return "";
     const std::string status = absl::StrCat(back_ ? kCopyBack : kCopy, mirror::kStatusSuffix);
     if (!fails_ && program_.rescan_ns() != 0 && host_.Now() > rescans_by_)
@@ -102,7 +103,7 @@ class MirrorProgram : public Program {
   mirror::Mirror mirror_;
 };
 
-// It removes the copy. It restricts it before, puts a directory of its own there afterwards, or both.
+// A user who removes the copy. The user restricts it before, puts a directory of its own there afterwards, or both.
 class CopyOwner : public Program {
  public:
   using Program::Program;

@@ -9,8 +9,10 @@
 namespace bramah::programs {
 namespace {
 
-constexpr absl::Duration kAuditEvery = absl::Milliseconds(230);  // It falls between the programs' own periods.
-constexpr absl::Duration kAuditAgain = absl::Milliseconds(60);   // It outlasts the short polls of the library and the daemons.
+// The period of audits. It falls between the programs' own periods.
+constexpr absl::Duration kAuditEvery = absl::Milliseconds(230);
+// The wait before a second audit confirms unfinished work. It outlasts the short polls of the library and the daemons.
+constexpr absl::Duration kAuditAgain = absl::Milliseconds(60);
 
 Executor LaggingExecutor(SimulatedHost& host, const std::shared_ptr<size_t>& lagging) {
   return [&host, lagging](std::function<void()> work) {
@@ -85,11 +87,12 @@ size_t Program::HandlesFor(const std::string& top) const {
                  std::ranges::count_if(history().Below(top), [this](auto& path) { return history().Now(path).directory; }));
 }
 
-// Besides its duty, every program shows the state of its session, and closes the handles that it no longer needs.
+// Besides doing its own work, every program shows the state of its session, and closes the handles that it no longer needs.
 std::string Program::FindLapse() const {
   const client::ClientView& view = *core().view();
   const SessionStatus shown = keeper_.status();
-  if (std::string duty = Duty(); !duty.empty() || shown.state != SessionState::kActive || awaits_acls_) return duty;
+  std::string unfinished = OwnUnfinishedWork();
+  if (!unfinished.empty() || shown.state != SessionState::kActive || awaits_acls_) return unfinished;
   if (core().open_handles() > HandlesMax()) return Await("library.converges", false, "it has left a handle open");
   const bool right = host_.Now() + shown.left == absl::Nanoseconds(view.lease_end) && shown.late == view.keepalive_overdue &&
                      shown.lease == absl::Nanoseconds(view.lease_length);
@@ -97,13 +100,16 @@ std::string Program::FindLapse() const {
 }
 
 void Program::AllowRetry() {
-  const bool closely = host_.Now() - std::exchange(failed_at_, host_.Now()) <= 3 * std::max(retry_pause_, absl::Seconds(1));
+  const bool closely = host_.Now() - failed_at_ <= 3 * std::max(retry_pause_, absl::Seconds(1));
+  failed_at_ = host_.Now();
   retry_pause_ = std::clamp(closely ? 2 * retry_pause_ : absl::ZeroDuration(), absl::Milliseconds(50), absl::Seconds(10));
   Allow(retry_pause_);
 }
 
 void Program::AllowAfterAclChange(const char* top, absl::Duration wait) {
-  if (std::exchange(acl_changed_, history().acl_changed(top)) != history().acl_changed(top)) allowed_for_acls_ = wait;
+  const uint64_t changed = history().acl_changed(top);
+  if (changed != acl_changed_) allowed_for_acls_ = wait;
+  acl_changed_ = changed;
 }
 
 void Program::Audit(bool suspects) {
@@ -117,14 +123,16 @@ void Program::Audit(bool suspects) {
     waits = waits || world_.cells[cell].Owes(view, clients_[cell]->unanswered());
   }
   for (; openings_ < openings; ++openings_) AllowRetry();
-  if (std::exchange(active_sessions_, active) != active) AllowRetry();
+  if (active != active_sessions_) AllowRetry();
+  active_sessions_ = active;
   FindWaits();
   awaits_acls_ = allowed_for_acls_ > absl::ZeroDuration();
   const bool rests = waits || allowed_ > absl::ZeroDuration();
   if (rests) world_.reporter->NotJudged("library.converges", "the program waits for the cell, or for its next attempt");
   if (!rests && awaits_acls_) world_.reporter->NotJudged("library.converges", "a changed ACL need not show yet");
   std::string undone = rests ? "" : FindLapse();
-  if (std::exchange(awaits_acls_, false) && !waits) allowed_for_acls_ -= kAuditEvery;
+  if (awaits_acls_ && !waits) allowed_for_acls_ -= kAuditEvery;
+  awaits_acls_ = false;
   if (!waits) allowed_ -= kAuditEvery;
   if (suspects && !undone.empty()) {
     const std::string_view checker = sim::TakeChecker(undone, "library.converges");

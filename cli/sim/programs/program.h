@@ -19,7 +19,7 @@ inline constexpr absl::Duration kCallTimeout = absl::Seconds(2);
 inline constexpr char kEveryone[] = "everyone";
 inline constexpr char kNobody[] = "nobody";  // an ACL without a file
 
-// All outlive the process.
+// What a program is started with. All of it outlives the process.
 struct Setting {
   SimulatedHost& host;
   const v1::Program& program;
@@ -29,7 +29,7 @@ struct Setting {
 
 // The name under which programs know the cell with this number.
 std::string CellName(uint32_t cell);
-// Its timeout is short, so that calls are given up which may still take effect.
+// Starts a keeper for that cell. Its timeout is short, so that calls are given up which may still take effect.
 SessionKeeper KeeperIn(uint32_t cell, Executor executor = nullptr);
 // Counts a case of `checker`, and reports `otherwise` unless it `holds`.
 void Expect(const sim::ProgramWorld& world, sim::CheckerIndex checker, bool holds, const std::string& otherwise);
@@ -42,25 +42,26 @@ void ReplaceAtOnce(const std::shared_ptr<Session>& session, const std::string& p
 // Sets the read ACL of `path`, if it exists.
 void SetReadAcl(Session& session, const std::string& path, const std::string& acl);
 
-// While faults last, a program owes its own part whenever no cell owes it an answer or an event, and no wait that the manual
-// names is running. So no other program can hide that it has stopped, and no later fault can heal that.
+// A program is audited even while faults last. It must have no unfinished work of its own whenever no cell owes it an answer or an
+// event, and no wait that the manual names is running. So no other program can hide that it has stopped, and no later fault can
+// heal that.
 class Program : public SimulatedProcess {
  public:
   // With `may_lag`, half of the processes have an executor, in which each callback waits for up to 40 ms.
   explicit Program(const Setting& setting, bool may_lag = false);
 
-  std::string Owes() const override { return Duty(); }
+  std::string Owes() const override { return OwnUnfinishedWork(); }
 
  protected:
-  // Like Owes, but only what depends on no other program.
-  virtual std::string Duty() const { return ""; }
-  // At rest it has at most so many handles in its own cell.
+  // Describes the unfinished work that depends on no other program, or returns "" if there is none. Owes may report more.
+  virtual std::string OwnUnfinishedWork() const { return ""; }
+  // Returns how many handles the program may have in its own cell while it has nothing to do.
   virtual size_t HandlesMax() const { return 0; }
-  // A follower of `top` needs so many.
+  // Returns how many handles a follower of the tree at `top` needs.
   size_t HandlesFor(const std::string& top) const;
-  // Precedes each Duty while faults last, and calls Allow for the waits that have begun.
+  // Runs in each audit before OwnUnfinishedWork, and calls Allow for the waits that have begun.
   virtual void FindWaits() {}
-  // The program may rest for so long before it does its duty.
+  // Lets the program rest for `wait` before its own work has to be finished.
   void Allow(absl::Duration wait) { allowed_ = std::max(allowed_, wait); }
   // Something has failed. A keeper tries again after 50 ms, doubling to 10 s while the failures follow each other closely.
   void AllowRetry();
@@ -76,9 +77,9 @@ class Program : public SimulatedProcess {
     };
     host_.After(kCallTimeout, [this, judge] { host_.After(absl::Milliseconds(10), judge); });
   }
-  // Its present or latest session in that cell.
+  // Returns the program's present or latest session in that cell.
   SessionId SessionIn(uint32_t cell) const { return clients_[cell]->view()->session; }
-  // Whether it holds the lock of `path` in that cell, and whether it waits for it.
+  // Whether the program holds the lock of `path` in that cell, and whether it waits for it.
   bool HasLock(uint32_t cell, const std::string& path) const;
   bool AwaitsLock(uint32_t cell, const std::string& path) const;
   const sim::NodeHistory& history() const { return world_.cells[program_.cell()]; }
@@ -96,10 +97,10 @@ class Program : public SimulatedProcess {
   const std::shared_ptr<size_t> lagging_ = std::make_shared<size_t>();  // So many tasks wait in the executor.
   SessionKeeper keeper_;
   std::shared_ptr<Session> session_;  // the latest; null before the first
-  bool awaits_acls_ = false;          // Duty has to leave out what depends on ACLs.
+  bool awaits_acls_ = false;          // OwnUnfinishedWork has to leave out what depends on ACLs.
 
  private:
-  // `suspects`: the previous look has found a duty undone.
+  // `suspects`: the previous look has found unfinished work.
   void Audit(bool suspects);
   void OnSession(const std::shared_ptr<Session>& session);
   std::string FindLapse() const;
@@ -109,7 +110,8 @@ class Program : public SimulatedProcess {
   absl::Duration allowed_for_acls_;
   absl::Duration retry_pause_;
   absl::Duration failed_at_;
-  uint64_t openings_ = 0;  // These three are as of the latest look.
+  // What the latest audit saw: the number of sessions ever opened, a hash of the active ones, and the latest change of an ACL.
+  uint64_t openings_ = 0;
   uint64_t active_sessions_ = 0;
   uint64_t acl_changed_ = 0;
   Subscription sessions_;

@@ -70,9 +70,9 @@ class PlanPrograms : public sim::Programs {
 
   const sim::ProgramWorld& world_;
   std::map<std::string, Process> processes_;  // by client
-  std::map<uint32_t, Holders> leaders_;       // these three: by cell
-  std::map<uint32_t, Holders> commands_;
-  std::map<uint32_t, CopyChecker> copies_;
+  std::map<uint32_t, Holders> leaders_;       // by cell
+  std::map<uint32_t, Holders> commands_;      // by cell
+  std::map<uint32_t, CopyChecker> copies_;    // by the cell of the copy
 };
 
 }  // namespace

@@ -62,7 +62,7 @@ TEST_F(ProgramsTest, TheDefaultSwarmGivesEachOfTheirCheckersCases) {
   }
 }
 
-// Instead of the plan's program, it runs one that never does its duty. It takes each plain client for a leader and a mirror.
+// Runs a program that never finishes its work, instead of the plan's. Each plain client is taken for a leader and a mirror.
 class Shirking : public sim::Programs {
  public:
   explicit Shirking(const sim::ProgramWorld& world) : world_(world) { copy_.Started(mirror_); }
@@ -84,7 +84,7 @@ class Shirking : public sim::Programs {
  private:
   struct Shirker : Program {
     using Program::Program;
-    std::string Duty() const override { return Await("library.converges", false, "it shirks"); }
+    std::string OwnUnfinishedWork() const override { return Await("library.converges", false, "it shirks"); }
   };
 
   static v1::Program MirrorAt(const char* client) {

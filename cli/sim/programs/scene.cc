@@ -1,8 +1,13 @@
 #include "cli/sim/programs/scene.h"
 
 #include <algorithm>
-#include <tuple>
+#include <memory>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "bramah/batch.h"
 #include "bramah/recipes.h"
 #include "bramah/tree_cache.h"
@@ -11,225 +16,359 @@
 namespace bramah::programs {
 namespace {
 
-bool Describes(const Stat& stat, const cell::NodeView& node) {
-  return std::tuple(stat.directory, stat.ephemeral, stat.both, stat.size, stat.generation, stat.instance, stat.owner,
-                    stat.children, stat.children_made, stat.children_changed_at, stat.written_at, absl::ToUnixNanos(stat.changed),
-                    stat.acl.read, stat.acl.write, stat.acl.change, stat.acl_generation, stat.lock_holders, stat.lock_waiters,
-                    stat.lock_shared, stat.fence, stat.permits) ==
-         std::tuple(node.directory, node.ephemeral, node.both, node.content_length, node.content_generation,
-                    node.instance.value(), node.owner.value(), node.children, node.children_made, node.children_changed.value(),
-                    node.content_changed.value(), node.changed_at, node.acl_read, node.acl_write, node.acl_change,
-                    node.acl_generation, node.lock.holders.size(), node.lock.waiters.size(), node.lock.mode == v1::SHARED,
-                    node.lock.generation.value(), node.lock.permits);
+// The name of the only node that OpenWithRandomOptions creates below the scene's top.
+constexpr char kDrawnNode[] = "/n";
+// A path in a cell that the session does not belong to.
+constexpr char kPathInOtherCell[] = "/ls/other/f";
+
+// Returns whether each field of `stat` but the checksum agrees with the cell's view of the node.
+bool StatDescribes(const Stat& stat, const cell::NodeView& node) {
+  const bool same_kind = stat.directory == node.directory && stat.ephemeral == node.ephemeral && stat.both == node.both;
+  const bool same_identity = stat.instance == node.instance.value() && stat.owner == node.owner.value();
+  const bool same_contents = stat.size == node.content_length && stat.generation == node.content_generation &&
+                             stat.written_at == node.content_changed.value() &&
+                             absl::ToUnixNanos(stat.changed) == node.changed_at;
+  const bool same_children = stat.children == node.children && stat.children_made == node.children_made &&
+                             stat.children_changed_at == node.children_changed.value();
+  const bool same_acls = stat.acl.read == node.acl_read && stat.acl.write == node.acl_write &&
+                         stat.acl.change == node.acl_change && stat.acl_generation == node.acl_generation;
+  const bool same_lock = stat.lock_holders == node.lock.holders.size() && stat.lock_waiters == node.lock.waiters.size() &&
+                         stat.lock_shared == (node.lock.mode == v1::SHARED) && stat.fence == node.lock.generation.value() &&
+                         stat.permits == node.lock.permits;
+  return same_kind && same_identity && same_contents && same_children && same_acls && same_lock;
 }
 
-// Nothing changes the only node meanwhile.
-void CompareReads(Scene& s, Handle& handle, const std::string& contents) {
-  s.burst.Gives("Handle::GetStat", handle.GetStatAsync(),
-                [&s, contents](const Stat& stat) { return Describes(stat, s.Node("/n")) && stat.checksum == Hash64(contents); });
-  s.burst.Gives("GetStat", s.session.GetStatAsync(s.top), [&s](const Stat& stat) { return Describes(stat, s.Node("")); });
-  const auto as_of = std::make_shared<uint64_t>();
-  const ReadOptions read{.stale = s.Draw(2) == 0, .as_of = as_of.get()};
-  s.burst.Gives("List", s.session.ListAsync(s.top, read), [&s, read, as_of](const std::vector<Entry>& all) {
-    const cell::NodeView& node = s.Node("/n");
-    return all.size() == 1 && read.stale == (*as_of != 0) &&
-           std::tuple(all[0].directory, all[0].ephemeral, all[0].size, all[0].generation, all[0].instance) ==
-               std::tuple(node.directory, node.ephemeral, node.content_length, node.content_generation, node.instance.value());
+bool EntryDescribes(const Entry& entry, const cell::NodeView& node) {
+  return entry.directory == node.directory && entry.ephemeral == node.ephemeral && entry.size == node.content_length &&
+         entry.generation == node.content_generation && entry.instance == node.instance.value();
+}
+
+// The options may contradict each other.
+OpenOptions DrawOpenOptions(Scene& scene) {
+  constexpr uint64_t kLifetimes = 3;
+  OpenOptions open{.change_acl = true, .parents = true};
+  open.write = !scene.OneIn(6);
+  open.create = scene.OneIn(2) ? Create::kMust : Create::kIfMissing;
+  open.lock_delay = absl::Seconds(scene.Draw(4));
+  open.directory = scene.OneIn(3);
+  open.both = scene.OneIn(3);
+  open.lifetime = static_cast<Lifetime>(scene.Draw(kLifetimes));
+  open.contents.assign(scene.Draw(3), 'c');
+  open.permits = static_cast<uint32_t>(scene.Draw(4));
+  return open;
+}
+
+bool CreatesDirectory(const OpenOptions& open) { return open.directory || open.both; }
+
+// A session can own only files, and a directory has contents only with `both`.
+bool IsContradictory(const OpenOptions& open) {
+  if (!CreatesDirectory(open)) return false;
+  return open.lifetime == Lifetime::kWithSession || (!open.both && !open.contents.empty());
+}
+
+// Returns the number of permits of a node that was created with `open`, in which 0 means 1.
+uint32_t PermitsAskedFor(const OpenOptions& open) { return std::max(open.permits, 1U); }
+
+bool WasCreatedWith(const cell::NodeView& node, const OpenOptions& open) {
+  const bool same_kind = node.directory == CreatesDirectory(open) && node.both == open.both;
+  const bool same_lifetime =
+      node.ephemeral == (open.lifetime == Lifetime::kWhileOpen) && bool{node.owner} == (open.lifetime == Lifetime::kWithSession);
+  return same_kind && same_lifetime && node.lock.permits == PermitsAskedFor(open);
+}
+
+// Expects ListLocks to show one lock, which only the scene's session holds.
+void ExpectLockListed(Scene& scene, uint32_t permits, bool shared, uint64_t fence) {
+  scene.burst.Gives("ListLocks", scene.session.ListLocksAsync(scene.top), [=, &scene](const std::vector<LockInfo>& locks) {
+    if (locks.size() != 1 || locks[0].holders.size() != 1) return false;
+    const LockInfo& lock = locks[0];
+    const LockParty& holder = lock.holders[0];
+    const bool right_lock = lock.path == scene.top + kDrawnNode && lock.permits == permits && lock.waiter_count == 0;
+    return right_lock && holder.session == scene.session.id() && holder.shared == shared && holder.fence == fence;
   });
 }
 
-void LockAnyhow(Scene& s, Handle& handle, const OpenOptions& open) {
-  LockOptions options{.shared = s.Draw(3) == 0 && open.permits < 2};
-  options.lock_delay = absl::Seconds(s.Draw(2));
-  options.ephemeral = s.Draw(4) == 0;
-  const bool bad = options.lock_delay > open.lock_delay || (options.ephemeral && !s.Node("/n").ephemeral);
-  if (open.permits > 1) s.burst.Fails("an Acquire of a semaphore", s.session.AcquireAsync(s.top + "/n"), "other_permits");
-  if (bad || !open.write) return s.burst.Fails("Acquire", handle.AcquireAsync(options), bad ? "bad_option" : "not_writable");
-  s.burst.Gives("Acquire", handle.AcquireAsync(options), [&s, options, open](Lock& lock) {
-    const uint64_t fence = s.burst.Keep(std::move(lock))->fence();
-    s.burst.Gives("ListLocks", s.session.ListLocksAsync(s.top), [=, &s](const std::vector<LockInfo>& all) {
-      if (all.size() != 1 || all[0].holders.size() != 1) return false;
-      const LockParty& holder = all[0].holders[0];
-      return std::tuple(all[0].path, all[0].permits, all[0].waiter_count, holder.session, holder.shared, holder.fence) ==
-             std::tuple(s.top + "/n", std::max(open.permits, 1U), 0U, s.session.id(), options.shared, fence);
-    });
-    const auto& holders = s.Node("/n").lock.holders;
+// Acquires the lock of `handle`, which was opened with `open`. The drawn options may contradict `open`.
+void LockWithRandomOptions(Scene& scene, Handle& handle, const OpenOptions& open) {
+  Burst& burst = scene.burst;
+  const bool is_semaphore = open.permits > 1;
+  const bool wants_shared = scene.OneIn(3);
+  LockOptions options{.shared = wants_shared && !is_semaphore};
+  options.lock_delay = absl::Seconds(scene.Draw(2));
+  options.ephemeral = scene.OneIn(4);
+  const bool contradicts = options.lock_delay > open.lock_delay || (options.ephemeral && !scene.Node(kDrawnNode).ephemeral);
+  if (is_semaphore) {
+    burst.Fails("an Acquire of a semaphore", scene.session.AcquireAsync(scene.top + kDrawnNode), "other_permits");
+  }
+  if (contradicts) return burst.Fails("Acquire", handle.AcquireAsync(options), "bad_option");
+  if (!open.write) return burst.Fails("Acquire", handle.AcquireAsync(options), "not_writable");
+  burst.Gives("Acquire", handle.AcquireAsync(options), [&scene, options, open](Lock& granted) {
+    const std::shared_ptr<Lock> lock = scene.burst.Keep(std::move(granted));
+    ExpectLockListed(scene, PermitsAskedFor(open), options.shared, lock->fence());
+    // The lock-delay of the handle counts, even if the Acquire has asked for a shorter one.
+    const auto& holders = scene.Node(kDrawnNode).lock.holders;
     return holders.size() == 1 && absl::Nanoseconds(holders[0].lock_delay) == open.lock_delay;
   });
 }
 
-// Returns a callback that hears the word of each status.
-auto Hearing(Scene& s, const char* callback) {
-  return [&s, callback](const auto& told) {
-    if (!told.ok() && !absl::IsNotFound(StatusIn(told))) s.allow_retry();
-    s.Hear(callback, told.ok() ? "ok" : Explain(StatusIn(told)).word);
+// Sets ACLs with a wrong generation, which has to fail, and then with the right one.
+void SetAclsByGeneration(Scene& scene, Handle& handle) {
+  const uint64_t generation = scene.Node(kDrawnNode).acl_generation;
+  const auto new_generation = std::make_shared<uint64_t>();
+  scene.burst.Fails("an outdated SetAcl", handle.SetAclAsync({.read = "x"}, {.generation = generation + 2}),
+                    "generation_mismatch");
+  const auto has_new_acls = [&scene, new_generation](const absl::Status&) {
+    const cell::NodeView& node = scene.Node(kDrawnNode);
+    return node.acl_read == "r" && node.acl_write == "w" && node.acl_generation == *new_generation;
+  };
+  scene.burst.Ends("SetAcl", handle.SetAclAsync({.read = "r", .write = "w"}, {.generation = generation}, new_generation.get()),
+                   has_new_acls);
+}
+
+// Compares reads with the cell's state at the time of their results. That is sound because nothing changes the node meanwhile.
+void CompareReadsWithCell(Scene& scene, Handle& handle, const std::string& contents) {
+  Burst& burst = scene.burst;
+  burst.Gives("Handle::GetStat", handle.GetStatAsync(), [&scene, contents](const Stat& stat) {
+    return StatDescribes(stat, scene.Node(kDrawnNode)) && stat.checksum == Hash64(contents);
+  });
+  burst.Gives("GetStat", scene.session.GetStatAsync(scene.top),
+              [&scene](const Stat& stat) { return StatDescribes(stat, scene.Node("")); });
+  const auto as_of = std::make_shared<uint64_t>();
+  const ReadOptions read{.stale = scene.OneIn(2), .as_of = as_of.get()};
+  burst.Gives("List", scene.session.ListAsync(scene.top, read), [&scene, read, as_of](const std::vector<Entry>& entries) {
+    const cell::NodeView& node = scene.Node(kDrawnNode);
+    const bool has_position = *as_of != 0;
+    return entries.size() == 1 && has_position == read.stale && EntryDescribes(entries[0], node);
+  });
+}
+
+// Returns a callback for a subscription. Under the name `callback`, it hears "ok" or the word of the error.
+auto HearStatus(Scene& scene, const char* callback) {
+  return [&scene, callback](const auto& told) {
+    if (told.ok()) return scene.Hear(callback, "ok");
+    if (!absl::IsNotFound(StatusIn(told))) scene.allow_retry();
+    scene.Hear(callback, Explain(StatusIn(told)).word);
   };
 }
 
+// Expects each kind of call to refuse `path` with the error `word`.
+void PassBadPath(Scene& scene, const char* path, const char* word) {
+  Burst& burst = scene.burst;
+  Session& session = scene.session;
+  burst.Fails("Read", ReadAsIfBlocking(session, std::string(path)), word);
+  burst.Fails("Write", session.WriteAsync(path, ""), word);
+  burst.Fails("Acquire", session.AcquireAsync(path), word);
+  burst.Fails("ListLocks", session.ListLocksAsync(path), word);
+  burst.Fails("RemoveTree", RemoveTreeAsync(session, path), word);
+  burst.Fails("a Batch", Batch().IfAbsent(path).CommitAsync(session), word);
+  for (const auto& call : {Handle::OpenAsync(session, path), JoinAsync(session, path, "m")}) {
+    burst.Fails("Open", call, word);
+  }
+  for (const auto& call : {session.RemoveIfAsync(path, 1), MakeDirectoriesAsync(session, path)}) {
+    burst.Fails("a change", call, word);
+  }
+}
+
+// Makes calls that their options or the state of the tree forbid, and then removes the tree.
+void MakeImpossibleCalls(Scene& scene, const std::string& file) {
+  Burst& burst = scene.burst;
+  Session& session = scene.session;
+  for (const OpenOptions& bad : {OpenOptions{.lock_delay = -absl::Seconds(1)}, OpenOptions{.observe = true}}) {
+    burst.Fails("Open", Handle::OpenAsync(session, file, bad), "bad_option");
+  }
+  burst.Fails("a Batch with parents", Batch().Write(file, "", {.parents = true}).CommitAsync(session), "bad_option");
+  burst.Fails("a Write without parents", session.WriteAsync(scene.top + "/a/b", ""), "not_found");
+  burst.Fails("an Acquire without parents", session.AcquireAsync(scene.top + "/a/b"), "not_found");
+
+  burst.Succeeds("Write", session.WriteAsync(file, "text", {.parents = true}));
+  burst.Fails("an Add to text", session.AddAsync(file, 1), "not_a_number");
+  burst.Fails("a Join with a taken name", JoinAsync(session, scene.top, "f"), "exists");
+  burst.Fails("MakeDirectories at a file", MakeDirectoriesAsync(session, file), "not_a_directory");
+  burst.Ends("a named part", Batch().Create(file + "2").Create(file).Named("part").CommitAsync(session),
+             [](const auto& result) { return Explain(result.status()).cause.starts_with("part "); });
+
+  burst.Succeeds("MakeDirectories", MakeDirectoriesAsync(session, scene.top + "/d/d"));
+  burst.Then([&scene] {
+    constexpr uint64_t kNodes = 4;  // the top, f, d and d/d: no failed call has created anything
+    scene.burst.Gives("RemoveTree", RemoveTreeAsync(scene.session, scene.top), [](uint64_t count) { return count == kNodes; });
+  });
+}
+
+// A keeper's subscriptions report bad arguments to their callbacks.
+void SubscribeWithBadArguments(Scene& scene, const std::string& file) {
+  Burst& burst = scene.burst;
+  SessionKeeper& keeper = scene.keeper;
+  burst.Keep(keeper.Lead(file, "", HearStatus(scene, "shared"), {.shared = true}));
+  burst.Keep(keeper.Lead(file, "", HearStatus(scene, "permits"), {.permits = 2}));
+  burst.Keep(keeper.Lead(file, "", HearStatus(scene, "timeout"), {.timeout = kCallTimeout}));
+  burst.Keep(keeper.Join(scene.top, "a/b", "", HearStatus(scene, "name")));
+  burst.Keep(keeper.Follow(kPathInOtherCell, HearStatus(scene, "cell")));
+  for (const char* const callback : {"shared", "permits", "timeout", "name"}) {
+    scene.ThenHears({{callback, "bad_option"}});
+  }
+  scene.ThenHears({{"cell", "wrong_cell"}});
+}
+
+template <class T>
+void CancelInScene(Scene& scene, const Pending<T>& call) {
+  scene.burst.Fails("a cancelled call", call, "cancelled");
+  call.Cancel();
+}
+
+// Starts calls and cancels them. The scene's session holds the lock of `file`, which contains text.
+void StartAndCancelCalls(Scene& scene, const std::string& file) {
+  Session& session = scene.session;
+  // This Acquire is given up by its timeout, after 1 microsecond to 16 ms.
+  const absl::Duration timeout = absl::Microseconds(1 << scene.Draw(15));
+  session.AcquireAsync(file, {.timeout = timeout});
+  CancelInScene(scene, session.RemoveIfAsync(file, 2));
+  CancelInScene(scene, session.WriteAsync(file, "cancelled"));
+  CancelInScene(scene, LeadAsync(session, file, "cancelled"));
+  CancelInScene(scene, JoinAsync(session, scene.top, "member"));
+  CancelInScene(scene, RemoveTreeAsync(session, scene.top));
+  // The Add fails, because the file holds no number. Its round trip gives the Lead time to reach the queue of the lock.
+  const Pending<Lock> waiting = LeadAsync(session, file, "cancelled", {.timeout = absl::InfiniteDuration()});
+  scene.burst.Ends("Add", session.AddAsync(file, 1), [&scene, waiting](const absl::StatusOr<int64_t>& sum) {
+    CancelInScene(scene, waiting);
+    return !sum.ok();
+  });
+}
+
+// Returns the text under which FollowChanges hears an event.
+std::string HeardEventText(Event event, uint64_t generation) { return absl::StrCat(event, " at ", generation); }
+
 }  // namespace
 
+std::string Scene::TopInCell() const { return top.substr(std::string_view("/ls/local").size()); }
+
 const cell::NodeView& Scene::Node(const std::string& name) {
-  if (FindSession(history, session) == nullptr) burst.Doubt();
-  return history.NodeAt(top.substr(sizeof "/ls/local" - 1) + name);
+  if (FindSession(history, session) == nullptr) burst.MarkUnknown();
+  return history.NodeAt(TopInCell() + name);
 }
 
 void Scene::Hear(const std::string& callback, const std::string& text) {
   heard[callback] = text;
-  if (session.state() == SessionState::kEnded) burst.Doubt();
-  if (burst.unknown() || std::ranges::includes(heard, awaited))
-    host.After(absl::ZeroDuration(), [promise = all_heard] { promise.Set(absl::OkStatus()); });
+  CheckHeard();
+}
+
+void Scene::CheckHeard() {
+  if (session.state() == SessionState::kEnded) burst.MarkUnknown();
+  if (!burst.unknown() && !std::ranges::includes(heard, awaited)) return;
+  // The next step runs from a timer, and so not inside the callback of a subscription.
+  host.After(absl::ZeroDuration(), [promise = all_heard] { promise.Set(absl::OkStatus()); });
 }
 
 void Scene::ThenHears(const std::map<std::string, std::string>& texts) {
   burst.Then([this, texts] {
     awaited = texts;
-    burst.Succeeds("a callback", Pending<void>(all_heard = {}));
-    burst.Keep(session.FollowState([this](const SessionStatus&) { Hear("", ""); }));
+    all_heard = Pending<void>::Promise();
+    burst.Succeeds("a callback", Pending<void>(all_heard));
+    // FollowState begins with the present state, so the step also ends if everything was heard before.
+    burst.Keep(session.FollowState([this](const SessionStatus&) { CheckHeard(); }));
   });
 }
 
-void OpenAnyhow(Scene& s) {
-  OpenOptions& open = *s.burst.Keep(OpenOptions{.change_acl = true, .parents = true});
-  open.write = s.Draw(6) != 0;
-  open.create = s.Draw(2) == 0 ? Create::kMust : Create::kIfMissing;
-  open.lock_delay = absl::Seconds(s.Draw(4));
-  for (bool* const flag : {&open.directory, &open.both}) *flag = s.Draw(3) == 0;
-  open.lifetime = static_cast<Lifetime>(s.Draw(3));
-  open.contents.assign(s.Draw(3), 'c');
-  open.permits = static_cast<uint32_t>(s.Draw(4));
-  const bool directory = open.directory || open.both;
-  const Pending<Handle> call = Handle::OpenAsync(s.session, s.top + "/n", open);
-  if (directory && (open.lifetime == Lifetime::kWithSession || (!open.both && !open.contents.empty())))
-    return s.burst.Fails("a contradictory Open", call, "bad_option");
-  auto& handle = *s.burst.Keep(std::optional<Handle>());
-  s.burst.Gives("Open", call, [&, directory](Handle& opened) {
-    const cell::NodeView& node = s.Node("/n");
-    return handle.emplace(opened).created() && node.directory == directory && node.both == open.both &&
-           node.ephemeral == (open.lifetime == Lifetime::kWhileOpen) && node.lock.permits == std::max(open.permits, 1U) &&
-           bool{node.owner} == (open.lifetime == Lifetime::kWithSession);
+void OpenWithRandomOptions(Scene& scene) {
+  Burst& burst = scene.burst;
+  const OpenOptions& open = *burst.Keep(DrawOpenOptions(scene));
+  const Pending<Handle> call = Handle::OpenAsync(scene.session, scene.top + kDrawnNode, open);
+  if (IsContradictory(open)) return burst.Fails("a contradictory Open", call, "bad_option");
+  std::optional<Handle>& handle = *burst.Keep(std::optional<Handle>());
+  burst.Gives("Open", call, [&](Handle& opened) {
+    const cell::NodeView& node = scene.Node(kDrawnNode);
+    handle.emplace(opened);
+    return handle->created() && WasCreatedWith(node, open);
   });
-  s.burst.Then([&] {
+  // In some scenes, the later steps use a handle that has not created the node.
+  burst.Then([&] {
+    if (open.permits != 1) return;
     const OpenOptions again{.write = open.write, .change_acl = true, .lock_delay = open.lock_delay};
-    if (open.permits == 1) s.burst.Yields("a second Open", Handle::OpenAsync(s.session, s.top + "/n", again), handle);
+    burst.Yields("a second Open", Handle::OpenAsync(scene.session, scene.top + kDrawnNode, again), handle);
   });
-  s.burst.Then([&] { LockAnyhow(s, *handle, open); });
-  s.burst.Then([&] {
-    const auto after = std::make_shared<uint64_t>();
-    const uint64_t before = s.Node("/n").acl_generation;
-    s.burst.Fails("an outdated SetAcl", handle->SetAclAsync({"x"}, {.generation = before + 2}), "generation_mismatch");
-    s.burst.Ends("SetAcl", handle->SetAclAsync({"r", "w"}, {.generation = before}, after.get()), [&s, after](const auto&) {
-      const cell::NodeView& node = s.Node("/n");
-      return node.acl_read == "r" && node.acl_write == "w" && node.acl_generation == *after;
-    });
-  });
-  s.burst.Then([&] { CompareReads(s, *handle, open.contents); });
-  s.burst.Then([&] { s.burst.Succeeds("SetAcl", handle->SetAclAsync({kEveryone, kEveryone, kNobody})); });
-  s.burst.Then([&] { s.burst.Fails("SetAcl", handle->SetAclAsync({"x"}), "permission_denied"); });
+  burst.Then([&] { LockWithRandomOptions(scene, *handle, open); });
+  burst.Then([&] { SetAclsByGeneration(scene, *handle); });
+  burst.Then([&] { CompareReadsWithCell(scene, *handle, open.contents); });
+  burst.Then([&] { burst.Succeeds("SetAcl", handle->SetAclAsync({.read = kEveryone, .write = kEveryone, .change = kNobody})); });
+  burst.Then([&] { burst.Fails("SetAcl", handle->SetAclAsync({.read = "x"}), "permission_denied"); });
 }
 
-void PassBadInput(Scene& s) {
-  for (const auto& [path, word] : {std::pair("/ls/other/f", "wrong_cell"), {"/ls/local/a//b", "bad_path"}}) {
-    s.burst.Fails("Read", ReadAsIfBlocking(s.session, std::string(path)), word);
-    s.burst.Fails("Write", s.session.WriteAsync(path, ""), word);
-    s.burst.Fails("Acquire", s.session.AcquireAsync(path), word);
-    s.burst.Fails("ListLocks", s.session.ListLocksAsync(path), word);
-    s.burst.Fails("RemoveTree", RemoveTreeAsync(s.session, path), word);
-    s.burst.Fails("a Batch", Batch().IfAbsent(path).CommitAsync(s.session), word);
-    for (const auto& call : {Handle::OpenAsync(s.session, path), JoinAsync(s.session, path, "m")})
-      s.burst.Fails("Open", call, word);
-    for (const auto& call : {s.session.RemoveIfAsync(path, 1), MakeDirectoriesAsync(s.session, path)})
-      s.burst.Fails("a change", call, word);
-  }
-  const std::string file = s.top + "/f";
-  for (const OpenOptions& bad : {OpenOptions{.lock_delay = -absl::Seconds(1)}, OpenOptions{.observe = true}})
-    s.burst.Fails("Open", Handle::OpenAsync(s.session, file, bad), "bad_option");
-  s.burst.Fails("a Batch with parents", Batch().Write(file, "", {.parents = true}).CommitAsync(s.session), "bad_option");
-  s.burst.Fails("a Write without parents", s.session.WriteAsync(s.top + "/a/b", ""), "not_found");
-  s.burst.Fails("an Acquire without parents", s.session.AcquireAsync(s.top + "/a/b"), "not_found");
-  s.burst.Succeeds("Write", s.session.WriteAsync(file, "text", {.parents = true}));
-  s.burst.Fails("an Add to text", s.session.AddAsync(file, 1), "not_a_number");
-  s.burst.Fails("a Join with a taken name", JoinAsync(s.session, s.top, "f"), "exists");
-  s.burst.Fails("MakeDirectories at a file", MakeDirectoriesAsync(s.session, file), "not_a_directory");
-  s.burst.Ends("a named part", Batch().Create(file + "2").Create(file).Named("part").CommitAsync(s.session),
-               [](const auto& result) { return Explain(result.status()).cause.starts_with("part "); });
-  s.burst.Succeeds("MakeDirectories", MakeDirectoriesAsync(s.session, s.top + "/d/d"));
-  s.burst.Then(
-      [&] { s.burst.Gives("RemoveTree", RemoveTreeAsync(s.session, s.top), [](uint64_t count) { return count == 4; }); });
-  s.burst.Keep(s.keeper.Lead(file, "", Hearing(s, "shared"), {.shared = true}));
-  s.burst.Keep(s.keeper.Lead(file, "", Hearing(s, "permits"), {.permits = 2}));
-  s.burst.Keep(s.keeper.Lead(file, "", Hearing(s, "timeout"), {.timeout = kCallTimeout}));
-  s.burst.Keep(s.keeper.Join(s.top, "a/b", "", Hearing(s, "name")));
-  s.burst.Keep(s.keeper.Follow("/ls/other/f", Hearing(s, "cell")));
-  for (const char* const callback : {"shared", "permits", "timeout", "name"}) s.ThenHears({{callback, "bad_option"}});
-  s.ThenHears({{"cell", "wrong_cell"}});
+void PassBadInput(Scene& scene) {
+  PassBadPath(scene, kPathInOtherCell, "wrong_cell");
+  PassBadPath(scene, "/ls/local/a//b", "bad_path");
+  const std::string file = scene.top + "/f";
+  MakeImpossibleCalls(scene, file);
+  SubscribeWithBadArguments(scene, file);
 }
 
-// Calls are cancelled before their turn, in their first request, or in the queue of a lock. They leave nothing behind.
-void CancelCalls(Scene& s) {
-  const std::string file = s.top + "/f";
-  const auto cancel = [&s](const auto& call) {
-    s.burst.Fails("a cancelled call", call, "cancelled");
-    call.Cancel();
-  };
-  auto& lock = *s.burst.Keep(std::optional<Lock>());
-  s.burst.Yields("Lead", LeadAsync(s.session, file, "kept", {.parents = true}), lock);
-  s.burst.Then([=, &s] {
-    s.session.AcquireAsync(file, {.timeout = absl::Microseconds(1 << s.Draw(15))});
-    cancel(s.session.RemoveIfAsync(file, 2));
-    cancel(s.session.WriteAsync(file, "cancelled"));
-    cancel(LeadAsync(s.session, file, "cancelled"));
-    cancel(JoinAsync(s.session, s.top, "member"));
-    cancel(RemoveTreeAsync(s.session, s.top));
-    const Pending<Lock> waiting = LeadAsync(s.session, file, "cancelled", {.timeout = absl::InfiniteDuration()});
-    s.burst.Ends("Add", s.session.AddAsync(file, 1), [=](const auto& sum) { return cancel(waiting), !sum.ok(); });
-  });
-  s.burst.Then([&s] { s.burst.Keep(s.session.Follow(s.top + "/member", Hearing(s, "member"))); });
-  s.ThenHears({{"member", "not_found"}});
-  s.burst.Then([&, file] {
+void CancelCalls(Scene& scene) {
+  Burst& burst = scene.burst;
+  Session& session = scene.session;
+  const std::string file = scene.top + "/f";
+  std::optional<Lock>& lock = *burst.Keep(std::optional<Lock>());
+  burst.Yields("Lead", LeadAsync(session, file, "kept", {.parents = true}), lock);
+  burst.Then([&, file] { StartAndCancelCalls(scene, file); });
+  // The cancelled Join has left no file.
+  burst.Then([&] { burst.Keep(session.Follow(scene.top + "/member", HearStatus(scene, "member"))); });
+  scene.ThenHears({{"member", "not_found"}});
+  // No cancelled Lead takes the lock when it becomes free.
+  burst.Then([&, file] {
     lock.reset();
-    s.burst.Yields("Acquire", s.session.AcquireAsync(file, {.timeout = absl::InfiniteDuration()}), lock);
+    burst.Yields("Acquire", session.AcquireAsync(file, {.timeout = absl::InfiniteDuration()}), lock);
   });
-  s.burst.Then(
-      [&, file] { s.burst.Gives("Read", s.session.ReadAsync(file), [](File& read) { return read.contents == "kept"; }); });
+  // No cancelled call has written or removed the file.
+  burst.Then([&, file] { burst.Gives("Read", session.ReadAsync(file), [](File& read) { return read.contents == "kept"; }); });
 }
 
-// No kind of watch keeps the ephemeral node, which may be a directory with contents.
-void FollowChanges(Scene& s) {
-  const std::string file = s.top + "/d/f";
-  s.burst.Keep(s.session.Follow(file, [&s](const auto& now) { s.Hear("file", now.ok() ? now->contents : "gone"); }));
-  s.burst.Keep(
-      TreeCache(s.session, s.top, [&s](const auto& name, const auto& now) { s.Hear(name, now ? now->contents : "gone"); }));
-  auto& owner = *s.burst.Keep(std::optional<Handle>());
+void FollowChanges(Scene& scene) {
+  Burst& burst = scene.burst;
+  const std::string file = scene.top + "/d/f";
+  const auto hear_file = [&scene](const auto& now) { scene.Hear("file", now.ok() ? now->contents : "gone"); };
+  const auto hear_tree = [&scene](const auto& name, const auto& now) { scene.Hear(name, now ? now->contents : "gone"); };
+  const auto hear_event = [&scene](const Happening& now) { scene.Hear("event", HeardEventText(now.event, now.generation)); };
+  burst.Keep(scene.session.Follow(file, hear_file));
+  burst.Keep(TreeCache(scene.session, scene.top, hear_tree));
+
+  // The node is a file, or a directory with contents.
   const OpenOptions create{
-      .create = Create::kMust, .both = s.Draw(2) == 0, .lifetime = Lifetime::kWhileOpen, .contents = "1", .parents = true};
-  s.burst.Yields("Open", Handle::OpenAsync(s.session, file, create), owner);
-  const auto hear = [&s](const Happening& now) { s.Hear("event", absl::StrCat(now.event, " at ", now.generation)); };
-  const OpenOptions observe{.write = false, .events = kContentsChanged | kRemoved, .on_event = hear, .observe = true};
-  s.burst.Yields("Open", Handle::OpenAsync(s.session, file, observe), *s.burst.Keep(std::optional<Handle>()));
-  s.ThenHears({{"file", "1"}, {"d/f", "1"}});
-  const std::string contents(s.Draw(2), '2');
-  s.burst.Then(
-      [&, contents] { s.burst.Gives("Write", owner->WriteAsync(contents), [](uint64_t number) { return number == 2; }); });
-  s.ThenHears({{"file", contents}, {"d/f", contents}, {"event", "1 at 2"}});
-  s.burst.Then([&] { owner.reset(); });
-  s.ThenHears({{"file", "gone"}, {"d/f", "gone"}, {"event", "4 at 0"}});
+      .create = Create::kMust, .both = scene.OneIn(2), .lifetime = Lifetime::kWhileOpen, .contents = "1", .parents = true};
+  std::optional<Handle>& owner = *burst.Keep(std::optional<Handle>());
+  burst.Yields("Open", Handle::OpenAsync(scene.session, file, create), owner);
+  const OpenOptions observe{.write = false, .events = kContentsChanged | kRemoved, .on_event = hear_event, .observe = true};
+  std::optional<Handle>& observer = *burst.Keep(std::optional<Handle>());
+  burst.Yields("Open", Handle::OpenAsync(scene.session, file, observe), observer);
+  scene.ThenHears({{"file", "1"}, {"d/f", "1"}});
+
+  const std::string contents(scene.Draw(2), '2');  // "" or "2"
+  burst.Then(
+      [&, contents] { burst.Gives("Write", owner->WriteAsync(contents), [](uint64_t generation) { return generation == 2; }); });
+  scene.ThenHears({{"file", contents}, {"d/f", contents}, {"event", HeardEventText(kContentsChanged, /*generation=*/2)}});
+
+  burst.Then([&] { owner.reset(); });
+  scene.ThenHears({{"file", "gone"}, {"d/f", "gone"}, {"event", HeardEventText(kRemoved, /*generation=*/0)}});
 }
 
-void RetryAfterDenial(Scene& s) {
-  auto& top = *s.burst.Keep(std::optional<Handle>());
-  const OpenOptions create{
-      .write = false, .change_acl = true, .create = Create::kMust, .directory = true, .acl = {kNobody, kNobody}, .parents = true};
-  s.burst.Yields("Open", Handle::OpenAsync(s.session, s.top, create), top);
-  s.burst.Then([&] {
-    s.burst.Keep(s.keeper.Join(s.top + "/a/b", "m", "me", Hearing(s, "Join")));
-    s.burst.Keep(s.keeper.Lead(s.top + "/l", "me", Hearing(s, "Lead")));
-    s.burst.Keep(s.keeper.FollowDirectory(s.top, Hearing(s, "Follow")));
-    const auto hear = [&s](const auto& name, const auto& now) { s.Hear(name, now ? now->contents : ""); };
-    s.burst.Fails("a TreeCache", s.burst.Keep(TreeCache(s.keeper, s.top, hear))->AwaitLoadedAsync(), "permission_denied");
+void RetryAfterDenial(Scene& scene) {
+  Burst& burst = scene.burst;
+  const OpenOptions create{.write = false,
+                           .change_acl = true,
+                           .create = Create::kMust,
+                           .directory = true,
+                           .acl = {.read = kNobody, .write = kNobody},
+                           .parents = true};
+  std::optional<Handle>& top = *burst.Keep(std::optional<Handle>());
+  burst.Yields("Open", Handle::OpenAsync(scene.session, scene.top, create), top);
+  burst.Then([&] {
+    burst.Keep(scene.keeper.Join(scene.top + "/a/b", "m", "me", HearStatus(scene, "Join")));
+    burst.Keep(scene.keeper.Lead(scene.top + "/l", "me", HearStatus(scene, "Lead")));
+    burst.Keep(scene.keeper.FollowDirectory(scene.top, HearStatus(scene, "Follow")));
+    const auto hear_tree = [&scene](const auto& name, const auto& now) { scene.Hear(name, now ? now->contents : ""); };
+    const std::shared_ptr<TreeCache> tree = burst.Keep(TreeCache(scene.keeper, scene.top, hear_tree));
+    burst.Fails("a TreeCache", tree->AwaitLoadedAsync(), "permission_denied");
   });
-  for (const char* const callback : {"Join", "Lead", "Follow"}) s.ThenHears({{callback, "permission_denied"}});
-  s.burst.Then([&] { s.burst.Succeeds("SetAcl", top->SetAclAsync({kEveryone, kEveryone})); });
-  s.ThenHears({{"Join", "ok"}, {"Lead", "ok"}, {"Follow", "ok"}, {"a/b/m", "me"}, {"l", "me"}});
+  for (const char* const callback : {"Join", "Lead", "Follow"}) {
+    scene.ThenHears({{callback, "permission_denied"}});
+  }
+  burst.Then([&] { burst.Succeeds("SetAcl", top->SetAclAsync({.read = kEveryone, .write = kEveryone})); });
+  scene.ThenHears({{"Join", "ok"}, {"Lead", "ok"}, {"Follow", "ok"}, {"a/b/m", "me"}, {"l", "me"}});
 }
 
 }  // namespace bramah::programs

@@ -13,7 +13,7 @@
 namespace bramah::programs {
 namespace {
 
-constexpr char kFlux[] = "/flux";  // It has no ACLs, so its followers never have to wait.
+constexpr char kFlux[] = "/flux";  // This tree has no ACLs, so its followers never have to wait.
 constexpr std::array kFluxFiles = {"b", "d/a", "a"};
 
 class TreeProgram : public Program {
@@ -133,7 +133,7 @@ class TreeReader : public TreeProgram {
     Soon([this] { RemoveTreeAsync(*session_, "/ls/local/flux/d"); });
   }
 
-  std::string Duty() const override {
+  std::string OwnUnfinishedWork() const override {
     std::string wrong = awaits_acls_ ? "" : FindDifference(tree_, kTop);
     if (wrong.empty()) wrong = FindDifference(*flux_, kFlux);
     if (wrong.empty()) wrong = std::string((tree_.status().ok() ? *flux_ : tree_).status().message());
@@ -181,8 +181,12 @@ class TreeReader : public TreeProgram {
   std::map<std::string, uint64_t> shown_;  // by path: a moment of its latest state in the cache
   std::map<std::string, std::string> told_;
   TreeCache tree_{keeper_, absl::StrCat("/ls/local", kTop), [this](const std::string& name, const auto& node) {
-                    if (node.has_value()) OnChange(PathBelow(kTop, name), *node);
-                    node.has_value() ? void(told_[name] = node->contents) : void(told_.erase(name));
+                    if (node.has_value()) {
+                      OnChange(PathBelow(kTop, name), *node);
+                      told_[name] = node->contents;
+                    } else {
+                      told_.erase(name);
+                    }
                   }};
   std::optional<TreeCache> flux_{std::in_place, keeper_, absl::StrCat("/ls/local", kFlux)};
   uint64_t loads_ = 0;
