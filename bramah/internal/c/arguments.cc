@@ -11,18 +11,26 @@
 namespace bramah::c {
 namespace {
 
-constexpr size_t kStructBytesMax = 4096;  // A larger size was not initialised.
+// A struct that claims a larger size is taken to be uninitialised.
+constexpr size_t kStructBytesMax = 4096;
+// A longer duration counts as infinite, so that sums of times cannot overflow.
+constexpr absl::Duration kLongestFiniteDuration = absl::Hours(24 * 365 * 100);
+
+bool HasFlag(uint64_t flags, bramah_flag flag) { return (flags & flag) != 0; }
 
 std::string TextOf(const char* text) { return text == nullptr ? "" : text; }
 
+// Returns a list with `text` as its only item, or an empty one. The C++ library splits the item at its commas.
 std::vector<std::string> ListOf(const char* text) {
-  return TextOf(text).empty() ? std::vector<std::string>() : std::vector<std::string>{text};
+  if (TextOf(text).empty()) return {};
+  return {text};
 }
 
-// Zero stands for the default. No deadline lies further away than a century, so that sums of times cannot overflow.
+// Returns nothing for 0, which stands for the default.
 std::optional<absl::Duration> DurationIfSet(int64_t nanoseconds) {
   if (nanoseconds == 0) return std::nullopt;
-  return absl::Nanoseconds(nanoseconds) > absl::Hours(24 * 365 * 100) ? absl::InfiniteDuration() : absl::Nanoseconds(nanoseconds);
+  const absl::Duration duration = absl::Nanoseconds(nanoseconds);
+  return duration > kLongestFiniteDuration ? absl::InfiniteDuration() : duration;
 }
 
 absl::Status NegativeTimeout() { return BadOption("a timeout is negative", "set a positive one, or BRAMAH_FOREVER"); }
@@ -48,10 +56,11 @@ absl::Status CheckFlags(uint64_t flags, uint64_t allowed) {
 
 absl::Status CheckSize(const void* given, size_t known_size) {
   const size_t size = *static_cast<const size_t*>(given);
-  if (size < known_size || size > kStructBytesMax || size % alignof(uint64_t) != 0)
-    return BadOption(absl::StrCat("a struct has the size ", size), "set its first field to sizeof the struct");
+  const bool is_plausible = size >= known_size && size <= kStructBytesMax && size % alignof(uint64_t) == 0;
+  if (!is_plausible) return BadOption(absl::StrCat("a struct has the size ", size), "set its first field to sizeof the struct");
   const auto* const bytes = static_cast<const char*>(given);
-  if (std::all_of(bytes + known_size, bytes + size, [](char byte) { return byte == 0; })) return absl::OkStatus();
+  const bool new_fields_are_zero = std::all_of(bytes + known_size, bytes + size, [](char byte) { return byte == 0; });
+  if (new_fields_are_zero) return absl::OkStatus();
   return StatusWith(absl::StatusCode::kUnimplemented, "unsupported", "a struct sets a field that this library does not know",
                     "upgrade libbramah-c");
 }
@@ -65,11 +74,11 @@ absl::StatusOr<Options> OptionsFrom(const bramah_options* given) {
                  .tls = TextOf(read->tls),
                  .timeout = DurationIfSet(read->timeout).value_or(Options().timeout),
                  .open_timeout = DurationIfSet(read->open_timeout),
-                 .cache = (read->flags & BRAMAH_CACHE) != 0,
+                 .cache = HasFlag(read->flags, BRAMAH_CACHE),
                  .takes_over = TextOf(read->takes_over),
-                 .former_is_gone = (read->flags & BRAMAH_FORMER_IS_GONE) != 0,
+                 .former_is_gone = HasFlag(read->flags, BRAMAH_FORMER_IS_GONE),
                  .cell = TextOf(read->cell),
-                 .only_stale = (read->flags & BRAMAH_ONLY_STALE) != 0,
+                 .only_stale = HasFlag(read->flags, BRAMAH_ONLY_STALE),
                  .lease = DurationIfSet(read->lease),
                  .proxies = ListOf(read->proxies),
                  .cell_id = TextOf(read->cell_id)};
@@ -80,19 +89,19 @@ absl::StatusOr<LockOptions> LockOptionsFrom(const bramah_lock_options* given) {
       ReadStruct(given, BRAMAH_SHARED | BRAMAH_TRY | BRAMAH_EPHEMERAL | BRAMAH_PARENTS);
   if (!read.ok()) return read.status();
   if (read->timeout < 0) return NegativeTimeout();
-  return LockOptions{.shared = (read->flags & BRAMAH_SHARED) != 0,
+  return LockOptions{.shared = HasFlag(read->flags, BRAMAH_SHARED),
                      .permits = static_cast<uint32_t>(std::min<uint64_t>(read->permits, UINT32_MAX)),
                      .lock_delay = absl::Nanoseconds(read->lock_delay),
-                     .timeout = (read->flags & BRAMAH_TRY) != 0 ? absl::ZeroDuration() : DurationIfSet(read->timeout),
-                     .ephemeral = (read->flags & BRAMAH_EPHEMERAL) != 0,
-                     .parents = (read->flags & BRAMAH_PARENTS) != 0};
+                     .timeout = HasFlag(read->flags, BRAMAH_TRY) ? absl::ZeroDuration() : DurationIfSet(read->timeout),
+                     .ephemeral = HasFlag(read->flags, BRAMAH_EPHEMERAL),
+                     .parents = HasFlag(read->flags, BRAMAH_PARENTS)};
 }
 
 absl::StatusOr<WriteOptions> WriteOptionsFrom(uint64_t flags, uint64_t generation) {
-  const bool compares = (flags & BRAMAH_COMPARE) != 0;
+  const bool compares = HasFlag(flags, BRAMAH_COMPARE);
   if (!compares && generation != 0) return BadOption("a generation is set, but BRAMAH_COMPARE is not", "add that flag");
   return WriteOptions{.generation = compares ? std::optional(generation) : std::nullopt,
-                      .parents = (flags & BRAMAH_PARENTS) != 0};
+                      .parents = HasFlag(flags, BRAMAH_PARENTS)};
 }
 
 }  // namespace bramah::c

@@ -1,4 +1,5 @@
-// How the operations of the C interface check what their callers pass.
+// Checks the arguments that a C program passes to the functions of bramah/c.h, and converts its structs to the options of the C++
+// library. A bad argument gives a failed call, and never a crash.
 #ifndef BRAMAH_BRAMAH_INTERNAL_C_ARGUMENTS_H_
 #define BRAMAH_BRAMAH_INTERNAL_C_ARGUMENTS_H_
 
@@ -10,46 +11,56 @@
 
 namespace bramah::c {
 
-// An argument that must not be NULL. An object must also be of this process, and contents must fit into a file.
+// An argument that must not be NULL, as CheckRequired sees it.
 struct Required {
+  // A text that ends with a NUL.
   Required(const char* its_name, const char* text) : name(its_name), missing(text == nullptr) {}
+  // Contents, which must fit into a file. `bytes` may be NULL if the length is 0.
   Required(const char* its_name, const void* bytes, size_t its_length)
       : name(its_name), missing(bytes == nullptr && its_length > 0), length(its_length) {}
+  // An object of the interface, which this process must have created.
   Required(const char* its_name, const OfProcess* object)
       : name(its_name), missing(object == nullptr), inherited(!missing && object->inherited()) {}
 
-  const char* name;
-  bool missing;
-  bool inherited = false;
-  size_t length = 0;
+  const char* name;        // The parameter's name in bramah/c.h, for the error message.
+  bool missing;            // The argument is NULL.
+  bool inherited = false;  // The object was created before a fork, by the parent.
+  size_t length = 0;       // The number of bytes of contents, and 0 for other arguments.
 };
 
+// Returns the error of the first argument that is inherited, too large or NULL.
 absl::Status CheckRequired(std::initializer_list<Required> arguments);
+// Returns kInvalidArgument if `flags` has a bit that `allowed` lacks.
 absl::Status CheckFlags(uint64_t flags, uint64_t allowed);
+// Returns a view of the caller's bytes, which is valid only until the operation returns.
 inline std::string_view BytesOf(const void* bytes, size_t length) { return {static_cast<const char*>(bytes), length}; }
 
 // Checks the size with which the caller's struct begins. A struct of a later release may be longer, if its new fields are zero.
 absl::Status CheckSize(const void* given, size_t known_size);
 
-// Returns a copy of the caller's struct, or the defaults if there is none.
+// Returns a copy of the caller's struct, or the defaults if `given` is NULL. Fails as CheckSize and CheckFlags do.
 template <class Struct>
 absl::StatusOr<Struct> ReadStruct(const Struct* given, uint64_t allowed_flags) {
   if (given == nullptr) return Struct{};
   absl::Status status = CheckSize(given, sizeof(Struct));
   if (status.ok()) status = CheckFlags(given->flags, allowed_flags);
-  return status.ok() ? absl::StatusOr<Struct>(*given) : status;
+  if (!status.ok()) return status;
+  return *given;
 }
 
+// OptionsFrom and LockOptionsFrom convert the caller's struct. They fail as ReadStruct does, and for a negative timeout.
 absl::StatusOr<Options> OptionsFrom(const bramah_options* given);
 absl::StatusOr<LockOptions> LockOptionsFrom(const bramah_lock_options* given);
 // Refuses a generation without BRAMAH_COMPARE, which would give an unconditional write.
 absl::StatusOr<WriteOptions> WriteOptionsFrom(uint64_t flags, uint64_t generation);
 
-// The body of an operation: returns `begin()` if the arguments are acceptable. The library throws only if memory is exhausted.
+// The body of each operation. Returns `begin()` if the arguments are acceptable, and a failed call otherwise. No exception may
+// reach C, so it returns null if one is thrown, which the library does only if memory is exhausted.
 template <class Begin>
 bramah_call* Operate(std::initializer_list<Required> arguments, const Begin& begin) try {
   const absl::Status status = CheckRequired(arguments);
-  return status.ok() ? begin() : Ended(status);
+  if (!status.ok()) return Ended(status);
+  return begin();
 } catch (const std::exception&) {
   return nullptr;
 }

@@ -13,7 +13,8 @@
 
 namespace bramah::c {
 
-// Its descriptor is readable exactly while it has a tag.
+// The tags of the calls that have ended, for the event loop of a C program. The queue's descriptor is readable exactly while the
+// queue has a tag. A TagQueue is thread-safe.
 class TagQueue {
  public:
   TagQueue() = default;
@@ -22,7 +23,8 @@ class TagQueue {
     if (fd_ >= 0) close(fd_);
   }
 
-  // ProcessNumber counts forks only from the first session on, and a queue may be older.
+  // Returns -1 in the child of a fork, or if no descriptor could be opened. The process id tells the child, because ProcessNumber
+  // counts forks only from the first session on, and a queue may be older.
   int fd() const { return process_ == getpid() ? fd_ : -1; }
 
   void Push(uint64_t tag) {
@@ -31,12 +33,16 @@ class TagQueue {
     if (tags_.size() == 1) eventfd_write(fd_, 1);
   }
 
+  // Removes and returns the oldest tag, or returns 0 if there is none.
   uint64_t Pop() {
     const std::lock_guard lock(mutex_);
     if (tags_.empty()) return 0;
     const uint64_t tag = tags_.front();
     tags_.pop_front();
-    if (eventfd_t count = 0; tags_.empty()) eventfd_read(fd_, &count);
+    if (tags_.empty()) {
+      eventfd_t count = 0;
+      eventfd_read(fd_, &count);  // Reading resets the counter, so that the descriptor is no longer readable.
+    }
     return tag;
   }
 
@@ -52,7 +58,10 @@ void Call::Finish(std::shared_ptr<const Outcome> outcome) {
   if (ended_) return;
   outcome_ = std::move(outcome);
   ended_ = true;
-  if (queue_ != nullptr) std::exchange(queue_, nullptr)->Push(tag_);
+  if (queue_ != nullptr) {
+    const std::shared_ptr<TagQueue> queue = std::exchange(queue_, nullptr);
+    queue->Push(tag_);
+  }
   lock.unlock();
   finished_.notify_all();
 }
@@ -83,19 +92,23 @@ bool LeavesOutcomeUnknown(const Explanation& error) {
 
 namespace {
 
-// These are made when the library is loaded, so that reading a call cannot fail, and they outlast all threads.
+// The outcomes of calls that have none of their own. They are allocated when the library is loaded, so that reading a call cannot
+// fail, and are never destroyed, so that they outlast all threads.
 const Outcome& kPendingOutcome = *new Outcome{.code = BRAMAH_PENDING};
 const Outcome& kInheritedOutcome = *new Outcome(OutcomeOf(InheritedByFork()));
 const Outcome& kNullOutcome = *new Outcome(OutcomeOf(StatusWith(absl::StatusCode::kInvalidArgument, "null_argument",
                                                                 "the call is NULL: it was cleared, or memory was exhausted",
                                                                 "pass a call that an operation has returned")));
 
+// Returns what the program reads from `call`, which may be NULL, unfinished or inherited.
 const Outcome& OutcomeIn(const bramah_call* call) {
   if (call == nullptr) return kNullOutcome;
   const Outcome* const outcome = call->call->outcome();
-  return outcome != nullptr ? *outcome : call->call->inherited() ? kInheritedOutcome : kPendingOutcome;
+  if (outcome != nullptr) return *outcome;
+  return call->call->inherited() ? kInheritedOutcome : kPendingOutcome;
 }
 
+// Returns null if the call's result has no such row or field.
 const Value* FindValue(const bramah_call* call, size_t row, int field) {
   const std::vector<Row>& rows = OutcomeIn(call).rows;
   if (row >= rows.size()) return nullptr;
@@ -104,6 +117,7 @@ const Value* FindValue(const bramah_call* call, size_t row, int field) {
   return found == rows[row].end() ? nullptr : &*found;
 }
 
+// Returns the object that the call owns, or null if it owns none of this type.
 template <class Object>
 Object* ObjectIn(const bramah_call* call) {
   const auto* const object = std::get_if<std::shared_ptr<Object>>(&OutcomeIn(call).object);
@@ -113,6 +127,7 @@ Object* ObjectIn(const bramah_call* call) {
 }  // namespace
 }  // namespace bramah::c
 
+// What the C program owns. The calls that will notify the queue share its tags, so the program may free it before they end.
 struct bramah_queue {
   const std::shared_ptr<bramah::c::TagQueue> tags = std::make_shared<bramah::c::TagQueue>();
 };
@@ -125,7 +140,7 @@ int bramah_call_wait(bramah_call* call, int64_t nanoseconds) {
   return OutcomeIn(call).code;
 }
 
-// A child leaves what it has inherited alone, because the parent still uses the descriptors.
+// The child of a fork does not free an inherited call, because the parent still uses the descriptors.
 void bramah_call_free(bramah_call* call) {
   if (call == nullptr || call->call->inherited()) return;
   if (call->call->outcome() == nullptr) {
@@ -180,7 +195,11 @@ uint64_t bramah_queue_next(bramah_queue* queue) { return bramah_queue_fd(queue) 
 
 int bramah_call_notify(bramah_call* call, bramah_queue* queue, uint64_t tag) try {
   if (tag == 0 || bramah_queue_fd(queue) < 0) return BRAMAH_INVALID_ARGUMENT;
-  OutcomeIn(call).code == BRAMAH_PENDING ? call->call->Notify(queue->tags, tag) : queue->tags->Push(tag);
+  if (OutcomeIn(call).code == BRAMAH_PENDING) {
+    call->call->Notify(queue->tags, tag);
+  } else {
+    queue->tags->Push(tag);
+  }
   return BRAMAH_OK;
 } catch (const std::bad_alloc&) {
   return BRAMAH_RESOURCE_EXHAUSTED;

@@ -9,19 +9,25 @@
 namespace bramah::c {
 namespace {
 
+// A batch may have kBatchPartsMax conditions, as many changes, BRAMAH_STEP_OTHERWISE, and as many changes after that.
+constexpr size_t kBatchStepsMax = 3 * kBatchPartsMax + 1;
+
+// Returns a call that has ended if `peek` finds the result in the cache, and otherwise starts `read`. A stale read skips `peek`.
 template <class T>
 bramah_call* StartRead(bramah_session* session, const char* path, uint64_t flags,
                        std::optional<absl::StatusOr<T>> (*peek)(const Session&, std::string_view),
                        Pending<T> (Session::*read)(std::string_view, const ReadOptions&)) {
   return Operate({{"session", session}, {"path", path}}, [&] {
     if (const absl::Status status = CheckFlags(flags, BRAMAH_STALE); !status.ok()) return Ended(status);
-    const std::optional<absl::StatusOr<T>> cached = flags == 0 ? peek(*session->session, path) : std::nullopt;
-    return cached.has_value() ? Ended(OutcomeOf(*cached))
-                              : Start((*session->session.*read)(path, {.stale = flags != 0}), kPlainly);
+    Session& open = *session->session;
+    const bool stale = (flags & BRAMAH_STALE) != 0;
+    const std::optional<absl::StatusOr<T>> cached = stale ? std::nullopt : peek(open, path);
+    if (cached.has_value()) return Ended(OutcomeOf(*cached));
+    return Start((open.*read)(path, {.stale = stale}), kDefaultDescribe);
   });
 }
 
-// `begin` gets the session, and returns the Pending of a change.
+// Starts a change of the node at `path`. `begin` gets the session, and returns the change's Pending. `describe` is as in Start.
 template <class Describe, class Begin>
 bramah_call* StartChange(bramah_session* session, const char* path, Describe describe, const Begin& begin) {
   return Operate({{"session", session}, {"path", path}}, [&] {
@@ -30,45 +36,63 @@ bramah_call* StartChange(bramah_session* session, const char* path, Describe des
   });
 }
 
-// `sequencer` is null if the write is not fenced.
+// Starts a write, which `sequencer` fences unless it is null.
 bramah_call* StartWrite(bramah_session* session, const char* sequencer, const char* path, std::string_view contents,
                         const bramah_write_options* options) {
   const absl::StatusOr<bramah_write_options> read = ReadStruct(options, BRAMAH_PARENTS | BRAMAH_COMPARE);
-  absl::StatusOr<WriteOptions> wanted = read.ok() ? WriteOptionsFrom(read->flags, read->generation) : read.status();
+  if (!read.ok()) return Ended(read.status());
+  absl::StatusOr<WriteOptions> wanted = WriteOptionsFrom(read->flags, read->generation);
   if (!wanted.ok()) return Ended(wanted.status());
   if (sequencer != nullptr) wanted->sequencer = sequencer;
   return StartChange(session, path, AsField(BRAMAH_FIELD_GENERATION),
                      [&](Session& open) { return open.WriteAsync(path, contents, *wanted); });
 }
 
-// The C++ recipes would empty the root before they fail.
+// Starts the removal of a tree, which `sequencer` fences unless it is null. The root is refused here, because the C++ recipes
+// would empty it before they fail.
 bramah_call* StartTreeRemoval(bramah_session* session, const char* sequencer, const char* path) {
   return StartChange(session, path, AsField(BRAMAH_FIELD_VALUE), [&](Session& open) {
-    if (ParseGlobalName(path).value_or(GlobalName()).path == "/")
-      return Failed<uint64_t>(nullptr, StatusOf(v1::ROOT_IS_PERMANENT, path));
+    const bool is_root = ParseGlobalName(path).value_or(GlobalName()).path == "/";
+    if (is_root) return Failed<uint64_t>(nullptr, StatusOf(v1::ROOT_IS_PERMANENT, path));
     return sequencer == nullptr ? RemoveTreeAsync(open, path) : RemoveTreeIfHeldAsync(open, path, sequencer);
   });
 }
 
+// Adds a step of the kind BRAMAH_STEP_IF_HELD, which has a lock, or else a sequencer.
 absl::Status AddFence(const bramah_step& step, Batch& batch) {
-  const absl::Status status =
-      CheckRequired({step.lock != nullptr ? Required("lock", step.lock) : Required("sequencer", step.sequencer)});
-  if (status.ok()) step.lock != nullptr ? batch.IfHeld(step.lock->lock) : batch.IfHeld(step.sequencer);
-  return status;
+  if (step.lock != nullptr) {
+    if (absl::Status status = CheckRequired({{"lock", step.lock}}); !status.ok()) return status;
+    batch.IfHeld(step.lock->lock);
+  } else {
+    if (absl::Status status = CheckRequired({{"sequencer", step.sequencer}}); !status.ok()) return status;
+    batch.IfHeld(step.sequencer);
+  }
+  return absl::OkStatus();
 }
 
-absl::Status AddStep(const bramah_step& step, Batch& batch) {
-  const uint64_t allowed =
-      (step.kind == BRAMAH_STEP_WRITE ? BRAMAH_COMPARE : 0) | (step.kind == BRAMAH_STEP_ADD ? BRAMAH_BOUNDED : 0);
-  if (absl::Status status = CheckFlags(step.flags, allowed); !status.ok()) return status;
-  if (step.kind == BRAMAH_STEP_IF_HELD) return AddFence(step, batch);
-  if (step.lock != nullptr || step.sequencer != nullptr)
+uint64_t FlagsAllowedIn(const bramah_step& step) {
+  if (step.kind == BRAMAH_STEP_WRITE) return BRAMAH_COMPARE;
+  if (step.kind == BRAMAH_STEP_ADD) return BRAMAH_BOUNDED;
+  return 0;
+}
+
+// Checks the fields of a step that is not a fence.
+absl::Status CheckStepFields(const bramah_step& step) {
+  if (step.lock != nullptr || step.sequencer != nullptr) {
     return BadOption("only BRAMAH_STEP_IF_HELD takes a lock or a sequencer", "add such a step, which fences the whole batch");
-  if (step.flags == 0 && (step.least != 0 || step.most != 0))
-    return BadOption("bounds are set, but BRAMAH_BOUNDED is not", "add that flag");
-  const char* const path = step.kind == BRAMAH_STEP_OTHERWISE ? "" : step.path;
-  if (absl::Status status = CheckRequired({{"path", path}, {"contents", step.contents, step.length}}); !status.ok())
-    return status;
+  }
+  const bool has_bounds = step.least != 0 || step.most != 0;
+  if (has_bounds && step.flags == 0) return BadOption("bounds are set, but BRAMAH_BOUNDED is not", "add that flag");
+  const char* const path = step.kind == BRAMAH_STEP_OTHERWISE ? "" : step.path;  // BRAMAH_STEP_OTHERWISE needs no path.
+  return CheckRequired({{"path", path}, {"contents", step.contents, step.length}});
+}
+
+// Adds `step` to `batch`, or returns what is wrong with its fields.
+absl::Status AddStep(const bramah_step& step, Batch& batch) {
+  if (absl::Status status = CheckFlags(step.flags, FlagsAllowedIn(step)); !status.ok()) return status;
+  if (step.kind == BRAMAH_STEP_IF_HELD) return AddFence(step, batch);
+  if (absl::Status status = CheckStepFields(step); !status.ok()) return status;
+  const char* const path = step.path;
   const std::string_view contents = BytesOf(step.contents, step.length);
   switch (step.kind) {
     case BRAMAH_STEP_IF_ABSENT: batch.IfAbsent(path); break;
@@ -85,6 +109,18 @@ absl::Status AddStep(const bramah_step& step, Batch& batch) {
       return options.status();
     }
     default: return BadOption("the kind of a step is unknown", "set it to a value of enum bramah_step_kind");
+  }
+  return absl::OkStatus();
+}
+
+// Adds the caller's array of steps to `batch`, up to the first bad one. The steps of a later release may be longer than those of
+// this one, so the size in the first step is the distance between them.
+absl::Status AddSteps(const bramah_step* steps, size_t count, Batch& batch) {
+  const auto* const bytes = reinterpret_cast<const char*>(steps);
+  for (size_t i = 0; i < count; ++i) {
+    const char* const step = bytes + i * steps->size;
+    if (absl::Status status = CheckSize(step, sizeof(bramah_step)); !status.ok()) return status;
+    if (absl::Status status = AddStep(*reinterpret_cast<const bramah_step*>(step), batch); !status.ok()) return status;
   }
   return absl::OkStatus();
 }
@@ -124,15 +160,15 @@ bramah_call* bramah_add(bramah_session* session, const char* path, int64_t delta
 }
 
 bramah_call* bramah_remove(bramah_session* session, const char* path) {
-  return StartChange(session, path, kPlainly, [&](Session& open) { return open.RemoveAsync(path); });
+  return StartChange(session, path, kDefaultDescribe, [&](Session& open) { return open.RemoveAsync(path); });
 }
 
 bramah_call* bramah_remove_if(bramah_session* session, const char* path, uint64_t generation) {
-  return StartChange(session, path, kPlainly, [&](Session& open) { return open.RemoveIfAsync(path, generation); });
+  return StartChange(session, path, kDefaultDescribe, [&](Session& open) { return open.RemoveIfAsync(path, generation); });
 }
 
 bramah_call* bramah_make_directories(bramah_session* session, const char* path) {
-  return StartChange(session, path, kPlainly, [&](Session& open) { return MakeDirectoriesAsync(open, path); });
+  return StartChange(session, path, kDefaultDescribe, [&](Session& open) { return MakeDirectoriesAsync(open, path); });
 }
 
 bramah_call* bramah_remove_tree(bramah_session* session, const char* path) { return StartTreeRemoval(session, nullptr, path); }
@@ -142,17 +178,14 @@ bramah_call* bramah_remove_tree_if_held(bramah_session* session, const char* seq
 }
 
 bramah_call* bramah_commit(bramah_session* session, const bramah_step* steps, size_t count) {
-  return Operate({{"session", session}, {"steps", steps, count == 0 ? 0U : 1U}}, [&] {
-    if (count > 3 * kBatchPartsMax + 1) return Ended(StatusOf(v1::TOO_MANY_PARTS, "the batch"));
+  // `steps` may be NULL only if there are none. Their true length is not passed, because the limit on contents does not apply.
+  const Required required_steps("steps", steps, count == 0 ? 0U : 1U);
+  return Operate({{"session", session}, required_steps}, [&] {
+    if (count > kBatchStepsMax) return Ended(StatusOf(v1::TOO_MANY_PARTS, "the batch"));
     Batch batch;
-    // The caller's steps may be longer than those of this release.
-    for (const auto* at = reinterpret_cast<const char*>(steps); count > 0; --count, at += steps->size) {
-      absl::Status status = CheckSize(at, sizeof(bramah_step));
-      if (status.ok()) status = AddStep(*reinterpret_cast<const bramah_step*>(at), batch);
-      if (!status.ok()) return Ended(status);
-    }
+    if (const absl::Status status = AddSteps(steps, count, batch); !status.ok()) return Ended(status);
     const bool changes = session->can_send();
-    return Start(batch.CommitAsync(*session->session), kPlainly, changes);
+    return Start(batch.CommitAsync(*session->session), kDefaultDescribe, changes);
   });
 }
 

@@ -9,12 +9,14 @@
 namespace bramah::c {
 namespace {
 
+// Returns an outcome that owns `lock`.
 Outcome OutcomeOfGrant(Lock lock) {
   const Row row = {{BRAMAH_FIELD_FENCE, lock.fence()}, {BRAMAH_FIELD_PERMIT, lock.permit()}};
   return {{row}, std::make_shared<bramah_lock>(std::move(lock))};
 }
 
-// The library drops a warning's callback when the lock is released. This then ends the call.
+// Ends the call of bramah_lock_warn_before. The callback of Lock::WarnBefore owns the Warning. The library drops that callback
+// when the lock is released, and the destructor then fails the call, unless Give has ended it before.
 class Warning {
  public:
   explicit Warning(std::shared_ptr<Call> call) : call_(std::move(call)) {}
@@ -36,19 +38,22 @@ extern "C" {
 bramah_call* bramah_acquire(bramah_session* session, const char* path, const bramah_lock_options* options) {
   return Operate({{"session", session}, {"path", path}}, [&] {
     const absl::StatusOr<LockOptions> wanted = LockOptionsFrom(options);
-    return wanted.ok() ? Start(session->session->AcquireAsync(path, *wanted), OutcomeOfGrant) : Ended(wanted.status());
+    if (!wanted.ok()) return Ended(wanted.status());
+    return Start(session->session->AcquireAsync(path, *wanted), OutcomeOfGrant);
   });
 }
 
 bramah_call* bramah_lead(bramah_session* session, const char* path, const char* address, const bramah_lock_options* options) {
   return Operate({{"session", session}, {"path", path}, {"address", address}}, [&] {
     const absl::StatusOr<LockOptions> wanted = LockOptionsFrom(options);
-    return wanted.ok() ? Start(LeadAsync(*session->session, path, address, *wanted), OutcomeOfGrant) : Ended(wanted.status());
+    if (!wanted.ok()) return Ended(wanted.status());
+    return Start(LeadAsync(*session->session, path, address, *wanted), OutcomeOfGrant);
   });
 }
 
 int64_t bramah_lock_certain_for(const bramah_lock* lock) {
-  return lock == nullptr || lock->inherited() ? 0 : absl::ToInt64Nanoseconds(lock->lock.certain_for());
+  if (lock == nullptr || lock->inherited()) return 0;
+  return absl::ToInt64Nanoseconds(lock->lock.certain_for());
 }
 
 bramah_call* bramah_lock_warn_before(bramah_lock* lock, int64_t before) {
@@ -62,7 +67,7 @@ bramah_call* bramah_lock_warn_before(bramah_lock* lock, int64_t before) {
 bramah_call* bramah_lock_write(bramah_lock* lock, const void* contents, size_t length) {
   return Operate({{"lock", lock}, {"contents", contents, length}}, [&] {
     const bool changes = Internal::HoldingOf(lock->lock)->handle->link->state() != SessionState::kEnded;
-    return Start(lock->lock.WriteAsync(BytesOf(contents, length)), kPlainly, changes);
+    return Start(lock->lock.WriteAsync(BytesOf(contents, length)), kDefaultDescribe, changes);
   });
 }
 
@@ -72,16 +77,17 @@ bramah_call* bramah_lock_sequencer(bramah_lock* lock) {
 }
 
 bramah_call* bramah_lock_release(bramah_lock* lock) {
-  return Operate({{"lock", lock}}, [&] { return Start(lock->lock.ReleaseAsync(), kPlainly); });
+  return Operate({{"lock", lock}}, [&] { return Start(lock->lock.ReleaseAsync(), kDefaultDescribe); });
 }
 
 bramah_call* bramah_check(bramah_session* session, const char* sequencer) {
   return Operate({{"session", session}, {"sequencer", sequencer}},
-                 [&] { return Start(session->session->CheckAsync(sequencer), kPlainly); });
+                 [&] { return Start(session->session->CheckAsync(sequencer), kDefaultDescribe); });
 }
 
 bramah_call* bramah_list_locks(bramah_session* session, const char* path) {
-  return Operate({{"session", session}, {"path", path}}, [&] { return Start(session->session->ListLocksAsync(path), kPlainly); });
+  return Operate({{"session", session}, {"path", path}},
+                 [&] { return Start(session->session->ListLocksAsync(path), kDefaultDescribe); });
 }
 
 }  // extern "C"

@@ -14,20 +14,26 @@
 namespace bramah::c {
 namespace {
 
-std::atomic<int> disposals = 0;  // So many sessions and keepers are freed, and not yet destroyed.
+// The number of sessions and keepers that the program has freed, and that the library's thread has not yet destroyed.
+std::atomic<int> disposals = 0;
 
-// Otherwise a program that frees its session and exits would keep its locks for the rest of the lease. Each end takes a second at
-// most.
+// The end of a session takes at most a second, so the process waits a little longer than that.
+constexpr int kDisposalWaitMilliseconds = 1'200;
+
+// Runs at the exit of the process. Without it, a program that frees its session and exits would keep its locks for the rest of
+// the lease.
 void AwaitDisposals() {
-  for (int waits = 0; disposals > 0 && waits < 1'200; ++waits) absl::SleepFor(absl::Milliseconds(1));
+  for (int waits = 0; disposals > 0 && waits < kDisposalWaitMilliseconds; ++waits) absl::SleepFor(absl::Milliseconds(1));
 }
 
-// On the library's thread: calls `end`, and destroys `object` when that has a result.
+// Returns at once. The library's thread then calls `end`, and destroys `object` when `end` has its result.
 void Dispose(Loop& loop, std::shared_ptr<void> object, std::function<Pending<void>()> end) {
   static pthread_once_t once = PTHREAD_ONCE_INIT;
   pthread_once(&once, [] {
+    // The child of a fork lacks the thread that would finish its parent's disposals.
     pthread_atfork(nullptr, nullptr, [] { disposals = 0; });
-    std::atexit(AwaitDisposals);  // It runs before the library stops its thread, which was arranged earlier.
+    // Exit handlers run in reverse order, so this one runs before the earlier one that stops the library's thread.
+    std::atexit(AwaitDisposals);
   });
   ++disposals;
   loop.PostBeforeReads([object = std::move(object), end = std::move(end)]() mutable {
@@ -50,14 +56,15 @@ void LatestValue::Set(Outcome value, bool last) {
 }
 
 void LatestValue::Stop() {
-  Set(OutcomeOf(
-          StatusWith(absl::StatusCode::kCancelled, "cancelled", "this program stopped the watch or its keeper", "start another")),
-      /*last=*/true);
+  const absl::Status stopped =
+      StatusWith(absl::StatusCode::kCancelled, "cancelled", "this program stopped the watch or its keeper", "start another");
+  Set(OutcomeOf(stopped), /*last=*/true);
 }
 
 bramah_call* LatestValue::Next(uint64_t after) {
   auto made = std::make_unique<bramah_call>();
   const std::lock_guard lock(mutex_);
+  // The last value ends every call, also one of a reader that has seen it before.
   readers_.push_back({made->call, std::min(after, BRAMAH_LAST - 1)});
   ServeReaders();
   return made.release();
@@ -66,9 +73,10 @@ bramah_call* LatestValue::Next(uint64_t after) {
 void LatestValue::ServeReaders() {
   std::erase_if(readers_, [this](const Reader& reader) {
     const std::shared_ptr<Call> call = reader.call.lock();
-    const bool due = call != nullptr && value_ != nullptr && value_->version > reader.after;
+    if (call == nullptr) return true;
+    const bool due = value_ != nullptr && value_->version > reader.after;
     if (due) call->Finish(value_);
-    return due || call == nullptr;
+    return due;
   });
 }
 
@@ -77,7 +85,9 @@ void LatestValue::ServeReaders() {
 bramah_session::~bramah_session() {
   const std::shared_ptr<bramah::Loop> loop = bramah::Internal::LinkOf(*session)->loop();
   auto end = [link = bramah::Internal::LinkOf(*session), kept = kept] {
-    return kept ? bramah::Failed<void>(nullptr, absl::OkStatus()) : bramah::EndSession(link, link->UntilGone());
+    // A keeper's session goes on. Given an OK status, Failed returns a Pending that has succeeded.
+    if (kept) return bramah::Failed<void>(nullptr, absl::OkStatus());
+    return bramah::EndSession(link, link->UntilGone());
   };
   bramah::c::Dispose(*loop, std::move(session), std::move(end));
 }
@@ -92,7 +102,11 @@ bramah_keeper::~bramah_keeper() {
 void bramah_keeper::Adopt(const std::shared_ptr<bramah::c::LatestValue>& value) {
   const std::lock_guard lock(mutex_);
   std::erase_if(watches_, [](const auto& watch) { return watch.expired(); });
-  stopped_ ? value->Stop() : watches_.push_back(value);
+  if (stopped_) {
+    value->Stop();
+  } else {
+    watches_.push_back(value);
+  }
 }
 
 void bramah_keeper::StopWatches() {
@@ -109,5 +123,6 @@ bramah_member::~bramah_member() {
 
 void bramah_watch::Stop() {
   latest->Stop();
-  if (!stopped_.exchange(true)) subscription_.reset();
+  const bool was_stopped = stopped_.exchange(true);
+  if (!was_stopped) subscription_.reset();
 }

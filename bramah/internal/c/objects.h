@@ -1,4 +1,5 @@
-// The objects that calls of the C interface own.
+// The sessions, keepers, locks, members and watches of the C interface. Each wraps an object of the C++ library, and belongs to
+// the call that created it. No destructor waits for the cell, because bramah_call_free must not block.
 #ifndef BRAMAH_BRAMAH_INTERNAL_C_OBJECTS_H_
 #define BRAMAH_BRAMAH_INTERNAL_C_OBJECTS_H_
 
@@ -14,85 +15,99 @@
 
 namespace bramah::c {
 
-// The latest value of a watch, and the calls that wait for a newer one. It is thread-safe.
+// The latest value of a watch, and the calls that wait for a newer one. A LatestValue is thread-safe.
 class LatestValue {
  public:
-  // Does nothing after the `last` value.
+  // Replaces the value, gives it the next version, and ends the calls that wait for it. Does nothing once a value was `last`.
   void Set(Outcome value, bool last);
-  // Makes it the last value that the program has stopped the watch.
+  // Sets a last value, which says that the program has stopped the watch.
   void Stop();
+  // Returns a new call that ends with the value as soon as that has a version above `after`, or is the last. The caller owns it.
   bramah_call* Next(uint64_t after);
 
  private:
+  // A call of Next that has not ended.
   struct Reader {
-    std::weak_ptr<Call> call;
-    uint64_t after = 0;
+    std::weak_ptr<Call> call;  // Expires when the program frees the call.
+    uint64_t after = 0;        // The call waits for a version above this one.
   };
+
+  // Ends the calls for which the value is new, and forgets them and the freed ones. REQUIRES: `mutex_` is held.
   void ServeReaders();
 
-  std::mutex mutex_;
-  std::shared_ptr<const Outcome> value_;
+  std::mutex mutex_;                      // Guards the fields below.
+  std::shared_ptr<const Outcome> value_;  // Null before the first value.
   std::vector<Reader> readers_;
 };
 
 }  // namespace bramah::c
 
-// The destructors of Session and SessionKeeper wait for the cell, so these two leave them to the library's thread.
+// A session. The destructor of Session waits for the cell, so this struct's destructor leaves that to the library's thread.
 struct bramah_session : bramah::c::OfProcess {
   bramah_session(std::shared_ptr<bramah::Session> its_session, bool of_keeper)
       : session(std::move(its_session)), kept(of_keeper) {}
   bramah_session(const bramah_session&) = delete;
   ~bramah_session();
-  // A change that begins while this is false certainly has no effect.
+
+  // Returns false once the session has ended. A change that begins after that certainly has no effect.
   bool can_send() const { return session->state() != bramah::SessionState::kEnded; }
 
   std::shared_ptr<bramah::Session> session;
-  const bool kept;  // A keeper decides when it ends.
+  const bool kept;  // The session belongs to a keeper, so the destructor does not end it.
 };
 
+// A keeper of sessions. Its destructor leaves the waiting for the cell to the library's thread, as that of a session does.
 struct bramah_keeper : bramah::c::OfProcess {
   explicit bramah_keeper(bramah::SessionKeeper started) : keeper(std::make_shared<bramah::SessionKeeper>(std::move(started))) {}
   bramah_keeper(const bramah_keeper&) = delete;
   ~bramah_keeper();
-  // A keeper that ends tells its subscriptions nothing, so it stops their values itself.
+
+  // Registers the value of a watch for StopWatches, or stops it at once if StopWatches has been called.
   void Adopt(const std::shared_ptr<bramah::c::LatestValue>& value);
+  // Gives each registered watch its last value. A SessionKeeper that ends does not notify its subscriptions, so their readers
+  // would otherwise wait for ever.
   void StopWatches();
 
   std::shared_ptr<bramah::SessionKeeper> keeper;
 
  private:
-  std::mutex mutex_;
-  std::vector<std::weak_ptr<bramah::c::LatestValue>> watches_;
-  bool stopped_ = false;
+  std::mutex mutex_;                                            // Guards the fields below.
+  std::vector<std::weak_ptr<bramah::c::LatestValue>> watches_;  // The values that Adopt has registered.
+  bool stopped_ = false;                                        // StopWatches has been called.
 };
 
+// A lock that was granted. The destructor releases it.
 struct bramah_lock : bramah::c::OfProcess {
   explicit bramah_lock(bramah::Lock acquired) : lock(std::move(acquired)) {}
 
   bramah::Lock lock;
 };
 
+// A member of a group. The destructor removes its file, unless the program has asked for that already.
 struct bramah_member : bramah::c::OfProcess {
   explicit bramah_member(bramah::Handle joined) : file(std::move(joined)) {}
   bramah_member(const bramah_member&) = delete;
   ~bramah_member();
 
-  bramah::Handle file;
-  std::atomic<bool> left = false;
+  bramah::Handle file;             // The member's file in the group's directory.
+  std::atomic<bool> left = false;  // The program has called bramah_member_leave.
 };
 
+// A watch: a subscription of the C++ library whose callback stores each value in `latest`.
 struct bramah_watch : bramah::c::OfProcess {
   bramah_watch(std::shared_ptr<bramah::c::LatestValue> value, bramah::Subscription subscription)
       : latest(std::move(value)), subscription_(std::move(subscription)) {}
   bramah_watch(const bramah_watch&) = delete;
   ~bramah_watch() { Stop(); }
+
+  // Sets the last value, and ends the subscription. Any thread may call it, any number of times.
   void Stop();
 
   const std::shared_ptr<bramah::c::LatestValue> latest;
 
  private:
-  std::optional<bramah::Subscription> subscription_;
-  std::atomic<bool> stopped_ = false;
+  std::optional<bramah::Subscription> subscription_;  // Empty after Stop.
+  std::atomic<bool> stopped_ = false;                 // Ensures that only one thread resets `subscription_`.
 };
 
 #endif  // BRAMAH_BRAMAH_INTERNAL_C_OBJECTS_H_

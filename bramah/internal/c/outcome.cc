@@ -3,6 +3,13 @@
 namespace bramah::c {
 namespace {
 
+bramah_state StateForC(SessionState state) {
+  if (state == SessionState::kActive) return BRAMAH_STATE_ACTIVE;
+  if (state == SessionState::kJeopardy) return BRAMAH_STATE_JEOPARDY;
+  return BRAMAH_STATE_ENDED;
+}
+
+// Returns the row of a lock's holder or waiter.
 Row RowOf(const LockParty& party, bool waits) {
   return {{BRAMAH_FIELD_WAITS, waits},
           {BRAMAH_FIELD_SESSION, party.session},
@@ -63,10 +70,7 @@ Outcome OutcomeOf(const Leader& leader) {
 }
 
 Outcome OutcomeOf(const SessionStatus& status) {
-  const bramah_state state = status.state == SessionState::kActive     ? BRAMAH_STATE_ACTIVE
-                             : status.state == SessionState::kJeopardy ? BRAMAH_STATE_JEOPARDY
-                                                                       : BRAMAH_STATE_ENDED;
-  return {{Row{{BRAMAH_FIELD_STATE, uint64_t{state}},
+  return {{Row{{BRAMAH_FIELD_STATE, uint64_t{StateForC(status.state)}},
                {BRAMAH_FIELD_LEFT, status.left},
                {BRAMAH_FIELD_WHY, status.why},
                {BRAMAH_FIELD_LATE, status.late},

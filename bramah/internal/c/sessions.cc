@@ -9,21 +9,26 @@
 namespace bramah::c {
 namespace {
 
-// A session's subscription ends with any error but kNotFound, or with the session. A keeper's is retried.
+// Returns whether no value follows `value` in a subscription of `Source`, which is Session or SessionKeeper. A session's
+// subscription ends with the session, or with any error but kNotFound. A keeper retries after each error that is not final.
 template <class Source, class T>
 bool IsLastValue(const T& value) {
-  constexpr bool kRetries = std::is_same_v<Source, SessionKeeper>;
+  constexpr bool kIsKeeper = std::is_same_v<Source, SessionKeeper>;
   if constexpr (std::is_same_v<T, SessionStatus>) {
-    return !kRetries && value.state == SessionState::kEnded;
+    return !kIsKeeper && value.state == SessionState::kEnded;
+  } else if constexpr (kIsKeeper) {
+    return IsFinal(value.status());
   } else {
-    return kRetries ? IsFinal(value.status()) : !value.ok() && !absl::IsNotFound(value.status());
+    return !value.ok() && !absl::IsNotFound(value.status());
   }
 }
 
+// Returns a call that has succeeded, and owns a new watch.
 bramah_call* EndedWithWatch(std::shared_ptr<LatestValue> latest, Subscription subscription) {
   return Ended(Outcome{.object = std::make_shared<bramah_watch>(std::move(latest), std::move(subscription))});
 }
 
+// Follows a bramah_subject in a Session or a SessionKeeper. Returns a call that owns the watch, whose values go to `latest`.
 template <class Source>
 bramah_call* FollowIn(Source& source, int subject, const char* path, const std::shared_ptr<LatestValue>& latest) {
   const auto tell = [latest](const auto& value) { latest->Set(OutcomeOf(value), IsLastValue<Source>(value)); };
@@ -46,14 +51,14 @@ bramah_call* bramah_open(const bramah_options* options) {
     const absl::StatusOr<Options> wanted = OptionsFrom(options);
     if (!wanted.ok()) return Ended(wanted.status());
     return Start(Session::OpenAsync(*wanted), [](Session opened) {
-      return Outcome{.object =
-                         std::make_shared<bramah_session>(std::make_shared<Session>(std::move(opened)), /*of_keeper=*/false)};
+      auto session = std::make_shared<Session>(std::move(opened));
+      return Outcome{.object = std::make_shared<bramah_session>(std::move(session), /*of_keeper=*/false)};
     });
   });
 }
 
 bramah_call* bramah_close(bramah_session* session) {
-  return Operate({{"session", session}}, [&] { return Start(session->session->CloseAsync(), kPlainly); });
+  return Operate({{"session", session}}, [&] { return Start(session->session->CloseAsync(), kDefaultDescribe); });
 }
 
 bramah_call* bramah_abandon(bramah_session* session) {
@@ -67,9 +72,10 @@ bramah_call* bramah_status(bramah_session* session) {
   return Operate({{"session", session}}, [&] {
     const Session& open = *session->session;
     Outcome outcome = OutcomeOf(open.status());
-    outcome.rows[0].insert(
-        outcome.rows[0].end(),
-        {{BRAMAH_FIELD_SESSION, open.id()}, {BRAMAH_FIELD_TOKEN, open.token()}, {BRAMAH_FIELD_CELL_ID, open.cell_id()}});
+    Row& row = outcome.rows[0];
+    row.emplace_back(BRAMAH_FIELD_SESSION, open.id());
+    row.emplace_back(BRAMAH_FIELD_TOKEN, open.token());
+    row.emplace_back(BRAMAH_FIELD_CELL_ID, open.cell_id());
     return Ended(std::move(outcome));
   });
 }
@@ -90,27 +96,28 @@ void bramah_watch_stop(bramah_watch* watch) {
 bramah_call* bramah_join(bramah_session* session, const char* directory, const char* name, const void* contents, size_t length) {
   return Operate({{"session", session}, {"directory", directory}, {"name", name}, {"contents", contents, length}}, [&] {
     const bool changes = session->can_send();
-    return Start(
-        JoinAsync(*session->session, directory, name, BytesOf(contents, length)),
-        [](Handle file) { return Outcome{.object = std::make_shared<bramah_member>(std::move(file))}; }, changes);
+    const auto describe = [](Handle file) { return Outcome{.object = std::make_shared<bramah_member>(std::move(file))}; };
+    return Start(JoinAsync(*session->session, directory, name, BytesOf(contents, length)), describe, changes);
   });
 }
 
 bramah_call* bramah_member_leave(bramah_member* member) {
   return Operate({{"member", member}}, [&] {
     member->left = true;
-    // Closing the handle would give the removal up, so it outlives the member.
+    // The callback keeps a copy of the handle, which may outlive the member, because closing it would abort the removal.
     const Pending<void>::Promise promise;
     member->file.RemoveAsync().Then([promise, file = member->file](const absl::Status& removed) { promise.Set(removed); });
-    return Start(Pending<void>(promise), kPlainly);
+    return Start(Pending<void>(promise), kDefaultDescribe);
   });
 }
 
 bramah_call* bramah_keeper_start(const bramah_options* options) {
   return Operate({}, [&] {
     const absl::StatusOr<Options> wanted = OptionsFrom(options);
-    absl::StatusOr<SessionKeeper> keeper = wanted.ok() ? SessionKeeper::Start(*wanted) : wanted.status();
-    return keeper.ok() ? Ended(Outcome{.object = std::make_shared<bramah_keeper>(*std::move(keeper))}) : Ended(keeper.status());
+    if (!wanted.ok()) return Ended(wanted.status());
+    absl::StatusOr<SessionKeeper> keeper = SessionKeeper::Start(*wanted);
+    if (!keeper.ok()) return Ended(keeper.status());
+    return Ended(Outcome{.object = std::make_shared<bramah_keeper>(*std::move(keeper))});
   });
 }
 
@@ -143,7 +150,7 @@ bramah_call* bramah_keeper_join(bramah_keeper* keeper, const char* directory, co
 bramah_call* bramah_keeper_stop(bramah_keeper* keeper) {
   return Operate({{"keeper", keeper}}, [&] {
     keeper->StopWatches();
-    return Start(Internal::KeeperOf(*keeper->keeper)->Stop(), kPlainly);
+    return Start(Internal::KeeperOf(*keeper->keeper)->Stop(), kDefaultDescribe);
   });
 }
 
