@@ -84,8 +84,8 @@ auto Ending(const std::shared_ptr<SessionLink>& link, const CallOrder::Turn& tur
 }
 
 // Calls `start(turn, arguments...)` when the session's earlier calls on `paths` allow it. `start` sees to it that the turn ends.
-// It is not called if the call of `promise` is cancelled, or the session closed, while it waits. Only a call that waits copies
-// `arguments`.
+// `start` is not called if the call of `promise` is cancelled, or the session closed, while that call waits. Only a call that
+// waits copies `arguments`.
 template <class Promise, class Start, class... Arguments>
 void InTurn(const std::shared_ptr<SessionLink>& link, CallOrder::Paths paths, CallOrder::Access access, const Promise& promise,
             Start&& start, const Arguments&... arguments) {
@@ -93,7 +93,8 @@ void InTurn(const std::shared_ptr<SessionLink>& link, CallOrder::Paths paths, Ca
   if (CallOrder::IsDue(turn)) return start(turn, arguments...);
   const CallOrder::Start later = [link, turn, promise, start = std::forward<Start>(start), arguments...]() mutable {
     if (link->closed()) promise.Set(StatusOf(v1::CANCELLED, "the call"));
-    promise.done() ? EndTurn(link, turn) : start(turn, arguments...);
+    if (promise.done()) return EndTurn(link, turn);
+    start(turn, arguments...);
   };
   if (!link->order().Defer(turn, later)) link->Run(later);
 }
@@ -114,7 +115,11 @@ std::optional<absl::StatusOr<T>> Peek(const SessionLink& link, const client::Cac
                                       T (*read)(const v1::Outcome&)) {
   std::optional<absl::StatusOr<T>> result;
   link.PeekCache(query, [&](const v1::Outcome& cached) {
-    cached.code() == v1::OK ? result.emplace(read(cached)) : result.emplace(StatusOf(cached.code(), name, ActOf(query.kind)));
+    if (cached.code() == v1::OK) {
+      result.emplace(read(cached));
+    } else {
+      result.emplace(StatusOf(cached.code(), name, ActOf(query.kind)));
+    }
   });
   return result;
 }

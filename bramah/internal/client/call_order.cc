@@ -99,7 +99,8 @@ bool CallOrder::Defer(const Turn& turn, const Start& start) {
 std::vector<CallOrder::Start> CallOrder::Leave(const Turn& turn) {
   if (turn == nullptr) return {};
   const std::lock_guard lock(mutex_);
-  if (--turn->calls > 0) return {};
+  --turn->calls;
+  if (turn->calls > 0) return {};
   for (Node* const node : turn->nodes) {
     if (node->latest != turn) continue;
     node->latest = nullptr;
@@ -108,7 +109,8 @@ std::vector<CallOrder::Start> CallOrder::Leave(const Turn& turn) {
   idle_ = root_.latest == nullptr && root_.children.empty();
   std::vector<Start> due;
   for (const Turn& next : std::exchange(turn->successors, {})) {
-    if (--next->blockers > 0) continue;
+    --next->blockers;
+    if (next->blockers > 0) continue;
     for (Start& start : std::exchange(next->deferred, {})) due.push_back(std::move(start));
   }
   return due;

@@ -14,7 +14,8 @@ void Callbacks::Run(std::function<void()> callback) {
   std::unique_lock lock(mutex_);
   if (closed_) return;
   queue_.push_back(std::move(callback));
-  if (std::exchange(draining_, true)) return;
+  if (draining_) return;
+  draining_ = true;
   submits_ = executor_ != nullptr && OnLibraryThread();
   lock.unlock();
   const std::shared_ptr<Callbacks> self = shared_from_this();  // a callback may drop the last other reference

@@ -33,8 +33,13 @@ std::optional<std::vector<std::string>> WordsOfLine(const std::string& line) {
       continue;
     }
     const bool goes_on = words.size() > 1 && (c == '=' || c == ',' || words.back().ends_with('=') || words.back().ends_with(','));
-    if (std::exchange(apart, false) && !goes_on) words.emplace_back();
-    c == '"' ? void(quoted = !quoted) : words.back().push_back(c);
+    if (apart && !goes_on) words.emplace_back();
+    apart = false;
+    if (c == '"') {
+      quoted = !quoted;
+    } else {
+      words.back().push_back(c);
+    }
   }
   return quoted ? std::nullopt : std::optional(words);
 }
@@ -56,7 +61,11 @@ std::optional<BadLine> TakeSetting(const std::string& key, const std::string& va
     const auto odd = std::find_if(list.endpoints.begin(), list.endpoints.end(), is_setting);
     const std::string& malformed = odd == list.endpoints.end() ? list.malformed : *odd;
     if (!malformed.empty()) return BadLine{"'" + malformed + "' is not an endpoint", "write a comma-separated list of host:port"};
-    (key == "endpoints" ? cell.endpoints : cell.proxies) = list.endpoints;
+    if (key == "endpoints") {
+      cell.endpoints = list.endpoints;
+    } else {
+      cell.proxies = list.endpoints;
+    }
   }
   return std::nullopt;
 }
@@ -74,11 +83,13 @@ std::optional<BadLine> TakeCell(const std::vector<std::string>& words, CellList&
   std::set<std::string> keys;
   for (auto word = words.begin() + 1; word != words.end(); ++word) {
     const auto [key, value] = std::pair<std::string, std::string>(absl::StrSplit(*word, absl::MaxSplits('=', 1)));
-    if (!keys.insert(key).second) return BadLine{"'" + key + "' is given twice", "keep one"};
+    if (keys.contains(key)) return BadLine{"'" + key + "' is given twice", "keep one"};
+    keys.insert(key);
     if (*word != "local") {
       if (std::optional<BadLine> bad = TakeSetting(key, value, cell)) return bad;
-    } else if (const std::string former = std::exchange(list.local, name); !former.empty()) {
-      return BadLine{"'" + former + "' is already marked local", "mark one cell"};
+    } else {
+      const std::string former = std::exchange(list.local, name);
+      if (!former.empty()) return BadLine{"'" + former + "' is already marked local", "mark one cell"};
     }
   }
   if (cell.endpoints.empty() && cell.proxies.empty()) return BadLine{"the cell '" + name + "' has no endpoints", kLineOfCell};

@@ -45,7 +45,10 @@ class Loop {
   bool inherited() const { return process_ != ProcessNumber(); }
   virtual void Post(std::function<void()> work) = 0;
   // The same, but who is on its thread need not wait for his turn.
-  void Do(std::function<void()> work) { RunsAtOnce() ? work() : Post(std::move(work)); }
+  void Do(std::function<void()> work) {
+    if (RunsAtOnce()) return work();
+    Post(std::move(work));
+  }
   // Like Post, for work that may begin a change. No cache hit on a caller's thread overtakes it [D-105].
   void PostBeforeReads(std::function<void()> work);
   // Whether such work has not yet ended.

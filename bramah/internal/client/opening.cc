@@ -39,7 +39,11 @@ absl::StatusOr<net_real::ClientOptions> ClientOptionsOf(const Options& options) 
   if (!malformed.empty())
     return StatusWith(absl::StatusCode::kInvalidArgument, "", "'" + malformed + "' is not an endpoint", "write host:port");
   wanted.endpoints = list.endpoints;
-  (wanted.endpoints.empty() ? wanted.endpoints : wanted.proxies) = proxies.endpoints;
+  if (wanted.endpoints.empty()) {
+    wanted.endpoints = proxies.endpoints;
+  } else {
+    wanted.proxies = proxies.endpoints;
+  }
   if (wanted.endpoints.empty()) {
     return StatusWith(absl::StatusCode::kInvalidArgument, "no_endpoints", "no endpoints were given",
                       "pass endpoints, or set BRAMAH_ENDPOINTS");

@@ -37,10 +37,10 @@ std::thread StartWithoutSignals(Run run) {
 bool RealLoop::IsHere() { return on_loop; }
 int ProcessNumber() { return forks.load(std::memory_order_relaxed); }
 
-// Those whose thread has not ended. At the end of the process no thread may use what is being destroyed.
+// The loops whose thread has not ended. At the end of the process no thread may use what is being destroyed.
 class RealLoop::Living {
  public:
-  // Itself it is never destroyed: an object of the program may be, and have a session, after everything here.
+  // The instance is never destroyed, because an object of the program that has a session may be destroyed after everything here.
   static Living& Get() {
     static Living* const living = new Living;
     static const struct Hooks {
@@ -138,7 +138,11 @@ void RealLoop::Delete(RealLoop* loop) {
     delete loop;
     Living::Get().Ended();
   };
-  on_loop ? std::thread(end).detach() : end();
+  if (on_loop) {
+    std::thread(end).detach();
+  } else {
+    end();
+  }
 }
 
 void RealLoop::Post(std::function<void()> work) {

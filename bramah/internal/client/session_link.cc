@@ -88,7 +88,8 @@ void SessionLink::AvoidReadsByPath() { reads_by_path_from_ = loop_->Now() + kUpg
 
 void SessionLink::UnansweredCall::Answer(const OutcomeView& result) const {
   const bool as_it_is = raw || !result.ok() || result->code() == v1::OK;
-  as_it_is ? heard(result) : heard(StatusOf(result->code(), name, ActOf(kind)));
+  if (as_it_is) return heard(result);
+  heard(StatusOf(result->code(), name, ActOf(kind)));
 }
 
 void SessionLink::Answer(UnansweredCalls::iterator at, const OutcomeView& result) { asked_.extract(at).mapped().Answer(result); }
@@ -109,7 +110,7 @@ void SessionLink::GiveUp(bool only_search) {
   });
 }
 
-// One alarm for all: most questions are answered long before, and whoever asks often would pay for each.
+// All calls share one alarm. Most are answered long before their deadline, and a frequent caller would pay for an alarm each.
 void SessionLink::LimitTo(Time until) {
   if (until >= limit_) return;
   limit_ = until;
@@ -119,7 +120,8 @@ void SessionLink::LimitTo(Time until) {
 void SessionLink::EndLate() {
   limit_ = kNever;
   ForEachAsked([this](UnansweredCalls::iterator at) {
-    at->second.until <= loop_->Now() ? Answer(at, Meaning(at->second, v1::TIMED_OUT)) : LimitTo(at->second.until);
+    if (at->second.until <= loop_->Now()) return Answer(at, Meaning(at->second, v1::TIMED_OUT));
+    LimitTo(at->second.until);
   });
 }
 
@@ -171,7 +173,8 @@ void SessionLink::OnOutcome(uint64_t number, v1::CommandKind kind, const v1::Out
   // would fail as if the call had started after the close.
   if (number < closed_by_ && kind != v1::END_SESSION) return Answer(at, Cancelled());
   const bool said = outcome.code() != v1::MIXED_CELLS && outcome.code() != v1::UNAVAILABLE;
-  said ? Answer(at, outcome) : Answer(at, Meaning(at->second, outcome.code()));
+  if (said) return Answer(at, outcome);
+  Answer(at, Meaning(at->second, outcome.code()));
 }
 
 bool SessionLink::Serves(v1::CommandKind kind) const { return (RowOf(kind).feature & ~features_) == 0; }
@@ -189,7 +192,8 @@ void SessionLink::StartPostponed() {
         return link->Run(link->IfAlive(&SessionLink::StartPostponed));
       }
       link->background_.waiting.push_front(std::move(*next));
-      if (std::exchange(link->background_.crowded, true)) return;
+      if (link->background_.crowded) return;
+      link->background_.crowded = true;
       link->After(kCrowdedPause, [self = link.get()] {
         self->background_.crowded = false;
         self->StartPostponed();

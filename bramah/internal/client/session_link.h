@@ -36,7 +36,7 @@ namespace bramah {
 // For how long a question may take.
 struct Deadline {
   Time at = kNever;
-  // It is the library's own: it waits for room among the calls of the session, and leaves most of that to the program.
+  // The call is the library's own: it waits for room among the calls of the session, and leaves most of that to the program.
   bool background = false;
 };
 inline constexpr Deadline kInBackground{kNever, true};
@@ -174,7 +174,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   struct BackgroundCalls {
     std::deque<Postponed> waiting;  // These calls wait for room.
     size_t under_way = 0;
-    bool crowded = false;  // One was refused a moment ago.
+    bool crowded = false;  // A background call was refused with LIMIT_REACHED a moment ago.
   };
   struct Closes {
     std::deque<uint64_t> waiting;  // These handles wait for room.

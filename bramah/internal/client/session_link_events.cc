@@ -72,7 +72,8 @@ uint64_t SessionLink::ListenToState(std::function<void(const SessionStatus&)> li
 
 void SessionLink::TellState() {
   const SessionStatus now = status();
-  if (std::exchange(told_state_, now.state) == now.state) return;
+  if (told_state_ == now.state) return;
+  told_state_ = now.state;
   for (const auto& [number, listener] : std::map(state_listeners_)) {
     if (state_listeners_.contains(number)) listener(now);
   }
@@ -85,7 +86,9 @@ void SessionLink::After(Duration wait, std::function<void()> work) {
   Loop::Alarm& alarm = *(parts_->alarms[number] = loop_->MakeAlarm());
   alarm.Set(loop_->Now() + wait, [weak = weak_from_this(), number, work = std::move(work)] {
     const std::shared_ptr<SessionLink> link = weak.lock();
-    if (link != nullptr && link->parts_->alarms.erase(number) > 0) work();
+    if (link == nullptr) return;
+    const bool was_set = link->parts_->alarms.erase(number) > 0;
+    if (was_set) work();
   });
 }
 

@@ -16,7 +16,7 @@ struct SessionToken {
   friend bool operator==(const SessionToken&, const SessionToken&) = default;
 };
 
-// One line of text with its end, and back; nothing if it is not what FormatToken makes.
+// FormatToken returns one line of text with its end. ParseToken returns nothing for text that FormatToken does not make.
 std::string FormatToken(const SessionToken& token);
 std::optional<SessionToken> ParseToken(const std::string& text);
 // The same of what a program has passed on: perhaps without the end of the line, perhaps as "id-nonce-nonce", which the library

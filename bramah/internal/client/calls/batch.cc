@@ -96,7 +96,8 @@ struct Batch::State {
   }
 
   void Change(v1::Command change, std::string name) {
-    *(otherwise ? command.add_otherwise() : command.add_parts()) = std::move(change);
+    v1::Command* const added = otherwise ? command.add_otherwise() : command.add_parts();
+    *added = std::move(change);
     latest = otherwise ? &State::others : &State::parts;
     (this->*latest).push_back(std::move(name));
   }
@@ -109,9 +110,11 @@ struct Batch::State {
   std::string NameOf(const v1::Outcome& refused) const {
     if (refused.code() == v1::TOO_MANY_PARTS) return "the batch";
     const bool guard = refused.code() == v1::GUARD_FAILED || (!refused.guarded() && others.empty());
-    const std::vector<std::string>& names = guard ? guards : refused.guarded() ? parts : others;
+    const std::vector<std::string>& changes = refused.guarded() ? parts : others;
+    const std::vector<std::string>& names = guard ? guards : changes;
     const bool of_whole = refused.failed() >= names.size() || (guard && refused.failed() < fences);
-    return !of_whole ? names[refused.failed()] : fences > 0 && parts.size() == 1 ? parts[0] : "the batch";
+    if (!of_whole) return names[refused.failed()];
+    return fences > 0 && parts.size() == 1 ? parts[0] : "the batch";
   }
 
   absl::Status Refusal(const v1::Outcome& refused) const {
@@ -163,7 +166,11 @@ Batch::~Batch() = default;
 
 Batch& Batch::IfHeld(const Lock& lock) {
   const std::shared_ptr<Holding>& holding = Internal::HoldingOf(lock);
-  holding == nullptr ? state_->Note(NothingLeft()) : state_->Fence(holding->handle->name, BinderOfHolding(holding));
+  if (holding == nullptr) {
+    state_->Note(NothingLeft());
+  } else {
+    state_->Fence(holding->handle->name, BinderOfHolding(holding));
+  }
   return *this;
 }
 
@@ -297,7 +304,8 @@ Pending<Batch::Result> Internal::Commit(const Batch& batch, const std::shared_pt
   const auto done = [promise, state](const OutcomeView& outcome) {
     state->bound.clear();
     if (!outcome.ok()) return promise.Set(outcome.status());
-    outcome->code() == v1::OK ? promise.Set(Describe(*outcome)) : promise.Set(state->Refusal(*outcome));
+    if (outcome->code() != v1::OK) return promise.Set(state->Refusal(*outcome));
+    promise.Set(Describe(*outcome));
   };
   std::vector<std::string> paths = state->paths;
   for (std::string& path : paths) path = ParseGlobalName(path).value_or(GlobalName()).path;

@@ -63,7 +63,8 @@ Pending<T> LookStale(const std::shared_ptr<SessionLink>& link, v1::Command look,
     v1::Command unused;
     absl::Status status = Prepare(link, name, &unused);
     status.Update(StatusOf(heard->code(), name, kind));
-    status.ok() ? keep(heard) : keep(status);
+    if (!status.ok()) return keep(status);
+    keep(heard);
   });
   return Pending<T>(promise);
 }
@@ -99,7 +100,8 @@ void ChangeByPath(const std::shared_ptr<SessionLink>& link, const v1::Command& c
                   Deadline until, SessionLink::Answered answered) {
   if (link->Serves(change.kind())) return AskCreating(link, change, std::move(name), parents, until, std::move(answered));
   AskCreating(link, change, name, parents, until, [=](const OutcomeView& done) {
-    absl::IsUnimplemented(done.status()) ? AskOpened(link, change, name, parents, until, answered) : answered(done);
+    if (absl::IsUnimplemented(done.status())) return AskOpened(link, change, name, parents, until, answered);
+    answered(done);
   });
 }
 
@@ -254,7 +256,8 @@ Pending<void> Session::RemoveIfAsync(std::string_view path, uint64_t generation)
   const auto start = [=, link = link_, name = std::string(path)](const CallOrder::Turn& turn) {
     const auto done = Ending(link, turn, [promise](const absl::Status& status) { promise.Set(status); });
     OpenNode(link, open, name, 0, until, [=](const absl::StatusOr<std::shared_ptr<OpenHandle>>& opened) {
-      !opened.ok() || promise.done() ? done(opened.status()) : RemoveIfAt(*opened, generation, until, done);
+      if (!opened.ok() || promise.done()) return done(opened.status());
+      RemoveIfAt(*opened, generation, until, done);
     });
   };
   InTurn(link_, {open.path()}, CallOrder::Access::kChange, promise, start);

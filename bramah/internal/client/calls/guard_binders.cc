@@ -8,18 +8,21 @@
 namespace bramah {
 namespace {
 
+// Opens the node `name` with the OPEN flags `flags`, and passes its handle and `sequencer` to `bound`.
 void OpenForGuard(const GuardedBatch& batch, const std::string& name, uint32_t flags, const std::string& sequencer,
                   const GuardBound& bound) {
   v1::Command open = CommandOf(v1::OPEN);
   if (const absl::Status status = Prepare(batch.link, name, &open); !status.ok()) return bound(status);
   open.set_open_flags(flags);
   OpenNode(batch.link, open, name, 0, batch.until, [sequencer, bound](absl::StatusOr<std::shared_ptr<OpenHandle>> opened) {
-    opened.ok() ? bound(GuardBinding{*std::move(opened), sequencer}) : bound(opened.status());
+    if (!opened.ok()) return bound(opened.status());
+    bound(GuardBinding{*std::move(opened), sequencer});
   });
 }
 
-// The cell takes a guard on a removed node for a false condition, and would apply the changes after Otherwise without looking at
-// the sequencer. Only the root cannot be removed.
+// Binds `sequencer` to a handle on the root, the only node that cannot be removed. The cell takes a guard on a removed node for a
+// false condition, and would apply the changes after Otherwise without looking at the sequencer. If the principal may not open
+// the root, a batch without such changes uses the lock's file instead.
 void BindSequencer(const GuardedBatch& batch, const std::string& lock, const std::string& sequencer, const GuardBound& bound) {
   OpenForGuard(batch, "/ls/local", 0, sequencer, [=](absl::StatusOr<GuardBinding> root) {
     if (!absl::IsPermissionDenied(root.status())) return bound(std::move(root));
@@ -30,12 +33,14 @@ void BindSequencer(const GuardedBatch& batch, const std::string& lock, const std
     }
     OpenForGuard(batch, lock, v1::OPEN_OBSERVE, sequencer, [lock, bound](absl::StatusOr<GuardBinding> file) {
       const bool removed = absl::IsNotFound(file.status()) || Explain(file.status()).word == "not_a_directory";
-      removed ? bound(FenceRefused(lock)) : bound(std::move(file));
+      if (removed) return bound(FenceRefused(lock));
+      bound(std::move(file));
     });
   });
 }
 
-// Returns a null handle if the lock is over. Otherwise the lock counts the result as one of its calls, for as long as it exists.
+// Returns the lock's own handle, or null if the lock has been released or lost. The returned pointer counts as a call of the lock
+// until it is dropped, so that a release meanwhile does not simply close the handle, which would abort the batch.
 std::shared_ptr<OpenHandle> BorrowHandle(const std::shared_ptr<Holding>& holding) {
   if (holding == nullptr || holding->over()) return nullptr;
   ++holding->calls;

@@ -1,4 +1,6 @@
-// The guards of a Batch that get their handle only when it is committed: those with a path, a sequencer or a Lock.
+// Finds the handles for the guards of a Batch. A guard is a condition of the batch, and the cell needs a handle for each. The
+// program may give a path, a sequencer or a Lock instead. Such a guard has a binder, which gets a handle when the batch is
+// committed.
 #ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_GUARD_BINDERS_H_
 #define BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_GUARD_BINDERS_H_
 
@@ -13,26 +15,28 @@ namespace bramah {
 
 // What a guard needs in order to be sent. The batch keeps it until the response arrives.
 struct GuardBinding {
-  std::shared_ptr<OpenHandle> handle;
-  std::string sequencer = {};  // If it is not empty, the cell refuses the batch unless it is valid.
+  std::shared_ptr<OpenHandle> handle;  // A handle in the batch's session.
+  std::string sequencer = {};          // The cell refuses the batch unless this sequencer is valid. Empty if the guard has none.
 };
 
-// The batch that a guard belongs to.
+// What a binder needs to know of the batch that its guard belongs to.
 struct GuardedBatch {
-  std::shared_ptr<SessionLink> link;
-  Deadline until;
-  bool has_otherwise = false;
+  std::shared_ptr<SessionLink> link;  // The session that commits the batch.
+  Deadline until;                     // The batch's deadline, which also bounds the binder's calls.
+  bool has_otherwise = false;         // The batch has changes that apply if a guard is false.
 };
 
+// Receives a guard's binding, or the error with which the batch fails.
 using GuardBound = std::function<void(absl::StatusOr<GuardBinding>)>;
-// Calls its second argument once, on the calling thread or on the library's.
+// A binder calls its second argument once, on the calling thread or on the library's.
 using GuardBinder = std::function<void(const GuardedBatch&, const GuardBound&)>;
 
-// Opens the node whose whole path is `name`.
+// Returns a binder that opens the node whose whole path is `name`.
 GuardBinder BinderOfPath(std::string name);
-// Finds a handle that can carry `sequencer`, which names the lock `lock` [D-123].
+// Returns a binder that opens a handle to carry `sequencer`, which names the lock `lock` [D-123].
 GuardBinder BinderOfSequencer(std::string lock, std::string sequencer);
-// Does the same for the sequencer of `holding`, which may belong to another session. A lock that is over is refused locally.
+// Returns a binder for the sequencer of `holding`, which may belong to another session. The binder uses the lock's own handle
+// where it can [D-123]. It fails without sending the batch if the lock has been released or lost.
 GuardBinder BinderOfHolding(const std::shared_ptr<Holding>& holding);
 
 // Returns the error of a change that was refused because `lock` is no longer held as its sequencer states.

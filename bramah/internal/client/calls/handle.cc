@@ -116,7 +116,8 @@ Pending<Handle> OpenAs(const std::shared_ptr<SessionLink>& link, v1::Command ope
 Handle Internal::MakeHandle(std::shared_ptr<OpenHandle> open, bool created) {
   OpenHandle* const node = open.get();
   auto dropped = [open = std::move(open)](OpenHandle* /*same*/) mutable {
-    if (open->waits.exchange(false)) open->Close();
+    const bool was_waiting = open->waits.exchange(false);
+    if (was_waiting) open->Close();
     open = nullptr;
   };
   return {std::shared_ptr<OpenHandle>(node, std::move(dropped)), created};

@@ -66,9 +66,14 @@ void GiveBackIfRevoked(const std::shared_ptr<Holding>& holding) {
 }  // namespace
 
 void Holding::GiveBack() {
-  if (released.exchange(true)) return;
+  const bool was_released = released.exchange(true);
+  if (was_released) return;
   handle->waits = false;
-  owns_handle ? handle->Close() : handle->link->Tell(CommandOf(v1::RELEASE, handle->id));
+  if (owns_handle) {
+    handle->Close();
+  } else {
+    handle->link->Tell(CommandOf(v1::RELEASE, handle->id));
+  }
   handle->locks = false;
 }
 
@@ -110,7 +115,8 @@ void AcquireOn(const std::shared_ptr<OpenHandle>& handle, bool owns_handle, cons
     if (owns_handle) handle->Close();
     return promise.Set(status);
   }
-  if (handle->locks.exchange(true)) {
+  const bool was_locking = handle->locks.exchange(true);
+  if (was_locking) {
     return promise.Set(StatusWith(absl::StatusCode::kFailedPrecondition, "",
                                   absl::StrCat("this handle on ", handle->name, " already holds or awaits the lock"),
                                   "open another handle to acquire it again"));
@@ -126,8 +132,9 @@ void AcquireOn(const std::shared_ptr<OpenHandle>& handle, bool owns_handle, cons
       holding->GiveBack();  // first: whoever hears of this may ask again at once
       return promise.Set(NotAcquired(*holding->handle, outcome.status()));
     }
-    if (!holding->released && !holding->handle->waits.exchange(false)) {
-      return promise.Set(StatusOf(v1::CANCELLED, holding->handle->name));
+    if (!holding->released) {
+      const bool was_waiting = holding->handle->waits.exchange(false);
+      if (!was_waiting) return promise.Set(StatusOf(v1::CANCELLED, holding->handle->name));
     }
     holding->fence = outcome->lock_generation();
     holding->permit = outcome->permit();

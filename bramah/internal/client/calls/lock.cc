@@ -85,9 +85,9 @@ Pending<void> Lock::ReleaseAsync() {
   if (holding_ == nullptr) return Failed<void>(nullptr, NothingLeft());
   const std::shared_ptr<OpenHandle>& handle = holding_->handle;
   holding_->warnings->Close();
-  if (holding_->lost || holding_->released.exchange(true)) {
-    return Failed<void>(handle->link, StatusOf(v1::LOCK_NOT_HELD, handle->name));
-  }
+  if (holding_->lost) return Failed<void>(handle->link, StatusOf(v1::LOCK_NOT_HELD, handle->name));
+  const bool was_released = holding_->released.exchange(true);
+  if (was_released) return Failed<void>(handle->link, StatusOf(v1::LOCK_NOT_HELD, handle->name));
   const auto promise = PromiseOf<void>(handle->link);
   const Deadline until = handle->link->Until();
   // A Close alone releases the lock too, but it reports no loss and gives up the handle's calls.

@@ -47,7 +47,8 @@ void AskForLockPage(const std::shared_ptr<LockListing>& listing) {
       listing->question.set_after(lock.path());
     }
     const bool more = page->more() && !page->locks().empty() && !listing->promise.done();
-    more ? AskForLockPage(listing) : listing->promise.Set(std::move(listing->locks));
+    if (more) return AskForLockPage(listing);
+    listing->promise.Set(std::move(listing->locks));
   });
 }
 

@@ -21,7 +21,8 @@ OpenHandle::OpenHandle(std::shared_ptr<SessionLink> session, std::string path, c
       lock_delay(std::min<Duration>(open.lock_delay_ns(), kLockDelayMax)) {}
 
 void OpenHandle::Close() {
-  if (closed.exchange(true)) return;
+  const bool was_closed = closed.exchange(true);
+  if (was_closed) return;
   if (callbacks != nullptr) callbacks->Close();
   link->Run([link = link, id = id] { link->Listen(id, nullptr); });
   link->Tell(CommandOf(v1::CLOSE, id));
@@ -33,7 +34,8 @@ void OpenNode(const std::shared_ptr<SessionLink>& link, const v1::Command& open,
   asked.set_permits(open.permits());
   asked.set_lock_delay_ns(open.lock_delay_ns());
   AskCreating(link, open, name, parents, until, [link, name, asked, opened = std::move(opened)](const auto& outcome) {
-    outcome.ok() ? opened(std::make_shared<OpenHandle>(link, name, asked, *outcome)) : opened(outcome.status());
+    if (!outcome.ok()) return opened(outcome.status());
+    opened(std::make_shared<OpenHandle>(link, name, asked, *outcome));
   });
 }
 
@@ -42,8 +44,10 @@ void AskCreating(const std::shared_ptr<SessionLink>& link, const v1::Command& co
   if (parents == 0 || !MayCreate(command)) return link->Ask(command, std::move(name), until, std::move(answered));
   link->Ask(command, name, until, [=](const OutcomeView& outcome) {
     if (!absl::IsNotFound(outcome.status())) return answered(outcome);
-    MakeDirectory(link, name.substr(0, name.rfind('/')), parents - 1, until,
-                  [=](const absl::Status& made) { made.ok() ? link->Ask(command, name, until, answered) : answered(made); });
+    MakeDirectory(link, name.substr(0, name.rfind('/')), parents - 1, until, [=](const absl::Status& made) {
+      if (!made.ok()) return answered(made);
+      link->Ask(command, name, until, answered);
+    });
   });
 }
 

@@ -15,7 +15,7 @@ namespace bramah {
 // The result of Read, if the cache can give it without the library's thread.
 std::optional<absl::StatusOr<File>> PeekFile(const Session& session, std::string_view path);
 std::optional<absl::StatusOr<File>> PeekFile(const Handle& handle);
-// These do the same for GetStat and List.
+// The results of GetStat and List, if the cache can give them without the library's thread.
 std::optional<absl::StatusOr<Stat>> PeekStat(const Session& session, std::string_view path);
 std::optional<absl::StatusOr<std::vector<Entry>>> PeekList(const Session& session, std::string_view path);
 

@@ -27,7 +27,7 @@ class LostLock {
   const bool delayed_;  // its lock-delay applies
 };
 
-// One wait for the lock, and the leadership that follows.
+// A candidacy is a single wait for the lock, and the leadership that follows.
 class Candidacy : public std::enable_shared_from_this<Candidacy> {
  public:
   Candidacy(std::shared_ptr<SessionLink> link, std::shared_ptr<Callbacks> callbacks, std::function<void(const Leadership&)> tell,
@@ -48,7 +48,8 @@ class Candidacy : public std::enable_shared_from_this<Candidacy> {
 
  private:
   void OnResult(absl::StatusOr<Lock> result) {
-    if (!std::exchange(waits_, std::nullopt).has_value() || link_->ending()) return;
+    const bool was_waiting = std::exchange(waits_, std::nullopt).has_value();
+    if (!was_waiting || link_->ending()) return;
     if (!result.ok()) {
       callbacks_->Run([tell = tell_, status = CopyOf(result.status())] { tell(status); });
       if (!IsFinal(result.status())) failed_();
@@ -95,14 +96,17 @@ class Candidacy : public std::enable_shared_from_this<Candidacy> {
   std::shared_ptr<Holding> holding_;  // of lock_, which the program may move from; null: it does not lead
 };
 
-// One file in a group.
+// A member of a group, which is a file in the group's directory.
 class Member : public std::enable_shared_from_this<Member> {
  public:
   Member(std::function<void(const absl::Status&)> tell, std::function<void()> failed)
       : tell_(std::move(tell)), failed_(std::move(failed)) {}
 
   void OnJoined(const std::shared_ptr<SessionLink>& link, const absl::StatusOr<std::shared_ptr<OpenHandle>>& joined) {
-    if (stopped_) return joined.ok() ? Leave(*joined) : void();
+    if (stopped_) {
+      if (joined.ok()) Leave(*joined);
+      return;
+    }
     if (joined.ok()) file_ = *joined;
     if (link->ending()) return;
     if (file_ == nullptr) return Fail(joined.status());

@@ -192,7 +192,9 @@ Pending<std::shared_ptr<Session>> Keeper::AwaitSession() {
 Subscription Keeper::Subscribe(const std::shared_ptr<Callbacks>& callbacks, std::function<void(uint64_t number)> add) {
   const auto number = std::make_shared<uint64_t>();
   loop_->Post([self = shared_from_this(), number, add = std::move(add)] {
-    if (!self->stopped_) add(*number = ++self->last_number_);
+    if (self->stopped_) return;
+    *number = ++self->last_number_;
+    add(*number);
   });
   const auto remove = [self = shared_from_this(), number] {
     self->listeners_.erase(*number);

@@ -33,7 +33,8 @@ std::shared_ptr<NodeFollower> NodeFollower::Begin(const std::shared_ptr<SessionL
     v1::Command named;
     const absl::Status status = Prepare(follower->link_, follower->name_, &named);
     follower->path_ = named.path();
-    status.ok() ? follower->Search() : follower->Say(status);
+    if (!status.ok()) return follower->Say(status);
+    follower->Search();
   });
   return follower;
 }
@@ -53,7 +54,8 @@ void NodeFollower::Close(uint64_t handle) {
 void NodeFollower::Say(const OutcomeView& found) {
   if (tell_ == nullptr) return;
   const bool missing = absl::IsNotFound(found.status());
-  if (std::exchange(missing_, missing) && missing) return;
+  if (missing_ && missing) return;
+  missing_ = missing;
   const Tell tell = tell_;  // which may end this
   if (!found.ok() && !missing) End();
   tell(found);
@@ -62,7 +64,9 @@ void NodeFollower::Say(const OutcomeView& found) {
 void NodeFollower::Search() {
   if (tell_ == nullptr) return;
   search_again_ = searching_;
-  if (!std::exchange(searching_, true)) Open(path_);
+  if (searching_) return;
+  searching_ = true;
+  Open(path_);
 }
 
 void NodeFollower::Open(const std::string& path) {
@@ -73,8 +77,10 @@ void NodeFollower::Open(const std::string& path) {
   open.set_events(v1::EVENT_HANDLE_INVALID | (file ? v1::EVENT_CONTENTS : v1::EVENT_CHILDREN) | releases);
   if (observes_) open.set_open_flags(v1::OPEN_OBSERVE);
   link_->Ask(open, name_, kInBackground, [self = shared_from_this(), path](const OutcomeView& opened) {
-    const bool again = absl::IsUnimplemented(opened.status()) && std::exchange(self->observes_, false);
-    again ? self->Open(path) : self->OnOpened(path, opened);
+    const bool again = absl::IsUnimplemented(opened.status()) && self->observes_;
+    if (!again) return self->OnOpened(path, opened);
+    self->observes_ = false;
+    self->Open(path);
   });
 }
 
@@ -91,7 +97,8 @@ void NodeFollower::OnOpened(const std::string& path, const OutcomeView& opened) 
   const bool watched = handle_ != 0 && path == watched_;  // all the time, so nothing was missed
   if (watched) {
     Close(opened->handle());
-    if (std::exchange(search_again_, false)) Search();
+    const bool again = std::exchange(search_again_, false);
+    if (again) Search();
     return;
   }
   Watch(path, opened->handle());
@@ -101,7 +108,11 @@ void NodeFollower::Watch(const std::string& path, uint64_t handle) {
   Close(std::exchange(handle_, handle));
   watched_ = path;
   link_->Listen(handle, [self = shared_from_this()](const CoreEvent& event) { self->OnEvent(event); });
-  path == path_ ? Read() : Search();  // what is below may have been made before it was watched
+  if (path == path_) {
+    Read();
+  } else {
+    Search();  // what is below may have been made before it was watched
+  }
   if (path == path_ && subject_ == Subject::kLeader && !observes_) Poll(handle);
 }
 
@@ -129,7 +140,11 @@ void NodeFollower::OnEvent(const CoreEvent& event) {
   const bool found = handle_ != 0 && watched_ == path_;
   unread_since_ = found ? std::min(unread_since_, link_->EventsDueSince()) : kNever;
   TellLag();
-  found ? Read() : Search();
+  if (found) {
+    Read();
+  } else {
+    Search();
+  }
 }
 
 void NodeFollower::TellLag() {
@@ -138,7 +153,8 @@ void NodeFollower::TellLag() {
 
 void NodeFollower::Read() {
   read_again_ = reading_;
-  if (std::exchange(reading_, true)) return;
+  if (reading_) return;
+  reading_ = true;
   reading_since_ = std::exchange(unread_since_, kNever);
   const auto read = [self = shared_from_this(), handle = handle_](const OutcomeView& outcome) {
     self->reading_since_ = kNever;
@@ -164,7 +180,8 @@ void NodeFollower::OnRead(uint64_t handle, const OutcomeView& read) {
 NodeFollower::Tell TellingOfFile(const std::shared_ptr<Callbacks>& callbacks,
                                  std::function<void(const absl::StatusOr<File>&)> tell) {
   return [callbacks, tell = std::move(tell)](const OutcomeView& found) {
-    found.ok() ? TellLatest<File>(*callbacks, tell, FileOf(*found)) : TellLatest<File>(*callbacks, tell, found.status());
+    if (!found.ok()) return TellLatest<File>(*callbacks, tell, found.status());
+    TellLatest<File>(*callbacks, tell, FileOf(*found));
   };
 }
 
@@ -172,7 +189,8 @@ NodeFollower::Tell TellingOfDirectory(const std::shared_ptr<Callbacks>& callback
                                       std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell) {
   using Entries = std::vector<Entry>;
   return [callbacks, tell = std::move(tell)](const OutcomeView& found) {
-    found.ok() ? TellLatest<Entries>(*callbacks, tell, EntriesOf(*found)) : TellLatest<Entries>(*callbacks, tell, found.status());
+    if (!found.ok()) return TellLatest<Entries>(*callbacks, tell, found.status());
+    TellLatest<Entries>(*callbacks, tell, EntriesOf(*found));
   };
 }
 
@@ -187,7 +205,8 @@ NodeFollower::Tell TellingOfLeader(const std::shared_ptr<Callbacks>& callbacks, 
     }
     const bool leads = found.ok() && found->lock_mode() == v1::EXCLUSIVE && found->content_changed() > found->lock_generation();
     const uint64_t written = leads ? found->content_changed() : 0;
-    if (std::exchange(*told, written) == written) return;
+    if (*told == written) return;
+    *told = written;
     if (leads) return TellLatest<Leader>(*callbacks, tell, Leader{found->contents(), found->lock_generation()});
     TellLatest<Leader>(
         *callbacks, tell,

@@ -19,7 +19,7 @@
 namespace bramah {
 namespace {
 
-// One call of RemoveTree. It goes depth first, with a stack of its own.
+// The state of a call of RemoveTree. The removal goes depth first, with a stack of its own.
 class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
  public:
   // With a `fence`, each removal is added to a copy of that batch.
@@ -41,7 +41,8 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
   void Next() {
     if (left_.empty() || promise_.done()) return promise_.Set(removed_);
     const auto self = shared_from_this();
-    if (std::exchange(left_.back().unlisted, false)) {
+    if (left_.back().unlisted) {
+      left_.back().unlisted = false;
       return ListAt(link_, left_.back().name).Via(nullptr).Then([self](const auto& children) { self->OnListed(children); });
     }
     if (fence_.has_value()) {
@@ -52,7 +53,10 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
   }
 
   void OnListed(const absl::StatusOr<std::vector<Entry>>& children) {
-    if (!children.ok()) return left_.size() == 1 ? promise_.Set(children.status()) : OnGone(children.status(), 0);
+    if (!children.ok()) {
+      if (left_.size() == 1) return promise_.Set(children.status());
+      return OnGone(children.status(), 0);
+    }
     const std::string directory = left_.back().name;
     for (const Entry& child : *children) left_.push_back({MemberName(directory, child.name), child.directory});
     Next();
@@ -85,8 +89,9 @@ Pending<Lock> LeadAt(const std::shared_ptr<SessionLink>& link, std::string_view 
     const auto lock = std::make_shared<Lock>(*std::move(acquired));
     promise.OnCancel([holding = Internal::HoldingOf(*lock)] { holding->GiveBack(); });
     lock->WriteAsync(address).Via(nullptr).Then([promise, lock](const absl::Status& written) {
-      if (!written.ok()) Internal::HoldingOf(*lock)->GiveBack();
-      written.ok() ? promise.Set(std::move(*lock)) : promise.Set(written);
+      if (written.ok()) return promise.Set(std::move(*lock));
+      Internal::HoldingOf(*lock)->GiveBack();
+      promise.Set(written);
     });
   });
   return Pending<Lock>(promise);

@@ -19,7 +19,7 @@ absl::Status Usable(const std::shared_ptr<Keeper>& keeper) {
   return keeper->loop()->inherited() ? InheritedByFork() : absl::OkStatus();
 }
 
-// One that cannot be used tells at once.
+// The callbacks of a keeper that cannot be used have no executor, so they run at once.
 std::shared_ptr<Callbacks> CallbacksOf(const std::shared_ptr<Keeper>& keeper) {
   return std::make_shared<Callbacks>(Usable(keeper).ok() ? keeper->threads()->program : nullptr);
 }

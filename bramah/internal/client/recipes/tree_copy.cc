@@ -123,7 +123,11 @@ void TreeCopy::Put(const std::string& name, Node node) {
 
 void TreeCopy::SetUnreadable(const std::string& name, bool unreadable) {
   const std::lock_guard lock(mutex_);
-  unreadable ? void(unreadable_.insert(name)) : void(unreadable_.erase(name));
+  if (unreadable) {
+    unreadable_.insert(name);
+  } else {
+    unreadable_.erase(name);
+  }
 }
 
 // Children are told before their directory.
@@ -133,7 +137,8 @@ void TreeCopy::Remove(const std::string& name) {
     const std::lock_guard lock(mutex_);
     unreadable_.erase(name);
     unreadable_.erase(unreadable_.lower_bound(name + "/"), unreadable_.lower_bound(name + kBehindSlash));
-    if (nodes_.erase(name) > 0) gone.push_back(name);
+    const bool existed = nodes_.erase(name) > 0;
+    if (existed) gone.push_back(name);
     const auto end = nodes_.lower_bound(name + kBehindSlash);
     for (auto at = nodes_.lower_bound(name + "/"); at != end; at = nodes_.erase(at)) gone.push_back(at->first);
   }

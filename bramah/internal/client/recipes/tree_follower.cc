@@ -77,7 +77,11 @@ void TreeFollower::Follow(const std::string& directory) {
 }
 
 void TreeFollower::OnLag(const std::string& directory, Time since) {
-  since == kNever ? void(changed_.erase(directory)) : void(changed_[directory] = since);
+  if (since == kNever) {
+    changed_.erase(directory);
+  } else {
+    changed_[directory] = since;
+  }
   if (!loaded_) return;
   if (since < copy_->behind_since()) copy_->behind_since() = since;
   PublishLag();
@@ -133,7 +137,8 @@ void TreeFollower::OnOutOfHandles(const std::string& directory, const absl::Stat
   loaded_ = false;
   copy_->Fail(StatusWith(status.code(), "too_many_handles", name_ + " has more directories than the session has handles left",
                          "use fewer directories, or close other handles"));
-  if (std::exchange(retries_, true)) return;
+  if (retries_) return;
+  retries_ = true;
   link_->After(kHandleRetry, [self = shared_from_this()] {
     self->retries_ = false;
     self->RetryUnopened();
@@ -153,7 +158,8 @@ void TreeFollower::OnListed(const std::string& directory, const OutcomeView& lis
   const std::string prefix = directory.empty() ? "" : directory + "/";
   Lag& lag = behind_.try_emplace(directory, Lag{link_->loop()->Now()}).first->second;
   if (const auto changed = changed_.extract(directory)) lag.since = std::min(lag.since, changed.mapped());
-  if (++lag.listings > kListingsBehindMax || !listing.ok()) behind_.erase(directory);
+  ++lag.listings;
+  if (lag.listings > kListingsBehindMax || !listing.ok()) behind_.erase(directory);
   std::set<std::string> there;
   if (listing.ok()) {
     for (const v1::ChildStat& child : listing->children()) OnChild(*there.insert(prefix + child.name()).first, child);
@@ -171,7 +177,11 @@ void TreeFollower::OnListed(const std::string& directory, const OutcomeView& lis
     if (!there.contains(name)) Forget(name);
   }
   unlisted_.erase(directory);
-  absl::IsNotFound(listing.status()) ? void(outdated_.insert(directory)) : void(outdated_.erase(directory));
+  if (absl::IsNotFound(listing.status())) {
+    outdated_.insert(directory);
+  } else {
+    outdated_.erase(directory);
+  }
   NoteProgress(directory);
 }
 
@@ -182,7 +192,8 @@ void TreeFollower::OnChild(const std::string& name, const v1::ChildStat& child) 
   // An older version than in the former session: the replicas were rolled back.
   const bool went_back =
       !loaded_ && known != nullptr && !known->directory && listed < Version(known->instance, known->generation);
-  const bool doubted = doubted_.erase(name) > 0 || went_back;
+  const bool was_doubted = doubted_.erase(name) > 0;
+  const bool doubted = was_doubted || went_back;
   // Within one history, only a read gets ahead of a listing, and it never brings another instance.
   if (known != nullptr && known->instance != child.instance() && (known->directory || child.directory())) {
     Forget(name);
@@ -195,21 +206,27 @@ void TreeFollower::OnChild(const std::string& name, const v1::ChildStat& child) 
       copy_->Put(name, {child.directory(), "", unread ? 0 : child.content_generation(), child.instance()});
     }
     if (!unread && !child.directory()) copy_->SetUnreadable(name, false);
-    unread ? void(wanted_[name] = listed) : void(wanted_.erase(name));
-    if (unread) Read(name);
+    if (unread) {
+      wanted_[name] = listed;
+      Read(name);
+    } else {
+      wanted_.erase(name);
+    }
   }
   if (child.directory() && !directories_.contains(name)) Follow(name);
 }
 
 void TreeFollower::Read(const std::string& name) {
-  if (!reading_.insert(name).second) return;
+  const bool is_new = reading_.insert(name).second;
+  if (!is_new) return;
   v1::Command read = CommandOf(v1::GET_CONTENTS_AT);
   const absl::Status named = Prepare(link_, NameOf(name), &read);
   const auto done = [self = shared_from_this(), name, version = wanted_.at(name)](const OutcomeView& outcome) {
     const auto kept = outcome.ok() ? absl::StatusOr<v1::Outcome>(*outcome) : outcome.status();
     self->link_->Run([self, name, version, kept] { self->OnRead(name, version, kept); });
   };
-  named.ok() ? ReadByPath(link_, std::move(read), NameOf(name), kInBackground, done) : done(named);
+  if (!named.ok()) return done(named);
+  ReadByPath(link_, std::move(read), NameOf(name), kInBackground, done);
 }
 
 // Another instance than the listed one waits for its own listing.
@@ -236,9 +253,12 @@ void TreeFollower::OnRead(const std::string& name, Version asked_for, const absl
     if (!absl::IsPermissionDenied(read.status())) outdated_.insert(directory);
     // The file has gone. A load must not end with what the former session knew of it, which may be of any age.
     if (!loaded_ && !same && !directories_.contains(name)) copy_->Remove(name);
-    // Its only child may have been replaced, so the load waits for the next listing.
+    // The directory's only child may have been replaced, so the load waits for the next listing.
     const bool seems_empty = !loaded_ && outdated_.contains(directory) && copy_->ChildrenOf(directory).empty();
-    if (seems_empty && directories_.contains(directory) && ++relistings_ <= kRelistingsMax) unlisted_.insert(directory);
+    if (seems_empty && directories_.contains(directory)) {
+      ++relistings_;
+      if (relistings_ <= kRelistingsMax) unlisted_.insert(directory);
+    }
   }
   NoteProgress(directory);
 }
@@ -277,7 +297,8 @@ void TreeFollower::PublishLag() {
 void TreeFollower::NoteProgress(const std::string& directory) {
   if (failed_ == nullptr || (!loaded_ && (!unlisted_.empty() || !wanted_.empty()))) return;
   std::vector<std::string> candidates = {directory};
-  if (!std::exchange(loaded_, true)) {
+  if (!loaded_) {
+    loaded_ = true;
     behind_.clear();
     candidates.clear();
     for (const auto& [name, follower] : directories_) candidates.push_back(name);
