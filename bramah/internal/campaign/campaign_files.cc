@@ -117,7 +117,10 @@ std::optional<Failure> ReadResults(const ResultFile& file, const SeedSet& wanted
   bool is_header = true;
   bool is_joined = false;
   std::optional<Failure> failure = ForEachLine(file.path, [&](std::string_view line) {
-    if (std::exchange(is_header, false)) return true;
+    if (is_header) {
+      is_header = false;
+      return true;
+    }
     const std::optional<SeedResult> result = ParseSeedResult(line);
     is_joined = result.has_value() ? !file.header.seeds.Has(result->seed) : ParseHeader(line).has_value();
     if (!result.has_value()) ++dropped;

@@ -19,7 +19,7 @@ namespace {
 uint64_t WholeMicroseconds(Duration time) { return static_cast<uint64_t>(time / kMicrosecond); }
 double SecondsOfMicroseconds(uint64_t microseconds) { return static_cast<double>(microseconds) / 1e6; }
 
-// One line for each reason. An excuse covers many checkers, so only a few are named.
+// Returns a line for each reason. An excuse covers many checkers, so only a few are named.
 std::vector<std::string> ReasonLines(const sim::Cases& cases) {
   constexpr size_t kNamedMax = 3;
   std::map<std::string, std::pair<uint64_t, std::vector<std::string>>> by_reason;

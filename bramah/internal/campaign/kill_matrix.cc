@@ -62,8 +62,12 @@ std::optional<net_real::Failure> ReadKillMatrix(const std::string& directory, or
   size_t caught = 0;
   for (const std::string& id : results.ids) {
     const auto result = results.by_id.find(id);
-    result == results.by_id.end() ? missing.push_back(id) : mutants.push_back(result->second);
-    if (result != results.by_id.end() && result->second["caught"] == true) ++caught;
+    if (result == results.by_id.end()) {
+      missing.push_back(id);
+      continue;
+    }
+    mutants.push_back(result->second);
+    if (result->second["caught"] == true) ++caught;
   }
   const char* const without_survivor = missing.empty() ? "ok" : "incomplete";
   report = {{"verdict", caught < mutants.size() ? "violation" : without_survivor},

@@ -31,7 +31,8 @@ std::map<SeedSet, std::string> ExpectedSets(const ReportArgs& args) {
   for (const ResultFile& file : args.files) {
     SeedSet set = file.header.seeds;
     set.shard = 0;
-    if (!args.other_shards || !completed.insert(set).second) continue;
+    if (!args.other_shards || completed.contains(set)) continue;
+    completed.insert(set);
     for (; set.shard < set.shards; ++set.shard) sets.emplace(set, file.directory);
   }
   return sets;
@@ -43,7 +44,7 @@ std::string ResumeCommand(const CampaignHeader& header, const SeedSet& set, cons
   return command + " --out " + Quoted(directory);
 }
 
-// One item for each shard that lacks seeds. It looks at no more seeds than there are results, however large the range is.
+// Returns an item for each shard that lacks seeds. It looks at no more seeds than there are results, however large the range is.
 ordered_json MissingJson(const Tally& tally, const ReportArgs& args) {
   ordered_json missing = ordered_json::array();
   if (args.open_ended) return missing;
@@ -184,7 +185,8 @@ ordered_json ReportJson(const Tally& tally, const ReportArgs& args) {
   std::set<std::string> ranges;
   for (const ResultFile& file : args.files) ranges.insert(absl::StrCat(file.header.seeds.first, "..", file.header.seeds.end));
   const ordered_json missing = MissingJson(tally, args);
-  const char* const without_violation = !missing.empty() ? "incomplete" : inconclusive.empty() ? "ok" : "inconclusive";
+  const char* const if_complete = inconclusive.empty() ? "ok" : "inconclusive";
+  const char* const without_violation = missing.empty() ? if_complete : "incomplete";
   ordered_json json = {{"verdict", violations.empty() ? without_violation : "violation"},
                        {"seeds", ranges},
                        {"options", header.options.substr(header.options.starts_with(' ') ? 1 : 0)},

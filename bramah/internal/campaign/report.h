@@ -27,7 +27,8 @@ std::string ReproOfSeed(const CampaignHeader& header, uint64_t seed);
 nlohmann::ordered_json ViolationJson(const sim::Violation& violation, uint64_t seed, const std::string& repro);
 
 struct ReportArgs {
-  // Their headers say which seeds were to be run. At least one; a sweep without files has one without a directory.
+  // The result files, whose headers say which seeds were to be run. There is at least one; a sweep without files has one without
+  // a directory.
   std::vector<ResultFile> files = {};
   bool other_shards = false;       // the shards that have no file are expected too
   bool open_ended = false;         // the sweep ended as asked, so no seed counts as missing

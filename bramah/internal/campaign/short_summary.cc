@@ -1,7 +1,6 @@
 #include "bramah/internal/campaign/short_summary.h"
 
 #include <cstdint>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -15,27 +14,43 @@
 namespace bramah::cli {
 namespace {
 
+// A family of faults, and the words for it in the summary.
+struct SummaryFamily {
+  uint32_t family;
+  const char* name;
+};
+
+constexpr SummaryFamily kSummaryFamilies[] = {{sim::Family::kCrashes, "crashes or pauses"},
+                                              {sim::Family::kPartitions, "network faults"},
+                                              {sim::Family::kDisks, "disk faults"},
+                                              {sim::Family::kClockSkew, "clock faults"},
+                                              {sim::Family::kOperators, "operators' actions"}};
+
+// Returns the first line: the verdict, the numbers of seeds and violations, the time, and the violations that the plan expects.
 std::string VerdictLine(const nlohmann::ordered_json& report) {
+  std::vector<std::string> expected;
+  for (const auto& item : report.at("expected").items()) expected.push_back(Escaped(item.key()));
   const size_t violations = report.at("violations").size();
-  const char* const none = report.at("expected").empty() ? "no violation" : "no unexpected violation";
-  std::string line =
-      absl::StrFormat("%s: %d seeds, %s in %.0f simulated seconds", report.at("verdict").get<std::string>(),
-                      report.at("seeds_run").get<uint64_t>(), violations == 0 ? none : CountWithNoun(violations, "violation"),
-                      report.at("simulated_seconds").get<double>());
-  if (report.contains("wall_seconds"))
+  const char* const none = expected.empty() ? "no violation" : "no unexpected violation";
+  const std::string found = violations == 0 ? none : CountWithNoun(violations, "violation");
+  std::string line = absl::StrFormat("%s: %d seeds, %s in %.0f simulated seconds", report.at("verdict").get<std::string>(),
+                                     report.at("seeds_run").get<uint64_t>(), found, report.at("simulated_seconds").get<double>());
+  if (report.contains("wall_seconds")) {
     absl::StrAppendFormat(&line, " (%.1f s of real time)", report["wall_seconds"].get<double>());
-  const char* separator = "; as the plan expects, violated: ";
-  for (const auto& item : report.at("expected").items()) line += std::exchange(separator, ", ") + Escaped(item.key());
+  }
+  if (!expected.empty()) absl::StrAppend(&line, "; as the plan expects, violated: ", absl::StrJoin(expected, ", "));
   return line;
 }
 
+// Lists what the verdict does not cover. `judged` and `not_judged` are the numbers of cases of all checkers together.
 std::string NotJudgedText(const nlohmann::ordered_json& report, uint64_t judged, uint64_t not_judged) {
   std::vector<std::string> parts;
   if (not_judged > 0) {
-    parts.push_back(absl::StrFormat("%s (%.1f %%)", CountWithNoun(not_judged, "case"),
-                                    100 * static_cast<double>(not_judged) / static_cast<double>(judged + not_judged)));
+    const double percent = 100 * static_cast<double>(not_judged) / static_cast<double>(judged + not_judged);
+    parts.push_back(absl::StrFormat("%s (%.1f %%)", CountWithNoun(not_judged, "case"), percent));
   }
-  if (const uint64_t seeds = report.at("partly_judged"); seeds > 0) parts.push_back("parts of " + CountWithNoun(seeds, "seed"));
+  const uint64_t partly_judged = report.at("partly_judged");
+  if (partly_judged > 0) parts.push_back("parts of " + CountWithNoun(partly_judged, "seed"));
   const auto ignored = report.at("ignored").get<std::vector<std::string>>();
   if (!ignored.empty()) parts.push_back("the reports of " + Escaped(absl::StrJoin(ignored, ", ")));
   return parts.empty() ? "nothing" : absl::StrJoin(parts, "; ") + "; see --details";
@@ -44,17 +59,13 @@ std::string NotJudgedText(const nlohmann::ordered_json& report, uint64_t judged,
 }  // namespace
 
 std::string InjectedText(const Tally& tally) {
-  using sim::Family;
-  constexpr std::pair<uint32_t, const char*> kNames[] = {{Family::kCrashes, "crashes or pauses"},
-                                                         {Family::kPartitions, "network faults"},
-                                                         {Family::kDisks, "disk faults"},
-                                                         {Family::kClockSkew, "clock faults"},
-                                                         {Family::kOperators, "operators' actions"}};
   std::vector<std::string> parts;
-  for (const auto& [family, name] : kNames) {
+  for (const auto& [family, name] : kSummaryFamilies) {
     if (!tally.families().contains(family)) continue;
     const uint64_t seeds = tally.families().at(family);
-    parts.push_back(absl::StrCat(name, " in ", parts.empty() ? CountWithNoun(seeds, "seed") : absl::StrCat(seeds)));
+    // Only the first part has the noun: "disk faults in 7 seeds, clock faults in 3".
+    const std::string count = parts.empty() ? CountWithNoun(seeds, "seed") : absl::StrCat(seeds);
+    parts.push_back(absl::StrCat(name, " in ", count));
   }
   return parts.empty() ? "no faults" : absl::StrJoin(parts, ", ");
 }
@@ -68,11 +79,14 @@ std::string ShortSummary(const nlohmann::ordered_json& report) {
     not_judged += checker.at("not_judged").get<uint64_t>();
     if (checker.at("judged") != 0) ++checkers;
   }
-  return absl::StrFormat(
-      "%s\ninjected: %s%s\nchecked: %s by %s; suite hash %s\navailability: %s\nnot judged: %s\n", VerdictLine(report),
-      report.at("injected").get<std::string>(), report.at("weakened").empty() ? "" : "; some planned faults were weakened",
-      CountWithNoun(judged, "case"), CountWithNoun(checkers, "checker"), report.at("suite_hash").get<std::string>(),
-      report.at("availability").get<std::string>(), NotJudgedText(report, judged, not_judged));
+  const char* const weakened = report.at("weakened").empty() ? "" : "; some planned faults were weakened";
+  std::string text = VerdictLine(report) + "\n";
+  absl::StrAppendFormat(&text, "injected: %s%s\n", report.at("injected").get<std::string>(), weakened);
+  absl::StrAppendFormat(&text, "checked: %s by %s; suite hash %s\n", CountWithNoun(judged, "case"),
+                        CountWithNoun(checkers, "checker"), report.at("suite_hash").get<std::string>());
+  absl::StrAppendFormat(&text, "availability: %s\n", report.at("availability").get<std::string>());
+  absl::StrAppendFormat(&text, "not judged: %s\n", NotJudgedText(report, judged, not_judged));
+  return text;
 }
 
 }  // namespace bramah::cli

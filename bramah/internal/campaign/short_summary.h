@@ -1,4 +1,4 @@
-// The summary of a sweep in plain words.
+// The few lines in plain words with which `sim run` sums up a sweep over seeds, unless --details asks for all totals.
 #ifndef BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_SHORT_SUMMARY_H_
 #define BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_SHORT_SUMMARY_H_
 

@@ -51,7 +51,8 @@ SweepEnd Sweep(const SweepArgs& args) {
   };
   jobs.done = [&](uint64_t seed, const std::string& line) {
     const std::optional<SeedResult> result = ParseSeedResult(line);
-    result.has_value() ? finish(*result, false) : jobs.failed(seed, {WorkerEnd::kCrashed, "its result cannot be read", 0});
+    if (!result.has_value()) return jobs.failed(seed, {WorkerEnd::kCrashed, "its result cannot be read", 0});
+    finish(*result, false);
   };
   jobs.tick = args.tick;
   jobs.abandon = [&args] { return args.abandons && !args.goes_on(); };

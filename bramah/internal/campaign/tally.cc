@@ -37,7 +37,9 @@ void Tally::Add(const SeedResult& result) {
 void Tally::AddViolation(uint64_t seed, const sim::Violation& violation) {
   violations_.emplace(seed, violation);
   FailureGroup& group = groups_[{violation.checker, sim::CauseOf(violation)}];
-  if (group.count++ > 0 && std::tie(group.violation.at, group.seed) < std::tie(violation.at, seed)) return;
+  const bool has_earlier = group.count > 0 && std::tie(group.violation.at, group.seed) < std::tie(violation.at, seed);
+  ++group.count;
+  if (has_earlier) return;
   group.seed = seed;
   group.violation = violation;
 }

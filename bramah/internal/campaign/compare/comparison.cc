@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/strip.h"
 #include "bramah/internal/campaign/report.h"
 #include "bramah/internal/command_line/text.h"
 #include "sim/trace/event_text.h"
@@ -19,24 +20,63 @@ namespace {
 using nlohmann::ordered_json;
 
 constexpr double kMillisecondsPerNanosecond = 1e-6;
+constexpr double kNanosecondsPerSecond = 1e9;
 
-constexpr std::pair<const char*, const char*> kDistributions[] = {
-    {"outage", "outage"}, {"read", "read latency"}, {"write", "write latency"}, {"grant", "lock grant"}};
+// A histogram of sim::Measures whose percentiles and curve are compared.
+struct ComparedDistribution {
+  const char* name;
+  const char* label;
+  bool with_max = false;  // The maximum is a figure too, beside the median and the 99th percentile.
+};
 
+constexpr ComparedDistribution kDistributions[] = {
+    {"outage", "outage", /*with_max=*/true}, {"read", "read latency"}, {"write", "write latency"}, {"grant", "lock grant"}};
+
+// Returns whether the variant's results contain what the figure with the id `figure` needs. Those of an earlier release have at
+// most the elections and the longest outage.
 bool CanEvaluate(const Variant& variant, const std::string& figure) {
   if (variant.measured) return true;
+  if (figure != "elections" && figure != "outage_max_ms") return false;
   const auto has_elections = [](const auto& seed) { return seed.second.measures.counts.at("elections") > 0; };
-  return (figure == "elections" || figure == "outage_max_ms") && absl::c_any_of(variant.seeds, has_elections);
+  return absl::c_any_of(variant.seeds, has_elections);
+}
+
+// Returns the number of the variant's results, without the seeds that were left out because their plans cannot take its values.
+uint64_t SeedsRunIn(const Variant& variant) { return variant.tally.size() - variant.tally.left_out().size(); }
+
+// Returns the names of all counts of a single kind of message. Such a name is that of its total, a dot, and the kind.
+std::set<std::string> NamesOfCountsByKind(const std::vector<Variant>& variants) {
+  std::set<std::string> names;
+  for (const Variant& variant : variants) {
+    for (const auto& [seed, kept] : variant.seeds) {
+      for (const auto& [name, count] : kept.measures.counts) {
+        if (name.find('.') != std::string::npos) names.insert(name);
+      }
+    }
+  }
+  return names;
 }
 
 ordered_json NumberOrNull(double value) { return std::isnan(value) ? ordered_json() : ordered_json(value); }
 
-// A spreadsheet would take text that begins with one of these signs for a formula.
+// Returns how a variant's `value` of `statistic` differs from the base's, or null if one of them is undefined.
+ordered_json DifferenceJson(const Statistic& statistic, double base, double value, const std::optional<Interval>& interval) {
+  if (std::isnan(base) || std::isnan(value)) return nullptr;
+  const bool is_clear = interval.has_value() && !interval->HasZero() && AreResolved(statistic, base, value);
+  return {{"value", value - base},
+          {"low", NumberOrNull(interval.has_value() ? interval->low : NAN)},
+          {"high", NumberOrNull(interval.has_value() ? interval->high : NAN)},
+          {"clear", is_clear}};
+}
+
+// Quotes `text` for a CSV file. A spreadsheet would take text that begins with =, +, - or @ for a formula, so such text gets an
+// apostrophe in front.
 std::string CsvText(const std::string& text) {
-  const bool is_formula = text.find_first_not_of(' ') == text.find_first_of("=+-@") && !text.empty();
+  const bool is_formula = !text.empty() && text.find_first_not_of(' ') == text.find_first_of("=+-@");
   return absl::StrCat("\"", is_formula ? "'" : "", absl::StrReplaceAll(Escaped(text), {{"\"", "\"\""}}), "\"");
 }
 
+// Returns an item for each variant and each checker that it violates, with the number of violations and an example.
 ordered_json ViolationsJson(const std::vector<Variant>& variants) {
   ordered_json list = ordered_json::array();
   for (const Variant& variant : variants) {
@@ -60,16 +100,22 @@ void Variant::Keep(const SeedResult& result) {
   const sim::RunResult& run = result.run;
   if (result.left_out || run.events == 0) return;
   const std::string checker = run.violations.empty() ? "" : run.violations[0].checker;
+  // A run stops at each violation but an unmet expectation.
   const bool ended_early = run.expected.has_value() || (!checker.empty() && checker != "plan.expectation");
-  Seed& seed = seeds[result.seed] = {result.schedule, checker, ended_early, run.measures};
-  measured = measured || !run.measures.counts.empty();
+  Seed& seed = seeds[result.seed];
+  seed = {result.schedule, checker, ended_early, run.measures};
   std::map<std::string, uint64_t>& counts = seed.measures.counts;
-  for (const auto& [count, value] : run.measures.counts) {
-    if (const size_t dot = count.find('.'); dot != std::string::npos) counts[count.substr(0, dot)] += value;
+  for (const auto& [name, count] : run.measures.counts) {
+    const size_t dot = name.find('.');
+    if (dot != std::string::npos) counts[name.substr(0, dot)] += count;  // The total over all kinds of messages.
   }
   counts.insert({{"seeds", 1}, {"measured_ns", static_cast<uint64_t>(run.simulated)}, {"elections", run.elections}});
-  if (run.measures.counts.empty() && run.longest_outage > 0)
+  if (!run.measures.counts.empty()) {
+    measured = true;
+  } else if (run.longest_outage > 0) {
+    // An earlier release kept no histogram, but its longest outage gives the right maximum.
     seed.measures.times["outage"].Add(static_cast<uint64_t>(run.longest_outage));
+  }
 }
 
 std::optional<net_real::Failure> ReadVariant(const std::string& directory, Variant& variant, const SeedSet& wanted) {
@@ -94,38 +140,47 @@ Comparison::Comparison(const std::vector<Variant>& variants) : variants_(variant
     const auto has_it = [&entry](const Variant& variant) { return variant.seeds.contains(entry.first); };
     if (absl::c_all_of(variants, has_it)) pairs_.push_back(entry.first);
   }
-  ListFigures();
+  AddTimeFigures();
+  AddPerSeedFigures();
+  AddTrafficFigures();
 }
 
-void Comparison::ListFigures() {
-  figures_.push_back({"masterless_percent", "time without a master", "%", {"masterless_ns", "measured_ns", 0, 100}});
-  for (const auto& [name, label] : kDistributions) {
-    for (const auto& [word, percentile] : {std::pair("median", 50.0), std::pair("p99", 99.0), std::pair("max", 100.0)}) {
-      if (percentile == 100 && std::string_view(name) != "outage") continue;
-      figures_.push_back({absl::StrCat(name, "_", word, "_ms"),
-                          absl::StrCat(label, ", ", word),
-                          "ms",
-                          {name, "", percentile, kMillisecondsPerNanosecond}});
-    }
+void Comparison::AddTimeFigures() {
+  const Statistic masterless{.name = "masterless_ns", .divisor = "measured_ns", .scale = 100};
+  figures_.push_back({"masterless_percent", "time without a master", "%", masterless});
+  for (const ComparedDistribution& distribution : kDistributions) {
+    const auto add = [&](const char* word, double percentile) {
+      figures_.push_back(
+          {.id = absl::StrCat(distribution.name, "_", word, "_ms"),
+           .label = absl::StrCat(distribution.label, ", ", word),
+           .unit = "ms",
+           .statistic = {.name = distribution.name, .percentile = percentile, .scale = kMillisecondsPerNanosecond}});
+    };
+    add("median", 50);
+    add("p99", 99);
+    if (distribution.with_max) add("max", 100);
   }
-  for (const std::string name : {"calls_succeeded", "sessions_lost", "locks_lost", "elections"})
-    figures_.push_back({name, absl::StrReplaceAll(name, {{"_", " "}}) + " per seed", "", {name, "seeds"}});
-  std::set<std::string> kinds;
-  for (const Variant& variant : variants_) {
-    for (const auto& [seed, kept] : variant.seeds) {
-      for (const auto& [name, count] : kept.measures.counts) {
-        if (name.find('.') != std::string::npos) kinds.insert(name);
-      }
-    }
+}
+
+void Comparison::AddPerSeedFigures() {
+  for (const std::string name : {"calls_succeeded", "sessions_lost", "locks_lost", "elections"}) {
+    const Statistic per_seed{.name = name, .divisor = "seeds"};
+    figures_.push_back({name, absl::StrReplaceAll(name, {{"_", " "}}) + " per seed", "", per_seed});
   }
+}
+
+void Comparison::AddTrafficFigures() {
+  const std::set<std::string> kinds = NamesOfCountsByKind(variants_);
   std::vector<std::string> rates = {"messages", "bytes", "syncs"};
   rates.insert(rates.end(), kinds.begin(), kinds.end());
   for (const std::string& name : rates) {
     const size_t dot = name.find('.');
     const bool of_kind = dot != std::string::npos;
     const std::string label = of_kind ? name.substr(dot + 1) + " " + name.substr(0, dot) : name;
-    figures_.push_back({name + "_per_second", label + " per second", "", {name, "measured_ns", 0, 1e9}, of_kind});
-    figures_.push_back({name + "_per_call", label + " per call", "", {name, "calls_succeeded"}, of_kind});
+    const Statistic per_second{.name = name, .divisor = "measured_ns", .scale = kNanosecondsPerSecond};
+    const Statistic per_call{.name = name, .divisor = "calls_succeeded"};
+    figures_.push_back({name + "_per_second", label + " per second", "", per_second, of_kind});
+    figures_.push_back({name + "_per_call", label + " per call", "", per_call, of_kind});
   }
 }
 
@@ -142,32 +197,35 @@ Samples Comparison::SamplesOf(const Variant& variant) const {
   return samples;
 }
 
+std::vector<double> Comparison::ValuesOf(const Variant& variant) const {
+  std::vector<double> values = Evaluate(Statistics(), SamplesOf(variant));
+  for (size_t i = 0; i < figures_.size(); ++i) {
+    if (!CanEvaluate(variant, figures_[i].id)) values[i] = NAN;
+  }
+  return values;
+}
+
 ordered_json Comparison::FiguresJson(const std::function<void(double)>& progress) const {
   const std::vector<Statistic> statistics = Statistics();
-  const Samples base = SamplesOf(variants_.front());
+  const Samples base_samples = SamplesOf(variants_.front());
+  const std::vector<double> base_values = ValuesOf(variants_.front());
   ordered_json figures = ordered_json::array();
-  for (const Figure& figure : figures_)
+  for (size_t i = 0; i < figures_.size(); ++i) {
+    const Figure& figure = figures_[i];
     figures.push_back({{"id", figure.id}, {"label", figure.label}, {"unit", figure.unit}, {"of_kind", figure.of_kind}});
-  for (size_t number = 0; number < variants_.size(); ++number) {
-    const Samples samples = SamplesOf(variants_[number]);
-    const std::vector<double> values = Evaluate(statistics, samples);
-    const auto tell = [&](double share) {
+    figures[i]["values"].push_back(NumberOrNull(base_values[i]));
+  }
+  for (size_t number = 1; number < variants_.size(); ++number) {
+    // Each variant after the base has an equal part of the work.
+    const auto show_progress = [&](double share) {
       if (progress != nullptr) progress((static_cast<double>(number - 1) + share) / static_cast<double>(variants_.size() - 1));
     };
-    const auto intervals =
-        number == 0 ? std::vector<std::optional<Interval>>() : DifferenceIntervals(statistics, base, samples, tell);
+    const std::vector<double> values = ValuesOf(variants_[number]);
+    const std::vector<std::optional<Interval>> intervals =
+        DifferenceIntervals(statistics, base_samples, SamplesOf(variants_[number]), show_progress);
     for (size_t i = 0; i < figures_.size(); ++i) {
-      ordered_json& figure = figures[i];
-      figure["values"].push_back(NumberOrNull(CanEvaluate(variants_[number], figures_[i].id) ? values[i] : NAN));
-      if (number == 0) continue;
-      ordered_json& difference = figure["differences"].emplace_back();
-      if (figure["values"].front().is_null() || figure["values"].back().is_null()) continue;
-      const double before = figure["values"].front();
-      const std::optional<Interval>& interval = intervals[i];
-      difference = {{"value", values[i] - before},
-                    {"low", NumberOrNull(interval.has_value() ? interval->low : NAN)},
-                    {"high", NumberOrNull(interval.has_value() ? interval->high : NAN)},
-                    {"clear", interval.has_value() && !interval->HasZero() && AreResolved(statistics[i], before, values[i])}};
+      figures[i]["values"].push_back(NumberOrNull(values[i]));
+      figures[i]["differences"].push_back(DifferenceJson(statistics[i], base_values[i], values[i], intervals[i]));
     }
   }
   return figures;
@@ -175,7 +233,8 @@ ordered_json Comparison::FiguresJson(const std::function<void(double)>& progress
 
 ordered_json Comparison::DistributionsJson() const {
   ordered_json distributions = ordered_json::array();
-  for (const auto& [name, label] : kDistributions) {
+  for (const ComparedDistribution& distribution : kDistributions) {
+    const std::string name = distribution.name;
     ordered_json curves = ordered_json::array();
     for (const Variant& variant : variants_) {
       sim::Histogram pooled;
@@ -183,9 +242,11 @@ ordered_json Comparison::DistributionsJson() const {
         if (variant.measured && sample->times.contains(name)) pooled.Merge(sample->times.at(name));
       }
       ordered_json& curve = curves.emplace_back(ordered_json::array());
-      for (const auto& [value, share] : CumulativeShares(pooled)) curve.push_back({value * kMillisecondsPerNanosecond, share});
+      for (const CumulativePoint& point : CumulativeShares(pooled)) {
+        curve.push_back({point.value * kMillisecondsPerNanosecond, point.share});
+      }
     }
-    distributions.push_back({{"id", name}, {"label", label}, {"curves", curves}});
+    distributions.push_back({{"id", name}, {"label", distribution.label}, {"curves", curves}});
   }
   return distributions;
 }
@@ -207,15 +268,15 @@ std::vector<std::string> Comparison::Notes() const {
     const auto note = [&](uint64_t seeds, const char* what) {
       if (seeds > 0) notes.push_back(absl::StrCat(variant.name, ": ", CountWithNoun(seeds, "seed"), what));
     };
-    const auto count = [](const auto& seeds, const auto& test) { return static_cast<uint64_t>(absl::c_count_if(seeds, test)); };
     const auto is_unshared = [&](const auto& seed) {
-      return !std::binary_search(pairs_.begin(), pairs_.end(), seed.first) && !left_out.contains(seed.first);
+      return !absl::c_binary_search(pairs_, seed.first) && !left_out.contains(seed.first);
     };
-    note(count(variant.seeds, is_unshared), " that another variant lacks; only shared seeds are compared");
-    note(variant.tally.size() - variant.tally.left_out().size() - variant.seeds.size(),
-         " without figures, after a crash or a hang");
-    note(count(pairs_, [&variant](uint64_t seed) { return variant.seeds.at(seed).ended_early; }),
-         " with a violation, measured only up to it");
+    const auto ended_early = [&variant](uint64_t seed) { return variant.seeds.at(seed).ended_early; };
+    const auto unshared = static_cast<uint64_t>(absl::c_count_if(variant.seeds, is_unshared));
+    const auto cut_short = static_cast<uint64_t>(absl::c_count_if(pairs_, ended_early));
+    note(unshared, " that another variant lacks; only shared seeds are compared");
+    note(SeedsRunIn(variant) - variant.seeds.size(), " without figures, after a crash or a hang");
+    note(cut_short, " with a violation, measured only up to it");
     if (variant.measured) continue;
     notes.push_back(absl::StrCat(variant.name, " is from version ", variant.header.version,
                                  ", and lacks the time without a master, percentiles, calls, losses, messages, bytes and syncs"));
@@ -231,8 +292,8 @@ ordered_json Comparison::Json(const std::function<void(double)>& progress) const
     variants.push_back({{"name", variant.name},
                         {"version", header.version},
                         {"build", header.build},
-                        {"options", header.options.substr(header.options.starts_with(' ') ? 1 : 0)},
-                        {"seeds_run", variant.tally.size() - variant.tally.left_out().size()},
+                        {"options", std::string(absl::StripPrefix(header.options, " "))},
+                        {"seeds_run", SeedsRunIn(variant)},
                         {"seeds_left_out", LeftOutJson(variant.tally.left_out())}});
   }
   const ordered_json violations = ViolationsJson(variants_);
@@ -254,11 +315,14 @@ std::string Comparison::Csv() const {
   for (const uint64_t seed : pairs_) {
     for (const Variant& variant : variants_) {
       const Variant::Seed& kept = variant.seeds.at(seed);
-      absl::StrAppendFormat(&csv, "\n%s,%d,%s,%.9g", CsvText(variant.name), seed, CsvText(kept.checker),
-                            static_cast<double>(kept.measures.counts.at("measured_ns")) / 1e9);
+      const double seconds = static_cast<double>(kept.measures.counts.at("measured_ns")) / kNanosecondsPerSecond;
+      absl::StrAppendFormat(&csv, "\n%s,%d,%s,%.9g", CsvText(variant.name), seed, CsvText(kept.checker), seconds);
       const std::vector<double> values = Evaluate(statistics, {&kept.measures});
-      for (size_t i = 0; i < values.size(); ++i)
-        csv += std::isnan(values[i]) || !CanEvaluate(variant, figures_[i].id) ? "," : absl::StrFormat(",%.9g", values[i]);
+      for (size_t i = 0; i < values.size(); ++i) {
+        csv += ",";
+        const bool is_defined = !std::isnan(values[i]) && CanEvaluate(variant, figures_[i].id);
+        if (is_defined) absl::StrAppendFormat(&csv, "%.9g", values[i]);
+      }
     }
   }
   return csv + "\n";

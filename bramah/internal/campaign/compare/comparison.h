@@ -1,4 +1,6 @@
-// Comparison: pairs the seeds of several campaigns, and computes their figures. docs/compare.md describes the result.
+// The result of `sim compare`. A variant is a campaign: a range of seeds that were run with one setting. A comparison takes the
+// seeds that all variants have, and computes figures such as outages, latencies and traffic for each variant, with their
+// differences from the first. docs/compare.md describes the result.
 #ifndef BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_COMPARE_COMPARISON_H_
 #define BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_COMPARE_COMPARISON_H_
 
@@ -15,63 +17,79 @@
 
 namespace bramah::cli {
 
-// One campaign of a comparison.
+// A campaign that takes part in a comparison.
 struct Variant {
+  // What a comparison needs of the run of one seed.
   struct Seed {
-    uint64_t schedule = 0;     // as in SeedResult
-    std::string checker;       // that it violates; empty: none
-    bool ended_early = false;  // at a violation, expected or not
-    sim::Measures measures;    // with the totals "messages" and "bytes", and the counts "seeds", "measured_ns" and "elections"
+    uint64_t schedule = 0;     // The hash of the plan's faults and operations, as in SeedResult.
+    std::string checker;       // The checker of the run's first violation. Empty if there is none.
+    bool ended_early = false;  // The run stopped at a violation, whether its plan expected that or not.
+    // The run's measures. Keep adds the totals "messages" and "bytes", and the counts "seeds", "measured_ns" and "elections".
+    sim::Measures measures;
   };
 
-  // Keeps the measures of a result, unless its run did not return.
+  // Adds `result` to `seeds`, unless its seed was left out or its run did not return.
   void Keep(const SeedResult& result);
 
-  std::string name;
-  CampaignHeader header = {};
-  Tally tally = {};
-  std::map<uint64_t, Seed> seeds = {};
-  bool measured = false;  // false: an earlier release ran it, which kept only the elections and the longest outage
+  std::string name;                     // The variant's name in tables and plots.
+  CampaignHeader header = {};           // The version and the options with which the campaign ran.
+  Tally tally = {};                     // All results that were read, including those that Keep skips.
+  std::map<uint64_t, Seed> seeds = {};  // The runs that have figures, by seed.
+  // False if an earlier release ran the campaign, which kept only the elections and the longest outage.
+  bool measured = false;
 };
 
-// Reads the `wanted` seeds of the campaign in `directory`. Exit 65 if that has no results or those of several campaigns, and 74
-// if it is unreadable.
+// Reads the `wanted` seeds of the campaign in `directory` into `variant`. Fails with exit code 65 if the directory has no results
+// or those of several campaigns, and with 74 if it is unreadable.
 std::optional<net_real::Failure> ReadVariant(const std::string& directory, Variant& variant,
                                              const SeedSet& wanted = {0, UINT64_MAX});
 
+// Compares each variant with the first, on the seeds that all of them have.
 class Comparison {
  public:
   // The first variant is the base. REQUIRES: there are at least two, and they outlive this object.
   explicit Comparison(const std::vector<Variant>& variants);
 
-  // The seeds that all variants have measured.
+  // The seeds that all variants have measured, in ascending order.
   const std::vector<uint64_t>& pairs() const { return pairs_; }
 
-  // `progress` gets the share of the work that is done, unless it is null. REQUIRES: there are pairs.
+  // Returns the whole result, from which the table and the page are made. `progress` gets the share of the work that is done,
+  // unless it is null. REQUIRES: there are pairs.
   nlohmann::ordered_json Json(const std::function<void(double)>& progress = nullptr) const;
-  // A header, and a row for each pair and variant.
+  // Returns a CSV file with a header, and a row of figures for each paired seed and variant.
   std::string Csv() const;
 
  private:
+  // A number that is computed for each variant: a row of the table, and a column of the CSV file.
   struct Figure {
-    std::string id;
-    std::string label;
-    std::string unit;
-    Statistic statistic;
-    bool of_kind = false;  // it counts one kind of message
+    std::string id;        // The name in JSON and CSV, such as "outage_p99_ms".
+    std::string label;     // The name for people, such as "outage, p99".
+    std::string unit;      // Empty for a plain number.
+    Statistic statistic;   // How the figure is computed.
+    bool of_kind = false;  // The figure counts a single kind of message.
   };
 
-  void ListFigures();
+  // These three functions append to `figures_`.
+  void AddTimeFigures();
+  void AddPerSeedFigures();
+  void AddTrafficFigures();
+
+  // Returns the statistic of each figure.
   std::vector<Statistic> Statistics() const;
+  // Returns the variant's measures of the paired seeds.
   Samples SamplesOf(const Variant& variant) const;
+  // Returns the value of each figure for the paired seeds together. It is NaN if the variant lacks the figure.
+  std::vector<double> ValuesOf(const Variant& variant) const;
   nlohmann::ordered_json FiguresJson(const std::function<void(double)>& progress) const;
   nlohmann::ordered_json DistributionsJson() const;
+  // Returns how many paired seeds have the same faults and operations in all variants. Nothing if a variant does not say.
   std::optional<uint64_t> MatchingSchedules() const;
+  // Returns sentences on the seeds and figures that the comparison lacks.
   std::vector<std::string> Notes() const;
 
   const std::vector<Variant>& variants_;
   std::vector<uint64_t> pairs_;
-  std::vector<Figure> figures_;
+  std::vector<Figure> figures_;  // In the order of the output.
 };
 
 }  // namespace bramah::cli

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <map>
 #include <numeric>
+#include <utility>
 
 #include "core/base/keyed.h"
 
@@ -12,105 +13,159 @@ namespace {
 
 constexpr size_t kResamples = 1'000;
 constexpr uint64_t kBootstrapSeed = 1;
+// An interval needs a defined difference in at least so many resamples.
+constexpr size_t kDefinedResamplesMin = kResamples * 95 / 100;
+// A 95 % interval leaves out one in 40 of the resamples at each end.
+constexpr size_t kResamplesPerTail = 40;
 
-// The samples of a variant in a form that is quick to pool again and again: each count and each bucket is a column.
+// The samples of a variant in a form that is quick to pool a thousand times. Each sample is a row. Each count, each bucket of a
+// histogram and each histogram's maximum is a column.
 class SampleTable {
  public:
+  // REQUIRES: `statistics` outlives the table.
   SampleTable(const std::vector<Statistic>& statistics, const Samples& samples) : statistics_(statistics) {
     for (const Statistic& statistic : statistics) {
-      if (statistic.divisor.empty()) {
+      if (statistic.is_ratio()) {
+        AddCountColumn(statistic.name);
+        AddCountColumn(statistic.divisor);
+      } else {
         AddHistogramColumns(statistic.name, samples);
-        continue;
       }
-      for (const std::string& count : {statistic.name, statistic.divisor})
-        columns_ += counts_.emplace(count, columns_).second ? 1 : 0;
     }
     for (const sim::Measures* sample : samples) rows_.push_back(RowOf(*sample));
   }
 
-  // `weights`: how often each sample counts.
+  // Returns the value of each statistic if sample i counts `weights[i]` times.
   std::vector<double> Evaluate(const std::vector<uint32_t>& weights) const {
-    std::vector<double> pool(columns_);
-    for (size_t i = 0; i < rows_.size(); ++i) {
-      if (weights[i] == 0) continue;
-      for (const auto& [column, count] : rows_[i].sums) pool[column] += weights[i] * count;
-      for (const auto& [column, most] : rows_[i].maxima) pool[column] = std::max(pool[column], most);
-    }
+    const std::vector<double> pool = Pool(weights);
     std::vector<double> values;
     values.reserve(statistics_.size());
-    for (const Statistic& statistic : statistics_) values.push_back(statistic.scale * ValueOf(statistic, pool));
+    for (const Statistic& statistic : statistics_) {
+      const double value = statistic.is_ratio() ? RatioOf(statistic, pool) : PercentileOf(statistic, pool);
+      values.push_back(statistic.scale * value);
+    }
     return values;
   }
 
  private:
-  struct Row {
-    std::vector<std::pair<size_t, double>> sums;
-    std::vector<std::pair<size_t, double>> maxima;
+  struct Entry {
+    size_t column = 0;
+    double value = 0;
   };
 
-  // The buckets from `lowest` to before `end` have a column each, from `first` on. That of the maximum follows.
-  struct Span {
-    size_t first = 0;
-    uint32_t lowest = sim::Histogram::kBuckets;
-    uint32_t end = 0;
+  // The entries of one sample. A column without an entry is 0.
+  struct Row {
+    std::vector<Entry> sums;    // The counts and buckets, which pooling adds up.
+    std::vector<Entry> maxima;  // The histograms' maxima, of which pooling keeps the greatest.
   };
+
+  // The columns of one histogram: one for each bucket in the range that the samples use, and then one for the maximum.
+  struct HistogramColumns {
+    uint32_t buckets() const { return end_bucket - first_bucket; }
+    size_t ColumnOf(uint32_t bucket) const { return first_column + bucket - first_bucket; }
+    size_t max_column() const { return first_column + buckets(); }
+
+    size_t first_column = 0;
+    uint32_t first_bucket = sim::Histogram::kBuckets;
+    uint32_t end_bucket = 0;  // The bucket after the last one that is used.
+  };
+
+  void AddCountColumn(const std::string& name) {
+    if (count_columns_.contains(name)) return;
+    count_columns_[name] = columns_;
+    ++columns_;
+  }
 
   void AddHistogramColumns(const std::string& name, const Samples& samples) {
-    Span span{columns_};
+    if (histogram_columns_.contains(name)) return;
+    HistogramColumns added{.first_column = columns_};
     for (const sim::Measures* sample : samples) {
-      if (!sample->times.contains(name) || sample->times.at(name).counts.empty()) continue;
-      span.lowest = std::min(span.lowest, sample->times.at(name).counts.begin()->first);
-      span.end = std::max(span.end, sample->times.at(name).counts.rbegin()->first + 1);
+      if (!sample->times.contains(name)) continue;
+      const std::map<uint32_t, uint64_t>& counts = sample->times.at(name).counts;
+      if (counts.empty()) continue;
+      added.first_bucket = std::min(added.first_bucket, counts.begin()->first);
+      added.end_bucket = std::max(added.end_bucket, counts.rbegin()->first + 1);
     }
-    span.lowest = std::min(span.lowest, span.end);
-    if (histograms_.emplace(name, span).second) columns_ += span.end - span.lowest + 1;
+    added.first_bucket = std::min(added.first_bucket, added.end_bucket);  // The range is empty if no sample has a value.
+    histogram_columns_[name] = added;
+    columns_ = added.max_column() + 1;
   }
 
   Row RowOf(const sim::Measures& sample) const {
     Row row;
     for (const auto& [name, count] : sample.counts) {
-      if (counts_.contains(name)) row.sums.emplace_back(counts_.at(name), count);
+      if (count_columns_.contains(name)) row.sums.push_back({count_columns_.at(name), static_cast<double>(count)});
     }
     for (const auto& [name, histogram] : sample.times) {
-      if (!histograms_.contains(name)) continue;
-      const Span& span = histograms_.at(name);
-      for (const auto& [bucket, count] : histogram.counts) row.sums.emplace_back(span.first + bucket - span.lowest, count);
-      row.maxima.emplace_back(span.first + span.end - span.lowest, histogram.max);
+      if (!histogram_columns_.contains(name)) continue;
+      const HistogramColumns& columns = histogram_columns_.at(name);
+      for (const auto& [bucket, count] : histogram.counts) {
+        row.sums.push_back({columns.ColumnOf(bucket), static_cast<double>(count)});
+      }
+      row.maxima.push_back({columns.max_column(), static_cast<double>(histogram.max)});
     }
     return row;
   }
 
-  // A percentile is the value of the nearest rank, taking the values of a bucket as evenly spread.
-  double ValueOf(const Statistic& statistic, const std::vector<double>& pool) const {
-    if (!statistic.divisor.empty()) {
-      const double divisor = pool[counts_.at(statistic.divisor)];
-      return divisor == 0 ? NAN : pool[counts_.at(statistic.name)] / divisor;
+  // Combines the weighted rows into one, which has a value for each column.
+  std::vector<double> Pool(const std::vector<uint32_t>& weights) const {
+    std::vector<double> pool(columns_);
+    for (size_t i = 0; i < rows_.size(); ++i) {
+      if (weights[i] == 0) continue;
+      for (const Entry& sum : rows_[i].sums) pool[sum.column] += weights[i] * sum.value;
+      for (const Entry& maximum : rows_[i].maxima) pool[maximum.column] = std::max(pool[maximum.column], maximum.value);
     }
-    const Span& span = histograms_.at(statistic.name);
-    const uint32_t width = span.end - span.lowest;
-    const double* const buckets = &pool[span.first];
-    const double most = buckets[width];
-    const double total = std::accumulate(buckets, buckets + width, 0.0);
+    return pool;
+  }
+
+  double RatioOf(const Statistic& statistic, const std::vector<double>& pool) const {
+    const double divisor = pool[count_columns_.at(statistic.divisor)];
+    return divisor == 0 ? NAN : pool[count_columns_.at(statistic.name)] / divisor;
+  }
+
+  // A percentile is the value of the nearest rank, taking the values of a bucket as evenly spread.
+  double PercentileOf(const Statistic& statistic, const std::vector<double>& pool) const {
+    const HistogramColumns& columns = histogram_columns_.at(statistic.name);
+    const double* const counts = &pool[columns.first_column];
+    const double maximum = pool[columns.max_column()];
+    const double total = std::accumulate(counts, counts + columns.buckets(), 0.0);
+    if (total == 0) return NAN;
     double rank = std::ceil(total * statistic.percentile / 100);
-    if (rank >= total) return total == 0 ? NAN : most;
+    if (rank >= total) return maximum;
+    // After this loop, `rank` counts from the first value of the bucket that contains it.
     uint32_t at = 0;
-    for (; rank > buckets[at] && at + 1 < width; ++at) rank -= buckets[at];
-    const auto least = static_cast<double>(sim::Histogram::LeastOf(span.lowest + at));
-    const double greatest = std::min(most, static_cast<double>(sim::Histogram::GreatestOf(span.lowest + at)));
-    return least + (greatest - least) * (rank - 0.5) / buckets[at];
+    while (rank > counts[at] && at + 1 < columns.buckets()) {
+      rank -= counts[at];
+      ++at;
+    }
+    const uint32_t bucket = columns.first_bucket + at;
+    const auto least = static_cast<double>(sim::Histogram::LeastOf(bucket));
+    const double greatest = std::min(maximum, static_cast<double>(sim::Histogram::GreatestOf(bucket)));
+    return least + (greatest - least) * (rank - 0.5) / counts[at];
   }
 
   const std::vector<Statistic>& statistics_;
-  std::map<std::string, size_t> counts_;  // their columns
-  std::map<std::string, Span> histograms_;
-  size_t columns_ = 0;
-  std::vector<Row> rows_;
+  std::map<std::string, size_t> count_columns_;                // The column of each count, by name.
+  std::map<std::string, HistogramColumns> histogram_columns_;  // The columns of each histogram, by name.
+  size_t columns_ = 0;                                         // The number of all columns.
+  std::vector<Row> rows_;                                      // In the order of the samples.
 };
 
+// Draws `pairs` pairs with replacement, and returns how often each was drawn.
+std::vector<uint32_t> DrawResample(size_t resample, size_t pairs) {
+  std::vector<uint32_t> weights(pairs);
+  for (size_t i = 0; i < pairs; ++i) {
+    const uint64_t drawn = Below(Draw(kBootstrapSeed, /*stream=*/0, resample, i), pairs);
+    ++weights[drawn];
+  }
+  return weights;
+}
+
+// Returns the range of the middle 95 % of the resamples' differences, or nothing if too few of them are defined.
 std::optional<Interval> MiddleOf(std::vector<double> differences) {
-  if (differences.size() < kResamples * 95 / 100) return std::nullopt;
+  if (differences.size() < kDefinedResamplesMin) return std::nullopt;
   std::sort(differences.begin(), differences.end());
-  const size_t tail = differences.size() / 40;
+  const size_t tail = differences.size() / kResamplesPerTail;
   return Interval{differences[tail], differences[differences.size() - 1 - tail]};
 }
 
@@ -128,12 +183,12 @@ std::vector<std::optional<Interval>> DifferenceIntervals(const std::vector<Stati
   const SampleTable other_table(statistics, other);
   std::vector<std::vector<double>> differences(statistics.size());
   for (size_t resample = 0; resample < kResamples; ++resample) {
-    std::vector<uint32_t> weights(base.size());
-    for (size_t i = 0; i < base.size(); ++i) ++weights[Below(Draw(kBootstrapSeed, 0, resample, i), base.size())];
+    const std::vector<uint32_t> weights = DrawResample(resample, base.size());
     const std::vector<double> before = base_table.Evaluate(weights);
     const std::vector<double> after = other_table.Evaluate(weights);
     for (size_t i = 0; i < statistics.size(); ++i) {
-      if (!std::isnan(after[i] - before[i])) differences[i].push_back(after[i] - before[i]);
+      const double difference = after[i] - before[i];
+      if (!std::isnan(difference)) differences[i].push_back(difference);
     }
     if (progress != nullptr) progress(static_cast<double>(resample) / kResamples);
   }
@@ -142,21 +197,23 @@ std::vector<std::optional<Interval>> DifferenceIntervals(const std::vector<Stati
 }
 
 bool AreResolved(const Statistic& statistic, double a, double b) {
-  if (!statistic.divisor.empty() || statistic.percentile == 100) return true;
+  const bool is_exact = statistic.is_ratio() || statistic.percentile == 100;
+  if (is_exact) return true;
   const auto bucket = [&](double value) {
     return sim::Histogram::BucketOf(static_cast<uint64_t>(std::llround(value / statistic.scale)));
   };
   return bucket(a) != bucket(b);
 }
 
-std::vector<std::pair<double, double>> CumulativeShares(const sim::Histogram& histogram) {
-  std::vector<std::pair<double, double>> points;
+std::vector<CumulativePoint> CumulativeShares(const sim::Histogram& histogram) {
+  std::vector<CumulativePoint> points;
   double total = 0;
   for (const auto& [bucket, count] : histogram.counts) {
     total += static_cast<double>(count);
-    points.emplace_back(std::min(histogram.max, sim::Histogram::GreatestOf(bucket)), total);
+    const uint64_t greatest = std::min(histogram.max, sim::Histogram::GreatestOf(bucket));
+    points.push_back({static_cast<double>(greatest), total});
   }
-  for (auto& [value, share] : points) share /= std::max(total, 1.0);
+  for (CumulativePoint& point : points) point.share /= std::max(total, 1.0);
   return points;
 }
 

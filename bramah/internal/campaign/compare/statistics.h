@@ -1,4 +1,6 @@
-// The figures of a comparison, and their paired bootstrap [Efron and Tibshirani 1993, ch. 13].
+// The arithmetic of `sim compare`: computes ratios and percentiles from the measures of many seeds, and confidence intervals for
+// the difference between two variants. The intervals come from a paired bootstrap [Efron and Tibshirani 1993, ch. 13]: it draws
+// the seeds anew with replacement, the same ones for both variants, and sees how much the difference varies.
 #ifndef BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_COMPARE_STATISTICS_H_
 #define BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_COMPARE_STATISTICS_H_
 
@@ -6,30 +8,33 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "sim/base/measures.h"
 
 namespace bramah::cli {
 
-// How one number is computed from the pooled measures of some seeds.
+// How one number is computed from the pooled measures of some seeds: as the ratio of two counts, or as a percentile of a
+// histogram.
 struct Statistic {
-  std::string name;          // of a count if there is a divisor, and otherwise of a histogram
-  std::string divisor = {};  // another count
-  double percentile = 100;   // of a histogram; 100 is its exact maximum
-  double scale = 1;          // multiplies the result
+  bool is_ratio() const { return !divisor.empty(); }
+
+  std::string name;          // The name in sim::Measures of the count that is divided, or else of the histogram.
+  std::string divisor = {};  // The name of the count to divide by. Empty for a percentile.
+  double percentile = 100;   // From 0 to 100, where 100 is the histogram's exact maximum. A ratio ignores it.
+  double scale = 1;          // The factor that converts the result to the figure's unit.
 };
 
-// The measures of one variant, by seed. Borrowed.
+// The measures of one variant, with one item for each seed. The measures are borrowed.
 using Samples = std::vector<const sim::Measures*>;
 
-// Returns each statistic of all `samples` together; NaN if its histogram is empty or its divisor is 0.
+// Returns the value of each statistic for all `samples` together. A value is NaN if its histogram is empty or its divisor is 0.
 std::vector<double> Evaluate(const std::vector<Statistic>& statistics, const Samples& samples);
 
-// With fewer pairs than this, a bootstrap would claim too much.
+// The least number of paired seeds for an interval. With fewer, a bootstrap gives intervals that are too narrow.
 inline constexpr size_t kPairsMin = 10;
 
+// A confidence interval, which includes both of its ends.
 struct Interval {
   bool HasZero() const { return low <= 0 && high >= 0; }
 
@@ -38,17 +43,25 @@ struct Interval {
 };
 
 // Returns, for each statistic, the 95 % interval of its value for `other` minus that for `base`. It resamples whole pairs with a
-// fixed seed, and pools each resample anew. There is none with too few pairs, or if the value is often undefined.
+// fixed seed, and pools each resample anew. A statistic has no interval with fewer than kPairsMin pairs, or if it is undefined in
+// more than 5 % of the resamples.
 // REQUIRES: the samples at one position are of the same seed. `progress` gets the share that is done, unless it is null.
 std::vector<std::optional<Interval>> DifferenceIntervals(const std::vector<Statistic>& statistics, const Samples& base,
                                                          const Samples& other,
                                                          const std::function<void(double)>& progress = nullptr);
 
-// False for two percentiles in one bucket, whose order the histograms cannot tell.
+// Returns whether the order of `a` and `b`, two values of `statistic`, is known. It is not for two percentiles in the same bucket
+// of a histogram.
 bool AreResolved(const Statistic& statistic, double a, double b);
 
-// Returns the greatest value of each bucket that has any, with the share of all values up to it.
-std::vector<std::pair<double, double>> CumulativeShares(const sim::Histogram& histogram);
+// A point of a cumulative distribution.
+struct CumulativePoint {
+  double value = 0;  // The greatest value of a bucket, in the histogram's unit.
+  double share = 0;  // The share of all values that are at most `value`, from 0 to 1.
+};
+
+// Returns a point for each bucket that has values, in ascending order.
+std::vector<CumulativePoint> CumulativeShares(const sim::Histogram& histogram);
 
 }  // namespace bramah::cli
 

@@ -1,7 +1,6 @@
 #include "bramah/internal/campaign/compare/table.h"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <vector>
 
@@ -14,49 +13,97 @@
 namespace bramah::cli {
 namespace {
 
-using ComparedRow = std::array<std::string, 6>;
+// A row of the table that compares one variant with the base. A column without a value is empty.
+struct ComparedRow {
+  std::string label = {};       // The figure's name and unit.
+  std::string base = {};        // The base's value.
+  std::string other = {};       // The other variant's value.
+  std::string difference = {};  // The other variant's value minus the base's.
+  std::string interval = {};    // The 95 % interval of the difference.
+  std::string finding = {};     // The conclusion, such as "higher by 12.0 %".
+};
 
-// Three significant digits, or all before the point.
+// Rounds to three significant digits, but keeps all digits before the point. Returns "-" for null.
 std::string RoundedText(const nlohmann::ordered_json& number, bool with_sign = false) {
+  constexpr int kSignificantDigits = 3;
+  constexpr int kDecimalsMax = 9;
   if (number.is_null()) return "-";
   const double value = number;
   if (value == 0) return "0";
-  const int decimals = std::clamp(2 - static_cast<int>(std::floor(std::log10(std::abs(value)))), 0, 9);
+  const int exponent = static_cast<int>(std::floor(std::log10(std::abs(value))));
+  const int decimals = std::clamp(kSignificantDigits - 1 - exponent, 0, kDecimalsMax);
   return absl::StrFormat("%s%.*f", with_sign && value > 0 ? "+" : "", decimals, value);
 }
 
+std::string SignedText(const nlohmann::ordered_json& number) { return RoundedText(number, /*with_sign=*/true); }
+
+// Returns the string `key` of `json`, escaped for a terminal.
+std::string EscapedField(const nlohmann::ordered_json& json, const char* key) { return Escaped(json.at(key).get<std::string>()); }
+
+// REQUIRES: `difference` has an interval.
+std::string FindingText(const nlohmann::ordered_json& difference, double base) {
+  if (difference["clear"] == false) return "no clear difference";
+  std::string text = difference["low"] > 0 ? "higher" : "lower";
+  const double change = difference["value"];
+  if (base != 0) absl::StrAppend(&text, " by ", RoundedText(100 * std::abs(change) / base), " %");
+  return text;
+}
+
+// `variant` is the index of the variant to compare with the base, from 1.
 ComparedRow RowOfFigure(const nlohmann::ordered_json& figure, size_t variant) {
   const std::string unit = figure["unit"];
   const nlohmann::ordered_json& base = figure["values"][0];
-  ComparedRow row = {Escaped(figure["label"].get<std::string>()) + (unit.empty() ? "" : " (" + unit + ")"), RoundedText(base),
-                     RoundedText(figure["values"][variant])};
+  ComparedRow row = {.label = EscapedField(figure, "label") + (unit.empty() ? "" : " (" + unit + ")"),
+                     .base = RoundedText(base),
+                     .other = RoundedText(figure["values"][variant])};
   const nlohmann::ordered_json& difference = figure["differences"][variant - 1];
   if (difference.is_null()) return row;
-  row[3] = RoundedText(difference["value"], true);
+  row.difference = SignedText(difference["value"]);
   if (difference["low"].is_null()) return row;
-  row[4] = RoundedText(difference["low"], true) + " to " + RoundedText(difference["high"], true);
-  const double change = difference["value"];
-  row[5] = difference["low"] > 0 ? "higher" : "lower";
-  if (base != 0) absl::StrAppend(&row[5], " by ", RoundedText(100 * std::abs(change) / base.get<double>()), " %");
-  if (difference["clear"] == false) row[5] = "no clear difference";
+  row.interval = SignedText(difference["low"]) + " to " + SignedText(difference["high"]);
+  row.finding = FindingText(difference, base.get<double>());
   return row;
 }
 
+// Returns a line for each row, with the labels aligned left and the numbers aligned right.
 std::string AlignedRows(const std::vector<ComparedRow>& rows) {
-  std::array<int, 5> widths = {};
-  for (const ComparedRow& row : rows) {
-    for (size_t i = 0; i < widths.size(); ++i) widths.at(i) = std::max(widths.at(i), static_cast<int>(row.at(i).size()));
-  }
+  const auto width_of = [&rows](std::string ComparedRow::*column) {
+    size_t width = 0;
+    for (const ComparedRow& row : rows) width = std::max(width, (row.*column).size());
+    return static_cast<int>(width);
+  };
+  const int label_width = width_of(&ComparedRow::label);
+  const int base_width = width_of(&ComparedRow::base);
+  const int other_width = width_of(&ComparedRow::other);
+  const int difference_width = width_of(&ComparedRow::difference);
+  const int interval_width = width_of(&ComparedRow::interval);
   std::string text;
   for (const ComparedRow& row : rows) {
-    absl::StrAppendFormat(&text, "%-*s  %*s  %*s  %*s  %*s  %s", widths[0], row[0], widths[1], row[1], widths[2], row[2],
-                          widths[3], row[3], widths[4], row[4], row[5]);
+    absl::StrAppendFormat(&text, "%-*s  %*s  %*s  %*s  %*s  %s", label_width, row.label, base_width, row.base, other_width,
+                          row.other, difference_width, row.difference, interval_width, row.interval, row.finding);
     absl::StripTrailingAsciiWhitespace(&text);
     text += "\n";
   }
   return text;
 }
 
+// Returns the table that compares the variant with the index `variant` with the base.
+std::string TableOfVariant(const nlohmann::ordered_json& comparison, size_t variant, bool with_kinds) {
+  const nlohmann::ordered_json& variants = comparison["variants"];
+  const ComparedRow heading = {.base = EscapedField(variants[0], "name"),
+                               .other = EscapedField(variants[variant], "name"),
+                               .difference = "difference",
+                               .interval = "95 % interval"};
+  std::vector<ComparedRow> rows = {heading};
+  for (const nlohmann::ordered_json& figure : comparison["figures"]) {
+    const bool has_value = !figure["values"][0].is_null() || !figure["values"][variant].is_null();
+    const bool is_wanted = with_kinds || figure["of_kind"] == false;
+    if (has_value && is_wanted) rows.push_back(RowOfFigure(figure, variant));
+  }
+  return AlignedRows(rows);
+}
+
+// Says how many seeds were compared, and how many of them had the same faults and operations in all variants.
 std::string PairsText(const nlohmann::ordered_json& comparison) {
   const nlohmann::ordered_json& matching = comparison["pairs_matching"];
   const std::string pairs = CountWithNoun(comparison["pairs"], "paired seed");
@@ -68,27 +115,17 @@ std::string PairsText(const nlohmann::ordered_json& comparison) {
 }  // namespace
 
 std::string ComparisonText(const nlohmann::ordered_json& comparison, bool with_kinds) {
-  const auto text_at = [](const nlohmann::ordered_json& json, const char* key) {
-    return Escaped(json.at(key).get<std::string>());
-  };
-  const nlohmann::ordered_json& variants = comparison["variants"];
   std::string text;
-  for (size_t variant = 1; variant < variants.size(); ++variant) {
-    std::vector<ComparedRow> rows = {
-        {"", text_at(variants[0], "name"), text_at(variants[variant], "name"), "difference", "95 % interval"}};
-    for (const nlohmann::ordered_json& figure : comparison["figures"]) {
-      const bool has_value = !figure["values"][0].is_null() || !figure["values"][variant].is_null();
-      if (has_value && (with_kinds || figure["of_kind"] == false)) rows.push_back(RowOfFigure(figure, variant));
-    }
-    text += AlignedRows(rows) + "\n";
+  for (size_t variant = 1; variant < comparison["variants"].size(); ++variant) {
+    text += TableOfVariant(comparison, variant, with_kinds) + "\n";
   }
   for (const nlohmann::ordered_json& note : comparison["notes"]) text += "note: " + Escaped(note.get<std::string>()) + "\n";
   for (const nlohmann::ordered_json& found : comparison["violations"]) {
-    absl::StrAppendFormat(&text, "%s: %d x %s, as with seed %s: %s\n    %s\n", text_at(found, "variant"),
-                          found["count"].get<uint64_t>(), text_at(found, "checker"), text_at(found, "seed_text"),
-                          text_at(found, "message"), text_at(found, "repro"));
+    absl::StrAppendFormat(&text, "%s: %d x %s, as with seed %s: %s\n    %s\n", EscapedField(found, "variant"),
+                          found["count"].get<uint64_t>(), EscapedField(found, "checker"), EscapedField(found, "seed_text"),
+                          EscapedField(found, "message"), EscapedField(found, "repro"));
   }
-  return absl::StrCat(text, text_at(comparison, "verdict"), ": ", PairsText(comparison), "\n");
+  return absl::StrCat(text, EscapedField(comparison, "verdict"), ": ", PairsText(comparison), "\n");
 }
 
 }  // namespace bramah::cli

@@ -1,4 +1,4 @@
-// A comparison as text.
+// Formats the result of `sim compare` for a terminal.
 #ifndef BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_COMPARE_TABLE_H_
 #define BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_COMPARE_TABLE_H_
 
@@ -8,7 +8,7 @@
 namespace bramah::cli {
 
 // Returns a table for each variant after the first, the notes and the violations. `comparison` comes from Comparison::Json.
-// The rows of single kinds of messages are included only `with_kinds`.
+// The rows for single kinds of messages are included only if `with_kinds` is true.
 std::string ComparisonText(const nlohmann::ordered_json& comparison, bool with_kinds);
 
 }  // namespace bramah::cli
