@@ -1,5 +1,6 @@
-// DiffInput: the bytes of one trace for `sim diff`, from a file or from a run in a child process. Two runs can then advance
-// together and stop at their first difference, and neither trace is ever held whole.
+// DiffInput: an input of `sim diff`. It is either a file, which holds a trace or a plan, or the trace of a run in a child
+// process. Traces are read piece by piece, so two runs advance together and stop at their first difference, and neither trace is
+// ever held whole.
 #ifndef BRAMAH_BRAMAH_INTERNAL_SIMULATION_DIFF_INPUT_H_
 #define BRAMAH_BRAMAH_INTERNAL_SIMULATION_DIFF_INPUT_H_
 
@@ -20,31 +21,36 @@ class DiffInput {
   // Kills a run that has not ended.
   ~DiffInput();
 
-  // Opens a file, a pipe or "-", and looks at its beginning. Exit 74 if it cannot be read, 65 if it is empty.
+  // Opens a file, a pipe or "-", and reads its beginning to tell a trace from a plan. Fails with exit code 74 if it cannot be
+  // read, and with 65 if it is empty.
   std::optional<Failure> Open(const std::string& path);
-  // Whether what was opened begins like JSON, as no plan does.
+  // Returns whether the opened file begins like JSON, which a trace does and no plan does.
   bool is_trace() const { return is_trace_; }
-  // Of anything else: a path under which it can be read again and again while this object lives, even if it came through a pipe.
+  // If the opened file is not a trace: a path under which it can be read repeatedly while this object lives, even if it came
+  // through a pipe.
   const std::string& plan_path() const { return plan_path_; }
 
-  // Starts to run `plan`. Exit 70 if there is no process for it. REQUIRES: Open was not called.
+  // Starts a child process that runs `plan`, and whose trace Read returns. Fails with exit code 70 if no process can be started.
+  // REQUIRES: Open was not called.
   std::optional<Failure> Start(const v1::Plan& plan, sim::RunOptions options);
 
-  // Returns the next bytes of the trace, and none at its end or after an error, which failure() then has.
+  // Blocks for the next bytes of the trace. Returns none at its end, or after an error, which failure() then describes.
   std::string Read();
   const std::optional<Failure>& failure() const { return failure_; }
 
  private:
+  // Reads the rest of a plan that can be read only once, and copies the whole plan to a file in memory for `plan_path_`.
   std::optional<Failure> CopyPlan();
+  // Describes the error in errno.
   Failure Unreadable() const;
 
-  std::string name_;
-  int fd_ = -1;
-  pid_t child_ = 0;
-  std::string unread_;
-  bool is_trace_ = false;
-  std::string plan_path_;
-  std::optional<Failure> failure_;
+  std::string name_;                // The input's name in error messages.
+  int fd_ = -1;                     // The opened file, the copy of a plan, or the pipe from the child.
+  pid_t child_ = 0;                 // The process of the run. Not positive if there is none.
+  std::string unread_;              // The bytes that Open has read, which Read returns first.
+  bool is_trace_ = false;           // See is_trace().
+  std::string plan_path_;           // See plan_path().
+  std::optional<Failure> failure_;  // The error of Read, if it had one.
 };
 
 }  // namespace bramah::cli

@@ -1,4 +1,5 @@
-// `sim replay --until`, `--state` and `--break`: stops a run, and looks inside it.
+// The options of `sim replay` that look inside a run. --until stops the run at a step or a time, --state prints the state of
+// processes there, and --break stops in a debugger just before a step. A step is one input to one process; steps count from 1.
 #ifndef BRAMAH_BRAMAH_INTERNAL_SIMULATION_INSPECTION_H_
 #define BRAMAH_BRAMAH_INTERNAL_SIMULATION_INSPECTION_H_
 
@@ -12,15 +13,18 @@
 namespace bramah::cli {
 
 struct InspectArgs {
-  bool IsSet() const { return step != 0 || time != kNever || !state.empty() || break_step != 0; }
+  // Returns whether --until or --break names a point of the run.
+  bool NamesPoint() const { return step != 0 || time != kNever || break_step != 0; }
+  // Returns whether any of the three options was given.
+  bool IsSet() const { return NamesPoint() || !state.empty(); }
 
-  uint64_t step = 0;   // The run stops after this one; 0: at none.
-  Time time = kNever;  // Or it stops after everything up to this time.
-  std::vector<std::string> state;
-  uint64_t break_step = 0;
+  uint64_t step = 0;               // --until STEP: the run stops after this step. 0 if it was not given.
+  Time time = kNever;              // --until TIME: the run stops after everything up to this time.
+  std::vector<std::string> state;  // --state: names such as "r1", "c*", "master" or "all".
+  uint64_t break_step = 0;         // --break: the debugger stops before this step. 0 if it was not given.
 };
 
-// Adds the three options. They exclude `others`.
+// Adds --until, --state and --break to `verb`. None of them can be combined with one of `others`. `args` must outlive parsing.
 void AddInspectFlags(CLI::App& verb, InspectArgs& args, const std::vector<CLI::Option*>& others);
 
 // Runs `plan` with `options` as far as `args` say, prints what they ask for, and returns the exit code: 1 after a violation, and

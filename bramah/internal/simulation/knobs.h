@@ -1,4 +1,5 @@
-// Knobs as people write and read them: `--set`, `--vary` and `sim list knobs`.
+// Parses and prints knobs for `--set`, `--vary` and `sim list knobs`. A knob is a setting of a plan, such as a timeout of the
+// simulated cell, and is a field in sim/plan/plan.proto. An override gives a knob another value.
 #ifndef BRAMAH_BRAMAH_INTERNAL_SIMULATION_KNOBS_H_
 #define BRAMAH_BRAMAH_INTERNAL_SIMULATION_KNOBS_H_
 
@@ -26,15 +27,16 @@ std::string SetFlags(const std::vector<sim::Override>& overrides);
 // Adds the repeatable option --set, which appends to `overrides`.
 void AddSetFlag(CLI::App& verb, std::vector<sim::Override>& overrides);
 
-// Warns of each 0 that stands for another default.
+// Warns of each override that sets a knob to 0 where 0 means "the default", and the default is another value.
 void WarnOfZeros(const Context& context, const std::vector<sim::Override>& overrides);
 
+// A row of `sim list knobs`.
 struct KnobInfo {
-  std::string name;
-  std::string group;
-  std::string unit;
+  std::string name;           // The name that --set takes.
+  std::string group;          // The field of Plan that contains the knob, such as "knobs".
+  std::string unit;           // A word such as "duration" or "bytes", or the choices, as in "false|true".
   std::string default_value;  // A value, or a few words.
-  std::string meaning;
+  std::string meaning;        // The knob's comment, without its default.
 };
 
 // Describes each knob by its comment in plan.proto.

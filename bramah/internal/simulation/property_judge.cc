@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "sim/check/checker_ids.h"
 #include "sim/world/world.h"
@@ -10,16 +11,16 @@ namespace bramah::cli {
 
 sim::RunOptions PropertyJudge::Join(sim::RunOptions options) {
   for (const sim::CheckerInfo& checker : sim::kCheckers) {
-    const bool is_named =
-        !property_.checkers.has_value() || std::count(property_.checkers->begin(), property_.checkers->end(), checker.id) > 0;
+    const bool is_wanted = !property_.checkers.has_value() || absl::c_linear_search(*property_.checkers, checker.id);
+    // These two ids report the user's own conditions, so they always count.
     const bool is_own = checker.id == "service.promise" || checker.id == "plan.expectation";
-    if (!is_named && !is_own && sim::MayBeIgnored(checker.id)) options.ignored.emplace_back(checker.id);
+    if (!is_wanted && !is_own && sim::MayBeIgnored(checker.id)) options.ignored.emplace_back(checker.id);
   }
   options.refused_excuses = property_.refused_excuses;
   if (property_.check == nullptr) return options;
   options.observers = {&clients_, &calls_, &availability_, this};
-  options.judge = [this, service = options.judge] {
-    const std::string broken = service == nullptr ? "" : service();
+  options.judge = [this, judge_service = options.judge] {
+    const std::string broken = judge_service == nullptr ? "" : judge_service();
     return broken.empty() ? Judge() : broken;
   };
   return options;
@@ -69,15 +70,24 @@ RunHistory PropertyJudge::HistoryUntil(const Moment& moment) const {
   return history;
 }
 
-// A property may also fail on a history that is cut in the middle of a call, so the search begins at the end.
+// A property may also fail on an early history that is cut in the middle of a call, and hold again later. The search therefore
+// begins at the end of the run. It goes back in strides that double until a history does not fail alike, and bisects the last
+// stride.
+Time PropertyJudge::TimeOfFailure() const {
+  const auto precedes_failure = [this](const Moment& moment) { return property_.check(HistoryUntil(moment)) != failure_; };
+  auto failing = moments_.end() - 1;  // The earliest moment that is known to fail.
+  ptrdiff_t stride = 1;
+  while (failing - moments_.begin() >= stride && !precedes_failure(*(failing - stride))) {
+    failing -= stride;
+    stride *= 2;
+  }
+  const auto stride_start = failing - std::min(stride, failing - moments_.begin());
+  return std::partition_point(stride_start, failing, precedes_failure)->at;
+}
+
 std::optional<sim::Violation> PropertyJudge::Cause() const {
   if (failure_.empty()) return std::nullopt;
-  const auto holds = [this](const Moment& moment) { return property_.check(HistoryUntil(moment)) != failure_; };
-  auto fails = moments_.end() - 1;
-  ptrdiff_t stride = 1;
-  for (; fails - moments_.begin() >= stride && !holds(*(fails - stride)); stride *= 2) fails -= stride;
-  const Time at = std::partition_point(fails - std::min(stride, fails - moments_.begin()), fails, holds)->at;
-
+  const Time at = TimeOfFailure();
   sim::Violation cause{"service.promise", at, failure_};
   const auto add = [&](sim::ProcessId client, const std::string& what, const std::string& path) {
     cause.witnesses.push_back({at, sim::Subject::Client(static_cast<uint32_t>(NumberOf(client))), what, path});
@@ -87,8 +97,10 @@ std::optional<sim::Violation> PropertyJudge::Cause() const {
   }
   for (const sim::RecordedCall& call : recording_.calls) {
     const std::string name = absl::StrCat(v1::CommandKind_Name(call.kind), " ", call.path);
-    if (call.to == at && call.code.has_value())
+    if (call.to == at && call.code.has_value()) {
       add(call.client, absl::StrCat("gets ", v1::Code_Name(*call.code), " for ", name), call.path);
+    }
+    // The start of a call is a witness only if there is no other so far.
     if (call.from == at && cause.witnesses.empty()) add(call.client, "calls " + name, call.path);
   }
   return cause;

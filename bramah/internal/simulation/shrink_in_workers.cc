@@ -20,7 +20,8 @@
 namespace bramah::cli {
 namespace {
 
-// Each candidate that still hangs costs this much. The result is confirmed with the user's limit.
+// While a hang is shrunk, a candidate counts as hung after this time, because each that still hangs costs the whole limit. The
+// result is then confirmed with the user's limit.
 constexpr Duration kCandidateHangsAfter = 200 * kMillisecond;
 
 bool HasOneThread() {
@@ -28,13 +29,14 @@ bool HasOneThread() {
   return std::distance(std::filesystem::directory_iterator("/proc/self/task", error), {}) <= 1;
 }
 
-// Hundreds of candidates may crash, each with a message and a core file.
+// Discards the worker's output and forbids core files, because hundreds of candidates may crash.
 void SilenceWorker() {
   const int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
   for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) dup2(null, stream);
   prctl(PR_SET_DUMPABLE, 0);
 }
 
+// Returns the text in which a worker sends `trial` to its parent. The message comes last, because it may contain spaces.
 std::string EncodeTrial(const sim::Trial& trial) {
   return absl::StrCat(trial.at, " ", trial.halts, " ", trial.trace_hash, " ", trial.steps, " ", trial.checker, " ",
                       trial.message);
@@ -44,11 +46,13 @@ sim::Trial DecodeTrial(const std::string& bytes) {
   sim::Trial trial;
   std::istringstream in(bytes);
   in >> trial.at >> trial.halts >> trial.trace_hash >> trial.steps >> trial.checker;
-  in.ignore();
+  in.ignore();  // Skips the space before the message.
   trial.message.assign(std::istreambuf_iterator<char>(in), {});
   return trial;
 }
 
+// Runs `plan` in a child process. A crash or a hang of the child gives a trial with a checker. A child that was killed from
+// outside gives one with only a message.
 sim::Trial TrialInWorker(const v1::Plan& plan, const sim::RunOptions& options, Duration hang_after) {
   const auto work = [&](JobProgress& progress) {
     SilenceWorker();
@@ -59,9 +63,10 @@ sim::Trial TrialInWorker(const v1::Plan& plan, const sim::RunOptions& options, D
     };
     return EncodeTrial(sim::RunTrial(plan, watched));
   };
-  std::fflush(nullptr);  // a worker that calls exit would write the buffers once more
+  std::fflush(nullptr);  // A worker that calls exit would otherwise write the buffered output once more.
   WorkerEnd end;
-  if (const std::optional<std::string> bytes = RunIsolated(work, hang_after, end, /*confirms=*/false)) return DecodeTrial(*bytes);
+  const std::optional<std::string> bytes = RunIsolated(work, hang_after, end, /*confirms=*/false);
+  if (bytes.has_value()) return DecodeTrial(*bytes);
   const sim::RunResult fatal = ResultOfEnd(end);
   if (fatal.violations.empty()) return {.checker = "", .message = fatal.note};
   return {.checker = fatal.violations[0].checker, .message = fatal.violations[0].message, .steps = end.progress};
@@ -70,22 +75,28 @@ sim::Trial TrialInWorker(const v1::Plan& plan, const sim::RunOptions& options, D
 }  // namespace
 
 std::optional<sim::ShrinkResult> ShrinkInWorkers(const v1::Plan& plan, sim::ShrinkOptions options, Duration hang_after) {
-  Duration limit = hang_after;
+  Duration limit = hang_after;  // The time after which the next run counts as hung.
   if (HasOneThread()) {
     options.trial = [&limit](const v1::Plan& tried, const sim::RunOptions& run) { return TrialInWorker(tried, run, limit); };
   }
   ProgressLine line;
   options.progress = [&line](uint32_t runs, uint32_t items) { line.Show(absl::StrCat(runs, " runs, ", items, " items")); };
   const sim::Trial whole = options.trial(plan, options.run);
-  if (whole.checker.empty() && !whole.message.empty()) std::fprintf(stderr, "inconclusive: %s\n", whole.message.c_str());
-  if (whole.checker.empty()) return std::nullopt;
-  const bool hangs = whole.trace_hash == 0 && whole.checker == "resource.bounded";
+  if (whole.checker.empty()) {
+    if (!whole.message.empty()) std::fprintf(stderr, "inconclusive: %s\n", whole.message.c_str());
+    return std::nullopt;
+  }
+  const bool ended_its_process = whole.trace_hash == 0;
+  const bool hangs = ended_its_process && whole.checker == "resource.bounded";
   if (hangs) limit = std::min(hang_after, kCandidateHangsAfter);
   sim::ShrinkResult result = sim::Shrink(plan, whole.checker, options);
   if (limit == hang_after || result.end == sim::ShrinkEnd::kInterrupted) return result;
+  // Under the short limit, a candidate with a slow step may have been taken for one that hangs. If the result does not hang under
+  // the user's limit, shrinking starts again with that limit.
   limit = hang_after;
-  // A step of a candidate may only have been slow.
-  return options.trial(result.plan, options.run).checker == whole.checker ? result : sim::Shrink(plan, whole.checker, options);
+  const bool still_hangs = options.trial(result.plan, options.run).checker == whole.checker;
+  if (still_hangs) return result;
+  return sim::Shrink(plan, whole.checker, options);
 }
 
 }  // namespace bramah::cli

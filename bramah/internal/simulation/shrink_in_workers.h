@@ -1,4 +1,5 @@
-// Shrinking that survives its runs: each takes place in a child process, so a crash, an exit or a hang is a failure like others.
+// Shrinks a failing plan with each run in a child process. A run that crashes, exits or hangs is then a failure that can be
+// shrunk like any other, and does not end the shrinker.
 #ifndef BRAMAH_BRAMAH_INTERNAL_SIMULATION_SHRINK_IN_WORKERS_H_
 #define BRAMAH_BRAMAH_INTERNAL_SIMULATION_SHRINK_IN_WORKERS_H_
 

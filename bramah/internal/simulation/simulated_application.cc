@@ -201,7 +201,7 @@ void SimulatedApplication::Woken(uint32_t tag) {
   }
   std::function<void()> work = std::move(alarm->second.work);
   alarms_.erase(alarm);
-  // It is destroyed on the simulated loop too. Elsewhere, the destructor of a session that it holds would block.
+  // `work` is destroyed on the simulated loop too. Elsewhere, the destructor of a session that it holds would block.
   Run(now_, [&work] { std::exchange(work, nullptr)(); });
 }
 

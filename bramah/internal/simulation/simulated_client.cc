@@ -13,7 +13,8 @@ void SimulatedClient::Started() {
 }
 
 void SimulatedClient::Stopped() {
-  if (!std::exchange(running_, false)) return;
+  if (!running_) return;
+  running_ = false;
   owner_->ClientStopped();
   calls_.clear();
   paths_.clear();

@@ -1,4 +1,5 @@
-// sim compare: the figures of several campaigns side by side, which it first runs if there is a knob to vary.
+// `sim compare`: shows the figures of several campaigns side by side. With --vary, it first runs a campaign for each value of the
+// knob. Otherwise it reads campaigns that exist. bramah/internal/campaign/compare computes the figures.
 #include <unistd.h>
 
 #include <algorithm>
@@ -31,48 +32,68 @@ namespace bramah::cli {
 namespace {
 
 struct CompareArgs {
-  RunArgs sweep;
-  std::string sweep_flag;  // one that was given, and applies only with --vary
-  std::string vary;
-  std::vector<std::string> directories;
-  std::string csv;
-  std::string html;
+  RunArgs sweep;                         // The options of the campaigns of --vary.
+  std::string sweep_flag;                // The name of a given option that applies only with --vary. Empty if there is none.
+  std::string vary;                      // The text of --vary, or empty.
+  std::vector<std::string> directories;  // The existing campaigns to compare.
+  std::string csv;                       // The file of --csv: a path, "-" for standard output, or empty.
+  std::string html;                      // The file of --html, in the same form.
 };
 
-std::optional<Failure> CheckCompareArgs(const CompareArgs& args) {
+// Checks the files of --html and --csv before any seed is run.
+std::optional<Failure> CheckCompareOutputs(const CompareArgs& args) {
   for (const std::string& output : {args.html, args.csv}) {
     std::error_code error;
-    if (std::filesystem::is_regular_file(output, error) && std::filesystem::equivalent(output, args.sweep.sim.plan_file, error))
-      return UsageFailure("writing " + output + " would overwrite the plan", "name another file");
+    const bool is_plan =
+        std::filesystem::is_regular_file(output, error) && std::filesystem::equivalent(output, args.sweep.sim.plan_file, error);
+    if (is_plan) return UsageFailure("writing " + output + " would overwrite the plan", "name another file");
     // With --out the folder may not exist yet, and the results survive a failed write.
     const std::string folder = std::filesystem::path(output).parent_path();
-    if (args.sweep.out.empty() && !folder.empty() && !std::filesystem::is_directory(folder, error))
+    if (args.sweep.out.empty() && !folder.empty() && !std::filesystem::is_directory(folder, error)) {
       return Failure{net_real::kExitIo, "io", "cannot write " + output + ": " + folder + " is no directory", "create it first"};
+    }
   }
   if (!args.html.empty() && args.html == args.csv) return UsageFailure("--html and --csv name the same file", "name two files");
-  if (args.vary.empty() && args.directories.size() < 2)
-    return UsageFailure("there is nothing to compare",
-                        "pass --vary NAME=A,B with --seeds, the directories of two campaigns, or DIR/* of an earlier --out");
-  if (args.vary.empty() && !args.sweep_flag.empty())
-    return UsageFailure(args.sweep_flag + " applies only with --vary", "leave it out; a campaign has its own options");
-  if (args.vary.empty()) return std::nullopt;
-  if (!args.directories.empty())
-    return UsageFailure("'" + args.directories[0] + "' is given beside --vary",
-                        "separate values by commas alone, and use --out DIR");
-  if (args.sweep.seeds.empty()) return UsageFailure("no seeds were specified", "pass --seeds A..B");
-  if (!args.sweep.shard.empty() && args.sweep.out.empty())
-    return UsageFailure("the results of a shard would be lost", "add --out DIR");
   return std::nullopt;
 }
 
-// Returns the campaign of each value, below `folder`.
+std::optional<Failure> CheckArgsWithoutVary(const CompareArgs& args) {
+  if (args.directories.size() < 2) {
+    return UsageFailure("there is nothing to compare",
+                        "pass --vary NAME=A,B with --seeds, the directories of two campaigns, or DIR/* of an earlier --out");
+  }
+  if (!args.sweep_flag.empty()) {
+    return UsageFailure(args.sweep_flag + " applies only with --vary", "leave it out; a campaign has its own options");
+  }
+  return std::nullopt;
+}
+
+std::optional<Failure> CheckArgsWithVary(const CompareArgs& args) {
+  if (!args.directories.empty()) {
+    return UsageFailure("'" + args.directories[0] + "' is given beside --vary",
+                        "separate values by commas alone, and use --out DIR");
+  }
+  if (args.sweep.seeds.empty()) return UsageFailure("no seeds were specified", "pass --seeds A..B");
+  if (!args.sweep.shard.empty() && args.sweep.out.empty()) {
+    return UsageFailure("the results of a shard would be lost", "add --out DIR");
+  }
+  return std::nullopt;
+}
+
+std::optional<Failure> CheckCompareArgs(const CompareArgs& args) {
+  if (auto failure = CheckCompareOutputs(args)) return failure;
+  return args.vary.empty() ? CheckArgsWithoutVary(args) : CheckArgsWithVary(args);
+}
+
+// Appends to `campaigns` the arguments of a campaign for each value of --vary. Each has its own directory in `folder`.
 std::optional<Failure> PlanCampaigns(const Context& context, const CompareArgs& args, const std::string& folder,
                                      std::vector<RunArgs>& campaigns) {
   const absl::StatusOr<std::vector<sim::Override>> values = ParseVariation(args.vary);
   if (!values.ok()) return UsageFailure("--vary: " + std::string(values.status().message()), "see 'sim compare --help'");
   for (const sim::Override& change : args.sweep.sim.overrides) {
-    if (change.knob == values->front().knob)
+    if (change.knob == values->front().knob) {
       return UsageFailure(change.knob.name() + " has both --set and --vary", "leave out one");
+    }
   }
   RunArgs shared = args.sweep;
   if (!shared.sim.plan_file.empty()) {
@@ -83,19 +104,23 @@ std::optional<Failure> PlanCampaigns(const Context& context, const CompareArgs& 
     campaign.sim.overrides.push_back(value);
     campaign.title = OverrideText(value);
     campaign.out = folder + "/" + campaign.title;
-    campaign.explains = !args.sweep.out.empty();
-    campaign.failures_max = 0;
+    campaign.explains = !args.sweep.out.empty();  // Without --out, the pages of failures would be removed unread.
+    campaign.failures_max = 0;                    // Every variant runs all seeds, however many of them fail.
   }
   return std::nullopt;
 }
 
+// Runs a campaign for each value of --vary, and appends its results to `variants`. Without --out, the campaigns are written to a
+// temporary directory, which is removed afterwards.
 std::optional<Failure> RunVariants(const Context& context, const CompareArgs& args, std::vector<Variant>& variants) {
   std::string folder = args.sweep.out;
   std::error_code error;
   if (folder.empty()) {
     folder = std::filesystem::temp_directory_path(error) / "bramah-compare-XXXXXX";
-    if (mkdtemp(folder.data()) == nullptr)
+    const bool created = mkdtemp(folder.data()) != nullptr;
+    if (!created) {
       return Failure{net_real::kExitIo, "io", "cannot create " + folder + ": " + std::strerror(errno), "pass --out DIR"};
+    }
   }
   const absl::Cleanup remove_folder = [&] {
     if (args.sweep.out.empty()) std::filesystem::remove_all(folder, error);
@@ -113,12 +138,14 @@ std::optional<Failure> RunVariants(const Context& context, const CompareArgs& ar
                      args.sweep.out.empty() ? "add --out DIR to be able to resume" : "run the same command to resume"};
     }
     const auto [first, end] = ParseSeedRange(campaign.seeds).value_or(std::pair<uint64_t, uint64_t>());
-    if (auto failure = ReadVariant(campaign.out, variants.emplace_back(Variant{campaign.title}), {first, end})) return failure;
+    Variant& variant = variants.emplace_back(Variant{campaign.title});
+    if (auto failure = ReadVariant(campaign.out, variant, {first, end})) return failure;
   }
   return std::nullopt;
 }
 
-// A variant is named by the last part of its directory, unless two would get the same name.
+// Reads existing campaigns into `variants`. A variant is named by the last part of its directory, or by the whole path if two
+// would get the same name.
 std::optional<Failure> ReadVariants(const std::vector<std::string>& directories, std::vector<Variant>& variants) {
   const auto last_part = [](const std::string& path) {
     return (std::filesystem::path(path) / "").parent_path().filename().string();
@@ -126,23 +153,28 @@ std::optional<Failure> ReadVariants(const std::vector<std::string>& directories,
   for (const std::string& directory : directories) {
     const auto is_alike = [&](const std::string& other) { return last_part(other) == last_part(directory); };
     const bool is_ambiguous = std::count_if(directories.begin(), directories.end(), is_alike) > 1;
-    if (auto failure = ReadVariant(directory, variants.emplace_back(Variant{is_ambiguous ? directory : last_part(directory)})))
-      return failure;
+    Variant& variant = variants.emplace_back(Variant{is_ambiguous ? directory : last_part(directory)});
+    if (auto failure = ReadVariant(directory, variant)) return failure;
   }
   return std::nullopt;
 }
 
+// Writes the files of --csv and --html, if they are wanted.
 std::optional<Failure> WriteComparison(const CompareArgs& args, const Comparison& comparison, nlohmann::ordered_json report) {
-  if (auto failure = args.csv.empty() ? std::nullopt : WriteSimFile(args.csv, comparison.Csv())) return failure;
+  if (!args.csv.empty()) {
+    if (auto failure = WriteSimFile(args.csv, comparison.Csv())) return failure;
+  }
+  if (args.html.empty()) return std::nullopt;
   report["page"] = "compare";
-  return args.html.empty() ? std::nullopt : WriteSimFile(args.html, RenderPage(report));
+  return WriteSimFile(args.html, RenderPage(report));
 }
 
 int RunCompare(const Context& context, const CompareArgs& args) {
   if (auto failure = CheckCompareArgs(args)) return Report(context, *failure);
   std::vector<Variant> variants;
-  if (auto failure = args.vary.empty() ? ReadVariants(args.directories, variants) : RunVariants(context, args, variants))
-    return Report(context, *failure);
+  const std::optional<Failure> no_variants =
+      args.vary.empty() ? ReadVariants(args.directories, variants) : RunVariants(context, args, variants);
+  if (no_variants.has_value()) return Report(context, *no_variants);
   const Comparison comparison(variants);
   if (comparison.pairs().empty()) {
     return Report(context, {net_real::kExitBadData, "no_shared_seeds", "no seed has a result in every variant",
@@ -153,11 +185,11 @@ int RunCompare(const Context& context, const CompareArgs& args) {
       comparison.Json([&line](double share) { line.Show(absl::StrFormat("resampling: %.0f %%", 100 * share)); });
   line.Clear();
   // A file on standard output replaces the table.
-  if (args.csv != "-" && args.html != "-") {
-    context.json ? PrintIndentedJson(report) : void(absl::PrintF("%s", ComparisonText(report, args.sweep.details)));
-  }
+  const bool prints = args.csv != "-" && args.html != "-";
+  if (prints && context.json) PrintIndentedJson(report);
+  if (prints && !context.json) absl::PrintF("%s", ComparisonText(report, args.sweep.details));
   if (auto failure = WriteComparison(args, comparison, report)) return Report(context, *failure);
-  if (!context.json && !args.html.empty() && args.html != "-" && args.csv != "-") absl::PrintF("page: %s\n", Escaped(args.html));
+  if (prints && !context.json && !args.html.empty()) absl::PrintF("page: %s\n", Escaped(args.html));
   return ExitCodeOf(report);
 }
 
@@ -168,10 +200,10 @@ void AddSimCompareVerb(CLI::App& sim, Context& context, const SimArgs& defaults)
       sim.add_subcommand("compare", "Compare outages, latencies and traffic across values of a knob, or across campaigns");
   const auto args = std::make_shared<CompareArgs>();
   args->sweep.sim = defaults;
-  const size_t others = OwnOptions(*verb).size();
+  const size_t first_sweep_option = OwnOptions(*verb).size();
   AddSweepFlags(*verb, args->sweep);
-  std::vector<CLI::Option*> of_sweep = OwnOptions(*verb);
-  of_sweep.erase(of_sweep.begin(), of_sweep.begin() + static_cast<ptrdiff_t>(others));
+  std::vector<CLI::Option*> of_sweep = OwnOptions(*verb);  // The options that apply only with --vary.
+  of_sweep.erase(of_sweep.begin(), of_sweep.begin() + static_cast<ptrdiff_t>(first_sweep_option));
   verb->add_option("DIR", args->directories, "Directories of 'sim run --out'; the first is the base")->type_name("DIR");
   verb->add_option("--vary", args->vary, "Run the seeds with each of these values; the first is the base")->type_name("NAME=A,B");
   verb->add_option("--csv", args->csv, "Write a row for each seed and variant")->type_name("FILE");

@@ -1,11 +1,12 @@
-// sim diff: the first step at which two runs or traces differ, and its causes.
-#include <algorithm>
+// `sim diff`: finds the first step at which two runs differ, and prints it with the earlier steps that caused it. Each of the two
+// sides is a seed, a plan file or a trace file. With --vary, both sides run the same seed or plan, each with one value of a knob.
 #include <array>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
@@ -24,52 +25,45 @@ namespace bramah::cli {
 namespace {
 
 struct DiffArgs {
-  SimArgs sim;  // Its subject is the first of the two.
-  std::string second;
-  std::string vary;
-  std::string run_flag;  // one of the given options that decide a run; empty: none
+  SimArgs sim;           // The options of both runs. `sim.subject` is the first seed, plan or trace.
+  std::string second;    // The second seed, plan or trace. Empty with --vary.
+  std::string vary;      // The text of --vary, or empty.
+  std::string run_flag;  // The name of a given option that affects only runs, for an error message. Empty if there is none.
 };
 
-// One of the two things that are compared.
+// A side of the comparison: a trace file, or a run of a seed or plan.
 struct DiffSide {
-  std::string label;  // "A" or "B"
-  std::string name = {};
-  SimArgs args = {};
-  DiffInput file = {};
-  DiffInput run = {};
-  sim::TraceReader trace{[this] { return input().Read(); }};
-
+  // Returns the source of the side's trace.
   DiffInput& input() { return file.is_trace() ? file : run; }
+
+  std::string label;         // "A" or "B".
+  std::string subject = {};  // The seed or file as the user wrote it.
+  std::string name = {};     // The subject, and the side's value of --vary if there is one.
+  SimArgs args = {};         // The arguments of the side's run.
+  DiffInput file = {};       // The subject's file. It is not opened for a seed, nor for side B of --vary.
+  DiffInput run = {};        // The run, which is started unless `file` is a trace.
+  sim::TraceReader trace{[this] { return input().Read(); }};
 };
 using DiffSides = std::array<DiffSide, 2>;
 
-// Opens the files, and sets the name and the arguments of each side.
-std::optional<Failure> OpenDiffSides(const DiffArgs& args, DiffInput& plan_file, DiffSides& sides) {
-  if (args.second.empty() == args.vary.empty())
-    return UsageFailure("sim diff compares two things", "pass two seeds, plans or traces, or one and --vary NAME=A,B");
-  SimArgs shared = args.sim;
-  if (!shared.plan_file.empty()) {
-    if (auto failure = plan_file.Open(shared.plan_file)) return failure;
-    shared.plan_file = plan_file.plan_path();
-  }
-  for (DiffSide& side : sides) {
-    const bool is_second = &side == &sides[1];
-    side.args = shared;
-    side.name = side.args.subject = is_second && args.vary.empty() ? args.second : shared.subject;
-    if (IsSeed(side.name)) continue;
-    if (is_second && !args.vary.empty()) {
-      side.args.subject = sides[0].args.subject;
-    } else {
-      if (auto failure = side.file.Open(side.name)) return failure;
-      side.args.subject = side.file.plan_path();
-    }
-  }
-  if (!args.run_flag.empty() && sides[0].file.is_trace() && (sides[1].file.is_trace() || !args.vary.empty()))
-    return UsageFailure(args.run_flag + " has no effect on a trace", "leave it out, or pass a seed or plan");
-  if (args.vary.empty()) return std::nullopt;
+// Gives `side` its subject and the `shared` arguments, and opens the subject unless that is a seed.
+std::optional<Failure> OpenDiffSide(const SimArgs& shared, const std::string& subject, DiffSide& side) {
+  side.subject = subject;
+  side.name = subject;
+  side.args = shared;
+  side.args.subject = subject;
+  if (IsSeed(subject)) return std::nullopt;
+  if (auto failure = side.file.Open(subject)) return failure;
+  side.args.subject = side.file.plan_path();
+  return std::nullopt;
+}
+
+// Gives each side its value of --vary.
+std::optional<Failure> VaryDiffSides(const DiffArgs& args, DiffSides& sides) {
   const absl::StatusOr<std::vector<sim::Override>> values = ParseVariation(args.vary);
-  if (!values.ok())
-    return UsageFailure("--vary: " + std::string(values.status().message()), "see '" + shared.program + " list knobs'");
+  if (!values.ok()) {
+    return UsageFailure("--vary: " + std::string(values.status().message()), "see '" + args.sim.program + " list knobs'");
+  }
   if (values->size() != sides.size()) return UsageFailure("--vary has more than two values", "compare two at a time");
   for (size_t i = 0; i < sides.size(); ++i) {
     sides[i].args.overrides.push_back((*values)[i]);
@@ -78,17 +72,48 @@ std::optional<Failure> OpenDiffSides(const DiffArgs& args, DiffInput& plan_file,
   return std::nullopt;
 }
 
-// Starts the run of `side`. Afterwards its arguments name the files as the user did.
+// Opens the files, and sets the name and the arguments of each side. `plan_file` keeps the file of --plan readable for both.
+std::optional<Failure> OpenDiffSides(const DiffArgs& args, DiffInput& plan_file, DiffSides& sides) {
+  const bool varies = !args.vary.empty();
+  const bool has_second = !args.second.empty();
+  if (varies == has_second) {
+    return UsageFailure("sim diff compares two things", "pass two seeds, plans or traces, or one and --vary NAME=A,B");
+  }
+  SimArgs shared = args.sim;
+  if (!shared.plan_file.empty()) {
+    if (auto failure = plan_file.Open(shared.plan_file)) return failure;
+    shared.plan_file = plan_file.plan_path();
+  }
+  auto& [a, b] = sides;
+  if (auto failure = OpenDiffSide(shared, shared.subject, a)) return failure;
+  if (varies) {
+    // Side B uses the file that side A has opened, because a pipe can be read only once.
+    b.subject = a.subject;
+    b.name = a.name;
+    b.args = a.args;
+  } else if (auto failure = OpenDiffSide(shared, args.second, b)) {
+    return failure;
+  }
+  const bool has_only_traces = a.file.is_trace() && (varies || b.file.is_trace());
+  if (has_only_traces && !args.run_flag.empty()) {
+    return UsageFailure(args.run_flag + " has no effect on a trace", "leave it out, or pass a seed or plan");
+  }
+  return varies ? VaryDiffSides(args, sides) : std::nullopt;
+}
+
+// Starts the run of `side`. Afterwards the side's arguments name the files as the user did, so that they can be printed.
 std::optional<Failure> StartDiffRun(const Context& context, const DiffArgs& args, DiffSide& side) {
-  const std::string& subject = side.label == "B" && args.vary.empty() ? args.second : args.sim.subject;
-  // Beside a seed, a plan file leaves to it the options that only a seed can take.
-  if (!IsSeed(subject) && args.vary.empty() && (IsSeed(args.sim.subject) || IsSeed(args.second))) {
+  const std::string& subject = side.subject;
+  // If a plan file is compared with a seed, the options that only a seed can take apply to the seed alone.
+  const bool other_is_seed = args.vary.empty() && (IsSeed(args.sim.subject) || IsSeed(args.second));
+  if (!IsSeed(subject) && other_is_seed) {
     side.args.shaping.clear();
     side.args.plan_file.clear();
   }
   v1::Plan plan;
   if (auto failure = LoadPlan(context, side.args, plan)) {
     if (IsSeed(subject)) return failure;
+    // The message may name the copy of a plan that came through a pipe.
     absl::StrReplaceAll({{side.args.subject, subject}}, &failure->cause);
     if (failure->code == "bad_plan") failure->cause = "neither a trace nor a plan: " + failure->cause;
     return failure;
@@ -100,11 +125,12 @@ std::optional<Failure> StartDiffRun(const Context& context, const DiffArgs& args
   return side.run.Start(plan, options);
 }
 
-// Why the trace of `side` cannot be compared any further.
+// Returns why the trace of `side` could not be compared to its end, or nothing if it was sound as far as it was read.
 std::optional<Failure> FailureOfDiffSide(DiffSide& side) {
   if (side.input().failure().has_value()) return side.input().failure();
   const sim::TraceEnd end = side.trace.end();
-  if (end == sim::TraceEnd::kNotYet || end == sim::TraceEnd::kWhole || end == sim::TraceEnd::kUnmarked) return std::nullopt;
+  const bool is_sound = end == sim::TraceEnd::kNotYet || end == sim::TraceEnd::kWhole || end == sim::TraceEnd::kUnmarked;
+  if (is_sound) return std::nullopt;
   const std::string after = absl::StrCat(" after step ", side.trace.steps(), ", and nothing differs before that");
   if (!side.file.is_trace()) {
     return Failure{net_real::kExitInternal, "internal", "the run of " + side.name + " broke off" + after,
@@ -120,10 +146,11 @@ std::optional<Failure> FailureOfDiffSide(DiffSide& side) {
   return bad("bad_trace", " does not begin with the header of a trace", "pass a file that 'sim replay --trace' wrote");
 }
 
-// The options of `sim replay` that show the state after the step that differs, or at the end of a run that lacks it.
+// Returns the options of `sim replay` that show the state after the step that differs, or at the end of a run that lacks it.
 std::string StateFlags(const sim::TraceDiff& diff, size_t side) {
   const std::optional<sim::TracedStep>& step = diff.sides[side].step;
-  return absl::StrCat("--until ", step ? step->number : diff.equal_steps, " --state ", step ? Quoted(step->process) : "all");
+  if (!step.has_value()) return absl::StrCat("--until ", diff.equal_steps, " --state all");
+  return absl::StrCat("--until ", step->number, " --state ", Quoted(step->process));
 }
 
 nlohmann::ordered_json TracedStepJson(const sim::TracedStep& step) {
@@ -156,18 +183,19 @@ std::string StepHeading(const sim::TracedStep& step) {
                               sim::Shortened(step.input)));
 }
 
-// Marks the effects that `other` lacks.
+// Prints `step` with its effects. A star marks each effect that `other`, the other side's step, lacks.
 void PrintDiffStep(const std::string& label, const sim::TracedStep& step, const std::optional<sim::TracedStep>& other) {
   absl::PrintF("%s: %s\n", label, StepHeading(step));
   for (const std::string& effect : step.effects) {
-    const bool shared = !other || std::find(other->effects.begin(), other->effects.end(), effect) != other->effects.end();
-    absl::PrintF("   %s %s\n", shared ? " " : "*", Escaped(sim::Shortened(effect)));
+    const bool other_lacks_it = other.has_value() && !absl::c_linear_search(other->effects, effect);
+    absl::PrintF("   %s %s\n", other_lacks_it ? "*" : " ", Escaped(sim::Shortened(effect)));
   }
 }
 
+// Returns two lines for each cause: the earlier step, and the effect by which it led to the later one.
 std::string CausesText(const std::vector<sim::StepCause>& causes) {
-  std::string text =
-      causes.empty() ? "   no earlier step was found; calls, faults and delays come from the plan and its seed\n" : "";
+  if (causes.empty()) return "   no earlier step was found; calls, faults and delays come from the plan and its seed\n";
+  std::string text;
   for (const sim::StepCause& cause : causes) {
     absl::StrAppend(&text, "   ", StepHeading(cause.step), "\n     ", Escaped(sim::Shortened(cause.step.effects[cause.effect])),
                     cause.certain ? "" : " (or an equal message of an earlier step)", "\n");
@@ -175,7 +203,8 @@ std::string CausesText(const std::vector<sim::StepCause>& causes) {
   return text;
 }
 
-void PrintDifference(const sim::TraceDiff& diff, const DiffSides& sides) {
+// Prints the names of the sides and the step at which they differ, with a caret below the first character that differs.
+void PrintPlaceOfDifference(const sim::TraceDiff& diff, const DiffSides& sides) {
   const auto& [a, b] = diff.sides;
   const std::string plans = sides[0].trace.plan_hash() == sides[1].trace.plan_hash() ? "one plan" : "different plans";
   absl::PrintF("A: %s\nB: %s\nthese runs of %s first differ at step %d", Escaped(sides[0].name), Escaped(sides[1].name), plans,
@@ -187,6 +216,12 @@ void PrintDifference(const sim::TraceDiff& diff, const DiffSides& sides) {
   } else {
     absl::PrintF(": %s ends before it\n\n", a.step ? "B" : "A");
   }
+}
+
+// Prints the whole report for traces that are not equal: the place, both steps, their causes, and commands that show more.
+void PrintDifference(const sim::TraceDiff& diff, const DiffSides& sides) {
+  const auto& [a, b] = diff.sides;
+  PrintPlaceOfDifference(diff, sides);
   if (a.step) PrintDiffStep("A", *a.step, b.step);
   if (b.step) PrintDiffStep("B", *b.step, a.step);
   if (a.step && b.step && CausesText(a.causes) == CausesText(b.causes)) {
@@ -241,13 +276,14 @@ void AddSimDiffVerb(CLI::App& sim, Context& context, const SimArgs& defaults) {
       ->required()
       ->type_name("SEED|PLAN");
   verb->add_option("second", args->second, "Another of these, unless --vary is given")->type_name("SEED|PLAN");
-  const size_t others = OwnOptions(*verb).size();
+  // The options that are added from here on affect only runs.
+  const size_t first_run_option = OwnOptions(*verb).size();
   verb->add_option("--vary", args->vary, "Compare one seed or plan under two values of a knob")->type_name("NAME=A,B");
   AddPlanFlags(*verb, args->sim);
   AddCheckerFlags(*verb, args->sim);
-  verb->callback([verb, others, args, &context] {
+  verb->callback([verb, first_run_option, args, &context] {
     const std::vector<CLI::Option*> options = OwnOptions(*verb);
-    for (size_t i = others; i < options.size(); ++i) {
+    for (size_t i = first_run_option; i < options.size(); ++i) {
       if (options[i]->count() > 0) args->run_flag = options[i]->get_name();
     }
     context.run = [args, &context] { return RunDiff(context, *args); };

@@ -63,7 +63,11 @@ class InjectionSweep {
       unsaved = WriteSimFile(args_.out, PlanFileText(sim::WithInjection(plan_, first, length_)));
     }
     const nlohmann::ordered_json report = Json();
-    context_.json ? PrintIndentedJson(report) : Print(report);
+    if (context_.json) {
+      PrintIndentedJson(report);
+    } else {
+      Print(report);
+    }
     if (unsaved.has_value()) return Report(context_, *unsaved);
     if (report["verdict"] == "incomplete") return Interrupted() != 0 ? 128 + Interrupted() : 2;
     return report["verdict"] == "violation" ? 1 : 0;

@@ -168,7 +168,9 @@ std::optional<Failure> CheckReplayArgs(const Context& context, const ReplayArgs&
   if (filter.process.empty()) return std::nullopt;
   const uint64_t number = ParseNumber(filter.process.substr(1)).value_or(0);
   const bool is_server = filter.process[0] == 'r' || filter.process[0] == 's';
-  if (number > 0 && number <= (is_server ? plan.replicas() : filter.process[0] == 'c' ? plan.clients() : 0)) return std::nullopt;
+  const bool is_client = filter.process[0] == 'c';
+  const bool is_in_range = (is_server && number <= plan.replicas()) || (is_client && number <= plan.clients());
+  if (number > 0 && is_in_range) return std::nullopt;
   return UsageFailure("this run has no process '" + filter.process + "'",
                       absl::StrFormat("name one of r1 to r%d or c1 to c%d", plan.replicas(), plan.clients()));
 }
@@ -224,7 +226,11 @@ int RunReplay(const Context& context, const ReplayArgs& args) {
   } else {
     trace_failure = RunHere(context, args, replay);
   }
-  context.json ? PrintIndentedJson(ReplayJson(replay, args)) : PrintReplaySummary(replay, args);
+  if (context.json) {
+    PrintIndentedJson(ReplayJson(replay, args));
+  } else {
+    PrintReplaySummary(replay, args);
+  }
   if (!trace_failure.has_value()) return static_cast<int>(replay.result.verdict);
   trace_failure->code = "io";
   return Report(context, *trace_failure);

@@ -103,7 +103,11 @@ int RunSimReport(const Context& context, const SimReportArgs& args) {
   if (context.json) {
     PrintIndentedJson(report);
   } else {
-    of_mutants ? PrintKillMatrix(report) : PrintReport(report, /*with_groups=*/true, /*with_details=*/true);
+    if (of_mutants) {
+      PrintKillMatrix(report);
+    } else {
+      PrintReport(report, /*with_groups=*/true, /*with_details=*/true);
+    }
     if (!args.html.empty()) absl::PrintF("page: %s\n", Escaped(args.html));
   }
   return ExitCodeOf(report);

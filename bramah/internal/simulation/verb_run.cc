@@ -82,8 +82,12 @@ class SweepRun {
     report["wall_seconds"] = wall;
     report["events_per_second"] = Ratio(static_cast<double>(tally_.totals().events - before.events), wall);
     report["simulated_to_wall"] = Ratio(tally_.totals().simulated_seconds - before.simulated_seconds, wall);
-    if (!context_.json) PrintPlanNotes();
-    context_.json ? PrintIndentedJson(report) : PrintReport(report, IsCampaign(), args_.details);
+    if (context_.json) {
+      PrintIndentedJson(report);
+    } else {
+      PrintPlanNotes();
+      PrintReport(report, IsCampaign(), args_.details);
+    }
     return interrupted && report["verdict"] == "incomplete" ? 128 + Interrupted() : ExitCodeOf(report);
   }
 
