@@ -12,7 +12,8 @@ namespace bramah::sim {
 
 std::string RecordedCall::Name() const {
   if (!of_service) return absl::StrCat("call ", CallNumber(id.value()), " ", v1::CommandKind_Name(kind));
-  return absl::StrCat("call ", id.value(), kind == v1::SET_CONTENTS ? " write " + written : kind == v1::NONE ? "" : " read");
+  if (kind == v1::SET_CONTENTS) return absl::StrCat("call ", id.value(), " write ", written);
+  return absl::StrCat("call ", id.value(), kind == v1::NONE ? "" : " read");
 }
 
 void CallRecorder::Called(Time at, ProcessId process, const Call& call, std::string_view path) {

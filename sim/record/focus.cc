@@ -7,6 +7,8 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "sim/base/timeline_phrases.h"
 #include "sim/record/reasons.h"
 #include "sim/trace/event_text.h"
 #include "sim/trace/subjects.h"
@@ -55,7 +57,7 @@ void GuessLock(const Recording& recording, Focus& focus) {
 // The process that sent a service's last message before the cursor, which has probably misled its receiver.
 void GuessSender(const Recording& recording, Focus& focus) {
   const auto is_send = [&focus](const StoryLine& line) {
-    return line.at <= focus.cursor && absl::StrContains(line.text, " sends c");
+    return line.at <= focus.cursor && phrase::Says(line.text, absl::StrCat(phrase::kSends, "c"));
   };
   const auto send = std::find_if(recording.story.rbegin(), recording.story.rend(), is_send);
   if (send != recording.story.rend()) FindActors(recording, SubjectsOf(send->text.substr(0, send->text.find(' '))), focus);
@@ -125,7 +127,7 @@ void MergeReasons(std::vector<StoryLine> lines, Focus& focus) {
   focus.reasons = std::move(lines);
 }
 
-// Their clients become actors.
+// Adds the calls that explain `focus` to its reasons. Their clients become actors.
 void AddCallReasons(const Recording& recording, Focus& focus) {
   for (const size_t call : CallsThatExplain(recording, focus)) {
     MergeReasons({LineOfCall(recording, recording.calls[call], focus.cursor)}, focus);
@@ -150,7 +152,7 @@ void Frame(Time begin, Time end, Focus& focus) {
 bool IsAboutOutage(const Recording& recording) {
   const std::vector<Violation>& violations = recording.result.violations;
   if (violations.empty()) return recording.outage.IsLong();
-  return violations[0].checker == "plan.expectation" && violations[0].message.starts_with("the cell had no master for ");
+  return violations[0].checker == "plan.expectation" && violations[0].message.starts_with(phrase::kHadNoMaster);
 }
 
 Time MiddleOf(const Outage& outage) { return outage.from + outage.length() / 2; }
@@ -158,7 +160,7 @@ Time MiddleOf(const Outage& outage) { return outage.from + outage.length() / 2; 
 // The whole story of a small plan. Without a violation, the cursor stands in a long outage, or else at the first thing
 // that the plan expects of its faults, or else at the end.
 Focus FocusOfPlan(const Recording& recording) {
-  const auto is_lift = [](const StoryLine& line) { return line.text == "all faults are lifted"; };
+  const auto is_lift = [](const StoryLine& line) { return line.text == phrase::kAllFaultsLifted; };
   const auto lift = std::find_if(recording.story.rbegin(), recording.story.rend(), is_lift);
   const std::vector<Violation>& unmet = recording.result.violations;
   Time end = lift != recording.story.rend() && lift->at > 0 ? lift->at : recording.result.simulated;
@@ -180,8 +182,8 @@ Focus FocusOfPlan(const Recording& recording) {
     if (!focus.path.empty() && call.path == focus.path) AddActor(call.client, focus);
   }
   MergeReasons(StoryOfPlan(recording, end), focus);
-  const auto fault = absl::c_find_if(focus.reasons, [](const StoryLine& line) { return line.text.starts_with("fault: "); });
-  const auto is_expected = [](const StoryLine& line) { return line.text.starts_with("expected: "); };
+  const auto fault = absl::c_find_if(focus.reasons, [](const StoryLine& line) { return line.text.starts_with(phrase::kFault); });
+  const auto is_expected = [](const StoryLine& line) { return line.text.starts_with(phrase::kExpected); };
   const auto expected =
       std::find_if(fault == focus.reasons.end() ? focus.reasons.begin() : fault, focus.reasons.end(), is_expected);
   if (unmet.empty() && expected != focus.reasons.end()) focus.cursor = expected->at;
@@ -212,7 +214,11 @@ Focus SubjectOf(const Recording& recording, const Violation& violation) {
   if (recording.unfinished.has_value()) AddActor(recording.unfinished->process, focus);
   FindActors(recording, subjects, focus);
   const bool of_service = violation.checker == "service.promise";
-  of_service ? FindCallsOfService(recording, violation, subjects, focus) : FindCalls(recording, subjects, focus);
+  if (of_service) {
+    FindCallsOfService(recording, violation, subjects, focus);
+  } else {
+    FindCalls(recording, subjects, focus);
+  }
   // Histories are checked at the end of the run, long after the calls that contradict each other.
   if (!focus.calls.empty() && (of_service || violation.checker == "history.linearizable")) {
     focus.cursor = 0;
@@ -246,7 +252,7 @@ Focus FocusOfViolation(const Recording& recording, const Violation& violation) {
     for (StoryLine& step : StepsThatExplain(recording)) focus.reasons.push_back(std::move(step));
   }
   for (const Witness& witness : violation.witnesses)
-    focus.reasons.push_back({witness.at, "witness: " + ReadableText(witness.Text())});
+    focus.reasons.push_back({witness.at, phrase::kWitness + ReadableText(witness.Text())});
   MergeReasons(FaultsThatExplain(recording, focus), focus);
   Time begin = std::min(focus.cursor, first_call == kNever ? FirstReasonOr(0, focus) : first_call);
   for (const size_t named : focus.calls) begin = std::min(begin, recording.calls[named].from);

@@ -1,65 +1,86 @@
 #include "sim/record/reasons.h"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 #include <utility>
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/command_kinds.h"
+#include "sim/base/timeline_phrases.h"
 #include "sim/trace/plan_narrator.h"
 #include "sim/trace/subjects.h"
 
 namespace bramah::sim {
 namespace {
 
-// So many of the latest lines of each kind explain a violation. Each kind has its own share, so that elections and reads do not
+// The numbers of lines of each kind that explain a violation. Each kind has its own share, so that elections and reads do not
 // crowd out the rest.
 constexpr size_t kCallReasonsMax = 5;
 constexpr size_t kChangeReasonsMax = 2;
 constexpr size_t kLatestFaultsMax = 3;
 constexpr size_t kFaultsInForceMax = 6;
 constexpr size_t kStepReasonsMax = 4;
-// The first actors, whom the checker accuses, have the next three shares each. All other processes have them together.
+// The checker accuses the first actors. Each of so many gets the next three shares for itself. All other processes get them once,
+// together.
 constexpr size_t kAccusedMax = 2;
 constexpr size_t kPathReasonsMax = 3;
 constexpr size_t kOtherReasonsMax = 2;
 constexpr size_t kDamageReasonsMax = 2;
-// Without a path, the other lines are the whole story.
+// Replaces kOtherReasonsMax if the focus has no path, because such lines are then the whole story.
 constexpr size_t kOtherReasonsWithoutPathMax = 4;
-// Up to so many notable lines, the story of a small plan is told in full.
+// The story of a small plan is told in full if it has at most so many lines.
 constexpr size_t kWholeStoryMax = 40;
 
-enum class Relevance : uint8_t { kNone, kFault, kDamage, kPath, kOther };
+// Why a line of the timeline may explain a focus.
+enum class Relevance : uint8_t {
+  kNone,
+  kFault,   // A fault has struck an actor.
+  kDamage,  // A fault whose effect outlasts it has struck an actor.
+  kPath,    // The line names the path of the focus.
+  kOther,   // The line names no path. It is about an actor or a new leader.
+};
 
+bool IsFaultLine(const std::string& line) { return line.starts_with(phrase::kFault); }
+
+// Returns whether `line` reports the violation itself, or something that happens in every run.
 bool IsRoutine(const std::string& line) {
-  constexpr std::array<std::string_view, 10> kRoutine = {
-      "VIOLATION",  "witness: ", "found master",   "took a snapshot",   "voted for",
-      "fault ends", " starts",   "opened session", "recovered: term 0", "faults are lifted"};
-  return absl::c_any_of(kRoutine, [&line](std::string_view words) { return line.find(words) != line.npos; });
+  for (const char* const words : {phrase::kViolation, phrase::kWitness, phrase::kFaultEnds, phrase::kAllFaultsLifted}) {
+    if (absl::StrContains(line, words)) return true;
+  }
+  for (const char* const predicate : {phrase::kStarts, phrase::kFoundMaster, phrase::kTookSnapshot, phrase::kVotedFor}) {
+    if (phrase::Says(line, predicate)) return true;
+  }
+  const bool opens_session = phrase::Says(line, absl::StrCat(phrase::kOpened, phrase::kSession));
+  const bool recovers_nothing = phrase::Says(line, absl::StrCat(phrase::kRecoveredTerm, 0));
+  return opens_session || recovers_nothing;
 }
 
-// The lanes show these, or the line before implies them.
+// Returns whether the lanes of the page show what `line` says, or the line before it implies that.
 bool IsImplied(const std::string& line) {
-  return line.ends_with(" is down") || absl::StrContains(line, " is a candidate") || absl::StrContains(line, " serves as master");
+  const bool is_down = line.ends_with(absl::StrCat(" ", phrase::kIsDown));
+  return is_down || phrase::Says(line, phrase::kIsCandidate) || phrase::Says(line, phrase::kServesAsMaster);
 }
 
-// Whether the effect of a fault outlasts it. A service keeps its state in memory, so a crash damages it too.
-bool IsDamage(const Recording& recording, std::string_view line) {
-  constexpr std::array<std::string_view, 8> kDamage = {"BIT_FLIP",  "EMPTY_DIRECTORY", "GARBLE",       "LOSE_DISK",
-                                                       "ROLL_BACK", "RESTORE",         "STOP_REPLICA", "WRONG_MEMBERS"};
-  line.remove_prefix(std::string_view("fault: ").size());
-  const bool crashes_client = line.starts_with("CRASH_PROCESS c") || line.starts_with("CRASH_MACHINE c");
-  return (recording.of_service && crashes_client) ||
-         absl::c_any_of(kDamage, [line](std::string_view kind) { return line.starts_with(kind); });
+// Returns whether the effect of the fault in `fault_line` outlasts the fault.
+bool IsDamage(const Recording& recording, const std::string& fault_line) {
+  using Fault = v1::Fault;
+  const auto begins_with = [&fault_line](Fault::Kind kind, const char* target) {
+    return fault_line.starts_with(absl::StrCat(phrase::kFault, Fault::Kind_Name(kind), target));
+  };
+  for (const Fault::Kind kind : {Fault::BIT_FLIP, Fault::EMPTY_DIRECTORY, Fault::GARBLE, Fault::LOSE_DISK, Fault::ROLL_BACK,
+                                 Fault::RESTORE, Fault::STOP_REPLICA, Fault::WRONG_MEMBERS}) {
+    if (begins_with(kind, "")) return true;
+  }
+  // A service runs in the clients c1, c2 and so on. It keeps its state in memory, so a crash damages it too.
+  return recording.of_service && (begins_with(Fault::CRASH_PROCESS, " c") || begins_with(Fault::CRASH_MACHINE, " c"));
 }
 
+// Returns how many lines of one relevance are taken.
 size_t ShareOf(Relevance relevance, const Focus& focus) {
   switch (relevance) {
     case Relevance::kNone: return 0;
@@ -71,75 +92,106 @@ size_t ShareOf(Relevance relevance, const Focus& focus) {
   return 0;
 }
 
-// The position of the first actor that `subjects` names, or their number.
+// Returns the position in Focus::actors of the first actor that `subjects` names, or the number of actors if it names none.
 size_t FirstActorOf(const Recording& recording, const Focus& focus, const Subjects& subjects) {
   const auto is_named = [&](ProcessId actor) { return subjects.HasProcess(recording.processes[actor]); };
   return static_cast<size_t>(absl::c_find_if(focus.actors, is_named) - focus.actors.begin());
 }
 
+// `subjects` are those of `line`. Every process counts as an actor if the focus has none.
 Relevance RelevanceOf(const Recording& recording, const Focus& focus, const std::string& line, const Subjects& subjects) {
   const bool has_actor = focus.actors.empty() || FirstActorOf(recording, focus, subjects) < focus.actors.size();
-  if (line.starts_with("fault: ")) {
-    if (!has_actor || absl::StrContains(line, " is skipped")) return Relevance::kNone;
+  if (IsFaultLine(line)) {
+    if (!has_actor || phrase::Says(line, phrase::kIsSkipped)) return Relevance::kNone;
     return IsDamage(recording, line) ? Relevance::kDamage : Relevance::kFault;
   }
-  if (IsRoutine(line) || IsImplied(line) || (IsPlanItem(line) && !line.starts_with("clock: "))) return Relevance::kNone;
-  const bool is_failover = !recording.of_service && absl::StrContains(line, " became leader");
-  if (subjects.paths.empty()) return has_actor || is_failover ? Relevance::kOther : Relevance::kNone;
-  // The calls on a node say more about its data than the lines about its lock. ZooKeeper's requests are only lines.
-  const bool explains = focus.of_lock ? has_actor : focus.calls.empty() || absl::StrContains(line, "(ZooKeeper)");
-  return explains && absl::c_linear_search(subjects.paths, focus.path) ? Relevance::kPath : Relevance::kNone;
+  if (IsRoutine(line) || IsImplied(line)) return Relevance::kNone;
+  if (IsPlanItem(line) && !line.starts_with(phrase::kClock)) return Relevance::kNone;
+  if (subjects.paths.empty()) {
+    const bool is_failover = !recording.of_service && phrase::Says(line, phrase::kBecameLeader);
+    return has_actor || is_failover ? Relevance::kOther : Relevance::kNone;
+  }
+  if (!absl::c_linear_search(subjects.paths, focus.path)) return Relevance::kNone;
+  if (focus.of_lock) return has_actor ? Relevance::kPath : Relevance::kNone;
+  // The calls on a node say more about its data than the lines about its lock. ZooKeeper's requests are recorded only as lines.
+  return focus.calls.empty() || phrase::Says(line, phrase::kZooKeeper) ? Relevance::kPath : Relevance::kNone;
 }
 
+// Returns false only if the call is known by `cursor` to have failed.
 bool MayHaveSucceeded(const RecordedCall& call, Time cursor) { return call.to > cursor || call.code.value_or(v1::OK) == v1::OK; }
 
+// Adds each actor's latest successful Acquire of the lock, and the latest removals of its node since the earliest of those.
 void AddCallsOfLock(const Recording& recording, const Focus& focus, std::vector<size_t>& calls) {
-  std::set<ProcessId> acquirers(focus.actors.begin(), focus.actors.end());
+  std::set<ProcessId> without_acquire(focus.actors.begin(), focus.actors.end());
   Time earliest = focus.cursor;
   for (size_t i = recording.calls.size(); i-- > 0;) {
     const RecordedCall& call = recording.calls[i];
     const bool acquired = call.kind == v1::ACQUIRE && call.code == v1::OK && call.to <= focus.cursor;
-    if (!acquired || call.path != focus.path || acquirers.erase(call.client) == 0) continue;
+    if (!acquired || call.path != focus.path || !without_acquire.contains(call.client)) continue;
+    without_acquire.erase(call.client);
     earliest = std::min(earliest, call.from);
     if (focus.shows_calls) calls.push_back(i);
   }
-  size_t left = kChangeReasonsMax;
-  for (size_t i = recording.calls.size(); i-- > 0 && left > 0;) {
+  size_t removals_left = kChangeReasonsMax;
+  for (size_t i = recording.calls.size(); i-- > 0;) {
     const RecordedCall& call = recording.calls[i];
-    if (call.path != focus.path || ActOf(call.kind) != v1::DELETE || call.from > focus.cursor || call.to < earliest) continue;
-    if (!MayHaveSucceeded(call, focus.cursor)) continue;
+    const bool removes_node = call.path == focus.path && ActOf(call.kind) == v1::DELETE;
+    const bool in_period = call.from <= focus.cursor && call.to >= earliest;
+    if (!removes_node || !in_period || !MayHaveSucceeded(call, focus.cursor)) continue;
     calls.push_back(i);
-    --left;
+    --removals_left;
+    if (removals_left == 0) break;
   }
 }
 
+// Adds the latest calls on the path. Changes have a share of their own, so that reads cannot crowd them out.
 void AddCallsOfData(const Recording& recording, const Focus& focus, std::vector<size_t>& calls) {
-  size_t any = kCallReasonsMax;
-  size_t changes = kChangeReasonsMax;
-  for (size_t i = recording.calls.size(); i-- > 0 && changes + any > 0;) {
+  size_t changes_left = kChangeReasonsMax;
+  size_t others_left = kCallReasonsMax;
+  for (size_t i = recording.calls.size(); i-- > 0;) {
     const RecordedCall& call = recording.calls[i];
     if (call.path != focus.path || call.from > focus.cursor) continue;
     const bool changes_node = Has(ActOf(call.kind), Trait::kWritesNode) || ActOf(call.kind) == v1::DELETE;
-    size_t& left = changes > 0 && changes_node && MayHaveSucceeded(call, focus.cursor) ? changes : any;
-    if (left == 0) continue;
-    calls.push_back(i);
-    --left;
+    if (changes_left > 0 && changes_node && MayHaveSucceeded(call, focus.cursor)) {
+      calls.push_back(i);
+      --changes_left;
+    } else if (others_left > 0) {
+      calls.push_back(i);
+      --others_left;
+    }
+    if (changes_left == 0 && others_left == 0) break;
   }
 }
 
-// Adds the beginnings of the faults of `process`, and of its being down, that last through `at`.
-void AddOnsets(const Recording& recording, ProcessId process, Time at, std::set<std::pair<Time, ProcessId>>& onsets) {
+// For each time at which a fault or a downtime began, the processes that it struck.
+using FaultOnsets = std::map<Time, std::set<ProcessId>>;
+
+// Adds the beginnings of the faults and the downtime of `process` that last through `at`.
+void AddOnsets(const Recording& recording, ProcessId process, Time at, FaultOnsets& onsets) {
   for (const LaneKey::Kind kind : {LaneKey::kFaults, LaneKey::kRole, LaneKey::kClientLease}) {
     const auto lane = recording.lanes.find({"", process, kind});
     if (lane == recording.lanes.end()) continue;
     for (const LaneSpan& span : lane->second) {
       const bool hinders = span.look.style == "fault" || span.look.style == "down";
-      if (hinders && span.from <= at && at <= span.to) onsets.insert({span.from, process});
+      if (hinders && span.from <= at && at <= span.to) onsets[span.from].insert(process);
     }
   }
 }
 
-// " from r1" if a step of another process has caused one of `process`.
+// Returns the onsets of what was in force at an actor at the cursor, or at any process at the time of a reason that names it.
+FaultOnsets OnsetsInForce(const Recording& recording, const Focus& focus) {
+  FaultOnsets onsets;
+  for (ProcessId process = 0; process < recording.processes.size(); ++process) {
+    if (absl::c_linear_search(focus.actors, process)) AddOnsets(recording, process, focus.cursor, onsets);
+    for (const StoryLine& reason : focus.reasons) {
+      if (IsFaultLine(reason.text)) continue;
+      if (SubjectsOf(reason.text).HasProcess(recording.processes[process])) AddOnsets(recording, process, reason.at, onsets);
+    }
+  }
+  return onsets;
+}
+
+// Returns " from r1" if the step `cause` is one of r1 and not of `process`, and otherwise "".
 std::string SenderText(const Recording& recording, ProcessId process, uint32_t cause) {
   const bool is_message = cause != kNoStep && recording.steps[cause].process != process;
   return is_message ? " from " + recording.processes[recording.steps[cause].process] : "";
@@ -149,27 +201,40 @@ std::string SenderText(const Recording& recording, ProcessId process, uint32_t c
 
 std::vector<size_t> CallsThatExplain(const Recording& recording, const Focus& focus) {
   std::vector<size_t> calls = focus.calls;
-  if (!focus.path.empty()) focus.of_lock ? AddCallsOfLock(recording, focus, calls) : AddCallsOfData(recording, focus, calls);
+  if (focus.path.empty()) return calls;
+  if (focus.of_lock) {
+    AddCallsOfLock(recording, focus, calls);
+  } else {
+    AddCallsOfData(recording, focus, calls);
+  }
   return calls;
 }
 
 StoryLine LineOfCall(const Recording& recording, const RecordedCall& call, Time cursor) {
-  const char* const joint = call.of_service ? " on " : call.path.empty() ? "" : " ";
-  const std::string what = absl::StrCat(recording.processes[call.client], " ", call.Name(), joint, call.path);
+  std::string what = absl::StrCat(recording.processes[call.client], " ", call.Name());
+  if (call.of_service) {
+    absl::StrAppend(&what, " on ", call.path);
+  } else if (!call.path.empty()) {
+    absl::StrAppend(&what, " ", call.path);
+  }
   if (!call.code.has_value() || call.to > cursor) return {call.from, what + " begins"};
   return {call.to, absl::StrCat(what, " returns ", call.outcome)};
 }
 
 std::vector<StoryLine> EventsThatExplain(const Recording& recording, const Focus& focus) {
-  std::map<std::pair<Relevance, size_t>, size_t> taken;
-  std::vector<StoryLine> lines;
-  size_t needed = 0;  // the story of a path begins with a fault or with that path
+  std::map<Relevance, std::map<size_t, size_t>> taken;  // the number of lines, by relevance and accused actor
+  std::vector<StoryLine> lines;                         // the latest first
+  // The story of a path begins with a fault or with a line about that path. The lines after the first `needed` are older.
+  size_t needed = 0;
   for (auto line = recording.story.rbegin(); line != recording.story.rend(); ++line) {
     if (line->at > focus.cursor || line->of_call) continue;
     const Subjects subjects = SubjectsOf(line->text);
     const Relevance relevance = RelevanceOf(recording, focus, line->text, subjects);
+    // All actors have one share of plain faults together.
     const size_t actor = relevance == Relevance::kFault ? 0 : std::min(FirstActorOf(recording, focus, subjects), kAccusedMax);
-    if (taken[{relevance, actor}]++ >= ShareOf(relevance, focus)) continue;
+    size_t& count = taken[relevance][actor];
+    if (count >= ShareOf(relevance, focus)) continue;
+    ++count;
     lines.push_back(*line);
     if (relevance != Relevance::kOther || focus.path.empty()) needed = lines.size();
   }
@@ -179,20 +244,16 @@ std::vector<StoryLine> EventsThatExplain(const Recording& recording, const Focus
 }
 
 std::vector<StoryLine> FaultsThatExplain(const Recording& recording, const Focus& focus) {
-  std::set<std::pair<Time, ProcessId>> onsets;
-  for (ProcessId process = 0; process < recording.processes.size(); ++process) {
-    if (absl::c_linear_search(focus.actors, process)) AddOnsets(recording, process, focus.cursor, onsets);
-    for (const StoryLine& reason : focus.reasons) {
-      if (!reason.text.starts_with("fault: ") && SubjectsOf(reason.text).HasProcess(recording.processes[process]))
-        AddOnsets(recording, process, reason.at, onsets);
-    }
-  }
+  const FaultOnsets onsets = OnsetsInForce(recording, focus);
   std::vector<StoryLine> lines;
   for (const StoryLine& line : recording.story) {
-    if (!line.text.starts_with("fault: ") && (!absl::StrContains(line.text, " halted: ") || IsRoutine(line.text))) continue;
+    const auto struck = onsets.find(line.at);
+    if (struck == onsets.end()) continue;
+    const bool is_halt = phrase::Says(line.text, phrase::kHalted) && !IsRoutine(line.text);
+    if (!IsFaultLine(line.text) && !is_halt) continue;
     const Subjects subjects = SubjectsOf(line.text);
-    const auto is_named = [&](const auto& onset) { return subjects.HasProcess(recording.processes[onset.second]); };
-    if (std::any_of(onsets.lower_bound({line.at, 0}), onsets.lower_bound({line.at + 1, 0}), is_named)) lines.push_back(line);
+    const auto is_named = [&](ProcessId process) { return subjects.HasProcess(recording.processes[process]); };
+    if (absl::c_any_of(struck->second, is_named)) lines.push_back(line);
   }
   // EventsThatExplain has the latest faults, so the earliest are kept here.
   lines.resize(std::min(lines.size(), kFaultsInForceMax));
@@ -223,11 +284,11 @@ std::vector<StoryLine> StoryOfPlan(const Recording& recording, Time until) {
   bool begun = false;
   for (const StoryLine& line : recording.story) {
     if (line.at > until) break;
-    begun = begun || line.text.starts_with("operation: ") || line.text.starts_with("fault: ");
-    if (IsPlanItem(line.text) || (begun && !line.of_call && !IsRoutine(line.text) && !IsImplied(line.text)))
-      story.push_back(line);
+    if (line.text.starts_with(phrase::kOperation) || IsFaultLine(line.text)) begun = true;
+    const bool is_notable = begun && !line.of_call && !IsRoutine(line.text) && !IsImplied(line.text);
+    if (IsPlanItem(line.text) || is_notable) story.push_back(line);
   }
-  // A workload makes many lines about clients, and few about replicas.
+  // A workload makes many lines about clients, and few about replicas, whose names begin with 'r'.
   const auto is_load = [](const StoryLine& line) { return !IsPlanItem(line.text) && !line.text.starts_with('r'); };
   if (story.size() > kWholeStoryMax) std::erase_if(story, is_load);
   if (story.size() > kWholeStoryMax) std::erase_if(story, [](const StoryLine& line) { return !IsPlanItem(line.text); });

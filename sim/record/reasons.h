@@ -1,4 +1,6 @@
-// Chooses the lines that a page lists as having led to its cursor. Each function returns them in no particular order.
+// The page of a run opens at one moment, its cursor, which is usually a violation. Beside it, the page lists a few lines as the
+// reasons for what is seen there. The functions here choose those lines from a recording, by heuristics; focus.cc merges and
+// sorts them. The "actors" of a Focus are the processes that it concerns.
 #ifndef BRAMAH_SIM_RECORD_REASONS_H_
 #define BRAMAH_SIM_RECORD_REASONS_H_
 
@@ -8,23 +10,27 @@
 
 namespace bramah::sim {
 
-// The positions in Recording::calls of the calls that `focus` names, and of the latest ones on its path that explain it. For
-// data those are reads and changes. For a lock they are the actors' acquisitions, and the removals of its node since then.
+// Returns positions in Recording::calls: the calls that `focus` names, and the latest calls on its path that explain it. For
+// data, those are reads and changes. For a lock, they are the actors' acquisitions, and the removals of the lock's node since
+// then.
 std::vector<size_t> CallsThatExplain(const Recording& recording, const Focus& focus);
-// "c3 call 7 DELETE /l returns OK", or "... begins" if it has not returned by `cursor`.
+
+// Returns "c3 call 7 DELETE /l returns OK", or "c3 call 7 DELETE /l begins" if the call has not returned by `cursor`.
 StoryLine LineOfCall(const Recording& recording, const RecordedCall& call, Time cursor);
 
-// The latest notable lines about the actors and the path of `focus`, each with a share of its own.
+// Returns the latest notable lines of the timeline about the actors and the path of `focus`.
 std::vector<StoryLine> EventsThatExplain(const Recording& recording, const Focus& focus);
 
-// The faults and halts that were in force at a process when a reason of `focus` names it, or at an actor at the cursor.
+// Returns the lines of the faults and halts that were in force at an actor at the cursor, or at any process at the time of a
+// reason in `focus` that names it.
 std::vector<StoryLine> FaultsThatExplain(const Recording& recording, const Focus& focus);
 
-// The chain of causes of the last step, for one that did not finish, or for a violation that no event explains.
+// Returns a line for the last step, for the step that caused it, and so on. These explain a step that did not finish, or a
+// violation that no event explains.
 std::vector<StoryLine> StepsThatExplain(const Recording& recording);
 
-// The items of a small plan up to `until` in order, with as many kinds of notable lines from its first operation or fault on as
-// there is room for.
+// Returns the story of a small plan up to `until`, in order: the plan's items, and the notable lines from its first operation or
+// fault on. If those are too many, only the notable lines about replicas are kept, or else none.
 std::vector<StoryLine> StoryOfPlan(const Recording& recording, Time until);
 
 }  // namespace bramah::sim

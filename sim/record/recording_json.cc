@@ -110,7 +110,11 @@ ordered_json LanesJson(const Recording& recording, size_t items_max, ordered_jso
     const bool wants_calls = of_path && focus.shows_calls;
     const bool involved = is_calls ? wants_calls && of_actor : of_actor && (of_path || key.path.empty());
     const bool of_history = !key.path.empty() && !key.path.starts_with('/');
-    const size_t rank = involved ? (of_path ? 0 : 1) : of_history ? 2 : key.path.empty() ? 3 : 4;
+    const size_t rank = involved && of_path ? 0  // Lanes are shown in the order of their ranks.
+                        : involved          ? 1
+                        : of_history        ? 2
+                        : key.path.empty()  ? 3
+                                            : 4;
     ranked[rank].push_back({{"group", key.path.empty() ? process : key.path},
                             {"label", LabelOf(key.kind, process)},
                             {"process", process},

@@ -13,8 +13,8 @@ namespace bramah::sim {
 // "no master for 53s", for the heading of a page. Empty if `outage` is shorter than kLongOutage.
 std::string LongOutageText(Duration outage);
 
-// It takes `items_max` each of spans, log samples, details and messages, a quarter as many lines of the timeline, and eight times
-// as many steps: those near the cursor. "left_out" has a sentence for each list that lost something.
+// The result has `items_max` each of spans, log samples, details and messages, a quarter as many lines of the timeline, and eight
+// times as many steps: those near the cursor. "left_out" has a sentence for each list that lost something.
 nlohmann::ordered_json RecordingJson(const Recording& recording, size_t items_max);
 
 }  // namespace bramah::sim

@@ -77,7 +77,11 @@ void StepRecorder::Fared(Time at, MessageId id, MessageFate fate) {
   }
   RecordedMessage& message = recording_.messages[known->second];
   message.fate = fate;
-  (fate == MessageFate::kLeft ? message.left : message.ended) = at;
+  if (fate == MessageFate::kLeft) {
+    message.left = at;
+  } else {
+    message.ended = at;
+  }
 }
 
 }  // namespace bramah::sim

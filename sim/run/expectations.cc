@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
+#include "sim/base/timeline_phrases.h"
 #include "sim/check/checker_ids.h"
 #include "sim/plan/condition.h"
 #include "sim/plan/plan.h"
@@ -50,7 +51,7 @@ std::string WhyUnmet(const v1::Expectation& expect, const RunResult& result) {
   if (result.excused.counts[static_cast<size_t>(Excuse::kLostQuorum)].grants > 0)
     return "the cell has lost its quorum for good, and the plan expects an outage of at most " + TimeText(expect.outage_max_ns());
   if (result.longest_outage <= expect.outage_max_ns()) return "";
-  return absl::StrCat("the cell had no master for ", TimeText(result.longest_outage), ", and the plan expects at most ",
+  return absl::StrCat(phrase::kHadNoMaster, TimeText(result.longest_outage), ", and the plan expects at most ",
                       TimeText(expect.outage_max_ns()));
 }
 

@@ -14,6 +14,7 @@
 #include "core/base/problem.h"
 #include "core/base/time_text.h"
 #include "sim/base/check_handler.h"
+#include "sim/base/timeline_phrases.h"
 #include "sim/check/checkers.h"
 #include "sim/plan/plan.h"
 #include "sim/run/cell_group.h"
@@ -213,9 +214,11 @@ RunResult Run::Execute() {
     const Violation& violation = *checkers().violation();
     result.verdict = Verdict::kViolation;
     result.violations.push_back(violation);
-    Tell(violation.at, [&] { return absl::StrCat("VIOLATION of ", violation.checker, ": ", ReadableText(violation.message)); });
+    Tell(violation.at,
+         [&] { return absl::StrCat(phrase::kViolation, " of ", violation.checker, ": ", ReadableText(violation.message)); });
     for (const Witness& witness : violation.witnesses)
-      Tell(violation.at, [&] { return absl::StrCat("witness: at ", TimeText(witness.at), " ", ReadableText(witness.Text())); });
+      Tell(violation.at,
+           [&] { return absl::StrCat(phrase::kWitness, "at ", TimeText(witness.at), " ", ReadableText(witness.Text())); });
   } else if (group_.stopped()) {
     result.verdict = Verdict::kInconclusive;
     result.note = "the run was stopped";

@@ -47,7 +47,9 @@ void Availability::Attached(const World& world) {
 void Availability::Stepped(Time at, ProcessId process, const Node& node, const Input&, const Effects& effects) {
   if (!world_->IsReplica(process)) return CountLosses(effects);
   for (const CoreEvent& event : effects.events()) {
-    if (event.kind == CoreEvent::kBecameCandidate && terms_.insert(event.term).second) ++elections_;
+    if (event.kind != CoreEvent::kBecameCandidate) continue;
+    const bool is_new_term = terms_.insert(event.term).second;
+    if (is_new_term) ++elections_;
   }
   const replica::ServerView& view = *node.server_view();
   if (view.phase != replica::Phase::kServing) return StopServing(at, process);

@@ -24,7 +24,9 @@ void AddLockFacts(const cell::LockView& lock, std::set<CellWatch::Fact>& facts) 
 CellWatch::Changes CellWatch::Stepped(const World& world, ProcessId process, const Node& node) {
   Changes changes;
   if (const client::ClientView* const client = node.client_view()) {
-    if (!client->session || !owners_.emplace(client->session, process).second) return changes;
+    if (!client->session) return changes;
+    const bool is_new_session = owners_.emplace(client->session, process).second;
+    if (!is_new_session) return changes;
     changes.begun.push_back({Fact::kLives, "", client->session, HandleId(), false});
     facts_.insert(changes.begun.back());
     return changes;

@@ -7,6 +7,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
+#include "sim/base/timeline_phrases.h"
 
 namespace bramah::sim {
 namespace {
@@ -28,7 +29,7 @@ std::string WhyItEnds(uint32_t reason) {
 std::string SessionEventText(const CoreEvent& event, const std::string& session, const std::string& lock) {
   switch (event.kind) {
     case CoreEvent::kSessionClosing: return absl::StrCat("began to close ", session, WhyItEnds(event.reason));
-    case CoreEvent::kSessionOpened: return absl::StrCat("opened ", session);
+    case CoreEvent::kSessionOpened: return absl::StrCat(phrase::kOpened, session);
     case CoreEvent::kSessionJeopardy: return absl::StrCat("no longer trusts its lease: ", session, " is in jeopardy");
     case CoreEvent::kSessionSafe: return absl::StrCat("has a lease again: ", session, " is safe");
     case CoreEvent::kSessionEnded: return absl::StrCat("knows that ", session, " ended", WhyItEnds(event.reason));
@@ -86,14 +87,16 @@ std::string ReadableText(const std::string& message) {
 
 std::string EventText(const CoreEvent& event, const std::string& session, const std::string& lock) {
   switch (event.kind) {
-    case CoreEvent::kRecovered: return absl::StrCat("recovered: term ", event.term.value(), ", last index ", event.index.value());
-    case CoreEvent::kVoteGranted: return absl::StrCat("voted for r", event.replica.value(), " in term ", event.term.value());
-    case CoreEvent::kBecameCandidate: return absl::StrCat("is a candidate in term ", event.term.value());
-    case CoreEvent::kBecameLeader: return absl::StrCat("became leader of term ", event.term.value());
+    case CoreEvent::kRecovered:
+      return absl::StrCat(phrase::kRecoveredTerm, event.term.value(), ", last index ", event.index.value());
+    case CoreEvent::kVoteGranted:
+      return absl::StrCat(phrase::kVotedFor, " r", event.replica.value(), " in term ", event.term.value());
+    case CoreEvent::kBecameCandidate: return absl::StrCat(phrase::kIsCandidate, " in term ", event.term.value());
+    case CoreEvent::kBecameLeader: return absl::StrCat(phrase::kBecameLeader, " of term ", event.term.value());
     case CoreEvent::kSteppedDown: return absl::StrCat("stepped down in term ", event.term.value());
-    case CoreEvent::kMasterServing: return absl::StrCat("serves as master in epoch ", PositionText(event.epoch.value()));
+    case CoreEvent::kMasterServing: return absl::StrCat(phrase::kServesAsMaster, " in epoch ", PositionText(event.epoch.value()));
     case CoreEvent::kLeaseMaxProposed: return absl::StrCat("proposes leases of up to ", TimeText(event.time));
-    case CoreEvent::kSnapshotTaken: return absl::StrCat("took a snapshot at index ", event.index.value());
+    case CoreEvent::kSnapshotTaken: return absl::StrCat(phrase::kTookSnapshot, " at index ", event.index.value());
     case CoreEvent::kSnapshotInstalled: return absl::StrCat("installed a snapshot of index ", event.index.value());
     case CoreEvent::kClockDoubted: return "distrusts its clock";
     case CoreEvent::kClockTrusted: return "trusts its clock again";
@@ -108,8 +111,9 @@ std::string EventText(const CoreEvent& event, const std::string& session, const 
     case CoreEvent::kTransferred:
       return absl::StrCat("asks r", event.replica.value(), " to lead after term ", event.term.value());
     case CoreEvent::kMasterFound:
-      return event.replica ? absl::StrCat("found master r", event.replica.value()) : "found master through a proxy";
-    case CoreEvent::kProxyServing: return absl::StrCat("(proxy) found master r", event.replica.value());
+      return event.replica ? absl::StrCat(phrase::kFoundMaster, " r", event.replica.value())
+                           : absl::StrCat(phrase::kFoundMaster, " through a proxy");
+    case CoreEvent::kProxyServing: return absl::StrCat("(proxy) ", phrase::kFoundMaster, " r", event.replica.value());
     case CoreEvent::kProxyLostMaster: return "(proxy) lost the master";
     case CoreEvent::kProxyClosed: return "(proxy) has no master and sends clients away";
     default: return SessionEventText(event, session, lock);

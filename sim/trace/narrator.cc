@@ -8,6 +8,7 @@
 #include "core/base/time_text.h"
 #include "core/client/client.h"
 #include "sim/base/short_text.h"
+#include "sim/base/timeline_phrases.h"
 #include "sim/plan/meanings.h"
 #include "sim/plan/plan.h"
 #include "sim/trace/event_text.h"
@@ -50,7 +51,13 @@ std::string DifferenceOfMembers(const v1::Configuration& before, const v1::Confi
 std::string NamesText(const World& world, const std::vector<ProcessId>& processes) {
   std::vector<std::string> replicas;
   std::vector<std::string> others;
-  for (const ProcessId process : processes) (world.IsReplica(process) ? replicas : others).push_back(world.NameOf(process));
+  for (const ProcessId process : processes) {
+    if (world.IsReplica(process)) {
+      replicas.push_back(world.NameOf(process));
+    } else {
+      others.push_back(world.NameOf(process));
+    }
+  }
   if (replicas.size() > 1 && replicas.size() == world.replicas()) replicas = {"r*"};
   if (others.size() > 1 && others.size() == world.plan().clients() && others.back()[0] == 'c') others = {"c*"};
   replicas.insert(replicas.end(), others.begin(), others.end());
@@ -68,13 +75,15 @@ void Narrator::TellOf(Time at, ProcessId process, const std::string& what) const
   tell_(at, absl::StrCat(world_->NameOf(process), " ", what));
 }
 
-void Narrator::Booted(Time at, ProcessId process) { TellOf(at, process, "starts"); }
+void Narrator::Booted(Time at, ProcessId process) { TellOf(at, process, phrase::kStarts); }
 
 void Narrator::Crashed(Time at, ProcessId process, bool machine) {
-  tell_(at, absl::StrCat(world_->NameOf(process), machine ? "'s machine" : "'s process", " is down"));
+  tell_(at, absl::StrCat(world_->NameOf(process), machine ? "'s machine" : "'s process", " ", phrase::kIsDown));
 }
 
-void Narrator::Halted(Time at, ProcessId process, const Effects::HaltOp& halt) { TellOf(at, process, "halted: " + halt.detail); }
+void Narrator::Halted(Time at, ProcessId process, const Effects::HaltOp& halt) {
+  TellOf(at, process, phrase::kHalted + halt.detail);
+}
 
 void Narrator::DiskLost(Time at, ProcessId process) { tell_(at, world_->NameOf(process) + "'s disk is lost"); }
 
@@ -89,7 +98,7 @@ void Narrator::TellEvent(Time at, ProcessId process, const Node& node, const Cor
   if (event.kind == CoreEvent::kBecameLeader) members_[process] = *node.server_view()->configuration;
   if (event.kind == CoreEvent::kMembersChanged) return TellMembers(at, process, event, *node.server_view()->configuration);
   const client::ClientView* const client = node.client_view();
-  std::string session = "session " + PositionText(event.session.value());
+  std::string session = phrase::kSession + PositionText(event.session.value());
   if (client == nullptr && cell_.OwnerOf(event.session).has_value()) session += " of " + ClientOf(event.session);
   if (event.kind == CoreEvent::kLockHeld && client != nullptr && client->held != nullptr) {
     for (const client::HeldLock& lock : *client->held) locks_[{process, lock.handle}] = lock.path;
@@ -107,7 +116,7 @@ void Narrator::TellMembers(Time at, ProcessId process, const CoreEvent& event, c
 
 std::string Narrator::ClientOf(SessionId session) const {
   const std::optional<ProcessId> owner = cell_.OwnerOf(session);
-  return owner.has_value() ? world_->NameOf(*owner) : "session " + PositionText(session.value());
+  return owner.has_value() ? world_->NameOf(*owner) : phrase::kSession + PositionText(session.value());
 }
 
 // A step may apply several entries. The holder's own is the likeliest cause, and after that a removal.
@@ -166,7 +175,8 @@ void Narrator::ServiceDid(Time at, ProcessId process, const std::string& what) {
 
 void Narrator::ServiceSent(Time at, MessageId, ProcessId from, ProcessId to, const std::string& message) {
   const bool is_text = std::all_of(message.begin(), message.end(), absl::ascii_isprint);
-  TellOf(at, from, absl::StrCat("sends ", world_->NameOf(to), ": ", is_text ? message : absl::StrCat(message.size(), " bytes")));
+  const std::string shown = is_text ? message : absl::StrCat(message.size(), " bytes");
+  TellOf(at, from, absl::StrCat(phrase::kSends, world_->NameOf(to), ": ", shown));
 }
 
 void Narrator::Requested(Time at, const ResourceRequest& request, bool accepted) {
@@ -186,24 +196,25 @@ std::string Narrator::StrikeText(const Strike& strike) const {
 void Narrator::Struck(Time at, const Strike& strike) {
   const v1::Fault& fault = *strike.fault;
   if (!strike.skipped.empty()) {
-    return tell_(at, absl::StrCat("fault: ", v1::Fault::Kind_Name(fault.kind()), " is skipped: ", std::string(strike.skipped)));
+    return tell_(at, absl::StrCat(phrase::kFault, v1::Fault::Kind_Name(fault.kind()), " ", phrase::kIsSkipped, ": ",
+                                  std::string(strike.skipped)));
   }
   const FaultMeaning meaning = MeaningOf(fault.kind());
   const std::string length = meaning.lasts && fault.for_ns() > 0 ? " for " + TimeText(fault.for_ns()) : "";
   std::string amount = IsDelay(fault.kind()) ? " by " + TimeText(static_cast<Duration>(fault.amount())) : "";
   if (fault.kind() == v1::Fault::FAST_CLOCK || fault.kind() == v1::Fault::SLOW_CLOCK)
     amount = " by " + PercentText(fault.amount());
-  tell_(at, absl::StrCat("fault: ", StrikeText(strike), amount, length, ": ", std::string(meaning.effect)));
+  tell_(at, absl::StrCat(phrase::kFault, StrikeText(strike), amount, length, ": ", std::string(meaning.effect)));
 }
 
 void Narrator::FaultEnded(Time at, const Strike& strike) {
-  if (strike.skipped.empty() && MeaningOf(strike.fault->kind()).lasts) tell_(at, "fault ends: " + StrikeText(strike));
+  if (strike.skipped.empty() && MeaningOf(strike.fault->kind()).lasts) tell_(at, phrase::kFaultEnds + StrikeText(strike));
 }
 
 void Narrator::Resumed(Time at, ProcessId process) {
-  if (!world_->IsThrottled(process)) tell_(at, "fault ends: PAUSE " + world_->NameOf(process));
+  if (!world_->IsThrottled(process)) tell_(at, absl::StrCat(phrase::kFaultEnds, "PAUSE ", world_->NameOf(process)));
 }
 
-void Narrator::Lifted(Time at) { tell_(at, "all faults are lifted"); }
+void Narrator::Lifted(Time at) { tell_(at, phrase::kAllFaultsLifted); }
 
 }  // namespace bramah::sim

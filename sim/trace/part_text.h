@@ -7,9 +7,10 @@
 
 namespace bramah::sim {
 
-// "send AppendReply conn=3 { term: 2 }", at full length. `part` may be any JSON object.
+// Returns a text such as "send AppendReply conn=3 { term: 2 }", at full length. `part` may be any JSON object.
 std::string PartText(const nlohmann::ordered_json& part);
-// Such a text without binary strings, and cut to a few hundred characters.
+
+// Returns a text of PartText with "<bytes>" in the place of each binary string, and cut to about 300 characters.
 std::string Shortened(const std::string& text);
 
 }  // namespace bramah::sim

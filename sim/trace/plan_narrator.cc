@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
 #include "sim/base/short_text.h"
+#include "sim/base/timeline_phrases.h"
 #include "sim/plan/trigger_names.h"
 #include "sim/trace/event_text.h"
 
@@ -15,7 +16,7 @@ constexpr int kSmallItemsMax = 24;
 // Of a plan that was saved for its failure. If it was shrunk, each of its items is a cause.
 constexpr int kSavedItemsMax = 48;
 
-// Those that weaken the cell or its surroundings.
+// Describes the settings that weaken the cell or its surroundings.
 std::vector<std::string> UnusualSettings(const v1::Plan& plan) {
   std::vector<std::string> settings;
   const auto add = [&settings](bool set, const auto&... words) {
@@ -64,9 +65,8 @@ bool IsSmall(const v1::Plan& plan) {
 }
 
 bool IsPlanItem(std::string_view line) {
-  const std::string_view label = line.substr(0, line.find(':'));
-  return label == "fault" || label == "clock" || label == "setting" || label == "workload" || label == "operation" ||
-         label == "expected";
+  return line.starts_with(phrase::kFault) || line.starts_with(phrase::kClock) || line.starts_with(phrase::kSetting) ||
+         line.starts_with(phrase::kWorkload) || line.starts_with(phrase::kOperation) || line.starts_with(phrase::kExpected);
 }
 
 PlanNarrator::PlanNarrator(Narrator::Tell tell, const v1::Plan& written) : tell_(std::move(tell)) {
@@ -77,10 +77,10 @@ PlanNarrator::PlanNarrator(Narrator::Tell tell, const v1::Plan& written) : tell_
 
 void PlanNarrator::Attached(const World& world) {
   world_ = &world;
-  for (const std::string& setting : UnusualSettings(world.plan())) tell_(0, "setting: " + setting);
-  for (const std::string& workload : workloads_) tell_(0, "workload: " + workload);
+  for (const std::string& setting : UnusualSettings(world.plan())) tell_(0, phrase::kSetting + setting);
+  for (const std::string& workload : workloads_) tell_(0, phrase::kWorkload + workload);
   for (const v1::Clock& clock : world.plan().clock()) {
-    if (clock.drift_ppm() != 0) tell_(0, absl::StrCat("clock: ", clock.process(), " runs ", DriftText(clock.drift_ppm())));
+    if (clock.drift_ppm() != 0) tell_(0, absl::StrCat(phrase::kClock, clock.process(), " runs ", DriftText(clock.drift_ppm())));
   }
   for (const v1::Expectation& expect : world.plan().expect()) {
     if (const auto probe = ProbeNamed(expect.probe())) expected_.push_back(*probe);
@@ -90,7 +90,7 @@ void PlanNarrator::Attached(const World& world) {
 void PlanNarrator::Due(Time at, ProcessId process, const v1::Operation& operation, bool running) {
   if (!operations_.contains(operation.SerializeAsString())) return;
   const char* const verb = running ? " begins " : " is down and skips ";
-  tell_(at, absl::StrCat("operation: ", world_->NameOf(process), verb, OperationText(operation)));
+  tell_(at, absl::StrCat(phrase::kOperation, world_->NameOf(process), verb, OperationText(operation)));
 }
 
 void PlanNarrator::Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects&) {
@@ -100,7 +100,7 @@ void PlanNarrator::Stepped(Time at, ProcessId process, const Node&, const Input&
 void PlanNarrator::TellProbes(Time at, const std::string& where) {
   const auto reached = [this](ProbeId probe) { return world_->probes().Reached(probe); };
   for (const ProbeId probe : expected_) {
-    if (reached(probe)) tell_(at, "expected: " + where + std::string(ProbeMeaning(probe)));
+    if (reached(probe)) tell_(at, phrase::kExpected + where + std::string(ProbeMeaning(probe)));
   }
   std::erase_if(expected_, reached);
 }

@@ -1,4 +1,5 @@
-// ServiceCall: a stage of a call in the history of a user's service. It reaches observers as a sentence of the timeline.
+// ServiceCall: one stage of a read or write that a user's simulated service records in its SimulatedHistory. Observers of a run
+// get the stage as a sentence of the timeline. This file writes that sentence, and parses it for the page of the run.
 #ifndef BRAMAH_SIM_TRACE_SERVICE_CALL_H_
 #define BRAMAH_SIM_TRACE_SERVICE_CALL_H_
 
@@ -10,14 +11,20 @@
 namespace bramah::sim {
 
 struct ServiceCall {
-  enum Stage : uint8_t { kBegins, kWrites, kWritten, kRead };
-  uint64_t number = 0;  // among all calls of the service
-  Stage stage = kBegins;
-  std::string text;  // kBegins: the name of the object; kWrites, kRead: the value
+  enum Stage : uint8_t {
+    kBegins,   // The call begins. `text` is the name of its object.
+    kWrites,   // The call is a write. `text` is the value.
+    kWritten,  // The write has returned. `text` is empty.
+    kRead,     // The call has returned as a read. `text` is the value.
+  };
 
-  // Without its subject: "call 7 of the service reads 'v3'".
+  uint64_t number = 0;  // The number of the call among all calls of the service.
+  Stage stage = kBegins;
+  std::string text;
+
+  // Returns the sentence without the name of the process: "call 7 of the service reads 'v3'".
   std::string Text() const;
-  // The inverse of Text; none for any other sentence.
+  // The inverse of Text. Returns std::nullopt for any other sentence.
   static std::optional<ServiceCall> Parse(std::string_view sentence);
 };
 

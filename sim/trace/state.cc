@@ -22,9 +22,12 @@ namespace {
 using ReplicaState = v1::State::Replica;
 using ClientState = v1::State::Client;
 
+// Returns "r2", or "" if `id` is none.
 std::string NameOfReplica(ReplicaId id) { return id ? absl::StrCat("r", id.value()) : ""; }
+
 std::string LockModeWord(v1::LockMode mode) { return absl::AsciiStrToLower(v1::LockMode_Name(mode)); }
 
+// Returns the fields of `message` on one line, with long strings cut off.
 std::string FieldsText(const google::protobuf::Message& message) {
   constexpr int64_t kTextMax = 32;
   google::protobuf::TextFormat::Printer printer;
@@ -35,18 +38,19 @@ std::string FieldsText(const google::protobuf::Message& message) {
   return ReadableText(std::string(absl::StripTrailingAsciiWhitespace(text)));
 }
 
-// Leaves out the kind, and the numbers that mean nothing to a reader.
+// Returns the FieldsText of `command` without its kind, and without the numbers that mean nothing to a reader.
 std::string CommandFields(v1::Command command) {
   for (const char* name : {"kind", "nonce_high", "nonce_low", "former_high", "former_low", "check_digits", "secret", "covers"}) {
-    if (const auto* field = v1::Command::descriptor()->FindFieldByName(name))
-      v1::Command::GetReflection()->ClearField(&command, field);
+    const auto* const field = v1::Command::descriptor()->FindFieldByName(name);
+    if (field != nullptr) v1::Command::GetReflection()->ClearField(&command, field);
   }
   return FieldsText(command);
 }
 
-// "voter"
+// Returns "voter" for SEAT_VOTER.
 std::string SeatName(v1::Seat seat) { return absl::AsciiStrToLower(absl::StripPrefix(v1::Seat_Name(seat), "SEAT_")); }
 
+// Sets the kind and the command of `state`. Leaves them empty if the payload of `entry` cannot be parsed.
 void DecodeEntry(const raft::Entry& entry, ReplicaState::Entry& state) {
   const std::string payload(entry.payload());
   v1::Configuration configuration;
@@ -71,7 +75,30 @@ void AddLog(const raft::Log& log, ReplicaState& state) {
     ReplicaState::Entry& entry = *state.add_log();
     entry.set_index(index.value());
     entry.set_term(log.TermAt(index).value());
-    index > log.evicted() ? DecodeEntry(log.At(index), entry) : entry.set_kind("EVICTED");
+    if (index > log.evicted()) {
+      DecodeEntry(log.At(index), entry);
+    } else {
+      entry.set_kind("EVICTED");
+    }
+  }
+}
+
+void AddMemberStates(const v1::Configuration& configuration, ReplicaState& state) {
+  for (const v1::Member& member : configuration.members()) {
+    ReplicaState::Member& added = *state.add_members();
+    added.set_name(NameOfReplica(ReplicaId(member.id())));
+    added.set_seat(SeatName(member.seat()));
+  }
+}
+
+void AddFollowerStates(const replica::ServerView& view, ReplicaState& state) {
+  for (const replica::FollowerView& follower : view.Followers()) {
+    ReplicaState::Follower& added = *state.add_followers();
+    added.set_name(NameOfReplica(follower.id));
+    added.set_mode(static_cast<ReplicaState::Follower::Mode>(follower.state));
+    added.set_match(follower.match.value());
+    added.set_next(follower.next.value());
+    added.set_unacknowledged(follower.unacknowledged);
   }
 }
 
@@ -81,12 +108,16 @@ class StateReader {
   StateReader(const World& world, ProcessId process)
       : world_(world), process_(process), local_(world.ClockOf(process).ToLocal(world.now())) {}
 
+  // Fills `state`, which is a ReplicaState or a ClientState. A process that is down gets only a name and a status.
   template <class Process>
   void Read(Process& state) const {
     const Node* const node = world_.NodeOf(process_);
     state.set_name(world_.NameOf(process_));
-    state.set_status(node == nullptr ? v1::State::DOWN : world_.IsPaused(process_) ? v1::State::PAUSED : v1::State::RUNNING);
-    if (node == nullptr) return;
+    if (node == nullptr) {
+      state.set_status(v1::State::DOWN);
+      return;
+    }
+    state.set_status(world_.IsPaused(process_) ? v1::State::PAUSED : v1::State::RUNNING);
     ReadNode(*node, state);
     for (int id = 0; id < kTimerCount; ++id) {
       const Time at = world_.TimerOf(process_, static_cast<TimerId>(id));
@@ -98,10 +129,14 @@ class StateReader {
   }
 
  private:
+  // Returns the time until `until` by the process's own clock: 0 if it has passed, and kNever for kNever.
   Duration TimeLeft(Time until) const { return until == kNever ? kNever : std::max(until, local_) - local_; }
 
+  // Returns the name of the client that has `session`, or the session's id if no running client has it.
   std::string UserOf(SessionId session) const {
-    for (ProcessId client = world_.replicas(); client < world_.processes() && !world_.IsStranger(process_); ++client) {
+    // A stranger belongs to another cell, whose session ids may equal those of our clients.
+    if (world_.IsStranger(process_)) return PositionText(session.value());
+    for (ProcessId client = world_.replicas(); client < world_.processes(); ++client) {
       const Node* const node = world_.NodeOf(client);
       if (node != nullptr && node->client_view()->session == session) return world_.NameOf(client);
     }
@@ -120,20 +155,9 @@ class StateReader {
     state.set_commit(view.commit.value());
     state.set_applied(view.applied.value());
     state.set_durable(view.durable.value());
-    for (const v1::Member& member : view.configuration->members()) {
-      ReplicaState::Member& added = *state.add_members();
-      added.set_name(NameOfReplica(ReplicaId(member.id())));
-      added.set_seat(SeatName(member.seat()));
-    }
+    AddMemberStates(*view.configuration, state);
     AddLog(*view.log, state);
-    for (const replica::FollowerView& follower : view.Followers()) {
-      ReplicaState::Follower& added = *state.add_followers();
-      added.set_name(NameOfReplica(follower.id));
-      added.set_mode(static_cast<ReplicaState::Follower::Mode>(follower.state));
-      added.set_match(follower.match.value());
-      added.set_next(follower.next.value());
-      added.set_unacknowledged(follower.unacknowledged);
-    }
+    AddFollowerStates(view, state);
     const cell::CellView cell = view.cell->View();
     AddSessions(view, cell, state);
     AddLocks(cell, state);
@@ -155,6 +179,7 @@ class StateReader {
     }
   }
 
+  // Adds each lock that has a holder, a waiter or a running lock-delay.
   void AddLocks(const cell::CellView& cell, ReplicaState& state) const {
     std::set<std::string> delayed;
     for (const cell::DelayView& delay : cell.delays) delayed.insert(delay.path);
@@ -200,10 +225,10 @@ class StateReader {
 
   const World& world_;
   const ProcessId process_;
-  const Time local_;
+  const Time local_;  // The present time by the process's clock.
 };
 
-// The entries of an AppendRequest are bytes, so they are only counted.
+// Returns the FieldsText of a message. The entries of an AppendRequest are bytes, so they are only counted.
 std::string BodyText(const Message& message) {
   const auto* const append = message.As<v1::AppendRequest>();
   if (append == nullptr || append->entries().empty()) return FieldsText(*message.body);
@@ -212,19 +237,11 @@ std::string BodyText(const Message& message) {
   return absl::StrCat(FieldsText(header), " entries: ", append->entries_size());
 }
 
-}  // namespace
-
-v1::State StateOf(const World& world, const std::vector<ProcessId>& processes) {
-  v1::State state;
-  for (const ProcessId process : processes) {
-    const StateReader reader(world, process);
-    world.IsReplica(process) || world.IsStranger(process) ? reader.Read(*state.add_replicas())
-                                                          : reader.Read(*state.add_clients());
-  }
-  const std::set<ProcessId> named(processes.begin(), processes.end());
+// Adds the messages that are in flight from or to one of `processes`.
+void AddMessageStates(const World& world, const std::set<ProcessId>& processes, v1::State& state) {
   MessageSlots slots;
   for (const MessageInFlight& flight : world.MessagesInFlight()) {
-    if (!named.contains(flight.from) && !named.contains(flight.to)) continue;
+    if (!processes.contains(flight.from) && !processes.contains(flight.to)) continue;
     const Message message = DecodeFrame(flight.frame, slots).message;
     v1::State::Message& added = *state.add_messages();
     added.set_kind(std::string(KindName(message.kind)));
@@ -234,6 +251,21 @@ v1::State StateOf(const World& world, const std::vector<ProcessId>& processes) {
     added.set_arrives_in_ns(std::max<Duration>(0, flight.arrives - world.now()));
     added.set_body(BodyText(message));
   }
+}
+
+}  // namespace
+
+v1::State StateOf(const World& world, const std::vector<ProcessId>& processes) {
+  v1::State state;
+  for (const ProcessId process : processes) {
+    const StateReader reader(world, process);
+    if (world.IsReplica(process) || world.IsStranger(process)) {
+      reader.Read(*state.add_replicas());
+    } else {
+      reader.Read(*state.add_clients());
+    }
+  }
+  AddMessageStates(world, std::set<ProcessId>(processes.begin(), processes.end()), state);
   return state;
 }
 

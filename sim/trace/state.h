@@ -1,4 +1,5 @@
-// The state of the processes of a world. sim/plan/state.proto describes the fields.
+// Takes a picture of the processes of a simulated world at the present moment: their roles, logs, sessions, locks and timers.
+// sim/plan/state.proto describes the fields, and state_text.h prints them.
 #ifndef BRAMAH_SIM_TRACE_STATE_H_
 #define BRAMAH_SIM_TRACE_STATE_H_
 

@@ -1,4 +1,5 @@
-// A state as text and as JSON. Both use reflection, so a new field of state.proto needs no code here.
+// Prints the state of simulated processes (state.h) as text and as JSON. Both forms use reflection, so a new field of state.proto
+// needs no code here if it is a list of messages, an enum, a string, a bool or a 64-bit integer.
 #ifndef BRAMAH_SIM_TRACE_STATE_TEXT_H_
 #define BRAMAH_SIM_TRACE_STATE_TEXT_H_
 
@@ -13,7 +14,7 @@ namespace bramah::sim {
 // Returns lines for people. They show only the end of a long list, and leave out what is empty, false, or a time of 0.
 std::vector<std::string> StateLines(const v1::State& state);
 
-// Returns all fields, by their names.
+// Returns all fields, by their names. For a process that is down, the fields after its status are left out.
 nlohmann::ordered_json StateJson(const v1::State& state);
 
 }  // namespace bramah::sim

@@ -43,7 +43,8 @@ Subjects SubjectsOf(std::string_view sentence) {
   std::vector<std::string> words = absl::StrSplit(std::string(sentence), ' ');
   Subjects subjects;
   for (size_t i = 0; i < words.size(); ++i) {
-    const std::string& word = words[i] = WithoutPunctuation(words[i]);
+    words[i] = WithoutPunctuation(words[i]);
+    const std::string& word = words[i];
     if (IsProcessName(word)) AddSubject(subjects.processes, word);
     if (word.starts_with('/')) AddSubject(subjects.paths, word);
     uint64_t number = 0;

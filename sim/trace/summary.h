@@ -19,9 +19,9 @@ class Summary : public Observer {
   // How often each kind of fault changed something, and each code was returned, by name.
   const std::map<std::string, uint64_t>& faults() const { return faults_; }
   const std::map<std::string, uint64_t>& calls() const { return calls_; }
-  // One sentence for each path on which no call succeeded.
+  // Returns a sentence for each path on which no call succeeded.
   std::vector<std::string> FailedPaths() const;
-  // Those, one for each fault that never struck or changed nothing, and one for operations that never began.
+  // Returns FailedPaths, a sentence for each fault that never struck or changed nothing, and one for operations that never began.
   // `violated`: the run ended early, so what was planned for later is not reported.
   std::vector<std::string> NeverHappened(bool violated) const;
 

@@ -1,5 +1,5 @@
-// Traffic: counts the messages, bytes and syncs of a run, up to the duration of its plan. The fault-free end after that is
-// longer with longer timeouts, so it would distort a comparison.
+// Traffic: counts the messages, bytes and syncs of a run, up to the duration of its plan. The fault-free period after that
+// is not counted: it grows with the timeouts, so it would distort a comparison of two settings.
 #ifndef BRAMAH_SIM_TRACE_TRAFFIC_H_
 #define BRAMAH_SIM_TRACE_TRAFFIC_H_
 
@@ -15,8 +15,8 @@ class Traffic : public Observer {
  public:
   explicit Traffic(const v1::Plan& plan) : until_(plan.duration_ns()) {}
 
-  // Adds the counts "syncs", "messages.KIND" and "bytes.KIND". Messages are the sends in the trace. Bytes are those of the
-  // frames, of which a send has none if its connection is gone or a crash prevents it.
+  // Adds the counts "syncs", "messages.KIND" and "bytes.KIND". Each send in the trace counts as a message. Its bytes count
+  // only if a frame really leaves, and so not if its connection is gone or a crash comes first.
   void AddTo(Measures& measures) const;
 
   void Stepped(Time at, ProcessId, const Node&, const Input&, const Effects& effects) override;
@@ -28,10 +28,13 @@ class Traffic : public Observer {
   }
 
  private:
-  Time until_;
-  std::array<uint64_t, 256> messages_ = {};  // by kind
-  std::array<uint64_t, 256> bytes_ = {};
-  uint64_t syncs_ = 0;
+  // A count for each value of MessageKind.
+  using CountsByKind = std::array<uint64_t, UINT8_MAX + 1>;
+
+  Time until_;  // Later events are not counted.
+  CountsByKind messages_ = {};
+  CountsByKind bytes_ = {};
+  uint64_t syncs_ = 0;  // The syncs of files and of directories.
 };
 
 }  // namespace bramah::sim

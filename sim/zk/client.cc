@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/stream.h"
+#include "sim/base/timeline_phrases.h"
 #include "sim/plan/plan.h"
 
 namespace bramah::sim {
@@ -335,7 +336,7 @@ void ZkClient::JudgeContenders(const ZkAnswer& listing) {
   } else {
     lock_.stage = Lock::kHolding;
     lock_.release_at = now_ + lock_.hold;
-    if (config_.tell != nullptr) config_.tell("(ZooKeeper) holds " + lock_.path);
+    if (config_.tell != nullptr) config_.tell(phrase::kZooKeeper + ("holds " + lock_.path));
     config_.checker->Holds(config_.number, lock_.path);
   }
 }

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/stream.h"
+#include "sim/base/timeline_phrases.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
 
@@ -39,7 +40,7 @@ v1::Hello& ConnectZkClient(const ZkClientConfig& config, size_t endpoint, ConnId
 uint64_t ZkSession::Draw() { return sim::Draw(config_.seed, Stream::kZkClient, config_.number, draws_++); }
 
 void ZkSession::Tell(const std::string& what) const {
-  if (config_.tell != nullptr) config_.tell("(ZooKeeper) " + what);
+  if (config_.tell != nullptr) config_.tell(phrase::kZooKeeper + what);
 }
 
 std::string ZkSession::Describe() const {
