@@ -15,18 +15,25 @@
 namespace bramah::sim {
 
 struct TraceDiff {
+  // What one trace has after the equal steps.
   struct Side {
-    std::optional<TracedStep> step;  // the one after the equal steps; none: the trace ends before it, and its reader says why
-    std::vector<StepCause> causes;   // of that step, the nearest first
-    std::string excerpt;             // of `part`, from a little before the first character that differs
+    // The next step. None if the trace ends before it; its reader then says why.
+    std::optional<TracedStep> step;
+    // The chain of causes of that step, the nearest first.
+    std::vector<StepCause> causes;
+    // The text of the step's `part`, from a little before the first character that differs.
+    std::string excerpt;
   };
 
+  // The number of steps at the beginning that both traces share.
   uint64_t equal_steps = 0;
   std::array<Side, 2> sides;
-  // If both sides have a step, these say where the steps first differ.
-  std::string part;   // "process", "input", "time", or "effect N" with N from 1
-  size_t column = 0;  // in the excerpts, from 0
+  // If both sides have a step: the first part in which the steps differ. "process", "input", "time", or "effect N" with N from 1.
+  std::string part;
+  // If both sides have a step: the position of the first character that differs in the excerpts, from 0.
+  size_t column = 0;
 
+  // Returns whether both traces end after the equal steps, for whatever reason.
   bool equal() const { return !sides[0].step.has_value() && !sides[1].step.has_value(); }
 };
 
@@ -34,7 +41,7 @@ struct TraceDiff {
 // `progress` may be null, and is called after each equal step with their number.
 TraceDiff DiffTraces(TraceReader& a, TraceReader& b, const std::function<void(uint64_t steps)>& progress = nullptr);
 
-// "0.153021389s". Two runs often differ by less than the millisecond that TimeText shows.
+// Returns a time such as "0.153021389s". Two runs often differ by less than the millisecond that TimeText shows.
 std::string ExactTimeText(Time at);
 
 }  // namespace bramah::sim

@@ -9,24 +9,45 @@ namespace {
 constexpr size_t kTraceHeaderMax = 4 << 10;
 constexpr size_t kTraceLineMax = 256 << 20;
 
-// Returns null unless `line` is a shallow object. Copying and printing JSON recurse, so deep nesting would overflow the stack.
-nlohmann::ordered_json ParseTraceLine(const std::string& line) {
+// Returns whether the JSON in `line` is nested deeper than any trace. Copying and printing JSON recurse, so deep nesting would
+// overflow the stack.
+bool IsNestedTooDeeply(const std::string& line) {
   constexpr int kDepthMax = 16;
   int depth = 0;
   bool quoted = false;
   for (size_t at = 0; at < line.size(); ++at) {
-    if (line[at] == '\\') {
+    const char c = line[at];
+    if (c == '\\') {
       ++at;
-    } else if (line[at] == '"') {
+    } else if (c == '"') {
       quoted = !quoted;
-    } else if (!quoted) {
-      depth += (line[at] == '{' || line[at] == '[' ? 1 : 0) - (line[at] == '}' || line[at] == ']' ? 1 : 0);
-      if (depth > kDepthMax) return nullptr;
+    } else if (!quoted && (c == '{' || c == '[')) {
+      ++depth;
+      if (depth > kDepthMax) return true;
+    } else if (!quoted && (c == '}' || c == ']')) {
+      --depth;
     }
   }
+  return false;
+}
+
+// Returns the JSON object in `line`, or null if `line` is anything else.
+nlohmann::ordered_json ParseTraceLine(const std::string& line) {
+  if (IsNestedTooDeeply(line)) return nullptr;
   nlohmann::ordered_json json = nlohmann::ordered_json::parse(line, nullptr, /*allow_exceptions=*/false);
   if (!json.is_object()) return nullptr;
   return json;
+}
+
+// Returns whether `step` has the fields that TraceReader::step promises.
+bool HasFieldsOfStep(const nlohmann::ordered_json& step) {
+  for (const char* const name : {"at_ns", "process", "input", "effects"}) {
+    if (!step.contains(name)) return false;
+  }
+  if (!step["at_ns"].is_number_unsigned() || !step["process"].is_string() || !step["input"].is_string()) return false;
+  const nlohmann::ordered_json& effects = step["effects"];
+  const auto is_object = [](const nlohmann::ordered_json& effect) { return effect.is_object(); };
+  return effects.is_array() && std::all_of(effects.begin(), effects.end(), is_object);
 }
 
 }  // namespace
@@ -43,9 +64,9 @@ bool TraceReader::Next() {
   return end_ == TraceEnd::kNotYet;
 }
 
-void TraceReader::ReadLine(size_t most) {
+void TraceReader::ReadLine(size_t bytes_max) {
   line_.clear();
-  while (!exhausted_ && line_.size() <= most) {
+  while (!exhausted_ && line_.size() <= bytes_max) {
     const auto from = piece_.begin() + static_cast<ptrdiff_t>(taken_);
     const auto to = std::find_if(from, piece_.end(), [](char c) { return c == '\n' || c == '\r'; });
     line_.append(from, to);
@@ -64,8 +85,8 @@ TraceEnd TraceReader::ReadHeader() {
   constexpr std::string_view kBegin = R"({"format":"bramah-trace")";
   ReadLine(kTraceHeaderMax);
   const nlohmann::ordered_json header = ParseTraceLine(line_);
-  const bool begins_well = !line_.empty() && kBegin.starts_with(line_.substr(0, kBegin.size()));
-  if (header.is_null() && exhausted_ && begins_well) return TraceEnd::kTruncated;
+  const bool begins_like_header = !line_.empty() && kBegin.starts_with(line_.substr(0, kBegin.size()));
+  if (header.is_null() && exhausted_ && begins_like_header) return TraceEnd::kTruncated;
   if (TraceField(header, "format") != "bramah-trace") return TraceEnd::kNoTrace;
   if (TraceField(header, "version") != "1") return TraceEnd::kTooNew;
   plan_hash_ = TraceField(header, "plan_hash");
@@ -79,11 +100,7 @@ TraceEnd TraceReader::ReadStep() {
   if (line_.empty()) return marks_last_ || steps_ == 0 ? TraceEnd::kTruncated : TraceEnd::kUnmarked;
   step_ = ParseTraceLine(line_);
   if (step_.is_null()) return exhausted_ ? TraceEnd::kTruncated : TraceEnd::kDamaged;
-  if (!step_["at_ns"].is_number_unsigned() || !step_["process"].is_string() || !step_["input"].is_string())
-    return TraceEnd::kDamaged;
-  const nlohmann::ordered_json& effects = step_["effects"];
-  const auto is_object = [](const nlohmann::ordered_json& effect) { return effect.is_object(); };
-  if (!effects.is_array() || !std::all_of(effects.begin(), effects.end(), is_object)) return TraceEnd::kDamaged;
+  if (!HasFieldsOfStep(step_)) return TraceEnd::kDamaged;
   if (step_.contains("step") && step_["step"] != steps_ + 1) return TraceEnd::kDamaged;
   was_last_ = TraceField(step_, "last") == "true";
   step_.erase("last");

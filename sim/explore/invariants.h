@@ -29,7 +29,7 @@ std::optional<Finding> CheckMessage(uint32_t from, uint32_t to, const Message& m
 std::optional<Finding> CheckStep(Cluster cluster, uint32_t id, const Summary& before);
 // `committed`: the longest log that any replica has ever committed.
 std::optional<Finding> CheckState(Cluster cluster, TermLog committed);
-// That log, given what it was before a step of `replica`.
+// Returns the longest log ever committed after a step of `replica`. `committed` is that log before the step.
 inline TermLog CommittedAfter(TermLog committed, const Summary& replica) {
   return replica.commit > committed.size() && replica.log.StartsWith(committed) ? replica.log.Prefix(replica.commit) : committed;
 }

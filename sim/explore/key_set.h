@@ -21,7 +21,8 @@ class KeySet {
   bool Insert(uint64_t key) {
     Shard& shard = shards_[key >> kShift];
     if (!shard.Place(key == 0 ? 1 : key)) return false;
-    if (4 * ++shard.size <= 3 * shard.slots.size()) return true;
+    ++shard.size;
+    if (4 * shard.size <= 3 * shard.slots.size()) return true;
     for (const uint64_t kept : std::exchange(shard.slots, std::vector<uint64_t>(2 * shard.slots.size()))) {
       if (kept != 0) shard.Place(kept);
     }
@@ -37,7 +38,10 @@ class KeySet {
     bool Place(uint64_t key) {
       for (uint64_t at = key;; ++at) {
         uint64_t& slot = slots[at & (slots.size() - 1)];
-        if (slot == key || slot == 0) return std::exchange(slot, key) == 0;
+        if (slot == key) return false;
+        if (slot != 0) continue;
+        slot = key;
+        return true;
       }
     }
   };

@@ -17,7 +17,7 @@ namespace {
 constexpr Time kFrozenNow = 1;
 constexpr storage::Options kStorageOptions = {.segment_bytes = kSegmentBytes};
 
-// One entry in a message, and two chunks in a snapshot.
+// The options allow one entry in a message, and make two chunks of a snapshot.
 raft::Raft NewRaft(const Bounds& bounds, uint32_t id) {
   raft::Options options;
   options.self = ReplicaId(id);
@@ -113,7 +113,11 @@ StepResult Replica::Receive(const Envelope& envelope) {
 
 void Replica::Act(raft::Context& ctx, Action action, StepResult& result) {
   if (action.kind == Action::kTimeout) {
-    summary_.leads() ? raft_.OnHeartbeatTimer(ctx) : raft_.OnElectionTimer(ctx);
+    if (summary_.leads()) {
+      raft_.OnHeartbeatTimer(ctx);
+    } else {
+      raft_.OnElectionTimer(ctx);
+    }
   } else if (action.kind == Action::kPropose) {
     raft_.Propose(ctx, raft::EntryKind::kCommand, "");
   } else if (action.kind == Action::kStepDown) {
@@ -211,7 +215,10 @@ void Replica::Complete(Lane lane, StepResult& result) {
 // Stands for replica::Applier, which needs a whole cell.
 void Replica::AdvanceSnapshots(raft::Context& ctx) {
   if (storage_.saving()) return;
-  if (saving_.meta.index) raft_.Compact(snapshot_ = std::exchange(saving_, {}));
+  if (saving_.meta.index) {
+    snapshot_ = std::exchange(saving_, {});
+    raft_.Compact(snapshot_);
+  }
   const raft::Snapshot* const incoming = raft_.Incoming();
   if (incoming == nullptr || raft_.installing()) return;
   if (raft_.role() != raft::Role::kFollower || raft_.Holds(incoming->meta.index, incoming->meta.term))

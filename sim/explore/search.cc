@@ -102,7 +102,7 @@ class Searcher {
     }
   }
 
-  // One for each way to fill the network. Fewer messages allow nothing more, because none has to arrive.
+  // Adds an edge for each way to fill the network. Fewer messages allow nothing more, because none has to arrive.
   void AddEdges(GlobalState state, uint32_t id, const Transition& transition) {
     state.replicas[id - 1] = transition.to;
     state.committed = static_cast<uint32_t>(CommittedAfter({state.committed}, SummaryIn(state, id)).digits);

@@ -13,7 +13,7 @@
 
 namespace bramah::sim::explore {
 
-// It has the values of raft::Role.
+// The values are those of raft::Role.
 enum class Role : uint8_t { kFollower, kCandidate, kLeader };
 
 // The terms of a log from index 1 on, with those that a snapshot covers. At most 15 entries, of terms 1..15.

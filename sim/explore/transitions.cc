@@ -35,7 +35,8 @@ uint32_t Transitions::Add(const Envelope& envelope) {
 
 const std::vector<Transition>& Transitions::ActionsOf(uint32_t state) {
   State& from = *states_[state];
-  if (std::exchange(from.expanded, true)) return from.actions;
+  if (from.expanded) return from.actions;
+  from.expanded = true;
   for (const Action action : from.replica->Actions()) {
     if (std::optional<Transition> transition = Run(state, action)) from.actions.push_back(*std::move(transition));
   }

@@ -17,7 +17,7 @@
 
 namespace bramah::sim::explore {
 
-// One for each of kRenamings.
+// A key for each of kRenamings.
 using Keys = std::array<uint64_t, kRenamings.size()>;
 
 struct Transition {
@@ -47,7 +47,7 @@ class Transitions {
 
   // Returns the number of its state.
   uint32_t Add(Replica replica);
-  // These two leave out what changes nothing or exceeds the bounds. All references stay valid.
+  // ActionsOf and ReceiptOf leave out what changes nothing or exceeds the bounds. All references stay valid.
   const std::vector<Transition>& ActionsOf(uint32_t state);
   const Transition* ReceiptOf(uint32_t state, uint32_t message);
 

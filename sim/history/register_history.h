@@ -20,11 +20,11 @@ namespace bramah::sim {
 
 class RegisterHistory {
  public:
-  // Client "c<client>" wants something of `thing`, which contains "" at first. Returns the number of his question, from 1.
+  // Client "c<client>" begins a call on `thing`, which contains "" at first. Returns the number of the call, from 1.
   uint64_t Asked(uint32_t client, std::string_view thing);
-  // It is to write `value`. Once, and before anybody can read it.
+  // The call writes `value`. Say so once, and before anybody can read the value.
   void Writes(uint64_t question, std::string_view value);
-  // It is answered. `read`: what he was told, unless he wrote.
+  // The call has returned. `read` is the value that it returned, unless it is a write.
   void Answered(uint64_t question, std::optional<std::string_view> read = std::nullopt);
 
   HistoryVerdict Judge() const;

@@ -2,40 +2,76 @@
 
 #include <algorithm>
 #include <map>
-#include <tuple>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 
 namespace bramah::sim {
+namespace {
+
+// One line of a history. Lines are sorted by these fields.
+struct JepsenEvent {
+  JepsenMoment moment;
+  bool completes = false;  // false: the invocation
+  size_t operation = 0;    // the position in the list of operations
+
+  auto operator<=>(const JepsenEvent&) const = default;
+};
+
+// Hands out Jepsen's process numbers. A number is used again only by the same client.
+class JepsenProcesses {
+ public:
+  uint64_t Take(const std::string& client) {
+    std::vector<uint64_t>& idle = idle_[client];
+    if (idle.empty()) return count_++;
+    const uint64_t process = idle.back();
+    idle.pop_back();
+    return process;
+  }
+  void GiveBack(const std::string& client, uint64_t process) { idle_[client].push_back(process); }
+
+ private:
+  std::map<std::string, std::vector<uint64_t>> idle_;  // by client
+  uint64_t count_ = 0;
+};
+
+const char* JepsenTypeKeyword(JepsenOperation::Type type) {
+  if (type == JepsenOperation::kOk) return ":ok";
+  return type == JepsenOperation::kFail ? ":fail" : ":info";
+}
+
+std::string JepsenLine(size_t index, const JepsenEvent& event, uint64_t process, const JepsenOperation& operation) {
+  const bool succeeds = event.completes && operation.type == JepsenOperation::kOk;
+  const char* const type = event.completes ? JepsenTypeKeyword(operation.type) : ":invoke";
+  const std::string value = operation.function != ":read" || succeeds ? operation.value : "nil";
+  const std::string error = event.completes && !succeeds ? ", :error " + operation.error : "";
+  return absl::StrCat("{:index ", index, ", :time ", event.moment.at, ", :process ", process, ", :type ", type, ", :f ",
+                      operation.function, ", :key ", operation.key, ", :value ", value, ", :client ", EdnString(operation.client),
+                      error, "}\n");
+}
+
+}  // namespace
 
 std::string JepsenText(const std::vector<JepsenOperation>& operations) {
-  static constexpr const char* kTypes[] = {":ok", ":fail", ":info"};
-  std::vector<std::tuple<JepsenMoment, bool, size_t>> events;
+  std::vector<JepsenEvent> events;
   for (size_t i = 0; i < operations.size(); ++i) {
-    events.emplace_back(operations[i].invoked, false, i);
-    events.emplace_back(operations[i].completed, true, i);
+    events.push_back({.moment = operations[i].invoked, .completes = false, .operation = i});
+    events.push_back({.moment = operations[i].completed, .completes = true, .operation = i});
   }
   std::sort(events.begin(), events.end());
-  std::map<std::string, std::vector<uint64_t>> idle;  // the processes of each client
+  JepsenProcesses processes;
   std::vector<uint64_t> process_of(operations.size());
-  uint64_t processes = 0;
-  uint64_t index = 0;
   std::string text;
-  for (const auto& [moment, completes, i] : events) {
-    const JepsenOperation& operation = operations[i];
-    std::vector<uint64_t>& free = idle[operation.client];
-    if (!completes) {
-      if (free.empty()) free.push_back(processes++);
-      process_of[i] = free.back();
-      free.pop_back();
+  for (size_t index = 0; index < events.size(); ++index) {
+    const JepsenEvent& event = events[index];
+    const JepsenOperation& operation = operations[event.operation];
+    uint64_t& process = process_of[event.operation];
+    if (!event.completes) {
+      process = processes.Take(operation.client);
     } else if (operation.type != JepsenOperation::kInfo) {
-      free.push_back(process_of[i]);
+      processes.GiveBack(operation.client, process);
     }
-    const bool has_value = operation.function != ":read" || (completes && operation.type == JepsenOperation::kOk);
-    absl::StrAppend(&text, "{:index ", index++, ", :time ", moment.at, ", :process ", process_of[i], ", :type ",
-                    completes ? kTypes[operation.type] : ":invoke", ", :f ", operation.function, ", :key ", operation.key,
-                    ", :value ", has_value ? operation.value : "nil", ", :client ", EdnString(operation.client),
-                    completes && operation.type != JepsenOperation::kOk ? ", :error " + operation.error : "", "}\n");
+    text += JepsenLine(index, event, process, operation);
   }
   return text;
 }
@@ -43,9 +79,13 @@ std::string JepsenText(const std::vector<JepsenOperation>& operations) {
 std::string EdnString(std::string_view bytes) {
   std::string text = "\"";
   for (const char c : bytes) {
-    if (c == '"' || c == '\\') text += '\\';
     const auto byte = static_cast<unsigned char>(c);
-    text += byte >= ' ' && byte <= '~' ? std::string(1, c) : absl::StrCat("\\u", absl::Hex(byte, absl::kZeroPad4));
+    if (c == '"' || c == '\\') text += '\\';
+    if (absl::ascii_isprint(byte)) {
+      text += c;
+    } else {
+      absl::StrAppend(&text, "\\u", absl::Hex(byte, absl::kZeroPad4));
+    }
   }
   return text + '"';
 }

@@ -1,4 +1,4 @@
-// Operations as a history in Jepsen's EDN form. docs/traces.md describes it.
+// Prints operations as a history in EDN, the form that Jepsen's checkers of linearizability read. docs/traces.md describes it.
 #ifndef BRAMAH_SIM_JEPSEN_EDN_H_
 #define BRAMAH_SIM_JEPSEN_EDN_H_
 
@@ -12,29 +12,35 @@
 
 namespace bramah::sim {
 
-// A point in a history. `order` sorts those of one instant.
+// A point in a history.
 struct JepsenMoment {
   Time at = kNever;
-  uint64_t order = 0;
+  uint64_t order = 0;  // Sorts the moments that have the same time.
 
   auto operator<=>(const JepsenMoment&) const = default;
 };
 
-// The strings but `client` are EDN.
+// One operation on a register or a lock. All strings but `client` are already EDN.
 struct JepsenOperation {
-  enum Type : uint8_t { kOk, kFail, kInfo };
+  enum Type : uint8_t {
+    kOk,    // The operation has taken effect.
+    kFail,  // The operation has not taken effect, and never will.
+    kInfo,  // The outcome is unknown. The operation may take effect at any time after its invocation.
+  };
 
-  std::string client;
-  std::string key;
-  std::string function;  // ":read" is invoked without its value
+  std::string client;    // The name of the simulated process, such as "c1".
+  std::string key;       // The register or the lock.
+  std::string function;  // ":read", ":write", ":cas", ":acquire" or ":release".
+  // The argument, or the result of a read. Only the successful completion of a read shows it.
   std::string value = "nil";
   Type type = kInfo;
-  std::string error;  // unless it is kOk
+  std::string error;  // The reason for kFail or kInfo.
   JepsenMoment invoked;
-  JepsenMoment completed;  // not before `invoked`
+  JepsenMoment completed;  // Not before `invoked`.
 };
 
-// Returns a line for each invocation and each completion, in order. A process has one operation at a time, and none after :info.
+// Returns a line for each invocation and each completion, in order. Jepsen allows a process one operation at a time, and none
+// after an unknown outcome, so each client becomes as many processes as it needs.
 std::string JepsenText(const std::vector<JepsenOperation>& operations);
 
 // Returns an EDN string of printable ASCII that has a character for each byte.

@@ -1,12 +1,12 @@
-// JepsenHistory: the calls of a run as operations on registers and mutexes, for an outside checker of linearizability. It uses
-// only what clients ask, hear and believe. docs/traces.md says what each call becomes.
+// JepsenHistory: turns the calls of a run into operations on registers and mutexes, for an outside checker of linearizability.
+// The history uses only what clients ask, hear and believe. docs/traces.md says what each call becomes.
 #ifndef BRAMAH_SIM_JEPSEN_JEPSEN_HISTORY_H_
 #define BRAMAH_SIM_JEPSEN_JEPSEN_HISTORY_H_
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "sim/jepsen/edn.h"
@@ -32,43 +32,73 @@ class JepsenHistory : public Observer {
   void Restored(Time at, const cell::Cell& from) override;
 
  private:
+  // The node of an open handle.
   struct OpenNode {
     std::string path;
     uint64_t instance = 0;
   };
+  // A call without an answer.
   struct OpenCall {
-    v1::Command command;  // each `path` is set and whole
+    // The command. It and its parts have their full paths, also if they use a handle. The path of an unknown handle is empty.
+    v1::Command command;
     JepsenMoment invoked;
-    size_t release = SIZE_MAX;  // of a RELEASE: its position in operations_
+    // For a RELEASE of a known hold: Hold::release.
+    std::optional<size_t> release = std::nullopt;
   };
+  // An exclusive lock that a client holds.
   struct Hold {
     uint64_t generation = 0;
-    size_t release = 0;  // its position in operations_; it is invoked when the client last stopped believing
+    // The position in operations_ of the release that ends the hold. Until a RELEASE succeeds, that operation has an unknown
+    // outcome, and is invoked at the last moment at which the client believed in the hold.
+    size_t release = 0;
   };
+  // A client process since its latest start.
   struct Caller {
     std::string name;
     std::map<uint64_t, OpenNode> handles;
     std::map<CallId, OpenCall> calls;
     std::map<uint64_t, Hold> holds;  // by handle
-    Time lease_end = 0;              // simulated real time
+    Time lease_end = 0;              // In simulated real time. 0 unless the session is active.
+  };
+  // One version of the contents of a file.
+  struct FileVersion {
+    uint64_t instance = 0;
+    uint64_t generation = 0;
+
+    auto operator<=>(const FileVersion&) const = default;
   };
 
-  JepsenMoment Now(Time at) { return now_ = {at, now_.order + 1}; }
-  // `outcome` is null if none will come.
+  // Advances now_ to a new moment at the time `at`, and returns it.
+  JepsenMoment NextMoment(Time at);
+  // Sets the path of `command` from its handle, if it has one.
+  static void ResolvePath(const Caller& caller, v1::Command& command);
+  // Adds the operations of a call that ends at now_. `outcome` is null if no answer will come.
   void Complete(Caller& caller, const OpenCall& call, const v1::Outcome* outcome);
-  // These two are given an operation that has its client, type, error and moments.
+
+  // The next three functions get an `operation` that has only its client, type, error and moments. They complete it and add it to
+  // operations_, unless the call means nothing for a register or a mutex.
+  void AddBatch(const Caller& caller, const v1::Command& batch, const v1::Outcome& outcome, const JepsenOperation& operation);
   void AddRegisterCall(const Caller& caller, const v1::Command& command, const v1::Outcome& outcome, JepsenOperation operation);
   void AddAcquire(Caller& caller, const v1::Command& command, const v1::Outcome& outcome, JepsenOperation operation);
-  // Notes until when `caller` has believed in its holds, and then takes its present lease and holds from `node`, which may be
-  // null.
-  void Look(Time at, ProcessId process, const Node* node);
+
+  // Returns the value that a write or a removal with a generation expects, or "" if there is no generation or its value is
+  // unknown.
+  std::string ComparedValue(const v1::Command& command, uint64_t instance) const;
+  // Ends the history of the register of `add` at its invocation, unless an earlier Add does.
+  void NoteUnknownAdd(const JepsenOperation& add);
+  // Notes until when `process` has believed in its holds. Then takes its present lease and holds from `node`, which is null if
+  // the process is down.
+  void UpdateHolds(Time at, ProcessId process, const Node* node);
 
   const World* world_ = nullptr;
   JepsenMoment now_ = {0, 0};
   std::map<ProcessId, Caller> callers_;
   std::vector<JepsenOperation> operations_;
-  std::map<std::pair<uint64_t, uint64_t>, std::string> values_;  // that answers have shown, by instance and content generation
-  std::map<std::string, JepsenMoment> unknown_adds_;             // the first of each key
+  // The contents of the versions that answers have shown, as EDN.
+  std::map<FileVersion, std::string> values_;
+  // By key: the invocation of the first Add with an unknown outcome. What it wrote is not known, so the key's history ends there.
+  std::map<std::string, JepsenMoment> unknown_adds_;
+  // The first restore of the cell, at which the whole history ends. Its time is kNever if there was none.
   JepsenMoment restored_;
 };
 
