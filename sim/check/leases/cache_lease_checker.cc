@@ -30,63 +30,87 @@ void CacheLeaseChecker::Received(const Message& message) {
 
 void CacheLeaseChecker::Sent(const LocalStep& step, const Message& message) {
   if (const auto* reply = message.As<v1::KeepAliveReply>()) {
-    for (const v1::SessionItem& item : reply->items()) {
-      if (item.kind() != v1::ITEM_INVALIDATE && item.kind() != v1::ITEM_FLUSH) continue;
-      cachers_[SessionId(reply->session())].invalidated = item.number();
-      if ((item.classes() & v1::CACHE_HOLD) != 0) revoked_.try_emplace(item.generation(), item.number());
-    }
+    RecordInvalidations(*reply);
   } else if (const auto* grant = message.As<v1::Ping>(); grant != nullptr && grant->cache_ns() > 0) {
     Granted(step, grant->cache_ns());
-    const auto* request = Unwrapped(step.received.message).As<v1::Ping>();
-    if (request == nullptr) return step.Report("lease.cache", "grants a cache lease without a request");
-    const Cacher& cacher = cachers_[SessionId(request->session())];
-    if (Epoch(request->epoch()) == epoch_ && (cacher.acknowledged >= cacher.invalidated || cacher.leaving)) return;
-    step.Report("lease.cache", absl::StrCat("grants a cache lease to session ", request->session(),
-                                            ", which has not acknowledged an invalidation or the failover"));
+    CheckRequester(step);
   } else if (message.kind == MessageKind::kTimeoutNow && step.local < leased_until_) {
     step.Report("lease.cache",
                 absl::StrCat("transfers leadership ", TimeText(leased_until_ - step.local), " before a cache lease ends"));
   }
 }
 
+void CacheLeaseChecker::RecordInvalidations(const v1::KeepAliveReply& reply) {
+  for (const v1::SessionItem& item : reply.items()) {
+    if (item.kind() != v1::ITEM_INVALIDATE && item.kind() != v1::ITEM_FLUSH) continue;
+    cachers_[SessionId(reply.session())].invalidated = item.number();
+    // An invalidation carries the id of its Touch in the field `generation`.
+    if ((item.classes() & v1::CACHE_HOLD) != 0) revoked_.try_emplace(item.generation(), item.number());
+  }
+}
+
+void CacheLeaseChecker::CheckRequester(const LocalStep& step) {
+  const auto* request = Unwrapped(step.received.message).As<v1::Ping>();
+  if (request == nullptr) return step.Report("lease.cache", "grants a cache lease without a request");
+  const Cacher& cacher = cachers_[SessionId(request->session())];
+  const bool knows_epoch = Epoch(request->epoch()) == epoch_;
+  const bool has_dropped_stale_answers = cacher.acknowledged >= cacher.invalidated || cacher.leaving;
+  if (knows_epoch && has_dropped_stale_answers) return;
+  step.Report("lease.cache", absl::StrCat("grants a cache lease to session ", request->session(),
+                                          ", which has not acknowledged an invalidation or the failover"));
+}
+
 void CacheLeaseChecker::ReceivedFromProxy(ConnId proxy, const v1::Relay& relay) {
-  std::multimap<uint64_t, Owed>& owed = proxies_[proxy].owed;
-  owed.erase(owed.begin(), owed.upper_bound(relay.acknowledged()));
+  std::multimap<uint64_t, Invalidation>& unacknowledged = proxies_[proxy].unacknowledged;
+  unacknowledged.erase(unacknowledged.begin(), unacknowledged.upper_bound(relay.acknowledged()));
 }
 
 void CacheLeaseChecker::SentToProxy(const LocalStep& step, ConnId proxy, const v1::Relay& relay) {
   Proxy& known = proxies_[proxy];
-  if (relay.has_item()) {
-    const bool has_own_work =
-        relay.item().kind() == v1::ITEM_FLUSH || (known.kept[relay.item().generation()] & relay.item().classes()) != 0;
-    known.kept[relay.item().generation()] &= ~relay.item().classes();
-    if (relay.item().kind() == v1::ITEM_FLUSH) known.kept.clear();
-    // A flush that is under way does the work of an invalidation, unless the node was cached after it.
-    const auto flush = std::ranges::find_if(known.owed, [](const auto& item) { return item.second.touch.classes == 0; });
-    const bool flushed = flush != known.owed.end() && !has_own_work;
-    known.owed.emplace(flushed ? flush->first : relay.item().number(), Owed{{relay.item().generation(), relay.item().classes()},
-                                                                            flushed ? flush->second.until : known.leased_until});
-  }
+  if (relay.has_item()) known.Invalidate(relay.item());
   if (const v1::Reply& reply = relay.reply(); reply.has_question()) {
-    for (const Touch& touch : {DependsOn(reply.question(), reply.outcome()), AclFileOf(reply.outcome())})
-      known.kept[touch.id] |= touch.classes;
+    for (const Touch& touch : {DependsOn(reply.question(), reply.outcome()), AclFileOf(reply.outcome())}) {
+      known.cached[touch.id] |= touch.classes;
+    }
   }
-  if (relay.renewal().cache_ns() <= 0) return;
-  known.leased_until = std::max(known.leased_until, step.local + relay.renewal().cache_ns());
-  Granted(step, relay.renewal().cache_ns());
+  const Duration cache_lease = relay.renewal().cache_ns();
+  if (cache_lease <= 0) return;
+  known.leased_until = std::max(known.leased_until, step.local + cache_lease);
+  Granted(step, cache_lease);
+}
+
+void CacheLeaseChecker::Proxy::Invalidate(const v1::SessionItem& item) {
+  const Touch touch{.id = item.generation(), .classes = item.classes()};
+  const bool is_flush = item.kind() == v1::ITEM_FLUSH;
+  const bool was_cached = (cached[touch.id] & touch.classes) != 0;
+  cached[touch.id] &= ~touch.classes;
+  if (is_flush) cached.clear();
+
+  // A flush that is under way does the work of an invalidation, unless the node was cached after that flush.
+  const auto flush = std::ranges::find_if(unacknowledged, [](const auto& each) { return each.second.touch.classes == 0; });
+  const bool is_done_by_flush = flush != unacknowledged.end() && !is_flush && !was_cached;
+  if (is_done_by_flush) {
+    unacknowledged.emplace(flush->first, Invalidation{touch, flush->second.until});
+  } else {
+    unacknowledged.emplace(item.number(), Invalidation{touch, leased_until});
+  }
+}
+
+bool CacheLeaseChecker::Proxy::MayHaveCached(const Touch& touch, Time now) const {
+  const auto found = cached.find(touch.id);
+  if (found != cached.end() && (found->second & touch.classes) != 0) return true;
+  return std::ranges::any_of(unacknowledged, [&](const auto& each) {
+    const Invalidation& invalidation = each.second;
+    const bool overlaps = invalidation.touch.id == touch.id && (invalidation.touch.classes & touch.classes) != 0;
+    return overlaps && now < invalidation.until;
+  });
 }
 
 void CacheLeaseChecker::CheckProxies(const LocalStep& step, const v1::Command& command) const {
   for (const auto& [conn, proxy] : proxies_) {
     if (step.local >= proxy.leased_until) continue;
     for (const Touch& touch : CoversOf(command)) {
-      const auto kept = proxy.kept.find(touch.id);
-      const auto is_owed = [&](const auto& item) {
-        return item.second.touch.id == touch.id && (item.second.touch.classes & touch.classes) != 0 &&
-               step.local < item.second.until;
-      };
-      if ((kept == proxy.kept.end() || (kept->second & touch.classes) == 0) && std::ranges::none_of(proxy.owed, is_owed))
-        continue;
+      if (!proxy.MayHaveCached(touch, step.local)) continue;
       step.Report("lease.cache",
                   absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), " while a proxy may use its cache",
                                " for another ", TimeText(proxy.leased_until - step.local)));
@@ -112,6 +136,7 @@ void CacheLeaseChecker::Proposed(const LocalStep& step, const cell::Cell& cell, 
     step.Report("lease.cache", absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), " while session ", session.value(),
                                             " may use what it cached under an earlier master"));
   }
+  // Each of those sessions has now lapsed or been reported.
   unflushed_.clear();
   CheckProxies(step, command);
   CheckHolders(step, cell, command, lease_left);
@@ -127,7 +152,8 @@ void CacheLeaseChecker::CheckHolders(const LocalStep& step, const cell::Cell& ce
     if (left <= 0 || cacher.leaving) continue;
     const auto revoked = revoked_.find(hold);
     const bool knows = revoked != revoked_.end() && revoked->second <= cacher.acknowledged;
-    if (knows && (command.trusted_ns() >= left || holder == SessionId(command.session()))) continue;
+    const bool reserves_enough = command.trusted_ns() >= left || holder == SessionId(command.session());
+    if (knows && reserves_enough) continue;
     step.Report("lease.cache",
                 absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), ", which removes a lock that session ",
                              holder.value(), " may rely on for another ", TimeText(left),

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <utility>
 #include <variant>
 
 #include "absl/strings/str_cat.h"
@@ -11,44 +10,58 @@
 #include "sim/check/leases/session_grant.h"
 
 namespace bramah::sim {
+namespace {
+
+// Reports under `checker` if the client relies on `what` until `claimed`, and that is both in the future and later than
+// `justified`. A `claimed` of 0 means that the client has no such lease.
+void CheckClientClaim(const LocalStep& step, const char* checker, const char* what, Time claimed, Time justified) {
+  const Time limit = std::max(justified, step.local);
+  if (claimed == 0 || claimed <= limit) return;
+  step.Report(checker, absl::StrCat("relies on its ", what, " for ", TimeText(claimed - limit),
+                                    step.doubted ? " while its clock is unreliable" : " longer than the responses allow"));
+}
+
+}  // namespace
 
 void ClientLeaseChecker::AfterStep(const LocalStep& step, const client::ClientView& view) {
-  const bool clock_news = std::holds_alternative<ClockRate>(step.input);
-  if (clock_news) sent_ = RequestTimes();
-  if (session_ != view.session) {
+  ForgetVoidLeases(step, view.session);
+  CheckBeliefs(step, view);
+  Received(step.received.message);
+  const auto on_sent = [&](const Transmission& sent) { Sent(step, sent.message); };
+  const auto on_event = [&](const CoreEvent& event) {
+    if (event.kind == CoreEvent::kCacheHit) CheckCacheHit(step, event);
+  };
+  step.ForEachEffect(on_sent, on_event);
+  CheckClientClaim(step, "lease.session", "session", view.lease_end, lease_end_);
+  CheckClientClaim(step, "lease.cache", "cache", view.cache_end, CacheEnd());
+}
+
+void ClientLeaseChecker::ForgetVoidLeases(const LocalStep& step, SessionId session) {
+  const bool has_clock_news = std::holds_alternative<ClockRate>(step.input);
+  const bool has_new_session = session != session_;
+  if (has_clock_news) sent_ = RequestTimes();
+  if (has_new_session) {
+    session_ = session;
     acquires_.clear();
     unverified_.clear();
   }
-  if (std::exchange(session_, view.session) != view.session || clock_news) lease_end_ = cache_lease_end_ = kLongAgo;
-  CheckBeliefs(step, view);
-  Received(step.received.message);
-  const auto happened = [&](const CoreEvent& event) {
-    if (event.kind == CoreEvent::kCacheHit) step.Judged("lease.cache");
-    if (event.kind != CoreEvent::kCacheHit || step.local < CacheEnd()) return;
-    step.Report("lease.cache", absl::StrCat("answers ", v1::CommandKind_Name(event.command), " from its cache without a lease"));
-  };
-  step.ForEachEffect([&](const Transmission& sent) { Sent(step, sent.message); }, happened);
-  const auto check = [&](const char* checker, const char* what, Time claimed, Time justified) {
-    const Time limit = std::max(justified, step.local);
-    if (claimed == 0 || claimed <= limit) return;
-    step.Report(checker, absl::StrCat("relies on its ", what, " for ", TimeText(claimed - limit),
-                                      step.doubted ? " while its clock is unreliable" : " longer than the responses allow"));
-  };
-  check("lease.session", "session", view.lease_end, lease_end_);
-  check("lease.cache", "cache", view.cache_end, CacheEnd());
+  if (has_clock_news || has_new_session) {
+    lease_end_ = kLongAgo;
+    cache_lease_end_ = kLongAgo;
+  }
 }
 
-// Before the message of the step extends the lease.
+void ClientLeaseChecker::CheckCacheHit(const LocalStep& step, const CoreEvent& hit) const {
+  step.Judged("lease.cache");
+  if (step.local < CacheEnd()) return;
+  step.Report("lease.cache", absl::StrCat("answers ", v1::CommandKind_Name(hit.command), " from its cache without a lease"));
+}
+
 void ClientLeaseChecker::CheckBeliefs(const LocalStep& step, const client::ClientView& view) {
   if (view.held == nullptr) return;
-  if (const auto* const reply = step.Received<v1::Reply>()) {
-    const v1::Code code = reply->outcome().code();
-    const bool repeats = code == v1::WRONG_EPOCH || code == v1::NOT_MASTER;
-    if (!repeats && code != v1::OK && code != v1::QUEUED) acquires_.erase(reply->id());
-    const auto read = reads_.find(reply->id());
-    if (!repeats && read != reads_.end() && Epoch(reply->epoch()) >= epoch_) unverified_.erase(reads_.extract(read).mapped());
-  }
-  const bool lapsed_into_failover = std::exchange(epoch_, view.epoch) != view.epoch && step.local >= lease_end_;
+  if (const auto* const reply = step.Received<v1::Reply>()) FollowReply(*reply);
+  const bool lapsed_into_failover = view.epoch != epoch_ && step.local >= lease_end_;
+  epoch_ = view.epoch;
   if (lapsed_into_failover) {
     for (const auto& [id, handle] : acquires_) unverified_.insert(handle);
   }
@@ -58,6 +71,18 @@ void ClientLeaseChecker::CheckBeliefs(const LocalStep& step, const client::Clien
     if (!unverified_.contains(handle) || view.state != client::SessionState::kActive) continue;
     step.Report("lease.session", absl::StrCat("believes in ", lock.path, " after a lapse, without having asked the new master"));
   }
+}
+
+void ClientLeaseChecker::FollowReply(const v1::Reply& reply) {
+  const v1::Code code = reply.outcome().code();
+  const bool will_be_repeated = code == v1::WRONG_EPOCH || code == v1::NOT_MASTER;
+  if (will_be_repeated) return;
+  const bool is_refusal = code != v1::OK && code != v1::QUEUED;
+  if (is_refusal) acquires_.erase(reply.id());
+  const auto read = reads_.find(reply.id());
+  if (read == reads_.end() || Epoch(reply.epoch()) < epoch_) return;
+  unverified_.erase(read->second);
+  reads_.erase(read);
 }
 
 void ClientLeaseChecker::Received(const Message& message) {
@@ -71,13 +96,14 @@ void ClientLeaseChecker::Received(const Message& message) {
   }
 }
 
-// A granted Acquire counts until its lock is given up.
 void ClientLeaseChecker::FollowRequest(const v1::Request& request) {
   const v1::CommandKind kind = request.command().kind();
   const HandleId handle(request.command().handle());
   if (kind == v1::ACQUIRE) acquires_[request.id()] = handle;
   if (kind == v1::GET_STAT && unverified_.contains(handle)) reads_[request.id()] = handle;
-  if (kind != v1::RELEASE && kind != v1::CLOSE && kind != v1::POISON) return;
+  const bool gives_up_lock = kind == v1::RELEASE || kind == v1::CLOSE || kind == v1::POISON;
+  if (!gives_up_lock) return;
+  // An Acquire with a higher id was made later, so a retransmission of this request does not undo it.
   std::erase_if(acquires_, [&](const auto& acquire) { return acquire.second == handle && acquire.first < request.id(); });
 }
 

@@ -17,40 +17,40 @@ LeaderLeaseChecker::LeaderLeaseChecker(const LeaseSettings& settings, ReplicaId 
 
 void LeaderLeaseChecker::Begin(const LocalStep& step, const replica::ServerView& view) {
   claimed_until_ = view.authority_until;
-  bool news = alone_;
+  bool may_extend_lease = false;
   if (const auto* append = step.Received<v1::AppendReply>()) {
-    news |= Acknowledged(step.sender, Term(append->term()), append->round());
+    may_extend_lease = RecordAcknowledgement(step.sender, Term(append->term()), append->round());
   } else if (const auto* snapshot = step.Received<v1::SnapshotReply>()) {
-    news |= Acknowledged(step.sender, Term(snapshot->term()), snapshot->round());
+    may_extend_lease = RecordAcknowledgement(step.sender, Term(snapshot->term()), snapshot->round());
   }
-  if (news) Confirm(step.local);
+  if (may_extend_lease || alone_) Confirm(step.local);
   // In a step that changes the members, a majority of either configuration counts.
   if (configuration_.members().empty() || view.configured_at != configured_at_) {
     configuration_ = *view.configuration;
     configured_at_ = view.configured_at;
-    alone_ = MayDecide(&configuration_, 0, [this](ReplicaId id) { return id == self_; });
+    alone_ = MayDecide(&configuration_, /*replicas=*/0, [this](ReplicaId id) { return id == self_; });
     Confirm(step.local);
   }
   CheckClaim(step);
 }
 
-bool LeaderLeaseChecker::Acknowledged(ReplicaId voter, Term term, uint64_t round) {
-  const auto sent = std::find_if(rounds_.rbegin(), rounds_.rend(), [round](const auto& each) { return each.first <= round; });
+bool LeaderLeaseChecker::RecordAcknowledgement(ReplicaId voter, Term term, uint64_t round) {
+  const auto sent = std::find_if(rounds_.rbegin(), rounds_.rend(), [round](const Round& each) { return each.number <= round; });
   if (term != term_ || sent == rounds_.rend()) return false;
   if (voter.value() >= acknowledged_.size()) acknowledged_.resize(voter.value() + 1, kLongAgo);
-  acknowledged_[voter.value()] = std::max(acknowledged_[voter.value()], sent->second);
-  return sent->second > confirmed_at_;
+  acknowledged_[voter.value()] = std::max(acknowledged_[voter.value()], sent->began);
+  return sent->began > confirmed_at_;
 }
 
 void LeaderLeaseChecker::Confirm(Time now) {
-  const auto consider = [this](Time start) {
-    const auto promised = [&](ReplicaId id) {
+  if (alone_) confirmed_at_ = now;
+  for (const Time start : acknowledged_) {
+    if (start <= confirmed_at_) continue;
+    const auto has_promised = [&](ReplicaId id) {
       return id == self_ || (id.value() < acknowledged_.size() && acknowledged_[id.value()] >= start);
     };
-    if (start > confirmed_at_ && MayDecide(&configuration_, 0, promised)) confirmed_at_ = start;
-  };
-  if (alone_) confirmed_at_ = now;
-  for (const Time start : acknowledged_) consider(start);
+    if (MayDecide(&configuration_, /*replicas=*/0, has_promised)) confirmed_at_ = start;
+  }
 }
 
 void LeaderLeaseChecker::CheckClaim(const LocalStep& step) const {
@@ -68,14 +68,16 @@ void LeaderLeaseChecker::Sent(const LocalStep& step, const Transmission& sent) {
   uint64_t round = 0;
   if (const auto* append = sent.As<v1::AppendRequest>()) round = append->round();
   if (const auto* chunk = sent.As<v1::SnapshotChunk>()) round = chunk->round();
-  if (round > (rounds_.empty() ? 0 : rounds_.back().first)) rounds_.emplace_back(round, step.local);
+  const uint64_t latest_round = rounds_.empty() ? 0 : rounds_.back().number;
+  if (round > latest_round) rounds_.push_back({.number = round, .began = step.local});
   if (sent.As<v1::TimeoutNow>() == nullptr) return;
   transferred_ = true;
   CheckClaim(step);
 }
 
 void LeaderLeaseChecker::Stamped(const LocalStep& step, Duration advance) {
-  const Duration elapsed = step.local - std::exchange(stamped_at_, step.local);
+  const Duration elapsed = step.local - stamped_at_;
+  stamped_at_ = step.local;
   if (advance <= elapsed) return;
   step.Report("lease.leader", absl::StrCat("advances cluster time by ", TimeText(advance), " within ", TimeText(elapsed)));
 }

@@ -3,8 +3,11 @@
 namespace bramah::sim {
 
 LeaseCheckers::LeaseCheckers(const LeaseSettings& settings, ProcessName process, bool proxy) {
-  if (process.replica()) replica_.emplace(settings, process.replica());
-  if (!process.replica()) client_.emplace(settings);
+  if (process.replica()) {
+    replica_.emplace(settings, process.replica());
+  } else {
+    client_.emplace(settings);
+  }
   if (proxy) proxy_.emplace(settings);
 }
 

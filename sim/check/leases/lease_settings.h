@@ -1,4 +1,4 @@
-// The values that the checkers of leases take from a plan.
+// The values that the lease checkers take from a plan, which they may not read themselves.
 #ifndef BRAMAH_SIM_CHECK_LEASES_LEASE_SETTINGS_H_
 #define BRAMAH_SIM_CHECK_LEASES_LEASE_SETTINGS_H_
 
@@ -9,16 +9,17 @@
 
 namespace bramah::sim {
 
-// This instant precedes every clock reading, and durations can be added to it.
+// An instant before every clock reading. A duration can be added to it or subtracted from it without overflow.
 inline constexpr Time kLongAgo = INT64_MIN / 2;
 
 struct LeaseSettings {
-  Duration election_min = 0;  // A voter's promise lasts this long.
-  int64_t rho_ppm = 0;
-  bool quorum_reads = false;
-  uint64_t zookeeper_window = 256 << 10;  // A ZooKeeper client may leave so many bytes unread.
+  Duration election_min = 0;  // E_min of [L1]: how long a voter refuses to vote after it has heard from a leader.
+  int64_t rho_ppm = 0;        // The bound on the rate error of a clock, in parts per million.
+  bool quorum_reads = false;  // Whether a master proves its authority by a confirmed round instead of its leader lease.
+  uint64_t zookeeper_window = 256 << 10;  // The number of bytes that a ZooKeeper client may leave unread.
 
-  // Returns how long a process may rely on what another has promised for `length`. It does not use the core's arithmetic.
+  // Returns how long a process may rely on what another has promised for `length`: that length less the drift, rounded
+  // down. The arithmetic is not shared with the core, so that a mistake in the core's shows.
   Duration Claimable(Duration length) const {
     return static_cast<Duration>(absl::int128(length) * (kMillion - rho_ppm) / (kMillion + rho_ppm));
   }

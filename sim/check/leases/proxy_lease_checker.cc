@@ -21,10 +21,11 @@ void ProxyLeaseChecker::AfterStep(const LocalStep& step) {
     if (const auto* relay = sent.As<v1::Relay>()) ToMaster(step, sent.conn, *relay);
     if (const auto grant = SessionGrantIn(sent.message)) Granted(step, sent, *grant);
   };
-  step.ForEachEffect(on_sent, [&](const CoreEvent& event) {
+  const auto on_event = [&](const CoreEvent& event) {
     if (event.kind != CoreEvent::kProxyHit || step.local < uplink_.cache_end) return;
     step.Report("lease.proxy", "answers from its proxy cache without a cache lease");
-  });
+  };
+  step.ForEachEffect(on_sent, on_event);
 }
 
 void ProxyLeaseChecker::FromMaster(const v1::Relay& relay) {
@@ -50,7 +51,8 @@ void ProxyLeaseChecker::ToMaster(const LocalStep& step, ConnId conn, const v1::R
 }
 
 void ProxyLeaseChecker::Granted(const LocalStep& step, const Transmission& sent, const SessionGrant& grant) {
-  if (SessionGrantIn(Unwrapped(step.received.message)) == grant) return;  // the master's own, passed on
+  const bool is_passed_on_from_master = SessionGrantIn(Unwrapped(step.received.message)) == grant;
+  if (is_passed_on_from_master) return;
   const auto fail = [&](const auto&... why) {
     step.Report("lease.proxy",
                 absl::StrCat("grants proxied session ", grant.session.value(), " a lease of ", TimeText(grant.length), why...));
@@ -60,7 +62,8 @@ void ProxyLeaseChecker::Granted(const LocalStep& step, const Transmission& sent,
   if (parking.session != grant.session) fail(", although the session is not parked there");
   const Duration left = std::max<Duration>(uplink_.park_end - step.local, 0);
   if (grant.length > left) fail(" with ", TimeText(left), " of its park lease left");
-  const Duration held = step.local - std::max(reliable_since_, arrivals_.Of(sent.message).value_or(step.local));
+  const Time arrived_at = arrivals_.Of(sent.message).value_or(step.local);
+  const Duration held = step.local - std::max(reliable_since_, arrived_at);
   if (grant.hold > held) fail(" and reports a hold of ", TimeText(grant.hold), " instead of ", TimeText(held));
   parking.promised_until = std::max(parking.promised_until, step.local + grant.length);
 }

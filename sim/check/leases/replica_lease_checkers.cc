@@ -10,6 +10,7 @@
 namespace bramah::sim {
 namespace {
 
+// Returns whether the message grants a session lease, a cache lease or a park lease.
 bool GrantsAnyLease(const Message& message) {
   if (const auto* relay = message.As<v1::Relay>(); relay != nullptr && relay->has_renewal()) {
     return relay->renewal().lease_ns() > 0 || relay->renewal().cache_ns() > 0;
@@ -30,15 +31,20 @@ void ReplicaLeaseCheckers::AfterStep(const LocalStep& step, const replica::Serve
   }
   voter_.Begin(step, view.term);
   const bool serves = view.phase == replica::Phase::kServing && !view.hands_over;
-  zookeeper_.Begin(step.local, serves && !settings_.quorum_reads && step.local < view.authority_until);
+  const bool may_read_at_once = serves && !settings_.quorum_reads && step.local < view.authority_until;
+  zookeeper_.Begin(step.local, may_read_at_once);
   if (leadership_ != nullptr) leadership_->leader.Begin(step, view);
   if (step.received.conn) Received(step);
   step.ForEachEffect([&](const Transmission& sent) { Sent(step, view, sent); },
                      [&](const CoreEvent& event) { Happened(step, view, event); });
-  if (leads) return voter_.Promise(leadership_->leader.claimed_since(), view.term);
+  if (leads) {
+    // The leader counts towards its own majority, so its lease binds it like any other voter.
+    voter_.Promise(leadership_->leader.claimed_since(), view.term);
+    return;
+  }
   leadership_.reset();
-  if (view.authority_until != 0 && view.authority_until > step.local)
-    step.Report("lease.leader", "has a lease but does not lead");
+  const bool claims_lease = view.authority_until != 0 && view.authority_until > step.local;
+  if (claims_lease) step.Report("lease.leader", "has a lease but does not lead");
 }
 
 void ReplicaLeaseCheckers::Received(const LocalStep& step) {
@@ -60,10 +66,12 @@ void ReplicaLeaseCheckers::Received(const LocalStep& step) {
 void ReplicaLeaseCheckers::Sent(const LocalStep& step, const replica::ServerView& view, const Transmission& sent) {
   voter_.Sent(step, sent, *view.configuration);
   if (const auto* segment = sent.As<v1::ZkSegment>()) {
-    return zookeeper_.Sent(step, sent.conn, *segment, leadership_ == nullptr ? nullptr : &leadership_->leader);
+    zookeeper_.Sent(step, sent.conn, *segment, leadership_ == nullptr ? nullptr : &leadership_->leader);
+  } else if (leadership_ != nullptr) {
+    SentAsLeader(step, view, sent);
+  } else if (GrantsAnyLease(sent.message)) {
+    step.Report("lease.leader", "grants a lease but does not lead");
   }
-  if (leadership_ != nullptr) return SentAsLeader(step, view, sent);
-  if (GrantsAnyLease(sent.message)) step.Report("lease.leader", "grants a lease but does not lead");
 }
 
 void ReplicaLeaseCheckers::SentAsLeader(const LocalStep& step, const replica::ServerView& view, const Transmission& sent) {
@@ -76,10 +84,17 @@ void ReplicaLeaseCheckers::SentAsLeader(const LocalStep& step, const replica::Se
     sessions.SentToProxy(step, view, sent.conn, *relay);
     caches.SentToProxy(step, sent.conn, *relay);
   }
-  // A refusal shows no state, and has no index.
+  CheckRead(step, message);
+}
+
+void ReplicaLeaseCheckers::CheckRead(const LocalStep& step, const Message& message) const {
   const auto* reply = message.As<v1::Reply>();
-  if (reply == nullptr || reply->applied_index() == 0 || leader.proven_until() >= step.local) return;
-  if (leader.proven_until() >= arrivals_.Of(message).value_or(kLongAgo)) return;
+  // A refusal shows no state, and has no index.
+  if (reply == nullptr || reply->applied_index() == 0) return;
+  const Time proven_until = leadership_->leader.proven_until();
+  if (proven_until >= step.local) return;
+  const Time arrived_at = arrivals_.Of(message).value_or(kLongAgo);
+  if (proven_until >= arrived_at) return;
   step.Report("lease.leader", absl::StrCat("answers a read of session ", reply->session(),
                                            " without proof that it has led since the request arrived"));
 }
@@ -105,12 +120,15 @@ void ReplicaLeaseCheckers::Proposed(const LocalStep& step, const replica::Server
   if (entry.kind() != raft::EntryKind::kCommand) return;
   if (!command_.ParseFromArray(entry.payload().data(), static_cast<int>(entry.payload().size()))) return;
   SessionLeaseChecker& sessions = leadership_->sessions;
-  const SessionId own(command_.session());
   if (command_.kind() == v1::SET_LEASE_MAX) sessions.ProposedLeaseMax(step, command_.lease_max_ns());
-  if (command_.kind() == v1::EXPIRE_SESSION) sessions.ProposedExpiry(step, own, !declared_dead_.contains(own));
-  leadership_->caches.Proposed(step, *view.cell, command_, [&](SessionId session) {
+  if (command_.kind() == v1::EXPIRE_SESSION) {
+    const SessionId expiring(command_.session());
+    sessions.ProposedExpiry(step, expiring, /*must_wait=*/!declared_dead_.contains(expiring));
+  }
+  const auto lease_left = [&](SessionId session) {
     return declared_dead_.contains(session) ? 0 : sessions.PromisedUntil(session) - step.local;
-  });
+  };
+  leadership_->caches.Proposed(step, *view.cell, command_, lease_left);
 }
 
 }  // namespace bramah::sim

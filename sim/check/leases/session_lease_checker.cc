@@ -9,14 +9,14 @@
 namespace bramah::sim {
 namespace {
 
-// 0: the session has the cell's lease length, or has ended.
+// Returns the lease length that the session has chosen. Returns 0 if it has the cell's lease length, or has ended.
 Duration LeaseChosenBy(SessionId session, const replica::ServerView& view) {
   return view.cell->HasSession(session) ? view.cell->FindSession(session)->lease() : 0;
 }
 
 }  // namespace
 
-// The next master may find the applied value or the proposed one.
+// The next master may find the applied value or the proposed one. The configuration's lease length is a lower bound of both.
 Duration SessionLeaseChecker::LeaseMax(const replica::ServerView& view) const {
   return std::max<Duration>(view.configuration->lease_ns(), std::min(view.cell->lease_max(), proposed_max_));
 }
@@ -37,24 +37,26 @@ void SessionLeaseChecker::Granted(const LocalStep& step, const replica::ServerVi
   };
   step.Judged("lease.session");
   if (!asked_at.has_value()) return fail(" without a request");
-  if (grant.hold > step.local - *asked_at) {
-    fail(" and reports a hold of ", TimeText(grant.hold), "; the request arrived ", TimeText(step.local - *asked_at), " ago");
-  }
+  const Duration held = step.local - *asked_at;
+  if (grant.hold > held) fail(" and reports a hold of ", TimeText(grant.hold), "; the request arrived ", TimeText(held), " ago");
   if (leader_->proven_until() < *asked_at) return fail(" without proof that it has led since the request arrived");
   if (grant.length == 0 || !view.cell->HasSession(grant.session)) return;
+
   const Time end = step.local + grant.length;
   const Duration chosen = LeaseChosenBy(grant.session, view);
-  const Time assumed = std::min(step.local, leader_->proven_until()) + (chosen != 0 ? chosen : LeaseMax(view));
-  if (end > assumed) fail(", which is ", TimeText(end - assumed), " more than the next master has to honour");
+  const Time earliest_failover = std::min(step.local, leader_->proven_until());
+  const Time honoured_until = earliest_failover + (chosen != 0 ? chosen : LeaseMax(view));
+  if (end > honoured_until) fail(", which is ", TimeText(end - honoured_until), " more than the next master has to honour");
+
   Promises& promises = sessions_[grant.session];
-  if (promises.expired && end > promises.direct) fail(" after it has proposed its expiry");
+  if (promises.expiry_proposed && end > promises.direct) fail(" after it has proposed its expiry");
   promises.direct = std::max(promises.direct, end);
   if (chosen == 0) latest_end_ = std::max(latest_end_, end);
 }
 
 void SessionLeaseChecker::SentToProxy(const LocalStep& step, const replica::ServerView& view, ConnId proxy,
                                       const v1::Relay& relay) {
-  if (relay.renewal().lease_ns() > 0) Renewed(step, view, proxy, relay.renewal().lease_ns());
+  if (relay.renewal().lease_ns() > 0) GrantedParkLease(step, view, proxy, relay.renewal().lease_ns());
   if (const v1::KeepAliveReply& reply = relay.keep_alive_reply(); reply.parking() != 0) {
     const SessionId session(reply.session());
     parkings_[reply.parking()] = {proxy, session};
@@ -63,13 +65,15 @@ void SessionLeaseChecker::SentToProxy(const LocalStep& step, const replica::Serv
     }
   }
   if (const auto recalled = parkings_.find(relay.recalled()); recalled != parkings_.end()) {
+    // The proxy may go on promising until the recall arrives, but only within the park lease that it has now.
     Time& promised = sessions_[recalled->second.session].by_proxy;
     promised = std::max(promised, ParkEnd(proxy));
     parkings_.erase(recalled);
   }
 }
 
-void SessionLeaseChecker::Renewed(const LocalStep& step, const replica::ServerView& view, ConnId proxy, Duration length) {
+void SessionLeaseChecker::GrantedParkLease(const LocalStep& step, const replica::ServerView& view, ConnId proxy,
+                                           Duration length) {
   step.Judged("lease.proxy");
   if (step.local >= leader_->lease_end()) step.Report("lease.proxy", "grants a park lease without a leader lease");
   if (length > LeaseMax(view)) {
@@ -92,12 +96,14 @@ void SessionLeaseChecker::ProposedLeaseMax(const LocalStep& step, Duration lease
                                             " while a lease may last for another ", TimeText(latest_end_ - step.local)));
 }
 
-void SessionLeaseChecker::ProposedExpiry(const LocalStep& step, SessionId session, bool awaited) {
-  sessions_[session].expired = true;
+void SessionLeaseChecker::ProposedExpiry(const LocalStep& step, SessionId session, bool must_wait) {
+  Promises& promises = sessions_[session];
+  promises.expiry_proposed = true;
   const Duration left = PromisedUntil(session) - step.local;
   step.Judged("lease.session");
-  if (!awaited || left <= 0) return;
-  step.Report(sessions_[session].direct > step.local ? "lease.session" : "lease.proxy",
+  if (!must_wait || left <= 0) return;
+  const bool breaks_direct_lease = promises.direct > step.local;
+  step.Report(breaks_direct_lease ? "lease.session" : "lease.proxy",
               absl::StrCat("proposes to expire session ", session.value(), ", whose lease may last another ", TimeText(left)));
 }
 

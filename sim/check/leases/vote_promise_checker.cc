@@ -20,19 +20,27 @@ void VotePromiseChecker::Begin(const LocalStep& step, Term term) {
 void VotePromiseChecker::Sent(const LocalStep& step, const Transmission& sent, const v1::Configuration& members) {
   if (const auto* append = sent.As<v1::AppendReply>()) {
     if (append->can_elect()) CheckRollCall(step, members);
-    if (append->round() != 0 && step.Received<v1::AppendRequest>() != nullptr) Promise(step.local, Term(append->term()));
+    const bool acknowledges_round = append->round() != 0 && step.Received<v1::AppendRequest>() != nullptr;
+    if (acknowledges_round) Promise(step.local, Term(append->term()));
   } else if (const auto* snapshot = sent.As<v1::SnapshotReply>()) {
     if (snapshot->round() != 0) Promise(step.local, Term(snapshot->term()));
-  } else if (const auto* campaign = sent.As<v1::VoteRequest>(); campaign != nullptr && !campaign->roll_call()) {
-    if (campaign->transferred() && Term(campaign->term()) > invited_to_) {
-      step.Report("lease.leader", "campaigns as the successor of a leader that has not asked for it");
-    }
-    CheckFree(step, Term(campaign->transferred() ? campaign->term() : 0), "campaigns");
-  } else if (const auto* vote = sent.As<v1::VoteReply>(); vote != nullptr && vote->granted()) {
-    const auto* request = step.Received<v1::VoteRequest>();
-    const Term transfer_to(request != nullptr && request->transferred() ? request->term() : 0);
-    CheckFree(step, transfer_to, vote->pre_vote() ? "grants a pre-vote" : "votes");
+  } else if (const auto* request = sent.As<v1::VoteRequest>()) {
+    if (!request->roll_call()) CheckCampaign(step, *request);
+  } else if (const auto* vote = sent.As<v1::VoteReply>()) {
+    if (vote->granted()) CheckVote(step, *vote);
   }
+}
+
+void VotePromiseChecker::CheckCampaign(const LocalStep& step, const v1::VoteRequest& campaign) const {
+  const Term transfer_to = campaign.transferred() ? Term(campaign.term()) : Term();
+  if (transfer_to > invited_to_) step.Report("lease.leader", "campaigns as the successor of a leader that has not asked for it");
+  CheckFree(step, transfer_to, "campaigns");
+}
+
+void VotePromiseChecker::CheckVote(const LocalStep& step, const v1::VoteReply& vote) const {
+  const auto* request = step.Received<v1::VoteRequest>();
+  const Term transfer_to = request != nullptr && request->transferred() ? Term(request->term()) : Term();
+  CheckFree(step, transfer_to, vote.pre_vote() ? "grants a pre-vote" : "votes");
 }
 
 void VotePromiseChecker::Promise(Time since, Term term) {
@@ -49,14 +57,16 @@ void VotePromiseChecker::CheckFree(const LocalStep& step, Term transfer_to, cons
 }
 
 void VotePromiseChecker::CheckRollCall(const LocalStep& step, const v1::Configuration& members) const {
-  const auto is_there = [&](ReplicaId id) {
+  const auto responds = [&](ReplicaId id) {
+    if (id == self_) return true;
+    if (id == step.sender) return false;  // The sender is the stalled leader.
     const auto responded = responded_at_.find(id);
-    return id == self_ ||
-           (id != step.sender && responded != responded_at_.end() && step.local - responded->second <= election_min_);
+    return responded != responded_at_.end() && step.local - responded->second <= election_min_;
   };
   step.Judged("cause.halt");
-  if (!MayDecide(&members, 0, is_there))
+  if (!MayDecide(&members, /*replicas=*/0, responds)) {
     step.Report("cause.halt", "offers to replace its leader without a majority that responds");
+  }
 }
 
 }  // namespace bramah::sim

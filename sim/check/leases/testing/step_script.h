@@ -23,7 +23,7 @@ M MessageFromText(const std::string& text) {
 
 class StepScript {
  public:
-  // These describe the next step.
+  // Receive, Send, Happen and TrustClock describe the next step.
   template <class M>
   void Receive(const std::string& text, uint64_t conn = 2, uint32_t sender = 2) {
     google::protobuf::Message* const body = slots_.Slot(KindOf<M>::kKind);
