@@ -3,15 +3,18 @@
 #include <algorithm>
 #include <functional>
 #include <string>
+#include <variant>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/command_facts.h"
+#include "sim/base/stream.h"
 #include "sim/check/causes/refusal_model.h"
 
 namespace bramah::sim {
 namespace {
 
-// The library repeats a request after the others, or waits.
+// Returns whether a server's response is a refusal that the library passes on. After the other codes, apart from OK, the library
+// waits or repeats the request.
 bool ReachesApplication(v1::Code code) {
   return code != v1::OK && code != v1::QUEUED && code != v1::NOT_MASTER && code != v1::WRONG_EPOCH &&
          code != v1::SESSION_CLOSING && code != v1::UNAVAILABLE;
@@ -27,16 +30,18 @@ void RefusalChecker::CollectCauses(const cell::Cell& cell, SessionId session) {
     ClientRecord& record = requests_->Of(client);
     if (session && record.session != session) continue;
     for (auto& [id, call] : record.calls) {
-      const bool sessionless = call.command.stale() || call.command.kind() == v1::OPEN_SESSION;
-      if (sessionless == !session) call.causes.Add(RefusalsInState(cell, limits_, session, record.principal, call.command));
+      const bool needs_session = !call.command.stale() && call.command.kind() != v1::OPEN_SESSION;
+      const bool is_concerned = session ? needs_session : !needs_session;
+      if (is_concerned) call.causes.Add(RefusalsInState(cell, limits_, session, record.principal, call.command));
     }
   }
 }
 
 void RefusalChecker::CollectForRefused(const ProcessStep& step, const std::function<const cell::Cell*(SessionId)>& cell_of) {
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
+    if (!ReachesApplication(reply.outcome().code())) return;
     const SessionId session(reply.session());
-    const cell::Cell* const cell = ReachesApplication(reply.outcome().code()) ? cell_of(session) : nullptr;
+    const cell::Cell* const cell = cell_of(session);
     if (cell != nullptr) CollectCauses(*cell, session);
   });
 }
@@ -48,46 +53,54 @@ void RefusalChecker::AfterReplicaStep(const ProcessStep& step) {
   const bool reconfigured = view.configured_at != leader.configured_at;
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
     if (!ReachesApplication(reply.outcome().code())) return;
-    CollectCauses(*view.cell, SessionId(reply.session()));
-    CollectForMembers(step, *view.configuration, SessionId(reply.session()));
-    if (reconfigured) CollectForMembers(step, leader.configuration, SessionId(reply.session()));
+    const SessionId session(reply.session());
+    CollectCauses(*view.cell, session);
+    CollectForMembers(step, *view.configuration, session);
+    // The step may have refused the call before it changed the configuration.
+    if (reconfigured) CollectForMembers(step, leader.configuration, session);
   });
   step.ForEachSent<v1::CreateSessionReply>([&](ConnId, const v1::CreateSessionReply& reply) {
     if (ReachesApplication(reply.code())) CollectCauses(*view.cell, SessionId());
   });
   if (view.role != replica::Role::kLeader) return;
-  if (limits_.bytes_max < cell::Limits().bytes_max) CollectForVolume(step);
+  const bool has_small_volume = limits_.bytes_max < cell::Limits().bytes_max;
+  if (has_small_volume) CollectForVolume(step);
   if (reconfigured) leader.configuration = *view.configuration;
   leader.configured_at = view.configured_at;
 }
 
 void RefusalChecker::FollowLeader(const ProcessStep& step) {
   Leadership& leader = leaders_[step.number];
-  if (leader.term != step.server->term) leader = {step.server->term, step.local, step.local, {}, {}, {}};
-  const auto* const reply = step.Received<v1::AppendReply>();
-  const bool responds = reply != nullptr ? reply->term() == leader.term.value() : step.Received<v1::SnapshotReply>() != nullptr;
-  if (responds) leader.heard[step.sender.value()] = step.local;
+  if (leader.term != step.server->term) leader = {.term = step.server->term, .began = step.local, .link_lost = step.local};
+  const auto* const append = step.Received<v1::AppendReply>();
+  const bool answers_append = append != nullptr && append->term() == leader.term.value();
+  if (answers_append || step.Received<v1::SnapshotReply>() != nullptr) leader.heard[step.sender.value()] = step.local;
   const auto* const down = std::get_if<ConnDown>(&step.input);
-  if (down != nullptr && down->conn.value() % 2 == 1) leader.link_lost = step.local;
+  if (down != nullptr && IsDialled(down->conn)) leader.link_lost = step.local;
 }
 
-// A master counts the writes in flight against the limit of a small volume [ST-19]. A copy from an earlier epoch is none, and its
-// refusal says nothing about a later copy, which may have queued behind it.
+// A master counts the writes in flight against the limit of a small volume [ST-19]. A request that names an earlier epoch is
+// refused with WRONG_EPOCH, and is never in flight. That refusal does not answer a retransmission in the present epoch, which may
+// have queued behind the refused request.
 void RefusalChecker::CollectForVolume(const ProcessStep& step) {
-  auto& unanswered = leaders_[step.number].unanswered;
+  std::map<CommandId, uint64_t>& unanswered = leaders_[step.number].unanswered;
   const auto* const request = Unwrapped(step.received.message).As<v1::Request>();
-  if (request != nullptr && !request->command().contents().empty() && Epoch(request->epoch()) >= step.server->epoch)
-    unanswered[{request->command().session(), request->command().seq()}] = request->command().contents().size();
+  if (request != nullptr && !request->command().contents().empty() && Epoch(request->epoch()) >= step.server->epoch) {
+    const v1::Command& write = request->command();
+    unanswered[{write.session(), write.seq()}] = write.contents().size();
+  }
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
-    const uint32_t client = reply.outcome().code() == v1::CELL_FULL ? requests_->ClientOf(SessionId(reply.session())) : 0;
-    if (client != 0) {
-      cell::Limits left = limits_;
-      for (const auto& [command, bytes] : unanswered) left.bytes_max -= std::min(left.bytes_max, bytes);
-      ClientRecord& record = requests_->Of(client);
-      for (auto& [id, call] : record.calls)
-        call.causes.Add(RefusalsInState(*step.server->cell, left, record.session, record.principal, call.command));
+    const v1::Code code = reply.outcome().code();
+    const uint32_t refused_client = code == v1::CELL_FULL ? requests_->ClientOf(SessionId(reply.session())) : 0;
+    if (refused_client != 0) {
+      cell::Limits reduced = limits_;
+      for (const auto& [command, bytes] : unanswered) reduced.bytes_max -= std::min(reduced.bytes_max, bytes);
+      ClientRecord& record = requests_->Of(refused_client);
+      for (auto& [id, call] : record.calls) {
+        call.causes.Add(RefusalsInState(*step.server->cell, reduced, record.session, record.principal, call.command));
+      }
     }
-    if (reply.outcome().code() != v1::WRONG_EPOCH) unanswered.erase({reply.session(), reply.outcome().seq()});
+    if (code != v1::WRONG_EPOCH) unanswered.erase({reply.session(), reply.outcome().seq()});
   });
 }
 
@@ -96,18 +109,21 @@ void RefusalChecker::CollectForMembers(const ProcessStep& step, const v1::Config
   if (client == 0) return;
   const replica::ServerView& view = *step.server;
   const Leadership& leader = leaders_[step.number];
-  const auto silence = [&](uint32_t member) {
+  const auto silence_of = [&](uint32_t member) -> Duration {
+    if (member == step.number) return 0;
     const auto heard = leader.heard.find(member);
-    return member == step.number ? 0 : step.local - (heard == leader.heard.end() ? leader.began : heard->second);
+    return step.local - (heard == leader.heard.end() ? leader.began : heard->second);
   };
   for (auto& [id, call] : requests_->Of(client).calls) {
     if (call.command.kind() != v1::CHANGE_MEMBERS && call.command.kind() != v1::HAND_OVER) continue;
     const Duration timeout = configuration.election_min_ns();
-    MemberFacts facts{&configuration, view.configured_at <= view.commit && (view.cell->features() & v1::FEATURE_MEMBERS) != 0,
-                      step.local - leader.link_lost > timeout, silence(call.command.change().leaves())};
-    for (const v1::Member& member : configuration.members()) {
-      facts.all_respond = facts.all_respond && silence(member.id()) <= timeout;
-    }
+    const auto responds = [&](const v1::Member& member) { return silence_of(member.id()) <= timeout; };
+    const bool links_are_stable = step.local - leader.link_lost > timeout;
+    const bool cell_allows_changes = (view.cell->features() & v1::FEATURE_MEMBERS) != 0;
+    const MemberFacts facts{.configuration = &configuration,
+                            .committed = view.configured_at <= view.commit && cell_allows_changes,
+                            .all_respond = links_are_stable && std::ranges::all_of(configuration.members(), responds),
+                            .leaver_silent = silence_of(call.command.change().leaves())};
     call.causes.Add(RefusalsOfMembers(facts, call.command));
   }
 }
@@ -115,19 +131,25 @@ void RefusalChecker::CollectForMembers(const ProcessStep& step, const v1::Config
 void RefusalChecker::Opened(Time at, const cell::Cell& cell, const v1::Command& open) {
   const session::Session* const session = cell.FindSession(SessionId(open.session()));
   const session::Handle* const handle = session == nullptr ? nullptr : session->Find(HandleId(open.handle()));
-  if (handle == nullptr) return;
-  bool lacks = ((open.open_flags() & v1::OPEN_WRITE) != 0 && !handle->writable) ||
-               ((open.open_flags() & v1::OPEN_CHANGE_ACL) != 0 && !handle->changes_acl);
-  // An ACL file that is created by this Open did not exist when the right was decided.
-  if (!handle->readable && !(handle->instance == cell.last() && open.path().starts_with("/acl/"))) {
-    v1::Command read;
-    read.set_kind(v1::GET_STAT_AT);
-    read.set_path(open.path());
-    lacks = lacks || !RefusalsInState(cell, limits_, session->id(), session->principal(), read).Has(v1::PERMISSION_DENIED);
-  }
-  if (!lacks) return;
+  if (handle == nullptr || !LacksDueRight(cell, *session, *handle, open)) return;
   reporter_->Report("cause.refusal", at,
                     absl::StrCat("the handle of ", session->principal(), " on ", open.path(), " lacks a right that is due"));
+}
+
+// The rights to write and to change the ACLs are due if the Open has asked for them. The right to read is due if the ACL grants
+// it.
+bool RefusalChecker::LacksDueRight(const cell::Cell& cell, const session::Session& session, const session::Handle& handle,
+                                   const v1::Command& open) const {
+  if ((open.open_flags() & v1::OPEN_WRITE) != 0 && !handle.writable) return true;
+  if ((open.open_flags() & v1::OPEN_CHANGE_ACL) != 0 && !handle.changes_acl) return true;
+  if (handle.readable) return false;
+  // An ACL file that this Open creates did not exist when the right was decided, so it cannot have granted the right.
+  const bool creates_acl_file = handle.instance == cell.last() && open.path().starts_with("/acl/");
+  if (creates_acl_file) return false;
+  v1::Command read;
+  read.set_kind(v1::GET_STAT_AT);
+  read.set_path(open.path());
+  return !RefusalsInState(cell, limits_, session.id(), session.principal(), read).Has(v1::PERMISSION_DENIED);
 }
 
 CodeSet RefusalChecker::CausesInClient(const ClientRecord& record, const OpenCall& call) const {
@@ -140,14 +162,27 @@ CodeSet RefusalChecker::CausesInClient(const ClientRecord& record, const OpenCal
   codes.AddIf(record.state == SessionState::kNone, v1::NO_SESSION);
   codes.AddIf(record.state == SessionState::kExpired, v1::SESSION_EXPIRED);
   codes.AddIf(record.state == SessionState::kJeopardy && !call.waits, v1::JEOPARDY);
-  const bool fenced = kind == v1::SET_SEQUENCER || kind == v1::CHECK_SEQUENCER || !command.sequencer().empty();
-  codes.AddIf(fenced && !sequencers_.contains(command.sequencer()), v1::BAD_SEQUENCER);
-  const auto handle = record.handles.find(command.handle());
-  if (handle == record.handles.end()) return codes;
-  const bool revoked = requests_->IsRemovalAsked(handle->second.instance, handle->second.path);
-  codes.AddIf(kind == v1::ACQUIRE && revoked, v1::CANCELLED);
-  codes.AddIf((kind == v1::RELEASE || kind == v1::GET_SEQUENCER) && (revoked || !handle->second.holds), v1::LOCK_NOT_HELD);
+  const bool names_sequencer = kind == v1::SET_SEQUENCER || kind == v1::CHECK_SEQUENCER || !command.sequencer().empty();
+  codes.AddIf(names_sequencer && !sequencers_.contains(command.sequencer()), v1::BAD_SEQUENCER);
+
+  const auto found = record.handles.find(command.handle());
+  if (found == record.handles.end()) return codes;
+  const OwnedHandle& handle = found->second;
+  // A client gives up a lock as soon as it is told that the node is about to be removed.
+  const bool may_be_revoked = requests_->IsRemovalAsked(handle.instance, handle.path);
+  const bool needs_lock = kind == v1::RELEASE || kind == v1::GET_SEQUENCER;
+  codes.AddIf(kind == v1::ACQUIRE && may_be_revoked, v1::CANCELLED);
+  codes.AddIf(needs_lock && (may_be_revoked || !handle.holds), v1::LOCK_NOT_HELD);
   return codes;
+}
+
+bool RefusalChecker::HasCause(const ClientRecord& record, const OpenCall& call, v1::Code code, const cell::Cell* cell) const {
+  if (call.causes.Has(code) || CausesInClient(record, call).Has(code)) return true;
+  if (cell == nullptr) return false;
+  if (RefusalsInState(*cell, limits_, record.session, record.principal, call.command).Has(code)) return true;
+  // The session may have ended since the node was removed. The cell then no longer has the handle, so the model finds no cause.
+  const auto handle = record.handles.find(call.command.handle());
+  return code == v1::STALE_HANDLE && handle != record.handles.end() && cell->tree().Find(handle->second.instance) == nullptr;
 }
 
 void RefusalChecker::Answered(Time at, uint32_t client, CallId id, const v1::Outcome& outcome, const cell::Cell* cell) {
@@ -157,20 +192,21 @@ void RefusalChecker::Answered(Time at, uint32_t client, CallId id, const v1::Out
   const ClientRecord& record = requests_->Of(client);
   const auto found = record.calls.find(id);
   if (found == record.calls.end()) return reporter_->NotJudged("cause.refusal", "the call is unknown");
-  const bool timeout = code == v1::TIMED_OUT || code == v1::JEOPARDY;
-  timeout ? reporter_->Judged("cause.timeout") : reporter_->Judged("cause.refusal");
   const OpenCall& call = found->second;
+  const bool is_timeout = code == v1::TIMED_OUT || code == v1::JEOPARDY;
+  if (is_timeout) {
+    reporter_->Judged("cause.timeout");
+  } else {
+    reporter_->Judged("cause.refusal");
+  }
+  if (HasCause(record, call, code, cell)) return;
+
   const v1::Command& command = call.command;
-  if (call.causes.Has(code) || CausesInClient(record, call).Has(code)) return;
-  if (cell != nullptr && RefusalsInState(*cell, limits_, record.session, record.principal, command).Has(code)) return;
   const auto handle = record.handles.find(command.handle());
-  // The session may have ended since the node was removed, and the cell then knows the handle no more.
-  const bool open = handle != record.handles.end();
-  if (code == v1::STALE_HANDLE && open && cell != nullptr && cell->tree().Find(handle->second.instance) == nullptr) return;
-  const std::string& path = open ? handle->second.path : command.path();
+  const std::string& path = handle != record.handles.end() ? handle->second.path : command.path();
   // The sides of a fork sign sequencers and handles with different keys.
   const bool fork_explains = code == v1::BAD_SEQUENCER || code == v1::BAD_HANDLE;
-  reporter_->Report(timeout ? "cause.timeout" : "cause.refusal", at,
+  reporter_->Report(is_timeout ? "cause.timeout" : "cause.refusal", at,
                     absl::StrCat("c", client, " gets ", v1::Code_Name(code), " for ", v1::CommandKind_Name(command.kind()),
                                  path.empty() ? "" : " of ", path, ", which had no cause at any instant of the call"),
                     {Subject::Client(client), fork_explains ? Subject::ForkedSession(client) : Subject::Client(client)});

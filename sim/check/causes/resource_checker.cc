@@ -1,7 +1,6 @@
 #include "sim/check/causes/resource_checker.h"
 
 #include <algorithm>
-#include <utility>
 #include <variant>
 
 #include "absl/strings/str_cat.h"
@@ -12,21 +11,48 @@
 namespace bramah::sim {
 namespace {
 
-constexpr Duration kResourcesLookEvery = 100 * kMillisecond;
-// A longer time between two steps may be a pause.
+// Memory and state are checked at most this often, because the check walks the log.
+constexpr Duration kResourceSamplePeriod = 100 * kMillisecond;
+// At most this much of the time between two steps counts as idle, because the process may have been paused for the rest.
 constexpr Duration kIdleStepMax = 250 * kMillisecond;
+// The disk may be idle for this long while entries wait to be written.
 constexpr Duration kIdleDiskMax = 5 * kSecond;
-// After a lack of space, the log's next segment waits for half as long.
+// The disk may be idle for this long while written entries wait for a sync that is due every second.
+constexpr Duration kUnsyncedIdleMax = kSecond + 2 * kIdleStepMax;
+// Other batches may overtake the log for this long after a failure. After a lack of space, a replica waits for half as long
+// before it tries to make the log's next segment again.
 constexpr Duration kSegmentRetry = 200 * kMillisecond;
-// On a small volume the log may also wait for a snapshot, and for the removal of what that covers.
+// This many other batches may be written while entries wait.
 constexpr int kOvertakenMax = 12;
+// On a volume of a fixed size, the log may also wait for a snapshot, and for the removal of the segments that it covers.
 constexpr int kOvertakenOnVolumeMax = 48;
-// The backlog, the writes in flight and the batch that is being written may each take 1/64 of a volume, and overshoot by an
-// entry.
+// Unwritten entries are in three places: the backlog, the writes in flight and the batch that is being written. Each may take
+// 1/64 of the volume, and overshoot that by one entry. Together they may take 1/16 of the volume and three entries.
 constexpr uint64_t kVolumesPerUnwritten = 16;
+constexpr uint64_t kUnwrittenOvershootEntries = 3;
+// The bound on unwritten entries if the volume has no size.
 constexpr uint64_t kUnwrittenBytesMax = 128 << 20;
 
+// Returns whether the replica has evicted what it can after this step. It evicts at the end of a batch of inputs, and a client's
+// message may be in the middle of a batch.
+bool EndsInputBatch(const ProcessStep& step) {
+  const MessageKind kind = step.received.message.kind;
+  return kind != MessageKind::kRequest && kind != MessageKind::kZkSegment && kind != MessageKind::kRelay;
+}
+
+// Returns whether the step asks the disk to sync a segment of the log.
+bool SyncsLogSegment(const ProcessStep& step) {
+  const auto is_log_sync = [](const FileOp& op) { return op.kind == FileOp::kSyncData && op.file.kind == FileKind::kSegment; };
+  return std::ranges::any_of(step.effects.ops(), [&](Effects::Ref ref) {
+    return ref.op == Effects::Op::kDisk && std::ranges::any_of(step.effects.file_ops(step.effects.disk(ref)), is_log_sync);
+  });
+}
+
 }  // namespace
+
+Duration ResourceChecker::Replica::IdleUntil(Time now) const {
+  return log_batches + bulk_batches == 0 ? std::min(now - stepped_at, kIdleStepMax) : 0;
+}
 
 void ResourceChecker::AfterStep(const ProcessStep& step) {
   Replica& own = replicas_[step.number - 1];
@@ -35,15 +61,14 @@ void ResourceChecker::AfterStep(const ProcessStep& step) {
   own.alive_at = step.at;
   if (settings_.syncs_every_second) CheckLateSync(step, own);
   CheckLag(step, own);
-  // A replica evicts at the end of a batch of inputs, and a client's message may be in the middle of one.
-  const MessageKind kind = step.received.message.kind;
-  const bool settles = kind != MessageKind::kRequest && kind != MessageKind::kZkSegment && kind != MessageKind::kRelay;
-  if (view.ready && settles && step.local >= own.next_look) {
-    own.next_look = step.local + kResourcesLookEvery;
-    CheckMemory(step, own);
+  if (view.ready && EndsInputBatch(step) && step.local >= own.next_sample) {
+    own.next_sample = step.local + kResourceSamplePeriod;
+    CheckBacklog(step);
+    CheckEviction(step, own);
     CheckState(step);
   }
-  if (step.local < own.authority_until && view.role != replica::Role::kLeader) CheckStepDown(step, own);
+  const bool gives_up_lease = step.local < own.authority_until && view.role != replica::Role::kLeader;
+  if (gives_up_lease) CheckStepDown(step, own);
   own.stepped_at = step.local;
   own.authority_until = view.authority_until;
   own.term = view.term;
@@ -53,95 +78,113 @@ void ResourceChecker::AfterStep(const ProcessStep& step) {
 void ResourceChecker::CheckLateSync(const ProcessStep& step, Replica& own) const {
   const replica::ServerView& view = *step.server;
   if (!view.ready) return;
-  if (own.durable > own.synced && own.log_batches + own.bulk_batches == 0)
-    own.unsynced_for += std::min(step.local - own.stepped_at, kIdleStepMax);
-  const auto syncs_log = [](const FileOp& op) { return op.kind == FileOp::kSyncData && op.file.kind == FileKind::kSegment; };
-  const bool syncs = std::ranges::any_of(step.effects.ops(), [&](Effects::Ref ref) {
-    return ref.op == Effects::Op::kDisk && std::ranges::any_of(step.effects.file_ops(step.effects.disk(ref)), syncs_log);
-  });
+  if (own.durable > own.synced) own.unsynced_for += own.IdleUntil(step.local);
+  const bool syncs = SyncsLogSegment(step);
   if (syncs) step.Judged("resource.log_lag");
   if (syncs || step.Has(CoreEvent::kRecovered) || std::holds_alternative<DiskFailed>(step.input)) {
     own.synced = view.log->last();
     own.unsynced_for = 0;
   }
+  // Entries that a snapshot has replaced need no sync.
   own.synced = std::max(own.synced, view.log->base());
-  if (own.unsynced_for <= kSecond + 2 * kIdleStepMax) return;
+  if (own.unsynced_for <= kUnsyncedIdleMax) return;
   step.Report("resource.log_lag", "has not synced its log, although its disk was idle for " + TimeText(own.unsynced_for));
 }
 
-// The rule counts batches and idle time, so it holds however slow the disk is.
 void ResourceChecker::CheckLag(const ProcessStep& step, Replica& own) const {
   const replica::ServerView& view = *step.server;
-  const auto* const done = std::get_if<DiskDone>(&step.input);
+  const bool was_writing_log = own.log_batches > 0;
+  own.idle += own.IdleUntil(step.local);
   const auto* const failed = std::get_if<DiskFailed>(&step.input);
-  if (failed != nullptr) own.failed_at = step.local;
-  if (own.log_batches + own.bulk_batches == 0) own.idle += std::min(step.local - own.stepped_at, kIdleStepMax);
-  if (done != nullptr && done->reads.empty() && step.local > own.failed_at + kSegmentRetry) ++own.overtaken;
-  const bool writing = own.log_batches > 0;
-  const auto batches = [&own](Lane lane) -> int& { return lane == Lane::kLog ? own.log_batches : own.bulk_batches; };
-  if (done != nullptr || failed != nullptr) --batches(done != nullptr ? done->lane : failed->lane);
-  for (const Effects::Ref ref : step.effects.ops()) {
-    if (ref.op == Effects::Op::kDisk) ++batches(step.effects.disk(ref).lane);
+  if (failed != nullptr) {
+    own.failed_at = step.local;
+    --own.BatchesIn(failed->lane);
+  } else if (const auto* const done = std::get_if<DiskDone>(&step.input)) {
+    if (done->reads.empty() && step.local > own.failed_at + kSegmentRetry) ++own.overtaken;
+    --own.BatchesIn(done->lane);
   }
+  for (const Effects::Ref ref : step.effects.ops()) {
+    if (ref.op == Effects::Op::kDisk) ++own.BatchesIn(step.effects.disk(ref).lane);
+  }
+
   if (view.durable > own.durable) step.Judged("resource.log_lag");
   // An installed snapshot replaces the entries that wait.
-  const bool waits = view.ready && view.durable < view.log->last() && !view.IsInstallingSnapshot();
-  if (!waits || writing || failed != nullptr) {
-    own.overtaken = 0;
-    own.idle = 0;
+  const bool entries_wait = view.ready && view.durable < view.log->last() && !view.IsInstallingSnapshot();
+  if (entries_wait && !was_writing_log && failed == nullptr) {
+    const int overtaken_max = settings_.volume_bytes == 0 ? kOvertakenMax : kOvertakenOnVolumeMax;
+    if (own.idle <= kIdleDiskMax && own.overtaken <= overtaken_max) return;
+    step.Report("resource.log_lag", absl::StrCat("does not write the ", view.log->last() - view.durable,
+                                                 " entries that wait, although its disk has done ", own.overtaken,
+                                                 " other batches and was idle for ", TimeText(own.idle)));
   }
-  if (own.idle <= kIdleDiskMax && own.overtaken <= (settings_.volume_bytes == 0 ? kOvertakenMax : kOvertakenOnVolumeMax)) return;
-  step.Report("resource.log_lag", absl::StrCat("does not write the ", view.log->last() - view.durable,
-                                               " entries that wait, although its disk has done ", std::exchange(own.overtaken, 0),
-                                               " other batches and was idle for ", TimeText(std::exchange(own.idle, 0))));
+  // The counts start again when no entry is neglected, and after a report.
+  own.overtaken = 0;
+  own.idle = 0;
 }
 
-void ResourceChecker::CheckMemory(const ProcessStep& step, Replica& own) const {
-  const replica::ServerView& view = *step.server;
-  const raft::Log& log = *view.log;
+void ResourceChecker::CheckBacklog(const ProcessStep& step) const {
+  const raft::Log& log = *step.server->log;
   uint64_t unwritten = 0;
   uint64_t largest = 0;
-  for (LogIndex index = std::max(view.durable, log.evicted()).Next(); index <= log.last(); index = index.Next()) {
-    unwritten += log.At(index).bytes().size();
-    largest = std::max<uint64_t>(largest, log.At(index).bytes().size());
+  for (LogIndex index = std::max(step.server->durable, log.evicted()).Next(); index <= log.last(); index = index.Next()) {
+    const uint64_t size = log.At(index).bytes().size();
+    unwritten += size;
+    largest = std::max(largest, size);
   }
   step.Judged("resource.memory");
-  if (unwritten >
-      3 * largest + (settings_.volume_bytes == 0 ? kUnwrittenBytesMax : settings_.volume_bytes / kVolumesPerUnwritten))
+  const uint64_t budget = settings_.volume_bytes == 0 ? kUnwrittenBytesMax : settings_.volume_bytes / kVolumesPerUnwritten;
+  if (unwritten > budget + kUnwrittenOvershootEntries * largest) {
     step.Report("resource.memory", absl::StrCat("keeps a backlog of ", unwritten, " bytes that are not on its disk"));
-  const bool follows = view.role != replica::Role::kLeader;
-  const LogIndex evictable = std::exchange(own.evictable, follows ? std::min(view.applied, view.durable) : LogIndex());
+  }
+}
+
+void ResourceChecker::CheckEviction(const ProcessStep& step, Replica& own) const {
+  const replica::ServerView& view = *step.server;
+  const raft::Log& log = *view.log;
+  const bool leads = view.role == replica::Role::kLeader;
+  const LogIndex was_evictable = own.evictable;
+  own.evictable = leads ? LogIndex() : std::min(view.applied, view.durable);
   if (log.bytes() <= settings_.resident_bytes) return;
-  if (!follows) return step.NotJudged("resource.memory", "a leader may keep more entries for a follower that recovers");
-  if (evictable <= log.evicted()) return;
+  if (leads) return step.NotJudged("resource.memory", "a leader may keep more entries for a follower that recovers");
+  if (was_evictable <= log.evicted()) return;
   uint64_t kept = 0;
-  for (LogIndex index = log.evicted().Next(); index < evictable; index = index.Next()) kept += log.At(index).bytes().size();
-  if (kept > settings_.resident_bytes)
+  for (LogIndex index = log.evicted().Next(); index < was_evictable; index = index.Next()) kept += log.At(index).bytes().size();
+  if (kept > settings_.resident_bytes) {
     step.Report("resource.memory", absl::StrCat("keeps ", kept, " bytes of entries that it has applied and written"));
+  }
 }
 
 void ResourceChecker::CheckState(const ProcessStep& step) const {
   if (settings_.volume_bytes == 0) return;
   const cell::Cell& cell = *step.server->cell;
-  const uint64_t bytes = cell.tree().bytes() + (cell.zookeeper() == nullptr ? 0 : cell.zookeeper()->tree().bytes());
+  const uint64_t znode_bytes = cell.zookeeper() == nullptr ? 0 : cell.zookeeper()->tree().bytes();
+  const uint64_t bytes = cell.tree().bytes() + znode_bytes;
+  // The state may take a quarter of the volume, and the writes in flight may add 1/64 to that [ST-19, ST-20].
+  const uint64_t bytes_max = settings_.volume_bytes / 64 * 17;
   step.Judged("resource.disk");
-  if (bytes > settings_.volume_bytes / 64 * 17)
+  if (bytes > bytes_max) {
     step.Report("resource.disk", absl::StrCat("has a state of ", bytes, " bytes, more than a quarter of its volume"));
+  }
 }
 
-// The replica has given up a valid leader lease. The others' signs of life were at most an election timeout old when a follower
-// answered the round on which that lease rests.
 void ResourceChecker::CheckStepDown(const ProcessStep& step, const Replica& own) const {
   const replica::ServerView& view = *step.server;
-  const bool by_itself = std::holds_alternative<TimerFired>(step.input) || step.Received<v1::AppendReply>() != nullptr;
-  const bool told = view.term != own.term || view.standing == v1::STANDING_REMOVED || step.Has(CoreEvent::kTransferred);
-  if (!by_itself || told || step.doubted) return;
-  const Time since = step.at - 3 * view.configuration->election_min_ns();
-  const auto lives = [&](ReplicaId id) { return id.value() != step.number && replicas_[id.value() - 1].alive_at >= since; };
+  const bool decides_itself = std::holds_alternative<TimerFired>(step.input) || step.Received<v1::AppendReply>() != nullptr;
+  const bool has_other_cause =
+      view.term != own.term || view.standing == v1::STANDING_REMOVED || step.Has(CoreEvent::kTransferred) || step.doubted;
+  if (!decides_itself || has_other_cause) return;
   step.Judged("cause.halt");
   if (view.durable >= view.log->last()) return step.Report("cause.halt/step_down", "steps down although its disk is up to date");
-  if (!MayDecide(view.configuration, settings_.replicas, lives))
+
+  // The others' signs of life were at most an election timeout old when a follower answered the round on which the lease rests.
+  // The lease lasts for another election timeout, and a third is allowed as a margin.
+  const Time alive_since = step.at - 3 * view.configuration->election_min_ns();
+  const auto is_other_and_alive = [&](ReplicaId id) {
+    return id.value() != step.number && replicas_[id.value() - 1].alive_at >= alive_since;
+  };
+  if (!MayDecide(view.configuration, settings_.replicas, is_other_and_alive)) {
     step.Report("cause.halt/step_down", "steps down for its disk although the others cannot elect a successor");
+  }
 }
 
 }  // namespace bramah::sim
