@@ -7,7 +7,11 @@ void Cases::Skip(size_t checker, std::string_view reason, uint64_t count) {
   not_judged.at(checker) += count;
   Reasons& known = reasons[checker];
   const auto found = known.find(reason);
-  (found != known.end() ? found->second : known[std::string(reason)]) += count;
+  if (found != known.end()) {
+    found->second += count;
+  } else {
+    known.emplace(reason, count);
+  }
 }
 
 void Cases::Add(const Cases& other) {

@@ -28,7 +28,7 @@ class CellReplay {
  private:
   const cell::Limits* limits_;
   std::deque<cell::Cell> cells_;  // The state of each incarnation. The present one is the last.
-  LogIndex applied_;  // It is none until the present incarnation has been seen.
+  LogIndex applied_;  // The latest replayed entry. None until the present incarnation has been seen.
   v1::Command command_;
   cell::Applied result_;
 };

@@ -31,7 +31,7 @@ struct ExcuseInfo {
   std::string_view meaning;   // when it is granted, in a line
   std::string_view checkers;  // separated by spaces: ids, groups ("lease.*") and clauses ("event.order/read")
   uint32_t ceiling_percent;   // of the default swarm's seeds that may use it
-  bool of_safety = false;     // it covers more than halts and liveness
+  bool of_safety = false;     // Whether the excuse covers more than halts and liveness.
   // An id in `checkers` stands for all of its clauses but this one.
   std::string_view uncovered_clause = {};
 };

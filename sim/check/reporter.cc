@@ -67,7 +67,8 @@ void Reporter::Grant(Excuse excuse, Subject subject, Time at) {
   if (absl::c_linear_search(refused_, KnownExcuses()[index].id)) return;
   CountTime(at);
   grants_.emplace_back(excuse, subject);
-  if (subject.kind != Subject::kForkedSession) ++excused_.counts[index].grants;  // that only prolongs the grant of its cell
+  // A grant for a forked session only prolongs the grant of its cell.
+  if (subject.kind != Subject::kForkedSession) ++excused_.counts[index].grants;
   FindMuted();
 }
 

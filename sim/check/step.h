@@ -1,5 +1,5 @@
-// One step of one process, as checkers see it. LocalStep has only what the process itself could know, and ProcessStep adds what
-// the world knows.
+// A step is one input to a process, together with the effects that the process produces for it. This file defines how checkers
+// see a step. LocalStep has only what the process itself could know, and ProcessStep adds the real time and the process's state.
 #ifndef BRAMAH_SIM_CHECK_STEP_H_
 #define BRAMAH_SIM_CHECK_STEP_H_
 
@@ -25,16 +25,19 @@ struct ProcessName {
 
   // Returns the id of a replica in its own cell, and none for a client.
   ReplicaId replica() const { return kind == kClient ? ReplicaId() : ReplicaId(number); }
+  // Returns the subject whose excuses cover a violation by the process. A foreign replica has no excuses of its own.
   Subject subject() const {
-    return kind == kForeign ? Subject::Cell() : kind == kReplica ? Subject::Replica(number) : Subject::Client(number);
+    if (kind == kForeign) return Subject::Cell();
+    return kind == kReplica ? Subject::Replica(number) : Subject::Client(number);
   }
 
-  Kind kind = kReplica;
-  uint32_t number = 1;
+  Kind kind = kReplica;  // The letter of the name.
+  uint32_t number = 1;   // The number after the letter. The processes of each kind are counted from 1.
 };
 
-// A message and the connection on which it comes or goes.
+// A message and the connection on which it is received or sent. The message's body is valid only during the step.
 struct Transmission {
+  // Returns the message if it is of type M, and otherwise null.
   template <class M>
   const M* As() const {
     return message.As<M>();
@@ -44,18 +47,19 @@ struct Transmission {
   Message message;
 };
 
-// The reporter of one process at one real instant, which it does not reveal.
+// Reports on behalf of one process at one real time. The time is private, so that a checker of a LocalStep cannot depend on it.
 class StepReporter {
  public:
   StepReporter(Reporter* reporter, ProcessName process, Time at) : reporter_(reporter), process_(process), at_(at) {}
 
-  // Reports a violation by the process. `what` is a sentence without its subject.
+  // Reports a violation by the process. `what` is a sentence without its subject, such as "votes twice".
   void Report(std::string_view checker, const std::string& what) const {
-    reporter_->Report(checker, at_, absl::StrCat(std::string(1, process_.kind), process_.number, " ", what), {process_.subject()});
+    reporter_->Report(checker, at_, absl::StrCat(std::string(1, process_.kind), process_.number, " ", what),
+                      {process_.subject()});
   }
   // Counts a case that the checker has compared with its rule.
   void Judged(CheckerIndex checker) const { reporter_->Judged(checker); }
-  // Counts a case that it skips. See Reporter::NotJudged.
+  // Counts a case that the checker skips. See Reporter::NotJudged.
   void NotJudged(CheckerIndex checker, std::string_view reason) const { reporter_->NotJudged(checker, reason); }
 
  private:
@@ -64,9 +68,10 @@ class StepReporter {
   Time at_;
 };
 
-// A checker that takes this view compares only readings of one clock, so its rule holds at any clock rate and in a forked cell.
+// A step as its own process sees it. A checker that takes a LocalStep compares only readings of one clock, so its rule holds at
+// any clock rate and in a forked cell. The references are valid only until the checker returns.
 struct LocalStep : StepReporter {
-  // Returns the message that the step takes if it is of this type, and otherwise null.
+  // Returns the message that the step receives if it is of type M, and otherwise null.
   template <class M>
   const M* Received() const {
     return received.As<M>();
@@ -81,28 +86,31 @@ struct LocalStep : StepReporter {
       sent(Transmission{send.to, {send.kind, send.body}});
     }
   }
-  // Calls visit(connection, message) for each message of this type that the step sends, also inside a Relay.
+  // Calls visit(connection, message) for each message of type M that the step sends, also inside a Relay.
   template <class M, class Visit>
   void ForEachSent(const Visit& visit) const {
-    if ((sent_kinds & (BitOf(KindOf<M>::kKind) | BitOf(MessageKind::kRelay))) == 0) return;
+    const uint64_t wanted_kinds = BitOf(KindOf<M>::kKind) | BitOf(MessageKind::kRelay);
+    if ((sent_kinds & wanted_kinds) == 0) return;
     const auto filter = [&visit](const Transmission& sent) {
+      // A Relay is unwrapped unless the caller has asked for Relays themselves.
       const Message message = sent.message.kind == KindOf<M>::kKind ? sent.message : Unwrapped(sent.message);
       if (const M* const wanted = message.As<M>()) visit(sent.conn, *wanted);
     };
     ForEachEffect(filter, [](const CoreEvent&) {});
   }
+  // Returns whether the step has an event of this kind.
   bool Has(CoreEvent::Kind kind) const {
     const auto events = effects.events();
     return std::any_of(events.begin(), events.end(), [kind](const CoreEvent& event) { return event.kind == kind; });
   }
 
-  Time local;        // The reading of the process's own clock.
-  bool doubted;      // The process has been told that this clock is unreliable.
-  ReplicaId sender;  // The sender of the received message, if that is a replica of the process's own cell.
-  const Input& input;
-  const Effects& effects;
-  Transmission received = MessageIn();  // Its kind is kNone unless the input is a message.
-  uint64_t sent_kinds = SentKinds();    // It has a bit for each kind of message among the effects.
+  Time local;                           // The reading of the process's own clock.
+  bool doubted;                         // Whether the process has been told that its clock is unreliable.
+  ReplicaId sender;                     // The sender of the received message, if that is a replica of the process's own cell.
+  const Input& input;                   // What the process takes in this step.
+  const Effects& effects;               // What the process does in response.
+  Transmission received = MessageIn();  // The received message. Its kind is kNone if the input is no message.
+  uint64_t sent_kinds = SentKinds();    // One bit for each kind of message that is sent. Lets ForEachSent return early.
 
  private:
   static uint64_t BitOf(MessageKind kind) { return uint64_t{1} << static_cast<int>(kind); }
@@ -117,10 +125,11 @@ struct LocalStep : StepReporter {
   }
 };
 
+// A step as the simulator sees it.
 struct ProcessStep : LocalStep {
   Time at;          // The real time of the step.
   uint32_t number;  // The number in the process's name.
-  // The state of the process after the step. One of the two is null.
+  // The state of the process after the step. A replica has only `server`, and a client or proxy only `client`; the other is null.
   const replica::ServerView* server;
   const client::ClientView* client;
 };

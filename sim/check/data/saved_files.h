@@ -11,7 +11,7 @@ namespace bramah::sim {
 
 struct SavedFile {
   cell::NodeView node;
-  v1::Outcome read = {};  // its stat and contents
+  v1::Outcome read = {};  // The file's stat and contents.
 };
 
 // In the order of paths.

@@ -15,10 +15,9 @@ void CertaintyChecker::Applied(const CoreEvent& applied) {
   const bool of_handle = applied.command == v1::RELEASE || Is(applied.command, Fact::kEndsHandle);
   const bool of_session = applied.command == v1::END_SESSION;
   if (!applied.effect || (!of_handle && !of_session)) return;
-  for (auto at = promises_.begin(); at != promises_.end();) {
-    const bool ends = std::get<1>(at->first) == applied.session && (of_session || std::get<2>(at->first) == applied.handle);
-    at = ends ? promises_.erase(at) : std::next(at);
-  }
+  std::erase_if(promises_, [&](const auto& each) {
+    return std::get<1>(each.first) == applied.session && (of_session || std::get<2>(each.first) == applied.handle);
+  });
 }
 
 void CertaintyChecker::Removed(SessionId session, const std::string& path) {
@@ -26,8 +25,7 @@ void CertaintyChecker::Removed(SessionId session, const std::string& path) {
 }
 
 void CertaintyChecker::Stopped(uint32_t client) {
-  for (auto at = promises_.begin(); at != promises_.end();)
-    at = at->second.client == client ? promises_.erase(at) : std::next(at);
+  std::erase_if(promises_, [client](const auto& each) { return each.second.client == client; });
 }
 
 void CertaintyChecker::Look(uint32_t incarnation, const std::vector<cell::LockView>& locks) {
@@ -54,9 +52,8 @@ void CertaintyChecker::AfterStep(Time at, uint32_t client, const client::ClientV
   if (end <= at) return;
   for (const client::HeldLock& lock : *view.held) {
     const Promise promise{client, lock.mode, lock.permit, end, at};
-    if (promises_.insert_or_assign({lock.path, view.session, client::AtMaster(lock.handle)}, promise).second) {
-      Check(at, client, view.session, lock);
-    }
+    const bool is_new = promises_.insert_or_assign({lock.path, view.session, client::AtMaster(lock.handle)}, promise).second;
+    if (is_new) Check(at, client, view.session, lock);
     CheckHeld(at, client, view.session, lock);
   }
 }
@@ -76,7 +73,11 @@ void CertaintyChecker::Check(Time at, uint32_t client, SessionId session, const 
           {Subject::Client(client), Subject::Client(promise.client)},
           {{promise.made, Subject::Client(promise.client), "is certain of its lock until " + TimeText(end), lock.path}});
     }
-    other = end <= at ? promises_.erase(other) : std::next(other);
+    if (end <= at) {
+      other = promises_.erase(other);
+    } else {
+      ++other;
+    }
   }
 }
 

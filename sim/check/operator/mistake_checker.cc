@@ -89,7 +89,10 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
 
 void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   Seen& seen = Of(replica);
-  if (view.cell_id != 0 && std::exchange(seen.elected_late, false)) CheckOnlyCell(at, replica, view.cell_id);
+  if (view.cell_id != 0 && seen.elected_late) {
+    seen.elected_late = false;
+    CheckOnlyCell(at, replica, view.cell_id);
+  }
   seen.cell_now = view.cell_id;
   seen.commit = view.commit;
   if (view.ready && !seen.ready) {
@@ -102,7 +105,12 @@ void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::Server
                         absl::StrCat("r", replica.value(), " restarts after it stopped because of a stale directory"));
   }
   for (const CoreEvent& event : effects.events()) {
-    if (event.kind == CoreEvent::kBecameLeader) seen.empty ? Founded(at, replica) : Acted(at, replica, "leads");
+    if (event.kind != CoreEvent::kBecameLeader) continue;
+    if (seen.empty) {
+      Founded(at, replica);
+    } else {
+      Acted(at, replica, "leads");
+    }
   }
   if (view.ready) seen.empty = !view.log->last();
   if (greeting_ != nullptr) CheckRejection(at, replica, view, effects);

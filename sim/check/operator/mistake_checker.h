@@ -67,8 +67,8 @@ class MistakeChecker {
  private:
   struct Seen {
     Mistake mistake = Mistake::kNone;
-    bool stopped = false;         // it has halted as stale
-    bool elected_late = false;    // It was elected with an empty log while another had a cell, and has no cell id yet.
+    bool stopped = false;         // The replica has halted as stale.
+    bool elected_late = false;    // The replica won with an empty log while another had a cell, and has no cell id yet.
     std::vector<LogIndex> heard;  // by replica: what this boot was told that it holds, while that one had made no mistake
     // What it has learnt in this directory, if its disk was idle afterwards. It had the time to record that, so no crash clears it.
     bool knows_claim = false;
@@ -76,7 +76,7 @@ class MistakeChecker {
     // Of this boot.
     int batches = 0;  // at its disk
     bool disk_failed = false;
-    bool claimed = false;  // it has met a replica of a cell while it was empty
+    bool claimed = false;  // The replica has met a replica of a cell while it was empty.
     bool ready = false;
     Time booted_at = 0;
     bool may_found = true;
@@ -84,12 +84,12 @@ class MistakeChecker {
     uint64_t boot = 0;     // as its greetings name it
     LogIndex commit;
     LogIndex boot_last;    // of its log
-    uint64_t cell_id = 0;  // that it knew when it had recovered
+    uint64_t cell_id = 0;  // The cell that the replica knew when it had recovered.
     uint64_t cell_now = 0;  // evidence has to name the cell of its receiver [D-78]
-    bool empty = true;     // its log, before the present step
+    bool empty = true;     // Whether the log was empty before the present step.
     bool exposed = false;  // evidence has reached it
     bool met_cell = false;
-    std::set<ReplicaId> witnesses_greeted;  // their rejection is evidence, whatever it says
+    std::set<ReplicaId> witnesses_greeted;  // A rejection by one of these replicas is evidence, whatever it says.
   };
 
   Seen& Of(ReplicaId replica) { return seen_[replica.value() - 1]; }

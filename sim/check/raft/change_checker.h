@@ -42,7 +42,7 @@ class ChangeChecker {
     LogIndex configured_at;                 // of `members`
     std::map<uint32_t, LogIndex> learners;  // each with an entry that names it
     Time transferring_since = kNever;
-    Time stepped_at = 0;  // its latest step
+    Time stepped_at = 0;  // When the replica's latest step was.
   };
 
   LogIndex HeldBy(uint32_t id) const { return id >= 1 && id <= seen_.size() ? seen_[id - 1].held : LogIndex(); }

@@ -34,7 +34,8 @@ void ConfigurationChecker::AfterStep(Time at, ReplicaId replica, const replica::
   }
   if (!changed) return;
   auto last = seen.named.empty() ? committed_.upper_bound(log.base()) : seen.named.end();
-  if (seen.named.empty() && last == committed_.begin()) return;  // its log names none: it goes by what it was started with
+  // A replica whose log names no configuration goes by the one that it was started with.
+  if (seen.named.empty() && last == committed_.begin()) return;
   --last;
   reporter_->Judged("raft.configuration");
   if (last->second == Hash64(view.configuration->SerializeAsString())) return;

@@ -33,7 +33,16 @@ void TrafficChecker::Count(const v1::AppendRequest& append, Flow& flow) {
     flow.sent.clear();
   }
   uint64_t index = append.prev_index();
-  for (const std::string& entry : append.entries()) (flow.entries[++index]++ == 0 ? flow.needed : flow.repeated) += entry.size();
+  for (const std::string& entry : append.entries()) {
+    ++index;
+    auto& times_sent = flow.entries[index];
+    if (times_sent == 0) {
+      flow.needed += entry.size();
+    } else {
+      flow.repeated += entry.size();
+    }
+    ++times_sent;
+  }
 }
 
 void TrafficChecker::Count(const v1::SnapshotChunk& chunk, Flow& flow) {
@@ -54,7 +63,11 @@ void TrafficChecker::AfterStep(Time at, ReplicaId replica, const Effects& effect
     const auto* const chunk = message.As<v1::SnapshotChunk>();
     if (append == nullptr && (chunk == nullptr || chunk->term() == 0)) continue;  // without a term it is part of a backup
     Flow& flow = flows_[{replica, send.to, append != nullptr ? append->term() : chunk->term()}];
-    append != nullptr ? Count(*append, flow) : Count(*chunk, flow);
+    if (append != nullptr) {
+      Count(*append, flow);
+    } else {
+      Count(*chunk, flow);
+    }
     reporter_->Judged("liveness.traffic");
     if (flow.repeated <= kRepeatedFreely + flow.needed / 100 * kRepeatedPercentMax) continue;
     reporter_->Report("liveness.traffic", at,
