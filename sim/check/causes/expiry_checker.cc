@@ -1,22 +1,29 @@
 #include "sim/check/causes/expiry_checker.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <string_view>
 #include <variant>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
 #include "core/cell/cell.h"
+#include "sim/base/stream.h"
 #include "sim/check/causes/client_requests.h"
 
 namespace bramah::sim {
 namespace {
 
-constexpr Duration kExpiryLookEvery = 100 * kMillisecond;
-// A ZooKeeper handshake may wait for so long, and keeps its session meanwhile.
+// The checker scans all sessions no more often than this.
+constexpr Duration kExpiryScanEvery = 100 * kMillisecond;
+// A ZooKeeper handshake may wait this long for its response, and keeps its session meanwhile.
 constexpr Duration kResumptionMax = 10 * kSecond;
-// The handshake of each direction ends with the session; the timeout has the four bytes before those eight.
+
+// The head of a ZooKeeper handshake ends with a timeout in milliseconds and a session id, in both directions.
 constexpr size_t kZkRequestHeadBytes = 28;
 constexpr size_t kZkResponseHeadBytes = 20;
+constexpr size_t kZkHeadTimeoutBytes = 4;
+constexpr size_t kZkHeadSessionBytes = 8;
 
 uint64_t BigEndianOf(std::string_view bytes) {
   uint64_t number = 0;
@@ -24,12 +31,31 @@ uint64_t BigEndianOf(std::string_view bytes) {
   return number;
 }
 
+// Appends bytes of `data` until `head` has `size` bytes. Returns whether this call has completed the head.
+bool FillZkHead(std::string& head, size_t size, std::string_view data) {
+  if (head.size() == size) return false;
+  head.append(data.substr(0, size - head.size()));
+  return head.size() == size;
+}
+
+SessionId SessionInZkHead(std::string_view head) {
+  return SessionId(BigEndianOf(head.substr(head.size() - kZkHeadSessionBytes)));
+}
+
+Duration TimeoutInZkHead(std::string_view head) {
+  const size_t offset = head.size() - kZkHeadSessionBytes - kZkHeadTimeoutBytes;
+  return static_cast<Duration>(BigEndianOf(head.substr(offset, kZkHeadTimeoutBytes))) * kMillisecond;
+}
+
+// An idle master takes a step with each heartbeat. Only a gap between two steps that is longer than this shows a pause.
+Duration UsualStepGapMax(const CauseSettings& settings) { return settings.heartbeat * 3 / 2; }
+
 }  // namespace
 
 void ExpiryChecker::AfterStep(const ProcessStep& step) {
   const replica::ServerView& view = *step.server;
-  if (step.Has(CoreEvent::kMasterRecovering)) master_ = Mastership{.began = step.local, .stepped_at = step.local};
-  if (const auto* const segment = step.Received<v1::ZkSegment>()) NoteSegment(step, step.received.conn, *segment, false);
+  if (step.Has(CoreEvent::kMasterRecovering)) master_ = Mastership{.began = step.local, .last_step_at = step.local};
+  if (const auto* const segment = step.Received<v1::ZkSegment>()) NoteReceivedSegment(step, *segment);
   if (master_.has_value()) {
     master_->lease_max = std::max(master_->lease_max, view.lease_max);
     NoteWaits(step);
@@ -38,173 +64,255 @@ void ExpiryChecker::AfterStep(const ProcessStep& step) {
                        [&](const CoreEvent& event) { NoteEvent(step, event); });
   }
   if (view.phase == replica::Phase::kNone) master_.reset();
-  // Timers fire in order, so whatever was due by the mark has had its turn.
-  const auto* const timer = std::get_if<TimerFired>(&step.input);
-  if (master_.has_value() && (step.local == master_->began || (timer != nullptr && step.local - timer->late > master_->mark))) {
-    for (const SessionId id : view.cell->AllSessions()) CheckNotLate(step, id, Of(step, id));
-    master_->mark = step.local + kExpiryLookEvery;
+  if (master_.has_value() && IsScanDue(step)) {
+    for (const SessionId id : view.cell->AllSessions()) CheckNotLate(step, id, UpdatedSession(step, id));
+    master_->next_scan = step.local + kExpiryScanEvery;
   }
   busy_ = false;
 }
 
-ExpiryChecker::Session& ExpiryChecker::Of(const ProcessStep& step, SessionId id) {
+// Timers fire in order. Once a timer that was due after `next_scan` has fired, the master has had its turn for all that was due
+// by then. The scan at the beginning of the mastership records the inherited sessions.
+bool ExpiryChecker::IsScanDue(const ProcessStep& step) const {
+  if (step.local == master_->began) return true;
+  const auto* const timer = std::get_if<TimerFired>(&step.input);
+  return timer != nullptr && step.local - timer->late > master_->next_scan;
+}
+
+ExpiryChecker::Session& ExpiryChecker::UpdatedSession(const ProcessStep& step, SessionId id) {
   const cell::Cell& cell = *step.server->cell;
   Session& session = master_->sessions[id];
-  if (session.earliest == kBeforeAll) {
-    session.earliest = master_->began;
-    session.latest = step.local;
+  const bool is_new = session.earliest_start == kBeforeAll;
+  if (is_new) {
+    session.earliest_start = master_->began;
+    session.latest_start = step.local;
   }
+
   if (const auto* const native = cell.FindSession(id)) {
-    session.shortest = native->lease() != 0 ? native->lease() : settings_->lease;
-    session.longest = native->lease() != 0 ? native->lease() : master_->lease_max;
-  } else if (const auto* const other = cell.zookeeper() == nullptr ? nullptr : cell.zookeeper()->sessions().Find(id)) {
-    const Duration timeout = other->timeout_ms * kMillisecond;
-    session.shortest = std::exchange(session.zookeeper, true) ? std::min(session.shortest, timeout) : timeout;
-    session.longest = std::max(session.longest, timeout);
-    if (other->evicted && !std::exchange(session.ordered, true)) session.due_from = step.local;
+    const bool chose_its_lease = native->lease() != 0;
+    session.shortest_lease = chose_its_lease ? native->lease() : settings_->lease;
+    session.longest_lease = chose_its_lease ? native->lease() : master_->lease_max;
+    return session;
+  }
+
+  const auto* const zk_session = cell.zookeeper() == nullptr ? nullptr : cell.zookeeper()->sessions().Find(id);
+  if (zk_session == nullptr) return session;
+  // A ZooKeeper client may change its timeout when it reconnects.
+  const Duration timeout = zk_session->timeout_ms * kMillisecond;
+  session.shortest_lease = session.zookeeper ? std::min(session.shortest_lease, timeout) : timeout;
+  session.longest_lease = std::max(session.longest_lease, timeout);
+  session.zookeeper = true;
+  if (zk_session->evicted && !session.end_ordered) {
+    session.end_ordered = true;
+    session.due_from = step.local;
   }
   return session;
 }
 
-// An idle master takes a step with each heartbeat.
+// ---- The step's input.
+
 void ExpiryChecker::NoteWaits(const ProcessStep& step) {
   const auto note = [&](Duration wait, ConnId proxy) {
     if (wait >= TimerFired::kLateMin) master_->waits.push_back({step.local - wait, step.local, proxy});
   };
-  const Duration still = step.local - std::exchange(master_->stepped_at, step.local);
-  if (still > settings_->heartbeat * 3 / 2) note(still, ConnId());
-  if (still > settings_->overload_credit_max) master_->zookeeper_from = std::max(master_->zookeeper_from, step.local);
+  const Duration gap = step.local - master_->last_step_at;
+  master_->last_step_at = step.local;
+  if (gap > UsualStepGapMax(*settings_)) note(gap, ConnId());
+  // A pause that is longer than any credit starts the timeouts of ZooKeeper's sessions anew [L13].
+  if (gap > settings_->overload_credit_max) master_->zookeeper_start = std::max(master_->zookeeper_start, step.local);
   if (const auto* const timer = std::get_if<TimerFired>(&step.input)) note(timer->late, ConnId());
-  // proxy.dead_client_ends compares this report with what the world has seen of the proxy.
+  // The checker trusts a proxy's report. proxy.dead_client_ends compares it with what the world has seen of the proxy.
   const auto* const relay = step.Received<v1::Relay>();
   if (relay != nullptr && step.local > master_->began) note(relay->renewal().waited_ns(), step.received.conn);
-  if (busy_) master_->zk_crowd_at = step.local;
+  // A busy master may have been sending a burst of events, during which it serves no ZooKeeper request [L13].
+  if (busy_) master_->zookeeper_late_return = step.local;
 }
 
 void ExpiryChecker::NoteInput(const ProcessStep& step) {
   const auto* const relay = step.Received<v1::Relay>();
-  const auto* const up = std::get_if<ConnUp>(&step.input);
-  const v1::Hello* const hello = relay != nullptr ? &relay->open() : up != nullptr ? up->peer : nullptr;
-  if (hello != nullptr && hello->session() != 0) {
-    const Session& session = Of(step, SessionId(hello->session()));
-    if (session.shortest != 0 && step.local - session.earliest >= session.shortest * 5 / 6) master_->crowd_at = step.local;
-  }
-  if (const auto* const down = std::get_if<ConnDown>(&step.input)) {
+  if (relay != nullptr) {
+    NoteReconnect(step, relay->open());
+    NoteEndOfParking(step, *relay);
+  } else if (const auto* const up = std::get_if<ConnUp>(&step.input)) {
+    if (up->peer != nullptr) NoteReconnect(step, *up->peer);
+  } else if (const auto* const down = std::get_if<ConnDown>(&step.input)) {
+    // A held KeepAlive ends with its connection, and cannot renew the lease later.
     for (auto& [id, session] : master_->sessions) {
-      if (session.asked_by == down->conn) session.latest = std::min(session.latest, step.local);
+      if (session.keep_alive_conn == down->conn) session.latest_start = std::min(session.latest_start, step.local);
     }
   }
-  if (relay != nullptr && master_->parkings.contains(relay->lapsed())) {
-    Session& session = Of(step, master_->parkings.at(relay->lapsed()).first);
-    if (session.parking == relay->lapsed()) session.parking = 0;
+  NoteClientMessage(step, /*through_proxy=*/relay != nullptr);
+}
+
+// The master may take a session that returns in the last sixth of its lease for the sign of a queue [L13].
+void ExpiryChecker::NoteReconnect(const ProcessStep& step, const v1::Hello& hello) {
+  if (hello.session() == 0) return;
+  const Session& session = UpdatedSession(step, SessionId(hello.session()));
+  if (session.shortest_lease == 0) return;
+  const bool may_be_late = step.local - session.earliest_start >= session.shortest_lease * 5 / 6;
+  if (may_be_late) master_->native_late_return = step.local;
+}
+
+// A proxy ends a parking by reporting its lapse, or by closing the client's channel [L11].
+void ExpiryChecker::NoteEndOfParking(const ProcessStep& step, const v1::Relay& relay) {
+  if (const auto lapsed = master_->parkings.find(relay.lapsed()); lapsed != master_->parkings.end()) {
+    Session& session = UpdatedSession(step, lapsed->second.session);
+    if (session.parking == relay.lapsed()) session.parking = 0;
     session.due_from = step.local;
   }
-  if (relay != nullptr && relay->close()) {
-    for (auto& [id, session] : master_->sessions) {
-      const bool parked_there = session.parking != 0 && master_->parkings.at(session.parking).second == step.received.conn;
-      if (!parked_there || session.channel != relay->channel()) continue;
-      session.parking = 0;
-      session.latest = std::max(session.latest, master_->park_renewed[step.received.conn]);
-    }
+  if (!relay.close()) return;
+  const ConnId proxy = step.received.conn;
+  for (auto& [id, session] : master_->sessions) {
+    const bool parked_there = session.parking != 0 && master_->parkings.at(session.parking).proxy == proxy;
+    if (!parked_there || session.channel != relay.channel()) continue;
+    session.parking = 0;
+    session.latest_start = std::max(session.latest_start, master_->park_renewed_at[proxy]);
   }
+}
+
+void ExpiryChecker::NoteClientMessage(const ProcessStep& step, bool through_proxy) {
   const Message message = Unwrapped(step.received.message);
   const auto* const keep_alive = message.As<v1::KeepAlive>();
   const auto* const request = message.As<v1::Request>();
   if (keep_alive == nullptr && request == nullptr) return;
-  Session& session = Of(step, SessionId(keep_alive != nullptr ? keep_alive->session() : request->command().session()));
-  session.way = session.way.value_or(step.received.conn) == step.received.conn ? step.received.conn : ConnId();
-  session.proxied = session.proxied || relay != nullptr;
+
+  const ConnId conn = step.received.conn;
+  Session& session =
+      UpdatedSession(step, SessionId(keep_alive != nullptr ? keep_alive->session() : request->command().session()));
+  const bool used_another_conn = session.only_conn.has_value() && *session.only_conn != conn;
+  session.only_conn = used_another_conn ? ConnId() : conn;
+  if (through_proxy) session.proxied = true;
   if (keep_alive == nullptr || session.closing) return;
-  session.latest = step.local + session.longest;  // A KeepAlive may renew the lease for as long as it is held.
-  session.asked_by = step.received.conn;
+  // The master may hold the KeepAlive for up to a lease, and renew the lease only then.
+  session.latest_start = step.local + session.longest_lease;
+  session.keep_alive_conn = conn;
 }
+
+// ---- The step's effects.
 
 void ExpiryChecker::NoteSent(const ProcessStep& step, const Transmission& sent) {
-  if (const auto* const segment = sent.As<v1::ZkSegment>()) return NoteSegment(step, sent.conn, *segment, true);
-  const auto* const relay = sent.As<v1::Relay>();
-  if (relay != nullptr && relay->renewal().lease_ns() > 0) master_->park_renewed[sent.conn] = step.local;
-  if (relay != nullptr && master_->parkings.contains(relay->recalled())) {
-    const auto [id, proxy] = master_->parkings.at(relay->recalled());  // The proxy's connection may be gone.
-    Session& session = Of(step, id);
-    session.latest = std::max(session.latest, master_->park_renewed[proxy]);
-    if (session.parking == relay->recalled()) session.parking = 0;
-  }
+  if (const auto* const segment = sent.As<v1::ZkSegment>()) return NoteSentSegment(step, sent.conn, *segment);
+  if (const auto* const relay = sent.As<v1::Relay>()) NoteSentToProxy(step, sent.conn, *relay);
   const Message message = Unwrapped(sent.message);
   if (const auto* const created = message.As<v1::CreateSessionReply>()) {
-    Session& session = Of(step, SessionId(created->session()));
-    if (!session.closing) session.latest = std::max(session.latest, step.local);
+    Session& session = UpdatedSession(step, SessionId(created->session()));
+    if (!session.closing) session.latest_start = std::max(session.latest_start, step.local);
   }
   const auto* const reply = message.As<v1::KeepAliveReply>();
-  if (reply == nullptr || reply->code() != v1::OK) return;
-  Session& session = Of(step, SessionId(reply->session()));
-  session.latest = step.local;
-  if (reply->lease_ns() > 0) session.earliest = std::max(session.earliest, step.local + reply->lease_ns() - session.shortest);
-  session.direct = session.direct || relay == nullptr;
-  session.parking = reply->parking();
+  if (reply != nullptr && reply->code() == v1::OK) NoteRenewal(step, sent, *reply);
+}
+
+// A recalled session keeps the end of its proxy's latest park lease [L11].
+void ExpiryChecker::NoteSentToProxy(const ProcessStep& step, ConnId proxy, const v1::Relay& relay) {
+  if (relay.renewal().lease_ns() > 0) master_->park_renewed_at[proxy] = step.local;
+  const auto recalled = master_->parkings.find(relay.recalled());
+  if (recalled == master_->parkings.end()) return;
+  // The parking names the proxy, because its connection may be gone and then differs from `proxy`.
+  const Parking& parking = recalled->second;
+  Session& session = UpdatedSession(step, parking.session);
+  session.latest_start = std::max(session.latest_start, master_->park_renewed_at[parking.proxy]);
+  if (session.parking == relay.recalled()) session.parking = 0;
+}
+
+void ExpiryChecker::NoteRenewal(const ProcessStep& step, const Transmission& sent, const v1::KeepAliveReply& reply) {
+  const auto* const relay = sent.As<v1::Relay>();
+  const SessionId id(reply.session());
+  Session& session = UpdatedSession(step, id);
+  session.latest_start = step.local;
+  if (reply.lease_ns() > 0) {
+    // CheckNotEarly adds the shortest lease again, and so arrives at the end that the master has promised.
+    const Time promised_end = step.local + reply.lease_ns();
+    session.earliest_start = std::max(session.earliest_start, promised_end - session.shortest_lease);
+  }
+  if (relay == nullptr) session.renewed_directly = true;
+  session.parking = reply.parking();
   session.channel = relay == nullptr ? 0 : relay->channel();
-  if (session.parking != 0) master_->parkings[session.parking] = {SessionId(reply->session()), sent.conn};
-}
-
-// The replica has dialled the odd connections, on which it relays for its own clients.
-void ExpiryChecker::NoteSegment(const ProcessStep& step, ConnId conn, const v1::ZkSegment& segment, bool sent) {
-  if (conn.value() % 2 == 1 || (sent && segment.data().empty())) return;
-  Stream& stream = streams_[{conn, segment.stream()}];
-  stream.active_at = step.local;
-  std::string& head = sent ? stream.response : stream.request;
-  const size_t size = sent ? kZkResponseHeadBytes : kZkRequestHeadBytes;
-  if (head.size() < size && head.append(segment.data(), 0, size - head.size()).size() == size) {
-    stream.session = SessionId(BigEndianOf(head.substr(size - 8)));
-    (sent ? stream.granted : stream.asked) = static_cast<Duration>(BigEndianOf(head.substr(size - 12, 4))) * kMillisecond;
-    if (!sent && stream.session && master_.has_value()) {
-      Session& session = Of(step, stream.session);
-      FollowStreams(stream.session, session);
-      if (session.zookeeper && step.local - session.earliest >= session.shortest * 3 / 5) master_->zk_crowd_at = step.local;
-    }
-  }
-  if (!sent && !segment.data().empty()) stream.received_at = step.local;
-  if (sent && head.size() == size) stream.answered_upto = stream.received_at;
-}
-
-void ExpiryChecker::FollowStreams(SessionId id, Session& session) const {
-  for (const auto& [key, stream] : streams_) {
-    if (stream.session != id) continue;
-    session.earliest = std::max(session.earliest, stream.answered_upto);
-    session.shortest = std::min(session.shortest, stream.granted);
-    session.latest = std::max(session.latest, stream.active_at);
-    session.longest = std::max(session.longest, stream.asked);
-  }
+  if (session.parking != 0) master_->parkings[session.parking] = {id, sent.conn};
 }
 
 void ExpiryChecker::NoteEvent(const ProcessStep& step, const CoreEvent& event) {
-  if (event.kind == CoreEvent::kMasterServing)
-    master_->zookeeper_from = step.local + 2 * step.server->configuration->election_min_ns();
-  const bool resumed = event.kind == CoreEvent::kApplied && event.command == v1::ZOOKEEPER && !event.seq;
-  if (resumed) Of(step, event.session).latest = step.local;
-  if (event.kind != CoreEvent::kSessionClosing) return;
-  Session& session = Of(step, event.session);
-  session.closing = true;
-  session.ordered = event.reason != v1::END_NO_KEEPALIVE && event.reason != v1::END_UNACKNOWLEDGED;
-  session.latest = std::min(session.latest, step.local);
-  session.due_from = step.local;
-  if (!session.ordered) CheckNotEarly(step, event.session, session);
+  if (event.kind == CoreEvent::kMasterServing) {
+    // The master adds a margin to the inherited ZooKeeper sessions, in which its predecessor may still have been sending [L9].
+    master_->zookeeper_start = step.local + 2 * step.server->configuration->election_min_ns();
+  } else if (event.kind == CoreEvent::kApplied) {
+    // The entry of a ZooKeeper handshake has no sequence number. It starts the session's timeout anew.
+    const bool may_resume = event.command == v1::ZOOKEEPER && !event.seq;
+    if (may_resume) UpdatedSession(step, event.session).latest_start = step.local;
+  } else if (event.kind == CoreEvent::kSessionClosing) {
+    Session& session = UpdatedSession(step, event.session);
+    session.closing = true;
+    session.end_ordered = event.reason != v1::END_NO_KEEPALIVE && event.reason != v1::END_UNACKNOWLEDGED;
+    session.latest_start = std::min(session.latest_start, step.local);
+    session.due_from = step.local;
+    if (!session.end_ordered) CheckNotEarly(step, event.session, session);
+  }
 }
 
-Duration ExpiryChecker::LongestSince(Time since, std::optional<ConnId> way) const {
+// ---- ZooKeeper's clients.
+
+// On a connection that it has dialled, the replica only relays for its own clients.
+void ExpiryChecker::NoteReceivedSegment(const ProcessStep& step, const v1::ZkSegment& segment) {
+  if (IsDialled(step.received.conn)) return;
+  Stream& stream = streams_[{step.received.conn, segment.stream()}];
+  stream.active_at = step.local;
+  const bool completed = FillZkHead(stream.request_head, kZkRequestHeadBytes, segment.data());
+  if (completed) NoteHandshake(step, stream);
+  if (!segment.data().empty()) stream.received_at = step.local;
+}
+
+void ExpiryChecker::NoteHandshake(const ProcessStep& step, Stream& stream) {
+  stream.session = SessionInZkHead(stream.request_head);
+  stream.asked_timeout = TimeoutInZkHead(stream.request_head);
+  if (!stream.session || !master_.has_value()) return;
+  Session& session = UpdatedSession(step, stream.session);
+  UpdateFromStreams(stream.session, session);
+  // The last two fifths of the timeout include the sixth in which the master takes a return for late [L13].
+  const bool may_be_late = session.zookeeper && step.local - session.earliest_start >= session.shortest_lease * 3 / 5;
+  if (may_be_late) master_->zookeeper_late_return = step.local;
+}
+
+void ExpiryChecker::NoteSentSegment(const ProcessStep& step, ConnId conn, const v1::ZkSegment& segment) {
+  if (IsDialled(conn) || segment.data().empty()) return;
+  Stream& stream = streams_[{conn, segment.stream()}];
+  stream.active_at = step.local;
+  const bool completed = FillZkHead(stream.response_head, kZkResponseHeadBytes, segment.data());
+  if (completed) {
+    stream.session = SessionInZkHead(stream.response_head);
+    stream.granted_timeout = TimeoutInZkHead(stream.response_head);
+  }
+  if (stream.response_head.size() == kZkResponseHeadBytes) stream.answered_upto = stream.received_at;
+}
+
+void ExpiryChecker::UpdateFromStreams(SessionId id, Session& session) const {
+  for (const auto& [key, stream] : streams_) {
+    if (stream.session != id) continue;
+    session.earliest_start = std::max(session.earliest_start, stream.answered_upto);
+    session.shortest_lease = std::min(session.shortest_lease, stream.granted_timeout);
+    session.latest_start = std::max(session.latest_start, stream.active_at);
+    session.longest_lease = std::max(session.longest_lease, stream.asked_timeout);
+  }
+}
+
+// ---- The bounds.
+
+Duration ExpiryChecker::LongestWaitSince(Time since, std::optional<ConnId> proxy) const {
   Duration longest = 0;
   for (auto wait = master_->waits.rbegin(); wait != master_->waits.rend() && wait->to > since; ++wait) {
-    if (!wait->proxy || way.value_or(wait->proxy) == wait->proxy)
-      longest = std::max(longest, wait->to - std::max(wait->from, since));
+    const bool counts = !wait->proxy || !proxy.has_value() || *proxy == wait->proxy;
+    if (counts) longest = std::max(longest, wait->to - std::max(wait->from, since));
   }
   return std::min(longest, settings_->overload_credit_max);
 }
 
-// A late return stands for a wait of unknown length. A pause of up to one and a half heartbeats is not in the record.
 Duration ExpiryChecker::CreditOf(const Session& session, Time since) const {
-  if (!master_.has_value() || session.ordered) return 0;
-  const bool may_queue = !session.zookeeper && (session.proxied || !session.direct);
-  const Duration seen = LongestSince(since, may_queue ? std::nullopt : std::optional(ConnId()));
-  const Duration unseen = (session.zookeeper ? master_->zk_crowd_at : master_->crowd_at) - since;
-  return std::min(std::max({seen, unseen, settings_->heartbeat * 3 / 2}) + kMillisecond, settings_->overload_credit_max);
+  if (!master_.has_value() || session.end_ordered) return 0;
+  const bool may_wait_at_proxy = !session.zookeeper && (session.proxied || !session.renewed_directly);
+  const Duration recorded = may_wait_at_proxy ? LongestWaitSince(since, std::nullopt) : LongestWaitSince(since, ConnId());
+  // A late return stands for a wait of unknown length, which may reach back to the beginning of the lease.
+  const Time late_return = session.zookeeper ? master_->zookeeper_late_return : master_->native_late_return;
+  // A pause that is no longer than the usual gap between two steps is not in the record.
+  const Duration longest = std::max({recorded, late_return - since, UsualStepGapMax(*settings_)});
+  return std::min(longest + kMillisecond, settings_->overload_credit_max);
 }
 
 Duration ExpiryChecker::ZooKeeperCreditSince(Time since) const {
@@ -213,41 +321,59 @@ Duration ExpiryChecker::ZooKeeperCreditSince(Time since) const {
   return CreditOf(session, since);
 }
 
+Time ExpiryChecker::LatestStartOf(SessionId id, const Session& session) const {
+  Time start = std::max(session.latest_start, session.zookeeper ? master_->zookeeper_start : kBeforeAll);
+  if (session.parking != 0) {
+    const auto renewed = master_->park_renewed_at.find(master_->parkings.at(session.parking).proxy);
+    if (renewed != master_->park_renewed_at.end()) start = std::max(start, renewed->second);
+  }
+  for (const auto& [key, stream] : streams_) {
+    const bool handshake_waits = stream.session == id && stream.response_head.empty();
+    if (handshake_waits) start = std::max(start, stream.active_at + kResumptionMax);
+  }
+  return start;
+}
+
+bool ExpiryChecker::IsIdle(const replica::ServerView& view) const {
+  const bool writes = view.applied != view.log->last() || view.held_since != kNever;
+  return view.phase == replica::Phase::kServing && !writes && !view.hands_over && !busy_;
+}
+
+// ---- The rules.
+
 void ExpiryChecker::CheckNotEarly(const ProcessStep& step, SessionId id, Session& session) const {
-  if (session.zookeeper) FollowStreams(id, session);
-  const Duration wait = LongestSince(session.earliest, session.zookeeper ? ConnId() : session.way);
+  if (session.zookeeper) UpdateFromStreams(id, session);
+  // A native session that the master has not heard from may be queueing at any proxy [L13].
+  const Duration wait = LongestWaitSince(session.earliest_start, session.zookeeper ? ConnId() : session.only_conn);
   step.Judged("session.dead_ends");
   step.Judged("cause.session");
-  if (wait == 0 || step.local >= session.earliest + session.shortest + wait) return;
+  if (wait == 0 || step.local >= session.earliest_start + session.shortest_lease + wait) return;
   step.Report("cause.session", absl::StrCat("charges a wait of ", TimeText(wait), " to the lease of ", SessionText(id)));
 }
 
 void ExpiryChecker::CheckNotLate(const ProcessStep& step, SessionId id, Session& session) const {
-  const replica::ServerView& view = *step.server;
-  const Time mark = master_->mark;
-  if (session.latest + session.longest >= mark || session.due_from + kExpiryLookEvery >= mark) return;
-  if (session.zookeeper) FollowStreams(id, session);
-  Time began = std::max(session.latest, session.zookeeper ? master_->zookeeper_from : kBeforeAll);
-  const auto park = session.parking == 0 ? master_->park_renewed.end()
-                                         : master_->park_renewed.find(master_->parkings.at(session.parking).second);
-  if (park != master_->park_renewed.end()) began = std::max(began, park->second);
-  for (const auto& [key, stream] : streams_) {
-    if (stream.session == id && stream.response.empty()) began = std::max(began, stream.active_at + kResumptionMax);
-  }
-  if (began >= mark - session.longest) return;
-  const Duration credit = CreditOf(session, began);
-  const bool overdue = began + session.longest + credit < mark;
-  const bool idle = view.phase == replica::Phase::kServing && view.applied == view.log->last() && view.held_since == kNever &&
-                    !view.hands_over && !busy_;
-  if (overdue && !idle && (session.closing || session.zookeeper))
+  const Time checked_upto = master_->next_scan;
+  if (session.latest_start + session.longest_lease >= checked_upto) return;
+  if (session.due_from + kExpiryScanEvery >= checked_upto) return;
+  if (session.zookeeper) UpdateFromStreams(id, session);
+  const Time start = LatestStartOf(id, session);
+  if (start >= checked_upto - session.longest_lease)
+    return;  // `start` may be kNever, so nothing is added to it before this test.
+
+  const Duration credit = CreditOf(session, start);
+  const Time deadline = start + session.longest_lease + credit;
+  const bool overdue = deadline < checked_upto;
+  if (overdue && (session.closing || session.zookeeper) && !IsIdle(*step.server)) {
     return step.NotJudged("session.dead_ends", "the entry that ends the session may wait for other work of the master");
+  }
   step.Judged("session.dead_ends");
   if (!overdue) {
-    session.due_from = began + session.longest + credit - kExpiryLookEvery;  // Credit never shrinks.
+    // Credit never shrinks, so the scans may skip the session until this deadline.
+    session.due_from = deadline - kExpiryScanEvery;
     return;
   }
-  step.Report("session.dead_ends", absl::StrCat("keeps ", SessionText(id), " for ", TimeText(step.local - began),
-                                                " without a sign of life; its lease is ", TimeText(session.longest),
+  step.Report("session.dead_ends", absl::StrCat("keeps ", SessionText(id), " for ", TimeText(step.local - start),
+                                                " without a sign of life; its lease is ", TimeText(session.longest_lease),
                                                 ", and waits explain ", TimeText(credit)));
 }
 
