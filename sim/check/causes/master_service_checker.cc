@@ -1,7 +1,7 @@
 #include "sim/check/causes/master_service_checker.h"
 
 #include <algorithm>
-#include <utility>
+#include <optional>
 #include <variant>
 
 #include "core/base/time_text.h"
@@ -9,96 +9,120 @@
 #include "sim/check/causes/client_requests.h"
 
 namespace bramah::sim {
+namespace {
+
+bool HoldsKeepAliveOf(const replica::ServerView& view, uint64_t session) {
+  const std::optional<replica::LeaseView> lease = view.LeaseOf(SessionId(session));
+  return lease.has_value() && lease->keepalive_held;
+}
+
+}  // namespace
 
 void MasterServiceChecker::AfterStep(const ProcessStep& step) {
   const replica::ServerView& view = *step.server;
-  overdue_ = step.local > news_due_;
+  timer_overdue_ = step.local > timer_due_;
   FollowRequests(step);
   FollowTimer(step);
-  view.phase == replica::Phase::kNone ? removals_.clear() : FollowRemovals(step);
+  if (view.phase == replica::Phase::kNone) {
+    removals_.clear();
+  } else {
+    FollowRemovals(step);
+  }
+
+  // The rules apply only if the master served with a leader lease when the step began, and still serves.
+  const bool served = step.local < serves_until_;
   const bool serves = view.phase == replica::Phase::kServing && !view.hands_over;
-  const Time before = std::exchange(serves_until_, serves ? view.authority_until : INT64_MIN);
-  if (!serves || step.local >= before) {
-    cachers_.clear();
-    askers_.clear();
+  serves_until_ = serves ? view.authority_until : INT64_MIN;
+  if (!served || !serves) {
+    renewals_.clear();
+    held_keep_alives_.clear();
     return;
   }
+
   CheckRedirects(step);
-  CheckRepetitions(step);
-  FollowCachers(step);
-  if (settings_->client_cache) CheckCaching(step);
-  if (view.held_since != kNever) CheckHeldWrite(step);
-  if (view.held_since != kNever) CheckCacheWait(step);
-  writing_ = view.held_since != kNever || view.applied != view.log->last();
-}
-
-void MasterServiceChecker::FollowTimer(const ProcessStep& step) {
-  const auto* const fired = std::get_if<TimerFired>(&step.input);
-  if (fired != nullptr && fired->timer == TimerId::kSessions) news_due_ = kNever;
-  for (const Effects::Ref ref : step.effects.ops()) {
-    const bool arms = ref.op == Effects::Op::kArm;
-    if ((arms || ref.op == Effects::Op::kCancel) && step.effects.timer(ref).timer == TimerId::kSessions)
-      news_due_ = arms ? step.effects.timer(ref).at : kNever;
+  CheckRepeatedKeepAlives(step);
+  FollowRenewals(step);
+  if (settings_->client_cache) {
+    if (const auto* const ping = step.Received<v1::Ping>()) CheckCacheLease(step, *ping);
+    if (const auto* const request = step.Received<v1::Request>()) CheckCacheableRead(step, *request);
   }
-}
-
-MasterServiceChecker::RequestKey MasterServiceChecker::KeyOf(const ProcessStep& step, const v1::Request& request) {
-  return {std::get<Deliver>(step.input).conn, request.command().session(), request.id()};
+  const bool holds_write = view.held_since != kNever;
+  if (holds_write) {
+    CheckHeldWrite(step);
+    CheckWriteWait(step);
+  }
+  writing_ = holds_write || view.applied != view.log->last();
 }
 
 void MasterServiceChecker::FollowRequests(const ProcessStep& step) {
   const auto* const request = step.Received<v1::Request>();
   if (request != nullptr && settings_->request_rate != 0) first_epochs_.try_emplace(KeyOf(step, *request), request->epoch());
-  if (const auto* const alive = step.Received<v1::KeepAlive>()) {
-    uint64_t& newest = newest_nonces_[alive->session()];
-    newest = std::max(newest, alive->nonce());
+  if (const auto* const keep_alive = step.Received<v1::KeepAlive>()) {
+    uint64_t& newest = newest_nonces_[keep_alive->session()];
+    newest = std::max(newest, keep_alive->nonce());
   }
+}
+
+void MasterServiceChecker::FollowTimer(const ProcessStep& step) {
+  const auto* const fired = std::get_if<TimerFired>(&step.input);
+  if (fired != nullptr && fired->timer == TimerId::kSessions) timer_due_ = kNever;
+  for (const Effects::Ref ref : step.effects.ops()) {
+    if (ref.op != Effects::Op::kArm && ref.op != Effects::Op::kCancel) continue;
+    if (step.effects.timer(ref).timer != TimerId::kSessions) continue;
+    timer_due_ = ref.op == Effects::Op::kArm ? step.effects.timer(ref).at : kNever;
+  }
+}
+
+// ---- cause.refusal
+
+MasterServiceChecker::RequestKey MasterServiceChecker::KeyOf(const ProcessStep& step, const v1::Request& request) {
+  return {step.received.conn, request.command().session(), request.id()};
 }
 
 void MasterServiceChecker::CheckRedirects(const ProcessStep& step) const {
-  const auto check = [&](ConnId conn, uint64_t epoch, v1::Code code) {
-    if (conn != std::get<Deliver>(step.input).conn || epoch != step.server->epoch.value()) return;
-    if (code != v1::NOT_MASTER && code != v1::WRONG_EPOCH) return;
-    step.Report("cause.refusal", "responds " + v1::Code_Name(code) + ", although it is the master of that epoch");
-  };
   if (const auto* const request = step.Received<v1::Request>()) {
     step.ForEachSent<v1::Reply>([&](ConnId to, const v1::Reply& reply) {
-      if (settings_->request_rate == 0) return check(to, request->epoch(), reply.outcome().code());
-      if (reply.id() != request->id() || reply.session() != request->command().session()) return;
-      if (first_epochs_.at(KeyOf(step, *request)) == request->epoch()) return check(to, request->epoch(), reply.outcome().code());
-      step.NotJudged("cause.refusal", "a copy of the request for another epoch may have waited for the rate limit");
+      // Under a rate limit, the step may also answer requests that were delayed.
+      if (settings_->request_rate != 0) {
+        if (reply.id() != request->id() || reply.session() != request->command().session()) return;
+        if (first_epochs_.at(KeyOf(step, *request)) != request->epoch()) {
+          return step.NotJudged("cause.refusal", "a copy of the request for another epoch may have waited for the rate limit");
+        }
+      }
+      CheckNotRedirected(step, to, request->epoch(), reply.outcome().code());
     });
-  } else if (const auto* const alive = step.Received<v1::KeepAlive>()) {
-    step.ForEachSent<v1::KeepAliveReply>([&](ConnId to, const auto& reply) { check(to, alive->epoch(), reply.code()); });
+  } else if (const auto* const keep_alive = step.Received<v1::KeepAlive>()) {
+    step.ForEachSent<v1::KeepAliveReply>(
+        [&](ConnId to, const v1::KeepAliveReply& reply) { CheckNotRedirected(step, to, keep_alive->epoch(), reply.code()); });
   }
 }
 
-// While the leader lease lasts, a round is confirmed within two election timeouts. The proof may need the round after the next.
-void MasterServiceChecker::CheckRepetitions(const ProcessStep& step) {
-  const replica::ServerView& view = *step.server;
-  const auto is_held = [&view](uint64_t id) { return view.LeaseOf(SessionId(id)).value_or(replica::LeaseView()).keepalive_held; };
-  if (const auto* const alive = step.Received<v1::KeepAlive>(); alive != nullptr && is_held(alive->session())) {
-    const ConnId conn = step.received.conn;
-    Asker& asker = askers_[alive->session()];
-    if (alive->nonce() < newest_nonces_.at(alive->session())) {
-      step.NotJudged("cause.session", "a later KeepAlive of the session has overtaken this one");
-    } else if (alive->nonce() > asker.nonce) {
-      asker = {conn, alive->nonce()};
-    } else if (alive->nonce() == asker.nonce && conn >= asker.conn) {
-      asker = {conn, asker.nonce, conn == asker.conn ? std::min(asker.repeated_at, step.local) : step.local};
-    }
-  }
+void MasterServiceChecker::CheckNotRedirected(const ProcessStep& step, ConnId to, uint64_t epoch, v1::Code code) {
+  if (to != step.received.conn || epoch != step.server->epoch.value()) return;
+  if (code != v1::NOT_MASTER && code != v1::WRONG_EPOCH) return;
+  step.Report("cause.refusal", "responds " + v1::Code_Name(code) + ", although it is the master of that epoch");
+}
+
+// ---- cause.session
+
+void MasterServiceChecker::CheckRepeatedKeepAlives(const ProcessStep& step) {
+  const auto* const keep_alive = step.Received<v1::KeepAlive>();
+  if (keep_alive != nullptr && HoldsKeepAliveOf(*step.server, keep_alive->session())) NoteHeldKeepAlive(step, *keep_alive);
   step.ForEachSent<v1::KeepAliveReply>([&](ConnId, const v1::KeepAliveReply& reply) {
-    const auto asker = askers_.find(reply.session());
-    if (asker == askers_.end()) return;
-    if (asker->second.repeated_at != kNever) step.Judged("cause.session");
-    askers_.erase(asker);
+    const auto held = held_keep_alives_.find(reply.session());
+    if (held == held_keep_alives_.end()) return;
+    if (held->second.repeated_at != kNever) step.Judged("cause.session");
+    held_keep_alives_.erase(held);
   });
+
   if (!std::holds_alternative<TimerFired>(step.input)) return;
-  for (auto& [session, asker] : askers_) {
-    if (asker.repeated_at >= step.local - 4 * settings_->election_min) continue;
-    asker.repeated_at = kNever;
-    if (!is_held(session)) {
+  // The response needs a round that a majority has confirmed. While the leader lease lasts, a round is confirmed within two
+  // election timeouts, and the response may need the round after the next.
+  const Duration allowed = 4 * settings_->election_min;
+  for (auto& [session, held] : held_keep_alives_) {
+    if (held.repeated_at >= step.local - allowed) continue;
+    held.repeated_at = kNever;
+    if (!HoldsKeepAliveOf(*step.server, session)) {
       step.NotJudged("cause.session", "a repeated KeepAlive has ended with its connection or its session");
       continue;
     }
@@ -107,128 +131,175 @@ void MasterServiceChecker::CheckRepetitions(const ProcessStep& step) {
   }
 }
 
-void MasterServiceChecker::FollowCachers(const ProcessStep& step) {
-  if (const auto* const down = std::get_if<ConnDown>(&step.input))
-    std::erase_if(cachers_, [down](const auto& cacher) { return cacher.second.conn == down->conn; });
-  if (const auto* const deliver = std::get_if<Deliver>(&step.input)) {
-    const Message message = Unwrapped(deliver->message);
-    const auto* const alive = message.As<v1::KeepAlive>();
-    const auto* const request = message.As<v1::Request>();
-    const uint64_t of_request = request != nullptr ? request->command().session() : 0;
-    const auto cacher = cachers_.find(alive != nullptr ? alive->session() : of_request);
-    // An Acquire invalidates its own session's cache, and may then wait unseen.
-    const bool acquires = request != nullptr && request->command().kind() == v1::ACQUIRE;
-    if (cacher != cachers_.end() && (cacher->second.conn != deliver->conn || acquires)) {
-      cachers_.erase(cacher);
-    } else if (cacher != cachers_.end() && alive != nullptr && alive->nonce() > cacher->second.nonce) {
-      cacher->second.settled = true;
-    }
+void MasterServiceChecker::NoteHeldKeepAlive(const ProcessStep& step, const v1::KeepAlive& keep_alive) {
+  const ConnId conn = step.received.conn;
+  HeldKeepAlive& held = held_keep_alives_[keep_alive.session()];
+  if (keep_alive.nonce() < newest_nonces_.at(keep_alive.session())) {
+    step.NotJudged("cause.session", "a later KeepAlive of the session has overtaken this one");
+  } else if (keep_alive.nonce() > held.nonce) {
+    held = {.conn = conn, .nonce = keep_alive.nonce()};
+  } else if (keep_alive.nonce() == held.nonce && conn == held.conn) {
+    held.repeated_at = std::min(held.repeated_at, step.local);
+  } else if (keep_alive.nonce() == held.nonce && conn > held.conn) {
+    held.conn = conn;
+    held.repeated_at = step.local;
   }
+}
+
+// ---- cause.feature
+
+void MasterServiceChecker::FollowRenewals(const ProcessStep& step) {
+  if (const auto* const down = std::get_if<ConnDown>(&step.input)) {
+    std::erase_if(renewals_, [down](const auto& renewal) { return renewal.second.conn == down->conn; });
+  }
+  if (std::holds_alternative<Deliver>(step.input)) FollowSettling(step.received);
   step.ForEachSent<v1::KeepAliveReply>([&](ConnId conn, const v1::KeepAliveReply& reply) {
-    cachers_[reply.session()] = {reply.code() == v1::OK ? conn : ConnId(), reply.nonce(), false};
+    renewals_[reply.session()] = {.conn = reply.code() == v1::OK ? conn : ConnId(), .nonce = reply.nonce(), .settled = false};
   });
   for (const CoreEvent& event : step.effects.events()) {
     const bool ends = event.kind == CoreEvent::kSessionClosing || Is(event.command, Fact::kEndsSession);
-    if (ends) cachers_.erase(event.session.value());
+    if (ends) renewals_.erase(event.session.value());
+  }
+}
+
+void MasterServiceChecker::FollowSettling(const Transmission& received) {
+  const Message message = Unwrapped(received.message);
+  const auto* const keep_alive = message.As<v1::KeepAlive>();
+  const auto* const request = message.As<v1::Request>();
+  uint64_t session = 0;
+  if (keep_alive != nullptr) session = keep_alive->session();
+  if (request != nullptr) session = request->command().session();
+  const auto renewal = renewals_.find(session);
+  if (renewal == renewals_.end()) return;
+
+  const bool moved = renewal->second.conn != received.conn;
+  // An Acquire invalidates its own session's cache, and may then wait unseen.
+  const bool acquires = request != nullptr && request->command().kind() == v1::ACQUIRE;
+  if (moved || acquires) {
+    renewals_.erase(renewal);
+  } else if (keep_alive != nullptr && keep_alive->nonce() > renewal->second.nonce) {
+    renewal->second.settled = true;
   }
 }
 
 bool MasterServiceChecker::IsSettled(const ProcessStep& step, uint64_t session) const {
-  const auto cacher = cachers_.find(session);
-  return !writing_ && cacher != cachers_.end() && cacher->second.settled &&
-         cacher->second.conn == std::get<Deliver>(step.input).conn;
+  if (writing_) return false;
+  const auto renewal = renewals_.find(session);
+  return renewal != renewals_.end() && renewal->second.settled && renewal->second.conn == step.received.conn;
 }
 
-// In each of these cases an invalidation may be waiting unseen, while the KeepAlive is still held.
-void MasterServiceChecker::JudgeCaching(const ProcessStep& step, bool allowed, const std::string& otherwise) const {
-  if (allowed) return step.Judged("cause.feature");
+void MasterServiceChecker::JudgeCaching(const ProcessStep& step, bool kept, std::string_view clause,
+                                        const std::string& message) const {
+  if (kept) return step.Judged("cause.feature");
+  // In each of these three cases an invalidation may be waiting unseen, while the master still holds the KeepAlive.
   if (settings_->quorum_reads) return step.NotJudged("cause.feature", "an invalidation may wait for a quorum round");
   if (settings_->session_cache_max != 0) return step.NotJudged("cause.feature", "the session's cache may be full");
-  if (overdue_) return step.NotJudged("cause.feature", "the master's timer is overdue");
+  if (timer_overdue_) return step.NotJudged("cause.feature", "the master's timer is overdue");
   step.Judged("cause.feature");
-  step.Report("cause.feature", otherwise);
+  step.Report(clause, message);
 }
 
-void MasterServiceChecker::CheckCaching(const ProcessStep& step) const {
-  const auto* const ping = step.Received<v1::Ping>();
-  if (ping != nullptr && ping->epoch() == step.server->epoch.value() && IsSettled(step, ping->session())) {
-    step.ForEachSent<v1::Ping>([&](ConnId, const v1::Ping& pong) {
-      JudgeCaching(step, pong.cache_ns() > 0, "grants no cache lease to " + SessionText(SessionId(ping->session())));
-    });
-  }
-  const auto* const request = step.Received<v1::Request>();
-  if (request == nullptr || !IsSettled(step, request->command().session())) return;
-  const v1::Command& read = request->command();
+void MasterServiceChecker::CheckCacheLease(const ProcessStep& step, const v1::Ping& ping) const {
+  if (ping.epoch() != step.server->epoch.value() || !IsSettled(step, ping.session())) return;
+  step.ForEachSent<v1::Ping>([&](ConnId, const v1::Ping& response) {
+    JudgeCaching(step, /*kept=*/response.cache_ns() > 0, "cause.feature/cache_lease",
+                 "grants no cache lease to " + SessionText(SessionId(ping.session())));
+  });
+}
+
+void MasterServiceChecker::CheckCacheableRead(const ProcessStep& step, const v1::Request& request) const {
+  const v1::Command& read = request.command();
+  if (!IsSettled(step, read.session())) return;
   if (!Is(read.kind(), Fact::kQuestion) || !read.sequencer().empty()) return;
-  if (ThroughHandle(read.kind()) != v1::GET_CONTENTS || read.with_stat())
-    return step.NotJudged("cause.feature", "an Acquire may be waiting unseen for what the read shows");
+  const bool shows_only_contents = ThroughHandle(read.kind()) == v1::GET_CONTENTS && !read.with_stat();
+  if (!shows_only_contents) return step.NotJudged("cause.feature", "an Acquire may be waiting unseen for what the read shows");
+
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
-    const bool answers = reply.id() == request->id() && reply.session() == read.session() && reply.outcome().code() == v1::OK;
+    const bool answers = reply.id() == request.id() && reply.session() == read.session() && reply.outcome().code() == v1::OK;
     if (!answers) return;
-    const bool writes = step.Has(CoreEvent::kEntryAppended) || step.Has(CoreEvent::kWriteHeld);
-    if (reply.classes() == 0 && writes) return step.NotJudged("cause.feature", "a delayed write has begun in the same step");
-    JudgeCaching(step, reply.classes() != 0,
+    const bool cacheable = reply.classes() != 0;
+    const bool write_begins = step.Has(CoreEvent::kEntryAppended) || step.Has(CoreEvent::kWriteHeld);
+    if (!cacheable && write_begins) return step.NotJudged("cause.feature", "a delayed write has begun in the same step");
+    JudgeCaching(step, /*kept=*/cacheable, "cause.feature/cacheable_read",
                  "does not let " + SessionText(SessionId(read.session())) + " cache a read, although no write is under way");
   });
 }
 
-// The end of a session removes the nodes that it owns. It has the seq 0 here.
+void MasterServiceChecker::CheckHeldWrite(const ProcessStep& step) const {
+  const auto may_owe_acknowledgement = [this](SessionId session) {
+    const auto renewal = renewals_.find(session.value());
+    return renewal == renewals_.end() || !renewal->second.settled;
+  };
+  const bool invalidations_due = timer_due_ <= step.local;
+  const bool has_cause = invalidations_due || std::ranges::any_of(step.server->cell->Sessions(), may_owe_acknowledgement);
+  if (!has_cause) {
+    // The timer that sends the invalidations is armed only after the last of the messages that were read together.
+    const bool just_held = step.server->held_since == step.local || step.Has(CoreEvent::kWriteHeld);
+    if (just_held) return step.NotJudged("cause.feature", "the invalidations of a write that was just held are not sent yet");
+    if (settings_->proxies > 0) return step.NotJudged("cause.feature", "a proxy may owe an acknowledgement");
+  }
+  JudgeCaching(step, /*kept=*/has_cause, "cause.feature/held_write",
+               "holds a write, although all sessions have acknowledged their invalidations");
+}
+
+// ---- cache.write_wait
+
 void MasterServiceChecker::FollowRemovals(const ProcessStep& step) {
   if (!removals_.empty()) removing_at_ = step.local;
-  bool repeated = false;
-  if (const auto* const request = Unwrapped(step.received.message).As<v1::Request>()) {
-    const v1::Command& command = request->command();
-    const bool removes = Is(command.kind(), Fact::kRemovesNode) || Is(command.kind(), Fact::kEndsSession);
-    if ((removes || command.kind() == v1::BATCH) && request->epoch() == step.server->epoch.value())
-      repeated = !removals_.insert_or_assign({command.session(), command.seq()}, request->id()).second;
-  }
+  const bool repeated = NoteRemovalRequest(step);
   for (const CoreEvent& event : step.effects.events()) {
-    if (event.kind == CoreEvent::kSessionClosing) removals_[{event.session.value(), 0}] = 0;
-    if (event.kind == CoreEvent::kApplied && event.seq && event.code != v1::RECHECK)
-      removals_.erase({event.session.value(), event.seq.value()});
-    if (event.kind == CoreEvent::kApplied && Is(event.command, Fact::kEndsSession) && event.code == v1::OK)
-      removals_.erase({event.session.value(), 0});
+    // The end of a session removes the nodes that the session owns.
+    const RemovalKey end_of_session{event.session.value(), 0};
+    if (event.kind == CoreEvent::kSessionClosing) removals_[end_of_session] = 0;
+    if (event.kind != CoreEvent::kApplied) continue;
+    if (event.seq && event.code != v1::RECHECK) removals_.erase({event.session.value(), event.seq.value()});
+    if (Is(event.command, Fact::kEndsSession) && event.code == v1::OK) removals_.erase(end_of_session);
   }
+
   if (removals_.empty()) return;
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
     const v1::Code code = reply.outcome().code();
-    if (code == v1::WRONG_EPOCH) return;                                                   // That answers an older copy.
-    if (repeated && (code == v1::SESSION_CLOSING || code == v1::SESSION_EXPIRED)) return;  // The first copy goes on waiting.
-    const auto is_answered = [&reply](const auto& removal) {
-      return removal.first.first == reply.session() && removal.second == reply.id();
-    };
-    std::erase_if(removals_, is_answered);
+    const bool answers_older_copy = code == v1::WRONG_EPOCH;
+    const bool first_copy_waits_on = repeated && (code == v1::SESSION_CLOSING || code == v1::SESSION_EXPIRED);
+    if (answers_older_copy || first_copy_waits_on) return;
+    std::erase_if(removals_, [&reply](const auto& removal) {
+      const auto& [key, request_id] = removal;
+      return key.session == reply.session() && request_id == reply.id();
+    });
   });
 }
 
-// A cache lease ends with the leader lease, within an election timeout.
-void MasterServiceChecker::CheckCacheWait(const ProcessStep& step) const {
-  const cell::Cell& cell = *step.server->cell;
-  const Duration waited = std::min(step.local, news_due_) - step.server->held_since;
-  const Duration bound = settings_->election_min * 3 / 2;
-  if (waited <= bound) return step.Judged("cache.write_wait");
-  if (overdue_) return step.NotJudged("cache.write_wait", "the master's timer is overdue");
-  if (std::ranges::any_of(cell.Sessions(), [&cell](SessionId session) { return cell.Caches(session); }))
-    return step.NotJudged("cache.write_wait", "a client caches by its session, so only the bound of a session lease holds");
-  if (!removals_.empty() || std::min(step.local, news_due_) - bound <= removing_at_)
-    return step.NotJudged("cache.write_wait",
-                          "the write may wait for or behind a removal, which outwaits the holders of its lock");
-  step.Judged("cache.write_wait");
-  step.Report("cache.write_wait", "holds a write for " + TimeText(waited) + ", longer than any cache lease");
+bool MasterServiceChecker::NoteRemovalRequest(const ProcessStep& step) {
+  const auto* const request = Unwrapped(step.received.message).As<v1::Request>();
+  if (request == nullptr || request->epoch() != step.server->epoch.value()) return false;
+  const v1::Command& command = request->command();
+  const v1::CommandKind kind = command.kind();
+  const bool may_remove = Is(kind, Fact::kRemovesNode) || Is(kind, Fact::kEndsSession) || kind == v1::BATCH;
+  if (!may_remove) return false;
+  const bool is_new = removals_.insert_or_assign({command.session(), command.seq()}, request->id()).second;
+  return !is_new;
 }
 
-void MasterServiceChecker::CheckHeldWrite(const ProcessStep& step) const {
-  const auto may_owe = [this](SessionId session) {
-    const auto cacher = cachers_.find(session.value());
-    return cacher == cachers_.end() || !cacher->second.settled;
-  };
-  // The timer that sends the invalidations is armed after the last of the messages that were read together.
-  const bool begins = step.server->held_since == step.local || step.Has(CoreEvent::kWriteHeld);
-  const bool caused = news_due_ <= step.local || std::ranges::any_of(step.server->cell->Sessions(), may_owe);
-  if (!caused && begins)
-    return step.NotJudged("cause.feature", "the invalidations of a write that was just held are not sent yet");
-  if (!caused && settings_->proxies > 0) return step.NotJudged("cause.feature", "a proxy may owe an acknowledgement");
-  JudgeCaching(step, caused, "holds a write, although all sessions have acknowledged their invalidations");
+void MasterServiceChecker::CheckWriteWait(const ProcessStep& step) const {
+  const cell::Cell& cell = *step.server->cell;
+  // A cache lease ends with the leader lease, within an election timeout.
+  const Duration allowed = settings_->election_min * 3 / 2;
+  // The time after the master's timer was due does not count.
+  const Time waited_until = std::min(step.local, timer_due_);
+  const Duration waited = waited_until - step.server->held_since;
+  if (waited <= allowed) return step.Judged("cache.write_wait");
+
+  if (timer_overdue_) return step.NotJudged("cache.write_wait", "the master's timer is overdue");
+  if (std::ranges::any_of(cell.Sessions(), [&cell](SessionId session) { return cell.Caches(session); })) {
+    return step.NotJudged("cache.write_wait", "a client caches by its session, so only the bound of a session lease holds");
+  }
+  const bool recent_removal = !removals_.empty() || waited_until - allowed <= removing_at_;
+  if (recent_removal) {
+    return step.NotJudged("cache.write_wait",
+                          "the write may wait for or behind a removal, which outwaits the holders of its lock");
+  }
+  step.Judged("cache.write_wait");
+  step.Report("cache.write_wait", "holds a write for " + TimeText(waited) + ", longer than any cache lease");
 }
 
 }  // namespace bramah::sim

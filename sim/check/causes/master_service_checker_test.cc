@@ -45,7 +45,7 @@ TEST_F(MasterServiceCheckerTest, GrantsACacheLeaseWhileItHoldsTheKeepAlive) {
   EXPECT_EQ(Take(ping), "");
   Take(alive_);
   out().Send<v1::Ping>(ConnId(2));
-  EXPECT_EQ(Take(ping), "cause.feature");
+  EXPECT_EQ(Take(ping), "cause.feature/cache_lease");
 }
 
 TEST_F(MasterServiceCheckerTest, MayRefuseACacheLeaseOnlyWhileItsTimerIsOverdue) {
@@ -59,7 +59,7 @@ TEST_F(MasterServiceCheckerTest, MayRefuseACacheLeaseOnlyWhileItsTimerIsOverdue)
   EXPECT_EQ(Take(ping), "");
   checker_.AfterStep(OfReplica(1, TimerFired{TimerId::kSessions}));
   out().Send<v1::Ping>(ConnId(2));
-  EXPECT_EQ(Take(ping), "cause.feature");
+  EXPECT_EQ(Take(ping), "cause.feature/cache_lease");
 }
 
 TEST_F(MasterServiceCheckerTest, HoldsAWriteThatNobodyDelaysOnlyInItsFirstInstant) {
@@ -70,7 +70,42 @@ TEST_F(MasterServiceCheckerTest, HoldsAWriteThatNobodyDelaysOnlyInItsFirstInstan
   checker_.AfterStep(OfReplica(2));
   EXPECT_EQ(Reported(), "");
   checker_.AfterStep(OfReplica(3));
-  EXPECT_EQ(Reported(), "cause.feature");
+  EXPECT_EQ(Reported(), "cause.feature/held_write");
+}
+
+TEST_F(MasterServiceCheckerTest, LetsASettledSessionCacheWhatItReads) {
+  out().Send<v1::KeepAliveReply>(ConnId(2)).set_session(session_);
+  checker_.AfterStep(OfReplica(0));
+  Take(alive_);
+  v1::Request request;
+  *request.mutable_command() = cell::ReadOf(v1::GET_CONTENTS, session_, 1);
+  const auto answer_with = [&](uint32_t classes) {
+    v1::Reply& reply = out().Send<v1::Reply>(ConnId(2));
+    reply.set_session(session_);
+    reply.set_classes(classes);
+    return Take(request);
+  };
+  EXPECT_EQ(answer_with(v1::CACHE_DATA), "");
+  EXPECT_EQ(answer_with(0), "cause.feature/cacheable_read");
+}
+
+TEST_F(MasterServiceCheckerTest, HoldsAWriteNoLongerThanACacheLeaseLasts) {
+  settings_.election_min = kSecond / 10;
+  server_.held_since = 0;
+  checker_.AfterStep(OfReplica(150 * kMillisecond));
+  EXPECT_EQ(Reported(), "");
+  checker_.AfterStep(OfReplica(151 * kMillisecond));
+  EXPECT_EQ(Reported(), "cache.write_wait");
+}
+
+TEST_F(MasterServiceCheckerTest, MayHoldAWriteLongerBehindARemoval) {
+  settings_.election_min = kSecond / 10;
+  v1::Request request;
+  *request.mutable_command() = cell::DeleteOf(session_, 1, 1);
+  Take(request);
+  server_.held_since = 0;
+  checker_.AfterStep(OfReplica(500 * kMillisecond));
+  EXPECT_EQ(Reported(), "");
 }
 
 TEST_F(MasterServiceCheckerTest, UnderARateLimitRedirectsOnlyACopyThatWaited) {
