@@ -18,7 +18,7 @@ TEST_F(CacheHitCheckerTest, ARepeatedReadHitsUntilAnInvalidation) {
   out().Reply(call.call);
   checker.AfterStep(OfClient(2, Arrival(1, reply)), requests_.Of(1));
   checker.AfterStep(OfClient(3, call), requests_.Of(1));
-  EXPECT_EQ(Reported(), "cause.feature");
+  EXPECT_EQ(Reported(), "cause.feature/cache_hit");
   v1::KeepAliveReply news;
   news.add_items()->set_kind(v1::ITEM_FLUSH);
   checker.AfterStep(OfClient(4, Arrival(1, news)), requests_.Of(1));

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <string>
-#include <utility>
 #include <variant>
 
 #include "absl/strings/str_cat.h"
@@ -29,52 +28,70 @@ void CompactionChecker::AfterStep(const ProcessStep& step) {
   const bool failed = std::holds_alternative<DiskFailed>(step.input);
   if (failed || std::holds_alternative<DiskDone>(step.input)) --batches_;
   if (failed) retry_at_ = step.local + kFullDiskBackoff;
+  const LogIndex compacted = FollowEffects(step);
+  if (!view.ready) return;
+
+  state_bytes_ = std::max(state_bytes_, view.cell->tree().bytes());
+  const bool idle = batches_ == 0 && step.local >= retry_at_;
+  const bool base_moved = base_ != view.log->base();
+  base_ = view.log->base();
+  // A snapshot begins when an entry is applied, and not while the one before is under way. The count of entries therefore starts
+  // anew when the disk has become idle.
+  if (compacted > compacted_ || base_moved || failed || storing_) {
+    storing_ = !idle;
+    compacted_ = std::max(compacted_, compacted);
+    counts_from_ = view.applied;
+    waited_ = 0;
+    saving_pauses_ = 0;
+  } else if (idle_since_ != kNever) {
+    waited_ += step.local - idle_since_;
+  }
+  idle_since_ = idle && IsSnapshotDue(view) ? step.local : kNever;
+  if (waited_ > kLateSyncWaits + saving_pauses_) CheckOverdue(step);
+}
+
+LogIndex CompactionChecker::FollowEffects(const ProcessStep& step) {
+  const replica::ServerView& view = *step.server;
   LogIndex compacted = view.ready ? view.log->base() : LogIndex();
   for (const Effects::Ref ref : step.effects.ops()) {
     if (ref.op == Effects::Op::kDisk) {
       ++batches_;
-      // A snapshot has more than the tree, and the state may have shrunk since.
-      for (const FileOp& op : step.effects.file_ops(step.effects.disk(ref))) {
-        if (op.kind == FileOp::kWrite && op.file.kind == FileKind::kSnapshotTmp)
-          state_bytes_ = std::max(state_bytes_, op.offset + op.length);
-      }
+      MeasureSnapshot(step.effects, ref);
+    } else if (ref.op == Effects::Op::kEvent && step.effects.event(ref).kind == CoreEvent::kSnapshotTaken) {
+      step.Judged("cause.feature");
+      // A leader may keep the entries for a follower, so its snapshot alone counts.
+      if (view.role == replica::Role::kLeader) compacted = step.effects.event(ref).index;
     }
-    // A leader may keep the entries for a follower.
-    const bool taken = ref.op == Effects::Op::kEvent && step.effects.event(ref).kind == CoreEvent::kSnapshotTaken;
-    if (taken) step.Judged("cause.feature");
-    if (taken && view.role == replica::Role::kLeader) compacted = step.effects.event(ref).index;
   }
-  if (!view.ready) return;
-  state_bytes_ = std::max(state_bytes_, view.cell->tree().bytes());
-  // A snapshot begins when an entry is applied, and not while the one before is under way.
-  const bool idle = batches_ == 0 && step.local >= retry_at_;
-  const bool forgot = std::exchange(base_, view.log->base()) != view.log->base();
-  if (compacted > compacted_ || forgot || failed || storing_) {
-    storing_ = !idle;
-    compacted_ = std::max(compacted_, compacted);
-    applied_then_ = view.applied;
-    waited_ = next_look_ = 0;
-  } else if (idle_since_ != kNever) {
-    waited_ += step.local - idle_since_;
-  }
-  idle_since_ = idle && IsDue(view) ? step.local : kNever;
-  if (waited_ > kLateSyncWaits + next_look_) CheckOverdue(step);
+  return compacted;
 }
 
-bool CompactionChecker::IsDue(const replica::ServerView& view) const {
-  return view.applied > applied_then_ + settings_->snapshot_after_entries * (1 + state_bytes_ / kStateBytesPerLog);
+// A snapshot holds more than the tree, and the state may have shrunk since it was taken.
+void CompactionChecker::MeasureSnapshot(const Effects& effects, Effects::Ref batch) {
+  for (const FileOp& op : effects.file_ops(effects.disk(batch))) {
+    const bool writes_snapshot = op.kind == FileOp::kWrite && op.file.kind == FileKind::kSnapshotTmp;
+    if (writes_snapshot) state_bytes_ = std::max(state_bytes_, op.offset + op.length);
+  }
+}
+
+bool CompactionChecker::IsSnapshotDue(const replica::ServerView& view) const {
+  const uint64_t entries_max = settings_->snapshot_after_entries * (1 + state_bytes_ / kStateBytesPerLog);
+  return view.applied > counts_from_ + entries_max;
 }
 
 void CompactionChecker::CheckOverdue(const ProcessStep& step) {
   std::string state;
   step.server->cell->Save(&state);
   state_bytes_ = std::max<uint64_t>(state_bytes_, state.size());
-  next_look_ = settings_->save_pause * static_cast<Duration>(1 + state_bytes_ / kSavedBytesPerWork / settings_->save_work_max);
-  if (waited_ <= kLateSyncWaits + next_look_) return;
-  const Duration waited = std::exchange(waited_, 0);
-  if (!IsDue(*step.server)) return;
-  step.Report("cause.feature", absl::StrCat("does not compact ", step.server->applied - compacted_,
-                                            " entries, although its disk was idle for ", TimeText(waited)));
+  const uint64_t parts = 1 + state_bytes_ / kSavedBytesPerWork / settings_->save_work_max;
+  saving_pauses_ = settings_->save_pause * static_cast<Duration>(parts);
+  if (waited_ <= kLateSyncWaits + saving_pauses_) return;
+
+  const Duration waited = waited_;
+  waited_ = 0;
+  if (!IsSnapshotDue(*step.server)) return;  // The measured size may have raised the limit.
+  step.Report("cause.feature/compaction", absl::StrCat("does not compact ", step.server->applied - compacted_,
+                                                       " entries, although its disk was idle for ", TimeText(waited)));
 }
 
 }  // namespace bramah::sim

@@ -17,7 +17,7 @@ TEST_F(CompactionCheckerTest, OnlyABusyDiskExplainsALongLog) {
   checker.AfterStep(OfReplica(10 * kSecond, DiskDone{}));
   EXPECT_EQ(Reported(), "");
   checker.AfterStep(OfReplica(13 * kSecond));
-  EXPECT_EQ(Reported(), "cause.feature");
+  EXPECT_EQ(Reported(), "cause.feature/compaction");
 }
 
 TEST_F(CompactionCheckerTest, EntriesThatAreAppliedDuringASnapshotBeginNoOther) {

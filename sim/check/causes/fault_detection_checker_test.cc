@@ -39,7 +39,7 @@ TEST_F(FaultDetectionCheckerTest, AReplicaMustHaltWhenAMajorityHasAnotherState) 
   EXPECT_EQ(Take(Arrival(2, StateOf(8)), 2), "");
   EXPECT_EQ(Take(Arrival(4, StateOf(9)), 3), "");
   EXPECT_EQ(Take(Arrival(6, StateOf(8)), 4), "") << "r4 is no member";
-  EXPECT_EQ(Take(Arrival(4, StateOf(8)), 3), "cause.feature");
+  EXPECT_EQ(Take(Arrival(4, StateOf(8)), 3), "cause.feature/divergence_halt");
 }
 
 TEST_F(FaultDetectionCheckerTest, AGarbledInputMustBeRejected) {
@@ -50,7 +50,7 @@ TEST_F(FaultDetectionCheckerTest, AGarbledInputMustBeRejected) {
        {Input(DiskDone{}), Input(ConnUp{ConnId(2), &hello}), Input(Arrival(1, reply)), Input(Arrival(2, relay))}) {
     EXPECT_EQ(Take(input), "");
     checker_.Garbled();
-    EXPECT_EQ(Take(input), "cause.feature");
+    EXPECT_EQ(Take(input), "cause.feature/garbled_input");
   }
 }
 
@@ -58,7 +58,7 @@ TEST_F(FaultDetectionCheckerTest, AReportMustGoToEveryConnectedPeer) {
   out().Send<v1::VoteRequest>(ConnId(3));
   EXPECT_EQ(Take(TimerFired{}), "");
   out().Send<v1::StateDigest>(ConnId(1));
-  EXPECT_EQ(Take(TimerFired{}), "cause.feature");
+  EXPECT_EQ(Take(TimerFired{}), "cause.feature/log_report_to_all");
   out().Send<v1::StateDigest>(ConnId(1));
   EXPECT_EQ(Take(ConnDown{ConnId(3), CloseReason::kUnreachable}), "");
 }
@@ -75,7 +75,7 @@ TEST_F(FaultDetectionCheckerTest, WhatAReplicaHoldsMustBeReportedWithinASecond) 
   server_.commit = server_.durable = LogIndex(300);
   EXPECT_EQ(Take(Arrival(2, append), 2, kSecond), "");
   EXPECT_EQ(Take(Arrival(2, append), 2, 2 * kSecond), "");
-  EXPECT_EQ(Take(Arrival(2, append), 2, 2 * kSecond + 1), "cause.feature");
+  EXPECT_EQ(Take(Arrival(2, append), 2, 2 * kSecond + 1), "cause.feature/log_report_deadline");
 }
 
 }  // namespace

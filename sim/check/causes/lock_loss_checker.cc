@@ -14,7 +14,7 @@ bool LockLossChecker::WantsLock(const ClientRecord& record, uint64_t handle) con
   return !record.Asks(v1::RELEASE, handle) && !requests_->IsRemovalAsked(found->second.instance, found->second.path);
 }
 
-uint64_t LockLossChecker::InUse(uint32_t client, HandleId at_master) const {
+uint64_t LockLossChecker::HandleInUse(uint32_t client, HandleId at_master) const {
   if (client == 0) return 0;
   for (const auto& [id, handle] : requests_->Of(client).handles) {
     if (client::AtMaster(HandleId(id)) == at_master && !handle.poisoned) return id;
@@ -33,10 +33,11 @@ void LockLossChecker::BeforeEntry(const cell::Cell& cell) {
 bool LockLossChecker::IsLostForCause(const Holding& holding, const cell::Cell& cell, const v1::Command& command) const {
   const v1::CommandKind kind = command.kind();
   if (!cell.HasSession(holding.owner.session)) return true;
-  if (holding.owner == lock::Owner{SessionId(command.session()), HandleId(command.handle())}) {
+  const lock::Owner caller{SessionId(command.session()), HandleId(command.handle())};
+  if (holding.owner == caller) {
     const uint32_t client = requests_->ClientOf(holding.owner.session);
-    if (Is(kind, Fact::kEndsHandle)) return true;
-    if (kind == v1::RELEASE) return client == 0 || !WantsLock(requests_->Of(client), InUse(client, holding.owner.handle));
+    if (Is(kind, Fact::kEndsHandle)) return true;  // AfterEntry checks whether the handle was still in use.
+    if (kind == v1::RELEASE) return client == 0 || !WantsLock(requests_->Of(client), HandleInUse(client, holding.owner.handle));
   }
   const bool removes = Is(kind, Fact::kRemovesNode) || Is(kind, Fact::kEndsSession) || kind == v1::BATCH;
   return removes && cell.tree().Find(holding.instance) == nullptr &&
@@ -55,7 +56,7 @@ void LockLossChecker::AfterEntry(Time at, const cell::Cell& cell, const v1::Comm
   }
   if (!Is(command.kind(), Fact::kEndsHandle)) return;
   const uint32_t client = requests_->ClientOf(SessionId(command.session()));
-  if (InUse(client, HandleId(command.handle())) == 0) return;
+  if (HandleInUse(client, HandleId(command.handle())) == 0) return;
   reporter_->Report("cause.lock", at,
                     absl::StrCat("the cell closes handle ", command.handle(), ", which c", client, " still uses"),
                     {Subject::Client(client)});

@@ -30,13 +30,13 @@ class ProxyServiceCheckerTest : public ScriptedSteps {
 TEST_F(ProxyServiceCheckerTest, FindsTheMasterWithinALeaseOfTheLastDisruption) {
   disrupted_at_ = 10 * kSecond;
   EXPECT_EQ(Step(22 * kSecond), "");
-  EXPECT_EQ(Step(23 * kSecond), "cause.feature");
+  EXPECT_EQ(Step(23 * kSecond), "cause.feature/proxy_serves");
 }
 
 TEST_F(ProxyServiceCheckerTest, AnswersTheThirdKeepAliveItself) {
   EXPECT_EQ(MasterRenewsSession(1), "");
   EXPECT_EQ(MasterRenewsSession(2), "");
-  EXPECT_EQ(MasterRenewsSession(3), "cause.feature");
+  EXPECT_EQ(MasterRenewsSession(3), "cause.feature/proxy_keepalive");
 }
 
 TEST_F(ProxyServiceCheckerTest, MayRelayOnlyBrieflyAfterADisruptedMasterHasRefusedAParkLease) {
@@ -48,10 +48,10 @@ TEST_F(ProxyServiceCheckerTest, MayRelayOnlyBrieflyAfterADisruptedMasterHasRefus
     MasterRenewsSession(2, at);
     return MasterRenewsSession(3, at);
   };
-  EXPECT_EQ(relays_three(kSecond + 1), "cause.feature");
+  EXPECT_EQ(relays_three(kSecond + 1), "cause.feature/proxy_keepalive");
   disrupted_at_ = kSecond;
   EXPECT_EQ(relays_three(kSecond + 1), "");
-  EXPECT_EQ(relays_three(2 * kSecond), "cause.feature");
+  EXPECT_EQ(relays_three(2 * kSecond), "cause.feature/proxy_keepalive");
 }
 
 TEST_F(ProxyServiceCheckerTest, ServesARepeatedReadWhileItsCacheLeaseRuns) {
@@ -65,7 +65,7 @@ TEST_F(ProxyServiceCheckerTest, ServesARepeatedReadWhileItsCacheLeaseRuns) {
   *relay.mutable_reply()->mutable_question() = request.command();
   out().Send<v1::Reply>(ConnId(2));
   Step(0, Arrival(1, relay));
-  EXPECT_EQ(Step(1, Arrival(2, request)), "cause.feature");
+  EXPECT_EQ(Step(1, Arrival(2, request)), "cause.feature/proxy_cache_hit");
   EXPECT_EQ(Step(kSecond, Arrival(2, request)), "");
 }
 
