@@ -27,8 +27,10 @@
 
 namespace bramah::sim {
 
-// These checkers start anew with their process.
-struct CauseCheckers::OfProcess {
+// The checkers of one process. They start anew when the process crashes. Each process has all of them, but AfterReplicaStep and
+// AfterClientStep call only those that apply to it.
+struct CauseCheckers::ProcessCheckers {
+  // NewProcessCheckers constructs these checkers.
   AdmissionChecker admission;
   CompactionChecker compaction;
   MasterServiceChecker master;
@@ -41,12 +43,28 @@ struct CauseCheckers::OfProcess {
   SilenceChecker silences;
   ClientSessionChecker session;
   SurveyChecker survey;
+  // These checkers need no arguments.
   ClientCallChecker calls = {};
   RelayChecker relays = {};
   CachePremiseChecker premises = {};
   CacheHitChecker cache = {};
   FaultDetectionChecker detection = {};
 };
+
+CauseCheckers::ProcessCheckers CauseCheckers::NewProcessCheckers() const {
+  return {.admission = AdmissionChecker(settings_),
+          .compaction = CompactionChecker(settings_),
+          .master = MasterServiceChecker(settings_),
+          .proxy = ProxyServiceChecker(settings_, disrupted_),
+          .spares = SpareUseChecker(settings_->dead_for, reporter_),
+          .expiry = ExpiryChecker(settings_),
+          .events = EventDeadlineChecker(settings_, disrupted_),
+          .limits = RequestLimitChecker(settings_),
+          .timers = TimerChecker(settings_),
+          .silences = SilenceChecker(settings_),
+          .session = ClientSessionChecker(settings_),
+          .survey = SurveyChecker(settings_)};
+}
 
 CauseCheckers::CauseCheckers(const CauseSettings* settings, const CellReplay* replay, const LastDisruption& disrupted,
                              Reporter* reporter)
@@ -58,108 +76,89 @@ CauseCheckers::CauseCheckers(const CauseSettings* settings, const CellReplay* re
       sessions_(settings, &requests_, disrupted, reporter),
       locks_(&requests_, reporter),
       refusals_(*settings, &requests_, reporter),
-      processes_(settings->replicas + settings->clients, Fresh()) {}
+      processes_(settings->replicas + settings->clients, NewProcessCheckers()) {}
 
 CauseCheckers::~CauseCheckers() = default;
 
-CauseCheckers::OfProcess CauseCheckers::Fresh() const {
-  return {AdmissionChecker(settings_),
-          CompactionChecker(settings_),
-          MasterServiceChecker(settings_),
-          ProxyServiceChecker(settings_, disrupted_),
-          SpareUseChecker(settings_->dead_for, reporter_),
-          ExpiryChecker(settings_),
-          EventDeadlineChecker(settings_, disrupted_),
-          RequestLimitChecker(settings_),
-          TimerChecker(settings_),
-          SilenceChecker(settings_),
-          ClientSessionChecker(settings_),
-          SurveyChecker(settings_)};
+CauseCheckers::ProcessCheckers& CauseCheckers::CheckersOf(ProcessName process) {
+  const uint32_t first_of_kind = process.kind == ProcessName::kClient ? settings_->replicas : 0;
+  return processes_[first_of_kind + process.number - 1];
 }
 
-CauseCheckers::OfProcess& CauseCheckers::Of(ProcessName process) {
-  return processes_[(process.kind == ProcessName::kClient ? settings_->replicas : 0) + process.number - 1];
-}
+Duration CauseCheckers::CreditSince(ProcessName replica, Time since) { return CheckersOf(replica).expiry.CreditSince(since); }
+
+// ---- What the world does to a process.
 
 void CauseCheckers::Crashed(ProcessName process) {
-  Of(process) = Fresh();
+  CheckersOf(process) = NewProcessCheckers();
   if (process.kind == ProcessName::kClient) requests_.Stopped(process.number);
 }
 
+// A process that did not run could not keep a deadline, so these checkers must not count that time.
 void CauseCheckers::Resumed(ProcessName process) {
-  Of(process).compaction.Resumed();
-  Of(process).silences.Resumed();
-  if (process.kind == ProcessName::kReplica) Of(process).timers = TimerChecker(settings_);
-  Of(process).spares = SpareUseChecker(settings_->dead_for, reporter_);
+  ProcessCheckers& own = CheckersOf(process);
+  own.compaction.Resumed();
+  own.silences.Resumed();
+  if (process.kind == ProcessName::kReplica) own.timers = TimerChecker(settings_);
+  own.spares = SpareUseChecker(settings_->dead_for, reporter_);
 }
 
-void CauseCheckers::Busy(ProcessName replica) { Of(replica).expiry.Busy(); }
+void CauseCheckers::Busy(ProcessName replica) { CheckersOf(replica).expiry.Busy(); }
 
-Duration CauseCheckers::CreditSince(ProcessName replica, Time since) { return Of(replica).expiry.CreditSince(since); }
-
-void CauseCheckers::Garbled(ProcessName process) { Of(process).detection.Garbled(); }
+void CauseCheckers::Garbled(ProcessName process) { CheckersOf(process).detection.Garbled(); }
 
 void CauseCheckers::DeliveredToReplica(const replica::ServerView& view, const Message& message) {
   const auto* const request = Unwrapped(message).As<v1::Request>();
-  if (request != nullptr && request->stale()) CollectFromBacklog(view);
+  if (request != nullptr && request->stale()) CollectCausesFromBacklog(view);
 }
 
-// A replica greets without an id until its cell is founded.
 void CauseCheckers::DeliveredToClient(Time at, uint32_t client, const Message& message) {
   if (const auto* const reply = message.As<v1::Reply>()) StaleChecker::CheckIndex(at, client, *reply, reporter_);
-  uint64_t cell = 0;
-  if (const auto* const hello = message.As<v1::Hello>()) cell = hello->cell_id();
-  if (const auto* const created = message.As<v1::CreateSessionReply>()) cell = created->cell_id();
-  if (cell != 0) requests_.Of(client).cells.insert(cell);
+  // A replica's handshake has no cell id until the cell is founded, so a client may learn the id only with its session.
+  uint64_t cell_id = 0;
+  if (const auto* const hello = message.As<v1::Hello>()) cell_id = hello->cell_id();
+  if (const auto* const created = message.As<v1::CreateSessionReply>()) cell_id = created->cell_id();
+  if (cell_id != 0) requests_.Of(client).cells.insert(cell_id);
 }
 
-// The replica's next step may answer a stale read from this state, and then leave it.
-void CauseCheckers::CollectFromBacklog(const replica::ServerView& view) {
-  if (view.ready && view.applied < view.commit) refusals_.CollectCauses(*view.cell, SessionId());
-}
-
-void CauseCheckers::CollectFromNewest(const ProcessStep& step) {
-  refusals_.CollectForRefused(step, [this](SessionId session) { return replay_->CellOf(session); });
-}
-
-// Other deadlines grow with the replica's bound on leases, so the sessions that the log has shown must explain it [D-25, D-120].
-void CauseCheckers::CheckLeaseLength(const ProcessStep& step) {
-  if (step.server->lease_max <= longest_lease_) return;
-  longest_lease_ = step.server->lease_max;
-  const Duration needed = 8 * static_cast<Duration>(most_sessions_) * settings_->keepalive_spacing + settings_->margin;
-  step.Judged("cause.limit");
-  if (longest_lease_ <= std::max(settings_->lease, std::min(needed, 60 * kSecond))) return;
-  step.Report("cause.limit", absl::StrCat("allows leases of ", TimeText(longest_lease_), " for ", most_sessions_, " sessions"));
-}
+// ---- Steps and entries.
 
 void CauseCheckers::AfterReplicaStep(const ProcessStep& step) {
-  OfProcess& own = Of({ProcessName::kReplica, step.number});
+  ProcessCheckers& own = CheckersOf({ProcessName::kReplica, step.number});
   own.admission.AfterStep(step);
   own.compaction.AfterStep(step);
   own.detection.AfterStep(step);
   own.silences.AfterStep(step);
+
+  // The other checkers need a replica that has recovered its state.
   if (!step.server->ready) return;
-  CheckLeaseLength(step);
+  CheckLongestLease(step);
   own.master.AfterStep(step);
   own.limits.AfterStep(step);
   own.timers.AfterReplicaStep(step);
   if (settings_->client_cache || settings_->proxies > 0) own.premises.AfterReplicaStep(step);
-  epoch_ = std::max(epoch_, step.server->epoch);
+  latest_epoch_ = std::max(latest_epoch_, step.server->epoch);
   sessions_.AfterReplicaStep(step);
   own.expiry.AfterStep(step);
-  if (step.Received<v1::ZkSegment>() != nullptr)
+  if (step.Received<v1::ZkSegment>() != nullptr) {
     own.timers.CheckTtls(step, [&](Time since) { return own.expiry.ZooKeeperCreditSince(since); });
+  }
   refusals_.AfterReplicaStep(step);
-  if (settings_->request_rate != 0) CollectFromBacklog(*step.server);
+  // Under a rate limit, any later step may answer a stale read that was delayed.
+  if (settings_->request_rate != 0) CollectCausesFromBacklog(*step.server);
   step_has_entry_ = false;
 }
 
 void CauseCheckers::BeforeEntry(const ProcessStep& step, const AppliedEntry& entry, const cell::Cell& cell) {
+  if (!step_has_entry_) {
+    step_has_entry_ = true;
+    CollectCausesFromReplay(step);
+  }
   const CoreEvent& applied = entry.event;
-  if (!std::exchange(step_has_entry_, true)) CollectFromNewest(step);
-  if (applied.code != v1::OK && applied.code != v1::QUEUED) refusals_.CollectCauses(cell, applied.session);
+  const bool refused = applied.code != v1::OK && applied.code != v1::QUEUED;
+  if (refused) refusals_.CollectCauses(cell, applied.session);
   locks_.BeforeEntry(cell);
-  changes_.Follow(cell.tree());  // A restore or a fork may have replaced the tree.
+  changes_.Follow(cell.tree());  // A restore or a fork may have replaced the tree. Such changes are not the entry's.
   sessions_before_entry_ = cell.session_count();
 }
 
@@ -172,91 +171,140 @@ void CauseCheckers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell
   locks_.AfterEntry(entry.at, cell, command);
   requests_.Applied(cell.last());
   AdmissionChecker::CheckQuotas(entry, cell, settings_->limits, reporter_);
-  for (const NodeChange& change : changes_.Follow(cell.tree())) {
-    CachePremiseChecker::AfterEntry(entry, cell, change, reporter_);
-    for (uint32_t client = 1; client <= settings_->clients; ++client)
-      Of({ProcessName::kClient, client}).events.AfterEntry(entry, cell, change, requests_.Of(client).session);
-  }
+  CheckNodeChanges(entry, cell);
   if (command.kind() == v1::OPEN && applied.effect) refusals_.Opened(entry.at, cell, command);
-  // An Acquire first grants the lock to those whose lock-delay has passed.
+  // An Acquire first grants the lock to waiters whose lock-delay has passed. Only the state after the entry then shows why a try
+  // has failed.
   if (command.kind() == v1::ACQUIRE && applied.effect && command.try_only()) refusals_.CollectCauses(cell, applied.session);
 }
 
+void CauseCheckers::CheckNodeChanges(const AppliedEntry& entry, const cell::Cell& cell) {
+  for (const NodeChange& change : changes_.Follow(cell.tree())) {
+    CachePremiseChecker::AfterEntry(entry, cell, change, reporter_);
+    for (uint32_t client = 1; client <= settings_->clients; ++client) {
+      CheckersOf({ProcessName::kClient, client}).events.AfterEntry(entry, cell, change, requests_.Of(client).session);
+    }
+  }
+}
+
 void CauseCheckers::AfterClientStep(const ProcessStep& step) {
-  OfProcess& own = Of({ProcessName::kClient, step.number});
+  ProcessCheckers& own = CheckersOf({ProcessName::kClient, step.number});
   const ClientRecord& record = requests_.Of(step.number);
-  if (step.number <= settings_->proxies) {
+  const bool is_proxy = step.number <= settings_->proxies;
+  if (is_proxy) {
     own.admission.AfterStep(step);
     own.proxy.AfterStep(step);
     own.relays.AfterStep(step);
-    CollectFromNewest(step);
+    CollectCausesFromReplay(step);
   }
   if (settings_->client_cache) own.cache.AfterStep(step, record);
   own.spares.AfterStep(step);
-  const bool cached = own.premises.AfterClientStep(step);
-  own.events.AfterStep(step, record, epoch_);
+  const bool cached_an_answer = own.premises.AfterClientStep(step);
+  own.events.AfterStep(step, record, latest_epoch_);
   const cell::Cell* const cell = replay_->CellOf(record.session);
   if (cell != nullptr) own.events.CheckKeptLocks(step, record, *cell);
   own.timers.AfterClientStep(step);
   own.silences.AfterStep(step);
   sessions_.AfterClientStep(step, cell);
   locks_.AfterClientStep(step);
-  own.calls.AfterStep(step, record, cached);
+  own.calls.AfterStep(step, record, cached_an_answer);
   own.session.AfterStep(step, record);
   own.survey.AfterStep(step);
+
+  // The record is updated last, because the checkers compare the step with what was known before it.
   requests_.AfterStep(step);
 }
 
-void CauseCheckers::ReplacementBegins(Time at, ProcessName client, std::vector<v1::Member> spares) {
-  Of(client).spares.Looks(at, std::move(spares));
+// A replica with committed entries to apply may answer a stale read from this state in its next step, and then leave the state.
+void CauseCheckers::CollectCausesFromBacklog(const replica::ServerView& view) {
+  if (view.ready && view.applied < view.commit) refusals_.CollectCauses(*view.cell, SessionId());
 }
 
-// The library may answer an Open with a handle that it has kept [C-48].
-void CauseCheckers::CheckOpened(Time at, uint32_t client, CallId call, const v1::Outcome& outcome) {
-  const ClientRecord& record = requests_.Of(client);
+// During a replica's step, the replay still has the state before the step's entries. During a proxy's step it has the newest.
+void CauseCheckers::CollectCausesFromReplay(const ProcessStep& step) {
+  refusals_.CollectForRefused(step, [this](SessionId session) { return replay_->CellOf(session); });
+}
+
+// ---- What applications do.
+
+void CauseCheckers::ReplacementBegins(Time at, ProcessName client, std::vector<v1::Member> spares) {
+  CheckersOf(client).spares.RoundBegins(at, std::move(spares));
+}
+
+void CauseCheckers::Answered(Time at, ProcessName client, CallId call, const v1::Outcome& outcome) {
+  const ClientRecord& record = requests_.Of(client.number);
   const auto asked = record.calls.find(call);
-  if (outcome.code() != v1::OK || asked == record.calls.end()) return;
-  const cell::Cell* const maker =
-      asked->second.command.kind() == v1::OPEN_SESSION ? replay_->CellOf(SessionId(outcome.session())) : nullptr;
-  if (maker != nullptr) sessions_.Opened(at, client, asked->second.command, *maker);
-  if (asked->second.command.kind() != v1::OPEN) return;
-  const cell::Cell* const cell = replay_->CellOf(record.session);
-  const session::Session* const session = cell == nullptr ? nullptr : cell->FindSession(record.session);
+  if (asked != record.calls.end()) CheckOutcome(at, client.number, asked->second.command, outcome);
+  refusals_.Answered(at, client.number, call, outcome, replay_->CellOf(record.session));
+  CheckersOf(client).spares.Answered(at, call, outcome);
+
+  // The record is updated last, because it then forgets the call.
+  requests_.Answered(client.number, call, outcome);
+}
+
+void CauseCheckers::CheckOutcome(Time at, uint32_t client, const v1::Command& command, const v1::Outcome& outcome) {
+  if (command.kind() == v1::OPEN_SESSION && outcome.code() == v1::OK) {
+    const cell::Cell* const cell = replay_->CellOf(SessionId(outcome.session()));
+    if (cell != nullptr) sessions_.Opened(at, client, command, *cell);
+  } else if (command.kind() == v1::OPEN && outcome.code() == v1::OK) {
+    CheckHandleOptions(at, client, command, outcome);
+  } else if (command.kind() == v1::RELEASE && outcome.code() == v1::LOCK_NOT_HELD) {
+    CheckLockNotHeld(at, client, outcome);
+  }
+}
+
+// ---- The class's own rules.
+
+// The deadlines of other checkers grow with the replica's bound on leases, so a bug could gain time by raising that bound.
+void CauseCheckers::CheckLongestLease(const ProcessStep& step) {
+  constexpr Duration kHolderWeight = 8;                  // A session that holds a lock counts as eight [D-120].
+  constexpr Duration kLeaseUnderLoadMax = 60 * kSecond;  // [D-25]
+  if (step.server->lease_max <= longest_lease_) return;
+  longest_lease_ = step.server->lease_max;
+
+  const Duration weighted_sessions = kHolderWeight * static_cast<Duration>(most_sessions_);
+  const Duration needed_for_load = weighted_sessions * settings_->keepalive_spacing + settings_->margin;
+  const Duration allowed = std::max(settings_->lease, std::min(needed_for_load, kLeaseUnderLoadMax));
+  step.Judged("cause.limit");
+  if (longest_lease_ <= allowed) return;
+  step.Report("cause.limit", absl::StrCat("allows leases of ", TimeText(longest_lease_), " for ", most_sessions_, " sessions"));
+}
+
+void CauseCheckers::CheckHandleOptions(Time at, uint32_t client, const v1::Command& open, const v1::Outcome& outcome) {
+  constexpr Duration kLongestLockDelay = 60 * kSecond;  // [C-36]
+  const SessionId session_id = requests_.Of(client).session;
+  const cell::Cell* const cell = replay_->CellOf(session_id);
+  const session::Session* const session = cell == nullptr ? nullptr : cell->FindSession(session_id);
   const session::Handle* const handle =
       session == nullptr ? nullptr : session->Find(client::AtMaster(HandleId(outcome.handle())));
   if (handle == nullptr) return reporter_->NotJudged("cache.premise", "the cell no longer has the opened handle");
-  const v1::Command& open = asked->second.command;
+
   reporter_->Judged("cache.premise");
-  const bool rights = handle->writable == ((open.open_flags() & v1::OPEN_WRITE) != 0) &&
-                      handle->changes_acl == ((open.open_flags() & v1::OPEN_CHANGE_ACL) != 0);
-  if (rights && handle->lock_delay == std::min<Duration>(open.lock_delay_ns(), 60 * kSecond)) return;
+  const bool asked_to_write = (open.open_flags() & v1::OPEN_WRITE) != 0;
+  const bool asked_to_change_acl = (open.open_flags() & v1::OPEN_CHANGE_ACL) != 0;
+  const Duration asked_delay = std::min<Duration>(open.lock_delay_ns(), kLongestLockDelay);
+  if (handle->writable == asked_to_write && handle->changes_acl == asked_to_change_acl && handle->lock_delay == asked_delay)
+    return;
   reporter_->Report("cache.premise", at,
                     absl::StrCat("c", client, " gets a handle on ", open.path(), " with other options than it has asked for"),
                     {Subject::Client(client)});
 }
 
-// A removal that was asked for explains the loss of a belief, but the holder can still release what the cell counts for it.
-void CauseCheckers::CheckNotHeld(Time at, uint32_t client, const v1::Outcome& outcome) {
+// LockLossChecker lets a client drop a lock once somebody has asked to remove the node. While the cell still counts the client as
+// a holder, the client must nevertheless be able to release the lock.
+void CauseCheckers::CheckLockNotHeld(Time at, uint32_t client, const v1::Outcome& outcome) {
   const ClientRecord& record = requests_.Of(client);
-  const auto handle = record.handles.find(outcome.handle());
+  const auto found = record.handles.find(outcome.handle());
   const cell::Cell* const cell = replay_->CellOf(record.session);
-  if (handle == record.handles.end() || !handle->second.holds || cell == nullptr) return;
-  const lock::Node* const node = cell->tree().Find(handle->second.instance);
-  reporter_->Judged("cause.lock");
-  if (node == nullptr || node->lock.HoldOf({record.session, client::AtMaster(HandleId(handle->first))}) == nullptr) return;
-  reporter_->Report("cause.lock", at,
-                    absl::StrCat("c", client, " is told that it does not hold its lock of ", handle->second.path),
-                    {Subject::Client(client), Subject::ForkedSession(client)});
-}
+  if (found == record.handles.end() || !found->second.holds || cell == nullptr) return;
 
-void CauseCheckers::Answered(Time at, ProcessName client, CallId call, const v1::Outcome& outcome) {
-  CheckOpened(at, client.number, call, outcome);
-  const auto& calls = requests_.Of(client.number).calls;
-  if (outcome.code() == v1::LOCK_NOT_HELD && calls.contains(call) && calls.at(call).command.kind() == v1::RELEASE)
-    CheckNotHeld(at, client.number, outcome);
-  refusals_.Answered(at, client.number, call, outcome, replay_->CellOf(requests_.Of(client.number).session));
-  Of(client).spares.Answered(at, call, outcome);
-  requests_.Answered(client.number, call, outcome);
+  const OwnedHandle& handle = found->second;
+  const lock::Node* const node = cell->tree().Find(handle.instance);
+  const lock::Owner owner{record.session, client::AtMaster(HandleId(outcome.handle()))};
+  reporter_->Judged("cause.lock");
+  if (node == nullptr || node->lock.HoldOf(owner) == nullptr) return;
+  reporter_->Report("cause.lock", at, absl::StrCat("c", client, " is told that it does not hold its lock of ", handle.path),
+                    {Subject::Client(client), Subject::ForkedSession(client)});
 }
 
 }  // namespace bramah::sim

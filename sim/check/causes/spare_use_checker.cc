@@ -9,40 +9,48 @@
 
 namespace bramah::sim {
 
-void SpareUseChecker::Looks(Time at, std::vector<v1::Member> spares) {
-  looked_at_ = at;
+void SpareUseChecker::RoundBegins(Time at, std::vector<v1::Member> spares) {
+  round_began_ = at;
   spares_ = std::move(spares);
 }
 
 void SpareUseChecker::AfterStep(const ProcessStep& step) {
   if (step.at > due_) {
     due_ = kNever;
-    step.Report("cause.feature", owed_);
+    step.Report("cause.feature/spare_use", overdue_message_);
   }
   const auto* const call = std::get_if<Call>(&step.input);
   if (call == nullptr) return;
   if (call->command->change().has_joins()) due_ = kNever;
-  if (call->command->kind() == v1::GET_MEMBERS && std::exchange(looked_at_, kNever) == step.at) rounds_[call->call] = spares_;
+  if (call->command->kind() == v1::GET_MEMBERS) {
+    if (round_began_ == step.at) rounds_[call->call] = spares_;
+    round_began_ = kNever;
+  }
 }
 
 void SpareUseChecker::Answered(Time at, CallId call, const v1::Outcome& outcome) {
   const auto round = rounds_.extract(call);
   if (round.empty()) return;
   const auto dead = std::find_if(outcome.members().begin(), outcome.members().end(),
-                                 [this](const v1::MemberState& member) { return member.silent_ns() >= dead_for_; });
+                                 [this](const v1::MemberState& member) { return IsDead(member); });
   if (dead == outcome.members().end()) return;
-  const auto& members = outcome.configuration().members();
   for (const v1::Member& spare : round.mapped()) {
-    const auto blocks = [&](const v1::Member& member) {
-      const auto lives = [&](const v1::MemberState& state) { return state.id() == member.id() && state.silent_ns() < dead_for_; };
-      const bool has_endpoint = member.endpoint() == spare.endpoint() && std::ranges::any_of(outcome.members(), lives);
-      return member.seat() != v1::SEAT_VOTER || member.id() >= spare.id() || has_endpoint;
-    };
-    if (spare.id() <= outcome.configuration().latest_member() || std::any_of(members.begin(), members.end(), blocks)) continue;
+    if (!IsUsable(spare, outcome)) continue;
     reporter_->Judged("cause.feature");
     due_ = at;
-    owed_ = absl::StrCat("does not replace the dead member r", dead->id(), ", although the spare r", spare.id(), " is listed");
+    overdue_message_ =
+        absl::StrCat("does not replace the dead member r", dead->id(), ", although the spare r", spare.id(), " is listed");
   }
+}
+
+bool SpareUseChecker::IsUsable(const v1::Member& spare, const v1::Outcome& outcome) const {
+  if (spare.id() <= outcome.configuration().latest_member()) return false;
+  for (const v1::Member& member : outcome.configuration().members()) {
+    if (member.seat() != v1::SEAT_VOTER || member.id() >= spare.id()) return false;
+    const auto shows_member_alive = [&](const v1::MemberState& state) { return state.id() == member.id() && !IsDead(state); };
+    if (member.endpoint() == spare.endpoint() && std::ranges::any_of(outcome.members(), shows_member_alive)) return false;
+  }
+  return true;
 }
 
 }  // namespace bramah::sim

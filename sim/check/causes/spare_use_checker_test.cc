@@ -16,7 +16,7 @@ class SpareUseCheckerTest : public ScriptedSteps {
     v1::Member spare;
     spare.set_id(spare_id);
     spare.set_endpoint("spare");
-    checker.Looks(0, {spare});
+    checker.RoundBegins(0, {spare});
     v1::Command command;
     command.set_kind(v1::GET_MEMBERS);
     checker.AfterStep(OfClient(0, Call{CallId(1), &command}));
@@ -33,7 +33,7 @@ class SpareUseCheckerTest : public ScriptedSteps {
 };
 
 TEST_F(SpareUseCheckerTest, ADeadMemberIsReplacedByAUsableSpare) {
-  EXPECT_EQ(Round(kSecond, 4, false), "cause.feature");
+  EXPECT_EQ(Round(kSecond, 4, false), "cause.feature/spare_use");
   EXPECT_EQ(Round(kSecond, 4, true), "");
   EXPECT_EQ(Round(kSecond - 1, 4, false), "");
   EXPECT_EQ(Round(kSecond, 2, false), "");
