@@ -77,5 +77,21 @@ TEST_F(AdmissionCheckerTest, TheCellKeepsToItsLimitsOfSessionsAndHandles) {
   EXPECT_EQ(check(1, 0), "cause.limit");
 }
 
+TEST_F(AdmissionCheckerTest, AProxyWithoutAMasterKeepsNoHolderWithAShortLease) {
+  const auto keeps = [this](uint64_t conn, Duration lease, bool holds) {
+    v1::Hello hello;
+    hello.set_role(v1::Hello::CLIENT);
+    hello.set_lease_ns(lease);
+    checker_.AfterStep(OfClient(0, ConnUp{ConnId(conn), &hello}));
+    v1::KeepAlive alive;
+    alive.set_holds(holds);
+    checker_.AfterStep(OfClient(0, Arrival(conn, alive)));
+    return Reported();
+  };
+  EXPECT_EQ(keeps(2, 8 * kSecond, /*holds=*/false), "");
+  EXPECT_EQ(keeps(4, 9 * kSecond, /*holds=*/true), "");
+  EXPECT_EQ(keeps(6, 8 * kSecond, /*holds=*/true), "cause.timeout");
+}
+
 }  // namespace
 }  // namespace bramah::sim

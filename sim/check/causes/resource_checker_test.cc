@@ -104,5 +104,23 @@ TEST_F(ResourceCheckerTest, ALeaderGivesUpItsLeaseOnlyForAStalledDiskAndALivingM
   EXPECT_EQ(StepDownAt(4 * kSecond), "cause.halt/step_down");
 }
 
+TEST_F(ResourceCheckerTest, ALateSyncIsDueAfterASecondOfAnIdleDisk) {
+  checker_ = ResourceChecker({.replicas = 1, .resident_bytes = 5'000, .syncs_every_second = true});
+  AppendEntries(1);
+  server_.durable = LogIndex(1);
+  Time at = 0;
+  for (; at <= 1'500 * kMillisecond; at += 100 * kMillisecond) checker_.AfterStep(OfReplica(at));
+  EXPECT_EQ(Reported(), "");
+  checker_.AfterStep(OfReplica(at));
+  EXPECT_EQ(Reported(), "resource.log_lag");
+
+  FileOp sync;
+  sync.kind = FileOp::kSyncData;
+  sync.file.kind = FileKind::kSegment;
+  out().Disk(Lane::kLog, 1, {sync});
+  checker_.AfterStep(OfReplica(at));
+  EXPECT_EQ(Reported(), "");
+}
+
 }  // namespace
 }  // namespace bramah::sim

@@ -107,5 +107,22 @@ TEST_F(SessionLossCheckerTest, AClientMayGiveUpAfterItsGracePeriod) {
   EXPECT_EQ(ClientTells(CoreEvent::kSessionEnded, 67 * kSecond), "");
 }
 
+TEST_F(SessionLossCheckerTest, AMasterWithoutASuperuserClosesTheSuperusersSessions) {
+  cell_.Apply(cell::SetFeatures(v1::FEATURE_OPERATORS));
+  v1::Command create = cell::Create(99, "root");
+  create.set_superuser(true);
+  const SessionId superuser(cell_.Apply(create).outcome.session());
+  settings_.superuser_until = 20 * kSecond;
+  checker_.ReplicaBooted(20 * kSecond, 1);
+
+  out().Event(CoreEvent::kMasterRecovering);
+  checker_.AfterReplicaStep(OfReplica(21 * kSecond));
+  EXPECT_EQ(Reported(), "acl.enforced");
+  out().Event(CoreEvent::kMasterRecovering);
+  out().Event(CoreEvent::kSessionClosing).session = superuser;
+  checker_.AfterReplicaStep(OfReplica(22 * kSecond));
+  EXPECT_EQ(Reported(), "");
+}
+
 }  // namespace
 }  // namespace bramah::sim

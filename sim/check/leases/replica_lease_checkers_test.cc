@@ -12,6 +12,7 @@
 namespace bramah::sim {
 namespace {
 
+using testing::AllOf;
 using testing::HasSubstr;
 using testing::StartsWith;
 
@@ -274,6 +275,68 @@ TEST_F(MasterLeasesTest, ARemovalWaitsForTheHolderAndRecordsItsLease) {
   Receive<v1::KeepAlive>(of_session_ + "acknowledged: 1");
   EXPECT_THAT(Propose(1'099, removal), HasSubstr("reserves it for less"));
   EXPECT_EQ(Propose(1'100, removal), "");
+}
+
+TEST_F(MasterLeasesTest, AFormerLeaderHasNoLease) {
+  view_.role = replica::Role::kFollower;
+  EXPECT_THAT(At(1'049), HasSubstr("has a lease but does not lead"));
+  EXPECT_EQ(At(1'050), "");
+}
+
+TEST_F(MasterLeasesTest, NoLeaseIsGrantedWithoutARequest) {
+  Send<v1::KeepAliveReply>(of_session_ + "lease_ns: 10");
+  EXPECT_THAT(At(1'020), AllOf(StartsWith("lease.session"), HasSubstr("without a request")));
+  Send<v1::Ping>("reply: true cache_ns: 10");
+  EXPECT_THAT(At(1'020), AllOf(StartsWith("lease.cache"), HasSubstr("without a request")));
+}
+
+TEST_F(MasterLeasesTest, ASessionWithAChosenLeaseIsNotParked) {
+  cell_.Apply(cell::SetFeatures(v1::FEATURE_LEASES));
+  v1::Command create = cell::Create(99);
+  create.set_lease_ns(5 * kSecond);
+  const uint64_t chooser = cell_.Apply(create).outcome.session();
+  Send<v1::Relay>(absl::StrCat("keep_alive_reply { parking: 1 code: WRONG_EPOCH session: ", chooser, " }"));
+  EXPECT_THAT(At(1'020), HasSubstr("has chosen its lease length"));
+}
+
+// A proxy has cached the contents of the node 1, under a cache lease until 1,050.
+class ProxyCacheLeaseTest : public MasterLeasesTest {
+ protected:
+  ProxyCacheLeaseTest() {
+    Send<v1::Relay>("reply { question { kind: GET_CONTENTS } outcome { instance: 1 } }");
+    Send<v1::Relay>("renewal { cache_ns: 30 }");
+    EXPECT_EQ(At(1'020), "");
+  }
+  std::string Change(Time now, uint64_t node = 1) {
+    v1::Command change = cell::SetAt(session_, 1, "/a", "");
+    SetCovers({{node, v1::CACHE_DATA}}, change);
+    return Propose(now, change);
+  }
+  void Invalidate(int number) {
+    Send<v1::Relay>(
+        absl::StrCat("item { kind: ITEM_INVALIDATE generation: 1 classes: ", v1::CACHE_DATA, " number: ", number, " }"));
+  }
+};
+
+TEST_F(ProxyCacheLeaseTest, AChangeOfWhatIsCachedWaitsForTheEndOfTheLease) {
+  EXPECT_EQ(Change(1'030, /*node=*/2), "");
+  EXPECT_THAT(Change(1'049), HasSubstr("while a proxy may use its cache"));
+  EXPECT_EQ(Change(1'050), "");
+}
+
+TEST_F(ProxyCacheLeaseTest, AnInvalidationCountsOnlyWhenItIsAcknowledged) {
+  Invalidate(1);
+  EXPECT_THAT(Change(1'030), HasSubstr("while a proxy may use its cache"));
+  Receive<v1::Relay>("acknowledged: 1");
+  EXPECT_EQ(Change(1'030), "");
+}
+
+TEST_F(ProxyCacheLeaseTest, AFlushUnderWayDoesTheWorkOfALaterInvalidation) {
+  Send<v1::Relay>("item { kind: ITEM_FLUSH number: 1 }");
+  Invalidate(2);
+  EXPECT_THAT(Change(1'030), HasSubstr("while a proxy may use its cache"));
+  Receive<v1::Relay>("acknowledged: 1");
+  EXPECT_EQ(Change(1'030), "");
 }
 
 }  // namespace

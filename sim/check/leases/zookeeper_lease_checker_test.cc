@@ -102,5 +102,17 @@ TEST_F(ZooKeeperLeaseCheckerTest, AReadNeedsAuthority) {
   EXPECT_THAT(Exchange(200, {8, 1, kGetData}, {4, 1}), HasSubstr("without proof"));
 }
 
+TEST_F(ZooKeeperLeaseCheckerTest, OnlyAHindranceExplainsAReadThatWaitsForMoreThanASecond) {
+  const auto read_takes = [this](Time arrival, Duration delay) {
+    EXPECT_EQ(Exchange(arrival, {8, 1, kGetData}, {}), "");
+    return Exchange(arrival + delay, {}, {4, 1});
+  };
+  EXPECT_THAT(read_takes(200, kSecond + 1), HasSubstr("delays a ZooKeeper read"));
+  // This leader never has proof of its authority, so that report is left when the delay passes.
+  EXPECT_THAT(read_takes(2 * kSecond, kSecond), HasSubstr("without proof"));
+  checker_.Begin(5 * kSecond, /*may_read_at_once=*/false);
+  EXPECT_THAT(read_takes(4 * kSecond, 2 * kSecond), HasSubstr("without proof"));
+}
+
 }  // namespace
 }  // namespace bramah::sim
