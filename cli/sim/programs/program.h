@@ -42,9 +42,9 @@ void ReplaceAtOnce(const std::shared_ptr<Session>& session, const std::string& p
 // Sets the read ACL of `path`, if it exists.
 void SetReadAcl(Session& session, const std::string& path, const std::string& acl);
 
-// A program is audited even while faults last. It must have no unfinished work of its own whenever no cell owes it an answer or an
-// event, and no wait that the manual names is running. So no other program can hide that it has stopped, and no later fault can
-// heal that.
+// A program is audited even while faults last. It must have no unfinished work of its own whenever no cell owes it an answer or
+// an event, and no wait that the manual names is running. So no other program can hide that it has stopped, and no later fault
+// can heal that.
 class Program : public SimulatedProcess {
  public:
   // With `may_lag`, half of the processes have an executor, in which each callback waits for up to 40 ms.

@@ -78,6 +78,7 @@ class Shirking : public sim::Programs {
   }
   void Changed(uint32_t cell, const std::string& path, const v1::Command& command) override {
     CheckPublication(world_, world_.cells[cell], path, command);
+    CheckFencedWrite(world_, world_.cells[cell], path, command);
     copy_.Changed(path, command);
   }
 
@@ -121,6 +122,13 @@ TEST_F(ShirkingTest, AChangeWithoutItsGuardIsReportedAlthoughItDoesNoHarm) {
   const sim::Violation unfenced = FirstViolation(R"(operation { kind: MAKE_DIRECTORY client: "c1" at_ns: 1 path: "/mirrors" }
       operation { kind: MAKE_DIRECTORY client: "c1" at_ns: 3000000000 path: "/mirrors/copy" })");
   EXPECT_EQ(unfenced.message, "c1 changes /mirrors/copy without a guard on its lock");
+}
+
+TEST_F(ShirkingTest, AWriteOfTheLeadersStateWithoutTheLockIsReported) {
+  options_.ignored = {"library.converges"};
+  const sim::Violation unfenced = FirstViolation("operation { kind: SET client: 'c1' at_ns: 1 path: '/state' }");
+  EXPECT_EQ(unfenced.checker, "library.leader");
+  EXPECT_TRUE(unfenced.message.starts_with("c1's fenced write is applied")) << unfenced.message;
 }
 
 TEST_F(ProgramsTest, ARunIsRepeatable) {
