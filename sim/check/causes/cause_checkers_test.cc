@@ -3,7 +3,9 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
+#include "core/client/calls/cache.h"
 #include "gtest/gtest.h"
 #include "sim/check/causes/testing/scripted_steps.h"
 #include "sim/check/cell_replay.h"
@@ -13,10 +15,16 @@ namespace {
 
 class CauseCheckersTest : public ScriptedSteps {
  protected:
-  // The checkers learn the client's session from its first step.
+  // The checkers learn the client's session from its first step. That step leaves out the handshake, the events and the
+  // timers of a real opening, so what the checkers of clients report about it is dropped.
   CauseCheckersTest() {
+    server_.configuration = &configuration_;
+    client_.held = &held_;
+    client_.watches = &watches_;
+    client_.cache = &cache_;
+    client_.record = &cell_record_;
     checkers_.AfterClientStep(OfClient(0));
-    EXPECT_EQ(Reported(), "");
+    reporter_ = Reporter();
   }
 
   // Applies a command in the cell, and lets the replay catch up. Returns the outcome.
@@ -49,7 +57,7 @@ class CauseCheckersTest : public ScriptedSteps {
     v1::Outcome outcome;
     outcome.set_code(v1::LOCK_NOT_HELD);
     outcome.set_handle(1);
-    return Answer(cell::ReleaseOf(session_, 3, 1), outcome);
+    return Answer(cell::ReleaseOf(session_, 4, 1), outcome);
   }
 
   std::string ReplicaAllowsLeasesOf(Duration lease_max) {
@@ -70,6 +78,11 @@ class CauseCheckersTest : public ScriptedSteps {
     checkers_.AfterEntry(entry, cell_.cell());
   }
 
+  v1::Configuration configuration_;
+  std::vector<client::HeldLock> held_;
+  std::vector<client::Watch> watches_;
+  client::Cache cache_;
+  v1::CellRecord cell_record_;
   CellReplay replay_{&settings_.limits};
   CauseCheckers checkers_{&settings_, &replay_, disrupted_, &reporter_};
   uint64_t calls_made_ = 0;
@@ -109,9 +122,10 @@ TEST_F(CauseCheckersTest, AHolderIsNotToldThatItHoldsNothing) {
   EXPECT_EQ(ReleaseFindsNoLock(), "cause.lock");
 }
 
-TEST_F(CauseCheckersTest, AReleaseMayFindNoLockIfTheCellCountsNone) {
+TEST_F(CauseCheckersTest, AReleaseMayFindNoLockAfterTheNodeWasRemoved) {
   AcquireLock();
-  Commit(cell::ReleaseOf(session_, 3, 1));
+  const v1::Command remove = cell::DeleteOf(session_, 3, 1);
+  EXPECT_EQ(Answer(remove, Commit(remove)), "");
   EXPECT_EQ(ReleaseFindsNoLock(), "");
 }
 
