@@ -82,6 +82,10 @@ class LoneServer : public LoneDriver {
       Step(ConnUp{conn, &theirs});
     }
   }
+  // Completes the latest dial of `member` with this handshake and certificate.
+  void AnswerDial(ReplicaId member, const v1::Hello& hello, const Proven* proven) {
+    Step(ConnUp{Dialled(member), &hello, proven});
+  }
   void FallSilent() { follow_ = false; }
   // This one says nothing any more, though it is connected.
   void FallSilent(ReplicaId member) { silent_ = Dialled(member); }

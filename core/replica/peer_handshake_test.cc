@@ -1,0 +1,90 @@
+// Which replicas a follower admits, by their handshakes [D-31, D-66].
+#include <gtest/gtest.h>
+
+#include <cstdint>
+
+#include "core/cell/cell.h"
+#include "core/replica/testing/settled_server.h"
+
+namespace bramah::replica {
+namespace {
+
+// A follower in a cell of r1 to r3, which r4 has left.
+class PeerHandshake : public testing::Test {
+ protected:
+  static constexpr uint32_t kMember = 3;
+  static constexpr uint32_t kFormerMember = 4;
+  static constexpr uint32_t kFutureMember = 5;  // An entry that the follower lacks may have added this replica.
+
+  PeerHandshake() {
+    const ConnId conn = server_.Connect();
+    v1::Request request = server_.RequestOf(server_.Create(conn, /*nonce=*/1), v1::CHANGE_MEMBERS);
+    request.mutable_command()->mutable_change()->set_leaves(kFormerMember);
+    EXPECT_EQ(server_.Ask(conn, request).outcome().code(), v1::OK);
+    server_.Run(kSecond);
+    EXPECT_EQ(server_.view().configuration->members_size(), 3);
+    server_.Depose();
+  }
+
+  bool Admits(const v1::Hello& hello) { return !server_.HasClosed(server_.Connect(hello)); }
+
+  SettledServer server_{4};
+};
+
+TEST_F(PeerHandshake, AdmitsPresentAndFutureMembersButNoFormerOne) {
+  EXPECT_TRUE(Admits(server_.PeerHello(kMember)));
+  EXPECT_FALSE(Admits(server_.PeerHello(kFormerMember)));
+  EXPECT_TRUE(Admits(server_.PeerHello(kFutureMember)));
+}
+
+TEST_F(PeerHandshake, RefusesAnotherCellOrIncarnation) {
+  for (const uint32_t id : {kMember, kFormerMember, kFutureMember}) {
+    v1::Hello other_cell = server_.PeerHello(id);
+    other_cell.set_cell_id(other_cell.cell_id() + 1);
+    EXPECT_FALSE(Admits(other_cell)) << id;
+    v1::Hello other_incarnation = server_.PeerHello(id);
+    other_incarnation.set_incarnation(other_incarnation.incarnation() + 1);
+    EXPECT_FALSE(Admits(other_incarnation)) << id;
+  }
+}
+
+TEST_F(PeerHandshake, AdmitsAReplicaThatKnowsNoCellOnlyIfItIsAMember) {
+  for (const uint32_t id : {kMember, kFormerMember, kFutureMember}) {
+    v1::Hello hello = server_.PeerHello(id);
+    hello.clear_cell_id();
+    EXPECT_EQ(Admits(hello), id == kMember) << id;
+  }
+}
+
+TEST_F(PeerHandshake, RefusesAMemberWithAnotherDirectory) {
+  v1::Hello hello = server_.PeerHello(kMember);
+  hello.set_disk_low(hello.disk_low() + 1);
+  EXPECT_FALSE(Admits(hello));
+}
+
+TEST_F(PeerHandshake, RefusesAMemberThatLacksAFeatureInUse) {
+  const uint64_t in_use = server_.view().cell->features() | server_.view().configuration->features();
+  ASSERT_NE(in_use, 0u);
+  for (uint64_t feature = 1; feature <= v1::Feature_MAX; feature *= 2) {
+    v1::Hello hello = server_.PeerHello(kMember);
+    hello.set_features(kEveryFeature & ~feature);
+    EXPECT_EQ(Admits(hello), (feature & in_use) == 0) << feature;
+  }
+}
+
+TEST_F(PeerHandshake, DoesNotJudgeTheFeaturesOfAFutureMember) {
+  v1::Hello hello = server_.PeerHello(kFutureMember);
+  hello.clear_features();
+  EXPECT_TRUE(Admits(hello));
+}
+
+TEST(PeerHandshakeWithoutDisks, AdmitsAMemberWithAnyDirectory) {
+  SettledServer server(3, /*change=*/nullptr, /*disk=*/0);
+  server.Depose();
+  v1::Hello hello = server.PeerHello(3);
+  hello.set_disk_low(1);
+  EXPECT_FALSE(server.HasClosed(server.Connect(hello)));
+}
+
+}  // namespace
+}  // namespace bramah::replica
