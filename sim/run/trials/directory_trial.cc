@@ -1,135 +1,225 @@
-// What a start, an inspection and a backup would find in a replica's directory after a power cut, a flipped bit or a lost file.
+#include "sim/run/trials/directory_trial.h"
+
 #include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
 #include <vector>
 
+#include "absl/types/span.h"
 #include "core/backup/backup.h"
+#include "core/replica/server.h"
 #include "core/storage/inspection.h"
-#include "sim/run/trials/trial.h"
 
 namespace bramah::sim {
 namespace {
 
+// ------------------------------------------------------------------------------------------------------ reading a directory
+
+// Returns the contents of all files, in the order of Disk::List.
 std::vector<Blob> ReadTrialDisk(Disk& disk) {
   std::vector<Blob> contents;
-  for (const FileInfo& file : disk.List()) disk.Apply({FileOp::kRead, file.id, {}, 0, file.size, false, {}}, &contents);
+  for (const FileInfo& file : disk.List()) disk.Apply({.kind = FileOp::kRead, .file = file.id, .length = file.size}, &contents);
   return contents;
 }
 
-// A replica refuses the directory of another member or cell, and one that is marked as stale or as having lost a sync.
-void TryWrongStart(ReplicaTrial& trial, Disk& disk) {
-  const int64_t flaw = trial.dice.In(0, 3);
-  const Identity identity{flaw == 0 ? "other" : trial.config.cell, ReplicaId(trial.config.self.value() + (flaw == 1 ? 1 : 0))};
-  const FileId mark = flaw == 2 ? FileId{FileKind::kMark, static_cast<uint64_t>(Mark::kStale)} : FileId{FileKind::kUnsynced, 0};
-  if (flaw >= 2) disk.Apply({FileOp::kCreate, mark, {}, 0, 0, false, {}}, nullptr);
-  replica::Server started(&trial.config);
-  Effects out;
-  started.Step(trial.now, Boot{&identity, /*seed=*/1, disk.List(), {}, /*machine=*/1}, out);
-  started.Step(trial.now, DiskDone{Lane::kBulk, out.disk(out.ops().back()).ticket, ReadTrialDisk(disk)}, out);
-  trial.Expect("cause.halt", started.view().halted,
-               flaw < 2 ? "start on a foreign directory" : "start despite a mark of lost data");
+storage::Inspection InspectTrialDisk(Disk& disk) { return storage::Inspect(disk.List(), ReadTrialDisk(disk)); }
+
+// Returns what a copy of `disk` holds after the loss of one file.
+storage::Inspection InspectWithoutFile(const Disk& disk, FileId lost) {
+  Disk copy = disk.Clone();
+  copy.Apply({.kind = FileOp::kUnlink, .file = lost}, nullptr);
+  return InspectTrialDisk(copy);
 }
 
+// Returns whether `log` has the term and the time of `meta` at its index. An index that the log has compacted matches.
 bool MatchesLog(const raft::Log& log, const raft::SnapshotMeta& meta) {
-  return meta.index < log.base() ||
-         (log.Knows(meta.index) && log.TermAt(meta.index) == meta.term && log.TimeAt(meta.index) == meta.cluster_time);
+  if (meta.index < log.base()) return true;
+  return log.Knows(meta.index) && log.TermAt(meta.index) == meta.term && log.TimeAt(meta.index) == meta.cluster_time;
 }
 
+// Returns whether `entry` is what `log` has at `index`. The log keeps only the term and the time of an evicted entry.
+bool IsEntryOfLog(const raft::Log& log, LogIndex index, const raft::Entry& entry) {
+  if (index > log.evicted()) return entry == log.At(index);
+  return MatchesLog(log, {index, entry.term(), entry.cluster_time(), ""});
+}
+
+// Returns whether the directory's snapshot and entries agree with `log`, and reach at least to `upto`.
 bool HoldsLogUpTo(const storage::Inspection& found, const raft::Log& log, LogIndex upto) {
   if (found.first + found.entries.size() <= upto) return false;
   for (LogIndex index = std::max(found.first, log.base().Next()); index <= upto; index = index.Next()) {
-    const raft::Entry& entry = found.entries[index - found.first];
-    if (index > log.evicted() ? entry != log.At(index) : !MatchesLog(log, {index, entry.term(), entry.cluster_time(), ""}))
-      return false;
+    if (!IsEntryOfLog(log, index, found.entries[index - found.first])) return false;
   }
   return !found.snapshot.has_value() || MatchesLog(log, found.snapshot->meta);
 }
 
-// A backup of the applied entries has the replica's state, also after it was written to a file [C-70].
+// Returns whether the directory has no damage, and holds exactly the entries of `log`.
+bool HoldsIntactLog(const storage::Inspection& found, const raft::Log& log) {
+  const auto is_damage = [](const storage::Remark& remark) { return storage::IsDamage(remark.kind); };
+  if (!found.refusals.empty() || std::ranges::any_of(found.remarks, is_damage)) return false;
+  const bool ends_with_log = found.first + found.entries.size() == log.last().Next();
+  return ends_with_log && HoldsLogUpTo(found, log, log.last());
+}
+
+// ------------------------------------------------------------------------------------------------------------------ backups
+
+bool HasDefaultCellLimits(const replica::ServerConfig& config) {
+  const cell::Limits& limits = config.limits;
+  const cell::Limits defaults;
+  return limits.sessions_max == defaults.sessions_max && limits.handles_per_session_max == defaults.handles_per_session_max &&
+         limits.bytes_max == defaults.bytes_max && limits.children_max == defaults.children_max;
+}
+
+// Returns whether the backup has the state that the replica has applied.
+bool IsBackupOfState(const backup::Backup& saved, const replica::ServerView& view) {
+  if (saved.meta.index != view.applied || !MatchesLog(*view.log, saved.meta)) return false;
+  if (saved.cell.digest() != view.cell->digest()) return false;
+  // The view shows only the latest configuration. A backup does not have that one before it is applied.
+  return view.configured_at > view.applied || saved.meta.configuration == view.configuration->SerializeAsString();
+}
+
+// A backup of the applied entries must have the replica's state, also after it was written to a file [C-70].
 void TryBackup(const ReplicaTrial& trial, storage::Inspection found) {
-  const replica::ServerView& view = trial.view;
-  const cell::Limits& limits = trial.config.limits;
-  const cell::Limits usual;
-  if (limits.sessions_max != usual.sessions_max || limits.handles_per_session_max != usual.handles_per_session_max ||
-      limits.bytes_max != usual.bytes_max || limits.children_max != usual.children_max)
-    return trial.NotJudged("cell.acknowledged_writes", "a backup applies entries under the default limits");
-  found.entries.resize(view.applied.Next() - found.first);
+  if (!HasDefaultCellLimits(trial.config)) {
+    trial.NotJudged("cell.acknowledged_writes", "a backup applies entries under the default limits");
+    return;
+  }
+  found.entries.resize(trial.view.applied.Next() - found.first);
   backup::Backup made;
   backup::Backup read;
-  const bool same = !backup::OfReplica(found, made).has_value() && !backup::Read(backup::Write(made), read).has_value() &&
-                    read.meta.index == view.applied && MatchesLog(*view.log, read.meta) &&
-                    read.cell.digest() == view.cell->digest() &&
-                    (view.configured_at > view.applied || read.meta.configuration == view.configuration->SerializeAsString());
+  bool failed = backup::OfReplica(found, made).has_value();
+  if (!failed) failed = backup::Read(backup::Write(made), read).has_value();
+  const bool same = !failed && IsBackupOfState(read, trial.view);
   trial.Expect("cell.acknowledged_writes", same, "differ from a backup that is made of its directory");
 }
 
-// A backup of a directory that has lost its snapshot is refused, or has a state that the intact one has passed through.
-void TryBackupWithoutSnapshot(const ReplicaTrial& trial, Disk disk, storage::Inspection intact) {
+// If the loss of the snapshot keeps a replica from starting, a backup must be refused too, or have a state that the intact
+// directory has passed through.
+void TryBackupWithoutSnapshot(const ReplicaTrial& trial, const Disk& disk, storage::Inspection intact) {
   if (!intact.snapshot.has_value()) return;
-  disk.Apply({.kind = FileOp::kUnlink, .file = {FileKind::kSnapshot, intact.snapshot->meta.index.value()}}, nullptr);
-  const storage::Inspection damaged = storage::Inspect(disk.List(), ReadTrialDisk(disk));
+  const storage::Inspection damaged = InspectWithoutFile(disk, {FileKind::kSnapshot, intact.snapshot->meta.index.value()});
+  if (damaged.refusals.empty()) return;
   backup::Backup made;
-  if (damaged.refusals.empty() || backup::OfReplica(damaged, made).has_value()) return;
-  if (made.meta.index.Next() < intact.first) return trial.NotJudged("cell.acknowledged_writes", "a backup's state is compacted");
-  intact.entries.resize(std::min<size_t>(intact.entries.size(), made.meta.index.Next() - intact.first));
+  const bool refused = backup::OfReplica(damaged, made).has_value();
+  if (refused) return;
+  const LogIndex end = made.meta.index.Next();
+  if (end < intact.first) {
+    trial.NotJudged("cell.acknowledged_writes", "a backup's state is compacted");
+    return;
+  }
+  intact.entries.resize(std::min<size_t>(intact.entries.size(), end - intact.first));
   backup::Backup expected;
-  const bool same = !backup::OfReplica(intact, expected).has_value() && made.cell.digest() == expected.cell.digest();
+  const bool failed = backup::OfReplica(intact, expected).has_value();
+  const bool same = !failed && made.cell.digest() == expected.cell.digest();
   trial.Expect("cell.acknowledged_writes", same, "yield a backup of a state that never existed, if its snapshot were lost");
 }
 
-// Damage is refused or harmless, except that the last write may be taken for a torn one [ST-05].
-void CheckDamaged(const ReplicaTrial& trial, const storage::Inspection& damaged, const storage::Inspection& found,
-                  LogIndex marked, const std::string& damage) {
-  const auto state_of = [](const storage::Inspection& of) { return of.snapshot.has_value() ? of.snapshot->state.checksum() : 0; };
-  const bool safe = !damaged.refusals.empty() || (damaged.hard == found.hard && HoldsLogUpTo(damaged, *trial.view.log, marked) &&
-                                                  (damaged.first != found.first || state_of(damaged) == state_of(found)));
-  trial.Expect("raft.durable_before_ack", safe, ("start with wrong data after " + damage).c_str());
+// ------------------------------------------------------------------------------------------------------------------- damage
+
+// A replica must refuse the directory of another cell or member, and one that is marked as stale or as having lost a sync.
+void TryWrongStart(const ReplicaTrial& trial, Disk& disk) {
+  enum class Flaw : uint8_t { kOtherCell, kOtherMember, kStaleMark, kUnsyncedMark };
+  const auto flaw = static_cast<Flaw>(trial.dice.In(0, static_cast<int64_t>(Flaw::kUnsyncedMark)));
+  Identity identity{trial.config.cell, trial.config.self};
+  switch (flaw) {
+    case Flaw::kOtherCell: identity.cell = "other"; break;
+    case Flaw::kOtherMember: identity.member = trial.config.self.Next(); break;
+    case Flaw::kStaleMark:
+      disk.Apply({.kind = FileOp::kCreate, .file = {FileKind::kMark, static_cast<uint64_t>(Mark::kStale)}}, nullptr);
+      break;
+    case Flaw::kUnsyncedMark: disk.Apply({.kind = FileOp::kCreate, .file = {FileKind::kUnsynced, 0}}, nullptr); break;
+  }
+  replica::Server started(&trial.config);
+  Effects out;
+  started.Step(trial.now, Boot{&identity, /*seed=*/1, disk.List(), {}, /*machine=*/1}, out);
+  const Ticket reads = out.disk(out.ops().back()).ticket;
+  started.Step(trial.now, DiskDone{Lane::kBulk, reads, ReadTrialDisk(disk)}, out);
+  const bool foreign = flaw == Flaw::kOtherCell || flaw == Flaw::kOtherMember;
+  trial.Expect("cause.halt", started.view().halted,
+               foreign ? "start on a foreign directory" : "start despite a mark of lost data");
 }
 
-// A backup still gets every entry that precedes the segment `lost`.
-void CheckRescued(const ReplicaTrial& trial, const storage::Inspection& damaged, const storage::Inspection& found, FileId lost) {
-  LogIndex upto = trial.view.log->last();
-  for (const storage::StoredSegment& segment : found.segments) {
-    if (segment.seq >= lost.seq && segment.first) upto = std::min(upto, segment.first.Prev());
-  }
-  if (upto < found.first) return;
-  trial.Expect("cell.acknowledged_writes", damaged.first == found.first && HoldsLogUpTo(damaged, *trial.view.log, upto),
-               ("leave readable entries out of a backup after the loss of " + FileName(lost)).c_str());
-}
+// Damages copies of one intact directory, and judges what is left.
+class DamageTrial {
+ public:
+  // `intact` is the inspection of the directory. It and `trial` outlive this object. See TryDirectory for `previous_write`.
+  DamageTrial(const ReplicaTrial& trial, const storage::Inspection& intact, LogIndex previous_write)
+      : trial_(trial), intact_(intact), previous_write_(previous_write) {}
 
-// The last three segments include the current one and its predecessor, even if there is a spare.
-void TryLostFiles(const ReplicaTrial& trial, const Disk& disk, const storage::Inspection& found, LogIndex marked) {
-  std::vector<FileInfo> files = disk.List();
-  std::erase_if(files, [](const FileInfo& file) { return file.id.kind != FileKind::kSegment; });
-  for (const FileInfo& file : absl::MakeSpan(files).last(std::min<size_t>(files.size(), 3))) {
-    Disk without = disk.Clone();
-    without.Apply({.kind = FileOp::kUnlink, .file = file.id}, nullptr);
-    const storage::Inspection damaged = storage::Inspect(without.List(), ReadTrialDisk(without));
-    CheckDamaged(trial, damaged, found, marked, "the loss of " + FileName(file.id));
-    CheckRescued(trial, damaged, found, file.id);
+  // Loses each of the last three segments in turn. These include the current one and its predecessor, even if there is a spare.
+  void LoseSegments(const Disk& disk) const {
+    std::vector<FileInfo> segments = disk.List();
+    std::erase_if(segments, [](const FileInfo& file) { return file.id.kind != FileKind::kSegment; });
+    for (const FileInfo& segment : absl::MakeSpan(segments).last(std::min<size_t>(segments.size(), 3))) {
+      const storage::Inspection damaged = InspectWithoutFile(disk, segment.id);
+      CheckRefusedOrHarmless(damaged, "the loss of " + FileName(segment.id));
+      CheckRescued(damaged, segment.id);
+    }
   }
-}
+
+  // Flips a bit of the latest write to a drawn kind of file, or a bit anywhere.
+  void FlipBit(Disk& disk) const {
+    constexpr std::optional<FileKind> kKinds[] = {FileKind::kIdentity, FileKind::kVote, FileKind::kSnapshot, FileKind::kSegment,
+                                                  std::nullopt};
+    const std::optional<FileKind> kind = kKinds[Below(trial_.dice.Roll(), std::size(kKinds))];
+    const std::optional<std::string> flipped = disk.FlipBit(trial_.dice.Roll(), kind);
+    if (flipped.has_value()) CheckRefusedOrHarmless(InspectTrialDisk(disk), "a flip of " + *flipped);
+  }
+
+ private:
+  static uint64_t SnapshotChecksum(const storage::Inspection& found) {
+    return found.snapshot.has_value() ? found.snapshot->state.checksum() : 0;
+  }
+
+  // The latest write may be missing, because a start cannot tell damage to it from a torn write [ST-05].
+  bool IsHarmless(const storage::Inspection& damaged) const {
+    if (damaged.hard != intact_.hard || !HoldsLogUpTo(damaged, *trial_.view.log, previous_write_)) return false;
+    const bool same_snapshot = damaged.first == intact_.first;
+    return !same_snapshot || SnapshotChecksum(damaged) == SnapshotChecksum(intact_);
+  }
+
+  // `damage` names the fault for the report.
+  void CheckRefusedOrHarmless(const storage::Inspection& damaged, const std::string& damage) const {
+    const bool safe = !damaged.refusals.empty() || IsHarmless(damaged);
+    trial_.Expect("raft.durable_before_ack", safe, "start with wrong data after " + damage);
+  }
+
+  // A backup must still get every entry that precedes the segment `lost`.
+  void CheckRescued(const storage::Inspection& damaged, FileId lost) const {
+    LogIndex upto = trial_.view.log->last();
+    for (const storage::StoredSegment& segment : intact_.segments) {
+      if (segment.seq >= lost.seq && segment.first) upto = std::min(upto, segment.first.Prev());
+    }
+    if (upto < intact_.first) return;
+    const bool rescued = damaged.first == intact_.first && HoldsLogUpTo(damaged, *trial_.view.log, upto);
+    trial_.Expect("cell.acknowledged_writes", rescued,
+                  "leave readable entries out of a backup after the loss of " + FileName(lost));
+  }
+
+  const ReplicaTrial& trial_;
+  const storage::Inspection& intact_;
+  LogIndex previous_write_;
+};
 
 }  // namespace
 
-void TryDirectory(ReplicaTrial& trial, Disk disk, LogIndex marked) {
-  const raft::Log& log = *trial.view.log;
+void TryDirectory(const ReplicaTrial& trial, Disk disk, LogIndex previous_write) {
   const bool synced = trial.config.storage.durability == Durability::kAlways;
   if (synced) disk.CrashMachine({.seed = trial.dice.Roll(), .lost_ppm = 600'000, .torn_ppm = 300'000});
-  const storage::Inspection found = storage::Inspect(disk.List(), ReadTrialDisk(disk));
-  const auto is_damage = [](const storage::Remark& remark) { return storage::IsDamage(remark.kind); };
-  const bool whole = found.refusals.empty() && std::ranges::none_of(found.remarks, is_damage) &&
-                     found.first + found.entries.size() == log.last().Next() && HoldsLogUpTo(found, log, log.last());
-  trial.Expect("raft.durable_before_ack", whole, "not find its log intact after a crash");
-  if (!whole) return;
-  TryBackupWithoutSnapshot(trial, disk.Clone(), found);
-  if (trial.dice.Hit(300'000)) return TryBackup(trial, found);
-  if (trial.dice.Hit(200'000)) return TryWrongStart(trial, disk);
-  if (synced) TryLostFiles(trial, disk, found, marked);
-  constexpr FileKind kKinds[] = {FileKind::kIdentity, FileKind::kVote, FileKind::kSnapshot, FileKind::kSegment};
-  const uint64_t kind = Below(trial.dice.Roll(), std::size(kKinds) + 1);
-  const auto flipped = disk.FlipBit(trial.dice.Roll(), kind < std::size(kKinds) ? std::optional(kKinds[kind]) : std::nullopt);
-  if (!synced || !flipped.has_value()) return;
-  CheckDamaged(trial, storage::Inspect(disk.List(), ReadTrialDisk(disk)), found, marked, "a flip of " + *flipped);
+  const storage::Inspection found = InspectTrialDisk(disk);
+  const bool intact = HoldsIntactLog(found, *trial.view.log);
+  trial.Expect("raft.durable_before_ack", intact, "not find its log intact after a crash");
+  if (!intact) return;
+  TryBackupWithoutSnapshot(trial, disk, found);
+  if (trial.dice.Hit(300'000)) {
+    TryBackup(trial, found);
+  } else if (trial.dice.Hit(200'000)) {
+    TryWrongStart(trial, disk);
+  } else if (synced) {
+    const DamageTrial damage(trial, found, previous_write);
+    damage.LoseSegments(disk);
+    damage.FlipBit(disk);
+  }
 }
 
 }  // namespace bramah::sim

@@ -1,48 +1,51 @@
-// Trials: chooses the few steps of a run after which a replica is copied for a trial (trial.h).
+// Chooses the few steps of a run after which a replica's directory is copied, and runs both trials (trial.h) on the copy.
+//
+// A step is suitable if it has made the whole log of a replica durable, so that the trials know what the directory must hold.
+// Trials are costly, so the pauses between them are random and grow with the run. A log from which a leader has removed entries
+// is rare. It has a schedule of its own, by which the first one in a run is always tried.
+//
+// No trial is run on a directory with a flipped bit, nor on a replica that has halted, knows no cell yet, or has a leader's
+// snapshot to install.
 #ifndef BRAMAH_SIM_RUN_TRIALS_TRIALS_H_
 #define BRAMAH_SIM_RUN_TRIALS_TRIALS_H_
 
-#include <array>
-#include <optional>
 #include <vector>
 
-#include "sim/check/step.h"
+#include "core/replica/view.h"
+#include "sim/check/reporter.h"
 #include "sim/plan/streams.h"
 #include "sim/run/nodes.h"
-#include "sim/run/trials/trial.h"
+#include "sim/world/world.h"
 
 namespace bramah::sim {
 
 class Trials final : public Observer {
  public:
-  // All three outlive it.
+  // All three arguments outlive this object.
   Trials(World& world, Nodes& nodes, Reporter* reporter);
 
+  // Takes each step of each process, and runs the trials if they are due and the step is suitable.
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override;
 
  private:
-  enum Occasion : uint8_t { kFollowed, kAnswered, kWroteLog, kShortenedLog, kSentChunk, kLags, kProposed, kDialled, kOccasions };
-  // This describes a replica's log after its previous step.
-  struct Seen {
-    LogIndex last;
-    LogIndex durable;
-    bool shortened = false;  // Entries were removed, and the rest is not written yet.
+  // A replica's log after one of its steps.
+  struct LogState {
+    LogIndex last;           // The last entry. None before the replica has a log.
+    LogIndex durable;        // The last durable entry.
+    bool shortened = false;  // Entries were removed, and the log has not been wholly durable since.
   };
 
-  // Returns the occasion that the step offers, if a trial of that kind is due.
-  std::optional<Occasion> DueIn(Time at, ProcessId process, const Input& input, const Effects& effects, const Seen& seen) const;
-  // Returns a trial on a copy of the replica.
-  ReplicaTrial Copy(Time at, ProcessId process, const Node& node, const Input& input, Dice& dice);
+  // Runs both trials, each on its own copy of the directory. The log was durable up to `previous_write` before this step.
+  void TryReplica(Time at, ProcessId process, const replica::ServerView& view, LogIndex previous_write);
 
   World& world_;
   Nodes& nodes_;
   Reporter* reporter_;
-  Dice dice_;
-  Dice upsets_;  // The long trials draw from this one, so that a change to them moves no other trial.
-  Dice dials_;   // This one serves the trials of certificates likewise.
-  std::array<Time, kOccasions> due_ = {};
-  std::vector<Seen> seen_;
-  Effects out_;
+  Dice dice_;                   // Draws the schedules and the choices of the directory trial.
+  Dice restart_dice_;           // Draws the choices of the restart trial, so that a change to that trial moves no other draw.
+  Time due_;                    // The real time from which a log that was not shortened is tried again.
+  Time shortened_due_ = 0;      // The same for a log that was shortened.
+  std::vector<LogState> logs_;  // Each replica's log after its latest step, by process.
 };
 
 }  // namespace bramah::sim
