@@ -18,7 +18,6 @@
 #include "sim/check/checkers.h"
 #include "sim/plan/plan.h"
 #include "sim/run/cell_group.h"
-#include "sim/run/checks/holder_checker.h"
 #include "sim/run/checks/suite.h"
 #include "sim/run/expectations.h"
 #include "sim/run/liveness/phase.h"
@@ -27,7 +26,6 @@
 #include "sim/run/outcome.h"
 #include "sim/run/program_runner.h"
 #include "sim/run/spare_disk.h"
-#include "sim/run/trials/trials.h"
 #include "sim/trace/event_text.h"
 #include "sim/trace/narrator.h"
 #include "sim/trace/plan_narrator.h"
@@ -63,8 +61,6 @@ class Run : public Observer {
     };
     suite_.Attach(world_, programs_ == nullptr ? CheckerSuite::RecordState() : record);
     if (options.trace != nullptr) world_.AddObserver(this);
-    world_.AddObserver(&holders_);
-    if (plan.maintenance()) world_.AddObserver(&trials_);
     world_.AddObserver(&liveness_);
     world_.AddObserver(&outcome_);
     world_.AddObserver(&traffic_);
@@ -144,8 +140,6 @@ class Run : public Observer {
   const uint32_t number_;                    // in its group
   std::shared_ptr<ProgramRunner> programs_;  // of the group; null if the plan has none
   World world_;
-  HolderChecker holders_{world_, suite_.reporter()};
-  Trials trials_{world_, nodes_, suite_.reporter()};
   Operator operator_;
   LivenessPhase liveness_;
   Outcome outcome_;

@@ -14,12 +14,6 @@ namespace {
 // Shows a checker of its own a run in which c1 holds a lock, and falsifies what c1 does.
 class HolderCheckerTest : public testing::Test, public Observer {
  protected:
-  struct ShownNode : Node {
-    void Step(Time, const Input&, Effects&) override {}
-    const client::ClientView* client_view() const override { return &view; }
-    client::ClientView view;
-  };
-
   // The replica is paused at 10 s. Returns the report of that checker; the run's own has none.
   std::string RunWithPause(Duration length) {
     const v1::Plan plan = ParsePlan(R"(version: 1 duration_ns: 20000000000 replicas: 1 clients: 1
@@ -35,28 +29,36 @@ class HolderCheckerTest : public testing::Test, public Observer {
     return reporter_.failed() ? reporter_.first()->message : "";
   }
 
-  void Attached(const World& world) override { checker_.emplace(world, &reporter_); }
-  void Struck(Time at, const Strike& strike) override { checker_->Struck(at, strike); }
+  void Attached(const World& world) override {
+    world_ = &world;
+    checker_.emplace(world, &reporter_);
+  }
+  void Struck(Time at, const Strike&) override { checker_->DisturbAll(at); }
   void Resumed(Time at, ProcessId process) override {
-    checker_->Resumed(at, process);
+    checker_->Disturb(at, process);
     resumed_ = true;
   }
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override {
-    if (node.client_view() == nullptr) return checker_->Stepped(at, process, node, input, effects);
-    const client::ClientView before = shown_.view;
-    shown_.view = *node.client_view();
-    shown_.view.lease_end -= shorter_;
-    if (stops_ && resumed_ && before.lease_end < shown_.view.lease_end) {
+    const Time local = world_->ClockOf(process).ToLocal(at);
+    ProcessStep step{
+        {{&reporter_, {}, at}, local, /*doubted=*/false, ReplicaId(), input, effects}, at, 1, node.server_view(), nullptr};
+    if (step.server != nullptr) return checker_->AfterStep(process, step);
+    const Time former_end = shown_.lease_end;
+    shown_ = *node.client_view();
+    shown_.lease_end -= shorter_;
+    if (stops_ && resumed_ && former_end < shown_.lease_end) {
       stops_ = false;
       checker_->ServiceDid(at, process, HolderChecker::kStopsCommand);
     }
-    checker_->Stepped(at, process, shown_, input, effects);
+    step.client = &shown_;
+    checker_->AfterStep(process, step);
   }
 
   Duration shorter_ = 0;  // The lease seems to end so much sooner.
   bool stops_ = false;    // The command is stopped just before the first renewal after the pause.
   bool resumed_ = false;
-  ShownNode shown_;
+  const World* world_ = nullptr;
+  client::ClientView shown_;
   Reporter reporter_;
   std::optional<HolderChecker> checker_;
 };

@@ -10,6 +10,7 @@
 namespace bramah::sim {
 namespace {
 
+// Returns the id under which a halt during recovery is reported. A clause lets an excuse cover only the halts that it explains.
 std::string_view CheckerOfHalt(HaltReason why) {
   switch (why) {
     case HaltReason::kCorruptLog:
@@ -26,11 +27,14 @@ std::string_view CheckerOfHalt(HaltReason why) {
 std::vector<v1::Member> SparesSeenBy(const World& world, ProcessId watcher, const v1::Operation& operation) {
   std::vector<v1::Member> spares;
   for (const uint32_t id : operation.listed()) {
-    const replica::ServerView* const view = ServerAt(world, id - 1);
-    if (view == nullptr || world.links().IsCut(watcher, id - 1)) continue;
-    if (!view->ready || view->standing != v1::STANDING_JOINING || view->cell_id != 0) continue;
-    spares.emplace_back().set_id(id);
-    spares.back().set_endpoint(world.EndpointAt(id - 1));
+    const ProcessId process = id - 1;
+    const replica::ServerView* const view = ServerAt(world, process);
+    if (view == nullptr || world.links().IsCut(watcher, process)) continue;
+    const bool waits_to_join = view->ready && view->standing == v1::STANDING_JOINING && view->cell_id == 0;
+    if (!waits_to_join) continue;
+    v1::Member& spare = spares.emplace_back();
+    spare.set_id(id);
+    spare.set_endpoint(world.EndpointAt(process));
   }
   return spares;
 }
@@ -61,7 +65,10 @@ void CheckerSuite::Attach(World& world, RecordState record) {
   if (addresses.seed_list || addresses.strangers_come_later || addresses.moves || addresses.resolver_fails) {
     addresses_ = std::make_unique<AddressChecker>(addresses, world, nodes_, reporter_);
   }
-  if (world.processes_with_strangers() > world.processes()) {
+  holders_ = std::make_unique<HolderChecker>(world, reporter_);
+  if (world.plan().maintenance()) trials_ = std::make_unique<Trials>(world, nodes_, reporter_);
+  const bool has_foreign_cell = world.processes_with_strangers() > world.processes();
+  if (has_foreign_cell) {
     const std::vector<LocalClock> clocks(world.replicas());
     foreign_ = std::make_unique<ReplicaCheckers>(clocks, settings_.foreign_synced_late, reporter_);
   }
@@ -91,6 +98,7 @@ void CheckerSuite::Stepping(ProcessId process, const Node& node, const Input& in
   const ProcessName name = NameOf(process);
   zookeeper_->BeforeStep(world_->now());
   const Deliver* const delivered = std::get_if<Deliver>(&input);
+  // The excuse is granted before the step, because a ZooKeeper client calls its checker during the step.
   if (name.kind == ProcessName::kClient && delivered != nullptr && delivered->message.kind == MessageKind::kZkSegment) {
     const SessionId session = node.zookeeper_session();
     if (session && checkers_.IsOfReplacedFork(session)) grants_.ReliesOnFork(world_->now(), name.number, /*relies=*/true);
@@ -99,6 +107,7 @@ void CheckerSuite::Stepping(ProcessId process, const Node& node, const Input& in
   const v1::Request* const request = delivered == nullptr ? nullptr : Unwrapped(delivered->message).As<v1::Request>();
   if (request != nullptr) checkers_.RequestArrived(name.replica(), *request, StreamOf(delivered->conn, delivered->message));
   const auto* const timer = std::get_if<TimerFired>(&input);
+  // A request that has waited for the rate limit is served when the admission timer fires.
   const bool takes_requests = request != nullptr || (timer != nullptr && timer->timer == TimerId::kAdmission);
   if (takes_requests) checkers_.BeforeStaleReads(*node.server_view());
 }
@@ -106,15 +115,17 @@ void CheckerSuite::Stepping(ProcessId process, const Node& node, const Input& in
 void CheckerSuite::Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) {
   const ProcessName name = NameOf(process);
   const bool foreign = name.kind == ProcessName::kForeign;
-  Started& own = processes_[process];
+  ProcessState& state = processes_[process];
   if (std::holds_alternative<Boot>(input)) {
-    own.leases.emplace(settings_.leases, name, name.kind == ProcessName::kClient && name.number <= settings_.causes.proxies);
-    own.clock_doubted = false;
+    const bool is_proxy = name.kind == ProcessName::kClient && name.number <= settings_.causes.proxies;
+    state.leases.emplace(settings_.leases, name, is_proxy);
+    state.clock_doubted = false;
   }
-  if (const auto* const rate = std::get_if<ClockRate>(&input)) own.clock_doubted = !rate->trusted;
+  if (const auto* const rate = std::get_if<ClockRate>(&input)) state.clock_doubted = !rate->trusted;
   const Time local = world_->ClockOf(process).ToLocal(at);
-  const ReplicaId sender = (sender_.kind == ProcessName::kForeign) == foreign ? sender_.replica() : ReplicaId();
-  const ProcessStep step{{{reporter_, name, at}, local, own.clock_doubted, sender, input, effects},
+  const bool sender_in_same_cell = (sender_.kind == ProcessName::kForeign) == foreign;
+  const ReplicaId sender = sender_in_same_cell ? sender_.replica() : ReplicaId();
+  const ProcessStep step{{{reporter_, name, at}, local, state.clock_doubted, sender, input, effects},
                          at,
                          name.number,
                          node.server_view(),
@@ -122,10 +133,12 @@ void CheckerSuite::Stepped(Time at, ProcessId process, const Node& node, const I
 
   if (name.kind == ProcessName::kReplica) CheckReplica(process, step);
   if (name.kind == ProcessName::kClient) CheckClient(static_cast<const ClientNode&>(node), step);
-  if (own.leases.has_value()) own.leases->AfterStep(step);
+  if (state.leases.has_value()) state.leases->AfterStep(step);
   if (foreign) return foreign_->AfterStep(at, name.replica(), *step.server, effects);
   if (!reporter_->failed()) CheckCauses(process, step);
   if (addresses_ != nullptr) addresses_->AfterStep(process, step);
+  holders_->AfterStep(process, step);
+  if (trials_ != nullptr) trials_->Stepped(at, process, node, input, effects);
 }
 
 void CheckerSuite::CheckReplica(ProcessId process, const ProcessStep& step) {
@@ -140,16 +153,18 @@ void CheckerSuite::CheckReplica(ProcessId process, const ProcessStep& step) {
   zookeeper_->AfterStep(step);
   // The replay of entries follows only one side of a fork, and programs may read either.
   const bool serves_fork = operators_.forked() && view.phase == replica::Phase::kServing;
-  const bool begins_restored = view.ready && view.applied && std::exchange(restored_, false);
+  const bool begins_restored = restored_ && view.ready && view.applied;
+  if (begins_restored) restored_ = false;
   if (record_ != nullptr && (serves_fork || begins_restored)) record_(*view.cell, v1::Command());
 }
 
 void CheckerSuite::CheckClient(const ClientNode& node, const ProcessStep& step) {
   const client::ClientView& own = *step.client;
-  grants_.ReliesOnFork(step.at, step.number,
-                       own.state == client::SessionState::kActive && checkers_.IsOfReplacedFork(own.session));
+  const bool relies_on_fork = own.state == client::SessionState::kActive && checkers_.IsOfReplacedFork(own.session);
+  grants_.ReliesOnFork(step.at, step.number, relies_on_fork);
   checkers_.AfterClientStep(step.at, step.number, own, step.effects);
   if (node.proxy() == nullptr) return;
+  // The proxy's cache is checked as if it were that of a client with an active session.
   client::ClientView view;
   view.state = client::SessionState::kActive;
   view.cache = &node.proxy()->cache();
@@ -158,12 +173,15 @@ void CheckerSuite::CheckClient(const ClientNode& node, const ProcessStep& step) 
 }
 
 void CheckerSuite::CheckCauses(ProcessId process, const ProcessStep& step) {
-  if (world_->IsOverloaded(process)) Resumed(step.at, process);
+  if (world_->IsOverloaded(process)) NoteStall(step.at, process);
   disruptions_->AfterStep(process, step);
   if (step.server == nullptr) return causes_.AfterClientStep(step);
   resources_.AfterStep(step);
   causes_.AfterReplicaStep(step);
-  if (!step.server->ready) return;
+  if (step.server->ready) ReplayEntries(step);
+}
+
+void CheckerSuite::ReplayEntries(const ProcessStep& step) {
   const auto before = [&](const AppliedEntry& entry, const cell::Cell& cell) {
     checkers_.BeforeEntry(entry, cell);
     causes_.BeforeEntry(step, entry, cell);
@@ -183,7 +201,11 @@ void CheckerSuite::CheckCauses(ProcessId process, const ProcessStep& step) {
 void CheckerSuite::Booted(Time at, ProcessId process) {
   const ProcessName name = NameOf(process);
   if (name.kind == ProcessName::kReplica) {
-    world_->DiskOf(process).IsDamaged() ? grants_.DiskRotted(at, process) : grants_.DiskIsSound(at, process);
+    if (world_->DiskOf(process).IsDamaged()) {
+      grants_.DiskRotted(at, process);
+    } else {
+      grants_.DiskIsSound(at, process);
+    }
     checkers_.ReplicaBooted(at, name.replica());
     operators_.Booted(at, name.replica());
     causes_.ReplicaBooted(at, name.number);
@@ -191,6 +213,7 @@ void CheckerSuite::Booted(Time at, ProcessId process) {
   disruptions_->Interrupted(at, process);
   if (addresses_ != nullptr) addresses_->Booted(process);
   if (name.kind == ProcessName::kForeign) foreign_->Booted(name.replica());
+  holders_->Disturb(at, process);
 }
 
 void CheckerSuite::Crashed(Time at, ProcessId process, bool machine) {
@@ -206,10 +229,16 @@ void CheckerSuite::Crashed(Time at, ProcessId process, bool machine) {
   }
   disruptions_->Interrupted(at, process);
   causes_.Crashed(name);
+  holders_->Disturb(at, process);
 }
 
 void CheckerSuite::Resumed(Time at, ProcessId process) {
   if (world_->IsStranger(process)) return;
+  NoteStall(at, process);
+  holders_->Disturb(at, process);
+}
+
+void CheckerSuite::NoteStall(Time at, ProcessId process) {
   disruptions_->Interrupted(at, process);
   causes_.Resumed(NameOf(process));
 }
@@ -217,7 +246,8 @@ void CheckerSuite::Resumed(Time at, ProcessId process) {
 void CheckerSuite::HaltedForGood(Time at, ProcessId process, HaltReason why, const std::string& detail) {
   reporter_->Judged("cause.halt");
   // A replica in service has its state in memory, and must heal a damaged file [ST-21].
-  reporter_->Report(processes_[process].in_service ? "cause.halt" : CheckerOfHalt(why), at, detail, {NameOf(process).subject()});
+  const std::string_view checker = processes_[process].in_service ? "cause.halt" : CheckerOfHalt(why);
+  reporter_->Report(checker, at, detail, {NameOf(process).subject()});
 }
 
 void CheckerSuite::ClockChanged(Time at, ProcessId process, const LocalClock& clock) {
@@ -227,7 +257,18 @@ void CheckerSuite::ClockChanged(Time at, ProcessId process, const LocalClock& cl
   if (name.kind == ProcessName::kClient) checkers_.ClientClockChanged(at, name.number, clock);
 }
 
-void CheckerSuite::Garbled(Time, ProcessId process) { causes_.Garbled(NameOf(process)); }
+void CheckerSuite::Garbled(Time at, ProcessId process) {
+  causes_.Garbled(NameOf(process));
+  holders_->Disturb(at, process);
+}
+
+// ---- faults
+
+void CheckerSuite::Struck(Time at, const Strike& /*strike*/) { holders_->DisturbAll(at); }
+
+void CheckerSuite::FaultEnded(Time at, const Strike& /*strike*/) { holders_->DisturbAll(at); }
+
+void CheckerSuite::Lifted(Time at) { holders_->DisturbAll(at); }
 
 // ---- disks
 
@@ -262,6 +303,7 @@ void CheckerSuite::Restored(Time, const cell::Cell& from) {
 
 void CheckerSuite::Sent(Time at, MessageId id, ProcessId from, ProcessId to, MessageKind kind, size_t /*frame_bytes*/) {
   disruptions_->Sent(at, id, from, to, kind);
+  holders_->Sent(at, id, from, to, kind);
 }
 
 void CheckerSuite::MessageLeft(Time at, ProcessId process, const Claim& claim) {
@@ -272,7 +314,10 @@ void CheckerSuite::MessageLeft(Time at, ProcessId process, const Claim& claim) {
   checkers_.MessageLeft(at, name.replica(), claim);
 }
 
-void CheckerSuite::Fared(Time at, MessageId id, MessageFate fate) { disruptions_->Fared(at, id, fate); }
+void CheckerSuite::Fared(Time at, MessageId id, MessageFate fate) {
+  disruptions_->Fared(at, id, fate);
+  holders_->Fared(at, id, fate);
+}
 
 void CheckerSuite::Delivered(Time at, ProcessId from, ProcessId to, const Message& message) {
   sender_ = NameOf(from);
@@ -311,11 +356,14 @@ void CheckerSuite::Ordered(Time at, ProcessId process, const Application::Order&
   operators_.Ordered(at, process, order);
 }
 
+void CheckerSuite::ServiceDid(Time at, ProcessId process, const std::string& what) { holders_->ServiceDid(at, process, what); }
+
 void CheckerSuite::Requested(Time at, const ResourceRequest& request, bool accepted) {
   checkers_.Requested(at, request, accepted);
 }
 
 void CheckerSuite::Report(std::string_view checker, Time at, const std::string& message) {
+  // The message of a service may begin with the id of a more specific checker.
   std::string what = message;
   const std::string_view named = checker == "service.promise" ? TakeChecker(what, checker) : checker;
   checkers_.Report(named, at, what);
