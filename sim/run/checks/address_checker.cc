@@ -1,12 +1,16 @@
 #include "sim/run/checks/address_checker.h"
 
 #include <algorithm>
-#include <utility>
-#include <variant>
 
 #include "absl/strings/str_cat.h"
 
 namespace bramah::sim {
+namespace {
+
+// The links on which a replica relays for ZooKeeper clients have ids from here on.
+constexpr uint64_t kZkRelayConnIdMin = uint64_t{1} << 62;
+
+}  // namespace
 
 void AddressChecker::DeliveredToClient(Time at, ProcessId from, ProcessId to, const Message& message) {
   if (world_.IsStranger(from) && settings_.strangers_come_later) {
@@ -16,52 +20,61 @@ void AddressChecker::DeliveredToClient(Time at, ProcessId from, ProcessId to, co
                              absl::StrCat(world_.NameOf(to), " is served by ", world_.NameOf(from), " of another cell"));
   }
   if (!settings_.seed_list) return;
-  if (const auto* const reply = message.As<v1::KeepAliveReply>(); reply != nullptr && !world_.IsReplica(from)) {
-    if (reply->code() != v1::OK || !reply->located().members().empty()) return;
+  if (!world_.IsReplica(from)) {
+    const auto* const reply = message.As<v1::KeepAliveReply>();
+    if (reply == nullptr || reply->code() != v1::OK || !reply->located().members().empty()) return;
     return reporter_->Report("name.latest_members", at,
                              absl::StrCat(world_.NameOf(from), " does not tell ", world_.NameOf(to), " the members"));
   }
-  if (!world_.IsReplica(from)) return;
+  Seekers& seekers = seekers_[to];
   const auto* const relay = message.As<v1::Relay>();
-  if (message.kind != MessageKind::kHello) seekers_[to][relay != nullptr ? 1 : 0].misses = 0;
-  if (relay != nullptr && relay->has_renewal()) {
-    std::map<std::string, uint32_t>& passed_over = seekers_[to][1].passed_over;
-    for (auto& [member, dials] : passed_over) dials = 0;
-    if (relay->renewal().epoch() != 0) {
-      passed_over.clear();
-      for (const std::string& member : relay->renewal().located().members()) passed_over[member] = 0;
-    }
-  }
-  const replica::ServerView* const master = relay != nullptr && relay->renewal().epoch() != 0 ? ServerAt(world_, from) : nullptr;
-  if (master == nullptr || !master->ready) return;
-  std::set<std::string>& members = seekers_[to][1].members = {};
-  for (const v1::Member& member : master->configuration->members()) members.insert(member.endpoint());
+  Seeker& receiver = relay != nullptr ? seekers.proxy : seekers.client;
+  if (message.kind != MessageKind::kHello) receiver.misses = 0;
+  if (relay != nullptr && relay->has_renewal()) ProxyRenewed(seekers, from, *relay);
+}
+
+void AddressChecker::ProxyRenewed(Seekers& seekers, ProcessId master, const v1::Relay& relay) {
+  for (auto& [member, dials] : seekers.passed_over) dials = 0;
+  if (relay.renewal().epoch() == 0) return;
+  seekers.passed_over.clear();
+  for (const std::string& member : relay.renewal().located().members()) seekers.passed_over[member] = 0;
+  const replica::ServerView* const view = ServerAt(world_, master);
+  if (view == nullptr || !view->ready) return;
+  seekers.proxy.members.clear();
+  for (const v1::Member& member : view->configuration->members()) seekers.proxy.members.insert(member.endpoint());
 }
 
 void AddressChecker::AfterStep(ProcessId process, const ProcessStep& step) {
   if (settings_.resolver_fails) CheckNames(process, step);
   const bool seeks = settings_.seed_list && step.client != nullptr;
   if (!seeks && !world_.IsReplica(process)) return;
-  if (seeks) CheckRecord(step.at, process, *step.client, step.input);
+  if (seeks) CheckRecord(process, step);
+  Seekers& seekers = seekers_[process];
   for (const Effects::Ref ref : step.effects.ops()) {
     if (seeks && ref.op == Effects::Op::kEvent && step.effects.event(ref).kind == CoreEvent::kSessionActive) {
       const auto& members = step.client->record->members();
-      if (!members.empty()) seekers_[process][0].members = {members.begin(), members.end()};
+      if (!members.empty()) seekers.client.members = {members.begin(), members.end()};
     }
     if (ref.op != Effects::Op::kConnect) continue;
     const auto& dial = step.effects.connect(ref);
     const std::string endpoint(dial.endpoint);
+    // A ZooKeeper relay is exempt, because it dials the address at which the master is connected already.
+    const bool dials_peer = dial.hello.dialled() != 0 && dial.conn.value() < kZkRelayConnIdMin;
+    if (dials_peer) CheckPeerDial(step.at, process, *step.server->configuration, endpoint);
+    const bool dials_replica = endpoint.starts_with('r');
+    if (!seeks || !dials_replica) continue;
     const bool by_proxy = !dial.hello.proxy().empty();
-    const bool relays = dial.conn.value() >> 62 != 0;  // ZooKeeper's clients, to where the master is connected already
-    if (dial.hello.dialled() != 0 && !relays) CheckPeerDial(step.at, process, *step.server->configuration, endpoint);
-    if (seeks && endpoint.starts_with('r') && (by_proxy || dial.hello.connection_number() != 0)) {
-      CheckDial(step.at, process, seekers_[process][by_proxy ? 1 : 0], endpoint);
-      if (by_proxy) CheckProxyDial(step.at, process, endpoint);
+    const bool by_session = dial.hello.connection_number() != 0;
+    if (by_proxy) {
+      CheckDial(step.at, process, seekers.proxy, endpoint);
+      CheckProxyDial(step.at, process, endpoint);
+    } else if (by_session) {
+      CheckDial(step.at, process, seekers.client, endpoint);
     }
   }
 }
 
-// The dials of this step are not carried out yet, so it judges those before them.
+// The resolver's counts are those of the earlier dials, because the world has not carried out the dials of this step yet.
 void AddressChecker::CheckNames(ProcessId process, const ProcessStep& step) {
   const Resolver& resolver = *world_.ResolverOf(process);
   for (const Effects::Ref ref : step.effects.ops()) {
@@ -78,17 +91,18 @@ void AddressChecker::CheckNames(ProcessId process, const ProcessStep& step) {
 }
 
 // A client that takes a lease from a KeepAlive's response also takes the members that it names.
-void AddressChecker::CheckRecord(Time at, ProcessId process, const client::ClientView& view, const Input& input) {
-  Seeker& seeker = seekers_[process][0];
-  const bool extended = std::exchange(seeker.lease_end, view.lease_end) < view.lease_end;
-  const auto* const deliver = extended ? std::get_if<Deliver>(&input) : nullptr;
-  const auto* const reply = deliver != nullptr ? deliver->message.As<v1::KeepAliveReply>() : nullptr;
-  if (reply == nullptr || reply->located().members().empty()) return;
+void AddressChecker::CheckRecord(ProcessId process, const ProcessStep& step) {
+  const client::ClientView& view = *step.client;
+  Seekers& seekers = seekers_[process];
+  const bool extended = seekers.lease_end < view.lease_end;
+  seekers.lease_end = view.lease_end;
+  const auto* const reply = step.Received<v1::KeepAliveReply>();
+  if (!extended || reply == nullptr || reply->located().members().empty()) return;
   const auto& told = reply->located().members();
-  seeker.members = {told.begin(), told.end()};
+  seekers.client.members = {told.begin(), told.end()};
   reporter_->Judged("name.latest_members");
   if (std::equal(told.begin(), told.end(), view.record->members().begin(), view.record->members().end())) return;
-  reporter_->Report("name.latest_members", at, absl::StrCat(world_.NameOf(process), " ignores the members that it is told"));
+  reporter_->Report("name.latest_members", step.at, absl::StrCat(world_.NameOf(process), " ignores the members that it is told"));
 }
 
 // A client goes through its list, and may try a configured endpoint between any two others [D-83].
@@ -103,7 +117,7 @@ void AddressChecker::CheckDial(Time at, ProcessId process, Seeker& seeker, const
 
 // A proxy never starts its search over, so each member has its turn. Up to eight configured endpoints come between two [D-83].
 void AddressChecker::CheckProxyDial(Time at, ProcessId process, const std::string& endpoint) {
-  for (auto& [member, dials] : seekers_[process][1].passed_over) {
+  for (auto& [member, dials] : seekers_[process].passed_over) {
     dials = member == endpoint ? 0 : dials + 1;
     if (dials <= 9 * world_.replicas()) continue;
     reporter_->Report("name.latest_members", at,
