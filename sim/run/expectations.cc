@@ -15,11 +15,13 @@
 namespace bramah::sim {
 namespace {
 
+// Returns how often the event or probe has to occur. Without any bound in the plan, that is once.
 uint64_t FewestExpected(const v1::Expectation& expect) {
   if (expect.has_count()) return expect.count();
   return expect.has_at_least() || expect.has_at_most() ? expect.at_least() : 1;
 }
 
+// Returns how often the event or probe may occur.
 uint64_t MostExpected(const v1::Expectation& expect) {
   if (expect.has_count()) return expect.count();
   return expect.has_at_most() ? expect.at_most() : UINT64_MAX;
@@ -27,41 +29,54 @@ uint64_t MostExpected(const v1::Expectation& expect) {
 
 std::string TimesText(uint64_t count) { return count == 1 ? "once" : absl::StrCat(count, " times"); }
 
-// "BecameLeader at r3 from 5s until 6s"
+// Returns a text such as "BecameLeader at r3 from 5s until 6s".
 std::string ExpectedEventText(const v1::Expectation& expect) {
   return absl::StrCat(expect.event(), expect.probe(), expect.process().empty() ? "" : " at " + expect.process(),
                       expect.since_ns() == 0 ? "" : " from " + TimeText(expect.since_ns()),
                       expect.until_ns() == 0 ? "" : " until " + TimeText(expect.until_ns()));
 }
 
-// "the plan expects c1's GET of /a to end with OK"
-std::string ExpectedResultText(const v1::Operation& operation) {
-  return absl::StrCat(
-      "the plan expects ", operation.client(), "'s ", v1::Operation::Kind_Name(operation.kind()),
-      operation.path().empty() ? "" : " of " + operation.path(),
-      operation.has_expect_value() ? " to return \"" + operation.expect_value() + "\"" : " to end with " + operation.expect());
+// Returns the message for an occurrence at `process` that exceeds MostExpected.
+std::string ExcessEventText(const v1::Expectation& expect, const std::string& process) {
+  const uint64_t most = MostExpected(expect);
+  if (most == 0) return absl::StrCat("the plan expects no ", ExpectedEventText(expect), ", but ", process, " reports it");
+  return absl::StrCat("the plan expects ", ExpectedEventText(expect), " at most ", TimesText(most), ", but ", process,
+                      " reports it again");
 }
 
-// Of an expectation on the whole run. Empty if the run meets it.
+// Returns a text such as "the plan expects c1's GET of /a to end with OK".
+std::string ExpectedResultText(const v1::Operation& operation) {
+  const std::string path = operation.path().empty() ? "" : " of " + operation.path();
+  const std::string result =
+      operation.has_expect_value() ? " to return \"" + operation.expect_value() + "\"" : " to end with " + operation.expect();
+  return absl::StrCat("the plan expects ", operation.client(), "'s ", v1::Operation::Kind_Name(operation.kind()), path, result);
+}
+
+// Returns why the run does not meet an expected violation or a bound on outages. Empty if it does.
 std::string WhyUnmet(const v1::Expectation& expect, const RunResult& result) {
   if (!expect.violation().empty()) {
+    if (result.expected.has_value()) return "";
     const char* const why = IsChecker(expect.violation()) ? "which did not occur" : "which is no checker";
-    return result.expected.has_value() ? "" : absl::StrCat("the plan expects a violation of ", expect.violation(), ", ", why);
+    return absl::StrCat("the plan expects a violation of ", expect.violation(), ", ", why);
   }
-  if (result.excused.counts[static_cast<size_t>(Excuse::kLostQuorum)].grants > 0)
+  const bool lost_quorum = result.excused.counts[static_cast<size_t>(Excuse::kLostQuorum)].grants > 0;
+  if (lost_quorum) {
     return "the cell has lost its quorum for good, and the plan expects an outage of at most " + TimeText(expect.outage_max_ns());
+  }
   if (result.longest_outage <= expect.outage_max_ns()) return "";
   return absl::StrCat(phrase::kHadNoMaster, TimeText(result.longest_outage), ", and the plan expects at most ",
                       TimeText(expect.outage_max_ns()));
 }
 
-// A bare probe may also be reached in a foreign cell.
+// Returns true if the plan only expects a probe to be reached, at any process and time, and the run has reached it. That includes
+// a foreign cell, whose steps Count does not see.
 bool IsReachedAnywhere(const v1::Expectation& expect, const RunResult& result) {
   const std::optional<ProbeId> probe = ProbeNamed(expect.probe());
   const bool is_bare = expect.process().empty() && expect.since_ns() + expect.until_ns() == 0 && FewestExpected(expect) == 1;
   return probe.has_value() && is_bare && result.probes.Reached(*probe);
 }
 
+// Returns the process that a name in a condition stands for now, or nothing if there is none.
 std::optional<ProcessId> ProcessCalled(const World& world, const std::string& name) {
   if (name == kMaster) return world.FindMaster();
   if (name == kFollower) return world.FindFollower();
@@ -90,13 +105,16 @@ void Expectations::Fail(Time at, const std::string& why) {
 }
 
 void Expectations::Look() {
-  for (; due() <= world_->now(); looks_.erase(looks_.begin())) CheckState(looks_.begin()->second);
+  while (due() <= world_->now()) {
+    CheckState(looks_.begin()->second);
+    looks_.erase(looks_.begin());
+  }
 }
 
 void Expectations::CheckState(uint32_t number) {
   ++occurrences_[number];
   const std::string& text = plan_.expect(static_cast<int>(number)).state();
-  std::deque<v1::State> states;
+  std::deque<v1::State> states;  // Owns the messages that `find` returns. A deque does not move them when it grows.
   const auto find = [&](const std::string& name) -> const google::protobuf::Message* {
     const std::optional<ProcessId> process = ProcessCalled(*world_, name);
     if (!process.has_value()) return nullptr;
@@ -112,7 +130,12 @@ void Expectations::Stepped(Time at, ProcessId process, const Node&, const Input&
   if (world_->IsStranger(process)) return;
   const std::string& name = world_->NameOf(process);
   for (const auto& [what, after] : triggers_.Count(at, name, &effects, effects.probes())) {
-    after == 0 ? CheckState(what.a) : void(looks_.emplace(at + after, what.a));
+    const uint32_t number = what.a;
+    if (after == 0) {
+      CheckState(number);
+    } else {
+      looks_.emplace(at + after, number);
+    }
   }
   for (const CoreEvent& event : effects.events()) Count(at, name, EventName(event.kind));
   for (const ProbeId probe : probes_) {
@@ -120,21 +143,19 @@ void Expectations::Stepped(Time at, ProcessId process, const Node&, const Input&
   }
 }
 
-// The resource is no process, and has this one probe.
+// The fenced resource is no process and takes no steps, so its only probe is counted here.
 void Expectations::Requested(Time at, const ResourceRequest&, bool accepted) {
   if (!accepted) Count(at, "the resource", ProbeName(PROBE(kFencedOff)));
 }
 
-void Expectations::Count(Time at, const std::string& process, std::string_view sign) {
+void Expectations::Count(Time at, const std::string& process, std::string_view name) {
   for (size_t number = 0; number < occurrences_.size(); ++number) {
     const v1::Expectation& expect = plan_.expect(static_cast<int>(number));
-    if (sign != expect.event() && sign != expect.probe()) continue;
+    if (name != expect.event() && name != expect.probe()) continue;
     if (at < expect.since_ns() || (expect.until_ns() != 0 && at > expect.until_ns())) continue;
-    const uint64_t most = MostExpected(expect);
-    if ((!expect.process().empty() && expect.process() != process) || ++occurrences_[number] <= most) continue;
-    Fail(at, absl::StrCat("the plan expects ", most == 0 ? "no " : "", ExpectedEventText(expect),
-                          most == 0 ? "" : " at most " + TimesText(most), ", but ", process, " reports it",
-                          most == 0 ? "" : " again"));
+    if (!expect.process().empty() && expect.process() != process) continue;
+    ++occurrences_[number];
+    if (occurrences_[number] > MostExpected(expect)) Fail(at, ExcessEventText(expect, process));
   }
 }
 
@@ -148,8 +169,10 @@ void Expectations::Ordered(Time at, ProcessId, const Application::Order& order) 
 
 void Expectations::CheckResult(Time at, const v1::Operation* operation, v1::Code code, const std::string& contents) {
   constexpr size_t kShownMax = 80;
-  if (std::erase(awaited_, operation) == 0) return;
-  if (v1::Code_Name(code) != (operation->expect().empty() ? "OK" : operation->expect())) {
+  const bool was_awaited = std::erase(awaited_, operation) > 0;
+  if (!was_awaited) return;
+  const std::string expected_code = operation->expect().empty() ? "OK" : operation->expect();
+  if (v1::Code_Name(code) != expected_code) {
     Fail(at, absl::StrCat(ExpectedResultText(*operation), ", but it ends with ", v1::Code_Name(code)));
   } else if (operation->has_expect_value() && contents != operation->expect_value()) {
     Fail(at, absl::StrCat(ExpectedResultText(*operation), ", but it returns \"", contents.substr(0, kShownMax), "\""));
@@ -159,13 +182,15 @@ void Expectations::CheckResult(Time at, const v1::Operation* operation, v1::Code
 void Expectations::CheckAtEnd(uint32_t number, const RunResult& result) {
   const v1::Expectation& expect = plan_.expect(static_cast<int>(number));
   const uint64_t count = occurrences_[number];
-  if (std::max(expect.since_ns(), expect.until_ns()) > result.simulated && FewestExpected(expect) == 0) {
+  const bool period_outlasts_run = std::max(expect.since_ns(), expect.until_ns()) > result.simulated;
+  if (period_outlasts_run && FewestExpected(expect) == 0) {
     Fail(result.simulated, absl::StrCat("the plan limits ", ExpectedEventText(expect), ", but the run ends too early to tell"));
   } else if (!expect.event().empty() || !expect.probe().empty()) {
     if (count >= FewestExpected(expect) || IsReachedAnywhere(expect, result)) return;
-    Fail(expect.until_ns() == 0 ? result.simulated : std::min<Time>(expect.until_ns(), result.simulated),
-         absl::StrCat("the plan expects ", ExpectedEventText(expect), " at least ", TimesText(FewestExpected(expect)),
-                      ", but it ", count == 0 ? "never occurs" : "occurs " + TimesText(count)));
+    const Time period_end = expect.until_ns() == 0 ? result.simulated : std::min<Time>(expect.until_ns(), result.simulated);
+    const std::string found = count == 0 ? "never occurs" : "occurs " + TimesText(count);
+    Fail(period_end, absl::StrCat("the plan expects ", ExpectedEventText(expect), " at least ", TimesText(FewestExpected(expect)),
+                                  ", but it ", found));
   } else if (!expect.state().empty()) {
     if (count > 0) return;
     const char* const moment = expect.has_on() ? "its trigger fires" : "its time";
@@ -183,11 +208,13 @@ void Expectations::Finish(RunResult& result) {
     result.verdict = Verdict::kOk;
   }
   if (result.verdict == Verdict::kViolation) return;
-  // Of a run that was stopped, only what has already failed counts.
-  if (result.verdict != Verdict::kOk) awaited_.clear();
-  for (uint32_t number = 0; number < occurrences_.size() && result.verdict == Verdict::kOk; ++number) CheckAtEnd(number, result);
-  for (const v1::Operation* operation : awaited_)
-    Fail(result.simulated, ExpectedResultText(*operation) + ", but it has no result");
+  // In an inconclusive run, only what has already failed counts.
+  if (result.verdict == Verdict::kOk) {
+    for (uint32_t number = 0; number < occurrences_.size(); ++number) CheckAtEnd(number, result);
+    for (const v1::Operation* operation : awaited_) {
+      Fail(result.simulated, ExpectedResultText(*operation) + ", but it has no result");
+    }
+  }
   if (!unmet_.has_value()) return;
   result.verdict = Verdict::kViolation;
   result.violations.push_back(*unmet_);

@@ -1,5 +1,10 @@
-// Expectations: checks that a run shows what its plan says it shows. The run goes on after an unmet one, so expectations change
-// no trace hash and hide no violation.
+// Expectations checks plan.expectation: a run shows what its plan expects. A plan can expect events and probes, a condition on
+// the state at some moment, the result of an operation, a bound on outages, or a violation.
+//
+// The shortest run that breaks it: the plan expects c1's GET of /a to return "x", and the GET returns "y".
+//
+// The run goes on after an unmet expectation, so expectations change no trace hash and hide no violation. They are not judged in
+// a run that ends with an unexpected violation. In an inconclusive run, only those count that have failed already.
 #ifndef BRAMAH_SIM_RUN_EXPECTATIONS_H_
 #define BRAMAH_SIM_RUN_EXPECTATIONS_H_
 
@@ -21,10 +26,11 @@ class Expectations : public Observer {
   // `plan` is valid and expanded, and outlives this object.
   explicit Expectations(const v1::Plan& plan);
 
-  // Whether the plan has any. If not, this need not observe the run.
+  // Returns true if the plan expects nothing. This object then need not observe the run.
   bool empty() const { return plan_.expect().empty() && awaited_.empty(); }
-  // When Look has to be called next, after everything else of that instant; kNever: not at all.
+  // Returns when Look has to be called next, after everything else of that instant. kNever if no call is needed.
   Time due() const { return looks_.empty() ? kNever : looks_.begin()->first; }
+  // Checks the conditions on the state whose time has come.
   void Look();
 
   void Attached(const World& world) override { world_ = &world; }
@@ -33,26 +39,33 @@ class Expectations : public Observer {
   void Requested(Time at, const ResourceRequest&, bool accepted) override;
   void Ordered(Time at, ProcessId, const Application::Order& order) override;
 
-  // Makes an expected violation pass. Then, unless there is another, reports the earliest unmet expectation as a violation of
-  // plan.expectation. REQUIRES: `result` is otherwise complete.
+  // Moves an expected violation to `result.expected`, so that the run passes. Then, unless the run has an unexpected violation,
+  // reports the earliest unmet expectation as a violation of plan.expectation. REQUIRES: `result` is otherwise complete.
   void Finish(RunResult& result);
 
  private:
+  // In these functions, `number` is the position of an expectation in Plan.expect.
+
+  // Records an unmet expectation, unless an earlier one is recorded.
   void Fail(Time at, const std::string& why);
-  // `sign` is the name of an event or a probe.
-  void Count(Time at, const std::string& process, std::string_view sign);
+  // Counts an occurrence of the event or probe `name`, and fails each expectation that allows no more of them.
+  void Count(Time at, const std::string& process, std::string_view name);
+  // Evaluates a condition on the present state of the world.
   void CheckState(uint32_t number);
+  // Checks the result of an operation, if the plan expects one for it. `operation` may be null.
   void CheckResult(Time at, const v1::Operation* operation, v1::Code code, const std::string& contents);
+  // Checks what only the end of the run can show, such as an event that has never occurred.
   void CheckAtEnd(uint32_t number, const RunResult& result);
 
   const v1::Plan& plan_;
   const World* world_ = nullptr;
-  std::vector<uint64_t> occurrences_;    // by expectation: of its event or probe, or of the checks of its state
-  std::multimap<Time, uint32_t> looks_;  // the expectations on states, by their time
-  std::set<ProbeId> probes_;             // that are expected
-  Triggers triggers_;
-  std::vector<const v1::Operation*> awaited_;  // those with an expectation and no result yet
-  std::optional<Violation> unmet_;
+  // For each expectation: how often its event or probe has occurred, or how often its condition has been evaluated.
+  std::vector<uint64_t> occurrences_;
+  std::multimap<Time, uint32_t> looks_;        // The numbers of the conditions that are still to be evaluated, by their time.
+  std::set<ProbeId> probes_;                   // The probes that expectations name.
+  Triggers triggers_;                          // The triggers of conditions. `Happening::a` holds the number of the condition.
+  std::vector<const v1::Operation*> awaited_;  // The operations that have an expected result and have not ended yet.
+  std::optional<Violation> unmet_;             // The earliest unmet expectation.
 };
 
 }  // namespace bramah::sim

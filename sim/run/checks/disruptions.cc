@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "sim/base/stream.h"
 #include "sim/plan/timing.h"
 
 namespace bramah::sim {
@@ -52,19 +53,28 @@ void Disruptions::Fared(Time at, MessageId id, MessageFate fate) {
 }
 
 void Disruptions::AfterStep(ProcessId process, const ProcessStep& step) {
-  if (const replica::ServerView* const view = step.server) {
-    const bool serves = view->phase != replica::Phase::kNone && step.local < view->authority_until && !view->hands_over;
-    if (!serves && process != master_) return;
-    if (process != master_ || view->epoch != epoch_ || step.local >= authority_until_) masterless_at_ = step.at;
-    master_ = process;
-    epoch_ = view->epoch;
-    authority_until_ = serves ? view->authority_until : 0;
-    return;
+  if (step.server != nullptr) {
+    AfterReplicaStep(process, step);
+  } else {
+    AfterClientStep(process, step);
   }
+}
+
+void Disruptions::AfterReplicaStep(ProcessId replica, const ProcessStep& step) {
+  const replica::ServerView& view = *step.server;
+  const bool serves = view.phase != replica::Phase::kNone && step.local < view.authority_until && !view.hands_over;
+  if (!serves && replica != master_) return;
+  if (replica != master_ || view.epoch != epoch_ || step.local >= authority_until_) masterless_at_ = step.at;
+  master_ = replica;
+  epoch_ = view.epoch;
+  authority_until_ = serves ? view.authority_until : 0;
+}
+
+void Disruptions::AfterClientStep(ProcessId client, const ProcessStep& step) {
   // The causes of a Farewell are checked where it is sent.
   bool disrupted = std::holds_alternative<ConnDown>(step.input) || std::holds_alternative<ClockRate>(step.input) ||
                    step.Received<v1::Farewell>() != nullptr;
-  std::set<ConnId>& dials = dials_[process];
+  std::set<ConnId>& dials = dials_[client];
   if (std::holds_alternative<Boot>(step.input)) dials.clear();
   if (const auto* const up = std::get_if<ConnUp>(&step.input)) dials.erase(up->conn);
   if (const auto* const down = std::get_if<ConnDown>(&step.input)) dials.erase(down->conn);
@@ -73,12 +83,14 @@ void Disruptions::AfterStep(ProcessId process, const ProcessStep& step) {
     if (ref.op != Effects::Op::kClose) continue;
     const Effects::CloseOp& close = step.effects.close(ref);
     const bool unanswered = dials.erase(close.conn) != 0;
-    disrupted = disrupted || unanswered || (close.conn.value() % 2 == 1 && close.why == CloseReason::kForeign);
+    const bool met_foreign_cell = IsDialled(close.conn) && close.why == CloseReason::kForeign;
+    disrupted = disrupted || unanswered || met_foreign_cell;
   }
   // The resolver is no cause where the address was known [D-121].
-  const std::optional<Resolver>& resolver = world_->ResolverOf(process);
-  const bool cut = world_->links().IsCut(process, master_) || world_->links().IsCut(master_, process);
-  if (cut || (disrupted && !(resolver.has_value() && resolver->missed()))) disrupted_[process] = step.at;
+  const std::optional<Resolver>& resolver = world_->ResolverOf(client);
+  const bool missed_known_address = resolver.has_value() && resolver->missed();
+  const bool cut = world_->links().IsCut(client, master_) || world_->links().IsCut(master_, client);
+  if (cut || (disrupted && !missed_known_address)) disrupted_[client] = step.at;
 }
 
 Time Disruptions::LatestOf(ProcessId process) const {

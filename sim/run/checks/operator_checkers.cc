@@ -77,13 +77,17 @@ void OperatorCheckers::MessageLeft(Time at, ReplicaId replica, const Claim& clai
 }
 
 void OperatorCheckers::ExcuseFork(Time at) {
-  if (!forked() || std::exchange(excused_, true)) return;
+  if (!forked() || excused_) return;
+  excused_ = true;
   grants_.Forked(at);
   if (timeline_ != nullptr) timeline_(at, "an undetectable mistake: " + mistakes_.fork());
 }
 
 void OperatorCheckers::Answered(Time at, ProcessId client, const v1::Outcome& outcome) {
-  if (outcome.session() != 0) principals_[sessions_[client] = SessionId(outcome.session())] = nodes_.PrincipalOf(client);
+  if (const SessionId session(outcome.session()); session) {
+    sessions_[client] = session;
+    principals_[session] = nodes_.PrincipalOf(client);
+  }
   if (outcome.sessions_size() > 0) orders_->Listed(at, nodes_.PrincipalOf(client), outcome);
 }
 
@@ -96,8 +100,8 @@ OrderChecker* OperatorCheckers::OrdersOf(uint32_t incarnation) {
 void OperatorCheckers::Ordered(Time at, ProcessId client, const Application::Order& order) {
   OrderChecker* const orders = OrdersOf(IncarnationOf(sessions_[client]));
   if (orders == nullptr) return checkers_.reporter()->NotJudged("operator.done", kOrderOfFork);
-  if (replacements_.has_value() && order.command.change().silent_ns() != 0)
-    replacements_->Ordered(at, order.command.change(), order.list);
+  const bool by_watcher = order.command.change().silent_ns() != 0;
+  if (replacements_.has_value() && by_watcher) replacements_->Ordered(at, order.command.change(), order.list);
   orders->Waited(at, order.command, order.idle_polls);
   orders->Ended(at, nodes_.PrincipalOf(client), order.command, order.began, order.code,
                 principals_[SessionId(order.command.other())]);
@@ -126,7 +130,8 @@ void OperatorCheckers::Restored(Time at, const backup::Backup& from, const backu
   orders_ = NewOrderChecker(open_to_all ? 0 : settings_.operators, checkers_.reporter());
   mistakes_.Restored();
   excused_ = false;
-  replaced_at_.emplace(at, std::exchange(incarnation_, founder.incarnation));
+  replaced_at_.emplace(at, incarnation_);
+  incarnation_ = founder.incarnation;
   grants_.Restoring(at);
   lineage_.StaysClosed(at + (at_once ? 0 : settings_.opening_wait));
   lineage_.StaysClosedToZooKeeper(at + (at_once ? 0 : settings_.zookeeper_opening_wait));
@@ -144,8 +149,8 @@ void OperatorCheckers::CheckMistakes(Time at, const World& world) {
   mistakes_.CheckStopped(at, reaches);
   for (uint32_t id = 1; id <= settings_.replicas; ++id) {
     const replica::ServerView* const leader = ServerAt(world, id - 1);
-    for (uint32_t other = 1; leader != nullptr && leader->role == replica::Role::kLeader && other <= settings_.replicas;
-         ++other) {
+    if (leader == nullptr || leader->role != replica::Role::kLeader) continue;
+    for (uint32_t other = 1; other <= settings_.replicas; ++other) {
       if (!reaches(ReplicaId(other), ReplicaId(id))) continue;
       mistakes_.CheckHistory(at, ReplicaId(other), *ServerAt(world, other - 1)->log, ReplicaId(id), *leader->log);
     }

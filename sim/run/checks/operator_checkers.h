@@ -1,5 +1,10 @@
-// OperatorCheckers: follows the cells of a run through founding, mistakes and restores. It holds the checkers of what operators
-// do.
+// OperatorCheckers owns the checkers of what operators do: founding a cell, changing its members, giving it commands, making
+// mistakes, and restoring it from a backup. It passes events to those checkers, and tells them when a restore replaces the cell
+// with its next incarnation. The rules are in the checkers' own headers; this class has none.
+//
+// A mistake that no replica could detect may fork the cell, so that two sets of replicas go on with different logs. This class
+// then has the excuse undetectable_mistake granted. A command or a backup is not judged for operator.done if it went to a forked
+// cell that a restore has replaced since.
 #ifndef BRAMAH_SIM_RUN_CHECKS_OPERATOR_CHECKERS_H_
 #define BRAMAH_SIM_RUN_CHECKS_OPERATOR_CHECKERS_H_
 
@@ -30,49 +35,55 @@ namespace bramah::sim {
 
 class OperatorCheckers {
  public:
+  // Receives a line for the timeline of the run.
   using Timeline = std::function<void(Time, const std::string&)>;
 
-  // The arguments outlive it. `timeline` may be empty.
+  // The arguments outlive this object. `timeline` may be empty.
   OperatorCheckers(const OperatorSettings& settings, Nodes& nodes, Checkers& checkers, Grants& grants, const Timeline& timeline);
 
-  // ---- what the world reports
+  // ---- what the world reports; see sim/world/observer.h
   void Booted(Time at, ReplicaId replica);
   void Crashed(ReplicaId replica) { mistakes_.Crashed(replica); }
   void Delivered(Time at, ReplicaId from, ReplicaId to, const Message& message);
-  // Takes a step of a replica before the other checkers do, because it may fork the cell.
+  // Call this before other checkers see the replica's step, because the step may fork the cell and so earn an excuse.
   void AfterStep(const ProcessStep& step);
   void MessageLeft(Time at, ReplicaId replica, const Claim& claim);
   void Answered(Time at, ProcessId client, const v1::Outcome& outcome);
   void Ordered(Time at, ProcessId client, const Application::Order& order);
-  // A backup has ended. `saved` is null unless `code` is OK.
+  // A backup that the client started at `began` has ended. `saved` is null unless `code` is OK.
   void BackedUp(Time at, ProcessId client, Time began, v1::Code code, const backup::Backup* saved);
   // All faults have ended.
   void Lifted();
 
   // ---- what the operator does
   void MistakeMade(ProcessId replica, MistakeChecker::Mistake mistake) { mistakes_.Made(ReplicaId(replica + 1), mistake); }
-  // A pod has compared its status with another replica's, and is to take the id `chosen`.
+  // A pod has compared its status with another replica's. `chosen` is the id that it is to take, or empty if it stays as it is.
   void RejoinPlanned(Time at, const v1::StatusReply& own, const v1::StatusReply& other, std::optional<uint32_t> chosen) {
     CheckRejoin(at, members(), own, other, chosen, *checkers_.reporter());
   }
+  // A pod whose replica `id` has halted has made the same decision.
   void RejoinPlannedAfterHalt(Time at, uint32_t id, HaltReason why, const v1::StatusReply& other,
                               std::optional<uint32_t> chosen) {
     CheckRejoinAfterHalt(at, id, why, other, chosen, *checkers_.reporter());
   }
-  // All replicas of the cell have been stopped, and `from` becomes the next cell, on a disk made by `ops`.
+  // All replicas of the cell have been stopped, and `from` becomes the next cell, on a disk made by `ops`. `at_once` says
+  // that the new cell opens without waiting for the leases of the former one.
   void Restored(Time at, const backup::Backup& from, const backup::Founder& founder, const std::vector<FileOp>& ops,
                 bool at_once);
 
-  // Faults have ended so long ago that every replica has met the others.
+  // Checks that the replicas have detected the mistakes of which they have evidence. Call this when faults have ended so long ago
+  // that every replica has met the others.
   void CheckMistakes(Time at, const World& world);
 
+  // Returns true if a mistake has forked the present cell.
   bool forked() const { return mistakes_.forked(); }
-  // Returns the latest configuration that the present cell has committed. It has no members if there is none.
+  // Returns the latest configuration that the present cell has committed. The result has no members if there is none.
   const v1::Configuration& members() const { return orders_->committed(); }
 
  private:
+  // Has the excuse granted if the present cell is forked, once for each incarnation.
   void ExcuseFork(Time at);
-  // Returns null if the incarnation was forked when a restore replaced it.
+  // Returns the checker of the commands to this incarnation. Null if the incarnation was forked when a restore replaced it.
   OrderChecker* OrdersOf(uint32_t incarnation);
 
   const OperatorSettings& settings_;
@@ -84,15 +95,17 @@ class OperatorCheckers {
   MistakeChecker mistakes_;
   ChangeChecker changes_;
   LineageChecker lineage_;
-  std::unique_ptr<OrderChecker> orders_;  // This checks the commands to the present cell.
-  // Each former incarnation has one, which is null if it was forked.
+  std::unique_ptr<OrderChecker> orders_;  // The checker of the commands to the present cell.
+  // The checkers of the commands to former cells, by incarnation. An entry is null if its cell was forked.
   std::map<uint32_t, std::unique_ptr<OrderChecker>> former_orders_;
-  std::optional<TrafficChecker> traffic_;           // It is absent while messages may be lost or overtaken.
-  std::optional<ReplacementChecker> replacements_;  // It is present while only watchers change the members.
-  std::map<SessionId, std::string> principals_;
-  std::map<ProcessId, SessionId> sessions_;  // The latest session of each client.
-  uint32_t incarnation_ = 1;
-  std::map<Time, uint32_t> replaced_at_;  // The former incarnations, by when a restore replaced them.
+  // Present only when faults have ended in a plan with a bandwidth limit. Otherwise messages may be lost or overtaken.
+  std::optional<TrafficChecker> traffic_;
+  // Present in a plan in which watchers replace dead members, until an operator's maintenance begins to change the members.
+  std::optional<ReplacementChecker> replacements_;
+  std::map<SessionId, std::string> principals_;  // The principal of each session that a response has named.
+  std::map<ProcessId, SessionId> sessions_;      // The latest session of each client.
+  uint32_t incarnation_ = 1;                     // The incarnation of the present cell.
+  std::map<Time, uint32_t> replaced_at_;         // The former incarnations, by the time at which a restore replaced them.
 };
 
 }  // namespace bramah::sim

@@ -28,10 +28,13 @@ CheckContext ContextOf(const v1::Plan& plan, const RunOptions& options) {
   return context;
 }
 
-// Without leader stickiness there is no leader lease, so each read needs a quorum round.
 LeaseSettings LeaseSettingsOf(const v1::Plan& plan) {
   const bool promise = !plan.knobs().no_vote_promise();
-  LeaseSettings settings{promise ? ElectionMinOf(plan) : 0, RhoOf(plan), plan.knobs().quorum_reads() || !promise};
+  LeaseSettings settings;
+  settings.election_min = promise ? ElectionMinOf(plan) : 0;
+  settings.rho_ppm = RhoOf(plan);
+  // Without the voters' promise there is no leader lease, so each read needs a quorum round.
+  settings.quorum_reads = plan.knobs().quorum_reads() || !promise;
   if (plan.knobs().zk_window_bytes() != 0) settings.zookeeper_window = plan.knobs().zk_window_bytes();
   return settings;
 }
@@ -54,9 +57,11 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   settings.heartbeat = timing.heartbeat;
   const replica::ServerConfig server = MakeServerConfig(plan, ReplicaId(1));
   settings.limits = server.limits;
-  // The master's limit of a quarter also counts znodes, the fields of each node, and the writes in flight.
-  if (plan.disk().volume_bytes() != 0)
+  // The master limits the state to a quarter of its volume. The checkers allow a refusal from a sixth on, because the master also
+  // counts znodes, the fields of each node, and the writes in flight.
+  if (plan.disk().volume_bytes() != 0) {
     settings.limits.bytes_max = std::min(server.limits.bytes_max, plan.disk().volume_bytes() / 6);
+  }
   settings.clients_max = limits.clients_max;
   settings.proxy_clients_max = limits.proxy_clients_max;
   settings.request_rate = limits.request_rate;
@@ -70,7 +75,8 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   settings.election_min = timing.election_min;
   settings.margin = timing.margin;
   settings.keepalive_spacing = server.keepalive_spacing;
-  settings.stall = MakeClientConfig(plan, /*number=*/4).stall;  // That client chooses no lease, which would shorten it.
+  // Client 4 has the longest `stall`, because clients with even numbers choose no shorter lease.
+  settings.stall = MakeClientConfig(plan, /*number=*/4).stall;
   settings.reap_every = server.zookeeper.reap_every;
   settings.requests_inflight_max = server.requests_inflight_max;
   return settings;
@@ -81,6 +87,7 @@ OperatorSettings OperatorSettingsOf(const v1::Plan& plan) {
   for (const v1::Fault& fault : plan.fault()) {
     if (fault.kind() == v1::Fault::FAST_CLOCK) slew_ppm = std::max(slew_ppm, static_cast<int64_t>(fault.amount()));
   }
+  // Returns the least real time that a wait of this length takes on a replica's clock.
   const auto at_least = [&](Duration wait) { return ShrinkByDrift(wait, RhoOf(plan) + slew_ppm); };
   OperatorSettings settings;
   settings.replicas = plan.replicas();
@@ -93,27 +100,43 @@ OperatorSettings OperatorSettingsOf(const v1::Plan& plan) {
   settings.zookeeper_opening_wait = at_least(ZkTimeoutMaxOf(plan));
   if (plan.knobs().dead_for_ns() > 0) settings.dead_for = at_least(plan.knobs().dead_for_ns());
   for (const v1::Operation& operation : plan.operation()) {
-    if (operation.leaves() != 0) settings.replaced_by_hand.emplace_back(operation.joins(), operation.leaves());
+    if (operation.leaves() != 0) {
+      settings.replaced_by_hand.push_back({.joins = ReplicaId(operation.joins()), .leaves = ReplicaId(operation.leaves())});
+    }
   }
   return settings;
+}
+
+ResourceSettings ResourceSettingsOf(const v1::Plan& plan) {
+  constexpr uint64_t kResidentBytesByDefault = 4 << 20;
+  const v1::Knobs& knobs = plan.knobs();
+  return {.replicas = plan.replicas(),
+          .volume_bytes = plan.disk().volume_bytes(),
+          .resident_bytes = knobs.resident_bytes() == 0 ? kResidentBytesByDefault : knobs.resident_bytes(),
+          .syncs_every_second = knobs.durability() == v1::Knobs::EVERY_SECOND};
+}
+
+AddressSettings AddressSettingsOf(const v1::Plan& plan) {
+  const auto has_fault = [&plan](v1::Fault::Kind kind) { return std::ranges::count(plan.fault(), kind, &v1::Fault::kind) > 0; };
+  return {.seed_list = plan.seed_list(),
+          .strangers_come_later = plan.strangers_come_later(),
+          .moves = has_fault(v1::Fault::MOVE),
+          .resolver_fails = has_fault(v1::Fault::RESOLVER)};
 }
 
 }  // namespace
 
 CheckerSettings CheckerSettingsOf(const v1::Plan& plan, const RunOptions& options) {
-  const auto misresolves = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::RESOLVER; };
-  const bool moves = std::ranges::any_of(plan.fault(), [](const v1::Fault& fault) { return fault.kind() == v1::Fault::MOVE; });
-  const uint64_t resident_bytes = plan.knobs().resident_bytes();
+  const bool has_random_calls = std::ranges::count(plan.operation(), v1::Operation::RANDOM, &v1::Operation::kind) > 0;
   return {.context = ContextOf(plan, options),
           .leases = LeaseSettingsOf(plan),
           .causes = CauseSettingsOf(plan),
-          .resources = {plan.replicas(), plan.disk().volume_bytes(), resident_bytes == 0 ? 4 << 20 : resident_bytes,
-                        plan.knobs().durability() == v1::Knobs::EVERY_SECOND},
+          .resources = ResourceSettingsOf(plan),
           .operators = OperatorSettingsOf(plan),
-          .addresses = {plan.seed_list(), plan.strangers_come_later(), moves, std::ranges::any_of(plan.fault(), misresolves)},
+          .addresses = AddressSettingsOf(plan),
           .foreign_synced_late = plan.knobs().durability() != v1::Knobs::ALWAYS,
           .limits = MakeServerConfig(plan, ReplicaId(1)).limits,
-          .has_model = options.paranoid || std::ranges::count(plan.operation(), v1::Operation::RANDOM, &v1::Operation::kind) > 0};
+          .has_model = options.paranoid || has_random_calls};
 }
 
 }  // namespace bramah::sim
