@@ -35,7 +35,13 @@ void BackupClient::Begin(const Application::Order& order, Effects& out) {
 
 bool BackupClient::Step(Time now, const Input& input, Effects& out) {
   if (const auto* timer = std::get_if<TimerFired>(&input); timer != nullptr && timer->timer == kBackupTimer) {
-    if (download_.has_value()) ++retries_ > kBackupRetriesMax ? End(out) : Request(now, out);
+    if (!download_.has_value()) return true;
+    ++retries_;
+    if (retries_ > kBackupRetriesMax) {
+      End(out);
+    } else {
+      Request(now, out);
+    }
     return true;
   }
   const ConnId conn = ConnOf(input);

@@ -41,7 +41,10 @@ class CellGroup {
 
   // Returns whether another event may run. Once false, it stays false.
   bool Proceeds() {
-    stopped_ = stopped_ || (proceed_ != nullptr && !proceed_(++advances_));
+    if (!stopped_ && proceed_ != nullptr) {
+      ++advances_;
+      stopped_ = !proceed_(advances_);
+    }
     return !stopped_;
   }
   void Stop() { stopped_ = true; }

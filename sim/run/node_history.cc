@@ -45,7 +45,9 @@ std::vector<std::string> NodeHistory::Observe(const cell::Cell& cell, const std:
   auto old = before.nodes.begin();
   for (const cell::NodeView& node : present_.nodes) {
     for (; old != before.nodes.end() && old->path < node.path; ++old) removed.push_back(&old->path);
-    const bool unchanged = old != before.nodes.end() && old->path == node.path && *old++ == node;
+    const bool existed = old != before.nodes.end() && old->path == node.path;
+    const bool unchanged = existed && *old == node;
+    if (existed) ++old;
     if (unchanged && former == incarnation_) continue;
     read.clear_contents();
     if (!node.directory) cell.ReadNode(node.instance, question, read);

@@ -118,7 +118,11 @@ void Operator::EmptyDirectory(ProcessId replica, Duration down_for) {
 }
 
 void Operator::Retire(ProcessId replica) {
-  IsEmpty(replica) ? world_.Restart(replica, kNever) : Lose(replica, kNever, {}, Mistake::kEmptied);
+  if (IsEmpty(replica)) {
+    world_.Restart(replica, kNever);
+  } else {
+    Lose(replica, kNever, {}, Mistake::kEmptied);
+  }
 }
 
 void Operator::GiveWrongMembers(const v1::Fault& fault, ProcessId replica) {

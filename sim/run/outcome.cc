@@ -12,7 +12,8 @@
 namespace bramah::sim {
 
 void Outcome::Booted(Time at, ProcessId process) {
-  if (losing_disk_.erase(process) == 0 || world().HasLostDisk(process)) return;
+  const bool was_to_lose_disk = losing_disk_.erase(process) > 0;
+  if (!was_to_lose_disk || world().HasLostDisk(process)) return;
   Weakened(at, "LOSE_DISK left " + world().NameOf(process) + " its disk: the cell cannot spare it, or faults ended first");
 }
 

@@ -14,7 +14,7 @@
 
 namespace bramah::sim {
 
-// What the world shows them. It outlives them.
+// What the world shows to the programs. This object outlives them.
 struct ProgramWorld {
   const v1::Plan& plan;
   Reporter* reporter;              // of the first cell
@@ -22,7 +22,7 @@ struct ProgramWorld {
   std::vector<NodeHistory> cells;  // by number, from 0
 };
 
-// One object per run. It outlives the applications that it makes.
+// The programs of one run. This object outlives the applications that it makes.
 class Programs {
  public:
   virtual ~Programs() = default;

@@ -34,7 +34,7 @@ std::string ZkPrincipalOf(uint32_t number);
 std::string ZkAddressOf(uint32_t number);
 std::string ZkSaslNameOf(uint32_t number);
 
-// One connection of a client.
+// The identities and rights of one connection of a client.
 struct ZkCaller {
   // In the order in which the connection got them.
   std::vector<ZkAclEntry> Identities() const;

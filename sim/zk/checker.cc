@@ -181,9 +181,10 @@ std::string ZkChecker::HiddenMistakeIn(const zk::Store& store) {
   std::set<std::string_view> passwords;
   for (const auto& [id, session] : store.sessions()) {
     const Session& expected = sessions_[id];
+    const bool password_is_unique = passwords.insert(session->password).second;
     if (session->timeout_ms != expected.timeout_ms || session->evicted != static_cast<bool>(expected.evicted_at) ||
         (expected.client != 0 && session->principal != ZkPrincipalOf(expected.client)) ||
-        session->certified != context_.certificates || !passwords.insert(session->password).second)
+        session->certified != context_.certificates || !password_is_unique)
       return "the session of " + EntryText(Position(id.value()));
   }
   return "";
@@ -251,7 +252,11 @@ void ZkChecker::Answered(uint32_t number, int32_t xid, Position zxid, const ZkAn
   if (const ZkRequest& request = sent.request; request.op == zk::OpCode::kSasl) {
     ZkAnswer expected{request.fails ? zk::Error::kAuthFailed : zk::Error::kOk};
     zk::JuteWriter out(&expected.body);
-    request.data && !request.fails ? out.Text(*request.data) : out.Null();
+    if (request.data && !request.fails) {
+      out.Text(*request.data);
+    } else {
+      out.Null();
+    }
     if (answer != expected) Report(number, {"zk.linearizable", "got the wrong SASL response"});
     return;
   }

@@ -62,7 +62,7 @@ class ZkChecker {
   void Restored(const zk::Store* from);
 
   // ---- clients
-  // It is about to send a handshake on a new connection.
+  // The client is about to send a handshake on a new connection.
   void Connecting(uint32_t client, SessionId session);
   // `session` none: it is told that its session has expired.
   void Connected(uint32_t client, SessionId session);
@@ -72,7 +72,7 @@ class ZkChecker {
   void Answered(uint32_t client, int32_t xid, Position zxid, const ZkAnswer& answer);
   // The response to `sent`, which was the first on a connection and no handshake that may succeed.
   void Visited(uint32_t client, std::string_view sent, std::string_view response);
-  // It believes in its session until this instant of its own clock, counted from when it sent an answered request.
+  // The client believes in its session until this instant of its own clock, counted from when it sent an answered request.
   void Believes(uint32_t client, Time until);
   // The same as real clients count it, from the latest frame of a connection that they still have.
   void Trusts(uint32_t client, Time until);

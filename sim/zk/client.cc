@@ -140,7 +140,7 @@ void ZkClient::BeginVisit(Effects& out) {
     words = EncodeZkHandshake(seen, 1, session_.id(), password) + '\0';
     ++words[3];  // The frame includes the read-only flag.
   }
-  visits_.push_back(config_.number == 2 && visits_.empty() ? "" : words);  // One visitor says nothing.
+  visits_.push_back(config_.number == 2 && visits_.empty() ? "" : words);  // The first visit of c2 says nothing.
 }
 
 void ZkClient::ContinueVisit(const Input& input, Effects& out) {

@@ -235,7 +235,10 @@ Error ZkModel::Create(const Writer& writer, const ZkRequest& request, zk::JuteWr
   if (!IsWritableZkPath(path)) return Error::kBadArguments;
   if (nodes_.contains(path)) return Error::kNodeExists;
   if (parent.owner) return Error::kNoChildrenForEphemerals;
-  if (ephemeral && --ephemerals_left_ < 0) return Error::kSystemError;
+  if (ephemeral) {
+    --ephemerals_left_;
+    if (ephemerals_left_ < 0) return Error::kSystemError;
+  }
   parent.children.insert(ModelName(path));
   parent.pzxid = writer.zxid;
   ++parent.cversion;
@@ -357,7 +360,13 @@ ZkAnswer ZkModel::ReadNode(Position zxid, const ZkCaller& caller, const ZkReques
   if (request.op != OpCode::kExists && !caller.May(PermissionsFor(request.op), node->acl)) return {Error::kNoAuth};
   ZkAnswer answer;
   zk::JuteWriter out(&answer.body);
-  if (request.op == OpCode::kGetData) node->data ? out.Text(*node->data) : out.Null();
+  if (request.op == OpCode::kGetData) {
+    if (node->data) {
+      out.Text(*node->data);
+    } else {
+      out.Null();
+    }
+  }
   if (request.op == OpCode::kGetAcl) EncodeZkAcl(ShownAcl(node->acl, caller), out);
   if (request.op == OpCode::kGetAllChildrenNumber)
     out.Count(request.path == "/" ? Below(zxid, "/").size() - 1 : Below(zxid, request.path + "/").size());

@@ -12,7 +12,13 @@ namespace {
 
 using zk::OpCode;
 
-void EncodeZkData(const ZkRequest& request, zk::JuteWriter& out) { request.data ? out.Text(*request.data) : out.Null(); }
+void EncodeZkData(const ZkRequest& request, zk::JuteWriter& out) {
+  if (request.data) {
+    out.Text(*request.data);
+  } else {
+    out.Null();
+  }
+}
 
 void EncodeZkWatches(const ZkRequest& request, zk::JuteWriter& out) {
   out.Long(static_cast<int64_t>(request.seen.value()));

@@ -36,8 +36,8 @@ struct ZkRequest {
   Position seen = {};
   int64_t ttl_ms = 0;   // createTTL
   bool proves = false;  // sasl: it is the last of its exchange. `data` is the token of the response
-  bool fails = false;   // It ends the connection: a failed authentication, or an unknown opcode.
-  std::optional<int32_t> mode = {};    // It replaces the number that ZkModeOf derives from the other fields.
+  bool fails = false;   // The request ends the connection: a failed authentication, or an unknown opcode.
+  std::optional<int32_t> mode = {};    // If set, replaces the number that ZkModeOf derives from the other fields.
   std::string_view scheme = "digest";  // auth
 };
 

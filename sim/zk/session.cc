@@ -158,9 +158,11 @@ bool ZkSession::Step(Time now, const Input& input, Effects& out) {
   } else {
     stage_ = Stage::kGreeting;
     heard_at_ = sent_at_ = now;
-    // It may ask for another timeout than before, and cannot know which of the two is in force until it is told.
+    // The client may ask for another timeout than before, and cannot know which of the two is in force until it is told.
     const uint64_t choice = Draw() % 4;
-    const Duration quarters = choice == 0 ? 6 : choice == 1 && config_.extras ? 3 : 4;
+    Duration quarters = 4;
+    if (choice == 0) quarters = 6;
+    if (choice == 1 && config_.extras) quarters = 3;
     const Duration asked = config_.timeout / kMillisecond * quarters / 4 * kMillisecond;
     if (id_ && asked < timeout_ && believes_until_ != INT64_MIN) believes_until_ -= timeout_ - asked;
     if (id_) timeout_ = std::min(timeout_, asked);
@@ -184,7 +186,11 @@ void ZkSession::OnSegment(Time now, const v1::ZkSegment& segment, Effects& out) 
     heard_at_ = now;
     ++frames_;
     if (connected()) Trust(now);
-    connected() ? OnResponse(now, frame, out) : OnHandshake(now, frame, out);
+    if (connected()) {
+      OnResponse(now, frame, out);
+    } else {
+      OnHandshake(now, frame, out);
+    }
   }
 }
 

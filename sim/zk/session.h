@@ -61,7 +61,7 @@ class ZkSession {
   // Both outlive the session.
   ZkSession(const ZkClientConfig* config, Listener* listener) : config_(*config), listener_(*listener) {}
 
-  // It is sent as soon as there is a connection, and lost with that connection.
+  // The request is sent as soon as there is a connection, and is lost with that connection.
   void Submit(ZkRequest request, uint64_t tag = 0) { backlog_.push_back({std::move(request), tag}); }
   // Sends what was submitted, ignores the connection from then on without closing it, and makes no other until `until`.
   void Abandon(Time now, Time until, Effects& out);

@@ -1,6 +1,5 @@
 #include "sim/zk/watch_checker.h"
 
-#include <iterator>
 #include <set>
 
 #include "absl/strings/str_cat.h"
@@ -57,7 +56,11 @@ bool ZkWatchChecker::Fire(const ZkModel::Change& change, const ZkCaller& caller,
       fired = true;
       restored = restored || watch->second;
     }
-    watch = once ? watches_.erase(watch) : std::next(watch);
+    if (once) {
+      watch = watches_.erase(watch);
+    } else {
+      ++watch;
+    }
   }
   return fired;
 }
@@ -82,7 +85,8 @@ std::optional<ZkFinding> ZkWatchChecker::Restore(const ZkModel& model, Position 
     if (kind == ZkWatch::kData && node != nullptr && node->mzxid > request.seen) missed = ZkEvent::kDataChanged;
     if (kind == ZkWatch::kChildren && node != nullptr && node->pzxid > request.seen) missed = ZkEvent::kChildrenChanged;
     if (!missed.has_value() && IsValidZkPath(path)) watches_[{kind == ZkWatch::kAbsence ? ZkWatch::kData : kind, path}] = true;
-    if (auto finding = missed.has_value() ? Expect({*missed, path}, true) : std::nullopt) return finding;
+    if (!missed.has_value()) continue;
+    if (auto finding = Expect({*missed, path}, /*restored=*/true)) return finding;
   }
   return std::nullopt;
 }
@@ -94,7 +98,8 @@ std::optional<ZkFinding> ZkWatchChecker::Find(const ZkRequest& request, zk::Erro
   for (const auto& [type, kind] : kTypes) {
     if (ZkModeOf(request) != 3 && ZkModeOf(request) != type) continue;
     const Key key(kind, request.path);
-    found += request.op == zk::OpCode::kRemoveWatches ? watches_.erase(key) : watches_.count(key);
+    found += watches_.count(key);
+    if (request.op == zk::OpCode::kRemoveWatches) watches_.erase(key);
   }
   if (error == (found > 0 ? zk::Error::kOk : zk::Error::kNoWatcher)) return std::nullopt;
   return ZkFinding{"zk.watch_order", absl::StrCat("has ", found, " watches for its ", ZkRequestText(request),
@@ -114,7 +119,11 @@ void ZkWatchChecker::Set(const ZkRequest& request, zk::Error error) {
 uint64_t ZkWatchChecker::Bytes() const {
   std::set<std::string_view> paths;
   uint64_t bytes = 0;
-  for (const auto& [key, restored] : watches_) bytes += paths.insert(key.second).second ? 200 + 2 * key.second.size() : 0;
+  for (const auto& [key, restored] : watches_) {
+    const std::string& path = key.second;
+    const bool is_new_path = paths.insert(path).second;
+    if (is_new_path) bytes += 200 + 2 * path.size();
+  }
   return bytes;
 }
 

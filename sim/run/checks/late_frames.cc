@@ -2,6 +2,7 @@
 
 #include <variant>
 
+#include "sim/base/stream.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
@@ -16,21 +17,26 @@ void LateFrames::Heard(Time at, uint32_t client, Duration timeout) {
 }
 
 void LateFrames::Left(Time at, uint32_t client) {
-  if (gaps_.erase(client) > 0) grants_->TrustsLateFrame(at, client, false);
+  const bool had_gap = gaps_.erase(client) > 0;
+  if (had_gap) grants_->TrustsLateFrame(at, client, false);
 }
 
 void LateFrames::Advance(Time at) {
   for (auto gap = gaps_.begin(); gap != gaps_.end();) {
     const bool over = at > gap->second.until;
     grants_->TrustsLateFrame(at, gap->first, !over && at >= gap->second.from);
-    gap = over ? gaps_.erase(gap) : std::next(gap);
+    if (over) {
+      gap = gaps_.erase(gap);
+    } else {
+      ++gap;
+    }
   }
 }
 
-// A replica has dialled its connection to the master, and dialled connections have odd ids.
+// A replica has dialled its connection to the master.
 void LateFrames::Stepped(Time, ProcessId process, const Node&, const Input& input, const Effects&) {
   const auto* const deliver = std::get_if<Deliver>(&input);
-  relays_ = deliver != nullptr && deliver->message.kind == MessageKind::kZkSegment && deliver->conn.value() % 2 == 1 &&
+  relays_ = deliver != nullptr && deliver->message.kind == MessageKind::kZkSegment && IsDialled(deliver->conn) &&
             world_->IsReplica(process);
 }
 

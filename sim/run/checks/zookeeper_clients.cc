@@ -54,7 +54,11 @@ ZooKeeperClients::ZooKeeperClients(const v1::Plan& plan, World& world, Reporter*
     config.certified = plan.certificates();
     config.checker = &checker_;
     config.heard = [this, &world, number](Duration timeout) {
-      timeout == 0 ? late_frames_.Left(world.now(), number) : late_frames_.Heard(world.now(), number, timeout);
+      if (timeout == 0) {
+        late_frames_.Left(world.now(), number);
+      } else {
+        late_frames_.Heard(world.now(), number, timeout);
+      }
     };
     if (observed) config.tell = [&world, number](const std::string& what) { world.Tell(world.replicas() + number - 1, what); };
   }

@@ -70,7 +70,8 @@ void CallChecker::BeganToClose(ProcessId master, SessionId session) {
 void CallChecker::Look(CheckerIndex checker, Duration opening_wait, Duration zookeeper_opening_wait) {
   const std::optional<ProcessId> leader = LeaderOf(world_);
   const Term term = leader.has_value() ? ServerAt(world_, *leader)->term : Term();
-  if (std::exchange(term_, term) != term) {
+  if (term != term_) {
+    term_ = term;
     for (Client& client : clients_) client.wait = client.zookeeper = Wait();
   }
   for (ProcessId client = world_.replicas(); leader.has_value() && client < world_.processes(); ++client) {
@@ -94,7 +95,8 @@ bool CallChecker::HasWay(ProcessId client, ProcessId leader, Time since) const {
   };
   if (health_.Since(client, leader) > since) return false;
   if (!MayDecide(ServerAt(world_, leader)->configuration, world_.replicas(), follows)) return false;
-  // These clients do not choose their server, or have to learn of the master from another.
+  // A client behind a load balancer does not choose its server. A client with a seed list may have to learn of the master from
+  // another replica.
   const ProcessId first = plan.balancer() || plan.seed_list() ? 0 : world_.replicas();
   for (ProcessId server = first; server < world_.replicas() + plan.proxies(); ++server) {
     if (!world_.GoneForGood(server) && std::max(health_.Since(client, server), health_.Since(server, leader)) > since)
@@ -116,7 +118,10 @@ void CallChecker::JudgeZooKeeper(CheckerIndex checker, ProcessId client, Process
   const CallId awaited(node == nullptr ? 0 : node->AwaitedZooKeeperResponse(world_.ClockOf(client).ToLocal(world_.now())));
   const replica::ServerView& master = *ServerAt(world_, leader);
   Wait& wait = Of(client).zookeeper;
-  if (!awaited || awaited != wait.call) return void(wait = {awaited, world_.now()});
+  if (!awaited || awaited != wait.call) {
+    wait = {awaited, world_.now()};
+    return;
+  }
   const bool enabled = (master.cell->features() & v1::FEATURE_ZOOKEEPER) != 0;
   if (!enabled || !HasWay(client, leader, wait.since)) {
     wait = {awaited, world_.now()};
@@ -181,7 +186,10 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
   Wait& wait = Of(client).wait;
   const std::optional<Unanswered> oldest = OldestOf(client);
   const Wait anew{.call = oldest.has_value() ? oldest->id : CallId(), .since = world_.now(), .others = Of(client).open - 1};
-  if (!oldest.has_value() || oldest->id != wait.call) return void(wait = anew);
+  if (!oldest.has_value() || oldest->id != wait.call) {
+    wait = anew;
+    return;
+  }
   const bool has_way = HasWay(client, leader, wait.since);
   if (!has_way || (oldest->oversized && !AreAllUpgraded(leader, wait.since))) {
     wait = anew;

@@ -61,7 +61,7 @@ class CallChecker {
   };
   struct Client {
     std::deque<Unanswered> calls;  // oldest first; without those that wait for a lock, which takes as long as its holder likes
-    int64_t open = 0;              // This counts those too.
+    int64_t open = 0;              // The number of unanswered calls, including those that wait for a lock.
     Wait wait;
     Wait zookeeper;  // for the next response on any connection
     std::pair<SessionId, Term> closing;  // by the master of that term

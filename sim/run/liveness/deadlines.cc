@@ -100,7 +100,7 @@ Duration BytesTime(const v1::Plan& plan) {
   return static_cast<Duration>(4 * bytes / plan.network().bytes_per_second() + 1) * kSecond;
 }
 
-// It is dialled, a snapshot that met a full disk is written again after 5 s, and the log follows.
+// The replica is dialled, a snapshot that met a full disk is written again after 5 s, and the log follows.
 Duration CatchUpTime(const World& world) {
   uint64_t entries = 0;
   for (ProcessId id = 0; id < world.replicas(); ++id) {

@@ -12,7 +12,7 @@ namespace bramah::sim {
 namespace {
 
 constexpr int kGrowsBelow = 7;  // members
-// Those that a cell records, stated again from the papers.
+// The features that a cell records, stated again from the papers.
 constexpr uint64_t kCellFeatures = v1::FEATURE_PATHS | v1::FEATURE_MEMBERS | v1::FEATURE_SECRETS | v1::FEATURE_OPERATORS |
                                    v1::FEATURE_READS | v1::FEATURE_LOCKS | v1::FEATURE_LEASES | v1::FEATURE_ZOOKEEPER |
                                    v1::FEATURE_ZOOKEEPER_EXTRAS;
@@ -39,9 +39,11 @@ std::optional<v1::Command> Maintenance::Next() {
     if (spare != 0) return ChangeOf(spare, world_.EndpointAt(spare - 1), 0);
   }
   if (members.size() < 2 || stage_ >= Stage::kShrink) return std::nullopt;
-  if (std::exchange(stage_, stage_ == Stage::kGrow ? Stage::kTransfer : Stage::kShrink) == Stage::kTransfer) {
+  if (stage_ == Stage::kTransfer) {
+    stage_ = Stage::kShrink;
     return ChangeOf(0, "", master.leader.value());
   }
+  stage_ = Stage::kTransfer;
   v1::Command order;
   order.set_kind(v1::HAND_OVER);
   const int last = members.size() - 1;

@@ -44,8 +44,10 @@ bool MajorityChecker::Progresses() {
   const std::optional<ProcessId> leader = LeaderOf(world_);
   if (!leader.has_value()) return false;
   const replica::ServerView& view = *ServerAt(world_, *leader);
-  if (std::exchange(term_, view.term) != view.term) needed_ = view.log->last();
-  const bool committed = std::exchange(commit_, view.commit) < view.commit && view.log->TermAt(view.commit) == view.term;
+  if (view.term != term_) needed_ = view.log->last();
+  const bool committed = commit_ < view.commit && view.log->TermAt(view.commit) == view.term;
+  term_ = view.term;
+  commit_ = view.commit;
   needed_ = std::max(needed_, view.commit);
   uint64_t position = view.commit.value();
   const auto answers = [&](ReplicaId member) {
@@ -57,7 +59,9 @@ bool MajorityChecker::Progresses() {
     return true;
   };
   if (world_.IsPaused(*leader) || !MayDecide(view.configuration, world_.replicas(), answers)) return committed;
-  return std::exchange(position_, position) != position || view.commit == view.log->last();
+  const bool moved = position != position_;
+  position_ = position;
+  return moved || view.commit == view.log->last();
 }
 
 std::optional<std::string> MajorityChecker::Look(bool may_found) {

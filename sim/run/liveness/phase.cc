@@ -131,7 +131,11 @@ void LivenessPhase::Look() {
   const CheckerIndex index = now < calm_until_ ? CheckerIndex("liveness.progress") : CheckerIndex("liveness.majority");
   const std::string_view checker = kCheckers[index.value].id;
   const std::optional<std::string> stall = majority_.Look(/*may_found=*/!operator_.erred());
-  majority_.lacks_majority() ? reporter_->NotJudged(index, "no majority is connected") : reporter_->Judged(index);
+  if (majority_.lacks_majority()) {
+    reporter_->NotJudged(index, "no majority is connected");
+  } else {
+    reporter_->Judged(index);
+  }
   if (stall.has_value()) reporter_->Report(checker, now, *stall);
   calls_.Look(index, operator_.opening_wait(), operator_.zookeeper_opening_wait());
 }
