@@ -106,8 +106,8 @@ void HolderChecker::AfterReplicaStep(ProcessId replica, const ProcessStep& step)
   const Time authority_until = is_master && !view.hands_over ? view.authority_until : 0;
   const bool lapsed = step.local >= std::min(authority_until, authority_until_);
   const bool master_changed = replica != master_ || view.epoch != epoch_;
-  if (replica == master_) epoch_ = view.epoch;
   master_ = replica;
+  epoch_ = view.epoch;
   authority_until_ = authority_until;
   if (master_changed || lapsed) DisturbAll(step.at);
 }

@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -79,6 +80,39 @@ TEST_F(HolderCheckerTest, AcceptsACommandThatALongOutageHasStopped) {
   stops_ = true;
   EXPECT_EQ(RunWithPause(5 * kSecond), "");
   EXPECT_FALSE(stops_);
+}
+
+TEST(HolderCheckerMasterTest, ANewMasterDisturbsHoldersOnlyInItsFirstStep) {
+  const v1::Plan plan = ParsePlan("version: 1 duration_ns: 1000 replicas: 2 clients: 1").value();
+  const World world(plan, nullptr, nullptr);
+  Reporter reporter;
+  HolderChecker checker(world, &reporter);
+  const Input input = TimerFired{};
+  const Effects effects;
+  const LocalStep local{{&reporter, {}, 0}, 0, /*doubted=*/false, ReplicaId(), input, effects};
+
+  replica::ServerView master;
+  master.phase = replica::Phase::kServing;
+  master.epoch = Epoch(2);
+  master.authority_until = kSecond;
+  const auto step_master = [&] { checker.AfterStep(/*process=*/1, {local, 0, 2, &master, nullptr}); };
+  const std::vector<client::HeldLock> locks(1);
+  client::ClientView holder;
+  holder.state = client::SessionState::kActive;
+  holder.held = &locks;
+  const auto renew_holder = [&] {
+    holder.lease_end += kSecond;
+    checker.AfterStep(/*process=*/2, {local, 0, 1, nullptr, &holder});
+  };
+
+  step_master();
+  renew_holder();
+  renew_holder();
+  step_master();
+  renew_holder();
+  // Only the first two renewals follow a disturbance.
+  const Cases::Reasons& skipped = reporter.cases().reasons.at(CheckerIndex("cause.holder").value);
+  EXPECT_EQ(skipped.at("the holder was disturbed since its renewal before last"), 2u);
 }
 
 }  // namespace
