@@ -21,7 +21,7 @@ constexpr int kLargestCell = 9;
 
 // Returns the element of `members` with that id, or null.
 template <class Members>
-const typename Members::value_type* MemberWithId(const Members& members, uint32_t id) {
+const typename Members::value_type* FindInMembers(const Members& members, uint32_t id) {
   const auto found = std::find_if(members.begin(), members.end(), [id](const auto& member) { return member.id() == id; });
   return found == members.end() ? nullptr : &*found;
 }
@@ -69,13 +69,13 @@ class ModelOfChange {
     const v1::Member& moved = change_.moves();
     if (!IsWellFormed(moved) || change_.leaves() != 0) return v1::MALFORMED;
     if (IsInPlace(moved)) return v1::OK;
-    if (MemberWithId(cell_.members(), moved.id()) == nullptr) return v1::NOT_FOUND;
+    if (FindInMembers(cell_.members(), moved.id()) == nullptr) return v1::NOT_FOUND;
     return RefusalOfEndpoint(moved.endpoint());
   }
 
   std::optional<v1::Code> ResponseToJoinOrLeave() const {
     if (!change_.has_joins() && change_.leaves() == 0) return v1::MALFORMED;
-    const v1::MemberState* const leaver = MemberWithId(status_.members(), change_.leaves());
+    const v1::MemberState* const leaver = FindInMembers(status_.members(), change_.leaves());
     const bool joining_is_done = !change_.has_joins() || IsInPlace(change_.joins());
     const bool leaving_is_done = leaver == nullptr && change_.leaves() <= HighestIdUsed(cell_);
     if (joining_is_done && leaving_is_done) return v1::OK;
@@ -104,7 +104,7 @@ class ModelOfChange {
   }
 
   bool IsInPlace(const v1::Member& wanted) const {
-    const v1::Member* const member = MemberWithId(cell_.members(), wanted.id());
+    const v1::Member* const member = FindInMembers(cell_.members(), wanted.id());
     return member != nullptr && member->endpoint() == wanted.endpoint();
   }
 

@@ -103,5 +103,25 @@ TEST(ReplicaStatus, SaysWhoOperates) {
   EXPECT_TRUE(of_guarded.has_superuser());
 }
 
+TEST(ReplicaStatus, SaysWhenNobodyOperates) {
+  SettledServer server(1);
+  EXPECT_FALSE(CheckedStatusOf(server).nobody_operates());
+  const ConnId conn = server.Connect();
+  v1::Command command = server.RequestOf(server.Create(conn, /*nonce=*/1), v1::OPEN).command();
+  command.set_handle(1);
+  command.set_path("/");
+  command.set_open_flags(v1::OPEN_CHANGE_ACL);
+  const v1::Outcome opened = server.Call(conn, command).outcome();
+  ASSERT_EQ(opened.code(), v1::OK);
+
+  command = server.RequestOf(command.session(), v1::SET_ACL).command();
+  command.set_seq(2);
+  command.set_handle(1);
+  command.set_check_digits(opened.check_digits());
+  command.set_acl_change("nobody");
+  ASSERT_EQ(server.Call(conn, command).outcome().code(), v1::OK);
+  EXPECT_TRUE(CheckedStatusOf(server).nobody_operates());
+}
+
 }  // namespace
 }  // namespace bramah::replica
