@@ -19,13 +19,13 @@
 
 namespace bramah::sim {
 
-class Trials final : public Observer {
+class Trials {
  public:
   // All three arguments outlive this object.
   Trials(World& world, Nodes& nodes, Reporter* reporter);
 
   // Takes each step of each process, and runs the trials if they are due and the step is suitable.
-  void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override;
+  void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects);
 
  private:
   // A replica's log after one of its steps.
