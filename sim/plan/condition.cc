@@ -1,9 +1,7 @@
 #include "sim/plan/condition.h"
 
 #include <algorithm>
-#include <compare>
 #include <optional>
-#include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
@@ -21,42 +19,51 @@ namespace {
 
 using StateField = google::protobuf::FieldDescriptor;
 
-// Numbers are limited to this, so that no sum overflows.
+// The limit of each number in a condition. With it, no sum overflows.
 constexpr int64_t kOperandMax = int64_t{1} << 61;
+
+constexpr std::string_view kRelationCharacters = "<>=!";
+constexpr std::string_view kDecimalDigits = "0123456789";
 
 template <class... Words>
 absl::Status BadCondition(const Words&... words) {
   return absl::InvalidArgumentError(absl::StrCat(words...));
 }
 
-std::string_view WithoutSpaces(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
+bool IsQuoteCharacter(char character) { return character == '\'' || character == '"'; }
 
-// The position of the first of `signs` that is outside of brackets and quotes.
+// Returns the position of the first character from `from` on that is one of `signs`, and is outside of brackets and quotes.
+// Returns npos if there is none.
 size_t FindSign(std::string_view text, std::string_view signs, size_t from = 0) {
   for (size_t at = from; at < text.size(); ++at) {
-    if (signs.find(text[at]) != std::string_view::npos) return at;
-    if (text[at] == '[' || text[at] == '\'' || text[at] == '"') at = text.find(text[at] == '[' ? ']' : text[at], at + 1);
+    const char character = text[at];
+    if (signs.find(character) != std::string_view::npos) return at;
+    if (character != '[' && !IsQuoteCharacter(character)) continue;
+    const char closing = character == '[' ? ']' : character;
+    at = text.find(closing, at + 1);
     if (at == std::string_view::npos) break;
   }
   return std::string_view::npos;
 }
 
-// "7", or "250ms" in nanoseconds.
+// Parses a number such as "7", or a duration such as "250ms", which it returns in nanoseconds. Returns nothing for any other
+// text, and for a value above kOperandMax.
 std::optional<int64_t> NumberWithUnit(std::string_view text) {
-  constexpr std::pair<std::string_view, int64_t> kUnits[] = {
-      {"", 1}, {"ns", 1}, {"us", kMicrosecond}, {"ms", kMillisecond}, {"s", kSecond}};
-  const size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
+  struct Unit {
+    std::string_view suffix;
+    int64_t factor;
+  };
+  constexpr Unit kUnits[] = {{"", 1}, {"ns", 1}, {"us", kMicrosecond}, {"ms", kMillisecond}, {"s", kSecond}};
+  const size_t digits = std::min(text.find_first_not_of(kDecimalDigits), text.size());
   int64_t number = 0;
   if (!absl::SimpleAtoi(std::string(text.substr(0, digits)), &number)) return std::nullopt;
-  for (const auto& [unit, factor] : kUnits) {
-    if (text.substr(digits) == unit && number <= kOperandMax / factor) return number * factor;
+  for (const Unit& unit : kUnits) {
+    if (text.substr(digits) == unit.suffix && number <= kOperandMax / unit.factor) return number * unit.factor;
   }
   return std::nullopt;
 }
 
+// Returns the value of a field that is neither a list nor a message. An enumerator is given in lower case.
 std::string ScalarText(const google::protobuf::Message& message, const StateField* field) {
   const google::protobuf::Reflection& reflection = *message.GetReflection();
   if (field->cpp_type() == StateField::CPPTYPE_ENUM) return absl::AsciiStrToLower(reflection.GetEnum(message, field)->name());
@@ -66,6 +73,7 @@ std::string ScalarText(const google::protobuf::Message& message, const StateFiel
   return reflection.GetString(message, field);
 }
 
+// Returns the first item of the list whose first field is `key`, or null if there is none.
 const google::protobuf::Message* ItemWithKey(const google::protobuf::Message& owner, const StateField* list,
                                              const std::string& key) {
   for (int i = 0; i < owner.GetReflection()->FieldSize(owner, list); ++i) {
@@ -75,7 +83,7 @@ const google::protobuf::Message* ItemWithKey(const google::protobuf::Message& ow
   return nullptr;
 }
 
-// The words that a field can hold; empty if it can hold any.
+// Returns the words that a field can hold, or an empty list if it can hold any text.
 std::vector<std::string> WordsOfField(const StateField& field) {
   if (field.cpp_type() == StateField::CPPTYPE_BOOL) return {"false", "true"};
   std::vector<std::string> words;
@@ -87,8 +95,8 @@ std::vector<std::string> WordsOfField(const StateField& field) {
   if (field.name() == "seat") return {"voter", "learner", "joining", "leaving"};
   if (field.name() != "kind") return {};
   words = {"CONFIGURATION", "EVICTED"};
-  for (int i = 0; i < v1::CommandKind_descriptor()->value_count(); ++i)
-    words.emplace_back(v1::CommandKind_descriptor()->value(i)->name());
+  const google::protobuf::EnumDescriptor& commands = *v1::CommandKind_descriptor();
+  for (int i = 0; i < commands.value_count(); ++i) words.emplace_back(commands.value(i)->name());
   return words;
 }
 
@@ -103,147 +111,225 @@ absl::Status UnknownStateField(const google::protobuf::Descriptor& type, const s
   return BadCondition("unknown field \"", name, "\"; the nearest is \"", NearestName(name, names), "\"");
 }
 
+absl::Status UnknownStateWord(const std::string& field, const std::string& word, const std::vector<std::string>& known) {
+  constexpr size_t kListedMax = 6;
+  const std::string remedy = known.size() <= kListedMax ? "it is one of " + absl::StrJoin(known, ", ")
+                                                        : "the nearest is \"" + NearestName(word, known) + "\"";
+  return BadCondition(field, " is never \"", word, "\"; ", remedy);
+}
+
+bool IsIntegerField(const StateField& field) {
+  return field.cpp_type() == StateField::CPPTYPE_INT64 || field.cpp_type() == StateField::CPPTYPE_UINT64;
+}
+
+// Returns whether the process is down, and `field` is among those that are then unset: the fields after its status.
+bool IsUnsetWhileDown(const google::protobuf::Message& process, const StateField& field) {
+  const StateField* const status = process.GetDescriptor()->FindFieldByName("status");
+  return field.index() > status->index() && ScalarText(process, status) == "down";
+}
+
 }  // namespace
 
 absl::StatusOr<Condition> Condition::Parse(std::string_view text) {
-  const size_t begin = FindSign(text, "<>=!");
-  const size_t end = std::min(text.find_first_not_of("<>=!", begin), text.size());
+  const size_t sign_begin = std::min(FindSign(text, kRelationCharacters), text.size());
+  const size_t sign_end = std::min(text.find_first_not_of(kRelationCharacters, sign_begin), text.size());
+  const std::optional<Relation> relation = RelationOfSign(text.substr(sign_begin, sign_end - sign_begin));
+  const bool has_second_sign = FindSign(text, kRelationCharacters, sign_end) != std::string_view::npos;
+  if (!relation.has_value() || has_second_sign) {
+    return BadCondition("needs exactly one of == != < <= > >=, as in \"r2.commit < r1.commit\"");
+  }
+
   Condition condition;
-  if (begin != std::string_view::npos) condition.relation_ = text.substr(begin, end - begin);
-  const std::vector<std::string> relations = {"==", "!=", "<", "<=", ">", ">="};
-  const auto relation = std::find(relations.begin(), relations.end(), condition.relation_);
-  if (relation == relations.end() || FindSign(text, "<>=!", end) != std::string_view::npos)
-    return BadCondition("needs exactly one of ", absl::StrJoin(relations, " "), ", as in \"r2.commit < r1.commit\"");
+  condition.relation_ = *relation;
   Side& left = condition.left_;
   Side& right = condition.right_;
-  if (absl::Status status = ParseSide(text.substr(0, begin), left); !status.ok()) return status;
-  if (absl::Status status = ParseSide(text.substr(end), right); !status.ok()) return status;
-  if (left.process.empty() && right.process.empty()) return BadCondition("names no field of a process, such as r1.term");
-  if (left.is_number != right.is_number)
-    return BadCondition("compares a number with \"", left.is_number ? right.text : left.text, "\"");
-  if (!left.is_number && relation - relations.begin() > 1) return BadCondition("words can only be compared with == and !=");
-  if (left.is_duration != right.is_duration && left.text != "0" && right.text != "0")
-    return BadCondition("compares a duration with a number that has no unit");
-  const absl::Status status = left.process.empty() ? condition.CheckWord(right, left) : condition.CheckWord(left, right);
-  if (!status.ok()) return status;
+  if (absl::Status status = ParseSide(text.substr(0, sign_begin), left); !status.ok()) return status;
+  if (absl::Status status = ParseSide(text.substr(sign_end), right); !status.ok()) return status;
+  if (absl::Status status = condition.CheckComparable(); !status.ok()) return status;
+  const Side& field = left.is_literal() ? right : left;
+  Side& other = left.is_literal() ? left : right;
+  if (absl::Status status = condition.ResolveWord(field, other); !status.ok()) return status;
   return condition;
+}
+
+std::optional<Condition::Relation> Condition::RelationOfSign(std::string_view sign) {
+  if (sign == "==") return Relation::kEqual;
+  if (sign == "!=") return Relation::kNotEqual;
+  if (sign == "<") return Relation::kLess;
+  if (sign == "<=") return Relation::kLessOrEqual;
+  if (sign == ">") return Relation::kGreater;
+  if (sign == ">=") return Relation::kGreaterOrEqual;
+  return std::nullopt;
 }
 
 absl::Status Condition::ParseSide(std::string_view text, Side& side) {
   const size_t sign = FindSign(text, "+-");
-  side.text = WithoutSpaces(text.substr(0, sign));
-  if (side.text.empty()) return BadCondition("a side is empty; write '' for an empty word");
-  const size_t dot = side.text.find('.');
-  if (const std::optional<int64_t> number = NumberWithUnit(side.text)) {
-    side.is_number = true;
-    side.is_duration = side.text.ends_with('s');
-    side.offset = *number;
-  } else if (absl::ascii_isalpha(side.text[0]) && dot != std::string::npos) {
-    side.process = side.text.substr(0, dot);
-    if (absl::Status status = ParsePath(std::string_view(side.text).substr(dot + 1), side); !status.ok()) return status;
-  } else if (side.text.size() > 1 && (side.text[0] == '\'' || side.text[0] == '"') && side.text.back() == side.text[0]) {
-    side.text = side.text.substr(1, side.text.size() - 2);
-  } else if (side.text.find_first_of(" \t") != std::string::npos) {
-    return BadCondition("\"", side.text, "\" is not one word; put it in single quotes");
-  }
+  side.text = text.substr(0, sign);
+  absl::StripAsciiWhitespace(&side.text);
+  if (absl::Status status = ParseOperand(side); !status.ok()) return status;
   if (sign == std::string_view::npos) return absl::OkStatus();
-  const std::optional<int64_t> offset = NumberWithUnit(WithoutSpaces(text.substr(sign + 1)));
+
+  std::string offset_text(text.substr(sign + 1));
+  absl::StripAsciiWhitespace(&offset_text);
+  const std::optional<int64_t> offset = NumberWithUnit(offset_text);
   if (!offset.has_value() || !side.is_number) return BadCondition("+ and - need a numeric field before them and a number after");
   side.offset += text[sign] == '-' ? -*offset : *offset;
   return absl::OkStatus();
 }
 
+absl::Status Condition::ParseOperand(Side& side) {
+  if (side.text.empty()) return BadCondition("a side is empty; write '' for an empty word");
+  if (const std::optional<int64_t> number = NumberWithUnit(side.text)) {
+    side.is_number = true;
+    side.is_duration = side.text.ends_with('s');  // Every unit does.
+    side.offset = *number;
+    return absl::OkStatus();
+  }
+  const size_t dot = side.text.find('.');
+  const bool is_field = absl::ascii_isalpha(side.text.front()) && dot != std::string::npos;
+  if (is_field) {
+    side.process = side.text.substr(0, dot);
+    return ParsePath(std::string_view(side.text).substr(dot + 1), side);
+  }
+  const bool is_quoted = side.text.size() > 1 && IsQuoteCharacter(side.text.front()) && side.text.back() == side.text.front();
+  if (is_quoted) {
+    side.text = side.text.substr(1, side.text.size() - 2);
+  } else if (side.text.find_first_of(" \t") != std::string::npos) {
+    return BadCondition("\"", side.text, "\" is not one word; put it in single quotes");
+  }
+  return absl::OkStatus();
+}
+
 absl::Status Condition::ParsePath(std::string_view text, Side& side) {
-  const google::protobuf::Descriptor* type =
-      side.process[0] == 'c' ? v1::State::Client::descriptor() : v1::State::Replica::descriptor();
+  const bool of_client = side.process.starts_with('c');
+  const google::protobuf::Descriptor* type = of_client ? v1::State::Client::descriptor() : v1::State::Replica::descriptor();
+  // Each iteration takes the name of a field from `text`. Only "[KEY]." after the name of a list leads to another iteration.
   for (;;) {
     const std::string name(text.substr(0, text.find_first_of(".[")));
-    side.is_duration = name.ends_with("_ns") || name.ends_with("_in");
-    const StateField* const field = type->FindFieldByName(name.ends_with("_in") ? name + "_ns" : name);
-    if (field == nullptr) return UnknownStateField(*type, name);
     text.remove_prefix(name.size());
-    side.path.push_back({field});
-    side.is_number =
-        field->is_repeated() || field->cpp_type() == StateField::CPPTYPE_INT64 || field->cpp_type() == StateField::CPPTYPE_UINT64;
+    const std::string full_name = name.ends_with("_in") ? name + "_ns" : name;  // A condition may leave out the "_ns".
+    const StateField* const field = type->FindFieldByName(full_name);
+    if (field == nullptr) return UnknownStateField(*type, name);
+    side.path.push_back({.field = field});
+    side.is_duration = full_name.ends_with("_ns");
+    side.is_number = field->is_repeated() || IsIntegerField(*field);  // A path that ends at a list counts its items.
     if (!field->is_repeated()) return text.empty() ? absl::OkStatus() : BadCondition(name, " has no parts");
     if (text == ".count") return absl::OkStatus();
-    const size_t close = text.find("].");
-    if (!text.starts_with('[') || close == std::string_view::npos || close == 1)
-      return BadCondition(name, " is a list; write ", name, ".count or ", name, "[KEY].FIELD");
-    side.path.back().key = text.substr(1, close - 1);
-    text.remove_prefix(close + 2);
+
+    const size_t key_end = text.find("].");
+    const bool has_key = text.starts_with('[') && key_end != std::string_view::npos && key_end > 1;
+    if (!has_key) return BadCondition(name, " is a list; write ", name, ".count or ", name, "[KEY].FIELD");
+    const std::string_view key = text.substr(1, key_end - 1);
     type = field->message_type();
-    const bool has_index = type->field(0)->cpp_type() == StateField::CPPTYPE_UINT64;
-    if (has_index && side.path.back().key.find_first_not_of("0123456789") != std::string::npos)
+    const bool needs_number = type->field(0)->cpp_type() == StateField::CPPTYPE_UINT64;
+    if (needs_number && key.find_first_not_of(kDecimalDigits) != std::string_view::npos) {
       return BadCondition("the key of ", name, " has to be a number");
+    }
+    side.path.back().key = key;
+    text.remove_prefix(key_end + 2);
   }
 }
 
-// A word that the field never holds would make a condition with != hold for ever.
-absl::Status Condition::CheckWord(const Side& field, Side& word) const {
-  const StateField& last = *field.path.back().field;
-  if (!word.process.empty() || word.is_number) return absl::OkStatus();
-  const std::vector<std::string> words = WordsOfField(last);
+absl::Status Condition::CheckComparable() const {
+  if (left_.is_literal() && right_.is_literal()) return BadCondition("names no field of a process, such as r1.term");
+  if (left_.is_number != right_.is_number) {
+    const Side& word = left_.is_number ? right_ : left_;
+    return BadCondition("compares a number with \"", word.text, "\"");
+  }
+  const bool tests_equality = relation_ == Relation::kEqual || relation_ == Relation::kNotEqual;
+  if (!left_.is_number && !tests_equality) return BadCondition("words can only be compared with == and !=");
+  const bool compares_with_zero = left_.text == "0" || right_.text == "0";
+  if (left_.is_duration != right_.is_duration && !compares_with_zero) {
+    return BadCondition("compares a duration with a number that has no unit");
+  }
+  return absl::OkStatus();
+}
+
+// A word that the field never holds is refused, because a condition with != would then hold in every run.
+absl::Status Condition::ResolveWord(const Side& field, Side& other) const {
+  if (!other.is_literal() || other.is_number) return absl::OkStatus();
+  const StateField& compared = *field.path.back().field;
+  const std::vector<std::string> words = WordsOfField(compared);
   if (words.empty()) {
-    if ((last.name() == "holders" || last.name() == "waiters") && relation_ == "!=" && !word.text.empty())
-      return BadCondition(last.name(), " is one text with all names, such as 'c1 c2'; compare it with ==");
-    if (word.text == kMaster || word.text == kFollower) return ParseSide(word.text + ".name", word);
+    const bool lists_clients = compared.name() == "holders" || compared.name() == "waiters";
+    if (lists_clients && relation_ == Relation::kNotEqual && !other.text.empty()) {
+      return BadCondition(compared.name(), " is one text with all names, such as 'c1 c2'; compare it with ==");
+    }
+    if (other.text == kMaster || other.text == kFollower) return ParseSide(other.text + ".name", other);
     return absl::OkStatus();
   }
-  const auto is_meant = [&word](const std::string& known) { return absl::EqualsIgnoreCase(known, word.text); };
-  if (const auto known = std::find_if(words.begin(), words.end(), is_meant); known != words.end()) {
-    word.text = *known;
-    return absl::OkStatus();
-  }
-  constexpr size_t kListedMax = 6;
-  return BadCondition(field.text, " is never \"", word.text, "\"; ",
-                      words.size() <= kListedMax ? "it is one of " + absl::StrJoin(words, ", ")
-                                                 : "the nearest is \"" + NearestName(word.text, words) + "\"");
+  const auto is_meant = [&other](const std::string& word) { return absl::EqualsIgnoreCase(word, other.text); };
+  const auto meant = std::find_if(words.begin(), words.end(), is_meant);
+  if (meant == words.end()) return UnknownStateWord(field.text, other.text, words);
+  other.text = *meant;
+  return absl::OkStatus();
 }
 
 std::vector<std::string> Condition::processes() const {
   std::vector<std::string> names;
-  for (const auto& [side, other] : {std::pair(&left_, &right_), std::pair(&right_, &left_)}) {
-    const bool names_replica = side->process.empty() && HoldsReplicaName(*other->path.back().field);
-    names.push_back(names_replica ? side->text : side->process);
-  }
-  std::erase(names, "");
+  const auto add_name_in = [&names](const Side& side, const Side& opposite) {
+    // A literal names a process too if it is compared with the name of a replica, as in "r2.leader == r1".
+    const bool is_replica_name = side.is_literal() && HoldsReplicaName(*opposite.path.back().field);
+    const std::string& name = is_replica_name ? side.text : side.process;
+    if (!name.empty()) names.push_back(name);
+  };
+  add_name_in(left_, right_);
+  add_name_in(right_, left_);
   return names;
 }
 
 absl::StatusOr<Condition::Value> Condition::Evaluate(const Side& side, const FindProcess& find) {
-  if (side.process.empty()) return Value{0, side.text};
+  if (side.is_literal()) return Value{.number = 0, .text = side.text};
   const google::protobuf::Message* message = find(side.process);
   if (message == nullptr) return BadCondition("there is no ", side.process);
-  const StateField* const status = message->GetDescriptor()->FindFieldByName("status");
-  if (side.path[0].field->index() > status->index() && ScalarText(*message, status) == "down")
-    return BadCondition(side.process, " is down");
+  if (IsUnsetWhileDown(*message, *side.path.front().field)) return BadCondition(side.process, " is down");
+  // Every selector but the last one selects an item of a list.
   for (size_t i = 0; i + 1 < side.path.size(); ++i) {
     const Selector& list = side.path[i];
     message = ItemWithKey(*message, list.field, list.key);
     if (message == nullptr) return BadCondition(side.process, " has no ", list.field->name(), "[", list.key, "]");
   }
-  const StateField* const last = side.path.back().field;
+  const StateField* const field = side.path.back().field;
   Value value;
-  value.text =
-      last->is_repeated() ? std::to_string(message->GetReflection()->FieldSize(*message, last)) : ScalarText(*message, last);
-  if (side.is_number && (!absl::SimpleAtoi(value.text, &value.number) || value.number > kOperandMax)) value.number = kOperandMax;
+  if (field->is_repeated()) {
+    value.text = std::to_string(message->GetReflection()->FieldSize(*message, field));
+  } else {
+    value.text = ScalarText(*message, field);
+  }
+  if (side.is_number) {
+    const bool fits = absl::SimpleAtoi(value.text, &value.number);
+    if (!fits || value.number > kOperandMax) value.number = kOperandMax;
+  }
   return value;
+}
+
+bool Condition::Holds(const Value& left, const Value& right) const {
+  if (!left_.is_number) return relation_ == Relation::kEqual ? left.text == right.text : left.text != right.text;
+  const int64_t left_sum = left.number + left_.offset;
+  const int64_t right_sum = right.number + right_.offset;
+  switch (relation_) {
+    case Relation::kEqual: return left_sum == right_sum;
+    case Relation::kNotEqual: return left_sum != right_sum;
+    case Relation::kLess: return left_sum < right_sum;
+    case Relation::kLessOrEqual: return left_sum <= right_sum;
+    case Relation::kGreater: return left_sum > right_sum;
+    case Relation::kGreaterOrEqual: return left_sum >= right_sum;
+  }
+  return false;
 }
 
 std::string Condition::WhyFalse(const FindProcess& find) const {
   const absl::StatusOr<Value> left = Evaluate(left_, find);
   const absl::StatusOr<Value> right = Evaluate(right_, find);
-  if (!left.ok() || !right.ok()) return std::string((left.ok() ? right : left).status().message());
-  const std::strong_ordering order =
-      left_.is_number ? left->number + left_.offset <=> right->number + right_.offset : left->text.compare(right->text) <=> 0;
-  const bool admits_equal = relation_ != "!=" && relation_.back() == '=';
-  const bool holds = std::is_eq(order) ? admits_equal : relation_ == "!=" || relation_[0] == (std::is_lt(order) ? '<' : '>');
-  if (holds) return "";
+  if (!left.ok()) return std::string(left.status().message());
+  if (!right.ok()) return std::string(right.status().message());
+  if (Holds(*left, *right)) return "";
   std::vector<std::string> facts;
-  for (const auto& [side, value] : {std::pair(&left_, &*left), std::pair(&right_, &*right)}) {
-    if (!side->process.empty()) facts.push_back(side->text + " is " + (value->text.empty() ? "empty" : value->text));
-  }
+  const auto add_fact = [&facts](const Side& side, const Value& value) {
+    if (!side.is_literal()) facts.push_back(side.text + " is " + (value.text.empty() ? "empty" : value.text));
+  };
+  add_fact(left_, *left);
+  add_fact(right_, *right);
   return absl::StrJoin(facts, " and ");
 }
 
