@@ -34,7 +34,8 @@ v1::Plan PlanOfCell(const v1::Plan& plan, uint32_t cell) {
     // An event or a step of one cell has no counterpart in the others.
     if (MayStrikeClient(fault) && fault.has_on()) continue;
     if (unattended && (IsOfOperator(fault.kind()) || fault.kind() == v1::Fault::STRANGER)) continue;
-    v1::Fault& copy = *derived.add_fault() = fault;
+    v1::Fault& copy = *derived.add_fault();
+    copy = fault;
     // A fault that strikes whoever triggers it waits for a replica, or it would strike a client in only one of its cells.
     const bool of_anybody = fault.has_on() && fault.on().process().empty() && fault.process().empty();
     if (of_anybody && StrikesProcess(fault)) copy.mutable_on()->set_process("r*");

@@ -61,7 +61,7 @@ class Crossing {
   }
 
  private:
-  // One client calls on a directory and its files without waiting for the answers, while it holds the lock of one.
+  // The client c1 calls on a directory and its files without waiting for the answers, while it holds the lock of one.
   void AddPipeline() {
     using O = v1::Operation;
     const Duration gap = 4 * (plan_.network().delay_max_ns() + plan_.disk().sync_max_ns());
@@ -75,7 +75,7 @@ class Crossing {
     add(O::MAKE_DIRECTORY, "/p", 0);
     add(O::LOCK, "/p", gap).set_hold_ns(4 * gap);
     for (const char* const file : {"/p/a", "/p/b"}) add(O::SET, file, gap);
-    add(O::REMOVE, "/p", gap);  // It is refused, because the directory has files.
+    add(O::REMOVE, "/p", gap);  // The removal is refused, because the directory has files.
     constexpr std::array kKinds = {O::GET, O::GET, O::STAT, O::LIST, O::SET, O::SET, O::CLOSE, O::CLOSE, O::REMOVE};
     constexpr std::array kFiles = {"/p/a", "/p/b", "/p/c"};
     for (int i = 0; i < 32; ++i) {
@@ -101,7 +101,7 @@ class Crossing {
     }
   }
 
-  // One that comes and goes, as its children do.
+  // Adds a directory that is created and removed again and again, as its children are.
   void AddDirectory() {
     Add(v1::Operation::MAKE_DIRECTORY, "d", 40'000);
     Add(v1::Operation::EPHEMERAL, "d0/f", 20'000).set_paths(3);
@@ -109,7 +109,7 @@ class Crossing {
     Add(v1::Operation::REMOVE, "d", 15'000);
   }
 
-  // It outlives its last handle, and vanishes with its last children while clients cache it.
+  // An ephemeral directory outlives its last handle, and vanishes with its last children while clients cache it.
   void AddEphemeralDirectory() {
     const Duration gap = 8 * (plan_.network().delay_max_ns() + plan_.disk().sync_max_ns());
     for (int round = 0; round < 8; ++round) {
@@ -128,7 +128,7 @@ class Crossing {
   }
 
   // c1 watches files and holds some of their locks. c2 changes them while c1 hears nothing, and the master dies with what it
-  // owes. c1 has calls under way, from before and after the crash. It is the end of the run, so no later fault repairs a loss.
+  // owes. c1 has calls under way, from before and after the crash. The run ends then, so no later fault repairs a loss.
   void AddLostNews() {
     using O = v1::Operation;
     const Duration gap = 8 * (plan_.network().delay_max_ns() + plan_.disk().sync_max_ns());
@@ -235,9 +235,7 @@ class Crossing {
 
   // The master dies with what it owes the client.
   void CrashMasterUnheard(const std::string& client, Time at, Duration span) {
-    v1::Fault& cut = AddTimedFault(plan_, v1::Fault::CUT, "", at, span + 1);
-    cut.add_from("r*");
-    cut.add_to(client);
+    AddLinkFault(plan_, v1::Fault::CUT, "r*", client, at, span + 1);
     AddTimedFault(plan_, v1::Fault::CRASH_PROCESS, kMaster, at + span, 8 * span);
   }
 
@@ -246,16 +244,15 @@ class Crossing {
     const Duration step = ElectionMinOf(plan_) / 12;
     const Time at = dice_.In(plan_.duration_ns() / 4, plan_.duration_ns() * 7 / 8);
     const Time cut_at = std::max<Time>(0, at - TimingOf(plan_).lease);
-    v1::Fault& cut =
-        AddTimedFault(plan_, v1::Fault::CUT, "", cut_at, at + 48 * step - cut_at);  // It drives the reader to a proxy.
-    cut.add_from("c3");
-    cut.add_to("r*");
+    // The cut drives the reader to a proxy.
+    AddLinkFault(plan_, v1::Fault::CUT, "c3", "r*", cut_at, at + 48 * step - cut_at);
+    const char* const writer = plan_.clients() > 3 ? "c4" : "c2";  // c4 uses no proxy.
     for (int i = 0; i < 48 && at + i * step < plan_.duration_ns(); ++i) {
       const bool reads = dice_.Hit(600'000);
       const char* const path = dice_.Hit(500'000) ? "/y0" : "/y1";
       v1::Operation& operation = AddOne(reads ? v1::Operation::GET : v1::Operation::SET, path, at + i * step);
       operation.set_at_path(reads);
-      operation.set_client(reads ? "c3" : plan_.clients() > 3 ? "c4" : "c2");  // c4 uses no proxy.
+      operation.set_client(reads ? "c3" : writer);
     }
     const bool stalls = dice_.Hit(500'000) && !plan_.clock_watch();
     const Duration length = dice_.In(4, 12) * ElectionMinOf(plan_);

@@ -1,4 +1,8 @@
-// What tries to take a lock from its holder, or to give it a second one: a short outage, the resolver, and a restore drill.
+// Generates three situations that could wrongly take a lock from its holder, or give the lock a second holder:
+//
+//   - An outage is shorter than the holder's lease, so the session should survive it.
+//   - The name resolver is slow, down or wrong during a failover, so a client depends on the addresses that it remembers [D-121].
+//   - A restore drill runs at an address that clients still dial, so they could take it for their cell's successor [D-100].
 #include <algorithm>
 #include <string>
 
@@ -13,79 +17,100 @@ namespace {
 // Entities of Stream::kHolders.
 enum HolderDraw : uint8_t { kOutageDraw, kResolverDraw, kDrillDraw };
 
-// A client holds a lock for two leases, unless programs do. Meanwhile all replicas or all clients stall, or the master is lost.
+// The pauses come first, so that a plan can leave them out of the draw.
+enum class HolderOutage : uint8_t { kClientsPause, kReplicasPause, kPartition, kMasterReboots, kMasterStaysDown };
+
+// A random client takes a lock at `at`, and holds it for two leases.
+void AddLongHold(Dice& dice, Time at, v1::Plan& plan) {
+  v1::Operation& hold = *plan.add_operation();
+  hold.set_kind(v1::Operation::LOCK);
+  hold.set_client(absl::StrCat("c", dice.In(1, plan.clients())));
+  hold.set_path("/held");
+  hold.set_at_ns(at);
+  hold.set_hold_ns(2 * TimingOf(plan).lease);
+  // One seed in 16 asks for a longer lock-delay than the minute that the cell allows.
+  if (plan.seed() % 16 == 5) hold.set_lock_delay_ns(90 * kSecond);
+}
+
+HolderOutage DrawHolderOutage(Dice& dice, const v1::Plan& plan) {
+  // A paused process could not notice that its clock is slewed.
+  const HolderOutage first = plan.clock_watch() ? HolderOutage::kPartition : HolderOutage::kClientsPause;
+  return static_cast<HolderOutage>(dice.In(static_cast<int64_t>(first), static_cast<int64_t>(HolderOutage::kMasterStaysDown)));
+}
+
+// Adds an outage of 25 to 40 % of a lease while a lock is held. Only a crashed master may stay down for a whole lease. In a plan
+// with programs, the holders are the programs.
 void AddShortOutage(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kHolders, kOutageDraw);
   const Duration lease = TimingOf(plan).lease;
-  if (!dice.Hit(plan.program().empty() ? 300'000 : 800'000) || 4 * lease > plan.duration_ns()) return;
-  const Time at = dice.In(lease, plan.duration_ns() - 2 * lease);
-  if (plan.program().empty()) {
-    v1::Operation& hold = *plan.add_operation();
-    hold.set_kind(v1::Operation::LOCK);
-    hold.set_client(absl::StrCat("c", dice.In(1, plan.clients())));
-    hold.set_path("/held");
-    hold.set_at_ns(at);
-    hold.set_hold_ns(2 * lease);
-    if (plan.seed() % 16 == 5) hold.set_lock_delay_ns(90 * kSecond);  // The cell allows a minute.
+  const bool has_programs = !plan.program().empty();
+  if (!dice.Hit(has_programs ? 800'000 : 300'000) || 4 * lease > plan.duration_ns()) return;
+  const Time locked_at = dice.In(lease, plan.duration_ns() - 2 * lease);
+  if (!has_programs) AddLongHold(dice, locked_at, plan);
+
+  const HolderOutage outage = DrawHolderOutage(dice, plan);
+  const Time at = locked_at + dice.In(lease / 4, lease);
+  const Duration length = outage == HolderOutage::kMasterStaysDown ? lease : dice.In(lease / 4, lease * 2 / 5);
+  switch (outage) {
+    case HolderOutage::kClientsPause: AddTimedFault(plan, v1::Fault::PAUSE, "c*", at, length); break;
+    case HolderOutage::kReplicasPause: AddTimedFault(plan, v1::Fault::PAUSE, "r*", at, length); break;
+    case HolderOutage::kPartition: AddLinkFault(plan, v1::Fault::CUT, "c*", "r*", at, length).set_both_ways(true); break;
+    case HolderOutage::kMasterReboots:
+    case HolderOutage::kMasterStaysDown: AddTimedFault(plan, v1::Fault::CRASH_MACHINE, kMaster, at, length); break;
   }
-  const int64_t shape = dice.In(plan.clock_watch() ? 2 : 0, 4);  // a paused process could not notice that its clock is slewed
-  const v1::Fault::Kind kind = shape < 2 ? v1::Fault::PAUSE : shape == 2 ? v1::Fault::CUT : v1::Fault::CRASH_MACHINE;
-  const Time begins = at + dice.In(lease / 4, lease);
-  v1::Fault& outage = AddTimedFault(plan, kind, "", begins, shape == 4 ? lease : dice.In(lease / 4, lease * 2 / 5));
-  if (kind != v1::Fault::CUT) return outage.add_process(shape == 0 ? "c*" : shape == 1 ? "r*" : std::string(kMaster));
-  outage.add_from("c*");
-  outage.add_to("r*");
-  outage.set_both_ways(true);
 }
 
-// Nobody asks the resolver until a connection ends, so the master changes meanwhile.
+// The resolver of the clients, and often that of the replicas, fails for up to half of the run. The master crashes meanwhile,
+// because no process asks the resolver until one of its connections ends.
 void AddResolverTrouble(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kHolders, kResolverDraw);
   if (!dice.Hit(250'000)) return;
   const Time at = dice.In(0, plan.duration_ns() / 2);
-  v1::Fault& trouble =
-      AddTimedFault(plan, v1::Fault::RESOLVER, "", at, 1 + dice.In(plan.duration_ns() / 8, plan.duration_ns() / 2));
-  trouble.add_from("c*");
+  const Duration length = 1 + dice.In(plan.duration_ns() / 8, plan.duration_ns() / 2);
+  v1::Fault& trouble = AddLinkFault(plan, v1::Fault::RESOLVER, "c*", "r*", at, length);
   if (dice.Hit(600'000)) trouble.add_from("r*");
-  trouble.add_to("r*");
-  trouble.add_to("c*");
+  trouble.add_to("c*");  // The names of proxies are affected too.
   trouble.set_answer(static_cast<v1::Fault::Answer>(dice.In(0, v1::Fault::Answer_MAX)));
-  if (trouble.answer() == v1::Fault::RIGHT_ADDRESS || dice.Hit(200'000))
-    trouble.set_amount(static_cast<uint64_t>(dice.LogIn(250 * kMillisecond, 10 * kSecond)));
-  const Time fails = at + dice.In(0, trouble.for_ns() / 4);
+  const bool is_slow = trouble.answer() == v1::Fault::RIGHT_ADDRESS || dice.Hit(200'000);
+  if (is_slow) trouble.set_amount(static_cast<uint64_t>(dice.LogIn(250 * kMillisecond, 10 * kSecond)));
+
+  const Time crash_at = at + dice.In(0, length / 4);
   const Duration down = dice.LogIn(kMillisecond, kSecond);
-  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, kMaster, fails, down);
+  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, kMaster, crash_at, down);
 }
 
-// One more replica stands for a former member, which clients still list. The cell restarts, and may later stay away until its
+// A drill needs one cell whose clients dial every replica directly, without certificates. The plan must also be free of an
+// operator's story and of lost disks.
+bool CanHaveDrill(const v1::Plan& plan) {
+  if (plan.certificates() || plan.balancer() || plan.seed_list() || plan.other_cells() > 0) return false;
+  const auto excludes = [](const v1::Fault& fault) { return IsOfOperator(fault.kind()) || fault.kind() == v1::Fault::LOSE_DISK; };
+  return std::ranges::none_of(plan.fault(), excludes);
+}
+
+// Adds a replica that stands for a former member, whose address clients still list. The drill answers at that address. All
+// replicas restart, so that the clients search for their cell. If the run is long enough, the cell later stays down until the
 // sessions have expired.
 void AddDrill(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kHolders, kDrillDraw);
-  const auto excludes = [](const v1::Fault& fault) { return IsOfOperator(fault.kind()) || fault.kind() == v1::Fault::LOSE_DISK; };
-  const bool hidden = plan.certificates() || plan.balancer() || plan.seed_list() || plan.other_cells() > 0;
-  if (!dice.Hit(plan.proxies() > 0 ? 500'000 : 200'000) || hidden || std::ranges::any_of(plan.fault(), excludes)) return;
+  if (!dice.Hit(plan.proxies() > 0 ? 500'000 : 200'000) || !CanHaveDrill(plan)) return;
   const Timing timing = TimingOf(plan);
   plan.set_founders(FoundersOf(plan));
   plan.set_replicas(plan.replicas() + 1);
   plan.set_strangers_come_later(true);
-  v1::Fault& drill = AddTimedFault(plan, v1::Fault::STRANGER, "", 0, 0);
-  drill.set_drill(true);
-  drill.add_from("c*");
-  drill.add_to(EndpointOf(plan.replicas()));
-  const Time restart = dice.In(plan.duration_ns() / 10, plan.duration_ns() / 4);
+  AddLinkFault(plan, v1::Fault::STRANGER, "c*", EndpointOf(plan.replicas()), /*at=*/0, /*length=*/0).set_drill(true);
+
+  const Time restart_at = dice.In(plan.duration_ns() / 10, plan.duration_ns() / 4);
   const Duration down = dice.In(timing.lease / 4, timing.lease / 2);
-  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, "r*", restart, down);
-  const Time leaves = restart + down + timing.lease;
+  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, "r*", restart_at, down);
+  const Time leaves_at = restart_at + down + timing.lease;
   const Duration away = 2 * timing.lease + timing.grace;
-  if (leaves + away < plan.duration_ns()) AddTimedFault(plan, v1::Fault::CRASH_PROCESS, "r*", leaves, away);
+  if (leaves_at + away < plan.duration_ns()) AddTimedFault(plan, v1::Fault::CRASH_PROCESS, "r*", leaves_at, away);
 }
 
 }  // namespace
 
-// A client that cannot reach its own cell may hear only another one.
 void AddHolderStories(v1::Plan& plan) {
-  const auto misleads = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::STRANGER; };
-  if (plan.clients() == 0 || plan.clocks_lie() || std::ranges::any_of(plan.fault(), misleads)) return;
+  if (plan.clients() == 0 || plan.clocks_lie() || HasStranger(plan)) return;
   AddShortOutage(plan);
   AddResolverTrouble(plan);
   AddDrill(plan);

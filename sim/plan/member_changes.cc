@@ -46,9 +46,7 @@ void StrikeAtChanges(v1::Plan& plan, const std::vector<uint32_t>& concerned) {
     const Duration after = dice.LogIn(10 * kMicrosecond, 2 * election);
     const Duration length = dice.LogIn(kMillisecond, 10 * election);
     if (!strikes) continue;
-    v1::Fault& fault = *plan.add_fault();
-    fault.set_kind(kind);
-    fault.set_for_ns(length);
+    v1::Fault& fault = AddTriggeredFault(plan, kind, "", length);
     fault.mutable_on()->set_event("MembersChanged");
     fault.mutable_on()->set_ordinal(step + 1);
     fault.mutable_on()->set_after_ns(after);
@@ -66,10 +64,7 @@ void StrikeNewcomer(v1::Plan& plan, Dice& dice, uint32_t id) {
   const bool strikes = dice.Hit(300'000);
   const int64_t commits = dice.LogIn(1, 100);
   if (!strikes) return;
-  v1::Fault& fault = *plan.add_fault();
-  fault.set_kind(v1::Fault::CRASH_PROCESS);
-  fault.add_process(absl::StrCat("r", id));
-  fault.set_for_ns(kMillisecond);
+  v1::Fault& fault = AddTriggeredFault(plan, v1::Fault::CRASH_PROCESS, EndpointOf(id), kMillisecond);
   fault.mutable_on()->set_event("CommitAdvanced");
   fault.mutable_on()->set_process(fault.process(0));
   fault.mutable_on()->set_ordinal(static_cast<uint32_t>(commits));
@@ -87,11 +82,7 @@ void LoseDisks(const Settings& settings, v1::Plan& plan, const std::vector<Repla
     const bool founder = replacement.left <= plan.founders();
     if (!lost || replacement.at < away + before || (founder && founders == 0)) continue;
     if (founder) --founders;
-    v1::Fault& fault = *plan.add_fault();
-    fault.set_kind(v1::Fault::LOSE_DISK);
-    fault.add_process(absl::StrCat("r", replacement.left));
-    fault.set_at_ns(replacement.at - before - away);
-    fault.set_for_ns(away);
+    AddTimedFault(plan, v1::Fault::LOSE_DISK, EndpointOf(replacement.left), replacement.at - before - away, away);
   }
 }
 

@@ -104,12 +104,8 @@ class Author {
   Duration Restart() { return dice_.LogIn(kMillisecond, 2 * kSecond); }
 
   v1::Fault& Act(v1::Fault::Kind kind, uint32_t replica, Time at) {
-    v1::Fault& fault = *plan_.add_fault();
-    fault.set_kind(kind);
-    fault.add_process(EndpointOf(replica));
-    fault.set_at_ns(std::min<Time>(at, plan_.duration_ns()));
-    if (kind != v1::Fault::COPY_DIRECTORY && kind != v1::Fault::RESTORE) fault.set_for_ns(Restart());
-    return fault;
+    const bool restarts = kind != v1::Fault::COPY_DIRECTORY && kind != v1::Fault::RESTORE;
+    return AddTimedFault(plan_, kind, EndpointOf(replica), at, restarts ? Restart() : 0);
   }
 
   // Mostly by an operator.
@@ -157,7 +153,7 @@ void AddMoves(Author& author, v1::Plan& plan) {
   }
 }
 
-// One to three restores, each of any backup so far. Each new cell may grow by the next two replicas.
+// Adds one to three restores, each of any backup so far. Each new cell may grow by the next two replicas.
 void AddRestores(const Settings& settings, Author& author, v1::Plan& plan) {
   for (int i = 0; i < 6; ++i) author.Order(v1::Operation::BACKUP, author.During(3, i < 3 ? 20 : 90));
   Time at = author.During(20, 40);
@@ -182,7 +178,8 @@ void AddLostDirectories(const Settings& settings, Author& author, v1::Plan& plan
     if (roll_back) author.Act(v1::Fault::COPY_DIRECTORY, id, copied + author.Restart());
     const v1::Fault& loss = author.Act(roll_back ? v1::Fault::ROLL_BACK : v1::Fault::EMPTY_DIRECTORY, id, at + author.Restart());
     const Time back = loss.at_ns() + loss.for_ns();
-    if (author.dice().Hit(500'000)) author.Act(v1::Fault::CRASH_MACHINE, id, back + kSecond);  // It must remember whom it has met.
+    // After another crash, the replica must still remember whom it has met.
+    if (author.dice().Hit(500'000)) author.Act(v1::Fault::CRASH_MACHINE, id, back + kSecond);
   }
 }
 
@@ -367,8 +364,7 @@ void AddOversizedWrite(const Settings& settings, v1::Plan& plan) {
 
 // The other cell of the same name loses replicas, too.
 void StrikeStrangers(const Settings& settings, v1::Plan& plan) {
-  const auto is_stranger = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::STRANGER; };
-  if (!plan.maintenance() || std::none_of(plan.fault().begin(), plan.fault().end(), is_stranger)) return;
+  if (!plan.maintenance() || !HasStranger(plan)) return;
   Author author(plan, kStrangerTimes);
   for (Time at = kSecond; at < plan.duration_ns(); at += author.dice().In(1, 2 * settings.network.stranger_every)) {
     const int64_t stranger = author.dice().In(1, FoundersOf(plan));
@@ -386,7 +382,7 @@ void SpareClientsUntilFounded(v1::Plan& plan) {
   }
 }
 
-// Such workloads are mostly denied in a cell with operators.
+// Returns whether a cell with named operators would deny most of the workload's operations.
 bool NeedsEmptyCell(const v1::Workload& workload) {
   const v1::Operation::Kind kind = workload.kind();
   const bool of_root = workload.prefix().empty() && (kind == v1::Operation::LIST || kind == v1::Operation::WATCH);
@@ -410,7 +406,11 @@ void DrawOperator(Settings& settings, v1::Plan& plan) {
   if (dice.Hit(300'000) && settings.admin.story == Story::kNone && HasRoomForStory(settings, plan)) settings.admin.story = story;
   if (settings.mixed && dice.Hit(220'000) && settings.admin.story == Story::kNone && HasRoomForStory(settings, plan)) {
     const bool restores = dice.Hit(900'000) && plan.duration_ns() >= 20 * kSecond;
-    settings.admin.story = restores ? Story::kRestore : dice.Hit(700'000) ? Story::kMoves : Story::kUpgrade;
+    if (restores) {
+      settings.admin.story = Story::kRestore;
+    } else {
+      settings.admin.story = dice.Hit(700'000) ? Story::kMoves : Story::kUpgrade;
+    }
   }
   const bool absence = Dice(plan.seed(), Stream::kOperator, kAbsenceDraw).Hit(60'000) && settings.mixed && plan.replicas() >= 3;
   if (absence && settings.admin.story == Story::kNone && HasRoomForStory(settings, plan) && !settings.admin.replaces)

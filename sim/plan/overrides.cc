@@ -25,16 +25,17 @@ void SetKnob(const Override& change, v1::Plan& plan) {
   }
 }
 
+// Returns a clause for each ratio that the plan breaks.
 std::vector<std::string> RatiosNotKept(const v1::Plan& plan) {
   const Timing timing = TimingOf(plan);
   const Duration election = timing.election_min;
-  const Duration chosen = plan.knobs().chosen_lease_ns();
+  const Duration chosen_lease = plan.knobs().chosen_lease_ns();
   std::vector<std::string> broken;
   const auto add_if = [&broken](bool is_broken, const char* clause) {
     if (is_broken) broken.emplace_back(clause);
   };
   add_if(timing.lease < 8 * election, "lease is below 8 times election_min");
-  add_if(chosen != 0 && chosen < 8 * election, "chosen_lease is below 8 times election_min");
+  add_if(chosen_lease != 0 && chosen_lease < 8 * election, "chosen_lease is below 8 times election_min");
   add_if(timing.margin < 2 * election, "keepalive_margin is below 2 times election_min");
   add_if(timing.heartbeat > election / 3, "heartbeat is above a third of election_min");
   add_if(plan.knobs().election_range_ns() > election, "election_range is above election_min");
@@ -53,7 +54,8 @@ std::vector<Knob> AllKnobs() {
   std::vector<Knob> knobs;
   for (const char* name : {"knobs", "network", "disk", "cpu"}) {
     const google::protobuf::FieldDescriptor* const group = v1::Plan::descriptor()->FindFieldByName(name);
-    for (int i = 0; i < group->message_type()->field_count(); ++i) knobs.push_back({group, group->message_type()->field(i)});
+    const google::protobuf::Descriptor& type = *group->message_type();
+    for (int i = 0; i < type.field_count(); ++i) knobs.push_back({.group = group, .field = type.field(i)});
   }
   return knobs;
 }

@@ -27,6 +27,22 @@ v1::Fault& AddTimedFault(v1::Plan& plan, v1::Fault::Kind kind, std::string_view 
   return fault;
 }
 
+v1::Fault& AddLinkFault(v1::Plan& plan, v1::Fault::Kind kind, std::string_view from, std::string_view to, Time at,
+                        Duration length) {
+  v1::Fault& fault = AddTimedFault(plan, kind, "", at, length);
+  fault.add_from(std::string(from));
+  fault.add_to(std::string(to));
+  return fault;
+}
+
+v1::Fault& AddTriggeredFault(v1::Plan& plan, v1::Fault::Kind kind, std::string_view process, Duration length) {
+  return AddTimedFault(plan, kind, process, /*at=*/0, length);
+}
+
+bool HasStranger(const v1::Plan& plan) {
+  return std::ranges::any_of(plan.fault(), [](const v1::Fault& fault) { return fault.kind() == v1::Fault::STRANGER; });
+}
+
 void Lan(v1::Network& network) {
   network.Clear();
   network.set_delay_min_ns(100 * kMicrosecond);

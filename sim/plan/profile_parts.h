@@ -13,6 +13,15 @@ Settings Quiet(const Settings& drawn);
 
 // Adds a fault of `process`, or of none if that is empty. The reference lasts until the next fault is added.
 v1::Fault& AddTimedFault(v1::Plan& plan, v1::Fault::Kind kind, std::string_view process, Time at, Duration length);
+// Adds a fault of the links from `from` to `to`.
+v1::Fault& AddLinkFault(v1::Plan& plan, v1::Fault::Kind kind, std::string_view from, std::string_view to, Time at,
+                        Duration length);
+// Adds a fault that waits for a trigger, which the caller describes in mutable_on(). If the fault names no process, it strikes
+// the process that triggers it.
+v1::Fault& AddTriggeredFault(v1::Plan& plan, v1::Fault::Kind kind, std::string_view process, Duration length);
+// Returns whether the plan has a STRANGER fault. Such a plan must not get faults that keep a client from its own cell, because
+// the client might then hear only the other cell, and believe it (testdata/plans/only_another_cell.plan).
+bool HasStranger(const v1::Plan& plan);
 // Nothing is lost or late, and delays are up to a millisecond.
 void Lan(v1::Network& network);
 void OrdinaryDisk(v1::Disk& disk);

@@ -108,7 +108,7 @@ void LoseNews(Dice& dice, Time at, v1::Plan& plan) {
       AddOperationAt(plan, v1::Operation::ASK, program.client(), at + dice.In(0, unheard / 2));
   }
   const auto add = [&](v1::Fault::Kind kind, Duration after, Duration length) -> v1::Fault& {
-    v1::Fault& fault = AddTimedFault(plan, kind, "", 0, length);
+    v1::Fault& fault = AddTriggeredFault(plan, kind, "", length);
     fault.mutable_on()->set_event("EntryAppended");
     fault.mutable_on()->set_since_ns(at);
     fault.mutable_on()->set_ordinal(1);
@@ -132,10 +132,7 @@ void AddJeopardies(Dice& dice, CellFate fate, v1::Plan& plan) {
 void TakeAddresses(Dice& dice, v1::Plan& plan) {
   plan.set_strangers_come_later(true);
   const Duration length = 2 * plan.knobs().lease_ns() + plan.knobs().grace_ns();
-  v1::Fault& fault =
-      AddTimedFault(plan, v1::Fault::STRANGER, "", dice.In(plan.duration_ns() / 6, plan.duration_ns() / 2), length);
-  fault.add_from("c*");
-  fault.add_to("r*");
+  AddLinkFault(plan, v1::Fault::STRANGER, "c*", "r*", dice.In(plan.duration_ns() / 6, plan.duration_ns() / 2), length);
 }
 
 // To a replica, this looks like a copy of the cell at other addresses.

@@ -14,8 +14,8 @@ v1::Fault::Kind SilenceIn(const v1::Plan& plan) {
   return plan.clock_watch() && !plan.clocks_lie() ? v1::Fault::CRASH_MACHINE : v1::Fault::PAUSE;
 }
 
-// The other faults of a client process strike its proxy too. These add cuts and delays on either side of a proxy, and clients
-// that die without a word.
+// Adds cuts and delays on either side of a proxy, and clients that fall silent. A proxy needs no crashes of its own, because the
+// faults of a client process strike its proxy too.
 void StrikeProxies(Dice& dice, v1::Plan& plan) {
   const Duration lease = plan.knobs().lease_ns();
   const Duration every = dice.LogIn(2 * kSecond, 60 * kSecond);
@@ -23,20 +23,17 @@ void StrikeProxies(Dice& dice, v1::Plan& plan) {
     const std::string proxy = "c" + std::to_string(dice.In(1, plan.proxies()));
     const std::string client = "c" + std::to_string(dice.In(1, plan.clients()));
     const int64_t shape = dice.In(0, 9);
-    v1::Fault& fault = *plan.add_fault();
-    fault.set_at_ns(at);
-    fault.set_for_ns(dice.LogIn(lease / 8, 4 * lease));
+    const Duration length = dice.LogIn(lease / 8, 4 * lease);
     if (shape < 2) {
-      fault.set_kind(shape == 0 ? v1::Fault::CRASH_MACHINE : SilenceIn(plan));
-      fault.add_process(client);
+      AddTimedFault(plan, shape == 0 ? v1::Fault::CRASH_MACHINE : SilenceIn(plan), client, at, length);
       continue;
     }
-    const std::string other = shape < 6 ? "r*" : dice.Hit(500'000) ? "c*" : client;
+    std::string other = "r*";
+    if (shape >= 6) other = dice.Hit(500'000) ? "c*" : client;
     const bool inbound = dice.Hit(500'000);
-    fault.set_kind(dice.Hit(700'000) ? v1::Fault::CUT : v1::Fault::SLOW_LINK);
-    if (fault.kind() == v1::Fault::SLOW_LINK) fault.set_amount(static_cast<uint64_t>(dice.LogIn(kMillisecond, lease / 4)));
-    fault.add_from(inbound ? other : proxy);
-    fault.add_to(inbound ? proxy : other);
+    const v1::Fault::Kind kind = dice.Hit(700'000) ? v1::Fault::CUT : v1::Fault::SLOW_LINK;
+    v1::Fault& fault = AddLinkFault(plan, kind, inbound ? other : proxy, inbound ? proxy : other, at, length);
+    if (kind == v1::Fault::SLOW_LINK) fault.set_amount(static_cast<uint64_t>(dice.LogIn(kMillisecond, lease / 4)));
   }
 }
 
@@ -46,18 +43,11 @@ void DriveToProxies(Dice& dice, Duration every, v1::Plan& plan) {
   const Duration lease = plan.knobs().lease_ns();
   for (uint32_t number = plan.proxies() + 1; number <= plan.clients(); ++number) {
     for (Time at = dice.In(0, every / 4); at < plan.duration_ns(); at += dice.In(every / 2, every * 3 / 2)) {
-      v1::Fault& cut = *plan.add_fault();
-      cut.set_kind(v1::Fault::CUT);
-      cut.set_at_ns(at);
-      cut.set_for_ns(lease);
-      cut.add_from("c" + std::to_string(number));
-      cut.add_to("r*");
+      const std::string client = "c" + std::to_string(number);
+      AddLinkFault(plan, v1::Fault::CUT, client, "r*", at, lease);
       if (!dice.Hit(400'000) || at + 3 * lease >= plan.duration_ns()) continue;
-      v1::Fault& silence = *plan.add_fault();
-      silence.set_kind(SilenceIn(plan));
-      silence.set_at_ns(at + dice.In(lease, 3 * lease));
-      silence.set_for_ns(dice.In(lease / 2, 3 * lease));
-      silence.add_process("c" + std::to_string(number));
+      const Time silent_at = at + dice.In(lease, 3 * lease);
+      AddTimedFault(plan, SilenceIn(plan), client, silent_at, dice.In(lease / 2, 3 * lease));
     }
   }
 }
@@ -65,12 +55,13 @@ void DriveToProxies(Dice& dice, Duration every, v1::Plan& plan) {
 // Right after a proxy has extended a lease, it loses the cell, or clients fall silent, until that promise has passed.
 void OutlastPromises(Dice& dice, v1::Plan& plan) {
   for (int64_t left = dice.In(4, 6); left > 0; --left) {
-    v1::Fault& fault = *plan.add_fault();
+    const auto ordinal = static_cast<uint32_t>(dice.LogIn(1, 4));
+    const Duration length = dice.In(plan.knobs().lease_ns() * 3 / 2, 3 * plan.knobs().lease_ns());
+    const v1::Fault::Kind kind = dice.Hit(900'000) ? SilenceIn(plan) : v1::Fault::CUT;
+    v1::Fault& fault = AddTriggeredFault(plan, kind, "", length);
     fault.mutable_on()->set_probe("kKeepAliveAbsorbed");
-    fault.mutable_on()->set_ordinal(static_cast<uint32_t>(dice.LogIn(1, 4)));
-    fault.set_for_ns(dice.In(plan.knobs().lease_ns() * 3 / 2, 3 * plan.knobs().lease_ns()));
-    fault.set_kind(dice.Hit(900'000) ? SilenceIn(plan) : v1::Fault::CUT);
-    if (fault.kind() == v1::Fault::CUT) {
+    fault.mutable_on()->set_ordinal(ordinal);
+    if (kind == v1::Fault::CUT) {
       fault.add_from("r*");
       continue;
     }
@@ -83,13 +74,8 @@ void OutlastPromises(Dice& dice, v1::Plan& plan) {
 void AddReadBursts(Dice& dice, v1::Plan& plan) {
   for (int64_t left = dice.In(0, 3); left > 0; --left) {
     const Duration delay = dice.In(plan.knobs().lease_ns() / 64, plan.knobs().lease_ns() / 16);
-    v1::Fault& fault = *plan.add_fault();
-    fault.set_kind(v1::Fault::SLOW_LINK);
-    fault.set_at_ns(dice.In(0, plan.duration_ns()));
-    fault.set_for_ns(10 * delay);
+    v1::Fault& fault = AddLinkFault(plan, v1::Fault::SLOW_LINK, "r*", "c1", dice.In(0, plan.duration_ns()), 10 * delay);
     fault.set_amount(static_cast<uint64_t>(delay));
-    fault.add_from("r*");
-    fault.add_to("c1");
     const Time end = std::min(fault.at_ns() + fault.for_ns(), plan.duration_ns());
     for (Time at = fault.at_ns(); at < end; at += dice.In(delay / 16, delay / 4)) {
       v1::Operation& operation = *plan.add_operation();

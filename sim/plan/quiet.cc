@@ -1,5 +1,7 @@
-// Quiet seeds. In a plan with dozens of faults, the next one often heals what a bug has broken: a failover resends a lost event,
-// and a restart ends a stall. A quiet plan has at most three faults, and then leaves the cell alone with their consequences.
+// Turns the plan of a seed into a quiet plan. In a plan with dozens of faults, the next one often heals what a bug has broken: a
+// failover resends a lost event, and a restart ends a stall. A quiet plan has at most three faults, and then leaves the cell
+// alone with their consequences. So few faults would seldom hit anything at random times, so most of them wait for a moment of
+// the protocol, such as a vote or the grant of a lock.
 #include <algorithm>
 #include <array>
 #include <string>
@@ -15,46 +17,73 @@ namespace {
 // Entities of Stream::kQuiet.
 enum QuietDraw : uint8_t { kQuietCellDraw, kQuietWorkDraw, kQuietFaultsDraw };
 
-// An event, or a probe if its name begins with "k".
+// A moment of the protocol that can trigger a fault.
 struct Moment {
-  const char* sign;
-  bool of_client;
+  const char* name;        // The name of an event or of a probe.
+  bool is_probe = false;   // False for an event.
+  bool of_client = false;  // True if it occurs in a client or a proxy, and false if in a replica.
 };
 
-// These occur without any fault.
-constexpr auto kUsualMoments = std::to_array<Moment>({{"EntryAppended", false},
-                                                      {"CommitAdvanced", false},
-                                                      {"SessionLease", false},
-                                                      {"kLockQueued", false},
-                                                      {"kLockGrantedLater", false},
-                                                      {"LockHeld", true},
-                                                      {"LockHeld", true},
-                                                      {"SessionActive", true}});
-// These follow an earlier fault.
-constexpr auto kAftermathMoments = std::to_array<Moment>({{"VoteGranted", false},
-                                                          {"BecameLeader", false},
-                                                          {"MasterRecovering", false},
-                                                          {"MasterServing", false},
-                                                          {"Recovered", false},
-                                                          {"SessionClosing", false},
-                                                          {"MasterFailedOver", true},
-                                                          {"SessionJeopardy", true}});
+// The moments that occur without any fault. A moment that is listed twice is drawn twice as often.
+constexpr auto kUsualMoments = std::to_array<Moment>({
+    {.name = "EntryAppended"},
+    {.name = "CommitAdvanced"},
+    {.name = "SessionLease"},
+    {.name = "kLockQueued", .is_probe = true},
+    {.name = "kLockGrantedLater", .is_probe = true},
+    {.name = "LockHeld", .of_client = true},
+    {.name = "LockHeld", .of_client = true},
+    {.name = "SessionActive", .of_client = true},
+});
 
+// The moments that follow an earlier fault.
+constexpr auto kAftermathMoments = std::to_array<Moment>({
+    {.name = "VoteGranted"},
+    {.name = "BecameLeader"},
+    {.name = "MasterRecovering"},
+    {.name = "MasterServing"},
+    {.name = "Recovered"},
+    {.name = "SessionClosing"},
+    {.name = "MasterFailedOver", .of_client = true},
+    {.name = "SessionJeopardy", .of_client = true},
+});
+
+// The processes at the other end of the links that a fault strikes.
+enum class FarEnd : uint8_t { kClients, kReplicas, kBoth };
+
+// Returns one of the items, each with the same probability. REQUIRES: there is at least one.
 template <class Items>
 auto OneOf(Dice& dice, const Items& items) {
   return items.at(static_cast<size_t>(dice.In(0, static_cast<int64_t>(items.size()) - 1)));
 }
 
+// Draws a moment that is likely to occur in this plan.
 Moment DrawMoment(Dice& dice, const v1::Plan& plan) {
   if (plan.fault_size() > 0 && dice.Hit(500'000)) return OneOf(dice, kAftermathMoments);
   std::vector<Moment> moments(kUsualMoments.begin(), kUsualMoments.end());
-  if (plan.knobs().client_cache()) moments.insert(moments.end(), {{"WriteHeld", false}, {"CacheHit", true}});
-  if (plan.knobs().snapshot_after_entries() < 200) moments.push_back({"SnapshotTaken", false});
-  if (plan.proxies() > 0) moments.push_back({"kKeepAliveAbsorbed", true});
+  if (plan.knobs().client_cache()) {
+    moments.push_back({.name = "WriteHeld"});
+    moments.push_back({.name = "CacheHit", .of_client = true});
+  }
+  if (plan.knobs().snapshot_after_entries() < 200) moments.push_back({.name = "SnapshotTaken"});
+  if (plan.proxies() > 0) moments.push_back({.name = "kKeepAliveAbsorbed", .is_probe = true, .of_client = true});
   return OneOf(dice, moments);
 }
 
-// A fault lasts for about an election, for about a lease, or until a session has been given up.
+// Returns a trigger for the first such moment from `since` on.
+v1::Trigger TriggerAtMoment(const Moment& moment, Time since) {
+  v1::Trigger trigger;
+  if (moment.is_probe) {
+    trigger.set_probe(moment.name);
+  } else {
+    trigger.set_event(moment.name);
+  }
+  trigger.set_since_ns(since);
+  trigger.set_ordinal(1);
+  return trigger;
+}
+
+// A fault lasts for about an election, for about a lease, or until a client has given up its session.
 Duration DrawQuietLength(Dice& dice, const v1::Plan& plan) {
   const Timing timing = TimingOf(plan);
   const std::array<Span, 3> spans = {Span{timing.election_min / 2, 6 * timing.election_min},
@@ -64,109 +93,128 @@ Duration DrawQuietLength(Dice& dice, const v1::Plan& plan) {
   return dice.In(span.min, span.max);
 }
 
-// The fault strikes the process whose moment it is, the master, or all replicas.
-void AddFaultAtMoment(Dice& dice, Time since, v1::Plan& plan) {
+v1::Fault::Kind DrawQuietFaultKind(Dice& dice, bool strikes_client, const v1::Plan& plan) {
   using F = v1::Fault;
-  const Moment moment = DrawMoment(dice, plan);
-  F& fault = *plan.add_fault();
-  v1::Trigger& on = *fault.mutable_on();
-  *moment.sign == 'k' ? on.set_probe(moment.sign) : on.set_event(moment.sign);
-  on.set_since_ns(since);
-  on.set_ordinal(1);
-  fault.set_between_effects(dice.Hit(400'000));
-  if (!fault.between_effects()) on.set_after_ns(dice.LogIn(10 * kMicrosecond, ElectionMinOf(plan)));
-  fault.set_for_ns(DrawQuietLength(dice, plan));
-
-  const std::string victim = OneOf(dice, std::array{"", "", "", "master", "master", "r*"});
-  const bool of_client = moment.of_client && victim.empty();
   // A paused process could not notice that its clock is slewed.
   const F::Kind stall = plan.clock_watch() ? F::CRASH_MACHINE : F::PAUSE;
   std::vector<F::Kind> kinds = {F::CRASH_PROCESS, F::CRASH_MACHINE, stall, stall, F::CUT, F::CUT, F::CUT, F::HOLD};
-  if (!of_client) kinds.insert(kinds.end(), {F::NO_SPACE, F::TRANSFER});
-  fault.set_kind(OneOf(dice, kinds));
-  if (fault.kind() == F::TRANSFER) fault.clear_for_ns();
-  if (fault.kind() != F::CUT && fault.kind() != F::HOLD) {
-    if (!victim.empty()) fault.add_process(victim);
-    return;
-  }
-  if (!victim.empty()) fault.add_from(victim);
-  const int64_t others = dice.In(0, 3);
-  if (others != 0 || of_client) fault.add_to("r*");
-  if (others <= 1) fault.add_to("c*");
-  fault.set_both_ways(dice.Hit(600'000));
-  if (dice.Hit(500'000)) fault.mutable_from()->Swap(fault.mutable_to());
+  if (!strikes_client) kinds.insert(kinds.end(), {F::NO_SPACE, F::TRANSFER});
+  return OneOf(dice, kinds);
 }
 
-// The master comes back just when its successor is elected, and does not know that yet.
+// Draws which links of `victim` the fault strikes, and in which direction. A client's links to the replicas are always struck.
+void DrawStruckLinks(Dice& dice, const std::string& victim, bool strikes_client, v1::Fault& fault) {
+  if (!victim.empty()) fault.add_from(victim);
+  const FarEnd far_end = OneOf(dice, std::array{FarEnd::kClients, FarEnd::kBoth, FarEnd::kReplicas, FarEnd::kReplicas});
+  if (far_end != FarEnd::kClients || strikes_client) fault.add_to("r*");
+  if (far_end != FarEnd::kReplicas) fault.add_to("c*");
+  fault.set_both_ways(dice.Hit(600'000));
+  const bool is_inbound = dice.Hit(500'000);
+  if (is_inbound) fault.mutable_from()->Swap(fault.mutable_to());
+}
+
+// Adds a fault that waits for a drawn moment. It strikes the process in which that moment occurs, the master, or all replicas.
+void AddFaultAtMoment(Dice& dice, Time since, v1::Plan& plan) {
+  const Moment moment = DrawMoment(dice, plan);
+  v1::Trigger trigger = TriggerAtMoment(moment, since);
+  const bool between_effects = dice.Hit(400'000);
+  if (!between_effects) trigger.set_after_ns(dice.LogIn(10 * kMicrosecond, ElectionMinOf(plan)));
+  const Duration length = DrawQuietLength(dice, plan);
+  // An empty name stands for the process in which the moment occurs.
+  const std::string victim = OneOf(dice, std::array{"", "", "", "master", "master", "r*"});
+  const bool strikes_client = moment.of_client && victim.empty();
+  const v1::Fault::Kind kind = DrawQuietFaultKind(dice, strikes_client, plan);
+
+  v1::Fault& fault = AddTriggeredFault(plan, kind, "", kind == v1::Fault::TRANSFER ? 0 : length);
+  *fault.mutable_on() = trigger;
+  fault.set_between_effects(between_effects);
+  if (IsOfLinks(kind)) {
+    DrawStruckLinks(dice, victim, strikes_client, fault);
+  } else if (!victim.empty()) {
+    fault.add_process(victim);
+  }
+}
+
+// Cuts the master off for little more than an election timeout. It comes back just when its successor is elected, and does not
+// know that yet.
 void CutMasterOffBriefly(Dice& dice, Time since, v1::Plan& plan) {
-  v1::Fault& cut = *plan.add_fault();
-  cut.set_kind(v1::Fault::CUT);
+  const Duration length = dice.In(ElectionMinOf(plan) * 6 / 5, ElectionMinOf(plan) * 4 / 3);
+  v1::Fault& cut = AddTriggeredFault(plan, v1::Fault::CUT, "", length);
   cut.mutable_on()->set_event("EntryAppended");
   cut.mutable_on()->set_since_ns(since);
-  cut.set_for_ns(dice.In(ElectionMinOf(plan) * 6 / 5, ElectionMinOf(plan) * 4 / 3));
   cut.add_to("r*");
   cut.set_both_ways(true);
 }
 
-// A founder that is absent from the start is one too.
+// Returns whether the fault is a step of an operator's story. A founder that is absent from the start counts as such a story.
 bool IsOperatorsStory(const v1::Fault& fault) {
   return IsOfOperator(fault.kind()) || (fault.kind() == v1::Fault::STOP_REPLICA && fault.at_ns() == 0);
 }
 
-// Returns where the faults begin that a quiet plan keeps: at those that the plan is about, or else at one of a drawn kind, so
-// that rare kinds are kept as often as frequent ones.
+// Returns the position of the first fault that a quiet plan keeps, or the number of faults if it keeps none. An operator's story
+// or a slow clock is what a plan is about, so that is kept. Otherwise each kind of fault has the same chance, so that rare kinds
+// are kept as often as frequent ones.
 int DrawFirstKept(Dice& dice, const v1::Plan& plan) {
   const auto& faults = plan.fault();
   const auto is_slew = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::SLOW_CLOCK; };
   auto first = std::find_if(faults.begin(), faults.end(), IsOperatorsStory);
   if (first == faults.end()) first = std::find_if(faults.begin(), faults.end(), is_slew);
   if (first != faults.end()) return static_cast<int>(first - faults.begin());
-  std::array<std::vector<int>, v1::Fault::Kind_ARRAYSIZE> by_kind;
+
+  std::array<std::vector<int>, v1::Fault::Kind_ARRAYSIZE> positions_by_kind;
   for (int i = 0; i < faults.size(); ++i) {
-    if (faults[i].kind() != v1::Fault::CALM) by_kind.at(faults[i].kind()).push_back(i);
+    if (faults[i].kind() != v1::Fault::CALM) positions_by_kind.at(faults[i].kind()).push_back(i);
   }
   std::vector<int> candidates;
-  for (const std::vector<int>& positions : by_kind) {
+  for (const std::vector<int>& positions : positions_by_kind) {
     if (!positions.empty()) candidates.push_back(OneOf(dice, positions));
   }
-  return candidates.empty() || dice.Hit(700'000) ? faults.size() : OneOf(dice, candidates);
+  const bool keeps_none = candidates.empty() || dice.Hit(700'000);
+  return keeps_none ? faults.size() : OneOf(dice, candidates);
 }
 
-}  // namespace
-
-// The second term makes it independent of the choice of programs, which repeats every 21 seeds.
-bool IsQuiet(uint64_t seed, const PlanOptions& options) {
-  return options.profile.empty() && options.service == 0 && !options.clocks_lie && (seed % 3 + seed / 21) % 3 == 2;
-}
-
-void DrawQuietCell(const Settings& settings, v1::Plan& plan) {
-  Dice dice(plan.seed(), Stream::kQuiet, kQuietCellDraw);
-  const uint32_t replicas = OneOf(dice, std::array{1U, 1U, 2U, 4U});
-  // A client must hear a majority of its own cell to tell it from another one, and a replacement needs a quorum without the dead.
-  if (dice.Hit(300'000) && !settings.network.clients_mistaken && !settings.admin.replaces) plan.set_replicas(replicas);
-}
-
-void QuietenWork(v1::Plan& plan) {
-  Dice dice(plan.seed(), Stream::kQuiet, kQuietWorkDraw);
-  if (dice.Hit(700'000)) {
-    const auto heals = [](const v1::Workload& workload) {
-      const v1::Operation::Kind kind = workload.kind();
-      return kind == v1::Operation::END_SESSION || kind == v1::Operation::ZK_CLOSE || kind == v1::Operation::ZK_RECONNECT;
-    };
-    const auto fails_over = [](const v1::Operation& operation) { return operation.kind() == v1::Operation::TRANSFER; };
-    auto& workloads = *plan.mutable_workload();
-    workloads.erase(std::remove_if(workloads.begin(), workloads.end(), heals), workloads.end());
-    auto& operations = *plan.mutable_operation();
-    operations.erase(std::remove_if(operations.begin(), operations.end(), fails_over), operations.end());
+// Returns how many of the plan's first faults a quiet plan keeps. If they begin with an operator's story, they end with it too.
+int CountKeptFaults(const v1::Plan& plan) {
+  const auto& faults = plan.fault();
+  const int most = std::min(faults.size(), kQuietFaultsMax);
+  if (most == 0 || !IsOperatorsStory(faults[0])) return most;
+  for (int i = 1; i < most; ++i) {
+    // The story of a lost directory may go on with a crash of that machine.
+    const bool follows_loss = faults[i - 1].kind() == v1::Fault::EMPTY_DIRECTORY && faults[i].kind() == v1::Fault::CRASH_MACHINE;
+    if (!IsOperatorsStory(faults[i]) && !follows_loss) return i;
   }
-  for (v1::Workload& workload : *plan.mutable_workload()) {
-    const auto clients = static_cast<uint32_t>(dice.LogIn(1, std::max(1U, workload.clients())));
-    if (dice.Hit(300'000)) workload.set_clients(std::min(clients, workload.clients()));
-  }
+  return most;
 }
 
-void QuietenFaults(v1::Plan& plan) {
-  Dice dice(plan.seed(), Stream::kQuiet, kQuietFaultsDraw);
+// Removes all faults but a few neighbours in the list, because faults that belong together are neighbours there.
+void KeepFewFaults(Dice& dice, v1::Plan& plan) {
+  auto& faults = *plan.mutable_fault();
+  faults.DeleteSubrange(0, DrawFirstKept(dice, plan));
+  const int kept = CountKeptFaults(plan);
+  faults.DeleteSubrange(kept, faults.size() - kept);
+}
+
+// Removes the faults that strike the replicas of another cell, whose names are "s1", "s2" and so on.
+void RemoveFaultsOfStrangers(v1::Plan& plan) {
+  const auto of_stranger = [](const v1::Fault& fault) { return fault.process_size() > 0 && fault.process(0).starts_with('s'); };
+  auto& faults = *plan.mutable_fault();
+  faults.erase(std::remove_if(faults.begin(), faults.end(), of_stranger), faults.end());
+}
+
+// Adds triggered faults until the plan has a drawn number of faults.
+void AddQuietFaults(Dice& dice, v1::Plan& plan) {
+  // A plan with proxies leaves room for the fault of SilenceParkedClient.
+  const int room = kQuietFaultsMax - (plan.proxies() > 0 ? 1 : 0);
+  const int wanted = std::min(room, OneOf(dice, std::array{0, 1, 1, 1, 2, 2, 2, 3, 3, 3}));
+  const Time since = dice.In(plan.duration_ns() / 10, plan.duration_ns() / 2);
+  const bool may_cut_master_off = wanted > 0 && plan.fault_size() < room && FoundersOf(plan) >= 3;
+  if (dice.Hit(500'000) && may_cut_master_off) CutMasterOffBriefly(dice, since, plan);
+  if (plan.clients() == 0) return;
+  while (plan.fault_size() < wanted) AddFaultAtMoment(dice, since, plan);
+}
+
+// The network delivers every message once, and well within an election timeout.
+void QuietenNetwork(v1::Plan& plan) {
   v1::Network& network = *plan.mutable_network();
   network.clear_loss_ppm();
   network.clear_duplicate_ppm();
@@ -174,42 +222,73 @@ void QuietenFaults(v1::Plan& plan) {
   network.clear_break_ppm();
   network.set_delay_max_ns(std::min(network.delay_max_ns(), ElectionMinOf(plan) / 4));
   network.set_delay_min_ns(std::min(network.delay_min_ns(), network.delay_max_ns() / 2));
-
-  // Faults that belong together are neighbours in the list.
-  const int first = DrawFirstKept(dice, plan);
-  auto& faults = *plan.mutable_fault();
-  faults.DeleteSubrange(0, first);
-  int kept = std::min(faults.size(), kQuietFaultsMax);
-  for (int i = kept - 1; i > 0 && IsOperatorsStory(faults[0]); --i) {
-    const bool follows_loss = faults[i - 1].kind() == v1::Fault::EMPTY_DIRECTORY && faults[i].kind() == v1::Fault::CRASH_MACHINE;
-    if (!IsOperatorsStory(faults[i]) && !follows_loss) kept = i;
-  }
-  faults.DeleteSubrange(kept, faults.size() - kept);
-  // A client that is cut off might hear only another cell.
-  const auto misleads = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::STRANGER; };
-  if (std::any_of(faults.begin(), faults.end(), misleads)) return;
-  // Without that fault there is no other cell to strike.
-  const auto of_stranger = [](const v1::Fault& fault) { return fault.process_size() > 0 && fault.process(0).starts_with('s'); };
-  faults.erase(std::remove_if(faults.begin(), faults.end(), of_stranger), faults.end());
-  const int room = kQuietFaultsMax - (plan.proxies() > 0 ? 1 : 0);  // One is left for SilenceParkedClient.
-  const int count = std::min(room, OneOf(dice, std::array{0, 1, 1, 1, 2, 2, 2, 3, 3, 3}));
-  const Time since = dice.In(plan.duration_ns() / 10, plan.duration_ns() / 2);
-  if (dice.Hit(500'000) && faults.size() < room && FoundersOf(plan) >= 3 && count > 0) CutMasterOffBriefly(dice, since, plan);
-  while (faults.size() < count && plan.clients() > 0) AddFaultAtMoment(dice, since, plan);
 }
 
-// A client with work is soon recalled, so this one gets none.
+// Removes the operations that replace a session, a connection or the master, because each could heal a broken session.
+void RemoveHealingWork(v1::Plan& plan) {
+  const auto starts_anew = [](const v1::Workload& workload) {
+    const v1::Operation::Kind kind = workload.kind();
+    return kind == v1::Operation::END_SESSION || kind == v1::Operation::ZK_CLOSE || kind == v1::Operation::ZK_RECONNECT;
+  };
+  auto& workloads = *plan.mutable_workload();
+  workloads.erase(std::remove_if(workloads.begin(), workloads.end(), starts_anew), workloads.end());
+  const auto is_transfer = [](const v1::Operation& operation) { return operation.kind() == v1::Operation::TRANSFER; };
+  auto& operations = *plan.mutable_operation();
+  operations.erase(std::remove_if(operations.begin(), operations.end(), is_transfer), operations.end());
+}
+
+// Returns whether the session of this client can be parked, which means that its proxy answers its KeepAlives. Every fourth
+// client bypasses the proxies, and the master parks no session with a chosen lease.
+bool CanBeParked(const v1::Plan& plan, uint32_t client) { return client % 4 != 0 && ChosenLeaseOf(plan, client) == 0; }
+
+}  // namespace
+
+bool IsQuiet(uint64_t seed, const PlanOptions& options) {
+  if (!options.profile.empty() || options.service != 0 || options.clocks_lie) return false;
+  // Every third seed is quiet. The pattern shifts whenever the choice of programs repeats, so that the two are independent.
+  constexpr uint64_t kProgramsRepeatAfter = 21;
+  const uint64_t shift = seed / kProgramsRepeatAfter;
+  return (seed % 3 + shift) % 3 == 2;
+}
+
+void DrawQuietCell(const Settings& settings, v1::Plan& plan) {
+  // A client must hear a majority of its own cell to tell it from another one, and a replacement needs a quorum without the dead
+  // member.
+  if (settings.network.clients_mistaken || settings.admin.replaces) return;
+  Dice dice(plan.seed(), Stream::kQuiet, kQuietCellDraw);
+  const uint32_t replicas = OneOf(dice, std::array{1U, 1U, 2U, 4U});
+  if (dice.Hit(300'000)) plan.set_replicas(replicas);
+}
+
+void QuietenWork(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kQuiet, kQuietWorkDraw);
+  if (dice.Hit(700'000)) RemoveHealingWork(plan);
+  for (v1::Workload& workload : *plan.mutable_workload()) {
+    const auto fewer_clients = static_cast<uint32_t>(dice.LogIn(1, std::max(1U, workload.clients())));
+    if (dice.Hit(300'000)) workload.set_clients(std::min(fewer_clients, workload.clients()));
+  }
+}
+
+void QuietenFaults(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kQuiet, kQuietFaultsDraw);
+  QuietenNetwork(plan);
+  KeepFewFaults(dice, plan);
+  if (HasStranger(plan)) return;
+  RemoveFaultsOfStrangers(plan);  // The other cell exists only in a plan with a STRANGER fault.
+  AddQuietFaults(dice, plan);
+}
+
 void SilenceParkedClient(v1::Plan& plan) {
-  uint32_t last = plan.clients();
-  while (last > 0 && (last % 4 == 0 || ChosenLeaseOf(plan, last) != 0)) --last;  // These are never parked.
-  if (plan.proxies() == 0 || last <= plan.proxies() || plan.fault_size() >= kQuietFaultsMax || plan.clock_watch()) return;
-  for (v1::Workload& workload : *plan.mutable_workload()) workload.set_clients(std::min(workload.clients(), last - 1));
-  v1::Fault& pause = *plan.add_fault();
-  pause.set_kind(v1::Fault::PAUSE);
-  pause.add_process("c" + std::to_string(last));
+  if (plan.proxies() == 0 || plan.fault_size() >= kQuietFaultsMax || plan.clock_watch()) return;
+  uint32_t client = plan.clients();
+  while (client > 0 && !CanBeParked(plan, client)) --client;
+  if (client <= plan.proxies()) return;  // The pause would stop a proxy too.
+
+  // This client and those after it get no workloads, because the master soon recalls a parked session that has work.
+  for (v1::Workload& workload : *plan.mutable_workload()) workload.set_clients(std::min(workload.clients(), client - 1));
+  v1::Fault& pause = AddTriggeredFault(plan, v1::Fault::PAUSE, "c" + std::to_string(client), 2 * TimingOf(plan).lease);
   pause.mutable_on()->set_probe("kKeepAliveAbsorbed");
   pause.mutable_on()->set_since_ns(plan.duration_ns() / 4);
-  pause.set_for_ns(2 * TimingOf(plan).lease);
 }
 
 }  // namespace bramah::sim

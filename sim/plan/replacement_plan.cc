@@ -24,42 +24,28 @@ void AddAbsences(Dice& dice, int64_t most, v1::Plan& plan) {
   const Duration dead_for = plan.knobs().dead_for_ns();
   for (int64_t left = dice.In(2, most); left > 0; --left) {
     const std::string replica = EndpointOf(static_cast<uint32_t>(dice.In(1, plan.replicas())));
-    v1::Fault& fault = *plan.add_fault();
-    fault.set_at_ns(dice.In(0, plan.duration_ns()));
-    fault.set_for_ns(dice.In(dead_for / 2, 3 * dead_for));
+    const Time at = dice.In(0, plan.duration_ns());
+    const Duration length = dice.In(dead_for / 2, 3 * dead_for);
     if (dice.Hit(500'000)) {
-      fault.set_kind(v1::Fault::CRASH_MACHINE);
-      fault.add_process(replica);
+      AddTimedFault(plan, v1::Fault::CRASH_MACHINE, replica, at, length);
     } else {
-      fault.set_kind(v1::Fault::CUT);
-      fault.add_from(replica);
-      fault.add_to("r*");
+      AddLinkFault(plan, v1::Fault::CUT, replica, "r*", at, length);
     }
   }
 }
 
 // For long enough that it is replaced in spite of other faults.
 void AddDeadMember(Dice& dice, v1::Plan& plan) {
-  v1::Fault& fault = *plan.add_fault();
-  fault.set_kind(v1::Fault::CRASH_PROCESS);
-  fault.add_process(EndpointOf(static_cast<uint32_t>(dice.In(1, plan.founders()))));
-  fault.set_at_ns(dice.In(plan.duration_ns() / 8, plan.duration_ns() / 2));
-  fault.set_for_ns(dice.In(4, 16) * plan.knobs().dead_for_ns());
+  const std::string member = EndpointOf(static_cast<uint32_t>(dice.In(1, plan.founders())));
+  const Time at = dice.In(plan.duration_ns() / 8, plan.duration_ns() / 2);
+  AddTimedFault(plan, v1::Fault::CRASH_PROCESS, member, at, dice.In(4, 16) * plan.knobs().dead_for_ns());
 }
 
 // The first spare answers the watcher but not the cell, and a watcher's order is slow to arrive.
 void AddHindrances(Dice& dice, v1::Plan& plan) {
-  const auto add = [&plan](v1::Fault::Kind kind, const std::string& from) -> v1::Fault& {
-    v1::Fault& fault = *plan.add_fault();
-    fault.set_kind(kind);
-    fault.set_for_ns(plan.duration_ns());
-    fault.add_from(from);
-    fault.add_to("r*");
-    return fault;
-  };
-  if (dice.Hit(300'000)) add(v1::Fault::CUT, EndpointOf(plan.founders() + 1));
-  const Duration delay = std::min(plan.knobs().dead_for_ns() / 8, plan.knobs().lease_ns() / 32);
-  if (dice.Hit(300'000)) add(v1::Fault::SLOW_LINK, "c1").set_amount(static_cast<uint64_t>(delay));
+  if (dice.Hit(300'000)) AddLinkFault(plan, v1::Fault::CUT, EndpointOf(plan.founders() + 1), "r*", 0, plan.duration_ns());
+  const auto delay = static_cast<uint64_t>(std::min(plan.knobs().dead_for_ns() / 8, plan.knobs().lease_ns() / 32));
+  if (dice.Hit(300'000)) AddLinkFault(plan, v1::Fault::SLOW_LINK, "c1", "r*", 0, plan.duration_ns()).set_amount(delay);
 }
 
 // A member comes back while the news of its death is on its way to the watcher.
@@ -68,17 +54,8 @@ void AddLateReturn(Dice& dice, uint32_t listed, v1::Plan& plan) {
   const Time back = dice.In(8, 16) * ElectionMinOf(plan) + away;
   const Duration delay = ElectionMinOf(plan) / 2;
   if (back >= plan.duration_ns()) return;
-  const auto add = [&plan](v1::Fault::Kind kind, const char* from, Time at, Duration length) -> v1::Fault& {
-    v1::Fault& fault = *plan.add_fault();
-    fault.set_kind(kind);
-    fault.set_at_ns(at);
-    fault.set_for_ns(length);
-    fault.add_from(from);
-    fault.add_to("r*");
-    return fault;
-  };
-  add(v1::Fault::CUT, "follower", back - away, away);
-  add(v1::Fault::SLOW_LINK, "c1", back - 2 * delay, 4 * delay).set_amount(static_cast<uint64_t>(delay));
+  AddLinkFault(plan, v1::Fault::CUT, kFollower, "r*", back - away, away);
+  AddLinkFault(plan, v1::Fault::SLOW_LINK, "c1", "r*", back - 2 * delay, 4 * delay).set_amount(static_cast<uint64_t>(delay));
   auto& operations = *plan.mutable_operation();
   const auto looks_sooner = [&](const v1::Operation& other) {
     return other.kind() == v1::Operation::REPLACE && other.at_ns() > back - 4 * delay && other.at_ns() < back;

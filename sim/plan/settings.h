@@ -17,6 +17,11 @@ namespace bramah::sim {
 // A seed switches a family of faults off with this probability.
 inline constexpr uint32_t kFamilyOffPpm = 400'000;
 
+// Returns dice.LogIn(low, high) with the probability `ppm`, and otherwise 0. It makes the same number of draws in both cases.
+int64_t LogInOrZero(Dice& dice, uint64_t ppm, int64_t low, int64_t high);
+// Likewise for the rate of a family of faults, which is 0 with the probability kFamilyOffPpm.
+int64_t DrawFamilyRate(Dice& dice, int64_t low, int64_t high);
+
 struct Span {
   Duration min = 0;
   Duration max = 0;

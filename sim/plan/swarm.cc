@@ -111,7 +111,8 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
     settings.triggers.voters_struck = 16;
   if (settings.triggers.voters_struck > 0 || dice.Hit(600'000)) TearOften(*plan.mutable_disk());
   if (share.profile == "unsynced" && dice.Hit(500'000)) FailLateSyncs(settings, plan);
-  const bool needs_time = share.profile == "lapse" || share.profile == "operator";  // Their stories take many leases.
+  // The stories of these two profiles take many leases.
+  const bool needs_time = share.profile == "lapse" || share.profile == "operator";
   ShortenTo(needs_time ? share.seconds * kSecond : AffordablePart(share.seconds * kSecond, plan), settings, plan);
   if (settings.may_shorten) ThinHeartbeats(plan);
   settings.mixed = true;
@@ -138,12 +139,10 @@ void AddHardwareFaults(v1::Plan& plan) {
   plan.mutable_disk()->set_syncs_need_space(dice.Hit(400'000) && plan.knobs().durability() == v1::Knobs::ALWAYS);
   for (int input = 0; input <= v1::Fault::Input_MAX; ++input) {
     if (!dice.Hit(150'000) || (input == v1::Fault::CHANNEL && plan.proxies() == 0)) continue;
-    v1::Fault& fault = *plan.add_fault();
-    fault.set_kind(v1::Fault::GARBLE);
-    fault.set_input(static_cast<v1::Fault::Input>(input));
-    fault.set_at_ns(dice.In(0, plan.duration_ns() / 2));
+    const Time at = dice.In(0, plan.duration_ns() / 2);
     const bool of_leader = input == v1::Fault::TERM || input == v1::Fault::CHANNEL;
-    fault.add_process(of_leader ? "r*" : EndpointOf(static_cast<uint32_t>(dice.In(1, FoundersOf(plan)))));
+    const std::string struck = of_leader ? "r*" : EndpointOf(static_cast<uint32_t>(dice.In(1, FoundersOf(plan))));
+    AddTimedFault(plan, v1::Fault::GARBLE, struck, at, 0).set_input(static_cast<v1::Fault::Input>(input));
   }
 }
 
@@ -157,13 +156,11 @@ void AddScarcity(v1::Plan& plan) {
   plan.mutable_cpu()->set_accept_queue(static_cast<uint32_t>(dice.LogIn(2, 64)));
   plan.mutable_cpu()->set_accept_batch(static_cast<uint32_t>(dice.LogIn(1, 16)));
   for (int64_t left = dice.In(1, 3); left > 0; --left) {
-    v1::Fault& fault = *plan.add_fault();
-    fault.set_kind(v1::Fault::SLOW_CPU);
-    fault.set_at_ns(dice.In(0, plan.duration_ns()));
-    fault.set_for_ns(dice.In(1, 1 + plan.duration_ns() / 3));
-    fault.set_amount(static_cast<uint64_t>(dice.LogIn(ElectionMinOf(plan) / 100, ElectionMinOf(plan) / 8)));
+    const Time at = dice.In(0, plan.duration_ns());
+    const Duration length = dice.In(1, 1 + plan.duration_ns() / 3);
+    const Duration delay = dice.LogIn(ElectionMinOf(plan) / 100, ElectionMinOf(plan) / 8);
     const char* const struck[] = {"master", "master", "r*", "c*"};
-    fault.add_process(struck[dice.In(0, 3)]);
+    AddTimedFault(plan, v1::Fault::SLOW_CPU, struck[dice.In(0, 3)], at, length).set_amount(static_cast<uint64_t>(delay));
   }
 }
 

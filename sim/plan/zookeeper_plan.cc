@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/profile_parts.h"
 #include "sim/plan/settings.h"
 #include "sim/plan/streams.h"
 
@@ -42,12 +43,7 @@ void AddBusyHolder(v1::Plan& plan) {
     AddZkOperation(v1::Operation::ZK_LOCK, "c3", "/busy_lock", at - timeout / 4, 2 * timeout, plan);
     AddZkOperation(v1::Operation::ZK_LOCK, "c4", "/busy_lock", at, kMillisecond, plan);
     AddZkOperation(v1::Operation::ZK_BURST, "c3", "/burst", at, timeout, plan);
-    v1::Fault& cut = *plan.add_fault();
-    cut.set_kind(v1::Fault::CUT);
-    cut.add_from("r*");
-    cut.add_to("c3");
-    cut.set_at_ns(at + timeout * 9 / 10);
-    cut.set_for_ns(timeout / 2);
+    AddLinkFault(plan, v1::Fault::CUT, "r*", "c3", at + timeout * 9 / 10, timeout / 2);
   }
 }
 
