@@ -11,8 +11,10 @@ void Actor::ChangeAtPath(uint32_t id) {
   const v1::Operation::Kind kind = operation.kind();
   const bool adds = kind == v1::Operation::ADD;
   const bool removes = kind == v1::Operation::REMOVE;
-  v1::Command& command =
-      NewCall(id, adds ? v1::ADD_AT : removes ? v1::DELETE_AT : v1::SET_CONTENTS_AT, operation.path());
+  v1::CommandKind command_kind = v1::SET_CONTENTS_AT;
+  if (adds) command_kind = v1::ADD_AT;
+  if (removes) command_kind = v1::DELETE_AT;
+  v1::Command& command = NewCall(id, command_kind, operation.path());
   command.set_path(operation.path());
   if (kind == v1::Operation::COMPARE_AND_SET || operation.if_seen()) CompareWithSeen(operation.path(), command);
   if (removes) return;

@@ -83,8 +83,8 @@ void Actor::OnOrderAnswer(uint32_t task, const v1::Outcome& outcome) {
   using Next = admin::Procedure::Next;
   const auto at = following_.find(task);
   if (at == following_.end()) {
-    return OperationOf(tasks_[task]).kind() == v1::Operation::BACKUP ? OnBackupListed(task, outcome)
-                                                                     : OnMembersWatched(task, outcome);
+    if (OperationOf(tasks_[task]).kind() == v1::Operation::BACKUP) return OnBackupListed(task, outcome);
+    return OnMembersWatched(task, outcome);
   }
   Following& following = at->second;
   const auto& members = outcome.configuration().members();
@@ -93,7 +93,11 @@ void Actor::OnOrderAnswer(uint32_t task, const v1::Outcome& outcome) {
   following.idle_polls = idle ? following.idle_polls + 1 : 0;
   const Next next = following.procedure.Take(outcome);
   if (next == Next::kCall) return CallForOrder(task);
-  if (next == Next::kPoll && following.polls_left-- > 0) return wishes_.push_back({Wish::kWake, task, kOrderPoll});
+  if (next == Next::kPoll && following.polls_left > 0) {
+    --following.polls_left;
+    wishes_.push_back({Wish::kWake, task, kOrderPoll});
+    return;
+  }
   wishes_.push_back({Wish::kOrdered, static_cast<uint32_t>(orders_.size())});
   orders_.push_back({following.procedure.order(), following.began,
                      next == Next::kPoll ? v1::TIMED_OUT : following.procedure.refusal(), "", 0, following.idle_polls,
@@ -107,7 +111,7 @@ void Actor::LookedUp(const v1::Operation& operation, const std::vector<admin::Li
   dead_for_ = dead_for;
 }
 
-// One round of `bramah members watch`.
+// Carries out one round of `bramah members watch`.
 void Actor::OnMembersWatched(uint32_t task, const v1::Outcome& members) {
   const Time began = OperationOf(tasks_[task]).at_ns();
   std::vector<admin::Listed> list = std::move(lists_[began]);

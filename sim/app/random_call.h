@@ -1,4 +1,5 @@
-// The calls of RANDOM operations: any kind of call, with any options, on a few nodes that all clients share.
+// Draws the call that a RANDOM operation makes: any kind of call, with any options, on a few nodes that all clients share. Such
+// calls reach combinations of options that the other workloads never use.
 #ifndef BRAMAH_SIM_APP_RANDOM_CALL_H_
 #define BRAMAH_SIM_APP_RANDOM_CALL_H_
 
@@ -17,17 +18,18 @@ struct CallMaterial {
     HandleId id;
     std::string path;
   };
-  std::vector<Handle> handles;  // These are open.
-  std::string sequencer;        // It is the latest that the client was given, or empty.
-  std::string contents;         // No other operation writes this text.
+  std::vector<Handle> handles;  // The open handles.
+  std::string sequencer;        // The latest sequencer that the client was given. Empty if it has none.
+  std::string contents;         // A text that no other operation writes.
 };
 
 struct RandomCall {
   v1::Command command;
-  std::string path;  // It names the node that the call is about, or is empty.
+  std::string path;  // The node that the call is about. Empty for a call without one node, such as a batch.
 };
 
-// The draws depend only on the operation's time, so that a shrunk plan keeps its other calls.
+// Returns the call of a RANDOM operation. The operation's time is the only source of randomness, so the removal of other
+// operations from a plan changes this call only through `material`.
 RandomCall DrawCall(const v1::Operation& operation, const CallMaterial& material);
 
 }  // namespace bramah::sim
