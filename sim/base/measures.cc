@@ -4,14 +4,27 @@
 #include <bit>
 
 namespace bramah::sim {
+namespace {
 
-// A bucket holds the values that agree in their length and in their first six bits.
+// The values in a bucket have the same number of bits, and agree in so many leading bits.
+constexpr uint32_t kBucketLeadingBits = 6;
+
+}  // namespace
+
 uint32_t Histogram::BucketOf(uint64_t value) {
-  const uint32_t dropped = std::max(static_cast<uint32_t>(std::bit_width(value)), 6U) - 6;
-  return dropped * 32 + static_cast<uint32_t>(value >> dropped);
+  const auto bits = static_cast<uint32_t>(std::bit_width(value));
+  if (bits <= kBucketLeadingBits) return static_cast<uint32_t>(value);
+  const uint32_t dropped_bits = bits - kBucketLeadingBits;
+  const auto leading = static_cast<uint32_t>(value >> dropped_bits);  // From 32 to 63.
+  return dropped_bits * kBucketsPerOctave + leading;
 }
 
-uint64_t Histogram::LeastOf(uint32_t bucket) { return bucket < 64 ? bucket : uint64_t{32 + bucket % 32} << (bucket / 32 - 1); }
+uint64_t Histogram::LeastOf(uint32_t bucket) {
+  if (bucket < 2 * kBucketsPerOctave) return bucket;
+  const uint32_t dropped_bits = bucket / kBucketsPerOctave - 1;
+  const uint64_t leading = kBucketsPerOctave + bucket % kBucketsPerOctave;
+  return leading << dropped_bits;
+}
 
 void Histogram::Add(uint64_t value) {
   ++counts[BucketOf(value)];

@@ -67,7 +67,9 @@ bool World::SpareCore(Strike& strike) {
 void World::EndCalm() {
   lifted_ = false;
   links_.Spare({});
-  if (!std::exchange(core_, {}).empty()) BreakMisled();
+  const bool had_core = !core_.empty();
+  core_.clear();
+  if (had_core) BreakMisled();
   links_.Follow(plan_.network());
   disk_times_ = plan_.disk();
 }

@@ -1,5 +1,8 @@
-// DrillRecord: the world's own record of whether a client or a proxy can tell a restore drill from the successor of its cell
-// [D-100]. It can while its cell has served it lately, and for ever once its cell has served it after it met the drill.
+// DrillRecord: whether a client or a proxy has enough evidence to tell a restore drill from a real restore of its cell [D-100].
+//
+// A drill is a cell that was restored from a backup while the original still runs. A process whose own cell has long been silent
+// rightly takes the drill for the successor, so the world lets a process reach the drill only while CanTell is true. The world
+// keeps this record itself, and does not rely on the code under test.
 #ifndef BRAMAH_SIM_WORLD_DRILL_RECORD_H_
 #define BRAMAH_SIM_WORLD_DRILL_RECORD_H_
 
@@ -8,17 +11,21 @@
 namespace bramah::sim {
 
 struct DrillRecord {
+  // Records that the process's own cell has given it a lease.
   void Served(Time now) {
     if (closing) return;
     served_at = now;
-    beside = beside || met;
+    if (met) served_after_meeting = true;
   }
-  // `patience`: for how long after its service the cell does not count as gone.
-  bool CanTell(Time now, Duration patience) const { return beside || now < served_at + patience; }
+  // Returns true if its own cell has served the process within the last `patience`, or at any time after it met the drill.
+  bool CanTell(Time now, Duration patience) const { return served_after_meeting || now < served_at + patience; }
 
+  // When its own cell last served the process.
   Time served_at = 0;
-  bool met = false;  // The drill has greeted it. A new session of the library starts without that knowledge.
-  bool beside = false;
+  // The drill has greeted the process. A new session of the library starts without that knowledge.
+  bool met = false;
+  // Its own cell has served the process after the drill greeted it, which proves that the drill is no successor.
+  bool served_after_meeting = false;
   // The application is ending its session. The library may drop its client meanwhile, and then does not learn of the leases that
   // the simulated client still gets.
   bool closing = false;

@@ -19,7 +19,7 @@ bool Garbler::ExplainDivergence() {
 }
 
 bool Garbler::Garble(Message& message) {
-  // One digest proves nothing: the replica has to halt only when a majority contradicts it.
+  // A single digest proves nothing: the replica has to halt only when a majority contradicts it.
   if (const auto* state = message.As<v1::StateDigest>(); state != nullptr && state->index() != 0 && due_[v1::Fault::DIGESTS]) {
     state_ = *state;
     state_.set_digest(state_.digest() ^ 1);

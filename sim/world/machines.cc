@@ -16,7 +16,8 @@ void World::Restart(ProcessId replica, Duration down_for) {
 
 void World::Revive(ProcessId replica) {
   Host& host = *hosts_[replica];
-  if (!std::exchange(host.stopped, false)) return;
+  if (!host.stopped) return;
+  host.stopped = false;
   host.down_until = std::max(now_, host.kept_down_until);
   ScheduleBoot(host, host.down_until);
 }
@@ -26,7 +27,10 @@ void World::ReplaceDisk(ProcessId replica, Disk disk, bool lost) {
   host.disk = std::move(disk);
   host.recovered_once = !host.disk.List().empty();
   host.halt.reset();
-  if (lost && !std::exchange(host.disk_faults.disk_lost, true)) Notify(&Observer::DiskLost, replica);
+  if (lost && !host.disk_faults.disk_lost) {
+    host.disk_faults.disk_lost = true;
+    Notify(&Observer::DiskLost, replica);
+  }
 }
 
 void World::SetEndpoint(ProcessId replica, const std::string& endpoint) {

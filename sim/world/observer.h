@@ -99,7 +99,7 @@ class Observer {
   virtual void MessageLeft(Time, ProcessId, const Claim&) {}
 
   // ---- applications
-  // The time of an operation has come. It is skipped unless the client is `running`.
+  // The time of an operation has come. The operation is skipped unless the client is `running`.
   virtual void Due(Time, ProcessId, const v1::Operation&, bool /*running*/) {}
   virtual void Called(Time, ProcessId, const Call&, std::string_view /*path*/) {}
   virtual void Answered(Time, ProcessId, CallId, const v1::Outcome&) {}

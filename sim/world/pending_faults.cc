@@ -12,28 +12,36 @@ bool PendingFaults::Waiting::IsAt(Place other) const {
 
 void PendingFaults::Add(const Strike& strike, Place place, Time until) {
   std::vector<Waiting>& list = waiting_[strike.fault->kind()];
-  // A new HOLD replaces the one that its link has, so it is taken first.
+  // The oldest fault is taken first. The exception is a HOLD, because a new one replaces the one that its link has.
   const auto at = strike.fault->kind() == v1::Fault::HOLD ? list.begin() : list.end();
-  list.insert(at, {strike.number, until, place, strike.from, strike.to});
+  list.insert(at, {.number = strike.number, .until = until, .place = place, .from = strike.from, .to = strike.to});
 }
 
 std::vector<uint32_t> PendingFaults::Take(Time now, v1::Fault::Kind kind, Place place) {
-  const bool only_one =
+  const bool is_used_up =
       kind == v1::Fault::FAIL_SYNC || kind == v1::Fault::FAIL_WRITE || kind == v1::Fault::HOLD || kind == v1::Fault::GARBLE;
   std::vector<uint32_t> taken;
   std::vector<Waiting>& list = waiting_[kind];
-  for (auto waiting = list.begin(); waiting != list.end() && (taken.empty() || !only_one);) {
-    const bool ended = waiting->until < now;
-    const bool acts = !ended && waiting->IsAt(place);
-    if (acts) taken.push_back(waiting->number);
-    waiting = ended || acts ? list.erase(waiting) : waiting + 1;
+  auto waiting = list.begin();
+  while (waiting != list.end()) {
+    if (waiting->until < now) {
+      waiting = list.erase(waiting);  // The fault has ended without any effect.
+    } else if (waiting->IsAt(place)) {
+      taken.push_back(waiting->number);
+      waiting = list.erase(waiting);
+      if (is_used_up) break;
+    } else {
+      ++waiting;
+    }
   }
   return taken;
 }
 
 void PendingFaults::EndAt(ProcessId process) {
-  for (std::vector<Waiting>& list : waiting_)
-    std::erase_if(list, [process](const Waiting& waiting) { return waiting.from.empty() && waiting.place.process == process; });
+  const auto is_of_process = [process](const Waiting& waiting) {
+    return waiting.from.empty() && waiting.place.process == process;
+  };
+  for (std::vector<Waiting>& list : waiting_) std::erase_if(list, is_of_process);
 }
 
 }  // namespace bramah::sim

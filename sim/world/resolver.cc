@@ -1,35 +1,66 @@
 #include "sim/world/resolver.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace bramah::sim {
+namespace {
 
-// A name server that has become quick also answers the question that it still owes.
+// The bounds by which the AddressBook is judged [D-121]. They are not taken from its constants, so that a wrong one shows.
+constexpr Duration kPromptDialWaitMax = 20 * kMillisecond;
+constexpr Duration kNameSuccessionTime = 60 * kSecond;
+
+}  // namespace
+
 Resolver::Route Resolver::Dial(Time now, ConnId conn, const std::string& name, std::vector<std::string> answer, Duration delay) {
-  Lookup& lookup = lookups_[name];
-  if (lookup.ends <= now) book_.Resolved(name, lookup.answer);
-  if (lookup.ends <= now || lookup.ends > now + delay) lookup = {now + delay, std::move(answer)};
-  const Duration patience = book_.Patience(name);
-  const Duration wait = std::min(lookup.ends - now, patience);
-  if (lookup.ends - now <= AddressBook::kPatience) book_.Resolved(name, lookup.answer);
-  const std::vector<std::string> chosen = wait > AddressBook::kPatience ? lookup.answer : book_.Choose(name);
-  Route route{wait, chosen.empty() ? "" : chosen.front()};
-  if (route.address == kDeadAddress && !book_.Fallback(name).empty())
-    route = {wait + AddressBook::kHeadStart, book_.Fallback(name)};
-  dials_[conn] = {name, route.address};
-  missed_ = Knows(name) && (route.address != name || route.wait > 20 * kMillisecond);
-  misses_[name] = missed_ ? misses_[name] + 1 : 0;
+  const Lookup& lookup = Ask(now, name, std::move(answer), delay);
+  Route route = ChooseRoute(now, name, lookup);
+  attempts_[conn] = {.name = name, .address = route.address};
+  missed_ = Knows(name) && (route.address != name || route.wait > kPromptDialWaitMax);
+  int& misses = misses_[name];
+  misses = missed_ ? misses + 1 : 0;
   return route;
 }
 
+const Resolver::Lookup& Resolver::Ask(Time now, const std::string& name, std::vector<std::string> answer, Duration delay) {
+  Lookup& lookup = lookups_[name];
+  const bool has_ended = lookup.ends <= now;
+  // The answer may have arrived after the dial that asked for it.
+  if (has_ended) book_.Resolved(name, lookup.answer);
+  // A name server that has become quick again also answers the query that is still under way.
+  const bool is_overtaken = now + delay < lookup.ends;
+  if (has_ended || is_overtaken) lookup = {.ends = now + delay, .answer = std::move(answer)};
+  return lookup;
+}
+
+Resolver::Route Resolver::ChooseRoute(Time now, const std::string& name, const Lookup& lookup) {
+  const Duration until_answer = lookup.ends - now;
+  const Duration wait = std::min(until_answer, book_.Patience(name));
+  if (until_answer <= AddressBook::kPatience) book_.Resolved(name, lookup.answer);
+  // A dial waits longer than kPatience only if the book has no address, and then it uses the answer.
+  const std::vector<std::string> addresses = wait > AddressBook::kPatience ? lookup.answer : book_.Choose(name);
+  if (addresses.empty()) return {.wait = wait, .address = ""};
+  if (addresses.front() == kDeadAddress) {
+    // A dead address stays silent, so the address that was reached before wins the race after the head start.
+    std::string fallback = book_.Fallback(name);
+    if (!fallback.empty()) return {.wait = wait + AddressBook::kHeadStart, .address = std::move(fallback)};
+  }
+  return {.wait = wait, .address = addresses.front()};
+}
+
 void Resolver::Greeted(Time now, ConnId conn, const v1::Hello& peer) {
-  const auto dial = dials_.extract(conn);
-  if (dial.empty()) return;
-  const auto& [name, address] = dial.mapped();
+  const auto attempt = attempts_.extract(conn);
+  if (attempt.empty()) return;
+  const auto& [name, address] = attempt.mapped();
   book_.Reached(now, name, address, peer);
-  known_.emplace(name, address == name);
-  if (address == name) return void(astray_since_.erase(name));
-  if (now - astray_since_.try_emplace(name, now).first->second >= 60 * kSecond) succeeded_.insert(name);
+  const bool is_right = address == name;
+  first_was_right_.try_emplace(name, is_right);
+  if (is_right) {
+    astray_since_.erase(name);
+    return;
+  }
+  astray_since_.try_emplace(name, now);
+  if (now - astray_since_.at(name) >= kNameSuccessionTime) with_successor_.insert(name);
 }
 
 }  // namespace bramah::sim

@@ -1,13 +1,14 @@
-// Resolver: the look-ups of one running process, in a plan with a RESOLVER fault. It drives the product's AddressBook as
-// net_real::Dialer does, except that a dial ends at the first address that refuses it. The right address of a name is the name
-// itself.
+// Resolver: how one simulated process turns host names into addresses, in a plan with a RESOLVER fault.
+//
+// The class drives the product's AddressBook as net_real::Dialer does, except that a dial ends at the first address that refuses
+// it. It also records where each dial went, so that checkers can judge the AddressBook [D-121]. In the simulator, the right
+// address of a name is the name itself.
 #ifndef BRAMAH_SIM_WORLD_RESOLVER_H_
 #define BRAMAH_SIM_WORLD_RESOLVER_H_
 
 #include <map>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "core/api/address_book.h"
@@ -15,43 +16,57 @@
 
 namespace bramah::sim {
 
-// Nobody answers there.
+// An address at which no process answers.
 inline constexpr char kDeadAddress[] = "dead";
 
 class Resolver {
  public:
+  // Where and when a dial goes.
   struct Route {
-    Duration wait = 0;    // The dial waits so long for the resolver.
-    std::string address;  // It is empty if the dial has none.
+    Duration wait = 0;    // The delay before the address is dialled.
+    std::string address;  // The address to dial. Empty if none is known for the name.
   };
 
-  // The name server gives `answer` after `delay`.
+  // Returns the route of the new connection `conn` to `name`. If the name server is asked now, it gives `answer` after `delay`.
+  // An empty answer means that it does not know the name.
   Route Dial(Time now, ConnId conn, const std::string& name, std::vector<std::string> answer, Duration delay);
+  // Records that `peer` has completed the handshake on `conn`. Ignores a connection that was not passed to Dial.
   void Greeted(Time now, ConnId conn, const v1::Hello& peer);
 
-  // These are the world's own record. A name is known if the first server that it has led to was the right one.
-  bool Knows(const std::string& name) const { return known_.contains(name) && known_.at(name); }
-  // Whether the name has led to another server for a minute, which cannot be told from a replacement [D-121].
-  bool HasSuccessor(const std::string& name) const { return succeeded_.contains(name); }
-  // Whether the latest dial was of a known name, and yet did not go to its address at once.
+  // ---- For checkers. These functions use the simulator's own record, and not the AddressBook.
+  // Returns whether the first server that the name led to was the right one. The process should then remember its address.
+  bool Knows(const std::string& name) const { return first_was_right_.contains(name) && first_was_right_.at(name); }
+  // Returns whether the name has ever led to other servers for a minute, which cannot be told from a replacement [D-121].
+  bool HasSuccessor(const std::string& name) const { return with_successor_.contains(name); }
+  // Returns whether the latest dial was a miss: its name was known, and yet it did not go to the right address at once.
   bool missed() const { return missed_; }
-  // How many dials of the name have done so in a row.
+  // Returns how many of the latest dials of the name were misses in a row.
   int MissesOf(const std::string& name) const { return misses_.contains(name) ? misses_.at(name) : 0; }
 
  private:
+  // A query to the name server.
   struct Lookup {
-    Time ends = 0;
+    Time ends = 0;  // When the answer arrives.
     std::vector<std::string> answer;
   };
+  struct Attempt {
+    std::string name;
+    std::string address;  // The address that was dialled for the name.
+  };
+
+  // Starts a look-up of the name, unless one is under way that ends no later. Returns the look-up on which a dial now depends.
+  const Lookup& Ask(Time now, const std::string& name, std::vector<std::string> answer, Duration delay);
+  // Waits for the look-up as long as the AddressBook allows, and chooses the address.
+  Route ChooseRoute(Time now, const std::string& name, const Lookup& lookup);
 
   AddressBook book_;
-  std::map<std::string, Lookup> lookups_;                        // A name has at most one under way.
-  std::map<ConnId, std::pair<std::string, std::string>> dials_;  // Each has its name and its address.
-  std::map<std::string, bool> known_;
-  std::map<std::string, Time> astray_since_;  // The name has led only to other servers since then.
-  std::set<std::string> succeeded_;
-  std::map<std::string, int> misses_;
-  bool missed_ = false;
+  std::map<std::string, Lookup> lookups_;        // The latest look-up of each name.
+  std::map<ConnId, Attempt> attempts_;           // The dials that no server has greeted.
+  std::map<std::string, bool> first_was_right_;  // For each name that has led to a server: whether the first was the right one.
+  std::map<std::string, Time> astray_since_;     // Since when each name has led only to wrong servers.
+  std::set<std::string> with_successor_;         // See HasSuccessor.
+  std::map<std::string, int> misses_;            // See MissesOf.
+  bool missed_ = false;                          // See missed.
 };
 
 }  // namespace bramah::sim

@@ -24,8 +24,10 @@ std::vector<Triggers::Fired> Triggers::Count(Time now, const std::string& proces
     const v1::Trigger& on = *waiting.on;
     if (waiting.left == 0 || now < on.since_ns()) return;
     const bool any_replica = on.process() == "r*";  // Only PlanOfCell writes this.
-    if (any_replica ? !process.starts_with('r') : !on.process().empty() && on.process() != process) return;
-    if (--waiting.left == 0) fired.push_back({waiting.what, on.after_ns()});
+    const bool matches = any_replica ? process.starts_with('r') : on.process().empty() || on.process() == process;
+    if (!matches) return;
+    --waiting.left;
+    if (waiting.left == 0) fired.push_back({waiting.what, on.after_ns()});
   };
   const auto count_all = [&](const Sign& sign) {
     for (Waiting& waiting : waiting_) {
