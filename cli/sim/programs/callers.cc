@@ -15,6 +15,7 @@
 #include "cli/sim/programs/burst.h"
 #include "cli/sim/programs/holders.h"
 #include "cli/sim/programs/pipeline.h"
+#include "cli/sim/programs/routing_checker.h"
 #include "cli/sim/programs/scene.h"
 #include "sim/plan/plan.h"
 
@@ -405,8 +406,7 @@ class Traveller : public SimulatedProcess {
       if (!session.ok()) return;
       if (writes) (*session)->WriteAsync(path, cell);
       (*session)->ReadAsync(path).Then([this, path, cell](const absl::StatusOr<File>& file) {
-        const bool right = file.ok() ? file->contents == cell : Explain(file.status()).word != "wrong_cell";
-        Expect(world_, "name.right_cell", right, path + " does not reach " + cell);
+        CheckReadReachesCell(world_, path, cell, file);
       });
     });
   }

@@ -2,19 +2,20 @@
 
 #include <algorithm>
 #include <deque>
-#include <optional>
+#include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "bramah/batch.h"
 #include "bramah/recipes.h"
 #include "cli/dns/zone/query.h"
 #include "cli/dns/zone/response.h"
 #include "cli/dns/zone_follower.h"
+#include "cli/sim/programs/dns_checker.h"
 
 namespace bramah::programs {
 namespace {
@@ -24,49 +25,8 @@ using dns::ZoneFollower;
 // Writer N has the file shop/webN, which also names a host two labels below, and the directory poolN with one file at a time.
 // The ACL of the file `secret` changes.
 constexpr char kZone[] = "/ls/local/dns";
-constexpr char kBadLine[] = " ; bad";
 constexpr absl::Duration kStaleFor = ZoneFollower::kStaleForMin;
 constexpr absl::Duration kRecheckAcls = absl::Seconds(3);
-
-std::string AddressesIn(const sim::NodeState& file) {
-  std::set<std::string> addresses;
-  for (const absl::string_view line : absl::StrSplit(file.contents, '\n')) {
-    if (line.substr(0, 4) == "@ A ") addresses.emplace(line.substr(4));
-  }
-  return absl::StrJoin(addresses, " ");
-}
-
-// Returns the answer that a file in `state` gives for its own name, or for a name `below` it.
-std::string AnswerOfFile(const sim::NodeState& state, bool below) {
-  if (state.instance == 0) return "NXDOMAIN";
-  if (state.contents.ends_with(kBadLine)) return "SERVFAIL";
-  return below ? "NODATA" : AddressesIn(state);
-}
-
-// Whether a file has given `answer` at the moment `oldest` or later. With a bad line, it gives the answers of its earlier
-// versions, unless a restore has undone them.
-bool FileGave(const std::vector<sim::NodeState>& states, uint64_t oldest, const std::string& answer, bool below) {
-  uint64_t bad_instance = UINT64_MAX;
-  for (auto state = states.rbegin(); state != states.rend() && (state->to > oldest || state->instance == bad_instance); ++state) {
-    if (state->contents.ends_with(kBadLine)) bad_instance = state->instance;
-    if (answer == AnswerOfFile(*state, below)) return true;
-    if (state->restored && state->from <= oldest) break;
-  }
-  return false;
-}
-
-// Each file of a directory may lag by itself.
-bool DirectoryGave(const sim::NodeHistory& history, const std::string& path, uint64_t oldest, const std::string& answer) {
-  const auto is_negative = [&](const sim::NodeState& state) {
-    return state.to > oldest && !state.has_children && answer == (state.instance == 0 ? "NXDOMAIN" : "NODATA");
-  };
-  if (answer.starts_with('N')) return std::ranges::any_of(history.Of(path), is_negative);
-  const std::vector<std::string> files = history.Below(path);
-  return std::ranges::all_of(std::vector<std::string>(absl::StrSplit(answer, ' ')), [&](const std::string& address) {
-    return std::ranges::any_of(files,
-                               [&](const std::string& file) { return FileGave(history.Of(file), oldest, address, false); });
-  });
-}
 
 class DnsServer : public Program {
  public:
@@ -98,13 +58,12 @@ class DnsServer : public Program {
     if (history().Now("/dns").instance == 0) return "";
     if (!follower_.usable()) return Await("dns.age", false, "it still answers SERVFAIL");
     const sim::NodeState& secret = history().Now("/dns/secret");
-    std::string wrong = FindWrong(history().moment());
+    std::string wrong = checker_.FindWrongAnswer(std::bind_front(&DnsServer::Ask, this), history().moment());
     if (!awaits_acls_ && Ask("secret") != (secret.read_acl == kEveryone ? AddressesIn(secret) : "NXDOMAIN"))
       wrong = "it does not follow an ACL";
     if (!wrong.empty()) return Await("dns.age", false, wrong);
     const std::string members = Ask("members");
-    return Await("dns.member", DirectoryGave(history(), "/dns/members", history().moment(), members),
-                 "members is answered with " + members);
+    return Await("dns.member", checker_.ListsLiveMembers(members), "members is answered with " + members);
   }
 
   struct Tick {
@@ -132,33 +91,14 @@ class DnsServer : public Program {
     Expect(world_, "dns.age", host_.Now() <= proven_at_ + kStaleFor, program_.client() + " serves without a recent probe");
     const absl::Duration oldest = host_.Now() - longest_lease_ - ZoneFollower::kTickEvery - kStaleFor;
     while (ticks_.size() > 1 && ticks_[1].local <= oldest) ticks_.pop_front();
-    const std::string outdated = FindWrong(ticks_.front().moment);
-    const std::string untrue = outdated.empty() ? "" : FindWrong(0);
-    Expect(world_, "dns.was_true", untrue.empty(), untrue + ", which nobody has written");
-    world_.reporter->JudgePeriod("dns.age", ticks_.front().real, world_.now(),
-                                 outdated.empty() ? "" : outdated + ", which was replaced too long ago");
-  }
-
-  // An answer that was not true at `oldest` or later.
-  std::string FindWrong(uint64_t oldest) const {
-    for (const char* const writer : {"0", "1"}) {
-      const std::string web = absl::StrCat("web", writer);
-      const std::string pool = absl::StrCat("pool", writer);
-      for (const std::string& name : {web + ".shop", "rack." + web + ".shop", pool}) {
-        const std::string answer = Ask(name);
-        const bool gave = name == pool ? DirectoryGave(history(), "/dns/" + pool, oldest, answer)
-                                       : FileGave(history().Of("/dns/shop/" + web), oldest, answer, name.starts_with("rack"));
-        if (!gave) return absl::StrCat(program_.client(), " answers ", name, " with ", answer.substr(0, 80));
-      }
-    }
-    return "";
+    checker_.CheckAnswers(std::bind_front(&DnsServer::Ask, this), ticks_.front().moment, ticks_.front().real);
   }
 
   // As a resolver without EDNS does.
   std::string Ask(const std::string& name) const {
     const std::string query = dns::MakeQuery(name + ".demo.test", "A");
     const std::string datagram = Respond(follower_.zone(), follower_.usable(), query, dns::Transport::kUdp);
-    Expect(world_, "dns.size", datagram.size() <= 512, "the response for " + name + " has more than 512 bytes");
+    checker_.CheckSize(name, datagram);
     const dns::ParsedResponse& response = Parsed(datagram).truncated
                                               ? Parsed(Respond(follower_.zone(), follower_.usable(), query, dns::Transport::kTcp))
                                               : Parsed(datagram);
@@ -175,6 +115,7 @@ class DnsServer : public Program {
     return parsed->second;
   }
 
+  const DnsChecker checker_{world_, program_};
   mutable std::map<std::string, dns::ParsedResponse> parsed_;
   absl::Duration proven_at_ = -absl::InfiniteDuration();
   absl::Duration provable_at_ = proven_at_;  // by the next probe

@@ -8,6 +8,7 @@
 #include "bramah/batch.h"
 #include "bramah/explanation.h"
 #include "cli/lock/child_guard.h"
+#include "cli/sim/programs/guard_checker.h"
 #include "sim/plan/plan.h"
 #include "sim/run/checks/holder_checker.h"
 
@@ -41,23 +42,7 @@ class Holder : public Program {
   }
 
   void CheckAlone(sim::CheckerIndex checker, const Lock& lock, const char* path) {
-    const Duration lock_delay = std::exchange(holders_.lock_delay, absl::ToInt64Nanoseconds(lock_delay_));
-    // lock.delay judges the lock-delays of the holders that a backup has.
-    const bool restored = holders_.incarnation != history().incarnation();
-    holders_.incarnation = history().incarnation();
-    const Duration forgotten = restored ? lock_delay : 0;
-    if (forgotten > 0) world_.reporter->NotJudged(checker, "a restore may have lost a grant with its lock-delay");
-    for (const auto& [other, until] : holders_.until) {
-      Expect(world_, checker, until - forgotten <= world_.now(),
-             absl::StrCat(program_.client(), " gets the lock while ", other, " relies on it"));
-    }
-    for (const cell::HolderView& holder : history().NodeAt(path).lock.holders) {
-      Expect(world_, checker, holder.generation.value() != lock.fence() || absl::Nanoseconds(holder.lock_delay) == lock_delay_,
-             program_.client() + " holds the lock with another lock-delay than it asked for");
-    }
-    const uint64_t before = std::exchange(holders_.fence, lock.fence());
-    Expect(world_, checker, lock.fence() > before,
-           absl::StrCat(program_.client(), " gets the fencing token ", lock.fence(), " after ", before));
+    CheckGrant(world_, checker, program_, {.path = path, .fence = lock.fence(), .lock_delay = lock_delay_}, holders_);
   }
 
   const absl::Duration lock_delay_ = absl::Seconds(host_.Random() % 3 * 2);
@@ -299,24 +284,17 @@ class LockCommand : public Holder {
 
   // The command keeps its Lock whatever happens, and relies on each time for which that was certain.
   void WorkUnguarded(Time ends_at) {
-    notice_ = keeper_.status().lease * static_cast<int>(host_.Random() % 8) / 8;
-    warned_ = warning_was_due_ = false;
+    const absl::Duration notice = keeper_.status().lease * static_cast<int>(host_.Random() % 8) / 8;
+    checker_.AwaitWarning(notice);
     lock_->WarnBefore(absl::ZeroDuration(), [] {});  // This second warning shares the session's alarm.
-    lock_->WarnBefore(notice_, [this] {
-      Expect(world_, "library.guard", !warned_ && lock_->certain_for() <= notice_,
-             program_.client() + " is warned of its lock too early, or twice");
-      warned_ = true;
-    });
+    lock_->WarnBefore(notice, [this] { checker_.CheckWarning(); });
     Work(ends_at);
   }
 
   void Work(Time ends_at) {
     if (Now() >= ends_at) return End("its command ends");
     RelyOn(*lock_);
-    // After a pause, the alarm of the warning may come second.
-    const bool overdue = !warned_ && lock_->certain_for() <= notice_;
-    Expect(world_, "library.guard", !warning_was_due_ || !overdue, program_.client() + " is not warned of its lock");
-    warning_was_due_ = overdue;
+    checker_.CheckWarningIsNotOverdue();
     if (lock_->held() || session_->state() != SessionState::kActive) certain_at_ = Now();
     host_.After(absl::Milliseconds(100), [this, ends_at] { Work(ends_at); });
   }
@@ -329,23 +307,42 @@ class LockCommand : public Holder {
     const bool killed = guard_.Look(Now(), {left > 0, Now() + left, late}) == cli::ChildGuard::Action::kKill;
     if (!stopped && guard_.fired() && left > 0) host_.Tell(sim::HolderChecker::kStopsCommand);
     if (killed || Now() >= ends_at) return End(killed ? "kills its command" : "its command ends");
-    Expect(world_, "library.guard", left > (late ? times_.look : 0),
-           program_.client() + " lets its command run beyond its lease");
+    checker_.CheckCommandMayRun(left, late, times_.look);
     RelyFor(left - times_.margin / 2);
     host_.After(absl::Nanoseconds(times_.look), [this, ends_at] { Look(ends_at); });
   }
 
+  GuardChecker checker_{world_, program_, [this] { return lock_->certain_for(); }};
   bool busy_ = false;
   std::optional<Lock> lock_;
   Time certain_at_ = 0;  // The lock had not been revoked by this local time.
-  absl::Duration notice_;
-  bool warned_ = false;
-  bool warning_was_due_ = false;  // Whether the previous call of Work found the warning overdue.
   cli::GuardTimes times_;
   cli::ChildGuard guard_;
 };
 
 }  // namespace
+
+void CheckGrant(const sim::ProgramWorld& world, sim::CheckerIndex checker, const v1::Program& program, const LockGrant& grant,
+                Holders& holders) {
+  const sim::NodeHistory& history = world.cells[program.cell()];
+  const Duration former_delay = std::exchange(holders.lock_delay, absl::ToInt64Nanoseconds(grant.lock_delay));
+  // lock.delay judges the lock-delays of the holders that a backup has.
+  const bool restored = holders.incarnation != history.incarnation();
+  holders.incarnation = history.incarnation();
+  const Duration forgotten = restored ? former_delay : 0;
+  if (forgotten > 0) world.reporter->NotJudged(checker, "a restore may have lost a grant with its lock-delay");
+  for (const auto& [other, until] : holders.until) {
+    Expect(world, checker, until - forgotten <= world.now(),
+           absl::StrCat(program.client(), " gets the lock while ", other, " relies on it"));
+  }
+  for (const cell::HolderView& holder : history.NodeAt(grant.path).lock.holders) {
+    Expect(world, checker, holder.generation.value() != grant.fence || absl::Nanoseconds(holder.lock_delay) == grant.lock_delay,
+           program.client() + " holds the lock with another lock-delay than it asked for");
+  }
+  const uint64_t before = std::exchange(holders.fence, grant.fence);
+  Expect(world, checker, grant.fence > before,
+         absl::StrCat(program.client(), " gets the fencing token ", grant.fence, " after ", before));
+}
 
 void CheckPublication(const sim::ProgramWorld& world, const sim::NodeHistory& history, const std::string& path,
                       const v1::Command& command) {

@@ -20,6 +20,18 @@ struct Holders {
   uint32_t incarnation = 0;           // The cell had this one then.
 };
 
+// A lock that a program has just got.
+struct LockGrant {
+  const char* path;           // The lock's path in the cell.
+  uint64_t fence;             // The fencing token.
+  absl::Duration lock_delay;  // The lock-delay that the program has asked for.
+};
+
+// Judges a grant to `program` under the id `checker`, and records it in `holders`. Nobody may still rely on the lock, the cell
+// has to know the lock-delay, and the token has to grow. After a restore, the former holder's lock-delay is not judged.
+void CheckGrant(const sim::ProgramWorld& world, sim::CheckerIndex checker, const v1::Program& program, const LockGrant& grant,
+                Holders& holders);
+
 // library.leader: if `command` has published a leader's address at `path`, it has come through the handle that holds the lock.
 void CheckPublication(const sim::ProgramWorld& world, const sim::NodeHistory& history, const std::string& path,
                       const v1::Command& command);

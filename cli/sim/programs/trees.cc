@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <map>
 #include <optional>
 
 #include "absl/strings/str_cat.h"
 #include "bramah/recipes.h"
 #include "bramah/tree_cache.h"
+#include "cli/sim/programs/tree_checker.h"
 #include "core/api/path.h"
 
 namespace bramah::programs {
@@ -126,8 +128,7 @@ class TreeReader : public TreeProgram {
     flux_.emplace(keeper_, absl::StrCat("/ls/local", kFlux));
     flux_->AwaitLoadedAsync().Via(nullptr).Then([this, began = history().moment(), load = ++loads_](const absl::Status& loaded) {
       if (!loaded.ok() || load != loads_) return;
-      const std::string wrong = FindDifference(*flux_, kFlux, began);
-      Expect(world_, "library.tree", wrong.empty(), program_.client() + " has loaded a tree, but " + wrong);
+      checker_.CheckLoad(std::bind_front(&TreeCache::Find, &*flux_), kFlux, began);
     });
     if (session_ == nullptr || host_.Random() % 2 == 0) return Flurry(4);
     Soon([this] { RemoveTreeAsync(*session_, "/ls/local/flux/d"); });
@@ -147,16 +148,8 @@ class TreeReader : public TreeProgram {
     return Await("library.converges", wrong.empty(), wrong);
   }
 
-  // Leaves out the nodes that have changed after the moment `until`.
-  std::string FindDifference(const TreeCache& tree, const std::string& top, uint64_t until = UINT64_MAX) const {
-    for (const std::string& path : history().Below(top)) {
-      const sim::NodeState& now = history().Now(path);
-      if (now.from > until) continue;
-      const std::optional<TreeCache::Node> node = tree.Find(path.substr(top.size() + 1));
-      const bool shows = now.instance != 0 && IsPublic(history(), now.directory ? std::string(ParentPath(path)) : path);
-      if (node.has_value() ? !shows || !Matches(now, *node) : shows) return "its TreeCache differs from the cell at " + path;
-    }
-    return "";
+  std::string FindDifference(const TreeCache& tree, const std::string& top) const {
+    return checker_.FindDifference(std::bind_front(&TreeCache::Find, &tree), top);
   }
 
   Subscription Follow(const std::string& name) {
@@ -164,25 +157,11 @@ class TreeReader : public TreeProgram {
                           [this, name](const absl::StatusOr<File>& file) { followed_[name] = file.ok() ? file->contents : ""; });
   }
 
-  static bool Matches(const sim::NodeState& state, const TreeCache::Node& node) {
-    return state.instance == node.instance && state.generation == node.generation && state.contents == node.contents &&
-           state.directory == node.directory;
-  }
-
-  void OnChange(const std::string& path, const TreeCache::Node& node) {
-    uint64_t& shown = shown_[path];
-    const auto& states = history().Of(path);
-    const auto state = std::ranges::find_if(states, [&](const auto& each) { return each.to > shown && Matches(each, node); });
-    Expect(world_, "library.tree", state != states.end(),
-           "a TreeCache shows '" + node.contents + "' at " + path + ", which is not a later state");
-    if (state != states.end()) shown = state->from;
-  }
-
-  std::map<std::string, uint64_t> shown_;  // by path: a moment of its latest state in the cache
+  TreeChecker checker_{world_, program_};
   std::map<std::string, std::string> told_;
   TreeCache tree_{keeper_, absl::StrCat("/ls/local", kTop), [this](const std::string& name, const auto& node) {
                     if (node.has_value()) {
-                      OnChange(PathBelow(kTop, name), *node);
+                      checker_.CheckChange(PathBelow(kTop, name), *node);
                       told_[name] = node->contents;
                     } else {
                       told_.erase(name);
