@@ -1,66 +1,15 @@
 #include "cli/sim/programs/copy_checker.h"
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "cli/mirror/status_file.h"
-#include "core/api/cache.h"
+#include "cli/sim/programs/testing/bare_cell.h"
 #include "gtest/gtest.h"
 
 namespace bramah::programs {
 namespace {
-
-// A cell without replicas, to which a test applies commands.
-class CellOfCopyTest {
- public:
-  CellOfCopyTest() {
-    v1::Command allow_paths;
-    allow_paths.set_kind(v1::SET_FEATURES);
-    allow_paths.set_features(v1::FEATURE_PATHS);
-    Apply(allow_paths);
-  }
-
-  // Returns a command of the only session of `principal`, which is created if needed.
-  v1::Command CommandOf(const std::string& principal, v1::CommandKind kind, const std::string& path = "") {
-    if (!sessions_.contains(principal)) {
-      v1::Command create;
-      create.set_kind(v1::CREATE_SESSION);
-      create.set_nonce_low(sessions_.size() + 1);
-      create.set_principal(principal);
-      sessions_[principal] = Apply(create).session();
-    }
-    v1::Command command;
-    command.set_kind(kind);
-    command.set_session(sessions_[principal]);
-    command.set_seq(index_ + 1);
-    command.set_first_outstanding(1);
-    command.set_path(path);
-    return command;
-  }
-
-  // The command has to succeed.
-  v1::Outcome Apply(v1::Command command) {
-    Touches touches;
-    cell_.TouchedBy(command, /*time=*/0, touches);
-    SetCovers(touches, command);
-    cell::Applied applied;
-    ++index_;
-    cell_.Apply(LogIndex(index_), /*time=*/0, command, applied, probes_);
-    EXPECT_EQ(applied.outcome.code(), v1::OK) << command.ShortDebugString();
-    return applied.outcome;
-  }
-
-  const cell::Cell& cell() const { return cell_; }
-
- private:
-  const cell::Limits limits_ = {};
-  cell::Cell cell_{&limits_, /*incarnation=*/1};
-  Probes probes_;
-  uint64_t index_ = 0;
-  std::map<std::string, uint64_t> sessions_;
-};
 
 // At first, the source has /top/f with the contents "1". The mirror c1 holds the lock of its status file, and has an empty copy.
 class CopyCheckerTest : public testing::Test {
@@ -156,7 +105,7 @@ class CopyCheckerTest : public testing::Test {
   sim::Reporter reporter_;
   sim::ProgramWorld world_{plan_, &reporter_, [] { return Time{0}; }, std::vector<sim::NodeHistory>(2)};
   CopyChecker checker_{world_, mirror_};
-  CellOfCopyTest cells_[2];
+  BareCell cells_[2];
   uint64_t latest_handle_ = 0;
   // The handles that guard each change: first that of the lock, then that of the copy's top.
   std::vector<uint64_t> guards_;
@@ -172,6 +121,7 @@ TEST_F(CopyCheckerTest, AcceptsACopyThatLagsAndSkipsStates) {
   EXPECT_EQ(Reported(), "");
 }
 
+// A mirror reports mirror.converges if a difference remains when it has nothing more to wait for.
 TEST_F(CopyCheckerTest, FindsWhereTheCopyDiffers) {
   EXPECT_EQ(checker_.FindDifference(), "/top/f");
   WriteCopy("1");
@@ -238,6 +188,7 @@ TEST_F(CopyCheckerTest, ReportsAPublicTopOfACopyThatWasRestricted) {
   EXPECT_EQ(Reported(), "mirror.claim: c1 lets everyone read a restricted copy");
 }
 
+// A mirror reports mirror.converges for each refusal that has no explanation.
 TEST_F(CopyCheckerTest, OnlyAUsersChangeExplainsARefusalOfTheTarget) {
   EXPECT_FALSE(checker_.Explains("foreign_target"));
   Write(kTarget, kUser, "/mirrors/copy/f", "mine");

@@ -11,12 +11,15 @@ namespace {
 
 class MaintenanceTest : public testing::Test {
  protected:
-  // Whether the event is a violation.
+  // Whether the event is a violation, which has to be one of liveness.maintenance.
   bool Trips(Time at, CoreEvent::Kind kind, uint64_t term) {
     CoreEvent event;
     event.kind = kind;
     event.term = Term(term);
-    return maintenance_.Happened(at, {event}).has_value();
+    const std::optional<Obstacle> obstacle = maintenance_.Happened(at, {event});
+    if (!obstacle.has_value()) return false;
+    EXPECT_EQ(obstacle->checker, "liveness.maintenance");
+    return true;
   }
 
   const v1::Plan plan_;
