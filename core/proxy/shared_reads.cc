@@ -37,7 +37,7 @@ void SharedReads::Invalidate(const v1::SessionItem& item) {
 
 bool SharedReads::Wait(Time now, const std::string& principal, ConnId client, const v1::Request& request) {
   const Asker asker(client, request.id());
-  const bool full = waiting_ + relayed_.size() >= kSharedReadsMax || request.ByteSizeLong() > kSharedRequestBytesMax;
+  const bool full = waiting_ + askers_.size() >= kSharedReadsMax || request.ByteSizeLong() > kSharedRequestBytesMax;
   if (full || askers_.contains(asker)) return false;
   const v1::Command& command = request.command();
   const auto [at, first] = relayed_.try_emplace({principal, command.path(), command.kind(), command.with_stat()});
@@ -47,7 +47,7 @@ bool SharedReads::Wait(Time now, const std::string& principal, ConnId client, co
     if (relayed.waiters.emplace(asker, request).second) ++waiting_;
     return true;
   }
-  askers_.erase(std::exchange(relayed.asker, asker));
+  relayed.askers.push_back(asker);
   askers_.emplace(asker, at->first);
   waiting_ -= relayed.waiters.erase(asker);
   relayed.at = now;
@@ -55,21 +55,23 @@ bool SharedReads::Wait(Time now, const std::string& principal, ConnId client, co
 }
 
 SharedReads::Waiters SharedReads::Answered(const Asker& asker) {
-  const auto asked = askers_.extract(asker);
-  if (asked.empty()) return {};
-  Waiters waiters = std::move(relayed_.extract(asked.mapped()).mapped().waiters);
-  BRAMAH_CHECK(waiting_ >= waiters.size());
-  waiting_ -= waiters.size();
-  return waiters;
+  const auto asked = askers_.find(asker);
+  if (asked == askers_.end()) return {};
+  Relayed relayed = std::move(relayed_.extract(asked->second).mapped());
+  for (const Asker& each : relayed.askers) askers_.erase(each);
+  BRAMAH_CHECK(waiting_ >= relayed.waiters.size());
+  waiting_ -= relayed.waiters.size();
+  return std::move(relayed.waiters);
 }
 
 SharedReads::Waiters SharedReads::Abandoned(ConnId client) {
   Waiters waiters;
-  for (auto at = askers_.lower_bound({client, 0}); at != askers_.end() && at->first.first == client;) {
-    const Asker asker = (at++)->first;
+  for (;;) {
+    const auto next = askers_.lower_bound({client, 0});
+    if (next == askers_.end() || next->first.first != client) return waiters;
+    const Asker asker = next->first;  // Answered erases the entry, and perhaps those after it.
     waiters.merge(Answered(asker));
   }
-  return waiters;
 }
 
 void SharedReads::Flush() {

@@ -9,6 +9,7 @@
 #include <string>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 #include "core/base/ids.h"
 #include "core/base/time.h"
@@ -36,8 +37,8 @@ class SharedReads {
 
   // True: the request waits for an equal one. False: the caller relays it, and later ones may wait for it.
   bool Wait(Time now, const std::string& principal, ConnId client, const v1::Request& request);
-  // Those that waited for a request which has been answered. They must not be given that answer unless Find has it: it may be
-  // older than they are.
+  // Returns the reads that waited for the question of a request which has been answered. They must not be given that answer
+  // unless Find has it: it may be older than they are.
   Waiters Answered(const Asker& asker);
   // The same for all requests of a client that is gone.
   Waiters Abandoned(ConnId client);
@@ -52,8 +53,10 @@ class SharedReads {
  private:
   using Question = std::tuple<std::string, std::string, v1::CommandKind, bool>;  // principal, path, kind, with_stat
   struct Relayed {
-    Asker asker;
-    Time at = 0;
+    // The requests that were relayed for the question. A slow one stays here when the next is relayed: if only the latest could
+    // end the wait, a master that is always slow would never end it.
+    std::vector<Asker> askers;
+    Time at = 0;  // When the latest of them was relayed.
     Waiters waiters;
   };
 
