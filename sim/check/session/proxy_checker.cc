@@ -40,7 +40,7 @@ Duration ProxyChecker::FollowQueue(Time at, uint32_t number, Time now, const Inp
   if (const auto* const down = std::get_if<ConnDown>(&input)) queue.unopened.erase(down->conn);
   if (const auto* const deliver = std::get_if<Deliver>(&input)) {
     const auto* const relay = deliver->message.As<v1::Relay>();
-    if (relay != nullptr && relay->renewal().epoch() != 0) queue.caught_up = true;
+    if (relay != nullptr && relay->has_renewal()) queue.renewing = false;
     // Nobody waits for the response to a KeepAlive that a later one has overtaken.
     const auto* const alive = deliver->message.As<v1::KeepAlive>();
     if (alive != nullptr && alive->nonce() >= queue.nonces[deliver->conn]) {
@@ -51,8 +51,9 @@ Duration ProxyChecker::FollowQueue(Time at, uint32_t number, Time now, const Inp
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op == Effects::Op::kArm && effects.timer(ref).timer == TimerId::kProxy) queue.timer_at = effects.timer(ref).at;
     if (ref.op == Effects::Op::kClose) queue.unopened.erase(effects.close(ref).conn);
+    if (ref.op == Effects::Op::kEvent && effects.event(ref).kind == CoreEvent::kProxyServing) queue.has_master = true;
     if (ref.op == Effects::Op::kEvent && effects.event(ref).kind == CoreEvent::kProxyLostMaster) {
-      queue.caught_up = false;
+      queue.has_master = false;
       queue.opened.clear();
     }
     if (ref.op != Effects::Op::kSend) continue;
@@ -62,7 +63,7 @@ Duration ProxyChecker::FollowQueue(Time at, uint32_t number, Time now, const Inp
     queue.opened.emplace(relay->channel());
     queue.unopened.erase(ConnId(relay->channel()));
   }
-  if (queue.caught_up) queue.caught_up_at = now;
+  if (queue.has_master && !queue.renewing) queue.caught_up_at = now;
   return late;
 }
 
@@ -72,7 +73,7 @@ void ProxyChecker::CheckReport(Time at, uint32_t number, Time now, Duration wait
   const Duration most = std::exchange(queue.longest, 0);
   Duration least = 0;
   for (const auto& [conn, since] : queue.unopened) least = std::max(least, now - since);
-  queue.caught_up = false;
+  queue.renewing = true;
   reporter_->Judged("proxy.dead_client_ends");
   if (waited >= least && waited <= most) return;
   reporter_->Report(waited < least ? "cause.session" : "proxy.dead_client_ends", at,

@@ -57,7 +57,8 @@ class ProxyChecker {
     Time caught_up_at = 0;   // When the proxy last had a master and no renewal under way, so that its window had room.
     Time timer_at = kNever;
     Duration longest = 0;    // No KeepAlive has waited for longer since its latest renewal.
-    bool caught_up = false;
+    bool has_master = false;  // A master that the proxy refuses, such as that of another cell, does not count.
+    bool renewing = false;
     std::set<ConnId> opened = {};         // The channels of these clients exist on its present connection.
     std::map<ConnId, uint64_t> nonces = {};  // Each connection has brought this highest one.
     std::map<ConnId, Time> unopened = {};  // When each client without such a channel first sent a KeepAlive.

@@ -73,6 +73,27 @@ TEST_F(ProxyCheckerTest, AProxyReportsNeitherLessNorMoreThanItsClientsHaveWaited
   EXPECT_EQ(reporter_.first().value().checker, "proxy.dead_client_ends");
 }
 
+TEST_F(ProxyCheckerTest, OnlyAMasterThatTheProxyAcceptsEndsTheWait) {
+  v1::Relay response;
+  response.mutable_renewal()->set_epoch(1);
+  const Deliver arrival{ConnId(1), {MessageKind::kRelay, &response}};
+  Effects refuses;
+  refuses.Close(ConnId(1), CloseReason::kForeign);
+  Effects accepts;
+  accepts.Event(CoreEvent::kProxyServing);
+
+  Renew(0);
+  checker_.AfterStep(10, 1, {}, 10, arrival, refuses);
+  Renew(20, 20);
+  Renew(30, 30);
+  ASSERT_FALSE(reporter_.failed());
+  checker_.AfterStep(40, 1, {}, 40, arrival, accepts);
+  Renew(50, 40);
+  ASSERT_FALSE(reporter_.failed());
+  Renew(60, 21);
+  EXPECT_EQ(reporter_.first().value().checker, "proxy.dead_client_ends");
+}
+
 TEST_F(ProxyCheckerTest, ASilentClientStaysParkedForTwoLeasesAtMost) {
   Park(10);
   Renew(20);
