@@ -125,10 +125,11 @@ void ClientSessionChecker::CheckQueuedKeepAlives(const ProcessStep& step) {
   }
   step.ForEachSent<v1::KeepAlive>([&](ConnId conn, const v1::KeepAlive& keep_alive) {
     if (conn != conn_) return;
-    if (keep_alive.holds()) queued_until_ = 0;
+    // A notice is about the KeepAlive that was sent before it, even if the response has overtaken the notice.
     const bool is_repeated = keep_alive.nonce() == queueable_nonce_;
+    if (!is_repeated || keep_alive.holds()) queued_until_ = 0;
     queueable_nonce_ = keep_alive.holds() ? 0 : keep_alive.nonce();
-    if (is_repeated && step.local < queued_until_) {
+    if (step.local < queued_until_) {
       step.Report("cause.timeout", "repeats a KeepAlive that waits in its proxy's queue");
     }
   });

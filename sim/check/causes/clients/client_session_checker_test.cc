@@ -191,6 +191,12 @@ TEST_F(ClientSessionCheckerTest, AQueuedKeepAliveIsNotRepeatedSoonerThanTheProxy
   EXPECT_EQ(SendKeepAlive(5 * kSecond, 2), "");
 }
 
+TEST_F(ClientSessionCheckerTest, ANoticeDoesNotHoldBackTheNextKeepAlive) {
+  EXPECT_EQ(QueueKeepAlive(/*probe_at=*/5 * kSecond), "");
+  EXPECT_EQ(SendKeepAlive(2 * kSecond, 3), "");
+  EXPECT_EQ(SendKeepAlive(3 * kSecond, 3), "");
+}
+
 TEST_F(ClientSessionCheckerTest, AClientDoesNotRelyOnTheQueueBeyondItsLease) {
   EXPECT_EQ(QueueKeepAlive(/*probe_at=*/13 * kSecond), "cause.timeout");
 }
