@@ -6,6 +6,7 @@
 
 #include "core/base/time_text.h"
 #include "sim/base/command_facts.h"
+#include "sim/base/stream.h"
 #include "sim/check/causes/client_requests.h"
 
 namespace bramah::sim {
@@ -22,6 +23,7 @@ void MasterServiceChecker::AfterStep(const ProcessStep& step) {
   const replica::ServerView& view = *step.server;
   timer_overdue_ = step.local > timer_due_;
   FollowRequests(step);
+  FollowHandshakes(step);
   FollowTimer(step);
   if (view.phase == replica::Phase::kNone) {
     removals_.clear();
@@ -58,9 +60,22 @@ void MasterServiceChecker::FollowRequests(const ProcessStep& step) {
   const auto* const request = step.Received<v1::Request>();
   if (request != nullptr && settings_->request_rate != 0) first_epochs_.try_emplace(KeyOf(step, *request), request->epoch());
   if (const auto* const keep_alive = step.Received<v1::KeepAlive>()) {
-    uint64_t& newest = newest_nonces_[keep_alive->session()];
-    newest = std::max(newest, keep_alive->nonce());
+    Awaited& awaited = awaited_[keep_alive->session()];
+    awaited.nonce = std::max(awaited.nonce, keep_alive->nonce());
   }
+}
+
+void MasterServiceChecker::FollowHandshakes(const ProcessStep& step) {
+  const v1::Hello* hello = nullptr;
+  if (const auto* const up = std::get_if<ConnUp>(&step.input)) hello = up->peer;
+  if (const auto* const relay = step.Received<v1::Relay>(); relay != nullptr && relay->has_open()) hello = &relay->open();
+  if (hello == nullptr || hello->session() == 0) return;
+  Awaited& awaited = awaited_[hello->session()];
+  if (hello->connection_number() <= awaited.connection_number) return;
+  awaited.connection_number = hello->connection_number();
+  awaited.conn = ConnOf(step.input);
+  const auto held = held_keep_alives_.find(hello->session());
+  if (held != held_keep_alives_.end()) held->second.repeated_at = kNever;
 }
 
 void MasterServiceChecker::FollowTimer(const ProcessStep& step) {
@@ -132,17 +147,16 @@ void MasterServiceChecker::CheckRepeatedKeepAlives(const ProcessStep& step) {
 }
 
 void MasterServiceChecker::NoteHeldKeepAlive(const ProcessStep& step, const v1::KeepAlive& keep_alive) {
-  const ConnId conn = step.received.conn;
+  const Awaited& awaited = awaited_.at(keep_alive.session());
+  const bool on_latest_connection = awaited.connection_number == 0 || step.received.conn == awaited.conn;
+  if (keep_alive.nonce() < awaited.nonce || !on_latest_connection) {
+    return step.NotJudged("cause.session", "the client has since sent a later KeepAlive or dialled again");
+  }
   HeldKeepAlive& held = held_keep_alives_[keep_alive.session()];
-  if (keep_alive.nonce() < newest_nonces_.at(keep_alive.session())) {
-    step.NotJudged("cause.session", "a later KeepAlive of the session has overtaken this one");
-  } else if (keep_alive.nonce() > held.nonce) {
-    held = {.conn = conn, .nonce = keep_alive.nonce()};
-  } else if (keep_alive.nonce() == held.nonce && conn == held.conn) {
+  if (keep_alive.nonce() > held.nonce) {
+    held = {.nonce = keep_alive.nonce()};
+  } else {
     held.repeated_at = std::min(held.repeated_at, step.local);
-  } else if (keep_alive.nonce() == held.nonce && conn > held.conn) {
-    held.conn = conn;
-    held.repeated_at = step.local;
   }
 }
 

@@ -6,9 +6,9 @@
 //     Broken by: the master of epoch 7 answers a KeepAlive of epoch 7 with NOT_MASTER.
 //     Not judged if a rate limit may have delayed a copy of the request that named another epoch.
 //   cause.session
-//     A master answers a repeated KeepAlive within four election timeouts.
+//     A client that repeats a KeepAlive gets the response within four election timeouts, if it still waits for it.
 //     Broken by: a client repeats the KeepAlive that the master holds, and the master goes on holding it.
-//     Not judged if a later KeepAlive has overtaken it, or if its connection or its session has ended.
+//     Not judged if the client has since sent a later KeepAlive or dialled again, or if its connection or its session has ended.
 //   cause.feature/cache_lease
 //     A master grants a cache lease to a settled session.
 //     Broken by: the master holds a session's KeepAlive, and answers its Ping without a cache lease.
@@ -62,11 +62,17 @@ class MasterServiceChecker {
     bool settled = false;  // The master holds the session's next KeepAlive, so it has no invalidation for the session.
   };
 
+  // A client waits only for the response to its latest KeepAlive, and only on its latest connection.
+  struct Awaited {
+    uint64_t nonce = 0;
+    uint64_t connection_number = 0;  // The client's own count of its dials. 0 if no handshake has named the session.
+    ConnId conn;                     // The connection that brought that handshake, directly or from a proxy.
+  };
+
   // A KeepAlive that the master holds.
   struct HeldKeepAlive {
-    ConnId conn;  // The newest connection on which the KeepAlive has come.
     uint64_t nonce = 0;
-    Time repeated_at = kNever;  // When the client first repeated the KeepAlive on that connection. kNever if it has not.
+    Time repeated_at = kNever;  // When the client first repeated the KeepAlive on its latest connection. kNever if it has not.
   };
 
   // Identifies a request, of which several copies may arrive.
@@ -89,6 +95,7 @@ class MasterServiceChecker {
 
   // These functions update the fields.
   void FollowRequests(const ProcessStep& step);
+  void FollowHandshakes(const ProcessStep& step);
   void FollowTimer(const ProcessStep& step);
   void FollowRemovals(const ProcessStep& step);
   // Records the step's request if it may remove a node. Returns whether an earlier copy of it is still unanswered.
@@ -124,7 +131,7 @@ class MasterServiceChecker {
   Time removing_at_ = INT64_MIN;                        // The time of the latest step that began with such a command.
   std::map<uint64_t, LastRenewal> renewals_;            // By session. A session without an element may owe an acknowledgement.
   std::map<uint64_t, HeldKeepAlive> held_keep_alives_;  // By session, for the clients that use no proxy.
-  std::map<uint64_t, uint64_t> newest_nonces_;          // By session, the nonce of the only KeepAlive that its client waits for.
+  std::map<uint64_t, Awaited> awaited_;                 // By session.
 };
 
 }  // namespace bramah::sim
