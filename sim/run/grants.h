@@ -11,7 +11,7 @@ namespace bramah::sim {
 
 class Grants {
  public:
-  // Both outlive it.
+  // Both arguments outlive this object.
   Grants(const v1::Plan& plan, Reporter* reporter);
 
   void ClockChanged(Time at, ProcessId process, const LocalClock& clock);

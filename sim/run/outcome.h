@@ -15,7 +15,7 @@ namespace bramah::sim {
 
 class Outcome : public Availability {
  public:
-  // Both outlive it.
+  // Both arguments outlive this object.
   Outcome(const v1::Plan& plan, const RunOptions& options) : plan_(plan), options_(options) {}
   void Booted(Time at, ProcessId process) override;
   void Struck(Time at, const Strike& strike) override;

@@ -14,7 +14,7 @@ namespace bramah::sim {
 
 class ProgramRunner {
  public:
-  // `plan` and `reporter` outlive it. REQUIRES: options.programs is set.
+  // `plan` and `reporter` outlive this object. REQUIRES: options.programs is set.
   ProgramRunner(const v1::Plan& plan, const RunOptions& options, Reporter* reporter, std::function<Time()> now);
 
   // For the world of `cell`, which has `plan`. A client without a program carries out its operations.

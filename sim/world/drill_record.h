@@ -20,11 +20,11 @@ struct DrillRecord {
   // Returns true if its own cell has served the process within the last `patience`, or at any time after it met the drill.
   bool CanTell(Time now, Duration patience) const { return served_after_meeting || now < served_at + patience; }
 
-  // When its own cell last served the process.
+  // When the process was last served by its own cell.
   Time served_at = 0;
   // The drill has greeted the process. A new session of the library starts without that knowledge.
   bool met = false;
-  // Its own cell has served the process after the drill greeted it, which proves that the drill is no successor.
+  // The process's own cell has served it after the drill greeted it, which proves that the drill is no successor.
   bool served_after_meeting = false;
   // The application is ending its session. The library may drop its client meanwhile, and then does not learn of the leases that
   // the simulated client still gets.

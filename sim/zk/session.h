@@ -58,7 +58,7 @@ class ZkSession {
     ~Listener() = default;
   };
 
-  // Both outlive the session.
+  // Both arguments outlive the session.
   ZkSession(const ZkClientConfig* config, Listener* listener) : config_(*config), listener_(*listener) {}
 
   // The request is sent as soon as there is a connection, and is lost with that connection.

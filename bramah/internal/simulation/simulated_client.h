@@ -20,7 +20,7 @@ class SimulatedApplication;
 
 class SimulatedClient : public sim::Application {
  public:
-  // `process` outlives it. `name`: of the cell; empty: any name is right.
+  // `process` outlives this object. `name`: of the cell; empty: any name is right.
   SimulatedClient(SimulatedApplication* process, std::string name, std::vector<const v1::Operation*> operations = {})
       : Application(std::move(operations)), owner_(process), name_(std::move(name)) {}
   SimulatedClient(const SimulatedClient&) = delete;

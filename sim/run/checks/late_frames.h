@@ -13,7 +13,7 @@ namespace bramah::sim {
 
 class LateFrames : public Observer {
  public:
-  // `grants` outlives it.
+  // `grants` outlives this object.
   LateFrames(int64_t rho_ppm, Grants* grants) : rho_ppm_(rho_ppm), grants_(grants) {}
 
   // Client M of "cM", whose session has this timeout, has read a frame from the segment that was delivered last.

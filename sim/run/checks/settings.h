@@ -29,10 +29,10 @@ struct OperatorSettings {
   uint32_t operators = 0;    // The clients c1 to cN are the cell's operators.
   bool vote_promise = true;  // A voter that has heard a leader refuses its vote for an election timeout.
   bool maintenance = false;  // An operator repairs the members when faults have ended.
-  bool bandwidth_limit =
-      false;                   // Links have a bandwidth limit, so messages are neither lost nor overtaken when faults have ended.
-  Duration founding_wait = 0;  // How long an empty replica listens before it founds a cell.
-  Duration opening_wait = 0;   // How long a restored cell stays closed [D-80].
+  // Links have a bandwidth limit, so messages are neither lost nor overtaken when faults have ended.
+  bool bandwidth_limit = false;
+  Duration founding_wait = 0;           // How long an empty replica listens before it founds a cell.
+  Duration opening_wait = 0;            // How long a restored cell stays closed [D-80].
   Duration zookeeper_opening_wait = 0;  // How long a restored cell stays closed to ZooKeeper clients.
   // How long a member has to be silent before a watcher replaces it. Absent if no watcher replaces dead members.
   std::optional<Duration> dead_for;

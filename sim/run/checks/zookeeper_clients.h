@@ -19,7 +19,7 @@ namespace bramah::sim {
 
 class ZooKeeperClients {
  public:
-  // The arguments outlive it. `observed` says whether somebody wants to hear what the clients do.
+  // The arguments outlive this object. `observed` says whether somebody wants to hear what the clients do.
   ZooKeeperClients(const v1::Plan& plan, World& world, Reporter* reporter, Grants* grants, bool observed);
 
   // Returns the settings of client M of "cM", or null if the plan has no ZooKeeper operation for it.

@@ -22,7 +22,7 @@ namespace bramah::sim {
 
 class CallChecker {
  public:
-  // All three outlive it.
+  // All arguments outlive this object.
   CallChecker(const World& world, const Health& health, Reporter* reporter)
       : world_(world), health_(health), reporter_(reporter), clients_(world.plan().clients()) {}
 

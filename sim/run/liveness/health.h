@@ -18,7 +18,7 @@ namespace bramah::sim {
 
 class Health {
  public:
-  // `world` outlives it.
+  // `world` outlives this object.
   explicit Health(const World& world);
 
   // Call it regularly, and with `faults_changed` right after each fault has begun or ended.

@@ -22,7 +22,7 @@ inline constexpr std::string_view kMaintenance = "liveness.maintenance";
 
 class Maintenance {
  public:
-  // Both outlive it.
+  // Both arguments outlive this object.
   Maintenance(const v1::Plan& plan, World& world) : plan_(plan), world_(world) {}
 
   // The next command; none: there is no more. May restart a replica that is to join. REQUIRES: FindObstacle finds none.

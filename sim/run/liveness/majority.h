@@ -15,7 +15,7 @@ namespace bramah::sim {
 
 class MajorityChecker {
  public:
-  // Both outlive it.
+  // Both arguments outlive this object.
   MajorityChecker(const World& world, const Health& health);
 
   void Campaigned(ProcessId replica, Term term);

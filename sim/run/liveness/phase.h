@@ -30,7 +30,7 @@ class LivenessPhase : public Observer {
   // Lets things happen up to a time; false as soon as there is a violation.
   using Advance = std::function<bool(Time until)>;
 
-  // All outlive it.
+  // All arguments outlive this object.
   LivenessPhase(World& world, Operator& machines, Grants& grants, Reporter* reporter, Advance advance)
       : plan_(world.plan()),
         world_(world),
