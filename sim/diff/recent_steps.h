@@ -34,7 +34,8 @@ struct StepCause {
   TracedStep step;
   // The position in `step.effects` of the effect that became the input of the later step.
   size_t effect = 0;
-  // False if earlier steps have sent an equal message. A trace does not say which of them arrived.
+  // False if an earlier step has sent an equal message whose sender and receiver fit as well. A trace does not say which of the
+  // two arrived.
   bool certain = false;
 };
 

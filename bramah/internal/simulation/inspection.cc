@@ -112,6 +112,7 @@ class Inspector : public sim::Observer {
     captured_ = true;
     at_ = at;
     std::vector<sim::ProcessId> processes;
+    // Strangers are the replicas s1, s2 and so on of a foreign cell.
     for (sim::ProcessId id = 0; id < world_->processes_with_strangers(); ++id) {
       if (IsSelected(id)) processes.push_back(id);
     }
@@ -223,7 +224,7 @@ void AddInspectFlags(CLI::App& verb, InspectArgs& args, const std::vector<CLI::O
 }
 
 int Inspect(const Context& context, const SimArgs& sim, const InspectArgs& args, const v1::Plan& plan, sim::RunOptions options) {
-  constexpr uint64_t kShowEvery = 1 << 14;  // The progress line is updated after so many steps of the world.
+  constexpr uint64_t kShowEvery = 1 << 14;  // The progress line is updated after so many events of the world.
   if (auto failure = CheckProcesses(args.state, plan)) return Report(context, *failure);
   if (args.step != 0 && args.step < args.break_step) {
     return Report(context, UsageFailure("--until ends the run before the step of --break", "name a later step, or leave it out"));

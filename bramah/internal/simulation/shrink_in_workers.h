@@ -9,9 +9,11 @@
 
 namespace bramah::cli {
 
-// Shrinks the first failure of `plan`, and shows progress on standard error. Returns nothing if the plan does not fail. A run
-// hangs if one step takes `hang_after` of real time. What the runs print is discarded. A process with several threads cannot
-// fork safely, so it does the runs itself.
+// Shrinks the first failure of `plan`, and shows progress on standard error. Returns nothing if the plan does not fail. What the
+// runs print is discarded. A process with several threads cannot fork safely, so it does the runs itself.
+//
+// A run hangs if one event of the world takes `hang_after` of wall-clock time. If `plan` hangs, its candidates get a shorter
+// limit, and only the result is confirmed with `hang_after`.
 std::optional<sim::ShrinkResult> ShrinkInWorkers(const v1::Plan& plan, sim::ShrinkOptions options, Duration hang_after);
 
 }  // namespace bramah::cli

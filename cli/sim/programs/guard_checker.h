@@ -1,11 +1,12 @@
 // GuardChecker: judges whether a program that runs a command under a lock, as `bramah lock` does, can stop the command in time.
 //
 // The promise is library.guard: the command is dead before another one gets its lock. The shortest run that would break it: the
-// holder is cut off from the cell, its lease ends, and its command still runs. A command without a guard relies on
-// Lock::WarnBefore instead, so that warning has to come once, and neither early nor late.
+// holder is cut off from the cell, its lease ends, and its command still runs. The guard is cli::ChildGuard, which decides at
+// each periodic poll, called a look, whether to stop the command. A command without a guard relies on Lock::WarnBefore instead,
+// so that warning has to come once, and neither early nor late.
 //
-// A warning may be overdue at one check, because its alarm may come second after a pause. CheckGrant in holders.h checks the
-// other side of the promise, when the next holder gets the lock.
+// A warning may be overdue at one check, because after a pause the timer of the check may fire before that of the warning.
+// CheckGrant in holders.h checks the other side of the promise, when the next holder gets the lock.
 #ifndef BRAMAH_CLI_SIM_PROGRAMS_GUARD_CHECKER_H_
 #define BRAMAH_CLI_SIM_PROGRAMS_GUARD_CHECKER_H_
 

@@ -1,5 +1,8 @@
 // Scenes: bursts (burst.h) that draw random inputs, wait for callbacks, or compare results with the state of the cell. Each scene
 // exercises one part of the client library in a directory of its own. The CALLER program runs them as cases of library.order.
+//
+// A step is one stage of a burst, added by Burst::Then. A burst "has no verdict", and is not judged, once its results can no
+// longer be predicted, as after a timeout.
 #ifndef BRAMAH_CLI_SIM_PROGRAMS_SCENE_H_
 #define BRAMAH_CLI_SIM_PROGRAMS_SCENE_H_
 
@@ -56,7 +59,8 @@ struct Scene {
 void OpenWithRandomOptions(Scene& scene);
 // Passes bad paths and options to many calls and subscriptions. Each has to fail with the documented error.
 void PassBadInput(Scene& scene);
-// Cancels calls before their turn, in their first request, or in the queue of a lock. They must leave nothing behind.
+// Cancels calls while they wait for an earlier call on their path, in their first request, or in the queue of a lock. The calls
+// must leave nothing behind.
 void CancelCalls(Scene& scene);
 // Watches an ephemeral node with Follow, a TreeCache and an observing handle. Each has to report the node's change and removal,
 // and none may keep the node alive.

@@ -27,6 +27,7 @@ std::string TreeChecker::FindDifference(Find find, const std::string& top, uint6
     const sim::NodeState& now = history_.Now(path);
     if (now.from > until) continue;
     const std::optional<TreeCache::Node> node = find(path.substr(top.size() + 1));
+    // A TreeCache learns of a directory from the listing of its parent, and of a file by reading it.
     const bool visible = now.instance != 0 && IsPublic(history_, now.directory ? std::string(ParentPath(path)) : path);
     const bool right = visible ? node.has_value() && Matches(now, *node) : !node.has_value();
     if (!right) return "its TreeCache differs from the cell at " + path;

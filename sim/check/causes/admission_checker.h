@@ -4,13 +4,14 @@
 //   Broken by: a replica without clients answers a handshake with LIMIT_REACHED.
 // cause.limit: a server admits no client beyond its limits, and the cell admits no session or handle beyond its own.
 //   Broken by: a proxy with a limit of one client admits a second.
-// cause.timeout: a proxy without a master sends its clients away after 2 s, and a lock holder with a short lease at once, so that
-//   they can look for the master themselves.
+// cause.timeout: a proxy without a master sends its clients away after the stall time of 2 s, so that they can look for the
+//   master themselves. It sends a lock holder away at once if its chosen lease is short: at most four stall times.
 //   Broken by: a proxy loses its master, and still has a client when its timer fires 3 s later.
 //
-// A ZooKeeper client that connects to a replica with a limit counts as not judged, because the checker cannot see when it takes
-// its place. Where the number of free places is uncertain, both an admission and a refusal pass. Connections between replicas are
-// not checked, nor are those that a replica closes without a Farewell, or that a proxy closes on the master's order.
+// A place is room for one client connection under a server's limit. A ZooKeeper client that connects to a replica with a limit
+// counts as not judged, because the checker cannot see when it takes its place. Where the number of free places is uncertain,
+// both an admission and a refusal pass. Connections between replicas are not checked, nor are those that a replica closes without
+// a Farewell, or that a proxy closes on the master's order.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_ADMISSION_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_ADMISSION_CHECKER_H_
 
@@ -76,7 +77,7 @@ class AdmissionChecker {
   CodeSet CausesAtProxy(const ProcessStep& step) const;
   // Checks a client that is turned away with `code`. OK stands for a closed connection, which any cause explains.
   void CheckFarewell(const ProcessStep& step, ConnId conn, v1::Code code) const;
-  // Checks a proxy that has received a KeepAlive and has not sent its client away.
+  // Reports if a proxy without a master keeps the client of `alive`, although that client holds a lock with a short lease.
   void CheckKept(const ProcessStep& step, const v1::KeepAlive& alive);
   // Checks, when a proxy's timer fires, that it has no clients if it has long been without a master.
   void CheckProxyTimer(const ProcessStep& step) const;

@@ -16,6 +16,8 @@ bool LockLossChecker::WantsLock(const ClientRecord& record, uint64_t handle) con
 
 uint64_t LockLossChecker::HandleInUse(uint32_t client, HandleId at_master) const {
   if (client == 0) return 0;
+  // The master knows a handle by a part of the id that the application has. A handle on which the application has called Poison
+  // is no longer in use.
   for (const auto& [id, handle] : requests_->Of(client).handles) {
     if (client::AtMaster(HandleId(id)) == at_master && !handle.poisoned) return id;
   }

@@ -224,7 +224,8 @@ void MasterServiceChecker::CheckCacheLease(const ProcessStep& step, const v1::Pi
 void MasterServiceChecker::CheckCacheableRead(const ProcessStep& step, const v1::Request& request) const {
   const v1::Command& read = request.command();
   if (!IsSettled(step, read.session())) return;
-  if (!Is(read.kind(), Fact::kQuestion) || !read.sequencer().empty()) return;
+  const bool is_read = Is(read.kind(), Fact::kQuestion);
+  if (!is_read || !read.sequencer().empty()) return;
   const bool shows_only_contents = ThroughHandle(read.kind()) == v1::GET_CONTENTS && !read.with_stat();
   if (!shows_only_contents) return step.NotJudged("cause.feature", "an Acquire may be waiting unseen for what the read shows");
 

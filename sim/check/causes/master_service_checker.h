@@ -31,6 +31,9 @@
 // clients of proxies, and cache_lease and cacheable_read apply only while no write is under way. A breach of a rule of
 // cause.feature is not judged if an invalidation may be waiting unseen: with quorum reads, with a limit on a session's cache, or
 // while the master's timer is overdue.
+//
+// Something waits "unseen" if it waits inside the master and neither a message nor the master's view shows that. An Acquire that
+// would only join a queue is one case: the master holds it back for the next command [D-71], and `held_since` leaves it out.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_MASTER_SERVICE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_MASTER_SERVICE_CHECKER_H_
 

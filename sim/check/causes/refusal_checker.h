@@ -3,9 +3,8 @@
 // a server refuses something of the call's session, which keeps the check cheap.
 //
 // cause.refusal: each refusal that an application gets had a cause at some instant of its call. A code for which the checker
-// knows
-//   no cause is always a violation. A new handle has all rights that are due to it, because a missing right would explain later
-//   refusals.
+//   knows no cause is always a violation. A new handle has all rights that are due to it, because a missing right would explain
+//   later refusals.
 //   Broken by: a client reads a file that exists throughout the call, and gets NOT_FOUND.
 // cause.timeout: the same rule, for the codes TIMED_OUT and JEOPARDY.
 //   Broken by: a call fails with JEOPARDY while its session is active.

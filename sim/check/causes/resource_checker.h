@@ -2,15 +2,14 @@
 // time for which the disk is idle, so they hold however slow the disk is.
 //
 // resource.memory: a replica's backlog of unwritten entries is bounded. A follower keeps a bounded part of the entries that it
-// has
-//   applied and written.
+//   has applied and written.
 //   Broken by: a master's disk stalls, and the master goes on accepting writes until its backlog exceeds 1/16 of its volume.
 // resource.disk: the replicated state stays within about a quarter of the volume.
 //   Broken by: a master accepts a write that makes the state as large as half of its volume.
 // resource.log_lag: entries that wait are written whenever the disk works. A replica that syncs once a second does so in time.
 //   Broken by: a replica has an unwritten entry, and its disk stays idle for more than 5 s.
 // cause.halt/step_down: a leader gives up a valid leader lease by itself only if its disk lags and the others can elect a
-// successor.
+//   successor.
 //   Broken by: both followers are down, and the leader steps down because its disk is slow.
 //
 // A leader whose log exceeds `resident_bytes` counts as not judged, because it may keep entries for a follower that recovers.

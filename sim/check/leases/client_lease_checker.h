@@ -4,8 +4,7 @@
 // clock.
 //
 // lease.session: the client's lease ends no later than that. If its lease had ended when it learnt of a failover, it believes in
-// a
-//   lock that it held or had asked for only after the new master has answered a read through that handle [L5].
+//   a lock that it held or had asked for only after the new master has answered a read through that handle [L5].
 //   Broken by: a client sends a KeepAlive twice, and counts its lease from the second transmission.
 // lease.cache: the client answers from its cache only within its session's lease and its cache lease.
 //   Broken by: a client's cache lease ends, and the next read is still a cache hit.

@@ -3,9 +3,8 @@
 // master build on that result.
 //
 // lease.leader: the lease ends at most E_min, less the drift, after the start of a round whose acknowledgements by a majority
-// were
-//   delivered. A leader has no lease while its clock is unreliable, or after it has asked a successor to campaign. Cluster time
-//   advances no faster than the leader's clock.
+//   were delivered. A leader has no lease while its clock is unreliable, or after it has asked a successor to campaign. Cluster
+//   time advances no faster than the leader's clock.
 //   Broken by: a leader sends a heartbeat, and counts its lease from the arrival of the acknowledgements.
 //
 // A step after which the leader claims no lease is not a case. In a step that changes the members, a majority of either the old

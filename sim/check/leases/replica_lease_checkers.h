@@ -3,8 +3,7 @@
 // CacheLeaseChecker live for one term in which the replica leads. The class also checks one rule itself [INV-46].
 //
 // lease.leader: only a leader has a leader lease or grants any lease. A master answers a linearizable read only with proof that
-// it
-//   has led at some instant since the request arrived.
+//   it has led at some instant since the request arrived.
 //   Broken by: a master is cut off until its leader lease has ended, and then answers a read.
 //
 // Nothing is checked before the replica is ready or after it has halted. A refused read shows no state, so it needs no proof. Nor

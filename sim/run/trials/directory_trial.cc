@@ -8,6 +8,7 @@
 
 #include "absl/types/span.h"
 #include "core/backup/backup.h"
+#include "core/base/problem.h"
 #include "core/replica/server.h"
 #include "core/storage/inspection.h"
 
@@ -87,10 +88,10 @@ void TryBackup(const ReplicaTrial& trial, storage::Inspection found) {
   found.entries.resize(trial.view.applied.Next() - found.first);
   backup::Backup made;
   backup::Backup read;
-  bool failed = backup::OfReplica(found, made).has_value();
-  if (!failed) failed = backup::Read(backup::Write(made), read).has_value();
-  const bool same = !failed && IsBackupOfState(read, trial.view);
-  trial.Expect("cell.acknowledged_writes", same, "differ from a backup that is made of its directory");
+  std::optional<Problem> problem = backup::OfReplica(found, made);
+  if (!problem.has_value()) problem = backup::Read(backup::Write(made), read);
+  const bool same = !problem.has_value() && IsBackupOfState(read, trial.view);
+  trial.Expect("cell.acknowledged_writes", same, "would differ from a backup that is made of its directory");
 }
 
 // If the loss of the snapshot keeps a replica from starting, a backup must be refused too, or have a state that the intact
@@ -100,8 +101,8 @@ void TryBackupWithoutSnapshot(const ReplicaTrial& trial, const Disk& disk, stora
   const storage::Inspection damaged = InspectWithoutFile(disk, {FileKind::kSnapshot, intact.snapshot->meta.index.value()});
   if (damaged.refusals.empty()) return;
   backup::Backup made;
-  const bool refused = backup::OfReplica(damaged, made).has_value();
-  if (refused) return;
+  const std::optional<Problem> refusal = backup::OfReplica(damaged, made);
+  if (refusal.has_value()) return;
   const LogIndex end = made.meta.index.Next();
   if (end < intact.first) {
     trial.NotJudged("cell.acknowledged_writes", "a backup's state is compacted");
@@ -109,9 +110,9 @@ void TryBackupWithoutSnapshot(const ReplicaTrial& trial, const Disk& disk, stora
   }
   intact.entries.resize(std::min<size_t>(intact.entries.size(), end - intact.first));
   backup::Backup expected;
-  const bool failed = backup::OfReplica(intact, expected).has_value();
-  const bool same = !failed && made.cell.digest() == expected.cell.digest();
-  trial.Expect("cell.acknowledged_writes", same, "yield a backup of a state that never existed, if its snapshot were lost");
+  const std::optional<Problem> problem = backup::OfReplica(intact, expected);
+  const bool same = !problem.has_value() && made.cell.digest() == expected.cell.digest();
+  trial.Expect("cell.acknowledged_writes", same, "would yield a backup of a state that never existed, if its snapshot were lost");
 }
 
 // ------------------------------------------------------------------------------------------------------------------- damage
@@ -136,7 +137,7 @@ void TryWrongStart(const ReplicaTrial& trial, Disk& disk) {
   started.Step(trial.now, DiskDone{Lane::kBulk, reads, ReadTrialDisk(disk)}, out);
   const bool foreign = flaw == Flaw::kOtherCell || flaw == Flaw::kOtherMember;
   trial.Expect("cause.halt", started.view().halted,
-               foreign ? "start on a foreign directory" : "start despite a mark of lost data");
+               foreign ? "would start on a foreign directory" : "would start despite a mark of lost data");
 }
 
 // Damages copies of one intact directory, and judges what is left.
@@ -146,7 +147,8 @@ class DamageTrial {
   DamageTrial(const ReplicaTrial& trial, const storage::Inspection& intact, LogIndex previous_write)
       : trial_(trial), intact_(intact), previous_write_(previous_write) {}
 
-  // Loses each of the last three segments in turn. These include the current one and its predecessor, even if there is a spare.
+  // Loses each of the last three segments in turn. These include the current one and its predecessor, even if the next segment
+  // has already been prepared.
   void LoseSegments(const Disk& disk) const {
     std::vector<FileInfo> segments = disk.List();
     std::erase_if(segments, [](const FileInfo& file) { return file.id.kind != FileKind::kSegment; });
@@ -181,7 +183,7 @@ class DamageTrial {
   // `damage` names the fault for the report.
   void CheckRefusedOrHarmless(const storage::Inspection& damaged, const std::string& damage) const {
     const bool safe = !damaged.refusals.empty() || IsHarmless(damaged);
-    trial_.Expect("raft.durable_before_ack", safe, "start with wrong data after " + damage);
+    trial_.Expect("raft.durable_before_ack", safe, "would start with wrong data after " + damage);
   }
 
   // A backup must still get every entry that precedes the segment `lost`.
@@ -193,7 +195,7 @@ class DamageTrial {
     if (upto < intact_.first) return;
     const bool rescued = damaged.first == intact_.first && HoldsLogUpTo(damaged, *trial_.view.log, upto);
     trial_.Expect("cell.acknowledged_writes", rescued,
-                  "leave readable entries out of a backup after the loss of " + FileName(lost));
+                  "would leave readable entries out of a backup after the loss of " + FileName(lost));
   }
 
   const ReplicaTrial& trial_;
@@ -208,7 +210,7 @@ void TryDirectory(const ReplicaTrial& trial, Disk disk, LogIndex previous_write)
   if (synced) disk.CrashMachine({.seed = trial.dice.Roll(), .lost_ppm = 600'000, .torn_ppm = 300'000});
   const storage::Inspection found = InspectTrialDisk(disk);
   const bool intact = HoldsIntactLog(found, *trial.view.log);
-  trial.Expect("raft.durable_before_ack", intact, "not find its log intact after a crash");
+  trial.Expect("raft.durable_before_ack", intact, "would not find its log intact after a crash");
   if (!intact) return;
   TryBackupWithoutSnapshot(trial, disk, found);
   if (trial.dice.Hit(300'000)) {

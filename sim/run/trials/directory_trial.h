@@ -4,11 +4,9 @@
 // - raft.durable_before_ack: the directory holds the whole durable log after a power cut. A replica breaks this if it calls an
 //   entry durable before the sync.
 // - raft.durable_before_ack: a flipped bit or a lost segment is refused or harmless. A start breaks this if it takes a flipped
-// bit
-//   in an old entry for the end of the log.
+//   bit in an old entry for the end of the log.
 // - cell.acknowledged_writes: a backup has the replica's state. Without the snapshot, a backup is refused or has an earlier
-// state.
-//   Without a segment, it gets all entries before that segment. A backup breaks this if it applies entries across a gap.
+//   state. Without a segment, it gets all entries before that segment. A backup breaks this if it applies entries across a gap.
 // - cause.halt: a replica does not start on a foreign directory, or on one with a mark of lost data.
 //
 // A replica that syncs late promises nothing for a power cut. Its copy gets none, and flipped bits and lost segments are not

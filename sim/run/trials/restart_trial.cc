@@ -185,12 +185,12 @@ class TrialProcess {
     const bool in_snapshot = promised <= log.base();
     const bool kept_entry = in_snapshot || (promised <= log.last() && log.TermAt(promised) == machine_.promised_term);
     const bool kept_term = view().term >= machine_.promised_term;
-    trial_.Expect("raft.durable_before_ack", kept_entry && kept_term, "lose durable entries in a crash");
+    trial_.Expect("raft.durable_before_ack", kept_entry && kept_term, "would lose durable entries in a crash");
     bool ordered = true;
     for (LogIndex index = log.base(); index < log.last(); index = index.Next()) {
       if (log.TermAt(index) > log.TermAt(index.Next())) ordered = false;
     }
-    trial_.Expect("raft.log_matching", ordered, "revive replaced entries after a crash");
+    trial_.Expect("raft.log_matching", ordered, "would revive replaced entries after a crash");
   }
 
   // ---------------------------------------------------------------------------------------------------------------- the disk

@@ -19,10 +19,10 @@ namespace bramah::sim {
 
 // The replica whose directory a trial has copied, and the reporter of that replica. All references are borrowed.
 struct ReplicaTrial : StepReporter {
-  // Counts a case of `checker`, and reports a violation unless the rule `holds`. `otherwise` completes "the replica would".
+  // Counts a case of `checker`, and reports a violation unless the rule `holds`. `otherwise` is the report without its subject.
   void Expect(CheckerIndex checker, bool holds, std::string_view otherwise) const {
     Judged(checker);
-    if (!holds) Report(kCheckers[checker.value].id, "would " + std::string(otherwise));
+    if (!holds) Report(kCheckers[checker.value].id, std::string(otherwise));
   }
 
   const replica::ServerView& view;      // The replica's state at the moment of the copy.

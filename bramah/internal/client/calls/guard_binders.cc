@@ -14,23 +14,25 @@ void OpenForGuard(const GuardedBatch& batch, const std::string& name, uint32_t f
   v1::Command open = CommandOf(v1::OPEN);
   if (const absl::Status status = Prepare(batch.link, name, &open); !status.ok()) return bound(status);
   open.set_open_flags(flags);
-  OpenNode(batch.link, open, name, 0, batch.until, [sequencer, bound](absl::StatusOr<std::shared_ptr<OpenHandle>> opened) {
-    if (!opened.ok()) return bound(opened.status());
-    bound(GuardBinding{*std::move(opened), sequencer});
-  });
+  OpenNode(batch.link, open, name, /*parents=*/0, batch.until,
+           [sequencer, bound](absl::StatusOr<std::shared_ptr<OpenHandle>> opened) {
+             if (!opened.ok()) return bound(opened.status());
+             bound(GuardBinding{*std::move(opened), sequencer});
+           });
 }
 
 // Binds `sequencer` to a handle on the root, the only node that cannot be removed. The cell takes a guard on a removed node for a
 // false condition, and would apply the changes after Otherwise without looking at the sequencer. If the principal may not open
 // the root, a batch without such changes uses the lock's file instead.
 void BindSequencer(const GuardedBatch& batch, const std::string& lock, const std::string& sequencer, const GuardBound& bound) {
-  OpenForGuard(batch, "/ls/local", 0, sequencer, [=](absl::StatusOr<GuardBinding> root) {
+  OpenForGuard(batch, "/ls/local", /*flags=*/0, sequencer, [=](absl::StatusOr<GuardBinding> root) {
     if (!absl::IsPermissionDenied(root.status())) return bound(std::move(root));
     if (batch.has_otherwise) {
       return bound(StatusWith(absl::StatusCode::kPermissionDenied, "permission_denied",
                               "a fenced batch with changes after 'otherwise' needs permission to read /ls/local",
                               "add this principal to the root's read ACL, or use two batches"));
     }
+    // An observing handle does not keep an ephemeral lock file alive.
     OpenForGuard(batch, lock, v1::OPEN_OBSERVE, sequencer, [lock, bound](absl::StatusOr<GuardBinding> file) {
       const bool removed = absl::IsNotFound(file.status()) || Explain(file.status()).word == "not_a_directory";
       if (removed) return bound(FenceRefused(lock));

@@ -4,8 +4,8 @@
 // - a proxy, on its connection to the master;
 // - a replica, on the connection of a ZooKeeper client that has not sent its handshake.
 //
-// The shortest run that breaks the promise: a client sends a request, nothing arrives, and when a timer fires 3 s later, the
-// client still keeps the connection.
+// The shortest run that breaks the promise: a client sends a request, nothing arrives, and the client still keeps the
+// connection when a timer fires 3 s later, which is after its stall time of 2 s (CauseSettings::stall).
 //
 // The checker looks for an overlong silence only when a timer fires. A silence of a client or a proxy is not judged, and begins
 // anew, if the process was paused or a timer was late. A stale read begins no silence, and the end of the session ends one.
@@ -28,7 +28,7 @@ class SilenceChecker {
 
   // Tells the checker that the process has not run for a while, and so may not have pinged its peer yet.
   void Resumed() { resumed_ = true; }
-  // Checks one step of a client, a proxy or a replica.
+  // Checks one step of a replica or a client. A simulated proxy runs inside a client process, so one checker follows both.
   void AfterStep(const ProcessStep& step);
 
  private:

@@ -62,7 +62,7 @@ void TimerChecker::AfterReplicaStep(const ProcessStep& step) {
     *this = TimerChecker(settings_);
     return;
   }
-  // A new master, and one that has stood still, gives the owners of znodes two periods before it deletes by TTL.
+  // A new master, and one that has taken no step for long, gives the owners of znodes two periods before it deletes by TTL.
   const bool starts_anew = last_step_at_ == kNever || step.local - last_step_at_ > settings_->overload_credit_max;
   if (starts_anew) next_ttl_check_ = step.local + ReapTimeMax();
   last_step_at_ = step.local;

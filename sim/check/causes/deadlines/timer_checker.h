@@ -10,8 +10,9 @@
 //
 // A master is judged only while it is idle: its whole log is durable and applied, and no write waits for invalidations. Only idle
 // time counts towards the deadlines of lock-delays and containers. All deadlines lapse if it stops serving or hands over.
-// TTLs are not looked at for two periods after the master began to serve or has stood still. A restored cell may begin to serve
-// ZooKeeper's clients late, so its TTLs are not judged, and its containers only while it has a ZooKeeper session.
+// TTLs are not looked at for two periods after the master began to serve, or after it took no step for longer than
+// CauseSettings::overload_credit_max. A restored cell may begin to serve ZooKeeper's clients late, so its TTLs are not judged,
+// and its containers only while it has a ZooKeeper session.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_DEADLINES_TIMER_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_DEADLINES_TIMER_CHECKER_H_
 
@@ -30,8 +31,9 @@ class TimerChecker {
 
   // Checks lock-delays and containers after one step of a replica.
   void AfterReplicaStep(const ProcessStep& step);
-  // Checks TTLs. Call it after AfterReplicaStep, and only if the input is a ZkSegment, which carries the date. `credit_since`
-  // returns by how much the master's waits since the given time may postpone an expiry.
+  // Checks TTLs. Call it after AfterReplicaStep, and only if the input delivers a ZkSegment: only then does the driver tell
+  // the date (Deliver::date_ms). `credit_since` returns by how much the master's waits since the given time may postpone an
+  // expiry.
   void CheckTtls(const ProcessStep& step, absl::FunctionRef<Duration(Time)> credit_since);
   // Checks the grace period after one step of a client.
   void AfterClientStep(const ProcessStep& step);
