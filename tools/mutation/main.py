@@ -14,7 +14,7 @@ from pathlib import Path
 
 from experiments import check_experiments
 from hunt import Result, hunt, hunt_in_swarm, hunt_without_target
-from kills import Kill, read_kills, write_kills
+from kills import Kill, check_kills, read_kills, write_kills
 from mutant import BRAMAH, Mutant, MutationError, due_at, load
 from overlay import overlay
 from scratch import Scratch
@@ -30,7 +30,7 @@ GUARANTEES = "//examples/properties:guarantees_test"
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="tools/mutants", description=__doc__)
-    parser.add_argument("ids", nargs="*", metavar="ID", help="the mutants to build and hunt (default: all)")
+    parser.add_argument("ids", nargs="*", metavar="ID", help="the mutants to build and hunt, or their folders (default: all)")
     parser.add_argument("--out", type=Path, metavar="DIR", help="write DIR/mutants.jsonl, for 'bramah sim report DIR'")
     parser.add_argument("--brief", action="store_true", help=argparse.SUPPRESS)  # accepted for scripts written against 0.3
     mode = parser.add_mutually_exclusive_group()
@@ -44,13 +44,6 @@ def parse_arguments() -> argparse.Namespace:
     mode.add_argument("--list", action="store_true", help="only print the ids")
     mode.add_argument("--due", action="store_true", help="only print the two ids that CI hunts at this commit")
     return parser.parse_intermixed_args()
-
-
-def check_kills(mutants: list[Mutant]) -> None:
-    """Checks that each row of the table belongs to a mutant that is hunted with seeds."""
-    hunted = {mutant.id for mutant in mutants if mutant.expect}
-    if stale := sorted(read_kills(KILLS).keys() - hunted):
-        raise MutationError(f"{KILLS} names {', '.join(stale)}, but no patch of that id expects a checker; delete those rows")
 
 
 def install(scratch: Scratch, program: str) -> Simulator:
@@ -176,7 +169,7 @@ def main() -> int:
             raise MutationError("'bramah sim' hunts none of these mutants; name others")
     sources = overlay(mutants, lambda path: Path(path).read_text())
     if arguments.check == MUTANTS and not arguments.ids:
-        check_kills(mutants)
+        check_kills(KILLS, mutants)
     if arguments.check:
         print(f"ok: the patches apply together ({len(mutants)} in total)")
         return 0

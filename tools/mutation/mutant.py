@@ -45,9 +45,11 @@ def parse(name: str, text: str, checkers: Collection[str], profiles: Collection[
 
     head = re.split(r"^(?=diff |--- )", text, maxsplit=1, flags=re.M)[0]
     diff = text[len(head):]
-    header = {key: " ".join(value.split()) for key, value in re.findall(r"^# ([a-z_-]+):(.*)", head.replace("\n#   ", " "), re.M)}
-    for key in header:
+    header: dict[str, str] = {}
+    for key, value in re.findall(r"^# ([a-z_-]+):(.*)", head.replace("\n#   ", " "), re.M):
         require(key in ALWAYS + UNLESS_TESTED + OPTIONAL, f"'{key}' is not a key of the header")
+        require(key not in header, f"the header has '# {key}:' twice")
+        header[key] = " ".join(value.split())
     for key in ("id", "what") if header.get("experiments") else ALWAYS + (() if header.get("test") else UNLESS_TESTED):
         require(header.get(key), f"the header lacks '# {key}:'")
     require(header["id"] == name, f"its id is '{header['id']}'")
@@ -80,19 +82,29 @@ def patches_in(folder: Path) -> dict[str, Path]:
     return files
 
 
-def load(folder: Path, ids: Collection[str]) -> list[Mutant]:
-    """Reads the mutants `ids` of `folder` and its subfolders, or all if there are no ids."""
+def select(files: dict[str, Path], names: Collection[str]) -> list[str]:
+    """Returns the ids for `names`, each of which is an id or the name of a folder. No names stand for all ids."""
+    ids = []
+    for name in names:
+        named = [each for each, path in files.items() if name in (each, path.parent.name)]
+        if not named:
+            raise MutationError(f"there is no mutant or folder '{name}'; see tools/mutants --list")
+        ids += named
+    return list(dict.fromkeys(ids or files))
+
+
+def load(folder: Path, names: Collection[str]) -> list[Mutant]:
+    """Reads the mutants of `folder` and its subfolders that `names` select."""
     checkers = re.findall(r'\{"(\w+\.\w+)",', Path("sim/check/checker_ids.h").read_text())
     profiles = re.findall(r'^ *\{"([a-z0-9-]+)",', Path("sim/plan/profiles.cc").read_text(), re.M)
     profiles += ["library", "dns", "mirror"]  # of cli/sim/programs
     files = patches_in(folder)
-    for name in ids:
-        if name not in files:
-            raise MutationError(f"there is no mutant '{name}'; see tools/mutants --list")
-    return [parse(name, files[name].read_text("utf-8-sig"), checkers, profiles) for name in dict.fromkeys(ids or files)]
+    return [parse(name, files[name].read_text("utf-8-sig"), checkers, profiles) for name in select(files, names)]
 
 
 def due_at(commit: str, ids: list[str]) -> list[str]:
     """Selects two neighbours by the hash of a commit. A count of commits would be equal in all shallow clones."""
+    if not ids:
+        raise MutationError("no mutant has a recorded seed; run 'tools/mutants --keep'")
     first = 2 * int(commit[:8], 16)
     return list(dict.fromkeys(ids[turn % len(ids)] for turn in (first, first + 1)))

@@ -2,7 +2,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from mutant import MutationError, due_at, parse, patches_in
+from mutant import MutationError, due_at, parse, patches_in, select
 
 TEXT = """# id: X-1
 # what: a bug
@@ -31,6 +31,7 @@ class MutantTest(unittest.TestCase):
     def test_names_what_is_wrong(self):
         for old, new, problem in [("# seen-in: nowhere\n", "", "lacks '# seen-in:'"),
                                   ("# origin: sighted\n", "", "lacks '# origin:'"),
+                                  ("# seen-in", "# origin: blind\n# seen-in", "'# origin:' twice"),
                                   ("sighted", "invented", "one of real-bug, undone-fix, blind, sighted"),
                                   ("# profile", "# profil", "'profil' is not a key"),
                                   ("id: X-1", "id: X-2", "its id is 'X-2'"),
@@ -53,6 +54,15 @@ class MutantTest(unittest.TestCase):
         with self.assertRaisesRegex(MutationError, "raft/X-2.patch and .*zk/X-2.patch have the same id"):
             patches_in(folder)
 
+    def test_the_name_of_a_folder_selects_its_mutants(self):
+        files = {"X-1": Path("m/zk/X-1.patch"), "X-2": Path("m/raft/X-2.patch"), "X-3": Path("m/raft/X-3.patch")}
+        self.assertEqual(select(files, []), ["X-1", "X-2", "X-3"])
+        self.assertEqual(select(files, ["X-3", "raft"]), ["X-3", "X-2"])
+        with self.assertRaisesRegex(MutationError, "no mutant or folder 'rafft'"):
+            select(files, ["rafft"])
+
     def test_every_mutant_is_due_at_some_commit(self):
         self.assertEqual([due_at(f"{turn:08x}ff", list("abc")) for turn in range(3)], [["a", "b"], ["c", "a"], ["b", "c"]])
         self.assertEqual(due_at("12345678", ["a"]), ["a"])
+        with self.assertRaisesRegex(MutationError, "no mutant has a recorded seed"):
+            due_at("12345678", [])
