@@ -1,7 +1,7 @@
 // Settings: how a plan is generated. The swarm draws them from the seed; a profile fixes some of them. Rates are mean distances
 // between two faults of a family, 0 for none; a fault's own numbers are drawn when it is placed.
-#ifndef BRAMAH_SIM_PLAN_SETTINGS_H_
-#define BRAMAH_SIM_PLAN_SETTINGS_H_
+#ifndef BRAMAH_SIM_PLAN_GENERATOR_SETTINGS_H_
+#define BRAMAH_SIM_PLAN_GENERATOR_SETTINGS_H_
 
 #include <cstdint>
 #include <string_view>
@@ -280,4 +280,4 @@ void AddProgramFaults(bool quiet, v1::Plan& plan);
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_PLAN_SETTINGS_H_
+#endif  // BRAMAH_SIM_PLAN_GENERATOR_SETTINGS_H_

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/plan/generator/profile_parts.h"
 #include "sim/plan/plan.h"
-#include "sim/plan/profile_parts.h"
 #include "sim/plan/timing.h"
 
 namespace bramah::sim {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "sim/plan/settings.h"
+#include "sim/plan/generator/settings.h"
 
 namespace bramah::sim {
 namespace {

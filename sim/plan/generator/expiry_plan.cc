@@ -7,9 +7,9 @@
 #include <optional>
 #include <string>
 
+#include "sim/plan/generator/profile_parts.h"
+#include "sim/plan/generator/settings.h"
 #include "sim/plan/plan.h"
-#include "sim/plan/profile_parts.h"
-#include "sim/plan/settings.h"
 #include "sim/plan/timing.h"
 
 namespace bramah::sim {

@@ -2,7 +2,7 @@
 // Each family is absent from many seeds, because a bug often needs some faults to be frequent and others to be absent.
 //
 // A rate is drawn even if its family is switched off. The outcome of one choice then does not shift the draws after it.
-#include "sim/plan/settings.h"
+#include "sim/plan/generator/settings.h"
 
 #include <array>
 

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "sim/plan/generator/settings.h"
 #include "sim/plan/plan.h"
-#include "sim/plan/settings.h"
 
 namespace bramah::sim {
 namespace {

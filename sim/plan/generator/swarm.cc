@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <string>
 
+#include "sim/plan/generator/profile_parts.h"
 #include "sim/plan/plan.h"
-#include "sim/plan/profile_parts.h"
 #include "sim/plan/timing.h"
 
 namespace bramah::sim {

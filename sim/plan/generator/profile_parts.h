@@ -1,10 +1,10 @@
 // What profiles are made of, and those that have a file of their own.
-#ifndef BRAMAH_SIM_PLAN_PROFILE_PARTS_H_
-#define BRAMAH_SIM_PLAN_PROFILE_PARTS_H_
+#ifndef BRAMAH_SIM_PLAN_GENERATOR_PROFILE_PARTS_H_
+#define BRAMAH_SIM_PLAN_GENERATOR_PROFILE_PARTS_H_
 
 #include <string_view>
 
-#include "sim/plan/settings.h"
+#include "sim/plan/generator/settings.h"
 
 namespace bramah::sim {
 
@@ -51,4 +51,4 @@ void OnPods(Dice& dice, Settings& settings, v1::Plan& plan);
 
 }  // namespace bramah::sim
 
-#endif  // BRAMAH_SIM_PLAN_PROFILE_PARTS_H_
+#endif  // BRAMAH_SIM_PLAN_GENERATOR_PROFILE_PARTS_H_

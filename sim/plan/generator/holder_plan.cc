@@ -7,8 +7,8 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "sim/plan/profile_parts.h"
-#include "sim/plan/settings.h"
+#include "sim/plan/generator/profile_parts.h"
+#include "sim/plan/generator/settings.h"
 #include "sim/plan/timing.h"
 
 namespace bramah::sim {

@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/api/path.h"
-#include "sim/plan/settings.h"
+#include "sim/plan/generator/settings.h"
 
 namespace bramah::sim {
 namespace {

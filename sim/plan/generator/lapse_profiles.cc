@@ -1,7 +1,7 @@
 // Profiles about leases and authorities that end while somebody goes on.
 #include <algorithm>
 
-#include "sim/plan/profile_parts.h"
+#include "sim/plan/generator/profile_parts.h"
 
 namespace bramah::sim {
 

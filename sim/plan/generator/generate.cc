@@ -6,8 +6,8 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "sim/plan/generator/settings.h"
 #include "sim/plan/plan.h"
-#include "sim/plan/settings.h"
 #include "sim/plan/streams.h"
 
 namespace bramah::sim {

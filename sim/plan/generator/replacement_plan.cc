@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <string>
 
+#include "sim/plan/generator/profile_parts.h"
+#include "sim/plan/generator/settings.h"
 #include "sim/plan/plan.h"
-#include "sim/plan/profile_parts.h"
-#include "sim/plan/settings.h"
 
 namespace bramah::sim {
 namespace {

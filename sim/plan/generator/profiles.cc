@@ -1,8 +1,8 @@
 // The named mixes of settings.
 #include <algorithm>
 
+#include "sim/plan/generator/profile_parts.h"
 #include "sim/plan/plan.h"
-#include "sim/plan/profile_parts.h"
 
 namespace bramah::sim {
 namespace {

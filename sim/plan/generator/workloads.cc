@@ -7,7 +7,7 @@
 // new workload belongs after the existing ones.
 #include <algorithm>
 
-#include "sim/plan/settings.h"
+#include "sim/plan/generator/settings.h"
 
 namespace bramah::sim {
 namespace {

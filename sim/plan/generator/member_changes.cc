@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "sim/plan/profile_parts.h"
+#include "sim/plan/generator/profile_parts.h"
 
 namespace bramah::sim {
 namespace {

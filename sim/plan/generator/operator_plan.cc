@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/wire/wire.pb.h"
+#include "sim/plan/generator/profile_parts.h"
 #include "sim/plan/plan.h"
-#include "sim/plan/profile_parts.h"
 
 namespace bramah::sim {
 namespace {

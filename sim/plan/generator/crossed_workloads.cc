@@ -4,9 +4,9 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "sim/plan/generator/profile_parts.h"
+#include "sim/plan/generator/settings.h"
 #include "sim/plan/plan.h"
-#include "sim/plan/profile_parts.h"
-#include "sim/plan/settings.h"
 #include "sim/plan/timing.h"
 
 namespace bramah::sim {

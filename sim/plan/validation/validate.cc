@@ -6,10 +6,11 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "core/api/path.h"
-#include "core/base/edit_distance.h"
 #include "sim/plan/condition.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/trigger_names.h"
+#include "sim/plan/validation/complaints.h"
+#include "sim/plan/validation/workloads.h"
 
 namespace bramah::sim {
 namespace {
@@ -19,10 +20,6 @@ constexpr uint32_t kClientsMax = 9'999;
 constexpr int64_t kDriftMax = 500'000;
 constexpr uint64_t kSlewMax = 300'000;
 constexpr Duration kSlewNoticed = 200 * kMillisecond;  // after this long at most, by a clock that is slewed by kSlewMax
-
-bool HasFault(const v1::Plan& plan, v1::Fault::Kind kind) {
-  return std::any_of(plan.fault().begin(), plan.fault().end(), [kind](const v1::Fault& fault) { return fault.kind() == kind; });
-}
 
 // The shortest time that one process lets another rely on. A workload may draw a lock-delay as short as it likes.
 Duration ShortestPromise(const v1::Plan& plan) {
@@ -46,65 +43,6 @@ struct SlewLimits {
 
   Duration error_max;  // the clock error that the shortest promise tolerates
   bool has_pauses;
-};
-
-// Where a value stands in the plan: "network.loss_ppm", or "operation[7].path".
-struct Field {
-  Field(const char* whole) : name(whole) {}  // NOLINT: a plain name is a field
-  Field(const char* of, int at, const char* what) : list(of), index(at), name(what) {}
-  std::string Text() const { return list == nullptr ? name : absl::StrCat(list, "[", index, "]", name); }
-
-  const char* list = nullptr;
-  int index = 0;
-  const char* name;
-};
-
-// Remembers the first complaint. Words are made only for a complaint: a plan has tens of thousands of values.
-class Complaints {
- public:
-  explicit Complaints(const v1::Plan& plan) : plan_(plan), has_strangers_(HasFault(plan, v1::Fault::STRANGER)) {}
-  template <class... Words>
-  void Need(bool good, const Field& field, const Words&... complaint) {
-    if (!good && status_.ok()) status_ = absl::InvalidArgumentError(absl::StrCat(field.Text(), ": ", complaint...));
-  }
-  void Time(int64_t value, const Field& field) {
-    Need(value >= 0 && value <= kTimeMax, field, value, " is not a time from 0 to ", kTimeMax, " ns");
-  }
-  void Range(int64_t low, int64_t high, const Field& low_field, const Field& high_field) {
-    Time(low, low_field);
-    Time(high, high_field);
-    Need(low <= high, high_field, high, " is less than the minimum ", low);
-  }
-  void Share(uint64_t ppm, const Field& field) { Need(ppm <= 1'000'000, field, ppm, " is more than 1000000 parts per million"); }
-  void Most(uint64_t value, uint64_t limit, const Field& field) { Need(value <= limit, field, value, " is more than ", limit); }
-  // "r1" .. "rN", and "c1" .. "cM" if clients may be named; "r*", "c*" if groups may be.
-  void Process(const std::string& name, bool clients, bool groups, const Field& field, bool strangers = false) {
-    if (groups && (name == "r*" || name == "c*")) return;
-    uint64_t number = 0;
-    bool digits = name.size() > 1 && name.size() <= 6 && name[1] != '0';
-    for (size_t i = 1; i < name.size() && digits; ++i) {
-      digits = name[i] >= '0' && name[i] <= '9';
-      number = number * 10 + static_cast<uint64_t>(name[i] - '0');
-    }
-    const bool replica = name[0] == 'r' || (name[0] == 's' && strangers && has_strangers_);
-    const bool known =
-        digits && ((replica && number <= plan_.replicas()) || (clients && name[0] == 'c' && number <= plan_.clients()));
-    if (known) return;
-    const std::string others = clients && plan_.clients() > 0 ? absl::StrCat(", c1 to c", plan_.clients()) : "";
-    const std::string choices = absl::StrCat("r1 to r", plan_.replicas(), others, groups ? ", r*, c*, master, follower" : "");
-    Need(false, field, "unknown process \"", name, "\" (here: ", choices, ")");
-  }
-  void Name(const std::string& name, const char* what, const std::vector<std::string>& known, const Field& field) {
-    if (std::find(known.begin(), known.end(), name) != known.end()) return;
-    Need(false, field, "unknown ", what, " \"", name, "\"; the nearest is \"", NearestName(name, known), "\"");
-  }
-
-  const absl::Status& status() const { return status_; }
-
- private:
-  const v1::Plan& plan_;
-  bool has_strangers_;
-  absl::Status status_;
 };
 
 void CheckKnobs(const v1::Knobs& knobs, Complaints& bad) {
@@ -354,8 +292,6 @@ void CheckLostDisks(const v1::Plan& plan, Complaints& bad) {
   }
 }
 
-bool IsLock(v1::Operation::Kind kind) { return kind == v1::Operation::LOCK || kind == v1::Operation::TRY_LOCK; }
-
 void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   const v1::Operation& operation = plan.operation(i);
   const auto at = [i](const char* name) { return Field("operation", i, name); };
@@ -417,33 +353,6 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Most(operation.successor(), operation.kind() == v1::Operation::TRANSFER ? plan.replicas() : 0, at(".successor"));
   const bool members = operation.joins() != 0 || operation.leaves() != 0 || operation.moves() != 0;
   bad.Need(members == (operation.kind() == v1::Operation::CHANGE_MEMBERS), at(".joins"), "or leaves applies only to CHANGE_MEMBERS");
-}
-
-void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
-  const v1::Workload& workload = plan.workload(i);
-  const auto at = [i](const char* name) { return Field("workload", i, name); };
-  bad.Need(v1::Operation::Kind_IsValid(workload.kind()) && workload.kind() != v1::Operation::NONE, at(".kind"), "missing");
-  bad.Most(workload.clients(), plan.clients(), at(".clients"));
-  const bool evicts = workload.kind() == v1::Operation::EVICT || workload.kind() == v1::Operation::ZK_EVICT;
-  bad.Need(!evicts, at(".kind"), "EVICT names a client, so it cannot be a workload");
-  bad.Need(workload.kind() != v1::Operation::REPLACE, at(".kind"), "REPLACE names replicas, so it cannot be a workload");
-  bad.Need(!IsOfZooKeeper(workload.kind()) || !workload.prefix().empty(), at(".prefix"), "is needed to name znodes");
-  const bool takes_over = workload.kind() == v1::Operation::TAKE_OVER;
-  bad.Need(!takes_over || workload.paths() <= plan.clients(), at(".paths"), "must not exceed the number of clients for TAKE_OVER");
-  const bool paced = workload.every_ns() >= 1'000 && workload.every_ns() <= kTimeMax;
-  bad.Need(paced, at(".every_ns"), workload.every_ns(), " is not in 1000..", kTimeMax);
-  bad.Most(workload.paths(), 1'000'000, at(".paths"));
-  bad.Need(IsCellPath(absl::StrCat("/", workload.prefix(), "0")), at(".prefix"), "does not produce valid paths");
-  bad.Time(workload.hold_ns(), at(".hold_ns"));
-  bad.Time(workload.lock_delay_ns(), at(".lock_delay_ns"));
-  bad.Need(!workload.fenced() || IsLock(workload.kind()), at(".fenced"), "applies only to LOCK and TRY_LOCK");
-  bad.Time(workload.patience_ns(), at(".patience_ns"));
-  const bool waits = workload.kind() == v1::Operation::LOCK;
-  bad.Need(workload.patience_ns() == 0 || waits, at(".patience_ns"), "only LOCK waits");
-  bad.Need(!workload.again() || IsLock(workload.kind()), at(".again"), "applies only to locks");
-  bad.Need(!workload.no_wait() || !workload.stale(), at(".no_wait"), "requires a session, which a stale read does not have");
-  bad.Most(workload.bytes(), kContentBytesMax, at(".bytes"));
-  bad.Most(workload.permits(), 1'024, at(".permits"));
 }
 
 void CheckPrograms(const v1::Plan& plan, Complaints& bad) {
@@ -523,7 +432,7 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   for (int i = 0; i < plan.fault_size() && bad.status().ok(); ++i) CheckFault(plan, i, slews, bad);
   if (bad.status().ok()) CheckLostDisks(plan, bad);
   for (int i = 0; i < plan.operation_size() && bad.status().ok(); ++i) CheckOperation(plan, i, bad);
-  for (int i = 0; i < plan.workload_size() && bad.status().ok(); ++i) CheckWorkload(plan, i, bad);
+  if (bad.status().ok()) CheckWorkloads(plan, bad);
   return bad.status();
 }
 

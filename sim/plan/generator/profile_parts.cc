@@ -1,4 +1,4 @@
-#include "sim/plan/profile_parts.h"
+#include "sim/plan/generator/profile_parts.h"
 
 #include <algorithm>
 
