@@ -2,6 +2,7 @@
 #ifndef BRAMAH_CORE_RAFT_REFINEMENTS_H_
 #define BRAMAH_CORE_RAFT_REFINEMENTS_H_
 
+#include <cstdint>
 #include <optional>
 
 #include "core/base/time.h"
@@ -15,6 +16,10 @@ struct Refinements {
   // Timeouts are drawn between the minimum and so much more; none: up to twice the minimum.
   std::optional<Duration> timeout_range = {};
   bool backoff = true;  // the timeout after a vote grows while terms pass without a leader
+  // So many voters elect a leader, and so many commit an entry; 0: a majority. Raft is safe only if every election quorum shares
+  // a voter with every other one, and with every commit quorum. REQUIRES: if either is set, the members never change.
+  uint32_t election_quorum = 0;
+  uint32_t commit_quorum = 0;
 };
 
 }  // namespace bramah::raft

@@ -55,7 +55,9 @@ std::vector<Knob> AllKnobs() {
   for (const char* name : {"knobs", "network", "disk", "cpu"}) {
     const google::protobuf::FieldDescriptor* const group = v1::Plan::descriptor()->FindFieldByName(name);
     const google::protobuf::Descriptor& type = *group->message_type();
-    for (int i = 0; i < type.field_count(); ++i) knobs.push_back({.group = group, .field = type.field(i)});
+    for (int i = 0; i < type.field_count(); ++i) {
+      if (!type.field(i)->is_repeated()) knobs.push_back({.group = group, .field = type.field(i)});
+    }
   }
   return knobs;
 }

@@ -32,6 +32,9 @@ inline Duration ElectionMinOf(const v1::Plan& plan) {
 // The latest time and the longest duration in a plan.
 inline constexpr Duration kTimeMax = 86'400 * kSecond;
 
+// The most operations that the workloads of a plan may have. All of them are in memory during a run, with their results.
+inline constexpr uint64_t kOperationsMax = 5'000'000;
+
 // What a user fixed; everything else is drawn from the seed.
 struct PlanOptions {
   std::optional<uint32_t> replicas;  // founders, else 3 or 5; replicas that join later are added
@@ -53,6 +56,10 @@ struct PlanOptions {
   // The profiles with programs that the caller can run (RunOptions::programs), of "library", "dns" and "mirror". They take every
   // seventh seed of the swarm, unless the user has fixed the clients, late syncs or lying clocks.
   std::vector<std::string> programs = {};
+  // The knobs of these names; 0: a majority. With either, a plan changes no members, and damages no more disks than the quorums
+  // survive.
+  uint32_t election_quorum = 0;
+  uint32_t commit_quorum = 0;
 };
 
 // The plan of a seed: a pure function of both arguments. Errors: unknown profile.
@@ -80,6 +87,8 @@ inline bool IsOrder(v1::Operation::Kind kind) {
 inline bool IsOfZooKeeper(v1::Operation::Kind kind) {
   return (kind >= v1::Operation::ZK_READ && kind <= v1::Operation::ZK_CLOSE) || kind == v1::Operation::ZK_BURST;
 }
+// Whether the operation begins again whenever it has ended.
+inline bool IsLoop(const v1::Operation& operation) { return operation.repeat_until_ns() != 0; }
 // The most reads of a ZK_BURST.
 inline constexpr uint64_t kZkBurstReadsMax = 100;
 // The Unix time in milliseconds at a simulated instant.

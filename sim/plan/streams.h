@@ -43,6 +43,7 @@ enum class Stream : uint64_t {
   kExpiry = 77,       // the bound on postponed expiry, and a story in which sessions wait
   kHolders = 78,      // entity: see holder_plan.cc
   kVolumes = 79,      // entity: see disk_plan.cc
+  kRegions = 80,      // whether a plan has regions, and their delays
   // ---- while a plan runs
   kBoot = 20,         // entity: process, ordinal: boot
   kFate = 21,         // entity: link, ordinal: hash of the bytes and how often they were seen
@@ -64,6 +65,7 @@ enum class Stream : uint64_t {
   kZkClient = 44,     // entity: client, ordinal: draw since its process started
   kPods = 61,         // entity: time of a look
   kSuperLogin = 62,   // whether ZooKeeper clients can log in as a superuser
+  kLoop = 63,         // entity: client << 32 | operation, ordinal: time of the round
 };
 
 [[nodiscard]] constexpr uint64_t Draw(uint64_t seed, Stream stream, uint64_t entity, uint64_t ordinal) {

@@ -116,6 +116,8 @@ void AddWrittenDefaults(v1::Plan& plan) {
   for (v1::Workload& workload : *plan.mutable_workload()) {
     if (workload.clients() == 0) workload.set_clients(plan.clients());
     if (workload.prefix().empty() && workload.kind() != v1::Operation::LIST) workload.set_prefix("f");
+    // A service may open its session only when it is first asked.
+    if (workload.kind() != v1::Operation::ASK) workload.set_after_first_session(true);
   }
   if (plan.network().delay_max_ns() == 0 && plan.network().delay_min_ns() == 0) {
     plan.mutable_network()->set_delay_min_ns(100 * kMicrosecond);

@@ -256,6 +256,9 @@ void AddHolderStories(v1::Plan& plan);
 // disk_plan.cc. Small volumes, backlogs and damage in service. After all workloads and faults.
 void AddDiskStories(const Settings& settings, bool quiet, v1::Plan& plan);
 
+// region_plan.cc. Spreads the processes of some plans over regions. After all faults and workloads.
+void AddRegions(v1::Plan& plan);
+
 // zookeeper_plan.cc. Unless the settings ask for them, about a third of the seeds get some.
 void AddZooKeeperClients(const Settings& settings, v1::Plan& plan);
 

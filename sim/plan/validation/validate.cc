@@ -10,6 +10,7 @@
 #include "sim/plan/plan.h"
 #include "sim/plan/trigger_names.h"
 #include "sim/plan/validation/complaints.h"
+#include "sim/plan/validation/quorums.h"
 #include "sim/plan/validation/workloads.h"
 
 namespace bramah::sim {
@@ -386,8 +387,12 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   bad.Most(plan.other_cells(), kReplicasMax, "other_cells");
   bad.Time(plan.knobs().dead_for_ns(), "knobs.dead_for_ns");
   bad.Time(plan.knobs().founding_wait_ns(), "knobs.founding_wait_ns");
-  const uint64_t bandwidth = plan.network().bytes_per_second();
-  bad.Need(bandwidth == 0 || bandwidth >= 1'000, "network.bytes_per_second", bandwidth, " is less than 1000");
+  const auto bandwidth = [&bad](uint64_t rate, const char* field) {
+    bad.Need(rate == 0 || rate >= 1'000, field, rate, " is less than 1000");
+  };
+  bandwidth(plan.network().bytes_per_second(), "network.bytes_per_second");
+  bandwidth(plan.network().interface_bytes_per_second(), "network.interface_bytes_per_second");
+  bandwidth(plan.disk().bytes_per_second(), "disk.bytes_per_second");
   for (int i = 0; i < plan.release_size(); ++i)
     bad.Process(plan.release(i).process(), false, false, Field("release", i, ".process"));
   CheckPrograms(plan, bad);
@@ -433,6 +438,7 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   if (bad.status().ok()) CheckLostDisks(plan, bad);
   for (int i = 0; i < plan.operation_size() && bad.status().ok(); ++i) CheckOperation(plan, i, bad);
   if (bad.status().ok()) CheckWorkloads(plan, bad);
+  if (bad.status().ok()) CheckQuorums(plan, bad);
   return bad.status();
 }
 
