@@ -135,7 +135,7 @@ std::optional<net_real::Failure> ReadVariant(const std::string& directory, Varia
   return std::nullopt;
 }
 
-Comparison::Comparison(const std::vector<Variant>& variants) : variants_(variants) {
+Comparison::Comparison(const std::vector<Variant>& variants, const FigureOptions&) : variants_(variants) {
   for (const auto& entry : variants.front().seeds) {
     const auto has_it = [&entry](const Variant& variant) { return variant.seeds.contains(entry.first); };
     if (absl::c_all_of(variants, has_it)) pairs_.push_back(entry.first);

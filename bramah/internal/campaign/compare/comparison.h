@@ -13,9 +13,18 @@
 #include <vector>
 
 #include "bramah/internal/campaign/campaign_files.h"
+#include "bramah/internal/campaign/compare/figure_options.h"
 #include "bramah/internal/campaign/compare/statistics.h"
 
 namespace bramah::cli {
+
+// The value that a variant has in one dimension of a comparison, such as the number of replicas.
+struct Coordinate {
+  std::string name;                   // The dimension's name, such as "replicas". It titles an axis and a column of the CSV file.
+  std::string text;                   // The value for people, with its unit: "3", "1.5s", "true".
+  std::optional<double> number = {};  // The value in `unit`. Nothing if the value is only a name.
+  std::string unit = {};              // "ms" for a duration. Empty for a plain number.
+};
 
 // A campaign that takes part in a comparison.
 struct Variant {
@@ -37,6 +46,9 @@ struct Variant {
   std::map<uint64_t, Seed> seeds = {};  // The runs that have figures, by seed.
   // False if an earlier release ran the campaign, which kept only the elections and the longest outage.
   bool measured = false;
+  // One item for each dimension, in the same order in all variants. The first dimension is the x axis of the plots, and a second
+  // makes a series for each of its values. Empty if the variants have only names.
+  std::vector<Coordinate> coordinates = {};
 };
 
 // Reads the `wanted` seeds of the campaign in `directory` into `variant`. Fails with exit code 65 if the directory has no results
@@ -47,8 +59,9 @@ std::optional<net_real::Failure> ReadVariant(const std::string& directory, Varia
 // Compares each variant with the first, on the seeds that all of them have.
 class Comparison {
  public:
-  // The first variant is the base. REQUIRES: there are at least two, and they outlive this object.
-  explicit Comparison(const std::vector<Variant>& variants);
+  // The first variant is the base. REQUIRES: there are at least two, and they outlive this object; CheckFigureOptions accepts
+  // `options`.
+  explicit Comparison(const std::vector<Variant>& variants, const FigureOptions& options = {});
 
   // The seeds that all variants have measured, in ascending order.
   const std::vector<uint64_t>& pairs() const { return pairs_; }

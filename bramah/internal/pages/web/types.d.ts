@@ -8,6 +8,8 @@ interface Lane {
   label: string;
   process: string;
   path: string;
+  /** The region of the lane's process, if it has one. */
+  region?: string;
   /** It has calls that are shown only when their process or path is chosen. */
   calls: boolean;
   involved: boolean;
