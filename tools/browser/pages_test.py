@@ -10,6 +10,7 @@ import signal
 import subprocess
 import tempfile
 import unittest
+from xml.etree import ElementTree
 
 from selenium import webdriver
 from selenium.webdriver.chrome.service import Service
@@ -192,6 +193,22 @@ class Pages(unittest.TestCase):
         self.assertRegex(self.text("h1"), " against ".join(names) + r": [1-9]\d* of \d+ figures clearly differ")
         self.assertEqual(len(self.find('svg[aria-label="write latency, cumulative"] > path')), 3)
         self.assertEqual(len(self.find('svg[aria-label="write latency, median (ms)"] circle')), 3)
+
+    def test_a_comparison_in_two_dimensions_has_series_and_the_same_plots_as_its_files(self):
+        plan = self.folder / "plan"
+        plan.write_text('duration: 4s replicas: 3 clients: 1 workload { kind: SET every: 200ms paths: 1 }')
+        bramah("sim", "compare", "--plan", plan, "--seeds", "0..2", "--vary", "sync_max=2ms,3ms,6ms",
+               "--vary", "quorum_reads=false,true", "--html", self.page, "--svg", self.folder)
+        self.open()
+        self.assertIn("quorum_reads=false against quorum_reads=true, by sync_max", self.text("h1"))
+        self.assertRegex(self.text("h1 + p + p"), r"^Measured from .* to 4s of simulated time")
+        plot = 'svg[aria-label="write latency, median (ms)"]'
+        self.assertEqual(self.text(f"{plot} .legend"), "quorum_reads=falsequorum_reads=true")
+        places = [circle.get_attribute("cx") for circle in self.find(f"{plot} circle")]
+        first, second, third = map(float, places[:3])
+        self.assertAlmostEqual((second - first) / (third - first), 0.25, places=3)
+        drawing = ElementTree.parse(self.folder / "write_median_ms.svg")
+        self.assertEqual([circle.get("cx") for circle in drawing.findall(".//{*}circle")], places)
 
     def test_the_step_at_the_cursor_has_the_command_that_shows_its_state(self):
         bramah("sim", "replay", 7, "--html", self.page)

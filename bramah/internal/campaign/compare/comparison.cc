@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <set>
 
 #include "absl/algorithm/container.h"
@@ -10,6 +11,8 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
+#include "bramah/internal/campaign/compare/period.h"
+#include "bramah/internal/campaign/compare/variant_grid.h"
 #include "bramah/internal/campaign/report.h"
 #include "bramah/internal/command_line/text.h"
 #include "sim/trace/event_text.h"
@@ -18,19 +21,6 @@ namespace bramah::cli {
 namespace {
 
 using nlohmann::ordered_json;
-
-constexpr double kMillisecondsPerNanosecond = 1e-6;
-constexpr double kNanosecondsPerSecond = 1e9;
-
-// A histogram of sim::Measures whose percentiles and curve are compared.
-struct ComparedDistribution {
-  const char* name;
-  const char* label;
-  bool with_max = false;  // The maximum is a figure too, beside the median and the 99th percentile.
-};
-
-constexpr ComparedDistribution kDistributions[] = {
-    {"outage", "outage", /*with_max=*/true}, {"read", "read latency"}, {"write", "write latency"}, {"grant", "lock grant"}};
 
 // Returns whether the variant's results contain what the figure with the id `figure` needs. Those of an earlier release have at
 // most the elections and the longest outage.
@@ -69,11 +59,57 @@ ordered_json DifferenceJson(const Statistic& statistic, double base, double valu
           {"clear", is_clear}};
 }
 
+ordered_json IntervalJson(double value, const std::optional<Interval>& interval) {
+  if (std::isnan(value) || !interval.has_value()) return nullptr;
+  return {{"low", interval->low}, {"high", interval->high}};
+}
+
+ordered_json CoordinatesJson(const Variant& variant) {
+  ordered_json list = ordered_json::array();
+  for (const Coordinate& coordinate : variant.coordinates) {
+    list.push_back({{"name", coordinate.name},
+                    {"text", coordinate.text},
+                    {"number", NumberOrNull(coordinate.number.value_or(NAN))},
+                    {"unit", coordinate.unit}});
+  }
+  return list;
+}
+
 // Quotes `text` for a CSV file. A spreadsheet would take text that begins with =, +, - or @ for a formula, so such text gets an
 // apostrophe in front.
 std::string CsvText(const std::string& text) {
   const bool is_formula = !text.empty() && text.find_first_not_of(' ') == text.find_first_of("=+-@");
   return absl::StrCat("\"", is_formula ? "'" : "", absl::StrReplaceAll(Escaped(text), {{"\"", "\"\""}}), "\"");
+}
+
+// Returns the name of the coordinate's column in the CSV file. Like the id of a figure, it ends in the unit.
+std::string CsvColumnOf(const Coordinate& coordinate) {
+  return coordinate.unit.empty() ? coordinate.name : coordinate.name + "_" + coordinate.unit;
+}
+
+// Returns the names of the CSV file's columns for the dimensions of `variants`.
+std::vector<std::string> CsvColumnsOfDimensions(const std::vector<Variant>& variants) {
+  std::vector<std::string> columns;
+  for (const Variant& variant : variants) {
+    for (const Coordinate& coordinate : variant.coordinates) {
+      if (!absl::c_linear_search(columns, CsvColumnOf(coordinate))) columns.push_back(CsvColumnOf(coordinate));
+    }
+  }
+  return columns;
+}
+
+// Returns the variant's value in one of those columns, which is empty if the variant lacks the dimension.
+std::string CsvCoordinate(const Variant& variant, const std::string& column) {
+  for (const Coordinate& coordinate : variant.coordinates) {
+    if (CsvColumnOf(coordinate) != column) continue;
+    return coordinate.number.has_value() ? absl::StrFormat("%.15g", *coordinate.number) : CsvText(coordinate.text);
+  }
+  return "";
+}
+
+// Returns the count `name`, a time in nanoseconds, in seconds.
+std::string CsvSeconds(const sim::Measures& measures, const std::string& name) {
+  return absl::StrFormat("%.9g", static_cast<double>(measures.counts.at(name)) / kNanosecondsPerSecond);
 }
 
 // Returns an item for each variant and each checker that it violates, with the number of violations and an example.
@@ -109,13 +145,16 @@ void Variant::Keep(const SeedResult& result) {
     const size_t dot = name.find('.');
     if (dot != std::string::npos) counts[name.substr(0, dot)] += count;  // The total over all kinds of messages.
   }
-  counts.insert({{"seeds", 1}, {"measured_ns", static_cast<uint64_t>(run.simulated)}, {"elections", run.elections}});
-  if (!run.measures.counts.empty()) {
-    measured = true;
-  } else if (run.longest_outage > 0) {
-    // An earlier release kept no histogram, but its longest outage gives the right maximum.
-    seed.measures.times["outage"].Add(static_cast<uint64_t>(run.longest_outage));
+  counts["seeds"] = 1;
+  if (run.longest_outage > 0) seed.measures.times[kLongestOutage].Add(static_cast<uint64_t>(run.longest_outage));
+  if (!run.measures.counts.empty()) measured = true;
+  if (counts.contains("measured_until_ns")) {
+    counts.insert({{"measured_since_ns", 0}, {"measured_ns", 0}, {"elections", 0}});
+    return;
   }
+  includes_start = true;
+  counts.insert({{"measured_since_ns", 0}, {"measured_ns", static_cast<uint64_t>(run.simulated)}, {"elections", run.elections}});
+  counts["measured_until_ns"] = counts.at("measured_ns");
 }
 
 std::optional<net_real::Failure> ReadVariant(const std::string& directory, Variant& variant, const SeedSet& wanted) {
@@ -135,59 +174,20 @@ std::optional<net_real::Failure> ReadVariant(const std::string& directory, Varia
   return std::nullopt;
 }
 
-Comparison::Comparison(const std::vector<Variant>& variants, const FigureOptions&) : variants_(variants) {
+Comparison::Comparison(const std::vector<Variant>& variants, const FigureOptions& options)
+    : variants_(variants),
+      figures_(ListFigures(ParsePercentiles(options.percentiles).value_or(std::set<double>()), NamesOfCountsByKind(variants))),
+      x_figure_(options.x) {
   for (const auto& entry : variants.front().seeds) {
     const auto has_it = [&entry](const Variant& variant) { return variant.seeds.contains(entry.first); };
     if (absl::c_all_of(variants, has_it)) pairs_.push_back(entry.first);
-  }
-  AddTimeFigures();
-  AddPerSeedFigures();
-  AddTrafficFigures();
-}
-
-void Comparison::AddTimeFigures() {
-  const Statistic masterless{.name = "masterless_ns", .divisor = "measured_ns", .scale = 100};
-  figures_.push_back({"masterless_percent", "time without a master", "%", masterless});
-  for (const ComparedDistribution& distribution : kDistributions) {
-    const auto add = [&](const char* word, double percentile) {
-      figures_.push_back(
-          {.id = absl::StrCat(distribution.name, "_", word, "_ms"),
-           .label = absl::StrCat(distribution.label, ", ", word),
-           .unit = "ms",
-           .statistic = {.name = distribution.name, .percentile = percentile, .scale = kMillisecondsPerNanosecond}});
-    };
-    add("median", 50);
-    add("p99", 99);
-    if (distribution.with_max) add("max", 100);
-  }
-}
-
-void Comparison::AddPerSeedFigures() {
-  for (const std::string name : {"calls_succeeded", "sessions_lost", "locks_lost", "elections"}) {
-    const Statistic per_seed{.name = name, .divisor = "seeds"};
-    figures_.push_back({name, absl::StrReplaceAll(name, {{"_", " "}}) + " per seed", "", per_seed});
-  }
-}
-
-void Comparison::AddTrafficFigures() {
-  const std::set<std::string> kinds = NamesOfCountsByKind(variants_);
-  std::vector<std::string> rates = {"messages", "bytes", "syncs"};
-  rates.insert(rates.end(), kinds.begin(), kinds.end());
-  for (const std::string& name : rates) {
-    const size_t dot = name.find('.');
-    const bool of_kind = dot != std::string::npos;
-    const std::string label = of_kind ? name.substr(dot + 1) + " " + name.substr(0, dot) : name;
-    const Statistic per_second{.name = name, .divisor = "measured_ns", .scale = kNanosecondsPerSecond};
-    const Statistic per_call{.name = name, .divisor = "calls_succeeded"};
-    figures_.push_back({name + "_per_second", label + " per second", "", per_second, of_kind});
-    figures_.push_back({name + "_per_call", label + " per call", "", per_call, of_kind});
   }
 }
 
 std::vector<Statistic> Comparison::Statistics() const {
   std::vector<Statistic> statistics;
   statistics.reserve(figures_.size());
-  for (const Figure& figure : figures_) statistics.push_back(figure.statistic);
+  for (const ComparedFigure& figure : figures_) statistics.push_back(figure.statistic);
   return statistics;
 }
 
@@ -205,35 +205,58 @@ std::vector<double> Comparison::ValuesOf(const Variant& variant) const {
   return values;
 }
 
-ordered_json Comparison::FiguresJson(const std::function<void(double)>& progress) const {
-  const std::vector<Statistic> statistics = Statistics();
-  const Samples base_samples = SamplesOf(variants_.front());
-  const std::vector<double> base_values = ValuesOf(variants_.front());
+ordered_json Comparison::VariantsJson() const {
+  ordered_json variants = ordered_json::array();
+  for (const Variant& variant : variants_) {
+    const CampaignHeader& header = variant.header;
+    variants.push_back({{"name", variant.name},
+                        {"version", header.version},
+                        {"build", header.build},
+                        {"options", std::string(absl::StripPrefix(header.options, " "))},
+                        {"seeds_run", SeedsRunIn(variant)},
+                        {"seeds_left_out", LeftOutJson(variant.tally.left_out())},
+                        {"coordinates", CoordinatesJson(variant)},
+                        {"period", PeriodJson(SamplesOf(variant))}});
+  }
+  const VariantGrid grid = GridOfVariants(variants);
+  for (size_t i = 0; i < variants.size(); ++i) variants[i]["base"] = grid.BaseOf(i);
+  return variants;
+}
+
+ordered_json Comparison::FiguresJson(const ordered_json& variants, const std::function<void(double)>& progress) const {
+  // Both lists have an item for each variant, with an item for each figure.
+  std::vector<std::vector<double>> values;
+  std::vector<std::vector<Resampled>> resampled;
+  for (const Variant& variant : variants_) {
+    const auto done = static_cast<double>(resampled.size());
+    const auto show_progress = [&](double share) {
+      if (progress != nullptr) progress((done + share) / static_cast<double>(variants_.size()));
+    };
+    values.push_back(ValuesOf(variant));
+    resampled.push_back(Bootstrap(Statistics(), SamplesOf(variant), show_progress));
+  }
   ordered_json figures = ordered_json::array();
   for (size_t i = 0; i < figures_.size(); ++i) {
-    const Figure& figure = figures_[i];
-    figures.push_back({{"id", figure.id}, {"label", figure.label}, {"unit", figure.unit}, {"of_kind", figure.of_kind}});
-    figures[i]["values"].push_back(NumberOrNull(base_values[i]));
-  }
-  for (size_t number = 1; number < variants_.size(); ++number) {
-    // Each variant after the base has an equal part of the work.
-    const auto show_progress = [&](double share) {
-      if (progress != nullptr) progress((static_cast<double>(number - 1) + share) / static_cast<double>(variants_.size() - 1));
-    };
-    const std::vector<double> values = ValuesOf(variants_[number]);
-    const std::vector<std::optional<Interval>> intervals =
-        DifferenceIntervals(statistics, base_samples, SamplesOf(variants_[number]), show_progress);
-    for (size_t i = 0; i < figures_.size(); ++i) {
-      figures[i]["values"].push_back(NumberOrNull(values[i]));
-      figures[i]["differences"].push_back(DifferenceJson(statistics[i], base_values[i], values[i], intervals[i]));
+    const ComparedFigure& figure = figures_[i];
+    ordered_json json = {{"id", figure.id}, {"label", figure.label}, {"unit", figure.unit}, {"of_kind", figure.of_kind}};
+    json["whole_run"] = figure.whole_run;
+    for (size_t variant = 0; variant < variants_.size(); ++variant) {
+      const double value = values[variant][i];
+      json["values"].push_back(NumberOrNull(value));
+      json["intervals"].push_back(IntervalJson(value, IntervalOf(resampled[variant][i])));
+      if (variant == 0) continue;
+      const size_t base = variants[variant]["base"];
+      const std::optional<Interval> interval = IntervalOfDifference(resampled[base][i], resampled[variant][i]);
+      json["differences"].push_back(DifferenceJson(figure.statistic, values[base][i], value, interval));
     }
+    figures.push_back(json);
   }
   return figures;
 }
 
 ordered_json Comparison::DistributionsJson() const {
   ordered_json distributions = ordered_json::array();
-  for (const ComparedDistribution& distribution : kDistributions) {
+  for (const ComparedDistribution& distribution : kComparedDistributions) {
     const std::string name = distribution.name;
     ordered_json curves = ordered_json::array();
     for (const Variant& variant : variants_) {
@@ -277,52 +300,64 @@ std::vector<std::string> Comparison::Notes() const {
     note(unshared, " that another variant lacks; only shared seeds are compared");
     note(SeedsRunIn(variant) - variant.seeds.size(), " without figures, after a crash or a hang");
     note(cut_short, " with a violation, measured only up to it");
+    if (variant.measured && variant.includes_start) {
+      notes.push_back(absl::StrCat(variant.name, " is from version ", variant.header.version,
+                                   ", which measured each run from time 0, before the cell served"));
+    }
     if (variant.measured) continue;
     notes.push_back(absl::StrCat(variant.name, " is from version ", variant.header.version,
                                  ", and lacks the time without a master, percentiles, calls, losses, messages, bytes and syncs"));
   }
+  if (LacksXFigure()) notes.push_back(absl::StrCat("no variant has a value of ", x_figure_, ", so the plots ignore --x"));
   if (pairs_.size() < kPairsMin) notes.push_back(absl::StrCat("intervals need at least ", kPairsMin, " pairs; run more seeds"));
   return notes;
 }
 
+bool Comparison::LacksXFigure() const {
+  const auto figure = absl::c_find_if(figures_, [this](const ComparedFigure& each) { return each.id == x_figure_; });
+  if (figure == figures_.end()) return false;
+  const auto index = static_cast<size_t>(figure - figures_.begin());
+  return absl::c_all_of(variants_, [&](const Variant& variant) { return std::isnan(ValuesOf(variant)[index]); });
+}
+
 ordered_json Comparison::Json(const std::function<void(double)>& progress) const {
-  ordered_json variants = ordered_json::array();
-  for (const Variant& variant : variants_) {
-    const CampaignHeader& header = variant.header;
-    variants.push_back({{"name", variant.name},
-                        {"version", header.version},
-                        {"build", header.build},
-                        {"options", std::string(absl::StripPrefix(header.options, " "))},
-                        {"seeds_run", SeedsRunIn(variant)},
-                        {"seeds_left_out", LeftOutJson(variant.tally.left_out())}});
-  }
+  const ordered_json variants = VariantsJson();
+  Samples runs;
+  for (const Variant& variant : variants_) absl::c_copy(SamplesOf(variant), std::back_inserter(runs));
   const ordered_json violations = ViolationsJson(variants_);
   const std::optional<uint64_t> matching = MatchingSchedules();
   return {{"verdict", violations.empty() ? "ok" : "violation"},
           {"variants", variants},
           {"pairs", pairs_.size()},
           {"pairs_matching", matching.has_value() ? ordered_json(*matching) : ordered_json()},
+          {"period", PeriodJson(runs)},
           {"notes", Notes()},
           {"violations", violations},
-          {"figures", FiguresJson(progress)},
+          {"figures", FiguresJson(variants, progress)},
           {"distributions", DistributionsJson()}};
 }
 
 std::string Comparison::Csv() const {
   const std::vector<Statistic> statistics = Statistics();
   std::string csv = "variant,seed,violation,measured_seconds";
-  for (const Figure& figure : figures_) absl::StrAppend(&csv, ",", figure.of_kind ? CsvText(figure.id) : figure.id);
+  for (const ComparedFigure& figure : figures_) absl::StrAppend(&csv, ",", figure.of_kind ? CsvText(figure.id) : figure.id);
+  csv += ",measured_since_seconds,measured_until_seconds";
+  const std::vector<std::string> dimensions = CsvColumnsOfDimensions(variants_);
+  for (const std::string& dimension : dimensions) absl::StrAppend(&csv, ",", CsvText(dimension));
   for (const uint64_t seed : pairs_) {
     for (const Variant& variant : variants_) {
       const Variant::Seed& kept = variant.seeds.at(seed);
-      const double seconds = static_cast<double>(kept.measures.counts.at("measured_ns")) / kNanosecondsPerSecond;
-      absl::StrAppendFormat(&csv, "\n%s,%d,%s,%.9g", CsvText(variant.name), seed, CsvText(kept.checker), seconds);
+      absl::StrAppendFormat(&csv, "\n%s,%d,%s,%s", CsvText(variant.name), seed, CsvText(kept.checker),
+                            CsvSeconds(kept.measures, "measured_ns"));
       const std::vector<double> values = Evaluate(statistics, {&kept.measures});
       for (size_t i = 0; i < values.size(); ++i) {
         csv += ",";
         const bool is_defined = !std::isnan(values[i]) && CanEvaluate(variant, figures_[i].id);
         if (is_defined) absl::StrAppendFormat(&csv, "%.9g", values[i]);
       }
+      for (const char* end : {"measured_since_ns", "measured_until_ns"})
+        absl::StrAppend(&csv, ",", CsvSeconds(kept.measures, end));
+      for (const std::string& dimension : dimensions) absl::StrAppend(&csv, ",", CsvCoordinate(variant, dimension));
     }
   }
   return csv + "\n";

@@ -1,6 +1,6 @@
 // The result of `sim compare`. A variant is a campaign: a range of seeds that were run with one setting. A comparison takes the
 // seeds that all variants have, and computes figures such as outages, latencies and traffic for each variant, with their
-// differences from the first. docs/compare.md describes the result.
+// differences from a base. docs/compare.md describes the result.
 #ifndef BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_COMPARE_COMPARISON_H_
 #define BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_COMPARE_COMPARISON_H_
 
@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "bramah/internal/campaign/campaign_files.h"
+#include "bramah/internal/campaign/compare/figure_list.h"
 #include "bramah/internal/campaign/compare/figure_options.h"
 #include "bramah/internal/campaign/compare/statistics.h"
 
@@ -33,7 +34,8 @@ struct Variant {
     uint64_t schedule = 0;     // The hash of the plan's faults and operations, as in SeedResult.
     std::string checker;       // The checker of the run's first violation. Empty if there is none.
     bool ended_early = false;  // The run stopped at a violation, whether its plan expected that or not.
-    // The run's measures. Keep adds the totals "messages" and "bytes", and the counts "seeds", "measured_ns" and "elections".
+    // The run's measures. Keep adds the totals "messages" and "bytes", the count "seeds" and the histogram kLongestOutage. For an
+    // earlier release, it also supplies the measured period and the count "elections".
     sim::Measures measures;
   };
 
@@ -49,6 +51,8 @@ struct Variant {
   // One item for each dimension, in the same order in all variants. The first dimension is the x axis of the plots, and a second
   // makes a series for each of its values. Empty if the variants have only names.
   std::vector<Coordinate> coordinates = {};
+  // True if an earlier release ran the campaign, which measured each run from time 0.
+  bool includes_start = false;
 };
 
 // Reads the `wanted` seeds of the campaign in `directory` into `variant`. Fails with exit code 65 if the directory has no results
@@ -56,11 +60,10 @@ struct Variant {
 std::optional<net_real::Failure> ReadVariant(const std::string& directory, Variant& variant,
                                              const SeedSet& wanted = {0, UINT64_MAX});
 
-// Compares each variant with the first, on the seeds that all of them have.
+// Compares each variant with its base, on the seeds that all of them have. VariantGrid::BaseOf chooses the base.
 class Comparison {
  public:
-  // The first variant is the base. REQUIRES: there are at least two, and they outlive this object; CheckFigureOptions accepts
-  // `options`.
+  // REQUIRES: there are at least two variants, and they outlive this object. CheckFigureOptions accepts `options`.
   explicit Comparison(const std::vector<Variant>& variants, const FigureOptions& options = {});
 
   // The seeds that all variants have measured, in ascending order.
@@ -73,36 +76,27 @@ class Comparison {
   std::string Csv() const;
 
  private:
-  // A number that is computed for each variant: a row of the table, and a column of the CSV file.
-  struct Figure {
-    std::string id;        // The name in JSON and CSV, such as "outage_p99_ms".
-    std::string label;     // The name for people, such as "outage, p99".
-    std::string unit;      // Empty for a plain number.
-    Statistic statistic;   // How the figure is computed.
-    bool of_kind = false;  // The figure counts a single kind of message.
-  };
-
-  // These three functions append to `figures_`.
-  void AddTimeFigures();
-  void AddPerSeedFigures();
-  void AddTrafficFigures();
-
   // Returns the statistic of each figure.
   std::vector<Statistic> Statistics() const;
   // Returns the variant's measures of the paired seeds.
   Samples SamplesOf(const Variant& variant) const;
   // Returns the value of each figure for the paired seeds together. It is NaN if the variant lacks the figure.
   std::vector<double> ValuesOf(const Variant& variant) const;
-  nlohmann::ordered_json FiguresJson(const std::function<void(double)>& progress) const;
+  nlohmann::ordered_json VariantsJson() const;
+  // `variants` comes from VariantsJson.
+  nlohmann::ordered_json FiguresJson(const nlohmann::ordered_json& variants, const std::function<void(double)>& progress) const;
   nlohmann::ordered_json DistributionsJson() const;
   // Returns how many paired seeds have the same faults and operations in all variants. Nothing if a variant does not say.
   std::optional<uint64_t> MatchingSchedules() const;
   // Returns sentences on the seeds and figures that the comparison lacks.
   std::vector<std::string> Notes() const;
+  // Returns whether --x names a figure that no variant has.
+  bool LacksXFigure() const;
 
   const std::vector<Variant>& variants_;
   std::vector<uint64_t> pairs_;
-  std::vector<Figure> figures_;  // In the order of the output.
+  std::vector<ComparedFigure> figures_;  // In the order of the output.
+  std::string x_figure_;                 // The id of the figure of --x, or empty.
 };
 
 }  // namespace bramah::cli

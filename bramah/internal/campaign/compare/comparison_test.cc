@@ -50,7 +50,7 @@ TEST_F(ComparisonTest, ShowsRatesInAllAndByKind) {
   EXPECT_THAT(Text(), ContainsRegex("\nmessages per second +52.5 +72.5 +.20.0 +.20.0 to .20.0  higher by 38.1 %"));
   EXPECT_THAT(Text(), ContainsRegex("Ping messages per call +25.0 +35.0"));
   EXPECT_THAT(Text(), ContainsRegex("Pong messages per call +1.25 +1.25 +0 +0 to 0  no clear difference"));
-  EXPECT_THAT(Text(), HasSubstr("\n\nok: 11 paired seeds, all with the same"));
+  EXPECT_THAT(Text(), HasSubstr("\nok: 11 paired seeds, all with the same"));
 }
 
 TEST_F(ComparisonTest, EqualMediansDoNotDifferBecauseOfTheirBuckets) {
@@ -94,6 +94,31 @@ TEST_F(ComparisonTest, ACampaignWithoutMeasuresHasOnlyElectionsAndTheLongestOuta
   const nlohmann::ordered_json json = Comparison(variants_).Json();
   for (const nlohmann::ordered_json& figure : json["figures"])
     EXPECT_EQ(figure["values"][0].is_null(), figure["id"] != "elections" && figure["id"] != "outage_max_ms") << figure;
+}
+
+TEST_F(ComparisonTest, SaysWhichPeriodTheRunsCoverAndCountsItsElections) {
+  for (uint64_t seed = 0; seed < 2; ++seed) {
+    SeedResult result = Result(seed, 100);
+    result.run.longest_outage = 3 * kSecond;
+    const uint64_t since = (1 + seed) * 250 * kMillisecond;
+    result.run.measures.counts.insert({{"measured_since_ns", since}, {"measured_until_ns", 2 * kSecond}, {"elections", 0}});
+    result.run.measures.counts["measured_ns"] = 2 * kSecond - since;
+    Add(0, result);
+    Add(1, result);
+  }
+  EXPECT_THAT(Text(), HasSubstr("\nmeasured: from 0.25s (at the latest 0.5s) to 2s of simulated time;"));
+  EXPECT_THAT(Text(), ContainsRegex("\nelections per seed +0 +0 "));
+  EXPECT_THAT(Text(), ContainsRegex("\noutage, max .ms. +3000 +3000 "));
+  EXPECT_THAT(Text(), testing::Not(HasSubstr("from time 0")));
+  EXPECT_EQ(Comparison(variants_).Json()["variants"][1]["period"]["since_max_ns"], 500 * kMillisecond);
+}
+
+TEST_F(ComparisonTest, ACampaignWithoutAPeriodCoversItsRunsFromTheStart) {
+  variants_[0].header.version = "0.5";
+  AddPairs(0, 1);
+  EXPECT_THAT(Text(), HasSubstr("\nmeasured: from 0s to 2s of simulated time;"));
+  EXPECT_THAT(Text(), HasSubstr("note: a is from version 0.5, which measured each run from time 0"));
+  EXPECT_THAT(Text(), ContainsRegex("\nelections per seed +1.00 +1.00 "));
 }
 
 TEST_F(ComparisonTest, NamesStayTextInTheCsvFile) {

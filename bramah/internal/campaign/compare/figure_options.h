@@ -22,6 +22,8 @@ struct FigureOptions {
   std::string percentiles = "50,99";  // The percentiles of each time that become figures.
   std::string x = {};                 // The id of the figure on the x axis. Empty for the first dimension of the variants.
   std::string svg = {};               // The directory for the plots. Empty if none is wanted.
+  bool log_x = false;                 // The plots of figures have a logarithmic x axis, if all their points are positive.
+  bool log_y = false;                 // The same for the y axis.
 };
 
 // Adds the flags to `verb`. They apply with and without --vary. REQUIRES: `options` outlives `verb`.

@@ -13,7 +13,7 @@ namespace {
 
 constexpr size_t kResamples = 1'000;
 constexpr uint64_t kBootstrapSeed = 1;
-// An interval needs a defined difference in at least so many resamples.
+// An interval needs a defined value in at least so many resamples.
 constexpr size_t kDefinedResamplesMin = kResamples * 95 / 100;
 // A 95 % interval leaves out one in 40 of the resamples at each end.
 constexpr size_t kResamplesPerTail = 40;
@@ -130,7 +130,8 @@ class SampleTable {
     const double maximum = pool[columns.max_column()];
     const double total = std::accumulate(counts, counts + columns.buckets(), 0.0);
     if (total == 0) return NAN;
-    double rank = std::ceil(total * statistic.percentile / 100);
+    // A double cannot hold 99.9 exactly, and the error would move the rank. Thousandths are whole numbers.
+    double rank = std::ceil(total * std::round(1'000 * statistic.percentile) / 100'000);
     if (rank >= total) return maximum;
     // After this loop, `rank` counts from the first value of the bucket that contains it.
     uint32_t at = 0;
@@ -161,39 +162,36 @@ std::vector<uint32_t> DrawResample(size_t resample, size_t pairs) {
   return weights;
 }
 
-// Returns the range of the middle 95 % of the resamples' differences, or nothing if too few of them are defined.
-std::optional<Interval> MiddleOf(std::vector<double> differences) {
-  if (differences.size() < kDefinedResamplesMin) return std::nullopt;
-  std::sort(differences.begin(), differences.end());
-  const size_t tail = differences.size() / kResamplesPerTail;
-  return Interval{differences[tail], differences[differences.size() - 1 - tail]};
-}
-
 }  // namespace
 
 std::vector<double> Evaluate(const std::vector<Statistic>& statistics, const Samples& samples) {
   return SampleTable(statistics, samples).Evaluate(std::vector<uint32_t>(samples.size(), 1));
 }
 
-std::vector<std::optional<Interval>> DifferenceIntervals(const std::vector<Statistic>& statistics, const Samples& base,
-                                                         const Samples& other, const std::function<void(double)>& progress) {
-  std::vector<std::optional<Interval>> intervals(statistics.size());
-  if (base.size() < kPairsMin) return intervals;
-  const SampleTable base_table(statistics, base);
-  const SampleTable other_table(statistics, other);
-  std::vector<std::vector<double>> differences(statistics.size());
+std::vector<Resampled> Bootstrap(const std::vector<Statistic>& statistics, const Samples& samples,
+                                 const std::function<void(double)>& progress) {
+  std::vector<Resampled> resampled(statistics.size());
+  if (samples.size() < kPairsMin) return resampled;
+  const SampleTable table(statistics, samples);
   for (size_t resample = 0; resample < kResamples; ++resample) {
-    const std::vector<uint32_t> weights = DrawResample(resample, base.size());
-    const std::vector<double> before = base_table.Evaluate(weights);
-    const std::vector<double> after = other_table.Evaluate(weights);
-    for (size_t i = 0; i < statistics.size(); ++i) {
-      const double difference = after[i] - before[i];
-      if (!std::isnan(difference)) differences[i].push_back(difference);
-    }
+    const std::vector<double> values = table.Evaluate(DrawResample(resample, samples.size()));
+    for (size_t i = 0; i < statistics.size(); ++i) resampled[i].push_back(values[i]);
     if (progress != nullptr) progress(static_cast<double>(resample) / kResamples);
   }
-  for (size_t i = 0; i < statistics.size(); ++i) intervals[i] = MiddleOf(std::move(differences[i]));
-  return intervals;
+  return resampled;
+}
+
+std::optional<Interval> IntervalOf(Resampled values) {
+  std::erase_if(values, [](double value) { return std::isnan(value); });
+  if (values.size() < kDefinedResamplesMin) return std::nullopt;
+  std::sort(values.begin(), values.end());
+  const size_t tail = values.size() / kResamplesPerTail;
+  return Interval{values[tail], values[values.size() - 1 - tail]};
+}
+
+std::optional<Interval> IntervalOfDifference(const Resampled& base, Resampled other) {
+  for (size_t i = 0; i < other.size(); ++i) other[i] -= base[i];
+  return IntervalOf(std::move(other));
 }
 
 bool AreResolved(const Statistic& statistic, double a, double b) {

@@ -1,6 +1,6 @@
 // The arithmetic of `sim compare`: computes ratios and percentiles from the measures of many seeds, and confidence intervals for
-// the difference between two variants. The intervals come from a paired bootstrap [Efron and Tibshirani 1993, ch. 13]: it draws
-// the seeds anew with replacement, the same ones for both variants, and sees how much the difference varies.
+// them and for their differences between two variants. The intervals come from a paired bootstrap [Efron and Tibshirani 1993,
+// ch. 13]: it draws the seeds anew with replacement, the same ones for all variants, and sees how much a value varies.
 #ifndef BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_COMPARE_STATISTICS_H_
 #define BRAMAH_BRAMAH_INTERNAL_CAMPAIGN_COMPARE_STATISTICS_H_
 
@@ -21,7 +21,7 @@ struct Statistic {
 
   std::string name;          // The name in sim::Measures of the count that is divided, or else of the histogram.
   std::string divisor = {};  // The name of the count to divide by. Empty for a percentile.
-  double percentile = 100;   // From 0 to 100, where 100 is the histogram's exact maximum. A ratio ignores it.
+  double percentile = 100;   // From 0 to 100, in steps of 0.001; 100 is the histogram's exact maximum. A ratio ignores it.
   double scale = 1;          // The factor that converts the result to the figure's unit.
 };
 
@@ -42,13 +42,20 @@ struct Interval {
   double high = 0;
 };
 
-// Returns, for each statistic, the 95 % interval of its value for `other` minus that for `base`. It resamples whole pairs with a
-// fixed seed, and pools each resample anew. A statistic has no interval with fewer than kPairsMin pairs, or if it is undefined in
-// more than 5 % of the resamples.
-// REQUIRES: the samples at one position are of the same seed. `progress` gets the share that is done, unless it is null.
-std::vector<std::optional<Interval>> DifferenceIntervals(const std::vector<Statistic>& statistics, const Samples& base,
-                                                         const Samples& other,
-                                                         const std::function<void(double)>& progress = nullptr);
+// The values of one statistic in the resamples of a bootstrap. A value is NaN where the statistic is undefined.
+using Resampled = std::vector<double>;
+
+// Returns the resampled values of each statistic, which are none with fewer than kPairsMin samples. Each resample is pooled anew.
+// The positions that it draws depend only on the number of samples. `progress` gets the share that is done, unless it is null.
+std::vector<Resampled> Bootstrap(const std::vector<Statistic>& statistics, const Samples& samples,
+                                 const std::function<void(double)>& progress = nullptr);
+
+// Returns the 95 % interval of a statistic. It has none without values, or if more than 5 % of them are undefined.
+std::optional<Interval> IntervalOf(Resampled values);
+
+// Returns the same for the statistic's value in `other` minus that in `base`.
+// REQUIRES: in the two bootstraps, the samples at one position were of the same seed.
+std::optional<Interval> IntervalOfDifference(const Resampled& base, Resampled other);
 
 // Returns whether the order of `a` and `b`, two values of `statistic`, is known. It is not for two percentiles in the same bucket
 // of a histogram.

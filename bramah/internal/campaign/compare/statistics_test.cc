@@ -30,8 +30,9 @@ std::vector<sim::Measures> SyntheticVariant(uint64_t trial, uint64_t variant, ui
 }
 
 std::vector<std::optional<Interval>> SyntheticIntervals(uint64_t trial, uint64_t effect) {
-  return DifferenceIntervals(SomeStatistics(), PointersTo(SyntheticVariant(trial, 0, 0)),
-                             PointersTo(SyntheticVariant(trial, 1, effect)));
+  const std::vector<Resampled> base = Bootstrap(SomeStatistics(), PointersTo(SyntheticVariant(trial, 0, 0)));
+  const std::vector<Resampled> other = Bootstrap(SomeStatistics(), PointersTo(SyntheticVariant(trial, 1, effect)));
+  return {IntervalOfDifference(base[0], other[0]), IntervalOfDifference(base[1], other[1])};
 }
 
 TEST(StatisticsTest, WithoutAnEffectFewIntervalsExcludeZero) {
@@ -69,7 +70,26 @@ TEST(StatisticsTest, PoolsTheValuesOfAllSeedsBeforeItTakesAPercentile) {
 TEST(StatisticsTest, TooFewPairsHaveNoInterval) {
   std::vector<sim::Measures> seeds = SyntheticVariant(0, 0, 0);
   seeds.resize(kPairsMin - 1);
-  EXPECT_FALSE(DifferenceIntervals(SomeStatistics(), PointersTo(seeds), PointersTo(seeds))[0].has_value());
+  const Resampled values = Bootstrap(SomeStatistics(), PointersTo(seeds))[0];
+  EXPECT_FALSE(IntervalOf(values).has_value());
+  EXPECT_FALSE(IntervalOfDifference(values, values).has_value());
+}
+
+// The counts 0 to 399 have the mean 199.5, whose standard error is 5.77. So 95 % of the means lie within 11.3 of it.
+TEST(StatisticsTest, TheIntervalOfAMeanIsThatOfTheNormalDistribution) {
+  std::vector<sim::Measures> seeds(400);
+  for (uint64_t seed = 0; seed < seeds.size(); ++seed) seeds[seed].counts = {{"seeds", 1}, {"count", seed}};
+  const Interval interval = IntervalOf(Bootstrap(SomeStatistics(), PointersTo(seeds))[0]).value_or(Interval());
+  EXPECT_NEAR(interval.low, 188.2, 1);
+  EXPECT_NEAR(interval.high, 210.8, 1);
+}
+
+TEST(StatisticsTest, APercentileWithDecimalsHasItsExactRank) {
+  for (uint64_t thousands = 1; thousands <= 50; ++thousands) {
+    sim::Measures seed;
+    seed.times["time"] = {.counts = {{1, 999 * thousands}, {50, thousands}}, .max = 50};
+    EXPECT_EQ(Evaluate({{"time", "", 99.9}, {"time", "", 99.901}}, {&seed}), std::vector<double>({1, 50})) << thousands;
+  }
 }
 
 }  // namespace

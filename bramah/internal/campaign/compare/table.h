@@ -7,8 +7,9 @@
 
 namespace bramah::cli {
 
-// Returns a table for each variant after the first, the notes and the violations. `comparison` comes from Comparison::Json.
-// The rows for single kinds of messages are included only if `with_kinds` is true.
+// Returns the tables, the period, the notes and the violations. With one dimension, each variant after the first has a table;
+// with two, each figure has one. `comparison` comes from Comparison::Json.
+// The figures for single kinds of messages are included only if `with_kinds` is true.
 std::string ComparisonText(const nlohmann::ordered_json& comparison, bool with_kinds);
 
 }  // namespace bramah::cli

@@ -36,7 +36,6 @@ declare module "d3-axis" {
   export interface Axis {
     (selection: Selection): void;
     ticks(count: number, format?: string): Axis;
-    tickValues(values: number[]): Axis;
     tickFormat(format: (value: number) => string): Axis;
   }
   export function axisTop(scale: Scale): Axis;

@@ -182,15 +182,26 @@ interface ExploreData {
 }
 
 interface ComparedFigure {
+  id: string;
   label: string;
   unit: string;
   of_kind: boolean;
   /** By variant; null: it lacks the figure. */
   values: (number | null)[];
-  /** From the first variant, for each of the others. */
+  /** For each variant after the first, from its base. */
   differences: ({ value: number; low: number | null; high: number | null; clear: boolean } | null)[];
 }
 
+/** The tag, attributes, text and children of an SVG element. */
+type Drawing = [string, Record<string, string>, string, Drawing[]];
+
+interface DrawnPlot {
+  id: string;
+  title: string;
+  svg: Drawing;
+}
+
+/** From bramah/internal/campaign/compare/figure_options.cc. */
 interface CompareData {
   page: "compare";
   variants: { name: string; version: string; build: string; options: string }[];
@@ -199,8 +210,11 @@ interface CompareData {
   notes: string[];
   violations: { variant: string; count: number; checker: string; message: string; repro: string }[];
   figures: ComparedFigure[];
-  /** Each variant has a curve of milliseconds and cumulative shares. */
-  distributions: { label: string; curves: [number, number][][] }[];
+  period: { text: string };
+  /** A column for each value of the first dimension, and a row with indexes of variants for each value of the second. */
+  grid: { name: string; columns: string[]; rows: { label: string; variants: (number | null)[] }[] };
+  distribution_plots: DrawnPlot[];
+  figure_plots: DrawnPlot[];
 }
 
 type PageData = CompareData | RunData | CampaignData | MutantsData | ExploreData | { page: "live" };
