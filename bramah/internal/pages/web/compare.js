@@ -14,6 +14,8 @@ function rounded(value) {
 
 /** @type {(value: number | null) => string} */
 const signed = (value) => (value !== null && value > 0 ? "+" : "") + rounded(value);
+/** @type {(difference: Difference) => string} */
+const withInterval = ({ value, low, high }) => `${signed(value)} (${signed(low)} to ${signed(high)})`;
 /** @type {(figure: ComparedFigure) => string} */
 const titleOf = ({ label, unit }) => (unit ? `${label} (${unit})` : label);
 
@@ -35,12 +37,12 @@ function plots(drawn) {
 
 /**
  * Returns a difference with its interval: bold if it is clear, and faint if not.
- * @param {ComparedFigure["differences"][0]} difference @returns {HTMLElement | string}
+ * @param {Difference | null} difference @returns {HTMLElement | string}
  */
 function differenceText(difference) {
   if (!difference) return "";
   if (difference.low === null) return signed(difference.value);
-  const text = `${signed(difference.value)} (${signed(difference.low)} to ${signed(difference.high)})`;
+  const text = withInterval(difference);
   return difference.clear ? el("b", text) : el("span.faint", `${text}: no clear difference`);
 }
 
@@ -68,12 +70,13 @@ function tableOfGrid({ name, columns, rows }, figures) {
     const variant = rows[row].variants[column];
     if (variant === null) return "";
     const difference = row > 0 && rows[0].variants[column] !== null ? figure.differences[variant - 1] : null;
-    return el("div", rounded(figure.values[variant]), el("div", differenceText(difference)));
+    const change = difference && difference.clear ? withInterval(difference) : "";
+    return el("div", rounded(figure.values[variant]), el("div.faint", change));
   };
   const lines = figures.flatMap((figure) =>
     rows.map(({ label }, row) => [row === 0 ? titleOf(figure) : "", label, ...columns.map((_, i) => cell(figure, row, i))]),
   );
-  const caption = `Below a value is its difference from ${rows[0].label} in that column, with the 95 % interval.`;
+  const caption = `Below a value is its clear difference from ${rows[0].label} in that column, with the 95 % interval.`;
   return el("div", el("p.faint", caption), table(["", name, ...columns], lines));
 }
 
@@ -123,16 +126,20 @@ export function showCompare(data) {
   const matching = data.pairs_matching === null ? "" : `, ${countText(data.pairs_matching)} with the same faults and operations`;
   const variants = data.variants.map(({ name, version, build, options }) => [name, version, build, el("code", options)]);
   const nonzero = data.figures.filter((figure) => figure.values.some(Boolean)).map(({ id }) => id);
+  const curves = plots(data.distribution_plots);
+  const trends = plots(data.figure_plots.filter(({ id }) => nonzero.includes(id)));
+  // With two dimensions, there are too many curves to give an overview.
+  const [first, second] = data.grid.rows.length > 1 ? [trends, curves] : [curves, trends];
   document.body.append(
     verdict(data),
     el("p.faint", `${plural(data.pairs, "paired seed")}${matching}.`),
     el("p.faint", `Measured ${data.period.text}. The longest outage covers the whole run.`),
     ...data.notes.map((note) => el("p.warn", note)),
     violationTable(data),
-    plots(data.distribution_plots),
+    first,
     el("h2", "Figures"),
     figureTable(data, false),
-    plots(data.figure_plots.filter(({ id }) => nonzero.includes(id))),
+    second,
     el("details", el("summary", "Messages and bytes by kind"), figureTable(data, true)),
     el("h2", "Variants"),
     table(["name", "version", "build", "options"], variants),

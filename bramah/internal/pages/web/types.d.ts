@@ -181,6 +181,13 @@ interface ExploreData {
   repro?: string;
 }
 
+interface Difference {
+  value: number;
+  low: number | null;
+  high: number | null;
+  clear: boolean;
+}
+
 interface ComparedFigure {
   id: string;
   label: string;
@@ -189,7 +196,7 @@ interface ComparedFigure {
   /** By variant; null: it lacks the figure. */
   values: (number | null)[];
   /** For each variant after the first, from its base. */
-  differences: ({ value: number; low: number | null; high: number | null; clear: boolean } | null)[];
+  differences: (Difference | null)[];
 }
 
 /** The tag, attributes, text and children of an SVG element. */
